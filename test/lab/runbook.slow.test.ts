@@ -79,11 +79,9 @@ describe.skipIf(skipWalkthrough('runbook'))(
       )
       await tour.type(`echo '${list}' | kubectl apply -f -`)
       await provideRestic(tour)
-      editSpec('volumeBackups: true')
-      await runRow('back up volumes')
       await awaitPod()
       await inPod('head -c 3000000 /dev/urandom >/data/large')
-      await tour.type('drover volume backup home')
+      await runRow('back up volumes now')
       await inPod('rm /data/large; echo kept >/data/small')
       expect(await tour.type('drover volume backup home 2>&1 || true')).toContain('shrunk')
       expect(await runRow('accept that a volume has shrunk')).toContain('accepted')
@@ -91,6 +89,7 @@ describe.skipIf(skipWalkthrough('runbook'))(
       await runRow('restore a volume')
       await awaitPod()
       expect(await inPod('cat /data/small')).toBe('kept\n')
+      expect(await runRow('delete the backups that a changed spec no longer keeps')).toContain('Keeping')
     })
 
     test('a worker joins, the cluster grows to three servers, and the worker leaves', async () => {

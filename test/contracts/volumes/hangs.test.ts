@@ -65,19 +65,21 @@ it('a slow backup that makes progress goes on for hours', async () => {
   expect([(await volume()).progress, await findings()]).toEqual([expect.stringMatching(/MB$/), []])
 })
 
+const advancing = () => String(context().now())
+
 it.each([
-  ['hangs', STOP, () => '0 MB', 10, 'made no progress for 10 min'],
-  ['is slow', STOP, () => String(context().now()), 30, 'had kept its workload stopped for 30 min'],
-  [
-    'is slower than the spec allows',
-    STOP.replace('stop', 'stop, maxStopMinutes: 3'),
-    () => String(context().now()),
-    3,
-    'had kept its workload stopped for 3 min',
-  ],
+  { how: 'hangs', spec: STOP, detail: () => '0 MB', minutes: 10, text: 'made no progress for 10 min' },
+  { how: 'is slow', spec: STOP, detail: advancing, minutes: 30, text: 'its workload stopped for 30 min' },
+  {
+    how: 'is slower than the spec allows',
+    spec: STOP.replace('stop', 'stop, maxStopMinutes: 3'),
+    detail: advancing,
+    minutes: 3,
+    text: 'its workload stopped for 3 min',
+  },
 ])(
-  'a workload whose backup %s is started again, and stays up until the next is due',
-  async (_how, spec, detail, minutes, text) => {
+  'a workload whose backup $how is started again, and stays up until the next is due',
+  async ({ spec, detail, minutes, text }) => {
     await start(spec.replace('{ claims', '{ schedule: "0 0 1 1 *", claims'))
     await hangIn('volume.backup', detail)
     await pass(minutes - 1)

@@ -61,7 +61,7 @@ it('a cancelled spec deletes nothing, until an admin runs the command that the s
   expect(
     (await callApi(fixture.coordinator, 'POST /api/v1/clusters/home/pruning', { token, body })).status,
   ).toBe(403)
-  const [, command] = /To delete them now: drover (backup prune home \S+period)/.exec(await status())
+  const command = /To delete them now: drover (backup prune home \S+period)/.exec(await status())[1]
   expect((await site.drover(command)).code).toBe(0)
   expect(await ids()).toHaveLength(1)
 })

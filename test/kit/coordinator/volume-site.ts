@@ -173,8 +173,9 @@ const actionsOf = (site: Site) => {
     awaitIdle: () => {
       let idleRounds = 0
       return runUntil(site, () => {
-        const [{ work, copies }] = volumeStatesOf(fixture.coordinator.context.state).values()
-        const isIdle = work === null && [...copies.values()].every(({ isSyncing }) => !isSyncing)
+        const isIdle = [...volumeStatesOf(fixture.coordinator.context.state).values()].every(
+          ({ work, copies }) => work === null && [...copies.values()].every(({ isSyncing }) => !isSyncing),
+        )
         idleRounds = isIdle ? idleRounds + 1 : 0
         return idleRounds > 4
       })

@@ -1,7 +1,11 @@
 // Carries out the decisions of `decideVolumeWork` on model repositories, as `backups/volumes` does on real ones.
 import { planRepositoryCopy } from '@drover/protocol/volumes'
 import { type BackupAttempts, countFailure } from '../../../packages/coordinator/src/core/backups/backoff.ts'
-import type { CopyAction } from '../../../packages/coordinator/src/core/volumes/copies.ts'
+import {
+  type CopyAction,
+  heldAfterRepair,
+  heldAfterUpdate,
+} from '../../../packages/coordinator/src/core/volumes/copies.ts'
 import { newestFirst } from '../../../packages/coordinator/src/core/volumes/history.ts'
 import type { ClaimName, HostName } from './events.ts'
 import type { Catalog, ModelBackup, Store } from './model-repository.ts'
@@ -10,8 +14,13 @@ export type ModelCopy = {
   returned: number | null
   synced: { revision: number; at: number } | null
   failure: BackupAttempts | undefined
+  held: ReadonlySet<ModelBackup>
   /** The sync that is under way. */
-  running: { readonly action: CopyAction; readonly revision: number } | null
+  running: {
+    readonly action: CopyAction
+    readonly revision: number
+    readonly held: ReadonlySet<ModelBackup>
+  } | null
 }
 
 /** What survives a restart. A recovery keeps only `holders` and `prunedAt`, which are in the database. */
@@ -20,7 +29,13 @@ export type Disk = { store: Store; deleted: string[]; holders: Set<HostName>; pr
 /** `copy` and `disk` count down the files that get through before the link breaks or the disk is full. */
 export type Limits = { copy: number; disk: number }
 
-const newCopy = (): ModelCopy => ({ returned: null, synced: null, failure: undefined, running: null })
+const newCopy = (): ModelCopy => ({
+  returned: null,
+  synced: null,
+  failure: undefined,
+  held: new Set(),
+  running: null,
+})
 
 export class ModelCoordinator {
   readonly repository = {
@@ -106,6 +121,7 @@ export class ModelCoordinator {
     const restores = this.catalog.restores(store, this.backups)
     const incomplete = this.backups.filter((_, index) => restores[index] !== true)
     this.repository.incomplete = new Set(incomplete.map(({ snapshot }) => snapshot))
+    for (const copy of Object.values(this.copies)) copy.held = heldAfterRepair(this.repository, copy.held)
     this.repository.checked = { additions: this.repository.additions, at }
     this.repository.needsRepair = false
   }
@@ -151,6 +167,14 @@ export class ModelCoordinator {
     return each(add, (file) => store.add(file), 'copy') && each(remove, (file) => store.delete(file), 'copy')
   }
 
+  startSync(host: HostName, action: CopyAction): void {
+    const copy = this.copies[host]
+    if (action === 'remove') copy.held = new Set()
+    const held = action === 'update' ? heldAfterUpdate(this.repository, this.backups, copy.held) : copy.held
+    copy.running = { action, revision: this.repository.revision, held }
+    this.disk.holders.add(host)
+  }
+
   finishSync(host: HostName, store: Store | null, { limits, at }: { limits: Limits; at: number }): void {
     const copy = this.copies[host]
     const { running } = copy
@@ -160,8 +184,8 @@ export class ModelCoordinator {
     if (limits.copy <= 0) limits.copy = Infinity
     this.loadRecords()
     if (!isDone) return void (copy.failure = countFailure(copy.failure, at))
-    const { revision } = running
-    Object.assign(copy, { returned: revision, synced: { revision, at }, failure: undefined })
+    const { revision, held } = running
+    Object.assign(copy, { returned: revision, synced: { revision, at }, held, failure: undefined })
     if (running.action === 'remove') this.disk.holders.delete(host)
   }
 }

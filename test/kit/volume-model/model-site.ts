@@ -21,6 +21,7 @@ import {
   type VolumeEvent,
   type VolumeSequence,
 } from './events.ts'
+import { checkLoss } from './apply-loss.ts'
 import { type Disk, type Limits, ModelCoordinator } from './model-coordinator.ts'
 import { hangUntilEnded } from './model-hang.ts'
 import { Catalog, type ModelBackup, type Store } from './model-repository.ts'
@@ -43,6 +44,8 @@ class ModelSite {
   }
   private readonly offline = new Set<HostName>()
   private readonly limits: Limits = { copy: Infinity, disk: Infinity }
+  /** The hosts whose copies have lost files since their last update, which Drover can't know. */
+  private readonly wiped = new Set<HostName>()
   private readonly hanging = new Set<'work' | 'copy'>()
   private readonly witness: Witness
   private readonly spec: ModelSpec
@@ -184,6 +187,7 @@ class ModelSite {
     if (hangs) this.advance(hangUntilEnded(this.now, false))
     const store = hangs || this.offline.has(host) ? null : this.stores[host]
     this.coordinator.finishSync(host, store, { limits: this.limits, at: this.now })
+    if (this.coordinator.copies[host].failure === undefined) this.wiped.delete(host)
   }
 
   /** Makes one decision, and may end a running sync. Returns false once nothing is left to do. */
@@ -192,8 +196,7 @@ class ModelSite {
     const { work, syncs } = this.decide()
     if (work !== null) this.carryOut(work)
     for (const { copy, action } of syncs) {
-      coordinator.copies[copy.host].running = { action, revision: coordinator.repository.revision }
-      coordinator.disk.holders.add(copy.host)
+      coordinator.startSync(copy.host, action)
       this.count(action)
     }
     const running = HOSTS.filter((host) => coordinator.copies[host].running !== null)
@@ -272,7 +275,10 @@ class ModelSite {
 
   private loseData(event: VolumeEvent): void {
     const { disk } = this.coordinator
-    if (event.kind === 'wipe-host') this.stores[event.host].clear()
+    if (event.kind === 'wipe-host') {
+      this.stores[event.host].clear()
+      this.wiped.add(event.host)
+    }
     if (event.kind === 'lose-pack') {
       const packs = [...disk.store].filter((file) => file.startsWith('data/'))
       disk.store.delete(packs[Math.floor(event.pick * packs.length)] ?? '')
@@ -295,7 +301,6 @@ class ModelSite {
     if (event.kind === 'toggle-host' && !this.offline.delete(event.host)) this.offline.add(event.host)
     if (event.kind === 'interrupt-copy') this.limits.copy = event.files
     if (event.kind === 'fill-disk') this.limits.disk = event.files
-    if (event.kind === 'hang') this.hanging.add(event.what)
     if (event.kind === 'free-disk') this.limits.disk = Infinity
     if (event.kind === 'junk')
       for (const type of ['data', 'index']) this.stores['node-2'].add(`${this.catalog.name(type)}-junk`)
@@ -307,11 +312,24 @@ class ModelSite {
       this.repeat(event.requests, () => this.changeClaim('request', event.claim))
     else if (event.kind === 'shrink') this.repeat(event.backups, () => this.shrink(event.claim, event.share))
     else if (event.kind === 'apply') this.changeSpec(event)
+    else if (event.kind === 'hang') this.hanging.add(event.what)
     else if (event.kind === 'retry-run') this.changeSpec(null)
     else if ('claim' in event) this.changeClaim(event.kind, event.claim)
     else if (['wipe-host', 'lose-pack', 'recover'].includes(event.kind)) this.loseData(event)
     else this.disturb(event)
     this.run(true)
+    this.checkLosses()
+  }
+
+  /** No statement can allow for damage that no check has found yet. */
+  private checkLosses(): void {
+    const { catalog, coordinator, volumes, now, witness } = this
+    const holder = this.local === 'node-1' ? 'node-2' : 'node-1'
+    const { checked, needsRepair } = coordinator.repository
+    if (witness.hasUnseenLoss || checked === null || needsRepair || this.wiped.has(holder)) return
+    const site = { catalog, coordinator, holder, store: this.stores[holder], volumes, now } as const
+    for (const isCoordinatorLost of [false, true])
+      if (checkLoss(site, isCoordinatorLost, (backup) => witness.realTimeOf(backup)) > 0) this.count('loss')
   }
 
   /** Once every fault is over, everything that is listed restores from the coordinator and from its copy. */

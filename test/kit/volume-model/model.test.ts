@@ -12,6 +12,7 @@ it('300 sequences of faults lose no volume backup, and include every kind of wor
     'expire',
     'hang',
     'leave',
+    'loss',
     'prune',
     'remove',
     'repair',

@@ -2,7 +2,7 @@
 import { backupBeforeLoss } from '../../../packages/coordinator/src/core/volumes/shrinking.ts'
 import { type ClaimName, type Counts, DAY_MS, type HostName } from './events.ts'
 import type { ModelCoordinator } from './model-coordinator.ts'
-import type { Catalog, Store } from './model-repository.ts'
+import type { Catalog, ModelBackup, Store } from './model-repository.ts'
 import {
   backupsBeforeLoss,
   BrokenPromise,
@@ -51,6 +51,10 @@ export class Witness {
       (one) => files.has(one.snapshot) && one.chunks.every((chunk) => chunks.has(chunk)),
     )
     return new Set(complete.map(({ snapshot }) => snapshot))
+  }
+
+  realTimeOf({ claim, snapshot }: ModelBackup): number {
+    return this.made[claim].find((one) => one.snapshot === snapshot).realAt
   }
 
   seeBackup(coordinator: ModelCoordinator, backup: NewBackup): void {

@@ -99,4 +99,6 @@ export type StoredRepository = {
   /** The hosts that may have a copy. */
   readonly holders: readonly HostId[]
   readonly prunedAt: Time
+  /** Repositories from before 0.24.0 lack it. */
+  readonly createdAt?: Time
 }

@@ -27,9 +27,9 @@ export {
   BACKUP_LOCATION_KINDS,
   type BackupStatus,
   type DataLoss,
-  type HostLoss,
   type ListedBackup,
   type LocationStatus,
+  type VolumeLoss,
 } from './status.ts'
 export {
   type BackupFetchResponse,

@@ -29,18 +29,35 @@ export type LocationStatus = z.infer<typeof LocationStatusSchema>
 const DataLossSchema = z.strictObject({
   loses: z
     .enum(['nothing', 'changes', 'everything'])
-    .describe('nothing: enough servers keep running; changes: those since `restoresTo`'),
+    .describe('changes: those since `restoresTo`; everything: all objects, or all data of a volume'),
   restoresTo: TimeSchema.nullable().describe('the time of the newest data that survives and can be opened'),
   byHand: z.boolean().describe("no backup of the coordinator survives, so Drover can't do the restore"),
   lacksKey: z.boolean().describe('a newer copy survives, but no recovery key opens it'),
 })
 export type DataLoss = z.infer<typeof DataLossSchema>
 
-const HostLossSchema = DataLossSchema.extend({
+const VolumeLossSchema = z.strictObject({
+  name: z.string().describe('NAMESPACE/CLAIM'),
+  backupAt: TimeSchema.nullable().describe('the backup that a restore would take now; null: there is none'),
+  restoresTo: TimeSchema.nullable().describe('the same after the loss; null: all its data is lost'),
+  liveDatabase: z
+    .string()
+    .nullable()
+    .describe('set if that backup has the files of a running database, and may not restore'),
+})
+export type VolumeLoss = z.infer<typeof VolumeLossSchema>
+
+/** `loses` and `restoresTo` give the worst among the objects and the volumes. */
+export const LossSchema = DataLossSchema.extend({
+  objects: DataLossSchema.optional().describe("the same for the cluster's objects alone"),
+  volumes: z.array(VolumeLossSchema).optional().describe('the volumes that lose data, the worst first'),
+})
+
+const HostLossSchema = LossSchema.extend({
   host: z.string().nullable().describe("null: nothing is lost, or the coordinator's machine is no host"),
   isCoordinator: z.boolean().describe("it is the coordinator's machine"),
+  uncounted: z.array(z.string()).optional().describe('data that may be lost too, as text'),
 })
-export type HostLoss = z.infer<typeof HostLossSchema>
 
 /** The backups of one cluster, or of the coordinator, and what they protect against. */
 export const BackupStatusSchema = z
@@ -53,7 +70,7 @@ export const BackupStatusSchema = z
     exposure: z
       .strictObject({
         host: HostLossSchema.describe('the worst loss of any one machine'),
-        site: DataLossSchema.describe('the loss of everything except the targets'),
+        site: LossSchema.describe('the loss of everything except the targets'),
       })
       .nullable()
       .describe('what would be lost now; null: the cluster was deleted'),

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { createMessage } from './format-message.ts'
 import { HOST_CHECKS } from './catalog/check-messages.ts'
+import { NO_ACTION } from './catalog/definition.ts'
 import { remedyFor } from './remedies.ts'
 import { FINDINGS } from './catalog/all-messages.ts'
 
@@ -14,6 +15,11 @@ const WITH_COMPUTED_QUOTA = 'finding.etcd-data'
 const ONLY_IN_FIX: Readonly<Record<string, string>> = {
   'finding.cluster-moved': 'addresses',
   'finding.move-minority': 'onto',
+  'finding.endpoint': 'cluster',
+  'finding.volume-backup-ages': 'cluster',
+  'finding.volumes-not-in-snapshot': 'cluster',
+  'finding.volume-retained': 'volume patch',
+  'finding.volume-database.official': 'image change',
   'finding.certificates-end': 'cluster',
   'finding.token-approves-binaries': 'scope',
 }
@@ -30,11 +36,16 @@ describe('finding remedies', () => {
   it.each(others)(
     "the suggested fix for %s uses only placeholders that the finding's own message has",
     (code, { text, fix }) => {
-      expect([...placeholders(text), ONLY_IN_FIX[code]]).toEqual(
+      expect([...placeholders(text), ...(ONLY_IN_FIX[code]?.split(' ') ?? [])]).toEqual(
         expect.arrayContaining([...placeholders(fix)]),
       )
     },
   )
+
+  it('a finding that needs no action names no command, which would be its next step', () => {
+    const informational = [...FINDINGS].filter(([, { fix }]) => fix === NO_ACTION)
+    expect(informational.filter(([, { text }]) => /drover [a-z]|kubectl /.test(text))).toEqual([])
+  })
 
   it("remedyFor fills in the suggested fix with the finding's arguments", () => {
     expect(remedyFor(createMessage('finding.no-hash', { version: 'v1.36.2+k3s1', arch: 'arm64' }))).toBe(

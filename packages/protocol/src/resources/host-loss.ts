@@ -1,4 +1,5 @@
 import * as z from 'zod'
+import { LossSchema } from '../backups/status.ts'
 import { ClusterNameSchema, TimeSchema } from '../base/ids.ts'
 import { LostWorkloadSchema } from '../inspections/host-loss.ts'
 
@@ -36,13 +37,16 @@ const HostWhatIfSchema = z.strictObject({
       z.strictObject({
         name: z.string().describe('NAMESPACE/CLAIM, or a PersistentVolume whose claim was deleted'),
         kind: z.enum(['local', 'longhorn']).describe("longhorn: the host has the volume's last replica"),
-        backupAt: TimeSchema.nullable().describe("Drover's newest backup of it; null: there is none"),
+        backupAt: TimeSchema.nullable().describe(
+          'the backup of it that a restore would take now; null: there is none',
+        ),
         backupOnlyHere: z
           .boolean()
-          .describe('the coordinator runs on this host, and no other host or target has a current copy'),
+          .describe("that backup wouldn't survive the loss; `loss` has the one that would"),
       }),
     )
     .describe('the data that no other host has'),
+  loss: LossSchema.optional().describe('what would be lost of the objects and of each volume'),
   lines: z.array(z.string()).describe('the coordinator, workloads and volumes as text'),
 })
 export type HostWhatIf = z.infer<typeof HostWhatIfSchema>

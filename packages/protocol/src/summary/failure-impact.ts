@@ -23,14 +23,14 @@ const describeRemainingTolerance = (spare: number): string =>
  */
 const describeUnlistedServer = ({ members }: EtcdResponse): string =>
   members.length > 0 && members.every(({ host, peer }) => host !== null && peer !== null)
-    ? 'it has no etcd member, so no data would be lost'
+    ? 'it has no etcd member, so etcd would lose no data'
     : "it reports no etcd member now, but may still hold a copy of the cluster's data"
 
 const describeQuorumImpact = (etcd: EtcdResponse, host: string): string => {
   const { voters, healthy, quorum } = etcd
   const own = etcd.members.find((member) => member.host === host)
   if (own === undefined) return describeUnlistedServer(etcd)
-  if (own.member === 'learner') return "its etcd member isn't a voter yet: only that copy would be lost"
+  if (own.member === 'learner') return "its etcd member isn't a voter yet: etcd would lose only that copy"
   const left = own.healthy === true ? healthy - 1 : healthy
   const sum = `${String(left)} of ${String(voters)} voters would be left, and ${String(quorum)} must agree`
   return left < quorum
@@ -55,14 +55,11 @@ const describeExternalEndpointImpact = (cluster: ClusterResponse, { host }: Memb
 
 const describeEndpointImpact = (cluster: ClusterResponse, member: Member): string => {
   if (!isApiEndpoint(cluster, member)) return describeExternalEndpointImpact(cluster, member)
-  const other = cluster.members.find(
-    ({ host, role, online }) => role === 'server' && host !== member.host && online,
-  )
-  const next =
-    other === undefined
-      ? ''
-      : ` (get one that works with drover kubeconfig ${cluster.name} --server ${other.host})`
-  return cluster.etcd === null ? '' : `; kubeconfigs point to it and would stop working${next}`
+  const { healthy = 0, quorum = 1 } = cluster.etcd ?? {}
+  const isCounted = cluster.etcd?.members.some((one) => one.host === member.host && one.healthy === true)
+  return healthy - Number(isCounted) < quorum
+    ? ''
+    : `; the quick start's kubeconfig would switch to another server, but a plain one would stop working (get one that fails over with drover kubeconfig ${cluster.name} --failover)`
 }
 
 const describeServerFailure = (cluster: ClusterResponse, member: Member): string =>

@@ -89,15 +89,22 @@ const pruneNow = (io: Io, cluster: string | undefined, body: Pick<Options, 'targ
     : io.client().call('retention.prune-cluster', { params: { name: cluster }, body })
 }
 
+const endingOf = ({ endGracePeriod }: Options, isAllowed: boolean): Pick<Options, 'endGracePeriod'> => {
+  if (endGracePeriod === undefined) return {}
+  if (isAllowed) return { endGracePeriod }
+  throw new CliError(2, "--end-grace-period needs a cluster, and can't be previewed", {
+    remedy: 'To see how many backups it would delete: drover status',
+  })
+}
+
+const volumesHint = (cluster = ''): string =>
+  `Volume backups are pruned in the background. To see them: drover get volumes ${cluster} -o wide\n`
+
 const run = async (io: Io, cluster: string | undefined, options: Options): Promise<void> => {
   const preview = previewOf(options)
   const where = options.target === undefined ? {} : { target: options.target }
   const isDryRun = options.dryRun === true || Object.keys(preview).length > 0
-  const ending = options.endGracePeriod === true ? { endGracePeriod: true as const } : {}
-  if (options.endGracePeriod === true && (isDryRun || cluster === undefined))
-    throw new CliError(2, "--end-grace-period needs a cluster, and can't be previewed", {
-      remedy: 'To see how many backups it would delete: drover status',
-    })
+  const ending = endingOf(options, cluster !== undefined && !isDryRun)
   const query = { ...preview, ...where, ...(cluster === undefined ? {} : { cluster }) }
   const entries = await (isDryRun
     ? io.client().call('retention.list', { query })
@@ -107,10 +114,7 @@ const run = async (io: Io, cluster: string | undefined, options: Options): Promi
     entries,
     sanitizeText(`${renderList(entries, LISTING, 'table')}\n${summarize(entries, isDryRun)}\n`),
   )
-  if (options.endGracePeriod === true)
-    io.err(
-      `Volume backups are pruned in the background. To see them: drover get volumes ${cluster ?? ''} -o wide\n`,
-    )
+  if ('endGracePeriod' in ending) io.err(volumesHint(cluster))
   const errors = new Set(
     entries.flatMap(({ target, error }) =>
       error === undefined ? [] : `${target ?? 'coordinator'}: ${error}`,

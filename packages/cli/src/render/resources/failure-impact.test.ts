@@ -38,9 +38,9 @@ const lines = (cluster: ClusterResponse): readonly string[] =>
     .slice(2)
     .map((line) => line.trim().replaceAll(/ {2,}/g, ' | '))
 
-it('losing one of three etcd voters keeps quorum, but breaks kubeconfigs that point to that server', () => {
+it('losing one of three etcd voters keeps quorum, and breaks only the plain kubeconfigs that point to that server', () => {
   expect(lines(clusterOf([{}, {}, {}], { voters: 3, healthy: 3, quorum: 2, tolerates: 1 }))).toEqual([
-    'node-1 | server | 2 of 3 voters would be left, and 2 must agree: writes would continue, but one more server failure would stop them; kubeconfigs point to it and would stop working (get one that works with drover kubeconfig home --server node-2)',
+    "node-1 | server | 2 of 3 voters would be left, and 2 must agree: writes would continue, but one more server failure would stop them; the quick start's kubeconfig would switch to another server, but a plain one would stop working (get one that fails over with drover kubeconfig home --failover)",
     'node-2 | server | 2 of 3 voters would be left, and 2 must agree: writes would continue, but one more server failure would stop them',
     'node-3 | server | 2 of 3 voters would be left, and 2 must agree: writes would continue, but one more server failure would stop them',
     'node-9 | agent | the control plane would keep running; after a few minutes, Kubernetes would start its pods elsewhere',
@@ -69,8 +69,8 @@ it("losing a learner or a server without an etcd member doesn't affect quorum", 
   const etcd = cluster.etcd && { ...cluster.etcd, members: cluster.etcd.members.slice(0, 2) }
   const [, second, third] = lines({ ...cluster, etcd })
   expect([second, third]).toEqual([
-    "node-2 | server | its etcd member isn't a voter yet: only that copy would be lost",
-    'node-3 | server | it has no etcd member, so no data would be lost',
+    "node-2 | server | its etcd member isn't a voter yet: etcd would lose only that copy",
+    'node-3 | server | it has no etcd member, so etcd would lose no data',
   ])
 })
 

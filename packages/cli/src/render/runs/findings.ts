@@ -1,4 +1,5 @@
 import { type PlanResponse, groupSimilar, remedyFor, formatMessageGroup } from '@drover/protocol'
+import { isInformationalFinding } from '@drover/protocol/summary'
 
 type Finding = PlanResponse['findings'][number]
 
@@ -26,7 +27,8 @@ export const findingRows = (
     .toSorted((a, b) => SEVERITY_ORDER[levelOf(a.all[0])] - SEVERITY_ORDER[levelOf(b.all[0])])
     .flatMap((group) => {
       const level = levelOf(group.all[0])
-      const next = isBrief && level === 'note' ? null : remedyFor(group.all[0].said)
+      const { said } = group.all[0]
+      const next = (isBrief && level === 'note') || isInformationalFinding(said) ? null : remedyFor(said)
       const isSame = group.all.every(({ said: message }) => next === null || remedyFor(message) === next)
       return [
         [SEVERITY_LABELS[level], formatMessageGroup(group)] as const,

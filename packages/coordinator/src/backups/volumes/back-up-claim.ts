@@ -1,5 +1,5 @@
 import { DroverError, errorMessageOf, type StepParams, STEPS, type Time } from '@drover/protocol'
-import { type Claim, claimNameOf, type PodCommand } from '@drover/protocol/volumes'
+import { type Claim, claimNameOf, type ClaimRef, type PodCommand } from '@drover/protocol/volumes'
 import { countFailure } from '../../core/backups/backoff.ts'
 import { isAheadOfSchedule, stampFor } from '../../core/volumes/history.ts'
 import { type ClaimRule, claimRuleOf, parentFolderOf, storageFolderOf } from '../../core/volumes/policy.ts'
@@ -90,6 +90,15 @@ const describeSubject = ({ claim: { template, uid, volume }, host, isRequested }
   path: volume?.local?.path,
 })
 
+const stopWorkload = async (
+  job: VolumeJob,
+  server: HostRow,
+  { namespace, name, maxStopMinutes = DEFAULT_MAX_STOP_MINUTES }: ClaimRule & ClaimRef,
+): Promise<void> => {
+  job.progress?.limitStop(maxStopMinutes * 60_000)
+  await runStep(job, ['workload.stop', server], { claim: { namespace, name } })
+}
+
 const backUp = async (job: VolumeJob, subject: ClaimOnHost, active: ActiveBackup): Promise<void> => {
   const { context, cluster } = job
   const { claim, host } = subject
@@ -106,10 +115,7 @@ const backUp = async (job: VolumeJob, subject: ClaimOnHost, active: ActiveBackup
   const source = dump ?? folderOf(job, claim)
   active.roomBytes = await requireRoom(job, repository, { name: active.claim, host, source })
   const at = context.now()
-  if (mode === 'stop') {
-    job.progress?.limitStop((rule?.maxStopMinutes ?? DEFAULT_MAX_STOP_MINUTES) * 60_000)
-    await runStep(job, ['workload.stop', server], { claim: ref })
-  }
+  if (rule?.mode === 'stop') await stopWorkload(job, server, { ...rule, ...ref })
   const result = STEPS['volume.backup'].result.parse(
     await runStep(job, ['volume.backup', runner], { claim: ref, restic, source }),
   )
@@ -160,17 +166,17 @@ export const backUpClaim = async (
 ): Promise<void> => {
   const { context, cluster, signal } = job
   const volumes = volumesOf(context.state, cluster)
-  const isStopped = claim !== undefined && claimRuleOf(cluster.spec, claim.template)?.mode === 'stop'
-  const active = { claim: name, reserved: isStopped ? host?.id : undefined, order: null, roomBytes: 0 }
+  if (claim === undefined || host === undefined) return void volumes.requested.delete(name)
+  const isStopped = claimRuleOf(cluster.spec, claim.template)?.mode === 'stop'
+  const active = { claim: name, reserved: isStopped ? host.id : undefined, order: null, roomBytes: 0 }
   volumes.active = active
   // A request that arrives during this backup wants a later one.
   volumes.requested.delete(name)
   const isRequested = isAheadOfSchedule(dueAt, context.now())
   try {
-    if (claim !== undefined && host !== undefined)
-      await watchJob(job, `its backup on ${host.name}`, (watched) =>
-        backUp(watched, { claim, host, isRequested }, active),
-      )
+    await watchJob(job, `its backup on ${host.name}`, (watched) =>
+      backUp(watched, { claim, host, isRequested }, active),
+    )
     volumes.failures.delete(name)
   } catch (error) {
     if (!signal.aborted) recordFailure(job, name, { error, notBefore: retryTimeOf(job, error, active) })

@@ -1,5 +1,6 @@
 import { rm } from 'node:fs/promises'
 import { repositoryHashOf } from '@drover/protocol/volumes'
+import { heldAfterRepair } from '../../core/volumes/copies.ts'
 import { markDamaged } from './volume-state.ts'
 import { quarantineForeignFiles } from './authenticate-files.ts'
 import { writeOwnFiles } from './open-repository.ts'
@@ -103,6 +104,7 @@ export const repairRepository = async (job: VolumeJob, repository: Repository): 
       await salvage(job, repository)
       volumes.incomplete = await findIncomplete(job, repository)
     })
+  for (const copy of volumes.copies.values()) copy.held = heldAfterRepair(volumes, copy.held)
   volumes.checked = { additions, at: job.context.now() }
   volumes.needsRepair = volumes.damageRevision !== damageRevision
 }

@@ -87,5 +87,13 @@ export const createRepository = async (
   const key = await readFile(join(folder, 'keys', keyName), 'base64')
   await rm(folder, { recursive: true })
   const name = `${uid}-${keyName.slice(0, 8)}`
-  await updateRepository(context, uid, () => ({ name, config, key, holders: [], prunedAt: context.now() }))
+  const now = context.now()
+  await updateRepository(context, uid, () => ({
+    name,
+    config,
+    key,
+    holders: [],
+    prunedAt: now,
+    createdAt: now,
+  }))
 }

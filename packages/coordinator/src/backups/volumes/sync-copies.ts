@@ -6,7 +6,7 @@ import {
   repositoryPathOf,
 } from '@drover/protocol/volumes'
 import { countFailure } from '../../core/backups/backoff.ts'
-import { type CopyAction, isUpdateDue } from '../../core/volumes/copies.ts'
+import { type CopyAction, heldAfterUpdate, isUpdateDue } from '../../core/volumes/copies.ts'
 import type { Context } from '../../fleet/context.ts'
 import { confirmActive } from '../../fleet/leadership/epochs.ts'
 import { wakeTask } from '../../fleet/state/tasks.ts'
@@ -18,18 +18,22 @@ import type { StoredFile, TargetStore } from '../targets/target-store.ts'
 import { type Upload, uploadOfBytes, uploadOfFile } from '../targets/upload.ts'
 import { receiveFile } from './authenticate-files.ts'
 import { repositoryOf, updateRepository } from './open-repository.ts'
-import { loadRecords } from './records.ts'
+import { allBackupsIn, loadRecords } from './records.ts'
 import { listRepository, pathIn, type Repository } from './repository-files.ts'
 import { runStep, type VolumeJob } from './run-step.ts'
 import { isStall, type Watched, watchWork } from './watch-work.ts'
 
 export type SyncDeps = Pick<Context, 'db' | 'state' | 'now' | 'keys' | 'dataDir' | 'freeBytes' | 'epoch'>
-type Sync = Pick<CopyLocation, 'copy'> & { readonly repository: Repository; readonly signal: AbortSignal }
+type Sync = Pick<CopyLocation, 'copy'> & {
+  readonly repository: Repository
+  readonly action: CopyAction
+  readonly signal: AbortSignal
+}
 
 /** `sync` calls `onReturned` once the copy has returned every file that the coordinator lacks. */
 const track = async (
   context: SyncDeps,
-  { repository, copy, signal }: Sync,
+  { repository, copy, action, signal }: Sync,
   sync: (onReturned: () => Promise<void>, watched: Watched) => Promise<unknown>,
 ): Promise<void> => {
   const { volumes } = repository
@@ -38,6 +42,8 @@ const track = async (
     await loadRecords(context, repository)
     copy.returned = revision
   }
+  const held = action === 'update' ? heldAfterUpdate(volumes, allBackupsIn(repository), copy.held) : null
+  if (action === 'remove') copy.held = new Set()
   copy.isSyncing = true
   try {
     try {
@@ -53,6 +59,7 @@ const track = async (
       await loadRecords(context, repository)
     }
     Object.assign(copy, { returned: revision, synced: { revision, at: context.now() }, failure: undefined })
+    copy.held = held ?? copy.held
   } catch (error) {
     const message = errorMessageOf(error)
     copy.failure = { ...countFailure(copy.failure, context.now()), message, isUrgent: isStall(error) }
@@ -162,7 +169,7 @@ export const dueTargetSyncs = (context: SyncDeps, target: string, store: TargetS
       isUpdateDue({ repository: repository.volumes, now: context.now() }, one)
     if (copy === undefined || !(copy.isSyncing || isDue(copy))) return []
     const run = (signal: AbortSignal) =>
-      track(context, { repository, copy, signal }, (onReturned, watched) =>
+      track(context, { repository, copy, action: 'update', signal }, (onReturned, watched) =>
         syncTarget(context, { ...watched, repository, store, onReturned }),
       )
     return [{ key: `volumes/${cluster.uid}`, slot: 'volumes', run }]
@@ -180,7 +187,7 @@ export const startHostSync = (job: VolumeJob, { host: id, copy }: CopyLocation, 
   const host = id === null ? undefined : context.state.hosts.get(id)
   const repository = repositoryOf(context, cluster.uid)
   if (host === undefined || repository === null) return
-  track(context, { repository, copy, signal: job.signal }, async (onReturned, watched) => {
+  track(context, { repository, copy, action, signal: job.signal }, async (onReturned, watched) => {
     const { budgetBytes } = await readSettingOrDefault(context.db, 'backup-hosts')
     if (!repository.holders.includes(host.id)) await setHolder(job, host.id, true)
     try {

@@ -46,6 +46,8 @@ export type ActiveBackup = {
 export type RepositoryCopy = {
   returned: number | null
   synced: { readonly revision: number; readonly at: Time } | null
+  /** The backups that it is known to have completely. */
+  held: ReadonlySet<VolumeBackup>
   failure: WorkFailure | undefined
   isSyncing: boolean
 }
@@ -141,7 +143,13 @@ export const volumesOf = (state: FleetState, { uid }: { readonly uid: string }):
 }
 
 export const repositoryCopyOf = ({ copies }: ClusterVolumes, key: string): RepositoryCopy => {
-  const copy = copies.get(key) ?? { returned: null, synced: null, failure: undefined, isSyncing: false }
+  const copy = copies.get(key) ?? {
+    returned: null,
+    synced: null,
+    held: new Set(),
+    failure: undefined,
+    isSyncing: false,
+  }
   copies.set(key, copy)
   return copy
 }

@@ -5,14 +5,7 @@ import { volumeSettingsOf } from '../../core/volumes/policy.ts'
 import type { Context } from '../../fleet/context.ts'
 import { confirmActive } from '../../fleet/leadership/epochs.ts'
 import { type VolumeStatus, volumeStatusesOf } from './volume-status.ts'
-import {
-  queueWork,
-  type VolumeBackup,
-  VOLUMES_TASK,
-  volumesOf,
-  type WorkKind,
-  volumeStatesOf,
-} from './volume-state.ts'
+import { queueWork, type VolumeBackup, VOLUMES_TASK, volumesOf, type WorkKind } from './volume-state.ts'
 import { wakeTask } from '../../fleet/state/tasks.ts'
 import type { Task } from '../../fleet/task.ts'
 import { abandonOrder } from '../../hosts/orders/expire-orders.ts'
@@ -40,9 +33,15 @@ const READ_INTERVALS_MS = {
 
 type Work = (() => Promise<unknown>) | null
 
-const readPeriodOf = ({ context, cluster }: VolumeJob): number => {
+/** Another cluster's claims are only read, to say what the loss of a host would cost. */
+const hasBackups = ({ context, cluster }: VolumeJob): boolean =>
+  volumeSettingsOf(cluster.spec) !== null || volumesOf(context.state, cluster).repository !== null
+
+const readPeriodOf = (job: VolumeJob): number => {
+  const { context, cluster } = job
   const { read, startFailure } = volumesOf(context.state, cluster)
-  if (read?.error !== null || startFailure !== undefined) return READ_INTERVALS_MS.failing
+  if (read?.error !== null || startFailure !== undefined)
+    return hasBackups(job) ? READ_INTERVALS_MS.failing : READ_INTERVALS_MS.withStops
   const hasStops = volumeSettingsOf(cluster.spec)?.claims?.some(({ mode }) => mode === 'stop') === true
   return hasStops ? READ_INTERVALS_MS.withStops : READ_INTERVALS_MS.idle
 }
@@ -151,6 +150,17 @@ const forgetUnscheduled = ({ context, cluster }: VolumeJob, statuses: readonly V
     }
 }
 
+const startDecidedWork = (job: VolumeJob, start: (kind: WorkKind, work: Work) => void): void => {
+  const { context, cluster } = job
+  const statuses = volumeStatusesOf(context.state, cluster, context.now())
+  forgetUnscheduled(job, statuses)
+  // The decision looks at all clusters, which is too slow for a large fleet without claims.
+  if (repositoryOf(context, cluster.uid) === null && statuses.every(({ mode }) => mode === null)) return
+  const { work, syncs } = decideVolumeWork(volumeInputOf(context, cluster, statuses))
+  if (work !== null) start(work.kind, carryOut(job, work, statuses))
+  for (const { copy, action } of syncs) startHostSync(job, copy.location, action)
+}
+
 /**
  * Creates the task for volume backups, which does one piece of work at a time for each cluster. The work
  * continues after the task has returned, so that no cluster delays another.
@@ -176,11 +186,7 @@ export const createVolumeTask = (): Task => {
     const repository = repositoryOf(context, cluster.uid)
     if (volumes.work === null) start('other', nextReadJob(job, repository))
     if (repository?.volumes.backups === null) return
-    const statuses = volumeStatusesOf(context.state, cluster, context.now())
-    forgetUnscheduled(job, statuses)
-    const { work, syncs } = decideVolumeWork(volumeInputOf(context, cluster, statuses))
-    if (work !== null) start(work.kind, carryOut(job, work, statuses))
-    for (const { copy, action } of syncs) startHostSync(job, copy.location, action)
+    startDecidedWork(job, start)
   }
   return {
     name: VOLUMES_TASK,
@@ -188,8 +194,6 @@ export const createVolumeTask = (): Task => {
     everyMs: 5_000,
     atStart: true,
     heldWhenSuperseded: true,
-    isDue: ({ state }, { spec, uid }) =>
-      volumeSettingsOf(spec) !== null || (volumeStatesOf(state).get(uid)?.repository ?? null) !== null,
     perCluster,
   }
 }

@@ -1,8 +1,10 @@
 import { type ClusterSpec, createMessage, type Finding, type ResolvedConfig } from '@drover/protocol'
-import { formatDuration, formatNameList, pluralize } from '@drover/protocol/summary'
+import { formatNameList, pluralize } from '@drover/protocol/summary'
 import { BACKUP_NOUNS, countExpiringBackups, formatDay } from '../../backups/expiring-backups.ts'
 import { GRACE_DAYS, GRACE_MS } from '../../core/backups/grace-period.ts'
 import { BACKUP_KINDS, mayDisplaceBackups } from '../../core/volumes/spec-changes.ts'
+import { volumeLossOfHost } from '../../backups/loss/volume-data.ts'
+import { describeVolumeLosses } from '../../core/loss/describe-loss.ts'
 import { finding } from '../../core/planner/finding.ts'
 import { exclusionOf, whyNotCovered } from '../../core/volumes/policy.ts'
 import type { Context } from '../../fleet/context.ts'
@@ -33,21 +35,14 @@ export const noteBackupAges = (
 ): readonly Finding[] => {
   if (cluster === undefined || !hasRepository(state, cluster)) return []
   const isKnown = !isRecoveringVolumes(state, cluster, now())
-  const all = volumeStatusesOf(state, cluster, now()).filter((one) => one.state !== 'deleted')
   return leaving.flatMap((id) => {
-    const ages = all
-      .filter(({ host, claim, backups }) => (claim === undefined ? backups[0]?.host : host?.id) === id)
-      .map(
-        ({ name, backups: [newest] }) =>
-          `${name} (${newest === undefined ? 'none' : `${formatDuration(now() - newest.at)} old`})`,
-      )
-    const more = ages.length > MAX_LISTED ? ` and ${String(ages.length - MAX_LISTED)} more` : ''
+    const volumes = volumeLossOfHost({ state, now: now() }, cluster, id)
     const args = {
       cluster: cluster.name,
       host: hostNameOf(state, id),
-      ages: isKnown ? ages.slice(0, MAX_LISTED).join(', ') + more : 'they are still being fetched',
+      ages: isKnown ? describeVolumeLosses(volumes, now(), MAX_LISTED) : 'they are still being fetched',
     }
-    return isKnown && ages.length === 0
+    return isKnown && volumes.length === 0
       ? []
       : [finding('note', createMessage('finding.volume-backup-ages', args), [id])]
   })

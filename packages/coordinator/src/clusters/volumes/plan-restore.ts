@@ -6,6 +6,7 @@ import { podCommandOf } from '../../backups/volumes/back-up-claim.ts'
 import { archOf } from '../../backups/volumes/run-step.ts'
 import { approvedFoldersOf, claimRuleOf, parentFolderOf, storageFolderOf } from '../../core/volumes/policy.ts'
 import { liveDatabaseOf } from '../../core/volumes/databases.ts'
+import { defaultBackupOf } from '../../core/volumes/shrinking.ts'
 import { finding } from '../../core/planner/finding.ts'
 import type { Context } from '../../fleet/context.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
@@ -33,11 +34,15 @@ const chooseBackups = async (restore: Restore): Promise<readonly VolumeToRestore
   const { context, cluster, claims, lost, backup: id = '' } = restore
   if ((restore.as ?? restore.backup) !== undefined && claims?.length !== 1)
     throw new DroverError('request.invalid', 'a new name or a backup can be given for one claim only')
-  const chosen = (await selectVolumes(context, cluster, restore))
+  const selected = await selectVolumes(context, cluster, restore)
+  const { incomplete } = volumesOf(context.state, cluster)
+  const chosen = selected
     .filter(({ state }) => lost === undefined || state === 'lost')
     .flatMap((status) => {
-      const lastFull = id === '' ? status.backups.find((one) => one === status.lastFull) : undefined
-      const backup = lastFull ?? status.backups.find(({ snapshot }) => snapshot.startsWith(id))
+      const backup =
+        id === ''
+          ? defaultBackupOf(status.history, incomplete)
+          : status.backups.find(({ snapshot }) => snapshot.startsWith(id))
       if (backup === undefined && claims !== undefined)
         throw notFoundError(`${status.name} has no backup ${id}`.trim(), cluster)
       return backup === undefined ? [] : [{ ...status, backup }]

@@ -9,15 +9,15 @@ const daysLeft = (days: number, more = {}) => {
 }
 
 it.each([
-  ['six days after the spec was applied', 6, {}, 1],
-  ['seven days after the spec was applied', 7, {}, 0],
-  ['a month after a cancelled run', 30, { appliedAt: null }, 7],
-  ['two days after a run that took a month', 32, { appliedAt: 30 * DAY_MS }, 5],
-  ['a month after backups were turned off', 30, { isOff: true }, 7],
-  ['after a restart with a clock that is a year ahead', 365, { epoch: 2 }, 6],
-  ['after a restart with a clock that is a year behind', -365, { epoch: 2 }, 7],
-])('the days that are left %s', (_when, days, more, left) => {
-  expect(daysLeft(days, more)).toBe(left)
+  ['six days after the spec was applied', daysLeft(6), 1],
+  ['seven days after the spec was applied', daysLeft(7), 0],
+  ['a month after a cancelled run', daysLeft(30, { appliedAt: null }), 7],
+  ['two days after a run that took a month', daysLeft(32, { appliedAt: 30 * DAY_MS }), 5],
+  ['a month after backups were turned off', daysLeft(30, { isOff: true }), 7],
+  ['after a restart with a clock that is a year ahead', daysLeft(365, { epoch: 2 }), 6],
+  ['after a restart with a clock that is a year behind', daysLeft(-365, { epoch: 2 }), 7],
+])('the days that are left %s', (_when, days, expected) => {
+  expect(days).toBe(expected)
 })
 
 it('the highest counts of the specs since the last applied one count, until a spec is applied', () => {

@@ -7,6 +7,8 @@ type OutageContext = Pick<Outage, 'error' | 'omitted'> & {
   readonly cluster: string
   /** Its Drover agent is connected, so the host isn't off, and only its k3s has to come back. */
   readonly isOnline: boolean
+  /** Its volumes with the ages of their backups, or '' if it has none. */
+  readonly volumes: string
 }
 
 const MAX_NAMES = 5
@@ -28,15 +30,17 @@ const describeExtent = ({ host, confirmed }: Loss, stopped: string | null): stri
 /** Says which workloads have stopped because of a host, and what becomes of them. */
 export const describeDamage = (
   loss: Loss,
-  { cluster, error, omitted, isOnline }: OutageContext,
+  { cluster, error, omitted, isOnline, volumes }: OutageContext,
 ): string[] => {
   const { host, workloads } = loss
-  if (error !== null) return [`Drover can't tell which workloads are affected: ${error}.`]
+  const data = isOnline || volumes === '' ? [] : [`Data that exists only on ${host}: ${volumes}.`]
+  if (error !== null) return [`Drover can't tell which workloads are affected: ${error}.`, ...data]
   const stopped = describeStopped(workloads, omitted > 0)
   const remedies = isOnline ? {} : remediesOf(host, cluster)
   return [
     ...(stopped === null && omitted > 0 ? [] : [describeExtent(loss, stopped)]),
     ...describeOutcomes(workloads, { host, maxNames: MAX_NAMES, remedies }),
+    ...data,
     ...(omitted === 0 ? [] : [`To list more workloads, run \`drover what-if ${host}\`.`]),
   ]
 }

@@ -1,8 +1,10 @@
-import { formatDuration, type HostWhatIf, type WhatIf } from '@drover/protocol/summary'
+import type { HostWhatIf, WhatIf } from '@drover/protocol/summary'
+import type { Loss } from '../loss/cost-of-loss.ts'
+import { describeObjectLoss, describeObstacles, describeVolumeLoss } from '../loss/describe-loss.ts'
 import { formatFirst } from '../planner/cluster-state/names.ts'
 import { describeOutcomes, describeStopped } from './describe-workloads.ts'
 
-type Effects = Omit<HostWhatIf, 'lines'>
+type Effects = Omit<HostWhatIf, 'lines' | 'loss'> & { readonly loss: Loss }
 type Options = Pick<WhatIf, 'error' | 'omitted'> & { readonly now: number; readonly maxNames: number }
 
 const COORDINATOR_TEXTS = {
@@ -11,38 +13,46 @@ const COORDINATOR_TEXTS = {
   'fails-over': 'The coordinator runs there, and a standby would take over.',
 } as const
 
-const describeVolume = (
-  { name, kind, backupAt, backupOnlyHere }: HostWhatIf['volumes'][number],
-  now: number,
-): string => {
-  if (kind === 'longhorn') return `${name} (Longhorn's last replica)`
-  if (backupAt === null) return `${name} (no backup)`
-  return `${name} (backed up ${formatDuration(now - backupAt)} ago${backupOnlyHere ? ', with no current copy elsewhere' : ''})`
-}
-
-const describeData = ({ volumes }: Effects, { now, maxNames }: Options): string => {
-  const names = volumes.map((volume) => describeVolume(volume, now))
-  return `Data that exists only there: ${formatFirst(names, maxNames)}.`
-}
-
 /** An empty list proves nothing if the report was cut short. */
-const describeApplications = (effects: Effects, options: Options): readonly string[] => {
-  const { host, workloads, volumes } = effects
-  const { error, omitted, maxNames } = options
+const describeWorkloads = (
+  { host, workloads }: Effects,
+  { error, omitted, maxNames }: Options,
+): readonly string[] => {
   if (error !== null) return [`Its workloads and volumes can't be checked: ${error}.`]
   const stopped = describeStopped(workloads, omitted > 0)
-  const ifComplete = (text: string): readonly string[] => (omitted === 0 ? [text] : [])
+  const none = omitted === 0 ? ['No workload would lose all its ready pods.'] : []
   return [
-    ...(stopped === null
-      ? ifComplete('No workload would lose all its ready pods.')
-      : [`No ready pod would be left for ${stopped}.`]),
+    ...(stopped === null ? none : [`No ready pod would be left for ${stopped}.`]),
     ...describeOutcomes(workloads, { host, maxNames }),
-    ...(volumes.length === 0 ? ifComplete('No volume exists only there.') : [describeData(effects, options)]),
   ]
 }
+
+const describeVolumes = (
+  { volumes, loss }: Effects,
+  { error, omitted, now, maxNames }: Options,
+): readonly string[] => {
+  if (loss.volumes.length === 0)
+    return error === null && omitted === 0 ? ['No volume exists only there.'] : []
+  const replicas = new Set(volumes.filter(({ kind }) => kind === 'longhorn').map(({ name }) => name))
+  const names = loss.volumes.map((volume) =>
+    replicas.has(volume.name) ? `${volume.name} (Longhorn's last replica)` : describeVolumeLoss(volume, now),
+  )
+  return [`Data that exists only there: ${formatFirst(names, maxNames)}.`]
+}
+
+const describeObjects = ({ loss: { objects } }: Effects, { now }: Options): readonly string[] =>
+  objects.loses === 'nothing'
+    ? []
+    : [
+        [`The cluster's objects: ${describeObjectLoss(objects, now)}.`, ...describeObstacles(objects)].join(
+          ' ',
+        ),
+      ]
 
 /** Says what a host's loss would do to the coordinator, the workloads and their data. */
 export const describeWhatIf = (effects: Effects, options: Options): string[] => [
   ...(effects.coordinator === null ? [] : [COORDINATOR_TEXTS[effects.coordinator]]),
-  ...describeApplications(effects, options),
+  ...describeWorkloads(effects, options),
+  ...describeVolumes(effects, options),
+  ...describeObjects(effects, options),
 ]

@@ -42,8 +42,13 @@ type Report = InspectionReport<'host-loss'>
 export const workloadsOn = (workloads: Report['workloads'], node: string): LostWorkload[] =>
   workloads.filter((one) => one.node === node).map(({ node: _node, ...workload }) => workload)
 
-/** A host whose pods may be gone. `node` is the name of its Node. */
-export type Suspect = { readonly host: string; readonly node: string; readonly isOnline: boolean }
+/** A host whose pods may be gone. `node` is the name of its Node, and `volumes` describes their backups. */
+export type Suspect = {
+  readonly host: string
+  readonly node: string
+  readonly isOnline: boolean
+  readonly volumes: string
+}
 
 /** Converts a server's report, or its failure. The hosts are in the order of their most serious workloads. */
 export const outageFrom = (
@@ -57,9 +62,9 @@ export const outageFrom = (
   const order = [...listed, ...suspects].map(({ node }) => node)
   const hosts = suspects
     .toSorted((a, b) => order.indexOf(a.node) - order.indexOf(b.node))
-    .map(({ host, node, isOnline }) => {
+    .map(({ host, node, isOnline, volumes }) => {
       const loss = { host, confirmed: notReady.includes(node), workloads: workloadsOn(listed, node) }
-      return { ...loss, lines: describeDamage(loss, { cluster, error, omitted, isOnline }) }
+      return { ...loss, lines: describeDamage(loss, { cluster, error, omitted, isOnline, volumes }) }
     })
   return { error, hosts, omitted }
 }

@@ -107,3 +107,20 @@ export const copyActionOf = (input: CopiesInput, copy: CopyState): CopyAction | 
   if (!hasReturnedAll(input.repository, copy)) return 'leave'
   return isRemovalDue(input, copy) && mayDeleteCopy([[ownStandingOf(input)]]) ? 'remove' : null
 }
+
+/**
+ * Returns the backups that a copy will have once the update that begins now has ended. Until damage is
+ * repaired, it isn't known which backups are complete, so the copy gains none.
+ */
+export const heldAfterUpdate = <B extends { readonly snapshot: string }>(
+  { needsRepair, incomplete }: RepositoryState,
+  backups: readonly B[],
+  held: ReadonlySet<B>,
+): ReadonlySet<B> =>
+  new Set(backups.filter((backup) => held.has(backup) || (!needsRepair && !incomplete.has(backup.snapshot))))
+
+/** A copy that was updated before the damage was found may lack the same data as the coordinator. */
+export const heldAfterRepair = <B extends { readonly snapshot: string }>(
+  { incomplete }: RepositoryState,
+  held: ReadonlySet<B>,
+): ReadonlySet<B> => new Set([...held].filter(({ snapshot }) => !incomplete.has(snapshot)))

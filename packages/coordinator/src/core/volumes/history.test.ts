@@ -51,7 +51,7 @@ it.each([
 /** Adds a backup every six hours, each with `share` of the data before, and applies `keep: 1` after each. */
 const shrink = (start: readonly BackupRecord[], share: number, count: number) =>
   Array.from({ length: count }).reduce<readonly BackupRecord[]>((history) => {
-    const [{ at, bytes, counter }] = history
+    const { at, bytes, counter } = history[0]
     const all = append(history, record(String(counter), { at: at + DAY_MS / 4, bytes: bytes * share }))
     const expired = expiredAt(all, all[0].at).split(' ')
     return all.filter(({ snapshot }) => !expired.includes(snapshot))

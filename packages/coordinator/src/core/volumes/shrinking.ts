@@ -24,7 +24,8 @@ const dayOf = ({ elapsedMs = 0 }: BackupRecord): number => Math.floor(elapsedMs 
 
 /** Returns the references after another full backup. They are in the order of their age, and of their size. */
 const referencesAfter = <B extends BackupRecord>(references: readonly B[], backup: B): readonly B[] => {
-  if (backup.isAccepted === true || references.some((one) => isFarSmaller(backup, one))) return [backup]
+  // Before 0.24.0, an accepted backup had no mark of its own.
+  if (backup.isAccepted === true || isFarSmaller(backup, references.at(-1) ?? backup)) return [backup]
   const larger = references.filter(
     (one) =>
       isComparable(backup, one) && one.bytes > backup.bytes && dayOf(backup) - dayOf(one) <= REFERENCE_DAYS,
@@ -92,3 +93,12 @@ export const withSizeAccepted = <B extends BackupRecord>(history: readonly B[]):
   if (newest === undefined || lastFull === undefined || newest === lastFull) return null
   return { ...newest, lineage: lineageOf(lastFull), isAccepted: true }
 }
+
+/** Returns the backup that a restore takes unless another is named. */
+export const defaultBackupOf = <B extends BackupRecord>(
+  history: readonly B[],
+  incomplete: ReadonlySet<string>,
+): B | undefined =>
+  [backupBeforeLoss(history, incomplete), ...history].find(
+    (one) => one !== undefined && !incomplete.has(one.snapshot),
+  )

@@ -42,7 +42,7 @@ it('the API and the metrics show where each backup is, and what a host or the si
   expect(await summary('?cluster=home')).toEqual([
     'Newest backup: 0 s old, on the coordinator.',
     'Location behind: node-2 has 1 backup, the newest 10 min old.',
-    'If one host is lost: Losing node-1, which also runs the coordinator, would lose the last 10 min.',
+    "If one host is lost: Losing node-1, which also runs the coordinator, would lose the last 10 min. This leaves out volumes that Drover doesn't know, because the claims can't be read.",
     expect.stringMatching(/^If the site is lost: .* everything\. .*`drover backup target add /),
     'Last proved restore: 10 min ago, read from coordinator, with 250 objects.',
   ])

@@ -16,8 +16,9 @@ import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { FOREIGN_HOST, withoutForeignHost } from '../foreign-hosts.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
-import { createExposureReader, type ExposureSource } from './exposure.ts'
-import { summarizeBackupStatus } from './summary.ts'
+import type { LossSource } from '../../backups/loss/loss-input.ts'
+import { createExposureReader } from './exposure.ts'
+import { type BackupFacts, summarizeBackupStatus } from './summary.ts'
 import { type HostCopyState, hostCopyStateOf } from '../../backups/host-copies/host-copy-state.ts'
 import { drillStateOf } from '../../backups/drills/drill-state.ts'
 
@@ -39,13 +40,11 @@ type BackupSeriesOwner = {
   readonly row?: ClusterRow
 }
 
-type Source = ExposureSource & {
+type Source = LossSource & {
   readonly isScoped: boolean
   readonly nameOf: (host: HostId) => string | null
   readonly exposureOf: ReturnType<typeof createExposureReader>
 }
-
-export type BackupFacts = Omit<BackupStatus, 'summary'>
 
 const HIDDEN_ERROR = 'a token for all clusters shows why'
 
@@ -131,7 +130,7 @@ const subjectOf = (row: ClusterRow): BackupSeriesOwner => ({
   row,
 })
 
-const subjectsOf = ({ state, index }: ExposureSource): readonly BackupSeriesOwner[] => {
+const subjectsOf = ({ state, index }: LossSource): readonly BackupSeriesOwner[] => {
   const existing = [...state.clusters.values()]
     .toSorted((a, b) => compareNames(a.name, b.name))
     .map(subjectOf)
@@ -150,7 +149,8 @@ const sourceOf = (state: FleetState, options: BackupStatusOptions): Source => {
   const members = state.clusters.get(scope ?? '')?.resolved.roles ?? {}
   const nameOf = (host: HostId): string | null =>
     scope === null || Object.hasOwn(members, host) ? hostNameOf(state, host) : null
-  const base = { state, recipients, now, index: indexBackups(state, now, options.isDeleted) }
+  const { localHosts } = hostCopyStateOf(state)
+  const base = { state, recipients, now, localHosts, index: indexBackups(state, now, options.isDeleted) }
   return { ...base, nameOf, isScoped: scope !== null, exposureOf: createExposureReader(base, nameOf) }
 }
 

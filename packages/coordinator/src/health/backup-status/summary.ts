@@ -1,8 +1,11 @@
 import type { Time } from '@drover/protocol'
-import type { BackupStatus, DataLoss, HostLoss, ListedBackup, LocationStatus } from '@drover/protocol/backups'
+import type { BackupStatus, ListedBackup, LocationStatus } from '@drover/protocol/backups'
 import { ensureFullStop, formatDuration, formatList, pluralize } from '@drover/protocol/summary'
+import type { Loss } from '../../core/loss/cost-of-loss.ts'
+import { describeLoss } from '../../core/loss/describe-loss.ts'
+import type { Exposure } from './exposure.ts'
 
-type StatusWithoutSummary = Omit<BackupStatus, 'summary'>
+export type BackupFacts = Omit<BackupStatus, 'summary' | 'exposure'> & { readonly exposure: Exposure | null }
 type Line = readonly [label: string, text: string]
 
 const ADD_TARGET =
@@ -13,7 +16,7 @@ const placeName = ({ kind, name }: ListedBackup['locations'][number]): string =>
   return kind === 'host' ? name : `target ${name}`
 }
 
-const describeNewest = ({ cluster, backups, newest }: StatusWithoutSummary, now: Time): string => {
+const describeNewest = ({ cluster, backups, newest }: BackupFacts, now: Time): string => {
   const backup = backups.find(({ name }) => name === newest)
   if (backup !== undefined)
     return `${formatDuration(now - backup.at)} old, on ${formatList(backup.locations.map(placeName))}.`
@@ -30,24 +33,25 @@ const describeLocation = (location: LocationStatus, now: Time): readonly Line[] 
   return state === 'behind' ? [['Location behind', `${placeName(location)} ${held}.`]] : []
 }
 
-const describeLoss = (what: string, { restoresTo, byHand, lacksKey }: DataLoss, now: Time): string =>
-  [
-    `Losing ${what} would lose ${restoresTo === null ? 'everything' : `the last ${formatDuration(now - restoresTo)}`}.`,
-    byHand && "No usable backup of the coordinator would survive, so you'd restore by hand.",
-    lacksKey && 'No recovery key opens the newest copy that survives: `drover backup key create`',
-  ]
-    .filter(Boolean)
-    .join(' ')
-
-const describeHostLoss = (loss: HostLoss, { cluster }: StatusWithoutSummary, now: Time): string => {
-  const { loses, host, isCoordinator } = loss
-  if (loses === 'nothing') return 'Nothing would be lost, because enough servers keep running.'
+const describeWorstHost = (loss: Exposure['host'], { cluster }: BackupFacts, now: Time): string => {
+  const { loses, host, isCoordinator, uncounted } = loss
+  if (loses === 'nothing')
+    return `${uncounted.length === 0 ? 'Nothing' : 'No object'} would be lost, because enough servers keep running.`
   if (host === null) return describeLoss(isCoordinator ? "the coordinator's machine" : 'a host', loss, now)
   const isShared = isCoordinator && cluster !== null
   return describeLoss(isShared ? `${host}, which also runs the coordinator,` : host, loss, now)
 }
 
-const describeSiteLoss = (loss: DataLoss, { locations }: StatusWithoutSummary, now: Time): string => {
+const describeHostLoss = ({ host, site }: Exposure, status: BackupFacts, now: Time): string =>
+  [
+    describeWorstHost(host, status, now),
+    ...(host.uncounted.length === 0 ? [] : [`This leaves out ${formatList(host.uncounted)}.`]),
+    ...(site.volumes.length > host.volumes.length
+      ? [`For each host: \`drover what-if ${status.cluster ?? ''}\``]
+      : []),
+  ].join(' ')
+
+const describeSiteLoss = (loss: Loss, { locations }: BackupFacts, now: Time): string => {
   const text = describeLoss('the site', loss, now)
   return locations.some(({ kind }) => kind !== 'coordinator' && kind !== 'host')
     ? text
@@ -56,10 +60,7 @@ const describeSiteLoss = (loss: DataLoss, { locations }: StatusWithoutSummary, n
 
 const DRILL_OUTCOMES = { passed: 'Passed', failed: 'Failed', skipped: 'Skipped' }
 
-const describeDrills = (
-  { cluster, lastDrill, lastProved }: StatusWithoutSummary,
-  now: Time,
-): readonly Line[] => {
+const describeDrills = ({ cluster, lastDrill, lastProved }: BackupFacts, now: Time): readonly Line[] => {
   if (cluster === null) return []
   const proved: Line = [
     'Last proved restore',
@@ -73,19 +74,19 @@ const describeDrills = (
   return [proved, ['Last drill', ensureFullStop(text)]]
 }
 
-const linesOf = (status: StatusWithoutSummary, now: Time): readonly Line[] => {
+const linesOf = (status: BackupFacts, now: Time): readonly Line[] => {
   const { exposure, locations } = status
   const newest: Line = ['Newest backup', describeNewest(status, now)]
   if (exposure === null) return [newest]
   return [
     newest,
     ...locations.flatMap((location) => describeLocation(location, now)),
-    ['If one host is lost', describeHostLoss(exposure.host, status, now)],
+    ['If one host is lost', describeHostLoss(exposure, status, now)],
     ['If the site is lost', describeSiteLoss(exposure.site, status, now)],
     ...describeDrills(status, now),
   ]
 }
 
 /** Puts a backup status into words, for the CLI and the web page. */
-export const summarizeBackupStatus = (status: StatusWithoutSummary, now: Time): BackupStatus['summary'] =>
+export const summarizeBackupStatus = (status: BackupFacts, now: Time): BackupStatus['summary'] =>
   linesOf(status, now).map(([label, text]) => ({ label, text }))

@@ -1,7 +1,9 @@
 import { createMessage, type Finding, type Message, type Time } from '@drover/protocol'
-import { formatDuration, formatNameList, pluralize } from '@drover/protocol/summary'
+import { formatDuration, formatNameList } from '@drover/protocol/summary'
 import { dumpEntriesFor, liveDatabaseOf } from '../../core/volumes/databases.ts'
 import { claimRuleOf, exclusionOf, volumeSettingsOf } from '../../core/volumes/policy.ts'
+import { readVolumeData } from '../../backups/loss/volume-data.ts'
+import { OTHER_STORAGE } from '../../core/loss/cost-of-loss.ts'
 import { finding } from '../../core/planner/finding.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { memberHostsOf, openRequests } from '../../fleet/state/queries.ts'
@@ -34,19 +36,14 @@ const namesOf = (volumes: readonly VolumeStatus[]): string =>
     MAX_NAMED_CLAIMS,
   )
 
-/**
- * Reports the volumes of a cluster that has no volume backups configured. It counts the volume folders that
- * hosts report, so that the cluster needn't be asked for its claims.
- */
-const findUnprotected = (state: FleetState, { spec, resolved }: ClusterRow): readonly Finding[] => {
-  if (spec.volumeBackups !== undefined) return []
-  const count = memberHostsOf(state, resolved.roles).reduce(
-    (sum, { inventory }) => sum + (inventory.sections.state?.traits?.volumes?.count ?? 0),
-    0,
-  )
-  return count === 0
-    ? []
-    : [finding('note', createMessage('finding.volumes-unprotected', { claims: pluralize(count, 'claim') }))]
+/** Names the volumes of a cluster whose spec doesn't say whether they are backed up. */
+const findUnprotected = (state: FleetState, cluster: ClusterRow, now: Time): readonly Finding[] => {
+  if (cluster.spec.volumeBackups !== undefined) return []
+  const names = readVolumeData({ state, now }, cluster, (host) => host)
+    .volumes.filter(({ machine }) => machine !== null && machine !== OTHER_STORAGE)
+    .map(({ name }) => name)
+  const args = { claims: formatNameList(names, MAX_NAMED_CLAIMS) }
+  return names.length === 0 ? [] : [finding('note', createMessage('finding.volumes-unprotected', args))]
 }
 
 const findFailures = ({ cluster, volumes, all, now }: Input): readonly Finding[] => {
@@ -71,6 +68,8 @@ const findFailures = ({ cluster, volumes, all, now }: Input): readonly Finding[]
 const findUnreadable = ({ state, cluster, volumes: { claims, read }, now }: Input): readonly Finding[] => {
   const reason = read?.error ?? null
   if (claims !== null || reason === null || volumeSettingsOf(cluster.spec) === null) return []
+  // A new cluster has no API until its first run has started one.
+  if (state.runs.get(cluster.name)?.endedAt === null) return []
   const since = Math.max(
     ...memberHostsOf(state, cluster.resolved.roles).map(({ id }) => state.live.get(id)?.onlineAt ?? 0),
   )
@@ -166,7 +165,7 @@ export const findVolumeProblems = (state: FleetState, cluster: ClusterRow, now: 
   const volumes = volumeStatesOf(state).get(cluster.uid)
   const input = volumes && { state, cluster, volumes, now, all: volumeStatusesOf(state, cluster, now) }
   return [
-    ...findUnprotected(state, cluster),
+    ...findUnprotected(state, cluster, now),
     ...(input === undefined ? [] : CHECKS.flatMap((check) => check(input))),
   ]
 }

@@ -1,6 +1,8 @@
 import { isDeepStrictEqual } from 'node:util'
 import type { HostOverview, Overview } from '@drover/protocol'
 import { isReadingDue, mayHaveLostPods, outageFrom } from '../../core/health/outage.ts'
+import { volumeLossOfHost } from '../../backups/loss/volume-data.ts'
+import { describeVolumeLosses } from '../../core/loss/describe-loss.ts'
 import type { Context } from '../../fleet/context.ts'
 import { nodeNameOfHost } from '../../fleet/state/host-name.ts'
 import { memberHostsOf } from '../../fleet/state/queries.ts'
@@ -12,6 +14,7 @@ import { outageReadingsOf } from './outage-readings.ts'
 
 /** Limits the clusters that are asked in one round. The others follow in the next. */
 const MAX_CONCURRENT = 100
+const MAX_VOLUME_NAMES = 5
 
 /** Returns the hosts whose pods may be gone, by cluster. */
 const findSuspects = (
@@ -41,12 +44,17 @@ const readOutage = async (
   const { state } = context
   const cluster = state.clusters.get(name)
   if (cluster === undefined) return
+  const now = context.now()
   const online = new Map(suspects.map((host) => [host.name, host.silentSince === null]))
   const hosts = memberHostsOf(state, cluster.resolved.roles).flatMap((host) => {
     const isOnline = online.get(host.name)
-    return isOnline === undefined
-      ? []
-      : { host: host.name, node: nodeNameOfHost(cluster.resolved, host), isOnline }
+    if (isOnline === undefined) return []
+    const volumes = describeVolumeLosses(
+      volumeLossOfHost({ state, now }, cluster, host.id),
+      now,
+      MAX_VOLUME_NAMES,
+    )
+    return { host: host.name, node: nodeNameOfHost(cluster.resolved, host), isOnline, volumes }
   })
   const nodes = hosts.map(({ node }) => node)
   const outage = outageFrom(name, hosts, await inspectHostLoss(context, cluster, { nodes, together: true }))

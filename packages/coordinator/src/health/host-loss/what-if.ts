@@ -1,26 +1,26 @@
-import { type ClusterResponse, DroverError } from '@drover/protocol'
+import { type ClusterResponse, DroverError, type HostId } from '@drover/protocol'
 import type { InspectionReport } from '@drover/protocol/inspections'
 import { describeControlPlaneImpact, type HostWhatIf, type WhatIf } from '@drover/protocol/summary'
 import { findLocalHosts } from '../../backups/host-copies/update-placement.ts'
 import { readClaims } from '../../backups/volumes/read-claims.ts'
 import { describeWhatIf } from '../../core/health/describe-what-if.ts'
 import { workloadsOn } from '../../core/health/outage.ts'
-import { isCopyCurrent } from '../../core/volumes/copies.ts'
+import { costOfLoss, type Loss, type LossInput, OTHER_STORAGE } from '../../core/loss/cost-of-loss.ts'
 import type { Context } from '../../fleet/context.ts'
 import { hostByName } from '../../fleet/state/queries.ts'
-import { copyLocationsOf } from '../../backups/volumes/volume-copies.ts'
-import { isSaved, volumeStatusesOf } from '../../backups/volumes/volume-status.ts'
+import { indexBackups } from '../../backups/backup-index.ts'
+import { createLossInputReader, type LossSource, machineOf } from '../../backups/loss/loss-input.ts'
+import { readRecipients } from '../../store/backups/recovery-keys.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { readMachineIdHash } from '../../system/machine-id.ts'
 import { cachedClusterView } from '../status/cached-clusters.ts'
 import { pendingPlansOf } from '../../fleet/state/pending-plans.ts'
 import { inspectHostLoss } from './inspect-host-loss.ts'
-import { volumeStatesOf } from '../../backups/volumes/volume-state.ts'
 import { knownCoordinatorsOf } from '../../fleet/leadership/coordinators.ts'
 
 type Member = ClusterResponse['members'][number]
 
-const CLAIMS_MAX_AGE_MS = 60_000
+const CLAIMS_MAX_AGE_MS = 15_000
 /** The maximum number of names per line when all hosts are shown. */
 const MAX_NAMES = 10
 
@@ -29,30 +29,35 @@ const countOmitted = (report: InspectionReport<'host-loss'> | null): number =>
 
 const nodeOf = ({ host, nodeName = host }: Member): string => nodeName
 
-/** Returns when each claim was last backed up. The backup of an earlier claim with its name doesn't count. */
-const readBackupTimes = async (
-  context: Context,
-  cluster: ClusterRow,
-): Promise<ReadonlyMap<string, number>> => {
-  if ((volumeStatesOf(context.state).get(cluster.uid)?.backups?.size ?? 0) === 0) return new Map()
-  await readClaims(context, cluster, context.now() - CLAIMS_MAX_AGE_MS)
-  return new Map(
-    volumeStatusesOf(context.state, cluster, context.now()).flatMap(({ name, claim, backups }) =>
-      backups[0] !== undefined && (claim === undefined || isSaved({ claim, backups }))
-        ? [[name, backups[0].at]]
-        : [],
-    ),
-  )
+type ReportedVolume = InspectionReport<'host-loss'>['volumes'][number]
+
+/** A server also knows data that no claim places on a host: Longhorn's last replicas, and retained volumes. */
+const withReportedVolumes = (
+  input: LossInput,
+  reported: readonly ReportedVolume[],
+  machine: string,
+): LossInput => {
+  const placed = new Set(input.volumes.filter((one) => one.machine !== OTHER_STORAGE).map(({ name }) => name))
+  const added = reported
+    .filter(({ name }) => !placed.has(name))
+    .map(({ name }) => ({ name, machine, history: [], claimUid: null }))
+  return { ...input, volumes: [...input.volumes, ...added] }
 }
 
-const hasCopyBeyond = ({ state }: Context, cluster: ClusterRow, local: ReadonlySet<string>): boolean => {
-  const volumes = volumeStatesOf(state).get(cluster.uid)
-  return (
-    volumes !== undefined &&
-    copyLocationsOf(state, cluster).some(
-      ({ host, copy }) => !local.has(host ?? '') && isCopyCurrent(volumes, copy),
-    )
-  )
+const volumeViewsOf = (reported: readonly ReportedVolume[], { volumes }: Loss): HostWhatIf['volumes'] =>
+  reported
+    .map(({ name, kind }) => {
+      const { backupAt = null, restoresTo = null } = volumes.find((one) => one.name === name) ?? {}
+      return { name, kind, backupAt, backupOnlyHere: backupAt !== restoresTo }
+    })
+    .toSorted((a, b) => (a.backupAt ?? 0) - (b.backupAt ?? 0))
+
+const readLossSource = async (context: Context): Promise<LossSource> => {
+  const { state, db } = context
+  const localHosts = findLocalHosts(context, await readMachineIdHash())
+  const recipients = await readRecipients(db)
+  const now = context.now()
+  return { state, now, localHosts, recipients, index: indexBackups(state, now) }
 }
 
 /**
@@ -71,32 +76,28 @@ export const simulateHostLoss = async (
   if (only !== undefined && members.length === 0)
     throw new DroverError('resource.unknown', `${cluster.name} has no host called ${only}`)
   const nodes = only === undefined ? null : members.map(nodeOf)
-  const [{ report, error }, backupTimes] = await Promise.all([
+  const [{ report, error }] = await Promise.all([
     inspectHostLoss(context, cluster, { nodes, together: false }),
-    readBackupTimes(context, cluster),
+    readClaims(context, cluster, context.now() - CLAIMS_MAX_AGE_MS),
   ])
   const { workloads = [], volumes = [] } = report ?? {}
-  const local: ReadonlySet<string> = findLocalHosts(context, await readMachineIdHash())
+  const source = await readLossSource(context)
+  const input = createLossInputReader(source)(cluster)
   const hasStandby = [...knownCoordinatorsOf(state).values()].some((one) => one.state === 'standby')
   const coordinator = hasStandby ? 'fails-over' : 'stops'
-  const effectsOf = (member: Member): Omit<HostWhatIf, 'lines'> => {
-    const isLocal = local.has(hostByName(state, member.host)?.id ?? '')
-    const isOnlyCopy = isLocal && !hasCopyBeyond(context, cluster, local)
+  const effectsOf = (member: Member): Parameters<typeof describeWhatIf>[0] => {
+    const id = hostByName(state, member.host)?.id ?? ('' as HostId)
+    const machine = machineOf(source, id)
+    const reported = volumes.filter(({ node }) => node === nodeOf(member))
+    const loss = costOfLoss(withReportedVolumes(input, reported, machine), (one) => one === machine)
     return {
       host: member.host,
       role: member.role,
       controlPlane: describeControlPlaneImpact(view, member),
-      coordinator: isLocal ? coordinator : null,
+      coordinator: source.localHosts.has(id) ? coordinator : null,
       workloads: workloadsOn(workloads, nodeOf(member)),
-      volumes: volumes
-        .filter(({ node }) => node === nodeOf(member))
-        .map(({ name, kind }) => ({
-          name,
-          kind,
-          backupAt: backupTimes.get(name) ?? null,
-          backupOnlyHere: isOnlyCopy && backupTimes.has(name),
-        }))
-        .toSorted((a, b) => (a.backupAt ?? 0) - (b.backupAt ?? 0)),
+      volumes: volumeViewsOf(reported, loss),
+      loss,
     }
   }
   const omitted = countOmitted(report)

@@ -1,12 +1,12 @@
 import { BACKUP_LOCATION_KINDS, type DataLoss } from '@drover/protocol/backups'
 import { findCoordinatorBackupProblems } from '../findings/coordinator-backups.ts'
-import type { BackupFacts } from '../backup-status/backup-status.ts'
+import type { BackupFacts } from '../backup-status/summary.ts'
 import { type Gauges, type Measure, ofCoordinator, perOwner, type Sample } from './measure.ts'
 
 const perStatus = (measure: (status: BackupFacts) => readonly Sample[]): Measure =>
   perOwner(({ backups }) => measure(backups))
 
-const secondsAtRisk = ({ loses, restoresTo }: DataLoss): Sample[1] => {
+const secondsAtRisk = ({ loses, restoresTo }: Pick<DataLoss, 'loses' | 'restoresTo'>): Sample[1] => {
   if (restoresTo !== null) return (now) => Math.max(0, now - restoresTo) / 1000
   return loses === 'nothing' ? 0 : Infinity
 }
@@ -29,7 +29,7 @@ export const BACKUP_GAUGES: Gauges = {
     perStatus(newestByKind),
   ],
   drover_data_at_risk_seconds: [
-    'The changes that the worst loss of one host, or the loss of the site, would cost now; +Inf: everything.',
+    'The changes that the worst loss of one host, or the loss of the site, would cost now, in objects or any volume; +Inf: all objects, or all of a volume.',
     perStatus(({ exposure }) =>
       Object.entries(exposure ?? {}).map(([loss, cost]) => [{ loss }, secondsAtRisk(cost)]),
     ),

@@ -1,6 +1,6 @@
 import type { ClusterOverview, HostOverview, NotificationChannelResponse, Overview } from '@drover/protocol'
 import type { Context } from '../../fleet/context.ts'
-import type { BackupFacts } from '../backup-status/backup-status.ts'
+import type { BackupFacts } from '../backup-status/summary.ts'
 import type { ClusterHealth } from '../cluster-health.ts'
 
 export type Labels = Readonly<Record<string, string>>

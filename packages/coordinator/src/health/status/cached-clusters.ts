@@ -83,6 +83,12 @@ type ViewOptions = Parameters<typeof clusterView>[2]
 const rowsOf = ({ hosts, live }: FleetState, ids: readonly string[]): readonly unknown[] =>
   ids.flatMap((id) => [hosts.get(id as HostId), live.get(id as HostId)])
 
+/** The number of backups that a grace period holds changes with the backups. */
+const graceSourcesOf = (state: FleetState, { uid }: ClusterRow): readonly unknown[] => {
+  const periods = state.gracePeriods.get(uid)
+  return [periods, periods && volumeStatesOf(state).get(uid)?.backups]
+}
+
 /**
  * Lists every input of a cluster's view. They are never mutated in place, so they can be compared by
  * identity. `steady` stands in for those that change with every report or with time alone.
@@ -106,8 +112,7 @@ const sourcesOf = (
     outageReadingsOf(state).get(cluster.name)?.outage,
     uploadErrorsOf(state).get(cluster.name),
     backupsOfCluster(state, cluster),
-    state.gracePeriods.get(cluster.uid),
-    volumeStatesOf(state).get(cluster.uid)?.backups,
+    ...graceSourcesOf(state, cluster),
     drillStateOf(state).records.get(cluster.uid),
     etcdDefragsOf(state).get(cluster.name),
     patchReleasesOf(state).checkedAt.has(offerKey) && patchReleasesOf(state).offers.get(offerKey),

@@ -123,7 +123,8 @@ const normalizeValue = (
     return normalizeOptions(value, (key) => sourceAt(context, [...path, key]))
   const name = path.map((key) => (typeof key === 'number' ? '*' : String(key))).join('.')
   const read = expandShorthand(name, value)
-  if (read !== value) context.understood.push({ path, typed: value, read })
+  // `true` is the usual way to turn on a feature that also takes settings, so it needs no note.
+  if (read !== value && value !== true) context.understood.push({ path, typed: value, read })
   return normalizeChildren(context, path, [unwrapSchema(schema), read])
 }
 

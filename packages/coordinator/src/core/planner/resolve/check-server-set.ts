@@ -82,8 +82,8 @@ const checkEtcdTiming = (
 }
 
 /**
- * When a cluster first gets a second server, adds a note that kubeconfigs point to one server's address and
- * fail while that server is down.
+ * When a cluster first gets a second server, adds a note that plain kubeconfigs point to one server's address
+ * and fail while that server is down.
  */
 const checkSingleEndpoint = (
   { previous, spec, view }: ResolveInput,
@@ -96,7 +96,11 @@ const checkSingleEndpoint = (
   return [
     finding(
       'note',
-      createMessage('finding.endpoint', { host: view.hosts[seed]?.name ?? seed, endpoint: apiEndpoint }),
+      createMessage('finding.endpoint', {
+        cluster: spec.cluster,
+        host: view.hosts[seed]?.name ?? seed,
+        endpoint: apiEndpoint,
+      }),
       [seed],
     ),
   ]
