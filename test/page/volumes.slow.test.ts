@@ -49,6 +49,7 @@ describe.skipIf(hasNoBrowser())('volumes on the web page', { timeout: 120_000 },
     await page.goto(`${site.url}/c/home/snapshots`)
     await waitForText(page, /Volumes/, 'main')
     expect(await pageTextOf(page, 'main')).toMatch(/shop\/cache.*excluded.*none.*shop\/data.*saved.*2\.5 MB/)
+    await waitForText(page, /Volumes: shop\/cache \(no backup\)/, 'main')
     await tabToAndPress(page, /^Restore…/)
     await waitForText(page, /^This plan restores 1 volume/)
     expect(await pageTextOf(page, 'main')).toContain(

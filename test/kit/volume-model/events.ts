@@ -48,7 +48,7 @@ export const drawSequence = (seed: number, length = 16): VolumeSequence => {
     kind: pick('write', 'write', 'empty', 'recreate', 'recreate', 'request', 'accept'),
     claim: claim(),
   })
-  const counts = (): Counts => ({ keep: pick(1, 2, 3), keepDaily: pick(0, 0, 2) })
+  const counts = (): Counts => ({ keep: pick(1, 1, 2, 2, 3, 12), keepDaily: pick(0, 0, 2) })
   const use = (): VolumeEvent =>
     pick<VolumeEvent>(
       { kind: 'apply', counts: pick(counts(), counts(), counts(), null), isCancelled: pick(false, true) },
