@@ -147,6 +147,7 @@ describe.skipIf(skipOrFail())('cluster lifecycle on two fresh hosts, from enrolm
       'k3s.config two',
       'k3s.start one',
       'k3s.start two',
+      'manifests.set one',
       'schedule.set one',
     ])
     for (const host of [one, two]) {

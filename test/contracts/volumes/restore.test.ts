@@ -101,7 +101,7 @@ it('can be resumed after a takeover, without repeating a step', async () => {
 it('no backup starts during a drain, and the removal of a host names the age of its backups', async () => {
   const removal = await fixture.forecast(SMALL_SPEC.replace(/^agents:.*\n/m, ''))
   const ages = planFindingsOf(removal).find(({ code }) => code === 'finding.volume-backup-ages')
-  expect(ages.args.ages).toMatch(/^shop\/data \(.* old\), shop\/files \(.* old\)$/)
+  expect(ages.args.ages).toMatch(/^shop\/data \(backed up .* ago\), shop\/files \(backed up .* ago\)$/)
   await fixture.approve(await api('POST /api/v1/clusters/home/drain', { hosts: ['node-2'] }))
   const refused = await api('POST /api/v1/clusters/home/volumes/backup', {})
   expect([refused.status, refused.text]).toEqual([409, expect.stringContaining('a run is changing home')])

@@ -21,6 +21,15 @@ it('`drover backup prune` fails with the cause if a target refuses', async () =>
   expect([code, said.err]).toEqual([1, expect.stringContaining('nas: access denied')])
 })
 
+it.each([[[]], [['home', '--dry-run']], [['home', '--keep-last', '1']]])(
+  '`drover backup prune --end-grace-period` needs a cluster and has no preview: %j',
+  async (args) => {
+    const result = await runCliCommand(['backup', 'prune', ...args, '--end-grace-period'])
+    expect(result).toMatchObject({ code: 2, sent: [] })
+    expect(result.said.err).toContain('needs a cluster')
+  },
+)
+
 it('`drover restore` shows the progress of a fetch, then asks again or gives the cause', async () => {
   const running = {
     cluster: 'home',

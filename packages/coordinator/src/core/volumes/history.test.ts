@@ -52,7 +52,10 @@ it.each([
 const shrink = (start: readonly BackupRecord[], share: number, count: number) =>
   Array.from({ length: count }).reduce<readonly BackupRecord[]>((history) => {
     const { at, bytes, counter } = history[0]
-    const all = append(history, record(String(counter), { at: at + DAY_MS / 4, bytes: bytes * share }))
+    const all = append(
+      history,
+      record(String(counter), { at: Number(at) + DAY_MS / 4, bytes: bytes * share }),
+    )
     const expired = expiredAt(all, all[0].at).split(' ')
     return all.filter(({ snapshot }) => !expired.includes(snapshot))
   }, start)

@@ -118,6 +118,15 @@ describe('status and alerts', () => {
     expect([servers.asked, (await api('GET /api/v1/clusters/home')).json['outage']]).toEqual([[], undefined])
   })
 
+  it('name the data on a dead host, as what-if did before', async () => {
+    const line = 'shop/data (no backup), shop/new (no backup).'
+    expect((await drover('what-if node-2')).out).toContain(`Data that exists only there: ${line}`)
+    await cutPower('node-2')
+    setReady('node-2', false)
+    await wait(50)
+    expect(await headlineLines()).toContain(`Data that exists only on node-2: ${line}`)
+  })
+
   it('one alert covers an outage: conditional while the Node looks Ready, then urgent, whatever the list becomes', async () => {
     let alerts: readonly TrackedAlert[] = []
     const track = async (seconds: number) => {

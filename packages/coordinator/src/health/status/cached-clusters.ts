@@ -132,8 +132,7 @@ const sourcesOf = (
   // The backup findings depend on the whole fleet's copies and on time, so the findings themselves are
   // compared.
   const protection = JSON.stringify(checkBackupProtection(state, cluster, now).findings)
-  const volumes =
-    volumeStatesOf(state).has(cluster.uid) && JSON.stringify(findVolumeProblems(state, cluster, now))
+  const volumes = JSON.stringify(findVolumeProblems(state, cluster, now))
   return sources.concat(protection, volumes, rowsOf(state, members))
 }
 

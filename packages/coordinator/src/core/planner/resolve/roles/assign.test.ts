@@ -157,13 +157,13 @@ describe('assignRoles', () => {
     expect(findingsOf(result)).toEqual([])
   })
 
-  it('a multi-server spec without apiEndpoint gets a one-time note that kubeconfigs use one server', () => {
+  it('a multi-server spec without apiEndpoint gets a one-time note that plain kubeconfigs use one server', () => {
     const spec = buildSpec({ servers: { names: ['one', 'two', 'three'] } })
     const hosts = ['one', 'two', 'three'].map((name, index) =>
       buildHost({ name, ip: `10.0.0.${String(11 + index)}` }),
     )
     const noted =
-      "note kubeconfigs point only to one (10.0.0.11): while it's down they don't work, even if the cluster does"
+      "note the quick start's kubeconfig fails over to another server, but a plain one works only while one (10.0.0.11) is up"
     const result = buildPlannerInput({ hosts, spec })
     expect(findingsOf(result)).toContain(noted)
     expect(findingsOf(buildPlannerInput({ hosts, spec, previous: result.input.resolved }))).not.toContain(
