@@ -1,6 +1,7 @@
 import type { BackupStatus } from '@drover/protocol/backups'
 import { expect, it } from 'vitest'
 import { SMALL_SPEC } from '../../kit/coordinator/drive.ts'
+import { disconnectHost } from '../../kit/coordinator/scripted-host.ts'
 import { planFindingsOf } from '../../kit/coordinator/use-backups.ts'
 import { buildClaim, useVolumeSite } from '../../kit/coordinator/volume-site.ts'
 
@@ -19,6 +20,17 @@ it("a volume without a backup is named alike by the backups' status, what-if and
   expect(await output('what-if node-2')).toContain('Data that exists only there: shop/data (no backup).')
   expect(await output('status home')).toContain('no backup has the data of shop/data')
   expect(await site.findings()).toEqual(['note finding.volumes-unprotected'])
+})
+
+it('the claims are read again a minute after the last reading if a host has disconnected', async () => {
+  await apply('')
+  await site.awaitIdle()
+  site.setClaim(buildClaim('new'))
+  fixture.coordinator.clock.advance(61_000)
+  await site.awaitIdle()
+  expect(await output('status home')).not.toContain('shop/new')
+  await disconnectHost(fixture.coordinator, fixture.site.hosts[1])
+  await site.runUntil(async () => (await output('status home')).includes('shop/new'))
 })
 
 it("a backup's age is the same in what-if and in the plan that removes its host", async () => {

@@ -1,4 +1,4 @@
-import { errorMessageOf } from '@drover/protocol'
+import { errorMessageOf, type HostId, type Time } from '@drover/protocol'
 import { countFailure } from '../../core/backups/backoff.ts'
 import { decideVolumeWork, type VolumeWork } from '../../core/volumes/decide-work.ts'
 import { volumeSettingsOf } from '../../core/volumes/policy.ts'
@@ -28,7 +28,8 @@ const READ_INTERVALS_MS = {
   idle: 10 * MINUTE_MS,
   withStops: 2 * MINUTE_MS,
   failing: MINUTE_MS / 4,
-  beforeBackup: MINUTE_MS,
+  afterHostChange: MINUTE_MS,
+  beforeBackup: 2 * MINUTE_MS,
 }
 
 type Work = (() => Promise<unknown>) | null
@@ -53,14 +54,32 @@ const isStartDue = ({ context: { state }, cluster }: VolumeJob): boolean => {
   return (startFailure?.at ?? -Infinity) < read.at
 }
 
-/** Reads the claims periodically and after each run, and starts any workload that a backup has left stopped. */
+/** Returns the time before which a reading of the claims is out of date. */
+const staleTimeOf = (job: VolumeJob): Time => {
+  const { state } = job.context
+  const { name, resolved } = job.cluster
+  const now = job.context.now()
+  // If the clock was set back, these times may be in the future.
+  const ifPast = (at: Time): Time => (at > now ? 0 : at)
+  const hostChangedAt = (Object.keys(resolved.roles) as HostId[]).reduce(
+    (latest, id) => Math.max(latest, ifPast(state.live.get(id)?.onlineAt ?? 0)),
+    0,
+  )
+  return Math.max(
+    now - readPeriodOf(job),
+    ifPast(state.runs.get(name)?.endedAt ?? 0),
+    Math.min(hostChangedAt, now - READ_INTERVALS_MS.afterHostChange),
+  )
+}
+
+/**
+ * Reads the claims periodically, after each run, and when a host has connected or disconnected. It also
+ * starts any workload that a backup has left stopped.
+ */
 const claimWork = (job: VolumeJob): Work => {
   const { context, cluster } = job
   const volumes = volumesOf(context.state, cluster)
-  // If the clock was set back, the run's end time may be in the future.
-  const runEndedAt = context.state.runs.get(cluster.name)?.endedAt ?? 0
-  const since = Math.max(context.now() - readPeriodOf(job), runEndedAt > context.now() ? 0 : runEndedAt)
-  if ((volumes.read?.at ?? -Infinity) < since) return () => readClaims(context, cluster)
+  if ((volumes.read?.at ?? -Infinity) < staleTimeOf(job)) return () => readClaims(context, cluster)
   return isStartDue(job) ? () => startWorkloads(job) : null
 }
 
