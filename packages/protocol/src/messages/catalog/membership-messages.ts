@@ -77,11 +77,11 @@ export const MEMBERSHIP_MESSAGES = {
   },
   'finding.volumes-go': {
     text: 'the data of these volumes is on {host} alone, in {folder}, and is deleted there: {volumes}',
-    fix: 'first copy what you need out of {folder} on {host}; afterwards, their pods need new claims, filled from your copy',
+    fix: 'first back them up, or copy what you need out of {folder} on {host}. A claim without a backup must be created again afterwards, and filled from your copy',
   },
   'finding.volumes-lost': {
     text: 'the data of these volumes was on {host} alone, in {folder}: {volumes}',
-    fix: 'if its disk can still be read, copy {folder} from it; otherwise restore them from a backup. Their pods need new claims',
+    fix: 'if its disk can still be read, copy {folder} from it; otherwise restore them from a backup. A claim without a backup must be created again',
   },
   'finding.spared': {
     text: '{host} is back after Drover automatically replaced it in cluster {cluster}. k3s stays there, though unused, until you approve deleting its volumes in {folder}: {volumes}',
