@@ -73,8 +73,8 @@ export const VOLUME_MESSAGES = {
     fix: 'bring that host or target back, or remove it from Drover if it is permanently lost; drover get hosts shows the hosts',
   },
   'finding.volume-restore-last-full': {
-    text: '{claim} has shrunk, so a backup from before that is restored',
-    fix: 'to restore another one, name it with --backup',
+    text: '{claim} has shrunk, so a backup from before that is restored. --backup chooses another',
+    fix: NO_ACTION,
   },
   'finding.volume-recreated': {
     text: 'the claim {claim} in {cluster} was created again; backup {backup} is the newest of the earlier one',
@@ -113,23 +113,23 @@ export const VOLUME_MESSAGES = {
     condition: { type: 'BackupRecent', reason: 'VolumeBackupFailed' },
   },
   'finding.volume-backup-ages': {
-    text: 'backups of the volumes on {host}: {ages}',
-    fix: 'to get them onto another host after this run: drover volume restore {cluster} --lost',
+    text: 'backups of the volumes on {host}: {ages}. To get them onto another host after this run: drover volume restore {cluster} --lost',
+    fix: NO_ACTION,
   },
   'finding.volume-restore': {
     text: '{claim} gets its data of {age} ago, from backup {backup}',
     fix: NO_ACTION,
   },
   'finding.volume-retained': {
-    text: 'the current data of {claim} stays on {host}',
-    fix: "once you no longer need it, run kubectl patch pv {volume} -p '{patch}'",
+    text: "the current data of {claim} stays on {host}, until you run kubectl patch pv {volume} -p '{patch}'",
+    fix: NO_ACTION,
   },
   'finding.volume-not-restorable': {
     text: "{claim} in {cluster} can't be restored in place: {reason}",
     fix: 'change that, or restore it beside the original with drover volume restore {cluster} {claim} --as restored',
   },
   'finding.volumes-not-in-snapshot': {
-    text: 'a snapshot has no data of volumes, so those that still exist keep their current data',
-    fix: 'to get the others back after this run: drover volume restore {cluster} --lost',
+    text: 'a snapshot has no data of volumes, so those that still exist keep their current data. To get the others back after this run: drover volume restore {cluster} --lost',
+    fix: NO_ACTION,
   },
 } as const satisfies Catalog
