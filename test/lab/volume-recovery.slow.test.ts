@@ -35,9 +35,9 @@ const restic = findRestic()
 const HOME = '/var/lib/drover-coordinator'
 const POLICY = '/etc/drover/policy.json'
 const REPOSITORY = `${HOME}/volumes/home.*`
-const SPEC = `agents: { names: [two] }
-volumeBackups: { keep: 1, claims: [{ namespace: db, mode: stop }] }
-`
+const AGENTS = 'agents: { names: [two] }\n'
+const specWithMode = (mode: string): string =>
+  `${AGENTS}volumeBackups: { keep: 1, claims: [{ namespace: db, mode: ${mode} }] }\n`
 const SUMMARY = "select count(*), md5(string_agg(payload, '' order by n)) from orders"
 /** Enough random data for several of restic's packs. */
 const addRows = (from: number, to: number): string =>
@@ -62,14 +62,18 @@ describe.skipIf(skipOrFail() || skipWithoutWorkloads('volume-recovery') || resti
       ;[image] = await Promise.all([buildPostgresImage(site.work), installDrover(site, one)])
       await runOn(one, `drover init --advertise https://${one.address}:8443 --recovery-key-file recovery.key`)
       await Promise.all([importK3s(site, one), importRestic(one, restic ?? ''), enrolHosts(one, [one, two])])
-      await applyHome(site, SPEC)
+      await applyHome(site, AGENTS)
       await importImage(one, image)
       await applyObjects(one, [namespaceObject('db'), postgresWorkload('db', 'orders', 'one')])
       await sql(one, `create table orders (n int primary key, payload text); ${addRows(1, 40_000)}`)
-      await runOn(one, 'drover volume backup home')
+      await applyHome(site, specWithMode('live'))
+      await awaitOutput(one, 'drover get volumes', / saved /)
       await sql(one, addRows(40_001, 50_000))
       rows = await sql(one, SUMMARY)
-      await runOn(one, 'drover volume backup home')
+      // Another mode makes a backup due. It displaces the first one, whose data is left for a prune.
+      await applyHome(site, specWithMode('stop'))
+      await awaitOutput(one, `ls ${REPOSITORY}/records | wc -l`, /^2 /)
+      await runOn(one, 'drover backup prune home --end-grace-period')
       await awaitOutput(one, `ls ${REPOSITORY}/records | wc -l`, /^1 /)
       await awaitOutput(one, 'drover get volumes', /on the coordinator and two\./)
       await awaitCopiesOn(two, await takeBackups(one))

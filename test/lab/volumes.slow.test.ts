@@ -126,9 +126,13 @@ describe.skipIf(skipOrFail() || skipWithoutWorkloads('volumes') || restic === nu
     }, 900_000)
     afterAll(() => site.close())
 
-    test('until they are turned on, the status counts the claims without a backup', async () => {
+    test('until they are turned on, the status names the claims without a backup', async () => {
       await Promise.all(site.lab.hosts().map((host) => host.must('systemctl restart drover-agent')))
-      await awaitOutput(one, 'drover status home', /no backup has the data of 3 claims.*volumeBackups: true/)
+      await awaitOutput(
+        one,
+        'drover status home',
+        /no backup has the data of .*db\/data-dumped-0.*shop\/files.*volumeBackups: true/,
+      )
       expect((await listVolumes(one))['shop/files']).toMatchObject({ state: 'excluded', host: 'one' })
     })
 
@@ -285,7 +289,7 @@ describe.skipIf(skipOrFail() || skipWithoutWorkloads('volumes') || restic === nu
       await awaitOutput(
         one,
         'drover replace host two --with three',
-        /backups of the volumes on two: db\/data-dumped-0 \(\d+ \w+ old\)/,
+        /backups of the volumes on two: db\/data-dumped-0 \(backed up \d+ \w+ ago\)/,
       )
       await runOnTerminal(one, 'drover replace host two --with three', [
         [/Approve this plan/, 'y'],

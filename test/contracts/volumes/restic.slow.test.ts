@@ -119,8 +119,10 @@ describe.skipIf(restic === null || process.getuid() !== 0)('volume backups with 
     await turnOn('{ keep: 1 }')
     rmSync(join(storage(), 'data/old'))
     write('new', 'text')
-    await backUp()
+    await site.nextBackup()
+    fixture.admin = await fixture.coordinator.token('admin')
     await site.drover('volume accept home shop/data')
+    await site.drover('backup prune home --end-grace-period')
     await runUntil(async () => (await volume()).backups.length === 1)
     await site.restart(() =>
       restartCoordinatorWith(fixture, () => {
