@@ -1,11 +1,7 @@
 // Carries out the decisions of `decideVolumeWork` on model repositories, as `backups/volumes` does on real ones.
 import { planRepositoryCopy } from '@drover/protocol/volumes'
 import { type BackupAttempts, countFailure } from '../../../packages/coordinator/src/core/backups/backoff.ts'
-import {
-  type CopyAction,
-  heldAfterRepair,
-  heldAfterUpdate,
-} from '../../../packages/coordinator/src/core/volumes/copies.ts'
+import { type CopyAction, heldAfterUpdate } from '../../../packages/coordinator/src/core/volumes/copies.ts'
 import { newestFirst } from '../../../packages/coordinator/src/core/volumes/history.ts'
 import type { ClaimName, HostName } from './events.ts'
 import type { Catalog, ModelBackup, Store } from './model-repository.ts'
@@ -121,7 +117,8 @@ export class ModelCoordinator {
     const restores = this.catalog.restores(store, this.backups)
     const incomplete = this.backups.filter((_, index) => restores[index] !== true)
     this.repository.incomplete = new Set(incomplete.map(({ snapshot }) => snapshot))
-    for (const copy of Object.values(this.copies)) copy.held = heldAfterRepair(this.repository, copy.held)
+    for (const copy of Object.values(this.copies)) copy.held = new Set()
+    this.repository.revision += 1
     this.repository.checked = { additions: this.repository.additions, at }
     this.repository.needsRepair = false
   }
@@ -140,6 +137,7 @@ export class ModelCoordinator {
     if (this.catalog.indexes.get(file)?.every((pack) => this.disk.store.has(pack)) !== false) {
       this.disk.store.add(file)
       this.refused.delete(file)
+      this.repository.revision += 1
       if (this.repository.incomplete.size > 0) this.repository.additions += 1
     } else if (!this.refused.has(file)) {
       this.refused.add(file)

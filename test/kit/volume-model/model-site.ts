@@ -1,6 +1,6 @@
 // Runs a sequence of events against `decideVolumeWork`, without I/O, and checks the promises after every step.
 import { countFailure } from '../../../packages/coordinator/src/core/backups/backoff.ts'
-import { isCopyCurrent } from '../../../packages/coordinator/src/core/volumes/copies.ts'
+import { isChecked, isCopyCurrent } from '../../../packages/coordinator/src/core/volumes/copies.ts'
 import {
   decideVolumeWork,
   type VolumeWork,
@@ -325,8 +325,7 @@ class ModelSite {
   private checkLosses(): void {
     const { catalog, coordinator, volumes, now, witness } = this
     const holder = this.local === 'node-1' ? 'node-2' : 'node-1'
-    const { checked, needsRepair } = coordinator.repository
-    if (witness.hasUnseenLoss || checked === null || needsRepair || this.wiped.has(holder)) return
+    if (witness.hasUnseenLoss || !isChecked(coordinator.repository) || this.wiped.has(holder)) return
     const site = { catalog, coordinator, holder, store: this.stores[holder], volumes, now } as const
     for (const isCoordinatorLost of [false, true])
       if (checkLoss(site, isCoordinatorLost, (backup) => witness.realTimeOf(backup)) > 0) this.count('loss')

@@ -19,3 +19,10 @@ it('300 sequences of faults lose no volume backup, and include every kind of wor
     'update',
   ])
 })
+
+it.each([
+  [47_767, 'a file that one copy has returned reaches the other copies, before that copy is removed'],
+  [49_685, 'damage is found while backups are off and nothing can be pruned'],
+])('seed %i: %s', (seed) => {
+  expect(runSequence(drawSequence(seed)).broken).toBeNull()
+})

@@ -1,6 +1,5 @@
 import { rm } from 'node:fs/promises'
 import { repositoryHashOf } from '@drover/protocol/volumes'
-import { heldAfterRepair } from '../../core/volumes/copies.ts'
 import { markDamaged } from './volume-state.ts'
 import { quarantineForeignFiles } from './authenticate-files.ts'
 import { writeOwnFiles } from './open-repository.ts'
@@ -104,7 +103,9 @@ export const repairRepository = async (job: VolumeJob, repository: Repository): 
       await salvage(job, repository)
       volumes.incomplete = await findIncomplete(job, repository)
     })
-  for (const copy of volumes.copies.values()) copy.held = heldAfterRepair(volumes, copy.held)
+  // A copy that was updated before the damage was found may lack the same data, until its next update.
+  for (const copy of volumes.copies.values()) copy.held = new Set()
+  volumes.revision += 1
   volumes.checked = { additions, at: job.context.now() }
   volumes.needsRepair = volumes.damageRevision !== damageRevision
 }

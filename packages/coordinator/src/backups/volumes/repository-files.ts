@@ -133,6 +133,8 @@ export type NewFile = {
   readonly file: string
   readonly bytes: number
   readonly content: AsyncIterable<Uint8Array> | Iterable<Uint8Array>
+  /** A copy has sent it back. The other copies may lack it too, although they count as current. */
+  readonly isReturned?: boolean
   /** Examines the complete file before it enters the repository. */
   readonly isWanted?: (path: string) => Promise<boolean>
 }
@@ -144,7 +146,7 @@ export type NewFile = {
 export const addFile = async (
   context: Pick<Context, 'freeBytes'>,
   repository: Repository,
-  { file, bytes, content, isWanted }: NewFile,
+  { file, bytes, content, isReturned, isWanted }: NewFile,
 ): Promise<void> => {
   await requireSpace(context, repository, bytes)
   const partial = join(repository.folder, 'tmp', randomUUID())
@@ -168,6 +170,7 @@ export const addFile = async (
     await fsyncPath(dirname(path))
     repository.volumes.damaged.delete(file)
     repository.volumes.storedFiles += 1
+    if (isReturned === true) repository.volumes.revision += 1
   } finally {
     await rm(partial, { force: true })
   }

@@ -90,6 +90,7 @@ const recoverFile = async (
   for (const version of versions)
     try {
       return await receiveFile(context, repository, {
+        isReturned: true,
         file,
         bytes: version.bytes,
         content: store.read(version, signal),

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { heldAfterRepair, heldAfterUpdate, type RepositoryState } from './copies.ts'
+import { heldAfterUpdate, type RepositoryState } from './copies.ts'
 
 const OLD = { snapshot: 'old' }
 const NEW = { snapshot: 'new' }
@@ -11,10 +11,4 @@ it.each([
   ['has an incomplete backup', { incomplete: new Set(['new']) }, [OLD]],
 ])('which backups an update leaves in a copy, if the repository %s', (_state, state, held) => {
   expect([...heldAfterUpdate(repository(state), [OLD, NEW], new Set([OLD]))]).toEqual(held)
-})
-
-it('a copy no longer counts for a backup that a repair found incomplete', () => {
-  expect([...heldAfterRepair(repository({ incomplete: new Set(['new']) }), new Set([OLD, NEW]))]).toEqual([
-    OLD,
-  ])
 })

@@ -118,9 +118,3 @@ export const heldAfterUpdate = <B extends { readonly snapshot: string }>(
   held: ReadonlySet<B>,
 ): ReadonlySet<B> =>
   new Set(backups.filter((backup) => held.has(backup) || (!needsRepair && !incomplete.has(backup.snapshot))))
-
-/** A copy that was updated before the damage was found may lack the same data as the coordinator. */
-export const heldAfterRepair = <B extends { readonly snapshot: string }>(
-  { incomplete }: RepositoryState,
-  held: ReadonlySet<B>,
-): ReadonlySet<B> => new Set([...held].filter(({ snapshot }) => !incomplete.has(snapshot)))

@@ -119,12 +119,16 @@ const deletionOf = <B>(input: Input, expired: readonly B[]): VolumeWork<B> | nul
   return isPruneDue(input) ? { kind: 'prune' } : null
 }
 
-/** A check is due after every change, and before any deletion. It waits for a copy that is returning files. */
+/**
+ * A check is due after every change, before any deletion, and daily. It waits for a copy that is returning
+ * files.
+ */
 const isCheckDue = (input: Input, isDeletionDue: boolean): boolean => {
   const { repository } = input
   const copies = input.copies ?? []
   if (copies.some((copy) => copy.isSyncing && !hasReturnedAll(repository, copy))) return false
-  return !isChecked(repository) || isDeletionDue || copies.some((copy) => isRemovalDue(input, copy))
+  const isOld = Math.abs(input.now - (repository.checked?.at ?? 0)) >= DAY_MS
+  return !isChecked(repository) || isOld || isDeletionDue || copies.some((copy) => isRemovalDue(input, copy))
 }
 
 const maintenanceOf = <B>(input: Input, expired: readonly B[]): VolumeWork<B> | null => {

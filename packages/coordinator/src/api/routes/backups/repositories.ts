@@ -91,7 +91,8 @@ export const repositoryHandlers: Handlers<'repository'> = {
     if (!repository.writable.includes(file.split('/')[0] ?? '')) throw wrongTicket()
     const bytes = Number(headers['content-length'] ?? Infinity)
     if (repository.kind === 'volume.backup') spendRoom(repository, bytes, context.dataDir.volumes)
-    await receiveFile(context, repository, { file, bytes, content: body }).catch((error: unknown) => {
+    const received = { file, bytes, content: body, isReturned: repository.kind === 'volume.copy' }
+    await receiveFile(context, repository, received).catch((error: unknown) => {
       throw error instanceof DroverError || raw.complete
         ? error
         : new DroverError('copy.cut', 'the upload ended early')
