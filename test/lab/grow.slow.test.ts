@@ -63,7 +63,7 @@ describe.skipIf(skipOrFail())('growing a SQLite cluster to three etcd servers', 
     )
     const lines = planned.phases
       .flatMap(({ lines: all }) => all)
-      .filter(({ kind }) => !/^(?:binary|k3s\.config|schedule)/.test(kind))
+      .filter(({ kind }) => !/^(?:binary|k3s\.config|manifests|schedule)/.test(kind))
     expect(
       lines.map(
         ({ kind, host, voters, tolerates }) => `${kind} ${host} ${String(voters)} ${String(tolerates)}`,

@@ -26,9 +26,11 @@ const STARTED_ONCE = [
   { initialised: 1, start: 1, wiped: 0 },
   { initialised: 0, start: 1, wiped: 0 },
 ]
-const STEPS = ['binary.install', 'k3s.config', 'k3s.start'] as const
-/** Only servers get a snapshot schedule. */
-const STEPS_OF = { one: [...STEPS, 'schedule.set'], two: STEPS } as const
+/** Only servers get manifests and a snapshot schedule. */
+const STEPS_OF = {
+  one: ['binary.install', 'k3s.config', 'manifests.set', 'k3s.start', 'schedule.set'],
+  two: ['binary.install', 'k3s.config', 'k3s.start'],
+} as const
 
 // Only the fake k3s records its starts and can simulate faults. With real k3s, these tests check just that
 // the run finishes with every step done once.

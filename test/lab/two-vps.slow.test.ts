@@ -115,6 +115,7 @@ describe.skipIf(skipOrFail())('the two-vps example', () => {
     expect(kinds).toEqual([
       ['binary.install master', 'binary.install worker', 'firewall.stage worker'],
       ['k3s.config master', 'k3s.config worker', 'sysctl.set master', 'sysctl.set worker'],
+      ['manifests.set master'],
       ['firewall.commit worker'],
       ['firewall.stage master'],
       ['firewall.commit master'],
