@@ -1,7 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { createMessage } from './format-message.ts'
 import { HOST_CHECKS } from './catalog/check-messages.ts'
-import { NO_ACTION } from './catalog/definition.ts'
 import { remedyFor } from './remedies.ts'
 import { FINDINGS } from './catalog/all-messages.ts'
 
@@ -16,9 +15,6 @@ const ONLY_IN_FIX: Readonly<Record<string, string>> = {
   'finding.cluster-moved': 'addresses',
   'finding.move-minority': 'onto',
   'finding.endpoint': 'cluster',
-  'finding.volume-backup-ages': 'cluster',
-  'finding.volumes-not-in-snapshot': 'cluster',
-  'finding.volume-retained': 'volume patch',
   'finding.volume-database.official': 'image change',
   'finding.certificates-end': 'cluster',
   'finding.token-approves-binaries': 'scope',
@@ -41,11 +37,6 @@ describe('finding remedies', () => {
       )
     },
   )
-
-  it('a finding that needs no action names no command, which would be its next step', () => {
-    const informational = [...FINDINGS].filter(([, { fix }]) => fix === NO_ACTION)
-    expect(informational.filter(([, { text }]) => /drover [a-z]|kubectl /.test(text))).toEqual([])
-  })
 
   it("remedyFor fills in the suggested fix with the finding's arguments", () => {
     expect(remedyFor(createMessage('finding.no-hash', { version: 'v1.36.2+k3s1', arch: 'arm64' }))).toBe(

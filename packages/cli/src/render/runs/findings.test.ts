@@ -45,3 +45,13 @@ it('a warning on several hosts shows the fix for the first host and says that it
     "next: if it's pending, approve it with drover approve host two; likewise for the others",
   ])
 })
+
+it.each([true, false])(
+  'a note that names a command keeps it, and has no next step (brief: %s)',
+  (isBrief) => {
+    const note = finding('note', createMessage('finding.volumes-not-in-snapshot', { cluster: 'home' }))
+    expect(findingRows([note], isBrief)).toEqual([
+      ['info', expect.stringContaining('drover volume restore home --lost')],
+    ])
+  },
+)
