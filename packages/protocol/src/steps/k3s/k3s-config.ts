@@ -1,4 +1,5 @@
 import * as z from 'zod'
+import { SHUTDOWN_KUBELET_PATH } from '../../files/graceful-shutdown.ts'
 import { Capability } from '../../base/capability.ts'
 import { type ClusterClaim, ClusterClaimSchema } from '../../k3s/claim.ts'
 import { Sha256Schema } from '../../base/ids.ts'
@@ -110,6 +111,10 @@ export const k3sConfigStep = defineStep({
       : []),
     { what: 'file', name: K3S_LAYOUT.agentToken, how: 'made' },
     ...(params.files ?? []).map(({ path }) => ({ what: 'file' as const, name: path, how: 'made' as const })),
+    // The start of k3s that follows derives this file from the kubelet's.
+    ...(params.files?.some(({ path }) => path === SHUTDOWN_KUBELET_PATH) === true
+      ? [{ what: 'file' as const, name: DROVER_LAYOUT.logindFile, how: 'made' as const }]
+      : []),
     { what: 'unit', name: k3sUnitFileOf(params.role), how: 'made' },
     { what: 'file', name: K3S_LAYOUT.killall, how: 'made' },
     { what: 'file', name: uninstallScriptOf(params.role), how: 'made' },
