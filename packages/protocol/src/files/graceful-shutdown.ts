@@ -1,7 +1,8 @@
 // The settings of the kubelet's graceful node shutdown, which delays a poweroff through logind.
+import { SHUTDOWN_KUBELET_FILE } from '../k3s/paths.ts'
 import { componentConfigFolderOf } from './destination.ts'
 
-export const SHUTDOWN_KUBELET_PATH = `${componentConfigFolderOf({})}/kubelet.conf.d/40-drover-shutdown.conf`
+export const SHUTDOWN_KUBELET_PATH = `${componentConfigFolderOf({})}/kubelet.conf.d/${SHUTDOWN_KUBELET_FILE}`
 
 /** Critical pods, such as storage drivers, stop last, and get a quarter of the time. */
 export const renderShutdownKubeletConfig = (

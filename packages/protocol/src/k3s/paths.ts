@@ -97,3 +97,6 @@ export const FALLBACK_ROUTE = {
   gateway: '203.0.113.255',
   metric: 2_031_130,
 } as const
+
+/** The name of the kubelet's drop-in for a graceful node shutdown. */
+export const SHUTDOWN_KUBELET_FILE = '40-drover-shutdown.conf'

@@ -1,5 +1,4 @@
 import * as z from 'zod'
-import { SHUTDOWN_KUBELET_PATH } from '../../files/graceful-shutdown.ts'
 import { Capability } from '../../base/capability.ts'
 import { type ClusterClaim, ClusterClaimSchema } from '../../k3s/claim.ts'
 import { Sha256Schema } from '../../base/ids.ts'
@@ -10,7 +9,13 @@ import {
   restartRelevantConfig,
   withoutJoinSettings,
 } from '../../k3s/config.ts'
-import { DROVER_LAYOUT, K3S_LAYOUT, k3sUnitFileOf, uninstallScriptOf } from '../../k3s/paths.ts'
+import {
+  DROVER_LAYOUT,
+  K3S_LAYOUT,
+  k3sUnitFileOf,
+  uninstallScriptOf,
+  SHUTDOWN_KUBELET_FILE,
+} from '../../k3s/paths.ts'
 import {
   type CredentialGenerations,
   CredentialGenerationsSchema,
@@ -112,7 +117,7 @@ export const k3sConfigStep = defineStep({
     { what: 'file', name: K3S_LAYOUT.agentToken, how: 'made' },
     ...(params.files ?? []).map(({ path }) => ({ what: 'file' as const, name: path, how: 'made' as const })),
     // The start of k3s that follows derives this file from the kubelet's.
-    ...(params.files?.some(({ path }) => path === SHUTDOWN_KUBELET_PATH) === true
+    ...(params.files?.some(({ path }) => path.endsWith(SHUTDOWN_KUBELET_FILE)) === true
       ? [{ what: 'file' as const, name: DROVER_LAYOUT.logindFile, how: 'made' as const }]
       : []),
     { what: 'unit', name: k3sUnitFileOf(params.role), how: 'made' },
