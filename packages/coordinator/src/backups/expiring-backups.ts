@@ -31,6 +31,3 @@ export const countExpiringBackups = (state: FleetState, cluster: ClusterRow, que
 }
 
 export const BACKUP_NOUNS = { snapshots: 'snapshot backup', volumes: 'volume backup' } as const
-
-/** Formats the day on which backups are deleted, in UTC. */
-export const formatDay = (at: number): string => new Date(at).toISOString().slice(0, 10)

@@ -2,7 +2,7 @@ import { statfs } from 'node:fs/promises'
 
 /** Disk space that is always left free for the database when other files are stored. */
 export const RESERVED_DISK_BYTES = 268_435_456
-const MIB = 1_048_576
+export const MIB = 1_048_576
 
 /** Returns the bytes available to non-root users on the file system that contains the path. */
 export const freeDiskBytes = async (path: string): Promise<number> => {

@@ -254,7 +254,7 @@ describe('pruning', () => {
       expect((await api(`GET /api/v1/retention?${query}`)).status).toBe(404)
   })
 
-  it('a lower count keeps the backups on the disk for seven days, and turning snapshots off for good', async () => {
+  it('backups stay for seven days after a count is lowered, and indefinitely while snapshots are off', async () => {
     const apply = async (spec: string) => {
       fixture.admin = await fixture.coordinator.token('admin')
       const plan = await fixture.forecast(spec)

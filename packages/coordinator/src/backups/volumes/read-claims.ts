@@ -93,3 +93,6 @@ export const readClaims = async (
   volumes.reading ??= read(context, cluster).finally(() => (volumes.reading = null))
   await volumes.reading
 }
+
+/** How old the claims may be when a user asks what a loss would cost. */
+export const LOSS_CLAIMS_MAX_AGE_MS = 15_000

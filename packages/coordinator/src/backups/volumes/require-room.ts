@@ -6,11 +6,10 @@ import { type DiskSpace, findShortage, roomForBackup, type Shortage } from '../.
 import { inspectServer } from '../../hosts/queries/inspect-cluster.ts'
 import { readUsage } from '../../hosts/queries/read-usage.ts'
 import type { HostRow } from '../../store/hosts.ts'
+import { MIB } from '../../system/free-space.ts'
 import { type Repository, requireSpace } from './repository-files.ts'
 import type { VolumeJob } from './run-step.ts'
 import { copyLocationsOf } from './volume-copies.ts'
-
-const MIB = 1_048_576
 
 type Subject = {
   readonly name: string

@@ -34,7 +34,7 @@ const READ_INTERVALS_MS = {
 
 type Work = (() => Promise<unknown>) | null
 
-/** Another cluster's claims are only read, to say what the loss of a host would cost. */
+/** A cluster without volume backups has its claims read too, so that a loss report can name them. */
 const hasBackups = ({ context, cluster }: VolumeJob): boolean =>
   volumeSettingsOf(cluster.spec) !== null || volumesOf(context.state, cluster).repository !== null
 

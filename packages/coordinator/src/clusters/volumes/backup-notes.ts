@@ -1,6 +1,6 @@
 import { type ClusterSpec, createMessage, type Finding, type ResolvedConfig } from '@drover/protocol'
 import { formatNameList, pluralize } from '@drover/protocol/summary'
-import { BACKUP_NOUNS, countExpiringBackups, formatDay } from '../../backups/expiring-backups.ts'
+import { BACKUP_NOUNS, countExpiringBackups } from '../../backups/expiring-backups.ts'
 import { GRACE_DAYS, GRACE_MS } from '../../core/backups/grace-period.ts'
 import { BACKUP_KINDS, mayDisplaceBackups } from '../../core/volumes/spec-changes.ts'
 import { volumeLossOfHost } from '../../backups/loss/volume-data.ts'
@@ -11,6 +11,7 @@ import type { Context } from '../../fleet/context.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
 import { type VolumeStatus, volumeStatusesOf } from '../../backups/volumes/volume-status.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
+import { formatUtcDate } from '../../system/format-date.ts'
 import { isRecoveringVolumes } from '../../backups/volumes/volume-copies.ts'
 import { volumeStatesOf } from '../../backups/volumes/volume-state.ts'
 
@@ -82,7 +83,7 @@ export const noteExpiringBackups = (
     const args = {
       count: pluralize(count, BACKUP_NOUNS[kind]),
       days: GRACE_DAYS,
-      day: formatDay(now() + GRACE_MS),
+      day: formatUtcDate(now() + GRACE_MS),
     }
     return count === 0 ? [] : [finding('asks', createMessage('finding.backups-would-expire', args))]
   })

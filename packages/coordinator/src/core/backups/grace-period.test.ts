@@ -20,7 +20,7 @@ it.each([
   expect(days).toBe(expected)
 })
 
-it('the highest counts of the specs since the last applied one count, until a spec is applied', () => {
+it('until a spec is fully applied, retention uses the highest counts of the specs approved before it', () => {
   const again = startGracePeriod(started, {
     now: 5,
     epoch: 1,

@@ -1,10 +1,11 @@
 import { createMessage, type Finding, type Time } from '@drover/protocol'
 import { pluralize } from '@drover/protocol/summary'
-import { BACKUP_NOUNS, countExpiringBackups, formatDay } from '../../backups/expiring-backups.ts'
+import { BACKUP_NOUNS, countExpiringBackups } from '../../backups/expiring-backups.ts'
 import { finding } from '../../core/planner/finding.ts'
 import { BACKUP_KINDS } from '../../core/volumes/spec-changes.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
+import { formatUtcDate } from '../../system/format-date.ts'
 
 /** Says how many backups stay only for their grace period, and until when. */
 export const findExpiringBackups = (state: FleetState, cluster: ClusterRow, now: Time): readonly Finding[] =>
@@ -17,7 +18,7 @@ export const findExpiringBackups = (state: FleetState, cluster: ClusterRow, now:
       grace.earlierCounts === null
         ? createMessage('finding.backups-expiring', {
             ...args,
-            day: formatDay(grace.countedAt + grace.remainingMs),
+            day: formatUtcDate(grace.countedAt + grace.remainingMs),
           })
         : createMessage('finding.backups-expiring.unapplied', args)
     return [finding('note', message)]

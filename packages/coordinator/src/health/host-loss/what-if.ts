@@ -2,7 +2,7 @@ import { type ClusterResponse, DroverError, type HostId } from '@drover/protocol
 import type { InspectionReport } from '@drover/protocol/inspections'
 import { describeControlPlaneImpact, type HostWhatIf, type WhatIf } from '@drover/protocol/summary'
 import { findLocalHosts } from '../../backups/host-copies/update-placement.ts'
-import { readClaims } from '../../backups/volumes/read-claims.ts'
+import { LOSS_CLAIMS_MAX_AGE_MS, readClaims } from '../../backups/volumes/read-claims.ts'
 import { describeWhatIf } from '../../core/health/describe-what-if.ts'
 import { workloadsOn } from '../../core/health/outage.ts'
 import { costOfLoss, type Loss, type LossInput, OTHER_STORAGE } from '../../core/loss/cost-of-loss.ts'
@@ -20,7 +20,6 @@ import { knownCoordinatorsOf } from '../../fleet/leadership/coordinators.ts'
 
 type Member = ClusterResponse['members'][number]
 
-const CLAIMS_MAX_AGE_MS = 15_000
 /** The maximum number of names per line when all hosts are shown. */
 const MAX_NAMES = 10
 
@@ -78,7 +77,7 @@ export const simulateHostLoss = async (
   const nodes = only === undefined ? null : members.map(nodeOf)
   const [{ report, error }] = await Promise.all([
     inspectHostLoss(context, cluster, { nodes, together: false }),
-    readClaims(context, cluster, context.now() - CLAIMS_MAX_AGE_MS),
+    readClaims(context, cluster, context.now() - LOSS_CLAIMS_MAX_AGE_MS),
   ])
   const { workloads = [], volumes = [] } = report ?? {}
   const source = await readLossSource(context)

@@ -1,12 +1,11 @@
 import { readIsDeleted } from '../../../backups/snapshots/deleted-backups.ts'
 import { readRecipients } from '../../../store/backups/recovery-keys.ts'
 import { backupStatusView } from '../../../health/backup-status/backup-status.ts'
-import { readClaims } from '../../../backups/volumes/read-claims.ts'
+import { LOSS_CLAIMS_MAX_AGE_MS, readClaims } from '../../../backups/volumes/read-claims.ts'
 import type { Context } from '../../../fleet/context.ts'
 import { withTimeLimit } from '../../../system/time-limit.ts'
 import type { Handlers } from '../../types.ts'
 
-const CLAIMS_MAX_AGE_MS = 15_000
 const MAX_WAIT_MS = 10_000
 /** A list of more clusters uses the claims that were last read in the background. */
 const MAX_REFRESHED = 20
@@ -16,7 +15,7 @@ const refreshClaims = async (context: Context, only: string | null | undefined):
     ({ name }) => only === undefined || name === only,
   )
   if (clusters.length > MAX_REFRESHED) return
-  const since = context.now() - CLAIMS_MAX_AGE_MS
+  const since = context.now() - LOSS_CLAIMS_MAX_AGE_MS
   await withTimeLimit<unknown>(
     Promise.all(clusters.map((cluster) => readClaims(context, cluster, since))),
     MAX_WAIT_MS,
