@@ -61,7 +61,7 @@ export const VOLUME_MESSAGES = {
   },
   'finding.volumes-not-backed-up': {
     text: 'no backup has the current data of {claims} in {cluster}: {reason}',
-    fix: 'change that, or list the claim in volumeBackups.exclude; drover get volumes {cluster} shows each claim',
+    fix: 'a first backup begins by itself, or now with drover volume backup {cluster}. Change any other cause, or list the claim in volumeBackups.exclude; drover get volumes {cluster} shows each claim',
     condition: { type: 'BackupRecent', reason: 'VolumeBackupFailed' },
   },
   'finding.volume-backups-end': {
