@@ -3,15 +3,16 @@ import { DrillsSpecSchema } from '../backups/drills.ts'
 import { ClusterNameSchema, NameSchema, Sha256Schema } from '../base/ids.ts'
 import { ETCD_QUOTA_MB } from '../k3s/etcd.ts'
 import { ConfigValueSchema } from '../k3s/config.ts'
-import { CronSchema, TimeZoneSchema } from '../schedule/schedule.ts'
+import { TimeZoneSchema } from '../schedule/schedule.ts'
 import { TimeWindowSchema } from '../schedule/window.ts'
 import { K3sVersionSchema } from '../k3s/version.ts'
 import { AddonSpecSchema } from './addon-spec.ts'
 import { AutoPatchSpecSchema } from './auto-patch.ts'
+import { SnapshotsSchema, VolumeBackupsSchema } from './backup-spec.ts'
 import { FileSpecSchema, RegistriesSpecSchema } from './file-spec.ts'
 import { FirewallSpecSchema } from './firewall-spec.ts'
+import { labelKey, LabelsSchema, TaintSchema } from './label-spec.ts'
 import { NetworkSpecSchema, nodeNetworkFields } from './network-spec.ts'
-import { BACKUP_MODES, objectNameSchema } from '../volumes/claim.ts'
 
 /** What Drover does by itself in each upgrade window. */
 const OsUpdatesSpecSchema = z.strictObject({
@@ -30,31 +31,6 @@ type WithOsUpdates = { readonly osUpdates?: z.infer<typeof OsUpdatesSpecSchema> 
 /** True if a spec asks for automatic OS updates or reboots. */
 export const wantsOsMaintenance = ({ osUpdates }: WithOsUpdates): boolean =>
   (osUpdates?.install ?? 'none') !== 'none' || osUpdates?.reboot === 'if-needed'
-
-const labelValue = z
-  .string()
-  .regex(
-    /^(?:[A-Za-z0-9](?:[A-Za-z0-9._-]{0,61}[A-Za-z0-9])?)?$/,
-    'must be a valid label value of at most 63 characters',
-  )
-const labelKey = z
-  .string()
-  .regex(
-    /^(?:[a-z0-9](?:[a-z0-9.-]{0,251}[a-z0-9])?\/)?[A-Za-z0-9](?:[A-Za-z0-9._-]{0,61}[A-Za-z0-9])?$/,
-    'must be a valid label key',
-  )
-
-/** Kubernetes label keys to values. */
-export const LabelsSchema = z.record(labelKey, labelValue)
-
-/** A taint: key, value (may be empty) and effect. */
-export const TaintSchema = z.strictObject({
-  key: labelKey.describe('the key of the taint, such as example.org/gpu'),
-  value: labelValue.default('').describe('the value of the taint'),
-  effect: z
-    .enum(['NoSchedule', 'PreferNoSchedule', 'NoExecute'])
-    .describe("what happens to pods that don't tolerate the taint"),
-})
 
 /** Selects hosts by name, or by their labels. */
 const selector = {
@@ -100,94 +76,6 @@ const imageArchives = (arch: string) =>
     .max(16)
     .optional()
     .describe(`the image archives for ${arch} hosts`)
-
-const keepPeriods = (periods: string) =>
-  z
-    .int()
-    .min(0)
-    .max(1000)
-    .optional()
-    .describe(`the coordinator also keeps the newest backup of each of this many ${periods} that have one`)
-
-const SnapshotsSchema = z.strictObject({
-  schedule: CronSchema.default('0 */6 * * *').describe(
-    'when each server takes a snapshot: minute, hour, day of the month, month, weekday',
-  ),
-  timeZone: TimeZoneSchema.default('UTC').describe("the schedule's IANA time zone, such as Europe/Berlin"),
-  keep: z.int().min(1).max(64).default(8).describe('how many good scheduled snapshots each server retains'),
-  keepHourly: keepPeriods('hours'),
-  keepDaily: keepPeriods('days'),
-  keepWeekly: keepPeriods('weeks'),
-  keepMonthly: keepPeriods('months'),
-})
-
-const ClaimSelectorSchema = z.strictObject({
-  namespace: objectNameSchema().optional().describe("the claims' namespace; default: any"),
-  name: objectNameSchema().optional().describe("the claim's name; default: any"),
-  labels: LabelsSchema.optional().describe('labels that the claims must have'),
-})
-
-const podCommand = (meaning: string) => z.string().min(1).max(2000).optional().describe(meaning)
-
-const VolumeBackupsSchema = z.strictObject({
-  include: z
-    .array(ClaimSelectorSchema)
-    .min(1)
-    .max(64)
-    .optional()
-    .describe('the claims to back up; default: all'),
-  exclude: z.array(ClaimSelectorSchema).max(64).optional().describe('the claims to leave out'),
-  folders: z
-    .array(
-      z
-        .string()
-        .max(1024)
-        .regex(/^(?:\/(?!\.\.?(?:\/|$))[^/\n]+)+\/?$/, 'must be an absolute path below /, such as /mnt/data'),
-    )
-    .max(64)
-    .optional()
-    .describe("other folders than k3s's whose volumes may be read; only an admin can add one"),
-  claims: z
-    .array(
-      ClaimSelectorSchema.extend({
-        mode: z
-          .enum(BACKUP_MODES)
-          .describe(
-            "live: copy the files in use; dump: store a command's output; stop: stop the workload meanwhile",
-          ),
-        dump: podCommand(
-          "a shell command in the claim's pod that prints the data, such as pg_dumpall -U postgres",
-        ),
-        restore: podCommand('a shell command there that reads the dump, such as psql -U postgres'),
-        container: objectNameSchema()
-          .optional()
-          .describe('where they run; default: the first that mounts the claim'),
-        maxStopMinutes: z
-          .int()
-          .min(1)
-          .max(720)
-          .optional()
-          .describe(
-            'for the mode stop: when the backup fails and the workload is started again; default: 30',
-          ),
-      }),
-    )
-    .max(64)
-    .optional()
-    .describe('how claims are backed up; the first match applies; default: live'),
-  schedule: CronSchema.optional().describe("when volumes are backed up; default: the snapshots' schedule"),
-  timeZone: TimeZoneSchema.optional().describe("the schedule's IANA time zone; default: the snapshots'"),
-  keep: z
-    .int()
-    .min(1)
-    .max(64)
-    .optional()
-    .describe("how many backups of each claim are kept; default: the snapshots'"),
-  keepHourly: keepPeriods('hours'),
-  keepDaily: keepPeriods('days'),
-  keepWeekly: keepPeriods('weeks'),
-  keepMonthly: keepPeriods('months'),
-})
 
 const UpgradeSchema = z.strictObject({
   batch: z

@@ -1,5 +1,5 @@
 import * as z from 'zod'
-import { LabelsSchema } from './cluster-spec.ts'
+import { LabelsSchema } from './label-spec.ts'
 
 /** Body of POST /hosts/:name/labels. */
 export const HostLabelsBodySchema = z

@@ -2,7 +2,7 @@ import * as z from 'zod'
 import { OsUpdateStatusSchema, RebootPendingSchema } from '../facts/os-updates.ts'
 import { HostIdSchema, NameSchema, TimeSchema } from '../base/ids.ts'
 import { InventorySchema } from '../inventory/index.ts'
-import { LabelsSchema } from './cluster-spec.ts'
+import { LabelsSchema } from './label-spec.ts'
 import { MessageSchema } from '../message.ts'
 
 const FirewallResponseSchema = z.strictObject({

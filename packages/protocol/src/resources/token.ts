@@ -2,7 +2,7 @@ import * as z from 'zod'
 import { NameSchema, TimeSchema } from '../base/ids.ts'
 import { MessageSchema } from '../message.ts'
 import { mergeCidrs } from '../net/merge-cidrs.ts'
-import { LabelsSchema } from './cluster-spec.ts'
+import { LabelsSchema } from './label-spec.ts'
 
 /**
  * The maximum lifetime of a join token in minutes. `limited` applies if the token restricts who can use it,

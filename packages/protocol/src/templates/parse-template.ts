@@ -1,6 +1,6 @@
 import { isMap, isScalar, isSeq } from 'yaml'
 import { ClusterNameSchema, NameSchema } from '../base/ids.ts'
-import { LabelsSchema } from '../resources/cluster-spec.ts'
+import { LabelsSchema } from '../resources/label-spec.ts'
 import type { FieldError } from '../resources/problem.ts'
 import { checkSpecOffline, type SpecRemark } from '../spec/check-offline.ts'
 import { locateIssue, locateIssues, type SpecIssue, type YamlSource } from '../spec/errors/spec-error.ts'

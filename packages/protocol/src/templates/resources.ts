@@ -1,7 +1,7 @@
 import * as z from 'zod'
 import { NameSchema, TimeSchema } from '../base/ids.ts'
 import { MessageSchema } from '../message.ts'
-import { LabelsSchema } from '../resources/cluster-spec.ts'
+import { LabelsSchema } from '../resources/label-spec.ts'
 import { PlanBodySchema } from '../resources/cluster.ts'
 import { RolloutIdSchema } from '../rollouts/rollout.ts'
 import { StrategyRequestSchema } from '../rollouts/strategy.ts'

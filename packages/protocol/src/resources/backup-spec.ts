@@ -1,0 +1,93 @@
+// The fields `snapshots` and `volumeBackups` of a cluster's spec.
+import * as z from 'zod'
+import { CronSchema, TimeZoneSchema } from '../schedule/schedule.ts'
+import { BACKUP_MODES, objectNameSchema } from '../volumes/claim.ts'
+import { LabelsSchema } from './label-spec.ts'
+
+const keepPeriods = (periods: string) =>
+  z
+    .int()
+    .min(0)
+    .max(1000)
+    .optional()
+    .describe(`the coordinator also keeps the newest backup of each of this many ${periods} that have one`)
+
+export const SnapshotsSchema = z.strictObject({
+  schedule: CronSchema.default('0 */6 * * *').describe(
+    'when each server takes a snapshot: minute, hour, day of the month, month, weekday',
+  ),
+  timeZone: TimeZoneSchema.default('UTC').describe("the schedule's IANA time zone, such as Europe/Berlin"),
+  keep: z.int().min(1).max(64).default(8).describe('how many good scheduled snapshots each server retains'),
+  keepHourly: keepPeriods('hours'),
+  keepDaily: keepPeriods('days'),
+  keepWeekly: keepPeriods('weeks'),
+  keepMonthly: keepPeriods('months'),
+})
+
+const ClaimSelectorSchema = z.strictObject({
+  namespace: objectNameSchema().optional().describe("the claims' namespace; default: any"),
+  name: objectNameSchema().optional().describe("the claim's name; default: any"),
+  labels: LabelsSchema.optional().describe('labels that the claims must have'),
+})
+
+const podCommand = (meaning: string) => z.string().min(1).max(2000).optional().describe(meaning)
+
+export const VolumeBackupsSchema = z.strictObject({
+  include: z
+    .array(ClaimSelectorSchema)
+    .min(1)
+    .max(64)
+    .optional()
+    .describe('the claims to back up; default: all'),
+  exclude: z.array(ClaimSelectorSchema).max(64).optional().describe('the claims to leave out'),
+  folders: z
+    .array(
+      z
+        .string()
+        .max(1024)
+        .regex(/^(?:\/(?!\.\.?(?:\/|$))[^/\n]+)+\/?$/, 'must be an absolute path below /, such as /mnt/data'),
+    )
+    .max(64)
+    .optional()
+    .describe("other folders than k3s's whose volumes may be read; only an admin can add one"),
+  claims: z
+    .array(
+      ClaimSelectorSchema.extend({
+        mode: z
+          .enum(BACKUP_MODES)
+          .describe(
+            "live: copy the files in use; dump: store a command's output; stop: stop the workload meanwhile",
+          ),
+        dump: podCommand(
+          "a shell command in the claim's pod that prints the data, such as pg_dumpall -U postgres",
+        ),
+        restore: podCommand('a shell command there that reads the dump, such as psql -U postgres'),
+        container: objectNameSchema()
+          .optional()
+          .describe('where they run; default: the first that mounts the claim'),
+        maxStopMinutes: z
+          .int()
+          .min(1)
+          .max(720)
+          .optional()
+          .describe(
+            'for the mode stop: when the backup fails and the workload is started again; default: 30',
+          ),
+      }),
+    )
+    .max(64)
+    .optional()
+    .describe('how claims are backed up; the first match applies; default: live'),
+  schedule: CronSchema.optional().describe("when volumes are backed up; default: the snapshots' schedule"),
+  timeZone: TimeZoneSchema.optional().describe("the schedule's IANA time zone; default: the snapshots'"),
+  keep: z
+    .int()
+    .min(1)
+    .max(64)
+    .optional()
+    .describe("how many backups of each claim are kept; default: the snapshots'"),
+  keepHourly: keepPeriods('hours'),
+  keepDaily: keepPeriods('days'),
+  keepWeekly: keepPeriods('weeks'),
+  keepMonthly: keepPeriods('months'),
+})
