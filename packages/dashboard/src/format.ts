@@ -60,6 +60,7 @@ export type HostStatusLabel = readonly [StatusIconKind | null, string]
 
 const offlineStatus = (host: HostOverview, since: number, now: number): HostStatusLabel => {
   const seen = `last seen ${formatDateTime(since, now, true)}`
+  if (host.poweredOff) return ['wait', `powered off; ${seen}`]
   if (host.rebooting) return ['wait', `rebooting; ${seen}`]
   if (now - since < UNREACHABLE_AFTER_MS) return ['wait', `reconnecting; ${seen}`]
   return [isHostDown(host) ? 'lost' : 'silent', `${describeUnreachableHost(host)}; ${seen}`]

@@ -13,7 +13,13 @@ import { CliError } from '../cli-error.ts'
 import type { Io } from '../io.ts'
 import { createLiveScreen } from './live-screen.ts'
 import { fetchRun } from '../queries/resources.ts'
-import { continueRunCommand, isRunActive, renderRun, renderRunByHost } from '../render/runs/run.ts'
+import {
+  continueRunCommand,
+  isFailedShutdown,
+  isRunActive,
+  renderRun,
+  renderRunByHost,
+} from '../render/runs/run.ts'
 import { createProgressLines } from './progress-lines.ts'
 import { printResult } from '../output.ts'
 
@@ -29,6 +35,8 @@ const nextCommand = (plan: PlanResponse): string => {
   return isBringUp(plan) ? `drover kubeconfig ${cluster} --merge` : `drover status ${cluster}`
 }
 
+const TURN_ON_ADVICE = 'Turn the hosts on in any order, and the cluster returns by itself.'
+
 /** Renders the result of a run that is done, and the command that usually follows it. */
 export const runResultLines = (run: RunResponse, plan: PlanResponse): readonly string[] => {
   const took = formatDuration((run.endedAt ?? run.startedAt) - run.startedAt)
@@ -38,7 +46,7 @@ export const runResultLines = (run: RunResponse, plan: PlanResponse): readonly s
     ...(left.length === 0
       ? []
       : [`Unreachable, and will catch up when they reconnect: ${formatNameList(left)}`]),
-    `Next: ${nextCommand(plan)}`,
+    run.kind === 'shutdown' ? TURN_ON_ADVICE : `Next: ${nextCommand(plan)}`,
   ]
 }
 
@@ -80,14 +88,10 @@ export const VERBOSE_OPTION = [
 const maxOutageMinutes = ({ phases }: PlanResponse): number =>
   phases.some(({ lines }) => lines.some(({ kind }) => kind === 'host.reboot')) ? 30 : 2
 
-/**
- * True once a shutdown has turned the hosts off. The run itself lasts until the hosts are on again. If the
- * coordinator is shut down too, it may never report this state, so a long silence also counts.
- */
-const isShutDown = (plan: PlanResponse, last: RunResponse, silentMs: number): boolean =>
-  last.waits.some(({ reason }) => reason.code === 'wait.shutdown.off') ||
-  (silentMs > SHUTDOWN_SILENCE_MS &&
-    plan.findings.some(({ said }) => said.code === 'finding.shutdown.coordinator'))
+/** A coordinator that powers off its own host can't report the end of the run, so its silence counts. */
+const isCoordinatorOff = (plan: PlanResponse, silentMs: number): boolean =>
+  silentMs > SHUTDOWN_SILENCE_MS &&
+  plan.findings.some(({ said }) => said.code === 'finding.shutdown.coordinator')
 
 const SHUTDOWN_SILENCE_MS = 10_000
 
@@ -133,10 +137,8 @@ export const followRun = async (io: Io, id: string, plan: PlanResponse): Promise
         ),
       )
     }
-    if (last !== null && isShutDown(plan, last, io.now() - lastResponseAt)) {
-      io.out(
-        `The last host of ${plan.cluster} is powering off. Turn the hosts on in any order, and it returns by itself.\n`,
-      )
+    if (last !== null && isCoordinatorOff(plan, io.now() - lastResponseAt)) {
+      io.out(`The last host of ${plan.cluster} is powering off. ${TURN_ON_ADVICE}\n`)
       return last
     }
     await io.sleep(Math.min(pauseMs, MAX_PAUSE_MS))
@@ -151,7 +153,7 @@ const createDisplay = (io: Io, plan: PlanResponse): RunDisplay =>
 
 const nextStepOf = (run: RunResponse): string => {
   const own = run.said === null ? null : remedyFor(run.said)
-  if (own?.includes(run.id) === true) return `Next: ${sanitizeLine(own)}`
+  if (own !== null && (own.includes(run.id) || isFailedShutdown(run))) return `Next: ${sanitizeLine(own)}`
   const back = run.back === undefined ? '' : `; ${sanitizeLine(formatMessage(run.back))}`
   return `See why with drover status ${run.cluster}, then continue with ${continueRunCommand(run)}${back}`
 }
@@ -163,7 +165,7 @@ const throwUnlessDone = (run: RunResponse): RunResponse => {
       remedy: `Follow the new run with: drover status ${run.cluster}`,
     })
   const reason = run.said === null ? '' : `: ${sanitizeLine(formatMessage(run.said))}`
-  const exitCode = run.state === 'asking' ? 3 : 1
+  const exitCode = run.state === 'asking' || isFailedShutdown(run) ? 3 : 1
   throw new CliError(
     exitCode,
     `run ${run.id} ${run.state === 'asking' ? 'needs attention' : `is ${run.state}`}${reason}`,

@@ -2,7 +2,7 @@ import type { PlannerInput, Request } from '@drover/protocol'
 import { maintenanceRequestOf } from '../core/planner/maintenance/request.ts'
 import { awaitedOrders } from '../core/planner/requests.ts'
 import { openOrders } from './open-orders.ts'
-import { withMaintenanceFacts } from './maintenance/maintenance-facts.ts'
+import { withMaintenanceFacts, withShutdownFacts } from './maintenance/maintenance-facts.ts'
 import { buildPlannerView, type HostScope } from '../fleet/state/planner-view.ts'
 import type { Context } from '../fleet/context.ts'
 import { volumeRestoreRequestOf } from '../core/planner/restore/restore-volumes.ts'
@@ -10,6 +10,7 @@ import { restoreProgressKeyOf } from '@drover/protocol/volumes'
 import { stepParamsOf } from '../fleet/state/orders.ts'
 import { stringFieldOf } from '../system/string-field.ts'
 import type { RunRow } from '../store/runs.ts'
+import { shutdownRequestOf } from '../core/planner/maintenance/shut-down.ts'
 
 type InputOptions = Pick<PlannerInput, 'spec' | 'resolved'> & {
   readonly hosts?: HostScope
@@ -44,6 +45,7 @@ export const buildPlannerInput = (
     waiting: Object.fromEntries(state.waiting.get(cluster) ?? []),
   }
   if (volumeRestoreRequestOf(input) !== undefined) return withRestoreProgress(input, state.runs.get(cluster))
+  if (shutdownRequestOf(input) !== undefined) return withShutdownFacts(state, input)
   const maintenance = maintenanceRequestOf(input)
   return maintenance === undefined ? input : withMaintenanceFacts(state, input, maintenance.askedAt)
 }

@@ -8,6 +8,7 @@ import type { OrderRow } from '../store/orders.ts'
 import { summarizeHost } from './state/host-summary.ts'
 import type { DatabaseRestoreRecord } from '../store/setting-values.ts'
 import type { KindsWithPolicy } from '../store/restore-policies.ts'
+import { PAUSED_BY_RESTORE } from '../core/run/run.ts'
 
 type HoldContext = CommitDeps & Pick<Context, 'log'>
 
@@ -34,17 +35,13 @@ const isExpiredChange = (order: OrderRow, now: number): boolean =>
  */
 const stopOpenWork = ({ state, now }: HoldContext): Required<Pick<Changes, PausedChanges | 'events'>> => {
   const at = now()
-  const message = createMessage('run.paused.restore')
   const runs = [...state.runs.values()].filter(({ endedAt }) => endedAt === null)
   const orders = [...state.orders.values()].filter(
     (order) =>
       order.endedAt === null && state.live.get(order.host)?.online !== true && !isExpiredChange(order, at),
   )
   return {
-    runs: runs.map((run) => ({
-      ...run,
-      state: { kind: 'paused', said: message, cause: 'database-restore' },
-    })),
+    runs: runs.map((run) => ({ ...run, state: PAUSED_BY_RESTORE })),
     rollouts: [...state.rollouts.values()]
       .filter((rollout) => rollout.state === 'running' || rollout.state === 'postponed')
       .map((rollout) => ({

@@ -26,6 +26,7 @@ import { type TemplateChange, writeTemplate } from './templates.ts'
 import { type GraceChange, writeGracePeriods } from './backups/grace-periods.ts'
 import { type ClusterWaits, writeWaits } from './waits.ts'
 import { transact } from './transact.ts'
+import { type ShutdownChange, writeShutdown } from './shutdowns.ts'
 
 /** The row type for each kind of change. Each row is the complete new value. */
 export type ChangeRows = {
@@ -51,6 +52,7 @@ export type ChangeRows = {
   readonly templates: TemplateChange
   readonly waits: ClusterWaits
   readonly gracePeriods: GraceChange
+  readonly shutdowns: ShutdownChange
   /** Complete snapshot backups. */
   readonly backups: CachedBackup
   readonly deletedCopies: BackupName
@@ -84,6 +86,7 @@ const WRITERS: { readonly [N in keyof ChangeRows]: (trx: Db, row: ChangeRows[N])
   templates: writeTemplate,
   waits: writeWaits,
   gracePeriods: writeGracePeriods,
+  shutdowns: writeShutdown,
   backups: writeBackupRow,
   deletedCopies: deleteBackupRow,
   deletedEarlierCopies: deleteEarlierBackupRow,

@@ -4,6 +4,7 @@ import { keyRotationsSchema, signedReleaseSchema } from '@drover/protocol/agent-
 import { BackupTargetSchema, DrillResultSchema, type RecoveryKeyResponse } from '@drover/protocol/backups'
 import type { GracePeriod } from '../core/backups/grace-period.ts'
 import type { Defrag } from '../core/etcd/defrag.ts'
+import type { ShutdownRecord } from '../core/run/shutdown-record.ts'
 import { lenientSchemaOf } from './json/lenient-schema.ts'
 import { storedMapSchema, storedObjectSchema, StringListSchema } from './json/schema-helpers.ts'
 import { STORED_TEMPLATE } from './json/template-schemas.ts'
@@ -161,6 +162,19 @@ export const SETTINGS = {
    * database restore starts these again, because the restored spec may keep fewer backups than the lost one.
    */
   'grace-periods': defineSetting('keep', z.object({ snapshots: gracePeriod, volumes: gracePeriod })),
+
+  /**
+   * For each cluster UID: the hosts that a shutdown has powered off. An outdated record ends when one of them
+   * connects with another boot.
+   */
+  shutdown: defineSetting(
+    'keep',
+    recordWith<ShutdownRecord>({
+      endedAt: number.nullable(),
+      returnBy: number.nullable(),
+      hosts: storedMapSchema(z.looseObject({ boot: text })),
+    }),
+  ),
 
   /** The hashes of the k3s binaries in the cache that an admin has imported. */
   'approved-binaries': defineSetting('keep', listOf(text)),

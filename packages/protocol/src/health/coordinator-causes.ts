@@ -11,6 +11,7 @@ export const COORDINATOR_CAUSES = {
   RunInProgress: { message: 'A run is changing {cluster}, or has only just ended' },
   Reconnecting: { message: 'Waiting for {host} to reconnect' },
   Rebooting: { message: '{host} is rebooting' },
+  PoweredOff: { message: '{host} was powered off by a shutdown' },
   HostUnreachable: {
     message: '{host} is unreachable',
     advice:

@@ -19,7 +19,10 @@ import type { PlanDiffs } from '../resources/plan.ts'
 export type ActionKey = string
 
 /** Matches the steps of one kind whose params have the given values. */
-type StepPattern = { readonly kind: StepKind; readonly params?: Readonly<Record<string, string | number>> }
+type StepPattern = {
+  readonly kind: StepKind
+  readonly params?: Readonly<Record<string, string | number | boolean>>
+}
 
 /**
  * Why a step may run although the approved plan doesn't list it. The reason is checked against the step
@@ -357,6 +360,8 @@ export type PlannerInput = {
    * plans left on hosts.
    */
   readonly isIdle?: true
+  /** Set once a host has booted that a shutdown had powered off. */
+  readonly isPowerBack?: true
   /**
    * Set on the simulated passes that build a plan, after the first one. They skip the preflight checks,
    * because host measurements haven't changed.
@@ -433,7 +438,7 @@ export type RunState =
   | { readonly kind: 'done'; readonly left?: readonly HostId[] }
   | { readonly kind: 'asking' | 'failed'; readonly said: Message }
   /** `cause` is omitted if a user paused the run. */
-  | { readonly kind: 'paused'; readonly said: Message; readonly cause?: 'database-restore' }
+  | { readonly kind: 'paused'; readonly said: Message; readonly cause?: 'database-restore' | 'shutdown' }
   | { readonly kind: 'cancelled' | 'superseded'; readonly by: string }
 /** The execution of an approved plan. */
 export type Run = {

@@ -109,7 +109,19 @@ export const rebootRequest = defineRequest({
       powerOff: z
         .strictObject({ last: z.array(HostIdSchema).describe("the coordinator's hosts") })
         .optional()
-        .describe('power the hosts off within the timeout instead, and wait until they are turned on'),
+        .describe('only in requests from before 0.25.0, where it meant a shutdown'),
+    }),
+})
+
+/** A request to power a cluster off. */
+export const shutdownRequest = defineRequest({
+  kind: 'shutdown',
+  needsApproval: true,
+  params: () =>
+    z.strictObject({
+      hosts: z.array(HostIdSchema),
+      last: z.array(HostIdSchema).describe("the coordinator's hosts"),
+      deadlineMinutes: z.int().min(1),
     }),
 })
 

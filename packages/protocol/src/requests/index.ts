@@ -10,6 +10,7 @@ import {
   restoreRequest,
   restoreVolumesRequest,
   rotateRequest,
+  shutdownRequest,
   snapshotRequest,
   uncordonRequest,
 } from './definitions.ts'
@@ -21,6 +22,7 @@ export const REQUESTS = {
   snapshot: snapshotRequest,
   'delete-snapshot': deleteSnapshotRequest,
   reboot: rebootRequest,
+  shutdown: shutdownRequest,
   drain: drainRequest,
   uncordon: uncordonRequest,
   'os-update': osUpdateRequest,

@@ -44,6 +44,10 @@ export const ClusterResponseSchema = z
         nodeName: z.string().optional().describe("the name of its Node; absent: the host's name"),
         externalIps: z.array(z.string()).optional().describe('its node-external-ip; absent: none'),
         online: z.boolean(),
+        poweredOff: z
+          .literal(true)
+          .optional()
+          .describe('a shutdown has powered it off, and it is expected to be off'),
         node: z.enum(['absent', 'notReady', 'ready', 'cordoned', 'unknown']),
         k3s: z.string().describe('state of the service'),
         version: z.string().nullable(),

@@ -30,7 +30,14 @@ export const HostResponseSchema = z
     name: NameSchema,
     state: z.enum(['pending', 'active', 'suspended', 'revoked']),
     online: z.boolean(),
-    rebooting: z.literal(true).optional().describe('Drover is rebooting it, and still expects it back'),
+    rebooting: z
+      .literal(true)
+      .optional()
+      .describe('Drover is rebooting it or has powered it off, and expects it back'),
+    poweredOff: z
+      .literal(true)
+      .optional()
+      .describe('a shutdown has powered it off, and it is expected to be off'),
     lastSeen: TimeSchema.nullable(),
     address: z.string().nullable().describe('the address it last connected from'),
     agentVersion: z.string().nullable(),

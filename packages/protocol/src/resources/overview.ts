@@ -44,6 +44,15 @@ const ClusterOverviewSchema = z
       })
       .nullable()
       .describe('its last run, unless that has ended and needs no attention'),
+    shutdown: z
+      .strictObject({
+        at: TimeSchema,
+        returnBy: TimeSchema.nullable().describe(
+          'when the other hosts count as unreachable; null: none has booted',
+        ),
+      })
+      .optional()
+      .describe('absent: no host is expected to be off'),
     pending: z
       .strictObject({ forecast: z.string(), does: z.array(MessageSchema), since: TimeSchema })
       .nullable()
@@ -82,7 +91,14 @@ const HostOverviewSchema = z
     k3s: z.string().nullable().describe('state of the service'),
     fatal: z.string().nullable().describe("its last fatal line, while it isn't running"),
     does: MessageSchema.nullable().describe('the step that it is working on'),
-    rebooting: z.literal(true).optional().describe('Drover is rebooting it, and still expects it back'),
+    rebooting: z
+      .literal(true)
+      .optional()
+      .describe('Drover is rebooting it or has powered it off, and expects it back'),
+    poweredOff: z
+      .literal(true)
+      .optional()
+      .describe('a shutdown has powered it off, and it is expected to be off'),
     findings: z.array(MessageSchema),
     ip: z.string(),
     via: z.string().nullable().describe('its default gateway'),

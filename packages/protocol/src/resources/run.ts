@@ -52,6 +52,10 @@ export const RunResponseSchema = z
     id: RunIdSchema,
     cluster: z.string(),
     forecast: PlanIdSchema,
+    kind: z
+      .string()
+      .optional()
+      .describe('`spec`, or the kind of the request that it serves, such as `shutdown`'),
     state: z.enum(['running', 'waiting', 'asking', 'failed', 'paused', 'cancelled', 'superseded', 'done']),
     said: MessageSchema.nullable(),
     back: MessageSchema.optional().describe(

@@ -23,6 +23,7 @@ import {
   summarizeFindings,
   summarizePendingPlan,
   summarizeRunInProgress,
+  summarizeShutdown,
 } from './work-concerns.ts'
 
 const MAX_NAMES_IN_COMMAND = 5
@@ -46,7 +47,8 @@ const summarizeUnattendedReboots = (
 ): readonly Summary[] => {
   const names = hosts
     .filter(
-      ({ rebooting, cluster }) => rebooting && clusters.find(({ name }) => name === cluster)?.run === null,
+      ({ rebooting, poweredOff, cluster }) =>
+        rebooting && !poweredOff && clusters.find(({ name }) => name === cluster)?.run === null,
     )
     .map(({ name }) => name)
   const sentence = `${subjectOf(names)} rebooting.`
@@ -73,6 +75,7 @@ const HOST_CONCERNS: readonly ClusterStatusCheck[] = [
   summarizeUnreachableHosts,
 ]
 const OTHER_CONCERNS: readonly ClusterStatusCheck[] = [
+  summarizeShutdown,
   summarizeConditions,
   summarizeBlockedRun,
   summarizePendingPlan,

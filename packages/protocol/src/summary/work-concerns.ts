@@ -11,10 +11,37 @@ const planPath = ({ cluster }: StatusCheckContext, planId: string): string =>
 const remedyLines = (next: string | null): readonly string[] =>
   next === null ? [] : [`Next: ${ensureFullStop(next)}`]
 
+/** Reports a cluster whose hosts are expected to be off. That needs no alert. */
+export const summarizeShutdown: ClusterStatusCheck = ({ cluster: { name, shutdown }, hosts, clock }) => {
+  if (shutdown === undefined) return []
+  const about = hosts.filter(({ poweredOff }) => poweredOff).map((host) => host.name)
+  const { at, returnBy } = shutdown
+  const sentence =
+    returnBy === null
+      ? `${name} is shut down, since ${clock(at)}.`
+      : `${name} is starting after its shutdown.`
+  const next =
+    returnBy === null
+      ? 'turn the hosts on in any order, and it returns by itself'
+      : `turn ${formatNameList(about)} on. No alert is sent before ${clock(returnBy)}`
+  return [
+    {
+      kind: 'run',
+      mark: 'wait',
+      about,
+      sentence,
+      lines: remedyLines(next),
+      to: { path: `/c/${name}`, text: `See ${name}` },
+    },
+  ]
+}
+
 /** Reports a run that is paused or needs the operator's attention. */
 export const summarizeBlockedRun: ClusterStatusCheck = (context) => {
-  const { name, run } = context.cluster
+  const { name, run, shutdown } = context.cluster
   if (run === null || run.said === null) return []
+  // No run can continue while the hosts are off.
+  if (shutdown !== undefined) return []
   const what = run.state === 'paused' ? 'is waiting to be resumed' : 'needs attention'
   return [
     {

@@ -55,7 +55,7 @@ const heading = (host: HostResponse, now: number): string => {
   const labels = Object.entries(host.labels).map(([key, value]) => `${key}=${value}`)
   const clock = host.clockOffsetMs === null ? '-' : `${String(host.clockOffsetMs)} ms`
   return [
-    `Host ${host.name}   ${[...new Set([hostStateLabel(host), host.online ? 'connected' : 'unreachable'])].join('   ')}   from ${orDash(host.address)}\n`,
+    `Host ${host.name}   ${[...new Set([hostStateLabel(host), host.online ? 'connected' : host.poweredOff === true ? 'powered off' : 'unreachable'])].join('   ')}   from ${orDash(host.address)}\n`,
     `  id ${host.id}   key ${host.fingerprint}   Drover agent ${orDash(host.agentVersion)}   enrolled ${formatDuration(now - host.enrolledAt)} ago\n`,
     `  cluster ${orDash(host.cluster)}   role ${orDash(host.role)}   node ${orDash(host.node)}   clock ${clock}\n`,
     `  labels ${labels.join(', ') || '-'}\n`,

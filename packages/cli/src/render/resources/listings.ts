@@ -60,7 +60,8 @@ export const etcdMemberLabel = (etcd: HostResponse['etcd']): string => {
  * An enrolled host is shown as `active` only while it is connected. A disconnected host is `unreachable`, or
  * `down` if its Node is also NotReady.
  */
-export const hostStateLabel = ({ state, online, node, rebooting }: HostResponse): string => {
+export const hostStateLabel = ({ state, online, node, rebooting, poweredOff }: HostResponse): string => {
+  if (poweredOff === true) return 'powered off'
   if (rebooting === true) return 'rebooting'
   if (state !== 'active' || online) return state
   return node === 'notReady' ? 'down' : 'unreachable'

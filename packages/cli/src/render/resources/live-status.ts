@@ -18,7 +18,7 @@ import { apiEndpointLines } from './api-endpoint.ts'
 import { renderFaultTolerance } from './etcd.ts'
 import { findingLines } from '../runs/findings.ts'
 import { renderHostTable, MAX_UNGROUPED_HOSTS } from '../text/host-table.ts'
-import { continueRunCommand, isRunActive, runStateLabel } from '../runs/run.ts'
+import { continueRunCommand, isFailedShutdown, isRunActive, runStateLabel } from '../runs/run.ts'
 import { wrapLines } from '../text/wrap-line.ts'
 
 export const NO_CLUSTERS_TEXT =
@@ -140,7 +140,10 @@ const runLine = (run: RunResponse | null, age: AgeFormatter): string => {
 const runMessageLines = (run: RunResponse | null): readonly string[] =>
   run === null || run.said === null
     ? []
-    : [sanitizeLine(`  ${formatMessage(run.said)}`), `  continue with: ${continueRunCommand(run)}`]
+    : [
+        sanitizeLine(`  ${formatMessage(run.said)}`),
+        ...(isFailedShutdown(run) ? [] : [`  continue with: ${continueRunCommand(run)}`]),
+      ]
 
 /** Builds the cluster-level lines: API state, run, etcd fault tolerance, findings and any pending plan. */
 export const clusterStatusLines = ({ cluster, run }: ClusterStatus, age: AgeFormatter): readonly string[] => [

@@ -13,7 +13,7 @@ const memberRow = (member: ClusterResponse['members'][number], now: number): rea
   member.host,
   member.role,
   member.ip,
-  member.online ? 'connected' : 'unreachable',
+  member.online ? 'connected' : member.poweredOff === true ? 'powered off' : 'unreachable',
   member.online ? member.k3s : 'unknown',
   member.node,
   member.firewall,

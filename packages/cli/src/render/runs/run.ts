@@ -35,6 +35,10 @@ export type RunRenderOptions = {
 /** Returns true while a run is running or waiting. */
 export const isRunActive = ({ state }: RunResponse): boolean => state === 'running' || state === 'waiting'
 
+/** The status doesn't offer to continue such a run, because its cluster may long be back in use. */
+export const isFailedShutdown = ({ kind, state }: RunResponse): boolean =>
+  kind === 'shutdown' && state === 'failed'
+
 export const runStateLabel = ({ state }: RunResponse): string =>
   state === 'asking' ? 'needs attention' : state
 
@@ -98,6 +102,7 @@ export const runHeaderLines = (run: RunResponse, now: number): readonly string[]
   if (left.length > 0)
     return [head, `  unreachable, and will catch up when they reconnect: ${formatNameList(left)}`]
   if (run.said === null) return [head]
+  if (isFailedShutdown(run)) return [head, `  ${formatMessage(run.said)}`]
   const next = remedyFor(run.said)
   return [
     head,

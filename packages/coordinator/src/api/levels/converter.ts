@@ -17,6 +17,7 @@ const FALLBACK_ENUM_VALUES: Readonly<Record<string, readonly string[]>> = {
   rotate: ['snapshot'],
   // Maintenance requests are also shown as snapshot requests, because no nearer old kind is non-destructive.
   reboot: ['snapshot'],
+  shutdown: ['snapshot'],
   drain: ['snapshot'],
   uncordon: ['snapshot'],
   'os-update': ['snapshot'],

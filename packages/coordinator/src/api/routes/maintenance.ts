@@ -1,12 +1,7 @@
 import { DroverError, type HostId } from '@drover/protocol'
 import type { Context } from '../../fleet/context.ts'
 import { requireHost } from '../../fleet/state/host-name.ts'
-import {
-  planDrain,
-  planReboot,
-  planShutdown,
-  planUncordon,
-} from '../../clusters/maintenance/plan-maintenance.ts'
+import { planDrain, planReboot, planUncordon } from '../../clusters/maintenance/plan-maintenance.ts'
 import { readHostReboot, rebootFreeHost } from '../../clusters/maintenance/reboot-free-host.ts'
 import { declareOff, undoDeclareOff } from '../../clusters/declare-off/declare-off.ts'
 import { readDeclaration } from '../../clusters/declare-off/read-declaration.ts'
@@ -16,6 +11,7 @@ import type { ClusterRow } from '../../store/clusters.ts'
 import { rolloutView } from '../../automation/rollouts/rollout-view.ts'
 import type { Handlers } from '../types.ts'
 import { newPlanResponse, requireCluster } from './helpers/lookups.ts'
+import { planShutdown } from '../../clusters/maintenance/plan-shutdown.ts'
 
 /** A host of another cluster gets the same answer as one that doesn't exist. */
 const requireMembers = (

@@ -2,10 +2,11 @@ import { type HostResponse, type HostId, STALE_AFTER_MS } from '@drover/protocol
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import { type CacheEntry, validCacheEntry } from '../../system/cache-entry.ts'
-import { isRebootExpected } from '../../hosts/sessions/expected-reboot.ts'
+import { isAbsenceExpected } from '../../hosts/sessions/expected-absence.ts'
 import { clusterOfHost } from '../../fleet/state/queries.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { lastSeenOf, createHostViewBuilder } from './host.ts'
+import { isPoweredOff } from '../../fleet/state/host-power.ts'
 
 /**
  * Returns a cache key for the servers' reports on a cluster's Nodes. It is the same object while those
@@ -52,7 +53,8 @@ export const createCachedHostViewBuilder = (
       host,
       state.live.get(host.id),
       cluster === null ? null : keyOf(cluster),
-      isRebootExpected(state, host.id, now),
+      isAbsenceExpected(state, host.id, now),
+      isPoweredOff(state, host.id, now),
     ]
     const cached = validCacheEntry(state.cache.hosts.get(host.id), sources, now)
     const lastSeen = lastSeenOf(state, host, now)

@@ -4,12 +4,13 @@ import type { ClusterRow } from '../../store/clusters.ts'
 import { memoizeByIdentity } from '../../system/memoize.ts'
 import type { HostRow, StoredFacts } from '../../store/hosts.ts'
 import { confirmedNodeLookup, type NodeLookup } from '../../clusters/confirmed-node.ts'
-import { isRebootExpected } from '../../hosts/sessions/expected-reboot.ts'
+import { isAbsenceExpected } from '../../hosts/sessions/expected-absence.ts'
 import { staleSectionsOf } from '../../fleet/state/planner-view.ts'
 import { observedClusterOf } from '../../fleet/state/observed-cluster.ts'
 import { firewallView } from '../../health/status/ports.ts'
 import { clusterOfHost } from '../../fleet/state/queries.ts'
 import type { FleetState, HostConnection } from '../../fleet/state/fleet-state.ts'
+import { poweredOffViewOf } from '../../fleet/state/host-power.ts'
 
 /** A host's pending reboot and last OS update. Empty if its Drover agent doesn't report them. */
 const osUpdatesView = ({ facts, capability }: HostRow): Pick<HostResponse, 'rebootPending' | 'osUpdates'> => {
@@ -71,7 +72,8 @@ const baseView = (
     name: host.name,
     state: host.state,
     online: live.online,
-    ...(isRebootExpected(state, host.id, now) ? { rebooting: true } : {}),
+    ...(isAbsenceExpected(state, host.id, now) ? { rebooting: true } : {}),
+    ...poweredOffViewOf(state, host.id, now),
     lastSeen: lastSeenOf(state, host, now),
     address: host.address,
     agentVersion: host.agentVersion,

@@ -21,6 +21,7 @@ import { currentWaitsView } from '../../health/status/cluster.ts'
 import { preUpgradeSnapshotName } from '../../core/planner/upgrade/check-upgrade.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { reportedSnapshotsOf } from '../../backups/snapshots/reported-snapshots.ts'
+import { openRunOf } from '../../fleet/state/queries.ts'
 
 /** Returns true if some hosts run the spec's k3s release and others don't. */
 const isPartlyUpgraded = ({ hosts }: Pick<FleetState, 'hosts'>, { spec, resolved }: ClusterRow): boolean => {
@@ -108,7 +109,7 @@ const buildView = (
   run: RunWithStepCount,
   orders: RunResponse['orders'],
 ): RunResponse => {
-  const isOpen = state.runs.get(run.cluster)?.id === run.id && run.endedAt === null
+  const isOpen = openRunOf(state, run.cluster)?.id === run.id
   const rollback = upgradeRollbackHint(state, run)
   const skipped = agentsSkippedBy(run)
   const cluster = isOpen ? state.clusters.get(run.cluster) : undefined
@@ -116,6 +117,7 @@ const buildView = (
     id: run.id as RunResponse['id'],
     cluster: run.cluster,
     forecast: run.planId as RunResponse['forecast'],
+    kind: run.kind,
     state: run.state.kind,
     said: 'said' in run.state ? { code: run.state.said.code, args: { ...run.state.said.args } } : null,
     ...(rollback === null ? {} : { back: { code: rollback.code, args: { ...rollback.args } } }),

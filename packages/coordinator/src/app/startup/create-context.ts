@@ -36,6 +36,7 @@ import { createLock } from '../../system/lock.ts'
 import { loadFleetState } from './load-state.ts'
 import { reapplyRemovals } from './reapply-removals.ts'
 import { patchReleasesOf } from '../../hosts/releases/patch-releases.ts'
+import { endLegacyShutdowns } from './end-legacy-shutdowns.ts'
 
 /** Options for starting a coordinator. `onCommit` is for tests. */
 export type StartOptions = Omit<OpenDatabaseOptions, 'now'> & {
@@ -117,6 +118,7 @@ const loadContext = async (
   patchReleasesOf(state).removals = removals
   await loadRecoveryState({ db, state, removals, now, log, ...events })
   if (publisher !== null) await loadCoordinators({ db, state, removals, now, ...events }, machine)
+  await endLegacyShutdowns({ db, state, removals, now, ...events })
   const hubRef: { hub: Hub | null } = { hub: null }
   // The reconciler's timer starts here, so anything slow or likely to fail must come before this line.
   const loop = createReconcileLoop(() => context)

@@ -115,6 +115,7 @@ const loadClusterSettings = async (db: Db, state: MutableFleetState): Promise<vo
   const uids = [...state.clusters.values()].map(({ uid }) => uid)
   for (const [uid, periods] of await readSettingsById(db, 'grace-periods', uids))
     state.gracePeriods.set(uid, periods)
+  for (const [uid, record] of await readSettingsById(db, 'shutdown', uids)) state.shutdowns.set(uid, record)
   for (const [name, defrag] of await readSettingsById(db, 'etcd-defrag', [...state.clusters.keys()]))
     etcdDefragsOf(state).set(name, defrag)
 }

@@ -2,13 +2,13 @@ import { type HostId, createMessage } from '@drover/protocol'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import { readRuns } from '../../store/runs.ts'
-import { isRebootExpected } from '../../hosts/sessions/expected-reboot.ts'
+import { isAbsenceExpected } from '../../hosts/sessions/expected-absence.ts'
 import { flappingDisconnectTimes } from '../../hosts/sessions/flapping.ts'
-import { isWaitingForUpgradeWindow } from '../../fleet/state/run-progress.ts'
 import { livenessSeenByCluster } from '../../clusters/confirmed-node.ts'
 import { planAndAutoApprove, type PolicyDeps } from './auto-approve.ts'
 import { planHostReplacement } from '../../clusters/replace-host.ts'
 import { serverIdsIn } from '../../fleet/state/queries.ts'
+import { mayGoAhead } from '../../fleet/state/activity.ts'
 
 /** The approver recorded for repairs, which the spec's `repair` policy authorizes. */
 const APPROVER = 'repair in the spec'
@@ -32,7 +32,7 @@ const activeServersOf = ({ resolved: { roles, leaving = [] } }: ClusterRow): rea
 
 /**
  * Returns the offline server only if all others are connected. Otherwise the fault could be in the network
- * path to them. A server that Drover is rebooting is expected to be offline.
+ * path to them. A server that Drover is rebooting or has powered off is expected to be offline.
  */
 const onlyOfflineServer = ({ state, now }: PolicyDeps, cluster: ClusterRow): HostRow | null => {
   const servers = activeServersOf(cluster)
@@ -40,13 +40,10 @@ const onlyOfflineServer = ({ state, now }: PolicyDeps, cluster: ClusterRow): Hos
   return offline === undefined ||
     more.length > 0 ||
     servers.length < 3 ||
-    isRebootExpected(state, offline, now())
+    isAbsenceExpected(state, offline, now())
     ? null
     : (state.hosts.get(offline) ?? null)
 }
-
-const hasBusyRun = ({ state }: PolicyDeps, { name }: ClusterRow): boolean =>
-  state.runs.get(name)?.endedAt === null && !isWaitingForUpgradeWindow(state, name)
 
 /**
  * Returns the server that neither the coordinator nor its cluster has been able to reach for the spec's
@@ -55,7 +52,7 @@ const hasBusyRun = ({ state }: PolicyDeps, { name }: ClusterRow): boolean =>
 const findDeadServer = (context: PolicyDeps, cluster: ClusterRow): DeadServer | null => {
   const { state, now } = context
   const { repair: policy } = cluster.spec
-  if (policy === undefined || hasBusyRun(context, cluster)) return null
+  if (policy === undefined || !mayGoAhead(state, cluster.name, 'repair')) return null
   const host = onlyOfflineServer(context, cluster)
   // A flapping server may be back in a minute, so it is shown in the status but not replaced.
   if (

@@ -1,13 +1,14 @@
-import type { HostId, HostView, PlannerInput, Time } from '@drover/protocol'
+import { type HostId, type HostView, type PlannerInput, POWERED_OFF_BOOT, type Time } from '@drover/protocol'
 import type { HostRow } from '../../store/hosts.ts'
-import { activeRunOf } from '../../fleet/state/queries.ts'
+import { openRunOf } from '../../fleet/state/queries.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { nodeNameOfHost } from '../../fleet/state/host-name.ts'
 import { observedClusterOf } from '../../fleet/state/observed-cluster.ts'
+import { isPoweredOff } from '../../fleet/state/host-power.ts'
 
-/** Returns the hosts that the cluster's active run has drained since a time. */
+/** Returns the hosts that the cluster's open run has drained since a time. */
 const evictedHosts = (state: FleetState, cluster: string, since: Time): ReadonlySet<unknown> => {
-  const run = activeRunOf(state, cluster)
+  const run = openRunOf(state, cluster)
   if (run === null) return new Set()
   const drains = [...state.orders.values()].filter(
     (order) => order.run === run.id && order.kind === 'node.drain' && order.createdAt >= since,
@@ -20,6 +21,20 @@ const passesNodeCheck = ({ facts }: HostRow): boolean => {
   const health = facts?.value.facts.health ?? null
   return health === null || health.node?.status === 'passed' || health.node?.status === 'notApplicable'
 }
+
+const mapHosts = (input: PlannerInput, extend: (id: HostId, view: HostView) => HostView): PlannerInput => {
+  const hosts = Object.entries(input.view.hosts).map(
+    ([id, view]) => [id, extend(id as HostId, view)] as const,
+  )
+  return { ...input, view: { ...input.view, hosts: Object.fromEntries(hosts) } }
+}
+
+/** Adds each host's boot, which is {@link POWERED_OFF_BOOT} while it is off. */
+export const withShutdownFacts = (state: FleetState, input: PlannerInput): PlannerInput =>
+  mapHosts(input, (id, view) => {
+    const boot = isPoweredOff(state, id, input.now) ? POWERED_OFF_BOOT : state.hosts.get(id)?.facts?.boot
+    return boot === undefined ? view : { ...view, external: { ...view.external, boot } }
+  })
 
 /** Adds the facts that only drains and reboots read, for a request that was made at `askedAt`. */
 export const withMaintenanceFacts = (state: FleetState, input: PlannerInput, askedAt: Time): PlannerInput => {
@@ -36,8 +51,5 @@ export const withMaintenanceFacts = (state: FleetState, input: PlannerInput, ask
     const facts = { ...(boot === undefined ? {} : { boot }), healthy, evicted: evicted.has(id) }
     return { ...view, external: { ...view.external, ...facts } }
   }
-  const hosts = Object.entries(input.view.hosts).map(
-    ([id, view]) => [id, extend(id as HostId, view)] as const,
-  )
-  return { ...input, view: { ...input.view, hosts: Object.fromEntries(hosts) } }
+  return mapHosts(input, extend)
 }

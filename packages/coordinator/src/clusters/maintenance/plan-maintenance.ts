@@ -14,8 +14,6 @@ import { isCoordinatorHost } from '../../core/planner/firewall/resolve-firewall.
 import type { Choice, MaintenanceRequest } from '../../core/planner/maintenance/request.ts'
 import { chooseDrains, chooseUncordons } from '../../core/planner/maintenance/choose-drains.ts'
 import { chooseReboots } from '../../core/planner/maintenance/choose-reboots.ts'
-import { chooseShutdown } from '../../core/planner/maintenance/shut-down.ts'
-import { isRunActive, isRunOver } from '../../core/run/run.ts'
 import { openRequests } from '../../fleet/state/queries.ts'
 import { withMaintenanceFacts } from './maintenance-facts.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
@@ -23,6 +21,8 @@ import type { StoredPlan } from '../plans/create-plan.ts'
 import { inspectForPlan } from '../plans/inspect-for-plan.ts'
 import { planWhenIdle, storeAndPlanRequest } from '../requests/plan-request.ts'
 import type { OperationDeps } from '../../fleet/context.ts'
+import { clusterActivityOf } from '../../fleet/state/activity.ts'
+import { awaitsPerson } from '../../core/run/activity.ts'
 
 /**
  * Who requests the maintenance, and for which members (all, if `hosts` is omitted). The plan of a dry run
@@ -43,7 +43,8 @@ export const checkUnfinishedRun = (
   { name: cluster }: ClusterRow,
 ): readonly Finding[] => {
   const run = state.runs.get(cluster)
-  if (run === undefined || isRunOver(run) || run.state.kind === 'cancelled') return []
+  const isScheduled = clusterActivityOf(state, cluster) === 'scheduled'
+  if (run === undefined || !(isScheduled || awaitsPerson(run))) return []
   const isFinal = openRequests(state, cluster).some(
     ({ kind, askedAt }) => (kind === 'restore' || kind === 'delete-cluster') && askedAt <= run.startedAt,
   )
@@ -52,24 +53,22 @@ export const checkUnfinishedRun = (
       'resource.conflict',
       `run ${run.id} hasn't finished restoring or deleting ${cluster}: continue it with drover retry ${run.id}, or stop it with drover cancel ${run.id}`,
     )
-  const code = isRunActive(run) ? 'finding.maintenance.replaces-waiting' : 'finding.maintenance.replaces-run'
+  const code = isScheduled ? 'finding.maintenance.replaces-waiting' : 'finding.maintenance.replaces-run'
   return [finding('asks', createMessage(code, { cluster, run: run.id }))]
 }
 
 type Maintenance<K extends MaintenanceRequest['kind']> = MaintenanceOptions & {
   readonly kind: K
-  /** False if the plan doesn't depend on the workloads. */
-  readonly inspects?: boolean
   readonly choose: (input: PlannerInput) => Choice<RequestParams<K>>
 }
 
 const planMaintenance = async <K extends MaintenanceRequest['kind']>(
   context: OperationDeps,
   found: ClusterRow,
-  { kind, choose, hosts, by, dryRun = false, inspects = true }: Maintenance<K>,
+  { kind, choose, hosts, by, dryRun = false }: Maintenance<K>,
 ): Promise<StoredPlan> => {
   const review =
-    kind === 'uncordon' || !inspects
+    kind === 'uncordon'
       ? () => []
       : await inspectForPlan(context, { kind, hosts, spec: found.spec, resolved: found.resolved })
   return planWhenIdle(context, found, async () => {
@@ -89,7 +88,7 @@ const planMaintenance = async <K extends MaintenanceRequest['kind']>(
   })
 }
 
-const coordinatorHostsOf = ({ location }: OperationDeps, input: PlannerInput): readonly HostId[] =>
+export const coordinatorHostsOf = ({ location }: OperationDeps, input: PlannerInput): readonly HostId[] =>
   membersOf(input).flatMap((member) => (isCoordinatorHost(location, member) ? [member.id] : []))
 
 /** Stores a request to reboot a cluster's hosts, and creates its plan. */
@@ -106,20 +105,6 @@ export const planReboot = (
         ...options,
         coordinatorHosts: coordinatorHostsOf(context, input),
       }),
-  })
-
-/** Stores a request to power a cluster off, and creates its plan. */
-export const planShutdown = (
-  context: OperationDeps,
-  cluster: ClusterRow,
-  options: MaintenanceOptions & { readonly deadlineMinutes?: number | undefined },
-): Promise<StoredPlan> =>
-  planMaintenance(context, cluster, {
-    ...options,
-    kind: 'reboot',
-    inspects: false,
-    choose: (input) =>
-      chooseShutdown(input, { ...options, coordinatorHosts: coordinatorHostsOf(context, input) }),
   })
 
 /** Stores a request to drain hosts until they are uncordoned, and creates its plan. */

@@ -1,4 +1,4 @@
-import type { Order } from '@drover/protocol'
+import { formatMessage, type Order } from '@drover/protocol'
 import { callApi } from '@drover/test/kit/coordinator/call-api.ts'
 import { startTestCoordinator } from '@drover/test/kit/coordinator/coordinator.ts'
 import { enrolThreeServersAndWorker, runStateOf, SMALL_SPEC } from '@drover/test/kit/coordinator/drive.ts'
@@ -10,6 +10,7 @@ import {
   unstartedOrdersOf,
 } from '@drover/test/kit/coordinator/scripted-host.ts'
 import type { ScriptedHost } from '@drover/test/kit/coordinator/scripted-host-types.ts'
+import { executeScriptedOrder } from '@drover/test/kit/coordinator/scripted-orders.ts'
 import { useHealth } from '@drover/test/kit/coordinator/use-health.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { beforeEach, describe, expect, it } from 'vitest'
@@ -61,7 +62,9 @@ describe('drover shutdown on three servers and an agent', () => {
       recovered: true,
       elapsedMs: 5,
     })
-    fixture.coordinator.events.onOpen?.(fixture.coordinator.hub.connect(host(name).id, { bootId: 'b007-1' }))
+    fixture.coordinator.events.onOpen?.(
+      fixture.coordinator.hub.connect(host(name).id, { bootId: `b007-${id.slice(-6)}` }),
+    )
     await fixture.coordinator.context.withLock(() => Promise.resolve())
     await pass(1, 2)
   }
@@ -87,13 +90,14 @@ describe('drover shutdown on three servers and an agent', () => {
     const { context } = fixture.coordinator
     expect([...context.state.clusters.values()].map((one) => isRepairDue(context, one))).toEqual([false])
     expect(await alerts()).toEqual([])
-    expect((await drover('status home')).out).toContain('the cluster is shut down')
+    expect((await drover('status home')).out).toMatch(/^home is shut down, .* turn the hosts on/)
+    expect(runStateOf(fixture.coordinator)).toBe('done')
     for (const name of ['node-2', 'node-4', 'node-3', 'node-1']) {
       await turnOn(name)
       await pass(300)
       expect(await alerts()).toEqual([])
     }
-    expect(runStateOf(fixture.coordinator)).toBe('done')
+    expect((await drover('status home')).out).toContain('home is healthy')
   })
 
   it('after a restart of the coordinator, only a host that stays off for half an hour needs attention', async () => {
@@ -109,8 +113,8 @@ describe('drover shutdown on three servers and an agent', () => {
     await pass(1700)
     expect(await alerts()).toEqual([])
     await pass(200)
-    expect(runStateOf(fixture.coordinator)).toBe('asking')
-    expect(await alerts()).toContain('asks')
+    expect(await alerts()).not.toEqual([])
+    expect((await drover('status home')).out).toMatch(/^node-4 has been/)
   })
 
   it('neither a failing snapshot nor a host that hangs keeps the last host on beyond the deadline', async () => {
@@ -161,5 +165,116 @@ describe('drover shutdown on three servers and an agent', () => {
     await pass(1, 10)
     expect(orderedNames()).toEqual(['node-1', 'node-4', 'node-3'])
     expect((await drover('status home')).out).toContain("node-2 wasn't powered off: inhibited")
+  })
+
+  const status = async () => {
+    fixture.admin = await fixture.coordinator.token('admin')
+    return (await drover('status home')).out
+  }
+  const lastRun = () => fixture.coordinator.context.state.runs.get('home') ?? expect.unreachable()
+  const verdict = () => {
+    const { state } = lastRun()
+    return state.kind === 'failed' ? formatMessage(state.said) : state.kind
+  }
+
+  it('a host that accepts its poweroff and stays on alerts at the deadline, until it goes off', async () => {
+    hanging.add('node-2')
+    await drover('shutdown home --yes --deadline 3m')
+    await pass(5, 35)
+    expect([verdict(), await alerts()]).toEqual(['waiting', []])
+    await pass(5, 3)
+    expect(verdict()).toBe('the shutdown of home is incomplete: node-2 was still on at the deadline')
+    await pass(86_400, 7)
+    expect(await status()).toContain('node-2 is still on, although home was shut down')
+    expect(await alerts()).toEqual(['finding'])
+    await disconnectHost(fixture.coordinator, host('node-2'))
+    await pass(60)
+    expect(await alerts()).toEqual([])
+  })
+
+  it('a host that loses its connection gets a verdict, and no poweroff when it reconnects later', async () => {
+    await drover('shutdown home --yes')
+    await disconnectHost(fixture.coordinator, host('node-2'))
+    await pass(5, 62)
+    expect(verdict()).toContain("node-2 couldn't be reached, and may still be on")
+    expect(await alerts()).toEqual(['silent'])
+    await connectHost(fixture.coordinator, host('node-2'), fixture.site.nodes)
+    await pass(1, 5)
+    expect(orderedNames()).toEqual(['node-1', 'node-4', 'node-3'])
+    expect(await status()).toContain('node-2 is still on')
+  })
+
+  it('a second shutdown works while a host is still off from the first, and that host stays expected', async () => {
+    await drover('shutdown home --yes')
+    await pass(1, 8)
+    for (const name of ['node-1', 'node-3', 'node-4']) await turnOn(name)
+    ordered.clear()
+    expect((await drover('shutdown home --yes')).out).not.toContain('unreachable')
+    await pass(1, 8)
+    expect([orderedNames(), verdict()]).toEqual([['node-1', 'node-4', 'node-3'], 'done'])
+    await pass(3600)
+    expect(await alerts()).toEqual([])
+  })
+
+  describe('during a run whose step is slow', () => {
+    let step: Order
+    let interrupted: string
+    let printed: string
+    beforeEach(async () => {
+      await fixture.approve(await fixture.forecast(`${SPEC}options: { kubelet-arg: [max-pods=50] }\n`))
+      interrupted = lastRun().id
+      const stepsOfAgent = () => unstartedOrdersOf(fixture.coordinator, host('node-2'))
+      await fixture.coordinator.plan()
+      for (let second = 0; second < 60 && stepsOfAgent().length === 0; second += 1) await pass()
+      step = stepsOfAgent()[0] ?? expect.unreachable()
+      host('node-2').ledger.push(step)
+      printed = (await drover('shutdown home --yes --deadline 3m')).out
+    })
+
+    it('the hosts stay on until the step has ended, and the run continues after the power-on', async () => {
+      expect(printed).toContain(`run ${interrupted} is interrupted`)
+      await pass(5, 6)
+      expect(orderedNames()).toEqual([])
+      executeScriptedOrder(host('node-2'), step, fixture.site.nodes)
+      await pass(1, 5)
+      expect(orderedNames()).toEqual([...OTHERS, 'node-3'])
+      await pass(86_400)
+      expect(await status()).toMatch(/^home is shut down/)
+      expect([lastRun().id, verdict(), await alerts()]).toEqual([interrupted, 'paused', []])
+      for (const name of [...OTHERS, 'node-3']) await turnOn(name)
+      await pass(1, 10)
+      expect([lastRun().id, verdict()]).toEqual([interrupted, 'done'])
+    })
+
+    it("the deadline wins over a step that doesn't end", async () => {
+      await pass(5, 16)
+      expect(orderedNames()).toEqual([...OTHERS, 'node-3'])
+    })
+
+    it('no other plan can be approved meanwhile', async () => {
+      const { text } = await fixture.approve(await fixture.forecast(SPEC))
+      expect(text).toContain(`home is shutting down: stop that first with drover cancel ${lastRun().id}`)
+    })
+  })
+
+  it('an open shutdown from before 0.25.0 ends at the upgrade, and its hosts stay expected', async () => {
+    hanging = new Set(OTHERS)
+    await drover('shutdown home --yes')
+    await pass(1, 4)
+    const { root, clock, stop, context } = fixture.coordinator
+    const params = JSON.stringify({ hosts: [], voters: [], timeoutMinutes: 5, powerOff: { last: [] } })
+    await context.db
+      .updateTable('request')
+      .set({ kind: 'reboot', params })
+      .where('kind', '=', 'shutdown')
+      .execute()
+    await context.db.updateTable('run').set({ kind: 'reboot' }).where('kind', '=', 'shutdown').execute()
+    await context.db.deleteFrom('setting').where('key', 'like', 'shutdown/%').execute()
+    await stop()
+    clock.advance(86_400_000)
+    fixture.coordinator = await startTestCoordinator({ root, clock })
+    await pass(60, 2)
+    expect(await status()).toMatch(/node-1 +server +\S+ +powered off/)
+    expect(verdict()).toBe('done')
   })
 })

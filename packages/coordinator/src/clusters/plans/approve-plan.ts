@@ -6,7 +6,7 @@ import { approvalKeyOf } from '../../core/reconciler/check-approval.ts'
 import { buildPlan } from '../../core/reconciler/build-plan.ts'
 import { needsApproval } from '../../core/planner/requests.ts'
 import { becomesSpecRun, type RunKind, type RunOrigin } from '../../core/run/purpose.ts'
-import { compactRun } from '../../core/run/run.ts'
+import { compactRun, transitionRun } from '../../core/run/run.ts'
 import { mayDisplaceBackups } from '../../core/volumes/spec-changes.ts'
 import { startGracePeriods } from '../../backups/grace-periods.ts'
 import { newClusterUid, newId } from '../../system/ids.ts'
@@ -20,7 +20,7 @@ import { type RequestRow, withdrawRequest } from '../../store/requests.ts'
 import type { RunRow } from '../../store/runs.ts'
 import { secretId } from '../../store/secrets.ts'
 import { clearFirewallTrials } from '../../fleet/state/firewall-trial.ts'
-import { clusterOfHost, openRequests } from '../../fleet/state/queries.ts'
+import { clusterOfHost, openRequests, openRunOf } from '../../fleet/state/queries.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { assertNotSuperseded } from '../../fleet/leadership/supersede.ts'
 import { tokensToGenerate } from './check-plan-tokens.ts'
@@ -30,6 +30,7 @@ import { buildPlannerInput } from '../planner-input.ts'
 import { supersedeQueuedOrders } from '../../hosts/orders/dispatch.ts'
 import { generateSecret } from '../../hosts/orders/secrets/order-secret.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
+import { mayGoAhead } from '../../fleet/state/activity.ts'
 
 /**
  * Whether another plan for the cluster was approved after this one was created. An approval stores the plan's
@@ -70,6 +71,7 @@ export const approvePlan = (context: Deps, options: Approval): Promise<RunRow> =
     await assertUndecided(context, row.id)
     const plan = parsePlanRow(row)
     const kind = runKindOf(context, plan)
+    if (kind !== 'shutdown') assertNotShuttingDown(context, plan)
     assertNoFatalFindings(plan)
     assertCurrent(context, row)
     await assertSecretsStored(context, plan)
@@ -90,7 +92,7 @@ export const discardPlan = (context: Deps, row: PlanRow, by: string): Promise<vo
     await assertUndecided(context, row.id)
     const { requests } = parsePlanRow(row)
     const planRequests = openRequests(context.state, row.cluster).filter(({ id }) => requests.includes(id))
-    const isApproved = context.state.runs.get(row.cluster)?.endedAt === null
+    const isApproved = openRunOf(context.state, row.cluster) !== null
     await commit(context, {
       discards: [{ id: row.id, by }],
       // Keep the requests while a run is open, because that run may be executing one of them.
@@ -131,11 +133,25 @@ const approvedCluster = ({ state, now }: Deps, plan: Plan): ClusterRow => {
   return { ...before, revision, generation: before.generation + 1, spec, resolved }
 }
 
-/** Withdraws the open requests that need approval and aren't part of this plan. */
-const withdrawOtherRequests = ({ state }: Deps, plan: Plan): readonly RequestRow[] =>
+/**
+ * Withdraws the open requests that need approval and aren't part of this plan. A shutdown keeps those of
+ * other kinds, for the run that it interrupts.
+ */
+const withdrawOtherRequests = ({ state }: Deps, plan: Plan, kind: RunKind): readonly RequestRow[] =>
   openRequests(state, plan.cluster)
     .filter((request) => needsApproval(request) && !plan.requests.includes(request.id))
+    .filter((request) => kind !== 'shutdown' || request.kind === kind)
     .map((request) => withdrawRequest(request, 'another plan has been approved'))
+
+/** Ends the open run. A shutdown only interrupts it, and `track-shutdown.ts` opens it again. */
+const makeWayFor = (run: RunRow, open: RunRow): RunRow => {
+  const isInterrupted = run.kind === 'shutdown' && open.kind !== 'shutdown'
+  const next = transitionRun(
+    open,
+    isInterrupted ? { kind: 'interrupted' } : { kind: 'superseded', by: run.id },
+  )
+  return compactRun({ ...open, ...next, endedAt: run.startedAt })
+}
 
 /**
  * Clears the admission of the plan's hosts, because an admission is valid for only one cluster. Otherwise a
@@ -171,11 +187,9 @@ const changesOf = async (context: Deps, options: ApprovedPlan): Promise<Approval
     endedAt: null,
     planned: countPlanSteps(plan),
   }
-  const open = context.state.runs.get(cluster)
-  const replaced: RunRow | null =
-    open === undefined || open.endedAt !== null
-      ? null
-      : compactRun({ ...open, state: { kind: 'superseded', by: run.id }, endedAt: now })
+  const last = context.state.runs.get(cluster)
+  const open = openRunOf(context.state, cluster)
+  const replaced = open && makeWayFor(run, open)
   const specRun = becomesSpecRun(kind, context.state.specRuns.get(cluster)) ? { specRun: run.id } : {}
   const tokens = await tokensToGenerate(context, plan)
   const secrets = tokens.map((name) => generateSecret(context, secretId(cluster, name)))
@@ -186,8 +200,8 @@ const changesOf = async (context: Deps, options: ApprovedPlan): Promise<Approval
     clusters: [{ ...approvedCluster(context, plan), ...specRun }],
     gracePeriods: gracePeriodsFor(context, plan),
     runs: [...(replaced === null ? [] : [replaced]), run],
-    orders: open === undefined ? [] : supersedeQueuedOrders(context, open, run.id),
-    requests: withdrawOtherRequests(context, plan),
+    orders: last === undefined ? [] : supersedeQueuedOrders(context, last, run.id),
+    requests: withdrawOtherRequests(context, plan, kind),
     // The time limits of the run's waits begin now, however long the cluster has been waiting already.
     waits: [{ cluster, since: new Map() }],
     events: [
@@ -208,6 +222,14 @@ const assertUndecided = async ({ db }: Deps, id: string): Promise<void> => {
   const { discardedBy } = await readPlanMetadata(db, id)
   if (discardedBy !== null)
     throw new DroverError('resource.conflict', `${discardedBy} has discarded this plan`)
+}
+
+const assertNotShuttingDown = ({ state }: Deps, { cluster }: Plan): void => {
+  if (!mayGoAhead(state, cluster, 'approval'))
+    throw new DroverError(
+      'resource.conflict',
+      `${cluster} is shutting down: stop that first with drover cancel ${state.runs.get(cluster)?.id ?? ''}`,
+    )
 }
 
 const assertNoFatalFindings = (plan: Plan): void => {

@@ -9,10 +9,9 @@ import {
   restoreRequestOf,
 } from '../../core/planner/requests.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
-import { isRunStalled } from '../../fleet/state/run-progress.ts'
 import { parsePlanRow, readPlanRow } from '../../store/plans.ts'
 import type { RunRow } from '../../store/runs.ts'
-import { activeRunOf, openRequests } from '../../fleet/state/queries.ts'
+import { openRequests, openRunOf } from '../../fleet/state/queries.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { requestHealthChecks } from '../../hosts/queries/request-reports.ts'
 import { requestFirewallProbes } from './firewall/request-probes.ts'
@@ -31,6 +30,9 @@ import { withdrawRequest } from '../../store/requests.ts'
 import { type HostRow, readHosts } from '../../store/hosts.ts'
 import { nodesWithoutHost } from '../hostless-nodes.ts'
 import { removedHostName } from '../../fleet/state/host-name.ts'
+import { mayGoAhead, reconciledAtOf } from '../../fleet/state/activity.ts'
+import { isRunActive } from '../../core/run/run.ts'
+import { trackShutdown } from './track-shutdown.ts'
 
 /**
  * A host with a k3s that Drover didn't install may have been joined by hand, so Drover must not delete its
@@ -135,10 +137,17 @@ export const reconcileCluster = async (context: Deps, name: string): Promise<voi
   context.state.plans.set(name, { actions: [], waits: [], findings: findSuperseded(context.state) })
 }
 
+const activeRunOf = (state: FleetState, cluster: string): RunRow | null => {
+  const run = openRunOf(state, cluster)
+  return run !== null && isRunActive(run) ? run : null
+}
+
 const planAndExecute = async (context: Deps, name: string): Promise<void> => {
   const cluster = await storeRoleChanges(context, name)
   if (cluster === undefined) return
   await withdrawUnansweredRequests(context, name)
+  reconciledAtOf(context.state).set(name, context.now())
+  await trackShutdown(context, cluster)
   const run = activeRunOf(context.state, name)
   if (run === null) context.state.cache.approved.delete(name)
   const plan = run === null ? null : await approvedPlanOf(context, run)
@@ -156,8 +165,9 @@ const planAndExecute = async (context: Deps, name: string): Promise<void> => {
   await executePlanningRound(context, { cluster, run, decision })
   watchAwaitedFacts(context, input, decision)
   checkHealthAfterRun(context, name, decision)
-  // Start backup uploads only while no run is making progress, because an upload keeps its host busy.
-  if (run === null || isStandingStill(context, name)) await reconcileBackups(context, cluster)
+  // What follows the end of a shutdown must not wait for the next poll.
+  if (run?.kind === 'shutdown') await trackShutdown(context, cluster)
+  if (mayUploadBackups(context, name)) await reconcileBackups(context, cluster)
   if (run !== null) await requestFirewallProbes(context, input)
 }
 
@@ -169,8 +179,9 @@ const recordRound = ({ state: { plans } }: Deps, name: string, { run, round }: R
   if (run !== null || !isDeepStrictEqual(plans.get(name), round)) plans.set(name, round)
 }
 
-const isStandingStill = ({ state, now }: Deps, name: string): boolean =>
-  isRunStalled(state, name, now()) || awaitedServersOf(state, name) !== undefined
+/** A run stands still while a recovered coordinator awaits the servers. */
+const mayUploadBackups = ({ state }: Deps, name: string): boolean =>
+  mayGoAhead(state, name, 'snapshot-upload') || awaitedServersOf(state, name) !== undefined
 
 /** Asks for fresh health checks when a run ends, so that the status doesn't wait for their next turn. */
 const checkHealthAfterRun = (context: Deps, name: string, { end, run }: RoundDecision): void => {
@@ -191,12 +202,14 @@ const approvedPlanOf = async ({ db, state: { cache } }: Deps, run: RunRow): Prom
 }
 
 const inputOf = (context: Deps, cluster: ClusterRow, plan: Plan | null): PlannerInput => {
-  const { name, spec, resolved } = cluster
+  const { name, uid, spec, resolved } = cluster
+  const isPowerBack = (context.state.shutdowns.get(uid)?.returnBy ?? null) !== null
   const requests = approvedRequests(openRequests(context.state, name), plan)
   const input = buildPlannerInput(context, name, { spec, resolved, requests })
   return {
     ...input,
     tried: recentAttemptsOf(context.state, name),
     ...(plan === null ? { isIdle: true } : {}),
+    ...(isPowerBack ? { isPowerBack } : {}),
   }
 }

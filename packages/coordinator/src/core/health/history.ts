@@ -23,6 +23,7 @@ export const EMPTY_HISTORIES: ConditionHistories = { cluster: {}, hosts: new Map
 const HARMLESS_REASONS: ReadonlySet<string> = new Set([
   'Reconnecting',
   'Rebooting',
+  'PoweredOff',
   'Checking',
   'RunInProgress',
   'AgentTooOld',

@@ -144,6 +144,7 @@ const ADMIN_ONLY: Readonly<Record<RequestKind, string | null>> = {
   rotate: null,
   snapshot: null,
   reboot: null,
+  shutdown: null,
   drain: null,
   uncordon: null,
   kubeconfig: null,

@@ -10,7 +10,7 @@ import {
   type Request,
   toleratedFailures,
 } from '@drover/protocol'
-import { isMaintenanceRequest, type MaintenanceRequest } from './maintenance/request.ts'
+import { isMaintenanceRequest } from './maintenance/request.ts'
 import { formatList, pluralize } from '@drover/protocol/summary'
 import { adminOnlyActionOf } from './admin-only.ts'
 import { ROTATION_KINDS } from './rotation/index.ts'
@@ -20,6 +20,7 @@ import type { ApprovedConfig } from './desired-state/addon-file.ts'
 
 const MAINTENANCE = {
   reboot: 'outline.reboot',
+  shutdown: 'outline.shutdown',
   drain: 'outline.drain',
   uncordon: 'outline.uncordon',
 } as const
@@ -74,9 +75,6 @@ const describeBackupRequest = (cluster: string, { kind, params }: Request): read
     : []
 }
 
-const describeMaintenance = ({ kind, params }: MaintenanceRequest): Message =>
-  createMessage('powerOff' in params ? 'outline.shutdown' : MAINTENANCE[kind], { count: params.hosts.length })
-
 const describeRequest = (cluster: string, request: Request): readonly Message[] => {
   const { kind, params } = request
   if (kind === 'delete-cluster')
@@ -87,7 +85,8 @@ const describeRequest = (cluster: string, request: Request): readonly Message[] 
         what: formatMessage(createMessage(ROTATION_KINDS[params.what].name)),
       }),
     ]
-  if (isMaintenanceRequest(request)) return [describeMaintenance(request)]
+  if (request.kind === 'shutdown' || isMaintenanceRequest(request))
+    return [createMessage(MAINTENANCE[request.kind], { count: request.params.hosts.length })]
   if (kind === 'os-update') return [createMessage(OS_UPDATE[params.install], { count: params.hosts.length })]
   return describeBackupRequest(cluster, request)
 }

@@ -61,6 +61,7 @@ import { explainCloudController } from './waits/wait-node.ts'
 import { awaitRecheck } from './drift/await-recheck.ts'
 import { serversWipedBeyondRepair } from './drift/check-drift.ts'
 import { volumeRestoreRequestOf } from './restore/restore-volumes.ts'
+import { planShutdownRound, shutdownRequestOf } from './maintenance/shut-down.ts'
 
 /**
  * The planner rules, in the order they run. A rule with unfinished work holds back the disruptive actions of
@@ -144,6 +145,8 @@ const rulesFor = (input: PlannerInput): readonly Rule[] => {
  */
 export const planRound = (rawInput: PlannerInput): Round => {
   const input = withoutRemovedHosts(rawInput)
+  const shutdown = shutdownRequestOf(input)
+  if (shutdown !== undefined) return planShutdownRound(input, shutdown)
   const rules = rulesFor(input)
   const maintenance = maintenanceRequestOf(input) ?? volumeRestoreRequestOf(input)
   if (maintenance !== undefined) return planMaintenanceRound(input, maintenance, rules)

@@ -19,6 +19,7 @@ import { hostNameOf } from '../planner/cluster-state/names.ts'
 import { rebootTimeoutMessage } from '../planner/maintenance/reboot-waits.ts'
 import { workloadTimeoutMessage } from '../planner/maintenance/workload-waits.ts'
 import { serverIdsOf } from '../planner/cluster-state/members.ts'
+import { shutdownRequestOf } from '../planner/maintenance/shut-down.ts'
 
 /**
  * The result of one reconciler pass: the current fault tolerance, how many actions were sent, and which ones
@@ -85,8 +86,15 @@ const hasOrdersInProgress = (input: PlannerInput): boolean =>
     return host === undefined || !isOfflinePastGrace(input, host)
   })
 
+/** A shutdown never waits for a person, and ends whichever steps are still open. */
+const nextShutdownEvent = ({ round: { waits, findings }, sent }: RoundOutcome): RunEvent =>
+  findings[0] === undefined
+    ? { kind: 'planned', actions: sent, waits: waits.length, open: 0 }
+    : { kind: 'fatal', said: findings[0].said }
+
 /** Converts the result of a reconciler pass into the next event for the run's state machine. */
 export const nextRunEvent = (input: PlannerInput, outcome: RoundOutcome): RunEvent => {
+  if (shutdownRequestOf(input) !== undefined) return nextShutdownEvent(outcome)
   const { round, sent, asks } = outcome
   const left = skippedAgentsOf(round.waits)
   const waits = round.waits.filter((wait) => !isSkippedAgentWait(wait))

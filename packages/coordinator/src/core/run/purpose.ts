@@ -22,11 +22,11 @@ export const isAutoPatchRun = ({ origin }: { readonly origin: RunOrigin }): bool
   origin === 'auto-patch' || origin.startsWith('auto-patch/')
 
 /**
- * A drain, uncordon, reboot or restore of volumes skips the spec's rules. Every other run also applies
- * whatever the spec still needs.
+ * A drain, uncordon, reboot, shutdown or restore of volumes skips the spec's rules. Every other run also
+ * applies whatever the spec still needs.
  */
 export const appliesSpec = (kind: RunKind): boolean =>
-  kind !== 'drain' && kind !== 'uncordon' && kind !== 'reboot' && kind !== 'restore-volumes'
+  !['drain', 'uncordon', 'reboot', 'shutdown', 'restore-volumes'].includes(kind)
 
 /**
  * Whether a new run becomes its cluster's spec run, whose state says if the spec is fully applied. An OS

@@ -37,6 +37,8 @@ export type RunEvent =
   | { readonly kind: 'asks'; readonly said: Message }
   | { readonly kind: 'fatal'; readonly said: Message }
   | { readonly kind: 'paused'; readonly by: string }
+  /** A shutdown has taken the run's place, until the hosts are on again. */
+  | { readonly kind: 'interrupted' }
   | { readonly kind: 'cancelled'; readonly by: string }
   | { readonly kind: 'superseded'; readonly by: string }
   | { readonly kind: 'retried' }
@@ -49,6 +51,12 @@ export const startRun = (id: string, planId: string): Run => ({
   state: { kind: 'running' },
 })
 
+export const PAUSED_BY_RESTORE: RunState = {
+  kind: 'paused',
+  said: createMessage('run.paused.restore'),
+  cause: 'database-restore',
+}
+
 /** True while the run (the execution of an approved plan) may send steps to hosts. */
 export const isRunActive = ({ state }: Pick<Run, 'state'>): boolean =>
   state.kind === 'running' || state.kind === 'waiting'
@@ -56,6 +64,10 @@ export const isRunActive = ({ state }: Pick<Run, 'state'>): boolean =>
 /** True if the run can't be resumed: it is done, or a newer approval superseded it. */
 export const isRunOver = ({ state }: Pick<Run, 'state'>): boolean =>
   state.kind === 'done' || state.kind === 'superseded'
+
+/** True if a run has been stopped or replaced before it was done. */
+export const hasRunStopped = (run: Pick<Run, 'state'> | undefined): boolean =>
+  run !== undefined && run.state.kind !== 'done' && !isRunActive(run)
 
 /** Returns the offline agents that a run finished without. They get the missed changes when they are back. */
 export const agentsSkippedBy = ({ state }: Pick<Run, 'state'>): readonly HostId[] =>
@@ -133,6 +145,8 @@ const HANDLERS: Handlers = {
   fatal: (run, { said: message }) => stopIfActive(run, { kind: 'failed', said: message }),
   paused: (run, { by }) =>
     stopIfActive(run, { kind: 'paused', said: createMessage('run.paused', { who: by }) }),
+  interrupted: (run) =>
+    stopIfActive(run, { kind: 'paused', said: createMessage('run.paused.shutdown'), cause: 'shutdown' }),
   cancelled: endRun,
   superseded: endRun,
   retried: (run) => (canRetryRun(run) ? onRetry(run) : run),

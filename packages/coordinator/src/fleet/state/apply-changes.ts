@@ -87,6 +87,8 @@ const APPLIERS: { readonly [N in keyof ChangeRows]: (state: MutableFleetState, r
     },
     waits: ({ waiting }, { cluster, since }) => void waiting.set(cluster, since),
     gracePeriods: ({ gracePeriods }, { uid, periods }) => void gracePeriods.set(uid, periods),
+    shutdowns: ({ shutdowns }, { uid, record }) =>
+      void (record === undefined ? shutdowns.delete(uid) : shutdowns.set(uid, record)),
     backups: ({ backups }, backup) =>
       void backups.set(backupKey(backup.snapshot.cluster, backup.snapshot.name), backup),
     deletedCopies: ({ backups }, { cluster, name }) => void backups.delete(backupKey(cluster, name)),

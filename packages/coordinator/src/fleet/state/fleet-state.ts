@@ -14,6 +14,7 @@ import type {
 import type { CachedBackup } from '../../core/backups/choose-backups.ts'
 import type { PlanChange } from '../../core/planner/outline.ts'
 import type { Rollout } from '../../core/rollouts/rollout.ts'
+import type { ShutdownRecord } from '../../core/run/shutdown-record.ts'
 import type { TemplateRecord } from '../../core/templates/template.ts'
 import type { GracePeriods } from '../../store/backups/grace-periods.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
@@ -67,6 +68,8 @@ export type FleetState = {
   readonly specRuns: ReadonlyMap<string, RunRow>
   /** By cluster UID, as they were last stored. */
   readonly gracePeriods: ReadonlyMap<string, GracePeriods>
+  /** The clusters that were shut down and aren't back yet, by UID. */
+  readonly shutdowns: ReadonlyMap<string, ShutdownRecord>
   /** Open step orders. An ended one stays until its host has reported newer facts. */
   readonly orders: ReadonlyIndexedMap<string, OrderRow, 'host' | 'cluster'>
   /** Open requests. Closed ones are only in the database. */
@@ -161,6 +164,7 @@ export const emptyFleetState = (): MutableFleetState => ({
   runs: new Map(),
   specRuns: new Map(),
   gracePeriods: new Map(),
+  shutdowns: new Map(),
   orders: new IndexedMap<string, OrderRow, 'host' | 'cluster'>({
     host: ({ host }) => [host],
     cluster: ({ cluster }) => [cluster],

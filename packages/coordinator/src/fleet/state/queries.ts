@@ -31,10 +31,13 @@ export const memberIdsIn = (roles: ResolvedConfig['roles']): HostId[] => Object.
 export const serverIdsIn = (roles: ResolvedConfig['roles']): HostId[] =>
   memberIdsIn(roles).filter((id) => roles[id] === 'server')
 
-/** Returns the cluster's run if it may still send steps, otherwise null. */
-export const activeRunOf = ({ runs }: Pick<FleetState, 'runs'>, cluster: string): RunRow | null => {
+/**
+ * Returns a cluster's run unless it has ended. This is for the code that starts, steers and stops runs. Other
+ * work asks `mayGoAhead`.
+ */
+export const openRunOf = ({ runs }: Pick<FleetState, 'runs'>, cluster: string): RunRow | null => {
   const run = runs.get(cluster)
-  return run !== undefined && isRunActive(run) ? run : null
+  return run?.endedAt === null ? run : null
 }
 
 const inHostOrder = (
@@ -78,4 +81,10 @@ export const openRequests = (state: FleetState, cluster: string): RequestRow[] =
 export const approvedRequestsOf = (state: FleetState, cluster: string): RequestRow[] => {
   const approved = state.cache.approved.get(cluster)?.content.requests ?? []
   return openRequests(state, cluster).filter(({ id }) => approved.includes(id))
+}
+
+/** Returns the cluster's run if it may still send steps, otherwise null. */
+export const activeRunOf = ({ runs }: Pick<FleetState, 'runs'>, cluster: string): RunRow | null => {
+  const run = runs.get(cluster)
+  return run !== undefined && isRunActive(run) ? run : null
 }

@@ -3,6 +3,7 @@ import {
   Capability,
   type ClusterResponse,
   DEFAULT_REPORTED_FACTS,
+  quorumOf,
   STALE_AFTER_MS,
   TIME_LIMITS_MS,
 } from '@drover/protocol'
@@ -10,12 +11,10 @@ import { isApiEndpoint, UNREACHABLE_AFTER_MS } from '@drover/protocol/summary'
 import { describeStep } from '../../clusters/plans/plan-view.ts'
 import { listRestoreCandidates } from '../../backups/snapshots/restore-candidates.ts'
 import type { Context } from '../../fleet/context.ts'
-import { isRunActive } from '../../core/run/run.ts'
 import type { K3sChange } from '../../fleet/state/k3s-changes.ts'
-import { isRebootExpected } from '../../hosts/sessions/expected-reboot.ts'
+import { isAbsenceExpected } from '../../hosts/sessions/expected-absence.ts'
 import type { FleetState, HostConnection } from '../../fleet/state/fleet-state.ts'
-import { isHostOnline, memberHostsOf } from '../../fleet/state/queries.ts'
-import { isWaitingForUpgradeWindow } from '../../fleet/state/run-progress.ts'
+import { isHostOnline, memberHostsOf, openRunOf } from '../../fleet/state/queries.ts'
 import { nodeNameOfHost } from '../../fleet/state/host-name.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
@@ -35,6 +34,9 @@ import {
 } from '../../core/health/verdict.ts'
 import { conditionMemoriesOf } from './condition-memory.ts'
 import { drillStateOf } from '../../backups/drills/drill-state.ts'
+import { awaitsPerson, isChangingHosts } from '../../core/run/activity.ts'
+import { clusterActivityOf } from '../../fleet/state/activity.ts'
+import { isPoweredOff } from '../../fleet/state/host-power.ts'
 
 /** How long after a restart of k3s its pods may take to return, and the checks to notice. */
 const SETTLE_MS = 120_000
@@ -59,8 +61,9 @@ const offlineVerdict = ({ onlineAt, lastMessageAt = onlineAt }: HostConnection, 
 
 const reachabilityOf = (state: FleetState, host: HostRow, now: number): Verdict => {
   const live = state.live.get(host.id) ?? NEVER_CONNECTED
+  if (isPoweredOff(state, host.id, now)) return unknown('PoweredOff')
   if (!live.online)
-    return isRebootExpected(state, host.id, now) ? unknown('Rebooting') : offlineVerdict(live, now)
+    return isAbsenceExpected(state, host.id, now) ? unknown('Rebooting') : offlineVerdict(live, now)
   const seenAt = host.facts?.seenAt ?? 0
   if (isHostOnline(state, host) && now - seenAt <= STALE_AFTER_MS.host) return PASSED
   // A slow host that is starting k3s can take minutes for one report.
@@ -88,8 +91,8 @@ type RunPhase = {
 const runPhaseOf = (state: FleetState, run: RunRow | undefined, now: number): RunPhase => {
   if (run === undefined || conditionMemoriesOf(state).get(run.cluster)?.verifiedRun === run.id)
     return { isOpen: false, isChanging: false, recentChangeOf: () => undefined }
-  const isOpen = run.endedAt === null || run.state.kind === 'failed'
-  const isWorking = isRunActive(run) && !isWaitingForUpgradeWindow(state, run.cluster)
+  const isOpen = openRunOf(state, run.cluster) !== null || awaitsPerson(run)
+  const isWorking = isChangingHosts(clusterActivityOf(state, run.cluster))
   return {
     isOpen,
     isChanging: isWorking || (run.state.kind === 'done' && now - (run.endedAt ?? 0) < SETTLE_MS),
@@ -110,7 +113,7 @@ const isRebootRecent = (
   { run, now }: { readonly run: RunPhase; readonly now: number },
 ): boolean => {
   const change = run.recentChangeOf(host)
-  return isRebootExpected(state, host.id, now) || (change?.kind === 'host.reboot' && change.endedAt !== null)
+  return isAbsenceExpected(state, host.id, now) || (change?.kind === 'host.reboot' && change.endedAt !== null)
 }
 
 type ClusterInRun = Pick<ClusterRow['resolved'], 'roles'> & {
@@ -125,8 +128,9 @@ const changesOf = (
 ): Pick<ConditionInput, 'isChanging' | 'isChangingAllHosts' | 'isRebooting'> => {
   const rebooted = hosts.filter((host) => isRebootRecent(state, host, { run, now }))
   const servers = hosts.filter(({ id }) => roles[id] === 'server')
-  // With one or two servers, the reboot of one interrupts k3s on all hosts.
-  const isApiRebooting = servers.length < 3 && rebooted.some((host) => servers.includes(host))
+  // Without a quorum of servers, k3s is interrupted on all hosts.
+  const left = servers.filter((host) => !rebooted.includes(host)).length
+  const isApiRebooting = left < servers.length && left < quorumOf(servers.length)
   return {
     isChanging: run.isChanging || rebooted.length > 0,
     isChangingAllHosts:

@@ -31,11 +31,27 @@ import { findLowEtcdSpace } from './etcd-space.ts'
 import { findFillingDisks, findLowRunTmpfsSpace } from './disk-space.ts'
 import { findVolumeProblems } from './volumes.ts'
 import { findFailoverGaps, findMissingWorkloadFailover } from './workload-failover.ts'
+import { mayGoAhead } from '../../fleet/state/activity.ts'
+import { findHostsLeftOn } from './shutdown.ts'
 
 type HealthInputs = Pick<ClusterResponse, 'schedules' | 'etcd'> & {
   readonly addons: NonNullable<ClusterResponse['addons']>
   readonly now: number
 }
+
+const findLateBackups = (
+  state: FleetState,
+  cluster: ClusterRow,
+  { schedules, now }: Pick<HealthInputs, 'schedules' | 'now'>,
+): readonly Finding[] =>
+  mayGoAhead(state, cluster.name, 'backup-findings')
+    ? [
+        ...findSnapshotProblems(state, cluster, { schedules, now }),
+        ...findBackupProblems(state, cluster, now),
+        ...checkBackupProtection(state, cluster, now).findings,
+        ...findVolumeProblems(state, cluster, now),
+      ]
+    : []
 
 /**
  * Runs the health checks of a cluster as of `now` (ms), and returns its current and upcoming problems. When a
@@ -50,6 +66,7 @@ export const findClusterProblems = (
   const blocked = findBlockedRepairs(state, cluster)
   const moved = findMovedCluster(state, cluster, now)
   return [
+    ...findHostsLeftOn(state, cluster),
     ...findRemovedMembers(state, cluster),
     ...(moved.length > 0 ? moved : findLostQuorum(state, cluster, now)),
     ...blocked,
@@ -61,10 +78,7 @@ export const findClusterProblems = (
     ...findBlockedNetworkPaths(state, cluster),
     ...findUnrecoveredPods(state, cluster),
     ...findFlappingHosts(state, cluster, now),
-    ...findSnapshotProblems(state, cluster, { schedules, now }),
-    ...findBackupProblems(state, cluster, now),
-    ...checkBackupProtection(state, cluster, now).findings,
-    ...findVolumeProblems(state, cluster, now),
+    ...findLateBackups(state, cluster, { schedules, now }),
     ...findExpiringBackups(state, cluster, now),
     ...(blocked.length === 0 ? findMissingServers(state, cluster, etcd) : []),
     ...findDeclaredOffHosts(state, cluster),

@@ -9,24 +9,21 @@ import {
   quorumOf,
 } from '@drover/protocol'
 import { finding } from '../../core/planner/finding.ts'
-import { isRunActive } from '../../core/run/run.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
-import { isWaitingForUpgradeWindow } from '../../fleet/state/run-progress.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { isHostOnline, memberHostsOf } from '../../fleet/state/queries.ts'
 import { policyFailure } from '../../fleet/state/tasks.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import { etcdReportsOf, isCurrentVoter } from '../../fleet/state/etcd-reports.ts'
 import { newNodeAddressesOf } from '../../clusters/new-addresses.ts'
-
-type State = Pick<FleetState, 'runs' | 'plans' | 'hosts' | 'live'>
+import { mayGoAhead } from '../../fleet/state/activity.ts'
 
 /**
  * Names the servers whose etcd member is down, if they are known. A server whose k3s is stopped gets a
  * separate message, because the fix is simpler.
  */
 const missingServerMessages = (
-  { hosts, live }: State,
+  { hosts, live }: FleetState,
   { members }: EtcdResponse,
   counts: Message['args'],
 ): readonly Message[] => {
@@ -46,15 +43,13 @@ const missingServerMessages = (
  * can't reach may still be running.
  */
 export const findMissingServers = (
-  state: State,
+  state: FleetState,
   { name, spec }: ClusterRow,
   etcd: EtcdResponse | null,
 ): Finding[] => {
-  const run = state.runs.get(name)
   const want = desiredServerCount(spec)
   if (etcd === null || etcd.healthy === 0 || etcd.healthy >= want) return []
-  const isRunInProgress = run !== undefined && isRunActive(run) && !isWaitingForUpgradeWindow(state, name)
-  if (isRunInProgress || etcd.members.every(({ apart }) => apart === null)) return []
+  if (!mayGoAhead(state, name, 'findings') || etcd.members.every(({ apart }) => apart === null)) return []
   const messages = missingServerMessages(state, etcd, {
     cluster: name,
     have: etcd.healthy,
@@ -99,8 +94,7 @@ export const findLostQuorum = (state: FleetState, cluster: ClusterRow, now: numb
   const left = servers.length - missing.length
   const quorum = quorumOf(servers.length)
   if (left === 0 || left >= quorum || etcdReportsOf(state, cluster, now).some(isCurrentVoter)) return []
-  const run = state.runs.get(name)
-  if (run !== undefined && isRunActive(run)) return []
+  if (!mayGoAhead(state, name, 'findings')) return []
   const message = createMessage('finding.no-quorum', {
     cluster: name,
     left,
@@ -115,8 +109,7 @@ export const findLostQuorum = (state: FleetState, cluster: ClusterRow, now: numb
 /** Reports an etcd cluster in which too few servers still have their address for a quorum. */
 export const findMovedCluster = (state: FleetState, cluster: ClusterRow, now: number): readonly Finding[] => {
   const { name, resolved } = cluster
-  const run = state.runs.get(name)
-  if (resolved.etcd === undefined || (run !== undefined && isRunActive(run))) return []
+  if (resolved.etcd === undefined || !mayGoAhead(state, name, 'moved-cluster-finding')) return []
   const servers = memberHostsOf(state, resolved.roles).filter(({ id }) => resolved.roles[id] === 'server')
   const online = servers
     .filter((host) => isHostOnline(state, host))

@@ -7,7 +7,7 @@ import { encodeJsonBytes, sealSecret, toBase64Url } from '@drover/protocol/node'
 import { findLocalHosts } from '../../backups/host-copies/update-placement.ts'
 import type { Context } from '../../fleet/context.ts'
 import type { HubSession } from '../../fleet/hub/index.ts'
-import { isRebootExpected } from '../../hosts/sessions/expected-reboot.ts'
+import { isAbsenceExpected } from '../../hosts/sessions/expected-absence.ts'
 import { clusterOfHost, isCloned } from '../../fleet/state/queries.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import type { Task } from '../../fleet/task.ts'
@@ -83,7 +83,7 @@ const planWatch = async (context: Deps) => {
   const wanted = all.filter(({ shown }) => shown.fromHosts === true).slice(0, MAX_WATCHED_CHANNELS)
   if (wanted.length === 0) return { wanted, hosts: [], afterMs: ALERT_AFTER_MS }
   const local = await localHostsOf(context)
-  const rebooting = [...local].find((id) => isRebootExpected(state, id, now()))
+  const rebooting = [...local].find((id) => isAbsenceExpected(state, id, now()))
   const afterMs = rebooting === undefined ? ALERT_AFTER_MS : rebootLimitMs(state, rebooting)
   return { wanted, hosts: chooseHosts(context, local), afterMs }
 }

@@ -5,16 +5,20 @@ import { currentDatastoreOf } from '../../backups/snapshots/restore-candidates.t
 import { firstSnapshotDueAt } from '../findings/snapshots.ts'
 import { summarizePlanChanges } from '../../clusters/plans/plan-outline.ts'
 import { readPlanRow } from '../../store/plans.ts'
-import type { RunRow } from '../../store/runs.ts'
+import type { ClusterRow } from '../../store/clusters.ts'
 import { newestBackupAt } from '../../backups/snapshots/cluster-backups.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { type ObservedCluster, votingStatusOf } from './membership.ts'
 import { drillStateOf } from '../../backups/drills/drill-state.ts'
+import { awaitsPerson } from '../../core/run/activity.ts'
+import { powerOfCluster } from '../../fleet/state/activity.ts'
+import { openRunOf } from '../../fleet/state/queries.ts'
 
 type Deps = Pick<Context, 'db' | 'state' | 'now'>
 
-const runEntryOf = (run: RunRow | undefined): ClusterOverview['run'] => {
-  if (run === undefined || (run.endedAt !== null && run.state.kind !== 'failed')) return null
+const runEntryOf = (fleet: FleetState, cluster: string): ClusterOverview['run'] => {
+  const run = fleet.runs.get(cluster)
+  if (run === undefined || (openRunOf(fleet, cluster) === null && !awaitsPerson(run))) return null
   const { id, planId, state, startedAt, planned = 0 } = run
   const done = Object.values(run.attempts).reduce((sum, attempts) => sum + attempts.done, 0)
   return {
@@ -47,6 +51,11 @@ export const pendingPlanEntry = async (context: Deps, plan: string): Promise<Clu
   return isFatal ? null : { forecast: plan, does, since: row.created_at }
 }
 
+const shutdownEntryOf = (state: FleetState, cluster: ClusterRow): Pick<ClusterOverview, 'shutdown'> => {
+  const { endedAt: at = null, returnBy = null } = state.shutdowns.get(cluster.uid) ?? {}
+  return at === null || powerOfCluster(state, cluster) === 'on' ? {} : { shutdown: { at, returnBy } }
+}
+
 const UNIT_MS: Readonly<Record<string, number>> = { m: 60_000, h: 3_600_000, d: 86_400_000 }
 
 const offlineAllowanceOf = ({
@@ -76,7 +85,8 @@ export const buildClusterEntry = async (
     nextSnapshots: view.schedules.flatMap(({ host, name, nextAt, offsetS }) =>
       name === 'snapshot' && nextAt !== null ? [{ host, at: nextAt + offsetS * 1000 }] : [],
     ),
-    run: runEntryOf(context.state.runs.get(row.name)),
+    run: runEntryOf(context.state, row.name),
+    ...shutdownEntryOf(context.state, row),
     pending,
     differs: driftedHostsOf(context.state, row.name),
     waits: view.waits,

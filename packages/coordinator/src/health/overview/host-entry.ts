@@ -6,7 +6,7 @@ import type { FleetState } from '../../fleet/state/fleet-state.ts'
 /** The fields of a host's overview entry that come from its cluster. */
 export type HostMembership = Pick<
   HostOverview,
-  'cluster' | 'role' | 'member' | 'leads' | 'others' | 'does' | 'rebooting' | 'cordoned'
+  'cluster' | 'role' | 'member' | 'leads' | 'others' | 'does' | 'rebooting' | 'poweredOff' | 'cordoned'
 > & {
   readonly ip?: string
 }

@@ -1,13 +1,15 @@
 import type { ClusterOverview, ClusterResponse, HostId, Message } from '@drover/protocol'
-import { isRunActive } from '../../core/run/run.ts'
 import { describeStep } from '../../clusters/plans/plan-view.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { isClusterOrder, stepParamsOf } from '../../fleet/state/orders.ts'
 import { etcdReportsOf, isCurrentVoter } from '../../fleet/state/etcd-reports.ts'
-import { isRebootExpected } from '../../hosts/sessions/expected-reboot.ts'
+import { isAbsenceExpected } from '../../hosts/sessions/expected-absence.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { memberHostsOf } from '../../fleet/state/queries.ts'
 import type { HostMembership } from './host-entry.ts'
+import { clusterActivityOf } from '../../fleet/state/activity.ts'
+import { isChangingHosts } from '../../core/run/activity.ts'
+import { poweredOffViewOf } from '../../fleet/state/host-power.ts'
 
 type Member = ClusterResponse['members'][number]
 
@@ -19,14 +21,9 @@ export type ObservedCluster = {
   readonly now: number
 }
 
-/**
- * Returns true while a plan is being executed on the cluster, and false once it stops and needs attention.
- * While true, expected disruptions such as k3s restarts aren't shown as problems.
- */
-const hasActiveRun = ({ state, row }: ObservedCluster): boolean => {
-  const run = state.runs.get(row.name)
-  return run !== undefined && isRunActive(run)
-}
+/** While true, expected disruptions such as k3s restarts aren't shown as problems. */
+const hasActiveRun = ({ state, row }: ObservedCluster): boolean =>
+  isChangingHosts(clusterActivityOf(state, row.name))
 
 /** Returns the step that each host of a cluster is currently running. */
 const runningStepsByHost = ({ orders }: FleetState, cluster: string): ReadonlyMap<HostId, Message> =>
@@ -45,7 +42,7 @@ const runningStepsByHost = ({ orders }: FleetState, cluster: string): ReadonlyMa
 export const votingStatusOf = (observed: ObservedCluster): ClusterOverview['votes'] => {
   const { etcd, members } = observed.view
   const rebooting = memberHostsOf(observed.state, observed.row.resolved.roles).filter(({ id }) =>
-    isRebootExpected(observed.state, id, observed.now),
+    isAbsenceExpected(observed.state, id, observed.now),
   )
   const isExcusedByRun = (name: string | null): boolean =>
     (hasActiveRun(observed) && members.some(({ host, online }) => host === name && online)) ||
@@ -113,7 +110,8 @@ export const hostMembershipsOf = (observed: ObservedCluster): ReadonlyMap<HostId
             ...etcd,
             others,
             does: steps.get(id) ?? null,
-            ...(isRebootExpected(state, id, now) ? { rebooting: true } : {}),
+            ...(isAbsenceExpected(state, id, now) ? { rebooting: true } : {}),
+            ...poweredOffViewOf(state, id, now),
             ...(member.node === 'cordoned' ? { cordoned: true } : {}),
           },
         ],

@@ -23,6 +23,7 @@ import { freeSpaceSamplesOf } from '../free-space-samples.ts'
 import { drillStateOf } from '../../backups/drills/drill-state.ts'
 import { volumeStatesOf } from '../../backups/volumes/volume-state.ts'
 import { etcdDefragsOf } from '../../clusters/etcd/defrag-state.ts'
+import { clusterActivityOf } from '../../fleet/state/activity.ts'
 
 // A cluster is steady while no run has touched it lately and all its hosts report on time. Its view and
 // conditions then depend on what the hosts report, and not on when.
@@ -108,6 +109,8 @@ const sourcesOf = (
     state.plans.get(cluster.name),
     state.waiting.get(cluster.name),
     state.runs.get(cluster.name),
+    state.shutdowns.get(cluster.uid),
+    clusterActivityOf(state, cluster.name),
     networkChecksOf(state).get(cluster.name),
     outageReadingsOf(state).get(cluster.name)?.outage,
     uploadErrorsOf(state).get(cluster.name),

@@ -27,6 +27,7 @@ import { hasFreshReport } from '../../core/planner/cluster-state/freshness.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
 import { firewallView } from './ports.ts'
 import { outageReadingsOf } from '../host-loss/outage-readings.ts'
+import { poweredOffViewOf } from '../../fleet/state/host-power.ts'
 
 type Member = ClusterResponse['members'][number]
 type ViewInputs = {
@@ -60,6 +61,7 @@ const memberView = (
     ...(nodeName === undefined ? {} : { nodeName }),
     ...(externalIps === undefined ? {} : { externalIps: [...externalIps] }),
     online,
+    ...poweredOffViewOf(state, id, now),
     node: nodeOf(host) ?? 'unknown',
     k3s: isKnown && online ? stateOf(own.k3s) : 'unknown',
     version: displayedK3sVersion(own),

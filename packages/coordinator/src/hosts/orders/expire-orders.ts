@@ -6,7 +6,7 @@ import { deletionRequestOf, hostsSkippedByDeletion, restoreRequestOf } from '../
 import { hostsSkippedByRestore } from '../../core/planner/cluster-state/old-members.ts'
 import { ABANDON_REASONS, type AbandonReason, orderDeadline, transitionOrder } from '../../core/run/order.ts'
 import type { OrderRow } from '../../store/orders.ts'
-import { isClusterOrder, stepParamsOf } from '../../fleet/state/orders.ts'
+import { isClusterOrder } from '../../fleet/state/orders.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
 import { approvedRequestsOf } from '../../fleet/state/queries.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
@@ -52,12 +52,6 @@ const hostAbandonReason = ({ state, now }: Deps, order: OrderRow): AbandonReason
 const isRunning = ({ state }: Deps, { host, state: { kind } }: OrderRow): boolean =>
   !['queued', 'sent', 'received'].includes(kind) && state.live.get(host)?.online === true
 
-/** A step that powers a host off has no deadline, because it ends only when the host is turned on again. */
-const isPoweringOff = (order: OrderRow): boolean =>
-  order.kind === 'host.reboot' &&
-  !['queued', 'sent'].includes(order.state.kind) &&
-  'powerOff' in (stepParamsOf(order) as object)
-
 /**
  * Returns the order marked as abandoned, or an empty list to keep waiting for it. A disruptive step that only
  * missed its deadline may still be running, so its `endedAt` stays null. That blocks other changes in the
@@ -65,10 +59,7 @@ const isPoweringOff = (order: OrderRow): boolean =>
  */
 const abandonIfDue = (context: Deps, order: OrderRow): OrderRow[] => {
   const at = context.now()
-  const isLate =
-    order.state.kind !== 'abandoned' &&
-    !isPoweringOff(order) &&
-    at > orderDeadline(order, isRunning(context, order))
+  const isLate = order.state.kind !== 'abandoned' && at > orderDeadline(order, isRunning(context, order))
   const reason = hostAbandonReason(context, order) ?? (isLate ? 'deadline' : null)
   if (reason === null) return []
   const mayBeRunning = reason === 'deadline' && isDisruptive(order.class) && order.state.kind !== 'queued'

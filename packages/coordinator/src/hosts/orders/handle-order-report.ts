@@ -7,7 +7,6 @@ import {
   type OrderReport,
   parseScheduledJobId,
 } from '@drover/protocol'
-import { isShuttingDown } from '../../core/planner/maintenance/request.ts'
 import { commit } from '../../fleet/commit.ts'
 import type { ChangeDeps, Context } from '../../fleet/context.ts'
 import { needsApproval } from '../../core/planner/requests.ts'
@@ -17,7 +16,7 @@ import { adoptedNamedSecrets } from './secrets/adopted-secrets.ts'
 import { adoptedTokenSecrets } from './secrets/adopted-tokens.ts'
 import { type ClosedRequest, closeRequest, type RequestRow } from '../../store/requests.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
-import { approvedRequestsOf, serverIdsIn } from '../../fleet/state/queries.ts'
+import { serverIdsIn } from '../../fleet/state/queries.ts'
 import { storeReportedTokens } from './secrets/store-reported-tokens.ts'
 import { stringFieldOf } from '../../system/string-field.ts'
 import { readOwningCluster } from '../../store/cluster-identities.ts'
@@ -72,22 +71,22 @@ export const handleOrderReport = (context: Deps, host: HostId, report: OrderRepo
     if (state === order.state) return
     if (isOrderEnded(state)) await commitOrderResult(context, { ...order, state, endedAt: context.now() })
     else applyChanges(context.state, { orders: [{ ...order, state }] })
+    // A host that accepts a poweroff reports nothing more, and may take the coordinator with it.
+    if (order.kind === 'host.reboot' && isClusterOrder(order)) context.wake(order.cluster)
   })
 
 /**
  * Commits a step's result in one transaction with the resulting update to its run, or to the operator's
  * request that it served.
  */
-const commitOrderResult = async (context: Deps, order: OrderRow): Promise<void> => {
+export const commitOrderResult = async (context: Deps, order: OrderRow): Promise<void> => {
   if (!isClusterOrder(order)) {
     await commit(context, { orders: [order] })
     return wakeTask(context.state, HOST_COPIES_TASK)
   }
   const message = orderResultMessage(context, order)
   const run = await currentRun(context, order)
-  const isTolerated = isShuttingDown({ requests: approvedRequestsOf(context.state, order.cluster) })
-  const updatedRun =
-    run === null ? null : advanceRun(run, { order, message, now: context.now(), isTolerated })
+  const updatedRun = run === null ? null : advanceRun(run, { order, message, now: context.now() })
   const retry = retrySnapshotOnOtherServer(context.state, order)
   const answered = retry === null ? closeRequestOf(context, order) : null
   const host = hostNameOf(context.state, order.host)
@@ -131,10 +130,9 @@ const advanceRun = (
     readonly order: OrderRow
     readonly message: Message
     readonly now: number
-    readonly isTolerated: boolean
   },
 ): RunRow => {
-  const { order, message, now, isTolerated } = options
+  const { order, message, now } = options
   const { state } = order
   if (state.kind === 'superseded') return run
   const event =
@@ -144,7 +142,8 @@ const advanceRun = (
           key: order.actionKey,
           code: state.code,
           said: message,
-          isTolerated,
+          // The other hosts have a deadline.
+          isTolerated: run.kind === 'shutdown',
         } as const)
       : ({ kind: 'order-done', key: order.actionKey } as const)
   const next = transitionRun(run, event)

@@ -8,7 +8,7 @@ import type { HubEvents, HubSession } from '../../fleet/hub/index.ts'
 import { hostBootIdOf, resendOpenOrders } from '../orders/dispatch.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import { isDiskFault } from '../../store/is-disk-fault.ts'
-import { isRebootExpected } from './expected-reboot.ts'
+import { isAbsenceExpected } from './expected-absence.ts'
 import { isUpdatingAgent } from '../agent-updates/update-progress.ts'
 import { recordDisconnect } from './flapping.ts'
 import { clusterOfHost } from '../../fleet/state/queries.ts'
@@ -110,7 +110,7 @@ const handleOpen = async (context: Deps, session: HubSession): ReturnType<Sessio
 }
 
 const isDisconnectExpected = ({ state, now }: Deps, id: HostId): boolean =>
-  isRebootExpected(state, id, now()) || isUpdatingAgent(state, id)
+  isAbsenceExpected(state, id, now()) || isUpdatingAgent(state, id)
 
 const isReplaced = ({ hub }: Deps, session: HubSession): boolean =>
   (hub().session(session.nodeId) ?? session) !== session

@@ -143,7 +143,7 @@ export const STORED_RUN_STATE: z.ZodType<RunState> = storedUnionSchema<RunState>
   done: { left: StringListSchema.optional() },
   asking: { said: StoredMessageSchema },
   failed: { said: StoredMessageSchema },
-  paused: { said: StoredMessageSchema, cause: z.literal('database-restore').exactOptional() },
+  paused: { said: StoredMessageSchema, cause: z.enum(['database-restore', 'shutdown']).exactOptional() },
   cancelled: { by: text },
   superseded: { by: text },
 })

@@ -27,6 +27,8 @@ export const MAINTENANCE_MESSAGES = {
   'agent-too-old.shutdown': 'a shutdown',
   'outline.shutdown': 'powers off {count|host}',
   'wait.shutdown': 'the cluster is shutting down',
+  'wait.shutdown.deadline': 'they are off, or {minutes} min have passed',
+  // Only in plans from before 0.25.0.
   'wait.shutdown.off': 'the cluster is shut down',
   'wait.shutdown.ends': 'its hosts are turned on, in any order',
   'finding.shutdown': {
@@ -41,7 +43,27 @@ export const MAINTENANCE_MESSAGES = {
     text: "the coordinator runs on {host}, which goes last; the CLI doesn't work until it is on again",
     fix: 'turn it on together with the others',
   },
-  'finding.shutdown.failed': { text: "{host} wasn't powered off: {why}", fix: 'run poweroff there' },
+  'finding.shutdown.interrupts': {
+    text: 'run {run} is interrupted. If it is at work, it continues once the hosts are on again',
+    fix: "if it shouldn't, run drover cancel {run} first",
+  },
+  'shutdown.host.failed': "{host} wasn't powered off: {why}",
+  'shutdown.host.on': '{host} was still on at the deadline',
+  'shutdown.host.unreachable': "{host} couldn't be reached, and may still be on",
+  'finding.shutdown.incomplete': {
+    text: 'the shutdown of {cluster} is incomplete: {verdicts}',
+    fix: 'run poweroff there, or try again with drover shutdown {cluster}',
+  },
+  'finding.shutdown.failed': {
+    text: "{host} wasn't powered off: {why}",
+    fix: 'run poweroff there, or try again with drover shutdown {cluster}',
+  },
+  'finding.shutdown.stayed-on': {
+    text: '{host} is still on, although {cluster} was shut down',
+    fix: 'run poweroff there, or try again with drover shutdown {cluster}',
+  },
+  'run.paused.shutdown': 'a shutdown has interrupted it, and it continues once all hosts are on again',
+  'run.resumed.after-shutdown': 'the run continues, because the shutdown is over',
   'finding.shutdown.no-grace': {
     text: "the pods of {cluster} aren't given their grace periods in a shutdown",
     fix: 'add shutdownGraceSeconds: 60 to the spec, and apply it first',

@@ -49,17 +49,11 @@ const checkOneServerChange = (input: PlannerInput, actions: readonly Action[]): 
   return [finding('fatal', createMessage('finding.two-changes', names), [a, b])]
 }
 
-/**
- * No action may go to a host that is offline, cloned or has stale facts. A poweroff is allowed with stale
- * facts, because it depends only on the host's boot ID.
- */
+/** No action may go to a host that is offline, cloned or has stale facts. */
 const checkHostsReachable = (input: PlannerInput, actions: readonly Action[]): readonly Finding[] =>
-  actions.flatMap(({ kind, params, host: id }) => {
+  actions.flatMap(({ kind, host: id }) => {
     const host = input.view.hosts[id]
-    const isPowerOff = kind === 'host.reboot' && params.powerOff === true
-    return host?.online.value === true &&
-      host.clone !== true &&
-      (isPowerOff || hasFreshReport(host, input.now))
+    return host?.online.value === true && host.clone !== true && hasFreshReport(host, input.now)
       ? []
       : [violation(input, id, createMessage('finding.not-reachable', { kind }))]
   })

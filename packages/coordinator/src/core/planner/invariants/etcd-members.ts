@@ -58,7 +58,7 @@ const stopsServer = ({ kind, params }: Action): boolean =>
   kind === 'k3s.restore' ||
   kind === 'etcd.stop' ||
   kind === 'etcd.discard' ||
-  (kind === 'host.reboot' && params.powerOff !== true) ||
+  kind === 'host.reboot' ||
   ((kind === 'k3s.start' || kind === 'k3s.uninstall') && params.role === 'server')
 
 /**

@@ -29,9 +29,7 @@ type Step = Action | InFlightOrder
 /** Returns the host whose pods a step may interrupt. */
 export const hostInterruptedBy = (step: Step): HostId | undefined => {
   if (step.kind === 'node.drain') return step.params.member
-  // A shutdown leaves no host that could take the pods.
-  if (step.kind === 'host.reboot') return step.params.powerOff === true ? undefined : step.host
-  return step.kind === 'packages.upgrade' ? step.host : undefined
+  return step.kind === 'host.reboot' || step.kind === 'packages.upgrade' ? step.host : undefined
 }
 
 const hostMaintainedBy = (step: Step): HostId | undefined =>

@@ -9,7 +9,6 @@ import { isSkippedAgentWait } from '../waits/wait-skipped-agent.ts'
 import { awaitWorkloads } from './await-workloads.ts'
 import { drainHosts, uncordonHosts } from './drain-hosts.ts'
 import { rebootHosts } from './reboot-hosts.ts'
-import { shutDown } from './shut-down.ts'
 import type { MaintenanceRequest } from './request.ts'
 import { restoreVolumes } from '../restore/restore-volumes.ts'
 
@@ -17,10 +16,7 @@ type MaintenanceRunRequest = MaintenanceRequest | RequestOfKind<'restore-volumes
 
 const serve = (input: PlannerInput, request: MaintenanceRunRequest): RuleResult => {
   if (request.kind === 'restore-volumes') return restoreVolumes(input, request)
-  if (request.kind === 'reboot')
-    return request.params.powerOff === undefined
-      ? rebootHosts(input, request.params)
-      : shutDown(input, request)
+  if (request.kind === 'reboot') return rebootHosts(input, request.params)
   return request.kind === 'drain' ? drainHosts(input, request.params) : uncordonHosts(input, request.params)
 }
 
@@ -58,9 +54,7 @@ export const planMaintenanceRound = (
   // A rebooting host has a wait of its own, with the request's time limit, and must never be skipped.
   const isReplaced = ({ kind, on }: Wait): boolean =>
     ['order', 'order-offline', 'skipped-agent'].includes(kind) &&
-    waits.some(
-      (own) => ['reboot', 'rebooted', 'shutdown'].includes(own.kind) && own.on.some((id) => id === on[0]),
-    )
+    waits.some((own) => ['reboot', 'rebooted'].includes(own.kind) && own.on.some((id) => id === on[0]))
   return {
     actions,
     waits: [...waits.filter((wait) => !isReplaced(wait)), ...missedChangeWaits(input, specRules, rebooted)],

@@ -21,12 +21,6 @@ export const maintenanceRequestOf = ({
 }: Pick<PlannerInput, 'requests'>): MaintenanceRequest | undefined =>
   requests.filter(isMaintenanceRequest).find(({ state }) => state === 'open')
 
-/** A shutdown goes on after a failed step, because the other hosts have a deadline. */
-export const isShuttingDown = (input: Pick<PlannerInput, 'requests'>): boolean => {
-  const request = maintenanceRequestOf(input)
-  return request?.kind === 'reboot' && request.params.powerOff !== undefined
-}
-
 /** Returns the members that a request lists, in its order, each with its entry. */
 export const requestedMembers = <T extends { readonly id: HostId }>(
   input: PlannerInput,

@@ -1,0 +1,122 @@
+// Follows a cluster through a shutdown and back: which hosts are off, and the run that was interrupted.
+import { isDeepStrictEqual } from 'node:util'
+import { createMessage, type StepParams } from '@drover/protocol'
+import { isOrderStarted, transitionOrder } from '../../core/run/order.ts'
+import { isRunActive, transitionRun, PAUSED_BY_RESTORE } from '../../core/run/run.ts'
+import {
+  advanceShutdownRecord,
+  type HostShutdown,
+  type ShutdownInput,
+} from '../../core/run/shutdown-record.ts'
+import { commit } from '../../fleet/commit.ts'
+import type { ChangeDeps, Context } from '../../fleet/context.ts'
+import { clusterActivityOf } from '../../fleet/state/activity.ts'
+import type { FleetState } from '../../fleet/state/fleet-state.ts'
+import { hostPowerOf, isPoweredOff, memberPowerOf } from '../../fleet/state/host-power.ts'
+import { stepParamsOf } from '../../fleet/state/orders.ts'
+import { orderFailureOf } from '../../hosts/orders/await-order.ts'
+import { commitOrderResult } from '../../hosts/orders/handle-order-report.ts'
+import type { ClusterRow } from '../../store/clusters.ts'
+import type { OrderRow } from '../../store/orders.ts'
+import { readRuns, type RunRow } from '../../store/runs.ts'
+import { memoizeByIdentity } from '../../system/memoize.ts'
+
+type Deps = ChangeDeps & Pick<Context, 'keys' | 'log'>
+
+const paramsOf = (order: OrderRow) => stepParamsOf(order) as StepParams<'host.reboot'>
+
+export const powerOffOrdersOf = ({ orders }: FleetState, cluster: string): readonly OrderRow[] =>
+  orders
+    .where('cluster', cluster)
+    .filter((order) => order.kind === 'host.reboot' && paramsOf(order).powerOff === true)
+
+const progressOf = (order: OrderRow): HostShutdown => {
+  const { state } = order
+  const { boot } = paramsOf(order)
+  if (state.kind === 'failed' || state.kind === 'refused') return { boot, error: orderFailureOf(state) ?? '' }
+  return { boot, stage: isOrderStarted(state) || state.kind === 'done' ? 'accepted' : 'sent' }
+}
+
+const shutdownInputOf = ({ state, now }: Deps, cluster: ClusterRow): ShutdownInput => {
+  const run = state.runs.get(cluster.name)
+  const ended = run?.kind === 'shutdown' && run.state.kind === 'cancelled' ? 'cancelled' : 'ended'
+  const orders = powerOffOrdersOf(state, cluster.name).filter(
+    (order) => order.endedAt === null || order.run === run?.id,
+  )
+  return {
+    run: clusterActivityOf(state, cluster.name) === 'shutting-down' ? 'active' : ended,
+    hosts: memberPowerOf(state, cluster).map((host) => {
+      const order = orders.findLast((one) => one.host === host.id && one.state.kind !== 'superseded')
+      const lastBoot = state.hosts.get(host.id)?.facts?.boot ?? ''
+      return { ...host, lastBoot, ...(order === undefined ? {} : { order: progressOf(order) }) }
+    }),
+    now: now(),
+  }
+}
+
+/**
+ * A host can't report that it is off, so the coordinator ends its order. It withdraws the others once the run
+ * has ended, so that no host gets a poweroff later.
+ */
+const endPowerOffOrders = async (context: Deps, { name }: ClusterRow): Promise<void> => {
+  const { state } = context
+  const at = context.now()
+  const isOver = clusterActivityOf(state, name) !== 'shutting-down'
+  for (const order of powerOffOrdersOf(state, name).filter(({ endedAt }) => endedAt === null)) {
+    const { boot = paramsOf(order).boot } = hostPowerOf(state, order.host)
+    const done = { kind: 'done', at, result: {}, recovered: false, elapsedMs: at - order.createdAt } as const
+    const abandoned = transitionOrder(order.state, { kind: 'abandoned', at, reason: 'deadline' })
+    if (isPoweredOff(state, order.host, at) || boot !== paramsOf(order).boot)
+      await commitOrderResult(context, { ...order, state: done, endedAt: at })
+    else if (isOver) await commit(context, { orders: [{ ...order, state: abandoned, endedAt: at }] })
+  }
+}
+
+/** Spares an idle cluster a query in each round after its shutdown. */
+const searchOf = memoizeByIdentity((_shutdown: RunRow) => ({ isDone: false }))
+
+const findInterruptedRun = async ({ db }: Deps, cluster: string): Promise<RunRow | undefined> => {
+  const run = (await readRuns(db, { cluster, limit: 50 })).find(({ kind }) => kind !== 'shutdown')
+  return run?.state.kind === 'paused' || run?.state.kind === 'asking' ? run : undefined
+}
+
+/** Makes the run that a shutdown has interrupted the cluster's open run again. It stays stopped. */
+const reopenInterruptedRun = async (context: Deps, cluster: string): Promise<void> => {
+  const { runs, recovery } = context.state
+  const shutdown = runs.get(cluster)
+  if (shutdown?.kind !== 'shutdown' || shutdown.endedAt === null || searchOf(shutdown).isDone) return
+  const run = await findInterruptedRun(context, cluster)
+  // A restored database doesn't know whether a person has cancelled the run since.
+  const isRestored = (recovery.restore?.since ?? 0) > shutdown.startedAt
+  if (run !== undefined)
+    await commit(context, {
+      runs: [{ ...run, state: isRestored ? PAUSED_BY_RESTORE : run.state, endedAt: null }],
+    })
+  searchOf(shutdown).isDone = true
+}
+
+const resumeInterruptedRun = async (context: Deps, { name: cluster, uid }: ClusterRow): Promise<void> => {
+  const run = context.state.runs.get(cluster)
+  if (run?.state.kind !== 'paused' || run.state.cause !== 'shutdown' || context.state.shutdowns.has(uid))
+    return
+  await commit(context, {
+    runs: [{ ...run, ...transitionRun(run, { kind: 'retried' }) }],
+    waits: [{ cluster, since: new Map() }],
+    events: [{ at: context.now(), cluster, run: run.id, said: createMessage('run.resumed.after-shutdown') }],
+  })
+}
+
+/** Brings the state of a cluster's shutdown up to date. Call it under the lock, before a round is planned. */
+export const trackShutdown = async (context: Deps, cluster: ClusterRow): Promise<void> => {
+  const { state } = context
+  const { name, uid } = cluster
+  const before = state.shutdowns.get(uid)
+  const run = state.runs.get(name)
+  if (before !== undefined || (run?.kind === 'shutdown' && isRunActive(run))) {
+    const record = advanceShutdownRecord(before, shutdownInputOf(context, cluster))
+    if (!isDeepStrictEqual(record, before)) await commit(context, { shutdowns: [{ uid, record }] })
+    await endPowerOffOrders(context, cluster)
+  }
+  await reopenInterruptedRun(context, name)
+  await resumeInterruptedRun(context, cluster)
+}

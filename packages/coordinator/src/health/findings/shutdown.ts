@@ -1,0 +1,24 @@
+import { createMessage, type Finding } from '@drover/protocol'
+import { finding } from '../../core/planner/finding.ts'
+import { hasStayedOn } from '../../core/run/shutdown-record.ts'
+import type { FleetState } from '../../fleet/state/fleet-state.ts'
+import { hostNameOf } from '../../fleet/state/host-name.ts'
+import { memberPowerOf } from '../../fleet/state/host-power.ts'
+import type { ClusterRow } from '../../store/clusters.ts'
+
+/** Reports each host that is still running after its cluster was shut down. */
+export const findHostsLeftOn = (state: FleetState, cluster: ClusterRow): readonly Finding[] => {
+  const record = state.shutdowns.get(cluster.uid)
+  if (record === undefined) return []
+  return memberPowerOf(state, cluster)
+    .filter((host) => hasStayedOn(record, host))
+    .map(({ id }) => {
+      const why = record.hosts[id]?.error
+      const args = { cluster: cluster.name, host: hostNameOf(state, id) }
+      const message =
+        why === undefined
+          ? createMessage('finding.shutdown.stayed-on', args)
+          : createMessage('finding.shutdown.failed', { ...args, why })
+      return finding('asks', message, [id])
+    })
+}
