@@ -16,7 +16,7 @@ import { handleFirewallProbeResult } from '../clusters/reconciler/firewall/handl
 import type { HostRow, StoredFacts } from '../store/hosts.ts'
 import { bufferHostReport } from '../fleet/host-reports.ts'
 import { evictOrders, notifyHostWatchers, applyChanges } from '../fleet/state/apply-changes.ts'
-import { clusterOfHost, isHostOnline } from '../fleet/state/queries.ts'
+import { clusterOfHost, isHostOnline, openRunOf } from '../fleet/state/queries.ts'
 import { noteFactsReport } from '../hosts/queries/observe-hosts.ts'
 import { handleQueryResponse } from '../hosts/queries/query-host.ts'
 import { createNodeListAssembler, type NodeListAssembler } from '../hosts/sessions/node-list-assembler.ts'
@@ -192,8 +192,7 @@ const evictEndedOrders = (context: Deps, host: HostRow): void => {
   const seenAt = host.facts?.seenAt ?? 0
   const ended = state.orders.where('host', host.id).filter((order) => {
     if (order.endedAt === null || order.endedAt >= seenAt) return false
-    const run = state.runs.get(order.cluster)
-    return run === undefined || run.id !== order.run || run.endedAt !== null
+    return openRunOf(state, order.cluster)?.id !== order.run
   })
   evictOrders(state, ended)
 }
@@ -239,5 +238,5 @@ const canWaitForPoll = (
   [before, after]: readonly [HostRow, HostRow],
 ): boolean =>
   recheckIntervalOf(state) > 0 &&
-  state.runs.get(cluster)?.endedAt !== null &&
+  openRunOf(state, cluster) === null &&
   isDeepStrictEqual(before.inventory.sections.network, after.inventory.sections.network)

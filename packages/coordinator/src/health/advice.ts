@@ -4,14 +4,13 @@ import { buildPlannerInput } from '../clusters/planner-input.ts'
 import { type ClusterWork, findPrerequisite } from '../core/health/prerequisites.ts'
 import { membersWithPendingChange } from '../core/planner/rotation/check-rotation.ts'
 import type { FleetState } from '../fleet/state/fleet-state.ts'
-import { isRunStalled, isWaitingForUpgradeWindow } from '../fleet/state/run-progress.ts'
 import type { ClusterRow } from '../store/clusters.ts'
+import { clusterActivityOf } from '../fleet/state/activity.ts'
 
 export const clusterWorkOf = (state: FleetState, cluster: ClusterRow, now: Time): ClusterWork => ({
   cluster: cluster.name,
   run: state.runs.get(cluster.name),
-  isWaitingForWindow: isWaitingForUpgradeWindow(state, cluster.name),
-  isStalled: () => isRunStalled(state, cluster.name, now),
+  activity: clusterActivityOf(state, cluster.name),
   hasPendingChange: () =>
     membersWithPendingChange(buildPlannerInput({ state, now: () => now }, cluster.name, cluster)).length > 0,
   isDefragHeld: () => {

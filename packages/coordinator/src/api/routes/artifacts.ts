@@ -21,6 +21,7 @@ import { plannedManifests } from '../../clusters/plans/planned-manifests.ts'
 import type { Handlers } from '../types.ts'
 import { renderInstaller } from '../../system/assets.ts'
 import { resticReleaseFor } from '@drover/protocol/volumes'
+import { mayGoAhead } from '../../fleet/state/activity.ts'
 
 /** Sending a file in Node's default chunks of 64 KiB takes three times the CPU. */
 const READ_CHUNK_BYTES = 262_144
@@ -70,7 +71,8 @@ export const artifactHandlers: Handlers<'artifact' | 'installer'> = {
 
   'artifact.remove': async (context, { params: { sha256 } }) => {
     const users = clustersUsing(context.state, sha256)
-    const run = users.map(({ name }) => context.state.runs.get(name)).find((one) => one?.endedAt === null)
+    const user = users.find(({ name }) => !mayGoAhead(context.state, name, 'input-deletion'))
+    const run = context.state.runs.get(user?.name ?? '')
     if (run !== undefined)
       throw new DroverError(
         'resource.conflict',

@@ -1,5 +1,6 @@
 import type { Context } from '../../fleet/context.ts'
 import type { RunningCoordinator } from '../start.ts'
+import { mayGoAhead } from '../../fleet/state/activity.ts'
 
 /** The system clock change that triggers a restart. A smaller one isn't noticeable in displayed times. */
 const MAX_CLOCK_SKEW_MS = 5_000
@@ -14,7 +15,7 @@ type ClockContext = Pick<Context, 'now' | 'wallTime' | 'state'>
 const needsNewClock = ({ now, wallTime, state }: ClockContext): boolean =>
   Math.abs(wallTime() - now()) > MAX_CLOCK_SKEW_MS &&
   [...state.orders.values()].every(({ endedAt, state }) => endedAt !== null || state.kind === 'abandoned') &&
-  [...state.runs.values()].every(({ endedAt, state }) => endedAt !== null || state.kind === 'asking')
+  [...state.clusters.keys()].every((name) => mayGoAhead(state, name, 'coordinator-restart'))
 
 type RestartOptions<R> = {
   readonly begin: () => Promise<R>

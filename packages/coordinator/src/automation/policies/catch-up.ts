@@ -5,11 +5,11 @@ import type { ClusterRow } from '../../store/clusters.ts'
 import type { RunRow } from '../../store/runs.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
 import { waitForLeftoverOrders } from '../../clusters/requests/plan-request.ts'
-import { hasUnfinishedRun } from '../../fleet/state/run-progress.ts'
 import { planAndAutoApprove, type PolicyDeps } from './auto-approve.ts'
 import { createRequestPlan, type StoredPlan } from '../../clusters/plans/create-plan.ts'
 import { newNodeAddressesOf } from '../../clusters/new-addresses.ts'
 import { isOffline } from '../../fleet/state/queries.ts'
+import { mayGoAhead } from '../../fleet/state/activity.ts'
 
 /**
  * The approver recorded when hosts that were offline during a run are updated later. No person has to approve
@@ -65,7 +65,11 @@ const planCatchUp = async (context: PolicyDeps, cluster: ClusterRow): Promise<St
 /** Whether a host that the cluster's spec run skipped is back online or was removed. */
 export const isCatchUpDue = (context: PolicyDeps, { name }: ClusterRow): boolean => {
   const run = context.state.specRuns.get(name)
-  return run !== undefined && !hasUnfinishedRun(context.state, name) && returnedHosts(context, run).length > 0
+  return (
+    run !== undefined &&
+    mayGoAhead(context.state, name, 'routine-change') &&
+    returnedHosts(context, run).length > 0
+  )
 }
 
 /**

@@ -5,11 +5,11 @@ import { decideAddressMove, type MoveCandidate } from '../../core/planner/member
 import { etcdReportsOf, isCurrentVoter } from '../../fleet/state/etcd-reports.ts'
 import { newNodeAddressesOf } from '../../clusters/new-addresses.ts'
 import { isHostOnline, memberHostsOf } from '../../fleet/state/queries.ts'
-import { hasUnfinishedRun } from '../../fleet/state/run-progress.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { readRuns } from '../../store/runs.ts'
 import { planAndAutoApprove, type PolicyDeps } from './auto-approve.ts'
 import { defineFeatureState } from '../../fleet/state/feature-state.ts'
+import { mayGoAhead } from '../../fleet/state/activity.ts'
 
 const APPROVER = 'network.followAddresses in the spec'
 /**
@@ -51,7 +51,7 @@ const observeMembers = (context: PolicyDeps, cluster: ClusterRow): readonly Move
 const hostsToMove = (context: PolicyDeps, cluster: ClusterRow): readonly string[] => {
   if (cluster.spec.network.followAddresses !== true) return []
   const hosts = decideAddressMove(observeMembers(context, cluster), cluster.resolved.etcd !== undefined)
-  return hasUnfinishedRun(context.state, cluster.name) ? [] : hosts
+  return mayGoAhead(context.state, cluster.name, 'address-move') ? hosts : []
 }
 
 export const isAddressMoveDue = (context: PolicyDeps, cluster: ClusterRow): boolean =>

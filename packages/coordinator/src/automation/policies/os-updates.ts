@@ -1,7 +1,6 @@
 import { createMessage, type Message, type Time, wallClockOf } from '@drover/protocol'
 import { type OpenWindow, openWindowAt, wantsOsMaintenance } from '@drover/protocol/maintenance'
 import { formatNameList } from '@drover/protocol/summary'
-import { hasUnfinishedRun } from '../../fleet/state/run-progress.ts'
 import { memberHostsOf } from '../../fleet/state/queries.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { readRuns, type RunRow } from '../../store/runs.ts'
@@ -14,6 +13,7 @@ import {
   planAndAutoApprove,
   type PolicyDeps,
 } from './auto-approve.ts'
+import { mayGoAhead } from '../../fleet/state/activity.ts'
 
 type Stage = Pick<AutomaticChange, 'kind' | 'by' | 'startedMessage' | 'plan'>
 
@@ -64,7 +64,8 @@ const nextStage = (context: PolicyDeps, cluster: ClusterRow, runs: readonly RunR
  * window, until the operator retries or cancels it.
  */
 export const isOsMaintenanceDue = (context: PolicyDeps, cluster: ClusterRow): boolean => {
-  if (!wantsOsMaintenance(cluster.spec) || hasUnfinishedRun(context.state, cluster.name)) return false
+  if (!wantsOsMaintenance(cluster.spec) || !mayGoAhead(context.state, cluster.name, 'routine-change'))
+    return false
   const last = context.state.runs.get(cluster.name)
   return nextStage(context, cluster, last === undefined ? [] : [last]) !== null
 }

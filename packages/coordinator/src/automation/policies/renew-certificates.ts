@@ -5,9 +5,9 @@ import type { ClusterRow } from '../../store/clusters.ts'
 import { readCompletedRequests } from '../../store/requests.ts'
 import { certificatesNearExpiry } from '../../health/expiring-certificates.ts'
 import { isHostOnline } from '../../fleet/state/queries.ts'
-import { hasUnfinishedRun } from '../../fleet/state/run-progress.ts'
 import { planAndAutoApprove, type PolicyDeps } from './auto-approve.ts'
 import { planRotation } from '../../clusters/plan-rotation.ts'
+import { mayGoAhead } from '../../fleet/state/activity.ts'
 
 /** The approver recorded for automatic renewals, which the spec's upgrade window authorizes. */
 const APPROVER = 'upgrade.window in the spec'
@@ -29,7 +29,7 @@ const earliestExpiry = ({ state, now }: PolicyDeps, cluster: ClusterRow): number
 /** Whether the cluster's certificates expire soon, its upgrade window is open, and it has no unfinished run. */
 export const isCertificateRenewalDue = (context: PolicyDeps, cluster: ClusterRow): boolean =>
   isMaintenanceWindowOpen(cluster.spec, context.now()) &&
-  !hasUnfinishedRun(context.state, cluster.name) &&
+  mayGoAhead(context.state, cluster.name, 'routine-change') &&
   earliestExpiry(context, cluster) !== null
 
 /** Renews the k3s certificates before they expire, because k3s itself only does so when it starts. */

@@ -5,8 +5,8 @@ import type { Obstacle, RolloutItem } from '../../core/rollouts/rollout.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { isOffline, serverIdsIn } from '../../fleet/state/queries.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
-import { workingRunOf } from '../../fleet/state/run-progress.ts'
 import { isFleetReconnecting } from '../../hosts/sessions/reconnecting.ts'
+import { mayGoAhead } from '../../fleet/state/activity.ts'
 
 type Deps = Pick<Context, 'state' | 'now' | 'startedAt'>
 
@@ -50,9 +50,9 @@ const runObstacleOf = (state: FleetState, cluster: string): Obstacle | null => {
   if (run === undefined) return null
   if (run.state.kind === 'paused')
     return { state: 'postponed', message: createMessage('rollout.item.run-paused', { run: run.id }) }
-  return workingRunOf(state, cluster) !== null
-    ? { state: 'pending', message: createMessage('rollout.item.busy', { run: run.id }) }
-    : null
+  return mayGoAhead(state, cluster, 'rollout')
+    ? null
+    : { state: 'pending', message: createMessage('rollout.item.busy', { run: run.id }) }
 }
 
 /** Returns why an item can't start now, whatever the rollout's kind. */

@@ -3,7 +3,7 @@ import { compareNames, createMessage, DroverError, formatMessage, type Message }
 import type { TemplateBox, TemplateResponse, TemplateSummary } from '@drover/protocol/templates'
 import { isFalse } from '../../core/health/verdict.ts'
 import { isWaitingForTurn, type Rollout, type RolloutItem } from '../../core/rollouts/rollout.ts'
-import { isRunActive } from '../../core/run/run.ts'
+import { hasRunStopped } from '../../core/run/run.ts'
 import type { Box } from '../../core/templates/assign-boxes.ts'
 import type { TemplateRecord } from '../../core/templates/template.ts'
 import type { Context } from '../../fleet/context.ts'
@@ -62,9 +62,9 @@ const waitingReasonOf = (sources: Sources, box: Box): Message => {
 const runReasonOf = ({ state }: Sources, { name: cluster }: ClusterRow): Message | null => {
   const run = state.specRuns.get(cluster)
   if (run === undefined || run.state.kind === 'done') return null
-  return isRunActive(run)
-    ? createMessage('template.box.changing', { run: run.id })
-    : createMessage('template.box.run-stopped', { cluster })
+  return hasRunStopped(run)
+    ? createMessage('template.box.run-stopped', { cluster })
+    : createMessage('template.box.changing', { run: run.id })
 }
 
 const missedReasonOf = (id: string, item: RolloutItem | undefined): Message =>

@@ -12,10 +12,11 @@ import { newId } from '../../system/ids.ts'
 import type { Task } from '../../fleet/task.ts'
 import { drillFolderOf, runDrill, skippedVerdict } from './run-drill.ts'
 import { drillDueAt, drillSubjectOf } from './schedule.ts'
-import { isClusterChanging, isEtcdFull, onlineServersOf } from './servers.ts'
+import { isEtcdFull, onlineServersOf } from './servers.ts'
 import { backupsByCluster, findDrillSource, locationNameOf, requireDrillSource } from './sources.ts'
 import { commit } from '../../fleet/commit.ts'
 import { isDiskFault } from '../../store/is-disk-fault.ts'
+import { describeActivity, mayGoAhead } from '../../fleet/state/activity.ts'
 
 const messageOf = (cluster: string, result: DrillResult): Message => {
   const { outcome, backup, location } = result
@@ -87,8 +88,8 @@ export const requestDrill = (
     const same = `backup verify ${cluster.name} --backup ${backup} --from ${location}`
     throw conflict(`another restore drill of ${cluster.name} is running`, same)
   }
-  if (isClusterChanging(state, cluster.name))
-    throw conflict(`a run is changing ${cluster.name}`, `status ${cluster.name}`)
+  if (!mayGoAhead(state, cluster.name, 'drill'))
+    throw new DroverError('resource.conflict', describeActivity(state, cluster.name))
   if (state.tasks.get(TASK_NAME)?.state === 'held')
     throw conflict('the coordinator is holding back its work on backups', 'status')
   wakeTask(state, TASK_NAME)
@@ -100,7 +101,7 @@ const enqueueDueDrills = ({ state, now }: Context): void => {
   const byCluster = backupsByCluster(state)
   const due = [...state.clusters.values()]
     .filter(
-      (cluster) => !drillStateOf(state).active.has(cluster.uid) && !isClusterChanging(state, cluster.name),
+      (cluster) => !drillStateOf(state).active.has(cluster.uid) && mayGoAhead(state, cluster.name, 'drill'),
     )
     .map((cluster) => {
       const backups = byCluster.get(cluster.uid) ?? []

@@ -9,11 +9,12 @@ import type { ActiveDrill } from './drill-state.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import { openBackup } from './open-backup.ts'
-import { canRunDrills, findDrillBinary, isClusterChanging, isEtcdFull, onlineServersOf } from './servers.ts'
+import { canRunDrills, findDrillBinary, isEtcdFull, onlineServersOf } from './servers.ts'
 import { awaitOrder, orderFailureOf } from '../../hosts/orders/await-order.ts'
 import { submitOrder } from '../../hosts/orders/submit-order.ts'
 import { drillVolumes } from './drill-volumes.ts'
 import { drillTokensOf } from '../../hosts/orders/secrets/drill-tokens.ts'
+import { mayGoAhead } from '../../fleet/state/activity.ts'
 
 export type DrillVerdict = Pick<DrillResult, 'outcome' | 'reason' | 'host' | 'objects' | 'volume'>
 
@@ -59,7 +60,7 @@ const runOnServer = async (context: Context, job: Job, host: HostRow): Promise<D
   const action = makeAction(['backup.drill', host.id], { snapshot, k3s }, createMessage('why.backup.drill'))
   const order = await context.withLock(async () => {
     const current = context.state.clusters.get(cluster.name)
-    if (signal.aborted || current?.uid !== cluster.uid || isClusterChanging(context.state, cluster.name))
+    if (signal.aborted || current?.uid !== cluster.uid || !mayGoAhead(context.state, cluster.name, 'drill'))
       return null
     // A coordinator restart forgets the drill but not its order. Reuse that order, because two open orders
     // must not have the same key.

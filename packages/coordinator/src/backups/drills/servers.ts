@@ -1,15 +1,12 @@
 import { Capability, type Snapshot, type StepParams } from '@drover/protocol'
 import type { Context } from '../../fleet/context.ts'
 import { findArtifacts } from '../../hosts/releases/find-artifacts.ts'
-import { activeRunOf, memberHostsOf } from '../../fleet/state/queries.ts'
+import { memberHostsOf } from '../../fleet/state/queries.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import { isFullByReport } from '../../fleet/state/etcd-reports.ts'
 import { canTakeOrders } from '../../hosts/agent-updates/host-states.ts'
-
-export const isClusterChanging = (state: FleetState, cluster: string): boolean =>
-  activeRunOf(state, cluster) !== null
 
 /**
  * Whether a member reports that etcd is full. Drills don't run then, because they would compete for the

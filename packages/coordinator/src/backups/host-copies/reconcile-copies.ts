@@ -5,7 +5,6 @@ import { installationIdOf } from '../archives/archive-keys.ts'
 import { readIsDeleted } from '../snapshots/deleted-backups.ts'
 import type { Context } from '../../fleet/context.ts'
 import type { SeriesPlacement } from '../../core/backups/place-copies.ts'
-import { isRunActive } from '../../core/run/run.ts'
 import { localArchives } from '../archives/local-archives.ts'
 import { isBackgroundOrder, isClusterOrder } from '../../fleet/state/orders.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
@@ -26,6 +25,7 @@ import { readSettingOrDefault } from '../../store/settings.ts'
 import { submitOrder } from '../../hosts/orders/submit-order.ts'
 import { checkChallengeAnswers } from './challenges.ts'
 import type { Task } from '../../fleet/task.ts'
+import { mayGoAhead } from '../../fleet/state/activity.ts'
 
 type Deps = CopyOrderDeps & Pick<Context, 'assets'>
 
@@ -100,12 +100,13 @@ const trackHolders = ({ state, duties, now }: CopyPass): void => {
 }
 
 /** Returns the hosts that a run is changing, and those that still have an order for copies. */
-const busyHosts = ({ orders, runs, clusters }: FleetState, now: Time): ReadonlySet<string> => {
+const busyHosts = (state: FleetState, now: Time): ReadonlySet<string> => {
+  const { orders, runs, clusters } = state
   const working = [...orders.values()].filter(
     (order) => order.endedAt === null && (!isClusterOrder(order) || !isBackgroundOrder(order)),
   )
   const changing = [...runs.values()].filter(
-    (run) => isRunActive(run) && now - run.startedAt < YIELD_TO_RUN_MS,
+    (run) => now - run.startedAt < YIELD_TO_RUN_MS && !mayGoAhead(state, run.cluster, 'host-copy'),
   )
   return new Set([
     ...working.map(({ host }) => host),

@@ -9,6 +9,7 @@ import { assertMayPrune } from '../targets/prune-targets.ts'
 import { repositoryOf, requestPrune } from './open-repository.ts'
 import { addRecord, forgetBackups } from './records.ts'
 import { snapshotsBeingRestored } from './volume-input.ts'
+import { mayGoAhead } from '../../fleet/state/activity.ts'
 
 type Edit = { readonly claim: string; readonly by: string }
 
@@ -21,9 +22,11 @@ const requireHistory = (context: Context, cluster: ClusterRow, claim: string) =>
       'resource.unknown',
       `${claim} has no backup: see drover get volumes ${cluster.name}`,
     )
-  const isRunOpen = context.state.runs.get(cluster.name)?.endedAt === null
   const needed = snapshotsBeingRestored(context.state, cluster)
-  if (isRunOpen && history.some(({ snapshot }) => needed.has(snapshot)))
+  if (
+    !mayGoAhead(context.state, cluster.name, 'input-deletion') &&
+    history.some(({ snapshot }) => needed.has(snapshot))
+  )
     throw new DroverError(
       'resource.conflict',
       `a run is restoring ${claim}: see drover status ${cluster.name}`,

@@ -8,7 +8,6 @@ import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { stepParamsOf } from '../../fleet/state/orders.ts'
 import { openRequests } from '../../fleet/state/queries.ts'
 import { isDbRestoreUnconfirmed } from '../../fleet/state/recovery.ts'
-import { workingRunOf } from '../../fleet/state/run-progress.ts'
 import { type CopyLocation, copyLocationsOf, isRecoveringVolumes } from './volume-copies.ts'
 import type { VolumeStatus } from './volume-status.ts'
 import { type ClusterVolumes, type VolumeBackup, volumesOf, volumeStatesOf } from './volume-state.ts'
@@ -18,6 +17,7 @@ import type { OrderRow } from '../../store/orders.ts'
 import { gracePeriodOf } from '../grace-periods.ts'
 import { isWorkAdvancing } from './watch-work.ts'
 import { hostCopyStateOf } from '../host-copies/host-copy-state.ts'
+import { mayGoAhead } from '../../fleet/state/activity.ts'
 
 type Deps = Pick<Context, 'state' | 'now' | 'epoch'>
 
@@ -58,7 +58,7 @@ export const isQueueBusy = ({ orders }: FleetState, host: HostId): boolean =>
 
 /** Returns what must end before the cluster's next backup can begin, or null. */
 export const backupHoldOf = ({ state, now }: Deps, cluster: ClusterRow): string | null => {
-  if (workingRunOf(state, cluster.name) !== null) return "the cluster's run has ended"
+  if (!mayGoAhead(state, cluster.name, 'volume-backup')) return "the cluster's run has ended"
   if (isRecoveringVolumes(state, cluster, now())) return 'the earlier backups are fetched from their copies'
   if (volumesOf(state, cluster).needsRepair) return 'the damaged backups are repaired'
   if (hasOpenBackup(state, cluster)) return 'an earlier backup has ended'
@@ -124,7 +124,7 @@ export const volumeInputOf = (
     now: context.now(),
     repository: volumes,
     copies: hostCopyStateOf(state).placements === null ? null : copiesOf(state, cluster),
-    mayDelete: isConfirmed && workingRunOf(state, cluster.name) === null,
+    mayDelete: isConfirmed && mayGoAhead(state, cluster.name, 'backup-expiry'),
     claims: statuses.map((status) => claimStateOf(state, cluster, status)),
     grace: gracePeriodOf(context, cluster, 'volumes'),
     needed: snapshotsBeingRestored(state, cluster),

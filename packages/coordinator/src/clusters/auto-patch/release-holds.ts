@@ -5,7 +5,7 @@ import type { ClusterRow } from '../../store/clusters.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { findClusterItem, findPatchRollout } from './release-rollouts.ts'
 import { isDbRestoreUnconfirmed, isSuperseded } from '../../fleet/state/recovery.ts'
-import { hasUnfinishedRun } from '../../fleet/state/run-progress.ts'
+import { mayGoAhead } from '../../fleet/state/activity.ts'
 
 /**
  * Returns a reason to wait if the cluster is in another rollout, or null. That rollout would mistake a new
@@ -27,7 +27,7 @@ const findRunHold = (state: FleetState, name: string): string | null => {
   const specRun = state.specRuns.get(name)
   const hold = specHoldOf(specRun)
   if (hold !== null) return hold
-  if (hasUnfinishedRun(state, name)) return `a run hasn't finished: see drover get runs ${name}`
+  if (!mayGoAhead(state, name, 'routine-change')) return `a run hasn't finished: see drover get runs ${name}`
   return specRun !== undefined && agentsSkippedBy(specRun).length > 0
     ? 'a host has yet to catch up with the spec'
     : null

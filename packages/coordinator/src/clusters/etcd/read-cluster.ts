@@ -10,13 +10,13 @@ import {
 import { parseEtcdQuotaMb } from '@drover/protocol/etcd'
 import type { EtcdCluster, EtcdServer } from '../../core/etcd/servers.ts'
 import { isDisruptive } from '../../core/planner/actions/action.ts'
-import { isRunActive } from '../../core/run/run.ts'
+import { hasRunStopped } from '../../core/run/run.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { isCloned, isHostOnline, memberHostsOf } from '../../fleet/state/queries.ts'
 import { isFullByReport } from '../../fleet/state/etcd-reports.ts'
-import { isRunStalled } from '../../fleet/state/run-progress.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
+import { mayGoAhead } from '../../fleet/state/activity.ts'
 
 const factsOf = ({ facts }: HostRow): ReportedFacts => facts?.value.facts ?? DEFAULT_REPORTED_FACTS
 
@@ -60,10 +60,10 @@ const serverOf = (host: HostRow, isFresh: boolean): EtcdServer => {
 }
 
 /** A run that was stopped may have left a step running. */
-const isChanging = (state: FleetState, { name }: ClusterRow, now: Time): boolean => {
+const isChanging = (state: FleetState, { name }: ClusterRow): boolean => {
+  if (!mayGoAhead(state, name, 'defragmentation')) return true
   const run = state.runs.get(name)
-  if (run === undefined || run.state.kind === 'done') return false
-  if (isRunActive(run)) return !isRunStalled(state, name, now)
+  if (run === undefined || !hasRunStopped(run)) return false
   return [...state.orders.values()].some(
     (order) => order.run === run.id && order.endedAt === null && isDisruptive(order.class),
   )
@@ -86,6 +86,6 @@ export const readEtcdCluster = (state: FleetState, cluster: ClusterRow, now: Tim
     listed: Math.max(0, ...reports.map(({ etcd }) => etcd?.members?.length ?? 0)),
     isFull: reports.some(isFullByReport),
     isCorrupt: reports.some(({ etcd }) => etcd?.corrupt !== undefined),
-    isChanging: isChanging(state, cluster, now),
+    isChanging: isChanging(state, cluster),
   }
 }

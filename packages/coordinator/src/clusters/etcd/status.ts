@@ -10,8 +10,9 @@ import { hostNameOf } from '../../fleet/state/host-name.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { readEtcdCluster, usesEtcd } from './read-cluster.ts'
 import { findDefragBlocker, refusalOf } from './run-defrag.ts'
-import { activeRunOf } from '../../fleet/state/queries.ts'
 import { requestFacts } from '../../hosts/queries/request-reports.ts'
+import { clusterActivityOf } from '../../fleet/state/activity.ts'
+import { isChangingHosts } from '../../core/run/activity.ts'
 
 type Deps = QueryDeps & Pick<Context, 'hostWaitTimeoutMs'>
 
@@ -54,7 +55,7 @@ export const defragView = (
 export const refreshEtcdReports = async (context: Deps, cluster: ClusterRow): Promise<void> => {
   const { state } = context
   const askedAt = context.now()
-  if (activeRunOf(state, cluster.name) !== null) return
+  if (isChangingHosts(clusterActivityOf(state, cluster.name))) return
   const asked = readEtcdCluster(state, cluster, askedAt)
     .servers.map(({ hostId }) => hostId)
     .filter((id) => context.hub().session(id)?.state === 'active')

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util'
-import { canonicalJson, type Plan, type Json, type Run } from '@drover/protocol'
+import { canonicalJson, type Plan, type Json } from '@drover/protocol'
 import { haveSameRevisions } from '@drover/protocol/secrets'
-import { isRunActive } from '../../core/run/run.ts'
+import { hasRunStopped } from '../../core/run/run.ts'
 import { openRequests } from '../../fleet/state/queries.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 
@@ -15,7 +15,7 @@ export const isNoOpPlan = (state: FleetState, plan: Plan): boolean => {
   const cluster = state.clusters.get(plan.cluster)
   if (cluster === undefined) return true
   // Only a completed run lets policies change the cluster again.
-  if (hasStopped(state.specRuns.get(cluster.name))) return false
+  if (hasRunStopped(state.specRuns.get(cluster.name))) return false
   // Both executing a deletion and withdrawing a pending one need approval.
   if (openRequests(state, cluster.name).some(({ kind }) => kind === 'delete-cluster')) return false
   if (!haveSameRevisions(cluster.resolved.secrets, plan.resolved.secrets)) return false
@@ -26,8 +26,5 @@ export const isNoOpPlan = (state: FleetState, plan: Plan): boolean => {
     cluster.resolved.versionWord === plan.resolved.versionWord && textOf(cluster.spec) === textOf(plan.spec)
   )
 }
-
-const hasStopped = (run: Run | undefined): boolean =>
-  run !== undefined && run.state.kind !== 'done' && !isRunActive(run)
 
 const textOf = (spec: Plan['spec']): string => canonicalJson(spec as unknown as Json)

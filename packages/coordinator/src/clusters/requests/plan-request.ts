@@ -13,11 +13,11 @@ import { hostByName, openRequests } from '../../fleet/state/queries.ts'
 import { openOrders } from '../open-orders.ts'
 import { createRequestPlan, type RequestPlanOptions, type StoredPlan } from '../plans/create-plan.ts'
 import type { Context, OperationDeps } from '../../fleet/context.ts'
-import { workingRunOf } from '../../fleet/state/run-progress.ts'
 import { newId } from '../../system/ids.ts'
-import { isRunActive } from '../../core/run/run.ts'
+import { hasRunStopped } from '../../core/run/run.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
 import { waitUntil } from '../../fleet/wait-until.ts'
+import { mayGoAhead } from '../../fleet/state/activity.ts'
 
 type WaitDeps = Pick<Context, 'state' | 'hostWaitTimeoutMs'>
 
@@ -28,7 +28,7 @@ type WaitDeps = Pick<Context, 'state' | 'hostWaitTimeoutMs'>
  */
 export const waitForLeftoverOrders = async (context: WaitDeps, cluster: string): Promise<boolean> => {
   const run = context.state.runs.get(cluster)
-  if (run === undefined || isRunActive(run)) return true
+  if (run === undefined || !(run.state.kind === 'done' || hasRunStopped(run))) return true
   return waitUntil(context, () => stillOpen(context, cluster).length === 0)
 }
 
@@ -89,16 +89,13 @@ export const storeAndPlanRequest = async <K extends RequestKind>(
   return createRequestPlan(context, { ...options, cluster, requests: [row] })
 }
 
-/**
- * Throws `resource.conflict` while the cluster has an active run, because cluster-wide operations must wait
- * for it. A run that is only waiting for its upgrade window doesn't count.
- */
-export const assertNoActiveRun = ({ state }: Pick<Context, 'state'>, cluster: ClusterRow): void => {
-  const running = workingRunOf(state, cluster.name)
-  if (running === null) return
+/** Throws `resource.conflict` while a run keeps cluster-wide operations from starting. */
+export const assertNoActiveRun = ({ state }: Pick<Context, 'state'>, { name }: ClusterRow): void => {
+  if (mayGoAhead(state, name, 'operation')) return
+  const id = state.runs.get(name)?.id ?? ''
   throw new DroverError(
     'resource.conflict',
-    `run ${running.id} is still in progress on this cluster: stop it first with drover cancel ${running.id}`,
+    `run ${id} is still in progress on this cluster: stop it first with drover cancel ${id}`,
   )
 }
 

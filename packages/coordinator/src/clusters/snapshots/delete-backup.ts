@@ -10,6 +10,7 @@ import { hostNameOf } from '../../fleet/state/host-name.ts'
 import { reportedSnapshotsOf } from '../../backups/snapshots/reported-snapshots.ts'
 import { openRequests } from '../../fleet/state/queries.ts'
 import { listRestoreCandidates } from '../../backups/snapshots/restore-candidates.ts'
+import { mayGoAhead } from '../../fleet/state/activity.ts'
 
 type Deps = CommitDeps & Pick<Context, 'backups' | 'uploads' | 'withLock'>
 type BackupRef = Pick<CachedBackup, 'snapshot'>
@@ -38,7 +39,7 @@ const assertNotBeingRestored = (
   const isNamed = openRequests(state, row.name).some(
     (one) => one.kind === 'restore' && one.params.snapshot === name,
   )
-  if (isNamed && state.runs.get(row.name)?.endedAt === null)
+  if (isNamed && !mayGoAhead(state, row.name, 'input-deletion'))
     throw new DroverError(
       'resource.conflict',
       `a restore of ${row.name} needs snapshot ${name}: delete it afterwards`,

@@ -6,7 +6,7 @@ import { wakeTask } from '../../fleet/state/tasks.ts'
 import { type VolumeStatus, volumeStatusesOf } from '../../backups/volumes/volume-status.ts'
 import { VOLUMES_TASK, volumesOf } from '../../backups/volumes/volume-state.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
-import { workingRunOf } from '../../fleet/state/run-progress.ts'
+import { describeActivity, mayGoAhead } from '../../fleet/state/activity.ts'
 
 /** Reads the cluster's claims now, and returns those that a user has named. Throws if one doesn't exist. */
 export const selectVolumes = async (
@@ -37,10 +37,8 @@ export const requestVolumeBackups = async (
   selection: VolumeSelection,
 ): Promise<readonly string[]> => {
   const conflict = (message: string): DroverError => new DroverError('resource.conflict', message)
-  if (workingRunOf(context.state, cluster.name) !== null)
-    throw conflict(
-      `a run is changing ${cluster.name}: try again once that has ended (drover status ${cluster.name})`,
-    )
+  if (!mayGoAhead(context.state, cluster.name, 'volume-backup'))
+    throw conflict(describeActivity(context.state, cluster.name))
   const selected = await selectVolumes(context, cluster, selection)
   const isNamed = selection.claims !== undefined
   const volumes = volumesOf(context.state, cluster)

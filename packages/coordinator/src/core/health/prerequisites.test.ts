@@ -1,17 +1,24 @@
 import type { RunState } from '@drover/protocol'
 import { expect, it } from 'vitest'
+import type { Activity } from '../run/activity.ts'
 import type { RunKind } from '../run/purpose.ts'
 import { type ClusterWork, findPrerequisite } from './prerequisites.ts'
 
 type Flag = 'window' | 'stalled' | 'pending' | 'defrag'
+
+const activityOf = (state: string, flags: readonly Flag[]): Activity => {
+  if (state !== 'running' && state !== 'waiting')
+    return ['none', 'done', 'cancelled'].includes(state) ? 'idle' : 'stopped'
+  if (flags.includes('window')) return 'scheduled'
+  return flags.includes('stalled') ? 'stalled' : 'working'
+}
 
 const workOf = (run: `${RunState['kind']} ${RunKind}` | 'none', flags: readonly Flag[]): ClusterWork => {
   const [state, kind] = run.split(' ')
   return {
     cluster: 'home',
     run: run === 'none' ? undefined : { id: 'R', state: { kind: state } as RunState, kind: kind as RunKind },
-    isWaitingForWindow: flags.includes('window'),
-    isStalled: () => flags.includes('stalled'),
+    activity: activityOf(state ?? '', flags),
     hasPendingChange: () => flags.includes('pending'),
     isDefragHeld: () => flags.includes('defrag'),
   }
@@ -38,7 +45,8 @@ it.each<[string, Parameters<typeof workOf>[0], readonly Flag[], string | undefin
   ['uncordon', 'paused restore', [], 'drover retry R --wait'],
   ['upgrade os', 'cancelled restore', [], undefined],
   ['volume restore', 'running reboot', [], AWAIT],
-  ['backup verify', 'waiting spec', ['window'], AWAIT],
+  ['backup verify', 'running spec', [], AWAIT],
+  ['backup verify', 'waiting spec', ['window'], undefined],
   ['etcd defrag', 'running spec', ['defrag'], AWAIT],
   ['etcd defrag', 'running spec', [], undefined],
   ['snapshot create', 'running spec', ['pending'], undefined],

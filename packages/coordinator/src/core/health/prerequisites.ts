@@ -1,14 +1,14 @@
 import type { Run } from '@drover/protocol'
 import { awaitRunCommand, type Prerequisite } from '@drover/protocol/summary'
 import { appliesSpec, type RunKind } from '../run/purpose.ts'
-import { canRetryRun, isRunActive } from '../run/run.ts'
+import { canRetryRun, hasRunStopped } from '../run/run.ts'
+import { type Activity, isPoweredDown, mayGoAheadDuring, type Work } from '../run/activity.ts'
 
 /** What decides whether a cluster accepts a command now. The costly parts are computed only when needed. */
 export type ClusterWork = {
   readonly cluster: string
   readonly run: (Pick<Run, 'id' | 'state'> & { readonly kind: RunKind }) | undefined
-  readonly isWaitingForWindow: boolean
-  readonly isStalled: () => boolean
+  readonly activity: Activity
   /** Whether hosts still lack a part of the spec, which keeps a rotation from starting. */
   readonly hasPendingChange: () => boolean
   readonly isDefragHeld: () => boolean
@@ -16,24 +16,30 @@ export type ClusterWork = {
 
 type Rule = (work: ClusterWork) => readonly string[]
 
-const afterActiveRun: Rule = ({ run }) =>
-  run !== undefined && isRunActive(run) ? [awaitRunCommand(run.id)] : []
+/** Waits for the run that holds this work back. Hosts that are off aren't a matter of waiting. */
+const after =
+  (kind: Work): Rule =>
+  ({ run, activity }) =>
+    run === undefined || mayGoAheadDuring(kind, activity) || isPoweredDown(activity)
+      ? []
+      : [awaitRunCommand(run.id)]
 
-const afterWorkingRun: Rule = (work) => (work.isWaitingForWindow ? [] : afterActiveRun(work))
+const afterWorkingRun = after('operation')
 
 /** A run that only waits may be waiting for the very hosts that are lost, and would never end. */
 const insteadOfWorkingRun: Rule = (work) => {
-  const { run } = work
-  if (run === undefined || !isRunActive(run) || work.isWaitingForWindow) return []
-  const isStuck = run.state.kind === 'waiting' || work.isStalled()
+  const { run, activity } = work
+  if (run === undefined || mayGoAheadDuring('operation', activity)) return []
+  const isStuck = run.state.kind === 'waiting' || activity === 'waiting' || activity === 'stalled'
   return [isStuck ? `drover cancel ${run.id}` : awaitRunCommand(run.id)]
 }
 
 const afterSpec: Rule = (work) => {
   if (!work.hasPendingChange()) return afterWorkingRun(work)
   const { run, cluster } = work
-  const isBeingApplied = run !== undefined && isRunActive(run) && appliesSpec(run.kind)
-  return [...afterActiveRun(work), ...(isBeingApplied ? [] : [`drover apply ${cluster} --wait`])]
+  const apply = `drover apply ${cluster} --wait`
+  if (run === undefined || run.state.kind === 'done' || hasRunStopped(run)) return [apply]
+  return [awaitRunCommand(run.id), ...(appliesSpec(run.kind) ? [] : [apply])]
 }
 
 /** Maintenance replaces a stopped run, except a restore or a deletion that nobody has cancelled. */
@@ -54,10 +60,10 @@ const RULES: Readonly<Record<string, Rule>> = {
   reboot: afterRestore,
   uncordon: afterRestore,
   'upgrade os': afterRestore,
-  'volume backup': afterWorkingRun,
+  'volume backup': after('volume-backup'),
   'volume restore': afterWorkingRun,
-  'backup verify': afterActiveRun,
-  'etcd defrag': (work) => (work.isDefragHeld() ? afterActiveRun(work) : []),
+  'backup verify': after('drill'),
+  'etcd defrag': (work) => (work.isDefragHeld() ? after('defragmentation')(work) : []),
 }
 
 /** Returns what must be done before the command in a piece of advice is accepted, or null if nothing. */

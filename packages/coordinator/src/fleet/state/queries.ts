@@ -1,5 +1,4 @@
 import type { HostId, ResolvedConfig } from '@drover/protocol'
-import { isRunActive } from '../../core/run/run.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import type { RequestRow } from '../../store/requests.ts'
@@ -81,10 +80,4 @@ export const openRequests = (state: FleetState, cluster: string): RequestRow[] =
 export const approvedRequestsOf = (state: FleetState, cluster: string): RequestRow[] => {
   const approved = state.cache.approved.get(cluster)?.content.requests ?? []
   return openRequests(state, cluster).filter(({ id }) => approved.includes(id))
-}
-
-/** Returns the cluster's run if it may still send steps, otherwise null. */
-export const activeRunOf = ({ runs }: Pick<FleetState, 'runs'>, cluster: string): RunRow | null => {
-  const run = runs.get(cluster)
-  return run !== undefined && isRunActive(run) ? run : null
 }

@@ -3,6 +3,7 @@ import { finding } from '../../core/planner/finding.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { memberHostsOf } from '../../fleet/state/queries.ts'
+import { mayGoAhead } from '../../fleet/state/activity.ts'
 
 /**
  * Finds add-ons that aren't ready, and those changed by hand, which Drover doesn't revert automatically.
@@ -13,7 +14,7 @@ export const findAddonProblems = (
   cluster: ClusterRow,
   addons: NonNullable<ClusterResponse['addons']>,
 ): readonly Finding[] => {
-  if (state.runs.get(cluster.name)?.endedAt === null) return []
+  if (!mayGoAhead(state, cluster.name, 'findings')) return []
   return addons.flatMap(
     ({ name, ready, said: message, changedOn, rolledBack, hasUpdate }): readonly Finding[] => {
       const args = { cluster: cluster.name, name }

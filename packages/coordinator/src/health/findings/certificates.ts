@@ -7,7 +7,7 @@ import { policyFailure } from '../../fleet/state/tasks.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { memberHostsOf } from '../../fleet/state/queries.ts'
 import { formatUtcDate } from '../../system/format-date.ts'
-import { isRunActive } from '../../core/run/run.ts'
+import { mayGoAhead } from '../../fleet/state/activity.ts'
 
 const DAY_MS = 86_400_000
 const URGENT_LEAF_MS = 30 * DAY_MS
@@ -74,9 +74,9 @@ export const findOldCaCertificates = (
   state: FleetState,
   { name, resolved: { roles } }: Pick<ClusterRow, 'name' | 'resolved'>,
 ): readonly Finding[] => {
+  if (!mayGoAhead(state, name, 'findings')) return []
   const run = state.runs.get(name)
-  if (run !== undefined && isRunActive(run)) return []
-  const since = run?.endedAt ?? 0
+  const since = run?.endedAt ?? run?.startedAt ?? 0
   const outdated = memberHostsOf(state, roles).filter(
     ({ inventory: { sections, seenAt } }) =>
       sections.state?.certificates?.isOfOtherCa === true && (seenAt.state ?? 0) > since,

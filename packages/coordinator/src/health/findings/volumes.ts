@@ -7,7 +7,6 @@ import { OTHER_STORAGE } from '../../core/loss/cost-of-loss.ts'
 import { finding } from '../../core/planner/finding.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { memberHostsOf, openRequests } from '../../fleet/state/queries.ts'
-import { workingRunOf } from '../../fleet/state/run-progress.ts'
 import {
   describeShrinking,
   earlierBackupOf,
@@ -25,6 +24,7 @@ import {
   type VolumeFindingInput as Input,
 } from './volume-repository.ts'
 import { volumeStatesOf } from '../../backups/volumes/volume-state.ts'
+import { mayGoAhead } from '../../fleet/state/activity.ts'
 
 const MAX_NAMED_CLAIMS = 50
 const MAX_DUMP_ENTRIES = 5
@@ -69,7 +69,7 @@ const findUnreadable = ({ state, cluster, volumes: { claims, read }, now }: Inpu
   const reason = read?.error ?? null
   if (claims !== null || reason === null || volumeSettingsOf(cluster.spec) === null) return []
   // A new cluster has no API until its first run has started one.
-  if (state.runs.get(cluster.name)?.endedAt === null) return []
+  if (!mayGoAhead(state, cluster.name, 'findings')) return []
   const since = Math.max(
     ...memberHostsOf(state, cluster.resolved.roles).map(({ id }) => state.live.get(id)?.onlineAt ?? 0),
   )
@@ -85,7 +85,7 @@ const findStoppedWorkloads = ({ cluster, volumes: { startFailure } }: Input): re
 }
 
 const isRestoring = (state: FleetState, cluster: string): boolean =>
-  workingRunOf(state, cluster) !== null &&
+  !mayGoAhead(state, cluster, 'findings') &&
   openRequests(state, cluster).some(({ kind }) => kind === 'restore-volumes')
 
 const findLostData = ({ state: fleet, cluster: { name: cluster }, all, now }: Input): readonly Finding[] => {

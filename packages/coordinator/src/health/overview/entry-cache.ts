@@ -1,7 +1,7 @@
 import type { ClusterOverview, HostId } from '@drover/protocol'
 import type { Context } from '../../fleet/context.ts'
 import { isSameSources } from '../../system/cache-entry.ts'
-import { activeRunOf, clusterOfHost } from '../../fleet/state/queries.ts'
+import { clusterOfHost } from '../../fleet/state/queries.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { pendingPlansOf } from '../../fleet/state/pending-plans.ts'
 import { isReconnecting } from '../../hosts/sessions/reconnecting.ts'
@@ -14,6 +14,8 @@ import {
   type OverviewEntries,
   refreshCluster,
 } from './read-entries.ts'
+import { clusterActivityOf } from '../../fleet/state/activity.ts'
+import { isChangingHosts } from '../../core/run/activity.ts'
 
 type Deps = Pick<Context, 'db' | 'state' | 'now' | 'wallTime' | 'startedAt'>
 
@@ -95,7 +97,7 @@ export const createEntryCache = (context: Deps): EntryCache => {
    * the other hosts.
    */
   const canWait = (name: string): boolean =>
-    clusters.has(name) && isReconnecting(context, name) && activeRunOf(state, name) === null
+    clusters.has(name) && isReconnecting(context, name) && !isChangingHosts(clusterActivityOf(state, name))
   return {
     hasChanges: async () =>
       changed.size + marked.size > 0 || changedClusters(await pendingPlansOf(context)).length > 0,

@@ -2,7 +2,7 @@ import { compareK3sVersions, createMessage, type Finding, type Message, type Tim
 import { autoPatchDelayMs, type AutoPatchStatus } from '@drover/protocol/maintenance'
 import { formatWindowTime, nextOpening } from '../../core/planner/upgrade/maintenance-window.ts'
 import { isAutoPatchRun } from '../../core/run/purpose.ts'
-import { isRunActive } from '../../core/run/run.ts'
+import { hasRunStopped } from '../../core/run/run.ts'
 import { validCacheEntry } from '../../system/cache-entry.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { findPatchHold } from '../../clusters/auto-patch/release-holds.ts'
@@ -50,9 +50,9 @@ const outlookOfRun = ({ state, cluster: { name, spec } }: AutoPatchInput): Patch
   const seen = patchReleasesOf(state).offers.get(offerKeyOf(spec.k3s))?.release
   const release = seen?.version === version ? seen : { version, since: null }
   const args = { cluster: name, version, run: run.id }
-  return isRunActive(run)
-    ? { state: 'installing', release, message: createMessage('finding.patch-installing', args) }
-    : { state: 'stopped', release, message: createMessage('finding.patch-stopped', args) }
+  return hasRunStopped(run)
+    ? { state: 'stopped', release, message: createMessage('finding.patch-stopped', args) }
+    : { state: 'installing', release, message: createMessage('finding.patch-installing', args) }
 }
 
 const scheduleOf = ({ state, cluster, now }: AutoPatchInput, release: Release): PatchSchedule => {

@@ -22,6 +22,7 @@ import { memberHostsOf } from '../../fleet/state/queries.ts'
 import { type NetworkCheckResult, networkChecksOf } from './network-checks.ts'
 import { type PathProbeOptions, type PathProbeResults, probeNetworkPaths } from './probe-paths.ts'
 import type { Context, QueryDeps } from '../../fleet/context.ts'
+import { mayGoAhead } from '../../fleet/state/activity.ts'
 
 /**
  * How long hosts may keep starting new probes. A check must finish within the client's 30 s timeout, and a
@@ -172,18 +173,17 @@ export const findBlockedJoins = async (
  */
 const CHECK_DELAY_MS = { run: 20_000, fault: 60_000, well: 3_600_000 } as const
 
-/**
- * Whether a cluster's network paths should be probed now. Never during a run, because runs open and close
- * ports.
- */
+/** Whether a cluster's network paths should be probed now. */
 export const isNetworkCheckDue = (
   { state, now }: Pick<Context, 'state' | 'now'>,
   { name }: ClusterRow,
 ): boolean => {
-  const endedAt = state.runs.get(name)?.endedAt ?? null
-  if (endedAt === null || now() - endedAt < CHECK_DELAY_MS.run) return false
+  const run = state.runs.get(name)
+  if (run === undefined || !mayGoAhead(state, name, 'network-check')) return false
+  const changedAt = run.endedAt ?? run.startedAt
+  if (now() - changedAt < CHECK_DELAY_MS.run) return false
   const last = networkChecksOf(state).get(name)
-  if (last === undefined || last.at < endedAt) return true
+  if (last === undefined || last.at < changedAt) return true
   return (
     now() - last.at >=
     (last.findings.some(({ level }) => level !== 'note') ? CHECK_DELAY_MS.fault : CHECK_DELAY_MS.well)

@@ -23,7 +23,7 @@ import type { Setting } from '../../../store/settings.ts'
 import { submitOrders } from '../../../hosts/orders/submit-order.ts'
 import type { Changes } from '../../../store/changes.ts'
 import type { OrderRow } from '../../../store/orders.ts'
-import { workingRunOf } from '../../../fleet/state/run-progress.ts'
+import { mayGoAhead } from '../../../fleet/state/activity.ts'
 
 const ParamsSchema = z.object({ signed: signedReleaseSchema(), rotations: keyRotationsSchema() })
 /** What a rollout of the kind `agent-update` stores. */
@@ -70,7 +70,7 @@ const busyTestOf = (state: FleetState): ((host: HostId) => boolean) => {
   const working = new Set(
     [...state.orders.values()].flatMap(({ host, endedAt }) => (endedAt === null ? [host] : [])),
   )
-  return (host) => workingRunOf(state, clusterOfHost(state, host)?.name ?? '') !== null || working.has(host)
+  return (host) => !mayGoAhead(state, clusterOfHost(state, host)?.name ?? '', 'rollout') || working.has(host)
 }
 
 type UpdateBatch = { readonly hosts: readonly HostRow[]; readonly room: number; readonly attemptKey: string }
