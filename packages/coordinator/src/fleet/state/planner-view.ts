@@ -239,11 +239,16 @@ const hasOldAddress = ({ inventory }: HostRow, { ip }: ObservedNode, wanted: str
  * Treats a Ready Node as NotReady while it is still declared off or has its host's old address. Such a Node
  * takes no pods, so a run must not finish or go on to the next host.
  */
-const unusableNodeOf = ({ state, host, observation }: HostViewInput): Pick<HostView['external'], 'node'> => {
+const unusableNodeOf = ({
+  state,
+  host,
+  observation,
+}: HostViewInput): Pick<HostView['external'], 'node' | 'isMoving'> => {
   if (observation === null || !isHostOnline(state, host)) return {}
   const node = nodeIn(observation.nodes, nodeNameOfHost({ node: observation.resolved }, host))
   if (node === undefined) return {}
-  if (hasOldAddress(host, node, observation.resolved[host.id]?.ip)) return { node: 'notReady' }
+  if (hasOldAddress(host, node, observation.resolved[host.id]?.ip))
+    return { node: 'notReady', isMoving: true }
   if (node.declaredOff !== true) return {}
   // A user's cordon keeps pods away in any case.
   return node.cordoned && node.drained !== true ? {} : { node: 'notReady' }

@@ -50,13 +50,14 @@ const serverToUpdateFirst = (input: PlannerInput, agent: Member): Member | undef
   if (k3s?.wasActive === true && isSame && !hasOutdatedSharedSettings(input, agent)) return undefined
   return currentServersOf(input)
     .filter(({ own }) => own.k3s?.wasActive === true)
+    .filter((server) => !(agent.external.isMoving === true && acceptsNewerJoiner(input, server)))
     .find((server) => isOlder(server, agent) || isLagging(input, server))
 }
 
 /**
- * True if a new server may join with the newer k3s version before this server is upgraded. That is allowed
- * when the versions are compatible and the upgrade is waiting for its maintenance window, which may take
- * days.
+ * True if a new server, or an agent at a new address, may join with the newer k3s version before this server
+ * is upgraded. That is allowed when the versions are compatible and the upgrade is waiting for its
+ * maintenance window, which may take days.
  */
 const acceptsNewerJoiner = (input: PlannerInput, server: Member): boolean => {
   const { runs } = server.own.k3s ?? {}

@@ -56,12 +56,13 @@ const isRenewal = (input: PlannerInput, member: Member): boolean =>
   )
 
 /**
- * Only a running k3s can wait for the window. A host that is down, already drained or being downgraded
- * restarts immediately.
+ * Only a running k3s can wait for the window. A host that is down, already drained, being downgraded or
+ * moving to a new address restarts immediately.
  */
 const mayWait = (input: PlannerInput, member: Member): boolean =>
   member.own.k3s?.state === 'active' &&
   member.external.drained !== true &&
+  member.external.isMoving !== true &&
   (hasPendingUpgrade(member) || isRenewal(input, member))
 
 /** Returns the members whose restart must wait for the maintenance window. Empty while it is open. */
