@@ -121,7 +121,7 @@ export const summarizeNoRedundancy: ClusterStatusCheck = (context) => {
   const lost = context.hosts.filter(
     ({ name, silentSince }) => silentSince !== null && loss.hosts.includes(name),
   )
-  const replace = `The control plane of ${context.cluster.name} is running on the others. A server that comes back catches up automatically. To replace one that is permanently lost, run \`${replaceCommandOf(context, lost[0]?.name ?? '')}\`.`
+  const replace = `The control plane of ${context.cluster.name} is running on the others. Check the power and network of the missing one: it catches up automatically when it is back. To replace one that is permanently lost, run \`${replaceCommandOf(context, lost[0]?.name ?? '')}\`.`
   const text =
     cause === undefined && lost.length > 0
       ? { sentence: `${describeLostHosts(context, lost)} ${loss.message}`, lines: [replace] }

@@ -177,9 +177,11 @@ export const createHostJudge = (input: ConditionInput): ((member: MemberInput) =
       NodeReady: worstOf(check('node'), nodeVerdict(member, nodeLists)),
       PodNetworkReachable: podNetworkVerdict(member, input),
       DNSReachable: check('dns'),
-      MatchesSpec: isRunOpen
-        ? RUN_IN_PROGRESS
-        : worstOf(found.MatchesSpec, check('installation'), stepsVerdict(member, input)),
+      // No run explains a lost address, and none can finish without it.
+      MatchesSpec:
+        isRunOpen && found.MatchesSpec.reason !== 'NodeAddressMissing'
+          ? RUN_IN_PROGRESS
+          : worstOf(found.MatchesSpec, check('installation'), stepsVerdict(member, input)),
       StartsAtBoot: check('boot'),
     }
   }

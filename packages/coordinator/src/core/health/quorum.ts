@@ -95,12 +95,16 @@ const lostQuorum = (
 const countVotes = (servers: readonly EvaluatedMember[], input: ConditionInput) => {
   const { voters: listed = 0, healthy = 0 } = input.etcd ?? {}
   const started = servers.filter(({ member }) => member.facts.k3s?.wasActive === true)
-  // Servers on which k3s has exited list no members.
-  const voters = Math.max(listed, input.isRunOpen ? 0 : started.length)
   const lost = servers.flatMap((server): LostServer[] => {
     const cause = lostVoteOf(server, input)
     return cause === undefined ? [] : [{ ...server, cause }]
   })
+  // Servers on which k3s has exited list no members. While a run is at work, a server that it has started or
+  // removed may be none.
+  const voters = Math.max(
+    listed,
+    input.isChanging && listed > 0 ? lost.length : Math.max(lost.length, started.length),
+  )
   const pending = started.filter(
     ({ member, verdicts }) =>
       !isTrue(verdicts.EtcdMemberHealthy) &&
