@@ -7,13 +7,22 @@ import { callApi } from '../coordinator/call-api.ts'
 import type { TestCoordinator } from '../coordinator/coordinator.ts'
 import { createFakeIo } from './fake-io.ts'
 
+type Target = {
+  readonly coordinator: TestCoordinator
+  readonly token: string
+  /** The answer to every question. */
+  readonly typed?: string
+  /** Called whenever the command waits. */
+  readonly onSleep?: () => Promise<void>
+}
+
 /** Runs a command line against a test coordinator's real routes. Any error response becomes exit code 1. */
 export const runCliAgainst = async (
-  { coordinator, token }: { readonly coordinator: TestCoordinator; readonly token: string },
+  { coordinator, token, typed, onSleep = setImmediate }: Target,
   argv: readonly string[],
   input = '',
 ): Promise<{ readonly code: number; readonly out: string; readonly err: string }> => {
-  const io = createFakeIo({ input })
+  const io = createFakeIo({ input, typed: typed ?? null })
   const call = async (name: RouteName, request: RouteInput<RouteName> = {}): Promise<unknown> => {
     const body = 'body' in request ? request.body : undefined
     const { status, json, text } = await callApi(
@@ -29,7 +38,7 @@ export const runCliAgainst = async (
   // A command that polls would otherwise keep the coordinator and the scripted hosts from running.
   const sleep = async (ms: number): Promise<void> => {
     await io.sleep(ms)
-    await setImmediate()
+    await onSleep()
   }
   const code = await runCli(argv, { ...io, sleep, now: coordinator.clock.now, client: () => client })
   return { code, ...io.said }

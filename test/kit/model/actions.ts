@@ -6,47 +6,28 @@ import {
   restartCoordinatorWith,
   restoreDatabaseBackup,
 } from '../coordinator/restore-backup.ts'
-import { disconnectHost, scriptedInventoryOf } from '../coordinator/scripted-host.ts'
-import { changeIn, type Decisions } from './promises.ts'
-import { CLUSTERS, type ClusterName, FIRST_CHANGE, type ModelSite, specOf } from './site.ts'
+import { changeIn } from './promises.ts'
+import { CLUSTERS, HOUR, MINUTE, nextPatchOf } from './specs.ts'
+import { type Action, all, machineOf, type Turn } from './turn.ts'
+import { LIFE_EVENTS } from './life-events.ts'
 
-/** What a sequence remembers between its steps. */
-export type Memory = {
-  counter: number
-  backup: string | null
-  readonly secrets: Map<ClusterName, string>
-  readonly plans: Map<
-    ClusterName,
-    { readonly id: string; readonly change: string; readonly secret: string | null }
-  >
-  /** The change of each rollout. */
-  readonly rollouts: Map<string, number>
-}
-
-export const emptyMemory = (): Memory => ({
-  counter: FIRST_CHANGE,
-  backup: null,
-  secrets: new Map(),
-  plans: new Map(),
-  rollouts: new Map(),
-})
-
-type Turn = {
-  readonly site: ModelSite
-  readonly decisions: Decisions
-  readonly memory: Memory
-  readonly cluster: ClusterName
-}
-
-const plan = async ({ site, memory, cluster }: Turn): Promise<void> => {
+const planWith = async (
+  { site, memory, cluster }: Turn,
+  choices: { readonly version?: string },
+): Promise<void> => {
   const change = (memory.counter += 1)
   const secret = memory.secrets.get(cluster) ?? null
   const { json, status } = await site.api(`POST /api/v1/clusters/${cluster}/forecast`, {
-    spec: specOf(cluster, change, secret !== null),
+    spec: site.specOf(cluster, { ...choices, change, hasSecret: secret !== null }),
   })
   if (status < 300)
     memory.plans.set(cluster, { id: String(json['id']), change: `${cluster} ${String(change)}`, secret })
 }
+
+const plan: Action = (turn) => planWith(turn, {})
+
+const planUpgrade: Action = (turn) =>
+  planWith(turn, { version: nextPatchOf(turn.site.state.clusters.get(turn.cluster)?.spec.k3s.version ?? '') })
 
 const approve = async ({ site, decisions, memory, cluster }: Turn): Promise<void> => {
   const planned = memory.plans.get(cluster)
@@ -65,21 +46,22 @@ const control =
     if (run === undefined || (await site.cli(verb, run.id)).code !== 0 || !appliesSpec(run.kind)) return
     const change = changeIn(cluster, site.state.clusters.get(cluster)?.spec)
     if (verb === 'retry') decisions.stopped.delete(change)
-    else if (run.kind === 'spec' && run.origin !== 'repair' && run.origin !== 'catch-up')
-      decisions.stopped.add(change)
+    else if (run.kind === 'spec' && /^(?:user|rollout)/.test(run.origin))
+      decisions.stopped.set(change, site.now)
   }
 
 const maintain =
   (verb: 'drain' | 'uncordon' | 'reboot') =>
-  async ({ site, cluster }: Turn): Promise<void> => {
-    await site.cli(verb, site.membersOf(cluster).at(-1)?.name ?? '', '--yes')
+  async (turn: Turn): Promise<void> => {
+    const { site } = turn
+    await site.cli(verb, machineOf(turn).name, '--yes')
     await site.settle()
   }
 
 const rollOut = async ({ site, decisions, memory }: Turn): Promise<void> => {
   const change = (memory.counter += 1)
   for (const cluster of CLUSTERS)
-    site.writeSpec(cluster, specOf(cluster, change, memory.secrets.has(cluster)))
+    site.writeSpec(cluster, site.specOf(cluster, { change, hasSecret: memory.secrets.has(cluster) }))
   const { out } = await site.cli(
     'apply',
     '-f',
@@ -111,23 +93,8 @@ const controlRollout =
     const retried = rollout.items.filter(({ state }) => state === 'failed')
     if (verb === 'resume')
       for (const { name } of [...unbegun, ...retried]) decisions.stopped.delete(changeOf(name))
-    else for (const { name } of unbegun) decisions.stopped.add(changeOf(name))
+    else for (const { name } of unbegun) decisions.stopped.set(changeOf(name), site.now)
   }
-
-const reportExpiry = async ({ site, cluster }: Turn): Promise<void> => {
-  const { handlers, hub, clock } = site.coordinator
-  const host = site.membersOf(cluster)[0]
-  const at = clock.now() + 60 * 86_400_000
-  const session = hub.session(host?.id ?? '')
-  const state = host && scriptedInventoryOf(host).state
-  if (session === undefined || state === undefined) return
-  const certificates = { leaves: { 'agent/client-kubelet.crt': at }, authorities: {}, served: at }
-  await handlers.inventory(
-    session,
-    { ageMs: { state: 0 }, sections: { state: { ...state, certificates } } },
-    { id: 'i', waitedMs: 0 },
-  )
-}
 
 const setSecret = async ({ site, memory, cluster }: Turn): Promise<void> => {
   const value = `value-${String((memory.counter += 1))}`
@@ -142,37 +109,21 @@ const deleteSecret = async ({ site, decisions, memory, cluster }: Turn): Promise
 }
 
 const loseHost = async ({ site }: Turn): Promise<void> => {
-  const host = site.membersOf('home').at(-1)
-  if (host === undefined || site.lost.size > 0) return
-  site.lost.add(host)
-  delete site.nodes.home[host.name]
-  await disconnectHost(site.coordinator, host)
-}
-
-const pass = async ({ site }: Turn): Promise<void> => {
-  await site.settle()
-  // Longer than a repair and a rollout wait.
-  for (const ms of [1000, 960_000, 20_000]) await site.tick(ms)
-  await site.settle()
+  const machine = site.membersOf('home').at(-1)
+  if (machine !== undefined && site.world.machines.every(({ power }) => power !== 'lost'))
+    machine.power = 'lost'
   await site.tick()
 }
 
 const restore = async ({ site, memory }: Turn): Promise<void> => {
   if (memory.backup === null) return
-  await restoreDatabaseBackup(site, memory.backup)
+  const { backup } = memory
+  await site.restartWith(() => restoreDatabaseBackup(site, backup))
   // People look at the secrets and plan again after a restore.
   memory.secrets.clear()
-  await site.connect()
-  await site.tick()
   const { digest } = (await site.api('GET /api/v1/recovery')).json
   await site.api('POST /api/v1/recovery/confirmation', { digest })
 }
-
-const all =
-  (...actions: readonly ((turn: Turn) => Promise<void>)[]) =>
-  async (turn: Turn): Promise<void> => {
-    for (const action of actions) await action(turn)
-  }
 
 /** What can happen. An action that the coordinator refuses does nothing. */
 export const ACTIONS = {
@@ -186,10 +137,12 @@ export const ACTIONS = {
   uncordon: maintain('uncordon'),
   reboot: maintain('reboot'),
   tick: ({ site }) => site.tick(),
-  wait: pass,
-  renewal: all(reportExpiry, pass),
+  // Longer than a rollout waits between its waves.
+  wait: ({ site }) => site.pass(17 * MINUTE),
+  upgrade: all(planUpgrade, approve, ({ site }) => site.settle()),
+  renewal: all(LIFE_EVENTS['certificates-expire'], LIFE_EVENTS.window),
   'lose-host': loseHost,
-  repair: all(loseHost, pass),
+  repair: all(loseHost, ({ site }) => site.pass(2 * HOUR)),
   rollout: rollOut,
   canary: all(rollOut, ({ site }) => site.settle()),
   'cancel-rollout': controlRollout('cancel'),
@@ -209,10 +162,8 @@ export const ACTIONS = {
   },
   restore,
   // A standby starts in the same way, on the same data.
-  takeover: async ({ site }) => {
-    await restartCoordinatorWith(site)
-    await site.connect()
-  },
-} satisfies Readonly<Record<string, (turn: Turn) => Promise<void>>>
+  takeover: ({ site }) => site.restartWith(restartCoordinatorWith),
+  ...LIFE_EVENTS,
+} satisfies Readonly<Record<string, Action>>
 
 export type ActionName = keyof typeof ACTIONS

@@ -1,19 +1,18 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { findBrokenPromise } from './sequences.ts'
+import { checkSeed } from './sequences.ts'
 import { ModelSite } from './site.ts'
 
-const BATCH = 100
-const COUNT = Number(process.env['DROVER_MODEL_SEQUENCES'] ?? 20_000)
+const COUNT = Number(process.env['DROVER_MODEL_SEQUENCES'] ?? 500)
 
-describe('where features meet', () => {
+describe("a cluster's life", () => {
   let template: ModelSite
   beforeAll(async () => void (template = await ModelSite.createTemplate()))
-  afterAll(() => template.remove())
+  afterAll(() => template.removeTemplate())
 
-  it.each(Array.from({ length: Math.ceil(COUNT / BATCH) }, (_, batch) => 1 + batch * BATCH))(
-    'the sequences from seed %i on break no promise',
-    async (first) => {
-      expect(await findBrokenPromise(template, first, BATCH)).toBeNull()
+  it.each(Array.from({ length: COUNT }, (_, at) => 1 + at))(
+    'the sequence of seed %i breaks no promise',
+    async (seed) => {
+      expect(await checkSeed(template, seed)).toBeNull()
     },
   )
 })

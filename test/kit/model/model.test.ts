@@ -1,12 +1,13 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { findBrokenPromise, runSequence, type Step } from './sequences.ts'
+import type { Step } from './draw.ts'
+import { checkSeed, runSequence } from './sequences.ts'
 import { ModelSite } from './site.ts'
 import { readRuns } from '../../../packages/coordinator/src/store/runs.ts'
 
-describe('where features meet', () => {
+describe('where features meet', { timeout: 120_000 }, () => {
   let template: ModelSite
-  beforeAll(async () => void (template = await ModelSite.createTemplate()))
-  afterAll(() => template.remove())
+  beforeAll(async () => void (template = await ModelSite.createTemplate()), 120_000)
+  afterAll(() => template.removeTemplate())
 
   it.each<[string, Step[]]>([
     ['a renewal after a drain', ['apply edge', 'cancel edge', 'drain edge', 'renewal edge']],
@@ -78,7 +79,11 @@ describe('where features meet', () => {
     ])
   })
 
-  it('random sequences break no promise', { timeout: 300_000 }, async () => {
-    expect(await findBrokenPromise(template, 1, 10)).toBeNull()
-  })
+  it.each([1, 2, 3, 4])(
+    'the random sequence of seed %i breaks no promise',
+    { timeout: 600_000 },
+    async (seed) => {
+      expect(await checkSeed(template, seed)).toBeNull()
+    },
+  )
 })

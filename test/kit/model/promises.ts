@@ -4,7 +4,8 @@ import {
 } from '../../../packages/coordinator/src/store/cluster-secrets.ts'
 import { readRecipients } from '../../../packages/coordinator/src/store/backups/recovery-keys.ts'
 import { readSecret } from '../../../packages/coordinator/src/store/secrets.ts'
-import { CLUSTERS, type ClusterName, FIRST_CHANGE, type ModelSite } from './site.ts'
+import type { ModelSite } from './site.ts'
+import { CLUSTERS, type ClusterName, FIRST_CHANGE } from './specs.ts'
 import type { Order } from '@drover/protocol'
 import type { ScriptedHost } from '../coordinator/scripted-host-types.ts'
 
@@ -12,15 +13,15 @@ import type { ScriptedHost } from '../coordinator/scripted-host-types.ts'
 export type Decisions = {
   /** By `CLUSTER CHANGE`: the secret's value when that change was planned, or null if it has no secret. */
   readonly approved: Map<string, string | null>
-  /** The changes, as `CLUSTER CHANGE`, that a person has cancelled or paused. */
-  readonly stopped: Set<string>
+  /** The changes, as `CLUSTER CHANGE`, that a person has cancelled or paused, and when. */
+  readonly stopped: Map<string, number>
   readonly removedKeys: Set<string>
   readonly removedSecrets: Set<string>
 }
 
 export const noDecisions = (): Decisions => ({
   approved: new Map(CLUSTERS.map((cluster) => [`${cluster} ${String(FIRST_CHANGE)}`, null])),
-  stopped: new Set(),
+  stopped: new Map(),
   removedKeys: new Set(),
   removedSecrets: new Set(),
 })
@@ -48,7 +49,8 @@ const checkOrder = async (
   [host, order]: [ScriptedHost, Order],
 ): Promise<string | null> => {
   const change = changeIn(order.cluster, order.kind === 'k3s.config' ? order.params : host.facts.config)
-  if (stopped.has(change)) return `${host.name} got ${order.kind} for the stopped change ${change}`
+  if (order.createdAt > (stopped.get(change) ?? Infinity))
+    return `${host.name} got ${order.kind} for the stopped change ${change}`
   if (!approved.has(change)) return `${host.name} got ${order.kind} for the unapproved change ${change}`
   const revision = /"key":(\d+)/.exec(JSON.stringify(order.params))?.[1]
   const value = (await storedValuesOf(site, order.cluster)).get(Number(revision))
@@ -63,7 +65,7 @@ const checkOrders = async (
   decisions: Decisions,
   checked: Set<string>,
 ): Promise<string | null> => {
-  for (const host of site.hosts)
+  for (const host of site.world.machines)
     for (const order of host.ledger.filter(
       ({ id, kind }) => ['k3s.config', 'k3s.start'].includes(kind) && !checked.has(id),
     )) {
@@ -97,7 +99,7 @@ const checkRemovals = async (
  * doesn't know of.
  */
 const checkCanaries = (site: ModelSite, seen: Set<string>): string | null => {
-  for (const { name, facts } of site.hosts.filter((host) => host.facts.k3s?.current !== false))
+  for (const { name, facts } of site.world.machines.filter((host) => host.facts.k3s?.current !== false))
     seen.add(changeIn(name, facts.config))
   for (const { id, kind, items } of site.state.rollouts.values())
     for (const { name, state } of kind === 'apply' ? items : []) {

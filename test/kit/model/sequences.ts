@@ -1,84 +1,91 @@
-import { seededRandom } from '../builders/random.ts'
-import { type ActionName, ACTIONS, emptyMemory } from './actions.ts'
+import { type ActionName, ACTIONS } from './actions.ts'
+import { drawSequence, type Step } from './draw.ts'
+import { createLifeCheck } from './life-promises.ts'
 import { createPromiseCheck, noDecisions } from './promises.ts'
-import { type ClusterName, type ModelSite } from './site.ts'
+import { recover } from './recovery.ts'
+import type { ModelSite } from './site.ts'
+import type { ClusterName } from './specs.ts'
+import { emptyMemory } from './turn.ts'
 
-export type Step = `${ActionName} ${ClusterName}`
+const ONLY_TIME_PASSES: readonly ActionName[] = [
+  'tick',
+  'wait',
+  'hour',
+  'days',
+  'window',
+  'window-opens',
+  'takeover',
+]
+
+/** Ends a sequence in the middle of an action. */
+class BrokenPromise extends Error {}
 
 /**
- * A sequence is made of rounds that take one action from each of these phases, or none. Uniformly drawn
- * actions would rarely interrupt a change and then let automation meet it.
+ * Runs steps on a copy of the template, and then lets the clusters recover. Returns the first broken promise,
+ * or null. `inspect` is called between the steps and the recovery.
  */
-const PHASES: readonly (readonly ActionName[])[] = [
-  ['set-secret', 'backup', 'lose-host', 'plan'],
-  ['apply', 'apply', 'rollout', 'canary', 'canary', 'approve'],
-  ['tick', 'backup', 'backup', 'wait', 'delete-secret', 'replace-key'],
-  ['cancel', 'cancel', 'pause', 'pause', 'cancel-rollout', 'cancel-rollout', 'pause-rollout', 'set-secret'],
-  ['drain', 'drain', 'uncordon', 'reboot', 'restore', 'restore', 'takeover'],
-  ['renewal', 'repair', 'wait', 'wait', 'retry', 'resume-rollout', 'approve'],
-]
-const ANY = Object.keys(ACTIONS) as readonly ActionName[]
-
-export const drawSequence = (seed: number): readonly Step[] => {
-  const random = seededRandom(seed)
-  const pick = <T>(items: readonly T[]): T => items[Math.floor(random() * items.length)] as T
-  return Array.from({ length: pick([1, 1, 2, 3]) }).flatMap(() => {
-    const cluster = pick(['edge', 'edge', 'home'] as const)
-    return PHASES.filter(() => random() < 0.9).map(
-      (phase): Step => `${pick(random() < 0.9 ? phase : ANY)} ${cluster}`,
-    )
-  })
-}
-
-/** Runs steps on a copy of the template, and returns the first broken promise, or null. */
 export const runSequence = async (
   template: ModelSite,
   steps: readonly Step[],
-  inspect?: (site: ModelSite) => Promise<void>,
+  inspect?: (site: ModelSite) => Promise<unknown>,
 ): Promise<string | null> => {
   const site = await template.copy()
-  const decisions = noDecisions()
-  const memory = emptyMemory()
-  const check = createPromiseCheck(site, decisions)
-  const tick = site.tick.bind(site)
+  const scope = { site, decisions: noDecisions(), memory: emptyMemory() }
+  const checkDecisions = createPromiseCheck(site, scope.decisions)
+  const checkLife = createLifeCheck(site, scope.memory)
   let broken: string | null = null
-  site.tick = async (ms) => {
-    await tick(ms)
-    broken ??= await check()
+  // A command that waits may catch the error, so it is thrown again until the sequence has ended.
+  site.afterTick = async () => {
+    broken ??= (await checkDecisions()) ?? (await checkLife())
+    if (broken !== null) throw new BrokenPromise(broken)
   }
   try {
-    for (const step of [...steps, 'wait edge']) {
-      const [action, cluster] = step.split(' ') as [ActionName, ClusterName]
-      await ACTIONS[action]({ site, decisions, memory, cluster })
-      broken ??= await check()
-      if (broken !== null) break
+    for (const step of steps) {
+      const [action, cluster, member = -1] = step.split(' ') as [ActionName, ClusterName, string?]
+      if (!ONLY_TIME_PASSES.includes(action))
+        for (const shutdown of scope.memory.shutdowns.values()) shutdown.isUndisturbed = false
+      await ACTIONS[action]({ ...scope, cluster, member: Number(member) })
+      await site.afterTick()
     }
     await inspect?.(site)
-    return broken
+    return await recover(scope)
+  } catch (error) {
+    if (error instanceof BrokenPromise) return error.message
+    throw error
   } finally {
-    await site.coordinator.remove()
+    await site.remove()
   }
 }
 
-/** Drops steps for as long as the sequence still breaks a promise. */
-const shrink = async (template: ModelSite, steps: readonly Step[]): Promise<readonly Step[]> => {
-  for (const at of steps.keys()) {
-    const shorter = steps.toSpliced(at, 1)
-    if ((await runSequence(template, shorter)) !== null) return shrink(template, shorter)
-  }
-  return steps
-}
+/** The first line of a broken promise, without what differs between two runs. */
+export const kindOf = (broken: string): string =>
+  (broken.split(/[\n:]/)[0] ?? '').replaceAll(/\S*\d\S*/g, 'N')
 
-/** Runs the sequences of these seeds. Returns the first that breaks a promise, shortened, or null. */
-export const findBrokenPromise = async (
+/** Drops ever smaller parts of a sequence, for as long as it breaks the same kind of promise. */
+export const shrink = async (
   template: ModelSite,
-  first: number,
-  count: number,
+  found: { readonly steps: readonly Step[]; readonly broken: string },
+): Promise<typeof found> => {
+  let best = found
+  for (const size of [8, 4, 2, 1])
+    for (let end = best.steps.length; end > 0; end -= size) {
+      const steps = best.steps.filter((_, at) => at < end - size || at >= end)
+      const broken = await runSequence(template, steps)
+      if (broken !== null && kindOf(broken) === kindOf(found.broken)) best = { steps, broken }
+    }
+  return best
+}
+
+/** Runs a seed's sequence. If it breaks a promise, returns a report with the seed and the shortened steps. */
+export const checkSeed = async (
+  template: ModelSite,
+  seed: number,
+  shrinks = true,
 ): Promise<string | null> => {
-  for (let seed = first; seed < first + count; seed += 1) {
-    if ((await runSequence(template, drawSequence(seed))) === null) continue
-    const steps = await shrink(template, drawSequence(seed))
-    return `seed ${String(seed)}: ${JSON.stringify(steps)}: ${String(await runSequence(template, steps))}`
-  }
-  return null
+  const drawn = drawSequence(seed)
+  const first = await runSequence(template, drawn)
+  if (first === null) return null
+  const found = { steps: drawn, broken: first }
+  const { steps, broken } = shrinks ? await shrink(template, found) : found
+  return `seed ${String(seed)}: ${JSON.stringify(steps)}: ${broken}`
 }

@@ -1,111 +1,169 @@
 import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { advanceRollouts } from '../../../packages/coordinator/src/automation/rollouts/advance-rollouts.ts'
-import { isDbRestoreUnconfirmed } from '../../../packages/coordinator/src/fleet/state/recovery.ts'
-import { AUTO_APPROVING_TASKS } from '../../../packages/coordinator/src/automation/policies/tasks.ts'
-import { runTask } from '../../../packages/coordinator/src/fleet/task-runner.ts'
+import { nextWindowOpening } from '@drover/protocol'
+import { readServerTokens } from '../../../packages/coordinator/src/backups/snapshots/write-backup.ts'
+import { readNotificationChannels } from '../../../packages/coordinator/src/store/notification-channels.ts'
+import { createReleaseChannels } from '../../../packages/coordinator/src/system/releases/release-channels.ts'
+import { createReleaseChecksums } from '../../../packages/coordinator/src/system/releases/release-checksums.ts'
 import { runCliAgainst } from '../cli/connected-io.ts'
 import { callApi } from '../coordinator/call-api.ts'
 import { createTestClock } from '../coordinator/clock.ts'
 import { startTestCoordinator, type TestCoordinator } from '../coordinator/coordinator.ts'
-import { connectHost, enrolHost, makeScriptedHost } from '../coordinator/scripted-host.ts'
-import type { ScriptedHost, ScriptedNodes } from '../coordinator/scripted-host-types.ts'
-import { runMaintainedHosts, type World } from '../coordinator/maintenance-site.ts'
+import { enrolHost } from '../coordinator/scripted-host.ts'
+import { cacheRestic } from '../coordinator/volume-host.ts'
+import { dial } from './host-link.ts'
+import { emptyK3sCluster, type K3sCluster, type K3sSite } from './k3s-cluster.ts'
+import { copyMachine, type Machine, makeMachine } from './machine.ts'
+import {
+  CLUSTERS,
+  type ClusterName,
+  DAY,
+  FIRST_CHANGE,
+  FIRST_VERSION,
+  HOUR,
+  MINUTE,
+  ROLES,
+  SNAPSHOTS,
+  type SpecChoices,
+  specOf,
+  WINDOW,
+} from './specs.ts'
+import { type Progress, runMachines } from './run-machines.ts'
+import { createTaskDriver, type TaskDriver } from './task-driver.ts'
+import { startUpstream, type Upstream } from './upstream.ts'
 
-/** `edge` has one server, and is the canary of rollouts. `home` has three, and a spare. */
-export const CLUSTERS = ['edge', 'home'] as const
-export type ClusterName = (typeof CLUSTERS)[number]
+/** The length of a tick while something happens. */
+const BUSY_TICK_MS = 2_500
+/**
+ * The lengths of the ticks after the last thing has happened. They outlast the coordinator's short delays,
+ * such as those of alerts and address moves, and then its limits of half an hour. After them, time jumps.
+ */
+const QUIET_TICKS_MS = [BUSY_TICK_MS, 10_000, 50_000, 130_000, 11 * MINUTE, 21 * MINUTE, MINUTE] as const
 
-const HOST_COUNTS = { edge: 1, home: 4 } as const
-const SECRET_FILE = 'files: [{ path: /etc/rancher/k3s/client.key, content: "${secret:key}" }]\n'
+type World = {
+  readonly machines: readonly Machine[]
+  readonly k3s: Readonly<Record<ClusterName, K3sCluster>>
+  readonly upstream: Upstream
+}
 
-/** Each change has a number of its own, which the hosts get as their pod limit. */
-export const specOf = (
-  cluster: ClusterName,
-  change: number,
-  hasSecret = false,
-): string => `cluster: ${cluster}
-k3s: { version: v1.36.2+k3s1, origin: file, sha256: { amd64: ${'a'.repeat(64)} } }
-servers: { select: { site: ${cluster} }, count: ${cluster === 'home' ? '3' : '1'} }
-network: { node: 10.0.0.0/24 }
-snapshots: false
-upgrade: { window: 00:00-23:59 }
-options: { kubelet-arg: [max-pods=${String(change)}] }
-${cluster === 'home' ? 'repair: { after: 15m }\n' : ''}${hasSecret ? SECRET_FILE : ''}`
-
-export const FIRST_CHANGE = 100
-
-/** Scripted hosts and a coordinator with its real routes, policies and rollouts. */
+/** Two clusters of simulated machines, and a real coordinator with all its routes and background tasks. */
 export class ModelSite {
   coordinator: TestCoordinator
   token = ''
-  readonly hosts: readonly ScriptedHost[]
-  readonly nodes: Record<ClusterName, ScriptedNodes>
-  readonly lost = new Set<ScriptedHost>()
-  readonly #world: World = { log: [], stuck: new Set(), boots: new Map() }
+  readonly world: World
+  /** The first three numbers of each site's addresses. */
+  readonly lans: Record<ClusterName, string> = { edge: '10.0.1', home: '10.0.0' }
+  /** The data that steps have destroyed. */
+  readonly losses: string[] = []
+  /** The data whose loss a command has announced. */
+  readonly namedLosses = new Set<string>()
+  afterTick = async (): Promise<void> => undefined
+  #tasks: TaskDriver | null = null
+  #quietTicks = 0
+  #hasOrders = false
 
-  private constructor(
-    coordinator: TestCoordinator,
-    hosts: readonly ScriptedHost[],
-    nodes: ModelSite['nodes'],
-  ) {
+  private constructor(coordinator: TestCoordinator, world: World) {
     this.coordinator = coordinator
-    this.hosts = hosts
-    this.nodes = nodes
+    this.world = world
+    this.#startTasks()
   }
 
-  /** Creates the clusters and stops the coordinator. Use the result only through `copy`. */
+  /** Creates the clusters, lets them make their first backups, and stops. Use the result only through `copy`. */
   static async createTemplate(): Promise<ModelSite> {
-    const hosts = CLUSTERS.flatMap((site, at) =>
-      Array.from({ length: HOST_COUNTS[site] }, (_, index) =>
-        makeScriptedHost({
-          name: `${site}-${String(index + 1)}`,
-          ip: `10.0.0.${String(21 - 10 * at + index)}`,
-          labels: { site },
-        }),
-      ),
+    const coordinator = await startTestCoordinator()
+    const now = coordinator.clock.now()
+    const machines = CLUSTERS.flatMap((site) =>
+      ROLES[site].map((role, at) => {
+        const ip = `10.0.${site === 'edge' ? '1' : '0'}.${String(11 + at)}`
+        return makeMachine({ name: `${site}-${String(at + 1)}`, ip, site, role }, now)
+      }),
     )
-    const site = new ModelSite(await startTestCoordinator(), hosts, { edge: {}, home: {} })
-    site.token = await site.coordinator.token('admin', { expiresAt: site.coordinator.clock.now() + 3e10 })
-    for (const host of hosts) await enrolHost(site.coordinator, host)
-    for (const cluster of CLUSTERS)
-      await site.cli('apply', '-f', site.writeSpec(cluster, specOf(cluster, FIRST_CHANGE)), '--yes')
-    await site.settle()
+    const k3s = { edge: emptyK3sCluster(), home: emptyK3sCluster() }
+    const site = new ModelSite(coordinator, { machines, k3s, upstream: await startUpstream(FIRST_VERSION) })
+    site.token = await coordinator.token('admin', { expiresAt: now + 3000 * DAY })
+    await cacheRestic(coordinator, null)
+    for (const machine of machines) await enrolHost(coordinator, machine)
     await site.api('POST /api/v1/recovery-keys', {})
-    await site.coordinator.stop()
+    await site.api('POST /api/v1/receivers', { name: 'pager', to: `${site.world.upstream.url}/alerts` })
+    await site.tick()
+    for (const cluster of CLUSTERS) await site.#create(cluster)
+    await site.pass(site.nextBackupAt - site.now + HOUR)
+    await site.#stop()
     return site
+  }
+
+  async #create(cluster: ClusterName): Promise<void> {
+    const spec = this.specOf(cluster, { change: FIRST_CHANGE })
+    const { code, out, err } = await this.cli('apply', '-f', this.writeSpec(cluster, spec), '--yes')
+    if (code !== 0) throw new Error(`${out}${err}`)
+    const [snapshotToken = ''] = (await readServerTokens(this.coordinator.context, cluster)).keys()
+    for (const machine of this.siteOf(cluster).machines) machine.snapshotToken = snapshotToken
   }
 
   async copy(): Promise<ModelSite> {
     const root = mkdtempSync(join(tmpdir(), 'drover-model-'))
-    cpSync(this.coordinator.root, root, { recursive: true })
-    const clock = createTestClock(this.coordinator.clock.now())
-    const hosts = this.hosts.map((host) => ({
-      ...host,
-      ledger: [],
-      outbox: new Map(),
-      probed: new Set<string>(),
-    }))
-    const site = new ModelSite(
-      await startTestCoordinator({ root, clock }),
-      hosts,
-      structuredClone(this.nodes),
-    )
+    cpSync(this.coordinator.root, root, { recursive: true, preserveTimestamps: true })
+    const { machines, k3s, upstream } = this.world
+    upstream.newest = FIRST_VERSION
+    const site = new ModelSite(await startTestCoordinator({ root, clock: createTestClock(this.now) }), {
+      machines: machines.map(copyMachine),
+      k3s: structuredClone(k3s),
+      upstream,
+    })
     site.token = this.token
-    await site.connect()
-    // Rollouts wait while hosts may still be reconnecting.
+    await site.tick()
+    // Rollouts and alerts wait while hosts may still be reconnecting.
     await site.tick(200_000)
     return site
   }
 
-  /** Removes a template's data. */
-  remove(): void {
+  /** Stops a copy, and removes its data. */
+  async remove(): Promise<void> {
+    await this.#tasks?.stop()
+    await this.coordinator.remove()
+  }
+
+  removeTemplate(): void {
+    this.world.upstream.close()
     rmSync(this.coordinator.root, { recursive: true, force: true })
+  }
+
+  #startTasks(): void {
+    const base = this.world.upstream.url
+    Object.assign(this.coordinator.context, {
+      // Hosts answer only between ticks, so a wait in real time would gain nothing.
+      hostWaitTimeoutMs: 0,
+      freeBytes: async () => 10 ** 15,
+      dial: async ({ ip }: { readonly ip: string }) => ({
+        outcome: dial(this.world.machines, ip),
+        connectUs: 400,
+      }),
+      channels: createReleaseChannels({ base: `${base}/channels` }),
+      releases: createReleaseChecksums({ base }),
+    })
+    this.#tasks = createTaskDriver(this.coordinator)
+  }
+
+  async #stop(): Promise<void> {
+    await this.#tasks?.stop()
+    await this.coordinator.stop()
+  }
+
+  /** Restarts the coordinator with a function of `restore-backup.ts`. */
+  async restartWith(restart: (site: ModelSite) => Promise<unknown>): Promise<void> {
+    await this.#tasks?.stop()
+    await restart(this)
+    this.#startTasks()
+    await this.tick()
   }
 
   get state(): TestCoordinator['context']['state'] {
     return this.coordinator.context.state
+  }
+
+  get now(): number {
+    return this.coordinator.clock.now()
   }
 
   /** The folder of specs. */
@@ -113,12 +171,17 @@ export class ModelSite {
     return join(this.coordinator.root, 'specs')
   }
 
-  clusterOf = ({ labels }: ScriptedHost): ClusterName => labels['site'] as ClusterName
+  siteOf(cluster: ClusterName): K3sSite {
+    return {
+      k3s: this.world.k3s[cluster],
+      machines: this.world.machines.filter(({ site }) => site === cluster),
+    }
+  }
 
   /** Returns a cluster's members that aren't lost. */
-  membersOf(cluster: ClusterName): readonly ScriptedHost[] {
+  membersOf(cluster: ClusterName): readonly Machine[] {
     const roles = this.state.clusters.get(cluster)?.resolved.roles ?? {}
-    return this.hosts.filter((host) => Object.hasOwn(roles, host.id) && !this.lost.has(host))
+    return this.world.machines.filter(({ id, power }) => Object.hasOwn(roles, id) && power !== 'lost')
   }
 
   writeSpec(cluster: ClusterName, text: string): string {
@@ -131,48 +194,85 @@ export class ModelSite {
     return callApi(this.coordinator, line, { token: this.token, body })
   }
 
+  /** Runs a command, and answers its question with yes. Time passes while the command waits. */
   cli(...argv: string[]): ReturnType<typeof runCliAgainst> {
-    return runCliAgainst(this, argv)
+    this.#quietTicks = 0
+    const { coordinator, token } = this
+    const typed = argv[0] === 'restore' ? (argv[1] ?? '') : 'y'
+    return runCliAgainst(
+      { coordinator, token, typed, onSleep: () => this.tick(Math.min(this.#tickMs, HOUR)) },
+      argv,
+    )
   }
 
-  async connect(): Promise<void> {
-    for (const host of this.hosts)
-      if (!this.lost.has(host)) await connectHost(this.coordinator, host, this.nodes[this.clusterOf(host)])
+  /** Whether a cluster has an alert that was delivered and is still open. */
+  async hasAlert(name: ClusterName): Promise<boolean> {
+    const [channel] = await readNotificationChannels(this.coordinator.context.db)
+    const open = channel?.notices.filter(({ isTold, goneAt }) => isTold && goneAt === null) ?? []
+    return open.some(({ cause }) => cause.cluster === name)
   }
 
-  /** Lets the hosts run what they were sent, and report. */
-  async report(): Promise<void> {
-    for (const cluster of CLUSTERS) {
-      const hosts = this.hosts.filter((host) => this.clusterOf(host) === cluster && !this.lost.has(host))
-      const site = { hosts, nodes: this.nodes[cluster] }
-      await runMaintainedHosts({ coordinator: this.coordinator, site }, this.#world)
-    }
+  isWaitingForWindow(name: ClusterName): boolean {
+    const waits = this.state.plans.get(name)?.waits ?? []
+    return this.state.runs.get(name)?.state.kind === 'waiting' && waits.some(({ kind }) => kind === 'window')
   }
 
-  /** Lets time pass, and runs the policies, the rollouts, the reconciler and the hosts once each. */
-  async tick(ms = 1000): Promise<void> {
-    const { context, clock, plan } = this.coordinator
+  /** Returns the spec that a user would write now: with the cluster's version, and the site's addresses. */
+  specOf(cluster: ClusterName, choices: Pick<SpecChoices, 'change'> & Partial<SpecChoices>): string {
+    const version = this.state.clusters.get(cluster)?.spec.k3s.version ?? FIRST_VERSION
+    return specOf(cluster, { version, lan: this.lans[cluster], ...choices })
+  }
+
+  get #runStates(): string {
+    return [...this.state.runs.values()].map(({ id, state }) => `${id} ${state.kind}`).join()
+  }
+
+  /** Lets time pass, and then runs the machines, the reconciler and the tasks that are due once each. */
+  async tick(ms = BUSY_TICK_MS): Promise<void> {
+    const { coordinator, losses } = this
+    const { clock, hub } = coordinator
     clock.advance(ms)
-    if (ms > 1000) await this.report()
-    // A spare counts only with a recent inventory, which it sends as it connects.
-    for (const host of ms > 60_000 ? this.hosts : [])
-      if (host.facts.claim === null && !this.lost.has(host)) await connectHost(this.coordinator, host)
-    for (const task of AUTO_APPROVING_TASKS) await runTask(context, task)
-    if (!isDbRestoreUnconfirmed(context.state)) await advanceRollouts(context, new AbortController().signal)
-    await plan()
-    await this.report()
+    const progress: Progress[] = []
+    for (const cluster of CLUSTERS)
+      progress.push(await runMachines({ ...this.siteOf(cluster), coordinator, now: this.now, losses }))
+    const runs = this.#runStates
+    await this.#tasks?.run()
+    this.#hasOrders =
+      progress.some(({ hasOrders }) => hasOrders) ||
+      [...hub.sent.values()].flat().some(({ t }) => t === 'order')
+    if (runs !== this.#runStates || progress.some(({ hasChanged }) => hasChanged)) this.#quietTicks = 0
+    else if (ms > BUSY_TICK_MS || !this.#hasOrders) this.#quietTicks += 1
+    await this.afterTick()
   }
 
-  /** Ticks until no run makes progress. */
-  async settle(): Promise<void> {
-    const countOrders = (): number => this.hosts.reduce((sum, { ledger }) => sum + ledger.length, 0)
-    const isActive = (): boolean =>
-      [...this.state.runs.values()].some(({ state }) => ['running', 'waiting'].includes(state.kind))
-    for (let quiet = 0; quiet < 3;) {
-      const before = countOrders()
-      await this.tick(quiet === 0 ? 1000 : 10_000)
-      if (!isActive()) return
-      quiet = countOrders() === before ? quiet + 1 : 0
+  /** When the weekly window next opens, or null while it is open. */
+  get windowOpensAt(): number | null {
+    return nextWindowOpening(WINDOW, (at) => at, this.now)
+  }
+
+  get nextBackupAt(): number {
+    return (Math.floor(this.now / SNAPSHOTS.everyMs) + 1) * SNAPSHOTS.everyMs
+  }
+
+  get #tickMs(): number {
+    return this.#hasOrders ? BUSY_TICK_MS : (QUIET_TICKS_MS[this.#quietTicks] ?? Infinity)
+  }
+
+  /** Lets time pass. Idle time is skipped, but never beyond the window's opening or a scheduled backup. */
+  async pass(ms: number): Promise<void> {
+    const end = this.now + ms
+    this.#quietTicks = 0
+    while (this.now < end) {
+      const untilDue = Math.min(this.windowOpensAt ?? Infinity, this.nextBackupAt) - this.now
+      const length = Math.min(this.#tickMs, end - this.now, untilDue)
+      await this.tick(length)
+      if (length === untilDue) this.#quietTicks = 0
     }
+  }
+
+  /** Ticks until nothing has happened for some seconds. */
+  async settle(): Promise<void> {
+    this.#quietTicks = 0
+    while (this.#quietTicks < 2) await this.tick(this.#tickMs)
   }
 }

@@ -125,15 +125,19 @@ export const runTask = async (
   status.lastRun = { at, durationMs: context.now() - at }
 }
 
-/**
- * Runs each task at its interval, and earlier if a retry is due; a task never overlaps itself. Returns a stop
- * function, which resolves once no task is running.
- */
-export const startTasks = (context: Context, tasks: readonly Task[]): (() => Promise<void>) => {
+export type TaskScheduler = {
+  /** Starts each task whose interval has passed or whose retry is due, unless it is still running. */
+  readonly startDue: () => void
+  readonly countRunning: () => number
+  /** Resolves once no task is running. */
+  readonly stop: () => Promise<void>
+}
+
+export const createTaskScheduler = (context: Context, tasks: readonly Task[]): TaskScheduler => {
   const abort = new AbortController()
   const abortIfSuperseded = new AbortController()
   const running = new Map<Task, Promise<unknown>>()
-  const tick = (): void => {
+  const startDue = (): void => {
     const now = context.now()
     if (isSuperseded(context.state)) abortIfSuperseded.abort()
     for (const task of tasks.filter((one) => !running.has(one))) {
@@ -148,13 +152,22 @@ export const startTasks = (context: Context, tasks: readonly Task[]): (() => Pro
       )
     }
   }
-  const timer = setInterval(tick, TICK_MS).unref()
-  tick()
-  return async () => {
-    clearInterval(timer)
+  const stop = async (): Promise<void> => {
     abort.abort()
     abortIfSuperseded.abort()
     await Promise.all(running.values())
     for (const task of tasks) if (task.atStop === true) await runTask(context, task)
+  }
+  return { startDue, countRunning: () => running.size, stop }
+}
+
+/** Runs each task at its interval. Returns a stop function, which resolves once no task is running. */
+export const startTasks = (context: Context, tasks: readonly Task[]): (() => Promise<void>) => {
+  const { startDue, stop } = createTaskScheduler(context, tasks)
+  const timer = setInterval(startDue, TICK_MS).unref()
+  startDue()
+  return () => {
+    clearInterval(timer)
+    return stop()
   }
 }

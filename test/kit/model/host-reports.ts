@@ -1,0 +1,128 @@
+// What a machine's Drover agent tells the coordinator, unasked or in answer to a query.
+import type { Inventory, Json, ReportedFacts, ToCoordinatorBody } from '@drover/protocol'
+import { textDigest } from '@drover/protocol'
+import type { Claim } from '@drover/protocol/volumes'
+import { factsMessageOf, scriptedInventoryOf } from '../coordinator/scripted-host.ts'
+import { hasLostAddress, isActive, isApiUp, isOnEtcd, isServer, type K3sSite, works } from './k3s-cluster.ts'
+import { isK3sUnitRunning, type Machine } from './machine.ts'
+
+/** The only claim. Its data is on the agent of `edge`. */
+export const CLAIM = {
+  template: {
+    namespace: 'shop',
+    name: 'data',
+    labels: {},
+    annotations: {},
+    storageClass: 'local-path',
+    capacity: '1Gi',
+    accessModes: ['ReadWriteOnce'],
+    reclaimPolicy: 'Delete',
+  },
+  uid: 'data-1',
+  isDeleting: false,
+  volume: {
+    name: 'pvc-data',
+    local: { node: 'edge-2', path: '/var/lib/rancher/k3s/storage/data' },
+    restore: null,
+  },
+  pods: 0,
+  barePod: null,
+} satisfies Claim
+
+export const hasVolume = ({ name }: Machine): boolean => name === CLAIM.volume.local.node
+
+const failedChecksOf = (site: K3sSite, machine: Machine): ReportedFacts['health'] => {
+  if (!isK3sUnitRunning(machine) || works(site, machine)) return {}
+  if (isActive(site, machine)) return { endpoint: { status: 'failed', reason: 'ServersUnreachable' } }
+  if (hasLostAddress(machine)) return { k3s: { status: 'failed', reason: 'NodeAddressMissing' } }
+  if (!isServer(machine)) return { k3s: { status: 'failed', reason: 'ServerUnreachable' } }
+  return isApiUp(site)
+    ? { k3s: { status: 'failed', reason: 'MemberRemoved' } }
+    : { k3s: { status: 'unknown', reason: 'WaitingForPeers' } }
+}
+
+const memberIdOf = (ip: string): string => ip.replaceAll('.', '')
+
+const etcdFactsOf = (site: K3sSite, machine: Machine): Pick<ReportedFacts, 'etcd' | 'peers'> => {
+  if (!isOnEtcd(machine) || !works(site, machine)) return { etcd: null, peers: null }
+  const voting = site.machines
+    .filter((one) => isOnEtcd(one) && works(site, one))
+    .map(({ ip }) => memberIdOf(ip))
+  const id = memberIdOf(machine.ip)
+  const members = [...site.k3s.members].map(([name, ip]) => ({
+    id: memberIdOf(ip),
+    name: `${name}-00000001`,
+    peer: `https://${ip}:2380`,
+    learner: false,
+  }))
+  return {
+    etcd: { id, member: 'voter', healthy: true, leader: voting[0] ?? null, raftIndex: 1, members },
+    peers: voting.filter((other) => other !== id),
+  }
+}
+
+export const copiesFingerprintOf = ({ copies }: Machine): string | null =>
+  copies.size === 0 ? null : textDigest([...copies.keys()].join()).slice(0, 16)
+
+/** Returns a text that changes whenever the site's state changes a machine's facts. */
+export const siteSignatureOf = (site: K3sSite): string =>
+  JSON.stringify([
+    site.k3s.nodes,
+    [...site.k3s.members],
+    site.machines.map((machine) => [works(site, machine), machine.hasComeUp, machine.ip, machine.startedIp]),
+  ])
+
+export const factsOf = (site: K3sSite, machine: Machine): ToCoordinatorBody<'facts'> => {
+  const { facts, snapshots } = machine
+  const state = isActive(site, machine) ? 'active' : 'starting'
+  const k3s = facts.k3s && isK3sUnitRunning(machine) ? ({ ...facts.k3s, state } as const) : facts.k3s
+  const message = factsMessageOf({
+    ...machine,
+    facts: { ...facts, k3s },
+    health: failedChecksOf(site, machine),
+    stamp: (snapshot) => ({ ...snapshot, objects: 100, ...snapshots.get(snapshot.name) }),
+  })
+  const isServing = isServer(machine) && works(site, machine)
+  return {
+    ...message,
+    facts: { ...message.facts, ...etcdFactsOf(site, machine), backupCopies: copiesFingerprintOf(machine) },
+    cluster: message.cluster && { ready: isServing, nodes: isServing ? 1 : null },
+  } as ToCoordinatorBody<'facts'>
+}
+
+export const inventoryOf = (machine: Machine): Inventory => {
+  const { hardware, network, state } = scriptedInventoryOf({
+    ...machine,
+    volumes: hasVolume(machine) ? ['shop/data'] : [],
+  }) as Required<Inventory>
+  const at = machine.certificatesEndAt
+  const certificates = { leaves: { 'agent/client-kubelet.crt': at }, authorities: {}, served: at }
+  const via = machine.ip.replace(/\d+$/, '254')
+  return {
+    hardware,
+    network: { ...network, defaultRoute: network.defaultRoute && { ...network.defaultRoute, via } },
+    state: { ...state, certificates },
+  }
+}
+
+/** The cluster runs no workloads, so most inspections find nothing. */
+const EMPTY_REPORTS: Readonly<Record<string, Json>> = {
+  'deprecated-requests': { requests: [] },
+  'helm-objects': { objects: [], omitted: 0, unread: [] },
+  interruptions: { items: [], omitted: 0 },
+  'running-jobs': { items: [], omitted: 0 },
+  'node-workloads': { workloads: [], volumes: [], containers: [] },
+  'late-workloads': { workloads: [], volumes: [] },
+}
+
+export const inspect = (site: K3sSite, machine: Machine, topic: string): Json | Error => {
+  if (topic === 'etcd-log') return isOnEtcd(machine) ? { term: 2, index: machine.lastWrite } : null
+  if (topic === 'volume-folders') return { missing: [] }
+  if (topic === 'volume-size') return { bytes: 100 }
+  if (!works(site, machine)) return new Error("the API doesn't answer")
+  if (topic === 'claims')
+    return { claims: site.machines.some(hasVolume) ? [CLAIM] : [], hasMore: false, hasStopped: false }
+  if (topic !== 'host-loss') return EMPTY_REPORTS[topic] ?? new Error(`${topic} isn't simulated`)
+  const notReady = Object.entries(site.k3s.nodes).flatMap(([name, { ready }]) => (ready ? [] : [name]))
+  return { notReady, workloads: [], volumes: [], omitted: { workloads: 0, volumes: 0 } }
+}

@@ -1,0 +1,185 @@
+// Runs steps on a machine. A step has its predicted effect, but only if the machine's cluster allows it.
+import type { ErrorCode, Json, Order, OrderReport, StepParams } from '@drover/protocol'
+import type { TestCoordinator } from '../coordinator/coordinator.ts'
+import { executeScriptedOrder } from '../coordinator/scripted-orders.ts'
+import { dateNewSnapshots, TRANSFERS } from './host-backups.ts'
+import { hasVolume } from './host-reports.ts'
+import { joinEtcd, type K3sSite, works } from './k3s-cluster.ts'
+import { bootIdOf, CERTIFICATE_LIFETIME_MS, type Machine, startK3s } from './machine.ts'
+
+/** `losses` collects the data that steps have destroyed. */
+export type StepSite = K3sSite & {
+  readonly coordinator: TestCoordinator
+  readonly now: number
+  readonly losses: string[]
+}
+
+type Params = Readonly<Record<string, unknown>>
+type Effect = (site: StepSite, machine: Machine, params: Params) => Json | void
+type Node = K3sSite['k3s']['nodes'][string]
+
+/** How long a step tries before it gives up on the API. */
+const TIME_LIMIT_MS = 300_000
+const NEEDS_API = /^(?:node\.|etcd\.(?:remove|promote)|snapshot\.take|kubeconfig\.)/
+
+const onNode =
+  (change: (node: Node, params: Params) => Json | void): Effect =>
+  ({ k3s }, _machine, params) => {
+    const node = k3s.nodes[String(params['node'])]
+    return node && change(node, params)
+  }
+
+const setCordon = (node: Node, isCordoned: boolean): void => {
+  node.cordoned = isCordoned
+  delete node.drained
+}
+
+const restore: Effect = ({ k3s, losses }, machine, params) => {
+  const { fromLog, incarnation, datastore } = params as StepParams<'k3s.restore'>
+  if (fromLog !== true) losses.push('the writes since a snapshot')
+  else if (machine.lastWrite < k3s.writes) losses.push('acknowledged writes')
+  k3s.incarnation = incarnation
+  k3s.members.clear()
+  if (datastore === 'etcd') k3s.members.set(machine.name, machine.ip)
+}
+
+/** What steps do beyond their own host's facts. An effect may return the step's result. */
+const EFFECTS: Readonly<Record<string, Effect>> = {
+  'node.drain': onNode(
+    (node) => void Object.assign(node, node.cordoned ? {} : { cordoned: true, drained: true }),
+  ),
+  'node.cordon': onNode((node) => setCordon(node, true)),
+  'node.uncordon': onNode((node, { always }) =>
+    setCordon(node, node.cordoned && always !== true && node.drained !== true),
+  ),
+  'node.label': onNode((node, { given }) => void Object.assign(node, { given })),
+  'node.declare-off': onNode((node) => {
+    node.declaredOff = true
+    return { pods: [], volumes: [], omitted: 0 }
+  }),
+  'node.reinstate': onNode((node) => ({ wasOff: delete node.declaredOff })),
+  'node.delete': ({ k3s }, _machine, { node }) => {
+    Reflect.deleteProperty(k3s.nodes, String(node))
+    k3s.members.delete(String(node))
+  },
+  'etcd.remove': ({ k3s }, _machine, { ip }) => {
+    for (const [name, address] of k3s.members) if (address === ip) k3s.members.delete(name)
+  },
+  'k3s.restore': restore,
+  'k3s.uninstall': ({ losses }, machine) => void (hasVolume(machine) && losses.push('shop/data')),
+  'packages.upgrade': (_site, machine) => {
+    if (machine.hasNewKernel)
+      machine.facts = { ...machine.facts, rebootPending: { reasons: ['a newer kernel'] } }
+    machine.hasNewKernel = false
+  },
+  'firewall.stage': ({ now }, machine, params) => {
+    const { ruleset, windowMs } = params as StepParams<'firewall.stage'>
+    machine.stagedRules = { rules: ruleset, until: now + windowMs }
+  },
+  'firewall.commit': (_site, machine) => {
+    machine.committedRules = machine.stagedRules?.rules ?? machine.committedRules
+    machine.stagedRules = null
+  },
+}
+
+/** Applies a step's predicted effect to the machine's facts, and returns the usual result of its kind. */
+const applyPrediction = (machine: Machine, order: Order): Json => {
+  const scripted = { ...machine, ledger: [], outbox: new Map<string, OrderReport>() }
+  executeScriptedOrder(scripted, order, {})
+  machine.facts = scripted.facts
+  const report = scripted.outbox.get(order.id)
+  return report?.state === 'done' ? report.result : {}
+}
+
+type Outcome = { readonly result: Json } | { readonly code: ErrorCode } | null
+type Step = Machine['running'] extends Map<string, infer S> ? S : never
+
+const reboot = (machine: Machine, { order }: Step): Outcome => {
+  const { boot, powerOff } = order.params as StepParams<'host.reboot'>
+  if (!boot.startsWith(`${bootIdOf(machine)} `)) return { result: {} }
+  if (powerOff !== true) machine.power = 'rebooting'
+  else if (!machine.ignoresPowerOff) machine.power = 'off'
+  return null
+}
+
+const giveUpLater = ({ now }: StepSite, { since }: Step, code: ErrorCode): Outcome =>
+  now - since < TIME_LIMIT_MS ? null : { code }
+
+const beginStart = ({ now }: StepSite, machine: Machine, step: Step): void => {
+  const before = machine.facts.k3s?.certificates
+  step.hasApplied = true
+  applyPrediction(machine, step.order)
+  startK3s(machine, now)
+  if (machine.facts.k3s?.certificates !== before) machine.certificatesEndAt = now + CERTIFICATE_LIFETIME_MS
+}
+
+const start = (site: StepSite, machine: Machine, step: Step): Outcome => {
+  const { noWait } = step.order.params as StepParams<'k3s.start'>
+  const wasActive = machine.facts.k3s?.wasActive === true
+  if (!step.hasApplied) beginStart(site, machine, step)
+  joinEtcd(site, machine)
+  const isUp = works(site, machine)
+  const { k3s } = machine.facts
+  machine.facts = { ...machine.facts, k3s: k3s && { ...k3s, wasActive: wasActive || isUp } }
+  return isUp || noWait === true ? { result: {} } : giveUpLater(site, step, 'k3s.start')
+}
+
+const apply = async (site: StepSite, machine: Machine, order: Order): Promise<Outcome> => {
+  const transfer = TRANSFERS[order.kind]
+  if (transfer !== undefined)
+    return transfer(site.coordinator, machine, order).then(
+      (result) => ({ result }),
+      () => ({ code: 'copy.unreached' }),
+    )
+  const predicted = applyPrediction(machine, order)
+  dateNewSnapshots(machine, site.now)
+  return { result: EFFECTS[order.kind]?.(site, machine, order.params as Params) ?? predicted }
+}
+
+/** Returns how a step has ended, or null while it goes on. */
+const advance = async (site: StepSite, machine: Machine, step: Step): Promise<Outcome> => {
+  const { kind, params } = step.order as { readonly kind: string; readonly params: Params }
+  if (params['powerOff'] !== true && site.now < machine.slowUntil) return null
+  if (kind === 'host.reboot') return reboot(machine, step)
+  if (kind === 'k3s.start') return start(site, machine, step)
+  if (kind === 'firewall.commit' && machine.stagedRules === null) return { code: 'firewall.not-staged' }
+  if (NEEDS_API.test(kind) && !works(site, machine)) return giveUpLater(site, step, 'step.timeout')
+  return apply(site, machine, step.order)
+}
+
+/** Accepts an order, refuses one that has expired, or reports a known one again. */
+export const receiveOrder = (machine: Machine, order: Order, now: number): void => {
+  const about = { order: order.id, attempt: order.attempt }
+  const isNew = !machine.results.has(order.id) && !machine.running.has(order.id)
+  if (isNew && now > order.expiresAt)
+    machine.results.set(order.id, {
+      ...about,
+      state: 'refused',
+      code: 'order.expired',
+      message: 'it has expired',
+    })
+  else if (isNew) {
+    machine.ledger.push(order)
+    machine.running.set(order.id, { order, since: now, hasApplied: false })
+  }
+  machine.outbox.set(order.id, machine.results.get(order.id) ?? { ...about, state: 'received' })
+}
+
+/** Advances a machine's steps, and queues the results of those that have ended. Returns those steps. */
+export const runSteps = async (site: StepSite, machine: Machine): Promise<readonly Order[]> => {
+  const ended: Order[] = []
+  for (const [id, step] of machine.running) {
+    const outcome = machine.power === 'on' ? await advance(site, machine, step) : null
+    if (outcome === null) continue
+    const about = { order: step.order.id, attempt: step.order.attempt, elapsedMs: 5 }
+    const report: OrderReport =
+      'result' in outcome
+        ? { ...about, ...outcome, state: 'done', recovered: false }
+        : { ...about, ...outcome, state: 'failed', message: "it didn't work", evidence: '', undone: 'undone' }
+    machine.running.delete(id)
+    machine.results.set(id, report)
+    machine.outbox.set(id, report)
+    ended.push(step.order)
+  }
+  return ended
+}

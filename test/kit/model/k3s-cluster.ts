@@ -1,0 +1,84 @@
+// What k3s and etcd do by themselves: who has a quorum, whose k3s comes up, and which Nodes are Ready.
+import { type ObservedNode, quorumOf } from '@drover/protocol'
+import { isK3sUnitRunning, type Machine } from './machine.ts'
+
+export type K3sCluster = {
+  readonly nodes: Record<string, Omit<ObservedNode, 'name'>>
+  /** The address of each etcd member, by host name. Empty on SQLite. */
+  readonly members: Map<string, string>
+  incarnation: number
+  /** Counts the writes that the API has acknowledged. */
+  writes: number
+}
+
+export const emptyK3sCluster = (): K3sCluster => ({
+  nodes: {},
+  members: new Map(),
+  incarnation: 1,
+  writes: 0,
+})
+
+/** A cluster with the machines of its site. */
+export type K3sSite = { readonly k3s: K3sCluster; readonly machines: readonly Machine[] }
+
+export const isServer = ({ facts }: Machine): boolean => facts.k3s?.role === 'server'
+export const isOnEtcd = ({ facts }: Machine): boolean => facts.k3s?.datastore === 'etcd'
+export const hasLostAddress = (machine: Machine): boolean =>
+  isK3sUnitRunning(machine) && machine.startedIp !== machine.ip
+
+const canTakePart = ({ k3s }: K3sSite, machine: Machine): boolean =>
+  isK3sUnitRunning(machine) && !hasLostAddress(machine) && machine.facts.k3s?.incarnation === k3s.incarnation
+
+const isLiveMember = (site: K3sSite, machine: Machine): boolean =>
+  canTakePart(site, machine) && isOnEtcd(machine) && site.k3s.members.get(machine.name) === machine.ip
+
+export const isApiUp = (site: K3sSite): boolean =>
+  site.k3s.members.size === 0
+    ? site.machines.some((machine) => isServer(machine) && canTakePart(site, machine))
+    : site.machines.filter((machine) => isLiveMember(site, machine)).length >= quorumOf(site.k3s.members.size)
+
+/** Whether a machine's k3s is up, and part of a cluster whose API answers. */
+export const works = (site: K3sSite, machine: Machine): boolean =>
+  (isOnEtcd(machine) ? isLiveMember(site, machine) : canTakePart(site, machine)) && isApiUp(site)
+
+/** A k3s agent that has come up stays active when it loses its servers. */
+export const isActive = (site: K3sSite, machine: Machine): boolean =>
+  works(site, machine) || (!isServer(machine) && machine.hasComeUp)
+
+/** k3s exits without its address, and a server also without a quorum. systemd then starts it again. */
+export const keepsExiting = (site: K3sSite, machine: Machine): boolean =>
+  isK3sUnitRunning(machine) && !isActive(site, machine) && (isServer(machine) || hasLostAddress(machine))
+
+/** Adds a starting server to etcd, if it founds the cluster or the others have a quorum. */
+export const joinEtcd = (site: K3sSite, machine: Machine): void => {
+  const { members } = site.k3s
+  if (!isOnEtcd(machine) || !canTakePart(site, machine) || members.has(machine.name)) return
+  if (members.size === 0 || isApiUp(site)) members.set(machine.name, machine.ip)
+}
+
+/** Lets the cluster accept a write, and the kubelets report. Nothing changes while the API is down. */
+export const advanceK3s = (site: K3sSite): void => {
+  if (!isApiUp(site)) return
+  const { k3s, machines } = site
+  k3s.writes += 1
+  for (const machine of machines) {
+    const { name, ip, facts } = machine
+    const node = k3s.nodes[name]
+    if (!works(site, machine)) {
+      if (node !== undefined) node.ready = false
+      continue
+    }
+    // A kubelet registers its Node only when it starts.
+    if (node !== undefined || !machine.hasComeUp)
+      k3s.nodes[name] = {
+        cordoned: false,
+        given: [],
+        ...node,
+        ready: true,
+        version: facts.k3s?.runs ?? '',
+        ip,
+      }
+    machine.hasComeUp = true
+    machine.lastWrite = k3s.writes
+  }
+}

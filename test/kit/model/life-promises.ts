@@ -1,0 +1,173 @@
+// What must hold whatever happens to the machines. `promises.ts` has what must hold of people's decisions.
+import { formatMessage, rulesetAllows } from '@drover/protocol'
+import { buildSummaries, utcTimeFormatter } from '@drover/protocol/summary'
+import { volumeStatesOf } from '../../../packages/coordinator/src/backups/volumes/volume-state.ts'
+import { isDbRestoreUnconfirmed } from '../../../packages/coordinator/src/fleet/state/recovery.ts'
+import { policyFailure } from '../../../packages/coordinator/src/fleet/state/tasks.ts'
+import { overviewFeedOf } from '../../../packages/coordinator/src/health/overview/feed.ts'
+import { hasLostAddress, works } from './k3s-cluster.ts'
+import type { Machine } from './machine.ts'
+import type { ModelSite } from './site.ts'
+import { CLUSTERS, type ClusterName, MINUTE, SNAPSHOTS } from './specs.ts'
+import type { Memory, Shutdown } from './turn.ts'
+
+type Check = () => Promise<string | null> | string | null
+
+const isConnected = ({ power, isLinkDown }: Machine): boolean => power === 'on' && !isLinkDown
+
+/** Reports a fault only once it has lasted for this long, and for some ticks. */
+const lasting = (site: ModelSite, ms: number, check: Check): Check => {
+  let first: { readonly fault: string; readonly at: number; ticks: number } | null = null
+  return async () => {
+    const fault = await check()
+    if (fault !== first?.fault) first = fault === null ? null : { fault, at: site.now, ticks: 0 }
+    return first !== null && (first.ticks += 1) > 4 && site.now - first.at >= ms ? fault : null
+  }
+}
+
+const admitsAdmin = ({ lans }: ModelSite, { committedRules: rules, site }: Machine, port: number): boolean =>
+  rules === null ||
+  rulesetAllows({ ...rules, nodes: [], servers: [] }, { from: `${lans[site]}.200`, proto: 'tcp', port }) ||
+  // The rules admit the admins of whichever private network the host has moved to.
+  rules.plannedNetworks?.includes(`${lans[site]}.0/24`) === false
+
+const checkAdminAccess = (site: ModelSite): string | null => {
+  const closed = CLUSTERS.flatMap((name) => site.membersOf(name)).find((one) => !admitsAdmin(site, one, 22))
+  return closed === undefined ? null : `the admins can't reach SSH on ${closed.name}`
+}
+
+const checkLosses = ({ losses, namedLosses }: ModelSite): string | null => {
+  const unnamed = losses.find((data) => !namedLosses.has(data))
+  return unnamed === undefined ? null : `lost without a warning: ${unnamed}`
+}
+
+const IMPOSSIBLE_COUNT = /(?<![\w.:+-])-\d|\bof (?:its|the) 0\b|NaN|Infinity|undefined/
+
+const hasImpossibleCount = (text: string): boolean =>
+  IMPOSSIBLE_COUNT.test(text) ||
+  [...text.matchAll(/(\d+) of (?:its |the )?(\d+)\b/g)].some(([, part, all]) => Number(part) > Number(all))
+
+const checkMessages = async ({ coordinator: { context }, now }: ModelSite): Promise<string | null> => {
+  const overview = await overviewFeedOf(context).current()
+  const texts = [
+    ...buildSummaries(overview, { clock: utcTimeFormatter(now) }, now).flatMap((one) => [
+      one.sentence,
+      ...one.lines,
+    ]),
+    ...overview.clusters.flatMap(({ findings, waits, conditions = [] }) => [
+      ...findings.map(({ said }) => formatMessage(said)),
+      ...waits.map(({ reason }) => formatMessage(reason)),
+      ...conditions.map(({ message }) => message),
+    ]),
+  ]
+  const wrong = texts.find(hasImpossibleCount)
+  return wrong === undefined ? null : `a message has an impossible count: ${wrong}`
+}
+
+/** Returns when each scheduled backup was stored, or null while the coordinator hasn't read them all. */
+const scheduledBackupsOf = ({ state }: ModelSite): ReadonlyMap<string, number> | null => {
+  const volumes = [...volumeStatesOf(state).values()].filter(({ repository }) => repository !== null)
+  if (volumes.some(({ backups }) => backups === null)) return null
+  return new Map([
+    ...[...state.backups]
+      .filter(([, { snapshot }]) => snapshot.name.startsWith('sched-'))
+      .map(([key, { since }]) => [key, since] as const),
+    ...volumes
+      .flatMap(({ backups }) => [...(backups?.values() ?? [])].flat())
+      .filter(({ isRequested }) => isRequested !== true)
+      .map(({ file, at }) => [file, at] as const),
+  ])
+}
+
+/** The spec keeps two scheduled backups, so each must outlast the schedule's next time. */
+const createBackupCheck = (site: ModelSite): Check => {
+  let before: ReadonlyMap<string, number> = new Map()
+  return () => {
+    const now = scheduledBackupsOf(site) ?? before
+    const early = [...before].find(([name, at]) => !now.has(name) && site.now - at < SNAPSHOTS.everyMs)
+    before = now
+    return early === undefined ? null : `the backup ${early[0]} went within a week`
+  }
+}
+
+const STOPPED_STATES = ['cancelled', 'paused', 'asking', 'failed']
+
+const needsPerson = ({ state }: ModelSite, name: ClusterName): boolean =>
+  [state.runs.get(name), state.specRuns.get(name)].some((run) =>
+    STOPPED_STATES.includes(run?.state.kind ?? ''),
+  ) ||
+  policyFailure(state, 'follow-addresses', name) !== undefined ||
+  isDbRestoreUnconfirmed(state)
+
+/** Finds a host that `followAddresses` must move: it alone is broken, and nothing needs a person. */
+const findUnmovedHost = (site: ModelSite, name: ClusterName): string | null => {
+  const roles = site.state.clusters.get(name)?.resolved.roles ?? {}
+  const members = site.world.machines.filter(({ id }) => Object.hasOwn(roles, id))
+  const [moved, ...others] = members.filter((machine) => !works(site.siteOf(name), machine))
+  if (moved === undefined || others.length > 0 || needsPerson(site, name) || !members.every(isConnected))
+    return null
+  return hasLostAddress(moved) ? `${moved.name} isn't moved to its new address` : null
+}
+
+const isStoppedByPerson = ({ state }: ModelSite, name: ClusterName, id: string): boolean => {
+  const run = state.runs.get(name)
+  return run?.id === id && (run.state.kind === 'cancelled' || run.state.kind === 'paused')
+}
+
+const createShutdownChecks = (
+  site: ModelSite,
+  { shutdowns }: Memory,
+  name: ClusterName,
+): readonly Check[] => {
+  const excused = new Set<Shutdown>()
+  const findSilentStayer = async (): Promise<string | null> => {
+    const shutdown = shutdowns.get(name)
+    if (shutdown === undefined || excused.has(shutdown)) return null
+    const { run, deadline, boots } = shutdown
+    const isLate = site.now >= deadline
+    const hasBooted = [...boots].some(([one, at]) => one.boots !== at)
+    if (hasBooted || isStoppedByPerson(site, name, run) || (isLate && (await site.hasAlert(name))))
+      excused.add(shutdown)
+    const on = isLate ? [...boots.keys()].find(isConnected) : undefined
+    return on === undefined ? null : `${on.name} has stayed on after a shutdown, with no alert`
+  }
+  const findLatePowerOff = (): string | null => {
+    const { deadline = Infinity } = shutdowns.get(name) ?? {}
+    const isLate = ({ ledger }: Machine): boolean =>
+      ledger.some(
+        ({ params, createdAt }) => createdAt > deadline + MINUTE && 'powerOff' in (params as object),
+      )
+    const late = site.siteOf(name).machines.find(isLate)
+    return late === undefined ? null : `${late.name} got a poweroff after the shutdown's deadline`
+  }
+  const findAlertWhileOff = async (): Promise<string | null> => {
+    const { boots = new Map<Machine, number>(), isUndisturbed = false } = shutdowns.get(name) ?? {}
+    const isOff = [...boots].every(([one, at]) => one.boots === at && one.power === 'off')
+    return isUndisturbed && isOff && (await site.hasAlert(name))
+      ? `${name} has an alert while it is shut down`
+      : null
+  }
+  return [lasting(site, 3 * MINUTE, findSilentStayer), findLatePowerOff, findAlertWhileOff]
+}
+
+/** Returns a function that describes the first broken promise, or returns null. Call it after each tick. */
+export const createLifeCheck = (site: ModelSite, memory: Memory): (() => Promise<string | null>) => {
+  const checks: readonly Check[] = [
+    () => memory.refusals[0] ?? null,
+    () => checkLosses(site),
+    () => checkAdminAccess(site),
+    () => checkMessages(site),
+    createBackupCheck(site),
+    ...CLUSTERS.flatMap((name) => [
+      lasting(site, 10 * MINUTE, () => findUnmovedHost(site, name)),
+      ...createShutdownChecks(site, memory, name),
+    ]),
+  ]
+  return async () => {
+    for (const check of checks) {
+      const broken = await check()
+      if (broken !== null) return broken
+    }
+    return null
+  }
+}

@@ -1,0 +1,117 @@
+import type { FirewallRules, Order, OrderReport, SnapshotFact } from '@drover/protocol'
+import { makeScriptedHost } from '../coordinator/scripted-host.ts'
+import type { ScriptedHost } from '../coordinator/scripted-host-types.ts'
+import type { ClusterName } from './specs.ts'
+
+/** Everything about a machine that can change, as plain data. */
+type MachineState = {
+  ip: string
+  /** A `rebooting` machine turns itself on again, and a `lost` one can never be turned on. */
+  power: 'on' | 'off' | 'rebooting' | 'lost'
+  boots: number
+  /** Its Drover agent can't reach the coordinator. k3s isn't affected. */
+  isLinkDown: boolean
+  /** It accepts a poweroff, and stays on. */
+  ignoresPowerOff: boolean
+  /** No step but a poweroff ends before this time. */
+  slowUntil: number
+  clockOffsetMs: number
+  /** Its next OS update needs a reboot. */
+  hasNewKernel: boolean
+  /** The node IP with which its k3s was last started. */
+  startedIp: string | null
+  /** Its k3s has worked since it was last started. */
+  hasComeUp: boolean
+  /** The last of its cluster's writes that its datastore has. */
+  lastWrite: number
+  certificatesEndAt: number
+  /** The steps that have begun and not ended. Like a journal, they survive a power cut. */
+  readonly running: Map<string, { readonly order: Order; since: number; hasApplied: boolean }>
+  readonly results: Map<string, OrderReport>
+  readonly snapshots: Map<string, Pick<SnapshotFact, 'at' | 'datastore'>>
+  /** The time of the last scheduled snapshot. */
+  scheduledAt: number
+  readonly copies: Map<string, { readonly archive: Uint8Array; readonly manifest: string }>
+  stagedRules: { readonly rules: FirewallRules; readonly until: number } | null
+  committedRules: FirewallRules | null
+}
+
+/** A scripted host that also has power, a link to the coordinator, a clock and a disk. */
+export type Machine = Omit<ScriptedHost, 'ip'> & MachineState & { readonly site: ClusterName }
+
+const DAY_MS = 86_400_000
+export const CERTIFICATE_LIFETIME_MS = 365 * DAY_MS
+/** k3s renews its certificates when it starts within this time of their end. */
+const RENEWAL_MS = 120 * DAY_MS
+
+type Place = { readonly name: string; readonly ip: string; readonly site: ClusterName; readonly role: string }
+
+export const makeMachine = ({ name, ip, site, role }: Place, now: number): Machine => ({
+  ...makeScriptedHost({ name, ip, labels: { site, role } }),
+  site,
+  power: 'on',
+  boots: 0,
+  isLinkDown: false,
+  ignoresPowerOff: false,
+  slowUntil: 0,
+  clockOffsetMs: 0,
+  hasNewKernel: false,
+  startedIp: null,
+  hasComeUp: false,
+  lastWrite: 0,
+  certificatesEndAt: now + CERTIFICATE_LIFETIME_MS,
+  running: new Map(),
+  results: new Map(),
+  snapshots: new Map(),
+  scheduledAt: now,
+  copies: new Map(),
+  stagedRules: null,
+  committedRules: null,
+})
+
+export const copyMachine = ({ keys, script, probeOutcome, ...data }: Machine): Machine => ({
+  ...structuredClone({ ...data, ledger: [], results: new Map() }),
+  keys,
+  script,
+  probeOutcome,
+})
+
+/** The kernel's boot ID. */
+export const bootIdOf = ({ boots }: Machine): string => `b007-${String(boots)}`
+
+export const configuredIpOf = ({ facts }: Machine): string | null =>
+  /node-ip: "([^"]+)"/.exec(facts.config?.text ?? '')?.[1] ?? null
+
+export const isK3sUnitRunning = ({ power, facts }: Machine): boolean =>
+  power === 'on' && (facts.k3s?.state === 'active' || facts.k3s?.state === 'starting')
+
+/** Records that k3s starts with the settings that are on disk. */
+export const startK3s = (machine: Machine, now: number): void => {
+  machine.startedIp = configuredIpOf(machine)
+  machine.hasComeUp = false
+  if (machine.certificatesEndAt - now < RENEWAL_MS) machine.certificatesEndAt = now + CERTIFICATE_LIFETIME_MS
+}
+
+export const rollBackStagedRules = (machine: Machine): void => {
+  machine.stagedRules = null
+  machine.facts = { ...machine.facts, firewall: { ...machine.facts.firewall, staged: null } }
+}
+
+/** systemd starts k3s with whichever binary and settings are on disk. */
+export const restartK3sUnit = (machine: Machine, now: number): void => {
+  const { k3s, binary } = machine.facts
+  if (k3s === null || !isK3sUnitRunning(machine)) return
+  machine.facts = { ...machine.facts, k3s: { ...k3s, current: true, runs: binary?.version ?? '' } }
+  startK3s(machine, now)
+}
+
+/** Boots a machine, unless it is on or lost. */
+export const boot = (machine: Machine, now: number): void => {
+  if (machine.power === 'on' || machine.power === 'lost') return
+  machine.power = 'on'
+  machine.boots += 1
+  rollBackStagedRules(machine)
+  machine.facts = { ...machine.facts, rebootPending: undefined }
+  for (const step of machine.running.values()) Object.assign(step, { since: now, hasApplied: false })
+  restartK3sUnit(machine, now)
+}

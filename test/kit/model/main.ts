@@ -1,0 +1,86 @@
+// Runs random sequences on every core, and reports the failures, the rate, and how often events met.
+// Usage: node test/kit/model/main.ts [--first SEED] [--count N] [--minutes M] [--workers W] [--no-shrink]
+import { fork } from 'node:child_process'
+import { once } from 'node:events'
+import { availableParallelism } from 'node:os'
+import { parseArgs } from 'node:util'
+import { ACTIONS } from './actions.ts'
+import { drawSequence } from './draw.ts'
+import { checkSeed } from './sequences.ts'
+import { ModelSite } from './site.ts'
+
+type Result = { readonly seed: number; readonly report: string | null }
+
+const { values: options } = parseArgs({
+  options: {
+    first: { type: 'string', default: '1' },
+    count: { type: 'string', default: 'Infinity' },
+    minutes: { type: 'string', default: '60' },
+    workers: { type: 'string', default: String(availableParallelism()) },
+    'no-shrink': { type: 'boolean', default: false },
+    worker: { type: 'string' },
+  },
+})
+const first = Number(options.first)
+const workers = Number(options.workers)
+const startedAt = Date.now()
+
+const work = async (worker: number): Promise<void> => {
+  const template = await ModelSite.createTemplate()
+  const end = startedAt + Number(options.minutes) * 60_000
+  for (let seed = first + worker; seed < first + Number(options.count) && Date.now() < end; seed += workers) {
+    const report = await checkSeed(template, seed, !options['no-shrink']).catch(
+      (error: unknown) => `seed ${String(seed)} threw ${String((error as Error).stack)}`,
+    )
+    process.send?.({ seed, report } satisfies Result)
+  }
+  template.removeTemplate()
+}
+
+/** Counts the sequences in which each two events happened to the same cluster. */
+const countPairs = (seeds: readonly number[]): readonly (readonly [string, number])[] => {
+  const names = Object.keys(ACTIONS).toSorted()
+  const counts = new Map(
+    names.flatMap((one, at) => names.slice(at + 1).map((other) => [`${one} + ${other}`, 0])),
+  )
+  for (const seed of seeds) {
+    const steps = drawSequence(seed).map((step) => step.split(' '))
+    const met = steps.flatMap(([one, cluster]) =>
+      steps.filter((other) => other[1] === cluster).map(([other]) => `${String(one)} + ${String(other)}`),
+    )
+    for (const pair of new Set(met)) if (counts.has(pair)) counts.set(pair, (counts.get(pair) ?? 0) + 1)
+  }
+  return [...counts].toSorted((a, b) => a[1] - b[1])
+}
+
+const printTotals = (results: readonly Result[]): void => {
+  const failed = results.filter(({ report }) => report !== null).length
+  const perHour = Math.round((results.length * 3_600_000) / (Date.now() - startedAt))
+  const pairs = countPairs(results.map(({ seed }) => seed))
+  const counts = pairs.map(([, count]) => count)
+  for (const [pair, count] of pairs) console.log(`met ${String(count).padStart(5)}  ${pair}`)
+  console.log(
+    `${String(counts.filter((count) => count > 0).length)} of ${String(pairs.length)} pairs of events met:`,
+    `at least ${String(counts[0])} times, median ${String(counts[counts.length >> 1])}`,
+  )
+  console.log(`${String(results.length)} sequences, ${String(failed)} failed; ${String(perHour)} an hour`)
+  if (failed > 0) process.exitCode = 1
+}
+
+const supervise = async (): Promise<void> => {
+  const results: Result[] = []
+  const onResult = (result: Result): void => {
+    results.push(result)
+    if (result.report !== null) console.log(`${result.report}\n`)
+    if (results.length % 100 === 0) console.log(`${String(results.length)} sequences so far`)
+  }
+  const exits = Array.from({ length: workers }, async (_, worker) => {
+    const child = fork(import.meta.filename, [...process.argv.slice(2), '--worker', String(worker)])
+    await once(child.on('message', onResult), 'close')
+    if (child.exitCode !== 0) process.exitCode = 1
+  })
+  await Promise.all(exits)
+  printTotals(results)
+}
+
+await (options.worker === undefined ? supervise() : work(Number(options.worker)))

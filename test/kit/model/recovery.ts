@@ -1,0 +1,127 @@
+// The end of a sequence: the faults stop, and a person does what the status says, and nothing else.
+import { boot, type Machine } from './machine.ts'
+import { changeIn } from './promises.ts'
+import type { ModelSite } from './site.ts'
+import { CLUSTERS, type ClusterName, HOUR, MINUTE } from './specs.ts'
+import type { Turn } from './turn.ts'
+
+type Ending = Pick<Turn, 'site' | 'decisions' | 'memory'>
+
+const MAX_COMMANDS = 3
+/** Longer than any limit after which the coordinator acts or alerts by itself, except a repair's. */
+const PATIENCE_MS = 45 * MINUTE
+
+/** Machines that are off stay off, because it takes a person to turn them on. */
+const stopFaults = ({ world, coordinator: { clock } }: ModelSite): void => {
+  for (const machine of world.machines)
+    Object.assign(machine, { isLinkDown: false, ignoresPowerOff: false, slowUntil: 0, clockOffsetMs: 0 })
+  clock.set(clock.now() - clock.wallTime())
+}
+
+const COMMAND = /drover [a-z].*?(?=[`,;()]|[.:]?$|[.:] | (?:and|or|to|if|shows|tests|instead) )/g
+const ONLY_READS = /^drover (?:status|doctor|logs|get|describe|check|what-if|plan|events)\b/
+const NAMES_POWER = /\bpower\b|\bbring .* back|\bturn .* on\b/i
+const NAMES_ALL_HOSTS = /\b(?:all|the|other|\d+) hosts\b/i
+/** The states in which a person has left a cluster on purpose. They need no alert. */
+const ON_PURPOSE = /is shut down|is starting after its shutdown|is waiting to be resumed/
+
+/** The advice for a permanently lost host applies only to one that is. */
+const applies = (command: string, machines: readonly Machine[]): boolean => {
+  const givenUp = /(?:replace host|--without) (.*)/.exec(command)?.[1]?.split(' ') ?? []
+  const isLost = (name: string): boolean => machines.some((one) => one.name === name && one.power === 'lost')
+  return !ONLY_READS.test(command) && givenUp.every(isLost)
+}
+
+type Advice = { readonly turnOn: readonly Machine[] } | { readonly command: string }
+
+/** Returns the first thing that the status says to do. Notices are no advice. */
+const readAdvice = (status: string, machines: readonly Machine[]): Advice | null => {
+  for (const paragraph of status.split(/\n\n|\n(?=info |WARNING |ERROR )/)) {
+    if (paragraph.startsWith('info ')) continue
+    const isNamed = ({ name }: Machine): boolean =>
+      paragraph.includes(name) || NAMES_ALL_HOSTS.test(paragraph)
+    const turnOn = machines.filter((machine) => machine.power === 'off' && isNamed(machine))
+    if (turnOn.length > 0 && NAMES_POWER.test(paragraph)) return { turnOn }
+    const commands = paragraph.split('\n').flatMap((line) => line.match(COMMAND) ?? [])
+    const command = commands.find((one) => applies(one, machines))
+    if (command !== undefined) return { command }
+  }
+  return null
+}
+
+/** `drover up` needs ssh. For a cluster that exists, it applies the spec with the hosts' new network. */
+const argumentsOf = (site: ModelSite, cluster: ClusterName, command: string): readonly string[] => {
+  if (!command.startsWith('drover up ')) return command.split(' ').slice(1)
+  const { spec, resolved } = site.state.clusters.get(cluster) ?? {}
+  const change = Number(changeIn(cluster, spec).split(' ')[1])
+  const text = site.specOf(cluster, { change, hasSecret: resolved?.secrets !== undefined })
+  return ['apply', '-f', site.writeSpec(cluster, text)]
+}
+
+/** What a command must have said before it destroys these data. */
+const WARNINGS: Readonly<Record<string, RegExp>> = {
+  'the writes since a snapshot': /written since|since .* (?:is|are) lost/,
+  'shop/data': /shop\/data/,
+}
+
+/** Types a command line as it is printed, and returns what a terminal would show. */
+const type = async (
+  { site, decisions, memory }: Ending,
+  cluster: ClusterName,
+  line: string,
+): Promise<string> => {
+  // Whoever follows the advice approves what it applies.
+  decisions.stopped.clear()
+  for (const { change, secret } of memory.plans.values())
+    if (!decisions.approved.has(change)) decisions.approved.set(change, secret)
+  let shown = ''
+  for (const command of line.split(' && ')) {
+    const { code, out, err } = await site.cli(...argumentsOf(site, cluster, command))
+    shown += `$ ${command}\n${out}${err}`
+    if (code !== 0) break
+  }
+  for (const [data, warning] of Object.entries(WARNINGS)) if (warning.test(shown)) site.namedLosses.add(data)
+  return shown
+}
+
+const isHealthy = (status: string): boolean => /^\S+ is healthy/.test(status)
+
+/** Returns the status. Without an alert, a scheduled run first gets its window, and a new fault its delay. */
+const readStatus = async (site: ModelSite, cluster: ClusterName): Promise<string> => {
+  const { out } = await site.cli('status', cluster)
+  if (isHealthy(out) || ON_PURPOSE.test(out) || (await site.hasAlert(cluster))) return out
+  const untilWindow = (site.windowOpensAt ?? site.now) - site.now
+  await site.pass(site.isWaitingForWindow(cluster) ? untilWindow + 2 * HOUR : 5 * MINUTE)
+  return (await site.cli('status', cluster)).out
+}
+
+const recoverCluster = async (ending: Ending, cluster: ClusterName): Promise<string | null> => {
+  const { site } = ending
+  const { machines } = site.siteOf(cluster)
+  let transcript = ''
+  for (let commands = 0; ;) {
+    const status = await readStatus(site, cluster)
+    if (isHealthy(status)) return null
+    transcript += `$ drover status ${cluster}\n${status}`
+    if (!ON_PURPOSE.test(status) && !(await site.hasAlert(cluster)))
+      return `${cluster} isn't healthy, and has no alert\n${transcript}`
+    const advice = readAdvice(status, machines)
+    if (advice === null) return `${cluster} isn't healthy, and the status gives no advice\n${transcript}`
+    if ('turnOn' in advice) for (const machine of advice.turnOn) boot(machine, site.now)
+    else if ((commands += 1) > MAX_COMMANDS)
+      return `${cluster} isn't healthy after three commands\n${transcript}`
+    else transcript += await type(ending, cluster, advice.command)
+    await site.pass(PATIENCE_MS)
+  }
+}
+
+/** Returns why a cluster doesn't become healthy, with what the person saw and typed, or null. */
+export const recover = async (ending: Ending): Promise<string | null> => {
+  stopFaults(ending.site)
+  await ending.site.pass(PATIENCE_MS)
+  for (const cluster of CLUSTERS) {
+    const broken = await recoverCluster(ending, cluster)
+    if (broken !== null) return broken
+  }
+  return null
+}

@@ -1,0 +1,61 @@
+import type { Machine } from './machine.ts'
+import type { Decisions } from './promises.ts'
+import type { ModelSite } from './site.ts'
+import { type ClusterName, FIRST_CHANGE } from './specs.ts'
+
+/** A shutdown that the coordinator has accepted, and the boot of each machine that it is to end. */
+export type Shutdown = {
+  readonly run: string
+  readonly deadline: number
+  readonly boots: ReadonlyMap<Machine, number>
+  /** The cluster was healthy before, and no other event but the passing of time has followed. */
+  isUndisturbed: boolean
+}
+
+/** What a sequence remembers between its steps. */
+export type Memory = {
+  counter: number
+  backup: string | null
+  readonly secrets: Map<ClusterName, string>
+  readonly plans: Map<
+    ClusterName,
+    { readonly id: string; readonly change: string; readonly secret: string | null }
+  >
+  /** The change of each rollout. */
+  readonly rollouts: Map<string, number>
+  readonly shutdowns: Map<ClusterName, Shutdown>
+  /** What the coordinator has refused although it must accept it. */
+  readonly refusals: string[]
+}
+
+export const emptyMemory = (): Memory => ({
+  counter: FIRST_CHANGE,
+  backup: null,
+  secrets: new Map(),
+  plans: new Map(),
+  rollouts: new Map(),
+  shutdowns: new Map(),
+  refusals: [],
+})
+
+/** One step of a sequence. `member` counts the cluster's members from 0, and -1 is the last. */
+export type Turn = {
+  readonly site: ModelSite
+  readonly decisions: Decisions
+  readonly memory: Memory
+  readonly cluster: ClusterName
+  readonly member: number
+}
+
+export type Action = (turn: Turn) => Promise<unknown>
+
+export const machineOf = ({ site, cluster, member }: Turn): Machine => {
+  const members = site.membersOf(cluster)
+  return members.at(member % members.length) as Machine
+}
+
+export const all =
+  (...actions: readonly Action[]): Action =>
+  async (turn) => {
+    for (const action of actions) await action(turn)
+  }
