@@ -1,6 +1,5 @@
 // The end of a sequence: the faults stop, and a person does what the status says, and nothing else.
 import { boot, type Machine } from './machine.ts'
-import { changeIn } from './promises.ts'
 import type { ModelSite } from './site.ts'
 import { CLUSTERS, type ClusterName, HOUR, MINUTE } from './specs.ts'
 import type { Turn } from './turn.ts'
@@ -49,15 +48,6 @@ const readAdvice = (status: string, machines: readonly Machine[]): Advice | null
   return null
 }
 
-/** `drover up` needs ssh. For a cluster that exists, it applies the spec with the hosts' new network. */
-const argumentsOf = (site: ModelSite, cluster: ClusterName, command: string): readonly string[] => {
-  if (!command.startsWith('drover up ')) return command.split(' ').slice(1)
-  const { spec, resolved } = site.state.clusters.get(cluster) ?? {}
-  const change = Number(changeIn(cluster, spec).split(' ')[1])
-  const text = site.specOf(cluster, { change, hasSecret: resolved?.secrets !== undefined })
-  return ['apply', '-f', site.writeSpec(cluster, text)]
-}
-
 /** What a command must have said before it destroys these data. */
 const WARNINGS: Readonly<Record<string, RegExp>> = {
   'the writes since a snapshot': /written since|since .* (?:is|are) lost/,
@@ -65,18 +55,14 @@ const WARNINGS: Readonly<Record<string, RegExp>> = {
 }
 
 /** Types a command line as it is printed, and returns what a terminal would show. */
-const type = async (
-  { site, decisions, memory }: Ending,
-  cluster: ClusterName,
-  line: string,
-): Promise<string> => {
+const type = async ({ site, decisions, memory }: Ending, line: string): Promise<string> => {
   // Whoever follows the advice approves what it applies.
   decisions.stopped.clear()
   for (const { change, secret } of memory.plans.values())
     if (!decisions.approved.has(change)) decisions.approved.set(change, secret)
   let shown = ''
   for (const command of line.split(' && ')) {
-    const { code, out, err } = await site.cli(...argumentsOf(site, cluster, command))
+    const { code, out, err } = await site.cli(...command.split(' ').slice(1))
     shown += `$ ${command}\n${out}${err}`
     if (code !== 0) break
   }
@@ -110,7 +96,7 @@ const recoverCluster = async (ending: Ending, cluster: ClusterName): Promise<str
     if ('turnOn' in advice) for (const machine of advice.turnOn) boot(machine, site.now)
     else if ((commands += 1) > MAX_COMMANDS)
       return `${cluster} isn't healthy after three commands\n${transcript}`
-    else transcript += await type(ending, cluster, advice.command)
+    else transcript += await type(ending, advice.command)
     await site.pass(PATIENCE_MS)
   }
 }
