@@ -51,3 +51,21 @@ it('a damaged record with others after it is an error, and not the end of the lo
   segment[walSegment(walEntry(1, 1)).length + 22] ^= 1
   expect(() => parseWalSegment(segment)).toThrow("etcd's log is damaged")
 })
+
+const ENTRIES = Array.from({ length: 100 }, (_, at) => walEntry(2, at + 1))
+const preallocatedLog = (): Uint8Array =>
+  Uint8Array.from([...walSegment(...ENTRIES), ...new Uint8Array(4096)])
+
+it.each([0, 10, 98, 99])('no wrong bit in the length of record %i shortens the log silently', (record) => {
+  const log = preallocatedLog()
+  const frame = walSegment(...ENTRIES.slice(0, record)).length
+  for (let bit = 0; bit < 32; bit += 1) {
+    const damaged = log.slice()
+    damaged[frame + (bit >> 3)] ^= 1 << (bit & 7)
+    expect(() => parseWalSegment(damaged), `bit ${String(bit)}`).toThrow("etcd's log is damaged")
+  }
+})
+
+it.each([0, 512, 1024, 2560])('a sector of zeros at byte %i is an error if records follow it', (at) =>
+  expect(() => parseWalSegment(preallocatedLog().fill(0, at, at + 512))).toThrow("etcd's log is damaged"),
+)

@@ -21,22 +21,23 @@ const crc32c = (previous: number, data: Uint8Array): number => {
 /** A protobuf message's integers by field number, and its last field of bytes. */
 type Fields = { readonly numbers: readonly (number | undefined)[]; readonly data: Uint8Array }
 
+const decodeVarint = (bytes: Uint8Array, start: number): { readonly value: number; readonly end: number } => {
+  let value = 0
+  for (let at = start; ; at += 1) {
+    const byte = bytes[at] ?? 0
+    value += (byte & 0x7f) * 128 ** (at - start)
+    if (byte < 0x80) return { value, end: at + 1 }
+  }
+}
+
 const decodeFields = (bytes: Uint8Array): Fields => {
   const numbers: number[] = []
   let data = bytes.subarray(0, 0)
   let at = 0
-  const readVarint = (): number => {
-    let value = 0
-    for (let scale = 1; ; scale *= 128) {
-      const byte = bytes[at] ?? 0
-      at += 1
-      value += (byte & 0x7f) * scale
-      if (byte < 0x80) return value
-    }
-  }
   while (at < bytes.length) {
-    const key = readVarint()
-    const value = readVarint()
+    const { value: key, end: afterKey } = decodeVarint(bytes, at)
+    const { value, end } = decodeVarint(bytes, afterKey)
+    at = end
     if (key % 8 === 2) {
       data = bytes.subarray(at, at + value)
       at += value
@@ -73,6 +74,9 @@ type WalRecord = {
 
 const SECTOR_BYTES = 512
 
+const damageAt = (start: number): Error =>
+  new Error(`etcd's log is damaged at byte ${String(start)} of a segment`)
+
 /**
  * Throws unless a bad record is a torn write. A torn record contains an all-zero sector, or is followed only
  * by zeros. Any other bad record means that the log is damaged.
@@ -82,7 +86,33 @@ const requireTornWrite = (segment: Uint8Array, start: number, end: number): void
     segment.subarray(from, to).every((byte) => byte === 0)
   for (let from = start; from < end; from += SECTOR_BYTES - (from % SECTOR_BYTES))
     if (isZero(from, Math.min(end, from + SECTOR_BYTES - (from % SECTOR_BYTES)))) return
-  if (!isZero(end)) throw new Error(`etcd's log is damaged at byte ${String(start)} of a segment`)
+  if (!isZero(end)) throw damageAt(start)
+}
+
+/** Returns a record's length according to its own fields, or null if no record with data starts here. */
+const ownLengthOf = (segment: Uint8Array, start: number): number | null => {
+  if (segment[start] !== 1 << 3 || segment[start + 1] === RECORD_TYPES.crc || segment[start + 2] !== 2 << 3)
+    return null
+  const { end: dataKey } = decodeVarint(segment, start + 3)
+  const { value, end } = decodeVarint(segment, dataKey + 1)
+  return segment[dataKey] === ((3 << 3) | 2) && value > 0 ? end + value - start : null
+}
+
+/**
+ * Throws if a frame follows the place where the log seems to end. A disk that reordered the sectors of a torn
+ * write leaves the same picture, but so does the loss of acknowledged writes.
+ */
+const requireNoLaterFrame = (segment: Uint8Array, view: DataView, start: number): void => {
+  for (let at = start; at + LENGTH_BYTES <= segment.length; at += LENGTH_BYTES) {
+    const length = view.getUint32(at, true)
+    if (length > 0 && ownLengthOf(segment, at + LENGTH_BYTES) === length) throw damageAt(start)
+  }
+}
+
+const decodeRecord = (bytes: Uint8Array, running: number): Omit<WalRecord, 'end'> | null => {
+  const { numbers, data } = decodeFields(bytes)
+  const [, type = 0, crc = 0] = numbers
+  return type === RECORD_TYPES.crc || crc32c(running, data) === crc ? { type, data, crc } : null
 }
 
 /**
@@ -96,13 +126,17 @@ function* intactRecords(segment: Uint8Array): Generator<WalRecord> {
   while (at + LENGTH_BYTES <= segment.length) {
     const length = view.getUint32(at, true)
     const start = at + LENGTH_BYTES
+    // No CRC covers a frame's length, so the record's own fields have to confirm it.
+    const own = ownLengthOf(segment, start) ?? length
+    const record = own === 0 ? null : decodeRecord(segment.subarray(start, start + own), running)
+    if (record !== null && own !== length) throw damageAt(start)
     at = start + length + paddingOf(length)
-    if (length === 0 || at > segment.length) return
-    const { numbers, data } = decodeFields(segment.subarray(start, start + length))
-    const [, type = 0, crc = 0] = numbers
-    running = type === RECORD_TYPES.crc ? crc : crc32c(running, data)
-    if (running !== crc) return requireTornWrite(segment, start, at)
-    yield { type, data, crc, end: at }
+    if (record === null || at > segment.length) {
+      requireNoLaterFrame(segment, view, start)
+      return length === 0 ? undefined : requireTornWrite(segment, start, at)
+    }
+    running = record.crc
+    yield { ...record, end: at }
   }
 }
 
