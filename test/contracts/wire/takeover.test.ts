@@ -193,6 +193,32 @@ it('a host finds a coordinator with a new address on its own network, and not a 
   expect(routed.connectedTo()).toBeNull()
 })
 
+/** Restarts the coordinator whose data is that of `place` at another address. */
+const moveCoordinator = async (place: Place, to: Place): Promise<void> => {
+  await stopAt(place)
+  const args = ['--advertise', urlOf(to), '--listen', new URL(urlOf(to)).host]
+  await runInitCommand(args, { dataDir: dataDirOf(place), now: Date.now() })
+  await startAt(place)
+}
+
+it('the search of its network goes past a replaced coordinator that is nearer to the host', async () => {
+  const agent = await enrol('local', { lan: { lo: '127.0.0.1/29' } })
+  await recoverAt('holder', [])
+  await reaches(agent, 'holder')
+  await agent.stop()
+  await moveCoordinator('holder', 'elsewhere')
+  await startAt('old')
+  await reaches(await startAgent('local', { lan: { lo: '127.0.0.1/29' } }), 'elsewhere')
+  expect(JSON.parse(storedBy('local'))).toMatchObject({ url: urlOf('elsewhere') })
+})
+
+it('a host whose interface has another name searches the network there', async () => {
+  await (await enrol('local', { lan: { 'eth-before': '127.0.0.1/29' } })).stop()
+  await moveCoordinator('old', 'elsewhere')
+  await reaches(await startAgent('local', { lan: { 'eth-after': '127.0.0.1/29' } }), 'elsewhere')
+  expect(JSON.parse(storedBy('local'))).toMatchObject({ lanInterface: 'eth-after' })
+})
+
 it('a replaced coordinator names its successor, which the CLI uses only once it has answered with the same key', async () => {
   await recoverAt('own')
   await startAt('old')

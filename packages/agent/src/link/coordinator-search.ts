@@ -1,4 +1,4 @@
-import { openPinnedSocket, searchLan } from '@drover/protocol/node'
+import { lanAddressesFor, openPinnedSocket, searchLan } from '@drover/protocol/node'
 import type { DisconnectCause, LinkCoordinator, LinkStore } from './types.ts'
 
 /**
@@ -51,11 +51,17 @@ const probe = async (coordinator: LinkCoordinator, url: string, signal: AbortSig
  */
 const isLanRound = (round: number): boolean => [2, 4, 8].includes(round) || round % 16 === 0
 
-const searchOwnNetwork = async (sources: Sources, signal: AbortSignal): Promise<string | null> => {
-  const { url, lanInterface = '' } = sources.store.takeover?.read() ?? {}
-  const ownCidr = sources.coordinator.lanAddresses?.()[lanInterface]
-  if (url === undefined || ownCidr === undefined) return null
-  return searchLan({ ownCidr, url, pin: sources.coordinator.pin, signal })
+const searchOwnNetwork = async (
+  { store, coordinator }: Sources,
+  options: { readonly signal: AbortSignal; readonly isSkipped: (url: string) => boolean },
+): Promise<string | null> => {
+  const { url, lanInterface = '' } = store.takeover?.read() ?? {}
+  if (url === undefined) return null
+  for (const ownCidr of Object.values(lanAddressesFor(lanInterface, coordinator.lanAddresses?.() ?? {}))) {
+    const found = await searchLan({ ...options, ownCidr, url, pin: coordinator.pin })
+    if (found !== null) return found
+  }
+  return null
 }
 
 export const createCoordinatorSearch = (
@@ -65,20 +71,28 @@ export const createCoordinatorSearch = (
   const { coordinator, store } = sources
   const { takeover } = store
   const notBefore = new Map<string, number>()
+  /** The coordinators that refused the host or were replaced. They don't end the search for another one. */
+  const rejecting = new Set<string>()
   let waiter: { readonly abort: AbortController; readonly trying: string | undefined } | null = null
   let found: string | null = null
   let running: AbortController | null = null
-  /** The rounds since a coordinator last answered. */
+  /** The rounds since a coordinator last answered, other than one that had already rejected the host. */
   let round = 0
 
   const isDue = (url: string): boolean =>
     url !== waiter?.trying && performance.now() >= (notBefore.get(url) ?? 0)
+  const isSkipped = (url: string): boolean => rejecting.has(url) || !isDue(url)
+  const orInLan = async (known: string | null, signal: AbortSignal): Promise<string | null> =>
+    known !== null && !rejecting.has(known)
+      ? known
+      : ((await searchOwnNetwork(sources, { signal, isSkipped })) ?? known)
   const searchOnce = async (signal: AbortSignal): Promise<void> => {
-    const all = new Set([...(await urls()), ...(takeover?.read().fallbacks ?? [])])
+    const all = new Set([...(await urls()), ...rejecting, ...(takeover?.read().fallbacks ?? [])])
     round += 1
     const triesLan = isLanRound(round)
     const probes = [...all].filter(isDue).map((one) => probe(coordinator, one, AbortSignal.any([signal])))
-    const url = await Promise.any(probes).catch(() => (triesLan ? searchOwnNetwork(sources, signal) : null))
+    const known = await Promise.any(probes).catch(() => null)
+    const url = triesLan ? await orInLan(known, signal) : known
     if (url === null || signal.aborted || !isDue(url)) return
     found = url
     waiter?.abort.abort()
@@ -108,15 +122,16 @@ export const createCoordinatorSearch = (
       return url
     },
     noteFailure: (url, { code }, retryInMs) => {
-      const pauseMs =
-        code === 'refused' || code === 'superseded' ? Math.max(retryInMs, 3 * everyMs) : retryInMs
       if (NOT_REACHED.includes(code)) return
-      notBefore.set(url, performance.now() + pauseMs)
-      round = 0
+      const isRejected = code === 'refused' || code === 'superseded'
+      notBefore.set(url, performance.now() + Math.max(retryInMs, isRejected ? 3 * everyMs : 0))
+      if (!rejecting.has(url)) round = 0
+      if (isRejected) rejecting.add(url)
     },
     stop: () => {
       running?.abort()
       waiter?.abort.abort()
+      rejecting.clear()
       running = null
       waiter = null
       found = null

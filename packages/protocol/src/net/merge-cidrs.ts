@@ -94,3 +94,7 @@ export const mergeCidrs = (cidrs: readonly string[]): string[] => {
   }
   return merged.flatMap(rangeToCidrs)
 }
+
+/** True if `networks` together contain every address of `others`. */
+export const coversNetworks = (networks: readonly string[], others: readonly string[]): boolean =>
+  mergeCidrs([...networks, ...others]).join() === mergeCidrs(networks).join()

@@ -106,4 +106,10 @@ export {
 export { TAR_BLOCK_BYTES, TAR_END, tarEntry, tarHeader, tarPadding, type TarEntry } from './tar.ts'
 export { certificatePin, openPinnedSocket } from './http/pinned-socket.ts'
 export { createFileDurably, fsyncFolderSync, fsyncPath, writeFileDurably } from './write-durable.ts'
-export { type LanAddresses, lanInterfaceOf, readLanAddresses, searchLan } from './http/lan-search.ts'
+export {
+  type LanAddresses,
+  lanAddressesFor,
+  lanInterfaceOf,
+  readLanAddresses,
+  searchLan,
+} from './http/lan-search.ts'

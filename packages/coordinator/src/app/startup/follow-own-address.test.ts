@@ -49,3 +49,10 @@ it('keeps an address that the machine still has, or that it never had', async ()
   await follow({ eth0: '192.168.1.5/24' })
   expect(await follow({ eth0: '192.168.1.6/24' }, '192.168.1.5')).toBeNull()
 })
+
+it('follows an interface that has a new name and a new lease, but not into another network', async () => {
+  const { follow } = await openCoordinator(['192.168.1.5'])
+  await follow({ 'eth-before': '192.168.1.5/24', wlan0: '172.20.1.5/24' })
+  expect(await follow({ wlan0: '172.20.1.5/24' })).toBeNull()
+  expect(await follow({ wlan0: '172.20.1.5/24', enp3s0: '192.168.1.9/24' })).toEqual([urlOf('192.168.1.9')])
+})

@@ -1,7 +1,13 @@
 // Keeps the advertised URLs current when DHCP gives this machine another address.
 import { existsSync, readFileSync } from 'node:fs'
 import { isDeepStrictEqual } from 'node:util'
-import { type LanAddresses, parseJsonBytesAs, writeFileDurably } from '@drover/protocol/node'
+import {
+  type LanAddresses,
+  lanAddressesFor,
+  lanInterfaceOf,
+  parseJsonBytesAs,
+  writeFileDurably,
+} from '@drover/protocol/node'
 import * as z from 'zod'
 import { certifyUrls } from '../../failover/standby/known-coordinators.ts'
 import { type DataDir, readSettings, type Settings } from '../../system/data-dir.ts'
@@ -29,7 +35,13 @@ const hostOf = (url: string): string => new URL(url).hostname
  * keep its old address.
  */
 const withCurrentAddresses = (settings: Settings, known: Interfaces, own: OwnAddresses): Settings => {
-  const current = (ip: string): string => (own.all.includes(ip) ? ip : (ipOf(own.lan[known[ip] ?? '']) ?? ip))
+  const current = (ip: string): string => {
+    const iface = known[ip]
+    if (iface === undefined || own.all.includes(ip)) return ip
+    // A renamed interface is recognized by its subnet.
+    const renamed = lanInterfaceOf(`https://${ip}`, lanAddressesFor(iface, own.lan))
+    return ipOf(own.lan[renamed ?? iface]) ?? ip
+  }
   const advertise = settings.advertise.map((url) => url.replace(hostOf(url), current(hostOf(url))))
   const listen = { ...settings.listen, host: current(settings.listen.host) }
   return { ...settings, listen, advertise: [...new Set(advertise)] }

@@ -1,7 +1,9 @@
 // Finds a coordinator that has a new address on this machine's own network. It connects to the coordinator's
 // usual port, which firewalls already allow, and tells it from other machines by its key alone.
+import { existsSync } from 'node:fs'
 import { networkInterfaces } from 'node:os'
 import { cidrContains, parseCidr } from '../../net/cidr.ts'
+import { isNetworkCardName } from '../../net/interfaces.ts'
 import { formatIpAddress } from '../../net/merge-cidrs.ts'
 import { isPrivateAddress } from '../../net/ranges.ts'
 import { endpointOf } from './connect-tcp.ts'
@@ -45,6 +47,18 @@ export const lanInterfaceOf = (url: string, addresses: LanAddresses): string | u
   })
 
 /**
+ * Returns the address of an interface. If it was a network card whose name is gone, returns the addresses of
+ * all cards, because one of them may be that card under a new name.
+ */
+export const lanAddressesFor = (iface: string, addresses: LanAddresses): LanAddresses => {
+  const isGone =
+    addresses[iface] === undefined && isNetworkCardName(iface) && !existsSync(`/sys/class/net/${iface}`)
+  return Object.fromEntries(
+    Object.entries(addresses).filter(([name]) => (isGone ? isNetworkCardName(name) : name === iface)),
+  )
+}
+
+/**
  * Lists a subnet's addresses, starting with those nearest to this machine's address, because a DHCP server's
  * pool is contiguous.
  */
@@ -66,12 +80,17 @@ export type LanSearch = {
   readonly url: string
   readonly pin: string
   readonly signal: AbortSignal
+  /** True for a URL to pass over. A replaced coordinator has the same key as the active one. */
+  readonly isSkipped?: (url: string) => boolean
 }
 
 /** Resolves with the URL at which the pinned key answers, or null. Other machines get only a TLS handshake. */
-export const searchLan = async ({ ownCidr, url, pin, signal }: LanSearch): Promise<string | null> => {
+export const searchLan = async (search: LanSearch): Promise<string | null> => {
+  const { ownCidr, url, pin, signal, isSkipped } = search
   const { port } = endpointOf(new URL(url))
-  const queue = listNeighbours(ownCidr).map((ip) => `https://${ip}:${String(port)}`)
+  const queue = listNeighbours(ownCidr)
+    .map((ip) => `https://${ip}:${String(port)}`)
+    .filter((one) => isSkipped?.(one) !== true)
   const done = new AbortController()
   let found: string | null = null
   const work = async (): Promise<void> => {
