@@ -71,8 +71,6 @@ export {
   type InFlightOrder,
   type LostHost,
   type ResolvedConfig,
-  type ResolvedFirewall,
-  type FirewallProber,
   type K3sArtifactHashes,
   type ActionHistory,
   type PlannerInput,
@@ -159,6 +157,7 @@ export {
   findMemberListProblem,
   verifiedMemberList,
 } from './firewall/members-ref.ts'
+export type { FirewallProber, ResolvedFirewall } from './planner/resolved-firewall.ts'
 export { rulesetAllows } from './firewall/admits.ts'
 export { displayedK3sVersion, type HostDrift } from './facts/drift.ts'
 export { type EtcdFact, type EtcdMember, isVotingByOwnReport, isVotingMember } from './facts/etcd.ts'

@@ -1,6 +1,9 @@
-import { rulesetDigests, type Ruleset, EXAMPLE_RULESET } from '@drover/protocol'
+import { readFileSync, writeFileSync } from 'node:fs'
+import { FIREWALL_LAYOUT, rulesetDigests, type Ruleset, EXAMPLE_RULESET } from '@drover/protocol'
 import { FIREWALL_BACKENDS } from '@drover/agent'
 import { afterEach, describe, expect, it } from 'vitest'
+import { replaceTableCommands } from '../../../packages/agent/src/core/firewall/commands.ts'
+import { renderNftTransaction } from '../../../packages/agent/src/core/firewall/nft.ts'
 import { flushNftRuleset, expireFirewallTrial, powerCycle } from '../../kit/fake-host/fake-host.ts'
 import { captureHostState } from '../step/execute-order.ts'
 import { removeFakeHostDir, fakeHostAt, createFakeHostDir } from '../step/step-case.ts'
@@ -91,6 +94,19 @@ describe.each(FIREWALL_BACKENDS.map((backend) => [backend.name, backend] as cons
       await backend.setMembers(fakeHostAt(root), members)
       await backend.setMembers(fakeHostAt(root), members)
       expect(await digests(root)).toEqual(all({ ...RULES, ...members }))
+    })
+
+    it("the rules of an older Drover agent aren't drift, and new members don't replace them untested", async () => {
+      const root = await hostWithCommittedRules(RULES)
+      const saved = `${root}${FIREWALL_LAYOUT.active}`
+      const legacy = (ruleset: Ruleset) =>
+        renderNftTransaction(replaceTableCommands(ruleset, { isLegacy: true }))
+      writeFileSync(saved, legacy(RULES))
+      await backend.restore(fakeHostAt(root))
+      expect(await digests(root)).toEqual(all(RULES))
+      const members = { nodes: ['10.0.0.11'], servers: [] }
+      await backend.setMembers(fakeHostAt(root), members)
+      expect(readFileSync(saved, 'utf8')).toBe(legacy({ ...RULES, ...members }))
     })
 
     it('a firewall backend restores its committed rules after another program flushes them', async () => {

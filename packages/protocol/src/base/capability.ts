@@ -159,6 +159,12 @@ export const Capability = {
 
   /** From level 19 (0.24.0), the Drover agent measures a volume before its backup. */
   volumeSizes: 19,
+
+  /**
+   * From level 20 (0.25.0), the firewall also filters network cards that it doesn't know, and admins follow a
+   * host only on its node interface.
+   */
+  unknownInterfaces: 20,
 } as const
 
 /** The capability level of this build's Drover agent. */

@@ -47,7 +47,10 @@ const rules = () => ({
     .array(NicNameSchema)
     .min(1)
     .max(16)
-    .describe('interfaces that carry node addresses; no other is looked at'),
+    .describe('interfaces to filter; from capability 20 on, so is any other that is not a bridge or tunnel'),
+  nodeInterface: NicNameSchema.exactOptional().describe(
+    'the guarded interface with the node address, to which plannedNetworks applies; default: the first',
+  ),
   admins: z.array(cidr()).max(64),
   admit: z.array(admit()).max(32),
   overlay: z
@@ -91,8 +94,8 @@ export const FirewallMembersSchema = z.lazy(() => z.strictObject(members()))
 export type FirewallMembers = z.infer<typeof FirewallMembersSchema>
 
 /**
- * A host's complete firewall ruleset. Inbound traffic on the interfaces in `guarded` is dropped unless it is
- * allowed here.
+ * A host's complete firewall ruleset. Inbound traffic on a filtered interface is dropped unless it is allowed
+ * here.
  */
 export const RulesetSchema = z.lazy(() => z.strictObject({ ...rules(), ...members() }))
 export type Ruleset = z.infer<typeof RulesetSchema>
@@ -134,20 +137,29 @@ const dependsOnMembers = ({ vrrp, routed, protocols }: FirewallRules, admit: rea
   (vrrp ?? routed ?? protocols) !== undefined ||
   admit.some(({ from }) => from === 'nodes' || from === 'servers')
 
+const canonicalFollowing = (
+  { nodeInterface, plannedNetworks }: FirewallRules,
+  hasAdminPorts: boolean,
+): Pick<FirewallRules, 'nodeInterface' | 'plannedNetworks'> => ({
+  ...(nodeInterface === undefined ? {} : { nodeInterface }),
+  ...(plannedNetworks === undefined || !hasAdminPorts
+    ? {}
+    : { plannedNetworks: mergeCidrs(plannedNetworks) }),
+})
+
 /** Normalises rules so that equivalent ones serialise identically. Settings that have no effect are dropped. */
 const canonicalRules = (ruleset: FirewallRules): FirewallRules => {
   const admit = canonicalAllowRules(ruleset)
   const outside = sortedUnique(ruleset.outside ?? [])
+  const hasAdminPorts = admit.some(({ from }) => from === 'admins')
   return {
     guarded: sortedUnique(ruleset.guarded),
-    admins: admit.some(({ from }) => from === 'admins') ? mergeCidrs(ruleset.admins) : [],
+    admins: hasAdminPorts ? mergeCidrs(ruleset.admins) : [],
     admit,
     overlay: mergeCidrs(ruleset.overlay),
     ...(outside.length > 0 && dependsOnMembers(ruleset, admit) ? { outside } : {}),
     ...(ruleset.vrrp === true ? { vrrp: true } : {}),
-    ...(ruleset.plannedNetworks === undefined || !admit.some(({ from }) => from === 'admins')
-      ? {}
-      : { plannedNetworks: mergeCidrs(ruleset.plannedNetworks) }),
+    ...canonicalFollowing(ruleset, hasAdminPorts),
     ...(ruleset.routed === undefined ? {} : { routed: mergeCidrs(ruleset.routed) }),
     ...(ruleset.protocols === undefined ? {} : { protocols: sortedUnique(ruleset.protocols) }),
   }

@@ -14,6 +14,8 @@ export type HostMeasurements = {
   readonly fsyncP99Us: number | null
   readonly diskFreeMb: number
   readonly addresses: readonly Address[]
+  /** The kind of each interface by its name, also of those without an address. Null for a network card. */
+  readonly links?: Readonly<Record<string, string | null>>
   readonly defaultInterface: string | null
   /** The line of `ip` output that shows the default route. */
   readonly defaultEvidence?: string

@@ -117,6 +117,7 @@ export const STEP_CAPABILITIES: Readonly<Record<StepKind, StepCapability>> = {
       'ruleset.routed': Capability.otherCni,
       'ruleset.protocols': Capability.otherCni,
       'ruleset.plannedNetworks': Capability.movingAdmins,
+      'ruleset.nodeInterface': Capability.unknownInterfaces,
     },
   },
   'firewall.commit': BASE,

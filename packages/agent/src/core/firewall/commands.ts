@@ -5,6 +5,7 @@ import {
   generationIdOf,
   createGenerationCommands,
   MEMBER_SETS,
+  type RuleForm,
 } from './generation.ts'
 import {
   nftAdd,
@@ -94,13 +95,13 @@ export const commitGenerationCommands = (rules: string, others: readonly string[
  * Replaces the entire table with the given ruleset in one transaction. Used at boot and after another tool
  * has flushed the rules.
  */
-export const replaceTableCommands = (ruleset: Ruleset): readonly NftCommand[] => {
+export const replaceTableCommands = (ruleset: Ruleset, form?: RuleForm): readonly NftCommand[] => {
   const id = generationIdOf(rulesDigest(ruleset))
   return [
     ...dropTableCommands,
     nftAdd(NFT_TABLE),
     nftAdd(armedSet),
-    ...createGenerationCommands(canonicalRuleset(ruleset)),
+    ...createGenerationCommands(canonicalRuleset(ruleset), form),
     nftAdd(nftBaseChain),
     nftAdd(nftRule(BASE_CHAIN.name, [nftGoto(generationChainName(id))])),
   ]

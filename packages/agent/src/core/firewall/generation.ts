@@ -9,6 +9,7 @@ import {
   rulesDigest,
   subtractPorts,
 } from '@drover/protocol'
+import { VIRTUAL_INTERFACE_KINDS, VIRTUAL_INTERFACE_PREFIXES } from '@drover/protocol/net'
 import {
   NFT_ACCEPT,
   nftAdd,
@@ -25,6 +26,13 @@ import {
   nftRule,
   nftSet,
 } from './nft.ts'
+
+/**
+ * `isLegacy` selects the rules that Drover agents before capability 20 made of a ruleset. They filter only
+ * the listed interfaces, and admins follow the host on all of them. A host keeps them until new rules are
+ * tested.
+ */
+export type RuleForm = { readonly isLegacy?: true }
 
 /**
  * Returns the ID of a rule generation (one version of the firewall rules), which is a prefix of the rules'
@@ -159,13 +167,33 @@ const podRules = (ruleset: FirewallRules): readonly NftExpr[] =>
   })
 
 /**
+ * Accepts what arrives through bridges and tunnels, and from pods whatever their CNI calls its links. Any
+ * other interface is filtered, so a renamed or new network card is too. Each prefix has a rule of its own,
+ * because nft before 1.0.3 takes no wildcards in a set.
+ */
+const unfilteredInterfaceRules = ({ guarded, overlay }: FirewallRules): readonly NftExpr[] => {
+  const names = ['lo', ...VIRTUAL_INTERFACE_PREFIXES.map((prefix) => `${prefix}*`)]
+  const fromPods = FAMILIES.flatMap((family) => {
+    const pods = networksOf(overlay, family).map(network)
+    return pods.length === 0 ? [] : [nftMatch(nftPayload(IP[family], 'saddr'), nftValueOrSet(pods))]
+  })
+  return [
+    ...names.map((name) => [nftMatch(nftMeta('iifname'), name)]),
+    [nftMatch(nftMeta('iifkind'), nftValueOrSet(VIRTUAL_INTERFACE_KINDS))],
+    ...fromPods.map((isPod) => [nftMatch(nftMeta('iifkind'), 'veth'), isPod]),
+  ].map((matches) => [matchUnguardedInterface(guarded), ...matches, NFT_ACCEPT])
+}
+
+/**
  * The rules at the start of every version of the firewall. They accept replies, traffic on interfaces that
  * Drover doesn't filter, essential network protocols, and rate-limited pings.
  */
-const baseRules = (ruleset: FirewallRules): readonly NftExpr[] => [
+const baseRules = (ruleset: FirewallRules, { isLegacy }: RuleForm): readonly NftExpr[] => [
   [nftMatch({ ct: { key: 'state' } }, ['established', 'related'], 'in'), NFT_ACCEPT],
   ...podRules(ruleset),
-  [matchUnguardedInterface(ruleset.guarded), NFT_ACCEPT],
+  ...(isLegacy
+    ? [[matchUnguardedInterface(ruleset.guarded), NFT_ACCEPT]]
+    : unfilteredInterfaceRules(ruleset)),
   [nftMatch(nftPayload('icmpv6', 'type'), { set: [...NEIGHBOUR_DISCOVERY_TYPES] }), NFT_ACCEPT],
   [nftMatch(nftMeta('l4proto'), IGMP_PROTOCOL), NFT_ACCEPT],
   [nftMatch(nftPayload('udp', 'sport'), 67), nftMatch(nftPayload('udp', 'dport'), 68), NFT_ACCEPT],
@@ -214,17 +242,21 @@ const tunnelProtocolRules = (ruleset: FirewallRules, id: string): readonly NftEx
   )
 
 /**
- * Returns rules that open the admin ports to private networks if the host gets a private address outside the
- * planned networks, as with a new router. The rules match nothing until then, and work without the Drover
- * agent or the coordinator.
+ * Returns rules that open the admin ports to private networks if the node interface gets a private address
+ * outside the planned networks, as with a new router. The rules match nothing until then, and work without
+ * the Drover agent or the coordinator.
  */
-const newNetworkRules = ({ plannedNetworks, admit }: FirewallRules): readonly NftExpr[] =>
+const newNetworkRules = (
+  { plannedNetworks, admit, guarded, nodeInterface = guarded[0] ?? '' }: FirewallRules,
+  { isLegacy }: RuleForm,
+): readonly NftExpr[] =>
   plannedNetworks === undefined
     ? []
     : admit
         .filter(({ from }) => from === 'admins')
         .map(({ proto, ports }) => [
           nftMatch(nftPayload('ip', 'daddr'), nftValueOrSet(plannedNetworks.map(network)), '!='),
+          ...(isLegacy ? [] : [nftMatch(nftMeta('iifname'), nodeInterface)]),
           ...['daddr', 'saddr'].map((field) =>
             nftMatch(nftPayload('ip', field), nftValueOrSet(LAN_NETWORKS.map(network))),
           ),
@@ -237,8 +269,12 @@ const newNetworkRules = ({ plannedNetworks, admit }: FirewallRules): readonly Nf
  * Returns the nftables rules for a ruleset, in order and ending with a drop. The ruleset must be in canonical
  * form.
  */
-export const buildNftChainRules = (ruleset: FirewallRules, id: string): readonly NftExpr[] => [
-  ...baseRules(ruleset),
+export const buildNftChainRules = (
+  ruleset: FirewallRules,
+  id: string,
+  form: RuleForm = {},
+): readonly NftExpr[] => [
+  ...baseRules(ruleset, form),
   ...routedPodRules(ruleset, id),
   ...tunnelProtocolRules(ruleset, id),
   ...FAMILIES.flatMap((family) => {
@@ -264,7 +300,7 @@ export const buildNftChainRules = (ruleset: FirewallRules, id: string): readonly
       NFT_ACCEPT,
     ]),
   ),
-  ...newNetworkRules(ruleset),
+  ...newNetworkRules(ruleset, form),
   NFT_DROP,
 ]
 
@@ -272,7 +308,7 @@ export const buildNftChainRules = (ruleset: FirewallRules, id: string): readonly
  * Returns the commands that create or rebuild the nftables chain and sets for a ruleset, without sending
  * traffic to them. The ruleset must be in canonical form.
  */
-export const createGenerationCommands = (ruleset: Ruleset): readonly NftCommand[] => {
+export const createGenerationCommands = (ruleset: Ruleset, form?: RuleForm): readonly NftCommand[] => {
   const id = generationIdOf(rulesDigest(ruleset))
   const name = generationChainName(id)
   return [
@@ -283,6 +319,6 @@ export const createGenerationCommands = (ruleset: Ruleset): readonly NftCommand[
     }),
     nftAdd(nftChain(name)),
     nftFlush(nftChain(name)),
-    ...buildNftChainRules(ruleset, id).map((expr) => nftAdd(nftRule(name, expr))),
+    ...buildNftChainRules(ruleset, id, form).map((expr) => nftAdd(nftRule(name, expr))),
   ]
 }

@@ -12,6 +12,7 @@ import {
   generationIdOf,
   MEMBER_SETS,
   buildNftChainRules,
+  type RuleForm,
   TUNNEL_PROTOCOLS,
   VRRP_PROTOCOL,
 } from './generation.ts'
@@ -124,11 +125,20 @@ const membersOf = (table: NftTable, id: string): FirewallMembers => {
   return { nodes: of('nodes'), servers: of('servers') }
 }
 
+/** Not every ruleset has a rule that names its node interface, but its ID always depends on it. */
+const withNodeInterface = (ruleset: Ruleset, id: string): Ruleset | undefined =>
+  [ruleset, ...ruleset.guarded.map((nodeInterface) => ({ ...ruleset, nodeInterface }))].find(
+    (one) => generationIdOf(rulesDigest(one)) === id,
+  )
+
 /**
  * Reconstructs a ruleset from the nftables rules of the version `id`. Returns null unless the result would
  * generate exactly those rules again.
  */
-export const reconstructRuleset = (table: NftTable, id: string): Ruleset | null => {
+export const reconstructRuleset = (
+  table: NftTable,
+  id: string,
+): (RuleForm & { readonly ruleset: Ruleset }) | null => {
   const all = table.rules.get(generationChainName(id)) ?? []
   const rules = all.filter((expr) => plannedNetworksOf(expr).length === 0)
   const plannedNetworks = all.flatMap(plannedNetworksOf)
@@ -137,7 +147,7 @@ export const reconstructRuleset = (table: NftTable, id: string): Ruleset | null 
     .map(parseAdmitRule)
     .filter((one) => one !== null)
   const outside = [...outsideOf(rules)]
-  const ruleset = canonicalRuleset({
+  const read = canonicalRuleset({
     guarded: [...guardedOf(rules)],
     ...membersOf(table, id),
     admins: found.flatMap(({ admins }) => admins),
@@ -148,8 +158,12 @@ export const reconstructRuleset = (table: NftTable, id: string): Ruleset | null 
     ...(outside.length === 0 ? {} : { outside }),
     ...(admitsProtocol(rules, VRRP_PROTOCOL) ? { vrrp: true } : {}),
   })
-  const wanted = buildNftChainRules(ruleset, id).map(normalizeNftRule)
-  const isExact =
-    wanted.length === all.length && all.every((expr, index) => normalizeNftRule(expr) === wanted[index])
-  return isExact && generationIdOf(rulesDigest(ruleset)) === id ? ruleset : null
+  const ruleset = withNodeInterface(read, id)
+  if (ruleset === undefined) return null
+  const actual = all.map(normalizeNftRule).join()
+  const forms: readonly RuleForm[] = ruleset.nodeInterface === undefined ? [{}, { isLegacy: true }] : [{}]
+  const form = forms.find(
+    (one) => buildNftChainRules(ruleset, id, one).map(normalizeNftRule).join() === actual,
+  )
+  return form === undefined ? null : { ...form, ruleset }
 }

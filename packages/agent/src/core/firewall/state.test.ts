@@ -173,3 +173,11 @@ it("reads back the rules for another CNI, with nft's names for its protocols", (
   expect(read(listed)).toEqual(read(file(ruleset)))
   expect(read(listed).active?.digests).toEqual(rulesetDigests(ruleset))
 })
+
+it('reads back the node interface, also if no rule names it', () => {
+  for (const following of [{}, { plannedNetworks: ['10.0.0.0/24'] }]) {
+    const ruleset: Ruleset = { ...RULES, ...following, nodeInterface: 'eth1' }
+    expect(rulesetDigests(ruleset)).not.toEqual(rulesetDigests({ ...RULES, ...following }))
+    expect(read(file(ruleset)).active?.digests).toEqual(rulesetDigests(ruleset))
+  }
+})

@@ -1,6 +1,6 @@
 import { type RulesetDigests, rulesetDigests, type Ruleset } from '@drover/protocol'
 import { gotoTrialRulesExpr } from './commands.ts'
-import { generationChainName } from './generation.ts'
+import { generationChainName, type RuleForm } from './generation.ts'
 import { TRIAL_TIMER_SET, BASE_CHAIN, type NftExpr, nftGoto } from './nft.ts'
 import { jsonField, normalizeNftRule } from './normalize-rule.ts'
 import { reconstructRuleset } from './read-ruleset.ts'
@@ -10,7 +10,10 @@ import type { NftTable } from './table.ts'
  * One version (generation) of the firewall rules that is loaded in the kernel. `ruleset` is null if the rules
  * were modified outside Drover.
  */
-export type LoadedGeneration = { readonly digests: RulesetDigests; readonly ruleset: Ruleset | null }
+export type LoadedGeneration = RuleForm & {
+  readonly digests: RulesetDigests
+  readonly ruleset: Ruleset | null
+}
 
 export type FirewallState = {
   readonly active: LoadedGeneration | null
@@ -36,8 +39,10 @@ const MODIFIED_DIGESTS: RulesetDigests = { rules: '0'.repeat(64), members: '0'.r
 const GENERATION_CHAIN_PREFIX = generationChainName('')
 
 const loadedGeneration = (table: NftTable, id: string): LoadedGeneration => {
-  const ruleset = reconstructRuleset(table, id)
-  return { digests: ruleset === null ? MODIFIED_DIGESTS : rulesetDigests(ruleset), ruleset }
+  const read = reconstructRuleset(table, id)
+  return read === null
+    ? { digests: MODIFIED_DIGESTS, ruleset: null }
+    : { ...read, digests: rulesetDigests(read.ruleset) }
 }
 
 const targetOf = (expr: NftExpr | undefined): string | null => {

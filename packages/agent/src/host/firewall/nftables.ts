@@ -16,7 +16,7 @@ import {
   prepareGenerationCommands,
   replaceTableCommands,
 } from '../../core/firewall/commands.ts'
-import { generationIdOf } from '../../core/firewall/generation.ts'
+import { generationIdOf, type RuleForm } from '../../core/firewall/generation.ts'
 import { type NftCommand, renderNftTransaction } from '../../core/firewall/nft.ts'
 import { type FirewallState, EMPTY_FIREWALL_STATE, firewallStateOf } from '../../core/firewall/state.ts'
 import { parseNftTable } from '../../core/firewall/table.ts'
@@ -108,8 +108,8 @@ const stage = async (host: BaseHostWriter, { ruleset, windowMs }: FirewallTrialR
   ])
 }
 
-const persist = (host: BaseHostWriter, ruleset: Ruleset): Promise<void> =>
-  host.files.write(FIREWALL_PATHS.active, renderNftTransaction(replaceTableCommands(ruleset)), 0o600)
+const persist = (host: BaseHostWriter, ruleset: Ruleset, form?: RuleForm): Promise<void> =>
+  host.files.write(FIREWALL_PATHS.active, renderNftTransaction(replaceTableCommands(ruleset, form)), 0o600)
 
 const nftPath = async (host: BaseHostReader): Promise<string> => {
   for (const folder of TOOL_FOLDERS)
@@ -169,7 +169,7 @@ const setMembers = async (host: BaseHostWriter, members: FirewallMembers): Promi
     if (active === null || active.ruleset === null)
       throw new DroverError('firewall.other-rules', 'no firewall rules from Drover are active')
     const ruleset = canonicalRuleset({ ...active.ruleset, ...wanted })
-    await persist(host, ruleset)
+    await persist(host, ruleset, active)
     const current = normalizeMemberAddresses(active.ruleset)
     try {
       await run(host, updateMembersCommands(active.digests.rules, current, wanted))

@@ -5,6 +5,7 @@ import {
   type SshSession,
   type StepParams,
 } from '@drover/protocol'
+import { isVirtualInterfaceName, VIRTUAL_INTERFACE_KINDS } from '@drover/protocol/net'
 import { parseIpAddr } from '../../core/linux/ip.ts'
 import type { HostReader } from '../../host/host.ts'
 import { readSshPorts, readSshSessions } from '../../host/read/network.ts'
@@ -15,7 +16,11 @@ const unguardedAddresses = async (
   guarded: readonly string[],
 ): Promise<ReadonlySet<string>> => {
   const { stdout } = await host.tools.read('ip', ['-j', '-d', 'addr'])
-  const links = parseIpAddr(stdout).filter(({ name }) => !guarded.includes(name))
+  const links = parseIpAddr(stdout).filter(
+    ({ name, kind }) =>
+      !guarded.includes(name) &&
+      (isVirtualInterfaceName(name) || VIRTUAL_INTERFACE_KINDS.includes(kind ?? '')),
+  )
   return new Set(links.flatMap(({ addresses }) => addresses.map(({ ip }) => canonicalAddress(ip))))
 }
 

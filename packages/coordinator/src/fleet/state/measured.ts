@@ -8,12 +8,18 @@ import {
 } from '@drover/protocol'
 import type { StoredInventory } from '../../store/hosts.ts'
 
-const outboundInterfacesOf = ({
+/** Returns the measurements about a host's interfaces and their addresses. */
+export const interfacesOf = ({
   nics,
   defaultRoute,
-}: NetworkSection): Pick<HostMeasurements, 'defaultInterface' | 'defaultEvidence' | 'vpns'> => {
+}: NetworkSection): Pick<
+  HostMeasurements,
+  'addresses' | 'links' | 'defaultInterface' | 'defaultEvidence' | 'vpns'
+> => {
   const vpns = nics.flatMap(({ name, vpn }) => (vpn === undefined ? [] : [{ iface: name, ...vpn }]))
   return {
+    addresses: nics.flatMap((nic) => nic.addresses),
+    links: Object.fromEntries(nics.map(({ name, kind }) => [name, kind])),
     defaultInterface: defaultRoute?.iface ?? null,
     ...(defaultRoute === null ? {} : { defaultEvidence: defaultRoute.evidence }),
     ...(vpns.length === 0 ? {} : { vpns }),
@@ -49,8 +55,7 @@ export const hostMeasurementsOf = (
     memoryMb: hardware.memoryMb,
     fsyncP99Us: state.data.fsyncP99Us,
     diskFreeMb: state.data.freeMb,
-    addresses: network.nics.flatMap((nic) => nic.addresses),
-    ...outboundInterfacesOf(network),
+    ...interfacesOf(network),
     ...(lacksIpv6DefaultRoute(network) ? { lacksIpv6DefaultRoute: true } : {}),
     cgroup: state.cgroup,
     clockOffsetMs,

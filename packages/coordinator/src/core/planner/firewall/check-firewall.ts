@@ -7,6 +7,7 @@ import {
   type Ruleset,
   rulesetAllows,
 } from '@drover/protocol'
+import { VIRTUAL_INTERFACE_KINDS } from '@drover/protocol/net'
 import { isPrivateAddress } from '@drover/protocol/summary'
 import { finding } from '../finding.ts'
 import { filteredInterfaces } from './resolve-firewall.ts'
@@ -111,8 +112,12 @@ const checkNatAddress = ({ resolved }: PlannerInput, { id, name: host }: Member)
 
 const checkHostFirewall = (input: PlannerInput, member: Member): readonly Finding[] => {
   if (desiredFirewallOf(input, member) === null) return []
-  const guarded = input.resolved.firewall?.hosts[member.id]?.guarded ?? []
-  const open = unfilteredInterfaces(member, guarded)
+  const { guarded = [], nodeInterface } = input.resolved.firewall?.hosts[member.id] ?? {}
+  const open = unfilteredInterfaces(member, guarded).filter(
+    (name) =>
+      nodeInterface === undefined ||
+      VIRTUAL_INTERFACE_KINDS.includes(member.measured?.value.links?.[name] ?? ''),
+  )
   return [
     ...firewallBlockers(input, member, guarded).map((message) => finding('fatal', message, [member.id])),
     ...checkNatAddress(input, member),

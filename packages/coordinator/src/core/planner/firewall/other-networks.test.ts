@@ -9,7 +9,6 @@ import {
 } from '@drover/protocol'
 import { buildHost } from '@drover/test/kit/builders/host.ts'
 import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
-import { withAgentCapability } from '@drover/test/kit/builders/member.ts'
 import { buildPlannerInput } from '@drover/test/kit/builders/planner-input.ts'
 import { fatalFindings } from '@drover/test/kit/builders/round-summary.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
@@ -35,8 +34,8 @@ const hosts = ['one', 'two'].map((name, at) => {
 })
 const admins = ['198.51.100.0/24']
 
-const inputWith = (patch: Partial<z.input<typeof ClusterSpecSchema>> = {}): PlannerInput =>
-  buildPlannerInput({ hosts, spec: buildSpec({ firewall: { admins }, ...patch }) }).input
+const inputWith = (patch: Partial<z.input<typeof ClusterSpecSchema>> = {}, on = hosts): PlannerInput =>
+  buildPlannerInput({ hosts: on, spec: buildSpec({ firewall: { admins }, ...patch }) }).input
 
 const withAgentNode = (input: PlannerInput, more: Partial<ResolvedConfig['node'][HostId]>): PlannerInput => {
   const node = { ...input.resolved.node, [TWO]: { ip: '10.0.0.12', iface: 'eth0', ...more } }
@@ -68,8 +67,9 @@ it.each([
 })
 
 it('only rules for another CNI need a newer Drover agent', () => {
+  const withOldAgent = hosts.map((host) => (host.name === 'two' ? { ...host, capability: 6 } : host))
   const errorsWith = (flannel: 'vxlan' | 'none'): readonly string[] =>
-    buildPlan(withAgentCapability(inputWith({ network: { flannel } }), TWO, 6))
+    buildPlan(inputWith({ network: { flannel } }, withOldAgent))
       .findings.filter(({ level }) => level === 'fatal')
       .map(({ said }) => formatMessage(said))
   expect(errorsWith('vxlan')).toEqual([])

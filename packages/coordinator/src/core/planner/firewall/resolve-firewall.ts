@@ -1,4 +1,6 @@
 import {
+  canonicalJson,
+  Capability,
   type ClusterSpec,
   createMessage,
   type FirewallProber,
@@ -7,6 +9,7 @@ import {
   type HostView,
   includesPort,
   isInAny,
+  type Json,
   LAN_NETWORKS,
   mergeCidrs,
   type Message,
@@ -14,18 +17,12 @@ import {
   type ResolvedConfig,
   type ResolvedFirewall,
 } from '@drover/protocol'
+import { coversNetworks, isVirtualInterfaceName } from '@drover/protocol/net'
 import { ipFamiliesOf, k3sOptionsFor, podNetworkOf } from '@drover/protocol/spec'
 import { portOpeningsOf } from './ports.ts'
 import { isSshOpenToAll } from './trial.ts'
 import type { CoordinatorAddress, ResolveInput } from '../cluster-state/resolve-input.ts'
 import { hostNameOf } from '../cluster-state/names.ts'
-
-/**
- * Bridges and tunnels of clusters, containers and VPNs. Their traffic has already passed another interface or
- * another access control.
- */
-const VIRTUAL_INTERFACES =
-  /^(?:lo$|cni|flannel|kube-|veth|docker|br-|virbr|cali|.*\.cali(?:co)?$|lxc|cilium|nodelocaldns|dummy|ifb|drover|tailscale|zt|wg|tun|tap|ppp)/
 
 /**
  * Returns the sorted interfaces that the firewall filters: all that have an address, except loopback and
@@ -37,7 +34,7 @@ export const filteredInterfaces = (
 ): readonly string[] => {
   const external = measured.addresses
     .map(({ iface }) => iface)
-    .filter((iface) => !VIRTUAL_INTERFACES.test(iface))
+    .filter((iface) => !isVirtualInterfaceName(iface))
   return [...new Set([nodeInterface, ...external])].toSorted()
 }
 
@@ -200,15 +197,15 @@ const flannelAddressesOf = (
  * count as admins. Otherwise the firewall would block SSH, and a coordinator on that host.
  */
 const plannedNetworksOf = (
-  { spec }: ResolveInput,
-  { measured }: HostView,
-  { ip, guarded }: { readonly ip: string; readonly guarded: readonly string[] },
+  { spec, previous }: ResolveInput,
+  { addresses }: HostMeasurements,
+  { id, ip, guarded }: { readonly id: HostId; readonly ip: string; readonly guarded: readonly string[] },
 ): Pick<HostFirewallConfig, 'plannedNetworks'> => {
   if (spec.network.followAddresses !== true || !isInAny(LAN_NETWORKS, ip)) return {}
-  const admins = mergeCidrs(spec.firewall?.admins ?? [])
-  const areAdmins = (cidrs: readonly string[]): boolean =>
-    mergeCidrs([...admins, ...cidrs]).join() === admins.join()
-  const own = (measured?.value.addresses ?? [])
+  // A host that has lost its address, and isn't moved by this plan, may depend on the rule right now.
+  if (addresses.every((one) => one.ip !== ip)) return plannedNetworksIn(previous, id)
+  const areAdmins = (cidrs: readonly string[]): boolean => coversNetworks(spec.firewall?.admins ?? [], cidrs)
+  const own = addresses
     .filter((one) => guarded.includes(one.iface) && !one.ip.includes(':'))
     .map((one) => `${one.ip}/${String(one.prefix)}`)
   const lan = own.filter((cidr) => cidr.startsWith(`${ip}/`) && !cidr.endsWith('/32'))
@@ -217,24 +214,63 @@ const plannedNetworksOf = (
     : {}
 }
 
-const hostOf = (input: ResolveInput, id: HostId, nodes: ResolvedNodes): HostFirewallConfig | null => {
+const plannedNetworksIn = (resolved: ResolvedConfig | null, id: HostId) => {
+  const plannedNetworks = resolved?.firewall?.hosts[id]?.plannedNetworks
+  return plannedNetworks === undefined ? {} : { plannedNetworks }
+}
+
+/** The admins may be using an interface that is new since the approval, so only a person adds it. */
+const guardedInterfacesOf = (
+  { unasked }: ResolveInput,
+  measured: HostMeasurements,
+  { iface, before }: { readonly iface: string; readonly before: HostFirewallConfig | null },
+): readonly string[] => {
+  const added = unasked === true && before !== null ? [iface] : filteredInterfaces(measured, iface)
+  return [...new Set([...(before?.guarded ?? []), ...added])].toSorted()
+}
+
+const canBeProbed = (input: ResolveInput, nodes: ResolvedNodes): boolean =>
+  Object.keys(nodes.roles).length > 1 ||
+  isSshOpenToAll(input.spec) ||
+  resolveProbers(input, nodes).witnesses.length > 0
+
+const hasSameRules = (
+  { spec, approved }: ResolveInput,
+  config: HostFirewallConfig,
+  before: HostFirewallConfig | null,
+): boolean =>
+  canonicalJson([config, spec.firewall] as Json) ===
+  canonicalJson([before, approved?.firewall ?? null] as Json)
+
+const hostOf = (
+  input: ResolveInput,
+  id: HostId,
+  nodes: ResolvedNodes & { readonly mayRenewRules: boolean },
+): HostFirewallConfig | null => {
   const host = input.view.hosts[id]
   const node = nodes.node[id]
-  const before = input.previous?.firewall?.hosts[id] ?? null
+  const before = previousHostOf(input, id)
   if (host?.measured === undefined || node === undefined) return before
-  const kept = before === null ? [] : before.guarded
-  const guarded = [...new Set([...kept, ...filteredInterfaces(host.measured.value, node.iface)])].toSorted()
+  const guarded = guardedInterfacesOf(input, host.measured.value, { iface: node.iface, before })
   const { outside, ...vpn } = externalInterfacesOf(input, host, { ...node, guarded })
-  return {
+  const config = {
     guarded,
     coordinator: coordinatorOn(input, host),
     ...vpn,
     ...externalAccessOf(input, nodes, { id, outside }),
     ...flannelAddressesOf(input, host, node),
     ...flushedOf(input, host, before),
-    ...plannedNetworksOf(input, host, { ip: node.ip, guarded }),
+    ...plannedNetworksOf(input, host.measured.value, { id, ip: node.ip, guarded }),
   }
+  // `nodeInterface` gives the host new rules, which also filter unknown network cards.
+  const isPostponed = !(nodes.mayRenewRules && host.online.value) && hasSameRules(input, config, before)
+  return host.capability < Capability.unknownInterfaces || isPostponed
+    ? config
+    : { ...config, nodeInterface: node.iface }
 }
+
+const previousHostOf = ({ previous }: ResolveInput, id: HostId): HostFirewallConfig | null =>
+  previous?.firewall?.hosts[id] ?? null
 
 /**
  * Works out each host's filtered interfaces, which host runs the coordinator, and which non-member machines
@@ -248,8 +284,10 @@ export const resolveFirewall = (
   if (input.spec.firewall === undefined) return null
   const hosts: Record<HostId, HostFirewallConfig> = {}
   const why: Message[] = []
+  // Rules that only an updated Drover agent would change are renewed when a person asks, and the test can run.
+  const mayRenewRules = input.unasked !== true && canBeProbed(input, nodes)
   for (const id of Object.keys(nodes.roles) as HostId[]) {
-    const host = hostOf(input, id, nodes)
+    const host = hostOf(input, id, { ...nodes, mayRenewRules })
     if (host === null) continue
     hosts[id] = host
     const name = hostNameOf(input, id)

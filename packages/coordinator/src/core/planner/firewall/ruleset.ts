@@ -78,9 +78,11 @@ const podTrafficOf = (spec: ClusterSpec): Pick<Ruleset, 'routed' | 'protocols'> 
 }
 
 const ownNetworksOf = ({
+  nodeInterface,
   outside,
   plannedNetworks,
-}: ResolvedFirewall['hosts'][HostId]): Pick<Ruleset, 'outside' | 'plannedNetworks'> => ({
+}: ResolvedFirewall['hosts'][HostId]): Pick<Ruleset, 'nodeInterface' | 'outside' | 'plannedNetworks'> => ({
+  ...(nodeInterface === undefined ? {} : { nodeInterface }),
   ...(outside === undefined ? {} : { outside: [...outside] }),
   ...(plannedNetworks === undefined ? {} : { plannedNetworks: [...plannedNetworks] }),
 })
