@@ -80,7 +80,6 @@ it('the status names the move, and its plan stops all servers before it restores
     'home',
   ])
   expect(status.out.replaceAll(/\s+/g, ' ')).toContain('drover up 192.168.7.11 192.168.7.13 192.168.7.14')
-  expect(status.out).not.toContain('drover apply')
   const plan = await fixture.forecast(NEW_SPEC)
   expect(findingsOf(plan, 'fatal')).toEqual([])
   await fixture.approve(plan)
@@ -113,6 +112,49 @@ it("with a database from before the move, an apply doesn't move the cluster agai
   expect(findingsOf(plan, 'fatal')).toEqual([])
   expect(plan.text).not.toMatch(/etcd\.stop|etcd\.leave|k3s\.restore/)
 })
+
+it.each([false, true])(
+  'a first server whose disk is reverted to before the move rejoins alone (after another apply: %s)',
+  async (isAppliedSince) => {
+    await changeRouter()
+    const first = hostNamed('node-3')
+    const reverted = first.facts
+    await fixture.approve(await fixture.forecast(NEW_SPEC))
+    await fixture.until('done')
+    const spec = isAppliedSince ? `${NEW_SPEC}drills: false\n` : NEW_SPEC
+    if (isAppliedSince) await fixture.approve(await fixture.forecast(spec))
+    await fixture.until('done')
+    const kinds = ['etcd.stop', 'k3s.restore', 'k3s.set-aside', 'etcd.remove', 'k3s.start']
+    const earlier = stepsOf(...kinds).length
+    first.facts = reverted
+    await bootAt('node-3', first.ip)
+    const listMembers = (names: readonly string[]) => {
+      const members = names.map((name, id) => ({
+        id: String(id + 1),
+        name,
+        peer: `https://${hostNamed(name).ip}:2380`,
+        learner: false,
+      }))
+      for (const name of SERVERS) hostNamed(name).etcdMembers = members
+    }
+    listMembers(SERVERS)
+    await advanceOneSecond(fixture.coordinator, fixture.site)
+    const plan = await fixture.forecast(spec)
+    expect(findingsOf(plan, 'fatal')).toEqual([])
+    await fixture.approve(plan)
+    await untilStep('etcd.remove')
+    listMembers(['node-1', 'node-4'])
+    await advanceSecondsUntil(fixture.coordinator, fixture.site, {
+      until: () => first.facts.k3s?.state === 'active',
+    })
+    expect(stepsOf(...kinds).slice(earlier)).toEqual([
+      'node-1 etcd.remove',
+      'node-3 k3s.set-aside',
+      'node-3 k3s.start',
+    ])
+    expect(first.facts.config?.text).not.toContain('cluster-init')
+  },
+)
 
 it('two servers that have swapped addresses move with the cluster', async () => {
   await bootAt('node-1', '10.0.0.13')

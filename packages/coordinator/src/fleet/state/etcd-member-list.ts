@@ -33,15 +33,21 @@ const addressOfPeer = (peer: string): string => {
 export const isPeerAt = (peer: string, ip: string | undefined): boolean =>
   ip !== undefined && addressOfPeer(peer) === canonicalAddress(ip)
 
-type MemberListReport = { readonly seenAt: number; readonly members: NonNullable<EtcdFact['members']> }
+type MemberListReport = {
+  readonly seenAt: number
+  readonly claim: HostFacts['claim']
+  readonly members: NonNullable<EtcdFact['members']>
+}
 
 /** Returns the etcd member list that a host reports, if it is a connected voter. */
 const memberListReportOf = (state: FleetState, id: HostId): readonly MemberListReport[] => {
   const host = state.hosts.get(id)
   const facts = host?.facts ?? null
   if (host === undefined || facts === null || !isHostOnline(state, host)) return []
-  const { etcd } = facts.value.facts
-  return etcd?.members && isVotingByOwnReport(etcd) ? [{ seenAt: facts.seenAt, members: etcd.members }] : []
+  const { etcd, claim } = facts.value.facts
+  return etcd?.members && isVotingByOwnReport(etcd)
+    ? [{ seenAt: facts.seenAt, claim, members: etcd.members }]
+    : []
 }
 
 type MemberEntries = readonly (readonly [address: string, ListedMember])[]
@@ -65,13 +71,18 @@ const promotedSince = (
         : []
     })
 
-/** Returns the newest etcd member list reported by a connected voter, or null if there is none. */
+/**
+ * Returns the newest etcd member list reported by a connected voter, or null if there is none. A voter with
+ * data from before a restore counts last.
+ */
 export const etcdMemberListOf = (
   state: FleetState,
   resolved: Pick<ResolvedConfig, 'roles' | 'node'>,
 ): EtcdMemberList => {
   const reports = serverIdsIn(resolved.roles).flatMap((id) => memberListReportOf(state, id))
-  const [newest] = reports.toSorted((a, b) => b.seenAt - a.seenAt)
+  const [newest] = reports.toSorted(
+    (a, b) => (b.claim?.incarnation ?? 0) - (a.claim?.incarnation ?? 0) || b.seenAt - a.seenAt,
+  )
   if (newest === undefined) return null
   const servers = serverIdsIn(resolved.roles)
   // k3s names a member after its Node, with a random suffix.

@@ -59,7 +59,7 @@ export const buildPlannerView = (
       observation: member ? observation : null,
       others: member
         ? {
-            ...etcdMembershipAt(memberList, memberAddress(host, node), host.id),
+            ...etcdMembershipAt(memberList, memberAddress(host, { node, incarnation }), host.id),
             ...hostCaPinStatus(ca, host),
           }
         : {},
@@ -81,10 +81,17 @@ export const buildPlannerView = (
 
 /**
  * Returns the address by which etcd knows a host: the one in its k3s config. A new address is only written
- * there once the old member is removed.
+ * there once the old member is removed. A config from before a restore or move says nothing about the
+ * cluster.
  */
-const memberAddress = ({ id, facts }: HostRow, node: ResolvedConfig['node']): string | undefined =>
-  nodeIpFromConfig(facts?.value.facts.config?.text ?? '') ?? node[id]?.ip
+const memberAddress = (
+  { id, facts }: HostRow,
+  { node, incarnation }: Pick<ResolvedConfig, 'node' | 'incarnation'>,
+): string | undefined => {
+  const { config, claim } = facts?.value.facts ?? {}
+  const isCurrent = (claim?.incarnation ?? incarnation) >= incarnation
+  return (isCurrent ? nodeIpFromConfig(config?.text ?? '') : null) ?? node[id]?.ip
+}
 
 /** Returns the hosts that were removed as permanently lost. One that comes back has to be cleaned up. */
 const lostHostsOf = (state: FleetState, cluster: string): readonly HostRow[] => {

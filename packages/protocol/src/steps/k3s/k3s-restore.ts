@@ -58,8 +58,13 @@ export const k3sRestoreStep = defineStep({
   effect: (view, host, params) => {
     const k3s = view.hosts[host]?.own.k3s
     const { cluster, incarnation, seed, datastore } = params
+    // The restored cluster has no other etcd member.
+    const others = Object.entries(view.hosts).filter(
+      ([id, { external }]) => id !== host && external.listed === 'voter',
+    )
     return {
       hosts: {
+        ...Object.fromEntries(others.map(([id]) => [id, { listed: 'none' as const }])),
         [host]: {
           claim: { cluster, incarnation, seed },
           ...predictDriftRepaired(view.hosts[host], ['datastore']),

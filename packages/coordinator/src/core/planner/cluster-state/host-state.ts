@@ -40,6 +40,27 @@ export const hasDroverFirewall = ({ own: { firewall } }: HostView): boolean =>
 export const incarnationOf = (host: HostView | undefined): number => host?.own.claim?.incarnation ?? 0
 
 /**
+ * True if the first server has data from before a move of the whole cluster that another server has
+ * completed, as after its disk was reverted. Only a move's own config has `move`; later, the old address
+ * shows it.
+ */
+export const isFirstServerBehindMove = ({
+  resolved,
+  view,
+}: Pick<PlannerInput, 'resolved' | 'view'>): boolean => {
+  const { seed, incarnation, roles, node, move } = resolved
+  const first = view.hosts[seed]
+  if (incarnationOf(first) >= incarnation) return false
+  const configuredIp = nodeIpFromConfig(first?.own.config?.text ?? '') ?? node[seed]?.ip
+  const hasMovedData = (id: HostId): boolean =>
+    incarnationOf(view.hosts[id]) === incarnation && view.hosts[id]?.own.k3s?.datastore === 'etcd'
+  return (
+    (move !== undefined || configuredIp !== node[seed]?.ip) &&
+    (Object.keys(roles) as HostId[]).some(hasMovedData)
+  )
+}
+
+/**
  * True if etcd may still list this server as a member. While no voter reports the member list, even a server
  * without data may be listed, unless only the first server has data, as after a restore. A server whose data
  * predates that restore is never listed.

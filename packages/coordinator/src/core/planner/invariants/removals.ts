@@ -11,7 +11,7 @@ import {
 import { deletionRequestOf, restoreRequestOf } from '../requests.ts'
 import { membersOf } from '../cluster-state/members.ts'
 import { nodeNameOf } from '../cluster-state/names.ts'
-import { hasLostData } from '../cluster-state/host-state.ts'
+import { hasLostData, incarnationOf } from '../cluster-state/host-state.ts'
 import { violation } from '../finding.ts'
 
 /** Returns the host that an action removes from the cluster, fully or in part. Null for other actions. */
@@ -59,9 +59,18 @@ const isOfWipedServer = (input: PlannerInput, { kind, params }: Action): boolean
 }
 
 /**
+ * True if the action removes, from a restored cluster, the member of a server whose data predates the
+ * restore.
+ */
+const isOfRevertedServer = ({ resolved, view }: PlannerInput, { kind, host, params }: Action): boolean =>
+  kind === 'etcd.remove' &&
+  incarnationOf(view.hosts[host]) === resolved.incarnation &&
+  (view.hosts[params.member]?.own.claim?.incarnation ?? resolved.incarnation) < resolved.incarnation
+
+/**
  * Only these may be removed: a host that left the spec, a member that etcd lists as a learner, a member at a
- * host's old address, the member and Node of a wiped server, a Node that a restore brought back, and the k3s
- * agent that a cluster is restored onto.
+ * host's old address, the member and Node of a wiped server, the member of a reverted one, a Node that a
+ * restore brought back, and the k3s agent that a cluster is restored onto.
  */
 const checkRemovalsRequested = (input: PlannerInput, actions: readonly Action[]): readonly Finding[] =>
   actions.flatMap((action) => {
@@ -72,7 +81,10 @@ const checkRemovalsRequested = (input: PlannerInput, actions: readonly Action[])
       isMemberAtOldAddress(input, action)
     )
       return []
-    if ([isStaleNode, isOfWipedServer, makesRoomForRestore].some((is) => is(input, action))) return []
+    if (
+      [isStaleNode, isOfWipedServer, isOfRevertedServer, makesRoomForRestore].some((is) => is(input, action))
+    )
+      return []
     if (isLearnerOnly(action) && input.view.hosts[removed]?.external.listed === 'learner') return []
     return [violation(input, removed, createMessage('finding.unasked-removal'))]
   })

@@ -10,7 +10,7 @@ import {
   quorumOf,
   type ResolvedConfig,
 } from '@drover/protocol'
-import { hasLostData, isDropInChanged } from '../cluster-state/host-state.ts'
+import { hasLostData, isDropInChanged, isFirstServerBehindMove } from '../cluster-state/host-state.ts'
 import { serverIdsOf } from '../cluster-state/members.ts'
 import { membershipOf } from '../cluster-state/membership.ts'
 import { hostNameOf } from '../cluster-state/names.ts'
@@ -37,8 +37,10 @@ const etcdMembersOf = ({ previous, view }: Input): readonly HostId[] => {
 }
 
 /** A move that was cancelled has left servers stopped, and perhaps new addresses in their settings. */
-const isMoveUnfinished = ({ previous: { move, seed, incarnation }, view }: Input): boolean =>
-  move !== undefined && (view.hosts[seed]?.own.claim?.incarnation ?? 0) < incarnation
+const isMoveUnfinished = ({ previous, view }: Input): boolean =>
+  previous.move !== undefined &&
+  (view.hosts[previous.seed]?.own.claim?.incarnation ?? 0) < previous.incarnation &&
+  !isFirstServerBehindMove({ resolved: previous, view })
 
 /** Returns etcd's members if those that keep their address have no quorum, and otherwise null. */
 export const membersToMoveTogether = (

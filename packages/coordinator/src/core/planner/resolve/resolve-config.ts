@@ -14,7 +14,10 @@ import { resolveNodeAddresses } from './network/node-addresses.ts'
 import { checkNodes, completeNodes, whyRemote } from './network/resolve-nodes.ts'
 import { resolveStandalone } from './network/standalone.ts'
 import { hasExternalAddressMoved } from './network/sites.ts'
-import { checkAddressChanges, serversWithNewAddress } from '../membership/check-address-changes.ts'
+import {
+  checkAddressChanges,
+  serversWithNewAddress,
+} from '../membership/check-address-changes.ts'
 import { chooseClusterMove } from '../membership/choose-cluster-move.ts'
 import { checkVpnConflicts } from './network/check-vpn.ts'
 import { checkNothingToAdopt, k3sToAdoptOn, resolveAdoptedHosts } from '../adoption/resolve-adoption.ts'
@@ -37,6 +40,7 @@ import { checkAnnouncedAddresses, checkVipUsable } from '../vip/check-vip.ts'
 import { checkCniChange } from '../cni/other-cni.ts'
 import { withoutVipAddress } from '../vip/desired-vip.ts'
 import { withTargetRoles } from '../cluster-state/role-changes.ts'
+import { incarnationOf, isFirstServerBehindMove } from '../cluster-state/host-state.ts'
 import { hostNameOf } from '../cluster-state/names.ts'
 import { gpuLabelOf } from '../desired-state/node-labels.ts'
 import { reportedDatastoreOf } from '../cluster-state/datastore.ts'
@@ -87,15 +91,27 @@ const successorOf = (
   leaving: ReadonlySet<HostId>,
 ): HostId | undefined => {
   if (input.previous?.etcd === undefined) return undefined
-  const { voting } = remainingServersOf(input, { roles: Object.fromEntries(roles), leaving: [...leaving] })
-  const members = voting.map((id) => ({ id, name: hostNameOf(input, id) }))
+  const { previous, view } = input
+  const { stay, voting } = remainingServersOf(input, {
+    roles: Object.fromEntries(roles),
+    leaving: [...leaving],
+  })
+  // A first server with data from before a move mustn't stay first, even while no other server votes.
+  const candidates =
+    voting.length === 0 && isFirstServerBehindMove({ resolved: previous, view }) ? stay : voting
+  const members = candidates
+    .filter(
+      (id) =>
+        incarnationOf(view.hosts[id]) >= Math.max(...candidates.map((one) => incarnationOf(view.hosts[one]))),
+    )
+    .map((id) => ({ id, name: hostNameOf(input, id) }))
   return members.toSorted(byJoinOrder(input))[0]?.id
 }
 
 /**
- * Chooses the first server. It stays the same unless it leaves or changes its address, and then a voter takes
- * over. If the cluster has never started, any server can take over, and the incarnation counter rises so that
- * hosts record the new choice.
+ * Chooses the first server. It stays the same unless it leaves or has to rejoin, and then a voter takes over.
+ * If the cluster has never started, any server can take over, and the incarnation counter rises so that hosts
+ * record the new choice.
  */
 const chooseFirstServer = (
   input: ResolveInput,
@@ -125,8 +141,11 @@ const chooseDataSource = (
   readonly findings: readonly Finding[]
 } => {
   const { fields, findings = [] } = chooseClusterMove(input, node) ?? {}
+  const { previous, view } = input
+  const behind =
+    previous !== null && isFirstServerBehindMove({ resolved: previous, view }) ? [previous.seed] : []
   return {
-    fields: fields ?? chooseFirstServer(input, assigned, serversWithNewAddress(input, node)),
+    fields: fields ?? chooseFirstServer(input, assigned, [...serversWithNewAddress(input, node), ...behind]),
     findings,
   }
 }
@@ -225,7 +244,10 @@ const sharedSettingsGeneration = (
   return shared === 0 ? {} : { shared }
 }
 
-/** Carries over the fields that don't come from the spec: lost hosts and rotation counters. */
+/**
+ * Carries over the fields that don't come from the spec: lost hosts and rotation
+ * counters.
+ */
 const carriedOverFields = (input: ResolveInput): Pick<ResolvedConfig, 'lost' | 'rotated'> => ({
   ...(input.previous?.lost === undefined ? {} : { lost: input.previous.lost }),
   ...resolveRotationCounts(input),

@@ -9,7 +9,7 @@ import {
 import { makeAction } from '../actions/action.ts'
 import { writeK3sConfigAction } from '../actions/config-action.ts'
 import { decideForEachMember } from '../actions/rule-results.ts'
-import { previousEtcdAddressOf } from '../cluster-state/host-state.ts'
+import { isFirstServerBehindMove, previousEtcdAddressOf } from '../cluster-state/host-state.ts'
 import { firstServerOf, type Member, membersOf } from '../cluster-state/members.ts'
 import { isSnapshotRestored } from '../requests.ts'
 
@@ -60,7 +60,10 @@ export const moveCluster: Rule = {
   decide: (input) => {
     const { move } = input.resolved
     const firstServer = firstServerOf(input)
-    return move === undefined || firstServer === undefined || isSnapshotRestored(input)
+    return move === undefined ||
+      firstServer === undefined ||
+      isSnapshotRestored(input) ||
+      isFirstServerBehindMove(input)
       ? { kind: 'done' }
       : decide(input, firstServer, move)
   },

@@ -109,6 +109,7 @@ describe('a restore on etcd', () => {
   it('a server that returns after a restore has its old data moved aside before it is configured', () => {
     const input = withFacts(requested, {
       [ONE]: restoredAndRunning,
+      [TWO]: { listed: 'none' },
       [THREE]: { ...restoredAndRunning, claim },
     })
     expect(plannedActions(input).filter((line) => line.endsWith('two'))).toEqual(['k3s.set-aside two'])

@@ -9,6 +9,8 @@ import {
 import { isSnapshotRestored, restoreRequestOf } from '../requests.ts'
 import { ruleResult } from '../actions/rule-results.ts'
 import { waitForPreRestoreMembers } from './unreachable-members.ts'
+import { pickEtcdChangeServer } from '../cluster-state/servers.ts'
+import { removeEtcdMemberAction } from '../membership/removal.ts'
 import { isReachable } from '../cluster-state/freshness.ts'
 
 const setAside = (input: PlannerInput, { id, name }: Member): Action => {
@@ -26,11 +28,26 @@ const setAside = (input: PlannerInput, { id, name }: Member): Action => {
   return hasRestoredClusterStarted(input) ? action : { ...action, change: seed }
 }
 
+/**
+ * The restored cluster lists a server with old data if its disk was reverted after it had joined. k3s can't
+ * join again while that member exists.
+ */
+const clearLateServer = (input: PlannerInput, server: Member): Action => {
+  const by = server.external.listed === 'voter' ? pickEtcdChangeServer(input, server.id) : undefined
+  const why = createMessage('why.set-aside.late', {
+    host: server.name,
+    incarnation: input.resolved.incarnation,
+  })
+  return by === undefined
+    ? setAside(input, server)
+    : removeEtcdMemberAction({ input, leaver: server, by }, 'any', why)
+}
+
 const decide = (input: PlannerInput): RuleResult => {
   const reachable = preRestoreMembersOf(input).filter((server) => isReachable(input, server))
   if (hasRestoredClusterStarted(input))
     return ruleResult(
-      reachable.slice(0, 1).map((server) => setAside(input, server)),
+      reachable.slice(0, 1).map((server) => clearLateServer(input, server)),
       [],
     )
   const request = restoreRequestOf(input)
