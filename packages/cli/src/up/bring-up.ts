@@ -16,10 +16,10 @@ import {
   startNewCoordinator,
   withAdvertiseOnNetwork,
 } from './new-coordinator.ts'
-import { specWithNewAddresses, withKnownLogins } from './moved-hosts.ts'
+import { hasMovedHost, textWithNewAddresses, withKnownLogins } from './moved-hosts.ts'
 import type { UpOptions } from './options.ts'
 import { type Overview, renderOverview } from './overview.ts'
-import { planAgain, planCluster } from './plan-cluster.ts'
+import { type ClusterInputs, planAgain, planCluster } from './plan-cluster.ts'
 import { planProtection } from './protection.ts'
 import type { Protection } from './protection-types.ts'
 import { type Session, throwProblems } from './session.ts'
@@ -140,15 +140,15 @@ const enrolAndApply = async (
   throwProblems(session, [await upload], 'The hosts stay enrolled.')
   await followOpenRun(session, io, target)
   session.progress.stage('Planning')
-  const movedSpec = await specWithNewAddresses(session, io, { target, hosts })
-  const inputs = {
+  const hasMoved = await hasMovedHost(io, target, hosts)
+  const inputs: ClusterInputs = {
     target,
     hosts,
     files,
     options,
     protection,
     coordinatorUrl: enrolment.url ?? coordinator.url,
-    movedSpec,
+    withNewAddresses: (text, plan) => textWithNewAddresses(session, { file: target.file, text }, plan),
   }
   const first = await planCluster(io, inputs).catch((error: unknown) => explainVersion(session, error))
   const hasNewSecrets = options.yes !== true && (await askForMissingSecrets(session, io, first))
@@ -158,7 +158,7 @@ const enrolAndApply = async (
     file: target.file,
     files,
     // The overview didn't mention changed addresses, so approving it doesn't approve them.
-    isApproved: options.yes === true || (isApproved && movedSpec === undefined),
+    isApproved: options.yes === true || (isApproved && !hasMoved),
     areOwnFirewallsOpen: !options.firewall,
   })
   return { coordinator, target, hosts }

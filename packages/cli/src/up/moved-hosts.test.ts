@@ -1,12 +1,13 @@
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'
+import { createMessage, type Message } from '@drover/protocol'
 import { useEmptyConfig } from '@drover/test/kit/cli/api-servers.ts'
 import { createFakeIo } from '@drover/test/kit/cli/fake-io.ts'
 import { beforeEach, expect, it } from 'vitest'
 import { profilePath } from '../client/profile.ts'
 import { fleetFolderOf, rememberHosts } from '../direct/known-fleet.ts'
 import { parseDestination } from '../ssh/destination.ts'
-import { specWithNewAddresses, withKnownLogins } from './moved-hosts.ts'
+import { textWithNewAddresses, withKnownLogins } from './moved-hosts.ts'
 
 beforeEach(useEmptyConfig)
 
@@ -35,27 +36,38 @@ it('after two hosts have swapped addresses, ssh checks the key of the host that 
   ])
 })
 
-const APPROVED = 'network: {node: 10.0.0.0/24} # the LAN\nvip: {address: 10.0.0.50}\n'
+const SPEC = `network: {node: 10.0.0.0/24} # the LAN
+vip: 10.0.0.50
+firewall:
+  admins:
+    - 203.0.113.0/24 # the office
+    - 10.0.0.0/24
+`
 
-const moveSpec = (written: string, address: string, answer: string | null) => {
+const rewrite = (messages: readonly Message[], answer: string | null = null) => {
   const progress = { print: () => '', pause: () => '', resume: () => '', io: { ask: async () => answer } }
-  return specWithNewAddresses(
+  return textWithNewAddresses(
     { progress, commandLine: 'drover up' } as never,
-    ioAnswering({ members: [{ host: 'one', ip: '10.0.0.11' }] }),
+    { file: 'home.yaml', text: SPEC },
     {
-      target: { name: 'home', file: 'home.yaml', written, approved: { text: APPROVED } },
-      hosts: [{ host: { name: 'one' }, ssh: { facts: { addresses: [`${address}/24`] } } }],
+      findings: messages.map((said) => ({ said })),
     } as never,
   )
 }
 
-it('the spec keeps its comments, and an address that the user has changed', async () => {
-  expect(await moveSpec(APPROVED.replace('10.0.0.50', '192.168.7.9'), '192.168.7.101', null)).toBe(
-    'network: {node: 192.168.7.0/24} # the LAN\nvip: {address: 192.168.7.9}\n',
-  )
+it('the spec gets the addresses that its plan names, and keeps its comments', async () => {
+  const edit = (field: string, to: string) => createMessage('finding.renumbered', { field, from: '', to })
+  const edits = [
+    edit('network.node', '192.168.7.0/24'),
+    edit('vip.address', '192.168.7.50'),
+    edit('firewall.admins', '203.0.113.0/24, 192.168.7.0/24'),
+  ]
+  expect(await rewrite(edits)).toBe(SPEC.replaceAll('10.0.0.', '192.168.7.'))
+  expect(await rewrite([])).toBeNull()
 })
 
 it('drover up asks for a virtual IP whose place a host has taken, and stops without an answer', async () => {
-  expect(await moveSpec(APPROVED, '192.168.7.50', '192.168.7.60')).toContain('address: 192.168.7.60')
-  await expect(moveSpec(APPROVED, '192.168.7.50', null)).rejects.toThrow('vip.address was 10.0.0.50')
+  const unknown = [createMessage('finding.renumbered.unknown', { field: 'vip.address', from: '10.0.0.50' })]
+  expect(await rewrite(unknown, '192.168.7.60')).toContain('vip: 192.168.7.60')
+  await expect(rewrite(unknown)).rejects.toThrow('vip.address is 10.0.0.50')
 })

@@ -1,8 +1,13 @@
 // What `drover up` does for hosts of an existing cluster that have new addresses.
 import { isIPv4 } from 'node:net'
-import type { HostResponse } from '@drover/protocol'
-import type { AddressEdit, AddressMove } from '@drover/protocol/spec'
-import { parseDocument } from 'yaml'
+import {
+  formatMessage,
+  type HostResponse,
+  isRenumbering,
+  type Message,
+  type PlanResponse,
+} from '@drover/protocol'
+import { type Document, isMap, isSeq, parseDocument } from 'yaml'
 import { CliError, nullOnCliError } from '../cli-error.ts'
 import { fleetFolderOf, type KnownHost, readKnownHosts } from '../direct/known-fleet.ts'
 import { followMovedCoordinator } from '../direct/moved-coordinator.ts'
@@ -57,27 +62,26 @@ export const withKnownLogins = async (
   })
 }
 
-/** Returns the moves of the members that no longer have their node address. */
-const findAddressMoves = async (
+/** True if one of these hosts is a member that no longer has its node address. */
+export const hasMovedHost = async (
   io: Io,
   { name, approved }: Target,
   hosts: readonly EnrolledHost[],
-): Promise<readonly AddressMove[]> => {
-  if (approved === null) return []
+): Promise<boolean> => {
+  if (approved === null) return false
   const { members } = await io.client().call('cluster.read', { params: { name } })
-  return hosts.flatMap(({ host, ssh: { facts } }) => {
-    const from = members.find((member) => member.host === host.name)?.ip ?? ''
-    const [to] = facts.addresses
-    return !isIPv4(from) || to === undefined || facts.addresses.map(ipOf).includes(from) ? [] : [{ from, to }]
+  return hosts.some(({ host, ssh: { facts } }) => {
+    const ip = members.find((member) => member.host === host.name)?.ip ?? ''
+    return isIPv4(ip) && !facts.addresses.map(ipOf).includes(ip)
   })
 }
 
 const askFor = async (
   { progress, commandLine }: Session,
   file: string,
-  { path, from }: AddressEdit,
+  message: Message,
 ): Promise<string> => {
-  const problem = `${path.join('.')} was ${from}, and a host has its place in the new network`
+  const problem = formatMessage(message)
   progress.pause()
   const answer = (await progress.io.ask(`${problem}. Its new value: `))?.trim() ?? ''
   progress.resume()
@@ -87,26 +91,42 @@ const askFor = async (
   })
 }
 
+/** Returns the path to a field in the document. Host names may have dots, and `vip` may be just its address. */
+const pathTo = (doc: Document, field: string): readonly string[] => {
+  const [, host, key] = /^nodes\.(.+)\.(\w+)$/.exec(field) ?? []
+  if (host !== undefined && key !== undefined) return ['nodes', host, key]
+  return field === 'vip.address' && !isMap(doc.get('vip')) ? ['vip'] : field.split('.')
+}
+
+/** Keeps the comments of the field, and of the items that stay in a list. */
+const setField = (doc: Document, field: string, text: string): void => {
+  const path = pathTo(doc, field)
+  const node = doc.getIn(path, true)
+  const values = text.split(/,\s*/)
+  if (isSeq(node))
+    node.items = values.map(
+      (value) => node.items.find((item) => String(item) === value) ?? doc.createNode(value),
+    )
+  else if (text.includes(', ')) doc.setIn(path, doc.createNode(values, { flow: true }))
+  else if (node !== undefined) doc.setIn(path, text)
+}
+
 /**
- * Returns the spec with the new network's addresses, except for those that the user has changed already.
- * Undefined if no host has moved.
+ * Writes the addresses that the coordinator has given a plan's spec into the spec's text, and asks for those
+ * that it couldn't derive. Returns null if the plan has none.
  */
-export const specWithNewAddresses = async (
+export const textWithNewAddresses = async (
   session: Session,
-  io: Io,
-  { target, hosts }: { readonly target: Target; readonly hosts: readonly EnrolledHost[] },
-): Promise<string | undefined> => {
-  const moves = await findAddressMoves(io, target, hosts)
-  if (moves.length === 0) return undefined
-  const text = target.written ?? target.approved?.text ?? ''
-  const { findAddressEdits } = await import('@drover/protocol/spec')
+  { file, text }: { readonly file: string; readonly text: string },
+  { findings }: Pick<PlanResponse, 'findings'>,
+): Promise<string | null> => {
+  const edits = findings.map(({ said }) => said).filter(isRenumbering)
+  if (edits.length === 0) return null
   const doc = parseDocument(text, { schema: 'failsafe' })
-  const approved: unknown = parseDocument(target.approved?.text ?? '', { schema: 'failsafe' }).toJS()
-  const edits = findAddressEdits(approved, moves).filter(({ path, from }) => doc.getIn(path) === from)
   for (const edit of edits) {
-    const to = edit.to ?? (await askFor(session, target.file, edit))
-    doc.setIn(edit.path, to)
-    session.progress.print(`  ${edit.path.join('.')}: ${edit.from} becomes ${to}`)
+    const { field, from, to = await askFor(session, file, edit) } = edit.args
+    setField(doc, String(field), String(to))
+    session.progress.print(`  ${String(field)}: ${String(from)} becomes ${String(to)}`)
   }
-  return edits.length === 0 ? text : editedText(doc, text)
+  return editedText(doc, text)
 }

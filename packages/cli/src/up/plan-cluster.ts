@@ -63,8 +63,8 @@ export type ClusterInputs = {
   readonly protection: Protection
   /** The URL at which the hosts reach the coordinator. */
   readonly coordinatorUrl: string
-  /** The text of the spec with the hosts' new addresses, if any has moved. */
-  readonly movedSpec?: string | undefined
+  /** Returns the text with the new addresses that its plan names, or null if it names none. */
+  readonly withNewAddresses: (text: string, plan: PlanResponse) => Promise<string | null>
 }
 
 /** The names and addresses, other than its node address, at which this machine may reach a server. */
@@ -188,14 +188,19 @@ const planNewSpec = (io: Io, inputs: ClusterInputs): Promise<PlannedSpec> => {
 
 const planExistingSpec = async (io: Io, inputs: ClusterInputs, existing: string): Promise<PlannedSpec> => {
   const withFiles = withK3sFiles(existing, inputs.files, inputs.target.approved !== null)
-  const text = await withAllHosts(io, inputs, withFiles)
-  return { text, plan: await requestPlan(io, inputs, { text, isDryRun: false }) }
+  const planWith = async (text: string): Promise<PlannedSpec> => ({
+    text,
+    plan: await requestPlan(io, inputs, { text, isDryRun: false }),
+  })
+  const first = await planWith(await withAllHosts(io, inputs, withFiles))
+  const moved = await inputs.withNewAddresses(first.text, first.plan)
+  return moved === null ? first : planWith(await withAllHosts(io, inputs, moved))
 }
 
 /** Writes or extends the spec, and plans it. A spec that the coordinator rejects isn't written. */
 export const planCluster = async (io: Io, inputs: ClusterInputs): Promise<PlanResponse> => {
   const { target, options } = inputs
-  const existing = inputs.movedSpec ?? target.written ?? target.approved?.text
+  const existing = target.written ?? target.approved?.text
   if (existing === undefined && options.adopt === true) return planAdoption(io, inputs)
   const { text, plan } =
     existing === undefined ? await planNewSpec(io, inputs) : await planExistingSpec(io, inputs, existing)

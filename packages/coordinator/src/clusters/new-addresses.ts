@@ -1,12 +1,22 @@
-import type { ResolvedConfig } from '@drover/protocol'
+import type { Address, ResolvedConfig } from '@drover/protocol'
+import { addressesReplacing } from '../core/planner/resolve/network/address-moves.ts'
+import { interfacesOf } from '../fleet/state/measured.ts'
 import type { HostRow } from '../store/hosts.ts'
 
-/** Returns the addresses that a host has on its node interface instead of its node address. */
-export const newNodeAddressesOf = (resolved: ResolvedConfig, host: HostRow): readonly string[] => {
-  const node = resolved.node[host.id]
-  const addresses = host.inventory.sections.network?.nics.flatMap((nic) => nic.addresses) ?? []
-  if (addresses.some(({ ip }) => ip === node?.ip)) return []
-  return addresses
-    .filter(({ ip, iface }) => iface === node?.iface && ip.includes(':') === node.ip.includes(':'))
-    .map(({ ip }) => ip)
+const replacementsOf = (resolved: ResolvedConfig, { id, inventory }: HostRow): readonly Address[] => {
+  const { network } = inventory.sections
+  return network === undefined ? [] : addressesReplacing(interfacesOf(network), resolved, id)
 }
+
+/**
+ * Returns the addresses that a host has on its node interface instead of its node address. That interface may
+ * have a new name.
+ */
+export const newNodeAddressesOf = (resolved: ResolvedConfig, host: HostRow): readonly string[] =>
+  replacementsOf(resolved, host)
+    .map(({ ip }) => ip)
+    .filter((ip) => ip !== resolved.node[host.id]?.ip)
+
+/** Returns the interface that has a host's unchanged node address instead of its node interface, if any. */
+export const newNodeInterfaceOf = (resolved: ResolvedConfig, host: HostRow): string | undefined =>
+  replacementsOf(resolved, host).find(({ ip }) => ip === resolved.node[host.id]?.ip)?.iface

@@ -13,6 +13,9 @@ const WITH_COMPUTED_QUOTA = 'finding.etcd-data'
 /** Arguments that a finding has only for its command. The tests of these findings check the command. */
 const ONLY_IN_FIX: Readonly<Record<string, string>> = {
   'finding.cluster-moved': 'addresses',
+  'finding.address-gone': 'cluster',
+  'finding.move-waits': 'cluster',
+  'finding.move-refused': 'fix',
   'finding.move-minority': 'onto',
   'finding.endpoint': 'cluster',
   'finding.volume-database.official': 'image change',

@@ -24,3 +24,7 @@ export const explainCheck = (code: HostCheckCode, args: Message['args']): CheckE
   const { is, why, fix } = HOST_CHECKS[code]
   return { is: fillTemplate(is, args), why: fillTemplate(why, args), fix: fillTemplate(fix, args) }
 }
+
+/** True for a finding about a value in the spec that has to change because hosts have moved. */
+export const isRenumbering = ({ code }: Pick<Message, 'code'>): boolean =>
+  code.startsWith('finding.renumbered')

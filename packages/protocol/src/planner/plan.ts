@@ -241,6 +241,15 @@ export type ResolvedConfig = {
    * members. `log` is the end of the newest raft log among those servers, which is the first server's log.
    */
   readonly move?: { readonly servers: readonly HostId[]; readonly log: RaftPosition }
+  /**
+   * The values in the spec that Drover has replaced because hosts moved. A spec that still has the old value
+   * gets the new one. Omitted when empty.
+   */
+  readonly renumbered?: readonly {
+    readonly path: readonly string[]
+    readonly from: string | readonly string[]
+    readonly to: string | readonly string[]
+  }[]
   /** Set if k3s runs at the address of the fallback link. `node` still has the host's own address. */
   readonly standalone?: true
   readonly node: Readonly<Record<HostId, ResolvedNode>>

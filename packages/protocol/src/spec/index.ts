@@ -76,4 +76,3 @@ export {
   specFilesFor,
 } from './spec-files.ts'
 export { createTextCache, type TextCache } from './text-cache.ts'
-export { type AddressEdit, type AddressMove, findAddressEdits, withAddressEdits } from './renumber.ts'

@@ -1,6 +1,14 @@
-import { type Action, formatMessage, type Message, type Plan, type ReportedFacts } from '@drover/protocol'
+import {
+  type Action,
+  formatMessage,
+  type Message,
+  type Plan,
+  remedyFor,
+  type ReportedFacts,
+} from '@drover/protocol'
 import { wantsAutoPatch } from '@drover/protocol/maintenance'
 import { isTrue } from '../../core/health/verdict.ts'
+import { findLostAccess } from '../../core/planner/firewall/check-admin-access.ts'
 import { currentHealth } from '../../health/cluster-health.ts'
 import type { Context, OperationDeps } from '../../fleet/context.ts'
 import { appliesSpec, type PolicyTask, type RunKind, specHoldOf } from '../../core/run/purpose.ts'
@@ -87,6 +95,17 @@ const findUndonePatch = ({ spec, resolved, findings, cluster }: Plan): string | 
     ? `that would downgrade k3s: review it with drover apply ${cluster}`
     : null
 
+/** Returns why a plan needs a person if it would take access away, or rests on a guess about a new network. */
+const findNetworkRisk = ({ clusters }: FleetState, plan: Plan): string | null => {
+  const approved = clusters.get(plan.cluster)
+  const guess = plan.findings.find(({ said }) => said.code === 'finding.renumbered.review')
+  const risk = (approved && findLostAccess(approved, plan)) ?? (guess && formatMessage(guess.said))
+  return risk === undefined ? null : `${risk}: review it with drover apply ${plan.cluster}`
+}
+
+const withRemedy = (message: Message): string =>
+  [formatMessage(message), remedyFor(message)].filter((part) => part !== null).join(': ')
+
 type PlanWithPrecondition = Pick<AutomaticChange, 'plan' | 'precondition'>
 
 /** Returns the plan if a policy may approve it, and otherwise the reason why not. */
@@ -103,9 +122,10 @@ export const approvablePlan = async (
   return fatal === undefined
     ? (findUndonePatch(result.plan) ??
         precondition?.(result.plan) ??
+        findNetworkRisk(state, result.plan) ??
         findUndoneManualChange(state, result.plan) ??
         result)
-    : formatMessage(fatal.said)
+    : withRemedy(fatal.said)
 }
 
 /**

@@ -113,6 +113,18 @@ it("with a database from before the move, an apply doesn't move the cluster agai
   expect(plan.text).not.toMatch(/etcd\.stop|etcd\.leave|k3s\.restore/)
 })
 
+it('a plain apply moves the cluster, and the spec from before the move then changes nothing', async () => {
+  await changeRouter()
+  const { coordinator, admin: token } = fixture
+  expect(await runCliAgainst({ coordinator, token }, ['apply', 'home', '--yes'])).toMatchObject({ code: 0 })
+  await fixture.until('done')
+  expect([stepsOf('k3s.restore'), cluster().spec.network.node]).toEqual([
+    ['node-3 k3s.restore'],
+    '192.168.7.0/24',
+  ])
+  expect((await fixture.forecast(LARGE_SPEC)).json).toMatchObject({ quiet: true })
+})
+
 it.each([false, true])(
   'a first server whose disk is reverted to before the move rejoins alone (after another apply: %s)',
   async (isAppliedSince) => {

@@ -4,6 +4,7 @@ import {
   createMessage,
   type Finding,
   type HostId,
+  isRenumbering,
   type ResolvedConfig,
 } from '@drover/protocol'
 import { finding } from '../../core/planner/finding.ts'
@@ -13,7 +14,7 @@ import { waitForLeftoverOrders } from '../requests/plan-request.ts'
 import { findBlockedJoins } from '../../hosts/queries/check-network.ts'
 import { type SubmittedSpec, writeSpecText } from '../../store/plan-notes.ts'
 import { createPlan, type StoredPlan } from './create-plan.ts'
-import { type PlanRequest, previewResolvedConfig } from './resolve-spec.ts'
+import { type PlanRequest, previewResolvedConfig, withNewAddresses } from './resolve-spec.ts'
 import { findAddressConflicts } from './find-address-conflicts.ts'
 import { readEtcdLogs } from './read-etcd-logs.ts'
 import { inspectForPlan } from './inspect-for-plan.ts'
@@ -78,7 +79,8 @@ export const planSpec = async (
   written: SubmittedSpec | null,
 ): Promise<StoredPlan> => {
   const { among, isAdoption, notes = [] } = request
-  const { spec } = startingPointOf(context, request.spec)
+  const { spec: submitted } = startingPointOf(context, request.spec)
+  const { spec } = withNewAddresses(context, { ...request, spec: submitted, followsAddresses: true })
   const resolved = previewResolvedConfig(context, spec, among)
   const [used, blocked, review] = await Promise.all([
     findAddressConflicts(context, spec, among),
@@ -95,16 +97,17 @@ export const planSpec = async (
     context,
     {
       ...request,
-      spec,
+      spec: submitted,
       notes: [...notes, ...start.notes, ...used, ...blocked],
       review,
       followsAddresses: true,
       etcdLogs,
-      template: request.template ?? editedTemplateOf(context.state, spec),
+      template: request.template ?? editedTemplateOf(context.state, submitted),
     },
     start.previous,
   )
-  if (written !== null && isDeepStrictEqual(spec, request.spec))
+  const isRenumbered = stored.plan.findings.some(({ said }) => isRenumbering(said))
+  if (written !== null && !isRenumbered && isDeepStrictEqual(submitted, request.spec))
     await writeSpecText(context.db, stored.row.id, written)
   return stored
 }

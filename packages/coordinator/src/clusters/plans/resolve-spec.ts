@@ -15,6 +15,7 @@ import {
   type ResolveResult,
   withKeptDatastore,
 } from '../../core/planner/resolve/resolve-config.ts'
+import { type RenumberedSpec, renumberSpec } from '../../core/planner/resolve/network/renumber-spec.ts'
 import type { HostConnection, ResolveInput } from '../../core/planner/cluster-state/resolve-input.ts'
 import type { PlanReview } from '../../core/planner/plan-check.ts'
 import { withHostIncarnation } from '../../hosts/orders/host-incarnation.ts'
@@ -43,8 +44,8 @@ export type PlanRequest = Pick<ResolveInput, 'etcdLogs' | 'isRestore'> & {
   /** A dry run can be approved by its ID, but doesn't wait for approval or replace a plan that does. */
   readonly isDryRun?: boolean
   /**
-   * Lets a member switch to another IP address if it no longer has its old one. Set when the operator applies
-   * the spec, and for `network.followAddresses`.
+   * Lets a member switch to another IP address if it no longer has its old one, and the spec's addresses
+   * follow. Set when the operator applies the spec, and for `network.followAddresses`.
    */
   readonly followsAddresses?: true
   /** Set for an automatic repair or move, whose plan no operator reviews. */
@@ -71,16 +72,17 @@ export const resolveSpec = async (
 ): Promise<ResolveResult & { readonly input: Omit<PlannerInput, 'resolved'> }> => {
   const cluster = context.state.clusters.get(options.spec.cluster)
   const { input: requested, unread } = await inputFor(context, options)
+  const renumbered = withNewAddresses(context, options, previous)
   const input = {
     ...requested,
-    spec: withKeptDatastore(options.spec, cluster?.resolved ?? null, requested.view),
+    spec: withKeptDatastore(renumbered.spec, cluster?.resolved ?? null, requested.view),
   }
   const result = resolveConfig({
     ...input,
     coordinator: context.location,
     callers: options.spec.firewall === undefined ? [] : callersOf(context),
     ...(options.from === undefined ? {} : { operator: unmapIpv4(options.from) }),
-    ...startingPoint(context, cluster, previous),
+    ...startingPoint(context, cluster, renumbered.previous),
     ...(cluster === undefined ? {} : { approved: cluster.spec }),
     ...(options.isAdoption === true ? { isAdoption: true } : {}),
     followsAddresses: options.followsAddresses,
@@ -100,12 +102,32 @@ export const resolveSpec = async (
     ),
     input,
     findings: [
+      ...renumbered.findings,
       ...result.findings,
       ...unread,
       ...findNoAgents(options.spec, result.resolved),
       ...(options.notes ?? []),
     ],
   }
+}
+
+/** Returns the spec with the addresses that follow from its hosts' moves, if the plan may move hosts. */
+export const withNewAddresses = (
+  context: PlanningDeps,
+  { spec, from, unasked, followsAddresses }: PlanRequest,
+  previous?: ResolvedConfig,
+): Omit<RenumberedSpec, 'previous'> & { readonly previous: ResolvedConfig | undefined } => {
+  const cluster = context.state.clusters.get(spec.cluster)
+  if (cluster === undefined || followsAddresses !== true) return { spec, previous, findings: [] }
+  return renumberSpec({
+    spec,
+    approved: cluster.spec,
+    previous: previous ?? cluster.resolved,
+    view: candidateViewOf(context, spec.cluster, 'members'),
+    now: context.now(),
+    unasked,
+    operator: from === undefined ? undefined : unmapIpv4(from),
+  })
 }
 
 const withTemplate = (

@@ -13,7 +13,6 @@ import {
 import { buildPlannerView } from '../../fleet/state/planner-view.ts'
 import { nodesWithoutHost } from '../../clusters/hostless-nodes.ts'
 import { finding } from '../../core/planner/finding.ts'
-import { formatAddresses } from '../../core/planner/resolve/network/choose-address.ts'
 import { networkChecksOf } from '../../hosts/queries/network-checks.ts'
 
 const minuteOf = (at: Time): string => new Date(at).toISOString().slice(11, 16)
@@ -109,17 +108,4 @@ export const findBlockedNetworkPaths = (
     : findings.filter(({ level }) => level !== 'note').map((found) => ({ ...found, level: 'asks' }))
 }
 
-/** Reports each host that no longer has its node address on the interface that k3s is configured to use. */
-export const findMissingNodeAddresses = (state: FleetState, { resolved }: ClusterRow): readonly Finding[] =>
-  memberHostsOf(state, resolved.roles).flatMap(({ id, name: host, inventory }) => {
-    const expected = resolved.node[id]
-    const nics = inventory.sections.network?.nics
-    if (expected === undefined || nics === undefined) return []
-    const addresses = nics.flatMap((nic) => nic.addresses)
-    const { iface, secondIp } = expected
-    const hasFirst = addresses.some((one) => one.ip === expected.ip && one.iface === iface)
-    const ip = hasFirst ? secondIp : expected.ip
-    if (ip === undefined || (hasFirst && addresses.some((one) => one.ip === ip))) return []
-    const actual = formatAddresses({ addresses, defaultInterface: null })
-    return [finding('asks', createMessage('finding.address-gone', { host, ip, iface, has: actual }), [id])]
-  })
+export { findMissingNodeAddresses } from './node-addresses.ts'

@@ -45,6 +45,15 @@ export const STORED_RESOLVED_CONFIG: z.ZodType<ResolvedConfig> = storedObjectSch
   move: z
     .looseObject({ servers: StringListSchema, log: z.looseObject({ term: number, index: number }) })
     .optional(),
+  renumbered: z
+    .array(
+      z.looseObject({
+        path: StringListSchema,
+        from: z.union([text, StringListSchema]),
+        to: z.union([text, StringListSchema]),
+      }),
+    )
+    .optional(),
   standalone: z.literal(true).optional(),
   node: storedMapSchema(
     z.looseObject({

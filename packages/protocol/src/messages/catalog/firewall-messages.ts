@@ -54,6 +54,10 @@ export const FIREWALL_MESSAGES = {
     text: 'new on {host} since the approval, and not guarded: {interfaces}',
     fix: 'run drover apply -f SPEC again',
   },
+  'finding.admins-elsewhere': {
+    text: "nobody in {network}, the network of {hosts}, could reach SSH or the admins' other ports, because firewall.admins has only {admins}",
+    fix: 'if you work from {network}, add your addresses there to firewall.admins, and apply the spec',
+  },
   'finding.cut-off-ssh': {
     text: 'the firewall on {host} would block SSH sessions that are open now: {sessions}',
     fix: 'add the networks you work from to firewall.admins (and the port to firewall.ssh), or close the sessions',

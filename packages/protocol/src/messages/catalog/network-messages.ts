@@ -2,6 +2,8 @@ import { type Catalog, NO_ACTION } from './definition.ts'
 
 const CHECK_AGAIN = 'then check again'
 
+const UPDATE_SPEC_FILE = 'write the new value into your spec file'
+
 /** Messages about the network between hosts and pods. */
 export const NETWORK_MESSAGES = {
   // Paths between hosts, and hosts whose address has changed.
@@ -57,8 +59,35 @@ export const NETWORK_MESSAGES = {
     "{host} has {ip} instead of {had} now, and an etcd member can't change its address: it leaves and joins again",
   'finding.address-gone': {
     text: '{host} no longer has {ip} on {iface}, where the other nodes look for it; it has {has}',
-    fix: 'give {host} that address back, or apply the spec again: the plan moves it to its new one',
+    fix: 'give {host} that address back, or move it to its new one with drover apply {cluster}',
     condition: { type: 'MatchesSpec', reason: 'NodeAddressMissing' },
+  },
+  'finding.move-waits': {
+    text: "{host} no longer has {ip} on {iface}, and Drover can't follow it automatically: {why}",
+    fix: 'give {host} that address back, or move it to its new one with drover apply {cluster}',
+    condition: { type: 'MatchesSpec', reason: 'NodeAddressMissing' },
+  },
+  'finding.move-refused': {
+    text: "{host} no longer has {ip} on {iface}, and can't be moved: {why}",
+    fix: '{fix}',
+    condition: { type: 'MatchesSpec', reason: 'NodeAddressMissing' },
+  },
+  'finding.moved-overlap': {
+    text: 'the new address of {host}, {network}, is in a network that overlaps {field} ({cidr})',
+    fix: "give {host} an address in a network outside {cidr}, for example by changing the router's range; {field} can't be changed",
+  },
+  'finding.renumbered': { text: '{field}: {from} becomes {to}', fix: UPDATE_SPEC_FILE },
+  'finding.renumbered.review': {
+    text: '{field}: {from} becomes {to}',
+    fix: `check that this suits the new network, and ${UPDATE_SPEC_FILE}`,
+  },
+  'finding.renumbered.earlier': {
+    text: '{field}: {from} is from before the hosts moved, so it stays {to}',
+    fix: UPDATE_SPEC_FILE,
+  },
+  'finding.renumbered.unknown': {
+    text: "{field} is {from}, and the same place in the hosts' new network isn't free",
+    fix: "set {field} to addresses outside the router's DHCP range, and apply the spec",
   },
   'finding.moved-quorum': {
     text: 'the etcd of {cluster} knows {hosts} at {had}, and changes its members only with {quorum} of {voters} votes; servers that still have their address: {left}',
@@ -66,7 +95,7 @@ export const NETWORK_MESSAGES = {
   },
   'finding.cluster-moved': {
     text: 'cluster {cluster} is down, because its servers have new addresses: {moves}',
-    fix: 'to move it there with all its data, run drover up {addresses}',
+    fix: 'to move it there with all its data, run drover apply {cluster}; or, to update your spec file too, drover up {addresses}',
     condition: { type: 'MatchesSpec', reason: 'NodeAddressMissing' },
   },
   'finding.move': {

@@ -7,6 +7,7 @@ import {
   type HostId,
   type HostView,
   includesPort,
+  type Message,
   type ResolvedConfig,
   type Role,
   subtractPorts,
@@ -57,6 +58,15 @@ const changesOn = (
   return [...all.values()]
 }
 
+/** Names the ports that the approved spec opens and the new one doesn't. */
+export const findClosedPorts = (
+  approved: ClusterSpec,
+  { spec, resolved }: { readonly spec: ClusterSpec; readonly resolved: Pick<ResolvedConfig, 'roles'> },
+): readonly Message[] =>
+  changesOn([...new Set(Object.values(resolved.roles))], approved, spec).map((change) =>
+    createMessage('port.closes', change),
+  )
+
 /** Describes how the spec's firewall differs from the approved one, in the spec's own terms. */
 export const checkFirewallPortChanges = (
   { spec, approved }: Pick<ResolveInput, 'spec' | 'approved'>,
@@ -68,7 +78,7 @@ export const checkFirewallPortChanges = (
     admins.toSorted().join(', '),
   )
   return [
-    ...changesOn(roles, approved, spec).map((change) => createMessage('port.closes', change)),
+    ...findClosedPorts(approved, { spec, resolved }),
     ...changesOn(roles, spec, approved).map((change) => createMessage('port.opens', change)),
     ...(now === before ? [] : [createMessage('port.admins', { now, before })]),
   ].map((message) => finding('note', message))

@@ -7,6 +7,8 @@ import {
   formatNameList,
 } from '@drover/protocol'
 import { membersToMoveTogether } from './choose-cluster-move.ts'
+import { checkCidrOverlap } from '../preflight/checks/network.ts'
+import { isSamePlace } from '../resolve/network/address-moves.ts'
 import { finding } from '../finding.ts'
 import type { ResolveInput } from '../cluster-state/resolve-input.ts'
 
@@ -39,6 +41,33 @@ const checkQuorumStays = (input: ResolveInput, { node }: ResolvedConfig): readon
   })
   return [finding('fatal', message, moved)]
 }
+
+/**
+ * Refuses a member's new address if its network overlaps that of the pods or Services. Its other addresses
+ * and routes aren't checked, because the running cluster adds some in those ranges.
+ */
+export const checkMovedNetworks = (
+  input: ResolveInput,
+  { node, roles }: ResolvedConfig,
+): readonly Finding[] =>
+  Object.entries(input.previous?.node ?? {}).flatMap(([key, before]) => {
+    const id = key as HostId
+    const host = input.view.hosts[id]
+    const now = node[id]
+    if (host?.measured === undefined || now === undefined || isSamePlace(before, now)) return []
+    const addresses = host.measured.value.addresses.filter(({ ip }) => ip === now.ip || ip === now.secondIp)
+    const measured = { ...host.measured.value, addresses, routes: [] }
+    const faults = checkCidrOverlap({
+      host,
+      measured,
+      role: roles[id] ?? 'agent',
+      spec: input.spec,
+      servers: [],
+    })
+    return (faults ?? []).map(([, args]) =>
+      finding('fatal', createMessage('finding.moved-overlap', { host: host.name, ...args }), [id]),
+    )
+  })
 
 /** Checks servers whose IP address changes, and warns if kubeconfigs point to the old address. */
 export const checkAddressChanges = (input: ResolveInput, resolved: ResolvedConfig): readonly Finding[] => {

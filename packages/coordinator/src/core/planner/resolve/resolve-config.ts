@@ -16,6 +16,7 @@ import { resolveStandalone } from './network/standalone.ts'
 import { hasExternalAddressMoved } from './network/sites.ts'
 import {
   checkAddressChanges,
+  checkMovedNetworks,
   serversWithNewAddress,
 } from '../membership/check-address-changes.ts'
 import { chooseClusterMove } from '../membership/choose-cluster-move.ts'
@@ -23,6 +24,7 @@ import { checkVpnConflicts } from './network/check-vpn.ts'
 import { checkNothingToAdopt, k3sToAdoptOn, resolveAdoptedHosts } from '../adoption/resolve-adoption.ts'
 import { byJoinOrder, hasClusterEverStarted, remainingServersOf } from '../cluster-state/servers.ts'
 import { checkFirewallPortChanges, checkPublicPorts } from '../firewall/check-ports.ts'
+import { checkAdminsInHostNetwork } from '../firewall/check-admin-access.ts'
 import { checkCoordinatorAccess } from '../firewall/check-coordinator-access.ts'
 import { resolveCharts } from '../addons/resolve-charts.ts'
 import { checkChartChanges } from '../addons/check-chart-changes.ts'
@@ -245,10 +247,11 @@ const sharedSettingsGeneration = (
 }
 
 /**
- * Carries over the fields that don't come from the spec: lost hosts and rotation
+ * Carries over the fields that don't come from the spec: lost hosts, replaced addresses and rotation
  * counters.
  */
-const carriedOverFields = (input: ResolveInput): Pick<ResolvedConfig, 'lost' | 'rotated'> => ({
+const carriedOverFields = (input: ResolveInput): Pick<ResolvedConfig, 'lost' | 'renumbered' | 'rotated'> => ({
+  ...(input.previous?.renumbered === undefined ? {} : { renumbered: input.previous.renumbered }),
   ...(input.previous?.lost === undefined ? {} : { lost: input.previous.lost }),
   ...resolveRotationCounts(input),
 })
@@ -279,6 +282,7 @@ const chooseEndpoint = (
 const checkAgainstCluster = (input: ResolveInput, resolved: ResolvedConfig): readonly Finding[] => [
   ...checkNothingToAdopt(input, resolved),
   ...checkServerSet(input, withTargetRoles(resolved)),
+  ...checkMovedNetworks(input, resolved),
   ...checkAddressChanges(input, resolved),
   ...checkVpnConflicts(input, resolved),
   ...checkVipUsable(input, withTargetRoles(resolved)),
@@ -286,6 +290,7 @@ const checkAgainstCluster = (input: ResolveInput, resolved: ResolvedConfig): rea
   ...checkAddonChanges(input),
   ...checkVersionSupport(input),
   ...checkFirewallPortChanges(input, resolved),
+  ...checkAdminsInHostNetwork(input, resolved),
   ...checkCniChange(input),
   ...checkLeavingHosts(input, resolved),
   ...checkRemovedAddons(input),

@@ -8,10 +8,11 @@ import {
   type PlannerInput,
   type ResolvedConfig,
 } from '@drover/protocol'
-import { findAddressEdits, replaceHostInSpec, withAddressEdits } from '@drover/protocol/spec'
+import { replaceHostInSpec } from '@drover/protocol/spec'
 import { hostNameOf } from '../cluster-state/names.ts'
 import { mayTakeRole } from '../cluster-state/role-candidate.ts'
 import { finding } from '../finding.ts'
+import { renumberSpec } from '../resolve/network/renumber-spec.ts'
 
 /** A cluster that has lost its servers, the host to restore it onto, and the agents that were declared lost. */
 export type OntoInput = Pick<PlannerInput, 'spec' | 'resolved' | 'view' | 'now'> & {
@@ -43,21 +44,6 @@ export const hostsLostByRestore = (input: OntoInput): readonly HostId[] =>
     )
     .toSorted()
 
-/**
- * Updates the addresses in the spec for hosts whose address has changed, because the servers may have been
- * lost together with their network.
- */
-const withNewAddresses = ({ spec, resolved, view }: OntoInput): ClusterSpec => {
-  const moves = Object.entries(resolved.node).flatMap(([id, { ip: from, iface }]) => {
-    const addresses = view.hosts[id as HostId]?.measured?.value.addresses ?? []
-    const now = addresses.find((one) => one.iface === iface && !one.ip.includes(':'))
-    return now === undefined || addresses.some(({ ip }) => ip === from)
-      ? []
-      : [{ from, to: `${now.ip}/${String(now.prefix)}` }]
-  })
-  return moves.length === 0 ? spec : withAddressEdits(spec, findAddressEdits(spec, moves))
-}
-
 const specOnto = (input: OntoInput, lost: readonly HostId[]): ClusterSpec => {
   const { accept } = input.spec.servers
   const servers = {
@@ -67,7 +53,7 @@ const specOnto = (input: OntoInput, lost: readonly HostId[]): ClusterSpec => {
   }
   const spec = [input.onto, ...lost].reduce(
     (rest, id) => replaceHostInSpec(rest, hostNameOf(input, id), undefined),
-    { ...withNewAddresses(input), servers } as ClusterSpec,
+    { ...input.spec, servers } as ClusterSpec,
   )
   // A single server defaults to SQLite, so set the datastore explicitly to keep etcd data on etcd.
   return datastoreOf(spec) === input.datastore ? spec : { ...spec, datastore: input.datastore }
@@ -84,7 +70,13 @@ const omit = <T>(of: Readonly<Record<HostId, T>>, ids: readonly HostId[]): Recor
 export const startRestoreOnto = (
   input: OntoInput,
 ): { readonly spec: ClusterSpec; readonly previous: ResolvedConfig } => {
-  const { resolved, onto, now } = input
+  const { onto, now } = input
+  // The servers may have been lost together with their network.
+  const { spec, previous: resolved } = renumberSpec({
+    ...input,
+    approved: input.spec,
+    previous: input.resolved,
+  })
   const lost = hostsLostByRestore(input)
   const { roleChanges: _changes, move: _move, leaving = [], adopts = [], ...rest } = resolved
   const name = hostNameOf(input, onto)
@@ -101,7 +93,7 @@ export const startRestoreOnto = (
       ...resolved.why.filter(({ code, args }) => args['host'] !== name || !code.startsWith('role.')),
     ],
   }
-  return { spec: specOnto(input, lost), previous }
+  return { spec: specOnto({ ...input, spec }, lost), previous }
 }
 
 const checkEndpoint = (

@@ -19,8 +19,9 @@ const namesOf = (sites: readonly Site[]): string => formatNameList(sites.map(({ 
 
 const warning = (message: Message, on: readonly Site[]): Finding => finding('asks', message, idsOf(on))
 
-const isNew = ({ previous }: ResolveInput, { adopts }: ResolvedConfig, { id }: Site): boolean =>
-  previous?.node[id] === undefined && adopts?.includes(id) !== true
+/** True for a host that joins, or that has a new address. */
+const isNew = ({ previous }: ResolveInput, { adopts }: ResolvedConfig, { id, node }: Site): boolean =>
+  previous?.node[id]?.ip !== node.ip && adopts?.includes(id) !== true
 
 const checkSharedAddresses = (sites: readonly Site[]): readonly Finding[] => {
   const claims = sites.flatMap((site) => [...new Set(site.externalIps)].map((ip) => ({ ip, site })))

@@ -1,4 +1,11 @@
-import { createMessage, type HostView, isInAny, type Message } from '@drover/protocol'
+import {
+  type Address,
+  createMessage,
+  type HostId,
+  type HostView,
+  isInAny,
+  type Message,
+} from '@drover/protocol'
 import { cidrsIn, familyOf, ipFamiliesOf } from '@drover/protocol/spec'
 import { hasFreshInventory } from '../../cluster-state/freshness.ts'
 import type { ResolveInput } from '../../cluster-state/resolve-input.ts'
@@ -10,10 +17,21 @@ import {
   type ResolvedNode,
   withSecondAddress,
 } from './choose-node.ts'
+import { addressesReplacing, hasInterface, subnetOf } from './address-moves.ts'
 import { isSameAddress } from './choose-address.ts'
 
-/** A member's addresses. If `error` is set, `node` has the member's previous addresses. */
-export type KeptNode = { readonly node: ResolvedNode; readonly why: Message | null; readonly error?: Message }
+/**
+ * A member's addresses. If `error` or `warning` is set, `node` has the member's previous addresses. The
+ * warning says why it can't move, although it has lost them.
+ */
+export type KeptNode = {
+  readonly node: ResolvedNode
+  readonly why: Message | null
+  readonly error?: Message
+  readonly warning?: Message
+}
+
+type Member = HostView & { readonly id: HostId }
 
 const mayMove = (input: ResolveInput, host: HostView): boolean =>
   (input.followsAddresses ?? input.isRestore) === true && hasFreshInventory(host, input.now)
@@ -21,20 +39,39 @@ const mayMove = (input: ResolveInput, host: HostView): boolean =>
 const interfacesWith = ({ measured }: HostView, ip: string): readonly string[] =>
   (measured?.value.addresses ?? []).filter((address) => address.ip === ip).map(({ iface }) => iface)
 
-/**
- * Returns a member's new addresses if its old address or interface is gone. Null if it hasn't moved or has no
- * suitable address.
- */
-const movedTo = (input: ResolveInput, host: HostView, { ip, iface }: ResolvedNode): KeptNode | null => {
-  const [first, ...others] = interfacesWith(host, ip)
-  if (!mayMove(input, host) || [first, ...others].includes(iface)) return null
+/** False if the spec says that the node address is elsewhere. */
+const fitsSpec = (
+  { spec, unasked }: ResolveInput,
+  host: HostView,
+  move: { from: ResolvedNode; to: Address },
+) => {
+  const { from, to } = move
+  const named = spec.network.node
+  if (hasOwnAddressSettings(spec, host.name)) return false
+  const cidrs = cidrsIn(named)
+  if (cidrs.length > 0) return isInAny(cidrs, to.ip)
+  if (named === undefined || to.iface === named) return true
+  // The interface that the spec names may have been renamed. In another subnet, that is only a guess.
+  const isSameLink = to.iface === from.iface || isInAny([subnetOf(to)], from.ip)
+  return host.measured !== undefined && !hasInterface(host.measured.value, named) && (isSameLink || !unasked)
+}
+
+/** Returns a member's new addresses if its old address or interface is gone, and otherwise null. */
+const movedTo = (input: ResolveInput, host: Member, from: ResolvedNode): NodeChoice | null => {
+  const { spec, previous } = input
+  if (previous === null || host.measured === undefined || !mayMove(input, host)) return null
+  if (interfacesWith(host, from.ip).includes(from.iface)) return null
+  const replacing = addressesReplacing(host.measured.value, previous, host.id)
+  // Only a person moves a host to another of its interfaces.
+  if (replacing.length === 0 && input.unasked === true) return null
+  const next = replacing.find((to) => to.ip === from.ip || fitsSpec(input, host, { from, to }))
   const choice =
-    first === undefined
-      ? chooseNode(input.spec, host)
-      : withSecondAddress(input.spec, host, { ip, iface: first })
-  if ('error' in choice) return null
+    next === undefined
+      ? chooseNode(spec, host)
+      : withSecondAddress(spec, host, { ip: next.ip, iface: next.iface })
+  if ('error' in choice) return choice
   const { node } = choice
-  const args = { host: host.name, had: `${ip} on ${iface}`, ip: node.ip, iface: node.iface }
+  const args = { host: host.name, had: `${from.ip} on ${from.iface}`, ip: node.ip, iface: node.iface }
   return { node, why: createMessage('address.moved', args) }
 }
 
@@ -80,8 +117,11 @@ export const addressesOf = ({ ip, iface, secondIp }: ResolvedNode): ResolvedNode
  * A member keeps its addresses as long as the host has them, unless it is an agent and the spec gives it
  * different addresses.
  */
-export const keptNode = (input: ResolveInput, host: HostView, previous: ResolvedNode): KeptNode => {
+export const keptNode = (input: ResolveInput, host: Member, previous: ResolvedNode): KeptNode => {
   const before = addressesOf(previous)
-  const choice = movedTo(input, host, before) ?? rechoose(input, host, before)
-  return 'node' in choice ? choice : { node: before, why: null, error: choice.error }
+  const moved = movedTo(input, host, before)
+  if (moved !== null && 'node' in moved) return moved
+  const choice = rechoose(input, host, before)
+  if ('error' in choice) return { node: before, why: null, error: choice.error }
+  return moved === null ? choice : { ...choice, warning: moved.error }
 }

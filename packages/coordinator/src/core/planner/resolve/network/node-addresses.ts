@@ -25,7 +25,7 @@ import {
   type ResolvedNode,
   withSecondAddress,
 } from './choose-node.ts'
-import { addressesOf, keptNode } from './kept-node.ts'
+import { addressesOf, type KeptNode, keptNode } from './kept-node.ts'
 import { isSameAddress, rankAddresses } from './choose-address.ts'
 
 /** A host whose address is already decided. */
@@ -65,7 +65,7 @@ type Addresses = {
   readonly findings: readonly Finding[]
 }
 
-type AddressResult = { readonly node?: ResolvedNode; readonly why?: Message | null; readonly error?: Message }
+type AddressResult = Partial<KeptNode>
 
 /** The cluster's hosts in the order of the resolved config, and those that are adopted or leaving. */
 export type NodeHosts = {
@@ -99,7 +99,7 @@ const keptAddress = (input: ResolveInput, { leaving }: NodeHosts, id: HostId): A
   const host = view.hosts[id]
   if (previous === null || node === undefined || !keepsRoleAndAddress(view, previous, id)) return null
   if (host === undefined) return { node }
-  const kept = keptNode(input, host, node)
+  const kept = keptNode(input, { ...host, id }, node)
   return leaving.has(id) && kept.why === null ? { node: addressesOf(node) } : kept
 }
 
@@ -155,8 +155,9 @@ export const resolveNodeAddresses = (input: ResolveInput, hosts: NodeHosts): Add
   return {
     node: Object.fromEntries(results.flatMap(({ id, node }) => (node === undefined ? [] : [[id, node]]))),
     why: results.flatMap(({ why }) => why ?? []),
-    findings: results.flatMap(({ id, error }) =>
-      error === undefined ? [] : [finding('fatal', error, [id])],
-    ),
+    findings: results.flatMap(({ id, error, warning }) => [
+      ...(error === undefined ? [] : [finding('fatal', error, [id])]),
+      ...(warning === undefined ? [] : [finding('asks', warning, [id])]),
+    ]),
   }
 }

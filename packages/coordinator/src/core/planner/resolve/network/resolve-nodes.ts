@@ -13,6 +13,7 @@ import { agentTooOldFinding } from '../../agent-support.ts'
 import { hostNameOf } from '../../cluster-state/names.ts'
 import { serverUrlFor, specJoinUrlOf } from '../../cluster-state/addresses.ts'
 import type { ResolveInput } from '../../cluster-state/resolve-input.ts'
+import { isSamePlace } from './address-moves.ts'
 import { checkSites } from './check-sites.ts'
 import { checkNodeNames, withNodeNames } from './node-names.ts'
 import { withSites } from './sites.ts'
@@ -49,7 +50,8 @@ const checkIpv6 = (input: ResolveInput, { node }: ResolvedConfig): readonly Find
   if (!ipFamiliesOf(input.spec).includes(6) || Object.keys(node).length === 0) return []
   const onHosts = (Object.keys(node) as HostId[]).flatMap((id) => {
     const host = input.view.hosts[id]
-    return host === undefined || host.own.k3s?.wasActive === true
+    const isInPlace = input.previous === null || isSamePlace(input.previous.node[id] ?? node[id], node[id])
+    return host === undefined || (host.own.k3s?.wasActive === true && isInPlace)
       ? []
       : [...checkRouterAdvertisements(id, host), ...checkDefaultRoute(id, host)]
   })

@@ -1,0 +1,113 @@
+import {
+  createMessage,
+  type Finding,
+  formatMessage,
+  type HostId,
+  type Message,
+  quorumOf,
+  remedyFor,
+} from '@drover/protocol'
+import { finding } from '../../core/planner/finding.ts'
+import { formatAddresses } from '../../core/planner/resolve/network/choose-address.ts'
+import { renumberSpec } from '../../core/planner/resolve/network/renumber-spec.ts'
+import { resolveConfig } from '../../core/planner/resolve/resolve-config.ts'
+import type { FleetState } from '../../fleet/state/fleet-state.ts'
+import { buildPlannerView } from '../../fleet/state/planner-view.ts'
+import { isHostOnline, memberHostsOf, serverIdsIn } from '../../fleet/state/queries.ts'
+import { policyFailure } from '../../fleet/state/tasks.ts'
+import type { ClusterRow } from '../../store/clusters.ts'
+import type { HostRow } from '../../store/hosts.ts'
+
+type LostAddress = { readonly row: HostRow; readonly args: Message['args'] }
+
+const lostAddressesOf = (
+  state: FleetState,
+  { name: cluster, resolved }: ClusterRow,
+): readonly LostAddress[] =>
+  memberHostsOf(state, resolved.roles).flatMap((row) => {
+    const expected = resolved.node[row.id]
+    const nics = row.inventory.sections.network?.nics
+    if (expected === undefined || nics === undefined) return []
+    const addresses = nics.flatMap((nic) => nic.addresses)
+    const { iface, secondIp } = expected
+    const hasFirst = addresses.some((one) => one.ip === expected.ip && one.iface === iface)
+    const ip = hasFirst ? secondIp : expected.ip
+    if (ip === undefined || (hasFirst && addresses.some((one) => one.ip === ip))) return []
+    const has = formatAddresses({ addresses, defaultInterface: null })
+    return [{ row, args: { cluster, host: row.name, ip, iface, has } }]
+  })
+
+/**
+ * Resolves the approved spec as `drover apply` would, as of the hosts' last reports. Returns for each host
+ * why that wouldn't move it, so that the status doesn't advise a command that fails.
+ */
+const findObstacles = (state: FleetState, cluster: ClusterRow, lost: readonly LostAddress[]) => {
+  const { name, spec: approved, resolved: before } = cluster
+  const now = Math.min(...lost.flatMap(({ row }) => Object.values(row.inventory.seenAt)))
+  const view = buildPlannerView(state, { cluster: name, hosts: 'all', now })
+  const renumbered = renumberSpec({ spec: approved, approved, previous: before, view, now })
+  const { resolved, findings } = resolveConfig({
+    ...renumbered,
+    approved,
+    view,
+    now,
+    requests: [],
+    open: [],
+    waiting: {},
+    incarnation: before.incarnation,
+    artifacts: before.artifacts,
+    followsAddresses: true,
+  })
+  // Without the servers' etcd logs, the move of a whole cluster counts as an error.
+  const errors = [...renumbered.findings, ...findings].filter(
+    ({ level, said }) => level === 'fatal' && said.code !== 'finding.moved-quorum',
+  )
+  const whyStaying = (id: HostId) =>
+    resolved.node[id]?.ip === before.node[id]?.ip
+      ? findings.find(({ on, said }) => on.includes(id) && NO_ADDRESS_CODES.includes(said.code))
+      : undefined
+  return (id: HostId): Message | undefined =>
+    (errors.find(({ on }) => on.includes(id)) ?? whyStaying(id) ?? errors[0])?.said
+}
+
+const NO_ADDRESS_CODES: readonly string[] = [
+  'finding.no-address',
+  'finding.second-address',
+  'finding.address-absent',
+  'finding.only-ipv4',
+  'finding.only-ipv6',
+]
+
+/** Returns why `network.followAddresses` doesn't move these hosts, if that is known. */
+const whyNotFollowed = (state: FleetState, cluster: ClusterRow, lost: readonly LostAddress[]) => {
+  const { name, spec, resolved } = cluster
+  if (spec.network.followAddresses !== true) return undefined
+  const servers = serverIdsIn(resolved.roles)
+  const staying = memberHostsOf(state, resolved.roles).filter(
+    (host) => servers.includes(host.id) && isHostOnline(state, host) && !lost.some(({ row }) => row === host),
+  )
+  return resolved.etcd !== undefined && staying.length < quorumOf(servers.length)
+    ? "too few servers are connected at their old addresses for etcd's quorum"
+    : policyFailure(state, 'follow-addresses', name)
+}
+
+/** Reports each host that no longer has its node address on the interface that k3s is configured to use. */
+export const findMissingNodeAddresses = (state: FleetState, cluster: ClusterRow): readonly Finding[] => {
+  const lost = lostAddressesOf(state, cluster)
+  if (lost.length === 0) return []
+  const obstacleOf = findObstacles(state, cluster, lost)
+  const why = whyNotFollowed(state, cluster, lost)
+  const messageOf = ({ row, args }: LostAddress): Message => {
+    const obstacle = obstacleOf(row.id)
+    if (obstacle !== undefined)
+      return createMessage('finding.move-refused', {
+        ...args,
+        why: formatMessage(obstacle),
+        fix: remedyFor(obstacle) ?? '',
+      })
+    return why === undefined
+      ? createMessage('finding.address-gone', args)
+      : createMessage('finding.move-waits', { ...args, why })
+  }
+  return lost.map((one) => finding('asks', messageOf(one), [one.row.id]))
+}
