@@ -1,5 +1,5 @@
 import type { Address, ResolvedConfig } from '@drover/protocol'
-import { addressesReplacing } from '../core/planner/resolve/network/address-moves.ts'
+import { addressesReplacing } from '../core/planner/addresses/address-moves.ts'
 import { interfacesOf } from '../fleet/state/measured.ts'
 import type { HostRow } from '../store/hosts.ts'
 

@@ -15,7 +15,7 @@ import {
   type ResolveResult,
   withKeptDatastore,
 } from '../../core/planner/resolve/resolve-config.ts'
-import { type RenumberedSpec, renumberSpec } from '../../core/planner/resolve/network/renumber-spec.ts'
+import { type RenumberedSpec, renumberSpec } from '../../core/planner/addresses/renumber-spec.ts'
 import type { HostConnection, ResolveInput } from '../../core/planner/cluster-state/resolve-input.ts'
 import type { PlanReview } from '../../core/planner/plan-check.ts'
 import { withHostIncarnation } from '../../hosts/orders/host-incarnation.ts'

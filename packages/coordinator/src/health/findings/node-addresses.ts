@@ -8,8 +8,8 @@ import {
   remedyFor,
 } from '@drover/protocol'
 import { finding } from '../../core/planner/finding.ts'
-import { formatAddresses } from '../../core/planner/resolve/network/choose-address.ts'
-import { renumberSpec } from '../../core/planner/resolve/network/renumber-spec.ts'
+import { formatAddresses } from '../../core/planner/addresses/choose-address.ts'
+import { renumberSpec } from '../../core/planner/addresses/renumber-spec.ts'
 import { resolveConfig } from '../../core/planner/resolve/resolve-config.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { buildPlannerView } from '../../fleet/state/planner-view.ts'

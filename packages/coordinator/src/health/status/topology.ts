@@ -8,7 +8,7 @@ import {
   type Topology,
 } from '@drover/protocol'
 import { cidrsIn, familyOf } from '@drover/protocol/spec'
-import { rankAddresses } from '../../core/planner/resolve/network/choose-address.ts'
+import { rankAddresses } from '../../core/planner/addresses/choose-address.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import { memberHostsOf } from '../../fleet/state/queries.ts'

@@ -14,7 +14,7 @@ import { familyOf } from '@drover/protocol/spec'
 import { formatHostNames, idsOf } from '../cluster-state/names.ts'
 import type { ResolveInput } from '../cluster-state/resolve-input.ts'
 import { finding } from '../finding.ts'
-import { findAddressMoves, hasSubnet, subnetOf } from '../resolve/network/address-moves.ts'
+import { findAddressMoves, hasSubnet, subnetOf } from '../addresses/address-moves.ts'
 import { findClosedPorts } from './check-ports.ts'
 
 type Config = { readonly spec: ClusterSpec; readonly resolved: ResolvedConfig }

@@ -5,7 +5,7 @@ import { convergedHostFacts, withFacts } from '@drover/test/kit/builders/member.
 import { buildPlannerInput } from '@drover/test/kit/builders/planner-input.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { describe, expect, it } from 'vitest'
-import { chooseNodeAddress } from '../resolve/network/choose-address.ts'
+import { chooseNodeAddress } from '../addresses/choose-address.ts'
 import { hostConfig } from '../desired-state/host-config.ts'
 import { planRound } from '../plan-round.ts'
 

@@ -8,7 +8,7 @@ import {
 } from '@drover/protocol'
 import { membersToMoveTogether } from './choose-cluster-move.ts'
 import { checkCidrOverlap } from '../preflight/checks/network.ts'
-import { isSamePlace } from '../resolve/network/address-moves.ts'
+import { isSamePlace } from '../addresses/address-moves.ts'
 import { finding } from '../finding.ts'
 import type { ResolveInput } from '../cluster-state/resolve-input.ts'
 

@@ -12,7 +12,7 @@ import { replaceHostInSpec } from '@drover/protocol/spec'
 import { hostNameOf } from '../cluster-state/names.ts'
 import { mayTakeRole } from '../cluster-state/role-candidate.ts'
 import { finding } from '../finding.ts'
-import { renumberSpec } from '../resolve/network/renumber-spec.ts'
+import { renumberSpec } from '../addresses/renumber-spec.ts'
 
 /** A cluster that has lost its servers, the host to restore it onto, and the agents that were declared lost. */
 export type OntoInput = Pick<PlannerInput, 'spec' | 'resolved' | 'view' | 'now'> & {

@@ -10,7 +10,7 @@ import { isSnapshotRestored, restoreRequestOf } from '../requests.ts'
 import { ruleResult } from '../actions/rule-results.ts'
 import { waitForPreRestoreMembers } from './unreachable-members.ts'
 import { pickEtcdChangeServer } from '../cluster-state/servers.ts'
-import { removeEtcdMemberAction } from '../membership/removal.ts'
+import { nodeParamsOf } from '../actions/node-actions.ts'
 import { isReachable } from '../cluster-state/freshness.ts'
 
 const setAside = (input: PlannerInput, { id, name }: Member): Action => {
@@ -34,13 +34,11 @@ const setAside = (input: PlannerInput, { id, name }: Member): Action => {
  */
 const clearLateServer = (input: PlannerInput, server: Member): Action => {
   const by = server.external.listed === 'voter' ? pickEtcdChangeServer(input, server.id) : undefined
-  const why = createMessage('why.set-aside.late', {
-    host: server.name,
-    incarnation: input.resolved.incarnation,
-  })
-  return by === undefined
-    ? setAside(input, server)
-    : removeEtcdMemberAction({ input, leaver: server, by }, 'any', why)
+  if (by === undefined) return setAside(input, server)
+  const { incarnation, node } = input.resolved
+  const params = { ...nodeParamsOf(input, server), ip: node[server.id]?.ip ?? '', only: 'any' } as const
+  const why = createMessage('why.set-aside.late', { host: server.name, incarnation })
+  return { ...makeAction(['etcd.remove', by.id], params, why), change: server.id }
 }
 
 const decide = (input: PlannerInput): RuleResult => {

@@ -15,7 +15,7 @@ import {
   formatAddresses,
   isSameAddress,
   rankAddresses,
-} from './choose-address.ts'
+} from '../../addresses/choose-address.ts'
 
 /** Explains why a host has no suitable node address: it has the wrong IP family, or is in another network. */
 const noAddressMessage = (host: HostView, wanted: AddressCriteria, isDualStack = false): Message => {

@@ -8,7 +8,7 @@ import {
 } from '@drover/protocol'
 import { ipFamiliesOf } from '@drover/protocol/spec'
 import { finding } from '../../finding.ts'
-import { chooseNodeAddress } from './choose-address.ts'
+import { chooseNodeAddress } from '../../addresses/choose-address.ts'
 import type { ResolveInput } from '../../cluster-state/resolve-input.ts'
 
 type ResolvedNodes = Pick<ResolvedConfig, 'roles' | 'node'>

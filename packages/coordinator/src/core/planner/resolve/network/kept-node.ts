@@ -17,8 +17,8 @@ import {
   type ResolvedNode,
   withSecondAddress,
 } from './choose-node.ts'
-import { addressesReplacing, hasInterface, subnetOf } from './address-moves.ts'
-import { isSameAddress } from './choose-address.ts'
+import { addressesReplacing, hasInterface, subnetOf } from '../../addresses/address-moves.ts'
+import { isSameAddress } from '../../addresses/choose-address.ts'
 
 /**
  * A member's addresses. If `error` or `warning` is set, `node` has the member's previous addresses. The

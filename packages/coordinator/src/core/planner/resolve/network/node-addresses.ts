@@ -26,7 +26,7 @@ import {
   withSecondAddress,
 } from './choose-node.ts'
 import { addressesOf, type KeptNode, keptNode } from './kept-node.ts'
-import { isSameAddress, rankAddresses } from './choose-address.ts'
+import { isSameAddress, rankAddresses } from '../../addresses/choose-address.ts'
 
 /** A host whose address is already decided. */
 type Peer = { readonly host: HostView; readonly node: ResolvedNode }

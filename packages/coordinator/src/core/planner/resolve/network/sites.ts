@@ -7,7 +7,7 @@ import { k3sToAdoptOn } from '../../adoption/resolve-adoption.ts'
 import { apiUrl } from '../../../api-url.ts'
 import type { ResolveInput } from '../../cluster-state/resolve-input.ts'
 import type { ResolvedNode } from './choose-node.ts'
-import { hasRouteTo } from './choose-address.ts'
+import { hasRouteTo } from '../../addresses/choose-address.ts'
 
 type Cluster = Pick<ResolvedConfig, 'roles' | 'node' | 'seed' | 'adopts'>
 

@@ -13,7 +13,7 @@ import {
 import { isNetworkCardName, isVirtualInterfaceName } from '@drover/protocol/net'
 import { familyOf } from '@drover/protocol/spec'
 import { isPrivateAddress } from '@drover/protocol/summary'
-import { hasFreshInventory } from '../../cluster-state/freshness.ts'
+import { hasFreshInventory } from '../cluster-state/freshness.ts'
 import { rankAddresses } from './choose-address.ts'
 
 type Networks = Pick<HostMeasurements, 'addresses' | 'defaultInterface' | 'links'>

@@ -6,7 +6,7 @@ import {
   type HostId,
   type ResolvedConfig,
 } from '@drover/protocol'
-import { finding } from '../../finding.ts'
+import { finding } from '../finding.ts'
 import { findAddressMoves, type MoveInput } from './address-moves.ts'
 import {
   renumberAdmins,
