@@ -2,8 +2,9 @@ import { createMessage, formatNameList, type HostId, type Plan, type Time } from
 import { createPlan, type StoredPlan } from '../../clusters/plans/create-plan.ts'
 import { waitForLeftoverOrders } from '../../clusters/requests/plan-request.ts'
 import { decideAddressMove, type MoveCandidate } from '../../core/planner/membership/decide-address-move.ts'
+import { isSamePlace } from '../../core/planner/addresses/address-moves.ts'
 import { etcdReportsOf, isCurrentVoter } from '../../fleet/state/etcd-reports.ts'
-import { newNodeAddressesOf } from '../../clusters/new-addresses.ts'
+import { newNodeAddressesOf, newNodeInterfaceOf } from '../../clusters/new-addresses.ts'
 import { isHostOnline, memberHostsOf } from '../../fleet/state/queries.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { readRuns } from '../../store/runs.ts'
@@ -34,7 +35,9 @@ const observeMembers = (context: PolicyDeps, cluster: ClusterRow): readonly Move
   const { roles } = cluster.resolved
   const voting = etcdReportsOf(state, cluster, now()).filter(isCurrentVoter)
   return memberHostsOf(state, roles).map((host) => {
-    const addresses = (isHostOnline(state, host) && newNodeAddressesOf(cluster.resolved, host).join()) || null
+    const change =
+      newNodeInterfaceOf(cluster.resolved, host) ?? newNodeAddressesOf(cluster.resolved, host).join()
+    const addresses = (isHostOnline(state, host) && change) || null
     const before = addressChangesOf(state).get(host.id)
     const since: Time = before?.addresses === addresses ? before.since : now()
     if (addresses === null) addressChangesOf(state).delete(host.id)
@@ -85,7 +88,7 @@ const findOtherChange =
     const ids = Object.keys({ ...before.roles, ...resolved.roles }) as HostId[]
     if (ids.some((id) => before.roles[id] !== resolved.roles[id]))
       return `that would also change the cluster's members: review it with drover apply ${name}`
-    return ids.every((id) => before.node[id]?.ip === resolved.node[id]?.ip)
+    return ids.every((id) => isSamePlace(before.node[id], resolved.node[id]))
       ? `the spec doesn't allow the new address. Change network.node or the host's address there, and apply it`
       : null
   }

@@ -113,6 +113,17 @@ it("with a database from before the move, an apply doesn't move the cluster agai
   expect(plan.text).not.toMatch(/etcd\.stop|etcd\.leave|k3s\.restore/)
 })
 
+it("the status doesn't advise a move into the pod network", async () => {
+  for (const { name, ip } of fixture.site.hosts) await bootAt(name, ip.replace('10.0.0', '10.42.0'))
+  await advanceOneSecond(fixture.coordinator, fixture.site)
+  const { out } = await runCliAgainst({ coordinator: fixture.coordinator, token: fixture.admin }, [
+    'status',
+    'home',
+  ])
+  expect(out.replaceAll(/\s+/g, ' ')).toContain('overlaps network.pods')
+  expect(out).not.toContain('drover up')
+})
+
 it('a plain apply moves the cluster, and the spec from before the move then changes nothing', async () => {
   await changeRouter()
   const { coordinator, admin: token } = fixture

@@ -133,15 +133,32 @@ it.each([
 })
 
 it.each([
+  ['', '10.0.0.12'],
   ['', '10.0.0.52'],
   ['node: eth0', '10.0.0.52'],
-])('with { %s }, a renamed interface with the new address %s is followed', async (network, ip) => {
+])('with { %s }, a renamed interface with the address %s is followed', async (network, ip) => {
   await apply(specWith(LAN, network))
   await lease('node-2', ip, 'enp3s0')
   expect(await follow()).toBe(true)
   await fixture.until('done')
   expect(nodeOf('node-2')).toEqual({ ip, iface: 'enp3s0' })
   expect(rulesOf('node-2')).toMatchObject({ guarded: ['enp3s0', 'eth0'], nodeInterface: 'enp3s0' })
+})
+
+it("the status says why a move waits, although k3s's own fault has other advice", async () => {
+  await apply(specWith('10.0.0.0/28'))
+  await changeRouter()
+  await follow()
+  for (const one of fixture.site.hosts) {
+    one.facts = { ...one.facts, k3s: one.facts.k3s && { ...one.facts.k3s, state: 'starting' } }
+    one.health = { k3s: { status: 'failed', reason: 'NodeAddressMissing' } }
+  }
+  await advanceOneSecond(fixture.coordinator, fixture.site)
+  const { out } = await runCliAgainst({ coordinator: fixture.coordinator, token: fixture.admin }, [
+    'status',
+    'home',
+  ])
+  expect(out.replaceAll(/\s+/g, ' ')).toContain("can't follow it automatically: firewall.admins")
 })
 
 it('tells a renamed interface from a new address, and from a link that is down', async () => {

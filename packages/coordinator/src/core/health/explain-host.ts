@@ -14,11 +14,13 @@ const ABOUT_CERTIFICATES = /^Certificate(?:Expired|NotYetValid)$/
 /** Drift reasons that say only that the planner has a pending step. Most other faults also cause such a step. */
 const VAGUE_DRIFT: ReadonlySet<string> = new Set(['RestartPending', 'SpecNotApplied'])
 /**
- * Findings that `drover apply` can't fix. They count as the root cause of a k3s fault, so that their own
- * remedy is shown.
+ * Findings that a fault's usual advice would hide. They count as the root cause of a k3s fault, so that their
+ * own remedy is shown.
  */
 const BEYOND_APPLY: ReadonlySet<string> = new Set([
   'finding.cluster-moved',
+  'finding.move-refused',
+  'finding.move-waits',
   'finding.data-lost',
   'finding.ran-newer',
   'finding.node-password',

@@ -9,10 +9,10 @@ import {
   findBlockedNetworkPaths,
   findDeadNodes,
   findFlappingHosts,
-  findMissingNodeAddresses,
   findRepeatedErrors,
   findReturnedHostsWithVolumes,
 } from './hosts.ts'
+import { findMissingNodeAddresses } from './node-addresses.ts'
 import { findBlockedRepairs, findLostQuorum, findMissingServers, findMovedCluster } from './servers.ts'
 import { findExpiringCertificates, findOldCaCertificates } from './certificates.ts'
 import { findSnapshotProblems } from './snapshots.ts'
@@ -64,7 +64,9 @@ export const findClusterProblems = (
   { schedules, etcd, addons, now }: HealthInputs,
 ): Finding[] => {
   const blocked = findBlockedRepairs(state, cluster)
-  const moved = findMovedCluster(state, cluster, now)
+  const lost = findMissingNodeAddresses(state, cluster)
+  const isRefused = lost.some(({ said }) => said.code === 'finding.move-refused')
+  const moved = isRefused ? [] : findMovedCluster(state, cluster, now)
   return [
     ...findHostsLeftOn(state, cluster),
     ...findRemovedMembers(state, cluster),
@@ -74,7 +76,7 @@ export const findClusterProblems = (
     ...findSkippedHosts(state, cluster),
     ...findUnscheduledUpgrade(state, cluster),
     ...findRepeatedErrors(state, cluster),
-    ...(moved.length > 0 ? [] : findMissingNodeAddresses(state, cluster)),
+    ...(moved.length > 0 ? [] : lost),
     ...findBlockedNetworkPaths(state, cluster),
     ...findUnrecoveredPods(state, cluster),
     ...findFlappingHosts(state, cluster, now),

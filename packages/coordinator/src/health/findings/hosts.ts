@@ -107,5 +107,3 @@ export const findBlockedNetworkPaths = (
     ? []
     : findings.filter(({ level }) => level !== 'note').map((found) => ({ ...found, level: 'asks' }))
 }
-
-export { findMissingNodeAddresses } from './node-addresses.ts'
