@@ -14,6 +14,8 @@ const FIELDS = {
  * 8 MB of tables, so the resident agent calls it only in a child process.
  */
 export const wallClockOf = (timeZone: string): LocalTimeConverter | null => {
+  // Creating a format is slow, and the policies ask for each cluster's window every few seconds.
+  if (timeZone === 'UTC') return (at) => at
   const format = formatOf(timeZone)
   if (format === null) return null
   return (at) => {
