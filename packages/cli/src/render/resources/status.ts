@@ -72,10 +72,12 @@ const SHOWN_BELOW: readonly Summary['kind'][] = ['asks', 'plan', 'run', 'finding
 
 /**
  * True if a cluster's section shows the summary in full. That excludes notices, such as a Drover agent being
- * too old to run the checks, because they have no finding in that section.
+ * too old to run the checks, because they have no finding in that section, and a shutdown that has ended.
  */
 const isShownBelow = ({ kind, mark }: Summary): boolean =>
-  SHOWN_BELOW.includes(kind) && !(kind === 'finding' && mark === 'next')
+  SHOWN_BELOW.includes(kind) &&
+  !(kind === 'finding' && mark === 'next') &&
+  !(kind === 'run' && mark === 'wait')
 
 const isNextStep = (line: string): boolean => line.startsWith('Next: ')
 
