@@ -8,7 +8,7 @@ import { overviewFeedOf } from '../../../packages/coordinator/src/health/overvie
 import { hasLostAddress, works } from './k3s-cluster.ts'
 import type { Machine } from './machine.ts'
 import type { ModelSite } from './site.ts'
-import { CLUSTERS, type ClusterName, MINUTE, SNAPSHOTS } from './specs.ts'
+import { CLUSTERS, type ClusterName, DAY, MINUTE } from './specs.ts'
 import type { Memory, Shutdown } from './turn.ts'
 
 type Check = () => Promise<string | null> | string | null
@@ -47,7 +47,9 @@ const hasImpossibleCount = (text: string): boolean =>
   IMPOSSIBLE_COUNT.test(text) ||
   [...text.matchAll(/(\d+) of (?:its |the )?(\d+)\b/g)].some(([, part, all]) => Number(part) > Number(all))
 
-const checkMessages = async ({ coordinator: { context }, now }: ModelSite): Promise<string | null> => {
+const checkMessages = async ({ coordinator: { context }, state, now }: ModelSite): Promise<string | null> => {
+  // The messages change only when they are evaluated.
+  if (state.tasks.get('evaluate-conditions')?.lastRun?.at !== now) return null
   const overview = await overviewFeedOf(context).current()
   const texts = [
     ...buildSummaries(overview, { clock: utcTimeFormatter(now) }, now).flatMap((one) => [
@@ -64,29 +66,30 @@ const checkMessages = async ({ coordinator: { context }, now }: ModelSite): Prom
   return wrong === undefined ? null : `a message has an impossible count: ${wrong}`
 }
 
-/** Returns when each scheduled backup was stored, or null while the coordinator hasn't read them all. */
-const scheduledBackupsOf = ({ state }: ModelSite): ReadonlyMap<string, number> | null => {
+type Backup = { readonly series: string; readonly day: number }
+
+/** Returns the day on which each backup was stored, or null while the coordinator hasn't read them all. */
+const backupsOf = ({ state }: ModelSite): readonly Backup[] | null => {
   const volumes = [...volumeStatesOf(state).values()].filter(({ repository }) => repository !== null)
   if (volumes.some(({ backups }) => backups === null)) return null
-  return new Map([
-    ...[...state.backups]
-      .filter(([, { snapshot }]) => snapshot.name.startsWith('sched-'))
-      .map(([key, { since }]) => [key, since] as const),
+  return [
+    ...[...state.backups.values()].map(({ snapshot, since }) => ({ series: snapshot.cluster, at: since })),
     ...volumes
-      .flatMap(({ backups }) => [...(backups?.values() ?? [])].flat())
-      .filter(({ isRequested }) => isRequested !== true)
-      .map(({ file, at }) => [file, at] as const),
-  ])
+      .flatMap(({ backups }) => [...(backups ?? [])])
+      .flatMap(([series, all]) => all.map(({ at }) => ({ series, at }))),
+  ].map(({ series, at }) => ({ series, day: Math.floor(at / DAY) }))
 }
 
-/** The spec keeps two scheduled backups, so each must outlast the schedule's next time. */
+/** Whatever follows it, one backup of each day stays for a week. */
 const createBackupCheck = (site: ModelSite): Check => {
-  let before: ReadonlyMap<string, number> = new Map()
+  let before: readonly Backup[] = []
   return () => {
-    const now = scheduledBackupsOf(site) ?? before
-    const early = [...before].find(([name, at]) => !now.has(name) && site.now - at < SNAPSHOTS.everyMs)
-    before = now
-    return early === undefined ? null : `the backup ${early[0]} went within a week`
+    const left = backupsOf(site) ?? before
+    const isLeft = ({ series, day }: Backup): boolean =>
+      left.some((one) => one.series === series && one.day === day)
+    const early = before.find((backup) => Math.floor(site.now / DAY) - backup.day < 7 && !isLeft(backup))
+    before = left
+    return early === undefined ? null : `a day's last backup of ${early.series} went within a week`
   }
 }
 

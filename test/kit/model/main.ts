@@ -75,7 +75,9 @@ const supervise = async (): Promise<void> => {
     if (results.length % 100 === 0) console.log(`${String(results.length)} sequences so far`)
   }
   const exits = Array.from({ length: workers }, async (_, worker) => {
-    const child = fork(import.meta.filename, [...process.argv.slice(2), '--worker', String(worker)])
+    const child = fork(import.meta.filename, [...process.argv.slice(2), '--worker', String(worker)], {
+      execArgv: ['--max-semi-space-size=64'],
+    })
     await once(child.on('message', onResult), 'close')
     if (child.exitCode !== 0) process.exitCode = 1
   })

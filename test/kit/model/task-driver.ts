@@ -9,8 +9,10 @@ import {
 } from '../../../packages/coordinator/src/backups/drills/drill-state.ts'
 import { volumesOf, volumeStatesOf } from '../../../packages/coordinator/src/backups/volumes/volume-state.ts'
 import { reconcileCluster } from '../../../packages/coordinator/src/clusters/reconciler/reconcile-cluster.ts'
+import { COORDINATOR_BACKUP_TASK } from '../../../packages/coordinator/src/fleet/state/tasks.ts'
 import { createTaskScheduler } from '../../../packages/coordinator/src/fleet/task-runner.ts'
 import type { TestCoordinator } from '../coordinator/coordinator.ts'
+import { DAY } from './specs.ts'
 
 /** The reconcile loop polls each cluster at least this often, unless something wakes it. */
 const POLL_INTERVAL_MS = 5_000
@@ -29,7 +31,11 @@ export const createTaskDriver = ({ context, clock }: TestCoordinator): TaskDrive
     // The next hourly backup goes by this file's age.
     utimesSync(file, clock.wallTime() / 1000, clock.wallTime() / 1000)
   }
-  const scheduler = createTaskScheduler(context, createBackgroundTasks(context, backUpDatabase))
+  // At its own pace, the coordinator's backup and its copies would take a third of the simulation's time.
+  const tasks = createBackgroundTasks(context, backUpDatabase).map((task) =>
+    task.name === COORDINATOR_BACKUP_TASK ? { ...task, everyMs: 2 * DAY } : task,
+  )
+  const scheduler = createTaskScheduler(context, tasks)
   const plannedAt = new Map<string, number>()
   const wake = (name: string | null): unknown => (name === null ? plannedAt.clear() : plannedAt.delete(name))
   Object.assign(context, { wake })
