@@ -26,7 +26,7 @@ export type RoundDecision = {
   readonly send: readonly Action[]
   /** The run's state after those actions are sent. */
   readonly run: Run | null
-  /** Set only in the reconciler pass that completes the run. */
+  /** Set in the reconciler pass that completes the run, and in one that forgets hosts before that. */
   readonly end: RunCompletion | null
 }
 
@@ -91,6 +91,14 @@ const completionOf = (input: PlannerInput, plan: Plan): RunCompletion => {
   }
 }
 
+/** A run may wait a week for its window. The hosts that it has removed stop being members before that. */
+const forgetRemovedMembers = (input: PlannerInput, { waits }: Round): RunCompletion | null => {
+  if (!waits.some(isWindowWait)) return null
+  const resolved = resolvedWithoutRemovedHosts(input)
+  const hasRemoved = Object.keys(resolved.roles).length < Object.keys(input.resolved.roles).length
+  return hasRemoved ? { served: [], resolved } : null
+}
+
 /**
  * Decides one reconciler pass: plans from the current state, picks the approved actions to send, and updates
  * the run's state. It is pure, so the coordinator, plan previews, scenario tests and the simulator all share
@@ -126,6 +134,6 @@ export const decideRound = (rawInput: PlannerInput, run: Run | null, plan: Plan 
     waiting,
     send,
     run: next,
-    end: next.state.kind === 'done' ? completionOf(input, plan) : null,
+    end: next.state.kind === 'done' ? completionOf(input, plan) : forgetRemovedMembers(rawInput, round),
   }
 }
