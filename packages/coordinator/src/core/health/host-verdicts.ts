@@ -28,7 +28,7 @@ import {
 
 const DAY_MS = 86_400_000
 /** Kubernetes's Leases last 40 s, and a slow link must not look like a wrong clock. */
-const MAX_CLOCK_OFFSET_MS = 30_000
+export const MAX_CLOCK_OFFSET_MS = 30_000
 
 /** Returns the verdict of one of a member's own checks. */
 export const verdictOfCheck = ({ canCheck, facts }: MemberInput, check: HealthCheck): Verdict => {

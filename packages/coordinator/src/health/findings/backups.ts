@@ -1,4 +1,4 @@
-import { type Finding, isRestorableSnapshot, createMessage, type Time } from '@drover/protocol'
+import { type Finding, isRestorableSnapshot, createMessage, type Time, type HostId } from '@drover/protocol'
 import { pluralize, formatDuration } from '@drover/protocol/summary'
 import { finding } from '../../core/planner/finding.ts'
 import { serverIdsOf } from '../../backups/snapshots/restore-candidates.ts'
@@ -12,6 +12,7 @@ import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { memberHostsOf } from '../../fleet/state/queries.ts'
 import { nextSnapshotAfter } from './snapshots.ts'
 import { uploadErrorsOf, uploadRefusalsOf } from '../../hosts/orders/snapshot-uploads.ts'
+import { MAX_CLOCK_OFFSET_MS } from '../../core/health/host-verdicts.ts'
 
 /**
  * How long a backup may be overdue before it is reported. This allows for an upload's first retries, and for
@@ -65,13 +66,17 @@ const findDamagedBackups = (state: FleetState, cluster: ClusterRow, now: Time): 
     return [finding(snapshot.at < (newestBackupAt(state, cluster, now) ?? 0) ? 'note' : 'asks', message)]
   })
 
+/** Once the clock is right again, such snapshots harm nothing, because no restore chooses them. */
+const hasRightClock = ({ live }: FleetState, host: HostId): boolean =>
+  Math.abs(live.get(host)?.clockOffsetMs ?? Infinity) < MAX_CLOCK_OFFSET_MS
+
 const findFutureSnapshots = (state: FleetState, cluster: ClusterRow, now: Time): readonly Finding[] => {
   const future = reportedSnapshotsOf(state, cluster).filter(
     ({ snapshot }) => snapshot.cluster === cluster.name && isSnapshotFutureDated(snapshot, now),
   )
   return [...Map.groupBy(future, ({ host }) => host)].map(([host, snapshots]) =>
     finding(
-      'asks',
+      hasRightClock(state, host) ? 'note' : 'asks',
       createMessage('finding.snapshot-future', {
         cluster: cluster.name,
         server: hostNameOf(state, host),

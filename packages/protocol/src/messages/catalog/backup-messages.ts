@@ -64,7 +64,7 @@ export const BACKUP_MESSAGES = {
   },
   'finding.snapshot-future': {
     text: "{server} has {snapshots} of {cluster} dated up to {ahead} in the future: its clock was ahead, or the coordinator's is behind",
-    fix: 'correct the clock. New scheduled snapshots replace them one by one; to delete them yourself, list them with drover get snapshots {cluster}',
+    fix: 'correct the clock, if it is still wrong. New scheduled snapshots replace them one by one; to delete them yourself, list them with drover get snapshots {cluster}',
   },
 
   // Where backups are, and whether they restore.
