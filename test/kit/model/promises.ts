@@ -2,6 +2,7 @@ import {
   readClusterSecrets,
   clusterSecretId,
 } from '../../../packages/coordinator/src/store/cluster-secrets.ts'
+import { agentsSkippedBy } from '../../../packages/coordinator/src/core/run/run.ts'
 import { readRecipients } from '../../../packages/coordinator/src/store/backups/recovery-keys.ts'
 import { readSecret } from '../../../packages/coordinator/src/store/secrets.ts'
 import type { ModelSite } from './site.ts'
@@ -106,7 +107,11 @@ const checkCanaries = (site: ModelSite, seen: Set<string>): string | null => {
       if (!['verifying', 'watching'].includes(state) || seen.has(`${id} ${name}`)) continue
       seen.add(`${id} ${name}`)
       const spec = site.state.clusters.get(name)?.spec
-      const behind = site.membersOf(name as ClusterName).find((host) => !seen.has(changeIn(host.name, spec)))
+      // A run ends without an agent that is away, which catches up later.
+      const left = agentsSkippedBy(site.state.specRuns.get(name) ?? { state: { kind: 'done' } })
+      const behind = site
+        .membersOf(name as ClusterName)
+        .find((host) => !left.includes(host.id) && !seen.has(changeIn(host.name, spec)))
       if (behind !== undefined)
         return `a rollout counts ${name} as changed, but ${behind.name} never ran the change`
     }

@@ -36,7 +36,7 @@ export type SpecChoices = {
 const OWN_LINES: Readonly<Record<ClusterName, (lan: string) => string>> = {
   edge: () => `agents: { select: { site: edge, role: agent } }
 network: { followAddresses: true }
-volumeBackups: { schedule: '${SNAPSHOTS.cron}', keep: ${String(SNAPSHOTS.keep)} }`,
+volumeBackups: { schedule: '${SNAPSHOTS.cron}', keep: ${String(SNAPSHOTS.keep)}, keepDaily: 2 }`,
   home: (lan) => `network: { node: ${lan}.0/24, followAddresses: true }
 repair: { after: 1h }`,
 }
@@ -48,7 +48,7 @@ k3s: { version: ${version} }
 servers: { select: { site: ${cluster}, role: server }, count: ${cluster === 'home' ? '3' : '1'} }
 ${OWN_LINES[cluster](lan)}
 firewall: { admins: [${lan}.0/24], expose: [{ ports: [6443], to: admins, on: servers }] }
-snapshots: { schedule: '${SNAPSHOTS.cron}', keep: ${String(SNAPSHOTS.keep)} }
+snapshots: { schedule: '${SNAPSHOTS.cron}', keep: ${String(SNAPSHOTS.keep)}, keepDaily: 2 }
 upgrade: { window: '${WINDOW}', autoPatch: { after: 1d } }
 osUpdates: { install: security, reboot: if-needed }
 options: { kubelet-arg: [max-pods=${String(change)}] }
