@@ -14,6 +14,7 @@ const WITH_COMPUTED_QUOTA = 'finding.etcd-data'
 const ONLY_IN_FIX: Readonly<Record<string, string>> = {
   'finding.cluster-moved': 'addresses',
   'finding.address-gone': 'cluster',
+  'finding.shutdown.failed': 'cluster',
   'finding.move-waits': 'cluster',
   'finding.move-refused': 'fix',
   'finding.move-minority': 'onto',

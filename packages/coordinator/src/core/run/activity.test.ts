@@ -47,7 +47,7 @@ describe("a cluster's activity", () => {
     ['its run needs attention', 'stopped', { run: run('reboot', 'asking') }],
     [
       'a drain has followed a failed run of the spec',
-      'stopped',
+      'failed',
       { run: run('drain', 'done'), specRun: run('spec', 'failed') },
     ],
     [
@@ -73,26 +73,26 @@ describe("a cluster's activity", () => {
 })
 
 describe('what may go ahead', () => {
-  // The columns are idle, scheduled, working, waiting, stalled, stopped, shutting-down, off and starting.
+  // The columns are idle, scheduled, working, waiting, stalled, stopped, failed, shutting-down, off and starting.
   const EXPECTED: Readonly<Record<Work, string>> = {
-    'snapshot-upload': 'yy-yyy-yy',
-    defragmentation: 'yy-yyy-yy',
-    'host-copy': 'yy-yyy-yy',
-    'volume-backup': 'yy--yy---',
-    drill: 'yy--yy---',
-    'backup-expiry': 'yy--yy-yy',
-    'input-deletion': 'y--------',
-    findings: 'yy--yy---',
-    'moved-cluster-finding': 'yy--yy--y',
-    'backup-findings': 'yyyyyy---',
-    'network-check': 'yy-------',
-    'address-move': 'yy--y----',
-    repair: 'yy-------',
-    'routine-change': 'y--------',
-    rollout: 'yy---y---',
-    operation: 'yy---y-yy',
-    approval: 'yyyyyy-yy',
-    'coordinator-restart': 'yy--yy-yy',
+    'snapshot-upload': 'yy-yyyy-yy',
+    defragmentation: 'yy-yyyy-yy',
+    'host-copy': 'yy-yyyy-yy',
+    'volume-backup': 'yy--yyy---',
+    drill: 'yy--yyy---',
+    'backup-expiry': 'yy--yyy-yy',
+    'input-deletion': 'y---------',
+    findings: 'yy--yyy---',
+    'moved-cluster-finding': 'yy--yyy--y',
+    'backup-findings': 'yyyyyyy---',
+    'network-check': 'yy--------',
+    'address-move': 'yy--y-----',
+    repair: 'yy----y---',
+    'routine-change': 'y---------',
+    rollout: 'yy---yy---',
+    operation: 'yy---yy-yy',
+    approval: 'yyyyyyy-yy',
+    'coordinator-restart': 'yy--yyy-yy',
   }
 
   it.each(Object.entries(EXPECTED))('%s: %s', (work, row) => {

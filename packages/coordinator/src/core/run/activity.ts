@@ -12,7 +12,8 @@ import type { ClusterPower } from './shutdown-record.ts'
  * - `waiting`: a run has sent no step for a minute, and waits for something that it has begun, such as a
  *   reboot.
  * - `stalled`: the same, but it waits for a host that is absent.
- * - `stopped`: a run is paused, has failed or needs attention.
+ * - `stopped`: a run is paused, or needs attention.
+ * - `failed`: a run has ended with an error, and can be retried.
  * - `shutting-down`: a shutdown is powering the hosts off.
  * - `off`: hosts were powered off, and none of them has booted since.
  * - `starting`: one of them has booted, and others are still expected.
@@ -24,6 +25,7 @@ export const ACTIVITIES = [
   'waiting',
   'stalled',
   'stopped',
+  'failed',
   'shutting-down',
   'off',
   'starting',
@@ -71,10 +73,12 @@ export const activityOf = (input: ActivityInput): Activity => {
   if (run !== undefined && isRunActive(run))
     return run.kind === 'shutdown' ? 'shutting-down' : activityOfActiveRun(run, input)
   if (power !== 'on') return power
-  return awaitsPerson(run) || awaitsPerson(specRun) ? 'stopped' : 'idle'
+  const held = [run, specRun].find(awaitsPerson)
+  if (held === undefined) return 'idle'
+  return held.state.kind === 'failed' ? 'failed' : 'stopped'
 }
 
-const AT_REST = ['idle', 'scheduled', 'stalled', 'stopped'] as const
+const AT_REST = ['idle', 'scheduled', 'stalled', 'stopped', 'failed'] as const
 const POWERED_DOWN = ['off', 'starting'] as const
 
 /** The activities during which each kind of work may go ahead. */
@@ -105,13 +109,13 @@ const MAY_GO_AHEAD = {
    */
   'address-move': ['idle', 'scheduled', 'stalled'],
   /** A host that a run waits for isn't given up without a person. */
-  repair: ['idle', 'scheduled'],
+  repair: ['idle', 'scheduled', 'failed'],
   /** OS updates, patches, renewals and catching up. A scheduled run goes first, in the same window. */
   'routine-change': ['idle'],
   /** A rollout's change, or an update of the Drover agents. */
-  rollout: ['idle', 'scheduled', 'stopped'],
+  rollout: ['idle', 'scheduled', 'stopped', 'failed'],
   /** A person's reboot, rotation, restore or the like. They cancel a run that is at work first. */
-  operation: ['idle', 'scheduled', 'stopped', ...POWERED_DOWN],
+  operation: ['idle', 'scheduled', 'stopped', 'failed', ...POWERED_DOWN],
   /** Any plan but a shutdown's, which may always go ahead. */
   approval: [...AT_REST, 'working', 'waiting', ...POWERED_DOWN],
   /** After its system clock was changed. */

@@ -21,9 +21,8 @@ export const hasOpenReboot = ({ k3sChanges }: FleetState, id: HostId): boolean =
   return change?.kind === 'host.reboot' && change.endedAt === null
 }
 
-const isAbsent = (state: FleetState, { resolved }: ClusterRow, id: HostId): boolean => {
+const isAbsent = (state: FleetState, id: HostId, nodeIp: string | undefined): boolean => {
   if (state.live.get(id)?.online !== true) return !hasOpenReboot(state, id)
-  const nodeIp = resolved.node[id]?.ip
   const nics = state.hosts.get(id)?.inventory.sections.network?.nics
   return (
     nodeIp !== undefined &&
@@ -39,13 +38,12 @@ export const powerOfCluster = (state: FleetState, cluster: ClusterRow): ClusterP
 
 export const clusterActivityOf = (state: FleetState, name: string): Activity => {
   const cluster = state.clusters.get(name)
-  if (cluster === undefined) return 'idle'
   const now = reconciledAtOf(state).get(name) ?? 0
   const since = state.waiting.get(name)
   return activityOf({
     run: state.runs.get(name),
     specRun: state.specRuns.get(name),
-    power: powerOfCluster(state, cluster),
+    power: cluster === undefined ? 'on' : powerOfCluster(state, cluster),
     waits: () =>
       (state.plans.get(name)?.waits ?? []).map(({ kind, on, key }) => ({
         kind,
@@ -59,7 +57,7 @@ export const clusterActivityOf = (state: FleetState, name: string): Activity => 
           ({ run, endedAt, host }) =>
             run !== null && endedAt === null && state.live.get(host)?.online === true,
         ),
-    isAbsent: (id) => isAbsent(state, cluster, id),
+    isAbsent: (id) => isAbsent(state, id, cluster?.resolved.node[id]?.ip),
     now,
   })
 }

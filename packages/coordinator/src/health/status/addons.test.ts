@@ -64,6 +64,6 @@ it('an add-on changed by hand is reported with its servers, except while a plan 
   })
   expect(addonsView(state, cluster)[1]).toMatchObject({ ready: true, changedOn: ['two'] })
   expect(findingTexts(state)).toEqual(['someone has changed the manifests of add-on apps on two'])
-  state.runs.set('home', { endedAt: null } as RunRow)
+  state.runs.set('home', { endedAt: null, state: { kind: 'running' } } as RunRow)
   expect(findingTexts(state)).toEqual([])
 })
