@@ -12,17 +12,18 @@ type Target = {
   readonly token: string
   /** The answer to every question. */
   readonly typed?: string
+  readonly isTerminal?: boolean
   /** Called whenever the command waits. */
   readonly onSleep?: () => Promise<void>
 }
 
 /** Runs a command line against a test coordinator's real routes. Any error response becomes exit code 1. */
 export const runCliAgainst = async (
-  { coordinator, token, typed, onSleep = setImmediate }: Target,
+  { coordinator, token, typed, isTerminal = false, onSleep = setImmediate }: Target,
   argv: readonly string[],
   input = '',
 ): Promise<{ readonly code: number; readonly out: string; readonly err: string }> => {
-  const io = createFakeIo({ input, typed: typed ?? null })
+  const io = createFakeIo({ input, isTerminal, typed: typed ?? null })
   const call = async (name: RouteName, request: RouteInput<RouteName> = {}): Promise<unknown> => {
     const body = 'body' in request ? request.body : undefined
     const { status, json, text } = await callApi(

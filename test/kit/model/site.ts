@@ -198,11 +198,10 @@ export class ModelSite {
   cli(...argv: string[]): ReturnType<typeof runCliAgainst> {
     this.#quietTicks = 0
     const { coordinator, token } = this
-    const typed = argv[0] === 'restore' ? (argv[1] ?? '') : 'y'
-    return runCliAgainst(
-      { coordinator, token, typed, onSleep: () => this.tick(Math.min(this.#tickMs, HOUR)) },
-      argv,
-    )
+    const onSleep = (): Promise<void> => this.tick(Math.min(this.#tickMs, HOUR))
+    // A restore asks for the cluster's name, and only on a terminal.
+    const answer = argv[0] === 'restore' ? { typed: argv[1] ?? '', isTerminal: true } : { typed: 'y' }
+    return runCliAgainst({ coordinator, token, onSleep, ...answer }, argv)
   }
 
   /** Whether a cluster has an alert that was delivered and is still open. */
