@@ -35,6 +35,7 @@ import {
 import { conditionMemoriesOf } from './condition-memory.ts'
 import { drillStateOf } from '../../backups/drills/drill-state.ts'
 import { awaitsPerson, isChangingHosts } from '../../core/run/activity.ts'
+import { appliesSpec } from '../../core/run/purpose.ts'
 import { clusterActivityOf } from '../../fleet/state/activity.ts'
 import { isPoweredOff } from '../../fleet/state/host-power.ts'
 
@@ -92,6 +93,8 @@ const runPhaseOf = (state: FleetState, run: RunRow | undefined, now: number): Ru
   if (run === undefined || conditionMemoriesOf(state).get(run.cluster)?.verifiedRun === run.id)
     return { isOpen: false, isChanging: false, recentChangeOf: () => undefined }
   const isOpen = openRunOf(state, run.cluster) !== null || awaitsPerson(run)
+  // What a stopped run of the spec has left down is an outage, and a new plan ends it.
+  const willRestart = isOpen && !(awaitsPerson(run) && appliesSpec(run.kind))
   const isWorking = isChangingHosts(clusterActivityOf(state, run.cluster))
   return {
     isOpen,
@@ -99,7 +102,7 @@ const runPhaseOf = (state: FleetState, run: RunRow | undefined, now: number): Ru
     recentChangeOf: ({ id }) => {
       const change = state.k3sChanges.get(id)
       if (change?.run !== run.id) return undefined
-      return now - (change.endedAt ?? now) < SETTLE_MS || (isOpen && STOPPING_STEPS.has(change.kind))
+      return now - (change.endedAt ?? now) < SETTLE_MS || (willRestart && STOPPING_STEPS.has(change.kind))
         ? change
         : undefined
     },
