@@ -92,8 +92,12 @@ const awaitServers = (input: PlannerInput): readonly Wait[] =>
  * elsewhere.
  */
 export const upgradeHealthWaits = (input: PlannerInput, isLast: boolean): readonly Wait[] => {
+  // A server that has left etcd to move joins only after the others' restarts, so they can't wait for it.
   const upgraded = remainingMembersOf(input).filter(
-    (member) => runsSpecVersion(input, member) && !hasStartOrder(input, member.id),
+    (member) =>
+      runsSpecVersion(input, member) &&
+      member.own.k3s?.wasActive === true &&
+      !hasStartOrder(input, member.id),
   )
   const isLate = (member: Member): boolean =>
     isLast ? !nodeShowsVersion(member) : !isUpAndCurrent(member) || member.external.drained === true
