@@ -105,3 +105,8 @@ it("renderRun lists the plan's upcoming steps only while the run is active", () 
   )
   expect(textOf(run([]), view)).not.toContain('Next')
 })
+
+it('a run that needs a step outside its plan is continued with a new plan, because a retry would stop again', () => {
+  const said = createMessage('run.asks.new', { kind: 'firewall.members', host: 'one' }) as RunResponse['said']
+  expect(runText({ ...run([]), said }, 2000)).toContain('continue with: drover apply home')
+})

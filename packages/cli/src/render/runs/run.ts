@@ -90,9 +90,11 @@ export const failureOutputLines = (lines: readonly PlanStepGroup[]): readonly st
     .slice(-MAX_OUTPUT_LINES)
     .map((line) => `       | ${line}`)
 
-/** Returns the command that continues a stopped run. */
-export const continueRunCommand = ({ id, state }: Pick<RunResponse, 'id' | 'state'>): string =>
-  `drover ${state === 'paused' ? 'resume' : 'retry'} ${id}`
+/** Returns the command that continues a stopped run. A step that its plan lacks needs a new plan. */
+export const continueRunCommand = ({ id, cluster, state, said }: RunResponse): string =>
+  said?.code === 'run.asks.new'
+    ? `drover apply ${cluster}`
+    : `drover ${state === 'paused' ? 'resume' : 'retry'} ${id}`
 
 /** Renders a run's state and progress, and its message if it needs attention. */
 export const runHeaderLines = (run: RunResponse, now: number): readonly string[] => {
