@@ -2,7 +2,8 @@
 import { HOST_CHECKS, type HostCheckText } from '@drover/protocol'
 import { writeGenerated } from './generated.ts'
 
-const cell = (text: string): string => text.replaceAll('|', String.raw`\|`).replaceAll(/\{(\w+)\}/g, '*$1*')
+const cell = (text: string): string =>
+  text.replaceAll('|', String.raw`\|`).replaceAll(/\{(\w+)(?:\/\w+)?\}/g, '*$1*')
 const fixOf = ({ fix, step }: HostCheckText): string =>
   step === undefined ? fix : `${fix} (step \`${step}\`)`
 const rows = Object.values<HostCheckText>(HOST_CHECKS).map(

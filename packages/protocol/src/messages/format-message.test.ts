@@ -8,6 +8,7 @@ it.each([
   ['{n/1000} ms', 24_124, '24 ms'],
   ['{n/1000} ms', '12600 to 24124', '13 to 24 ms'],
   ['{n/duration}', 1_200, '20 min'],
+  ['{n/ms}', -86_400_000, '24 h'],
   ['{n/duration}', '40 to 600', '40 s to 10 min'],
   ['{ ports: [{n}] } {other/1000}', 443, '{ ports: [443] } ?'],
 ])('fillTemplate renders the template %s with the value %s as "%s"', (template, n, expected) =>

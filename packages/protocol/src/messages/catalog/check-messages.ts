@@ -108,7 +108,7 @@ export const HOST_CHECKS = {
   },
   'finding.clock': {
     about: 'clock',
-    is: 'the clock on {host} is off by {offset} ms',
+    is: 'the clock on {host} is off by {offset/ms}',
     why: 'certificates of other hosts may not be valid there yet',
     fix: 'turn on NTP: run timedatectl set-ntp true on {host}',
     condition: { type: 'ClockSynchronized' },

@@ -64,12 +64,12 @@ describe('host requirements', () => {
     [
       'a clock that is off',
       { clockOffsetMs: -300_001 },
-      ['fatal the clock on one is off by -300001 ms; certificates of other hosts may not be valid there yet'],
+      ['fatal the clock on one is off by 5 min; certificates of other hosts may not be valid there yet'],
     ],
     [
       'a clock that is a little off',
       { clockOffsetMs: 30_001 },
-      ['note the clock on one is off by 30001 ms; certificates of other hosts may not be valid there yet'],
+      ['note the clock on one is off by 30 s; certificates of other hosts may not be valid there yet'],
     ],
     ['a clock that is right', { clockOffsetMs: -30_000 }, []],
     [

@@ -87,7 +87,7 @@ const FAILING: Readonly<Record<HostCheckCode, HostSetup & { readonly level: stri
     'finding.clock': {
       measured: { clockOffsetMs: 400_000 },
       level: 'fatal',
-      is: 'the clock on one is off by 400000 ms',
+      is: 'the clock on one is off by 7 min',
     },
     'finding.used-port': {
       measured: { usedPorts: ['tcp/6443 (nginx)'] },
