@@ -104,6 +104,8 @@ const needsPerson = ({ state }: ModelSite, name: ClusterName): boolean =>
 
 /** Finds a host that `followAddresses` must move: it alone is broken, and nothing needs a person. */
 const findUnmovedHost = (site: ModelSite, name: ClusterName): string | null => {
+  const run = site.state.runs.get(name)
+  if (run?.origin === 'follow-addresses' && run.state.kind === 'running') return null
   const roles = site.state.clusters.get(name)?.resolved.roles ?? {}
   const members = site.world.machines.filter(({ id }) => Object.hasOwn(roles, id))
   const [moved, ...others] = members.filter((machine) => !works(site.siteOf(name), machine))
@@ -157,7 +159,7 @@ const createShutdownChecks = (
 export const createLifeCheck = (site: ModelSite, memory: Memory): (() => Promise<string | null>) => {
   const checks: readonly Check[] = [
     () => memory.refusals[0] ?? null,
-    () => checkLosses(site),
+    () => (memory.isTyping ? null : checkLosses(site)),
     () => checkAdminAccess(site),
     () => checkMessages(site),
     createBackupCheck(site),

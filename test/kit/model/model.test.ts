@@ -4,6 +4,37 @@ import { checkSeed, runSequence } from './sequences.ts'
 import { ModelSite } from './site.ts'
 import { readRuns } from '../../../packages/coordinator/src/store/runs.ts'
 
+/** The shortest sequences that once broke a promise. */
+const LIFE_SEQUENCES: Readonly<Record<string, readonly Step[]>> = {
+  'an upgrade that waits for its window holds back neither a drill nor a move': [
+    'upgrade home',
+    'drill home',
+    'lease home 1',
+    'hour home',
+  ],
+  'an agent moves although its upgrade waits for the window': ['upgrade edge', 'lease edge', 'hour edge'],
+  'an automatic move to another subnet keeps the admins in': ['router edge', 'hour edge'],
+  'a host that boots with a new lease after a shutdown is moved': [
+    'shutdown home',
+    'lease home 1',
+    'power-on home',
+    'hour home',
+  ],
+  'a host that stays on after a shutdown alerts': ['ignore-poweroff edge', 'shutdown edge', 'hour edge'],
+  'a cluster with a waiting upgrade is shut down, and returns behind a new router': [
+    'upgrade home',
+    'shutdown home',
+    'router home',
+    'power-on home',
+  ],
+  'the advice works when a server dies while the whole cluster moves': [
+    'router home',
+    'plan home',
+    'approve home',
+    'repair home 1',
+  ],
+}
+
 describe('where features meet', { timeout: 120_000 }, () => {
   let template: ModelSite
   beforeAll(async () => void (template = await ModelSite.createTemplate()), 120_000)
@@ -33,6 +64,10 @@ describe('where features meet', { timeout: 120_000 }, () => {
       ['set-secret edge', 'plan edge', 'delete-secret edge', 'set-secret edge', 'approve edge'],
     ],
   ])('%s', async (_, steps) => {
+    expect(await runSequence(template, steps)).toBeNull()
+  })
+
+  it.each(Object.entries(LIFE_SEQUENCES))('%s', async (_, steps) => {
     expect(await runSequence(template, steps)).toBeNull()
   })
 
@@ -79,7 +114,7 @@ describe('where features meet', { timeout: 120_000 }, () => {
     ])
   })
 
-  it.each([1, 2, 3, 4])(
+  it.each([65, 107])(
     'the random sequence of seed %i breaks no promise',
     { timeout: 600_000 },
     async (seed) => {

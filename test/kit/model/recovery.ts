@@ -61,12 +61,14 @@ const type = async ({ site, decisions, memory }: Ending, line: string): Promise<
   for (const { change, secret } of memory.plans.values())
     if (!decisions.approved.has(change)) decisions.approved.set(change, secret)
   let shown = ''
+  memory.isTyping = true
   for (const command of line.split(' && ')) {
     const { code, out, err } = await site.cli(...command.split(' ').slice(1))
     shown += `$ ${command}\n${out}${err}`
     if (code !== 0) break
   }
   for (const [data, warning] of Object.entries(WARNINGS)) if (warning.test(shown)) site.namedLosses.add(data)
+  memory.isTyping = false
   return shown
 }
 

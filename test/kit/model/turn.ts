@@ -26,6 +26,8 @@ export type Memory = {
   readonly shutdowns: Map<ClusterName, Shutdown>
   /** What the coordinator has refused although it must accept it. */
   readonly refusals: string[]
+  /** A command is running, so what it has printed isn't known yet. */
+  isTyping: boolean
 }
 
 export const emptyMemory = (): Memory => ({
@@ -36,6 +38,7 @@ export const emptyMemory = (): Memory => ({
   rollouts: new Map(),
   shutdowns: new Map(),
   refusals: [],
+  isTyping: false,
 })
 
 /** One step of a sequence. `member` counts the cluster's members from 0, and -1 is the last. */
