@@ -12,7 +12,7 @@ import {
 import type { Db } from './db.ts'
 import { appendEvent, type NewEvent } from './events.ts'
 import { insertScheduledJob } from './backups/scheduled-jobs.ts'
-import { type PlanDiscard, markPlanDiscarded } from './plan-notes.ts'
+import { type PlanDiscard, markPlanDiscarded, unlistPlan } from './plan-notes.ts'
 import { type PlanApproval, markPlanApproved } from './plans.ts'
 import { type HostRow, writeHost } from './hosts.ts'
 import { type JoinTokenUse, spendJoinToken } from './auth/join-tokens.ts'
@@ -35,6 +35,8 @@ export type ChangeRows = {
   /** Plan approvals. If a plan was already approved, the whole commit fails. */
   readonly approvals: PlanApproval
   readonly discards: PlanDiscard
+  /** The IDs of plans that no longer await approval. */
+  readonly stalePlans: string
   readonly settings: Setting
   /** An existing secret is never overwritten. */
   readonly secrets: SecretRow
@@ -72,6 +74,7 @@ const WRITERS: { readonly [N in keyof ChangeRows]: (trx: Db, row: ChangeRows[N])
   tokenUses: spendJoinToken,
   approvals: markPlanApproved,
   discards: markPlanDiscarded,
+  stalePlans: unlistPlan,
   settings: writeSetting,
   secrets: writeSecret,
   replacedSecrets: replaceSecret,

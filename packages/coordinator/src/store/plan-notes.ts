@@ -17,9 +17,14 @@ export const writeSpecText = async (db: Db, id: string, written: SubmittedSpec):
 
 export type PlanDiscard = { readonly id: string; readonly by: string }
 
+/** Marks a plan as no longer pending. It can still be approved by its ID. */
+export const unlistPlan = async (db: Db, id: string): Promise<void> => {
+  await db.updateTable('forecast').set({ quiet: 1 }).where('id', '=', id).where('quiet', '=', 0).execute()
+}
+
 /** Marks a plan as discarded, so that it is no longer pending and can't be approved. */
 export const markPlanDiscarded = async (db: Db, { id, by }: PlanDiscard): Promise<void> => {
-  await db.updateTable('forecast').set({ quiet: 1 }).where('id', '=', id).where('quiet', '=', 0).execute()
+  await unlistPlan(db, id)
   await db
     .insertInto('forecast_note')
     .values({ id, discarded_by: by, json_version: JSON_VERSION })

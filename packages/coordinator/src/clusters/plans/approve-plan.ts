@@ -74,9 +74,7 @@ export const approvePlan = (context: Deps, options: Approval): Promise<RunRow> =
     if (kind !== 'shutdown') assertNotShuttingDown(context, plan)
     assertNoFatalFindings(plan)
     assertCurrent(context, row)
-    await assertSecretsStored(context, plan)
-    assertHostsAvailable(context, plan)
-    assertSameActions(context, plan)
+    await assertStillValid(context, row, plan)
     const { run, replaced, changes } = await changesOf(context, { row, content: plan, by, kind, origin })
     await commit(context, changes)
     if (replaced !== null)
@@ -254,6 +252,19 @@ const assertCurrent = ({ state }: Deps, row: PlanRow): void => {
       ? `cluster ${row.cluster} has changed since this plan was made`
       : `${run.approvedBy} has approved another plan for ${row.cluster} since this one was made (run ${run.id})`,
   )
+}
+
+/** A plan that turns out to be stale stops awaiting approval, or the status would go on advising it. */
+const assertStillValid = async (context: Deps, { id }: PlanRow, plan: Plan): Promise<void> => {
+  try {
+    await assertSecretsStored(context, plan)
+    assertHostsAvailable(context, plan)
+    assertSameActions(context, plan)
+  } catch (error) {
+    if (error instanceof DroverError && error.code === 'forecast.stale')
+      await commit(context, { stalePlans: [id] })
+    throw error
+  }
 }
 
 const assertHostsAvailable = (context: Deps, plan: Plan): void => {

@@ -35,6 +35,7 @@ const APPLIERS: { readonly [N in keyof ChangeRows]: (state: MutableFleetState, r
     tokenUses: databaseOnly,
     approvals: forgetPendingPlans,
     discards: forgetPendingPlans,
+    stalePlans: forgetPendingPlans,
     settings: databaseOnly,
     secrets: databaseOnly,
     replacedSecrets: databaseOnly,
