@@ -92,6 +92,7 @@ describe('where features meet', { timeout: 120_000 }, () => {
       'reboot home',
       'renewal edge',
       'repair home',
+      'wait home',
     ]
     let runs: readonly string[] = []
     const broken = await runSequence(template, steps, async ({ coordinator }) => {
@@ -101,7 +102,7 @@ describe('where features meet', { timeout: 120_000 }, () => {
           `${cluster} ${kind} ${origin.replace(/\/.*/, '')} ${state.kind}`,
       )
     })
-    expect([broken, runs.toReversed().slice(2)]).toEqual([
+    expect([broken, runs.toReversed().slice(4)]).toEqual([
       null,
       [
         'edge spec rollout done',
@@ -109,6 +110,8 @@ describe('where features meet', { timeout: 120_000 }, () => {
         'edge drain user done',
         'home reboot user done',
         'edge rotate renew-certificates done',
+        'home os-update os-updates done',
+        'edge os-update os-updates done',
         'home spec repair done',
       ],
     ])
