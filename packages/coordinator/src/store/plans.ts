@@ -98,7 +98,7 @@ export const countPlanSteps = ({ phases }: Pick<Plan, 'phases'>): number =>
 /**
  * Reads the ids of the plans awaiting approval, by cluster name, for all existing clusters or just for
  * `only`. A cluster's newest plan, not counting dry runs, awaits approval unless it is approved, is out of
- * date or changes nothing.
+ * date, has errors or changes nothing.
  */
 export const readPendingPlans = async (db: Db, only?: string): Promise<ReadonlyMap<string, string>> => {
   // These columns are all indexed, so the plans themselves, which may be large, aren't read.

@@ -106,7 +106,8 @@ const storePlan = async (
 ): Promise<StoredPlan> => {
   const plan = await withSecretFindings(context, await withTokenFindings(context, planned))
   const bytes = encodePlan(plan)
-  const quiet = isNoOpPlan(context.state, plan) ? 1 : 0
+  const hasErrors = plan.findings.some(({ level }) => level === 'fatal')
+  const quiet = hasErrors || isNoOpPlan(context.state, plan) ? 1 : 0
   const row: PlanRow = {
     id: newId('fc') as PlanId,
     cluster: plan.cluster,

@@ -65,6 +65,13 @@ describe('a plan without steps', () => {
     expect(await pending()).toBeNull()
   })
 
+  it("neither is a plan with errors, because it can't be approved", async () => {
+    const { json } = await createPlan(`${SMALL_SPEC}network: { pods: 10.99.0.0/16 }\n`)
+    expect(json['findings']).toContainEqual(expect.objectContaining({ level: 'fatal' }))
+    const cluster = await callApi(fixture.coordinator, 'GET /api/v1/clusters/home', { token: fixture.admin })
+    expect(cluster.json['pending']).toBeNull()
+  })
+
   it('a plan without steps needs approval while a deletion is pending, and cancels that deletion', async () => {
     for (const host of fixture.site.hosts) await disconnectHost(fixture.coordinator, host)
     await approve(
