@@ -33,6 +33,7 @@ const LIFE_SEQUENCES: Readonly<Record<string, readonly Step[]>> = {
     'approve home',
     'repair home 1',
   ],
+  'a cluster moves although a lost server has yet to leave': ['repair home 2', 'cancel home', 'lease home 1'],
 }
 
 describe('where features meet', { timeout: 120_000 }, () => {

@@ -16,7 +16,7 @@ import { DAY } from './specs.ts'
 
 /** The reconcile loop polls each cluster at least this often, unless something wakes it. */
 const POLL_INTERVAL_MS = 5_000
-const MAX_REAL_WAIT_MS = 15_000
+const MAX_REAL_WAIT_MS = 100_000
 
 export type TaskDriver = {
   /** Runs what is due, until all of it has ended or waits for a host's step. */

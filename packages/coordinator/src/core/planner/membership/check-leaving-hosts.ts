@@ -9,6 +9,10 @@ import { nextRoleOf } from '../cluster-state/role-changes.ts'
 import { afterHandover } from './advance-role-changes.ts'
 import { checkRoleChanges } from './check-role-changes.ts'
 
+/** A move of the whole cluster starts a new etcd, so the old one's quorum doesn't matter. */
+const startsNewEtcd = ({ previous }: ResolveInput, { move, incarnation }: ResolvedConfig): boolean =>
+  move !== undefined && incarnation !== previous?.incarnation
+
 /** Servers can leave only if the cluster keeps its data and its quorum. */
 const checkRemainingServers = (input: ResolveInput, resolved: ResolvedConfig): readonly Finding[] => {
   const { previous, spec } = input
@@ -33,7 +37,7 @@ const checkRemainingServers = (input: ResolveInput, resolved: ResolvedConfig): r
     voters: stay.length,
     quorum,
   }
-  return voting.length >= quorum
+  return voting.length >= quorum || startsNewEtcd(input, resolved)
     ? []
     : [finding('fatal', createMessage('finding.leaves-quorum', args), servers)]
 }
@@ -44,7 +48,7 @@ const checkQuorumWithoutLost = (input: ResolveInput, resolved: ResolvedConfig): 
   const lost = (resolved.leaving ?? []).filter(
     (id) => isDeclaredLost(input, id) && resolved.roles[id] === 'server',
   )
-  if (previous?.etcd === undefined || lost.length === 0) return []
+  if (previous?.etcd === undefined || lost.length === 0 || startsNewEtcd(input, resolved)) return []
   const observation = { ...input, resolved: previous }
   const voters = quorumMembersOf(observation)
   const voting = voters.filter(({ membership }) => membership === 'voter').length

@@ -18,11 +18,15 @@ const decideSnapshot = (input: PlannerInput, by: Member, id: HostId): HostDecisi
   return snapshot === null ? null : { action: takeSnapshotAction(input, by, snapshot) }
 }
 
+/** A wait for a vote would hold back the later rules that start such a server. */
+const hasStoppedServer = (input: PlannerInput): boolean =>
+  membersOf(input, 'server').some(({ online, membership }) => online.value && membership === 'stopped')
+
 const decideHost = (input: PlannerInput, leaver: Member): HostDecision => {
   const firstServer = firstServerOf(input)
   const by = isOnEtcd(input) ? pickEtcdChangeServer(input, leaver.id) : firstServer
-  if (firstServer === undefined || by === undefined)
-    return firstServer === undefined ? null : { wait: waitEtcdVote(firstServer) }
+  if (firstServer === undefined) return null
+  if (by === undefined) return hasStoppedServer(input) ? null : { wait: waitEtcdVote(firstServer) }
   const snapshot = isOnEtcd(input) && isListedInEtcd(leaver) ? decideSnapshot(input, by, leaver.id) : null
   if (snapshot !== null) return snapshot
   const step = cleanUpRemovedHost({ input, leaver, by })
