@@ -66,7 +66,7 @@ describe('a plan without steps', () => {
   })
 
   it("neither is a plan with errors, because it can't be approved", async () => {
-    const { json } = await createPlan(`${SMALL_SPEC}network: { pods: 10.99.0.0/16 }\n`)
+    const { json } = await createPlan(SMALL_SPEC.replace('10.0.0.0/24', '10.0.0.0/24, pods: 10.99.0.0/16'))
     expect(json['findings']).toContainEqual(expect.objectContaining({ level: 'fatal' }))
     const cluster = await callApi(fixture.coordinator, 'GET /api/v1/clusters/home', { token: fixture.admin })
     expect(cluster.json['pending']).toBeNull()
