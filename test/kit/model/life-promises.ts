@@ -102,10 +102,14 @@ const needsPerson = ({ state }: ModelSite, name: ClusterName): boolean =>
   policyFailure(state, 'follow-addresses', name) !== undefined ||
   isDbRestoreUnconfirmed(state)
 
+const isBeingMoved = ({ state }: ModelSite, name: ClusterName): boolean => {
+  const run = state.runs.get(name)
+  return run?.origin === 'follow-addresses' && run.state.kind === 'running'
+}
+
 /** Finds a host that `followAddresses` must move: it alone is broken, and nothing needs a person. */
 const findUnmovedHost = (site: ModelSite, name: ClusterName): string | null => {
-  const run = site.state.runs.get(name)
-  if (run?.origin === 'follow-addresses' && run.state.kind === 'running') return null
+  if (isBeingMoved(site, name)) return null
   const roles = site.state.clusters.get(name)?.resolved.roles ?? {}
   const members = site.world.machines.filter(({ id }) => Object.hasOwn(roles, id))
   const [moved, ...others] = members.filter((machine) => !works(site.siteOf(name), machine))
