@@ -94,7 +94,7 @@ const completionOf = (input: PlannerInput, plan: Plan): RunCompletion => {
 /** A run may wait a week for its window. The hosts that it has removed stop being members before that. */
 const forgetRemovedMembers = (input: PlannerInput, { waits }: Round): RunCompletion | null => {
   if (!waits.some(isWindowWait)) return null
-  const resolved = resolvedWithoutRemovedHosts(input)
+  const resolved = resolvedWithoutRemovedHosts({ ...input, view: withLostHosts(input).view })
   const hasRemoved = Object.keys(resolved.roles).length < Object.keys(input.resolved.roles).length
   return hasRemoved ? { served: [], resolved } : null
 }
