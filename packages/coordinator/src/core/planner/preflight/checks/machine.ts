@@ -34,7 +34,9 @@ export const checkCgroupControllers: HostCheck = ({ measured: { traits } }) => {
 export const checkMemory: HostCheck = ({ role, measured: { memoryMb: have } }) =>
   have < MIN_MEMORY_MB[role] ? [['note', { have, role, need: MIN_MEMORY_MB[role] }]] : []
 
-export const checkClock: HostCheck = ({ measured: { clockOffsetMs: offset } }) => {
+/** Nobody can correct the clock of an unreachable host, and it is measured again when the host connects. */
+export const checkClock: HostCheck = ({ host, measured: { clockOffsetMs: offset } }) => {
+  if (!host.online.value) return null
   const off = Math.abs(offset)
   return off <= MAX_CLOCK_OFFSET_MS.note
     ? []
