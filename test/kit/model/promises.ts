@@ -20,6 +20,9 @@ export type Decisions = {
   readonly removedSecrets: Set<string>
 }
 
+/** Stands for whichever value is stored, which a new plan of the same spec delivers. */
+export const STORED_SECRET = 'stored'
+
 export const noDecisions = (): Decisions => ({
   approved: new Map(CLUSTERS.map((cluster) => [`${cluster} ${String(FIRST_CHANGE)}`, null])),
   stopped: new Map(),
@@ -55,7 +58,7 @@ const checkOrder = async (
   if (!approved.has(change)) return `${host.name} got ${order.kind} for the unapproved change ${change}`
   const revision = /"key":(\d+)/.exec(JSON.stringify(order.params))?.[1]
   const value = (await storedValuesOf(site, order.cluster)).get(Number(revision))
-  return value === undefined || value === approved.get(change)
+  return value === undefined || [value, STORED_SECRET].includes(approved.get(change) ?? '')
     ? null
     : `${host.name} got the unapproved secret ${value}`
 }

@@ -1,5 +1,6 @@
 // The end of a sequence: the faults stop, and a person does what the status says, and nothing else.
 import { boot, type Machine } from './machine.ts'
+import { changeIn, STORED_SECRET } from './promises.ts'
 import type { ModelSite } from './site.ts'
 import { CLUSTERS, type ClusterName, HOUR, MINUTE } from './specs.ts'
 import type { Turn } from './turn.ts'
@@ -50,7 +51,7 @@ const readAdvice = (status: string, machines: readonly Machine[]): Advice | null
 
 /** What a command must have said before it destroys these data. */
 const WARNINGS: Readonly<Record<string, RegExp>> = {
-  'the writes since a snapshot': /written since|since .* (?:is|are) lost/,
+  'the writes since a snapshot': /later writes are kept only in a rollback copy/,
   'shop/data': /shop\/data/,
 }
 
@@ -60,6 +61,9 @@ const type = async ({ site, decisions, memory }: Ending, line: string): Promise<
   decisions.stopped.clear()
   for (const { change, secret } of memory.plans.values())
     if (!decisions.approved.has(change)) decisions.approved.set(change, secret)
+  const applied = /drover apply (\S+)/.exec(line)?.[1]
+  if (applied !== undefined)
+    decisions.approved.set(changeIn(applied, site.state.clusters.get(applied)?.spec), STORED_SECRET)
   let shown = ''
   memory.isTyping = true
   for (const command of line.split(' && ')) {
@@ -74,12 +78,20 @@ const type = async ({ site, decisions, memory }: Ending, line: string): Promise<
 
 const isHealthy = (status: string): boolean => /^\S+ is healthy/.test(status)
 
-/** Returns the status. Without an alert, a scheduled run first gets its window, and a new fault its delay. */
+/** Returns how long a cluster gets to become healthy, or to alert, before its status counts. */
+const timeToSettle = async (site: ModelSite, cluster: ClusterName, status: string): Promise<number> => {
+  if (isHealthy(status) || ON_PURPOSE.test(status)) return 0
+  // Failed background work is tried again within an hour.
+  if (await site.hasAlert(cluster)) return status.includes('Drover tries again') ? HOUR : 0
+  const untilWindow = (site.windowOpensAt ?? site.now) - site.now
+  return site.isWaitingForWindow(cluster) ? untilWindow + 2 * HOUR : 5 * MINUTE
+}
+
 const readStatus = async (site: ModelSite, cluster: ClusterName): Promise<string> => {
   const { out } = await site.cli('status', cluster)
-  if (isHealthy(out) || ON_PURPOSE.test(out) || (await site.hasAlert(cluster))) return out
-  const untilWindow = (site.windowOpensAt ?? site.now) - site.now
-  await site.pass(site.isWaitingForWindow(cluster) ? untilWindow + 2 * HOUR : 5 * MINUTE)
+  const ms = await timeToSettle(site, cluster, out)
+  if (ms === 0) return out
+  await site.pass(ms)
   return (await site.cli('status', cluster)).out
 }
 
