@@ -58,9 +58,10 @@ const findObstacles = (state: FleetState, cluster: ClusterRow, lost: readonly Lo
     artifacts: before.artifacts,
     followsAddresses: true,
   })
-  // Without the servers' etcd logs, the move of a whole cluster counts as an error.
+  // Without the servers' etcd logs, the move of a whole cluster counts as an error, and so does its lost quorum.
+  const isWholeMove = findings.some(({ said }) => said.code === 'finding.moved-quorum')
   const errors = [...renumbered.findings, ...findings].filter(
-    ({ level, said }) => level === 'fatal' && said.code !== 'finding.moved-quorum',
+    ({ level, said }) => level === 'fatal' && !(isWholeMove && QUORUM_CODES.includes(said.code)),
   )
   const whyStaying = (id: HostId) =>
     resolved.node[id]?.ip === before.node[id]?.ip
@@ -69,6 +70,12 @@ const findObstacles = (state: FleetState, cluster: ClusterRow, lost: readonly Lo
   return (id: HostId): Message | undefined =>
     (errors.find(({ on }) => on.includes(id)) ?? whyStaying(id) ?? errors[0])?.said
 }
+
+const QUORUM_CODES: readonly string[] = [
+  'finding.moved-quorum',
+  'finding.lost-quorum',
+  'finding.leaves-quorum',
+]
 
 const NO_ADDRESS_CODES: readonly string[] = [
   'finding.no-address',
