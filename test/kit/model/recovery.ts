@@ -11,8 +11,16 @@ const MAX_COMMANDS = 3
 /** Longer than any limit after which the coordinator acts or alerts by itself, except a repair's. */
 const PATIENCE_MS = 45 * MINUTE
 
-/** Machines that are off stay off, because it takes a person to turn them on. */
-const stopFaults = ({ world, coordinator: { clock } }: ModelSite): void => {
+/**
+ * Members that are off stay off, because it takes a person to turn them on. The spare is turned on, because
+ * no server can be replaced without one.
+ */
+const stopFaults = (site: ModelSite): void => {
+  const { world, coordinator } = site
+  const { clock } = coordinator
+  const members = CLUSTERS.flatMap((name) => site.membersOf(name))
+  for (const machine of world.machines)
+    if (machine.power === 'off' && !members.includes(machine)) boot(machine, site.now)
   for (const machine of world.machines)
     Object.assign(machine, { isLinkDown: false, ignoresPowerOff: false, slowUntil: 0, clockOffsetMs: 0 })
   clock.set(clock.now() - clock.wallTime())
@@ -92,6 +100,8 @@ const readStatus = async (site: ModelSite, cluster: ClusterName): Promise<string
   const ms = await timeToSettle(site, cluster, out)
   if (ms === 0) return out
   await site.pass(ms)
+  // Automation may have started a run at this very moment.
+  if (site.state.runs.get(cluster)?.state.kind === 'running') await site.pass(5 * MINUTE)
   return (await site.cli('status', cluster)).out
 }
 
