@@ -120,7 +120,7 @@ export const NETWORK_MESSAGES = {
   'why.move.restore': "{host} has the newest etcd log, and an etcd member can't change its address",
   'finding.moved-endpoint': {
     text: 'kubeconfigs of {cluster} point to {had}, and the API is at {endpoint} from now on',
-    fix: 'afterwards, get a new one with drover kubeconfig {cluster}',
+    fix: 'afterwards, update yours with drover kubeconfig {cluster} --merge',
   },
   'finding.vpn-cgnat': {
     text: 'Tailscale on {host} drops what comes from 100.64.0.0/10 on other interfaces, and the node address {ip} on {iface} is in there',
