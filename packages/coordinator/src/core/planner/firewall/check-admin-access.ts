@@ -45,7 +45,9 @@ export const checkAdminsInHostNetwork = (
   const closed = Object.entries(resolved.node).flatMap(([key, { ip, secondIp }]) => {
     const id = key as HostId
     const host = view.hosts[id]
-    if (host?.online.value !== true || previous.node[id] === undefined) return []
+    if (host === undefined || previous.node[id] === undefined) return []
+    // Where others have moved, an unreachable host has probably left its network too.
+    if (!host.online.value && moves.length > 0) return []
     return (host.measured?.value.addresses ?? [])
       .filter((one) => (one.ip === ip || one.ip === secondIp) && hasSubnet(one))
       .map((one) => ({ id, name: host.name, network: subnetOf(one) }))
