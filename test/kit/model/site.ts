@@ -219,7 +219,16 @@ export class ModelSite {
   /** Returns the spec that a user would write now: with the cluster's version, and the site's addresses. */
   specOf(cluster: ClusterName, choices: Pick<SpecChoices, 'change'> & Partial<SpecChoices>): string {
     const version = this.state.clusters.get(cluster)?.spec.k3s.version ?? FIRST_VERSION
-    return specOf(cluster, { version, lan: this.lans[cluster], ...choices })
+    return specOf(cluster, { version, lan: this.#knownLanOf(cluster), ...choices })
+  }
+
+  /** A person writes a new router's network into the spec only once a host has appeared in it. */
+  #knownLanOf(cluster: ClusterName): string {
+    const [node] = Object.values(this.state.clusters.get(cluster)?.resolved.node ?? {})
+    const isSeen = this.siteOf(cluster).machines.some(
+      ({ power, isLinkDown }) => power === 'on' && !isLinkDown,
+    )
+    return isSeen || node === undefined ? this.lans[cluster] : node.ip.replace(/\.\d+$/, '')
   }
 
   get #runStates(): string {
