@@ -2,7 +2,7 @@ import { Capability, formatMessage, type Inventory, type Message, remedyFor } fr
 import { runCliAgainst } from '@drover/test/kit/cli/connected-io.ts'
 import type { TestResponse } from '@drover/test/kit/coordinator/call-api.ts'
 import { advanceOneSecond, SMALL_SPEC } from '@drover/test/kit/coordinator/drive.ts'
-import { scriptedInventoryOf } from '@drover/test/kit/coordinator/scripted-host.ts'
+import { disconnectHost, scriptedInventoryOf } from '@drover/test/kit/coordinator/scripted-host.ts'
 import { useHealth } from '@drover/test/kit/coordinator/use-health.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { expect, it } from 'vitest'
@@ -93,6 +93,14 @@ it("an automatic move gives the admins the new network, and the old spec file do
   )
   expect(messagesOf(await fixture.forecast(specWith(`${LAN}, 203.0.113.0/24`)))).toContainEqual(
     expect.stringContaining(`nobody in ${NEW_LAN}`),
+  )
+})
+
+it("a spec without admins in the hosts' network gets a warning while the hosts are off too", async () => {
+  await apply(specWith(LAN))
+  for (const name of ['node-1', 'node-2']) await disconnectHost(fixture.coordinator, host(name))
+  expect(messagesOf(await fixture.forecast(specWith(NEW_LAN)))).toContainEqual(
+    expect.stringContaining(`nobody in ${LAN}`),
   )
 })
 

@@ -91,7 +91,15 @@ describe.each([
     await fixture.until('done')
     expect(
       stepsOn('node-9').filter((kind) => !kind.startsWith('schedule') && kind !== 'node.delete'),
-    ).toEqual(['binary.install', 'k3s.config', 'snapshot.fetch', 'k3s.restore', 'k3s.start', 'snapshot.take'])
+    ).toEqual([
+      'binary.install',
+      'k3s.config',
+      'snapshot.fetch',
+      'k3s.restore',
+      'k3s.start',
+      'snapshot.take',
+      'snapshot.copy',
+    ])
     expect(Object.keys(fixture.site.nodes).toSorted()).toEqual(['node-2', 'node-9'])
     expect(stepsOn('node-2').slice(-2)).toEqual(['k3s.config', 'k3s.start'])
     const cluster = fixture.coordinator.context.state.clusters.get('home')
