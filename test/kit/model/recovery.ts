@@ -95,14 +95,15 @@ const timeToSettle = async (site: ModelSite, cluster: ClusterName, status: strin
   return site.isWaitingForWindow(cluster) ? untilWindow + 2 * HOUR : 5 * MINUTE
 }
 
-const readStatus = async (site: ModelSite, cluster: ClusterName): Promise<string> => {
+/** One wait may end in another, as when a retry starts a run that waits for its window. */
+const readStatus = async (site: ModelSite, cluster: ClusterName, waitsLeft = 3): Promise<string> => {
   const { out } = await site.cli('status', cluster)
-  const ms = await timeToSettle(site, cluster, out)
+  const ms = waitsLeft === 0 ? 0 : await timeToSettle(site, cluster, out)
   if (ms === 0) return out
   await site.pass(ms)
   // Automation may have started a run at this very moment.
   if (site.state.runs.get(cluster)?.state.kind === 'running') await site.pass(5 * MINUTE)
-  return (await site.cli('status', cluster)).out
+  return readStatus(site, cluster, waitsLeft - 1)
 }
 
 const recoverCluster = async (ending: Ending, cluster: ClusterName): Promise<string | null> => {
