@@ -41,9 +41,12 @@ const approve = async ({ site, decisions, memory, cluster }: Turn): Promise<void
 /** Stops or continues a cluster's last run. Only a user's or a rollout's run of the spec brings a change. */
 const control =
   (verb: 'cancel' | 'pause' | 'retry') =>
-  async ({ site, decisions, cluster }: Turn): Promise<void> => {
+  async ({ site, decisions, memory, cluster }: Turn): Promise<void> => {
     const run = site.state.runs.get(cluster)
-    if (run === undefined || (await site.cli(verb, run.id)).code !== 0 || !appliesSpec(run.kind)) return
+    if (run === undefined || (await site.cli(verb, run.id)).code !== 0) return
+    // A shutdown that a person continues has a new deadline.
+    if (verb === 'retry' && run.kind === 'shutdown') memory.shutdowns.delete(cluster)
+    if (!appliesSpec(run.kind)) return
     const change = changeIn(cluster, site.state.clusters.get(cluster)?.spec)
     if (verb === 'retry') decisions.stopped.delete(change)
     else if (run.kind === 'spec' && /^(?:user|rollout)/.test(run.origin))

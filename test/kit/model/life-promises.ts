@@ -2,6 +2,7 @@
 import { formatMessage, rulesetAllows } from '@drover/protocol'
 import { buildSummaries, utcTimeFormatter } from '@drover/protocol/summary'
 import { volumeStatesOf } from '../../../packages/coordinator/src/backups/volumes/volume-state.ts'
+import { isSnapshotFutureDated } from '../../../packages/coordinator/src/core/backups/retention.ts'
 import { isDbRestoreUnconfirmed } from '../../../packages/coordinator/src/fleet/state/recovery.ts'
 import { policyFailure } from '../../../packages/coordinator/src/fleet/state/tasks.ts'
 import { overviewFeedOf } from '../../../packages/coordinator/src/health/overview/feed.ts'
@@ -73,7 +74,10 @@ const backupsOf = ({ state }: ModelSite): readonly Backup[] | null => {
   const volumes = [...volumeStatesOf(state).values()].filter(({ repository }) => repository !== null)
   if (volumes.some(({ backups }) => backups === null)) return null
   return [
-    ...[...state.backups.values()].map(({ snapshot, since }) => ({ series: snapshot.cluster, at: since })),
+    // A backup from a clock that was ahead stays only until others have followed it.
+    ...[...state.backups.values()]
+      .filter(({ snapshot, since }) => !isSnapshotFutureDated(snapshot, since))
+      .map(({ snapshot, since }) => ({ series: snapshot.cluster, at: since })),
     ...volumes
       .flatMap(({ backups }) => [...(backups ?? [])])
       .flatMap(([series, all]) => all.map(({ at }) => ({ series, at }))),
