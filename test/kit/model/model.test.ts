@@ -103,17 +103,18 @@ describe('where features meet', { timeout: 120_000 }, () => {
           `${cluster} ${kind} ${origin.replace(/\/.*/, '')} ${state.kind}`,
       )
     })
-    expect([broken, runs.toReversed().slice(4)]).toEqual([
+    // Runs of two clusters that start in the same tick have no order.
+    expect([broken, runs.toReversed().slice(4).toSorted()]).toEqual([
       null,
       [
-        'edge spec rollout done',
-        'home spec rollout done',
         'edge drain user done',
-        'home reboot user done',
-        'edge rotate renew-certificates done',
-        'home os-update os-updates done',
         'edge os-update os-updates done',
+        'edge rotate renew-certificates done',
+        'edge spec rollout done',
+        'home os-update os-updates done',
+        'home reboot user done',
         'home spec repair done',
+        'home spec rollout done',
       ],
     ])
   })
