@@ -94,7 +94,7 @@ describe.skipIf(skipOrFail() || !hasDnsmasq())(
         await boot(name, NEW_HOUSE)
       }
 
-      await expect.poll(status, POLL).toMatch(/three has 192\.168\.8\.103.* run drover apply home;/)
+      await expect.poll(status, POLL).toMatch(/one has \S+ three has \S+ two has .* run drover apply home;/)
       const plan = await tour.type('drover apply home --yes 2>&1')
       await expect.poll(status, POLL).toMatch(/home is healthy: 3\/3/)
       await tour.type(/drover kubeconfig home.*/.exec(plan)?.[0] ?? 'false')
