@@ -106,7 +106,8 @@ it("renderRun lists the plan's upcoming steps only while the run is active", () 
   expect(textOf(run([]), view)).not.toContain('Next')
 })
 
-it('a run that needs a step outside its plan is continued with a new plan, because a retry would stop again', () => {
+it('for a step outside the plan, a run of the spec is continued with a new plan, but a restore is retried', () => {
   const said = createMessage('run.asks.new', { kind: 'firewall.members', host: 'one' }) as RunResponse['said']
-  expect(runText({ ...run([]), said }, 2000)).toContain('continue with: drover apply home')
+  expect(runText({ ...run([]), kind: 'spec', said }, 2000)).toContain('continue with: drover apply home')
+  expect(runText({ ...run([]), kind: 'restore', said }, 2000)).toContain('continue with: drover retry run-')
 })

@@ -90,9 +90,12 @@ export const failureOutputLines = (lines: readonly PlanStepGroup[]): readonly st
     .slice(-MAX_OUTPUT_LINES)
     .map((line) => `       | ${line}`)
 
-/** Returns the command that continues a stopped run. A step that its plan lacks needs a new plan. */
-export const continueRunCommand = ({ id, cluster, state, said }: RunResponse): string =>
-  said?.code === 'run.asks.new'
+/**
+ * Returns the command that continues a stopped run. A run of the spec whose plan lacks a step needs a new
+ * plan. For other kinds, that would withdraw their request, such as a half-finished restore.
+ */
+export const continueRunCommand = ({ id, cluster, kind, state, said }: RunResponse): string =>
+  kind === 'spec' && said?.code === 'run.asks.new'
     ? `drover apply ${cluster}`
     : `drover ${state === 'paused' ? 'resume' : 'retry'} ${id}`
 
