@@ -1,9 +1,7 @@
 import { isDeepStrictEqual } from 'node:util'
-import { createMessage, DroverError, type HostId, type Plan } from '@drover/protocol'
+import { createMessage, DroverError, type Plan } from '@drover/protocol'
 import { commit } from '../../fleet/commit.ts'
 import type { ChangeDeps, Context, PlanningDeps } from '../../fleet/context.ts'
-import { approvalKeyOf } from '../../core/reconciler/check-approval.ts'
-import { buildPlan } from '../../core/reconciler/build-plan.ts'
 import { needsApproval } from '../../core/planner/requests.ts'
 import { becomesSpecRun, type RunKind, type RunOrigin } from '../../core/run/purpose.ts'
 import { compactRun, transitionRun } from '../../core/run/run.ts'
@@ -12,40 +10,27 @@ import { startGracePeriods } from '../../backups/grace-periods.ts'
 import { newClusterUid, newId } from '../../system/ids.ts'
 import type { GraceChange } from '../../store/backups/grace-periods.ts'
 import type { Changes } from '../../store/changes.ts'
-import { type ClusterRow, planBaseVersionOf } from '../../store/clusters.ts'
+import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
-import { readPlanMetadata } from '../../store/plan-notes.ts'
-import { countPlanSteps, parsePlanRow, type PlanRow, readRunIdOfPlan } from '../../store/plans.ts'
+import { countPlanSteps, parsePlanRow, type PlanRow } from '../../store/plans.ts'
 import { type RequestRow, withdrawRequest } from '../../store/requests.ts'
 import type { RunRow } from '../../store/runs.ts'
 import { secretId } from '../../store/secrets.ts'
 import { clearFirewallTrials } from '../../fleet/state/firewall-trial.ts'
-import { clusterOfHost, openRequests, openRunOf } from '../../fleet/state/queries.ts'
+import { openRequests, openRunOf } from '../../fleet/state/queries.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { assertNotSuperseded } from '../../fleet/leadership/supersede.ts'
 import { tokensToGenerate } from './check-plan-tokens.ts'
-import { assertSecretsStored } from './plan-secrets.ts'
 import { hostsInPlan } from './create-plan.ts'
-import { buildPlannerInput } from '../planner-input.ts'
 import { supersedeQueuedOrders } from '../../hosts/orders/dispatch.ts'
 import { generateSecret } from '../../hosts/orders/secrets/order-secret.ts'
-import { hostNameOf } from '../../fleet/state/host-name.ts'
-import { mayGoAhead } from '../../fleet/state/activity.ts'
-
-/**
- * Whether another plan for the cluster was approved after this one was created. An approval stores the plan's
- * whole spec and resolved config, so approving this one would undo the other.
- */
-export const isPlanOutOfDate = ({ clusters, runs }: FleetState, plan: PlanRow): boolean => {
-  const cluster = clusters.get(plan.cluster)
-  if (plan.base !== null && plan.base !== planBaseVersionOf(cluster)) return true
-  // Compare timestamps only if revisions can't be compared: Drover 0.1.0 stored the plan without one, or the
-  // cluster was created and deleted meanwhile.
-  return (
-    (plan.base === null || cluster === undefined) &&
-    (runs.get(plan.cluster)?.startedAt ?? 0) > plan.created_at
-  )
-}
+import {
+  assertCurrent,
+  assertNoFatalFindings,
+  assertNotShuttingDown,
+  assertStillValid,
+  assertUndecided,
+} from './assert-approvable.ts'
 
 type Deps = ChangeDeps & PlanningDeps & Pick<Context, 'log' | 'epoch'>
 
@@ -208,101 +193,3 @@ const changesOf = async (context: Deps, options: ApprovedPlan): Promise<Approval
   }
   return { run, replaced, changes }
 }
-
-/**
- * A plan can be approved or discarded only once. This is read from the database under the lock, because the
- * caller's row may predate another approval.
- */
-const assertUndecided = async ({ db }: Deps, id: string): Promise<void> => {
-  const run = await readRunIdOfPlan(db, id)
-  if (run !== null)
-    throw new DroverError('resource.conflict', `this plan has already been approved, as run ${run}`)
-  const { discardedBy } = await readPlanMetadata(db, id)
-  if (discardedBy !== null)
-    throw new DroverError('resource.conflict', `${discardedBy} has discarded this plan`)
-}
-
-const assertNotShuttingDown = ({ state }: Deps, { cluster }: Plan): void => {
-  if (!mayGoAhead(state, cluster, 'approval'))
-    throw new DroverError(
-      'resource.conflict',
-      `${cluster} is shutting down: stop that first with drover cancel ${state.runs.get(cluster)?.id ?? ''}`,
-    )
-}
-
-const assertNoFatalFindings = (plan: Plan): void => {
-  const fatal = plan.findings.filter((finding) => finding.level === 'fatal').length
-  if (fatal > 0)
-    throw new DroverError(
-      'forecast.fatal',
-      `the plan has ${String(fatal)} ${fatal === 1 ? 'error' : 'errors'}`,
-    )
-}
-
-/**
- * Throws if the cluster has changed since the plan was made. With the commit that follows under the same
- * lock, which increments the cluster's generation, this forms a compare-and-swap.
- */
-const assertCurrent = ({ state }: Deps, row: PlanRow): void => {
-  if (!isPlanOutOfDate(state, row)) return
-  const run = state.runs.get(row.cluster)
-  throw new DroverError(
-    'forecast.stale',
-    run === undefined
-      ? `cluster ${row.cluster} has changed since this plan was made`
-      : `${run.approvedBy} has approved another plan for ${row.cluster} since this one was made (run ${run.id})`,
-  )
-}
-
-/** A plan that turns out to be stale stops awaiting approval, or the status would go on advising it. */
-const assertStillValid = async (context: Deps, { id }: PlanRow, plan: Plan): Promise<void> => {
-  try {
-    await assertSecretsStored(context, plan)
-    assertHostsAvailable(context, plan)
-    assertSameActions(context, plan)
-  } catch (error) {
-    if (error instanceof DroverError && error.code === 'forecast.stale')
-      await commit(context, { stalePlans: [id] })
-    throw error
-  }
-}
-
-const assertHostsAvailable = (context: Deps, plan: Plan): void => {
-  for (const id of hostsInPlan(plan)) {
-    const other = clusterOfHost(context.state, id)
-    if (other !== null && other.name !== plan.cluster) {
-      throw new DroverError(
-        'forecast.stale',
-        `${hostNameOf(context.state, id)} has been given to cluster ${other.name} in the meantime`,
-      )
-    }
-    if (!context.state.hosts.has(id))
-      throw new DroverError('forecast.stale', `host ${id} has been removed in the meantime`)
-  }
-}
-
-/** Plans again with the plan's own resolved config, and throws if the actions differ from those the user saw. */
-const assertSameActions = (context: Deps, plan: Plan): void => {
-  const requests = openRequests(context.state, plan.cluster).filter((request) =>
-    plan.requests.includes(request.id),
-  )
-  if (requests.length < plan.requests.length)
-    throw new DroverError('forecast.stale', 'the request behind this plan is no longer open')
-  // Include hosts that were declared lost: they have no role, but the plan cleans up any that have come back.
-  const involved = [...hostsInPlan(plan), ...(Object.keys(plan.resolved.lost ?? {}) as HostId[])]
-  const input = buildPlannerInput(context, plan.cluster, { ...plan, hosts: involved, requests })
-  const members: Record<string, unknown> = {}
-  for (const id of involved) if (input.view.hosts[id] !== undefined) members[id] = input.view.hosts[id]
-  const replanned = buildPlan({
-    ...input,
-    view: { ...input.view, hosts: members as typeof input.view.hosts },
-  })
-  if (actionKeysOf(replanned) !== actionKeysOf(plan))
-    throw new DroverError('forecast.stale', 'the hosts have changed since this plan was made')
-}
-
-const actionKeysOf = (plan: Plan): string =>
-  plan.phases
-    .flatMap((phase) => phase.lines.map((line) => approvalKeyOf(line.action)))
-    .toSorted()
-    .join('\n')

@@ -13,7 +13,7 @@ import { readPlanMetadata } from '../../store/plan-notes.ts'
 import { readRequest, type RequestRow } from '../../store/requests.ts'
 import { readRun } from '../../store/runs.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
-import { isPlanOutOfDate } from './approve-plan.ts'
+import { isPlanOutOfDate } from './assert-approvable.ts'
 
 type Deps = Pick<Context, 'db' | 'state'>
 
