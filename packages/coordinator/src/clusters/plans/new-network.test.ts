@@ -92,7 +92,7 @@ it("an automatic move gives the admins the new network, and the old spec file do
     `firewall.admins: ${LAN} is from before the hosts moved, so it stays ${LAN}, ${NEW_LAN}`,
   )
   expect(messagesOf(await fixture.forecast(specWith(`${LAN}, 203.0.113.0/24`)))).toContainEqual(
-    expect.stringContaining(`nobody in ${NEW_LAN}`),
+    expect.stringContaining(`would be closed to ${NEW_LAN}`),
   )
 })
 
@@ -100,13 +100,13 @@ it("a spec without admins in the hosts' network gets a warning while the hosts a
   await apply(specWith(LAN))
   for (const name of ['node-1', 'node-2']) await disconnectHost(fixture.coordinator, host(name))
   expect(messagesOf(await fixture.forecast(specWith(NEW_LAN)))).toContainEqual(
-    expect.stringContaining(`nobody in ${LAN}`),
+    expect.stringContaining(`would be closed to ${LAN}`),
   )
 })
 
 it.each([
   ['admins in a part of the LAN', specWith('10.0.0.0/28'), changeRouter, `becomes 10.0.0.0/28, ${NEW_LAN}`],
-  ['a single admin', specWith('10.0.0.1/32'), changeRouter, `nobody in ${NEW_LAN}`],
+  ['a single admin', specWith('10.0.0.1/32'), changeRouter, `would be closed to ${NEW_LAN}`],
   ['network.node', specWith(LAN, `node: ${LAN}`), changeRouter, `network.node: ${LAN} becomes ${NEW_LAN}`],
   [
     'a load balancer',

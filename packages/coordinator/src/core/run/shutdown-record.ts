@@ -34,7 +34,7 @@ export const isExpectedOff = (record: ShutdownRecord | undefined, host: HostPowe
   !hasBooted(record, host) &&
   now < (record.returnBy ?? Infinity)
 
-/** Whether a host is running although its cluster was shut down, and nobody has begun to turn it on again. */
+/** Whether a host is running although its cluster was shut down, and no host has booted since. */
 export const hasStayedOn = (record: ShutdownRecord | undefined, host: HostPower): boolean =>
   record !== undefined &&
   record.endedAt !== null &&

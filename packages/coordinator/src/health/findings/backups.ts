@@ -66,7 +66,7 @@ const findDamagedBackups = (state: FleetState, cluster: ClusterRow, now: Time): 
     return [finding(snapshot.at < (newestBackupAt(state, cluster, now) ?? 0) ? 'note' : 'asks', message)]
   })
 
-/** Once the clock is right again, such snapshots harm nothing, because no restore chooses them. */
+/** Once the clock is right again, such snapshots need no alert, because a restore prefers any other. */
 const hasRightClock = ({ live }: FleetState, host: HostId): boolean =>
   Math.abs(live.get(host)?.clockOffsetMs ?? Infinity) < MAX_CLOCK_OFFSET_MS
 

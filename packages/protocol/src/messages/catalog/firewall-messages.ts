@@ -55,7 +55,7 @@ export const FIREWALL_MESSAGES = {
     fix: 'run drover apply -f SPEC again',
   },
   'finding.admins-elsewhere': {
-    text: "nobody in {network}, the network of {hosts}, could reach SSH or the admins' other ports, because firewall.admins has only {admins}",
+    text: 'SSH and the other admin ports would be closed to {network}, the network of {hosts}, because firewall.admins has only {admins}',
     fix: 'if you work from {network}, add your addresses there to firewall.admins, and apply the spec',
   },
   'finding.cut-off-ssh': {

@@ -128,7 +128,7 @@ const FOLLOWED = { planned: LAN, unasked: true } as const
 const NEW_LAN = '192.168.7.0/24'
 
 it.each<[string, string, readonly string[], Situation, readonly string[], string | undefined]>([
-  ['keep the old network if nobody is asked', LAN, NEW_ROUTER, FOLLOWED, [LAN, NEW_LAN], 'renumbered'],
+  ['keep the old network in an automatic move', LAN, NEW_ROUTER, FOLLOWED, [LAN, NEW_LAN], 'renumbered'],
   [
     'get all of a larger network',
     LAN,

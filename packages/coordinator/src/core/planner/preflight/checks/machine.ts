@@ -34,7 +34,7 @@ export const checkCgroupControllers: HostCheck = ({ measured: { traits } }) => {
 export const checkMemory: HostCheck = ({ role, measured: { memoryMb: have } }) =>
   have < MIN_MEMORY_MB[role] ? [['note', { have, role, need: MIN_MEMORY_MB[role] }]] : []
 
-/** Nobody can correct the clock of an unreachable host, and it is measured again when the host connects. */
+/** Skips an unreachable host, whose offset is outdated and is measured again when it connects. */
 export const checkClock: HostCheck = ({ host, measured: { clockOffsetMs: offset } }) => {
   if (!host.online.value) return null
   const off = Math.abs(offset)
