@@ -8,6 +8,7 @@ import {
 } from '@drover/protocol/backups'
 import { type CopyChange, planCopyChange, replacesCopy } from '../../core/backups/copy-retention.ts'
 import { type CopyStanding, mayDeleteCopy } from '../../core/backups/deletion-rule.ts'
+import { isSnapshotFutureDated } from '../../core/backups/retention.ts'
 import { makeAction } from '../../core/planner/actions/action.ts'
 import type { LocalArchive } from '../archives/local-archives.ts'
 import { hostLocationKey } from '../../fleet/state/backup-location.ts'
@@ -92,6 +93,7 @@ const changeOf = (pass: CopyPass, holder: CopyHolder, series: string): CopyChang
   const dated = ({ manifest }: { readonly manifest: BackupManifest }) => ({
     path: backupPathOf(manifest),
     at: credibleTimeOf(manifest),
+    isMisdated: isSnapshotFutureDated({ at: backupTimeOf(manifest) }, manifest.createdAt),
   })
   const available = pass.copyable.get(series) ?? []
   // Like a damaged copy, an obsolete copy doesn't occupy a slot that another backup could use.

@@ -67,7 +67,8 @@ export const judgeCopies = (
 
 const COPIES_PER_SERIES = 2
 
-type DatedBackup = { readonly path: string; readonly at: Time }
+/** For a misdated backup, `at` is when the coordinator received it. */
+type DatedBackup = { readonly path: string; readonly at: Time; readonly isMisdated?: boolean }
 type HeldBackup = DatedBackup & { readonly standing: CopyStanding }
 
 /** One series on one host. `held` has only the copies whose manifests this coordinator has verified. */
@@ -95,21 +96,29 @@ export type CopyChange = {
 const newestFirst = <T extends DatedBackup>(backups: readonly T[], now: Time): readonly T[] =>
   backups.filter(({ at }) => at <= now).toSorted((a, b) => b.at - a.at || (a.path < b.path ? 1 : -1))
 
+const hasCorrectDate = ({ isMisdated }: DatedBackup): boolean => isMisdated !== true
+
 /**
  * Returns the next change that brings a holder towards the newest backups of a series. The host's own copies
- * compete with the coordinator's, because after a recovery they are the newer ones.
+ * compete with the coordinator's, because after a recovery they are the newer ones. Misdated backups never
+ * displace the newest correctly dated one, which is the one that a restore chooses.
  */
 export const planCopyChange = ({ held, available, now }: SeriesOnHost): CopyChange => {
   const isHeld = (path: string): boolean =>
     held.some((one) => one.path === path && one.standing !== 'damaged')
   const missing = available.filter(({ path }) => !isHeld(path))
-  const wanted = newestFirst([...held.filter(({ path }) => isHeld(path)), ...missing], now)
-  const add = wanted.slice(0, COPIES_PER_SERIES).find(({ path }) => !isHeld(path))
+  const known = newestFirst([...held.filter(({ path }) => isHeld(path)), ...missing], now)
+  const wanted = [...known.filter(hasCorrectDate).slice(0, 1), ...known.slice(0, COPIES_PER_SERIES)]
+  const add = wanted.find(({ path }) => !isHeld(path))
   const replacedBy = (copies: readonly HeldBackup[], count: number): readonly string[] => {
     const proved = newestFirst(copies, now).filter(({ standing }) => standing === 'proved')
     const oldestKept = proved.slice(count - 1, count)
     const isReplaced = (old: HeldBackup): boolean =>
-      mayDeleteCopy([oldestKept.filter(({ at }) => at > old.at).map(({ standing }) => standing)])
+      mayDeleteCopy(
+        [oldestKept, hasCorrectDate(old) ? proved.filter(hasCorrectDate) : proved].map((successors) =>
+          successors.filter(({ at }) => at > old.at).map(({ standing }) => standing),
+        ),
+      )
     return held.filter((old) => old.path !== add?.path && isReplaced(old)).map(({ path }) => path)
   }
   const added = add === undefined ? [] : [{ ...add, standing: 'proved' as const }]

@@ -94,6 +94,14 @@ it('newer copies than the coordinator has, and copies from a wrong clock, are ne
   })
 })
 
+it('misdated backups never keep the newest correctly dated one off a host', () => {
+  const copy = (at: number) => ({ path: String(at), at, isMisdated: at > 2, standing: 'proved' as const })
+  const change = (held: number[], available: number) =>
+    planCopyChange({ held: held.map(copy), available: [copy(available)], now: 10 })
+  expect(change([1, 3, 4], 2)).toEqual({ add: '2', drop: ['1'], spare: ['3'] })
+  expect(change([2, 3, 4], 5)).toEqual({ add: '5', drop: ['3'], spare: ['3'] })
+})
+
 it.each([
   ['its own agent', { machineId: 'own', from: '127.0.0.1', ip: '10.0.0.9' }, true],
   ['its own agent through a public address', { machineId: 'own', from: '203.0.113.1', ip: '10.0.0.1' }, true],
