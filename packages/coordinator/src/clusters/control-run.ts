@@ -39,9 +39,10 @@ export const cancelRun = (context: Deps, found: RunRow, by: string): Promise<Run
 export const pauseRun = (context: Deps, found: RunRow, by: string): Promise<RunRow> =>
   context.withLock(async () => {
     const run = currentRun(context, found)
-    if (run.state.kind === 'paused') return run
-    if (!isRunActive(run)) throw new DroverError('run.not-open', `run ${run.id} is ${run.state.kind}`)
     const paused: RunRow = { ...run, ...transitionRun(run, { kind: 'paused', by }) }
+    if (paused.state.kind !== 'paused')
+      throw new DroverError('run.not-open', `run ${run.id} is ${run.state.kind}`)
+    if (paused.state === run.state) return run
     const superseded = supersedeQueuedOrders(context, run, run.id)
     return commitRun(context, paused, {
       orders: superseded,

@@ -2,7 +2,7 @@
 import { isDeepStrictEqual } from 'node:util'
 import { createMessage, type StepParams } from '@drover/protocol'
 import { isOrderStarted, transitionOrder } from '../../core/run/order.ts'
-import { isRunActive, transitionRun, PAUSED_BY_RESTORE } from '../../core/run/run.ts'
+import { isRunActive, isRunInterrupted, transitionRun, PAUSED_BY_RESTORE } from '../../core/run/run.ts'
 import {
   advanceShutdownRecord,
   type HostShutdown,
@@ -97,8 +97,7 @@ const reopenInterruptedRun = async (context: Deps, cluster: string): Promise<voi
 
 const resumeInterruptedRun = async (context: Deps, { name: cluster, uid }: ClusterRow): Promise<void> => {
   const run = context.state.runs.get(cluster)
-  if (run?.state.kind !== 'paused' || run.state.cause !== 'shutdown' || context.state.shutdowns.has(uid))
-    return
+  if (run === undefined || !isRunInterrupted(run) || context.state.shutdowns.has(uid)) return
   await commit(context, {
     runs: [{ ...run, ...transitionRun(run, { kind: 'retried' }) }],
     waits: [{ cluster, since: new Map() }],

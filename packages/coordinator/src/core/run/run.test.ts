@@ -4,6 +4,7 @@ import { describe, expect, it } from 'vitest'
 import {
   canRetryRun,
   isRunActive,
+  isRunInterrupted,
   isRunOver,
   agentsSkippedBy,
   type RunEvent,
@@ -27,6 +28,12 @@ const after = (state: RunState, event: RunEvent): string => transitionRun(inStat
 const all = (event: RunEvent): readonly string[] => STATES.map((state) => after(state, event))
 
 describe('run state machine', () => {
+  it("a run that a person pauses during a shutdown doesn't continue by itself", () => {
+    const interrupted = transitionRun(inState({ kind: 'running' }), { kind: 'interrupted' })
+    const paused = transitionRun(interrupted, { kind: 'paused', by: 'anna' })
+    expect([interrupted, paused].map(isRunInterrupted)).toEqual([true, false])
+  })
+
   it("a newly approved plan's run starts in the running state, with no attempts", () =>
     expect(startRun('run-1', 'hash')).toEqual({
       id: 'run-1',

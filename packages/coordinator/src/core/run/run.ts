@@ -61,6 +61,10 @@ export const PAUSED_BY_RESTORE: RunState = {
 export const isRunActive = ({ state }: Pick<Run, 'state'>): boolean =>
   state.kind === 'running' || state.kind === 'waiting'
 
+/** True for a run that a shutdown has paused. It continues by itself once the hosts are on again. */
+export const isRunInterrupted = ({ state }: Pick<Run, 'state'>): boolean =>
+  state.kind === 'paused' && state.cause === 'shutdown'
+
 /** True if the run can't be resumed: it is done, or a newer approval superseded it. */
 export const isRunOver = ({ state }: Pick<Run, 'state'>): boolean =>
   state.kind === 'done' || state.kind === 'superseded'
@@ -144,7 +148,9 @@ const HANDLERS: Handlers = {
   asks: (run, { said: message }) => stopIfActive(run, { kind: 'asking', said: message }),
   fatal: (run, { said: message }) => stopIfActive(run, { kind: 'failed', said: message }),
   paused: (run, { by }) =>
-    stopIfActive(run, { kind: 'paused', said: createMessage('run.paused', { who: by }) }),
+    isRunActive(run) || isRunInterrupted(run)
+      ? withState(run, { kind: 'paused', said: createMessage('run.paused', { who: by }) })
+      : run,
   interrupted: (run) =>
     stopIfActive(run, { kind: 'paused', said: createMessage('run.paused.shutdown'), cause: 'shutdown' }),
   cancelled: endRun,
