@@ -42,7 +42,7 @@ const checkLosses = ({ losses, namedLosses }: ModelSite): string | null => {
   return unnamed === undefined ? null : `lost without a warning: ${unnamed}`
 }
 
-const IMPOSSIBLE_COUNT = /(?<![\w.:+-])-\d|\bof (?:its|the) 0\b|NaN|Infinity|undefined/
+const IMPOSSIBLE_COUNT = /(?<![\w.:+-])-\d|\bof (?:its|the) 0\b|\b1 servers|NaN|Infinity|undefined/
 
 const hasImpossibleCount = (text: string): boolean =>
   IMPOSSIBLE_COUNT.test(text) ||

@@ -71,6 +71,14 @@ const lostQuorumFix = (gone: readonly LostServer[], { hasRestorePoint }: Conditi
   }
 }
 
+const describeVotes = (left: number, voters: number): string => {
+  const needed = quorumOf(voters)
+  if (left >= needed) return 'etcd has no leader'
+  // After a restore or a move, the other servers may have yet to join.
+  if (voters === 1) return 'its only etcd member is down'
+  return `${String(left)} of its ${String(voters)} servers ${left === 1 ? 'is' : 'are'} left, and ${String(needed)} must agree`
+}
+
 const lostQuorum = (
   lost: readonly LostServer[],
   { voters, input }: { readonly voters: number; readonly input: ConditionInput },
@@ -79,12 +87,7 @@ const lostQuorum = (
     const outage = outageOf(verdicts)
     return outage !== undefined && !SYMPTOMS_OF_LOST_QUORUM.has(outage.reason)
   })
-  const left = voters - gone.length
-  const needed = quorumOf(voters)
-  const subject =
-    left >= needed
-      ? 'etcd has no leader'
-      : `${String(left)} of its ${String(voters)} servers ${left === 1 ? 'is' : 'are'} left, and ${String(needed)} must agree`
+  const subject = describeVotes(voters - gone.length, voters)
   const verdict = failed('QuorumLost', { subject, hosts: namesOf(lost), fix: lostQuorumFix(gone, input) })
   // A fault that has a name and a remedy comes before a server that is merely unreachable.
   const causes = [...gone, ...lost.filter(({ verdicts }) => isFalse(verdicts.K3sRunning))]
