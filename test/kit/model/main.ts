@@ -4,6 +4,7 @@ import { fork } from 'node:child_process'
 import { once } from 'node:events'
 import { availableParallelism } from 'node:os'
 import { parseArgs } from 'node:util'
+import { createMemoryTmpdir } from '../../../scripts/test/memory-tmpdir.ts'
 import { ACTIONS } from './actions.ts'
 import { drawSequence } from './draw.ts'
 import { checkSeed } from './sequences.ts'
@@ -74,8 +75,10 @@ const supervise = async (): Promise<void> => {
     if (result.report !== null) console.log(`${result.report}\n`)
     if (results.length % 100 === 0) console.log(`${String(results.length)} sequences so far`)
   }
+  const env = { ...process.env, TMPDIR: createMemoryTmpdir() }
   const exits = Array.from({ length: workers }, async (_, worker) => {
     const child = fork(import.meta.filename, [...process.argv.slice(2), '--worker', String(worker)], {
+      env,
       execArgv: ['--max-semi-space-size=64'],
     })
     await once(child.on('message', onResult), 'close')

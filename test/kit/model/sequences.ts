@@ -1,10 +1,12 @@
+import { formatDuration } from '@drover/protocol/summary'
+import { readRuns } from '../../../packages/coordinator/src/store/runs.ts'
 import { type ActionName, ACTIONS } from './actions.ts'
 import { drawSequence, type Step } from './draw.ts'
 import { createLifeCheck } from './life-promises.ts'
 import { createPromiseCheck, noDecisions } from './promises.ts'
 import { recover } from './recovery.ts'
 import type { ModelSite } from './site.ts'
-import type { ClusterName } from './specs.ts'
+import { CLUSTERS, type ClusterName } from './specs.ts'
 import { emptyMemory } from './turn.ts'
 
 const ONLY_TIME_PASSES: readonly ActionName[] = [
@@ -20,6 +22,21 @@ const ONLY_TIME_PASSES: readonly ActionName[] = [
 /** Ends a sequence in the middle of an action. */
 class BrokenPromise extends Error {}
 
+const describeRuns = async ({ coordinator, now }: ModelSite): Promise<string> => {
+  const runs = await readRuns(coordinator.context.db)
+  const lines = runs.map(
+    ({ id, cluster, kind, origin, state, startedAt }) =>
+      `${formatDuration(now - startedAt)} ago: ${id} ${cluster} ${kind} by ${origin}: ${state.kind}`,
+  )
+  return lines.join('\n')
+}
+
+/** Adds the status of the cluster that a broken promise names, and all runs. */
+const withStatus = async (site: ModelSite, broken: string): Promise<string> => {
+  const { out } = await site.cli('status', CLUSTERS.find((name) => broken.includes(name)) ?? 'home')
+  return `${broken}\n${out}\n${await describeRuns(site)}`
+}
+
 /**
  * Runs steps on a copy of the template, and then lets the clusters recover. Returns the first broken promise,
  * or null. `inspect` is called between the steps and the recovery.
@@ -34,6 +51,7 @@ export const runSequence = async (
   const checkDecisions = createPromiseCheck(site, scope.decisions)
   const checkLife = createLifeCheck(site, scope.memory)
   let broken: string | null = null
+  let begun = 0
   // A command that waits may catch the error, so it is thrown again until the sequence has ended.
   site.afterTick = async () => {
     broken ??= (await checkDecisions()) ?? (await checkLife())
@@ -41,6 +59,7 @@ export const runSequence = async (
   }
   try {
     for (const step of steps) {
+      begun += 1
       const [action, cluster, member = -1] = step.split(' ') as [ActionName, ClusterName, string?]
       if (!ONLY_TIME_PASSES.includes(action))
         for (const shutdown of scope.memory.shutdowns.values()) shutdown.isUndisturbed = false
@@ -48,9 +67,11 @@ export const runSequence = async (
       await site.afterTick()
     }
     await inspect?.(site)
-    return await recover(scope)
+    const unhealthy = await recover(scope)
+    return unhealthy === null ? null : `${unhealthy}\n${await describeRuns(site)}`
   } catch (error) {
-    if (error instanceof BrokenPromise) return error.message
+    if (error instanceof BrokenPromise)
+      return await withStatus(site, `${error.message}\nin step ${String(begun)}`)
     throw error
   } finally {
     await site.remove()
