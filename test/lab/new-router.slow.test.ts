@@ -14,6 +14,8 @@ const NEW_HOUSE = { one: '192.168.8.101', two: '192.168.8.102', three: '192.168.
 const PROTECTION = `vip: { address: 10.0.0.50, by: keepalived }
 firewall: { admins: [10.0.0.0/24], expose: [{ ports: [6443, 80], to: admins }] }
 `
+/** A real k3s then needs no other image than those of CoreDNS and pause. */
+const ONLY_DNS = 'serverOptions: { disable: [traefik, metrics-server, local-storage] }\n'
 
 const dayAfterTomorrow = () =>
   new Date(Date.now() + 2 * 86_400_000).toLocaleDateString('en', { weekday: 'short', timeZone: 'UTC' })
@@ -38,7 +40,7 @@ describe.skipIf(skipOrFail() || !hasDnsmasq())(
       router = await startDhcp(tour.lab)
       await tour.type(tour.blocks.install)
       await tour.type(`${tour.blocks.up} --yes`)
-      appendFileSync(join(tour.laptop.home, 'drover/home.yaml'), PROTECTION)
+      appendFileSync(join(tour.laptop.home, 'drover/home.yaml'), PROTECTION + ONLY_DNS)
       await tour.type('drover apply -f home.yaml --yes --wait')
     }, LONG.timeout)
     afterAll(() => tour.close())
@@ -88,14 +90,15 @@ describe.skipIf(skipOrFail() || !hasDnsmasq())(
         .poll(() => tour.lab.hosts().filter((host) => host.leader() !== undefined), POLL)
         .toEqual([])
       await router.replace('192.168.8', NEW_HOUSE)
-      for (const name of ['three', 'one', 'two']) {
-        // This ends what is left of the container.
-        await tour.lab.host(name).powerCut()
-        await boot(name, NEW_HOUSE)
-      }
+      // This ends what is left of the containers.
+      await Promise.all(tour.lab.hosts().map((host) => host.powerCut()))
+      for (const name of ['three', 'one', 'two']) await boot(name, NEW_HOUSE)
+      // Hosts find the coordinator one by one. This one finds it only once the move has begun.
+      await tour.lab.host('two').must('systemctl stop drover-agent')
 
-      await expect.poll(status, POLL).toMatch(/one has \S+ three has \S+ two has .* run drover apply home;/)
+      await expect.poll(status, POLL).toMatch(/one has \S+ three has .* run drover apply home;/)
       const plan = await tour.type('drover apply home --yes 2>&1')
+      await tour.lab.host('two').must('systemctl start drover-agent')
       await expect.poll(status, POLL).toMatch(/home is healthy: 3\/3/)
       await tour.type(/drover kubeconfig home.*/.exec(plan)?.[0] ?? 'false')
       expect(await tour.type('kubectl get namespace before-shutdown -o name')).toContain('before-shutdown')

@@ -9,10 +9,10 @@ export const answerPortProbes = async (coordinator: TestCoordinator, host: Scrip
   const probes = (coordinator.hub.sent.get(host.id) ?? [])
     .filter(({ t }) => t === 'probe')
     .map(({ body }) => body as ToAgentBody<'probe'>)
-  for (const { id, targets } of probes.filter((one) => !host.probed.has(one.id))) {
+  for (const { id, from, targets } of probes.filter((one) => !host.probed.has(one.id))) {
     host.probed.add(id)
     const results = targets.flatMap((target) => {
-      const outcome = host.probeOutcome(target)
+      const outcome = host.probeOutcome(target, from)
       return outcome === null ? [] : [{ ...target, outcome, connectUs: outcome === 'timeout' ? null : 400 }]
     })
     if (results.length > 0)

@@ -25,11 +25,14 @@ export type ScriptedHost = {
   /** Step results, which are resent until the coordinator has stored them. */
   readonly outbox: Map<string, OrderReport>
   /** Returns the outcome when the host is asked to probe a port. Null means the host never answers. */
-  probeOutcome: (target: {
-    readonly host: HostId
-    readonly ip: string
-    readonly port: number
-  }) => 'open' | 'refused' | 'timeout' | 'unreachable' | null
+  probeOutcome: (
+    target: {
+      readonly host: HostId
+      readonly ip: string
+      readonly port: number
+    },
+    from?: string | null,
+  ) => 'open' | 'refused' | 'timeout' | 'unreachable' | null
   /** The fingerprint of the server token that the host's snapshots need. Defaults to an unrelated token. */
   snapshotToken?: string
   /**

@@ -128,6 +128,19 @@ const restore = async ({ site, memory }: Turn): Promise<void> => {
   await site.api('POST /api/v1/recovery/confirmation', { digest })
 }
 
+/** Hosts find the coordinator one by one, so the last may connect when the others are already being moved. */
+const moveEarly = all(
+  LIFE_EVENTS['link-down'],
+  LIFE_EVENTS.router,
+  ({ site }) => site.pass(2 * MINUTE),
+  plan,
+  approve,
+  async ({ site, member }) => {
+    for (let ticks = 0; ticks < 3 * member; ticks += 1) await site.tick()
+  },
+  LIFE_EVENTS['links-up'],
+)
+
 /** What can happen. An action that the coordinator refuses does nothing. */
 export const ACTIONS = {
   plan,
@@ -144,6 +157,7 @@ export const ACTIONS = {
   wait: ({ site }) => site.pass(17 * MINUTE),
   upgrade: all(planUpgrade, approve, ({ site }) => site.settle()),
   renewal: all(LIFE_EVENTS['certificates-expire'], LIFE_EVENTS.window),
+  'early-move': moveEarly,
   'lose-host': loseHost,
   repair: all(loseHost, ({ site }) => site.pass(2 * HOUR)),
   rollout: rollOut,

@@ -56,6 +56,7 @@ const OUTAGE_PHASES: Phases = [
     'lease',
     'router',
     'router',
+    'early-move',
     'link-down',
     'days',
     'hour',

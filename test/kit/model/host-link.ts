@@ -26,7 +26,9 @@ export const dial = (machines: readonly Machine[], ip: string): 'refused' | 'tim
 /** The coordinator waits for probes in real time, so they are answered at once. */
 const answerProbesAtOnce = ({ coordinator, site, machine }: Link, session: HubSession): void => {
   const { send } = session
-  const prober = { ...machine, probeOutcome: ({ ip }: { readonly ip: string }) => dial(site.machines, ip) }
+  const probeOutcome: Machine['probeOutcome'] = ({ ip }, from) =>
+    from === null || from === machine.ip ? dial(site.machines, ip) : 'timeout'
+  const prober = { ...machine, probeOutcome }
   Object.assign(session, {
     send: async (t: ToAgentName, body: ToAgentBody<ToAgentName>) => {
       await send(t, body)

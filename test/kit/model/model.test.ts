@@ -72,6 +72,17 @@ describe('where features meet', { timeout: 120_000 }, () => {
     expect(await runSequence(template, steps)).toBeNull()
   })
 
+  it.each<Step>(['early-move home 0', 'early-move home 1'])(
+    'a server that connects while the others move needs no second command: %s',
+    async (step) => {
+      let status = ''
+      const broken = await runSequence(template, [step, 'wait home'], async (site) => {
+        status = (await site.cli('status', 'home')).out
+      })
+      expect([broken, status]).toEqual([null, expect.stringMatching(/^home is healthy: 3\/3/)])
+    },
+  )
+
   it('a restored rollout stops at a canary whose change was replaced after the backup', async () => {
     const before: Step[] = ['canary edge', 'backup edge', 'apply edge', 'wait edge']
     const after: Step[] = ['restore edge', 'resume-rollout edge', 'wait edge', 'wait edge']

@@ -20,6 +20,7 @@ const WAITS_WITHOUT_LIMIT: readonly WaitResponse['reason']['code'][] = [
   'wait.window.renew',
   'wait.window.reboot',
   'wait.away',
+  'wait.moved',
   'wait.cni',
 ]
 

@@ -294,3 +294,31 @@ it.each([
   const { firewall } = previewResolvedConfig(fixture.coordinator.context, spec as never)
   expect(firewall?.hosts[hostNamed('node-1').id]?.plannedNetworks).toEqual(networks)
 })
+
+it("kubeconfigs don't keep the old address of a server that is off during the move", async () => {
+  expect(cluster().resolved.apiEndpoint).toBe(hostNamed('node-1').ip)
+  await changeRouter(['node-1'])
+  await fixture.approve(await fixture.forecast(NEW_SPEC))
+  expect(cluster().resolved.apiEndpoint).toBe('192.168.7.13')
+})
+
+it('the run skips the hosts that connect at new addresses after its approval', async () => {
+  const late = ['node-2', 'node-4']
+  await changeRouter(late)
+  await fixture.approve(await fixture.forecast(NEW_SPEC))
+  for (const name of late) await bootAt(name, hostNamed(name).ip.replace('10.0.0', '192.168.7'))
+  await fixture.until('done')
+  expect(stepsOf('k3s.start')).toEqual(['node-3 k3s.start', 'node-1 k3s.start'])
+})
+
+it('the plan asks a server for its addresses if only the others have reported new ones', async () => {
+  const { hub, clock } = fixture.coordinator
+  for (const name of ['node-1', 'node-3'])
+    await bootAt(name, hostNamed(name).ip.replace('10.0.0', '192.168.7'))
+  clock.advance(1000)
+  hub.sent.clear()
+  await fixture.forecast(NEW_SPEC)
+  const isAsked = (name: string) =>
+    hub.sent.get(hostNamed(name).id)?.some(({ t }) => t === 'inventory.refresh')
+  expect(SERVERS.filter(isAsked)).toEqual(['node-4'])
+})

@@ -6,7 +6,8 @@ import type { Context, PlanningDeps } from '../../fleet/context.ts'
 import { previewNewMembers, previewResolvedConfig } from './resolve-spec.ts'
 import type { HostScope } from '../../fleet/state/planner-view.ts'
 import { waitUntil } from '../../fleet/wait-until.ts'
-import { memberIdsIn, serverIdsIn } from '../../fleet/state/queries.ts'
+import { newNodeAddressesOf } from '../new-addresses.ts'
+import { memberHostsOf, memberIdsIn, serverIdsIn } from '../../fleet/state/queries.ts'
 import { requestFacts, requestInventoryRefresh } from '../../hosts/queries/request-reports.ts'
 import { hasStaleEtcdFacts } from '../../hosts/queries/observe-hosts.ts'
 
@@ -60,6 +61,7 @@ export const refreshHostsForSpec = async (
       ...previewNewMembers(context, spec, among),
       ...membersToAskForFiles(context, spec),
       ...gpuReporters(context, spec),
+      ...serversThatMayHaveMoved(context, spec),
     ]),
     // A warning about lost data is worth a longer wait for a busy host.
     refreshInventories(
@@ -68,6 +70,15 @@ export const refreshHostsForSpec = async (
     ),
     refreshMemberFacts(context, spec.cluster),
   ]))
+
+/** Once a server has a new address, others that have only just connected may have yet to report theirs. */
+const serversThatMayHaveMoved = ({ state }: Deps, spec: ClusterSpec): readonly HostId[] => {
+  const resolved = state.clusters.get(spec.cluster)?.resolved
+  if (resolved === undefined) return []
+  const servers = memberHostsOf(state, resolved.roles).filter(({ id }) => resolved.roles[id] === 'server')
+  const staying = servers.filter((host) => newNodeAddressesOf(resolved, host).length === 0)
+  return staying.length === servers.length ? [] : staying.map(({ id }) => id)
+}
 
 /**
  * Returns the hosts to ask about volumes. Hosts that would leave the cluster report their local volumes. If

@@ -3,6 +3,7 @@ import { checkAgentCapabilities, checkRefusedSettings } from './agent-support.ts
 import { runPreflight } from './preflight/preflight.ts'
 import { checkInvariants } from './invariants/check-invariants.ts'
 import { deletionRequestOf, isRestoring, isSnapshotRestored } from './requests.ts'
+import { withMovedMembersSkipped } from './addresses/skip-moved-members.ts'
 import { adoptExistingK3s } from './adoption/adopt-existing.ts'
 import { applyPlannerRules } from './apply-rules.ts'
 import { awaitLateReports, awaitQuorum } from './membership/await-quorum.ts'
@@ -144,12 +145,13 @@ const rulesFor = (input: PlannerInput): readonly Rule[] => {
  * actions may be sent.
  */
 export const planRound = (rawInput: PlannerInput): Round => {
-  const input = withoutRemovedHosts(rawInput)
-  const shutdown = shutdownRequestOf(input)
-  if (shutdown !== undefined) return planShutdownRound(input, shutdown)
-  const rules = rulesFor(input)
-  const maintenance = maintenanceRequestOf(input) ?? volumeRestoreRequestOf(input)
-  if (maintenance !== undefined) return planMaintenanceRound(input, maintenance, rules)
+  const observed = withoutRemovedHosts(rawInput)
+  const shutdown = shutdownRequestOf(observed)
+  if (shutdown !== undefined) return planShutdownRound(observed, shutdown)
+  const rules = rulesFor(observed)
+  const maintenance = maintenanceRequestOf(observed) ?? volumeRestoreRequestOf(observed)
+  if (maintenance !== undefined) return planMaintenanceRound(observed, maintenance, rules)
+  const input = rules === RULES ? withMovedMembersSkipped(observed) : observed
   const draft = rules.includes(writeConfig)
     ? planWithDeferredConfig(input, (assumed) => applyPlannerRules(assumed, rules))
     : applyPlannerRules(input, rules)

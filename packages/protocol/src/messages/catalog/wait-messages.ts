@@ -13,6 +13,8 @@ export const WAIT_MESSAGES = {
   'wait.offline.deletion':
     "its Drover agent is unreachable, and nothing else can uninstall k3s there (bring the host back; if it's permanently lost, delete again with --without {host}; to keep the cluster, apply its spec again)",
   'wait.away': 'its Drover agent is unreachable; the others continue, and {host} catches up later',
+  'wait.moved': 'it has a new address; the others continue, and {host} catches up later',
+  'wait.moved.ends': 'the next plan moves it to that address',
   'wait.offline.ends': 'its Drover agent reconnects',
   'wait.clone': 'two machines are using its key, so neither gets any steps',
   'wait.clone.ends': 'the clone is stopped or has its own key, and you have run drover approve host {host}',

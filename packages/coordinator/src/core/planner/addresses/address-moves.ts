@@ -71,6 +71,16 @@ export const addressesReplacing = (
     : onRenamedInterface(host, place, firewall?.hosts[id]?.guarded ?? [])
 }
 
+/** Whether a member has another address in place of the one that the resolved config gives it. */
+export const hasMoved = (
+  { resolved, view }: Pick<PlannerInput, 'resolved' | 'view'>,
+  id: HostId,
+): boolean => {
+  const networks = view.hosts[id]?.measured?.value
+  const replacing = networks === undefined ? [] : addressesReplacing(networks, resolved, id)
+  return replacing.some(({ ip }) => ip !== resolved.node[id]?.ip)
+}
+
 /** The change of one of a member's node addresses, or of its interface. */
 export type AddressMove = {
   readonly id: HostId

@@ -9,6 +9,7 @@ import {
   type PlannerInput,
   type Wait,
 } from '@drover/protocol'
+import { hasMoved } from '../addresses/address-moves.ts'
 import type { Member } from '../cluster-state/members.ts'
 import { isOfflinePastGrace } from '../cluster-state/membership.ts'
 import { isRestoring, restoreRequestOf } from '../requests.ts'
@@ -35,11 +36,12 @@ const siteOf = ({ view }: PlannerInput, id: HostId): string => view.hosts[id]?.l
 /**
  * True for a member whose probe result is awaited. An unreachable member may be permanently lost, so it isn't
  * awaited during a restore. It also isn't awaited once it has been offline for a while and the rules can be
- * confirmed without it.
+ * confirmed without it. The rules don't admit a member's new address.
  */
 const isProbingMember = (input: PlannerInput, id: HostId): boolean => {
   const host = input.view.hosts[id]
-  if (host === undefined || host.online.value) return host !== undefined
+  if (host === undefined || hasMoved(input, id)) return false
+  if (host.online.value) return true
   return (
     !isRestoring(input) &&
     !((hasAdminProber(input) || isSshOpenToAll(input.spec)) && isOfflinePastGrace(input, host))

@@ -153,7 +153,7 @@ const dueRestarts = (input: PlannerInput): DueRestarts => {
     waits: [
       ...(waitingForWindow.length === 0 ? [] : [waitForMaintenanceWindow(input, waitingForWindow)]),
       ...upgradeWaits,
-      ...offline.map(skippedAgentWait),
+      ...offline.map((agent) => skippedAgentWait(input, agent)),
     ],
   }
 }

@@ -263,9 +263,12 @@ const carriedOverFields = (input: ResolveInput): Pick<ResolvedConfig, 'lost' | '
 const chooseEndpoint = (
   input: ResolveInput,
   { roles, leaving }: RoleAssignment,
-  { seed, node }: Pick<ResolvedConfig, 'seed' | 'node'>,
+  { seed, node, move }: Pick<ResolvedConfig, 'seed' | 'node' | 'move'>,
 ): string => {
-  const servers = [...roles].flatMap(([id, role]) => (role === 'server' && !leaving.has(id) ? [id] : []))
+  // A server that is off while its cluster moves is still listed with its old address.
+  const servers = (move?.servers ?? [...roles.keys()]).filter(
+    (id) => roles.get(id) === 'server' && !leaving.has(id),
+  )
   return (
     input.spec.apiEndpoint ??
     input.spec.vip?.address ??
@@ -316,7 +319,7 @@ export const resolveConfig = (rawInput: ResolveInput): ResolveResult => {
   const firstServer = chooseDataSource(input, assigned, addresses.node)
   const { seed } = firstServer.fields
   const node = completeNodes(input, { ...adopted, roles, seed, node: addresses.node })
-  const apiEndpoint = chooseEndpoint(input, assigned, { seed, node })
+  const apiEndpoint = chooseEndpoint(input, assigned, { ...firstServer.fields, node })
   const etcd = resolveEtcdTiming(input, newRoles, k3sToAdoptOn(input, adopted.adopts, seed))
   const standalone = resolveStandalone(input, ids)
   const shared = sharedSettingsGeneration(

@@ -1,4 +1,5 @@
 import { createMessage, type HostId, type PlannerInput, type Wait } from '@drover/protocol'
+import { hasMoved } from '../addresses/address-moves.ts'
 import { isSkippableOfflineAgent, type Member, membersOf } from '../cluster-state/members.ts'
 
 /** True for the wait for an offline agent, which doesn't keep a run from continuing or finishing. */
@@ -8,12 +9,12 @@ export const isSkippedAgentWait = ({ kind }: Wait): boolean => kind === 'skipped
  * Builds the non-blocking wait for an offline agent. The agent gets its changes when it is back, and the
  * operator isn't asked meanwhile.
  */
-export const skippedAgentWait = ({ id, name, own, external }: Member): Wait => ({
+export const skippedAgentWait = (input: PlannerInput, { id, name, own, external }: Member): Wait => ({
   kind: 'skipped-agent',
   key: `away@${id}`,
-  reason: createMessage('wait.away', { host: name }),
+  reason: createMessage(hasMoved(input, id) ? 'wait.moved' : 'wait.away', { host: name }),
   on: [id],
-  endsWhen: createMessage('wait.offline.ends'),
+  endsWhen: createMessage(hasMoved(input, id) ? 'wait.moved.ends' : 'wait.offline.ends'),
   limit: 0,
   assume: { hosts: { [id]: { ...own, ...external } } },
 })
@@ -30,7 +31,7 @@ export const withSkippedAgentWaits = (input: PlannerInput, waits: readonly Wait[
   return waits.map((wait) => {
     const [id] = wait.on
     const agent = isOfflineWait(wait) && id !== undefined ? skipped.get(id) : undefined
-    return agent === undefined ? wait : skippedAgentWait(agent)
+    return agent === undefined ? wait : skippedAgentWait(input, agent)
   })
 }
 
