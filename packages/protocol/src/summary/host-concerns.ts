@@ -146,6 +146,19 @@ const describeOutageImpact = (hosts: readonly HostOverview[]): string => {
     : "Drover can't tell whether k3s is still running there."
 }
 
+/** A missing server can be replaced while most servers are connected. */
+const adviseReplacement = (
+  context: StatusCheckContext,
+  outage: readonly HostOverview[],
+): readonly string[] => {
+  const servers = context.hosts.filter(({ role }) => role === 'server')
+  const connected = servers.filter(({ silentSince }) => silentSince === null)
+  const missing = outage.find((host) => servers.includes(host) && !isK3sStillRunning(host))
+  return missing === undefined || connected.length <= servers.length / 2
+    ? []
+    : [`If ${missing.name} is permanently lost, run \`${replaceCommandOf(context, missing.name)}\`.`]
+}
+
 const summarizeOutage = (
   context: StatusCheckContext,
   { hosts, since, shared }: Outage,
@@ -164,6 +177,7 @@ const summarizeOutage = (
     lines: [
       describeOutageImpact(hosts),
       shared === null ? 'Check power and network there.' : 'Check the switch or the uplink that they share.',
+      ...adviseReplacement(context, hosts),
     ],
     to: linkTo(context, namesOf(hosts), 'silent'),
   }
