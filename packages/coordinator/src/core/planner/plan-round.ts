@@ -26,7 +26,7 @@ import { labelNodes } from './host-setup/label-nodes.ts'
 import { rejoinAfterAddressChange } from './membership/rejoin-after-address-change.ts'
 import { removeFirewall } from './firewall/remove-firewall.ts'
 import { removeLostHosts } from './membership/replace-host-remove-lost.ts'
-import { removeMembers } from './membership/remove-members.ts'
+import { cleanUpReturnedServer, removeMembers } from './membership/remove-members.ts'
 import {
   hasSettingsToMerge,
   mergeKeptSettings,
@@ -104,6 +104,7 @@ const RULES: readonly Rule[] = [
   restartOutdatedK3s,
   awaitRecheck,
   changeRoles,
+  cleanUpReturnedServer,
   removeMembers,
   deleteStaleNodes,
   // Install add-ons, one at a time.

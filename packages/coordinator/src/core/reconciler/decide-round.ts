@@ -91,12 +91,13 @@ const completionOf = (input: PlannerInput, plan: Plan): RunCompletion => {
   }
 }
 
-/** A run may wait a week for its window. The hosts that it has removed stop being members before that. */
+/** A run may wait a week for its window. The hosts that it has removed or cleaned up are free before that. */
 const forgetRemovedMembers = (input: PlannerInput, { waits }: Round): RunCompletion | null => {
   if (!waits.some(isWindowWait)) return null
-  const resolved = resolvedWithoutRemovedHosts({ ...input, view: withLostHosts(input).view })
+  const withLost = withLostHosts(input)
+  const resolved = resolvedWithoutRemovedHosts({ ...input, view: withLost.view })
   const hasRemoved = Object.keys(resolved.roles).length < Object.keys(input.resolved.roles).length
-  return hasRemoved ? { served: [], resolved } : null
+  return hasRemoved ? { served: [], resolved } : forgetCleanedHosts(input, withLost)
 }
 
 /**

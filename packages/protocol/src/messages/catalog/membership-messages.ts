@@ -29,6 +29,7 @@ export const MEMBERSHIP_MESSAGES = {
   'near.label': '{have} instead of {want}',
   'near.no-label': 'without the label {want}',
   'near.role': 'its join command only allows the role {limit}',
+  'near.lost': 'declared permanently lost, and not cleaned up yet',
   'near.silent': 'unreachable',
   'near.no-inventory': 'no recent inventory yet',
   'finding.other-cluster': {

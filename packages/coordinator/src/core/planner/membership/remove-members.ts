@@ -1,6 +1,6 @@
 import { createMessage, type PlannerInput, quorumOf, type Rule } from '@drover/protocol'
 import { isOnEtcd } from '../cluster-state/datastore.ts'
-import { otherNonVoters, pickEtcdChangeServer } from '../cluster-state/servers.ts'
+import { isApiUp, otherNonVoters, pickEtcdChangeServer } from '../cluster-state/servers.ts'
 import {
   cleanUpRemovedHost,
   drainAction,
@@ -117,5 +117,25 @@ export const removeMembers: Rule = {
   decide: (input) => {
     const leaving = [...nextAgentBatch(input), ...byProgress(input, 'server').slice(0, 1)]
     return collectDecisions(leaving.map((leaver) => decideRemoval(input, leaver)))
+  },
+}
+
+/** True for a permanently lost host that is back, and that neither etcd nor Kubernetes knows any more. */
+const hasReturned = (input: PlannerInput, { id, online, external }: Member): boolean =>
+  Object.hasOwn(input.resolved.lost ?? {}, id) &&
+  isLeaving(input, id) &&
+  online.value &&
+  external.node === 'absent' &&
+  external.listed === 'none'
+
+/**
+ * Cleans up a replaced server that has come back. That can't affect the cluster, so it waits neither for a
+ * window nor for a missing server, which this host may have to replace.
+ */
+export const cleanUpReturnedServer: Rule = {
+  independent: true,
+  decide: (input) => {
+    const server = membersOf(input, 'server').find((member) => hasReturned(input, member))
+    return collectDecisions(server !== undefined && isApiUp(input) ? [decideRemoval(input, server)] : [])
   },
 }

@@ -11,6 +11,7 @@ import { hasFreshInventory } from '../../cluster-state/freshness.ts'
 import type { ResolveInput } from '../../cluster-state/resolve-input.ts'
 import {
   type RoleCandidate,
+  isDeclaredLost,
   mayTakeRole,
   owningClusterOf,
   formatSelector,
@@ -57,6 +58,7 @@ const ineligibilityReasons = (
   const owner = owningClusterOf(host)
   const reasons = [
     ...stateReasons(one),
+    ...(isDeclaredLost(input, one.id) ? [createMessage('near.lost')] : []),
     ...(owner === null || owner === input.spec.cluster
       ? []
       : [createMessage('near.cluster', { cluster: owner })]),
