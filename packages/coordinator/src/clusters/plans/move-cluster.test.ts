@@ -322,3 +322,10 @@ it('the plan asks a server for its addresses if only the others have reported ne
     hub.sent.get(hostNamed(name).id)?.some(({ t }) => t === 'inventory.refresh')
   expect(SERVERS.filter(isAsked)).toEqual(['node-4'])
 })
+
+it('a new network.node is refused while all hosts are off', async () => {
+  await changeRouter(fixture.site.hosts.map(({ name }) => name))
+  expect(findingsOf(await fixture.forecast(NEW_SPEC), 'fatal')).toContain(
+    'no host of home is connected, and none has reported an address in the new network.node, 192.168.7.0/24',
+  )
+})

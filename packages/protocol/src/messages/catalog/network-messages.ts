@@ -102,6 +102,10 @@ export const NETWORK_MESSAGES = {
     text: 'too few servers of {cluster} still have their etcd address, so the whole cluster moves. k3s stops on {hosts}, and starts again from the data of {seed}, which has every acknowledged write. Each server keeps its old data in {folder}',
     fix: 'if the old addresses are about to return, wait for them instead: the cluster then recovers by itself',
   },
+  'finding.network-unconfirmed': {
+    text: 'no host of {cluster} is connected, and none has reported an address in the new network.node, {network}',
+    fix: 'turn the hosts on, then apply the spec again',
+  },
   'finding.move-late': {
     text: '{host} is off, so it stays out of the cluster until it is back; its old data is then moved to a rollback copy',
     fix: 'turn it on whenever you like',

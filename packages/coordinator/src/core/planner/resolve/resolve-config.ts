@@ -11,6 +11,7 @@ import {
 import { haveSameInheritedOptions } from '@drover/protocol/spec'
 import { resolveRotationCounts } from '../encryption/change-encryption.ts'
 import { resolveNodeAddresses } from './network/node-addresses.ts'
+import { checkNodeNetwork } from './network/kept-node.ts'
 import { checkNodes, completeNodes, whyRemote } from './network/resolve-nodes.ts'
 import { resolveStandalone } from './network/standalone.ts'
 import { hasExternalAddressMoved } from './network/sites.ts'
@@ -286,6 +287,7 @@ const checkAgainstCluster = (input: ResolveInput, resolved: ResolvedConfig): rea
   ...checkNothingToAdopt(input, resolved),
   ...checkServerSet(input, withTargetRoles(resolved)),
   ...checkMovedNetworks(input, resolved),
+  ...checkNodeNetwork(input, resolved),
   ...checkAddressChanges(input, resolved),
   ...checkVpnConflicts(input, resolved),
   ...checkVipUsable(input, withTargetRoles(resolved)),

@@ -1,10 +1,12 @@
 import {
   type Address,
   createMessage,
+  type Finding,
   type HostId,
   type HostView,
   isInAny,
   type Message,
+  type ResolvedConfig,
 } from '@drover/protocol'
 import { cidrsIn, familyOf, ipFamiliesOf } from '@drover/protocol/spec'
 import { hasFreshInventory } from '../../cluster-state/freshness.ts'
@@ -18,6 +20,7 @@ import {
   withSecondAddress,
 } from './choose-node.ts'
 import { addressesReplacing, hasInterface, subnetOf } from '../../addresses/address-moves.ts'
+import { finding } from '../../finding.ts'
 import { isSameAddress } from '../../addresses/choose-address.ts'
 
 /**
@@ -90,6 +93,23 @@ const withCurrentSecondAddress = (input: ResolveInput, host: HostView, before: R
 const isOutsideNetwork = ({ spec }: ResolveInput, host: string, { ip }: ResolvedNode): boolean => {
   const cidrs = cidrsIn(spec.network.node).filter((cidr) => familyOf(cidr) === familyOf(ip))
   return cidrs.length > 0 && !hasOwnAddressSettings(spec, host) && !isInAny(cidrs, ip)
+}
+
+/**
+ * Refuses a new `network.node` while all members are off and none is known to be in it. Otherwise a wrong
+ * value would be approved, and no host could be moved afterwards.
+ */
+export const checkNodeNetwork = (input: ResolveInput, { node }: ResolvedConfig): readonly Finding[] => {
+  const { spec, approved, view } = input
+  const network = spec.network.node
+  if (approved === undefined || network === undefined || network === approved.network.node) return []
+  const members = Object.entries(node).map(([id, place]) => ({ host: view.hosts[id as HostId], place }))
+  const isUnconfirmed = members.every(
+    ({ host, place }) => host?.online.value === false && isOutsideNetwork(input, host.name, place),
+  )
+  return members.length > 0 && isUnconfirmed
+    ? [finding('fatal', createMessage('finding.network-unconfirmed', { cluster: spec.cluster, network }))]
+    : []
 }
 
 const rechoose = (input: ResolveInput, host: HostView, before: ResolvedNode): NodeChoice => {
