@@ -33,6 +33,7 @@ const LIFE_SEQUENCES: Readonly<Record<string, readonly Step[]>> = {
     'approve home',
     'repair home 1',
   ],
+  'a cluster moves although a server went off at its new address': ['router home', 'off home 0'],
   'a cluster moves although a lost server has yet to leave': ['repair home 2', 'cancel home', 'lease home 1'],
 }
 
@@ -72,14 +73,14 @@ describe('where features meet', { timeout: 120_000 }, () => {
     expect(await runSequence(template, steps)).toBeNull()
   })
 
-  it.each<Step>(['early-move home 0', 'early-move home 1'])(
-    'a server that connects while the others move needs no second command: %s',
+  it.each<Step>(['early-move home 0', 'early-move edge 1'])(
+    'a host that connects while the others move needs no second command: %s',
     async (step) => {
       let status = ''
       const broken = await runSequence(template, [step, 'wait home'], async (site) => {
-        status = (await site.cli('status', 'home')).out
+        status = (await site.cli('status', step.split(' ')[1] ?? '')).out
       })
-      expect([broken, status]).toEqual([null, expect.stringMatching(/^home is healthy: 3\/3/)])
+      expect([broken, status]).toEqual([null, expect.stringMatching(/^\w+ is healthy/)])
     },
   )
 

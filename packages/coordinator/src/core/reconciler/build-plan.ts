@@ -20,6 +20,7 @@ import { stepDefinitionOf } from '../planner/step-of.ts'
 import { advanceRoleChanges } from '../planner/membership/advance-role-changes.ts'
 import { withLostHosts } from '../planner/membership/replace-host-lost-hosts.ts'
 import { faultToleranceOf } from '../planner/cluster-state/servers.ts'
+import { isMovedMemberWait } from '../planner/waits/wait-skipped-agent.ts'
 import { volumeRestoreRequestOf } from '../planner/restore/restore-volumes.ts'
 
 type Prediction = {
@@ -86,17 +87,21 @@ const predict = (input: PlannerInput, rounds: number): Prediction => {
       index === 0 ? { ...input, resolved } : { ...input, view, resolved, isPredicted: true }
     const { round } = decideRound(now, null, null)
     plans.push(round)
+    const ending = round.waits.filter((wait) => !isMovedMemberWait(wait))
     if (round.actions.length > 0) {
       view = applyPredictedEffects(view, round.actions, input.now)
       phases.push({ lines: linesOf(now, round, view), waits: [] })
-    } else if (round.waits.length > 0) {
+    } else if (ending.length > 0) {
       view = applyPatches(
         view,
-        round.waits.map((wait) => wait.assume),
+        ending.map((wait) => wait.assume),
         input.now,
       )
+      addWaits(phases, ending)
+    } else {
       addWaits(phases, round.waits)
-    } else return { phases, plans, converges: true }
+      return { phases, plans, converges: true }
+    }
   }
   return { phases, plans, converges: false }
 }

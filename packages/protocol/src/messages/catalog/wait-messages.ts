@@ -15,6 +15,9 @@ export const WAIT_MESSAGES = {
   'wait.away': 'its Drover agent is unreachable; the others continue, and {host} catches up later',
   'wait.moved': 'it has a new address; the others continue, and {host} catches up later',
   'wait.moved.ends': 'the next plan moves it to that address',
+  'wait.trial-hosts':
+    "it is unreachable or has a new address, so the new firewall rules of {host} can't be tested",
+  'wait.trial-hosts.ends': 'it is connected at its node address',
   'wait.offline.ends': 'its Drover agent reconnects',
   'wait.clone': 'two machines are using its key, so neither gets any steps',
   'wait.clone.ends': 'the clone is stopped or has its own key, and you have run drover approve host {host}',

@@ -11,7 +11,7 @@ import {
 import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
 import { decideForEachMember, type HostDecision } from '../actions/rule-results.ts'
 import { hasDroverFirewall } from '../cluster-state/host-state.ts'
-import { failedProbeWait } from './trial.ts'
+import { failedProbeWait, waitForTrialHosts } from './trial.ts'
 import { isReachable } from '../cluster-state/freshness.ts'
 
 /**
@@ -42,7 +42,8 @@ const decideHost = (input: PlannerInput, member: Member): HostDecision => {
   if (wanted === null) return null
   if (isFirewallUnreadable(member)) return { wait: waitFirewallReadable(member) }
   if (member.doubt !== undefined) return { wait: failedProbeWait(member, member.doubt) }
-  return { action: stage(input, member, wanted) }
+  const wait = waitForTrialHosts(input, member)
+  return wait === null ? { action: stage(input, member, wanted) } : { wait }
 }
 
 /**

@@ -13,6 +13,7 @@ import { hasMoved } from '../addresses/address-moves.ts'
 import type { Member } from '../cluster-state/members.ts'
 import { isOfflinePastGrace } from '../cluster-state/membership.ts'
 import { isRestoring, restoreRequestOf } from '../requests.ts'
+import { WAIT_LIMITS_MS } from '../waits/wait.ts'
 import type { DesiredFirewall } from './ruleset.ts'
 
 /**
@@ -33,19 +34,20 @@ const hasAdminProber = ({ resolved }: PlannerInput): boolean => (resolved.firewa
 
 const siteOf = ({ view }: PlannerInput, id: HostId): string => view.hosts[id]?.labels['site'] ?? ''
 
+/** The rules admit a member only at its node address. */
+const canProbeNow = (input: PlannerInput, id: HostId): boolean =>
+  input.view.hosts[id]?.online.value === true && !hasMoved(input, id)
+
 /**
  * True for a member whose probe result is awaited. An unreachable member may be permanently lost, so it isn't
  * awaited during a restore. It also isn't awaited once it has been offline for a while and the rules can be
- * confirmed without it. The rules don't admit a member's new address.
+ * confirmed without it.
  */
 const isProbingMember = (input: PlannerInput, id: HostId): boolean => {
   const host = input.view.hosts[id]
-  if (host === undefined || hasMoved(input, id)) return false
-  if (host.online.value) return true
-  return (
-    !isRestoring(input) &&
-    !((hasAdminProber(input) || isSshOpenToAll(input.spec)) && isOfflinePastGrace(input, host))
-  )
+  if (host === undefined || canProbeNow(input, id)) return host !== undefined
+  const isLongAbsent = hasMoved(input, id) || isOfflinePastGrace(input, host)
+  return !isRestoring(input) && !((hasAdminProber(input) || isSshOpenToAll(input.spec)) && isLongAbsent)
 }
 
 const hasOtherProber = (input: PlannerInput, id: HostId): boolean => {
@@ -87,7 +89,7 @@ export const hasProber = (input: PlannerInput, { id }: Member): boolean =>
  */
 export const probersFor = (input: PlannerInput, { id }: Member): readonly FirewallProber[] => {
   if (isProbedLocally(input, id)) return [isSshOpenToAll(input.spec) ? id : 'coordinator']
-  const others = othersFrom(input, id)
+  const others = othersFrom(input, id).filter((other) => !hasMoved(input, other))
   const site = siteOf(input, id)
   const otherSites = others.filter((other) => siteOf(input, other) !== site)
   const sameSite = others.filter((other) => siteOf(input, other) === site)
@@ -172,6 +174,29 @@ export const evaluateFirewallTrial = <W>(
   }
   const reached = new Set(results.flatMap((result) => result.reached))
   return { kind: required.length > 0 && required.every((port) => reached.has(port)) ? 'witnessed' : 'open' }
+}
+
+/** Returns the hosts without which a member's trial can't pass: itself, or all that could probe it. */
+const absentFromTrial = (input: PlannerInput, id: HostId): readonly HostId[] => {
+  if (hasMoved(input, id)) return [id]
+  if (hasAdminProber(input)) return []
+  for (const other in input.resolved.roles) if (other !== id && canProbeNow(input, other as HostId)) return []
+  return othersFrom(input, id).slice(0, MAX_PROBERS)
+}
+
+/** Holds back a trial that could only fail. A plan's preview assumes that the absent hosts return. */
+export const waitForTrialHosts = (input: PlannerInput, { id, name }: Member): Wait | null => {
+  const absent = input.isPredicted === true ? [] : absentFromTrial(input, id)
+  if (absent.length === 0) return null
+  return {
+    kind: 'firewall-trial-hosts',
+    key: `trial-hosts@${id}`,
+    reason: createMessage('wait.trial-hosts', { host: name }),
+    on: absent,
+    endsWhen: createMessage('wait.trial-hosts.ends'),
+    limit: WAIT_LIMITS_MS.offline,
+    assume: {},
+  }
 }
 
 /** How long to wait for a host's rollback report after its firewall trial expires, before asking the operator. */

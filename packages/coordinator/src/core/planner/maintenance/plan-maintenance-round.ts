@@ -53,7 +53,7 @@ export const planMaintenanceRound = (
   const rebooted = new Set(request.kind === 'reboot' ? request.params.hosts.map(({ id }) => id) : [])
   // A rebooting host has a wait of its own, with the request's time limit, and must never be skipped.
   const isReplaced = ({ kind, on }: Wait): boolean =>
-    ['order', 'order-offline', 'skipped-agent'].includes(kind) &&
+    ['order', 'order-offline', 'skipped-agent', 'moved-member'].includes(kind) &&
     waits.some((own) => ['reboot', 'rebooted'].includes(own.kind) && own.on.some((id) => id === on[0]))
   return {
     actions,

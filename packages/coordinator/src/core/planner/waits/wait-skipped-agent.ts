@@ -2,22 +2,39 @@ import { createMessage, type HostId, type PlannerInput, type Wait } from '@drove
 import { hasMoved } from '../addresses/address-moves.ts'
 import { isSkippableOfflineAgent, type Member, membersOf } from '../cluster-state/members.ts'
 
-/** True for the wait for an offline agent, which doesn't keep a run from continuing or finishing. */
-export const isSkippedAgentWait = ({ kind }: Wait): boolean => kind === 'skipped-agent'
+/** True for the wait for an absent agent, which doesn't keep a run from continuing or finishing. */
+export const isSkippedAgentWait = ({ kind }: Wait): boolean =>
+  kind === 'skipped-agent' || kind === 'moved-member'
 
-/**
- * Builds the non-blocking wait for an offline agent. The agent gets its changes when it is back, and the
- * operator isn't asked meanwhile.
- */
-export const skippedAgentWait = (input: PlannerInput, { id, name, own, external }: Member): Wait => ({
+/** True for the wait for a member with a new address, which only another plan can end. */
+export const isMovedMemberWait = ({ kind }: Wait): boolean => kind === 'moved-member'
+
+const movedMemberWait = ({ id, name }: Member): Wait => ({
+  kind: 'moved-member',
+  key: `away@${id}`,
+  reason: createMessage('wait.moved', { host: name }),
+  on: [id],
+  endsWhen: createMessage('wait.moved.ends'),
+  limit: 0,
+  assume: {},
+})
+
+const offlineAgentWait = ({ id, name, own, external }: Member): Wait => ({
   kind: 'skipped-agent',
   key: `away@${id}`,
-  reason: createMessage(hasMoved(input, id) ? 'wait.moved' : 'wait.away', { host: name }),
+  reason: createMessage('wait.away', { host: name }),
   on: [id],
-  endsWhen: createMessage(hasMoved(input, id) ? 'wait.moved.ends' : 'wait.offline.ends'),
+  endsWhen: createMessage('wait.offline.ends'),
   limit: 0,
   assume: { hosts: { [id]: { ...own, ...external } } },
 })
+
+/**
+ * Builds the non-blocking wait for an absent agent. The agent gets its changes when it is back, and the
+ * operator isn't asked meanwhile.
+ */
+export const skippedAgentWait = (input: PlannerInput, member: Member): Wait =>
+  hasMoved(input, member.id) ? movedMemberWait(member) : offlineAgentWait(member)
 
 /** True for the waits that only mean that a host isn't responding. */
 const isOfflineWait = ({ kind }: Wait): boolean => kind === 'offline' || kind === 'order-offline'
