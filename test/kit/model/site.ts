@@ -249,8 +249,13 @@ export class ModelSite {
       progress.some(({ hasOrders }) => hasOrders) ||
       [...hub.sent.values()].flat().some(({ t }) => t === 'order')
     if (runs !== this.#runStates || progress.some(({ hasChanged }) => hasChanged)) this.#quietTicks = 0
-    else if (ms > BUSY_TICK_MS || !this.#hasOrders) this.#quietTicks += 1
+    else if (this.#isQuietTick(ms)) this.#quietTicks += 1
     await this.afterTick()
+  }
+
+  /** The short ticks of background steps don't count, or time would jump over a delay that is about to end. */
+  #isQuietTick(ms: number): boolean {
+    return this.#quietTicks === 0 ? ms > BUSY_TICK_MS || !this.#hasOrders : ms > BUSY_TICK_MS
   }
 
   /** When the weekly window next opens, or null while it is open. */
