@@ -13,6 +13,7 @@ const WITH_COMPUTED_QUOTA = 'finding.etcd-data'
 /** Arguments that a finding has only for its command. The tests of these findings check the command. */
 const ONLY_IN_FIX: Readonly<Record<string, string>> = {
   'finding.cluster-moved': 'addresses',
+  'finding.addon-changed': 'cluster',
   'finding.address-gone': 'cluster',
   'finding.shutdown.failed': 'cluster',
   'finding.move-waits': 'cluster',

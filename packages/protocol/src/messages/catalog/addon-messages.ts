@@ -50,17 +50,17 @@ export const ADDON_MESSAGES = {
   },
   'finding.addon-late': {
     text: "add-on {name} of cluster {cluster} isn't ready",
-    fix: 'apply the spec of the cluster again with drover apply -f SPEC, and watch the run',
+    fix: 'run drover apply {cluster}, and watch the run',
     condition: { type: 'AddonsAvailable', reason: 'AddonUnavailable' },
   },
   'finding.addon-late.why': {
     text: "add-on {name} of cluster {cluster} isn't ready: {why}",
-    fix: 'look at it with kubectl describe pod and kubectl logs; then run drover apply -f SPEC, which also restarts a failed Helm job',
+    fix: 'look at it with kubectl describe pod and kubectl logs; then run drover apply {cluster}, which also restarts a failed Helm job',
     condition: { type: 'AddonsAvailable', reason: 'AddonUnavailable' },
   },
   'finding.addon-changed': {
     text: 'someone has changed the manifests of add-on {name} on {hosts}',
-    fix: 'to undo the change, run drover apply -f SPEC; to keep the change, put it into the spec first',
+    fix: 'to undo the change, run drover apply {cluster}; to keep the change, put it into the spec first',
     condition: { type: 'MatchesSpec', reason: 'AddonChanged', command: 'drover apply {cluster}' },
   },
   'finding.addon-data': {

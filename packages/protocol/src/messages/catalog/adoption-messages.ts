@@ -107,7 +107,7 @@ export const ADOPTION_MESSAGES = {
   },
   'finding.settings-repairable': {
     text: "k3s on {host} won't start correctly: an earlier version of Drover wrote wrong values for {options} when it adopted {cluster}",
-    fix: "don't restart k3s there; run drover apply -f SPEC for {cluster}, and approve the repair",
+    fix: "don't restart k3s there; run drover apply {cluster}, and approve the repair",
   },
   'finding.settings-damaged': {
     text: "k3s on {host} won't start: an earlier version of Drover wrote wrong values for {options}, and before-drover doesn't have the right ones",

@@ -86,7 +86,7 @@ export const MEMBERSHIP_MESSAGES = {
   },
   'finding.spared': {
     text: '{host} is back after Drover automatically replaced it in cluster {cluster}. k3s stays there, though unused, until you approve deleting its volumes in {folder}: {volumes}',
-    fix: 'copy what you need out of {folder} on {host}; then run drover apply -f SPEC for {cluster}, and approve the plan, which cleans {host}',
+    fix: 'copy what you need out of {folder} on {host}; then run drover apply {cluster}, and approve the plan, which cleans {host}',
   },
   'finding.lost-quorum': {
     text: 'only {voting} of the {voters} servers of {cluster} can vote, and it takes {quorum} to remove one',

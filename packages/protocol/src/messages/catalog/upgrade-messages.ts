@@ -54,7 +54,7 @@ export const UPGRADE_MESSAGES = {
   },
   'finding.catch-up-blocked': {
     text: "{host} is back, but Drover can't automatically apply the changes that it missed in cluster {cluster}: {why}",
-    fix: 'run drover apply -f SPEC for {cluster}, and approve the plan',
+    fix: 'run drover apply {cluster}, and approve the plan',
     condition: { type: 'MatchesSpec', reason: 'CatchUpBlocked', command: 'drover apply {cluster}' },
   },
   'finding.etcd-first': {
