@@ -1,13 +1,50 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { checkSeed } from './sequences.ts'
+import type { Step } from './draw.ts'
+import { checkSeed, runSequence } from './sequences.ts'
 import { ModelSite } from './site.ts'
 
 const COUNT = Number(process.env['DROVER_MODEL_SEQUENCES'] ?? 500)
+
+/** Short sequences that once broke a promise. */
+const RARE_SEQUENCES: Readonly<Record<string, readonly Step[]>> = {
+  'a cluster with a waiting upgrade is shut down, and returns behind a new router': [
+    'upgrade home',
+    'shutdown home',
+    'router home',
+    'power-on home',
+  ],
+  'the advice works when a server dies while the whole cluster moves': [
+    'router home',
+    'plan home',
+    'approve home',
+    'repair home 1',
+  ],
+  'a cluster moves although a server went off at its new address': ['router home', 'off home 0'],
+  'a cluster moves although a lost server has yet to leave': ['repair home 2', 'cancel home', 'lease home 1'],
+  'a replaced server that returns while an upgrade waits can replace the next': [
+    'off home 1',
+    'hour home',
+    'hour home',
+    'upgrade home',
+    'lose-host home',
+  ],
+  'a restored database that has missed a repair and a patch gets advice that works': [
+    'backup home',
+    'repair home',
+    'upgrade home',
+    'window home',
+    'restore home',
+  ],
+}
 
 describe("a cluster's life", () => {
   let template: ModelSite
   beforeAll(async () => void (template = await ModelSite.createTemplate()))
   afterAll(() => template.removeTemplate())
+
+  it.each(Object.entries(RARE_SEQUENCES))('%s', async (_, steps) => {
+    expect(await runSequence(template, steps)).toBeNull()
+  })
 
   it.each(Array.from({ length: COUNT }, (_, at) => 1 + at))(
     'the sequence of seed %i breaks no promise',

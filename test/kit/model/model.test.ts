@@ -4,7 +4,7 @@ import { checkSeed, runSequence } from './sequences.ts'
 import { ModelSite } from './site.ts'
 import { readRuns } from '../../../packages/coordinator/src/store/runs.ts'
 
-/** The shortest sequences that once broke a promise. */
+/** The shortest sequences that once broke a promise. The slow lane has the rarer ones. */
 const LIFE_SEQUENCES: Readonly<Record<string, readonly Step[]>> = {
   'an upgrade that waits for its window holds back neither a drill nor a move': [
     'upgrade home',
@@ -21,20 +21,6 @@ const LIFE_SEQUENCES: Readonly<Record<string, readonly Step[]>> = {
     'hour home',
   ],
   'a host that stays on after a shutdown alerts': ['ignore-poweroff edge', 'shutdown edge', 'hour edge'],
-  'a cluster with a waiting upgrade is shut down, and returns behind a new router': [
-    'upgrade home',
-    'shutdown home',
-    'router home',
-    'power-on home',
-  ],
-  'the advice works when a server dies while the whole cluster moves': [
-    'router home',
-    'plan home',
-    'approve home',
-    'repair home 1',
-  ],
-  'a cluster moves although a server went off at its new address': ['router home', 'off home 0'],
-  'a cluster moves although a lost server has yet to leave': ['repair home 2', 'cancel home', 'lease home 1'],
 }
 
 describe('where features meet', { timeout: 120_000 }, () => {
@@ -131,11 +117,7 @@ describe('where features meet', { timeout: 120_000 }, () => {
     ])
   })
 
-  it.each([65, 107])(
-    'the random sequence of seed %i breaks no promise',
-    { timeout: 600_000 },
-    async (seed) => {
-      expect(await checkSeed(template, seed)).toBeNull()
-    },
-  )
+  it.each([1001])('the random sequence of seed %i breaks no promise', { timeout: 600_000 }, async (seed) => {
+    expect(await checkSeed(template, seed)).toBeNull()
+  })
 })
