@@ -50,10 +50,10 @@ export interface HostExtra {
  * The directory whose files are copied into real k3s's data directory before every start. They are kept here
  * because uninstalling k3s deletes its data directory.
  */
-const beforeK3s = '/usr/lib/drover-lab/k3s'
+export const K3S_PRELOAD_FOLDER = '/usr/lib/drover-lab/k3s'
 
 const startUnit = `[Service]
-ExecStartPre=/bin/sh -c 'mkdir -p /var/lib/rancher/k3s && cp -rn ${beforeK3s}/. /var/lib/rancher/k3s'
+ExecStartPre=/bin/sh -c 'mkdir -p /var/lib/rancher/k3s && cp -rn ${K3S_PRELOAD_FOLDER}/. /var/lib/rancher/k3s'
 `
 
 const kubeletDropIns = '/var/lib/rancher/k3s/agent/etc/kubelet.conf.d'
@@ -171,7 +171,7 @@ export const hostExtras: readonly HostExtra[] = [
     onlyContainers: true,
     files: () => [
       {
-        path: `${beforeK3s}/agent/etc/containerd/config-v3.toml.d/50-lab.toml`,
+        path: `${K3S_PRELOAD_FOLDER}/agent/etc/containerd/config-v3.toml.d/50-lab.toml`,
         text: "[plugins.'io.containerd.cri.v1.runtime']\n  restrict_oom_score_adj = true\n",
       },
     ],
@@ -194,7 +194,7 @@ export const hostExtras: readonly HostExtra[] = [
     what: 'image archives of the folder that K3S_IMAGES names',
     why: 'most labs have no registry, and without the pause image no pod starts',
     when: 'images',
-    copies: [{ folderNamedBy: 'K3S_IMAGES', to: `${beforeK3s}/agent/images` }],
+    copies: [{ folderNamedBy: 'K3S_IMAGES', to: `${K3S_PRELOAD_FOLDER}/agent/images` }],
   },
 ]
 

@@ -5,6 +5,7 @@ import { type DhcpRouter, hasDnsmasq, startDhcp, waitForLease } from './dhcp.ts'
 import { nextK3sBinary } from './drover/k3s-binary.ts'
 import { openQuickStart, type QuickStart } from './drover/quick-start.ts'
 import { vipPackagesFor } from './drover/vip.ts'
+import { K3S_PRELOAD_FOLDER } from './host-extras.ts'
 import { skipOrFail } from './skip-or-fail.ts'
 
 const LONG = { timeout: 1_200_000 }
@@ -14,8 +15,13 @@ const NEW_HOUSE = { one: '192.168.8.101', two: '192.168.8.102', three: '192.168.
 const PROTECTION = `vip: { address: 10.0.0.50, by: keepalived }
 firewall: { admins: [10.0.0.0/24], expose: [{ ports: [6443, 80], to: admins }] }
 `
-/** A real k3s then needs no other image than those of CoreDNS and pause. */
-const ONLY_DNS = 'serverOptions: { disable: [traefik, metrics-server, local-storage] }\n'
+/** Without these, a real k3s needs no other image than those of CoreDNS and pause. */
+const SKIPPED_MANIFESTS = [
+  'traefik',
+  'local-storage',
+  'metrics-server/metrics-server-deployment',
+  'metrics-server/metrics-apiservice',
+]
 
 const dayAfterTomorrow = () =>
   new Date(Date.now() + 2 * 86_400_000).toLocaleDateString('en', { weekday: 'short', timeZone: 'UTC' })
@@ -37,10 +43,13 @@ describe.skipIf(skipOrFail() || !hasDnsmasq())(
         name: 'new-router',
         hosts: Object.keys(NEW).map((name) => ({ name, installed })),
       })
+      for (const host of tour.lab.hosts())
+        for (const name of SKIPPED_MANIFESTS)
+          await host.writeFile(`${K3S_PRELOAD_FOLDER}/server/manifests/${name}.yaml.skip`, '')
       router = await startDhcp(tour.lab)
       await tour.type(tour.blocks.install)
       await tour.type(`${tour.blocks.up} --yes`)
-      appendFileSync(join(tour.laptop.home, 'drover/home.yaml'), PROTECTION + ONLY_DNS)
+      appendFileSync(join(tour.laptop.home, 'drover/home.yaml'), PROTECTION)
       await tour.type('drover apply -f home.yaml --yes --wait')
     }, LONG.timeout)
     afterAll(() => tour.close())
@@ -99,6 +108,8 @@ describe.skipIf(skipOrFail() || !hasDnsmasq())(
       await expect.poll(status, POLL).toMatch(/one has \S+ three has .* run drover apply home;/)
       const plan = await tour.type('drover apply home --yes 2>&1')
       await tour.lab.host('two').must('systemctl start drover-agent')
+      // The first run ends without that server, and an automatic one moves it.
+      await expect.poll(status, POLL).toContain(`two server ${NEW_HOUSE.two}`)
       await expect.poll(status, POLL).toMatch(/home is healthy: 3\/3/)
       await tour.type(/drover kubeconfig home.*/.exec(plan)?.[0] ?? 'false')
       expect(await tour.type('kubectl get namespace before-shutdown -o name')).toContain('before-shutdown')
