@@ -21,6 +21,13 @@ const RARE_SEQUENCES: Readonly<Record<string, readonly Step[]>> = {
   ],
   'a cluster moves although a server went off at its new address': ['router home', 'off home 0'],
   'a cluster moves although a lost server has yet to leave': ['repair home 2', 'cancel home', 'lease home 1'],
+  'a cluster moves although a server that is off has a newer k3s': [
+    'link-down home 0',
+    'upgrade home',
+    'router home',
+    'off home 2',
+    'cancel home',
+  ],
   'a replaced server that returns while an upgrade waits can replace the next': [
     'off home 1',
     'hour home',

@@ -7,6 +7,8 @@ import {
   remainingMembersOf,
 } from '../cluster-state/members.ts'
 import { WAIT_LIMITS_MS, waitForApi, waitForStepInFlight } from '../waits/wait.ts'
+import { isPreRestoreMember } from '../cluster-state/old-members.ts'
+import { isRestoring } from '../requests.ts'
 import { hasStartOrder } from '../cluster-state/orders-in-flight.ts'
 
 /** True if the host's k3s has been started with the spec's version. */
@@ -92,18 +94,21 @@ const awaitServers = (input: PlannerInput): readonly Wait[] =>
  * elsewhere.
  */
 export const upgradeHealthWaits = (input: PlannerInput, isLast: boolean): readonly Wait[] => {
-  // A server that has left etcd to move joins only after the others' restarts, so they can't wait for it.
+  const firstServer = firstServerOf(input)
+  // After a restore or a move, no host can be healthy until the first server has started.
+  if (firstServer?.membership === 'stopped' && isRestoring(input)) return []
+  // A server that has left etcd or missed a move joins only after the others' restarts, so they can't wait for it.
   const upgraded = remainingMembersOf(input).filter(
     (member) =>
       runsSpecVersion(input, member) &&
       member.own.k3s?.wasActive === true &&
+      !isPreRestoreMember(input, member) &&
       !hasStartOrder(input, member.id),
   )
   const isLate = (member: Member): boolean =>
     isLast ? !nodeShowsVersion(member) : !isUpAndCurrent(member) || member.external.drained === true
   const offline = ignorableOfflineAgents(input, upgraded)
   const late = upgraded.filter((member) => isLate(member) && !offline.includes(member))
-  const firstServer = firstServerOf(input)
   const isApiAwaited = !isLast && upgraded.length > 0 && firstServer !== undefined && !isApiUp(input)
   return [
     ...(isLast ? [] : awaitServers(input)),
