@@ -43,7 +43,7 @@ describe.skipIf(skipOrFail())('a permanently lost server', () => {
     const replace = ['replace', 'host', 'three', '--with', 'spare', '--yes', '--wait']
     await until('nobody to hear of it any more', async () => {
       const { code, stderr } = await site.drover(['replace', 'host', 'three'])
-      return code === 3 && !/is connected|still runs/.test(stderr) ? true : null
+      return code === 3 && !/is connected|still runs|still Ready/.test(stderr) ? true : null
     })
     await site.must(replace, { timeoutMs: 900_000 })
     expect(await etcdVotersOn(lab.host('one'))).toEqual(['one', 'spare', 'two'])
