@@ -28,6 +28,13 @@ const RARE_SEQUENCES: Readonly<Record<string, readonly Step[]>> = {
     'off home 2',
     'cancel home',
   ],
+  'a server that is being replaced returns at a new address': [
+    'declare-off home 1',
+    'lease home 1',
+    'hour home',
+    'off home 0',
+    'shutdown home',
+  ],
   'a replaced server that returns while an upgrade waits can replace the next': [
     'off home 1',
     'hour home',

@@ -1,9 +1,9 @@
 import { createMessage, type PlannerInput, type Rule, type RuleResult } from '@drover/protocol'
 import { makeAction } from '../actions/action.ts'
-import { removeEtcdMemberAction } from './removal.ts'
+import { isListedInEtcd, removeEtcdMemberAction } from './removal.ts'
 import { missingSnapshot, takeSnapshotAction } from '../snapshots/snapshot-actions.ts'
 import { otherNonVoters, pickEtcdChangeServer } from '../cluster-state/servers.ts'
-import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
+import { isLeaving, type Member, membersOf } from '../cluster-state/members.ts'
 import { previousEtcdAddressOf } from '../cluster-state/host-state.ts'
 import { waitEtcdVote } from '../waits/wait.ts'
 import { decideForEachMember } from '../actions/rule-results.ts'
@@ -41,15 +41,17 @@ const decide = (input: PlannerInput, movedServer: Member, had: string): RuleResu
 
 /**
  * An etcd member can't change its address in place. After a snapshot, the server leaves etcd and another
- * server removes its member. It then joins like a new server.
+ * server removes its member. It then joins like a new server, unless it is leaving the cluster.
  */
 export const rejoinAfterAddressChange: Rule = {
   independent: false,
   decide: (input) => {
-    const [first] = remainingMembersOf(input, 'server').flatMap((server) => {
-      const had = previousEtcdAddressOf(input, server)
-      return had === null ? [] : [decide(input, server, had)]
-    })
+    const [first] = membersOf(input, 'server')
+      .filter((server) => !isLeaving(input, server.id) || isListedInEtcd(server))
+      .flatMap((server) => {
+        const had = previousEtcdAddressOf(input, server)
+        return had === null ? [] : [decide(input, server, had)]
+      })
     return first ?? { kind: 'done' }
   },
 }
