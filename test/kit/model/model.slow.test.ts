@@ -35,6 +35,15 @@ const RARE_SEQUENCES: Readonly<Record<string, readonly Step[]>> = {
     'off home 0',
     'shutdown home',
   ],
+  'a server that missed a move and was replaced can replace the next': [
+    'off home 1',
+    'router home',
+    'wait home',
+    'apply home',
+    'hour home',
+    'hour home',
+    'lose-host home',
+  ],
   'a replaced server that returns while an upgrade waits can replace the next': [
     'off home 1',
     'hour home',

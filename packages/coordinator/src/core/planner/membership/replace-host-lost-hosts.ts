@@ -64,6 +64,7 @@ export const withLostHosts = (input: PlannerInput): PlannerInput => {
 
 const CLEANUP_KINDS: ReadonlySet<Action['kind']> = new Set([
   'node.drain',
+  'k3s.set-aside',
   'k3s.uninstall',
   'node.delete',
   'etcd.remove',
