@@ -82,22 +82,31 @@ const withoutForced = (resolved: ResolvedConfig): ResolvedConfig => {
   return forced === undefined ? resolved : rest
 }
 
+/** Returns the config to store. A lost host that came back is a member only within a round. */
+const resolvedAfterRemovals = (rawInput: PlannerInput): ResolvedConfig => {
+  if (rawInput.resolved.lost === undefined) return resolvedWithoutRemovedHosts(rawInput)
+  const input = withLostHosts(rawInput)
+  const { lost } = resolvedWithoutRemovedHosts(input)
+  const { lost: _before, ...rest } = resolvedWithoutRemovedHosts({ ...rawInput, view: input.view })
+  return lost === undefined ? rest : { ...rest, lost }
+}
+
 const completionOf = (input: PlannerInput, plan: Plan): RunCompletion => {
   const served = input.requests.filter(({ id }) => plan.requests.includes(id))
   const isDeleted = served.some(({ kind }) => kind === 'delete-cluster')
   return {
     served: served.map(({ id }) => id),
-    resolved: isDeleted ? null : withoutForced(resolvedWithoutRemovedHosts(input)),
+    resolved: isDeleted ? null : withoutForced(resolvedAfterRemovals(input)),
   }
 }
 
 /** A run may wait a week for its window. The hosts that it has removed or cleaned up are free before that. */
 const forgetRemovedMembers = (input: PlannerInput, { waits }: Round): RunCompletion | null => {
   if (!waits.some(isWindowWait)) return null
-  const withLost = withLostHosts(input)
-  const resolved = resolvedWithoutRemovedHosts({ ...input, view: withLost.view })
-  const hasRemoved = Object.keys(resolved.roles).length < Object.keys(input.resolved.roles).length
-  return hasRemoved ? { served: [], resolved } : forgetCleanedHosts(input, withLost)
+  const resolved = resolvedAfterRemovals(input)
+  const count = ({ roles, lost = {} }: ResolvedConfig): number =>
+    Object.keys(roles).length + Object.keys(lost).length
+  return count(resolved) < count(input.resolved) ? { served: [], resolved } : null
 }
 
 /**
@@ -135,6 +144,6 @@ export const decideRound = (rawInput: PlannerInput, run: Run | null, plan: Plan 
     waiting,
     send,
     run: next,
-    end: next.state.kind === 'done' ? completionOf(input, plan) : forgetRemovedMembers(rawInput, round),
+    end: next.state.kind === 'done' ? completionOf(rawInput, plan) : forgetRemovedMembers(rawInput, round),
   }
 }
