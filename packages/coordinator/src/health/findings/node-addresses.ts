@@ -46,6 +46,9 @@ const findObstacles = (state: FleetState, cluster: ClusterRow, lost: readonly Lo
   const now = Math.min(...lost.flatMap(({ row }) => Object.values(row.inventory.seenAt)))
   const view = buildPlannerView(state, { cluster: name, hosts: 'all', now })
   const renumbered = renumberSpec({ spec: approved, approved, previous: before, view, now })
+  const reporting = serverIdsIn(before.roles).filter(
+    (id) => view.hosts[id]?.online.value === true || lost.some(({ row }) => row.id === id),
+  )
   const { resolved, findings } = resolveConfig({
     ...renumbered,
     approved,
@@ -57,12 +60,10 @@ const findObstacles = (state: FleetState, cluster: ClusterRow, lost: readonly Lo
     incarnation: before.incarnation,
     artifacts: before.artifacts,
     followsAddresses: true,
+    // Where a log ends only decides which server goes first.
+    etcdLogs: Object.fromEntries(reporting.map((id) => [id, { term: 0, index: 0 }])),
   })
-  // Without the servers' etcd logs, the move of a whole cluster counts as an error, and so does its lost quorum.
-  const isWholeMove = findings.some(({ said }) => said.code === 'finding.moved-quorum')
-  const errors = [...renumbered.findings, ...findings].filter(
-    ({ level, said }) => level === 'fatal' && !(isWholeMove && QUORUM_CODES.includes(said.code)),
-  )
+  const errors = [...renumbered.findings, ...findings].filter(({ level }) => level === 'fatal')
   const whyStaying = (id: HostId) =>
     resolved.node[id]?.ip === before.node[id]?.ip
       ? findings.find(({ on, said }) => on.includes(id) && NO_ADDRESS_CODES.includes(said.code))
@@ -70,12 +71,6 @@ const findObstacles = (state: FleetState, cluster: ClusterRow, lost: readonly Lo
   return (id: HostId): Message | undefined =>
     (errors.find(({ on }) => on.includes(id)) ?? whyStaying(id) ?? errors[0])?.said
 }
-
-const QUORUM_CODES: readonly string[] = [
-  'finding.moved-quorum',
-  'finding.lost-quorum',
-  'finding.leaves-quorum',
-]
 
 const NO_ADDRESS_CODES: readonly string[] = [
   'finding.no-address',
