@@ -44,6 +44,15 @@ const RARE_SEQUENCES: Readonly<Record<string, readonly Step[]>> = {
     'hour home',
     'lose-host home',
   ],
+  'a moved server whose only peer is lost gets advice that works': [
+    'off home 1',
+    'router home',
+    'wait home',
+    'apply home',
+    'wait home',
+    'lose-host home',
+    'lease home 0',
+  ],
   'a replaced server that returns while an upgrade waits can replace the next': [
     'off home 1',
     'hour home',

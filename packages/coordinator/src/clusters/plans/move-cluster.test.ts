@@ -225,21 +225,30 @@ it('a server that was off and has kept its address catches up without a command'
   expect(hostNamed('node-3').facts).toMatchObject({ claim: { incarnation: 2 }, etcd: 'voter' })
 })
 
-it('without a majority, the plan is refused, and the restore that it offers has the new address', async () => {
-  hostNamed('node-1').facts = {
-    ...hostNamed('node-1').facts,
-    snapshots: { first: { cluster: 'home', incarnation: 1 } },
-  }
-  await changeRouter(['node-3', 'node-4'])
-  expect(findingsOf(await fixture.forecast(NEW_SPEC), 'fatal')).toEqual([
-    expect.stringMatching(/^only 1 of the 3 servers .* node-3 is unreachable; node-4 is unreachable$/),
-  ])
-  const restore = await post('clusters/home/restoration', { snapshot: 'first', onto: 'node-1' })
-  expect(findingsOf(restore, 'fatal')).toEqual([])
-  await fixture.approve(restore)
-  await fixture.until('done')
-  expect(hostNamed('node-1').facts.config?.text).toContain('node-ip: "192.168.7.11"')
-})
+it.each([
+  ['node-1', 'node-3'],
+  ['node-3', 'node-1'],
+])(
+  'with only %s left, the move is refused, and the restore that the status offers has the new address',
+  async (left, off) => {
+    const host = hostNamed(left)
+    host.facts = { ...host.facts, snapshots: { first: { cluster: 'home', incarnation: 1 } } }
+    await changeRouter([off, 'node-4'])
+    expect(findingsOf(await fixture.forecast(NEW_SPEC), 'fatal')).toEqual([
+      expect.stringMatching(`^only 1 of the 3 servers .* ${off} is unreachable; node-4 is unreachable$`),
+    ])
+    const { out } = await runCliAgainst({ coordinator: fixture.coordinator, token: fixture.admin }, [
+      'status',
+      'home',
+    ])
+    expect(out.replaceAll(/\s+/g, ' ')).toContain(`drover restore home --latest --onto ${left}`)
+    const restore = await post('clusters/home/restoration', { snapshot: 'first', onto: left })
+    expect(findingsOf(restore, 'fatal')).toEqual([])
+    await fixture.approve(restore)
+    await fixture.until('done')
+    expect(host.facts.config?.text).toContain(`node-ip: "${host.ip}"`)
+  },
+)
 
 it('nothing is restored while a planned server has not stopped', async () => {
   await changeRouter()

@@ -56,7 +56,8 @@ const requireTarget = (context: PlanningDeps, cluster: ClusterRow, name: string)
 /**
  * Throws if a server is connected, because the restore must then run on that server. The target of an
  * unfinished restore is listed as a server, but doesn't count until it has the data. A server that has lost
- * its address doesn't count either, because a restore in place would fail there.
+ * its address doesn't count either, because a restore in place would fail there. It is still preferred to a
+ * server that has yet to join.
  */
 const requireServersLost = (context: PlanningDeps, cluster: ClusterRow, target: HostRow): void => {
   const hasData = hasRunAsServer(target)
@@ -64,8 +65,14 @@ const requireServersLost = (context: PlanningDeps, cluster: ClusterRow, target: 
     const host = context.state.hosts.get(id)
     return host !== undefined && newNodeAddressesOf(cluster.resolved, host).length > 0
   }
+  const hasJoined = (id: HostId): boolean => {
+    const k3s = context.state.hosts.get(id)?.facts?.value.facts.k3s
+    return k3s?.wasActive === true && k3s.incarnation === cluster.resolved.incarnation
+  }
+  const isAlternative = (id: HostId): boolean =>
+    id === target.id ? hasData : hasJoined(id) || !hasMoved(target.id)
   const online = serverIdsOf(cluster).find(
-    (id) => isOnline(context, id) && !hasMoved(id) && (id !== target.id || hasData),
+    (id) => isOnline(context, id) && !hasMoved(id) && isAlternative(id),
   )
   if (online !== undefined)
     throw new DroverError(

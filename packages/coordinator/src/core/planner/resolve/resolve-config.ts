@@ -125,7 +125,8 @@ const chooseFirstServer = (
   const { roles } = assigned
   const leaving = new Set([...assigned.leaving, ...moved])
   const servers = [...[...roles].filter(([id]) => !leaving.has(id)), ...assigned.nextRoles]
-  const first = servers.find(([, role]) => role === 'server')?.[0] ?? ('' as HostId)
+  // The only server may have moved, if the cluster is restored onto it.
+  const first = servers.find(([, role]) => role === 'server')?.[0] ?? moved[0] ?? ('' as HostId)
   if (previous === null) return { seed: first, incarnation }
   const isMember = roles.get(previous.seed) === 'server'
   if (isMember && !leaving.has(previous.seed)) return { seed: previous.seed, incarnation }
