@@ -11,6 +11,8 @@ import { finding } from '../../core/planner/finding.ts'
 import { formatAddresses } from '../../core/planner/addresses/choose-address.ts'
 import { renumberSpec } from '../../core/planner/addresses/renumber-spec.ts'
 import { resolveConfig } from '../../core/planner/resolve/resolve-config.ts'
+import { isChangingHosts } from '../../core/run/activity.ts'
+import { clusterActivityOf } from '../../fleet/state/activity.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { buildPlannerView } from '../../fleet/state/planner-view.ts'
 import { isHostOnline, memberHostsOf, serverIdsIn } from '../../fleet/state/queries.ts'
@@ -97,7 +99,9 @@ const whyNotFollowed = (state: FleetState, cluster: ClusterRow, lost: readonly L
 export const findMissingNodeAddresses = (state: FleetState, cluster: ClusterRow): readonly Finding[] => {
   const lost = lostAddressesOf(state, cluster)
   if (lost.length === 0) return []
-  const obstacleOf = findObstacles(state, cluster, lost)
+  // What would stop a plan in the middle of a run is gone when the run ends.
+  const isChanging = isChangingHosts(clusterActivityOf(state, cluster.name))
+  const obstacleOf = isChanging ? () => undefined : findObstacles(state, cluster, lost)
   const why = whyNotFollowed(state, cluster, lost)
   const messageOf = ({ row, args }: LostAddress): Message => {
     const obstacle = obstacleOf(row.id)
