@@ -8,10 +8,11 @@ import type { TestCoordinator } from '../coordinator/coordinator.ts'
 import { enableInspections } from '../coordinator/inspecting-host.ts'
 import { disconnectHost, sendPendingStepResults, unstartedOrdersOf } from '../coordinator/scripted-host.ts'
 import { factsOf, inspect, inventoryOf, siteSignatureOf } from './host-reports.ts'
-import { isServer, type K3sSite, works } from './k3s-cluster.ts'
+import type { StepSite } from './host-steps.ts'
+import { isServer, works } from './k3s-cluster.ts'
 import { bootIdOf, type Machine } from './machine.ts'
 
-type Link = { readonly coordinator: TestCoordinator; readonly site: K3sSite; readonly machine: Machine }
+type Link = { readonly coordinator: TestCoordinator; readonly site: StepSite; readonly machine: Machine }
 
 const ARRIVAL = { id: 'message', waitedMs: 0 } as const
 const INVENTORY_INTERVAL_MS = 300_000
@@ -27,7 +28,7 @@ export const dial = (machines: readonly Machine[], ip: string): 'refused' | 'tim
 const answerProbesAtOnce = ({ coordinator, site, machine }: Link, session: HubSession): void => {
   const { send } = session
   const probeOutcome: Machine['probeOutcome'] = ({ ip }, from) =>
-    from === null || from === machine.ip ? dial(site.machines, ip) : 'timeout'
+    from === null || from === machine.ip ? dial(site.allMachines, ip) : 'timeout'
   const prober = { ...machine, probeOutcome }
   Object.assign(session, {
     send: async (t: ToAgentName, body: ToAgentBody<ToAgentName>) => {

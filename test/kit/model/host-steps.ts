@@ -10,6 +10,8 @@ import { bootIdOf, CERTIFICATE_LIFETIME_MS, type Machine, startK3s } from './mac
 /** `losses` collects the data that steps have destroyed. */
 export type StepSite = K3sSite & {
   readonly coordinator: TestCoordinator
+  /** Also has the machines that are added later. */
+  readonly allMachines: readonly Machine[]
   readonly now: number
   readonly losses: string[]
 }

@@ -84,6 +84,16 @@ const type = async ({ site, decisions, memory }: Ending, line: string): Promise<
   return shown
 }
 
+/** Nobody gets another machine while the site has a free one. */
+const addSpareIfAdvised = async (site: ModelSite, cluster: ClusterName, shown: string): Promise<void> => {
+  const alive = site.siteOf(cluster).machines.filter(({ power }) => power !== 'lost')
+  if (
+    shown.includes('add a host with drover join-command') &&
+    alive.length === site.membersOf(cluster).length
+  )
+    await site.addSpare(cluster)
+}
+
 const isHealthy = (status: string): boolean => /^\S+ is healthy/.test(status)
 
 /** Returns how long a cluster gets to become healthy, or to alert, before its status counts. */
@@ -121,7 +131,11 @@ const recoverCluster = async (ending: Ending, cluster: ClusterName): Promise<str
     if ('turnOn' in advice) for (const machine of advice.turnOn) boot(machine, site.now)
     else if ((commands += 1) > MAX_COMMANDS)
       return `${cluster} isn't healthy after three commands\n${transcript}`
-    else transcript += await type(ending, advice.command)
+    else {
+      const shown = await type(ending, advice.command)
+      transcript += shown
+      await addSpareIfAdvised(site, cluster, shown)
+    }
     await site.pass(PATIENCE_MS)
   }
 }

@@ -42,7 +42,7 @@ const BUSY_TICK_MS = 2_500
 const QUIET_TICKS_MS = [BUSY_TICK_MS, 10_000, 50_000, 130_000, 11 * MINUTE, 21 * MINUTE, MINUTE] as const
 
 type World = {
-  readonly machines: readonly Machine[]
+  readonly machines: Machine[]
   readonly k3s: Readonly<Record<ClusterName, K3sCluster>>
   readonly upstream: Upstream
 }
@@ -116,6 +116,15 @@ export class ModelSite {
     // Rollouts and alerts wait while hosts may still be reconnecting.
     await site.tick(200_000)
     return site
+  }
+
+  /** Enrols a new machine that can become a server. */
+  async addSpare(site: ClusterName): Promise<void> {
+    const number = this.siteOf(site).machines.length + 1
+    const ip = `${this.lans[site]}.${String(10 + number)}`
+    const machine = makeMachine({ name: `${site}-${String(number)}`, ip, site, role: 'server' }, this.now)
+    this.world.machines.push({ ...machine, snapshotToken: this.siteOf(site).machines[0]?.snapshotToken })
+    await enrolHost(this.coordinator, machine)
   }
 
   /** Stops a copy, and removes its data. */
@@ -242,7 +251,15 @@ export class ModelSite {
     clock.advance(ms)
     const progress: Progress[] = []
     for (const cluster of CLUSTERS)
-      progress.push(await runMachines({ ...this.siteOf(cluster), coordinator, now: this.now, losses }))
+      progress.push(
+        await runMachines({
+          ...this.siteOf(cluster),
+          coordinator,
+          allMachines: this.world.machines,
+          now: this.now,
+          losses,
+        }),
+      )
     const runs = this.#runStates
     await this.#tasks?.run()
     this.#hasOrders =
