@@ -53,6 +53,15 @@ const RARE_SEQUENCES: Readonly<Record<string, readonly Step[]>> = {
     'lose-host home',
     'lease home 0',
   ],
+  'a move that has stopped halfway ends although a lost server has yet to leave': [
+    'repair home',
+    'cancel home',
+    'router home',
+    'clock-ahead home 1',
+    'wait home',
+    'apply home',
+    'wait home',
+  ],
   'a replaced server that returns while an upgrade waits can replace the next': [
     'off home 1',
     'hour home',

@@ -338,3 +338,14 @@ it('a new network.node is refused while all hosts are off', async () => {
     'no host of home is connected, and none has reported an address in the new network.node, 192.168.7.0/24',
   )
 })
+
+it("a move doesn't continue from a server that is leaving, although its log is the newest", async () => {
+  await changeRouter()
+  const plan = await fixture.forecast(
+    NEW_SPEC.replace(/^servers:.*/m, 'servers: { names: [node-1, node-4], accept: { even: test } }'),
+  )
+  expect(findingsOf(plan, 'fatal')).toEqual([])
+  await fixture.approve(plan)
+  await fixture.until('done')
+  expect(stepsOf('k3s.restore', 'k3s.uninstall')).toEqual(['node-4 k3s.restore', 'node-3 k3s.uninstall'])
+})

@@ -4,14 +4,25 @@ import { isDeclaredLost } from '../cluster-state/role-candidate.ts'
 import { hasClusterEverStarted, quorumMembersOf, remainingServersOf } from '../cluster-state/servers.ts'
 import type { ResolveInput } from '../cluster-state/resolve-input.ts'
 import { checkVolumeLoss } from './check-volume-loss.ts'
+import { incarnationOf } from '../cluster-state/host-state.ts'
 import { hostNameOf } from '../cluster-state/names.ts'
 import { nextRoleOf } from '../cluster-state/role-changes.ts'
 import { afterHandover } from './advance-role-changes.ts'
 import { checkRoleChanges } from './check-role-changes.ts'
 
-/** A move of the whole cluster starts a new etcd, so the old one's quorum doesn't matter. */
-const startsNewEtcd = ({ previous }: ResolveInput, { move, incarnation }: ResolvedConfig): boolean =>
-  move !== undefined && incarnation !== previous?.incarnation
+/**
+ * A move of the whole cluster starts a new etcd. Servers that never joined that one leave without a vote,
+ * whether this plan makes the move or finishes it.
+ */
+const needNoVote = (
+  { previous, view }: ResolveInput,
+  { move, incarnation, seed }: ResolvedConfig,
+  servers: readonly HostId[],
+): boolean =>
+  (move !== undefined && incarnation !== previous?.incarnation) ||
+  servers.every(
+    (id) => (view.hosts[id]?.own.claim?.incarnation ?? Infinity) < incarnationOf(view.hosts[seed]),
+  )
 
 /** Servers can leave only if the cluster keeps its data and its quorum. */
 const checkRemainingServers = (input: ResolveInput, resolved: ResolvedConfig): readonly Finding[] => {
@@ -37,7 +48,7 @@ const checkRemainingServers = (input: ResolveInput, resolved: ResolvedConfig): r
     voters: stay.length,
     quorum,
   }
-  return voting.length >= quorum || startsNewEtcd(input, resolved)
+  return voting.length >= quorum || needNoVote(input, resolved, servers)
     ? []
     : [finding('fatal', createMessage('finding.leaves-quorum', args), servers)]
 }
@@ -48,7 +59,7 @@ const checkQuorumWithoutLost = (input: ResolveInput, resolved: ResolvedConfig): 
   const lost = (resolved.leaving ?? []).filter(
     (id) => isDeclaredLost(input, id) && resolved.roles[id] === 'server',
   )
-  if (previous?.etcd === undefined || lost.length === 0 || startsNewEtcd(input, resolved)) return []
+  if (previous?.etcd === undefined || lost.length === 0 || needNoVote(input, resolved, lost)) return []
   const observation = { ...input, resolved: previous }
   const voters = quorumMembersOf(observation)
   const voting = voters.filter(({ membership }) => membership === 'voter').length

@@ -81,7 +81,8 @@ const refuseMinority = (
   const missing = members.filter((id) => !known.includes(id))
   const reasons = missing.map((id) => {
     const reason = input.etcdLogs?.[id]
-    return typeof reason === 'string' ? reason : `${hostNameOf(input, id)} is unreachable`
+    if (typeof reason === 'string') return reason
+    return `${hostNameOf(input, id)} is ${reason === undefined ? 'unreachable' : 'leaving the cluster'}`
   })
   const message = createMessage('finding.move-minority', {
     cluster: input.spec.cluster,
@@ -96,19 +97,28 @@ const refuseMinority = (
 
 /**
  * Chooses the server that the moved cluster continues from: the one with the newest etcd log among a majority
- * of the members. The first server wins a tie. Returns null if the cluster needn't move.
+ * of the members. The first server wins a tie. A leaving server is never chosen, so it counts towards that
+ * majority only if its log is no newer. Returns null if the cluster needn't move.
  */
-export const chooseClusterMove = (input: ResolveInput, node: ResolvedConfig['node']): ClusterMove | null => {
+export const chooseClusterMove = (
+  input: ResolveInput,
+  node: ResolvedConfig['node'],
+  leaving: ReadonlySet<HostId> = new Set(),
+): ClusterMove | null => {
   const { previous, etcdLogs } = input
   if (previous === null || etcdLogs === undefined) return null
   const members = membersToMoveTogether({ ...input, previous }, node)
   if (members === null) return null
   const logs = members.flatMap((id) => (typeof etcdLogs[id] === 'object' ? [{ id, log: etcdLogs[id] }] : []))
-  const servers = logs.map(({ id }) => id)
-  const [newest] = logs.toSorted(
-    (a, b) =>
-      compareRaftPositions(b.log, a.log) || Number(b.id === previous.seed) - Number(a.id === previous.seed),
-  )
+  const [newest] = logs
+    .filter(({ id }) => !leaving.has(id))
+    .toSorted(
+      (a, b) =>
+        compareRaftPositions(b.log, a.log) || Number(b.id === previous.seed) - Number(a.id === previous.seed),
+    )
+  const servers = logs
+    .filter(({ log }) => newest !== undefined && compareRaftPositions(log, newest.log) <= 0)
+    .map(({ id }) => id)
   if (newest === undefined || servers.length < quorumOf(members.length))
     return refuseMinority(input, members, servers)
   const incarnation = input.incarnation + 1

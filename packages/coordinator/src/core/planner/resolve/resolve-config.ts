@@ -144,7 +144,7 @@ const chooseDataSource = (
   readonly fields: FirstServerChoice & Pick<ResolvedConfig, 'move'>
   readonly findings: readonly Finding[]
 } => {
-  const { fields, findings = [] } = chooseClusterMove(input, node) ?? {}
+  const { fields, findings = [] } = chooseClusterMove(input, node, assigned.leaving) ?? {}
   const { previous, view } = input
   const behind =
     previous !== null && isFirstServerBehindMove({ resolved: previous, view }) ? [previous.seed] : []
