@@ -1,8 +1,7 @@
 import { type HostId, type PlannerInput, serverUrlFromConfig } from '@drover/protocol'
 import { apiUrl } from '../../api-url.ts'
 import { isOnEtcd } from './datastore.ts'
-import { serversInJoinOrder } from './servers.ts'
-import { isLeaving } from './members.ts'
+import { membersOf, isLeaving } from './members.ts'
 import { membershipOf } from './membership.ts'
 import { nextRoleOf } from './role-changes.ts'
 import { serverUrlFor } from './addresses.ts'
@@ -18,7 +17,7 @@ const CANDIDATES_CACHE = new WeakMap<PlannerInput, readonly JoinCandidate[]>()
 
 const readCandidates = (input: PlannerInput): readonly JoinCandidate[] => {
   const { node, seed } = input.resolved
-  const all = serversInJoinOrder(input).flatMap(({ id, membership }) =>
+  const all = membersOf(input, 'server').flatMap(({ id, membership }) =>
     node[id] === undefined || isLeaving(input, id) ? [] : [{ id, votes: membership === 'voter' }],
   )
   return [...all.filter(({ id }) => id === seed), ...all.filter(({ id }) => id !== seed)]

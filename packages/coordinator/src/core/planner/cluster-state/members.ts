@@ -1,4 +1,11 @@
-import type { HostId, HostView, PlannerInput, ResolvedConfig, Role } from '@drover/protocol'
+import {
+  compareNames,
+  type HostId,
+  type HostView,
+  type PlannerInput,
+  type ResolvedConfig,
+  type Role,
+} from '@drover/protocol'
 import { isOfflinePastGrace, type Membership, membershipOf } from './membership.ts'
 import { isReachable } from './freshness.ts'
 import { hasStartOrder } from './orders-in-flight.ts'
@@ -11,12 +18,23 @@ export type Member = HostView & {
   readonly membership: Membership
 }
 
+/**
+ * Compares servers by join order: as the spec lists them, otherwise by name. The stored resolved config has
+ * no order.
+ */
+export const byJoinOrder =
+  ({ spec }: Pick<PlannerInput, 'spec'>) =>
+  (a: Pick<Member, 'name'>, b: Pick<Member, 'name'>): number => {
+    const position = ({ name }: Pick<Member, 'name'>): number => spec.servers.names?.indexOf(name) ?? 0
+    return position(a) - position(b) || compareNames(a.name, b.name)
+  }
+
 /** Every rule needs the members, and the input is immutable, so they are built once per input. */
 const MEMBERS_CACHE = new WeakMap<PlannerInput, readonly Member[]>()
 
 /**
- * Returns the cluster's hosts, optionally for one role, in the order of the resolved config. Hosts with no
- * known state are skipped.
+ * Returns the cluster's hosts, optionally for one role, with the servers first and in join order. Hosts with
+ * no known state are skipped.
  */
 export const membersOf = (input: PlannerInput, only?: Role): readonly Member[] => {
   const all = MEMBERS_CACHE.get(input) ?? readMembers(input)
@@ -34,13 +52,16 @@ export const remainingMembersOf = (input: PlannerInput, only?: Role): readonly M
     ? membersOf(input, only)
     : membersOf(input, only).filter(({ id }) => !isLeaving(input, id))
 
-const readMembers = (input: PlannerInput): readonly Member[] =>
-  Object.entries(input.resolved.roles).flatMap(([key, role]) => {
+const readMembers = (input: PlannerInput): readonly Member[] => {
+  const members = Object.entries(input.resolved.roles).flatMap(([key, role]) => {
     const id = key as HostId
     const host = input.view.hosts[id]
     const membership = role === 'server' ? membershipOf(input, id) : 'none'
     return host === undefined ? [] : [{ ...host, id, role, membership }]
   })
+  const servers = members.filter(({ role }) => role === 'server').toSorted(byJoinOrder(input))
+  return [...servers, ...members.filter(({ role }) => role === 'agent')]
+}
 
 /** Returns the only server that may initialize the cluster, or undefined if it isn't in the view. */
 export const firstServerOf = (input: PlannerInput): Member | undefined =>

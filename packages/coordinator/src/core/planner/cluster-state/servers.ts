@@ -1,26 +1,12 @@
-import { compareNames, type HostId, type PlannerInput, quorumOf, type ResolvedConfig } from '@drover/protocol'
+import { type HostId, type PlannerInput, quorumOf, type ResolvedConfig } from '@drover/protocol'
 import { isLeaving, type Member, membersOf, serverIdsOf } from './members.ts'
 import { isFactFresh, isReachable } from './freshness.ts'
 import { type Membership, membershipOf } from './membership.ts'
 import type { ResolveInput } from './resolve-input.ts'
 
-/**
- * Compares servers by join order: as the spec lists them, otherwise by name. The stored resolved config has
- * no order.
- */
-export const byJoinOrder =
-  ({ spec }: Pick<PlannerInput, 'spec'>) =>
-  (a: Pick<Member, 'name'>, b: Pick<Member, 'name'>): number => {
-    const position = ({ name }: Pick<Member, 'name'>): number => spec.servers.names?.indexOf(name) ?? 0
-    return position(a) - position(b) || compareNames(a.name, b.name)
-  }
-
-export const serversInJoinOrder = (input: PlannerInput): readonly Member[] =>
-  membersOf(input, 'server').toSorted(byJoinOrder(input))
-
 /** Returns the servers that hold cluster data or are joining. */
 export const startedServers = (input: PlannerInput): readonly Member[] =>
-  serversInJoinOrder(input).filter(({ membership }) => membership !== 'none')
+  membersOf(input, 'server').filter(({ membership }) => membership !== 'none')
 
 /** Returns the started servers, other than this one, that aren't voting. */
 export const otherNonVoters = (input: PlannerInput, id: HostId): readonly Member[] =>

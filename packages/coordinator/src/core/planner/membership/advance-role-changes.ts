@@ -1,7 +1,6 @@
 import type { HostId, PlannerInput, ResolvedConfig } from '@drover/protocol'
-import { byJoinOrder } from '../cluster-state/servers.ts'
 import { hasClusterFiles } from '../cluster-state/host-state.ts'
-import { isLeaving, type Member, membersOf, serverIdsOf } from '../cluster-state/members.ts'
+import { byJoinOrder, isLeaving, type Member, membersOf, serverIdsOf } from '../cluster-state/members.ts'
 import { hostNameOf } from '../cluster-state/names.ts'
 import { isBeingChanged, nextRoleOf, targetRolesOf } from '../cluster-state/role-changes.ts'
 import { isListedInEtcd } from './removal.ts'

@@ -10,9 +10,10 @@ import {
 import { decideForEachMember, type HostDecision, ruleResult } from '../actions/rule-results.ts'
 import { isOnEtcd } from '../cluster-state/datastore.ts'
 import { isReachable } from '../cluster-state/freshness.ts'
-import { byJoinOrder, otherNonVoters, pickEtcdChangeServer } from '../cluster-state/servers.ts'
+import { otherNonVoters, pickEtcdChangeServer } from '../cluster-state/servers.ts'
 import { hasClusterFiles } from '../cluster-state/host-state.ts'
 import {
+  byJoinOrder,
   isLeaving,
   isSkippableOfflineAgent,
   type Member,

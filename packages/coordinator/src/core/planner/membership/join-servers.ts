@@ -16,11 +16,10 @@ import {
   otherNonVoters,
   pickEtcdChangeServer,
   preferredServerOf,
-  serversInJoinOrder,
   startedServers,
 } from '../cluster-state/servers.ts'
 import { isOnEtcd } from '../cluster-state/datastore.ts'
-import { firstServerOf, isLeaving, type Member } from '../cluster-state/members.ts'
+import { membersOf, firstServerOf, isLeaving, type Member } from '../cluster-state/members.ts'
 import { hostsSkippedByRestore } from '../cluster-state/old-members.ts'
 import { missingPrerequisites } from '../host-setup/start-prerequisites.ts'
 import { waitEtcdVote, waitForApi, waitForMatchingCa, waitForPrerequisites } from '../waits/wait.ts'
@@ -52,7 +51,7 @@ const promoteEtcdLearnerAction = (input: PlannerInput, promoter: Member, joiner:
 }
 
 const remainingServers = (input: PlannerInput): readonly Member[] =>
-  serversInJoinOrder(input).filter(({ id }) => !isLeaving(input, id))
+  membersOf(input, 'server').filter(({ id }) => !isLeaving(input, id))
 
 /** Has a voting server remove a stuck etcd learner that will never be promoted. */
 const removeStuckLearner = (input: PlannerInput, learner: Member): readonly Action[] => {

@@ -1,12 +1,8 @@
 import { createMessage, isK3sRunning, type PlannerInput, type RuleResult } from '@drover/protocol'
+import { membersOf } from '../cluster-state/members.ts'
 import { makeAction } from '../actions/action.ts'
 import { decideForEachMember, ruleResult } from '../actions/rule-results.ts'
-import {
-  isApiUp,
-  otherNonVoters,
-  pickEtcdChangeServer,
-  serversInJoinOrder,
-} from '../cluster-state/servers.ts'
+import { isApiUp, otherNonVoters, pickEtcdChangeServer } from '../cluster-state/servers.ts'
 import { hasLostData } from '../cluster-state/host-state.ts'
 import type { Member } from '../cluster-state/members.ts'
 import { hasStartOrder } from '../cluster-state/orders-in-flight.ts'
@@ -20,7 +16,7 @@ const mustDiscard = ({ own }: Member): boolean => isK3sRunning(own.k3s) || own.d
  * because all other members must vote before it is stopped.
  */
 const nextWipedServer = (input: PlannerInput): Member | undefined => {
-  const wiped = serversInJoinOrder(input).filter(
+  const wiped = membersOf(input, 'server').filter(
     (server) =>
       hasLostData(input, server) &&
       !hasStartOrder(input, server.id) &&

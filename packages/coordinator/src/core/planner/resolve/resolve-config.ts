@@ -9,6 +9,7 @@ import {
   type View,
 } from '@drover/protocol'
 import { haveSameInheritedOptions } from '@drover/protocol/spec'
+import { byJoinOrder } from '../cluster-state/members.ts'
 import { resolveRotationCounts } from '../encryption/change-encryption.ts'
 import { resolveNodeAddresses } from './network/node-addresses.ts'
 import { checkNodeNetwork } from './network/kept-node.ts'
@@ -23,7 +24,7 @@ import {
 import { chooseClusterMove } from '../membership/choose-cluster-move.ts'
 import { checkVpnConflicts } from './network/check-vpn.ts'
 import { checkNothingToAdopt, k3sToAdoptOn, resolveAdoptedHosts } from '../adoption/resolve-adoption.ts'
-import { byJoinOrder, hasClusterEverStarted, remainingServersOf } from '../cluster-state/servers.ts'
+import { hasClusterEverStarted, remainingServersOf } from '../cluster-state/servers.ts'
 import { checkFirewallPortChanges, checkPublicPorts } from '../firewall/check-ports.ts'
 import { checkAdminsInHostNetwork } from '../firewall/check-admin-access.ts'
 import { checkCoordinatorAccess } from '../firewall/check-coordinator-access.ts'

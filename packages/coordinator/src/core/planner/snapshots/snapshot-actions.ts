@@ -10,7 +10,6 @@ import { makeAction } from '../actions/action.ts'
 import { firstServerOf, isLeaving, type Member, membersOf } from '../cluster-state/members.ts'
 import { anyServerHasSnapshot, unusedSnapshotName } from '../requests.ts'
 import { currentDatastoreOf, isOnEtcd } from '../cluster-state/datastore.ts'
-import { serversInJoinOrder } from '../cluster-state/servers.ts'
 import { nextRoleOf } from '../cluster-state/role-changes.ts'
 
 /** A snapshot's name and reason, and the user's request if there is one. */
@@ -64,7 +63,7 @@ export const snapshotCapableServers = (input: PlannerInput): readonly Member[] =
   const firstServer = firstServerOf(input)
   if (!isOnEtcd(input)) return firstServer === undefined ? [] : [firstServer]
   const leader = input.view.facts.leader?.value ?? null
-  const voters = serversInJoinOrder(input).filter(
+  const voters = membersOf(input, 'server').filter(
     ({ membership, own }) => membership === 'voter' && isVotingMember(own.etcd) && own.claim !== null,
   )
   return [...voters.filter(({ id }) => id !== leader), ...voters.filter(({ id }) => id === leader)]
@@ -74,7 +73,7 @@ export const snapshotCapableServers = (input: PlannerInput): readonly Member[] =
 export const serverIndexOf = (input: PlannerInput, id: HostId): number =>
   Math.max(
     0,
-    serversInJoinOrder(input)
+    membersOf(input, 'server')
       .filter((server) => !isLeaving(input, server.id) && nextRoleOf(input.resolved, server.id) === undefined)
       .findIndex((server) => server.id === id),
   )

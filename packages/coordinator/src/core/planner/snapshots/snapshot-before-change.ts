@@ -7,7 +7,6 @@ import {
   type Rule,
 } from '@drover/protocol'
 import { isOnEtcd } from '../cluster-state/datastore.ts'
-import { serversInJoinOrder } from '../cluster-state/servers.ts'
 import { type Member, membersOf } from '../cluster-state/members.ts'
 import { decideForEachMember } from '../actions/rule-results.ts'
 import { isEncryptionPending } from '../desired-state/secrets-encryption.ts'
@@ -100,7 +99,7 @@ export const snapshotBeforeChange: Rule = {
   decide: (input) => {
     // During a restore, the data already comes from a snapshot.
     if (isRestoring(input)) return { kind: 'done' }
-    const servers = isOnEtcd(input) ? serversInJoinOrder(input) : membersOf(input, 'server')
+    const servers = isOnEtcd(input) ? membersOf(input, 'server') : membersOf(input, 'server')
     const waitingForWindow = membersWaitingForWindow(input, servers)
     const [first] = servers.flatMap((server) => {
       const snapshot = waitingForWindow.includes(server) ? null : requiredSnapshot(input, server)

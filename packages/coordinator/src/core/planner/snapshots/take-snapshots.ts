@@ -7,9 +7,9 @@ import {
   snapshotNameForRequest,
   type Wait,
 } from '@drover/protocol'
-import { isApiUp, serversInJoinOrder } from '../cluster-state/servers.ts'
+import { isApiUp } from '../cluster-state/servers.ts'
 import { isOnEtcd } from '../cluster-state/datastore.ts'
-import { firstServerOf, type Member } from '../cluster-state/members.ts'
+import { membersOf, firstServerOf, type Member } from '../cluster-state/members.ts'
 import { isRunningCurrentConfig } from '../desired-state/host-status.ts'
 import {
   anyServerHasSnapshot,
@@ -67,7 +67,7 @@ const afterRestore = (input: PlannerInput): readonly PendingSnapshot[] => {
 
 /** Returns the wait that blocks a snapshot: its server is unreachable, the API is down, or no member votes. */
 const waitFor = (input: PlannerInput, { server }: PendingSnapshot): Wait | null => {
-  const awaited = server ?? serversInJoinOrder(input)[0]
+  const awaited = server ?? membersOf(input, 'server')[0]
   if (awaited === undefined) return null
   const reachWait = waitIfUnreachable(input, awaited)
   if (reachWait !== null) return reachWait
