@@ -137,7 +137,8 @@ const createShutdownChecks = (
     const shutdown = shutdowns.get(name)
     if (shutdown === undefined || excused.has(shutdown)) return null
     const { run, deadline, boots } = shutdown
-    const isLate = site.now >= deadline
+    // After its start, the coordinator sends no alert while hosts may still be reconnecting.
+    const isLate = site.now >= Math.max(deadline, site.coordinator.context.startedAt + 2 * MINUTE)
     const hasBooted = [...boots].some(([one, at]) => one.boots !== at)
     if (hasBooted || isStoppedByPerson(site, name, run) || (isLate && (await site.hasAlert(name))))
       excused.add(shutdown)
