@@ -33,8 +33,9 @@ export const makeScriptedHost = (options: {
   readonly ip: string
   readonly labels?: Readonly<Record<string, string>>
   readonly facts?: Partial<HelloFacts>
+  readonly keySeed?: Uint8Array
 }): ScriptedHost => {
-  const keys = createTestHost({ hostname: options.name, ...options.facts })
+  const keys = createTestHost({ hostname: options.name, ...options.facts }, options.keySeed)
   return {
     name: options.name,
     ip: options.ip,

@@ -86,3 +86,6 @@ export const drawSequence = (seed: number): readonly Step[] => {
   }
   return steps.slice(0, SEQUENCE_LENGTH)
 }
+
+/** Some choices depend on the hosts' IDs, so each hundred sequences has hosts of its own. */
+export const hostSeedOf = (seed: number): number => Math.floor(seed / 100)

@@ -1,3 +1,4 @@
+import { hash } from 'node:crypto'
 import type { FirewallRules, Order, OrderReport, SnapshotFact } from '@drover/protocol'
 import { makeScriptedHost } from '../coordinator/scripted-host.ts'
 import type { ScriptedHost } from '../coordinator/scripted-host-types.ts'
@@ -46,8 +47,13 @@ const RENEWAL_MS = 120 * DAY_MS
 
 type Place = { readonly name: string; readonly ip: string; readonly site: ClusterName; readonly role: string }
 
-export const makeMachine = ({ name, ip, site, role }: Place, now: number): Machine => ({
-  ...makeScriptedHost({ name, ip, labels: { site, role } }),
+export const makeMachine = ({ name, ip, site, role }: Place, now: number, hostSeed = 0): Machine => ({
+  ...makeScriptedHost({
+    name,
+    ip,
+    labels: { site, role },
+    keySeed: hash('sha256', `${name} ${String(hostSeed)}`, 'buffer'),
+  }),
   site,
   power: 'on',
   boots: 0,

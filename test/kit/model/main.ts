@@ -6,7 +6,7 @@ import { availableParallelism } from 'node:os'
 import { parseArgs } from 'node:util'
 import { createMemoryTmpdir } from '../../../scripts/test/memory-tmpdir.ts'
 import { ACTIONS } from './actions.ts'
-import { drawSequence } from './draw.ts'
+import { drawSequence, hostSeedOf } from './draw.ts'
 import { checkSeed } from './sequences.ts'
 import { ModelSite } from './site.ts'
 
@@ -27,9 +27,15 @@ const workers = Number(options.workers)
 const startedAt = Date.now()
 
 const work = async (worker: number): Promise<void> => {
-  const template = await ModelSite.createTemplate()
+  let hostSeed = hostSeedOf(first + worker)
+  let template = await ModelSite.createTemplate(hostSeed)
   const end = startedAt + Number(options.minutes) * 60_000
   for (let seed = first + worker; seed < first + Number(options.count) && Date.now() < end; seed += workers) {
+    if (hostSeedOf(seed) !== hostSeed) {
+      hostSeed = hostSeedOf(seed)
+      template.removeTemplate()
+      template = await ModelSite.createTemplate(hostSeed)
+    }
     const report = await checkSeed(template, seed, !options['no-shrink']).catch(
       (error: unknown) => `seed ${String(seed)} threw ${String((error as Error).stack)}`,
     )

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import type { Step } from './draw.ts'
+import { hostSeedOf, type Step } from './draw.ts'
 import { checkSeed, runSequence } from './sequences.ts'
 import { ModelSite } from './site.ts'
 
@@ -78,19 +78,21 @@ const RARE_SEQUENCES: Readonly<Record<string, readonly Step[]>> = {
   ],
 }
 
-describe("a cluster's life", () => {
-  let template: ModelSite
-  beforeAll(async () => void (template = await ModelSite.createTemplate()))
-  afterAll(() => template.removeTemplate())
+const SEEDS = Array.from({ length: COUNT }, (_, seed) => seed)
 
-  it.each(Object.entries(RARE_SEQUENCES))('%s', async (_, steps) => {
-    expect(await runSequence(template, steps)).toBeNull()
-  })
+describe.each([...Map.groupBy(SEEDS, hostSeedOf)])(
+  "a cluster's life, on the hosts of seed %i",
+  (hostSeed, seeds) => {
+    let template: ModelSite
+    beforeAll(async () => void (template = await ModelSite.createTemplate(hostSeed)))
+    afterAll(() => template.removeTemplate())
 
-  it.each(Array.from({ length: COUNT }, (_, at) => 1 + at))(
-    'the sequence of seed %i breaks no promise',
-    async (seed) => {
+    it.each(Object.entries(RARE_SEQUENCES))('%s', async (_, steps) => {
+      expect(await runSequence(template, steps)).toBeNull()
+    })
+
+    it.each(seeds)('the sequence of seed %i breaks no promise', async (seed) => {
       expect(await checkSeed(template, seed)).toBeNull()
-    },
-  )
-})
+    })
+  },
+)

@@ -117,7 +117,7 @@ describe('where features meet', { timeout: 120_000 }, () => {
     ])
   })
 
-  it.each([1001])('the random sequence of seed %i breaks no promise', { timeout: 600_000 }, async (seed) => {
+  it.each([65])('the random sequence of seed %i breaks no promise', { timeout: 600_000 }, async (seed) => {
     expect(await checkSeed(template, seed)).toBeNull()
   })
 })

@@ -70,13 +70,13 @@ export class ModelSite {
   }
 
   /** Creates the clusters, lets them make their first backups, and stops. Use the result only through `copy`. */
-  static async createTemplate(): Promise<ModelSite> {
+  static async createTemplate(hostSeed = 0): Promise<ModelSite> {
     const coordinator = await startTestCoordinator()
     const now = coordinator.clock.now()
     const machines = CLUSTERS.flatMap((site) =>
       ROLES[site].map((role, at) => {
         const ip = `10.0.${site === 'edge' ? '1' : '0'}.${String(11 + at)}`
-        return makeMachine({ name: `${site}-${String(at + 1)}`, ip, site, role }, now)
+        return makeMachine({ name: `${site}-${String(at + 1)}`, ip, site, role }, now, hostSeed)
       }),
     )
     const k3s = { edge: emptyK3sCluster(), home: emptyK3sCluster() }

@@ -19,9 +19,12 @@ export type TestHost = {
   facts: HelloFacts
 }
 
-/** Creates a test host with new keys. */
-export const createTestHost = (facts: Partial<HelloFacts> = {}): TestHost => {
-  const node = signingKeyFromSeed(generateSigningPair().secret)
+/** Creates a test host with new keys. The same `keySeed` gives the same host ID. */
+export const createTestHost = (
+  facts: Partial<HelloFacts> = {},
+  keySeed = generateSigningPair().secret,
+): TestHost => {
+  const node = signingKeyFromSeed(keySeed)
   const seal = generateEncryptionKeyPair()
   return {
     node,
