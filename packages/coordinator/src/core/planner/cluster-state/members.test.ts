@@ -49,3 +49,10 @@ it("doesn't skip an agent that never joined, is leaving, or went offline while s
   }
   expect(skippable({ ...late, open: [order] })).toEqual(['w2'])
 })
+
+it('lists the servers in join order, whatever order a stored config has', () => {
+  const servers = buildSpec({ servers: { names: ['w2', 'one'] } })
+  const roles = { [W1]: 'agent', [ONE]: 'server', [W2]: 'server' } as const
+  const input = { ...converged, spec: servers, resolved: { ...converged.resolved, roles } }
+  expect(membersOf(input).map(({ name }) => name)).toEqual(['w2', 'one', 'w1'])
+})
