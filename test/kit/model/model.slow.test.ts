@@ -62,6 +62,12 @@ const RARE_SEQUENCES: Readonly<Record<string, readonly Step[]>> = {
     'apply home',
     'wait home',
   ],
+  'a cluster moves although a server went off in the middle of a step': [
+    'window-opens home',
+    'declare-off home',
+    'router home',
+    'days home',
+  ],
   'a replaced server that returns while an upgrade waits can replace the next': [
     'off home 1',
     'hour home',

@@ -2,6 +2,7 @@ import type { Action, Plan, PlannerInput, ResolvedConfig, Round, Run, Wait } fro
 import { type ApprovalContext, checkApprovals } from './check-approval.ts'
 import { planRound } from '../planner/plan-round.ts'
 import { faultToleranceOf, nonVotersOf } from '../planner/cluster-state/servers.ts'
+import { withoutOrdersFromBeforeMove } from '../planner/cluster-state/old-members.ts'
 import { withLostHosts } from '../planner/membership/replace-host-lost-hosts.ts'
 import { resolvedWithoutRemovedHosts } from '../planner/cluster-state/without-removed-hosts.ts'
 import { isWindowWait, waitedForWindow } from '../planner/upgrade/maintenance-window.ts'
@@ -116,7 +117,7 @@ const forgetRemovedMembers = (input: PlannerInput, { waits }: Round): RunComplet
  */
 export const decideRound = (rawInput: PlannerInput, run: Run | null, plan: Plan | null): RoundDecision => {
   if (run === null || plan === null || !isRunActive(run)) return decideWithoutRun(rawInput, run)
-  const input = withLostHosts(rawInput)
+  const input = withoutOrdersFromBeforeMove(withLostHosts(rawInput))
   const round = withFindingWaits(planRound(input))
   const waiting = waitStartTimes(input, round.waits)
   const { tolerates } = faultToleranceOf(input)

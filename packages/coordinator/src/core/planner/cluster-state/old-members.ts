@@ -63,3 +63,16 @@ export const unreachableOldMembersOf = (
   const quorum = quorumOf(members)
   return { away, members, quorum, couldFormQuorum: away.length >= quorum }
 }
+
+/**
+ * Leaves out the steps in flight on servers that are off while their cluster moves. They can't affect the
+ * moved cluster, but would hold back every change to its servers.
+ */
+export const withoutOrdersFromBeforeMove = (input: PlannerInput): PlannerInput => {
+  const { move } = input.resolved
+  if (move === undefined || input.open.length === 0) return input
+  const off = preRestoreMembersOf(input).filter(
+    ({ id, online }) => !online.value && !move.servers.includes(id),
+  )
+  return { ...input, open: input.open.filter(({ host }) => !off.some(({ id }) => id === host)) }
+}
