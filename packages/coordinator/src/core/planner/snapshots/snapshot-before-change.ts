@@ -99,7 +99,7 @@ export const snapshotBeforeChange: Rule = {
   decide: (input) => {
     // During a restore, the data already comes from a snapshot.
     if (isRestoring(input)) return { kind: 'done' }
-    const servers = isOnEtcd(input) ? membersOf(input, 'server') : membersOf(input, 'server')
+    const servers = membersOf(input, 'server')
     const waitingForWindow = membersWaitingForWindow(input, servers)
     const [first] = servers.flatMap((server) => {
       const snapshot = waitingForWindow.includes(server) ? null : requiredSnapshot(input, server)

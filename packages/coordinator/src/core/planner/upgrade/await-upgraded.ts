@@ -97,7 +97,8 @@ export const upgradeHealthWaits = (input: PlannerInput, isLast: boolean): readon
   const firstServer = firstServerOf(input)
   // After a restore or a move, no host can be healthy until the first server has started.
   if (firstServer?.membership === 'stopped' && isRestoring(input)) return []
-  // A server that has left etcd or missed a move joins only after the others' restarts, so they can't wait for it.
+  // A server that has left etcd or missed a move joins only after the others' restarts, so they can't wait
+  // for it.
   const upgraded = remainingMembersOf(input).filter(
     (member) =>
       runsSpecVersion(input, member) &&
