@@ -136,6 +136,7 @@ const moveEarly = all(
   plan,
   approve,
   async ({ site, member }) => {
+    // The member's number also decides how far the run gets before that host connects.
     for (let ticks = 0; ticks < 3 * member; ticks += 1) await site.tick()
   },
   LIFE_EVENTS['links-up'],

@@ -56,8 +56,8 @@ const requireTarget = (context: PlanningDeps, cluster: ClusterRow, name: string)
 /**
  * Throws if a server is connected, because the restore must then run on that server. The target of an
  * unfinished restore is listed as a server, but doesn't count until it has the data. A server that has lost
- * its address doesn't count either, because a restore in place would fail there. It is still preferred to a
- * server that has yet to join.
+ * its address doesn't count either, because a restore in place would fail there. If the target is such a
+ * server, those that haven't joined the current cluster don't count.
  */
 const requireServersLost = (context: PlanningDeps, cluster: ClusterRow, target: HostRow): void => {
   const hasData = hasRunAsServer(target)
