@@ -99,12 +99,14 @@ const createBackupCheck = (site: ModelSite): Check => {
 
 const STOPPED_STATES = ['cancelled', 'paused', 'asking', 'failed']
 
-const needsPerson = ({ state }: ModelSite, name: ClusterName): boolean =>
+const needsPerson = ({ state, world }: ModelSite, name: ClusterName): boolean =>
   [state.runs.get(name), state.specRuns.get(name)].some((run) =>
     STOPPED_STATES.includes(run?.state.kind ?? ''),
   ) ||
   policyFailure(state, 'follow-addresses', name) !== undefined ||
-  isDbRestoreUnconfirmed(state)
+  isDbRestoreUnconfirmed(state) ||
+  // To a database from before a move, the whole cluster has new addresses.
+  (state.clusters.get(name)?.resolved.incarnation ?? 0) < world.k3s[name].incarnation
 
 const isBeingMoved = ({ state }: ModelSite, name: ClusterName): boolean => {
   const run = state.runs.get(name)

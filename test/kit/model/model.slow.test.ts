@@ -82,6 +82,24 @@ const RARE_SEQUENCES: Readonly<Record<string, readonly Step[]>> = {
     'window home',
     'restore home',
   ],
+  'the database is restored from before a move that a server has missed': [
+    'backup home',
+    'off home 1',
+    'router home',
+    'wait home',
+    'apply home',
+    'wait home',
+    'restore home',
+    'on home 1',
+  ],
+  'the database is restored in the middle of a move': [
+    'backup home',
+    'early-move home 0',
+    'tick home',
+    'tick home',
+    'tick home',
+    'restore home',
+  ],
 }
 
 const SEEDS = Array.from({ length: COUNT }, (_, seed) => seed)

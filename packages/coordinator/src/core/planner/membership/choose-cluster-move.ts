@@ -19,14 +19,18 @@ import { finding } from '../finding.ts'
 
 type Input = Pick<ResolveInput, 'now' | 'view' | 'open'> & { readonly previous: ResolvedConfig }
 
+const newestIncarnationOf = ({ previous, view }: Input): number =>
+  Math.max(...serverIdsOf(previous.roles).map((id) => view.hosts[id]?.own.claim?.incarnation ?? 0))
+
 /**
  * Returns the servers that may be members of the newest etcd cluster. Including a learner is harmless,
  * because any majority of the returned servers still overlaps every etcd quorum.
  */
-const etcdMembersOf = ({ previous, view }: Input): readonly HostId[] => {
+const etcdMembersOf = (input: Input): readonly HostId[] => {
+  const { previous, view } = input
   const servers = serverIdsOf(previous.roles)
   const incarnationOf = (id: HostId): number | undefined => view.hosts[id]?.own.claim?.incarnation
-  const newest = Math.max(...servers.map((id) => incarnationOf(id) ?? 0))
+  const newest = newestIncarnationOf(input)
   return servers.filter((id) => {
     const host = view.hosts[id]
     return host?.online.value !== true
@@ -42,6 +46,17 @@ const isMoveUnfinished = ({ previous, view }: Input): boolean =>
   (view.hosts[previous.seed]?.own.claim?.incarnation ?? 0) < previous.incarnation &&
   !isFirstServerBehindMove({ resolved: previous, view })
 
+/**
+ * A restored database may predate a move that only some servers have completed. Their incarnation can't be
+ * accepted, so the move is repeated. Most servers must have new addresses, so no single host can cause that.
+ */
+const isMoveUnrecorded = (input: Input, node: ResolvedConfig['node']): boolean => {
+  const { previous } = input
+  const servers = serverIdsOf(previous.roles)
+  const staying = servers.filter((id) => previous.node[id]?.ip === node[id]?.ip)
+  return newestIncarnationOf(input) > previous.incarnation && staying.length < quorumOf(servers.length)
+}
+
 /** Returns etcd's members if those that keep their address have no quorum, and otherwise null. */
 export const membersToMoveTogether = (
   input: Input,
@@ -50,7 +65,7 @@ export const membersToMoveTogether = (
   const { previous, view } = input
   if (previous.etcd === undefined) return null
   const members = etcdMembersOf(input)
-  if (isMoveUnfinished(input)) return members
+  if (isMoveUnfinished(input) || isMoveUnrecorded(input, node)) return members
   const staying = members.filter((id) => {
     const host = view.hosts[id]
     if (host === undefined) return true
@@ -121,7 +136,8 @@ export const chooseClusterMove = (
     .map(({ id }) => id)
   if (newest === undefined || servers.length < quorumOf(members.length))
     return refuseMinority(input, members, servers)
-  const incarnation = input.incarnation + 1
+  // A server that already had this number would count as moved.
+  const incarnation = Math.max(input.incarnation, newestIncarnationOf({ ...input, previous })) + 1
   const summary = createMessage('finding.move', {
     cluster: input.spec.cluster,
     hosts: formatNameList(servers.map((id) => hostNameOf(input, id))),
