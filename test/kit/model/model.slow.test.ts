@@ -100,6 +100,12 @@ const RARE_SEQUENCES: Readonly<Record<string, readonly Step[]>> = {
     'tick home',
     'restore home',
   ],
+  'a cluster moves right after a repair has removed its lost server': [
+    'off home 0',
+    'window-opens home',
+    'router home',
+    'repair home',
+  ],
 }
 
 const SEEDS = Array.from({ length: COUNT }, (_, seed) => seed)

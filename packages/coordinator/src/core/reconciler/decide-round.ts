@@ -44,13 +44,26 @@ const waitStartTimes = (input: PlannerInput, waits: readonly Wait[]): PlannerInp
     }),
   )
 
-/** Removes from the resolved config the permanently lost hosts that came back and have been cleaned up. */
-const forgetCleanedHosts = ({ resolved }: PlannerInput, input: PlannerInput): RunCompletion | null => {
+/** Returns the config to store. A lost host that came back is a member only within a round. */
+const resolvedAfterRemovals = (rawInput: PlannerInput): ResolvedConfig => {
+  if (rawInput.resolved.lost === undefined) return resolvedWithoutRemovedHosts(rawInput)
+  const input = withLostHosts(rawInput)
   const { lost } = resolvedWithoutRemovedHosts(input)
-  const count = (of: ResolvedConfig['lost']): number => Object.keys(of ?? {}).length
-  if (count(lost) === count(resolved.lost)) return null
-  const { lost: _before, ...rest } = resolved
-  return { served: [], resolved: lost === undefined ? rest : { ...rest, lost } }
+  const { lost: _before, ...rest } = resolvedWithoutRemovedHosts({ ...rawInput, view: input.view })
+  return lost === undefined ? rest : { ...rest, lost }
+}
+
+/**
+ * Records each removal as soon as it is complete. The host is then free, and doesn't count as a member again
+ * if the servers that report its removal go down.
+ */
+const forgetRemovedMembers = (input: PlannerInput): RunCompletion | null => {
+  const resolved = resolvedAfterRemovals(input)
+  const count = ({ roles, lost = {} }: ResolvedConfig): number =>
+    Object.keys(roles).length + Object.keys(lost).length
+  return resolved !== input.resolved && count(resolved) < count(input.resolved)
+    ? { served: [], resolved }
+    : null
 }
 
 /**
@@ -73,7 +86,7 @@ const decideWithoutRun = (rawInput: PlannerInput, run: Run | null): RoundDecisio
     waiting: waitStartTimes(input, round.waits),
     send,
     run,
-    end: forgetCleanedHosts(rawInput, input),
+    end: forgetRemovedMembers(rawInput),
   }
 }
 
@@ -83,15 +96,6 @@ const withoutForced = (resolved: ResolvedConfig): ResolvedConfig => {
   return forced === undefined ? resolved : rest
 }
 
-/** Returns the config to store. A lost host that came back is a member only within a round. */
-const resolvedAfterRemovals = (rawInput: PlannerInput): ResolvedConfig => {
-  if (rawInput.resolved.lost === undefined) return resolvedWithoutRemovedHosts(rawInput)
-  const input = withLostHosts(rawInput)
-  const { lost } = resolvedWithoutRemovedHosts(input)
-  const { lost: _before, ...rest } = resolvedWithoutRemovedHosts({ ...rawInput, view: input.view })
-  return lost === undefined ? rest : { ...rest, lost }
-}
-
 const completionOf = (input: PlannerInput, plan: Plan): RunCompletion => {
   const served = input.requests.filter(({ id }) => plan.requests.includes(id))
   const isDeleted = served.some(({ kind }) => kind === 'delete-cluster')
@@ -99,15 +103,6 @@ const completionOf = (input: PlannerInput, plan: Plan): RunCompletion => {
     served: served.map(({ id }) => id),
     resolved: isDeleted ? null : withoutForced(resolvedAfterRemovals(input)),
   }
-}
-
-/** A run may wait a week for its window. The hosts that it has removed or cleaned up are free before that. */
-const forgetRemovedMembers = (input: PlannerInput, { waits }: Round): RunCompletion | null => {
-  if (!waits.some(isWindowWait)) return null
-  const resolved = resolvedAfterRemovals(input)
-  const count = ({ roles, lost = {} }: ResolvedConfig): number =>
-    Object.keys(roles).length + Object.keys(lost).length
-  return count(resolved) < count(input.resolved) ? { served: [], resolved } : null
 }
 
 /**
@@ -145,6 +140,6 @@ export const decideRound = (rawInput: PlannerInput, run: Run | null, plan: Plan 
     waiting,
     send,
     run: next,
-    end: next.state.kind === 'done' ? completionOf(rawInput, plan) : forgetRemovedMembers(rawInput, round),
+    end: next.state.kind === 'done' ? completionOf(rawInput, plan) : forgetRemovedMembers(rawInput),
   }
 }
