@@ -48,9 +48,7 @@ const findObstacles = (state: FleetState, cluster: ClusterRow, lost: readonly Lo
   const now = Math.min(...lost.flatMap(({ row }) => Object.values(row.inventory.seenAt)))
   const view = buildPlannerView(state, { cluster: name, hosts: 'all', now })
   const renumbered = renumberSpec({ spec: approved, approved, previous: before, view, now })
-  const reporting = serverIdsIn(before.roles).filter(
-    (id) => view.hosts[id]?.online.value === true || lost.some(({ row }) => row.id === id),
-  )
+  const reporting = serverIdsIn(before.roles).filter((id) => view.hosts[id]?.online.value === true)
   const { resolved, findings } = resolveConfig({
     ...renumbered,
     approved,
