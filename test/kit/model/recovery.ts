@@ -72,6 +72,8 @@ const type = async ({ site, decisions, memory }: Ending, line: string): Promise<
   const applied = /drover apply (\S+)/.exec(line)?.[1]
   if (applied !== undefined)
     decisions.approved.set(changeIn(applied, site.state.clusters.get(applied)?.spec), STORED_SECRET)
+  // A shutdown that a person continues has a new deadline.
+  for (const [cluster, { run }] of memory.shutdowns) if (line.includes(run)) memory.shutdowns.delete(cluster)
   let shown = ''
   memory.isTyping = true
   for (const command of line.split(' && ')) {
