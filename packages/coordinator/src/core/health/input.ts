@@ -22,6 +22,8 @@ export type MemberInput = {
   readonly reachable: Verdict
   readonly canCheck: boolean
   readonly facts: ReportedFacts
+  /** Its data predates the cluster's last restore or move, so it isn't a member of the current etcd. */
+  readonly hasOldData: boolean
   /** What a server sees through its own API server. Always null for an agent. */
   readonly observation: {
     readonly ready: boolean

@@ -59,6 +59,9 @@ const lostVoteOf = ({ member, verdicts }: EvaluatedMember, { etcd }: ConditionIn
 
 type LostServer = EvaluatedMember & { readonly cause: Verdict }
 
+const countMembers = (servers: readonly EvaluatedMember[]): number =>
+  servers.filter(({ member }) => !member.hasOldData).length
+
 const lostQuorumFix = (gone: readonly LostServer[], { hasRestorePoint }: ConditionInput): CauseFix => {
   if (gone.length === 0)
     return { advice: 'let the servers reach each other; `drover check network {cluster}` tests the paths' }
@@ -87,7 +90,7 @@ const lostQuorum = (
     const outage = outageOf(verdicts)
     return outage !== undefined && !SYMPTOMS_OF_LOST_QUORUM.has(outage.reason)
   })
-  const subject = describeVotes(voters - gone.length, voters)
+  const subject = describeVotes(voters - countMembers(gone), voters)
   const verdict = failed('QuorumLost', { subject, hosts: namesOf(lost), fix: lostQuorumFix(gone, input) })
   // A fault that has a name and a remedy comes before a server that is merely unreachable.
   const causes = [...gone, ...lost.filter(({ verdicts }) => isFalse(verdicts.K3sRunning))]
@@ -106,7 +109,8 @@ const countVotes = (servers: readonly EvaluatedMember[], input: ConditionInput) 
   // removed may be none.
   const voters = Math.max(
     listed,
-    input.isChanging && listed > 0 ? lost.length : Math.max(lost.length, started.length),
+    countMembers(lost),
+    input.isChanging && listed > 0 ? 0 : countMembers(started),
   )
   const pending = started.filter(
     ({ member, verdicts }) =>
@@ -115,7 +119,7 @@ const countVotes = (servers: readonly EvaluatedMember[], input: ConditionInput) 
       !lost.some((one) => one.member === member),
   )
   const admitted = lost.filter(({ verdicts }) => isTrue(verdicts.Reachable))
-  return { voters, lost, pending, up: Math.min(voters - admitted.length, healthy + pending.length) }
+  return { voters, lost, pending, up: Math.min(voters - countMembers(admitted), healthy + pending.length) }
 }
 
 /** Judges etcd's quorum. It is True only if every voter votes. */

@@ -17,6 +17,7 @@ import type { FleetState, HostConnection } from '../../fleet/state/fleet-state.t
 import { isHostOnline, memberHostsOf, openRunOf } from '../../fleet/state/queries.ts'
 import { nodeNameOfHost } from '../../fleet/state/host-name.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
+import { reportedIncarnationOf } from '../../hosts/orders/host-incarnation.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import type { RunRow } from '../../store/runs.ts'
 import { blockingUploadRefusal } from '../findings/backups.ts'
@@ -169,7 +170,8 @@ export const readConditionInput = (
 ): ConditionInput => {
   const { state } = context
   const now = context.now()
-  const { roles, leaving = [] } = cluster.resolved
+  const { roles, seed, leaving = [] } = cluster.resolved
+  const incarnation = reportedIncarnationOf(state, cluster.name, seed)
   const round = state.plans.get(cluster.name)
   const run = runPhaseOf(state, state.runs.get(cluster.name), now)
   const steps = Map.groupBy(round?.actions.filter(isDrift) ?? [], ({ host }) => host)
@@ -185,6 +187,7 @@ export const readConditionInput = (
       nodeName: nodeNameOfHost(cluster.resolved, host),
       role,
       ...report,
+      hasOldData: (report.facts.claim?.incarnation ?? incarnation) < incarnation,
       reachable: reachabilityOf(state, host, now),
       canCheck: host.capability >= Capability.healthChecks,
       clockOffsetMs: state.live.get(id)?.clockOffsetMs ?? null,
