@@ -106,6 +106,15 @@ const RARE_SEQUENCES: Readonly<Record<string, readonly Step[]>> = {
     'router home',
     'repair home',
   ],
+  'a server loses its address while a run is about to start its k3s': [
+    'early-move home 5',
+    'declare-off home 1',
+    'renewal home',
+    'upgrade home',
+    'power-cut home',
+    'lease home 5',
+    'links-up home',
+  ],
 }
 
 const SEEDS = Array.from({ length: COUNT }, (_, seed) => seed)

@@ -105,6 +105,7 @@ type WaitKind =
   | 'shutdown'
   | 'skipped-agent'
   | 'moved-member'
+  | 'node-address'
   | 'stale-facts'
   | 'upgraded'
   | 'vip'

@@ -90,14 +90,18 @@ export const failureOutputLines = (lines: readonly PlanStepGroup[]): readonly st
     .slice(-MAX_OUTPUT_LINES)
     .map((line) => `       | ${line}`)
 
+/** Whether a run's plan lacks a step, or has an address that a host has lost. */
+const isPlanOutdated = ({ said, waits }: RunResponse): boolean =>
+  said?.code === 'run.asks.new' || waits.some(({ reason }) => reason.code === 'wait.node-address')
+
 /**
- * Returns the command that continues a stopped run. A run of the spec whose plan lacks a step needs a new
- * plan. For other kinds, that would withdraw their request, such as a half-finished restore.
+ * Returns the command that continues a stopped run. A run of the spec whose plan is outdated needs a new one.
+ * For other kinds, that would withdraw their request, such as a half-finished restore.
  */
-export const continueRunCommand = ({ id, cluster, kind, state, said }: RunResponse): string =>
-  kind === 'spec' && said?.code === 'run.asks.new'
-    ? `drover apply ${cluster}`
-    : `drover ${state === 'paused' ? 'resume' : 'retry'} ${id}`
+export const continueRunCommand = (run: RunResponse): string =>
+  run.kind === 'spec' && isPlanOutdated(run)
+    ? `drover apply ${run.cluster}`
+    : `drover ${run.state === 'paused' ? 'resume' : 'retry'} ${run.id}`
 
 /** Renders a run's state and progress, and its message if it needs attention. */
 export const runHeaderLines = (run: RunResponse, now: number): readonly string[] => {

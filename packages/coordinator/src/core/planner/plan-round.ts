@@ -3,6 +3,7 @@ import { checkAgentCapabilities, checkRefusedSettings } from './agent-support.ts
 import { runPreflight } from './preflight/preflight.ts'
 import { checkInvariants } from './invariants/check-invariants.ts'
 import { deletionRequestOf, isRestoring, isSnapshotRestored } from './requests.ts'
+import { awaitNodeAddresses } from './addresses/await-node-addresses.ts'
 import { withMovedMembersSkipped } from './addresses/skip-moved-members.ts'
 import { adoptExistingK3s } from './adoption/adopt-existing.ts'
 import { applyPlannerRules } from './apply-rules.ts'
@@ -156,7 +157,7 @@ export const planRound = (rawInput: PlannerInput): Round => {
   const draft = rules.includes(writeConfig)
     ? planWithDeferredConfig(input, (assumed) => applyPlannerRules(assumed, rules))
     : applyPlannerRules(input, rules)
-  const { actions, waits } = awaitWorkloads(input, awaitLateReports(input, draft))
+  const { actions, waits } = awaitWorkloads(input, awaitLateReports(input, awaitNodeAddresses(input, draft)))
   const before = input.isPredicted === true ? [] : runPreflight(withKeptSettingsMerged(input))
   return {
     actions: actions.map((action) => withCleanupAuthority(rawInput.resolved, action)),

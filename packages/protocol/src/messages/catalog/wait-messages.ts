@@ -18,6 +18,9 @@ export const WAIT_MESSAGES = {
   'wait.trial-hosts':
     "it is unreachable or has a new address, so the new firewall rules of {host} can't be tested",
   'wait.trial-hosts.ends': 'it is connected at its node address',
+  'wait.node-address': 'it no longer has its node address {ip}',
+  'wait.node-address.ends':
+    'it has that address again, or you move it to its new one with drover apply {cluster}',
   'wait.offline.ends': 'its Drover agent reconnects',
   'wait.clone': 'two machines are using its key, so neither gets any steps',
   'wait.clone.ends': 'the clone is stopped or has its own key, and you have run drover approve host {host}',
@@ -35,7 +38,7 @@ export const WAIT_MESSAGES = {
     'every port has been reached from outside (otherwise the host rolls back to its old rules within {seconds} s)',
   'wait.unread': "can't read the firewall on {host}: {why}",
   'wait.unread.ends': 'its Drover agent can read it again',
-  'wait.doubt.ends': 'you have found out why and run drover retry RUN, which tests the rules again',
+  'wait.doubt.ends': 'you have found out why and retry the run, which tests the rules again',
   'wait.ca-awaited':
     "it doesn't report its cluster CA yet; hosts that join need it, so that their token can't reach another machine",
   'wait.ca-awaited.ends':

@@ -176,9 +176,8 @@ export const evaluateFirewallTrial = <W>(
   return { kind: required.length > 0 && required.every((port) => reached.has(port)) ? 'witnessed' : 'open' }
 }
 
-/** Returns the hosts without which a member's trial can't pass: itself, or all that could probe it. */
+/** Returns the hosts that could probe a member's trial, if all of them are absent. */
 const absentFromTrial = (input: PlannerInput, id: HostId): readonly HostId[] => {
-  if (hasMoved(input, id)) return [id]
   if (hasAdminProber(input)) return []
   for (const other in input.resolved.roles) if (other !== id && canProbeNow(input, other as HostId)) return []
   return othersFrom(input, id).slice(0, MAX_PROBERS)
