@@ -130,6 +130,32 @@ describe.each([...Map.groupBy(SEEDS, hostSeedOf)])(
       expect(await runSequence(template, steps)).toBeNull()
     })
 
+    it("a drill is skipped if the host with the backup's copy goes off", async () => {
+      const broken = await runSequence(
+        template,
+        ['drill home', 'power-cut home', 'wait home'],
+        async (site) => {
+          expect((await site.cli('status', 'home')).out).toContain('restore drill of home was skipped')
+        },
+      )
+      expect(broken).toBeNull()
+    })
+
+    it("a server that has missed a move doesn't count towards the quorum", async () => {
+      const steps: Step[] = [
+        'early-move home 2',
+        'power-cut home',
+        'lease home 1',
+        'lose-host home',
+        'power-on home',
+        'hour home',
+      ]
+      const broken = await runSequence(template, steps, async (site) => {
+        expect((await site.cli('status', 'home')).out).toContain('The control plane of home is running')
+      })
+      expect(broken).toBeNull()
+    })
+
     it.each(seeds)('the sequence of seed %i breaks no promise', async (seed) => {
       expect(await checkSeed(template, seed)).toBeNull()
     })

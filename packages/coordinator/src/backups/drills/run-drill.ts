@@ -1,6 +1,6 @@
 import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
-import { createMessage, type ErrorCode, errorMessageOf, STEPS } from '@drover/protocol'
+import { createMessage, DroverError, type ErrorCode, errorMessageOf, STEPS } from '@drover/protocol'
 import type { DrillResult } from '@drover/protocol/backups'
 import type { Context } from '../../fleet/context.ts'
 import { makeAction } from '../../core/planner/actions/action.ts'
@@ -111,6 +111,8 @@ const open = async (
   } catch (error) {
     if (isDiskFull(error)) return skippedVerdict(NO_SPACE)
     const reason = errorMessageOf(error)
+    // That says nothing about the host's copy.
+    if (error instanceof DroverError && error.code === 'host.offline') return skippedVerdict(reason)
     return { outcome: 'failed', reason, host: null, objects: null }
   }
 }

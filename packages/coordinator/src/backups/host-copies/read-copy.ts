@@ -41,8 +41,9 @@ const watchOrder = async (
   const outcome = await awaitOrder(context, id, signal)
   if (stream.writableEnded) return
   const isFalse = outcome.kind === 'done' || ('code' in outcome && outcome.code === 'copy.damaged')
+  const cause = isReachable(context.state, host) ? 'copy.unreached' : 'host.offline'
   throw new DroverError(
-    isFalse ? 'copy.damaged' : 'copy.unreached',
+    isFalse ? 'copy.damaged' : cause,
     `${hostNameOf(context.state, host)} didn't send its copy: ${failureOf(outcome)}`,
   )
 }
