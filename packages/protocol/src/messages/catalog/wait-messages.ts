@@ -4,7 +4,7 @@ import type { Catalog } from './definition.ts'
 export const WAIT_MESSAGES = {
   'wait.absent':
     "{away} of the {members} old etcd members can't be reached, and a quorum of {quorum} could keep the old cluster running: {host} has to be stopped first",
-  'wait.absent.ends': "it reconnects (if it's permanently lost, repeat the restore with --without HOST)",
+  'wait.absent.ends': "it reconnects (if it's permanently lost, repeat the restore with --without {host})",
   'wait.node': "its Node isn't Ready yet",
   'wait.node.ends': "it's Ready",
   'wait.api': "its API server isn't ready yet",
@@ -69,7 +69,7 @@ export const WAIT_MESSAGES = {
   'wait.lost-quorum':
     'etcd has lost its quorum: {voting} of {voters} voters respond, and every write takes {quorum}',
   'wait.lost-quorum.ends':
-    'enough of these hosts are back. If they are permanently lost, restore the cluster: drover restore {cluster} --latest --without HOST',
+    'enough of these hosts are back. If they are permanently lost, restore the cluster: drover restore {cluster} --latest --without {without}',
   'wait.quorum.ends': 'all other etcd members are voting',
   'wait.finding.ends': "that's fixed: {step}",
 } satisfies Catalog

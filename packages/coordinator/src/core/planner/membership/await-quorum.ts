@@ -31,7 +31,10 @@ const lostQuorumWait = (input: PlannerInput): Wait | null => {
     key: `lost-quorum@${cluster}`,
     reason: createMessage('wait.lost-quorum', { voting, voters, quorum }),
     on: idsOf(unreachable),
-    endsWhen: createMessage('wait.lost-quorum.ends', { cluster }),
+    endsWhen: createMessage('wait.lost-quorum.ends', {
+      cluster,
+      without: unreachable.map(({ name }) => name).join(' '),
+    }),
     limit: WAIT_LIMITS_MS.lostQuorum,
     assume: {
       hosts: Object.fromEntries(unreachable.map(({ id, own, external }) => [id, { ...own, ...external }])),

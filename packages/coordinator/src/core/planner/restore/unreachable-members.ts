@@ -63,7 +63,7 @@ export const waitForPreRestoreMembers = ({
         key: `absent@${id}`,
         reason: createMessage('wait.absent', { host: name, away: away.length, members, quorum }),
         on: [id],
-        endsWhen: createMessage('wait.absent.ends'),
+        endsWhen: createMessage('wait.absent.ends', { host: name }),
         limit: WAIT_LIMITS_MS.offline,
         assume: { hosts: { [id]: { ...own, ...external } } },
       }))
