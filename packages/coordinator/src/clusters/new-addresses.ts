@@ -17,6 +17,9 @@ export const newNodeAddressesOf = (resolved: ResolvedConfig, host: HostRow): rea
     .map(({ ip }) => ip)
     .filter((ip) => ip !== resolved.node[host.id]?.ip)
 
+export const hasNewNodeAddress = (resolved: ResolvedConfig, host: HostRow): boolean =>
+  newNodeAddressesOf(resolved, host).length > 0
+
 /** Returns the interface that has a host's unchanged node address instead of its node interface, if any. */
 export const newNodeInterfaceOf = (resolved: ResolvedConfig, host: HostRow): string | undefined =>
   replacementsOf(resolved, host).find(({ ip }) => ip === resolved.node[host.id]?.ip)?.iface

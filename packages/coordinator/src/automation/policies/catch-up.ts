@@ -7,7 +7,7 @@ import { hostNameOf } from '../../fleet/state/host-name.ts'
 import { waitForLeftoverOrders } from '../../clusters/requests/plan-request.ts'
 import { planAndAutoApprove, type PolicyDeps } from './auto-approve.ts'
 import { createRequestPlan, type StoredPlan } from '../../clusters/plans/create-plan.ts'
-import { newNodeAddressesOf } from '../../clusters/new-addresses.ts'
+import { hasNewNodeAddress } from '../../clusters/new-addresses.ts'
 import { isOffline } from '../../fleet/state/queries.ts'
 import { mayGoAhead } from '../../fleet/state/activity.ts'
 
@@ -24,7 +24,7 @@ const APPROVER = 'catch-up'
 const hasMoved = ({ clusters, hosts }: PolicyDeps['state'], cluster: string, id: HostId): boolean => {
   const resolved = clusters.get(cluster)?.resolved
   const host = hosts.get(id)
-  return resolved !== undefined && host !== undefined && newNodeAddressesOf(resolved, host).length > 0
+  return resolved !== undefined && host !== undefined && hasNewNodeAddress(resolved, host)
 }
 
 /** Returns the hosts that a run skipped and that have since come back online or been removed. */

@@ -318,6 +318,12 @@ it('the run skips the hosts that connect at new addresses after its approval', a
   for (const name of late) await bootAt(name, hostNamed(name).ip.replace('10.0.0', '192.168.7'))
   await fixture.until('done')
   expect(stepsOf('k3s.start')).toEqual(['node-3 k3s.start', 'node-1 k3s.start'])
+  const { out } = await runCliAgainst({ coordinator: fixture.coordinator, token: fixture.admin }, [
+    'status',
+    'home',
+  ])
+  expect(out).toContain('drover apply home')
+  expect(out).not.toContain('turn it on')
 })
 
 it('the plan asks a server for its addresses if only the others have reported new ones', async () => {

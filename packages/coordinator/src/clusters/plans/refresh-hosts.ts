@@ -6,7 +6,7 @@ import type { Context, PlanningDeps } from '../../fleet/context.ts'
 import { previewNewMembers, previewResolvedConfig } from './resolve-spec.ts'
 import type { HostScope } from '../../fleet/state/planner-view.ts'
 import { waitUntil } from '../../fleet/wait-until.ts'
-import { newNodeAddressesOf } from '../new-addresses.ts'
+import { hasNewNodeAddress } from '../new-addresses.ts'
 import { memberHostsOf, memberIdsIn, serverIdsIn } from '../../fleet/state/queries.ts'
 import { requestFacts, requestInventoryRefresh } from '../../hosts/queries/request-reports.ts'
 import { hasStaleEtcdFacts } from '../../hosts/queries/observe-hosts.ts'
@@ -76,7 +76,7 @@ const serversThatMayHaveMoved = ({ state }: Deps, spec: ClusterSpec): readonly H
   const resolved = state.clusters.get(spec.cluster)?.resolved
   if (resolved === undefined) return []
   const servers = memberHostsOf(state, resolved.roles).filter(({ id }) => resolved.roles[id] === 'server')
-  const staying = servers.filter((host) => newNodeAddressesOf(resolved, host).length === 0)
+  const staying = servers.filter((host) => !hasNewNodeAddress(resolved, host))
   return staying.length === servers.length ? [] : staying.map(({ id }) => id)
 }
 

@@ -17,7 +17,7 @@ import {
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import { intactBackupOf } from '../../backups/snapshots/cluster-backups.ts'
-import { newNodeAddressesOf } from '../new-addresses.ts'
+import { hasNewNodeAddress } from '../new-addresses.ts'
 import { clusterOfHost } from '../../fleet/state/queries.ts'
 import { hostNameOf, requireHost } from '../../fleet/state/host-name.ts'
 import { buildPlannerView } from '../../fleet/state/planner-view.ts'
@@ -63,7 +63,7 @@ const requireServersLost = (context: PlanningDeps, cluster: ClusterRow, target: 
   const hasData = hasRunAsServer(target)
   const hasMoved = (id: HostId): boolean => {
     const host = context.state.hosts.get(id)
-    return host !== undefined && newNodeAddressesOf(cluster.resolved, host).length > 0
+    return host !== undefined && hasNewNodeAddress(cluster.resolved, host)
   }
   const hasJoined = (id: HostId): boolean => {
     const k3s = context.state.hosts.get(id)?.facts?.value.facts.k3s

@@ -97,9 +97,10 @@ const whyNotFollowed = (state: FleetState, cluster: ClusterRow, lost: readonly L
 export const findMissingNodeAddresses = (state: FleetState, cluster: ClusterRow): readonly Finding[] => {
   const lost = lostAddressesOf(state, cluster)
   if (lost.length === 0) return []
-  // What would stop a plan in the middle of a run is gone when the run ends.
+  // What would stop a plan in the middle of a run is gone when the run ends. Hosts that are off may return at any address.
   const isChanging = isChangingHosts(clusterActivityOf(state, cluster.name))
-  const obstacleOf = isChanging ? () => undefined : findObstacles(state, cluster, lost)
+  const isAnyOnline = lost.some(({ row }) => isHostOnline(state, row))
+  const obstacleOf = isChanging || !isAnyOnline ? () => undefined : findObstacles(state, cluster, lost)
   const why = whyNotFollowed(state, cluster, lost)
   const messageOf = ({ row, args }: LostAddress): Message => {
     const obstacle = obstacleOf(row.id)

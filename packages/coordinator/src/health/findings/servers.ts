@@ -15,7 +15,7 @@ import { isHostOnline, memberHostsOf } from '../../fleet/state/queries.ts'
 import { policyFailure } from '../../fleet/state/tasks.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import { etcdReportsOf, isCurrentVoter } from '../../fleet/state/etcd-reports.ts'
-import { newNodeAddressesOf } from '../../clusters/new-addresses.ts'
+import { hasNewNodeAddress, newNodeAddressesOf } from '../../clusters/new-addresses.ts'
 import { mayGoAhead } from '../../fleet/state/activity.ts'
 
 /**
@@ -88,8 +88,7 @@ export const findLostQuorum = (state: FleetState, cluster: ClusterRow, now: numb
     ({ id, facts }) => roles[id] === 'server' && facts?.value.facts.k3s?.wasActive === true,
   )
   const missing = servers.filter(
-    (host) =>
-      !isHostOnline(state, host) || !runsK3s(host) || newNodeAddressesOf(cluster.resolved, host).length > 0,
+    (host) => !isHostOnline(state, host) || !runsK3s(host) || hasNewNodeAddress(cluster.resolved, host),
   )
   const left = servers.length - missing.length
   const quorum = quorumOf(servers.length)

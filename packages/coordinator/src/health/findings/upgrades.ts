@@ -1,5 +1,6 @@
 import { createMessage, endOfLifeOf, type Finding, type Time } from '@drover/protocol'
 import { formatNameList } from '@drover/protocol/summary'
+import { hasNewNodeAddress } from '../../clusters/new-addresses.ts'
 import { finding } from '../../core/planner/finding.ts'
 import { agentsSkippedBy } from '../../core/run/run.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
@@ -21,11 +22,16 @@ export const hostsSkippedByLastRun = (
 
 /**
  * Reports each host that missed the last plan execution because it was unreachable. This is informational,
- * unless the host is back and Drover can't update it automatically.
+ * unless the host is back and Drover can't update it automatically. A host with a new address has a finding
+ * of its own.
  */
-export const findSkippedHosts = (state: FleetState, { name, spec }: ClusterRow): readonly Finding[] => {
+export const findSkippedHosts = (
+  state: FleetState,
+  { name, spec, resolved }: ClusterRow,
+): readonly Finding[] => {
   const blocked = policyFailure(state, 'catch-up', name)
-  return hostsSkippedByLastRun(state, name).map((host): Finding => {
+  const hosts = hostsSkippedByLastRun(state, name).filter((host) => !hasNewNodeAddress(resolved, host))
+  return hosts.map((host): Finding => {
     if (blocked !== undefined && state.live.get(host.id)?.online === true)
       return finding(
         'asks',
