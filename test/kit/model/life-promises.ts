@@ -16,13 +16,15 @@ type Check = () => Promise<string | null> | string | null
 
 const isConnected = ({ power, isLinkDown }: Machine): boolean => power === 'on' && !isLinkDown
 
-/** Reports a fault only once it has lasted for this long, and for some ticks. */
+/** Reports a fault only once it has lasted for this long while the coordinator ran, and for some ticks. */
 const lasting = (site: ModelSite, ms: number, check: Check): Check => {
   let first: { readonly fault: string; readonly at: number; ticks: number } | null = null
   return async () => {
     const fault = await check()
     if (fault !== first?.fault) first = fault === null ? null : { fault, at: site.now, ticks: 0 }
-    return first !== null && (first.ticks += 1) > 4 && site.now - first.at >= ms ? fault : null
+    if (first === null) return null
+    const since = Math.max(first.at, site.coordinator.context.startedAt)
+    return (first.ticks += 1) > 4 && site.now - since >= ms ? fault : null
   }
 }
 
