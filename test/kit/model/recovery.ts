@@ -63,9 +63,8 @@ const WARNINGS: Readonly<Record<string, RegExp>> = {
   'shop/data': /shop\/data/,
 }
 
-/** Types a command line as it is printed, and returns what a terminal would show. */
-const type = async ({ site, decisions, memory }: Ending, line: string): Promise<string> => {
-  // Whoever follows the advice approves what it applies.
+/** Whoever follows the advice approves what it applies. */
+const recordApproval = ({ site, decisions, memory }: Ending, line: string): void => {
   decisions.stopped.clear()
   for (const { change, secret } of memory.plans.values())
     if (!decisions.approved.has(change)) decisions.approved.set(change, secret)
@@ -74,6 +73,12 @@ const type = async ({ site, decisions, memory }: Ending, line: string): Promise<
     decisions.approved.set(changeIn(applied, site.state.clusters.get(applied)?.spec), STORED_SECRET)
   // A shutdown that a person continues has a new deadline.
   for (const [cluster, { run }] of memory.shutdowns) if (line.includes(run)) memory.shutdowns.delete(cluster)
+}
+
+/** Types a command line as it is printed, and returns what a terminal would show. */
+const type = async (ending: Ending, line: string): Promise<string> => {
+  const { site, memory } = ending
+  recordApproval(ending, line)
   let shown = ''
   memory.isTyping = true
   for (const command of line.split(' && ')) {
