@@ -78,7 +78,8 @@ export const factsOf = (site: K3sSite, machine: Machine): ToCoordinatorBody<'fac
   const k3s = facts.k3s && isK3sUnitRunning(machine) ? ({ ...facts.k3s, state } as const) : facts.k3s
   const message = factsMessageOf({
     ...machine,
-    facts: { ...facts, k3s },
+    // The simulated health checks never describe the time before a start.
+    facts: { ...facts, k3s, drift: { ...facts.drift, start: 'old' } },
     health: failedChecksOf(site, machine),
     stamp: (snapshot) => ({ ...snapshot, objects: 100, ...snapshots.get(snapshot.name) }),
   })

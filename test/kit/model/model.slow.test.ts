@@ -115,6 +115,13 @@ const RARE_SEQUENCES: Readonly<Record<string, readonly Step[]>> = {
     'lease home 5',
     'links-up home',
   ],
+  'a replaced server returns to a database from before its repair': [
+    'backup home',
+    'off home 0',
+    'window home',
+    'lose-host home',
+    'restore home',
+  ],
 }
 
 const SEEDS = Array.from({ length: COUNT }, (_, seed) => seed)
