@@ -54,6 +54,7 @@ const approveShutdown: Action = async ({ site, memory, cluster }) => {
     run: site.state.runs.get(cluster)?.id ?? '',
     deadline,
     boots,
+    off: site.membersOf(cluster).filter(({ power }) => power === 'off'),
     isUndisturbed,
   })
 }

@@ -131,6 +131,9 @@ const isStoppedByPerson = ({ state }: ModelSite, name: ClusterName, id: string):
   return run?.id === id && (run.state.kind === 'cancelled' || run.state.kind === 'paused')
 }
 
+const isPowerBack = ({ boots, off }: Shutdown): boolean =>
+  [...boots].some(([one, at]) => one.boots !== at) || off.some(({ power }) => power === 'on')
+
 const createShutdownChecks = (
   site: ModelSite,
   { shutdowns }: Memory,
@@ -143,8 +146,11 @@ const createShutdownChecks = (
     const { run, deadline, boots } = shutdown
     // After its start, the coordinator sends no alert while hosts may still be reconnecting.
     const isLate = site.now >= Math.max(deadline, site.coordinator.context.startedAt + 2 * MINUTE)
-    const hasBooted = [...boots].some(([one, at]) => one.boots !== at)
-    if (hasBooted || isStoppedByPerson(site, name, run) || (isLate && (await site.hasAlert(name))))
+    if (
+      isPowerBack(shutdown) ||
+      isStoppedByPerson(site, name, run) ||
+      (isLate && (await site.hasAlert(name)))
+    )
       excused.add(shutdown)
     const on = isLate ? [...boots.keys()].find(isConnected) : undefined
     return on === undefined ? null : `${on.name} has stayed on after a shutdown, with no alert`

@@ -8,6 +8,8 @@ export type Shutdown = {
   readonly run: string
   readonly deadline: number
   readonly boots: ReadonlyMap<Machine, number>
+  /** The members that were off already. */
+  readonly off: readonly Machine[]
   /** The cluster was healthy before, and no other event but the passing of time has followed. */
   isUndisturbed: boolean
 }
