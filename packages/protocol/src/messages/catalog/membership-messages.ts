@@ -89,7 +89,7 @@ export const MEMBERSHIP_MESSAGES = {
     fix: 'copy what you need out of {folder} on {host}; then run drover apply {cluster}, and approve the plan, which cleans {host}',
   },
   'finding.lost-quorum': {
-    text: 'only {voting} of the {voters} servers of {cluster} can vote, and it takes {quorum} to remove one',
+    text: 'only {voting} of the {voters|server} of {cluster} can vote, and it takes {quorum} to remove one',
     fix: 'bring one of the others back; if they are permanently lost too, run drover restore {cluster} --latest --without HOST, naming each of them',
   },
   'finding.spec-names': {
@@ -121,7 +121,7 @@ export const MEMBERSHIP_MESSAGES = {
     fix: 'keep {host} in the spec, or run drover delete cluster {cluster}',
   },
   'finding.leaves-quorum': {
-    text: "{hosts} can't leave: of the {voters} servers that stay, {left} can vote now, and it takes {quorum}",
+    text: "{hosts} can't leave: of the {voters|server} that would stay, {left} can vote now, and it takes {quorum}",
     fix: 'bring the others back first; drover get members CLUSTER shows who can vote',
   },
   'finding.cordoned': {

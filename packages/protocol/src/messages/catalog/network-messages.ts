@@ -111,7 +111,7 @@ export const NETWORK_MESSAGES = {
     fix: 'turn it on whenever you like',
   },
   'finding.move-minority': {
-    text: 'only {have} of the {servers} servers of {cluster} can take part in a move to the new addresses, and any {quorum} have every acknowledged write: {why}',
+    text: 'only {have} of the {servers|server} of {cluster} can take part in a move to the new addresses, and it takes {quorum} to keep every acknowledged write: {why}',
     fix: "bring the others back, and plan again. If they're permanently lost, this shows what a restore loses before it asks: drover restore {cluster} --latest --onto {onto}",
   },
   'firewall.follows':

@@ -99,13 +99,15 @@ const refuseMinority = (
     if (typeof reason === 'string') return reason
     return `${hostNameOf(input, id)} is ${reason === undefined ? 'unreachable' : 'leaving the cluster'}`
   })
+  const servers = serverIdsOf(input.previous?.roles ?? {})
+  const onto = known[0] ?? servers.find((id) => input.view.hosts[id]?.online.value === true)
   const message = createMessage('finding.move-minority', {
     cluster: input.spec.cluster,
     have: known.length,
     servers: members.length,
     quorum: quorumOf(members.length),
     why: reasons.toSorted().join('; '),
-    onto: known[0] === undefined ? 'HOST' : hostNameOf(input, known[0]),
+    onto: onto === undefined ? 'HOST' : hostNameOf(input, onto),
   })
   return { fields: null, findings: [finding('fatal', message, missing)] }
 }
