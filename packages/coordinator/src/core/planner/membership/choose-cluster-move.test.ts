@@ -72,6 +72,7 @@ it.each([1, 2, 3, 4, 5])(
             { ...previous.node[id], ip: `10.0.0.${(moved.includes(id) ? 51 : 11) + at}` },
           ]),
         ),
+        new Set(),
       )
       const isNeeded = moved.length > 0 && on.length - moved.length <= size / 2
       const expected = isNeeded ? (readable.length > size / 2 ? 'moves' : 'refused') : 'stays'
@@ -85,3 +86,35 @@ it.each([1, 2, 3, 4, 5])(
     expect(outcomes.size).toBe(3)
   },
 )
+
+/** The database knows a, b and c. The servers in `moved` report the next incarnation. */
+const chooseAfterDatabaseRestore = (moved: readonly string[], renumbered = NAMES) => {
+  const { resolved: previous } = clusterOf(['a', 'b', 'c'])
+  const claim = { cluster: 'home', incarnation: 2, seed: previous.seed }
+  const input = withFacts(
+    clusterOf(NAMES),
+    Object.fromEntries(moved.map((name) => [hostIdOf(name), { claim }])),
+  )
+  const etcdLogs = Object.fromEntries(Object.keys(previous.roles).map((id) => [id, { term: 2, index: 9 }]))
+  const newNodes = renumbered.map((name, at) => [hostIdOf(name), { ip: `10.0.7.${11 + at}`, iface: 'eth0' }])
+  return chooseClusterMove(
+    { ...input, previous, incarnation: 1, artifacts: previous.artifacts, etcdLogs },
+    { ...previous.node, ...Object.fromEntries(newNodes) },
+    new Set(),
+  )
+}
+
+it('a move that the database has missed is repeated from the moved data, with an unused incarnation', () => {
+  expect(chooseAfterDatabaseRestore(['b', 'c'])?.fields).toMatchObject({
+    incarnation: 3,
+    move: { servers: ['b', 'c'].map(hostIdOf) },
+  })
+})
+
+it("a move isn't repeated if servers that the database lacks could keep a quorum", () => {
+  expect(chooseAfterDatabaseRestore(['a', 'd', 'e'])?.fields).toBeNull()
+})
+
+it("one server can't cause a move by reporting a new address and a higher incarnation", () => {
+  expect(chooseAfterDatabaseRestore(['a'], ['a'])).toBeNull()
+})

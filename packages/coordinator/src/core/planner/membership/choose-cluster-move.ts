@@ -46,15 +46,14 @@ const isMoveUnfinished = ({ previous, view }: Input): boolean =>
   (view.hosts[previous.seed]?.own.claim?.incarnation ?? 0) < previous.incarnation &&
   !isFirstServerBehindMove({ resolved: previous, view })
 
-/**
- * A restored database may predate a move that only some servers have completed. Their incarnation can't be
- * accepted, so the move is repeated. Most servers must have new addresses, so no single host can cause that.
- */
-const isMoveUnrecorded = (input: Input, node: ResolvedConfig['node']): boolean => {
-  const { previous } = input
+/** True if only some servers have been through a move or restore that a restored database predates. */
+const isIncarnationDisputed = (input: Input, members: readonly HostId[]): boolean =>
+  newestIncarnationOf(input) > input.previous.incarnation &&
+  members.length < serverIdsOf(input.previous.roles).length
+
+const haveMostServersMoved = (previous: ResolvedConfig, node: ResolvedConfig['node']): boolean => {
   const servers = serverIdsOf(previous.roles)
-  const staying = servers.filter((id) => previous.node[id]?.ip === node[id]?.ip)
-  return newestIncarnationOf(input) > previous.incarnation && staying.length < quorumOf(servers.length)
+  return servers.filter((id) => previous.node[id]?.ip !== node[id]?.ip).length >= quorumOf(servers.length)
 }
 
 /** Returns etcd's members if those that keep their address have no quorum, and otherwise null. */
@@ -65,7 +64,9 @@ export const membersToMoveTogether = (
   const { previous, view } = input
   if (previous.etcd === undefined) return null
   const members = etcdMembersOf(input)
-  if (isMoveUnfinished(input) || isMoveUnrecorded(input, node)) return members
+  if (isMoveUnfinished(input)) return members
+  // Their incarnation isn't accepted, so the move is repeated. No single host can cause that.
+  if (isIncarnationDisputed(input, members)) return haveMostServersMoved(previous, node) ? members : null
   const staying = members.filter((id) => {
     const host = view.hosts[id]
     if (host === undefined) return true
@@ -88,6 +89,17 @@ export type ClusterMove = {
   readonly findings: readonly Finding[]
 }
 
+/** Returns the servers that have joined since a move that a restored database predates. They have votes too. */
+const unrecordedServersOf = (input: ResolveInput & Input): readonly HostId[] => {
+  const { previous, view, spec } = input
+  const newest = newestIncarnationOf(input)
+  if (newest <= previous.incarnation) return []
+  return Object.entries(view.hosts)
+    .filter(([, { own }]) => own.claim?.cluster === spec.cluster && own.claim.incarnation === newest)
+    .filter(([id, { own }]) => own.k3s?.datastore === 'etcd' && previous.roles[id as HostId] !== 'server')
+    .map(([id]) => id as HostId)
+}
+
 const refuseMinority = (
   input: ResolveInput,
   members: readonly HostId[],
@@ -97,6 +109,8 @@ const refuseMinority = (
   const reasons = missing.map((id) => {
     const reason = input.etcdLogs?.[id]
     if (typeof reason === 'string') return reason
+    if (input.previous?.roles[id] !== 'server')
+      return `${hostNameOf(input, id)} is no server in the coordinator's database`
     return `${hostNameOf(input, id)} is ${reason === undefined ? 'unreachable' : 'leaving the cluster'}`
   })
   const servers = serverIdsOf(input.previous?.roles ?? {})
@@ -120,12 +134,13 @@ const refuseMinority = (
 export const chooseClusterMove = (
   input: ResolveInput,
   node: ResolvedConfig['node'],
-  leaving: ReadonlySet<HostId> = new Set(),
+  leaving: ReadonlySet<HostId>,
 ): ClusterMove | null => {
   const { previous, etcdLogs } = input
   if (previous === null || etcdLogs === undefined) return null
-  const members = membersToMoveTogether({ ...input, previous }, node)
-  if (members === null) return null
+  const recorded = membersToMoveTogether({ ...input, previous }, node)
+  if (recorded === null) return null
+  const members = [...recorded, ...unrecordedServersOf({ ...input, previous })]
   const logs = members.flatMap((id) => (typeof etcdLogs[id] === 'object' ? [{ id, log: etcdLogs[id] }] : []))
   const [newest] = logs
     .filter(({ id }) => !leaving.has(id))
