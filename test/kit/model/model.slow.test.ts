@@ -122,6 +122,24 @@ const RARE_SEQUENCES: Readonly<Record<string, readonly Step[]>> = {
     'lose-host home',
     'restore home',
   ],
+  'a server is lost after a move that the restored database predates': [
+    'backup home',
+    'router home',
+    'wait home',
+    'apply home',
+    'wait home',
+    'lose-host home',
+    'restore home',
+  ],
+  'the restored database predates a repair and a move': [
+    'backup home',
+    'repair home',
+    'router home',
+    'wait home',
+    'apply home',
+    'wait home',
+    'restore home',
+  ],
 }
 
 const SEEDS = Array.from({ length: COUNT }, (_, seed) => seed)

@@ -5,11 +5,13 @@ import type { Context, OperationDeps } from '../fleet/context.ts'
 import { finding } from '../core/planner/finding.ts'
 import type { ClusterRow } from '../store/clusters.ts'
 import type { HostRow } from '../store/hosts.ts'
-import { clusterOfHost } from '../fleet/state/queries.ts'
+import { clusterOfHost, isHostOnline, memberHostsOf } from '../fleet/state/queries.ts'
 import { assertNoActiveRun, waitForLeftoverOrders } from './requests/plan-request.ts'
 import { refreshHostsForSpec } from './plans/refresh-hosts.ts'
 import { createPlan, type StoredPlan } from './plans/create-plan.ts'
-import type { PlanRequest } from './plans/resolve-spec.ts'
+import { type PlanRequest, withNewAddresses } from './plans/resolve-spec.ts'
+import { readEtcdLogs } from './plans/read-etcd-logs.ts'
+import { hasNewNodeAddress } from './new-addresses.ts'
 import { measureRoundTrips } from './plans/measure-round-trips.ts'
 import { confirmedNodeLookup, livenessSeenByCluster, newestServerReportAt } from './confirmed-node.ts'
 import { observedClusterOf } from '../fleet/state/observed-cluster.ts'
@@ -42,19 +44,36 @@ export const planHostReplacement = async (
     measureRoundTrips(context, spec, options.among),
     waitForLeftoverOrders(context, cluster.name),
   ])
+  const move = unasked === true ? {} : await moveOptionsOf(context, { ...cluster, spec }, options)
   const isSpecChanged = !isDeepStrictEqual(spec, cluster.spec)
   const notes = isSpecChanged
     ? [finding('note', createMessage('finding.spec-names', { host: host.name }), [host.id])]
     : []
   return createPlan(
     context,
-    { ...options, spec, notes, base: cluster, unasked, versionWord: cluster.resolved.versionWord },
+    { ...options, ...move, spec, notes, base: cluster, unasked, versionWord: cluster.resolved.versionWord },
     withLost(cluster, host.id, {
       role: cluster.resolved.roles[host.id] ?? 'agent',
       at: context.now(),
       ...(unasked === undefined ? {} : { unasked }),
     }),
   )
+}
+
+/** No server can join or leave while another has lost its address, so the plan then also moves the hosts. */
+const moveOptionsOf = async (
+  context: OperationDeps,
+  { spec, resolved }: ClusterRow,
+  options: ReplaceHostOptions,
+): Promise<Pick<PlanRequest, 'followsAddresses' | 'etcdLogs'>> => {
+  const { state } = context
+  const hasMovedServer = memberHostsOf(state, resolved.roles).some(
+    (host) =>
+      resolved.roles[host.id] === 'server' && isHostOnline(state, host) && hasNewNodeAddress(resolved, host),
+  )
+  if (!hasMovedServer) return {}
+  const renumbered = withNewAddresses(context, { ...options, spec, followsAddresses: true })
+  return { followsAddresses: true, etcdLogs: await readEtcdLogs(context, renumbered.spec) }
 }
 
 const withLost = ({ resolved }: ClusterRow, id: HostId, lost: LostHost): ClusterRow['resolved'] => ({

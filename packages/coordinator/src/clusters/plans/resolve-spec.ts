@@ -45,7 +45,7 @@ export type PlanRequest = Pick<ResolveInput, 'etcdLogs' | 'isRestore'> & {
   readonly isDryRun?: boolean
   /**
    * Lets a member switch to another IP address if it no longer has its old one, and the spec's addresses
-   * follow. Set when the operator applies the spec, and for `network.followAddresses`.
+   * follow. Set when the operator applies the spec or replaces a host, and for `network.followAddresses`.
    */
   readonly followsAddresses?: true
   /** Set for an automatic repair or move, whose plan no operator reviews. */
