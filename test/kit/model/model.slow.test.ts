@@ -140,6 +140,14 @@ const RARE_SEQUENCES: Readonly<Record<string, readonly Step[]>> = {
     'wait home',
     'restore home',
   ],
+  'a stopped run needs an agent that has a new address': [
+    'early-move edge 3',
+    'hour edge',
+    'early-move edge 0',
+    'lease edge 3',
+    'early-move edge 5',
+    'pause edge',
+  ],
 }
 
 const SEEDS = Array.from({ length: COUNT }, (_, seed) => seed)

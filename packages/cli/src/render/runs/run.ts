@@ -92,7 +92,8 @@ export const failureOutputLines = (lines: readonly PlanStepGroup[]): readonly st
 
 /** Whether a run's plan lacks a step, or has an address that a host has lost. */
 const isPlanOutdated = ({ said, waits }: RunResponse): boolean =>
-  said?.code === 'run.asks.new' || waits.some(({ reason }) => reason.code === 'wait.node-address')
+  said?.code === 'run.asks.new' ||
+  waits.some(({ reason }) => ['wait.node-address', 'wait.moved'].includes(reason.code))
 
 /**
  * Returns the command that continues a stopped run. A run of the spec whose plan is outdated needs a new one.
