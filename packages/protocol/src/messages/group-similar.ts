@@ -156,3 +156,14 @@ export const groupSimilar = <T>(
 /** Formats a group's message, prefixed with the host names if the group has several items. */
 export const formatMessageGroup = ({ said: message, on, all }: MessageGroup<unknown>): string =>
   all.length === 1 ? formatMessage(message) : `${formatNameList(on)}: ${formatMessage(message)}`
+
+/** Returns the remedy of a group's first item, because a command for a merged message would name no host. */
+export const groupRemedy = (
+  { all }: MessageGroup<MessageWithHosts>,
+  remedyOf: (message: Message) => string | null,
+): string | null => {
+  const first = remedyOf(all[0].said)
+  return first === null || all.every(({ said }) => remedyOf(said) === first)
+    ? first
+    : `${first}; likewise for the others`
+}

@@ -233,3 +233,17 @@ it.each([
     expect(new Set(summaries.map(({ isMuted }) => isMuted === true))).toEqual(new Set([isHeld]))
   },
 )
+
+it('the remedy for a finding on several hosts names one of them', () => {
+  const findings = ['s1', 's2'].map((host) => ({
+    level: 'asks' as const,
+    said: createMessage('finding.flapping', { host }),
+    on: [host],
+  }))
+  const [{ lines }] = buildSummaries(
+    buildTestOverview({ findings }),
+    { clock: String, remedy: ({ args }) => `drover logs ${args['host']}` },
+    TEST_OVERVIEW_TIMESTAMP,
+  )
+  expect(lines).toEqual(['Next: drover logs s1; likewise for the others.'])
+})

@@ -1,4 +1,4 @@
-import { groupSimilar, formatMessageGroup } from '../messages/group-similar.ts'
+import { groupRemedy, groupSimilar, formatMessageGroup } from '../messages/group-similar.ts'
 import { ensureFullStop, formatList } from '../messages/format-text.ts'
 import type { ClusterStatusCheck, StatusCheckContext } from './concern.ts'
 import { formatNameList } from '../messages/host-names.ts'
@@ -114,6 +114,6 @@ export const summarizeFindings: ClusterStatusCheck = ({ cluster, remedy }) =>
     mark: 'ask',
     about: group.on.length === 0 ? [group.said.code] : group.on.map((host) => `${group.said.code} ${host}`),
     sentence: ensureFullStop(`${cluster.name} needs attention: ${formatMessageGroup(group)}`),
-    lines: remedyLines(remedy(group.said)),
+    lines: remedyLines(groupRemedy(group, remedy)),
     to: { path: `/c/${cluster.name}`, text: `See ${cluster.name}` },
   }))

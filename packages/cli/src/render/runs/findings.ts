@@ -1,4 +1,4 @@
-import { type PlanResponse, groupSimilar, remedyFor, formatMessageGroup } from '@drover/protocol'
+import { type PlanResponse, groupRemedy, groupSimilar, remedyFor, formatMessageGroup } from '@drover/protocol'
 import { isInformationalFinding } from '@drover/protocol/summary'
 
 type Finding = PlanResponse['findings'][number]
@@ -28,13 +28,11 @@ export const findingRows = (
     .flatMap((group) => {
       const level = levelOf(group.all[0])
       const { said } = group.all[0]
-      const next = (isBrief && level === 'note') || isInformationalFinding(said) ? null : remedyFor(said)
-      const isSame = group.all.every(({ said: message }) => next === null || remedyFor(message) === next)
+      const next =
+        (isBrief && level === 'note') || isInformationalFinding(said) ? null : groupRemedy(group, remedyFor)
       return [
         [SEVERITY_LABELS[level], formatMessageGroup(group)] as const,
-        ...(next === null
-          ? []
-          : [['', `next: ${next}${isSame ? '' : '; likewise for the others'}`] as const]),
+        ...(next === null ? [] : [['', `next: ${next}`] as const]),
       ]
     })
 
