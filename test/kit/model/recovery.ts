@@ -32,6 +32,8 @@ const NAMES_POWER = /\bpower\b|\bbring .* back|\bturn .* on\b/i
 const NAMES_ALL_HOSTS = /\b(?:all|the|other|\d+) hosts\b/i
 /** The states in which a person has left a cluster on purpose. They need no alert. */
 const ON_PURPOSE = /is shut down|is starting after its shutdown|is waiting to be resumed/
+/** Failed background work is tried again, and a host stops counting as flapping. */
+const ENDS_WITHIN_AN_HOUR = /Drover tries again|disconnected \d+ times within an hour/
 
 /** The advice for a permanently lost host applies only to one that is. */
 const applies = (command: string, machines: readonly Machine[]): boolean => {
@@ -106,8 +108,7 @@ const isHealthy = (status: string): boolean => /^\S+ is healthy/.test(status)
 /** Returns how long a cluster gets to become healthy, or to alert, before its status counts. */
 const timeToSettle = async (site: ModelSite, cluster: ClusterName, status: string): Promise<number> => {
   if (isHealthy(status) || ON_PURPOSE.test(status)) return 0
-  // Failed background work is tried again within an hour.
-  if (await site.hasAlert(cluster)) return status.includes('Drover tries again') ? HOUR : 0
+  if (await site.hasAlert(cluster)) return ENDS_WITHIN_AN_HOUR.test(status) ? HOUR : 0
   const untilWindow = (site.windowOpensAt ?? site.now) - site.now
   return site.isWaitingForWindow(cluster) ? untilWindow + 2 * HOUR : 5 * MINUTE
 }
