@@ -4,11 +4,11 @@ import { planRound } from '../planner/plan-round.ts'
 import { faultToleranceOf, nonVotersOf } from '../planner/cluster-state/servers.ts'
 import { withoutOrdersFromBeforeMove } from '../planner/cluster-state/old-members.ts'
 import { withLostHosts } from '../planner/membership/replace-host-lost-hosts.ts'
-import { resolvedWithoutRemovedHosts } from '../planner/cluster-state/without-removed-hosts.ts'
 import { isWindowWait, waitedForWindow } from '../planner/upgrade/maintenance-window.ts'
 import { isWaitRenewed, withFindingWaits } from '../planner/waits/wait.ts'
 import { isRunActive, transitionRun } from '../run/run.ts'
 import { nextRunEvent } from './next-event.ts'
+import { resolvedAfterConfirmedRemovals, resolvedAfterRemovals } from './record-removals.ts'
 
 /** The result of a finished run: the requests it served, and the resolved config without the hosts that left. */
 export type RunCompletion = {
@@ -44,26 +44,9 @@ const waitStartTimes = (input: PlannerInput, waits: readonly Wait[]): PlannerInp
     }),
   )
 
-/** Returns the config to store. A lost host that came back is a member only within a round. */
-const resolvedAfterRemovals = (rawInput: PlannerInput): ResolvedConfig => {
-  if (rawInput.resolved.lost === undefined) return resolvedWithoutRemovedHosts(rawInput)
-  const input = withLostHosts(rawInput)
-  const { lost } = resolvedWithoutRemovedHosts(input)
-  const { lost: _before, ...rest } = resolvedWithoutRemovedHosts({ ...rawInput, view: input.view })
-  return lost === undefined ? rest : { ...rest, lost }
-}
-
-/**
- * Records each removal as soon as it is complete. The host is then free, and doesn't count as a member again
- * if the servers that report its removal go down.
- */
 const forgetRemovedMembers = (input: PlannerInput): RunCompletion | null => {
-  const resolved = resolvedAfterRemovals(input)
-  const count = ({ roles, lost = {} }: ResolvedConfig): number =>
-    Object.keys(roles).length + Object.keys(lost).length
-  return resolved !== input.resolved && count(resolved) < count(input.resolved)
-    ? { served: [], resolved }
-    : null
+  const resolved = resolvedAfterConfirmedRemovals(input)
+  return resolved === null ? null : { served: [], resolved }
 }
 
 /**
