@@ -106,8 +106,9 @@ it("renderRun lists the plan's upcoming steps only while the run is active", () 
   expect(textOf(run([]), view)).not.toContain('Next')
 })
 
-it('for a step outside the plan, a run of the spec is continued with a new plan, but a restore is retried', () => {
+it('for a step outside the plan, a run of the spec or an OS update is continued with a new plan, but a restore is retried', () => {
   const said = createMessage('run.asks.new', { kind: 'firewall.members', host: 'one' }) as RunResponse['said']
-  expect(runText({ ...run([]), kind: 'spec', said }, 2000)).toContain('continue with: drover apply home')
+  for (const kind of ['spec', 'os-update'])
+    expect(runText({ ...run([]), kind, said }, 2000)).toContain('continue with: drover apply home')
   expect(runText({ ...run([]), kind: 'restore', said }, 2000)).toContain('continue with: drover retry run-')
 })

@@ -95,12 +95,12 @@ const isPlanOutdated = ({ said, waits }: RunResponse): boolean =>
   said?.code === 'run.asks.new' ||
   waits.some(({ reason }) => ['wait.node-address', 'wait.moved'].includes(reason.code))
 
-/**
- * Returns the command that continues a stopped run. A run of the spec whose plan is outdated needs a new one.
- * For other kinds, that would withdraw their request, such as a half-finished restore.
- */
+/** A new plan withdraws a run's request. It finishes the work of these kinds, or their schedule repeats it. */
+const CONTINUED_BY_APPLY = ['spec', 'rotate', 'os-update']
+
+/** Returns the command that continues a stopped run. */
 export const continueRunCommand = (run: RunResponse): string =>
-  run.kind === 'spec' && isPlanOutdated(run)
+  CONTINUED_BY_APPLY.includes(run.kind ?? '') && isPlanOutdated(run)
     ? `drover apply ${run.cluster}`
     : `drover ${run.state === 'paused' ? 'resume' : 'retry'} ${run.id}`
 
