@@ -149,17 +149,18 @@ const advance = async (site: StepSite, machine: Machine, step: Step): Promise<Ou
   return apply(site, machine, step.order)
 }
 
-/** Accepts an order, refuses one that has expired, or reports a known one again. */
+const refusalOf = ({ facts: { claim } }: Machine, order: Order, now: number) => {
+  if (now > order.expiresAt) return { code: 'order.expired', message: 'it has expired' } as const
+  const isForOlderData = claim?.cluster === order.cluster && claim.incarnation > order.incarnation
+  return isForOlderData ? ({ code: 'order.claim', message: 'it is for older data' } as const) : null
+}
+
+/** Accepts or refuses an order, or reports a known one again. */
 export const receiveOrder = (machine: Machine, order: Order, now: number): void => {
   const about = { order: order.id, attempt: order.attempt }
   const isNew = !machine.results.has(order.id) && !machine.running.has(order.id)
-  if (isNew && now > order.expiresAt)
-    machine.results.set(order.id, {
-      ...about,
-      state: 'refused',
-      code: 'order.expired',
-      message: 'it has expired',
-    })
+  const refusal = isNew ? refusalOf(machine, order, now) : null
+  if (refusal !== null) machine.results.set(order.id, { ...about, ...refusal, state: 'refused' })
   else if (isNew) {
     machine.ledger.push(order)
     machine.running.set(order.id, { order, since: now, hasApplied: false })

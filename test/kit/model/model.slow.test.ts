@@ -189,6 +189,22 @@ describe.each([...Map.groupBy(SEEDS, hostSeedOf)])(
       expect(broken).toBeNull()
     })
 
+    it('a cluster can be shut down although the restored database predates its move', async () => {
+      const steps: Step[] = [
+        'backup home',
+        'router home',
+        'wait home',
+        'apply home',
+        'wait home',
+        'restore home',
+        'shutdown home',
+      ]
+      const broken = await runSequence(template, steps, async (site) => {
+        expect(site.membersOf('home').map(({ power }) => power)).toEqual(['off', 'off', 'off'])
+      })
+      expect(broken).toBeNull()
+    })
+
     it.each(seeds)('the sequence of seed %i breaks no promise', async (seed) => {
       expect(await checkSeed(template, seed)).toBeNull()
     })

@@ -75,8 +75,9 @@ export const withHostReportedCounters = (
   )
 }
 
-const isDeletion = (state: FleetState, { requests }: Plan): boolean =>
-  requests.some((id) => state.requests.get(id)?.kind === 'delete-cluster')
+/** A deletion and a shutdown neither write a token nor start k3s. */
+const isExempt = (state: FleetState, { requests }: Plan): boolean =>
+  requests.some((id) => ['delete-cluster', 'shutdown'].includes(state.requests.get(id)?.kind ?? ''))
 
 const tokenFinding = async (context: Deps, plan: Plan): Promise<Finding | null> => {
   const { cluster: name, resolved } = plan
@@ -90,7 +91,7 @@ const tokenFinding = async (context: Deps, plan: Plan): Promise<Finding | null> 
       ? finding('note', createMessage('finding.tokens-kept', { cluster: name, host: member }))
       : error({ name, resolved }, member)
   const cluster = state.clusters.get(name)
-  if (cluster === undefined || isDeletion(state, plan)) return null
+  if (cluster === undefined || isExempt(state, plan)) return null
   const host = await findHostWithUnknownToken(context, cluster)
   return host === null ? null : error(cluster, host)
 }
@@ -102,7 +103,7 @@ const tokenFinding = async (context: Deps, plan: Plan): Promise<Finding | null> 
  */
 const findRestoredLater = ({ state }: Deps, plan: Plan): readonly Finding[] => {
   const { cluster, resolved, requests } = plan
-  if (isDeletion(state, plan)) return []
+  if (isExempt(state, plan)) return []
   const { incarnation } = (requests.length > 0 ? state.clusters.get(cluster)?.resolved : null) ?? resolved
   const host = memberHostsOf(state, resolved.roles).find(
     ({ id }) =>
@@ -117,7 +118,7 @@ const findRestoredLater = ({ state }: Deps, plan: Plan): readonly Finding[] => {
 
 /**
  * Adds a fatal finding to a plan if the hosts use tokens that the coordinator lacks, or have been through a
- * snapshot restore that it doesn't know of or that is unfinished. Plans that delete the cluster are exempt.
+ * snapshot restore that it doesn't know of or that is unfinished.
  */
 export const withTokenFindings = async (context: Deps, plan: Plan): Promise<Plan> => {
   const found = await tokenFinding(context, plan)

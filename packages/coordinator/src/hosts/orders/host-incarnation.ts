@@ -1,4 +1,4 @@
-import type { HostId, ResolvedConfig } from '@drover/protocol'
+import type { Action, HostId, ResolvedConfig } from '@drover/protocol'
 import { deletionRequestOf } from '../../core/planner/requests.ts'
 import type { NamedClusterConfig } from './token-holders.ts'
 import { approvedRequestsOf, serverIdsIn } from '../../fleet/state/queries.ts'
@@ -28,16 +28,15 @@ export const withHostIncarnation = (
 
 /**
  * Returns the restore counter (incarnation) to send to a host with a step. For an approved cluster deletion
- * it is raised to the host's own, so that the host doesn't refuse the step.
+ * or a poweroff it is raised to the host's own, so that the host doesn't refuse the step.
  */
 export const orderIncarnation = (
   state: FleetState,
   { name, resolved }: NamedClusterConfig,
-  host: HostId,
+  { host, kind, params }: Action,
 ): number => {
   const requests = approvedRequestsOf(state, name)
-  return Math.max(
-    resolved.incarnation,
-    deletionRequestOf({ requests }) === undefined ? 0 : reportedIncarnationOf(state, name, host),
-  )
+  const suitsAnyData =
+    deletionRequestOf({ requests }) !== undefined || (kind === 'host.reboot' && params.powerOff === true)
+  return Math.max(resolved.incarnation, suitsAnyData ? reportedIncarnationOf(state, name, host) : 0)
 }

@@ -27,11 +27,11 @@ type Submission<Created> = {
 const claimOf = (
   { state }: OrderDeps,
   cluster: Submission<unknown>['cluster'],
-  { host }: Action,
+  action: Action,
 ): Pick<OrderInput, 'cluster' | 'incarnation'> =>
   cluster === null
     ? { cluster: NO_CLUSTER, incarnation: 1 }
-    : { cluster: cluster.name, incarnation: orderIncarnation(state, cluster, host) }
+    : { cluster: cluster.name, incarnation: orderIncarnation(state, cluster, action) }
 
 const attemptOf = (run: RunRow | null, { key }: Action): number => run?.attempts[key]?.sent ?? 1
 
