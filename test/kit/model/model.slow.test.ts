@@ -148,6 +148,13 @@ const RARE_SEQUENCES: Readonly<Record<string, readonly Step[]>> = {
     'early-move edge 5',
     'pause edge',
   ],
+  'the restored database predates a move for which one address changed': [
+    'backup home',
+    'lease home 1',
+    'lose-host home',
+    'upgrade home',
+    'restore home',
+  ],
 }
 
 const SEEDS = Array.from({ length: COUNT }, (_, seed) => seed)

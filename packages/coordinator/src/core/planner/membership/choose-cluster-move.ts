@@ -51,9 +51,15 @@ const isIncarnationDisputed = (input: Input, members: readonly HostId[]): boolea
   newestIncarnationOf(input) > input.previous.incarnation &&
   members.length < serverIdsOf(input.previous.roles).length
 
-const haveMostServersMoved = (previous: ResolvedConfig, node: ResolvedConfig['node']): boolean => {
+/** No single host can cause a move: most servers must have new addresses, or agree on the incarnation. */
+const mayRepeatMove = (
+  previous: ResolvedConfig,
+  node: ResolvedConfig['node'],
+  members: readonly HostId[],
+): boolean => {
   const servers = serverIdsOf(previous.roles)
-  return servers.filter((id) => previous.node[id]?.ip !== node[id]?.ip).length >= quorumOf(servers.length)
+  const moved = servers.filter((id) => previous.node[id]?.ip !== node[id]?.ip)
+  return moved.length > 0 && Math.max(moved.length, members.length) >= quorumOf(servers.length)
 }
 
 /** Returns etcd's members if those that keep their address have no quorum, and otherwise null. */
@@ -65,8 +71,8 @@ export const membersToMoveTogether = (
   if (previous.etcd === undefined) return null
   const members = etcdMembersOf(input)
   if (isMoveUnfinished(input)) return members
-  // Their incarnation isn't accepted, so the move is repeated. No single host can cause that.
-  if (isIncarnationDisputed(input, members)) return haveMostServersMoved(previous, node) ? members : null
+  // Their incarnation isn't accepted, so the move is repeated.
+  if (isIncarnationDisputed(input, members)) return mayRepeatMove(previous, node, members) ? members : null
   const staying = members.filter((id) => {
     const host = view.hosts[id]
     if (host === undefined) return true
