@@ -155,6 +155,15 @@ const RARE_SEQUENCES: Readonly<Record<string, readonly Step[]>> = {
     'upgrade home',
     'restore home',
   ],
+  'a server dies while a move sets its old data aside': [
+    'off home 4',
+    'early-move home 1',
+    'early-move home 1',
+    'lose-host home',
+    'power-cut home',
+    'repair home',
+    'power-on home',
+  ],
 }
 
 const SEEDS = Array.from({ length: COUNT }, (_, seed) => seed)

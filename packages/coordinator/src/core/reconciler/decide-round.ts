@@ -2,7 +2,7 @@ import type { Action, Plan, PlannerInput, ResolvedConfig, Round, Run, Wait } fro
 import { type ApprovalContext, checkApprovals } from './check-approval.ts'
 import { planRound } from '../planner/plan-round.ts'
 import { faultToleranceOf, nonVotersOf } from '../planner/cluster-state/servers.ts'
-import { withoutOrdersFromBeforeMove } from '../planner/cluster-state/old-members.ts'
+import { withoutOrdersOfOldMembers } from '../planner/cluster-state/old-members.ts'
 import { withLostHosts } from '../planner/membership/replace-host-lost-hosts.ts'
 import { isWindowWait, waitedForWindow } from '../planner/upgrade/maintenance-window.ts'
 import { isWaitRenewed, withFindingWaits } from '../planner/waits/wait.ts'
@@ -95,7 +95,7 @@ const completionOf = (input: PlannerInput, plan: Plan): RunCompletion => {
  */
 export const decideRound = (rawInput: PlannerInput, run: Run | null, plan: Plan | null): RoundDecision => {
   if (run === null || plan === null || !isRunActive(run)) return decideWithoutRun(rawInput, run)
-  const input = withoutOrdersFromBeforeMove(withLostHosts(rawInput))
+  const input = withoutOrdersOfOldMembers(withLostHosts(rawInput))
   const round = withFindingWaits(planRound(input))
   const waiting = waitStartTimes(input, round.waits)
   const { tolerates } = faultToleranceOf(input)

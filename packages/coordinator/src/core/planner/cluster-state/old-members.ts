@@ -1,6 +1,8 @@
 import { type HostId, type PlannerInput, quorumOf, type RequestOfKind } from '@drover/protocol'
 import { isOnEtcd } from './datastore.ts'
 import { type Member, membersOf, firstServerOf } from './members.ts'
+import { incarnationOf } from './host-state.ts'
+import { isOfflinePastGrace } from './membership.ts'
 import { isReachable } from './freshness.ts'
 
 /**
@@ -65,14 +67,20 @@ export const unreachableOldMembersOf = (
 }
 
 /**
- * Leaves out the steps in flight on servers that are off while their cluster moves. They can't affect the
- * moved cluster, but would hold back every change to its servers.
+ * Leaves out the steps in flight on offline servers with old data: those that a move goes without, and those
+ * that went off after the first server was restored. The steps can't affect the new cluster, but would hold
+ * back every change to its servers.
  */
-export const withoutOrdersFromBeforeMove = (input: PlannerInput): PlannerInput => {
-  const { move } = input.resolved
-  if (move === undefined || input.open.length === 0) return input
-  const off = preRestoreMembersOf(input).filter(
-    ({ id, online }) => !online.value && !move.servers.includes(id),
+export const withoutOrdersOfOldMembers = (input: PlannerInput): PlannerInput => {
+  const { move, seed, incarnation } = input.resolved
+  if (incarnation === 1 || input.open.length === 0) return input
+  const isRestored = incarnationOf(input.view.hosts[seed]) >= incarnation
+  const off = preRestoreMembersOf(input).filter((server) =>
+    move?.servers.includes(server.id) === false
+      ? !server.online.value
+      : isRestored && isOfflinePastGrace(input, server),
   )
-  return { ...input, open: input.open.filter(({ host }) => !off.some(({ id }) => id === host)) }
+  return off.length === 0
+    ? input
+    : { ...input, open: input.open.filter(({ host }) => !off.some(({ id }) => id === host)) }
 }
