@@ -7,7 +7,7 @@ import { hostNameOf } from '../../fleet/state/host-name.ts'
 import { waitForLeftoverOrders } from '../../clusters/requests/plan-request.ts'
 import { planAndAutoApprove, type PolicyDeps } from './auto-approve.ts'
 import { createRequestPlan, type StoredPlan } from '../../clusters/plans/create-plan.ts'
-import { hasNewNodeAddress } from '../../clusters/new-addresses.ts'
+import { hasNewNodeAddress } from '../../fleet/state/new-addresses.ts'
 import { isOffline } from '../../fleet/state/queries.ts'
 import { mayGoAhead } from '../../fleet/state/activity.ts'
 

@@ -11,7 +11,7 @@ import { FOLLOW_ADDRESSES_TASK } from '../../automation/policies/tasks.ts'
 import { applyChanges } from '../../fleet/state/apply-changes.ts'
 import { runTask } from '../../fleet/task-runner.ts'
 import { findMissingNodeAddresses } from '../../health/findings/node-addresses.ts'
-import { newNodeAddressesOf, newNodeInterfaceOf } from '../new-addresses.ts'
+import { newNodeAddressesOf, newNodeInterfaceOf } from '../../fleet/state/new-addresses.ts'
 import { createPlan } from './create-plan.ts'
 
 const fixture = useSite()

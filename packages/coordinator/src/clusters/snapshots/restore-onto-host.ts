@@ -17,7 +17,7 @@ import {
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import { intactBackupOf } from '../../backups/snapshots/cluster-backups.ts'
-import { hasNewNodeAddress } from '../new-addresses.ts'
+import { hasNewNodeAddress } from '../../fleet/state/new-addresses.ts'
 import { clusterOfHost } from '../../fleet/state/queries.ts'
 import { hostNameOf, requireHost } from '../../fleet/state/host-name.ts'
 import { buildPlannerView } from '../../fleet/state/planner-view.ts'

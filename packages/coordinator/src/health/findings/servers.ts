@@ -15,7 +15,7 @@ import { isHostOnline, memberHostsOf } from '../../fleet/state/queries.ts'
 import { policyFailure } from '../../fleet/state/tasks.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import { etcdReportsOf, isCurrentVoter } from '../../fleet/state/etcd-reports.ts'
-import { hasNewNodeAddress, newNodeAddressesOf } from '../../clusters/new-addresses.ts'
+import { hasNewNodeAddress, newNodeAddressesOf } from '../../fleet/state/new-addresses.ts'
 import { mayGoAhead } from '../../fleet/state/activity.ts'
 
 /**

@@ -1,6 +1,6 @@
 import { createMessage, endOfLifeOf, type Finding, type Time } from '@drover/protocol'
 import { formatNameList } from '@drover/protocol/summary'
-import { hasNewNodeAddress } from '../../clusters/new-addresses.ts'
+import { hasNewNodeAddress } from '../../fleet/state/new-addresses.ts'
 import { finding } from '../../core/planner/finding.ts'
 import { agentsSkippedBy } from '../../core/run/run.ts'
 import type { ClusterRow } from '../../store/clusters.ts'

@@ -1,7 +1,7 @@
 import type { Address, ResolvedConfig } from '@drover/protocol'
-import { addressesReplacing } from '../core/planner/addresses/address-moves.ts'
-import { interfacesOf } from '../fleet/state/measured.ts'
-import type { HostRow } from '../store/hosts.ts'
+import { addressesReplacing } from '../../core/planner/addresses/address-moves.ts'
+import { interfacesOf } from './measured.ts'
+import type { HostRow } from '../../store/hosts.ts'
 
 const replacementsOf = (resolved: ResolvedConfig, { id, inventory }: HostRow): readonly Address[] => {
   const { network } = inventory.sections
