@@ -124,6 +124,13 @@ export const maxRoundsOf = ({ resolved: { roles, roleChanges = {} }, requests }:
   3 * (volumeRestoreRequestOf({ requests })?.params.volumes.length ?? 0) +
   50
 
+/** An approval tests every firewall again. */
+const withoutFailedTrials = (view: View): View => {
+  const failed = Object.entries(view.hosts).filter(([, { doubt }]) => doubt !== undefined)
+  const cleared = failed.map(([id, { doubt: _doubt, ...host }]) => [id, host] as const)
+  return failed.length === 0 ? view : { ...view, hosts: { ...view.hosts, ...Object.fromEntries(cleared) } }
+}
+
 /** The results of resolving the config that a plan displays besides its steps. */
 export type ResolveOutcome = { readonly runnersUp: Plan['runnersUp']; readonly findings: readonly Finding[] }
 
@@ -139,7 +146,7 @@ export const buildPlan = (
   const input = withLostHosts(rawInput)
   const hasFatalFinding = outcome.findings.some((found) => found.level === 'fatal')
   const { phases, plans, converges } = predict(
-    { ...input, open: [] },
+    { ...input, view: withoutFailedTrials(input.view), open: [] },
     hasFatalFinding ? 1 : maxRoundsOf(input),
   )
   const planned = plans.flatMap((plan) => plan.findings)

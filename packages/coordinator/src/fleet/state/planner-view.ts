@@ -64,7 +64,6 @@ export const buildPlannerView = (
           }
         : {},
       now: options.now,
-      doubts: options.hosts === 'members',
     })
   }
   return {
@@ -141,7 +140,6 @@ type HostViewInput = {
   readonly observation: ClusterObservation
   readonly others: Pick<HostView['external'], 'listed' | 'pinned'>
   readonly now: Time
-  readonly doubts: boolean
 }
 
 const hostView = (options: HostViewInput): HostView => {
@@ -159,7 +157,7 @@ const hostView = (options: HostViewInput): HostView => {
     cluster: clusterOfHost(state, host.id)?.name ?? null,
     ...blockersOf(host),
     ...(measured === null ? {} : { measured }),
-    ...(options.doubts ? doubtOf(state, host) : {}),
+    ...doubtOf(state, host),
     ...plannerFactsOf(host),
     external: {
       ...nodeOf(host, observation),
@@ -170,10 +168,7 @@ const hostView = (options: HostViewInput): HostView => {
   }
 }
 
-/**
- * Returns why a host's new firewall rules failed their connection test, if they did. Only open runs use this,
- * not new plans.
- */
+/** Returns why a host's new firewall rules failed their connection test, if they did. */
 const doubtOf = ({ trials }: FleetState, { id }: HostRow): Pick<HostView, 'doubt'> => {
   const doubt = trials.get(id)?.doubt ?? null
   return doubt === null ? {} : { doubt }
