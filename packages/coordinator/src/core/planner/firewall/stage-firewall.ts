@@ -11,6 +11,7 @@ import {
 import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
 import { decideForEachMember, type HostDecision } from '../actions/rule-results.ts'
 import { hasDroverFirewall } from '../cluster-state/host-state.ts'
+import { isPreRestoreMember } from '../cluster-state/old-members.ts'
 import { failedProbeWait, waitForTrialHosts } from './trial.ts'
 import { isReachable } from '../cluster-state/freshness.ts'
 
@@ -58,6 +59,8 @@ const hasTrialOrder = (input: PlannerInput, { id }: Member): boolean =>
 /** Groups one role's hosts by rollout status: confirmed, on trial, or still needing the rules. */
 const rolloutStatusOf = (input: PlannerInput, role: Member['role']) => {
   const members = remainingMembersOf(input, role)
+  // A restored cluster must start without the servers that it has lost, whatever they last reported.
+  const current = members.filter((member) => member.online.value || !isPreRestoreMember(input, member))
   const unread = members.filter(isFirewallUnreadable)
   const pending = members.filter(
     (member) =>
@@ -68,7 +71,7 @@ const rolloutStatusOf = (input: PlannerInput, role: Member['role']) => {
   return {
     isProved: members.some((member) => isFirewallConfirmed(input, member)),
     /** A host that has Drover's rules but can't read them now counts as trying new rules, because it might be. */
-    isTrying: members.some(
+    isTrying: current.some(
       (member) =>
         (isFirewallUnreadable(member) && hasDroverFirewall(member)) ||
         isFirewallOnTrial(input, member) ||

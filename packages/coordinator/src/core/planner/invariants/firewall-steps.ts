@@ -7,6 +7,7 @@ import {
   type PlannerInput,
 } from '@drover/protocol'
 import { finding, violation } from '../finding.ts'
+import { preRestoreMembersOf } from '../cluster-state/old-members.ts'
 import { hostNameOf } from '../cluster-state/names.ts'
 
 /** Firewall rules are committed only after a probe from outside has succeeded. */
@@ -24,7 +25,8 @@ const mayBeOnTrial = ({ own: { firewall } }: HostView): boolean =>
 
 /**
  * Returns the servers that have or may have unconfirmed firewall rules, judging by their reports, the steps
- * in flight and the planned actions.
+ * in flight and the planned actions. An offline server with data from before a restore serves nothing
+ * anyway.
  */
 const serversOnTrial = (input: PlannerInput, actions: readonly Action[]): ReadonlySet<HostId> => {
   const staged = Object.entries(input.view.hosts).flatMap(([id, host]) =>
@@ -33,7 +35,10 @@ const serversOnTrial = (input: PlannerInput, actions: readonly Action[]): Readon
   const ordered = [...input.open, ...actions]
     .filter(({ kind }) => kind === 'firewall.stage' || kind === 'firewall.commit')
     .map(({ host }) => host)
-  return new Set([...staged, ...ordered].filter((id) => input.resolved.roles[id] === 'server'))
+  const lost = new Set(preRestoreMembersOf(input).flatMap(({ id, online }) => (online.value ? [] : [id])))
+  return new Set(
+    [...staged, ...ordered].filter((id) => input.resolved.roles[id] === 'server' && !lost.has(id)),
+  )
 }
 
 /** At most one server has firewall rules on trial, so that the others keep serving if the rules cut it off. */
