@@ -90,11 +90,17 @@ const lostQuorum = (
     const outage = outageOf(verdicts)
     return outage !== undefined && !SYMPTOMS_OF_LOST_QUORUM.has(outage.reason)
   })
-  const subject = describeVotes(voters - countMembers(gone), voters)
+  // The last report of an unreachable server may list the members from before a move.
+  const servers = input.members.filter(({ role }) => role === 'server').length
+  const subject = describeVotes(
+    Math.min(voters - countMembers(gone), Math.max(voters, servers) - gone.length),
+    voters,
+  )
   const verdict = failed('QuorumLost', { subject, hosts: namesOf(lost), fix: lostQuorumFix(gone, input) })
   // A fault that has a name and a remedy comes before a server that is merely unreachable.
   const causes = [...gone, ...lost.filter(({ verdicts }) => isFalse(verdicts.K3sRunning))]
-  const first = gone.find(({ verdicts }) => isTrue(verdicts.Reachable)) ?? causes[0]
+  const members = gone.filter(({ member }) => !member.hasOldData)
+  const first = members.find(({ verdicts }) => isTrue(verdicts.Reachable)) ?? members[0] ?? causes[0]
   return asEffectOf(verdict, first?.cause)
 }
 
