@@ -40,6 +40,7 @@ const restore: Effect = ({ k3s, losses }, machine, params) => {
   const { fromLog, incarnation, datastore } = params as StepParams<'k3s.restore'>
   if (fromLog !== true) losses.push('the writes since a snapshot')
   else if (machine.lastWrite < k3s.writes) losses.push('acknowledged writes')
+  machine.lastWrite = k3s.writes
   k3s.incarnation = incarnation
   k3s.members.clear()
   if (datastore === 'etcd') k3s.members.set(machine.name, machine.ip)

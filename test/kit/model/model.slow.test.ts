@@ -164,6 +164,21 @@ const RARE_SEQUENCES: Readonly<Record<string, readonly Step[]>> = {
     'repair home',
     'power-on home',
   ],
+  'the first server dies in a move, before the others have joined it': [
+    'off home 0',
+    'router home',
+    'apply home',
+    'tick home',
+    'tick home',
+    'tick home',
+    'tick home',
+    'tick home',
+    'tick home',
+    'tick home',
+    'tick home',
+    'tick home',
+    'lose-host home',
+  ],
 }
 
 const SEEDS = Array.from({ length: COUNT }, (_, seed) => seed)

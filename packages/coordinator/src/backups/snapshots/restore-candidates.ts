@@ -12,6 +12,8 @@ import type { Context } from '../../fleet/context.ts'
 import type { CachedBackup } from '../../core/backups/choose-backups.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { backupsOfCluster, hasWrongDate } from './cluster-backups.ts'
+import type { HostRow } from '../../store/hosts.ts'
+import { hasNewNodeAddress } from '../../fleet/state/new-addresses.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
 import { snapshotsOnHost } from './reported-snapshots.ts'
 import { clusterOfHost, isCloned, isHostOnline } from '../../fleet/state/queries.ts'
@@ -55,15 +57,23 @@ export const serverIdsOf = ({ resolved: { roles, seed } }: ClusterRow): readonly
 
 /**
  * Returns the servers that may restore a snapshot: the only server on SQLite, or the connected former members
- * on etcd.
+ * on etcd, preferably at their node addresses. If the first server was lost in the middle of a move, the
+ * others may have yet to join again.
  */
 export const restoreHostsOf = (context: Deps, cluster: ClusterRow): readonly HostId[] => {
   const { state } = context
-  const canRestore = (id: HostId): boolean =>
-    state.live.get(id)?.online === true && state.hosts.get(id)?.facts?.value.facts.k3s?.wasActive === true
-  const capable =
-    currentDatastoreOf(context, cluster) === 'sqlite' ? [] : serverIdsOf(cluster).filter(canRestore)
-  return capable.length === 0 ? [cluster.resolved.seed] : capable
+  const { seed } = cluster.resolved
+  if (currentDatastoreOf(context, cluster) === 'sqlite') return [seed]
+  const online = serverIdsOf(cluster)
+    .filter((id) => state.live.get(id)?.online === true)
+    .flatMap((id) => state.hosts.get(id) ?? [])
+  const members = online.filter(({ facts }) => facts?.value.facts.k3s?.wasActive === true)
+  const configured = isUnreachable(context, seed)
+    ? online.filter(({ facts }) => facts?.value.facts.k3s?.role === 'server')
+    : []
+  const hasAddress = (host: HostRow): boolean => !hasNewNodeAddress(cluster.resolved, host)
+  const choices = [members.filter(hasAddress), configured.filter(hasAddress), members]
+  return choices.find((hosts) => hosts.length > 0)?.map(({ id }) => id) ?? [seed]
 }
 
 const refusalFlaw = (code: ErrorCode, reason: string): SnapshotFlaw => ({ kind: 'refused', code, reason })
