@@ -68,7 +68,8 @@ it("a server can download Longhorn's manifest with fewer replicas while the remo
   await fixture.approve(await fixture.forecast(`${WITHOUT_AGENTS}addons: [longhorn]\n`))
   const { pass } = maintenanceSiteOf(fixture)
   for (let second = 0; second < 20; second += 1) await pass()
-  expect(coordinator.context.state.clusters.get('home')?.resolved.leaving).toHaveLength(1)
+  expect(fixture.ledger()).toContain('node-2 k3s.uninstall')
+  expect(coordinator.context.state.runs.get('home')?.endedAt).toBeNull()
   const write = site.hosts[0].ledger.findLast(({ kind }) => kind === 'manifests.set')
   const [{ name, sha256 } = { name: '', sha256: '' }] = STEPS['manifests.set'].params.parse(
     write?.params,

@@ -7,7 +7,7 @@ import { buildPlannerView } from '../../fleet/state/planner-view.ts'
 
 /**
  * Returns the add-on manifests as the planner renders them now: without the hosts that have left, which stay
- * in the cluster's row until the run ends.
+ * in the cluster's row until their removal is confirmed.
  */
 export const plannedManifests = (
   state: FleetState,

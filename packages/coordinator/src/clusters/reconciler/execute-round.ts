@@ -79,8 +79,8 @@ const updatedRun = (run: RunRow, { run: next, send }: RoundDecision, now: Time):
 }
 
 /**
- * Returns the changes to the cluster when its run ends: departed hosts are dropped, or the cluster is deleted
- * and its API tokens are revoked. A removed host that a database restore has brought back is removed again.
+ * Returns the changes to the cluster after a round: departed hosts are dropped, or the cluster is deleted and
+ * its API tokens are revoked. A removed host that a database restore has brought back is removed again.
  */
 const clusterAfter = async (context: Deps, cluster: ClusterRow, { end }: RoundDecision): Promise<Changes> => {
   if (end === null || end.resolved === cluster.resolved) return {}
