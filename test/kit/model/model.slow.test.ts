@@ -179,6 +179,12 @@ const RARE_SEQUENCES: Readonly<Record<string, readonly Step[]>> = {
     'tick home',
     'lose-host home',
   ],
+  'a cancelled move ends although a server without data is lost': [
+    'early-move home 1',
+    'cancel home',
+    'wait home',
+    'repair home',
+  ],
 }
 
 const SEEDS = Array.from({ length: COUNT }, (_, seed) => seed)

@@ -5,6 +5,7 @@ import {
   type Finding,
   formatNameList,
   type HostId,
+  type HostView,
   K3S_LAYOUT,
   nodeIpFromConfig,
   quorumOf,
@@ -62,6 +63,9 @@ const mayRepeatMove = (
   return moved.length > 0 && Math.max(moved.length, members.length) >= quorumOf(servers.length)
 }
 
+const isOfflineWithoutData = ({ online, own }: HostView): boolean =>
+  !online.value && own.k3s?.datastore !== 'etcd'
+
 /** Returns etcd's members if those that keep their address have no quorum, and otherwise null. */
 export const membersToMoveTogether = (
   input: Input,
@@ -75,7 +79,8 @@ export const membersToMoveTogether = (
   if (isIncarnationDisputed(input, members)) return mayRepeatMove(previous, node, members) ? members : null
   const staying = members.filter((id) => {
     const host = view.hosts[id]
-    if (host === undefined) return true
+    // A server whose data was set aside has no member at the address that is left in its config.
+    if (host === undefined || isOfflineWithoutData(host)) return true
     // Prefer the address in the host's own config, because the coordinator's database may predate an earlier
     // move.
     const configured = isDropInChanged(host) ? null : nodeIpFromConfig(host.own.config?.text ?? '')
