@@ -139,12 +139,21 @@ const apply = async (site: StepSite, machine: Machine, order: Order): Promise<Ou
   return { result: EFFECTS[order.kind]?.(site, machine, order.params as Params) ?? predicted }
 }
 
+/** Only the server that a move continues from may have more writes than its plan saw. */
+const stopEtcd = async (site: StepSite, machine: Machine, order: Order): Promise<Outcome> => {
+  const { seed, log } = order.params as StepParams<'etcd.stop'>
+  return seed !== machine.id && machine.lastWrite > log.index
+    ? { code: 'etcd.log-changed' }
+    : apply(site, machine, order)
+}
+
 /** Returns how a step has ended, or null while it goes on. */
 const advance = async (site: StepSite, machine: Machine, step: Step): Promise<Outcome> => {
   const { kind, params } = step.order as { readonly kind: string; readonly params: Params }
   if (params['powerOff'] !== true && site.now < machine.slowUntil) return null
   if (kind === 'host.reboot') return reboot(machine, step)
   if (kind === 'k3s.start') return start(site, machine, step)
+  if (kind === 'etcd.stop') return stopEtcd(site, machine, step.order)
   if (kind === 'firewall.commit' && machine.stagedRules === null) return { code: 'firewall.not-staged' }
   if (NEEDS_API.test(kind) && !works(site, machine)) return giveUpLater(site, step, 'step.timeout')
   return apply(site, machine, step.order)
