@@ -185,6 +185,13 @@ const RARE_SEQUENCES: Readonly<Record<string, readonly Step[]>> = {
     'wait home',
     'repair home',
   ],
+  'a server moves, and the restored database predates the repair of another': [
+    'backup home',
+    'repair home',
+    'wait home',
+    'restore home',
+    'lease home 1',
+  ],
 }
 
 const SEEDS = Array.from({ length: COUNT }, (_, seed) => seed)

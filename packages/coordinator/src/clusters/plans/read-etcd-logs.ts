@@ -1,5 +1,5 @@
 import { Capability, type ClusterSpec, type HostId, type RaftPosition } from '@drover/protocol'
-import { membersToMoveTogether } from '../../core/planner/membership/choose-cluster-move.ts'
+import { membersToMoveTogether } from '../../core/planner/membership/members-to-move.ts'
 import type { OperationDeps } from '../../fleet/context.ts'
 import { openOrders } from '../open-orders.ts'
 import { buildPlannerView } from '../../fleet/state/planner-view.ts'

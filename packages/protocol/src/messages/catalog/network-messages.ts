@@ -106,6 +106,10 @@ export const NETWORK_MESSAGES = {
     text: 'no host of {cluster} is connected, and none has reported an address in the new network.node, {network}',
     fix: 'turn the hosts on, then apply the spec again',
   },
+  'finding.move-running': {
+    text: '{cluster} still accepts writes, so this run may stop halfway with the API down, to lose none of them',
+    fix: 'stay until it ends. If it needs attention, run drover apply {cluster}, which reads the etcd logs again',
+  },
   'finding.move-late': {
     text: '{host} is off, so it stays out of the cluster until it is back; its old data is then moved to a rollback copy',
     fix: 'turn it on whenever you like',

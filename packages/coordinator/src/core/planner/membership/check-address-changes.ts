@@ -6,7 +6,7 @@ import {
   type ResolvedConfig,
   formatNameList,
 } from '@drover/protocol'
-import { membersToMoveTogether } from './choose-cluster-move.ts'
+import { membersToMoveTogether } from './members-to-move.ts'
 import { checkCidrOverlap } from '../preflight/checks/network.ts'
 import { isSamePlace } from '../addresses/address-moves.ts'
 import { finding } from '../finding.ts'

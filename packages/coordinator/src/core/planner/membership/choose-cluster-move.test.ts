@@ -111,6 +111,12 @@ it('a move that the database has missed is repeated from the moved data, with an
   })
 })
 
+it('the plan warns if the cluster that it moves still accepts writes', () => {
+  expect(chooseAfterDatabaseRestore(['b', 'c'])?.findings.map(({ said }) => said.code)).toContain(
+    'finding.move-running',
+  )
+})
+
 it("a move isn't repeated if servers that the database lacks could keep a quorum", () => {
   expect(chooseAfterDatabaseRestore(['a', 'd', 'e'])?.fields).toBeNull()
 })
