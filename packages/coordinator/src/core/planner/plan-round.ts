@@ -3,7 +3,7 @@ import { checkAgentCapabilities, checkRefusedSettings } from './agent-support.ts
 import { runPreflight } from './preflight/preflight.ts'
 import { checkInvariants } from './invariants/check-invariants.ts'
 import { deletionRequestOf, isRestoring, isSnapshotRestored } from './requests.ts'
-import { awaitNodeAddresses } from './addresses/await-node-addresses.ts'
+import { awaitNodeAddresses } from './waits/await-node-addresses.ts'
 import { withMovedMembersSkipped } from './addresses/skip-moved-members.ts'
 import { adoptExistingK3s } from './adoption/adopt-existing.ts'
 import { applyPlannerRules } from './apply-rules.ts'

@@ -96,7 +96,9 @@ const chooseAfterDatabaseRestore = (moved: readonly string[], renumbered = NAMES
     Object.fromEntries(moved.map((name) => [hostIdOf(name), { claim }])),
   )
   const etcdLogs = Object.fromEntries(Object.keys(previous.roles).map((id) => [id, { term: 2, index: 9 }]))
-  const newNodes = renumbered.map((name, at) => [hostIdOf(name), { ip: `10.0.7.${11 + at}`, iface: 'eth0' }])
+  const newNodes = renumbered.map(
+    (name, at) => [hostIdOf(name), { ip: `10.0.7.${11 + at}`, iface: 'eth0' }] as const,
+  )
   return chooseClusterMove(
     { ...input, previous, incarnation: 1, artifacts: previous.artifacts, etcdLogs },
     { ...previous.node, ...Object.fromEntries(newNodes) },

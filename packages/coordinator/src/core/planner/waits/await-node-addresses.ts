@@ -6,8 +6,8 @@ import {
   type Round,
   type Wait,
 } from '@drover/protocol'
-import { WAIT_LIMITS_MS } from '../waits/wait.ts'
-import { hasMoved } from './address-moves.ts'
+import { WAIT_LIMITS_MS } from './wait.ts'
+import { hasMoved } from '../addresses/address-moves.ts'
 
 const NEEDS_NODE_ADDRESS: ReadonlySet<Action['kind']> = new Set([
   'k3s.start',
