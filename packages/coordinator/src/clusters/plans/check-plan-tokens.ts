@@ -156,5 +156,5 @@ export const tokensToGenerate = async (context: Deps, plan: Plan): Promise<reado
       'forecast.stale',
       `tokens or keys of ${plan.cluster} were rotated after this plan was made`,
     )
-  return found === null ? requiredTokenNames(plan.resolved) : []
+  return found === null && !isExempt(context.state, plan) ? requiredTokenNames(plan.resolved) : []
 }

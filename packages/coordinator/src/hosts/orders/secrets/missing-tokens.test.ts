@@ -13,7 +13,7 @@ import { sealTokens } from '@drover/test/kit/coordinator/seal-tokens.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { buildAuthenticatedHello } from '@drover/test/kit/wire/greeting.ts'
 import { describe, expect, it } from 'vitest'
-import { readSecret } from '../../../store/secrets.ts'
+import { hasSecret, readSecret } from '../../../store/secrets.ts'
 
 const fixture = useSite()
 const CHANGED = `${SMALL_SPEC}options: { disable: [traefik] }\n`
@@ -158,6 +158,16 @@ describe('with a database backup from before the cluster was created', () => {
     await answerRead(tokens)
     await fixture.until('done')
     expect([configs() > before, await written()]).toEqual([true, tokens])
+  })
+
+  it("a shutdown goes ahead before the cluster's tokens have been read, and generates none", async () => {
+    await loseChangesByRestore(create)
+    await fixture.approve(await fixture.forecast(CHANGED))
+    await answerRead(null)
+    expect(await fixture.approve(await api('POST /api/v1/clusters/home/shutdown', {}))).toMatchObject({
+      status: 201,
+    })
+    expect(await hasSecret(fixture.coordinator.context.db, 'cluster/home/server-token')).toBe(false)
   })
 })
 
