@@ -188,4 +188,12 @@ export const RARE_SEQUENCES: Readonly<Record<string, readonly Step[]>> = {
     'restore home',
     'lease home 1',
   ],
+  'an agent goes off in the first trial of new firewall rules': [
+    'router edge',
+    'slow-steps edge 1',
+    'upgrade edge',
+    'off edge 1',
+    'wait edge',
+    'on edge 1',
+  ],
 }

@@ -1,4 +1,11 @@
-import { type Action, createMessage, formatMessage, type PlannerInput, type Rule } from '@drover/protocol'
+import {
+  type Action,
+  createMessage,
+  formatMessage,
+  type PlannerInput,
+  type Rule,
+  type RuleResult,
+} from '@drover/protocol'
 import { makeAction } from '../actions/action.ts'
 import type { DesiredFirewall } from './ruleset.ts'
 import {
@@ -9,10 +16,11 @@ import {
   waitFirewallReadable,
 } from './firewall-state.ts'
 import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
-import { decideForEachMember, type HostDecision } from '../actions/rule-results.ts'
+import { decideForEachMember, type HostDecision, withWaits } from '../actions/rule-results.ts'
 import { hasDroverFirewall } from '../cluster-state/host-state.ts'
 import { isPreRestoreMember } from '../cluster-state/old-members.ts'
-import { failedProbeWait, waitForTrialHosts } from './trial.ts'
+import { idsOf } from '../cluster-state/names.ts'
+import { failedProbeWait, trialHostsWait, waitForTrialHosts } from './trial.ts'
 import { isReachable } from '../cluster-state/freshness.ts'
 
 /**
@@ -71,7 +79,7 @@ const rolloutStatusOf = (input: PlannerInput, role: Member['role']) => {
   return {
     isProved: members.some((member) => isFirewallConfirmed(input, member)),
     /** A host that has Drover's rules but can't read them now counts as trying new rules, because it might be. */
-    isTrying: current.some(
+    trying: current.filter(
       (member) =>
         (isFirewallUnreadable(member) && hasDroverFirewall(member)) ||
         isFirewallOnTrial(input, member) ||
@@ -85,17 +93,19 @@ const rolloutStatusOf = (input: PlannerInput, role: Member['role']) => {
   }
 }
 
+type RolloutStatus = ReturnType<typeof rolloutStatusOf>
+
 /**
  * Tries the rules on one agent first, then on all agents. Servers follow one at a time, once some host has
  * confirmed the rules.
  */
-const nextHosts = (input: PlannerInput): readonly Member[] => {
-  const agents = rolloutStatusOf(input, 'agent')
-  const servers = rolloutStatusOf(input, 'server')
-  const nextAgents = agents.isProved ? agents.pending : agents.pending.slice(0, agents.isTrying ? 0 : 1)
-  const isFirst = !agents.isProved && !servers.isProved && (agents.isTrying || agents.pending.length > 0)
+const nextHosts = (agents: RolloutStatus, servers: RolloutStatus): readonly Member[] => {
+  const nextAgents = agents.isProved
+    ? agents.pending
+    : agents.pending.slice(0, agents.trying.length > 0 ? 0 : 1)
+  const isFirst = !agents.isProved && !servers.isProved && agents.trying.length + agents.pending.length > 0
   const [server] = servers.outdated.length > 0 ? servers.outdated : servers.pending
-  const nextServers = isFirst || servers.isTrying || server === undefined ? [] : [server]
+  const nextServers = isFirst || servers.trying.length > 0 || server === undefined ? [] : [server]
   return [
     ...nextServers,
     ...nextAgents,
@@ -106,11 +116,23 @@ const nextHosts = (input: PlannerInput): readonly Member[] => {
   ]
 }
 
+/**
+ * The rules may be why a host went offline in its trial, so the next hosts don't get them. They need a wait
+ * of their own, because a run doesn't wait for an offline agent, and would end without their rules.
+ */
+const decide = (input: PlannerInput): RuleResult => {
+  const agents = rolloutStatusOf(input, 'agent')
+  const servers = rolloutStatusOf(input, 'server')
+  const next = nextHosts(agents, servers)
+  const result = decideForEachMember(input, next, (member) => decideHost(input, member))
+  const trying = [...agents.trying, ...servers.trying]
+  if (trying.length === 0 || trying.some(({ online }) => online.value) || result.kind === 'act') return result
+  const held = [...agents.pending, ...servers.pending].find((member) => !next.includes(member))
+  return held === undefined ? result : withWaits(result, [trialHostsWait(held, idsOf(trying))])
+}
+
 /** Starts a trial of new firewall rules: on one host first, and never on two servers at a time. */
 export const stageFirewall: Rule = {
   independent: true,
-  decide: (input) =>
-    input.spec.firewall === undefined
-      ? { kind: 'done' }
-      : decideForEachMember(input, nextHosts(input), (member) => decideHost(input, member)),
+  decide: (input) => (input.spec.firewall === undefined ? { kind: 'done' } : decide(input)),
 }

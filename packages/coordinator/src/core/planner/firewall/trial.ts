@@ -183,19 +183,20 @@ const absentFromTrial = (input: PlannerInput, id: HostId): readonly HostId[] => 
   return othersFrom(input, id).slice(0, MAX_PROBERS)
 }
 
+export const trialHostsWait = ({ id, name }: Member, absent: readonly HostId[]): Wait => ({
+  kind: 'firewall-trial-hosts',
+  key: `trial-hosts@${id}`,
+  reason: createMessage('wait.trial-hosts', { host: name }),
+  on: absent,
+  endsWhen: createMessage('wait.trial-hosts.ends'),
+  limit: WAIT_LIMITS_MS.offline,
+  assume: {},
+})
+
 /** Holds back a trial that could only fail. A plan's preview assumes that the absent hosts return. */
-export const waitForTrialHosts = (input: PlannerInput, { id, name }: Member): Wait | null => {
-  const absent = input.isPredicted === true ? [] : absentFromTrial(input, id)
-  if (absent.length === 0) return null
-  return {
-    kind: 'firewall-trial-hosts',
-    key: `trial-hosts@${id}`,
-    reason: createMessage('wait.trial-hosts', { host: name }),
-    on: absent,
-    endsWhen: createMessage('wait.trial-hosts.ends'),
-    limit: WAIT_LIMITS_MS.offline,
-    assume: {},
-  }
+export const waitForTrialHosts = (input: PlannerInput, member: Member): Wait | null => {
+  const absent = input.isPredicted === true ? [] : absentFromTrial(input, member.id)
+  return absent.length === 0 ? null : trialHostsWait(member, absent)
 }
 
 /** How long to wait for a host's rollback report after its firewall trial expires, before asking the operator. */
