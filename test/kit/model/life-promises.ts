@@ -99,7 +99,8 @@ const createBackupCheck = (site: ModelSite): Check => {
   }
 }
 
-const STOPPED_STATES = ['cancelled', 'paused', 'asking', 'failed']
+/** The last run of a spec is superseded if a person has put a drain or a reboot in its place. */
+const STOPPED_STATES = ['cancelled', 'paused', 'asking', 'failed', 'superseded']
 
 const needsPerson = ({ state, world }: ModelSite, name: ClusterName): boolean =>
   [state.runs.get(name), state.specRuns.get(name)].some((run) =>
