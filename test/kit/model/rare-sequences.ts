@@ -196,4 +196,9 @@ export const RARE_SEQUENCES: Readonly<Record<string, readonly Step[]>> = {
     'wait edge',
     'on edge 1',
   ],
+  'a server that is off last reported the network of an earlier router': [
+    'router home',
+    'off home 0',
+    'router home',
+  ],
 }

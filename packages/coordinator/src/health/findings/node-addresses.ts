@@ -99,8 +99,9 @@ export const findMissingNodeAddresses = (state: FleetState, cluster: ClusterRow)
   if (lost.length === 0) return []
   // What would stop a plan in the middle of a run is gone when the run ends. Hosts that are off may return at any address.
   const isChanging = isChangingHosts(clusterActivityOf(state, cluster.name))
-  const isAnyOnline = lost.some(({ row }) => isHostOnline(state, row))
-  const obstacleOf = isChanging || !isAnyOnline ? () => undefined : findObstacles(state, cluster, lost)
+  const online = lost.filter(({ row }) => isHostOnline(state, row))
+  const obstacleOf =
+    isChanging || online.length === 0 ? () => undefined : findObstacles(state, cluster, online)
   const why = whyNotFollowed(state, cluster, lost)
   const messageOf = ({ row, args }: LostAddress): Message => {
     const obstacle = obstacleOf(row.id)
