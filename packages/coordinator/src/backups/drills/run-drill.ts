@@ -111,7 +111,7 @@ const open = async (
   } catch (error) {
     if (isDiskFull(error)) return skippedVerdict(NO_SPACE)
     const reason = errorMessageOf(error)
-    // That says nothing about the host's copy.
+    // A host that went offline may still have an intact copy.
     if (error instanceof DroverError && error.code === 'host.offline') return skippedVerdict(reason)
     return { outcome: 'failed', reason, host: null, objects: null }
   }

@@ -107,8 +107,8 @@ export const NETWORK_MESSAGES = {
     fix: 'turn the hosts on, then apply the spec again',
   },
   'finding.move-running': {
-    text: '{cluster} still accepts writes, so this run may stop halfway with the API down, to lose none of them',
-    fix: 'stay until it ends. If it needs attention, run drover apply {cluster}, which reads the etcd logs again',
+    text: '{cluster} still accepts writes, so the run may stop halfway to avoid losing one; the API is then down until you apply again',
+    fix: 'watch the run. If it needs attention, run drover apply {cluster}, which reads the etcd logs again',
   },
   'finding.move-late': {
     text: '{host} is off, so it stays out of the cluster until it is back; its old data is then moved to a rollback copy',

@@ -66,7 +66,7 @@ export const membersToMoveTogether = (
   if (previous.etcd === undefined) return null
   const members = etcdMembersOf(input)
   if (isMoveUnfinished(input)) return members
-  // Their incarnation isn't accepted, so the move is repeated.
+  // An incarnation that only some servers report is never adopted, so the move is repeated.
   if (isIncarnationDisputed(input, members)) return mayRepeatMove(previous, node, members) ? members : null
   const staying = members.filter((id) => {
     const host = view.hosts[id]
@@ -87,7 +87,10 @@ export const membersToMoveTogether = (
   return left.length < quorumOf(members.length) ? members : null
 }
 
-/** Returns the servers that have joined since a move that a restored database predates. They have votes too. */
+/**
+ * Returns the servers that have joined since a move that a restored database predates. They have votes too.
+ * Only hosts in the plan's view are found.
+ */
 export const unrecordedServersOf = (input: ResolveInput & Input): readonly HostId[] => {
   const { previous, view, spec } = input
   const newest = newestIncarnationOf(input)
