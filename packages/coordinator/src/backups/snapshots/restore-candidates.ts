@@ -126,7 +126,11 @@ const candidatesOnHost = (
   { cluster, restoreHosts }: Scope,
   host: HostId,
 ): readonly RestoreCandidate[] => {
-  const reason = `is only on ${hostNameOf(context.state, host)}, which is unreachable or has no running etcd member`
+  const row = context.state.hosts.get(host)
+  const hasMoved =
+    row !== undefined && isHostOnline(context.state, row) && hasNewNodeAddress(cluster.resolved, row)
+  const cause = hasMoved ? 'has lost its node address' : 'is unreachable or has no running etcd member'
+  const reason = `is only on ${hostNameOf(context.state, host)}, which ${cause}`
   const unavailable: SnapshotFlaw | null = restoreHosts.includes(host)
     ? null
     : { kind: 'unavailable', host, reason }
