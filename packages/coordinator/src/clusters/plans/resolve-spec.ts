@@ -27,6 +27,7 @@ import { buildPlannerView, type HostScope } from '../../fleet/state/planner-view
 import { withHostReportedCounters } from './check-plan-tokens.ts'
 import { withSecretRevisions } from './plan-secrets.ts'
 import { findArtifacts } from '../../hosts/releases/find-artifacts.ts'
+import { etcdMemberListOf } from '../../fleet/state/etcd-member-list.ts'
 
 /** The spec to plan, who requested the plan and from which address, and which hosts it may use. */
 export type PlanRequest = Pick<ResolveInput, 'etcdLogs' | 'isRestore'> & {
@@ -83,7 +84,9 @@ export const resolveSpec = async (
     callers: options.spec.firewall === undefined ? [] : callersOf(context),
     ...(options.from === undefined ? {} : { operator: unmapIpv4(options.from) }),
     ...startingPoint(context, cluster, renumbered.previous),
-    ...(cluster === undefined ? {} : { approved: cluster.spec }),
+    ...(cluster === undefined
+      ? {}
+      : { approved: cluster.spec, listedMembers: etcdMemberListOf(context.state, cluster.resolved)?.size }),
     ...(options.isAdoption === true ? { isAdoption: true } : {}),
     followsAddresses: options.followsAddresses,
     unasked: options.unasked,

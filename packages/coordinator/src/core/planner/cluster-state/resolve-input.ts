@@ -36,6 +36,8 @@ export type ResolveInput = Omit<PlannerInput, 'resolved'> & {
    * the whole cluster only if this field is set.
    */
   readonly etcdLogs?: Readonly<Record<HostId, RaftPosition | string>> | undefined
+  /** The size of etcd's own member list, if a voter reports one. */
+  readonly listedMembers?: number | undefined
   /** Set if the cluster is restored onto its only server. */
   readonly isRestore?: true | undefined
   /**

@@ -88,7 +88,7 @@ it.each([1, 2, 3, 4, 5])(
 )
 
 /** The database knows a, b and c. The servers in `moved` report the next incarnation. */
-const chooseAfterDatabaseRestore = (moved: readonly string[], renumbered = NAMES) => {
+const chooseAfterDatabaseRestore = (moved: readonly string[], renumbered = NAMES, listedMembers = 0) => {
   const { resolved: previous } = clusterOf(['a', 'b', 'c'])
   const claim = { cluster: 'home', incarnation: 2, seed: previous.seed }
   const input = withFacts(
@@ -100,7 +100,7 @@ const chooseAfterDatabaseRestore = (moved: readonly string[], renumbered = NAMES
     (name, at) => [hostIdOf(name), { ip: `10.0.7.${11 + at}`, iface: 'eth0' }] as const,
   )
   return chooseClusterMove(
-    { ...input, previous, incarnation: 1, artifacts: previous.artifacts, etcdLogs },
+    { ...input, previous, incarnation: 1, artifacts: previous.artifacts, etcdLogs, listedMembers },
     { ...previous.node, ...Object.fromEntries(newNodes) },
     new Set(),
   )
@@ -125,4 +125,8 @@ it("a move isn't repeated if servers that the database lacks could keep a quorum
 
 it("one server can't cause a move by reporting a new address and a higher incarnation", () => {
   expect(chooseAfterDatabaseRestore(['a'], ['a'])).toBeNull()
+})
+
+it("a move isn't repeated if servers that only etcd lists could keep a quorum", () => {
+  expect(chooseAfterDatabaseRestore(['b', 'c'], NAMES, 5)?.fields).toBeNull()
 })

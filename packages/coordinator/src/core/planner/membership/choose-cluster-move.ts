@@ -21,6 +21,13 @@ export type ClusterMove = {
   readonly findings: readonly Finding[]
 }
 
+/** etcd may list servers that a restored database lacks, and that aren't in the plan's view either. */
+const countMembers = (input: ResolveInput, members: readonly HostId[]): number => {
+  const { previous, listedMembers = 0 } = input
+  const isRepeated = previous !== null && newestIncarnationOf({ ...input, previous }) > previous.incarnation
+  return Math.max(members.length, isRepeated ? listedMembers : 0)
+}
+
 const refuseMinority = (
   input: ResolveInput,
   members: readonly HostId[],
@@ -34,13 +41,15 @@ const refuseMinority = (
       return `${hostNameOf(input, id)} is no server in the coordinator's database`
     return `${hostNameOf(input, id)} is ${reason === undefined ? 'unreachable' : 'leaving the cluster'}`
   })
+  const total = countMembers(input, members)
+  if (total > members.length) reasons.push("etcd lists servers that aren't in the coordinator's database")
   const servers = serverIdsOf(input.previous?.roles ?? {})
   const onto = known[0] ?? servers.find((id) => input.view.hosts[id]?.online.value === true)
   const message = createMessage('finding.move-minority', {
     cluster: input.spec.cluster,
     have: known.length,
-    servers: members.length,
-    quorum: quorumOf(members.length),
+    servers: total,
+    quorum: quorumOf(total),
     why: reasons.toSorted().join('; '),
     onto: onto === undefined ? 'HOST' : hostNameOf(input, onto),
   })
@@ -81,7 +90,7 @@ export const chooseClusterMove = (
   const servers = logs
     .filter(({ log }) => newest !== undefined && compareRaftPositions(log, newest.log) <= 0)
     .map(({ id }) => id)
-  if (newest === undefined || servers.length < quorumOf(members.length))
+  if (newest === undefined || servers.length < quorumOf(countMembers(input, members)))
     return refuseMinority(input, members, servers)
   // A server that already had this number would count as moved.
   const incarnation = Math.max(input.incarnation, newestIncarnationOf({ ...input, previous })) + 1
