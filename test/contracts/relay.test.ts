@@ -143,8 +143,10 @@ describe('refusals', () => {
     const { open, fleet } = await startRelaySite()
     const { relay } = fleet.coordinator.context
     const owner = { token: 'other', host: 'edge-1-host', mayStayOpen: () => true }
-    const [first] = Array.from({ length: STREAM_LIMITS.perHost }, () => relay.create(owner))
-    await expect(open()).rejects.toThrow('edge-1-host has reached its limit of 64 open streams')
+    const [first] = Array.from({ length: STREAM_LIMITS.perHost + STREAM_LIMITS.extraForSsh }, () =>
+      relay.create(owner),
+    )
+    await expect(open()).rejects.toThrow('edge-1-host has reached its limit of 104 open streams')
     first?.close()
     await open()
   })

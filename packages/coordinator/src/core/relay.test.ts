@@ -25,9 +25,19 @@ it("a token's limit counts its streams to all hosts, and no other token's", () =
     token: 'a',
     host: `box-${String(at)}`,
   }))
-  expect(streamLimitRefusalOf(open, { token: 'a', host: 'new' })?.message).toBe(
+  expect(streamLimitRefusalOf(open, { token: 'a', host: 'new' }, 'api')?.message).toBe(
     'your token has reached its limit of 512 open streams',
   )
-  expect(streamLimitRefusalOf(open.slice(1), { token: 'a', host: 'new' })).toBeNull()
-  expect(streamLimitRefusalOf(open, { token: 'b', host: 'new' })).toBeNull()
+  expect(streamLimitRefusalOf(open.slice(1), { token: 'a', host: 'new' }, 'api')).toBeNull()
+  expect(streamLimitRefusalOf(open, { token: 'b', host: 'new' }, 'api')).toBeNull()
+})
+
+it("one token can't take all of a host's streams, and several can't block its ssh", () => {
+  const streamsOf = (token: string, length: number) => Array.from({ length }, () => ({ token, host: 'box' }))
+  const ofOne = streamsOf('a', 64)
+  const ofTwo = [...ofOne, ...streamsOf('b', 32)]
+  expect(streamLimitRefusalOf(ofOne, { token: 'a', host: 'box' }, 'api')?.code).toBe('relay.limit')
+  expect(streamLimitRefusalOf(ofOne, { token: 'b', host: 'box' }, 'api')).toBeNull()
+  expect(streamLimitRefusalOf(ofTwo, { token: 'c', host: 'box' }, 'api')?.code).toBe('relay.limit')
+  expect(streamLimitRefusalOf(ofTwo, { token: 'c', host: 'box' }, 'ssh')).toBeNull()
 })

@@ -41,15 +41,29 @@ export const relayRefusalOf = ({ target, host, cluster, isHeld }: RelayInput): R
   return hostRefusalOf(host)
 }
 
-export const STREAM_LIMITS = { perToken: 512, perHost: 64, all: 4096 } as const
+/** No token can take all of a host's streams, and the last ones are kept for ssh. */
+export const STREAM_LIMITS = {
+  perTokenAndHost: 64,
+  perToken: 512,
+  perHost: 96,
+  extraForSsh: 8,
+  all: 4096,
+} as const
 
 /** Returns the limit that one more stream would exceed, or null. */
 export const streamLimitRefusalOf = (
   open: readonly { readonly token: string; readonly host: string }[],
   { token, host }: { readonly token: string; readonly host: string },
+  target: RelayTarget,
 ): RelayRefusal | null => {
+  const ofHost = open.filter((one) => one.host === host)
   const counts = [
-    [host, open.filter((one) => one.host === host).length, STREAM_LIMITS.perHost],
+    [
+      `on ${host}, your token`,
+      ofHost.filter((one) => one.token === token).length,
+      STREAM_LIMITS.perTokenAndHost,
+    ],
+    [host, ofHost.length, STREAM_LIMITS.perHost + (target === 'ssh' ? STREAM_LIMITS.extraForSsh : 0)],
     ['your token', open.filter((one) => one.token === token).length, STREAM_LIMITS.perToken],
     ['the coordinator', open.length, STREAM_LIMITS.all],
   ] as const

@@ -53,7 +53,7 @@ export const openStream = async (context: Deps, { host, target, token }: StreamR
   const { state, relay } = context
   const { id } = host
   const owner = { token: token.id, host: host.name }
-  const refusal = refusalOf(state, id, target) ?? streamLimitRefusalOf(relay.streams(), owner)
+  const refusal = refusalOf(state, id, target) ?? streamLimitRefusalOf(relay.streams(), owner, target)
   if (refusal !== null) throw new DroverError(refusal.code, refusal.message)
   const mayStayOpen = (): boolean => stillCovers(context, token, id) && refusalOf(state, id, target) === null
   const stream = relay.create({ ...owner, mayStayOpen })
