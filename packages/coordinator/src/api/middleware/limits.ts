@@ -3,7 +3,7 @@ import type { TokenBucketRate } from '@drover/protocol/wire'
 import type { ConnectionLimits } from './connection-limits.ts'
 
 /** A rate limit, with the description used in its error message. */
-export type RateLimit = TokenBucketRate & { readonly description: string }
+export type RateLimit = TokenBucketRate & { readonly description: string; readonly perCluster?: true }
 
 /** The API's limits. They apply per user, or per address before the caller is authenticated. */
 export type ApiLimits = {
@@ -22,11 +22,17 @@ export const API_LIMITS: ApiLimits = {
     download: { perSecond: 50, burst: 3000, description: 'the limit is 3000 files a minute for one address' },
     plan: { perSecond: 1 / 2, burst: 30, description: 'the limit is 30 plans a minute' },
     apply: { perSecond: 1 / 2, burst: 30, description: 'the limit is 30 approvals a minute' },
-    kubeconfig: { perSecond: 10 / 3600, burst: 10, description: 'the limit is 10 kubeconfigs an hour' },
+    kubeconfig: {
+      perSecond: 10 / 3600,
+      burst: 10,
+      perCluster: true,
+      description: 'the limit is 10 kubeconfigs an hour for each cluster',
+    },
     'personal-kubeconfig': {
       perSecond: 60 / 3600,
       burst: 60,
-      description: 'the limit is 60 personal kubeconfigs an hour',
+      perCluster: true,
+      description: 'the limit is 60 personal kubeconfigs an hour for each cluster',
     },
     copy: {
       perSecond: 1 / 2,

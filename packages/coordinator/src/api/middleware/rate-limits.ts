@@ -51,6 +51,9 @@ export type ChargeRateLimit = (request: FastifyRequest, reply: FastifyReply, cal
 
 const STREAM_WAIT_MS = 30_000
 
+const bucketKeyOf = ({ perCluster }: RateLimit, { params }: FastifyRequest, caller: string): string =>
+  perCluster === true ? `${caller} ${(params as { readonly name: string }).name}` : caller
+
 /**
  * Applies rate limits. A request counts against the general limit and its route's own limit, if any.
  * Downloads count only against the download limit. A failed request is refunded to its route's limit, unless
@@ -78,8 +81,9 @@ export const useRateLimits = (
     const { rate = 'general', gives }: Partial<Route> = request.routeOptions.config.route ?? {}
     if (rate !== 'download') limiters.get('general')?.take(caller)
     if (rate !== 'general') {
-      limiters.get(rate)?.take(caller)
-      request.spent = { rate, who: caller }
+      const who = bucketKeyOf(limits.budgets[rate], request, caller)
+      limiters.get(rate)?.take(who)
+      request.spent = { rate, who }
     }
     if (gives === 'events') streams.open(request.principal.session?.cookie ?? caller, reply)
   }
