@@ -446,3 +446,4 @@ export {
 export { compareRaftPositions, type RaftPosition } from './base/raft-position.ts'
 export { LAN_NETWORKS } from './net/ranges.ts'
 export { POWERED_OFF_BOOT } from './steps/host-reboot.ts'
+export { allLabelsOf, toLabelFields } from './resources/label-spec.ts'

@@ -24,7 +24,7 @@ it.each([
   ['host a x=y,z=1', "isn't a valid label"],
   ['host a =y', "isn't a valid label"],
   ['host a __proto__=y', "isn't a valid label"],
-  ['host a x=$(id)', "isn't a valid label"],
+  ['host a x=${id}', "isn't a valid label"],
   ['host a x=y x-', 'given twice'],
 ])('`drover label %s` is a usage error', async (line, message) => {
   const { code, said, sent } = await runCliCommand(['label', ...line.split(' ')])

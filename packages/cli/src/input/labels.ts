@@ -1,5 +1,6 @@
 import { LABEL_SELECTOR_SYNTAX, type LabelSelector, parseLabelSelector } from '@drover/protocol/summary'
 import { CliError } from '../cli-error.ts'
+import { HostLabelsBodySchema } from '@drover/protocol'
 
 export const selectorArgument = (text: string): LabelSelector => {
   const selector = parseLabelSelector(text)
@@ -17,3 +18,17 @@ export const parseLabels = (pairs: readonly string[]): Record<string, string> =>
       return [pair.slice(0, at), pair.slice(at + 1)]
     }),
   )
+
+/** Such a value is meant as several labels. */
+const LABEL_LIST = /^[\w.-]*(?:,[\w./-]+=[\w.-]*)+$/
+
+/** Throws unless a host can have this label. `word` is what the user typed. */
+export const assertHostLabel = (word: string, key: string, value: string): void => {
+  // A record schema skips the key `__proto__`, so the key is also checked on its own.
+  const bodies = [{ remove: [key] }, { set: { [key]: value } }]
+  if (!LABEL_LIST.test(value) && bodies.every((body) => HostLabelsBodySchema.safeParse(body).success)) return
+  throw new CliError(2, `${JSON.stringify(word)} isn't a valid label`, {
+    remedy:
+      'A key has up to 63 letters, digits, dots, dashes and underscores. A value is one line of up to 253 characters, without braces. Put spaces between labels.',
+  })
+}

@@ -1,4 +1,4 @@
-import type { FleetQuery } from '@drover/protocol'
+import { allLabelsOf, type FleetQuery } from '@drover/protocol'
 import type { LabelSelector } from '@drover/protocol/summary'
 import { CliError } from '../cli-error.ts'
 import type { Io } from '../io.ts'
@@ -87,7 +87,7 @@ const selectItems = async <T extends Item>(
     names.length === 0 ? all : names.flatMap((name) => all.filter((one) => source.nameOf(one) === name))
   )
     .filter((one) => clusters.length === 0 || clusters.includes(one.cluster ?? ''))
-    .filter((one) => selector?.matches(one.labels ?? {}) ?? true)
+    .filter((one) => selector?.matches(allLabelsOf(one)) ?? true)
 }
 
 const SINGLE_FORMATS: Readonly<Partial<Record<OutputFormat, (item: unknown) => string>>> = {

@@ -10,6 +10,7 @@ import {
   type HostLabelsResponse,
   type ResolvedConfig,
   type Role,
+  toLabelFields,
 } from '@drover/protocol'
 import { commit } from '../fleet/commit.ts'
 import type { CommitDeps, PlanningDeps } from '../fleet/context.ts'
@@ -74,7 +75,7 @@ export const labelHost = async (
   const labels = Object.fromEntries(
     Object.entries({ ...host.labels, ...set }).filter(([key]) => !removed.includes(key)),
   )
-  if (changed.length === 0) return { host: host.name, labels, changed, clusters: [] }
+  if (changed.length === 0) return { host: host.name, ...toLabelFields(labels), changed, clusters: [] }
   const clusters = clustersReading(context, host, [...added.map(([key]) => key), ...removed])
   const preview = (): AffectedCluster[] =>
     clusters.map((cluster) => previewRoleChanges(context, cluster, among))
@@ -85,5 +86,5 @@ export const labelHost = async (
     events: [{ at: context.now(), host: host.name, said: message }],
   })
   const affected = preview().filter((one, at) => !isDeepStrictEqual(one, before[at]))
-  return { host: host.name, labels, changed, clusters: affected }
+  return { host: host.name, ...toLabelFields(labels), changed, clusters: affected }
 }

@@ -130,7 +130,7 @@ const Usage = ({ host }: Pick<Props, 'host'>) => {
 
 /** Shows everything that is known about a host, with the age of each section. */
 export const HostDetails = (props: Props) => {
-  const { enrolledAt, address, fingerprint, agentVersion, labels } = props.details
+  const { enrolledAt, address, fingerprint, agentVersion, labels, textLabels } = props.details
   return (
     <>
       <K3s {...props} />
@@ -147,7 +147,7 @@ export const HostDetails = (props: Props) => {
             ['Drover agent', agentVersion],
             [
               'Labels',
-              Object.entries(labels)
+              Object.entries({ ...labels, ...textLabels })
                 .map((pair) => pair.join('='))
                 .join(', '),
             ],

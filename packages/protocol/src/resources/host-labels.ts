@@ -1,12 +1,12 @@
 import * as z from 'zod'
-import { LabelsSchema } from './label-spec.ts'
+import { HostLabelsSchema, LABEL_FIELDS } from './label-spec.ts'
 
 /** Body of POST /hosts/:name/labels. */
 export const HostLabelsBodySchema = z
   .strictObject({
-    set: LabelsSchema.default({}),
+    set: HostLabelsSchema.default({}),
     remove: z
-      .array(LabelsSchema.keyType)
+      .array(HostLabelsSchema.keyType)
       .default([])
       .describe("keys; one that the host doesn't have is ignored"),
     overwrite: z.boolean().default(false).describe('allows `set` to replace the value of an existing label'),
@@ -31,7 +31,7 @@ export type AffectedCluster = z.infer<typeof AffectedClusterSchema>
 export const HostLabelsResponseSchema = z
   .strictObject({
     host: z.string(),
-    labels: LabelsSchema,
+    ...LABEL_FIELDS,
     changed: z.array(z.string()).describe('what changed: `key=value`, or `key-` for a removal'),
     clusters: z.array(AffectedClusterSchema).describe('the clusters that plan differently because of it'),
   })

@@ -2,7 +2,7 @@ import * as z from 'zod'
 import { OsUpdateStatusSchema, RebootPendingSchema } from '../facts/os-updates.ts'
 import { HostIdSchema, NameSchema, TimeSchema } from '../base/ids.ts'
 import { InventorySchema } from '../inventory/index.ts'
-import { LabelsSchema } from './label-spec.ts'
+import { LABEL_FIELDS } from './label-spec.ts'
 import { MessageSchema } from '../message.ts'
 
 const FirewallResponseSchema = z.strictObject({
@@ -41,7 +41,7 @@ export const HostResponseSchema = z
     lastSeen: TimeSchema.nullable(),
     address: z.string().nullable().describe('the address it last connected from'),
     agentVersion: z.string().nullable(),
-    labels: LabelsSchema,
+    ...LABEL_FIELDS,
     cluster: z.string().nullable(),
     role: z.enum(['server', 'agent']).nullable(),
     node: z.enum(['absent', 'notReady', 'ready', 'cordoned']).nullable(),

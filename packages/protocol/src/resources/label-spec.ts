@@ -16,6 +16,44 @@ export const labelKey = z
 /** Kubernetes label keys to values. */
 export const LabelsSchema = z.record(labelKey, labelValue)
 
+/**
+ * A host's label may hold any line of text. Braces are refused, so that it can't form a reference to a
+ * secret.
+ */
+export const HostLabelsSchema = z.record(
+  labelKey,
+  z
+    .string()
+    .max(253)
+    .refine((text) => !/[{}\p{Cc}\p{Cs}\p{Zl}\p{Zp}]/u.test(text), 'must be one line of text without braces'),
+)
+
+/** Clients before 0.26.0 refuse a response whose `labels` aren't valid in Kubernetes. */
+export const LABEL_FIELDS = {
+  labels: LabelsSchema,
+  textLabels: z
+    .record(z.string(), z.string())
+    .optional()
+    .describe("the labels whose values aren't valid in Kubernetes, such as a time zone"),
+}
+
+type Labels = Record<string, string>
+
+export const toLabelFields = (all: Readonly<Labels>): { labels: Labels; textLabels?: Labels } => {
+  const { labels = [], text } = Object.groupBy(Object.entries(all), ([, value]) =>
+    labelValue.safeParse(value).success ? 'labels' : 'text',
+  )
+  return { labels: Object.fromEntries(labels), ...(text && { textLabels: Object.fromEntries(text) }) }
+}
+
+export const allLabelsOf = (host: {
+  readonly labels?: Labels
+  readonly textLabels?: Labels | undefined
+}): Labels => ({
+  ...host.labels,
+  ...host.textLabels,
+})
+
 /** A taint: key, value (may be empty) and effect. */
 export const TaintSchema = z.strictObject({
   key: labelKey.describe('the key of the taint, such as example.org/gpu'),

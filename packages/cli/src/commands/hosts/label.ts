@@ -1,8 +1,8 @@
 import {
   type AffectedCluster,
+  allLabelsOf,
   conflictingLabels,
   type HostLabelsBody,
-  HostLabelsBodySchema,
   type HostLabelsResponse,
 } from '@drover/protocol'
 import { CliError, nullIfNotFound } from '../../cli-error.ts'
@@ -12,6 +12,7 @@ import type { Io } from '../../io.ts'
 import { sanitizeText } from '../../sanitize-text.ts'
 import { printResult } from '../../output.ts'
 import { fetchHosts, nameFilterOf } from '../../queries/fleet-lists.ts'
+import { assertHostLabel } from '../../input/labels.ts'
 
 const EXAMPLE = 'drover label host node-1 role=worker'
 
@@ -32,13 +33,8 @@ const isLabelWord = (word: string): boolean => word.includes('=') || word.endsWi
 const parseLabel = (word: string): readonly [string, string | null] => {
   const at = word.indexOf('=')
   const [key, value] = at === -1 ? [word.slice(0, -1), null] : [word.slice(0, at), word.slice(at + 1)]
-  // A record schema skips the key `__proto__`, so the key is also checked on its own.
-  const bodies = [{ remove: [key] }, { set: { [key]: value ?? '' } }]
-  if (bodies.every((body) => HostLabelsBodySchema.safeParse(body).success)) return [key, value]
-  throw usageError(
-    `${JSON.stringify(word)} isn't a valid label`,
-    'Keys and values have up to 63 letters, digits, dots, dashes and underscores, and start and end with a letter or digit. Put spaces between labels.',
-  )
+  assertHostLabel(word, key, value ?? '')
+  return [key, value]
 }
 
 const parseChange = (words: readonly string[], overwrite: boolean): HostLabelsBody => {
@@ -59,7 +55,9 @@ const checkHosts = async (
   names: readonly string[],
   { set, overwrite }: HostLabelsBody,
 ): Promise<void> => {
-  const hosts = new Map((await fetchHosts(io, nameFilterOf(names))).map(({ name, labels }) => [name, labels]))
+  const hosts = new Map(
+    (await fetchHosts(io, nameFilterOf(names))).map((host) => [host.name, allLabelsOf(host)]),
+  )
   for (const name of names) {
     const labels = hosts.get(name)
     if (labels === undefined)
@@ -82,8 +80,10 @@ const updateLabels = async (io: Io, name: string, body: HostLabelsBody): Promise
   })
 }
 
-const hostLine = ({ host, labels, changed }: HostLabelsResponse): string => {
-  const all = Object.entries(labels).map(([key, value]) => `${key}=${value}`)
+const hostLine = ({ host, changed, ...fields }: HostLabelsResponse): string => {
+  const all = Object.entries(allLabelsOf(fields)).map(
+    ([key, value]) => `${key}=${value.includes(' ') ? JSON.stringify(value) : value}`,
+  )
   return `${host} ${changed.length === 0 ? 'is unchanged, and has' : 'now has'} ${all.join(' ') || 'no labels'}\n`
 }
 

@@ -1,4 +1,10 @@
-import { type HostResponse, type HostChecks, type Inventory, formatMessage } from '@drover/protocol'
+import {
+  allLabelsOf,
+  formatMessage,
+  type HostChecks,
+  type HostResponse,
+  type Inventory,
+} from '@drover/protocol'
 import { formatDuration, pluralize } from '@drover/protocol/summary'
 import { sanitizeText } from '../../sanitize-text.ts'
 import { alignColumns } from '../text/columns.ts'
@@ -52,7 +58,7 @@ const failedChecksText = (checks: HostChecks): string => {
 const orDash = (value: string | null): string => value ?? '-'
 
 const heading = (host: HostResponse, now: number): string => {
-  const labels = Object.entries(host.labels).map(([key, value]) => `${key}=${value}`)
+  const labels = Object.entries(allLabelsOf(host)).map(([key, value]) => `${key}=${value}`)
   const clock = host.clockOffsetMs === null ? '-' : `${String(host.clockOffsetMs)} ms`
   return [
     `Host ${host.name}   ${[...new Set([hostStateLabel(host), host.online ? 'connected' : host.poweredOff === true ? 'powered off' : 'unreachable'])].join('   ')}   from ${orDash(host.address)}\n`,

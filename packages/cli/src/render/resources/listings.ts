@@ -1,4 +1,5 @@
 import {
+  allLabelsOf,
   type Artifact,
   type ClusterResponse,
   formatMessage,
@@ -105,7 +106,7 @@ export const hostListing = (now: number): ResourceListing<HostResponse> => ({
     ['ARCH', (host) => host.inventory.hardware?.os.arch ?? '-'],
     ['K3S', (host) => host.k3s?.version ?? '-'],
     ['ETCD', (host) => etcdMemberLabel(host.etcd)],
-    ['LABELS', (host) => labels(host.labels)],
+    ['LABELS', (host) => labels(allLabelsOf(host))],
     ['STALE', (host) => host.stale.join(',') || '-'],
   ],
 })

@@ -1,4 +1,4 @@
-import { Capability, type HostResponse } from '@drover/protocol'
+import { Capability, type HostResponse, toLabelFields } from '@drover/protocol'
 import { keyFingerprint } from '@drover/protocol/node'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { memoizeByIdentity } from '../../system/memoize.ts'
@@ -77,7 +77,7 @@ const baseView = (
     lastSeen: lastSeenOf(state, host, now),
     address: host.address,
     agentVersion: host.agentVersion,
-    labels: { ...host.labels },
+    ...toLabelFields(host.labels),
     enrolledAt: host.enrolledAt,
     fingerprint: fingerprintOf(host.publicKey),
     ...(host.admittedBy === undefined ? {} : { admittedBy: host.admittedBy }),
