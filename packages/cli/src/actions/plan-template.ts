@@ -9,13 +9,17 @@ import { strategyOf } from '../input/rollout-options.ts'
 import type { Io } from '../io.ts'
 import { explainMissingRoute } from '../queries/resources.ts'
 import { createProgress, type FolderOptions } from './plan-spec-folder.ts'
+import { sanitizeLine } from '../sanitize-text.ts'
 
 /** Parses a template with the files that it names. Throws with its errors if it is invalid. */
-export const requireTemplate = async ({ text, folder }: SpecFile): Promise<Template> => {
+export const requireTemplate = async (io: Io, { text, folder }: SpecFile): Promise<Template> => {
   // Loaded on demand, so that other commands start without the spec's parser.
-  const { parseTemplate } = await import('@drover/protocol/templates')
+  const { findPlaceholderWarnings, parseTemplate } = await import('@drover/protocol/templates')
   const { template, errors: faults } = parseTemplate({ text, files: readManifestFiles(text, folder) })
-  if (template !== null) return template
+  if (template !== null) {
+    for (const warning of findPlaceholderWarnings(template)) io.err(`warning: ${sanitizeLine(warning)}\n`)
+    return template
+  }
   throw new CliError(1, `the template has ${pluralize(faults.length, 'error')}; nothing was changed`, {
     faults,
     remedy: 'Correct the file, then run the command again.',
@@ -24,7 +28,7 @@ export const requireTemplate = async ({ text, folder }: SpecFile): Promise<Templ
 
 /** Plans a template for all its hosts, as a rollout that waits for approval. */
 export const planTemplate = async (io: Io, file: SpecFile, options: FolderOptions): Promise<RolloutPlan> => {
-  const { name, text, files } = await requireTemplate(file)
+  const { name, text, files } = await requireTemplate(io, file)
   const client = io.client()
   const body = {
     template: text,

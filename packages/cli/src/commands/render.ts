@@ -2,6 +2,7 @@ import { parseDocument } from 'yaml'
 import { formatLabels } from '@drover/protocol/summary'
 import {
   fillPlaceholders,
+  findMistypedLabel,
   missingLabelsOf,
   renderTemplate,
   type Template,
@@ -11,13 +12,15 @@ import { requireTemplate } from '../actions/plan-template.ts'
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
 import { nameArgument } from '../input/arguments.ts'
-import { parseLabels } from '../input/labels.ts'
+import { assertHostLabel, parseLabels } from '../input/labels.ts'
 import { inlineFiles } from '../input/read-manifests.ts'
 import { readSpec } from '../input/read-spec.ts'
 import type { Io } from '../io.ts'
 import { printResult } from '../output.ts'
 import { fetchHosts } from '../queries/fleet-lists.ts'
 import { sanitizeText } from '../sanitize-text.ts'
+import { allLabelsOf } from '@drover/protocol'
+import { checkSpecOffline } from '@drover/protocol/spec'
 
 type Options = { readonly file: string; readonly label: readonly string[] }
 type Host = TemplateHost & { readonly cluster?: string | null }
@@ -27,6 +30,8 @@ const chooseHosts = async (
   { select }: Template,
   { names, label }: Options & { names: readonly string[] },
 ): Promise<readonly Host[]> => {
+  for (const [key, value] of Object.entries(parseLabels(label)))
+    assertHostLabel(`${key}=${value}`, key, value)
   if (label.length > 0)
     return (names.length === 0 ? ['example'] : names).map((name) => ({
       name,
@@ -42,13 +47,27 @@ const chooseHosts = async (
   })
 }
 
+const clusterNameOf = (template: Template, host: Host): string =>
+  host.cluster ?? fillPlaceholders(template.cluster, host)
+
 /** The files are put into the spec, so that it is complete. */
 const specOf = (template: Template, host: Host) => {
-  const cluster = host.cluster ?? fillPlaceholders(template.cluster, host)
+  const cluster = clusterNameOf(template, host)
   const { text, files } = renderTemplate(template, { host, cluster })
   const document = parseDocument(text, { schema: 'failsafe' })
   inlineFiles(document, files)
   return { host: host.name, cluster, spec: document.toString({ lineWidth: 0 }) }
+}
+
+/** Makes the checks of a box's plan that need no coordinator. */
+const errorsOf = (template: Template, host: Host): readonly string[] => {
+  const missing = missingLabelsOf([template.cluster, ...template.placeholders], host)
+  if (missing.length > 0) return missing.map((key) => `${host.name} has no label ${key}`)
+  const mistyped = findMistypedLabel(template.placeholders, host)
+  if (mistyped !== undefined) return [`${host.name}: its label ${mistyped.key} must be ${mistyped.expected}`]
+  const { text, files } = renderTemplate(template, { host, cluster: clusterNameOf(template, host) })
+  const { errors } = checkSpecOffline(text, files, { mayBeRunning: true })
+  return errors.map(({ path, reason }) => `${host.name}: ${path}: ${reason}`)
 }
 
 const render = async (io: Io, names: readonly string[], options: Options): Promise<void> => {
@@ -57,15 +76,17 @@ const render = async (io: Io, names: readonly string[], options: Options): Promi
     throw new CliError(2, `${options.file} isn't a template`, {
       remedy: 'A template has a line such as template: shops',
     })
-  const template = await requireTemplate(file)
-  const hosts = await chooseHosts(io, template, { ...options, names })
-  const missingOf = (host: Host): readonly string[] =>
-    missingLabelsOf([template.cluster, ...template.placeholders], host)
-  const specs = hosts.filter((host) => missingOf(host).length === 0).map((host) => specOf(template, host))
+  const template = await requireTemplate(io, file)
+  const hosts = (await chooseHosts(io, template, { ...options, names }))
+    .map((host) => ({ ...host, labels: allLabelsOf(host) }))
+    .map((host) => ({ host, errors: errorsOf(template, host) }))
+  const specs = hosts.filter(({ errors }) => errors.length === 0).map(({ host }) => specOf(template, host))
   printResult(io, specs, sanitizeText(specs.map(({ spec }) => spec).join('---\n')))
-  const failures = hosts.flatMap((host) => missingOf(host).map((key) => `${host.name} has no label ${key}`))
+  const failures = hosts.flatMap(({ errors }) => errors)
   if (failures.length > 0)
-    throw new CliError(1, failures.join('\n'), { remedy: 'To add one: drover label host NAME KEY=VALUE' })
+    throw new CliError(1, failures.join('\n'), {
+      remedy: 'To set a label: drover label host NAME KEY=VALUE --overwrite',
+    })
 }
 
 /** `drover spec render -f FILE [HOST…]` */

@@ -1,7 +1,14 @@
 // Parses and renders templates. Like the entry point for specs, it loads YAML parsers.
 export type { TemplateRef } from '../planner/template-ref.ts'
 export { parseTemplate, type Template } from './parse-template.ts'
-export { fillPlaceholders, missingLabelsOf, type TemplateHost } from './placeholders.ts'
+export { findPlaceholderWarnings } from './placeholder-warnings.ts'
+export {
+  fillPlaceholders,
+  findMistypedLabel,
+  labelKeysOf,
+  missingLabelsOf,
+  type TemplateHost,
+} from './placeholders.ts'
 export { createAddonReader, secretNamesIn, versionQueryOf } from './references.ts'
 export { renderTemplate, type SpecSource } from './render.ts'
 export type {

@@ -9,6 +9,7 @@ import { normalizePastedYaml } from '../text/normalize-pasted-text.ts'
 import {
   fillPlaceholders,
   findMalformedPlaceholder,
+  findMistypedLabel,
   hasPlaceholderSyntax,
   HOST_NAME_PLACEHOLDER,
   missingLabelsOf,
@@ -16,6 +17,7 @@ import {
   type TemplateHost,
 } from './placeholders.ts'
 import { mapTemplateStrings, renderTemplate, type SpecSource } from './render.ts'
+import { findPlaceholderWarnings } from './placeholder-warnings.ts'
 
 /** A valid template. */
 export type Template = SpecSource & {
@@ -68,7 +70,7 @@ const headerIssuesOf = (source: YamlSource): readonly SpecIssue[] => {
       'needs a placeholder, so that each host gets its own name, such as shop-${label:shop}',
     ],
     [
-      hasPlaceholderSyntax(String(doc.getIn(['k3s', 'version']))),
+      hasPlaceholderSyntax(String(isMap(doc.get('k3s')) ? doc.getIn(['k3s', 'version']) : doc.get('k3s'))),
       ['k3s', 'version'],
       "can't have a placeholder: use one template for each version",
     ],
@@ -98,7 +100,7 @@ const scanPlaceholders = (template: SpecSource) => {
     if (malformed !== undefined)
       errors.push(
         errorWithoutLocation(
-          `${malformed} isn't a placeholder: use \${host:name} or \${label:KEY}, or write $$ for the text itself`,
+          `${malformed} isn't a placeholder: use \${host:name}, \${label:KEY}, \${label:KEY|bool} or \${label:KEY|number}, or write $$ for the text itself`,
         ),
       )
     return text
@@ -110,6 +112,9 @@ const scanPlaceholders = (template: SpecSource) => {
       ),
     ),
   )
+  const mistyped = findMistypedLabel([...found], { name: '', labels: {} })
+  if (mistyped !== undefined)
+    errors.push(errorWithoutLocation(`the default of the label ${mistyped.key} must be ${mistyped.expected}`))
   return { placeholders: [...found].toSorted(), errors }
 }
 
@@ -127,7 +132,14 @@ const dependsOnHost = ({ doc }: YamlSource, error: FieldError): boolean => {
 /** A host that has every label that the template needs. */
 const sampleHostFor = ({ placeholders, select }: Template): TemplateHost => {
   const needed = missingLabelsOf(placeholders, { name: '', labels: select })
-  return { name: 'host', labels: { ...select, ...Object.fromEntries(needed.map((key) => [key, 'value'])) } }
+  const sampleOf = (key: string): string =>
+    ['value', 'true'].find(
+      (value) => findMistypedLabel(placeholders, { name: '', labels: { [key]: value } }) === undefined,
+    ) ?? '1'
+  return {
+    name: 'host',
+    labels: { ...select, ...Object.fromEntries(needed.map((key) => [key, sampleOf(key)])) },
+  }
 }
 
 const checkSample = (source: YamlSource, template: Template): ParsedTemplate => {
@@ -144,7 +156,10 @@ const checkSample = (source: YamlSource, template: Template): ParsedTemplate => 
         return { ...error, line, column }
       }),
   ]
-  const remarks = checked.remarks.filter(({ level }) => level === 'warning')
+  const remarks = [
+    ...checked.remarks.filter(({ level }) => level === 'warning'),
+    ...findPlaceholderWarnings(template).map((message) => ({ level: 'warning', message }) as const),
+  ]
   return { template: errors.length === 0 ? template : null, errors, remarks }
 }
 

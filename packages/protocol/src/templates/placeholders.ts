@@ -1,10 +1,11 @@
 // A template refers to a host as ${host:name}, ${label:KEY} or ${label:KEY:-DEFAULT}. A second $ in front
-// makes any of them literal text.
+// makes any of them literal text. KEY|bool and KEY|number give a value of that type.
+import { normalizeBoolean } from '../spec/normalize/shorthands.ts'
 
 /** What a template can know about a host. */
 export type TemplateHost = { readonly name: string; readonly labels: Readonly<Record<string, string>> }
 
-const LABEL = String.raw`label:([A-Za-z0-9][\w./-]*)(?::-([^{}]*))?`
+const LABEL = String.raw`label:([A-Za-z0-9][\w./-]*)(?:\|(bool|number))?(?::-([^{}]*))?`
 const ESCAPE_OR_PLACEHOLDER = new RegExp(
   String.raw`\$(\$\{(?:host|label):)|\$\{(?:host:name|${LABEL})\}`,
   'g',
@@ -31,11 +32,50 @@ const labelOf = ({ labels }: TemplateHost, key: string): string | undefined =>
 
 /** Returns the keys of the labels that the placeholders need, and the host doesn't have. */
 export const missingLabelsOf = (placeholders: readonly string[], host: TemplateHost): readonly string[] => {
-  const keys = [...placeholders.join(' ').matchAll(ESCAPE_OR_PLACEHOLDER)].flatMap(([, , key, fallback]) =>
+  const keys = [...placeholders.join(' ').matchAll(ESCAPE_OR_PLACEHOLDER)].flatMap(([, , key, , fallback]) =>
     key !== undefined && fallback === undefined && labelOf(host, key) === undefined ? key : [],
   )
   return [...new Set(keys)]
 }
+
+/** Returns a text as a YAML boolean or number, or null if it isn't of that type. */
+export const literalOf = (text: string, type: string | undefined): string | null => {
+  // YAML 1.1 would read a number with leading zeros as octal.
+  if (type === 'number') return /^-?\d+(?:\.\d+)?$/.test(text) ? text.replace(/^(-?)0+(?=\d)/, '$1') : null
+  const value = normalizeBoolean(text)
+  return type === 'bool' && typeof value === 'boolean' ? String(value) : null
+}
+
+export type LabelPlaceholder = {
+  readonly key: string
+  readonly type: string | undefined
+  readonly fallback: string | undefined
+}
+
+const ONLY_LABEL = new RegExp(String.raw`^\$\{${LABEL}\}$`)
+
+/** Returns null unless the text is exactly one placeholder for a label. */
+export const parseLabelPlaceholder = (text: string): LabelPlaceholder | null => {
+  const [, key, type, fallback] = ONLY_LABEL.exec(text) ?? []
+  return key === undefined ? null : { key, type, fallback }
+}
+
+export const labelKeysOf = (placeholders: readonly string[]): readonly string[] => [
+  ...new Set(placeholders.flatMap((text) => parseLabelPlaceholder(text)?.key ?? [])),
+]
+
+/** Returns the first label, or default, that doesn't have the type that its placeholder asks for. */
+export const findMistypedLabel = (
+  placeholders: readonly string[],
+  host: TemplateHost,
+): { readonly key: string; readonly value: string; readonly expected: string } | undefined =>
+  placeholders
+    .flatMap((text) => parseLabelPlaceholder(text) ?? [])
+    .flatMap(({ key, type, fallback }) => {
+      const value = labelOf(host, key) ?? fallback
+      if (type === undefined || value === undefined || literalOf(value, type) !== null) return []
+      return { key, value, expected: type === 'bool' ? 'true or false' : 'a number' }
+    })[0]
 
 /**
  * Replaces placeholders and escapes in one pass. An inserted value is never interpreted as a placeholder or
@@ -44,9 +84,10 @@ export const missingLabelsOf = (placeholders: readonly string[], host: TemplateH
 export const fillPlaceholders = (text: string, host: TemplateHost): string =>
   text.replaceAll(
     ESCAPE_OR_PLACEHOLDER,
-    (_found, ...[escaped, key, fallback]: readonly (string | undefined)[]) => {
+    (_found, ...[escaped, key, type, fallback]: readonly (string | undefined)[]) => {
       if (escaped !== undefined) return escaped
       const value = key === undefined ? host.name : labelOf(host, key)
-      return value?.replaceAll('${secret:', () => '$${secret:') ?? fallback ?? ''
+      const text = value?.replaceAll('${secret:', () => '$${secret:') ?? fallback ?? ''
+      return literalOf(text, type) ?? text
     },
   )

@@ -1,7 +1,13 @@
 import { type Document, isMap, parseDocument, Scalar } from 'yaml'
 import type { SpecFiles } from '../spec/parse/inline-files.ts'
 import { isYamlKeyInManifest, mapYamlStrings, type StringMapper } from '../text/map-yaml-strings.ts'
-import { fillPlaceholders, hasPlaceholderSyntax, type TemplateHost } from './placeholders.ts'
+import {
+  fillPlaceholders,
+  hasPlaceholderSyntax,
+  literalOf,
+  parseLabelPlaceholder,
+  type TemplateHost,
+} from './placeholders.ts'
 
 /** The text of a template or spec, and the contents of the files that it names. */
 export type SpecSource = { readonly text: string; readonly files: SpecFiles }
@@ -13,16 +19,19 @@ const nestsYaml: StringMapper['nestsYaml'] = (key, sibling) =>
     ? isYamlFile(sibling('path'))
     : key === 'manifest' || key === 'values' || isYamlKeyInManifest(key)
 
+const isLiteral = (text: string, replaced: string): boolean =>
+  literalOf(replaced, parseLabelPlaceholder(text)?.type) === replaced
+
 /**
  * Applies `replace` to each string that may have a placeholder. A YAML file that can't be parsed is passed to
  * `onInvalid`, and stays as it is.
  */
 export const mapTemplateStrings = (
   { text, files }: SpecSource,
-  replace: (text: string) => string,
+  replace: StringMapper['replace'],
   onInvalid: (file: string) => void = () => undefined,
 ): SpecSource => {
-  const mapper = { mayChange: hasPlaceholderSyntax, replace, nestsYaml }
+  const mapper = { mayChange: hasPlaceholderSyntax, replace, isLiteral, nestsYaml }
   const mapFile = (name: string, content: string): string => {
     const mapped = isYamlFile(name) ? mapYamlStrings(content, mapper) : replace(content)
     if (mapped === null) onInvalid(name)
@@ -52,7 +61,8 @@ const setOwnFields = (document: Document, { host, cluster, version }: RenderTarg
   if (!isMap(contents.get('servers'))) contents.set('servers', document.createNode({}))
   contents.setIn(['servers', 'names'], document.createNode([doubleQuotedScalar(host.name)], { flow: true }))
   if (!contents.has('storesBackups')) contents.set('storesBackups', 'false')
-  if (version !== undefined) contents.setIn(['k3s', 'version'], version)
+  if (version !== undefined)
+    contents.setIn(isMap(contents.get('k3s')) ? ['k3s', 'version'] : ['k3s'], version)
 }
 
 /** Renders a valid template into the ordinary spec of one host's cluster. */

@@ -92,16 +92,19 @@ files:
     expect(valueAt(rendered, 'files', 0, 'content')).toBe('${host:name} ${host:-x} box-1')
   })
 
-  it('replaces a channel with the release that was chosen', () => {
-    const template = templateOf(HEAD.replace('v1.36.2+k3s1', '1.36'))
-    expect(versionQueryOf(template)).toMatchObject({ word: 'v1.36' })
-    const { text } = renderTemplate(template, {
-      host: { name: 'a', labels: {} },
-      cluster: 'a',
-      version: 'v1.36.3+k3s1',
-    })
-    expect(parseSpec(text).spec?.k3s.version).toBe('v1.36.3+k3s1')
-  })
+  it.each(['{ version: 1.36 }', 'v1.36'])(
+    'replaces the channel in k3s: %s with the chosen release',
+    (k3s) => {
+      const template = templateOf(HEAD.replace('{ version: v1.36.2+k3s1 }', k3s))
+      expect(versionQueryOf(template)).toMatchObject({ word: 'v1.36' })
+      const { text } = renderTemplate(template, {
+        host: { name: 'a', labels: {} },
+        cluster: 'a',
+        version: 'v1.36.3+k3s1',
+      })
+      expect(parseSpec(text).spec?.k3s.version).toBe('v1.36.3+k3s1')
+    },
+  )
 })
 
 describe('parsing', () => {
@@ -138,9 +141,49 @@ describe('parsing', () => {
     [`${HEAD}apiEndpoint: \${host:ip}`, "${host:ip} isn't a placeholder"],
     [`${HEAD}apiEndpoint: \${labels.shop}`, "${labels.shop} isn't a placeholder"],
     [`${HEAD}tlsSans: [\${host:name}]`, 'needs quotes'],
+    [`${HEAD}relay: \${label:a|bool:-maybe}`, 'the default of the label a must be true or false'],
+    [`${HEAD}relay: \${label:a|boolean}`, "isn't a placeholder"],
     [`${HEAD}\n\nrelais: true`, '6 relais: '],
     [`${HEAD}offlineAlertAfter: soon`, '4 offlineAlertAfter: must be a time'],
   ])('refuses %j', (text, error) => {
     expect(errorsOf(text)).toEqual([expect.stringContaining(error)])
   })
+})
+
+describe("a chart's values", () => {
+  const withValues = (values: string) =>
+    `${HEAD}addons:\n  - name: c\n    chart: oci://registry.example.org/c\n    version: 1.0.0\n    values:\n      ${values}\n`
+
+  it.each([
+    ['a: ${label:x|bool}', 'No', false],
+    ['{ a: "${label:y|bool:-true}" }', '', true],
+    ['a: ${label:x|number}', '010', 10],
+    ['a: ${label:x|number}Gi', '2', '2Gi'],
+    ['a: ${label:x|number}', '[1]', '[1]'],
+  ])('%s with the label %j gives %j', (values, x, expected) => {
+    expect(valueAt(render(withValues(values), { x }).text, 'addons', 0, 'values', 'a')).toBe(expected)
+  })
+
+  it.each([
+    ['a: ${label:x:-false}', 'write ${label:x|bool:-false}'],
+    ['{ enabled: "${label:x}" }', 'write ${label:x|bool}'],
+    ['replicas: ${label:x}', 'write ${label:x|number}'],
+    ...['${ label:x }', '${label: x}', '${Label:x}', '${HOST:name}', '{{ label:x }}'].map((text) => [
+      `a: "${text}"`,
+      `${text} isn't a placeholder`,
+    ]),
+  ])('%s gets a warning', (values, warning) => {
+    const { remarks } = parseTemplate({ text: withValues(values), files: {} })
+    expect(remarks.map(({ message }) => message)).toEqual([expect.stringContaining(warning)])
+  })
+
+  it.each(['a: "${label:x:-1}"', 'a: "${LABEL:-x} ${label: -1} $${Label:x}"', 'enabled: ${label:x|bool}'])(
+    '%s gets no warning',
+    (values) => {
+      expect(parseTemplate({ text: withValues(values), files: {} })).toMatchObject({
+        errors: [],
+        remarks: [],
+      })
+    },
+  )
 })

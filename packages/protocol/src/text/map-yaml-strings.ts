@@ -1,10 +1,15 @@
 import { isCollection, isMap, isPair, isScalar, parseDocument, type Range, visit } from 'yaml'
 
+/** Where a string is in its YAML document. `isPlain` means that it has no quotes. */
+export type StringPlace = { readonly keys: readonly string[]; readonly isPlain: boolean }
+
 /** How the strings of a YAML text are rewritten. */
 export type StringMapper = {
   /** A cheap test that is true for every text that `replace` may change. */
   readonly mayChange: (text: string) => boolean
-  readonly replace: (text: string) => string
+  readonly replace: (text: string, place?: StringPlace) => string
+  /** Whether a string's replacement is a boolean or a number, which is written without quotes. */
+  readonly isLiteral?: (text: string, replaced: string) => boolean
   /** Whether the string under this key is YAML itself. `sibling` reads another key of the same map. */
   readonly nestsYaml: (key: string, sibling: (key: string) => unknown) => boolean
 }
@@ -35,6 +40,18 @@ const isNested = (ancestors: readonly unknown[], { nestsYaml }: StringMapper): b
   )
 }
 
+const replaceString = (
+  text: string,
+  { ancestors, isPlain }: { readonly ancestors: readonly unknown[]; readonly isPlain: boolean },
+  mapper: StringMapper,
+): string => {
+  const keys = ancestors.filter(isPair).map(({ key }) => String(key))
+  const replace: StringMapper['replace'] = (inner, place) =>
+    mapper.replace(inner, { isPlain: place?.isPlain === true, keys: [...keys, ...(place?.keys ?? [])] })
+  const nested = isNested(ancestors, mapper) ? mapYamlStrings(text, { ...mapper, replace }) : null
+  return nested ?? mapper.replace(text, { keys, isPlain })
+}
+
 /** Returns null unless the text is one map or list. */
 const editsOf = (text: string, mapper: StringMapper): readonly Edit[] | null => {
   const document = parseDocument(text, { schema: 'failsafe', uniqueKeys: false, logLevel: 'silent' })
@@ -44,11 +61,11 @@ const editsOf = (text: string, mapper: StringMapper): readonly Edit[] | null => 
   visit(document, {
     Scalar: (_key, { value, range, type }, ancestors) => {
       if (typeof value !== 'string' || !mapper.mayChange(value) || !range) return
-      const replaced =
-        (isNested(ancestors, mapper) ? mapYamlStrings(value, mapper) : null) ?? mapper.replace(value)
+      const replaced = replaceString(value, { ancestors, isPlain: type === 'PLAIN' }, mapper)
+      const written = mapper.isLiteral?.(value, replaced) === true ? replaced : quote(replaced)
       // A block scalar's range includes its last line break.
       const end = type?.startsWith('BLOCK') === true ? '\n' : ''
-      if (replaced !== value) edits.push({ range, text: `${quote(replaced)}${end}` })
+      if (replaced !== value) edits.push({ range, text: `${written}${end}` })
     },
   })
   return edits

@@ -2,6 +2,7 @@ import { ClusterNameSchema, createMessage, type HostId, type Message } from '@dr
 import { hasLabels } from '@drover/protocol/summary'
 import {
   fillPlaceholders,
+  findMistypedLabel,
   missingLabelsOf,
   type Template,
   type TemplateHost,
@@ -40,9 +41,13 @@ export type Box = {
   readonly obstacle: Message | null
 }
 
-const missingLabelOf = (placeholders: readonly string[], host: BoxHost): Message | null => {
+const labelObstacleOf = (placeholders: readonly string[], host: BoxHost): Message | null => {
   const [key] = missingLabelsOf(placeholders, host)
-  return key === undefined ? null : createMessage('template.box.no-label', { host: host.name, key })
+  if (key !== undefined) return createMessage('template.box.no-label', { host: host.name, key })
+  const mistyped = findMistypedLabel(placeholders, host)
+  return mistyped === undefined
+    ? null
+    : createMessage('template.box.label-type', { host: host.name, ...mistyped })
 }
 
 export const notSelected = ({ name }: TemplateHost, select: Labels): Message => {
@@ -54,7 +59,7 @@ export const notSelected = ({ name }: TemplateHost, select: Labels): Message => 
 const memberObstacleOf = ({ template }: AssignInput, host: BoxHost): Message | null => {
   if (host.cluster?.hostCount !== 1) return createMessage('template.box.several-hosts')
   if (!hasLabels(host.labels, template.select)) return notSelected(host, template.select)
-  return missingLabelOf(template.placeholders, host)
+  return labelObstacleOf(template.placeholders, host)
 }
 
 const nameObstacleOf = ({ serverOf }: AssignInput, host: BoxHost, cluster: string): Message | null => {
@@ -71,7 +76,7 @@ const freeBoxOf = (input: AssignInput, host: BoxHost): Box => {
   const other = selectors.find(({ name, select }) => name !== template.name && hasLabels(host.labels, select))
   const obstacle =
     other === undefined
-      ? (missingLabelOf([template.cluster, ...template.placeholders], host) ??
+      ? (labelObstacleOf([template.cluster, ...template.placeholders], host) ??
         nameObstacleOf(input, host, cluster ?? '') ??
         (host.isAdmitted ? null : createMessage('template.box.not-admitted', { host: host.name })))
       : createMessage('template.box.two-templates', { other: other.name })

@@ -15,6 +15,8 @@ export const TEMPLATE_MESSAGES = {
   'template.box.not-admitted': "it isn't admitted yet: drover approve host {host}",
   'template.box.two-templates': 'template {other} selects it too: change its labels, or one of the selectors',
   'template.box.no-label': 'it has no label {key}: drover label host {host} {key}=VALUE',
+  'template.box.label-type':
+    'its label {key} must be {expected}, not {value}: drover label host {host} {key}=VALUE --overwrite',
   'template.box.bad-name':
     "{cluster} isn't a valid cluster name: use lower-case letters, digits and dashes in its labels",
   'template.box.name-taken':

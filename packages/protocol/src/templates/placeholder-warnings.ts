@@ -1,0 +1,54 @@
+// These mistakes are only warnings, because earlier releases accepted such templates.
+import type { StringPlace } from '../text/map-yaml-strings.ts'
+import { type LabelPlaceholder, literalOf, parseLabelPlaceholder, placeholdersIn } from './placeholders.ts'
+import { mapTemplateStrings, type SpecSource } from './render.ts'
+
+const LOOKALIKE =
+  /(?<![${])(?:\$ ?\{\{?|\{\{|\$\() *(?:(?:labels?|lable) *: *[a-z][\w./|-]*(?: *:-[^{}\n]*)?|host *: *name) *(?:\}\}?|\))/gi
+
+const findLookalikes = ({ text, files }: SpecSource): readonly string[] =>
+  [text, ...Object.values(files)]
+    .flatMap((content) => content.match(LOOKALIKE) ?? [])
+    .filter((found) => placeholdersIn(found).length === 0)
+    .map(
+      (found) =>
+        `${found} isn't a placeholder, so every box gets it as text: write \${label:KEY} or \${host:name}, in lower case and without spaces`,
+    )
+
+/** Kubernetes takes only strings under these keys. */
+const TEXT_KEYS = new Set(['data', 'stringData', 'labels', 'matchLabels', 'annotations', 'env', 'args'])
+/** The spec's own fields are validated for each box, but the YAML under these keys isn't. */
+const UNCHECKED_KEYS = new Set(['values', 'manifest', 'content'])
+
+const likelyTypeOf = (
+  { fallback = '' }: LabelPlaceholder,
+  { keys, isPlain }: StringPlace,
+): string | undefined => {
+  if (TEXT_KEYS.has(keys.at(-1) ?? '') || TEXT_KEYS.has(keys.at(-2) ?? '')) return undefined
+  if (/enabled?$|disabled?$/i.test(String(keys.at(-1)))) return 'bool'
+  if (/^(?:replicas|replicaCount|port|containerPort|nodePort)$/.test(String(keys.at(-1)))) return 'number'
+  return isPlain ? ['bool', 'number'].find((type) => literalOf(fallback, type) === fallback) : undefined
+}
+
+const findUntypedValues = ({ text, files }: SpecSource): readonly string[] => {
+  const warnings: string[] = []
+  const check = (value: string, place?: StringPlace): string => {
+    const label = parseLabelPlaceholder(value)
+    if (label === null || label.type !== undefined || place === undefined) return value
+    const type = likelyTypeOf(label, place)
+    if (type === undefined) return value
+    const typed = value.replace(`:${label.key}`, `:${label.key}|${type}`)
+    const effect = type === 'bool' ? 'and Helm takes the text "false" for true' : 'not a number'
+    warnings.push(`${place.keys.join('.')}: ${value} gives text, ${effect}: write ${typed}`)
+    return value
+  }
+  mapTemplateStrings({ text: '', files }, check)
+  mapTemplateStrings({ text, files: {} }, (value, place) =>
+    place?.keys.some((key) => UNCHECKED_KEYS.has(key)) === true ? check(value, place) : value,
+  )
+  return warnings
+}
+
+export const findPlaceholderWarnings = (template: SpecSource): readonly string[] => [
+  ...new Set([...findLookalikes(template), ...findUntypedValues(template)]),
+]
