@@ -405,7 +405,9 @@ export type RunState =
    * reconnect. Omitted when empty.
    */
   | { readonly kind: 'done'; readonly left?: readonly HostId[] }
-  | { readonly kind: 'asking' | 'failed'; readonly said: Message }
+  /** `cause` is set if a cluster that may be switched off had no server online. */
+  | { readonly kind: 'asking'; readonly said: Message; readonly cause?: 'offline' }
+  | { readonly kind: 'failed'; readonly said: Message }
   /** `cause` is omitted if a user paused the run. */
   | { readonly kind: 'paused'; readonly said: Message; readonly cause?: 'database-restore' | 'shutdown' }
   | { readonly kind: 'cancelled' | 'superseded'; readonly by: string }

@@ -33,6 +33,7 @@ import { removedHostName } from '../../fleet/state/host-name.ts'
 import { mayGoAhead, reconciledAtOf } from '../../fleet/state/activity.ts'
 import { isRunActive } from '../../core/run/run.ts'
 import { trackShutdown } from './track-shutdown.ts'
+import { continueAfterAbsence } from './continue-after-absence.ts'
 
 /**
  * A host with a k3s that Drover didn't install may have been joined by hand, so Drover must not delete its
@@ -148,6 +149,7 @@ const planAndExecute = async (context: Deps, name: string): Promise<void> => {
   await withdrawUnansweredRequests(context, name)
   reconciledAtOf(context.state).set(name, context.now())
   await trackShutdown(context, cluster)
+  await continueAfterAbsence(context, cluster)
   const run = activeRunOf(context.state, name)
   if (run === null) context.state.cache.approved.delete(name)
   const plan = run === null ? null : await approvedPlanOf(context, run)

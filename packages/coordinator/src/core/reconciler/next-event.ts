@@ -20,6 +20,7 @@ import { rebootTimeoutMessage } from '../planner/maintenance/reboot-waits.ts'
 import { workloadTimeoutMessage } from '../planner/maintenance/workload-waits.ts'
 import { serverIdsOf } from '../planner/cluster-state/members.ts'
 import { shutdownRequestOf } from '../planner/maintenance/shut-down.ts'
+import { mayBeSwitchedOff } from '../run/absence.ts'
 
 /**
  * The result of one reconciler pass: the current fault tolerance, how many actions were sent, and which ones
@@ -92,6 +93,11 @@ const nextShutdownEvent = ({ round: { waits, findings }, sent }: RoundOutcome): 
     ? { kind: 'planned', actions: sent, waits: waits.length, open: 0 }
     : { kind: 'fatal', said: findings[0].said }
 
+const stopEvent = (input: PlannerInput, said: Message): RunEvent => {
+  const isAway = serverIdsOf(input.resolved.roles).every((id) => input.view.hosts[id]?.online.value === false)
+  return { kind: 'asks', said, ...(isAway && mayBeSwitchedOff(input) && { cause: 'offline' }) }
+}
+
 /** Converts the result of a reconciler pass into the next event for the run's state machine. */
 export const nextRunEvent = (input: PlannerInput, outcome: RoundOutcome): RunEvent => {
   if (shutdownRequestOf(input) !== undefined) return nextShutdownEvent(outcome)
@@ -102,11 +108,11 @@ export const nextRunEvent = (input: PlannerInput, outcome: RoundOutcome): RunEve
   if (expired !== undefined) {
     const of = { cluster: input.spec.cluster, run: outcome.run.id }
     const specific = rebootTimeoutMessage(expired, of) ?? workloadTimeoutMessage(expired, of.cluster)
-    return { kind: 'asks', said: specific ?? timeoutMessage(input, expired) }
+    return stopEvent(input, specific ?? timeoutMessage(input, expired))
   }
   const [first] = asks
   if (first !== undefined && sent === 0 && !hasOrdersInProgress(input))
-    return { kind: 'asks', said: attentionReason(input, outcome, first) }
+    return stopEvent(input, attentionReason(input, outcome, first))
   const open = input.open.filter(({ host }) => !left.includes(host))
   return { kind: 'planned', actions: sent, waits: waits.length, open: open.length, left }
 }

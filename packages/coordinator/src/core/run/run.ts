@@ -34,7 +34,7 @@ export type RunEvent =
       readonly code: ErrorCode
       readonly said: Message
     }
-  | { readonly kind: 'asks'; readonly said: Message }
+  | { readonly kind: 'asks'; readonly said: Message; readonly cause?: 'offline' }
   | { readonly kind: 'fatal'; readonly said: Message }
   | { readonly kind: 'paused'; readonly by: string }
   /** A shutdown has taken the run's place, until the hosts are on again. */
@@ -145,7 +145,7 @@ const HANDLERS: Handlers = {
   sent: (run, { key }) => countAttempt(run, key, 'sent'),
   'order-done': (run, { key }) => countAttempt(run, key, 'done'),
   'order-failed': onOrderFailed,
-  asks: (run, { said: message }) => stopIfActive(run, { kind: 'asking', said: message }),
+  asks: (run, event) => stopIfActive(run, { ...event, kind: 'asking' }),
   fatal: (run, { said: message }) => stopIfActive(run, { kind: 'failed', said: message }),
   paused: (run, { by }) =>
     isRunActive(run) || isRunInterrupted(run)

@@ -11,6 +11,8 @@ import { hostNameOf } from '../../fleet/state/host-name.ts'
 import { approvedRequestsOf } from '../../fleet/state/queries.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { sendOrder } from './dispatch.ts'
+import { connectedSinceOf } from '../../fleet/state/absences.ts'
+import { mayBeSwitchedOff } from '../../core/run/absence.ts'
 
 type Deps = ChangeDeps & OrderDeps
 
@@ -52,6 +54,16 @@ const hostAbandonReason = ({ state, now }: Deps, order: OrderRow): AbandonReason
 const isRunning = ({ state }: Deps, { host, state: { kind } }: OrderRow): boolean =>
   !['queued', 'sent', 'received'].includes(kind) && state.live.get(host)?.online === true
 
+/** A box starts an interrupted step again when it boots, so the step gets its full time from then on. */
+const deadlineOf = (context: Deps, order: OrderRow): number => {
+  const cluster = context.state.clusters.get(order.cluster)
+  const connectedAt = cluster && mayBeSwitchedOff(cluster) ? connectedSinceOf(context.state, cluster) : null
+  return orderDeadline(
+    { ...order, createdAt: Math.max(order.createdAt, connectedAt ?? 0) },
+    isRunning(context, order),
+  )
+}
+
 /**
  * Returns the order marked as abandoned, or an empty list to keep waiting for it. A disruptive step that only
  * missed its deadline may still be running, so its `endedAt` stays null. That blocks other changes in the
@@ -59,7 +71,7 @@ const isRunning = ({ state }: Deps, { host, state: { kind } }: OrderRow): boolea
  */
 const abandonIfDue = (context: Deps, order: OrderRow): OrderRow[] => {
   const at = context.now()
-  const isLate = order.state.kind !== 'abandoned' && at > orderDeadline(order, isRunning(context, order))
+  const isLate = order.state.kind !== 'abandoned' && at > deadlineOf(context, order)
   const reason = hostAbandonReason(context, order) ?? (isLate ? 'deadline' : null)
   if (reason === null) return []
   const mayBeRunning = reason === 'deadline' && isDisruptive(order.class) && order.state.kind !== 'queued'

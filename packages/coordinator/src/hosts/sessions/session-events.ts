@@ -17,6 +17,7 @@ import { shouldRedirectHost, sendTakeoverInfo } from './coordinator-addresses.ts
 import { recordBootAndDetectClone } from './detect-clone.ts'
 import type { Changes } from '../../store/changes.ts'
 import { applyChanges } from '../../fleet/state/apply-changes.ts'
+import { recordReturn } from '../../fleet/state/absences.ts'
 
 type Deps = ChangeDeps & OrderDeps & Pick<Context, 'wallTime' | 'settings' | 'startedAt'>
 
@@ -84,6 +85,7 @@ const handleOpen = async (context: Deps, session: HubSession): ReturnType<Sessio
   await recordNewerEpoch(context, host, session.hello.maxEpochSeen)
   if (shouldRedirectHost(context, session.hello)) return turnAway(session, 1001)
   await recordBootAndDetectClone(context, host, boot)
+  recordReturn(context.state, id, now)
   if (isAwaitedBack(context, id)) arrivalsOf(context.state).lastAt = now
   context.state.live.set(id, {
     online: false,

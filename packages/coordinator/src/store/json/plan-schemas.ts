@@ -150,7 +150,7 @@ export const STORED_RUN_STATE: z.ZodType<RunState> = storedUnionSchema<RunState>
   running: {},
   waiting: {},
   done: { left: StringListSchema.optional() },
-  asking: { said: StoredMessageSchema },
+  asking: { said: StoredMessageSchema, cause: z.literal('offline').exactOptional() },
   failed: { said: StoredMessageSchema },
   paused: { said: StoredMessageSchema, cause: z.enum(['database-restore', 'shutdown']).exactOptional() },
   cancelled: { by: text },
