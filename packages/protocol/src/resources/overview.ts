@@ -18,6 +18,7 @@ const ClusterOverviewSchema = z
       .int()
       .optional()
       .describe('how long all its hosts may be offline without an alert'),
+    settlesAt: TimeSchema.optional().describe('after such an absence, no alert is sent before this time'),
     votes: z
       .strictObject({ of: z.int(), up: z.int(), needed: z.int() })
       .describe('a server that a run is working on counts as up; of 0: none has started yet'),

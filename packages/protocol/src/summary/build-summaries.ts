@@ -106,15 +106,17 @@ const withOutageMute = (
 
 /**
  * Mutes a summary while all of the cluster's hosts are unreachable and `offlineAlertAfter` hasn't passed. Any
- * other problem of the cluster is then a consequence of being offline.
+ * other problem of the cluster is then a consequence of being offline. It also gets time to start
+ * afterwards.
  */
 const withOfflineAllowance = (
-  { cluster: { offlineAlertAfterMs }, hosts, now, clock }: StatusCheckContext,
+  { cluster: { offlineAlertAfterMs, settlesAt = 0 }, hosts, now, clock }: StatusCheckContext,
   summary: Summary,
 ): Summary => {
-  if (offlineAlertAfterMs === undefined || hosts.some(({ silentSince }) => silentSince === null))
-    return summary
-  const until = Math.max(0, ...hosts.map(({ silentSince }) => silentSince ?? 0)) + offlineAlertAfterMs
+  if (offlineAlertAfterMs === undefined) return summary
+  const until = hosts.some(({ silentSince }) => silentSince === null)
+    ? settlesAt
+    : Math.max(0, ...hosts.map(({ silentSince }) => silentSince ?? 0)) + offlineAlertAfterMs
   return now >= until
     ? summary
     : {

@@ -11,6 +11,7 @@ import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { memberHostsOf } from '../../fleet/state/queries.ts'
 import { nodeNameOfHost } from '../../fleet/state/host-name.ts'
 import { type ClusterVolumes, type VolumeBackup, volumeStatesOf } from './volume-state.ts'
+import { latenessOf } from '../../fleet/state/absences.ts'
 
 /** A claim that exists or has backups. `host` is the member that has its folder. */
 export type VolumeStatus = Pick<Volume, 'name' | 'state' | 'reason' | 'mode'> & {
@@ -148,7 +149,12 @@ export const volumeStatusesOf = (
     const mode = claimRuleOf(cluster.spec, claim.template)?.mode ?? 'live'
     const schedule = { mode, now, volume: claim.volume?.name ?? '', incomplete: volumes.incomplete }
     const dueAt = dueTimeOf(history, { ...schedule, nextTimeAfter: nextTimeAfter(cluster.spec) })
-    return { ...common, mode, dueAt, ...verdictOf(volumes, subject, now - (dueAt ?? now)) }
+    return {
+      ...common,
+      mode,
+      dueAt,
+      ...verdictOf(volumes, subject, latenessOf(state, cluster, { dueAt: dueAt ?? now, now })),
+    }
   }
   return [...new Set([...(volumes.claims?.keys() ?? []), ...(volumes.backups?.keys() ?? [])])]
     .toSorted()

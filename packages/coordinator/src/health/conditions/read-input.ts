@@ -39,6 +39,7 @@ import { awaitsPerson, isChangingHosts } from '../../core/run/activity.ts'
 import { appliesSpec } from '../../core/run/purpose.ts'
 import { clusterActivityOf } from '../../fleet/state/activity.ts'
 import { isPoweredOff } from '../../fleet/state/host-power.ts'
+import { latenessOf } from '../../fleet/state/absences.ts'
 
 /** How long after a restart of k3s its pods may take to return, and the checks to notice. */
 const SETTLE_MS = 120_000
@@ -206,7 +207,8 @@ export const readConditionInput = (
     endpointServer: endpointServerOf(view),
     isPlanned: round !== undefined,
     hasRestorePoint: hasRestorePoint(context, cluster),
-    isFirstSnapshotOverdue: now >= (firstSnapshotDueAt(cluster) ?? Infinity) + SNAPSHOT_GRACE_MS,
+    isFirstSnapshotOverdue:
+      latenessOf(state, cluster, { dueAt: firstSnapshotDueAt(cluster) ?? now, now }) >= SNAPSHOT_GRACE_MS,
     hasBackup: newestBackupAt(state, cluster, now) !== null,
     hasProvedRestore: (drillStateOf(state).records.get(cluster.uid)?.lastProved ?? null) !== null,
     uploadRefusal: blockingUploadRefusal(state, cluster, now),

@@ -13,6 +13,7 @@ import { memberHostsOf } from '../../fleet/state/queries.ts'
 import { nextSnapshotAfter } from './snapshots.ts'
 import { uploadErrorsOf, uploadRefusalsOf } from '../../hosts/orders/snapshot-uploads.ts'
 import { MAX_CLOCK_OFFSET_MS } from '../../core/health/host-verdicts.ts'
+import { latenessOf } from '../../fleet/state/absences.ts'
 
 /**
  * How long a backup may be overdue before it is reported. This allows for an upload's first retries, and for
@@ -43,7 +44,7 @@ const backupDueSince = (state: FleetState, cluster: ClusterRow, now: Time): Time
 
 const findLateBackup = (state: FleetState, cluster: ClusterRow, now: Time): readonly Finding[] => {
   const due = backupDueSince(state, cluster, now)
-  if (due === null || now - due < UPLOAD_GRACE_MS) return []
+  if (due === null || latenessOf(state, cluster, { dueAt: due, now }) < UPLOAD_GRACE_MS) return []
   const newest = newestBackupAt(state, cluster, now)
   const reason = uploadErrorsOf(state).get(cluster.name) ?? 'no upload has finished'
   const args = { cluster: cluster.name, reason }

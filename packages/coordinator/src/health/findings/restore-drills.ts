@@ -9,6 +9,7 @@ import { withoutForeignHost } from '../foreign-hosts.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { COPY_GRACE_MS } from './missing-copies.ts'
 import { drillStateOf } from '../../backups/drills/drill-state.ts'
+import { latenessOf } from '../../fleet/state/absences.ts'
 
 const DAY_MS = 86_400_000
 const MAX_SKIPPED_MS = 7 * DAY_MS
@@ -36,7 +37,7 @@ const findSkippedDrill = (cluster: ClusterRow, record: DrillRecord | undefined, 
 const hasNotStarted = (state: FleetState, cluster: ClusterRow, input: Input): boolean => {
   const dueAt = drillDueAt(state, cluster, input) ?? Infinity
   return (
-    input.now - dueAt >= DAY_MS &&
+    latenessOf(state, cluster, { dueAt, now: input.now }) >= DAY_MS &&
     !drillStateOf(state).active.has(cluster.uid) &&
     input.delayOf('drill') >= COPY_GRACE_MS
   )

@@ -17,6 +17,7 @@ import { reportedSnapshotsOf } from '../../backups/snapshots/reported-snapshots.
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { isJobOfCluster, type ScheduledJob, scheduledJobIdOf } from '../../store/backups/scheduled-job.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
+import { latenessOf } from '../../fleet/state/absences.ts'
 
 /**
  * How late a snapshot may be before it is reported. It may start up to an hour after its scheduled time, and
@@ -69,7 +70,7 @@ const findOverdueSnapshot = (state: FleetState, cluster: ClusterRow, now: number
     cluster.spec,
     Math.max(newest ?? 0, cluster.createdAt, run?.endedAt ?? run?.startedAt ?? 0),
   )
-  if (planned === null || planned + GRACE_MS > now) return []
+  if (planned === null || latenessOf(state, cluster, { dueAt: planned, now }) < GRACE_MS) return []
   const since = minuteOf(newest ?? cluster.createdAt)
   const message = createMessage('finding.snapshot-late', {
     cluster: cluster.name,

@@ -25,6 +25,7 @@ import {
 } from './volume-repository.ts'
 import { volumeStatesOf } from '../../backups/volumes/volume-state.ts'
 import { mayGoAhead } from '../../fleet/state/activity.ts'
+import { latenessOf } from '../../fleet/state/absences.ts'
 
 const MAX_NAMED_CLAIMS = 50
 const MAX_DUMP_ENTRIES = 5
@@ -46,11 +47,11 @@ const findUnprotected = (state: FleetState, cluster: ClusterRow, now: Time): rea
   return names.length === 0 ? [] : [finding('note', createMessage('finding.volumes-unprotected', args))]
 }
 
-const findFailures = ({ cluster, volumes, all, now }: Input): readonly Finding[] => {
+const findFailures = ({ state: fleet, cluster, volumes, all, now }: Input): readonly Finding[] => {
   const failed = all.filter(({ state }) => state === 'failed')
   const isUrgent = ({ name, dueAt }: VolumeStatus): boolean =>
     needsAlert(volumes.failures.get(name)) ||
-    (now - (dueAt ?? now) > OVERDUE_MS && volumes.active?.claim !== name)
+    (latenessOf(fleet, cluster, { dueAt: dueAt ?? now, now }) > OVERDUE_MS && volumes.active?.claim !== name)
   const first = failed.find(isUrgent) ?? failed[0]
   if (first === undefined) return []
   const [newest] = first.backups

@@ -1,4 +1,4 @@
-import type { ClusterOverview, ClusterSpec } from '@drover/protocol'
+import type { ClusterOverview } from '@drover/protocol'
 import type { Context } from '../../fleet/context.ts'
 import { restorePointOf } from '../../backups/snapshots/choose-snapshot.ts'
 import { currentDatastoreOf } from '../../backups/snapshots/restore-candidates.ts'
@@ -13,6 +13,8 @@ import { drillStateOf } from '../../backups/drills/drill-state.ts'
 import { awaitsPerson } from '../../core/run/activity.ts'
 import { powerOfCluster } from '../../fleet/state/activity.ts'
 import { openRunOf } from '../../fleet/state/queries.ts'
+import { returnedAtOf } from '../../fleet/state/absences.ts'
+import { offlineAllowanceOf, SETTLING_MS } from '../../core/run/absence.ts'
 
 type Deps = Pick<Context, 'db' | 'state' | 'now'>
 
@@ -56,12 +58,17 @@ const shutdownEntryOf = (state: FleetState, cluster: ClusterRow): Pick<ClusterOv
   return at === null || powerOfCluster(state, cluster) === 'on' ? {} : { shutdown: { at, returnBy } }
 }
 
-const UNIT_MS: Readonly<Record<string, number>> = { m: 60_000, h: 3_600_000, d: 86_400_000 }
-
-const offlineAllowanceOf = ({
-  offlineAlertAfter: time,
-}: ClusterSpec): Pick<ClusterOverview, 'offlineAlertAfterMs'> =>
-  time === undefined ? {} : { offlineAlertAfterMs: Number.parseInt(time) * (UNIT_MS[time.slice(-1)] ?? 0) }
+const allowanceEntryOf = (
+  state: FleetState,
+  cluster: ClusterRow,
+): Pick<ClusterOverview, 'offlineAlertAfterMs' | 'settlesAt'> => {
+  if (cluster.spec.offlineAlertAfter === undefined) return {}
+  const returnedAt = returnedAtOf(state, cluster)
+  return {
+    offlineAlertAfterMs: offlineAllowanceOf(cluster.spec),
+    ...(returnedAt !== undefined && { settlesAt: returnedAt + SETTLING_MS }),
+  }
+}
 
 /** Builds a cluster's entry in the live overview, without its conditions. */
 export const buildClusterEntry = async (
@@ -76,7 +83,7 @@ export const buildClusterEntry = async (
     createdAt: row.createdAt,
     version: row.spec.k3s.version,
     apiEndpoint: view.apiEndpoint,
-    ...offlineAllowanceOf(row.spec),
+    ...allowanceEntryOf(context.state, row),
     votes: votingStatusOf(observed),
     restorePoint: (await restorePointOf(context, row))?.snapshot.at ?? null,
     backupAt: newestBackupAt(context.state, row, observed.now),
