@@ -61,6 +61,7 @@ const createNewsLines = (): ((rollout: RolloutResponse, now: number) => readonly
 }
 
 const progressLine = (rollout: RolloutResponse, now: number): string => {
+  if (rollout.message !== null) return `${describeCounts(rollout)}; ${formatMessage(rollout.message)}`
   const left = (rollout.waitEndsAt ?? 0) - now
   const held = rollout.items.find(
     ({ state, message }) => message !== null && !['postponed', 'skipped'].includes(state),

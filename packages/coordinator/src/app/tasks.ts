@@ -30,6 +30,7 @@ import { TEMPLATE_TASK } from '../automation/templates/create-clusters.ts'
 import type { Task } from '../fleet/task.ts'
 import { createVolumeTask } from '../backups/volumes/volume-task.ts'
 import { updateMetrics } from '../health/metrics/metrics-text.ts'
+import { SETTLED_HEALTH_TASK } from '../automation/rollouts/record-settled-health.ts'
 
 type Deps = ChangeDeps &
   Pick<
@@ -57,6 +58,7 @@ export const createBackgroundTasks = (context: Deps, backup: WriteDatabaseBackup
   KUBECONFIG_TASK,
   REINSTATE_TASK,
   ROLLOUT_TASK,
+  SETTLED_HEALTH_TASK,
   TEMPLATE_TASK,
   READ_WORKLOADS_TASK,
   {

@@ -9,6 +9,7 @@ import { summarizeHost } from './state/host-summary.ts'
 import type { DatabaseRestoreRecord } from '../store/setting-values.ts'
 import type { KindsWithPolicy } from '../store/restore-policies.ts'
 import { PAUSED_BY_RESTORE } from '../core/run/run.ts'
+import { goesOnByItself } from '../core/rollouts/rollout.ts'
 
 type HoldContext = CommitDeps & Pick<Context, 'log'>
 
@@ -42,16 +43,14 @@ const stopOpenWork = ({ state, now }: HoldContext): Required<Pick<Changes, Pause
   )
   return {
     runs: runs.map((run) => ({ ...run, state: PAUSED_BY_RESTORE })),
-    rollouts: [...state.rollouts.values()]
-      .filter((rollout) => rollout.state === 'running' || rollout.state === 'postponed')
-      .map((rollout) => ({
-        rollout: {
-          ...rollout,
-          state: 'paused',
-          message: createMessage('rollout.paused.restore', { id: rollout.id }),
-        },
-        changedItems: [],
-      })),
+    rollouts: [...state.rollouts.values()].filter(goesOnByItself).map((rollout) => ({
+      rollout: {
+        ...rollout,
+        state: 'paused',
+        message: createMessage('rollout.paused.restore', { id: rollout.id }),
+      },
+      changedItems: [],
+    })),
     orders: orders.map((order) => ({
       ...order,
       state: { kind: 'superseded', at, by: order.run ?? 'restore' },

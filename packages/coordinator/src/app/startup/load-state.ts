@@ -16,7 +16,7 @@ import { type BackupFile, backupKey, readBackupOrigins } from '../../store/backu
 import { readSettingOrDefault, readSettingsById } from '../../store/settings.ts'
 import { volumesOf } from '../../backups/volumes/volume-state.ts'
 import { freeSpaceSamplesOf } from '../../health/free-space-samples.ts'
-import { storedMutesOf } from '../../health/conditions/condition-memory.ts'
+import { settledHealthOf, storedMutesOf } from '../../health/conditions/condition-memory.ts'
 import { kubeconfigRecordsOf } from '../../clusters/kubeconfigs/records.ts'
 import { drillStateOf } from '../../backups/drills/drill-state.ts'
 import { etcdDefragsOf } from '../../clusters/etcd/defrag-state.ts'
@@ -116,6 +116,7 @@ const loadClusterSettings = async (db: Db, state: MutableFleetState): Promise<vo
   for (const [uid, periods] of await readSettingsById(db, 'grace-periods', uids))
     state.gracePeriods.set(uid, periods)
   for (const [uid, record] of await readSettingsById(db, 'shutdown', uids)) state.shutdowns.set(uid, record)
+  fill(settledHealthOf(state), Object.fromEntries(await readSettingsById(db, 'settled-health', uids)))
   for (const [name, defrag] of await readSettingsById(db, 'etcd-defrag', [...state.clusters.keys()]))
     etcdDefragsOf(state).set(name, defrag)
 }

@@ -6,7 +6,7 @@ import { type ItemProgress, mapItems, type Rollout, type RolloutItem } from '../
 import type { Task } from '../../fleet/task.ts'
 import { findItemRun, RolloutHeldError } from './item-run.ts'
 import { kindOf, obstacleOf } from './kinds/index.ts'
-import { observeHealth } from './observe-health.ts'
+import { observeHealth, observeSilences } from './observe-health.ts'
 import { updateRollout } from './save-rollout.ts'
 import { defineFeatureState } from '../../fleet/state/feature-state.ts'
 
@@ -133,8 +133,9 @@ const decide = async (context: Context, id: string): Promise<void> => {
   if (before === undefined) return
   const now = context.now()
   const rollout = withObstacles(before, (item) => obstacleOf(context, before, item), now)
-  const health = await observeHealth(context, itemsToObserve(rollout, now))
-  const decided = decideRollout(rollout, { now, startedAt: context.startedAt, health })
+  const silences = observeSilences(context, rollout)
+  const health = await observeHealth(context, itemsToObserve(rollout, now, silences))
+  const decided = decideRollout(rollout, { now, startedAt: context.startedAt, health, silences })
   const after = await withUnfinishedItems(context, before, decided)
   // If a user has changed the rollout meanwhile, the next pass decides.
   await updateRollout(context, id, (current) => (current === before ? after : current))

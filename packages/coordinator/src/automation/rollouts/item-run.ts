@@ -10,6 +10,7 @@ import type { StoredPlan } from '../../clusters/plans/create-plan.ts'
 import { isDbRestoreUnconfirmed } from '../../fleet/state/recovery.ts'
 import { readRuns, type RunRow } from '../../store/runs.ts'
 import { commonObstacleOf } from './obstacles.ts'
+import { awaitsReturn } from '../../core/run/absence.ts'
 
 export type ItemInRollout = { readonly rollout: Rollout; readonly item: RolloutItem }
 
@@ -113,6 +114,7 @@ export const progressOfRun = ({ state: fleet }: Pick<Context, 'state'>, row: Run
     return { state: 'failed', run, message: createMessage('rollout.item.run-cancelled', { who: state.by }) }
   if (state.kind === 'paused')
     return { state: 'running', run, message: createMessage('rollout.item.run-paused', { run }) }
+  if (awaitsReturn(row)) return { state: 'running', run, message: createMessage('rollout.item.silent') }
   if ('said' in state)
     return {
       state: 'failed',

@@ -6,12 +6,17 @@ import type { Context } from '../../fleet/context.ts'
 import { isTrue, RECONNECTING, RUN_IN_PROGRESS, UNREACHABLE } from '../../core/health/verdict.ts'
 import type { ItemHealth } from '../../core/rollouts/decide.ts'
 import type { Fault } from '../../core/rollouts/health-gate.ts'
-import type { RolloutItem } from '../../core/rollouts/rollout.ts'
+import type { Rollout, RolloutItem } from '../../core/rollouts/rollout.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
 import { mapYielding } from '../../system/map-yielding.ts'
 import { isReconnectingAfterStart, requiredHostsOf } from './obstacles.ts'
 import { isOffline } from '../../fleet/state/queries.ts'
 import { awaitedChecksOf } from '../../hosts/queries/request-reports.ts'
+import { isRebootExpected } from '../../hosts/sessions/expected-absence.ts'
+import { mayBeSwitchedOff, offlineAllowanceOf, SETTLING_MS } from '../../core/run/absence.ts'
+import { connectedSinceOf, silentSinceOf } from '../../fleet/state/absences.ts'
+import { type Silences, wasChanged } from '../../core/rollouts/silence.ts'
+import { settledHealthOf } from '../../health/conditions/condition-memory.ts'
 
 type Deps = Pick<Context, 'db' | 'state' | 'now' | 'wallTime' | 'startedAt'>
 
@@ -31,7 +36,7 @@ const BACKUP_CONDITIONS: ReadonlySet<string> = new Set<Condition['type']>([
  * Lists the conditions that aren't True and may stop a rollout: each host's, servers first, then the
  * cluster's.
  */
-const conditionFaultsOf = (context: Deps, current: ClusterHealth): readonly Fault[] => {
+export const conditionFaultsOf = (context: Deps, current: ClusterHealth): readonly Fault[] => {
   if (current.isHealthy) return []
   const faults = conditionEntriesOf(context, current, (verdict) => !isTrue(verdict))
     .filter(({ type, mute }) => mute === undefined && !BACKUP_CONDITIONS.has(type))
@@ -72,6 +77,29 @@ const excuseReconnects = (context: Deps, faults: readonly Fault[]): readonly Fau
     ? faults.map((fault) => (fault.type === 'Reachable' ? { ...fault, status: 'Unknown' } : fault))
     : faults
 
+const boxHistoryOf = ({ state }: Deps, current: ClusterHealth | undefined): Pick<ItemHealth, 'box'> => {
+  if (current === undefined || !mayBeSwitchedOff(current.row)) return {}
+  const lastSettled = settledHealthOf(state).get(current.row.uid) ?? []
+  return { box: { connectedAt: connectedSinceOf(state, current.row), lastSettled } }
+}
+
+/** A box that Drover is rebooting isn't silent, so its wave waits for it. */
+export const observeSilences = (context: Deps, { items }: Rollout): Silences => {
+  const { state } = context
+  const now = context.now()
+  const graceMs = isReconnectingAfterStart(context)
+    ? now - context.startedAt + SETTLING_MS
+    : UNREACHABLE_AFTER_MS
+  const entries = items.filter(wasChanged).flatMap(({ name, cluster }) => {
+    const row = state.clusters.get(cluster ?? '')
+    if (row === undefined || !mayBeSwitchedOff(row)) return []
+    const since = silentSinceOf(state, row) ?? now
+    if (now - since < graceMs || isRebootExpected(state, row.resolved.seed, now)) return []
+    return [[name, { since, allowanceMs: offlineAllowanceOf(row.spec) }] as const]
+  })
+  return new Map(entries)
+}
+
 /** Returns the current health of items, by name. */
 export const observeHealth = async (
   context: Deps,
@@ -94,7 +122,11 @@ export const observeHealth = async (
     const hasJustConnected = required.some(
       (id) => now() - (state.live.get(id)?.onlineAt ?? 0) < JUST_CONNECTED_MS,
     )
-    const health = { faults: excuseReconnects(context, faults), hasJustConnected }
+    const health = {
+      faults: excuseReconnects(context, faults),
+      hasJustConnected,
+      ...boxHistoryOf(context, current),
+    }
     return [item.name, { ...health, isOffline: required.every((id) => isOffline(state, id)) }] as const
   })
   return new Map(entries)

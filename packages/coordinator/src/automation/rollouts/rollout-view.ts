@@ -12,12 +12,13 @@ export type TokenScope = { readonly name: string; readonly uid: string }
  */
 const limitedTo = (rollout: CountedRollout, { name, uid }: TokenScope): CountedRollout => {
   const { id, kind, message, strategy } = rollout
+  const own = rollout.state === 'running' ? null : message
   const isElsewhere = message?.code === 'rollout.stopped' && message.args['name'] !== name
   return {
     ...rollout,
     title: rollout.scope === uid ? rollout.title : kind,
     strategy: visibleStrategyOf(strategy, name),
-    message: isElsewhere ? createMessage('rollout.stopped.elsewhere', { id }) : message,
+    message: isElsewhere ? createMessage('rollout.stopped.elsewhere', { id }) : own,
   }
 }
 

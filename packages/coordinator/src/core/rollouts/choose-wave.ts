@@ -1,5 +1,6 @@
 import { waveSizeOf } from '@drover/protocol/rollouts'
 import { isWaitingForTurn, type Rollout, type RolloutItem } from './rollout.ts'
+import { hasPassedHealthy } from './health-gate.ts'
 
 /** An item that could start now. */
 export type Candidate = { readonly item: RolloutItem; readonly isHealthy: boolean }
@@ -36,9 +37,19 @@ const chooseCanary = (rollout: Rollout, candidates: readonly Candidate[]): reado
   return rollout.items.some(isAwaited) ? [] : candidates.slice(0, count)
 }
 
+/** If only unhealthy clusters could go first, the first healthy one that turns up is a canary too. */
+const needsHealthyCanary = (
+  { strategy: { canary }, items }: Rollout,
+  candidates: readonly Candidate[],
+): boolean =>
+  typeof canary === 'number' &&
+  canary > 0 &&
+  candidates.some(({ isHealthy }) => isHealthy) &&
+  !items.some((item) => hasPassedHealthy(item) || (item.isCanary && isWaitingForTurn(item)))
+
 /** Chooses the items that start next, in the order of their names, with unhealthy ones last. */
 export const chooseWave = (rollout: Rollout, candidates: readonly Candidate[]): Wave => {
-  const isCanary = needsCanary(rollout)
+  const isCanary = needsCanary(rollout) || needsHealthyCanary(rollout, candidates)
   const total = rollout.items.filter(({ state }) => state !== 'unchanged').length
   const chosen = isCanary
     ? chooseCanary(rollout, candidates)

@@ -1,5 +1,5 @@
 import { createMessage, DroverError, type Message, type Time } from '@drover/protocol'
-import { isWaitingForTurn, mapItems, type Rollout, type RolloutItem } from './rollout.ts'
+import { goesOnByItself, isWaitingForTurn, mapItems, type Rollout, type RolloutItem } from './rollout.ts'
 
 /** Who acts on a rollout, and when. */
 export type Actor = { readonly by: string; readonly now: Time }
@@ -21,10 +21,10 @@ const assertOpen = ({ id, state }: Rollout): void => {
     throw new DroverError('resource.conflict', `rollout ${id} is ${state}: see drover rollout status ${id}`)
 }
 
-/** A stopped rollout stays stopped, so that it keeps its reason. */
+/** A rollout that has failed stays stopped, so that it keeps its reason. */
 export const paused = (rollout: Rollout, { by }: Actor): Rollout => {
   assertOpen(rollout)
-  if (rollout.state === 'paused' || rollout.state === 'stopped') return rollout
+  if (!goesOnByItself(rollout)) return rollout
   return {
     ...rollout,
     state: 'paused',

@@ -3,10 +3,11 @@ import { createMessage } from '@drover/protocol'
 import type { StrategyRequest } from '@drover/protocol/rollouts'
 import { emptyRollout } from '../../automation/rollouts/create-rollout.ts'
 import { cancelled, paused, resumed, withoutItems } from './control.ts'
-import { decideRollout, itemsToObserve, withObstacles, withProgress } from './decide.ts'
+import { decideRollout, type ItemHealth, itemsToObserve, withObstacles, withProgress } from './decide.ts'
 import { type Fault, UNKNOWN_LIMIT_MS } from './health-gate.ts'
 import { mapItems, newItem, type Obstacle, type Rollout } from './rollout.ts'
 
+const DAY = 86_400_000
 const ALICE = { by: 'alice', now: 0 }
 const OFFLINE: Obstacle = {
   state: 'postponed',
@@ -37,15 +38,19 @@ type Fleet = {
   readonly faults?: Readonly<Record<string, readonly Fault[]>>
   readonly obstacles?: Readonly<Record<string, Obstacle>>
   readonly hasJustConnected?: boolean
+  readonly box?: NonNullable<ItemHealth['box']>
+  /** The boxes that have been silent since the time 0, and may be off for a day. */
+  readonly silent?: readonly string[]
 }
 
 const pass = (before: Rollout, fleet: Fleet = {}): Rollout => {
   const { now = 0, startedAt = 0, faults = {}, obstacles = {}, hasJustConnected = false } = fleet
   const rollout = withObstacles(before, ({ name }) => obstacles[name] ?? null, now)
-  const health = itemsToObserve(rollout, now).map(
-    ({ name }) => [name, { faults: faults[name] ?? [], hasJustConnected }] as const,
+  const silences = new Map(fleet.silent?.map((name) => [name, { since: 0, allowanceMs: DAY }]))
+  const health = itemsToObserve(rollout, now, silences).map(
+    ({ name }) => [name, { ...fleet, faults: faults[name] ?? [], hasJustConnected }] as const,
   )
-  return decideRollout(rollout, { now, startedAt, health: new Map(health) })
+  return decideRollout(rollout, { now, startedAt, health: new Map(health), silences })
 }
 
 const finish = (rollout: Rollout, now = 0): Rollout =>
@@ -204,5 +209,47 @@ describe('what the gate sees', () => {
     const waiting = pass(finish(pass(postponed, { now: 1 }), 2), { now: 2 })
     const second = pass(waiting, { now: 60_002 })
     expect(nextWave(second, { faults: { a: [fault('DNS')] } }).state).toBe('stopped')
+  })
+})
+
+describe('boxes that are switched off', () => {
+  const changedCanary = (): Rollout => finish(pass(rolloutOf('a b c d e')))
+  const changedWave = (): Rollout => finish(nextWave(pass(rolloutOf('a b c d e'))))
+
+  it('a silent canary holds the rollout, stops it once it is overdue, and is watched when it is back', () => {
+    const held = pass(changedCanary(), { silent: ['a'], now: DAY - 1 })
+    expect([held.state, held.message?.code, starting(held)]).toEqual(['running', 'rollout.held', ''])
+    const stopped = pass(held, { silent: ['a'], now: DAY })
+    expect([stopped.state, pass(paused(stopped, ALICE)).state]).toEqual(['stopped', 'paused'])
+    const back = pass(stopped, { now: DAY })
+    expect([back.state, starting(back), starting(pass(back, { now: DAY + 60_000 }))]).toEqual([
+      'running',
+      '',
+      'b c',
+    ])
+  })
+
+  it.each([
+    [['b'], 'd e'],
+    [['b', 'c'], ''],
+    [['a', 'b'], ''],
+  ])('with %j silent after their change, the next wave is %j', (silent, wave) => {
+    expect(starting(pass(nextWave(changedWave(), { silent }), { silent, now: 60_000 }))).toBe(wave)
+  })
+
+  it('a fault right after a boot counts only if it lasts', () => {
+    const booted = { box: { connectedAt: DAY, lastSettled: [] }, faults: { a: [fault('DNS')] } }
+    expect(pass(changedCanary(), { ...booted, now: DAY + 299_000 }).state).toBe('running')
+    expect(pass(changedCanary(), { ...booted, now: DAY + 300_000 }).state).toBe('stopped')
+  })
+
+  it('an old fault that shows only some time after a boot is no new fault', () => {
+    const started = pass(rolloutOf('a'), { box: { connectedAt: 0, lastSettled: ['DNS on h'] } })
+    expect(pass(finish(started), { faults: { a: [fault('DNS')] } }).state).toBe('done')
+  })
+
+  it('after an unhealthy canary, the first healthy box goes alone', () => {
+    const night = { faults: { a: [fault('DNS')] }, obstacles: { b: OFFLINE, c: OFFLINE } }
+    expect(starting(pass(nextWave(pass(rolloutOf('a b c'), night), night)))).toBe('b')
   })
 })

@@ -1,16 +1,25 @@
-import { createMessage, formatMessage, type Time } from '@drover/protocol'
+import { createMessage, formatMessage, formatNameList, type Time } from '@drover/protocol'
 import { chooseWave, namedCanariesOf } from './choose-wave.ts'
-import { baselineOf, checkChangedItem, checkEarlierItem, type Fault, findRootFault } from './health-gate.ts'
+import {
+  baselineOf,
+  checkChangedItem,
+  checkEarlierItem,
+  type Fault,
+  isHealthyBaseline,
+} from './health-gate.ts'
 import { endIfNothingWaits } from './patch-rollout.ts'
 import {
+  goesOnByItself,
   isChanging,
-  type ItemProgress,
   isWaitingForTurn,
+  type ItemProgress,
   mapItems,
   type Obstacle,
   type Rollout,
   type RolloutItem,
 } from './rollout.ts'
+import { SETTLING_MS } from '../run/absence.ts'
+import { findHoldingItems, isUndecided, overdueSilences, type Silences } from './silence.ts'
 
 export type ItemHealth = {
   readonly faults: readonly Fault[]
@@ -18,6 +27,13 @@ export type ItemHealth = {
   readonly hasJustConnected: boolean
   /** None of the item's servers is reachable, so its health is unknown. */
   readonly isOffline?: boolean
+  /** Set for a cluster that may be switched off. */
+  readonly box?: {
+    /** Null while it is disconnected. */
+    readonly connectedAt: Time | null
+    /** The baseline from when it was last on and had settled. */
+    readonly lastSettled: readonly string[]
+  }
 }
 
 export type Observations = {
@@ -26,6 +42,7 @@ export type Observations = {
   readonly startedAt: Time
   /** The health of the items that `itemsToObserve` returned, by name. */
   readonly health: ReadonlyMap<string, ItemHealth>
+  readonly silences: Silences
 }
 
 /** How long a postponed item waits before its next turn. */
@@ -34,7 +51,14 @@ const POSTPONE_MS = 60_000
 const isInWave = ({ state }: RolloutItem): boolean => state === 'verifying' || state === 'watching'
 const isReady = ({ state, message }: RolloutItem): boolean => state === 'pending' && message === null
 const isFailed = ({ state }: RolloutItem): boolean => state === 'failed'
-const isActive = ({ state }: Rollout): boolean => state === 'running' || state === 'postponed'
+
+/** No wave waits for a silent box. */
+const presentItemsOf = ({ items }: Rollout, silences: Silences): readonly RolloutItem[] =>
+  items.filter(({ name }) => !silences.has(name))
+
+/** True while a box is disconnected, or has only just come back after the time `after`. */
+const isSettling = ({ box }: ItemHealth, now: Time, after: Time | null = null): boolean =>
+  box !== undefined && (box.connectedAt ?? Infinity) > Math.max(now - SETTLING_MS, after ?? -Infinity)
 
 /** Records what a kind has reported about an item. */
 export const withProgress = (item: RolloutItem, progress: ItemProgress, now: Time): RolloutItem => {
@@ -60,11 +84,13 @@ export const withObstacles = (
   })
 
 /** Returns the items whose health `decideRollout` needs now. Between two waves, that is nearly all of them. */
-export const itemsToObserve = (rollout: Rollout, now: Time): readonly RolloutItem[] => {
-  const { items, waitEndsAt, postponedAt } = rollout
+export const itemsToObserve = (rollout: Rollout, now: Time, silences: Silences): readonly RolloutItem[] => {
+  const { waitEndsAt, postponedAt } = rollout
+  const items = presentItemsOf(rollout, silences)
   const isBetweenWaves =
-    isActive(rollout) &&
+    goesOnByItself(rollout) &&
     items.some(isReady) &&
+    findHoldingItems(rollout, silences).length === 0 &&
     !items.some((item) => isChanging(item) || item.state === 'verifying') &&
     (!items.some(isInWave) || now >= (waitEndsAt ?? Infinity))
   // Ignore the items that finished before the rollout was postponed. A postponed cluster may return weeks
@@ -74,20 +100,32 @@ export const itemsToObserve = (rollout: Rollout, now: Time): readonly RolloutIte
   return items.filter((item) => isInWave(item) || (isBetweenWaves && (isReady(item) || isWatched(item))))
 }
 
-const withHealthChecked = (rollout: Rollout, { now, startedAt, health }: Observations): Rollout =>
-  mapItems(rollout, (item) => {
-    const { faults, isOffline = false } = health.get(item.name) ?? {}
-    if (faults === undefined) return item
-    if (item.state === 'done') return isOffline ? item : checkEarlierItem(item, faults)
-    const since = Math.max(startedAt, item.endedAt ?? 0, rollout.waitEndsAt ?? 0)
-    return isInWave(item) ? checkChangedItem(item, faults, { now, since }) : item
+const SILENT = createMessage('rollout.item.silent')
+
+const withHealthChecked = (rollout: Rollout, { now, startedAt, health, silences }: Observations): Rollout => {
+  const check = (item: RolloutItem, found: ItemHealth): RolloutItem => {
+    const { faults, isOffline, box } = found
+    const isBooting = isSettling(found, now, item.startedAt)
+    if (item.state === 'done') return isOffline === true || isBooting ? item : checkEarlierItem(item, faults)
+    const since = Math.max(
+      startedAt,
+      ...[item.endedAt, rollout.waitEndsAt, box?.connectedAt].map((at) => at ?? 0),
+    )
+    return isInWave(item) ? checkChangedItem(item, faults, { now, since, isSettling: isBooting }) : item
+  }
+  return mapItems(rollout, (item) => {
+    if (isInWave(item) && silences.has(item.name)) return { ...item, state: 'verifying', message: SILENT }
+    const found = health.get(item.name)
+    return found === undefined ? item : check(item, found)
   })
+}
 
 const stoppedAt = (rollout: Rollout, { name, message }: RolloutItem): Rollout => {
   const why = message === null ? '' : formatMessage(message)
   return {
     ...rollout,
     state: 'stopped',
+    awaitsBoxes: false,
     message: createMessage('rollout.stopped', { id: rollout.id, name, why }),
   }
 }
@@ -105,12 +143,25 @@ const findPostponedCanary = (rollout: Rollout): RolloutItem | undefined => {
   return { ...first, message: createMessage('rollout.item.canary-postponed', { why }) }
 }
 
+/**
+ * Returns the faults that don't count against a change, or null if it is too early to tell. After a boot, an
+ * old fault may have yet to show, and a new one may clear.
+ */
+const settledBaselineOf = (health: ItemHealth, now: Time): readonly string[] | null => {
+  const { faults, hasJustConnected, box } = health
+  if (hasJustConnected && faults.length > 0) return null
+  const present = baselineOf(faults)
+  if (box === undefined || !isSettling(health, now)) return present
+  return present.every((key) => box.lastSettled.includes(key)) ? box.lastSettled : null
+}
+
 const startWave = (rollout: Rollout, { now, health }: Observations): Rollout => {
   const candidates = rollout.items.filter(isReady).flatMap((item) => {
     const found = health.get(item.name)
-    if (found === undefined || (found.hasJustConnected && found.faults.length > 0)) return []
-    return [{ item, isHealthy: findRootFault(found.faults) === undefined }]
+    const baseline = found && settledBaselineOf(found, now)
+    return baseline ? [{ item, baseline, isHealthy: isHealthyBaseline(baseline) }] : []
   })
+  const baselines = new Map(candidates.map(({ item, baseline }) => [item, baseline]))
   const { items, isCanary } = chooseWave(rollout, candidates)
   const chosen = new Set(items)
   const wave = rollout.wave + (items.length > 0 ? 1 : 0)
@@ -122,7 +173,7 @@ const startWave = (rollout: Rollout, { now, health }: Observations): Rollout => 
           wave,
           isCanary,
           attempt: item.attempt + 1,
-          baseline: baselineOf(health.get(item.name)?.faults ?? []),
+          baseline: item.baseline ?? baselines.get(item) ?? [],
           startedAt: item.startedAt ?? now,
           endedAt: null,
         }
@@ -130,12 +181,28 @@ const startWave = (rollout: Rollout, { now, health }: Observations): Rollout => 
   )
 }
 
+/** A hold stops the rollout, and so alerts, once the boxes have been silent for longer than they may be off. */
+const heldBy = (
+  rollout: Rollout,
+  silent: readonly RolloutItem[],
+  { now, silences }: Observations,
+): Rollout => {
+  const args = { id: rollout.id, names: formatNameList(silent.map(({ name }) => name)) }
+  const [overdue] = findHoldingItems(rollout, overdueSilences(silences, now))
+  if (overdue === undefined)
+    return { ...rollout, state: 'running', message: createMessage('rollout.held', args) }
+  const message = createMessage('rollout.item.silent-too-long')
+  return { ...stoppedAt(rollout, { ...overdue, message }), awaitsBoxes: true }
+}
+
 const nextWave = (rollout: Rollout, observations: Observations): Rollout => {
-  const { now } = observations
+  const { now, silences } = observations
+  const silent = findHoldingItems(rollout, silences)
+  if (silent.length > 0) return heldBy(rollout, silent, observations)
   const canary = findPostponedCanary(rollout)
   if (canary !== undefined) return stoppedAt(rollout, canary)
   if (rollout.items.some(({ state }) => state === 'pending')) return startWave(rollout, observations)
-  return rollout.items.some(isWaitingForTurn)
+  return rollout.items.some((item) => isWaitingForTurn(item) || isUndecided(item))
     ? {
         ...rollout,
         state: 'postponed',
@@ -150,8 +217,9 @@ const endWave = (rollout: Rollout): Rollout =>
   )
 
 const advanceWaves = (rollout: Rollout, observations: Observations): Rollout => {
-  const { items, waitEndsAt, strategy } = rollout
-  const { now } = observations
+  const { waitEndsAt, strategy } = rollout
+  const { now, silences } = observations
+  const items = presentItemsOf(rollout, silences)
   if (items.some((item) => isChanging(item) || item.state === 'verifying')) return rollout
   // The waiting time protects the items that follow, so the last wave has none.
   if (items.some(isInWave) && items.some(isWaitingForTurn)) {
@@ -171,15 +239,21 @@ const finishCancelled = (rollout: Rollout, now: Time): Rollout =>
         return isInWave(item) ? { ...item, state: 'done', message: null } : item
       })
 
+/** Each pass decides anew whether silent boxes hold the rollout. */
+const withoutHold = (rollout: Rollout): Rollout =>
+  goesOnByItself(rollout) && rollout.state !== 'postponed'
+    ? { ...rollout, state: 'running', message: null }
+    : rollout
+
 /**
  * Decides what an approved rollout does next: it judges the changed items, stops at a failed one, counts the
  * waiting time, and marks the items of the next wave as `starting`.
  */
 export const decideRollout = (before: Rollout, observations: Observations): Rollout => {
-  const rollout = endIfNothingWaits(withHealthChecked(before, observations))
+  const rollout = endIfNothingWaits(withHealthChecked(withoutHold(before), observations))
   if (rollout.state === 'cancelled') return finishCancelled(rollout, observations.now)
   if (rollout.state === 'stopped') return rollout
   const failed = rollout.items.find(isFailed)
   if (failed !== undefined) return endIfNothingWaits(stoppedAt(rollout, failed))
-  return isActive(rollout) ? advanceWaves(rollout, observations) : rollout
+  return goesOnByItself(rollout) ? advanceWaves(rollout, observations) : rollout
 }

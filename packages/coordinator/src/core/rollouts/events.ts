@@ -1,13 +1,17 @@
 import { createMessage, formatMessage, type Message } from '@drover/protocol'
 import { formatNameList } from '@drover/protocol/summary'
 import { isWaitingForTurn, type Rollout, type RolloutItem } from './rollout.ts'
+import { isUndecided } from './silence.ts'
 
 export type RolloutEvent = { readonly cluster: string | null; readonly said: Message }
 
 const stateMessageOf = ({ id, state, message, items }: Rollout): Message | null => {
   if (state === 'done') return createMessage('rollout.done', { id })
   if (state !== 'postponed') return message
-  return createMessage('rollout.postponed', { id, count: items.filter(isWaitingForTurn).length })
+  return createMessage('rollout.postponed', {
+    id,
+    count: items.filter((item) => isWaitingForTurn(item) || isUndecided(item)).length,
+  })
 }
 
 const waveMessageOf = ({ id, wave, items }: Rollout): Message => {

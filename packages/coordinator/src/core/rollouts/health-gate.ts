@@ -24,6 +24,14 @@ const keyOf = (fault: Fault): string => (isFalse(fault) ? conditionNameOf(fault)
 export const baselineOf = (faults: readonly Fault[]): readonly string[] =>
   faults.filter(({ reason }) => !TRANSIENT_REASONS.has(reason)).map((fault) => keyOf(fault))
 
+/** True if no condition was False. Only the keys of Unknown conditions have a reason. */
+export const isHealthyBaseline = (baseline: readonly string[] | null): boolean =>
+  (baseline ?? []).every((key) => key.includes(': '))
+
+/** True for an item that has shown that the change works. One that was unhealthy before may hide a fault. */
+export const hasPassedHealthy = ({ state, baseline }: RolloutItem): boolean =>
+  state === 'done' && isHealthyBaseline(baseline)
+
 export const findRootFault = (faults: readonly Fault[]): Fault | undefined => faults.find(isRootFault)
 
 /**
@@ -51,20 +59,20 @@ const markUnhealthy = (item: RolloutItem, { text }: Fault): RolloutItem => ({
 
 /**
  * Judges a changed item of the current wave. The item is `watching` while it has no new fault, and
- * `verifying` while a condition is unknown. `since` is when the coordinator could first have learned about
- * the item's health.
+ * `verifying` while a condition is unknown or its box is settling. `since` is when the coordinator could
+ * first have learned about the item's health.
  */
 export const checkChangedItem = (
   item: RolloutItem,
   faults: readonly Fault[],
-  { now, since }: { readonly now: Time; readonly since: Time },
+  { now, since, isSettling }: { readonly now: Time; readonly since: Time; readonly isSettling: boolean },
 ): RolloutItem => {
   const fresh = newFaultsOf(item, faults)
   const fault = fresh.find(isFalse)
   const unknown = fresh[0]
-  if (fault !== undefined) return markUnhealthy(item, fault)
+  if (fault !== undefined && !isSettling) return markUnhealthy(item, fault)
   if (unknown === undefined) return { ...item, state: 'watching', message: null }
-  if (now - since < UNKNOWN_LIMIT_MS) {
+  if (isSettling || now - since < UNKNOWN_LIMIT_MS) {
     const message = createMessage('rollout.item.checking', { condition: conditionNameOf(unknown) })
     return { ...item, state: 'verifying', message }
   }

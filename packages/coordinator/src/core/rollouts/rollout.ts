@@ -50,6 +50,8 @@ export type RolloutHeader = {
   readonly adminOnly: string | null
   /** The UID of the cluster that its creator's token is limited to, if any. */
   readonly scope: string | null
+  /** True if it has stopped only because changed boxes are silent. It continues when they are back. */
+  readonly awaitsBoxes?: boolean
   readonly wave: number
   readonly waitEndsAt: Time | null
   /** When the rollout last became `postponed`, because only postponed items were left. */
@@ -102,6 +104,10 @@ export const isWaitingForTurn = ({ state }: RolloutItem): boolean =>
   state === 'pending' || state === 'postponed'
 
 export const isChanging = ({ state }: RolloutItem): boolean => state === 'starting' || state === 'running'
+
+/** True if a rollout may start further items without a person. */
+export const goesOnByItself = ({ state, awaitsBoxes }: RolloutHeader): boolean =>
+  state === 'running' || state === 'postponed' || (state === 'stopped' && awaitsBoxes === true)
 
 /** Returns the rollout with each item replaced by the result of `change`. */
 export const mapItems = (rollout: Rollout, change: (item: RolloutItem) => RolloutItem): Rollout => ({

@@ -16,3 +16,6 @@ export const conditionMemoriesOf = defineFeatureState(() => new Map<string, Cond
 
 /** Each cluster's muted conditions, by its UID. They are stored, and changed only after a commit. */
 export const storedMutesOf = defineFeatureState(() => new Map<string, readonly Mute[]>())
+
+/** The conditions that weren't True when each box had last settled, by its cluster's UID. They are stored too. */
+export const settledHealthOf = defineFeatureState(() => new Map<string, readonly string[]>())

@@ -155,8 +155,11 @@ const findFailingTasks = (state: FleetState, now: Time): Finding[] =>
       return [finding('asks', createMessage('finding.task-failing', { id: name, message }))]
     })
 
-/** Warns of each stopped rollout. Its clusters may all be healthy, while most of them still lack the change. */
+/** Reports each rollout that is stopped or held. Its clusters may all be healthy, and still lack the change. */
 export const findStoppedRollouts = ({ rollouts }: FleetState): Finding[] =>
-  [...rollouts.values()]
-    .filter(({ state }) => state === 'stopped')
-    .map(({ id }) => finding('asks', createMessage('finding.rollout-stopped', { id })))
+  [...rollouts.values()].flatMap(({ id, state, message }) => {
+    if (state === 'stopped') return finding('asks', createMessage('finding.rollout-stopped', { id }))
+    return state === 'running' && message !== null
+      ? finding('note', createMessage('finding.rollout-held', { id }))
+      : []
+  })

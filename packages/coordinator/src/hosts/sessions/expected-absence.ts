@@ -9,7 +9,7 @@ import { clusterOfHost, openRunOf } from '../../fleet/state/queries.ts'
  * A reboot is expected until its run gives up waiting. Without a run that waits, as after a cancellation, it
  * ends after the default time limit.
  */
-const isRebootExpected = (state: FleetState, id: HostId, now: Time): boolean => {
+export const isRebootExpected = (state: FleetState, id: HostId, now: Time): boolean => {
   const change = state.k3sChanges.get(id)
   if (change === undefined || !hasOpenReboot(state, id)) return false
   const run = openRunOf(state, clusterOfHost(state, id)?.name ?? '')

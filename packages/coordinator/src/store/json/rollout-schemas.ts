@@ -19,6 +19,7 @@ export const STORED_ROLLOUT = storedObjectSchema<RolloutHeader>({
   message: StoredMessageSchema.nullable(),
   adminOnly: textOrNull,
   scope: textOrNull,
+  awaitsBoxes: z.boolean().optional(),
   wave: number,
   waitEndsAt: numberOrNull,
   postponedAt: numberOrNull,

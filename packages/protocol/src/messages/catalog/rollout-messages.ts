@@ -7,6 +7,7 @@ export const ROLLOUT_MESSAGES = {
   'rollout.canary': 'rollout {id} started its canary: {names}',
   'rollout.wave': 'rollout {id} started wave {wave}: {names}',
   'rollout.stopped': 'rollout {id} stopped at {name}: {why}',
+  'rollout.held': 'rollout {id} starts no wave while changed boxes are silent: {names}',
   'rollout.stopped.elsewhere': 'rollout {id} stopped at another cluster',
   'rollout.paused.restore':
     "rollout {id} is paused, because it was open in the backup that the coordinator's database is from, and may have been cancelled since",
@@ -29,6 +30,9 @@ export const ROLLOUT_MESSAGES = {
   'rollout.item.plan-error': 'its plan has an error: {why}',
   'rollout.item.not-approved': 'it now needs more than was approved: {why}',
   'rollout.item.checking': 'waiting for {condition}',
+  'rollout.item.silent': 'it went offline before its change was verified, and continues when it is back',
+  'rollout.item.silent-too-long':
+    'it has been silent since its change, which may have cut it off. The rollout continues by itself once the changed boxes are back and healthy',
   'rollout.item.unhealthy': 'it is unhealthy after its change: {why}',
   'rollout.item.unverified': 'its health is still unknown {seconds/duration} after its change: {why}',
   'rollout.item.canary-postponed': "it is named as the canary, but can't start ({why})",
@@ -42,6 +46,10 @@ export const ROLLOUT_MESSAGES = {
   'finding.rollout-pending': {
     text: 'rollout {id} is about to apply another spec to {cluster}',
     fix: 'to keep this spec, run drover rollout skip {id} {cluster}',
+  },
+  'finding.rollout-held': {
+    text: 'rollout {id} waits for changed boxes that are silent, and continues when they are back',
+    fix: 'to see them, run drover rollout status {id}',
   },
   'finding.rollout-stopped': {
     text: 'rollout {id} has stopped',
