@@ -10,6 +10,7 @@ import { changeIn } from './promises.ts'
 import { CLUSTERS, HOUR, MINUTE, nextPatchOf } from './specs.ts'
 import { type Action, all, machineOf, type Turn } from './turn.ts'
 import { LIFE_EVENTS } from './life-events.ts'
+import { readRuns } from '../../../packages/coordinator/src/store/runs.ts'
 
 const planWith = async (
   { site, memory, cluster }: Turn,
@@ -21,7 +22,7 @@ const planWith = async (
     spec: site.specOf(cluster, { ...choices, change, hasSecret: secret !== null }),
   })
   if (status < 300)
-    memory.plans.set(cluster, { id: String(json['id']), change: `${cluster} ${String(change)}`, secret })
+    memory.plans.push({ id: String(json['id']), cluster, change: `${cluster} ${String(change)}`, secret })
 }
 
 const plan: Action = (turn) => planWith(turn, {})
@@ -30,7 +31,7 @@ const planUpgrade: Action = (turn) =>
   planWith(turn, { version: nextPatchOf(turn.site.state.clusters.get(turn.cluster)?.spec.k3s.version ?? '') })
 
 const approve = async ({ site, decisions, memory, cluster }: Turn): Promise<void> => {
-  const planned = memory.plans.get(cluster)
+  const planned = memory.plans.findLast((one) => one.cluster === cluster)
   if (planned === undefined) return
   const { hash } = (await site.api(`GET /api/v1/forecasts/${planned.id}`)).json
   if ((await site.api(`POST /api/v1/forecasts/${planned.id}/approve`, { hash })).status >= 300) return
@@ -122,6 +123,10 @@ const restore = async ({ site, memory }: Turn): Promise<void> => {
   if (memory.backup === null) return
   const { backup } = memory
   await site.restartWith(() => restoreDatabaseBackup(site, backup))
+  // The coordinator can't answer for a shutdown that began after its backup.
+  const runs = await readRuns(site.coordinator.context.db)
+  for (const [cluster, { run }] of memory.shutdowns)
+    if (!runs.some(({ id }) => id === run)) memory.shutdowns.delete(cluster)
   // People look at the secrets and plan again after a restore.
   memory.secrets.clear()
   const { digest } = (await site.api('GET /api/v1/recovery')).json

@@ -68,8 +68,8 @@ const WARNINGS: Readonly<Record<string, RegExp>> = {
 /** Whoever follows the advice approves what it applies. */
 const recordApproval = ({ site, decisions, memory }: Ending, line: string): void => {
   decisions.stopped.clear()
-  for (const { change, secret } of memory.plans.values())
-    if (!decisions.approved.has(change)) decisions.approved.set(change, secret)
+  for (const { id, change, secret } of memory.plans)
+    if (line.includes(id)) decisions.approved.set(change, secret)
   const applied = /drover apply (\S+)/.exec(line)?.[1]
   if (applied !== undefined)
     decisions.approved.set(changeIn(applied, site.state.clusters.get(applied)?.spec), STORED_SECRET)

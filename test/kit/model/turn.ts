@@ -19,10 +19,13 @@ export type Memory = {
   counter: number
   backup: string | null
   readonly secrets: Map<ClusterName, string>
-  readonly plans: Map<
-    ClusterName,
-    { readonly id: string; readonly change: string; readonly secret: string | null }
-  >
+  /** Oldest first. */
+  readonly plans: {
+    readonly id: string
+    readonly cluster: ClusterName
+    readonly change: string
+    readonly secret: string | null
+  }[]
   /** The change of each rollout. */
   readonly rollouts: Map<string, number>
   readonly shutdowns: Map<ClusterName, Shutdown>
@@ -36,7 +39,7 @@ export const emptyMemory = (): Memory => ({
   counter: FIRST_CHANGE,
   backup: null,
   secrets: new Map(),
-  plans: new Map(),
+  plans: [],
   rollouts: new Map(),
   shutdowns: new Map(),
   refusals: [],
