@@ -201,4 +201,14 @@ export const RARE_SEQUENCES: Readonly<Record<string, readonly Step[]>> = {
     'off home 0',
     'router home',
   ],
+  "a misdated backup that was encrypted again doesn't displace the newest one on a host": [
+    'clock-ahead edge 0',
+    'shutdown-with-coordinator edge 1',
+    'power-on edge',
+    'hour edge',
+    'off edge 1',
+    'shutdown-with-coordinator edge 0',
+    'wait edge',
+    'replace-key edge',
+  ],
 }

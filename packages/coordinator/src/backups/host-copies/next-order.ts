@@ -8,7 +8,6 @@ import {
 } from '@drover/protocol/backups'
 import { type CopyChange, planCopyChange, replacesCopy } from '../../core/backups/copy-retention.ts'
 import { type CopyStanding, mayDeleteCopy } from '../../core/backups/deletion-rule.ts'
-import { isSnapshotFutureDated } from '../../core/backups/retention.ts'
 import { makeAction } from '../../core/planner/actions/action.ts'
 import type { LocalArchive } from '../archives/local-archives.ts'
 import { hostLocationKey } from '../../fleet/state/backup-location.ts'
@@ -23,6 +22,7 @@ import {
 } from './host-copy-state.ts'
 import { dueChallenges } from './challenges.ts'
 import type { OwnRelease } from './own-release.ts'
+import { hasWrongDate } from '../snapshots/cluster-backups.ts'
 
 /** What one pass over the hosts decides from. */
 export type CopyPass = {
@@ -93,7 +93,9 @@ const changeOf = (pass: CopyPass, holder: CopyHolder, series: string): CopyChang
   const dated = ({ manifest }: { readonly manifest: BackupManifest }) => ({
     path: backupPathOf(manifest),
     at: credibleTimeOf(manifest),
-    isMisdated: isSnapshotFutureDated({ at: backupTimeOf(manifest) }, manifest.createdAt),
+    // An archive that was encrypted again has a later `createdAt`, which may hide a wrong date.
+    isMisdated:
+      manifest.cluster !== null && hasWrongDate(pass.state, manifest.cluster.snapshot, manifest.createdAt),
   })
   const available = pass.copyable.get(series) ?? []
   // Like a damaged copy, an obsolete copy doesn't occupy a slot that another backup could use.
