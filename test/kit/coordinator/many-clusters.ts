@@ -8,7 +8,7 @@ import type { Rollout } from '../../../packages/coordinator/src/core/rollouts/ro
 import { reconcileCluster } from '../../../packages/coordinator/src/clusters/reconciler/reconcile-cluster.ts'
 import { advanceRollouts } from '../../../packages/coordinator/src/automation/rollouts/advance-rollouts.ts'
 import { requireRollout } from '../../../packages/coordinator/src/automation/rollouts/save-rollout.ts'
-import { TEMPLATE_TASK } from '../../../packages/coordinator/src/automation/templates/create-clusters.ts'
+import { TEMPLATE_TASK } from '../../../packages/coordinator/src/automation/templates/reconcile-targets.ts'
 import { runTask } from '../../../packages/coordinator/src/fleet/task-runner.ts'
 import { createFakeIo } from '../cli/fake-io.ts'
 import { callApi } from './call-api.ts'

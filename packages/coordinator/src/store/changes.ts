@@ -22,7 +22,7 @@ import { type RolloutChange, writeRollout } from './rollouts.ts'
 import { type RunRow, writeRun } from './runs.ts'
 import { replaceSecret, type SecretRow, writeSecret } from './secrets.ts'
 import { type Fence, type Setting, writeFence, writeSetting } from './settings.ts'
-import { type TemplateChange, writeTemplate } from './templates.ts'
+import { type TargetChange, type TemplateChange, writeTarget, writeTemplate } from './templates.ts'
 import { type GraceChange, writeGracePeriods } from './backups/grace-periods.ts'
 import { type ClusterWaits, writeWaits } from './waits.ts'
 import { transact } from './transact.ts'
@@ -52,6 +52,7 @@ export type ChangeRows = {
   readonly requests: RequestRow
   readonly rollouts: RolloutChange
   readonly templates: TemplateChange
+  readonly targets: TargetChange
   readonly waits: ClusterWaits
   readonly gracePeriods: GraceChange
   readonly shutdowns: ShutdownChange
@@ -87,6 +88,7 @@ const WRITERS: { readonly [N in keyof ChangeRows]: (trx: Db, row: ChangeRows[N])
   requests: writeRequest,
   rollouts: writeRollout,
   templates: writeTemplate,
+  targets: writeTarget,
   waits: writeWaits,
   gracePeriods: writeGracePeriods,
   shutdowns: writeShutdown,

@@ -73,5 +73,6 @@ export const deleteCluster = async (db: Db, name: string): Promise<void> => {
     .where('id', 'like', `cluster/${name}/%`)
     .where('id', '!=', secretId(name, LEGACY_BACKUP_KEY_NAME))
     .execute()
+  await db.deleteFrom('setting').where('key', '=', `target/${name}`).execute()
   await db.deleteFrom('wait').where('cluster', '=', name).execute()
 }

@@ -7,7 +7,7 @@ import type { Defrag } from '../core/etcd/defrag.ts'
 import type { ShutdownRecord } from '../core/run/shutdown-record.ts'
 import { lenientSchemaOf } from './json/lenient-schema.ts'
 import { storedMapSchema, storedObjectSchema, StringListSchema } from './json/schema-helpers.ts'
-import { STORED_TEMPLATE } from './json/template-schemas.ts'
+import { STORED_TARGET, STORED_TEMPLATE } from './json/template-schemas.ts'
 import type {
   DatabaseRestoreRecord,
   DrillRecord,
@@ -175,6 +175,9 @@ export const SETTINGS = {
       hosts: storedMapSchema(z.looseObject({ boot: text })),
     }),
   ),
+
+  /** For each cluster name. After a database restore, its rollout is paused, and its task waits. */
+  target: defineSetting('keep', STORED_TARGET),
 
   /** The hashes of the k3s binaries in the cache that an admin has imported. */
   'approved-binaries': defineSetting('keep', listOf(text)),

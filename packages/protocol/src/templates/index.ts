@@ -6,6 +6,7 @@ export {
   fillPlaceholders,
   findMistypedLabel,
   labelKeysOf,
+  labelsFromValues,
   missingLabelsOf,
   type TemplateHost,
 } from './placeholders.ts'

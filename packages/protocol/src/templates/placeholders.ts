@@ -91,3 +91,18 @@ export const fillPlaceholders = (text: string, host: TemplateHost): string =>
       return literalOf(text, type) ?? text
     },
   )
+
+/** Returns labels with which each placeholder gets the given value. */
+export const labelsFromValues = (values: Readonly<Record<string, string>>): TemplateHost['labels'] =>
+  Object.fromEntries(
+    Object.entries(values)
+      .flatMap(([text, value]) => {
+        const label = parseLabelPlaceholder(text)
+        const isDefault =
+          label?.fallback !== undefined && value === fillPlaceholders(text, { name: '', labels: {} })
+        return label === null || isDefault ? [] : { ...label, value }
+      })
+      // A typed value has lost its original spelling, so an untyped one wins.
+      .toSorted((a, b) => Number(a.type === undefined) - Number(b.type === undefined))
+      .map(({ key, value }) => [key, value]),
+  )

@@ -6,7 +6,7 @@ import { toLogsQuery, hostsRunningComponent, searchLogs } from '../../hosts/quer
 import { generateAdoptionSpec } from '../../clusters/generate-adoption-spec.ts'
 import { planSpec } from '../../clusters/plans/plan-spec.ts'
 import { findPendingSpecs } from '../../automation/rollouts/specs/draft.ts'
-import { checkRolloutHandOvers } from '../../automation/rollouts/specs/pending-hand-overs.ts'
+import { checkPendingHandOvers } from '../../automation/rollouts/specs/pending-hand-overs.ts'
 import { planRotation } from '../../clusters/plan-rotation.ts'
 import {
   planClusterDeletion,
@@ -117,7 +117,7 @@ export const clusterHandlers: Handlers<'cluster' | 'version' | 'certificate' | '
         notes: [
           ...notes,
           ...findPendingSpecs(context.state, spec),
-          ...checkRolloutHandOvers(context.state, spec),
+          ...checkPendingHandOvers(context.state, spec),
         ],
         versionWord,
         isAdoption,

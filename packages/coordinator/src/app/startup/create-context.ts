@@ -37,6 +37,7 @@ import { loadFleetState } from './load-state.ts'
 import { reapplyRemovals } from './reapply-removals.ts'
 import { patchReleasesOf } from '../../hosts/releases/patch-releases.ts'
 import { endLegacyShutdowns } from './end-legacy-shutdowns.ts'
+import { legacyHandOversOf } from '../../automation/rollouts/specs/pending-hand-overs.ts'
 
 /** Options for starting a coordinator. `onCommit` is for tests. */
 export type StartOptions = Omit<OpenDatabaseOptions, 'now'> & {
@@ -118,6 +119,7 @@ const loadContext = async (
   patchReleasesOf(state).removals = removals
   await loadRecoveryState({ db, state, removals, now, log, ...events })
   if (publisher !== null) await loadCoordinators({ db, state, removals, now, ...events }, machine)
+  await commit({ db, state, removals, ...events }, { targets: legacyHandOversOf(state) })
   await endLegacyShutdowns({ db, state, removals, now, ...events })
   const hubRef: { hub: Hub | null } = { hub: null }
   // The reconciler's timer starts here, so anything slow or likely to fail must come before this line.

@@ -7,7 +7,7 @@ import { type OrderRow, readRecentOrders } from '../../store/orders.ts'
 import { readOpenRequests } from '../../store/requests.ts'
 import { readOpenRollouts } from '../../store/rollouts.ts'
 import { readLastRuns, readSpecRuns } from '../../store/runs.ts'
-import { readTemplates } from '../../store/templates.ts'
+import { readTargets, readTemplates } from '../../store/templates.ts'
 import { readWaits } from '../../store/waits.ts'
 import { recordK3sChange } from '../../fleet/state/k3s-changes.ts'
 import { emptyFleetState, type FleetState, type MutableFleetState } from '../../fleet/state/fleet-state.ts'
@@ -106,6 +106,7 @@ const loadClusterSettings = async (db: Db, state: MutableFleetState): Promise<vo
     for (const [uid, value] of Object.entries(stored)) map.set(uid, value)
   }
   for (const [name, record] of await readTemplates(db)) state.templates.set(name, record)
+  for (const [name, target] of await readTargets(db)) state.targets.set(name, target)
   fill(storedMutesOf(state), await readSettingOrDefault(db, 'mutes'))
   fill(kubeconfigRecordsOf(state), await readSettingOrDefault(db, 'kubeconfigs'))
   fill(patchReleasesOf(state).offers, await readSettingOrDefault(db, 'k3s-releases'))

@@ -21,6 +21,7 @@ import { assertDraft, createDraft, type Creator, withItems } from '../rollouts/s
 import { specParamsOf } from '../rollouts/specs/params.ts'
 import { planSpecs, unplannedItem } from '../rollouts/specs/plan-specs.ts'
 import { renderBox } from './render-box.ts'
+import { readFailedBoxes, withEarlierBaseline, withFailedBoxesFirst } from './failed-boxes.ts'
 
 /** Resolves a release channel only once, so that a host that joins much later still gets the approved release. */
 const pinVersion = async (
@@ -77,6 +78,7 @@ export const createTemplateDraft = async (
     after: before?.rollout ?? null,
     isNew: revision.revision !== before?.proven?.revision,
     file,
+    failed: await readFailedBoxes(context, revision),
     boxes: all.flatMap(({ host, cluster, obstacle }) =>
       obstacle === null && cluster !== null ? { host: host.id, cluster } : [],
     ),
@@ -85,7 +87,13 @@ export const createTemplateDraft = async (
     ),
   }
   const source = `template ${template.name}, revision ${String(revision.revision)}`
-  const request = { source, specs: draft.boxes.length, upgrade, strategy, template: draft }
+  const request = {
+    source,
+    specs: draft.boxes.length,
+    upgrade,
+    strategy: withFailedBoxesFirst(strategy, draft),
+    template: draft,
+  }
   return { id: (await createDraft(context, request, creator)).id, planned: 0, total: draft.boxes.length }
 }
 
@@ -128,7 +136,7 @@ export const planNextBoxes = async (
   const items = [
     ...(await planSpecs(context, rollout, specs)),
     ...changed.map(({ cluster }) => unplannedItem(context, { cluster, file }, BOX_CHANGED_ERRORS)),
-  ].map((item) => skippedIfInvalid(context, item))
+  ].map((item) => skippedIfInvalid(context, withEarlierBaseline(draft, item)))
   const after = await updateRollout(context, rollout.id, (stored) => withItems(stored, items))
   return { id: rollout.id, planned: after.items.length, total: boxes.length }
 }

@@ -15,9 +15,9 @@ import { readClusterSecrets, sharedSecretOwner, type StoredSecret } from '../../
 import type { ClusterRow } from '../../store/clusters.ts'
 import { readRollout } from '../../store/rollouts.ts'
 import { mapYielding } from '../../system/map-yielding.ts'
-import { hostObstacleOf, newClusterRevisionOf } from './create-clusters.ts'
+import { hostObstacleOf, newClusterRevisionOf } from './new-boxes.ts'
 import { placeholderValuesOf } from './render-box.ts'
-import { templateFailuresOf } from './creation-failures.ts'
+import { targetFailuresOf } from '../rollouts/specs/target-failures.ts'
 
 type Sources = {
   readonly state: FleetState
@@ -49,7 +49,7 @@ const itemReasonOf = ({ id, state }: Rollout, item: RolloutItem): Message | null
 const waitingReasonOf = (sources: Sources, box: Box): Message => {
   const { state, record } = sources
   const host = state.hosts.get(box.host.id)
-  const failure = templateFailuresOf(state).get(box.host.id)
+  const failure = targetFailuresOf(state).get(box.cluster ?? '')
   const known = box.obstacle ?? rolloutReasonOf(sources, box) ?? (host && hostObstacleOf(state, host))
   if (known) return known
   if (newClusterRevisionOf(state, record) === null)

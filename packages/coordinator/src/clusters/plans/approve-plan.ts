@@ -31,6 +31,9 @@ import {
   assertStillValid,
   assertUndecided,
 } from './assert-approvable.ts'
+import type { ClusterTarget } from '../../core/templates/target.ts'
+import type { TargetChange } from '../../store/templates.ts'
+import { handedOverAddonsOf } from '../../core/planner/addons/hand-over.ts'
 
 type Deps = ChangeDeps & PlanningDeps & Pick<Context, 'log' | 'epoch'>
 
@@ -41,6 +44,8 @@ type Approval = {
   readonly origin?: RunOrigin
   /** Called under the global lock; it throws to refuse the approval. */
   readonly check?: () => void
+  /** Returns the cluster's new target, which is stored together with the run. */
+  readonly target?: () => ClusterTarget
 }
 
 /**
@@ -61,7 +66,8 @@ export const approvePlan = (context: Deps, options: Approval): Promise<RunRow> =
     assertCurrent(context, row)
     await assertStillValid(context, row, plan)
     const { run, replaced, changes } = await changesOf(context, { row, content: plan, by, kind, origin })
-    await commit(context, changes)
+    const target = options.target?.() ?? context.state.targets.get(plan.cluster)
+    await commit(context, { ...changes, targets: withHandOversArrived(target, plan) })
     if (replaced !== null)
       context.log.info({ run: replaced.id, cluster: run.cluster }, 'run replaced by a newer approval')
     clearFirewallTrials(context.state.trials, run.cluster)
@@ -84,6 +90,17 @@ export const discardPlan = (context: Deps, row: PlanRow, by: string): Promise<vo
         : planRequests.map((request) => withdrawRequest(request, `${by} has discarded its plan`)),
     })
   })
+
+const withHandOversArrived = (
+  target: ClusterTarget | undefined,
+  { cluster, spec }: Plan,
+): readonly TargetChange[] => {
+  if (target === undefined) return []
+  const arrived = new Set(handedOverAddonsOf(spec).map(({ name }) => name))
+  return [
+    { cluster, target: { ...target, handOvers: target.handOvers.filter((name) => !arrived.has(name)) } },
+  ]
+}
 
 const runKindOf = ({ state }: Deps, { cluster, requests }: Plan): RunKind =>
   openRequests(state, cluster).find((request) => needsApproval(request) && requests.includes(request.id))

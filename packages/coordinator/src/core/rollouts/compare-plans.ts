@@ -39,8 +39,10 @@ export type PlanComparison = {
   readonly nameOf: (id: HostId) => string
 }
 
+type PlanPair = Pick<PlanComparison, 'approved' | 'fresh'>
+
 /** Returns the steps of the fresh plan that the approved one doesn't have, or has less often. */
-export const addedActionsOf = ({ approved, fresh }: PlanComparison): readonly Action[] => {
+export const addedActionsOf = ({ approved, fresh }: PlanPair): readonly Action[] => {
   const left = Map.groupBy(actionsOf(approved), approvalKeyOf)
   return actionsOf(fresh).filter((action) => left.get(approvalKeyOf(action))?.pop() === undefined)
 }
@@ -97,7 +99,7 @@ export const changesSinceApproval = ({ approved, fresh, nameOf }: PlanComparison
  * If the fresh plan is destructive, returns a warning that the approved plan didn't show, such as a warning
  * about a new volume. Otherwise returns null.
  */
-export const findUnseenWarning = ({ approved, fresh }: PlanComparison): string | null => {
+export const findUnseenWarning = ({ approved, fresh }: PlanPair): string | null => {
   if (!actionsOf(fresh).some(isDestructive)) return null
   const warningsOf = ({ findings }: Plan): readonly string[] =>
     findings.filter(({ level }) => level === 'asks').map(({ said }) => formatMessage(said))

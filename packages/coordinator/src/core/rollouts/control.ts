@@ -1,5 +1,6 @@
 import { createMessage, DroverError, type Message, type Time } from '@drover/protocol'
 import { goesOnByItself, isWaitingForTurn, mapItems, type Rollout, type RolloutItem } from './rollout.ts'
+import { hasPassedHealthy } from './health-gate.ts'
 
 /** Who acts on a rollout, and when. */
 export type Actor = { readonly by: string; readonly now: Time }
@@ -84,11 +85,18 @@ export const cancelled = (rollout: Rollout, { by, now }: Actor): Rollout => {
 export const mayStillStart = (item: RolloutItem): boolean =>
   isWaitingForTurn(item) || item.state === 'starting' || item.state === 'failed'
 
+/** True if a rollout has gone well for all clusters that were online, or for most of all. */
+export const hasComeThrough = (rollout: Rollout): boolean => {
+  const passed = rollout.items.filter(hasPassedHealthy).length
+  const left = rollout.postponedAt === null ? rollout.items.filter(isWaitingForTurn).length : 0
+  return goesOnByItself(rollout) && passed > left
+}
+
 /**
- * Skips the clusters of a rollout that a newer rollout also covers. The older rollout is cancelled if it then
+ * Skips the clusters of a rollout that a newer rollout takes over. The older rollout is cancelled if it then
  * has nothing left to start.
  */
-export const replacedBy = (rollout: Rollout, newer: Rollout, now: Time): Rollout => {
+export const replacedBy = (rollout: Rollout, newer: Pick<Rollout, 'id' | 'items'>, now: Time): Rollout => {
   const names = new Set(newer.items.map(({ name }) => name))
   const isTaken = (item: RolloutItem): boolean => names.has(item.name) && mayStillStart(item)
   if (rollout.state === 'cancelled' || !rollout.items.some(isTaken)) return rollout

@@ -55,7 +55,7 @@ export const notSelected = ({ name }: TemplateHost, select: Labels): Message => 
   return createMessage('template.box.not-selected', { host: name, selector: selector.join(' ') })
 }
 
-/** A cluster keeps its name and its template, even if its host's labels change. */
+/** A cluster keeps its name, even if its host's labels change. */
 const memberObstacleOf = ({ template }: AssignInput, host: BoxHost): Message | null => {
   if (host.cluster?.hostCount !== 1) return createMessage('template.box.several-hosts')
   if (!hasLabels(host.labels, template.select)) return notSelected(host, template.select)
@@ -100,14 +100,22 @@ const withoutSharedNames = (boxes: readonly Box[]): readonly Box[] => {
   })
 }
 
+/** True for a box of another template that now has only this template's labels. */
+const isMovingIn = ({ template, selectors }: AssignInput, { cluster, labels }: BoxHost): boolean =>
+  typeof cluster?.template === 'string' &&
+  hasLabels(labels, template.select) &&
+  !selectors.some(({ name, select }) => name !== template.name && hasLabels(labels, select))
+
 /**
- * Decides what a template may do with each host. It may change only clusters that it has created, and create
- * one only on a free, admitted host that no other template selects. It never deletes one.
+ * Decides what a template may do with each host. It may change only clusters that a template has created, and
+ * create one only on a free, admitted host that no other template selects. It never deletes one.
  */
 export const assignBoxes = (input: AssignInput): readonly Box[] => {
   const { template, hosts } = input
   const members = hosts.filter(
-    ({ id, cluster }) => cluster?.template === template.name && cluster.server === id,
+    (host) =>
+      host.cluster?.server === host.id &&
+      (host.cluster.template === template.name || isMovingIn(input, host)),
   )
   const free = hosts.filter(({ cluster, labels }) => cluster === null && hasLabels(labels, template.select))
   return [

@@ -1,6 +1,7 @@
 import type { Time } from '@drover/protocol'
 import type { Template } from '@drover/protocol/templates'
 import type { Rollout } from '../rollouts/rollout.ts'
+import { hasPassedHealthy } from '../rollouts/health-gate.ts'
 
 /** A template as it was planned, with the choices that all its clusters share. */
 export type TemplateRevision = Template & {
@@ -14,7 +15,7 @@ export type TemplateRevision = Template & {
 
 export type TemplateRecord = {
   readonly current: TemplateRevision
-  /** The newest revision that has come through its rollout. */
+  /** The newest revision that has come through its rollout with a healthy box, or had no box to try it on. */
   readonly proven: TemplateRevision | null
   /** The last rollout of `current`. */
   readonly rollout: string
@@ -22,27 +23,15 @@ export type TemplateRecord = {
   readonly approvedAt: Time
 }
 
-type RolloutProgress = Pick<Rollout, 'state'> & {
-  readonly items: readonly Pick<Rollout['items'][number], 'state'>[]
-}
-
-const hasChangedACluster = ({ items }: RolloutProgress): boolean =>
-  items.some(({ state }) => state === 'done')
-
-/**
- * Whether a rollout has shown that its revision works. If only offline clusters are left, at least one
- * cluster must have applied the revision, unless there is no earlier revision to use instead.
- */
-export const provesRevision = ({ proven }: TemplateRecord, rollout: RolloutProgress): boolean =>
-  rollout.state === 'done' ||
-  (rollout.state === 'postponed' && (proven === null || hasChangedACluster(rollout)))
-
 /**
  * Returns the revision for a new cluster, or null if the cluster has to wait. Once the canary has passed, new
- * clusters get the revision that is being rolled out. If the rollout stops, they get the last proven revision
- * again.
+ * clusters get the revision that is being rolled out. If the rollout stops, or silent boxes hold it, they get
+ * the last proven revision again.
  */
 export const revisionForNewCluster = (
   { current, proven }: TemplateRecord,
-  rollout: RolloutProgress | undefined,
-): TemplateRevision | null => (rollout?.state === 'running' && hasChangedACluster(rollout) ? current : proven)
+  rollout: Rollout | undefined,
+): TemplateRevision | null =>
+  rollout?.state === 'running' && rollout.message === null && rollout.items.some(hasPassedHealthy)
+    ? current
+    : proven

@@ -86,6 +86,7 @@ const APPLIERS: { readonly [N in keyof ChangeRows]: (state: MutableFleetState, r
       if (record === null) templates.delete(name)
       else templates.set(name, record)
     },
+    targets: ({ targets }, { cluster, target }) => void targets.set(cluster, target),
     waits: ({ waiting }, { cluster, since }) => void waiting.set(cluster, since),
     gracePeriods: ({ gracePeriods }, { uid, periods }) => void gracePeriods.set(uid, periods),
     shutdowns: ({ shutdowns }, { uid, record }) =>
@@ -99,6 +100,7 @@ const APPLIERS: { readonly [N in keyof ChangeRows]: (state: MutableFleetState, r
       const { plans, waiting, orders, recovery, tasks, features, cache } = state
       state.clusters.delete(name)
       state.specRuns.delete(name)
+      state.targets.delete(name)
       for (const feature of features.values()) feature.onClusterDeleted(name)
       plans.delete(name)
       cache.view.delete(name)

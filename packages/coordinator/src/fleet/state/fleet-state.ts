@@ -33,6 +33,7 @@ import { IndexedMap, type ReadonlyIndexedMap } from '../../system/indexed-map.ts
 import { createPartSharer, type PartSharer } from '../../system/share-parts.ts'
 import type { FeatureStates } from './feature-state.ts'
 import type { BackupLocation } from './backup-location.ts'
+import type { ClusterTarget } from '../../core/templates/target.ts'
 
 /** A host's connection state, kept only in memory. `onlineAt` is when `online` last changed. */
 export type HostConnection = {
@@ -77,6 +78,8 @@ export type FleetState = {
   /** The rollouts that are approved and haven't ended. */
   readonly rollouts: ReadonlyMap<string, Rollout>
   readonly templates: ReadonlyMap<string, TemplateRecord>
+  /** By cluster name, because a rollout may have yet to create the cluster. */
+  readonly targets: ReadonlyMap<string, ClusterTarget>
   /** Since when each cluster's run has been waiting for each condition, by cluster name and wait key. */
   readonly waiting: ReadonlyMap<string, ReadonlyMap<string, Time>>
   /** Each host's latest scheduled snapshot results, by scheduled time and then by attempt, newest first. */
@@ -172,6 +175,7 @@ export const emptyFleetState = (): MutableFleetState => ({
   requests: new Map(),
   rollouts: new Map(),
   templates: new Map(),
+  targets: new Map(),
   waiting: new Map(),
   scheduledJobs: new Map(),
   trials: new Map(),

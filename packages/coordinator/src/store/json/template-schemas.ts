@@ -1,6 +1,7 @@
 import * as z from 'zod'
 import type { TemplateRecord, TemplateRevision } from '../../core/templates/template.ts'
 import { storedMapSchema, storedObjectSchema, StringListSchema } from './schema-helpers.ts'
+import type { ClusterTarget, Target } from '../../core/templates/target.ts'
 
 export const STORED_TEMPLATE_REVISION = storedObjectSchema<TemplateRevision>({
   name: z.string(),
@@ -21,4 +22,21 @@ export const STORED_TEMPLATE = storedObjectSchema<TemplateRecord>({
   rollout: z.string(),
   approvedBy: z.string(),
   approvedAt: z.number(),
+})
+
+const target = storedObjectSchema<Target>({
+  template: z.string(),
+  revision: z.number(),
+  host: z.string(),
+  labels: storedMapSchema(z.string()),
+  base: z.string().nullable(),
+  rollout: z.string().nullable(),
+  plan: z.string().nullable(),
+  isApplied: z.boolean(),
+}).nullable()
+
+export const STORED_TARGET = storedObjectSchema<ClusterTarget>({
+  current: target,
+  previous: target,
+  handOvers: StringListSchema,
 })

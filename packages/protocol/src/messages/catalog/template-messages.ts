@@ -6,6 +6,7 @@ export const TEMPLATE_MESSAGES = {
   'template.deleted': '{who} deleted template {name}',
   'template.created': 'template {name} is creating cluster {cluster} on {host}, with revision {revision}',
   'template.blocked': "template {name} can't create a cluster on {host}: {why}",
+  'template.change-blocked': "template {name} can't change the cluster on {host}: {why}",
   'finding.shared-secret-missing': {
     text: "the secret {name}, which {users} needs, wasn't set when template {template} was planned",
     fix: 'run drover secret set {name} --template {template}, and apply the template again',

@@ -2,12 +2,11 @@ import {
   createMessage,
   DroverError,
   type HostId,
-  type Message,
   nextWindowOpening,
   type Plan,
   wallClockOf,
 } from '@drover/protocol'
-import { formatList, hasLabels } from '@drover/protocol/summary'
+import { formatList } from '@drover/protocol/summary'
 import type { Context } from '../../../fleet/context.ts'
 import {
   addedActionsOf,
@@ -18,13 +17,11 @@ import {
 } from '../../../core/rollouts/compare-plans.ts'
 import { commonFolderOf } from '../../../core/rollouts/common-folder.ts'
 import type { ItemProgress, Obstacle, RolloutItem } from '../../../core/rollouts/rollout.ts'
-import { notSelected } from '../../../core/templates/assign-boxes.ts'
 import type { StoredPlan } from '../../../clusters/plans/create-plan.ts'
 import { planSpec } from '../../../clusters/plans/plan-spec.ts'
 import { findUndoneManualChange } from '../../policies/auto-approve.ts'
 import { hostNameOf } from '../../../fleet/state/host-name.ts'
 import { isNoOpPlan } from '../../../clusters/plans/no-op-plan.ts'
-import { templateDraftOf } from '../../../clusters/templates.ts'
 import { readPlanMetadata } from '../../../store/plan-notes.ts'
 import { parsePlanRow, readPlanRow } from '../../../store/plans.ts'
 import {
@@ -37,14 +34,15 @@ import {
 import { applyParamsOf, currentSpecDigestOf, hasNewerSpec, specParamsOf } from '../specs/params.ts'
 import { planOptionsOf } from '../specs/plan-specs.ts'
 import type { RolloutKind } from './kind.ts'
+import { newerRolloutObstacleOf } from '../specs/overlapping-rollouts.ts'
 
-const NEWER_SPEC = { state: 'skipped', message: createMessage('rollout.item.newer-spec') } as const
+export const NEWER_SPEC = { state: 'skipped', message: createMessage('rollout.item.newer-spec') } as const
 
 /**
  * An upgrade starts only inside its window. Its run would wait for the window too, but it would hold up its
  * wave, and go ahead even if the rollout has stopped by then.
  */
-const windowObstacleOf = ({ now }: Context, item: RolloutItem): Obstacle | null => {
+export const windowObstacleOf = ({ now }: Context, item: RolloutItem): Obstacle | null => {
   const { window } = specParamsOf(item)
   const clock = window === null ? null : wallClockOf(window.timeZone)
   return window === null || clock === null || nextWindowOpening(window.window, clock, now()) === null
@@ -52,7 +50,10 @@ const windowObstacleOf = ({ now }: Context, item: RolloutItem): Obstacle | null 
     : { state: 'pending', message: createMessage('rollout.item.window', window) }
 }
 
-const readApprovedPlan = async ({ db }: Context, { plan }: RolloutItem): Promise<StoredPlan> => {
+export const readApprovedPlan = async (
+  { db }: Context,
+  { plan }: Pick<RolloutItem, 'plan'>,
+): Promise<StoredPlan> => {
   const row = await readPlanRow(db, plan ?? '')
   if (row === null)
     throw new DroverError('resource.unknown', 'its plan no longer exists: apply its spec again')
@@ -72,8 +73,7 @@ const notApproved = (
   const message = createMessage('rollout.item.not-approved', {
     why: changes.length === 0 ? excess : `${excess}. Changed since the approval: ${changed}`,
     file: specParamsOf(item).file,
-    folder:
-      templateDraftOf(rollout)?.file ?? commonFolderOf(rollout.items.map((one) => specParamsOf(one).file)),
+    folder: commonFolderOf(rollout.items.map((one) => specParamsOf(one).file)),
     ...(applyParamsOf(rollout).upgrade ? { upgrade: 'yes' } : {}),
     ...(changes.length === 0 ? {} : { changed }),
   })
@@ -109,15 +109,10 @@ const planAgain = async (context: Context, subject: ItemInRollout): Promise<Stor
   const approved = await readApprovedPlan(context, item)
   const {
     spec,
-    resolved: { versionWord, artifacts, template },
+    resolved: { versionWord, artifacts },
   } = approved.plan
   const { written } = await readPlanMetadata(db, approved.row.id)
-  const rendered = templateDraftOf(rollout) === null ? {} : { template, among: item.hosts }
-  const fresh = await planSpec(
-    context,
-    { ...planOptionsOf(rollout), ...rendered, spec, versionWord, artifacts },
-    written,
-  )
+  const fresh = await planSpec(context, { ...planOptionsOf(rollout), spec, versionWord, artifacts }, written)
   // Checked after planning, because the approval refuses the plan if the cluster changes from here on.
   if (hasNewerSpec(state, item)) return NEWER_SPEC
   if (hasErrors(fresh.plan)) return fresh
@@ -137,30 +132,17 @@ const planAgain = async (context: Context, subject: ItemInRollout): Promise<Stor
   return (await runApprovedPlan(context, subject, approved)) ?? notApproved(subject, excess, changes)
 }
 
-/** A template leaves a host alone that has lost its labels since the approval, or has been replaced. */
-const findUnselectedHost = ({ state }: Context, { rollout, item }: ItemInRollout): Message | null => {
-  const select = templateDraftOf(rollout)?.revision.select
-  const [id] = item.hosts
-  if (select === undefined || id === undefined) return null
-  const host = state.hosts.get(id)
-  if (host === undefined) return createMessage('host.removed', { host: hostNameOf(state, id) })
-  return hasLabels(host.labels, select) ? null : notSelected(host, select)
-}
-
-const skipReasonOf = (context: Context, subject: ItemInRollout): (Obstacle & ItemProgress) | null => {
-  if (hasNewerSpec(context.state, subject.item)) return NEWER_SPEC
-  const message = findUnselectedHost(context, subject)
-  return message && { state: 'skipped', message }
-}
-
-/** Applies a spec to each cluster. */
+/** Applies a folder's spec to each cluster. */
 export const APPLY_KIND: RolloutKind = {
   obstacle: (context, rollout, item) =>
-    skipReasonOf(context, { rollout, item }) ?? windowObstacleOf(context, item),
+    hasNewerSpec(context.state, item)
+      ? NEWER_SPEC
+      : (newerRolloutObstacleOf(context.state, rollout, item) ?? windowObstacleOf(context, item)),
 
   start: async (context, rollout, item) =>
-    skipReasonOf(context, { rollout, item }) ??
-    startItemRun(context, { rollout, item }, () => planAgain(context, { rollout, item })),
+    hasNewerSpec(context.state, item)
+      ? NEWER_SPEC
+      : startItemRun(context, { rollout, item }, () => planAgain(context, { rollout, item })),
 
   progress: async (context, rollout, item) => {
     const { state } = context

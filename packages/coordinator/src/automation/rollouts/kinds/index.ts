@@ -8,6 +8,8 @@ import { APPLY_KIND } from './apply.ts'
 import { AUTO_PATCH_KIND } from './auto-patch.ts'
 import type { RolloutKind } from './kind.ts'
 import { REBOOT_KIND } from './reboot.ts'
+import { templateDraftOf } from '../../../clusters/templates.ts'
+import { TEMPLATE_KIND } from './template.ts'
 
 const ROLLOUT_KINDS_BY_NAME: Readonly<Partial<Record<RolloutKindName, RolloutKind>>> = {
   apply: APPLY_KIND,
@@ -16,8 +18,9 @@ const ROLLOUT_KINDS_BY_NAME: Readonly<Partial<Record<RolloutKindName, RolloutKin
   'auto-patch': AUTO_PATCH_KIND,
 }
 
-export const kindOf = ({ kind }: Rollout): RolloutKind => {
-  const found = ROLLOUT_KINDS_BY_NAME[kind]
+export const kindOf = (rollout: Rollout): RolloutKind => {
+  const { kind } = rollout
+  const found = templateDraftOf(rollout) === null ? ROLLOUT_KINDS_BY_NAME[kind] : TEMPLATE_KIND
   if (found === undefined) throw new DroverError('internal', `this version of Drover has no ${kind} rollouts`)
   return found
 }

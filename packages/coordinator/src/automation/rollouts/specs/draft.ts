@@ -10,7 +10,6 @@ import type { NewRollout, RolloutPlan, RolloutSpec } from '@drover/protocol/roll
 import { formatNameList, pluralize } from '@drover/protocol/summary'
 import { commit } from '../../../fleet/commit.ts'
 import type { Context } from '../../../fleet/context.ts'
-import { replacedBy } from '../../../core/rollouts/control.ts'
 import { isWaitingForTurn, type Rollout, type RolloutItem } from '../../../core/rollouts/rollout.ts'
 import { clusterOfHost } from '../../../fleet/state/queries.ts'
 import type { FleetState } from '../../../fleet/state/fleet-state.ts'
@@ -27,10 +26,11 @@ import {
   specParamsOf,
 } from './params.ts'
 import { planSpecs } from './plan-specs.ts'
-import { templateApprovalOf, templateErrorsOf } from './template-approval.ts'
+import { targetChangesOf, templateApprovalOf, templateErrorsOf } from './template-approval.ts'
 import { type TemplateDraft, templateDraftOf } from '../../../clusters/templates.ts'
 import { finding } from '../../../core/planner/finding.ts'
 import { hostNameOf } from '../../../fleet/state/host-name.ts'
+import { rolloutsReplacedBy } from './overlapping-rollouts.ts'
 
 type Errors = RolloutPlan['errors']
 
@@ -170,7 +170,7 @@ type Approval = {
   readonly check: (rollout: Rollout) => void
 }
 
-/** Starts a rollout of specs. Its clusters are taken out of any earlier rollouts of specs. */
+/** Starts a rollout of specs. It takes precedence over earlier ones. */
 export const approveDraft = (context: Context, { id, hash, by, check }: Approval): Promise<Rollout> =>
   context.withLock(async () => {
     const { state } = context
@@ -186,12 +186,13 @@ export const approveDraft = (context: Context, { id, hash, by, check }: Approval
     assertCurrent(state, before)
     const template = await templateApprovalOf(context, before, by)
     const { after, event } = startedRollout(template.rollout, by, now)
-    const replaced = openSpecRollouts(state).map((older) => ({
-      before: older,
-      after: replacedBy(older, after, now),
-    }))
+    const replaced = rolloutsReplacedBy(state, after, now)
     const changes = rolloutChangesOf(now, [...replaced, { before, after }], [...template.events, event])
-    await commit(context, { ...changes, templates: template.changes })
+    await commit(context, {
+      ...changes,
+      templates: template.changes,
+      targets: targetChangesOf(state, before),
+    })
     return after
   })
 

@@ -5,6 +5,7 @@ import type { Rollout, RolloutItem } from '../../../core/rollouts/rollout.ts'
 import type { FleetState } from '../../../fleet/state/fleet-state.ts'
 import { StoredMessageSchema, StringListSchema } from '../../../store/json/schema-helpers.ts'
 import { memoizeByIdentity } from '../../../system/memoize.ts'
+import type { Target } from '../../../core/templates/target.ts'
 
 const ApplyParamsSchema = z.object({
   /** The number of specs that the rollout has once it is complete. */
@@ -75,4 +76,19 @@ export const hasNewerSpec = (state: FleetState, item: RolloutItem): boolean => {
   const { base, target } = specParamsOf(item)
   const current = currentSpecDigestOf(state, item.name)
   return current !== base && current !== target
+}
+
+/**
+ * True if a person or a later revision has given a cluster another spec since its target was planned. What
+ * Drover changes by itself, such as the host's name in a replacement, doesn't count.
+ */
+export const isTargetOverridden = (
+  state: FleetState,
+  cluster: string,
+  { template, revision, base }: Pick<Target, 'template' | 'revision' | 'base'>,
+): boolean => {
+  const applied = state.clusters.get(cluster)?.resolved.template
+  const hasChanged = currentSpecDigestOf(state, cluster) !== base
+  if (applied?.name !== template) return hasChanged
+  return applied.revision > revision || (hasChanged && applied.isEdited === true)
 }

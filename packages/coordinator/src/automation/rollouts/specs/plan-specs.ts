@@ -34,7 +34,7 @@ import { planView } from '../../../clusters/plans/plan-view.ts'
 import { observeHealth } from '../observe-health.ts'
 import { postponedIfOffline } from '../obstacles.ts'
 import { applyParamsOf, digestOf, specDigestOf, type SpecOutline, type SpecParams } from './params.ts'
-import { checkRolloutHandOvers } from './pending-hand-overs.ts'
+import { checkPendingHandOvers } from './pending-hand-overs.ts'
 import { isOffline } from '../../../fleet/state/queries.ts'
 
 type Errors = SpecParams['errors']
@@ -172,7 +172,7 @@ export const planSpecText = async (
     const { spec, versionWord } = parsed
     if (spec.cluster !== cluster)
       return [{ line: null, text: `the spec is for cluster ${spec.cluster}, not for ${cluster}` }]
-    const notes = [...parsed.notes, ...checkRolloutHandOvers(context.state, spec)]
+    const notes = [...parsed.notes, ...checkPendingHandOvers(context.state, spec)]
     return await planSpec(
       context,
       { ...options, ...templateOptionsOf(request, spec), spec, notes, versionWord },

@@ -9,10 +9,14 @@ import type { FleetState } from '../../../fleet/state/fleet-state.ts'
 import { hostNameOf } from '../../../fleet/state/host-name.ts'
 import { type TemplateDraft, templateDraftOf } from '../../../clusters/templates.ts'
 import { readClusterSecrets, sharedSecretOwner } from '../../../store/cluster-secrets.ts'
-import type { TemplateChange } from '../../../store/templates.ts'
+import type { TargetChange, TemplateChange } from '../../../store/templates.ts'
 import { specParamsOf } from './params.ts'
-import { checkTemplateHandOvers } from './pending-hand-overs.ts'
+import { checkTemplateHandOvers, handOverChangesOf } from './pending-hand-overs.ts'
 import { formatWithNextStep } from './plan-specs.ts'
+import { findClusterItem } from '../../../clusters/auto-patch/release-rollouts.ts'
+import { followingRevision, NO_TARGET } from '../../../core/templates/target.ts'
+import type { TemplateRevision } from '../../../core/templates/template.ts'
+import { hasComeThrough } from '../../../core/rollouts/control.ts'
 
 /**
  * Returns errors only if every cluster's spec has some, because the template is then probably at fault.
@@ -67,6 +71,31 @@ const assertCurrent = async (
     throw new DroverError('forecast.stale', `the secret ${lost} has changed since this rollout was planned`)
 }
 
+const lastGoodRevisionOf = ({ templates, rollouts }: FleetState, name: string): TemplateRevision | null => {
+  const record = templates.get(name)
+  if (record === undefined) return null
+  const rollout = rollouts.get(record.rollout)
+  return rollout !== undefined && hasComeThrough(rollout) ? record.current : record.proven
+}
+
+/** Returns what approving a rollout does to targets: it records hand-overs, and includes the newest boxes. */
+export const targetChangesOf = (state: FleetState, rollout: Rollout): readonly TargetChange[] => {
+  const revision = templateDraftOf(rollout)?.revision
+  const changes = handOverChangesOf(state, rollout.items, revision === undefined ? [] : [revision])
+  if (revision === undefined) return changes
+  const late = [...state.clusters.values()]
+    .filter(
+      ({ createdAt, resolved }) =>
+        createdAt >= rollout.createdAt && resolved.template?.name === revision.name,
+    )
+    .filter(({ name }) => findClusterItem(rollout, name) === undefined)
+    .map(({ name: cluster }) => {
+      const before = changes.find((one) => one.cluster === cluster)?.target ?? state.targets.get(cluster)
+      return { cluster, target: followingRevision(before ?? NO_TARGET, revision.revision) }
+    })
+  return [...changes, ...late]
+}
+
 type TemplateApproval = {
   readonly rollout: Rollout
   readonly changes: readonly TemplateChange[]
@@ -84,7 +113,7 @@ export const templateApprovalOf = async (
   await assertCurrent(context, draft)
   const current = draft.revision
   const { name, revision } = current
-  const proven = context.state.templates.get(name)?.proven ?? null
+  const proven = lastGoodRevisionOf(context.state, name)
   const record = { current, proven, rollout: rollout.id, approvedBy: by, approvedAt: context.now() }
   // A running rollout is stored again with each change, so it must be small.
   const template = { ...draft, revision: { ...current, text: '', files: {} }, boxes: [], leftOut: [] }
