@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from 'node:util'
 import {
   type AffectedCluster,
+  type ApiRole,
   compareNames,
   conflictingLabels,
   createMessage,
@@ -20,9 +21,11 @@ import type { ClusterRow } from '../store/clusters.ts'
 import type { HostRow } from '../store/hosts.ts'
 import { previewResolvedConfig } from './plans/resolve-spec.ts'
 import type { HostScope } from '../fleet/state/planner-view.ts'
+import { operatorInputsAfter } from '../store/operator-inputs.ts'
+import { labelKeysOf } from '@drover/protocol/templates'
 
 type Deps = CommitDeps & PlanningDeps
-type LabelChange = HostLabelsBody & { readonly by: string; readonly among: HostScope }
+type LabelChange = HostLabelsBody & { readonly by: string; readonly role: ApiRole; readonly among: HostScope }
 
 /** Returns the clusters that could use the host, and whose spec reads one of these labels. */
 const clustersReading = ({ state }: Deps, host: HostRow, keys: readonly string[]): readonly ClusterRow[] => {
@@ -32,6 +35,18 @@ const clustersReading = ({ state }: Deps, host: HostRow, keys: readonly string[]
       (key) => key === servers.spread || Object.hasOwn({ ...servers.select, ...agents?.select }, key),
     ),
   )
+}
+
+const templateEffectOf = (
+  { state }: Deps,
+  host: HostRow,
+  keys: readonly string[],
+): Pick<HostLabelsResponse, 'awaitsTemplate'> => {
+  const cluster = clusterOfHost(state, host.id)
+  const revision = state.templates.get(cluster?.resolved.template?.name ?? '')?.current
+  if (cluster === null || revision === undefined) return {}
+  const read = [...Object.keys(revision.select), ...labelKeysOf(revision.placeholders)]
+  return keys.some((key) => read.includes(key)) ? { awaitsTemplate: cluster.name } : {}
 }
 
 /** The role that a host has once a config is carried out. */
@@ -61,7 +76,7 @@ const previewRoleChanges = (
 export const labelHost = async (
   context: Deps,
   host: HostRow,
-  { set, remove, overwrite, by, among }: LabelChange,
+  { set, remove, overwrite, by, role, among }: LabelChange,
 ): Promise<HostLabelsResponse> => {
   const conflicts = overwrite ? [] : conflictingLabels(host.labels, set)
   if (conflicts.length > 0)
@@ -76,15 +91,23 @@ export const labelHost = async (
     Object.entries({ ...host.labels, ...set }).filter(([key]) => !removed.includes(key)),
   )
   if (changed.length === 0) return { host: host.name, ...toLabelFields(labels), changed, clusters: [] }
-  const clusters = clustersReading(context, host, [...added.map(([key]) => key), ...removed])
+  const keys = [...added.map(([key]) => key), ...removed]
+  const clusters = clustersReading(context, host, keys)
   const preview = (): AffectedCluster[] =>
     clusters.map((cluster) => previewRoleChanges(context, cluster, among))
   const before = preview()
   const message = createMessage('host.labelled', { host: host.name, who: by, changes: changed.join(' ') })
   await commit(context, {
     hosts: [{ ...host, labels }],
+    settings: await operatorInputsAfter(context.db, `labels/${host.id}`, { names: keys, role }),
     events: [{ at: context.now(), host: host.name, said: message }],
   })
   const affected = preview().filter((one, at) => !isDeepStrictEqual(one, before[at]))
-  return { host: host.name, ...toLabelFields(labels), changed, clusters: affected }
+  return {
+    host: host.name,
+    ...toLabelFields(labels),
+    changed,
+    clusters: affected,
+    ...templateEffectOf(context, host, keys),
+  }
 }

@@ -17,6 +17,8 @@ import { encryptSecret, readSecret } from '../store/secrets.ts'
 import { RECORD_NAMES } from '../fleet/revocations.ts'
 import { sharedSecretUsesOf } from './templates.ts'
 import type { FleetState } from '../fleet/state/fleet-state.ts'
+import { isDeletedOverride, overriddenRevisionOf, readRivalRevisions } from './shared-secrets.ts'
+import { operatorInputsAfter } from '../store/operator-inputs.ts'
 
 /** `cluster` may be a `sharedSecretOwner`. */
 type SecretKey = { readonly cluster: string; readonly name: string }
@@ -106,32 +108,64 @@ export const setNamedSecret = (
     const { db, state, keys } = context
     assertMaySet(context, key, role)
     const stored = await revisionsOf(context, key)
+    const rivals = await readRivalRevisions(context, key)
     const [newest] = stored
-    if (newest !== undefined && fromUtf8(await readSecret(db, clusterSecretId(newest), keys.kek)) === value)
+    const isUsable =
+      newest !== undefined && !isDeletedOverride(context, newest) && !rivals.includes(newest.revision)
+    if (isUsable && fromUtf8(await readSecret(db, clusterSecretId(newest), keys.kek)) === value)
       return { ...secretView(state, newest), changed: false }
     // A revision is never used twice, because plans and approvals name a value by it.
     const deleted = context.removals.removedUpTo(RECORD_NAMES.secret(key))
     const approved = new Set(approvedRevisionsOf(state, key))
     const revision =
-      Math.max(newest?.revision ?? 0, deleted, highestReportedRevision(state, key), ...approved) + 1
+      Math.max(newest?.revision ?? 0, deleted, highestReportedRevision(state, key), ...approved, ...rivals) +
+      1
     const next = { ...key, revision, setAt: context.now() }
     const view = secretView(state, next)
     const id = clusterSecretId(next)
     const row = await encryptSecret({ id, value: utf8(value), kek: keys.kek, now: next.setAt })
     const unused = stored.filter((one) => !approved.has(one.revision))
-    await trackDiskFull(state, () => replaceClusterSecrets(db, unused, row))
+    const settings = await operatorInputsAfter(db, `secrets/${key.cluster}`, { names: [key.name], role })
+    await trackDiskFull(state, () => replaceClusterSecrets(db, unused, { row, settings }))
     return { ...view, changed: true }
   })
 
-export const deleteNamedSecret = (context: Deps, key: SecretKey): Promise<SecretResponse> =>
+/** Deletes a cluster's own value of a shared secret. Its next plan delivers the shared value. */
+const deleteOverride = async (
+  context: Deps,
+  stored: readonly StoredSecret[],
+  newest: StoredSecret,
+): Promise<void> => {
+  const approved = approvedRevisionsOf(context.state, newest)
+  if (stored.some(({ revision }) => revision === overriddenRevisionOf(context.state, newest)))
+    throw new DroverError(
+      'resource.conflict',
+      `hosts couldn't tell the secret ${newest.name} from the shared one, because an earlier release gave both the same revision: set the shared secret again, and apply the template first`,
+    )
+  context.removals.addRecord(RECORD_NAMES.secret(newest), newest.revision)
+  await deleteClusterSecrets(
+    context.db,
+    stored.filter(({ revision }) => !approved.includes(revision)),
+  )
+}
+
+export const deleteNamedSecret = (
+  context: Deps,
+  { role, ...key }: SecretKey & { readonly role: ApiRole },
+): Promise<SecretResponse> =>
   context.withLock(async () => {
     const stored = await revisionsOf(context, key)
     const [newest] = stored
     const template = templateOfOwner(key.cluster)
     const owner = template === null ? `cluster ${key.cluster}` : `template ${template}`
-    if (newest === undefined)
+    if (newest === undefined || isDeletedOverride(context, newest))
       throw new DroverError('resource.unknown', `${owner} has no secret called ${key.name}`)
     const view = secretView(context.state, newest)
+    if (overriddenRevisionOf(context.state, key) !== undefined) {
+      assertMaySet(context, key, role)
+      await deleteOverride(context, stored, newest)
+      return view
+    }
     if (view.approvedRevision !== null)
       throw new DroverError(
         'resource.conflict',

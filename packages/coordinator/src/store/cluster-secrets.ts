@@ -5,6 +5,7 @@ import { sql } from 'kysely'
 import type { Db } from './db.ts'
 import { secretId, type SecretRow, writeSecret } from './secrets.ts'
 import { transact } from './transact.ts'
+import { type Setting, writeSetting } from './settings.ts'
 
 export type SecretRevision = { readonly cluster: string; readonly name: string; readonly revision: number }
 
@@ -63,9 +64,10 @@ export const deleteClusterSecrets = async (db: Db, revisions: readonly SecretRev
 export const replaceClusterSecrets = (
   db: Db,
   earlier: readonly SecretRevision[],
-  row: SecretRow,
+  { row, settings }: { readonly row: SecretRow; readonly settings: readonly Setting[] },
 ): Promise<void> =>
   transact(db, async (trx) => {
     await deleteClusterSecrets(trx, earlier)
     await writeSecret(trx, row)
+    for (const setting of settings) await writeSetting(trx, setting)
   })

@@ -179,6 +179,9 @@ export const SETTINGS = {
   /** For each cluster name. After a database restore, its rollout is paused, and its task waits. */
   target: defineSetting('keep', STORED_TARGET),
 
+  /** For `labels/HOST_ID` and `secrets/CLUSTER`: the names of those whose last change wasn't an admin's. */
+  'operator-inputs': defineSetting('keep', listOf(text)),
+
   /** The hashes of the k3s binaries in the cache that an admin has imported. */
   'approved-binaries': defineSetting('keep', listOf(text)),
   /** Operators' tokens that were created up to this time may approve any imported k3s binary. */

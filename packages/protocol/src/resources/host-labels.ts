@@ -34,6 +34,10 @@ export const HostLabelsResponseSchema = z
     ...LABEL_FIELDS,
     changed: z.array(z.string()).describe('what changed: `key=value`, or `key-` for a removal'),
     clusters: z.array(AffectedClusterSchema).describe('the clusters that plan differently because of it'),
+    awaitsTemplate: z
+      .string()
+      .optional()
+      .describe("the host's cluster, if its template reads a changed label"),
   })
   .meta({ id: 'HostLabels' })
 export type HostLabelsResponse = z.infer<typeof HostLabelsResponseSchema>

@@ -74,6 +74,10 @@ export const RolloutPlanSchema = z
     unhealthy: z.array(remark).describe('clusters that were unhealthy when they were planned'),
     waiting: z.array(remark).describe('clusters that wait for their maintenance window or for a run'),
     destructive: z.array(remark).describe('steps that remove a host or delete data'),
+    inputs: z
+      .array(remark)
+      .optional()
+      .describe("the labels and secrets of a template's boxes that are new or have changed"),
     adminOnly: z.array(remark).describe('changes that only an admin may approve'),
     warnings: z.array(remark.extend({ code: z.string() })),
     replaces: z

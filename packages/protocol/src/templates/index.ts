@@ -10,7 +10,7 @@ export {
   missingLabelsOf,
   type TemplateHost,
 } from './placeholders.ts'
-export { createAddonReader, secretNamesIn, versionQueryOf } from './references.ts'
+export { createAddonReader, labelKeysIn, secretNamesIn, versionQueryOf } from './references.ts'
 export { renderTemplate, type SpecSource } from './render.ts'
 export type {
   TemplateBody,

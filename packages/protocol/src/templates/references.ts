@@ -1,10 +1,10 @@
-// What a template refers to, read without rendering it: a k3s release, shared secrets and add-ons.
+// What a template refers to, read without rendering it: a k3s release, shared secrets, labels and add-ons.
 import { normalizeSpec } from '../spec/normalize/normalize-spec.ts'
 import { normalizeBoolean } from '../spec/normalize/shorthands.ts'
 import { readYaml } from '../spec/parse/read-yaml.ts'
 import { versionAliasIn, type VersionAliasQuery } from '../spec/release/version-alias.ts'
 import type { Template } from './parse-template.ts'
-import { fillPlaceholders, type TemplateHost } from './placeholders.ts'
+import { fillPlaceholders, labelKeysOf, placeholdersIn, type TemplateHost } from './placeholders.ts'
 
 /** Returns a valid template's k3s release, or the query that resolves its alias. */
 export const versionQueryOf = ({ text }: Template): string | VersionAliasQuery => {
@@ -22,6 +22,14 @@ export const secretNamesIn = ({ text, files }: Template, names: readonly string[
   const matches = (name: string, [first = '', ...rest]: readonly string[]): boolean =>
     rest.length === 0 ? name === first : name.startsWith(first) && name.endsWith(rest.at(-1) ?? '')
   return names.filter((name) => patterns.some((parts) => matches(name, parts)))
+}
+
+/** Returns the keys of the labels that these top-level fields read, also in the files that they name. */
+export const labelKeysIn = ({ text, files }: Template, fields: readonly string[]): readonly string[] => {
+  const spec = normalizeSpec(readYaml(text).source).value as Readonly<Record<string, unknown>>
+  const written = JSON.stringify(fields.map((field) => spec[field]))
+  const named = Object.entries(files).flatMap(([name, content]) => (written.includes(name) ? content : []))
+  return labelKeysOf([written, ...named].flatMap(placeholdersIn))
 }
 
 type AddonEntry = { readonly name: string; readonly managed: boolean }

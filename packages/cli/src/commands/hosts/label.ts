@@ -2,6 +2,7 @@ import {
   type AffectedCluster,
   allLabelsOf,
   conflictingLabels,
+  formatNameList,
   type HostLabelsBody,
   type HostLabelsResponse,
 } from '@drover/protocol'
@@ -102,13 +103,16 @@ const clustersText = (results: readonly HostLabelsResponse[]): string => {
   const latest = new Map(
     results.flatMap(({ clusters }) => clusters).map(({ name, changes }) => [name, changes]),
   )
-  if (latest.size === 0) return 'No cluster plans differently.\n'
+  const boxes = results.flatMap(({ awaitsTemplate }) => awaitsTemplate ?? [])
+  if (latest.size + boxes.length === 0) return 'No cluster plans differently.\n'
+  const ofTemplate = `A template reads these labels. Nothing changes on ${formatNameList(boxes)} until an admin applies the template that selects the host.\n`
   return [...latest]
     .map(([name, changes]) =>
       changes.length === 0
         ? `The spec of ${name} selects its current hosts again.\n`
         : `Cluster ${name} hasn't changed. Its next plan would ${changes.map(changeText).join(', ')}.\nTo review and apply that: drover apply ${name}\n`,
     )
+    .concat(boxes.length === 0 ? [] : ofTemplate)
     .join('')
 }
 

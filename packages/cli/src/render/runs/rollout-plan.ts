@@ -117,6 +117,7 @@ export const renderRolloutPlan = (plan: RolloutPlan, columns: number): string =>
     ),
     section("Can't start yet:", remarkLines(plan.waiting)),
     leftOutLines(plan),
+    section('New or changed inputs:', remarkLines(plan.inputs ?? [])),
     section('Warnings:', warningLines(plan.warnings)),
     section('Removes hosts or deletes data:', remarkLines(plan.destructive)),
     section('Only an admin can:', remarkLines(plan.adminOnly)),

@@ -8,6 +8,7 @@ export const hostLabelHandlers: Handlers<'host-label'> = {
       labelHost(context, requireHost(context.state, params.name), {
         ...body,
         by: principal.name,
+        role: principal.role,
         // A cluster-scoped token must not see unassigned hosts.
         among: principal.cluster === null ? 'all' : 'members',
       }),

@@ -14,6 +14,7 @@ import { rolloutSummaryView, rolloutView, type TokenScope } from '../../automati
 import { specParamsOf } from '../../automation/rollouts/specs/params.ts'
 import { type AdminRights, readAdminRights, requireAdminRights } from './helpers/approval-role.ts'
 import type { Handlers } from '../types.ts'
+import { templateDraftOf } from '../../clusters/templates.ts'
 
 const MAX_LISTED = 100
 
@@ -27,9 +28,12 @@ const wrongClusterError = (name: string, what: string): DroverError =>
  * Throws if a cluster-scoped token tries to control a rollout that changes anything other than the current
  * hosts of the token's cluster.
  */
-const assertInScope = (context: Context, principal: Principal, { items }: Rollout): void => {
+const assertInScope = (context: Context, principal: Principal, rollout: Rollout): void => {
   const scope = scopeOf(context, principal)
   if (scope === null) return
+  if (templateDraftOf(rollout) !== null)
+    throw wrongClusterError(scope.name, 'this rollout changes a template')
+  const { items } = rollout
   if (items.some(({ uid }) => uid !== scope.uid))
     throw wrongClusterError(scope.name, 'this rollout has other clusters too')
   if (items.some(({ hosts }) => hosts.some((id) => clusterOfHost(context.state, id)?.uid !== scope.uid)))

@@ -54,8 +54,8 @@ export const templateHandlers: Handlers<'template'> = {
   'template.set-secret': (context, { params, body: { value }, principal: { role } }) =>
     setNamedSecret(context, { cluster: sharedSecretOwner(params.name), name: params.secret, value, role }),
 
-  'template.delete-secret': (context, { params }) =>
-    deleteNamedSecret(context, { cluster: sharedSecretOwner(params.name), name: params.secret }),
+  'template.delete-secret': (context, { params, principal: { role } }) =>
+    deleteNamedSecret(context, { cluster: sharedSecretOwner(params.name), name: params.secret, role }),
 
   'template.hand-over': async (context, { params, body, principal }) => {
     const host = await handOver(context, { dead: params.name, successor: body.with, by: principal.name })

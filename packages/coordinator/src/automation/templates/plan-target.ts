@@ -19,6 +19,9 @@ import {
   type TemplateHost,
 } from '@drover/protocol/templates'
 import { wantsAutoPatch } from '../../../../protocol/src/resources/auto-patch.ts'
+import { readOperatorInputs } from '../../store/operator-inputs.ts'
+import { findAdminOnlyInputs } from '../../core/templates/inputs.ts'
+import { formatList } from '@drover/protocol/summary'
 
 export const hostOfTarget = (
   { clusters, hosts }: FleetState,
@@ -59,6 +62,22 @@ const findNeedForReview = async (context: Context, review: PlanReview): Promise<
   return findUnreviewedChange(review)
 }
 
+const findOperatorInput = async (
+  { db, state }: Context,
+  { cluster, target }: TargetOfCluster,
+  plan: Plan,
+): Promise<string | null> => {
+  const revision = findRevision(state.templates.get(target.template), target.revision)
+  if (target.plan !== null || revision === undefined) return null
+  const inputs = findAdminOnlyInputs(revision, plan, {
+    labels: await readOperatorInputs(db, `labels/${target.host}`),
+    secrets: await readOperatorInputs(db, `secrets/${cluster}`),
+  })
+  return inputs.length === 0
+    ? null
+    : `an operator has set ${formatList(inputs)}, for settings that only an admin may change`
+}
+
 /** The reviewed k3s files stay, unless the box was replaced, or `upgrade.autoPatch` may have moved on. */
 const reviewedArtifactsOf = (
   approved: Plan | null,
@@ -84,6 +103,8 @@ export const planTarget = async (
   const [error] = planErrorsOf(planned.plan)
   if (error !== undefined) return error.text
   const present = state.clusters.get(cluster)?.resolved
-  const reason = await findNeedForReview(context, { fresh: planned.plan, approved, present })
+  const reason =
+    (await findNeedForReview(context, { fresh: planned.plan, approved, present })) ??
+    (await findOperatorInput(context, subject, planned.plan))
   return reason === null ? planned : `${reason}: to review that, apply the template again`
 }

@@ -18,6 +18,7 @@ import { stepDefinitionOf } from '../../core/planner/step-of.ts'
 import { secretsToAdopt } from '../../hosts/orders/secrets/adopted-secrets.ts'
 import { readAvailableSecrets, type StoredSecret } from '../../store/cluster-secrets.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
+import { isDeletedOverride } from '../shared-secrets.ts'
 
 type Deps = Pick<Context, 'db' | 'state'>
 
@@ -35,13 +36,15 @@ const approvedRevisions = ({ state }: Deps, cluster: string): ReadonlyMap<string
  * restore or a replacement doesn't roll them out as a side effect.
  */
 export const withSecretRevisions = async (
-  context: Deps,
+  context: Deps & Pick<Context, 'removals'>,
   { secrets: _earlier, ...resolved }: ResolvedConfig,
   { spec, takesNewValues }: { readonly spec: ClusterSpec; readonly takesNewValues: boolean },
 ): Promise<ResolvedConfig> => {
   const uses = secretUsesOf(spec)
   if (uses.length === 0) return resolved
-  const stored = await readAvailableSecrets(context.db, spec.cluster, resolved)
+  const stored = (await readAvailableSecrets(context.db, spec.cluster, resolved)).filter(
+    (secret) => !isDeletedOverride(context, secret),
+  )
   const approved = approvedRevisions(context, spec.cluster)
   const adopted = secretsToAdopt(context.state, resolved)
   const entries = uses.flatMap(({ name }) => {
@@ -88,6 +91,23 @@ const findMissingAndChanged = (context: Deps, plan: Plan): readonly Finding[] =>
   })
 }
 
+/**
+ * Before 0.26.0, two templates could give a secret the same revision. A box that moves would keep the old
+ * value.
+ */
+const findAmbiguousSecrets = (
+  { state }: Deps,
+  { cluster, resolved: { template } }: Plan,
+): readonly Finding[] => {
+  const before = state.clusters.get(cluster)?.resolved.template
+  if (template === undefined || before === undefined || before.name === template.name) return []
+  return Object.entries(template.secrets)
+    .filter(([name, revision]) => before.secrets[name] === revision)
+    .map(([name]) =>
+      finding('fatal', createMessage('finding.shared-secret-ambiguous', { name, template: template.name })),
+    )
+}
+
 const plannedSecrets = async ({ db }: Deps, { cluster, resolved }: Plan): Promise<readonly StoredSecret[]> =>
   resolved.secrets === undefined
     ? []
@@ -116,6 +136,7 @@ const findOversizedStep = ({ state }: Deps, plan: Plan, secrets: readonly Stored
 export const withSecretFindings = async (context: Deps, plan: Plan): Promise<Plan> => {
   const added = [
     ...findMissingAndChanged(context, plan),
+    ...findAmbiguousSecrets(context, plan),
     ...findOversizedStep(context, plan, await plannedSecrets(context, plan)),
   ]
   return added.length === 0 ? plan : { ...plan, findings: [...plan.findings, ...added] }

@@ -56,7 +56,10 @@ const changedFor = (
 }
 
 /** Names what a spec adds or changes that only an admin may approve: options, files and registries. */
-const adminOnlyChangesOf = (spec: ClusterSpec, approved: ClusterSpec | undefined): readonly string[] => {
+export const adminOnlyChangesOf = (
+  spec: ClusterSpec,
+  approved: ClusterSpec | undefined,
+): readonly string[] => {
   const hosts = Object.keys({ ...approved?.nodes, ...spec.nodes }).filter(
     (host) => (spec.nodes?.[host]?.options ?? approved?.nodes?.[host]?.options) !== undefined,
   )

@@ -7,6 +7,10 @@ export const TEMPLATE_MESSAGES = {
   'template.created': 'template {name} is creating cluster {cluster} on {host}, with revision {revision}',
   'template.blocked': "template {name} can't create a cluster on {host}: {why}",
   'template.change-blocked': "template {name} can't change the cluster on {host}: {why}",
+  'finding.shared-secret-ambiguous': {
+    text: "the secret {name} of template {template} has the same revision as that of the box's present template",
+    fix: 'run drover secret set {name} --template {template} once more, and apply the template again',
+  },
   'finding.shared-secret-missing': {
     text: "the secret {name}, which {users} needs, wasn't set when template {template} was planned",
     fix: 'run drover secret set {name} --template {template}, and apply the template again',

@@ -25,6 +25,7 @@ const OutlineSchema = z.object({
   steps: z.number(),
   disruptedHosts: z.number(),
   destructive: StringListSchema,
+  inputs: StringListSchema.default([]),
   warnings: z.array(StoredMessageSchema),
   adminOnly: z.string().nullable(),
   unhealthy: z.string().nullable(),

@@ -36,6 +36,7 @@ import { postponedIfOffline } from '../obstacles.ts'
 import { applyParamsOf, digestOf, specDigestOf, type SpecOutline, type SpecParams } from './params.ts'
 import { checkPendingHandOvers } from './pending-hand-overs.ts'
 import { isOffline } from '../../../fleet/state/queries.ts'
+import { describeChangedInputs } from '../../../core/templates/inputs.ts'
 
 type Errors = SpecParams['errors']
 
@@ -95,6 +96,7 @@ const outlineOf = (
     steps,
     disruptedHosts: new Set(stopping.map(({ host }) => host).filter((id) => isRunning(id))).size,
     destructive: actions.filter(isDestructive).map((action) => describeAction(action, nameOf(action.host))),
+    inputs: [...describeChangedInputs(before?.resolved, plan)],
     warnings: [...plan.findings.filter(({ level }) => level === 'asks').map(({ said }) => said), ...risks],
     adminOnly: adminOnlyActionOf(plan, []),
   }

@@ -123,6 +123,7 @@ export const rolloutPlanView = async (
     ...(await orderOf(context, rollout, changes)),
     unhealthy: remarksOf(({ unhealthy }) => [unhealthy]),
     destructive: remarksOf(({ destructive }) => destructive),
+    inputs: remarksOf(({ inputs }) => inputs),
     adminOnly: remarksOf(({ adminOnly }) => [adminOnly]),
     warnings: changes.flatMap(({ item, outline }) =>
       outline.warnings.map((message) => ({
