@@ -22,6 +22,8 @@ const TemplateDraftSchema = z.object({
   file: z.string(),
   /** The hosts to plan. */
   boxes: z.array(z.object({ host: HostIdSchema, cluster: z.string() })),
+  /** Why no box could get the template's firewall. */
+  firewallError: z.string().nullable().default(null),
   /** The baseline of each cluster that has failed with this same revision. */
   failed: z.record(z.string(), z.array(z.string()).readonly()).default({}),
   leftOut: z.array(z.object({ host: z.string(), text: z.string() })),

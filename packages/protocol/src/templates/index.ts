@@ -10,7 +10,13 @@ export {
   missingLabelsOf,
   type TemplateHost,
 } from './placeholders.ts'
-export { createAddonReader, labelKeysIn, secretNamesIn, versionQueryOf } from './references.ts'
+export {
+  commonAdminsOf,
+  createAddonReader,
+  labelKeysIn,
+  secretNamesIn,
+  versionQueryOf,
+} from './references.ts'
 export { renderTemplate, type SpecSource } from './render.ts'
 export type {
   TemplateBody,

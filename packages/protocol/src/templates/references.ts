@@ -44,3 +44,12 @@ export const createAddonReader = ({ text }: Template): ((host: TemplateHost) => 
       managed: normalizeBoolean(fillPlaceholders(String(managed), host)) !== false,
     }))
 }
+
+/** Returns the networks of a valid template's `firewall.admins`, or null if it has none or they differ by box. */
+export const commonAdminsOf = ({ text }: Template): readonly string[] | null => {
+  const { firewall } = normalizeSpec(readYaml(text).source).value as {
+    readonly firewall?: { readonly admins?: readonly string[] }
+  }
+  const admins = firewall?.admins ?? null
+  return placeholdersIn(JSON.stringify(admins)).length > 0 ? null : admins
+}

@@ -22,6 +22,7 @@ import { specParamsOf } from '../rollouts/specs/params.ts'
 import { planSpecs, unplannedItem } from '../rollouts/specs/plan-specs.ts'
 import { renderBox } from './render-box.ts'
 import { readFailedBoxes, withEarlierBaseline, withFailedBoxesFirst } from './failed-boxes.ts'
+import { findUntestableFirewall } from '../rollouts/specs/template-firewall.ts'
 
 /** Resolves a release channel only once, so that a host that joins much later still gets the approved release. */
 const pinVersion = async (
@@ -78,6 +79,7 @@ export const createTemplateDraft = async (
     after: before?.rollout ?? null,
     isNew: revision.revision !== before?.proven?.revision,
     file,
+    firewallError: findUntestableFirewall(context, template),
     failed: await readFailedBoxes(context, revision),
     boxes: all.flatMap(({ host, cluster, obstacle }) =>
       obstacle === null && cluster !== null ? { host: host.id, cluster } : [],

@@ -25,6 +25,6 @@ export const renderBox = (template: TemplateRevision, { host, cluster, file }: T
     file,
     spec: text,
     files,
-    rendered: { host: host.id, template: { name, revision, values, secrets } },
+    rendered: { host: host.id, select: template.select, template: { name, revision, values, secrets } },
   }
 }

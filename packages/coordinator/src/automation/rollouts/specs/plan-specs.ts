@@ -14,7 +14,7 @@ import {
 import type { RolloutSpec } from '@drover/protocol/rollouts'
 import { pickRevisions } from '@drover/protocol/secrets'
 import { secretUsesOf } from '@drover/protocol/spec'
-import type { TemplateRef } from '@drover/protocol/templates'
+import type { Template, TemplateRef } from '@drover/protocol/templates'
 import { buildPlanStepGroups, planRiskWarnings } from '@drover/protocol/summary'
 import type { Context } from '../../../fleet/context.ts'
 import { handedOverAddonsOf } from '../../../core/planner/addons/hand-over.ts'
@@ -37,6 +37,7 @@ import { applyParamsOf, digestOf, specDigestOf, type SpecOutline, type SpecParam
 import { checkPendingHandOvers } from './pending-hand-overs.ts'
 import { isOffline } from '../../../fleet/state/queries.ts'
 import { describeChangedInputs } from '../../../core/templates/inputs.ts'
+import { proberHostsOf } from './template-firewall.ts'
 
 type Errors = SpecParams['errors']
 
@@ -147,18 +148,25 @@ const plannedItem = async (
 /** A spec to plan. `rendered` is set if it comes from a template. */
 export type SpecToPlan = Omit<RolloutSpec, 'cluster'> & {
   readonly cluster: string
-  readonly rendered?: { readonly host: HostId; readonly template: Omit<TemplateRef, 'isEdited'> }
+  readonly rendered?: {
+    readonly host: HostId
+    readonly select: Template['select']
+    readonly template: Omit<TemplateRef, 'isEdited'>
+  }
 }
 
 /** A cluster gets only those of the shared secrets that its spec uses. */
 const templateOptionsOf = (
+  { state }: Context,
   { rendered }: SpecToPlan,
   spec: ClusterSpec,
 ): Pick<PlanRequest, 'among' | 'template'> => {
   if (rendered === undefined) return {}
   const used = secretUsesOf(spec).map(({ name }) => name)
   const template = { ...rendered.template, secrets: pickRevisions(rendered.template.secrets, used) }
-  return { among: [rendered.host], template }
+  const probers =
+    spec.firewall === undefined ? [] : proberHostsOf(state, rendered.select, spec.firewall.admins)
+  return { among: [rendered.host, ...probers], template }
 }
 
 /** Parses and plans a spec. Returns its errors if it has no plan. */
@@ -177,7 +185,7 @@ export const planSpecText = async (
     const notes = [...parsed.notes, ...checkPendingHandOvers(context.state, spec)]
     return await planSpec(
       context,
-      { ...options, ...templateOptionsOf(request, spec), spec, notes, versionWord },
+      { ...options, ...templateOptionsOf(context, request, spec), spec, notes, versionWord },
       { text, files },
     )
   } catch (error) {

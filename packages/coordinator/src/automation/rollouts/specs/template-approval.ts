@@ -34,6 +34,9 @@ export const templateErrorsOf = (
   rollout: Rollout,
   draft: TemplateDraft,
 ): RolloutPlan['errors'] => {
+  // Boxes that already have the firewall need no test.
+  if (draft.firewallError !== null && rollout.items.every(({ state: itemState }) => itemState === 'skipped'))
+    return [{ file: draft.file, line: null, text: draft.firewallError }]
   const refusals = checkTemplateHandOvers(state, draft.revision)
   if (refusals.length === 0) return commonErrorsOf(rollout)
   return refusals.map((refusal) => ({ file: draft.file, line: null, text: formatWithNextStep(refusal) }))

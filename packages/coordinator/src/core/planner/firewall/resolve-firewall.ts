@@ -39,7 +39,7 @@ export const filteredInterfaces = (
 }
 
 /** Addresses that many machines share, which can't identify a host. */
-const NON_UNIQUE_ADDRESSES = /^(?:127\.|169\.254\.|172\.17\.|fe80:|::1$)/i
+export const NON_UNIQUE_ADDRESSES = /^(?:127\.|169\.254\.|172\.17\.|fe80:|::1$)/i
 
 const addressesOf = (host: HostView): readonly string[] =>
   (host.measured?.value.addresses ?? []).map(({ ip }) => ip).filter((ip) => !NON_UNIQUE_ADDRESSES.test(ip))

@@ -28,7 +28,10 @@ export const MAX_PROBERS = 3
  * the cluster is used as a prober.
  */
 export const isSshOpenToAll = ({ firewall }: ClusterSpec): boolean =>
-  ['0.0.0.0/0', '::/0'].every((cidr) => firewall?.admins.includes(cidr) === true)
+  areAdminsEveryone(firewall?.admins ?? [])
+
+export const areAdminsEveryone = (admins: readonly string[]): boolean =>
+  ['0.0.0.0/0', '::/0'].every((cidr) => admins.includes(cidr))
 
 const hasAdminProber = ({ resolved }: PlannerInput): boolean => (resolved.firewall?.witnesses.length ?? 0) > 0
 
