@@ -15,6 +15,8 @@ import { callApi } from './call-api.ts'
 import { startTestCoordinator, type TestCoordinator, type TestCoordinatorOptions } from './coordinator.ts'
 import { connectHost, disconnectHost, enrolHost, makeScriptedHost, processOrders } from './scripted-host.ts'
 import type { ScriptedHost, ScriptedNodes } from './scripted-host-types.ts'
+import { EVALUATE_TEMPLATES_TASK } from '../../../packages/coordinator/src/automation/templates/evaluate-templates.ts'
+import { SETTLED_HEALTH_TASK } from '../../../packages/coordinator/src/automation/rollouts/record-settled-health.ts'
 
 /** A scripted host that is the only server of the cluster `name`. */
 export type EdgeSite = { readonly name: string; readonly host: ScriptedHost; readonly nodes: ScriptedNodes }
@@ -133,7 +135,8 @@ export class ManyClusters {
     for (const name of context.state.clusters.keys())
       await context.withLock(() => reconcileCluster(context, name))
     await advanceRollouts(context, new AbortController().signal)
-    await runTask(context, TEMPLATE_TASK)
+    for (const task of [SETTLED_HEALTH_TASK, TEMPLATE_TASK, EVALUATE_TEMPLATES_TASK])
+      await runTask(context, task)
   }
 
   read(id: string): Promise<Rollout> {

@@ -31,6 +31,7 @@ import type { Task } from '../fleet/task.ts'
 import { createVolumeTask } from '../backups/volumes/volume-task.ts'
 import { updateMetrics } from '../health/metrics/metrics-text.ts'
 import { SETTLED_HEALTH_TASK } from '../automation/rollouts/record-settled-health.ts'
+import { EVALUATE_TEMPLATES_TASK } from '../automation/templates/evaluate-templates.ts'
 
 type Deps = ChangeDeps &
   Pick<
@@ -60,6 +61,7 @@ export const createBackgroundTasks = (context: Deps, backup: WriteDatabaseBackup
   ROLLOUT_TASK,
   SETTLED_HEALTH_TASK,
   TEMPLATE_TASK,
+  EVALUATE_TEMPLATES_TASK,
   READ_WORKLOADS_TASK,
   {
     name: 'end-orders',

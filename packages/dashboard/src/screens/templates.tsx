@@ -56,7 +56,8 @@ export const TemplateScreen = () => {
   const params = { name: usePage().place.name }
   const { value, refusal } = useQuery('template.read', { params }, usePollingRound())
   if (value === null) return <LoadingOrError refusal={refusal} />
-  const { name, revision, revisionForNewHosts, boxes, counts } = value
+  const { name, revision, revisionForNewHosts, boxes, counts, conditions = [] } = value
+  const mark = counts.behind + counts.waiting + counts.unhealthy === 0 ? 'well' : 'wait'
   const isFine = ({ state, health }: TemplateBox): number =>
     Number(state === 'current' && health === 'healthy')
   const given =
@@ -66,7 +67,7 @@ export const TemplateScreen = () => {
   return (
     <>
       <StatusHeadline
-        mark={counts.behind + counts.waiting + counts.unhealthy === 0 ? 'well' : 'wait'}
+        mark={conditions.some(({ status }) => status === 'False') ? 'ask' : mark}
         sentence={`Template ${name}, revision ${String(revision)}: ${countsOf(value)}.`}
         lines={[`Admitted hosts with ${formatLabels(value.select)} ${given}.`]}
       >

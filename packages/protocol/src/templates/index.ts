@@ -21,6 +21,7 @@ export { renderTemplate, type SpecSource } from './render.ts'
 export type {
   TemplateBody,
   TemplateBox,
+  TemplateCondition,
   TemplateProgress,
   TemplateResponse,
   TemplateSummary,

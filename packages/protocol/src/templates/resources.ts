@@ -26,10 +26,21 @@ const TemplateBoxSchema = z.strictObject({
   cluster: z.string().nullable().describe("the cluster that it has or would get; null: its name isn't known"),
   state: z.enum(['current', 'behind', 'waiting']).describe('waiting: the host has no cluster yet'),
   revision: z.int().nullable().describe('the revision that its cluster was last given'),
+  target: z.int().nullable().optional().describe('the revision that its cluster is approved to reach'),
   health: z.enum(['healthy', 'checking', 'unhealthy', 'offline']).nullable(),
   reason: MessageSchema.nullable().describe('why it is behind or waiting'),
 })
 export type TemplateBox = z.infer<typeof TemplateBoxSchema>
+
+const TemplateConditionSchema = z.strictObject({
+  type: z.enum(['ClustersCreated', 'ClustersCurrent']),
+  status: z
+    .enum(['True', 'False', 'Unknown'])
+    .describe("False: a box needs a person; Unknown: a box isn't there yet"),
+  hosts: z.array(z.string()),
+  message: MessageSchema.nullable(),
+})
+export type TemplateCondition = z.infer<typeof TemplateConditionSchema>
 
 export const TemplateSummarySchema = z
   .strictObject({
@@ -41,6 +52,7 @@ export const TemplateSummarySchema = z
     approvedBy: z.string(),
     approvedAt: TimeSchema,
     rollout: RolloutIdSchema.describe('its last rollout'),
+    conditions: z.array(TemplateConditionSchema).optional(),
     counts: z.strictObject({
       current: z.int(),
       behind: z.int(),

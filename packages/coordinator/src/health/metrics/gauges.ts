@@ -25,6 +25,8 @@ import {
 } from './measure.ts'
 import { VOLUME_GAUGES } from './volume-gauges.ts'
 import { networkChecksOf } from '../../hosts/queries/network-checks.ts'
+import { laggingBoxesOf } from '../findings/templates.ts'
+import { needsPerson } from '../../core/templates/conditions.ts'
 
 const MB = 1_048_576
 const scaleOrNull = (value: number | null | undefined, by: number): number | null =>
@@ -82,6 +84,12 @@ const roundTrips = perCluster(({ row }, source) => {
     )
     .flatMap(({ from, to, rttUs }) => withLabels({ from, to }, scaleOrNull(rttUs, 1e-6)))
 })
+
+const laggingBoxes = ofCoordinator(({ context: { state } }) =>
+  [...laggingBoxesOf(state)].flatMap(([template, { boxes }]) =>
+    boxes.map((box): Sample => [{ template, host: box.host, condition: box.type }, Number(needsPerson(box))]),
+  ),
+)
 
 const restorePointBytes = perCluster(
   ({ row, entry }, { context }) =>
@@ -255,6 +263,10 @@ export const GAUGES: Gauges = {
   drover_server_round_trip_seconds: [
     'The round trip between two servers at the last check of the network.',
     roundTrips,
+  ],
+  drover_template_box_needs_attention: [
+    'For each box that has no cluster or is behind its template: 1 if it needs a person, and otherwise 0.',
+    laggingBoxes,
   ],
   drover_task_last_run_timestamp_seconds: [
     'When a background task last ran.',

@@ -46,6 +46,7 @@ import { deliverAlert } from './deliver.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { COPY_GRACE_MS } from '../findings/missing-copies.ts'
 import { isFleetReconnecting } from '../../hosts/sessions/reconnecting.ts'
+import { findTemplateProblems } from '../findings/templates.ts'
 
 /**
  * Turns the coordinator's own warnings into causes of alerts. Warnings with the same subject count as one
@@ -223,7 +224,13 @@ export const sendDueAlerts = async (context: Context): Promise<void> => {
     findStandbyProblems(context.state),
     ({ args }) => `standby ${String(args['url'])}`,
   )
-  const others = [...joinTokens, ...standbys]
+  const templates = findTemplateProblems(context.state).flatMap((problem) =>
+    coordinatorAlertsOf([problem], subjectOf).map((alert) => ({
+      ...alert,
+      about: problem.boxes.map((host) => `box ${host}`),
+    })),
+  )
+  const others = [...joinTokens, ...standbys, ...templates]
   await Promise.all(channels.map((row) => sendDueAlertsTo(context, row, { overview, backups, others })))
 }
 

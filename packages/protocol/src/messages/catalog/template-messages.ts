@@ -7,6 +7,14 @@ export const TEMPLATE_MESSAGES = {
   'template.created': 'template {name} is creating cluster {cluster} on {host}, with revision {revision}',
   'template.blocked': "template {name} can't create a cluster on {host}: {why}",
   'template.change-blocked': "template {name} can't change the cluster on {host}: {why}",
+  'finding.box-without-cluster': {
+    text: 'template {template} has no cluster on {hosts}: {why}',
+    fix: 'to see each box, run drover describe template {template}',
+  },
+  'finding.box-behind': {
+    text: "template {template} isn't up to date on {hosts}: {why}",
+    fix: 'to see each box, run drover describe template {template}',
+  },
   'finding.shared-secret-ambiguous': {
     text: "the secret {name} of template {template} has the same revision as that of the box's present template",
     fix: 'run drover secret set {name} --template {template} once more, and apply the template again',
@@ -42,7 +50,10 @@ export const TEMPLATE_MESSAGES = {
   'template.box.changing': 'run {run} is changing it',
   'template.box.run-stopped': "its run hasn't finished: drover status {cluster}",
   'template.box.rollout-held': 'rollout {id} is {state}: drover rollout status {id}',
-  'template.box.missed': "it wasn't changed by rollout {id} ({why}): apply the template again",
+  'template.box.missed':
+    "it wasn't changed by rollout {id} ({why}): apply the template again, after correcting it if that rollout has failed",
+  'template.box.catching-up': 'it gets revision {revision} when it is online, once that revision is proven',
+  'template.box.moves': 'it belongs to template {other}. To review its move, apply this template again',
   'template.box.edited': 'its spec was changed by hand. To undo that, apply the template again',
   'template.box.new-values': 'its labels or its host have changed: apply the template again',
   'template.box.new-secret': 'the shared secret {secret} has a new value: apply the template again',
