@@ -54,6 +54,8 @@ export class ModelSite {
   readonly world: World
   /** The first three numbers of each site's addresses. */
   readonly lans: Record<ClusterName, string> = { edge: '10.0.1', home: '10.0.0' }
+  /** A person writes a new router's network into the spec only once a host has appeared in it. */
+  readonly #seenLans = { ...this.lans }
   /** The data that steps have destroyed. */
   readonly losses: string[] = []
   /** The data whose loss a command has announced. */
@@ -228,16 +230,12 @@ export class ModelSite {
   /** Returns the spec that a user would write now: with the cluster's version, and the site's addresses. */
   specOf(cluster: ClusterName, choices: Pick<SpecChoices, 'change'> & Partial<SpecChoices>): string {
     const version = this.state.clusters.get(cluster)?.spec.k3s.version ?? FIRST_VERSION
-    return specOf(cluster, { version, lan: this.#knownLanOf(cluster), ...choices })
+    return specOf(cluster, { version, lan: this.#seenLans[cluster], ...choices })
   }
 
-  /** A person writes a new router's network into the spec only once a host has appeared in it. */
-  #knownLanOf(cluster: ClusterName): string {
-    const [node] = Object.values(this.state.clusters.get(cluster)?.resolved.node ?? {})
-    const isSeen = this.siteOf(cluster).machines.some(
-      ({ power, isLinkDown }) => power === 'on' && !isLinkDown,
-    )
-    return isSeen || node === undefined ? this.lans[cluster] : node.ip.replace(/\.\d+$/, '')
+  #noteSeenLans(): void {
+    for (const { site, power, isLinkDown } of this.world.machines)
+      if (power === 'on' && !isLinkDown) this.#seenLans[site] = this.lans[site]
   }
 
   get #runStates(): string {
@@ -249,6 +247,7 @@ export class ModelSite {
     const { coordinator, losses } = this
     const { clock, hub } = coordinator
     clock.advance(ms)
+    this.#noteSeenLans()
     const progress: Progress[] = []
     for (const cluster of CLUSTERS)
       progress.push(
