@@ -6,9 +6,10 @@ import { type ItemProgress, mapItems, type Rollout, type RolloutItem } from '../
 import type { Task } from '../../fleet/task.ts'
 import { findItemRun, RolloutHeldError } from './item-run.ts'
 import { kindOf, obstacleOf } from './kinds/index.ts'
-import { observeHealth, observeSilences } from './observe-health.ts'
+import { observeHealth } from './observe-health.ts'
 import { updateRollout } from './save-rollout.ts'
 import { defineFeatureState } from '../../fleet/state/feature-state.ts'
+import { observeSilences } from './observe-silences.ts'
 
 /** Starting an item mostly waits for its hosts to report, so several start at once. */
 const PARALLEL_STARTS = 10

@@ -6,16 +6,14 @@ import type { Context } from '../../fleet/context.ts'
 import { isTrue, RECONNECTING, RUN_IN_PROGRESS, UNREACHABLE } from '../../core/health/verdict.ts'
 import type { ItemHealth } from '../../core/rollouts/decide.ts'
 import type { Fault } from '../../core/rollouts/health-gate.ts'
-import type { Rollout, RolloutItem } from '../../core/rollouts/rollout.ts'
+import type { RolloutItem } from '../../core/rollouts/rollout.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
 import { mapYielding } from '../../system/map-yielding.ts'
 import { isReconnectingAfterStart, requiredHostsOf } from './obstacles.ts'
 import { isOffline } from '../../fleet/state/queries.ts'
 import { awaitedChecksOf } from '../../hosts/queries/request-reports.ts'
-import { isRebootExpected } from '../../hosts/sessions/expected-absence.ts'
-import { mayBeSwitchedOff, offlineAllowanceOf, SETTLING_MS } from '../../core/run/absence.ts'
-import { connectedSinceOf, silentSinceOf } from '../../fleet/state/absences.ts'
-import { type Silences, wasChanged } from '../../core/rollouts/silence.ts'
+import { mayBeSwitchedOff } from '../../core/run/absence.ts'
+import { connectedSinceOf } from '../../fleet/state/absences.ts'
 import { settledHealthOf } from '../../health/conditions/condition-memory.ts'
 
 type Deps = Pick<Context, 'db' | 'state' | 'now' | 'wallTime' | 'startedAt'>
@@ -81,23 +79,6 @@ const boxHistoryOf = ({ state }: Deps, current: ClusterHealth | undefined): Pick
   if (current === undefined || !mayBeSwitchedOff(current.row)) return {}
   const lastSettled = settledHealthOf(state).get(current.row.uid) ?? []
   return { box: { connectedAt: connectedSinceOf(state, current.row), lastSettled } }
-}
-
-/** A box that Drover is rebooting isn't silent, so its wave waits for it. */
-export const observeSilences = (context: Deps, { items }: Rollout): Silences => {
-  const { state } = context
-  const now = context.now()
-  const graceMs = isReconnectingAfterStart(context)
-    ? now - context.startedAt + SETTLING_MS
-    : UNREACHABLE_AFTER_MS
-  const entries = items.filter(wasChanged).flatMap(({ name, cluster }) => {
-    const row = state.clusters.get(cluster ?? '')
-    if (row === undefined || !mayBeSwitchedOff(row)) return []
-    const since = silentSinceOf(state, row) ?? now
-    if (now - since < graceMs || isRebootExpected(state, row.resolved.seed, now)) return []
-    return [[name, { since, allowanceMs: offlineAllowanceOf(row.spec) }] as const]
-  })
-  return new Map(entries)
 }
 
 /** Returns the current health of items, by name. */

@@ -2,8 +2,7 @@
 // are the canary, and are compared with their health from before it.
 import type { TemplateBody } from '@drover/protocol/templates'
 import type { TemplateDraft } from '../../clusters/templates.ts'
-import { isWaitingForTurn, type Rollout, type RolloutItem } from '../../core/rollouts/rollout.ts'
-import { isUndecided } from '../../core/rollouts/silence.ts'
+import type { Rollout, RolloutItem } from '../../core/rollouts/rollout.ts'
 import type { TemplateRevision } from '../../core/templates/template.ts'
 import type { Context } from '../../fleet/context.ts'
 import { readRollout } from '../../store/rollouts.ts'
@@ -18,8 +17,13 @@ export const readFailedBoxes = async (
   return Object.fromEntries(failed.map((item) => [item.name, item.baseline ?? []]))
 }
 
-const hasNotPassed = ({ state }: Rollout, item: RolloutItem): boolean =>
-  item.state === 'failed' || (state !== 'postponed' && (isUndecided(item) || isWaitingForTurn(item)))
+/** Cancelling a rollout marks its canary as done, without a verdict. */
+const hasNotPassed = ({ state, wave }: Rollout, item: RolloutItem): boolean => {
+  if (item.state === 'failed') return true
+  if (item.state === 'done') return item.isCanary && state === 'cancelled' && item.wave === wave
+  // An item that hasn't had its turn has its baseline from an earlier rollout of the revision.
+  return item.attempt === 0 || item.isCanary
+}
 
 const MAX_CANARIES = 100
 

@@ -192,7 +192,7 @@ const heldBy = (
   if (overdue === undefined)
     return { ...rollout, state: 'running', message: createMessage('rollout.held', args) }
   const message = createMessage('rollout.item.silent-too-long')
-  return { ...stoppedAt(rollout, { ...overdue, message }), awaitsBoxes: true }
+  return { ...stoppedAt(rollout, findPostponedCanary(rollout) ?? { ...overdue, message }), awaitsBoxes: true }
 }
 
 const nextWave = (rollout: Rollout, observations: Observations): Rollout => {

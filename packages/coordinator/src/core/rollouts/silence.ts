@@ -2,10 +2,14 @@
 // its return tells which, so a rollout waits while there are too many such boxes.
 import type { Ms, Time } from '@drover/protocol'
 import { isWaitingForTurn, type Rollout, type RolloutItem } from './rollout.ts'
+import { namedCanariesOf } from './choose-wave.ts'
 
 export type Silence = { readonly since: Time; readonly allowanceMs: Ms }
 
-/** The changed items whose boxes are unreachable, by name. */
+/**
+ * The changed items whose boxes are unreachable, and the boxes that are named as canary and postponed, by
+ * name.
+ */
 export type Silences = ReadonlyMap<string, Silence>
 
 /** A box that was still in contact this long after its change wasn't cut off by it. */
@@ -20,7 +24,10 @@ export const isUndecided = ({ state }: RolloutItem): boolean =>
 export const wasChanged = (item: RolloutItem): boolean => isUndecided(item) || item.state === 'done'
 
 /** Returns the silent items if they are too many for the rollout to go on, and otherwise none. */
-export const findHoldingItems = ({ items }: Rollout, silences: Silences): readonly RolloutItem[] => {
+export const findHoldingItems = (rollout: Rollout, silences: Silences): readonly RolloutItem[] => {
+  const named = namedCanariesOf(rollout)
+  if (named.length > 0 && named.every(({ name }) => silences.has(name))) return named
+  const { items } = rollout
   const changed = items.filter(wasChanged)
   const passed = changed.filter(({ state }) => state === 'done')
   const undecided = changed.filter((item) => isUndecided(item) && silences.has(item.name))

@@ -7,7 +7,7 @@ export const ROLLOUT_MESSAGES = {
   'rollout.canary': 'rollout {id} started its canary: {names}',
   'rollout.wave': 'rollout {id} started wave {wave}: {names}',
   'rollout.stopped': 'rollout {id} stopped at {name}: {why}',
-  'rollout.held': 'rollout {id} starts no wave while changed boxes are silent: {names}',
+  'rollout.held': 'rollout {id} starts no wave until these boxes are back: {names}',
   'rollout.stopped.elsewhere': 'rollout {id} stopped at another cluster',
   'rollout.paused.restore':
     "rollout {id} is paused, because it was open in the backup that the coordinator's database is from, and may have been cancelled since",
@@ -48,7 +48,7 @@ export const ROLLOUT_MESSAGES = {
     fix: 'to keep this spec, run drover rollout skip {id} {cluster}',
   },
   'finding.rollout-held': {
-    text: 'rollout {id} waits for changed boxes that are silent, and continues when they are back',
+    text: 'rollout {id} waits for its canary or for changed boxes, and continues when they are back',
     fix: 'to see them, run drover rollout status {id}',
   },
   'finding.rollout-stopped': {
