@@ -1,11 +1,14 @@
 import { seededRandom } from '../builders/random.ts'
 import { type ActionName, ACTIONS } from './actions.ts'
-import type { ClusterName } from './specs.ts'
+import { type ClusterName, CLUSTERS } from './specs.ts'
+import { FLEET_EVENTS } from './fleet-events.ts'
 
 /** An action, its cluster, and for some actions the number of a member. Without one, it is the last. */
-export type Step = `${ActionName} ${ClusterName}` | `${ActionName} ${ClusterName} ${number}`
+export type Step = `${EventName} ${ClusterName}` | `${EventName} ${ClusterName} ${number}`
 
-type Phases = readonly (readonly ActionName[])[]
+export type EventName = ActionName | keyof typeof FLEET_EVENTS
+
+type Phases = readonly (readonly EventName[])[]
 
 /** A change is interrupted, and then automation meets it. */
 const CHANGE_PHASES: Phases = [
@@ -67,7 +70,34 @@ const OUTAGE_PHASES: Phases = [
   ['wait', 'wait', 'hour', 'window', 'shutdown', 'takeover'],
 ]
 
-const ANY = Object.keys(ACTIONS) as readonly ActionName[]
+/** Some shops are closed, the template changes, and something interrupts its rollout. */
+const FLEET_PHASES: Phases = [
+  ['close', 'close', 'close-others', 'line-down', 'admit'],
+  ['good-revision', 'good-revision', 'bad-revision', 'bad-revision', 'hand-over', 'hand-over'],
+  ['next-wave', 'next-wave', 'afternoon', 'unplug', 'admit'],
+  ['unplug', 'cancel-revision', 'same-revision', 'restart', 'afternoon'],
+  ['night', 'afternoon', 'same-revision', 'open'],
+  ['open', 'open-all', 'open-all'],
+]
+
+export const SHOPS = ['shop-1', 'shop-2', 'shop-3', 'shop-4', 'shop-5', 'shop-6'] as const
+
+const OF_CLUSTERS = {
+  clusters: CLUSTERS,
+  rounds: [CHANGE_PHASES, OUTAGE_PHASES, OUTAGE_PHASES],
+  events: Object.keys(ACTIONS) as readonly EventName[],
+}
+const OF_FLEET = {
+  clusters: SHOPS,
+  rounds: [FLEET_PHASES],
+  events: Object.keys(FLEET_EVENTS) as readonly EventName[],
+}
+
+/** Every fifth hundred of seeds is about a template's fleet. */
+export const isFleetSeed = (seed: number): boolean => hostSeedOf(seed) % 5 === 4
+
+export const choicesOf = (seed: number) => (isFleetSeed(seed) ? OF_FLEET : OF_CLUSTERS)
+
 export const SEQUENCE_LENGTH = 20
 
 /**
@@ -77,12 +107,13 @@ export const SEQUENCE_LENGTH = 20
 export const drawSequence = (seed: number): readonly Step[] => {
   const random = seededRandom(seed)
   const pick = <T>(items: readonly T[]): T => items[Math.floor(random() * items.length)] as T
+  const { clusters, rounds, events } = choicesOf(seed)
   const steps: Step[] = []
   while (steps.length < SEQUENCE_LENGTH) {
-    const cluster = pick(['edge', 'home'] as const)
-    for (const phase of pick([CHANGE_PHASES, OUTAGE_PHASES, OUTAGE_PHASES]))
+    const cluster = pick<ClusterName>(clusters)
+    for (const phase of pick(rounds))
       if (random() < 0.85)
-        steps.push(`${pick(random() < 0.8 ? phase : ANY)} ${cluster} ${pick([0, 1, 2, 3, 4, 5])}`)
+        steps.push(`${pick(random() < 0.8 ? phase : events)} ${cluster} ${pick([0, 1, 2, 3, 4, 5])}`)
   }
   return steps.slice(0, SEQUENCE_LENGTH)
 }

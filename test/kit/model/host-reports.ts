@@ -5,6 +5,7 @@ import type { Claim } from '@drover/protocol/volumes'
 import { factsMessageOf, scriptedInventoryOf } from '../coordinator/scripted-host.ts'
 import { hasLostAddress, isActive, isApiUp, isOnEtcd, isServer, type K3sSite, works } from './k3s-cluster.ts'
 import { isK3sUnitRunning, type Machine } from './machine.ts'
+import { FIRST_BAD_CHANGE } from './specs.ts'
 
 /** The only claim. Its data is on the agent of `edge`. */
 export const CLAIM = {
@@ -32,6 +33,8 @@ export const CLAIM = {
 export const hasVolume = ({ name }: Machine): boolean => name === CLAIM.volume.local.node
 
 const failedChecksOf = (site: K3sSite, machine: Machine): ReportedFacts['health'] => {
+  if (machine.startedChange >= FIRST_BAD_CHANGE)
+    return { dns: { status: 'failed', reason: 'DNSNotAnswering', subject: '10.43.0.10' } }
   if (!isK3sUnitRunning(machine) || works(site, machine)) return {}
   if (isActive(site, machine)) return { endpoint: { status: 'failed', reason: 'ServersUnreachable' } }
   if (hasLostAddress(machine)) return { k3s: { status: 'failed', reason: 'NodeAddressMissing' } }

@@ -21,6 +21,8 @@ type MachineState = {
   hasNewKernel: boolean
   /** The node IP with which its k3s was last started. */
   startedIp: string | null
+  /** The number of the change with which its k3s was last started. */
+  startedChange: number
   /** Its k3s has worked since it was last started. */
   hasComeUp: boolean
   /** The last of its cluster's writes that its datastore has. */
@@ -45,7 +47,12 @@ export const CERTIFICATE_LIFETIME_MS = 365 * DAY_MS
 /** k3s renews its certificates when it starts within this time of their end. */
 const RENEWAL_MS = 120 * DAY_MS
 
-type Place = { readonly name: string; readonly ip: string; readonly site: ClusterName; readonly role: string }
+export type Place = {
+  readonly name: string
+  readonly ip: string
+  readonly site: ClusterName
+  readonly role: string
+}
 
 export const makeMachine = ({ name, ip, site, role }: Place, now: number, hostSeed = 0): Machine => ({
   ...makeScriptedHost({
@@ -63,6 +70,7 @@ export const makeMachine = ({ name, ip, site, role }: Place, now: number, hostSe
   clockOffsetMs: 0,
   hasNewKernel: false,
   startedIp: null,
+  startedChange: 0,
   hasComeUp: false,
   lastWrite: 0,
   certificatesEndAt: now + CERTIFICATE_LIFETIME_MS,
@@ -94,6 +102,7 @@ export const isK3sUnitRunning = ({ power, facts }: Machine): boolean =>
 /** Records that k3s starts with the settings that are on disk. */
 export const startK3s = (machine: Machine, now: number): void => {
   machine.startedIp = configuredIpOf(machine)
+  machine.startedChange = Number(/max-pods=(\d+)/.exec(machine.facts.config?.text ?? '')?.[1] ?? 0)
   machine.hasComeUp = false
   if (machine.certificatesEndAt - now < RENEWAL_MS) machine.certificatesEndAt = now + CERTIFICATE_LIFETIME_MS
 }

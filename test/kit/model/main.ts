@@ -5,10 +5,8 @@ import { once } from 'node:events'
 import { availableParallelism } from 'node:os'
 import { parseArgs } from 'node:util'
 import { createMemoryTmpdir } from '../../../scripts/test/memory-tmpdir.ts'
-import { ACTIONS } from './actions.ts'
-import { drawSequence, hostSeedOf } from './draw.ts'
-import { checkSeed } from './sequences.ts'
-import { ModelSite } from './site.ts'
+import { choicesOf, drawSequence, hostSeedOf, isFleetSeed } from './draw.ts'
+import { checkSeed, createTemplateFor } from './sequences.ts'
 
 type Result = { readonly seed: number; readonly report: string | null }
 
@@ -28,13 +26,13 @@ const startedAt = Date.now()
 
 const work = async (worker: number): Promise<void> => {
   let hostSeed = hostSeedOf(first + worker)
-  let template = await ModelSite.createTemplate(hostSeed)
+  let template = await createTemplateFor(first + worker)
   const end = startedAt + Number(options.minutes) * 60_000
   for (let seed = first + worker; seed < first + Number(options.count) && Date.now() < end; seed += workers) {
     if (hostSeedOf(seed) !== hostSeed) {
       hostSeed = hostSeedOf(seed)
       template.removeTemplate()
-      template = await ModelSite.createTemplate(hostSeed)
+      template = await createTemplateFor(seed)
     }
     const report = await checkSeed(template, seed, !options['no-shrink']).catch(
       (error: unknown) => `seed ${String(seed)} threw ${String((error as Error).stack)}`,
@@ -44,16 +42,22 @@ const work = async (worker: number): Promise<void> => {
   template.removeTemplate()
 }
 
-/** Counts the sequences in which each two events happened to the same cluster. */
+/** Counts the sequences in which each two events happened to the same cluster or fleet. */
 const countPairs = (seeds: readonly number[]): readonly (readonly [string, number])[] => {
-  const names = Object.keys(ACTIONS).toSorted()
+  const lists = [...new Set(seeds.map(choicesOf))].map(({ events }) => events.toSorted())
   const counts = new Map(
-    names.flatMap((one, at) => names.slice(at + 1).map((other) => [`${one} + ${other}`, 0])),
+    lists.flatMap((names) =>
+      names.flatMap((one, at) =>
+        names.slice(at + 1).map((other) => [`${one} + ${other}`, 0] as [string, number]),
+      ),
+    ),
   )
   for (const seed of seeds) {
     const steps = drawSequence(seed).map((step) => step.split(' '))
     const met = steps.flatMap(([one, cluster]) =>
-      steps.filter((other) => other[1] === cluster).map(([other]) => `${String(one)} + ${String(other)}`),
+      steps
+        .filter((other) => isFleetSeed(seed) || other[1] === cluster)
+        .map(([other]) => `${String(one)} + ${String(other)}`),
     )
     for (const pair of new Set(met)) if (counts.has(pair)) counts.set(pair, (counts.get(pair) ?? 0) + 1)
   }

@@ -1,12 +1,12 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { hostSeedOf, type Step } from './draw.ts'
+import { hostSeedOf, isFleetSeed, type Step } from './draw.ts'
 import { RARE_SEQUENCES } from './rare-sequences.ts'
 import { checkSeed, runSequence } from './sequences.ts'
 import { ModelSite } from './site.ts'
 
 const COUNT = Number(process.env['DROVER_MODEL_SEQUENCES'] ?? 500)
 
-const SEEDS = Array.from({ length: COUNT }, (_, seed) => seed)
+const SEEDS = Array.from({ length: COUNT }, (_, seed) => seed).filter((seed) => !isFleetSeed(seed))
 
 describe.each([...Map.groupBy(SEEDS, hostSeedOf)])(
   "a cluster's life, on the hosts of seed %i",

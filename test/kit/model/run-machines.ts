@@ -8,13 +8,24 @@ import { boot, type Machine, restartK3sUnit, rollBackStagedRules } from './machi
 /** `hasChanged`: a host has connected or disconnected, or has ended a step of a run. */
 export type Progress = { readonly hasChanged: boolean; readonly hasOrders: boolean }
 
+const applyManifests = (machine: Machine): void => {
+  const manifests = Object.entries(machine.facts.manifests)
+  if (manifests.every(([, { ready }]) => ready)) return
+  const applied = manifests.map(
+    ([name, manifest]) => [name, { ...manifest, applied: true, ready: true }] as const,
+  )
+  machine.facts = { ...machine.facts, manifests: Object.fromEntries(applied) }
+}
+
 /** Does what a machine does without any order. */
 const runTimers = (site: StepSite, machine: Machine): void => {
   const { now } = site
   if (machine.power === 'rebooting') boot(machine, now)
   if (now > (machine.stagedRules?.until ?? Infinity)) rollBackStagedRules(machine)
   if (keepsExiting(site, machine) && machine.facts.k3s?.current === false) restartK3sUnit(machine, now)
-  if (works(site, machine)) takeScheduledSnapshot(machine, now)
+  if (!works(site, machine)) return
+  takeScheduledSnapshot(machine, now)
+  applyManifests(machine)
 }
 
 /** Lets a site's machines run what they were sent, and report. */

@@ -1,15 +1,17 @@
 import { formatDuration } from '@drover/protocol/summary'
 import { readRuns } from '../../../packages/coordinator/src/store/runs.ts'
-import { type ActionName, ACTIONS } from './actions.ts'
-import { drawSequence, type Step } from './draw.ts'
+import { ACTIONS } from './actions.ts'
+import { drawSequence, type EventName, hostSeedOf, isFleetSeed, SHOPS, type Step } from './draw.ts'
 import { createLifeCheck } from './life-promises.ts'
 import { createPromiseCheck, noDecisions } from './promises.ts'
 import { recover } from './recovery.ts'
-import type { ModelSite } from './site.ts'
+import { ModelSite } from './site.ts'
 import { CLUSTERS, type ClusterName } from './specs.ts'
 import { emptyMemory } from './turn.ts'
+import { FLEET_EVENTS, fleetLayout } from './fleet-events.ts'
+import { createFleetCheck, recoverFleet } from './fleet-promises.ts'
 
-const ONLY_TIME_PASSES: readonly ActionName[] = [
+const ONLY_TIME_PASSES: readonly EventName[] = [
   'tick',
   'wait',
   'hour',
@@ -18,6 +20,17 @@ const ONLY_TIME_PASSES: readonly ActionName[] = [
   'window-opens',
   'takeover',
 ]
+
+const EVENTS = { ...ACTIONS, ...FLEET_EVENTS }
+
+/** The last two shops have yet to be admitted. */
+export const createFleetTemplate = (hostSeed = 0): Promise<ModelSite> =>
+  ModelSite.createTemplate(hostSeed, fleetLayout(SHOPS.length, SHOPS.length - 2))
+
+export const createTemplateFor = (seed: number): Promise<ModelSite> =>
+  isFleetSeed(seed) ? createFleetTemplate(hostSeedOf(seed)) : ModelSite.createTemplate(hostSeedOf(seed))
+
+const isFleet = ({ state }: ModelSite): boolean => state.templates.size > 0
 
 /** Ends a sequence in the middle of an action. */
 class BrokenPromise extends Error {}
@@ -33,7 +46,9 @@ const describeRuns = async ({ coordinator, now }: ModelSite): Promise<string> =>
 
 /** Adds the status of the cluster that a broken promise names, and all runs. */
 const withStatus = async (site: ModelSite, broken: string): Promise<string> => {
-  const { out } = await site.cli('status', CLUSTERS.find((name) => broken.includes(name)) ?? 'home')
+  const { out } = isFleet(site)
+    ? await site.cli('describe', 'template', 'shops')
+    : await site.cli('status', CLUSTERS.find((name) => broken.includes(name)) ?? 'home')
   return `${broken}\n${out}\n${await describeRuns(site)}`
 }
 
@@ -48,7 +63,7 @@ export const runSequence = async (
 ): Promise<string | null> => {
   const site = await template.copy()
   const scope = { site, decisions: noDecisions(), memory: emptyMemory() }
-  const checkDecisions = createPromiseCheck(site, scope.decisions)
+  const checkDecisions = isFleet(site) ? createFleetCheck(scope) : createPromiseCheck(site, scope.decisions)
   const checkLife = createLifeCheck(site, scope.memory)
   let broken: string | null = null
   let begun = 0
@@ -60,15 +75,15 @@ export const runSequence = async (
   try {
     for (const step of steps) {
       begun += 1
-      const [action, cluster, member = -1] = step.split(' ') as [ActionName, ClusterName, string?]
+      const [action, cluster, member = -1] = step.split(' ') as [EventName, ClusterName, string?]
       if (!ONLY_TIME_PASSES.includes(action))
         for (const shutdown of scope.memory.shutdowns.values()) shutdown.isUndisturbed = false
-      await ACTIONS[action]({ ...scope, cluster, member: Number(member) })
+      await EVENTS[action]({ ...scope, cluster, member: Number(member) })
       await site.afterTick()
     }
     await inspect?.(site)
-    const unhealthy = await recover(scope)
-    return unhealthy === null ? null : `${unhealthy}\n${await describeRuns(site)}`
+    const unhealthy = await (isFleet(site) ? recoverFleet(scope) : recover(scope))
+    return unhealthy === null ? null : await withStatus(site, unhealthy)
   } catch (error) {
     if (error instanceof BrokenPromise)
       return await withStatus(site, `${error.message}\nin step ${String(begun)}`)

@@ -14,7 +14,7 @@ import { enrolHost } from '../coordinator/scripted-host.ts'
 import { cacheRestic } from '../coordinator/volume-host.ts'
 import { dial } from './host-link.ts'
 import { emptyK3sCluster, type K3sCluster, type K3sSite } from './k3s-cluster.ts'
-import { copyMachine, type Machine, makeMachine } from './machine.ts'
+import { copyMachine, type Machine, makeMachine, type Place } from './machine.ts'
 import {
   CLUSTERS,
   type ClusterName,
@@ -32,6 +32,7 @@ import {
 import { type Progress, runMachines } from './run-machines.ts'
 import { createTaskDriver, type TaskDriver } from './task-driver.ts'
 import { startUpstream, type Upstream } from './upstream.ts'
+import type { Summary } from '@drover/protocol/summary'
 
 /** The length of a tick while something happens. */
 const BUSY_TICK_MS = 2_500
@@ -47,7 +48,30 @@ type World = {
   readonly upstream: Upstream
 }
 
-/** Two clusters of simulated machines, and a real coordinator with all its routes and background tasks. */
+export type Layout = {
+  readonly places: readonly Place[]
+  readonly createClusters: (site: ModelSite) => Promise<void>
+}
+
+const TWO_CLUSTERS: Layout = {
+  places: CLUSTERS.flatMap((site) =>
+    ROLES[site].map((role, at) => {
+      const ip = `10.0.${site === 'edge' ? '1' : '0'}.${String(11 + at)}`
+      return { name: `${site}-${String(at + 1)}`, ip, site, role }
+    }),
+  ),
+  createClusters: async (site) => {
+    for (const cluster of CLUSTERS)
+      await site.must(
+        'apply',
+        '-f',
+        site.writeSpec(cluster, site.specOf(cluster, { change: FIRST_CHANGE })),
+        '--yes',
+      )
+  },
+}
+
+/** Clusters of simulated machines, and a real coordinator with all its routes and background tasks. */
 export class ModelSite {
   coordinator: TestCoordinator
   token = ''
@@ -72,16 +96,13 @@ export class ModelSite {
   }
 
   /** Creates the clusters, lets them make their first backups, and stops. Use the result only through `copy`. */
-  static async createTemplate(hostSeed = 0): Promise<ModelSite> {
+  static async createTemplate(hostSeed = 0, layout: Layout = TWO_CLUSTERS): Promise<ModelSite> {
     const coordinator = await startTestCoordinator()
     const now = coordinator.clock.now()
-    const machines = CLUSTERS.flatMap((site) =>
-      ROLES[site].map((role, at) => {
-        const ip = `10.0.${site === 'edge' ? '1' : '0'}.${String(11 + at)}`
-        return makeMachine({ name: `${site}-${String(at + 1)}`, ip, site, role }, now, hostSeed)
-      }),
-    )
-    const k3s = { edge: emptyK3sCluster(), home: emptyK3sCluster() }
+    const machines = layout.places.map((place) => makeMachine(place, now, hostSeed))
+    const k3s = Object.fromEntries(
+      machines.map((machine) => [machine.site, emptyK3sCluster()]),
+    ) as World['k3s']
     const site = new ModelSite(coordinator, { machines, k3s, upstream: await startUpstream(FIRST_VERSION) })
     site.token = await coordinator.token('admin', { expiresAt: now + 3000 * DAY })
     await cacheRestic(coordinator, null)
@@ -89,18 +110,17 @@ export class ModelSite {
     await site.api('POST /api/v1/recovery-keys', {})
     await site.api('POST /api/v1/receivers', { name: 'pager', to: `${site.world.upstream.url}/alerts` })
     await site.tick()
-    for (const cluster of CLUSTERS) await site.#create(cluster)
+    await layout.createClusters(site)
     await site.pass(site.nextBackupAt - site.now + HOUR)
     await site.#stop()
     return site
   }
 
-  async #create(cluster: ClusterName): Promise<void> {
-    const spec = this.specOf(cluster, { change: FIRST_CHANGE })
-    const { code, out, err } = await this.cli('apply', '-f', this.writeSpec(cluster, spec), '--yes')
-    if (code !== 0) throw new Error(`${out}${err}`)
-    const [snapshotToken = ''] = (await readServerTokens(this.coordinator.context, cluster)).keys()
-    for (const machine of this.siteOf(cluster).machines) machine.snapshotToken = snapshotToken
+  /** A host's snapshots name the token of its cluster, which exists only once that is created. */
+  async #shareTokens(): Promise<void> {
+    for (const machine of this.world.machines)
+      if (machine.snapshotToken === undefined && this.state.clusters.has(machine.site))
+        [machine.snapshotToken] = (await readServerTokens(this.coordinator.context, machine.site)).keys()
   }
 
   async copy(): Promise<ModelSite> {
@@ -195,7 +215,7 @@ export class ModelSite {
     return this.world.machines.filter(({ id, power }) => Object.hasOwn(roles, id) && power !== 'lost')
   }
 
-  writeSpec(cluster: ClusterName, text: string): string {
+  writeSpec(cluster: string, text: string): string {
     mkdirSync(this.folder, { recursive: true })
     writeFileSync(join(this.folder, `${cluster}.yaml`), text)
     return join(this.folder, `${cluster}.yaml`)
@@ -215,11 +235,24 @@ export class ModelSite {
     return runCliAgainst({ coordinator, token, onSleep, ...answer }, argv)
   }
 
-  /** Whether a cluster has an alert that was delivered and is still open. */
-  async hasAlert(name: ClusterName): Promise<boolean> {
+  async must(...argv: string[]): Promise<string> {
+    const { code, out, err } = await this.cli(...argv)
+    if (code !== 0) throw new Error(`drover ${argv.join(' ')}: ${out}${err}`)
+    return out
+  }
+
+  /** Returns the causes of the alerts that were delivered and are still open. */
+  async openAlerts(): Promise<readonly Summary[]> {
     const [channel] = await readNotificationChannels(this.coordinator.context.db)
     const open = channel?.notices.filter(({ isTold, goneAt }) => isTold && goneAt === null) ?? []
-    return open.some(({ cause }) => cause.cluster === name)
+    // The simulation makes the coordinator's own backups less often than the coordinator expects.
+    return open
+      .map(({ cause }) => cause)
+      .filter(({ sentence }) => !sentence.includes("isn't backing up its own state"))
+  }
+
+  async hasAlert(name: ClusterName): Promise<boolean> {
+    return (await this.openAlerts()).some(({ cluster }) => cluster === name)
   }
 
   isWaitingForWindow(name: ClusterName): boolean {
@@ -249,7 +282,8 @@ export class ModelSite {
     clock.advance(ms)
     this.#noteSeenLans()
     const progress: Progress[] = []
-    for (const cluster of CLUSTERS)
+    await this.#shareTokens()
+    for (const cluster of Object.keys(this.world.k3s) as ClusterName[])
       progress.push(
         await runMachines({
           ...this.siteOf(cluster),

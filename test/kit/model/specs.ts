@@ -3,7 +3,7 @@
  * spare.
  */
 export const CLUSTERS = ['edge', 'home'] as const
-export type ClusterName = (typeof CLUSTERS)[number]
+export type ClusterName = (typeof CLUSTERS)[number] | `shop-${string}`
 
 export const ROLES: Readonly<Record<ClusterName, readonly string[]>> = {
   edge: ['server', 'agent'],
@@ -15,6 +15,8 @@ export const HOUR = 60 * MINUTE
 export const DAY = 24 * HOUR
 
 export const FIRST_CHANGE = 100
+/** A change with this number or a higher one breaks cluster DNS. */
+export const FIRST_BAD_CHANGE = 9000
 export const FIRST_VERSION = 'v1.36.2+k3s1'
 /** Backups are weekly, so that a simulated month is cheap. Unix time began on a Thursday. */
 export const SNAPSHOTS = { cron: '0 0 * * 4', everyMs: 7 * DAY, keep: 2 } as const

@@ -14,6 +14,18 @@ export type Shutdown = {
   isUndisturbed: boolean
 }
 
+/** A revision of the fleet's template that a person has approved. */
+export type FleetChange = {
+  readonly change: number
+  /** Whether its add-on is managed, handed over or left out, in this order. */
+  readonly addonStage: number
+  rollout: string
+  /** Set once it is cancelled: the clusters that didn't have it by then. */
+  withdrawnFrom: readonly string[] | null
+  /** Its rollout has had nothing left but boxes that were off. */
+  hasComeThrough: boolean
+}
+
 /** What a sequence remembers between its steps. */
 export type Memory = {
   counter: number
@@ -28,6 +40,7 @@ export type Memory = {
   }[]
   /** The change of each rollout. */
   readonly rollouts: Map<string, number>
+  readonly fleetChanges: FleetChange[]
   readonly shutdowns: Map<ClusterName, Shutdown>
   /** What the coordinator has refused although it must accept it. */
   readonly refusals: string[]
@@ -41,6 +54,7 @@ export const emptyMemory = (): Memory => ({
   secrets: new Map(),
   plans: [],
   rollouts: new Map(),
+  fleetChanges: [],
   shutdowns: new Map(),
   refusals: [],
   isTyping: false,

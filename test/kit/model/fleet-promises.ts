@@ -1,0 +1,101 @@
+// What must hold of a fleet that nobody watches.
+import { EMPTY_MANIFEST, textDigest } from '@drover/protocol'
+import type { TemplateResponse } from '@drover/protocol/templates'
+import { changeOfCluster, changeTemplate, openAll } from './fleet-events.ts'
+import type { Machine } from './machine.ts'
+import type { ModelSite } from './site.ts'
+import { FIRST_BAD_CHANGE, FIRST_CHANGE, HOUR } from './specs.ts'
+import type { FleetChange, Turn } from './turn.ts'
+
+type Scope = Pick<Turn, 'site' | 'memory'>
+
+const isBad = (change: number): boolean => change >= FIRST_BAD_CHANGE
+
+/** k3s deletes the objects of a manifest that is emptied. */
+const EMPTIED = textDigest(EMPTY_MANIFEST)
+
+const findDeletedAddon = ({ world }: ModelSite): string | null => {
+  const found = world.machines.find(({ ledger }) => JSON.stringify(ledger.splice(0)).includes(EMPTIED))
+  return found === undefined ? null : `${found.name} deleted the objects of an add-on that was handed over`
+}
+
+const findWithdrawnChange = ({ site, memory }: Scope): string | null => {
+  const [found] = memory.fleetChanges.flatMap(
+    ({ change, withdrawnFrom }) =>
+      withdrawnFrom?.filter((name) => changeOfCluster(site, name) === change) ?? [],
+  )
+  return found === undefined ? null : `${found} got a revision after it was cancelled`
+}
+
+/** Returns a function that describes the first broken promise, or returns null. Call it after each tick. */
+export const createFleetCheck = ({ site, memory }: Scope): (() => string | null) => {
+  const before = new Map<string, number>()
+  const victims = new Map<number, string>()
+  const findSecondVictim = ({ name, startedChange }: Machine): string | null => {
+    const isNewlyBroken = isBad(startedChange) && !isBad(before.get(name) ?? 0)
+    before.set(name, startedChange)
+    if (!isNewlyBroken) return null
+    const canary = victims.get(startedChange) ?? name
+    victims.set(startedChange, canary)
+    return canary === name ? null : `a bad revision reached ${name} after its canary ${canary}`
+  }
+  return () => {
+    for (const one of memory.fleetChanges) {
+      const { state, items = [] } = site.state.rollouts.get(one.rollout) ?? {}
+      one.hasComeThrough ||=
+        state === 'postponed' && items.some((item) => item.state === 'done' && item.baseline?.length === 0)
+    }
+    return (
+      site.world.machines.map(findSecondVictim).find(Boolean) ??
+      findDeletedAddon(site) ??
+      findWithdrawnChange({ site, memory })
+    )
+  }
+}
+
+const admittedBoxesOf = ({ world, state }: ModelSite): readonly Machine[] =>
+  world.machines.filter(
+    ({ id, site }) => state.clusters.has(site) || state.hosts.get(id)?.admittedBy !== undefined,
+  )
+
+const isStanding = ({ change, withdrawnFrom }: FleetChange): boolean =>
+  !isBad(change) && withdrawnFrom === null
+
+const findBoxOffRevision = async ({ site, memory }: Scope): Promise<string | null> => {
+  const wanted = memory.fleetChanges.at(-1)?.change ?? FIRST_CHANGE
+  const behind = admittedBoxesOf(site).find(({ startedChange }) => startedChange !== wanted)
+  if (behind !== undefined) return `${behind.name} doesn't reach the last good revision`
+  const [alert] = await site.openAlerts()
+  return alert === undefined ? null : `a current fleet has an alert: ${alert.sentence}`
+}
+
+/** After a bad or cancelled revision, each box has the last one that came through, and a broken one alerts. */
+const findNeglectedBox = async ({ site, memory }: Scope): Promise<string | null> => {
+  const passed = memory.fleetChanges.findLast(({ hasComeThrough }) => hasComeThrough)
+  const min = passed !== undefined && isStanding(passed) ? passed.change : FIRST_CHANGE
+  const { conditions = [] } = (await site.api('GET /api/v1/templates/shops')).json as TemplateResponse
+  for (const { name, site: cluster, startedChange } of admittedBoxesOf(site)) {
+    if (isBad(startedChange) && !(await site.hasAlert(cluster))) return `${name} is broken, and has no alert`
+    if (startedChange < min) return `${name} lacks a revision that has come through`
+    if (
+      startedChange !== memory.fleetChanges.at(-1)?.change &&
+      conditions.every(({ status }) => status === 'True')
+    )
+      return `${name} is behind, and isn't reported`
+  }
+  return null
+}
+
+/** Opens all shops. Only a bad or cancelled revision needs a person, who applies a good one. */
+export const recoverFleet = async (scope: Scope): Promise<string | null> => {
+  const { site, memory } = scope
+  await openAll(scope)
+  await site.pass(3 * HOUR)
+  const last = memory.fleetChanges.at(-1)
+  if (last === undefined || isStanding(last)) return findBoxOffRevision(scope)
+  const neglected = await findNeglectedBox(scope)
+  if (neglected !== null) return neglected
+  await changeTemplate(scope, 'good')
+  await site.pass(3 * HOUR)
+  return memory.fleetChanges.at(-1) === last ? 'a good revision was refused' : findBoxOffRevision(scope)
+}
