@@ -90,9 +90,12 @@ export const failureOutputLines = (lines: readonly PlanStepGroup[]): readonly st
     .slice(-MAX_OUTPUT_LINES)
     .map((line) => `       | ${line}`)
 
-/** Whether a run's plan lacks a step, or has an address that a host has lost. */
+/**
+ * Whether a run's plan lacks a step, counts on a vote that a connected server lacks, or has an address that a
+ * host has lost.
+ */
 const isPlanOutdated = ({ said, waits }: RunResponse): boolean =>
-  said?.code === 'run.asks.new' ||
+  ['run.asks.new', 'run.asks.tolerance'].includes(said?.code ?? '') ||
   waits.some(({ reason }) => ['wait.node-address', 'wait.moved'].includes(reason.code))
 
 /** A new plan withdraws a run's request. It finishes the work of these kinds, or their schedule repeats it. */

@@ -10,7 +10,7 @@ import { isPreRestoreMember } from '../cluster-state/old-members.ts'
 import { isBeingConfigured } from '../cluster-state/orders-in-flight.ts'
 import { upgradeHealthWaits } from '../upgrade/await-upgraded.ts'
 import { agentRestartBatchOf } from '../upgrade/batch.ts'
-import { hasPendingVersionChange } from '../cluster-state/host-state.ts'
+import { hasPendingUpgrade, hasPendingVersionChange } from '../cluster-state/host-state.ts'
 import { membersWaitingForWindow, waitForMaintenanceWindow } from '../upgrade/maintenance-window.ts'
 import { skippedAgentWait } from '../waits/wait-skipped-agent.ts'
 import { waitForMatchingCa } from '../waits/wait.ts'
@@ -57,13 +57,25 @@ const serverToUpdateFirst = (input: PlannerInput, agent: Member): Member | undef
 /**
  * True if a new server, or an agent at a new address, may join with the newer k3s version before this server
  * is upgraded. That is allowed when the versions are compatible and the upgrade is waiting for its
- * maintenance window, which may take days.
+ * maintenance window, which may take days, or for a third voter.
  */
 const acceptsNewerJoiner = (input: PlannerInput, server: Member): boolean => {
   const { runs } = server.own.k3s ?? {}
   const isCompatible =
     runs !== undefined && canDowngradeInPlace({ from: input.spec.k3s.version, to: runs }, isOnEtcd(input))
-  return isCompatible && membersWaitingForWindow(input, [server]).length > 0
+  if (!isCompatible) return false
+  return membersWaitingForWindow(input, [server]).length > 0 || awaitsThirdVoter(input, server)
+}
+
+/** Restarting one of two voters would cost the quorum. */
+const awaitsThirdVoter = (input: PlannerInput, server: Member): boolean => {
+  const servers = remainingMembersOf(input, 'server')
+  return (
+    hasPendingUpgrade(server) &&
+    server.membership === 'voter' &&
+    servers.filter(({ membership }) => membership === 'voter').length === 2 &&
+    servers.some(({ membership, online }) => membership === 'none' && online.value)
+  )
 }
 
 /**
