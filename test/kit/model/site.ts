@@ -221,8 +221,11 @@ export class ModelSite {
     return join(this.folder, `${cluster}.yaml`)
   }
 
-  api(line: Parameters<typeof callApi>[1], body?: unknown): ReturnType<typeof callApi> {
-    return callApi(this.coordinator, line, { token: this.token, body })
+  /** Throws on an internal error, which an action would otherwise take for a refusal. */
+  async api(line: Parameters<typeof callApi>[1], body?: unknown): ReturnType<typeof callApi> {
+    const response = await callApi(this.coordinator, line, { token: this.token, body })
+    if (response.status === 500) throw new Error(`${line}: ${response.text}`)
+    return response
   }
 
   /** Runs a command, and answers its question with yes. Time passes while the command waits. */

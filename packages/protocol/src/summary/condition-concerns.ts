@@ -41,10 +41,12 @@ export const serverLossOf = ({ cluster }: StatusCheckContext): Condition | undef
 export const causeOfServerLoss = (context: StatusCheckContext): Condition | undefined => {
   const loss = serverLossOf(context)
   if (loss?.causedBy === undefined || REACHABILITY.includes(loss.causedBy)) return undefined
-  return rootConditionsOf(context).find(
+  const causes = rootConditionsOf(context).filter(
     ({ reason, hosts }) =>
       reason === loss.causedBy && (hosts.length === 0 || hosts.some((host) => loss.hosts.includes(host))),
   )
+  // A finding knows more about the remedy than a host's own diagnosis.
+  return causes.find(({ fromFinding }) => fromFinding) ?? causes[0]
 }
 
 /** The first line for a condition: what is wrong, its impact, and what to do. */

@@ -55,6 +55,14 @@ const groupIntoOutages = (
 
 const namesOf = (hosts: readonly HostOverview[]): readonly string[] => hosts.map(({ name }) => name)
 
+/** The remedy for another server's fault may need these back first. */
+const unreachableServerLines = (context: StatusCheckContext): readonly string[] => {
+  const servers = context.silent.filter(({ role }) => role === 'server')
+  return servers.length === 0
+    ? []
+    : [`${describeLostHosts(context, servers)} Check power and network there first.`]
+}
+
 /** Reports a cluster that accepts no writes, beginning with the fault that caused it if that is known. */
 export const summarizeNoWrites: ClusterStatusCheck = (context) => {
   const loss = serverLossOf(context)
@@ -69,7 +77,11 @@ export const summarizeNoWrites: ClusterStatusCheck = (context) => {
       mark: 'lost',
       about: loss.hosts,
       ...text,
-      lines: [...lines, 'Pods keep running. Drover resets nothing automatically.'],
+      lines: [
+        ...lines,
+        ...(cause === undefined ? [] : unreachableServerLines(context)),
+        'Pods keep running. Drover resets nothing automatically.',
+      ],
       to:
         cause === undefined
           ? { path: `/c/${name}/snapshots`, text: 'See its snapshots' }

@@ -99,6 +99,8 @@ export const excuseOwnChange = (
   if (!isTrue(host.Reachable) || !(member.isChanging || input.isChanging)) return host
   return mapVerdicts(host, (verdict, type) => {
     if (isTrue(verdict) || OF_THE_MACHINE.has(type) || verdict.reason === 'AgentTooOld') return verdict
+    // No run continues until a person has removed what keeps the host from moving.
+    if (verdict.finding?.code === 'finding.move-refused') return verdict
     const isExcused = type === 'K3sRunning' ? isK3sExcused(verdict, member, input) : member.isChanging
     return isExcused ? RUN_IN_PROGRESS : verdict
   })
