@@ -15,6 +15,8 @@ export type Silences = ReadonlyMap<string, Silence>
 /** A box that was still in contact this long after its change wasn't cut off by it. */
 const SUSPECT_WITHIN_MS = 3_600_000
 const TOLERATED_SHARE = 0.1
+/** A postponed box isn't held by this few that passed their waves before it, and then closed. */
+const MAX_EARLIER_SUSPECTS = 2
 /** A rollout that is held for longer than a long weekend alerts, whatever `offlineAlertAfter` allows. */
 const MAX_QUIET_HOLD_MS = 3 * 86_400_000
 
@@ -27,13 +29,16 @@ export const wasChanged = (item: RolloutItem): boolean => isUndecided(item) || i
 export const findHoldingItems = (rollout: Rollout, silences: Silences): readonly RolloutItem[] => {
   const named = namedCanariesOf(rollout)
   if (named.length > 0 && named.every(({ name }) => silences.has(name))) return named
-  const { items } = rollout
+  const { items, postponedAt } = rollout
   const changed = items.filter(wasChanged)
   const passed = changed.filter(({ state }) => state === 'done')
   const undecided = changed.filter((item) => isUndecided(item) && silences.has(item.name))
   const isSuspect = ({ name, endedAt }: RolloutItem): boolean =>
     (silences.get(name)?.since ?? Infinity) - (endedAt ?? 0) < SUSPECT_WITHIN_MS
-  const silent = [...undecided, ...(items.some(isWaitingForTurn) ? passed.filter(isSuspect) : [])]
+  const suspects = items.some(isWaitingForTurn) ? passed.filter(isSuspect) : []
+  const counts = ({ endedAt }: RolloutItem): boolean =>
+    (endedAt ?? 0) > (postponedAt ?? -1) || suspects.length > MAX_EARLIER_SUSPECTS
+  const silent = [...undecided, ...suspects.filter(counts)]
   const isTooMany =
     undecided.length >= passed.length || silent.length > Math.max(1, changed.length * TOLERATED_SHARE)
   return isTooMany ? silent : []
