@@ -4,7 +4,7 @@ import type { Context } from '../../fleet/context.ts'
 import { type Actor, cancelled, paused, resumed, withoutItems } from '../../core/rollouts/control.ts'
 import { resumeEventsOf } from '../../core/rollouts/events.ts'
 import type { Rollout } from '../../core/rollouts/rollout.ts'
-import { requireRollout, saveRollouts } from '../../automation/rollouts/save-rollout.ts'
+import { requireRollout, rolloutChangesOf } from '../../automation/rollouts/save-rollout.ts'
 import { addSpecs, approveDraft, createDraft } from '../../automation/rollouts/specs/draft.ts'
 import { clusterOfHost } from '../../fleet/state/queries.ts'
 import type { Principal } from '../../store/auth/api-tokens.ts'
@@ -15,6 +15,8 @@ import { specParamsOf } from '../../automation/rollouts/specs/params.ts'
 import { type AdminRights, readAdminRights, requireAdminRights } from './helpers/approval-role.ts'
 import type { Handlers } from '../types.ts'
 import { templateDraftOf } from '../../clusters/templates.ts'
+import { withdrawalsOf } from '../../automation/rollouts/specs/template-approval.ts'
+import { commit } from '../../fleet/commit.ts'
 
 const MAX_LISTED = 100
 
@@ -63,7 +65,11 @@ const control = (
     const before = await requireRollout(context, params.id)
     assertInScope(context, principal, before)
     const after = change(before, { by: principal.name, now: context.now() })
-    await saveRollouts(context, [{ before, after }], resumeEventsOf(before, after, principal.name))
+    const isCancellation = after.state === 'cancelled' && !['planned', 'cancelled'].includes(before.state)
+    await commit(context, {
+      ...rolloutChangesOf(context.now(), [{ before, after }], resumeEventsOf(before, after, principal.name)),
+      targets: isCancellation ? withdrawalsOf(context.state, after) : [],
+    })
     return rolloutView(after)
   })
 

@@ -30,6 +30,7 @@ import { targetFailuresOf } from '../rollouts/specs/target-failures.ts'
 import { newBoxTargetsOf } from './new-boxes.ts'
 import { hostOfTarget, planTarget } from './plan-target.ts'
 import { proveRevision } from './prove-revision.ts'
+import { openRolloutsOf, templateDraftOf } from '../../clusters/templates.ts'
 
 /** Planning mostly waits for the host's report, so several start at once. */
 const PARALLEL_STARTS = 10
@@ -47,6 +48,11 @@ const actionFor = (state: FleetState, { cluster, target }: TargetOfCluster): Tar
   return decideTarget(target, {
     record: state.templates.get(target.template),
     turn: rollout && item && { rollout, item },
+    isHeld: openRolloutsOf(state, target.template).some(
+      (open) =>
+        templateDraftOf(open)?.revision.revision === target.revision &&
+        ['paused', 'stopped'].includes(open.state),
+    ),
     isOverridden: isTargetOverridden(state, cluster, target),
   })
 }

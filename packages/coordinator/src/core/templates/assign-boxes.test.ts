@@ -3,7 +3,7 @@ import { hasLabels } from '@drover/protocol/summary'
 import { seededRandom } from '@drover/test/kit/builders/random.ts'
 import { expect, it } from 'vitest'
 import { assignBoxes, type BoxHost } from './assign-boxes.ts'
-import { provesRevision, revisionForNewCluster } from './template.ts'
+import { revisionForNewCluster } from './template.ts'
 
 const TEMPLATES = [
   { name: 'shops', select: { role: 'shop' }, cluster: 'shop-${label:id}', placeholders: ['${label:id}'] },
@@ -65,24 +65,15 @@ it('in 300 seeded histories, only creates a cluster on a free, admitted host of 
 })
 
 it.each([
-  ['running', 'starting', 1, false],
-  ['running', 'done', 2, false],
-  ['stopped', 'done', 1, false],
-  ['paused', 'done', 1, false],
-  ['cancelled', 'done', 1, false],
-  ['postponed', 'postponed', 1, false],
-  ['postponed', 'done', 1, true],
-  ['done', 'done', 1, true],
-] as const)(
-  'a %s rollout with a %s cluster gives new ones revision %i, and proves revision 2: %s',
-  (...[state, item, revision, isProved]) => {
-    const record = { current: { revision: 2 }, proven: { revision: 1 } } as Parameters<
-      typeof provesRevision
-    >[0]
-    const rollout = { state, items: [{ state: item }] }
-    expect([revisionForNewCluster(record, rollout)?.revision, provesRevision(record, rollout)]).toEqual([
-      revision,
-      isProved,
-    ])
-  },
-)
+  ['running', { state: 'starting' }, 1],
+  ['running', { state: 'done' }, 2],
+  ['running', { state: 'done', baseline: ['DNSAvailable'] }, 1],
+  ['stopped', { state: 'done' }, 1],
+  ['paused', { state: 'done' }, 1],
+  ['cancelled', { state: 'done' }, 1],
+  ['postponed', { state: 'done' }, 1],
+] as const)('a %s rollout with the item %j gives new clusters revision %i', (state, item, revision) => {
+  const record = { current: { revision: 2 }, proven: { revision: 1 } }
+  const rollout = { state, message: null, items: [item] }
+  expect(revisionForNewCluster(record as never, rollout as never)?.revision).toBe(revision)
+})

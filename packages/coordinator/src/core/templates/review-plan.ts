@@ -1,6 +1,6 @@
 // An admin approves a revision, and a box reaches it from whichever spec and host it has by then. The steps may
 // therefore differ from the reviewed plan. These differences need a person all the same.
-import type { Plan, ResolvedConfig } from '@drover/protocol'
+import { formatMessage, type Plan, type ResolvedConfig } from '@drover/protocol'
 import { actionsOf, describeAction, findUnseenWarning, isDestructive } from '../rollouts/compare-plans.ts'
 
 export type PlanReview = {
@@ -32,5 +32,16 @@ const findUnapprovedLoss = ({ fresh, approved }: PlanReview): string | null => {
   return approved && findUnseenWarning({ approved, fresh })
 }
 
+const NETWORK_RISKS: readonly string[] = ['finding.renumbered.review', 'finding.admins-elsewhere']
+
+/** A box that returns in another network could lock its admins out. */
+const findNetworkGuess = ({ fresh, approved }: PlanReview): string | null => {
+  const risksOf = (plan: Plan | null): readonly string[] =>
+    (plan?.findings ?? []).flatMap(({ said }) =>
+      NETWORK_RISKS.includes(said.code) ? formatMessage(said) : [],
+    )
+  return risksOf(fresh).find((text) => !risksOf(approved).includes(text)) ?? null
+}
+
 export const findUnreviewedChange = (review: PlanReview): string | null =>
-  findUnapprovedSecret(review) ?? findUnapprovedLoss(review)
+  findUnapprovedSecret(review) ?? findUnapprovedLoss(review) ?? findNetworkGuess(review)

@@ -67,6 +67,8 @@ type TargetInput = {
   readonly turn: { readonly rollout: Rollout; readonly item: RolloutItem } | undefined
   /** True if a person has given the cluster another spec since the approval. */
   readonly isOverridden: boolean
+  /** True while a rollout of the target's revision is paused or stopped. */
+  readonly isHeld: boolean
 }
 
 const actionInRollout = (turn: TargetInput['turn']): TargetAction => {
@@ -78,9 +80,9 @@ const actionInRollout = (turn: TargetInput['turn']): TargetAction => {
 /** Decides what happens to a target that isn't applied yet. */
 export const decideTarget = (
   { revision, rollout }: Target,
-  { record, turn, isOverridden }: TargetInput,
+  { record, turn, isOverridden, isHeld }: TargetInput,
 ): TargetAction => {
   if (isOverridden || findRevision(record, revision) === undefined) return 'withdraw'
   if (rollout !== null) return actionInRollout(turn)
-  return record?.proven?.revision === revision ? 'apply' : 'wait'
+  return record?.proven?.revision === revision && !isHeld ? 'apply' : 'wait'
 }

@@ -14,7 +14,7 @@ import { specParamsOf } from './params.ts'
 import { checkTemplateHandOvers, handOverChangesOf } from './pending-hand-overs.ts'
 import { formatWithNextStep } from './plan-specs.ts'
 import { findClusterItem } from '../../../clusters/auto-patch/release-rollouts.ts'
-import { followingRevision, NO_TARGET } from '../../../core/templates/target.ts'
+import { followingRevision, NO_TARGET, withdrawn } from '../../../core/templates/target.ts'
 import type { TemplateRevision } from '../../../core/templates/template.ts'
 import { hasComeThrough } from '../../../core/rollouts/control.ts'
 
@@ -125,4 +125,18 @@ export const templateApprovalOf = async (
     changes: [{ name, record }],
     events: [{ cluster: null, said: createMessage('template.approved', { name, revision, who: by }) }],
   }
+}
+
+/**
+ * Cancelling a rollout withdraws its revision at once, also from the boxes that were admitted too late for
+ * it.
+ */
+export const withdrawalsOf = ({ targets }: FleetState, rollout: Rollout): readonly TargetChange[] => {
+  const { name, revision } = templateDraftOf(rollout)?.revision ?? {}
+  return [...targets]
+    .filter(
+      ([, { current }]) =>
+        current?.isApplied === false && current.template === name && current.revision === revision,
+    )
+    .map(([cluster, target]) => ({ cluster, target: withdrawn(target) }))
 }
