@@ -68,6 +68,12 @@ describe('a template that hands an add-on over while a box is offline', () => {
     },
   )
 
+  it('must keep the entry after the template is deleted', async () => {
+    const { fleet } = await handOver()
+    await must(fleet, 'delete', 'template', 'shops', '--yes')
+    expect(await applyTemplate(fleet, SHOP_TEMPLATE)).toMatchObject(REFUSED)
+  })
+
   it('can take the add-on back, and then remove it with its objects', async () => {
     const { fleet } = await handOver()
     expect(await applyTemplate(fleet, SHOP_TEMPLATE + MANAGED, '--wait')).toMatchObject({ code: 0 })

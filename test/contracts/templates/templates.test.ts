@@ -1,5 +1,4 @@
 import { describe, expect, it } from 'vitest'
-import { resolveOrderSecret } from '../../../packages/coordinator/src/hosts/orders/secrets/order-secret.ts'
 import { A_CHANGE, edgeSpecOf, type ManyClusters, rolloutIdIn } from '../../kit/coordinator/many-clusters.ts'
 import {
   copyDatabaseManually,
@@ -8,32 +7,28 @@ import {
 } from '../../kit/coordinator/restore-backup.ts'
 import {
   applyTemplate,
+  breakOnRestart,
   createShops,
   enrolShops,
   hostOf,
   must,
+  pass,
   readTemplate,
   reconnectAll,
   runOfflineThirdStory,
   SHOP_TEMPLATE,
   untilCurrent,
+  valueFor,
+  WITH_SECRET,
 } from '../../kit/coordinator/template-fleet.ts'
-import { failing } from '../../kit/coordinator/use-health.ts'
 
 const CHANGED = `${SHOP_TEMPLATE}${A_CHANGE}`
-const WITH_SECRET = `${SHOP_TEMPLATE}registries:
-  configs:
-    registry.example.org: { auth: { username: shop, password: "\${secret:registry}" } }
-`
 
 const clusters = (fleet: ManyClusters) => [...fleet.coordinator.context.state.clusters.keys()].toSorted()
 const states = async (fleet: ManyClusters) =>
   (await readTemplate(fleet)).boxes.map(({ host, state, revision, reason }) =>
     `${host} ${state} ${String(revision)} ${reason?.code ?? ''}`.trim(),
   )
-const pass = async (fleet: ManyClusters, steps = 4) => {
-  for (let step = 0; step < steps; step += 1) await fleet.step()
-}
 
 describe('creating clusters', () => {
   it('needs an admission, and gives each host its own values', async () => {
@@ -141,11 +136,7 @@ describe('changing a template', () => {
     'gives a new box the previous revision while the rollout is %s',
     async (state) => {
       const fleet = await createShops(3, { admitted: 2 })
-      const { host } = fleet.site('edge-1')
-      host.script = ({ kind }) => {
-        if (kind === 'k3s.start') host.health = { dns: failing('DNSNotAnswering', '10.43.0.10') }
-        return null
-      }
+      breakOnRestart(fleet, 'edge-1')
       const applied = await applyTemplate(fleet, CHANGED, '--wait')
       expect(applied.err).toContain('stopped at edge-1')
       if (state === 'cancelled') await must(fleet, 'rollout', 'cancel', rolloutIdIn(applied))
@@ -197,17 +188,6 @@ describe('changing a template', () => {
 describe('shared secrets', () => {
   const setSecret = (fleet: ManyClusters, value: string, ...flags: string[]) =>
     fleet.cli(['secret', 'set', 'registry', ...flags], fleet.admin, value)
-  const valueFor = async (fleet: ManyClusters, cluster: string) => {
-    const { context } = fleet.coordinator
-    const action = { params: { secrets: context.state.clusters.get(cluster)?.resolved.secrets } }
-    const secret = await resolveOrderSecret(context, {
-      cluster,
-      order: '',
-      action,
-      name: 'named:registry',
-    } as never)
-    return Buffer.from(secret).toString()
-  }
 
   it("reach clusters only with an approval of the template, and a cluster's own value comes first", async () => {
     const fleet = await enrolShops(3)

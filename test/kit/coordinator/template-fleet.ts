@@ -2,6 +2,8 @@ import type { TemplateResponse } from '@drover/protocol/templates'
 import { expect, onTestFinished } from 'vitest'
 import { pruneHistory } from '../../../packages/coordinator/src/clusters/prune-history.ts'
 import { type CliResult, ManyClusters, rolloutIdIn } from './many-clusters.ts'
+import { failing } from './use-health.ts'
+import { resolveOrderSecret } from '../../../packages/coordinator/src/hosts/orders/secrets/order-secret.ts'
 
 export const SHOP_TEMPLATE = `template: shops
 select: { role: shop }
@@ -42,6 +44,40 @@ export const applyTemplate = (
 
 export const readTemplate = async (fleet: ManyClusters): Promise<TemplateResponse> =>
   JSON.parse((await must(fleet, 'describe', 'template', 'shops', '-o', 'json')).out) as TemplateResponse
+
+export const pass = async (fleet: ManyClusters, steps = 4): Promise<void> => {
+  for (let step = 0; step < steps; step += 1) await fleet.step()
+}
+
+export const revisionsOf = async (fleet: ManyClusters): Promise<readonly (number | null)[]> =>
+  (await readTemplate(fleet)).boxes.map(({ revision }) => revision)
+
+/** Makes cluster DNS fail on a box once its k3s restarts. */
+export const breakOnRestart = (fleet: ManyClusters, cluster: string): void => {
+  const { host } = fleet.site(cluster)
+  host.script = ({ kind }) => {
+    if (kind === 'k3s.start') host.health = { dns: failing('DNSNotAnswering', '10.43.0.10') }
+    return null
+  }
+}
+
+export const WITH_SECRET = `${SHOP_TEMPLATE}registries:
+  configs:
+    registry.example.org: { auth: { username: shop, password: "\${secret:registry}" } }
+`
+
+/** Returns the value of the secret `registry` as a cluster's host gets it. */
+export const valueFor = async (fleet: ManyClusters, cluster: string): Promise<string> => {
+  const { context } = fleet.coordinator
+  const action = { params: { secrets: context.state.clusters.get(cluster)?.resolved.secrets } }
+  const secret = await resolveOrderSecret(context, {
+    cluster,
+    order: '',
+    action,
+    name: 'named:registry',
+  } as never)
+  return Buffer.from(secret).toString()
+}
 
 /** Lets time pass until this many clusters are current. */
 export const untilCurrent = async (fleet: ManyClusters, count: number): Promise<void> => {

@@ -69,10 +69,14 @@ const findBoxOffRevision = async ({ site, memory }: Scope): Promise<string | nul
   return alert === undefined ? null : `a current fleet has an alert: ${alert.sentence}`
 }
 
+const lastPassedOf = (changes: readonly FleetChange[]): number => {
+  const passed = changes.findLast(({ hasComeThrough }) => hasComeThrough)
+  return passed !== undefined && isStanding(passed) ? passed.change : FIRST_CHANGE
+}
+
 /** After a bad or cancelled revision, each box has the last one that came through, and a broken one alerts. */
 const findNeglectedBox = async ({ site, memory }: Scope): Promise<string | null> => {
-  const passed = memory.fleetChanges.findLast(({ hasComeThrough }) => hasComeThrough)
-  const min = passed !== undefined && isStanding(passed) ? passed.change : FIRST_CHANGE
+  const min = lastPassedOf(memory.fleetChanges)
   const { conditions = [] } = (await site.api('GET /api/v1/templates/shops')).json as TemplateResponse
   for (const { name, site: cluster, startedChange } of admittedBoxesOf(site)) {
     if (isBad(startedChange) && !(await site.hasAlert(cluster))) return `${name} is broken, and has no alert`

@@ -63,7 +63,9 @@ export const runSequence = async (
 ): Promise<string | null> => {
   const site = await template.copy()
   const scope = { site, decisions: noDecisions(), memory: emptyMemory() }
-  const checkDecisions = isFleet(site) ? createFleetCheck(scope) : createPromiseCheck(site, scope.decisions)
+  const { checkDecisions, end } = isFleet(site)
+    ? { checkDecisions: createFleetCheck(scope), end: recoverFleet }
+    : { checkDecisions: createPromiseCheck(site, scope.decisions), end: recover }
   const checkLife = createLifeCheck(site, scope.memory)
   let broken: string | null = null
   let begun = 0
@@ -82,7 +84,7 @@ export const runSequence = async (
       await site.afterTick()
     }
     await inspect?.(site)
-    const unhealthy = await (isFleet(site) ? recoverFleet(scope) : recover(scope))
+    const unhealthy = await end(scope)
     return unhealthy === null ? null : await withStatus(site, unhealthy)
   } catch (error) {
     if (error instanceof BrokenPromise)

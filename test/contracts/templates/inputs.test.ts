@@ -1,0 +1,93 @@
+import { expect, it } from 'vitest'
+import { renderMetrics } from '../../../packages/coordinator/src/health/metrics/metrics-text.ts'
+import { A_CHANGE, type ManyClusters, rolloutIdIn } from '../../kit/coordinator/many-clusters.ts'
+import {
+  applyTemplate,
+  createShops,
+  enrolShops,
+  hostOf,
+  must,
+  readTemplate,
+  revisionsOf,
+  SHOP_TEMPLATE,
+  untilCurrent,
+  valueFor,
+  WITH_SECRET,
+} from '../../kit/coordinator/template-fleet.ts'
+
+const setSecret = (fleet: ManyClusters, owner: string, { value = 'own', token = fleet.admin } = {}) =>
+  fleet.cli(['secret', 'set', 'registry', ...owner.split(' ')], token, value)
+
+const WITH_STREET = WITH_SECRET.replace('username: shop', 'username: "${label:street:-none}"')
+
+const openShops = async (count: number, admitted = count) => {
+  const fleet = await enrolShops(count)
+  await setSecret(fleet, '--template shops', { value: 'shared' })
+  await must(fleet, 'approve', 'host', '-l', `shop<${String(admitted + 1)}`, '--yes')
+  await applyTemplate(fleet, WITH_STREET, '--wait')
+  await fleet.step(200_000)
+  return fleet
+}
+
+it("an operator's input for an admin-only setting waits for an admin, and is reported", async () => {
+  const fleet = await openShops(3, 0)
+  const token = await fleet.coordinator.token('operator')
+  await setSecret(fleet, '--cluster edge-1', { token })
+  await fleet.cli(['label', 'host', hostOf(2), 'street=Mill Lane 4'], token)
+  await setSecret(fleet, '--cluster edge-3')
+  await fleet.cli(['approve', 'host', '-l', 'role=shop', '--yes'], token)
+  await untilCurrent(fleet, 1)
+  expect((await readTemplate(fleet)).conditions).toMatchObject([
+    { type: 'ClustersCreated', status: 'False', hosts: [hostOf(1), hostOf(2)] },
+    { type: 'ClustersCurrent', status: 'True' },
+  ])
+  expect((await must(fleet, 'status')).out).toMatch(
+    /WARNING +template shops has no cluster on edge-1-host.*its own secret registry/,
+  )
+  expect(String(await renderMetrics(fleet.coordinator.context))).toContain(
+    'drover_template_box_needs_attention{template="shops",host="edge-2-host",condition="ClustersCreated"} 1',
+  )
+
+  const { out } = await applyTemplate(fleet, WITH_STREET, '--wait')
+  expect(out).toMatch(/edge-1: its own secret registry[^]*edge-2: label street=Mill Lane 4/)
+  expect(await revisionsOf(fleet)).toEqual([1, 1, 1])
+})
+
+it('a box gets the labels that were approved, and its new secret holds up no other box', async () => {
+  const fleet = await openShops(2)
+  const id = rolloutIdIn(await applyTemplate(fleet, WITH_STREET + A_CHANGE))
+  await setSecret(fleet, '--cluster edge-1')
+  const labelled = await must(fleet, 'label', 'host', hostOf(2), 'street=Münchner Straße 1')
+  expect(labelled.out).toContain('Nothing changes on edge-2 until an admin')
+  await fleet.until(id, ({ state }) => state === 'postponed')
+  expect(await revisionsOf(fleet)).toEqual([1, 2])
+  expect(JSON.stringify(fleet.coordinator.context.state.clusters.get('edge-2')?.spec)).toContain(
+    '"username":"none"',
+  )
+  expect((await must(fleet, 'status')).out).toMatch(
+    /WARNING .* on edge-1-host: its own secret registry has a new value/,
+  )
+
+  await must(fleet, 'secret', 'delete', 'registry', '--cluster', 'edge-1')
+  await fleet.until(id, ({ state }) => state === 'done')
+  expect(await revisionsOf(fleet)).toEqual([2, 2])
+})
+
+it('a box returns to the shared secret after its own value is deleted', async () => {
+  const fleet = await openShops(1)
+  await setSecret(fleet, '--cluster edge-1')
+  await applyTemplate(fleet, WITH_STREET, '--wait')
+  await must(fleet, 'secret', 'delete', 'registry', '--cluster', 'edge-1')
+  expect(await valueFor(fleet, 'edge-1')).toBe('own')
+  await applyTemplate(fleet, WITH_STREET, '--wait')
+  expect([await valueFor(fleet, 'edge-1'), fleet.restarted().length]).toEqual(['shared', 3])
+})
+
+it("a token for the template's only cluster can't approve its rollout", async () => {
+  const fleet = await createShops(1)
+  const id = rolloutIdIn(await must(fleet, 'plan', '-f', fleet.write('shops.yaml', SHOP_TEMPLATE + A_CHANGE)))
+  const token = await fleet.coordinator.token('admin', { cluster: 'edge-1' })
+  expect((await fleet.cli(['rollout', 'approve', id], token)).err).toContain(
+    'this rollout changes a template',
+  )
+})
