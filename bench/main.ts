@@ -39,6 +39,7 @@ import { measureTwoHostInstall } from './two-hosts.ts'
 import { measureUp } from './up.ts'
 import { COMPARISONS, measureUpgrade } from './upgrade.ts'
 import { measureVipFailover } from './vip.ts'
+import { measureTemplateAtRest } from './template-at-rest.ts'
 
 const BENCHES = [
   { name: 'adopted', takes: '4 min', measure: measureAdoption },
@@ -71,6 +72,7 @@ const BENCHES = [
   { name: 's3', takes: '3 min', measure: () => measureS3Upload(1000) },
   { name: 'sessions', takes: '17 min', measure: measureAgentSessions },
   { name: 'templates', takes: '2 min', measure: measureTemplatePlans },
+  { name: 'template-at-rest', takes: '10 min', measure: measureTemplateAtRest },
   { name: 'three-servers', takes: '4 min', measure: measureThreeServerInstall },
   { name: 'two-hosts', takes: '2 min', measure: measureTwoHostInstall },
   { name: 'up', takes: '3 min', measure: measureUp },
