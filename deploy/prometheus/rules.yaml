@@ -80,6 +80,12 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "Alerts to {{ $labels.receiver }} don't arrive. Run drover notify test {{ $labels.receiver }}."
+      - alert: DroverBoxNeedsAttention
+        expr: drover_template_box_needs_attention == 1
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.host }} has no cluster or is behind. Run drover describe template {{ $labels.template }}."
       - alert: DroverTaskFailing
         expr: drover_task_failing{task!="back-up-database"} > 0
         for: 30m
