@@ -36,6 +36,8 @@ const replaceRouter: Action = async ({ site, memory, cluster }) => {
 const approveShutdown: Action = async ({ site, memory, cluster }) => {
   const connected = site.membersOf(cluster).filter(({ id }) => site.coordinator.hub.session(id) !== undefined)
   const isUndisturbed =
+    // The status shows a jump of the clock only after the next heartbeat.
+    site.coordinator.clock.wallTime() === site.now &&
     (await site.cli('status', cluster)).out.startsWith(`${cluster} is healthy`) &&
     !(await site.hasAlert(cluster)) &&
     site.membersOf(cluster).every((one) => connected.includes(one) && !one.ignoresPowerOff)
