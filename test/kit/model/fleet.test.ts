@@ -1,8 +1,31 @@
-import { expect, it, onTestFinished } from 'vitest'
-import { checkSeed, createFleetTemplate } from './sequences.ts'
+import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import type { Step } from './draw.ts'
+import { checkSeed, createFleetTemplate, runSequence } from './sequences.ts'
+import type { ModelSite } from './site.ts'
 
-it("a fleet's random sequence breaks no promise", { timeout: 600_000 }, async () => {
-  const template = await createFleetTemplate()
-  onTestFinished(() => template.removeTemplate())
-  expect(await checkSeed(template, 406)).toBeNull()
+describe("a template's fleet", { timeout: 600_000 }, () => {
+  let template: ModelSite
+  beforeAll(async () => void (template = await createFleetTemplate()), 120_000)
+  afterAll(() => template.removeTemplate())
+
+  it.each<[string, Step[]]>([
+    ["a new box doesn't wait for a rollout that has stopped", ['admit shop-5 0', 'bad-revision shop-1 0']],
+    [
+      "a bad revision's canary doesn't stop the rollout before it",
+      [
+        'close-others shop-3',
+        'good-revision shop-3',
+        'afternoon shop-3',
+        'open-all shop-3 5',
+        'bad-revision shop-1 3',
+        'cancel-revision shop-1',
+      ],
+    ],
+  ])('%s', async (_, steps) => {
+    expect(await runSequence(template, steps)).toBeNull()
+  })
+
+  it('a random sequence breaks no promise', async () => {
+    expect(await checkSeed(template, 406)).toBeNull()
+  })
 })

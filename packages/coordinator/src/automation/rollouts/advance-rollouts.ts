@@ -10,6 +10,7 @@ import { observeHealth } from './observe-health.ts'
 import { updateRollout } from './save-rollout.ts'
 import { defineFeatureState } from '../../fleet/state/feature-state.ts'
 import { observeSilences } from './observe-silences.ts'
+import { withoutNewerFaults } from './specs/overlapping-rollouts.ts'
 
 /** Starting an item mostly waits for its hosts to report, so several start at once. */
 const PARALLEL_STARTS = 10
@@ -135,7 +136,8 @@ const decide = async (context: Context, id: string): Promise<void> => {
   const now = context.now()
   const rollout = withObstacles(before, (item) => obstacleOf(context, before, item), now)
   const silences = observeSilences(context, rollout)
-  const health = await observeHealth(context, itemsToObserve(rollout, now, silences))
+  const observed = await observeHealth(context, itemsToObserve(rollout, now, silences))
+  const health = withoutNewerFaults(context.state, rollout, observed)
   const decided = decideRollout(rollout, { now, startedAt: context.startedAt, health, silences })
   const after = await withUnfinishedItems(context, before, decided)
   // If a user has changed the rollout meanwhile, the next pass decides.

@@ -1,6 +1,5 @@
 // Finds the admitted hosts on which a template creates a cluster without a rollout.
 import { createMessage, type Message } from '@drover/protocol'
-import { mayStillStart } from '../../core/rollouts/control.ts'
 import {
   revisionForNewCluster,
   type TemplateRecord,
@@ -8,11 +7,11 @@ import {
 } from '../../core/templates/template.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { clusterOfHost, isCloned, isHostOnline } from '../../fleet/state/queries.ts'
-import { boxesOf } from '../../clusters/templates.ts'
+import { boxesOf, templateDraftOf } from '../../clusters/templates.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import { openSpecRollouts } from '../rollouts/specs/params.ts'
 import type { TargetOfCluster } from '../../core/templates/target.ts'
-import { isChanging } from '../../core/rollouts/rollout.ts'
+import { isChanging, isWaitingForTurn, type Rollout, type RolloutItem } from '../../core/rollouts/rollout.ts'
 
 export const newClusterRevisionOf = (
   { rollouts }: FleetState,
@@ -30,12 +29,18 @@ export const hostObstacleOf = (state: FleetState, host: HostRow): Message | null
   return k3s === null && claim === null ? null : createMessage('template.box.has-k3s')
 }
 
+/** A new shop doesn't wait for a template's rollout that has stopped. It gets the proven revision. */
+const willCreate = (rollout: Rollout, item: RolloutItem): boolean =>
+  isWaitingForTurn(item)
+    ? templateDraftOf(rollout) === null || rollout.state !== 'stopped'
+    : isChanging(item) || item.state === 'failed'
+
 /** Returns the hosts and cluster names that open rollouts are going to use. */
 const reservedByRollouts = (state: FleetState): ReadonlySet<string> =>
   new Set(
-    openSpecRollouts(state).flatMap(({ items }) =>
-      items
-        .filter((item) => item.uid === null && (mayStillStart(item) || isChanging(item)))
+    openSpecRollouts(state).flatMap((rollout) =>
+      rollout.items
+        .filter((item) => item.uid === null && willCreate(rollout, item))
         .flatMap(({ name, hosts }) => [name, ...hosts]),
     ),
   )

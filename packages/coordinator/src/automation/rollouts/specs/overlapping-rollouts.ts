@@ -15,12 +15,39 @@ import type { FleetState } from '../../../fleet/state/fleet-state.ts'
 import { memoizeByIdentity } from '../../../system/memoize.ts'
 import type { RolloutUpdate } from '../save-rollout.ts'
 import { openSpecRollouts, specParamsOf } from './params.ts'
+import type { Observations } from '../../../core/rollouts/decide.ts'
+import { wasChanged } from '../../../core/rollouts/silence.ts'
 
 const hasPassed = memoizeByIdentity((rollout: Rollout) => ({ value: hasComeThrough(rollout) }))
 
 const isProven = ({ templates }: FleetState, rollout: Rollout): boolean => {
   const revision = templateDraftOf(rollout)?.revision
   return revision !== undefined && templates.get(revision.name)?.proven?.revision === revision.revision
+}
+
+const keepsTurns = (state: FleetState, older: Rollout): boolean =>
+  hasComeThrough(older) || (goesOnByItself(older) && isProven(state, older))
+
+/** A rollout that has come through isn't stopped by what a newer one does to its clusters. */
+export const withoutNewerFaults = (
+  state: FleetState,
+  rollout: Rollout,
+  health: Observations['health'],
+): Observations['health'] => {
+  if (health.size === 0 || rollout.kind !== 'apply' || !keepsTurns(state, rollout)) return health
+  const hasNewerChange = (name: string): boolean => {
+    const item = findClusterItem(rollout, name)
+    const run = state.specRuns.get(name)
+    return (
+      item !== undefined &&
+      wasChanged(item) &&
+      run?.origin.startsWith('rollout/') === true &&
+      run.id !== item.run
+    )
+  }
+  return new Map(
+    [...health].map(([name, own]) => [name, hasNewerChange(name) ? { ...own, faults: [] } : own]),
+  )
 }
 
 /** True if the newer spec takes the older change back, or a hand-over in it. */
@@ -32,12 +59,12 @@ const reverts = (newer: RolloutItem, older: RolloutItem): boolean => {
 /** Returns the open rollouts without the turns that a newly approved one ends at once. */
 export const rolloutsReplacedBy = (state: FleetState, newer: Rollout, now: Time): readonly RolloutUpdate[] =>
   openSpecRollouts(state).map((older) => {
-    const keepsTurns = hasComeThrough(older) || (goesOnByItself(older) && isProven(state, older))
+    const isKept = keepsTurns(state, older)
     const isSameRevision =
       templateDraftOf(older)?.revision.revision === templateDraftOf(newer)?.revision.revision
     const items = newer.items.filter((item) => {
       const turn = findClusterItem(older, item.name)
-      if (!keepsTurns || turn === undefined || reverts(item, turn)) return true
+      if (!isKept || turn === undefined || reverts(item, turn)) return true
       return isSameRevision && specParamsOf(item).target === specParamsOf(turn).target
     })
     return { before: older, after: replacedBy(older, { id: newer.id, items }, now) }
