@@ -61,7 +61,8 @@ export const canaryErrorOf = ({ strategy: { canary }, items }: Rollout): string 
   if (unknown !== undefined)
     return `the canary ${unknown} isn't one of this rollout's clusters: correct --canary`
   const named = items.filter(({ name, state }) => canary.includes(name) && state !== 'unchanged')
-  return named.length > 0 && named.every(({ state }) => state === 'postponed')
+  // A box with a baseline has this revision already, and the rollout waits for its verdict.
+  return named.length > 0 && named.every(({ state, baseline }) => state === 'postponed' && baseline === null)
     ? `the canary ${named.map(({ name }) => name).join(', ')} is offline: name another one with --canary`
     : null
 }

@@ -9,7 +9,7 @@ import type { ClusterRow } from '../../store/clusters.ts'
 import { newClusterRevisionOf } from './new-boxes.ts'
 import { type EvaluatedBox, evaluateTemplate } from './evaluate-templates.ts'
 import { laggingBoxesOf } from '../../health/findings/templates.ts'
-import { templateConditionsOf } from '../../core/templates/conditions.ts'
+import { type Lag, templateConditionsOf } from '../../core/templates/conditions.ts'
 
 const boxViewOf = (
   state: FleetState,
@@ -21,18 +21,21 @@ const boxViewOf = (
   if (cluster === null) return { ...common, state: 'waiting', revision: null, target: null, health: null }
   return {
     ...common,
-    ...revisionsOf(state, cluster),
+    ...revisionsOf(state, cluster, lag),
     state: lag === null ? 'current' : 'behind',
     health: isOffline(state, box.host.id) ? 'offline' : (health.get(cluster.name) ?? 'checking'),
   }
 }
 
+/** A late box's next revision counts only while it is proven or being rolled out. */
 const revisionsOf = (
   { targets }: FleetState,
   { name, resolved }: ClusterRow,
+  lag: Lag | null,
 ): Pick<TemplateBox, 'revision' | 'target'> => {
   const revision = resolved.template?.revision ?? null
-  return { revision, target: targets.get(name)?.current?.revision ?? revision }
+  const target = lag?.kind === 'noted' ? undefined : targets.get(name)?.current
+  return { revision, target: target ? target.revision : revision }
 }
 
 const boxHealthOf = ({ isHealthy, cluster }: ClusterHealth): TemplateBox['health'] => {

@@ -6,6 +6,7 @@ import type { CommitDeps } from '../../fleet/context.ts'
 import { connectedSinceOf } from '../../fleet/state/absences.ts'
 import { clearFirewallTrials } from '../../fleet/state/firewall-trial.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
+import { isOffline, serverIdsIn } from '../../fleet/state/queries.ts'
 
 /**
  * Once a box is back, starts the time limits of its waits again, and continues a run that its absence
@@ -23,7 +24,8 @@ export const continueAfterAbsence = async (context: CommitDeps, row: ClusterRow)
     await commit(context, {
       waits: [{ cluster, since: new Map(waits.map(([key]) => [key, context.now()])) }],
     })
-  if (!awaitsReturn(run)) return
+  // For the planner, a host is back only once it has reported.
+  if (!awaitsReturn(run) || serverIdsIn(row.resolved.roles).every((id) => isOffline(state, id))) return
   await commit(context, {
     runs: [{ ...run, ...transitionRun(run, { kind: 'retried' }) }],
     events: [{ at: context.now(), cluster, run: run.id, said: createMessage('run.resumed', {}) }],

@@ -95,8 +95,15 @@ const isEveryBoxBlocked = (state: FleetState, rollout: Rollout): boolean =>
     (item) => ['unchanged', 'skipped'].includes(item.state) || blockOf(state, rollout, item) !== null,
   )
 
+/** A box that the revision has failed on keeps its turn, because a new turn would take a new baseline. */
+const waitOf = (context: Context, rollout: Rollout, item: RolloutItem): Obstacle | null => {
+  const obstacle = commonObstacleOf(context, item)
+  const keepsTurn = Object.hasOwn(templateDraftOf(rollout)?.failed ?? {}, item.name)
+  return keepsTurn && obstacle?.state === 'postponed' ? { ...obstacle, state: 'pending' } : obstacle
+}
+
 const progressBeforeRun = (context: Context, rollout: Rollout, item: RolloutItem): ItemProgress => {
-  const obstacle = ownObstacleOf(context.state, rollout, item) ?? commonObstacleOf(context, item)
+  const obstacle = ownObstacleOf(context.state, rollout, item) ?? waitOf(context, rollout, item)
   if (obstacle === null)
     return targetOf(context.state, rollout, item) === undefined ? NEWER_SPEC : { state: 'running' }
   const { state, message } = obstacle
