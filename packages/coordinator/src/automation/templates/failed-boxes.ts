@@ -19,7 +19,7 @@ export const readFailedBoxes = async (
 
 /** Cancelling a rollout marks its canary as done, without a verdict. */
 const hasNotPassed = ({ state, wave }: Rollout, item: RolloutItem): boolean => {
-  if (item.state === 'failed') return true
+  if (item.state === 'failed' || item.faultAt !== undefined) return true
   if (item.state === 'done') return item.isCanary && state === 'cancelled' && item.wave === wave
   // An item that hasn't had its turn has its baseline from an earlier rollout of the revision.
   return item.attempt === 0 || item.isCanary

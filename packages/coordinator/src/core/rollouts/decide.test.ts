@@ -239,8 +239,21 @@ describe('boxes that are switched off', () => {
 
   it('a fault right after a boot counts only if it lasts', () => {
     const booted = { box: { connectedAt: DAY, lastSettled: [] }, faults: { a: [fault('DNS')] } }
-    expect(pass(changedCanary(), { ...booted, now: DAY + 299_000 }).state).toBe('running')
-    expect(pass(changedCanary(), { ...booted, now: DAY + 300_000 }).state).toBe('stopped')
+    const stateAfter = (now: number) =>
+      pass(pass(changedCanary(), { ...booted, now }), { box: booted.box, now: now + 120_000 }).state
+    expect([stateAfter(DAY + 299_000), stateAfter(DAY + 300_000)]).toEqual(['running', 'stopped'])
+  })
+
+  it('a fault just before a box disconnects is taken for its shutdown', () => {
+    const stopping = pass(changedCanary(), {
+      box: { connectedAt: 0, lastSettled: [] },
+      faults: { a: [fault('K3sRunning')] },
+    })
+    const back = pass(pass(stopping, { silent: ['a'], now: 600_000 }), {
+      box: { connectedAt: DAY, lastSettled: [] },
+      now: DAY,
+    })
+    expect([back.state, back.items[0]?.state]).toEqual(['running', 'watching'])
   })
 
   it('an old fault that shows only some time after a boot is no new fault', () => {

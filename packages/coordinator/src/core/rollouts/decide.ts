@@ -6,6 +6,7 @@ import {
   checkEarlierItem,
   type Fault,
   isHealthyBaseline,
+  withFaultConfirmed,
 } from './health-gate.ts'
 import { endIfNothingWaits } from './patch-rollout.ts'
 import {
@@ -116,7 +117,9 @@ const withHealthChecked = (rollout: Rollout, { now, startedAt, health, silences 
   return mapItems(rollout, (item) => {
     if (isInWave(item) && silences.has(item.name)) return { ...item, state: 'verifying', message: SILENT }
     const found = health.get(item.name)
-    return found === undefined ? item : check(item, found)
+    if (found === undefined) return item
+    const checked = check(item, found)
+    return found.box === undefined ? checked : withFaultConfirmed(item, checked, { ...found.box, now })
   })
 }
 
@@ -236,7 +239,10 @@ const finishCancelled = (rollout: Rollout, now: Time): Rollout =>
     : mapItems({ ...rollout, waitEndsAt: null, endedAt: now }, (item) => {
         if (isWaitingForTurn(item))
           return { ...item, state: 'skipped', message: createMessage('rollout.item.cancelled'), endedAt: now }
-        return isInWave(item) ? { ...item, state: 'done', message: null } : item
+        if (!isInWave(item)) return item
+        return item.faultAt === undefined
+          ? { ...item, state: 'done', message: null }
+          : { ...item, state: 'failed' }
       })
 
 /** Each pass decides anew whether silent boxes hold the rollout. */

@@ -87,3 +87,21 @@ export const checkEarlierItem = (item: RolloutItem, faults: readonly Fault[]): R
   const fault = newFaultsOf(item, faults).find((one) => isFalse(one) && !offline.has(one.host))
   return fault === undefined ? item : markUnhealthy(item, fault)
 }
+
+/** Longer than a box takes to shut down. */
+export const CONFIRM_FAULT_MS = 120_000
+
+/**
+ * A box that shuts down reports faults just before it disconnects. It therefore fails only if it has stayed
+ * connected for a while after a fault, whether or not that fault has lasted.
+ */
+export const withFaultConfirmed = (
+  before: RolloutItem,
+  { faultAt: _faultAt, ...checked }: RolloutItem,
+  { now, connectedAt }: { readonly now: Time; readonly connectedAt: Time | null },
+): RolloutItem => {
+  const { faultAt, ...item } = before
+  if (faultAt !== undefined && (connectedAt ?? Infinity) <= faultAt)
+    return now - faultAt < CONFIRM_FAULT_MS ? before : { ...item, state: 'failed' }
+  return checked.state === 'failed' ? { ...checked, state: 'verifying', faultAt: now } : checked
+}

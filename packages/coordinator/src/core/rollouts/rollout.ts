@@ -28,6 +28,8 @@ export type RolloutItem = {
   readonly attempt: number
   /** The health conditions that weren't True before the change, or null before its turn. */
   readonly baseline: readonly string[] | null
+  /** When its box showed a new fault that isn't confirmed yet. */
+  readonly faultAt?: Time
   readonly run: string | null
   readonly message: Message | null
   /** When its first attempt began. */

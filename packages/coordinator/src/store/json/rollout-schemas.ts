@@ -42,6 +42,7 @@ export const STORED_ROLLOUT_ITEM = storedObjectSchema<RolloutItem>({
   isCanary: z.boolean(),
   attempt: number,
   baseline: StringListSchema.nullable(),
+  faultAt: number.optional(),
   run: textOrNull,
   message: StoredMessageSchema.nullable(),
   startedAt: numberOrNull,
