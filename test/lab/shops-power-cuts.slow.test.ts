@@ -56,5 +56,16 @@ describe.skipIf(skipOrFail())(
       await expect.poll(() => type('drover get rollouts'), POLL).not.toMatch(/running|stopped|postponed/)
       expect(await type("kubectl get configmap shop -o 'jsonpath={.data.currency}'")).toBe('Swiss francs')
     })
+
+    test("a canary that is shut down cleanly in its waiting time doesn't stop the rollout", async () => {
+      const file = shops.site.spec('shops', `${labShopTemplate()}shutdownGraceSeconds: 30\n`)
+      await type(`drover apply -f ${file} --yes --canary shop-2 --wave-wait 30s`)
+      await expect.poll(() => type('drover rollout status -o json'), POLL).toMatch(/"state": ?"watching"/)
+      const box = shops.site.lab.host('box-2')
+      await box.shutdown()
+      await expect.poll(() => type('drover status'), POLL).toContain('waits for its canary')
+      await box.boot()
+      await expectRevision(3)
+    })
   },
 )

@@ -77,6 +77,8 @@ it('a failed revision reaches no other box if it is applied again, and no new bo
   const again = await applyTemplate(fleet, BAD, '--wait')
   expect(again.err).toContain('stopped at edge-1')
   await must(fleet, 'rollout', 'resume', rolloutIdIn(again), '--skip', 'edge-1,edge-2', '--wait')
+  // A scripted host sends its inventory only when it connects.
+  await fleet.connect('edge-3')
   await must(fleet, 'approve', 'host', hostOf(3))
   await pass(fleet, 10)
   expect(await revisionsOf(fleet)).toEqual([2, 1, 1])

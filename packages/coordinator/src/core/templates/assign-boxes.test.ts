@@ -18,7 +18,7 @@ const LABELS = [
   ['id', 'B_d'],
 ] as const
 
-it('in 300 seeded histories, only creates a cluster on a free, admitted host of one template, and never moves one', () => {
+it('in 300 seeded histories, only creates a cluster on a free, admitted host of one template, and moves one only to its only template', () => {
   let created = 0
   for (let seed = 1; seed <= 300; seed += 1) {
     const random = seededRandom(seed)
@@ -49,7 +49,10 @@ it('in 300 seeded histories, only creates a cluster on a free, admitted host of 
           ? !isAdmitted ||
             serverOf(cluster ?? '') !== null ||
             TEMPLATES.filter(({ select }) => hasLabels(labels, select)).length !== 1
-          : own.template !== template.name || own.name !== cluster || !hasLabels(labels, template.select),
+          : (own.template !== template.name &&
+              TEMPLATES.filter(({ select }) => hasLabels(labels, select)).length !== 1) ||
+            own.name !== cluster ||
+            !hasLabels(labels, template.select),
       )
       expect({ seed, step, broken }).toEqual({ seed, step, broken: [] })
       expect(new Set(usable.map(({ cluster }) => cluster)).size).toBe(usable.length)
