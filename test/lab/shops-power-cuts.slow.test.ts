@@ -2,7 +2,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { labShopTemplate, openShops, type Shops } from './drover/shops.ts'
 import { skipOrFail } from './skip-or-fail.ts'
 
-const POLL = { timeout: 600_000, interval: 5000 }
+const POLL = { timeout: 900_000, interval: 5000 }
 
 describe.skipIf(skipOrFail())(
   'one of two boxes is switched off while k3s starts',
@@ -13,14 +13,14 @@ describe.skipIf(skipOrFail())(
     const apply = (text: string): Promise<string> =>
       type(`drover apply -f ${shops.site.spec('shops', text)} --yes --wave-wait 0`)
 
-    /** The box stays off until its run has given up waiting. */
-    const interruptStart = async (): Promise<void> => {
+    /** The box stays off until its status has this text. A run gives up on the start after 12 minutes. */
+    const interruptStart = async (until: string): Promise<void> => {
       const box = shops.site.lab.host('box-2')
       await expect
         .poll(() => box.must('systemctl is-active k3s || true'), { ...POLL, interval: 100 })
         .toBe('activating\n')
       await box.powerCut()
-      await expect.poll(() => type('drover status shop-2'), POLL).toContain('gave up waiting')
+      await expect.poll(() => type('drover status shop-2'), POLL).toContain(until)
       await box.boot()
     }
     const expectRevision = (revision: number) =>
@@ -43,7 +43,7 @@ describe.skipIf(skipOrFail())(
 
     test('its first installation finishes without a command', async () => {
       await type('drover approve host -l role=shop --yes')
-      await interruptStart()
+      await interruptStart('gave up waiting')
       await expectRevision(1)
       expect(await type('drover status shop-2')).toMatch(/^shop-2 is healthy/)
     })
@@ -51,7 +51,7 @@ describe.skipIf(skipOrFail())(
     test('a change finishes without a command, and so does its rollout', async () => {
       await type("drover kubeconfig shop-2 --merge; drover label host box-2 'currency=Swiss francs'")
       await apply(labShopTemplate().replace('options: { ', 'options: { kubelet-arg: [max-pods=150], '))
-      await interruptStart()
+      await interruptStart('have been unreachable')
       await expectRevision(2)
       await expect.poll(() => type('drover get rollouts'), POLL).not.toMatch(/running|stopped|postponed/)
       expect(await type("kubectl get configmap shop -o 'jsonpath={.data.currency}'")).toBe('Swiss francs')
