@@ -235,4 +235,11 @@ export const RARE_SEQUENCES: Readonly<Record<string, readonly Step[]>> = {
     'early-move home 0',
     'power-on home 0',
   ],
+  'an automatic move keeps the admins in, although they name the network of an earlier new router': [
+    'upgrade edge 4',
+    'begin-shutdown edge 2',
+    'early-move edge 1',
+    'wait edge 1',
+    'early-move edge 5',
+  ],
 }

@@ -127,12 +127,18 @@ const askingMachineOf = (
     : null
 }
 
+/** The admins may name a LAN that the host has left again before it was moved. Its rules have followed it. */
+const hasMovedTwice = (renumbering: Renumbering, admins: readonly string[], move: AddressMove): boolean =>
+  isFollowed(renumbering, admins, move) &&
+  admins.some((cidr) => cidr.endsWith(`/${String(move.to.prefix)}`) && coversNetworks(LAN_NETWORKS, [cidr]))
+
 /** Returns the network that the admins gain by a move: the new subnet, if one of theirs had the host in it. */
 const gainedBy = (renumbering: Renumbering, others: readonly string[], move: AddressMove): string | null => {
   const hasLeft = !isInAny([move.after], move.from.ip)
   const isMoved = hasLeft || (move.before !== move.after && isFollowed(renumbering, others, move))
   if (!isMoved || !hasSubnet(move.to) || coversNetworks(others, [move.after])) return null
-  return isInAny(others, move.from.ip) ? move.after : askingMachineOf(renumbering, others, move)
+  const isGained = isInAny(others, move.from.ip) || hasMovedTwice(renumbering, others, move)
+  return isGained ? move.after : askingMachineOf(renumbering, others, move)
 }
 
 /**

@@ -5,6 +5,8 @@ import {
   type Finding,
   formatMessage,
   type HostId,
+  isInAny,
+  LAN_NETWORKS,
   mergeCidrs,
   type Plan,
   type ResolvedConfig,
@@ -32,6 +34,10 @@ const adminsOutside = ({ spec, resolved }: Config): readonly string[] => {
 const reaches = (admins: readonly string[], subnet: string): boolean =>
   admins.some((cidr) => cidrStringsOverlap(cidr, subnet))
 
+/** True if a host's rules admit the admins of whichever private network it moves to. */
+const followsAdmins = ({ firewall }: ResolvedConfig, id: HostId): boolean =>
+  firewall?.hosts[id]?.plannedNetworks !== undefined
+
 /** Warns if the admins were in the hosts' own network, and none of them would be in it after this plan. */
 export const checkAdminsInHostNetwork = (
   input: ResolveInput,
@@ -53,7 +59,9 @@ export const checkAdminsInHostNetwork = (
       .map((one) => ({ id, name: host.name, network: subnetOf(one) }))
       .filter(({ network }) => {
         const move = moves.find((one) => one.id === id && familyOf(one.after) === familyOf(network))
-        return reaches(before, move?.before ?? network) && !reaches(after, network)
+        const isFollowed =
+          move !== undefined && isInAny(LAN_NETWORKS, move.to.ip) && followsAdmins(previous, id)
+        return (isFollowed || reaches(before, move?.before ?? network)) && !reaches(after, network)
       })
   })
   return [...Map.groupBy(closed, ({ network }) => network)].map(([network, hosts]) => {
