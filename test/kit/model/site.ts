@@ -275,7 +275,9 @@ export class ModelSite {
   }
 
   get #runStates(): string {
-    return [...this.state.runs.values()].map(({ id, state }) => `${id} ${state.kind}`).join()
+    const runs = [...this.state.runs.values()].map(({ id, state }) => `${id} ${state.kind}`)
+    // A wave that needs no run is progress too.
+    return [...runs, ...[...this.state.rollouts.values()].map(({ wave }) => wave)].join()
   }
 
   /** Lets time pass, and then runs the machines, the reconciler and the tasks that are due once each. */
