@@ -45,8 +45,10 @@ export const withoutItems = (rollout: Rollout, names: readonly string[], { by, n
       'request.invalid',
       `${unknown} isn't part of rollout ${id}: see drover rollout status ${id}`,
     )
+  // A box that is done can still hold the rollout by its silence.
+  const kept = ['unchanged', 'skipped', ...(rollout.awaitsBoxes === true ? [] : ['done'])]
   return mapItems(rollout, (item) =>
-    named.has(item.name) && !['unchanged', 'done', 'skipped'].includes(item.state)
+    named.has(item.name) && !kept.includes(item.state)
       ? markSkipped(item, createMessage('rollout.item.skipped', { who: by }), now)
       : item,
   )

@@ -237,6 +237,16 @@ describe('boxes that are switched off', () => {
     expect(starting(pass(nextWave(changedWave(), { silent }), { silent, now: 60_000 }))).toBe(wave)
   })
 
+  it('skipping a box that went silent after its wave ends the hold', () => {
+    const fleet = { silent: ['a', 'b'], now: DAY }
+    const passed = mapItems(changedWave(), (item) =>
+      item.state === 'verifying' ? { ...item, state: 'done' } : item,
+    )
+    const stopped = pass(passed, fleet)
+    expect(stopped.message?.args['name']).toBe('a')
+    expect(starting(pass(resumed(withoutItems(stopped, ['a'], ALICE)), fleet))).toBe('d e')
+  })
+
   it('a fault right after a boot counts only if it lasts', () => {
     const booted = { box: { connectedAt: DAY, lastSettled: [] }, faults: { a: [fault('DNS')] } }
     const stateAfter = (now: number) =>
