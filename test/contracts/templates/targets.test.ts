@@ -84,6 +84,16 @@ it('a failed revision reaches no other box if it is applied again, and no new bo
   expect(await revisionsOf(fleet)).toEqual([2, 1, 1])
 })
 
+it('a box that failed after the named canary goes first when the same command is repeated', async () => {
+  const fleet = await createShops(3)
+  breakOnRestart(fleet, 'edge-2')
+  const apply = () => applyTemplate(fleet, BAD, '--canary', 'edge-1', '--wait')
+  await apply()
+  await reconnectAll(fleet)
+  expect((await apply()).err).toContain('stopped at edge-2')
+  expect(await revisionsOf(fleet)).toEqual([2, 2, 1])
+})
+
 it('a box that is admitted during the canary gets the new revision once that is proven', async () => {
   const fleet = await createShops(2, { admitted: 1 })
   await applyTemplate(fleet, GOOD)

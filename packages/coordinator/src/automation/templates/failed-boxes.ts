@@ -6,6 +6,7 @@ import type { Rollout, RolloutItem } from '../../core/rollouts/rollout.ts'
 import type { TemplateRevision } from '../../core/templates/template.ts'
 import type { Context } from '../../fleet/context.ts'
 import { readRollout } from '../../store/rollouts.ts'
+import { hasPassedHealthy } from '../../core/rollouts/health-gate.ts'
 
 export const readFailedBoxes = async (
   { db, state }: Context,
@@ -18,7 +19,9 @@ export const readFailedBoxes = async (
 }
 
 /** Cancelling a rollout marks its canary as done, without a verdict. */
-const hasNotPassed = ({ state, wave }: Rollout, item: RolloutItem): boolean => {
+const hasNotPassed = ({ state, wave, items }: Rollout, item: RolloutItem): boolean => {
+  // A person has gone on without this box, and the revision has worked elsewhere.
+  if (item.state === 'skipped' && items.some(hasPassedHealthy)) return false
   if (item.state === 'failed' || item.faultAt !== undefined) return true
   if (item.state === 'done') return item.isCanary && state === 'cancelled' && item.wave === wave
   // An item that hasn't had its turn has its baseline from an earlier rollout of the revision.
@@ -32,9 +35,9 @@ export const withFailedBoxesFirst = (
   { boxes, failed }: TemplateDraft,
 ): TemplateBody['strategy'] => {
   const canary = boxes.map(({ cluster }) => cluster).filter((name) => Object.hasOwn(failed, name))
-  return canary.length === 0 || Array.isArray(strategy?.canary)
-    ? strategy
-    : { ...strategy, canary: canary.slice(0, MAX_CANARIES) }
+  if (canary.length === 0) return strategy
+  const named = Array.isArray(strategy?.canary) ? strategy.canary : []
+  return { ...strategy, canary: [...new Set([...named, ...canary])].slice(0, MAX_CANARIES) }
 }
 
 export const withEarlierBaseline = ({ failed }: TemplateDraft, item: RolloutItem): RolloutItem =>
