@@ -1,6 +1,6 @@
 import { createMessage, type Time } from '@drover/protocol'
 import { isFalse, isRootFault, type Verdict } from '../health/verdict.ts'
-import type { RolloutItem } from './rollout.ts'
+import type { Rollout, RolloutItem } from './rollout.ts'
 
 /** A health condition that isn't True. */
 export type Fault = Verdict & { readonly type: string; readonly host: string | null; readonly text: string }
@@ -31,6 +31,19 @@ export const isHealthyBaseline = (baseline: readonly string[] | null): boolean =
 /** True for an item that has shown that the change works. One that was unhealthy before may hide a fault. */
 export const hasPassedHealthy = ({ state, baseline }: RolloutItem): boolean =>
   state === 'done' && isHealthyBaseline(baseline)
+
+/**
+ * True if a change has failed on an item, or is undecided. A cancelled rollout's canary is `done` without a
+ * verdict.
+ */
+export const hasNotPassed = ({ state, wave, items }: Rollout, item: RolloutItem): boolean => {
+  // A person has gone on without this box, and the revision has worked elsewhere.
+  if (item.state === 'skipped' && items.some(hasPassedHealthy)) return false
+  if (item.state === 'failed' || item.faultAt !== undefined) return true
+  if (item.state === 'done') return item.isCanary && state === 'cancelled' && item.wave === wave
+  // An item that hasn't had its turn has its baseline from an earlier rollout of the revision.
+  return item.attempt === 0 || item.isCanary
+}
 
 export const findRootFault = (faults: readonly Fault[]): Fault | undefined => faults.find(isRootFault)
 
