@@ -96,7 +96,17 @@ const fetchCoordinatorFindings = async (io: Io): Promise<Findings> =>
   (await io.client().call('finding.list').catch(nullOnCliError)) ?? []
 
 const renderCoordinatorFindings = (findings: Findings, columns: number): string =>
-  findings.length === 0 ? '' : `\n${sanitizeText(alignColumns(findingRows(findings), columns).join('\n'))}\n`
+  findings.length === 0 ? '' : `${sanitizeText(alignColumns(findingRows(findings), columns).join('\n'))}\n`
+
+const FLEET_CODES: readonly string[] = [
+  'finding.rollout-stopped',
+  'finding.box-without-cluster',
+  'finding.box-behind',
+]
+
+/** These go above the clusters, which may all be healthy while a change doesn't reach them. */
+const isFleetWarning = ({ level, said }: Findings[number]): boolean =>
+  level !== 'note' && FLEET_CODES.includes(said.code)
 
 const buildCoordinatorsLine = async (io: Io, name: string | undefined): Promise<string> =>
   name === undefined
@@ -111,7 +121,15 @@ const printStatus = async (io: Io, name: string | undefined): Promise<void> => {
   const clusters = await buildStatusText(io, name)
   const coordinators = await buildCoordinatorsLine(io, name)
   const findings = name === undefined ? await fetchCoordinatorFindings(io) : []
-  io.out(`${clusters}${coordinators}${renderCoordinatorFindings(findings, io.columns)}`)
+  const { above = [], below = [] } = Object.groupBy(findings, (one) =>
+    isFleetWarning(one) ? 'above' : 'below',
+  )
+  const sections = [
+    renderCoordinatorFindings(above, io.columns),
+    `${clusters}${coordinators}`,
+    renderCoordinatorFindings(below, io.columns),
+  ]
+  io.out(sections.filter((text) => text !== '').join('\n'))
   await warnIfTokenExpiresSoon(
     io,
     findings.map(({ said: message }) => message.args['id']),
