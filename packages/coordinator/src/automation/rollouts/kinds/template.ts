@@ -13,6 +13,7 @@ import { commit } from '../../../fleet/commit.ts'
 import type { Context } from '../../../fleet/context.ts'
 import type { FleetState } from '../../../fleet/state/fleet-state.ts'
 import { hostNameOf } from '../../../fleet/state/host-name.ts'
+import type { RunRow } from '../../../store/runs.ts'
 import { progressOfRun } from '../item-run.ts'
 import { commonObstacleOf, requiredHostsOf } from '../obstacles.ts'
 import { newerRolloutObstacleOf } from '../specs/overlapping-rollouts.ts'
@@ -111,15 +112,21 @@ const progressBeforeRun = (context: Context, rollout: Rollout, item: RolloutItem
   return state === 'pending' ? { state: 'running', message } : { state, message }
 }
 
-const progressOfSpecRun = (context: Context, rollout: Rollout, { name }: RolloutItem): ItemProgress => {
-  const run = context.state.specRuns.get(name)
-  const applied = context.state.clusters.get(name)?.resolved.template
+/** Whoever may pause one box's run must not hold up the others. Only the canary is waited for. */
+const progressOfBoxRun = (context: Context, { isCanary }: RolloutItem, run: RunRow): ItemProgress =>
+  run.state.kind === 'paused' && !isCanary
+    ? { state: 'postponed', run: run.id, message: createMessage('rollout.item.run-paused', { run: run.id }) }
+    : progressOfRun(context, run)
+
+const progressOfSpecRun = (context: Context, rollout: Rollout, item: RolloutItem): ItemProgress => {
+  const run = context.state.specRuns.get(item.name)
+  const applied = context.state.clusters.get(item.name)?.resolved.template
   if (run === undefined || applied === undefined)
     return { state: 'skipped', message: createMessage('rollout.item.deleted') }
   const wanted = revisionOf(rollout)
   const isCurrent =
     applied.name === wanted.name && applied.revision === wanted.revision && applied.isEdited !== true
-  return isCurrent ? progressOfRun(context, run) : NEWER_SPEC
+  return isCurrent ? progressOfBoxRun(context, item, run) : NEWER_SPEC
 }
 
 export const TEMPLATE_KIND: RolloutKind = {
