@@ -1,12 +1,14 @@
 import { expect, it } from 'vitest'
 import { renderMetrics } from '../../../packages/coordinator/src/health/metrics/metrics-text.ts'
 import { A_CHANGE, type ManyClusters, rolloutIdIn } from '../../kit/coordinator/many-clusters.ts'
+import { enrolWithToken, makeScriptedHost } from '../../kit/coordinator/scripted-host.ts'
 import {
   applyTemplate,
   createShops,
   enrolShops,
   hostOf,
   must,
+  pass,
   readTemplate,
   revisionsOf,
   SHOP_TEMPLATE,
@@ -42,7 +44,7 @@ it("an operator's input for an admin-only setting waits for an admin, and is rep
     { type: 'ClustersCurrent', status: 'True' },
   ])
   expect((await must(fleet, 'status')).out).toMatch(
-    /WARNING +template shops has no cluster on edge-1-host.*its own secret registry/,
+    /^WARNING +template shops has no cluster on edge-1-host.*its own secret registry/,
   )
   expect(String(await renderMetrics(fleet.coordinator.context))).toContain(
     'drover_template_box_needs_attention{template="shops",host="edge-2-host",condition="ClustersCreated"} 1',
@@ -90,4 +92,39 @@ it("a token for the template's only cluster can't approve its rollout", async ()
   expect((await fleet.cli(['rollout', 'approve', id], token)).err).toContain(
     'this rollout changes a template',
   )
+})
+
+it("a label from an operator's join command waits for an admin too", async () => {
+  const fleet = await openShops(1)
+  for (const [shop, role] of [
+    [2, 'operator'],
+    [3, 'admin'],
+  ] as const) {
+    const labels = ['role=shop', `shop=${String(shop)}`, 'street=lane'].flatMap((one) => ['--label', one])
+    const { out } = await fleet.cli(
+      ['join-command', ...labels, '-o', 'json'],
+      await fleet.coordinator.token(role),
+    )
+    const host = makeScriptedHost({ name: hostOf(shop), ip: `10.0.1.${String(shop)}` })
+    await enrolWithToken(fleet.coordinator, host, (JSON.parse(out) as { token: { id: string } }).token.id)
+  }
+  await must(fleet, 'approve', 'host', '-l', 'role=shop', '--yes')
+  await pass(fleet)
+  expect(await revisionsOf(fleet)).toEqual([1, null, 1])
+  expect((await must(fleet, 'status')).out).toContain('an operator has set its label street')
+})
+
+it('a shop that pauses its own run holds up no other shop', async () => {
+  const fleet = await createShops(3)
+  const token = await fleet.coordinator.token('operator', { cluster: 'edge-2' })
+  const id = rolloutIdIn(await applyTemplate(fleet, SHOP_TEMPLATE + A_CHANGE, '--wave-size', '1'))
+  const runOf = () => fleet.coordinator.context.state.runs.get('edge-2')
+  await fleet.until(id, () => runOf()?.state.kind === 'running')
+  await fleet.cli(['pause', runOf()?.id ?? ''], token)
+  await fleet.until(id, ({ state }) => state === 'postponed')
+  expect(fleet.restarted()).toEqual(['edge-1', 'edge-3'])
+
+  await fleet.cli(['resume', runOf()?.id ?? ''], token)
+  await fleet.until(id, ({ state }) => state === 'done')
+  expect(fleet.restarted()).toEqual(['edge-1', 'edge-2', 'edge-3'])
 })

@@ -21,3 +21,14 @@ export const operatorInputsAfter = async (
   ]
   return value.length === before.length ? [] : [{ key: `operator-inputs/${owner}`, value }]
 }
+
+/** Returns what to store when a host gets the labels of other hosts, and perhaps more from an operator. */
+export const inheritedOperatorLabels = async (
+  db: Db,
+  host: string,
+  { from, added = [] }: { readonly from: readonly string[]; readonly added?: readonly string[] },
+): Promise<readonly Setting[]> => {
+  const inherited = await Promise.all(from.map((id) => readOperatorInputs(db, `labels/${id}`)))
+  const value = [...new Set([...inherited.flat(), ...added])]
+  return value.length === 0 ? [] : [{ key: `operator-inputs/labels/${host}`, value }]
+}

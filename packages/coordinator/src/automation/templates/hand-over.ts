@@ -1,10 +1,12 @@
 import { DroverError } from '@drover/protocol'
 import { throwIfHostAlive } from '../../clusters/replace-host.ts'
+import { commit } from '../../fleet/commit.ts'
 import type { Context } from '../../fleet/context.ts'
 import { requireHost } from '../../fleet/state/host-name.ts'
 import { clusterOfHost } from '../../fleet/state/queries.ts'
 import { activateHosts } from '../../hosts/enrolment/approve-hosts.ts'
 import type { HostRow } from '../../store/hosts.ts'
+import { inheritedOperatorLabels } from '../../store/operator-inputs.ts'
 
 type HandOver = { readonly dead: string; readonly successor: string; readonly by: string }
 
@@ -25,6 +27,10 @@ export const handOver = (context: Context, { by, ...names }: HandOver): Promise<
     if (other !== null)
       throw new DroverError('host.in-cluster', `${successor.name} belongs to cluster ${other.name}`)
     const labels = { ...successor.labels, ...dead.labels }
+    const settings = await inheritedOperatorLabels(context.db, successor.id, {
+      from: [successor.id, dead.id],
+    })
+    await commit(context, { settings })
     await activateHosts(context, [{ ...successor, labels, admittedBy: undefined }], by)
     return requireHost(state, successor.id)
   })

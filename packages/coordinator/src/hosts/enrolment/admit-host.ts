@@ -19,6 +19,7 @@ import type {
 import { commit, commitHostReport } from '../../fleet/commit.ts'
 import type { ChangeDeps, Context } from '../../fleet/context.ts'
 import { applyChanges } from '../../fleet/state/apply-changes.ts'
+import { inheritedOperatorLabels } from '../../store/operator-inputs.ts'
 import { hostIdOf } from '../../system/ids.ts'
 import { readJoinRightExpiry } from '../../store/auth/api-tokens.ts'
 import type { Changes } from '../../store/changes.ts'
@@ -108,6 +109,10 @@ const enrol = async (context: Deps, greeting: EnrolHello): Promise<AdmissionDeci
     tokenUses: [{ id: token.id, host: host.id, now: context.wallTime() }],
     hosts: [...(replaced === null ? [] : [asRemovedHost(replaced)]), host],
     fences: initialStepCounter(host),
+    settings: await inheritedOperatorLabels(context.db, host.id, {
+      from: replaced === null ? [] : [replaced.id],
+      added: token.creatorRole === 'admin' ? [] : Object.keys(token.labels),
+    }),
     events: [{ at: now, host: host.name, said: message }],
   })
   if (!isEnrolled) return refusalDecision('token-refused')
