@@ -53,10 +53,11 @@ export const sharedSecretUsesOf = (
   state: Pick<FleetState, 'clusters' | 'templates' | 'rollouts'>,
   name: string,
 ): readonly Readonly<Record<string, number>>[] => {
-  const { current, proven } = state.templates.get(name) ?? {}
+  const { current, proven, fallback } = state.templates.get(name) ?? {}
   return [
     current,
     proven,
+    fallback,
     ...openRolloutsOf(state, name).map((rollout) => templateDraftOf(rollout)?.revision),
     ...[...state.clusters.values()].map(({ resolved }) => resolved.template),
   ].flatMap((one) => (one?.name === name ? [one.secrets] : []))
@@ -88,7 +89,11 @@ export const boxesOf = (
     template,
     hosts: hosts.map((host) => boxHostOf(state, host)),
     // While two revisions are in use, both selectors claim their hosts.
-    selectors: [...state.templates.values()].flatMap(({ current, proven }) => [current, proven ?? current]),
+    selectors: [...state.templates.values()].flatMap(({ current, proven, fallback }) => [
+      current,
+      proven ?? current,
+      fallback ?? current,
+    ]),
     serverOf: (name) => {
       const cluster = state.clusters.get(name)
       return cluster === undefined ? null : hostNameOf(state, cluster.resolved.seed)

@@ -68,7 +68,7 @@ const control = (
     const isCancellation = after.state === 'cancelled' && !['planned', 'cancelled'].includes(before.state)
     await commit(context, {
       ...rolloutChangesOf(context.now(), [{ before, after }], resumeEventsOf(before, after, principal.name)),
-      targets: isCancellation ? withdrawalsOf(context.state, after) : [],
+      ...(isCancellation ? withdrawalsOf(context.state, after) : {}),
     })
     return rolloutView(after)
   })

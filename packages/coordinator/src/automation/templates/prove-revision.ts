@@ -42,12 +42,15 @@ const isProven = async (context: Context, { current, rollout: id }: TemplateReco
   return health.some((one) => conditionFaultsOf(context, one).length === 0)
 }
 
-/** Records on a template that a box has settled healthy on its newest revision. */
+/** Records that a box has settled healthy on the newest revision, and drops the fallback after the rollout. */
 export const proveRevision = async (context: Context, record: TemplateRecord): Promise<void> => {
-  const { current, proven } = record
-  if (proven?.revision === current.revision || !(await isProven(context, record))) return
+  const { current } = record
+  const isNewlyProven = record.proven?.revision !== current.revision && (await isProven(context, record))
+  const proven = isNewlyProven ? current : record.proven
+  const fallback = context.state.rollouts.has(record.rollout) ? record.fallback : undefined
+  if (!isNewlyProven && fallback === record.fallback) return
   await context.withLock(async () => {
     if (context.state.templates.get(current.name) !== record) return
-    await commit(context, { templates: [{ name: current.name, record: { ...record, proven: current } }] })
+    await commit(context, { templates: [{ name: current.name, record: { ...record, proven, fallback } }] })
   })
 }

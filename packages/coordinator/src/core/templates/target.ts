@@ -51,12 +51,12 @@ export const followingRevision = (before: ClusterTarget, revision: number): Clus
         before,
       )
 
-/** Only the newest and the proven revision are kept. */
+/** A template keeps no other revisions than these. */
 export const findRevision = (
   record: TemplateRecord | undefined,
   number: number,
 ): TemplateRevision | undefined =>
-  [record?.current, record?.proven].find((one) => one?.revision === number) ?? undefined
+  [record?.current, record?.proven, record?.fallback].find((one) => one?.revision === number) ?? undefined
 
 /** `check` only plans, to learn whether a blocked box can have another turn in its rollout. */
 export type TargetAction = 'apply' | 'check' | 'wait' | 'withdraw'

@@ -19,6 +19,7 @@ export const STORED_TEMPLATE_REVISION = storedObjectSchema<TemplateRevision>({
 export const STORED_TEMPLATE = storedObjectSchema<TemplateRecord>({
   current: STORED_TEMPLATE_REVISION,
   proven: STORED_TEMPLATE_REVISION.nullable(),
+  fallback: STORED_TEMPLATE_REVISION.optional(),
   rollout: z.string(),
   approvedBy: z.string(),
   approvedAt: z.number(),

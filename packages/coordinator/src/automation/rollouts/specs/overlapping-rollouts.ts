@@ -1,5 +1,5 @@
-// A cluster that was off can be in two rollouts. The newer one goes first. The older one keeps its turn until
-// the newer one has come through, so that cancelling a bad change doesn't cost the cluster a good one.
+// A cluster that was off can be in two rollouts. The newer one goes first. The older one keeps its turn,
+// so that cancelling a bad change doesn't cost the cluster a good one.
 import { createMessage, type Time } from '@drover/protocol'
 import { findClusterItem } from '../../../clusters/auto-patch/release-rollouts.ts'
 import { templateDraftOf } from '../../../clusters/templates.ts'
@@ -86,6 +86,5 @@ export const newerRolloutObstacleOf = (
   // A template's rollout can go on from any revision, but a folder's only from the spec that it was planned on.
   if (templateDraftOf(newer) === null)
     return { state: hasPassed(newer).value ? 'skipped' : 'postponed', message }
-  if (isProven(state, newer)) return { state: 'skipped', message }
   return newer.state === 'stopped' ? null : { state: 'postponed', message }
 }

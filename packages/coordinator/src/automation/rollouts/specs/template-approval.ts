@@ -3,11 +3,13 @@ import { createMessage, DroverError, type Json } from '@drover/protocol'
 import type { RolloutPlan } from '@drover/protocol/rollouts'
 import type { RolloutEvent } from '../../../core/rollouts/events.ts'
 import type { Rollout } from '../../../core/rollouts/rollout.ts'
+import { revisionsKeptFor, trustedRevisionOf } from '../../../core/templates/template.ts'
 import type { Context } from '../../../fleet/context.ts'
 import { RECORD_NAMES } from '../../../fleet/revocations.ts'
 import type { FleetState } from '../../../fleet/state/fleet-state.ts'
 import { hostNameOf } from '../../../fleet/state/host-name.ts'
 import { type TemplateDraft, templateDraftOf } from '../../../clusters/templates.ts'
+import type { Changes } from '../../../store/changes.ts'
 import { readClusterSecrets, sharedSecretOwner } from '../../../store/cluster-secrets.ts'
 import type { TargetChange, TemplateChange } from '../../../store/templates.ts'
 import { specParamsOf } from './params.ts'
@@ -15,8 +17,6 @@ import { checkTemplateHandOvers, handOverChangesOf } from './pending-hand-overs.
 import { formatWithNextStep } from './plan-specs.ts'
 import { findClusterItem } from '../../../clusters/auto-patch/release-rollouts.ts'
 import { followingRevision, NO_TARGET, withdrawn } from '../../../core/templates/target.ts'
-import type { TemplateRevision } from '../../../core/templates/template.ts'
-import { hasComeThrough } from '../../../core/rollouts/control.ts'
 
 /**
  * Returns errors only if every cluster's spec has some, because the template is then probably at fault.
@@ -74,13 +74,6 @@ const assertCurrent = async (
     throw new DroverError('forecast.stale', `the secret ${lost} has changed since this rollout was planned`)
 }
 
-const lastGoodRevisionOf = ({ templates, rollouts }: FleetState, name: string): TemplateRevision | null => {
-  const record = templates.get(name)
-  if (record === undefined) return null
-  const rollout = rollouts.get(record.rollout)
-  return rollout !== undefined && hasComeThrough(rollout) ? record.current : record.proven
-}
-
 /** Returns what approving a rollout does to targets: it records hand-overs, and includes the newest boxes. */
 export const targetChangesOf = (state: FleetState, rollout: Rollout): readonly TargetChange[] => {
   const revision = templateDraftOf(rollout)?.revision
@@ -116,8 +109,9 @@ export const templateApprovalOf = async (
   await assertCurrent(context, draft)
   const current = draft.revision
   const { name, revision } = current
-  const proven = lastGoodRevisionOf(context.state, name)
-  const record = { current, proven, rollout: rollout.id, approvedBy: by, approvedAt: context.now() }
+  const before = context.state.templates.get(name)
+  const kept = revisionsKeptFor(current, before, context.state.rollouts.get(before?.rollout ?? ''))
+  const record = { current, ...kept, rollout: rollout.id, approvedBy: by, approvedAt: context.now() }
   // A running rollout is stored again with each change, so it must be small.
   const template = { ...draft, revision: { ...current, text: '', files: {} }, boxes: [], leftOut: [] }
   return {
@@ -129,14 +123,20 @@ export const templateApprovalOf = async (
 
 /**
  * Cancelling a rollout withdraws its revision at once, also from the boxes that were admitted too late for
- * it.
+ * it, and from future ones.
  */
-export const withdrawalsOf = ({ targets }: FleetState, rollout: Rollout): readonly TargetChange[] => {
-  const { name, revision } = templateDraftOf(rollout)?.revision ?? {}
-  return [...targets]
+export const withdrawalsOf = (
+  state: FleetState,
+  rollout: Rollout,
+): Pick<Changes, 'targets' | 'templates'> => {
+  const { name = '', revision } = templateDraftOf(rollout)?.revision ?? {}
+  const targets = [...state.targets]
     .filter(
       ([, { current }]) =>
         current?.isApplied === false && current.template === name && current.revision === revision,
     )
     .map(([cluster, target]) => ({ cluster, target: withdrawn(target) }))
+  const record = state.templates.get(name)
+  if (record?.rollout !== rollout.id) return { targets }
+  return { targets, templates: [{ name, record: { ...record, proven: trustedRevisionOf(record, rollout) } }] }
 }
