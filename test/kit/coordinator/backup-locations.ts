@@ -62,11 +62,13 @@ export const backupSeederOf = (fixture: SiteFixture) => {
     /** Describes a backup of this moment, and unless `isRemote`, stores it on the coordinator. */
     backUp: (
       cluster: string | null,
-      { recipients = [TEST_RECIPIENT], isRemote = false } = {},
+      { recipients = [TEST_RECIPIENT], isRemote = false, suffix = '' } = {},
     ): LocalArchive => {
       const since = fixture.coordinator.clock.now()
       const archive = describeTestBackup(ownerOf(cluster), since, recipients)
       const { id, cluster: of } = archive.manifest
+      Object.assign(archive.manifest, { id: `${id}${suffix}` })
+      if (of !== null) Object.assign(of.snapshot, { name: `${of.snapshot.name}${suffix}` })
       if (isRemote) return archive
       if (of === null) coordinatorArchivesOf(state()).set(id, archive)
       else

@@ -91,7 +91,8 @@ const mergeCopies = (holdings: readonly LocationContents[], now: Time): readonly
       if (known === undefined) backups.set(key, { name, at, bytes, snapshot, isMisdated, copies: [copy] })
       else known.copies.push(copy)
     }
-  return [...backups.values()].toSorted((a, b) => b.at - a.at)
+  // Hosts store only some of the backups that were made at the same moment, and those count as the newer ones.
+  return [...backups.values()].toSorted((a, b) => b.at - a.at || b.copies.length - a.copies.length)
 }
 
 type IsDeleted = HostCopyState['isDeleted']

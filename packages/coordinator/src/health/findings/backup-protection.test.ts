@@ -58,6 +58,13 @@ it('a backup with one location is a fault after 20 minutes without progress, unt
   expect(await after(1)).toEqual([])
 })
 
+it('of several backups from the same moment, one with a second location is enough', async () => {
+  seed.place(['node-2'])
+  const backups = ['a', 'b', 'c'].map((suffix) => seed.backUp('home', { suffix }))
+  seed.holder('node-2', [...backups.slice(1, 2), seed.backUp(null)])
+  expect([await after(1), await after(21 * MINUTE)]).toEqual([[], []])
+})
+
 it('a member that holds the copies and is unreachable causes one alert', async () => {
   seed.place(['node-2'])
   for (const owner of ['home', null]) seed.backUp(owner)
