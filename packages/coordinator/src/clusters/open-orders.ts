@@ -1,4 +1,5 @@
 import type { InFlightOrder } from '@drover/protocol'
+import { isDeclaredOff } from '../fleet/state/declared-off.ts'
 import type { OrderRow } from '../store/orders.ts'
 import type { FleetState } from '../fleet/state/fleet-state.ts'
 import { isBackgroundOrder, stepParamsOf } from '../fleet/state/orders.ts'
@@ -28,12 +29,14 @@ const isUnawaitedReboot = ({ runs, live }: FleetState, { kind, run, cluster, hos
   kind === 'host.reboot' && run !== runs.get(cluster)?.id && live.get(host)?.online !== true
 
 /**
- * Whether an order's host is offline and either lost or no longer a member. Such a host will never report
+ * Whether an order's host is offline and lost, declared off or no longer a member. Such a host won't report
  * what its last step changed.
  */
-const isGone = ({ clusters, live }: FleetState, { cluster, host }: OrderRow): boolean => {
-  const { roles = {}, lost = {} } = clusters.get(cluster)?.resolved ?? {}
-  return live.get(host)?.online !== true && (!Object.hasOwn(roles, host) || Object.hasOwn(lost, host))
+const isGone = (fleet: FleetState, { cluster: name, host }: OrderRow): boolean => {
+  if (fleet.live.get(host)?.online === true) return false
+  const cluster = fleet.clusters.get(name)
+  if (cluster?.resolved.roles[host] === undefined) return true
+  return cluster.resolved.lost?.[host] !== undefined || isDeclaredOff(fleet, cluster, fleet.hosts.get(host))
 }
 
 const awaitsFacts = (fleet: FleetState, order: OrderRow): boolean =>

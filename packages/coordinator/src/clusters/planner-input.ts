@@ -26,7 +26,11 @@ const withRestoreProgress = (input: PlannerInput, run: RunRow | undefined): Plan
       return [restoreProgressKeyOf(actionKey.slice(0, actionKey.indexOf('@')), volume), true] as const
     })
   const answered = { value: Object.fromEntries(done), seenAt: input.now }
-  return { ...input, view: { ...input.view, facts: { ...input.view.facts, answered } } }
+  // The dead host whose volumes are restored will never report on its last steps.
+  const open = input.open.filter(
+    ({ host, kind }) => input.view.hosts[host]?.online.value === true || kind.startsWith('volume.'),
+  )
+  return { ...input, open, view: { ...input.view, facts: { ...input.view.facts, answered } } }
 }
 
 /** Builds the planner's input from a cluster's spec, its resolved config and the current state. */

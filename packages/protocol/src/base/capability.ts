@@ -165,6 +165,12 @@ export const Capability = {
    * host only on its node interface.
    */
   unknownInterfaces: 20,
+
+  /**
+   * From level 21 (0.27.0), it moves volumes, reports where a claim's pods fit and whether they are ready,
+   * and stores restic with its copy of the volume backups.
+   */
+  volumeMoves: 21,
 } as const
 
 /** The capability level of this build's Drover agent. */

@@ -5,7 +5,7 @@ import { DEPRECATED_REQUESTS, HELM_OBJECTS } from './api-use.ts'
 import { HOST_LOSS } from './host-loss.ts'
 import { RUNNING_JOBS } from './jobs.ts'
 import { INTERRUPTIONS, LATE_WORKLOADS, NODE_WORKLOADS } from './workloads.ts'
-import { CLAIMS, VOLUME_FOLDERS, VOLUME_SIZE } from './volumes.ts'
+import { CLAIM_PODS, CLAIMS, VOLUME_FOLDERS, VOLUME_SIZE } from './volumes.ts'
 
 /** The params and the report of each topic. Released topics never change, and numbers are integers. */
 export const INSPECTIONS = {
@@ -19,6 +19,7 @@ export const INSPECTIONS = {
   /** The end of the server's etcd log, read from its disk. Null if it has none. */
   'etcd-log': { params: z.strictObject({}), report: RaftPositionSchema.nullable() },
   claims: CLAIMS,
+  'claim-pods': CLAIM_PODS,
   'volume-folders': VOLUME_FOLDERS,
   'volume-size': VOLUME_SIZE,
 } as const

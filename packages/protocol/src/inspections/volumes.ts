@@ -26,3 +26,20 @@ export const VOLUME_SIZE = {
   params: z.strictObject({ storage: z.string().max(1024), path: z.string().max(4096) }),
   report: z.strictObject({ bytes: z.int().min(0) }),
 } as const
+
+/** Groups these claims with the other claims of their pods, and estimates where each group's pods fit. */
+export const CLAIM_PODS = {
+  params: z.strictObject({
+    claims: z.array(z.string().max(400)).describe('NAMESPACE/NAME'),
+    nodes: z.array(z.string().max(253)).describe('the Nodes to try, in this order'),
+  }),
+  report: z.strictObject({
+    groups: z.array(
+      z.strictObject({
+        claims: z.array(z.string().max(400)),
+        node: z.string().max(253).nullable().describe('null if the pods fit on none'),
+        unready: z.string().max(600).nullable().describe('null if every pod is ready'),
+      }),
+    ),
+  }),
+} as const

@@ -26,6 +26,27 @@ export const VOLUME_ROUTES = {
     response: ClusterVolumesSchema,
     returns: 'The claims, and the deleted ones that have backups',
   },
+  'volume.pods': {
+    method: 'GET',
+    path: '/api/v1/clusters/:name/volumes/pods',
+    right: 'read',
+    about: 'cluster',
+    summary: 'Check whether the pods of restored and moved volumes are ready',
+    params: { name: ClusterNameSchema },
+    response: z.strictObject({
+      groups: z
+        .array(
+          z.strictObject({
+            claims: z.array(z.string()).readonly(),
+            unready: z.string().nullable().describe('null if every pod is ready'),
+          }),
+        )
+        .nullable()
+        .describe("null if the servers' Drover agents are older than 0.27.0"),
+    }),
+    returns: 'The claims, grouped by their pods',
+    errors: ['resource.conflict'],
+  },
   'volume.backup': {
     method: 'POST',
     path: '/api/v1/clusters/:name/volumes/backup',

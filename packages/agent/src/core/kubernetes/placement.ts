@@ -128,13 +128,13 @@ const isRepelled = (
         ),
   )
 
+export const fitsOn = (pod: PlacedPod, candidate: Candidate, all: readonly Candidate[]): boolean =>
+  !candidate.node.spec.unschedulable &&
+  toleratesTaints(pod, candidate.node) &&
+  selectsNode(pod, candidate.node) &&
+  hasRoom(pod, candidate) &&
+  !isRepelled(pod, candidate.node, all)
+
 /** True if one of these Nodes, which don't include the pod's own, would take its replacement. */
 export const fitsOnAny = (pod: PlacedPod, others: readonly Candidate[]): boolean =>
-  others.some(
-    (other) =>
-      !other.node.spec.unschedulable &&
-      toleratesTaints(pod, other.node) &&
-      selectsNode(pod, other.node) &&
-      hasRoom(pod, other) &&
-      !isRepelled(pod, other.node, others),
-  )
+  others.some((other) => fitsOn(pod, other, others))

@@ -14,7 +14,7 @@ import { inspectInterruptions } from './interruptions.ts'
 import { inspectRunningJobs } from './jobs.ts'
 import { inspectLateWorkloads, inspectNodeWorkloads } from './node-workloads.ts'
 import { inspectDeprecatedRequests, inspectHelmObjects } from './api-use.ts'
-import { inspectClaims, inspectVolumeFolders, inspectVolumeSize } from './volumes.ts'
+import { inspectClaimPods, inspectClaims, inspectVolumeFolders, inspectVolumeSize } from './volumes.ts'
 
 /** An inspector throws if it can't read what it needs. The error's message is shown to the user. */
 const INSPECTORS: {
@@ -32,6 +32,7 @@ const INSPECTORS: {
   'late-workloads': inspectLateWorkloads,
   'etcd-log': (host) => readLogPosition(host, DATASTORE_PATHS.wal),
   claims: inspectClaims,
+  'claim-pods': inspectClaimPods,
   'volume-folders': inspectVolumeFolders,
   'volume-size': inspectVolumeSize,
 }

@@ -1,6 +1,9 @@
 import { posix } from 'node:path'
 import { type InspectionParams, type InspectionReport, MAX_REPORT_BYTES } from '@drover/protocol/inspections'
 import { claimNameOf } from '@drover/protocol/volumes'
+import { PlacedPodSchema, PlacementNodeSchema } from '../../core/kubernetes/placement.ts'
+import { BoundVolumeSchema, findVolumeHomes } from '../../core/kubernetes/volume-homes.ts'
+import { placeClaimGroups } from '../../core/volumes/claim-groups.ts'
 import {
   ClaimPodSchema,
   describeClaim,
@@ -12,7 +15,9 @@ import {
 import type { HostReader } from '../../host/host.ts'
 import { absolutePath } from '../../host/path.ts'
 import { createClusterApi } from '../../host/read/addons/cluster-api.ts'
+import { listScalable } from '../../host/read/scalable-workloads.ts'
 import { resolveVolumeFolder } from '../../host/read/volume-folder.ts'
+import { runningPodsQuery } from '../../host/read/workload-pods.ts'
 
 export const inspectClaims = async (
   host: HostReader,
@@ -43,6 +48,23 @@ export const inspectClaims = async (
     (claim) => (bytes += Buffer.byteLength(JSON.stringify(claim)) + 1) <= MAX_REPORT_BYTES,
   )
   return { claims, hasMore: claims.length < all.length, hasStopped: stopped.flat().length > 0 }
+}
+
+export const inspectClaimPods = async (
+  host: HostReader,
+  params: InspectionParams<'claim-pods'>,
+): Promise<InspectionReport<'claim-pods'>> => {
+  const api = createClusterApi(host)
+  const [pods, nodes, volumes, workloads] = await Promise.all([
+    api.list(`/api/v1/pods?${runningPodsQuery()}`, PlacedPodSchema),
+    api.list('/api/v1/nodes?', PlacementNodeSchema),
+    api.list(`${VOLUMES_PATH}?`, BoundVolumeSchema),
+    listScalable(host, '/apis/apps/v1'),
+  ])
+  const localClaims = new Set(findVolumeHomes({ pods, nodes, volumes, longhorn: [] }).map(({ name }) => name))
+  // A volume whose Node is gone has no home.
+  for (const claim of params.claims) localClaims.add(claim)
+  return { groups: placeClaimGroups({ pods, nodes, workloads, localClaims }, params) }
 }
 
 export const inspectVolumeFolders = async (

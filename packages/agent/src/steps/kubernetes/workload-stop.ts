@@ -13,6 +13,7 @@ import { type ClaimPod, hasEnded, STOPPED_LABEL, STOPPED_WORKLOAD_LISTS } from '
 import type { HostReader } from '../../host/host.ts'
 import { poll } from '../../host/poll.ts'
 import { createClusterApi } from '../../host/read/addons/cluster-api.ts'
+import { listScalable } from '../../host/read/scalable-workloads.ts'
 import { changeObject } from './admin-api.ts'
 import type { StepModule } from '../shared/step.ts'
 import { listClaimPods } from '../volumes/claim-pods.ts'
@@ -30,14 +31,7 @@ const listPathOf = (kind: string, namespace: string) =>
  * the scale-down.
  */
 const readUsers = async (host: HostReader, claim: ClaimRef): Promise<ClaimUsers> => {
-  const api = createClusterApi(host)
-  const lists = SCALABLE_KINDS.map(async (kind) =>
-    (await api.list(`${listPathOf(kind, claim.namespace)}?`, ScalableSchema)).map((one) => ({
-      kind,
-      ...one,
-    })),
-  )
-  const all = (await Promise.all(lists)).flat()
+  const all = await listScalable(host, `/apis/apps/v1/namespaces/${claim.namespace}`)
   const pods = (await listClaimPods(host, claim)).filter((pod) => !hasEnded(pod))
   const withPods = new Set(pods.map(workloadOf))
   return {

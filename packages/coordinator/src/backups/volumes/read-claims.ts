@@ -46,15 +46,40 @@ export const inspectClaims = async (
   throw new DroverError('resource.conflict', errors[0] ?? '')
 }
 
+/** Returns the indexes of the paths that a host lacks, or null if it can't tell. */
+const readMissing = async (context: InspectDeps, host: HostRow | undefined, paths: string[]) => {
+  if (host === undefined || !supportsVolumes(host) || !canTakeOrders(context.state, host)) return null
+  const { report } = await inspectServer(context, host, { topic: 'volume-folders', params: { paths } })
+  return report?.missing ?? null
+}
+
 const findMissingFolders = async (context: InspectDeps, cluster: ClusterRow, claims: readonly Claim[]) => {
   const byHost = Map.groupBy(claims, (claim) => hostOfClaim(context.state, cluster, claim))
   const missing = [...byHost].map(async ([host, own]) => {
-    if (host === undefined || !supportsVolumes(host) || !canTakeOrders(context.state, host)) return []
     const paths = own.map(({ volume }) => volume?.local?.path ?? '')
-    const { report } = await inspectServer(context, host, { topic: 'volume-folders', params: { paths } })
-    return (report?.missing ?? []).flatMap((at) => own[at]?.volume?.name ?? [])
+    return ((await readMissing(context, host, paths)) ?? []).flatMap((at) => own[at]?.volume?.name ?? [])
   })
   return new Set((await Promise.all(missing)).flat())
+}
+
+const findOldFolders = async (context: InspectDeps, cluster: ClusterRow, claims: readonly Claim[]) => {
+  const { state } = context
+  const used = new Set(claims.map(({ volume }) => volume?.local?.path))
+  const earlier = claims
+    .filter(({ volume }) => volume?.restore === 'complete')
+    .flatMap((claim) =>
+      (volumesOf(state, cluster).backups?.get(claimNameOf(claim.template)) ?? []).filter(
+        ({ host, path }) =>
+          path !== undefined && !used.has(path) && host !== hostOfClaim(state, cluster, claim)?.id,
+      ),
+    )
+  const newest = new Map(earlier.toReversed().map((backup) => [backup.volume, backup]))
+  const found = [...Map.groupBy(newest.values(), ({ host }) => host)].map(async ([id, own]) => {
+    const paths = own.map(({ path = '' }) => path)
+    const missing = await readMissing(context, state.hosts.get(id), paths)
+    return own.filter((_, at) => missing?.includes(at) === false)
+  })
+  return (await Promise.all(found)).flat()
 }
 
 const read = async (context: InspectDeps, cluster: ClusterRow): Promise<void> => {
@@ -74,7 +99,8 @@ const read = async (context: InspectDeps, cluster: ClusterRow): Promise<void> =>
     }
     if (!volumes.hasStoppedWorkloads) volumes.startFailure = undefined
     const missingFolders = await findMissingFolders(context, cluster, [...claims.values()])
-    Object.assign(volumes, { claims, missingFolders, read: { at, error: null } })
+    const oldFolders = await findOldFolders(context, cluster, [...claims.values()])
+    Object.assign(volumes, { claims, missingFolders, oldFolders, read: { at, error: null } })
   } catch (error) {
     volumes.read = { at, error: errorMessageOf(error) }
   }

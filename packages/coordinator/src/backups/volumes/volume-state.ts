@@ -91,6 +91,8 @@ export type ClusterVolumes = {
   claims: ReadonlyMap<string, Claim> | null
   /** The PersistentVolumes whose host lacks their folder. */
   missingFolders: ReadonlySet<string>
+  /** The last backup of each folder that a connected host still has, although its claim is now elsewhere. */
+  oldFolders: readonly VolumeBackup[]
   hasStoppedWorkloads: boolean
   /** Set while a workload that a backup has stopped can't be started. */
   startFailure: BackupFailure | undefined
@@ -130,6 +132,7 @@ export const volumesOf = (state: FleetState, { uid }: { readonly uid: string }):
     freeShare: 1,
     claims: null,
     missingFolders: new Set(),
+    oldFolders: [],
     hasStoppedWorkloads: false,
     startFailure: undefined,
     read: null,

@@ -4,6 +4,7 @@ import type { Claim, Volume } from '@drover/protocol/volumes'
 import { dueTimeOf } from '../../core/volumes/history.ts'
 import { backupBeforeLoss } from '../../core/volumes/shrinking.ts'
 import { claimRuleOf, exclusionOf, volumePolicyOf, whyNotCovered } from '../../core/volumes/policy.ts'
+import { isDeclaredOff } from '../../fleet/state/declared-off.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import { memoizeByIdentity } from '../../system/memoize.ts'
@@ -58,6 +59,7 @@ export const hostOfClaim = (
 
 type ClaimHistory = Pick<VolumeStatus, 'name' | 'host' | 'backups' | 'history' | 'lastFull'> & {
   readonly claim: Claim
+  readonly isHostOff: boolean
 }
 type Verdict = Pick<VolumeStatus, 'state' | 'reason'>
 
@@ -67,10 +69,11 @@ type Verdict = Pick<VolumeStatus, 'state' | 'reason'>
  */
 const lossOf = (
   { missingFolders }: ClusterVolumes,
-  { claim: { volume }, host, backups: [newest] }: ClaimHistory,
+  { claim: { volume }, host, isHostOff, backups: [newest] }: ClaimHistory,
 ): string | null => {
   if (volume === null || volume.local === null) return null
   if (host === undefined) return `its host ${volume.local.node} has left the cluster`
+  if (isHostOff) return `${host.name} is declared off`
   if (missingFolders.has(volume.name)) return `${host.name} doesn't have its folder`
   if (newest?.volume === volume.name)
     return newest.host === host.id ? null : `${host.name} was replaced by another machine`
@@ -143,7 +146,7 @@ export const volumeStatusesOf = (
     if (volumes.claims === null)
       return { ...common, state: 'pending', reason: "the cluster hasn't reported its claims" }
     if (claim === undefined) return { ...common, state: 'deleted', reason: 'the claim no longer exists' }
-    const subject = { ...common, claim }
+    const subject = { ...common, claim, isHostOff: isDeclaredOff(state, cluster, host) }
     const unscheduled = whyUnscheduled(cluster, volumes, subject)
     if (unscheduled !== null) return { ...common, ...unscheduled }
     const mode = claimRuleOf(cluster.spec, claim.template)?.mode ?? 'live'

@@ -1,5 +1,11 @@
 import { randomUUID } from 'node:crypto'
-import { createMessage, DroverError, type Finding, type RequestParams } from '@drover/protocol'
+import {
+  createMessage,
+  DroverError,
+  type Finding,
+  formatNameList,
+  type RequestParams,
+} from '@drover/protocol'
 import { formatDuration } from '@drover/protocol/summary'
 import { claimNameOf, type VolumeRestore } from '@drover/protocol/volumes'
 import { podCommandOf } from '../../backups/volumes/back-up-claim.ts'
@@ -9,7 +15,7 @@ import { liveDatabaseOf } from '../../core/volumes/databases.ts'
 import { defaultBackupOf } from '../../core/volumes/shrinking.ts'
 import { finding } from '../../core/planner/finding.ts'
 import type { Context } from '../../fleet/context.ts'
-import type { FleetState } from '../../fleet/state/fleet-state.ts'
+import { isDeclaredOff } from '../../fleet/state/declared-off.ts'
 import { isHostOnline, memberHostsOf, serverIdsIn } from '../../fleet/state/queries.ts'
 import { nodeNameOfHost } from '../../fleet/state/host-name.ts'
 import { isRecoveringVolumes } from '../../backups/volumes/volume-copies.ts'
@@ -21,6 +27,7 @@ import type { HostRow } from '../../store/hosts.ts'
 import { checkUnfinishedRun } from '../maintenance/plan-maintenance.ts'
 import type { StoredPlan } from '../plans/create-plan.ts'
 import { planWhenIdle, storeAndPlanRequest } from '../requests/plan-request.ts'
+import { type ClaimGroup, readClaimGroups, requireMember, volumeHostsOf } from './claim-groups.ts'
 import { selectVolumes } from './select-volumes.ts'
 
 type Restore = VolumeRestore & { readonly context: Context; readonly cluster: ClusterRow }
@@ -29,6 +36,20 @@ type Item = RequestParams<'restore-volumes'>['volumes'][number]
 
 const notFoundError = (message: string, { name }: ClusterRow): DroverError =>
   new DroverError('resource.unknown', `${message}: see drover get volumes ${name} -o wide`)
+
+const nothingChosenError = (
+  { context, cluster, lost }: Restore,
+  selected: readonly VolumeStatus[],
+): DroverError => {
+  if (lost === undefined) return notFoundError('no such claim has a backup', cluster)
+  const { name, host } =
+    selected.find((one) => one.backups.length > 0 && one.host && !isHostOnline(context.state, one.host)) ?? {}
+  if (host === undefined) return notFoundError('no lost claim has a backup', cluster)
+  return new DroverError(
+    'resource.unknown',
+    `${String(name)} doesn't count as lost, because ${host.name} may still be running. If it is off, first run drover declare-off ${host.name}. If it is permanently lost, run drover replace host ${host.name}`,
+  )
+}
 
 const chooseBackups = async (restore: Restore): Promise<readonly VolumeToRestore[]> => {
   const { context, cluster, claims, lost, backup: id = '' } = restore
@@ -47,45 +68,49 @@ const chooseBackups = async (restore: Restore): Promise<readonly VolumeToRestore
         throw notFoundError(`${status.name} has no backup ${id}`.trim(), cluster)
       return backup === undefined ? [] : [{ ...status, backup }]
     })
-  if (chosen.length === 0)
-    throw notFoundError(`no ${lost === undefined ? 'such' : 'lost'} claim has a backup`, cluster)
+  if (chosen.length === 0) throw nothingChosenError(restore, selected)
   return chosen
 }
 
-const takesPods = (state: FleetState, cluster: ClusterRow, host: HostRow): boolean => {
-  const { servers, agents, nodes } = cluster.spec
-  const group = cluster.resolved.roles[host.id] === 'server' ? servers : agents
-  return (
-    isHostOnline(state, host) &&
-    [group?.taints, nodes?.[host.name]?.taints].every((taints = []) => taints.length === 0)
-  )
+/** Returns the member that has or had a volume, unless that is declared off. */
+const homeOf = (
+  { context: { state }, cluster }: Restore,
+  { host, backup }: VolumeToRestore,
+): HostRow | undefined => {
+  const home = host ?? memberHostsOf(state, cluster.resolved.roles).find(({ id }) => id === backup.host)
+  return isDeclaredOff(state, cluster, home) ? undefined : home
 }
 
-/**
- * Chooses the host to restore a volume onto. The default is the host that has or had the volume. If that host
- * is gone, the newest untainted member is assumed to be its replacement.
- */
-const chooseHost = (
-  { context: { state }, cluster, onto }: Restore,
-  { host, backup }: VolumeToRestore,
-): HostRow => {
-  const members = memberHostsOf(state, cluster.resolved.roles).toSorted((a, b) => b.enrolledAt - a.enrolledAt)
+/** Finds hosts for the volumes that have lost theirs. The estimate is no reason to refuse a restore. */
+const placeVolumes = async (
+  restore: Restore,
+  chosen: readonly VolumeToRestore[],
+): Promise<readonly ClaimGroup[]> => {
+  const { context, cluster, onto } = restore
+  const claims = chosen.filter((one) => homeOf(restore, one) === undefined).map(({ name }) => name)
+  if (onto !== undefined || claims.length === 0) return []
+  const hosts = volumeHostsOf(context.state, cluster)
+  return (await readClaimGroups(context, cluster, { claims, hosts }).catch(() => null)) ?? []
+}
+
+const findStrandedPods = ({ claims, host }: ClaimGroup): readonly Finding[] =>
+  host === undefined
+    ? [finding('asks', createMessage('finding.volume-pods-fit-nowhere', { claims: formatNameList(claims) }))]
+    : []
+
+const chooseHost = (restore: Restore, chosen: VolumeToRestore, groups: readonly ClaimGroup[]): HostRow => {
+  const { cluster, onto } = restore
+  const { state } = restore.context
   const found =
     onto === undefined
-      ? (host ??
-        members.find(({ id }) => id === backup.host) ??
-        members.find((one) => takesPods(state, cluster, one)) ??
-        members[0])
-      : members.find(({ name }) => name === onto)
-  if (found === undefined)
-    throw new DroverError(
-      'resource.unknown',
-      `${onto ?? ''} isn't a host in cluster ${cluster.name}: see drover get hosts ${cluster.name}`,
-    )
-  if (isHostOnline(state, found)) return found
+      ? (homeOf(restore, chosen) ??
+        groups.find(({ claims }) => claims.includes(chosen.name))?.host ??
+        volumeHostsOf(state, cluster)[0])
+      : requireMember(state, cluster, onto)
+  if (found !== undefined && isHostOnline(state, found)) return found
   throw new DroverError(
     'resource.conflict',
-    `${found.name} is unreachable: bring it back, or name another host with --onto`,
+    `${found?.name ?? 'every host'} is unreachable: bring it back, or name another host with --onto`,
   )
 }
 
@@ -108,11 +133,10 @@ const templateOf = ({ context, cluster, as }: Restore, { claim, backup }: Volume
 const approvedStorageOf = ({ spec }: ClusterRow, { path = '' }: VolumeBackup): string | undefined =>
   approvedFoldersOf(spec).find((folder) => folder === parentFolderOf(spec, path))
 
-const itemOf = (restore: Restore, chosen: VolumeToRestore): Item => {
+const itemOf = (restore: Restore, chosen: VolumeToRestore, host: HostRow): Item => {
   const { cluster, as } = restore
   const { snapshot, load } = chosen.backup
   const claim = templateOf(restore, chosen)
-  const host = chooseHost(restore, chosen)
   // Under a new name there is no pod that could load a dump, so the volume gets it as a file.
   const isLoaded = as === undefined && load !== null
   const storage = approvedStorageOf(cluster, chosen.backup)
@@ -198,7 +222,8 @@ export const planVolumeRestore = async (restore: Restore, by: string): Promise<S
       'the coordinator is still fetching the volume backups from their copies',
     )
   const chosen = await chooseBackups(restore)
-  const volumes = chosen.map((one) => itemOf(restore, one))
+  const groups = await placeVolumes(restore, chosen)
+  const volumes = chosen.map((one) => itemOf(restore, one, chooseHost(restore, one, groups)))
   const runners = [
     ...volumes.map(({ host }) => host),
     ...(volumes.some(({ load }) => load !== null) ? serverIdsIn(cluster.resolved.roles) : []),
@@ -215,6 +240,7 @@ export const planVolumeRestore = async (restore: Restore, by: string): Promise<S
       by,
       findings: [
         ...chosen.flatMap((one) => findingsOf(restore, one)),
+        ...groups.flatMap(findStrandedPods),
         ...checkUnfinishedRun(context, cluster),
       ],
     }),

@@ -1,6 +1,6 @@
 import { createMessage, type Finding } from '@drover/protocol'
 import { finding } from '../../core/planner/finding.ts'
-import { declaredOffNodesOf } from '../../clusters/declare-off/declared-off.ts'
+import { declaredOffNodesOf } from '../../fleet/state/declared-off.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { nodeNameOfHost } from '../../fleet/state/host-name.ts'
 import { memberHostsOf } from '../../fleet/state/queries.ts'

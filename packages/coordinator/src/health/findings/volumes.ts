@@ -1,5 +1,6 @@
 import { createMessage, type Finding, type Message, type Time } from '@drover/protocol'
 import { formatDuration, formatNameList } from '@drover/protocol/summary'
+import { claimNameOf } from '@drover/protocol/volumes'
 import { dumpEntriesFor, liveDatabaseOf } from '../../core/volumes/databases.ts'
 import { claimRuleOf, exclusionOf, volumeSettingsOf } from '../../core/volumes/policy.ts'
 import { readVolumeData } from '../../backups/loss/volume-data.ts'
@@ -151,6 +152,16 @@ const findShrunk = ({ cluster: { name: cluster }, all }: Input): readonly Findin
     .map((one) => ({ cluster, claim: one.name, change: describeShrinking(one) }))
     .map((args) => finding('asks', createMessage('finding.volume-shrunk', args)))
 
+const findOldFolders = ({ volumes }: Input): readonly Finding[] =>
+  volumes.oldFolders
+    .map(({ claim, hostName: host, path = '', volume }) => ({
+      claim: claimNameOf(claim),
+      host,
+      path,
+      volume,
+    }))
+    .map((args) => finding('note', createMessage('finding.volume-old-folder', args)))
+
 const CHECKS = [
   findStoppedWorkloads,
   findLostData,
@@ -160,6 +171,7 @@ const CHECKS = [
   findRepositoryProblems,
   findClaimsWithoutBackup,
   findDatabases,
+  findOldFolders,
 ]
 
 export const findVolumeProblems = (state: FleetState, cluster: ClusterRow, now: Time): readonly Finding[] => {

@@ -120,6 +120,14 @@ export const VOLUME_MESSAGES = {
     text: '{claim} gets its data of {age} ago, from backup {backup}',
     fix: NO_ACTION,
   },
+  'finding.volume-pods-fit-nowhere': {
+    text: 'the pods of {claims} seem to fit on no host, so they may stay Pending after the restore',
+    fix: 'check their node selectors, tolerations and requests, or choose a host with --onto',
+  },
+  'finding.volume-old-folder': {
+    text: '{host} still has an earlier volume of {claim} in {path}, which nothing uses. If the claim was restored, that folder has the writes since the backup',
+    fix: 'copy what you need, then delete the folder on {host}, and run kubectl delete pv {volume}',
+  },
   'finding.volume-retained': {
     text: "the current data of {claim} stays on {host}, until you run kubectl patch pv {volume} -p '{patch}'",
     fix: NO_ACTION,

@@ -3,6 +3,7 @@ import type { Volume } from '@drover/protocol/volumes'
 import { acceptClaimChange, deleteClaimBackups } from '../../../backups/volumes/edit-history.ts'
 import { readClaims } from '../../../backups/volumes/read-claims.ts'
 import { backupHoldOf, isQueueBusy } from '../../../backups/volumes/volume-input.ts'
+import { readClaimGroups } from '../../../clusters/volumes/claim-groups.ts'
 import { planVolumeRestore } from '../../../clusters/volumes/plan-restore.ts'
 import { requestVolumeBackups } from '../../../clusters/volumes/select-volumes.ts'
 import { isCopyCurrent } from '../../../core/volumes/copies.ts'
@@ -93,6 +94,17 @@ export const volumeHandlers: Handlers<'volume'> = {
           failing: copy.failure !== undefined,
         })),
     }
+  },
+
+  'volume.pods': async (context, { params }) => {
+    const cluster = requireCluster(context, params.name)
+    const lastRunAt = context.state.runs.get(cluster.name)?.endedAt ?? 0
+    await readClaims(context, cluster, Math.max(lastRunAt, context.now() - MAX_AGE_MS))
+    const restored = [...(volumesOf(context.state, cluster).claims ?? [])].flatMap(([name, { volume }]) =>
+      volume?.restore ? name : [],
+    )
+    const groups = await readClaimGroups(context, cluster, { claims: restored, hosts: [] })
+    return { groups: groups?.map(({ claims, unready }) => ({ claims, unready })) ?? null }
   },
 
   'volume.backup': async (context, { params, body }) => ({

@@ -1,0 +1,73 @@
+// A pod runs only where all its local volumes are, so claims that share a pod are placed together.
+import type { InspectionParams, InspectionReport } from '@drover/protocol/inspections'
+import { type Candidate, fitsOn, type PlacedPod, type PlacementNode } from '../kubernetes/placement.ts'
+import { claimsOf } from '../kubernetes/volume-homes.ts'
+import { isLive, isServing, isUnschedulable, podNameOf } from '../kubernetes/workload-pods.ts'
+import { type ClaimWorkload, createsPodFor, workloadNameOf } from './claim-workloads.ts'
+
+type Objects = {
+  /** The pods that haven't ended. */
+  readonly pods: readonly PlacedPod[]
+  readonly nodes: readonly PlacementNode[]
+  readonly workloads: readonly ClaimWorkload[]
+  /** The claims whose volumes are folders on one host. */
+  readonly localClaims: ReadonlySet<string>
+}
+
+type Group = { readonly claims: readonly string[]; readonly pods: readonly PlacedPod[] }
+
+const groupAround = (claims: readonly string[], objects: Objects): Group => {
+  const pods = objects.pods.filter((pod) => claimsOf(pod).some((claim) => claims.includes(claim)))
+  const linked = pods.flatMap(claimsOf).filter((claim) => objects.localClaims.has(claim))
+  const all = [...new Set([...claims, ...linked])]
+  return all.length === claims.length ? { claims, pods } : groupAround(all, objects)
+}
+
+/** Returns the Nodes with these pods added to one of them, or null if they don't fit there. */
+const withPodsOn = (
+  name: string,
+  [pod, ...rest]: readonly PlacedPod[],
+  all: readonly Candidate[],
+): readonly Candidate[] | null => {
+  if (pod === undefined) return all
+  const target = all.find(({ node }) => node.metadata.name === name)
+  if (target === undefined || !fitsOn(pod, target, all)) return null
+  const next = all.map((one) => (one === target ? { ...one, pods: [...one.pods, pod] } : one))
+  return withPodsOn(name, rest, next)
+}
+
+const describeUnready = ({ claims, pods }: Group, { workloads }: Objects): string | null => {
+  const pod = pods.filter(isLive).find((one) => !isServing(one))
+  if (pod !== undefined)
+    return `pod ${podNameOf(pod)} ${isUnschedulable(pod) ? 'fits on no Node' : "isn't ready"}`
+  if (pods.some(isLive)) return null
+  const awaited = workloads.find((workload) =>
+    claims.some((claim) => {
+      const [namespace = '', name = ''] = claim.split('/')
+      return workload.metadata.namespace === namespace && createsPodFor(workload, { namespace, name })
+    }),
+  )
+  return awaited === undefined ? null : `${workloadNameOf(awaited)} has no pod yet`
+}
+
+/** Each group gets the first Node that has room for it beside the groups before it. */
+export const placeClaimGroups = (
+  objects: Objects,
+  { claims, nodes }: InspectionParams<'claim-pods'>,
+): InspectionReport<'claim-pods'>['groups'] => {
+  const groups: Group[] = []
+  for (const claim of claims)
+    if (groups.every((group) => !group.claims.includes(claim))) groups.push(groupAround([claim], objects))
+  const moving = new Set(groups.flatMap(({ pods }) => pods))
+  let candidates: readonly Candidate[] = objects.nodes.map((node) => ({
+    node,
+    pods: objects.pods.filter((pod) => pod.spec.nodeName === node.metadata.name && !moving.has(pod)),
+  }))
+  return groups.map((group) => {
+    // A StatefulSet's pod on a dead Node has no replacement yet.
+    const pods = group.pods.some(isLive) ? group.pods.filter(isLive) : group.pods
+    const node = nodes.find((name) => withPodsOn(name, pods, candidates) !== null) ?? null
+    candidates = withPodsOn(node ?? '', pods, candidates) ?? candidates
+    return { claims: [...group.claims], node, unready: describeUnready(group, objects) }
+  })
+}
