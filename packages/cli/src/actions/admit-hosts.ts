@@ -39,8 +39,8 @@ export const admitHosts = async (
   { yes }: { readonly yes?: boolean },
 ): Promise<void> => {
   const hosts = (await fetchHosts(io, { selector: selector.text })).filter(
-    ({ labels, cluster, admittedBy }) =>
-      selector.matches(labels) && cluster === null && admittedBy === undefined,
+    ({ labels, cluster, admittedBy, replacedIn }) =>
+      selector.matches(labels) && cluster === null && admittedBy === undefined && replacedIn === undefined,
   )
   if (hosts.length === 0)
     return printResult(

@@ -47,6 +47,7 @@ export const HostResponseSchema = z
     node: z.enum(['absent', 'notReady', 'ready', 'cordoned']).nullable(),
     enrolledAt: TimeSchema,
     fingerprint: z.string(),
+    replacedIn: z.string().optional().describe('the cluster that has given it up as permanently lost'),
     admittedBy: z
       .string()
       .optional()
@@ -78,7 +79,10 @@ export const HostResponseSchema = z
 export type HostResponse = z.infer<typeof HostResponseSchema>
 
 /** Body of POST …/replacement: the replacement host, for a spec that lists hosts by name. */
-export const ReplacementBodySchema = z.strictObject({ with: NameSchema.optional() })
+export const ReplacementBodySchema = z.strictObject({
+  with: NameSchema.optional(),
+  shrink: z.literal(true).optional().describe('without `with`: the cluster goes on with one server fewer'),
+})
 
 /** Query of GET …/logs: the systemd unit, and the number of latest lines to return. */
 export const HostLogsQuerySchema = z.strictObject({

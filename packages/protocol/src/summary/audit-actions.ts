@@ -63,6 +63,7 @@ export const AUDIT_ACTIONS: Readonly<Record<AuditedRoute, string | null>> = {
   'template.delete': 'delete the template #',
   'template.set-secret': 'store the shared secret #',
   'template.delete-secret': 'delete the shared secret #',
+  'template.replace-box': 'plan to replace box #',
   'template.hand-over': 'name a successor for the host #',
   'run.cancel': 'stop #',
   'run.pause': 'pause #',

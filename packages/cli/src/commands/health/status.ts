@@ -102,6 +102,7 @@ const FLEET_CODES: readonly string[] = [
   'finding.rollout-stopped',
   'finding.box-without-cluster',
   'finding.box-behind',
+  'finding.box-replaced',
 ]
 
 /** These go above the clusters, which may all be healthy while a change doesn't reach them. */

@@ -2,7 +2,7 @@ import { compareNames, DroverError } from '@drover/protocol'
 import { parseTemplate } from '@drover/protocol/templates'
 import { requireRollout } from '../../automation/rollouts/save-rollout.ts'
 import { deleteTemplate } from '../../automation/templates/delete-template.ts'
-import { handOver } from '../../automation/templates/hand-over.ts'
+import { handOver, planBoxReplacement } from '../../automation/templates/replace-box.ts'
 import { createTemplateDraft, planNextBoxes } from '../../automation/templates/plan-template.ts'
 import { templateSummaryView, templateView } from '../../automation/templates/template-view.ts'
 import { deleteNamedSecret, setNamedSecret } from '../../clusters/named-secrets.ts'
@@ -11,6 +11,7 @@ import { sharedSecretOwner } from '../../store/cluster-secrets.ts'
 import { SpecValidationError } from '../middleware/error-handler.ts'
 import type { Handlers } from '../types.ts'
 import { hostView } from '../views/host.ts'
+import { newPlanResponse } from './helpers/lookups.ts'
 
 export const templateHandlers: Handlers<'template'> = {
   'template.list': (context) =>
@@ -56,6 +57,17 @@ export const templateHandlers: Handlers<'template'> = {
 
   'template.delete-secret': (context, { params, principal: { role } }) =>
     deleteNamedSecret(context, { cluster: sharedSecretOwner(params.name), name: params.secret, role }),
+
+  'template.replace-box': async (context, { params, body, principal, ip }) => {
+    const request = {
+      dead: params.name,
+      successor: body.with,
+      restores: body.restore,
+      by: principal.name,
+      from: ip,
+    }
+    return newPlanResponse(context, await planBoxReplacement(context, request))
+  },
 
   'template.hand-over': async (context, { params, body, principal }) => {
     const host = await handOver(context, { dead: params.name, successor: body.with, by: principal.name })

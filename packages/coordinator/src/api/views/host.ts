@@ -1,5 +1,6 @@
 import { Capability, type HostResponse, toLabelFields } from '@drover/protocol'
 import { keyFingerprint } from '@drover/protocol/node'
+import { replacedInOf } from '../../fleet/state/replaced-hosts.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { memoizeByIdentity } from '../../system/memoize.ts'
 import type { HostRow, StoredFacts } from '../../store/hosts.ts'
@@ -52,8 +53,10 @@ export const createHostViewBuilder = (state: FleetState, now: number): ((host: H
   }
   return (host) => {
     const cluster = clusterOfHost(state, host.id)
+    const replacedIn = replacedInOf(state, host)?.name
     return {
       ...baseView(state, host, now),
+      ...(replacedIn === undefined ? {} : { replacedIn }),
       cluster: cluster?.name ?? null,
       role: cluster?.resolved.roles[host.id] ?? null,
       node: cluster === null ? null : nodeOf(cluster, host),

@@ -12,6 +12,7 @@ import type { Lag } from '../../core/templates/conditions.ts'
 import type { TemplateRecord } from '../../core/templates/template.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { clusterOfHost, isHostOnline } from '../../fleet/state/queries.ts'
+import { replacedInOf } from '../../fleet/state/replaced-hosts.ts'
 import type { StoredSecret } from '../../store/cluster-secrets.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { openRolloutsOf } from '../../clusters/templates.ts'
@@ -66,6 +67,15 @@ const creationLagOf = ({ state, record }: LagSources): Lag | null =>
   newClusterRevisionOf(state, record) === null
     ? lag('deferred', createMessage('template.box.no-revision', { id: record.rollout }))
     : lag('progressing', createMessage('template.box.creating'))
+
+/** A replaced box that connects runs its shop a second time. */
+const replacedLagOf = ({ state }: LagSources, box: Box): Lag | null => {
+  const host = state.hosts.get(box.host.id)
+  const cluster = host && replacedInOf(state, host)?.name
+  if (host === undefined || cluster === undefined) return null
+  const reason = createMessage('template.box.replaced', { cluster, host: host.name })
+  return lag(isHostOnline(state, host) ? 'blocked' : 'noted', reason)
+}
 
 const waitingLagOf = (sources: LagSources, box: Box): Lag | null => {
   const { state } = sources
@@ -124,7 +134,7 @@ const differenceOf = (
 /** Returns null for a box whose cluster is current. */
 export const lagOf = (sources: LagSources, box: Box): Lag | null => {
   const cluster = clusterOfHost(sources.state, box.host.id)
-  if (cluster === null) return waitingLagOf(sources, box)
+  if (cluster === null) return replacedLagOf(sources, box) ?? waitingLagOf(sources, box)
   return (
     lag('deferred', box.obstacle) ??
     targetLagOf(sources, cluster.name) ??

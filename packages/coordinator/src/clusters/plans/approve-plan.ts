@@ -20,6 +20,7 @@ import { clearFirewallTrials } from '../../fleet/state/firewall-trial.ts'
 import { openRequests, openRunOf } from '../../fleet/state/queries.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { assertNotSuperseded } from '../../fleet/leadership/supersede.ts'
+import { boxSuccessionOf } from './box-succession.ts'
 import { tokensToGenerate } from './check-plan-tokens.ts'
 import { hostsInPlan } from './create-plan.ts'
 import { supersedeQueuedOrders } from '../../hosts/orders/dispatch.ts'
@@ -193,10 +194,12 @@ const changesOf = async (context: Deps, options: ApprovedPlan): Promise<Approval
   const specRun = becomesSpecRun(kind, context.state.specRuns.get(cluster)) ? { specRun: run.id } : {}
   const tokens = await tokensToGenerate(context, plan)
   const secrets = tokens.map((name) => generateSecret(context, secretId(cluster, name)))
+  const succession = await boxSuccessionOf(context, plan)
   const changes: Changes = {
     approvals: [{ id: row.id, by, at: now }],
     secrets: await Promise.all(secrets),
-    hosts: withoutAdmissions(context.state, plan),
+    hosts: [...withoutAdmissions(context.state, plan), ...succession.hosts],
+    settings: succession.settings,
     clusters: [{ ...approvedCluster(context, plan), ...specRun }],
     gracePeriods: gracePeriodsFor(context, plan),
     runs: [...(replaced === null ? [] : [replaced]), run],

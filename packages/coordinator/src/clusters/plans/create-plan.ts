@@ -84,6 +84,8 @@ export type RequestPlanOptions = {
   /** Use `all` if a host joins the cluster through this plan. */
   readonly hosts?: 'all' | 'members'
   readonly isDryRun?: boolean
+  /** What it changes that only an admin may approve. */
+  readonly adminOnly?: readonly string[]
 }
 
 /** Creates and stores the plan for requests such as deleting or restoring a cluster. */
@@ -95,7 +97,7 @@ export const createRequestPlan = async (
   const approved = buildPlannerInput(context, cluster.name, { ...cluster, hosts, requests })
   const view = candidateViewOf(context, cluster.name, 'all')
   const input = { ...approved, resolved: withCoordinatorLocation({ ...approved, view }, context.location) }
-  const plan = planWithDiffs(context, input, { runnersUp: [], findings })
+  const plan = planWithDiffs(context, input, { runnersUp: [], findings, adminOnly: options.adminOnly ?? [] })
   return storePlan(context, withReview(plan, input, options.review), { by, base: cluster, isDryRun })
 }
 

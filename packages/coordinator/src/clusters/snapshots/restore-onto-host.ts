@@ -1,5 +1,6 @@
 import {
   type ClusterSpec,
+  createMessage,
   DroverError,
   type Finding,
   type HostId,
@@ -7,6 +8,7 @@ import {
   type ResolvedConfig,
   type SnapshotFact,
 } from '@drover/protocol'
+import { finding } from '../../core/planner/finding.ts'
 import type { PlanningDeps } from '../../fleet/context.ts'
 import {
   finishRestoreOnto,
@@ -24,6 +26,7 @@ import { buildPlannerView } from '../../fleet/state/planner-view.ts'
 import { chooseSnapshot, type ChosenSnapshot } from '../../backups/snapshots/choose-snapshot.ts'
 import { hasServerToken, withSnapshotToken } from '../../hosts/orders/secrets/cluster-tokens.ts'
 import { currentDatastoreOf, serverIdsOf } from '../../backups/snapshots/restore-candidates.ts'
+import { createRequestPlan, type StoredPlan } from '../plans/create-plan.ts'
 import { type PlanRequest, resolveSpec } from '../plans/resolve-spec.ts'
 import type { RestoreOptions } from './restore-findings.ts'
 import { hasRunAsServer } from '../plans/check-plan-tokens.ts'
@@ -101,34 +104,33 @@ const requireTokenOf = async (
  * A restore onto a member adds no hosts, and keeps the approved k3s files. The member has them, and a
  * recovered coordinator may have neither its cache nor the internet.
  */
-const scopeOf = ({ resolved }: ClusterRow, { id }: HostRow): Pick<PlanRequest, 'among' | 'artifacts'> =>
-  resolved.roles[id] === undefined ? {} : { among: 'members', artifacts: resolved.artifacts }
+const scopeOf = ({ resolved, onto }: OntoInput): Pick<PlanRequest, 'among' | 'artifacts'> =>
+  resolved.roles[onto] === undefined ? {} : { among: 'members', artifacts: resolved.artifacts }
 
-/** Prepares the restore of a cluster that has lost all its servers onto a host that becomes its only server. */
-export const prepareRestoreOntoHost = async (
+type OntoOptions = Pick<RestoreOptions, 'without'> &
+  Pick<PlanRequest, 'by' | 'from'> & { readonly onto: string }
+
+const ontoInputOf = (
   context: PlanningDeps,
   cluster: ClusterRow,
-  options: RestoreOptions & Pick<PlanRequest, 'by' | 'from'> & { readonly onto: string },
-): Promise<PreparedRestoreOntoHost> => {
-  const { by, from, earlier, without = [] } = options
-  const target = requireTarget(context, cluster, options.onto)
+  { onto, without = [] }: OntoOptions,
+): OntoInput => {
+  const target = requireTarget(context, cluster, onto)
   requireServersLost(context, cluster, target)
-  const onto = target.id
   const now = context.now()
   const ifConnected = "it isn't lost: leave it out of --without"
-  const input: OntoInput = {
+  return {
     spec: cluster.spec,
     resolved: cluster.resolved,
     view: buildPlannerView(context.state, { cluster: cluster.name, hosts: 'all', now }),
     now,
-    onto,
+    onto: target.id,
     without: without.map((name) => requireOfflineMemberId(context, cluster, { name, ifConnected })),
     datastore: currentDatastoreOf(context, cluster),
   }
-  const chosen = await chooseSnapshot(context, cluster, { name: options.snapshot, onto, earlier })
-  const { snapshot } = chosen
-  if (input.view.hosts[onto]?.own.k3s?.role === 'agent') await requireTokenOf(context, cluster, snapshot)
-  const fetch = chosen.fetch ?? intactBackupOf(context.state, snapshot)
+}
+
+const resolveOnto = async (context: PlanningDeps, input: OntoInput, { by, from }: OntoOptions) => {
   const { spec, previous } = startRestoreOnto(input)
   const resolution = await resolveSpec(
     context,
@@ -138,16 +140,36 @@ export const prepareRestoreOntoHost = async (
       ...(from === undefined ? {} : { from }),
       versionWord: previous.versionWord,
       isRestore: true,
-      ...scopeOf(cluster, target),
+      ...scopeOf(input),
     },
     previous,
   )
   const { resolved, findings } = finishRestoreOnto(input, resolution.resolved)
+  return { spec, resolved, findings: [...resolution.findings, ...findings] }
+}
+
+/** Prepares the restore of a cluster that has lost all its servers onto a host that becomes its only server. */
+export const prepareRestoreOntoHost = async (
+  context: PlanningDeps,
+  cluster: ClusterRow,
+  options: RestoreOptions & OntoOptions,
+): Promise<PreparedRestoreOntoHost> => {
+  const input = ontoInputOf(context, cluster, options)
+  const { onto } = input
+  const chosen = await chooseSnapshot(context, cluster, {
+    name: options.snapshot,
+    onto,
+    earlier: options.earlier,
+  })
+  const { snapshot } = chosen
+  if (input.view.hosts[onto]?.own.k3s?.role === 'agent') await requireTokenOf(context, cluster, snapshot)
+  const fetch = chosen.fetch ?? intactBackupOf(context.state, snapshot)
+  const { spec, resolved, findings } = await resolveOnto(context, input, options)
   return {
     chosen,
     spec,
     resolved: await withSnapshotToken(context, cluster.name, { resolved, fingerprint: snapshot.token }),
-    findings: [...resolution.findings, ...findings],
+    findings,
     params: {
       snapshot: snapshot.name,
       sha256: snapshot.sha256,
@@ -156,4 +178,25 @@ export const prepareRestoreOntoHost = async (
       onto,
     },
   }
+}
+
+/** Plans the same change of servers without a backup, so that the cluster starts empty. */
+export const planEmptyStart = async (
+  context: PlanningDeps,
+  cluster: ClusterRow,
+  options: OntoOptions,
+): Promise<StoredPlan> => {
+  const { findings, ...config } = await resolveOnto(context, ontoInputOf(context, cluster, options), options)
+  const warning = createMessage('finding.starts-empty', { cluster: cluster.name, host: options.onto })
+  return createRequestPlan(context, {
+    cluster: { ...cluster, ...config },
+    requests: [],
+    by: options.by,
+    hosts: 'all',
+    adminOnly: ["the cluster's data"],
+    findings: [
+      finding('asks', warning),
+      ...findings.filter(({ said }) => said.code !== 'finding.restore-onto'),
+    ],
+  })
 }

@@ -41,7 +41,7 @@ const CODES = {
 } as const
 
 const describe = (template: string, first: LaggingBox, all: readonly LaggingBox[]): Message =>
-  createMessage(CODES[first.type], {
+  createMessage(first.reason.code === 'template.box.replaced' ? 'finding.box-replaced' : CODES[first.type], {
     template,
     hosts: formatNameList(all.map(({ host }) => host)),
     why: `${all.length > 1 ? `${first.host}, for example: ` : ''}${formatMessage(first.reason)}`,

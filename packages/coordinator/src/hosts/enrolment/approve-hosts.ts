@@ -2,6 +2,7 @@ import { createMessage, DroverError } from '@drover/protocol'
 import { commit } from '../../fleet/commit.ts'
 import type { ChangeDeps, Context } from '../../fleet/context.ts'
 import { clusterOfHost } from '../../fleet/state/queries.ts'
+import { replacedInOf } from '../../fleet/state/replaced-hosts.ts'
 import type { HostRow } from '../../store/hosts.ts'
 
 type Deps = ChangeDeps & Pick<Context, 'hub'>
@@ -37,7 +38,8 @@ export const approveHosts = async (
   by: string,
 ): Promise<readonly HostRow[]> => {
   const changed = hosts.flatMap((host) => {
-    const isFree = clusterOfHost(context.state, host.id) === null
+    const isFree =
+      clusterOfHost(context.state, host.id) === null && replacedInOf(context.state, host) === undefined
     if (host.state === 'active' && (!isFree || host.admittedBy !== undefined)) return []
     return isFree ? { ...host, admittedBy: by } : host
   })

@@ -11,6 +11,16 @@ export const TEMPLATE_MESSAGES = {
     text: 'template {template} has no cluster on {hosts}: {why}',
     fix: 'to see each box, run drover describe template {template}',
   },
+  'finding.starts-empty': {
+    text: '{cluster} starts on {host} without its objects and volumes, and with new certificates',
+    fix: 'when the run is done, get a new kubeconfig with drover kubeconfig {cluster}',
+  },
+  'template.box.replaced':
+    'it was replaced, and still has an old copy of cluster {cluster}. Copy what you need, switch it off, and run drover delete host {host}',
+  'finding.box-replaced': {
+    text: 'template {template} no longer uses {hosts}: {why}',
+    fix: 'to see each box, run drover describe template {template}',
+  },
   'finding.box-behind': {
     text: "template {template} isn't up to date on {hosts}: {why}",
     fix: 'to see each box, run drover describe template {template}',

@@ -1,0 +1,17 @@
+import type { ClusterRow } from '../../store/clusters.ts'
+import type { HostRow } from '../../store/hosts.ts'
+import type { FleetState } from './fleet-state.ts'
+import { clusterOfHost } from './queries.ts'
+
+/**
+ * Returns the cluster that has given a host up as permanently lost, or undefined. A restore onto another host
+ * drops the old server without a record, but that server still claims the cluster's earlier data.
+ */
+export const replacedInOf = (state: FleetState, { id, facts }: HostRow): ClusterRow | undefined => {
+  const claim = facts?.value.facts.claim ?? { cluster: '', incarnation: Infinity }
+  const cluster = clusterOfHost(state, id) ?? state.clusters.get(claim.cluster)
+  if (cluster === undefined) return undefined
+  const { lost = {}, roles, incarnation } = cluster.resolved
+  const isDropped = !Object.hasOwn(roles, id) && claim.incarnation < incarnation
+  return isDropped || Object.hasOwn(lost, id) ? cluster : undefined
+}
