@@ -64,10 +64,15 @@ export const showPlan = (io: Io, plan: PlanResponse, detail: PlanDetailOptions =
 }
 
 /** Prints a plan, prompts for approval and follows the resulting run. A plan with no changes is only printed. */
-export const executePlan = async (io: Io, plan: PlanResponse, options: ApprovalOptions): Promise<void> => {
+export const executePlan = async (
+  io: Io,
+  plan: PlanResponse,
+  options: ApprovalOptions & { readonly afterwards?: string },
+): Promise<void> => {
   showPlan(io, plan, options)
   throwOnPlanErrors(plan)
   if (plan.quiet) return
+  if (options.afterwards) io.out(options.afterwards)
   if (options.yes !== true) await confirmPlan(io, plan)
   await approvePlan(io, plan, shouldFollow(io, options))
 }

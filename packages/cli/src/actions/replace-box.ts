@@ -1,9 +1,8 @@
-import type { ClusterResponse } from '@drover/protocol'
-import { CliError, nullIfNotFound } from '../cli-error.ts'
+import type { PlanResponse } from '@drover/protocol'
+import { CliError } from '../cli-error.ts'
 import { confirmByTypingName } from '../input/confirm.ts'
 import type { Io } from '../io.ts'
-import { type ApprovalOptions, approvePlan, executePlan, printPlan } from './execute-plan.ts'
-import { offerVolumeRestore } from './restore-volumes.ts'
+import type { ApprovalOptions } from './execute-plan.ts'
 import { withFetchedBackup } from './wait-for-fetch.ts'
 
 export type BoxOptions = ApprovalOptions & {
@@ -15,19 +14,6 @@ export type BoxOptions = ApprovalOptions & {
 type Replacement = { readonly dead: string; readonly successor: string; readonly cluster: string }
 
 const CONNECT_TIMEOUT_MS = 120_000
-
-/** Returns the host's cluster if the cluster comes from a template and has no other host. */
-export const findBoxCluster = async (io: Io, name: string): Promise<ClusterResponse | null> => {
-  const { cluster } = await io.client().call('host.read', { params: { name } })
-  const found =
-    cluster === null
-      ? null
-      : await io
-          .client()
-          .call('cluster.read', { params: { name: cluster } })
-          .catch(nullIfNotFound)
-  return found?.template !== undefined && found.members.length === 1 ? found : null
-}
 
 /**
  * Waits until a host is online and has reported its firewall and network, which planning needs. A host that
@@ -46,50 +32,29 @@ const waitForReports = async (io: Io, name: string): Promise<void> => {
   })
 }
 
-const restoreOntoSuccessor = async (
+/** Plans the move of a dead box's cluster to a new box, from its newest backup unless `restore` is false. */
+export const planBoxReplacement = async (
   io: Io,
   { dead, successor, cluster }: Replacement,
-  options: BoxOptions,
-): Promise<void> => {
-  const request = { params: { name: cluster }, body: { snapshot: null, onto: successor } }
-  const plan = await withFetchedBackup(io, cluster, () =>
-    io.client().call('snapshot.restore', request),
-  ).catch((error: unknown) => {
-    if (!(error instanceof CliError)) throw error
+  { restore = true, confirm: given }: BoxOptions,
+): Promise<PlanResponse> => {
+  const warning = `Cluster ${cluster} starts empty on ${successor}. Its secrets stay, and its backups expire as usual.`
+  if (!restore) await confirmByTypingName(io, { name: cluster, warning, given })
+  const request = (): Promise<PlanResponse> =>
+    withFetchedBackup(io, cluster, () =>
+      io
+        .client()
+        .call('template.replace-box', { params: { name: dead }, body: { with: successor, restore } }),
+    )
+  try {
+    return await request().catch(async (error: unknown) => {
+      if (!(error instanceof CliError) || error.code !== 'host.offline') throw error
+      await waitForReports(io, successor)
+      return request()
+    })
+  } catch (error) {
+    if (!(error instanceof CliError) || !/^(?:snapshot|copy)\./.test(error.code ?? '')) throw error
     const empty = `To start with an empty cluster instead: drover replace host ${dead} --with ${successor} --no-restore`
     throw new CliError(error.exitCode, error.message, { remedy: `${error.remedy}\n${empty}`.trim() })
-  })
-  await executePlan(io, plan, options)
-  await offerVolumeRestore(io, plan, options)
-}
-
-const startEmpty = async (
-  io: Io,
-  { dead, successor, cluster: name }: Replacement,
-  { confirm: given }: BoxOptions,
-): Promise<void> => {
-  const warning = `This deletes cluster ${name}, and its template creates an empty one on ${successor}. Its backups stay.`
-  const confirm = await confirmByTypingName(io, { name, warning, given })
-  const plan = await io
-    .client()
-    .call('cluster.delete', { params: { name }, body: { confirm, without: [dead] } })
-  printPlan(io, plan)
-  await approvePlan(io, plan, true)
-  await io.client().call('host.approve', { params: { name: successor } })
-  io.out(
-    `${successor} is admitted, and gets its cluster in a moment. To follow that: drover status --watch\n`,
-  )
-}
-
-/**
- * Moves a dead box's labels and cluster to a new box. The cluster is restored from its newest backup, unless
- * `restore` is false.
- */
-export const replaceBox = async (io: Io, replacement: Replacement, options: BoxOptions): Promise<void> => {
-  const { dead, successor } = replacement
-  await io.client().call('template.hand-over', { params: { name: dead }, body: { with: successor } })
-  io.out(`${successor} now has the labels of ${dead}.\n`)
-  await waitForReports(io, successor)
-  await (options.restore === false ? startEmpty : restoreOntoSuccessor)(io, replacement, options)
-  io.out(`Keep ${dead} off. To revoke its key: drover delete host ${dead}\n`)
+  }
 }

@@ -1,8 +1,10 @@
 import type { PlanResponse } from '@drover/protocol'
 import { formatNameList } from '@drover/protocol/summary'
-import type { ClusterVolumesResponse, VolumeRestore } from '@drover/protocol/volumes'
+import type { ClusterVolumesResponse, Volume, VolumeRestore } from '@drover/protocol/volumes'
 import { isYes } from '../input/confirm.ts'
 import type { Io } from '../io.ts'
+import { printResult } from '../output.ts'
+import { fetchClusterRun, fetchPlan } from '../queries/resources.ts'
 import { sanitizeLines } from '../sanitize-text.ts'
 import { type ApprovalOptions, executePlan } from './execute-plan.ts'
 import { shouldFollow } from '../input/shared-options.ts'
@@ -14,7 +16,7 @@ const POLLS_PER_MESSAGE = 15
  * Lists a cluster's volumes. If the coordinator was just recovered, waits until it has fetched the volume
  * backups.
  */
-const listWhenRecovered = async (
+export const listWhenRecovered = async (
   io: Io,
   name: string,
   query: { refresh?: 'true' } = {},
@@ -32,12 +34,29 @@ const listWhenRecovered = async (
   }
 }
 
+/** A script may run `volume restore --lost` after `drover replace host`, which has done that already. */
+const reportEarlierRestore = async (io: Io, name: string, volumes: readonly Volume[]): Promise<boolean> => {
+  if (volumes.some(({ state }) => state === 'lost')) return false
+  const cluster = await io.client().call('cluster.read', { params: { name } })
+  const run = await fetchClusterRun(io, cluster)
+  if (
+    run?.kind !== 'restore-volumes' ||
+    run.state !== 'done' ||
+    cluster.members.some(({ online }) => !online)
+  )
+    return false
+  const text = `No claim is lost: run ${run.id} has restored them.\n`
+  printResult(io, { plan: await fetchPlan(io, run.forecast), run }, text)
+  return true
+}
+
 export const restoreVolumes = async (
   io: Io,
   name: string,
   { body, ...options }: ApprovalOptions & { readonly body: VolumeRestore },
 ): Promise<void> => {
-  await listWhenRecovered(io, name)
+  const { volumes } = await listWhenRecovered(io, name, { refresh: 'true' })
+  if (body.lost === true && (await reportEarlierRestore(io, name, volumes))) return
   await executePlan(io, await io.client().call('volume.restore', { params: { name }, body }), options)
 }
 

@@ -86,3 +86,16 @@ export const reencryptBackup = async (
   )
   return { ...signed, archive, key: `${formatPublicKey(signing.publicKey)} ${identity}` }
 }
+
+const parseKeyFile = (text: string): string => {
+  if (!/AGE-SECRET-KEY-1/i.test(text)) return text
+  throw new CliError(2, '--recovery-key-file takes a file, because other users can see arguments', {
+    remedy: 'Leave it out, and paste the key when asked.',
+  })
+}
+
+export const RECOVERY_KEY_OPTION = [
+  '--recovery-key-file <file>',
+  'read the recovery key from this file instead of asking',
+  parseKeyFile,
+] as const

@@ -53,6 +53,18 @@ const guessLogins = (profile: Profile): readonly string[] => {
   return (addresses.length === 0 ? ['HOST'] : addresses.slice(0, 8)).map((ip) => `root@${ip}`)
 }
 
+/** If the coordinator ran on a member, one command recovers from the loss of that host. */
+const replacementAdviceOf = (profile: Profile, context: readonly string[]): string => {
+  const fleet = fleetFolderOf(profile)
+  const host = knownClusterNames(fleet)
+    .flatMap((name) => readMembers(clusterFolderOf(fleet, name)))
+    .find(({ urls }) => urls.some((url) => addressOf(url).ip === addressOf(profile.url).ip))
+  if (host === undefined || readKnownHosts(fleet).length === 0) return ''
+  return `
+If ${host.name} is permanently lost, this also takes it out of its cluster, and restores its volumes:
+  ${shellLine(['drover', 'replace', 'host', host.name, ...context])}`
+}
+
 /** Prints what this machine can see without the coordinator, and returns the error with the way to recover it. */
 export const reportWithoutCoordinator = async (
   io: Io,
@@ -73,6 +85,6 @@ export const reportWithoutCoordinator = async (
   return new CliError(1, cause.message, {
     remedy: `${advice}Clusters don't need it to run, but changes, backups and alerts stop until it is back.
 This starts it again, or restores it on another host if its machine is lost:
-  ${shellLine(['drover', 'coordinator', 'restore', ...guessLogins(profile), ...context])}`,
+  ${shellLine(['drover', 'coordinator', 'restore', ...guessLogins(profile), ...context])}${replacementAdviceOf(profile, context)}`,
   })
 }

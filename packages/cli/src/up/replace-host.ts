@@ -1,15 +1,24 @@
 import { isIP } from 'node:net'
-import type { PlanResponse } from '@drover/protocol'
+import type { ClusterResponse, HostResponse, PlanResponse, RouteInput } from '@drover/protocol'
 import { executePlan } from '../actions/execute-plan.ts'
-import { type BoxOptions, findBoxCluster, replaceBox } from '../actions/replace-box.ts'
+import {
+  awaitClaimPods,
+  describeVolumeLosses,
+  followLastRun,
+  recoverVolumes,
+} from '../actions/recover-volumes.ts'
+import { type BoxOptions, planBoxReplacement } from '../actions/replace-box.ts'
+import { withFetchedBackup } from '../actions/wait-for-fetch.ts'
 import { CliError } from '../cli-error.ts'
 import { nameArgument } from '../input/arguments.ts'
+import { shouldFollow } from '../input/shared-options.ts'
 import type { Io } from '../io.ts'
+import { printResult } from '../output.ts'
 import { parseDestination } from '../ssh/destination.ts'
 import { checkHosts } from './check-hosts.ts'
 import { enrolHosts, withEnrolment } from './enrol-hosts.ts'
 import type { Session } from './session.ts'
-import { offerVolumeRestore } from '../actions/restore-volumes.ts'
+import { describeSpecChange } from './spec-change.ts'
 
 const isLogin = (text: string): boolean => /[@:]/.test(text) || isIP(text) !== 0
 
@@ -27,8 +36,9 @@ export const enrolOverSsh = async (session: Session, login: string, io: Io): Pro
   return enrolled?.host.name ?? login
 }
 
-type Options = BoxOptions & {
+export type ReplaceOptions = BoxOptions & {
   readonly with?: string | undefined
+  readonly shrink?: boolean
   readonly enrol: (login: string) => Promise<string>
 }
 
@@ -36,47 +46,127 @@ const askForReplacement = async (io: Io, name: string): Promise<string> => {
   const free = (await io.client().call('host.list')).filter(
     ({ cluster, online }) => cluster === null && online,
   )
-  const choices = free.length === 0 ? '' : `a free host, such as ${free[0]?.name ?? ''}, or `
+  const choices = free.length === 0 ? '' : `a free host, such as ${free[0]?.name ?? ''}, `
   const answer = await io.ask(
-    `What replaces ${name}? Enter ${choices}a new machine's ssh login, such as root@10.0.0.14: `,
+    `What replaces ${name}? Enter ${choices}a new machine's ssh login, such as root@10.0.0.14, or nothing to go on without: `,
   )
   return answer?.trim() ?? ''
 }
 
-/**
- * Replaces a cluster member. Prompts for the replacement if the spec names its hosts and `--with` wasn't
- * given.
- */
-const replaceMember = async (io: Io, name: string, options: Options): Promise<void> => {
-  const planWith = (body: { with?: string }): Promise<PlanResponse> =>
-    io.client().call('host.replace', { params: { name }, body })
-  const given = options.with
-  // Planning comes before enrolling, so that a host that isn't lost is refused without any change.
-  let plan = await planWith(given === undefined || isLogin(given) ? {} : { with: given })
-  const mayAsk =
-    io.isTerminal &&
-    options.yes !== true &&
-    plan.findings.some(({ said }) => said.code === 'finding.lost-named')
-  const other = given ?? (mayAsk ? await askForReplacement(io, name) : '')
-  if (isLogin(other)) plan = await planWith({ with: await options.enrol(other) })
-  else if (other !== '' && given === undefined) plan = await planWith({ with: nameArgument(other) })
-  await executePlan(io, plan, options)
-  await offerVolumeRestore(io, plan, options)
+const NEEDS_SUCCESSOR: readonly string[] = ['finding.lost-named', 'finding.no-server']
+
+/** Returns the host that takes the lost one's place, or null if the cluster goes on without one. */
+const chooseSuccessor = async (io: Io, name: string, options: ReplaceOptions): Promise<string | null> => {
+  const { yes, shrink } = options
+  const given = options.with ?? (io.isTerminal && !yes && !shrink ? await askForReplacement(io, name) : '')
+  if (given !== '') return isLogin(given) ? options.enrol(given) : nameArgument(given)
+  if (shrink || !yes) return null
+  throw new CliError(3, `no free host can take the place of ${name}; nothing was changed`, {
+    remedy: `Name one with --with HOST, or go on with the hosts that remain: drover replace host ${name} --shrink --yes`,
+  })
 }
 
-/** Plans and runs the replacement of a lost host. */
-export const replaceHost = async (io: Io, name: string, options: Options): Promise<void> => {
-  const box = await findBoxCluster(io, name)
-  if (box === null && (options.restore === false || options.confirm !== undefined))
+/** The only server had the cluster's data, so its successor or an agent gets the newest backup. */
+const planRestore = async (
+  io: Io,
+  { name, members }: ClusterResponse,
+  successor: string | null,
+): Promise<PlanResponse> => {
+  const onto = successor ?? members.find(({ online }) => online)?.host
+  if (onto === undefined)
+    throw new CliError(3, `no host of ${name} is left; nothing was changed`, {
+      remedy: "Add --with and a free host, or a new machine's ssh login.",
+    })
+  const request = { params: { name }, body: { snapshot: null, onto } }
+  return withFetchedBackup(io, name, () => io.client().call('snapshot.restore', request))
+}
+
+type Loss = { readonly name: string; readonly cluster: ClusterResponse }
+
+const planMemberReplacement = async (
+  io: Io,
+  { name, cluster }: Loss,
+  options: ReplaceOptions,
+): Promise<PlanResponse> => {
+  const planWith = (body: RouteInput<'host.replace'>['body']): Promise<PlanResponse> =>
+    io.client().call('host.replace', { params: { name }, body })
+  const given = options.with
+  const isEnrolled = given !== undefined && !isLogin(given)
+  // Planning comes before enrolling, so that a host that isn't lost is refused without any change.
+  const first = await planWith(isEnrolled ? { with: given } : {})
+  printResult(io, { plan: first, run: null })
+  if (cluster.members.every(({ host, role }) => (role === 'server') === (host === name)))
+    return planRestore(io, cluster, await chooseSuccessor(io, name, options))
+  const lacksSuccessor = first.findings.some(({ said }) => NEEDS_SUCCESSOR.includes(said.code))
+  if (isEnrolled || (given === undefined && !lacksSuccessor)) return first
+  const successor = await chooseSuccessor(io, name, options)
+  return planWith(successor === null ? { shrink: true } : { with: successor })
+}
+
+const planReplacement = async (io: Io, loss: Loss, options: ReplaceOptions): Promise<PlanResponse> => {
+  const { name, cluster } = loss
+  const given = options.with
+  if (cluster.template === undefined || cluster.members.length > 1) {
+    if (options.restore !== false && options.confirm === undefined)
+      return planMemberReplacement(io, loss, options)
     throw new CliError(2, "--no-restore and --confirm are only for the box of a template's cluster", {
       remedy: 'Leave them out.',
     })
-  if (box === null) return replaceMember(io, name, options)
-  const given = options.with
+  }
   if (given === undefined)
     throw new CliError(2, `which box takes the place of ${name}?`, {
       remedy: `Find it with drover get hosts, then run: drover replace host ${name} --with NAME`,
     })
   const successor = isLogin(given) ? await options.enrol(given) : given
-  return replaceBox(io, { dead: name, successor, cluster: box.name }, options)
+  return planBoxReplacement(io, { dead: name, successor, cluster: cluster.name }, options)
+}
+
+const readCluster = (io: Io, name: string): Promise<ClusterResponse> =>
+  io.client().call('cluster.read', { params: { name } })
+
+/** Continues a replacement that was approved before. A run that has stopped is tried again. */
+const continueReplacement = async (io: Io, cluster: string, options: ReplaceOptions): Promise<void> => {
+  const run = await followLastRun(io, cluster)
+  if (run?.kind === 'restore' && ['asking', 'failed'].includes(run.state)) {
+    await io.client().call('run.retry', { params: { id: run.id }, query: {} })
+    await followLastRun(io, cluster)
+  }
+  await recoverVolumes(io, cluster, options)
+  if (run?.kind === 'restore-volumes' && run.state === 'done') await awaitClaimPods(io, cluster, null)
+}
+
+/** Returns the host's cluster, or null if an earlier command has taken the host out of it. */
+const findClusterToChange = async (
+  io: Io,
+  name: string,
+  options: ReplaceOptions,
+): Promise<ClusterResponse | null> => {
+  const read = (): Promise<HostResponse> => io.client().call('host.read', { params: { name } })
+  const before = await read()
+  const { replacedIn } = before
+  if (replacedIn !== undefined) await followLastRun(io, replacedIn)
+  const { cluster } = replacedIn === undefined ? before : await read()
+  if (cluster !== null) return readCluster(io, cluster)
+  // The coordinator explains why a free host can't be replaced.
+  if (replacedIn === undefined) await io.client().call('host.replace', { params: { name }, body: {} })
+  else await continueReplacement(io, replacedIn, options)
+  return null
+}
+
+/** Replaces a lost host, and restores its volumes. Running it again continues. */
+export const replaceHost = async (io: Io, name: string, options: ReplaceOptions): Promise<void> => {
+  const cluster = await findClusterToChange(io, name, options)
+  if (cluster === null) return io.out(`${name} is replaced.\n`)
+  const isEmpty = options.restore === false
+  const restores = !isEmpty && shouldFollow(io, options)
+  const afterwards = restores ? await describeVolumeLosses(io, cluster.name, [name]) : ''
+  const plan = await planReplacement(io, { name, cluster }, options)
+  // The typed name has confirmed an empty start.
+  await executePlan(io, plan, { ...options, afterwards, ...(isEmpty ? { yes: true, wait: true } : {}) })
+  io.out(
+    cluster.template === undefined
+      ? describeSpecChange(cluster, await readCluster(io, cluster.name))
+      : `Keep ${name} off. To revoke its key: drover delete host ${name}\n`,
+  )
+  if (restores) await recoverVolumes(io, cluster.name, options)
 }

@@ -1,11 +1,20 @@
 import { isDeepStrictEqual } from 'node:util'
-import { createMessage, DroverError, type HostId, type LostHost } from '@drover/protocol'
-import { moveHostSettings, replaceHostInSpec } from '@drover/protocol/spec'
+import {
+  type ClusterSpec,
+  createMessage,
+  desiredServerCount,
+  DroverError,
+  type Finding,
+  type HostId,
+  type LostHost,
+  toleratedFailures,
+} from '@drover/protocol'
+import { moveHostSettings, replaceHostInSpec, withoutServer } from '@drover/protocol/spec'
 import type { Context, OperationDeps } from '../fleet/context.ts'
 import { finding } from '../core/planner/finding.ts'
 import type { ClusterRow } from '../store/clusters.ts'
 import type { HostRow } from '../store/hosts.ts'
-import { clusterOfHost, isHostOnline, memberHostsOf } from '../fleet/state/queries.ts'
+import { clusterOfHost, isHostOnline, memberHostsOf, serverIdsIn } from '../fleet/state/queries.ts'
 import { assertNoActiveRun, waitForLeftoverOrders } from './requests/plan-request.ts'
 import { refreshHostsForSpec } from './plans/refresh-hosts.ts'
 import { createPlan, type StoredPlan } from './plans/create-plan.ts'
@@ -19,6 +28,31 @@ import { observedClusterOf } from '../fleet/state/observed-cluster.ts'
 /** Options for replacing a lost host. `other` names the replacement, for specs that list their hosts by name. */
 export type ReplaceHostOptions = Omit<PlanRequest, 'spec'> & {
   readonly other?: string | undefined
+  readonly shrinks?: boolean
+}
+
+const specWithout = (
+  { name: cluster, spec: before, resolved }: ClusterRow,
+  { id, name: host }: HostRow,
+  { other, shrinks }: Pick<ReplaceHostOptions, 'other' | 'shrinks'>,
+): { readonly spec: ClusterSpec; readonly notes: readonly Finding[] } => {
+  const spec = moveHostSettings(replaceHostInSpec(before, host, other), host, other)
+  // A repeated plan starts from a spec that has shrunk already.
+  const count = serverIdsIn(resolved.roles).filter(
+    (one) => one !== id && !resolved.leaving?.includes(one),
+  ).length
+  const isShort = resolved.roles[id] === 'server' && count > 0 && count < desiredServerCount(before)
+  if (shrinks === true && other === undefined && isShort) {
+    const message = createMessage('finding.shrinks', {
+      host,
+      cluster,
+      count,
+      tolerates: toleratedFailures(count),
+    })
+    return { spec: withoutServer(spec, host), notes: [finding('asks', message, [id])] }
+  }
+  const note = finding('note', createMessage('finding.spec-names', { host }), [id])
+  return { spec, notes: isDeepStrictEqual(spec, before) ? [] : [note] }
 }
 
 /**
@@ -29,7 +63,7 @@ export type ReplaceHostOptions = Omit<PlanRequest, 'spec'> & {
 export const planHostReplacement = async (
   context: OperationDeps,
   host: HostRow,
-  { other, unasked, ...options }: ReplaceHostOptions,
+  { other, shrinks = false, unasked, ...options }: ReplaceHostOptions,
 ): Promise<StoredPlan> => {
   const cluster = clusterOfHost(context.state, host.id)
   if (cluster === null)
@@ -38,24 +72,20 @@ export const planHostReplacement = async (
       `${host.name} isn't in a cluster; if it's permanently lost, run drover remove host ${host.name}`,
     )
   assertNoActiveRun(context, cluster)
-  const spec = moveHostSettings(replaceHostInSpec(cluster.spec, host.name, other), host.name, other)
+  const { spec, notes } = specWithout(cluster, host, { other, shrinks })
   await Promise.all([
     refreshHostsForSpec(context, spec, options.among),
     measureRoundTrips(context, spec, options.among),
     waitForLeftoverOrders(context, cluster.name),
   ])
   const move = unasked === true ? {} : await moveOptionsOf(context, { ...cluster, spec }, options)
-  const isSpecChanged = !isDeepStrictEqual(spec, cluster.spec)
-  const notes = isSpecChanged
-    ? [finding('note', createMessage('finding.spec-names', { host: host.name }), [host.id])]
-    : []
   return createPlan(
     context,
     { ...options, ...move, spec, notes, base: cluster, unasked, versionWord: cluster.resolved.versionWord },
     withLost(cluster, host.id, {
       role: cluster.resolved.roles[host.id] ?? 'agent',
       at: context.now(),
-      ...(unasked === undefined ? {} : { unasked }),
+      ...(unasked === undefined ? { keepsVolumes: true } : { unasked }),
     }),
   )
 }

@@ -169,7 +169,13 @@ type OrderedStep = {
  * A permanently lost host's former role, and when it was declared lost. `unasked` means that this happened
  * automatically, under the spec's policy.
  */
-export type LostHost = { readonly role: Role; readonly at: Time; readonly unasked?: true }
+export type LostHost = {
+  readonly role: Role
+  readonly at: Time
+  readonly unasked?: true
+  /** If it returns, k3s is uninstalled without its volumes. */
+  readonly keepsVolumes?: true
+}
 
 /** How the cluster knows a host. Optional fields are omitted when they don't apply. */
 type ResolvedNode = {

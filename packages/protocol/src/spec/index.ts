@@ -44,7 +44,7 @@ export {
   findRemovedObjects,
   type RemovedApi,
 } from './manifests/removed-apis.ts'
-export { moveHostSettings, replaceHostInSpec } from './replace-host-in-spec.ts'
+export { moveHostSettings, replaceHostInSpec, withoutServer } from './replace-host-in-spec.ts'
 export { expandShorthand } from './normalize/shorthands.ts'
 export {
   haveSameInheritedOptions,

@@ -67,3 +67,13 @@ export const moveHostSettings = (
   const entry = { ...portable, ...own, ...(Object.keys(merged).length === 0 ? {} : { options: merged }) }
   return { ...spec, nodes: Object.keys(entry).length === 0 ? others : { ...others, [replacement]: entry } }
 }
+
+/** Returns the spec with one server fewer. */
+export const withoutServer = (spec: ClusterSpec, name: string): ClusterSpec => {
+  const names = spec.servers.names?.filter((one) => one !== name)
+  const count = names?.length ?? spec.servers.count - 1
+  const accept = count % 2 === 0 ? { accept: { even: `${name} was lost`, ...spec.servers.accept } } : {}
+  const servers = { ...spec.servers, ...(names === undefined ? {} : { names }), count, ...accept }
+  // A single server defaults to SQLite.
+  return { ...spec, servers, ...(count === 1 ? { datastore: 'etcd' } : {}) }
+}

@@ -1,6 +1,6 @@
-import { CliError } from '../../cli-error.ts'
 import type { CliCommand } from '../../command.ts'
 import { finishRecovery } from '../../coordinator/finish-recovery.ts'
+import { RECOVERY_KEY_OPTION } from '../../coordinator/recovery-key.ts'
 import { recoverCoordinator } from '../../coordinator/restore.ts'
 import type { RestoreOptions } from '../../coordinator/restore-newest.ts'
 import { printResult } from '../../output.ts'
@@ -8,13 +8,6 @@ import { addSshOptions, commandLineOf, listOption, parseAdvertise } from '../../
 import { tunnelCommands, tunnelLines } from '../../up/report.ts'
 import { withSession } from '../../up/session.ts'
 import { YES_OPTION } from '../../input/shared-options.ts'
-
-const parseKeyFile = (text: string): string => {
-  if (!/AGE-SECRET-KEY-1/i.test(text)) return text
-  throw new CliError(2, '--recovery-key-file takes a file, because other users can see arguments', {
-    remedy: 'Leave it out, and paste the key when asked.',
-  })
-}
 
 const HELP = `
 If the coordinator's machine is up, this starts its service. Otherwise it restores the newest authentic backup on
@@ -28,11 +21,7 @@ export const restoreCoordinator: CliCommand = (command, io) => {
   command
     .description('bring back a coordinator that is down or lost, over ssh')
     .argument('[host...]', 'hosts to search, as you name them to ssh (default: those enrolled from here)')
-    .option(
-      '--recovery-key-file <file>',
-      'read the recovery key from this file instead of asking',
-      parseKeyFile,
-    )
+    .option(...RECOVERY_KEY_OPTION)
     .option('--without <host...>', "hosts to leave out, because they are faulty or you don't trust them")
     .addOption(
       listOption('--advertise <address>', 'where hosts reach the restored coordinator', parseAdvertise),

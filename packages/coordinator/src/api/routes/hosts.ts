@@ -62,7 +62,13 @@ export const hostHandlers: Handlers<'host'> = {
 
   'host.replace': async (context, { params, body, principal, ip }) => {
     const among = principal.cluster === null ? 'all' : 'members'
-    const options = { other: body.with, by: principal.name, from: ip, among } as const
+    const options = {
+      other: body.with,
+      shrinks: body.shrink === true,
+      by: principal.name,
+      from: ip,
+      among,
+    } as const
     const host = requireHost(context.state, params.name)
     throwIfHostAlive(context, host)
     return newPlanResponse(context, await planHostReplacement(context, host, options))

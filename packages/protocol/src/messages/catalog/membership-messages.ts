@@ -73,7 +73,7 @@ export const MEMBERSHIP_MESSAGES = {
     fix: 'to keep the host, add it to the spec again',
   },
   'finding.lost': {
-    text: '{host} is permanently lost and is removed from cluster {cluster}; if it ever comes back, k3s is uninstalled there with all its data',
+    text: '{host} is permanently lost and is removed from cluster {cluster}; if it ever comes back, k3s is uninstalled there, and only its volumes stay',
     fix: 'make sure that {host} stays off, and approve',
   },
   'finding.volumes-go': {
@@ -92,6 +92,10 @@ export const MEMBERSHIP_MESSAGES = {
     text: 'only {voting} of the {voters|server} of {cluster} can vote, and it takes {quorum} to remove one',
     fix: 'bring one of the others back; if they are permanently lost too, run drover restore {cluster} --latest --without HOST, naming each of them',
   },
+  'finding.shrinks': {
+    text: 'no host takes the place of {host}, so {cluster} goes on with {count|server} and tolerates {tolerates|failure}',
+    fix: 'to get another server later, enrol a host, add it to servers in the spec, and apply that',
+  },
   'finding.spec-names': {
     text: 'your own spec file still names {host}',
     fix: 'change it there too, before you apply it the next time',
@@ -102,7 +106,7 @@ export const MEMBERSHIP_MESSAGES = {
   },
   'finding.lost-named': {
     text: 'the spec still names {host}, which is permanently lost',
-    fix: "run drover replace host {host} --with HOST, with a free host or a new machine's ssh login; or put another host in its place in the spec and apply it",
+    fix: "run drover replace host {host} --with HOST, with a free host or a new machine's ssh login; or go on without it: drover replace host {host} --shrink",
   },
   'finding.last-server': {
     text: "{host} can't leave cluster {cluster}: no other server has its data. Its replacement has to become a voter first: name both, apply, then remove {host} from the spec",

@@ -72,6 +72,8 @@ export const checkVolumeLoss = (input: ResolveInput, resolved: ResolvedConfig): 
     const lost = input.previous?.lost?.[id]
     const volumes =
       host === undefined || lost === undefined ? undefined : volumesReportedSinceLoss(host, lost)
-    return volumes?.count === 0 ? [] : [volumeFinding(input, [id, 'finding.volumes-go'], volumes)]
+    return volumes?.count === 0 || lost?.keepsVolumes === true
+      ? []
+      : [volumeFinding(input, [id, 'finding.volumes-go'], volumes)]
   }),
 ]

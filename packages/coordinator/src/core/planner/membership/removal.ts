@@ -1,4 +1,5 @@
 import { type Action, createMessage, type PlannerInput, type Wait } from '@drover/protocol'
+import { leavesVolumesBehind } from '../cluster-state/local-volumes.ts'
 import { isApiUp } from '../cluster-state/servers.ts'
 import { hasDroverFirewall, previousEtcdAddressOf } from '../cluster-state/host-state.ts'
 import type { Member } from '../cluster-state/members.ts'
@@ -25,13 +26,16 @@ export const drainAction = (removal: MemberRemoval): Action => {
   )
 }
 
+const keepsData = ({ resolved }: PlannerInput, leaver: Member): boolean =>
+  nextRoleOf(resolved, leaver.id) !== undefined || leavesVolumesBehind(leaver, resolved.lost?.[leaver.id])
+
 export const uninstallAction = ({ input, leaver }: Pick<MemberRemoval, 'input' | 'leaver'>): Action =>
   makeAction(
     ['k3s.uninstall', leaver.id],
     {
       role: leaver.role,
       cluster: input.spec.cluster,
-      ...(nextRoleOf(input.resolved, leaver.id) === undefined ? {} : { rejoins: true }),
+      ...(keepsData(input, leaver) ? { rejoins: true } : {}),
     },
     createMessage('why.leave', { host: leaver.name }),
   )

@@ -1,0 +1,119 @@
+// The end of every recovery: the lost hosts' volumes are restored, and their pods become ready.
+import { formatNameList, type PlanResponse, type RunResponse } from '@drover/protocol'
+import { formatDuration } from '@drover/protocol/summary'
+import type { Volume } from '@drover/protocol/volumes'
+import { CliError, nullIfNotFound, nullOnCliError } from '../cli-error.ts'
+import { followRun } from '../follow/follow-run.ts'
+import type { Io } from '../io.ts'
+import { fetchPlan } from '../queries/resources.ts'
+import { isRunActive } from '../render/runs/run.ts'
+import { sanitizeLines } from '../sanitize-text.ts'
+import { overrideIo } from '../up/progress.ts'
+import { type ApprovalOptions, executePlan } from './execute-plan.ts'
+import { listWhenRecovered } from './restore-volumes.ts'
+
+const POLL_INTERVAL_MS = 2000
+const PODS_TIMEOUT_MS = 600_000
+const MESSAGE_INTERVAL_MS = 30_000
+
+/** Returns what the pods still lack, or null if the cluster can't tell. */
+const readUnready = async (
+  io: Io,
+  name: string,
+  claims: readonly string[] | null,
+): Promise<readonly string[] | null> => {
+  try {
+    const { groups } = await io.client().call('volume.pods', { params: { name } })
+    const own = groups?.filter((group) => claims?.some((claim) => group.claims.includes(claim)) ?? true)
+    return own?.length ? own.flatMap(({ unready }) => unready ?? []) : null
+  } catch (error) {
+    if (!(error instanceof CliError)) throw error
+    return error.code === 'resource.conflict' ? [error.message] : null
+  }
+}
+
+/** Waits until the pods of these claims are ready. With null, it waits for those of all restored claims. */
+export const awaitClaimPods = async (
+  io: Io,
+  cluster: string,
+  claims: readonly string[] | null,
+): Promise<void> => {
+  const deadline = io.now() + PODS_TIMEOUT_MS
+  for (let printedAt = -Infinity; ; await io.sleep(POLL_INTERVAL_MS)) {
+    const unready = await readUnready(io, cluster, claims)
+    if (unready === null) return
+    if (unready.length === 0) return io.out('The pods of these volumes are ready.\n')
+    if (io.now() > deadline)
+      throw new CliError(1, `the data is in place, but after 10 min ${formatNameList(unready)}`, {
+        remedy: 'To find the cause: kubectl get events -A --field-selector type=Warning',
+      })
+    if (io.now() - printedAt < MESSAGE_INTERVAL_MS) continue
+    io.err(sanitizeLines([`Waiting: ${formatNameList(unready)} …`]))
+    printedAt = io.now()
+  }
+}
+
+/** Follows the run that an interrupted command has left, if it is still going. Returns the last run. */
+export const followLastRun = async (io: Io, cluster: string): Promise<RunResponse | undefined> => {
+  const [run] = await io.client().call('run.list', { query: { cluster, limit: '1' } })
+  if (run === undefined || !isRunActive(run)) return run
+  io.out(`Run ${run.id} is still going.\n`)
+  return followRun(io, run.id, await fetchPlan(io, run.forecast))
+}
+
+const describeLoss = ({ name, backups: [newest] }: Volume, now: number): string =>
+  newest === undefined
+    ? `  ${name} has no backup, so its data is lost.`
+    : `  ${name} loses the writes since ${new Date(newest.at).toISOString().slice(0, 19).replace('T', ' ')} UTC, ${formatDuration(Math.max(0, now - newest.at))} ago.`
+
+/** Says what a recovery does with the volumes of these hosts, before the user approves it. */
+export const describeVolumeLosses = async (
+  io: Io,
+  cluster: string,
+  hosts: readonly string[],
+): Promise<string> => {
+  const { volumes = [] } = (await listWhenRecovered(io, cluster).catch(nullOnCliError)) ?? {}
+  const lost = volumes.filter(
+    ({ host, backups, state }) => state !== 'deleted' && hosts.includes(host ?? backups[0]?.host ?? ''),
+  )
+  const lines = lost.map((volume) => describeLoss(volume, io.now()))
+  return lines.length === 0
+    ? ''
+    : sanitizeLines(['', 'Then the volumes are restored from their backups:', ...lines])
+}
+
+/** Only an admin may restore volumes, but an operator may replace a host. */
+const planRestore = (io: Io, name: string, claims: string[]): Promise<PlanResponse | null> =>
+  io
+    .client()
+    .call('volume.restore', { params: { name }, body: { claims } })
+    .catch((error: unknown) => {
+      if (error instanceof CliError && error.code === 'auth.forbidden') return null
+      throw error
+    })
+
+/**
+ * Restores the volumes whose hosts have left the cluster. The user has approved that with the replacement,
+ * and is asked again only about a warning.
+ */
+export const recoverVolumes = async (base: Io, cluster: string, { yes }: ApprovalOptions): Promise<void> => {
+  // The command's JSON result stays that of the replacement.
+  const io = overrideIo(base, { json: undefined })
+  const { volumes = [], error = null } =
+    (await listWhenRecovered(io, cluster, { refresh: 'true' }).catch(nullIfNotFound)) ?? {}
+  const remedy = `To restore the volumes: drover volume restore ${cluster} --lost`
+  if (volumes.every(({ backups }) => backups.length === 0)) return
+  if (error !== null) throw new CliError(1, `the claims of ${cluster} can't be read: ${error}`, { remedy })
+  const claims = volumes
+    .filter(({ state, host, backups }) => state === 'lost' && host === null && backups.length > 0)
+    .map(({ name }) => name)
+  if (claims.length === 0) return
+  const plan = await planRestore(io, cluster, claims)
+  if (plan === null) return io.out(`The rest needs an admin. ${remedy}\n`)
+  io.out('\n')
+  await executePlan(io, plan, {
+    yes: yes === true || plan.findings.every(({ level }) => level === 'note'),
+    wait: true,
+  })
+  await awaitClaimPods(io, cluster, claims)
+}
