@@ -1,4 +1,4 @@
-import type { PlannerInput, Request } from '@drover/protocol'
+import type { PlannerInput, Request, StepParams } from '@drover/protocol'
 import { maintenanceRequestOf } from '../core/planner/maintenance/request.ts'
 import { awaitedOrders } from '../core/planner/requests.ts'
 import { openOrders } from './open-orders.ts'
@@ -8,7 +8,6 @@ import type { Context } from '../fleet/context.ts'
 import { volumeRestoreRequestOf } from '../core/planner/restore/restore-volumes.ts'
 import { restoreProgressKeyOf } from '@drover/protocol/volumes'
 import { stepParamsOf } from '../fleet/state/orders.ts'
-import { stringFieldOf } from '../system/string-field.ts'
 import type { RunRow } from '../store/runs.ts'
 import { shutdownRequestOf } from '../core/planner/maintenance/shut-down.ts'
 
@@ -20,10 +19,10 @@ type InputOptions = Pick<PlannerInput, 'spec' | 'resolved'> & {
 /** The run's own record says which steps of a restore of volumes are done. */
 const withRestoreProgress = (input: PlannerInput, run: RunRow | undefined): PlannerInput => {
   const done = Object.entries(run?.attempts ?? {})
-    .filter(([key, attempts]) => key.startsWith('volume.') && attempts.done > 0)
+    .filter(([key, attempts]) => /^(?:volume|workload)\./.test(key) && attempts.done > 0)
     .map(([actionKey]) => {
-      const volume = stringFieldOf(stepParamsOf({ actionKey }), 'volume') ?? ''
-      return [restoreProgressKeyOf(actionKey.slice(0, actionKey.indexOf('@')), volume), true] as const
+      const params = stepParamsOf({ actionKey }) as StepParams<'volume.restore'>
+      return [restoreProgressKeyOf(actionKey.slice(0, actionKey.indexOf('@')), params), true] as const
     })
   const answered = { value: Object.fromEntries(done), seenAt: input.now }
   // The dead host whose volumes are restored will never report on its last steps.

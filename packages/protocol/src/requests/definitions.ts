@@ -189,7 +189,10 @@ export const rotateRequest = defineRequest({
     }),
 })
 
-/** A request to restore volumes. Each is restored into a new PersistentVolume named `volume`, on `host`. */
+/**
+ * A request to restore or move volumes. Each is restored into a new PersistentVolume named `volume`, on
+ * `host`.
+ */
 export const restoreVolumesRequest = defineRequest({
   kind: 'restore-volumes',
   needsApproval: true,
@@ -200,7 +203,17 @@ export const restoreVolumesRequest = defineRequest({
       volumes: z.array(
         z.strictObject({
           claim: claimTemplateSchema(),
-          snapshot: Sha256Schema,
+          snapshot: Sha256Schema.optional(),
+          from: z
+            .strictObject({
+              host: HostIdSchema,
+              volume: z.string(),
+              storage: z.string(),
+              path: z.string(),
+              group: z.int(),
+            })
+            .optional()
+            .describe('in a move, instead of `snapshot`. The claims of a group share pods'),
           volume: z.string(),
           host: HostIdSchema,
           node: z.string(),

@@ -3,7 +3,12 @@ import { ClusterNameSchema } from '../base/ids.ts'
 import { PlanSchema } from '../resources/plan.ts'
 import { objectNameSchema } from '../volumes/claim.ts'
 import { REPOSITORY_FILE_PATTERN, REPOSITORY_FILE_TYPES, REPOSITORY_PATH } from '../volumes/repository.ts'
-import { ClusterVolumesSchema, VolumeRestoreSchema, VolumeSelectionSchema } from '../volumes/resources.ts'
+import {
+  ClusterVolumesSchema,
+  VolumeMoveSchema,
+  VolumeRestoreSchema,
+  VolumeSelectionSchema,
+} from '../volumes/resources.ts'
 import { NEW_PLAN_DESCRIPTION, type Routes } from './route.ts'
 
 const FileSchema = z.string().regex(REPOSITORY_FILE_PATTERN)
@@ -74,6 +79,20 @@ export const VOLUME_ROUTES = {
     response: PlanSchema,
     returns: NEW_PLAN_DESCRIPTION,
     errors: ['resource.conflict', 'volume.busy', 'artifact.unknown'],
+  },
+  'volume.move': {
+    method: 'POST',
+    path: '/api/v1/clusters/:name/volumes/move',
+    right: 'admin',
+    about: 'cluster',
+    summary: 'Plan the move of volumes to other hosts',
+    status: 201,
+    rate: 'plan',
+    params: { name: ClusterNameSchema },
+    body: VolumeMoveSchema,
+    response: PlanSchema,
+    returns: NEW_PLAN_DESCRIPTION,
+    errors: ['resource.conflict', 'host.offline', 'copy.space', 'volume.busy', 'artifact.unknown'],
   },
   'volume.accept': {
     method: 'POST',

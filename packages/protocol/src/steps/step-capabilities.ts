@@ -124,14 +124,14 @@ export const STEP_CAPABILITIES: Readonly<Record<StepKind, StepCapability>> = {
   'firewall.members': BASE,
   'firewall.remove': BASE,
   'firewall.replace': { min: Capability.firewallInterfaces },
-  'volume.backup': { min: Capability.volumeBackups },
-  'volume.copy': { min: Capability.volumeBackups },
+  'volume.backup': { min: Capability.volumeBackups, required: { pass: Capability.volumeMoves } },
+  'volume.copy': { min: Capability.volumeBackups, optional: { restic: Capability.volumeMoves } },
   'volume.drill': { min: Capability.volumeBackups },
-  'volume.restore': { min: Capability.volumeBackups },
-  'volume.bind': { min: Capability.volumeBackups },
+  'volume.restore': { min: Capability.volumeBackups, required: { pass: Capability.volumeMoves } },
+  'volume.bind': { min: Capability.volumeBackups, required: { moves: Capability.volumeMoves } },
   'volume.load': { min: Capability.volumeBackups },
-  'workload.stop': { min: Capability.volumeBackups },
-  'workload.start': { min: Capability.volumeBackups },
+  'workload.stop': { min: Capability.volumeBackups, required: { volume: Capability.volumeMoves } },
+  'workload.start': { min: Capability.volumeBackups, required: { volume: Capability.volumeMoves } },
 }
 
 type Step = { readonly kind: StepKind; readonly params: unknown }

@@ -27,6 +27,7 @@ export const AUDIT_ACTIONS: Readonly<Record<AuditedRoute, string | null>> = {
   'os-update.plan': 'plan OS updates for #',
   'volume.backup': 'back up volumes of #',
   'volume.restore': 'plan to restore volumes of #',
+  'volume.move': 'plan to move volumes of #',
   'volume.accept': 'accept the loss of data in #',
   'volume.delete-backups': 'delete the backups of #',
   'cluster.rotate': 'plan a rotation for #',

@@ -67,8 +67,18 @@ type NewVolume = { readonly storage: string; readonly volume: string; readonly c
 export const restoredFolderOf = ({ storage, volume, claim }: NewVolume): string =>
   `${storage}/${`${volume}_${claim.namespace}_${claim.name}`.slice(0, 255)}`
 
+/** A move copies a volume twice: while its workload runs, and once that has stopped. */
+export const movePassSchema = () => z.enum(['first', 'final'])
+export type MovePass = z.infer<ReturnType<typeof movePassSchema>>
+
+type StepOfVolume = { readonly volume?: string | undefined; readonly pass?: string | undefined }
+
+/** The tag of the restic snapshot that carries one pass of a move. */
+export const moveTagOf = ({ volume = '', pass = '' }: StepOfVolume): string => `${volume}-${pass}`
+
 /**
- * Returns the key under which the planner is told that a step of a volume's restore is done. No host reports
- * this progress.
+ * Returns the key under which the planner is told that a step of a volume's restore or move is done. No host
+ * reports this progress.
  */
-export const restoreProgressKeyOf = (kind: string, volume: string): string => `${kind} ${volume}`
+export const restoreProgressKeyOf = (kind: string, { volume = '', pass = '' }: StepOfVolume): string =>
+  `${kind} ${volume} ${pass}`

@@ -6,6 +6,8 @@ export {
   type ClaimRef,
   type ClaimTemplate,
   claimTemplateSchema,
+  type MovePass,
+  moveTagOf,
   type PodCommand,
   podCommandSchema,
   restoredFolderOf,
@@ -26,6 +28,7 @@ export {
   type ClusterVolumesResponse,
   type Volume,
   VOLUME_STATES,
+  type VolumeMove,
   type VolumeRestore,
   type VolumeSelection,
 } from './resources.ts'

@@ -85,3 +85,9 @@ export const VolumeRestoreSchema = VolumeSelectionSchema.extend({
   onto: NameSchema.optional().describe('the host that gets the data; default: where it is or was'),
 })
 export type VolumeRestore = z.infer<typeof VolumeRestoreSchema>
+
+export const VolumeMoveSchema = VolumeSelectionSchema.extend({
+  from: NameSchema.optional().describe('only the claims on this host'),
+  onto: NameSchema.optional().describe('the host that gets the data; default: one where the pods fit'),
+})
+export type VolumeMove = z.infer<typeof VolumeMoveSchema>

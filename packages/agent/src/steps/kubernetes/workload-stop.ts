@@ -9,13 +9,21 @@ import {
   ScalableSchema,
   workloadNameOf,
 } from '../../core/volumes/claim-workloads.ts'
-import { type ClaimPod, hasEnded, STOPPED_LABEL, STOPPED_WORKLOAD_LISTS } from '../../core/volumes/claims.ts'
+import {
+  type ClaimPod,
+  claimsPathOf,
+  hasEnded,
+  PvcSchema,
+  STOPPED_LABEL,
+  STOPPED_WORKLOAD_LISTS,
+} from '../../core/volumes/claims.ts'
 import type { HostReader } from '../../host/host.ts'
 import { poll } from '../../host/poll.ts'
 import { createClusterApi } from '../../host/read/addons/cluster-api.ts'
 import { listScalable } from '../../host/read/scalable-workloads.ts'
-import { changeObject } from './admin-api.ts'
-import type { StepModule } from '../shared/step.ts'
+import { hasStopRecord, recordStop } from '../volumes/stop-record.ts'
+import { changeObject, readObject } from './admin-api.ts'
+import { blocked, type StepContext, type StepModule } from '../shared/step.ts'
 import { listClaimPods } from '../volumes/claim-pods.ts'
 
 // The original replica count is stored in a label on the workload, so that any server can start the workload
@@ -47,7 +55,7 @@ const isStopped = ({ pods, workloads }: ClaimUsers): boolean =>
   workloads.every((one) => !hasReplicas(one) && one.status.observedGeneration >= one.metadata.generation)
 
 const cannotStopError = (code: 'volume.workload' | 'volume.owner', reason: string): DroverError =>
-  new DroverError(code, `${reason}: give the claim the mode dump or live`)
+  new DroverError(code, `${reason}: give the claim the mode dump or live, or stop it yourself for a move`)
 
 const assertPodStoppable = (pod: ClaimPod): void => {
   const workload = workloadOf(pod)
@@ -85,13 +93,27 @@ const scalingUndone = (workload: ClaimWorkload): DroverError =>
       'make it leave spec.replicas alone, or give the claim the mode dump or live',
   )
 
+const moveOf = ({ claim, from, volume }: StepContext<'workload.stop'>['params']) =>
+  from === undefined || volume === undefined ? null : { claim, from, volume }
+
 export const workloadStopStep: StepModule<'workload.stop'> = {
   kind: 'workload.stop',
-  check: async (host, { params: { claim } }) =>
-    isStopped(await readUsers(host, claim))
+  check: async (host, { params }) => {
+    const { claim } = params
+    const move = moveOf(params)
+    const pvc = move && (await readObject(host, `${claimsPathOf(claim.namespace)}/${claim.name}`, PvcSchema))
+    if (pvc?.spec.volumeName !== move?.from)
+      return blocked(
+        'volume.workload',
+        `${claimNameOf(claim)} has got another volume since its move was planned`,
+      )
+    return isStopped(await readUsers(host, claim)) && (move === null || (await hasStopRecord(host, move)))
       ? { is: 'satisfied', message: 'no pod or workload uses the claim' }
-      : { is: 'needed', message: 'pods or workloads use the claim' },
-  apply: async (host, { params: { claim }, reportProgress }) => {
+      : { is: 'needed', message: 'pods or workloads use the claim' }
+  },
+  apply: async (host, { params, reportProgress }) => {
+    const { claim } = params
+    const move = moveOf(params)
     const { pods, workloads } = await readUsers(host, claim)
     const running = workloads.filter(hasReplicas)
     for (const pod of pods) assertPodStoppable(pod)
@@ -105,6 +127,7 @@ export const workloadStopStep: StepModule<'workload.stop'> = {
     reportProgress("waiting for the claim's pods to end")
     const until = (users: ClaimUsers): boolean => isStopped(users) || users.workloads.some(hasReplicas)
     await poll(host, { intervalMs: 500, retries: 600, until }, () => readUsers(host, claim))
+    if (move !== null && isStopped(await readUsers(host, claim))) await recordStop(host, move)
     return null
   },
   verify: async (host, { params: { claim } }) => {

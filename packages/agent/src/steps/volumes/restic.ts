@@ -25,7 +25,10 @@ export const accessOf = ({ settings: { coordinators, pin }, secrets }: Context):
   ticket: secrets['ticket'] ?? '',
 })
 
-const installRestic = async (host: HostWriter, { params, settings, reportProgress }: ResticContext) => {
+export const installRestic = async (
+  host: HostWriter,
+  { params, settings, reportProgress }: ResticContext,
+) => {
   if ((await host.files.sha256(RESTIC_PROGRAM)) === params.restic) return
   const to = joinPath(RESTIC_ROOT, 'download')
   await host.files.makeFolder(RESTIC_ROOT, 0o700)
@@ -63,18 +66,23 @@ export const readOutput =
     else if (line !== null) onLine(line)
   }
 
-type Restore = { readonly into: AbsolutePath; readonly only?: readonly string[] }
+type Restore = {
+  /** The arguments that select the snapshot. */
+  readonly from: readonly string[]
+  readonly into: AbsolutePath
+  readonly only?: readonly string[]
+}
 
 /** Restores a snapshot to the folder `volume` in `into`, and reads each file back to compare it. */
 export const restoreSnapshot = (
   host: HostWriter,
-  context: ResticContext & { readonly params: { readonly snapshot: string } },
-  { into, only }: Restore,
+  context: ResticContext,
+  { from, into, only }: Restore,
 ): Promise<void> =>
   runRestic(host, context, {
     args: [
       'restore',
-      context.params.snapshot,
+      ...from,
       '--json',
       '--target',
       '/volume',

@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto'
 import { DroverError, STEPS } from '@drover/protocol'
-import { claimNameOf } from '@drover/protocol/volumes'
+import { claimNameOf, moveTagOf } from '@drover/protocol/volumes'
 import type { HostReader } from '../../host/host.ts'
 import { resolveVolumeFolder } from '../../host/read/volume-folder.ts'
 import { DUMP_FILE, type ResticCommand, VOLUME_MOUNT } from '../../host/restic.ts'
@@ -30,9 +30,12 @@ export const volumeBackupStep: StepModule<'volume.backup'> = {
   kind: 'volume.backup',
   check: async () => ({ is: 'needed', message: 'every order makes a backup' }),
   apply: async (host, context) => {
+    const { pass } = context.params
     const source = await sourceOf(host, context)
     const database =
-      source.folder === undefined ? null : await host.files.search(source.folder.path, databaseOf)
+      source.folder === undefined || pass !== undefined
+        ? null
+        : await host.files.search(source.folder.path, databaseOf)
     const result = { snapshot: '', bytes: 0, addedBytes: 0, database }
     await runRestic(host, context, {
       ...source,
@@ -42,9 +45,11 @@ export const volumeBackupStep: StepModule<'volume.backup'> = {
         '--cleanup-cache',
         '--host',
         claimNameOf(context.params.claim),
+        // A write through mmap may change neither a file's size nor its times.
+        ...(pass === undefined ? [] : ['--force', '--tag', moveTagOf(context.params)]),
         ...source.args,
       ],
-      isLowPriority: true,
+      isLowPriority: pass !== 'final',
       to: readOutput(
         context,
         ({ message_type: type, snapshot_id, total_bytes_processed, data_added_packed }) => {

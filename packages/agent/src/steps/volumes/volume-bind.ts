@@ -18,6 +18,7 @@ import { poll } from '../../host/poll.ts'
 import { changeObject, readObject } from '../kubernetes/admin-api.ts'
 import { blocked, type StepContext, type StepModule } from '../shared/step.ts'
 import { listClaimPods } from './claim-pods.ts'
+import { confirmStop } from './stop-record.ts'
 
 type Context = StepContext<'volume.bind'>
 type Params = Context['params']
@@ -127,6 +128,25 @@ const claimRecreated = (context: Context, { metadata, spec }: OwnedPvc): DroverE
   )
 }
 
+/** Ends a move whose copy may lack writes. A claim that is being deleted has passed this check already. */
+const requireUnused = async (
+  host: HostWriter,
+  { order, params }: Context,
+  pvc: OwnedPvc | null,
+): Promise<void> => {
+  if (params.moves !== true || !isOfOtherVolume(pvc, params) || pvc.metadata.deletionTimestamp !== undefined)
+    return
+  if (await confirmStop(host, { ...params, from: pvc.spec.volumeName })) return
+  await changeObject(host, { method: 'DELETE', path: `${VOLUMES_PATH}/${params.volume}` })
+  const claim = claimNameOf(params.claim)
+  throw new DroverError(
+    'volume.owner',
+    `the workload of ${claim} was started during its move, so the claim stays where it is, with all its data. ` +
+      `Suspend any tool that scales it, such as Flux, and run drover volume move ${order.cluster} ${claim} again. ` +
+      `You can delete ${restoredFolderOf(params)} on ${params.node}`,
+  )
+}
+
 export const volumeBindStep: StepModule<'volume.bind'> = {
   kind: 'volume.bind',
   check: async (host, context) => {
@@ -155,7 +175,8 @@ export const volumeBindStep: StepModule<'volume.bind'> = {
   apply: async (host, context, owners) => {
     const { params, reportProgress, signal } = context
     await createVolume(host, params)
-    const original = await readObject(host, claimPathOf(params), PvcSchema)
+    const original = await readObject(host, claimPathOf(params), OwnedPvcSchema)
+    await requireUnused(host, context, original)
     await poll(host, { intervalMs: 1000, signal }, async () => {
       const pvc = await readObject(host, claimPathOf(params), OwnedPvcSchema)
       if (pvc === null) await createClaim(host, params, owners)

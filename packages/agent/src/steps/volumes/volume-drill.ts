@@ -40,7 +40,11 @@ export const volumeDrillStep: StepModule<'volume.drill'> = {
     await host.files.makeFolder(SCRATCH, 0o700)
     const into = (await host.files.realPath(SCRATCH)) ?? SCRATCH
     if (sample.length > 0)
-      await restoreSnapshot(host, context, { into, only: sample.map(({ path }) => path) })
+      await restoreSnapshot(host, context, {
+        from: [context.params.snapshot],
+        into,
+        only: sample.map(({ path }) => path),
+      })
     for (const { path, size } of sample)
       if ((await host.files.stat(joinPath(into, path.slice(1))))?.bytes !== size)
         throw new DroverError('volume.damaged', `${path} wasn't restored completely`)

@@ -1,5 +1,5 @@
 import { DroverError } from '@drover/protocol'
-import { restoredFolderOf } from '@drover/protocol/volumes'
+import { moveTagOf, restoredFolderOf } from '@drover/protocol/volumes'
 import type { HostWriter } from '../../host/host.ts'
 import { type AbsolutePath, absolutePath, joinPath } from '../../host/path.ts'
 import { DUMP_FILE, VOLUME_MOUNT } from '../../host/restic.ts'
@@ -9,8 +9,17 @@ import { restoreSnapshot, runRestic } from './restic.ts'
 type Context = StepContext<'volume.restore'>
 
 const folderOf = ({ params }: Context): AbsolutePath => absolutePath(restoredFolderOf(params))
+
+/** A move's staging folder is named after its claim, so that another attempt builds on what it holds. */
 const stagingOf = ({ params }: Context): AbsolutePath =>
-  absolutePath(`${params.storage}/.restore-${params.volume}`)
+  absolutePath(
+    params.pass === undefined
+      ? `${params.storage}/.restore-${params.volume}`
+      : restoredFolderOf({ ...params, volume: '.move' }),
+  )
+
+const resultOf = (context: Context): AbsolutePath =>
+  context.params.pass === 'first' ? stagingOf(context) : folderOf(context)
 
 /** Returns the folder with the verified data. */
 const restoreIntoFolder = async (
@@ -19,14 +28,16 @@ const restoreIntoFolder = async (
   into: AbsolutePath,
 ): Promise<AbsolutePath> => {
   const folder = joinPath(into, VOLUME_MOUNT.slice(1))
-  if (context.params.empty) {
+  const { snapshot = '', pass, empty } = context.params
+  const from = pass === undefined ? [snapshot] : ['latest', '--tag', moveTagOf(context.params), '--delete']
+  if (empty) {
     // restic checks the hash of all that it reads.
     await runRestic(host, context, {
-      args: ['dump', context.params.snapshot, DUMP_FILE],
+      args: ['dump', snapshot, DUMP_FILE],
       isLowPriority: false,
     })
     await host.files.makeFolder(folder, 0o777)
-  } else await restoreSnapshot(host, context, { into })
+  } else await restoreSnapshot(host, context, { from, into })
   if ((await host.files.stat(folder))?.kind !== 'folder')
     throw new DroverError('volume.damaged', "the backup doesn't hold a folder")
   return folder
@@ -43,7 +54,7 @@ const restore = async (host: HostWriter, context: Context): Promise<void> => {
   const synced = await host.tools.change('sync', ['--file-system', folder])
   if (synced.code !== 0)
     throw new DroverError('step.tool', `the restored files can't be flushed: ${synced.stderr}`)
-  await host.files.rename(folder, folderOf(context))
+  if (context.params.pass !== 'first') await host.files.rename(folder, folderOf(context))
 }
 
 export const volumeRestoreStep: StepModule<'volume.restore'> = {
@@ -55,12 +66,12 @@ export const volumeRestoreStep: StepModule<'volume.restore'> = {
   note: async () => ({}),
   apply: async (host, context) => {
     if (!(await host.files.has(folderOf(context)))) await restore(host, context)
-    await host.files.removeTree(stagingOf(context))
+    if (context.params.pass !== 'first') await host.files.removeTree(stagingOf(context))
     return null
   },
   verify: async (host, context) => {
-    if (await host.files.has(folderOf(context))) return {}
-    throw new DroverError('volume.failed', `${folderOf(context)} has disappeared`)
+    if (await host.files.has(resultOf(context))) return {}
+    throw new DroverError('volume.failed', `${resultOf(context)} has disappeared`)
   },
   undo: (host, context) => host.files.removeTree(stagingOf(context)),
 }

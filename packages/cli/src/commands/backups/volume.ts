@@ -2,11 +2,13 @@ import { formatSize, pluralize } from '@drover/protocol/summary'
 import {
   ClaimNameSchema,
   type Volume,
+  type VolumeMove,
   type VolumeRestore,
   type VolumeSelection,
 } from '@drover/protocol/volumes'
 import { InvalidArgumentError } from 'commander'
 import { addApprovalOptions, type ApprovalOptions } from '../../actions/execute-plan.ts'
+import { moveVolumes } from '../../actions/move-volumes.ts'
 import { restoreVolumes } from '../../actions/restore-volumes.ts'
 import { CliError } from '../../cli-error.ts'
 import type { CliCommand } from '../../command.ts'
@@ -125,6 +127,32 @@ const restore: CliCommand = (command, io) => {
     })
 }
 
+type MoveOptions = ApprovalOptions & Omit<VolumeMove, 'claims'>
+
+const move: CliCommand = (command, io) => {
+  command
+    .description('move volumes to another host without losing a write; the old volumes stay')
+    .argument('<cluster>', 'name of the cluster', nameArgument)
+    .argument('[claim...]', "NAMESPACE/CLAIM; its pods' other claims move with it", claimsArgument)
+    .option(...NAMESPACE_OPTION)
+    .option('--from <host>', 'the claims on this host', nameArgument)
+    .option('--onto <host>', 'the host that gets the data (default: one where the pods fit)', nameArgument)
+  addApprovalOptions(command)
+    .addHelpText('after', '\nExample: drover volume move home shop/data-postgres-0 --onto node-3')
+    .hook('preAction', ({ args: [name = '', ...claims] }) => {
+      const { namespace, from } = command.opts<MoveOptions>()
+      if (claims.length === 0 && (namespace ?? from) === undefined)
+        throw new CliError(2, 'which volumes? Name claims, or add --namespace NAME or --from HOST', {
+          remedy: `List them with drover get volumes ${name}`,
+        })
+    })
+    .action((name: string, claims: readonly string[], options: MoveOptions) => {
+      const { namespace, from, onto } = options
+      const body = { ...selectionOf(claims, namespace), ...(from && { from }), ...(onto && { onto }) }
+      return moveVolumes(io, name, { ...options, body })
+    })
+}
+
 const deleteBackups: CliCommand = (command, io) => {
   command
     .description('delete all backups of a claim, also on other hosts and in targets')
@@ -168,12 +196,18 @@ const accept: CliCommand = (command, io) => {
 /** `drover volume SUB` */
 export const volume: CliCommand = (group, io) => {
   group
-    .description('back up and restore the data in volumes')
+    .description('back up, restore and move the data in volumes')
     .addHelpText('after', '\nExample: drover volume list home')
   listCommand(LISTS.volumes)(
     group.command('list').description('list the claims, and their newest backups'),
     io,
   )
-  for (const [name, define] of Object.entries({ backup, restore, accept, 'delete-backups': deleteBackups }))
+  for (const [name, define] of Object.entries({
+    backup,
+    restore,
+    move,
+    accept,
+    'delete-backups': deleteBackups,
+  }))
     define(group.command(name), io)
 }

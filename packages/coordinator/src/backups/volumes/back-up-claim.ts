@@ -1,4 +1,5 @@
-import { DroverError, errorMessageOf, type StepParams, STEPS, type Time } from '@drover/protocol'
+import { DroverError, errorMessageOf, STEPS, type Time } from '@drover/protocol'
+import type { InspectionParams } from '@drover/protocol/inspections'
 import { type Claim, claimNameOf, type ClaimRef, type PodCommand } from '@drover/protocol/volumes'
 import { countFailure } from '../../core/backups/backoff.ts'
 import { isAheadOfSchedule, stampFor } from '../../core/volumes/history.ts'
@@ -33,7 +34,7 @@ export const startWorkloads = async (job: VolumeJob): Promise<void> => {
   }
 }
 
-const requireRepository = async (job: VolumeJob): Promise<Repository> => {
+export const requireRepository = async (job: VolumeJob): Promise<Repository> => {
   const { context, cluster } = job
   const repository = repositoryOf(context, cluster.uid)
   if (repository === null) return createRepository(job, cluster.uid).then(() => requireRepository(job))
@@ -74,7 +75,7 @@ const requireNewSnapshot = async (repository: Repository, snapshot: string): Pro
 
 type ClaimOnHost = { readonly claim: Claim; readonly host: HostRow; readonly isRequested: boolean }
 
-const folderOf = ({ cluster }: VolumeJob, { volume }: Claim): StepParams<'volume.backup'>['source'] => {
+export const folderOf = ({ cluster }: VolumeJob, { volume }: Claim): InspectionParams<'volume-size'> => {
   const path = volume?.local?.path ?? ''
   return { storage: parentFolderOf(cluster.spec, path) ?? storageFolderOf(cluster.spec), path }
 }

@@ -3,6 +3,7 @@ import { Capability, DroverError, type StepParams } from '@drover/protocol'
 import { formatSize } from '@drover/protocol/summary'
 import { exclusionOf, whyNotCovered } from '../../core/volumes/policy.ts'
 import { type DiskSpace, findShortage, roomForBackup, type Shortage } from '../../core/volumes/room.ts'
+import type { Context } from '../../fleet/context.ts'
 import { inspectServer } from '../../hosts/queries/inspect-cluster.ts'
 import { readUsage } from '../../hosts/queries/read-usage.ts'
 import type { HostRow } from '../../store/hosts.ts'
@@ -18,10 +19,21 @@ type Subject = {
 }
 
 /** Returns null if the size isn't known, as for a dump. */
-const measure = async ({ context }: VolumeJob, { host, source }: Subject): Promise<number | null> => {
+export const measureVolume = async (
+  { context }: VolumeJob,
+  { host, source }: Subject,
+): Promise<number | null> => {
   if (!('path' in source) || host.capability < Capability.volumeSizes) return null
   return (await inspectServer(context, host, { topic: 'volume-size', params: source })).report?.bytes ?? null
 }
+
+export const readDiskSpace = async (
+  context: Context,
+  hosts: readonly HostRow[],
+): Promise<readonly (DiskSpace | null)[]> =>
+  (await readUsage(context, hosts)).map(
+    (usage) => usage && { diskBytes: usage.diskMb * MIB, freeBytes: (usage.diskMb - usage.diskUsedMb) * MIB },
+  )
 
 const readSharedCopies = async (
   { context, cluster }: VolumeJob,
@@ -39,9 +51,7 @@ const readSharedCopies = async (
   )
   if (!isShared || working.some(({ host }) => host === null)) return []
   const hosts = working.flatMap(({ host }) => (host === null ? [] : (state.hosts.get(host) ?? [])))
-  return (await readUsage(context, hosts)).map(
-    (usage) => usage && { diskBytes: usage.diskMb * MIB, freeBytes: (usage.diskMb - usage.diskUsedMb) * MIB },
-  )
+  return readDiskSpace(context, hosts)
 }
 
 const waysOutOf = (claim: string, folder: string): string =>
@@ -59,7 +69,7 @@ export const requireRoom = async (
   subject: Subject,
 ): Promise<number> => {
   const coordinator = await requireSpace(job.context, repository, 0)
-  const bytes = await measure(job, subject)
+  const bytes = await measureVolume(job, subject)
   const history = repository.volumes.backups?.get(subject.name) ?? []
   const earlierBytes = history.filter(({ mode }) => mode !== 'dump').map((backup) => backup.bytes)
   const copies = bytes === null ? [] : await readSharedCopies(job, repository, subject.name)

@@ -43,7 +43,7 @@ export const repositoryOrdersOf = (
 export const snapshotsBeingRestored = (state: FleetState, { name }: ClusterRow): ReadonlySet<string> =>
   new Set(
     openRequests(state, name).flatMap(({ kind, params }) =>
-      kind === 'restore-volumes' ? params.volumes.map(({ snapshot }) => snapshot) : [],
+      kind === 'restore-volumes' ? params.volumes.flatMap(({ snapshot }) => snapshot ?? []) : [],
     ),
   )
 

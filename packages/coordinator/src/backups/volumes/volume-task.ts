@@ -1,9 +1,13 @@
 import { errorMessageOf, type HostId, type Time } from '@drover/protocol'
 import { countFailure } from '../../core/backups/backoff.ts'
+import { volumeRestoreRequestOf } from '../../core/planner/restore/restore-volumes.ts'
 import { decideVolumeWork, type VolumeWork } from '../../core/volumes/decide-work.ts'
+import { keepsWorkloadsStopped } from '../../core/volumes/moves.ts'
 import { volumeSettingsOf } from '../../core/volumes/policy.ts'
 import type { Context } from '../../fleet/context.ts'
 import { confirmActive } from '../../fleet/leadership/epochs.ts'
+import { clusterActivityOf } from '../../fleet/state/activity.ts'
+import { approvedRequestsOf, isOffline } from '../../fleet/state/queries.ts'
 import { type VolumeStatus, volumeStatusesOf } from './volume-status.ts'
 import { queueWork, type VolumeBackup, VOLUMES_TASK, volumesOf, type WorkKind } from './volume-state.ts'
 import { wakeTask } from '../../fleet/state/tasks.ts'
@@ -41,10 +45,24 @@ const hasBackups = ({ context, cluster }: VolumeJob): boolean =>
 const readPeriodOf = (job: VolumeJob): number => {
   const { context, cluster } = job
   const { read, startFailure } = volumesOf(context.state, cluster)
-  if (read?.error !== null || startFailure !== undefined)
+  if (read?.error !== null || startFailure !== undefined || moveHostsOf(job).length > 0)
     return hasBackups(job) ? READ_INTERVALS_MS.failing : READ_INTERVALS_MS.withStops
   const hasStops = volumeSettingsOf(cluster.spec)?.claims?.some(({ mode }) => mode === 'stop') === true
   return hasStops ? READ_INTERVALS_MS.withStops : READ_INTERVALS_MS.idle
+}
+
+/** Returns the hosts of the cluster's unfinished move of volumes. */
+const moveHostsOf = ({ context: { state }, cluster }: VolumeJob): readonly HostId[] => {
+  const { volumes = [] } =
+    volumeRestoreRequestOf({ requests: approvedRequestsOf(state, cluster.name) })?.params ?? {}
+  return volumes.flatMap(({ host, from }) => (from === undefined ? [] : [host, from.host]))
+}
+
+const isMoving = (job: VolumeJob): boolean => {
+  const { state } = job.context
+  const hosts = moveHostsOf(job)
+  const areOnline = hosts.every((id) => !isOffline(state, id))
+  return hosts.length > 0 && keepsWorkloadsStopped(clusterActivityOf(state, job.cluster.name), areOnline)
 }
 
 /** After a failure, the next attempt follows the next reading of the claims. */
@@ -80,7 +98,7 @@ const claimWork = (job: VolumeJob): Work => {
   const { context, cluster } = job
   const volumes = volumesOf(context.state, cluster)
   if ((volumes.read?.at ?? -Infinity) < staleTimeOf(job)) return () => readClaims(context, cluster)
-  return isStartDue(job) ? () => startWorkloads(job) : null
+  return isStartDue(job) && !isMoving(job) ? () => startWorkloads(job) : null
 }
 
 /** Reads all files after a step has met damage. */
@@ -100,14 +118,17 @@ const scrubWork = (job: VolumeJob, repository: Repository): Work => {
 }
 
 /**
- * Ends a backup that the coordinator began before its restart. Nothing would record that backup or limit it,
- * and its workload would stay stopped.
+ * Ends a backup that the coordinator began before its restart, or whose move has stopped. Nothing would
+ * record that backup or limit it, and its workload would stay stopped.
  */
-const orphanWork = ({ context, cluster }: VolumeJob): Work => {
+const orphanWork = (job: VolumeJob): Work => {
+  const { context, cluster } = job
   const orphan = context.state.orders
     .where('cluster', cluster.name)
     .find(({ kind, endedAt }) => kind === 'volume.backup' && endedAt === null)
-  return orphan === undefined ? null : () => abandonOrder(context, orphan.id)
+  return orphan === undefined || (orphan.run !== null && isMoving(job))
+    ? null
+    : () => abandonOrder(context, orphan.id)
 }
 
 /** Returns the work that brings the state up to date, which comes before any decision. */

@@ -23,7 +23,12 @@ import { buildPlannerInput } from '../planner-input.ts'
 import { forgetPendingPlans } from '../../fleet/state/pending-plans.ts'
 import { secretsRolledBackBy } from '../../fleet/state/secret-revisions.ts'
 import { findRenderingChanges } from '../../core/planner/addons/changed-values.ts'
-import { noteBackupAges, noteEndingBackups, noteExpiringBackups } from '../volumes/backup-notes.ts'
+import {
+  noteBackupAges,
+  noteEndingBackups,
+  noteExpiringBackups,
+  offerVolumeMoves,
+} from '../volumes/backup-notes.ts'
 import { type PlanRequest, resolveSpec, candidateViewOf } from './resolve-spec.ts'
 
 /** A plan's database row and its parsed content. */
@@ -46,6 +51,7 @@ export const createPlan = async (
   const added = [
     ...unlisted.map(unlistedBinaryFinding),
     ...findRenderingChanges(config, base),
+    ...offerVolumeMoves(context, base, resolved),
     ...noteBackupAges(context, base, resolved),
     ...noteEndingBackups(context, base, input.spec),
     ...noteExpiringBackups(context, base, input.spec),

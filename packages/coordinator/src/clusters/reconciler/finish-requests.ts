@@ -1,4 +1,5 @@
 import { formatMessage, type Message, createMessage } from '@drover/protocol'
+import { isVolumeMove } from '../../core/planner/restore/restore-volumes.ts'
 import type { CommitDeps, Context, PlanningDeps } from '../../fleet/context.ts'
 import { DELETE_BACKUPS_TASK, queueBackupDeletions } from '../../backups/snapshots/deletion-queue.ts'
 import type { RunCompletion } from '../../core/reconciler/decide-round.ts'
@@ -67,7 +68,7 @@ export const requestOutcomeMessages = (context: Deps, request: ClosedRequest): r
   if (request.kind === 'os-update') return describeOsUpdateOutcome(context.state, cluster, request)
   if (kind === 'restore-volumes')
     return [
-      createMessage('volumes.restored', {
+      createMessage(isVolumeMove(params) ? 'volumes.moved' : 'volumes.restored', {
         cluster,
         claims: formatNameList(params.volumes.map(({ claim }) => claimNameOf(claim))),
       }),

@@ -10,6 +10,7 @@ import { exclusionOf, whyNotCovered } from '../../core/volumes/policy.ts'
 import type { Context } from '../../fleet/context.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
 import { type VolumeStatus, volumeStatusesOf } from '../../backups/volumes/volume-status.ts'
+import { isHostOnline } from '../../fleet/state/queries.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { formatUtcDate } from '../../system/format-date.ts'
 import { isRecoveringVolumes } from '../../backups/volumes/volume-copies.ts'
@@ -47,6 +48,23 @@ export const noteBackupAges = (
       ? []
       : [finding('note', createMessage('finding.volume-backup-ages', args), [id])]
   })
+}
+
+/** Offers to move the claims of each connected host that a plan removes. */
+export const offerVolumeMoves = (
+  { state, now }: Pick<Context, 'state' | 'now'>,
+  cluster: ClusterRow | undefined,
+  { leaving = [], roleChanges = {} }: ResolvedConfig,
+): readonly Finding[] => {
+  if (cluster === undefined || leaving.length === 0) return []
+  const hosts = new Set(volumeStatusesOf(state, cluster, now()).flatMap(({ host }) => host ?? []))
+  return [...hosts]
+    .filter(
+      (host) => leaving.includes(host.id) && roleChanges[host.id] === undefined && isHostOnline(state, host),
+    )
+    .map(({ id, name: host }) =>
+      finding('asks', createMessage('finding.volumes-to-move', { cluster: cluster.name, host }), [id]),
+    )
 }
 
 /** Names the claims that are backed up now, and no longer would be with another spec. */

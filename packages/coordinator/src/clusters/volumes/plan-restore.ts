@@ -32,7 +32,7 @@ import { selectVolumes } from './select-volumes.ts'
 
 type Restore = VolumeRestore & { readonly context: Context; readonly cluster: ClusterRow }
 type VolumeToRestore = VolumeStatus & { readonly backup: VolumeBackup }
-type Item = RequestParams<'restore-volumes'>['volumes'][number]
+export type Item = RequestParams<'restore-volumes'>['volumes'][number]
 
 const notFoundError = (message: string, { name }: ClusterRow): DroverError =>
   new DroverError('resource.unknown', `${message}: see drover get volumes ${name} -o wide`)
@@ -130,8 +130,10 @@ const templateOf = ({ context, cluster, as }: Restore, { claim, backup }: Volume
  * Returns the entry of `volumeBackups.folders` that held the volume, if any. The volume is restored to that
  * folder, which may be on a different disk than k3s's data.
  */
-const approvedStorageOf = ({ spec }: ClusterRow, { path = '' }: VolumeBackup): string | undefined =>
-  approvedFoldersOf(spec).find((folder) => folder === parentFolderOf(spec, path))
+export const approvedStorageOf = (
+  { spec }: ClusterRow,
+  { path = '' }: Pick<VolumeBackup, 'path'>,
+): string | undefined => approvedFoldersOf(spec).find((folder) => folder === parentFolderOf(spec, path))
 
 const itemOf = (restore: Restore, chosen: VolumeToRestore, host: HostRow): Item => {
   const { cluster, as } = restore
@@ -152,7 +154,7 @@ const itemOf = (restore: Restore, chosen: VolumeToRestore, host: HostRow): Item 
   }
 }
 
-const obstacleOf = ({ claim }: VolumeToRestore): string | null => {
+const obstacleOf = ({ claim }: VolumeStatus): string | null => {
   if (claim?.volume?.local === null) return "it isn't a folder on one host now"
   const pod = claim?.barePod ?? null
   return pod === null
@@ -162,7 +164,7 @@ const obstacleOf = ({ claim }: VolumeToRestore): string | null => {
 
 const DELETE_PATCH = '{"spec":{"persistentVolumeReclaimPolicy":"Delete"}}'
 
-const findInPlaceEffects = (cluster: string, chosen: VolumeToRestore): readonly Finding[] => {
+export const findInPlaceEffects = (cluster: string, chosen: VolumeStatus): readonly Finding[] => {
   const { name: claim, host, state } = chosen
   const reason = obstacleOf(chosen)
   const volume = chosen.claim?.volume?.name
@@ -213,19 +215,26 @@ const findingsOf = (
   ]
 }
 
-/** Stores a request to restore volumes, and creates its plan. */
-export const planVolumeRestore = async (restore: Restore, by: string): Promise<StoredPlan> => {
-  const { context, cluster } = restore
-  if (isRecoveringVolumes(context.state, cluster, context.now()))
+export const assertNotRecovering = ({ state, now }: Context, cluster: ClusterRow): void => {
+  if (isRecoveringVolumes(state, cluster, now()))
     throw new DroverError(
       'volume.busy',
       'the coordinator is still fetching the volume backups from their copies',
     )
-  const chosen = await chooseBackups(restore)
-  const groups = await placeVolumes(restore, chosen)
-  const volumes = chosen.map((one) => itemOf(restore, one, chooseHost(restore, one, groups)))
+}
+
+/** Stores a request to restore or move volumes, and creates its plan. */
+export const planVolumeRequest = async (
+  context: Context,
+  cluster: ClusterRow,
+  {
+    volumes,
+    findings,
+    by,
+  }: { readonly volumes: Item[]; readonly findings: readonly Finding[]; readonly by: string },
+): Promise<StoredPlan> => {
   const runners = [
-    ...volumes.map(({ host }) => host),
+    ...volumes.flatMap(({ host, from }) => [host, from?.host]),
     ...(volumes.some(({ load }) => load !== null) ? serverIdsIn(cluster.resolved.roles) : []),
   ]
   const restic: Record<string, string> = {}
@@ -238,11 +247,17 @@ export const planVolumeRestore = async (restore: Restore, by: string): Promise<S
       kind: 'restore-volumes',
       params: { storage: storageFolderOf(cluster.spec), restic, volumes },
       by,
-      findings: [
-        ...chosen.flatMap((one) => findingsOf(restore, one)),
-        ...groups.flatMap(findStrandedPods),
-        ...checkUnfinishedRun(context, cluster),
-      ],
+      findings: [...findings, ...checkUnfinishedRun(context, cluster)],
     }),
   )
+}
+
+export const planVolumeRestore = async (restore: Restore, by: string): Promise<StoredPlan> => {
+  const { context, cluster } = restore
+  assertNotRecovering(context, cluster)
+  const chosen = await chooseBackups(restore)
+  const groups = await placeVolumes(restore, chosen)
+  const volumes = chosen.map((one) => itemOf(restore, one, chooseHost(restore, one, groups)))
+  const findings = [...chosen.flatMap((one) => findingsOf(restore, one)), ...groups.flatMap(findStrandedPods)]
+  return planVolumeRequest(context, cluster, { volumes, findings, by })
 }

@@ -13,6 +13,7 @@ import {
 import { isMaintenanceRequest } from './maintenance/request.ts'
 import { formatList, pluralize } from '@drover/protocol/summary'
 import { adminOnlyActionOf } from './admin-only.ts'
+import { isVolumeMove } from './restore/restore-volumes.ts'
 import { ROTATION_KINDS } from './rotation/index.ts'
 import { targetRolesOf } from './cluster-state/role-changes.ts'
 import { describeRoleChanges } from './membership/check-role-changes.ts'
@@ -68,7 +69,11 @@ const describeExtraHosts = (one: ClusterShape, other: ClusterShape | null): stri
 
 const describeBackupRequest = (cluster: string, { kind, params }: Request): readonly Message[] => {
   if (kind === 'restore-volumes')
-    return [createMessage('outline.restore-volumes', { count: params.volumes.length })]
+    return [
+      createMessage(isVolumeMove(params) ? 'outline.move-volumes' : 'outline.restore-volumes', {
+        count: params.volumes.length,
+      }),
+    ]
   if (kind === 'restore') return [createMessage('outline.restore', { cluster, snapshot: params.snapshot })]
   return kind === 'delete-snapshot'
     ? [createMessage('outline.delete-snapshot', { snapshot: params.snapshot })]

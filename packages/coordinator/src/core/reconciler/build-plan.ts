@@ -121,7 +121,7 @@ const distinct = (findings: readonly Finding[]): readonly Finding[] => [
 export const maxRoundsOf = ({ resolved: { roles, roleChanges = {} }, requests }: PlannerInput): number =>
   5 * Object.keys(roles).length +
   20 * Object.keys(roleChanges).length +
-  3 * (volumeRestoreRequestOf({ requests })?.params.volumes.length ?? 0) +
+  7 * (volumeRestoreRequestOf({ requests })?.params.volumes.length ?? 0) +
   50
 
 /** An approval tests every firewall again. */

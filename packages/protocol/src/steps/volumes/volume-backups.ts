@@ -1,7 +1,15 @@
 import * as z from 'zod'
 import { Sha256Schema } from '../../base/ids.ts'
+import type { ClusterViewPatch, View } from '../../facts/view.ts'
 import { createMessage } from '../../messages/format-message.ts'
-import { claimNameOf, claimRefSchema, podCommandSchema } from '../../volumes/claim.ts'
+import {
+  claimNameOf,
+  claimRefSchema,
+  movePassSchema,
+  objectNameSchema,
+  podCommandSchema,
+  restoreProgressKeyOf,
+} from '../../volumes/claim.ts'
 import { REPOSITORY_COPIES_FOLDER } from '../../volumes/repository.ts'
 import { defineStep } from '../define-step.ts'
 
@@ -24,6 +32,20 @@ export const RESTIC_STEP = {
   timeout: 4 * 3_600_000,
 }
 
+const movedVolumeSchema = () => objectNameSchema().optional().describe('in a move: the new PersistentVolume')
+
+/** Predicts the progress of a restore or a move. */
+export const markDone =
+  (kind: string) =>
+  (view: View, _host: string, params: Parameters<typeof restoreProgressKeyOf>[1]): ClusterViewPatch =>
+    params.volume === undefined
+      ? {}
+      : {
+          cluster: {
+            answered: { ...view.facts.answered?.value, [restoreProgressKeyOf(kind, params)]: true },
+          },
+        }
+
 export const volumeBackupStep = defineStep({
   kind: 'volume.backup',
   summary:
@@ -36,6 +58,8 @@ export const volumeBackupStep = defineStep({
         z.strictObject({ storage: storageSchema(), path: z.string().max(4096) }),
         podCommandSchema(),
       ]),
+      volume: movedVolumeSchema(),
+      pass: movePassSchema().optional().describe('in a move, which reads every file again'),
     }),
   result: () =>
     z.strictObject({
@@ -46,9 +70,10 @@ export const volumeBackupStep = defineStep({
     }),
   ...RESTIC_STEP,
   background: true,
-  describe: ({ claim }) => createMessage('step.volume.backup', { claim: claimNameOf(claim) }),
+  describe: ({ claim, pass }) =>
+    createMessage(pass ? `step.volume.send.${pass}` : 'step.volume.backup', { claim: claimNameOf(claim) }),
   touches: () => [],
-  effect: () => ({}),
+  effect: markDone('volume.backup'),
   undo: 'undoes',
   example: {
     claim: EXAMPLE_CLAIM,
@@ -81,6 +106,7 @@ export const volumeCopyStep = defineStep({
     z.strictObject({
       repository: z.string().regex(/^[a-z0-9][a-z0-9.-]{0,159}$/),
       copy: z.enum(['update', 'leave', 'remove']),
+      restic: resticHashSchema().optional().describe('stored too, for a recovered coordinator'),
       budgetBytes: z.int().min(0).nullable().describe('null: only the free space limits it'),
     }),
   result: () => z.strictObject({}),
@@ -101,16 +127,24 @@ const WORKLOAD_STEP = {
   class: () => 'prepare' as const,
   queue: () => 'urgent' as const,
   background: true as const,
+  approvalIdentity: (params: object) => [params],
   touches: () => [],
-  effect: () => ({}),
 }
 
 export const workloadStopStep = defineStep({
   kind: 'workload.stop',
   summary:
     "Scales the Deployments and StatefulSets that use a claim to zero, records each one's replicas in a label, and waits for their pods to end.",
-  params: () => z.strictObject({ claim: claimRefSchema() }),
+  params: () =>
+    z.strictObject({
+      claim: claimRefSchema(),
+      volume: movedVolumeSchema(),
+      from: objectNameSchema()
+        .optional()
+        .describe('in a move: the PersistentVolume that the claim must have'),
+    }),
   ...WORKLOAD_STEP,
+  effect: markDone('workload.stop'),
   describe: ({ claim }) => createMessage('step.workload.stop', { claim: claimNameOf(claim) }),
   timeout: 600_000,
   undo: { irreversible: createMessage('step.workload.stop.irreversible') },
@@ -120,8 +154,9 @@ export const workloadStopStep = defineStep({
 export const workloadStartStep = defineStep({
   kind: 'workload.start',
   summary: 'Scales up every workload that `workload.stop` has labelled.',
-  params: () => z.strictObject({}),
+  params: () => z.strictObject({ volume: movedVolumeSchema() }),
   ...WORKLOAD_STEP,
+  effect: markDone('workload.start'),
   describe: () => createMessage('step.workload.start'),
   undo: 'undoes',
   example: {},

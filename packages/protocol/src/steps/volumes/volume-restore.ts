@@ -1,20 +1,20 @@
 import * as z from 'zod'
 import { Sha256Schema } from '../../base/ids.ts'
-import type { ClusterViewPatch, View } from '../../facts/view.ts'
 import { createMessage } from '../../messages/format-message.ts'
 import {
   claimNameOf,
-  restoredFolderOf,
-  restoreProgressKeyOf,
   claimRefSchema,
   claimTemplateSchema,
+  movePassSchema,
   objectNameSchema,
   podCommandSchema,
+  restoredFolderOf,
 } from '../../volumes/claim.ts'
 import { defineStep } from '../define-step.ts'
 import {
   EXAMPLE_CLAIM,
   EXAMPLE_STORAGE,
+  markDone,
   RESTIC_STEP,
   resticHashSchema,
   storageSchema,
@@ -22,12 +22,6 @@ import {
 
 // A restore never changes an existing volume. It fills a new volume, and then binds the claim to the new
 // volume.
-
-const markDone =
-  (kind: string) =>
-  (view: View, _host: string, { volume }: { readonly volume: string }): ClusterViewPatch => ({
-    cluster: { answered: { ...view.facts.answered?.value, [restoreProgressKeyOf(kind, volume)]: true } },
-  })
 
 const volumeSchema = () => objectNameSchema().describe('the name of the new PersistentVolume')
 const EXAMPLE_BACKUP = {
@@ -47,16 +41,21 @@ export const volumeRestoreStep = defineStep({
       volume: volumeSchema(),
       storage: storageSchema(),
       restic: resticHashSchema(),
-      snapshot: Sha256Schema,
+      snapshot: Sha256Schema.optional(),
+      pass: movePassSchema()
+        .optional()
+        .describe('of a move, instead of `snapshot`; the first one leaves the folder hidden'),
       empty: z.boolean().describe('only verify the dump, and leave the folder empty for `volume.load`'),
     }),
   result: () => z.strictObject({}),
   ...RESTIC_STEP,
-  describe: ({ claim, snapshot, empty }) =>
-    createMessage(empty ? 'step.volume.restore.empty' : 'step.volume.restore', {
-      claim: claimNameOf(claim),
-      backup: snapshot.slice(0, 8),
-    }),
+  describe: ({ claim, snapshot = '', pass, empty }) =>
+    pass
+      ? createMessage(`step.volume.receive.${pass}`, { claim: claimNameOf(claim) })
+      : createMessage(empty ? 'step.volume.restore.empty' : 'step.volume.restore', {
+          claim: claimNameOf(claim),
+          backup: snapshot.slice(0, 8),
+        }),
   touches: (params) => [{ what: 'file', name: restoredFolderOf(params), how: 'made' }],
   effect: markDone('volume.restore'),
   undo: 'undoes',
@@ -75,15 +74,22 @@ export const volumeBindStep = defineStep({
       node: objectNameSchema().describe('the Node that has the folder'),
       replaces: z.boolean().describe('false: fail if the claim exists'),
       empty: z.boolean(),
+      moves: z
+        .literal(true)
+        .optional()
+        .describe("fail if the claim's pods may have run since `workload.stop`"),
     }),
   result: () => z.strictObject({}),
   class: ({ replaces }) => (replaces ? 'disrupt' : 'prepare'),
   approvalIdentity: (params) => [params],
-  describe: ({ claim, node, replaces }) =>
-    createMessage(replaces ? 'step.volume.bind.replace' : 'step.volume.bind', {
-      claim: claimNameOf(claim),
-      host: node,
-    }),
+  describe: ({ claim, node, replaces, moves }) =>
+    createMessage(
+      moves ? 'step.volume.bind.move' : replaces ? 'step.volume.bind.replace' : 'step.volume.bind',
+      {
+        claim: claimNameOf(claim),
+        host: node,
+      },
+    ),
   touches: () => [],
   effect: markDone('volume.bind'),
   timeout: 600_000,

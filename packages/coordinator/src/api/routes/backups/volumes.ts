@@ -4,6 +4,7 @@ import { acceptClaimChange, deleteClaimBackups } from '../../../backups/volumes/
 import { readClaims } from '../../../backups/volumes/read-claims.ts'
 import { backupHoldOf, isQueueBusy } from '../../../backups/volumes/volume-input.ts'
 import { readClaimGroups } from '../../../clusters/volumes/claim-groups.ts'
+import { planVolumeMove } from '../../../clusters/volumes/plan-move.ts'
 import { planVolumeRestore } from '../../../clusters/volumes/plan-restore.ts'
 import { requestVolumeBackups } from '../../../clusters/volumes/select-volumes.ts'
 import { isCopyCurrent } from '../../../core/volumes/copies.ts'
@@ -114,6 +115,11 @@ export const volumeHandlers: Handlers<'volume'> = {
   'volume.restore': async (context, { params, body, principal }) => {
     const cluster = requireCluster(context, params.name)
     return newPlanResponse(context, await planVolumeRestore({ ...body, context, cluster }, principal.name))
+  },
+
+  'volume.move': async (context, { params, body, principal }) => {
+    const cluster = requireCluster(context, params.name)
+    return newPlanResponse(context, await planVolumeMove(context, cluster, { ...body, by: principal.name }))
   },
 
   'volume.accept': (context, { params: { name, namespace, claim }, principal }) =>

@@ -1,13 +1,15 @@
 import {
   type Action,
   createMessage,
+  type HostId,
   type PlannerInput,
   type RequestOfKind,
   type RuleResult,
+  type StepParams,
 } from '@drover/protocol'
-import { restoreProgressKeyOf } from '@drover/protocol/volumes'
+import { type MovePass, restoreProgressKeyOf } from '@drover/protocol/volumes'
 import { makeAction } from '../actions/action.ts'
-import { decideForEachMember, mergeResults, ruleResult } from '../actions/rule-results.ts'
+import { decideForEachMember, ruleResult } from '../actions/rule-results.ts'
 import { firstServerOf, type Member, membersOf } from '../cluster-state/members.ts'
 import { isApiUp, preferredServerOf } from '../cluster-state/servers.ts'
 import { isRequestOfKind } from '../requests.ts'
@@ -21,56 +23,92 @@ export const volumeRestoreRequestOf = ({
 }: Pick<PlannerInput, 'requests'>): VolumeRequest | undefined =>
   requests.filter(isRequestOfKind('restore-volumes')).find(({ state }) => state === 'open')
 
-const STAGES = ['volume.restore', 'volume.bind', 'volume.load'] as const
+export const isVolumeMove = ({ volumes }: VolumeRequest['params']): boolean =>
+  volumes.some(({ from }) => from !== undefined)
 
-const actionFor = (
-  request: VolumeRequest,
+type Stage = {
+  readonly kind: `volume.${'backup' | 'restore' | 'bind' | 'load'}` | `workload.${'stop' | 'start'}`
+  readonly pass?: MovePass
+  readonly items: readonly Item[]
+}
+
+/** The claims are bound once all volumes are verified, and the dumps are loaded last. */
+const restoreStagesOf = (items: readonly Item[]): readonly Stage[] => [
+  { kind: 'volume.restore', items },
+  { kind: 'volume.bind', items },
+  { kind: 'volume.load', items: items.filter(({ load }) => load !== null) },
+]
+
+/** One workload moves after another, so that each is stopped only for its own last changes. */
+const moveStagesOf = (all: readonly Item[]): readonly Stage[] =>
+  [...Map.groupBy(all, ({ from }) => from?.group).values()].flatMap((items): Stage[] => [
+    { kind: 'volume.backup', pass: 'first', items },
+    { kind: 'volume.restore', pass: 'first', items },
+    { kind: 'workload.stop', items },
+    { kind: 'volume.backup', pass: 'final', items },
+    { kind: 'volume.restore', pass: 'final', items },
+    { kind: 'volume.bind', items },
+    { kind: 'workload.start', items: items.slice(0, 1) },
+  ])
+
+const paramsFor = (
+  { params }: VolumeRequest,
   item: Item,
-  [kind, host]: readonly [(typeof STAGES)[number], Member],
-): Action => {
-  const { restic } = request.params
-  const storage = item.storage ?? request.params.storage
-  const { claim, volume, snapshot, node, replaces, load } = item
-  const why = createMessage('why.volume.restore', { who: request.askedBy })
-  const backup = {
-    claim: { namespace: claim.namespace, name: claim.name },
-    volume,
-    snapshot,
-    restic: restic[host.arch] ?? '',
-  }
+  [{ kind, pass }, host]: readonly [Stage, Member],
+) => {
+  const { volume, snapshot, node, replaces, load, from, storage = params.storage } = item
+  const claim = { namespace: item.claim.namespace, name: item.claim.name }
+  const data = { claim, volume, restic: params.restic[host.arch] ?? '', ...(pass ? { pass } : { snapshot }) }
   const empty = load !== null
-  if (kind === 'volume.restore') return makeAction([kind, host.id], { ...backup, storage, empty }, why)
-  if (kind === 'volume.load' && load !== null) return makeAction([kind, host.id], { ...backup, load }, why)
-  // `change` is null, because the step disrupts a workload and not the server that runs the step.
   return {
-    ...makeAction(['volume.bind', host.id], { claim, volume, storage, node, replaces, empty }, why),
-    change: null,
-  }
+    'volume.backup': { ...data, source: { storage: from?.storage, path: from?.path } },
+    'volume.restore': { ...data, storage, empty },
+    'volume.load': { ...data, load },
+    'volume.bind': {
+      claim: item.claim,
+      volume,
+      storage,
+      node,
+      replaces,
+      empty,
+      ...(from && { moves: true }),
+    },
+    'workload.stop': { claim, volume, from: from?.volume },
+    'workload.start': { volume },
+  }[kind] as StepParams<Stage['kind']>
+}
+
+/** Returns the host that has or gets the files, or undefined for a step that any server can run. */
+const dataHostOf = ({ kind }: Stage, { host, from }: Item): HostId | undefined => {
+  if (kind === 'volume.backup') return from?.host
+  return kind === 'volume.restore' ? host : undefined
 }
 
 /**
- * Fills a new volume for each claim, binds the claims once all are verified, and then loads the dumps. A host
- * gets one step at a time, because an order that waits for hours in its queue would be abandoned.
+ * Fills a new volume for each claim, and binds the claim to it. A host gets one step at a time, because an
+ * order that waits for hours in its queue would be abandoned.
  */
 export const restoreVolumes = (input: PlannerInput, request: VolumeRequest): RuleResult => {
-  const pendingAt = (kind: string): readonly Item[] =>
-    request.params.volumes.filter(
-      ({ volume, load }) =>
-        input.view.facts.answered?.value[restoreProgressKeyOf(kind, volume)] !== true &&
-        (kind !== 'volume.load' || load !== null),
+  const isMove = isVolumeMove(request.params)
+  const pendingAt = ({ kind, pass, items }: Stage): readonly Item[] =>
+    items.filter(
+      ({ volume }) => input.view.facts.answered?.value[restoreProgressKeyOf(kind, { volume, pass })] !== true,
     )
-  const kind = STAGES.find((one) => pendingAt(one).length > 0)
+  const stage = (isMove ? moveStagesOf : restoreStagesOf)(request.params.volumes).find(
+    (one) => pendingAt(one).length > 0,
+  )
   const firstServer = firstServerOf(input)
-  if (kind === undefined || firstServer === undefined) return { kind: 'done' }
+  if (stage === undefined || firstServer === undefined) return { kind: 'done' }
   const server = preferredServerOf(input, firstServer)
-  if (kind !== 'volume.restore' && !isApiUp(input) && input.isPredicted !== true)
-    return ruleResult([], [waitForApi(server)])
-  const byHost = Map.groupBy(pendingAt(kind), ({ host }) => (kind === 'volume.restore' ? host : server.id))
-  const decide = (host: Member): RuleResult => {
+  const needsApi = stage.items.some((item) => dataHostOf(stage, item) === undefined)
+  if (needsApi && !isApiUp(input) && input.isPredicted !== true) return ruleResult([], [waitForApi(server)])
+  const byHost = Map.groupBy(pendingAt(stage), (item) => dataHostOf(stage, item) ?? server.id)
+  const why = createMessage(isMove ? 'why.volume.move' : 'why.volume.restore', { who: request.askedBy })
+  return decideForEachMember(input, membersOf(input), (host) => {
     const [item] = byHost.get(host.id) ?? []
-    return decideForEachMember(input, [host], () =>
-      item === undefined ? null : { action: actionFor(request, item, [kind, host]) },
-    )
-  }
-  return mergeResults(membersOf(input).map(decide))
+    if (item === undefined) return null
+    const action = makeAction([stage.kind, host.id], paramsFor(request, item, [stage, host]), why)
+    // These steps disrupt a workload, and not the host that runs them.
+    return { action: { ...action, change: null } as Action }
+  })
 }

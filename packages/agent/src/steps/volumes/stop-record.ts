@@ -1,0 +1,60 @@
+// A move loses no write only if no pod runs between its stop and its switch. The stop leaves a digest of the
+// claim's users on the old PersistentVolume. Scaling a workload up and down again changes it.
+import { hash } from 'node:crypto'
+import type { ClaimRef } from '@drover/protocol/volumes'
+import { createsPodFor } from '../../core/volumes/claim-workloads.ts'
+import { hasEnded, PvSchema, VOLUMES_PATH } from '../../core/volumes/claims.ts'
+import type { HostReader, HostWriter } from '../../host/host.ts'
+import { listScalable } from '../../host/read/scalable-workloads.ts'
+import { changeObject, readObject } from '../kubernetes/admin-api.ts'
+import { listClaimPods } from './claim-pods.ts'
+
+const STOP_ANNOTATION = 'drover.io/stopped-for'
+
+type Move = { readonly claim: ClaimRef; readonly from: string; readonly volume: string }
+
+const recordFor = async (host: HostReader, { claim, volume }: Move): Promise<string> => {
+  const workloads = (await listScalable(host, `/apis/apps/v1/namespaces/${claim.namespace}`)).filter((one) =>
+    createsPodFor({ ...one, spec: { ...one.spec, replicas: Infinity } }, claim),
+  )
+  const pods = await listClaimPods(host, claim)
+  if (!pods.every(hasEnded) || workloads.some((one) => one.spec.replicas > 0 && createsPodFor(one, claim)))
+    return usedRecordOf(volume)
+  const users = [
+    ...workloads.map(({ metadata }) => `${metadata.uid} ${String(metadata.generation)}`),
+    // The pods that the stop has ended may still be listed.
+    ...pods
+      .filter(({ metadata }) => metadata.deletionTimestamp === undefined)
+      .map(({ metadata }) => metadata.name),
+  ]
+  return `${volume} ${hash('sha256', users.toSorted().join())}`
+}
+
+const usedRecordOf = (volume: string): string => `${volume} used`
+
+const readRecord = async (host: HostReader, { from }: Move): Promise<string | undefined> =>
+  (await readObject(host, `${VOLUMES_PATH}/${from}`, PvSchema))?.metadata.annotations[STOP_ANNOTATION]
+
+const writeRecord = (host: HostWriter, { from }: Move, record: string): Promise<void> =>
+  changeObject(host, {
+    method: 'PATCH',
+    path: `${VOLUMES_PATH}/${from}`,
+    body: { metadata: { annotations: { [STOP_ANNOTATION]: record } } },
+  })
+
+export const hasStopRecord = async (host: HostReader, move: Move): Promise<boolean> =>
+  (await readRecord(host, move))?.startsWith(`${move.volume} `) === true
+
+/** A repeated stop keeps the first record, because the copy may be from that time. */
+export const recordStop = async (host: HostWriter, move: Move): Promise<void> => {
+  if (!(await hasStopRecord(host, move))) await writeRecord(host, move, await recordFor(host, move))
+}
+
+/** True if nothing has used the claim since its stop. Once it is false, it stays so for this move. */
+export const confirmStop = async (host: HostWriter, move: Move): Promise<boolean> => {
+  const used = usedRecordOf(move.volume)
+  const record = await readRecord(host, move)
+  if (record !== used && record === (await recordFor(host, move))) return true
+  await writeRecord(host, move, used)
+  return false
+}

@@ -1,0 +1,152 @@
+import { randomUUID } from 'node:crypto'
+import { createMessage, DroverError, formatNameList } from '@drover/protocol'
+import { formatSize } from '@drover/protocol/summary'
+import type { Claim, VolumeMove } from '@drover/protocol/volumes'
+import { folderOf, requireRepository } from '../../backups/volumes/back-up-claim.ts'
+import { repositoryOf } from '../../backups/volumes/open-repository.ts'
+import { measureVolume, readDiskSpace, requireRoom } from '../../backups/volumes/require-room.ts'
+import type { VolumeJob } from '../../backups/volumes/run-step.ts'
+import { queueWork, volumesOf } from '../../backups/volumes/volume-state.ts'
+import { type VolumeStatus, volumeStatusesOf } from '../../backups/volumes/volume-status.ts'
+import { LOCAL_VOLUMES_DIR } from '../../core/planner/cluster-state/local-volumes.ts'
+import { finding } from '../../core/planner/finding.ts'
+import { moveObstacleOf, roomForMove } from '../../core/volumes/moves.ts'
+import type { Context } from '../../fleet/context.ts'
+import { nodeNameOfHost } from '../../fleet/state/host-name.ts'
+import { isHostOnline } from '../../fleet/state/queries.ts'
+import type { ClusterRow } from '../../store/clusters.ts'
+import type { HostRow } from '../../store/hosts.ts'
+import type { StoredPlan } from '../plans/create-plan.ts'
+import { assertNoActiveRun } from '../requests/plan-request.ts'
+import { readClaimGroups, requireMember, volumeHostsOf } from './claim-groups.ts'
+import {
+  approvedStorageOf,
+  assertNotRecovering,
+  findInPlaceEffects,
+  type Item,
+  planVolumeRequest,
+} from './plan-restore.ts'
+import { selectVolumes } from './select-volumes.ts'
+
+type Movable = VolumeStatus & { readonly claim: Claim; readonly host: HostRow }
+type Move = Movable & { readonly target: HostRow; readonly group: number }
+
+const refusal = (message: string): DroverError => new DroverError('resource.conflict', message)
+
+const requireMovable = ({ context, cluster }: VolumeJob, status: VolumeStatus): Movable => {
+  const { name, claim, host, state, reason } = status
+  const obstacle = claim === undefined || state === 'lost' ? reason : moveObstacleOf(cluster.spec, claim)
+  if (obstacle !== null || claim === undefined || host === undefined)
+    throw refusal(
+      `${name} can't move: ${obstacle ?? 'its host has left the cluster'}. See drover get volumes ${cluster.name}`,
+    )
+  if (!isHostOnline(context.state, host))
+    throw refusal(
+      `${name} can't move while ${host.name} is unreachable. If that is permanently lost: drover replace host ${host.name}`,
+    )
+  return { ...status, claim, host }
+}
+
+const selectClaims = async (job: VolumeJob, request: VolumeMove): Promise<readonly Movable[]> => {
+  const { context, cluster } = job
+  const { claims, from, onto } = request
+  for (const name of [from, onto]) if (name !== undefined) requireMember(context.state, cluster, name)
+  const selected = (await selectVolumes(context, cluster, request)).filter(({ host }) =>
+    host === undefined ? claims !== undefined : host.name === (from ?? host.name) && host.name !== onto,
+  )
+  if (selected.length === 0) throw refusal(`no claim is left to move: see drover get volumes ${cluster.name}`)
+  return selected.map((status) => requireMovable(job, status))
+}
+
+/** Adds the other claims of the same pods, and chooses each group's host. */
+const chooseMoves = async (job: VolumeJob, request: VolumeMove): Promise<readonly Move[]> => {
+  const { context, cluster } = job
+  const { onto } = request
+  const selected = await selectClaims(job, request)
+  const hosts = volumeHostsOf(context.state, cluster).filter(({ id, name }) =>
+    onto === undefined ? selected.every(({ host }) => host.id !== id) : name === onto,
+  )
+  if (hosts.length === 0)
+    throw refusal(
+      `${onto ?? 'each other host'} is unreachable or leaving: see drover get hosts ${cluster.name}`,
+    )
+  const groups = await readClaimGroups(context, cluster, { claims: selected.map(({ name }) => name), hosts })
+  if (groups === null)
+    throw refusal('a move needs Drover agents of 0.27.0: update them with drover upgrade agents')
+  const all = volumeStatusesOf(context.state, cluster, context.now())
+  return groups.flatMap(({ claims, host: target }, group) => {
+    if (target === undefined)
+      throw refusal(
+        `the pods of ${formatNameList(claims)} wouldn't fit on ${onto ?? 'any other host'}: check their node selectors, tolerations and requests, and that the Node is Ready and not cordoned`,
+      )
+    return all
+      .filter(({ name, host }) => claims.includes(name) && host?.id !== target.id)
+      .map((status) => ({ ...requireMovable(job, status), target, group }))
+  })
+}
+
+/**
+ * The files pass through the coordinator's repository. An approved folder may be on a disk that isn't
+ * reported.
+ */
+const requireRoomForMoves = async (job: VolumeJob, moves: readonly Move[]): Promise<void> => {
+  const { context, cluster } = job
+  const repository =
+    repositoryOf(context, cluster.uid) ??
+    (await queueWork(volumesOf(context.state, cluster), 'other', () => requireRepository(job)))
+  const needed = new Map<HostRow, number>()
+  for (const move of moves) {
+    const subject = { ...move, source: folderOf(job, move.claim) }
+    const [bytes] = await Promise.all([measureVolume(job, subject), requireRoom(job, repository, subject)])
+    if (subject.source.storage === LOCAL_VOLUMES_DIR)
+      needed.set(move.target, (needed.get(move.target) ?? 0) + (bytes ?? 0))
+  }
+  for (const [target, bytes] of needed) {
+    const [disk] = await readDiskSpace(context, [target])
+    if (disk && bytes > roomForMove(disk))
+      throw refusal(
+        `the move needs ${formatSize(bytes)} on ${target.name}, which has room for ${formatSize(roomForMove(disk))}: free space there, or choose another host with --onto`,
+      )
+  }
+}
+
+const itemOf = (job: VolumeJob, { claim, host, target, group }: Move): Item => {
+  const folder = folderOf(job, claim)
+  const storage = approvedStorageOf(job.cluster, folder)
+  return {
+    ...(storage === undefined ? {} : { storage }),
+    claim: claim.template,
+    from: { ...folder, host: host.id, volume: claim.volume?.name ?? '', group },
+    volume: `pvc-${randomUUID()}`,
+    host: target.id,
+    node: nodeNameOfHost(job.cluster.resolved, target),
+    replaces: true,
+    load: null,
+  }
+}
+
+export const planVolumeMove = async (
+  context: Context,
+  cluster: ClusterRow,
+  { by, ...request }: VolumeMove & { readonly by: string },
+): Promise<StoredPlan> => {
+  assertNotRecovering(context, cluster)
+  assertNoActiveRun(context, cluster)
+  const job = { context, cluster, signal: new AbortController().signal }
+  const moves = await chooseMoves(job, request)
+  await requireRoomForMoves(job, moves)
+  const findings = [
+    ...[...Map.groupBy(moves, ({ target }) => target.name)].map(([host, own]) =>
+      finding(
+        'note',
+        createMessage('finding.volume-move', { host, claims: formatNameList(own.map(({ name }) => name)) }),
+      ),
+    ),
+    ...moves.flatMap((move) => findInPlaceEffects(cluster.name, move)),
+  ]
+  return planVolumeRequest(context, cluster, {
+    volumes: moves.map((move) => itemOf(job, move)),
+    findings,
+    by,
+  })
+}
