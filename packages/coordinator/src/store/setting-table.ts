@@ -202,6 +202,8 @@ export const SETTINGS = {
    * changes until an admin confirms the restore.
    */
   'is-backup': defineSetting('keep', z.boolean()),
+  /** Set in the copy that `drover restore-site --rehearse` has made. */
+  'is-rehearsal': defineSetting('keep', z.boolean()),
   restore: defineSetting(
     'keep',
     storedObjectSchema<DatabaseRestoreRecord>({

@@ -3,13 +3,13 @@ import { REPOSITORY_COPIES_FOLDER } from '@drover/protocol/volumes'
 import { describeCopySpaceShortage, MIN_FREE_SHARE_OF_DISK } from '../../core/disk-space.ts'
 import { absolutePath, joinPath } from '../../host/path.ts'
 import type { StepModule } from '../shared/step.ts'
-import { accessOf } from './restic.ts'
+import { accessOf, installRestic } from './restic.ts'
 
 export const volumeCopyStep: StepModule<'volume.copy'> = {
   kind: 'volume.copy',
   check: async () => ({ is: 'needed', message: 'only the coordinator knows which files there are' }),
   apply: async (host, context) => {
-    const { repository, copy, budgetBytes } = context.params
+    const { repository, copy, budgetBytes, restic } = context.params
     const folder = joinPath(absolutePath(REPOSITORY_COPIES_FOLDER), repository)
     await host.restic.copy({
       access: accessOf(context),
@@ -28,6 +28,9 @@ export const volumeCopyStep: StepModule<'volume.copy'> = {
         if (shortage !== null) throw new DroverError('step.space', shortage)
       },
     })
+    // The copy is complete without it, and the next one tries again.
+    if (restic !== undefined)
+      await installRestic(host, { ...context, params: { restic } }).catch(() => undefined)
     if (copy === 'remove') await host.files.removeTree(folder)
     return null
   },

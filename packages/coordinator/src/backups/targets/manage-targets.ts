@@ -11,6 +11,7 @@ import {
   type TargetResponse,
 } from '@drover/protocol/backups'
 import type { Context } from '../../fleet/context.ts'
+import { isRehearsal } from '../../fleet/state/recovery.ts'
 import {
   deleteBackupTarget,
   readBackupTargets,
@@ -155,6 +156,7 @@ const testPlace = async (
     signal,
   }: { readonly credentials: TargetChange['credentials']; readonly signal: AbortSignal },
 ): Promise<readonly string[]> => {
+  if (isRehearsal(context.state)) return ["A rehearsal doesn't write to a target, so it isn't tested."]
   const others = (await readBackupTargets(context.db)).filter(({ name }) => name !== target.name)
   const hasFile = async (other: BackupTarget, path: string): Promise<boolean> => {
     const listing = (await openTarget(context, other)).list(path, signal)
@@ -197,7 +199,7 @@ export const addTarget = async (
     throw invalidRequestError(`an ${targetKindOf(url)}:// target needs credentials`)
   await rejectDuplicate(context, target)
   const notes = await withTestLimit(target, async (signal) => [
-    ...((await driver.prepare?.(target, context.dataDir)) ?? []),
+    ...(isRehearsal(context.state) ? [] : ((await driver.prepare?.(target, context.dataDir)) ?? [])),
     ...(await testPlace(context, target, { credentials, signal })),
   ])
   await context.withLock(async () => {

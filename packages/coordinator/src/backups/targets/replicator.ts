@@ -1,10 +1,12 @@
-import { DroverError, errorMessageOf } from '@drover/protocol'
+import { type Artifact, DroverError, errorMessageOf } from '@drover/protocol'
 import { backupSeriesOf, type BackupTarget } from '@drover/protocol/backups'
 import type { Context } from '../../fleet/context.ts'
 import { confirmActive } from '../../fleet/leadership/epochs.ts'
+import { isRehearsal } from '../../fleet/state/recovery.ts'
 import { type LocalArchive, localArchives } from '../archives/local-archives.ts'
 import { openOwnBackups } from './own-backups.ts'
 import { selectUploads } from './select-copies.ts'
+import { ARTIFACTS_JOB, dueArtifactSyncs, neededArtifactsOf } from './sync-artifacts.ts'
 import { publishTargetLocation } from './target-location.ts'
 import { isDamage } from '../archives/archive-files.ts'
 import { readBackupTargets } from '../../store/backups/backup-targets.ts'
@@ -19,7 +21,7 @@ type ReplicatorDeps = SyncDeps & Pick<Context, 'log'>
 type Replicator = {
   readonly isCurrent: (target: BackupTarget) => boolean
   /** Starts the jobs that are due. */
-  readonly advance: (signal: AbortSignal) => void
+  readonly advance: (artifacts: readonly Artifact[], signal: AbortSignal) => void
   readonly idle: () => Promise<unknown>
   readonly stop: () => void
 }
@@ -66,7 +68,7 @@ const createReplicator = (context: ReplicatorDeps, target: BackupTarget, store: 
       const message = `${isDamage(error) ? `${key}: ` : ''}${describeFailure(error, target.name)}`
       if (failures.get(key)?.message !== message)
         log.warn({}, `backup target ${target.name} failed: ${message}`)
-      for (const failed of isDamage(error) ? [key] : [TARGET, key]) {
+      for (const failed of isDamage(error) || key === ARTIFACTS_JOB ? [key] : [TARGET, key]) {
         const attempts = countFailure(failures.get(failed), now())
         failures.delete(failed)
         failures.set(failed, { ...attempts, message })
@@ -79,11 +81,14 @@ const createReplicator = (context: ReplicatorDeps, target: BackupTarget, store: 
       slot,
       job.finally(() => jobs.delete(slot)),
     )
-  const list = async (signal: AbortSignal): Promise<void> => {
+  const mayDelete = async (signal: AbortSignal): Promise<boolean> => {
     await location.refresh(signal)
     listedAt = now()
     await confirmActive(context)
-    if (!isSuperseded()) await backups.discardPartial(localArchives(state), signal)
+    return !isSuperseded() && !isRehearsal(state)
+  }
+  const list = async (signal: AbortSignal): Promise<void> => {
+    if (await mayDelete(signal)) await backups.discardPartial(localArchives(state), signal)
   }
   const uploadOf = (archive: LocalArchive): TargetJob => ({
     key: archive.manifest.id,
@@ -97,10 +102,11 @@ const createReplicator = (context: ReplicatorDeps, target: BackupTarget, store: 
   }
   return {
     isCurrent: ({ updatedAt }) => updatedAt === target.updatedAt && location.isPublished(),
-    advance: (signal) => {
+    advance: (needed, signal) => {
       const missing = [
         ...selectUploads(context, target, location.current().copies).map(uploadOf),
-        ...dueTargetSyncs(context, target.name, store),
+        ...dueTargetSyncs(context, target.name, { store, mayDelete }),
+        ...dueArtifactSyncs(context, { store, mayDelete }, { target, needed }),
       ]
       const open = new Set([LIST, TARGET, ...missing.map(({ key }) => key)])
       for (const key of failures.keys()) if (!open.has(key)) failures.delete(key)
@@ -140,7 +146,8 @@ export const createUploadTask = () => {
           replicator.stop()
           replicators.delete(name)
         }
-      for (const target of targets) (await replicatorFor(context, target)).advance(signal)
+      for (const target of targets)
+        (await replicatorFor(context, target)).advance(await neededArtifactsOf(context, target), signal)
     })
   return {
     name: 'upload-backups',

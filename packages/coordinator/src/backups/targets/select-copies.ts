@@ -7,6 +7,7 @@ import {
 } from '@drover/protocol/backups'
 import type { Context } from '../../fleet/context.ts'
 import { type CopyVerdict, judgeCopies } from '../../core/backups/copy-retention.ts'
+import { isRehearsal } from '../../fleet/state/recovery.ts'
 import {
   fetchKeyOf,
   isFetchOpen,
@@ -36,6 +37,7 @@ export const selectUploads = (
   { clusters, retention }: Pick<BackupTarget, 'clusters' | 'retention'>,
   copies: ReadonlyMap<string, SignedManifest>,
 ): readonly LocalArchive[] => {
+  if (isRehearsal(state)) return []
   const wanted = localArchives(state).filter(({ manifest: { cluster } }) =>
     isTargetFor({ clusters }, cluster?.snapshot.cluster ?? null),
   )

@@ -45,6 +45,12 @@ export type TargetStore = {
   }
 }
 
+/** `mayDelete` first lists the target again, because another coordinator may just have taken over. */
+export type TargetAccess = {
+  readonly store: TargetStore
+  readonly mayDelete: (signal: AbortSignal) => Promise<boolean>
+}
+
 /** A target as a command line names it. `env` provides the AWS and proxy variables. */
 export type TargetArguments = {
   readonly url: string

@@ -3,24 +3,26 @@ import {
   planRepositoryCopy,
   repositoryFileAt,
   repositoryHashOf,
+  type RepositoryListing,
   repositoryPathOf,
 } from '@drover/protocol/volumes'
 import { countFailure } from '../../core/backups/backoff.ts'
 import { type CopyAction, heldAfterUpdate, isUpdateDue } from '../../core/volumes/copies.ts'
 import type { Context } from '../../fleet/context.ts'
-import { confirmActive } from '../../fleet/leadership/epochs.ts'
+import { isRehearsal } from '../../fleet/state/recovery.ts'
 import { wakeTask } from '../../fleet/state/tasks.ts'
+import { findCachedRestic } from '../../hosts/releases/restic-artifact.ts'
 import { type CopyLocation, copyLocationsOf } from './volume-copies.ts'
 import { markDamaged, type RepositoryCopy, VOLUMES_TASK } from './volume-state.ts'
 import { readSettingOrDefault } from '../../store/settings.ts'
 import { isDamage } from '../archives/archive-files.ts'
-import type { StoredFile, TargetStore } from '../targets/target-store.ts'
+import type { StoredFile, TargetAccess } from '../targets/target-store.ts'
 import { type Upload, uploadOfBytes, uploadOfFile } from '../targets/upload.ts'
 import { receiveFile } from './authenticate-files.ts'
 import { repositoryOf, updateRepository } from './open-repository.ts'
 import { allBackupsIn, loadRecords } from './records.ts'
 import { listRepository, pathIn, type Repository } from './repository-files.ts'
-import { runStep, type VolumeJob } from './run-step.ts'
+import { archOf, runStep, type VolumeJob } from './run-step.ts'
 import { isStall, type Watched, watchWork } from './watch-work.ts'
 
 export type SyncDeps = Pick<Context, 'db' | 'state' | 'now' | 'keys' | 'dataDir' | 'freeBytes' | 'epoch'>
@@ -72,11 +74,11 @@ const track = async (
   }
 }
 
-type TargetSync = Watched & {
-  readonly repository: Repository
-  readonly store: TargetStore
-  readonly onReturned: () => Promise<void>
-}
+type TargetSync = Watched &
+  TargetAccess & {
+    readonly repository: Repository
+    readonly onReturned: () => Promise<void>
+  }
 
 /**
  * Tries each version of a file in the target. If all versions are damaged, the file has to come from another
@@ -114,7 +116,6 @@ const syncTarget = async (context: SyncDeps, sync: TargetSync): Promise<void> =>
   const { repository, store, signal, progress } = sync
   progress?.follow(() => String(repository.volumes.receivedBytes))
   const prefix = `volumes/${repository.name}/`
-  const pathOf = (file: string): string => prefix + repositoryPathOf(file)
   const listing = await listRepository(repository)
   const versions = Map.groupBy(
     await store.list(prefix, signal),
@@ -129,6 +130,17 @@ const syncTarget = async (context: SyncDeps, sync: TargetSync): Promise<void> =>
   )
   for (const file of recover) await recoverFile(context, sync, [file, versions.get(file) ?? []])
   await sync.onReturned()
+  if (!isRehearsal(context.state)) await updateTarget(sync, { prefix, listing, add, remove })
+}
+
+type Update = Pick<ReturnType<typeof planRepositoryCopy>, 'add' | 'remove'> & {
+  readonly prefix: string
+  readonly listing: RepositoryListing
+}
+
+const updateTarget = async (sync: TargetSync, { prefix, listing, add, remove }: Update): Promise<void> => {
+  const { repository, store, signal, progress } = sync
+  const pathOf = (file: string): string => prefix + repositoryPathOf(file)
   for (const file of add) {
     const sha256 = repositoryHashOf(file)
     const bytes = listing.files[file] ?? 0
@@ -142,7 +154,7 @@ const syncTarget = async (context: SyncDeps, sync: TargetSync): Promise<void> =>
       throw error
     })
   }
-  await confirmActive(context)
+  if (!(await sync.mayDelete(signal))) return
   // Stop at the first refusal, because object lock may protect an index for longer than the data that it
   // lists.
   for (const file of remove) {
@@ -160,7 +172,11 @@ export type TargetJob = {
 }
 
 /** Returns a job for each repository whose copy in a target isn't current. */
-export const dueTargetSyncs = (context: SyncDeps, target: string, store: TargetStore): readonly TargetJob[] =>
+export const dueTargetSyncs = (
+  context: SyncDeps,
+  target: string,
+  access: TargetAccess,
+): readonly TargetJob[] =>
   [...context.state.clusters.values()].flatMap((cluster) => {
     const repository = repositoryOf(context, cluster.uid)
     if (repository === null || repository.volumes.backups === null) return []
@@ -171,7 +187,7 @@ export const dueTargetSyncs = (context: SyncDeps, target: string, store: TargetS
     if (copy === undefined || !(copy.isSyncing || isDue(copy))) return []
     const run = (signal: AbortSignal) =>
       track(context, { repository, copy, action: 'update', signal }, (onReturned, watched) =>
-        syncTarget(context, { ...watched, repository, store, onReturned }),
+        syncTarget(context, { ...watched, ...access, repository, onReturned }),
       )
     return [{ key: `volumes/${cluster.uid}`, slot: 'volumes', run }]
   })
@@ -190,12 +206,14 @@ export const startHostSync = (job: VolumeJob, { host: id, copy }: CopyLocation, 
   if (host === undefined || repository === null) return
   track(context, { repository, copy, action, signal: job.signal }, async (onReturned, watched) => {
     const { budgetBytes } = await readSettingOrDefault(context.db, 'backup-hosts')
+    const restic = await findCachedRestic(context, archOf(host))
     if (!repository.holders.includes(host.id)) await setHolder(job, host.id, true)
     try {
       await runStep({ ...job, ...watched }, ['volume.copy', host], {
         repository: repository.name,
         copy: action,
         budgetBytes,
+        ...(restic && action === 'update' ? { restic: restic.sha256 } : {}),
       })
     } catch (error) {
       // A host reports a lack of space only after it has sent every file that the coordinator lacks. Record

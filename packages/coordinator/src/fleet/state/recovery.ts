@@ -23,6 +23,7 @@ export type RecoveryState = {
   removedMembers: ReadonlySet<HostId>
   takeover: TakeoverRecord | null
   superseded: SupersededRecord | null
+  isRehearsal: boolean
   /** The URLs at which a recovered coordinator would run on the hosts that hold the coordinator's backups. */
   holderUrls: readonly string[]
   /** The ID of the last order that was sent to a server only to raise its epoch. */
@@ -37,6 +38,7 @@ export const emptyRecoveryState = (): RecoveryState => ({
   removedMembers: new Set(),
   takeover: null,
   superseded: null,
+  isRehearsal: false,
   holderUrls: [],
   epochOrders: new Map(),
   redirects: new Map(),
@@ -45,6 +47,10 @@ export const emptyRecoveryState = (): RecoveryState => ({
 /** True once another coordinator has taken over. This one must then change no host and no backup. */
 export const isSuperseded = ({ recovery }: { readonly recovery: RecoveryState }): boolean =>
   recovery.superseded !== null
+
+/** True for a copy that was restored beside the real coordinator. It only reads from the targets. */
+export const isRehearsal = ({ recovery }: { readonly recovery: RecoveryState }): boolean =>
+  recovery.isRehearsal
 
 /** Returns the finding that this coordinator is superseded, or an empty list. */
 export const findSuperseded = ({ recovery }: { readonly recovery: RecoveryState }): readonly Finding[] => {

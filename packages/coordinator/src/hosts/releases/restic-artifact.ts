@@ -25,6 +25,14 @@ const download = async (context: ResticDeps, { url, sha256 }: ResticRelease): Pr
 const unpack = (path: string): Readable =>
   pipeline(createReadStream(path), unbzip2(), new PassThrough(), () => undefined)
 
+export const findCachedRestic = async (
+  { db, dataDir }: ResticDeps,
+  arch: Arch,
+): Promise<Artifact | undefined> =>
+  (await readArtifacts(db)).find(
+    (one) => one.kind === 'restic' && one.arch === arch && isInCache(dataDir, one),
+  )
+
 /**
  * Returns the SHA-256 of the restic program for an architecture: the one that was imported last, or else the
  * pinned release, which is downloaded and unpacked into the cache once.
@@ -35,9 +43,7 @@ export const findRestic = async (
   release = resticReleaseFor(arch),
 ): Promise<string> => {
   const { db, dataDir, now } = context
-  const cached = (await readArtifacts(db)).find(
-    (one) => one.kind === 'restic' && one.arch === arch && isInCache(dataDir, one),
-  )
+  const cached = await findCachedRestic(context, arch)
   if (cached !== undefined && !cached.name.endsWith('.bz2')) return cached.sha256
   if (cached === undefined)
     await download(context, release).catch((error: Error) => {

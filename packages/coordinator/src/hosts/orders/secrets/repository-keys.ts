@@ -13,3 +13,6 @@ export const repositoryPasswordOf = (kek: Uint8Array, uid: string): string =>
  */
 export const recordKeyOf = (kek: Uint8Array, uid: string): Uint8Array =>
   derive(kek, `drover1 volume records ${uid}`)
+
+export const artifactKeyOf = (kek: Uint8Array, sha256: string): Uint8Array =>
+  derive(kek, `drover1 artifact ${sha256}`)
