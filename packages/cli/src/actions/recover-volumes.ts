@@ -61,6 +61,14 @@ export const followLastRun = async (io: Io, cluster: string): Promise<RunRespons
   return followRun(io, run.id, await fetchPlan(io, run.forecast))
 }
 
+/** Also tries the last run again if it has stopped, as after a host's power cut. A paused one is left alone. */
+export const finishLastRun = async (io: Io, cluster: string): Promise<RunResponse | undefined> => {
+  const run = await followLastRun(io, cluster)
+  if (run?.state !== 'asking') return run
+  await io.client().call('run.retry', { params: { id: run.id }, query: {} })
+  return followLastRun(io, cluster)
+}
+
 const describeLoss = ({ name, backups: [newest] }: Volume, now: number): string =>
   newest === undefined
     ? `  ${name} has no backup, so its data is lost.`
@@ -82,6 +90,19 @@ export const describeVolumeLosses = async (
     : sanitizeLines(['', 'Then the volumes are restored from their backups:', ...lines])
 }
 
+const remedyFor = (cluster: string): string =>
+  `To restore the volumes: drover volume restore ${cluster} --lost`
+
+/** Returns the claims that have backups, and whose hosts have left the cluster. */
+const readLostClaims = async (io: Io, cluster: string): Promise<string[]> => {
+  const { volumes = [], error = null } =
+    (await listWhenRecovered(io, cluster, { refresh: 'true' }).catch(nullIfNotFound)) ?? {}
+  const saved = volumes.filter(({ backups }) => backups.length > 0)
+  if (error !== null && saved.length > 0)
+    throw new CliError(1, `the claims of ${cluster} can't be read: ${error}`, { remedy: remedyFor(cluster) })
+  return saved.filter(({ state, host }) => state === 'lost' && host === null).map(({ name }) => name)
+}
+
 /** Only an admin may restore volumes, but an operator may replace a host. */
 const planRestore = (io: Io, name: string, claims: string[]): Promise<PlanResponse | null> =>
   io
@@ -94,22 +115,20 @@ const planRestore = (io: Io, name: string, claims: string[]): Promise<PlanRespon
 
 /**
  * Restores the volumes whose hosts have left the cluster. The user has approved that with the replacement,
- * and is asked again only about a warning.
+ * and is asked again only about a warning. `awaitsEarlier` waits for the pods also if an earlier command has
+ * restored the volumes.
  */
-export const recoverVolumes = async (base: Io, cluster: string, { yes }: ApprovalOptions): Promise<void> => {
+export const recoverVolumes = async (
+  base: Io,
+  cluster: string,
+  { yes, awaitsEarlier }: ApprovalOptions & { readonly awaitsEarlier?: boolean },
+): Promise<void> => {
   // The command's JSON result stays that of the replacement.
   const io = overrideIo(base, { json: undefined })
-  const { volumes = [], error = null } =
-    (await listWhenRecovered(io, cluster, { refresh: 'true' }).catch(nullIfNotFound)) ?? {}
-  const remedy = `To restore the volumes: drover volume restore ${cluster} --lost`
-  if (volumes.every(({ backups }) => backups.length === 0)) return
-  if (error !== null) throw new CliError(1, `the claims of ${cluster} can't be read: ${error}`, { remedy })
-  const claims = volumes
-    .filter(({ state, host, backups }) => state === 'lost' && host === null && backups.length > 0)
-    .map(({ name }) => name)
-  if (claims.length === 0) return
+  const claims = await readLostClaims(io, cluster)
+  if (claims.length === 0) return awaitsEarlier === true ? awaitClaimPods(io, cluster, null) : undefined
   const plan = await planRestore(io, cluster, claims)
-  if (plan === null) return io.out(`The rest needs an admin. ${remedy}\n`)
+  if (plan === null) return io.out(`The rest needs an admin. ${remedyFor(cluster)}\n`)
   io.out('\n')
   await executePlan(io, plan, {
     yes: yes === true || plan.findings.every(({ level }) => level === 'note'),

@@ -176,6 +176,11 @@ const COORDINATOR: CommandEntry = {
       load: async () => (await import('./backups/restore-coordinator.ts')).restoreCoordinator,
       summary: 'bring back a coordinator that is down or lost, over ssh',
     },
+    'restore-site': {
+      load: async () => (await import('./backups/restore-site.ts')).restoreSiteCommand,
+      short: 'restore-site',
+      summary: 'restore a lost site onto new machines, or rehearse that',
+    },
     recovery: {
       load: async () => (await import('./recovery.ts')).recovery,
       short: 'recovery',

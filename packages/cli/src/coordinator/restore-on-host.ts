@@ -32,15 +32,17 @@ type HostRestore = {
   /** The keys with which the host verifies the cluster backups that it stores. */
   readonly coordinatorKeys: readonly VerifyKey[]
   readonly advertise: readonly string[]
+  readonly isRehearsal?: boolean
 }
 
 /** The script travels on standard input and printf is the shell's own, so the key is in no file or argument. */
-const restoreScript = ({ backup, coordinatorKeys, advertise }: HostRestore): string => {
+const restoreScript = ({ backup, coordinatorKeys, advertise, isRehearsal }: HostRestore): string => {
   const { id, bytes } = backup.manifest
   const path = `${UPLOAD_FOLDER}/${id}`
   const key = [backup.key, ...coordinatorKeys.map(({ publicKey }) => formatPublicKey(publicKey))].join(' ')
   // The restored release may be one that knows --recovery-key-file only as --key.
   const options = ['--key', '-', '--backup', id, '--yes', ...advertise.flatMap((url) => ['--advertise', url])]
+  if (isRehearsal === true) options.push('--rehearsal')
   return `${HOST_LOCK}
 trap 'rm -rf ${UPLOAD_FOLDER}' EXIT
 rm -rf ${UPLOAD_FOLDER} && mkdir -m 700 ${UPLOAD_FOLDER} && cat >${path}${ARCHIVE_SUFFIX} || exit

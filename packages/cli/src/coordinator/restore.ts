@@ -63,7 +63,11 @@ const startExisting = async (
  * Logs in to the restored coordinator. Falls back to a new admin token, because a backup may predate the
  * profile's token.
  */
-const logInAgain = async (session: Session, host: SshHost, profile: Profile | null): Promise<Coordinator> => {
+export const logInAgain = async (
+  session: Session,
+  host: SshHost,
+  profile: Profile | null,
+): Promise<Coordinator> => {
   const place = placeOf({ ...host, facts: (await readHostFacts(host.root, createShell(host))) ?? host.facts })
   if (place === null)
     throw new CliError(1, `the connection to ${host.label} broke off after the restore`, {

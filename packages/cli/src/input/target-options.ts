@@ -43,14 +43,14 @@ const parseBandwidth = (text: string): number => {
   return Math.ceil((Number(amount) * factor) / (unit === 'B' ? 1 : 8))
 }
 
-/** Declares the options that `add` and `update` share. */
-export const addTargetOptions = (command: Command): Command => {
+/** Declares the options that say how to reach a bucket. */
+export const addBucketOptions = (command: Command): Command =>
   command
     .option('--endpoint <url>', 'the S3 server; HTTPS unless it starts with http:// (default: Amazon S3)')
     .option('--region <region>', 'its region (default: us-east-1)')
     .option(
       '--credentials-file <file>',
-      'a file with the S3 keys, or - for standard input (add reads the AWS_* variables without it)',
+      'a file with the S3 keys, or - for standard input (except for an update, the default is the AWS_* variables)',
     )
     .option('--ca-file <file>', "the certificate of the server's private CA")
     .addOption(
@@ -59,6 +59,10 @@ export const addTargetOptions = (command: Command): Command => {
         'virtual',
       ]),
     )
+
+/** Declares the options that `add` and `update` share. */
+export const addTargetOptions = (command: Command): Command => {
+  addBucketOptions(command)
     .option('--bandwidth <rate>', 'limit for uploads, such as 5MB/s or 40Mbit/s; 0 for none', parseBandwidth)
     .option(
       '--lock-days <days>',

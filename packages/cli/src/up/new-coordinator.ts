@@ -21,7 +21,7 @@ export type NewCoordinator = CoordinatorPlace & {
   readonly firewalls: readonly HostFirewall[]
 }
 
-const portOf = ([url]: readonly string[]): number =>
+export const portOf = ([url]: readonly string[]): number =>
   url === undefined ? COORDINATOR_PORT : addressOf(url).port
 
 const withAddresses = async (

@@ -2,8 +2,8 @@ import { isIP } from 'node:net'
 import type { ClusterResponse, HostResponse, PlanResponse, RouteInput } from '@drover/protocol'
 import { executePlan } from '../actions/execute-plan.ts'
 import {
-  awaitClaimPods,
   describeVolumeLosses,
+  finishLastRun,
   followLastRun,
   recoverVolumes,
 } from '../actions/recover-volumes.ts'
@@ -124,15 +124,9 @@ const planReplacement = async (io: Io, loss: Loss, options: ReplaceOptions): Pro
 const readCluster = (io: Io, name: string): Promise<ClusterResponse> =>
   io.client().call('cluster.read', { params: { name } })
 
-/** Continues a replacement that was approved before. A run that has stopped is tried again. */
 const continueReplacement = async (io: Io, cluster: string, options: ReplaceOptions): Promise<void> => {
-  const run = await followLastRun(io, cluster)
-  if (run?.kind === 'restore' && ['asking', 'failed'].includes(run.state)) {
-    await io.client().call('run.retry', { params: { id: run.id }, query: {} })
-    await followLastRun(io, cluster)
-  }
-  await recoverVolumes(io, cluster, options)
-  if (run?.kind === 'restore-volumes' && run.state === 'done') await awaitClaimPods(io, cluster, null)
+  const run = await finishLastRun(io, cluster)
+  await recoverVolumes(io, cluster, { ...options, awaitsEarlier: run?.kind === 'restore-volumes' })
 }
 
 /** Returns the host's cluster, or null if an earlier command has taken the host out of it. */

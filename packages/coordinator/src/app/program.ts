@@ -18,6 +18,7 @@ import { runStandbyCommand } from './commands/postgres/standby.ts'
 import { prepareServe } from './commands/prepare-serve.ts'
 import { runPromoteCommand } from './commands/promote.ts'
 import type { Terminal } from './commands/prompt.ts'
+import { downloadBackups } from './commands/recovery/download-backups.ts'
 import { restoreCoordinator } from './commands/restore-coordinator.ts'
 import { restoreDatabase } from './commands/restore.ts'
 import { runRotateKeyCommand } from './commands/rotate-key.ts'
@@ -45,6 +46,7 @@ const HELP = `drover-coordinator: plans your clusters, runs the steps on the hos
                           [--recovery-key-file FILE|-] [--coordinator-key KEY] [--from s3://BUCKET/PREFIX|FOLDER]
                           [--endpoint URL] [--region REGION] [--credentials-file FILE] [--ca-file FILE]
                           [--addressing path|virtual] [--advertise URL] [--backup ID] [--list] [--take-over] [--yes]
+                          [--download] [--rehearsal]: the parts of drover restore-site that run on a host
   drover-coordinator restore FILE          replace the database with a backup, and keep the current one
                           [--yes]
   drover-coordinator rotate tls            replace the coordinator's TLS key; hosts accept it automatically
@@ -131,6 +133,7 @@ const commandsOf = ({
     restore: async (args) => {
       const parsed = ARGUMENT_PARSERS.restore(args)
       if ('file' in parsed) return restoreDatabase(parsed, target, terminal)
+      if (parsed.download) return downloadBackups(parsed, { env, out })
       const machine = { agent: readLocalAgent(), network: machineNetwork(), env }
       return restoreCoordinator(parsed, { ...target, ...machine, terminal, release: here })
     },

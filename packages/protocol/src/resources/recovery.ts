@@ -13,6 +13,7 @@ const command = z.string().describe('the complete command')
 
 /** What is left to do after a recovery. Coordinators before 0.5.0 don't report these. */
 const FOLLOW_UPS = {
+  rehearsal: z.literal(true).optional().describe('this coordinator is a copy that runs beside the real one'),
   superseded: z
     .strictObject({ at: TimeSchema, addresses: z.array(z.string()).describe("empty if they aren't known") })
     .optional()
@@ -39,6 +40,7 @@ const FOLLOW_UPS = {
     .describe(
       "hosts that haven't found the recovered coordinator, with the command to run there; null: it needs a join command",
     ),
+  fetchingArtifacts: z.literal(true).optional().describe("a target is being asked for the cache's files"),
   missingArtifacts: z
     .array(z.strictObject({ name: z.string(), sha256: Sha256Schema, command }))
     .optional()

@@ -29,7 +29,7 @@ export type SnapshotResponse = z.infer<typeof SnapshotResponseSchema>
  */
 export const RestoreBodySchema = z.strictObject({
   snapshot: SnapshotNameSchema.nullable(),
-  without: z.array(NameSchema).max(16).default([]).describe('servers that are permanently lost'),
+  without: z.array(NameSchema).max(5000).default([]).describe('servers that are permanently lost'),
   onto: NameSchema.optional().describe(
     'a free host that becomes the only server, if all servers are permanently lost',
   ),

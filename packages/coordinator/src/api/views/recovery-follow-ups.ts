@@ -1,11 +1,12 @@
 import { Capability, compareNames, type CoordinatorRecovery, quorumOf, remedyFor } from '@drover/protocol'
+import { isFetchingArtifacts } from '../../backups/targets/sync-artifacts.ts'
 import type { Context } from '../../fleet/context.ts'
 import { suggestRestoreHost } from '../../backups/snapshots/restore-candidates.ts'
 import { isInCache, missingArtifactMessage } from '../../hosts/releases/artifact-cache.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { memberHostsOf } from '../../fleet/state/queries.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
-import { isDbRestoreUnconfirmed } from '../../fleet/state/recovery.ts'
+import { isDbRestoreUnconfirmed, isRehearsal } from '../../fleet/state/recovery.ts'
 import { readArtifacts } from '../../store/artifacts.ts'
 import type { HostRow } from '../../store/hosts.ts'
 
@@ -13,7 +14,13 @@ export type FollowUpDeps = Pick<Context, 'state' | 'db' | 'dataDir' | 'settings'
 
 type FollowUps = Pick<
   CoordinatorRecovery,
-  'superseded' | 'waitingClusters' | 'lostClusters' | 'missingHosts' | 'missingArtifacts'
+  | 'rehearsal'
+  | 'fetchingArtifacts'
+  | 'superseded'
+  | 'waitingClusters'
+  | 'lostClusters'
+  | 'missingHosts'
+  | 'missingArtifacts'
 >
 
 const CONNECT_COMMAND = 'sudo /opt/drover/current/node /opt/drover/current/agent.cjs connect'
@@ -79,6 +86,8 @@ export const recoveryFollowUps = async (context: FollowUpDeps): Promise<FollowUp
   const { superseded, takeover } = state.recovery
   if (superseded !== null) return { superseded: { at: superseded.at, addresses: superseded.endpoints } }
   return {
+    ...(isRehearsal(state) ? { rehearsal: true } : {}),
+    ...(isFetchingArtifacts(state) ? { fetchingArtifacts: true } : {}),
     waitingClusters: Object.entries(takeover?.awaited ?? {}).map(([cluster, { servers, needed }]) => ({
       cluster,
       servers: servers.map((id) => hostNameOf(state, id)).toSorted(compareNames),

@@ -69,6 +69,8 @@ const RESTORE_OPTIONS = {
   advertise: STRINGS,
   list: FLAG,
   'take-over': FLAG,
+  rehearsal: FLAG,
+  download: FLAG,
   yes: { type: 'boolean', short: 'y' },
 } as const
 
@@ -109,6 +111,8 @@ const recoveryArgumentsOf = (values: RestoreValues) => {
     advertise: advertise.map(advertisedUrl),
     list: values.list === true,
     takeOver: values['take-over'] === true,
+    isRehearsal: values.rehearsal === true,
+    download: values.download === true,
     yes: values.yes === true,
   }
 }

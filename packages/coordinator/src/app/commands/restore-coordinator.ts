@@ -8,7 +8,12 @@ import {
 } from '@drover/protocol/node'
 import type { RecoveryKey } from '../../backups/archives/archive-keys.ts'
 import { archiveFolderOf } from '../../backups/snapshots/backup-folders.ts'
-import { localUrlsOf, type Network, settingsForThisMachine } from './recovery/choose-address.ts'
+import {
+  localUrlsOf,
+  type Network,
+  settingsForRehearsal,
+  settingsForThisMachine,
+} from './recovery/choose-address.ts'
 import {
   type Candidate,
   copyClusterBackups,
@@ -138,13 +143,16 @@ const planRecovery = async (recovery: Recovery): Promise<RecoveryPlan> => {
       (contents.clusters.includes(cluster.snapshot.cluster) || cluster.snapshot.at > manifest.createdAt),
   )
   const old = readSettings(staged)
-  const settings = await settingsForThisMachine(old, args.advertise, network)
+  const settings = args.isRehearsal
+    ? settingsForRehearsal(old)
+    : await settingsForThisMachine(old, args.advertise, network)
   return { manifest, contents, clusterBackups, old, settings }
 }
 
 /** Refuses to replace a coordinator that still runs elsewhere. With --take-over, returns its epoch instead. */
 const checkOldCoordinator = async (recovery: Recovery, { old }: RecoveryPlan): Promise<number> => {
   const { args, dataDir, service, network, terminal } = recovery
+  if (args.isRehearsal) return 0
   const own = service === 'running' ? await localUrlsOf(old.advertise, network) : []
   const urls = old.advertise.filter((url) => !own.includes(url))
   const running = await findRunningCoordinator(urls, await readKeys(stagingDirOf(dataDir)))
@@ -200,7 +208,7 @@ const restoreData = async (recovery: Recovery): Promise<RestoredCoordinator | nu
     (max, { manifest }) => Math.max(max, manifest.epoch),
     Math.max(agent.highestEpoch, runningEpoch),
   )
-  const takeover = { highestEpoch, previousUrls: plan.old.advertise, now }
+  const takeover = { highestEpoch, previousUrls: plan.old.advertise, now, isRehearsal: args.isRehearsal }
   const login = await prepareStagedData(recovery, plan.settings, takeover)
   replaceData(recovery)
   const keepsAddress = plan.settings.advertise.some((url) => plan.old.advertise.includes(url))

@@ -9,6 +9,7 @@ import {
   type SnapshotFact,
 } from '@drover/protocol'
 import { finding } from '../../core/planner/finding.ts'
+import { rehearsalSpecOf } from '../../core/planner/restore/rehearsal-spec.ts'
 import type { PlanningDeps } from '../../fleet/context.ts'
 import {
   finishRestoreOnto,
@@ -16,6 +17,7 @@ import {
   type OntoInput,
   startRestoreOnto,
 } from '../../core/planner/restore/resolve-onto.ts'
+import { isRehearsal } from '../../fleet/state/recovery.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import { intactBackupOf } from '../../backups/snapshots/cluster-backups.ts'
@@ -26,6 +28,7 @@ import { buildPlannerView } from '../../fleet/state/planner-view.ts'
 import { chooseSnapshot, type ChosenSnapshot } from '../../backups/snapshots/choose-snapshot.ts'
 import { hasServerToken, withSnapshotToken } from '../../hosts/orders/secrets/cluster-tokens.ts'
 import { currentDatastoreOf, serverIdsOf } from '../../backups/snapshots/restore-candidates.ts'
+import { unmapIpv4 } from '../../system/unmap-ipv4.ts'
 import { createRequestPlan, type StoredPlan } from '../plans/create-plan.ts'
 import { type PlanRequest, resolveSpec } from '../plans/resolve-spec.ts'
 import type { RestoreOptions } from './restore-findings.ts'
@@ -113,14 +116,15 @@ type OntoOptions = Pick<RestoreOptions, 'without'> &
 const ontoInputOf = (
   context: PlanningDeps,
   cluster: ClusterRow,
-  { onto, without = [] }: OntoOptions,
+  { onto, from, without = [] }: OntoOptions,
 ): OntoInput => {
   const target = requireTarget(context, cluster, onto)
   requireServersLost(context, cluster, target)
   const now = context.now()
   const ifConnected = "it isn't lost: leave it out of --without"
   return {
-    spec: cluster.spec,
+    spec: isRehearsal(context.state) ? rehearsalSpecOf(cluster.spec) : cluster.spec,
+    operator: from === undefined ? undefined : unmapIpv4(from),
     resolved: cluster.resolved,
     view: buildPlannerView(context.state, { cluster: cluster.name, hosts: 'all', now }),
     now,
@@ -131,7 +135,7 @@ const ontoInputOf = (
 }
 
 const resolveOnto = async (context: PlanningDeps, input: OntoInput, { by, from }: OntoOptions) => {
-  const { spec, previous } = startRestoreOnto(input)
+  const { spec, previous, findings: renumbered } = startRestoreOnto(input)
   const resolution = await resolveSpec(
     context,
     {
@@ -145,7 +149,7 @@ const resolveOnto = async (context: PlanningDeps, input: OntoInput, { by, from }
     previous,
   )
   const { resolved, findings } = finishRestoreOnto(input, resolution.resolved)
-  return { spec, resolved, findings: [...resolution.findings, ...findings] }
+  return { spec, resolved, findings: [...renumbered, ...resolution.findings, ...findings] }
 }
 
 /** Prepares the restore of a cluster that has lost all its servers onto a host that becomes its only server. */

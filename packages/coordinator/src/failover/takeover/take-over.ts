@@ -1,5 +1,6 @@
 import { quorumOf, type Time } from '@drover/protocol'
 import { isLaterTerm } from '@drover/protocol/wire'
+import { deleteNotificationChannel, readNotificationChannels } from '../../store/notification-channels.ts'
 import type { TakeoverRecord } from '../../store/setting-values.ts'
 import type { Db } from '../../store/db.ts'
 import { readSetting, writeSetting } from '../../store/settings.ts'
@@ -52,6 +53,17 @@ export const markDatabaseRecovered = async (
   return epoch
 }
 
+/**
+ * Marks a restored database as a rehearsal's. It stays in the real coordinator's term, so that it could never
+ * take over, and loses its notification channels and heartbeats.
+ */
+export const markDatabaseRehearsal = async (db: Db, { highestEpoch }: RecoveryOptions): Promise<void> => {
+  for (const { shown } of await readNotificationChannels(db)) await deleteNotificationChannel(db, shown.name)
+  await writeSetting(db, { key: 'is-backup', value: true })
+  await writeSetting(db, { key: 'is-rehearsal', value: true })
+  await writeSetting(db, { key: 'epoch', value: Math.max((await readEpochs(db)).own, highestEpoch) })
+}
+
 /** Takes over from a coordinator of a later term. Returns false if the database records no such coordinator. */
 export const promoteOverLaterTerm = async (db: Db, now: Time): Promise<boolean> => {
   const { own, other } = await readEpochs(db)
@@ -89,6 +101,7 @@ export const loadRecoveryState = async (context: CommitDeps & Pick<Context, 'log
   context.state.recovery.removedMembers = new Set(
     [...context.state.hosts.keys()].filter((id) => context.removals.has(id)),
   )
+  context.state.recovery.isRehearsal = (await readSetting(context.db, 'is-rehearsal')) === true
   await loadTakeoverState(context)
   if ((await readSetting(context.db, 'is-backup')) === true)
     await pauseAfterDatabaseRestore(context, { detectedBy: null, epochSeen: 0 })

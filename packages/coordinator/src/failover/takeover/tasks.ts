@@ -1,6 +1,6 @@
 import { presentEpochStatement } from '@drover/protocol/node'
 import type { Context } from '../../fleet/context.ts'
-import { isSuperseded } from '../../fleet/state/recovery.ts'
+import { isRehearsal, isSuperseded } from '../../fleet/state/recovery.ts'
 import type { Task } from '../../fleet/task.ts'
 import { epochStatementOf, shareHolderUrls } from '../../hosts/sessions/coordinator-addresses.ts'
 import { receiveEpochStatement, supersedeOnNewerBackup } from '../../fleet/leadership/supersede.ts'
@@ -34,7 +34,7 @@ export const COMPARE_EPOCHS_TASK: Task = {
   atStart: true,
   run: async (context, signal) => {
     await supersedeOnNewerBackup(context)
-    await announceTakeover(context, signal)
+    if (!isRehearsal(context.state)) await announceTakeover(context, signal)
   },
 }
 

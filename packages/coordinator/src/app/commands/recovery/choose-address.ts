@@ -83,3 +83,10 @@ export const settingsForThisMachine = async (
   const needsIpv6 = isIPv6(old.listen.host) || advertise.some((url) => url.startsWith('https://['))
   return { ...old, advertise, listen: { ...old.listen, host: needsIpv6 ? '::' : '0.0.0.0' } }
 }
+
+/** A rehearsal's coordinator has the real one's keys, so no other machine may reach it. */
+export const settingsForRehearsal = (old: Settings): Settings => ({
+  ...old,
+  advertise: [`https://127.0.0.1:${String(old.listen.port)}`],
+  listen: { ...old.listen, host: '127.0.0.1' },
+})

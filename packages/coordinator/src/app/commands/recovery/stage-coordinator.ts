@@ -9,7 +9,11 @@ import { chownRecursively, type DatabaseCommandContext, type InitOutput, newApiT
 import { openRevocations } from '../../../fleet/revocations.ts'
 import { openDatabase } from '../../startup/open-database.ts'
 import { type DataDir, initDataDir, type Settings } from '../../../system/data-dir.ts'
-import { markDatabaseRecovered, type RecoveryOptions } from '../../../failover/takeover/take-over.ts'
+import {
+  markDatabaseRecovered,
+  markDatabaseRehearsal,
+  type RecoveryOptions,
+} from '../../../failover/takeover/take-over.ts'
 import type { Candidate } from './choose-backups.ts'
 import { currentAndEarlierDirs, removeStagingDir, stagingDirOf } from './data-dir-switch.ts'
 
@@ -35,7 +39,7 @@ export const unpackCoordinatorBackup = async (
 export const prepareStagedData = async (
   target: DatabaseCommandContext,
   settings: Settings,
-  takeover: RecoveryOptions,
+  takeover: RecoveryOptions & { readonly isRehearsal?: boolean },
 ): Promise<InitOutput> => {
   const staged = stagingDirOf(target.dataDir)
   await initDataDir(staged, settings)
@@ -50,7 +54,7 @@ export const prepareStagedData = async (
     )
   const { db, close } = await openDatabase(staged, target)
   try {
-    await markDatabaseRecovered(db, takeover)
+    await (takeover.isRehearsal === true ? markDatabaseRehearsal : markDatabaseRecovered)(db, takeover)
   } finally {
     await close()
   }

@@ -5,20 +5,25 @@ import {
   datastoreOf,
   type Finding,
   type HostId,
+  isInAny,
   type PlannerInput,
   type ResolvedConfig,
+  type View,
 } from '@drover/protocol'
 import { replaceHostInSpec } from '@drover/protocol/spec'
+import { subnetOf } from '../addresses/address-moves.ts'
 import { hostNameOf } from '../cluster-state/names.ts'
 import { mayTakeRole } from '../cluster-state/role-candidate.ts'
 import { finding } from '../finding.ts'
-import { renumberSpec } from '../addresses/renumber-spec.ts'
+import { type RenumberedSpec, renumberSpec } from '../addresses/renumber-spec.ts'
 
 /** A cluster that has lost its servers, the host to restore it onto, and the agents that were declared lost. */
 export type OntoInput = Pick<PlannerInput, 'spec' | 'resolved' | 'view' | 'now'> & {
   readonly onto: HostId
   readonly without: readonly HostId[]
   readonly datastore: Datastore
+  /** The address from which the restore is asked for. */
+  readonly operator?: string | undefined
 }
 
 const memberIdsOf = ({ roles }: ResolvedConfig): readonly HostId[] => Object.keys(roles) as HostId[]
@@ -63,17 +68,33 @@ const omit = <T>(of: Readonly<Record<HostId, T>>, ids: readonly HostId[]): Recor
   Object.fromEntries(Object.entries(of).filter(([id]) => !ids.includes(id as HostId)))
 
 /**
+ * If no member is left, and the new host is in another network, the site has moved. The spec's addresses then
+ * change as if the first server had got that host's address.
+ */
+const withSiteMoved = ({ view, resolved, onto }: OntoInput): View => {
+  const { seed, node } = resolved
+  const host = view.hosts[onto]
+  if (host === undefined || memberIdsOf(resolved).some((id) => view.hosts[id]?.online.value === true))
+    return view
+  const subnets = host.measured?.value.addresses.map(subnetOf) ?? []
+  return isInAny(subnets, node[seed]?.ip ?? '') ? view : { ...view, hosts: { [seed]: host } }
+}
+
+/**
  * Returns the spec and the previous config to resolve for the restore. An agent becomes the server at once,
  * because no cluster is left for it to leave. The lost hosts are listed as such, so that no selector picks
  * them.
  */
-export const startRestoreOnto = (
-  input: OntoInput,
-): { readonly spec: ClusterSpec; readonly previous: ResolvedConfig } => {
+export const startRestoreOnto = (input: OntoInput): RenumberedSpec => {
   const { onto, now } = input
   // The servers may have been lost together with their network.
-  const { spec, previous: resolved } = renumberSpec({
+  const {
+    spec,
+    previous: resolved,
+    findings,
+  } = renumberSpec({
     ...input,
+    view: withSiteMoved(input),
     approved: input.spec,
     previous: input.resolved,
   })
@@ -93,7 +114,11 @@ export const startRestoreOnto = (
       ...resolved.why.filter(({ code, args }) => args['host'] !== name || !code.startsWith('role.')),
     ],
   }
-  return { spec: specOnto({ ...input, spec }, lost), previous }
+  return {
+    spec: specOnto({ ...input, spec }, lost),
+    previous,
+    findings: findings.filter(({ level }) => level !== 'fatal'),
+  }
 }
 
 const checkEndpoint = (
