@@ -242,4 +242,11 @@ export const RARE_SEQUENCES: Readonly<Record<string, readonly Step[]>> = {
     'wait edge 1',
     'early-move edge 5',
   ],
+  'a server dies after a move that another has missed, and that a restored database predates': [
+    'backup home 2',
+    'early-move home 1',
+    'uncordon home 2',
+    'restore home 0',
+    'lose-host home 0',
+  ],
 }

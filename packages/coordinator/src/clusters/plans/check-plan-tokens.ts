@@ -104,7 +104,8 @@ const tokenFinding = async (context: Deps, plan: Plan): Promise<Finding | null> 
 const findRestoredLater = ({ state }: Deps, plan: Plan): readonly Finding[] => {
   const { cluster, resolved, requests } = plan
   if (isExempt(state, plan)) return []
-  const { incarnation } = (requests.length > 0 ? state.clusters.get(cluster)?.resolved : null) ?? resolved
+  const stored = (requests.length > 0 ? state.clusters.get(cluster)?.resolved : null) ?? resolved
+  const incarnation = Math.max(stored.incarnation, resolved.incarnation - 1)
   const host = memberHostsOf(state, resolved.roles).find(
     ({ id }) =>
       resolved.roles[id] === 'server' &&

@@ -101,7 +101,11 @@ const lostQuorum = (
   const causes = [...gone, ...lost.filter(({ verdicts }) => isFalse(verdicts.K3sRunning))]
   const members = gone.filter(({ member }) => !member.hasOldData)
   const first = members.find(({ verdicts }) => isTrue(verdicts.Reachable)) ?? members[0] ?? causes[0]
-  return asEffectOf(verdict, first?.cause)
+  // A restore in place can't work on servers that have lost their addresses.
+  const stranded = lost
+    .map(({ verdicts }) => verdicts.MatchesSpec)
+    .find((one) => isFalse(one) && one.finding?.code === 'finding.move-refused')
+  return asEffectOf(verdict, stranded ?? first?.cause)
 }
 
 const countVotes = (servers: readonly EvaluatedMember[], input: ConditionInput) => {

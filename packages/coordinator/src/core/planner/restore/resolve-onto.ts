@@ -145,6 +145,13 @@ const checkFormerAgent = ({ view, onto }: OntoInput): readonly Finding[] => {
   ]
 }
 
+/** A restored database may predate a move that the host has been through. */
+const newestIncarnationFor = ({ resolved, view, onto }: OntoInput): number =>
+  Math.max(
+    resolved.incarnation,
+    resolved.roles[onto] === 'server' ? (view.hosts[onto]?.own.claim?.incarnation ?? 0) : 0,
+  )
+
 /**
  * Completes the config that was resolved from {@link startRestoreOnto}. The other agents restart, because they
  * still point at the lost servers. The lost hosts become free hosts, so that a server that returns keeps its
@@ -164,7 +171,8 @@ export const finishRestoreOnto = (
     resolved: {
       ...resolved,
       ...(before.lost === undefined ? {} : { lost: before.lost }),
-      incarnation: Math.max(resolved.incarnation, before.incarnation + 1),
+      // A server that already had this number would count as restored.
+      incarnation: Math.max(resolved.incarnation, newestIncarnationFor(input) + 1),
       shared: (before.shared ?? 0) + 1,
     },
     findings: [
