@@ -21,6 +21,17 @@ describe("a template's fleet", { timeout: 600_000 }, () => {
         'cancel-revision shop-1',
       ],
     ],
+    [
+      'a box that was off since its admission gets the last of several revisions',
+      [
+        'close shop-5 4',
+        'hand-over shop-5 2',
+        'admit shop-5 4',
+        'same-revision shop-5 3',
+        'night shop-3 2',
+        'good-revision shop-3 2',
+      ],
+    ],
   ])('%s', async (_, steps) => {
     expect(await runSequence(template, steps)).toBeNull()
   })

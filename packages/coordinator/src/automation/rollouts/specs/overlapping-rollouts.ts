@@ -65,6 +65,8 @@ export const rolloutsReplacedBy = (state: FleetState, newer: Rollout, now: Time)
     const items = newer.items.filter((item) => {
       const turn = findClusterItem(older, item.name)
       if (!isKept || turn === undefined || reverts(item, turn)) return true
+      // A box that has no cluster yet and couldn't be planned is set up as a new box, which gets the newer revision.
+      if (templateDraftOf(newer) !== null && item.uid === null && item.state === 'skipped') return true
       return isSameRevision && specParamsOf(item).target === specParamsOf(turn).target
     })
     return { before: older, after: replacedBy(older, { id: newer.id, items }, now) }
