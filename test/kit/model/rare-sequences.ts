@@ -249,4 +249,12 @@ export const RARE_SEQUENCES: Readonly<Record<string, readonly Step[]>> = {
     'restore home 0',
     'lose-host home 0',
   ],
+  'a restored database predates the replacement of the first server': [
+    'backup edge 5',
+    'off home 3',
+    'days home 4',
+    'power-on home 3',
+    'shutdown home 5',
+    'restore edge 2',
+  ],
 }

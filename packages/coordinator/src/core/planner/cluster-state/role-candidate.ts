@@ -77,3 +77,14 @@ export const keepsRoleAndAddress = (view: View, previous: ResolvedConfig, id: Ho
     })
   )
 }
+
+/** True if the first server has left its cluster, as after a repair that a restored database predates. */
+export const hasFirstServerLeft = (view: View, { seed, roles, incarnation }: ResolvedConfig): boolean => {
+  const first = view.hosts[seed]
+  const claims = Object.keys(roles).flatMap((id) => view.hosts[id as HostId]?.own.claim ?? [])
+  return (
+    first !== undefined &&
+    isBare(first) &&
+    claims.some((claim) => claim.incarnation === incarnation && claim.seed !== seed)
+  )
+}

@@ -35,7 +35,7 @@ import { checkVersionSupport } from '../upgrade/check-version-support.ts'
 import { checkLeavingHosts } from '../membership/check-leaving-hosts.ts'
 import { checkServerSet } from './check-server-set.ts'
 import { assignRoles, type RoleAssignment } from './roles/assign.ts'
-import { keepsRoleAndAddress } from '../cluster-state/role-candidate.ts'
+import { hasFirstServerLeft, keepsRoleAndAddress } from '../cluster-state/role-candidate.ts'
 import { resolveEtcdTiming } from './etcd-timing.ts'
 import { resolveExternalAddresses } from './network/external-addresses.ts'
 import { resolveFirewall } from '../firewall/resolve-firewall.ts'
@@ -147,8 +147,10 @@ const chooseDataSource = (
 } => {
   const { fields, findings = [] } = chooseClusterMove(input, node, assigned.leaving) ?? {}
   const { previous, view } = input
-  const behind =
-    previous !== null && isFirstServerBehindMove({ resolved: previous, view }) ? [previous.seed] : []
+  const mustRejoin =
+    previous !== null &&
+    (isFirstServerBehindMove({ resolved: previous, view }) || hasFirstServerLeft(view, previous))
+  const behind = mustRejoin ? [previous.seed] : []
   return {
     fields: fields ?? chooseFirstServer(input, assigned, [...serversWithNewAddress(input, node), ...behind]),
     findings,
