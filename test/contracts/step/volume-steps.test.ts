@@ -3,12 +3,12 @@ import { DatabaseSync } from 'node:sqlite'
 import type { HostWriter } from '@drover/agent'
 import { DroverError, type StepKind } from '@drover/protocol'
 import { describe, expect, it } from 'vitest'
-import { readHostState } from '../../kit/fake-host/host-state.ts'
+import { readHostState, updateHostState } from '../../kit/fake-host/host-state.ts'
 import { withHostOverrides } from '../../kit/fake-host/override-host.ts'
 import { executeStepOnFakeHost } from './execute-order.ts'
 import { createPreparedHostFactory } from './prepared-hosts.ts'
 import { fakeHostAt, orderForCase } from './step-case.ts'
-import { PATHS, STORAGE, VOLUME_FOLDER } from './volume-cases.ts'
+import { PATHS, READY_POD, STORAGE, VOLUME_FOLDER } from './volume-cases.ts'
 
 const fresh = createPreparedHostFactory()
 
@@ -135,5 +135,51 @@ describe('workload.stop', () => {
     await fakeHostAt(root).kube.change({ method: 'PATCH', path: PATHS[name], body })
     expect(await run(root, 'workload.stop')).toHaveProperty('message', expect.stringContaining(reason))
     expect(objectAt(root, 'workload').spec.replicas).toBe(2)
+  })
+})
+
+describe('the steps of a move', () => {
+  const STOP = { params: { volume: 'pvc-2', from: 'pvc-1' } }
+  const BIND = { params: { moves: true } }
+  const setObjects = (root: string, more: object) =>
+    updateHostState(root, ({ objects }) => void Object.assign(objects, more))
+  const workloadAt = (generation: number) => ({
+    [PATHS.workload]: {
+      metadata: { namespace: 'shop', name: 'db', generation },
+      spec: { replicas: 0, template: { spec: READY_POD.spec } },
+      status: { observedGeneration: generation },
+    },
+  })
+  const stopped = async () => {
+    const root = await fresh('volume.bind')
+    setObjects(root, { ...workloadAt(2), [PATHS.pod]: undefined })
+    await run(root, 'workload.stop', STOP)
+    return root
+  }
+
+  it('switch the claim if nothing has used it since the stop, and then refuse to stop it again', async () => {
+    const root = await stopped()
+    await run(root, 'volume.bind', BIND)
+    expect(objectAt(root, 'claim').spec.volumeName).toBe('pvc-2')
+    expect(await run(root, 'workload.stop', { ...STOP, index: 1 })).toMatchObject({ code: 'volume.workload' })
+  })
+
+  it('leave the claim if its workload was scaled up and down again, even after another stop', async () => {
+    const root = await stopped()
+    setObjects(root, workloadAt(4))
+    await run(root, 'workload.stop', { ...STOP, index: 1 })
+    expect(await run(root, 'volume.bind', BIND)).toMatchObject({ code: 'volume.owner' })
+    expect([objectAt(root, 'claim').spec.volumeName, objectAt(root, 'newVolume')]).toEqual([
+      'pvc-1',
+      undefined,
+    ])
+  })
+
+  it('leave the claim if another pod has used it, also in a retry after that pod is gone', async () => {
+    const root = await stopped()
+    setObjects(root, { [PATHS.pod]: READY_POD })
+    await run(root, 'volume.bind', BIND)
+    setObjects(root, { [PATHS.pod]: undefined })
+    expect(await run(root, 'volume.bind', { ...BIND, index: 1 })).toMatchObject({ code: 'volume.owner' })
   })
 })

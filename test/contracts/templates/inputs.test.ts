@@ -128,3 +128,18 @@ it('a shop that pauses its own run holds up no other shop', async () => {
   await fleet.until(id, ({ state }) => state === 'done')
   expect(fleet.restarted()).toEqual(['edge-1', 'edge-2', 'edge-3'])
 })
+
+it('a box that starts empty keeps its secret, and the old one is reported and not admitted when it returns', async () => {
+  const fleet = await openShops(2, 1)
+  await setSecret(fleet, '--cluster edge-1')
+  await applyTemplate(fleet, WITH_STREET, '--wait')
+  await fleet.disconnect('edge-1')
+  await fleet.step(600_000)
+  await fleet.connect('edge-2')
+  await must(fleet, 'replace', 'host', hostOf(1), '--with', hostOf(2), '--no-restore', '--confirm', 'edge-1')
+  expect(await valueFor(fleet, 'edge-1')).toBe('own')
+  await fleet.connect('edge-1')
+  await must(fleet, 'approve', 'host', '-l', 'role=shop', '--yes')
+  expect((await must(fleet, 'get', 'hosts', '-o', 'json')).out).not.toContain('admittedBy')
+  expect((await must(fleet, 'status')).out).toMatch(/^WARNING .* edge-1-host: it was replaced/)
+})

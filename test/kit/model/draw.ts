@@ -43,6 +43,7 @@ const OUTAGE_PHASES: Phases = [
     'snapshot',
     'drill',
     'volume-backup',
+    'volume-move',
   ],
   [
     'shutdown',
@@ -65,6 +66,7 @@ const OUTAGE_PHASES: Phases = [
     'hour',
     'clock-behind',
     'coordinator-clock-jumps',
+    'restore-lost',
   ],
   ['power-on', 'power-on', 'power-on', 'on', 'links-up'],
   ['wait', 'wait', 'hour', 'window', 'shutdown', 'takeover'],

@@ -53,7 +53,7 @@ export const updateSession = async (link: Link): Promise<boolean> => {
   const session = hub.connect(machine.id, { bootId: bootIdOf(machine) })
   reported.set(session, { ip: machine.ip })
   answerProbesAtOnce(link, session)
-  enableInspections(coordinator, machine.id, (topic) => inspect(site, machine, topic))
+  enableInspections(coordinator, machine.id, (...query) => inspect(site, machine, query))
   events.onOpen?.(session)
   await context.withLock(() => Promise.resolve())
   return true
@@ -89,7 +89,7 @@ export const sendReports = async (link: Link): Promise<void> => {
   const inventory = [machine.certificatesEndAt, Math.floor(clock.now() / INVENTORY_INTERVAL_MS)].join()
   const ageMs = { hardware: 0, network: 0, state: 0 }
   if (last['inventory'] !== inventory)
-    await handlers.inventory(session, { ageMs, sections: inventoryOf(machine) }, ARRIVAL)
+    await handlers.inventory(session, { ageMs, sections: inventoryOf(site, machine) }, ARRIVAL)
   const signature = siteSignatureOf(site)
   const isAsked = awaitedChecksOf(context.state).has(machine.id)
   const isUnchanged = !isAsked && last['facts'] === machine.facts && last['signature'] === signature

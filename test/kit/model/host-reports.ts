@@ -1,37 +1,13 @@
 // What a machine's Drover agent tells the coordinator, unasked or in answer to a query.
 import type { Inventory, Json, ReportedFacts, ToCoordinatorBody } from '@drover/protocol'
 import { textDigest } from '@drover/protocol'
-import type { Claim } from '@drover/protocol/volumes'
 import { factsMessageOf, scriptedInventoryOf } from '../coordinator/scripted-host.ts'
 import { hasLostAddress, isActive, isApiUp, isOnEtcd, isServer, type K3sSite, works } from './k3s-cluster.ts'
 import { isK3sUnitRunning, type Machine } from './machine.ts'
 import { FIRST_BAD_CHANGE } from './specs.ts'
+import { inspectVolume } from './volume.ts'
 
 /** The only claim. Its data is on the agent of `edge`. */
-export const CLAIM = {
-  template: {
-    namespace: 'shop',
-    name: 'data',
-    labels: {},
-    annotations: {},
-    storageClass: 'local-path',
-    capacity: '1Gi',
-    accessModes: ['ReadWriteOnce'],
-    reclaimPolicy: 'Delete',
-  },
-  uid: 'data-1',
-  isDeleting: false,
-  volume: {
-    name: 'pvc-data',
-    local: { node: 'edge-2', path: '/var/lib/rancher/k3s/storage/data' },
-    restore: null,
-  },
-  pods: 0,
-  barePod: null,
-} satisfies Claim
-
-export const hasVolume = ({ name }: Machine): boolean => name === CLAIM.volume.local.node
-
 const failedChecksOf = (site: K3sSite, machine: Machine): ReportedFacts['health'] => {
   if (machine.startedChange >= FIRST_BAD_CHANGE)
     return { dns: { status: 'failed', reason: 'DNSNotAnswering', subject: '10.43.0.10' } }
@@ -94,10 +70,10 @@ export const factsOf = (site: K3sSite, machine: Machine): ToCoordinatorBody<'fac
   } as ToCoordinatorBody<'facts'>
 }
 
-export const inventoryOf = (machine: Machine): Inventory => {
+export const inventoryOf = ({ k3s }: K3sSite, machine: Machine): Inventory => {
   const { hardware, network, state } = scriptedInventoryOf({
     ...machine,
-    volumes: hasVolume(machine) ? ['shop/data'] : [],
+    volumes: ['edge-2', k3s.volume.node].includes(machine.name) ? ['shop/data'] : [],
   }) as Required<Inventory>
   const at = machine.certificatesEndAt
   const certificates = { leaves: { 'agent/client-kubelet.crt': at }, authorities: {}, served: at }
@@ -119,13 +95,16 @@ const EMPTY_REPORTS: Readonly<Record<string, Json>> = {
   'late-workloads': { workloads: [], volumes: [] },
 }
 
-export const inspect = (site: K3sSite, machine: Machine, topic: string): Json | Error => {
+export const inspect = (
+  site: K3sSite,
+  machine: Machine,
+  [topic, params]: readonly [string, Json],
+): Json | Error => {
   if (topic === 'etcd-log') return isOnEtcd(machine) ? { term: 2, index: machine.lastWrite } : null
   if (topic === 'volume-folders') return { missing: [] }
   if (topic === 'volume-size') return { bytes: 100 }
   if (!works(site, machine)) return new Error("the API doesn't answer")
-  if (topic === 'claims')
-    return { claims: site.machines.some(hasVolume) ? [CLAIM] : [], hasMore: false, hasStopped: false }
+  if (topic.startsWith('claim')) return inspectVolume(site.k3s.volume, machine, params)
   if (topic !== 'host-loss') return EMPTY_REPORTS[topic] ?? new Error(`${topic} isn't simulated`)
   const notReady = Object.entries(site.k3s.nodes).flatMap(([name, { ready }]) => (ready ? [] : [name]))
   return { notReady, workloads: [], volumes: [], omitted: { workloads: 0, volumes: 0 } }

@@ -3,9 +3,9 @@ import type { ErrorCode, Json, Order, OrderReport, StepParams } from '@drover/pr
 import type { TestCoordinator } from '../coordinator/coordinator.ts'
 import { executeScriptedOrder } from '../coordinator/scripted-orders.ts'
 import { dateNewSnapshots, TRANSFERS } from './host-backups.ts'
-import { hasVolume } from './host-reports.ts'
 import { joinEtcd, type K3sSite, works } from './k3s-cluster.ts'
 import { bootIdOf, CERTIFICATE_LIFETIME_MS, type Machine, startK3s } from './machine.ts'
+import { applyVolumeStep } from './volume.ts'
 
 /** `losses` collects the data that steps have destroyed. */
 export type StepSite = K3sSite & {
@@ -22,7 +22,7 @@ type Node = K3sSite['k3s']['nodes'][string]
 
 /** How long a step tries before it gives up on the API. */
 const TIME_LIMIT_MS = 300_000
-const NEEDS_API = /^(?:node\.|etcd\.(?:remove|promote)|snapshot\.take|kubeconfig\.)/
+const NEEDS_API = /^(?:node\.|etcd\.(?:remove|promote)|snapshot\.take|kubeconfig\.|workload\.|volume\.bind)/
 
 const onNode =
   (change: (node: Node, params: Params) => Json | void): Effect =>
@@ -69,7 +69,7 @@ const EFFECTS: Readonly<Record<string, Effect>> = {
     for (const [name, address] of k3s.members) if (address === ip) k3s.members.delete(name)
   },
   'k3s.restore': restore,
-  'k3s.uninstall': ({ losses }, machine) => void (hasVolume(machine) && losses.push('shop/data')),
+  'k3s.uninstall': ({ k3s, losses }, { name }) => void (k3s.volume.node === name && losses.push('shop/data')),
   'packages.upgrade': (_site, machine) => {
     if (machine.hasNewKernel)
       machine.facts = { ...machine.facts, rebootPending: { reasons: ['a newer kernel'] } }
@@ -128,6 +128,8 @@ const start = (site: StepSite, machine: Machine, step: Step): Outcome => {
 }
 
 const apply = async (site: StepSite, machine: Machine, order: Order): Promise<Outcome> => {
+  const failure = applyVolumeStep(site.k3s.volume, order, site.losses)
+  if (failure !== null) return failure
   const transfer = TRANSFERS[order.kind]
   if (transfer !== undefined)
     return transfer(site.coordinator, machine, order).then(
@@ -188,7 +190,7 @@ export const runSteps = async (site: StepSite, machine: Machine): Promise<readon
     const report: OrderReport =
       'result' in outcome
         ? { ...about, ...outcome, state: 'done', recovered: false }
-        : { ...about, ...outcome, state: 'failed', message: "it didn't work", evidence: '', undone: 'undone' }
+        : { ...about, message: "it didn't work", ...outcome, state: 'failed', evidence: '', undone: 'undone' }
     machine.running.delete(id)
     machine.results.set(id, report)
     machine.outbox.set(id, report)

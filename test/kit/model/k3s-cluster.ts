@@ -1,6 +1,7 @@
 // What k3s and etcd do by themselves: who has a quorum, whose k3s comes up, and which Nodes are Ready.
 import { type ObservedNode, quorumOf } from '@drover/protocol'
 import { isK3sUnitRunning, type Machine } from './machine.ts'
+import { type ModelVolume, newVolume } from './volume.ts'
 
 export type K3sCluster = {
   readonly nodes: Record<string, Omit<ObservedNode, 'name'>>
@@ -9,6 +10,7 @@ export type K3sCluster = {
   incarnation: number
   /** Counts the writes that the API has acknowledged. */
   writes: number
+  readonly volume: ModelVolume
 }
 
 export const emptyK3sCluster = (): K3sCluster => ({
@@ -16,6 +18,7 @@ export const emptyK3sCluster = (): K3sCluster => ({
   members: new Map(),
   incarnation: 1,
   writes: 0,
+  volume: newVolume(),
 })
 
 /** A cluster with the machines of its site. */

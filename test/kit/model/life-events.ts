@@ -3,6 +3,7 @@ import { restartCoordinatorWith } from '../coordinator/restore-backup.ts'
 import { boot, type Machine } from './machine.ts'
 import { DAY, HOUR, MINUTE, nextPatchOf } from './specs.ts'
 import { type Action, all, machineOf, type Turn } from './turn.ts'
+import { scale } from './volume.ts'
 
 const DEADLINE_MINUTES = 5
 
@@ -96,6 +97,15 @@ const request =
 const declareOff: Action = (turn) =>
   turn.site.api(`POST /api/v1/hosts/${machineOf(turn).name}/declare-off`, {})
 
+/** Approves the plan that a request returns. The step's number decides how far its run gets. */
+const startVolumeRun = async ({ site, member }: Turn, path: string, body: object): Promise<void> => {
+  const { status, json, text } = await site.api(`POST /api/v1/clusters/edge/volumes/${path}`, body)
+  if (status !== 201) return
+  if (text.includes('shop/data gets its data of')) site.namedLosses.add('shop/data')
+  await site.api(`POST /api/v1/forecasts/${String(json['id'])}/approve`, { hash: json['hash'] })
+  for (let ticks = 0; ticks < 2 * member; ticks += 1) await site.tick()
+}
+
 export const LIFE_EVENTS = {
   off: onMachine(cutPower),
   on: onMachine(turnOn),
@@ -124,6 +134,9 @@ export const LIFE_EVENTS = {
   drill: request('drills'),
   'volume-backup': request('volumes/backup'),
   'declare-off': all(onMachine(cutPower), pass(2 * MINUTE), declareOff, tick),
+  'volume-move': (turn) => startVolumeRun(turn, 'move', { claims: ['shop/data'] }),
+  'restore-lost': (turn) => startVolumeRun(turn, 'restore', { lost: true }),
+  'scale-up': async ({ site }) => scale(site.world.k3s.edge.volume, false),
   'certificates-expire': onAllMachines(
     (machine, { site }) => (machine.certificatesEndAt = site.now + 60 * DAY),
   ),

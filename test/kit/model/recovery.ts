@@ -13,7 +13,7 @@ const PATIENCE_MS = 45 * MINUTE
 
 /**
  * Members that are off stay off, because it takes a person to turn them on. The spare is turned on, because
- * no server can be replaced without one.
+ * automatic repair needs one.
  */
 const stopFaults = (site: ModelSite): void => {
   const { world, coordinator } = site
@@ -93,16 +93,6 @@ const type = async (ending: Ending, line: string): Promise<string> => {
   return shown
 }
 
-/** Nobody gets another machine while the site has a free one. */
-const addSpareIfAdvised = async (site: ModelSite, cluster: ClusterName, shown: string): Promise<void> => {
-  const alive = site.siteOf(cluster).machines.filter(({ power }) => power !== 'lost')
-  if (
-    shown.includes('add a host with drover join-command') &&
-    alive.length === site.membersOf(cluster).length
-  )
-    await site.addSpare(cluster)
-}
-
 const isHealthy = (status: string): boolean => /^\S+ is healthy/.test(status)
 
 /** Returns how long a cluster gets to become healthy, or to alert, before its status counts. */
@@ -139,11 +129,7 @@ const recoverCluster = async (ending: Ending, cluster: ClusterName): Promise<str
     if ('turnOn' in advice) for (const machine of advice.turnOn) boot(machine, site.now)
     else if ((commands += 1) > MAX_COMMANDS)
       return `${cluster} isn't healthy after three commands\n${transcript}`
-    else {
-      const shown = await type(ending, advice.command)
-      transcript += shown
-      await addSpareIfAdvised(site, cluster, shown)
-    }
+    else transcript += await type(ending, advice.command)
     await site.pass(PATIENCE_MS)
   }
 }
@@ -156,5 +142,5 @@ export const recover = async (ending: Ending): Promise<string | null> => {
     const broken = await recoverCluster(ending, cluster)
     if (broken !== null) return broken
   }
-  return null
+  return ending.site.world.k3s.edge.volume.isStopped ? 'edge is healthy, and its workload is stopped' : null
 }

@@ -140,15 +140,6 @@ export class ModelSite {
     return site
   }
 
-  /** Enrols a new machine that can become a server. */
-  async addSpare(site: ClusterName): Promise<void> {
-    const number = this.siteOf(site).machines.length + 1
-    const ip = `${this.lans[site]}.${String(10 + number)}`
-    const machine = makeMachine({ name: `${site}-${String(number)}`, ip, site, role: 'server' }, this.now)
-    this.world.machines.push({ ...machine, snapshotToken: this.siteOf(site).machines[0]?.snapshotToken })
-    await enrolHost(this.coordinator, machine)
-  }
-
   /** Stops a copy, and removes its data. */
   async remove(): Promise<void> {
     await this.#tasks?.stop()

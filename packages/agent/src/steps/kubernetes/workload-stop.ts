@@ -98,14 +98,14 @@ const moveOf = ({ claim, from, volume }: StepContext<'workload.stop'>['params'])
 
 export const workloadStopStep: StepModule<'workload.stop'> = {
   kind: 'workload.stop',
-  check: async (host, { params }) => {
+  check: async (host, { params, order }) => {
     const { claim } = params
     const move = moveOf(params)
     const pvc = move && (await readObject(host, `${claimsPathOf(claim.namespace)}/${claim.name}`, PvcSchema))
     if (pvc?.spec.volumeName !== move?.from)
       return blocked(
         'volume.workload',
-        `${claimNameOf(claim)} has got another volume since its move was planned`,
+        `${claimNameOf(claim)} has got another volume since its move was planned: run drover cancel ${String(order.run)}`,
       )
     return isStopped(await readUsers(host, claim)) && (move === null || (await hasStopRecord(host, move)))
       ? { is: 'satisfied', message: 'no pod or workload uses the claim' }

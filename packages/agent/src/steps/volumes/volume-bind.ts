@@ -142,8 +142,8 @@ const requireUnused = async (
   throw new DroverError(
     'volume.owner',
     `the workload of ${claim} was started during its move, so the claim stays where it is, with all its data. ` +
-      `Suspend any tool that scales it, such as Flux, and run drover volume move ${order.cluster} ${claim} again. ` +
-      `You can delete ${restoredFolderOf(params)} on ${params.node}`,
+      `A retry can't help. Delete ${restoredFolderOf(params)} on ${params.node}, suspend any tool that scales the workload, such as Flux, ` +
+      `and run drover volume move ${order.cluster} ${claim} --onto ${params.node}`,
   )
 }
 

@@ -1,5 +1,6 @@
 import { randomBytes } from 'node:crypto'
 import {
+  globSync,
   mkdirSync,
   mkdtempSync,
   readdirSync,
@@ -13,7 +14,9 @@ import {
 } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
+import { Readable } from 'node:stream'
 import { buffer } from 'node:stream/consumers'
+import { isLaterTerm } from '@drover/protocol/wire'
 import { afterEach, beforeEach, expect, it } from 'vitest'
 import { backupPathOf, type SignedManifest } from '@drover/protocol/backups'
 import { newManifestKeys, writeTestArchive } from '@drover/test/kit/coordinator/archives.ts'
@@ -24,6 +27,10 @@ import {
   restartCoordinatorWith,
   restoreDatabaseBackup,
 } from '@drover/test/kit/coordinator/restore-backup.ts'
+import { markDatabaseRehearsal } from '../../failover/takeover/take-over.ts'
+import { storeInCache } from '../../hosts/releases/artifact-cache.ts'
+import { writeArtifact } from '../../store/artifacts.ts'
+import { readNotificationChannels } from '../../store/notification-channels.ts'
 import { findBackupsInTarget } from './find-backups.ts'
 import { createFolderStore, folderErrorOf } from './folder-store.ts'
 import { selectUploads } from './select-copies.ts'
@@ -247,4 +254,48 @@ it.each([
   expect(backups.unreadable().map(({ path }) => path)).toEqual(
     count === null ? [] : [backupPathOf(first.manifest)],
   )
+})
+
+const PROGRAM = Buffer.from('the restic program')
+const cacheProgram = async () => {
+  const { dataDir, db } = fixture.coordinator.context
+  const stored = await storeInCache(dataDir, Readable.from([PROGRAM]))
+  await writeArtifact(db, {
+    ...stored,
+    name: 'restic',
+    kind: 'restic',
+    version: '1',
+    arch: 'amd64',
+    addedAt: 0,
+  })
+  return join(dataDir.artifacts, stored.sha256)
+}
+
+it('a target stores restic encrypted, and returns it to a cache that has lost it', async () => {
+  const path = await cacheProgram()
+  await runAfter(0)
+  const copies = globSync(join(fixture.root, 'nas/artifacts/*/*')).map((file) => readFileSync(file))
+  expect(copies.map((copy) => [copy.length, copy.equals(PROGRAM)])).toEqual([[PROGRAM.length, false]])
+  rmSync(path)
+  await runAfter(0)
+  expect(readFileSync(path)).toEqual(PROGRAM)
+})
+
+it("a rehearsal reads a target and can't change it, stays in its term, and has no notification channels", async () => {
+  const old = await newArchive()
+  await runAfter(0)
+  await call('POST /api/v1/receivers', { name: 'pager', to: 'https://alerts.example.com' })
+  const { db, epoch } = fixture.coordinator.context
+  expect(await readNotificationChannels(db)).toHaveLength(1)
+  await markDatabaseRehearsal(db, { highestEpoch: epoch, previousUrls: [], now: Date.now() })
+  await restartCoordinatorWith(fixture)
+  fixture.task = createUploadTask()
+  const files = () => readdirSync(join(fixture.root, 'nas'), { recursive: true })
+  const before = files()
+  await Promise.all([newArchive(), cacheProgram()])
+  expect(await runAfter(0)).toEqual(idsOf(old))
+  await expect(location().remove(old.manifest, signal)).rejects.toThrow("a rehearsal doesn't change a target")
+  const { context } = fixture.coordinator
+  expect([files(), location().error, await readNotificationChannels(context.db)]).toEqual([before, null, []])
+  expect(isLaterTerm(context.epoch, epoch)).toBe(false)
 })

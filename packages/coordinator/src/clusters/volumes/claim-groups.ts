@@ -29,7 +29,11 @@ export const volumeHostsOf = (state: FleetState, cluster: ClusterRow): readonly 
     )
 
 export const requireMember = (state: FleetState, cluster: ClusterRow, name: string): HostRow => {
-  const host = memberHostsOf(state, cluster.resolved.roles).find((one) => one.name === name)
+  const members = memberHostsOf(state, cluster.resolved.roles)
+  // A step's error knows a host only by its Node's name.
+  const host =
+    members.find((one) => one.name === name) ??
+    members.find((one) => nodeNameOfHost(cluster.resolved, one) === name)
   if (host !== undefined) return host
   throw new DroverError(
     'resource.unknown',

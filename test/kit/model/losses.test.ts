@@ -1,0 +1,87 @@
+import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import type { Step } from './draw.ts'
+import { boot } from './machine.ts'
+import { runSequence } from './sequences.ts'
+import { ModelSite } from './site.ts'
+
+const volumeOf = ({ world }: ModelSite) => world.k3s.edge.volume
+const type = (site: ModelSite, line: string) => site.cli(...line.split(' '))
+
+describe('a volume and its host', () => {
+  let template: ModelSite
+  beforeAll(async () => {
+    template = await ModelSite.createTemplate()
+  }, 120_000)
+  afterAll(() => template.removeTemplate())
+
+  const after = async (steps: readonly Step[], inspect: (site: ModelSite) => Promise<unknown>) =>
+    expect(await runSequence(template, steps, inspect)).toBeNull()
+
+  it("the removal of a host offers a move, which ends with the claim's pods ready on another", () =>
+    after([], async (site) => {
+      const spec = site.writeSpec('edge', site.specOf('edge', { change: 100 }).replace(/^agents:.*\n/m, ''))
+      const [, offer = ''] =
+        /run drover (volume move [^,]*)/.exec((await type(site, `plan -f ${spec}`)).out) ?? []
+      expect((await type(site, `${offer} --wait`)).out).toContain('The pods of these volumes are ready')
+      expect(volumeOf(site)).toMatchObject({ node: 'edge-1', isStopped: false })
+      expect(await type(site, offer)).toMatchObject({ code: 0, out: 'No claim is left to move.\n' })
+    }))
+
+  it('a workload starts again where it was if a host of its move goes off', () =>
+    after(['volume-move edge 0'], async (site) => {
+      for (let ticks = 0; ticks < 50 && !volumeOf(site).isStopped; ticks += 1) await site.tick()
+      expect(volumeOf(site).isStopped).toBe(true)
+      Object.assign(site.siteOf('edge').machines[1] ?? {}, { isLinkDown: true })
+      await site.pass(300_000)
+      await site.pass(60_000)
+      expect(volumeOf(site)).toMatchObject({ node: 'edge-2', isStopped: false })
+    }))
+
+  it('the volumes of a host count as lost once it is declared off, and its old folder is reported when it is back', () =>
+    after(['off edge 1', 'wait edge'], async (site) => {
+      const restore = 'volume restore edge --lost --wait'
+      expect((await type(site, restore)).err).toContain('first run drover declare-off edge-2')
+      await site.api('POST /api/v1/hosts/edge-2/declare-off', {})
+      await site.pass(60_000)
+      site.namedLosses.add('shop/data')
+      expect(await type(site, restore)).toMatchObject({ code: 0 })
+      expect(volumeOf(site).node).toBe('edge-1')
+      boot(site.siteOf('edge').machines[1], site.now)
+      await site.pass(900_000)
+      expect((await type(site, 'status edge')).out).toContain(
+        'edge-2 still has an earlier volume of shop/data',
+      )
+    }))
+
+  it('one command replaces an agent and restores its volume, which that host keeps if it returns', () =>
+    after(['off edge 1', 'wait edge'], async (site) => {
+      site.namedLosses.add('shop/data')
+      const { out } = await type(site, 'replace host edge-2 --wait')
+      expect(out).toMatch(
+        /shop\/data loses the writes since[^]*Approved[^]*The pods of these volumes are ready/,
+      )
+      expect(volumeOf(site).node).toBe('edge-1')
+      for (const again of ['replace host edge-2 --wait', 'volume restore edge --lost'])
+        expect(await type(site, again)).toMatchObject({ code: 0 })
+      const [, host] = site.siteOf('edge').machines
+      boot(host, site.now)
+      await site.pass(300_000)
+      expect(host.ledger.find(({ kind }) => kind === 'k3s.uninstall')?.params).toMatchObject({
+        rejoins: true,
+      })
+    }))
+
+  it('without a spare, a cluster goes on with two servers, but not with --yes alone', () =>
+    after(['lose-host home', 'wait home'], async (site) => {
+      const { machines } = site.siteOf('home')
+      const lost = machines.find(({ power }) => power === 'lost')?.name
+      for (const { name } of machines.filter(
+        (one) => one.name !== lost && !site.membersOf('home').includes(one),
+      ))
+        await site.must('label', 'host', name, 'role-')
+      const refused = await type(site, `replace host ${lost} --yes`)
+      expect(refused.code).toBe(3)
+      const { out } = await type(site, /drover (replace .*)/.exec(refused.err)?.[1] ?? '')
+      expect(out).toMatch(/goes on with 2 servers and tolerates 0 failures[^]*servers: .*count: 2/)
+    }))
+})

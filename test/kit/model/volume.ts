@@ -1,0 +1,104 @@
+// The one claim of the cluster `edge`, and a workload that writes to it whenever it isn't stopped.
+import type { ErrorCode, Json, Order } from '@drover/protocol'
+import type { Claim } from '@drover/protocol/volumes'
+import type { Machine } from './machine.ts'
+
+export type ModelVolume = {
+  name: string
+  node: string
+  isStopped: boolean
+  /** Rises each time that the workload stops or starts. */
+  generation: number
+  /** The generation at which each move's steps ran, by `KIND VOLUME`. */
+  readonly marks: Record<string, number>
+}
+
+const FIRST_NAME = 'pvc-data'
+
+export const newVolume = (): ModelVolume => ({
+  name: FIRST_NAME,
+  node: 'edge-2',
+  isStopped: false,
+  generation: 0,
+  marks: {},
+})
+
+const claimOf = ({ name, node }: ModelVolume): Claim => ({
+  template: {
+    namespace: 'shop',
+    name: 'data',
+    labels: {},
+    annotations: {},
+    storageClass: 'local-path',
+    capacity: '1Gi',
+    accessModes: ['ReadWriteOnce'],
+    reclaimPolicy: 'Delete',
+  },
+  uid: name,
+  isDeleting: false,
+  volume: {
+    name,
+    local: { node, path: `/var/lib/rancher/k3s/storage/${name}` },
+    restore: name === FIRST_NAME ? null : 'complete',
+  },
+  pods: 0,
+  barePod: null,
+})
+
+/** Answers the topics `claims` and `claim-pods`. */
+export const inspectVolume = (volume: ModelVolume, { site }: Machine, params: Json): Json => {
+  const { nodes } = params as { readonly nodes?: readonly string[] }
+  if (nodes !== undefined)
+    return {
+      groups: [
+        { claims: ['shop/data'], node: nodes[0] ?? null, unready: volume.isStopped ? 'no pod' : null },
+      ],
+    }
+  return { claims: site === 'edge' ? [claimOf(volume)] : [], hasMore: false, hasStopped: volume.isStopped }
+}
+
+type Params = {
+  readonly volume: string
+  readonly node: string
+  readonly from?: string
+  readonly pass?: string
+  readonly moves?: true
+}
+export type VolumeFailure = { readonly code: ErrorCode; readonly message: string }
+
+export const scale = (volume: ModelVolume, isStopped: boolean): void => {
+  volume.generation += Number(volume.isStopped !== isStopped)
+  volume.isStopped = isStopped
+}
+
+const bind = (
+  volume: ModelVolume,
+  { volume: name, node, moves }: Params,
+  losses: string[],
+): VolumeFailure | null => {
+  if (volume.name === name) return null
+  const isCurrent = (kind: string): boolean => volume.marks[`${kind} ${name}`] === volume.generation
+  if (moves && !isCurrent('workload.stop'))
+    return { code: 'volume.owner', message: `run drover volume move edge shop/data --onto ${node}` }
+  if (!moves) losses.push('shop/data')
+  else if (!isCurrent('volume.backup') || !isCurrent('volume.restore')) losses.push('writes in a move')
+  Object.assign(volume, { name, node })
+  return null
+}
+
+/** Applies a step to the claim and its workload, with the same guards as the real step. */
+export const applyVolumeStep = (
+  volume: ModelVolume,
+  order: Order,
+  losses: string[],
+): VolumeFailure | null => {
+  const { kind, run } = order
+  const params = order.params as Params
+  if (kind === 'volume.bind') return bind(volume, params, losses)
+  if (kind === 'workload.stop' && params.from !== volume.name)
+    return { code: 'volume.workload', message: `run drover cancel ${String(run)}` }
+  if (kind.startsWith('workload.')) scale(volume, kind === 'workload.stop')
+  if (kind === 'workload.stop' || params.pass === 'final')
+    volume.marks[`${kind} ${params.volume}`] ??= volume.generation
+  return null
+}
