@@ -178,7 +178,11 @@ describe.skipIf(skipOrFail() || weed === null)('a whole site with etcd and an S3
     const three = await site.addHost('three')
     await installDrover(site, three)
     await three.writeFile('/root/s3.env', S3_CREDENTIALS_FILE)
-    const output = await recoverCoordinator(three, story.key, withEndpoint('--from s3://'))
+    const output = await recoverCoordinator(
+      three,
+      story.key,
+      withEndpoint('coordinator restore --recovery-key-file recovery.key \\'),
+    )
     expect(output).toMatch(/add a host to restore it onto[^]*drover artifacts import/)
     await Promise.all([importK3s(site, three), enrolHosts(three, [three])])
     await restoreClusterOnto(three, three)

@@ -315,7 +315,11 @@ describe.skipIf(skipOrFail() || skipWithoutWorkloads('volumes') || restic === nu
       const four = await site.addHost('four')
       await installDrover(site, four)
       await four.writeFile('/root/s3.env', S3_CREDENTIALS_FILE)
-      await recoverCoordinator(four, key, withEndpoint('--from s3://'))
+      await recoverCoordinator(
+        four,
+        key,
+        withEndpoint('coordinator restore --recovery-key-file recovery.key \\'),
+      )
       await Promise.all([importK3s(site, four), importRestic(four, restic ?? ''), enrolHosts(four, [four])])
       const restore = 'drover restore home --latest --onto four --without three --confirm home --wait'
       const output = await runOn(four, restore)

@@ -168,7 +168,7 @@ describe('the steps of a move', () => {
     const root = await stopped()
     setObjects(root, workloadAt(4))
     await run(root, 'workload.stop', { ...STOP, index: 1 })
-    expect(await run(root, 'volume.bind', BIND)).toMatchObject({ code: 'volume.owner' })
+    expect(await run(root, 'volume.bind', BIND)).toMatchObject({ code: 'volume.outdated' })
     expect([objectAt(root, 'claim').spec.volumeName, objectAt(root, 'newVolume')]).toEqual([
       'pvc-1',
       undefined,
@@ -180,6 +180,6 @@ describe('the steps of a move', () => {
     setObjects(root, { [PATHS.pod]: READY_POD })
     await run(root, 'volume.bind', BIND)
     setObjects(root, { [PATHS.pod]: undefined })
-    expect(await run(root, 'volume.bind', { ...BIND, index: 1 })).toMatchObject({ code: 'volume.owner' })
+    expect(await run(root, 'volume.bind', { ...BIND, index: 1 })).toMatchObject({ code: 'volume.outdated' })
   })
 })

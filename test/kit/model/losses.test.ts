@@ -35,6 +35,11 @@ describe('a volume and its host', () => {
       await site.pass(300_000)
       await site.pass(60_000)
       expect(volumeOf(site)).toMatchObject({ node: 'edge-2', isStopped: false })
+      Object.assign(site.siteOf('edge').machines[1] ?? {}, { isLinkDown: false })
+      await site.pass(120_000)
+      expect((await type(site, 'status edge')).out).toContain(
+        'continue with: drover volume move edge shop/data',
+      )
     }))
 
   it('the volumes of a host count as lost once it is declared off, and its old folder is reported when it is back', () =>

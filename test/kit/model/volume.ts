@@ -79,7 +79,7 @@ const bind = (
   if (volume.name === name) return null
   const isCurrent = (kind: string): boolean => volume.marks[`${kind} ${name}`] === volume.generation
   if (moves && !isCurrent('workload.stop'))
-    return { code: 'volume.owner', message: `run drover volume move edge shop/data --onto ${node}` }
+    return { code: 'volume.outdated', message: `run drover volume move edge shop/data --onto ${node}` }
   if (!moves) losses.push('shop/data')
   else if (!isCurrent('volume.backup') || !isCurrent('volume.restore')) losses.push('writes in a move')
   Object.assign(volume, { name, node })

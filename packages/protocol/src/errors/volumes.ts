@@ -35,6 +35,13 @@ export const VOLUME_ERRORS = {
     remedy:
       'For a backup, give the claim the mode dump or live in volumeBackups.claims. For a restore, choose a new name with --as.',
   },
+  'volume.outdated': {
+    status: 409,
+    retryable: false,
+    cause:
+      'The pods of a claim have run since it was copied for a move, because a tool scaled them up or the move was interrupted.',
+    remedy: 'No write is lost. Start a new move.',
+  },
   'volume.stalled': {
     status: 500,
     retryable: true,

@@ -140,9 +140,9 @@ const requireUnused = async (
   await changeObject(host, { method: 'DELETE', path: `${VOLUMES_PATH}/${params.volume}` })
   const claim = claimNameOf(params.claim)
   throw new DroverError(
-    'volume.owner',
+    'volume.outdated',
     `the workload of ${claim} was started during its move, so the claim stays where it is, with all its data. ` +
-      `A retry can't help. Delete ${restoredFolderOf(params)} on ${params.node}, suspend any tool that scales the workload, such as Flux, ` +
+      `Delete the copy ${restoredFolderOf(params)} on ${params.node}, suspend any tool that scales the workload, such as Flux, ` +
       `and run drover volume move ${order.cluster} ${claim} --onto ${params.node}`,
   )
 }

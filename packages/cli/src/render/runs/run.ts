@@ -101,11 +101,15 @@ const isPlanOutdated = ({ said, waits }: RunResponse): boolean =>
 /** A new plan withdraws a run's request. It finishes the work of these kinds, or their schedule repeats it. */
 const CONTINUED_BY_APPLY = ['spec', 'rotate', 'os-update']
 
+/** A move whose copy is out of date can't be retried, so its error ends with the command for a new one. */
+const NEW_MOVE = /drover volume move [\w.-]+ [\w./-]+ --onto [\w.-]+$/
+
 /** Returns the command that continues a stopped run. */
-export const continueRunCommand = (run: RunResponse): string =>
-  CONTINUED_BY_APPLY.includes(run.kind ?? '') && isPlanOutdated(run)
-    ? `drover apply ${run.cluster}`
-    : `drover ${run.state === 'paused' ? 'resume' : 'retry'} ${run.id}`
+export const continueRunCommand = (run: RunResponse): string => {
+  if (CONTINUED_BY_APPLY.includes(run.kind ?? '') && isPlanOutdated(run)) return `drover apply ${run.cluster}`
+  const [newMove] = NEW_MOVE.exec(run.said === null ? '' : formatMessage(run.said)) ?? []
+  return newMove ?? `drover ${run.state === 'paused' ? 'resume' : 'retry'} ${run.id}`
+}
 
 /** Renders a run's state and progress, and its message if it needs attention. */
 export const runHeaderLines = (run: RunResponse, now: number): readonly string[] => {
