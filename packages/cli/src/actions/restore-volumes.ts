@@ -45,7 +45,7 @@ const reportEarlierRestore = async (io: Io, name: string, volumes: readonly Volu
     cluster.members.some(({ online }) => !online)
   )
     return false
-  const text = `No claim is lost: run ${run.id} has restored them.\n`
+  const text = `No claim is lost since run ${run.id}.\n`
   printResult(io, { plan: await fetchPlan(io, run.forecast), run }, text)
   return true
 }

@@ -61,8 +61,8 @@ const chooseSuccessor = async (io: Io, name: string, options: ReplaceOptions): P
   const given = options.with ?? (io.isTerminal && !yes && !shrink ? await askForReplacement(io, name) : '')
   if (given !== '') return isLogin(given) ? options.enrol(given) : nameArgument(given)
   if (shrink || !yes) return null
-  throw new CliError(3, `no free host can take the place of ${name}; nothing was changed`, {
-    remedy: `Name one with --with HOST, or go on with the hosts that remain: drover replace host ${name} --shrink --yes`,
+  throw new CliError(3, `no free host can take the place of ${name}, so its cluster is unchanged`, {
+    remedy: `Name one with --with HOST, or go on with the hosts that remain: drover replace host ${name} --shrink --yes --wait`,
   })
 }
 

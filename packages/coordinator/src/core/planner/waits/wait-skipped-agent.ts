@@ -1,6 +1,7 @@
 import { createMessage, type HostId, type PlannerInput, type Wait } from '@drover/protocol'
 import { hasMoved } from '../addresses/address-moves.ts'
 import { isSkippableOfflineAgent, type Member, membersOf } from '../cluster-state/members.ts'
+import { isRequestOfKind } from '../requests.ts'
 
 /** True for the wait for an absent agent, which doesn't keep a run from continuing or finishing. */
 export const isSkippedAgentWait = ({ kind }: Wait): boolean =>
@@ -39,6 +40,15 @@ export const skippedAgentWait = (input: PlannerInput, member: Member): Wait =>
 /** True for the waits that only mean that a host isn't responding. */
 const isOfflineWait = ({ kind }: Wait): boolean => kind === 'offline' || kind === 'order-offline'
 
+/** No agent catches up on the move or restore of a volume, so its run must not end without that agent. */
+const hasVolumeWork = ({ requests }: PlannerInput, id: HostId): boolean =>
+  requests
+    .filter(isRequestOfKind('restore-volumes'))
+    .some(
+      ({ state, params }) =>
+        state === 'open' && params.volumes.some(({ host, from }) => host === id || from?.host === id),
+    )
+
 /** Replaces the waits for skippable offline agents with non-blocking ones. */
 export const withSkippedAgentWaits = (input: PlannerInput, waits: readonly Wait[]): readonly Wait[] => {
   if (!waits.some(isOfflineWait)) return waits
@@ -48,7 +58,7 @@ export const withSkippedAgentWaits = (input: PlannerInput, waits: readonly Wait[
   return waits.map((wait) => {
     const [id] = wait.on
     const agent = isOfflineWait(wait) && id !== undefined ? skipped.get(id) : undefined
-    return agent === undefined ? wait : skippedAgentWait(input, agent)
+    return agent === undefined || hasVolumeWork(input, agent.id) ? wait : skippedAgentWait(input, agent)
   })
 }
 
