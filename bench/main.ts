@@ -6,6 +6,7 @@ import { measureIdleAgent } from './agent-at-rest.ts'
 import { measureAgentInCluster } from './agent-in-cluster.ts'
 import { measureAgentUpdate } from './agent-update.ts'
 import { measureAgentWithFirewall } from './agent-with-firewall.ts'
+import { measureLosses } from './losses.ts'
 import { measureNewRouter } from './new-router.ts'
 import { measureApplication } from './application.ts'
 import { measureBackupUpload } from './backup-upload.ts'
@@ -83,6 +84,7 @@ const BENCHES = [
     measure: (options) => measureUpgrade(COMPARISONS.local, options),
   },
   { name: 'vip', takes: '12 min', measure: measureVipFailover },
+  { name: 'losses', takes: '20 min', measure: measureLosses },
   { name: 'volumes', takes: '9 min', measure: measureVolumeBackups },
 ] as const satisfies readonly {
   readonly name: string

@@ -1,0 +1,99 @@
+import { existsSync, globSync, readFileSync } from 'node:fs'
+import { findRestic } from '../test/kit/restic.ts'
+import { TEST_S3_CREDENTIALS } from '../test/kit/s3/s3-server.ts'
+import { type LedgerSite, openLedgerSite, psqlCommand, SERVERS } from '../test/lab/drover/ledger-site.ts'
+import { runOn } from '../test/lab/drover/recovery-story.ts'
+import type { Host } from '../test/lab/host.ts'
+import { k3sLabelOf, rowsWithoutLab } from './on-site.ts'
+import type { BenchRow } from './row.ts'
+
+const TITLE = 'a lost site and a move'
+const VOLUME = '/var/lib/rancher/k3s/storage/*_db_data-orders-0'
+
+const timed = async (work: () => Promise<unknown>): Promise<number> => {
+  const start = performance.now()
+  await work()
+  return (performance.now() - start) / 1000
+}
+
+const compare = (name: string, [drover, plain]: readonly [number, number], target: number): BenchRow => ({
+  name: `${name} ${plain.toFixed(1)} s`,
+  value: `${drover.toFixed(1)} s`,
+  ratio: (drover / plain).toFixed(2),
+  limit: `${(target * plain).toFixed(1)} s`,
+})
+
+const addGigabyte = (host: Host, prefix: string): Promise<string> =>
+  runOn(host, `cd ${VOLUME}; head -c 1GB /dev/urandom | split -a 3 -d -b 1MB - ${prefix}`)
+
+const measureSite = async (site: LedgerSite, restic: string): Promise<BenchRow> => {
+  const { lab } = site.tour
+  const two = lab.host('two')
+  await addGigabyte(two, 'a')
+  await two.writeFile('/root/restic', readFileSync(restic), 0o755)
+  const { accessKeyId, secretAccessKey } = TEST_S3_CREDENTIALS
+  const keys = `AWS_ACCESS_KEY_ID=${accessKeyId} AWS_SECRET_ACCESS_KEY=${secretAccessKey} RESTIC_PASSWORD=bench`
+  const plain = `${keys} /root/restic -q -r s3:${site.endpoint}/backups/plain`
+  await site.backUp()
+  await runOn(two, `${plain} init && ${plain} backup ${VOLUME}`)
+  const plainRestore = await timed(() => runOn(two, `${plain} restore latest --target /root/restored`))
+  await Promise.all(SERVERS.map((name) => lab.host(name).powerCut()))
+  const logins: string[] = []
+  for (const name of SERVERS) logins.push(`root@${(await site.addHost({ name: `new-${name}` })).address}`)
+  const command = `drover restore-site ${logins.join(' ')} --from ${site.bucket} --recovery-key-file recovery.key --yes`
+  const seconds = await timed(() => site.type(`${command}; ${psqlCommand('select count(*) from orders')}`))
+  return compare('a lost site with 1 GB; drover up and restic', [seconds, site.upSeconds + plainRestore], 1.3)
+}
+
+/** Returns the seconds for stopping the database, copying its volume with rsync, and starting it. */
+const measureRsync = async (site: LedgerSite, from: Host, onto: Host): Promise<number> => {
+  for (const host of [from, onto]) {
+    await host.writeFile('/usr/bin/rsync', readFileSync('/usr/bin/rsync'), 0o755)
+    await host.writeFile('/usr/lib/libpopt.so.0', readFileSync(globSync('/usr/lib/*/libpopt.so.0')[0] ?? ''))
+  }
+  const key = await from.must(
+    'ssh-keygen -q -t ed25519 -N "" -f /root/.ssh/id_ed25519; cat /root/.ssh/id_ed25519.pub',
+  )
+  await onto.must(`echo '${key}' >>/root/.ssh/authorized_keys`)
+  await runOn(from, `ssh-keyscan ${onto.address} >/root/.ssh/known_hosts`)
+  const scale = 'kubectl scale -n db sts/orders --replicas'
+  return timed(async () => {
+    await site.type(`${scale} 0; kubectl wait -n db --for delete pod/orders-0 --timeout 2m`)
+    await runOn(from, `rsync -a ${VOLUME} ${onto.address}:/root/copy`)
+    await site.type(`${scale} 1; kubectl rollout status -n db sts/orders`)
+  })
+}
+
+const measureMove = async (site: LedgerSite): Promise<BenchRow> => {
+  const { lab } = site.tour
+  const from = lab.host(await site.type("kubectl get pod -n db orders-0 -o jsonpath='{.spec.nodeName}'"))
+  const onto = lab.host(from.name === 'new-two' ? 'new-three' : 'new-two')
+  await addGigabyte(from, 'b')
+  for (const name of SERVERS)
+    await lab.host(`new-${name}`).must('tc qdisc add dev eth0 root tbf rate 100mbit burst 256kb latency 50ms')
+  const plain = await measureRsync(site, from, onto)
+  const move = `drover volume move home db/data-orders-0 --onto ${onto.name} --yes --wait`
+  const change = `ssh -n root@${from.address} 'for file in ${VOLUME}/[ab]?00; do head -c 1MB /dev/urandom >$file; done'`
+  const output = await site.type(`${move} | while read -r line; do
+  echo "$(date +%s.%1N) $line"
+  case "$line" in *'send the files'*' done') ${change} ;; esac
+done`)
+  const timeOf = (line: string): number => Number(new RegExp(`^(\\S+) .*${line}$`, 'm').exec(output)?.[1])
+  const pause = timeOf('are ready.') - timeOf('receive the files.* done')
+  return compare('the pause in moving 2 GB; rsync', [pause, plain], 0.5)
+}
+
+export const measureLosses = async (): Promise<readonly BenchRow[]> => {
+  const skipped = rowsWithoutLab(TITLE)
+  const restic = findRestic()
+  if (skipped !== null) return skipped
+  if (restic === null || !existsSync('/usr/bin/rsync') || process.env['K3S_IMAGES'] === undefined)
+    return [{ name: TITLE, value: 'needs restic, rsync, K3S_BIN and K3S_IMAGES' }]
+  const site = await openLedgerSite('bench-losses')
+  try {
+    const rows = [await measureSite(site, restic), await measureMove(site)]
+    return rows.map((row) => ({ ...row, k3s: k3sLabelOf(site.tour) }))
+  } finally {
+    await site.tour.close()
+  }
+}
