@@ -15,7 +15,7 @@ export const LAYERS: Readonly<Record<string, string>> = {
   'packages/agent/src':
     'core host schedule facts drift-repair health inventory steps failover runner link resident main',
   'packages/cli/src': `input client queries render bundle lists completion kubeconfig follow actions maintenance agent-updates ssh
-    direct support-bundle up coordinator commands`,
+    direct support-bundle up coordinator site commands`,
   'packages/dashboard/src': 'live on-demand parts screens',
 }
 

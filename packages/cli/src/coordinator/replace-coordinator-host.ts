@@ -1,6 +1,6 @@
 // `drover replace host` for the host that also ran the coordinator.
 import type { Io } from '../io.ts'
-import { overrideIo } from '../up/progress.ts'
+import { overrideIo } from '../override-io.ts'
 import { enrolOverSsh, replaceHost, type ReplaceOptions } from '../up/replace-host.ts'
 import { tunnelLines } from '../up/report.ts'
 import type { Session } from '../up/session.ts'

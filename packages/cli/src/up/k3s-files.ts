@@ -6,9 +6,9 @@ import { sha256OfFile } from '../bundle/download-file.ts'
 import { CliError, fileErrorText } from '../cli-error.ts'
 import { type ArtifactFile, artifactFileError } from '../input/validate-artifact.ts'
 import type { Io } from '../io.ts'
+import { overrideIo } from '../override-io.ts'
 import type { SshHost } from './check-hosts.ts'
 import type { UpOptions } from './options.ts'
-import { overrideIo } from './progress.ts'
 
 /** A k3s binary or image archive on this machine, for hosts that can't download it. */
 export type K3sFile = Pick<ArtifactFile, 'arch' | 'name'> & {

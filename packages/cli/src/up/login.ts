@@ -7,11 +7,11 @@ import { tryParseJson } from '../input/parse-pasted-json.ts'
 import { contextNotice, type Profile, profilePath, writeProfile } from '../client/profile.ts'
 import { rememberingClusters } from '../direct/known-fleet.ts'
 import type { Io } from '../io.ts'
+import { overrideIo } from '../override-io.ts'
 import { ForwardingRefusedError } from '../ssh/ssh-errors.ts'
 import { type CheckedHosts, rootCommandLine, type SshHost } from './check-hosts.ts'
 import { firstPassing } from './choose-addresses.ts'
 import { addressOf, urlOf } from '../client/urls.ts'
-import { overrideIo } from './progress.ts'
 import { outputExcerpt, type Session } from './session.ts'
 
 /** A coordinator that this machine is logged in to. */

@@ -1,5 +1,6 @@
 import { formatDuration } from '@drover/protocol/summary'
 import type { Io } from '../io.ts'
+import { overrideIo } from '../override-io.ts'
 import { sanitizeLine } from '../sanitize-text.ts'
 
 /** Prints the stages of a long command, and repeats the current one whenever the output has been silent. */
@@ -18,10 +19,6 @@ export type Progress = {
 /** A stage is repeated after a quarter of the time that it has taken so far, within these limits. */
 const SILENCE_MS = { min: 3500, max: 15_000 } as const
 const CHECK_INTERVAL_MS = 250
-
-/** Replaces parts of an `Io`. Spreading it would freeze the terminal's size. */
-export const overrideIo = (io: Io, parts: Partial<Io>): Io =>
-  Object.create(io, Object.getOwnPropertyDescriptors(parts)) as Io
 
 export const createProgress = (base: Io): Progress => {
   let printedAt = base.now()

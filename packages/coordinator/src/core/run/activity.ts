@@ -132,3 +132,10 @@ export const isChangingHosts = (activity: Activity): boolean =>
   activity === 'working' || activity === 'waiting' || activity === 'shutting-down'
 
 export const isPoweredDown = (activity: Activity): boolean => activity === 'off' || activity === 'starting'
+
+/**
+ * A volume's move keeps a workload stopped only while it can go on. After that the workload starts where its
+ * claims are, and `volume.bind` refuses the copy that is then out of date.
+ */
+export const keepsWorkloadsStopped = (activity: Activity, areHostsOnline: boolean): boolean =>
+  activity === 'working' || (activity === 'waiting' && areHostsOnline)

@@ -1,7 +1,6 @@
-// Decides whether volumes can move, and for how long their workloads stay stopped.
+// Decides whether volumes can move.
 import type { ClusterSpec } from '@drover/protocol'
 import type { Claim } from '@drover/protocol/volumes'
-import type { Activity } from '../run/activity.ts'
 import { parentFolderOf, whyNotCovered } from './policy.ts'
 import type { DiskSpace } from './room.ts'
 
@@ -22,10 +21,3 @@ export const moveObstacleOf = (spec: ClusterSpec, claim: Claim): string | null =
     ? `its folder ${path} isn't below one in volumeBackups.folders`
     : whyNotCovered(spec, claim)
 }
-
-/**
- * A move keeps a workload stopped only while it can go on. After that the workload starts where its claims
- * are, and `volume.bind` refuses the copy that is then out of date.
- */
-export const keepsWorkloadsStopped = (activity: Activity, areHostsOnline: boolean): boolean =>
-  activity === 'working' || (activity === 'waiting' && areHostsOnline)
