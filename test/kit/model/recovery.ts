@@ -105,12 +105,12 @@ const timeToSettle = async (site: ModelSite, cluster: ClusterName, status: strin
 
 /** One wait may end in another, as when a retry starts a run that waits for its window. */
 const readStatus = async (site: ModelSite, cluster: ClusterName, waitsLeft = 3): Promise<string> => {
+  // Automation may have started a run at this very moment.
+  if (site.state.runs.get(cluster)?.state.kind === 'running') await site.pass(5 * MINUTE)
   const { out } = await site.cli('status', cluster)
   const ms = waitsLeft === 0 ? 0 : await timeToSettle(site, cluster, out)
   if (ms === 0) return out
   await site.pass(ms)
-  // Automation may have started a run at this very moment.
-  if (site.state.runs.get(cluster)?.state.kind === 'running') await site.pass(5 * MINUTE)
   return readStatus(site, cluster, waitsLeft - 1)
 }
 
