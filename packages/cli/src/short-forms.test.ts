@@ -38,6 +38,7 @@ const CASES: Readonly<Record<string, readonly [args: string, code: number]>> = {
   mute: ['home DiskAvailable --reason repair', 1],
   unmute: ['home DiskAvailable', 1],
   init: ['', 2],
+  'restore-site': ['node-1 --from /nowhere --workloads', 2],
   recovery: ['lost node-1', 1],
   audit: ['verify', 1],
   'api-level': ['2', 1],

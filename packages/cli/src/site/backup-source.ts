@@ -92,7 +92,8 @@ export const downloadScript = (source: BackupSource, keys: readonly VerifyKey[])
     AWS_SECRET_ACCESS_KEY: credentials?.secretAccessKey,
     AWS_SESSION_TOKEN: credentials?.sessionToken,
   }).flatMap(([name, value]) => (value ? `export ${name}=${shellQuote(value)}\n` : []))
-  return `${variables.join('')}printf %s ${shellQuote(ca ?? '')} | drover-coordinator restore --download ${shellLine(options)}`
+  const command = shellLine(['drover-coordinator', 'restore', '--download', ...options])
+  return `${variables.join('')}printf %s ${shellQuote(ca ?? '')} | ${command}`
 }
 
 /**

@@ -142,7 +142,8 @@ const findClusterToChange = async (
   const { cluster } = replacedIn === undefined ? before : await read()
   if (cluster !== null) return readCluster(io, cluster)
   // The coordinator explains why a free host can't be replaced.
-  if (replacedIn === undefined) await io.client().call('host.replace', { params: { name }, body: {} })
+  if (replacedIn === undefined)
+    await executePlan(io, await io.client().call('host.replace', { params: { name }, body: {} }), options)
   else await continueReplacement(io, replacedIn, options)
   return null
 }

@@ -46,7 +46,7 @@ const HELP = `drover-coordinator: plans your clusters, runs the steps on the hos
                           [--recovery-key-file FILE|-] [--coordinator-key KEY] [--from s3://BUCKET/PREFIX|FOLDER]
                           [--endpoint URL] [--region REGION] [--credentials-file FILE] [--ca-file FILE]
                           [--addressing path|virtual] [--advertise URL] [--backup ID] [--list] [--take-over] [--yes]
-                          [--download] [--rehearsal]: the parts of drover restore-site that run on a host
+                          [--download] [--rehearsal]: what the restore of a whole site runs on a host
   drover-coordinator restore FILE          replace the database with a backup, and keep the current one
                           [--yes]
   drover-coordinator rotate tls            replace the coordinator's TLS key; hosts accept it automatically

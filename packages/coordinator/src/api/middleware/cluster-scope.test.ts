@@ -118,7 +118,10 @@ describe('a cluster-scoped token', () => {
       ([, { method, right, about }]) => method === 'GET' && right === 'read' && about !== 'site',
     )) {
       // Skip the routes that query hosts or need further parameters.
-      if (['host.logs', 'host.component', 'cluster.component', 'cluster.members'].includes(name)) continue
+      if (
+        ['host.logs', 'host.component', 'cluster.component', 'cluster.members', 'volume.pods'].includes(name)
+      )
+        continue
       if (['maintenance.read-reboot', 'maintenance.read-declare-off', 'etcd.read-defrag'].includes(name))
         continue
       expect([name, (await apiRequest(lineOf(route, fixture.home), token)).status]).toEqual([name, 200])

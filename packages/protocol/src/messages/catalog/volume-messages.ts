@@ -133,7 +133,7 @@ export const VOLUME_MESSAGES = {
     fix: 'check their node selectors, tolerations and requests, or choose a host with --onto',
   },
   'finding.volume-old-folder': {
-    text: '{host} still has an earlier volume of {claim} in {path}, which nothing uses. If the claim was restored, that folder has the writes since the backup',
+    text: '{host} still has an earlier volume of {claim} in {path}, and no claim uses that PersistentVolume, {volume}. If the claim was restored, that folder has the writes since the backup',
     fix: 'copy what you need, then delete the folder on {host}, and run kubectl delete pv {volume}',
   },
   'finding.volume-move': {
@@ -141,7 +141,7 @@ export const VOLUME_MESSAGES = {
     fix: NO_ACTION,
   },
   'finding.volumes-to-move': {
-    text: 'the volumes on {host} can move to other hosts first, without losing a write',
+    text: 'the volumes on {host} can move to other hosts of {cluster} first, without losing a write',
     fix: 'run drover volume move {cluster} --from {host}, then plan this again',
   },
   'finding.volume-retained': {

@@ -46,6 +46,8 @@ export const markDone =
           },
         }
 
+const SEND_MESSAGES = { first: 'step.volume.send.first', final: 'step.volume.send.final' } as const
+
 export const volumeBackupStep = defineStep({
   kind: 'volume.backup',
   summary:
@@ -71,7 +73,7 @@ export const volumeBackupStep = defineStep({
   ...RESTIC_STEP,
   background: true,
   describe: ({ claim, pass }) =>
-    createMessage(pass ? `step.volume.send.${pass}` : 'step.volume.backup', { claim: claimNameOf(claim) }),
+    createMessage(pass ? SEND_MESSAGES[pass] : 'step.volume.backup', { claim: claimNameOf(claim) }),
   touches: () => [],
   effect: markDone('volume.backup'),
   undo: 'undoes',

@@ -51,7 +51,9 @@ export const volumeRestoreStep = defineStep({
   ...RESTIC_STEP,
   describe: ({ claim, snapshot = '', pass, empty }) =>
     pass
-      ? createMessage(`step.volume.receive.${pass}`, { claim: claimNameOf(claim) })
+      ? createMessage(pass === 'first' ? 'step.volume.receive.first' : 'step.volume.receive.final', {
+          claim: claimNameOf(claim),
+        })
       : createMessage(empty ? 'step.volume.restore.empty' : 'step.volume.restore', {
           claim: claimNameOf(claim),
           backup: snapshot.slice(0, 8),
