@@ -65,6 +65,7 @@ describe.skipIf(isSkipped)('one command brings a database back', { timeout: 900_
     expect(summary).toContain('db/data-orders-0 loses the writes since')
     expect(await site.type(replace)).toContain(READY)
     expect(await site.rows()).toEqual(saved)
+    expect((await site.type('drover status')).match(/^WARNING.*is from a backup/gm)).toHaveLength(1)
     await site.type('drover recovery confirm --yes')
   })
 

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util'
 import { Option } from 'commander'
 import { type ClusterResponse, formatNameList, type RouteResponse } from '@drover/protocol'
 import { sanitizeText } from '../../sanitize-text.ts'
@@ -55,13 +56,17 @@ const noClustersText = async (io: Io): Promise<string> => {
   return sanitizeText(lines.join('')) || `${NO_CLUSTERS_TEXT}\n`
 }
 
-const buildStatusText = async (io: Io, name: string | undefined): Promise<string> => {
+/** Returns the status of the clusters, and the findings that it includes. */
+const buildStatusText = async (
+  io: Io,
+  name: string | undefined,
+): Promise<{ readonly text: string; readonly shown: Findings }> => {
   const clusters = await fetchClusters(io, name)
-  if (clusters.length === 0) return noClustersText(io)
+  if (clusters.length === 0) return { text: await noClustersText(io), shown: [] }
   const overview = await fetchOverview(io, name)
   const statuses = await withRuns(io, clustersToShow(clusters, overview))
   const others = clusters.length - statuses.length
-  return [
+  const text = [
     ...(overview === null ? [] : [renderLines(summaryLines(summariesOf(overview, name)), io.columns)]),
     ...statuses.map(({ cluster, run }) =>
       renderClusterStatus(cluster, run, {
@@ -74,6 +79,7 @@ const buildStatusText = async (io: Io, name: string | undefined): Promise<string
       ? []
       : [`${String(others)} clusters aren't shown. To list them all: drover get clusters\n`]),
   ].join('\n')
+  return { text, shown: statuses.flatMap(({ cluster }) => cluster.findings) }
 }
 
 /** Fetches the clusters and adds the health summary to each. */
@@ -119,15 +125,16 @@ const printStatus = async (io: Io, name: string | undefined): Promise<void> => {
     printResult(io, await fetchClustersWithSummary(io, name))
     return warnIfTokenExpiresSoon(io)
   }
-  const clusters = await buildStatusText(io, name)
+  const { text, shown } = await buildStatusText(io, name)
   const coordinators = await buildCoordinatorsLine(io, name)
   const findings = name === undefined ? await fetchCoordinatorFindings(io) : []
-  const { above = [], below = [] } = Object.groupBy(findings, (one) =>
+  const others = findings.filter(({ said }) => !shown.some((one) => isDeepStrictEqual(one.said, said)))
+  const { above = [], below = [] } = Object.groupBy(others, (one) =>
     isFleetWarning(one) ? 'above' : 'below',
   )
   const sections = [
     renderCoordinatorFindings(above, io.columns),
-    `${clusters}${coordinators}`,
+    `${text}${coordinators}`,
     renderCoordinatorFindings(below, io.columns),
   ]
   io.out(sections.filter((text) => text !== '').join('\n'))
