@@ -291,11 +291,7 @@ describe.skipIf(skipOrFail() || skipWithoutWorkloads('volumes') || restic === nu
         'drover replace host two --with three',
         /backups of the volumes on two: db\/data-dumped-0 \(backed up \d+ \w+ ago\)/,
       )
-      await runOnTerminal(one, 'drover replace host two --with three', [
-        [/Approve this plan/, 'y'],
-        [/Plan their restore now/, 'y'],
-        [/their restore now[^]*Approve this plan/, 'y'],
-      ])
+      await runOnTerminal(one, 'drover replace host two --with three', [[/Approve this plan/, 'y']])
       expect(await rowsIn()).toEqual(['2000|2001000', '2000|2001000'])
       expect(await inPod(one, FILES, FINGERPRINT)).toBe(fingerprint)
     }, 900_000)
