@@ -30,6 +30,31 @@ describe('node.delete', () => {
     ])
   })
 
+  it("releases k3s's Lease that the deleted server holds, and not that of another server", async () => {
+    const root = await fresh('node.delete')
+    const metadata = { resourceVersion: '7' }
+    const holders = new Map([
+      ['k3s', 'one'],
+      ['k3s-etcd', 'two'],
+    ])
+    const seen = fakeHostAt(root, ({ url }) => {
+      const holderIdentity = holders.get(url.split('/leases/')[1] ?? '')
+      const body = JSON.stringify({ metadata, spec: { holderIdentity } })
+      return holderIdentity ? { status: 200, body } : undefined
+    })
+    const changes: unknown[] = []
+    const host = withHostOverrides(seen, { kube: { change: async (change) => (changes.push(change), null) } })
+    expect(await executeStepOnFakeHost({ root, order: orderForCase('node.delete'), host })).toMatchObject({
+      type: 'DONE',
+    })
+    expect(changes).toMatchObject([
+      {
+        path: '/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/k3s-etcd',
+        body: { metadata, spec: { holderIdentity: '' } },
+      },
+    ])
+  })
+
   it('fails when the Node reappears because k3s is still running on its host', async () => {
     const root = await fresh('node.delete')
     let requests = 0

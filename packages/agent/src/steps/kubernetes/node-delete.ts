@@ -2,6 +2,7 @@ import { DroverError } from '@drover/protocol'
 import * as z from 'zod'
 import { parseJsonAs } from '../../core/json.ts'
 import type { HostReader, HostWriter } from '../../host/host.ts'
+import { tryReadAsAdmin } from '../../host/kube.ts'
 import { poll } from '../../host/poll.ts'
 import { deleteLonghornNode } from './longhorn-eviction.ts'
 import { checkNodeStepTarget } from './nodes.ts'
@@ -74,9 +75,32 @@ const deleteSnapshotRecords = async (host: HostWriter, node: string): Promise<vo
   ])
 }
 
+const LeaseSchema = z.object({
+  metadata: z.object({ resourceVersion: z.string() }),
+  spec: z.object({ holderIdentity: z.string() }),
+})
+
+/**
+ * The controllers behind a Node's finalizers run on the holder of these Leases. After a restore, that may be
+ * the very server that is deleted, and k3s would wait 45 s for them to expire.
+ */
+const releaseLeases = async (host: HostWriter, node: string): Promise<void> => {
+  for (const name of ['k3s', 'k3s-etcd']) {
+    const path = `/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/${name}` as const
+    const lease = await tryReadAsAdmin(host.kube, path, LeaseSchema)
+    if (lease?.spec.holderIdentity === node)
+      await host.kube.change({
+        method: 'PATCH',
+        path,
+        body: { metadata: lease.metadata, spec: { holderIdentity: '' } },
+      })
+  }
+}
+
 const apply = async (host: HostWriter, context: Context): Promise<{ seconds: number }> => {
   const began = context.elapsed()
   const { node, role } = context.params
+  if (role === 'server') await releaseLeases(host, node)
   await deleteNode(host, node)
   if (role === 'server') await deleteSnapshotRecords(host, node)
   await kubectlDelete(host, ['secret', `${node.toLowerCase()}.node-password.k3s`, '-n', 'kube-system'])
