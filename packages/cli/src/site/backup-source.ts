@@ -3,7 +3,7 @@ import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { existsSync } from 'node:fs'
 import { resolve } from 'node:path'
-import { shellLine, shellQuote } from '@drover/protocol'
+import { type RouteResponse, shellLine, shellQuote } from '@drover/protocol'
 import { targetKindOf } from '@drover/protocol/backups'
 import { formatPublicKey, type VerifyKey } from '@drover/protocol/node'
 import { CliError } from '../cli-error.ts'
@@ -96,6 +96,15 @@ export const downloadScript = (source: BackupSource, keys: readonly VerifyKey[])
   return `${variables.join('')}printf %s ${shellQuote(ca ?? '')} | ${command}`
 }
 
+/** Throws if the restored coordinator has found a newer one, because it then fetches nothing any more. */
+export const readRecovery = async (io: Io): Promise<RouteResponse<'recovery.read'>> => {
+  const recovery = await io.client().call('recovery.read')
+  if ((recovery.superseded ?? null) === null) return recovery
+  throw new CliError(3, 'these backups are out of date: another coordinator has taken the site over since', {
+    remedy: 'No backup was changed. Reinstall the first host, and give --from a target of that coordinator.',
+  })
+}
+
 /**
  * Makes the restored coordinator read from the source, whose address or key may have changed since the
  * backup.
@@ -107,6 +116,7 @@ export const connectSource = async ({ progress }: Session, io: Io, source: Backu
   const known = await read()
   if (known === undefined) await io.client().call('target.add', { body: source })
   for (let isUpdated = targetKindOf(url) !== 's3'; ; await io.sleep(500)) {
+    await readRecovery(io)
     const { name = '', checkedAt = null, error = null } = (await read()) ?? {}
     if (checkedAt !== null) return
     if (error === null) continue

@@ -9,6 +9,7 @@ import type { Io } from '../io.ts'
 import { fetchCluster } from '../queries/resources.ts'
 import type { Session } from '../up/session.ts'
 import { defaultServerCount, editedText } from '../up/spec-text.ts'
+import { readRecovery } from './backup-source.ts'
 import type { SiteOptions } from './options.ts'
 
 /** A cluster as its coordinator's backup has it, and the new hosts that take it. */
@@ -39,7 +40,7 @@ export const chooseLostCluster = async (
 /** The coordinator fetches the cache's files from the target by itself. */
 const awaitCache = async ({ progress }: Session, io: Io): Promise<void> => {
   progress.stage('Fetching k3s and restic from the backups')
-  while ((await io.client().call('recovery.read')).fetchingArtifacts === true) await io.sleep(500)
+  while ((await readRecovery(io)).fetchingArtifacts === true) await io.sleep(500)
 }
 
 /** Restores the newest backup onto the first host. The plan and the volumes' ages are the summary of the loss. */
