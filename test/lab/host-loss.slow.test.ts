@@ -117,7 +117,7 @@ describe.skipIf(skipOrFail() || ntfy === '')("after the quick start, the coordin
     await cutPower(tour, 'one')
     const status = await tour.type('drover status 2>&1 || echo exit $?')
     expect(status).toMatch(/home still works: its API is ready on 2 of 3 servers[^]*^one .* unreachable/m)
-    expect(status).toMatch(/^ {2}drover coordinator restore\nexit 1$/m)
+    expect(status).toMatch(/^ {2}drover coordinator restore\n.*\n {2}drover replace host one\nexit 1$/m)
   })
 
   test('a wrong recovery key changes nothing', async () => {
