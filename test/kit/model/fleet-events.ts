@@ -68,7 +68,10 @@ export const changeTemplate = async (
 const applyAgain: Action = async ({ site, memory }) => {
   const last = memory.fleetChanges.at(-1)
   const rollout = last === undefined ? null : await approveRevision(site, last)
-  if (last !== undefined && rollout !== null) Object.assign(last, { rollout, withdrawnFrom: null })
+  if (last === undefined || rollout === null) return
+  // A cancelled revision has lost its proof, and must come through again.
+  last.hasComeThrough &&= last.withdrawnFrom === null
+  Object.assign(last, { rollout, withdrawnFrom: null })
 }
 
 export const cancelChange = async ({ site, memory }: Scope): Promise<void> => {
