@@ -32,6 +32,10 @@ describe("a template's fleet", { timeout: 600_000 }, () => {
         'good-revision shop-3 2',
       ],
     ],
+    [
+      'a box that went off at the start of its installation gets the revision of the next day',
+      ['admit shop-4 1', 'unplug shop-4 3', 'night shop-1 5', 'good-revision shop-1 4'],
+    ],
   ])('%s', async (_, steps) => {
     expect(await runSequence(template, steps)).toBeNull()
   })

@@ -97,8 +97,10 @@ const keptAddress = (input: ResolveInput, { leaving }: NodeHosts, id: HostId): A
   const { previous, view } = input
   const node = previous?.node[id]
   const host = view.hosts[id]
-  if (previous === null || node === undefined || !keepsRoleAndAddress(view, previous, id)) return null
+  if (previous === null || node === undefined) return null
   if (host === undefined) return { node }
+  // A host that went off before k3s was installed offers nothing newer to choose from.
+  if (!keepsRoleAndAddress(view, previous, id) && hasFreshInventory(host, input.now)) return null
   const kept = keptNode(input, { ...host, id }, node)
   return leaving.has(id) && kept.why === null ? { node: addressesOf(node) } : kept
 }
