@@ -9,8 +9,8 @@ import {
   type View,
 } from '@drover/protocol'
 import { haveSameInheritedOptions } from '@drover/protocol/spec'
-import { byJoinOrder } from '../cluster-state/members.ts'
 import { resolveRotationCounts } from '../encryption/change-encryption.ts'
+import { chooseDataSource, withDeferredHandover } from './first-server.ts'
 import { resolveNodeAddresses } from './network/node-addresses.ts'
 import { checkNodeNetwork } from './network/kept-node.ts'
 import { checkNodes, completeNodes, whyRemote } from './network/resolve-nodes.ts'
@@ -21,10 +21,8 @@ import {
   checkMovedNetworks,
   serversWithNewAddress,
 } from '../membership/check-address-changes.ts'
-import { chooseClusterMove } from '../membership/choose-cluster-move.ts'
 import { checkVpnConflicts } from './network/check-vpn.ts'
 import { checkNothingToAdopt, k3sToAdoptOn, resolveAdoptedHosts } from '../adoption/resolve-adoption.ts'
-import { hasClusterEverStarted, remainingServersOf } from '../cluster-state/servers.ts'
 import { checkFirewallPortChanges, checkPublicPorts } from '../firewall/check-ports.ts'
 import { checkAdminsInHostNetwork } from '../firewall/check-admin-access.ts'
 import { checkCoordinatorAccess } from '../firewall/check-coordinator-access.ts'
@@ -35,7 +33,7 @@ import { checkVersionSupport } from '../upgrade/check-version-support.ts'
 import { checkLeavingHosts } from '../membership/check-leaving-hosts.ts'
 import { checkServerSet } from './check-server-set.ts'
 import { assignRoles, type RoleAssignment } from './roles/assign.ts'
-import { hasFirstServerLeft, keepsRoleAndAddress } from '../cluster-state/role-candidate.ts'
+import { keepsRoleAndAddress } from '../cluster-state/role-candidate.ts'
 import { resolveEtcdTiming } from './etcd-timing.ts'
 import { resolveExternalAddresses } from './network/external-addresses.ts'
 import { resolveFirewall } from '../firewall/resolve-firewall.ts'
@@ -44,8 +42,6 @@ import { checkAnnouncedAddresses, checkVipUsable } from '../vip/check-vip.ts'
 import { checkCniChange } from '../cni/other-cni.ts'
 import { withoutVipAddress } from '../vip/desired-vip.ts'
 import { withTargetRoles } from '../cluster-state/role-changes.ts'
-import { incarnationOf, isFirstServerBehindMove } from '../cluster-state/host-state.ts'
-import { hostNameOf } from '../cluster-state/names.ts'
 import { gpuLabelOf } from '../desired-state/node-labels.ts'
 import { reportedDatastoreOf } from '../cluster-state/datastore.ts'
 
@@ -81,96 +77,6 @@ export type ResolveResult = {
   readonly resolved: ResolvedConfig
   readonly runnersUp: readonly Message[]
   readonly findings: readonly Finding[]
-}
-
-type FirstServerChoice = Pick<ResolvedConfig, 'seed' | 'incarnation'>
-
-/**
- * Picks the server that takes over as first server: the first remaining voter in join order. It has the data,
- * so it will never initialize a new cluster.
- */
-const successorOf = (
-  input: ResolveInput,
-  { roles }: RoleAssignment,
-  leaving: ReadonlySet<HostId>,
-): HostId | undefined => {
-  if (input.previous?.etcd === undefined) return undefined
-  const { previous, view } = input
-  const { stay, voting } = remainingServersOf(input, {
-    roles: Object.fromEntries(roles),
-    leaving: [...leaving],
-  })
-  // A first server with data from before a move mustn't stay first, even while no other server votes.
-  const candidates =
-    voting.length === 0 && isFirstServerBehindMove({ resolved: previous, view }) ? stay : voting
-  const members = candidates
-    .filter(
-      (id) =>
-        incarnationOf(view.hosts[id]) >= Math.max(...candidates.map((one) => incarnationOf(view.hosts[one]))),
-    )
-    .map((id) => ({ id, name: hostNameOf(input, id) }))
-  return members.toSorted(byJoinOrder(input))[0]?.id
-}
-
-/**
- * Chooses the first server. It stays the same unless it leaves or has to rejoin, and then a voter takes over.
- * If the cluster has never started, any server can take over, and the incarnation counter rises so that hosts
- * record the new choice.
- */
-const chooseFirstServer = (
-  input: ResolveInput,
-  assigned: RoleAssignment,
-  moved: readonly HostId[],
-): FirstServerChoice => {
-  const { previous, incarnation } = input
-  const { roles } = assigned
-  const leaving = new Set([...assigned.leaving, ...moved])
-  const servers = [...[...roles].filter(([id]) => !leaving.has(id)), ...assigned.nextRoles]
-  // The only server may have moved, if the cluster is restored onto it.
-  const first = servers.find(([, role]) => role === 'server')?.[0] ?? moved[0] ?? ('' as HostId)
-  if (previous === null) return { seed: first, incarnation }
-  const isMember = roles.get(previous.seed) === 'server'
-  if (isMember && !leaving.has(previous.seed)) return { seed: previous.seed, incarnation }
-  if (isMember && hasClusterEverStarted(input, previous))
-    return { seed: successorOf(input, assigned, leaving) ?? previous.seed, incarnation }
-  return { seed: first, incarnation: incarnation + 1 }
-}
-
-/** Chooses the first server, which is the one with the newest data if the whole cluster moves. */
-const chooseDataSource = (
-  input: ResolveInput,
-  assigned: RoleAssignment,
-  node: ResolvedConfig['node'],
-): {
-  readonly fields: FirstServerChoice & Pick<ResolvedConfig, 'move'>
-  readonly findings: readonly Finding[]
-} => {
-  const { fields, findings = [] } = chooseClusterMove(input, node, assigned.leaving) ?? {}
-  const { previous, view } = input
-  const mustRejoin =
-    previous !== null &&
-    (isFirstServerBehindMove({ resolved: previous, view }) || hasFirstServerLeft(view, previous))
-  const behind = mustRejoin ? [previous.seed] : []
-  return {
-    fields: fields ?? chooseFirstServer(input, assigned, [...serversWithNewAddress(input, node), ...behind]),
-    findings,
-  }
-}
-
-/**
- * If the first server is demoted and no server with the data stays, it doesn't leave yet. It first has to
- * bring in the server that takes over from it.
- */
-const withDeferredHandover = (input: ResolveInput, assigned: RoleAssignment): RoleAssignment => {
-  const { previous, view } = input
-  if (previous === null || assigned.nextRoles.get(previous.seed) !== 'agent') return assigned
-  const hasSuccessor = [...assigned.roles].some(
-    ([id, role]) =>
-      role === 'server' && !assigned.leaving.has(id) && view.hosts[id]?.own.k3s?.wasActive === true,
-  )
-  return hasSuccessor || !hasClusterEverStarted(input, previous)
-    ? assigned
-    : { ...assigned, leaving: new Set([...assigned.leaving].filter((id) => id !== previous.seed)) }
 }
 
 const removalFields = (
