@@ -4,7 +4,6 @@ import { describeOutcomes, describeStopped } from './describe-workloads.ts'
 type Loss = Omit<Outage['hosts'][number], 'lines'>
 
 type OutageContext = Pick<Outage, 'error' | 'omitted'> & {
-  readonly cluster: string
   /** Its Drover agent is connected, so the host isn't off, and only its k3s has to come back. */
   readonly isOnline: boolean
   /** Its volumes with the ages of their backups, or '' if it has none. */
@@ -13,9 +12,9 @@ type OutageContext = Pick<Outage, 'error' | 'omitted'> & {
 
 const MAX_NAMES = 5
 
-const remediesOf = (host: string, cluster: string) => ({
+const remediesOf = (host: string) => ({
   held: `If you are sure that the host is off, free them with \`drover declare-off ${host}\`.`,
-  'local-volume': `If the host is permanently lost, replace it, then run \`drover volume restore ${cluster} --lost\`.`,
+  'local-volume': `If the host is permanently lost, restore their backups elsewhere with \`drover replace host ${host}\`.`,
 })
 
 const describeExtent = ({ host, confirmed }: Loss, stopped: string | null): string => {
@@ -30,13 +29,13 @@ const describeExtent = ({ host, confirmed }: Loss, stopped: string | null): stri
 /** Says which workloads have stopped because of a host, and what becomes of them. */
 export const describeDamage = (
   loss: Loss,
-  { cluster, error, omitted, isOnline, volumes }: OutageContext,
+  { error, omitted, isOnline, volumes }: OutageContext,
 ): string[] => {
   const { host, workloads } = loss
   const data = isOnline || volumes === '' ? [] : [`Data that exists only on ${host}: ${volumes}.`]
   if (error !== null) return [`Drover can't tell which workloads are affected: ${error}.`, ...data]
   const stopped = describeStopped(workloads, omitted > 0)
-  const remedies = isOnline ? {} : remediesOf(host, cluster)
+  const remedies = isOnline ? {} : remediesOf(host)
   return [
     ...(stopped === null && omitted > 0 ? [] : [describeExtent(loss, stopped)]),
     ...describeOutcomes(workloads, { host, maxNames: MAX_NAMES, remedies }),

@@ -52,7 +52,6 @@ export type Suspect = {
 
 /** Converts a server's report, or its failure. The hosts are in the order of their most serious workloads. */
 export const outageFrom = (
-  cluster: string,
   suspects: readonly Suspect[],
   { report, error }: { readonly report: Report | null; readonly error: string | null },
 ): Outage => {
@@ -64,7 +63,7 @@ export const outageFrom = (
     .toSorted((a, b) => order.indexOf(a.node) - order.indexOf(b.node))
     .map(({ host, node, isOnline, volumes }) => {
       const loss = { host, confirmed: notReady.includes(node), workloads: workloadsOn(listed, node) }
-      return { ...loss, lines: describeDamage(loss, { cluster, error, omitted, isOnline, volumes }) }
+      return { ...loss, lines: describeDamage(loss, { error, omitted, isOnline, volumes }) }
     })
   return { error, hosts, omitted }
 }

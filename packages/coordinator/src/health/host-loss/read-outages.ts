@@ -57,7 +57,7 @@ const readOutage = async (
     return { host: host.name, node: nodeNameOfHost(cluster.resolved, host), isOnline, volumes }
   })
   const nodes = hosts.map(({ node }) => node)
-  const outage = outageFrom(name, hosts, await inspectHostLoss(context, cluster, { nodes, together: true }))
+  const outage = outageFrom(hosts, await inspectHostLoss(context, cluster, { nodes, together: true }))
   const before = outageReadingsOf(state).get(name)
   const subject = subjectOf(suspects)
   outageReadingsOf(state).set(name, {
