@@ -2,7 +2,7 @@
 import { formatNameList, type PlanResponse, type RunResponse } from '@drover/protocol'
 import { formatDuration } from '@drover/protocol/summary'
 import type { Volume } from '@drover/protocol/volumes'
-import { CliError, nullIfNotFound, nullOnCliError } from '../cli-error.ts'
+import { asProblem, CliError, isNotFoundError, nullIfNotFound } from '../cli-error.ts'
 import { followRun } from '../follow/follow-run.ts'
 import type { Io } from '../io.ts'
 import { overrideIo } from '../override-io.ts'
@@ -16,7 +16,7 @@ const POLL_INTERVAL_MS = 2000
 const PODS_TIMEOUT_MS = 600_000
 const MESSAGE_INTERVAL_MS = 30_000
 
-/** Returns what the pods still lack, or null if the cluster can't tell. */
+/** Returns what the pods still lack, or null if the cluster or its coordinator is too old to tell. */
 const readUnready = async (
   io: Io,
   name: string,
@@ -27,8 +27,7 @@ const readUnready = async (
     const own = groups?.filter((group) => claims?.some((claim) => group.claims.includes(claim)) ?? true)
     return own?.length ? own.flatMap(({ unready }) => unready ?? []) : null
   } catch (error) {
-    if (!(error instanceof CliError)) throw error
-    return error.code === 'resource.conflict' ? [error.message] : null
+    return isNotFoundError(error) ? null : [asProblem(error).message]
   }
 }
 
@@ -69,10 +68,13 @@ export const finishLastRun = async (io: Io, cluster: string): Promise<RunRespons
   return followLastRun(io, cluster)
 }
 
-const describeLoss = ({ name, backups: [newest] }: Volume, now: number): string =>
-  newest === undefined
-    ? `  ${name} has no backup, so its data is lost.`
-    : `  ${name} loses the writes since ${new Date(newest.at).toISOString().slice(0, 19).replace('T', ' ')} UTC, ${formatDuration(Math.max(0, now - newest.at))} ago.`
+const describeLoss = ({ name, backups, defaultBackup }: Volume, now: number): string => {
+  const backup = backups.find(({ id }) => id === defaultBackup) ?? backups[0]
+  if (backup === undefined) return `  ${name} has no backup, so its data is lost.`
+  const time = new Date(backup.at).toISOString().slice(0, 19).replace('T', ' ')
+  const why = backup === backups[0] ? '' : ' It has shrunk since, so its newer backups are not used.'
+  return `  ${name} loses the writes since ${time} UTC, ${formatDuration(Math.max(0, now - backup.at))} ago.${why}`
+}
 
 /** Says what a recovery does with the volumes of these hosts, before the user approves it. */
 export const describeVolumeLosses = async (
@@ -80,7 +82,7 @@ export const describeVolumeLosses = async (
   cluster: string,
   hosts: readonly string[],
 ): Promise<string> => {
-  const { volumes = [] } = (await listWhenRecovered(io, cluster).catch(nullOnCliError)) ?? {}
+  const { volumes = [] } = (await listWhenRecovered(io, cluster).catch(nullIfNotFound)) ?? {}
   const lost = volumes.filter(
     ({ host, backups, state }) => state !== 'deleted' && hosts.includes(host ?? backups[0]?.host ?? ''),
   )

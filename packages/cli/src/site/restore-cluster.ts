@@ -37,7 +37,7 @@ export const chooseLostCluster = async (
   )
 }
 
-/** The coordinator fetches the cache's files from the target by itself. */
+/** The coordinator fetches the cache's files from the target by itself, and gives up on a failing one. */
 const awaitCache = async ({ progress }: Session, io: Io): Promise<void> => {
   progress.stage('Fetching k3s and restic from the backups')
   while ((await readRecovery(io)).fetchingArtifacts === true) await io.sleep(500)

@@ -42,6 +42,12 @@ const VolumeSchema = z
     mode: z.enum(BACKUP_MODES).nullable(),
     progress: z.string().nullable().describe('set while its backup is queued or running'),
     backups: z.array(VolumeBackupSchema).readonly().describe('newest first'),
+    defaultBackup: z
+      .string()
+      .optional()
+      .describe(
+        'the ID of the backup that a restore takes: the newest, or the last full one if it has shrunk',
+      ),
   })
   .meta({ id: 'Volume' })
 export type Volume = z.infer<typeof VolumeSchema>

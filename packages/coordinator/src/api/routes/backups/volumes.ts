@@ -9,6 +9,7 @@ import { planVolumeRestore } from '../../../clusters/volumes/plan-restore.ts'
 import { requestVolumeBackups } from '../../../clusters/volumes/select-volumes.ts'
 import { isCopyCurrent } from '../../../core/volumes/copies.ts'
 import { describeLiveCopy, liveDatabaseOf } from '../../../core/volumes/databases.ts'
+import { defaultBackupOf } from '../../../core/volumes/shrinking.ts'
 import type { Context } from '../../../fleet/context.ts'
 import { copyLocationsOf, isRecoveringVolumes } from '../../../backups/volumes/volume-copies.ts'
 import {
@@ -71,6 +72,10 @@ const volumeView = (context: Context, cluster: ClusterRow, status: VolumeStatus)
     requested: backup.isRequested === true,
     liveDatabase: liveDatabaseOf(backup),
   })),
+  defaultBackup: defaultBackupOf(
+    status.history,
+    volumesOf(context.state, cluster).incomplete,
+  )?.snapshot.slice(0, 8),
 })
 
 export const volumeHandlers: Handlers<'volume'> = {
