@@ -257,4 +257,10 @@ export const RARE_SEQUENCES: Readonly<Record<string, readonly Step[]>> = {
     'shutdown home 5',
     'restore edge 2',
   ],
+  'a server is drained while its Node still has its old address': [
+    'coordinator-clock-jumps edge 5',
+    'lease home 1',
+    'renewal edge 4',
+    'drain home 4',
+  ],
 }

@@ -24,6 +24,8 @@ export type ExternalFacts = {
   readonly evicted: boolean
   /** Set while the Node has an address that its host has lost, and the host has the one that it is to get. */
   readonly isMoving: true
+  /** Set if a Node is cordoned, but counts as `notReady` because it is moving. */
+  readonly hidesCordon: true
   /** Identifies the boot that the host last reported from. */
   readonly boot: string
   /** True if the Node is Ready, cordoned or not, and the host's own check of its kubelet passes. */

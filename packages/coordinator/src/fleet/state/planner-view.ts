@@ -245,12 +245,12 @@ const unusableNodeOf = ({
   state,
   host,
   observation,
-}: HostViewInput): Pick<HostView['external'], 'node' | 'isMoving'> => {
+}: HostViewInput): Pick<HostView['external'], 'node' | 'isMoving' | 'hidesCordon'> => {
   if (observation === null || !isHostOnline(state, host)) return {}
   const node = nodeIn(observation.nodes, nodeNameOfHost({ node: observation.resolved }, host))
   if (node === undefined) return {}
   if (hasOldAddress(host, node, observation.resolved[host.id]?.ip))
-    return { node: 'notReady', isMoving: true }
+    return { node: 'notReady', isMoving: true, ...(node.cordoned ? { hidesCordon: true } : {}) }
   if (node.declaredOff !== true) return {}
   // A user's cordon keeps pods away in any case.
   return node.cordoned && node.drained !== true ? {} : { node: 'notReady' }

@@ -15,8 +15,11 @@ const keepCordoned = (input: PlannerInput, member: Member): RuleResult =>
     ),
   )
 
-const staysCordoned = ({ external: { node, drained } }: Member): boolean =>
-  node === 'absent' || (node === 'cordoned' && drained !== true)
+const isCordoned = ({ node, hidesCordon }: Member['external']): boolean =>
+  node === 'cordoned' || (node === 'notReady' && hidesCordon === true)
+
+const staysCordoned = ({ external }: Member): boolean =>
+  external.node === 'absent' || (isCordoned(external) && external.drained !== true)
 
 /**
  * Drains the hosts one at a time. Their cordons become permanent only at the end, so a run that stops earlier
@@ -45,7 +48,7 @@ const uncordon = (input: PlannerInput, member: Member): RuleResult =>
 export const uncordonHosts = (input: PlannerInput, { hosts }: RequestParams<'uncordon'>): RuleResult =>
   mergeResults(
     requestedMembers(input, hosts)
-      .filter(({ external: { node = 'cordoned' } }) => node === 'cordoned')
+      .filter(({ external }) => external.node === undefined || isCordoned(external))
       .filter((member) => !hasNodeOrder(input, member))
       .map((member) => uncordon(input, member)),
   )
