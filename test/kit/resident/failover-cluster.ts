@@ -127,6 +127,7 @@ export const openCluster = () => {
   }
   const watch = createWatchRound(tools)
   return {
+    host: tools.host,
     objects,
     state,
     gaps,

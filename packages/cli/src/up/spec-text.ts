@@ -109,6 +109,7 @@ export const renderSpec = ({
       ? [withComment('workloadFailover: true', 'DNS, ingress and applications outlive a dead host')]
       : []),
     withComment('volumeBackups: true', 'backs up the data in volumes, on the schedule of the snapshots'),
+    withComment('reserveMemory: true', "pods can't take the memory that their host needs"),
     withComment('shutdownGraceSeconds: 60', 'how long a poweroff or reboot waits for pods to stop'),
     ...networkLines({ nodeNetwork, wireguard }, servers.length + agents.length === 1),
     ...(tlsSans.length === 0

@@ -171,6 +171,12 @@ export const Capability = {
    * and stores restic with its copy of the volume backups.
    */
   volumeMoves: 21,
+
+  /**
+   * From level 22 (0.28.0), it reports the pods that a memory reserve displaces, names a host's sickness, and
+   * fails over from a host that hangs.
+   */
+  sickHosts: 22,
 } as const
 
 /** The capability level of this build's Drover agent. */

@@ -32,3 +32,6 @@ export {
   writtenFilesOf,
 } from '../k3s/spec-files.ts'
 export { SHUTDOWN_KUBELET_PATH, shutdownSecondsIn } from './graceful-shutdown.ts'
+export { isUsersKubeletDropIn, type KubeletSetting, kubeletSettingsIn } from './kubelet-settings.ts'
+export { MEMORY_KUBELET_PATH, renderMemoryKubeletConfig, reservedMbIn } from './memory-reserve.ts'
+export type { MemoryReserve } from '../planner/plan.ts'

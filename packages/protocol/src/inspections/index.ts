@@ -2,6 +2,7 @@
 import * as z from 'zod'
 import { RaftPositionSchema } from '../base/raft-position.ts'
 import { DEPRECATED_REQUESTS, HELM_OBJECTS } from './api-use.ts'
+import { DISPLACED_PODS } from './displaced-pods.ts'
 import { HOST_LOSS } from './host-loss.ts'
 import { RUNNING_JOBS } from './jobs.ts'
 import { INTERRUPTIONS, LATE_WORKLOADS, NODE_WORKLOADS } from './workloads.ts'
@@ -14,6 +15,7 @@ export const INSPECTIONS = {
   interruptions: INTERRUPTIONS,
   'host-loss': HOST_LOSS,
   'running-jobs': RUNNING_JOBS,
+  'displaced-pods': DISPLACED_PODS,
   'node-workloads': NODE_WORKLOADS,
   'late-workloads': LATE_WORKLOADS,
   /** The end of the server's etcd log, read from its disk. Null if it has none. */

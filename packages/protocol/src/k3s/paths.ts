@@ -55,6 +55,7 @@ export const DROVER_LAYOUT = {
   sysctlFile: '/etc/sysctl.d/90-drover.conf',
   /** logind reads its drop-ins in the order of their names, and the last one wins. */
   logindFile: '/etc/systemd/logind.conf.d/zz-drover.conf',
+  systemSliceFile: '/etc/systemd/system/system.slice.d/00-drover.conf',
   sysctlBefore: '/var/lib/drover/sysctl-before.json',
   schedules: '/var/lib/drover/schedules.json',
   fired: '/var/lib/drover/schedules-fired.json',
@@ -100,3 +101,5 @@ export const FALLBACK_ROUTE = {
 
 /** The name of the kubelet's drop-in for a graceful node shutdown. */
 export const SHUTDOWN_KUBELET_FILE = '40-drover-shutdown.conf'
+/** It sorts after k3s's defaults, and before k3s's copy of a `config=` file, so that the user's values win. */
+export const MEMORY_KUBELET_FILE = '00-z-drover-memory.conf'

@@ -42,6 +42,12 @@ export const foundFilesSchema = () =>
         match: Sha256Schema.optional().describe('of the content, without what may be secret'),
         unread: z.literal(true).optional().describe('it was changed after k3s last started'),
         link: z.literal(true).optional().describe('it is a symbolic link'),
+        kubelet: z
+          .array(z.string().max(64))
+          .max(16)
+          .readonly()
+          .optional()
+          .describe('its kubelet settings that Drover may set too'),
       }),
     ),
   })

@@ -292,6 +292,8 @@ export type ResolvedConfig = {
   readonly template?: TemplateRef
   /** The GPU vendor of each host that has a GPU, if the spec asks for GPU support. Omitted when empty. */
   readonly gpus?: Readonly<Record<HostId, string>>
+  /** Omitted without `reserveMemory`. */
+  readonly memoryReserves?: Readonly<Record<HostId, MemoryReserve>>
   /** How each add-on's chart is installed. Omitted if there is none, and by releases before 0.7.0. */
   readonly charts?: Readonly<Record<string, ResolvedChart>>
   /** etcd's heartbeat and election timing. Omitted for SQLite. */
@@ -424,3 +426,9 @@ export type Run = {
   readonly attempts: Readonly<Record<ActionKey, AttemptCounts>>
   readonly state: RunState
 }
+
+/**
+ * What a host keeps from its pods in each role, and the available memory below which its kubelet evicts pods,
+ * all in MiB. The reserves are 0 if the user has set one.
+ */
+export type MemoryReserve = { readonly server: number; readonly agent: number; readonly eviction: number }

@@ -254,6 +254,10 @@ export const ClusterSpecSchema = z
       .describe(
         "true: run CoreDNS and Traefik on several hosts, and move a dead host's traffic and stateless pods within seconds; default: false",
       ),
+    reserveMemory: z
+      .boolean()
+      .optional()
+      .describe("true: pods can't take the memory that k3s, Drover and the system need; default: false"),
     shutdownGraceSeconds: z
       .int()
       .min(10)

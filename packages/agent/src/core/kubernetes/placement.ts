@@ -12,6 +12,7 @@ export const TermSchema = LabelSelectorSchema.extend({
 const REQUIRED_AFFINITY_FIELD = 'requiredDuringSchedulingIgnoredDuringExecution'
 
 export const PlacedPodSchema = WorkloadPodSchema.extend({
+  metadata: WorkloadPodSchema.shape.metadata.extend({ creationTimestamp: text }),
   spec: WorkloadPodSchema.shape.spec.extend({
     terminationGracePeriodSeconds: z.number().default(30),
     nodeSelector: LabelsSchema.default({}),
@@ -138,3 +139,17 @@ export const fitsOn = (pod: PlacedPod, candidate: Candidate, all: readonly Candi
 /** True if one of these Nodes, which don't include the pod's own, would take its replacement. */
 export const fitsOnAny = (pod: PlacedPod, others: readonly Candidate[]): boolean =>
   others.some((other) => fitsOn(pod, other, others))
+
+/** Returns the pods that a Node rejects with less memory. A kubelet that restarts admits the oldest first. */
+export const findDisplacedPods = ({ node, pods }: Candidate, lessBytes: number): readonly PlacedPod[] => {
+  let free = amountOf(node.status.allocatable['memory']) - lessBytes
+  const displaced: PlacedPod[] = []
+  for (const pod of pods.toSorted((a, b) =>
+    a.metadata.creationTimestamp.localeCompare(b.metadata.creationTimestamp),
+  )) {
+    const request = requestOf([pod], 'memory')
+    if (request > Math.max(0, free)) displaced.push(pod)
+    else free -= request
+  }
+  return displaced
+}

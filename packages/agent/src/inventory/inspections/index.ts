@@ -9,6 +9,7 @@ import {
 import type { HostReader } from '../../host/host.ts'
 import { DATASTORE_PATHS } from '../../host/read/datastore.ts'
 import { readLogPosition } from '../../host/read/etcd-log.ts'
+import { inspectDisplacedPods } from './displaced-pods.ts'
 import { inspectHostLoss } from './host-loss.ts'
 import { inspectInterruptions } from './interruptions.ts'
 import { inspectRunningJobs } from './jobs.ts'
@@ -28,6 +29,7 @@ const INSPECTORS: {
   'running-jobs': inspectRunningJobs,
   'deprecated-requests': inspectDeprecatedRequests,
   'helm-objects': inspectHelmObjects,
+  'displaced-pods': inspectDisplacedPods,
   'node-workloads': inspectNodeWorkloads,
   'late-workloads': inspectLateWorkloads,
   'etcd-log': (host) => readLogPosition(host, DATASTORE_PATHS.wal),

@@ -5,6 +5,7 @@ import {
   fileDestinationError,
   type FoundFiles,
   K3S_CONFIG_FOLDER,
+  kubeletSettingsIn,
   SECRET_OPTIONS_PATH,
   standardPathOf,
 } from '@drover/protocol/files'
@@ -34,6 +35,11 @@ const listTree = async (host: Host, root: AbsolutePath): Promise<readonly Absolu
   return found
 }
 
+const kubeletPartOf = (text: string): Pick<Entry, 'kubelet'> => {
+  const kubelet = text.includes('KubeletConfiguration') ? kubeletSettingsIn(text) : []
+  return kubelet.length === 0 ? {} : { kubelet }
+}
+
 /** Only files that a spec could replace are read. */
 const describe = async (host: Host, path: AbsolutePath, config: K3sConfig): Promise<Entry> => {
   if ((await host.files.stat(path))?.kind === 'link') return { link: true }
@@ -41,7 +47,11 @@ const describe = async (host: Host, path: AbsolutePath, config: K3sConfig): Prom
   const text = isReplaceable ? await readSmallFile(host, path) : null
   const match = text === null ? null : comparableDigest(path, text)
   if (match === null) return {}
-  return (await isNewerThanK3sStart(host, path)) ? { match, unread: true } : { match }
+  return {
+    match,
+    ...((await isNewerThanK3sStart(host, path)) ? { unread: true } : {}),
+    ...kubeletPartOf(text ?? ''),
+  }
 }
 
 /** The standard data folder isn't a link to an existing k3s's `data-dir` until that k3s is adopted. */

@@ -3,6 +3,7 @@ import * as z from 'zod'
 import type { HostReader, HostWriter } from '../../host/host.ts'
 import { HOST_PATHS, readK3sStartRecord } from '../../host/read/k3s-markers.ts'
 import { checkK3sStart } from '../start/check.ts'
+import { syncMemoryProtection } from '../start/memory-protection.ts'
 import { syncShutdownDelay } from '../start/shutdown-delay.ts'
 import { updateNodeAddress } from '../start/node-address.ts'
 import { createRemovalWatch, prepareRejoinIfRemoved, recoverFromRemoval } from '../start/rejoin.ts'
@@ -71,6 +72,7 @@ const apply = async (host: HostWriter, context: Context): Promise<{ seconds: num
     await renewCertificates(host, role, context.reportProgress)
   await prepareRejoinIfRemoved(host, context)
   await syncShutdownDelay(host)
+  await syncMemoryProtection(host)
   const isFirst = !(await host.files.has(HOST_PATHS.wasActive))
   await startK3sIfNeeded(host, startOf(context))
   try {

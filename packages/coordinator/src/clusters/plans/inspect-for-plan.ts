@@ -1,6 +1,7 @@
 import { Capability, createMessage, type Finding, formatNameList } from '@drover/protocol'
 import type { InspectionTopic } from '@drover/protocol/inspections'
 import { finding } from '../../core/planner/finding.ts'
+import { DISPLACED_PODS_CHECK } from '../../core/planner/kubelet/check-displaced-pods.ts'
 import { INTERRUPTIONS_CHECK } from '../../core/planner/maintenance/check-interruptions.ts'
 import { JOBS_CHECK } from '../../core/planner/maintenance/check-jobs.ts'
 import type { PlanCheck, PlanIntent, PlanReview } from '../../core/planner/plan-check.ts'
@@ -61,6 +62,7 @@ const onServers =
 const CHECKS: readonly Check[] = [
   onServers(INTERRUPTIONS_CHECK),
   onServers(JOBS_CHECK),
+  onServers(DISPLACED_PODS_CHECK),
   onServers(HELM_RELEASES_CHECK),
   onServers(API_CLIENTS_CHECK),
 ]

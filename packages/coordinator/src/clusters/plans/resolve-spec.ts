@@ -182,6 +182,7 @@ export const previewResolvedConfig = (
   const cluster = context.state.clusters.get(spec.cluster)
   return resolveConfig({
     ...unresolvedInput(context, { spec, among: scope, artifacts: {} }),
+    coordinator: context.location,
     followsAddresses: true,
     incarnation: cluster?.resolved.incarnation ?? 1,
     previous: cluster?.resolved ?? null,

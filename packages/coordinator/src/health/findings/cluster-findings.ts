@@ -12,6 +12,7 @@ import {
   findRepeatedErrors,
   findReturnedHostsWithVolumes,
 } from './hosts.ts'
+import { findMissingMemoryReserve } from './memory-reserve.ts'
 import { findMissingNodeAddresses } from './node-addresses.ts'
 import { findBlockedRepairs, findLostQuorum, findMissingServers, findMovedCluster } from './servers.ts'
 import { findExpiringCertificates, findOldCaCertificates } from './certificates.ts'
@@ -97,6 +98,7 @@ export const findClusterProblems = (
     ...findPendingReboots(state, cluster),
     ...findK3sEndOfLife(cluster, now),
     ...findMissingWorkloadFailover(cluster),
+    ...findMissingMemoryReserve(cluster),
     ...findFailoverGaps(state, cluster),
   ]
 }

@@ -1,3 +1,4 @@
+import type { MemoryReserve } from '@drover/protocol/files'
 import * as z from 'zod'
 import {
   type AttemptCounts,
@@ -83,6 +84,9 @@ export const STORED_RESOLVED_CONFIG: z.ZodType<ResolvedConfig> = storedObjectSch
       secrets: storedMapSchema(number),
     })
     .optional(),
+  memoryReserves: storedMapSchema(
+    storedObjectSchema<MemoryReserve>({ server: z.number(), agent: z.number(), eviction: z.number() }),
+  ).optional(),
   gpus: storedMapSchema(text).optional(),
   charts: storedMapSchema(z.looseObject({ revision: number })).optional(),
   etcd: z.looseObject({ heartbeatMs: number, electionMs: number }).optional(),

@@ -13,8 +13,9 @@ import {
   DROVER_LAYOUT,
   K3S_LAYOUT,
   k3sUnitFileOf,
-  uninstallScriptOf,
+  MEMORY_KUBELET_FILE,
   SHUTDOWN_KUBELET_FILE,
+  uninstallScriptOf,
 } from '../../k3s/paths.ts'
 import {
   type CredentialGenerations,
@@ -41,6 +42,12 @@ type Params = {
   readonly config: K3sConfig
   readonly held?: CredentialGenerations | undefined
   readonly files?: readonly FileOrder[] | undefined
+}
+
+/** The start of k3s that follows derives these systemd drop-ins from the kubelet's. */
+const DERIVED_FILES = {
+  [SHUTDOWN_KUBELET_FILE]: DROVER_LAYOUT.logindFile,
+  [MEMORY_KUBELET_FILE]: DROVER_LAYOUT.systemSliceFile,
 }
 
 /**
@@ -116,10 +123,9 @@ export const k3sConfigStep = defineStep({
       : []),
     { what: 'file', name: K3S_LAYOUT.agentToken, how: 'made' },
     ...(params.files ?? []).map(({ path }) => ({ what: 'file' as const, name: path, how: 'made' as const })),
-    // The start of k3s that follows derives this file from the kubelet's.
-    ...(params.files?.some(({ path }) => path.endsWith(SHUTDOWN_KUBELET_FILE)) === true
-      ? [{ what: 'file' as const, name: DROVER_LAYOUT.logindFile, how: 'made' as const }]
-      : []),
+    ...Object.entries(DERIVED_FILES)
+      .filter(([source]) => params.files?.some(({ path }) => path.endsWith(source)))
+      .map(([, name]) => ({ what: 'file' as const, name, how: 'made' as const })),
     { what: 'unit', name: k3sUnitFileOf(params.role), how: 'made' },
     { what: 'file', name: K3S_LAYOUT.killall, how: 'made' },
     { what: 'file', name: uninstallScriptOf(params.role), how: 'made' },

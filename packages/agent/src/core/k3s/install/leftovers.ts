@@ -109,7 +109,11 @@ export const K3S_RELEASE_PATHS: readonly string[] = [
 ]
 
 /** The kubelet writes its own drop-in for a graceful shutdown, and never removes it. */
-export const LOGIND_FILES = [DROVER_LAYOUT.logindFile, '/etc/systemd/logind.conf.d/99-kubelet.conf'] as const
+export const SYSTEMD_DROP_INS = [
+  DROVER_LAYOUT.logindFile,
+  DROVER_LAYOUT.systemSliceFile,
+  '/etc/systemd/logind.conf.d/99-kubelet.conf',
+] as const
 
 /** Files that Drover, k3s or its CNI wrote to folders that also hold the user's files. */
 export const K3S_FILES = [
@@ -127,7 +131,7 @@ export const K3S_FILES = [
   k3sUnitFileOf('server'),
   k3sUnitFileOf('agent'),
   FALLBACK_ROUTE.unitFile,
-  ...LOGIND_FILES,
+  ...SYSTEMD_DROP_INS,
   VIP_SETTINGS.unitFile,
   VIP_SETTINGS.config,
   ...CNI_FILES,
@@ -163,6 +167,7 @@ export const FOLDERS_REMOVED_IF_EMPTY = [
   '/etc/rancher',
   '/var/lib/rancher',
   '/etc/systemd/logind.conf.d',
+  '/etc/systemd/system/system.slice.d',
   '/run/netns',
   '/run/nri',
   ...['/volume/exec', '/volume', ''].map((name) => `/usr/libexec/kubernetes/kubelet-plugins${name}`),

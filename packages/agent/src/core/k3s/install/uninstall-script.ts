@@ -8,7 +8,7 @@ import {
   VIP_SETTINGS,
 } from '@drover/protocol'
 import { FOLDER_LINKS, MOUNT_DROP_INS, SYSTEM_FOLDERS } from '@drover/protocol/systems'
-import { CNI_FILES, FOLDERS_REMOVED_IF_EMPTY, K3S_FOLDERS, LOGIND_FILES } from './leftovers.ts'
+import { CNI_FILES, FOLDERS_REMOVED_IF_EMPTY, K3S_FOLDERS, SYSTEMD_DROP_INS } from './leftovers.ts'
 import { DROVER_FILE_HEADER } from './unit.ts'
 import { STANDARD_PROGRAMS } from './programs.ts'
 import { K3S_FOLDER_CONTENTS, USER_DATA_FOLDERS } from './folder-contents.ts'
@@ -129,7 +129,7 @@ done
 
 systemctl disable --now ${FALLBACK_ROUTE.unit} ${VIP_SETTINGS.unit} 2>/dev/null
 rm -f ${FALLBACK_ROUTE.unitFile} ${VIP_SETTINGS.unitFile} ${VIP_SETTINGS.config} ${DROVER_LAYOUT.vip}
-rm -f ${LOGIND_FILES.join(' ')}
+rm -f ${SYSTEMD_DROP_INS.join(' ')}
 systemctl daemon-reload
 
 for link in kubectl crictl ctr; do

@@ -2,6 +2,8 @@ import { type HostId, type K3sConfig, type PlannerInput, textDigest } from '@dro
 import {
   comparableDigest,
   type FileOrder,
+  MEMORY_KUBELET_PATH,
+  renderMemoryKubeletConfig,
   renderSecretOptions,
   SECRET_OPTIONS_PATH,
 } from '@drover/protocol/files'
@@ -37,8 +39,13 @@ export const hostFiles = (input: PlannerInput, id: HostId): readonly HostFile[] 
   const options = optionsOf(input, id)
   const host = { role: input.resolved.roles[id] ?? 'agent', name: input.view.hosts[id]?.name, options }
   const content = renderSecretOptions(options)
+  const files = specFilesFor(input.spec, host)
+  const reserve = input.resolved.memoryReserves?.[id]
   return [
-    ...specFilesFor(input.spec, host),
+    ...files,
+    ...(reserve === undefined || files.some(({ path }) => path === MEMORY_KUBELET_PATH)
+      ? []
+      : [{ path: MEMORY_KUBELET_PATH, content: renderMemoryKubeletConfig(reserve, host.role) }]),
     ...(content === null ? [] : [{ path: SECRET_OPTIONS_PATH, content }]),
   ].toSorted((a, b) => (a.path < b.path ? -1 : 1))
 }
@@ -62,11 +69,15 @@ export const fileOrdersFor = (input: PlannerInput, id: HostId): readonly FileOrd
   })
 
 /** Finds the content of a file that a spec gives its hosts by its hash. */
-export const findSpecFile = ({ spec }: Pick<ApprovedConfig, 'spec'>, sha256: string): string | undefined =>
+export const findSpecFile = ({ spec, resolved }: ApprovedConfig, sha256: string): string | undefined =>
   [
     ...(spec.files ?? []).map(({ content }) => content),
     registriesTextOf(spec) ?? [],
     shutdownTextOf(spec) ?? [],
+    ...Object.values(resolved.memoryReserves ?? {}).map((reserve) => [
+      renderMemoryKubeletConfig(reserve, 'server'),
+      renderMemoryKubeletConfig(reserve, 'agent'),
+    ]),
   ]
     .flat()
     .find((content) => digestOf(content) === sha256)

@@ -56,7 +56,7 @@ export const isCoordinatorHost = ({ addresses }: CoordinatorAddress, host: HostV
  * Returns the port of the coordinator or a standby if one of its addresses belongs to this host, otherwise
  * null.
  */
-const coordinatorOn = ({ coordinator }: ResolveInput, host: HostView): number | null =>
+export const coordinatorOn = ({ coordinator }: ResolveInput, host: HostView): number | null =>
   (coordinator === undefined ? [] : [coordinator, ...(coordinator.standbys ?? [])]).find((one) =>
     isCoordinatorHost(one, host),
   )?.port ?? null

@@ -1,6 +1,7 @@
 import type { Finding, PlannerInput } from '@drover/protocol'
 import { checkAddonPlacement, checkAddonRequirements } from '../addons/check-addons.ts'
 import { checkAdoption } from '../adoption/check-adoption.ts'
+import { checkKubeletSettings } from '../kubelet/check-settings.ts'
 import { checkClonedHost, checkOwnership } from './owner.ts'
 import { checkEncryptionChange } from '../encryption/change-encryption.ts'
 import { checkHostOptions } from './check-options.ts'
@@ -60,6 +61,7 @@ export const runPreflight = (input: PlannerInput): readonly Finding[] => {
     ...checkEncryptionChange(input),
     ...checkUnknownNodeNames(input),
     ...checkFiles(input),
+    ...checkKubeletSettings(input),
     ...checkUpgrade(input),
     ...checkOsUpdatesSpec(input),
     ...checkCniNeeded(input),

@@ -10,6 +10,7 @@ import {
 } from '@drover/protocol'
 import { haveSameInheritedOptions } from '@drover/protocol/spec'
 import { resolveRotationCounts } from '../encryption/change-encryption.ts'
+import { resolveMemoryReserves } from '../kubelet/memory-reserve.ts'
 import { chooseDataSource, withDeferredHandover } from './first-server.ts'
 import { resolveNodeAddresses } from './network/node-addresses.ts'
 import { checkNodeNetwork } from './network/kept-node.ts'
@@ -254,6 +255,7 @@ export const resolveConfig = (rawInput: ResolveInput): ResolveResult => {
     artifacts: input.artifacts,
     ...resolveCharts(input),
     ...shared,
+    ...resolveMemoryReserves(input, newRoles),
     ...(Object.keys(gpus).length === 0 ? {} : { gpus }),
     ...(etcd === null ? {} : { etcd: etcd.timing }),
     ...(firewall === null ? {} : { firewall: firewall.firewall }),

@@ -51,6 +51,9 @@ const featuresInSpec = (input: PlannerInput): readonly FeatureUse[] => {
     ]),
     ...[...new Set(names)].map((name): FeatureUse => [`option ${name}`, `the option ${name}`]),
     ...(hasCgroupArg ? [['kubelet-arg fail-cgroupv1', 'the kubelet argument fail-cgroupv1'] as const] : []),
+    ...(input.spec.reserveMemory === true
+      ? [['kubelet drop-ins', 'the kubelet drop-in of reserveMemory'] as const]
+      : []),
     ...dropIns.map(({ path }): FeatureUse => ['kubelet drop-ins', `kubelet drop-ins such as ${path}`]),
   ]
 }

@@ -1,0 +1,23 @@
+import { openCluster, podOf } from '@drover/test/kit/resident/failover-cluster.ts'
+import { expect, it } from 'vitest'
+import { inspectDisplacedPods } from './displaced-pods.ts'
+
+it('a reserve displaces the newest pods whose requests no longer fit', async () => {
+  const { objects, edit, host } = openCluster()
+  edit('/api/v1/nodes/three', { status: { allocatable: { memory: '2Gi' } } })
+  for (const [name, year, memory] of [
+    ['new', '2026', '600Mi'],
+    ['old', '2025', '600Mi'],
+    ['small', '2027', '64Mi'],
+  ]) {
+    const path = `/api/v1/namespaces/shop/pods/${name}`
+    objects[path] = podOf(name)
+    edit(path, {
+      metadata: { creationTimestamp: year },
+      spec: { containers: [{ resources: { requests: { memory } } }] },
+    })
+  }
+  expect(await inspectDisplacedPods(host, { nodes: [{ name: 'three', lessMb: 1124 }] })).toEqual({
+    items: [{ pod: 'shop/new', node: 'three' }],
+  })
+})
