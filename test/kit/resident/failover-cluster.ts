@@ -1,6 +1,7 @@
 // A fake Kubernetes API and host, on which a server's workload failover runs.
 import { renderManifest } from '@drover/protocol'
 import { renderFailoverSettings } from '@drover/protocol/failover'
+import type { ProgramReply } from '../../../packages/agent/src/core/failover/hung-node.ts'
 import { mergePatch, objectAt, objectListAt } from '../k3s-double/src/api/kube-object.ts'
 import type { HostWriter } from '../../../packages/agent/src/host/host.ts'
 import type { KubeChange } from '../../../packages/agent/src/host/kube.ts'
@@ -24,7 +25,7 @@ const READY = [{ type: 'Ready', status: 'True' }]
 const NAMES = ['one', 'two', 'three']
 
 export const nodeOf = (name: string, spec: object = {}, version = 'v1.37.2+k3s1') => ({
-  metadata: { name, resourceVersion: '1' },
+  metadata: { name, resourceVersion: '1', labels: { 'kubernetes.io/hostname': name } },
   spec,
   status: {
     conditions: [{ type: 'DiskPressure', status: 'False' }, ...READY],
@@ -62,10 +63,9 @@ export const podOf = (
   status: { phase: 'Running', conditions: READY },
 })
 
-/** A server's view of three Nodes, whose clock advances by the rounds that it runs. */
-export const openCluster = () => {
+const initialObjects = (): Record<string, object> => {
   const byHost = { topologyKey: 'kubernetes.io/hostname', maxSkew: 1, whenUnsatisfiable: 'DoNotSchedule' }
-  const objects: Record<string, object> = {
+  return {
     ...Object.fromEntries(NAMES.map((name) => [`/api/v1/nodes/${name}`, nodeOf(name)])),
     [PATHS.coredns]: deploymentOf('coredns', { topologySpreadConstraints: [byHost] }),
     [PATHS.traefik]: deploymentOf('traefik'),
@@ -74,20 +74,31 @@ export const openCluster = () => {
     [PATHS.dnsAddon.replace('coredns', 'traefik')]: {},
     [PATHS.settings]: {},
   }
+}
+
+/** A server's view of three Nodes, whose clock advances by the rounds that it runs. */
+export const openCluster = () => {
+  const objects = initialObjects()
   const state = {
     now: 0,
     manifest: SETTINGS,
     off: [''],
     behindNat: '',
+    /** What the programs at each address do. A Node that is listed doesn't renew its Lease. */
+    replies: {} as Record<string, ProgramReply>,
     refused: '',
     changes: [] as KubeChange[],
   }
   const listOf = (path: string): object[] | undefined => {
     const within = (part: string) => Object.keys(objects).filter((key) => key.includes(part))
     if (path.includes('/nodes?')) return within('/nodes/').map((key) => objects[key] ?? {})
+    const node = /nodeName%3D(\w+)/.exec(path)?.[1]
+    if (node !== undefined)
+      return listOf('/pods?')?.filter((pod) => objectAt(pod, 'spec')['nodeName'] === node)
     if (path.includes('/pods?')) return within('/pods/').map((key) => objects[key] ?? {})
     if (path !== LEASES) return undefined
-    const renewTime = (name: string) => String(state.off.includes(name) ? 3 : Math.floor(state.now / 10_000))
+    const renewTime = (name: string) =>
+      String(state.off.includes(name) || name in state.replies ? 3 : Math.floor(state.now / 10_000))
     return NAMES.map((name) => ({ metadata: { name }, spec: { renewTime: renewTime(name) } }))
   }
   const get = async (_identity: unknown, path: string) => {
@@ -121,6 +132,7 @@ export const openCluster = () => {
         outcome: [...state.off, state.behindNat].includes(ip) ? 'unreachable' : 'refused',
         connectUs: null,
       }) as const,
+    probeProgram: async ({ ip }: { ip: string }) => state.replies[ip] ?? 'closed',
     monotonic: () => state.now,
     log: () => undefined,
     reportGaps: (found: object) => void Object.assign(gaps, found),

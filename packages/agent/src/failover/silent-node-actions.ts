@@ -1,5 +1,6 @@
 import type { FailoverAction } from '../core/failover/node-watch.ts'
 import {
+  choosePodsToEvict,
   forbidsTwoCopies,
   isStateless,
   notReadyPatchOf,
@@ -10,6 +11,7 @@ import {
 } from '../core/failover/silent-node.ts'
 import { parseWorkloadName, podNameOf, workloadOf } from '../core/kubernetes/workload-pods.ts'
 import type { HostWriter } from '../host/host.ts'
+import { readCandidates } from '../host/read/candidates.ts'
 import { changeObject, readObject } from '../steps/kubernetes/admin-api.ts'
 import { listObjects, patchUnlessChanged } from './objects.ts'
 
@@ -51,13 +53,14 @@ const allowsTwoCopies = async (host: HostWriter, pod: SilentPod): Promise<boolea
 
 /** An ordinary deletion: the pod stays Terminating until its kubelet is back, and is replaced meanwhile. */
 const evict: Action = async (host, node) => {
-  const evicted: string[] = []
-  for (const pod of (await listPods(host, node)).filter(isStateless)) {
-    if (!(await allowsTwoCopies(host, pod))) continue
-    await changeObject(host, { method: 'DELETE', path: podPathOf(pod) })
-    evicted.push(podNameOf(pod))
-  }
-  return `${node} is still silent, so its stateless pods are evicted: ${evicted.join(', ') || 'none is left'}`
+  const stateless: SilentPod[] = []
+  for (const pod of (await listPods(host, node)).filter(isStateless))
+    if (await allowsTwoCopies(host, pod)) stateless.push(pod)
+  const evicted = stateless.length === 0 ? [] : choosePodsToEvict(stateless, await readCandidates(host))
+  for (const pod of evicted) await changeObject(host, { method: 'DELETE', path: podPathOf(pod) })
+  const kept = stateless.filter((pod) => !evicted.includes(pod)).map(podNameOf)
+  const rest = kept.length === 0 ? '' : `; no other Node fits ${kept.join(', ')}`
+  return `${node} doesn't respond, so its stateless pods are evicted: ${evicted.map(podNameOf).join(', ') || 'none'}${rest}`
 }
 
 export const SILENT_NODE_ACTIONS: Readonly<Record<FailoverAction, Action>> = {

@@ -99,3 +99,59 @@ it('reports a working Node that answers no probe until it does, and never a dead
   await watchFor(80)
   expect(gaps).toEqual({ unwatched: [] })
 })
+
+const WEB = '/api/v1/namespaces/shop/pods/web'
+const HOSTNAME = 'kubernetes.io/hostname'
+
+describe('a pod of a dead host, whose peers run on both other Nodes', () => {
+  const spread = { topologyKey: HOSTNAME, whenUnsatisfiable: 'DoNotSchedule', labelSelector: {} }
+
+  it.each([
+    [{ nodeSelector: { [HOSTNAME]: 'three' } }, true],
+    [{ containers: [{ resources: { requests: { memory: '1Gi' } } }] }, true],
+    [{ containers: [{ ports: [{ hostPort: 80 }] }] }, true],
+    [{ topologySpreadConstraints: [spread] }, true],
+    [{ topologySpreadConstraints: [{ ...spread, maxSkew: 2 }] }, false],
+    [{ containers: [{ ports: [{ containerPort: 80 }] }] }, false],
+  ])('with %j stays: %s', async (spec, stays) => {
+    const { objects, edit, watchFor, state } = openCluster()
+    for (const node of ['one', 'two', 'three']) {
+      objects[`${WEB}-${node}`] = podOf(`web-${node}`, { node })
+      edit(`${WEB}-${node}`, { spec })
+    }
+    await watchFor(32)
+    state.off = ['three']
+    await watchFor(60)
+    expect(`${WEB}-three` in objects).toBe(stays)
+  })
+})
+
+describe('a host whose kernel answers while its Lease is late', () => {
+  it.each(
+    [
+      ['all its programs hang', 'ignored', 'ignored', false, true],
+      ['it hangs, and a policy hides its pod', 'ignored', 'unreachable', true, true],
+      ['k3s and its pods were killed', 'refused', 'unreachable', false, true],
+      ['k3s restarts', 'refused', 'closed', false, false],
+      ['k3s restarts, and a policy hides its pod', 'refused', 'unreachable', true, false],
+      ['only k3s hangs', 'ignored', 'closed', false, false],
+    ].map(([title, kubelet, pod, hasPolicy, isEvicted]) => ({ title, kubelet, pod, hasPolicy, isEvicted })),
+  )(
+    'if $title, its pod is evicted once the Node is NotReady: $isEvicted',
+    async ({ kubelet, pod, hasPolicy, isEvicted }) => {
+      const { objects, edit, watchFor, state } = openCluster()
+      objects[WEB] = podOf('web')
+      edit(WEB, { spec: { containers: [{ ports: [{ containerPort: 80 }] }] }, status: { podIP: 'pod' } })
+      objects['/apis/networking.k8s.io/v1/namespaces/shop/networkpolicies?limit=1'] = {
+        items: hasPolicy ? [{}] : [],
+      }
+      await watchFor(32)
+      state.replies = { three: kubelet, pod }
+      await watchFor(60)
+      expect(state.changes).toEqual([])
+      edit('/api/v1/nodes/three', { status: { conditions: [{ type: 'Ready', status: 'Unknown' }] } })
+      await watchFor(6)
+      expect(!(WEB in objects)).toBe(isEvicted)
+    },
+  )
+})

@@ -6,9 +6,11 @@ import {
   type DueAction,
   isFailingOver,
   isUnwatched,
+  needsHangProbe,
   needsProbe,
   type NodeWatch,
   observeDone,
+  observeHang,
   observeLease,
   observeProbe,
 } from '../core/failover/node-watch.ts'
@@ -18,6 +20,7 @@ import type { HostWriter } from '../host/host.ts'
 import { readObject } from '../steps/kubernetes/admin-api.ts'
 import { createConntrackCleanup } from './conntrack-cleanup.ts'
 import { listObjects } from './objects.ts'
+import { probeHang, type ProbeProgram } from './probe-hang.ts'
 import { SILENT_NODE_ACTIONS } from './silent-node-actions.ts'
 
 /** Every firewall between Nodes opens this port. Without a kubelet, the host's kernel refuses connections. */
@@ -32,6 +35,7 @@ const LeaseSchema = z.object({
 export type NodeWatchTools = {
   readonly host: HostWriter
   readonly dial: Dial
+  readonly probeProgram: ProbeProgram
   readonly monotonic: () => number
   readonly log: (line: string) => void
 }
@@ -39,11 +43,16 @@ export type NodeWatchTools = {
 const probeNode = async (tools: NodeWatchTools, name: string, watch: NodeWatch): Promise<NodeWatch> => {
   const node = await readObject(tools.host, `/api/v1/nodes/${name}`, SilentNodeSchema)
   const address = node?.status.addresses.find(({ type }) => type === 'InternalIP')?.address
-  if (address === undefined) return watch
+  if (node === null || address === undefined) return watch
+  const kubelet = { ip: address, port: KUBELET_PORT }
   const startedAt = tools.monotonic()
-  const { outcome } = await tools.dial({ ip: address, port: KUBELET_PORT })
+  const { outcome } = await tools.dial(kubelet)
   const isAnswered = outcome === 'open' || outcome === 'refused'
-  return observeProbe(watch, { address, isAnswered, startedAt, endedAt: tools.monotonic() })
+  const probed = observeProbe(watch, { address, isAnswered, startedAt, endedAt: tools.monotonic() })
+  if (!needsHangProbe(probed, startedAt)) return probed
+  const isHung = isAnswered && (await probeHang(tools, name, kubelet))
+  const isNotReady = node.status.conditions.some(({ type, status }) => type === 'Ready' && status !== 'True')
+  return observeHang(probed, { isHung, isNotReady, at: startedAt })
 }
 
 /**
@@ -89,7 +98,7 @@ export const createNodeWatcher = (tools: NodeWatchTools): NodeWatcher => {
       }),
     )
     const due = [...watches]
-      .filter(([, watch]) => needsProbe(watch, now))
+      .filter(([, watch]) => needsProbe(watch, now) || needsHangProbe(watch, now))
       .toSorted(([, a], [, b]) => Number(a.isJustRenewed) - Number(b.isJustRenewed))
       .slice(0, MAX_PROBES_PER_ROUND)
     const probed = await Promise.all(

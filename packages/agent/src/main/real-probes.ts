@@ -4,6 +4,8 @@ import { connect } from 'node:net'
 import { promisify } from 'node:util'
 import { TIME_LIMITS_MS } from '@drover/protocol'
 import { createTcpDialer } from '@drover/protocol/node'
+import type { ProgramReply } from '../core/failover/hung-node.ts'
+import type { ProbeProgram } from '../failover/probe-hang.ts'
 import { createHttpClient } from '../host/real/loopback.ts'
 import type { DnsOutcome } from '../health/probes.ts'
 import type { HealthProbes } from '../health/probes.ts'
@@ -61,6 +63,29 @@ const capacity: HealthProbes['capacity'] = async (path) => {
   const { bsize, blocks, bavail, files, ffree } = await promisify(statfs)(path)
   return { bytes: { total: blocks * bsize, free: bavail * bsize }, inodes: { total: files, free: ffree } }
 }
+
+/** Whatever its protocol, a running server closes a connection that its client has ended. Nothing is sent. */
+export const createProgramProbe =
+  (timeoutMs: number): ProbeProgram =>
+  ({ ip, port }) =>
+    new Promise((done) => {
+      const socket = connect({ host: ip, port, timeout: timeoutMs })
+      let isConnected = false
+      const end = (reply: ProgramReply): void => {
+        done(reply)
+        socket.destroy()
+      }
+      socket.once('connect', () => {
+        isConnected = true
+        socket.end()
+      })
+      for (const event of ['data', 'end']) socket.once(event, () => end('closed'))
+      socket.once('timeout', () => end(isConnected ? 'ignored' : 'unreachable'))
+      socket.on('error', ({ code }: NodeJS.ErrnoException) => {
+        if (isConnected) end('closed')
+        else end(code === 'ECONNREFUSED' ? 'refused' : 'unreachable')
+      })
+    })
 
 /** Creates the probes for this machine. */
 export const createRealProbes = (): HealthProbes => ({

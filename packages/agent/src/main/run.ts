@@ -9,7 +9,7 @@ import { createHostFactsReader } from '../facts/read-facts.ts'
 import { createStatefulReaders } from '../facts/readers/index.ts'
 import { createK3sDiagnosis } from '../health/diagnose-k3s.ts'
 import { startHealthMonitor } from '../health/health-monitor.ts'
-import { createRealProbes } from './real-probes.ts'
+import { createProgramProbe, createRealProbes } from './real-probes.ts'
 import type { HostWriter } from '../host/host.ts'
 import { streamToolOutput } from '../host/real/exec.ts'
 import { readHostProxies } from '../host/real/pinned-tls.ts'
@@ -192,6 +192,7 @@ const startFailoverOn = (host: HostWriter): WorkloadFailover =>
   startWorkloadFailover({
     host,
     dial: createTcpDialer({ from: null, withinMs: PROBE_TIMEOUT_MS }),
+    probeProgram: createProgramProbe(PROBE_TIMEOUT_MS),
     monotonic: () => performance.now(),
     log,
   })

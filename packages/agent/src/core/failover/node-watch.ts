@@ -9,9 +9,17 @@ const BASELINE_INTERVAL_MS = { reachable: 300_000, unreachable: 60_000 }
 /** A single miss isn't enough, because a probe can time out just because this process was delayed. */
 const MIN_MISSES = 2
 
+/**
+ * A host's programs are probed from shortly before Kubernetes marks its Node, until Kubernetes evicts its
+ * pods. They must fail for `confirm`.
+ */
+const HANG_MS = { from: 30_000, until: 420_000, interval: 3_000, confirm: 15_000 }
+
 export type NodeLease = { readonly renewTime: string; readonly durationSeconds: number }
 
 export type FailoverAction = 'mark-not-ready' | 'evict'
+
+export type HangProbe = { readonly isHung: boolean; readonly isNotReady: boolean; readonly at: number }
 
 /** What a server knows about one Node. Times are in ms on its monotonic clock, so clock jumps don't matter. */
 export type NodeWatch = {
@@ -25,11 +33,13 @@ export type NodeWatch = {
   readonly reachableAt: string | null
   /** The probes that have gone unanswered since the last answer or renewal. */
   readonly silence: { readonly since: number; readonly until: number; readonly misses: number } | null
+  /** The last probe of its programs, and since when they have failed. Null while the Lease is renewed. */
+  readonly hang: (HangProbe & { readonly since: number }) | null
   readonly done: readonly FailoverAction[]
 }
 
 export const observeLease = (watch: NodeWatch | undefined, lease: NodeLease, now: number): NodeWatch => {
-  const working = { lease, renewedAt: now, silence: null, done: [] }
+  const working = { lease, renewedAt: now, silence: null, hang: null, done: [] }
   if (watch === undefined) return { ...working, isJustRenewed: false, probedAt: null, reachableAt: null }
   if (watch.lease.renewTime === lease.renewTime) return { ...watch, isJustRenewed: false }
   if (watch.silence === null) return { ...watch, ...working, isJustRenewed: true }
@@ -74,25 +84,47 @@ export const observeProbe = (watch: NodeWatch, probe: Probe): NodeWatch => {
 const silentMsOf = ({ silence }: NodeWatch): number =>
   silence !== null && silence.misses >= MIN_MISSES ? silence.until - silence.since : 0
 
+export const needsHangProbe = ({ renewedAt, silence, hang, done }: NodeWatch, now: number): boolean =>
+  silence === null &&
+  !done.includes('evict') &&
+  now - renewedAt >= HANG_MS.from &&
+  now - renewedAt < HANG_MS.until &&
+  now - (hang?.at ?? -Infinity) >= HANG_MS.interval
+
+export const observeHang = (watch: NodeWatch, probe: HangProbe): NodeWatch => ({
+  ...watch,
+  hang: { ...probe, since: watch.hang?.isHung === true ? watch.hang.since : probe.at },
+})
+
+/** Kubernetes has marked such a Node itself, so only the eviction is left. */
+const isHangConfirmed = ({ hang, done }: NodeWatch): boolean =>
+  hang?.isHung === true &&
+  hang.isNotReady &&
+  hang.at - hang.since >= HANG_MS.confirm &&
+  !done.includes('evict')
+
 export type DueAction = { readonly node: string; readonly action: FailoverAction }
 
 /**
- * Returns what to do now. If most Nodes are silent, the fault is more likely in this server's network, and
- * nothing is done.
+ * Returns what to do now. If most Nodes are silent or hang, the fault is more likely in this server's
+ * network, and nothing is done.
  */
 export const decideFailover = (
   watches: ReadonlyMap<string, NodeWatch>,
   timing: FailoverTiming,
   now: number,
 ): readonly DueAction[] => {
-  const silent = [...watches].filter(([, watch]) => watch.silence !== null && isOverdue(watch, now))
+  const silent = [...watches].filter(
+    ([, watch]) => (watch.silence !== null || watch.hang?.isHung === true) && isOverdue(watch, now),
+  )
   if (silent.length * 2 > watches.size) return []
   // Mark the Node as not ready before evicting, or the scheduler could put the replacement pods on it.
   const stages: readonly { readonly action: FailoverAction; readonly seconds: number }[] = [
     { action: 'mark-not-ready', seconds: timing.notReadySeconds },
     { action: 'evict', seconds: timing.evictSeconds },
   ]
-  return silent.flatMap(([node, watch]) => {
+  return silent.flatMap(([node, watch]): readonly DueAction[] => {
+    if (isHangConfirmed(watch)) return [{ node, action: 'evict' }]
     const next = stages.find(({ action }) => !watch.done.includes(action))
     return next !== undefined && silentMsOf(watch) >= next.seconds * 1000
       ? [{ node, action: next.action }]

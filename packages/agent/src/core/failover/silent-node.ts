@@ -1,8 +1,14 @@
 // What the servers change for a silent host. Kubernetes's node controller makes the same changes later, and a
 // kubelet that is still alive reverts the conditions by itself.
 import * as z from 'zod'
-import { type PlacedPod, PlacedPodSchema } from '../kubernetes/placement.ts'
-import { controllerOf, isLive } from '../kubernetes/workload-pods.ts'
+import {
+  type Candidate,
+  fitsOn,
+  keepsSpread,
+  type PlacedPod,
+  PlacedPodSchema,
+} from '../kubernetes/placement.ts'
+import { controllerOf, isLive, podNameOf } from '../kubernetes/workload-pods.ts'
 
 const ConditionsSchema = z.array(z.looseObject({ type: z.string(), status: z.string() })).default([])
 
@@ -28,6 +34,8 @@ export const SilentPodSchema = PlacedPodSchema.extend({
 })
 export type SilentPod = z.infer<typeof SilentPodSchema>
 
+export const SILENT_REASON = 'HostSilent'
+
 type WithConditions = {
   readonly metadata: { readonly resourceVersion: string }
   readonly status: { readonly conditions: z.infer<typeof ConditionsSchema> }
@@ -46,7 +54,7 @@ export const notReadyPatchOf = (
   if (!conditions.some((one) => one.type === 'Ready' && one.status === 'True')) return null
   const change = {
     status: readiness,
-    reason: 'HostSilent',
+    reason: SILENT_REASON,
     message: "The host has stopped renewing its Lease, and doesn't answer a server's Drover agent.",
     lastTransitionTime: time,
   }
@@ -85,3 +93,24 @@ export const StrategySchema = z.object({
 /** The strategy Recreate is how a Deployment says that two copies must not run at once. */
 export const forbidsTwoCopies = ({ spec }: z.infer<typeof StrategySchema>): boolean =>
   spec.strategy.type === 'Recreate'
+
+/** Returns those of a lost Node's pods whose replacements would find room, one after another. */
+export const choosePodsToEvict = <P extends PlacedPod>(
+  pods: readonly P[],
+  nodes: readonly Candidate[],
+): readonly P[] => {
+  let placed = nodes
+  const chosen: P[] = []
+  for (const pod of pods) {
+    const without = placed.map((one) => ({
+      ...one,
+      pods: one.pods.filter((other) => podNameOf(other) !== podNameOf(pod)),
+    }))
+    const others = without.filter(({ node }) => node.metadata.name !== pod.spec.nodeName)
+    const home = others.find((one) => fitsOn(pod, one, others) && keepsSpread(pod, one.node, without))
+    if (home === undefined) continue
+    placed = without.map((one) => (one === home ? { ...one, pods: [...one.pods, pod] } : one))
+    chosen.push(pod)
+  }
+  return chosen
+}

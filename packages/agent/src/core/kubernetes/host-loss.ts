@@ -2,7 +2,7 @@
 // a hypothetical failure.
 import type { InspectionParams, InspectionReport } from '@drover/protocol/inspections'
 import * as z from 'zod'
-import { isStateless } from '../failover/silent-node.ts'
+import { isStateless, SILENT_REASON } from '../failover/silent-node.ts'
 import { subjectOf } from './interruptions.ts'
 import { type Job, jobNameOf, jobOf, type JobPod } from './jobs.ts'
 import type { LonghornVolume } from './longhorn.ts'
@@ -15,7 +15,9 @@ export const LossNodeSchema = PlacementNodeSchema.extend({
   status: PlacementNodeSchema.shape.status
     .unwrap()
     .extend({
-      conditions: z.array(z.object({ type: z.string(), status: z.string() })).default([]),
+      conditions: z
+        .array(z.object({ type: z.string(), status: z.string(), reason: z.string().default('') }))
+        .default([]),
       volumesAttached: z.array(z.object({ name: z.string() })).default([]),
     })
     .prefault({}),
@@ -65,6 +67,10 @@ const isTrue = ({ status }: JobPod | LossNode, ...types: readonly string[]): boo
 /** Kubernetes resets Ready on the pods of a dead Node, and leaves ContainersReady as it was. */
 const wasReady = (pod: JobPod): boolean => isTrue(pod, 'Ready', 'ContainersReady')
 
+/** A Node that Kubernetes has marked isn't silent. If its host hangs, its pods are evicted at once. */
+const isLeftToKubernetes = (node: LossNode): boolean =>
+  !isTrue(node, 'Ready') && node.status.conditions.every(({ reason }) => reason !== SILENT_REASON)
+
 const indexObjects = (objects: Objects) => {
   const { nodes, volumes, jobs } = objects
   const notReady = new Set(
@@ -76,6 +82,7 @@ const indexObjects = (objects: Objects) => {
   const uses = pods.flatMap((pod) => claimsOf(pod).map((claim) => ({ claim, pod })))
   return {
     notReady,
+    leftToKubernetes: new Set(nodes.filter(isLeftToKubernetes).map(({ metadata }) => metadata.name)),
     earlyEviction: objects.earlyEviction,
     byNode: Map.groupBy(pods, ({ spec }) => spec.nodeName),
     byName: Map.groupBy(pods, nameOf),
@@ -150,8 +157,11 @@ const isReplaced = (pod: JobPod, outcome: Workload['outcome'], readyElsewhere: n
   return !isDistinct || outcome === 'moves' || outcome === 'starting'
 }
 
-const stayOf = (name: string, pod: JobPod, { earlyEviction }: ObjectIndex): number =>
-  earlyEviction !== null && isStateless(pod) && !earlyEviction.spared.has(name)
+const stayOf = (name: string, pod: JobPod, { earlyEviction, leftToKubernetes }: ObjectIndex): number =>
+  earlyEviction !== null &&
+  isStateless(pod) &&
+  !earlyEviction.spared.has(name) &&
+  !leftToKubernetes.has(pod.spec.nodeName ?? '')
     ? earlyEviction.seconds
     : evictionSecondsOf(pod)
 

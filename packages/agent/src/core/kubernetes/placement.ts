@@ -1,4 +1,4 @@
-// Estimates whether the scheduler could put a pod on a Node. It ignores host ports and spread constraints.
+// Estimates whether the scheduler could put a pod on a Node. Only `keepsSpread` reads spread constraints.
 import * as z from 'zod'
 import { LabelSelectorSchema, LabelsSchema, matchesSelector } from './label-selector.ts'
 import { WorkloadPodSchema } from './workload-pods.ts'
@@ -25,7 +25,21 @@ export const PlacedPodSchema = WorkloadPodSchema.extend({
         tolerationSeconds: z.number().optional(),
       }),
     ),
-    containers: listOf(z.object({ resources: z.object({ requests: ResourcesSchema }).prefault({}) })),
+    containers: listOf(
+      z.object({
+        resources: z.object({ requests: ResourcesSchema }).prefault({}),
+        ports: listOf(z.object({ hostPort: z.number().default(0), protocol: text })),
+      }),
+    ),
+    topologySpreadConstraints: listOf(
+      z.object({
+        topologyKey: text,
+        maxSkew: z.number().default(1),
+        whenUnsatisfiable: text,
+        nodeTaintsPolicy: text,
+        labelSelector: LabelSelectorSchema.optional(),
+      }),
+    ),
     volumes: listOf(z.looseObject({ persistentVolumeClaim: z.object({ claimName: text }).optional() })),
     affinity: z
       .object({
@@ -129,11 +143,47 @@ const isRepelled = (
         ),
   )
 
+const hostPortsOf = ({ spec }: PlacedPod): readonly string[] =>
+  spec.containers
+    .flatMap(({ ports }) => ports)
+    .flatMap(({ hostPort, protocol }) => (hostPort === 0 ? [] : `${String(hostPort)}/${protocol}`))
+
+const hasFreePorts = (pod: PlacedPod, { pods }: Candidate): boolean =>
+  hostPortsOf(pod).every((port) => pods.every((other) => !hostPortsOf(other).includes(port)))
+
+/** True if the pod's spread constraints allow a Node. `all` includes the dead Nodes, because they still count. */
+export const keepsSpread = (
+  pod: PlacedPod,
+  { metadata: { labels } }: PlacementNode,
+  all: readonly Candidate[],
+): boolean =>
+  pod.spec.topologySpreadConstraints.every(
+    ({ topologyKey, maxSkew, whenUnsatisfiable, nodeTaintsPolicy, labelSelector }) => {
+      if (whenUnsatisfiable !== 'DoNotSchedule' || labelSelector === undefined) return true
+      const isCounted = ({ node }: Candidate): boolean =>
+        topologyKey in node.metadata.labels &&
+        selectsNode(pod, node) &&
+        (nodeTaintsPolicy !== 'Honor' || toleratesTaints(pod, node))
+      const domains = Map.groupBy(all.filter(isCounted), ({ node }) => node.metadata.labels[topologyKey])
+      const countIn = (domain: readonly Candidate[]): number =>
+        domain
+          .flatMap(({ pods }) => pods)
+          .filter(
+            ({ metadata }) =>
+              metadata.namespace === pod.metadata.namespace &&
+              matchesSelector(metadata.labels, labelSelector),
+          ).length
+      const own = domains.get(labels[topologyKey])
+      return own !== undefined && countIn(own) < Math.min(...Array.from(domains.values(), countIn)) + maxSkew
+    },
+  )
+
 export const fitsOn = (pod: PlacedPod, candidate: Candidate, all: readonly Candidate[]): boolean =>
   !candidate.node.spec.unschedulable &&
   toleratesTaints(pod, candidate.node) &&
   selectsNode(pod, candidate.node) &&
   hasRoom(pod, candidate) &&
+  hasFreePorts(pod, candidate) &&
   !isRepelled(pod, candidate.node, all)
 
 /** True if one of these Nodes, which don't include the pod's own, would take its replacement. */

@@ -127,7 +127,7 @@ const DB = 'StatefulSet shop/db'
 const COREDNS = 'Deployment kube-system/coredns'
 const DNS_LABELS = { 'k8s-app': 'kube-dns' }
 
-it('with workloadFailover, only stateless pods are said to move early', async () => {
+it('with workloadFailover, only stateless pods are said to move early, and not from a Node that Kubernetes has marked', async () => {
   const lists = {
     nodes: ALIVE,
     pods: [
@@ -142,6 +142,10 @@ it('with workloadFailover, only stateless pods are said to move early', async ()
   const server = serverWith(lists, renderFailoverSettings({ notReadySeconds: 3, evictSeconds: 23 }))
   expect(await inspectCluster(server, 'host-loss', { nodes: ['one'], together: true })).toMatchObject({
     workloads: [20, 300, 300].map((evictionSeconds) => ({ evictionSeconds })),
+  })
+  lists.nodes = ONE_DEAD
+  expect(await inspectCluster(server, 'host-loss', { nodes: ['one'], together: true })).toMatchObject({
+    workloads: [300, 300, 300].map((evictionSeconds) => ({ evictionSeconds })),
   })
 })
 
