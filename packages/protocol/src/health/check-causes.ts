@@ -114,6 +114,11 @@ export const CHECK_CAUSES = {
     advice:
       'run `kubectl -n kube-system scale deployment {subject} --replicas=1`; if a HelmChartConfig, an autoscaler or a GitOps tool sets the zero, change it there instead',
   },
+  HelmReleaseFailed: {
+    message: "the Helm release {subject} has failed, so its last change hasn't arrived",
+    advice:
+      'correct its HelmChartConfig; if the cause was elsewhere, run `kubectl -n kube-system delete job helm-install-{subject}`. k3s may then reinstall the chart',
+  },
   ComponentStarting: { message: '{subject} is starting' },
   ComponentUnavailable: {
     message: '{subject} is unavailable: it has no ready pod',

@@ -12,6 +12,7 @@ import {
   worstOf,
 } from '../check.ts'
 import { ApiServiceListSchema, LeaseSchema } from '../kube-objects.ts'
+import { createChartsCheck } from './packaged-charts.ts'
 import { createComponentCheck, PACKAGED_COMPONENTS } from './packaged-components.ts'
 
 /** A Lease that isn't renewed for this long has no working holder. */
@@ -72,7 +73,7 @@ export const createComponentsCheck = (): ((context: K3sContext) => Promise<reado
     name,
     watch: createChangeWatch(),
   }))
-  const components = PACKAGED_COMPONENTS.map(createComponentCheck)
+  const components = [...PACKAGED_COMPONENTS.map(createComponentCheck), createChartsCheck()]
   return async (context) => {
     // One request after another, so that they share a connection.
     const results: CheckResult[] = []

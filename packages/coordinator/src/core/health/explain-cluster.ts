@@ -54,6 +54,7 @@ const OWN_FAULT_OF_WORKLOAD: ReadonlySet<string> = new Set([
   'ImagePullRateLimited',
   'ComponentScaledToZero',
   'ComponentMissing',
+  'HelmReleaseFailed',
 ])
 const LOST_DATA: ReadonlySet<string> = new Set(['DatastoreDamaged', 'EtcdDataDamaged', 'DatastoreLost'])
 /** The DNS check finds these, but they are faults of the host's own network. */

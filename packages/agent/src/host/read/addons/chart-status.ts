@@ -5,6 +5,7 @@ import {
   type HelmJob,
   readCurrentHelmJob,
   readHelmChart,
+  readHelmJob,
   readJobTrouble,
   readNewestRevision,
   readRevisionError,
@@ -72,6 +73,15 @@ const readHelmProgress = async (
   if (revision !== undefined && status !== 'deployed' && (isComplete || status === 'failed'))
     return { why: `Helm: ${await readRevisionError(sources.api, revision)}`, ...failureOf(job, revision) }
   return isComplete ? { why: null } : readJobProgress(sources, job)
+}
+
+/** Returns Helm's error if the last change of an installed chart has failed. */
+export const readReleaseError = async (sources: Sources, release: ObjectName): Promise<string | null> => {
+  const job = await readHelmJob(sources.api, release)
+  const revision = job === null ? undefined : await readNewestRevision(sources.api, release)
+  if (job === null || revision === undefined) return null
+  const { why, failure } = await readHelmProgress(sources, job, revision)
+  return failure !== undefined || sources.helmErrors.has(job.metadata.uid) ? why : null
 }
 
 /** Charts label their objects `helm.sh/chart: NAME-VERSION`. Subcharts have other versions, so all must agree. */
