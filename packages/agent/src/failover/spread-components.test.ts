@@ -76,6 +76,8 @@ describe('spreading CoreDNS and Traefik', () => {
   it.each([
     { containers: [{ args: ['--certificatesresolvers.le.acme.storage=/data/acme.json'] }] },
     { containers: [{ ports: [{ hostPort: 80 }] }] },
+    { hostNetwork: true },
+    { affinity: { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [{}] } } },
     { volumes: [{ name: 'data', persistentVolumeClaim: {} }] },
   ])('leaves a Traefik with %j on one replica, and reports that', async (podSpec) => {
     const { spread, replicasOf, objects, gaps } = openCluster()
@@ -86,6 +88,17 @@ describe('spreading CoreDNS and Traefik', () => {
     objects[PATHS.chartConfig] = { spec: { valuesContent: 'deployment:\n  replicas: 1' } }
     await spread()
     expect(gaps).toEqual({ singleReplica: [] })
+  })
+
+  it("scales a Traefik down that gets the host's network, until its updates may stop a pod first", async () => {
+    const { spread, replicasOf, edit } = openCluster()
+    await spread()
+    edit(PATHS.traefik, { spec: { template: { spec: { hostNetwork: true } } } })
+    await spread()
+    expect(replicasOf(PATHS.traefik)).toBe(1)
+    edit(PATHS.traefik, { spec: { strategy: { rollingUpdate: { maxUnavailable: 1 } } } })
+    await spread()
+    expect(replicasOf(PATHS.traefik)).toBe(3)
   })
 
   it("leaves a CoreDNS that isn't k3s's", async () => {

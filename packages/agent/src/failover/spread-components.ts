@@ -2,6 +2,7 @@ import * as z from 'zod'
 import {
   deploymentPatchOf,
   deploymentResetOf,
+  isScaledOutsideChart,
   isStuckOnOneNode,
   servicePatchOf,
   serviceResetOf,
@@ -16,6 +17,7 @@ import { WorkloadPodSchema } from '../core/kubernetes/workload-pods.ts'
 import type { HostWriter } from '../host/host.ts'
 import { readObject } from '../steps/kubernetes/admin-api.ts'
 import { listObjects, patchUnlessChanged } from './objects.ts'
+import { shareWithHelm } from './share-with-helm.ts'
 
 type Tools = { readonly host: HostWriter; readonly log: (line: string) => void }
 
@@ -27,18 +29,38 @@ const KUBE_SYSTEM_API = '/api/v1/namespaces/kube-system'
 const MAX_NODES = 100
 
 const ChartConfigSchema = z.object({
-  spec: z.object({ valuesContent: z.string().default(''), values: z.unknown().optional() }).prefault({}),
+  spec: z
+    .object({
+      valuesContent: z.string().default(''),
+      values: z.unknown().optional(),
+      valuesSecrets: z.array(z.unknown()).default([]),
+    })
+    .prefault({}),
 })
 
 const deploymentPathOf = ({ name }: SpreadComponent): `/${string}` =>
   `/apis/apps/v1/namespaces/kube-system/deployments/${name}`
 const servicePathOf = ({ service }: SpreadComponent): `/${string}` => `${KUBE_SYSTEM_API}/services/${service}`
 
-const readChartValues = async (host: HostWriter, { name }: SpreadComponent): Promise<string> => {
+const readChartConfig = async (host: HostWriter, { name }: SpreadComponent) => {
   const path = `/apis/helm.cattle.io/v1/namespaces/kube-system/helmchartconfigs/${name}` as const
-  const config = await readObject(host, path, ChartConfigSchema)
-  return config === null ? '' : `${config.spec.valuesContent}\n${JSON.stringify(config.spec.values ?? {})}`
+  const { spec } = (await readObject(host, path, ChartConfigSchema)) ?? ChartConfigSchema.parse({})
+  return {
+    chartValues: `${spec.valuesContent}\n${JSON.stringify(spec.values ?? {})}`,
+    hasSecretValues: spec.valuesSecrets.length > 0,
+  }
 }
+
+const shareChartOf = (
+  host: HostWriter,
+  component: SpreadComponent,
+  omitsReplicas: boolean,
+): Promise<boolean> =>
+  shareWithHelm(host, {
+    name: component.name,
+    paths: [deploymentPathOf(component), servicePathOf(component)],
+    omitsReplicas,
+  })
 
 /**
  * True if k3s deploys the component. A user's Deployment of the same name, as after `disable: [coredns]`, is
@@ -64,10 +86,12 @@ const spreadComponent = async (
   const labels = Object.entries(deployment.spec.selector.matchLabels).map((pair) => pair.join('='))
   const selector = encodeURIComponent(labels.join(','))
   const pods = await listObjects(host, `${KUBE_SYSTEM_API}/pods?labelSelector=${selector}`, WorkloadPodSchema)
-  const chartValues = await readChartValues(host, component)
+  const { chartValues, hasSecretValues } = await readChartConfig(host, component)
   const input = { component, deployment, nodes, pods, chartValues }
   if (await patchUnlessChanged(host, path, deploymentPatchOf(input)))
     log(`workload failover: spread ${component.name} over the Nodes`)
+  // Values in a Secret may name the replicas, which the HelmChart's setting would override.
+  await shareChartOf(host, component, isScaledOutsideChart(input) && !hasSecretValues)
   return isStuckOnOneNode(input)
 }
 
@@ -86,7 +110,7 @@ export const spreadComponents = async (tools: Tools): Promise<SpreadComponent['n
 
 /** Resets CoreDNS and Traefik to k3s's defaults. Resolves with true if there was nothing left to change. */
 export const resetComponents = async (host: HostWriter): Promise<boolean> => {
-  const patches: (object | null)[] = []
+  let isDone = true
   for (const component of SPREAD_COMPONENTS) {
     const deployment = await readObject(host, deploymentPathOf(component), SpreadDeploymentSchema)
     const service = await readObject(host, servicePathOf(component), SpreadServiceSchema)
@@ -94,7 +118,8 @@ export const resetComponents = async (host: HostWriter): Promise<boolean> => {
     const servicePatch = service && serviceResetOf(service)
     await patchUnlessChanged(host, deploymentPathOf(component), deploymentPatch)
     await patchUnlessChanged(host, servicePathOf(component), servicePatch)
-    patches.push(deploymentPatch, servicePatch)
+    const isChartReset = !(await isPackaged(host, component)) || (await shareChartOf(host, component, false))
+    isDone &&= isChartReset && deploymentPatch === null && servicePatch === null
   }
-  return patches.every((patch) => patch === null)
+  return isDone
 }

@@ -6,7 +6,7 @@ import { FAST_RECONNECT_ENV } from '@drover/protocol/failover'
 import * as z from 'zod'
 import { LabelsSchema } from '../kubernetes/label-selector.ts'
 import { managerOf, OwnedMetadataSchema } from '../kubernetes/ownership.ts'
-import { fitsOnAny, PlacedPodSchema, PlacementNodeSchema } from '../kubernetes/placement.ts'
+import { fitsOnAny, type PlacedPod, PlacedPodSchema, PlacementNodeSchema } from '../kubernetes/placement.ts'
 import { isLive, type WorkloadPod } from '../kubernetes/workload-pods.ts'
 
 const REPLICAS = 'drover/replicas'
@@ -39,6 +39,7 @@ const PodSpecSchema = z.looseObject({
       ports: z.array(z.looseObject({ hostPort: z.number().optional() })).optional(),
     }),
   ),
+  hostNetwork: z.boolean().optional(),
   volumes: z.array(z.record(z.string(), z.unknown())).optional(),
   topologySpreadConstraints: z
     .array(z.looseObject({ topologyKey: z.string(), matchLabelKeys: z.array(z.string()).optional() }))
@@ -50,6 +51,13 @@ export const SpreadDeploymentSchema = z.object({
   metadata: MetadataSchema,
   spec: z.object({
     replicas: z.number().default(1),
+    strategy: z
+      .object({
+        rollingUpdate: z
+          .object({ maxUnavailable: z.union([z.number(), z.string()]).default(0) })
+          .prefault({}),
+      })
+      .prefault({}),
     selector: z.object({ matchLabels: LabelsSchema }),
     template: z.object({ spec: PodSpecSchema }),
   }),
@@ -80,35 +88,59 @@ export type SpreadInput = {
   readonly chartValues: string
 }
 
+const namesReplicas = ({ chartValues }: SpreadInput): boolean => /^[^#\n]*replicas/im.test(chartValues)
+
 /**
  * True if the user has chosen the replica count. A single replica set by Helm isn't the user's choice,
- * because each Helm upgrade restores the chart's default.
+ * because an upgrade with Helm 3 may restore the chart's default.
  */
-const hasOwnReplicas = ({ deployment: { metadata, spec }, chartValues }: SpreadInput): boolean => {
-  if (/^[^#\n]*replicas/im.test(chartValues)) return true
+const hasOwnReplicas = (input: SpreadInput): boolean => {
+  if (namesReplicas(input)) return true
+  const { metadata, spec } = input.deployment
   const recorded = metadata.annotations[REPLICAS] ?? '1'
   const isChartDefault = spec.replicas === 1 && managerOf(metadata, 'replicas')?.startsWith('helm') === true
   return recorded !== String(spec.replicas) && !isChartDefault
 }
 
+const templatePodOf = ({ metadata, spec }: SpreadDeployment): PlacedPod =>
+  PlacedPodSchema.parse({ metadata, spec: { ...spec.template.spec, containers: [] } })
+
 /**
- * True if the component must keep a single replica. Traefik's ACME client needs a single replica, and a
- * persistent volume may too. With host ports, more replicas would block the Deployment's updates.
+ * True if an update would never end with a pod on every Node: no old pod may stop, and no new one fits beside
+ * it.
  */
-const needsSingleReplica = ({ containers, volumes = [] }: PodSpec): boolean =>
-  volumes.some((volume) => 'persistentVolumeClaim' in volume) ||
-  containers.some(
-    ({ args = [], ports = [] }) =>
-      args.some((arg) => /^--certificatesresolvers\./i.test(arg)) ||
-      ports.some(({ hostPort }) => hostPort !== undefined),
+const needsFreeNode = (deployment: SpreadDeployment): boolean => {
+  const { hostNetwork, containers } = deployment.spec.template.spec
+  if (Number(deployment.spec.strategy.rollingUpdate.maxUnavailable) >= 1) return false
+  return (
+    hostNetwork === true ||
+    containers.flatMap(({ ports = [] }) => ports).some(({ hostPort }) => hostPort !== undefined) ||
+    Object.values(templatePodOf(deployment).spec.affinity.podAntiAffinity).some((terms) => terms.length > 0)
   )
+}
+
+/** Traefik's ACME client needs a single replica, and a persistent volume may too. */
+const needsSingleReplica = (deployment: SpreadDeployment): boolean => {
+  const { containers, volumes = [] } = deployment.spec.template.spec
+  return (
+    volumes.some((volume) => 'persistentVolumeClaim' in volume) ||
+    containers.flatMap(({ args = [] }) => args).some((arg) => /^--certificatesresolvers\./i.test(arg)) ||
+    needsFreeNode(deployment)
+  )
+}
+
+/** True if Drover has scaled the component, and the chart's values leave the count open. */
+export const isScaledOutsideChart = (input: SpreadInput): boolean =>
+  REPLICAS in input.deployment.metadata.annotations &&
+  !namesReplicas(input) &&
+  !needsSingleReplica(input.deployment)
 
 /**
  * True if the cluster has several Nodes, but the component's settings limit it to one replica and the user
  * hasn't chosen the replica count.
  */
 export const isStuckOnOneNode = (input: SpreadInput): boolean =>
-  !hasOwnReplicas(input) && needsSingleReplica(input.deployment.spec.template.spec) && input.nodes.length > 1
+  !hasOwnReplicas(input) && needsSingleReplica(input.deployment) && input.nodes.length > 1
 
 /** The Node without its cordon, and without the taints that Kubernetes gives it while it is down. */
 const asInService = (node: SpreadNode): SpreadNode => ({
@@ -126,10 +158,7 @@ const asInService = (node: SpreadNode): SpreadNode => ({
  * replica.
  */
 const countReplicas = ({ component, deployment, nodes, pods }: SpreadInput): number => {
-  const template = PlacedPodSchema.parse({
-    metadata: deployment.metadata,
-    spec: { ...deployment.spec.template.spec, containers: [] },
-  })
+  const template = templatePodOf(deployment)
   const occupied = new Set(pods.filter(isLive).map(({ spec }) => spec.nodeName))
   const { length } = nodes.filter(
     (node) =>
@@ -166,7 +195,8 @@ const envPatch = ({ component, deployment }: SpreadInput): Partial<PodSpec> => {
 /** Returns the merge patch for a component's Deployment, or null if it needs none. */
 export const deploymentPatchOf = (input: SpreadInput): object | null => {
   const { metadata, spec, status } = input.deployment
-  if (hasOwnReplicas(input) || needsSingleReplica(spec.template.spec)) return null
+  if (hasOwnReplicas(input)) return null
+  if (needsSingleReplica(input.deployment)) return deploymentResetOf(input.deployment)
   const replicas = countReplicas(input)
   // A template change restarts the pods, and CoreDNS's update strategy would stop its only ready pod first.
   const mayRestart = status.readyReplicas !== 1

@@ -141,8 +141,8 @@ export const ADDON_MESSAGES = {
     isAdvice: true,
   },
   'finding.failover-single-replica': {
-    text: '{name} stays on one host, because it has a certificate resolver, a volume claim or host ports',
-    fix: 'remove that setting, for example by using cert-manager. To hide this notice, set deployment.replicas in its HelmChartConfig',
+    text: '{name} stays on one host, because it has a certificate resolver or a volume claim, or because its updates need a free Node',
+    fix: 'use cert-manager instead of a resolver. With host ports, hostNetwork or anti-affinity, set updateStrategy.rollingUpdate.maxUnavailable to 1. To hide this notice, set deployment.replicas in its HelmChartConfig',
     isAdvice: true,
   },
   'agent-too-old.workload-failover': 'workloadFailover',

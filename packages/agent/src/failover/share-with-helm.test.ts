@@ -1,0 +1,63 @@
+import { gzipSync } from 'node:zlib'
+import { objectAt } from '@drover/test/kit/k3s-double/src/api/kube-object.ts'
+import { openCluster, PATHS, SYSTEM } from '@drover/test/kit/resident/failover-cluster.ts'
+import { expect, it } from 'vitest'
+import { createChartsCheck } from '../health/checks/packaged-charts.ts'
+import { helmJobPath, revisionsPath } from '../host/read/addons/helm.ts'
+
+const RELEASE = { namespace: 'kube-system', name: 'traefik' }
+const CHART = `/apis/helm.cattle.io/v1${SYSTEM}/helmcharts/traefik`
+const RECORD = `/api/v1${SYSTEM}/secrets/traefik.v2`
+const OMITTED = { 'deployment.replicas': 'null' }
+
+const openWithRelease = (status: string, description = '', job = 'Complete') => {
+  const cluster = openCluster()
+  const metadata = { ...RELEASE, name: 'traefik.v2', labels: { status, version: '2' } }
+  Object.assign(cluster.objects, {
+    [CHART]: { metadata: { resourceVersion: '1' }, spec: { set: {} } },
+    [helmJobPath(RELEASE)]: { metadata: RELEASE, status: { conditions: [{ type: job, status: 'True' }] } },
+    [revisionsPath(RELEASE, 'status!=superseded')]: { rows: [{ object: { metadata } }] },
+    [RECORD]: { data: { release: btoa(gzipSync(JSON.stringify({ description })).toString('base64')) } },
+  })
+  cluster.edit(PATHS.traefik, {
+    metadata: {
+      annotations: { 'drover/replicas': '3' },
+      managedFields: [{ manager: 'helm' }, { manager: 'unknown' }],
+    },
+    spec: { replicas: 3 },
+  })
+  const settings = async () => (await cluster.spread(), objectAt(cluster.objects[CHART], 'spec', 'set'))
+  return { ...cluster, settings }
+}
+
+it("Drover owns no field of Traefik, and its chart leaves the replicas out until the user's values name them", async () => {
+  const { settings, objects } = openWithRelease('deployed')
+  expect(await settings()).toEqual(OMITTED)
+  expect(objects[PATHS.traefik]).toMatchObject({ metadata: { managedFields: [{ manager: 'helm' }] } })
+  objects[PATHS.chartConfig] = { spec: { valuesContent: 'deployment: { replicas: 2 }' } }
+  expect(await settings()).toEqual({})
+})
+
+it("doesn't interrupt Helm's job", async () => {
+  expect(await openWithRelease('deployed', '', 'Running').settings()).toEqual({})
+})
+
+it("repeats an upgrade that failed over Drover's replicas", async () => {
+  const { settings, objects } = openWithRelease(
+    'failed',
+    'conflict with "unknown" using apps/v1: .spec.replicas',
+  )
+  expect(await settings()).toEqual(OMITTED)
+  expect(objects).not.toHaveProperty([RECORD])
+})
+
+it('leaves a release that failed for another reason, and reports it', async () => {
+  const { settings, objects, host } = openWithRelease('failed', 'Service "traefik" is invalid')
+  expect(await settings()).toEqual({})
+  expect(objects).toHaveProperty([RECORD])
+  const files = { list: async () => ['traefik-40.1.3+up40.1.0.tgz'] }
+  expect(await createChartsCheck()({ host: { ...host, files } })).toMatchObject({
+    reason: 'HelmReleaseFailed',
+    evidence: 'Helm: Service "traefik" is invalid',
+  })
+})

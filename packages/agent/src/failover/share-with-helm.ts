@@ -1,0 +1,82 @@
+import {
+  chartPatchOf,
+  ChartSettingsSchema,
+  disownPatchOf,
+  FieldOwnersSchema,
+  isOwnConflict,
+} from '../core/failover/helm-sharing.ts'
+import type { Metadata } from '../core/kubernetes/workload.ts'
+import type { HostWriter } from '../host/host.ts'
+import { type ClusterApi, createClusterApi } from '../host/read/addons/cluster-api.ts'
+import {
+  hasJobCondition,
+  helmJobPath,
+  readHelmJob,
+  readNewestRevision,
+  readRevisionError,
+} from '../host/read/addons/helm.ts'
+import type { ObjectName } from '../host/read/addons/workloads.ts'
+import { changeObject, readObject } from '../steps/kubernetes/admin-api.ts'
+import { patchUnlessChanged } from './objects.ts'
+
+type Sharing = {
+  readonly name: string
+  /** The chart's objects that Drover patches. */
+  readonly paths: readonly `/${string}`[]
+  readonly omitsReplicas: boolean
+}
+
+/** Resolves with true if Drover owns no field of these objects any more. */
+const disown = async (host: HostWriter, paths: Sharing['paths']): Promise<boolean> => {
+  for (const path of paths) {
+    const object = await readObject(host, path, FieldOwnersSchema)
+    const patch = object && disownPatchOf(object)
+    if (patch !== null && !(await patchUnlessChanged(host, path, patch))) return false
+  }
+  return true
+}
+
+/** Returns null while Helm works, because a new job would interrupt it. */
+const readFinishedRevision = async (api: ClusterApi, release: ObjectName): Promise<Metadata | null> => {
+  const job = await readHelmJob(api, release)
+  const isFinished = job !== null && (hasJobCondition(job, 'Complete') || hasJobCondition(job, 'Failed'))
+  return isFinished ? ((await readNewestRevision(api, release)) ?? null) : null
+}
+
+/**
+ * Deletes Helm's record of a revision that Drover made fail, because k3s's job would uninstall such a
+ * release. Only one server gets true.
+ */
+const forgetOwnFailure = async (host: HostWriter, api: ClusterApi, revision: Metadata): Promise<boolean> => {
+  if (!isOwnConflict(await readRevisionError(api, revision))) return false
+  const path = `/api/v1/namespaces/${revision.namespace}/secrets/${revision.name}` as const
+  return (await host.kube.change({ method: 'DELETE', path }))?.status === 200
+}
+
+/**
+ * Keeps a packaged chart upgradable, and repeats an upgrade that Drover made fail. Resolves with true if its
+ * HelmChart needed no change.
+ */
+export const shareWithHelm = async (
+  host: HostWriter,
+  { name, paths, omitsReplicas }: Sharing,
+): Promise<boolean> => {
+  const release = { namespace: 'kube-system', name }
+  const path = `/apis/helm.cattle.io/v1/namespaces/kube-system/helmcharts/${name}` as const
+  const chart = await readObject(host, path, ChartSettingsSchema)
+  if (chart === null) return true
+  const api = createClusterApi(host)
+  const patch = chartPatchOf(chart, omitsReplicas)
+  const revision = (await disown(host, paths)) ? await readFinishedRevision(api, release) : null
+  if (revision === null) return false
+  const isDeployed = revision.labels['status'] === 'deployed'
+  if (!isDeployed && !(await forgetOwnFailure(host, api, revision))) return false
+  // k3s starts a new job when the HelmChart changes, or when the old job is gone.
+  if (patch !== null) await patchUnlessChanged(host, path, patch)
+  else if (!isDeployed)
+    await changeObject(host, {
+      method: 'DELETE',
+      path: `${helmJobPath(release)}?propagationPolicy=Background`,
+    })
+  return patch === null
+}
