@@ -47,6 +47,7 @@ export const createHealthHost = () => {
     /** What a read-only program prints, by its command line. Any other fails. */
     outputs: new Map<string, string>(),
     capacity: { bytes: { total: 16 * GIB, free: 8 * GIB }, inodes: { total: 1e6, free: 1e5 } },
+    syncMs: 1,
     pathMtu: Infinity,
     isKubeletHealthy: true,
     isContainerdResponding: true,
@@ -66,6 +67,7 @@ export const createHealthHost = () => {
     reaches: async (_to, bytes) => bytes <= state.pathMtu,
     pingGrpc: async () => state.isContainerdResponding,
     resolve: async (server) => state.dns.get(server) ?? 'noAnswer',
+    syncsWithin: async (_path, ms) => state.syncMs < ms,
     capacity: async () => state.capacity,
   }
   const host = withHostOverrides(createFakeHost({ root }), {

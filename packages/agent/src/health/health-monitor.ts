@@ -15,6 +15,8 @@ import {
   unknown,
   worstOf,
 } from './check.ts'
+import { createDiskSpeedCheck } from './checks/disk-speed.ts'
+import { createMemoryCheck } from './checks/memory.ts'
 import type { HealthProbes } from './probes.ts'
 import { createAdmissionCheck } from './checks/admission.ts'
 import { checkApi, createEndpointCheck, createWritesCheck } from './checks/api.ts'
@@ -23,7 +25,7 @@ import { createComponentsCheck } from './checks/components.ts'
 import { createDnsCheck } from './checks/dns.ts'
 import { checkNode } from './checks/node.ts'
 import { createPodNetworkCheck } from './checks/pod-network.ts'
-import { checkDisk, checkInodes, checkMemory, checkSqlite } from './checks/resources.ts'
+import { checkDisk, checkInodes, checkSqlite } from './checks/resources.ts'
 import type { DiagnoseK3s } from './diagnose-k3s.ts'
 import { openKubeApi } from './kube-api.ts'
 import { createWarmUp, type WarmUp } from './warm-up.ts'
@@ -62,19 +64,26 @@ const TIMING = { rest: 15_000, soon: 5_000, watch: 12_000, timeout: 40_000, requ
 
 const SERVER_CHECKS: readonly HealthCheck[] = ['api', 'writes', 'admission', 'components']
 
-const HOST_CHECKS: readonly (readonly [
+const createHostChecks = (
+  monotonic: () => number,
+): readonly (readonly [
   HealthCheck,
-  (context: HostContext, errors: RepeatedErrorReader) => Promise<CheckResult>,
-])[] = [
-  ['boot', checkBoot],
-  [
-    'disk',
-    async (context, errors) =>
-      worstOf([await checkDisk(context), await checkSqlite(context, await errors(context))]),
-  ],
-  ['inodes', checkInodes],
-  ['memory', checkMemory],
-]
+  (context: HostContext, errors: RepeatedErrorReader) => Promise<CheckOutcome>,
+])[] => {
+  const checkDiskSpeed = createDiskSpeedCheck(monotonic)
+  return [
+    ['boot', checkBoot],
+    [
+      'disk',
+      async (context, errors) => [
+        worstOf([await checkDisk(context), await checkSqlite(context, await errors(context))]),
+        await checkDiskSpeed(context),
+      ],
+    ],
+    ['inodes', checkInodes],
+    ['memory', createMemoryCheck(monotonic)],
+  ]
+}
 
 const createK3sChecks = (): readonly (readonly [
   HealthCheck,
@@ -117,6 +126,7 @@ export type HealthMonitorOptions = {
 
 type State = HealthMonitorOptions & {
   readonly runners: Readonly<Record<HealthCheck, CheckRunner>>
+  readonly hostChecks: ReturnType<typeof createHostChecks>
   readonly k3sChecks: ReturnType<typeof createK3sChecks>
   readonly warmUp: WarmUp
   readonly errors: RepeatedErrorReader
@@ -183,7 +193,7 @@ const runRound = async (state: State, isRequested: boolean): Promise<void> => {
   if (role === null) return
   const context = { host: state.host, probes: state.probes, role }
   await Promise.all([
-    ...HOST_CHECKS.map(([name, check]) =>
+    ...state.hostChecks.map(([name, check]) =>
       state.runners[name].run(() => check(context, state.errors), isRequested),
     ),
     runK3sChecks(state, context, isRequested),
@@ -226,6 +236,7 @@ export const startHealthMonitor = (options: HealthMonitorOptions): HealthMonitor
   const state: State = {
     ...options,
     runners,
+    hostChecks: createHostChecks(monotonic),
     k3sChecks: createK3sChecks(),
     warmUp: createWarmUp(),
     errors: createRepeatedErrorReader(monotonic),

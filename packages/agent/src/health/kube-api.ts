@@ -25,6 +25,7 @@ const credentials = (folder: string, name: string) => ({
 export const API_CREDENTIALS = {
   server: credentials(`${K3S_LAYOUT.data}/server/tls`, 'client-admin'),
   agent: credentials(AGENT_FOLDER, 'client-k3s-controller'),
+  kubelet: credentials(AGENT_FOLDER, 'client-kubelet'),
 } as const
 
 /** The Kubernetes API, as this host's kubelet reaches it. */

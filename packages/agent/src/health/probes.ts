@@ -15,6 +15,8 @@ export type HealthProbes = {
   readonly pingGrpc: (socket: AbsolutePath) => Promise<boolean>
   /** Looks up a name at one DNS server, which is an IP address with an optional port. */
   readonly resolve: (server: string, name: string) => Promise<DnsOutcome>
+  /** False if an fsync of the file takes longer than this. It writes nothing of its own. */
+  readonly syncsWithin: (path: AbsolutePath, ms: number) => Promise<boolean>
   readonly capacity: (path: AbsolutePath) => Promise<{ readonly bytes: Capacity; readonly inodes: Capacity }>
 }
 

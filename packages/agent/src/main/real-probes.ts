@@ -1,11 +1,12 @@
 import { Resolver } from 'node:dns'
-import { statfs } from 'node:fs'
+import { close, fdatasync, open, statfs } from 'node:fs'
 import { connect } from 'node:net'
 import { promisify } from 'node:util'
 import { TIME_LIMITS_MS } from '@drover/protocol'
 import { createTcpDialer } from '@drover/protocol/node'
 import type { ProgramReply } from '../core/failover/hung-node.ts'
 import type { ProbeProgram } from '../failover/probe-hang.ts'
+import { withTimeout } from '../host/poll.ts'
 import { createHttpClient } from '../host/real/loopback.ts'
 import type { DnsOutcome } from '../health/probes.ts'
 import type { HealthProbes } from '../health/probes.ts'
@@ -64,6 +65,27 @@ const capacity: HealthProbes['capacity'] = async (path) => {
   return { bytes: { total: blocks * bsize, free: bavail * bsize }, inodes: { total: files, free: ffree } }
 }
 
+const syncFile = async (path: string): Promise<void> => {
+  const descriptor = await promisify(open)(path, 'r')
+  await promisify(fdatasync)(descriptor).finally(() => close(descriptor))
+}
+
+/** An fsync that hangs holds one of Node's four threads, so no second one starts. */
+const createSyncProbe = (): HealthProbes['syncsWithin'] => {
+  let running: Promise<void> | null = null
+  return async (path, ms) => {
+    if (running !== null) return false
+    const sync = syncFile(path)
+      .catch(() => undefined)
+      .finally(() => (running = null))
+    running = sync
+    return withTimeout('fsync', ms, () => sync).then(
+      () => true,
+      () => false,
+    )
+  }
+}
+
 /** Whatever its protocol, a running server closes a connection that its client has ended. Nothing is sent. */
 export const createProgramProbe =
   (timeoutMs: number): ProbeProgram =>
@@ -96,4 +118,5 @@ export const createRealProbes = (): HealthProbes => ({
   pingGrpc,
   resolve,
   capacity,
+  syncsWithin: createSyncProbe(),
 })

@@ -42,6 +42,15 @@ export const CHECK_CAUSES = {
     message: '{host} is running out of memory',
     advice: 'stop or move the processes or pods that use the most, or add memory',
   },
+  OOMKilled: {
+    message: '{host} has run out of memory, and its kernel has killed a process',
+    advice: 'give the pods that use the most a memory limit, move them, or add memory',
+  },
+  DiskSlow: {
+    message: 'the disk of {host} is too slow for its datastore, which delays writes to {cluster}',
+    advice:
+      'stop what keeps that disk busy, look for its errors with `sudo dmesg` on {host}, or replace it with a faster one',
+  },
   K3sDisabled: {
     message: "k3s won't start when {host} boots, because {unit}.service isn't enabled",
     command: APPLY_COMMAND,

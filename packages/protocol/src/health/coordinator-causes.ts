@@ -17,6 +17,11 @@ export const COORDINATOR_CAUSES = {
     advice:
       'check its power and network, and `systemctl status drover-agent` there. If it is permanently lost, run `drover replace host {host}`',
   },
+  HostNotResponding: {
+    message: '{host} is not responding, although its kernel answers',
+    advice:
+      'look for a lack of memory or a stalled disk on its console, and check `systemctl status drover-agent {unit}` there. If it hangs, reboot it',
+  },
   ReportsStale: {
     message: 'The Drover agent on {host} is connected, but has stopped reporting',
     advice:

@@ -7,7 +7,7 @@ import { NameSchema, TimeSchema } from '../base/ids.ts'
  */
 const HOST_CONDITION_MEANINGS = {
   Reachable: 'The Drover agent is connected and reports.',
-  DiskAvailable: 'There is enough disk space.',
+  DiskAvailable: 'There is enough disk space, and the disk keeps up.',
   InodesAvailable: 'There are enough inodes.',
   MemoryAvailable: 'There is enough memory.',
   ClockSynchronized: "The clock agrees with the coordinator's.",

@@ -14,6 +14,10 @@ export const OutageSchema = z
         confirmed: z
           .boolean()
           .describe("its Node isn't Ready; false: the workloads are affected only if the host is down"),
+        answers: z
+          .literal(true)
+          .optional()
+          .describe('its Drover agent is disconnected, but its kernel answers'),
         workloads: z.array(LostWorkloadSchema).describe('the most serious first'),
         lines: z.array(z.string()).describe('the same as text'),
       }),

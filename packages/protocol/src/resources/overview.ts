@@ -87,7 +87,11 @@ const HostOverviewSchema = z
     joinToken: z.string().nullable().describe('the ID of the join token that it enrolled with'),
     silentSince: TimeSchema.nullable().describe('null: its Drover agent is connected'),
     others: z
-      .strictObject({ node: z.enum(['ready', 'notReady']).nullable(), reached: z.boolean().nullable() })
+      .strictObject({
+        node: z.enum(['ready', 'notReady']).nullable(),
+        reached: z.boolean().nullable(),
+        answers: z.literal(true).optional().describe('its kernel answers the other hosts'),
+      })
       .describe('what online servers report about its Node and its etcd member'),
     k3s: z.string().nullable().describe('state of the service'),
     fatal: z.string().nullable().describe("its last fatal line, while it isn't running"),

@@ -10,7 +10,7 @@ const UNKNOWN_TOO_LONG_MS = 180_000
 const ENDS_BY_ITSELF = ['RunInProgress', 'WarmingUp', 'ComponentStarting']
 
 /** Conditions with these reasons have their own summaries, which group hosts and show times. */
-const REACHABILITY = ['HostUnreachable', 'Reconnecting', 'Rebooting', 'PoweredOff']
+const REACHABILITY = ['HostUnreachable', 'HostNotResponding', 'Reconnecting', 'Rebooting', 'PoweredOff']
 /** A host with one of these conditions False is out of service. */
 const OUT_OF_SERVICE = ['K3sRunning', 'APIServerAvailable', 'EtcdMemberHealthy', 'NodeReady']
 

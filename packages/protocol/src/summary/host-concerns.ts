@@ -107,10 +107,34 @@ export const summarizeAllUnreachable: ClusterStatusCheck = ({ cluster: { name },
         },
       ]
 
-const describeLostHosts = ({ clock }: StatusCheckContext, lost: readonly HostOverview[]): string => {
-  const state = lost.every(isHostDown) ? 'down' : 'unreachable'
-  const since = Math.max(...lost.map(({ silentSince }) => silentSince ?? 0))
-  return `${formatNameList(namesOf(lost))} ${lost.length === 1 ? 'has' : 'have'} been ${state} since ${clock(since)}.`
+const answers = ({ others }: HostOverview): boolean => others.answers === true
+
+const describeAbsence = (hosts: readonly HostOverview[]): string => {
+  const has = hosts.length === 1 ? 'has' : 'have'
+  if (hosts.every(answers))
+    return `${hosts.length === 1 ? 'is' : 'are'} not responding, and ${has} been silent`
+  return `${has} been ${hosts.every(isHostDown) ? 'down' : 'unreachable'}`
+}
+
+const describeLostHosts = ({ clock }: StatusCheckContext, lost: readonly HostOverview[]): string =>
+  `${formatNameList(namesOf(lost))} ${describeAbsence(lost)} since ${clock(Math.max(...lost.map(sinceOf)))}.`
+
+/** Returns the evidence and the advice for hosts that hang, or null unless all of these do. */
+const adviseOnHang = (
+  { cluster }: StatusCheckContext,
+  hosts: readonly HostOverview[],
+): readonly string[] | null => {
+  const condition = cluster.conditions?.find(
+    (one) =>
+      one.type === 'Reachable' &&
+      one.reason === 'HostNotResponding' &&
+      hosts.some(({ name }) => one.hosts.includes(name)),
+  )
+  if (condition === undefined || !hosts.every(answers)) return null
+  return [
+    `The kernel of ${formatNameList(condition.hosts)} answers. ${condition.evidence ?? ''}`,
+    condition.remedy ?? '',
+  ]
 }
 
 /**
@@ -125,6 +149,11 @@ const replaceCommandOf = ({ cluster: { run, waits } }: StatusCheckContext, host:
   return `${isAwaited ? `drover cancel ${run.id}` : awaitRunCommand(run.id)} && ${replace}`
 }
 
+const adviseOnLostServers = (context: StatusCheckContext, lost: readonly HostOverview[]): readonly string[] =>
+  adviseOnHang(context, lost) ?? [
+    `The control plane of ${context.cluster.name} is running on the others. Check the power and network of the missing one: it catches up automatically when it is back. To replace one that is permanently lost, run \`${replaceCommandOf(context, lost[0]?.name ?? '')}\`.`,
+  ]
+
 /** Reports a cluster that still works but would lose quorum if one more server failed. */
 export const summarizeNoRedundancy: ClusterStatusCheck = (context) => {
   const loss = serverLossOf(context)
@@ -133,10 +162,12 @@ export const summarizeNoRedundancy: ClusterStatusCheck = (context) => {
   const lost = context.hosts.filter(
     ({ name, silentSince }) => silentSince !== null && loss.hosts.includes(name),
   )
-  const replace = `The control plane of ${context.cluster.name} is running on the others. Check the power and network of the missing one: it catches up automatically when it is back. To replace one that is permanently lost, run \`${replaceCommandOf(context, lost[0]?.name ?? '')}\`.`
   const text =
     cause === undefined && lost.length > 0
-      ? { sentence: `${describeLostHosts(context, lost)} ${loss.message}`, lines: [replace] }
+      ? {
+          sentence: `${describeLostHosts(context, lost)} ${loss.message}`,
+          lines: adviseOnLostServers(context, lost),
+        }
       : describeCondition(cause ?? loss, cause && loss.message)
   return [
     {
@@ -178,15 +209,15 @@ const summarizeOutage = (
   const isDown = hosts.every(isHostDown)
   const who =
     hosts.length === 1
-      ? `${namesOf(hosts).join()} has`
-      : `${pluralize(hosts.length, 'host')} in ${context.cluster.name} have`
+      ? namesOf(hosts).join()
+      : `${pluralize(hosts.length, 'host')} in ${context.cluster.name}`
   const why = shared === null ? '' : `: all ${shared}`
   return {
     kind: 'silent',
     mark: isDown ? 'lost' : 'silent',
     about: namesOf(hosts),
-    sentence: `${who} been ${isDown ? 'down' : 'unreachable'} since ${context.clock(since)}${why}.`,
-    lines: [
+    sentence: `${who} ${describeAbsence(hosts)} since ${context.clock(since)}${why}.`,
+    lines: adviseOnHang(context, hosts) ?? [
       describeOutageImpact(hosts),
       shared === null ? 'Check power and network there.' : 'Check the switch or the uplink that they share.',
       ...adviseReplacement(context, hosts),

@@ -15,9 +15,9 @@ export const isHostUnreachable = (
 ): boolean =>
   silentSince !== null && rebooting !== true && now - Math.max(silentSince, startedAt) >= UNREACHABLE_AFTER_MS
 
-/** True if a disconnected host is known to be down: its Node isn't Ready and its etcd peers can't reach it. */
-export const isHostDown = ({ others: { node, reached }, cluster }: HostOverview): boolean =>
-  cluster !== null && reached === false && node === 'notReady'
+/** True if a disconnected host is known to be down: its Node isn't Ready, and its peers get no answer. */
+export const isHostDown = ({ others: { node, reached, answers }, cluster }: HostOverview): boolean =>
+  cluster !== null && reached === false && node === 'notReady' && answers !== true
 
 /** True if the servers' reports show that k3s is still running on a disconnected host. */
 export const isK3sStillRunning = ({ others: { node, reached }, cluster }: HostOverview): boolean =>
@@ -26,6 +26,7 @@ export const isK3sStillRunning = ({ others: { node, reached }, cluster }: HostOv
 /** Describes a disconnected host's state, based on what the cluster's servers report about it. */
 export const describeUnreachableHost = (host: HostOverview): string => {
   if (host.cluster === null) return 'unreachable'
+  if (host.others.answers === true) return 'not responding'
   if (isHostDown(host)) return 'down'
   if (host.others.reached === false) return "unreachable; the other servers can't reach it either"
   if (host.others.node === 'notReady') return "unreachable; its Node isn't Ready"

@@ -4,7 +4,7 @@ import { expect, it } from 'vitest'
 import { buildKubeNode, createHealthHost, GIB } from '../../../../../test/kit/resident/health-host.ts'
 import { checkBoot, createInstallationCheck } from './installation.ts'
 import { checkNode } from './node.ts'
-import { checkDisk, checkInodes, checkMemory } from './resources.ts'
+import { checkDisk, checkInodes } from './resources.ts'
 
 it.each([
   [16, 0.7, 'failed'],
@@ -33,15 +33,6 @@ it.each([
   const { state, context } = createHealthHost()
   state.capacity.inodes = { total, free }
   expect((await checkInodes(await context())).reason).toBe(reason)
-})
-
-it.each([
-  [30_000, 'MemoryLow'],
-  [120_000, undefined],
-])('a host of 1 GB with %d kB available gives %s', async (available, reason) => {
-  const { write, context } = createHealthHost()
-  write('/proc/meminfo', `MemTotal: 1048576 kB\nMemFree: 1 kB\nMemAvailable:   ${String(available)} kB\n`)
-  expect((await checkMemory(await context())).reason).toBe(reason)
 })
 
 it('a disabled or masked unit is named, also that of the Drover agent', async () => {

@@ -1,7 +1,13 @@
+import * as z from 'zod'
+import { parseJsonAs } from '../../core/json.ts'
+import { formatNameList } from '../../core/kubernetes/drain-blockers.ts'
+import { MetadataSchema } from '../../core/kubernetes/workload.ts'
 import { absolutePath } from '../../host/path.ts'
 import { isFlannelOff } from '../../host/read/flannel.ts'
+import { readLargestPod } from '../../host/read/memory.ts'
 import { type CheckResult, failed, type K3sCheck, type K3sContext, PASSED } from '../check.ts'
 import { ApiUnavailableError } from '../../host/kube.ts'
+import { API_CREDENTIALS } from '../kube-api.ts'
 import type { KubeNode } from '../kube-objects.ts'
 
 const PRESSURES = ['DiskPressure', 'MemoryPressure', 'PIDPressure']
@@ -44,14 +50,46 @@ const judgeReadyNode = ({ spec }: KubeNode): CheckResult =>
       })
     : PASSED
 
-const judgeNode = async ({ host }: K3sContext, node: KubeNode): Promise<CheckResult> => {
+const FailedPodsSchema = z.lazy(() =>
+  z.object({
+    items: z.array(
+      z.object({ metadata: MetadataSchema, status: z.object({ message: z.string().default('') }) }),
+    ),
+  }),
+)
+
+/**
+ * The pod that used the most is gone once it is evicted. Only a kubelet's certificate may list pods on every
+ * host.
+ */
+const describeMemoryUsers = async ({ host, api, nodeName }: K3sContext): Promise<string | undefined> => {
+  const path = `/api/v1/pods?limit=50&fieldSelector=status.phase%3DFailed,spec.nodeName%3D${nodeName ?? ''}`
+  const response = await api.send(path, API_CREDENTIALS.kubelet)
+  const evicted =
+    parseJsonAs(FailedPodsSchema, response?.body ?? '')
+      ?.items.filter(({ status }) => status.message.includes('low on resource: memory'))
+      .map(({ metadata }) => `${metadata.namespace}/${metadata.name}`) ?? []
+  if (evicted.length > 0) return `it has evicted ${formatNameList(evicted)}`
+  const largest = await readLargestPod(host, 'now')
+  return largest && `the largest pod is ${largest}`
+}
+
+const judgePressure = async (
+  context: K3sContext,
+  { type, message }: KubeNode['status']['conditions'][number],
+): Promise<CheckResult> =>
+  failed(type, {
+    evidence: (type === 'MemoryPressure' ? await describeMemoryUsers(context) : undefined) ?? message,
+  })
+
+const judgeNode = async (context: K3sContext, node: KubeNode): Promise<CheckResult> => {
   const { conditions } = node.status
   const pressure = conditions.find(({ type, status }) => PRESSURES.includes(type) && status === 'True')
-  if (pressure !== undefined) return failed(pressure.type, { evidence: pressure.message })
+  if (pressure !== undefined) return judgePressure(context, pressure)
   if (isNodeReady(node)) return judgeReadyNode(node)
   const evidence = conditions.find(({ type }) => type === 'Ready')?.message ?? 'it has no Ready condition'
   if (evidence.includes('NetworkPluginNotReady'))
-    return failed((await isFlannelOff(host)) ? 'CNIMissing' : 'NetworkPluginNotReady', {
+    return failed((await isFlannelOff(context.host)) ? 'CNIMissing' : 'NetworkPluginNotReady', {
       evidence,
       graceMs: STARTUP_MS,
     })

@@ -1,9 +1,9 @@
 import { K3S_LAYOUT } from '@drover/protocol'
 import { FOLDER_LINKS } from '@drover/protocol/systems'
 import { MIB } from '../../core/disk-space.ts'
-import { findMountOfPath, meminfoBytes } from '../../core/linux/proc.ts'
+import { findMountOfPath } from '../../core/linux/proc.ts'
 import { type AbsolutePath, absolutePath } from '../../host/path.ts'
-import { type CheckResult, failed, type HostContext, PASSED, unknown } from '../check.ts'
+import { type CheckResult, failed, type HostContext, PASSED } from '../check.ts'
 import type { Capacity } from '../probes.ts'
 import { DATASTORE_PATHS } from '../../host/read/datastore.ts'
 
@@ -26,7 +26,7 @@ const POD_MOUNT = /\/kubelet\/p|\/run\/(?:k3s|netns)\//
  * A resource is exhausted when less than 5 % is free, unless the free amount still reaches these values.
  * k3s's kubelet evicts pods at 5 %.
  */
-const SUFFICIENT_FREE = { bytes: 2048 * MIB, inodes: 10_000, memory: 256 * MIB } as const
+const SUFFICIENT_FREE = { bytes: 2048 * MIB, inodes: 10_000 } as const
 
 const minFree = ({ total }: Capacity, enough: number): number => Math.min(Math.floor(total / 20), enough)
 
@@ -35,7 +35,7 @@ const formatBytes = (bytes: number): string =>
     ? `${String(Math.round(bytes / MIB))} MB`
     : `${String(Math.round(bytes / MIB / 1024))} GB`
 
-const describeShortage = (capacity: Capacity, enough: number, format = formatBytes): string | null =>
+export const describeShortage = (capacity: Capacity, enough: number, format = formatBytes): string | null =>
   capacity.free < minFree(capacity, enough)
     ? `less than ${format(minFree(capacity, enough))} of ${format(capacity.total)} free`
     : null
@@ -89,13 +89,4 @@ export const checkInodes = async (context: HostContext): Promise<CheckResult> =>
     if (evidence !== null) return failed('InodesExhausted', { subject: folder, evidence, graceMs: 0 })
   }
   return PASSED
-}
-
-export const checkMemory = async ({ host }: HostContext): Promise<CheckResult> => {
-  const text = (await host.files.text(absolutePath('/proc/meminfo'))) ?? ''
-  const memory = { total: meminfoBytes(text, 'MemTotal'), free: meminfoBytes(text, 'MemAvailable') }
-  if (Number.isNaN(memory.total + memory.free))
-    return unknown('CheckError', { evidence: '/proc/meminfo has no MemAvailable' })
-  const evidence = describeShortage(memory, SUFFICIENT_FREE.memory)
-  return evidence === null ? PASSED : failed('MemoryLow', { evidence })
 }

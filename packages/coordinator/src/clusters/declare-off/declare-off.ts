@@ -83,7 +83,7 @@ export const declareOff = async (
 ): Promise<OffDeclaration> => {
   const probed = requireTarget(context.state, name)
   assertDeclarable(context, probed, [])
-  const probes = await probeHost(context, probed.cluster, probed.host)
+  const probes = await probeHost(context, probed.cluster, probed)
   return context.withLock(async () => {
     const target = requireTarget(context.state, name)
     const { cluster, node } = target

@@ -9,11 +9,11 @@ import type { HostRow } from '../../store/hosts.ts'
 /** The kubelet's, the API's and ssh's. A firewall that drops one of them may let another through. */
 const PORTS = [10_250, 6443, 22]
 
-/** Has every other connected member try to connect to a host. Don't call it while holding the lock. */
+/** Has the other connected members try to connect to a host. Don't call it while holding the lock. */
 export const probeHost = async (
   context: Context,
   { resolved }: ClusterRow,
-  { id }: HostRow,
+  { host: { id }, maxProbers }: { readonly host: HostRow; readonly maxProbers?: number },
 ): Promise<readonly HostProbe[]> => {
   const probes = (['ip', 'secondIp'] as const).flatMap((family) => {
     // Include leaving members, because a host may die while it is being removed.
@@ -21,7 +21,8 @@ export const probeHost = async (
     const to = ends.find((end) => end.id === id)
     if (to === undefined) return []
     return ends
-      .filter((from) => from !== to)
+      .filter((from) => from !== to && context.state.live.get(from.id)?.online === true)
+      .slice(0, maxProbers)
       .map(async (from) => {
         const ip = targetAddressOf(from, to)
         const isOwnAddress = ip === to.ip || to.external?.isLocal === true

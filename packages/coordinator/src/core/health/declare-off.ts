@@ -46,7 +46,7 @@ export type HostSigns = {
 }
 
 /** A refused connection also counts as an answer, because only a running kernel sends the refusal. */
-const isAnswer = ({ outcome, isOwnAddress }: HostProbe): boolean =>
+export const isAnswer = ({ outcome, isOwnAddress }: HostProbe): boolean =>
   outcome === 'open' || (outcome === 'refused' && isOwnAddress)
 
 const findAnswer = (signs: HostSigns): string | null => {

@@ -4,8 +4,8 @@ import { describeOutcomes, describeStopped } from './describe-workloads.ts'
 type Loss = Omit<Outage['hosts'][number], 'lines'>
 
 type OutageContext = Pick<Outage, 'error' | 'omitted'> & {
-  /** Its Drover agent is connected, so the host isn't off, and only its k3s has to come back. */
-  readonly isOnline: boolean
+  /** Its Drover agent or its kernel answers, so the host isn't off, and only its k3s has to come back. */
+  readonly isOn: boolean
   /** Its volumes with the ages of their backups, or '' if it has none. */
   readonly volumes: string
 }
@@ -27,15 +27,12 @@ const describeExtent = ({ host, confirmed }: Loss, stopped: string | null): stri
 }
 
 /** Says which workloads have stopped because of a host, and what becomes of them. */
-export const describeDamage = (
-  loss: Loss,
-  { error, omitted, isOnline, volumes }: OutageContext,
-): string[] => {
+export const describeDamage = (loss: Loss, { error, omitted, isOn, volumes }: OutageContext): string[] => {
   const { host, workloads } = loss
-  const data = isOnline || volumes === '' ? [] : [`Data that exists only on ${host}: ${volumes}.`]
+  const data = isOn || volumes === '' ? [] : [`Data that exists only on ${host}: ${volumes}.`]
   if (error !== null) return [`Drover can't tell which workloads are affected: ${error}.`, ...data]
   const stopped = describeStopped(workloads, omitted > 0)
-  const remedies = isOnline ? {} : remediesOf(host)
+  const remedies = isOn ? {} : remediesOf(host)
   return [
     ...(stopped === null && omitted > 0 ? [] : [describeExtent(loss, stopped)]),
     ...describeOutcomes(workloads, { host, maxNames: MAX_NAMES, remedies }),

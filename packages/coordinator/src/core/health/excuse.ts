@@ -90,6 +90,10 @@ const isK3sExcused = ({ reason }: Verdict, member: MemberInput, input: Condition
   return input.isChangingAllHosts || mayBeWaiting || (member.isChanging && DELIBERATE_REASONS.has(reason))
 }
 
+/** A k3s that starts keeps a slow disk busy with its images. */
+const isUnaffectedByRuns = ({ reason }: Verdict, type: HostConditionType): boolean =>
+  reason === 'AgentTooOld' || (OF_THE_MACHINE.has(type) && reason !== 'DiskSlow')
+
 /** Changes a fault to Unknown if a run causes it on purpose on this host. A crash of k3s is never excused. */
 export const excuseOwnChange = (
   host: HostVerdicts,
@@ -98,7 +102,7 @@ export const excuseOwnChange = (
 ): HostVerdicts => {
   if (!isTrue(host.Reachable) || !(member.isChanging || input.isChanging)) return host
   return mapVerdicts(host, (verdict, type) => {
-    if (isTrue(verdict) || OF_THE_MACHINE.has(type) || verdict.reason === 'AgentTooOld') return verdict
+    if (isTrue(verdict) || isUnaffectedByRuns(verdict, type)) return verdict
     // No run continues until a person has removed what keeps the host from moving.
     if (verdict.finding?.code === 'finding.move-refused') return verdict
     const isExcused = type === 'K3sRunning' ? isK3sExcused(verdict, member, input) : member.isChanging

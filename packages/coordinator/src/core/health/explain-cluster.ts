@@ -56,6 +56,7 @@ const OWN_FAULT_OF_WORKLOAD: ReadonlySet<string> = new Set([
   'ComponentMissing',
   'HelmReleaseFailed',
 ])
+const DISCONNECTED: ReadonlySet<string> = new Set(['HostUnreachable', 'HostNotResponding'])
 const LOST_DATA: ReadonlySet<string> = new Set(['DatastoreDamaged', 'EtcdDataDamaged', 'DatastoreLost'])
 /** The DNS check finds these, but they are faults of the host's own network. */
 const NO_SERVICES: ReadonlySet<string> = new Set(['ServiceRulesMissing', 'ServiceRouteMissing'])
@@ -118,7 +119,7 @@ const explainBackups = (cluster: ClusterVerdicts, { api, down }: SharedCauses) =
   const holder = down.get(copies.hosts?.[0] ?? '')
   return {
     BackupRecent: asEffectOf(recent, api),
-    BackupRedundant: asEffectOf(copies, holder?.reason === 'HostUnreachable' ? holder : undefined),
+    BackupRedundant: asEffectOf(copies, DISCONNECTED.has(holder?.reason ?? '') ? holder : undefined),
     BackupRestorable: asEffectOf(drill, drill.reason === 'DrillOverdue' ? api : undefined),
   }
 }

@@ -35,10 +35,23 @@ const firstFault = (...verdicts: readonly Verdict[]): Verdict | undefined => ver
 const shortageOf = (host: HostVerdicts): Verdict | undefined =>
   firstFault(host.DiskAvailable, host.InodesAvailable, host.MemoryAvailable, host.ClockSynchronized)
 
+const slowDiskOf = ({ DiskAvailable: disk }: HostVerdicts): Verdict | undefined =>
+  disk.reason === 'DiskSlow' ? disk : undefined
+
+const sicknessOf = (host: HostVerdicts): Verdict | undefined =>
+  firstFault(host.MemoryAvailable) ?? slowDiskOf(host)
+
+/** A host without memory keeps its disk busy with reading its programs again. */
+const explainSlowDisk = (host: HostVerdicts): HostVerdicts => ({
+  ...host,
+  DiskAvailable: asEffectOf(host.DiskAvailable, slowDiskOf(host) && firstFault(host.MemoryAvailable)),
+})
+
 const causeOfK3sFault = (host: HostVerdicts): Verdict | undefined => {
   const { K3sRunning: k3s, MatchesSpec: drift } = host
   if (BEYOND_APPLY.has(drift.finding?.code ?? '')) return drift
   if (ABOUT_CERTIFICATES.test(k3s.reason)) return firstFault(host.ClockSynchronized)
+  if (k3s.reason === 'K3sFrozen') return sicknessOf(host)
   if (OF_SHORTAGE.has(k3s.reason)) return shortageOf(host)
   if (!UNEXPLAINED_REASONS.has(k3s.reason)) return undefined
   return shortageOf(host) ?? (VAGUE_DRIFT.has(drift.reason) ? undefined : firstFault(drift))
@@ -127,4 +140,4 @@ const explainUnknown = (host: HostVerdicts): HostVerdicts => {
  * resources, k3s, etcd, the API, the Node, the pod network, DNS.
  */
 export const explainWithinHost = (host: HostVerdicts): HostVerdicts =>
-  explainUnknown(explainInstallation(explainNode(explainControlPlane(host))))
+  explainUnknown(explainInstallation(explainNode(explainControlPlane(explainSlowDisk(host)))))

@@ -10,6 +10,7 @@ import {
 import { pluralize, formatDuration } from '@drover/protocol/summary'
 import { verdictsOfFindings } from './finding-verdicts.ts'
 import type { ConditionInput, MemberInput } from './input.ts'
+import { isOnlyKernelAnswering } from './outage.ts'
 import {
   AGENT_TOO_OLD,
   CHECKING,
@@ -21,6 +22,7 @@ import {
   PASSED,
   RUN_IN_PROGRESS,
   unknown,
+  UNREACHABLE,
   type Verdict,
   verdictOfResult,
   worstOf,
@@ -132,6 +134,20 @@ const podNetworkVerdict = (member: MemberInput, { members }: ConditionInput): Ve
   return members.length === 1 && !isFalse(verdict) ? NOT_APPLICABLE : verdict
 }
 
+/** The last report of a host that hangs often shows why. */
+const describeLastReport = ({ facts: { health } }: MemberInput): string => {
+  const signs = (['memory', 'disk'] as const).flatMap((check) => {
+    const evidence = health?.[check]?.evidence
+    return evidence === undefined ? [] : `about its ${check}: ${evidence}`
+  })
+  return `Its last report ${signs.join(', and ') || 'showed no lack of memory and no slow disk'}.`
+}
+
+const absenceVerdict = (member: MemberInput, { outage }: ConditionInput): Verdict =>
+  member.reachable.reason === UNREACHABLE.reason && isOnlyKernelAnswering(outage, member.name)
+    ? failed('HostNotResponding', { evidence: describeLastReport(member) })
+    : member.reachable
+
 const unreachableVerdicts = (reachable: Verdict): HostVerdicts => {
   const effect = unknown(reachable.reason, { causedBy: reachable.reason })
   return {
@@ -158,7 +174,7 @@ export const createHostJudge = (input: ConditionInput): ((member: MemberInput) =
   // A finding that names no host, such as an expiring CA, concerns the servers.
   const ofServers = input.findings.filter(({ on }) => on.length === 0)
   return (member) => {
-    if (!isTrue(member.reachable)) return unreachableVerdicts(member.reachable)
+    if (!isTrue(member.reachable)) return unreachableVerdicts(absenceVerdict(member, input))
     const own = findingsByHost.get(member.name)?.map(({ finding }) => finding) ?? []
     const findings = member.role === 'server' ? [...own, ...ofServers] : own
     const found = findings.length === 0 ? WITHOUT_FINDINGS : verdictsOfFindings(findings, HOST_CONDITIONS)

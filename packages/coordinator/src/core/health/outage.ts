@@ -47,6 +47,8 @@ export type Suspect = {
   readonly host: string
   readonly node: string
   readonly isOnline: boolean
+  /** Its Drover agent is disconnected, but its kernel answers another host. */
+  readonly answers: boolean
   readonly volumes: string
 }
 
@@ -61,9 +63,14 @@ export const outageFrom = (
   const order = [...listed, ...suspects].map(({ node }) => node)
   const hosts = suspects
     .toSorted((a, b) => order.indexOf(a.node) - order.indexOf(b.node))
-    .map(({ host, node, isOnline, volumes }) => {
-      const loss = { host, confirmed: notReady.includes(node), workloads: workloadsOn(listed, node) }
-      return { ...loss, lines: describeDamage(loss, { error, omitted, isOnline, volumes }) }
+    .map(({ host, node, isOnline, answers, volumes }) => {
+      const loss = {
+        host,
+        ...(answers ? { answers } : {}),
+        confirmed: notReady.includes(node),
+        workloads: workloadsOn(listed, node),
+      }
+      return { ...loss, lines: describeDamage(loss, { error, omitted, isOn: isOnline || answers, volumes }) }
     })
   return { error, hosts, omitted }
 }
@@ -81,3 +88,7 @@ export const hostThatStopped = (
       confirmed &&
       workloads.some((one) => one.readyElsewhere === 0 && one.outcome !== 'starting' && isMeant(one)),
   )?.host
+
+/** True for a disconnected host whose kernel still answers. */
+export const isOnlyKernelAnswering = (outage: Outage | undefined, name: string): boolean =>
+  outage?.hosts.some(({ host, answers }) => host === name && answers === true) === true

@@ -1,6 +1,8 @@
 import { isDeepStrictEqual } from 'node:util'
 import type { HostOverview, Overview } from '@drover/protocol'
-import { isReadingDue, mayHaveLostPods, outageFrom } from '../../core/health/outage.ts'
+import { probeHost } from '../../clusters/declare-off/probe-host.ts'
+import { isAnswer } from '../../core/health/declare-off.ts'
+import { isReadingDue, mayHaveLostPods, outageFrom, type Suspect } from '../../core/health/outage.ts'
 import { volumeLossOfHost } from '../../backups/loss/volume-data.ts'
 import { describeVolumeLosses } from '../../core/loss/describe-loss.ts'
 import type { Context } from '../../fleet/context.ts'
@@ -8,6 +10,7 @@ import { nodeNameOfHost } from '../../fleet/state/host-name.ts'
 import { memberHostsOf } from '../../fleet/state/queries.ts'
 import { isReconnecting } from '../../hosts/sessions/reconnecting.ts'
 import type { Task } from '../../fleet/task.ts'
+import type { HostRow } from '../../store/hosts.ts'
 import { overviewFeedOf } from '../overview/feed.ts'
 import { inspectHostLoss } from './inspect-host-loss.ts'
 import { outageReadingsOf } from './outage-readings.ts'
@@ -15,6 +18,8 @@ import { outageReadingsOf } from './outage-readings.ts'
 /** Limits the clusters that are asked in one round. The others follow in the next. */
 const MAX_CONCURRENT = 100
 const MAX_VOLUME_NAMES = 5
+const MAX_PROBED_HOSTS = 10
+const MAX_PROBERS = 2
 
 /** Returns the hosts whose pods may be gone, by cluster. */
 const findSuspects = (
@@ -44,18 +49,32 @@ const readOutage = async (
   const { state } = context
   const cluster = state.clusters.get(name)
   if (cluster === undefined) return
-  const now = context.now()
   const online = new Map(suspects.map((host) => [host.name, host.silentSince === null]))
-  const hosts = memberHostsOf(state, cluster.resolved.roles).flatMap((host) => {
-    const isOnline = online.get(host.name)
-    if (isOnline === undefined) return []
+  const suspectOf = async (host: HostRow, index: number): Promise<Suspect> => {
+    const isOnline = online.get(host.name) === true
+    const probes =
+      isOnline || index >= MAX_PROBED_HOSTS
+        ? []
+        : await probeHost(context, cluster, { host, maxProbers: MAX_PROBERS })
+    const now = context.now()
     const volumes = describeVolumeLosses(
       volumeLossOfHost({ state, now }, cluster, host.id),
       now,
       MAX_VOLUME_NAMES,
     )
-    return { host: host.name, node: nodeNameOfHost(cluster.resolved, host), isOnline, volumes }
-  })
+    return {
+      host: host.name,
+      node: nodeNameOfHost(cluster.resolved, host),
+      isOnline,
+      answers: probes.some(isAnswer),
+      volumes,
+    }
+  }
+  const hosts = await Promise.all(
+    memberHostsOf(state, cluster.resolved.roles)
+      .filter((host) => online.has(host.name))
+      .map(suspectOf),
+  )
   const nodes = hosts.map(({ node }) => node)
   const outage = outageFrom(hosts, await inspectHostLoss(context, cluster, { nodes, together: true }))
   const before = outageReadingsOf(state).get(name)
