@@ -36,6 +36,17 @@ describe("a template's fleet", { timeout: 600_000 }, () => {
       'a box that went off at the start of its installation gets the revision of the next day',
       ['admit shop-4 1', 'unplug shop-4 3', 'night shop-1 5', 'good-revision shop-1 4'],
     ],
+    [
+      "a new box doesn't lose an add-on whose hand-over never finished its rollout",
+      [
+        'admit shop-1 0',
+        'hand-over shop-1 5',
+        'next-wave shop-1 1',
+        'same-revision shop-1 4',
+        'hand-over shop-6 3',
+        'bad-revision shop-5 4',
+      ],
+    ],
   ])('%s', async (_, steps) => {
     expect(await runSequence(template, steps)).toBeNull()
   })

@@ -20,6 +20,7 @@ import { updateRollout } from '../rollouts/save-rollout.ts'
 import { assertDraft, createDraft, type Creator, withItems } from '../rollouts/specs/draft.ts'
 import { specParamsOf } from '../rollouts/specs/params.ts'
 import { planSpecs, unplannedItem } from '../rollouts/specs/plan-specs.ts'
+import { proveRevision } from './prove-revision.ts'
 import { renderBox } from './render-box.ts'
 import { readFailedBoxes, withEarlierBaseline, withFailedBoxesFirst } from './failed-boxes.ts'
 import { findUntestableFirewall } from '../rollouts/specs/template-firewall.ts'
@@ -71,6 +72,9 @@ export const createTemplateDraft = async (
   { template, file, upgrade, strategy }: DraftRequest,
   creator: Creator,
 ): Promise<TemplateProgress> => {
+  const stored = context.state.templates.get(template.name)
+  // A script may apply the next revision the moment that a rollout ends.
+  if (stored !== undefined) await proveRevision(context, stored)
   const before = context.state.templates.get(template.name)
   const revision = await revisionOf(context, template, upgrade)
   const all = boxesOf(context.state, template)

@@ -203,6 +203,10 @@ export const ADDON_MESSAGES = {
     text: 'the servers delete their copy of the chart of add-on {name}, so its next Helm job fails unless the HelmChart {release} names a repository',
     fix: 'after this plan, set its repo, chart and version: kubectl -n kube-system edit helmchart {release}',
   },
+  'finding.hand-over-unproven': {
+    text: 'new boxes still get a revision that installs add-on {name}, so removing it from the template would later delete its objects there',
+    fix: 'keep it in the template with managed: false, until a rollout of that has finished with a healthy box',
+  },
   'finding.hand-over-unfinished': {
     text: "the hand-over of add-on {name} hasn't reached {hosts}, so removing it from the spec would delete its objects",
     fix: 'keep it in the spec with managed: false, and apply that while all servers are online',

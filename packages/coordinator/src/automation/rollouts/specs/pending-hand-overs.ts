@@ -1,12 +1,14 @@
 // A cluster that skips the spec with `managed: false` deletes the add-on's objects when a later spec leaves
 // the entry out. Its target therefore lists the hand-over, and that later spec is refused until it has arrived.
 import { isDeepStrictEqual } from 'node:util'
-import type { ClusterSpec, Finding } from '@drover/protocol'
+import { type ClusterSpec, createMessage, type Finding } from '@drover/protocol'
 import { createAddonReader, type Template, type TemplateHost } from '@drover/protocol/templates'
 import { findSkippedHandOvers, refuseEntryRemoval } from '../../../core/planner/addons/hand-over.ts'
+import { finding } from '../../../core/planner/finding.ts'
 import { mayStillStart } from '../../../core/rollouts/control.ts'
 import type { RolloutItem } from '../../../core/rollouts/rollout.ts'
 import { NO_TARGET } from '../../../core/templates/target.ts'
+import { revisionsKeptFor, type TemplateRevision } from '../../../core/templates/template.ts'
 import type { FleetState } from '../../../fleet/state/fleet-state.ts'
 import type { TargetChange } from '../../../store/templates.ts'
 import { memoizeByIdentity } from '../../../system/memoize.ts'
@@ -43,11 +45,32 @@ export const checkPendingHandOvers = (
 ): readonly Finding[] =>
   skippedHandOversOf(state, cluster, addons).map((name) => refuseEntryRemoval(name, [cluster]))
 
+/** Until a hand-over's revision is proven, a new box gets an older one, and so the add-on. */
+const skippedByNewBoxes = (
+  state: FleetState,
+  revision: TemplateRevision,
+  host: TemplateHost,
+): readonly string[] => {
+  const record = state.templates.get(revision.name)
+  const { proven } = revisionsKeptFor(revision, record, state.rollouts.get(record?.rollout ?? ''))
+  if (record === undefined || proven === null) return []
+  return findSkippedHandOvers({
+    current: addonReaderOf(proven)(host),
+    pending: handOversFor(record.current, host),
+    next: addonReaderOf(revision)(host),
+  })
+}
+
 /** Refuses the whole revision, because a box that was only left out could never catch up. */
-export const checkTemplateHandOvers = (state: FleetState, revision: Template): readonly Finding[] => {
-  const skipped = membersOf(state, revision).flatMap(([cluster, host]) =>
+export const checkTemplateHandOvers = (state: FleetState, revision: TemplateRevision): readonly Finding[] => {
+  const members = membersOf(state, revision)
+  const skipped = members.flatMap(([cluster, host]) =>
     skippedHandOversOf(state, cluster, addonReaderOf(revision)(host)).map((addon) => ({ addon, cluster })),
   )
+  if (skipped.length === 0)
+    return [...new Set(members.flatMap(([, host]) => skippedByNewBoxes(state, revision, host)))].map((name) =>
+      finding('fatal', createMessage('finding.hand-over-unproven', { name })),
+    )
   return [...Map.groupBy(skipped, ({ addon }) => addon)].map(([addon, group]) =>
     refuseEntryRemoval(addon, group.map(({ cluster }) => cluster).toSorted()),
   )

@@ -52,7 +52,7 @@ export const refuseEntryRemoval = (name: string, behind: readonly string[]): Fin
   finding('fatal', createMessage('finding.hand-over-unfinished', { name, hosts: formatNameList(behind) }))
 
 type AddonChange = {
-  readonly current: readonly AddonSpec[]
+  readonly current: readonly Pick<AddonSpec, 'name' | 'managed'>[]
   /** The names of the add-ons whose hand-over is approved, but may not have reached the cluster. */
   readonly pending: readonly string[]
   readonly next: readonly Pick<AddonSpec, 'name'>[]
