@@ -52,6 +52,7 @@ const OUTAGE_PHASES: Phases = [
     'shutdown-with-coordinator',
     'power-cut',
     'off',
+    'hang',
     'declare-off',
     'drill',
   ],

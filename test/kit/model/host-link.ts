@@ -20,9 +20,11 @@ const INVENTORY_INTERVAL_MS = 300_000
 /** What each session has last reported. Like a real agent, a machine only confirms facts that are unchanged. */
 const reported = new WeakMap<HubSession, Record<string, unknown>>()
 
-/** Every machine that is on answers at its address, with a refusal, which counts as reached. */
+/** Every machine that is on or hangs answers at its address, with a refusal, which counts as reached. */
 export const dial = (machines: readonly Machine[], ip: string): 'refused' | 'timeout' =>
-  machines.some((machine) => machine.ip === ip && machine.power === 'on') ? 'refused' : 'timeout'
+  machines.some((one) => one.ip === ip && (one.power === 'on' || (one.power === 'off' && one.isHung)))
+    ? 'refused'
+    : 'timeout'
 
 /** The coordinator waits for probes in real time, so they are answered at once. */
 const answerProbesAtOnce = ({ coordinator, site, machine }: Link, session: HubSession): void => {

@@ -23,7 +23,7 @@ const onAllMachines = (change: Change): Action =>
   }, tick)
 
 const cutPower: Change = (machine) => {
-  if (machine.power !== 'lost') machine.power = 'off'
+  if (machine.power !== 'lost') Object.assign(machine, { power: 'off', isHung: false })
 }
 const turnOn: Change = (machine, { site }) => boot(machine, site.now)
 
@@ -108,6 +108,9 @@ const startVolumeRun = async ({ site, member }: Turn, path: string, body: object
 
 export const LIFE_EVENTS = {
   off: onMachine(cutPower),
+  hang: onMachine(
+    (machine) => machine.power === 'on' && Object.assign(machine, { power: 'off', isHung: true }),
+  ),
   on: onMachine(turnOn),
   'power-cut': onAllMachines(cutPower),
   'power-on': onAllMachines(turnOn),

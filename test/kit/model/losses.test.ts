@@ -58,6 +58,19 @@ describe('a volume and its host', () => {
       )
     }))
 
+  it.each(['home', 'edge'] as const)(
+    'a host of %s that hangs is not called down, and its last report is shown',
+    (cluster) =>
+      after([], async (site) => {
+        const [, host] = site.siteOf(cluster).machines
+        Object.assign(host, { power: 'off', isHung: true })
+        await site.pass(120_000)
+        const { out } = await type(site, `status ${cluster}`)
+        expect(out).toMatch(/-2 is not responding[^]*Its last report[^]*power-cycle/)
+        expect(out).not.toMatch(/\bdown since|replace host|declare-off/)
+      }),
+  )
+
   it('one command replaces an agent and restores its volume, which that host keeps if it returns', () =>
     after(['off edge 1', 'wait edge'], async (site) => {
       site.namedLosses.add('shop/data')

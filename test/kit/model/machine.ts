@@ -12,6 +12,8 @@ type MachineState = {
   boots: number
   /** Its Drover agent can't reach the coordinator. k3s isn't affected. */
   isLinkDown: boolean
+  /** It is `off` only in that no program runs. Its kernel answers until the next boot. */
+  isHung: boolean
   /** It accepts a poweroff, and stays on. */
   ignoresPowerOff: boolean
   /** No step but a poweroff ends before this time. */
@@ -65,6 +67,7 @@ export const makeMachine = ({ name, ip, site, role }: Place, now: number, hostSe
   power: 'on',
   boots: 0,
   isLinkDown: false,
+  isHung: false,
   ignoresPowerOff: false,
   slowUntil: 0,
   clockOffsetMs: 0,
@@ -124,6 +127,7 @@ export const restartK3sUnit = (machine: Machine, now: number): void => {
 export const boot = (machine: Machine, now: number): void => {
   if (machine.power === 'on' || machine.power === 'lost') return
   machine.power = 'on'
+  machine.isHung = false
   machine.boots += 1
   rollBackStagedRules(machine)
   machine.facts = { ...machine.facts, rebootPending: undefined }

@@ -40,6 +40,7 @@ const OWN_LINES: Readonly<Record<ClusterName, (lan: string) => string>> = {
 network: { followAddresses: true }
 volumeBackups: { schedule: '${SNAPSHOTS.cron}', keep: ${String(SNAPSHOTS.keep)}, keepDaily: 2 }`,
   home: (lan) => `network: { node: ${lan}.0/24, followAddresses: true }
+reserveMemory: true
 repair: { after: 1h }`,
 }
 

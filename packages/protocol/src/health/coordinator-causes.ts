@@ -20,7 +20,7 @@ export const COORDINATOR_CAUSES = {
   HostNotResponding: {
     message: '{host} is not responding, although its kernel answers',
     advice:
-      'look for a lack of memory or a stalled disk on its console, and check `systemctl status drover-agent {unit}` there. If it hangs, reboot it',
+      'look for a lack of memory or a stalled disk on its console, and check `systemctl status drover-agent {unit}` there. If it hangs, power-cycle it',
   },
   ReportsStale: {
     message: 'The Drover agent on {host} is connected, but has stopped reporting',

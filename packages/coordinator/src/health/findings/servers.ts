@@ -8,6 +8,7 @@ import {
   type Message,
   quorumOf,
 } from '@drover/protocol'
+import { isOnlyKernelAnswering } from '../../core/health/outage.ts'
 import { finding } from '../../core/planner/finding.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
@@ -17,6 +18,7 @@ import type { HostRow } from '../../store/hosts.ts'
 import { etcdReportsOf, isCurrentVoter } from '../../fleet/state/etcd-reports.ts'
 import { hasNewNodeAddress, newNodeAddressesOf } from '../../fleet/state/new-addresses.ts'
 import { mayGoAhead } from '../../fleet/state/activity.ts'
+import { outageReadingsOf } from '../host-loss/outage-readings.ts'
 
 /**
  * Names the servers whose etcd member is down, if they are known. A server whose k3s is stopped gets a
@@ -56,7 +58,11 @@ export const findMissingServers = (
     want,
     tolerates: etcd.tolerates,
   })
-  return messages.map((message) => finding('asks', message))
+  // A server that hangs has a condition with its own advice, and shouldn't be replaced.
+  const outage = outageReadingsOf(state).get(name)?.outage
+  return messages
+    .filter(({ args }) => !isOnlyKernelAnswering(outage, String(args['host'])))
+    .map((message) => finding('asks', message))
 }
 
 /** Reports each offline server that automatic repair failed to replace, so that the operator can do it. */
