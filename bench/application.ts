@@ -8,7 +8,7 @@ import {
   listPodRows,
   missingForShop,
   openShopCluster,
-  setWorkloadFailover,
+  turnOff,
   waitForSpread,
 } from '../test/lab/drover/shop.ts'
 import { kubectl } from '../test/lab/drover/pods.ts'
@@ -67,7 +67,7 @@ const measure = async (tour: QuickStart): Promise<readonly BenchRow[]> => {
   await waitForSpread(one, 3)
   const cuts = await cutEachHost(tour)
   const memory = await readExtraMemory(one)
-  await setWorkloadFailover(tour, false)
+  await turnOff(tour, 'workloadFailover')
   await waitForSpread(one, 1)
   const [dns] = await listPodRows(one, 'k8s-app=kube-dns')
   const plain = await cutAndBoot(tour, tour.lab.host(dns?.node ?? 'one'))

@@ -10,7 +10,7 @@ import {
   missingForShop,
   openShopCluster,
   othersOf,
-  setWorkloadFailover,
+  turnOff,
   waitForSpread,
 } from './drover/shop.ts'
 import type { Host } from './host.ts'
@@ -135,7 +135,7 @@ describe.skipIf(skipOrFail() || missing !== null)('a shop on the quick start wit
   )
 
   test('turning it off leaves one replica of each', LONG, async () => {
-    await setWorkloadFailover(tour, false)
+    await turnOff(tour, 'workloadFailover')
     await waitForSpread(tour.lab.host('one'), 1)
     expect(await tour.type('drover status')).not.toContain('workloadFailover')
   })

@@ -90,7 +90,7 @@ async function removeFolder(folder: string): Promise<void> {
   }
 }
 
-function walkFolders(folder: string): string[] {
+export function walkFolders(folder: string): string[] {
   try {
     const entries = readdirSync(folder, { withFileTypes: true })
     return [

@@ -5,6 +5,7 @@ import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { fileURLToPath } from 'node:url'
 import type { Host } from '../host.ts'
+import { limitMemory } from '../sickness.ts'
 import { until } from '../until.ts'
 import { kubectl } from './pods.ts'
 import { openQuickStart, type QuickStart } from './quick-start.ts'
@@ -29,11 +30,13 @@ export const missingForShop = (): string | null => {
 const specPathOf = (tour: QuickStart): string => join(tour.laptop.home, 'drover/home.yaml')
 
 /** Follows the README on three hosts, and adds a virtual IP. */
-export const openShopCluster = async (name: string): Promise<QuickStart> => {
+export const openShopCluster = async (name: string, memoryMb?: number): Promise<QuickStart> => {
   const installed = vipPackagesFor(VIP_PROVIDER)
   const hosts = ['one', 'two', 'three'].map((host) => ({ name: host, installed }))
   const tour = await openQuickStart({ name, hosts })
   try {
+    if (memoryMb !== undefined)
+      for (const host of tour.lab.hosts()) await limitMemory(tour.lab, host, memoryMb)
     await tour.type(tour.blocks.install)
     await tour.type(`${tour.blocks.up} --yes`)
     appendFileSync(specPathOf(tour), `vip: { address: ${VIP}, by: ${VIP_PROVIDER} }\n`)
@@ -45,11 +48,15 @@ export const openShopCluster = async (name: string): Promise<QuickStart> => {
   }
 }
 
-export const setWorkloadFailover = async (tour: QuickStart, isOn: boolean): Promise<void> => {
+/** Turns off what `drover up` has turned on. */
+export const turnOff = async (
+  tour: QuickStart,
+  ...fields: readonly ('workloadFailover' | 'reserveMemory')[]
+): Promise<void> => {
   const spec = readFileSync(specPathOf(tour), 'utf8')
   writeFileSync(
     specPathOf(tour),
-    spec.replace(/^workloadFailover: \w+/m, `workloadFailover: ${String(isOn)}`),
+    fields.reduce((text, field) => text.replace(`${field}: true`, `${field}: false`), spec),
   )
   await tour.type('drover apply -f home.yaml --yes --wait')
 }
