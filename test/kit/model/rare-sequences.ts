@@ -263,4 +263,12 @@ export const RARE_SEQUENCES: Readonly<Record<string, readonly Step[]>> = {
     'renewal edge 4',
     'drain home 4',
   ],
+  'a replaced server returns while an OS update waits for a power cut to end': [
+    'power-cut edge 4',
+    'router edge 0',
+    'on edge 2',
+    'off home 4',
+    'window-opens home 0',
+    'power-cut home 5',
+  ],
 }

@@ -1,9 +1,19 @@
 import { isDeepStrictEqual } from 'node:util'
 import { canonicalJson, type Plan, type Json } from '@drover/protocol'
 import { haveSameRevisions } from '@drover/protocol/secrets'
+import { awaitsPerson } from '../../core/run/activity.ts'
 import { hasRunStopped } from '../../core/run/run.ts'
 import { openRequests } from '../../fleet/state/queries.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
+
+/**
+ * Only a completed run lets policies change the cluster again. A new plan is also the advice for an OS update
+ * whose own plan is out of date.
+ */
+const endsStoppedRun = ({ runs, specRuns }: FleetState, cluster: string): boolean => {
+  const last = runs.get(cluster)
+  return hasRunStopped(specRuns.get(cluster)) || (last?.kind === 'os-update' && awaitsPerson(last))
+}
 
 /**
  * Whether approving a plan would change nothing: it has no steps, the cluster already has its spec, and no
@@ -14,8 +24,7 @@ export const isNoOpPlan = (state: FleetState, plan: Plan): boolean => {
   if (plan.phases.some((phase) => phase.lines.length > 0)) return false
   const cluster = state.clusters.get(plan.cluster)
   if (cluster === undefined) return true
-  // Only a completed run lets policies change the cluster again.
-  if (hasRunStopped(state.specRuns.get(cluster.name))) return false
+  if (endsStoppedRun(state, cluster.name)) return false
   // Both executing a deletion and withdrawing a pending one need approval.
   if (openRequests(state, cluster.name).some(({ kind }) => kind === 'delete-cluster')) return false
   if (!haveSameRevisions(cluster.resolved.secrets, plan.resolved.secrets)) return false
