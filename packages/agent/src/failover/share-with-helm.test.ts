@@ -32,7 +32,7 @@ const openWithRelease = (status: string, description = '', job = 'Complete') => 
 
 it("Drover owns no field of Traefik, and its chart leaves the replicas out until the user's values name them", async () => {
   const { settings, objects } = openWithRelease('deployed')
-  expect(await settings()).toEqual(OMITTED)
+  expect(await settings()).toMatchObject(OMITTED)
   expect(objects[PATHS.traefik]).toMatchObject({ metadata: { managedFields: [{ manager: 'helm' }] } })
   objects[PATHS.chartConfig] = { spec: { valuesContent: 'deployment: { replicas: 2 }' } }
   expect(await settings()).toEqual({})
@@ -47,7 +47,7 @@ it("repeats an upgrade that failed over Drover's replicas", async () => {
     'failed',
     'conflict with "unknown" using apps/v1: .spec.replicas',
   )
-  expect(await settings()).toEqual(OMITTED)
+  expect(await settings()).toMatchObject(OMITTED)
   expect(objects).not.toHaveProperty([RECORD])
 })
 
@@ -60,4 +60,11 @@ it('leaves a release that failed for another reason, and reports it', async () =
     reason: 'HelmReleaseFailed',
     evidence: 'Helm: Service "traefik" is invalid',
   })
+})
+
+it('a stopping Traefik keeps accepting requests, unless the user has configured its stop', async () => {
+  const { settings, objects } = openWithRelease('deployed')
+  expect(await settings()).toHaveProperty(['ports.web.transport.lifeCycle.requestAcceptGraceTimeout'])
+  objects[PATHS.chartConfig] = { spec: { valuesContent: 'deployment: { lifecycle: { preStop: {} } }' } }
+  expect(await settings()).toEqual(OMITTED)
 })

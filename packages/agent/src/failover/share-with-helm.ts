@@ -1,5 +1,6 @@
 import {
   chartPatchOf,
+  type ChartSettings,
   ChartSettingsSchema,
   disownPatchOf,
   FieldOwnersSchema,
@@ -23,7 +24,7 @@ type Sharing = {
   readonly name: string
   /** The chart's objects that Drover patches. */
   readonly paths: readonly `/${string}`[]
-  readonly omitsReplicas: boolean
+  readonly settings: ChartSettings
 }
 
 /** Resolves with true if Drover owns no field of these objects any more. */
@@ -59,14 +60,14 @@ const forgetOwnFailure = async (host: HostWriter, api: ClusterApi, revision: Met
  */
 export const shareWithHelm = async (
   host: HostWriter,
-  { name, paths, omitsReplicas }: Sharing,
+  { name, paths, settings }: Sharing,
 ): Promise<boolean> => {
   const release = { namespace: 'kube-system', name }
   const path = `/apis/helm.cattle.io/v1/namespaces/kube-system/helmcharts/${name}` as const
   const chart = await readObject(host, path, ChartSettingsSchema)
   if (chart === null) return true
   const api = createClusterApi(host)
-  const patch = chartPatchOf(chart, omitsReplicas)
+  const patch = chartPatchOf(chart, settings)
   const revision = (await disown(host, paths)) ? await readFinishedRevision(api, release) : null
   if (revision === null) return false
   const isDeployed = revision.labels['status'] === 'deployed'

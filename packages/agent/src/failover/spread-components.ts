@@ -1,4 +1,5 @@
 import * as z from 'zod'
+import { type ChartSettings, chartSettingsFor } from '../core/failover/helm-sharing.ts'
 import {
   deploymentPatchOf,
   deploymentResetOf,
@@ -54,12 +55,12 @@ const readChartConfig = async (host: HostWriter, { name }: SpreadComponent) => {
 const shareChartOf = (
   host: HostWriter,
   component: SpreadComponent,
-  omitsReplicas: boolean,
+  settings: ChartSettings,
 ): Promise<boolean> =>
   shareWithHelm(host, {
     name: component.name,
     paths: [deploymentPathOf(component), servicePathOf(component)],
-    omitsReplicas,
+    settings,
   })
 
 /**
@@ -91,7 +92,11 @@ const spreadComponent = async (
   if (await patchUnlessChanged(host, path, deploymentPatchOf(input)))
     log(`workload failover: spread ${component.name} over the Nodes`)
   // Values in a Secret may name the replicas, which the HelmChart's setting would override.
-  await shareChartOf(host, component, isScaledOutsideChart(input) && !hasSecretValues)
+  await shareChartOf(
+    host,
+    component,
+    isScaledOutsideChart(input) && !hasSecretValues ? chartSettingsFor(chartValues) : {},
+  )
   return isStuckOnOneNode(input)
 }
 
@@ -118,7 +123,7 @@ export const resetComponents = async (host: HostWriter): Promise<boolean> => {
     const servicePatch = service && serviceResetOf(service)
     await patchUnlessChanged(host, deploymentPathOf(component), deploymentPatch)
     await patchUnlessChanged(host, servicePathOf(component), servicePatch)
-    const isChartReset = !(await isPackaged(host, component)) || (await shareChartOf(host, component, false))
+    const isChartReset = !(await isPackaged(host, component)) || (await shareChartOf(host, component, {}))
     isDone &&= isChartReset && deploymentPatch === null && servicePatch === null
   }
   return isDone

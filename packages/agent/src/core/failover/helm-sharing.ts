@@ -4,7 +4,22 @@ import * as z from 'zod'
 
 /** The API server's name for a client without a User-Agent. */
 const OWN_MANAGER = 'unknown'
-const REPLICAS_VALUE = 'deployment.replicas'
+
+export type ChartSettings = Readonly<Record<string, string>>
+
+const NO_REPLICAS = { 'deployment.replicas': 'null' }
+/** A stopping Traefik goes on accepting requests until every Node has taken it out of the Service. */
+const GRACEFUL_STOP = {
+  'ports.web.transport.lifeCycle.requestAcceptGraceTimeout': '10s',
+  'ports.websecure.transport.lifeCycle.requestAcceptGraceTimeout': '10s',
+}
+const OWN_STOP_OR_PORTS = /lifecycle|terminationGrace|\bweb(?:secure)?"?: *(?:null|~)/i
+
+/** Returns what Drover adds to Traefik's HelmChart. It would override the user's values, so those are checked. */
+export const chartSettingsFor = (chartValues: string): ChartSettings => ({
+  ...NO_REPLICAS,
+  ...(OWN_STOP_OR_PORTS.test(chartValues) ? {} : GRACEFUL_STOP),
+})
 
 export const FieldOwnersSchema = z.object({
   metadata: z.object({
@@ -26,13 +41,15 @@ export const ChartSettingsSchema = z.object({
   spec: z.object({ set: z.record(z.string(), z.unknown()).default({}) }),
 })
 
-/** Returns the patch of k3s's HelmChart that makes it leave the replicas out, or set them again. */
+/** Returns the patch that gives k3s's HelmChart the wanted ones of Drover's settings, and removes the others. */
 export const chartPatchOf = (
   { metadata, spec }: z.infer<typeof ChartSettingsSchema>,
-  omitsReplicas: boolean,
+  wanted: ChartSettings,
 ): object | null => {
-  const isDue = spec.set[REPLICAS_VALUE] === (omitsReplicas ? undefined : 'null')
-  return isDue ? { metadata, spec: { set: { [REPLICAS_VALUE]: omitsReplicas ? 'null' : null } } } : null
+  const changes = Object.entries({ ...NO_REPLICAS, ...GRACEFUL_STOP })
+    .filter(([key, value]) => spec.set[key] === (key in wanted ? undefined : value))
+    .map(([key]) => [key, wanted[key] ?? null] as const)
+  return changes.length === 0 ? null : { metadata, spec: { set: Object.fromEntries(changes) } }
 }
 
 /** True if a release has failed over a field that Drover owned. */
