@@ -7,6 +7,7 @@ import { type CheckResult, failed, type HostContext, PASSED } from '../check.ts'
 const MAX_MEAN_FSYNC_MS = 100
 const MAX_OWN_FSYNC_MS = 2_000
 const WINDOW_MS = 25_000
+const RECALL_MS = 120_000
 /** Unpacking an image keeps an SD card busy for a while. */
 const GRACE_MS = 40_000
 
@@ -43,9 +44,18 @@ export const createDiskSpeedCheck = (
       ? null
       : (1000 * (now.seconds - first.seconds)) / (now.count - first.count)
   }
+  let last = { meanMs: 0, at: -Infinity }
+  /** A slow disk soon makes k3s exit, so its last figure counts while k3s starts again. */
+  const recallMeanMs = async (context: HostContext): Promise<number | null> => {
+    const meanMs = await readMeanMs(context)
+    if (meanMs !== null) last = { meanMs, at: monotonic() }
+    return (
+      meanMs ?? (last.meanMs >= MAX_MEAN_FSYNC_MS && monotonic() - last.at < RECALL_MS ? last.meanMs : null)
+    )
+  }
   const describeSlowness = async (context: HostContext): Promise<string | null> => {
     const isEtcd = await context.host.files.has(DATASTORE_PATHS.member)
-    const meanMs = isEtcd ? await readMeanMs(context) : null
+    const meanMs = isEtcd ? await recallMeanMs(context) : null
     if (meanMs !== null)
       return meanMs < MAX_MEAN_FSYNC_MS
         ? null

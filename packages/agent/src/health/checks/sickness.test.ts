@@ -82,6 +82,8 @@ describe("a server's disk", () => {
     }
     expect(await after(100, 50_000)).toBeUndefined()
     expect(await after(125, 50_050)).toContain('takes 500 ms')
+    serve('/metrics', '', 503)
+    expect((await check(await context())).reason).toBe('DiskSlow')
     expect(await after(8, 10)).toContain('takes 800 ms')
     expect(await after(9, 300)).toBeUndefined()
   })

@@ -9,6 +9,8 @@ const UNEXPLAINED_REASONS: ReadonlySet<string> = new Set([
 ])
 /** Reasons for a k3s failure that the host's disk or memory condition describes more exactly. */
 const OF_SHORTAGE: ReadonlySet<string> = new Set(['DiskFull', 'NoSpaceLeft', 'DiskReadOnly', 'OutOfMemory'])
+/** What a k3s reports that is stalled by its disk or by a lack of memory. */
+const OF_SICKNESS: ReadonlySet<string> = new Set(['K3sFrozen', 'WaitingForPeers'])
 /** Reasons that a wrong clock can cause. */
 const ABOUT_CERTIFICATES = /^Certificate(?:Expired|NotYetValid)$/
 /** Drift reasons that say only that the planner has a pending step. Most other faults also cause such a step. */
@@ -51,7 +53,7 @@ const causeOfK3sFault = (host: HostVerdicts): Verdict | undefined => {
   const { K3sRunning: k3s, MatchesSpec: drift } = host
   if (BEYOND_APPLY.has(drift.finding?.code ?? '')) return drift
   if (ABOUT_CERTIFICATES.test(k3s.reason)) return firstFault(host.ClockSynchronized)
-  if (k3s.reason === 'K3sFrozen') return sicknessOf(host)
+  if (OF_SICKNESS.has(k3s.reason)) return sicknessOf(host)
   if (OF_SHORTAGE.has(k3s.reason)) return shortageOf(host)
   if (!UNEXPLAINED_REASONS.has(k3s.reason)) return undefined
   return shortageOf(host) ?? (VAGUE_DRIFT.has(drift.reason) ? undefined : firstFault(drift))
