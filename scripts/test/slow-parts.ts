@@ -15,7 +15,7 @@ export const SLOW_TEST_GROUPS: Readonly<Record<string, readonly string[]>> = {
     'test/lab/{install-*,npm,container,state-files,new-certificate,clone,clean-up,lab,main,kinds,faults,unattended,unsupported-systems,units,private-ca,needrestart,up,agent-update*,update-drover}',
   ],
   ha: [
-    'test/lab/{ha-lifecycle,ha-partitions,ha-shrink,grow,rollback-and-promotion,replace,moved,new-lease,new-router*,standalone,etcd-full,host-loss,application-failover}',
+    'test/lab/{ha-lifecycle,ha-partitions,ha-shrink,grow,rollback-and-promotion,replace,moved,new-lease,new-router*,standalone,etcd-full,host-loss,application-failover,traefik-upgrades}',
     'test/lab/steps/{etcd,etcd-log}',
   ],
   'stand-in': ['test/lab/k3s-*contract'],

@@ -8,7 +8,7 @@ import { helmJobPath, revisionsPath } from '../host/read/addons/helm.ts'
 const RELEASE = { namespace: 'kube-system', name: 'traefik' }
 const CHART = `/apis/helm.cattle.io/v1${SYSTEM}/helmcharts/traefik`
 const RECORD = `/api/v1${SYSTEM}/secrets/traefik.v2`
-const OMITTED = { 'deployment.replicas': 'null' }
+const REPLICAS = { 'deployment.replicas': 3 }
 
 const openWithRelease = (status: string, description = '', job = 'Complete') => {
   const cluster = openCluster()
@@ -30,9 +30,9 @@ const openWithRelease = (status: string, description = '', job = 'Complete') => 
   return { ...cluster, settings }
 }
 
-it("Drover owns no field of Traefik, and its chart leaves the replicas out until the user's values name them", async () => {
+it("Drover owns no field of Traefik, and its chart gets the replicas until the user's values name them", async () => {
   const { settings, objects } = openWithRelease('deployed')
-  expect(await settings()).toMatchObject(OMITTED)
+  expect(await settings()).toMatchObject(REPLICAS)
   expect(objects[PATHS.traefik]).toMatchObject({ metadata: { managedFields: [{ manager: 'helm' }] } })
   objects[PATHS.chartConfig] = { spec: { valuesContent: 'deployment: { replicas: 2 }' } }
   expect(await settings()).toEqual({})
@@ -47,7 +47,7 @@ it("repeats an upgrade that failed over Drover's replicas", async () => {
     'failed',
     'conflict with "unknown" using apps/v1: .spec.replicas',
   )
-  expect(await settings()).toMatchObject(OMITTED)
+  expect(await settings()).toMatchObject(REPLICAS)
   expect(objects).not.toHaveProperty([RECORD])
 })
 
@@ -66,5 +66,5 @@ it('a stopping Traefik keeps accepting requests, unless the user has configured 
   const { settings, objects } = openWithRelease('deployed')
   expect(await settings()).toHaveProperty(['ports.web.transport.lifeCycle.requestAcceptGraceTimeout'])
   objects[PATHS.chartConfig] = { spec: { valuesContent: 'deployment: { lifecycle: { preStop: {} } }' } }
-  expect(await settings()).toEqual(OMITTED)
+  expect(await settings()).toEqual(REPLICAS)
 })

@@ -13,6 +13,7 @@ import {
   hasJobCondition,
   helmJobPath,
   readHelmJob,
+  readJobTrouble,
   readNewestRevision,
   readRevisionError,
 } from '../host/read/addons/helm.ts'
@@ -40,7 +41,11 @@ const disown = async (host: HostWriter, paths: Sharing['paths']): Promise<boolea
 /** Returns null while Helm works, because a new job would interrupt it. */
 const readFinishedRevision = async (api: ClusterApi, release: ObjectName): Promise<Metadata | null> => {
   const job = await readHelmJob(api, release)
-  const isFinished = job !== null && (hasJobCondition(job, 'Complete') || hasJobCondition(job, 'Failed'))
+  if (job === null) return null
+  const isFinished =
+    hasJobCondition(job, 'Complete') ||
+    hasJobCondition(job, 'Failed') ||
+    'helmError' in ((await readJobTrouble(api, job)) ?? {})
   return isFinished ? ((await readNewestRevision(api, release)) ?? null) : null
 }
 

@@ -3,7 +3,7 @@ import { type ChartSettings, chartSettingsFor } from '../core/failover/helm-shar
 import {
   deploymentPatchOf,
   deploymentResetOf,
-  isScaledOutsideChart,
+  recordedReplicasOf,
   isStuckOnOneNode,
   servicePatchOf,
   serviceResetOf,
@@ -95,7 +95,7 @@ const spreadComponent = async (
   await shareChartOf(
     host,
     component,
-    isScaledOutsideChart(input) && !hasSecretValues ? chartSettingsFor(chartValues) : {},
+    hasSecretValues ? {} : chartSettingsFor(recordedReplicasOf(input), chartValues),
   )
   return isStuckOnOneNode(input)
 }

@@ -1,13 +1,13 @@
 // Lets Helm upgrade a chart whose objects Drover has patched. Helm 4 refuses to change a field that another
-// field manager owns, and every Helm resets the replicas unless the chart leaves them out.
+// field manager owns, and every Helm resets the replicas unless its values have them.
 import * as z from 'zod'
 
 /** The API server's name for a client without a User-Agent. */
 const OWN_MANAGER = 'unknown'
 
-export type ChartSettings = Readonly<Record<string, string>>
+export type ChartSettings = Readonly<Record<string, string | number>>
 
-const NO_REPLICAS = { 'deployment.replicas': 'null' }
+const REPLICAS = 'deployment.replicas'
 /** A stopping Traefik goes on accepting requests until every Node has taken it out of the Service. */
 const GRACEFUL_STOP = {
   'ports.web.transport.lifeCycle.requestAcceptGraceTimeout': '10s',
@@ -16,10 +16,11 @@ const GRACEFUL_STOP = {
 const OWN_STOP_OR_PORTS = /lifecycle|terminationGrace|\bweb(?:secure)?"?: *(?:null|~)/i
 
 /** Returns what Drover adds to Traefik's HelmChart. It would override the user's values, so those are checked. */
-export const chartSettingsFor = (chartValues: string): ChartSettings => ({
-  ...NO_REPLICAS,
-  ...(OWN_STOP_OR_PORTS.test(chartValues) ? {} : GRACEFUL_STOP),
-})
+export const chartSettingsFor = (replicas: string | undefined, chartValues: string): ChartSettings => {
+  // The chart refuses ACME with more than one replica.
+  if (replicas === undefined || /^[^#\n]*\.acme\./m.test(chartValues)) return {}
+  return { [REPLICAS]: Number(replicas), ...(OWN_STOP_OR_PORTS.test(chartValues) ? {} : GRACEFUL_STOP) }
+}
 
 export const FieldOwnersSchema = z.object({
   metadata: z.object({
@@ -46,9 +47,9 @@ export const chartPatchOf = (
   { metadata, spec }: z.infer<typeof ChartSettingsSchema>,
   wanted: ChartSettings,
 ): object | null => {
-  const changes = Object.entries({ ...NO_REPLICAS, ...GRACEFUL_STOP })
-    .filter(([key, value]) => spec.set[key] === (key in wanted ? undefined : value))
-    .map(([key]) => [key, wanted[key] ?? null] as const)
+  const changes = [REPLICAS, ...Object.keys(GRACEFUL_STOP)]
+    .filter((key) => spec.set[key] !== wanted[key])
+    .map((key) => [key, wanted[key] ?? null] as const)
   return changes.length === 0 ? null : { metadata, spec: { set: Object.fromEntries(changes) } }
 }
 

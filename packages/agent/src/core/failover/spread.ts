@@ -92,7 +92,7 @@ const namesReplicas = ({ chartValues }: SpreadInput): boolean => /^[^#\n]*replic
 
 /**
  * True if the user has chosen the replica count. A single replica set by Helm isn't the user's choice,
- * because an upgrade with Helm 3 may restore the chart's default.
+ * because an upgrade restores the chart's default until its values have Drover's count.
  */
 const hasOwnReplicas = (input: SpreadInput): boolean => {
   if (namesReplicas(input)) return true
@@ -129,11 +129,11 @@ const needsSingleReplica = (deployment: SpreadDeployment): boolean => {
   )
 }
 
-/** True if Drover has scaled the component, and the chart's values leave the count open. */
-export const isScaledOutsideChart = (input: SpreadInput): boolean =>
-  REPLICAS in input.deployment.metadata.annotations &&
-  !namesReplicas(input) &&
-  !needsSingleReplica(input.deployment)
+/** Returns the replica count that Drover has set, unless the chart's values call for another. */
+export const recordedReplicasOf = (input: SpreadInput): string | undefined =>
+  namesReplicas(input) || needsSingleReplica(input.deployment)
+    ? undefined
+    : input.deployment.metadata.annotations[REPLICAS]
 
 /**
  * True if the cluster has several Nodes, but the component's settings limit it to one replica and the user
