@@ -1,3 +1,4 @@
+import { dial } from '@drover/protocol/node'
 import { pluralize } from '@drover/protocol/summary'
 import { shellLine } from '@drover/protocol'
 import { CliError } from '../cli-error.ts'
@@ -18,7 +19,16 @@ import {
 import { readAccess, trustOf } from './kubectl-access.ts'
 import { type CheckedServer, checkServers, describeCheck, localNetworkLines } from './server-link.ts'
 
-const verdictOf = (name: string, servers: readonly CheckedServer[]): string => {
+/** A kernel accepts connections even while its host's programs hang. */
+const acceptsConnections = async (url: string): Promise<boolean> =>
+  (await dial(addressOf(url))).outcome === 'open'
+
+const hangs = async ({ check, urls: [url = ''] }: CheckedServer): Promise<boolean> =>
+  check.is === 'unreachable' && check.reason.startsWith('no answer') && acceptsConnections(url)
+
+const HANG_ADVICE = 'Look for a lack of memory or a stalled disk on its console. If it hangs, power-cycle it.'
+
+const verdictOf = (name: string, servers: readonly CheckedServer[], hasHang: boolean): string => {
   const count = (...states: readonly string[]): number =>
     servers.filter(({ check }) => states.includes(check.is)).length
   const of = (some: number): string => `${String(some)} of ${pluralize(servers.length, 'server')}`
@@ -26,7 +36,7 @@ const verdictOf = (name: string, servers: readonly CheckedServer[]): string => {
   const answering = count('unauthorized')
   if (answering > servers.length / 2)
     return `${name} probably still works: k3s answers on ${of(answering)}. To be sure: kubectl get nodes`
-  return count('unreachable') === servers.length
+  return count('unreachable') === servers.length && !hasHang
     ? `${name} is down, or this machine is cut off from it: no server answers.`
     : `${name} doesn't work: k3s answers on ${of(count('not-ready', 'unauthorized'))}, and its API isn't ready.`
 }
@@ -35,7 +45,13 @@ const checkCluster = async (fleet: string, name: string): Promise<string> => {
   const folder = clusterFolderOf(fleet, name)
   const servers = await checkServers(readKnownServers(folder), trustOf(readAccess(folder)))
   const rows = servers.map((one) => [one.name, addressOf(one.urls[0] ?? '').ip, describeCheck(one.check)])
-  const verdict = [verdictOf(name, servers), ...localNetworkLines(servers)].join('\n')
+  const isHung = await Promise.all(servers.map(hangs))
+  const hung = servers
+    .filter((_, at) => isHung[at])
+    .map((one) => `${one.name} is not responding, although its kernel answers. ${HANG_ADVICE}`)
+  const verdict = [verdictOf(name, servers, hung.length > 0), ...hung, ...localNetworkLines(servers)].join(
+    '\n',
+  )
   return `\n${verdict}\n${renderTable(['SERVER', 'ADDRESS', 'API'], rows)}`
 }
 
@@ -82,9 +98,10 @@ export const reportWithoutCoordinator = async (
   const context =
     selectedContext()?.isCurrent === false ? ['--context', process.env[CONTEXT_VARIABLE] ?? ''] : []
   const advice = cause.remedy.includes(LOCAL_NETWORK_ADVICE) ? `${LOCAL_NETWORK_ADVICE}\n` : ''
+  const replacement = (await acceptsConnections(profile.url)) ? '' : replacementAdviceOf(profile, context)
   return new CliError(1, cause.message, {
     remedy: `${advice}Clusters don't need it to run, but changes, backups and alerts stop until it is back.
 This starts it again, or restores it on another host if its machine is lost:
-  ${shellLine(['drover', 'coordinator', 'restore', ...guessLogins(profile), ...context])}${replacementAdviceOf(profile, context)}`,
+  ${shellLine(['drover', 'coordinator', 'restore', ...guessLogins(profile), ...context])}${replacement}`,
   })
 }
