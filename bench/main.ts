@@ -22,6 +22,7 @@ import { measureHistory } from './history.ts'
 import { measureInputValidation } from './input.ts'
 import { measureKubectlFailover } from './kubectl-failover.ts'
 import { measureMaintenance } from './maintenance.ts'
+import { measureSickness } from './sickness.ts'
 import { measureVolumeBackups } from './volumes.ts'
 import { measureWebPage } from './page.ts'
 import { measurePathProbes } from './paths.ts'
@@ -50,6 +51,7 @@ const BENCHES = [
   { name: 'agent-update', takes: '1 min', measure: measureAgentUpdate },
   { name: 'new-router', takes: '12 min', measure: measureNewRouter },
   { name: 'application', takes: '30 min', measure: measureApplication },
+  { name: 'sickness', takes: '30 min', measure: measureSickness },
   { name: 'commands', takes: '2 min', measure: measureCommands },
   { name: 'configs', takes: '1 min', measure: measureConfigurations },
   { name: 'copy', takes: '1 min', measure: measureBackupUpload },

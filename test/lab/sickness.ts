@@ -17,6 +17,7 @@ DefaultDependencies=no
 Before=sysinit.target
 [Service]
 Type=oneshot
+RemainAfterExit=yes
 ExecStart=/bin/sh -c 'sed -E "s/^(Mem[A-Za-z]+:).*/\\\\1 ${String(mb * 1024)} kB/" /proc/meminfo >/run/meminfo && mount --bind /run/meminfo /proc/meminfo'
 [Install]
 WantedBy=sysinit.target

@@ -41,14 +41,21 @@ const apiDowntimeDuring = async (
   return Math.round(failedMs / 1000)
 }
 
-/** Lets a pod leak on a server until the status names it, and for at least `minSeconds`. */
-export const leakOn = async (tour: QuickStart, victim: Host, minSeconds = 0) => {
+/** Lets a pod leak on a server until the status names it, and for half a minute more. */
+export const leakOn = async (tour: QuickStart, victim: Host) => {
   const [other] = othersOf(tour, victim)
   const k3sStart = (): Promise<string> => victim.must('systemctl show k3s -p InvocationID')
   const before = await k3sStart()
   await kubectl(other, ['apply', '-f', '-'], leakingPodOn(victim))
-  const named = awaitStatus(tour, new RegExp(`\\b${victim.name}\\b(?=[^]*memory)[^]*default/leak`))
-  const apiDownSeconds = await apiDowntimeDuring(tour, victim, Promise.all([named, delay(minSeconds * 1000)]))
+  const named = awaitStatus(
+    tour,
+    new RegExp(`^(?=.*\\b${victim.name} (?:is|has)\\b).*(?:\\n .*)+default/leak`, 'm'),
+  )
+  const apiDownSeconds = await apiDowntimeDuring(
+    tour,
+    victim,
+    named.then(() => delay(30_000)),
+  )
   await limitMemory(tour.lab, victim, 2 * HOST_MEMORY_MB)
   await kubectl(other, ['delete', 'pod', 'leak'])
   await limitMemory(tour.lab, victim, HOST_MEMORY_MB)
@@ -76,3 +83,7 @@ export const hangUnderShop = async (tour: QuickStart, victim: Host) => {
     probes.stop()
   }
 }
+
+/** Waits until the cluster is healthy again, which takes six minutes after a leak. */
+export const awaitRecovery = async (tour: QuickStart): Promise<void> =>
+  void (await awaitStatus(tour, /^home is healthy/))

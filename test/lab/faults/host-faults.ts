@@ -1,8 +1,11 @@
-import { ON_AGENT, type Fault } from './fault.ts'
+import { kubectl } from '../drover/pods.ts'
+import { leakingPodOn, setFrozen, throttleDisk } from '../sickness.ts'
+import { type Fault, ON_AGENT, ON_ETCD_SERVER } from './fault.ts'
 
 /**
  * Faults of the machine under k3s. Lab hosts share one clock and one pool of memory, so the clock is left
- * out, and a Node comes under pressure through its eviction thresholds.
+ * out, and a Node comes under pressure through its eviction thresholds. The faults that use a host's cgroups
+ * need cgroup v1.
  */
 export const HOST_FAULTS: readonly Fault[] = [
   {
@@ -20,6 +23,39 @@ export const HOST_FAULTS: readonly Fault[] = [
     cause: /Drover agent|node-2.*unreachable/,
     reasons: ['HostUnreachable'],
     manual: 'systemctl start drover-agent',
+  },
+  {
+    name: 'host-frozen',
+    ...ON_AGENT,
+    inject: async (host, { lab }) => setFrozen(lab, host, true),
+    cause: /node-2 is not responding/,
+    reasons: ['HostNotResponding'],
+    manual: async (host, { lab }) => setFrozen(lab, host, false),
+  },
+  {
+    name: 'disk-slow',
+    ...ON_ETCD_SERVER,
+    inject: async (host, { lab }) => throttleDisk(lab, host, 20),
+    cause: /disk of node-3/,
+    reasons: ['DiskSlow'],
+    manual: async (host, { lab }) => throttleDisk(lab, host, 0),
+    needsRealK3s: true,
+  },
+  {
+    name: 'pods-out-of-memory',
+    ...ON_AGENT,
+    inject: async (host, { lab }) => {
+      await host.must('echo 300M | tee /sys/fs/cgroup/memory/kubepods*/memory.limit_in_bytes')
+      await kubectl(lab.host('node-1'), ['apply', '-f', '-'], leakingPodOn(host))
+    },
+    cause: /node-2.*memory/,
+    reasons: ['OOMKilled', 'MemoryLow', 'MemoryPressure'],
+    // The restarts lift the limit, and spare the minutes for which a kill is reported.
+    manual: async (host, { lab }) => {
+      await kubectl(lab.host('node-1'), ['delete', 'pod', 'leak'])
+      await host.must('systemctl restart k3s-agent drover-agent')
+    },
+    needsRealK3s: true,
   },
   {
     name: 'disk-full',
