@@ -76,7 +76,8 @@ const rollOut = async ({ site, decisions, memory }: Turn): Promise<void> => {
     '--wave-wait',
     '10m',
   )
-  const id = [...site.state.rollouts.keys()].find((one) => out.includes(one))
+  // The output also names the older rollouts that this one replaces.
+  const id = [...site.state.rollouts.keys()].findLast((one) => out.includes(one))
   if (id === undefined) return
   memory.rollouts.set(id, change)
   for (const cluster of CLUSTERS)
