@@ -9,6 +9,8 @@ export interface GuestSpec {
   readonly arch?: Arch
   /** Defaults to two, which a real k3s needs. One wastes less of this machine's time. */
   readonly cpus?: number
+  /** Defaults to 3072. */
+  readonly memoryMb?: number
   /** Enforces Debian's SELinux policy instead of AppArmor. */
   readonly selinux?: true
   /** Configures the NICs with NetworkManager instead of systemd-networkd. */

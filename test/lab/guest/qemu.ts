@@ -31,7 +31,7 @@ export const qemuCommand = (
     ...qemu,
     '-smp',
     String(guest.cpus ?? 2),
-    ...'-accel tcg -m 3072 -nodefaults -display none -serial stdio'.split(' '),
+    ...`-accel tcg -m ${String(guest.memoryMb ?? 3072)} -nodefaults -display none -serial stdio`.split(' '),
     '-uuid',
     uuid,
     '-kernel',
