@@ -41,12 +41,12 @@ describe.skipIf(skipOrFail() || missing !== null)(
     beforeAll(async () => {
       tour = await openShopCluster('traefik')
       await waitForSpread(server(), 3)
-      await awaitRollout('requestAcceptGraceTimeout')
       await deployShop(server())
     }, 1_200_000)
     afterAll(() => tour.close())
 
     test('a new value arrives, and no request fails', async () => {
+      await awaitRollout('requestAcceptGraceTimeout')
       const probes = await startShopProbes(tour, [server()])
       try {
         await probes.waitUntilSteady(Date.now())
