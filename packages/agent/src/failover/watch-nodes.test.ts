@@ -139,12 +139,14 @@ describe('a host whose kernel answers while its Lease is late', () => {
   )(
     'if $title, its pod is evicted once the Node is NotReady: $isEvicted',
     async ({ kubelet, pod, hasPolicy, isEvicted }) => {
-      const { objects, edit, watchFor, state } = openCluster()
+      const { objects, edit, watchFor, state, conntrack } = openCluster()
       objects[WEB] = podOf('web')
       edit(WEB, { spec: { containers: [{ ports: [{ containerPort: 80 }] }] }, status: { podIP: 'pod' } })
       objects['/apis/networking.k8s.io/v1/namespaces/shop/networkpolicies?limit=1'] = {
         items: hasPolicy ? [{}] : [],
       }
+      conntrack.listing = () =>
+        'tcp 6 9 SYN_SENT src=10.42.0.2 dst=10.43.0.9 sport=1 dport=80 [UNREPLIED] src=10.42.2.2 '
       await watchFor(32)
       state.replies = { three: kubelet, pod }
       await watchFor(60)
@@ -152,6 +154,8 @@ describe('a host whose kernel answers while its Lease is late', () => {
       edit('/api/v1/nodes/three', { status: { conditions: [{ type: 'Ready', status: 'Unknown' }] } })
       await watchFor(6)
       expect(!(WEB in objects)).toBe(isEvicted)
+      await watchFor(10)
+      expect(conntrack.deleted.length > 0).toBe(isEvicted)
     },
   )
 })

@@ -105,7 +105,7 @@ export const createNodeWatcher = (tools: NodeWatchTools): NodeWatcher => {
       due.map(async ([name, watch]) => [name, await probeNode(tools, name, watch)] as const),
     )
     for (const [name, watch] of probed) watches.set(name, watch)
-    if ([...watches.values()].some(isFailingOver)) startConntrackCleanup()
+    if ([...watches.values()].some((watch) => isFailingOver(watch, now))) startConntrackCleanup()
     await actOnSilentNodes(tools, watches, decideFailover(watches, timing, now))
     const unwatched = [...watches].filter(([, watch]) => isUnwatched(watch, now)).map(([name]) => name)
     return { nodeCount: watches.size, unwatched }

@@ -132,9 +132,14 @@ export const decideFailover = (
   })
 }
 
-/** True from when a Node is marked until its pods are evicted. Its pods leave their Services in that time. */
-export const isFailingOver = ({ done }: NodeWatch): boolean =>
-  done.includes('mark-not-ready') && !done.includes('evict')
+/**
+ * True while a Node's pods leave their Services: from when it is marked until they are evicted, or just after
+ * the eviction from a host that hangs.
+ */
+export const isFailingOver = ({ done, hang }: NodeWatch, now: number): boolean =>
+  done.includes('evict')
+    ? hang?.isHung === true && now - hang.at < HANG_MS.confirm
+    : done.includes('mark-not-ready')
 
 export const observeDone = (watch: NodeWatch, action: FailoverAction): NodeWatch => ({
   ...watch,
