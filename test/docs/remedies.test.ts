@@ -26,6 +26,8 @@ const NON_SPEC_FIELDS = [
   'speaker.ignoreExcludeLB',
   'prometheus.prometheusSpec.storageSpec',
   'ingressClass.name',
+  'hostNetwork',
+  'updateStrategy.rollingUpdate.maxUnavailable',
   'iSCSI',
   'registries.yaml',
 ]

@@ -49,6 +49,7 @@ it("the API reports a cluster's certificate expiry dates and running versions", 
     findings: [
       { level: 'asks', said: { code: 'finding.certificates-end' }, on: ['node-1'] },
       { level: 'note', said: { code: 'finding.no-workload-failover' } },
+      { level: 'note', said: { code: 'finding.no-memory-reserve' } },
     ],
   })
 })

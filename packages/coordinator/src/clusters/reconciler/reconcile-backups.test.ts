@@ -88,7 +88,11 @@ beforeEach(async () => {
   fixture.coordinator = await startTestCoordinator()
   fixture.site = await enrolServerAndWorker(fixture.coordinator)
   fixture.admin = await fixture.coordinator.token('admin')
-  await approve(await post('clusters/home/forecast', { spec: `${SMALL_SPEC}\nworkloadFailover: false` }))
+  await approve(
+    await post('clusters/home/forecast', {
+      spec: `${SMALL_SPEC}\nworkloadFailover: false\nreserveMemory: false`,
+    }),
+  )
   await advanceSecondsUntil(fixture.coordinator, fixture.site, {
     until: () => runStateOf(fixture.coordinator) === 'done',
   })

@@ -84,6 +84,7 @@ const findingsFor = (scenario: Scenario): readonly (readonly [string, object])[]
       snapshots: scenario.snapshots ?? { schedule: '0 */6 * * *', timeZone: 'UTC', keep: 3 },
       servers: { count: 3 },
       workloadFailover: true,
+      reserveMemory: true,
       ...scenario.spec,
       k3s: { version: scenario.version ?? 'v1.36.2+k3s1' },
     },

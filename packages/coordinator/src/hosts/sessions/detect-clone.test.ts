@@ -33,7 +33,7 @@ describe('two machines with the same host key', () => {
   }
   const begin = async (): Promise<void> => {
     const made = await post('/api/v1/clusters/home/forecast', {
-      spec: `${SMALL_SPEC}\nworkloadFailover: false`,
+      spec: `${SMALL_SPEC}\nworkloadFailover: false\nreserveMemory: false`,
     })
     expect(
       await post(`/api/v1/forecasts/${String(made.json['id'])}/approve`, { hash: made.json['hash'] }),
