@@ -49,7 +49,10 @@ export const leakOn = async (tour: QuickStart, victim: Host) => {
   await kubectl(other, ['apply', '-f', '-'], leakingPodOn(victim))
   const named = awaitStatus(
     tour,
-    new RegExp(`^(?=.*\\b${victim.name} (?:is|has)\\b).*(?:\\n .*)+default/leak`, 'm'),
+    new RegExp(
+      `^(?=.*(?:\\b${victim.name} (?:is|has)|Also affected: .*${victim.name})\\b).*(?:\\n .*)+default/leak`,
+      'm',
+    ),
   )
   const apiDownSeconds = await apiDowntimeDuring(
     tour,
