@@ -28,7 +28,7 @@ const describeLack = ({ host, pods, stalledPercent }: MemorySample): string | nu
 const isKilledForHost = (before: MemorySample | undefined, now: MemorySample): boolean =>
   before !== undefined &&
   now.kills > before.kills &&
-  (now.limitHits > before.limitHits || isTight(before.host))
+  (now.limitHits > before.limitHits || (isTight(before.host) && now.cgroupOoms === before.cgroupOoms))
 
 const withPod = (text: string, pod: string | undefined): string =>
   pod === undefined ? text : `${text}; the largest pod is ${pod}`

@@ -59,6 +59,16 @@ describe('the memory of a host of 1 GB', () => {
     expect((await run()).status).toBe('passed')
   })
 
+  it('that is nearly used up explains a kill, unless a container has exceeded its own limit', async () => {
+    const { write, run } = openHost(200_000)
+    await run()
+    write('/proc/vmstat', 'oom_kill 1\n')
+    write(`${PODS}/memory.events`, 'oom 1\n')
+    expect((await run()).status).toBe('passed')
+    write('/proc/vmstat', 'oom_kill 2\n')
+    expect((await run()).reason).toBe('OOMKilled')
+  })
+
   it('under pressure names the largest pod, and later the evicted one', async () => {
     const { serve, context } = openHost(500_000)
     serve('/api/v1/nodes/node-1', buildKubeNode(1, [{ type: 'MemoryPressure', status: 'True' }]))

@@ -15,6 +15,8 @@ export type MemorySample = {
   /** Counters: the kernel's kills, and how often the pods together have reached their limit. */
   readonly kills: number
   readonly limitHits: number
+  /** How often any limit of a pod or container was exceeded. Only cgroup v2 counts that. */
+  readonly cgroupOoms: number
 }
 
 const CGROUP_V2 = {
@@ -75,6 +77,7 @@ export const readMemorySample = async (host: HostReader): Promise<MemorySample> 
     stalledPercent: await readNumber(host, '/proc/pressure/memory', /^full avg10=(\d+)/m),
     kills: await readNumber(host, '/proc/vmstat', /^oom_kill (\d+)/m),
     limitHits: await readNumber(host, `${pods}/${hitsFile}`, hitsPattern),
+    cgroupOoms: await readNumber(host, `${pods}/memory.events`, /^oom (\d+)/m),
   }
 }
 
