@@ -27,7 +27,7 @@ const VALUE = /^(?:\s*[{[][^}\]]*|.*(?:\n(?:[ -].*)?)*)/
 
 /** Lists the settings that a KubeletConfiguration in YAML or JSON has. */
 export const kubeletSettingsIn = (config: string): readonly KubeletSetting[] => {
-  const text = config.replaceAll(/#.*|["'\r]/g, '')
+  const text = config.replaceAll('\r', '\n').replaceAll(/#.*|["']/g, '')
   return KUBELET_SETTINGS.filter((name) => {
     const [, rest] = text.split(new RegExp(`\\b${name} *:`), 2)
     return rest !== undefined && (VALUES[name]?.test(VALUE.exec(rest)?.[0] ?? '') ?? true)
