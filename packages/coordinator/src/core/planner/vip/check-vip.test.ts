@@ -4,6 +4,7 @@ import { buildPlannerInput } from '@drover/test/kit/builders/planner-input.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { expect, it } from 'vitest'
 import { resolveConfig } from '../resolve/resolve-config.ts'
+import { checkVipUsable } from './check-vip.ts'
 
 const specWith = (address: string): ClusterSpec =>
   buildSpec({
@@ -97,4 +98,13 @@ it('never uses the virtual IP as a node address or to locate the coordinator', (
   expect(again.findings).toEqual([])
   expect(Object.values(again.resolved.node)).toEqual([{ ip: '10.0.0.11', iface: 'eth0' }])
   expect(Object.values(again.resolved.firewall?.hosts ?? {})).toMatchObject([{ coordinator: null }])
+})
+
+it('lets a cluster with kube-vip go on with two of its three servers', () => {
+  const hosts = ['one', 'two'].map((name, at) => buildHost({ name, ip: `10.0.0.1${at}` }))
+  const specOn = (...names: string[]) =>
+    buildSpec({ servers: { names, count: 1 }, vip: { address: '10.0.0.50' } })
+  const { input } = buildPlannerInput({ hosts, spec: specOn('one', 'two') })
+  const approved = specOn('one', 'two', 'three')
+  expect(checkVipUsable({ ...input, approved }, input.resolved)).toMatchObject([{ level: 'note' }])
 })

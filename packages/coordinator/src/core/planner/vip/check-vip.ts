@@ -58,11 +58,15 @@ const missingToolsMessage = ({ host, vip }: VipHost): Message | null => {
 }
 
 /** kube-vip's lease needs a majority of the servers, and all its pods use the same interface name. */
-const checkKubeVip = ({ spec }: ResolveInput, resolved: ResolvedConfig): readonly Finding[] => {
+const checkKubeVip = ({ spec, approved }: ResolveInput, resolved: ResolvedConfig): readonly Finding[] => {
   const vip = spec.vip?.address ?? ''
   const nics = serverInterfaces(resolved)
+  // A cluster that has lost one of three servers must be able to go on with two.
+  const hasShrunk = approved !== undefined && usesKubeVip(approved) && desiredServerCount(approved) >= 2
   return [
-    ...(desiredServerCount(spec) === 2 ? [finding('fatal', createMessage('finding.vip-two', { vip }))] : []),
+    ...(desiredServerCount(spec) === 2
+      ? [finding(hasShrunk ? 'note' : 'fatal', createMessage('finding.vip-two', { vip }))]
+      : []),
     ...(desiredServerCount(spec) === 1 ? [finding('note', createMessage('finding.vip-one', { vip }))] : []),
     ...(nics.length > 1
       ? [finding('fatal', createMessage('finding.vip-nics', { vip, nics: nics.join(', ') }))]
