@@ -121,7 +121,7 @@ export const VOLUME_MESSAGES = {
     condition: { type: 'BackupRecent', reason: 'VolumeBackupFailed' },
   },
   'finding.volume-backup-ages': {
-    text: 'backups of the volumes on {host}: {ages}. To get them onto another host after this run: drover volume restore {cluster} --lost',
+    text: 'backups of the volumes on {host}: {ages}. If they are still lost afterwards, restore them with: drover volume restore {cluster} --lost',
     fix: NO_ACTION,
   },
   'finding.volume-restore': {
@@ -153,7 +153,7 @@ export const VOLUME_MESSAGES = {
     fix: 'change that, or restore it beside the original with drover volume restore {cluster} {claim} --as restored',
   },
   'finding.volumes-not-in-snapshot': {
-    text: 'a snapshot has no data of volumes, so those that still exist keep their current data. To get the others back after this run: drover volume restore {cluster} --lost',
+    text: 'a snapshot has no data of volumes, so those that still exist keep their current data. If others are still lost afterwards, restore them with: drover volume restore {cluster} --lost',
     fix: NO_ACTION,
   },
 } as const satisfies Catalog
