@@ -1,4 +1,5 @@
 import type { PlannerInput, Request, StepParams } from '@drover/protocol'
+import { pendingVolumeRestoreOf } from '../backups/volumes/pending-restore.ts'
 import { maintenanceRequestOf } from '../core/planner/maintenance/request.ts'
 import { awaitedOrders } from '../core/planner/requests.ts'
 import { openOrders } from './open-orders.ts'
@@ -46,6 +47,7 @@ export const buildPlannerInput = (
     requests,
     open: awaitedOrders(openOrders(state, cluster), requests),
     waiting: Object.fromEntries(state.waiting.get(cluster) ?? []),
+    ...pendingVolumeRestoreOf(state, { spec, resolved }),
   }
   if (volumeRestoreRequestOf(input) !== undefined) return withRestoreProgress(input, state.runs.get(cluster))
   if (shutdownRequestOf(input) !== undefined) return withShutdownFacts(state, input)

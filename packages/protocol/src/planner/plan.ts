@@ -337,6 +337,8 @@ export type PlannerInput = {
    * plans left on hosts.
    */
   readonly isIdle?: true
+  /** Set while a volume with backups has lost its host. Pods can't be expected to run until it is restored. */
+  readonly awaitsVolumeRestore?: true
   /** Set once a host has booted that a shutdown had powered off. */
   readonly isPowerBack?: true
   /**

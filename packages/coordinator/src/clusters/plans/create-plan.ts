@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto'
 import type { Finding, HostId, Plan, PlanId, PlannerInput, Request, ResolvedConfig } from '@drover/protocol'
+import { pendingVolumeRestoreOf } from '../../backups/volumes/pending-restore.ts'
 import type { PlanningDeps } from '../../fleet/context.ts'
 import { withDiffs } from '../../core/diff/with-diffs.ts'
 import { buildPlan, type ResolveOutcome } from '../../core/reconciler/build-plan.ts'
@@ -46,7 +47,7 @@ export const createPlan = async (
   const base = options.base ?? context.state.clusters.get(options.spec.cluster)
   const { input, resolved, runnersUp, findings } = await resolveSpec(context, options, previous)
   await context.specThread.renderCharts({ spec: input.spec, resolved })
-  const config = { ...input, resolved }
+  const config = { ...input, resolved, ...pendingVolumeRestoreOf(context.state, { ...input, resolved }) }
   const unlisted = await findUnlistedBinaries(context, config)
   const added = [
     ...unlisted.map(unlistedBinaryFinding),

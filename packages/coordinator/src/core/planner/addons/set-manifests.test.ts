@@ -67,6 +67,14 @@ it('writes add-ons to all servers one at a time', () => {
   expect(stepsOf(having({ a: file(A), b: file(B) }))).toEqual([])
 })
 
+it("doesn't wait for an add-on's pods while a lost volume has yet to be restored", () => {
+  const stepsWith = (files: Files) => stepsOf({ ...having(files), awaitsVolumeRestore: true })
+  const a = file(A, { ready: false })
+  expect(stepsWith({ a: { ...a, applied: false } })).toEqual(["add-on a isn't ready yet"])
+  expect(stepsWith({ a })).toEqual(NAMES.map((name) => sets(name, 'b', B)))
+  expect(stepsWith({ a, b: file(B, { ready: false }) })).toEqual([])
+})
+
 it('restores a missing or edited manifest, and reports the edit', () => {
   const complete = { a: file(A), b: file(B) }
   const changed = { a: file('c'.repeat(64), { changed: true }), b: file(B) }

@@ -58,11 +58,17 @@ const statusOf = (servers: readonly Member[], name: string, sha256: string): Man
  * Returns the manifests up to and including the first that isn't ready, so that each is applied only once all
  * earlier ones are ready.
  */
-const nextWanted = (servers: readonly Member[], wanted: readonly AddonManifest[]): readonly DueFile[] => {
-  const all = wanted.map((manifest): DueFile => ({
-    file: fileOf(manifest),
-    status: statusOf(servers, manifest.name, manifest.sha256),
-  }))
+const nextWanted = (
+  input: PlannerInput,
+  servers: readonly Member[],
+  wanted: readonly AddonManifest[],
+): readonly DueFile[] => {
+  const all = wanted.map((manifest): DueFile => {
+    const status = statusOf(servers, manifest.name, manifest.sha256)
+    // The volumes are restored after this run, so waiting for their pods would never end.
+    const isExcused = input.awaitsVolumeRestore === true && !manifest.isEarly && status?.applied === true
+    return { file: fileOf(manifest), status: isExcused ? { ...status, ready: true } : status }
+  })
   const firstNotReady = all.findIndex(({ status }) => status?.ready !== true)
   return firstNotReady === -1 ? all : all.slice(0, firstNotReady + 1)
 }
@@ -185,7 +191,10 @@ const decide = (input: PlannerInput): RuleResult => {
   const unwanted = nextRemovals(servers, removed)
   const locked = unwanted.filter((one) => isLocked(servers, one))
   const leaving = { due: unwanted.filter((one) => !locked.includes(one)), why: whyLeaving }
-  const installing = { due: nextWanted(servers, manifestsWithPackagesReady(input, wanted)), why: whyWanted }
+  const installing = {
+    due: nextWanted(input, servers, manifestsWithPackagesReady(input, wanted)),
+    why: whyWanted,
+  }
   const results = [handingOver, leaving, installing].map((of) =>
     decideForEachMember(input, servers, (server) => setFiles(input, server, of)),
   )
