@@ -1,4 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { pendingVolumeRestoreOf } from '../../../packages/coordinator/src/backups/volumes/pending-restore.ts'
 import type { Step } from './draw.ts'
 import { boot } from './machine.ts'
 import { runSequence } from './sequences.ts'
@@ -70,6 +71,32 @@ describe('a volume and its host', () => {
         expect(out).not.toMatch(/\bdown since|replace host|declare-off/)
       }),
   )
+
+  it("a reboot soon after an upgrade isn't reported as pods that the upgrade broke", () =>
+    after([], async (site) => {
+      const [, host] = site.siteOf('home').machines
+      host.facts = { ...host.facts, latePods: ['Deployment kube-system/coredns (2/3 available)'] }
+      await site.pass(60_000)
+      expect((await type(site, 'status home')).out).toContain('2/3 available')
+      await site.must('reboot', 'home-3', '--yes')
+      await site.tick()
+      expect((await type(site, 'status home')).out).not.toContain('2/3 available')
+      host.facts = { ...host.facts, latePods: [] }
+    }))
+
+  it('add-ons are known to await a volume from the plan that gives its host up, until the restore', () =>
+    after(['off edge 1', 'wait edge'], async (site) => {
+      const isAwaited = (change: object = {}) => {
+        const { spec, resolved } = site.state.clusters.get('edge') ?? {}
+        const config = { spec: { ...spec, addons: [] }, resolved: { ...resolved, ...change } }
+        return pendingVolumeRestoreOf(site.state, config).awaitsVolumeRestore
+      }
+      expect(isAwaited()).toBeUndefined()
+      expect(isAwaited({ lost: { [site.siteOf('edge').machines[1].id]: {} } })).toBe(true)
+      site.namedLosses.add('shop/data')
+      await type(site, 'replace host edge-2 --wait')
+      expect(isAwaited()).toBeUndefined()
+    }))
 
   it('one command replaces an agent and restores its volume, which that host keeps if it returns', () =>
     after(['off edge 1', 'wait edge'], async (site) => {

@@ -1,5 +1,6 @@
 import { createMessage, endOfLifeOf, type Finding, type Time } from '@drover/protocol'
 import { formatNameList } from '@drover/protocol/summary'
+import { mayGoAhead } from '../../fleet/state/activity.ts'
 import { hasNewNodeAddress } from '../../fleet/state/new-addresses.ts'
 import { finding } from '../../core/planner/finding.ts'
 import { agentsSkippedBy } from '../../core/run/run.ts'
@@ -71,13 +72,16 @@ export const findUnscheduledUpgrade = (
  */
 export const findUnrecoveredPods = (
   state: FleetState,
-  { resolved: { roles } }: ClusterRow,
-): readonly Finding[] =>
-  memberHostsOf(state, roles).flatMap(({ id, name, facts }): Finding[] => {
+  { name: cluster, resolved: { roles } }: ClusterRow,
+): readonly Finding[] => {
+  // A reboot or drain soon after the upgrade stops pods on purpose.
+  if (!mayGoAhead(state, cluster, 'findings')) return []
+  return memberHostsOf(state, roles).flatMap(({ id, name, facts }): Finding[] => {
     const pods = facts?.value.facts.latePods ?? []
     const message = createMessage('finding.late-pods', { host: name, pods: pods.join(', ') })
     return pods.length === 0 ? [] : [finding('asks', message, [id])]
   })
+}
 
 const DAY_MS = 86_400_000
 const NOTICE_MS = 90 * DAY_MS
