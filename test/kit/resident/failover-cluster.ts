@@ -107,7 +107,7 @@ export const openCluster = () => {
     return { status: found === undefined ? 404 : 200, body: JSON.stringify(found ?? {}) }
   }
   const change = async (request: KubeChange) => {
-    const path = request.path.replace(/\/status$/, '')
+    const path = request.path.replace(/\/status$|\?.*/, '')
     if (path === state.refused) return { status: 409, body: '' }
     state.changes.push(request)
     if (request.method === 'DELETE') Reflect.deleteProperty(objects, path)

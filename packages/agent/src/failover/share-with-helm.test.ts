@@ -1,6 +1,6 @@
 import { gzipSync } from 'node:zlib'
 import { objectAt } from '@drover/test/kit/k3s-double/src/api/kube-object.ts'
-import { openCluster, PATHS, SYSTEM } from '@drover/test/kit/resident/failover-cluster.ts'
+import { openCluster, PATHS, podOf, SYSTEM } from '@drover/test/kit/resident/failover-cluster.ts'
 import { expect, it } from 'vitest'
 import { createChartsCheck } from '../health/checks/packaged-charts.ts'
 import { helmJobPath, revisionsPath } from '../host/read/addons/helm.ts'
@@ -67,4 +67,18 @@ it('a stopping Traefik keeps accepting requests, unless the user has configured 
   expect(await settings()).toHaveProperty(['ports.web.transport.lifeCycle.requestAcceptGraceTimeout'])
   objects[PATHS.chartConfig] = { spec: { valuesContent: 'deployment: { lifecycle: { preStop: {} } }' } }
   expect(await settings()).toEqual(REPLICAS)
+})
+
+it('repeats a job that has skipped its upgrade, and no other', async () => {
+  const { settings, objects, edit } = openWithRelease('deployed')
+  const pod = `/api/v1${SYSTEM}/pods/helm`
+  const keepsJobAfter = async (message: string) => {
+    edit(pod, { status: { containerStatuses: [{ state: { terminated: { message } } }] } })
+    await settings()
+    return helmJobPath(RELEASE) in objects
+  }
+  await settings()
+  objects[pod] = podOf('helm')
+  expect(await keepsJobAfter('Upgrading helm chart')).toBe(true)
+  expect(await keepsJobAfter('Current release revision 3 does not match expected revision 2')).toBe(false)
 })

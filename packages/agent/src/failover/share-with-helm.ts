@@ -4,11 +4,13 @@ import {
   ChartSettingsSchema,
   disownPatchOf,
   FieldOwnersSchema,
+  hasSkippedHelm,
+  HelmPodSchema,
   isOwnConflict,
 } from '../core/failover/helm-sharing.ts'
 import type { Metadata } from '../core/kubernetes/workload.ts'
 import type { HostWriter } from '../host/host.ts'
-import { type ClusterApi, createClusterApi } from '../host/read/addons/cluster-api.ts'
+import { type ClusterApi, createClusterApi, labelQuery } from '../host/read/addons/cluster-api.ts'
 import {
   hasJobCondition,
   helmJobPath,
@@ -59,6 +61,13 @@ const forgetOwnFailure = async (host: HostWriter, api: ClusterApi, revision: Met
   return (await host.kube.change({ method: 'DELETE', path }))?.status === 200
 }
 
+/** A user's change is skipped if it comes during a job that Drover has caused. */
+const wasChangeSkipped = async (api: ClusterApi, release: ObjectName): Promise<boolean> => {
+  const uid = (await readHelmJob(api, release))?.metadata.uid ?? ''
+  const path = `/api/v1/namespaces/${release.namespace}/pods?${labelQuery(`controller-uid=${uid}`)}` as const
+  return (await api.list(path, HelmPodSchema)).some(hasSkippedHelm)
+}
+
 /**
  * Keeps a packaged chart upgradable, and repeats an upgrade that Drover made fail. Resolves with true if its
  * HelmChart needed no change.
@@ -79,7 +88,7 @@ export const shareWithHelm = async (
   if (!isDeployed && !(await forgetOwnFailure(host, api, revision))) return false
   // k3s starts a new job when the HelmChart changes, or when the old job is gone.
   if (patch !== null) await patchUnlessChanged(host, path, patch)
-  else if (!isDeployed)
+  else if (!isDeployed || (await wasChangeSkipped(api, release)))
     await changeObject(host, {
       method: 'DELETE',
       path: `${helmJobPath(release)}?propagationPolicy=Background`,

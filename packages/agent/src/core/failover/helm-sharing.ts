@@ -56,3 +56,16 @@ export const chartPatchOf = (
 /** True if a release has failed over a field that Drover owned. */
 export const isOwnConflict = (helmError: string): boolean =>
   new RegExp(`conflicts? with "${OWN_MANAGER}"`).test(helmError)
+
+const ExitSchema = z.object({
+  state: z.object({ terminated: z.object({ message: z.string().default('') }).prefault({}) }),
+})
+export const HelmPodSchema = z.object({
+  status: z.object({ containerStatuses: z.array(ExitSchema).default([]) }),
+})
+
+/** True if k3s's job has ended without running Helm, because the job before it made a revision meanwhile. */
+export const hasSkippedHelm = ({ status }: z.infer<typeof HelmPodSchema>): boolean =>
+  status.containerStatuses.some(({ state }) =>
+    state.terminated.message.includes('does not match expected revision'),
+  )
