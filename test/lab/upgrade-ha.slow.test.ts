@@ -110,6 +110,8 @@ describe.skipIf(skipOrFail())('upgrading three servers and an agent with drainin
 
   test("an upgrade survives a coordinator crash, restarts followers, leader and agent in turn, and keeps etcd and a user's cordon", async () => {
     await kubectl('cordon', 'four')
+    // A report of the cordon between the plan and its approval would make the plan stale.
+    await expect.poll(() => site.must(['status', 'upgraded']), { timeout: 60_000 }).toMatch(/four .*cordoned/)
     await kubectl('create', 'configmap', 'kept', '-n', 'default')
     const led = await leader()
     const members = await memberIds()
