@@ -67,7 +67,7 @@ const capacity: HealthProbes['capacity'] = async (path) => {
 
 const syncFile = async (path: string): Promise<void> => {
   const descriptor = await promisify(open)(path, 'r')
-  await promisify(fdatasync)(descriptor).finally(() => close(descriptor))
+  await promisify(fdatasync)(descriptor).finally(() => close(descriptor, () => undefined))
 }
 
 /** An fsync that hangs holds one of Node's four threads, so no second one starts. */

@@ -58,8 +58,10 @@ export const createMemoryCheck = (
     if (monotonic() - kill.at < KILL_REPORT_MS)
       return failed('OOMKilled', { evidence: kill.evidence, graceMs: 0 })
     const lack = describeLack(sample)
-    const tight = { ...PASSED, evidence: withPod('less than a quarter of its memory is free', largest) }
     if (lack !== null) return failed('MemoryLow', { evidence: withPod(lack, largest) })
-    return isShort ? tight : PASSED
+    const whose = isTight(sample.host) ? 'its' : "its pods'"
+    return isShort
+      ? { ...PASSED, evidence: withPod(`less than a quarter of ${whose} memory is free`, largest) }
+      : PASSED
   }
 }

@@ -59,8 +59,8 @@ const FailedPodsSchema = z.lazy(() =>
 )
 
 /**
- * The pod that used the most is gone once it is evicted. Only a kubelet's certificate may list pods on every
- * host.
+ * The pod that used the most is gone once it is evicted. The request uses the kubelet's certificate, because
+ * a k3s agent has no admin certificate.
  */
 const describeMemoryUsers = async ({ host, api, nodeName }: K3sContext): Promise<string | undefined> => {
   const path = `/api/v1/pods?limit=50&fieldSelector=status.phase%3DFailed,spec.nodeName%3D${nodeName ?? ''}`

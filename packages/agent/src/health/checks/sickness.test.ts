@@ -43,6 +43,8 @@ describe('the memory of a host of 1 GB', () => {
     const { write, run } = openHost(500_000)
     for (const file of ['memory.max', 'memory.current']) write(`${PODS}/${file}`, String(GIB / 2))
     expect((await run()).reason).toBe('MemoryLow')
+    write(`${PODS}/memory.stat`, `inactive_file ${GIB / 16}\n`)
+    expect((await run()).evidence).toContain("a quarter of its pods' memory")
     write(`${PODS}/memory.stat`, `inactive_file ${GIB / 4}\n`)
     expect(await run()).toEqual({ status: 'passed' })
   })

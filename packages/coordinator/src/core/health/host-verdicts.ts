@@ -140,7 +140,7 @@ const describeLastReport = ({ facts: { health } }: MemberInput): string => {
     const evidence = health?.[check]?.evidence
     return evidence === undefined ? [] : `about its ${check}: ${evidence}`
   })
-  return `Its last report ${signs.join(', and ') || 'showed no lack of memory and no slow disk'}.`
+  return `Its last report ${signs.join(', and ') || 'named no cause'}.`
 }
 
 const absenceVerdict = (member: MemberInput, { outage }: ConditionInput): Verdict =>
