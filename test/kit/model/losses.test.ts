@@ -76,11 +76,26 @@ describe('a volume and its host', () => {
     after([], async (site) => {
       const [, host] = site.siteOf('home').machines
       host.facts = { ...host.facts, latePods: ['Deployment kube-system/coredns (2/3 available)'] }
-      await site.pass(60_000)
+      await site.pass(6 * 60_000)
       expect((await type(site, 'status home')).out).toContain('2/3 available')
       await site.must('reboot', 'home-3', '--yes')
       await site.tick()
       expect((await type(site, 'status home')).out).not.toContain('2/3 available')
+      host.facts = { ...host.facts, latePods: [] }
+    }))
+
+  it("a power cut soon after an upgrade isn't reported as pods that the upgrade broke", () =>
+    after(['hour home', 'off home 2'], async (site) => {
+      const [, host, victim] = site.siteOf('home').machines
+      const statusAfter = async (minutes: number) => {
+        await site.pass(minutes * 60_000)
+        return (await type(site, 'status home')).out
+      }
+      host.facts = { ...host.facts, latePods: ['Deployment kube-system/coredns (2/3 available)'] }
+      expect(await statusAfter(2)).not.toContain('2/3 available')
+      boot(victim, site.now)
+      expect(await statusAfter(2)).not.toContain('2/3 available')
+      expect(await statusAfter(6)).toContain('2/3 available')
       host.facts = { ...host.facts, latePods: [] }
     }))
 

@@ -79,7 +79,7 @@ export const findClusterProblems = (
     ...findRepeatedErrors(state, cluster),
     ...(moved.length > 0 ? [] : lost),
     ...findBlockedNetworkPaths(state, cluster),
-    ...findUnrecoveredPods(state, cluster),
+    ...findUnrecoveredPods(state, cluster, now),
     ...findFlappingHosts(state, cluster, now),
     ...findLateBackups(state, cluster, { schedules, now }),
     ...findExpiringBackups(state, cluster, now),

@@ -1,5 +1,6 @@
-import { createMessage, endOfLifeOf, type Finding, type Time } from '@drover/protocol'
+import { createMessage, endOfLifeOf, type Finding, type HostId, type Time } from '@drover/protocol'
 import { formatNameList } from '@drover/protocol/summary'
+import { SETTLING_MS } from '../../core/run/absence.ts'
 import { mayGoAhead } from '../../fleet/state/activity.ts'
 import { hasNewNodeAddress } from '../../fleet/state/new-addresses.ts'
 import { finding } from '../../core/planner/finding.ts'
@@ -66,17 +67,25 @@ export const findUnscheduledUpgrade = (
   return [finding('asks', message, wait.on)]
 }
 
+/** True if a member went away after the cluster's last change, and hasn't been back for long. */
+const hasOutageSinceChange = ({ live, specRuns }: FleetState, cluster: ClusterRow, now: Time): boolean =>
+  (Object.keys(cluster.resolved.roles) as HostId[])
+    .flatMap((id) => live.get(id) ?? [])
+    .filter(({ onlineAt }) => onlineAt > (specRuns.get(cluster.name)?.endedAt ?? Infinity))
+    .some(({ online, onlineAt }) => !online || now - onlineAt < SETTLING_MS)
+
 /**
  * Reports each host whose pods haven't recovered after its upgrade. This is needed because an upgrade ends
  * without waiting for the last host's pods.
  */
 export const findUnrecoveredPods = (
   state: FleetState,
-  { name: cluster, resolved: { roles } }: ClusterRow,
+  cluster: ClusterRow,
+  now: Time,
 ): readonly Finding[] => {
-  // A reboot or drain soon after the upgrade stops pods on purpose.
-  if (!mayGoAhead(state, cluster, 'findings')) return []
-  return memberHostsOf(state, roles).flatMap(({ id, name, facts }): Finding[] => {
+  // A reboot, drain or power cut soon after the upgrade stops pods too.
+  if (!mayGoAhead(state, cluster.name, 'findings') || hasOutageSinceChange(state, cluster, now)) return []
+  return memberHostsOf(state, cluster.resolved.roles).flatMap(({ id, name, facts }): Finding[] => {
     const pods = facts?.value.facts.latePods ?? []
     const message = createMessage('finding.late-pods', { host: name, pods: pods.join(', ') })
     return pods.length === 0 ? [] : [finding('asks', message, [id])]
