@@ -184,6 +184,12 @@ describe('a cluster with three servers and an agent', () => {
     expect((await summaries())[0].lines).toContain(evidence)
   })
 
+  it('each host that lacks memory is shown with its own largest pod', async () => {
+    const leak = (evidence: string) => ({ memory: { ...failing('MemoryLow'), evidence } })
+    await report({ 'node-2': leak('shop/cart'), 'node-3': leak('shop/search') })
+    expect((await roots()).map(({ evidence }) => evidence)).toEqual(['shop/cart', 'shop/search'])
+  })
+
   it("one server's list of Nodes doesn't overrule the others", async () => {
     const { nodes } = fixture.site
     await connectHost(fixture.coordinator, host('node-3'), {})

@@ -50,10 +50,22 @@ const judgeReadyNode = ({ spec }: KubeNode): CheckResult =>
       })
     : PASSED
 
+/** An evicted pod stays listed until someone deletes it, while the pressure lasts five minutes. */
+const RECENT_EVICTION_MS = 600_000
+
+const isRecent = ({ lastTransitionTime }: { readonly lastTransitionTime: string }): boolean =>
+  Date.now() - Date.parse(lastTransitionTime) < RECENT_EVICTION_MS
+
 const FailedPodsSchema = z.lazy(() =>
   z.object({
     items: z.array(
-      z.object({ metadata: MetadataSchema, status: z.object({ message: z.string().default('') }) }),
+      z.object({
+        metadata: MetadataSchema,
+        status: z.object({
+          message: z.string().default(''),
+          conditions: z.array(z.object({ lastTransitionTime: z.string() })).default([]),
+        }),
+      }),
     ),
   }),
 )
@@ -67,7 +79,10 @@ const describeMemoryUsers = async ({ host, api, nodeName }: K3sContext): Promise
   const response = await api.send(path, API_CREDENTIALS.kubelet)
   const evicted =
     parseJsonAs(FailedPodsSchema, response?.body ?? '')
-      ?.items.filter(({ status }) => status.message.includes('low on resource: memory'))
+      ?.items.filter(
+        ({ status }) =>
+          status.message.includes('low on resource: memory') && status.conditions.some(isRecent),
+      )
       .map(({ metadata }) => `${metadata.namespace}/${metadata.name}`) ?? []
   if (evicted.length > 0) return `it has evicted ${formatNameList(evicted)}`
   const largest = await readLargestPod(host, 'now')

@@ -75,8 +75,14 @@ describe('the memory of a host of 1 GB', () => {
     const { serve, context } = openHost(500_000)
     serve('/api/v1/nodes/node-1', buildKubeNode(1, [{ type: 'MemoryPressure', status: 'True' }]))
     expect((await checkNode(await context())).evidence).toBe('the largest pod is shop/leak')
-    const status = { message: 'The node was low on resource: memory. Threshold quantity: 100Mi' }
-    serve('/api/v1/pods', { items: [{ metadata: { namespace: 'shop', name: 'gone' }, status }] })
+    const evicted = (name: string, at: Date) => ({
+      metadata: { namespace: 'shop', name },
+      status: {
+        message: 'The node was low on resource: memory. Threshold quantity: 100Mi',
+        conditions: [{ lastTransitionTime: at.toISOString() }],
+      },
+    })
+    serve('/api/v1/pods', { items: [evicted('long-ago', new Date(0)), evicted('gone', new Date())] })
     expect((await checkNode(await context())).evidence).toBe('it has evicted shop/gone')
   })
 })

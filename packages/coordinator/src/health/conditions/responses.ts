@@ -164,8 +164,15 @@ const mergedView = (entries: readonly ConditionEntry[], current: ClusterHealth):
   return [{ ...view, message: `${view.message}${also}`, hosts: [...view.hosts, ...names] }]
 }
 
-const mergeKeyOf = ({ type, verdict: { status, reason, causedBy }, mute }: ConditionEntry): string =>
-  [type, status, reason, causedBy, mute?.reason].join('\n')
+/** The evidence of these reasons names the pod to stop, which differs from host to host. */
+const NAMES_A_POD: ReadonlySet<string> = new Set(['MemoryLow', 'MemoryPressure', 'OOMKilled'])
+
+const mergeKeyOf = ({
+  type,
+  verdict: { status, reason, causedBy, evidence },
+  mute,
+}: ConditionEntry): string =>
+  [type, status, reason, causedBy, mute?.reason, NAMES_A_POD.has(reason) ? evidence : ''].join('\n')
 
 /** Faults come before what is unknown, root causes before effects, and a k3s that is down before the rest. */
 const rankOf = ({ type, status, causedBy }: Condition): number =>
