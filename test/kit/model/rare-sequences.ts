@@ -271,4 +271,12 @@ export const RARE_SEQUENCES: Readonly<Record<string, readonly Step[]>> = {
     'window-opens home 0',
     'power-cut home 5',
   ],
+  "an agent moves while its server's new certificates wait for the window": [
+    'window edge 5',
+    'certificates-expire edge 4',
+    'volume-backup edge 0',
+    'router edge 1',
+    'hang edge 0',
+    'cancel edge 2',
+  ],
 }

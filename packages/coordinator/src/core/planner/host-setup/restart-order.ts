@@ -27,14 +27,26 @@ const isOlder = (server: Member, agent: Member): boolean => {
   return runs !== undefined && next !== undefined && compareK3sVersions(next, runs) > 0
 }
 
-/** True if a server isn't yet running with the settings that agents inherit from it. */
-const isLagging = (input: PlannerInput, server: Member): boolean =>
-  input.resolved.shared !== undefined && (!hasDesiredConfig(input, server) || needsRestart(input, server))
+const waitsForWindow = (input: PlannerInput, server: Member): boolean =>
+  membersWaitingForWindow(input, [server]).length > 0
 
-/** Returns a server that must renew its certificates before the agent does, even if its k3s is still starting. */
+/** True if a server isn't yet running with the settings that agents inherit from it. */
+const isLagging = (input: PlannerInput, server: Member): boolean => {
+  if (input.resolved.shared === undefined) return false
+  if (!hasDesiredConfig(input, server)) return true
+  const onlyAwaitsRenewal = !hasPendingUpgrade(server) && waitsForWindow(input, server)
+  return needsRestart(input, server) && !onlyAwaitsRenewal
+}
+
+/**
+ * Returns a server that must renew its certificates before the agent does, even if its k3s is still starting.
+ * An agent that can't wait for the maintenance window doesn't wait for a server that does.
+ */
 const serverToRenewFirst = (input: PlannerInput, agent: Member): Member | undefined =>
   certificateRotation.isBehind(input, agent)
-    ? currentServersOf(input).find((server) => certificateRotation.isBehind(input, server))
+    ? currentServersOf(input).find(
+        (server) => certificateRotation.isBehind(input, server) && !waitsForWindow(input, server),
+      )
     : undefined
 
 /**
@@ -64,7 +76,7 @@ const acceptsNewerJoiner = (input: PlannerInput, server: Member): boolean => {
   const isCompatible =
     runs !== undefined && canDowngradeInPlace({ from: input.spec.k3s.version, to: runs }, isOnEtcd(input))
   if (!isCompatible) return false
-  return membersWaitingForWindow(input, [server]).length > 0 || awaitsThirdVoter(input, server)
+  return waitsForWindow(input, server) || awaitsThirdVoter(input, server)
 }
 
 /** Restarting one of two voters would cost the quorum. */
