@@ -21,7 +21,7 @@ const OLDER: Ruleset = {
   admit: [{ from: 'admins', proto: 'udp', ports: [ADMIN_PORT] }],
   plannedNetworks: ['172.20.1.0/24', '192.168.1.0/24'],
 }
-const RULES: Ruleset = { ...OLDER, nodeInterface: 'eth1' }
+const RULES: Ruleset = { ...OLDER, nodeInterface: 'eth1', localNames: true }
 
 /** Counts the datagrams before and after Drover's chain. */
 const COUNTERS = `table ip count; delete table ip count; table ip count {

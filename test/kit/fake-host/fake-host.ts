@@ -254,6 +254,7 @@ export const createFakeHost = (options: FakeHostOptions): HostWriter => {
       changeShared: async () => (isUp(root) ? { status: 200, body: '' } : null),
     },
     net: {
+      answersMdns: async () => false,
       uploaded: async ({ url }) => uploadStatusOf(root, url),
       download: async (wanted) => download(options, wanted),
       upload: async (wanted) => upload(root, wanted),

@@ -38,8 +38,10 @@ export type UploadRequest = UploadTarget & {
   readonly onBytes: (bytes: number, total: number) => void
 }
 
-/** Read-only queries about this host's uploads. */
+/** Read-only queries over the network. */
 export type NetReader = {
+  /** True if an mDNS query about one of this host's IPv4 addresses passes its firewall, and is answered. */
+  readonly answersMdns: (address: string, timeoutMs: number) => Promise<boolean>
   /**
    * Returns how much of a backup the coordinator has received. Throws DroverError copy.unreached, or the
    * coordinator's error.

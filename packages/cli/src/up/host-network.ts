@@ -96,6 +96,8 @@ export type HostNetwork = {
   readonly otherFirewall: string | null
   /** Ports such as `80/tcp`, on which a program listens for other machines. */
   readonly listeners: readonly string[]
+  /** The UDP ports of WireGuard and OpenVPN, through which an admin may come. */
+  readonly vpnPorts: readonly number[]
   readonly nftVersion: string | null
   readonly packageManager: string | null
   /** Null if the host can't tell. */
@@ -126,6 +128,7 @@ ip -o address show scope global | awk -v skip="$virtual" '$2 !~ skip { print ($5
 ip -o -4 address show scope global | awk '$2 !~ /^(cni|flannel|kube-|docker)/ { print $2, $4 ($5 == "peer" ? "/32" : ""), / dynamic / }' | fact interface
 ip -4 route show | awk '$1 ~ /\// { print $1 }' | fact route
 ss -Hltunp | awk '$5 !~ /^(127\.|\[::1\]|\[::ffff:127\.|\[fe80)/ { n = split($5, part, ":"); print part[n] "/" $1, $7 }' | fact listener
+wg show all listen-port | awk '$1 !~ /^flannel/ && $2 > 0 { print $2 }' | fact wireguardPort
 cat /etc/ssh/ssh_host_ed25519_key.pub /etc/ssh/ssh_host_*_key.pub | head -n 1 | cut -d' ' -f1,2 | fact hostKey
 if has ufw && grep -Eiq '^ *ENABLED *= *.?yes' /etc/ufw/ufw.conf; then
   echo ufw | fact firewall
@@ -151,7 +154,7 @@ echo yes | fact end`
 
 /** Programs whose ports stay usable behind the firewall, or are of no use to other machines. */
 const HARMLESS_LISTENERS =
-  /"(?:sshd|systemd-(?:network|resolve|timesyn)|dhc|NetworkManager|chronyd|ntpd|rpcbind|k3s)/
+  /"(?:sshd|systemd-(?:network|resolve|timesyn)|avahi-daemon|dhc|NetworkManager|chronyd|ntpd|rpcbind|k3s)/
 
 const unique = <T>(items: readonly T[]): readonly T[] => [...new Set(items)]
 
@@ -181,6 +184,9 @@ export const parseHostNetwork = (output: string, sshConnection: string): HostNet
     firewalls,
     otherFirewall: [...all('other'), ...loaded][0] ?? null,
     listeners: unique(listening.filter((line) => !HARMLESS_LISTENERS.test(line)).map(portOf)),
+    vpnPorts: [...all('wireguardPort'), ...listening.filter((line) => /\/udp .*"openvpn"/.test(line))].map(
+      (text) => Number.parseInt(text, 10),
+    ),
     nftVersion: first('nft'),
     packageManager: first('packageManager'),
     hasWireguard: first('wireguard') === null ? null : first('wireguard') === 'yes',

@@ -29,21 +29,24 @@ const networkLines = ({ nodeNetwork, isOnPublicAddresses, wireguard }: NewProtec
 
 const firewallLine = (
   hosts: readonly NetworkedHost[],
-  { admins, ssh }: NewFirewall,
+  { admins, ssh, vpnPorts = [] }: NewFirewall,
   { wireguard, coordinatorPort }: { readonly wireguard: boolean; readonly coordinatorPort: number },
 ): string => {
   const hasPublic = hosts.some(([, network]) => publicAddressOf(network) !== undefined)
   const reason = hasPublic ? 'a host has a public address' : "a host's own firewall would block the cluster"
   const who = admins === ANYWHERE ? 'anyone' : `${admins.join(', ')}, because a host's firewall limits SSH`
+  const open = [
+    ...[...ssh, coordinatorPort].map((port) => `${String(port)}/tcp`),
+    ...vpnPorts.map((port) => `${String(port)}/udp`),
+  ]
   const inUse = hosts.flatMap(([{ label }, { listeners }]) => {
-    const closed = listeners.filter(
-      (port) => ![...ssh, coordinatorPort].some((open) => port === `${String(open)}/tcp`),
-    )
+    const closed = listeners.filter((port) => !open.includes(port))
     return closed.length === 0 ? [] : [`in use on ${label}, and closed too: ${closed.join(', ')}`]
   })
   return withDetails(`turn on a firewall on each host, because ${reason} (to opt out: --no-firewall)`, [
     `SSH (${ssh.join(', ')}), the Kubernetes API (6443) and the coordinator: open to ${who}`,
     `the kubelet (10250), etcd (2379, 2380) and pod traffic (UDP ${wireguard ? '51820, 51821' : '8472'}): open to the nodes`,
+    ...(vpnPorts.length === 0 ? [] : [`the hosts' VPN (UDP ${vpnPorts.join(', ')}): open to anyone`]),
     'all other ports, including 80 and 443: closed until you list them under firewall.expose in the spec',
     ...inUse,
   ])

@@ -22,4 +22,8 @@ export type Protection = {
   readonly hasFirewall: boolean
 }
 
-export type NewFirewall = { readonly admins: readonly string[]; readonly ssh: readonly number[] }
+export type NewFirewall = {
+  readonly admins: readonly string[]
+  readonly ssh: readonly number[]
+  readonly vpnPorts?: readonly number[]
+}

@@ -56,6 +56,15 @@ describe('the protection of a new cluster', () => {
     ).toMatchObject({ wireguard }),
   )
 
+  it('keeps the VPNs open through which an admin may come', () => {
+    const host = hostWith(
+      ['203.0.113.13/24'],
+      'wireguardPort=51900',
+      'listener=1194/udp users:(("openvpn",pid=1,fd=3))',
+    )
+    expect(chooseProtection([host], null, DEFAULTS).firewall?.vpnPorts).toEqual([51_900, 1194])
+  })
+
   it("keeps all of sshd's ports open, and doesn't widen a host's own limit on SSH", () => {
     const limited = hostWith(
       ['203.0.113.13/24'],

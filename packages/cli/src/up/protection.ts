@@ -54,13 +54,15 @@ export const chooseProtection = (
   )
   const needsFirewall = networks.some((one) => publicAddressOf(one) !== undefined || one.firewalls.length > 0)
   const ssh = [...new Set(networks.flatMap(({ sshPorts }) => sshPorts))]
+  const vpnPorts = [...new Set(networks.flatMap((one) => one.vpnPorts))]
+  const firewall = { admins: adminsOf(networks), ssh, ...(vpnPorts.length > 0 && { vpnPorts }) }
   // A single host needs WireGuard only for hosts added later, so it may go without if it lacks support.
   const isWireguardUseful = networks.length > 1 || networks[0]?.hasWireguard === true
   return {
     nodeNetwork,
     isOnPublicAddresses,
     wireguard: options.wireguard && isOnPublicAddresses && isWireguardUseful,
-    firewall: options.firewall && needsFirewall ? { admins: adminsOf(networks), ssh } : null,
+    firewall: options.firewall && needsFirewall ? firewall : null,
   }
 }
 

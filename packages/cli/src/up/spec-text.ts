@@ -58,6 +58,7 @@ const networkLines = (
 const firewallLines = ({
   admins,
   ssh,
+  vpnPorts,
   coordinatorPort,
 }: NonNullable<NewSpec['firewall']>): readonly string[] => [
   "# Closes every port that isn't listed here, except those that the nodes need between each other.",
@@ -75,6 +76,9 @@ const firewallLines = ({
           'the coordinator, for new hosts',
         ),
       ]),
+  ...(vpnPorts === undefined
+    ? []
+    : [withComment(`    - {ports: ${toFlowYaml(vpnPorts)}, proto: udp, to: anyone}`, "the hosts' VPN")]),
   withComment('    # - {ports: [80, 443], to: anyone}', 'ingress'),
 ]
 

@@ -177,6 +177,12 @@ export const Capability = {
    * fails over from a host that hangs.
    */
   sickHosts: 22,
+
+  /**
+   * From level 23 (0.29.0), its firewall admits mDNS and LLMNR, it installs the spec's OS packages, and it
+   * issues kubeconfigs that last a year.
+   */
+  everydayHosts: 23,
 } as const
 
 /** The capability level of this build's Drover agent. */

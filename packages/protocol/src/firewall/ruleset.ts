@@ -51,6 +51,10 @@ const rules = () => ({
   nodeInterface: NicNameSchema.exactOptional().describe(
     'the guarded interface with the node address, to which plannedNetworks applies; default: the first',
   ),
+  localNames: z
+    .literal(true)
+    .exactOptional()
+    .describe('admit multicast mDNS and LLMNR, which resolve names such as NAME.local'),
   admins: z.array(cidr()).max(64),
   admit: z.array(admit()).max(32),
   overlay: z
@@ -159,6 +163,7 @@ const canonicalRules = (ruleset: FirewallRules): FirewallRules => {
     overlay: mergeCidrs(ruleset.overlay),
     ...(outside.length > 0 && dependsOnMembers(ruleset, admit) ? { outside } : {}),
     ...(ruleset.vrrp === true ? { vrrp: true } : {}),
+    ...(ruleset.localNames === true ? { localNames: true } : {}),
     ...canonicalFollowing(ruleset, hasAdminPorts),
     ...(ruleset.routed === undefined ? {} : { routed: mergeCidrs(ruleset.routed) }),
     ...(ruleset.protocols === undefined ? {} : { protocols: sortedUnique(ruleset.protocols) }),

@@ -16,6 +16,7 @@ export type ResolvedFirewall = {
    *
    * - `coordinator`: the coordinator's port if it runs on this host, else null.
    * - `nodeInterface`: set if the host's rules also filter network cards that aren't in `guarded`.
+   * - `localNames`: set if the host's rules admit mDNS and LLMNR.
    * - `outside`: filtered interfaces on which no traffic is trusted as coming from a node.
    * - `isFlushed`: firewalld is running, and its reloads flush the rules of k3s.
    * - `externalIp`: its address in the external network, if flannel sends pod traffic there.
@@ -31,6 +32,7 @@ export type ResolvedFirewall = {
         readonly guarded: readonly string[]
         readonly coordinator: number | null
         readonly nodeInterface?: string
+        readonly localNames?: true
         readonly outside?: readonly string[]
         readonly isFlushed?: true
         readonly vpnPort?: number

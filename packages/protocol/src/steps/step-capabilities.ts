@@ -118,6 +118,7 @@ export const STEP_CAPABILITIES: Readonly<Record<StepKind, StepCapability>> = {
       'ruleset.protocols': Capability.otherCni,
       'ruleset.plannedNetworks': Capability.movingAdmins,
       'ruleset.nodeInterface': Capability.unknownInterfaces,
+      'ruleset.localNames': Capability.everydayHosts,
     },
   },
   'firewall.commit': BASE,

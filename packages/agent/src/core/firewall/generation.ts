@@ -127,6 +127,13 @@ export const TUNNEL_PROTOCOLS = { esp: 50, ipip: 4 } as const
 
 const TO_THIS_HOST = nftMatch({ fib: { result: 'type', flags: ['daddr'] } }, 'local')
 
+/** Admits mDNS and LLMNR. Routers don't forward their multicast, and unicast to these ports stays closed. */
+export const LOCAL_NAMES_RULE: NftExpr = [
+  nftMatch(nftPayload('udp', 'dport'), portsOf([5353, 5355])),
+  nftMatch({ fib: { result: 'type', flags: ['daddr'] } }, 'multicast'),
+  NFT_ACCEPT,
+]
+
 const matchUnguardedInterface = (guarded: readonly string[]) =>
   nftMatch(nftMeta('iifname'), nftValueOrSet([...guarded]), '!=')
 
@@ -275,6 +282,7 @@ export const buildNftChainRules = (
   form: RuleForm = {},
 ): readonly NftExpr[] => [
   ...baseRules(ruleset, form),
+  ...(ruleset.localNames === true ? [LOCAL_NAMES_RULE] : []),
   ...routedPodRules(ruleset, id),
   ...tunnelProtocolRules(ruleset, id),
   ...FAMILIES.flatMap((family) => {

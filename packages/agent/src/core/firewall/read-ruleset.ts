@@ -8,10 +8,11 @@ import {
   type FirewallSource,
 } from '@drover/protocol'
 import {
+  buildNftChainRules,
   generationChainName,
   generationIdOf,
+  LOCAL_NAMES_RULE,
   MEMBER_SETS,
-  buildNftChainRules,
   type RuleForm,
   TUNNEL_PROTOCOLS,
   VRRP_PROTOCOL,
@@ -115,6 +116,9 @@ const podTrafficOf = (rules: readonly NftExpr[]): Pick<Ruleset, 'routed' | 'prot
 const plannedNetworksOf = (expr: NftExpr): readonly string[] =>
   jsonField(expr[0], 'match', 'op') === '!=' ? destinationsOf([expr.slice(0, 1)]) : []
 
+const localNamesOf = (rules: readonly NftExpr[]): Pick<Ruleset, 'localNames'> =>
+  rules.map(normalizeNftRule).includes(normalizeNftRule(LOCAL_NAMES_RULE)) ? { localNames: true } : {}
+
 const membersOf = (table: NftTable, id: string): FirewallMembers => {
   const of = (list: 'nodes' | 'servers'): string[] =>
     MEMBER_SETS.filter((one) => one.list === list).flatMap(({ prefix }) =>
@@ -154,6 +158,7 @@ export const reconstructRuleset = (
     admit: found.map(({ admit }) => admit),
     overlay: [...destinationsOf(rules.filter((expr) => !isAccept(expr)))],
     ...podTrafficOf(rules),
+    ...localNamesOf(rules),
     ...(plannedNetworks.length === 0 ? {} : { plannedNetworks }),
     ...(outside.length === 0 ? {} : { outside }),
     ...(admitsProtocol(rules, VRRP_PROTOCOL) ? { vrrp: true } : {}),

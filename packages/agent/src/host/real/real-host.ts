@@ -101,6 +101,8 @@ export const createRealHost = (
       changeShared: (change) => loopback(buildSupervisorRequest(change)),
     },
     net: {
+      answersMdns: async (address, timeoutMs) =>
+        (await import('./mdns.ts')).isAnsweredByMdns(address, timeoutMs),
       uploaded: (target) => getUploadStatus(target, signal),
       download: async (wanted) => {
         await mkdir(dirname(wanted.to), { recursive: true, mode: 0o755 })

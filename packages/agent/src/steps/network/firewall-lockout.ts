@@ -8,6 +8,7 @@ import {
 import { isVirtualInterfaceName, VIRTUAL_INTERFACE_KINDS } from '@drover/protocol/net'
 import { parseIpAddr } from '../../core/linux/ip.ts'
 import type { HostReader } from '../../host/host.ts'
+import { absolutePath } from '../../host/path.ts'
 import { readSshPorts, readSshSessions } from '../../host/read/network.ts'
 
 /** The addresses of interfaces that the firewall doesn't filter. */
@@ -59,4 +60,21 @@ export const findFirewallLockout = async (
       isGuarded(session) && !rulesetAllows(ruleset, { from: session.peer, proto: 'tcp', port: session.port }),
   )
   return blockedSession === undefined ? null : lockoutMessage(blockedSession)
+}
+
+/** Port 5353 in /proc/net/udp. */
+const MDNS_SOCKET = /^ *\d+: \w+:14E9 /m
+
+/** Returns the addresses of filtered interfaces at which the host's `.local` name resolves now. */
+export const readMdnsAddresses = async (
+  host: HostReader,
+  { guarded, localNames }: Ruleset,
+): Promise<readonly string[]> => {
+  const sockets = localNames === true ? await host.files.text(absolutePath('/proc/net/udp')) : null
+  if (!MDNS_SOCKET.test(sockets ?? '')) return []
+  const addresses = parseIpAddr((await host.tools.read('ip', ['-4', '-j', '-d', 'addr'])).stdout)
+    .filter(({ name }) => guarded.includes(name))
+    .flatMap((link) => link.addresses[0]?.ip ?? [])
+  const answers = await Promise.all(addresses.map((ip) => host.net.answersMdns(ip, 1_000)))
+  return addresses.filter((_, at) => answers[at])
 }

@@ -9,7 +9,7 @@ import {
 } from '@drover/protocol'
 import * as z from 'zod'
 import type { FirewallState } from '../../core/firewall/state.ts'
-import { findFirewallLockout } from './firewall-lockout.ts'
+import { findFirewallLockout, readMdnsAddresses } from './firewall-lockout.ts'
 import type { HostReader } from '../../host/host.ts'
 import { absolutePath } from '../../host/path.ts'
 import { blocked, type StepCheckResult, type StepContext, type StepModule } from '../shared/step.ts'
@@ -54,8 +54,16 @@ export const firewallStageStep: StepModule<'firewall.stage'> = {
   check,
   note: async (host) => ({ active: (await host.firewall.state()).active?.digests ?? null }),
   apply: async (host, { params }) => {
+    const named = await readMdnsAddresses(host, rulesetOf(params))
     const deadlineMs = (await uptimeMs(host)) + params.windowMs
     await host.firewall.stage({ ruleset: rulesetOf(params), windowMs: params.windowMs })
+    // Other machines can't test the name, because their caches outlast the trial.
+    for (const address of named)
+      if (!(await host.net.answersMdns(address, 10_000)))
+        throw new DroverError(
+          'firewall.cuts-off',
+          `with the rules, the host's .local name no longer resolves to ${address}`,
+        )
     return { deadlineMs }
   },
   verify: async (host, { params }, receipt) => {

@@ -221,4 +221,8 @@ it('a host keeps its rules until its Drover agent is updated and a person applie
   expect((await planUnasked()).plan.phases).toEqual([])
   await apply(specWith(LAN))
   expect(rulesOf('node-2')).toMatchObject({ nodeInterface: 'eth0' })
+  setCapability(Capability.everydayHosts)
+  expect((await planUnasked()).plan.phases).toEqual([])
+  await apply(specWith(LAN))
+  expect(rulesOf('node-2')).toMatchObject({ localNames: true })
 })

@@ -96,7 +96,14 @@ it("the firewall opens the coordinator's port on the new server, and no probe fr
   const { id } = fixture.site.hosts[1]
   const { context } = fixture.coordinator
   expect(context.state.clusters.get('home')?.resolved.firewall).toEqual({
-    hosts: { [id]: { guarded: ['eth0'], nodeInterface: 'eth0', coordinator: context.location.port } },
+    hosts: {
+      [id]: {
+        guarded: ['eth0'],
+        nodeInterface: 'eth0',
+        localNames: true,
+        coordinator: context.location.port,
+      },
+    },
     witnesses: [],
   })
   const spec = FIREWALL_SPEC.replace(/servers: .*/, 'servers: { names: [node-2] }')

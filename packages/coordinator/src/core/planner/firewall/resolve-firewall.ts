@@ -242,6 +242,19 @@ const hasSameRules = (
   canonicalJson([config, spec.firewall] as Json) ===
   canonicalJson([before, approved?.firewall ?? null] as Json)
 
+/** Returns a host's config with each addition that its Drover agent supports, from the oldest form on. */
+const ruleFormsOf = (
+  config: HostFirewallConfig,
+  nodeInterface: string,
+  capability: number,
+): readonly HostFirewallConfig[] => [
+  config,
+  ...(capability >= Capability.unknownInterfaces ? [{ ...config, nodeInterface }] : []),
+  ...(capability >= Capability.everydayHosts
+    ? [{ ...config, nodeInterface, localNames: true as const }]
+    : []),
+]
+
 const hostOf = (
   input: ResolveInput,
   id: HostId,
@@ -262,11 +275,9 @@ const hostOf = (
     ...flushedOf(input, host, before),
     ...plannedNetworksOf(input, host.measured.value, { id, ip: node.ip, guarded }),
   }
-  // `nodeInterface` gives the host new rules, which also filter unknown network cards.
-  const isPostponed = !(nodes.mayRenewRules && host.online.value) && hasSameRules(input, config, before)
-  return host.capability < Capability.unknownInterfaces || isPostponed
-    ? config
-    : { ...config, nodeInterface: node.iface }
+  const forms = ruleFormsOf(config, node.iface, host.capability)
+  const mayRenew = nodes.mayRenewRules && host.online.value
+  return forms.find((form) => !mayRenew && hasSameRules(input, form, before)) ?? forms.at(-1) ?? config
 }
 
 const previousHostOf = ({ previous }: ResolveInput, id: HostId): HostFirewallConfig | null =>

@@ -79,9 +79,14 @@ const podTrafficOf = (spec: ClusterSpec): Pick<Ruleset, 'routed' | 'protocols'> 
 
 const ownNetworksOf = ({
   nodeInterface,
+  localNames,
   outside,
   plannedNetworks,
-}: ResolvedFirewall['hosts'][HostId]): Pick<Ruleset, 'nodeInterface' | 'outside' | 'plannedNetworks'> => ({
+}: ResolvedFirewall['hosts'][HostId]): Pick<
+  Ruleset,
+  'nodeInterface' | 'localNames' | 'outside' | 'plannedNetworks'
+> => ({
+  ...(localNames === undefined ? {} : { localNames }),
   ...(nodeInterface === undefined ? {} : { nodeInterface }),
   ...(outside === undefined ? {} : { outside: [...outside] }),
   ...(plannedNetworks === undefined ? {} : { plannedNetworks: [...plannedNetworks] }),
