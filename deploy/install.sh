@@ -453,14 +453,25 @@ node_does_not_start() {
 # The folder's name has the hash of its files. This script writes bundle.sha256, and a self-update signed-at.
 installed_already() { [ -f "$RELEASES/$RELEASE/bundle.sha256" ] || [ -f "$RELEASES/$RELEASE/signed-at" ]; }
 
+# Takes the URL, the file and its full size. cat writes the file, because AppArmor may keep curl out of /opt.
+# -k: the certificate is the coordinator's own; --pinnedpubkey is what is checked, and curl enforces it all the same.
+append_rest() {
+  : >>"$2"
+  have=$(wc -c <"$2" | tr -d ' ')
+  [ "$have" -lt "$3" ] || return 0
+  code=$({ {
+    curl -fsSk --pinnedpubkey "$PIN" --proto '=https' --connect-timeout 10 --speed-limit 1 --speed-time 30 \
+      --max-filesize "$3" --continue-at "$have" "$1" || echo $? >&3
+  } | cat >>"$2"; } 3>&1)
+  return "${code:-0}"
+}
+
 # Tries each address in turn until one works. A round with a permanent error is the last.
 download() {
   permanent=no
   while [ "$permanent" = no ]; do
     for url in $URLS; do
-      # -k: the certificate is the coordinator's own; --pinnedpubkey is what is checked, and curl enforces it all the same.
-      if error=$(curl -fsSk --pinnedpubkey "$PIN" --proto '=https' --connect-timeout 10 --speed-limit 1 --speed-time 30 \
-        --max-filesize "$2" --continue-at - -o "$1" "$url/artifacts/sha256/$SHA256" 2>&1); then return; else status=$?; fi
+      if error=$(append_rest "$url/artifacts/sha256/$SHA256" "$1" "$2" 2>&1); then return; else status=$?; fi
       if is_temporary "$status,$error"; then
         warn "Waiting for $url ($error)"
         continue

@@ -10,6 +10,7 @@ export const VIP_SETTINGS = {
   unit: 'drover-vip',
   unitFile: '/etc/systemd/system/drover-vip.service',
   config: '/etc/drover/keepalived.conf',
+  checkScript: '/etc/drover/keepalived-check',
   /** The name of the manifest that is used when kube-vip, rather than keepalived, provides the virtual IP. */
   manifest: 'kube-vip',
   image: 'ghcr.io/kube-vip/kube-vip:v1.2.3',

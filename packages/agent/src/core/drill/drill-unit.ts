@@ -1,6 +1,7 @@
 import { DROVER_LAYOUT, ETCD_PORTS, type Snapshot } from '@drover/protocol'
 import { MIB } from '../disk-space.ts'
 import type { K3sFlag } from '../k3s/settings/flags.ts'
+import { CURL_AS_FUNCTION } from '../linux/curl-script.ts'
 import { type UnitProperty, YIELD_TO_K3S } from '../linux/unit-properties.ts'
 
 export const DRILL_UNIT = 'drover-drill'
@@ -156,7 +157,7 @@ rm -f server/cred/passwd`
 
 const countInEtcd = ({ etcd }: Pick<Snapshot, 'etcd'>): string => `stage count
 count() {
-  ask --cacert server/tls/etcd/server-ca.crt --cert server/tls/etcd/client.crt --key server/tls/etcd/client.key \\
+  ask server/tls/etcd/client \\
     --data '{${OBJECT_RANGE},"revision":"'"$1"'"}' https://127.0.0.1:${String(ETCD_PORTS.gateway)}/v3/kv/range
 }
 count ${String(etcd?.revision.before ?? 0)} >${DRILL_LAYOUT.countThen} || true
@@ -164,7 +165,7 @@ count 0 >${DRILL_LAYOUT.countNow}`
 
 /**
  * Renders the script that the unit runs. The script first checks its isolation, because systemd starts a unit
- * even if it can't create the unit's namespaces. Secrets pass only through a pipe, and the script reads
+ * even if it can't create the unit's namespaces. Secrets are never written to a file, and the script reads
  * several because k3s has just written one or two new Secrets itself.
  */
 export const renderDrillScript = (
@@ -175,10 +176,12 @@ cd ${K3S_DATA_FOLDER}
 exec >>log 2>&1
 export HOME=${K3S_DATA_FOLDER} K3S_DATA_DIR=${K3S_DATA_FOLDER}
 stage() { echo "$1" >${DRILL_LAYOUT.stage}.new; mv ${DRILL_LAYOUT.stage}.new ${DRILL_LAYOUT.stage}; }
-ask() { curl --silent --show-error --fail --noproxy '*' --max-time 60 "$@"; }
-api() {
-  ask --cacert server/tls/server-ca.crt --cert server/tls/client-admin.crt --key server/tls/client-admin.key "https://127.0.0.1:6443$1"
+${CURL_AS_FUNCTION}
+# curl's output goes through pipes too.
+ask() {
+  if answer=$(curl_as "$@" --show-error --max-time 60 2>&1); then printf %s "$answer"; else printf '%s\\n' "$answer" | grep -o 'curl: .*' >&2; return 1; fi
 }
+api() { ask server/tls/client-admin "https://127.0.0.1:6443$1"; }
 stage isolate
 addresses=$(ip -o address show scope global)
 [ -z "$addresses$(ls -A /etc/rancher)" ] || exit 1

@@ -1,7 +1,9 @@
 import { K3S_LAYOUT, VIP_SETTINGS, type VipConfig, parseAddress } from '@drover/protocol'
 import { DROVER_FILE_HEADER } from '../k3s/install/unit.ts'
+import { CURL_AS_FUNCTION } from './curl-script.ts'
 
 const SERVER_TLS_FOLDER = `${K3S_LAYOUT.data}/server/tls`
+const HEALTH_URL = 'https://127.0.0.1:6443/livez?exclude=etcd'
 
 /** The programs that keepalived and its health check need, keyed by their package name in all distributions. */
 export const VIP_TOOLS = { keepalived: '/usr/sbin/keepalived', curl: '/usr/bin/curl' } as const
@@ -13,8 +15,21 @@ export const VIP_TOOLS = { keepalived: '/usr/sbin/keepalived', curl: '/usr/bin/c
 const HEALTH_CHECK_COMMAND = [
   `${VIP_TOOLS.curl} --silent --fail --insecure --max-time 2 --output /dev/null`,
   `--cert ${SERVER_TLS_FOLDER}/client-admin.crt --key ${SERVER_TLS_FOLDER}/client-admin.key`,
-  'https://127.0.0.1:6443/livez?exclude=etcd',
+  HEALTH_URL,
 ].join(' ')
+
+/** The same check, for a host where SELinux confines keepalived, or AppArmor confines curl. */
+export const HEALTH_CHECK_SCRIPT = `#!/bin/sh
+${DROVER_FILE_HEADER}
+${CURL_AS_FUNCTION}
+curl_as ${SERVER_TLS_FOLDER}/client-admin --max-time 2 '${HEALTH_URL}' >/dev/null
+`
+
+/**
+ * Red Hat's policy runs a script with this label unconfined. Each start sets it, so it survives a
+ * relabelling.
+ */
+const LABEL_SCRIPT = `ExecStartPre=-/bin/sh -c '[ ! -e /sys/fs/selinux/enforce ] || chcon -t keepalived_unconfined_script_exec_t ${VIP_SETTINGS.checkScript}'\n`
 
 const valueOf = (ip: string): number => Number(parseAddress(ip)?.value)
 
@@ -34,14 +49,14 @@ const priorityOf = ({ self, peers }: VipConfig): number =>
  * detect a dead server after 3 to 4 s. The address is marked as deprecated, or else flannel would prefer it
  * to an address from DHCP as the end of its tunnel.
  */
-export const renderKeepalivedConfig = (vip: VipConfig): string => `${DROVER_FILE_HEADER}
+export const renderKeepalivedConfig = (vip: VipConfig, isConfined: boolean): string => `${DROVER_FILE_HEADER}
 global_defs {
     script_user root
     enable_script_security
     max_auto_priority 20
 }
 vrrp_script own_api {
-    script "${HEALTH_CHECK_COMMAND}"
+    script "${isConfined ? VIP_SETTINGS.checkScript : HEALTH_CHECK_COMMAND}"
     interval 2
     timeout 3
     fall 3
@@ -72,14 +87,17 @@ ${vip.peers.length === 0 ? '' : `    unicast_peer {\n${vip.peers.map((ip) => `  
  * killed keepalived leaves the virtual IP behind, so the unit removes it before each start and after each
  * stop.
  */
-export const renderVipUnit = ({ address, iface }: VipConfig): string => `${DROVER_FILE_HEADER}
+export const renderVipUnit = (
+  { address, iface }: VipConfig,
+  isConfined: boolean,
+): string => `${DROVER_FILE_HEADER}
 [Unit]
 Description=The address that the servers of a k3s cluster share (keepalived)
 Wants=network-online.target
 After=network-online.target
 
 [Service]
-ExecStartPre=-ip address flush dev ${iface} to ${address}/32
+${isConfined ? LABEL_SCRIPT : ''}ExecStartPre=-ip address flush dev ${iface} to ${address}/32
 ExecStart=keepalived --dont-fork --vrrp --use-file=${VIP_SETTINGS.config} --pid=/run/${VIP_SETTINGS.unit}.pid --vrrp_pid=/run/${VIP_SETTINGS.unit}-vrrp.pid
 ExecReload=kill -HUP $MAINPID
 ExecStopPost=-ip address flush dev ${iface} to ${address}/32

@@ -7,11 +7,17 @@ import {
   VipConfigSchema,
   serializeVipConfig,
 } from '@drover/protocol'
-import { renderKeepalivedConfig, renderVipUnit, VIP_TOOLS } from '../../core/linux/keepalived.ts'
+import {
+  HEALTH_CHECK_SCRIPT,
+  renderKeepalivedConfig,
+  renderVipUnit,
+  VIP_TOOLS,
+} from '../../core/linux/keepalived.ts'
 import { parseJsonAs } from '../../core/json.ts'
 import type { HostReader } from '../host.ts'
 import { absolutePath } from '../path.ts'
 import { isUnitStopped } from '../units.ts'
+import { readSelinuxMode } from './selinux.ts'
 
 /**
  * The paths of the virtual IP's files. `mark` is the file that records the settings that keepalived was
@@ -20,6 +26,7 @@ import { isUnitStopped } from '../units.ts'
 export const VIP_PATHS = {
   unitFile: absolutePath(VIP_SETTINGS.unitFile),
   config: absolutePath(VIP_SETTINGS.config),
+  checkScript: absolutePath(VIP_SETTINGS.checkScript),
   mark: absolutePath(DROVER_LAYOUT.vip),
 } as const
 
@@ -27,15 +34,30 @@ export const VIP_PATHS = {
 export const readVipMarker = async (host: HostReader): Promise<VipConfig | null> =>
   parseJsonAs(VipConfigSchema, (await host.files.text(VIP_PATHS.mark)) ?? '')
 
+export const isVipCheckConfined = async (host: HostReader): Promise<boolean> =>
+  (await readSelinuxMode(host)) !== 'off' ||
+  (await host.files.has(absolutePath('/etc/apparmor.d/curl'))) ||
+  (await host.files.has(absolutePath('/etc/apparmor.d/usr.bin.curl')))
+
+/** Compares the files whose change takes a restart of keepalived. */
+export const hasCurrentVipUnit = async (
+  { files }: HostReader,
+  vip: VipConfig,
+  isConfined: boolean,
+): Promise<boolean> =>
+  (await files.text(VIP_PATHS.unitFile)) === renderVipUnit(vip, isConfined) &&
+  (!isConfined || (await files.text(VIP_PATHS.checkScript)) === HEALTH_CHECK_SCRIPT)
+
 /** Returns true if the keepalived files match these settings and its unit is running, enabled and up to date. */
 export const isVipConfigured = async (host: HostReader, vip: VipConfig): Promise<boolean> => {
   const unit = await host.units.state(VIP_SETTINGS.unit)
+  const isConfined = await isVipCheckConfined(host)
   return (
     !isUnitStopped(unit) &&
     unit.enabled &&
     !unit.stale &&
-    (await host.files.text(VIP_PATHS.unitFile)) === renderVipUnit(vip) &&
-    (await host.files.text(VIP_PATHS.config)) === renderKeepalivedConfig(vip)
+    (await hasCurrentVipUnit(host, vip, isConfined)) &&
+    (await host.files.text(VIP_PATHS.config)) === renderKeepalivedConfig(vip, isConfined)
   )
 }
 

@@ -1,9 +1,16 @@
 import { DroverError, serializeVipConfig, VIP_SETTINGS, type VipConfig } from '@drover/protocol'
 import * as z from 'zod'
 import { hasDroverHeader } from '../../core/k3s/install/unit.ts'
-import { renderKeepalivedConfig, renderVipUnit } from '../../core/linux/keepalived.ts'
+import { HEALTH_CHECK_SCRIPT, renderKeepalivedConfig, renderVipUnit } from '../../core/linux/keepalived.ts'
 import type { HostReader, HostWriter } from '../../host/host.ts'
-import { isVipConfigured, missingVipTools, readVipMarker, VIP_PATHS } from '../../host/read/vip.ts'
+import {
+  hasCurrentVipUnit,
+  isVipCheckConfined,
+  isVipConfigured,
+  missingVipTools,
+  readVipMarker,
+  VIP_PATHS,
+} from '../../host/read/vip.ts'
 import { isUnitStopped } from '../../host/units.ts'
 import { restoreFiles, SavedFilesSchema, saveFiles } from '../shared/rollback-copies.ts'
 import { blocked, type StepCheckResult, type StepContext, type StepModule } from '../shared/step.ts'
@@ -60,10 +67,13 @@ const stopKeepalived = async (host: HostWriter): Promise<void> => {
 /** If only the peers changed, a running keepalived is just reloaded, so the virtual IP doesn't move. */
 const startKeepalived = async (host: HostWriter, vip: VipConfig): Promise<void> => {
   const unit = await host.units.state(VIP_SETTINGS.unit)
-  const isSame = !isUnitStopped(unit) && (await host.files.text(VIP_PATHS.unitFile)) === renderVipUnit(vip)
+  const isConfined = await isVipCheckConfined(host)
+  const isSame = !isUnitStopped(unit) && (await hasCurrentVipUnit(host, vip, isConfined))
   if (!isSame) await stopKeepalived(host)
-  await host.files.write(VIP_PATHS.config, renderKeepalivedConfig(vip), 0o644)
-  await host.files.write(VIP_PATHS.unitFile, renderVipUnit(vip), 0o644)
+  // Writing it again would drop its label.
+  if (isConfined && !isSame) await host.files.write(VIP_PATHS.checkScript, HEALTH_CHECK_SCRIPT, 0o755)
+  await host.files.write(VIP_PATHS.config, renderKeepalivedConfig(vip, isConfined), 0o644)
+  await host.files.write(VIP_PATHS.unitFile, renderVipUnit(vip, isConfined), 0o644)
   await host.units.reload()
   await host.units.enable(VIP_SETTINGS.unit)
   if (isSame) await host.tools.change('systemctl', ['reload', VIP_SETTINGS.unit])
