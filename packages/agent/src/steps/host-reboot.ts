@@ -63,15 +63,52 @@ const awaitSafeReboot = async (host: HostReader, context: Context): Promise<void
   if (refusal !== null) throw new DroverError(refusal.code, refusal.message)
 }
 
-/** A poweroff waits for nothing, because the power may be about to fail. */
+/** From systemd 257 on, a blocking inhibitor also stops root. Without polkit, logind only denies access. */
+const INHIBITED = /inhibit|Access denied|authentication required/i
+/** How long an inhibitor may hold the host up. A poweroff has little time, because the power may be failing. */
+const INHIBITOR_LIMIT_MS = { poweroff: 15_000, reboot: 90_000 } as const
+type Verb = keyof typeof INHIBITOR_LIMIT_MS
+
+/** Returns systemctl's error, or null once the shutdown has begun. */
+const requestShutdown = async (
+  host: HostWriter,
+  context: Context,
+  args: readonly string[],
+): Promise<string | null> => {
+  if (context.params.powerOff !== true) await awaitSafeReboot(host, context)
+  const { code, stderr } = await host.tools.change('systemctl', args)
+  // The shutdown may kill systemctl itself, and systemd refuses a second request after a crash of this step.
+  return code === 0 || code === null || (await isShuttingDown(host)) ? null : stderr.trim()
+}
+
+/** Going past logind comes last, because the kubelet then gets no time to stop its pods. */
+const shutDownDespiteInhibitors = async (
+  host: HostWriter,
+  context: Context,
+  verb: Verb,
+): Promise<string | null> => {
+  for (let waitedMs = 0; waitedMs < INHIBITOR_LIMIT_MS[verb]; waitedMs += POLL.intervalMs) {
+    const refusal = await requestShutdown(host, context, [verb])
+    if (refusal === null || !INHIBITED.test(refusal)) return refusal
+    context.reportProgress('waiting for a program that inhibits the shutdown')
+    await host.pause(POLL.intervalMs)
+    context.signal.throwIfAborted()
+  }
+  if ((await requestShutdown(host, context, [verb, '--ignore-inhibitors'])) === null) return null
+  return requestShutdown(host, context, [
+    'start',
+    '--no-block',
+    '--job-mode=replace-irreversibly',
+    `${verb}.target`,
+  ])
+}
+
 const apply = async (host: HostWriter, context: Context): Promise<null> => {
   const verb = context.params.powerOff === true ? 'poweroff' : 'reboot'
-  if (verb === 'reboot') await awaitSafeReboot(host, context)
-  const { code, stderr } = await host.tools.change('systemctl', [verb])
-  // The shutdown may kill systemctl itself, and systemd refuses a second request after a crash of this step.
-  if (code !== 0 && code !== null && !(await isShuttingDown(host)))
-    throw new DroverError('reboot.failed', `systemctl ${verb} failed: ${stderr.trim().slice(0, 500)}`, {
-      evidence: stderr,
+  const evidence = await shutDownDespiteInhibitors(host, context, verb)
+  if (evidence !== null)
+    throw new DroverError('reboot.failed', `systemctl ${verb} failed: ${evidence.slice(0, 500)}`, {
+      evidence,
     })
   context.reportProgress('shutting down')
   await poll(host, { intervalMs: 1000, retries: SHUTDOWN_POLLS }, () => hasRebooted(host, context))
