@@ -2,11 +2,13 @@ import { expect, it } from 'vitest'
 import { aptUpgradeCommand, dnfUpgradeCommand } from './package-commands.ts'
 import {
   changedPackages,
+  isKernelOrFirmware,
   parseAptUpgrades,
   parseFailureCause,
   parseLockFailure,
   parsePackagesNewerIn,
   parseSecuritySources,
+  parseVendorSources,
 } from './package-output.ts'
 
 it.each([
@@ -77,4 +79,17 @@ it("Drover's own package is never updated", () => {
     '--security',
   ])
   expect(dnfUpgradeCommand('all').command.at(-1)).toBe('upgrade')
+})
+
+it("a Raspberry Pi's kernel and firmware come from a publisher without a security suite", () => {
+  const policy = ` 500 debian
+     release o=Debian,a=stable
+ 500 fixes
+     release o=Debian,a=stable-security
+ 500 pi
+     release o=Raspberry Pi Foundation,a=stable,n=trixie
+`
+  expect([...parseVendorSources(policy)]).toEqual(['pi'])
+  const wanted = ['linux-image-rpi-2712', 'raspi-firmware', 'raspberrypi-kernel']
+  expect([...wanted, 'raspi-config', 'chromium'].filter(isKernelOrFirmware)).toEqual(wanted)
 })

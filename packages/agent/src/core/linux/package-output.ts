@@ -27,12 +27,34 @@ export const parseFailureCause = (lines: readonly string[]): string => {
 export const parseAptUpgrades = (output: string): readonly string[] =>
   [...output.matchAll(/^Inst ([a-z0-9][\w+.:-]*) \[/gm)].map(([, name = '']) => name)
 
-/** Returns the package lists of security suites in the output of `apt-cache policy` without arguments. */
+type AptSource = { readonly source: string; readonly origin: string; readonly isSecurity: boolean }
+
+/** Parses the output of `apt-cache policy` without arguments. */
+const parseSources = (policy: string): readonly AptSource[] =>
+  [...policy.matchAll(/^ *-?\d+ (.+)\n +release (.*)$/gm)].map(([, source = '', release = '']) => ({
+    source: source.trim(),
+    origin: /(?:^|,)o=([^,]*)/.exec(release)?.[1] ?? '',
+    isSecurity: /(?:^|,)[anl]=(?:[^,]*-)?security(?:,|$)/i.test(release),
+  }))
+
+/** Returns the package lists of security suites. */
 export const parseSecuritySources = (policy: string): ReadonlySet<string> =>
-  new Set(
-    [...policy.matchAll(/^ *-?\d+ (.+)\n +release (.*)$/gm)].flatMap(([, source = '', release = '']) =>
-      /(?:^|,)[anl]=(?:[^,]*-)?security(?:,|$)/i.test(release) ? [source.trim()] : [],
-    ),
+  new Set(parseSources(policy).flatMap(({ source, isSecurity }) => (isSecurity ? [source] : [])))
+
+/**
+ * Returns the package lists of publishers without a security suite, such as Raspberry Pi, Armbian and
+ * Proxmox.
+ */
+export const parseVendorSources = (policy: string): ReadonlySet<string> => {
+  const all = parseSources(policy)
+  const covered = new Set(all.filter(({ isSecurity }) => isSecurity).map(({ origin }) => origin))
+  return new Set(all.flatMap(({ source, origin }) => (covered.has(origin) ? [] : [source])))
+}
+
+/** A vendor's updates of these count as security updates, because nothing else would fix them. */
+export const isKernelOrFirmware = (name: string): boolean =>
+  /^linux-(?:image|headers|dtb)-|^(?:raspberrypi|proxmox|pve)-(?:default-)?(?:kernel|bootloader)|^firmware-|-firmware(?::|$)/.test(
+    name,
   )
 
 /**

@@ -13,10 +13,12 @@ import {
   type UpdatingManager,
 } from '../../core/linux/package-commands.ts'
 import {
+  isKernelOrFirmware,
   parseAptUpgrades,
   parseFailureCause,
   parsePackagesNewerIn,
   parseSecuritySources,
+  parseVendorSources,
 } from '../../core/linux/package-output.ts'
 import type { HostWriter } from '../../host/host.ts'
 import { runUnconfined } from '../../host/transient-units.ts'
@@ -44,7 +46,8 @@ const selectSecurityUpdates = async (
   host: HostWriter,
   packages: readonly string[],
 ): Promise<readonly string[]> => {
-  const sources = parseSecuritySources(await runUnconfined(host, APT_POLICY))
+  const overview = await runUnconfined(host, APT_POLICY)
+  const sources = parseSecuritySources(overview)
   if (sources.size === 0)
     throw new DroverError(
       'packages.sources',
@@ -53,9 +56,12 @@ const selectSecurityUpdates = async (
   const selected: string[] = []
   for (let at = 0; at < packages.length; at += POLICY_BATCH) {
     const policy = await runUnconfined(host, [...APT_POLICY, ...packages.slice(at, at + POLICY_BATCH)])
-    selected.push(...parsePackagesNewerIn(policy, sources))
+    selected.push(
+      ...parsePackagesNewerIn(policy, sources),
+      ...parsePackagesNewerIn(policy, parseVendorSources(overview)).filter(isKernelOrFirmware),
+    )
   }
-  return selected
+  return [...new Set(selected)]
 }
 
 const updateWithApt = async (update: Update): Promise<void> => {
