@@ -1,7 +1,10 @@
 import { ADDON_OS_PACKAGES, type PackageManager, type AddonWithPackages } from '@drover/protocol'
 import type { OsUpdateScope } from '@drover/protocol/maintenance'
 
-/** One call of a package manager. It never asks a question, and fails at once if the manager is locked. */
+/**
+ * One call of a package manager. It never asks a question, and except on dnf 5, fails at once if it is
+ * locked.
+ */
 export type PackageCommand = {
   /** What it does, for progress reports. */
   readonly title: string

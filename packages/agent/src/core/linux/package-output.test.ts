@@ -6,6 +6,7 @@ import {
   parseAptUpgrades,
   parseFailureCause,
   parseLockFailure,
+  parseLockWait,
   parsePackagesNewerIn,
   parseSecuritySources,
   parseVendorSources,
@@ -29,6 +30,10 @@ it.each([
     'dpkg: error processing package a (--configure): exit status 1',
   ],
   [['Reading…', 'E: No space left', 'x.service: Main process exited'], 'E: No space left'],
+  [
+    ['Failed to resolve the transaction:', 'No match for argument: a', 'x.service: Main process exited'],
+    'Failed to resolve the transaction: No match for argument: a',
+  ],
   [['Unpacking a'], 'it was stopped'],
 ])('the cause in %j is "%s"', (lines, cause) => expect(parseFailureCause(lines)).toBe(cause))
 
@@ -92,4 +97,14 @@ it("a Raspberry Pi's kernel and firmware come from a publisher without a securit
   expect([...parseVendorSources(policy)]).toEqual(['pi'])
   const wanted = ['linux-image-rpi-2712', 'raspi-firmware', 'raspberrypi-kernel']
   expect([...wanted, 'raspi-config', 'chromium'].filter(isKernelOrFirmware)).toEqual(wanted)
+})
+
+it('dnf 5 waits for a lock until it prints something else', () => {
+  const waiting = [
+    'Waiting for a lock on the system repository. The following processes are currently accessing it:',
+    '77\tdnf upgrade',
+  ]
+  expect(parseLockWait(waiting)).toEqual({ pid: 77 })
+  expect(parseLockWait([...waiting, 'Repositories loaded.'])).toBeNull()
+  expect(parseLockWait([])).toBeNull()
 })

@@ -9,9 +9,20 @@ export const parseLockFailure = (lines: readonly string[]): { readonly pid: numb
   return { pid: pid === undefined ? null : Number(pid) }
 }
 
+/**
+ * Returns null unless the output ends with dnf 5's wait for a lock, which no option turns into a failure. The
+ * holders follow that line, each with its PID.
+ */
+export const parseLockWait = (lines: readonly string[]): { readonly pid: number | null } | null => {
+  const at = lines.findLastIndex((line) => !/^\d+\b|^Use the "--skip-file-locks"/.test(line))
+  if (lines[at]?.startsWith('Waiting for a lock') !== true) return null
+  return { pid: Number.parseInt(lines[at + 1] ?? '', 10) || null }
+}
+
 const CAUSES = [
   /^dpkg: error processing /,
   /^(?:E: |Error\b|dpkg: error|error: )/,
+  /^(?:Failed to (?!start )|Transaction failed)/,
   /reached runtime time limit|Main process exited/,
 ] as const
 

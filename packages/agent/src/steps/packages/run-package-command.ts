@@ -1,6 +1,6 @@
 import { DroverError, type StepKind } from '@drover/protocol'
 import { NONINTERACTIVE_ENV, type PackageCommand } from '../../core/linux/package-commands.ts'
-import { parseLockFailure } from '../../core/linux/package-output.ts'
+import { parseLockFailure, parseLockWait } from '../../core/linux/package-output.ts'
 import type { UnitProperty } from '../../core/linux/unit-properties.ts'
 import type { HostWriter } from '../../host/host.ts'
 import { absolutePath } from '../../host/path.ts'
@@ -49,6 +49,21 @@ const readOutput = async (host: HostWriter, unit: string): Promise<readonly stri
   return lines.slice(lines.findLastIndex((line) => /^Starting .*Drover: /.test(line)) + 1)
 }
 
+/** A command that still waits would otherwise begin its updates after the maintenance window. */
+const stopIfWaitingForLock = async (
+  host: HostWriter,
+  unit: string,
+  output: readonly string[],
+): Promise<void> => {
+  const lock = parseLockWait(output)
+  if (lock === null) return
+  await host.units.stop(unit)
+  throw new DroverError(
+    'packages.locked',
+    `${await describeHolder(host, lock.pid)} still holds the package manager's lock`,
+  )
+}
+
 /** Waits until the unit has ended, clears its state, and returns whether its command succeeded. */
 const awaitUnit = async (host: HostWriter, run: PackageRun, unit: string): Promise<boolean> => {
   const state = await poll(host, { intervalMs: 500, until: hasEnded }, async (count) => {
@@ -56,7 +71,9 @@ const awaitUnit = async (host: HostWriter, run: PackageRun, unit: string): Promi
     // systemd doesn't answer while it is being updated itself.
     const now = await host.units.state(unit).catch(() => null)
     if (hasEnded(now) || count % 6 !== 5) return now
-    const last = (await readOutput(host, unit).catch(() => [])).at(-1) ?? 'no output yet'
+    const output = await readOutput(host, unit).catch(() => [])
+    if (run.elapsed() >= run.lockLimitMs) await stopIfWaitingForLock(host, unit, output)
+    const last = output.at(-1) ?? 'no output yet'
     run.reportProgress(last)
     if (run.elapsed() < run.runLimitMs) return now
     throw new DroverError(
