@@ -211,7 +211,7 @@ export const HOST_CHECKS = {
     about: 'swap',
     is: '{host} has {mb} MB of swap on',
     why: 'k3s starts with it, but etcd and the API get slow when they are swapped out',
-    fix: 'run this on {host}: sudo swapoff -a, and take swap out of /etc/fstab; or keep it, if memory is short',
+    fix: 'run this on {host}: sudo systemctl mask swap.target dphys-swapfile.service && sudo swapoff -a, and take any swap out of /etc/fstab; or keep it, if memory is short',
     isCommon: true,
   },
   'finding.web-port': {
