@@ -1,5 +1,4 @@
-import { once } from 'node:events'
-import { connect, type Socket } from 'node:net'
+import type { Socket } from 'node:net'
 import process from 'node:process'
 import { createInterface } from 'node:readline'
 import { errorMessageOf } from '@drover/protocol'
@@ -10,6 +9,7 @@ import type { HostReader } from '../host/host.ts'
 import { isVetoed, readHostPolicy } from '../host/read/policy.ts'
 import { connectPinned } from '../host/real/pinned-tls.ts'
 import { createRealHost } from '../host/real/real-host.ts'
+import { connectLocally, connectToSshd } from './relay-target.ts'
 import type { RelayRequest, RelayResult } from './spawn-relay.ts'
 
 type Failure = NonNullable<RelayResult['failure']>
@@ -27,17 +27,9 @@ export const openStream = async (host: HostReader, request: RelayRequest): Promi
   const target = relayPortOf(request.target, { file: await readHostPolicy(host), veto: await isVetoed(host) })
   if ('denial' in target) return { kind: 'denied', message: target.denial }
   const { port } = target
-  const local = connect({ host: '127.0.0.1', port, allowHalfOpen: true, noDelay: true })
-  try {
-    await once(
-      local.on('error', () => undefined),
-      'connect',
-      { signal: AbortSignal.timeout(5_000) },
-    )
-  } catch {
-    local.destroy()
+  const local = await (request.target === 'ssh' ? connectToSshd(port) : connectLocally(port))
+  if (local === null)
     return { kind: 'closed', message: `nothing accepts connections on 127.0.0.1:${String(port)}` }
-  }
   await attach(local, request).catch((error: unknown) => {
     local.destroy()
     throw error
