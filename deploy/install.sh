@@ -478,7 +478,7 @@ download() {
       fi
       permanent=yes
       case $status in
-        90) warn "drover: the certificate of $url does not match the pin; get a new join command with 'drover join-command'" ;;
+        90) warn "drover: the certificate of $url does not match the pin; if a proxy ends TLS there, make it pass TCP through, or else get a new join command with 'drover join-command'" ;;
         22) warn "drover: $url does not have this Drover agent, perhaps after an upgrade; run the join command again ($error)" ;;
         *) warn "drover: $url: $error" ;;
       esac

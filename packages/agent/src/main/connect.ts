@@ -1,6 +1,11 @@
 import { execFileSync } from 'node:child_process'
 import process from 'node:process'
-import { fetchKeyRotationRecords, listCoordinatorIdentities, openPinnedSocket } from '@drover/protocol/node'
+import {
+  fetchKeyRotationRecords,
+  listCoordinatorIdentities,
+  openPinnedSocket,
+  TLS_PROXY_ADVICE,
+} from '@drover/protocol/node'
 import { coordinatorUrlSchema, SESSION_TIMEOUTS_MS } from '@drover/protocol/wire'
 import { readAgentConfig } from '../config.ts'
 import { readHostProxies } from '../host/real/pinned-tls.ts'
@@ -37,7 +42,7 @@ const assertSameCoordinator = async (url: URL, { config }: AgentPaths): Promise<
   if (result.ok) return void result.socket.destroy()
   throw new Error(
     result.code === 'pin-mismatch'
-      ? `${url.origin} doesn't have the key of this host's coordinator. Nothing was changed. To join another coordinator, run its join command`
+      ? `${url.origin} doesn't have the key of this host's coordinator. Nothing was changed. ${TLS_PROXY_ADVICE}. To join another coordinator, run its join command`
       : `can't reach ${url.origin}: ${result.detail}. Nothing was changed. Check the address and the firewalls on the way`,
   )
 }

@@ -9,6 +9,8 @@ import {
   fetchKeyRotationRecords,
   latestCoordinatorIdentity,
   parsePublicKey,
+  serverNameOf,
+  TLS_PROXY_ADVICE,
   toVerifyKey,
   tunnelIfProxied,
 } from '@drover/protocol/node'
@@ -73,8 +75,7 @@ export const connectPinned = async (profile: Profile, timeoutMs: number): Promis
     1,
     `the server at ${profile.url} isn't the coordinator in your profile: its key has pin ${found}`,
     {
-      remedy:
-        'If another machine has taken its address, drover status searches for it. If the coordinator was set up again, compare the pin, then log in again with `drover login`.',
+      remedy: `${TLS_PROXY_ADVICE}. If another machine has taken its address, drover status searches for it. If the coordinator was set up again, compare the pin, then log in again with \`drover login\`.`,
     },
   )
 }
@@ -90,7 +91,12 @@ export const connectTls = async (profile: Profile, timeoutMs: number): Promise<T
       },
     ))
   return new Promise((resolve, reject) => {
-    const socket = connect({ socket: connection, rejectUnauthorized: false, minVersion: 'TLSv1.3' })
+    const socket = connect({
+      socket: connection,
+      servername: serverNameOf(endpointOf(url).host),
+      rejectUnauthorized: false,
+      minVersion: 'TLSv1.3',
+    })
     socket.setTimeout(timeoutMs)
     socket.once('secureConnect', () => {
       socket.setTimeout(0)

@@ -25,7 +25,7 @@ export {
 } from './keys.ts'
 export { generateToken, parseToken, tokenSigningKey, formatToken, type TokenParts } from './token.ts'
 export { dial, createTcpDialer, type Dial, type DialResult } from './http/dial.ts'
-export { connectTcp, endpointOf } from './http/connect-tcp.ts'
+export { connectTcp, endpointOf, serverNameOf } from './http/connect-tcp.ts'
 export { tunnelIfProxied } from './http/tunnel.ts'
 export { sendHttpRequest, isInsecureUrl } from './http/http-request.ts'
 export { httpGetWithRetry, type LookupOptions } from './http/http-get.ts'
@@ -104,7 +104,7 @@ export {
   type SessionOffer,
 } from './handshake-server.ts'
 export { TAR_BLOCK_BYTES, TAR_END, tarEntry, tarHeader, tarPadding, type TarEntry } from './tar.ts'
-export { certificatePin, openPinnedSocket } from './http/pinned-socket.ts'
+export { certificatePin, openPinnedSocket, TLS_PROXY_ADVICE } from './http/pinned-socket.ts'
 export { createFileDurably, fsyncFolderSync, fsyncPath, writeFileDurably } from './write-durable.ts'
 export {
   type LanAddresses,

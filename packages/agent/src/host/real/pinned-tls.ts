@@ -1,7 +1,7 @@
 import type { TLSSocket } from 'node:tls'
 import { readFileSync } from 'node:fs'
 import { DroverError, type ProxySettings } from '@drover/protocol'
-import { openPinnedSocket, PermanentDownloadError } from '@drover/protocol/node'
+import { openPinnedSocket, PermanentDownloadError, TLS_PROXY_ADVICE } from '@drover/protocol/node'
 import { parseProxyFile, PROXY_FILE } from '../../core/linux/proxy-file.ts'
 import { errnoOf } from './errno.ts'
 
@@ -32,7 +32,7 @@ export const connectPinned = async (url: URL, pin: string, root = ''): Promise<T
   })
   if (result.ok) return result.socket
   if (result.code === 'pin-mismatch')
-    throw new PermanentDownloadError(`${url.host}: its key doesn't match the pin`)
+    throw new PermanentDownloadError(`${url.host}: its key doesn't match the pin. ${TLS_PROXY_ADVICE}`)
   const reason = result.code === 'timeout' ? 'no answer within 20 s' : result.detail
   throw new DroverError('binary.origin', result.isProxyError ? reason : `${url.host}: ${reason}`)
 }

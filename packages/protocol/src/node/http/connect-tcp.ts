@@ -99,3 +99,6 @@ export const connectTcp = ({
       .then((addresses) => attemptNext([...addresses]))
       .catch(settle)
   })
+
+/** The name that a TLS client sends, by which a load balancer may choose the backend. An address has none. */
+export const serverNameOf = (host: string): string => (isIP(host) === 0 ? host.replace(/\.$/, '') : '')

@@ -1,9 +1,9 @@
 import { createHash, type X509Certificate } from 'node:crypto'
-import { isIP, type Socket } from 'node:net'
+import type { Socket } from 'node:net'
 import { connect as connectTls, createSecureContext, type TLSSocket } from 'node:tls'
 import type { ProxySettings } from '../../net/proxy.ts'
 import { errorMessageOf } from '../../errors/error-message.ts'
-import { connectTcp, endpointOf } from './connect-tcp.ts'
+import { connectTcp, endpointOf, serverNameOf } from './connect-tcp.ts'
 import { tunnelIfProxied } from './tunnel.ts'
 import { once } from '../../base/once.ts'
 
@@ -47,16 +47,18 @@ export const openPinnedSocket = async (target: PinnedSocketOptions): Promise<Pin
   }
 }
 
+/** Belongs in every message about a wrong pin. */
+export const TLS_PROXY_ADVICE =
+  'If a proxy or load balancer ends TLS there, make it pass TCP through: see docs/guides/load-balancer.md'
+
 /** The empty CA list stops Node from loading its bundled root certificates. */
 const secureContext = once(() => createSecureContext({ minVersion: 'TLSv1.3', ca: [] }))
 
 const verifyPin = (target: PinnedSocketOptions, connection: Socket): Promise<PinnedSocketResult> => {
   const { url, pin, timeoutMs, signal } = target
-  const { host } = endpointOf(url)
-  const servername = isIP(host) === 0 ? host : ''
   const socket = connectTls({
     socket: connection,
-    servername,
+    servername: serverNameOf(endpointOf(url).host),
     secureContext: secureContext(),
     rejectUnauthorized: false,
   })
@@ -79,7 +81,11 @@ const verifyPin = (target: PinnedSocketOptions, connection: Socket): Promise<Pin
       settle(
         seen === pin
           ? { ok: true, socket }
-          : { ok: false, code: 'pin-mismatch', detail: `saw ${seen ?? 'no certificate'}` },
+          : {
+              ok: false,
+              code: 'pin-mismatch',
+              detail: `saw ${seen ?? 'no certificate'}. ${TLS_PROXY_ADVICE}`,
+            },
       )
     }
     const timer = setTimeout(() => settle(TIMED_OUT), timeoutMs)

@@ -1,6 +1,6 @@
 import { connect, type TLSSocket } from 'node:tls'
 import type { ProxySettings } from '../../net/proxy.ts'
-import { connectTcp, endpointOf } from './connect-tcp.ts'
+import { connectTcp, endpointOf, serverNameOf } from './connect-tcp.ts'
 import { tunnelIfProxied } from './tunnel.ts'
 
 export type UnpinnedRequestOptions = { readonly proxies: ProxySettings | null; readonly signal: AbortSignal }
@@ -56,6 +56,7 @@ export const sendUnpinnedRequest = async (
     signal.throwIfAborted()
     tls = connect({
       socket: through ?? (await connectTcp({ ...endpointOf(url), signal })),
+      servername: serverNameOf(endpointOf(url).host),
       rejectUnauthorized: false,
       minVersion: 'TLSv1.3',
       ca: [],

@@ -38,7 +38,7 @@ export const buildJoinCommand = (
   const attempt = [
     `e=$(curl -fsSLk -m 30 --connect-timeout 10 --pinnedpubkey '${keys.pin}' "$u/install.sh" -o $d 2>&1) && exit`,
     's=$?',
-    `case $s,$e in ${REFUSAL_PATTERNS}) p=$s;; ${TEMPORARY}) e="Waiting for $u ($e)";; *) p=$s;; esac`,
+    `case $s,$e in ${REFUSAL_PATTERNS}) p=$s;; ${TEMPORARY}) e="Waiting for $u ($e)";; 90,*) p=$s; e="$e (if a proxy ends TLS there, make it pass TCP through)";; *) p=$s;; esac`,
     'echo "$e"',
   ].join('; ')
   const round = `for u in ${addresses.join(' ')}; do ${attempt}; done; [ $p ] || sleep 5`
