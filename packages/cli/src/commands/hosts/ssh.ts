@@ -53,6 +53,20 @@ const runSsh = async (io: Io, destination: string, args: readonly string[]): Pro
   if (code !== 0) throw new ExitStatus(code ?? 255)
 }
 
+/** Matches a group of ssh's options whose last one takes the next word as its value. */
+const TAKES_VALUE = /^-[46AaCfGgKkMNnqsTtVvXxYy]*[BbcDEeFIiJLlmOoPpQRSWw]$/
+
+/** ssh takes its options on either side of the host. */
+const withHostFirst = (words: readonly string[]): readonly string[] => {
+  let at = 0
+  while (/^-[^-]|^--$/.test(words[at] ?? '')) at += TAKES_VALUE.test(words[at] ?? '') ? 2 : 1
+  const host = words[at]
+  if (host !== undefined && !host.startsWith('-')) return [host, ...words.toSpliced(at, 1)]
+  throw new CliError(2, host === undefined ? 'the host is missing' : `unknown option '${host}'`, {
+    remedy: "Put Drover's own options first, then those of ssh, then the host: see drover ssh --help",
+  })
+}
+
 const HELP = `
 It needs a token with the ssh right (drover token create --ssh), relay: true in the spec of the host's
 cluster, and {"version": 1, "relay": {"ssh": true}} in the host's /etc/drover/policy.json.
@@ -63,6 +77,7 @@ For ssh, scp and Ansible, add this to ~/.ssh/config, and use names such as box-1
     ProxyCommand drover ssh --stdio %h
 
 Example: drover ssh root@box-17
+         drover ssh -L 8080:localhost:80 root@box-17
          drover ssh root@box-17 journalctl -u k3s -n 50`
 
 /** `drover ssh [USER@]HOST [ARGS…]` and `drover ssh --stdio HOST` */
@@ -74,9 +89,11 @@ export const ssh: CliCommand = (command, io) => {
     .option('-i, --identity <file>', 'the private key for ssh')
     .option('-l, --login <user>', 'the user on the host')
     .option('--stdio', "connect standard input and output to the host's sshd, as ssh's ProxyCommand")
+    .allowUnknownOption()
     .passThroughOptions()
     .addHelpText('after', HELP)
-    .action((host: string, args: readonly string[], { stdio, identity, login }: Options) => {
+    .action((word: string, words: readonly string[], { stdio, identity, login }: Options) => {
+      const [host = '', ...args] = withHostFirst([word, ...words])
       const [first = ''] = args
       if (first === '--help') command.help()
       // ssh has no long options, so a long option here is a misplaced option of Drover.
