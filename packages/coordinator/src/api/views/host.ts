@@ -1,6 +1,7 @@
 import { Capability, type HostResponse, toLabelFields } from '@drover/protocol'
 import { keyFingerprint } from '@drover/protocol/node'
 import { replacedInOf } from '../../fleet/state/replaced-hosts.ts'
+import { currentHostFindings } from '../../hosts/enrolment/duplicate-machines.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { memoizeByIdentity } from '../../system/memoize.ts'
 import type { HostRow, StoredFacts } from '../../store/hosts.ts'
@@ -88,7 +89,7 @@ const baseView = (
     clockOffsetMs: live.clockOffsetMs,
     seenAt: seenAtOf(host),
     stale: staleSectionsOf(host, now),
-    findings: [...host.findings],
+    findings: currentHostFindings(state, host),
     ...osUpdatesView(host),
     ...(host.facts === null
       ? NO_REPORTED_FIELDS

@@ -168,6 +168,20 @@ describe('detecting cloned and reinstalled machines', () => {
     expect([names(), findings('one'), findings('two')]).toEqual([['one', 'two'], [], ['host.same-machine']])
   })
 
+  it('the warning about a clone has its name, and ends once it has its own machine-id', async () => {
+    const id = await createJoinToken({ count: 2 })
+    const clone = createTestHost({ hostname: 'pi', machine: machine('a', 'y') })
+    await enrol(createTestHost({ hostname: 'pi', machine: machine('a', 'x') }), id)
+    await enrol(clone, id)
+    const shown = async () =>
+      (await callApi(fixture.coordinator, 'GET /api/v1/hosts/pi-2', { token: fixture.operator })).json[
+        'findings'
+      ]
+    expect(await shown()).toMatchObject([{ args: { host: 'pi-2', other: 'pi' } }])
+    await resume({ ...clone, facts: { ...clone.facts, machine: machine('b', 'y') } })
+    expect(await shown()).toEqual([])
+  })
+
   it('a machine that enrols again with a new key is reported as reinstalled', async () => {
     const id = await createJoinToken({ count: 2 })
     await enrol(createTestHost({ hostname: 'one', machine: machine('a', 'x') }), id)

@@ -29,6 +29,7 @@ import { clusterOfHost, hostByName } from '../../fleet/state/queries.ts'
 import { detectOlderDatabase, initialStepCounter, recordNewerEpoch } from './detect-older-database.ts'
 import { hasSeenLaterTerm } from '../../fleet/leadership/epochs.ts'
 import { isRedirectedRecently } from '../sessions/coordinator-addresses.ts'
+import { findDuplicateMachines } from './duplicate-machines.ts'
 import { asRemovedHost, disconnectRemovedHost } from './remove-host.ts'
 import { unmapIpv4 } from '../../system/unmap-ipv4.ts'
 import { hasCondition } from '../../fleet/state/host-conditions.ts'
@@ -46,27 +47,6 @@ const uniqueHostName = (others: readonly HostRow[], hostname: string): string =>
     if (!taken.has(name) && name !== 'local') return name
   }
 }
-
-/**
- * Reports known hosts that look like the same machine as a new host, without merging them. The same
- * machine-id with a different product UUID or MACs means a cloned template. If all three match (a missing
- * product UUID matches another missing one), the machine was reinstalled.
- */
-const duplicateMachineFindings = (others: readonly HostRow[], hello: HelloBody): Message[] => {
-  const host = hello.hostname
-  return others
-    .filter(
-      (other) => other.state !== 'revoked' && isSameAndSet(other.machine.machineId, hello.machine.machineId),
-    )
-    .map((other) =>
-      other.machine.productUuid === hello.machine.productUuid &&
-      isSameAndSet(other.machine.macs, hello.machine.macs)
-        ? createMessage('host.reinstalled', { host, other: other.name })
-        : createMessage('host.same-machine', { host, other: other.name }),
-    )
-}
-
-const isSameAndSet = (a: string | null, b: string | null): boolean => a !== null && a === b
 
 type Deps = ChangeDeps & Pick<Context, 'epoch' | 'startedAt' | 'log' | 'wallTime' | 'hub'>
 
@@ -152,9 +132,10 @@ const newHost = (
   const isOutside =
     token.cidrs.length > 0 && !token.cidrs.some((cidr) => isAddressInCidr(greeting.remoteAddress, cidr))
   const others = [...context.state.hosts.values()].filter((host) => host !== replaced)
+  const name = replaced?.name ?? uniqueHostName(others, token.replaces ?? hostname)
   return {
     ...identity(greeting, hostIdOf(greeting.nodePub)),
-    name: replaced?.name ?? uniqueHostName(others, token.replaces ?? hostname),
+    name,
     state: token.approve === 'manual' || isOutside ? 'pending' : 'active',
     labels: { ...replaced?.labels, ...token.labels },
     role: token.role,
@@ -162,7 +143,7 @@ const newHost = (
     tokenId: token.id,
     enrolledAt: now,
     lastSeen: now,
-    findings: duplicateMachineFindings(others, greeting.body),
+    findings: findDuplicateMachines(others, { name, machine: greeting.body.machine }),
     inventory: { sections: {}, seenAt: {} },
     facts: null,
   }
@@ -249,9 +230,10 @@ const detectRollback = (known: HostRow, hello: HelloBody): Message[] => {
  */
 const readmitFromRecord = async (context: Deps, greeting: ResumeHello): Promise<AdmissionDecision> => {
   const others = [...context.state.hosts.values()]
+  const name = uniqueHostName(others, greeting.body.hostname)
   const row: HostRow = {
     ...identity(greeting, hostIdOf(greeting.nodePub)),
-    name: uniqueHostName(others, greeting.body.hostname),
+    name,
     state: stateFromRecordSerial(greeting.claimed?.serial),
     labels: {},
     role: 'any',
@@ -259,7 +241,7 @@ const readmitFromRecord = async (context: Deps, greeting: ResumeHello): Promise<
     tokenId: null,
     enrolledAt: greeting.claimed?.at ?? context.now(),
     lastSeen: context.now(),
-    findings: duplicateMachineFindings(others, greeting.body),
+    findings: findDuplicateMachines(others, { name, machine: greeting.body.machine }),
     inventory: { sections: {}, seenAt: {} },
     facts: null,
   }

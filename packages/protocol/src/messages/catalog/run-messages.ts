@@ -48,7 +48,7 @@ export const RUN_MESSAGES = {
   'host.clone.gone':
     '{who} confirmed that the clone of {host} is gone: steps go to the machine that is connected',
   'host.same-machine':
-    '{host} has the same machine-id as {other}, so it was cloned from a template; give it its own with systemd-machine-id-setup',
+    '{host} has the same machine-id as {other}, so it was cloned from a template; to give it its own, run this there and reboot: sudo rm -f /var/lib/dbus/machine-id && systemd-id128 new | sudo tee /etc/machine-id',
   'host.reinstalled':
     '{host} looks like {other} after a reinstall: to keep the name, use drover join-command --replace {other}',
   'host.rolled-back':

@@ -1,0 +1,40 @@
+import { createMessage, type Message } from '@drover/protocol'
+import type { FleetState } from '../../fleet/state/fleet-state.ts'
+import type { HostRow } from '../../store/hosts.ts'
+
+const isSameAndSet = (a: string | null, b: string | null): boolean => a !== null && a === b
+
+/**
+ * Reports known hosts that look like the same machine as this one, without merging them. The same machine-id
+ * with a different product UUID or MACs means a cloned template. If all three match (a missing product UUID
+ * matches another missing one), the machine was reinstalled.
+ */
+export const findDuplicateMachines = (
+  others: readonly HostRow[],
+  { name: host, machine }: Pick<HostRow, 'name' | 'machine'>,
+): Message[] => {
+  const twins = others.filter(
+    (other) => other.state !== 'revoked' && isSameAndSet(other.machine.machineId, machine.machineId),
+  )
+  const earlier = twins.filter(
+    (other) =>
+      other.machine.productUuid === machine.productUuid && isSameAndSet(other.machine.macs, machine.macs),
+  )
+  const clone = twins.find((other) => !earlier.includes(other))
+  return [
+    ...earlier.map(({ name: other }) => createMessage('host.reinstalled', { host, other })),
+    ...(clone === undefined ? [] : [createMessage('host.same-machine', { host, other: clone.name })]),
+  ]
+}
+
+/** Returns a host's stored findings. Those from its enrolment are checked again, so they end with their cause. */
+export const currentHostFindings = ({ hosts }: FleetState, host: HostRow): Message[] => {
+  const lasting = host.findings.filter(
+    ({ code }) => code !== 'host.same-machine' && code !== 'host.reinstalled',
+  )
+  if (lasting.length === host.findings.length) return lasting
+  const older = [...hosts.values()].filter(
+    ({ id, enrolledAt }) => id !== host.id && enrolledAt <= host.enrolledAt,
+  )
+  return [...findDuplicateMachines(older, host), ...lasting]
+}
