@@ -1,3 +1,4 @@
+import { copyFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { PersonalKubeconfig } from '@drover/protocol/kubeconfig'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
@@ -67,6 +68,7 @@ describe.skipIf(skipOrFail())('kubeconfigs', () => {
   }, 300_000)
 
   test('after a restore, a revoked kubeconfig is revoked again, and a newer one is listed as revoked', async () => {
+    await get('everyday', '--everyday')
     await site.must(['restore', 'home', '--latest', '--confirm', 'home', '--wait'], LONG_TIMEOUT)
     await expect
       .poll(async () => (await list()).filter((one) => !one.endsWith('active')), {
@@ -79,6 +81,15 @@ describe.skipIf(skipOrFail())('kubeconfigs', () => {
       'yes',
     ])
   }, 900_000)
+
+  test(
+    'an everyday kubeconfig that is newer than the restored snapshot is bound again',
+    () =>
+      expect
+        .poll(() => kubectl('everyday', 'get secrets -A'), { timeout: 60_000, interval: 1000 })
+        .toBe('yes'),
+    300_000,
+  )
 
   test("a server's policy.json can deny new kubeconfigs, while revoking still works", async () => {
     const one = site.lab.host('one')
@@ -108,4 +119,17 @@ describe.skipIf(skipOrFail())('kubeconfigs', () => {
     },
     1_200_000,
   )
+
+  test("a token's rotation renews the everyday kubeconfig and ends its copies, and it stays revocable", async () => {
+    await get('everyday', '--merge')
+    copyFileSync(file('everyday'), file('copy'))
+    await site.must(['rotate', 'token'])
+    await expect
+      .poll(() => kubectl('copy', 'get nodes'), { timeout: 60_000, interval: 1000 })
+      .toBe('forbidden')
+    expect(await kubectl('everyday', 'get secrets -A')).toBe('yes')
+    const [user = ''] = (await list()).at(-1)?.split(' ') ?? []
+    await site.must(['kubeconfig', 'home', '--revoke', user])
+    expect(await kubectl('everyday', 'get nodes')).toBe('forbidden')
+  }, 300_000)
 })

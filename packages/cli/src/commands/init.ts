@@ -9,6 +9,8 @@ import { type Client, createClient } from '../client/client.ts'
 import type { CliCommand } from '../command.ts'
 import type { Io } from '../io.ts'
 import { parsePastedJson } from '../input/parse-pasted-json.ts'
+import { renewEverydayKubeconfigs } from '../kubeconfig/everyday-kubeconfig.ts'
+import { overrideIo } from '../override-io.ts'
 import { fetchCurrentTokenInfo, formatWhoAmI } from '../queries/current-token.ts'
 import { contextNotice, type Profile, profilePath, writeProfile } from '../client/profile.ts'
 import { printResult } from '../output.ts'
@@ -177,6 +179,8 @@ const saveProfile = async (
   io.out(
     `The coordinator at ${credentials.url} is up; its key is ${credentials.fingerprint}.\n${access === null ? '' : `${formatWhoAmI(access, io.now())}.\n`}Your profile is in ${profilePath()}.\n${contextNotice()}\n`,
   )
+  if (access?.role === 'admin')
+    await renewEverydayKubeconfigs(overrideIo(io, { client: () => client, profile: () => profile }))
   printResult(io, {
     url: credentials.url,
     fingerprint: credentials.fingerprint,

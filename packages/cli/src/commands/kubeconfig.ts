@@ -15,6 +15,11 @@ import { describeCheck, localNetworkLines } from '../direct/server-link.ts'
 import { failoverLines, mergeWithFailover, usesFailover } from '../direct/set-up-failover.ts'
 import { nameArgument, parseDurationMinutes } from '../input/arguments.ts'
 import type { Io } from '../io.ts'
+import {
+  fetchEverydayKubeconfig,
+  rememberEverydayKubeconfig,
+  usesEverydayKubeconfig,
+} from '../kubeconfig/everyday-kubeconfig.ts'
 import { fetchAdminKubeconfig } from '../kubeconfig/fetch-kubeconfig.ts'
 import { checkMergeTarget, entriesOf, mergeKubeconfig } from '../kubeconfig/merge-kubeconfig.ts'
 import {
@@ -71,6 +76,7 @@ export const kubeconfigExpiresAt = (text: string): number | null => {
 }
 
 type Options = {
+  readonly everyday?: boolean
   readonly merge?: boolean
   readonly failover?: boolean
   readonly to?: string
@@ -91,7 +97,13 @@ type FetchedKubeconfig = {
   readonly notes: readonly string[]
 }
 
-const isPersonal = (options: Options): boolean => (options.role ?? options.user ?? options.for) !== undefined
+const isPersonal = (options: Options): boolean =>
+  options.everyday === true || (options.role ?? options.user ?? options.for) !== undefined
+
+const kindOptionOf = (options: Options): string => {
+  if (options.everyday === true) return ' --everyday'
+  return isPersonal(options) ? ` --role ${options.role ?? 'view'}` : ''
+}
 
 const parseLifetime = (text: string): number => {
   const minutes = parseDurationMinutes(text)
@@ -133,8 +145,10 @@ const fetchAdmin = async (io: Io, cluster: string, { server }: Options): Promise
 
 const fetchPersonal = async (io: Io, cluster: string, options: Options): Promise<FetchedKubeconfig> => {
   const { role = 'view', user, server, for: forMinutes } = options
-  const { text, details } = await fetchPersonalKubeconfig(io, cluster, { role, user, server, forMinutes })
-  const access = role === 'admin' ? CLUSTER_ROLES.admin : `${role} in all namespaces`
+  const { text, details } = await (options.everyday === true
+    ? fetchEverydayKubeconfig(io, cluster, server)
+    : fetchPersonalKubeconfig(io, cluster, { role, user, server, forMinutes }))
+  const access = details.role === 'admin' ? CLUSTER_ROLES.admin : `${role} in all namespaces`
   return {
     text,
     details: { ...details, revocable: true },
@@ -164,7 +178,7 @@ const warnAboutAddress = async (io: Io, name: string, options: Options): Promise
   if (offline === undefined || other === undefined) return
   io.err(
     sanitizeText(
-      `this kubeconfig points to ${offline.ip}, but ${offline.host} is unreachable; to go through ${other.host} instead, run drover kubeconfig ${name} --server ${other.host}${isPersonal(options) ? ` --role ${options.role ?? 'view'}` : ''}\n`,
+      `this kubeconfig points to ${offline.ip}, but ${offline.host} is unreachable; to go through ${other.host} instead, run drover kubeconfig ${name} --server ${other.host}${kindOptionOf(options)}\n`,
     ),
   )
 }
@@ -175,10 +189,17 @@ type StoredKubeconfig = {
   readonly lines?: readonly string[]
 }
 
-const renewCommand = (cluster: string, { role, user, for: minutes, to }: Options): string => {
+const renewCommand = (cluster: string, { role, user, for: minutes, to, everyday }: Options): string => {
   const given = { role, user, for: minutes && `${String(minutes)}m`, to: to && resolve(to) }
   const flags = Object.entries(given).flatMap(([name, value]) => (value ? [`--${name}`, value] : []))
-  return shellLine(['drover', 'kubeconfig', cluster, '--failover', ...flags])
+  return shellLine([
+    'drover',
+    'kubeconfig',
+    cluster,
+    ...(everyday === true ? ['--everyday'] : []),
+    '--failover',
+    ...flags,
+  ])
 }
 
 const storeWithFailover = async (
@@ -250,6 +271,7 @@ const getKubeconfig = async (io: Io, cluster: string, options: Options): Promise
   if (stored === null) printResult(io, { ...details, kubeconfig: text }, text)
   else {
     const { path, context } = stored
+    if (options.everyday === true) rememberEverydayKubeconfig(io, cluster, { text, path })
     printResult(io, { ...details, path, context }, sanitizeText(`wrote context ${context} to ${path}\n`))
   }
   const { lines = [] } = stored ?? {}
@@ -257,9 +279,18 @@ const getKubeconfig = async (io: Io, cluster: string, options: Options): Promise
   if (options.server === undefined && lines.length === 0) await warnAboutAddress(io, cluster, options)
 }
 
+/** A merge that only updates the address must not replace a revocable context with the admin kubeconfig. */
+const withKindOfContext = (io: Io, cluster: string, options: Options): Options => {
+  const { everyday, merge, failover, to } = options
+  const replacesContext =
+    everyday === undefined && !isPersonal(options) && (merge === true || failover === true)
+  return replacesContext && usesEverydayKubeconfig(io, cluster, to) ? { ...options, everyday: true } : options
+}
+
 const run = async (io: Io, cluster: string, options: Options & ListOptions): Promise<void> => {
   const { list, revoke } = options
-  if (list !== true && revoke === undefined) return getKubeconfig(io, cluster, options)
+  if (list !== true && revoke === undefined)
+    return getKubeconfig(io, cluster, withKindOfContext(io, cluster, options))
   const kubeconfigs =
     revoke === undefined
       ? await io.client().call('kubeconfig.list', { params: { name: cluster } })
@@ -267,13 +298,13 @@ const run = async (io: Io, cluster: string, options: Options & ListOptions): Pro
   printResult(io, kubeconfigs, renderList(kubeconfigs, kubeconfigListing(cluster, io.now()), 'table'))
 }
 
-const FOR_GETTING = ['merge', 'failover', 'to', 'server', 'role', 'user', 'for']
+const FOR_GETTING = ['everyday', 'merge', 'failover', 'to', 'server', 'role', 'user', 'for']
 
 const EXAMPLES = `
-Without --role, this is the cluster's own admin kubeconfig, which can't be revoked.
+Without --everyday or --role, this is the cluster's own admin kubeconfig, which can't be revoked.
 
-Example: drover kubeconfig home --merge
-Example: drover kubeconfig home --failover
+Example: drover kubeconfig home --everyday
+Example: drover kubeconfig home --everyday --failover
 Example: drover kubeconfig home --role view --user anna --for 2h --to anna.kubeconfig
 Example: drover kubeconfig home --revoke anna`
 
@@ -281,6 +312,15 @@ export const kubeconfig: CliCommand = (command, io) => {
   command
     .description('get, list or revoke kubeconfigs of a cluster')
     .argument('<cluster>', 'name of the cluster', nameArgument)
+    .addOption(
+      new Option(
+        '--everyday',
+        "merge an admin's revocable kubeconfig that lasts as long as your token, as drover up does",
+      )
+        .implies({ merge: true })
+        .conflicts(['role', 'user', 'for']),
+    )
+    .option('--no-everyday', 'with --merge, replace such a context with the admin kubeconfig')
     .option('--merge', 'add it to $KUBECONFIG or ~/.kube/config, and switch to its context')
     .addOption(
       new Option(

@@ -5,6 +5,7 @@ import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
 import type { Io } from '../io.ts'
 import { profilePath, writeProfile } from '../client/profile.ts'
+import { renewEverydayKubeconfigs } from '../kubeconfig/everyday-kubeconfig.ts'
 import { formatTokenPermissions } from '../queries/current-token.ts'
 import { nameArgument } from '../input/arguments.ts'
 import { printResult } from '../output.ts'
@@ -40,6 +41,7 @@ const rotateOwnToken = async (io: Io, cluster: string | undefined): Promise<void
   const { token, access } = await oldClient.call('access.rotate')
   writeProfile({ ...io.profile(), token })
   await oldClient.call('access.end')
+  await renewEverydayKubeconfigs(io)
   printResult(
     io,
     { access, profile: profilePath() },

@@ -32,7 +32,7 @@ type KubeconfigFile = { readonly path: string; readonly document: KubeconfigDocu
 const SECTION_NAMES: readonly Section[] = ['clusters', 'users', 'contexts']
 
 /** The files that kubectl reads, and the one that gets new entries: the first that exists, or else the last. */
-const findFiles = (path: string | undefined): { paths: readonly string[]; main: string } => {
+export const findKubeconfigFiles = (path: string | undefined): { paths: readonly string[]; main: string } => {
   const listed = path === undefined ? (process.env['KUBECONFIG'] ?? '').split(delimiter) : [path]
   const paths = [...new Set(listed.filter((one) => one !== '').map((one) => resolve(one)))]
   const main = paths.find((one) => existsSync(one)) ?? paths.at(-1) ?? join(homedir(), '.kube', 'config')
@@ -71,14 +71,14 @@ const renderChecked = ({ path, document }: KubeconfigFile, entries: NewEntries):
 
 /** Throws what `mergeKubeconfig` would throw for a broken or read-only file, without changing anything. */
 export const checkMergeTarget = (path?: string): void => {
-  const { paths, main } = findFiles(path)
+  const { paths, main } = findKubeconfigFiles(path)
   for (const one of paths) readKubeconfigFile(one)
   assertWritable(main)
 }
 
 /** True if the files that `mergeKubeconfig` would use have a cluster at this address. */
 export const hasServer = (url: string, path?: string): boolean =>
-  findFiles(path).paths.some((one) =>
+  findKubeconfigFiles(path).paths.some((one) =>
     readKubeconfigFile(one).clusters.some(({ settings }) => settings['server'] === url),
   )
 
@@ -92,7 +92,7 @@ export const mergeKubeconfig = (
   options: MergeOptions = {},
 ): { path: string; context: string } => {
   const added = entriesOf(text)
-  const { paths, main: mainPath } = findFiles(options.path)
+  const { paths, main: mainPath } = findKubeconfigFiles(options.path)
   return withKubeconfigLocks(paths, () => {
     const main = { path: mainPath, document: readKubeconfigFile(mainPath) }
     const files = [main, ...paths.slice(1).map((path) => ({ path, document: readKubeconfigFile(path) }))]

@@ -36,7 +36,9 @@ export const fetchPersonalKubeconfig = async (
     client.call('kubeconfig.issue', { params: { name: cluster }, body }),
   )
   const { server: _server, ca: _ca, certificate: _certificate, ...details } = issued
-  return { text: assembleKubeconfig(issued, key), details }
+  // The everyday context has the plain name of its cluster.
+  const names = wanted.everyday === true ? { server: issued.server, cluster } : issued
+  return { text: assembleKubeconfig(issued, key, names), details }
 }
 
 export const revokePersonalKubeconfigs = (

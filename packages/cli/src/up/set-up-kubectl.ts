@@ -4,8 +4,14 @@ import { API_PORT } from '../direct/known-fleet.ts'
 import type { CheckedServer } from '../direct/server-link.ts'
 import { mergeWithFailover } from '../direct/set-up-failover.ts'
 import type { Io } from '../io.ts'
+import {
+  everydayCommand,
+  fetchEverydayKubeconfig,
+  rememberEverydayKubeconfig,
+} from '../kubeconfig/everyday-kubeconfig.ts'
 import { fetchAdminKubeconfig } from '../kubeconfig/fetch-kubeconfig.ts'
 import { checkMergeTarget, mergeKubeconfig } from '../kubeconfig/merge-kubeconfig.ts'
+import { sanitizeText } from '../sanitize-text.ts'
 import type { SshHost } from './check-hosts.ts'
 import { firstPassing, ipOf } from './choose-addresses.ts'
 import type { EnrolledHost } from './enrol-hosts.ts'
@@ -23,6 +29,8 @@ export type KubectlAccess = {
   readonly failover?: readonly CheckedServer[]
 }
 
+/** On a slow host, the controller manager signs certificates only a while after the API is up. */
+const SIGNER_RETRIES = 5
 const SERVER_LINE = /^(\s*server: )"?(https:[^\s"]+)"?$/m
 
 /** Refuses a kubeconfig that can't take the cluster, before any host is changed. */
@@ -36,7 +44,7 @@ export const checkKubeconfig = (commandLine: string): void => {
   }
 }
 
-type Kubeconfig = { readonly text: string; readonly cluster: ClusterResponse }
+type Kubeconfig = { readonly text: string; readonly cluster: ClusterResponse; readonly isRevocable: boolean }
 
 /**
  * Merges the kubeconfig with an address that works from this machine. It tries the cluster's own address,
@@ -72,17 +80,38 @@ const mergePlain = async (
 /** Returns null if the cluster has one server or an endpoint of its own, or no server can be reached. */
 const mergeIfSeveralServers = async (
   io: Io,
-  { text, cluster }: Kubeconfig,
+  { text, cluster, isRevocable }: Kubeconfig,
 ): Promise<KubectlAccess | null> => {
   const { name, spec, members } = cluster
   const hasEndpoint = (spec?.apiEndpoint ?? spec?.vip) !== undefined
   if (hasEndpoint || members.filter(({ role }) => role === 'server').length < 2) return null
-  const renew = `drover kubeconfig ${name} --failover`
+  const renew = `${isRevocable ? everydayCommand(name) : `drover kubeconfig ${name}`} --failover`
   const { merged, servers } = await mergeWithFailover({ profile: io.profile(), cluster, text, renew })
   return merged === null ? null : { ...merged, tunnel: null, failover: servers }
 }
 
-/** Merges the admin kubeconfig into the user's own. */
+/** An older coordinator or Drover agent has only the admin kubeconfig, and a host's policy may forbid others. */
+const fetchKubeconfig = async (io: Io, name: string): Promise<Omit<Kubeconfig, 'cluster'>> => {
+  let everyday = await fetchEverydayKubeconfig(io, name).catch(asProblem)
+  for (
+    let retries = 0;
+    retries < SIGNER_RETRIES && everyday instanceof CliError && everyday.code === 'kubeconfig.unavailable';
+    retries += 1
+  ) {
+    await io.sleep(2_000)
+    everyday = await fetchEverydayKubeconfig(io, name).catch(asProblem)
+  }
+  if (!(everyday instanceof CliError)) return { text: everyday.text, isRevocable: true }
+  const text = await fetchAdminKubeconfig(io, name)
+  io.err(
+    sanitizeText(
+      `You get the admin kubeconfig, which can't be revoked, because no other could be issued: ${everyday.message}\nTo try again later: ${everydayCommand(name)}\n`,
+    ),
+  )
+  return { text, isRevocable: false }
+}
+
+/** Merges the everyday kubeconfig into the user's own. */
 export const setUpKubectl = async (
   { progress, ifInterrupted }: Session,
   io: Io,
@@ -90,12 +119,15 @@ export const setUpKubectl = async (
 ): Promise<KubectlAccess> => {
   ifInterrupted(`Cluster ${name} is running. Only your kubeconfig is missing.`)
   progress.stage('Fetching the kubeconfig')
-  const kubeconfig = { text: await fetchAdminKubeconfig(io, name), cluster: await fetchCluster(io, name) }
+  const kubeconfig = { ...(await fetchKubeconfig(io, name)), cluster: await fetchCluster(io, name) }
   try {
-    return (await mergeIfSeveralServers(io, kubeconfig)) ?? (await mergePlain(io, kubeconfig, hosts))
+    const access = (await mergeIfSeveralServers(io, kubeconfig)) ?? (await mergePlain(io, kubeconfig, hosts))
+    if (kubeconfig.isRevocable)
+      rememberEverydayKubeconfig(io, name, { text: kubeconfig.text, path: access.path })
+    return access
   } catch (error) {
     throw new CliError(1, `${name} is running, but ${asCliError(error).message}`, {
-      remedy: `To get the kubeconfig in a file of its own: drover kubeconfig ${name} --to ${name}.kubeconfig`,
+      remedy: `To get the kubeconfig in a file of its own: drover kubeconfig ${name} --everyday --to ${name}.kubeconfig`,
     })
   }
 }

@@ -67,6 +67,8 @@ export type KubeconfigRecord = Omit<PersonalKubeconfig, 'cluster' | 'kubernetesU
    */
   readonly boundIn: number | null
   readonly removedIn: number | null
+  /** The certificate request of an everyday kubeconfig, with which it is bound again after a restore. */
+  readonly csr?: string
 }
 
 /** An operator's choice not to be alerted about a condition. Without a host, it covers all members. */

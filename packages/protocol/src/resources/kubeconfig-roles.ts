@@ -24,4 +24,4 @@ export const kubernetesRolesOf = (role: ApiRole): readonly KubernetesRole[] =>
   KUBERNETES_ROLES_BY_API_ROLE[role]
 
 /** The lifetime of a personal kubeconfig. Kubernetes doesn't sign certificates for less than ten minutes. */
-export const KUBECONFIG_MINUTES = { min: 10, default: 480, max: 10_080 } as const
+export const KUBECONFIG_MINUTES = { min: 10, default: 480, max: 10_080, everyday: 525_600 } as const

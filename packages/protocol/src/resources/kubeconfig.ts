@@ -21,6 +21,12 @@ export const PersonalKubeconfigBodySchema = z.strictObject({
     .max(KUBECONFIG_MINUTES.max)
     .optional()
     .describe('default: 8 hours, or until your token expires'),
+  everyday: z
+    .boolean()
+    .optional()
+    .describe(
+      'for admins: by default it lasts as long as your token, up to a year, and it is bound again after a restore',
+    ),
   server: NameSchema.optional().describe('the server to ask and to point at, instead of the API endpoint'),
 })
 export type KubeconfigBody = z.infer<typeof PersonalKubeconfigBodySchema>

@@ -1,4 +1,4 @@
-import { createMessage, DroverError, STEPS, type Time } from '@drover/protocol'
+import { Capability, createMessage, DroverError, STEPS, type Time } from '@drover/protocol'
 import {
   type IssuedKubeconfig,
   KUBECONFIG_MINUTES,
@@ -9,6 +9,7 @@ import {
 import type { Context } from '../../fleet/context.ts'
 import { makeAction } from '../../core/planner/actions/action.ts'
 import { apiUrl } from '../../core/api-url.ts'
+import type { HostRow } from '../../store/hosts.ts'
 import { requireServerId } from '../requests/requests.ts'
 import type { KubeconfigRecord } from '../../store/setting-values.ts'
 import type { Principal } from '../../store/auth/api-tokens.ts'
@@ -20,9 +21,14 @@ const MINUTE_MS = 60_000
 /** Bounds the stored list, which a viewer could otherwise grow without limit. */
 const MAX_PER_USER = 200
 
-const minutesOf = (wanted: number | undefined, tokenEndsAt: Time, now: Time): number => {
+const minutesOf = (
+  { forMinutes: wanted, everyday }: KubeconfigBody,
+  tokenEndsAt: Time,
+  now: Time,
+): number => {
   const left = Math.floor((tokenEndsAt - now) / MINUTE_MS)
-  if (left >= (wanted ?? KUBECONFIG_MINUTES.min)) return wanted ?? Math.min(KUBECONFIG_MINUTES.default, left)
+  const usual = KUBECONFIG_MINUTES[everyday === true ? 'everyday' : 'default']
+  if (left >= (wanted ?? KUBECONFIG_MINUTES.min)) return wanted ?? Math.min(usual, left)
   const until = new Date(tokenEndsAt).toISOString().slice(0, 16).replace('T', ' ')
   throw new DroverError(
     'auth.forbidden',
@@ -38,6 +44,11 @@ const newRecord = (body: KubeconfigBody, { name, role, token }: Principal, now: 
     throw new DroverError(
       'auth.forbidden',
       `your role is ${role}, and only an admin may issue for someone else`,
+    )
+  if (body.everyday === true && role !== 'admin')
+    throw new DroverError(
+      'auth.forbidden',
+      `your role is ${role}, and only an admin may get an everyday kubeconfig`,
     )
   const allowed = kubernetesRolesOf(role)
   if (!allowed.includes(body.role))
@@ -57,12 +68,13 @@ const newRecord = (body: KubeconfigBody, { name, role, token }: Principal, now: 
     role: body.role,
     issuedBy: name,
     issuedAt: now,
-    expiresAt: now + minutesOf(body.forMinutes, token.expires_at, now) * MINUTE_MS,
+    expiresAt: now + minutesOf(body, token.expires_at, now) * MINUTE_MS,
     revokedBy: null,
     revokedAt: null,
     token: token.id,
     boundIn: null,
     removedIn: null,
+    ...(body.everyday === true && { csr: body.request }),
   }
 }
 
@@ -92,6 +104,66 @@ const recordAfter = (
   return outcome.mayHaveRun ? [{ ...record, revokedAt: record.issuedAt, removedIn: null }] : []
 }
 
+const requireServers = (
+  { state }: Context,
+  cluster: ClusterRow,
+  { everyday, server }: Pick<KubeconfigBody, 'everyday' | 'server'>,
+): readonly HostRow[] => {
+  const minCapability = everyday === true ? Capability.everydayHosts : Capability.personalKubeconfigs
+  const servers = findServers(state, cluster, { only: server, minCapability })
+  if (servers instanceof DroverError) throw servers
+  return servers
+}
+
+type Signing = {
+  readonly record: KubeconfigRecord
+  readonly csr: string
+  readonly servers: readonly HostRow[]
+  readonly incarnation: number
+}
+
+const signAndBind = (
+  context: Context,
+  cluster: ClusterRow,
+  { record, csr, servers, incarnation }: Signing,
+): Promise<StepOutcome> => {
+  const { user, role, issuedAt, issuedBy, expiresAt } = record
+  const minutes = (expiresAt - issuedAt) / MINUTE_MS
+  const params = { cluster: cluster.spec.cluster, incarnation, user, role, csr, minutes, expiresAt }
+  const why = createMessage('why.kubeconfig', { who: issuedBy })
+  return runOnAnyServer(context, {
+    cluster,
+    servers,
+    by: issuedBy,
+    action: (server) => makeAction(['kubeconfig.issue', server.id], params, why),
+  })
+}
+
+/**
+ * Binds an everyday kubeconfig again after a restore. Its holder's certificate names the same user as the new
+ * one, which is discarded. If the servers' policy forbids that, it becomes an ordinary kubeconfig.
+ */
+export const bindAgain = async (
+  context: Context,
+  cluster: ClusterRow,
+  record: KubeconfigRecord,
+): Promise<void> => {
+  const { id, csr = '' } = record
+  const servers = requireServers(context, cluster, { everyday: true })
+  const incarnation = servedIncarnationOf(context.state, cluster)
+  const outcome = await signAndBind(context, cluster, { record, csr, servers, incarnation })
+  const isDenied = 'error' in outcome && outcome.error.code === 'kubeconfig.denied'
+  const update = (one: KubeconfigRecord): KubeconfigRecord => {
+    const { csr: _csr, ...ordinary } = one
+    if (isDenied) return ordinary
+    return { ...one, removedIn: null, ...('result' in outcome && { boundIn: incarnation }) }
+  }
+  await updateRecords(context, cluster, (records) =>
+    records.map((one) => (one.id === id ? update(one) : one)),
+  )
+  if ('error' in outcome && !isDenied) throw outcome.error
+}
+
 /** Records a personal kubeconfig, and has a server sign its certificate and bind its role. */
 export const issueKubeconfig = async (
   context: Context,
@@ -101,28 +173,11 @@ export const issueKubeconfig = async (
   const record = newRecord(body, principal, context.wallTime())
   const { apiEndpoint, node } = cluster.resolved
   const named = body.server === undefined ? undefined : node[requireServerId(context, cluster, body.server)]
-  const servers = findServers(context.state, cluster, body.server)
-  if (servers instanceof DroverError) throw servers
-  const { id, user, role, issuedAt, expiresAt } = record
+  const servers = requireServers(context, cluster, body)
+  const { id } = record
   const incarnation = servedIncarnationOf(context.state, cluster)
-  const minutes = (expiresAt - issuedAt) / MINUTE_MS
-  const params = {
-    cluster: cluster.spec.cluster,
-    incarnation,
-    user,
-    role,
-    csr: body.request,
-    minutes,
-    expiresAt,
-  }
-  const why = createMessage('why.kubeconfig', { who: principal.name })
   await addRecord(context, cluster, record)
-  const outcome = await runOnAnyServer(context, {
-    cluster,
-    servers,
-    by: principal.name,
-    action: (server) => makeAction(['kubeconfig.issue', server.id], params, why),
-  })
+  const outcome = await signAndBind(context, cluster, { record, csr: body.request, servers, incarnation })
   await updateRecords(context, cluster, (records) =>
     records.flatMap((one) => (one.id === id ? recordAfter(one, outcome, incarnation) : [one])),
   )

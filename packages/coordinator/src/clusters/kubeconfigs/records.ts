@@ -63,7 +63,7 @@ export const kubeconfigView = (
   cluster: ClusterRow,
   record: KubeconfigRecord,
 ): PersonalKubeconfig => {
-  const { token: _token, boundIn: _bound, removedIn: _removed, ...fields } = record
+  const { token: _token, boundIn: _bound, removedIn: _removed, csr: _csr, ...fields } = record
   return {
     ...fields,
     cluster: cluster.name,

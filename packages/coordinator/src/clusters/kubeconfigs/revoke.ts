@@ -4,6 +4,7 @@ import type { Context } from '../../fleet/context.ts'
 import type { KubeconfigRecord } from '../../store/setting-values.ts'
 import type { Principal } from '../../store/auth/api-tokens.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
+import { bindAgain } from './issue.ts'
 import { kubeconfigView, recordsOf, servedIncarnationOf, stateOf, updateRecords } from './records.ts'
 import { makeAction } from '../../core/planner/actions/action.ts'
 import type { Task } from '../../fleet/task.ts'
@@ -43,9 +44,13 @@ const recordAfter = (record: KubeconfigRecord, done: RevocationResult): Kubeconf
     return record.expiresAt <= now ? [] : [{ ...record, ...revoked, removedIn: incarnation }]
   }
   if (!done.find.includes(record)) return [record]
-  return done.missing.includes(record.id)
-    ? [{ ...record, revokedAt: now, revokedBy: 'restore', removedIn: incarnation }]
-    : [{ ...record, boundIn: incarnation }]
+  if (!done.missing.includes(record.id)) return [{ ...record, boundIn: incarnation }]
+  // An everyday kubeconfig stays due until it is bound again.
+  return [
+    record.csr === undefined
+      ? { ...record, revokedAt: now, revokedBy: 'restore', removedIn: incarnation }
+      : record,
+  ]
 }
 
 /** Has a server delete the bindings of revoked and expired kubeconfigs. Returns the error if none could. */
@@ -84,7 +89,8 @@ const removeBindings = async (
 
 export const KUBECONFIG_TASK: Task = {
   name: 'end-kubeconfigs',
-  summary: 'Removes the bindings of revoked and expired personal kubeconfigs, also after a restore',
+  summary:
+    'Removes the bindings of revoked and expired personal kubeconfigs, and corrects them after a restore',
   everyMs: 2000,
   isDue: (context, cluster) => {
     const { remove, find } = dueWorkOf(context, cluster)
@@ -97,6 +103,8 @@ export const KUBECONFIG_TASK: Task = {
   perCluster: async (context, cluster, signal) => {
     const error = await removeBindings(context, cluster, { by: 'kubeconfigs', signal })
     if (error !== null) throw error
+    const unbound = dueWorkOf(context, cluster).find.findLast(({ csr }) => csr !== undefined)
+    if (unbound !== undefined) await bindAgain(context, cluster, unbound)
   },
 }
 

@@ -18,7 +18,10 @@ const WAIT_FACTOR = 3
 export const findServers = (
   state: FleetState,
   cluster: ClusterRow,
-  only?: string,
+  {
+    only,
+    minCapability = Capability.personalKubeconfigs,
+  }: { readonly only?: string | undefined; readonly minCapability?: number } = {},
 ): readonly HostRow[] | DroverError => {
   if (isSuperseded(state))
     return new DroverError('kubeconfig.unavailable', 'another coordinator has taken over')
@@ -36,13 +39,13 @@ export const findServers = (
         ? `no server of ${cluster.name} is online with k3s running`
         : `${only} is unreachable, or k3s isn't running there`,
     )
-  const servers = running.filter(({ capability }) => capability >= Capability.personalKubeconfigs)
+  const servers = running.filter(({ capability }) => capability >= minCapability)
   const names = running.map(({ name }) => name).join(', ')
   return servers.length > 0
     ? servers
     : new DroverError(
         'kubeconfig.old-agent',
-        `the Drover agent on ${names} is too old for personal kubeconfigs`,
+        `the Drover agent on ${names} is too old for this kind of kubeconfig`,
       )
 }
 

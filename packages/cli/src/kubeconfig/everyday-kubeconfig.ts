@@ -1,0 +1,106 @@
+// An admin's everyday kubeconfig ends with their token, so this machine renews it whenever it gets a new one.
+import { join } from 'node:path'
+import * as z from 'zod'
+import { asCliError } from '../cli-error.ts'
+import {
+  clusterFolderOf,
+  fleetFolderOf,
+  ignoringFileErrors,
+  listFolder,
+  readSaved,
+  saveIfChanged,
+} from '../direct/known-fleet.ts'
+import { ownCommand, readAccess, saveAccess } from '../direct/kubectl-access.ts'
+import type { Io } from '../io.ts'
+import { sanitizeText } from '../sanitize-text.ts'
+import { renderDocument, setEntry, type Settings } from './kubeconfig-document.ts'
+import { readKubeconfigFile, withKubeconfigLocks, writePrivateFile } from './kubeconfig-file.ts'
+import { entriesOf, findKubeconfigFiles } from './merge-kubeconfig.ts'
+import { fetchPersonalKubeconfig } from './personal-kubeconfig.ts'
+
+const CERT = 'client-certificate-data'
+const SAVED_FILE = 'everyday.json'
+/** The kubeconfig file, and the certificate as it stands there. */
+const SavedSchema = z.object({ path: z.string(), cert: z.string() })
+type Saved = z.infer<typeof SavedSchema>
+
+const folderOf = (io: Io, cluster: string): string => clusterFolderOf(fleetFolderOf(io.profile()), cluster)
+const decode = (data: unknown): string => Buffer.from(String(data), 'base64').toString()
+
+export const everydayCommand = (cluster: string): string => `drover kubeconfig ${cluster} --everyday`
+
+export const fetchEverydayKubeconfig = (io: Io, cluster: string, server?: string) =>
+  fetchPersonalKubeconfig(io, cluster, { role: 'admin', everyday: true, server })
+
+/** Notes where an everyday kubeconfig was merged. */
+export const rememberEverydayKubeconfig = (
+  io: Io,
+  cluster: string,
+  { text, path }: { readonly text: string; readonly path: string },
+): void => {
+  const saved: Saved = { path, cert: String(entriesOf(text).users.settings[CERT]) }
+  ignoringFileErrors(() => saveIfChanged(join(folderOf(io, cluster), SAVED_FILE), JSON.stringify(saved)))
+}
+
+const isInUse = (folder: string, { path, cert }: Saved): boolean =>
+  readKubeconfigFile(path).users.some(({ settings }) => settings[CERT] === cert) ||
+  Object.values(readAccess(folder)?.users ?? {}).some((user) => user.cert === decode(cert))
+
+/** True if a merge into this file, or into the default one, would replace an everyday kubeconfig. */
+export const usesEverydayKubeconfig = (io: Io, cluster: string, path: string | undefined): boolean => {
+  const folder = folderOf(io, cluster)
+  const saved = readSaved(join(folder, SAVED_FILE), SavedSchema)
+  return saved !== null && findKubeconfigFiles(path).paths.includes(saved.path) && isInUse(folder, saved)
+}
+
+const replaceInFile = ({ path, cert }: Saved, settings: Settings): void =>
+  withKubeconfigLocks([path], () => {
+    const document = readKubeconfigFile(path)
+    const users = document.users.filter((user) => user.settings[CERT] === cert)
+    for (const { name } of users) setEntry(document, 'users', { name, settings })
+    if (users.length > 0) writePrivateFile(path, renderDocument(document))
+  })
+
+const replaceInPlugin = (
+  folder: string,
+  { cert }: Saved,
+  renewed: { cert: string; key: string; expiresAt: number },
+): void => {
+  const access = readAccess(folder)
+  if (access === null) return
+  const users = Object.entries(access.users).map(
+    ([name, user]) => [name, user.cert === decode(cert) ? { ...user, ...renewed } : user] as const,
+  )
+  saveAccess(folder, { ...access, users: Object.fromEntries(users) }, ownCommand())
+}
+
+/** Replaces only the credentials, so that addresses, namespaces and the current context stay. */
+const renew = async (io: Io, cluster: string): Promise<void> => {
+  const folder = folderOf(io, cluster)
+  const saved = readSaved(join(folder, SAVED_FILE), SavedSchema)
+  if (saved === null || !isInUse(folder, saved)) return
+  const { text, details } = await fetchEverydayKubeconfig(io, cluster)
+  const { settings } = entriesOf(text).users
+  replaceInFile(saved, settings)
+  replaceInPlugin(folder, saved, {
+    cert: decode(settings[CERT]),
+    key: decode(settings['client-key-data']),
+    expiresAt: details.expiresAt,
+  })
+  rememberEverydayKubeconfig(io, cluster, { text, path: saved.path })
+  io.err(`Renewed your kubeconfig for ${cluster}.\n`)
+}
+
+/** Renews this machine's everyday kubeconfigs with the profile's token. A failure is only reported. */
+export const renewEverydayKubeconfigs = async (io: Io): Promise<void> => {
+  for (const cluster of listFolder(join(fleetFolderOf(io.profile()), 'clusters')))
+    await renew(io, cluster).catch((error: unknown) => {
+      const { code, message } = asCliError(error)
+      if (code === 'resource.unknown') return
+      io.err(
+        sanitizeText(
+          `Your kubeconfig for ${cluster} ends with your old token, and wasn't renewed: ${message}\nTo renew it later: ${everydayCommand(cluster)}\n`,
+        ),
+      )
+    })
+}
