@@ -781,7 +781,7 @@ is_ours() {
   case $1 in
     boot.json | claim.json | enrolment.json | fences.json | firewall | fsync-probe.json | import | join-token* | journal*) ;;
     k3s-installed.json | k3s-started.json | k3s-was-active | keys | previous | schedules*.json | snapshots) ;;
-    backups | coordinator-release | coordinator.json* | sysctl-before.json | undo | .*.drover-tmp) ;;
+    backups | coordinator-release | coordinator.json* | packages.json | sysctl-before.json | undo | .*.drover-tmp) ;;
     *) return 1 ;;
   esac
 }

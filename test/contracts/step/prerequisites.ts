@@ -52,6 +52,7 @@ export const PREREQUISITES: { readonly [K in StepKind]: readonly StepKind[] } = 
   'manifests.set': RUNNING,
   'vip.set': ['binary.install', 'k3s.config'],
   'packages.install': [],
+  'packages.add': [],
   'packages.upgrade': [],
   'chart.restart': RUNNING,
   'chart.rollback': RUNNING,

@@ -190,6 +190,7 @@ export const STEP_TEST_PARAMS: { readonly [K in StepKind]: StepParams<K> } = {
     vip: { address: '10.0.0.50', iface: 'eth0', self: '10.0.0.11', peers: ['10.0.0.12', '10.0.0.13'] },
   },
   'packages.install': { addon: 'longhorn' },
+  'packages.add': STEPS['packages.add'].example,
   'packages.upgrade': { ...STEPS['packages.upgrade'].example, install: 'all' },
   ...ETCD_STEP_PARAMS,
   ...CHART_STEP_PARAMS,

@@ -40,6 +40,7 @@ export const FORGED_FACTS: {
   }),
   route: () => 'none',
   relabels: () => false,
+  packages: () => ['nfs-common'],
   installable: () => [],
   latePods: () => [],
   drift: () => ({ binary: { hasRun: true }, files: ['/etc/passwd'], datastore: 'missing', start: 'old' }),

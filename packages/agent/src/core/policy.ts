@@ -73,9 +73,14 @@ const deniedOptionsReason = (
   return denied.length === 0 ? null : `deny_options denies ${denied.join(', ')}`
 }
 
+/** Denying a step also denies a newer one that would achieve the same, such as handing out cluster-admin. */
+const ALSO_DENIED_BY: Readonly<Record<string, string>> = {
+  'kubeconfig.issue': 'kubeconfig.read',
+  'packages.add': 'packages.install',
+}
+
 const denialReason = (request: PolicyRequest, policy: HostPolicy): string | null => {
-  // A host that withholds its admin kubeconfig must not hand out cluster-admin in another way.
-  const implied = request.kind === 'kubeconfig.issue' ? 'kubeconfig.read' : null
+  const implied = ALSO_DENIED_BY[request.kind]
   const denied = policy.deny_types?.find((kind) => kind === request.kind || kind === implied)
   if (denied !== undefined) return `deny_types includes ${denied}`
   if (policy.allow_types !== undefined && !policy.allow_types.includes(request.kind))

@@ -67,6 +67,7 @@ const CACHE_MS_BY_FACT: Partial<Record<SelfReportedFactName | Watchable, number>
   manifests: 2_000,
   vip: 2_000,
   installable: 60_000,
+  packages: 60_000,
 }
 
 /**

@@ -49,6 +49,7 @@ const STEP_MODULES: { readonly [K in StepKind]: () => Promise<StepModule<K>> } =
   'manifests.set': async () => (await import('./addons/manifests-set.ts')).manifestsSetStep,
   'vip.set': async () => (await import('./network/vip-set.ts')).vipSetStep,
   'packages.install': async () => (await import('./packages/packages-install.ts')).packagesInstallStep,
+  'packages.add': async () => (await import('./packages/packages-add.ts')).packagesAddStep,
   'packages.upgrade': async () => (await import('./packages/packages-upgrade.ts')).packagesUpgradeStep,
   'chart.restart': async () => (await import('./addons/chart-restart.ts')).chartRestartStep,
   'chart.rollback': async () => (await import('./addons/chart-rollback.ts')).chartRollbackStep,

@@ -15,7 +15,7 @@ import { etcdFact, etcdFullFact, etcdPeersFact, etcdStoppedFact } from './etcd.t
 import { failoverGapsFact } from './failover.ts'
 import { firewallFact } from './firewall.ts'
 import { healthFact } from './health.ts'
-import { installablePackagesFact, osUpdatesFact, rebootPendingFact } from './os-updates.ts'
+import { installablePackagesFact, osUpdatesFact, packagesFact, rebootPendingFact } from './os-updates.ts'
 import { manifestsFact } from './manifests.ts'
 import { defaultRouteFact, fallbackLinkFact, vipFact } from './network.ts'
 import { driftFact, nodePasswordFact } from './drift.ts'
@@ -47,6 +47,7 @@ export const HOST_FACTS = {
   vip: vipFact,
   latePods: podsUnreadyAfterUpgradeFact,
   installable: installablePackagesFact,
+  packages: packagesFact,
   health: healthFact,
   drift: driftFact,
   nodePassword: nodePasswordFact,

@@ -1,7 +1,7 @@
 import * as z from 'zod'
 import { RequestIdSchema, TimeSchema } from '../base/ids.ts'
 import { defineFact, defineFactWithView } from './define-fact.ts'
-import { AddonWithPackagesSchema } from '../k3s/packages.ts'
+import { AddonWithPackagesSchema, PackageNamesSchema } from '../k3s/packages.ts'
 
 /** A report names at most this many packages, because every host sends such a list. */
 export const MAX_REPORTED_PACKAGES = 20
@@ -74,4 +74,10 @@ export const rebootPendingFact = defineFact({
 export const installablePackagesFact = defineFact({
   schema: z.lazy(() => z.array(AddonWithPackagesSchema).max(16).readonly()),
   bare: [],
+})
+
+/** The spec's packages that Drover has installed. */
+export const packagesFact = defineFact({
+  schema: z.lazy(() => PackageNamesSchema.readonly().optional()),
+  bare: undefined,
 })

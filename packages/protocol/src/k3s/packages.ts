@@ -10,10 +10,7 @@ type PackageRequirements = {
   readonly modules: readonly string[]
 }
 
-/**
- * The OS packages that each add-on needs. The coordinator can ask a host to install only the packages listed
- * here.
- */
+/** The OS packages that each add-on needs. */
 export const ADDON_OS_PACKAGES = {
   longhorn: {
     packages: {
@@ -38,3 +35,20 @@ export const AddonWithPackagesSchema = z.lazy(() =>
  * installation as complete.
  */
 export const packagesMarkerPath = (set: AddonWithPackages): string => `/etc/modules-load.d/drover-${set}.conf`
+
+/** A package manager would take anything else for an option, a file, a pattern or a removal. */
+export const PackageNamesSchema = z.lazy(() =>
+  z
+    .array(
+      z
+        .string()
+        .regex(
+          /^(?!.*\.(?:deb|rpm)$)[A-Za-z0-9][\w.+-]{0,98}[\w+]$/,
+          'must be the name of one package, without a version, such as nfs-common',
+        ),
+    )
+    .max(64),
+)
+
+/** Lists the spec's packages once they are installed. */
+export const SPEC_PACKAGES_FILE = '/var/lib/drover/packages.json'

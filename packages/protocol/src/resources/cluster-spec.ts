@@ -3,6 +3,7 @@ import { DrillsSpecSchema } from '../backups/drills.ts'
 import { ClusterNameSchema, NameSchema, Sha256Schema } from '../base/ids.ts'
 import { ETCD_QUOTA_MB } from '../k3s/etcd.ts'
 import { ConfigValueSchema } from '../k3s/config.ts'
+import { PackageNamesSchema } from '../k3s/packages.ts'
 import { TimeZoneSchema } from '../schedule/schedule.ts'
 import { TimeWindowSchema } from '../schedule/window.ts'
 import { K3sVersionSchema } from '../k3s/version.ts'
@@ -224,6 +225,9 @@ export const ClusterSpecSchema = z
       .optional()
       .describe('replaces a dead server with a free host; default: no host is replaced automatically'),
     upgrade: UpgradeSchema.optional().describe('how the hosts are upgraded to another k3s version'),
+    packages: PackageNamesSchema.optional().describe(
+      'OS packages that every host installs from its own sources; they are never removed',
+    ),
     osUpdates: OsUpdatesSpecSchema.optional().describe(
       'OS updates and reboots in upgrade.window; default: none',
     ),

@@ -1,4 +1,5 @@
 import type * as z from 'zod'
+import { packagesAddStep } from './packages/packages-add.ts'
 import { agentRekeyStep } from './self-update/agent-rekey.ts'
 import { agentUpdateStep } from './self-update/agent-update.ts'
 import { copiesStoreStep } from './backups/copies-store.ts'
@@ -104,6 +105,7 @@ export const STEPS = {
   'manifests.set': manifestsSetStep,
   'vip.set': vipSetStep,
   'packages.install': packagesInstallStep,
+  'packages.add': packagesAddStep,
   'packages.upgrade': packagesUpgradeStep,
   'chart.restart': chartRestartStep,
   'chart.rollback': chartRollbackStep,

@@ -106,6 +106,7 @@ export const STEP_CAPABILITIES: Readonly<Record<StepKind, StepCapability>> = {
   },
   'vip.set': { min: Capability.addons },
   'packages.install': { min: Capability.addons, optional: { clonedInitiator: Capability.anyChart } },
+  'packages.add': { min: Capability.everydayHosts },
   'packages.upgrade': { min: Capability.osUpdates },
   'chart.restart': { min: Capability.anyChart },
   'chart.rollback': { min: Capability.anyChart },

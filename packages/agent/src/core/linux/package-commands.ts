@@ -1,4 +1,4 @@
-import { ADDON_OS_PACKAGES, type PackageManager, type AddonWithPackages } from '@drover/protocol'
+import type { PackageManager } from '@drover/protocol'
 import type { OsUpdateScope } from '@drover/protocol/maintenance'
 
 /**
@@ -92,7 +92,8 @@ export const dnfUpgradeCommand = (install: OsUpdateScope): PackageCommand => ({
 })
 
 const INSTALL: Readonly<Record<PackageManager, readonly string[]>> = {
-  'apt-get': [...APT_INSTALL, '--no-install-recommends', '--no-upgrade'],
+  // Without the last option, apt takes an unknown name with a dot or a plus for a regular expression.
+  'apt-get': [...APT_INSTALL, '--no-install-recommends', '--no-upgrade', '-o', 'APT::Cmd::Pattern-Only=true'],
   dnf: [...DNF, 'install'],
   zypper: ['/usr/bin/zypper', '--non-interactive', 'install'],
 }
@@ -100,14 +101,14 @@ const INSTALL: Readonly<Record<PackageManager, readonly string[]>> = {
 /** The supported package managers, in detection order. */
 export const PACKAGE_MANAGERS = Object.keys(INSTALL) as readonly PackageManager[]
 
-/** Returns the commands that install the OS packages an add-on needs, in order. */
-export const addonPackageCommands = (
+/** Returns the commands that install these packages, in order. */
+export const installCommands = (
   manager: PackageManager,
-  set: AddonWithPackages,
+  names: readonly string[],
 ): readonly PackageCommand[] => [
   ...(manager === 'apt-get' ? [CONFIGURE_PENDING, REFRESH_SOURCES[manager]] : []),
   {
     title: 'installing packages',
-    command: [...INSTALL[manager], ...ADDON_OS_PACKAGES[set].packages[manager]],
+    command: [...INSTALL[manager], ...names],
   },
 ]

@@ -11,7 +11,7 @@ import { readFullEtcd } from '../../host/read/datastore.ts'
 import { readEtcdStopped } from '../../host/read/etcd-log.ts'
 import { readLinkedFolders } from '../../host/read/k3s-folders.ts'
 import { readClusterCaHashes, readNodePassword } from '../../host/read/tokens.ts'
-import { readInstallablePackages } from '../../host/read/packages.ts'
+import { readInstallablePackages, readSpecPackages } from '../../host/read/packages.ts'
 import { readSnapshots } from '../../host/read/snapshots.ts'
 import { readSysctls } from '../../host/read/sysctls.ts'
 import { createManifestsReader, readManifests } from './manifests.ts'
@@ -49,6 +49,7 @@ export const FACT_READERS: FactReaders = {
   relabels: async () => true,
   vip: readVip,
   latePods: readUnrecoveredPods,
+  packages: readSpecPackages,
   installable: readInstallablePackages,
   drift: createDriftReader(inspectBinary),
   nodePassword: readNodePassword,

@@ -1,8 +1,10 @@
 import {
   ADDON_OS_PACKAGES,
-  type PackageManager,
   type AddonWithPackages,
+  type PackageManager,
+  PackageNamesSchema,
   packagesMarkerPath,
+  SPEC_PACKAGES_FILE,
 } from '@drover/protocol'
 import { type OsUpdateResult, OsUpdateResultSchema } from '@drover/protocol/maintenance'
 import { PACKAGE_MANAGERS, type UpdatingManager } from '../../core/linux/package-commands.ts'
@@ -54,4 +56,9 @@ export const readInstallablePackages = async (host: HostReader): Promise<readonl
     (await readPackageManager(host)) === null ? [] : (Object.keys(ADDON_OS_PACKAGES) as AddonWithPackages[])
   const prepared = await Promise.all(sets.map((set) => isPreparedForAddon(host, set)))
   return sets.filter((_, at) => prepared[at] === false)
+}
+
+export const readSpecPackages = async ({ files }: HostReader): Promise<readonly string[] | undefined> => {
+  const text = await files.text(absolutePath(SPEC_PACKAGES_FILE))
+  return text === null ? undefined : (parseJsonAs(PackageNamesSchema, text) ?? undefined)
 }

@@ -1,37 +1,14 @@
-import {
-  ADDON_OS_PACKAGES,
-  DroverError,
-  type PackageManager,
-  packagesMarkerPath,
-  textDigest,
-} from '@drover/protocol'
+import { ADDON_OS_PACKAGES, DroverError, packagesMarkerPath, textDigest } from '@drover/protocol'
 import { DROVER_FILE_HEADER } from '../../core/k3s/install/unit.ts'
-import { addonPackageCommands } from '../../core/linux/package-commands.ts'
+import { installCommands } from '../../core/linux/package-commands.ts'
 import type { HostWriter } from '../../host/host.ts'
 import { absolutePath } from '../../host/path.ts'
 import { hasIscsiSessions, INITIATOR_FILE, readInitiatorName } from '../../host/read/iscsi.ts'
 import { hasAddonPrograms, isPreparedForAddon, readPackageManager } from '../../host/read/packages.ts'
-import { runPackageCommand } from './run-package-command.ts'
+import { installPackages } from './run-package-command.ts'
 import type { StepContext, StepModule } from '../shared/step.ts'
 
 type Context = StepContext<'packages.install'>
-
-const LIMITS = { lockLimitMs: 5 * 60_000, runLimitMs: 14 * 60_000 } as const
-
-/**
- * Returns the last command's output. Failures of the commands before it are ignored, because a single
- * unreachable repository is enough to fail them.
- */
-const install = async (
-  host: HostWriter,
-  context: Context,
-  manager: PackageManager,
-): Promise<readonly string[]> => {
-  let output: readonly string[] = []
-  for (const command of addonPackageCommands(manager, context.params.addon))
-    ({ output } = await runPackageCommand(host, { ...context, ...LIMITS }, command))
-  return output
-}
 
 /**
  * Gives the host an iSCSI initiator name if it has none, or one that came with a cloned image. Returns true
@@ -53,7 +30,16 @@ const apply = async (host: HostWriter, context: Context): Promise<null> => {
   const { addon } = context.params
   const { programs, unit, modules } = ADDON_OS_PACKAGES[addon]
   const manager = await readPackageManager(host)
-  const output = manager === null ? [] : await install(host, context, manager)
+  const output =
+    manager === null
+      ? []
+      : (
+          await installPackages(
+            host,
+            context,
+            installCommands(manager, ADDON_OS_PACKAGES[addon].packages[manager]),
+          )
+        ).output
   if (!(await hasAddonPrograms(host, addon))) {
     const wanted = manager === null ? programs : ADDON_OS_PACKAGES[addon].packages[manager]
     const evidence = output.slice(-20).join('\n')

@@ -142,3 +142,20 @@ export const runPackageCommand = async (
     await host.pause(LOCK_RETRY_MS)
   }
 }
+
+const INSTALL_LIMITS = { lockLimitMs: 5 * 60_000, runLimitMs: 14 * 60_000 } as const
+
+/**
+ * Returns the last command's outcome. Failures of the commands before it are ignored, because a single
+ * unreachable repository is enough to fail them.
+ */
+export const installPackages = async (
+  host: HostWriter,
+  context: Omit<PackageRun, keyof typeof INSTALL_LIMITS>,
+  commands: readonly PackageCommand[],
+): Promise<PackageOutcome> => {
+  let outcome: PackageOutcome = { isOk: true, output: [] }
+  for (const command of commands)
+    outcome = await runPackageCommand(host, { ...context, ...INSTALL_LIMITS }, command)
+  return outcome
+}

@@ -55,7 +55,7 @@ const changedFor = (
   })
 }
 
-/** Names what a spec adds or changes that only an admin may approve: options, files and registries. */
+/** Names what a spec adds or changes that only an admin may approve: options, files, registries and packages. */
 export const adminOnlyChangesOf = (
   spec: ClusterSpec,
   approved: ClusterSpec | undefined,
@@ -76,6 +76,9 @@ export const adminOnlyChangesOf = (
       (field) =>
         textOf(spec[field]) !== textOf(approved?.[field]) || (field === 'registries' && movesRegistries),
     ),
+    ...(spec.packages?.some((name) => approved?.packages?.includes(name) !== true) === true
+      ? ['packages']
+      : []),
   ]
 }
 

@@ -193,6 +193,7 @@ export const MAINTENANCE_MESSAGES = {
   'step.packages.upgrade.security': "install the OS's security updates",
   'step.packages.upgrade.all': 'install all OS updates',
   'step.packages.upgrade.irreversible': "packages aren't downgraded again",
+  'why.packages.add': 'the spec lists them under packages',
   'why.packages.upgrade': 'OS updates were requested by {who}',
   'outline.os-update.security': 'installs security updates on {count|host}',
   'outline.os-update.all': 'installs all OS updates on {count|host}',

@@ -8,6 +8,7 @@ export const STEP_MESSAGES = {
   'step.k3s.config': 'write the k3s {role} settings for cluster {cluster}',
   'step.k3s.config.peer': 'let it rejoin through another server',
   'step.packages.install': "install the distribution's packages for {programs}, and enable {unit}",
+  'step.packages.add': "install {names} from the host's package sources",
   'step.packages.install.irreversible': 'the packages stay on the host, since others may come to use them',
   'step.vip.set': 'run the virtual IP {address} on {iface}, together with {peers} (keepalived)',
   'step.vip.set.none': 'remove the virtual IP',

@@ -1,4 +1,10 @@
-import { type AddonWithPackages, createMessage, type PlannerInput, type Rule } from '@drover/protocol'
+import {
+  type Action,
+  type AddonWithPackages,
+  createMessage,
+  type PlannerInput,
+  type Rule,
+} from '@drover/protocol'
 import { makeAction } from '../actions/action.ts'
 import { hasDesiredBinary } from '../desired-state/host-status.ts'
 import type { AddonManifest } from './index.ts'
@@ -30,19 +36,27 @@ export const manifestsWithPackagesReady = (
   return first === -1 ? wanted : wanted.slice(0, first)
 }
 
-const decideHost = (input: PlannerInput, member: Member): HostDecision => {
+const nextInstallation = (input: PlannerInput, member: Member): Action | null => {
+  const { packages: names = [] } = input.spec
+  if (names.some((name) => member.own.packages?.includes(name) !== true))
+    return makeAction(['packages.add', member.id], { names }, createMessage('why.packages.add'))
   const [addon] = missingPackageSets(input, member)
-  if (addon === undefined || !hasDesiredBinary(input, member)) return null
-  // A host runs one step at a time, so a firewall trial could expire while packages are being installed.
-  if (!isFirewallConfirmed(input, member) && !isFirewallUnreadable(member)) return null
+  if (addon === undefined) return null
   const why = createMessage('why.packages', { name: addon, host: member.name })
   const clonedInitiator = clonedInitiatorOf(input, member)
   const params = clonedInitiator === undefined ? { addon } : { addon, clonedInitiator }
-  return { action: makeAction(['packages.install', member.id], params, why) }
+  return makeAction(['packages.install', member.id], params, why)
+}
+
+const decideHost = (input: PlannerInput, member: Member): HostDecision => {
+  const action = nextInstallation(input, member)
+  if (action === null || !hasDesiredBinary(input, member)) return null
+  // A host runs one step at a time, so a firewall trial could expire while packages are being installed.
+  return isFirewallConfirmed(input, member) || isFirewallUnreadable(member) ? { action } : null
 }
 
 /**
- * Ensures that every member has the OS packages that add-ons need. It runs after the binary install, so a
- * host that can't get k3s stays unchanged.
+ * Ensures that every member has the OS packages that the spec and its add-ons need. It runs after the binary
+ * install, so a host that can't get k3s stays unchanged.
  */
 export const installPackages: Rule = perMemberRule(remainingMembersOf, decideHost)
