@@ -94,6 +94,10 @@ export const up: CliCommand = (command, io) => {
     )
     .option('--no-firewall', "add no firewall to a new cluster, and open no port in the hosts' own")
     .option('--no-wireguard', "don't encrypt a new cluster's pod traffic between public addresses")
+    .option(
+      '--reboot',
+      'if a host needs a boot option, as a Raspberry Pi does, set it and reboot the host without asking',
+    )
     .option('--adopt', 'take over the k3s cluster that already runs on the hosts')
     .option(...RECOVERY_KEY_FILE_OPTION)
     .option(...VERBOSE_OPTION)

@@ -1,9 +1,10 @@
-import { formatNameList, type PlanResponse, shellLine } from '@drover/protocol'
+import { formatNameList, NEWEST_KNOWN_K3S_MINOR, type PlanResponse, shellLine } from '@drover/protocol'
 import { createFirstReleaseKey } from '../agent-updates/pin-release-key.ts'
 import { asProblem, CliError } from '../cli-error.ts'
 import { applyPlan, confirm, followOpenRun } from './apply-plan.ts'
+import { cureByReboot } from './boot-options.ts'
 import { checkHosts, type SshHost } from './check-hosts.ts'
-import { k3sRequirementProblems } from './check-k3s-requirements.ts'
+import { k3sRequirementProblems, machineProblems } from './check-k3s-requirements.ts'
 import { chooseCluster, type Target } from './choose-cluster.ts'
 import { enrolHosts, type EnrolledHost, type Enrolment, withEnrolment } from './enrol-hosts.ts'
 import { readHostNetworks } from './host-network.ts'
@@ -22,10 +23,11 @@ import { type Overview, renderOverview } from './overview.ts'
 import { type ClusterInputs, planAgain, planCluster } from './plan-cluster.ts'
 import { planProtection } from './protection.ts'
 import type { Protection } from './protection-types.ts'
-import { type Session, throwProblems } from './session.ts'
+import { asProblemList, type Session, throwProblems } from './session.ts'
 import { setNamedSecret } from '../actions/set-named-secret.ts'
 import { readSecretValue } from '../input/read-secret-value.ts'
 import type { Io } from '../io.ts'
+import { defaultServerCount } from './spec-text.ts'
 
 /**
  * On a terminal, prompts for the secrets that a plan lacks, because the user couldn't set them before a new
@@ -91,7 +93,6 @@ const checkRunningK3s = (hosts: readonly SshHost[], { options, commandLineFor }:
 const askUpFront = async (session: Session, overview: Overview, isInstalling: boolean): Promise<boolean> => {
   const { io } = session.progress
   const { options, target } = overview
-  throwProblems(session, await k3sRequirementProblems(overview.hosts, target))
   if (isInstalling) io.out(renderOverview(overview, io.columns))
   if (options.yes === true) return true
   const isEdited =
@@ -164,6 +165,22 @@ const enrolAndApply = async (
   return { coordinator, target, hosts }
 }
 
+/** Plans the hosts' protection, and throws all blockers together with the `earlier` ones. */
+const checkBlockers = async (
+  session: Session,
+  inputs: Parameters<typeof planProtection>[1],
+  earlier: readonly CliError[] = [],
+): Promise<Protection> => {
+  const { hosts, target, options } = inputs
+  const protection = await planProtection(session, inputs).catch(asProblemList)
+  const unmet = await k3sRequirementProblems(hosts, target, {
+    servers: options.servers ?? defaultServerCount(hosts.length),
+    version: options.k3sVersion ?? NEWEST_KNOWN_K3S_MINOR,
+    wireguard: !(protection instanceof CliError) && protection.chosen?.wireguard === true,
+  })
+  return throwProblems<Protection>(session, [protection, ...earlier, ...unmet])[0] as Protection
+}
+
 const withNewCoordinator = async (
   session: Session,
   request: UpRequest,
@@ -172,8 +189,13 @@ const withNewCoordinator = async (
   const options = withAdvertiseOnNetwork(request.options, machines)
   const { hosts, networks } = machines
   const expected = await chooseCluster(session, { io: null, known: [] }, request)
-  const protection = await planProtection(session, { hosts, networks, target: expected, options })
-  const planned = await checkNewCoordinator(session, machines, options)
+  const planned = await checkNewCoordinator(session, machines, options).catch(asProblemList)
+  const protection = await checkBlockers(
+    session,
+    { hosts, networks, target: expected, options },
+    planned instanceof CliError ? [planned] : [],
+  )
+  if (planned instanceof CliError) throw planned
   const overview = { hosts, coordinator: planned, known: new Map(), target: expected, options, protection }
   const wasApproved = await askUpFront(session, overview, true)
   await installNft(session, protection)
@@ -188,15 +210,16 @@ const withNewCoordinator = async (
   })
 }
 
-/** Takes the hosts to a running cluster. Each stage finds out what is already done, so a rerun continues. */
-export const bringUp = async (session: Session, request: UpRequest): Promise<UpResult> => {
+const checkAndBringUp = async (session: Session, request: UpRequest): Promise<UpResult> => {
   const { names, options, files } = request
   const checked = await checkHosts(session, names, {
     coordinator: options.coordinator,
+    findMore: machineProblems,
     withLogins: (typed) => withKnownLogins(session.progress.io, typed),
   })
   const { hosts } = checked
-  throwProblems(session, [...stoppedK3sProblems(hosts), ...missingBinaryProblems(files, hosts)])
+  const problems = [...stoppedK3sProblems(hosts), ...missingBinaryProblems(files, hosts)]
+  if (problems.length > 0) throwProblems(session, [...problems, ...machineProblems(hosts)])
   checkRunningK3s(hosts, request)
   const networks = await readHostNetworks(session, [
     ...hosts,
@@ -213,7 +236,7 @@ export const bringUp = async (session: Session, request: UpRequest): Promise<UpR
     const { known, joins } = enrolment
     const target = await chooseCluster(session, { io, known: [...known.values()] }, request)
     const joining = hosts.filter((host) => (known.get(host)?.cluster ?? null) === null)
-    const protection = await planProtection(session, { hosts: joining, networks, target, options })
+    const protection = await checkBlockers(session, { hosts: joining, networks, target, options })
     const overview = { hosts, coordinator: url, known, target, options, protection }
     const isInstalling = joins.length > 0 || hostsLackingNft(protection).length > 0
     const isApproved = await askUpFront(
@@ -225,3 +248,10 @@ export const bringUp = async (session: Session, request: UpRequest): Promise<UpR
     return enrolAndApply(session, request, { coordinator, target, isApproved, protection, enrolment })
   })
 }
+
+/** Takes the hosts to a running cluster. Each stage finds out what is already done, so a rerun continues. */
+export const bringUp = (session: Session, request: UpRequest): Promise<UpResult> =>
+  checkAndBringUp(session, request).catch(async (error: unknown) => {
+    await cureByReboot(session, error, request.options)
+    return checkAndBringUp(session, request)
+  })

@@ -3,7 +3,6 @@ import { asProblem, CliError } from '../cli-error.ts'
 import { type Destination, parseDestination } from '../ssh/destination.ts'
 import { createShell, openRootShell, type RemoteShell } from '../ssh/remote-shell.ts'
 import type { SshConnection } from '../ssh/ssh-client.ts'
-import { askHidden, createSudoPasswordSource } from '../ssh/sudo-password.ts'
 import { privilegedContainerProblems } from './check-k3s-requirements.ts'
 import { type HostFacts, readHostFacts } from './host-facts.ts'
 import { mapLimited } from '../map-limited.ts'
@@ -57,15 +56,11 @@ const systemProblem = (host: SshHost): CliError | null => {
 /** Logs in to each host. On a terminal the logins run one at a time, so that their prompts don't collide. */
 const connectAll = (session: Session, destinations: readonly Destination[]) => {
   const { progress, ssh, canPrompt } = session
-  const passwords = createSudoPasswordSource(async (prompt) => {
-    progress.pause()
-    return askHidden(prompt).finally(progress.resume)
-  })
   const connect = async (destination: Destination): Promise<SshConnection & { root: RemoteShell }> => {
     if (canPrompt) progress.stage(`Connecting to ${destination.text}`)
     const connection = await ssh.connect(destination, canPrompt ? progress.pause : () => undefined)
     progress.resume()
-    return { ...connection, root: await openRootShell(connection, passwords) }
+    return { ...connection, root: await openRootShell(connection, session.sudoPasswords) }
   }
   if (!canPrompt) progress.stage(`Connecting to ${pluralize(destinations.length, 'host')}`)
   return mapLimited(destinations, canPrompt ? 1 : MAX_PARALLEL_LOGINS, (one) => connect(one).catch(asProblem))
@@ -103,6 +98,8 @@ export const reachHosts = async (
 
 type CheckOptions = {
   readonly coordinator?: string | undefined
+  /** Finds problems that don't stop this check, but are listed if others do. */
+  readonly findMore?: (hosts: readonly SshHost[]) => readonly CliError[]
   /** Replaces what the user typed with saved logins. */
   readonly withLogins?: (typed: readonly Destination[]) => Promise<readonly Destination[]>
 }
@@ -114,16 +111,14 @@ type CheckOptions = {
 export const checkHosts = async (
   session: Session,
   names: readonly string[],
-  { coordinator, withLogins = async (typed) => typed }: CheckOptions,
+  { coordinator, findMore = () => [], withLogins = async (typed) => typed }: CheckOptions,
 ): Promise<CheckedHosts> => {
   const all = coordinator === undefined || names.includes(coordinator) ? names : [...names, coordinator]
   const results = await reachHosts(session, await withLogins(all.map(parseDestination)))
   const listed = results.slice(0, names.length).filter((host): host is SshHost => !(host instanceof CliError))
-  const checked = throwProblems<SshHost>(session, [
-    ...results,
-    ...duplicateProblems(listed),
-    ...listed.flatMap(privilegedContainerProblems),
-  ])
+  const found = [...results, ...duplicateProblems(listed), ...listed.flatMap(privilegedContainerProblems)]
+  const more = found.some((one) => one instanceof CliError) ? findMore(listed) : []
+  const checked = throwProblems<SshHost>(session, [...found, ...more])
   const named = checked.find(({ label }) => label === coordinator)
   return {
     hosts: listed,

@@ -22,7 +22,9 @@ const hostWith = (...lines: readonly string[]) => {
 const problemsOf = async (host: ReturnType<typeof hostWith>, settings?: string): Promise<string> => {
   const text = `cluster: home\nk3s: { version: stable }\nservers: { count: 1 }\n${settings ?? ''}`
   const source = { file: 'home.yaml', written: null, approved: settings === undefined ? null : { text } }
-  return (await k3sRequirementProblems([host], source)).map(({ message }) => message).join('\n')
+  return (await k3sRequirementProblems([host], source, { servers: 1, version: 'v1.36', wireguard: false }))
+    .map(({ message }) => message)
+    .join('\n')
 }
 
 it('refuses an unprivileged container only if neither the spec nor the host has the feature gate', async () => {
@@ -54,3 +56,27 @@ it('install.sh checks the same sysctls', () => {
     `for setting in ${settings.join(' ')}; do`,
   )
 })
+
+it.each([
+  ['controllers=cpuset cpu io pids', 'without the cgroup controller memory'],
+  ['modules=br_netfilter iptable_nat', "doesn't have br_netfilter;"],
+  ['modules=vxlan', "doesn't have vxlan"],
+  ['ports=tcp/22 tcp/10250', 'tcp/10250 is already in use'],
+  ['ports=tcp/6443', 'tcp/6443 is already in use'],
+  ['kubernetes=/var/snap/microk8s/current', 'has another Kubernetes'],
+  ['time=1000', 'the clock on one is off'],
+  ['addresses=10.42.7.5/24', 'network.pods 10.42.0.0/16 overlaps'],
+  ['cgroupV1=yes', 'uses cgroup v1'],
+])('a bare host with %s is refused before anything is installed', async (line, message) =>
+  expect(await problemsOf(hostWith(line))).toContain(message),
+)
+
+it.each([
+  ['ports=tcp/2379', undefined],
+  ['ports=tcp/6443', 'agents: { names: [one] }'],
+  ['modules=vxlan', 'network: { flannel: host-gw }'],
+  ['addresses=10.42.7.5/24', 'network: { pods: 10.52.0.0/16 }'],
+  ['cgroupV1=yes', 'options: { kubelet-arg: [fail-cgroupv1=false] }'],
+])("%s doesn't matter with the settings %s", async (line, settings) =>
+  expect(await problemsOf(hostWith(line), settings)).toBe(''),
+)

@@ -1,6 +1,13 @@
 import * as z from 'zod'
 import type { HostTraits } from '@drover/protocol'
-import { OLDEST_SYSTEMD, REQUIRED_SYSCTLS } from '@drover/protocol/systems'
+import {
+  KERNEL_CMDLINE_FILES,
+  KERNEL_MODULES,
+  MAX_CLOCK_OFFSET_MS,
+  OLDEST_SYSTEMD,
+  OTHER_KUBERNETES,
+  REQUIRED_SYSCTLS,
+} from '@drover/protocol/systems'
 import { tryParseJson } from '../input/parse-pasted-json.ts'
 import type { RemoteShell } from '../ssh/remote-shell.ts'
 
@@ -26,6 +33,17 @@ export type HostFacts = {
   readonly zfs: string
   /** 36 for glibc 2.36. Null if the host can't tell. */
   readonly glibcMinor: number | null
+  /** The enabled cgroup controllers. Empty if the host can't tell. */
+  readonly controllers: readonly string[]
+  /** True on cgroup v1, unless a file on the host lets the kubelet run there. */
+  readonly isOnCgroupV1: boolean
+  readonly cmdlineFile: string | undefined
+  readonly missingModules: readonly string[]
+  /** Such as `tcp/6443`. */
+  readonly usedPorts: readonly string[]
+  readonly otherKubernetes: readonly string[]
+  /** How far the host's clock is ahead of this machine's. */
+  readonly clockOffsetMs: number
   readonly missingTools: readonly string[]
   readonly freeMb: { readonly opt: number; readonly varLib: number }
   /** Addresses with their prefix length. Those of the default route's interface come first. */
@@ -46,7 +64,7 @@ const SYSCTL_SETTINGS = Object.entries(REQUIRED_SYSCTLS)
   .map(([name, value]) => `${name}=${String(value)}`)
   .join(' ')
 
-const FACTS_SCRIPT = String.raw`
+const factsScript = (now: number): string => String.raw`
 fact() { printf 'fact %s=%s\n' "$1" "$(printf %s "$2" | tr '\n' ' ')"; }
 has() { command -v "$1" >/dev/null; }
 free_mb() { df -Pk "$1" / | awk 'NR == 2 { print int($4 / 1024) }'; }
@@ -58,6 +76,13 @@ locked_sysctls() {
     name=$(echo "$setting" | cut -d= -f1)
     file=/proc/sys/$(echo "$name" | tr . /)
     [ ! -r "$file" ] || [ "$name=$(cat "$file")" = "$setting" ] || (: >>"$file") || echo "$name"
+  done
+}
+existing() { for path; do [ ! -e "$path" ] || echo "$path"; done; }
+missing_modules() {
+  lists=/lib/modules/$(uname -r)/modules
+  [ ! -r "$lists.dep" ] || for name; do
+    [ -d "/sys/module/$name" ] || grep -q "/$name\.ko" "$lists.dep" "$lists.builtin" || echo "$name"
   done
 }
 exec 2>/dev/null
@@ -94,6 +119,18 @@ fact k3s "$([ -e /var/lib/drover/claim.json ] || systemctl list-units --plain --
 fact k3sUnit "$(systemctl list-unit-files --no-legend k3s.service k3s-agent.service)"
 fact coordinator "$(systemctl cat drover-coordinator.service >/dev/null && echo yes)"
 fact config "$(cat /var/lib/drover-coordinator/config.json)"
+fact controllers "$(cat /sys/fs/cgroup/cgroup.controllers || awk '$4 == 1 { print $1 }' /proc/cgroups)"
+fact cgroupV1 "$([ -e /sys/fs/cgroup/cgroup.controllers ] || grep -REiqs 'fail-?cgroupv1|config(-dir)?=' /etc/rancher/k3s /etc/systemd/system/k3s* /usr/lib/systemd/system/k3s* /var/lib/rancher/k3s/agent/etc || echo yes)"
+fact cmdline "$(existing ${KERNEL_CMDLINE_FILES.join(' ')})"
+fact modules "$(missing_modules ${KERNEL_MODULES.join(' ')} vxlan)"
+fact ports "$(ss -Hltun | awk '{ n = split($5, part, ":"); print $1 "/" part[n] }')"
+fact kubernetes "$(existing ${[...OTHER_KUBERNETES.keys()].join(' ')})"
+# A machine without a battery for its clock boots in the past, until NTP corrects it.
+for attempt in $(seq 30); do
+  [ "$(date +%s)" -lt ${String(Math.floor((now - MAX_CLOCK_OFFSET_MS) / 1000))} ] && [ "$(cut -d. -f1 /proc/uptime)" -lt 300 ] || break
+  sleep 2
+done
+fact time "$(date +%s)"
 fact end yes`
 
 const AGENT_MIN_GLIBC_MINOR = 28
@@ -146,6 +183,13 @@ export const parseHostFacts = (output: string, sshConnection: string): HostFacts
     container: containerOf(fact),
     zfs: fact('zfs'),
     glibcMinor: glibcMinorOf(fact('libc')),
+    controllers: words('controllers'),
+    isOnCgroupV1: fact('cgroupV1') === 'yes',
+    cmdlineFile: words('cmdline')[0],
+    missingModules: words('modules'),
+    usedPorts: words('ports'),
+    otherKubernetes: words('kubernetes'),
+    clockOffsetMs: Number.parseInt(fact('time'), 10) * 1000 - Date.now(),
     missingTools: words('missing'),
     freeMb: { opt: Number(fact('opt')), varLib: Number(fact('varLib')) },
     addresses: words('addresses').filter((address) => /^[\da-f.:]+\/\d+$/.test(address)),
@@ -162,5 +206,5 @@ export const parseHostFacts = (output: string, sshConnection: string): HostFacts
 /** `user` is a shell without sudo. It reads SSH_CONNECTION, which sudo drops. */
 export const readHostFacts = async (root: RemoteShell, user: RemoteShell): Promise<HostFacts | null> => {
   const connection = await user.run('echo "$SSH_CONNECTION"')
-  return parseHostFacts((await root.run(FACTS_SCRIPT)).stdout, connection.stdout)
+  return parseHostFacts((await root.run(factsScript(Date.now()))).stdout, connection.stdout)
 }

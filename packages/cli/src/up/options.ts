@@ -27,6 +27,7 @@ export type UpOptions = HostOptions & {
   /** An interface or a CIDR. */
   readonly network?: string
   readonly recoveryKeyFile?: string
+  readonly reboot?: boolean
   readonly adopt?: boolean
   readonly alertUrl?: string
   readonly alertFormat?: NotificationFormat

@@ -2,8 +2,9 @@ import { constants } from 'node:os'
 import { CliError } from '../cli-error.ts'
 import type { Io } from '../io.ts'
 import { sanitizeLine, sanitizeText } from '../sanitize-text.ts'
+import type { SudoPasswordSource } from '../ssh/remote-shell.ts'
 import { createSshClient, type SshClient } from '../ssh/ssh-client.ts'
-import { hasControllingTerminal } from '../ssh/sudo-password.ts'
+import { askHidden, createSudoPasswordSource, hasControllingTerminal } from '../ssh/sudo-password.ts'
 import { type SshOptions, sshOptionsOf } from './options.ts'
 import { createProgress, type Progress } from './progress.ts'
 
@@ -12,6 +13,7 @@ export type Session = {
   readonly progress: Progress
   readonly ssh: SshClient
   readonly canPrompt: boolean
+  readonly sudoPasswords: SudoPasswordSource
   /** The command line that the user typed, for the next step of an error. */
   readonly commandLine: string
   /** Sets what the user is told about the hosts after Ctrl-C. */
@@ -32,6 +34,10 @@ export const withSession = async <T>(
   const canPrompt = hasControllingTerminal()
   const ssh = createSshClient(sshOptionsOf(options), canPrompt)
   const progress = createProgress(io)
+  const sudoPasswords = createSudoPasswordSource(async (prompt) => {
+    progress.pause()
+    return askHidden(prompt).finally(progress.resume)
+  })
   let state = 'Nothing was changed.'
   const handlers = SIGNALS.map((signal) => {
     const handler = (): void => {
@@ -43,12 +49,35 @@ export const withSession = async <T>(
     return { signal, handler }
   })
   try {
-    return await work({ progress, ssh, canPrompt, commandLine, ifInterrupted: (text) => void (state = text) })
+    return await work({
+      progress,
+      ssh,
+      canPrompt,
+      sudoPasswords,
+      commandLine,
+      ifInterrupted: (text) => void (state = text),
+    })
   } finally {
     for (const { signal, handler } of handlers) process.off(signal, handler)
     progress.stop()
     ssh.close()
   }
+}
+
+/** An error that lists several problems, each with its next step. */
+export class ProblemList extends CliError {
+  readonly problems: readonly CliError[]
+  constructor(problems: readonly CliError[], remedy: string) {
+    const list = new Set(problems.map((one) => `${one.message}\n  ${sanitizeLine(one.remedy)}`))
+    super(problems[0]?.exitCode ?? 1, [...list].join('\ndrover: '), { remedy })
+    this.problems = problems
+  }
+}
+
+/** A rejection handler that lets the next check run, so that the problems of both are listed together. */
+export const asProblemList = (error: unknown): ProblemList => {
+  if (error instanceof ProblemList) return error
+  throw error
 }
 
 /** Throws one error that lists every problem among the results, each with its next step. */
@@ -59,10 +88,8 @@ export const throwProblems = <T>(
 ): readonly T[] => {
   const problems = results.filter((result) => result instanceof CliError)
   if (problems.length === 0) return results as readonly T[]
-  const list = [...new Set(problems.map(({ message, remedy }) => `${message}\n  ${sanitizeLine(remedy)}`))]
-  throw new CliError(problems[0]?.exitCode ?? 1, list.join('\ndrover: '), {
-    remedy: `${outcome} When that is fixed, run: ${commandLine}`,
-  })
+  const all = problems.flatMap((one) => (one instanceof ProblemList ? one.problems : [one]))
+  throw new ProblemList(all, `${outcome} When that is fixed, run: ${commandLine}`)
 }
 
 /** The end of a failed script's output, indented below an error message. */

@@ -308,7 +308,7 @@ export const STEP_ERRORS = {
   'packages.failed': {
     status: 409,
     retryable: false,
-    cause: "The host's package manager couldn't install what an add-on needs.",
+    cause: "The host's package manager couldn't install what the spec or an add-on needs.",
     remedy:
       'Let the host reach its package sources, or install the packages yourself, then run `drover retry RUN`.',
   },

@@ -22,3 +22,14 @@ export {
   type UnmetRequirement,
   unmetStorageRequirements,
 } from './requirements.ts'
+export {
+  K3S_LISTENERS,
+  KERNEL_CMDLINE_FILES,
+  KERNEL_MODULES,
+  MAX_CLOCK_OFFSET_MS,
+  MIN_FREE_DISK_MB,
+  OTHER_KUBERNETES,
+  otherKubernetesAt,
+  unmetControllers,
+  unmetModules,
+} from './machine-requirements.ts'

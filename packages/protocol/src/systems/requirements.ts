@@ -16,7 +16,7 @@ type K3sOptions = Readonly<Record<string, unknown>>
 /** A host check that fails, with its arguments other than the host's name. */
 export type UnmetRequirement = {
   readonly code: HostCheckCode
-  readonly args: Readonly<Record<string, string>>
+  readonly args: Readonly<Record<string, string | number>>
 }
 
 /** The kubelet sets each of these sysctls if its value differs, and exits if the write fails. */

@@ -1,4 +1,5 @@
 import type { HostTraits } from '@drover/protocol'
+import { KERNEL_CMDLINE_FILES } from '@drover/protocol/systems'
 import {
   parseCgroupV1Controllers,
   parseCgroupV2Controllers,
@@ -12,12 +13,6 @@ export const readCgroupControllers = async (): Promise<string[] | null> => {
   const v1 = await readText('/proc/cgroups')
   return v1 === null ? null : parseCgroupV1Controllers(v1)
 }
-
-/**
- * The files that configure the kernel command line, in order of preference. Raspberry Pi OS has used two
- * locations.
- */
-const KERNEL_CMDLINE_FILES = ['/boot/firmware/cmdline.txt', '/boot/cmdline.txt', '/etc/default/grub']
 
 export const findKernelCmdlineFile = async (): Promise<string | null> =>
   [...(await existingPaths(KERNEL_CMDLINE_FILES))][0] ?? null

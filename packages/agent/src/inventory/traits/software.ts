@@ -1,6 +1,7 @@
 import { lookup } from 'node:dns/promises'
 import { hostname } from 'node:os'
 import type { HostTraits } from '@drover/protocol'
+import { OTHER_KUBERNETES } from '@drover/protocol/systems'
 import type { CollectorContext } from '../collector.ts'
 import { existingPaths } from '../read-files.ts'
 import { hasK3sSelinuxPolicy, readSelinuxMode } from '../../host/read/selinux.ts'
@@ -32,16 +33,8 @@ export const readHostname = async (): Promise<NonNullable<HostTraits['hostname']
   return { name: name.slice(0, 253), resolves }
 }
 
-/** Paths that indicate another Kubernetes distribution. */
-const OTHER_KUBERNETES_PATHS = [
-  '/etc/kubernetes/kubelet.conf',
-  '/var/lib/rancher/rke2/agent',
-  '/var/lib/k0s',
-  '/var/snap/microk8s/current',
-]
-
 export const findOtherKubernetesInstalls = async (): Promise<string[]> => [
-  ...(await existingPaths(OTHER_KUBERNETES_PATHS)),
+  ...(await existingPaths([...OTHER_KUBERNETES.keys()])),
 ]
 
 /** Reads the folders whose programs fapolicyd allows to everybody. Null unless it runs and enforces. */

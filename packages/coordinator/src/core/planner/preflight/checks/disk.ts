@@ -1,13 +1,15 @@
 import { type HostCheckCode, type HostTraits, K3S_LAYOUT } from '@drover/protocol'
 import { k3sOptionsFor } from '@drover/protocol/spec'
-import { CONTAINERD_SUBFOLDER, k3sFoldersOf, unmetStorageRequirements } from '@drover/protocol/systems'
+import {
+  CONTAINERD_SUBFOLDER,
+  k3sFoldersOf,
+  MIN_FREE_DISK_MB,
+  unmetStorageRequirements,
+} from '@drover/protocol/systems'
 import { faultsWithCode, type HostCheck, type HostCheckInput } from './check.ts'
 
-/**
- * Below `min`, k3s soon fails: its binary unpacks to a few hundred MB and the kubelet evicts pods on a full
- * disk. Below `good`, there is little room for images.
- */
-export const FREE_DISK_MB = { min: 2_048, good: 10_240 } as const
+/** Below `good`, there is little room for images. */
+export const FREE_DISK_MB = { min: MIN_FREE_DISK_MB, good: 10_240 } as const
 /** A datastore with a slower p99 fsync makes the API server slow. */
 export const MAX_FSYNC_P99_US = 10_000
 
