@@ -47,6 +47,10 @@ describe("a template's fleet", { timeout: 600_000 }, () => {
         'bad-revision shop-5 4',
       ],
     ],
+    [
+      "an add-on's entry can't be removed while a box is in the middle of its hand-over",
+      ['close shop-2 1', 'hand-over shop-2 0', 'afternoon shop-2 5', 'open shop-2 1', 'hand-over shop-3 3'],
+    ],
   ])('%s', async (_, steps) => {
     expect(await runSequence(template, steps)).toBeNull()
   })

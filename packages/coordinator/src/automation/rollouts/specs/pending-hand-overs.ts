@@ -3,13 +3,19 @@
 import { isDeepStrictEqual } from 'node:util'
 import { type ClusterSpec, createMessage, type Finding } from '@drover/protocol'
 import { createAddonReader, type Template, type TemplateHost } from '@drover/protocol/templates'
-import { findSkippedHandOvers, refuseEntryRemoval } from '../../../core/planner/addons/hand-over.ts'
+import {
+  findSkippedHandOvers,
+  handedOverAddonsOf,
+  isFileOf,
+  refuseEntryRemoval,
+} from '../../../core/planner/addons/hand-over.ts'
 import { finding } from '../../../core/planner/finding.ts'
 import { mayStillStart } from '../../../core/rollouts/control.ts'
 import type { RolloutItem } from '../../../core/rollouts/rollout.ts'
 import { NO_TARGET } from '../../../core/templates/target.ts'
 import { revisionsKeptFor, type TemplateRevision } from '../../../core/templates/template.ts'
 import type { FleetState } from '../../../fleet/state/fleet-state.ts'
+import { memberHostsOf } from '../../../fleet/state/queries.ts'
 import type { TargetChange } from '../../../store/templates.ts'
 import { memoizeByIdentity } from '../../../system/memoize.ts'
 import { openSpecRollouts, specParamsOf } from './params.ts'
@@ -39,6 +45,25 @@ const skippedHandOversOf = (
     next,
   })
 
+/** A box that has the hand-over's spec may be in the middle of its run, or have been switched off in it. */
+const unfinishedHandOversOf = (
+  state: FleetState,
+  cluster: string,
+  next: readonly { readonly name: string }[],
+): readonly string[] => {
+  const row = state.clusters.get(cluster)
+  if (row === undefined) return []
+  const isListed = (name: string): boolean => next.some((addon) => addon.name === name)
+  const files = memberHostsOf(state, row.resolved.roles).flatMap(({ facts }) =>
+    Object.keys(facts?.value.facts.manifests ?? {}),
+  )
+  return handedOverAddonsOf(row.spec)
+    .filter(
+      (addon) => !isListed(addon.name) && files.some((file) => isFileOf(addon, file) && !isListed(file)),
+    )
+    .map(({ name }) => name)
+}
+
 export const checkPendingHandOvers = (
   state: FleetState,
   { cluster, addons = [] }: ClusterSpec,
@@ -64,9 +89,12 @@ const skippedByNewBoxes = (
 /** Refuses the whole revision, because a box that was only left out could never catch up. */
 export const checkTemplateHandOvers = (state: FleetState, revision: TemplateRevision): readonly Finding[] => {
   const members = membersOf(state, revision)
-  const skipped = members.flatMap(([cluster, host]) =>
-    skippedHandOversOf(state, cluster, addonReaderOf(revision)(host)).map((addon) => ({ addon, cluster })),
-  )
+  const skipped = members.flatMap(([cluster, host]) => {
+    const next = addonReaderOf(revision)(host)
+    return [...skippedHandOversOf(state, cluster, next), ...unfinishedHandOversOf(state, cluster, next)].map(
+      (addon) => ({ addon, cluster }),
+    )
+  })
   if (skipped.length === 0)
     return [...new Set(members.flatMap(([, host]) => skippedByNewBoxes(state, revision, host)))].map((name) =>
       finding('fatal', createMessage('finding.hand-over-unproven', { name })),
