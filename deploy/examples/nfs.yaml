@@ -1,0 +1,33 @@
+# yaml-language-server: $schema=./drover-spec.schema.json
+# Two machines and a NAS. Pods on any host can mount the claim default/media.
+cluster: home
+k3s: { version: v1.36.2+k3s1 }
+servers: { count: 1, select: { role: server } }
+agents: { select: { role: worker } }
+workloadFailover: true # DNS, ingress and applications outlive a dead host
+volumeBackups: true # backs up local-path volumes; the NAS needs backups of its own
+reserveMemory: true # pods can't take the memory that their host needs
+shutdownGraceSeconds: 60 # a poweroff or reboot waits for pods to stop
+network:
+  followAddresses: true # a host that gets a new address is moved to it
+packages: [nfs-common] # the NFS client; it is nfs-utils with dnf, and nfs-client with zypper
+addons:
+  - name: media
+    manifest: |
+      apiVersion: v1
+      kind: PersistentVolume
+      metadata: { name: media }
+      spec:
+        nfs: { server: 192.168.1.20, path: /srv/media } # your NAS and its export
+        mountOptions: [nfsvers=4.1, hard]
+        capacity: { storage: 100Gi }
+        accessModes: [ReadWriteMany]
+      ---
+      apiVersion: v1
+      kind: PersistentVolumeClaim
+      metadata: { name: media, namespace: default }
+      spec:
+        volumeName: media
+        storageClassName: ""
+        accessModes: [ReadWriteMany]
+        resources: { requests: { storage: 100Gi } }
