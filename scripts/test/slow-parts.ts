@@ -30,7 +30,7 @@ export const SLOW_TEST_GROUPS: Readonly<Record<string, readonly string[]>> = {
   ],
   firewall: ['test/lab/{firewall*,front-ends,port-matrix,up-firewall}', 'test/lab/steps/firewall*'],
   network: [
-    'test/lab/{cloud-networks,cni,flannel,network-check,no-route,segregated,shops*,three-nics,two-sites,wireguard-native,*vip*}',
+    'test/lab/{cloud-networks,cni,flannel,load-balancer,network-check,no-route,segregated,shops*,three-nics,two-sites,wireguard-native,*vip*}',
     'test/lab/steps/route',
   ],
   addons: [

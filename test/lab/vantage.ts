@@ -46,3 +46,10 @@ export const cgroupExecPrefix = (procs: string): string[] => [
   'sh',
   procs,
 ]
+
+/** Starts each command through a wrapper, such as one that gives it a mount namespace. */
+export const withCommandPrefix = (point: VantagePoint, prefix: readonly string[]): VantagePoint => ({
+  address: point.address,
+  exec: (argv, options) => point.exec([...prefix, ...argv], options),
+  spawn: (argv, options) => point.spawn([...prefix, ...argv], options),
+})

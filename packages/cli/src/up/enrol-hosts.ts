@@ -5,6 +5,7 @@ import {
   shellQuote,
   TIME_LIMITS_MS,
 } from '@drover/protocol'
+import { TLS_PROXY_ADVICE } from '@drover/protocol/node'
 import { createKeyPinner } from '../agent-updates/pin-release-key.ts'
 import { CliError, nullOnCliError } from '../cli-error.ts'
 import { fleetFolderOf, type KnownHost, rememberHosts } from '../direct/known-fleet.ts'
@@ -59,6 +60,7 @@ export type EnrolledHost = {
 }
 
 const MAX_PARALLEL_INSTALLS = 16
+const CURL_WRONG_PIN = 90
 const TOKEN_MINUTES = 60
 /**
  * The join command itself waits for the coordinator without a limit. Over a lossy line, its download alone
@@ -88,11 +90,19 @@ const urlsIn = (line: string): string[] =>
 const reachProblem = async ({ host, line }: Join, pin: string): Promise<CliError | null> => {
   const urls = urlsIn(line)
   const curl = `curl -sgk -o /dev/null --connect-timeout 5 -m 15 --pinnedpubkey ${shellQuote(pin)}`
-  const reaches = async (url: string): Promise<boolean> =>
-    (await host.root.run(`${curl} ${shellQuote(`${url}/api/v1/health`)}`)).code === 0
-  return (await firstPassing(urls, reaches)) === null
-    ? unreachableProblem(host, 'the coordinator', urls)
-    : null
+  const otherKeys: string[] = []
+  const reaches = async (url: string): Promise<boolean> => {
+    const { code } = await host.root.run(`${curl} ${shellQuote(`${url}/api/v1/health`)}`)
+    if (code === CURL_WRONG_PIN) otherKeys.push(url)
+    return code === 0
+  }
+  if ((await firstPassing(urls, reaches)) !== null) return null
+  if (otherKeys.length === 0) return unreachableProblem(host, 'the coordinator', urls)
+  return new CliError(
+    1,
+    `${host.label} finds another certificate than the coordinator's at ${otherKeys.join(' and ')}`,
+    { remedy: `${TLS_PROXY_ADVICE}.` },
+  )
 }
 
 /**
