@@ -21,7 +21,7 @@ const PACKAGES = {
 } as const
 
 /** For lab hosts with their own kernel. Only the option `--guests` adds these. */
-const GUEST_PACKAGES = 'qemu-system-x86 qemu-system-arm qemu-user-static e2fsprogs openssh-client'
+const GUEST_PACKAGES = 'qemu-system-x86 qemu-system-arm qemu-user-static e2fsprogs openssh-client tcpdump'
 
 /**
  * For `test:online`, and the imitations of the Internet, a home router and a Mac. The option `--quick` leaves

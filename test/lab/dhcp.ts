@@ -20,7 +20,7 @@ export type DhcpRouter = {
   readonly replace: (subnet: string, addresses: Readonly<Record<string, string>>) => Promise<void>
 }
 
-const runOn = async (machine: VantagePoint, script: string): Promise<void> => {
+export const runOn = async (machine: VantagePoint, script: string): Promise<void> => {
   const { code, stderr } = await machine.exec(['sh', '-ec', script])
   if (code !== 0) throw new Error(stderr)
 }
@@ -31,6 +31,21 @@ export const waitForLease = (host: Host, address: string): Promise<true> =>
     return stdout.includes(` ${address}/`) || null
   })
 
+export const spawnDhcpServer = (lab: Lab, options: readonly string[]): ChildProcess =>
+  lab.router.spawn(
+    [
+      DNSMASQ,
+      '--no-daemon',
+      '--conf-file=/dev/null',
+      '--port=0',
+      '--leasefile-ro',
+      '--dhcp-authoritative',
+      '--no-ping',
+      ...options,
+    ],
+    { stdio: 'ignore' },
+  )
+
 /** Switches all hosts to DHCP. They keep their addresses, as leases. */
 export const startDhcp = async (lab: Lab): Promise<DhcpRouter> => {
   let server: ChildProcess | null = null
@@ -40,20 +55,8 @@ export const startDhcp = async (lab: Lab): Promise<DhcpRouter> => {
   }
   const assign: DhcpRouter['assign'] = async (addresses) => {
     await stop()
-    server = lab.router.spawn(
-      [
-        DNSMASQ,
-        '--no-daemon',
-        '--conf-file=/dev/null',
-        '--port=0',
-        '--leasefile-ro',
-        '--dhcp-authoritative',
-        '--no-ping',
-        `--dhcp-range=${gateway},static`,
-        ...lab.hosts().map(({ name, address }) => `--dhcp-host=${name},${addresses[name] ?? address}`),
-      ],
-      { stdio: 'ignore' },
-    )
+    const leases = lab.hosts().map(({ name, address }) => `--dhcp-host=${name},${addresses[name] ?? address}`)
+    server = spawnDhcpServer(lab, [`--dhcp-range=${gateway},static`, ...leases])
   }
   await assign({})
   for (const host of lab.hosts()) {

@@ -33,6 +33,8 @@ export interface HostSpec {
   readonly suite?: DebianSuite
   /** Extra Debian packages to preinstall, e.g. `keepalived`. */
   readonly installed?: readonly string[]
+  /** A script that changes the host's image once. It runs in a chroot, where apt reaches the mirror `$MIRROR`. */
+  readonly imageScript?: string
   /** Paths to remove from the image on this host, e.g. `/usr/bin/xz`. */
   readonly without?: readonly string[]
   /** Another container, powered off or idle, whose files and machine-id are cloned. */

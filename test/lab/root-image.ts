@@ -59,6 +59,7 @@ export interface RootImageSpec {
   readonly suite?: DebianSuite
   readonly installed?: readonly string[]
   readonly guest?: GuestSpec
+  readonly imageScript?: string
 }
 
 /**
@@ -66,26 +67,73 @@ export interface RootImageSpec {
  * takes about a minute, and later calls use the cache.
  */
 export async function ensureRootImage(
-  { guest, suite = guest === undefined ? 'bookworm' : 'trixie', installed = [] }: RootImageSpec = {},
+  {
+    guest,
+    suite = guest === undefined ? 'bookworm' : 'trixie',
+    installed = [],
+    imageScript,
+  }: RootImageSpec = {},
   log: (line: string) => void = () => {},
 ): Promise<string> {
   const all = [...packages, ...installed, ...(guest === undefined ? [] : guestPackages(guest))]
-  const hash = createHash('sha256')
-    .update(JSON.stringify({ suite, packages: all, besideRoot: ETCD_PACKAGE, recipe: RECIPE_VERSION }))
-    .digest('hex')
-    .slice(0, 16)
-  const image = join(labCacheFolder(), hash)
-  if (existsSync(image)) return join(image, 'root')
-  await withFileLock(`${image}.lock`, async () => {
-    if (existsSync(image)) return
+  const recipe = { suite, packages: all, besideRoot: ETCD_PACKAGE, recipe: RECIPE_VERSION }
+  const base = await cachedImage(recipe, async (root) => {
     log(`building the root image of the lab hosts, ${suite} (once, some minutes)`)
-    const unfinished = `${image}.unfinished`
-    const root = join(unfinished, 'root')
-    await unmountAll(unfinished)
-    rmSync(unfinished, { recursive: true, force: true })
     await debootstrap(root, { suite, all, guest })
     generalizeImage(root)
     if (guest !== undefined) await finishGuestImage(root, guest)
+  })
+  if (imageScript === undefined) return base
+  return cachedImage({ ...recipe, imageScript }, async (root) => {
+    log('adapting the root image (once, a minute)')
+    await runOrThrow(['cp', '-a', join(base, '..'), join(root, '..')], { timeoutMs: 600_000 })
+    await runOrThrow(
+      [
+        'unshare',
+        '--mount',
+        '--pid',
+        '--fork',
+        'sh',
+        '-euc',
+        IN_CHROOT,
+        'sh',
+        root,
+        aptMirror(suite),
+        suite,
+        imageScript,
+      ],
+      { timeoutMs: 1_800_000 },
+    )
+  })
+}
+
+/** Runs a script in a root, with this machine's way to the mirror, and without starting services. */
+const IN_CHROOT = `cd "$1"
+mount -t proc proc proc
+mount -t tmpfs tmpfs run
+rm -f etc/resolv.conf
+cp -L /etc/resolv.conf etc
+touch etc/hosts
+for file in etc/hosts etc/ssl/certs/ca-certificates.crt; do mount -o bind,ro "/$file" "$file"; done
+printf '#!/bin/sh\\nexit 101\\n' >usr/sbin/policy-rc.d
+chmod +x usr/sbin/policy-rc.d
+echo "deb $2 $3 main" >etc/apt/sources.list
+MIRROR=$2 TMPDIR=/tmp DEBIAN_FRONTEND=noninteractive chroot . sh -euc "apt-get update; $4"
+rm -f usr/sbin/policy-rc.d etc/apt/sources.list etc/resolv.conf var/lib/apt/lists/*_* var/cache/apt/archives/*.deb`
+
+/** Builds an image unless the cache has one with this recipe. Returns its root. */
+async function cachedImage(recipe: object, build: (root: string) => Promise<void>): Promise<string> {
+  const image = join(
+    labCacheFolder(),
+    createHash('sha256').update(JSON.stringify(recipe)).digest('hex').slice(0, 16),
+  )
+  if (existsSync(image)) return join(image, 'root')
+  await withFileLock(`${image}.lock`, async () => {
+    if (existsSync(image)) return
+    const unfinished = `${image}.unfinished`
+    await unmountAll(unfinished)
+    rmSync(unfinished, { recursive: true, force: true })
+    await build(join(unfinished, 'root'))
     renameSync(unfinished, image)
   })
   return join(image, 'root')

@@ -71,21 +71,28 @@ const readBlocks = (lab: Lab, laptop: Laptop): QuickStart['blocks'] => {
   }
 }
 
+type QuickStartSpec = LabSpec & {
+  readonly freshClone?: boolean
+  /** Runs before the hosts boot, and may return the lab with another admin machine. */
+  readonly prepareNetwork?: (lab: Lab) => Promise<Lab>
+}
+
 /** Boots bare hosts that accept the laptop's key as root. */
 export const openQuickStart = async ({
   freshClone = false,
+  prepareNetwork = async (lab) => lab,
   ...spec
-}: LabSpec & { readonly freshClone?: boolean }): Promise<QuickStart> => {
+}: QuickStartSpec): Promise<QuickStart> => {
   const work = mkdtempSync(join(tmpdir(), 'drover-quick-start-'))
   const k3s = await prepareK3sBinary(work)
   const say = (line: string): void => void process.stdout.write(`${spec.name}: ${line}\n`)
   say(`on ${k3s.description}`)
-  const lab = await openLab({
-    ...spec,
-    name: `${spec.name}-${String(process.pid)}`,
-    hosts: (spec.hosts ?? []).map((host) => ({ ...host, node: !k3s.isReal, k3sReal: k3s.isReal })),
-    say,
-  })
+  const lab = await prepareNetwork(
+    await openLab({ ...spec, name: `${spec.name}-${String(process.pid)}`, hosts: [], say }),
+  )
+  await Promise.all(
+    (spec.hosts ?? []).map((host) => lab.addHost({ ...host, node: !k3s.isReal, k3sReal: k3s.isReal })),
+  )
   const laptop = createLaptop(lab, { home: join(work, 'home'), k3s })
   await Promise.all(lab.hosts().map((host) => laptop.trust(host)))
   await makeClone(join(laptop.home, 'drover'), freshClone)

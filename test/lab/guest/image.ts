@@ -11,6 +11,8 @@ export interface GuestSpec {
   readonly cpus?: number
   /** Defaults to 3072. */
   readonly memoryMb?: number
+  /** Boots like a Raspberry Pi: in the past, and without the memory cgroup unless cmdline.txt enables it. */
+  readonly piFirmware?: true
   /** Enforces Debian's SELinux policy instead of AppArmor. */
   readonly selinux?: true
   /** Configures the NICs with NetworkManager instead of systemd-networkd. */

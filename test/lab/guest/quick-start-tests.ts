@@ -77,7 +77,7 @@ export const testWorkingCluster = (current: () => QuickStart): void => {
   })
 }
 
-export const testIdleClusterRaisesNoAlert = (current: () => QuickStart): void => {
+export const testIdleClusterRaisesNoAlert = (current: () => QuickStart, idleMs = IDLE_MS): void => {
   test('the idle cluster raises no alert', async () => {
     const tour = current()
     await waitUntilHealthy(tour)
@@ -85,9 +85,26 @@ export const testIdleClusterRaisesNoAlert = (current: () => QuickStart): void =>
     const webhook = tour.lab.spawnAdmin([process.execPath, '-e', WEBHOOK])
     webhook.stdout?.on('data', (chunk: Buffer) => (received += chunk.toString()))
     await tour.type(`drover notify add lab --format webhook --to http://${tour.lab.admin.address}:9000`)
-    await delay(IDLE_MS)
+    await delay(idleMs)
     expect(received).toBe('')
     await tour.type('drover notify test')
     await until('the test alert', () => (received === '' ? null : true))
   })
 }
+
+/** What each imitation of users' machines must pass after its quick start. */
+export const testClusterLasts = (current: () => QuickStart, logins: readonly string[]): void => {
+  testIdleClusterRaisesNoAlert(current, process.env['K3S_BIN'] === undefined ? IDLE_MS : 600_000)
+
+  test('after every host has rebooted, the same names reach the hosts and a healthy cluster', async () => {
+    const tour = current()
+    await Promise.all(tour.lab.hosts().map((host) => host.reboot()))
+    await waitUntilHealthy(tour)
+    for (const login of logins) await tour.type(`ssh -n ${login} true`)
+    expect((await tour.type('kubectl get nodes')).match(/ Ready /g)).toHaveLength(logins.length)
+  })
+}
+
+/** The README's `drover up`, for these logins. */
+export const upLineFor = ({ blocks }: QuickStart, logins: readonly string[]): string =>
+  blocks.up.replace(/(?: root@[\d.]+)+/, ` ${logins.join(' ')}`)

@@ -1,0 +1,111 @@
+import { readFileSync } from 'node:fs'
+import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { openQuickStart, type QuickStart } from './drover/quick-start.ts'
+import { GUEST_TIMEOUT_MS, testClusterLasts, upLineFor, waitUntilHealthy } from './guest/quick-start-tests.ts'
+import { withHomeRouter } from './profiles/home-network.ts'
+import { LIKE_UBUNTU, UBUNTU_PASSWORD } from './profiles/images.ts'
+import { skipOrFail } from './skip-or-fail.ts'
+import { until } from './until.ts'
+
+const isReal = process.env['K3S_BIN'] !== undefined
+const UBUNTU = { suite: 'trixie', imageScript: LIKE_UBUNTU } as const
+/** Only the guest has AppArmor and NFS. It is too slow to be the server of a real k3s. */
+const BOTH = [
+  { ...UBUNTU, name: 'confined', guest: { cpus: 1 } },
+  { ...UBUNTU, name: 'plain' },
+]
+const HOSTS = isReal ? BOTH.toReversed() : BOTH
+const LOGINS = ['ubuntu@10.0.0.11', 'ubuntu@10.0.0.12']
+const NFS_EXAMPLE = readFileSync(new URL('../../deploy/examples/nfs.yaml', import.meta.url), 'utf8')
+
+/** Takes the lock with the call of unattended-upgrades, which has nothing to upgrade here. */
+const HOLD_LOCK = `systemd-run -u upgrading python3 -c 'import apt_pkg, signal; apt_pkg.init(); apt_pkg.pkgsystem_lock(); signal.pause()'`
+
+describe.skipIf(skipOrFail())(
+  'the quick start on imitations of Ubuntu',
+  { timeout: GUEST_TIMEOUT_MS },
+  () => {
+    let tour: QuickStart
+    const addToSpec = (text: string) =>
+      tour.type(`cat >>home.yaml <<'END'\n${text}\nEND\ndrover apply -f home.yaml --yes --wait`)
+
+    beforeAll(async () => {
+      tour = await openQuickStart({
+        name: 'like-ubuntu',
+        hosts: HOSTS,
+        prepareNetwork: (lab) => withHomeRouter(lab, HOSTS),
+      })
+      await Promise.all(
+        tour.lab.hosts().map(async (host) => {
+          await tour.laptop.trust(host, 'ubuntu')
+          await host.must('ufw allow 22/tcp && ufw --force enable', { timeoutMs: 600_000 })
+        }),
+      )
+      await tour.type(tour.blocks.install)
+    }, GUEST_TIMEOUT_MS)
+    afterAll(() => tour.close())
+
+    test('the imitation has what sets Ubuntu apart', async () => {
+      const facts =
+        'sudo --version 2>&1; ls --version; networkctl status eth0; cat /etc/resolv.conf; ! curl -sS file:///etc/fstab 2>&1'
+      expect(await tour.lab.host('confined').must(facts)).toMatch(
+        /sudo-rs[^]*uutils[^]*netplan[^]*127\.0\.0\.53[^]*curl: \(37\)/,
+      )
+    })
+
+    test("drover up asks for sudo's password once, waits for apt's lock, and ends healthy", async () => {
+      const plain = tour.lab.host('plain')
+      await plain.must(HOLD_LOCK)
+      const terminal = tour.typeOnTerminal(`${upLineFor(tour, LOGINS)} --coordinator ubuntu@${plain.address}`)
+      await terminal.answer(/\[sudo\] password/, `${UBUNTU_PASSWORD}\n`)
+      await terminal.answer(/Go ahead\? \[y\/N\]/, 'y\n')
+      await until(
+        'apt to wait',
+        async () => (await plain.sh('ps -C apt-get -o wchan | grep sleep')).code === 0 || null,
+        { limitMs: 120_000 },
+      )
+      await plain.must('systemctl stop upgrading')
+      expect((await terminal.ended).screen).toContain('home is up: 2/2 nodes Ready')
+      await waitUntilHealthy(tour)
+    })
+
+    test('a drill passes, and keepalived takes the virtual IP', async () => {
+      await tour.type('drover snapshot create home --wait && drover backup verify home')
+      await addToSpec('vip: { address: 10.0.0.100, by: keepalived }')
+      await expect
+        .poll(() => tour.lab.hosts()[0]?.must('ip address'), { timeout: 120_000, interval: 3000 })
+        .toContain('10.0.0.100')
+    })
+
+    test('the NFS example installs its package, and on a real k3s a pod writes to its volume', async () => {
+      const guest = tour.lab.host('confined')
+      await addToSpec(
+        NFS_EXAMPLE.slice(NFS_EXAMPLE.indexOf('\npackages:')).replace('192.168.1.20', guest.address),
+      )
+      for (const host of tour.lab.hosts()) expect(await host.must('command -v mount.nfs')).toContain('sbin')
+      if (!isReal) return
+      await guest.must(
+        `apt-get install -y nfs-kernel-server; mkdir -m 777 /srv/media; echo '/srv/media *(rw)' >/etc/exports; exportfs -a; systemctl start nfs-server`,
+        { timeoutMs: 600_000 },
+      )
+      const volumeMounts = [{ name: 'media', mountPath: '/media' }]
+      const spec = {
+        nodeName: guest.name,
+        containers: [
+          {
+            name: 'writer',
+            image: 'docker.io/library/busybox:lab',
+            command: ['sh', '-c', 'grep /media /proc/mounts >/media/mount'],
+            volumeMounts,
+          },
+        ],
+        volumes: [{ name: 'media', persistentVolumeClaim: { claimName: 'media' } }],
+      }
+      await tour.type(`kubectl run writer --image none --restart Never --overrides '${JSON.stringify({ spec })}'
+      kubectl wait pod/writer --for 'jsonpath={.status.phase}=Succeeded' --timeout 10m`)
+      expect(await guest.readFile('/srv/media/mount')).toContain(' nfs4 ')
+    })
+
+    testClusterLasts(() => tour, LOGINS)
+  },
+)
