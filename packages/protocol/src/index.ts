@@ -410,9 +410,7 @@ export {
   ADDON_OS_PACKAGES,
   type PackageManager,
   type AddonWithPackages,
-  PackageNamesSchema,
   packagesMarkerPath,
-  SPEC_PACKAGES_FILE,
 } from './k3s/packages.ts'
 export {
   type AuditCheckpoint,

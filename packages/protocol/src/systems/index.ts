@@ -33,3 +33,4 @@ export {
   unmetControllers,
   unmetModules,
 } from './machine-requirements.ts'
+export { PackageNamesSchema, SPEC_PACKAGES_FILE } from '../k3s/packages.ts'

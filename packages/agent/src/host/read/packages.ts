@@ -2,11 +2,10 @@ import {
   ADDON_OS_PACKAGES,
   type AddonWithPackages,
   type PackageManager,
-  PackageNamesSchema,
   packagesMarkerPath,
-  SPEC_PACKAGES_FILE,
 } from '@drover/protocol'
 import { type OsUpdateResult, OsUpdateResultSchema } from '@drover/protocol/maintenance'
+import { PackageNamesSchema, SPEC_PACKAGES_FILE } from '@drover/protocol/systems'
 import { PACKAGE_MANAGERS, type UpdatingManager } from '../../core/linux/package-commands.ts'
 import { parseJsonAs } from '../../core/json.ts'
 import type { HostReader } from '../host.ts'

@@ -1,4 +1,5 @@
-import { DroverError, SPEC_PACKAGES_FILE } from '@drover/protocol'
+import { DroverError } from '@drover/protocol'
+import { SPEC_PACKAGES_FILE } from '@drover/protocol/systems'
 import { installCommands } from '../../core/linux/package-commands.ts'
 import { parseFailureCause } from '../../core/linux/package-output.ts'
 import type { HostReader, HostWriter } from '../../host/host.ts'
