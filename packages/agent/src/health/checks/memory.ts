@@ -28,7 +28,8 @@ const describeLack = ({ host, pods, stalledPercent }: MemorySample): string | nu
 const isKilledForHost = (before: MemorySample | undefined, now: MemorySample): boolean =>
   before !== undefined &&
   now.kills > before.kills &&
-  (now.limitHits > before.limitHits || (isTight(before.host) && now.cgroupOoms === before.cgroupOoms))
+  (now.limitHits > before.limitHits ||
+    (!now.areKillsShared && isTight(before.host) && now.cgroupOoms === before.cgroupOoms))
 
 const withPod = (text: string, pod: string | undefined): string =>
   pod === undefined ? text : `${text}; the largest pod is ${pod}`
@@ -41,11 +42,11 @@ export const createMemoryCheck = (
   monotonic: () => number,
 ): ((context: HostContext) => Promise<CheckResult>) => {
   let before: (MemorySample & { readonly largest: string | undefined }) | undefined
-  let kill = { at: -Infinity, evidence: '' }
+  let kill: { readonly at: number; readonly pod?: string | undefined } = { at: -Infinity }
   const noteKill = async ({ host }: HostContext, sample: MemorySample): Promise<void> => {
     if (!isKilledForHost(before, sample)) return
     const pod = before?.largest ?? (await readLargestPod(host, 'peak'))
-    kill = { at: monotonic(), evidence: withPod('the OOM killer ran within the last six minutes', pod) }
+    kill = { at: monotonic(), pod }
   }
   return async (context) => {
     const sample = await readMemorySample(context.host)
@@ -55,8 +56,13 @@ export const createMemoryCheck = (
     const isShort = isTight(sample.host) || isTight(sample.pods)
     const largest = isShort ? await readLargestPod(context.host, 'now') : undefined
     before = { ...sample, largest }
+    // Another pod may leak while a kill is still reported.
+    if (isTight(sample.pods) && largest !== undefined) kill = { ...kill, pod: largest }
     if (monotonic() - kill.at < KILL_REPORT_MS)
-      return failed('OOMKilled', { evidence: kill.evidence, graceMs: 0 })
+      return failed('OOMKilled', {
+        evidence: withPod('the OOM killer ran within the last six minutes', kill.pod),
+        graceMs: 0,
+      })
     const lack = describeLack(sample)
     if (lack !== null) return failed('MemoryLow', { evidence: withPod(lack, largest) })
     const whose = isTight(sample.host) ? 'its' : "its pods'"

@@ -71,6 +71,16 @@ describe('the memory of a host of 1 GB', () => {
     expect((await run()).reason).toBe('OOMKilled')
   })
 
+  it("in a container isn't blamed for a neighbour's kill", async () => {
+    const { write, run } = openHost(200_000)
+    write('/run/systemd/container', 'lxc')
+    await run()
+    write('/proc/vmstat', 'oom_kill 1\n')
+    expect((await run()).status).toBe('passed')
+    write('/sys/fs/cgroup/memory.events', 'oom_kill 2\n')
+    expect((await run()).reason).toBe('OOMKilled')
+  })
+
   it('under pressure names the largest pod, and later the evicted one', async () => {
     const { serve, context } = openHost(500_000)
     serve('/api/v1/nodes/node-1', buildKubeNode(1, [{ type: 'MemoryPressure', status: 'True' }]))

@@ -15,6 +15,8 @@ export type MemorySample = {
   /** Counters: the kernel's kills, and how often the pods together have reached their limit. */
   readonly kills: number
   readonly limitHits: number
+  /** True in a container on cgroup v1, whose `kills` include those of its neighbours. */
+  readonly areKillsShared: boolean
   /** How often any limit of a pod or container was exceeded. Only cgroup v2 counts that. */
   readonly cgroupOoms: number
 }
@@ -71,11 +73,15 @@ export const readMemorySample = async (host: HostReader): Promise<MemorySample> 
     budgetOf,
     limitHits: [hitsFile, hitsPattern],
   } = await openCgroups(host)
+  // Only a container's root cgroup has this file.
+  const ownEvents = absolutePath(`${root}/memory.events`)
+  const hasOwnEvents = await host.files.has(ownEvents)
   return {
     host: (await budgetOf(root, machine.total + 1)) ?? machine,
     pods: await budgetOf(pods, machine.total),
     stalledPercent: await readNumber(host, '/proc/pressure/memory', /^full avg10=(\d+)/m),
-    kills: await readNumber(host, '/proc/vmstat', /^oom_kill (\d+)/m),
+    kills: await readNumber(host, hasOwnEvents ? ownEvents : '/proc/vmstat', /^oom_kill (\d+)/m),
+    areKillsShared: !hasOwnEvents && (await host.files.has(absolutePath('/run/systemd/container'))),
     limitHits: await readNumber(host, `${pods}/${hitsFile}`, hitsPattern),
     cgroupOoms: await readNumber(host, `${pods}/memory.events`, /^oom (\d+)/m),
   }
