@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs'
+import { fileURLToPath } from 'node:url'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { openQuickStart, type QuickStart } from './drover/quick-start.ts'
 import { GUEST_TIMEOUT_MS, testClusterLasts, upLineFor, waitUntilHealthy } from './guest/quick-start-tests.ts'
@@ -16,7 +17,7 @@ const BOTH = [
 ]
 const HOSTS = isReal ? BOTH.toReversed() : BOTH
 const LOGINS = ['ubuntu@10.0.0.11', 'ubuntu@10.0.0.12']
-const NFS_EXAMPLE = readFileSync(new URL('../../deploy/examples/nfs.yaml', import.meta.url), 'utf8')
+const NFS_EXAMPLE = fileURLToPath(new URL('../../deploy/examples/nfs', import.meta.url))
 
 /** Takes the lock with the call of unattended-upgrades, which has nothing to upgrade here. */
 const HOLD_LOCK = `systemd-run -u upgrading python3 -c 'import apt_pkg, signal; apt_pkg.init(); apt_pkg.pkgsystem_lock(); signal.pause()'`
@@ -79,9 +80,9 @@ describe.skipIf(skipOrFail())(
 
     test('the NFS example installs its package, and on a real k3s a pod writes to its volume', async () => {
       const guest = tour.lab.host('confined')
-      await addToSpec(
-        NFS_EXAMPLE.slice(NFS_EXAMPLE.indexOf('\npackages:')).replace('192.168.1.20', guest.address),
-      )
+      await tour.type(`drover validate -f ${NFS_EXAMPLE}/home.yaml
+      sed s/192.168.1.20/${guest.address}/ ${NFS_EXAMPLE}/media.yaml >media.yaml`)
+      await addToSpec(readFileSync(`${NFS_EXAMPLE}/home.yaml`, 'utf8').replace(/^[^]*(?=^packages:)/m, ''))
       for (const host of tour.lab.hosts()) expect(await host.must('command -v mount.nfs')).toContain('sbin')
       if (!isReal) return
       await guest.must(

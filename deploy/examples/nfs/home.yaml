@@ -1,4 +1,4 @@
-# yaml-language-server: $schema=./drover-spec.schema.json
+# yaml-language-server: $schema=../drover-spec.schema.json
 # Two machines and a NAS. Pods on any host can mount the claim default/media.
 cluster: home
 k3s: { version: v1.36.2+k3s1 }
@@ -13,21 +13,4 @@ network:
 packages: [nfs-common] # the NFS client; it is nfs-utils with dnf, and nfs-client with zypper
 addons:
   - name: media
-    manifest: |
-      apiVersion: v1
-      kind: PersistentVolume
-      metadata: { name: media }
-      spec:
-        nfs: { server: 192.168.1.20, path: /srv/media } # your NAS and its export
-        mountOptions: [nfsvers=4.1, hard]
-        capacity: { storage: 100Gi }
-        accessModes: [ReadWriteMany]
-      ---
-      apiVersion: v1
-      kind: PersistentVolumeClaim
-      metadata: { name: media, namespace: default }
-      spec:
-        volumeName: media
-        storageClassName: ""
-        accessModes: [ReadWriteMany]
-        resources: { requests: { storage: 100Gi } }
+    manifest: media.yaml
