@@ -68,14 +68,14 @@ describe.skipIf(skipOrFail())(
     })
 
     test("a clone's advice works as printed", async () => {
-      const [command = ''] = /sudo rm -f .*machine-id/.exec(await tour.type('drover describe host pi3')) ?? []
-      expect(await tour.type(`ssh -n pi@pi3.local '${command}'`)).toMatch(/^[\da-f]{32}$/m)
+      const [command = ''] = /sudo rm -f .*machine-id/.exec(await tour.type('drover describe host pi4')) ?? []
+      expect(await tour.type(`ssh -n pi@pi4.local '${command}'`)).toMatch(/^[\da-f]{32}$/m)
     })
 
     testClusterLasts(() => tour, LOGINS)
 
     test('the warning about that clone has ended', async () =>
-      expect(await tour.type('drover describe host pi3')).not.toContain('machine-id'))
+      expect(await tour.type('drover describe host pi4')).not.toContain('machine-id'))
 
     test('drover shutdown powers off a host on which a program inhibits that', async () => {
       const pi3 = tour.lab.host('pi3')

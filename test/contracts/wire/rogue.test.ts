@@ -2,19 +2,20 @@ import { afterEach, describe, expect, it, vi } from 'vitest'
 import type { Socket } from 'node:net'
 import type { WebSocket } from 'ws'
 import {
+  createFrameChannel,
   encodeAccept,
   encodeChallenge,
-  encodeRefuse,
-  createFrameChannel,
-  generateSigningPair,
   encodeJsonBytes,
+  encodeRefuse,
+  generateSigningPair,
+  parseHandshakeHello,
   sessionIdOf,
   signEnrolment,
+  type SigningKey,
   signingKeyFromSeed,
-  parseHandshakeHello,
+  TLS_PROXY_ADVICE,
   toBase64Url,
   transcriptHash,
-  type SigningKey,
 } from '@drover/protocol/node'
 import { makeCertificate } from '../../../packages/coordinator/src/fleet/hub/index.ts'
 import type { LinkState } from '../../../packages/agent/src/link/index.ts'
@@ -108,7 +109,7 @@ describe('an impostor coordinator', () => {
     const rogue = await started(startRecordingTlsServer(other))
     const linked = hostAt(rogue.url)
     expect(await firstWait(linked)).toMatchObject({
-      cause: { code: 'pin-mismatch', detail: `saw ${other.pin}` },
+      cause: { code: 'pin-mismatch', detail: `saw ${other.pin}. ${TLS_PROXY_ADVICE}` },
     })
     await eventually(
       'tried again',

@@ -313,10 +313,7 @@ export const kubeconfig: CliCommand = (command, io) => {
     .description('get, list or revoke kubeconfigs of a cluster')
     .argument('<cluster>', 'name of the cluster', nameArgument)
     .addOption(
-      new Option(
-        '--everyday',
-        "merge an admin's revocable kubeconfig that lasts as long as your token, as drover up does",
-      )
+      new Option('--everyday', "merge an admin's revocable kubeconfig that lasts as long as your token")
         .implies({ merge: true })
         .conflicts(['role', 'user', 'for']),
     )
