@@ -77,6 +77,13 @@ describe.skipIf(skipOrFail())(
     test('the warning about that clone has ended', async () =>
       expect(await tour.type('drover describe host pi4')).not.toContain('machine-id'))
 
+    test("drover status falls back to the coordinator's address when its name is gone", async () => {
+      await tour.lab.host('pi1').must('systemctl mask --now avahi-daemon.socket avahi-daemon')
+      await expect
+        .poll(() => tour.type('drover status 2>&1 || true'), { timeout: 300_000, interval: 3000 })
+        .toMatch(/moved to https:..10\.0\.0\.11[^]*Cluster home/)
+    })
+
     test('drover shutdown powers off a host on which a program inhibits that', async () => {
       const pi3 = tour.lab.host('pi3')
       await pi3.must(

@@ -1,24 +1,49 @@
 // Finds the profile's coordinator again after DHCP has given it another address on this machine's network.
+import { isIP } from 'node:net'
 import { type LanAddresses, readLanAddresses, searchLan } from '@drover/protocol/node'
-import { profilePath, writeProfile } from '../client/profile.ts'
+import { nullOnCliError } from '../cli-error.ts'
+import { connectPinned } from '../client/connect.ts'
+import { type Profile, profilePath, writeProfile } from '../client/profile.ts'
+import { addressOf, urlOf } from '../client/urls.ts'
 import type { Io } from '../io.ts'
-import { fleetFolderOf, readLanInterface } from './known-fleet.ts'
+import { fleetFolderOf, readKnownHosts, readLanInterface } from './known-fleet.ts'
+
+/** A name such as pi.local stops resolving on a VPN, or when Avahi renames its host. */
+const findByKnownAddress = async (profile: Profile): Promise<string | null> => {
+  const { ip: name, port } = addressOf(profile.url)
+  const [address] =
+    readKnownHosts(fleetFolderOf(profile)).find(({ hostname }) => hostname === name)?.addresses ?? []
+  if (address === undefined || isIP(name) !== 0) return null
+  const url = urlOf(address, port)
+  const connection = await connectPinned({ ...profile, url }, 3_000).catch(nullOnCliError)
+  connection?.socket.destroy()
+  return connection && url
+}
+
+const findOnLan = async (
+  io: Pick<Io, 'err'>,
+  profile: Profile,
+  addresses: LanAddresses,
+): Promise<string | null> => {
+  const iface = readLanInterface(fleetFolderOf(profile)) ?? ''
+  const ownCidr = addresses[iface]
+  if (ownCidr === undefined) return null
+  io.err(`The coordinator isn't at ${profile.url}. Searching the network of ${iface} for its key …\n`)
+  return searchLan({ ...profile, ownCidr, signal: new AbortController().signal })
+}
 
 /**
  * Searches the network of the interface through which the coordinator last answered, and updates the profile.
- * Resolves with true if the coordinator has moved. A coordinator that was reached through a router or by name
- * isn't searched for.
+ * Resolves with true if the coordinator has moved. A coordinator that was reached by name is only tried at
+ * its host's last address, and one behind a router isn't searched for.
  */
 export const followMovedCoordinator = async (
   io: Pick<Io, 'profile' | 'err'>,
   addresses: LanAddresses = readLanAddresses(),
 ): Promise<boolean> => {
   const profile = io.profile()
-  const iface = readLanInterface(fleetFolderOf(profile)) ?? ''
-  const ownCidr = addresses[iface]
-  if (ownCidr === undefined || profile.urls !== undefined) return false
-  io.err(`The coordinator isn't at ${profile.url}. Searching the network of ${iface} for its key …\n`)
-  const url = await searchLan({ ...profile, ownCidr, signal: new AbortController().signal })
+  if (profile.urls !== undefined) return false
+  const url = (await findByKnownAddress(profile)) ?? (await findOnLan(io, profile, addresses))
   if (url === null || url === profile.url) return false
   writeProfile({ ...profile, url })
   io.err(`It has moved to ${url}, which is now in ${profilePath()}.\n\n`)

@@ -90,7 +90,7 @@ const isApproved = async (
 ): Promise<boolean> => {
   if (reboot === true || yes === true || !progress.io.isTerminal) return reboot === true
   for (const { message, command } of problems)
-    progress.print(`${message}. The cure is a reboot after:\n  ${command}`)
+    progress.print(`${message}. The cure is a reboot after: ${command}`)
   progress.pause()
   return isYes(await progress.io.ask('Set the boot options and reboot now? [y/N] ').finally(progress.resume))
 }
