@@ -279,4 +279,12 @@ export const RARE_SEQUENCES: Readonly<Record<string, readonly Step[]>> = {
     'hang edge 0',
     'cancel edge 2',
   ],
+  'a move with a replaced server is interrupted before its first server has started': [
+    'declare-off home 3',
+    'hour home 4',
+    'power-on home 2',
+    'early-move home 2',
+    'backup edge 4',
+    'restore edge 2',
+  ],
 }

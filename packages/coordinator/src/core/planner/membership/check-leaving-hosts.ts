@@ -20,9 +20,11 @@ const needNoVote = (
   servers: readonly HostId[],
 ): boolean =>
   (move !== undefined && incarnation !== previous?.incarnation) ||
-  servers.every(
-    (id) => (view.hosts[id]?.own.claim?.incarnation ?? Infinity) < incarnationOf(view.hosts[seed]),
-  )
+  servers.every((id) => {
+    const { claim, k3s } = view.hosts[id]?.own ?? {}
+    const isSetAside = previous?.move !== undefined && k3s?.wasActive === false
+    return isSetAside || (claim?.incarnation ?? Infinity) < incarnationOf(view.hosts[seed])
+  })
 
 /** Servers can leave only if the cluster keeps its data and its quorum. */
 const checkRemainingServers = (input: ResolveInput, resolved: ResolvedConfig): readonly Finding[] => {
