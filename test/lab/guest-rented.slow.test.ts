@@ -2,7 +2,13 @@ import { readFileSync } from 'node:fs'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { runOn } from './dhcp.ts'
 import { openQuickStart, type QuickStart } from './drover/quick-start.ts'
-import { GUEST_TIMEOUT_MS, testClusterLasts, testWorkingCluster, typeUp } from './guest/quick-start-tests.ts'
+import {
+  GUEST_TIMEOUT_MS,
+  testClusterLasts,
+  testWorkingCluster,
+  typeUp,
+  upLineFor,
+} from './guest/quick-start-tests.ts'
 import { skipOrFail } from './skip-or-fail.ts'
 import { until } from './until.ts'
 
@@ -10,11 +16,14 @@ const isReal = process.env['K3S_BIN'] !== undefined
 const BRIDGES = [
   { name: 'br0', address: '10.0.0.1/24' },
   { name: 'br1', address: '203.0.113.1/24' },
-  { name: 'br2', address: '192.0.2.1/24' },
+  { name: 'br2', address: '192.0.2.1/25' },
+  { name: 'br3', address: '192.0.2.129/25' },
 ]
+/** WireGuard needs guests. The coordinator gets a container, because it would starve k3s on a guest. */
 const HOSTS = [
   { name: 'frankfurt', guest: { cpus: isReal ? 2 : 1 }, nics: [{ bridge: 'br1' }] },
   { name: 'helsinki', guest: { cpus: 1 }, nics: [{ bridge: 'br2' }] },
+  { name: 'paris', nics: [{ bridge: 'br3', address: '192.0.2.130' }] },
 ]
 const LOGINS = ['root@203.0.113.11', 'root@192.0.2.12']
 
@@ -25,7 +34,7 @@ const providerFirewall = (): string => {
     ([, proto = '', ports = '', from = '']) => {
       const sources = [
         ...(from.includes('your machine') ? ['br0'] : []),
-        ...(from.includes('hosts') ? ['br1', 'br2'] : []),
+        ...(from.includes('hosts') ? ['br1', 'br2', 'br3'] : []),
       ]
       return `iifname { ${sources.join()} } ${proto.toLowerCase()} dport { ${ports} } accept`
     },
@@ -48,9 +57,11 @@ describe.skipIf(skipOrFail())(
     afterAll(() => tour.close())
 
     test("drover up chooses WireGuard, and needs no port but the README's", async () =>
-      expect(await typeUp(tour)).toContain('encrypt pod traffic with WireGuard'))
+      expect(await typeUp(tour, `${upLineFor(tour, LOGINS)} --coordinator root@192.0.2.130`)).toContain(
+        'encrypt pod traffic with WireGuard',
+      ))
 
-    testWorkingCluster(() => tour)
+    testWorkingCluster(() => ({ ...tour, lab: { ...tour.lab, hosts: () => tour.lab.hosts().slice(0, 2) } }))
 
     test.runIf(isReal)(
       'a capture between the hosts shows WireGuard, and no text that the pods exchange',

@@ -15,8 +15,8 @@ const WEBHOOK = `require('node:http').createServer(async (request, response) => 
   console.log(await require('node:stream/consumers').text(request)); response.end() }).listen(9000)`
 
 /** Types `drover up` on a terminal, answers its question, and returns what it printed before the question. */
-export const typeUp = async (tour: QuickStart): Promise<string> => {
-  const terminal = tour.typeOnTerminal(tour.blocks.up)
+export const typeUp = async (tour: QuickStart, line = tour.blocks.up): Promise<string> => {
+  const terminal = tour.typeOnTerminal(line)
   await terminal.answer(/Go ahead\? \[y\/N\]/, 'y\n')
   const { code, screen } = await terminal.ended
   expect({ code, screen }).toEqual({ code: 0, screen: expect.stringContaining('home is up') as string })
