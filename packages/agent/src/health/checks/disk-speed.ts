@@ -10,6 +10,8 @@ const WINDOW_MS = 25_000
 const RECALL_MS = 120_000
 /** Unpacking an image keeps an SD card busy for a while. */
 const GRACE_MS = 40_000
+/** At this average, k3s may exit within that grace period, and take its figures with it. */
+const STALLED = { meanMs: 1_000, graceMs: 10_000 }
 
 type FsyncTotals = { readonly at: number; readonly seconds: number; readonly count: number }
 
@@ -67,6 +69,7 @@ export const createDiskSpeedCheck = (
   }
   return async (context) => {
     const evidence = context.role === 'server' ? await describeSlowness(context) : null
-    return evidence === null ? PASSED : failed('DiskSlow', { evidence, graceMs: GRACE_MS })
+    const graceMs = last.meanMs >= STALLED.meanMs ? STALLED.graceMs : GRACE_MS
+    return evidence === null ? PASSED : failed('DiskSlow', { evidence, graceMs })
   }
 }

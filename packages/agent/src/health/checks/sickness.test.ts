@@ -114,6 +114,8 @@ describe("a server's disk", () => {
     expect((await check(await context())).reason).toBe('DiskSlow')
     expect(await after(8, 10)).toContain('takes 800 ms')
     expect(await after(9, 300)).toBeUndefined()
+    expect(await after(39, 310)).toContain('takes 3000 ms')
+    expect((await check(await context())).graceMs).toBe(10_000)
   })
 
   it('is timed directly on SQLite, and not on an agent', async () => {
