@@ -30,7 +30,7 @@ export type KubectlAccess = {
 }
 
 /** On a slow host, the controller manager signs certificates only a while after the API is up. */
-const SIGNER_RETRIES = 5
+const SIGNER_RETRIES = 2
 const SERVER_LINE = /^(\s*server: )"?(https:[^\s"]+)"?$/m
 
 /** Refuses a kubeconfig that can't take the cluster, before any host is changed. */

@@ -1,4 +1,4 @@
-import { Capability, createMessage, DroverError, STEPS, type Time } from '@drover/protocol'
+import { Capability, createMessage, DroverError, STEPS, type Time, TIME_LIMITS_MS } from '@drover/protocol'
 import {
   type IssuedKubeconfig,
   KUBECONFIG_MINUTES,
@@ -120,12 +120,13 @@ type Signing = {
   readonly csr: string
   readonly servers: readonly HostRow[]
   readonly incarnation: number
+  readonly signal?: AbortSignal
 }
 
 const signAndBind = (
   context: Context,
   cluster: ClusterRow,
-  { record, csr, servers, incarnation }: Signing,
+  { record, csr, servers, incarnation, signal }: Signing,
 ): Promise<StepOutcome> => {
   const { user, role, issuedAt, issuedBy, expiresAt } = record
   const minutes = (expiresAt - issuedAt) / MINUTE_MS
@@ -135,6 +136,9 @@ const signAndBind = (
     cluster,
     servers,
     by: issuedBy,
+    signal,
+    // An everyday kubeconfig follows an installation or a restore, when a slow server is still busy.
+    ...(record.csr !== undefined && { timeoutMs: TIME_LIMITS_MS.step }),
     action: (server) => makeAction(['kubeconfig.issue', server.id], params, why),
   })
 }
@@ -146,12 +150,12 @@ const signAndBind = (
 export const bindAgain = async (
   context: Context,
   cluster: ClusterRow,
-  record: KubeconfigRecord,
+  { record, signal }: Required<Pick<Signing, 'record' | 'signal'>>,
 ): Promise<void> => {
   const { id, csr = '' } = record
   const servers = requireServers(context, cluster, { everyday: true })
   const incarnation = servedIncarnationOf(context.state, cluster)
-  const outcome = await signAndBind(context, cluster, { record, csr, servers, incarnation })
+  const outcome = await signAndBind(context, cluster, { record, csr, servers, incarnation, signal })
   const isDenied = 'error' in outcome && outcome.error.code === 'kubeconfig.denied'
   const update = (one: KubeconfigRecord): KubeconfigRecord => {
     const { csr: _csr, ...ordinary } = one

@@ -104,7 +104,7 @@ export const KUBECONFIG_TASK: Task = {
     const error = await removeBindings(context, cluster, { by: 'kubeconfigs', signal })
     if (error !== null) throw error
     const unbound = dueWorkOf(context, cluster).find.findLast(({ csr }) => csr !== undefined)
-    if (unbound !== undefined) await bindAgain(context, cluster, unbound)
+    if (unbound !== undefined) await bindAgain(context, cluster, { record: unbound, signal })
   },
 }
 

@@ -59,6 +59,7 @@ type Job = {
   readonly servers: readonly HostRow[]
   readonly by: string
   readonly action: (server: HostRow) => Action
+  readonly timeoutMs?: number
   readonly signal?: AbortSignal | undefined
 }
 
@@ -69,7 +70,7 @@ const isDenied = (state: OrderState | null): boolean =>
 export const runOnAnyServer = async (context: Context, job: Job): Promise<StepOutcome> => {
   const { cluster, by } = job
   // The time limit is for all servers together.
-  const timeout = AbortSignal.timeout(WAIT_FACTOR * context.hostWaitTimeoutMs)
+  const timeout = AbortSignal.timeout(job.timeoutMs ?? WAIT_FACTOR * context.hostWaitTimeoutMs)
   const signal = AbortSignal.any([timeout, ...(job.signal === undefined ? [] : [job.signal])])
   const states: (OrderState | null)[] = []
   const reasons: string[] = []
