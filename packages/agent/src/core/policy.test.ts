@@ -28,6 +28,13 @@ describe('parseHostPolicy', () => {
 })
 
 describe('evaluatePolicy', () => {
+  it.each(['packages.add', 'packages.install'])("denying %s denies the spec's packages", (denied) => {
+    const file = parseHostPolicy({ version: 1, deny_types: [denied] })
+    expect(evaluatePolicy({ kind: 'packages.add', class: 'prepare', veto: false, file })?.message).toContain(
+      denied,
+    )
+  })
+
   it('allows a step when there is no policy file', () => {
     expect(evaluatePolicy({ ...start, file: NONE })).toBeNull()
   })

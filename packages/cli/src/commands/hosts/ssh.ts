@@ -57,7 +57,7 @@ const runSsh = async (io: Io, destination: string, args: readonly string[]): Pro
 const TAKES_VALUE = /^-[46AaCfGgKkMNnqsTtVvXxYy]*[BbcDEeFIiJLlmOoPpQRSWw]$/
 
 /** ssh takes its options on either side of the host. */
-const withHostFirst = (words: readonly string[]): readonly string[] => {
+export const withHostFirst = (words: readonly string[]): readonly string[] => {
   let at = 0
   while (/^-[^-]|^--$/.test(words[at] ?? '')) at += TAKES_VALUE.test(words[at] ?? '') ? 2 : 1
   const host = words[at]

@@ -27,6 +27,8 @@ it.each([
   ['an unknown option', {}, { options: { 'new-option': 1 } }, 'new-option'],
   ['an option for one host', {}, { nodes: { one: { options: docker } } }, 'docker'],
   ['a harmless neighbour', api('oidc-ca-file=/ca'), api('oidc-ca-file=/ca', 'v=2'), undefined],
+  ['a new OS package', { packages: ['jq'] }, { packages: ['jq', 'nfs-common'] }, 'packages'],
+  ['fewer OS packages', { packages: ['jq', 'nfs-common'] }, { packages: ['jq'] }, undefined],
   ['volume backups', {}, { volumeBackups: {} }, undefined],
   ['a new dump command', dumps('a'), dumps('b'), 'the commands in volumeBackups'],
   ['a new volume folder', {}, { volumeBackups: { folders: ['/mnt'] } }, 'volumeBackups.folders'],
