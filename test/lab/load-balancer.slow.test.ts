@@ -80,9 +80,13 @@ describe.skipIf(skipOrFail())('a coordinator behind nginx, as in the guide', { t
   })
 
   test("failed logins through the relay don't lock out a valid key", async () => {
-    await tour.type(
-      'for attempt in 1 2 3 4 5 6 7 8; do drover ssh -n -o BatchMode=yes nobody-here@box true || true; done',
-    )
+    // On a slow machine, the default penalties expire before they add up.
+    await tour.lab
+      .host('box')
+      .must(
+        'echo PerSourcePenalties noauth:60 authfail:60 >/etc/ssh/sshd_config.d/lab.conf; systemctl restart ssh',
+      )
+    await tour.type('! drover ssh -n -o BatchMode=yes nobody-here@box true')
     expect(await tour.type('drover ssh -n root@box uname -n')).toBe('box\n')
     expect(await tour.lab.host('box').journal('ssh')).toContain('penalty')
   })
