@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { CURL_AS_FUNCTION } from '../../packages/agent/src/core/linux/curl-script.ts'
 import { openQuickStart, type QuickStart } from './drover/quick-start.ts'
 import { GUEST_TIMEOUT_MS, testClusterLasts, upLineFor, waitUntilHealthy } from './guest/quick-start-tests.ts'
 import { withHomeRouter } from './profiles/home-network.ts'
@@ -10,12 +11,11 @@ import { until } from './until.ts'
 
 const isReal = process.env['K3S_BIN'] !== undefined
 const UBUNTU = { suite: 'trixie', imageScript: LIKE_UBUNTU } as const
-/** Only the guest has AppArmor and NFS. It is too slow to be the server of a real k3s. */
-const BOTH = [
-  { ...UBUNTU, name: 'confined', guest: { cpus: 1 } },
+/** Only the guest has AppArmor and NFS. It is too slow to be the server too. */
+const HOSTS = [
   { ...UBUNTU, name: 'plain' },
+  { ...UBUNTU, name: 'confined', guest: { cpus: 1 } },
 ]
-const HOSTS = isReal ? BOTH.toReversed() : BOTH
 const LOGINS = ['ubuntu@10.0.0.11', 'ubuntu@10.0.0.12']
 const NFS_EXAMPLE = fileURLToPath(new URL('../../deploy/examples/nfs', import.meta.url))
 
@@ -57,7 +57,7 @@ describe.skipIf(skipOrFail())(
     test("drover up asks for sudo's password once, waits for apt's lock, and ends healthy", async () => {
       const plain = tour.lab.host('plain')
       await plain.must(HOLD_LOCK)
-      const terminal = tour.typeOnTerminal(`${upLineFor(tour, LOGINS)} --coordinator ubuntu@${plain.address}`)
+      const terminal = tour.typeOnTerminal(upLineFor(tour, LOGINS))
       await terminal.answer(/\[sudo\] password/, `${UBUNTU_PASSWORD}\n`)
       await terminal.answer(/Go ahead\? \[y\/N\]/, 'y\n')
       await until(
@@ -70,16 +70,20 @@ describe.skipIf(skipOrFail())(
       await waitUntilHealthy(tour)
     })
 
-    test('a drill passes, and keepalived takes the virtual IP', async () => {
+    test('a drill passes, keepalived takes the virtual IP, and their way of calling curl works when it is confined', async () => {
       await tour.type('drover snapshot create home --wait && drover backup verify home')
       await addToSpec('vip: { address: 10.0.0.100, by: keepalived }')
       await expect
-        .poll(() => tour.lab.hosts()[0]?.must('ip address'), { timeout: 120_000, interval: 3000 })
+        .poll(() => tour.lab.host('plain').must('ip address'), { timeout: 120_000, interval: 3000 })
         .toContain('10.0.0.100')
+      const call = 'curl_as /var/lib/rancher/k3s/agent/client-kubelet https://10.0.0.100:6443/livez'
+      expect(await tour.lab.host('confined').must(`${CURL_AS_FUNCTION}\n${call}`)).toBe('ok')
     })
 
     test('the NFS example installs its package, and on a real k3s a pod writes to its volume', async () => {
       const guest = tour.lab.host('confined')
+      // Building an initramfs takes a guest many minutes.
+      await guest.must('echo update_initramfs=no >/etc/initramfs-tools/update-initramfs.conf')
       await tour.type(`drover validate -f ${NFS_EXAMPLE}/home.yaml
       sed s/192.168.1.20/${guest.address}/ ${NFS_EXAMPLE}/media.yaml >media.yaml`)
       await addToSpec(readFileSync(`${NFS_EXAMPLE}/home.yaml`, 'utf8').replace(/^[^]*(?=^packages:)/m, ''))
