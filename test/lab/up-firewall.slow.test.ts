@@ -132,7 +132,11 @@ ip route add 10.8.0.0/16 via 10.8.0.1`)
 })
 
 describe.skipIf(skipOrFail())('drover up on a single public host behind a jump host', () => {
-  const site = useSite('up-single', { bridges: [PUBLIC], hosts: [{ name: 'one' }, { name: 'jump' }] })
+  // A single host's fallback link has addresses in 203.0.113.0/24.
+  const site = useSite('up-single', {
+    bridges: [{ ...PUBLIC, address: '192.0.2.1/24' }],
+    hosts: [{ name: 'one' }, { name: 'jump' }],
+  })
 
   test('the firewall is confirmed although no other machine can test it', async () => {
     const one = site.lab.host('one')
