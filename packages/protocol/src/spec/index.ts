@@ -29,7 +29,14 @@ export { fileDestinationError, filesNamedBy } from '../files/index.ts'
 export { addonFindingsIn, isLonghornBefore } from './checks/addon-findings.ts'
 export { checkEvenCount, checkPoolIsFree } from './checks/spec-findings.ts'
 export { findingsInSettings, versionFindingsIn } from './checks/version-findings.ts'
-export { addressesIn, hostSettingsOf, ipFamiliesOf, nodePrefixOf, podNetworkOf } from './network.ts'
+export {
+  addressesIn,
+  hostSettingsOf,
+  ipFamiliesOf,
+  nodePrefixOf,
+  podNetworkOf,
+  WIREGUARD_PORTS,
+} from './network.ts'
 export { specJsonSchema, specJsonSchemaText } from './json-schema/spec-json-schema.ts'
 export { bootstrapAddonsOf, knownAddon, managedAddonsOf } from './known-addons.ts'
 export {

@@ -35,9 +35,12 @@ type PodNetwork = {
   readonly modules: readonly string[]
 }
 
+/** Flannel has a WireGuard interface for each IP family. */
+export const WIREGUARD_PORTS = { 4: 51_820, 6: 51_821 } as const
+
 const BACKENDS: Readonly<Record<string, Omit<PodNetwork, 'backend'>>> = {
   vxlan: { ports: [8_472], overhead: 50, modules: ['vxlan'] },
-  'wireguard-native': { ports: [51_820, 51_821], overhead: 80, modules: ['wireguard'] },
+  'wireguard-native': { ports: Object.values(WIREGUARD_PORTS), overhead: 80, modules: ['wireguard'] },
 }
 
 /** Returns a spec's pod network, with the ports from k3s's documented inbound rules. */

@@ -10,12 +10,12 @@ const buildEndpoints = (count: number): readonly ProbeEndpoint[] =>
     return { id: hostIdOf(name), name, role: at < 3 ? 'server' : 'agent', ip: '', iface: '' }
   })
 
-it('requires etcd ports only between servers, and WireGuard ports when flannel uses it', () => {
+it('requires etcd ports only between servers, and only the WireGuard port of the IP family in use', () => {
   const spec = buildSpec({ servers: { count: 3 }, network: { flannel: 'wireguard-native' } })
   const ports = (from: ProbeEndpoint['role'], role: ProbeEndpoint['role']) =>
     requiredPortsBetween(spec, from, { role }).map(({ port }) => port)
-  expect(ports('server', 'server')).toEqual([2379, 2380, 6443, 10_250, 51_820, 51_821])
-  expect(ports('agent', 'server')).toEqual([6443, 10_250, 51_820, 51_821])
+  expect(ports('server', 'server')).toEqual([2379, 2380, 6443, 10_250, 51_820])
+  expect(ports('agent', 'server')).toEqual([6443, 10_250, 51_820])
 })
 
 it('has each of 100 hosts probe all the others, starting with its successor', () => {

@@ -1,4 +1,5 @@
 import { type ClusterSpec, type HostId, PATH_PROBE_LIMITS, type Role, type Message } from '@drover/protocol'
+import { ipFamiliesOf, WIREGUARD_PORTS } from '@drover/protocol/spec'
 import { clusterPorts } from '../planner/firewall/ports.ts'
 
 /** A host that takes part in a network probe. */
@@ -41,6 +42,11 @@ export const listenAddressOf = ({ ip, external }: ProbeEndpoint): string => {
 /** A port that k3s needs, with its purpose. */
 export type RequiredPort = { readonly proto: 'tcp' | 'udp'; readonly port: number; readonly why: Message }
 
+const otherFamilysPortOf = (
+  spec: ClusterSpec,
+  { secondFamily }: Pick<ProbeEndpoint, 'secondFamily'>,
+): number => WIREGUARD_PORTS[ipFamiliesOf(spec)[secondFamily ? 1 : 0] === 6 ? 4 : 6]
+
 /**
  * Returns the ports that a host with role `from` must reach on another. Only pod traffic uses the second IP
  * family.
@@ -54,6 +60,7 @@ export const requiredPortsBetween = (
     .filter(({ isOptional, isPodNetwork = false }) => !isOptional && (isPodNetwork || !to.secondFamily))
     .filter((opening) => opening.from === 'nodes' || from === 'server')
     .flatMap(({ proto, ports, why }) => ports.map((port) => ({ proto, port: Number(port), why })))
+    .filter(({ port }) => port !== otherFamilysPortOf(spec, to))
     .slice(0, PATH_PROBE_LIMITS.ports)
 
 /** In a large cluster, each agent probes the servers and this many other agents. */
