@@ -19,7 +19,7 @@ import {
   fetchEverydayKubeconfig,
   rememberEverydayKubeconfig,
   usesEverydayKubeconfig,
-} from '../kubeconfig/everyday-kubeconfig.ts'
+} from '../direct/everyday-kubeconfig.ts'
 import { fetchAdminKubeconfig } from '../kubeconfig/fetch-kubeconfig.ts'
 import { checkMergeTarget, entriesOf, mergeKubeconfig } from '../kubeconfig/merge-kubeconfig.ts'
 import {
@@ -84,7 +84,6 @@ type Options = {
   readonly role?: KubernetesRole
   readonly user?: string
   readonly for?: number
-  readonly output: 'text' | 'json'
 }
 
 /** With either option, the command lists or revokes kubeconfigs instead of fetching a kubeconfig. */

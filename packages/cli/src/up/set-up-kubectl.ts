@@ -8,7 +8,7 @@ import {
   everydayCommand,
   fetchEverydayKubeconfig,
   rememberEverydayKubeconfig,
-} from '../kubeconfig/everyday-kubeconfig.ts'
+} from '../direct/everyday-kubeconfig.ts'
 import { fetchAdminKubeconfig } from '../kubeconfig/fetch-kubeconfig.ts'
 import { checkMergeTarget, mergeKubeconfig } from '../kubeconfig/merge-kubeconfig.ts'
 import { sanitizeText } from '../sanitize-text.ts'

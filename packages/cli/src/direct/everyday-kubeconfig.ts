@@ -9,14 +9,14 @@ import {
   listFolder,
   readSaved,
   saveIfChanged,
-} from '../direct/known-fleet.ts'
-import { ownCommand, readAccess, saveAccess } from '../direct/kubectl-access.ts'
+} from './known-fleet.ts'
+import { ownCommand, readAccess, saveAccess } from './kubectl-access.ts'
 import type { Io } from '../io.ts'
 import { sanitizeText } from '../sanitize-text.ts'
-import { renderDocument, setEntry, type Settings } from './kubeconfig-document.ts'
-import { readKubeconfigFile, withKubeconfigLocks, writePrivateFile } from './kubeconfig-file.ts'
-import { entriesOf, findKubeconfigFiles } from './merge-kubeconfig.ts'
-import { fetchPersonalKubeconfig } from './personal-kubeconfig.ts'
+import { renderDocument, setEntry, type Settings } from '../kubeconfig/kubeconfig-document.ts'
+import { readKubeconfigFile, withKubeconfigLocks, writePrivateFile } from '../kubeconfig/kubeconfig-file.ts'
+import { entriesOf, findKubeconfigFiles } from '../kubeconfig/merge-kubeconfig.ts'
+import { fetchPersonalKubeconfig } from '../kubeconfig/personal-kubeconfig.ts'
 
 const CERT = 'client-certificate-data'
 const SAVED_FILE = 'everyday.json'
