@@ -51,6 +51,18 @@ describe("a template's fleet", { timeout: 600_000 }, () => {
       "an add-on's entry can't be removed while a box is in the middle of its hand-over",
       ['close shop-2 1', 'hand-over shop-2 0', 'afternoon shop-2 5', 'open shop-2 1', 'hand-over shop-3 3'],
     ],
+    [
+      'a canary that was repaired just before a restart fails the next bad revision',
+      [
+        'bad-revision shop-2 2',
+        'afternoon shop-2 0',
+        'close-others shop-1 3',
+        'hand-over shop-1 2',
+        'admit shop-1 3',
+        'restart shop-1 5',
+        'bad-revision shop-3 1',
+      ],
+    ],
   ])('%s', async (_, steps) => {
     expect(await runSequence(template, steps)).toBeNull()
   })

@@ -267,8 +267,16 @@ describe('boxes that are switched off', () => {
   })
 
   it('an old fault that shows only some time after a boot is no new fault', () => {
-    const started = pass(rolloutOf('a'), { box: { connectedAt: 0, lastSettled: ['DNS on h'] } })
-    expect(pass(finish(started), { faults: { a: [fault('DNS')] } }).state).toBe('done')
+    const box = { connectedAt: 0, lastSettled: ['DNS on h'] }
+    const faults = { a: [fault('DNS')] }
+    const started = pass(pass(rolloutOf('a'), { box }), { box, faults })
+    expect(pass(finish(started), { faults }).state).toBe('done')
+  })
+
+  it("a fault that was repaired just before a boot doesn't excuse the next change", () => {
+    const box = { connectedAt: 0, lastSettled: ['DNS on h'] }
+    const started = pass(pass(rolloutOf('a'), { box }), { box, now: 300_000 })
+    expect(started.items[0]).toMatchObject({ state: 'starting', baseline: [] })
   })
 
   it('after an unhealthy canary, the first healthy box goes alone', () => {

@@ -148,14 +148,16 @@ const findPostponedCanary = (rollout: Rollout): RolloutItem | undefined => {
 
 /**
  * Returns the faults that don't count against a change, or null if it is too early to tell. After a boot, an
- * old fault may have yet to show, and a new one may clear.
+ * old fault may have yet to show or have been repaired, and a new one may clear.
  */
 const settledBaselineOf = (health: ItemHealth, now: Time): readonly string[] | null => {
   const { faults, hasJustConnected, box } = health
   if (hasJustConnected && faults.length > 0) return null
   const present = baselineOf(faults)
   if (box === undefined || !isSettling(health, now)) return present
-  return present.every((key) => box.lastSettled.includes(key)) ? box.lastSettled : null
+  const missing = box.lastSettled.filter((key) => !present.includes(key))
+  const isAsBefore = present.every((key) => box.lastSettled.includes(key)) && isHealthyBaseline(missing)
+  return isAsBefore ? box.lastSettled : null
 }
 
 const startWave = (rollout: Rollout, { now, health }: Observations): Rollout => {
