@@ -116,9 +116,13 @@ const isBeingMoved = ({ state }: ModelSite, name: ClusterName): boolean => {
   return run?.origin === 'follow-addresses' && run.state.kind === 'running'
 }
 
+/** A move waits for the end of a run's step, which a long tick delays beyond its time limit. */
+const hasRunningStep = (site: ModelSite, name: ClusterName): boolean =>
+  site.membersOf(name).some(({ running }) => [...running.keys()].some((id) => site.state.orders.get(id)?.run))
+
 /** Finds a host that `followAddresses` must move: it alone is broken, and nothing needs a person. */
 const findUnmovedHost = (site: ModelSite, name: ClusterName): string | null => {
-  if (isBeingMoved(site, name)) return null
+  if (isBeingMoved(site, name) || hasRunningStep(site, name)) return null
   const roles = site.state.clusters.get(name)?.resolved.roles ?? {}
   const members = site.world.machines.filter(({ id }) => Object.hasOwn(roles, id))
   const [moved, ...others] = members.filter((machine) => !works(site.siteOf(name), machine))

@@ -279,6 +279,7 @@ export const RARE_SEQUENCES: Readonly<Record<string, readonly Step[]>> = {
     'hang edge 0',
     'cancel edge 2',
   ],
+  'a server gets a new lease while it drains another': ['slow-steps home 3', 'drain home 2', 'lease home 0'],
   'a move with a replaced server is interrupted before its first server has started': [
     'declare-off home 3',
     'hour home 4',
