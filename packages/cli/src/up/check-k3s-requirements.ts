@@ -3,7 +3,6 @@ import {
   cidrStringsOverlap,
   type ClusterSpec,
   datastoreOf,
-  ETCD_PORTS,
   explainCheck,
   K3S_LAYOUT,
   type Role,
@@ -166,8 +165,6 @@ const draftOf = ({ servers, version, wireguard }: NewCluster): string =>
     ...(wireguard && { network: { flannel: 'wireguard-native' } }),
   })
 
-const ETCD_LISTENERS = Object.values(ETCD_PORTS).map((port) => `tcp/${String(port)}`)
-
 /** Lists why hosts couldn't run k3s with the spec, or with the one that they are going to get. */
 export const k3sRequirementProblems = async (
   hosts: readonly Host[],
@@ -181,7 +178,7 @@ export const k3sRequirementProblems = async (
   if (spec === null) return []
   const note =
     source === null ? `. To set options, write ${file} first: see docs/guides/other-systems.md.` : ''
-  const serverPorts = [...K3S_LISTENERS.server, ...(datastoreOf(spec) === 'etcd' ? ETCD_LISTENERS : [])]
+  const serverPorts = [...K3S_LISTENERS.server, ...(datastoreOf(spec) === 'etcd' ? K3S_LISTENERS.etcd : [])]
   const { modules } = podNetworkOf(spec)
   const unmetAs = async (host: Host, role: Role, name: string): Promise<readonly UnmetRequirement[]> => {
     const options = k3sOptionsFor(spec, role, name)

@@ -1,4 +1,5 @@
 // What k3s requires of a host's kernel, disk, clock and ports. The plan and `drover up` both check these.
+import { ETCD_PORTS } from '../k3s/etcd.ts'
 import type { UnmetRequirement } from './requirements.ts'
 
 /** k3s's binary unpacks to a few hundred MB, and the kubelet evicts pods on a full disk. */
@@ -6,10 +7,11 @@ export const MIN_FREE_DISK_MB = 2_048
 /** Beyond this, certificates issued on one host may not be valid yet on another. */
 export const MAX_CLOCK_OFFSET_MS = 300_000
 
-/** The ports on which k3s listens, apart from etcd's and the API's port on loopback. */
+/** The ports on which k3s listens, apart from the API's port on loopback. */
 export const K3S_LISTENERS = {
   all: ['tcp/10010', 'tcp/10248', 'tcp/10249', 'tcp/10250', 'tcp/10256', 'udp/8472'],
   server: ['tcp/6443', 'tcp/10257', 'tcp/10258', 'tcp/10259'],
+  etcd: Object.values(ETCD_PORTS).map((port) => `tcp/${String(port)}`),
 } as const
 
 /** The files that configure the kernel command line, best first. Raspberry Pi OS has used two locations. */

@@ -1,9 +1,7 @@
-import { datastoreOf, ETCD_PORTS } from '@drover/protocol'
+import { datastoreOf } from '@drover/protocol'
 import { k3sOptionsFor } from '@drover/protocol/spec'
 import { K3S_LISTENERS, otherKubernetesAt } from '@drover/protocol/systems'
 import type { HostCheck, HostCheckInput } from './check.ts'
-
-const ETCD = Object.values(ETCD_PORTS).map((port) => `tcp/${String(port)}`)
 
 /** The API's port on the loopback interface: an agent's load balancer, or a server's kube-apiserver. */
 const localApiPortOf = ({ role, spec, host }: HostCheckInput): string => {
@@ -15,7 +13,7 @@ const neededBy = (target: HostCheckInput): readonly string[] => {
   const { role, spec } = target
   const common = [localApiPortOf(target), ...K3S_LISTENERS.all]
   if (role === 'agent') return common
-  return [...common, ...K3S_LISTENERS.server, ...(datastoreOf(spec) === 'etcd' ? ETCD : [])]
+  return [...common, ...K3S_LISTENERS.server, ...(datastoreOf(spec) === 'etcd' ? K3S_LISTENERS.etcd : [])]
 }
 
 export const checkUsedPorts: HostCheck = (target) => {
