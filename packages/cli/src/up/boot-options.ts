@@ -101,7 +101,11 @@ type Approval = { readonly yes?: boolean; readonly reboot?: boolean }
  * Sets the boot options and reboots the hosts if nothing else is wrong and the user agrees. Otherwise
  * rethrows.
  */
-export const cureByReboot = async (session: Session, error: unknown, approval: Approval): Promise<void> => {
+export const offerBootOptionFix = async (
+  session: Session,
+  error: unknown,
+  approval: Approval,
+): Promise<void> => {
   const problems = error instanceof ProblemList ? error.problems : [error]
   if (
     !problems.every((one) => one instanceof BootOptionProblem) ||
@@ -121,4 +125,5 @@ export const cureByReboot = async (session: Session, error: unknown, approval: A
   )
   throwProblems(session, await Promise.all(results), outcome)
   await awaitReturns(session, [...byHost.keys()])
+  session.progress.print(`Rebooted ${names} with the new boot options, which stay. Starting again.`)
 }

@@ -2,7 +2,7 @@ import { formatNameList, NEWEST_KNOWN_K3S_MINOR, type PlanResponse, shellLine } 
 import { createFirstReleaseKey } from '../agent-updates/pin-release-key.ts'
 import { asProblem, CliError } from '../cli-error.ts'
 import { applyPlan, confirm, followOpenRun } from './apply-plan.ts'
-import { cureByReboot } from './boot-options.ts'
+import { offerBootOptionFix } from './boot-options.ts'
 import { checkHosts, type SshHost } from './check-hosts.ts'
 import { k3sRequirementProblems, machineProblems } from './check-k3s-requirements.ts'
 import { chooseCluster, type Target } from './choose-cluster.ts'
@@ -214,7 +214,7 @@ const checkAndBringUp = async (session: Session, request: UpRequest): Promise<Up
   const { names, options, files } = request
   const checked = await checkHosts(session, names, {
     coordinator: options.coordinator,
-    findMore: machineProblems,
+    findOtherProblems: machineProblems,
     withLogins: (typed) => withKnownLogins(session.progress.io, typed),
   })
   const { hosts } = checked
@@ -252,6 +252,6 @@ const checkAndBringUp = async (session: Session, request: UpRequest): Promise<Up
 /** Takes the hosts to a running cluster. Each stage finds out what is already done, so a rerun continues. */
 export const bringUp = (session: Session, request: UpRequest): Promise<UpResult> =>
   checkAndBringUp(session, request).catch(async (error: unknown) => {
-    await cureByReboot(session, error, request.options)
+    await offerBootOptionFix(session, error, request.options)
     return checkAndBringUp(session, request)
   })

@@ -1,4 +1,5 @@
 import { pluralize } from '@drover/protocol/summary'
+import { MAX_CLOCK_OFFSET_MS } from '@drover/protocol/systems'
 import { asProblem, CliError } from '../cli-error.ts'
 import { type Destination, parseDestination } from '../ssh/destination.ts'
 import { createShell, openRootShell, type RemoteShell } from '../ssh/remote-shell.ts'
@@ -56,7 +57,7 @@ const systemProblem = (host: SshHost): CliError | null => {
 /** Logs in to each host. On a terminal the logins run one at a time, so that their prompts don't collide. */
 const connectAll = (session: Session, destinations: readonly Destination[]) => {
   const { progress, ssh, canPrompt } = session
-  const connect = async (destination: Destination): Promise<SshConnection & { root: RemoteShell }> => {
+  const connect = async (destination: Destination): Promise<Login> => {
     if (canPrompt) progress.stage(`Connecting to ${destination.text}`)
     const connection = await ssh.connect(destination, canPrompt ? progress.pause : () => undefined)
     progress.resume()
@@ -66,8 +67,29 @@ const connectAll = (session: Session, destinations: readonly Destination[]) => {
   return mapLimited(destinations, canPrompt ? 1 : MAX_PARALLEL_LOGINS, (one) => connect(one).catch(asProblem))
 }
 
-const inspect = async (login: SshConnection & { root: RemoteShell }): Promise<SshHost | CliError> => {
-  const facts = await readHostFacts(login.root, createShell(login))
+type Login = SshConnection & { readonly root: RemoteShell }
+
+const NTP_WAIT_MS = 60_000
+
+/** A machine without a battery for its clock boots in the past, until NTP corrects it. */
+const awaitsNtp = ({ clockOffsetMs, uptimeSeconds }: HostFacts): boolean =>
+  clockOffsetMs < -MAX_CLOCK_OFFSET_MS && uptimeSeconds < 300
+
+const readFactsAfterNtp = async ({ progress }: Session, login: Login): Promise<HostFacts | null> => {
+  const read = (): Promise<HostFacts | null> => readHostFacts(login.root, createShell(login))
+  let facts = await read()
+  if (facts === null || !awaitsNtp(facts)) return facts
+  progress.stage(`Waiting up to a minute for NTP to set the clock of ${login.label}`)
+  const deadline = progress.io.now() + NTP_WAIT_MS
+  while (facts !== null && awaitsNtp(facts) && progress.io.now() < deadline) {
+    await progress.io.sleep(3_000)
+    facts = await read()
+  }
+  return facts
+}
+
+const inspect = async (session: Session, login: Login): Promise<SshHost | CliError> => {
+  const facts = await readFactsAfterNtp(session, login)
   if (facts === null)
     return new CliError(1, `${login.label}: the check of the host broke off`, {
       remedy: `To test the connection: ${login.loginLine()} true`,
@@ -93,13 +115,15 @@ export const reachHosts = async (
 ): Promise<readonly (SshHost | CliError)[]> => {
   const logins = await connectAll(session, destinations)
   session.progress.stage('Checking the hosts')
-  return Promise.all(logins.map(async (login) => (login instanceof CliError ? login : inspect(login))))
+  return Promise.all(
+    logins.map(async (login) => (login instanceof CliError ? login : inspect(session, login))),
+  )
 }
 
 type CheckOptions = {
   readonly coordinator?: string | undefined
   /** Finds problems that don't stop this check, but are listed if others do. */
-  readonly findMore?: (hosts: readonly SshHost[]) => readonly CliError[]
+  readonly findOtherProblems?: (hosts: readonly SshHost[]) => readonly CliError[]
   /** Replaces what the user typed with saved logins. */
   readonly withLogins?: (typed: readonly Destination[]) => Promise<readonly Destination[]>
 }
@@ -111,13 +135,13 @@ type CheckOptions = {
 export const checkHosts = async (
   session: Session,
   names: readonly string[],
-  { coordinator, findMore = () => [], withLogins = async (typed) => typed }: CheckOptions,
+  { coordinator, findOtherProblems = () => [], withLogins = async (typed) => typed }: CheckOptions,
 ): Promise<CheckedHosts> => {
   const all = coordinator === undefined || names.includes(coordinator) ? names : [...names, coordinator]
   const results = await reachHosts(session, await withLogins(all.map(parseDestination)))
   const listed = results.slice(0, names.length).filter((host): host is SshHost => !(host instanceof CliError))
   const found = [...results, ...duplicateProblems(listed), ...listed.flatMap(privilegedContainerProblems)]
-  const more = found.some((one) => one instanceof CliError) ? findMore(listed) : []
+  const more = found.some((one) => one instanceof CliError) ? findOtherProblems(listed) : []
   const checked = throwProblems<SshHost>(session, [...found, ...more])
   const named = checked.find(({ label }) => label === coordinator)
   return {

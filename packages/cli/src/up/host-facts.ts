@@ -3,7 +3,6 @@ import type { HostTraits } from '@drover/protocol'
 import {
   KERNEL_CMDLINE_FILES,
   KERNEL_MODULES,
-  MAX_CLOCK_OFFSET_MS,
   OLDEST_SYSTEMD,
   OTHER_KUBERNETES,
   REQUIRED_SYSCTLS,
@@ -44,6 +43,7 @@ export type HostFacts = {
   readonly otherKubernetes: readonly string[]
   /** How far the host's clock is ahead of this machine's. */
   readonly clockOffsetMs: number
+  readonly uptimeSeconds: number
   readonly missingTools: readonly string[]
   readonly freeMb: { readonly opt: number; readonly varLib: number }
   /** Addresses with their prefix length. Those of the default route's interface come first. */
@@ -64,7 +64,7 @@ const SYSCTL_SETTINGS = Object.entries(REQUIRED_SYSCTLS)
   .map(([name, value]) => `${name}=${String(value)}`)
   .join(' ')
 
-const factsScript = (now: number): string => String.raw`
+const FACTS_SCRIPT = String.raw`
 fact() { printf 'fact %s=%s\n' "$1" "$(printf %s "$2" | tr '\n' ' ')"; }
 has() { command -v "$1" >/dev/null; }
 free_mb() { df -Pk "$1" / | awk 'NR == 2 { print int($4 / 1024) }'; }
@@ -125,11 +125,7 @@ fact cmdline "$(existing ${KERNEL_CMDLINE_FILES.join(' ')})"
 fact modules "$(missing_modules ${KERNEL_MODULES.join(' ')} vxlan)"
 fact ports "$(ss -Hltun | awk '{ n = split($5, part, ":"); print $1 "/" part[n] }')"
 fact kubernetes "$(existing ${[...OTHER_KUBERNETES.keys()].join(' ')})"
-# A machine without a battery for its clock boots in the past, until NTP corrects it.
-for attempt in $(seq 30); do
-  [ "$(date +%s)" -lt ${String(Math.floor((now - MAX_CLOCK_OFFSET_MS) / 1000))} ] && [ "$(cut -d. -f1 /proc/uptime)" -lt 300 ] || break
-  sleep 2
-done
+fact uptime "$(cut -d. -f1 /proc/uptime)"
 fact time "$(date +%s)"
 fact end yes`
 
@@ -190,6 +186,7 @@ export const parseHostFacts = (output: string, sshConnection: string): HostFacts
     usedPorts: words('ports'),
     otherKubernetes: words('kubernetes'),
     clockOffsetMs: Number.parseInt(fact('time'), 10) * 1000 - Date.now(),
+    uptimeSeconds: Number.parseInt(fact('uptime'), 10),
     missingTools: words('missing'),
     freeMb: { opt: Number(fact('opt')), varLib: Number(fact('varLib')) },
     addresses: words('addresses').filter((address) => /^[\da-f.:]+\/\d+$/.test(address)),
@@ -206,5 +203,5 @@ export const parseHostFacts = (output: string, sshConnection: string): HostFacts
 /** `user` is a shell without sudo. It reads SSH_CONNECTION, which sudo drops. */
 export const readHostFacts = async (root: RemoteShell, user: RemoteShell): Promise<HostFacts | null> => {
   const connection = await user.run('echo "$SSH_CONNECTION"')
-  return parseHostFacts((await root.run(factsScript(Date.now()))).stdout, connection.stdout)
+  return parseHostFacts((await root.run(FACTS_SCRIPT)).stdout, connection.stdout)
 }

@@ -91,13 +91,18 @@ const mergeIfSeveralServers = async (
 }
 
 /** An older coordinator or Drover agent has only the admin kubeconfig, and a host's policy may forbid others. */
-const fetchKubeconfig = async (io: Io, name: string): Promise<Omit<Kubeconfig, 'cluster'>> => {
+const fetchKubeconfig = async (
+  progress: Session['progress'],
+  io: Io,
+  name: string,
+): Promise<Omit<Kubeconfig, 'cluster'>> => {
   let everyday = await fetchEverydayKubeconfig(io, name).catch(asProblem)
   for (
     let retries = 0;
     retries < SIGNER_RETRIES && everyday instanceof CliError && everyday.code === 'kubeconfig.unavailable';
     retries += 1
   ) {
+    progress.stage("Waiting for Kubernetes to sign the kubeconfig's certificate")
     await io.sleep(2_000)
     everyday = await fetchEverydayKubeconfig(io, name).catch(asProblem)
   }
@@ -119,7 +124,7 @@ export const setUpKubectl = async (
 ): Promise<KubectlAccess> => {
   ifInterrupted(`Cluster ${name} is running. Only your kubeconfig is missing.`)
   progress.stage('Fetching the kubeconfig')
-  const kubeconfig = { ...(await fetchKubeconfig(io, name)), cluster: await fetchCluster(io, name) }
+  const kubeconfig = { ...(await fetchKubeconfig(progress, io, name)), cluster: await fetchCluster(io, name) }
   try {
     const access = (await mergeIfSeveralServers(io, kubeconfig)) ?? (await mergePlain(io, kubeconfig, hosts))
     if (kubeconfig.isRevocable)
