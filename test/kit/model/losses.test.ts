@@ -93,6 +93,8 @@ describe('a volume and its host', () => {
       }
       host.facts = { ...host.facts, latePods: ['Deployment kube-system/coredns (2/3 available)'] }
       expect(await statusAfter(2)).not.toContain('2/3 available')
+      host.facts = { ...host.facts, latePods: [...host.facts.latePods, 'shop/web (CrashLoopBackOff)'] }
+      expect(await statusAfter(6)).toMatch(/aren't now: shop\/web/)
       boot(victim, site.now)
       expect(await statusAfter(2)).not.toContain('2/3 available')
       expect(await statusAfter(6)).toContain('2/3 available')

@@ -1,4 +1,11 @@
-import { createMessage, endOfLifeOf, type Finding, type HostId, type Time } from '@drover/protocol'
+import {
+  createMessage,
+  endOfLifeOf,
+  type Finding,
+  type HostId,
+  LATE_DEPLOYMENT_PREFIX,
+  type Time,
+} from '@drover/protocol'
 import { formatNameList } from '@drover/protocol/summary'
 import { SETTLING_MS } from '../../core/run/absence.ts'
 import { mayGoAhead } from '../../fleet/state/activity.ts'
@@ -9,8 +16,8 @@ import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import { MIN_REPORTED_FAILURE_MS, policyFailure } from '../../fleet/state/tasks.ts'
 import { plannerFactsOf } from '../../fleet/state/planner-view.ts'
-import type { FleetState } from '../../fleet/state/fleet-state.ts'
-import { memberHostsOf } from '../../fleet/state/queries.ts'
+import type { FleetState, HostConnection } from '../../fleet/state/fleet-state.ts'
+import { isOffline, memberHostsOf } from '../../fleet/state/queries.ts'
 import { formatUtcDate } from '../../system/format-date.ts'
 
 /** Returns the hosts that were skipped by the last run that applied a cluster's spec. */
@@ -67,12 +74,11 @@ export const findUnscheduledUpgrade = (
   return [finding('asks', message, wait.on)]
 }
 
-/** True if a member went away after the cluster's last change, and hasn't been back for long. */
-const hasOutageSinceChange = ({ live, specRuns }: FleetState, cluster: ClusterRow, now: Time): boolean =>
+/** Returns the connections of the members that went away or came back after the cluster's last change. */
+const outagesSinceChange = ({ live, specRuns }: FleetState, cluster: ClusterRow): readonly HostConnection[] =>
   (Object.keys(cluster.resolved.roles) as HostId[])
     .flatMap((id) => live.get(id) ?? [])
     .filter(({ onlineAt }) => onlineAt > (specRuns.get(cluster.name)?.endedAt ?? Infinity))
-    .some(({ online, onlineAt }) => !online || now - onlineAt < SETTLING_MS)
 
 /**
  * Reports each host whose pods haven't recovered after its upgrade. This is needed because an upgrade ends
@@ -84,9 +90,15 @@ export const findUnrecoveredPods = (
   now: Time,
 ): readonly Finding[] => {
   // A reboot, drain or power cut soon after the upgrade stops pods too.
-  if (!mayGoAhead(state, cluster.name, 'findings') || hasOutageSinceChange(state, cluster, now)) return []
+  if (!mayGoAhead(state, cluster.name, 'findings')) return []
+  const outages = outagesSinceChange(state, cluster)
+  if (outages.some(({ onlineAt }) => now - onlineAt < SETTLING_MS)) return []
+  const isMemberOff = outages.some(({ online }) => !online)
   return memberHostsOf(state, cluster.resolved.roles).flatMap(({ id, name, facts }): Finding[] => {
-    const pods = facts?.value.facts.latePods ?? []
+    // A host that stays off explains its own pods and a Deployment's missing replica, but no other host's pod.
+    const isExplained = (pod: string): boolean =>
+      isMemberOff && (isOffline(state, id) || pod.startsWith(LATE_DEPLOYMENT_PREFIX))
+    const pods = (facts?.value.facts.latePods ?? []).filter((pod) => !isExplained(pod))
     const message = createMessage('finding.late-pods', { host: name, pods: pods.join(', ') })
     return pods.length === 0 ? [] : [finding('asks', message, [id])]
   })
