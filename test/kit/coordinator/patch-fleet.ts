@@ -1,4 +1,5 @@
-import { createServer } from 'node:http'
+import { hash } from 'node:crypto'
+import { createServer, type ServerResponse } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { ClusterResponseSchema, formatMessage } from '@drover/protocol'
 import type { AutoPatchStatus } from '@drover/protocol/maintenance'
@@ -21,13 +22,21 @@ export const MINUTE = 60_000
 export const HOUR = 3_600_000
 export const DAY = 86_400_000
 
-const hashOf = (version: string): string => version.replaceAll(/\D/g, '').padEnd(64, 'a')
+export const binaryOf = (version: string): string => `k3s ${version}\n`.repeat(10_000)
+export const hashOf = (version: string): string => hash('sha256', binaryOf(version))
 
 /** The channel redirects to an answer that starts with a slash, and returns any other as its body. */
-export const upstream = { answer: OLD, asked: 0, base: '' }
+export const upstream = {
+  answer: OLD,
+  asked: 0,
+  base: '',
+  /** The requests for a binary, which the test answers. */
+  downloads: [] as ServerResponse[],
+}
 const server = createServer(({ url = '' }, response) => {
   const [, first = '', name] = decodeURIComponent(url).split('/')
   if (name?.startsWith('sha256sum')) return void response.end(`${hashOf(first)}  k3s\n`)
+  if (name === 'k3s') return void upstream.downloads.push(response)
   if (first !== 'channels') return void response.end('<html>Log in</html>')
   upstream.asked += 1
   if (upstream.answer.startsWith('/')) response.writeHead(302, { location: upstream.answer }).end()
@@ -118,7 +127,7 @@ export const importRelease = (version: string, sha256 = hashOf(version)): Promis
 export const create = async (count = 1, options: SpecOptions = {}): Promise<void> => {
   fixture.fleet = await ManyClusters.enrol(count)
   fixture.opensAt = Math.ceil(context().now() / MINUTE) * MINUTE + 2 * HOUR
-  Object.assign(upstream, { answer: OLD })
+  Object.assign(upstream, { answer: OLD, downloads: [] })
   useUpstream()
   await importRelease(OLD)
   writeSpecs(options)

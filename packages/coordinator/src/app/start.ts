@@ -12,6 +12,7 @@ import type { Api } from '../api/types.ts'
 import { buildApp } from '../api/app.ts'
 import { removePartialUploads } from '../hosts/releases/artifact-cache.ts'
 import type { Context } from '../fleet/context.ts'
+import { cancelDownloads } from '../hosts/releases/release-cache.ts'
 import { createContext, type StartOptions } from './startup/create-context.ts'
 import { createHostAdmission } from '../hosts/enrolment/admit-host.ts'
 import { createHub, type Hub, type HubLimits } from '../fleet/hub/index.ts'
@@ -92,6 +93,7 @@ export const start = async ({
     await app.close()
     if (sharing !== null)
       await syncKeys(context).catch((error: unknown) => log.error({ error }, "the keys can't be shared"))
+    await cancelDownloads(context)
     await opened.close()
   }
   return {

@@ -32,6 +32,7 @@ import { createVolumeTask } from '../backups/volumes/volume-task.ts'
 import { updateMetrics } from '../health/metrics/metrics-text.ts'
 import { SETTLED_HEALTH_TASK } from '../automation/rollouts/record-settled-health.ts'
 import { EVALUATE_TEMPLATES_TASK } from '../automation/templates/evaluate-templates.ts'
+import { PRUNE_RELEASES_TASK } from '../hosts/releases/share-releases.ts'
 
 type Deps = ChangeDeps &
   Pick<
@@ -46,6 +47,7 @@ const HOUR_MS = 3_600_000
 export const createBackgroundTasks = (context: Deps, backup: WriteDatabaseBackup): readonly Task[] => [
   ...AUTO_APPROVING_TASKS,
   CHECK_RELEASES_TASK,
+  PRUNE_RELEASES_TASK,
   ...BACKUP_TASKS,
   createFetchTask(),
   ...TAKEOVER_TASKS,

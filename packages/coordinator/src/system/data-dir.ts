@@ -62,6 +62,7 @@ export const dataDirAt = (root: string) => ({
   sharedRevisions: join(root, 'shared-revisions.json'),
   backups: join(root, 'backups'),
   artifacts: join(root, 'artifacts'),
+  releaseCache: join(root, 'release-cache'),
   snapshots: join(root, 'snapshots'),
   volumes: join(root, 'volumes'),
   coordinatorBackups: join(root, 'coordinator-backups'),

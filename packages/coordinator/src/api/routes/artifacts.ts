@@ -1,5 +1,4 @@
-import { createReadStream, existsSync } from 'node:fs'
-import { rm, stat } from 'node:fs/promises'
+import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import {
   cachedChartHash,
@@ -13,24 +12,18 @@ import { openAgentFile } from '../../hosts/agent-updates/releases.ts'
 import { isInCache, storeInCache } from '../../hosts/releases/artifact-cache.ts'
 import { desiredManifests } from '../../core/planner/addons/index.ts'
 import { findSpecFile } from '../../core/planner/desired-state/spec-files.ts'
+import { openReleaseFile } from '../../hosts/releases/share-releases.ts'
 import { describeSpaceShortage, RESERVED_DISK_BYTES } from '../../system/free-space.ts'
 import { deleteArtifact, readArtifacts, setBinaryApproved, writeArtifact } from '../../store/artifacts.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { plannedManifests } from '../../clusters/plans/planned-manifests.ts'
+import { openStoredFile } from '../../system/readable-file.ts'
+import { sendFile } from '../responses/send-file.ts'
 import type { Handlers } from '../types.ts'
 import { renderInstaller } from '../../system/assets.ts'
 import { resticReleaseFor } from '@drover/protocol/volumes'
 import { mayGoAhead } from '../../fleet/state/activity.ts'
-
-/** Sending a file in Node's default chunks of 64 KiB takes three times the CPU. */
-const READ_CHUNK_BYTES = 262_144
-
-/** Where `Range: bytes=N-` resumes a file. Any other range is ignored, as HTTP allows. */
-const resumeOffsetOf = (range: string | undefined, size: number): number => {
-  const start = Number(/^bytes=(\d+)-$/.exec(range ?? '')?.[1] ?? 0)
-  return start < size ? start : 0
-}
 
 /**
  * Handlers for the artifact cache: import, list, remove, and the unauthenticated download by hash that hosts
@@ -89,7 +82,8 @@ export const artifactHandlers: Handlers<'artifact' | 'installer'> = {
     return { removed: sha256, usedBy: users.map(({ name }) => name as ClusterName) }
   },
 
-  'artifact.download': async ({ assets, dataDir, state, now }, { params: { sha256 }, headers }, reply) => {
+  'artifact.download': async (context, { params: { sha256 }, headers, ip }, reply) => {
+    const { assets, dataDir, state, now } = context
     const manifest = findManifest(state, sha256, now())
     if (manifest !== undefined) return reply.type('application/octet-stream').send(Buffer.from(manifest))
     const part = openAgentFile(assets, sha256)
@@ -97,16 +91,10 @@ export const artifactHandlers: Handlers<'artifact' | 'installer'> = {
       return reply.header('content-length', part.bytes).type('application/octet-stream').send(part.stream)
     const path =
       assets.bundles.find((bundle) => bundle.sha256 === sha256)?.path ?? join(dataDir.artifacts, sha256)
-    if (!existsSync(path))
+    const file = (await openStoredFile(path)) ?? (await openReleaseFile(context, sha256, ip))
+    if (file === null)
       throw new DroverError('artifact.unknown', `there is no file with the SHA-256 ${sha256}`)
-    const { size } = await stat(path)
-    const start = resumeOffsetOf(headers.range, size)
-    if (start > 0)
-      reply.code(206).header('content-range', `bytes ${String(start)}-${String(size - 1)}/${String(size)}`)
-    return reply
-      .header('content-length', size - start)
-      .type('application/octet-stream')
-      .send(createReadStream(path, { start, highWaterMark: READ_CHUNK_BYTES }))
+    return sendFile(reply, file, headers.range)
   },
 
   /**

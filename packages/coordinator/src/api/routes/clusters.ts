@@ -1,5 +1,6 @@
 import { DroverError } from '@drover/protocol'
 import type { ChangeDeps, Context, PlanningDeps } from '../../fleet/context.ts'
+import { prefetchForPlan } from '../../hosts/releases/share-releases.ts'
 import { mapYielding } from '../../system/map-yielding.ts'
 import { checkNetwork } from '../../hosts/queries/check-network.ts'
 import { toLogsQuery, hostsRunningComponent, searchLogs } from '../../hosts/queries/read-logs.ts'
@@ -125,6 +126,7 @@ export const clusterHandlers: Handlers<'cluster' | 'version' | 'certificate' | '
       },
       written,
     )
+    await prefetchForPlan(context, stored.row.id, stored.plan)
     return newPlanResponse(context, stored)
   },
 

@@ -8,6 +8,7 @@ import {
 } from '@drover/protocol'
 import { makeAction } from '../../core/planner/actions/action.ts'
 import type { Context } from '../../fleet/context.ts'
+import { archOf } from '../../fleet/state/queries.ts'
 import { volumesOf } from './volume-state.ts'
 import { canTakeOrders } from '../../hosts/agent-updates/host-states.ts'
 import { awaitOrder, orderFailureOf } from '../../hosts/orders/await-order.ts'
@@ -32,9 +33,6 @@ export const watchJob = <T>(
   const { watches } = volumesOf(context.state, cluster)
   return watchWork({ watches, name, now: context.now, signal }, (watched) => work({ ...job, ...watched }))
 }
-
-export const archOf = ({ inventory }: HostRow): 'amd64' | 'arm64' =>
-  inventory.sections.hardware?.os.arch ?? 'amd64'
 
 /** Throws unless a host can run restic now. Returns the hash of its program. */
 export const requireRestic = ({ context }: VolumeJob, host: HostRow): Promise<string> => {

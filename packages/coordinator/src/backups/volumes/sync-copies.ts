@@ -9,6 +9,7 @@ import {
 import { countFailure } from '../../core/backups/backoff.ts'
 import { type CopyAction, heldAfterUpdate, isUpdateDue } from '../../core/volumes/copies.ts'
 import type { Context } from '../../fleet/context.ts'
+import { archOf } from '../../fleet/state/queries.ts'
 import { isRehearsal } from '../../fleet/state/recovery.ts'
 import { wakeTask } from '../../fleet/state/tasks.ts'
 import { findCachedRestic } from '../../hosts/releases/restic-artifact.ts'
@@ -22,7 +23,7 @@ import { receiveFile } from './authenticate-files.ts'
 import { repositoryOf, updateRepository } from './open-repository.ts'
 import { allBackupsIn, loadRecords } from './records.ts'
 import { listRepository, pathIn, type Repository } from './repository-files.ts'
-import { archOf, runStep, type VolumeJob } from './run-step.ts'
+import { runStep, type VolumeJob } from './run-step.ts'
 import { isStall, type Watched, watchWork } from './watch-work.ts'
 
 export type SyncDeps = Pick<Context, 'db' | 'state' | 'now' | 'keys' | 'dataDir' | 'freeBytes' | 'epoch'>

@@ -19,7 +19,7 @@ import { type ClusterCa, clusterCaOf, hostCaPinStatus } from './cluster-ca.ts'
 import { etcdMembershipAt, etcdMemberListOf } from './etcd-member-list.ts'
 import { nodeNameOfHost } from './host-name.ts'
 import { hostMeasurementsOf } from './measured.ts'
-import { clusterOfHost, isCloned, isHostOnline, memberHostsOf, serverIdsIn } from './queries.ts'
+import { archOf, clusterOfHost, isCloned, isHostOnline, memberHostsOf, serverIdsIn } from './queries.ts'
 import type { FleetState, HostConnection } from './fleet-state.ts'
 import { type ClusterObservation, apiIn, observeCluster, nodeIn, nodeOf } from './observed-cluster.ts'
 
@@ -151,7 +151,7 @@ const hostView = (options: HostViewInput): HostView => {
     name: host.name,
     online: { value: isOnline, seenAt: isOnline ? options.now : live.onlineAt },
     labels: host.labels,
-    arch: host.inventory.sections.hardware?.os.arch ?? 'amd64',
+    arch: archOf(host),
     capability: host.capability,
     mayBe: host.role,
     cluster: clusterOfHost(state, host.id)?.name ?? null,

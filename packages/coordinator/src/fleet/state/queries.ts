@@ -81,3 +81,6 @@ export const approvedRequestsOf = (state: FleetState, cluster: string): RequestR
   const approved = state.cache.approved.get(cluster)?.content.requests ?? []
   return openRequests(state, cluster).filter(({ id }) => approved.includes(id))
 }
+
+export const archOf = ({ inventory }: HostRow): 'amd64' | 'arm64' =>
+  inventory.sections.hardware?.os.arch ?? 'amd64'

@@ -11,7 +11,11 @@ export type ChecksumList = {
 }
 
 /** Fetches the checksum lists of k3s releases. */
-export type ReleaseChecksums = { readonly read: (version: string, arch: string) => Promise<ChecksumList> }
+export type ReleaseChecksums = {
+  readonly read: (version: string, arch: string) => Promise<ChecksumList>
+  /** The URL of another file of a release, on the same server. */
+  readonly urlOf: (version: string, file: string) => string
+}
 
 export type ReleaseClientOptions = LookupOptions & { readonly base: string }
 
@@ -22,6 +26,7 @@ export type ReleaseClientOptions = LookupOptions & { readonly base: string }
 export const createReleaseChecksums = ({ base, ...options }: ReleaseClientOptions): ReleaseChecksums => {
   const cache = new Map<string, Promise<ChecksumList>>()
   return {
+    urlOf: (version, file) => k3sReleaseUrl(base, version, file),
     read: async (version, arch) => {
       const url = k3sReleaseUrl(base, version, `sha256sum-${arch}.txt`)
       const cached = cache.get(url)
