@@ -8,6 +8,7 @@ import {
   testWorkingCluster,
   typeUp,
   upLineFor,
+  waitUntilHealthy,
 } from './guest/quick-start-tests.ts'
 import { skipOrFail } from './skip-or-fail.ts'
 import { until } from './until.ts'
@@ -56,10 +57,12 @@ describe.skipIf(skipOrFail())(
     }, GUEST_TIMEOUT_MS)
     afterAll(() => tour.close())
 
-    test("drover up chooses WireGuard, and needs no port but the README's", async () =>
+    test("drover up chooses WireGuard, and needs no port but the README's", async () => {
       expect(await typeUp(tour, `${upLineFor(tour, LOGINS)} --coordinator root@192.0.2.130`)).toContain(
         'encrypt pod traffic with WireGuard',
-      ))
+      )
+      await waitUntilHealthy(tour)
+    })
 
     testWorkingCluster(() => ({ ...tour, lab: { ...tour.lab, hosts: () => tour.lab.hosts().slice(0, 2) } }))
 
