@@ -16,7 +16,7 @@ const HOSTS = ['one', 'two', 'three']
 const HOST_ROUND_TRIP_MS = 30
 const DOMAIN = 'shop.lab.test'
 const KUBELET_PORT = 10_250
-/** Three copies of k3s and its images share 5 Mbit/s. */
+/** k3s and three copies of its images share 5 Mbit/s. */
 const LONG = { timeout: 3_600_000 }
 const WAIT = { limitMs: 1_500_000, everyMs: 5000 }
 const POLL = { timeout: 180_000, interval: 3000 }

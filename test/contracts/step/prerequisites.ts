@@ -7,6 +7,7 @@ export const RUNNING = ['binary.install', 'k3s.config', 'k3s.start'] as const
 /** The steps that must run on a host before each step kind. */
 export const PREREQUISITES: { readonly [K in StepKind]: readonly StepKind[] } = {
   'binary.install': [],
+  'binary.prepare': RUNNING,
   'folders.link': [],
   'sysctl.set': [],
   'k3s.config': ['binary.install'],

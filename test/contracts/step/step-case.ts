@@ -55,6 +55,7 @@ const TWO = NameSchema.parse('two')
 const CLUSTER = ClusterNameSchema.parse('home')
 const REQUEST = RequestIdSchema.parse('req-aaaaaaaaaaaaaaaa')
 const VERSION = 'v1.36.2+k3s1'
+const NEXT_VERSION = 'v1.36.9+k3s1'
 const CLAIM: ClusterClaim = { cluster: CLUSTER, incarnation: 1, seed: STEP_TEST_HOST_ID }
 const IMAGE = new TextEncoder().encode('images')
 const CHART = new TextEncoder().encode('chart')
@@ -96,6 +97,15 @@ export const STEP_TEST_PARAMS: { readonly [K in StepKind]: StepParams<K> } = {
     sha256: sha(fakeK3sBinary(VERSION)),
     origin: 'release',
     images: [{ name: 'k3s-airgap-images-amd64.tar.zst', sha256: sha(IMAGE) }],
+  },
+  'binary.prepare': {
+    version: NEXT_VERSION,
+    arch: 'amd64',
+    sha256: sha(fakeK3sBinary(NEXT_VERSION)),
+    origin: 'release',
+    images: [],
+    unpack: true,
+    pull: [],
   },
   'folders.link': { data: '/srv/k3s', kubelet: '/srv/kubelet' },
   'sysctl.set': { values: KUBELET_SYSCTLS },
@@ -285,6 +295,7 @@ export const orderForCase = (of: StepTestCase, index = 0): TypedOrder =>
 /** Returns the bytes served at a download URL, or null if the URL is unknown. */
 export const fakeDownload = (url: string): Uint8Array | null => {
   if (url.endsWith('/v1.36.2%2Bk3s1/k3s')) return fakeK3sBinary(VERSION)
+  if (url.endsWith('/v1.36.9%2Bk3s1/k3s')) return fakeK3sBinary(NEXT_VERSION)
   if (url.endsWith('/snapshots/copies/home/older/file')) return OLDER
   if (url.endsWith('/snapshots/copies/home/older/drill')) return OLDER
   if (url.endsWith(`/artifacts/sha256/${sha(CHART)}`)) return CHART

@@ -25,6 +25,12 @@ export const DAY = 86_400_000
 export const binaryOf = (version: string): string => `k3s ${version}\n`.repeat(10_000)
 export const hashOf = (version: string): string => hash('sha256', binaryOf(version))
 
+/** Each release changes all images but the first. */
+const imagesOf = (version: string): string =>
+  ['mirrored-pause:3.6', 'mirrored-coredns-coredns:TAG', 'mirrored-library-traefik:TAG', 'klipper-helm:TAG']
+    .map((image) => `docker.io/rancher/${image.replace('TAG', version.slice(0, 7))}\n`)
+    .join('')
+
 /** The channel redirects to an answer that starts with a slash, and returns any other as its body. */
 export const upstream = {
   answer: OLD,
@@ -36,6 +42,7 @@ export const upstream = {
 const server = createServer(({ url = '' }, response) => {
   const [, first = '', name] = decodeURIComponent(url).split('/')
   if (name?.startsWith('sha256sum')) return void response.end(`${hashOf(first)}  k3s\n`)
+  if (name === 'k3s-images.txt') return void response.end(imagesOf(first))
   if (name === 'k3s') return void upstream.downloads.push(response)
   if (first !== 'channels') return void response.end('<html>Log in</html>')
   upstream.asked += 1

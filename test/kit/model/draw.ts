@@ -27,6 +27,7 @@ const OUTAGE_PHASES: Phases = [
     'ignore-poweroff',
     'link-down',
     'patch-release',
+    'pulls-fail',
     'new-kernel',
     'certificates-expire',
     'clock-ahead',

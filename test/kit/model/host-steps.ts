@@ -130,6 +130,7 @@ const start = (site: StepSite, machine: Machine, step: Step): Outcome => {
 const apply = async (site: StepSite, machine: Machine, order: Order): Promise<Outcome> => {
   const failure = applyVolumeStep(site.k3s.volume, order, site.losses)
   if (failure !== null) return failure
+  if (order.kind === 'binary.prepare' && machine.failsPulls) return { code: 'binary.origin' }
   const transfer = TRANSFERS[order.kind]
   if (transfer !== undefined)
     return transfer(site.coordinator, machine, order).then(

@@ -127,6 +127,7 @@ export const LIFE_EVENTS = {
   'ignore-poweroff': onMachine((machine) => (machine.ignoresPowerOff = true)),
   'patch-release': async ({ site: { world } }) =>
     (world.upstream.newest = nextPatchOf(world.upstream.newest)),
+  'pulls-fail': onAllMachines((machine) => (machine.failsPulls = true)),
   'new-kernel': onAllMachines((machine) => (machine.hasNewKernel = true)),
   // The OS updates, automatic patches, renewals and approved upgrades begin then.
   'window-opens': ({ site }) => site.pass((site.windowOpensAt ?? site.now) - site.now + 15_000),

@@ -101,6 +101,17 @@ describe('a volume and its host', () => {
       host.facts = { ...host.facts, latePods: [] }
     }))
 
+  it('a patch release whose images are refused alerts before its window, and is still installed', () =>
+    after(['pulls-fail edge', 'patch-release edge', 'hour edge', 'hour edge'], async (site) => {
+      expect([await site.hasAlert('edge'), await site.hasAlert('home')]).toEqual([true, false])
+      await site.pass((site.windowOpensAt ?? 0) - site.now + 3_600_000)
+      expect(site.membersOf('edge').map(({ facts }) => facts.k3s?.runs)).toEqual([
+        'v1.36.3+k3s1',
+        'v1.36.3+k3s1',
+      ])
+      expect(await site.hasAlert('edge')).toBe(false)
+    }))
+
   it('add-ons are known to await a volume from the plan that gives its host up, until the restore', () =>
     after(['off edge 1', 'wait edge'], async (site) => {
       const isAwaited = (change: object = {}) => {

@@ -16,6 +16,8 @@ type MachineState = {
   isHung: boolean
   /** It accepts a poweroff, and stays on. */
   ignoresPowerOff: boolean
+  /** Its registry refuses the images of an upgrade's preparation. */
+  failsPulls: boolean
   /** No step but a poweroff ends before this time. */
   slowUntil: number
   clockOffsetMs: number
@@ -69,6 +71,7 @@ export const makeMachine = ({ name, ip, site, role }: Place, now: number, hostSe
   isLinkDown: false,
   isHung: false,
   ignoresPowerOff: false,
+  failsPulls: false,
   slowUntil: 0,
   clockOffsetMs: 0,
   hasNewKernel: false,

@@ -22,7 +22,13 @@ const stopFaults = (site: ModelSite): void => {
   for (const machine of world.machines)
     if (machine.power === 'off' && !members.includes(machine)) boot(machine, site.now)
   for (const machine of world.machines)
-    Object.assign(machine, { isLinkDown: false, ignoresPowerOff: false, slowUntil: 0, clockOffsetMs: 0 })
+    Object.assign(machine, {
+      isLinkDown: false,
+      ignoresPowerOff: false,
+      failsPulls: false,
+      slowUntil: 0,
+      clockOffsetMs: 0,
+    })
   clock.set(clock.now() - clock.wallTime())
 }
 

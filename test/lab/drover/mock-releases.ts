@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto'
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { K3S_RELEASES_URL, k3sBinaryAssetName, k3sReleaseUrl } from '@drover/protocol'
 import { nativeArch } from '../../../scripts/package/runtime.ts'
@@ -34,10 +34,25 @@ export const publishK3sAssets = (
     publishFile(internet, k3sReleaseUrl(K3S_RELEASES_URL, version, name), data)
 }
 
-/** Publishes a k3s binary as the newest release of `stable`, `latest` and its minor version's channel. */
+/**
+ * Publishes a k3s binary as the newest release of `stable`, `latest` and its minor version's channel. A file
+ * `PATH-images.txt` becomes the release's list of images.
+ */
 export const publishK3s = (internet: LabInternet, { path, version }: K3sBinary): void => {
   const arch = nativeArch()
   publishK3sAssets(internet, { version, arch }, { [k3sBinaryAssetName(arch)]: readFileSync(path) })
+  if (existsSync(`${path}-images.txt`))
+    publishFile(
+      internet,
+      k3sReleaseUrl(K3S_RELEASES_URL, version, 'k3s-images.txt'),
+      readFileSync(`${path}-images.txt`),
+    )
   for (const channel of ['stable', 'latest', version.split('.', 2).join('.')])
     setChannel(internet, channel, version)
 }
+
+/** Counts the requests for a k3s binary and for parts of images in `LabInternet.requests`. */
+export const countDownloads = (requests: string): { readonly k3s: number; readonly blobs: number } => ({
+  k3s: requests.match(/\/download\/\S+\/k3s(?:-arm64)?$/gm)?.length ?? 0,
+  blobs: requests.match(/ GET \S+\/blobs\//g)?.length ?? 0,
+})

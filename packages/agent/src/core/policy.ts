@@ -75,6 +75,7 @@ const deniedOptionsReason = (
 
 /** Denying a step also denies a newer one that would achieve the same, such as handing out cluster-admin. */
 const ALSO_DENIED_BY: Readonly<Record<string, string>> = {
+  'binary.prepare': 'binary.install',
   'kubeconfig.issue': 'kubeconfig.read',
   'packages.add': 'packages.install',
 }

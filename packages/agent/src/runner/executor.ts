@@ -69,7 +69,13 @@ export const createExecutor = (options: ExecutorOptions): Executor => {
       execute: (id) => superviseAttempt(supervisor, id),
       backOff: (id, options) => reportAndBackOff(supervisor, id, options),
     })
-  const queues = { main: createQueue(), side: createQueue(), volumes: createQueue(), urgent: createQueue() }
+  const queues = {
+    main: createQueue(),
+    side: createQueue(),
+    volumes: createQueue(),
+    downloads: createQueue(),
+    urgent: createQueue(),
+  }
   const state: ExecutorState = {
     options,
     store: supervisor.store,

@@ -4,6 +4,7 @@ import type { StepModule } from './shared/step.ts'
 /** The implementation of every step kind. A step's process evaluates only its own, which shortens its start. */
 const STEP_MODULES: { readonly [K in StepKind]: () => Promise<StepModule<K>> } = {
   'folders.link': async () => (await import('./k3s/folders-link.ts')).foldersLinkStep,
+  'binary.prepare': async () => (await import('./k3s/binary-prepare.ts')).binaryPrepareStep,
   'binary.install': async () => (await import('./k3s/binary-install.ts')).binaryInstallStep,
   'sysctl.set': async () => (await import('./sysctl-set.ts')).sysctlSetStep,
   'k3s.adopt': async () => (await import('./k3s/k3s-adopt.ts')).k3sAdoptStep,

@@ -1,3 +1,4 @@
+import { PREPARE_UPGRADES_TASK } from '../automation/preparation/prepare-upgrades.ts'
 import type { ChangeDeps, Context } from '../fleet/context.ts'
 import { createEarlyWarningTask } from '../health/emit-early-warnings.ts'
 import { createAuditHashSender } from '../hosts/queries/audit-witnesses.ts'
@@ -47,6 +48,7 @@ const HOUR_MS = 3_600_000
 export const createBackgroundTasks = (context: Deps, backup: WriteDatabaseBackup): readonly Task[] => [
   ...AUTO_APPROVING_TASKS,
   CHECK_RELEASES_TASK,
+  PREPARE_UPGRADES_TASK,
   PRUNE_RELEASES_TASK,
   ...BACKUP_TASKS,
   createFetchTask(),

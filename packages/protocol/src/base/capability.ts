@@ -183,6 +183,8 @@ export const Capability = {
    * issues kubeconfigs that last a year.
    */
   everydayHosts: 23,
+  /** From level 24 (0.30.0), it downloads an upgrade and its images ahead of the run. */
+  upgradePreparation: 24,
 } as const
 
 /** The capability level of this build's Drover agent. */

@@ -65,6 +65,9 @@ export const DROVER_LAYOUT = {
    * clears it, because k3s doesn't fsync what it unpacks.
    */
   unpacked: '/run/drover/k3s-unpacked',
+  /** The files of an upgrade that has yet to start, and the markers of how far its preparation got. */
+  preparedRelease: `${K3S_LAYOUT.data}/drover-prepared`,
+  preparedMarkers: '/run/drover/k3s-prepared',
   importFolder: '/var/lib/drover/import',
   snapshots: '/var/lib/drover/snapshots',
   policy: '/etc/drover/policy.json',

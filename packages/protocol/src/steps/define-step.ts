@@ -17,10 +17,10 @@ export type StepClass = 'observe' | 'prepare' | 'disrupt' | 'membership' | 'dest
 export type RequiredHostConsent = 'allow' | 'confirm' | 'grant'
 /**
  * A host runs one order at a time from each queue. `main` is for cluster changes, `side` for long work such
- * as transfers and drills, and `volumes` for volume data, which can take hours. `urgent` is for steps that
- * must not wait for the other queues.
+ * as transfers and drills, and `volumes` for volume data, which can take hours. `downloads` prepares
+ * upgrades. `urgent` is for steps that must not wait for the other queues.
  */
-export type StepQueue = 'main' | 'side' | 'volumes' | 'urgent'
+export type StepQueue = 'main' | 'side' | 'volumes' | 'downloads' | 'urgent'
 /** A resource that a step creates, changes or removes on the host. */
 export type HostChange = {
   readonly what: 'file' | 'unit' | 'link' | 'route' | 'rule' | 'process' | 'member' | 'node'

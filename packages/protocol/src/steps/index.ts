@@ -1,4 +1,5 @@
 import type * as z from 'zod'
+import { binaryPrepareStep } from './k3s/binary-prepare.ts'
 import { packagesAddStep } from './packages/packages-add.ts'
 import { agentRekeyStep } from './self-update/agent-rekey.ts'
 import { agentUpdateStep } from './self-update/agent-update.ts'
@@ -70,6 +71,7 @@ import { volumeBindStep, volumeLoadStep, volumeRestoreStep } from './volumes/vol
 export const STEPS = {
   'folders.link': foldersLinkStep,
   'binary.install': binaryInstallStep,
+  'binary.prepare': binaryPrepareStep,
   'sysctl.set': sysctlSetStep,
   'k3s.adopt': k3sAdoptStep,
   'k3s.config': k3sConfigStep,

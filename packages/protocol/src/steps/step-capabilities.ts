@@ -23,6 +23,7 @@ const BASE: StepCapability = { min: Capability.base }
 export const STEP_CAPABILITIES: Readonly<Record<StepKind, StepCapability>> = {
   'folders.link': { min: Capability.otherLayouts },
   'binary.install': BASE,
+  'binary.prepare': { min: Capability.upgradePreparation },
   'sysctl.set': BASE,
   // Older Drover agents misread k3s settings, so they must not take over a running k3s. Every plan sets the
   // `running` parameter, which only newer agents support.

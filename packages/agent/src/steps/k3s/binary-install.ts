@@ -1,7 +1,6 @@
-import { DroverError, k3sBinaryAssetName } from '@drover/protocol'
+import { DroverError } from '@drover/protocol'
 import { type K3sInstallRecord, renderStateFile } from '../../core/k3s/install/markers.ts'
 import { parseK3sVersionOutput } from '../../core/k3s/install/programs.ts'
-import { describeSpaceShortage, MIB } from '../../core/disk-space.ts'
 import type { HostReader, HostWriter } from '../../host/host.ts'
 import {
   HOST_PATHS,
@@ -11,20 +10,25 @@ import {
   recordedBinaryHash,
 } from '../../host/read/k3s-markers.ts'
 import { type AbsolutePath, absolutePath, joinPath } from '../../host/path.ts'
-import { fetchReleaseFile } from '../shared/download.ts'
 import { restoreFiles, SavedFilesSchema, saveFiles } from '../shared/rollback-copies.ts'
 import { K3S_CURRENT_LINK, K3S_UNPACK_DIR, preUnpackK3s, removePreUnpackedK3s } from './pre-unpack.ts'
 import { blocked, type StepCheckResult, type StepContext, type StepModule } from '../shared/step.ts'
 import { isDroversInstallation } from '../../host/read/changed-files.ts'
 import { isExecutableFile } from '../../host/read/k3s-binary.ts'
+import {
+  binaryFileOf,
+  findSpaceShortage,
+  imageFileOf,
+  INSTALL_FREE_BYTES,
+  removePreparedRelease,
+  reuseOrFetch,
+} from './release-files.ts'
 import { reconcileStartedBinary } from './start-k3s.ts'
 import { labelK3sBinary, labelNewDataFolder } from './selinux-labels.ts'
 import { findForeignUnitsAndScripts, hasUnrecordedBinary } from '../preconditions/foreign-files.ts'
 
 type Context = StepContext<'binary.install'>
 
-const MAX_DOWNLOAD_BYTES = { binary: 512 * MIB, image: 4096 * MIB } as const
-const REQUIRED_FREE_BYTES = 1024 * MIB
 const UNPACK_TIMEOUT_MS = 900_000
 
 const incomingBinary = (host: HostReader): AbsolutePath =>
@@ -82,14 +86,8 @@ const check = async (host: HostReader, context: Context): Promise<StepCheckResul
   if (traces.length > 0) return blocked('k3s.foreign', `not installed by Drover: ${traces.join(', ')}`)
   const reason = await findMissingPart(host, context)
   if (reason === null) return { is: 'satisfied', message: `${context.params.version} is installed` }
-  for (const folder of [k3sPrograms(host).binary, HOST_PATHS.images, HOST_PATHS.state]) {
-    const space = describeSpaceShortage(folder, {
-      free: await host.files.freeBytes(folder),
-      need: REQUIRED_FREE_BYTES,
-    })
-    if (space !== null) return blocked('step.space', space)
-  }
-  return { is: 'needed', message: reason }
+  const shortage = await findSpaceShortage(host, INSTALL_FREE_BYTES)
+  return shortage === null ? { is: 'needed', message: reason } : blocked('step.space', shortage)
 }
 
 const note: StepModule<'binary.install'>['note'] = (host, context) =>
@@ -180,7 +178,7 @@ const reuseBinary = async (
  * planned restart. A reboot or crash then still starts the old version, so no node upgrades out of turn. A
  * binary that was deleted or replaced by hand is overwritten at once.
  */
-const installBinary = async (host: HostWriter, context: Context): Promise<number | null> => {
+const installBinary = async (host: HostWriter, context: Context): Promise<number> => {
   const { params } = context
   const { binary, nextBinary } = k3sPrograms(host)
   const isStaged = await reconcileStartedBinary(host, params)
@@ -189,17 +187,12 @@ const installBinary = async (host: HostWriter, context: Context): Promise<number
   const found = await findInstalled(host, context)
   if (found !== null) {
     await reuseBinary(host, context, { found, target })
-    return null
-  }
-  const wanted = {
-    sha256: params.sha256,
-    releaseName: k3sBinaryAssetName(params.arch),
-    maxBytes: MAX_DOWNLOAD_BYTES.binary,
+    return 0
   }
   const incoming = incomingBinary(host)
   context.reportProgress(`downloading k3s ${params.version}`)
   try {
-    const bytes = await fetchReleaseFile(host, context, { wanted, to: incoming })
+    const bytes = await reuseOrFetch(host, context, { wanted: binaryFileOf(params), to: incoming })
     await host.files.setMode(incoming, 0o755)
     await verifyRunnable(host, incoming, params.version)
     if (isStaged || (await isUnstartedBinary(host)))
@@ -221,9 +214,8 @@ const installImages = async (host: HostWriter, context: Context): Promise<number
     context.reportProgress(`downloading ${image.name}`)
     const to = incomingImage(image.name)
     await host.files.makeFolder(HOST_PATHS.images, 0o755)
-    const wanted = { sha256: image.sha256, releaseName: image.name, maxBytes: MAX_DOWNLOAD_BYTES.image }
     try {
-      bytes += await fetchReleaseFile(host, context, { wanted, to })
+      bytes += await reuseOrFetch(host, context, { wanted: imageFileOf(image), to })
       await host.files.setMode(to, 0o644)
       await host.files.rename(to, imagePath(image.name))
     } finally {
@@ -255,29 +247,32 @@ const unpack = async (host: HostWriter, { params, reportProgress }: Context): Pr
   const isUpgrade = (await latestBinaryPath(host)) === k3sPrograms(host).nextBinary
   if (!isUpgrade && (await host.files.has(K3S_CURRENT_LINK))) return removePreUnpackedK3s(host)
   reportProgress('unpacking k3s')
-  if (isUpgrade) return preUnpackK3s(host, params)
+  if (isUpgrade) {
+    await preUnpackK3s(host, params)
+    // A preparation that is still writing there must not fail the upgrade.
+    return removePreparedRelease(host).catch(() => undefined)
+  }
   await labelNewDataFolder(host)
   await host.kube.kubectl(['version', '--client'], UNPACK_TIMEOUT_MS)
 }
 
-const apply = async (host: HostWriter, context: Context): Promise<{ bytes: number; fetched: boolean }> => {
+const apply = async (host: HostWriter, context: Context): Promise<{ bytes: number }> => {
   const { params } = context
-  const binary = await installBinary(host, context)
-  const bytes = await installImages(host, context)
+  const bytes = (await installBinary(host, context)) + (await installImages(host, context))
   const links = await makeLinks(host)
   const images = Object.fromEntries(params.images.map((image) => [image.name, image.sha256]))
   await unpack(host, context)
   // Write the full install record last, because it marks the installation as complete.
   await writeInstallRecord(host, context, { file: await latestBinaryPath(host), links, images })
-  return { bytes: (binary ?? 0) + bytes, fetched: binary !== null || bytes > 0 }
+  return { bytes }
 }
 
 const verify: StepModule<'binary.install'>['verify'] = async (host, context, receipt) => {
   const reason = await findMissingPart(host, context)
   if (reason !== null) throw new DroverError('binary.hash', `after the installation: ${reason}`)
-  const got = receipt as { bytes?: number; fetched?: boolean } | null
+  const got = receipt as { bytes?: number } | null
   const bytes = got?.bytes ?? 0
-  return { bytes, from: got?.fetched === true ? context.params.origin : 'present' }
+  return { bytes, from: bytes > 0 ? context.params.origin : 'present' }
 }
 
 /** Installs the k3s binary and air-gap images, verified by hash. Starts nothing. */

@@ -13,6 +13,7 @@ import { envFileOf, HOST_PATHS, k3sPrograms, readClaimFile } from '../../host/re
 import { saveFiles, undoUnitFiles } from '../shared/rollback-copies.ts'
 import { removePreUnpackedK3s } from './pre-unpack.ts'
 import { blocked, type StepCheckResult, type StepContext, type StepModule } from '../shared/step.ts'
+import { removePreparedRelease } from './release-files.ts'
 
 type Context = StepContext<'k3s.release'>
 
@@ -88,6 +89,7 @@ const apply = async (host: HostWriter, { params }: Context): Promise<{ changed: 
   for (const path of [...RENAMED_FILES.map(([from]) => from), ...REMOVED_FILES, k3sPrograms(host).nextBinary])
     await host.files.remove(absolutePath(path))
   await removePreUnpackedK3s(host)
+  await removePreparedRelease(host)
   await host.units.reload()
   await host.files.remove(absolutePath(DROVER_LAYOUT.claim))
   return { changed: files.map(({ path }) => path) }

@@ -33,14 +33,14 @@ const BLOCKING_WARNINGS: readonly Message['code'][] = [
 ]
 
 /**
- * Plans the approved config with another release. Nothing is resolved again, so the plan picks up no new
- * host, secret or add-on setting.
+ * Returns the approved config with another release, or why that release can't be used. Nothing else is
+ * resolved again, so it picks up no new host, secret or add-on setting.
  */
-const planUpgrade = async (
+export const resolvePatch = async (
   context: PolicyDeps,
   cluster: ClusterRow,
   version: string,
-): Promise<StoredPlan | string> => {
+): Promise<Pick<Plan, 'spec' | 'resolved' | 'findings'> | string> => {
   const { state, now } = context
   const spec = { ...cluster.spec, k3s: { ...cluster.spec.k3s, version } }
   const { hosts } = buildPlannerView(state, { cluster: cluster.name, hosts: 'members', now: now() })
@@ -53,6 +53,17 @@ const planUpgrade = async (
   const resolved = { ...kept, artifacts }
   if (await hasUnapprovedBinary(context, await findUnlistedBinaries(context, { spec, resolved })))
     return "the release's checksums don't confirm the imported binary, so only an admin may approve it, or import it again"
+  return { spec, resolved, findings }
+}
+
+const planUpgrade = async (
+  context: PolicyDeps,
+  cluster: ClusterRow,
+  version: string,
+): Promise<StoredPlan | string> => {
+  const patch = await resolvePatch(context, cluster, version)
+  if (typeof patch === 'string') return patch
+  const { spec, resolved, findings } = patch
   await waitForLeftoverOrders(context, cluster.name)
   return createRequestPlan(context, {
     cluster: { ...cluster, spec, resolved },

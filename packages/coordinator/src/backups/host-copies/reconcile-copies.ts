@@ -1,6 +1,7 @@
 import { join } from 'node:path'
 import { Capability, type HostId, type Time } from '@drover/protocol'
 import { backupPathOf, backupSeriesOf } from '@drover/protocol/backups'
+import type { OrderRow } from '../../store/orders.ts'
 import { installationIdOf } from '../archives/archive-keys.ts'
 import { readIsDeleted } from '../snapshots/deleted-backups.ts'
 import type { Context } from '../../fleet/context.ts'
@@ -99,11 +100,14 @@ const trackHolders = ({ state, duties, now }: CopyPass): void => {
   }
 }
 
+/** An upgrade's preparation has a queue of its own, and must not delay backups. */
+const isTransfer = (order: OrderRow): boolean => !isClusterOrder(order) && order.kind !== 'binary.prepare'
+
 /** Returns the hosts that a run is changing, and those that still have an order for copies. */
 const busyHosts = (state: FleetState, now: Time): ReadonlySet<string> => {
   const { orders, runs, clusters } = state
   const working = [...orders.values()].filter(
-    (order) => order.endedAt === null && (!isClusterOrder(order) || !isBackgroundOrder(order)),
+    (order) => order.endedAt === null && (isTransfer(order) || !isBackgroundOrder(order)),
   )
   const changing = [...runs.values()].filter(
     (run) => now - run.startedAt < YIELD_TO_RUN_MS && !mayGoAhead(state, run.cluster, 'host-copy'),
@@ -118,8 +122,7 @@ const sendOrders = async (context: Deps, pass: CopyPass): Promise<void> => {
   const { state, now } = pass
   const busy = busyHosts(state, now)
   const recent = [...state.orders.values()].filter(
-    (order) =>
-      !isClusterOrder(order) && order.endedAt === null && now - order.createdAt < TRANSFERS.countForMs,
+    (order) => isTransfer(order) && order.endedAt === null && now - order.createdAt < TRANSFERS.countForMs,
   )
   let free = TRANSFERS.max - recent.length
   const line = [...hostCopyStateOf(state).holders]

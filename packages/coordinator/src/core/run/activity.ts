@@ -90,6 +90,8 @@ const MAY_GO_AHEAD = {
   /** These need the API and the pods, which a run may interrupt. */
   'volume-backup': AT_REST,
   drill: AT_REST,
+  /** A run that is at work needs the line, and may restart containerd in the middle of a pull. */
+  'upgrade-preparation': AT_REST,
   'backup-expiry': [...AT_REST, ...POWERED_DOWN],
   /** Any run that can continue may still need its snapshot, backup or artifact. */
   'input-deletion': ['idle'],

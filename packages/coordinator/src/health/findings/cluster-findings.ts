@@ -17,6 +17,7 @@ import { findMissingNodeAddresses } from './node-addresses.ts'
 import { findBlockedRepairs, findLostQuorum, findMissingServers, findMovedCluster } from './servers.ts'
 import { findExpiringCertificates, findOldCaCertificates } from './certificates.ts'
 import { findSnapshotProblems } from './snapshots.ts'
+import { findUpgradePreparation } from './upgrade-preparation.ts'
 import {
   findBlockedOsUpdates,
   findK3sEndOfLife,
@@ -95,6 +96,7 @@ export const findClusterProblems = (
     ...findExpiringCertificates(state, cluster, now),
     ...findBlockedOsUpdates(state, cluster, now),
     ...findAutoPatchNews(state, cluster, now),
+    ...findUpgradePreparation(state, cluster),
     ...findPendingReboots(state, cluster),
     ...findK3sEndOfLife(cluster, now),
     ...findMissingWorkloadFailover(cluster),

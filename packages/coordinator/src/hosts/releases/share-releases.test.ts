@@ -142,8 +142,9 @@ it("only the newest plan's release is kept, until that plan is discarded", async
   expect(await listCachedReleases(context())).toEqual([])
 })
 
-it("neither a viewer's plan nor a plan for another network starts a download", async () => {
+it("a viewer's plan, a rollback and a plan for another network start no download", async () => {
   expect(await plan(NEW, await fixture.fleet.coordinator.token('viewer'))).toBe('refused')
+  expect(await plan('v1.36.1+k3s1')).toMatch(/^fc-/)
   placeCoordinator('192.168.1.2')
   await plan(NEW)
   expect(await listCachedReleases(context())).toEqual([])

@@ -18,6 +18,7 @@ import { readPlanMetadata } from '../../store/plan-notes.ts'
 import { createLock } from '../../system/lock.ts'
 import type { ReadableFile } from '../../system/readable-file.ts'
 import { unmapIpv4 } from '../../system/unmap-ipv4.ts'
+import { preparationsOf } from './preparations.ts'
 import {
   listCachedReleases,
   openCachedRelease,
@@ -41,7 +42,9 @@ const isLocal = ({ location }: Deps, host: HostRow | undefined, source = host?.a
 
 const findOrderedFile = (context: Deps, sha256: string, source: string): ReleaseFile | undefined =>
   [...context.state.orders.values()]
-    .filter(({ kind, endedAt }) => kind === 'binary.install' && endedAt === null)
+    .filter(
+      ({ kind, endedAt }) => (kind === 'binary.install' || kind === 'binary.prepare') && endedAt === null,
+    )
     .filter(({ host }) => isLocal(context, context.state.hosts.get(host), source))
     .flatMap((order) => upstreamFilesOf(stepParamsOf(order) as StepParams<'binary.install'>))
     .find((file) => file.sha256 === sha256)
@@ -67,7 +70,10 @@ const hashesInUse = (context: Deps): ReadonlySet<string> => {
     .filter(({ resolved }) => memberHostsOf(state, resolved.roles).some((host) => isLocal(context, host)))
     .flatMap(({ resolved }) => Object.values(resolved.artifacts))
     .flatMap(({ binary, images }) => [binary, ...images.map(({ sha256 }) => sha256)])
-  return new Set(hashes)
+  const upcoming = [...preparationsOf(state).values()]
+    .flatMap(({ downloads }) => [...downloads])
+    .flatMap(([host, files]) => (isLocal(context, state.hosts.get(host)) ? upstreamFilesOf(files) : []))
+  return new Set([...hashes, ...upcoming.map(({ sha256 }) => sha256)])
 }
 
 const prune = async (context: Deps): Promise<void> => {
@@ -89,7 +95,9 @@ export const prefetchForPlan = async (context: Deps, id: string, plan: Plan): Pr
       ? upstreamFilesOf(action.params)
       : [],
   )
-  if (files.length === 0 || plan.findings.some(({ level }) => level === 'fatal')) return
+  // For a rollback, the hosts usually have the binary.
+  const isRollback = plan.findings.some(({ said }) => said.code === 'finding.goes-back')
+  if (files.length === 0 || isRollback || plan.findings.some(({ level }) => level === 'fatal')) return
   const prefetch = prefetchOf(state)
   const replace = async (): Promise<void> => {
     prefetch.planned = { plan: id, at: now(), files }

@@ -13,6 +13,8 @@ export type ChecksumList = {
 /** Fetches the checksum lists of k3s releases. */
 export type ReleaseChecksums = {
   readonly read: (version: string, arch: string) => Promise<ChecksumList>
+  /** Lists the images of a release's packaged components, or returns null if that list can't be read. */
+  readonly readImages: (version: string) => Promise<readonly string[] | null>
   /** The URL of another file of a release, on the same server. */
   readonly urlOf: (version: string, file: string) => string
 }
@@ -27,6 +29,10 @@ export const createReleaseChecksums = ({ base, ...options }: ReleaseClientOption
   const cache = new Map<string, Promise<ChecksumList>>()
   return {
     urlOf: (version, file) => k3sReleaseUrl(base, version, file),
+    readImages: async (version) => {
+      const result = await httpGetWithRetry(k3sReleaseUrl(base, version, 'k3s-images.txt'), options)
+      return 'failure' in result ? null : result.text.match(/^\w[\w.:/-]{1,200}$/gm)
+    },
     read: async (version, arch) => {
       const url = k3sReleaseUrl(base, version, `sha256sum-${arch}.txt`)
       const cached = cache.get(url)

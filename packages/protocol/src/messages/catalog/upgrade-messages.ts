@@ -4,6 +4,17 @@ import { type Catalog, NO_ACTION } from './definition.ts'
 export const UPGRADE_MESSAGES = {
   'why.snapshot.first':
     'this snapshot lets you recover the data as it was before the upgrade from k3s {have} to {want}',
+  'step.binary.prepare': 'download k3s {version} and its images for a later upgrade',
+  'step.binary.prepare.irreversible': 'what has been downloaded stays for the next attempt',
+  'why.binary.prepare': 'the upgrade then needs no download in its window',
+  'finding.upgrade-prepared': {
+    text: 'k3s {version} is downloaded ahead of the window (hosts ready: {prepared}/{total})',
+    fix: NO_ACTION,
+  },
+  'finding.preparation-failed': {
+    text: "the upgrade to k3s {version} can't be prepared on {hosts}: {why}",
+    fix: 'remove that cause before the window opens; Drover tries again within an hour, and the upgrade starts in any case',
+  },
   'finding.drain-held': {
     text: "{host} can't be drained in run {run}, and accepts pods again: {message}",
     fix: 'remove the cause, then run drover retry {run}; or have its pods deleted anyway: drover retry {run} --force-drain {host}',

@@ -11,21 +11,24 @@ const ImageSchema = z.strictObject({
   sha256: Sha256Schema,
 })
 
+/** Names the files of a k3s release, and where a host gets them. */
+export const releaseParamsSchema = () =>
+  z.strictObject({
+    version: K3sVersionSchema,
+    arch: z.enum(['amd64', 'arm64']),
+    sha256: Sha256Schema,
+    origin: z
+      .enum(['release', 'cache', 'file'])
+      .describe("the upstream release, the coordinator's cache, or /var/lib/drover/import"),
+    images: z.array(ImageSchema).max(16),
+  })
+
 /** Installs the k3s binary and air-gap images, verified by hash, without starting anything. */
 export const binaryInstallStep = defineStep({
   kind: 'binary.install',
   summary:
     'Downloads the k3s binary and air-gap images from the given origin, checks the SHA-256 of each, and moves them into place. Beside a k3s that has run already, the binary waits for its next k3s.start.',
-  params: () =>
-    z.strictObject({
-      version: K3sVersionSchema,
-      arch: z.enum(['amd64', 'arm64']),
-      sha256: Sha256Schema,
-      origin: z
-        .enum(['release', 'cache', 'file'])
-        .describe("the upstream release, the coordinator's cache, or /var/lib/drover/import"),
-      images: z.array(ImageSchema).max(16),
-    }),
+  params: releaseParamsSchema,
   result: () => z.strictObject({ bytes: z.int(), from: z.enum(['release', 'cache', 'file', 'present']) }),
   class: () => 'prepare',
   describe: (params) =>

@@ -11,7 +11,7 @@ const POD_ENTRIES = '*-*-*-*-* [0-9a-f][0-9a-f][0-9a-f][0-9a-f][0-9a-f][0-9a-f]*
  * user's files, so only these entries are deleted from it.
  */
 export const K3S_FOLDER_CONTENTS: Readonly<Record<string, string>> = {
-  [K3S_LAYOUT.data]: 'agent data drover-next server storage',
+  [K3S_LAYOUT.data]: 'agent data drover-next drover-prepared server storage',
   [`${K3S_LAYOUT.data}/agent`]:
     'client-* containerd etc images k3scontroller.kubeconfig kubelet.kubeconfig kubeproxy.kubeconfig pod-manifests server-ca.crt serving-kubelet.*',
   [`${K3S_LAYOUT.data}/agent/containerd`]: 'bin containerd*.log io.containerd.* lib opt tmpmounts',

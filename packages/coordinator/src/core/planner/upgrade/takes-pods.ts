@@ -7,7 +7,7 @@ import { desiredLabelsAndTaints } from '../desired-state/node-labels.ts'
  * Returns a member's NoSchedule and NoExecute taints. The effect is stripped, because a toleration usually
  * covers both effects.
  */
-const blockingTaintsOn = (input: PlannerInput, member: Member): readonly string[] =>
+export const blockingTaintsOn = (input: PlannerInput, member: Member): readonly string[] =>
   [
     ...desiredLabelsAndTaints(input, member.id).taints,
     ...[optionsOfHost(input, member)['node-taint'] ?? []].flat(),

@@ -1,0 +1,49 @@
+// Decides what each host downloads ahead of an upgrade, and when it tries again.
+import { Capability, type HostId, type PlannerInput, type StepParams, type Time } from '@drover/protocol'
+import { remainingMembersOf } from '../planner/cluster-state/members.ts'
+import { imagesToPull } from './component-images.ts'
+
+export type HostDownloads = Omit<StepParams<'binary.prepare'>, 'unpack'>
+
+/** `input` has the spec and the artifacts of the upgrade. Hosts that install image archives pull nothing. */
+export const downloadsByHost = (
+  input: PlannerInput,
+  newImages: readonly string[],
+): ReadonlyMap<HostId, HostDownloads> => {
+  const { version, origin } = input.spec.k3s
+  const entries = remainingMembersOf(input).flatMap((member): [HostId, HostDownloads][] => {
+    const { id, arch, capability, own } = member
+    const files = input.resolved.artifacts[arch]
+    const isUpgraded = (own.k3s?.runs ?? version) === version
+    if (files === undefined || isUpgraded || capability < Capability.upgradePreparation) return []
+    const pull = files.images.length > 0 ? [] : imagesToPull(input, member, newImages)
+    return [[id, { version, origin, arch, sha256: files.binary, images: [...files.images], pull }]]
+  })
+  return new Map(entries)
+}
+
+export type PreparationResult =
+  /** `denied` is for a host whose policy forbids the step. */
+  | { readonly state: 'prepared' | 'denied'; readonly at: Time }
+  | { readonly state: 'failed'; readonly at: Time; readonly since: Time; readonly why: string }
+
+const RETRY_MS = { min: 300_000, max: 3_600_000 } as const
+/** A disk may fill up after the download. */
+const RECHECK_MS = 6 * 3_600_000
+
+export const isPreparationDue = (last: PreparationResult | undefined, now: Time): boolean => {
+  if (last === undefined) return true
+  if (last.state !== 'failed') return now - last.at >= RECHECK_MS
+  return now - last.at >= Math.min(RETRY_MS.max, Math.max(RETRY_MS.min, last.at - last.since))
+}
+
+export const failedAfter = (
+  last: PreparationResult | undefined,
+  why: string,
+  at: Time,
+): PreparationResult => ({
+  state: 'failed',
+  at,
+  since: last?.state === 'failed' ? last.since : at,
+  why,
+})
