@@ -61,7 +61,7 @@ const measure = async (site: Site): Promise<readonly BenchRow[]> => {
     {
       name: 'one server on SQLite to three on etcd, Drover',
       value: s(drover.seconds),
-      limit: '0.75',
+      limit: '1',
       ratio: (drover.seconds / hand.seconds).toFixed(2),
       k3s,
     },

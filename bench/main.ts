@@ -39,7 +39,7 @@ import { measureTemplatePlans } from './templates.ts'
 import { measureThreeServerInstall } from './three-servers.ts'
 import { measureTwoHostInstall } from './two-hosts.ts'
 import { measureUp } from './up.ts'
-import { COMPARISONS, measureUpgrade } from './upgrade.ts'
+import { measureUpgrade } from './upgrade.ts'
 import { measureVipFailover } from './vip.ts'
 import { measureTemplateAtRest } from './template-at-rest.ts'
 
@@ -79,11 +79,11 @@ const BENCHES = [
   { name: 'three-servers', takes: '4 min', measure: measureThreeServerInstall },
   { name: 'two-hosts', takes: '2 min', measure: measureTwoHostInstall },
   { name: 'up', takes: '3 min', measure: measureUp },
-  { name: 'upgraded', takes: '10 min', measure: (options) => measureUpgrade(COMPARISONS.internet, options) },
+  { name: 'upgraded', takes: '1 hour', measure: (options) => measureUpgrade(20, options) },
   {
     name: 'upgraded-local',
-    takes: '10 min',
-    measure: (options) => measureUpgrade(COMPARISONS.local, options),
+    takes: '40 min',
+    measure: (options) => measureUpgrade(null, options),
   },
   { name: 'vip', takes: '12 min', measure: measureVipFailover },
   { name: 'losses', takes: '20 min', measure: measureLosses },
@@ -98,7 +98,7 @@ const HELP = `npm run bench [-- NAME | --only NAME…]
 npm run bench -- configs [FILE]
 npm run bench -- faults [FAULT…] [--site pair|ha]
 npm run bench -- quiet|agent-in-cluster [--minutes N] [--site pair|ha]
-npm run bench -- upgraded|upgraded-local [--script-first]
+npm run bench -- upgraded|upgraded-local [--runs N] [--script-first]
 npm run bench -- sessions [--hosts N] [--cluster-size N] [--profile FILE]
 Measures, prints one table and asserts nothing; bench/README.md says how each figure comes about and what it does not prove.
 ${BENCHES.map(({ name, takes }) => `  ${name.padEnd(16)} ${takes}\n`).join('')}Faults: ${FAULTS.map(({ name }) => name).join(' ')}
@@ -120,6 +120,7 @@ const { values, positionals } = parseArgs({
     minutes: { type: 'string' },
     hosts: { type: 'string', default: '10000' },
     'cluster-size': { type: 'string', default: '5' },
+    runs: { type: 'string', default: '3' },
     profile: { type: 'string' },
     'script-first': { type: 'boolean', default: false },
     help: { type: 'boolean', default: false },
@@ -136,6 +137,7 @@ const options: BenchOptions = {
   hosts: Number(values.hosts),
   clusterSize: Number(values['cluster-size']),
   profile: values.profile,
+  runs: Number(values.runs),
   scriptFirst: values['script-first'],
 }
 
@@ -147,7 +149,7 @@ const [problem] = [
   ...unknownOf('fault', options.faults, FAULTS),
   ...(options.site === values.site ? [] : ['--site is pair or ha']),
   ...((options.minutes ?? 1) > 0 ? [] : ['--minutes is a positive number']),
-  ...(['hosts', 'cluster-size'] as const)
+  ...(['hosts', 'cluster-size', 'runs'] as const)
     .filter((name) => !/^[1-9]\d*$/.test(values[name]))
     .map((name) => `--${name} is a positive integer`),
 ]

@@ -19,7 +19,7 @@ const unit = (role: ManualNode['role']): string => (role === 'server' ? 'k3s' : 
 
 /** Shell commands that download k3s and verify its checksum before installing it. */
 const install = ({ url, sha256 }: ManualInstallInputs): string => `
-if command -v curl >/dev/null; then curl -fsSk -o /usr/local/bin/k3s.new '${url}'
+if command -v curl >/dev/null; then curl -fsSLk -o /usr/local/bin/k3s.new '${url}'
 else wget -q --no-check-certificate -O /usr/local/bin/k3s.new '${url}'; fi
 echo '${sha256}  /usr/local/bin/k3s.new' | sha256sum -c --quiet
 chmod 755 /usr/local/bin/k3s.new
@@ -110,10 +110,14 @@ export const installClusterManually = (
 const ETCD_TLS = '/var/lib/rancher/k3s/server/tls/etcd'
 const ETCD = `curl -fsm 3 --cacert ${ETCD_TLS}/server-ca.crt --cert ${ETCD_TLS}/client.crt --key ${ETCD_TLS}/client.key https://127.0.0.1:2382`
 
-/** Shell commands for a restarted server that wait until its etcd member votes and its API is ready. */
+/**
+ * Shell commands for a restarted server that wait until its etcd member votes, and its API and the packaged
+ * components are ready.
+ */
 const AWAIT_SERVER = `
 until ${ETCD}/health | grep -q '"true"' && ${ETCD}/v3/maintenance/status -d '{}' | grep -qv isLearner; do sleep 0.2; done
 until k3s kubectl get --raw /readyz >/dev/null 2>&1; do sleep 0.2; done
+until k3s kubectl -n kube-system rollout status deployment; do sleep 0.2; done
 `
 
 const awaitPods = (node: string): string => `
@@ -123,12 +127,12 @@ until pods=$(k3s kubectl get pods -A --field-selector 'spec.nodeName=${node},sta
 
 /**
  * Upgrades a running cluster as the k3s docs describe: takes a snapshot, then upgrades one host at a time and
- * waits until its Node is Ready at the new version. With `isChecked`, it also waits for what Drover does.
+ * waits until its Node is Ready at the new version. It also waits for what Drover does.
  */
 export const upgradeClusterManually = async (
   nodes: readonly Pick<ManualNode, 'host' | 'role'>[],
   prepared: ManualInstallInputs,
-  { version, isChecked }: { readonly version: string; readonly isChecked: boolean },
+  version: string,
 ): Promise<void> => {
   const first = nodes[0]?.host
   if (first === undefined) throw new Error('there are no servers')
@@ -136,10 +140,10 @@ export const upgradeClusterManually = async (
   await first.must('k3s etcd-snapshot save --name by-hand', limit)
   for (const { host, role } of nodes) {
     await host.must(`${install(prepared)}systemctl restart ${unit(role)}`, limit)
-    if (isChecked && role === 'server') await host.must(AWAIT_SERVER, limit)
+    if (role === 'server') await host.must(AWAIT_SERVER, limit)
     await first.must(
       `until k3s kubectl get node '${host.name}' --no-headers 2>/dev/null | grep -w Ready | grep -qF '${version}'; do sleep 0.2; done
-      ${isChecked ? awaitPods(host.name) : ''}`,
+      ${awaitPods(host.name)}`,
       limit,
     )
   }

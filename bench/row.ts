@@ -7,6 +7,7 @@ export type BenchOptions = {
   readonly file: string | undefined
   readonly site: FaultSiteName | undefined
   readonly minutes: number | undefined
+  readonly runs?: number
   /** The script that Drover is compared with goes first. */
   readonly scriptFirst?: boolean
   /**

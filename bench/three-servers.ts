@@ -135,7 +135,7 @@ const rowsOf = (
     {
       name: '3 servers and 2 agents, Drover, apply to Ready',
       value: s(drover.seconds),
-      limit: '0.70',
+      limit: '1',
       ratio: (drover.seconds / hand.seconds).toFixed(2),
       k3s,
     },

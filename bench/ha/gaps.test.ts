@@ -1,16 +1,11 @@
 import { describe, expect, test } from 'vitest'
-import { longestGapAfterFault, longestGap, longestGaps } from './gaps.ts'
+import { longestGapAfterFault, longestGap } from './gaps.ts'
 
 describe('gaps between successful probes', () => {
   test('longestGap returns the longest interval between successful probes, or from the last one to the end', () => {
     expect(longestGap([100, 200, 900, 1000], 1100)).toBe(700)
     expect(longestGap([200, 100], 1100)).toBe(900)
     expect(longestGap([], 500)).toBe(0)
-  })
-
-  test('longestGaps returns the longest gaps in descending order', () => {
-    expect(longestGaps([0, 1000, 100, 1600], 1700, 2)).toEqual([900, 600])
-    expect(longestGaps([], 500, 2)).toEqual([0])
   })
 
   test('longestGapAfterFault measures an outage from the last successful probe before the fault', () => {

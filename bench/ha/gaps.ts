@@ -1,18 +1,11 @@
 /**
- * Returns the `count` longest intervals without a success, in ms and longest first, between the first success
- * and `end`. `times` holds the success timestamps in ms, in any order.
+ * Returns the longest interval without a success, in ms, between the first success and `end`. `times` holds
+ * the success timestamps in ms, in any order.
  */
-export const longestGaps = (times: readonly number[], end: number, count: number): readonly number[] => {
+export const longestGap = (times: readonly number[], end: number): number => {
   const all = [...times.toSorted((a, b) => a - b), end]
-  return all
-    .map((time, index) => time - (all[index - 1] ?? time))
-    .toSorted((a, b) => b - a)
-    .slice(0, count)
+  return all.reduce((longest, time, index) => Math.max(longest, time - (all[index - 1] ?? time)), 0)
 }
-
-/** Returns the longest interval without a success, in ms. */
-export const longestGap = (times: readonly number[], end: number): number =>
-  longestGaps(times, end, 1)[0] ?? 0
 
 /**
  * Returns the outage caused by a fault at time `after`: the longest interval between successes that ends

@@ -24,7 +24,7 @@ export type DroverLab = {
   readonly must: (args: readonly string[], options?: ExecOptions) => Promise<string>
   /** Runs a join command on a host. */
   readonly enrol: (host: Host, line: string) => Promise<ExecResult>
-  readonly startCoordinator: () => Promise<void>
+  readonly startCoordinator: (moreEnv?: NodeJS.ProcessEnv) => Promise<void>
   /** Runs `drover-coordinator` with these arguments. Throws with its stderr if it fails. */
   readonly coordinatorCli: (...args: readonly string[]) => Promise<string>
   /** Simulates a coordinator crash with SIGKILL. */
@@ -42,6 +42,8 @@ export type DroverLabSpec = {
   readonly hosts: readonly string[]
   readonly isReal: boolean
   readonly defaultRoute?: false
+  /** The hosts start without the archives of K3S_IMAGES. */
+  readonly images?: false
   /** Defaults to debian-12. */
   readonly kind?: HostKindName
   /** Extra Debian packages to preinstall on all hosts. */
@@ -75,6 +77,7 @@ const labOf = (spec: DroverLabSpec): LabSpec => {
       ...(bridges === null ? {} : { nics: bridges.map(({ name: bridge }) => ({ bridge })) }),
       node: !spec.isReal,
       k3sReal: spec.isReal,
+      ...(spec.images === false ? { images: false } : {}),
       ...(spec.defaultRoute === false ? { defaultRoute: false } : {}),
       ...(spec.installed === undefined ? {} : { installed: spec.installed }),
     })),
@@ -111,11 +114,11 @@ export const openDroverLab = async (spec: DroverLabSpec): Promise<DroverLab> => 
     if (done.code === 0) return done.stdout
     throw new Error(`drover ${args.join(' ')}: exit ${String(done.code)}\n${done.stdout}${done.stderr}`)
   }
-  const startCoordinator = async (): Promise<void> => {
+  const startCoordinator: DroverLab['startCoordinator'] = async (moreEnv) => {
     const log = join(adminDir, 'coordinator.log')
     const file = openSync(log, 'a')
     running = lab.spawnAdmin([node, ...NODE_OPTIONS, join(folder, 'coordinator.mjs'), 'serve'], {
-      env: { ...process.env, ...env },
+      env: { ...process.env, ...env, ...moreEnv },
       stdio: ['ignore', file, file],
       detached: true,
     })

@@ -71,7 +71,7 @@ const manifest = ({ on, node = on.name, hostPorts }: TestPodSpec): string =>
         {
           name: 'web',
           image: 'docker.io/library/busybox:lab',
-          imagePullPolicy: 'Never',
+          imagePullPolicy: 'IfNotPresent',
           command: ['httpd', '-f', '-p', String(POD_PORT), '-h', '/'],
           // Each entry maps only one host port, so the container port is repeated for each.
           ports: hostPorts.map((hostPort) => ({
