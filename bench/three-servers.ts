@@ -147,7 +147,7 @@ const rowsOf = (
     {
       name: "writes missing after the leader's power cut, Drover's timing",
       value: s(drover.writeGap),
-      limit: '2.5 s',
+      limit: '2 s',
       k3s,
     },
     { name: "writes missing after the leader's power cut, k3s's timing", value: s(hand.writeGap), k3s },
