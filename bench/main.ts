@@ -98,7 +98,7 @@ const HELP = `npm run bench [-- NAME | --only NAME…]
 npm run bench -- configs [FILE]
 npm run bench -- faults [FAULT…] [--site pair|ha]
 npm run bench -- quiet|agent-in-cluster [--minutes N] [--site pair|ha]
-npm run bench -- upgraded|upgraded-local [--runs N] [--script-first]
+npm run bench -- upgraded|upgraded-local [--runs N]
 npm run bench -- sessions [--hosts N] [--cluster-size N] [--profile FILE]
 Measures, prints one table and asserts nothing; bench/README.md says how each figure comes about and what it does not prove.
 ${BENCHES.map(({ name, takes }) => `  ${name.padEnd(16)} ${takes}\n`).join('')}Faults: ${FAULTS.map(({ name }) => name).join(' ')}
@@ -122,7 +122,6 @@ const { values, positionals } = parseArgs({
     'cluster-size': { type: 'string', default: '5' },
     runs: { type: 'string', default: '3' },
     profile: { type: 'string' },
-    'script-first': { type: 'boolean', default: false },
     help: { type: 'boolean', default: false },
   },
 })
@@ -138,7 +137,6 @@ const options: BenchOptions = {
   clusterSize: Number(values['cluster-size']),
   profile: values.profile,
   runs: Number(values.runs),
-  scriptFirst: values['script-first'],
 }
 
 const unknownOf = (what: string, given: readonly string[], known: readonly { name: string }[]): string[] =>

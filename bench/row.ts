@@ -8,8 +8,6 @@ export type BenchOptions = {
   readonly site: FaultSiteName | undefined
   readonly minutes: number | undefined
   readonly runs?: number
-  /** The script that Drover is compared with goes first. */
-  readonly scriptFirst?: boolean
   /**
    * The size of the simulated fleet and of each of its clusters, and the path that the names of profiles
    * start with.

@@ -57,13 +57,13 @@ const rowOf = (
  */
 export const measureUpgrade = async (
   mbit: number | null,
-  { runs: count = 3, scriptFirst = false }: BenchOptions,
+  { runs: count = 3 }: BenchOptions,
 ): Promise<readonly BenchRow[]> => {
   const skipped = rowsWithoutLab(TITLE)
   if (skipped !== null) return skipped
   if (!process.env['K3S_BIN'] || !process.env['K3S_NEXT_BIN'] || registryArchives().length === 0)
     return [{ name: TITLE, value: 'needs K3S_BIN, K3S_NEXT_BIN and K3S_REGISTRY_IMAGES' }]
   const runs: Run[] = []
-  while (runs.length < count) runs.push(await measureRun(mbit, scriptFirst === (runs.length % 2 === 0)))
+  while (runs.length < count) runs.push(await measureRun(mbit, runs.length % 2 === 1))
   return FIGURES.map((figure) => rowOf(figure, runs, mbit))
 }
