@@ -37,7 +37,7 @@ export const SLOW_TEST_GROUPS: Readonly<Record<string, readonly string[]>> = {
     'test/lab/{addons,bundle,charts,files,image-proxy,os-updates,packages,secrets,two-vms,two-vps*}',
     'test/lab/steps/os-updates',
   ],
-  internet: ['test/lab/{first-day,default-backups,lab-internet,test-online,upgrade-downloads}'],
+  internet: ['test/lab/{first-day,default-backups,lab-internet,test-online,shared-downloads}'],
   walkthroughs: ['test/lab/{walkthrough-*,runbook}'],
   guests: [GUESTS],
 }

@@ -9,7 +9,7 @@ import { type OnlineQuickStart, openOnlineQuickStart } from './drover/online-qui
 import { typeUp, upLineFor, waitUntilHealthy } from './guest/quick-start-tests.ts'
 import { skipOrFail } from './skip-or-fail.ts'
 
-const SCENARIO = 'upgrade-downloads'
+const SCENARIO = 'shared-downloads'
 const LONG = { timeout: 1_200_000 }
 const POLL = { timeout: 400_000, interval: 3000 }
 const hasNewImages = existsSync(`${process.env['K3S_NEXT_BIN'] ?? ''}-images.txt`)
