@@ -1,4 +1,4 @@
-import { existsSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, writeFileSync } from 'node:fs'
 import { DROVER_LAYOUT, type TypedOrder } from '@drover/protocol'
 import { executeStepOnFakeHost } from '@drover/test/contracts/step/execute-order.ts'
 import { createPreparedHostFactory } from '@drover/test/contracts/step/prepared-hosts.ts'
@@ -53,4 +53,12 @@ it("a preparation doesn't take the disk space that the installation needs", asyn
   const host = withHostOverrides(fakeHostAt(root), { files: { freeBytes: async () => 1.2e9 } })
   expect(await prepare(root, host)).toMatchObject({ code: 'step.space' })
   expect(await install(root, host)).toMatchObject({ result: { from: 'release' } })
+})
+
+it('a preparation replaces a damaged file instead of reporting it as ready', async () => {
+  const root = await fresh('binary.prepare')
+  mkdirSync(`${root}${DROVER_LAYOUT.preparedRelease}`, { recursive: true })
+  writeFileSync(`${root}${DROVER_LAYOUT.preparedRelease}/${NEXT.sha256}`, 'damaged')
+  await prepare(root)
+  expect(await install(root)).toMatchObject({ result: { from: 'present' } })
 })

@@ -29,12 +29,12 @@ const INCOMING = joinPath(PREPARED_DIR, 'incoming')
 /** A run that waits for its window has installed the files already. */
 const missingFiles = async (host: HostReader, { params }: Context): Promise<readonly DownloadSpec[]> => {
   const { sha256, images = {} } = (await readK3sInstallRecord(host)) ?? {}
-  const present = new Set([
-    sha256,
-    ...Object.values(images),
-    ...((await host.files.list(PREPARED_DIR)) ?? []),
-  ])
-  return [binaryFileOf(params), ...params.images.map(imageFileOf)].filter((file) => !present.has(file.sha256))
+  const installed = new Set([sha256, ...Object.values(images)])
+  const wanted = [binaryFileOf(params), ...params.images.map(imageFileOf)].filter(
+    (file) => !installed.has(file.sha256),
+  )
+  const hashes = await Promise.all(wanted.map((file) => host.files.sha256(preparedPath(file.sha256))))
+  return wanted.filter((file, index) => hashes[index] !== file.sha256)
 }
 
 const isPrepared = async (host: HostReader, context: Context): Promise<boolean> =>
@@ -109,7 +109,7 @@ export const binaryPrepareStep: StepModule<'binary.prepare'> = {
   apply,
   verify: async (host, context) => {
     if (await isPrepared(host, context)) return {}
-    throw new DroverError('binary.hash', `the prepared files have disappeared from ${PREPARED_DIR}`)
+    throw new DroverError('binary.hash', `the prepared files in ${PREPARED_DIR} are missing or damaged`)
   },
   undo: 'irreversible',
 }

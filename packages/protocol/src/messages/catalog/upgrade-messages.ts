@@ -8,7 +8,7 @@ export const UPGRADE_MESSAGES = {
   'step.binary.prepare.irreversible': 'what has been downloaded stays for the next attempt',
   'why.binary.prepare': 'the upgrade then needs no download in its window',
   'finding.upgrade-prepared': {
-    text: 'k3s {version} is downloaded ahead of the window (hosts ready: {prepared}/{total})',
+    text: 'the hosts download k3s {version} before the window (hosts ready: {prepared}/{total})',
     fix: NO_ACTION,
   },
   'finding.preparation-failed': {
