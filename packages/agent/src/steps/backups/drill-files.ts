@@ -8,7 +8,7 @@ import {
 } from '../../core/drill/drill-unit.ts'
 import type { HostWriter } from '../../host/host.ts'
 import { absolutePath, parentFolderOf } from '../../host/path.ts'
-import { fetchReleaseFile } from '../shared/download.ts'
+import { copyVerified, fetchReleaseFile } from '../shared/download.ts'
 import type { StepContext } from '../shared/step.ts'
 import { HOST_PATHS, k3sPrograms } from '../../host/read/k3s-markers.ts'
 import { backupPathOf, downloadWithTicket } from './ticket-requests.ts'
@@ -18,19 +18,10 @@ type Context = StepContext<'backup.drill'>
 
 const BINARY = absolutePath(DRILL_LAYOUT.binary)
 
-/** Hashes the copy too, because an upgrade may replace the original binary while it is being copied. */
-const copyLocalBinary = async (host: HostWriter, sha256: string): Promise<boolean> => {
-  for (const path of [k3sPrograms(host).binary, HOST_PATHS.previousBinary]) {
-    if ((await host.files.sha256(path)) !== sha256) continue
-    await host.files.copy(path, BINARY)
-    if ((await host.files.sha256(BINARY)) === sha256) return true
-  }
-  return false
-}
-
 const provideBinary = async (host: HostWriter, context: Context): Promise<void> => {
   const { snapshot, k3s } = context.params
-  if (!(await copyLocalBinary(host, k3s.sha256))) {
+  const local = [k3sPrograms(host).binary, HOST_PATHS.previousBinary]
+  if (!(await copyVerified(host, local, { sha256: k3s.sha256, to: BINARY }))) {
     context.reportProgress(`downloading k3s ${snapshot.version}`)
     const wanted = { sha256: k3s.sha256, releaseName: k3sBinaryAssetName(k3s.arch), maxBytes: 512 * MIB }
     const params = { version: snapshot.version, origin: k3s.origin }

@@ -4,7 +4,7 @@ import { describeSpaceShortage, MIB } from '../../core/disk-space.ts'
 import type { HostReader, HostWriter } from '../../host/host.ts'
 import { type AbsolutePath, absolutePath, joinPath } from '../../host/path.ts'
 import { HOST_PATHS, k3sPrograms } from '../../host/read/k3s-markers.ts'
-import { type DownloadSpec, fetchReleaseFile } from '../shared/download.ts'
+import { copyVerified, type DownloadSpec, fetchReleaseFile } from '../shared/download.ts'
 
 type Release = StepParams<'binary.install'>
 
@@ -38,11 +38,8 @@ export const findSpaceShortage = async (host: HostReader, need: number): Promise
 /** Like `fetchReleaseFile`, but first tries a prepared copy and the previous binary. Those count as 0 bytes. */
 export const reuseOrFetch: typeof fetchReleaseFile = async (host, context, job) => {
   const { sha256 } = job.wanted
-  for (const path of [preparedPath(sha256), HOST_PATHS.previousBinary])
-    if ((await host.files.has(path)) && (await host.files.sha256(path)) === sha256) {
-      await host.files.copy(path, job.to)
-      return 0
-    }
+  const local = [preparedPath(sha256), HOST_PATHS.previousBinary]
+  if (await copyVerified(host, local, { sha256, to: job.to })) return 0
   return fetchReleaseFile(host, context, job)
 }
 

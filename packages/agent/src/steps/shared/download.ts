@@ -119,6 +119,23 @@ const sourcesOf = ({ params, settings }: ReleaseContext, wanted: DownloadSpec): 
   return params.origin === 'release' ? [...cache, upstream] : cache
 }
 
+/**
+ * Copies the first of these files that has the hash, and returns whether there was one. The copy is hashed
+ * too, because another step may replace the original meanwhile.
+ */
+export const copyVerified = async (
+  { files }: HostWriter,
+  candidates: readonly AbsolutePath[],
+  { sha256, to }: { readonly sha256: string; readonly to: AbsolutePath },
+): Promise<boolean> => {
+  for (const path of candidates) {
+    if (!(await files.has(path)) || (await files.sha256(path)) !== sha256) continue
+    await files.copy(path, to)
+    if ((await files.sha256(to)) === sha256) return true
+  }
+  return false
+}
+
 const copyFromImportDir = async (
   host: HostWriter,
   wanted: DownloadSpec,
