@@ -43,13 +43,17 @@ const createRepeatedErrorReader = (monotonic: () => number): RepeatedErrorReader
   let cursor = ''
   let readAt = monotonic()
   const track = createRepeatedErrorTracker(WHILE_UP)
-  let errors: readonly string[] = []
-  return async ({ host, role }) => {
+  const read: RepeatedErrorReader = async ({ host, role }) => {
+    const log = await host.units.log(k3sUnitOf(role), cursor).catch(() => ({ cursor, lines: [] }))
+    cursor = log.cursor
+    return track(host, { lines: log.lines, now: readAt })
+  }
+  // Two checks ask in the same round, and both must wait for its read.
+  let errors: Promise<readonly string[]> = Promise.resolve([])
+  return (context) => {
     if (monotonic() - readAt >= READ_INTERVAL_MS) {
       readAt = monotonic()
-      const read = await host.units.log(k3sUnitOf(role), cursor).catch(() => ({ cursor, lines: [] }))
-      cursor = read.cursor
-      errors = await track(host, { lines: read.lines, now: readAt })
+      errors = read(context).catch(() => [])
     }
     return errors
   }
