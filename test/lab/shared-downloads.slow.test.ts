@@ -92,6 +92,19 @@ describe.skipIf(skipOrFail() || skipWithoutLabInternet(SCENARIO))("a site's down
     expect(await nodesOn(tour.k3s)).toBe(2)
   })
 
+  test('hosts without Internet access get the upgrade from the coordinator', async () => {
+    for (const host of tour.lab.hosts())
+      await host.must(`rm ${DROVER_LAYOUT.previousBinary}
+        nft "table inet cut { chain output { type filter hook output priority 0
+          meta skuid 0 ip daddr != 10.0.0.0/8 tcp dport 443 drop; }; }"
+        ! curl -sm 2 https://github.com`)
+    await applyWith('autoPatch: false', next.version)
+    expect(await nodesOn(next)).toBe(2)
+    await applyWith('autoPatch: false')
+    for (const host of tour.lab.hosts())
+      await host.must('nft delete table inet cut; rm -f /var/lib/drover-coordinator/release-cache/*')
+  })
+
   test("the hosts download k3s themselves if the coordinator's packets to the Internet are dropped", async () => {
     const one = tour.lab.host('one')
     for (const host of tour.lab.hosts()) await host.must(`rm ${DROVER_LAYOUT.previousBinary}`)

@@ -41,9 +41,10 @@ export const upstream = {
 }
 const server = createServer(({ url = '' }, response) => {
   const [, first = '', name] = decodeURIComponent(url).split('/')
-  if (name?.startsWith('sha256sum')) return void response.end(`${hashOf(first)}  k3s\n`)
+  if (name?.startsWith('sha256sum'))
+    return void response.end(`${hashOf(first)}  k3s\n${hashOf(`${first} arm64`)}  k3s-arm64\n`)
   if (name === 'k3s-images.txt') return void response.end(imagesOf(first))
-  if (name === 'k3s') return void upstream.downloads.push(response)
+  if (name === 'k3s' || name === 'k3s-arm64') return void upstream.downloads.push(response)
   if (first !== 'channels') return void response.end('<html>Log in</html>')
   upstream.asked += 1
   if (upstream.answer.startsWith('/')) response.writeHead(302, { location: upstream.answer }).end()
@@ -79,20 +80,22 @@ type SpecOptions = {
   readonly hoursLater?: number
 }
 
+export const dailyWindow = (hoursLater = 0): string =>
+  [0, HOUR]
+    .map((ms) => new Date(fixture.opensAt + hoursLater * HOUR + ms).toISOString().slice(11, 16))
+    .join('-')
+
 export const writeSpecs = ({
   version = OLD,
   autoPatch = '{ after: 2d }',
   more = '',
   hoursLater = 0,
 }: SpecOptions): void => {
-  const window = [0, HOUR]
-    .map((ms) => new Date(fixture.opensAt + hoursLater * HOUR + ms).toISOString().slice(11, 16))
-    .join('-')
   for (const { name } of fixture.fleet.sites)
     fixture.fleet.write(
       `${name}.yaml`,
       `# mine\ncluster: ${name}\nk3s: { version: ${version} }\nservers: { names: [${name}-host] }\nsnapshots: false
-upgrade: { window: '${window}', autoPatch: ${autoPatch} }\n${more}`,
+upgrade: { window: '${dailyWindow(hoursLater)}', autoPatch: ${autoPatch} }\n${more}`,
     )
 }
 
@@ -130,13 +133,17 @@ export const importRelease = (version: string, sha256 = hashOf(version)): Promis
     addedAt: 0,
   })
 
-/** Creates clusters whose daily window first opens two hours later. The channel then gets a new release. */
-export const create = async (count = 1, options: SpecOptions = {}): Promise<void> => {
+export const enrol = async (count: number): Promise<void> => {
   fixture.fleet = await ManyClusters.enrol(count)
   fixture.opensAt = Math.ceil(context().now() / MINUTE) * MINUTE + 2 * HOUR
   Object.assign(upstream, { answer: OLD, downloads: [] })
   useUpstream()
   await importRelease(OLD)
+}
+
+/** Creates clusters whose daily window first opens two hours later. The channel then gets a new release. */
+export const create = async (count = 1, options: SpecOptions = {}): Promise<void> => {
+  await enrol(count)
   writeSpecs(options)
   expect(await fixture.fleet.apply('--canary', '0', '--wave-size', '100%', '--wait')).toMatchObject({
     code: 0,

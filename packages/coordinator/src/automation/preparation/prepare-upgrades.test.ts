@@ -4,8 +4,10 @@ import {
   apply,
   context,
   create,
+  dailyWindow,
   DAY,
   drover,
+  enrol,
   fixture,
   hashOf,
   hostOf,
@@ -13,6 +15,7 @@ import {
   importRelease,
   MINUTE,
   NEW,
+  OLD,
   runs,
   settle,
   tick,
@@ -20,6 +23,7 @@ import {
   usePatchFleet,
   writeSpecs,
 } from '@drover/test/kit/coordinator/patch-fleet.ts'
+import { applyTemplate } from '@drover/test/kit/coordinator/template-fleet.ts'
 import { expect, it } from 'vitest'
 import { clusterActivityOf } from '../../fleet/state/activity.ts'
 import { runTask } from '../../fleet/task-runner.ts'
@@ -126,4 +130,18 @@ it('an applied upgrade that waits for its window gets its images', async () => {
   await apply({ version: NEW, autoPatch: 'false' })
   await prepare()
   expect(ordered()).toMatchObject([{ pull: [DNS, TRAEFIK, HELM] }])
+})
+
+it("a template's boxes download its next release before their window", async () => {
+  await enrol(2)
+  await drover('label host edge-1-host role=shop shop=1')
+  await drover('label host edge-2-host role=shop shop=2')
+  await drover('approve host -l role=shop --yes')
+  const template = (version: string) => `template: shops\nselect: { role: shop }\ncluster: edge-\${label:shop}
+k3s: { version: ${version} }\nsnapshots: false\nupgrade: { window: '${dailyWindow()}' }`
+  expect(await applyTemplate(fixture.fleet, template(OLD), '--wait')).toMatchObject({ code: 0 })
+  expect(await applyTemplate(fixture.fleet, template(NEW))).toMatchObject({ code: 0 })
+  await prepare(5 * MINUTE)
+  const order = { sha256: hashOf(NEW), unpack: true, pull: [DNS, TRAEFIK, HELM] }
+  expect([runs(), ordered(), ordered('edge-2')]).toMatchObject([OLD, [order], [order]])
 })
