@@ -1,7 +1,7 @@
 import { X509Certificate } from 'node:crypto'
 import { certificatePair } from '@drover/test/kit/tls/certificate-pair.ts'
 import { expect, it } from 'vitest'
-import { kubeconfigExpiresAt } from '../commands/kubeconfig.ts'
+import { kubeconfigExpiresAt } from '../kubeconfig/fetch-kubeconfig.ts'
 
 it("kubeconfigExpiresAt returns the client certificate's expiry, or null without a valid certificate", async () => {
   const { cert } = await certificatePair()

@@ -1,3 +1,4 @@
+import { X509Certificate } from 'node:crypto'
 import { formatDuration } from '@drover/protocol/summary'
 import { userSecretSealContext, type ClusterName, type RequestId, TIME_LIMITS_MS } from '@drover/protocol'
 import {
@@ -67,4 +68,15 @@ export const fetchAdminKubeconfig = async (io: Io, cluster: string, server?: str
         'Try again; if this keeps happening, the drover command and the Drover agent have different versions.',
     })
   return text
+}
+
+/** Returns when the client certificate in a kubeconfig expires (Unix time in ms), or null if there is none. */
+export const kubeconfigExpiresAt = (text: string): number | null => {
+  const [, encoded] = /^ *client-certificate-data: (\S+)$/m.exec(text) ?? []
+  if (encoded === undefined) return null
+  try {
+    return Date.parse(new X509Certificate(Buffer.from(encoded, 'base64')).validTo)
+  } catch {
+    return null
+  }
 }

@@ -15,7 +15,7 @@ import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import { parse } from 'yaml'
 import { mergeKubeconfig } from './merge-kubeconfig.ts'
-import { saveKubeconfig } from '../commands/kubeconfig.ts'
+import { saveKubeconfig } from './save-kubeconfig.ts'
 
 const kubeconfig = ({ name = 'home', ca = 'ours', server = 'https://10.0.0.11:6443', key = 'new' } = {}) =>
   `apiVersion: v1
