@@ -1,13 +1,5 @@
 import { isDeepStrictEqual } from 'node:util'
-import { BlockList, isIPv6 } from 'node:net'
-import {
-  createMessage,
-  DroverError,
-  type HostId,
-  type Message,
-  readCapabilityLevel,
-  type Time,
-} from '@drover/protocol'
+import { createMessage, DroverError, type Message } from '@drover/protocol'
 import type { HelloBody } from '@drover/protocol/wire'
 import type {
   AdmissionDecision,
@@ -29,24 +21,9 @@ import { clusterOfHost, hostByName } from '../../fleet/state/queries.ts'
 import { detectOlderDatabase, initialStepCounter, recordNewerEpoch } from './detect-older-database.ts'
 import { hasSeenLaterTerm } from '../../fleet/leadership/epochs.ts'
 import { isRedirectedRecently } from '../sessions/coordinator-addresses.ts'
-import { findDuplicateMachines } from './duplicate-machines.ts'
+import { hostFromRecord, identityOf, newHost, recordSerialOf } from './host-row.ts'
 import { asRemovedHost, disconnectRemovedHost } from './remove-host.ts'
-import { unmapIpv4 } from '../../system/unmap-ipv4.ts'
 import { hasCondition } from '../../fleet/state/host-conditions.ts'
-
-/** Derives an unused host name from a hostname: lower case, without the domain, and numbered if already taken. */
-const uniqueHostName = (others: readonly HostRow[], hostname: string): string => {
-  const base =
-    (hostname.toLowerCase().split('.')[0] ?? '')
-      .replaceAll(/[^a-z0-9-]/g, '-')
-      .replaceAll(/^-+|-+$/g, '')
-      .slice(0, 55) || 'host'
-  const taken = new Set(others.map((host) => host.name))
-  for (let number = 1; ; number++) {
-    const name = number === 1 ? base : `${base}-${String(number)}`
-    if (!taken.has(name) && name !== 'local') return name
-  }
-}
 
 type Deps = ChangeDeps & Pick<Context, 'epoch' | 'startedAt' | 'log' | 'wallTime' | 'hub'>
 
@@ -123,61 +100,6 @@ const hostToReplace = ({ state }: Deps, token: JoinTokenRow): HostRow | null => 
     : host
 }
 
-const newHost = (
-  context: Deps,
-  options: { greeting: EnrolHello; token: JoinTokenRow; replaced: HostRow | null; now: Time },
-): HostRow => {
-  const { greeting, token, replaced, now } = options
-  const { hostname } = greeting.body
-  const isOutside =
-    token.cidrs.length > 0 && !token.cidrs.some((cidr) => isAddressInCidr(greeting.remoteAddress, cidr))
-  const others = [...context.state.hosts.values()].filter((host) => host !== replaced)
-  const name = replaced?.name ?? uniqueHostName(others, token.replaces ?? hostname)
-  return {
-    ...identity(greeting, hostIdOf(greeting.nodePub)),
-    name,
-    state: token.approve === 'manual' || isOutside ? 'pending' : 'active',
-    labels: { ...replaced?.labels, ...token.labels },
-    role: token.role,
-    clusterLimit: token.cluster,
-    tokenId: token.id,
-    enrolledAt: now,
-    lastSeen: now,
-    findings: findDuplicateMachines(others, { name, machine: greeting.body.machine }),
-    inventory: { sections: {}, seenAt: {} },
-    facts: null,
-  }
-}
-
-type Identity = Pick<
-  HostRow,
-  | 'id'
-  | 'publicKey'
-  | 'sealKey'
-  | 'sealSerial'
-  | 'address'
-  | 'hostname'
-  | 'agentVersion'
-  | 'capability'
-  | 'machine'
-  | 'bootCount'
-  | 'journalCount'
->
-
-const identity = (greeting: AuthenticatedHello, id: HostId): Identity => ({
-  id,
-  publicKey: greeting.nodePub,
-  sealKey: greeting.sealPub,
-  sealSerial: greeting.body.sealSerial,
-  address: greeting.remoteAddress,
-  hostname: greeting.body.hostname,
-  agentVersion: greeting.body.agentVersion,
-  capability: readCapabilityLevel(greeting.body),
-  machine: greeting.body.machine,
-  bootCount: greeting.body.bootCount,
-  journalCount: greeting.body.journalHead.count,
-})
-
 /**
  * Looks in memory first, because parsing a stored row costs more than the rest of a handshake. Only removed
  * hosts are missing from memory.
@@ -199,7 +121,7 @@ const resume = async (context: Deps, greeting: ResumeHello): Promise<AdmissionDe
   const findings = detectRollback(known, greeting.body)
   const row: HostRow = {
     ...known,
-    ...identity(greeting, known.id),
+    ...identityOf(greeting, known.id),
     lastSeen: context.now(),
     findings: [...known.findings, ...findings],
   }
@@ -229,22 +151,7 @@ const detectRollback = (known: HostRow, hello: HelloBody): Message[] => {
  * to a role or cluster.
  */
 const readmitFromRecord = async (context: Deps, greeting: ResumeHello): Promise<AdmissionDecision> => {
-  const others = [...context.state.hosts.values()]
-  const name = uniqueHostName(others, greeting.body.hostname)
-  const row: HostRow = {
-    ...identity(greeting, hostIdOf(greeting.nodePub)),
-    name,
-    state: stateFromRecordSerial(greeting.claimed?.serial),
-    labels: {},
-    role: 'any',
-    clusterLimit: null,
-    tokenId: null,
-    enrolledAt: greeting.claimed?.at ?? context.now(),
-    lastSeen: context.now(),
-    findings: findDuplicateMachines(others, { name, machine: greeting.body.machine }),
-    inventory: { sections: {}, seenAt: {} },
-    facts: null,
-  }
+  const row = hostFromRecord(context, greeting)
   const message = createMessage('host.enrolled', { host: row.name, address: greeting.remoteAddress })
   await commit(context, {
     hosts: [row],
@@ -261,31 +168,3 @@ const admissionDecision = (host: HostRow): AdmissionDecision => ({
   serial: recordSerialOf(host),
   enrolledAt: host.enrolledAt,
 })
-
-/**
- * The values of an enrolment record's `serial` field, which says whether the host may be readmitted without
- * approval. An existing field is used so that all Drover versions can read the record. Older records always
- * have 1.
- */
-const SERIAL = { needsApproval: 1, unrestricted: 2 } as const
-
-/**
- * Returns the `serial` for a host's enrolment record: `unrestricted` if the host is active and not restricted
- * to a role or cluster, otherwise `needsApproval`.
- */
-const recordSerialOf = ({ state, role, clusterLimit }: HostRow): number =>
-  state === 'active' && role === 'any' && clusterLimit === null ? SERIAL.unrestricted : SERIAL.needsApproval
-
-/** Returns the initial state of a host that is known only from its enrolment record. */
-const stateFromRecordSerial = (serial: number | undefined): 'active' | 'pending' =>
-  serial === SERIAL.unrestricted ? 'active' : 'pending'
-
-/** Returns true if an address is in a CIDR. IPv4-mapped addresses (::ffff:…) count as IPv4. */
-const isAddressInCidr = (address: string, cidr: string): boolean => {
-  const plain = unmapIpv4(address)
-  const [network = '', prefix = ''] = cidr.split('/')
-  const family = isIPv6(network) ? 'ipv6' : 'ipv4'
-  const list = new BlockList()
-  list.addSubnet(network, Number(prefix), family)
-  return isIPv6(plain) === (family === 'ipv6') && list.check(plain, family)
-}
