@@ -1,6 +1,5 @@
 import {
   type ClusterSpec,
-  createMessage,
   datastoreOf,
   type Finding,
   type HostId,
@@ -11,64 +10,27 @@ import {
 import { haveSameInheritedOptions } from '@drover/protocol/spec'
 import { resolveRotationCounts } from '../encryption/change-encryption.ts'
 import { resolveMemoryReserves } from '../kubelet/memory-reserve.ts'
+import { checkAgainstCluster } from './check-against-cluster.ts'
 import { chooseDataSource, withDeferredHandover } from './first-server.ts'
+import { chooseEndpoint, whyEndpoint } from './network/api-endpoint.ts'
 import { resolveNodeAddresses } from './network/node-addresses.ts'
-import { checkNodeNetwork } from './network/kept-node.ts'
 import { checkNodes, completeNodes, whyRemote } from './network/resolve-nodes.ts'
 import { resolveStandalone } from './network/standalone.ts'
 import { hasExternalAddressMoved } from './network/sites.ts'
-import {
-  checkAddressChanges,
-  checkMovedNetworks,
-  serversWithNewAddress,
-} from '../membership/check-address-changes.ts'
-import { checkVpnConflicts } from './network/check-vpn.ts'
-import { checkNothingToAdopt, k3sToAdoptOn, resolveAdoptedHosts } from '../adoption/resolve-adoption.ts'
-import { checkFirewallPortChanges, checkPublicPorts } from '../firewall/check-ports.ts'
-import { checkAdminsInHostNetwork } from '../firewall/check-admin-access.ts'
+import { serversWithNewAddress } from '../membership/check-address-changes.ts'
+import { k3sToAdoptOn, resolveAdoptedHosts } from '../adoption/resolve-adoption.ts'
+import { checkPublicPorts } from '../firewall/check-ports.ts'
 import { checkCoordinatorAccess } from '../firewall/check-coordinator-access.ts'
 import { resolveCharts } from '../addons/resolve-charts.ts'
-import { checkChartChanges } from '../addons/check-chart-changes.ts'
-import { checkAddonChanges, checkRemovedAddons } from '../addons/check-addon-changes.ts'
-import { checkVersionSupport } from '../upgrade/check-version-support.ts'
-import { checkLeavingHosts } from '../membership/check-leaving-hosts.ts'
-import { checkServerSet } from './check-server-set.ts'
+import { resolveGpus } from './resolve-gpus.ts'
 import { assignRoles, type RoleAssignment } from './roles/assign.ts'
 import { keepsRoleAndAddress } from '../cluster-state/role-candidate.ts'
 import { resolveEtcdTiming } from './etcd-timing.ts'
 import { resolveExternalAddresses } from './network/external-addresses.ts'
 import { resolveFirewall } from '../firewall/resolve-firewall.ts'
 import type { ResolveInput } from '../cluster-state/resolve-input.ts'
-import { checkAnnouncedAddresses, checkVipUsable } from '../vip/check-vip.ts'
-import { checkCniChange } from '../cni/other-cni.ts'
 import { withoutVipAddress } from '../vip/desired-vip.ts'
-import { withTargetRoles } from '../cluster-state/role-changes.ts'
-import { gpuLabelOf } from '../desired-state/node-labels.ts'
 import { reportedDatastoreOf } from '../cluster-state/datastore.ts'
-
-/**
- * Resolves the GPU vendor of each host with `gpu: auto`. A host that doesn't report its GPUs keeps the
- * previously approved value.
- */
-const resolveGpus = (
-  input: ResolveInput,
-  roles: ResolvedConfig['roles'],
-): { readonly gpus: NonNullable<ResolvedConfig['gpus']>; readonly why: readonly Message[] } => {
-  const found = (Object.keys(roles) as HostId[]).flatMap((id) => {
-    const host = input.view.hosts[id]
-    if (host === undefined || gpuLabelOf(input.spec, roles[id] ?? 'agent', host.name) !== 'auto') return []
-    const reported = host.measured?.value.traits?.gpus
-    const gpu = reported === undefined ? input.previous?.gpus?.[id] : reported[0]
-    return [{ id, gpu, host: host.name, isReported: reported !== undefined }]
-  })
-  return {
-    gpus: Object.fromEntries(found.flatMap(({ id, gpu }) => (gpu === undefined ? [] : [[id, gpu]]))),
-    why: found.map(({ host, gpu, isReported }) => {
-      if (gpu !== undefined) return createMessage('gpu.found', { host, gpu })
-      return createMessage(isReported ? 'gpu.none' : 'gpu.unknown', { host })
-    }),
-  }
-}
 
 /**
  * The resolved config, its findings, and messages about the hosts that were considered as servers but not
@@ -89,16 +51,6 @@ const removalFields = (
     ? {}
     : { roleChanges: Object.fromEntries([...nextRoles].map(([id, role]) => [id, { role, at: now }])) }),
 })
-
-/**
- * Returns the previous API endpoint if a remaining server has that address, so that kubeconfigs stay valid
- * when the first server changes.
- */
-const keptEndpoint = (
-  { previous }: ResolveInput,
-  servers: readonly (string | undefined)[],
-): string | undefined =>
-  previous !== null && servers.includes(previous.apiEndpoint) ? previous.apiEndpoint : undefined
 
 const distinctMessages = (all: readonly Message[]): readonly Message[] => [
   ...new Map(all.map((one) => [JSON.stringify(one), one])).values(),
@@ -125,12 +77,6 @@ const previousReasons = (
       stays.has(args['host']) &&
       !(code.startsWith('role.') && losesRole.has(args['host'])),
   )
-}
-
-const whyEndpoint = ({ apiEndpoint: named, vip }: ResolveInput['spec'], endpoint: string): Message => {
-  if (named !== undefined) return createMessage('endpoint.spec', { endpoint })
-  if (vip !== undefined) return createMessage('endpoint.vip', { endpoint })
-  return endpoint === '' ? createMessage('endpoint.none') : createMessage('endpoint.first', { endpoint })
 }
 
 /**
@@ -167,51 +113,6 @@ const carriedOverFields = (input: ResolveInput): Pick<ResolvedConfig, 'lost' | '
   ...(input.previous?.lost === undefined ? {} : { lost: input.previous.lost }),
   ...resolveRotationCounts(input),
 })
-
-/**
- * Picks the API endpoint: the spec's, else the virtual IP, else the one already in kubeconfigs, else the
- * first server's address.
- */
-const chooseEndpoint = (
-  input: ResolveInput,
-  { roles, leaving }: RoleAssignment,
-  { seed, node, move }: Pick<ResolvedConfig, 'seed' | 'node' | 'move'>,
-): string => {
-  // A server that is off while its cluster moves is still listed with its old address.
-  const servers = (move?.servers ?? [...roles.keys()]).filter(
-    (id) => roles.get(id) === 'server' && !leaving.has(id),
-  )
-  return (
-    input.spec.apiEndpoint ??
-    input.spec.vip?.address ??
-    keptEndpoint(
-      input,
-      servers.map((id) => node[id]?.ip),
-    ) ??
-    node[seed]?.ip ??
-    ''
-  )
-}
-
-/** Checks the resolved config against what the cluster runs now. */
-const checkAgainstCluster = (input: ResolveInput, resolved: ResolvedConfig): readonly Finding[] => [
-  ...checkNothingToAdopt(input, resolved),
-  ...checkServerSet(input, withTargetRoles(resolved)),
-  ...checkMovedNetworks(input, resolved),
-  ...checkNodeNetwork(input, resolved),
-  ...checkAddressChanges(input, resolved),
-  ...checkVpnConflicts(input, resolved),
-  ...checkVipUsable(input, withTargetRoles(resolved)),
-  ...checkAnnouncedAddresses(input, resolved),
-  ...checkAddonChanges(input),
-  ...checkVersionSupport(input),
-  ...checkFirewallPortChanges(input, resolved),
-  ...checkAdminsInHostNetwork(input, resolved),
-  ...checkCniChange(input),
-  ...checkLeavingHosts(input, resolved),
-  ...checkRemovedAddons(input),
-  ...checkChartChanges(input),
-]
 
 /**
  * Makes every choice that depends on measurements once, before planning: roles, addresses, the first server
