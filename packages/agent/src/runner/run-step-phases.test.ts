@@ -9,12 +9,9 @@ import type { PolicyDenial } from '../core/policy.ts'
 import { k3sConfigStep } from '../steps/k3s/k3s-config.ts'
 import type { StepModule } from '../steps/shared/step.ts'
 import { openJournal } from './journal.ts'
-import {
-  recordSecretMasks,
-  type RunStepOptions,
-  runStepPhases,
-  type StepProgress,
-} from './run-step-phases.ts'
+import { recordSecretMasks } from './record-secret-masks.ts'
+import { runStepPhases } from './run-step-phases.ts'
+import type { RunStepOptions, StepProgress } from './step-run.ts'
 
 const fresh = createPreparedHostFactory()
 const order = orderForCase('k3s.config')
