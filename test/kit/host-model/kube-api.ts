@@ -13,6 +13,7 @@ export const handleApiRead = (
 ): LoopbackResponse => {
   if (path.includes('/kube-node-lease/')) return { status: 404, body: '{}' }
   if (path.includes('/apis/longhorn.io/')) return { status: 404, body: '404 page not found\n' }
+  if (path.includes('limit=')) return { status: 200, body: '{"items":[]}' }
   const [, name] = /\/api\/v1\/nodes\/([^/]+)$/.exec(path) ?? []
   if (name === undefined) return { status: 200, body: 'ok' }
   const node = findNode(name)

@@ -96,7 +96,7 @@ export const openCluster = () => {
     if (node !== undefined)
       return listOf('/pods?')?.filter((pod) => objectAt(pod, 'spec')['nodeName'] === node)
     if (path.includes('/pods?')) return within('/pods/').map((key) => objects[key] ?? {})
-    if (path !== LEASES) return undefined
+    if (!path.startsWith(`${LEASES}?`)) return undefined
     const renewTime = (name: string) =>
       String(state.off.includes(name) || name in state.replies ? 3 : Math.floor(state.now / 10_000))
     return NAMES.map((name) => ({ metadata: { name }, spec: { renewTime: renewTime(name) } }))

@@ -4,49 +4,28 @@ import { DRAINED_LABEL, MANAGED_LABELS_KEY, type ObservedNode, TIME_LIMITS_MS } 
 import { parseNodeList, parseVoterConditions } from '../core/kubernetes/node-list.ts'
 import { TABLE_ACCEPT_HEADER } from '../core/kubernetes/table.ts'
 import { DECLARED_OFF_LABEL, parseDeclaredOffNodes } from '../core/kubernetes/out-of-service.ts'
-import { parseManagedLabelsPage } from '../core/kubernetes/managed-labels.ts'
+import { LabelledNodeSchema, managedLabelsOf } from '../core/kubernetes/managed-labels.ts'
+import { getList, type KubeGet, nullIfUnavailable, PAGE_SIZE } from '../host/read/kube-objects.ts'
 
 /**
  * Lists only Nodes with Drover-managed labels or taints. Full objects are needed because a Table omits both,
  * and they are paged because each is several kB.
  */
-const MANAGED_NODES_PATH = `/api/v1/nodes?labelSelector=${encodeURIComponent(MANAGED_LABELS_KEY)}&limit=50`
+const MANAGED_NODES_PATH = `/api/v1/nodes?labelSelector=${encodeURIComponent(MANAGED_LABELS_KEY)}` as const
 /** The labels are cached this long for each page of Nodes, so that larger clusters are queried less often. */
 const CACHE_MS_PER_PAGE = 15_000
 /** How long to wait after a failed query. */
 const RETRY_DELAY_MS = 2_000
-
-/** Fetches a path from the API server. Resolves with the body on success, and null otherwise. */
-type FetchKubeApiBody = (path: string) => Promise<string | null>
 
 /**
  * Adds data from a separate query to a list of Nodes. Returns the list unchanged until that query has
  * succeeded once.
  */
 type AddToNodes = (
-  get: FetchKubeApiBody,
+  get: KubeGet,
   nodes: readonly ObservedNode[],
   refresh: boolean,
 ) => Promise<readonly ObservedNode[]>
-
-type ManagedLabelsResult = { readonly given: ReadonlyMap<string, readonly string[]>; readonly pages: number }
-
-const fetchManagedLabels = async (get: FetchKubeApiBody): Promise<ManagedLabelsResult | null> => {
-  const given = new Map<string, readonly string[]>()
-  let next = ''
-  let pages = 0
-  do {
-    const body = await get(
-      next === '' ? MANAGED_NODES_PATH : `${MANAGED_NODES_PATH}&continue=${encodeURIComponent(next)}`,
-    )
-    const page = body === null ? null : parseManagedLabelsPage(body)
-    if (page === null) return null
-    for (const [name, labels] of page.nodes) given.set(name, labels)
-    next = page.next
-    pages += 1
-  } while (next !== '')
-  return { given, pages }
-}
 
 /**
  * Creates a function that adds managed labels to Nodes from a cache, refreshed periodically and after each
@@ -57,9 +36,10 @@ const createLabelEnricher = (): AddToNodes => {
   let until = Number.NEGATIVE_INFINITY
   return async (get, nodes, refresh) => {
     if (refresh || performance.now() >= until) {
-      const result = await fetchManagedLabels(get)
-      cached = result?.given ?? cached
-      until = performance.now() + (result === null ? RETRY_DELAY_MS : result.pages * CACHE_MS_PER_PAGE)
+      const listed = await getList(get, MANAGED_NODES_PATH, LabelledNodeSchema).catch(nullIfUnavailable)
+      if (listed !== null) cached = new Map(listed.map((node) => [node.metadata.name, managedLabelsOf(node)]))
+      const pages = Math.max(1, Math.ceil((listed?.length ?? 0) / PAGE_SIZE))
+      until = performance.now() + (listed === null ? RETRY_DELAY_MS : pages * CACHE_MS_PER_PAGE)
     }
     if (cached === null) return nodes
     // Forget deleted Nodes, because one that returns under the same name is a new Node.
@@ -69,7 +49,7 @@ const createLabelEnricher = (): AddToNodes => {
   }
 }
 
-const DECLARED_OFF_PATH = `/api/v1/nodes?labelSelector=${encodeURIComponent(DECLARED_OFF_LABEL)}`
+const DECLARED_OFF_PATH = `/api/v1/nodes?labelSelector=${encodeURIComponent(DECLARED_OFF_LABEL)}` as const
 
 /**
  * Creates a function that flags the Nodes that are declared off. It queries the API when a refresh is due,
@@ -78,8 +58,10 @@ const DECLARED_OFF_PATH = `/api/v1/nodes?labelSelector=${encodeURIComponent(DECL
 const createDeclaredOffEnricher = (): AddToNodes => {
   let names: ReadonlySet<string> = new Set()
   return async (get, nodes, refresh) => {
-    if (refresh || names.size > 0 || nodes.some(({ ready }) => !ready))
-      names = parseDeclaredOffNodes((await get(DECLARED_OFF_PATH)) ?? '') ?? names
+    if (refresh || names.size > 0 || nodes.some(({ ready }) => !ready)) {
+      const response = await get(DECLARED_OFF_PATH)
+      if (response?.status === 200) names = parseDeclaredOffNodes(response.body) ?? names
+    }
     return nodes.map((node) => (names.has(node.name) ? { ...node, declaredOff: true } : node))
   }
 }
@@ -154,10 +136,7 @@ export const createKubeApiPoller = (
       if (response?.status === 200)
         voters = { at: performance.now(), conditions: parseVoterConditions(response.body) }
     }
-    const getJson = async (path: string): Promise<string | null> => {
-      const response = await get(path, 'application/json')
-      return response?.status === 200 ? response.body : null
-    }
+    const getJson: KubeGet = (path) => get(path, 'application/json')
     if (nodes === null) return { ready: true, nodes }
     const labelled = await addManagedLabels(getJson, withVoters(nodes, voters.conditions), refresh)
     return { ready: true, nodes: await addDeclaredOff(getJson, labelled, isDue) }

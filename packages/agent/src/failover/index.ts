@@ -5,7 +5,7 @@ import { FAILOVER_MANIFEST, MAX_UNWATCHED_NODES } from '@drover/protocol/failove
 import * as z from 'zod'
 import type { HostReader } from '../host/host.ts'
 import { readFailoverTiming } from '../host/read/failover-timing.ts'
-import { readObject } from '../steps/kubernetes/admin-api.ts'
+import { readObject } from '../host/read/kube-objects.ts'
 import type { createNodeWatcher, NodeWatchTools } from './watch-nodes.ts'
 
 const WATCH_INTERVAL_MS = 2_000

@@ -1,12 +1,5 @@
-import * as z from 'zod'
-import type { HostReader, HostWriter } from '../host/host.ts'
-import { apiError, readObject } from '../steps/kubernetes/admin-api.ts'
-
-export const listObjects = async <T>(
-  host: HostReader,
-  path: `/${string}`,
-  item: z.ZodType<T>,
-): Promise<readonly T[]> => (await readObject(host, path, z.object({ items: z.array(item) })))?.items ?? []
+import type { HostWriter } from '../host/host.ts'
+import { apiError } from '../host/read/kube-objects.ts'
 
 /**
  * Sends a merge patch that names a resourceVersion. Resolves with false if there is no patch, or if the

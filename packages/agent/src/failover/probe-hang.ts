@@ -1,7 +1,7 @@
 import * as z from 'zod'
 import { isHung, ListeningPodSchema, podAddressesOf, type ProgramReply } from '../core/failover/hung-node.ts'
 import type { HostReader } from '../host/host.ts'
-import { listObjects } from './objects.ts'
+import { listObjects, readObject } from '../host/read/kube-objects.ts'
 
 type Address = { readonly ip: string; readonly port: number }
 
@@ -9,7 +9,7 @@ export type ProbeProgram = (to: Address) => Promise<ProgramReply>
 
 const hasNetworkPolicy = async (host: HostReader, namespace: string): Promise<boolean> => {
   const path = `/apis/networking.k8s.io/v1/namespaces/${namespace}/networkpolicies?limit=1` as const
-  return (await listObjects(host, path, z.unknown())).length > 0
+  return ((await readObject(host, path, z.object({ items: z.array(z.unknown()) })))?.items.length ?? 0) > 0
 }
 
 /** Probes a Node's kubelet and pods. Resolves with true if its host hangs. */

@@ -20,7 +20,8 @@ import {
   readRevisionError,
 } from '../host/read/addons/helm.ts'
 import type { ObjectName } from '../host/read/addons/workloads.ts'
-import { changeObject, readObject } from '../steps/kubernetes/admin-api.ts'
+import { readObject } from '../host/read/kube-objects.ts'
+import { changeObject } from '../steps/kubernetes/admin-api.ts'
 import { patchUnlessChanged } from './objects.ts'
 
 type Sharing = {

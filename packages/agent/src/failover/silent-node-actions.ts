@@ -12,8 +12,9 @@ import {
 import { parseWorkloadName, podNameOf, workloadOf } from '../core/kubernetes/workload-pods.ts'
 import type { HostWriter } from '../host/host.ts'
 import { readCandidates } from '../host/read/candidates.ts'
-import { changeObject, readObject } from '../steps/kubernetes/admin-api.ts'
-import { listObjects, patchUnlessChanged } from './objects.ts'
+import { listObjects, readObject } from '../host/read/kube-objects.ts'
+import { changeObject } from '../steps/kubernetes/admin-api.ts'
+import { patchUnlessChanged } from './objects.ts'
 
 /** Resolves with the line to log if the action is complete, or with null if the action must be repeated. */
 type Action = (host: HostWriter, node: string) => Promise<string | null>

@@ -16,8 +16,8 @@ import {
 } from '../core/failover/spread.ts'
 import { WorkloadPodSchema } from '../core/kubernetes/workload-pods.ts'
 import type { HostWriter } from '../host/host.ts'
-import { readObject } from '../steps/kubernetes/admin-api.ts'
-import { listObjects, patchUnlessChanged } from './objects.ts'
+import { listObjects, readObject } from '../host/read/kube-objects.ts'
+import { patchUnlessChanged } from './objects.ts'
 import { shareWithHelm } from './share-with-helm.ts'
 
 type Tools = { readonly host: HostWriter; readonly log: (line: string) => void }
@@ -28,6 +28,7 @@ const KUBE_SYSTEM_API = '/api/v1/namespaces/kube-system'
  * resident process's memory.
  */
 const MAX_NODES = 100
+const NodePageSchema = z.object({ items: z.array(SpreadNodeSchema) })
 
 const ChartConfigSchema = z.object({
   spec: z
@@ -105,7 +106,8 @@ const spreadComponent = async (
  * servers may do this at once.
  */
 export const spreadComponents = async (tools: Tools): Promise<SpreadComponent['name'][]> => {
-  const nodes = await listObjects(tools.host, `/api/v1/nodes?limit=${String(MAX_NODES)}`, SpreadNodeSchema)
+  const page = await readObject(tools.host, `/api/v1/nodes?limit=${String(MAX_NODES)}`, NodePageSchema)
+  const nodes = page?.items ?? []
   if (nodes.length === 0) return []
   const stuck: SpreadComponent['name'][] = []
   for (const component of SPREAD_COMPONENTS)

@@ -17,9 +17,8 @@ import {
 import { SilentNodeSchema } from '../core/failover/silent-node.ts'
 import { NODE_LEASES_PATH, NodeLeaseSpecSchema } from '../core/kubernetes/node-lease.ts'
 import type { HostWriter } from '../host/host.ts'
-import { readObject } from '../steps/kubernetes/admin-api.ts'
+import { listObjects, readObject } from '../host/read/kube-objects.ts'
 import { createConntrackCleanup } from './conntrack-cleanup.ts'
-import { listObjects } from './objects.ts'
 import { probeHang, type ProbeProgram } from './probe-hang.ts'
 import { SILENT_NODE_ACTIONS } from './silent-node-actions.ts'
 
@@ -89,7 +88,7 @@ export const createNodeWatcher = (tools: NodeWatchTools): NodeWatcher => {
   let watches = new Map<string, NodeWatch>()
   const startConntrackCleanup = createConntrackCleanup(host.tools, tools.log)
   return async (timing) => {
-    const leases = await listObjects(host, NODE_LEASES_PATH, LeaseSchema)
+    const leases = await listObjects(host, `${NODE_LEASES_PATH}?limit=1000`, LeaseSchema)
     const now = monotonic()
     watches = new Map(
       leases.map(({ metadata: { name }, spec }) => {

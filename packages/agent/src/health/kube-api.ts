@@ -1,13 +1,12 @@
 import { K3S_LAYOUT, type Role, TIME_LIMITS_MS } from '@drover/protocol'
 import type * as z from 'zod'
-import { parseJsonAs } from '../core/json.ts'
 import type { HostReader } from '../host/host.ts'
 import type { LoopbackRequest, LoopbackResponse } from '../host/loopback.ts'
 import { absolutePath } from '../host/path.ts'
+import { getObject } from '../host/read/kube-objects.ts'
 import { readKubeletApiUrl } from '../host/read/kubelet.ts'
 import { type KubeNode, NodeSchema } from './kube-objects.ts'
 import type { HealthProbes } from './probes.ts'
-import { ApiUnavailableError } from '../host/kube.ts'
 
 /** The folder with the files of k3s's agent part, which servers have too. */
 export const AGENT_FOLDER = `${K3S_LAYOUT.data}/agent`
@@ -49,13 +48,7 @@ export const openKubeApi = async (host: HostReader, probes: HealthProbes, role: 
       maxBytes: 1_048_576,
       ...options,
     })
-  const get: KubeApi['get'] = async (path, schema) => {
-    const response = await send(path)
-    if (response?.status === 404) return null
-    const value = response?.status === 200 ? parseJsonAs(schema, response.body) : null
-    if (value === null) throw new ApiUnavailableError(`GET ${path}: ${describeResponse(response)}`)
-    return value
-  }
+  const get: KubeApi['get'] = (path, schema) => getObject(send, path as `/${string}`, schema)
   const nodes = new Map<string, Promise<KubeNode | null>>()
   const getNode: KubeApi['getNode'] = (name) => {
     const node = nodes.get(name) ?? get(`/api/v1/nodes/${name}`, NodeSchema)

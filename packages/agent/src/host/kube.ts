@@ -1,11 +1,9 @@
-import type { ZodType } from 'zod'
-import { DRAINED_LABEL, K3S_LAYOUT, TIME_LIMITS_MS } from '@drover/protocol'
+import { DRAINED_LABEL, DroverError, K3S_LAYOUT, TIME_LIMITS_MS } from '@drover/protocol'
 import { TABLE_ACCEPT_HEADER } from '../core/kubernetes/table.ts'
 import type { LoopbackClient, LoopbackRequest, LoopbackResponse } from './loopback.ts'
 import type { HostSubsystem } from './subsystem.ts'
 import { absolutePath } from './path.ts'
 import type { RunResult } from './tools.ts'
-import { parseJsonAs } from '../core/json.ts'
 
 /**
  * A Node's cordon state according to this host's API server. `isDrained` means that Drover drained it for an
@@ -161,15 +159,9 @@ export const createKubeReader = (loopback: LoopbackClient, asKubelet = loopback)
   }
 }
 
-/** Reads an object or a list as the cluster admin. Returns null if that fails, for whatever reason. */
-export const tryReadAsAdmin = async <T>(
-  kube: KubeReader,
-  path: `/${string}`,
-  schema: ZodType<T>,
-): Promise<T | null> => {
-  const response = await kube.get(ADMIN_IDENTITY, path)
-  return response?.status === 200 ? parseJsonAs(schema, response.body) : null
-}
-
 /** The API didn't answer as it should, which must not be mistaken for an object that doesn't exist. */
-export class ApiUnavailableError extends Error {}
+export class ApiUnavailableError extends DroverError {
+  constructor(message: string) {
+    super('step.tool', message)
+  }
+}

@@ -13,6 +13,7 @@ import * as z from 'zod'
 import type { NodeSettings } from '../core/k3s/settings/node-settings.ts'
 import { readAdoptableFiles } from '../host/read/adoptable-files.ts'
 import { fileSourceOf, readRunningK3sSettings } from '../host/read/k3s-settings.ts'
+import { nullIfUnavailable, readObject } from '../host/read/kube-objects.ts'
 import { nodeNameFromCertificate } from '../host/read/kubelet.ts'
 import { parseNodeList } from '../core/kubernetes/node-list.ts'
 import type { CollectorContext } from './collector.ts'
@@ -33,7 +34,7 @@ import {
   readK3sStartFlags,
 } from '../core/k3s/settings/startup.ts'
 import { yamlTopKeys } from '../core/k3s/settings/config-file.ts'
-import { ADMIN_IDENTITY, tryReadAsAdmin } from '../host/kube.ts'
+import { ADMIN_IDENTITY } from '../host/kube.ts'
 
 /** Lists k3s's config files in the order that it reads them. Some may not exist. */
 const listK3sConfigFiles = async (folder: string): Promise<readonly string[]> => [
@@ -153,7 +154,9 @@ const PlansSchema = z.object({
 })
 
 const readUpgradePlans = async ({ host }: CollectorContext): Promise<string[]> => {
-  const plans = await tryReadAsAdmin(host.kube, '/apis/upgrade.cattle.io/v1/plans', PlansSchema)
+  const plans = await readObject(host, '/apis/upgrade.cattle.io/v1/plans', PlansSchema).catch(
+    nullIfUnavailable,
+  )
   return (plans?.items ?? []).map(({ metadata: { namespace, name } }) =>
     `plan ${namespace}/${name} of the system upgrade controller`.slice(0, 200),
   )

@@ -107,29 +107,3 @@ export const hasDesiredLabels = (node: LabelledNode, desired: DesiredLabels): bo
     MANAGED_LABELS_KEY in node.metadata.labels === given.length > 0
   )
 }
-
-const NodePageSchema = z.lazy(() =>
-  z.object({
-    metadata: z.object({ continue: z.string().default('') }).prefault({}),
-    items: z.array(LabelledNodeSchema),
-  }),
-)
-
-/**
- * One page of Node names with their Drover-managed labels and taints, and the continue token for the next
- * page.
- */
-type ManagedLabelsPage = {
-  readonly nodes: readonly (readonly [name: string, given: readonly string[]])[]
-  readonly next: string
-}
-
-/** Parses one page of a full Node list. Returns null if it is invalid. */
-export const parseManagedLabelsPage = (text: string): ManagedLabelsPage | null => {
-  const page = parseJsonAs(NodePageSchema, text)
-  if (page === null) return null
-  return {
-    nodes: page.items.map((node) => [node.metadata.name, managedLabelsOf(node)]),
-    next: page.metadata.continue,
-  }
-}

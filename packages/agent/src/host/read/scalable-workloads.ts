@@ -8,7 +8,7 @@ export const listScalable = async (
 ): Promise<readonly ClaimWorkload[]> => {
   const api = createClusterApi(host)
   const lists = SCALABLE_KINDS.map(async (kind) =>
-    (await api.list(`${scope}/${kind.toLowerCase()}s?`, ScalableSchema)).map((one) => ({ kind, ...one })),
+    (await api.list(`${scope}/${kind.toLowerCase()}s`, ScalableSchema)).map((one) => ({ kind, ...one })),
   )
   return (await Promise.all(lists)).flat()
 }

@@ -28,7 +28,7 @@ const rankOf = ({ service, readyElsewhere, outcome }: Report['workloads'][number
 const readEarlyEviction = async (host: HostReader, api: ClusterApi) => {
   const timing = await readFailoverTiming(host)
   if (timing === null) return null
-  const spared = (await api.list('/apis/apps/v1/deployments?', StrategySchema))
+  const spared = (await api.list('/apis/apps/v1/deployments', StrategySchema))
     .filter(forbidsTwoCopies)
     .map(({ metadata }) => `Deployment ${metadata.namespace}/${metadata.name}`)
   return { seconds: timing.evictSeconds - timing.notReadySeconds, spared: new Set(spared) }
@@ -45,8 +45,8 @@ export const inspectHostLoss = async (
   const api = createClusterApi(host)
   const [pods, nodes, volumes, lists] = await Promise.all([
     api.list(`/api/v1/pods?${runningPodsQuery()}`, JobPodSchema),
-    api.list('/api/v1/nodes?', LossNodeSchema),
-    api.list('/api/v1/persistentvolumes?', BoundVolumeSchema),
+    api.list('/api/v1/nodes', LossNodeSchema),
+    api.list('/api/v1/persistentvolumes', BoundVolumeSchema),
     readLonghornObjects(host.kube),
   ])
   if (lists === null) throw new ApiUnavailableError("the Kubernetes API doesn't list Longhorn's volumes")

@@ -36,9 +36,9 @@ export const inspectInterruptions = async (
   const api = createClusterApi(host)
   const [pods, nodes, budgets, volumes] = await Promise.all([
     api.list(`/api/v1/pods?${runningPodsQuery()}`, PlacedPodSchema),
-    api.list('/api/v1/nodes?', PlacementNodeSchema),
-    api.list('/apis/policy/v1/poddisruptionbudgets?', DisruptionBudgetSchema),
-    api.list('/api/v1/persistentvolumes?', PersistentVolumeSchema),
+    api.list('/api/v1/nodes', PlacementNodeSchema),
+    api.list('/apis/policy/v1/poddisruptionbudgets', DisruptionBudgetSchema),
+    api.list('/api/v1/persistentvolumes', PersistentVolumeSchema),
   ])
   const all = [
     ...(await findLastReplicas(host, params.nodes ?? nodes.map(({ metadata }) => metadata.name))),

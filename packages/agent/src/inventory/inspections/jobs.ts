@@ -6,7 +6,7 @@ import { runningPodsQuery } from '../../host/read/workload-pods.ts'
 import { takeFitting } from './report-budget.ts'
 
 export const listJobs = (api: ClusterApi): Promise<readonly Job[]> =>
-  api.list('/apis/batch/v1/jobs?', JobSchema)
+  api.list('/apis/batch/v1/jobs', JobSchema)
 
 const safetyOf = ({ survivesEviction, survivesReboot }: RunningJob): number =>
   Number(survivesEviction) + Number(survivesReboot)

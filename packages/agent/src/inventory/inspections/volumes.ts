@@ -28,8 +28,8 @@ export const inspectClaims = async (
   const query = only === null ? '' : `fieldSelector=metadata.name%3D${only.name}`
   const [pvcs, pvs, pods, nodes, ...stopped] = await Promise.all([
     api.list(`${scope}/persistentvolumeclaims?${query}`, PvcSchema),
-    api.list(`${VOLUMES_PATH}?`, PvSchema),
-    api.list(`${scope}/pods?`, ClaimPodSchema),
+    api.list(`${VOLUMES_PATH}`, PvSchema),
+    api.list(`${scope}/pods`, ClaimPodSchema),
     api.metadata('/api/v1/nodes'),
     ...STOPPED_WORKLOAD_LISTS.map(([, path]) => api.metadata(path)),
   ])
@@ -57,8 +57,8 @@ export const inspectClaimPods = async (
   const api = createClusterApi(host)
   const [pods, nodes, volumes, workloads] = await Promise.all([
     api.list(`/api/v1/pods?${runningPodsQuery()}`, PlacedPodSchema),
-    api.list('/api/v1/nodes?', PlacementNodeSchema),
-    api.list(`${VOLUMES_PATH}?`, BoundVolumeSchema),
+    api.list('/api/v1/nodes', PlacementNodeSchema),
+    api.list(`${VOLUMES_PATH}`, BoundVolumeSchema),
     listScalable(host, '/apis/apps/v1'),
   ])
   const localClaims = new Set(findVolumeHomes({ pods, nodes, volumes, longhorn: [] }).map(({ name }) => name))

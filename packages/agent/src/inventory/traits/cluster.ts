@@ -1,7 +1,7 @@
 import * as z from 'zod'
 import { type HostTraits, k3sAddonName } from '@drover/protocol'
+import { nullIfUnavailable, readObject } from '../../host/read/kube-objects.ts'
 import type { CollectorContext } from '../collector.ts'
-import { tryReadAsAdmin } from '../../host/kube.ts'
 import { longhornVolumes } from '../../core/kubernetes/longhorn.ts'
 import { readLonghornObjects } from '../../host/read/longhorn.ts'
 
@@ -25,7 +25,7 @@ const JobsSchema = z.object({
 
 /** Lists the Helm charts that k3s keeps failing to install or upgrade. Returns null if no API server responds. */
 export const readStuckCharts = async ({ host, now }: CollectorContext): Promise<string[] | null> => {
-  const jobs = await tryReadAsAdmin(host.kube, HELM_JOBS_PATH, JobsSchema)
+  const jobs = await readObject(host, HELM_JOBS_PATH, JobsSchema).catch(nullIfUnavailable)
   return (
     jobs?.items
       .filter(({ metadata: { name }, status: { startTime, succeeded } }) => {
@@ -49,7 +49,7 @@ const IngressClassSchema = z.object({
  * Returns null if there is none, or if no API server responds.
  */
 export const readForeignIngressClass = async ({ host }: CollectorContext): Promise<true | null> => {
-  const found = await tryReadAsAdmin(host.kube, INGRESS_CLASS_PATH, IngressClassSchema)
+  const found = await readObject(host, INGRESS_CLASS_PATH, IngressClassSchema).catch(nullIfUnavailable)
   if (found === null) return null
   return OWN_RELEASES.has(found.metadata.annotations['meta.helm.sh/release-name'] ?? '') ? null : true
 }

@@ -9,8 +9,9 @@ import {
 } from '../../core/kubernetes/kubeconfig.ts'
 import type { HostReader, HostWriter } from '../../host/host.ts'
 import { poll } from '../../host/poll.ts'
+import { readObject } from '../../host/read/kube-objects.ts'
 import { readAdminKubeconfig } from './kubeconfig-read.ts'
-import { changeObject, readObject } from './admin-api.ts'
+import { changeObject } from './admin-api.ts'
 import type { StepModule } from '../shared/step.ts'
 import { checkExpectedClaim } from '../preconditions/claim.ts'
 

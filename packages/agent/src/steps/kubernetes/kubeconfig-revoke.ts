@@ -2,32 +2,32 @@ import { DroverError, type StepParams } from '@drover/protocol'
 import * as z from 'zod'
 import { BINDINGS_PATH, EXPIRES_ANNOTATION, KUBECONFIG_LABEL } from '../../core/kubernetes/kubeconfig.ts'
 import type { HostReader } from '../../host/host.ts'
-import { changeObject, readObject } from './admin-api.ts'
+import { labelQuery } from '../../host/read/addons/cluster-api.ts'
+import { asAdmin, getList } from '../../host/read/kube-objects.ts'
+import { changeObject } from './admin-api.ts'
 import type { StepModule } from '../shared/step.ts'
 import { checkExpectedClaim } from '../preconditions/claim.ts'
 
 type Binding = { readonly name: string; readonly id: string; readonly expiresAt: number }
 
 const StringsSchema = z.record(z.string(), z.string()).default({})
-const PageSchema = z.object({
-  metadata: z.object({ continue: z.string().default('') }),
-  items: z.array(
-    z.object({ metadata: z.object({ name: z.string(), labels: StringsSchema, annotations: StringsSchema }) }),
-  ),
+const BindingSchema = z.object({
+  metadata: z.object({ name: z.string(), labels: StringsSchema, annotations: StringsSchema }),
 })
 
-const listBindings = async (host: HostReader, from = ''): Promise<readonly Binding[]> => {
-  const query = new URLSearchParams({ labelSelector: KUBECONFIG_LABEL, limit: '500', continue: from })
-  const page = await readObject(host, `${BINDINGS_PATH}?${query.toString()}`, PageSchema)
-  if (page === null)
+const listBindings = async (host: HostReader): Promise<readonly Binding[]> => {
+  const items = await getList(
+    asAdmin(host),
+    `${BINDINGS_PATH}?${labelQuery(KUBECONFIG_LABEL)}`,
+    BindingSchema,
+  )
+  if (items === null)
     throw new DroverError('step.tool', "the Kubernetes API doesn't serve ClusterRoleBindings")
-  const bindings = page.items.map(({ metadata: { name, labels, annotations } }) => ({
+  return items.map(({ metadata: { name, labels, annotations } }) => ({
     name,
     id: labels[KUBECONFIG_LABEL] ?? '',
     expiresAt: Date.parse(annotations[EXPIRES_ANNOTATION] ?? ''),
   }))
-  const next = page.metadata.continue
-  return next === '' ? bindings : [...bindings, ...(await listBindings(host, next))]
 }
 
 const endedOf = (

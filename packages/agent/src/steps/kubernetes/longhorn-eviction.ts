@@ -7,10 +7,10 @@ import {
   volumesWithLastReplicaOn,
 } from '../../core/kubernetes/longhorn.ts'
 import type { HostWriter } from '../../host/host.ts'
+import { nullIfUnavailable, readObject } from '../../host/read/kube-objects.ts'
 import { LONGHORN_API, readLonghornObjects } from '../../host/read/longhorn.ts'
 import type { StepContext } from '../shared/step.ts'
 import { poll } from '../../host/poll.ts'
-import { tryReadAsAdmin } from '../../host/kube.ts'
 
 const POLL_MS = 5_000
 
@@ -30,7 +30,7 @@ type Target = { readonly namespace: string; readonly node: string }
 
 const readNode = async (host: HostWriter, { namespace, node }: Target) => {
   const path = `${LONGHORN_API}/namespaces/${namespace}/nodes/${node}` as const
-  return tryReadAsAdmin(host.kube, path, LonghornNodeSchema)
+  return readObject(host, path, LonghornNodeSchema).catch(nullIfUnavailable)
 }
 
 const patchArgs = ({ namespace, node }: Target, patch: object): readonly string[] => [

@@ -33,7 +33,7 @@ const NOTHING_FREED: Freed = { pods: [], volumes: [], omitted: 0 }
 const readContents = async (host: HostReader, node: string): Promise<NodeContents> => {
   const api = createClusterApi(host)
   const query = `fieldSelector=${encodeURIComponent(`spec.nodeName=${node}`)}`
-  const attachments = await api.list('/apis/storage.k8s.io/v1/volumeattachments?', AttachmentSchema)
+  const attachments = await api.list('/apis/storage.k8s.io/v1/volumeattachments', AttachmentSchema)
   return {
     pods: await api.list(`/api/v1/pods?${query}`, StrandedPodSchema),
     volumes: attachments.flatMap(({ spec }) =>
@@ -86,7 +86,7 @@ const awaitFreed = async (
 const apply = async (host: HostWriter, context: Context): Promise<Freed> => {
   const { node: name } = context.params
   const before = await readContents(host, name)
-  const bound = await createClusterApi(host).list('/api/v1/persistentvolumes?', BoundVolumeSchema)
+  const bound = await createClusterApi(host).list('/api/v1/persistentvolumes', BoundVolumeSchema)
   context.reportProgress("checking that the Node's Lease isn't renewed")
   const isLeaseRenewed = await watchLease(host, name)
   await patchServiceNode(host, name, (node) => {

@@ -2,8 +2,8 @@ import { DroverError } from '@drover/protocol'
 import * as z from 'zod'
 import { parseJsonAs } from '../../core/json.ts'
 import type { HostReader, HostWriter } from '../../host/host.ts'
-import { tryReadAsAdmin } from '../../host/kube.ts'
 import { poll } from '../../host/poll.ts'
+import { nullIfUnavailable, readObject } from '../../host/read/kube-objects.ts'
 import { deleteLonghornNode } from './longhorn-eviction.ts'
 import { checkNodeStepTarget } from './nodes.ts'
 import { blocked, type StepContext, type StepModule } from '../shared/step.ts'
@@ -87,7 +87,7 @@ const LeaseSchema = z.object({
 const releaseLeases = async (host: HostWriter, node: string): Promise<void> => {
   for (const name of ['k3s', 'k3s-etcd']) {
     const path = `/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/${name}` as const
-    const lease = await tryReadAsAdmin(host.kube, path, LeaseSchema)
+    const lease = await readObject(host, path, LeaseSchema).catch(nullIfUnavailable)
     if (lease?.spec.holderIdentity === node)
       await host.kube.change({
         method: 'PATCH',

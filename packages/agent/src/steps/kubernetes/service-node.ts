@@ -9,7 +9,7 @@ import {
 import { type ServiceNode, ServiceNodeSchema } from '../../core/kubernetes/out-of-service.ts'
 import type { HostReader, HostWriter } from '../../host/host.ts'
 import { poll } from '../../host/poll.ts'
-import { readObject } from './admin-api.ts'
+import { readObject } from '../../host/read/kube-objects.ts'
 
 const LeaseSchema = z.object({ spec: NodeLeaseSpecSchema })
 

@@ -20,9 +20,10 @@ import {
 import type { HostReader } from '../../host/host.ts'
 import { poll } from '../../host/poll.ts'
 import { createClusterApi } from '../../host/read/addons/cluster-api.ts'
+import { readObject } from '../../host/read/kube-objects.ts'
 import { listScalable } from '../../host/read/scalable-workloads.ts'
 import { hasStopRecord, recordStop } from '../volumes/stop-record.ts'
-import { changeObject, readObject } from './admin-api.ts'
+import { changeObject } from './admin-api.ts'
 import { blocked, type StepContext, type StepModule } from '../shared/step.ts'
 import { listClaimPods } from '../volumes/claim-pods.ts'
 

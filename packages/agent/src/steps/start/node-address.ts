@@ -1,8 +1,8 @@
 import { normalizeK3sFlags } from '../../core/k3s/settings/flags.ts'
 import { AddressedNodeSchema, addressPatchOf } from '../../core/kubernetes/node-address.ts'
 import type { HostWriter } from '../../host/host.ts'
-import { tryReadAsAdmin } from '../../host/kube.ts'
 import { readServiceFlags } from '../../host/read/k3s-settings.ts'
+import { nullIfUnavailable, readObject } from '../../host/read/kube-objects.ts'
 
 /**
  * Updates a server's Node after its address has changed, and resolves with true if that was needed. k3s's
@@ -13,7 +13,7 @@ export const updateNodeAddress = async (host: HostWriter): Promise<boolean> => {
   const settings = normalizeK3sFlags(await readServiceFlags(host, 'server'))
   const [name] = settings['node-name'] ?? []
   if (name === undefined) return false
-  const node = await tryReadAsAdmin(host.kube, `/api/v1/nodes/${name}`, AddressedNodeSchema)
+  const node = await readObject(host, `/api/v1/nodes/${name}`, AddressedNodeSchema).catch(nullIfUnavailable)
   const body =
     node &&
     addressPatchOf(

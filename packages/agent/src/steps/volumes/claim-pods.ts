@@ -6,7 +6,7 @@ import type { HostReader } from '../../host/host.ts'
 import { createClusterApi } from '../../host/read/addons/cluster-api.ts'
 
 export const listClaimPods = async (host: HostReader, claim: ClaimRef): Promise<readonly ClaimPod[]> =>
-  (await createClusterApi(host).list(`/api/v1/namespaces/${claim.namespace}/pods?`, ClaimPodSchema)).filter(
+  (await createClusterApi(host).list(`/api/v1/namespaces/${claim.namespace}/pods`, ClaimPodSchema)).filter(
     (pod) => usesClaim(pod, claim),
   )
 

@@ -3,7 +3,8 @@ import { parseJson, parseJsonAs } from '../../../core/json.ts'
 import { type KubeTableRow, parseKubeTableRows } from '../../../core/kubernetes/table.ts'
 import { type Metadata, MetadataSchema } from '../../../core/kubernetes/workload.ts'
 import type { HostReader } from '../../host.ts'
-import { ADMIN_IDENTITY, ApiUnavailableError } from '../../kube.ts'
+import { ADMIN_IDENTITY } from '../../kube.ts'
+import { apiError, listObjects } from '../kube-objects.ts'
 
 type Path = `/${string}`
 
@@ -11,21 +12,13 @@ type Path = `/${string}`
 export type ClusterApi = {
   readonly text: (path: Path) => Promise<string>
   readonly object: <T>(path: Path, schema: z.ZodType<T>) => Promise<T | null>
-  /** Lists objects page by page. `path` has a query. */
+  /** Lists those objects that match the schema. */
   readonly list: <T>(path: Path, schema: z.ZodType<T>) => Promise<readonly T[]>
   /** Lists only the metadata of objects. */
   readonly metadata: (path: Path) => Promise<readonly Metadata[]>
   readonly rows: (path: Path) => Promise<readonly KubeTableRow[]>
 }
 
-const PAGE_SIZE = 50
-
-const PageSchema = z.lazy(() =>
-  z.object({
-    metadata: z.object({ continue: z.string().default('') }).prefault({}),
-    items: z.array(z.unknown()),
-  }),
-)
 const MetadataTableSchema = z.lazy(() =>
   z.object({ rows: z.array(z.object({ object: z.object({ metadata: MetadataSchema }) })) }),
 )
@@ -40,24 +33,18 @@ export const createClusterApi = (host: HostReader): ClusterApi => {
     if (response?.status === 200) return response.body
     // The API answers 400 for the log of a container that hasn't run.
     if (response?.status === 404 || response?.status === 400) return ''
-    throw new ApiUnavailableError("the Kubernetes API doesn't answer")
+    throw apiError(`GET ${path}`, response)
   }
   const get = (path: Path, isTable = false): Promise<string> => {
     const request = requests.get(path) ?? send(path, isTable)
     requests.set(path, request)
     return request
   }
-  const list = async <T>(path: Path, schema: z.ZodType<T>, from = ''): Promise<readonly T[]> => {
-    const next = from === '' ? '' : `&continue=${encodeURIComponent(from)}`
-    const page = parseJsonAs(PageSchema, await send(`${path}&limit=${String(PAGE_SIZE)}${next}`, false))
-    const items = (page?.items ?? []).flatMap((item) => schema.safeParse(item).data ?? [])
-    const token = page?.metadata.continue ?? ''
-    return token === '' ? items : [...items, ...(await list(path, schema, token))]
-  }
   return {
     text: (path) => get(path),
     object: async (path, schema) => parseJsonAs(schema, await get(path)),
-    list,
+    list: async (path, schema) =>
+      (await listObjects(host, path, schema.nullable().catch(null))).filter((item) => item !== null),
     metadata: async (path) =>
       parseJsonAs(MetadataTableSchema, await get(path, true))?.rows.map(({ object }) => object.metadata) ??
       [],
