@@ -1,8 +1,9 @@
 import { describe, expect, it } from 'vitest'
+import { COMMAND_ALIASES } from '../../packages/cli/src/command-aliases.ts'
 import { subcommandsOf } from '../../packages/cli/src/command.ts'
 import { buildProgram } from '../../packages/cli/src/program.ts'
 import type { Io } from '../../packages/cli/src/io.ts'
-import { codeBlocksOf, inlineCodeOf, readPages } from './pages.ts'
+import { codeBlocksOf, globRepoFiles, inlineCodeOf, readPage, readPages } from './pages.ts'
 
 const never = (): never => {
   throw new Error('no command is carried out here')
@@ -75,6 +76,15 @@ describe('drover commands in the docs', () => {
     expect(
       callsOf('sudo drover get hosts > x && ssh h drover-coordinator recover | drover login # drover no'),
     ).toEqual([['get', 'hosts'], ['login']])
+  })
+
+  it('no page, help text or message shows an alias of a command', () => {
+    const alias = new RegExp(`drover (?:${[...COMMAND_ALIASES.keys()].join('|')})(?![\\w-])`, 'g')
+    const sources = globRepoFiles('packages/*/src/**/*.{ts,tsx}').filter((path) => !path.includes('.test.'))
+    const found = [...readPages(), ...sources.map(readPage)].flatMap(({ path, text }) =>
+      (text.match(alias) ?? []).map((words) => `${path}: ${words}`),
+    )
+    expect(found).toEqual([])
   })
 
   it('every subcommand mentioned in the docs exists', async () => {

@@ -5,7 +5,7 @@ import { runCliCommand } from '@drover/test/kit/cli/run-command.ts'
 import type { Command } from 'commander'
 import { describe, expect, it } from 'vitest'
 import { pathOf, subcommandsOf } from './command.ts'
-import { COMMANDS, SHORT_FORMS } from './commands/index.ts'
+import { COMMANDS } from './commands/index.ts'
 import { buildProgram } from './program.ts'
 
 const io = createFakeIo({ columns: 200 })
@@ -22,13 +22,6 @@ const examplesOf = (command: Command): readonly (readonly string[])[] => {
       word.replaceAll(/^["']|["']$/g, ''),
     ),
   )
-}
-
-/** Examples use the short form where there is one. */
-const shortPathOf = (command: Command): string => {
-  const path = pathOf(command)
-  const form = SHORT_FORMS.find(({ grouped }) => `${path} `.startsWith(`drover ${grouped} `))
-  return form === undefined ? path : path.replace(form.grouped, form.short)
 }
 
 /** Parses a command line without running it, and returns the command that it selects or the error. */
@@ -50,7 +43,7 @@ describe('every command', () => {
         ({ options }) =>
           !options.some(({ short, argChoices }) => short === '-o' && argChoices?.includes('json')),
       )
-    expect(lacking.map(pathOf)).toEqual(['drover cache bundle', 'drover bundle'])
+    expect(lacking.map(pathOf)).toEqual(['drover bundle'])
   })
 
   it('takes both -y and --wait, if it asks for confirmation or starts lasting work', () => {
@@ -100,13 +93,9 @@ describe('every command', () => {
     expect(offenders).toEqual([])
   })
 
-  it('is under a heading of the main help, in its footer, or a short form', () => {
+  it('is under a heading of the main help, or in its footer', () => {
     const others = commands.filter((command) => command.parent === program && command.helpGroup() === '')
-    expect(others.map((command) => command.name())).toEqual([
-      ...SHORT_FORMS.map(({ short }) => short.split(' ')[0]),
-      'completion',
-      'version',
-    ])
+    expect(others.map((command) => command.name())).toEqual(['completion', 'version'])
   })
 
   it('has an example of itself, and all its examples parse', async () => {
@@ -117,12 +106,7 @@ describe('every command', () => {
     for (const command of commands.filter((one) => !groups.includes(pathOf(one)))) {
       const selected = await Promise.all(examplesOf(command).map(parse))
       faults.push(...selected.filter((one) => one.startsWith('error')))
-      // The noun of `drover label host` is an argument, and so isn't in the path that an example selects.
-      const paths = [
-        shortPathOf(command),
-        shortPathOf(command).replace(/(?<=(?:label|replace|release)) \w+$/, ''),
-      ]
-      if (!selected.some((one) => paths.some((path) => `${one} `.startsWith(`${path} `))))
+      if (!selected.some((one) => `${one} `.startsWith(`${pathOf(command)} `)))
         faults.push(`${pathOf(command)} has none`)
     }
     expect(faults).toEqual([])
@@ -132,7 +116,9 @@ describe('every command', () => {
     const { out } = (await runCliCommand(['--help'], { columns: 80 })).said
     const groups = out.slice(out.indexOf('Get started:'), out.indexOf("For a command's options"))
     expect(out).toMatch(/Quick start:\n {2}drover up /)
-    expect(groups.split('\n').filter((line) => line.startsWith(' '))).toHaveLength(32)
+    expect(groups.split('\n').filter((line) => line.startsWith(' '))).toHaveLength(
+      Object.values(COMMANDS).flatMap(Object.keys).length,
+    )
   })
 })
 

@@ -3,7 +3,7 @@ import type { Io } from './io.ts'
 
 /**
  * Gives a command its description, arguments, options and action, which does all I/O through `io`. Its name
- * and place come from `commands/index.ts`, so one definition serves a grouped command and its short form.
+ * and place come from `commands/index.ts`.
  */
 export type CliCommand = (command: Command, io: Io) => void
 
@@ -12,17 +12,11 @@ export type CommandEntry = {
   readonly summary: string
   readonly load?: () => Promise<CliCommand>
   readonly subcommands?: Readonly<Record<string, CommandEntry>>
-  /** The words of a hidden top-level command with the same definition, such as `drain` or `label host`. */
-  readonly short?: string
+  /** The word that always follows, such as `host` in `drover label host`. */
+  readonly noun?: string
 }
 
-/**
- * True for a top-level command, such as a short form. The short form `drover label host` takes `host` as an
- * argument, whereas in `drover host label` the noun is the group.
- */
-export const isTopLevel = ({ parent }: Command): boolean => parent?.parent === null
-
-/** Returns the words that select a command, such as `drover host drain`. */
+/** Returns the words that select a command, such as `drover etcd defrag`. */
 export const pathOf = (command: Command): string =>
   command.parent === null ? command.name() : `${pathOf(command.parent)} ${command.name()}`
 

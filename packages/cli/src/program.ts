@@ -2,6 +2,8 @@ import { Command, CommanderError, Option } from 'commander'
 import type { FieldError } from '@drover/protocol'
 import { asCliError, CliError, ExitStatus } from './cli-error.ts'
 import { CONTEXT_VARIABLE, parseContextName } from './client/profile.ts'
+import { expandCommandAlias } from './command-aliases.ts'
+import { hintForUnknownCommand } from './command-hints.ts'
 import type { Io } from './io.ts'
 import { createOutput } from './output.ts'
 import { withKnownNames } from './queries/unknown-name.ts'
@@ -105,7 +107,8 @@ const rejectEmptyOption = (command: Command, option: Option): void => {
 }
 
 /** Runs the CLI and returns the exit code. `argv` excludes node and the script. All output goes through `io`. */
-export const runCli = async (argv: readonly string[], io: Io): Promise<number> => {
+export const runCli = async (typed: readonly string[], io: Io): Promise<number> => {
+  const argv = expandCommandAlias(typed)
   const output = createOutput(io)
   try {
     rejectTokenArgument(argv)
@@ -121,7 +124,10 @@ export const runCli = async (argv: readonly string[], io: Io): Promise<number> =
       .finally(output.finish)
     return 0
   } catch (error) {
-    if (error instanceof CommanderError) return error.exitCode === 0 ? 0 : 2
+    if (error instanceof CommanderError) {
+      if (error.code === 'commander.unknownCommand') io.err(hintForUnknownCommand(argv))
+      return error.exitCode === 0 ? 0 : 2
+    }
     if (error instanceof ExitStatus) return error.code
     const failure = await withKnownNames(io, asCliError(error))
     io.err(renderError(failure))

@@ -7,211 +7,16 @@ const list = (name: keyof typeof LISTS) => async (): Promise<CliCommand> => {
   return listCommand(lists[name])
 }
 
-const SPEC: CommandEntry = {
-  summary: 'validate a spec, render a template, or print the JSON Schema',
-  subcommands: {
-    validate: {
-      load: async () => (await import('./validate.ts')).validate,
-      short: 'validate',
-      summary: 'check a spec without a coordinator',
-    },
-    render: {
-      load: async () => (await import('./render.ts')).renderCommand,
-      short: 'render',
-      summary: 'print the specs that a template gives its hosts',
-    },
-    schema: {
-      load: async () => (await import('./validate.ts')).schema,
-      short: 'schema',
-      summary: 'print the JSON Schema of a spec, for editors',
-    },
-  },
-}
-
-const HOST: CommandEntry = {
-  summary: 'add, label, drain, reboot, replace or ssh to hosts',
-  subcommands: {
-    list: { load: list('hosts'), summary: 'list the hosts' },
-    add: {
-      load: async () => (await import('./hosts/add-host.ts')).addHost,
-      short: 'add host',
-      summary: 'enrol hosts over ssh',
-    },
-    'join-command': {
-      load: async () => (await import('./hosts/join-command.ts')).joinCommand,
-      short: 'join-command',
-      summary: 'print a command that enrols the machine it runs on',
-    },
-    label: {
-      load: async () => (await import('./hosts/label.ts')).label,
-      short: 'label host',
-      summary: "change a host's labels",
-    },
-    drain: {
-      load: async () => (await import('./hosts/maintenance.ts')).drain,
-      short: 'drain',
-      summary: 'move the pods off a host, and keep new ones away',
-    },
-    uncordon: {
-      load: async () => (await import('./hosts/maintenance.ts')).uncordon,
-      short: 'uncordon',
-      summary: 'let a drained host accept pods again',
-    },
-    reboot: {
-      load: async () => (await import('./hosts/maintenance.ts')).reboot,
-      short: 'reboot',
-      summary: 'reboot hosts or clusters without losing a quorum',
-    },
-    shutdown: {
-      load: async () => (await import('./hosts/shutdown.ts')).shutdown,
-      short: 'shutdown',
-      summary: 'power a cluster off cleanly',
-    },
-    'declare-off': {
-      load: async () => (await import('./hosts/declare-off.ts')).declareOff,
-      short: 'declare-off',
-      summary: 'free the StatefulSet pods of a host that is off',
-    },
-    ssh: {
-      load: async () => (await import('./hosts/ssh.ts')).ssh,
-      short: 'ssh',
-      summary: 'log in to a host through the coordinator',
-    },
-    replace: {
-      load: async () => (await import('./hosts/replace.ts')).replace,
-      short: 'replace host',
-      summary: 'replace a permanently lost host',
-    },
-  },
-}
-
-const CLUSTER: CommandEntry = {
-  summary: 'adopt or release clusters, defragment etcd, rotate keys',
-  subcommands: {
-    list: { load: list('clusters'), summary: 'list the clusters' },
-    adopt: {
-      load: async () => (await import('./adopt.ts')).adopt,
-      short: 'adopt',
-      summary: 'take over an existing k3s cluster',
-    },
-    release: {
-      load: async () => (await import('./release.ts')).release,
-      short: 'release cluster',
-      summary: 'stop managing a cluster, and leave k3s running',
-    },
-    etcd: {
-      load: async () => (await import('./etcd.ts')).etcd,
-      short: 'etcd',
-      summary: "show etcd's size and alarms, or defragment it",
-    },
-    rotate: {
-      load: async () => (await import('./rotate.ts')).rotate,
-      short: 'rotate',
-      summary: 'rotate certificates, tokens or keys, or your own API token',
-    },
-  },
-}
-
-const RUN: CommandEntry = {
-  summary: 'pause, resume, cancel or retry a change to one cluster',
-  subcommands: {
-    list: { load: list('runs'), summary: 'list the runs' },
-    pause: {
-      load: async () => (await import('./run-control.ts')).pause,
-      short: 'pause',
-      summary: 'pause a run after its current steps',
-    },
-    resume: {
-      load: async () => (await import('./run-control.ts')).resume,
-      short: 'resume',
-      summary: 'continue a paused run',
-    },
-    cancel: {
-      load: async () => (await import('./run-control.ts')).cancel,
-      short: 'cancel',
-      summary: 'stop a run after its current steps',
-    },
-    retry: {
-      load: async () => (await import('./run-control.ts')).retry,
-      short: 'retry',
-      summary: 'continue a run that failed, was cancelled or needs attention',
-    },
-  },
-}
-
-const ALERT: CommandEntry = {
-  summary: 'manage notification channels, and mute or unmute alerts',
-  subcommands: {
-    notify: {
-      load: async () => (await import('./health/notify.ts')).notify,
-      short: 'notify',
-      summary: 'manage notification channels',
-    },
-    mute: {
-      load: async () => (await import('./health/mute.ts')).mute,
-      short: 'mute',
-      summary: "mute a condition's alert",
-    },
-    unmute: {
-      load: async () => (await import('./health/mute.ts')).unmute,
-      short: 'unmute',
-      summary: 'end a mute',
-    },
-  },
-}
-
 const COORDINATOR: CommandEntry = {
-  summary: 'set up or recover the coordinator, or read its audit log',
+  summary: 'list the coordinators, or bring back a lost one',
   subcommands: {
     list: {
       load: list('coordinators'),
       summary: 'list the active coordinator and its standbys',
     },
-    init: {
-      load: async () => (await import('./init.ts')).init,
-      short: 'init',
-      summary: 'set up the coordinator on this machine',
-    },
     restore: {
       load: async () => (await import('./backups/restore-coordinator.ts')).restoreCoordinator,
       summary: 'bring back a coordinator that is down or lost, over ssh',
-    },
-    'restore-site': {
-      load: async () => (await import('./backups/restore-site.ts')).restoreSiteCommand,
-      short: 'restore-site',
-      summary: 'restore a lost site onto new machines, or rehearse that',
-    },
-    recovery: {
-      load: async () => (await import('./recovery.ts')).recovery,
-      short: 'recovery',
-      summary: 'finish the restore of a coordinator',
-    },
-    audit: {
-      load: async () => (await import('./audit.ts')).audit,
-      short: 'audit',
-      summary: 'list, verify or export the audit log',
-    },
-    'api-level': {
-      load: async () => (await import('./api-level.ts')).apiLevel,
-      short: 'api-level',
-      summary: 'set the API level for older clients',
-    },
-  },
-}
-
-const CACHE: CommandEntry = {
-  summary: 'bundle and import k3s and images for air-gapped hosts',
-  subcommands: {
-    list: { load: list('artifacts'), summary: "list the files in the coordinator's cache" },
-    bundle: {
-      load: async () => (await import('./bundle.ts')).bundle,
-      short: 'bundle',
-      summary: 'download everything that a spec needs into a folder',
-    },
-    artifacts: {
-      load: async () => (await import('./artifacts.ts')).artifacts,
-      short: 'artifacts',
-      summary: "import files into the coordinator's cache",
     },
   },
 }
@@ -281,26 +86,107 @@ export const COMMANDS: Readonly<Record<string, Readonly<Record<string, CommandEn
       load: async () => (await import('./secret.ts')).secret,
       summary: 'store passwords and keys that specs refer to by name',
     },
-    spec: SPEC,
+    validate: {
+      load: async () => (await import('./validate.ts')).validate,
+      summary: 'check a spec without a coordinator',
+    },
+    render: {
+      load: async () => (await import('./render.ts')).renderCommand,
+      summary: 'print the specs that a template gives its hosts',
+    },
+    schema: {
+      load: async () => (await import('./validate.ts')).schema,
+      summary: 'print the JSON Schema of a spec, for editors',
+    },
   },
-  'Operate:': {
-    host: HOST,
-    cluster: CLUSTER,
-    run: RUN,
+  'Control changes:': {
+    pause: {
+      load: async () => (await import('./run-control.ts')).pause,
+      summary: 'pause a run after its current steps',
+    },
+    resume: {
+      load: async () => (await import('./run-control.ts')).resume,
+      summary: 'continue a paused run',
+    },
+    cancel: {
+      load: async () => (await import('./run-control.ts')).cancel,
+      summary: 'stop a run after its current steps',
+    },
+    retry: {
+      load: async () => (await import('./run-control.ts')).retry,
+      summary: 'continue a run that failed, was cancelled or needs attention',
+    },
     rollout: {
       load: async () => (await import('./rollout.ts')).rollout,
       summary: 'follow, pause, resume or cancel a change to many clusters',
     },
+  },
+  'Hosts:': {
+    add: {
+      load: async () => (await import('./hosts/add-host.ts')).addHost,
+      noun: 'host',
+      summary: 'enrol hosts over ssh',
+    },
+    'join-command': {
+      load: async () => (await import('./hosts/join-command.ts')).joinCommand,
+      summary: 'print a command that enrols the machine it runs on',
+    },
+    label: {
+      load: async () => (await import('./hosts/label.ts')).label,
+      noun: 'host',
+      summary: "change a host's labels",
+    },
+    drain: {
+      load: async () => (await import('./hosts/maintenance.ts')).drain,
+      summary: 'move the pods off a host, and keep new ones away',
+    },
+    uncordon: {
+      load: async () => (await import('./hosts/maintenance.ts')).uncordon,
+      summary: 'let a drained host accept pods again',
+    },
+    reboot: {
+      load: async () => (await import('./hosts/maintenance.ts')).reboot,
+      summary: 'reboot hosts or clusters without losing a quorum',
+    },
+    'declare-off': {
+      load: async () => (await import('./hosts/declare-off.ts')).declareOff,
+      summary: 'free the StatefulSet pods of a host that is off',
+    },
+    replace: {
+      load: async () => (await import('./hosts/replace.ts')).replace,
+      noun: 'host',
+      summary: 'replace a permanently lost host',
+    },
+    ssh: {
+      load: async () => (await import('./hosts/ssh.ts')).ssh,
+      summary: 'log in to a host through the coordinator',
+    },
+  },
+  'Clusters:': {
+    shutdown: {
+      load: async () => (await import('./hosts/shutdown.ts')).shutdown,
+      summary: 'power a cluster off cleanly',
+    },
+    etcd: {
+      load: async () => (await import('./etcd.ts')).etcd,
+      summary: "show etcd's size and alarms, or defragment it",
+    },
+    rotate: {
+      load: async () => (await import('./rotate.ts')).rotate,
+      summary: 'rotate certificates, tokens or keys, or your own API token',
+    },
+    adopt: {
+      load: async () => (await import('./adopt.ts')).adopt,
+      summary: 'take over an existing k3s cluster',
+    },
+    release: {
+      load: async () => (await import('./release.ts')).release,
+      noun: 'cluster',
+      summary: 'stop managing a cluster, and leave k3s running',
+    },
     upgrade: {
       load: async () => (await import('./upgrade.ts')).upgrade,
       summary: "update Drover itself, or hosts' OS packages",
-      subcommands: {
-        key: {
-          load: async () => (await import('./release-key.ts')).releaseKey,
-          short: 'release-key',
-          summary: 'manage the key that signs updates of the Drover agent',
-        },
-      },
     },
   },
   'Protect:': {
@@ -320,7 +206,22 @@ export const COMMANDS: Readonly<Record<string, Readonly<Record<string, CommandEn
       load: async () => (await import('./backups/volume.ts')).volume,
       summary: 'back up and restore the data in volumes',
     },
-    alert: ALERT,
+    'restore-site': {
+      load: async () => (await import('./backups/restore-site.ts')).restoreSiteCommand,
+      summary: 'restore a lost site onto new machines, or rehearse that',
+    },
+    notify: {
+      load: async () => (await import('./health/notify.ts')).notify,
+      summary: 'manage notification channels',
+    },
+    mute: {
+      load: async () => (await import('./health/mute.ts')).mute,
+      summary: "mute a condition's alert",
+    },
+    unmute: {
+      load: async () => (await import('./health/mute.ts')).unmute,
+      summary: 'end a mute',
+    },
   },
   'Administer:': {
     login: { load: async () => (await import('./init.ts')).login, summary: 'log in to a coordinator' },
@@ -332,8 +233,35 @@ export const COMMANDS: Readonly<Record<string, Readonly<Record<string, CommandEn
       load: async () => (await import('./token.ts')).token,
       summary: 'create, list or show API tokens',
     },
+    init: {
+      load: async () => (await import('./init.ts')).init,
+      summary: 'set up the coordinator on this machine',
+    },
     coordinator: COORDINATOR,
-    cache: CACHE,
+    recovery: {
+      load: async () => (await import('./recovery.ts')).recovery,
+      summary: 'finish the restore of a coordinator',
+    },
+    audit: {
+      load: async () => (await import('./audit.ts')).audit,
+      summary: 'list, verify or export the audit log',
+    },
+    'api-level': {
+      load: async () => (await import('./api-level.ts')).apiLevel,
+      summary: 'set the API level for older clients',
+    },
+    'release-key': {
+      load: async () => (await import('./release-key.ts')).releaseKey,
+      summary: 'manage the key that signs updates of the Drover agent',
+    },
+    bundle: {
+      load: async () => (await import('./bundle.ts')).bundle,
+      summary: 'download everything that a spec needs into a folder',
+    },
+    artifacts: {
+      load: async () => (await import('./artifacts.ts')).artifacts,
+      summary: "import files into the coordinator's cache",
+    },
   },
 }
 
@@ -356,13 +284,10 @@ export const INTERNAL_COMMANDS: Readonly<Record<string, () => Promise<CliCommand
   __forward: async () => (await import('./kubectl-plugin.ts')).forward,
 }
 
-/** The words after `drover` in both forms of each command that has a short form. */
-export const SHORT_FORMS: readonly { readonly short: string; readonly grouped: string }[] = Object.values(
-  COMMANDS,
-)
-  .flatMap((entries) => Object.entries(entries))
-  .flatMap(([group, { subcommands = {} }]) =>
-    Object.entries(subcommands).flatMap(([name, { short }]) =>
-      short === undefined ? [] : [{ short, grouped: `${group} ${name}` }],
-    ),
-  )
+/** The help shows `drover get hosts`, and not `drover host list`. The two take different options. */
+export const HIDDEN_LISTS: Readonly<Record<string, () => Promise<CliCommand>>> = {
+  host: list('hosts'),
+  cluster: list('clusters'),
+  run: list('runs'),
+  cache: list('artifacts'),
+}

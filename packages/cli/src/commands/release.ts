@@ -1,11 +1,11 @@
 import { Argument } from 'commander'
 import { addApprovalOptions, type ApprovalOptions, executePlan } from '../actions/execute-plan.ts'
-import { type CliCommand, isTopLevel } from '../command.ts'
+import type { CliCommand } from '../command.ts'
 import { nameArgument } from '../input/arguments.ts'
 
-/** `drover cluster release NAME`, `drover release cluster NAME` */
+/** `drover release cluster NAME` */
 export const release: CliCommand = (command, io) => {
-  if (isTopLevel(command)) command.addArgument(new Argument('<what>', 'cluster').choices(['cluster']))
+  command.addArgument(new Argument('<what>', 'cluster').choices(['cluster']))
   command
     .description(
       'stop managing a cluster: k3s keeps running on its hosts, with its settings in its own config files',

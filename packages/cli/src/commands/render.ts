@@ -89,7 +89,7 @@ const render = async (io: Io, names: readonly string[], options: Options): Promi
     })
 }
 
-/** `drover spec render -f FILE [HOST…]` */
+/** `drover render -f FILE [HOST…]` */
 export const renderCommand: CliCommand = (command, io) => {
   command
     .description('print the specs that a template gives its hosts, without changing anything')

@@ -74,11 +74,9 @@ describe('completion', () => {
     expect(await words('__')).toEqual([])
   })
 
-  it('tab completion offers grouped commands, and their short forms once a letter is typed', async () => {
-    expect(await words('')).toContain('host')
-    expect(await words('')).not.toContain('drain')
-    expect(await words('dr')).toEqual(['drain'])
-    expect(await words('host', 're')).toEqual(['reboot', 'replace'])
+  it('tab completion offers one form of each command, and completes the arguments of both', async () => {
+    expect(await words('')).toContain('drain')
+    expect(await words('')).not.toContain('host')
     expect(await words('cluster', 'etcd', 'd')).toEqual(['defrag'])
     for (const line of ['drain', 'host drain', 'label host', 'host label', 'replace host', 'host replace'])
       expect([line, await words(...line.split(' '), 'n')]).toEqual([line, ['node-1']])

@@ -1,4 +1,4 @@
-import { type Argument, type Command, Help, type Option } from 'commander'
+import type { Argument, Command, Option } from 'commander'
 
 /** A word that could be inserted at the cursor, with its description. */
 export type CompletionCandidate = { readonly word: string; readonly description: string }
@@ -27,30 +27,22 @@ export const completeCommandLine = async (
   const visible = program.commands.filter((command) => !command.name().startsWith('__'))
   if (first === '--context' && rest.length > 1) return completeCommandLine(program, rest.slice(1), names)
   if (first.startsWith('-')) return completeInCommand(program, typed, names)
-  if (rest.length === 0) return completeCommandName(program, visible, first)
+  if (rest.length === 0) return completeCommandName(visible, first)
   const command = visible.find((one) => one.name() === first || one.aliases().includes(first))
   if (command === undefined) return []
   return (command.commands.length > 0 ? completeCommandLine : completeInCommand)(command, rest, names)
 }
 
-/** Offers the short forms only once a letter is typed, so that the full list has no duplicates. */
-const completeCommandName = (
-  parent: Command,
-  commands: readonly Command[],
-  typed: string,
-): readonly CompletionCandidate[] => {
-  const listed = new Help().visibleCommands(parent)
-  const offered = commands.filter((command) => typed !== '' || listed.includes(command))
-  return withPrefix(
+const completeCommandName = (commands: readonly Command[], typed: string): readonly CompletionCandidate[] =>
+  withPrefix(
     typed,
-    offered.flatMap((command) =>
+    commands.flatMap((command) =>
       [command.name(), ...command.aliases().filter(() => !command.name().startsWith(typed))].map((word) => ({
         word,
         description: command.summary() || command.description(),
       })),
     ),
   )
-}
 
 /** Drops the `=` word, because bash splits `--output=j` into `--output`, `=` and `j`. */
 const joinEquals = (words: readonly string[]): readonly string[] =>

@@ -34,13 +34,6 @@ const KINDS_BY_PLACEHOLDER: Readonly<Record<string, Kind>> = {
   context: 'contexts',
 }
 
-/** In `drover host label` and the like, the noun is the group and not an argument. */
-const KINDS_BY_COMMAND: Readonly<Record<string, Kind>> = {
-  'label names-and-labels': 'hosts',
-  'replace name': 'hosts',
-  'release name': 'clusters',
-}
-
 /**
  * Returns the kind of name to complete after a word: host names after `describe host`, for example. Other
  * lists of `get` are followed by a cluster name.
@@ -58,9 +51,7 @@ export const createNameLookup =
   (io: Io): ResourceNameLookup =>
   async (command, placeholder, [first]) => {
     const kind =
-      KINDS_BY_PLACEHOLDER[placeholder] ??
-      KINDS_BY_COMMAND[`${command} ${placeholder}`] ??
-      (first === undefined ? undefined : kindAfter(command, first))
+      KINDS_BY_PLACEHOLDER[placeholder] ?? (first === undefined ? undefined : kindAfter(command, first))
     if (kind === undefined) return []
     return NAME_FETCHERS[kind](io).catch(() => [])
   }

@@ -1,7 +1,7 @@
 import { shellLine } from '@drover/protocol'
 import type { Command } from 'commander'
 import { CliError } from '../../cli-error.ts'
-import { type CliCommand, isTopLevel } from '../../command.ts'
+import type { CliCommand } from '../../command.ts'
 import { printResult } from '../../output.ts'
 import { checkHosts } from '../../up/check-hosts.ts'
 import { enrolHosts, type EnrolledHost, withEnrolment } from '../../up/enrol-hosts.ts'
@@ -50,9 +50,9 @@ const addHostNoun = (add: Command): Command =>
     .command('host')
     .aliases(['hosts', 'node', 'nodes'])
 
-/** `drover host add HOST…`, `drover add host HOST…` */
+/** `drover add host HOST…` */
 export const addHost: CliCommand = (add, io) => {
-  const command = isTopLevel(add) ? addHostNoun(add) : add
+  const command = addHostNoun(add)
   command.description('install or update the Drover agent over ssh, without changing any cluster')
   addHostOptions(command, "host that runs the coordinator (default: your profile's)")
     .addHelpText('after', '\nExample: drover add host root@10.0.0.14 root@10.0.0.15 --label role=worker')

@@ -7,7 +7,7 @@ import {
   type HostLabelsResponse,
 } from '@drover/protocol'
 import { CliError, nullIfNotFound } from '../../cli-error.ts'
-import { type CliCommand, isTopLevel } from '../../command.ts'
+import type { CliCommand } from '../../command.ts'
 import { nameArgument } from '../../input/arguments.ts'
 import type { Io } from '../../io.ts'
 import { sanitizeText } from '../../sanitize-text.ts'
@@ -122,9 +122,9 @@ Example: ${EXAMPLE}
          drover label host node-1 node-2 site=cellar --overwrite
          drover label host node-1 site-`
 
-/** `drover host label NAME… KEY=VALUE… KEY-…`, `drover label host …` */
+/** `drover label host NAME… KEY=VALUE… KEY-…` */
 export const label: CliCommand = (command, io) => {
-  if (isTopLevel(command)) command.argument('<what>', 'host', parseKind)
+  command.argument('<what>', 'host', parseKind)
   command
     .description('set or remove labels of hosts')
     .argument('<names-and-labels...>', 'names of hosts, then key=value to set a label, or key- to remove one')

@@ -5,7 +5,7 @@ import { UnreachableError } from '../../client/connect.ts'
 import { RECOVERY_KEY_OPTION } from '../../coordinator/recovery-key.ts'
 import { replaceCoordinatorHost } from '../../coordinator/replace-coordinator-host.ts'
 import { nounArgument } from '../../input/nouns.ts'
-import { type CliCommand, isTopLevel } from '../../command.ts'
+import type { CliCommand } from '../../command.ts'
 import { nameArgument } from '../../input/arguments.ts'
 import type { Io } from '../../io.ts'
 import { addSshOptions, commandLineOf, type SshOptions } from '../../up/options.ts'
@@ -25,9 +25,9 @@ const mustRestoreCoordinator = async (io: Io, { recoveryKeyFile }: Options): Pro
   (io.isTerminal || recoveryKeyFile !== undefined) &&
   (await io.client().call('health.read').catch(asProblem)) instanceof UnreachableError
 
-/** `drover host replace NAME [--with HOST]`, `drover replace host …` */
+/** `drover replace host NAME [--with HOST]` */
 export const replace: CliCommand = (command, io) => {
-  if (isTopLevel(command)) command.addArgument(nounArgument('host', ['host']))
+  command.addArgument(nounArgument('host', ['host']))
   command
     .description('replace a permanently lost host, or go on without it, and restore its volumes')
     .argument('<name>', 'name of the lost host', nameArgument)

@@ -1,16 +1,15 @@
 import { createFakeIo } from '@drover/test/kit/cli/fake-io.ts'
 import { SAMPLE_HOST, SAMPLE_PLAN, SAMPLE_RUN } from '@drover/test/kit/cli/fixtures.ts'
 import { runCliCommand } from '@drover/test/kit/cli/run-command.ts'
-import type { Command } from 'commander'
 import { afterEach, expect, it, vi } from 'vitest'
 import { CliError } from './cli-error.ts'
+import { COMMAND_ALIASES, expandCommandAlias } from './command-aliases.ts'
 import { subcommandsOf } from './command.ts'
-import { SHORT_FORMS } from './commands/index.ts'
 import { buildProgram } from './program.ts'
 
 afterEach(() => void vi.unstubAllEnvs())
 
-/** For each short form: its arguments, and the exit code with the responses below. */
+/** For each command with an alias: its arguments, and the exit code with the responses below. */
 const CASES: Readonly<Record<string, readonly [args: string, code: number]>> = {
   validate: ['-f /nowhere/home.yaml', 1],
   render: ['-f /nowhere/shops.yaml', 2],
@@ -67,9 +66,9 @@ const run = async (line: string) => {
   return { code, sent, bodies, ...said }
 }
 
-it.each(SHORT_FORMS)(
-  '`drover $grouped` and `drover $short` give the same requests, JSON and exit code',
-  async ({ grouped, short }) => {
+it.each([...COMMAND_ALIASES])(
+  '`drover %s` and `drover %s` give the same requests, JSON and exit code',
+  async (grouped, short) => {
     vi.stubEnv('DROVER_RELEASE_KEY_FILE', '/nowhere/release-key')
     const [args, code] = CASES[short] ?? []
     const long = await run(`${grouped} ${args} -o json`)
@@ -83,37 +82,40 @@ it.each(SHORT_FORMS)(
 
 const program = await buildProgram(createFakeIo())
 
-/** Returns the arguments and options of a command and its subcommands, without a noun that is an argument. */
-const interfaceOf = (line: string): unknown => {
-  let command: Command = program
-  let skipped: number = 0
-  for (const word of line.split(' ')) {
-    const inner = command.commands.find((one) => one.name() === word)
-    if (inner === undefined) skipped += 1
-    else command = inner
-  }
-  return [command, ...subcommandsOf(command)].map(({ registeredArguments, options }) =>
-    JSON.stringify([registeredArguments.slice(skipped), options]),
-  )
-}
-
-it.each(SHORT_FORMS)('`drover $grouped` has the arguments and options of `drover $short`', (form) => {
-  expect(interfaceOf(form.grouped)).toEqual(interfaceOf(form.short))
+it.each([
+  ['--context host host drain host', '--context host drain host'],
+  ['host --context=a add root@b', '--context=a add host root@b'],
+  ['host help drain', 'help drain'],
+  ['describe host drain', 'describe host drain'],
+])('`drover %s` runs `drover %s`', (typed, meant) => {
+  expect(expandCommandAlias(typed.split(' ')).join(' ')).toBe(meant)
 })
 
-it("each form's help names the other form, and the main help says that there are short forms", async () => {
-  for (const { grouped, short } of SHORT_FORMS) {
-    expect((await run(`${grouped} --help`)).out).toContain(`Short form: drover ${short}\n`)
-    expect((await run(`help ${short}`)).out).toContain(`Short for: drover ${grouped}\n`)
-  }
-  expect((await run('cluster etcd defrag --help')).out).toContain('Short form: drover etcd defrag\n')
-  expect((await run('--help')).out).toMatch(/short form.* drover drain /)
+it('the hidden `drover host list` keeps its own output formats', async () => {
+  expect(await run('host list -o text')).toMatchObject({
+    code: 0,
+    out: expect.stringContaining('node-1') as string,
+  })
+  expect(await run('host --help')).toMatchObject({
+    code: 0,
+    out: expect.stringContaining('drover replace host') as string,
+  })
+})
+
+it.each([
+  ['upgrade home', 'change k3s.version'],
+  ['upgrade k3s --version v1.36', 'change k3s.version'],
+  ['--context a cluster create home', 'drover up root@HOST'],
+  ['backup home', 'drover snapshot create CLUSTER'],
+  ['host drian', 'drover drain'],
+  ['spec', 'drover validate'],
+])('the wrong guess `drover %s` is answered with "%s"', async (line, hint) => {
+  expect(await run(line)).toMatchObject({ code: 2, sent: [], err: expect.stringContaining(hint) as string })
 })
 
 it.each([
   ['drian', 'drain'],
-  ['hots', 'host'],
-  ['host drian', 'drain'],
+  ['etcd defarg', 'defrag'],
   ['verison', 'version'],
 ])('the typo `drover %s` gets the suggestion %s', async (line, meant) => {
   const { code, err } = await run(line)
