@@ -1,4 +1,4 @@
-import type { HostOverview } from '@drover/protocol'
+import { DAY_MS, type HostOverview } from '@drover/protocol'
 import { formatDuration } from '@drover/protocol/summary'
 
 /** A group of hosts that differ from the majority in one respect. `key` identifies the group in URLs. */
@@ -15,8 +15,6 @@ export type HostComparison = {
   readonly alike: number
   readonly rest: readonly HostDifference[]
 }
-
-const DAY_MS = 86_400_000
 
 const FIELDS = [
   ['os', '', 'another system or release'],

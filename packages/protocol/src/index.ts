@@ -118,15 +118,8 @@ export {
   parseContentRange,
 } from './backups/layout.ts'
 export { normalizePastedJson, normalizePastedYaml } from './text/normalize-pasted-text.ts'
-export {
-  type Cidr,
-  parseAddress,
-  parseCidr,
-  cidrContains,
-  cidrsOverlap,
-  cidrStringsOverlap,
-  isInAny,
-} from './net/cidr.ts'
+export { ADDRESS_BITS, type Cidr, parseAddress, parseCidr } from './net/cidr.ts'
+export { cidrContains, cidrsOverlap, cidrStringsOverlap, isInAny } from './net/cidr.ts'
 export { completeHttpsUrl } from './net/complete-url.ts'
 export { shellLine, shellQuote } from './text/shell-quote.ts'
 export { canonicalAddress, cidrsForRange, mergeCidrs, formatIpAddress } from './net/merge-cidrs.ts'
@@ -447,3 +440,5 @@ export { compareRaftPositions, type RaftPosition } from './base/raft-position.ts
 export { LAN_NETWORKS } from './net/ranges.ts'
 export { POWERED_OFF_BOOT } from './steps/host-reboot.ts'
 export { allLabelsOf, toLabelFields } from './resources/label-spec.ts'
+export { DAY_MS, HOUR_MS, MINUTE_MS, SECOND_MS } from './base/time-units.ts'
+export { API_PORT, LOCAL_API_URL } from './k3s/api-port.ts'

@@ -1,4 +1,4 @@
-import { type ErrorCode, isStepKind, type StepClass } from '@drover/protocol'
+import { API_PORT, type ErrorCode, isStepKind, type StepClass } from '@drover/protocol'
 import { deniedOptionsIn, isDeniableName, type StepSettings } from '@drover/protocol/options'
 import type { RelayTarget } from '@drover/protocol/wire'
 import * as z from 'zod'
@@ -108,7 +108,6 @@ export const evaluatePolicy = (request: PolicyRequest): PolicyDenial | null => {
   return why === null ? null : { code: 'order.policy', message: `/etc/drover/policy.json: ${why}` }
 }
 
-const API_PORT = 6443
 const SSH_PORT = 22
 
 /**

@@ -22,7 +22,7 @@ const credentials = (folder: string, name: string) => ({
  * may not list Nodes or EndpointSlices.
  */
 export const API_CREDENTIALS = {
-  server: credentials(`${K3S_LAYOUT.data}/server/tls`, 'client-admin'),
+  server: credentials(K3S_LAYOUT.serverTls, 'client-admin'),
   agent: credentials(AGENT_FOLDER, 'client-k3s-controller'),
   kubelet: credentials(AGENT_FOLDER, 'client-kubelet'),
 } as const

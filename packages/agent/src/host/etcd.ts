@@ -79,7 +79,6 @@ export const ETCD_MUTATIONS: HostSubsystem<EtcdReader, EtcdWriter> = {
   copy: ({ to }) => to,
 }
 
-const ETCD_TLS_FOLDER = `${K3S_LAYOUT.data}/server/tls/etcd`
 /** The key prefix of all Kubernetes objects. */
 const OBJECT_KEY_PREFIX = '/registry/'
 
@@ -89,9 +88,9 @@ const gatewayRequest = (
   timeoutMs: number = TIME_LIMITS_MS.response,
 ): LoopbackRequest => ({
   url: `https://127.0.0.1:${String(ETCD_PORTS.gateway)}${path}`,
-  ca: absolutePath(`${ETCD_TLS_FOLDER}/server-ca.crt`),
-  cert: absolutePath(`${ETCD_TLS_FOLDER}/client.crt`),
-  key: absolutePath(`${ETCD_TLS_FOLDER}/client.key`),
+  ca: absolutePath(`${K3S_LAYOUT.etcdTls}/server-ca.crt`),
+  cert: absolutePath(`${K3S_LAYOUT.etcdTls}/client.crt`),
+  key: absolutePath(`${K3S_LAYOUT.etcdTls}/client.key`),
   timeoutMs,
   body: JSON.stringify(wanted),
 })

@@ -1,4 +1,11 @@
-import { DRAINED_LABEL, DroverError, K3S_LAYOUT, TIME_LIMITS_MS } from '@drover/protocol'
+import {
+  API_PORT,
+  DRAINED_LABEL,
+  DroverError,
+  K3S_LAYOUT,
+  LOCAL_API_URL,
+  TIME_LIMITS_MS,
+} from '@drover/protocol'
 import { TABLE_ACCEPT_HEADER } from '../core/kubernetes/table.ts'
 import type { LoopbackClient, LoopbackRequest, LoopbackResponse } from './loopback.ts'
 import type { HostSubsystem } from './subsystem.ts'
@@ -18,7 +25,7 @@ export type KubeIdentity = {
   readonly address?: string
 }
 
-export const ADMIN_IDENTITY: KubeIdentity = { who: 'admin', port: 6443 }
+export const ADMIN_IDENTITY: KubeIdentity = { who: 'admin', port: API_PORT }
 
 /** The kubelet's client certificate, which contains the Node name. */
 export const KUBELET_CERTIFICATE = absolutePath(`${K3S_LAYOUT.data}/agent/client-kubelet.crt`)
@@ -81,12 +88,10 @@ export const KUBE_MUTATIONS: HostSubsystem<KubeReader, KubeWriter> = {
   changeShared: ({ path }) => path,
 }
 
-const SERVER_TLS_FOLDER = `${K3S_LAYOUT.data}/server/tls`
-
 const AS_ADMIN = {
-  ca: absolutePath(`${SERVER_TLS_FOLDER}/server-ca.crt`),
-  cert: absolutePath(`${SERVER_TLS_FOLDER}/client-admin.crt`),
-  key: absolutePath(`${SERVER_TLS_FOLDER}/client-admin.key`),
+  ca: absolutePath(`${K3S_LAYOUT.serverTls}/server-ca.crt`),
+  cert: absolutePath(`${K3S_LAYOUT.serverTls}/client-admin.crt`),
+  key: absolutePath(`${K3S_LAYOUT.serverTls}/client-admin.key`),
   timeoutMs: TIME_LIMITS_MS.response,
 } as const
 
@@ -102,7 +107,7 @@ const AS_KUBELET = {
  * through the read-only host interface.
  */
 export const buildSupervisorRequest = ({ path, body, token }: K3sSupervisorCall): LoopbackRequest => ({
-  url: `https://127.0.0.1:6443${path}`,
+  url: `${LOCAL_API_URL}${path}`,
   ca: AS_ADMIN.ca,
   timeoutMs: 30_000,
   basic: `server:${token}`,
@@ -111,7 +116,7 @@ export const buildSupervisorRequest = ({ path, body, token }: K3sSupervisorCall)
 
 export const buildChangeRequest = ({ method, path, body }: KubeChange): LoopbackRequest => ({
   ...AS_ADMIN,
-  url: `https://127.0.0.1:6443${path}`,
+  url: `${LOCAL_API_URL}${path}`,
   method,
   ...(body === undefined ? {} : { body: JSON.stringify(body) }),
 })
@@ -139,7 +144,7 @@ const cordonStateOf = (response: LoopbackResponse | null): NodeCordonState | nul
  */
 export const createKubeReader = (loopback: LoopbackClient, asKubelet = loopback): KubeReader => {
   const getAsAdmin: KubeReader['getAsAdmin'] = (path) =>
-    loopback({ ...AS_ADMIN, url: `https://127.0.0.1:6443${path}` })
+    loopback({ ...AS_ADMIN, url: `${LOCAL_API_URL}${path}` })
   return {
     getAsAdmin,
     get: ({ who, port, address = '127.0.0.1' }, path, isTable = false) =>
@@ -149,8 +154,7 @@ export const createKubeReader = (loopback: LoopbackClient, asKubelet = loopback)
         maxBytes: MAX_LIST_BYTES,
         ...(isTable ? { accept: TABLE_ACCEPT_HEADER } : {}),
       }),
-    metrics: () =>
-      loopback({ ...AS_ADMIN, url: 'https://127.0.0.1:6443/metrics', maxBytes: MAX_METRICS_BYTES }),
+    metrics: () => loopback({ ...AS_ADMIN, url: `${LOCAL_API_URL}/metrics`, maxBytes: MAX_METRICS_BYTES }),
     node: async (name) => cordonStateOf(await getAsAdmin(`/api/v1/nodes/${name}`)),
     isKubeletHealthy: async () => {
       const response = await loopback(HEALTHZ)

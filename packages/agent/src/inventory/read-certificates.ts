@@ -1,6 +1,6 @@
 import { X509Certificate } from 'node:crypto'
 import { connect } from 'node:tls'
-import { type HostCertificates, k3sUnitOf, type Role, TIME_LIMITS_MS } from '@drover/protocol'
+import { API_PORT, type HostCertificates, k3sUnitOf, type Role, TIME_LIMITS_MS } from '@drover/protocol'
 import { CERTIFICATE_FILES } from '../core/k3s/certificates.ts'
 import type { CollectorContext } from './collector.ts'
 import { readText } from './read-files.ts'
@@ -76,7 +76,7 @@ const readServedExpiry = async (
 /** Reads the expiry times of the certificates that this host's k3s uses. */
 export const readK3sCertificates = async (
   tools: CollectorContext,
-  port = 6443,
+  port = API_PORT,
 ): Promise<HostCertificates> => {
   const role = await roleOf(tools)
   if (role === null) return { leaves: {}, authorities: {}, served: null }

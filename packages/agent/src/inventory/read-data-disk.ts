@@ -1,7 +1,7 @@
 import { open, readFile, realpath, rename, rm, stat, writeFile } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { hrtime } from 'node:process'
-import type { HostStateSection } from '@drover/protocol'
+import { DAY_MS, type HostStateSection } from '@drover/protocol'
 import { findMountOfPath } from '../core/linux/proc.ts'
 import { absolutePath } from '../host/path.ts'
 import type { CollectorContext } from './collector.ts'
@@ -12,7 +12,6 @@ import { percentile } from '../core/inventory/hardware.ts'
 const MAX_SAMPLES = 200
 const MAX_DURATION_MS = 2_000
 const MIN_SAMPLES = 20
-const DAY_MS = 86_400_000
 
 /**
  * A cached fsync measurement: the p99 of a 4 KiB write plus fsync in microseconds, the device, and the Unix

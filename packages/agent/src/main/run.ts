@@ -1,7 +1,7 @@
 import { hostname } from 'node:os'
 import { dirname, extname, join } from 'node:path'
 import process from 'node:process'
-import { DROVER_LAYOUT, K3S_LAYOUT } from '@drover/protocol'
+import { DROVER_LAYOUT, K3S_LAYOUT, LOCAL_API_URL } from '@drover/protocol'
 import { createTcpDialer, equalBytes, keyFingerprint, readLanAddresses } from '@drover/protocol/node'
 import { type AgentConfig, readAgentConfig } from '../config.ts'
 import { createKubeApiPoller } from '../facts/read-cluster.ts'
@@ -203,8 +203,8 @@ const factSourcesOf = (
 ): Pick<AgentDaemonOptions, 'facts' | 'health'> => ({
   facts: (isAtRest) => {
     const cluster = createKubeApiPoller({
-      url: 'https://127.0.0.1:6443',
-      tls: `${K3S_LAYOUT.data}/server/tls`,
+      url: LOCAL_API_URL,
+      tls: K3S_LAYOUT.serverTls,
     })
     const { readers, stop } = startDriftRepairs({ host, isAtRest, monitor: streamToolOutput, log })
     return {

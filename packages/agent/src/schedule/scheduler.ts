@@ -1,6 +1,7 @@
 import {
   errorMessageOf,
   k3sUnitOf,
+  MINUTE_MS,
   type OrderReport,
   parseScheduledJobId,
   type Schedule,
@@ -29,8 +30,6 @@ import {
 import { createJobRetries, type JobRetries } from './retries.ts'
 import { AUTO_SNAPSHOT_RETENTION } from '../core/schedule/job-order.ts'
 import { readRollbackCopies } from '../host/read/datastore.ts'
-
-const MINUTE_MS = 60_000
 
 /**
  * Returns the job that deletes old rollback copies and old automatic snapshots, or null if none is old

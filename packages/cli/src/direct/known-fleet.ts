@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto'
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 import * as z from 'zod'
-import type { ClusterResponse } from '@drover/protocol'
+import { API_PORT, type ClusterResponse } from '@drover/protocol'
 import { lanInterfaceOf, readLanAddresses } from '@drover/protocol/node'
 import type { Client } from '../client/client.ts'
 import { mainProfilePath } from '../client/contexts.ts'
@@ -12,7 +12,6 @@ import { addressOf, urlOf } from '../client/urls.ts'
 import { withNewAddress } from '../ssh/destination.ts'
 import { tryParseJson } from '../input/parse-pasted-json.ts'
 
-export const API_PORT = 6443
 /** A large fleet is monitored by other means, and saving it all would slow every list down. */
 const MAX_CLUSTERS = 20
 const MAX_AGENTS = 8

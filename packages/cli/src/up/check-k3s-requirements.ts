@@ -3,6 +3,7 @@ import {
   cidrStringsOverlap,
   type ClusterSpec,
   datastoreOf,
+  DAY_MS,
   explainCheck,
   K3S_LAYOUT,
   type Role,
@@ -64,8 +65,6 @@ const controllerProblems = (host: Host): readonly CliError[] => {
     withBootOptionCure(host, problemOf(host, unmet), String(unmet.args['command'])),
   )
 }
-
-const DAY_MS = 86_400_000
 
 /** Hosts that agree with each other may be right, and this machine wrong. */
 const unmetClock = (

@@ -1,6 +1,5 @@
-import type { ClusterResponse } from '@drover/protocol'
+import { API_PORT, type ClusterResponse } from '@drover/protocol'
 import { asCliError, asProblem, CliError } from '../cli-error.ts'
-import { API_PORT } from '../direct/known-fleet.ts'
 import type { CheckedServer } from '../direct/server-link.ts'
 import { mergeWithFailover } from '../direct/set-up-failover.ts'
 import type { Io } from '../io.ts'

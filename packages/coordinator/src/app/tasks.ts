@@ -1,3 +1,4 @@
+import { HOUR_MS, MINUTE_MS, SECOND_MS } from '@drover/protocol'
 import { PREPARE_UPGRADES_TASK } from '../automation/preparation/prepare-upgrades.ts'
 import type { ChangeDeps, Context } from '../fleet/context.ts'
 import { createEarlyWarningTask } from '../health/emit-early-warnings.ts'
@@ -40,10 +41,6 @@ type Deps = ChangeDeps &
     Context,
     'keys' | 'dataDir' | 'pendingQueries' | 'backups' | 'uploads' | 'freeBytes' | 'log' | 'wallTime' | 'hub'
   >
-
-const SECOND_MS = 1_000
-const MINUTE_MS = 60_000
-const HOUR_MS = 3_600_000
 
 export const createBackgroundTasks = (context: Deps, backup: WriteDatabaseBackup): readonly Task[] => [
   ...AUTO_APPROVING_TASKS,

@@ -1,12 +1,11 @@
 import { readdir, rm, stat } from 'node:fs/promises'
 import { join } from 'node:path'
-import { DroverError } from '@drover/protocol'
+import { DroverError, HOUR_MS } from '@drover/protocol'
 import type { Context } from '../fleet/context.ts'
 import { describeSpaceShortage } from '../system/free-space.ts'
 import { readDatabaseBytes } from '../store/catalog.ts'
 import { clearOldRequestAnswers } from '../store/requests.ts'
 
-const HOUR_MS = 3_600_000
 const MAX_BACKUPS = 24
 
 /** Writes a complete, verified backup of the database to a file. */

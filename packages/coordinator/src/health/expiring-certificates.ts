@@ -1,9 +1,8 @@
-import type { HostCertificates, HostId } from '@drover/protocol'
+import { DAY_MS, type HostCertificates, type HostId } from '@drover/protocol'
 import { memoizeByIdentity } from '../system/memoize.ts'
 import type { ClusterRow } from '../store/clusters.ts'
 import type { FleetState } from '../fleet/state/fleet-state.ts'
 
-const DAY_MS = 86_400_000
 /**
  * How early to warn about expiring certificates. k3s renews those within 120 days of expiry when it starts,
  * so a restart always fixes this warning.

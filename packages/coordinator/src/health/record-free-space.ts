@@ -1,4 +1,4 @@
-import type { HostId, Time } from '@drover/protocol'
+import { DAY_MS, type HostId, type Time } from '@drover/protocol'
 import { commit } from '../fleet/commit.ts'
 import type { Context } from '../fleet/context.ts'
 import type { FreeSpaceSample } from '../store/setting-values.ts'
@@ -7,7 +7,6 @@ import { freeSpaceSamplesOf } from './free-space-samples.ts'
 
 type Deps = Pick<Context, 'db' | 'state' | 'removals' | 'now' | 'publishEvent'>
 
-const DAY_MS = 86_400_000
 /** Eight daily samples are enough to see the trend. */
 const MAX_SAMPLES = 8
 

@@ -1,6 +1,5 @@
+import { DAY_MS } from '@drover/protocol'
 import type { Db } from './db.ts'
-
-const DAY_MS = 86_400_000
 
 /** The stored response to an earlier request with the same Idempotency-Key. */
 export type IdempotentResponse = { readonly digest: string; readonly status: number; readonly body: string }

@@ -1,4 +1,4 @@
-import { AUDIT_RETENTION_DAYS } from '@drover/protocol'
+import { AUDIT_RETENTION_DAYS, DAY_MS } from '@drover/protocol'
 import type { ExpressionBuilder, ExpressionWrapper, SqlBool } from 'kysely'
 import { pruneAuditLog } from './auth/audit.ts'
 import { belongsToLatestCluster } from './cluster-identities.ts'
@@ -7,8 +7,6 @@ import { DRY_RUN, replacesEarlierPlans } from './plans.ts'
 import { pruneEndedRollouts, pruneUnapprovedRollouts } from './rollouts.ts'
 import type { Schema } from './schema.ts'
 import { transact } from './transact.ts'
-
-const DAY_MS = 86_400_000
 
 /**
  * How many days one kind of history is kept. `stays` describes the exempt rows. `forget` deletes up to `max`

@@ -6,6 +6,7 @@ import {
   X509Certificate,
 } from 'node:crypto'
 import { isIP } from 'node:net'
+import { DAY_MS } from '@drover/protocol'
 import { certificatePin } from '@drover/protocol/node'
 
 /**
@@ -17,7 +18,6 @@ export type CertificateRequest = { names: readonly string[]; keyPem?: string; no
 /** A PEM certificate, its PKCS#8 key, and the pin that join commands contain. */
 export type Certificate = { keyPem: string; certificatePem: string; pin: string }
 
-const DAY_MS = 86_400_000
 const YEARS = 10
 
 /**

@@ -1,5 +1,5 @@
 import { useState } from 'preact/hooks'
-import type { Condition } from '@drover/protocol'
+import { type Condition, HOUR_MS } from '@drover/protocol'
 import { usePage } from '../live/page-context.ts'
 import { ActionButton, useHasPermission } from './action-button.tsx'
 import { Select, useField } from './field.tsx'
@@ -13,7 +13,6 @@ type Props = {
   readonly onDone: () => void
 }
 
-const HOUR_MS = 3_600_000
 const DURATIONS_BY_HOURS = { 1: '1 hour', 24: '1 day', 168: '7 days', '': 'until unmuted' } as const
 
 /** Mutes or unmutes a condition's alert. */

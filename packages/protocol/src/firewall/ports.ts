@@ -1,3 +1,4 @@
+import { API_PORT } from '../k3s/api-port.ts'
 /** A port, or a range of ports as `first-last`. */
 export type PortOrRange = number | string
 
@@ -52,7 +53,7 @@ export const NAMED_PORTS = {
   metallb: { tcp: [7_946], udp: [7_946] },
   'node-exporter': { tcp: [9_100] },
   redis: { tcp: [6_379] },
-  spegel: { tcp: [5_001, 6_443] },
+  spegel: { tcp: [5_001, API_PORT] },
   tailscale: { udp: [41_641] },
   telegraf: { tcp: [8_125], udp: [8_125] },
   wireguard: { udp: [51_820] },

@@ -29,6 +29,8 @@ export const K3S_LAYOUT = {
   agentToken: '/etc/rancher/k3s/drover-agent-token',
   kubeconfig: '/etc/rancher/k3s/k3s.yaml',
   data: '/var/lib/rancher/k3s',
+  serverTls: '/var/lib/rancher/k3s/server/tls',
+  etcdTls: '/var/lib/rancher/k3s/server/tls/etcd',
   /** After an address change, a server keeps the data of its previous etcd member here. */
   movedData: '/var/lib/rancher/k3s/server/db.before-move',
   images: '/var/lib/rancher/k3s/agent/images',

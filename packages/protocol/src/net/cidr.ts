@@ -8,7 +8,7 @@ export type Cidr = {
   readonly address: bigint
 }
 
-const ADDRESS_BITS = { 4: 32, 6: 128 } as const
+export const ADDRESS_BITS = { 4: 32, 6: 128 } as const
 
 const parseV4 = (text: string): bigint | null => {
   const parts = text.split('.')

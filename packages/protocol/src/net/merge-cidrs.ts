@@ -1,8 +1,6 @@
-import { type Cidr, parseAddress, parseCidr } from './cidr.ts'
+import { ADDRESS_BITS, type Cidr, parseAddress, parseCidr } from './cidr.ts'
 
 type AddressRange = { readonly family: 4 | 6; readonly first: bigint; last: bigint }
-
-const ADDRESS_BITS = { 4: 32, 6: 128 } as const
 
 const longestZeros = (groups: readonly string[]): { at: number; length: number } => {
   let best = { at: -1, length: 1 }

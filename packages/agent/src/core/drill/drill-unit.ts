@@ -1,4 +1,4 @@
-import { DROVER_LAYOUT, ETCD_PORTS, type Snapshot } from '@drover/protocol'
+import { DROVER_LAYOUT, ETCD_PORTS, LOCAL_API_URL, type Snapshot } from '@drover/protocol'
 import { MIB } from '../disk-space.ts'
 import type { K3sFlag } from '../k3s/settings/flags.ts'
 import { CURL_AS_FUNCTION } from '../linux/curl-script.ts'
@@ -181,7 +181,7 @@ ${CURL_AS_FUNCTION}
 ask() {
   if answer=$(curl_as "$@" --show-error --max-time 60 2>&1); then printf %s "$answer"; else printf '%s\\n' "$answer" | grep -o 'curl: .*' >&2; return 1; fi
 }
-api() { ask server/tls/client-admin "https://127.0.0.1:6443$1"; }
+api() { ask server/tls/client-admin "${LOCAL_API_URL}$1"; }
 stage isolate
 addresses=$(ip -o address show scope global)
 [ -z "$addresses$(ls -A /etc/rancher)" ] || exit 1

@@ -1,4 +1,5 @@
 import {
+  ADDRESS_BITS,
   canonicalRuleset,
   type FirewallSource,
   formatIpAddress,
@@ -9,8 +10,6 @@ import {
   type Ruleset,
 } from '@drover/protocol'
 import { TUNNEL_PROTOCOLS, VRRP_PROTOCOL } from './generation.ts'
-
-const ADDRESS_BITS = { 4: 32, 6: 128 } as const
 
 const aggregateFamily = (cidrs: readonly string[], family: 4 | 6, max: number): readonly string[] => {
   const own = cidrs.flatMap((text) => parseCidr(text) ?? []).filter((cidr) => cidr.family === family)

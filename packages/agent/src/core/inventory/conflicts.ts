@@ -1,4 +1,4 @@
-import { K3S_LAYOUT, k3sUnitFileOf } from '@drover/protocol'
+import { API_PORT, K3S_LAYOUT, k3sUnitFileOf } from '@drover/protocol'
 import type { ListeningSocket } from '../linux/proc.ts'
 
 /** Traefik's default ports, which ServiceLB binds on every host. */
@@ -10,7 +10,7 @@ const INGRESS_PORTS = [80, 443]
  * and the registry (5001).
  */
 const PORTS: Readonly<Record<'tcp' | 'udp', ReadonlySet<number>>> = {
-  tcp: new Set([6443, 6444, 10010, 10248, 10249, 10250, 10256, 10257, 10258, 10259, ...INGRESS_PORTS]),
+  tcp: new Set([API_PORT, 6444, 10010, 10248, 10249, 10250, 10256, 10257, 10258, 10259, ...INGRESS_PORTS]),
   udp: new Set([8472]),
 }
 

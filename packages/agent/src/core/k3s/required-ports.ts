@@ -1,8 +1,8 @@
-import { ETCD_PORTS, type Role } from '@drover/protocol'
+import { API_PORT, ETCD_PORTS, type Role } from '@drover/protocol'
 
 /** The TCP ports that each k3s role binds at startup. k3s fails if one is already in use. */
 const PORTS: Readonly<Record<Role, readonly number[]>> = {
-  server: [6443, 6444, 10248, 10249, 10250, 10256, 10257, 10258, 10259],
+  server: [API_PORT, 6444, 10248, 10249, 10250, 10256, 10257, 10258, 10259],
   agent: [6444, 10248, 10249, 10250, 10256],
 }
 
@@ -16,7 +16,7 @@ const runsEtcd = (role: Role, keys: readonly string[]): boolean =>
  */
 export const requiredK3sPorts = (role: Role, configKeys: readonly string[]): readonly number[] => {
   const moved = (port: number): boolean =>
-    (port === 6443 && configKeys.includes('https-listen-port')) ||
+    (port === API_PORT && configKeys.includes('https-listen-port')) ||
     (port === 6444 && ['lb-server-port', 'apiserver-port'].some((key) => configKeys.includes(key)))
   return [
     ...PORTS[role].filter((port) => !moved(port)),

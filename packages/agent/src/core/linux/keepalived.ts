@@ -1,9 +1,8 @@
-import { K3S_LAYOUT, VIP_SETTINGS, type VipConfig, parseAddress } from '@drover/protocol'
+import { K3S_LAYOUT, LOCAL_API_URL, parseAddress, VIP_SETTINGS, type VipConfig } from '@drover/protocol'
 import { DROVER_FILE_HEADER } from '../k3s/install/unit.ts'
 import { CURL_AS_FUNCTION } from './curl-script.ts'
 
-const SERVER_TLS_FOLDER = `${K3S_LAYOUT.data}/server/tls`
-const HEALTH_URL = 'https://127.0.0.1:6443/livez?exclude=etcd'
+const HEALTH_URL = `${LOCAL_API_URL}/livez?exclude=etcd`
 
 /** The programs that keepalived and its health check need, keyed by their package name in all distributions. */
 export const VIP_TOOLS = { keepalived: '/usr/sbin/keepalived', curl: '/usr/bin/curl' } as const
@@ -14,7 +13,7 @@ export const VIP_TOOLS = { keepalived: '/usr/sbin/keepalived', curl: '/usr/bin/c
  */
 const HEALTH_CHECK_COMMAND = [
   `${VIP_TOOLS.curl} --silent --fail --insecure --max-time 2 --output /dev/null`,
-  `--cert ${SERVER_TLS_FOLDER}/client-admin.crt --key ${SERVER_TLS_FOLDER}/client-admin.key`,
+  `--cert ${K3S_LAYOUT.serverTls}/client-admin.crt --key ${K3S_LAYOUT.serverTls}/client-admin.key`,
   HEALTH_URL,
 ].join(' ')
 
@@ -22,7 +21,7 @@ const HEALTH_CHECK_COMMAND = [
 export const HEALTH_CHECK_SCRIPT = `#!/bin/sh
 ${DROVER_FILE_HEADER}
 ${CURL_AS_FUNCTION}
-curl_as ${SERVER_TLS_FOLDER}/client-admin --max-time 2 '${HEALTH_URL}' >/dev/null
+curl_as ${K3S_LAYOUT.serverTls}/client-admin --max-time 2 '${HEALTH_URL}' >/dev/null
 `
 
 /**

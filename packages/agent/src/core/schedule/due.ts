@@ -1,5 +1,6 @@
 import {
   type Cron,
+  DAY_MS,
   type LocalTimeConverter,
   type Ms,
   nextCronTime,
@@ -50,8 +51,6 @@ export type DueJobs = {
   readonly pass: Readonly<Record<string, Time>>
   readonly nextAt: Time | null
 }
-
-const DAY_MS = 86_400_000
 
 type ScheduleDecision = {
   readonly fire: Time | null

@@ -1,4 +1,5 @@
 import {
+  DAY_MS,
   isRestorableSnapshot,
   parseScheduledJobId,
   type Schedule,
@@ -26,8 +27,6 @@ export type CleanupInput = {
 
 /** The names of the snapshots and rollback folders that can be deleted. */
 export type CleanupSelection = { readonly snapshots: readonly string[]; readonly folders: readonly string[] }
-
-const DAY_MS = 86_400_000
 
 /**
  * Returns true for a snapshot that Drover took automatically before or after a change. Manual and scheduled

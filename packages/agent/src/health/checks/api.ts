@@ -1,5 +1,5 @@
 import { X509Certificate } from 'node:crypto'
-import { K3S_LAYOUT, TIME_LIMITS_MS } from '@drover/protocol'
+import { API_PORT, K3S_LAYOUT, TIME_LIMITS_MS } from '@drover/protocol'
 import { mergeK3sConfigFiles } from '../../core/k3s/settings/config-file.ts'
 import type { LoopbackResponse } from '../../host/loopback.ts'
 import { absolutePath } from '../../host/path.ts'
@@ -51,7 +51,7 @@ export const checkApi: K3sCheck = async (context) => {
 type Endpoint = { readonly url: string; readonly reason: string; readonly mayBeExternal?: true }
 
 const endpointAt = (address: string, reason: string): Endpoint => ({
-  url: `https://${address.includes(':') ? `[${address}]` : address}:6443`,
+  url: `https://${address.includes(':') ? `[${address}]` : address}:${String(API_PORT)}`,
   reason,
 })
 

@@ -1,5 +1,5 @@
 import { X509Certificate } from 'node:crypto'
-import { K3S_LAYOUT, type Role } from '@drover/protocol'
+import { K3S_LAYOUT, LOCAL_API_URL, type Role } from '@drover/protocol'
 import type { HostReader } from '../host.ts'
 import { type KubeIdentity, KUBELET_CERTIFICATE } from '../kube.ts'
 import { absolutePath } from '../path.ts'
@@ -16,7 +16,7 @@ export const readKubeletApiUrl = async (
   { files }: Pick<HostReader, 'files'>,
   role: Role,
 ): Promise<string> => {
-  if (role === 'server') return 'https://127.0.0.1:6443'
+  if (role === 'server') return LOCAL_API_URL
   const kubeconfig = (await files.text(KUBELET_KUBECONFIG)) ?? ''
   return /^\s*server: (https:\/\/\S+?)\/?$/m.exec(kubeconfig)?.[1] ?? 'https://127.0.0.1:6444'
 }

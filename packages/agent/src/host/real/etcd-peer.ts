@@ -10,7 +10,6 @@ import { readBody, readCertificates } from './loopback.ts'
  * for a host that is off.
  */
 const CONNECT_TIMEOUT_MS = 1_500
-const ETCD_TLS_FOLDER = `${K3S_LAYOUT.data}/server/tls/etcd`
 
 /** Sends a GET request to an etcd member's peer URL, with the peer certificate in `folder`. */
 const getFromPeer = async (peer: string, path: string, folder: string): Promise<LoopbackResponse | null> => {
@@ -38,13 +37,13 @@ const getFromPeer = async (peer: string, path: string, folder: string): Promise<
 }
 
 /** Returns true if an etcd member responds to the probe that members send each other. */
-export const probeEtcdPeer = async (peer: string, folder: string = ETCD_TLS_FOLDER): Promise<boolean> =>
+export const probeEtcdPeer = async (peer: string, folder: string = K3S_LAYOUT.etcdTls): Promise<boolean> =>
   (await getFromPeer(peer, '/raft/probing', folder))?.status === 200
 
 /** Returns the member list that an etcd member gives to its peers, or null if it doesn't respond. */
 export const listMembersOfPeer = async (
   peer: string,
-  folder: string = ETCD_TLS_FOLDER,
+  folder: string = K3S_LAYOUT.etcdTls,
 ): Promise<readonly EtcdPeer[] | null> => {
   const response = await getFromPeer(peer, '/members', folder)
   return response?.status === 200 ? parseEtcdPeers(response.body) : null

@@ -1,9 +1,12 @@
 import * as z from 'zod'
-import { AUDIT_CHECKPOINT_RETENTION, type AuditCheckpoint, AuditCheckpointSchema } from '@drover/protocol'
+import {
+  AUDIT_CHECKPOINT_RETENTION,
+  type AuditCheckpoint,
+  AuditCheckpointSchema,
+  DAY_MS,
+} from '@drover/protocol'
 import { writeFileDurably } from '@drover/protocol/node'
 import { readJsonFile, readOrQuarantine } from './state-file.ts'
-
-const DAY_MS = 86_400_000
 
 /**
  * The stored audit log hashes: the newest ones, plus the first of each day. Days follow the host's own clock,

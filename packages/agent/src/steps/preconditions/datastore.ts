@@ -1,10 +1,11 @@
+import { K3S_LAYOUT } from '@drover/protocol'
 import type { HostReader } from '../../host/host.ts'
-import { joinPath } from '../../host/path.ts'
-import { DATASTORE_PATHS, K3S_SERVER_FOLDER } from '../../host/read/datastore.ts'
+import { absolutePath } from '../../host/path.ts'
+import { DATASTORE_PATHS } from '../../host/read/datastore.ts'
 import { HOST_PATHS } from '../../host/read/k3s-markers.ts'
 import { blocked, type BlockedCheck } from '../shared/step.ts'
 
-const SERVER_TLS_FOLDER = joinPath(K3S_SERVER_FOLDER, 'tls')
+const SERVER_TLS_FOLDER = absolutePath(K3S_LAYOUT.serverTls)
 const DATASTORES = [DATASTORE_PATHS.sqlite, DATASTORE_PATHS.member]
 
 const hasData = async (host: HostReader): Promise<boolean> =>

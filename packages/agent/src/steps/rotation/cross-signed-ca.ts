@@ -7,12 +7,12 @@ import {
   webcrypto,
   X509Certificate,
 } from 'node:crypto'
+import { DAY_MS } from '@drover/protocol'
 
 /** A CA as k3s stores it: its certificate followed by its chain, and its key followed by the chain's keys. */
 export type CaBundle = { readonly certificates: string; readonly keys: string }
 
 const ALGORITHM = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' } as const
-const DAY_MS = 86_400_000
 /** The same validity as the CAs that k3s generates. */
 const VALIDITY_YEARS = 10
 

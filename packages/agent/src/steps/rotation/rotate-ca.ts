@@ -6,7 +6,7 @@ import { CA_FILE_STEMS } from '../restore/bootstrap-files.ts'
 import { createCrossSignedCa } from './cross-signed-ca.ts'
 import { runK3sCommand } from '../k3s/run-k3s-command.ts'
 
-const TLS_DIR = absolutePath(`${K3S_LAYOUT.data}/server/tls`)
+const TLS_DIR = absolutePath(K3S_LAYOUT.serverTls)
 /**
  * Holds the new CAs' keys until the datastore has them. It is inside k3s's data directory, so that it is
  * removed with it.

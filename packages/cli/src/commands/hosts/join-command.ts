@@ -1,5 +1,10 @@
 import { Option } from 'commander'
-import { type JoinCommandResponse, JoinTokenBodySchema, MAX_JOIN_TOKEN_MINUTES } from '@drover/protocol'
+import {
+  DAY_MS,
+  type JoinCommandResponse,
+  JoinTokenBodySchema,
+  MAX_JOIN_TOKEN_MINUTES,
+} from '@drover/protocol'
 import { formatDuration, pluralize } from '@drover/protocol/summary'
 import { createKeyPinner } from '../../agent-updates/pin-release-key.ts'
 import { CliError } from '../../cli-error.ts'
@@ -52,8 +57,6 @@ type HostOptions = {
   cluster?: string
 }
 type Options = HostOptions & { count: string; for: string; quiet?: boolean; output: string }
-
-const DAY_MS = 86_400_000
 
 /** Says how long the command works, and what would end it sooner. */
 const validityText = ({ token, uses, expiresAt }: JoinCommandResponse, now: number): string => {

@@ -9,7 +9,7 @@ import {
 } from 'node:fs'
 import { join } from 'node:path'
 import { randomBytes } from 'node:crypto'
-import { type ApiRole, completeHttpsUrl } from '@drover/protocol'
+import { type ApiRole, completeHttpsUrl, DAY_MS } from '@drover/protocol'
 import { formatNewRecoveryKey } from '@drover/protocol/backups'
 import { formatToken, generateToken } from '@drover/protocol/node'
 import { tokenDigest } from '../../api/middleware/authenticate.ts'
@@ -76,7 +76,6 @@ const initOnDatabase = async (target: Target, settings: Settings, given?: string
   }
 }
 
-const DAY_MS = 86_400_000
 const TOKEN_LIFETIME_MS = 365 * DAY_MS
 
 /** The JSON line that `init` prints, with everything a CLI profile needs. The token is shown only once. */

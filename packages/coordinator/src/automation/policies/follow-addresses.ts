@@ -1,4 +1,4 @@
-import { createMessage, formatNameList, type HostId, type Plan, type Time } from '@drover/protocol'
+import { createMessage, DAY_MS, formatNameList, type HostId, type Plan, type Time } from '@drover/protocol'
 import { createPlan, type StoredPlan } from '../../clusters/plans/create-plan.ts'
 import { waitForLeftoverOrders } from '../../clusters/requests/plan-request.ts'
 import { decideAddressMove, type MoveCandidate } from '../../core/planner/membership/decide-address-move.ts'
@@ -18,7 +18,6 @@ const APPROVER = 'network.followAddresses in the spec'
  * operator has to fix the network.
  */
 const MAX_MOVES_PER_DAY = 3
-const DAY_MS = 86_400_000
 
 /** The members that have lost their node address, with their new addresses and when those were first seen. */
 const addressChangesOf = defineFeatureState(

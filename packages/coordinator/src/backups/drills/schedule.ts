@@ -1,4 +1,4 @@
-import type { ClusterSpec, Ms, Time } from '@drover/protocol'
+import { type ClusterSpec, HOUR_MS, type Ms, type Time } from '@drover/protocol'
 import type { ClusterDrills, DrillResult, RunningDrill, SignedManifest } from '@drover/protocol/backups'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
@@ -6,7 +6,6 @@ import { type ActiveDrill, drillStateOf } from './drill-state.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
 import { backupsByCluster, locationNameOf } from './sources.ts'
 
-const HOUR_MS = 3_600_000
 const RETRY_MS = { failed: 6 * HOUR_MS, skipped: 24 * HOUR_MS, passed: Infinity } as const
 
 /** Returns the time between a cluster's drills, or null if they are turned off. */

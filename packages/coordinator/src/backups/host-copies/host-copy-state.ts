@@ -1,11 +1,10 @@
-import type { HostId, Message, Time } from '@drover/protocol'
+import { DAY_MS, type HostId, type Message, type Time } from '@drover/protocol'
 import type { BackupManifest, SignedManifest } from '@drover/protocol/backups'
 import type { SeriesPlacement } from '../../core/backups/place-copies.ts'
 import type { CopyStanding } from '../../core/backups/deletion-rule.ts'
 import { type BackupAttempts, countFailure, isRetryDue } from '../../core/backups/backoff.ts'
 import { defineFeatureState } from '../../fleet/state/feature-state.ts'
 
-const DAY_MS = 86_400_000
 /** After this many failures in a row, another host is preferred. */
 const MAX_FAILURES = 3
 

@@ -1,5 +1,5 @@
 import { join } from 'node:path'
-import { Capability, type HostId, type Time } from '@drover/protocol'
+import { Capability, DAY_MS, type HostId, MINUTE_MS, type Time } from '@drover/protocol'
 import { backupPathOf, backupSeriesOf } from '@drover/protocol/backups'
 import type { OrderRow } from '../../store/orders.ts'
 import { installationIdOf } from '../archives/archive-keys.ts'
@@ -30,8 +30,6 @@ import { mayGoAhead } from '../../fleet/state/activity.ts'
 
 type Deps = CopyOrderDeps & Pick<Context, 'assets'>
 
-const MINUTE_MS = 60_000
-const DAY_MS = 86_400_000
 /** Limits the load on the coordinator. An order stops counting after a while, so slow hosts hold up no others. */
 const TRANSFERS = { max: 16, countForMs: MINUTE_MS / 2 } as const
 /**

@@ -1,4 +1,4 @@
-import { createMessage, DroverError } from '@drover/protocol'
+import { createMessage, DroverError, HOUR_MS } from '@drover/protocol'
 import { CLUSTER_ARCHIVE_FILES } from '@drover/protocol/backups'
 import { commitHostReport } from '../../fleet/commit.ts'
 import type { ChangeDeps, Context } from '../../fleet/context.ts'
@@ -11,7 +11,6 @@ import { hasSize } from '../archives/archive-files.ts'
 
 type Deps = ChangeDeps & Pick<Context, 'keys'>
 
-const HOUR_MS = 3_600_000
 const RECHECK_MS = { intact: 24 * HOUR_MS, damaged: HOUR_MS } as const
 
 /**

@@ -1,6 +1,6 @@
 import { setTimeout as wait } from 'node:timers/promises'
 import { randomBytes, randomUUID } from 'node:crypto'
-import { DroverError } from '@drover/protocol'
+import { DroverError, HOUR_MS } from '@drover/protocol'
 import {
   type BackupTarget,
   backupTimeOf,
@@ -27,7 +27,6 @@ import { withTimeLimit } from '../../system/time-limit.ts'
 import { targetLocationKey } from '../../fleet/state/backup-location.ts'
 
 const TEST_FILE_PREFIX = 'drover-test-'
-const HOUR_MS = 3_600_000
 const MAX_LEFTOVERS = 3
 
 /**

@@ -1,4 +1,4 @@
-import { errorMessageOf, type HostId, type Time } from '@drover/protocol'
+import { errorMessageOf, type HostId, MINUTE_MS, type Time } from '@drover/protocol'
 import { countFailure } from '../../core/backups/backoff.ts'
 import { volumeRestoreRequestOf } from '../../core/planner/restore/restore-volumes.ts'
 import { keepsWorkloadsStopped } from '../../core/run/activity.ts'
@@ -26,7 +26,6 @@ import { startHostSync } from './sync-copies.ts'
 import { hasOpenBackup, repositoryOrdersOf, volumeInputOf } from './volume-input.ts'
 import { enforceLimits, isStall } from './watch-work.ts'
 
-const MINUTE_MS = 60_000
 /** How often claims are read. Each read starts a process on a server and on every host with a volume. */
 const READ_INTERVALS_MS = {
   idle: 10 * MINUTE_MS,

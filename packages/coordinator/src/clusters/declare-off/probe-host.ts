@@ -1,3 +1,4 @@
+import { API_PORT } from '@drover/protocol'
 import type { HostProbe } from '../../core/health/declare-off.ts'
 import { targetAddressOf } from '../../core/paths/choose-paths.ts'
 import type { Context } from '../../fleet/context.ts'
@@ -7,7 +8,7 @@ import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
 
 /** The kubelet's, the API's and ssh's. A firewall that drops one of them may let another through. */
-const PORTS = [10_250, 6443, 22]
+const PORTS = [10_250, API_PORT, 22]
 
 /** Has the other connected members try to connect to a host. Don't call it while holding the lock. */
 export const probeHost = async (

@@ -1,4 +1,12 @@
-import { Capability, createMessage, DroverError, STEPS, type Time, TIME_LIMITS_MS } from '@drover/protocol'
+import {
+  Capability,
+  createMessage,
+  DroverError,
+  MINUTE_MS,
+  STEPS,
+  type Time,
+  TIME_LIMITS_MS,
+} from '@drover/protocol'
 import {
   type IssuedKubeconfig,
   KUBECONFIG_MINUTES,
@@ -17,7 +25,6 @@ import type { ClusterRow } from '../../store/clusters.ts'
 import { isRevoked, kubeconfigView, recordsOf, servedIncarnationOf, updateRecords } from './records.ts'
 import { findServers, runOnAnyServer, type StepOutcome } from './run-on-server.ts'
 
-const MINUTE_MS = 60_000
 /** Bounds the stored list, which a viewer could otherwise grow without limit. */
 const MAX_PER_USER = 200
 

@@ -1,11 +1,12 @@
 import {
+  API_PORT,
   type ClusterSpec,
-  type Finding,
-  type ToCoordinatorBody,
-  type HostId,
-  formatIpAddress,
   createMessage,
+  type Finding,
+  formatIpAddress,
+  type HostId,
   type ResolvedConfig,
+  type ToCoordinatorBody,
 } from '@drover/protocol'
 import {
   type AnnouncedAddresses,
@@ -26,7 +27,6 @@ type ProbeResults = ToCoordinatorBody<'probed'>['results']
 /** A connected server, its address, and the subnet in which it can resolve other addresses by ARP. */
 type ProbingServer = { readonly host: HostId; readonly from: string; readonly network: AddressPool }
 
-const API_PORT = 6_443
 /**
  * Two attempts are needed: the kernel takes 3 s to report an unused address as unreachable, so only the
  * second one sees that.

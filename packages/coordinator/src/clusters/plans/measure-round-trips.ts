@@ -1,4 +1,5 @@
 import {
+  API_PORT,
   type ClusterSpec,
   datastoreOf,
   type HostId,
@@ -43,7 +44,7 @@ export const recordRoundTrips = async (
  * The ports used to time a TCP connect. SSH is open nearly everywhere, and a closed port responds just as
  * quickly.
  */
-const PORTS = [22, 6_443] as const
+const PORTS = [22, API_PORT] as const
 
 /** Connection attempts per target. The fastest one is taken as the round-trip time. */
 const TRIES = 10

@@ -1,6 +1,7 @@
 import {
-  etcdQuotaMb,
+  API_PORT,
   etcdArgs,
+  etcdQuotaMb,
   type ExistingK3s,
   K3S_ETCD_TIMING,
   K3S_LAYOUT,
@@ -26,19 +27,19 @@ export type K3sHostDefaults = {
 
 /** k3s's defaults for the flags that have one, other than switches that are off. */
 const DEFAULTS: K3sFlagValues = {
-  'advertise-port': ['6443'],
+  'advertise-port': [String(API_PORT)],
   'cluster-domain': ['cluster.local'],
   'data-dir': [K3S_LAYOUT.data],
   'egress-selector-mode': ['agent'],
   'flannel-backend': ['vxlan'],
-  'https-listen-port': ['6443'],
+  'https-listen-port': [String(API_PORT)],
   'lb-server-port': ['6444'],
   'private-registry': ['/etc/rancher/k3s/registries.yaml'],
   'secrets-encryption-provider': ['aescbc'],
   'service-node-port-range': ['30000-32767'],
   'servicelb-namespace': ['kube-system'],
   snapshotter: ['overlayfs'],
-  'supervisor-port': ['6443'],
+  'supervisor-port': [String(API_PORT)],
   'tls-san-security': ['true'],
   'write-kubeconfig': [K3S_LAYOUT.kubeconfig],
   'write-kubeconfig-mode': ['600'],

@@ -1,8 +1,4 @@
-import type { Ms, Time } from '@drover/protocol'
-
-const SECOND_MS = 1_000
-const MINUTE_MS = 60_000
-const HOUR_MS = 3_600_000
+import { HOUR_MS, MINUTE_MS, type Ms, SECOND_MS, type Time } from '@drover/protocol'
 
 const inUnits = (unit: Ms, delays: readonly number[]): readonly Ms[] => delays.map((delay) => delay * unit)
 

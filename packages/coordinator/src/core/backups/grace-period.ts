@@ -1,9 +1,8 @@
 // A change of the spec deletes no backup at once. It starts a grace period, during which the backups that
 // existed stay, whatever the new counts select. Snapshots and volumes share this rule.
-import type { Ms, Time } from '@drover/protocol'
+import { DAY_MS, type Ms, type Time } from '@drover/protocol'
 import { RETENTION_RULES, type RetentionPolicy } from '@drover/protocol/backups'
 
-const DAY_MS = 86_400_000
 export const GRACE_DAYS = 7
 export const GRACE_MS: Ms = GRACE_DAYS * DAY_MS
 /** The coordinator's clock can jump only at a restart, so a restart counts as at most this long. */

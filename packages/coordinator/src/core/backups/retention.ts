@@ -1,4 +1,4 @@
-import type { Ms, Snapshot, Time } from '@drover/protocol'
+import { DAY_MS, HOUR_MS, type Ms, type Snapshot, type Time } from '@drover/protocol'
 import type { RetentionPolicy, RetentionReason } from '@drover/protocol/backups'
 import { countsDuring, type GracePeriod, isInGracePeriod } from './grace-period.ts'
 
@@ -12,8 +12,6 @@ const MAX_CLOCK_SKEW_MS: Ms = 3_600_000
 export const isSnapshotFutureDated = (snapshot: Pick<Snapshot, 'at'>, existedAt: Time): boolean =>
   snapshot.at > existedAt + MAX_CLOCK_SKEW_MS
 
-const HOUR_MS = 3_600_000
-const DAY_MS = 86_400_000
 /** For this long after a backup is stored, uploads from one other host alone can't cause it to be pruned. */
 const SINGLE_SOURCE_PROTECTION_MS: Ms = 30 * DAY_MS
 /** A backup that is stored this much later than its date may have been backdated. */

@@ -1,5 +1,6 @@
 import {
   type Action,
+  DAY_MS,
   formatMessage,
   type HealthCheck,
   HOST_CONDITIONS,
@@ -28,7 +29,6 @@ import {
   worstOf,
 } from './verdict.ts'
 
-const DAY_MS = 86_400_000
 /** Kubernetes's Leases last 40 s, and a slow link must not look like a wrong clock. */
 export const MAX_CLOCK_OFFSET_MS = 30_000
 

@@ -3,6 +3,7 @@ import {
   isStepKind,
   type Json,
   maxDurationMs,
+  MINUTE_MS,
   type Ms,
   type OrderReport,
   type StepClass,
@@ -120,7 +121,6 @@ export const transitionOrder = (state: OrderState, event: OrderEvent): OrderStat
   }
 }
 
-const MINUTE_MS = 60_000
 /** Extra time for a step to undo its work and report the result. */
 const GRACE_MS = 2 * MINUTE_MS
 

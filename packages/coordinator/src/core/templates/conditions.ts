@@ -1,6 +1,7 @@
 // Decides which of a template's boxes are reported, and when they alert.
 import {
   createMessage,
+  DAY_MS,
   type Finding,
   formatMessage,
   formatNameList,
@@ -9,8 +10,6 @@ import {
 } from '@drover/protocol'
 import type { TemplateCondition } from '@drover/protocol/templates'
 import { finding } from '../planner/finding.ts'
-
-const DAY_MS = 86_400_000
 
 /** For how long a box may have no cluster, or be behind, before it alerts. */
 const PATIENCE_MS = {

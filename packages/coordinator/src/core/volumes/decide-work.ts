@@ -1,4 +1,4 @@
-import type { Time } from '@drover/protocol'
+import { DAY_MS, HOUR_MS, type Time } from '@drover/protocol'
 import type { RetentionPolicy } from '@drover/protocol/backups'
 import type { BackupMode } from '@drover/protocol/volumes'
 import { type BackupAttempts, isRetryDue } from '../backups/backoff.ts'
@@ -64,9 +64,6 @@ export type VolumeDecision<B, C> = {
   readonly work: VolumeWork<B> | null
   readonly syncs: readonly { readonly copy: C; readonly action: CopyAction }[]
 }
-
-const HOUR_MS = 3_600_000
-const DAY_MS = 24 * HOUR_MS
 
 /** Returns the claims that wait for a backup: the requested ones, and then the longest overdue. */
 const waitingClaimsOf = ({ claims, may, now, repository }: Input): readonly ClaimState[] => {

@@ -1,11 +1,10 @@
-import type { Time } from '@drover/protocol'
+import { DAY_MS, type Time } from '@drover/protocol'
 import type { RetentionPolicy } from '@drover/protocol/backups'
 import { countsDuring, type GracePeriod, isInGracePeriod } from '../backups/grace-period.ts'
 import { selectByCounts } from '../backups/retention.ts'
 import type { BackupRecord } from './backup-record.ts'
 import { judgeSizes, referencesToKeep } from './shrinking.ts'
 
-const DAY_MS = 86_400_000
 /**
  * How long a replaced volume's backups are kept: the promised 30 days, plus the day that can pass between the
  * volume's last backup and its replacement.

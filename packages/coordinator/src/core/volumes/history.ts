@@ -1,10 +1,9 @@
 // The backups of one claim form its history. No clock decides their order, or how long they are kept.
-import type { Time } from '@drover/protocol'
+import { HOUR_MS, type Time } from '@drover/protocol'
 import type { BackupMode } from '@drover/protocol/volumes'
 import type { BackupRecord, HistoryStamp } from './backup-record.ts'
 import { judgeSizes, sizeStampFor } from './shrinking.ts'
 
-const HOUR_MS = 3_600_000
 const MAX_GAP_MS = 24 * HOUR_MS
 
 export const newestFirst = <B extends BackupRecord>(backups: readonly B[]): readonly B[] =>

@@ -1,8 +1,8 @@
 // Notices that a volume has lost most of its data, at once or over some days. A backup is `full` unless it is
 // far smaller than one of the references: the last full backup, and the largest of each of the days before.
+import { DAY_MS } from '@drover/protocol'
 import type { BackupRecord, SizeStamp } from './backup-record.ts'
 
-const DAY_MS = 86_400_000
 const REFERENCE_DAYS = 7
 /** Small volumes often halve, as when a log is rotated. */
 const MIN_LOSS_BYTES = 1_048_576

@@ -1,7 +1,6 @@
 // Decides when a backup, copy, check or prune has hung, and when a stopped workload has been down too long.
-import type { Ms, Time } from '@drover/protocol'
+import { MINUTE_MS, type Ms, type Time } from '@drover/protocol'
 
-const MINUTE_MS = 60_000
 export const STALL_LIMIT_MS: Ms = 30 * MINUTE_MS
 /** The limit without progress while a workload is stopped. */
 const STOPPED_STALL_LIMIT_MS: Ms = 10 * MINUTE_MS

@@ -1,4 +1,4 @@
-import { compareNames, createMessage, type Finding, type Message } from '@drover/protocol'
+import { compareNames, createMessage, DAY_MS, type Finding, type Message } from '@drover/protocol'
 import { finding } from '../../core/planner/finding.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { type CertificateExpiry, certificatesNearExpiry } from '../expiring-certificates.ts'
@@ -9,7 +9,6 @@ import { memberHostsOf } from '../../fleet/state/queries.ts'
 import { formatUtcDate } from '../../system/format-date.ts'
 import { mayGoAhead } from '../../fleet/state/activity.ts'
 
-const DAY_MS = 86_400_000
 const URGENT_LEAF_MS = 30 * DAY_MS
 const URGENT_CA_MS = 180 * DAY_MS
 

@@ -1,6 +1,6 @@
 import { X509Certificate } from 'node:crypto'
 import { existsSync } from 'node:fs'
-import { createMessage, type Finding, type Message, type Time } from '@drover/protocol'
+import { createMessage, DAY_MS, type Finding, type Message, type Time } from '@drover/protocol'
 import { finding } from '../../core/planner/finding.ts'
 import type { Context } from '../../fleet/context.ts'
 import { type ApiTokenRow, isValidToken, readApiTokens } from '../../store/auth/api-tokens.ts'
@@ -59,7 +59,6 @@ const findWebCertificateProblems = ({ served, problem }: WebTlsState, now: Time)
 
 type Deps = Pick<Context, 'db' | 'state' | 'keys' | 'dataDir' | 'now' | 'wallTime'>
 
-const DAY_MS = 86_400_000
 const TOKEN_WARNING_MS = 14 * DAY_MS
 const TOKEN_URGENT_MS = 3 * DAY_MS
 /** Warn a year ahead, although expiry only breaks clients that check the certificate's dates. */

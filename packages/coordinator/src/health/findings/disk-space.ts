@@ -1,5 +1,6 @@
 import {
   createMessage,
+  DAY_MS,
   type Finding,
   formatMessage,
   type HostTraits,
@@ -55,7 +56,6 @@ export const largestReclaimableData = (old: HostTraits['oldData']): ReclaimableD
   return largest === undefined || largest.size <= old.imagesMb ? null : largest
 }
 
-const DAY_MS = 86_400_000
 const NOTICE_MS = 30 * DAY_MS
 const URGENT_MS = 7 * DAY_MS
 /** Fewer daily samples than this can't show a trend. */

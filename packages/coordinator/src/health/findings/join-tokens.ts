@@ -1,4 +1,4 @@
-import { createMessage, type Finding, type Time } from '@drover/protocol'
+import { createMessage, DAY_MS, type Finding, type Time } from '@drover/protocol'
 import { pluralize } from '@drover/protocol/summary'
 import { finding } from '../../core/planner/finding.ts'
 import type { Context } from '../../fleet/context.ts'
@@ -13,7 +13,6 @@ import { formatUtcDate } from '../../system/format-date.ts'
 
 type Deps = Pick<Context, 'db' | 'keys' | 'wallTime'>
 
-const DAY_MS = 86_400_000
 const NOTICE_MS = 14 * DAY_MS
 /** Replacing a stored join command may mean rebuilding an image, so the alert comes a week ahead. */
 const ALERT_MS = 7 * DAY_MS

@@ -1,4 +1,4 @@
-import { createMessage, type Finding, type Time } from '@drover/protocol'
+import { createMessage, DAY_MS, type Finding, type Time } from '@drover/protocol'
 import type { SignedManifest } from '@drover/protocol/backups'
 import { finding } from '../../core/planner/finding.ts'
 import { drillDueAt, drillPeriodOf } from '../../backups/drills/schedule.ts'
@@ -11,7 +11,6 @@ import { COPY_GRACE_MS } from './missing-copies.ts'
 import { drillStateOf } from '../../backups/drills/drill-state.ts'
 import { latenessOf } from '../../fleet/state/absences.ts'
 
-const DAY_MS = 86_400_000
 const MAX_SKIPPED_MS = 7 * DAY_MS
 
 type Input = {

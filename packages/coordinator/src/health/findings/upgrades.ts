@@ -1,5 +1,6 @@
 import {
   createMessage,
+  DAY_MS,
   endOfLifeOf,
   type Finding,
   type HostId,
@@ -104,7 +105,6 @@ export const findUnrecoveredPods = (
   })
 }
 
-const DAY_MS = 86_400_000
 const NOTICE_MS = 90 * DAY_MS
 const URGENT_MS = 30 * DAY_MS
 

@@ -1,4 +1,11 @@
-import { compareK3sVersions, createMessage, type Finding, type Message, type Time } from '@drover/protocol'
+import {
+  compareK3sVersions,
+  createMessage,
+  type Finding,
+  type Message,
+  MINUTE_MS,
+  type Time,
+} from '@drover/protocol'
 import { autoPatchDelayMs, type AutoPatchStatus } from '@drover/protocol/maintenance'
 import { formatWindowTime, nextOpening } from '../../core/planner/upgrade/maintenance-window.ts'
 import { isAutoPatchRun } from '../../core/run/purpose.ts'
@@ -36,7 +43,6 @@ export type PatchOutlook = {
 
 /** A channel may be down for a while without harm. */
 const CHANNEL_WARNING_MS = 86_400_000
-const MINUTE_MS = 60_000
 
 const formatTime = ({ spec }: ClusterRow, at: Time): string => {
   const zone = spec.upgrade?.timeZone ?? 'UTC'

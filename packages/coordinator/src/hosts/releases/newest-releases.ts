@@ -1,11 +1,15 @@
-import { type ClusterSpec, compareK3sVersions, parseK3sVersion, type RouteResponse } from '@drover/protocol'
+import {
+  type ClusterSpec,
+  compareK3sVersions,
+  HOUR_MS,
+  parseK3sVersion,
+  type RouteResponse,
+} from '@drover/protocol'
 import type { Context } from '../../fleet/context.ts'
 import { minorVersionOf } from './patch-releases.ts'
 import { memoizeByIdentity } from '../../system/memoize.ts'
 import type { ReleaseChannels } from '../../system/releases/release-channels.ts'
 import { readArtifacts } from '../../store/artifacts.ts'
-
-const HOUR_MS = 3_600_000
 
 /** The newest known k3s release for each minor version. */
 export type NewestByMinorVersion = ReadonlyMap<string, string | null>

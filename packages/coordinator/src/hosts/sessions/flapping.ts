@@ -1,8 +1,7 @@
-import type { HostId, Time } from '@drover/protocol'
+import { type HostId, HOUR_MS, type Time } from '@drover/protocol'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { defineFeatureState, deleteKey } from '../../fleet/state/feature-state.ts'
 
-const HOUR_MS = 3_600_000
 /**
  * Disconnects per hour at which a host counts as flapping. Two are normal, for example a reboot and a Drover
  * agent upgrade.

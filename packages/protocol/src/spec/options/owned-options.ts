@@ -1,5 +1,6 @@
 // The settings that a spec can't hold: identity, membership, tokens and the datastore, and a few settings
 // that would prevent Drover from managing the cluster.
+import { API_PORT } from '../../k3s/api-port.ts'
 import type { ConfigValue } from '../../k3s/config.ts'
 import { K3S_LAYOUT } from '../../k3s/paths.ts'
 import { itemsOf, optionNameOf, parseSetting } from './option-names.ts'
@@ -22,7 +23,7 @@ const SERVICES = ownedReason('use network.services')
 const IDENTITY = ownedReason(
   'k3s issues the certificates by which its components know each other, so remove it',
 )
-const API_PORT = unsupportedReason('Drover and all hosts reach the API on port 6443')
+const FIXED_PORT = unsupportedReason('Drover and all hosts reach the API on port 6443')
 
 const OPTIONS = reasons(
   ['token token-file agent-token agent-token-file', TOKENS],
@@ -45,7 +46,7 @@ const OPTIONS = reasons(
   ['tls-san', ownedReason('use tlsSans')],
   ['node-label', ownedReason('use servers.labels, agents.labels or nodes.NAME.labels')],
   ['node-taint', ownedReason('use servers.taints, agents.taints or nodes.NAME.taints')],
-  ['https-listen-port supervisor-port', API_PORT],
+  ['https-listen-port supervisor-port', FIXED_PORT],
   ['config', unsupportedReason(`Drover writes the settings into ${K3S_LAYOUT.dropIns}`)],
   ['rootless', unsupportedReason('Drover runs k3s as a system service')],
   [
@@ -82,7 +83,7 @@ const ARGS: ReadonlyMap<string, Reasons> = new Map([
       ['client-ca-file', IDENTITY],
       ['advertise-address', ADDRESS],
       ['service-cluster-ip-range', SERVICES],
-      ['secure-port', API_PORT],
+      ['secure-port', FIXED_PORT],
     ),
   ],
   [
@@ -100,8 +101,8 @@ const ARGS: ReadonlyMap<string, Reasons> = new Map([
 
 /** Values of owned options that only repeat k3s's default. */
 const DEFAULTS: ReadonlyMap<string, string> = new Map([
-  ['https-listen-port', '6443'],
-  ['supervisor-port', '6443'],
+  ['https-listen-port', String(API_PORT)],
+  ['supervisor-port', String(API_PORT)],
 ])
 
 const LOCAL_METRICS_URL = /(?:^|,)http:\/\/(?:127\.0\.0\.1|localhost|0\.0\.0\.0|\[::1?\]):2381\/?(?:,|$)/

@@ -8,7 +8,7 @@ import {
   TargetUrlSchema,
 } from '@drover/protocol/backups'
 import type * as z from 'zod'
-import { DroverError, proxySettingsFromEnv } from '@drover/protocol'
+import { DAY_MS, DroverError, proxySettingsFromEnv } from '@drover/protocol'
 import { decodeText } from '@drover/protocol/node'
 import {
   CONNECTION_SETTINGS,
@@ -39,7 +39,6 @@ type Version = Pick<StoredFile, 'path' | 'version'>
 type BucketListing = { readonly files: readonly StoredFile[]; readonly deleteMarkers: readonly Version[] }
 
 const PART_BYTES = 16 * 1_048_576
-const DAY_MS = 86_400_000
 const TEST_LOCK_MS = 120_000
 
 const queryOf = ({ version }: Version) => (version === null ? {} : { versionId: version })

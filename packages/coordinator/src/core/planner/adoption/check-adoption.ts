@@ -1,4 +1,5 @@
 import {
+  API_PORT,
   createMessage,
   type ExistingK3s,
   type Finding,
@@ -82,8 +83,8 @@ const UNSUPPORTED_FLAGS: readonly string[] = [
 ]
 /** These unsupported flags are accepted when they are set to their default value. */
 const ALLOWED_DEFAULTS: Readonly<Record<string, string>> = {
-  'https-listen-port': '6443',
-  'supervisor-port': '6443',
+  'https-listen-port': String(API_PORT),
+  'supervisor-port': String(API_PORT),
 }
 
 /** Flags that must be the same on all servers, or k3s refuses to let another server join. */

@@ -1,5 +1,6 @@
 import {
   type AllowRule,
+  API_PORT,
   type ClusterSpec,
   createMessage,
   datastoreOf,
@@ -22,7 +23,6 @@ export type PortOpening = AllowRule & {
 }
 
 const KUBELET_PORT = 10_250
-const API_PORT = 6_443
 /** The peer discovery port of k3s's embedded registry mirror. */
 const REGISTRY_PORT = 5_001
 

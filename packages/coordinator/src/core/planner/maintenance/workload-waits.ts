@@ -2,6 +2,7 @@ import {
   createMessage,
   type HostId,
   type Message,
+  MINUTE_MS,
   type Ms,
   type PlannerInput,
   type Wait,
@@ -10,7 +11,6 @@ import {
 import type { LateWorkloads } from '@drover/protocol/inspections'
 import { formatFirst, hostNameOf } from '../cluster-state/names.ts'
 
-const MINUTE_MS = 60_000
 const UNREADABLE_LIMIT_MS = 3 * MINUTE_MS
 
 const CODES = {

@@ -1,4 +1,4 @@
-import { type ClusterSpec, type ResolvedConfig, VIP_SETTINGS } from '@drover/protocol'
+import { API_PORT, type ClusterSpec, type ResolvedConfig, VIP_SETTINGS } from '@drover/protocol'
 import type { AddonFile, ApprovedConfig } from '../desired-state/addon-file.ts'
 import { serverIdsOf } from '../cluster-state/members.ts'
 
@@ -34,9 +34,9 @@ const environment = (
   return [
     // Each pod uses its own server's API, so a server whose API is down loses the lease and the address.
     ['KUBERNETES_SERVICE_HOST', '127.0.0.1'],
-    ['KUBERNETES_SERVICE_PORT', '6443'],
+    ['KUBERNETES_SERVICE_PORT', String(API_PORT)],
     ['address', address],
-    ['port', '6443'],
+    ['port', String(API_PORT)],
     ['vip_arp', 'true'],
     ['vip_interface', serverInterfaces(resolved)[0] ?? ''],
     ['vip_subnet', '32'],
