@@ -7,6 +7,7 @@ import {
   create,
   DAY,
   drover,
+  enrol,
   fixture,
   hashOf,
   hostOf,
@@ -148,4 +149,23 @@ it("a viewer's plan, a rollback and a plan for another network start no download
   placeCoordinator('192.168.1.2')
   await plan(NEW)
   expect(await listCachedReleases(context())).toEqual([])
+})
+
+it('a cluster of two architectures needs one download for each', async () => {
+  await fixture.fleet.coordinator.remove()
+  await enrol(3)
+  placeCoordinator()
+  const hosts = fixture.fleet.sites.map(({ host }) => host)
+  Object.assign(context().location, { addresses: hosts.map(({ ip }) => ip) })
+  for (const [at, host] of hosts.entries()) {
+    const row = Object.assign(context().state.hosts.get(host.id), { address: host.ip })
+    Object.assign(row.inventory.sections.hardware.os, { arch: at === 0 ? 'amd64' : 'arm64' })
+  }
+  const spec = `cluster: mixed\nk3s: ${NEW}\nservers: [edge-1-host]\nagents: [edge-2-host, edge-3-host]`
+  expect(await drover(`plan -f ${fixture.fleet.write('mixed.yaml', spec)}`)).toContain('fc-')
+  await upstreamRequest(2)
+  expect(upstream.downloads.map(({ req }) => req.url?.split('/').at(-1) ?? '').toSorted()).toEqual([
+    'k3s',
+    'k3s-arm64',
+  ])
 })
