@@ -28,7 +28,6 @@ export const createStubHub = (now: () => number): StubHub => {
   return {
     sent,
     closed,
-    attach: () => undefined,
     handleUpgrade: () => undefined,
     sessions: () => [...sessions.values()],
     session: (id) => sessions.get(id),

@@ -80,7 +80,7 @@ export const startTestHubServer = async (
     onOpen: { call: () => undefined },
   }
   const hub = hubOf({ key, pin: certificate.pin, url }, recorder)
-  hub.attach(server)
+  server.on('upgrade', hub.handleUpgrade)
   return {
     ...recorder,
     url,

@@ -72,7 +72,6 @@ const contextOf = ({ watched }: Inner): Context => {
 
 /** A session hub without sockets. Each session is one end of a simulated link. */
 const hubOf = ({ sessions }: Inner): Hub => ({
-  attach: () => undefined,
   handleUpgrade: () => undefined,
   sessions: () => [...sessions.values()].map(({ session }) => session),
   session: (id) => sessions.get(id)?.session,

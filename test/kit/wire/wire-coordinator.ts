@@ -119,7 +119,7 @@ export const startWireCoordinator = async (
       onAck: (_session, ids) => recorded.acked.push(...ids),
     },
   })
-  hub.attach(server)
+  server.on('upgrade', hub.handleUpgrade)
   const stop = async (): Promise<void> => {
     hub.stop()
     await new Promise<void>((resolve) => {

@@ -1,4 +1,4 @@
-import type { IncomingMessage, Server } from 'node:http'
+import type { IncomingMessage } from 'node:http'
 import type { Duplex } from 'node:stream'
 import { Capability, readCapabilityLevel } from '@drover/protocol'
 import {
@@ -97,7 +97,6 @@ export const offeredLimits = (policy: HubLimits, sessions: number): AcceptMessag
 /** Manages the WebSocket sessions with hosts: at most one per host, and only for authenticated hosts. */
 export type Hub = {
   /** Handles the upgrade requests of an HTTPS server. */
-  attach: (server: Server) => void
   handleUpgrade: (request: IncomingMessage, socket: Duplex, head: Buffer) => void
   sessions: () => HubSession[]
   session: (nodeId: string) => HubSession | undefined
@@ -146,9 +145,6 @@ export const createHub = <M extends HubMessageSchemas>(options: HubOptions<M>): 
   }, policy.times.check)
   livenessTimer.unref()
   return {
-    attach: (server) => {
-      server.on('upgrade', handleUpgrade)
-    },
     handleUpgrade,
     sessions: () => roster.all().map((open) => open.session),
     session: (nodeId) => roster.get(nodeId)?.session,
