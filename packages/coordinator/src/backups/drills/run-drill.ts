@@ -11,7 +11,7 @@ import type { HostRow } from '../../store/hosts.ts'
 import { openBackup } from './open-backup.ts'
 import { canRunDrills, findDrillBinary, isEtcdFull, onlineServersOf } from './servers.ts'
 import { awaitOrder, orderFailureOf } from '../../hosts/orders/await-order.ts'
-import { submitOrder } from '../../hosts/orders/submit-order.ts'
+import { submitUnlessOpen } from '../../hosts/orders/submit-order.ts'
 import { drillVolumes } from './drill-volumes.ts'
 import { drillTokensOf } from '../../hosts/orders/secrets/drill-tokens.ts'
 import { mayGoAhead } from '../../fleet/state/activity.ts'
@@ -62,13 +62,7 @@ const runOnServer = async (context: Context, job: Job, host: HostRow): Promise<D
     const current = context.state.clusters.get(cluster.name)
     if (signal.aborted || current?.uid !== cluster.uid || !mayGoAhead(context.state, cluster.name, 'drill'))
       return null
-    // A coordinator restart forgets the drill but not its order. Reuse that order, because two open orders
-    // must not have the same key.
-    const earlier = context.state.orders
-      .where('host', host.id)
-      .find(({ actionKey, endedAt }) => actionKey === action.key && endedAt === null)
-    drill.order =
-      earlier?.id ?? (await submitOrder(context, action, { cluster: current, by: drill.requestedBy }))
+    drill.order = await submitUnlessOpen(context, action, { cluster: current, by: drill.requestedBy })
     return drill.order
   })
   if (order === null) return skippedVerdict('a run is changing the cluster')

@@ -13,7 +13,7 @@ import { volumesOf } from './volume-state.ts'
 import { canTakeOrders } from '../../hosts/agent-updates/host-states.ts'
 import { awaitOrder, orderFailureOf } from '../../hosts/orders/await-order.ts'
 import { abandonOrder } from '../../hosts/orders/expire-orders.ts'
-import { submitOrder } from '../../hosts/orders/submit-order.ts'
+import { submitUnlessOpen } from '../../hosts/orders/submit-order.ts'
 import { findRestic } from '../../hosts/releases/restic-artifact.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
@@ -69,12 +69,7 @@ export const runStep = async <K extends StepKind>(
     const current = kind === 'volume.copy' ? null : state.clusters.get(cluster.name)
     if (current === undefined || (current !== null && current.uid !== cluster.uid))
       throw new DroverError('resource.unknown', 'the cluster was deleted')
-    // A coordinator restart forgets the job but not its order. Reuse that order, because two open orders must
-    // not have the same key.
-    const earlier = state.orders
-      .where('host', host.id)
-      .find(({ actionKey, endedAt }) => actionKey === action.key && endedAt === null)
-    return earlier?.id ?? submitOrder(context, action, { cluster: current, by: 'volumeBackups in the spec' })
+    return submitUnlessOpen(context, action, { cluster: current, by: 'volumeBackups in the spec' })
   })
   const { active } = volumesOf(state, cluster)
   if (active !== null && kind === 'volume.backup') active.order = id

@@ -88,3 +88,13 @@ export const submitOrder = async (
     }),
   )
 }
+
+/**
+ * Like {@link submitOrder}, but returns the host's open order for the same action if it has one. A restart of
+ * the coordinator forgets a job but not its order, and two open orders must not have the same key.
+ */
+export const submitUnlessOpen: typeof submitOrder = async (context, action, submission) =>
+  context.state.orders
+    .where('host', action.host)
+    .find(({ actionKey, endedAt }) => actionKey === action.key && endedAt === null)?.id ??
+  submitOrder(context, action, submission)
