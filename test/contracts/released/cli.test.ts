@@ -2,11 +2,12 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { gunzipSync } from 'node:zlib'
 import { describe, expect, it } from 'vitest'
+import { COMMAND_ALIASES, expandCommandAlias } from '../../../packages/cli/src/command-aliases.ts'
 import { buildProgram } from '../../../packages/cli/src/program.ts'
 import { createFakeIo } from '../../kit/cli/fake-io.ts'
 import { RELEASED_FIXTURES_DIR } from './unpack.ts'
 
-const program = await buildProgram(createFakeIo())
+const program = await buildProgram(createFakeIo(), ['help', 'host', 'cluster', 'run', 'cache'])
 type Command = typeof program
 type Input = Command['options'][number] | Command['registeredArguments'][number]
 
@@ -46,6 +47,8 @@ describe.each([
   ['0d90f54', 19],
   ['3312bca9', 32],
   ['f833f116', 52],
+  ['a8c18f6a', 35],
+  ['a269406f', 36],
 ])('the commands of release %s', (commit, count) => {
   const pages = readReference(commit)
 
@@ -53,21 +56,33 @@ describe.each([
     expect(pages.filter(({ path }) => !path.includes(' '))).toHaveLength(count)
   })
 
-  it.each(pages)('drover $path keeps its arguments, options and their choices', ({ path, help }) => {
-    const command = findCommand(path.split(' '))
-    expect(command).toBeDefined()
-    const { options = [], registeredArguments: now = [] } = command ?? {}
-    for (const { term, choices } of itemsUnder('Options', help).filter((one) => one.term !== '-h, --help')) {
-      // An option may have gained a letter since, as in `-y, --yes`.
-      const option = options.find(({ flags }) => withoutPlaceholder(flags).endsWith(withoutPlaceholder(term)))
-      expect([term, option !== undefined]).toEqual([term, true])
-      parseAll(option, choices)
-    }
-    const before = /^Usage: .*/.exec(help)?.[0].match(/<\S+>|\[(?!options|command)\S+\]/g) ?? []
-    const isRequired = (word: string | undefined): boolean => word?.startsWith('<') === true
-    expect(now.length).toBeGreaterThanOrEqual(before.length)
-    expect(now.filter(({ required }, at) => required && !isRequired(before[at]))).toEqual([])
-    expect(before.filter((word, at) => word.includes('...') && now[at]?.variadic !== true)).toEqual([])
-    for (const [at, { choices }] of itemsUnder('Arguments', help).entries()) parseAll(now[at], choices)
-  })
+  // `spec` and `alert` only held other commands, which have their own pages.
+  it.each(pages.filter(({ path }) => !/^(?:__|(?:spec|alert)$)/.test(path)))(
+    'drover $path keeps its arguments, options and their choices',
+    ({ path, help }) => {
+      const words = expandCommandAlias(path.split(' '))
+      // The alias `host label` brings the first argument of `label host` along.
+      const nouns = COMMAND_ALIASES.has(path) && findCommand(words) === undefined ? 1 : 0
+      const command = findCommand(words.slice(0, words.length - nouns))
+      expect(command).toBeDefined()
+      const { options = [], registeredArguments = [] } = command ?? {}
+      const now = registeredArguments.slice(nouns)
+      for (const { term, choices } of itemsUnder('Options', help).filter(
+        (one) => one.term !== '-h, --help',
+      )) {
+        // An option may have gained a letter since, as in `-y, --yes`.
+        const option = options.find(({ flags }) =>
+          withoutPlaceholder(flags).endsWith(withoutPlaceholder(term)),
+        )
+        expect([term, option !== undefined]).toEqual([term, true])
+        parseAll(option, choices)
+      }
+      const before = /^Usage: .*/.exec(help)?.[0].match(/<\S+>|\[(?!options|command)\S+\]/g) ?? []
+      const isRequired = (word: string | undefined): boolean => word?.startsWith('<') === true
+      expect(now.length).toBeGreaterThanOrEqual(before.length)
+      expect(now.filter(({ required }, at) => required && !isRequired(before[at]))).toEqual([])
+      expect(before.filter((word, at) => word.includes('...') && now[at]?.variadic !== true)).toEqual([])
+      for (const [at, { choices }] of itemsUnder('Arguments', help).entries()) parseAll(now[at], choices)
+    },
+  )
 })
