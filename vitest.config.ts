@@ -4,6 +4,7 @@ import { TotalsReporter } from './scripts/closing-line.ts'
 import { CpuReporter } from './scripts/test/cpu-reporter.ts'
 import { LongestFirstSequencer } from './scripts/test/longest-first.ts'
 import { TEST_FILES_RUN_ALONE } from './scripts/test/slow-parts.ts'
+import { SlowPassReporter } from './scripts/test/slow-pass-reporter.ts'
 
 const built = ['**/node_modules/**', '**/dist/**']
 const notQuick = [...built, '**/*.slow.test.ts']
@@ -35,7 +36,7 @@ export default defineConfig({
     expect: { poll: { timeout: 30_000 } },
     maxWorkers: availableParallelism() + 1, // many tests wait for servers and timers
     sequence: { sequencer: LongestFirstSequencer },
-    reporters: ['default', new CpuReporter(), new TotalsReporter()],
+    reporters: ['default', new CpuReporter(), new SlowPassReporter(), new TotalsReporter()],
     coverage: {
       include: ['packages/*/src/**/*.ts'],
       thresholds: { lines: 90, '**/core/**': { lines: 100 } },
