@@ -2,6 +2,7 @@ name: test
 
 on:
   push:
+    branches: ['**']
   pull_request:
   schedule:
     - cron: '17 3 * * 1'

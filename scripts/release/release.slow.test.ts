@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { lacksReleaseTools, openTestKeyring } from '../../test/kit/release/test-key.ts'
+import { runReleaseStep } from '../../test/kit/release/workflow.ts'
 import { RELEASE_GATE } from '../test/slow-parts.ts'
 import { readCleanCommit, recordPass } from './gate-record.ts'
 
@@ -131,5 +132,46 @@ describe.skipIf(lacksReleaseTools())('npm run release', () => {
     const done = release(second, args, { umask: '077', TZ: 'Asia/Tokyo' })
     expect([done.status, done.stderr]).toEqual([0, ''])
     expect(hashes(second)).toBe(hashes(first))
+  })
+
+  const TAG = `v${(JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as { version: string }).version}`
+
+  test.each([
+    [{ GITHUB_REF_NAME: 'v0.0.1', HAS_KEY: 'true' }, `the tag must be ${TAG}`],
+    [{ GITHUB_REF_NAME: TAG, HAS_KEY: 'false' }, 'Add the secret SIGNING_KEY'],
+  ])('with %j, the workflow stops before the gate', (env, message) => {
+    const { status, stdout } = runReleaseStep(first, 'Check the tag and the key', { env })
+    expect([status, stdout]).toEqual([1, expect.stringContaining(message)])
+  })
+
+  test("the workflow's steps publish signed files and this version's notes", () => {
+    const published = join(work, 'published')
+    const env = {
+      GITHUB_REF_NAME: TAG,
+      GITHUB_SERVER_URL: 'https://example.org',
+      GITHUB_REPOSITORY: 'example/drover',
+      HAS_KEY: 'true',
+      SIGNING_KEY: readFileSync(keyFile, 'utf8'),
+      SIGNING_PASSPHRASE: 'open sesame',
+      TMPDIR: scratch,
+    }
+    const prelude = `npm() { shift 3; '${process.execPath}' scripts/release.ts --fast "$@"; }
+      gh() { until [ "$1" = --notes-file ]; do shift; done; shift; mkdir ${published}; cp "$@" ${published}; }`
+    for (const name of [
+      'Check the tag and the key',
+      'Build and sign',
+      'Collect the files and the notes',
+      'Publish',
+    ])
+      expect(runReleaseStep(first, name, { env, prelude })).toMatchObject({ status: 0, stderr: '' })
+    sh(
+      `gpgv --keyring ${work}/key.gpg SHA256SUMS.asc SHA256SUMS; sha256sum --check SHA256SUMS
+       tar -xf drover-apt-repository.tar; gpgv --keyring ${work}/key.gpg apt/dists/stable/InRelease`,
+      published,
+    )
+    const notes = readFileSync(join(published, 'notes.md'), 'utf8')
+    expect(notes).toMatch(/^- /m)
+    expect(notes).not.toMatch(/^## |\]\(docs/m)
+    expect(readdirSync(scratch)).toEqual([])
   })
 })
