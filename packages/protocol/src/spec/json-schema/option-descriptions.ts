@@ -25,7 +25,7 @@ export const OPTION_DESCRIPTIONS: Readonly<Record<string, string>> = {
   'disable-scheduler': 'turns off the default Kubernetes scheduler',
   docker: "uses the host's Docker instead of k3s's containerd",
   'egress-selector-mode': 'how the API server reaches kubelets and pods',
-  'embedded-registry': 'lets nodes pull images from each other',
+  'embedded-registry': 'lets nodes pull images from each other; experimental with Drover',
   'enable-pprof': "serves Go profiles on the API's port",
   'etcd-arg': 'settings for the embedded etcd',
   'etcd-disable-snapshots': "false: k3s takes its own snapshots beside Drover's",
