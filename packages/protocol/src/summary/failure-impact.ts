@@ -76,4 +76,4 @@ export const describeControlPlaneImpact = (cluster: ClusterResponse, member: Mem
  * host's workloads aren't listed.
  */
 export const describeFailureImpact = (cluster: ClusterResponse, member: Member): string =>
-  `${describeControlPlaneImpact(cluster, member)}${member.role === 'agent' ? '; after a few minutes, Kubernetes would start its pods elsewhere' : ''}`
+  `${describeControlPlaneImpact(cluster, member)}${member.role === 'agent' ? '; its pods would start elsewhere, unless they need a volume on it' : ''}`

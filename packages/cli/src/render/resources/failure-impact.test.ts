@@ -43,7 +43,7 @@ it('losing one of three etcd voters keeps quorum, and breaks only the plain kube
     "node-1 | server | 2 of 3 voters would be left, and 2 must agree: writes would continue, but one more server failure would stop them; the quick start's kubeconfig would switch to another server, but a plain one would stop working (get one that fails over with drover kubeconfig home --failover)",
     'node-2 | server | 2 of 3 voters would be left, and 2 must agree: writes would continue, but one more server failure would stop them',
     'node-3 | server | 2 of 3 voters would be left, and 2 must agree: writes would continue, but one more server failure would stop them',
-    'node-9 | agent | the control plane would keep running; after a few minutes, Kubernetes would start its pods elsewhere',
+    'node-9 | agent | the control plane would keep running; its pods would start elsewhere, unless they need a volume on it',
   ])
 })
 
