@@ -4,9 +4,11 @@ import { setup as shareLabBuilds } from '../test/lab/run-folder.ts'
 import { readCleanCommit } from './release/gate-record.ts'
 import { ReleaseError } from './release/release-error.ts'
 import { runGate } from './test/run-gate.ts'
-import { runLane } from './test/run-lanes.ts'
+import { type LaneResult, runLane } from './test/run-lanes.ts'
+import { runOldest } from './test/run-oldest.ts'
 import { setUpTests } from './test/set-up-tests.ts'
-import { RELEASE_GATE } from './test/slow-parts.ts'
+import { findSlowTestFiles, OLDEST_FILES, RELEASE_GATE } from './test/slow-parts.ts'
+import { sortOldestFirst } from './test/slow-passes.ts'
 
 const root = join(import.meta.dirname, '..')
 
@@ -16,6 +18,14 @@ const runFile = (file: string) =>
     ['vitest', 'run', '--project=slow*', '--allowOnly=false', file],
     console.log,
   )
+
+const runEntry = (entry: string): Promise<LaneResult> => {
+  if (entry !== OLDEST_FILES) return runFile(entry)
+  const others = findSlowTestFiles(['**/*']).filter((file) =>
+    RELEASE_GATE.every(({ files }) => !files.includes(file)),
+  )
+  return runOldest({ oldestFirst: sortOldestFirst(root, others), runFile, print: console.log })
+}
 
 const main = async (): Promise<void> => {
   if (process.argv.length > 2)
@@ -28,7 +38,10 @@ const main = async (): Promise<void> => {
   const k3s = setUpTests('guests')
   process.on('exit', shareLabBuilds())
   const began = performance.now()
-  const isOk = await runGate({ root, commit, k3s }, { stages: RELEASE_GATE, runFile, print: console.log })
+  const isOk = await runGate(
+    { root, commit, k3s },
+    { stages: RELEASE_GATE, runFile: runEntry, print: console.log },
+  )
   const minutes = ((performance.now() - began) / 60_000).toFixed(0)
   const subject = `Commit ${commit.slice(0, 8)} ${isOk ? 'passed' : 'FAILED'} the release gate on ${k3s}`
   const next = isOk

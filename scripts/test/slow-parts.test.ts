@@ -3,7 +3,13 @@ import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { SLOWEST_TEST_FILES } from './longest-first.ts'
-import { RELEASE_GATE, TEST_FILES_RUN_ALONE, SLOW_TEST_GROUPS, findSlowTestFiles } from './slow-parts.ts'
+import {
+  findSlowTestFiles,
+  OLDEST_FILES,
+  RELEASE_GATE,
+  SLOW_TEST_GROUPS,
+  TEST_FILES_RUN_ALONE,
+} from './slow-parts.ts'
 
 const root = join(import.meta.dirname, '../..')
 
@@ -14,7 +20,7 @@ it('each slow test file is in exactly one group, and no group is empty', () => {
 })
 
 it('every test file that is listed to run first, alone or in the release gate exists', () => {
-  const gate = RELEASE_GATE.flatMap(({ files }) => files)
+  const gate = RELEASE_GATE.flatMap(({ files }) => files).filter((file) => file !== OLDEST_FILES)
   expect(
     [...SLOWEST_TEST_FILES, ...TEST_FILES_RUN_ALONE, ...gate].filter((path) => !existsSync(join(root, path))),
   ).toEqual([])

@@ -69,6 +69,9 @@ const stage = (parallel: number, names: readonly string[]): TestStage => ({
   files: names.map((name) => `${name}.slow.test.ts`),
 })
 
+/** Stands for the slow files outside the gate whose last pass is the oldest. */
+export const OLDEST_FILES = 'the oldest slow files'
+
 /**
  * What `npm run test:release` runs, longest first in each stage. The lab waits for the CPU-bound files,
  * because a starved etcd loses its leader.
@@ -101,6 +104,7 @@ export const RELEASE_GATE: readonly TestStage[] = [
     'test/lab/lab',
   ]),
   stage(1, ['test/lab/guest-quick-start']),
+  { parallel: 1, files: [OLDEST_FILES] },
 ]
 
 /**
