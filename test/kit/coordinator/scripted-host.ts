@@ -289,7 +289,7 @@ export const scriptedInventoryOf = (host: Pick<ScriptedHost, 'name' | 'ip' | 'vo
         hostname: host.name,
       },
       cpu: {
-        brand: 'Test',
+        brand: 'Virtual CPU',
         cores: DEFAULT_HOST_MEASUREMENTS.cpus,
         physicalCores: DEFAULT_HOST_MEASUREMENTS.cpus,
       },

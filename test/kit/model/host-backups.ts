@@ -72,7 +72,7 @@ const backUpVolume: Transfer = async (coordinator, _machine, order) => {
     const { status, text } = await callApi(coordinator, `PUT ${path}`, { raw, headers })
     if (status >= 300) throw new Error(text)
   }
-  return { snapshot, bytes: 100, addedBytes: 100, database: null }
+  return { snapshot, bytes: 240_000_000, addedBytes: 100, database: null }
 }
 
 const copyListOf = (machine: Machine): Json => ({

@@ -1,3 +1,4 @@
+import { hash } from 'node:crypto'
 import { once } from 'node:events'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
@@ -14,7 +15,7 @@ export const startUpstream = async (newest: string): Promise<Upstream> => {
   const server = createServer(({ url = '' }, response) => {
     const [, first = ''] = decodeURIComponent(url).split('/')
     if (first === 'channels') response.writeHead(302, { location: `/tag/${upstream.newest}` }).end()
-    else response.end(`${first.replaceAll(/\D/g, '').padEnd(64, 'a')}  k3s\n`)
+    else response.end(`${hash('sha256', first)}  k3s\n`)
   })
   await once(server.listen(0, '127.0.0.1'), 'listening')
   const upstream: Upstream = {

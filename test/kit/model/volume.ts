@@ -54,7 +54,11 @@ export const inspectVolume = (volume: ModelVolume, { site }: Machine, params: Js
         { claims: ['shop/data'], node: nodes[0] ?? null, unready: volume.isStopped ? 'no pod' : null },
       ],
     }
-  return { claims: site === 'edge' ? [claimOf(volume)] : [], hasMore: false, hasStopped: volume.isStopped }
+  return {
+    claims: volume.node.startsWith(site) ? [claimOf(volume)] : [],
+    hasMore: false,
+    hasStopped: volume.isStopped,
+  }
 }
 
 type Params = {
