@@ -8,6 +8,12 @@ import { addressOf, urlOf } from '../client/urls.ts'
 import type { Io } from '../io.ts'
 import { fleetFolderOf, readKnownHosts, readLanInterface } from './known-fleet.ts'
 
+const answersAt = async (profile: Profile, url: string): Promise<boolean> => {
+  const connection = await connectPinned({ ...profile, url }, 3_000).catch(nullOnCliError)
+  connection?.socket.destroy()
+  return connection !== null
+}
+
 /** A name such as pi.local stops resolving on a VPN, or when Avahi renames its host. */
 const findByKnownAddress = async (profile: Profile): Promise<string | null> => {
   const { ip: name, port } = addressOf(profile.url)
@@ -15,9 +21,9 @@ const findByKnownAddress = async (profile: Profile): Promise<string | null> => {
     readKnownHosts(fleetFolderOf(profile)).find(({ hostname }) => hostname === name)?.addresses ?? []
   if (address === undefined || isIP(name) !== 0) return null
   const url = urlOf(address, port)
-  const connection = await connectPinned({ ...profile, url }, 3_000).catch(nullOnCliError)
-  connection?.socket.destroy()
-  return connection && url
+  if (!(await answersAt(profile, url))) return null
+  // The coordinator may only have been starting. Its name survives a new lease, so it stays if it works.
+  return (await answersAt(profile, profile.url)) ? profile.url : url
 }
 
 const findOnLan = async (
@@ -34,7 +40,7 @@ const findOnLan = async (
 
 /**
  * Searches the network of the interface through which the coordinator last answered, and updates the profile.
- * Resolves with true if the coordinator has moved. A coordinator that was reached by name is only tried at
+ * Resolves with true if the coordinator was found. A coordinator that was reached by name is only tried at
  * its host's last address, and one behind a router isn't searched for.
  */
 export const followMovedCoordinator = async (
@@ -44,7 +50,8 @@ export const followMovedCoordinator = async (
   const profile = io.profile()
   if (profile.urls !== undefined) return false
   const url = (await findByKnownAddress(profile)) ?? (await findOnLan(io, profile, addresses))
-  if (url === null || url === profile.url) return false
+  if (url === null) return false
+  if (url === profile.url) return true
   writeProfile({ ...profile, url })
   io.err(`It has moved to ${url}, which is now in ${profilePath()}.\n\n`)
   return true
