@@ -1,6 +1,6 @@
 import { Option } from 'commander'
 import { KUBECONFIG_MINUTES, KUBERNETES_ROLES } from '@drover/protocol/kubeconfig'
-import { getKubeconfig, type KubeconfigOptions } from '../actions/get-kubeconfig.ts'
+import { getKubeconfig, type KubeconfigOptions } from '../direct/get-kubeconfig.ts'
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
 import { nameArgument, parseDurationMinutes } from '../input/arguments.ts'

@@ -1,4 +1,4 @@
-import { API_PORT } from '../k3s/api-port.ts'
+import { API_PORT } from '../base/api-port.ts'
 /** A port, or a range of ports as `first-last`. */
 export type PortOrRange = number | string
 

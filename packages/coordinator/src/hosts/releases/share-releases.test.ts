@@ -158,8 +158,9 @@ it('a cluster of two architectures needs one download for each', async () => {
   const hosts = fixture.fleet.sites.map(({ host }) => host)
   Object.assign(context().location, { addresses: hosts.map(({ ip }) => ip) })
   for (const [at, host] of hosts.entries()) {
-    const row = Object.assign(context().state.hosts.get(host.id), { address: host.ip })
-    Object.assign(row.inventory.sections.hardware.os, { arch: at === 0 ? 'amd64' : 'arm64' })
+    const row = context().state.hosts.get(host.id)
+    Object.assign(row, { address: host.ip })
+    Object.assign(row?.inventory.sections.hardware?.os, { arch: at === 0 ? 'amd64' : 'arm64' })
   }
   const spec = `cluster: mixed\nk3s: ${NEW}\nservers: [edge-1-host]\nagents: [edge-2-host, edge-3-host]`
   expect(await drover(`plan -f ${fixture.fleet.write('mixed.yaml', spec)}`)).toContain('fc-')

@@ -1,6 +1,6 @@
 // The settings that a spec can't hold: identity, membership, tokens and the datastore, and a few settings
 // that would prevent Drover from managing the cluster.
-import { API_PORT } from '../../k3s/api-port.ts'
+import { API_PORT } from '../../base/api-port.ts'
 import type { ConfigValue } from '../../k3s/config.ts'
 import { K3S_LAYOUT } from '../../k3s/paths.ts'
 import { itemsOf, optionNameOf, parseSetting } from './option-names.ts'

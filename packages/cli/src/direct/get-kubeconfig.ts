@@ -4,14 +4,14 @@ import { shellLine } from '@drover/protocol'
 import { CLUSTER_ROLES, type KubernetesRole } from '@drover/protocol/kubeconfig'
 import { formatDuration, isApiEndpoint } from '@drover/protocol/summary'
 import { CliError, nullOnCliError } from '../cli-error.ts'
-import { describeCheck, localNetworkLines } from '../direct/server-link.ts'
-import { failoverLines, mergeWithFailover, usesFailover } from '../direct/set-up-failover.ts'
+import { describeCheck, localNetworkLines } from './server-link.ts'
+import { failoverLines, mergeWithFailover, usesFailover } from './set-up-failover.ts'
 import type { Io } from '../io.ts'
 import {
   fetchEverydayKubeconfig,
   rememberEverydayKubeconfig,
   usesEverydayKubeconfig,
-} from '../direct/everyday-kubeconfig.ts'
+} from './everyday-kubeconfig.ts'
 import { fetchAdminKubeconfig, kubeconfigExpiresAt } from '../kubeconfig/fetch-kubeconfig.ts'
 import { checkMergeTarget, mergeKubeconfig } from '../kubeconfig/merge-kubeconfig.ts'
 import { fetchPersonalKubeconfig } from '../kubeconfig/personal-kubeconfig.ts'
