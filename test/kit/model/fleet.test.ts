@@ -63,6 +63,24 @@ describe("a template's fleet", { timeout: 600_000 }, () => {
         'bad-revision shop-3 1',
       ],
     ],
+    [
+      'a bad revision that is applied again, after its canary was unhealthy anyway, gets a healthy canary too',
+      [
+        'admit shop-3 2',
+        'admit shop-3 5',
+        'afternoon shop-3 3',
+        'close-others shop-4 3',
+        'bad-revision shop-4 1',
+        'afternoon shop-4 5',
+        'cancel-revision shop-4 0',
+        'night shop-4 0',
+        'open shop-4 0',
+        'line-down shop-3 2',
+        'bad-revision shop-3 5',
+        'admit shop-3 4',
+        'same-revision shop-3 5',
+      ],
+    ],
   ])('%s', async (_, steps) => {
     expect(await runSequence(template, steps)).toBeNull()
   })

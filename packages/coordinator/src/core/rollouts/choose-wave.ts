@@ -42,8 +42,7 @@ const needsHealthyCanary = (
   { strategy: { canary }, items }: Rollout,
   candidates: readonly Candidate[],
 ): boolean =>
-  typeof canary === 'number' &&
-  canary > 0 &&
+  canary !== 0 &&
   candidates.some(({ isHealthy }) => isHealthy) &&
   !items.some((item) => hasPassedHealthy(item) || (item.isCanary && isWaitingForTurn(item)))
 
