@@ -23,7 +23,7 @@ describe.skipIf(!hasPostgres)(`the coordinator on PostgreSQL${NEEDS_POSTGRES}`, 
     'automation/rollouts/apply-folder',
     'health/notify/send-alerts',
     'clusters/reconciler/runs',
-    'fleet/state/load',
+    'app/startup/load-state',
     'failover/takeover/takeover',
   ])
 })
