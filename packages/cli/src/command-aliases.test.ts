@@ -128,3 +128,13 @@ it("no command has both subcommands and arguments, so a cluster's name is never 
   )
   expect(mixed.map((command) => command.name())).toEqual([])
 })
+
+it.each(['help spec', 'alert help', 'alert --help', 'help cache'])(
+  '`drover %s` exits with 0, and lists the commands of that group',
+  async (line) => {
+    expect(await run(line)).toMatchObject({
+      code: 0,
+      out: expect.stringContaining('Related commands') as string,
+    })
+  },
+)

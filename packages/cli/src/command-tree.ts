@@ -1,7 +1,7 @@
 import { type Command, Help } from 'commander'
 import { describeGroup } from './command-hints.ts'
 import { type CommandEntry, pathOf } from './command.ts'
-import { COMMANDS, FOOTER_COMMANDS, HIDDEN_LISTS, INTERNAL_COMMANDS } from './commands/index.ts'
+import { COMMANDS, FOOTER_COMMANDS, HIDDEN_GROUPS, INTERNAL_COMMANDS } from './commands/index.ts'
 import type { Io } from './io.ts'
 
 const DESCRIPTION = `Turns bare Linux hosts into highly available k3s clusters and keeps them healthy.
@@ -27,7 +27,7 @@ type Tree = {
 }
 
 const TOP_LEVEL_NAMES = new Set(
-  [...Object.values(COMMANDS), FOOTER_COMMANDS, INTERNAL_COMMANDS, HIDDEN_LISTS].flatMap(Object.keys),
+  [...Object.values(COMMANDS), FOOTER_COMMANDS, INTERNAL_COMMANDS, HIDDEN_GROUPS].flatMap(Object.keys),
 )
 
 /**
@@ -67,12 +67,17 @@ const MAIN_HELP: Partial<Help> = {
   },
 }
 
-/** Adds a hidden list only if the arguments name it, so that nothing completes or suggests it. */
-const addHiddenLists = async (tree: Tree, program: Command, argv: readonly string[] = []): Promise<void> => {
-  for (const [name, load] of Object.entries(HIDDEN_LISTS)) {
+/** Adds a hidden group only if the arguments name it, so that nothing completes or suggests it. */
+const addHiddenGroups = async (tree: Tree, program: Command, argv: readonly string[] = []): Promise<void> => {
+  for (const [name, load] of Object.entries(HIDDEN_GROUPS)) {
     if (!argv.includes(name)) continue
     const group = program.command(name, { hidden: true })
-    await defineEntry(tree, group.command('list'), { summary: '', load })
+    if (load === null)
+      group
+        .helpCommand(true)
+        .allowExcessArguments()
+        .action(() => group.help({ error: true }))
+    else await defineEntry(tree, group.command('list'), { summary: '', load })
     group.configureHelp({ formatHelp: () => describeGroup(name) })
   }
 }
@@ -85,7 +90,7 @@ export const addCommands = async (program: Command, io: Io, argv?: readonly stri
       await defineEntry(tree, program.command(name).helpGroup(heading), entry)
   for (const [name, entry] of Object.entries(FOOTER_COMMANDS))
     await defineEntry(tree, program.command(name), entry)
-  await addHiddenLists(tree, program, argv)
+  await addHiddenGroups(tree, program, argv)
   for (const [name, load] of Object.entries(INTERNAL_COMMANDS))
     if (argv?.includes(name) ?? true) (await load())(program.command(name, { hidden: true }), io)
   program.description(DESCRIPTION).addHelpText('after', FOOTER).configureHelp(MAIN_HELP)

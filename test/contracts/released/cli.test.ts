@@ -3,11 +3,13 @@ import { join } from 'node:path'
 import { gunzipSync } from 'node:zlib'
 import { describe, expect, it } from 'vitest'
 import { COMMAND_ALIASES, expandCommandAlias } from '../../../packages/cli/src/command-aliases.ts'
+import { HIDDEN_GROUPS } from '../../../packages/cli/src/commands/index.ts'
 import { buildProgram } from '../../../packages/cli/src/program.ts'
 import { createFakeIo } from '../../kit/cli/fake-io.ts'
 import { RELEASED_FIXTURES_DIR } from './unpack.ts'
 
-const program = await buildProgram(createFakeIo(), ['help', 'host', 'cluster', 'run', 'cache'])
+// `help` loads all commands, and a hidden group exists only if the arguments name it.
+const program = await buildProgram(createFakeIo(), ['help', ...Object.keys(HIDDEN_GROUPS)])
 type Command = typeof program
 type Input = Command['options'][number] | Command['registeredArguments'][number]
 
@@ -56,8 +58,7 @@ describe.each([
     expect(pages.filter(({ path }) => !path.includes(' '))).toHaveLength(count)
   })
 
-  // `spec` and `alert` only held other commands, which have their own pages.
-  it.each(pages.filter(({ path }) => !/^(?:__|(?:spec|alert)$)/.test(path)))(
+  it.each(pages.filter(({ path }) => !path.startsWith('__')))(
     'drover $path keeps its arguments, options and their choices',
     ({ path, help }) => {
       const words = expandCommandAlias(path.split(' '))

@@ -284,8 +284,13 @@ export const INTERNAL_COMMANDS: Readonly<Record<string, () => Promise<CliCommand
   __forward: async () => (await import('./kubectl-plugin.ts')).forward,
 }
 
-/** The help shows `drover get hosts`, and not `drover host list`. The two take different options. */
-export const HIDDEN_LISTS: Readonly<Record<string, () => Promise<CliCommand>>> = {
+/**
+ * The groups of earlier releases, each with its `list` command if it had one. That can't be an alias of
+ * `drover get`, which takes other options.
+ */
+export const HIDDEN_GROUPS: Readonly<Record<string, (() => Promise<CliCommand>) | null>> = {
+  spec: null,
+  alert: null,
   host: list('hosts'),
   cluster: list('clusters'),
   run: list('runs'),
