@@ -9,9 +9,9 @@ import {
   type WorkloadPod,
 } from '../../core/kubernetes/workload-pods.ts'
 import type { HostWriter } from '../../host/host.ts'
-import { ApiUnavailableError } from '../../host/kube.ts'
 import { poll } from '../../host/poll.ts'
 import { createClusterApi } from '../../host/read/addons/cluster-api.ts'
+import { nullIfUnavailable } from '../../host/read/kube-objects.ts'
 import { explainMissingPods, listPodsBeside, readDesiredReplicas } from '../../host/read/workload-pods.ts'
 import type { StepContext } from '../shared/step.ts'
 import { cordon } from './nodes.ts'
@@ -75,10 +75,7 @@ export const moveReplicasFirst = async (
   const limit = Math.min(MAX_WAIT_MS, keepReady.seconds * 1000)
   await cordon(host, node)
   await poll(host, { intervalMs: POLL_MS }, async () => {
-    const held = await evictAllButLast(host, node, keepReady.workloads).catch((error: unknown) => {
-      if (error instanceof ApiUnavailableError) return null
-      throw error
-    })
+    const held = await evictAllButLast(host, node, keepReady.workloads).catch(nullIfUnavailable)
     if (held?.length === 0) return true
     const [first] = held ?? []
     const status = first
