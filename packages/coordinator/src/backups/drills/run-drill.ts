@@ -5,6 +5,7 @@ import type { DrillResult } from '@drover/protocol/backups'
 import type { Context } from '../../fleet/context.ts'
 import { makeAction } from '../../core/planner/actions/action.ts'
 import type { OrderState } from '../../core/run/order.ts'
+import { tryEachServer } from '../../hosts/queries/try-each-server.ts'
 import type { ActiveDrill } from './drill-state.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
@@ -69,18 +70,16 @@ const runOnServer = async (context: Context, job: Job, host: HostRow): Promise<D
   return verdictOf(await awaitOrder(context, order, signal), host.name)
 }
 
+const hasRun = ({ outcome }: DrillVerdict): boolean => outcome !== 'skipped'
+
 const runOnAnyServer = async (
   context: Context,
   job: Job,
   servers: readonly HostRow[],
 ): Promise<DrillVerdict> => {
-  const reasons: string[] = []
-  for (const host of servers) {
-    const verdict = await runOnServer(context, job, host)
-    if (verdict.outcome !== 'skipped') return verdict
-    reasons.push(`${host.name}: ${verdict.reason ?? ''}`)
-  }
-  return skippedVerdict(`no server could run it (${reasons.join('; ')})`)
+  const verdicts = await tryEachServer(servers, (host) => runOnServer(context, job, host), hasRun)
+  const reasons = servers.map(({ name }, at) => `${name}: ${verdicts[at]?.reason ?? ''}`)
+  return verdicts.find(hasRun) ?? skippedVerdict(`no server could run it (${reasons.join('; ')})`)
 }
 
 const isDiskFull = (error: unknown): boolean =>

@@ -4,7 +4,12 @@ import { type Claim, claimNameOf } from '@drover/protocol/volumes'
 import { hostOfClaim } from './volume-status.ts'
 import { volumesOf } from './volume-state.ts'
 import { canTakeOrders } from '../../hosts/agent-updates/host-states.ts'
-import { type InspectDeps, inspectingServersOf, inspectServer } from '../../hosts/queries/inspect-cluster.ts'
+import {
+  inspectAnyServer,
+  type InspectDeps,
+  inspectingServersOf,
+  inspectServer,
+} from '../../hosts/queries/inspect-cluster.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
 
@@ -37,13 +42,10 @@ export const inspectClaims = async (
   cluster: ClusterRow,
   params: InspectionParams<'claims'>,
 ): Promise<InspectionReport<'claims'>> => {
-  const errors: string[] = []
-  for (const server of requireServers(context, cluster)) {
-    const { report, error } = await inspectServer(context, server, { topic: 'claims', params })
-    if (report !== null) return report
-    errors.push(error)
-  }
-  throw new DroverError('resource.conflict', errors[0] ?? '')
+  const servers = requireServers(context, cluster)
+  const { report, error } = await inspectAnyServer(context, servers, { topic: 'claims', params })
+  if (report === null) throw new DroverError('resource.conflict', error)
+  return report
 }
 
 /** Returns the indexes of the paths that a host lacks, or null if it can't tell. */

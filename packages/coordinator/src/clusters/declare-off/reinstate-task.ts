@@ -1,5 +1,6 @@
 import { createMessage, STEPS } from '@drover/protocol'
 import { makeAction } from '../../core/planner/actions/action.ts'
+import type { OrderState } from '../../core/run/order.ts'
 import { commit } from '../../fleet/commit.ts'
 import type { Context } from '../../fleet/context.ts'
 import { declaredOffNodesOf } from '../../fleet/state/declared-off.ts'
@@ -7,6 +8,7 @@ import { isSuperseded } from '../../fleet/state/recovery.ts'
 import type { Task } from '../../fleet/task.ts'
 import { awaitOrder, orderFailureOf } from '../../hosts/orders/await-order.ts'
 import { submitOrder } from '../../hosts/orders/submit-order.ts'
+import { tryEachServer } from '../../hosts/queries/try-each-server.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { requireServers } from './servers.ts'
 
@@ -25,19 +27,17 @@ const reinstate = async (
 ): Promise<string | null> => {
   const { servers, claim } = requireServers(context.state, cluster)
   const why = createMessage('why.reinstate.returned', { host: node })
-  let failure: string | null = null
-  for (const server of servers) {
+  const run = async (server: (typeof servers)[number]): Promise<OrderState> => {
     const action = makeAction(['node.reinstate', server.id], { ...claim, node }, why)
     const id = await context.withLock(() => submitOrder(context, action, { cluster, by: TASK_NAME }))
-    const outcome = await awaitOrder(context, id, signal)
-    failure = orderFailureOf(outcome)
-    if (outcome.kind !== 'done') continue
-    const event = { at: context.now(), cluster: cluster.name, said: why }
-    if (STEPS['node.reinstate'].result.safeParse(outcome.result).data?.wasOff === true)
-      await context.withLock(() => commit(context, { events: [event] }))
-    break
+    return awaitOrder(context, id, signal)
   }
-  return failure
+  const outcome = (await tryEachServer(servers, run, ({ kind }) => kind === 'done')).at(-1)
+  if (outcome?.kind !== 'done') return outcome === undefined ? null : orderFailureOf(outcome)
+  const event = { at: context.now(), cluster: cluster.name, said: why }
+  if (STEPS['node.reinstate'].result.safeParse(outcome.result).data?.wasOff === true)
+    await context.withLock(() => commit(context, { events: [event] }))
+  return null
 }
 
 /**

@@ -5,6 +5,7 @@ import { onlineServersOf } from '../../backups/drills/servers.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { reportedIncarnationOf } from '../../hosts/orders/host-incarnation.ts'
 import { isSuperseded } from '../../fleet/state/recovery.ts'
+import { tryEachServer } from '../../hosts/queries/try-each-server.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import { servedIncarnationOf } from './records.ts'
@@ -63,7 +64,12 @@ type Job = {
   readonly signal?: AbortSignal | undefined
 }
 
-const isDenied = (state: OrderState | null): boolean =>
+type Attempt = { readonly server: HostRow; readonly state: OrderState | null }
+
+const describeFailure = ({ server, state }: Attempt): string =>
+  `${server.name}: ${state !== null && 'message' in state ? state.message : 'no answer in time'}`
+
+const isDenied = ({ state }: Attempt): boolean =>
   state !== null && 'code' in state && (state.code === 'order.policy' || state.code === 'order.veto')
 
 /** Runs a step on one server after another until it succeeds. Don't call it while holding the lock. */
@@ -72,24 +78,24 @@ export const runOnAnyServer = async (context: Context, job: Job): Promise<StepOu
   // The time limit is for all servers together.
   const timeout = AbortSignal.timeout(job.timeoutMs ?? WAIT_FACTOR * context.hostWaitTimeoutMs)
   const signal = AbortSignal.any([timeout, ...(job.signal === undefined ? [] : [job.signal])])
-  const states: (OrderState | null)[] = []
-  const reasons: string[] = []
-  for (const server of job.servers) {
+  const run = async (server: HostRow): Promise<Attempt> => {
     const id = await context.withLock(() => submitOrder(context, job.action(server), { cluster, by }))
     const state = await awaitOrder(context, id, signal).catch((error: unknown) => {
       if (timeout.aborted) return null
       throw error
     })
-    if (state?.kind === 'done') return { result: state.result }
-    states.push(state)
-    reasons.push(
-      `${server.name}: ${state !== null && 'message' in state ? state.message : 'no answer in time'}`,
-    )
-    if (timeout.aborted) break
+    return { server, state }
   }
-  const code = states.every(isDenied) ? 'kubeconfig.denied' : 'kubeconfig.unavailable'
+  const attempts = await tryEachServer(
+    job.servers,
+    run,
+    ({ state }) => state?.kind === 'done' || timeout.aborted,
+  )
+  const last = attempts.at(-1)?.state
+  if (last?.kind === 'done') return { result: last.result }
+  const code = attempts.every(isDenied) ? 'kubeconfig.denied' : 'kubeconfig.unavailable'
   return {
-    error: new DroverError(code, reasons.join('; ')),
-    mayHaveRun: states.some((state) => state?.kind !== 'refused'),
+    error: new DroverError(code, attempts.map(describeFailure).join('; ')),
+    mayHaveRun: attempts.some(({ state }) => state?.kind !== 'refused'),
   }
 }

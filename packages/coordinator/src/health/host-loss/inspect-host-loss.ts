@@ -1,10 +1,10 @@
 import { Capability, formatNameList } from '@drover/protocol'
 import type { InspectionParams } from '@drover/protocol/inspections'
 import {
+  inspectAnyServer,
   type InspectDeps,
   type Inspected,
   inspectingServersOf,
-  inspectServer,
 } from '../../hosts/queries/inspect-cluster.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 
@@ -21,16 +21,11 @@ export const inspectHostLoss = async (
 ): Promise<Inspected<'host-loss'>> => {
   const connected = inspectingServersOf(context, cluster)
   const able = connected.filter(({ capability }) => capability >= Capability.hostLoss)
+  if (able.length > 0 || connected.length === 0)
+    return inspectAnyServer(context, able.slice(0, MAX_ATTEMPTS), { topic: 'host-loss', params })
   const names = formatNameList(connected.map(({ name }) => name))
-  const errors: string[] = []
-  for (const server of able.slice(0, MAX_ATTEMPTS)) {
-    const result = await inspectServer(context, server, { topic: 'host-loss', params })
-    if (result.error === null) return result
-    errors.push(result.error)
+  return {
+    report: null,
+    error: `the Drover agent on ${names} is older than 0.18.0; update it with \`drover upgrade agents\``,
   }
-  const unasked =
-    connected.length === 0
-      ? 'no server that can report on them is connected'
-      : `the Drover agent on ${names} is older than 0.18.0; update it with \`drover upgrade agents\``
-  return { report: null, error: errors[0] ?? unasked }
 }

@@ -10,6 +10,7 @@ import { serverIdsIn } from '../../fleet/state/queries.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import { queryHost } from './query-host.ts'
+import { tryEachServer } from './try-each-server.ts'
 
 export type InspectDeps = QueryDeps & Pick<Context, 'hostWaitTimeoutMs'>
 
@@ -58,4 +59,16 @@ export const inspectServer = async <T extends InspectionTopic>(
     if (error instanceof DroverError) return { report: null, error: error.message }
     throw error
   }
+}
+
+/** Returns the first report of these servers, or else the first one's error. */
+export const inspectAnyServer = async <T extends InspectionTopic>(
+  context: InspectDeps,
+  servers: readonly HostRow[],
+  query: { readonly topic: T; readonly params: InspectionParams<T> },
+): Promise<Inspected<T>> => {
+  const hasReport = ({ error }: Inspected<T>): boolean => error === null
+  const results = await tryEachServer(servers, (server) => inspectServer(context, server, query), hasReport)
+  const unasked = { report: null, error: 'no server that can report on them is connected' }
+  return results.find(hasReport) ?? results[0] ?? unasked
 }
