@@ -97,12 +97,15 @@ const checkRemovals = async (
   return null
 }
 
+/** The number of each rollout's change, by its ID. */
+type RolloutChanges = ReadonlyMap<string, number>
+
 /**
  * A canary that counts as changed must have run its change, or the next wave gets an untested one. `seen`
  * collects what each host has run, because a later change may have replaced it that a restored database
  * doesn't know of.
  */
-const checkCanaries = (site: ModelSite, seen: Set<string>): string | null => {
+const checkCanaries = (site: ModelSite, changes: RolloutChanges, seen: Set<string>): string | null => {
   for (const { name, facts } of site.world.machines.filter((host) => host.facts.k3s?.current !== false))
     seen.add(changeIn(name, facts.config))
   for (const { id, kind, items } of site.state.rollouts.values())
@@ -112,9 +115,12 @@ const checkCanaries = (site: ModelSite, seen: Set<string>): string | null => {
       const spec = site.state.clusters.get(name)?.spec
       // A run ends without an agent that is away, which catches up later.
       const left = agentsSkippedBy(site.state.specRuns.get(name) ?? { state: { kind: 'done' } })
+      // A newer rollout may have changed the spec again in the same tick.
+      const hasRun = (host: string): boolean =>
+        seen.has(changeIn(host, spec)) || seen.has(`${host} ${String(changes.get(id))}`)
       const behind = site
         .membersOf(name as ClusterName)
-        .find((host) => !left.includes(host.id) && !seen.has(changeIn(host.name, spec)))
+        .find((host) => !left.includes(host.id) && !hasRun(host.name))
       if (behind !== undefined)
         return `a rollout counts ${name} as changed, but ${behind.name} never ran the change`
     }
@@ -122,11 +128,15 @@ const checkCanaries = (site: ModelSite, seen: Set<string>): string | null => {
 }
 
 /** Returns a function that describes the first broken promise since its last call, or returns null. */
-export const createPromiseCheck = (site: ModelSite, decisions: Decisions): (() => Promise<string | null>) => {
+export const createPromiseCheck = (
+  site: ModelSite,
+  decisions: Decisions,
+  changes: RolloutChanges,
+): (() => Promise<string | null>) => {
   const checked = new Set<string>()
   const seen = new Set<string>()
   return async () =>
     (await checkOrders(site, decisions, checked)) ??
     (await checkRemovals(site, decisions)) ??
-    checkCanaries(site, seen)
+    checkCanaries(site, changes, seen)
 }

@@ -288,4 +288,10 @@ export const RARE_SEQUENCES: Readonly<Record<string, readonly Step[]>> = {
     'backup edge 4',
     'restore edge 2',
   ],
+  "a rollout notices its canary's change as a newer rollout changes it again": [
+    'rollout home 5',
+    'apply home 0',
+    'lose-host home 4',
+    'canary home 4',
+  ],
 }

@@ -65,7 +65,7 @@ export const runSequence = async (
   const scope = { site, decisions: noDecisions(), memory: emptyMemory() }
   const { checkDecisions, end } = isFleet(site)
     ? { checkDecisions: createFleetCheck(scope), end: recoverFleet }
-    : { checkDecisions: createPromiseCheck(site, scope.decisions), end: recover }
+    : { checkDecisions: createPromiseCheck(site, scope.decisions, scope.memory.rollouts), end: recover }
   const checkLife = createLifeCheck(site, scope.memory)
   let broken: string | null = null
   let begun = 0
