@@ -1,4 +1,5 @@
 // The end of a sequence: the faults stop, and a person does what the status says, and nothing else.
+import { findPrintedCommands, splitAdvice } from '../printed-commands.ts'
 import { boot, type Machine } from './machine.ts'
 import { changeIn, STORED_SECRET } from './promises.ts'
 import type { ModelSite } from './site.ts'
@@ -32,8 +33,6 @@ const stopFaults = (site: ModelSite): void => {
   clock.set(clock.now() - clock.wallTime())
 }
 
-const COMMAND = /drover [a-z].*?(?=[`,;()]|[.:]?$|[.:] | (?:and|or|to|if|shows|tests|instead) )/g
-const ONLY_READS = /^drover (?:status|doctor|logs|get|describe|check|what-if|plan|events)\b/
 const NAMES_POWER = /\bpower\b|\bbring .* back|\bturn .* on\b/i
 const NAMES_ALL_HOSTS = /\b(?:all|the|other|\d+) hosts\b/i
 /** The states in which a person has left a cluster on purpose. They need no alert. */
@@ -45,21 +44,19 @@ const ENDS_WITHIN_AN_HOUR = /Drover tries again|disconnected \d+ times within an
 const applies = (command: string, machines: readonly Machine[]): boolean => {
   const givenUp = /(?:replace host|--without) (.*)/.exec(command)?.[1]?.split(' ') ?? []
   const isLost = (name: string): boolean => machines.some((one) => one.name === name && one.power === 'lost')
-  return !ONLY_READS.test(command) && givenUp.every(isLost)
+  return givenUp.every(isLost)
 }
 
 type Advice = { readonly turnOn: readonly Machine[] } | { readonly command: string }
 
-/** Returns the first thing that the status says to do. Notices are no advice. */
+/** Returns the first thing that the status says to do. */
 const readAdvice = (status: string, machines: readonly Machine[]): Advice | null => {
-  for (const paragraph of status.split(/\n\n|\n(?=info |WARNING |ERROR )/)) {
-    if (paragraph.startsWith('info ')) continue
+  for (const paragraph of splitAdvice(status)) {
     const isNamed = ({ name }: Machine): boolean =>
       paragraph.includes(name) || NAMES_ALL_HOSTS.test(paragraph)
     const turnOn = machines.filter((machine) => machine.power === 'off' && isNamed(machine))
     if (turnOn.length > 0 && NAMES_POWER.test(paragraph)) return { turnOn }
-    const commands = paragraph.split('\n').flatMap((line) => line.match(COMMAND) ?? [])
-    const command = commands.find((one) => applies(one, machines))
+    const command = findPrintedCommands(paragraph).find((one) => applies(one, machines))
     if (command !== undefined) return { command }
   }
   return null
