@@ -12,7 +12,7 @@ export const SLOW_TEST_GROUPS: Readonly<Record<string, readonly string[]>> = {
   tools: ['test/contracts/*', 'test/docs/*', 'test/page/*', 'scripts/{package,release}/*'],
   postgres: ['test/contracts/store/*'],
   install: [
-    'test/lab/{install-*,npm,container,state-files,new-certificate,clone,clean-up,lab,main,kinds,faults,unattended,unsupported-systems,units,private-ca,needrestart,up,agent-update*,update-drover}',
+    'test/lab/{install-*,released-*,npm,container,state-files,new-certificate,clone,clean-up,lab,main,kinds,faults,unattended,unsupported-systems,units,private-ca,needrestart,up,agent-update*,update-drover}',
   ],
   ha: [
     'test/lab/{ha-lifecycle,ha-partitions,ha-shrink,grow,rollback-and-promotion,replace,moved,new-lease,new-router*,standalone,etcd-full,host-loss,application-failover,traefik-upgrades}',
@@ -99,6 +99,7 @@ export const RELEASE_GATE: readonly TestStage[] = [
     'test/lab/upgrade-ha',
     'test/lab/ha-lifecycle',
     'test/lab/ha-restore',
+    'test/lab/released-newest',
     'test/lab/steps/firewall-lockouts',
     'test/lab/steps/etcd',
     'test/lab/lab',

@@ -1,0 +1,3 @@
+import { testReleasedPrograms } from './install/released-programs.ts'
+
+testReleasedPrograms('a269406f')
