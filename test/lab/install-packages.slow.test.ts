@@ -1,7 +1,7 @@
 import { cpSync, globSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { basename, join } from 'node:path'
-import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import { makeNpmFolder } from '../../scripts/package/npm-folder.ts'
 import { nativeArch } from '../../scripts/package/runtime.ts'
 import { buildRelease } from '../../scripts/release/build-release.ts'
@@ -9,6 +9,8 @@ import { openSigner } from '../../scripts/release/signer.ts'
 import { RELEASED_FIXTURES_DIR } from '../contracts/released/unpack.ts'
 import { lacksReleaseTools, openTestKeyring } from '../kit/release/test-key.ts'
 import { runOrThrow } from './command.ts'
+import { prepareK3sBinary } from './drover/k3s-binary.ts'
+import { parseReadmeTour } from './drover/read-tour.ts'
 import type { Host } from './host.ts'
 import { buildReleasedArchive } from './install/released-archive.ts'
 import { openLab, type Lab } from './lab.ts'
@@ -308,5 +310,34 @@ describe.skipIf(isSkipped)('the rpm, over an installation by npm', () => {
     expect(await serviceState(host)).toBe('enabled\nactive\n')
     await host.must('drover-coordinator install --uninstall --purge; rpm -e drover')
     expect(await footprint(host)).toBe('')
+  })
+})
+
+describe.skipIf(isSkipped)("the CLI's archive, on a machine without a checkout", () => {
+  test('it does the quick start, and uninstalls it', { timeout: 900_000 }, async () => {
+    const k3s = await prepareK3sBinary(work)
+    const needs = { node: !k3s.isReal, k3sReal: k3s.isReal }
+    const hosts = ['one', 'two', 'three', 'desk'].map((name) => ({ name, ...needs }))
+    const site = await openLab({ name: `archive-${String(process.pid)}`, hosts })
+    onTestFinished(async () => void (await site.close()))
+    const desk = site.host('desk')
+    await copyTo(desk, '1.0.0/drover-cli-*.tar.gz')
+    await desk.writeFile('/root/k3s', readFileSync(k3s.path), 0o755)
+    const kubectl = '#!/bin/sh\nKUBECONFIG=~/.kube/config exec /root/k3s kubectl "$@"\n'
+    await desk.writeFile('/usr/local/bin/kubectl', kubectl, 0o755)
+    await desk.writeFile('/root/.ssh/config', 'StrictHostKeyChecking accept-new\n')
+    const key = await desk.must("ssh-keygen -qt ed25519 -N '' -f .ssh/id_ed25519; cat .ssh/id_ed25519.pub")
+    for (const host of site.hosts()) {
+      await host.writeFile('/root/.ssh/authorized_keys', key)
+      await host.must('systemctl start ssh')
+    }
+
+    const [, install] = /```sh\n([^]*?)```/.exec(readFileSync(join(root, 'docs/guides/install.md'), 'utf8'))
+    const [, up, use, uninstall] = parseReadmeTour(readFileSync(join(root, 'README.md'), 'utf8'))
+    const options = `--k3s-binary k3s --k3s-version ${k3s.version} --yes`
+    const typed = [install, `${up.trim()} ${options}`, use, uninstall].join('\n')
+    const output = await desk.must(typed, { timeoutMs: 800_000 })
+    expect(output).toMatch(/1\.0\.0[^]*home is up: 3\/3[^]*three +Ready/)
+    await site.host('one').must(`test ! -e /usr/local/bin/k3s; test ! -e ${DATA}`)
   })
 })
