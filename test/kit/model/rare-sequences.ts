@@ -294,4 +294,10 @@ export const RARE_SEQUENCES: Readonly<Record<string, readonly Step[]>> = {
     'lose-host home 4',
     'canary home 4',
   ],
+  "a repair's spare dies before it has joined, and the router changes": [
+    'off home 2',
+    'hour home 0',
+    'lose-host home 1',
+    'router home 1',
+  ],
 }

@@ -68,9 +68,25 @@ const findObstacles = (state: FleetState, cluster: ClusterRow, lost: readonly Lo
     resolved.node[id]?.ip === before.node[id]?.ip
       ? findings.find(({ on, said }) => on.includes(id) && NO_ADDRESS_CODES.includes(said.code))
       : undefined
-  return (id: HostId): Message | undefined =>
-    (errors.find(({ on }) => on.includes(id)) ?? whyStaying(id) ?? errors[0])?.said
+  const absent = memberHostsOf(state, before.roles).find(
+    (host) =>
+      !isHostOnline(state, host) &&
+      resolved.roles[host.id] === undefined &&
+      before.lost?.[host.id] === undefined,
+  )
+  return (id: HostId): Message | undefined => {
+    const obstacle = (errors.find(({ on }) => on.includes(id)) ?? whyStaying(id) ?? errors[0])?.said
+    return absent !== undefined && MISSING_HOST_CODES.has(obstacle?.code)
+      ? createMessage('finding.joining-host-away', { host: absent.name })
+      : obstacle
+  }
 }
+
+/** Their own advice is about choosing hosts, and doesn't say how to go on without one that was chosen. */
+const MISSING_HOST_CODES: ReadonlySet<string | undefined> = new Set([
+  'finding.no-server',
+  'finding.no-inventory',
+])
 
 const NO_ADDRESS_CODES: readonly string[] = [
   'finding.no-address',

@@ -72,6 +72,10 @@ export const NETWORK_MESSAGES = {
     fix: '{fix}',
     condition: { type: 'MatchesSpec', reason: 'NodeAddressMissing' },
   },
+  'finding.joining-host-away': {
+    text: '{host} is unreachable, and has yet to join',
+    fix: "bring {host} back. If it's permanently lost, run drover replace host {host}",
+  },
   'finding.moved-overlap': {
     text: 'the new address of {host}, {network}, is in a network that overlaps {field} ({cidr})',
     fix: "give {host} an address in a network outside {cidr}, for example by changing the router's range; {field} can't be changed",
