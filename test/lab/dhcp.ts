@@ -46,6 +46,12 @@ export const spawnDhcpServer = (lab: Lab, options: readonly string[]): ChildProc
     { stdio: 'ignore' },
   )
 
+export const switchToDhcp = async (host: Host): Promise<void> => {
+  await host.writeFile('/etc/systemd/network/10-eth0.network', NETWORK_FILE)
+  await host.must('ip address flush dev eth0 scope global; systemctl restart systemd-networkd')
+  await waitForLease(host, host.address)
+}
+
 /** Switches all hosts to DHCP. They keep their addresses, as leases. */
 export const startDhcp = async (lab: Lab): Promise<DhcpRouter> => {
   let server: ChildProcess | null = null
@@ -59,11 +65,7 @@ export const startDhcp = async (lab: Lab): Promise<DhcpRouter> => {
     server = spawnDhcpServer(lab, [`--dhcp-range=${gateway},static`, ...leases])
   }
   await assign({})
-  for (const host of lab.hosts()) {
-    await host.writeFile('/etc/systemd/network/10-eth0.network', NETWORK_FILE)
-    await host.must('ip address flush dev eth0 scope global; systemctl restart systemd-networkd')
-    await waitForLease(host, host.address)
-  }
+  for (const host of lab.hosts()) await switchToDhcp(host)
   const replace: DhcpRouter['replace'] = async (subnet, addresses) => {
     gateway = `${subnet}.1`
     await runOn(lab.router, `ip -4 address flush dev br0; ip address add ${gateway}/24 dev br0`)

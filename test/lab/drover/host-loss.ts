@@ -1,3 +1,4 @@
+import { createInterface } from 'node:readline'
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Host } from '../host.ts'
 import type { Lab } from '../lab.ts'
@@ -10,15 +11,17 @@ const RECORDER = `require('node:http').createServer(async (request, response) =>
   console.log(request.method, request.url, await require('node:stream/consumers').text(request)); response.end('OK') }).listen(9000)`
 
 /** Starts a web server on the lab's admin machine. `requests` returns the lines that match. */
-export const startRequestRecorder = (lab: Lab) => {
-  let received = ''
-  lab
-    .spawnAdmin([process.execPath, '-e', RECORDER])
-    .stdout?.on('data', (chunk: Buffer) => (received += chunk.toString()))
+export const startRequestRecorder = (lab: Lab, onRequest?: (line: string) => void) => {
+  const received: string[] = []
+  const { stdout } = lab.spawnAdmin([process.execPath, '-e', RECORDER])
+  if (stdout !== null)
+    createInterface({ input: stdout }).on('line', (line) => {
+      received.push(line)
+      onRequest?.(line)
+    })
   return {
     url: `http://${lab.admin.address}:9000`,
-    requests: (pattern: RegExp): readonly string[] =>
-      received.split('\n').filter((line) => pattern.test(line)),
+    requests: (pattern: RegExp): readonly string[] => received.filter((line) => pattern.test(line)),
   }
 }
 

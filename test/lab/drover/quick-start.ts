@@ -100,7 +100,7 @@ export const openQuickStart = async ({
   const state = join(work, 'shell-state')
   writeFileSync(state, 'cd ~/drover\n')
   const inShell = (text: string): string =>
-    `set -e\n. ${state}\n${text}\n{ export -p; echo "cd '$PWD'"; } >${state}`
+    `set -e\n. ${state}\n${text}\n{ export -p; echo "cd '$PWD'"; } >${state}.$$\nmv ${state}.$$ ${state}`
   return {
     lab,
     k3s,

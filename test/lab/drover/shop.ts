@@ -12,7 +12,7 @@ import { openQuickStart, type QuickStart } from './quick-start.ts'
 import { POD_TARGETS, shopObjects } from './shop-objects.ts'
 import { VIP_PROVIDER, vipPackagesFor } from './vip.ts'
 
-const VIP = '10.0.0.50'
+export const VIP = '10.0.0.50'
 const PROBE = fileURLToPath(new URL('shop-probe.ts', import.meta.url))
 const WAIT = { limitMs: 600_000, everyMs: 2000 }
 /** Five seconds of requests. */

@@ -7,7 +7,7 @@ import { until } from '../until.ts'
 import { packImageArchive } from './image-archive.ts'
 import { type RecoveryLab, runOn } from './recovery-story.ts'
 
-const POSTGRES_IMAGE = 'docker.io/library/postgres:lab'
+export const POSTGRES_IMAGE = 'docker.io/library/postgres:lab'
 
 /** Packs this machine's PostgreSQL, with its libraries and a shell, as an image archive. */
 export const buildPostgresImage = async (work: string): Promise<Buffer> => {
@@ -86,6 +86,7 @@ export const filesWorkload = (namespace: string, name: string, node: string): re
 }
 
 const START_POSTGRES = `[ -e /data/pg/PG_VERSION ] || initdb -D /data/pg -A trust --no-locale
+echo 'host all all all trust' >/data/pg/pg_hba.conf
 exec postgres -D /data/pg -c unix_socket_directories= -c jit=off`
 
 /** A StatefulSet of PostgreSQL, whose claim is `data-NAME-0`. */

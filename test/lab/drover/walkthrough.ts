@@ -15,6 +15,7 @@ import {
   openOnlineQuickStart,
   registryArchives,
 } from './online-quick-start.ts'
+import type { QuickStart } from './quick-start.ts'
 import { shareCaBundleWithPods } from './pod-trust.ts'
 import { findMissingLine, readSections } from './walkthrough-page.ts'
 
@@ -55,9 +56,9 @@ export const installOnLaptop = ({ laptop }: Walkthrough, name: string): void => 
 }
 
 /** The lab's GitHub lacks the restic with the pinned hash, so the coordinator gets this machine's. */
-export const provideRestic = async ({ type }: OnlineQuickStart): Promise<void> => {
+export const provideRestic = async ({ type }: QuickStart): Promise<void> => {
   const restic = findRestic()
-  if (restic === null) throw new Error('this walkthrough needs restic: node scripts/set-up.ts')
+  if (restic === null) throw new Error('this test needs restic: node scripts/set-up.ts')
   await type(`drover artifacts import ${restic} --kind restic --arch ${nativeArch()}`)
 }
 
@@ -66,7 +67,7 @@ export type Answer = readonly [prompt: string, line: string]
 
 /** Types commands on a terminal, and answers each yes-or-no question with y. Throws if they fail. */
 export const typeAndAgree = async (
-  tour: OnlineQuickStart,
+  tour: QuickStart,
   text: string,
   otherAnswers: readonly Answer[] = [],
 ): Promise<string> => {

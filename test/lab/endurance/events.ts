@@ -1,0 +1,85 @@
+// What happens to the cluster. Each event ends its own fault, and its delays are that fault's length.
+import { setTimeout as delay } from 'node:timers/promises'
+import { awaitStatus, HOST_MEMORY_MB } from '../drover/sick-shop.ts'
+import type { Host } from '../host.ts'
+import { leakingPodOn, limitMemory, setFrozen } from '../sickness.ts'
+import { until } from '../until.ts'
+import { CLAIM } from './application.ts'
+import { OUTAGE_LIMIT_MS } from './promises.ts'
+import { type Site, typeUntilSuccess } from './site.ts'
+
+type Event = (site: Site, host: Host) => Promise<unknown>
+
+const SHORT_MS = 20_000
+/** Long enough to need an alert. */
+const LONG_MS = OUTAGE_LIMIT_MS + 15_000
+
+const cutPower = async (hosts: readonly Host[], ms: number): Promise<void> => {
+  await Promise.all(hosts.map((host) => host.powerCut()))
+  await delay(ms)
+  await Promise.all(hosts.map((host) => host.boot()))
+}
+
+const plannedStop =
+  (event: Event): Event =>
+  async (site, host) => {
+    const from = Date.now()
+    await event(site, host).finally(() => site.seen.plannedStops.push({ from, to: Date.now() }))
+  }
+
+const loseHost: Event = async (site, host) => {
+  const { tour, servers } = site
+  // This stands for the schedule, whose six hours don't pass here.
+  await site.type('drover volume backup home && drover snapshot create home --wait')
+  await typeUntilSuccess(
+    tour,
+    `drover get volumes | grep -E 'on the coordinator[^(]*(${servers.map(({ name }) => name).join('|')})[^(]*$'`,
+  )
+  const spare = await site.addMachine()
+  await host.powerCut()
+  const lostAt = Date.now()
+  await awaitStatus(tour, new RegExp(`drover replace host ${host.name}|drover coordinator restore`))
+  const screen = await site.type(
+    `drover replace host ${host.name} --with root@${spare.address} --recovery-key-file recovery.key`,
+  )
+  servers[servers.indexOf(host)] = spare
+  const since = new RegExp(`${CLAIM} loses the writes since (.*?) UTC`).exec(screen)?.[1]
+  if (since !== undefined) site.seen.statedLosses.push({ from: Date.parse(`${since}Z`), to: lostAt })
+}
+
+export const EVENTS = {
+  'power-cut': (_, host) => cutPower([host], SHORT_MS),
+  'long-power-cut': (_, host) => cutPower([host], LONG_MS),
+  'site-power-cut': ({ servers }) => cutPower(servers, SHORT_MS),
+  'new-address': async ({ changeLease }, host) => {
+    await changeLease(host)
+    await cutPower([host], SHORT_MS)
+  },
+  hang: async ({ tour }, host) => {
+    setFrozen(tour.lab, host, true)
+    await delay(LONG_MS)
+    setFrozen(tour.lab, host, false)
+  },
+  leak: async ({ tour }, host) => {
+    await limitMemory(tour.lab, host, HOST_MEMORY_MB)
+    await typeUntilSuccess(tour, `echo '${leakingPodOn(host)}' | kubectl apply -f -`)
+    await delay(LONG_MS)
+    await typeUntilSuccess(tour, 'kubectl delete pod leak --ignore-not-found')
+  },
+  reboot: ({ type }, host) => type(`drover reboot ${host.name}`),
+  'rolling-reboot': ({ type }) => type('drover reboot home'),
+  shutdown: plannedStop(async ({ type, servers }) => {
+    await type('drover shutdown home')
+    await until('the hosts to be off', () => servers.every((host) => host.leader() === undefined) || null, {
+      limitMs: 300_000,
+    })
+    await cutPower(servers, SHORT_MS)
+  }),
+  upgrade: ({ changeSpec, nextVersion }) => changeSpec(`k3s: { version: ${nextVersion}, origin: cache }`),
+  'rotate-certificates': ({ type }) => type('drover rotate certificates home'),
+  'rotate-token': ({ type }) => type('drover rotate server-token home'),
+  'volume-move': plannedStop(({ type }) => type(`drover volume move home ${CLAIM}`)),
+  'lost-host': loseHost,
+} satisfies Record<string, Event>
+
+export type EventName = keyof typeof EVENTS

@@ -1,0 +1,86 @@
+// Runs `npm run test:endurance`. See CONTRIBUTING.md.
+import { parseArgs } from 'node:util'
+import { hasDnsmasq } from '../dhcp.ts'
+import { missingForSickShop } from '../drover/sick-shop.ts'
+import { missingLabRequirements } from '../requirements.ts'
+import { drawRounds, formatRound, parseRound, type Round } from './draw.ts'
+import { EVENTS } from './events.ts'
+import { playRound, recover, type RoundResult } from './play-round.ts'
+import { formatAvailability } from './report.ts'
+import { bootHosts, log, setUpSite } from './site.ts'
+
+const HELP = `npm run test:endurance [-- --seed N]… [--events N]   a new cluster for each seed; by default 1, 2 and 3, with 20 events each
+npm run test:endurance -- ROUND…                     these rounds, such as leak:2 upgrade+power-cut:3
+Events: ${Object.keys(EVENTS).join(' ')}`
+
+const refuse = (message: string): never => {
+  console.error(`test:endurance: ${message}`)
+  process.exit(2)
+}
+
+const parseSequences = (): readonly (readonly Round[])[] => {
+  try {
+    const { values, positionals } = parseArgs({
+      allowPositionals: true,
+      options: {
+        seed: { type: 'string', multiple: true, default: ['1', '2', '3'] },
+        events: { type: 'string', default: '20' },
+        help: { type: 'boolean', default: false },
+      },
+    })
+    if (values.help) {
+      console.log(HELP)
+      process.exit(0)
+    }
+    if (![...values.seed, values.events].every((value) => /^[1-9]\d*$/.test(value)))
+      throw new Error('--seed and --events are positive integers')
+    return positionals.length > 0
+      ? [positionals.map(parseRound)]
+      : values.seed.map((seed) => drawRounds(Number(seed), Number(values.events)))
+  } catch (error) {
+    return refuse(`${(error as Error).message}\n${HELP}`)
+  }
+}
+
+const findMissingRequirement = (): string | null => {
+  const [missing] = missingLabRequirements()
+  if (missing !== undefined) return `needs ${missing.what}: ${missing.how}`
+  if (!hasDnsmasq()) return "needs Debian's dnsmasq-base"
+  return missingForSickShop() ?? ((process.env['K3S_NEXT_BIN'] ?? '') === '' ? 'needs K3S_NEXT_BIN' : null)
+}
+
+/** Plays rounds on a new cluster, up to the first that fails. Returns those that passed. */
+const playSequence = async (rounds: readonly Round[]): Promise<readonly RoundResult[]> => {
+  const results: RoundResult[] = []
+  log(`rounds: ${rounds.map(formatRound).join(' ')}`)
+  const tour = await bootHosts()
+  try {
+    const site = await setUpSite(tour)
+    await recover(site)
+    for (const round of rounds) {
+      const result = await playRound(site, round)
+      results.push(result)
+      log(
+        `passed round ${String(results.length)} of ${String(rounds.length)}:\n${formatAvailability([result])}`,
+      )
+    }
+  } catch (error) {
+    const played = rounds.slice(0, results.length + 1).map(formatRound)
+    log(await tour.type('drover status 2>&1 || true; kubectl get pods -A -o wide 2>&1 || true'))
+    log(`FAILED: ${(error as Error).message}\nTo repeat it:\n  npm run test:endurance -- ${played.join(' ')}`)
+    process.exitCode = 1
+  } finally {
+    await tour.close()
+  }
+  return results
+}
+
+const sequences = parseSequences()
+const missing = findMissingRequirement()
+if (missing !== null) refuse(`it ${missing}. See "The endurance test" in CONTRIBUTING.md`)
+const results: RoundResult[] = []
+for (const rounds of sequences) results.push(...(await playSequence(rounds)))
+const passed = results.flatMap(({ round }) => round).length
+console.log(
+  `\n${formatAvailability(results)}\n\n${String(passed)} of ${String(sequences.flat(2).length)} events passed.`,
+)
