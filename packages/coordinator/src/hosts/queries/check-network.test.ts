@@ -8,6 +8,7 @@ import {
 import { callApi } from '@drover/test/kit/coordinator/call-api.ts'
 import { SMALL_SPEC } from '@drover/test/kit/coordinator/drive.ts'
 import { enablePathProbes } from '@drover/test/kit/coordinator/probing-host.ts'
+import { reportFacts } from '@drover/test/kit/coordinator/scripted-host.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { checkNetwork, findBlockedJoins, isNetworkCheckDue } from './check-network.ts'
@@ -128,6 +129,23 @@ describe('network check between hosts', () => {
     )
     expect([isDueAfter(59_000), isDueAfter(1_000)]).toEqual([false, true])
   })
+
+  it.each([
+    ['K3sNotUp', []],
+    ['CheckPending', []],
+    ['WarmingUp', []],
+    ['APIUnavailable', ['finding.tunnel-gone']],
+  ])(
+    "a host without flannel's interface, whose own check says %s, has the findings %j",
+    async (reason, codes) => {
+      await createCluster()
+      const [, agent] = fixture.site.hosts
+      agent.health = { podNetwork: { status: 'unknown', reason } }
+      await reportFacts(fixture.coordinator, agent, fixture.site.nodes)
+      enableProbes(HEALTHY, {})
+      expect((await check()).findings.map(({ said }) => said.code)).toEqual(codes)
+    },
+  )
 
   it('a network check skips a host whose Drover agent is too old, and reports that it did', async () => {
     await createCluster()

@@ -72,6 +72,14 @@ const unprobedReason = (context: QueryDeps, { id, name: host }: ProbeEndpoint): 
     ? createMessage('finding.unprobed.old', { host })
     : createMessage('finding.unprobed.silent', { host })
 
+const STARTING_REASONS: ReadonlySet<string | undefined> = new Set(['K3sNotUp', 'CheckPending', 'WarmingUp'])
+
+/** Flannel starts after k3s. The host's own check knows for how long to wait, and then reports the fault. */
+const isFlannelDue = (context: QueryDeps, id: HostId): boolean => {
+  const facts = factsOf(context, id)
+  return facts?.k3s?.state === 'active' && !STARTING_REASONS.has(facts.health?.podNetwork?.reason)
+}
+
 const findingsOfHost = (
   context: QueryDeps,
   spec: ClusterSpec,
@@ -80,8 +88,7 @@ const findingsOfHost = (
   const { id, name: host, role, iface, listening } = endpoint
   const report = listening.get(id)
   if (report === undefined) return [finding('note', unprobedReason(context, endpoint), [id])]
-  const isGone =
-    !report.hasTunnel && podNetworkOf(spec).ports.length > 0 && factsOf(context, id)?.k3s?.state === 'active'
+  const isGone = !report.hasTunnel && podNetworkOf(spec).ports.length > 0 && isFlannelDue(context, id)
   return isGone
     ? [finding('fatal', createMessage('finding.tunnel-gone', { host, iface, unit: k3sUnitOf(role) }), [id])]
     : []
