@@ -300,4 +300,12 @@ export const RARE_SEQUENCES: Readonly<Record<string, readonly Step[]>> = {
     'lose-host home 1',
     'router home 1',
   ],
+  'a slow host ends its boot during a second shutdown': [
+    'plan home 5',
+    'begin-shutdown edge 3',
+    'wait edge 0',
+    'link-down edge 5',
+    'power-on edge 3',
+    'begin-shutdown edge 1',
+  ],
 }

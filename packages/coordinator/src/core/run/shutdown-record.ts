@@ -11,6 +11,8 @@ export type HostShutdown = {
   readonly stage?: 'sent' | 'accepted'
   /** Why the host refused or failed. */
   readonly error?: string
+  /** The power had returned after its poweroff, so it may have been booting when this shutdown began. */
+  readonly mayBeBooting?: true
 }
 
 export type ShutdownRecord = {
@@ -66,16 +68,21 @@ const startRecord = (before: ShutdownRecord | undefined, { hosts, now }: Shutdow
   endedAt: null,
   returnBy: null,
   hosts: Object.fromEntries(
-    Object.entries(before?.hosts ?? {}).filter(([id]) =>
-      hosts.some((host) => host.id === id && isExpectedOff(before, host, now)),
-    ),
+    Object.entries(before?.hosts ?? {})
+      .filter(([id]) => hosts.some((host) => host.id === id && isExpectedOff(before, host, now)))
+      .map(([id, host]) => [id, before?.returnBy === null ? host : { ...host, mayBeBooting: true }]),
   ),
 })
+
+/** Such a host has only been slower than the others, so it must not end their shutdown. */
+const isLateBoot = (known: HostShutdown | undefined, boot: string): boolean =>
+  known?.mayBeBooting === true && known.boot !== boot
 
 /** Until a host has got its poweroff, a new boot is only the end of a reboot, and no return of the power. */
 const withProgress = (record: ShutdownRecord, { hosts }: ShutdownInput): ShutdownRecord => {
   const entries = hosts.map(({ id, order, boot, lastBoot }) => {
     const known = record.hosts[id]
+    if (boot !== undefined && isLateBoot(known, boot)) return [id, { boot }] as const
     if (known?.stage === 'accepted') return [id, { ...known, ...order, stage: known.stage }] as const
     return [id, order ?? (known?.stage === 'sent' ? known : { boot: boot ?? lastBoot })] as const
   })
