@@ -37,6 +37,16 @@ describe("a cluster's activity", () => {
       { ...waiting('offline', ABSENT, 61), hasRunningStep: () => true },
     ],
     ['its run has long waited for a host that is there', 'waiting', waiting('workloads', PRESENT, 61)],
+    [
+      'its run waits for workloads, and another host has a new address',
+      'stalled',
+      { ...waiting('workloads', PRESENT, 61), hasMovedMember: () => true },
+    ],
+    [
+      'its run waits for something else, and another host has a new address',
+      'waiting',
+      { ...waiting('offline', PRESENT, 61), hasMovedMember: () => true },
+    ],
     ['its run has long waited for an absent host', 'stalled', waiting('offline', ABSENT, 61)],
     [
       'a restore has long waited for one',
@@ -65,6 +75,7 @@ describe("a cluster's activity", () => {
       waits: () => [],
       hasRunningStep: () => false,
       isAbsent: (host) => host === ABSENT,
+      hasMovedMember: () => false,
       now: NOW,
       ...input,
     })

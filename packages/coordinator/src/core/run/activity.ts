@@ -45,6 +45,8 @@ export type ActivityInput = {
   readonly hasRunningStep: () => boolean
   /** Whether a member is offline although Drover isn't rebooting it, or has lost its node address. */
   readonly isAbsent: (host: HostId) => boolean
+  /** Whether a connected member has lost its node address. */
+  readonly hasMovedMember: () => boolean
   readonly now: Time
 }
 
@@ -58,7 +60,10 @@ const activityOfActiveRun = (run: RunSummary, input: ActivityInput): Activity =>
   if (run.state.kind === 'waiting' && waits.some(({ kind }) => kind === 'window')) return 'scheduled'
   const long = input.hasRunningStep() ? [] : waits.filter(({ since }) => input.now - since > STANDSTILL_MS)
   if (long.length === 0) return 'working'
-  const isAwaitingAbsentHost = long.some(({ on }) => on.some(input.isAbsent))
+  // A workload's missing replica may belong on any member, which returns only once it has been moved.
+  const isAwaitingAbsentHost = long.some(
+    ({ kind, on }) => on.some(input.isAbsent) || (kind === 'workloads' && input.hasMovedMember()),
+  )
   return isAwaitingAbsentHost && !NEVER_STALLED.includes(run.kind) ? 'stalled' : 'waiting'
 }
 

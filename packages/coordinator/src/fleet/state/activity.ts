@@ -6,6 +6,7 @@ import type { ClusterRow } from '../../store/clusters.ts'
 import { defineFeatureState, deleteKey } from './feature-state.ts'
 import type { FleetState } from './fleet-state.ts'
 import { memberPowerOf } from './host-power.ts'
+import { memberIdsIn } from './queries.ts'
 
 /**
  * When each cluster was last reconciled. Its activity is judged as of then, so that it changes only together
@@ -29,6 +30,11 @@ const isAbsent = (state: FleetState, id: HostId, nodeIp: string | undefined): bo
     nics?.every(({ addresses }) => addresses.every(({ ip }) => ip !== nodeIp)) === true
   )
 }
+
+const hasMovedMember = (state: FleetState, { resolved }: ClusterRow): boolean =>
+  memberIdsIn(resolved.roles).some(
+    (id) => state.live.get(id)?.online === true && isAbsent(state, id, resolved.node[id]?.ip),
+  )
 
 export const powerOfCluster = (state: FleetState, cluster: ClusterRow): ClusterPower => {
   const record = state.shutdowns.get(cluster.uid)
@@ -58,6 +64,7 @@ export const clusterActivityOf = (state: FleetState, name: string): Activity => 
             run !== null && endedAt === null && state.live.get(host)?.online === true,
         ),
     isAbsent: (id) => isAbsent(state, id, cluster?.resolved.node[id]?.ip),
+    hasMovedMember: () => cluster !== undefined && hasMovedMember(state, cluster),
     now,
   })
 }
