@@ -38,7 +38,7 @@ const loseHost: Event = async (site, host) => {
   const spare = await site.addMachine()
   await host.powerCut()
   const lostAt = Date.now()
-  await awaitStatus(tour, new RegExp(`drover replace host ${host.name}|drover coordinator restore`))
+  await awaitStatus(tour, new RegExp(`${host.name} has been down|drover coordinator restore`))
   const screen = await site.type(
     `drover replace host ${host.name} --with root@${spare.address} --recovery-key-file recovery.key`,
   )
