@@ -40,12 +40,17 @@ describe("a cluster's activity", () => {
     [
       'its run waits for workloads, and another host has a new address',
       'stalled',
-      { ...waiting('workloads', PRESENT, 61), hasMovedMember: () => true },
+      { ...waiting('workloads', PRESENT, 61), hasMemberLostAddress: () => true },
     ],
     [
       'its run waits for something else, and another host has a new address',
       'waiting',
-      { ...waiting('offline', PRESENT, 61), hasMovedMember: () => true },
+      { ...waiting('offline', PRESENT, 61), hasMemberLostAddress: () => true },
+    ],
+    [
+      'its run waits for volumes, and another host has a new address',
+      'stalled',
+      { ...waiting('volumes', PRESENT, 61), hasMemberLostAddress: () => true },
     ],
     ['its run has long waited for an absent host', 'stalled', waiting('offline', ABSENT, 61)],
     [
@@ -75,7 +80,7 @@ describe("a cluster's activity", () => {
       waits: () => [],
       hasRunningStep: () => false,
       isAbsent: (host) => host === ABSENT,
-      hasMovedMember: () => false,
+      hasMemberLostAddress: () => false,
       now: NOW,
       ...input,
     })

@@ -46,7 +46,7 @@ export type ActivityInput = {
   /** Whether a member is offline although Drover isn't rebooting it, or has lost its node address. */
   readonly isAbsent: (host: HostId) => boolean
   /** Whether a connected member has lost its node address. */
-  readonly hasMovedMember: () => boolean
+  readonly hasMemberLostAddress: () => boolean
   readonly now: Time
 }
 
@@ -55,14 +55,17 @@ const STANDSTILL_MS = 60_000
 /** These runs replace or delete data, so nothing may take their place halfway, whoever is absent. */
 const NEVER_STALLED: readonly RunKind[] = ['restore', 'restore-volumes', 'delete-cluster', 'rotate']
 
+/** A missing replica may belong on any member, and one with a new address returns only once it is moved. */
+const REPLICA_WAITS: readonly Wait['kind'][] = ['workloads', 'volumes']
+
 const activityOfActiveRun = (run: RunSummary, input: ActivityInput): Activity => {
   const waits = input.waits()
   if (run.state.kind === 'waiting' && waits.some(({ kind }) => kind === 'window')) return 'scheduled'
   const long = input.hasRunningStep() ? [] : waits.filter(({ since }) => input.now - since > STANDSTILL_MS)
   if (long.length === 0) return 'working'
-  // A workload's missing replica may belong on any member, which returns only once it has been moved.
   const isAwaitingAbsentHost = long.some(
-    ({ kind, on }) => on.some(input.isAbsent) || (kind === 'workloads' && input.hasMovedMember()),
+    ({ kind, on }) =>
+      on.some(input.isAbsent) || (REPLICA_WAITS.includes(kind) && input.hasMemberLostAddress()),
   )
   return isAwaitingAbsentHost && !NEVER_STALLED.includes(run.kind) ? 'stalled' : 'waiting'
 }

@@ -31,7 +31,7 @@ const isAbsent = (state: FleetState, id: HostId, nodeIp: string | undefined): bo
   )
 }
 
-const hasMovedMember = (state: FleetState, { resolved }: ClusterRow): boolean =>
+const hasMemberLostAddress = (state: FleetState, { resolved }: ClusterRow): boolean =>
   memberIdsIn(resolved.roles).some(
     (id) => state.live.get(id)?.online === true && isAbsent(state, id, resolved.node[id]?.ip),
   )
@@ -64,7 +64,7 @@ export const clusterActivityOf = (state: FleetState, name: string): Activity => 
             run !== null && endedAt === null && state.live.get(host)?.online === true,
         ),
     isAbsent: (id) => isAbsent(state, id, cluster?.resolved.node[id]?.ip),
-    hasMovedMember: () => cluster !== undefined && hasMovedMember(state, cluster),
+    hasMemberLostAddress: () => cluster !== undefined && hasMemberLostAddress(state, cluster),
     now,
   })
 }
