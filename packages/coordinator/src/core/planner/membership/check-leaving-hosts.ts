@@ -1,10 +1,10 @@
 import { createMessage, type Finding, type HostId, quorumOf, type ResolvedConfig } from '@drover/protocol'
 import { finding } from '../finding.ts'
 import { isDeclaredLost } from '../cluster-state/role-candidate.ts'
-import { hasClusterEverStarted, quorumMembersOf, remainingServersOf } from '../cluster-state/servers.ts'
+import { hasClusterEverStarted, nonVotersOf, quorumMembersOf, remainingServersOf } from '../cluster-state/servers.ts'
 import type { ResolveInput } from '../cluster-state/resolve-input.ts'
 import { checkVolumeLoss } from './check-volume-loss.ts'
-import { incarnationOf } from '../cluster-state/host-state.ts'
+import { incarnationOf, previousEtcdAddressOf } from '../cluster-state/host-state.ts'
 import { hostNameOf } from '../cluster-state/names.ts'
 import { nextRoleOf } from '../cluster-state/role-changes.ts'
 import { afterHandover } from './advance-role-changes.ts'
@@ -26,6 +26,18 @@ const needNoVote = (
     return isSetAside || (claim?.incarnation ?? Infinity) < incarnationOf(view.hosts[seed])
   })
 
+/** While etcd has a quorum, a server with a new address joins again before any other leaves. */
+const willRejoin = (input: ResolveInput, resolved: ResolvedConfig, id: HostId): boolean => {
+  const { previous, view } = input
+  const host = view.hosts[id]
+  return (
+    previous !== null &&
+    host?.online.value === true &&
+    nonVotersOf({ ...input, resolved: previous }).has(id) &&
+    previousEtcdAddressOf({ view, resolved }, { ...host, id }) !== null
+  )
+}
+
 /** Servers can leave only if the cluster keeps its data and its quorum. */
 const checkRemainingServers = (input: ResolveInput, resolved: ResolvedConfig): readonly Finding[] => {
   const { previous, spec } = input
@@ -46,11 +58,13 @@ const checkRemainingServers = (input: ResolveInput, resolved: ResolvedConfig): r
   const quorum = quorumOf(stay.length)
   const args = {
     hosts: servers.map((id) => hostNameOf(input, id)).join(', '),
+    cluster: spec.cluster,
     left: voting.length,
     voters: stay.length,
     quorum,
   }
-  return voting.length >= quorum || needNoVote(input, resolved, servers)
+  const rejoining = stay.filter((id) => willRejoin(input, resolved, id))
+  return voting.length + rejoining.length >= quorum || needNoVote(input, resolved, servers)
     ? []
     : [finding('fatal', createMessage('finding.leaves-quorum', args), servers)]
 }
