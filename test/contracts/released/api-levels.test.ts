@@ -2,22 +2,19 @@ import { readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Readable } from 'node:stream'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import type * as z from 'zod'
 import { callApi } from '../../kit/coordinator/call-api.ts'
 import { createTestClock } from '../../kit/coordinator/clock.ts'
 import { startTestCoordinator, type TestCoordinator } from '../../kit/coordinator/coordinator.ts'
 import { SMALL_SPEC } from '../../kit/coordinator/drive.ts'
 import { useSite } from '../../kit/coordinator/use-site.ts'
-import { readReleasedApiSchemas } from './released-api.ts'
+import { checkGetRoutes } from './check-get-routes.ts'
+import { readReleasedApiSchemas, schemaErrors } from './released-api.ts'
 import { RELEASED_FIXTURES_DIR, unpackReleaseFixture } from './unpack.ts'
 
 const RELEASES = [
   { commit: '0d90f54', level: 1, api: readReleasedApiSchemas('0d90f54') },
   { commit: '3312bca9', level: 2, api: readReleasedApiSchemas('3312bca9') },
 ]
-
-const schemaErrors = (schema: z.ZodType, text: string): string[] =>
-  schema.safeParse(JSON.parse(text)).error?.issues.map(({ path, code }) => `${path.join('.')}: ${code}`) ?? []
 
 /** Reads the data of server-sent events until `isLast` matches one. */
 const readEvents = async (stream: Readable, isLast: (data: string) => boolean): Promise<string[]> => {
@@ -63,28 +60,11 @@ describe.each(RELEASES)('an installation that was upgraded from $commit', ({ com
   })
 
   it.each(RELEASES)('responses at API level $level match the openapi.json of $commit', async (client) => {
-    const { state: site } = fixture.coordinator.context
-    const run = site.runs.get('home')
-    const host = [...site.hosts.values()].find(({ state }) => state === 'active')?.name ?? ''
-    const found: string[] = []
-    let good = 0
-    for (const template of client.api.getPaths) {
-      const path = template
-        .replace('clusters/{name}', 'clusters/home')
-        .replace('hosts/{name}', `hosts/${host}`)
-        .replace('runs/{id}', `runs/${run?.id ?? ''}`)
-        .replace('forecasts/{id}', `forecasts/${run?.planId ?? ''}`)
-      const { status, text } = await get(
-        path,
-        client.level === level ? {} : { 'drover-api-level': String(client.level) },
-      )
-      const schema =
-        status === 200 ? client.api.responseSchema(`get ${template}`) : client.api.schema('Problem')
-      found.push(...schemaErrors(schema, text).map((fault) => `${path} ${fault}`))
-      good += Number(status === 200)
-    }
-    expect(found).toEqual([])
-    expect(good).toBeGreaterThan(client.api.getPaths.length * 0.7)
+    const headers = client.level === level ? {} : { 'drover-api-level': String(client.level) }
+    const { state } = fixture.coordinator.context
+    const { faults, servedShare } = await checkGetRoutes(client.api, state, (path) => get(path, headers))
+    expect(faults).toEqual([])
+    expect(servedShare).toBeGreaterThan(0.7)
   })
 })
 

@@ -4,6 +4,7 @@ import { expect, it, onTestFinished } from 'vitest'
 import { verifyBackup } from '../../../packages/coordinator/src/backups/snapshots/open-backup.ts'
 import { callApi } from '../../kit/coordinator/call-api.ts'
 import { startTestCoordinator } from '../../kit/coordinator/coordinator.ts'
+import { checkGetRoutes } from './check-get-routes.ts'
 import { readReleasedApiSchemas } from './released-api.ts'
 import { unpackReleaseFixture } from './unpack.ts'
 
@@ -23,24 +24,11 @@ it.each(['f833f116', 'a8c18f6a', 'a269406f'])(
     const api = readReleasedApiSchemas(commit)
     const token = await coordinator.token('admin')
     const headers = { host: new URL(context.settings.advertise[0]).host }
-    const run = context.state.runs.get('home')
-    const faults = []
-    let served = 0
-    for (const template of api.getPaths) {
-      const path = template
-        .replace('clusters/{name}', 'clusters/home')
-        .replace('hosts/{name}', 'hosts/node-1')
-        .replace('templates/{name}', 'templates/shops')
-        .replace('runs/{id}', `runs/${run.id}`)
-        .replace('forecasts/{id}', `forecasts/${run.planId}`)
-      const { status, json } = await callApi(coordinator, `GET ${path}`, { token, headers })
-      const schema = status === 200 ? api.responseSchema(`get ${template}`) : api.schema('Problem')
-      for (const issue of schema.safeParse(json).error?.issues ?? [])
-        faults.push(`${path} ${issue.path.join('.')}: ${issue.code}`)
-      served += Number(status === 200)
-    }
+    const { faults, servedShare } = await checkGetRoutes(api, context.state, (path) =>
+      callApi(coordinator, `GET ${path}`, { token, headers }),
+    )
     expect(faults).toEqual([])
-    expect(served).toBeGreaterThan(api.getPaths.length * 0.7)
+    expect(servedShare).toBeGreaterThan(0.7)
     expect(coordinator.lines.filter(({ level }) => level === 'error')).toEqual([])
   },
 )

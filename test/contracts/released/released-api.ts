@@ -46,3 +46,6 @@ export const readReleasedApiSchemas = (commit: string): ReleasedApiSchemas => {
     schema: (name) => compile({ $ref: `#/$defs/${name}` }),
   }
 }
+
+export const schemaErrors = (schema: z.ZodType, text: string): string[] =>
+  schema.safeParse(JSON.parse(text)).error?.issues.map(({ path, code }) => `${path.join('.')}: ${code}`) ?? []
