@@ -76,6 +76,8 @@ const playSequence = async (rounds: readonly Round[]): Promise<readonly RoundRes
 }
 
 const sequences = parseSequences()
+if (process.env['DROVER_KEEP_LAB'] === '1' && sequences.length > 1)
+  refuse('DROVER_KEEP_LAB keeps one cluster. Name one --seed, or the rounds')
 const missing = findMissingRequirement()
 if (missing !== null) refuse(`it ${missing}. See "The endurance test" in CONTRIBUTING.md`)
 const results: RoundResult[] = []

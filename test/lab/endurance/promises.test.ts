@@ -18,6 +18,14 @@ it.each([
   ['no alert', {}, [NO_ALERT]],
   ['an alert', { alerts: [period(150, Infinity)] }, []],
   ['an alert that is resolved at its start', { alerts: [period(0, 70)] }, [NO_ALERT]],
+  ['an old alert that is still open', { alerts: [period(-100, Infinity)] }, [NO_ALERT]],
+  [
+    'an order that succeeds now and then',
+    {
+      orders: every(1).map((at) => ({ at, isAcknowledged: at < 60_000 || at >= 360_000 || at % 7000 === 0 })),
+    },
+    [NO_ALERT],
+  ],
   ['an alert after its end', { alerts: [period(370, 400)] }, [NO_ALERT]],
   ['a silent heartbeat', { heartbeats: [30_000, 300_000] }, []],
   ['a shutdown', { plannedStops: [period(50, 300)] }, []],

@@ -33,17 +33,19 @@ export const noObservations = (): Observations => ({
 export const timeOf = (at: number): string => new Date(at).toISOString().slice(11, 19)
 export const contains = ({ from, to }: Period, at: number): boolean => from <= at && at <= to
 
-/** Returns each period from a failed order to the next acknowledged one, or to the last order. */
+/** An order that gets through now and then doesn't end an outage. */
+const MIN_RECOVERY_MS = 5000
+
+/** Returns each period from a failed order until orders succeed for a while, or to the last order. */
 export const findOutages = (orders: readonly Order[]): readonly Period[] => {
+  const sorted = orders.toSorted((a, b) => a.at - b.at)
   const outages: { from: number; to: number }[] = []
-  let open: (typeof outages)[number] | null = null
-  for (const { at, isAcknowledged } of orders.toSorted((a, b) => a.at - b.at)) {
-    if (open !== null) open.to = at
-    if (isAcknowledged) open = null
-    else if (open === null) {
-      open = { from: at, to: at }
-      outages.push(open)
-    }
+  for (const [index, { at, isAcknowledged }] of sorted.entries()) {
+    if (isAcknowledged) continue
+    const to = sorted[index + 1]?.at ?? at
+    const last = outages.at(-1)
+    if (last !== undefined && at - last.to < MIN_RECOVERY_MS) last.to = to
+    else outages.push({ from: at, to })
   }
   return outages
 }
@@ -54,8 +56,12 @@ const hasHeartbeatStopped = ({ heartbeats }: Observations, { from, to }: Period)
   return times.some((at, index) => at > from && at - (times[index - 1] ?? at) > OUTAGE_LIMIT_MS)
 }
 
+/** An alert that was open long before the outage is about something else. */
+const isAlertFor = (outage: Period, { from, to }: Period): boolean =>
+  contains({ ...outage, from: outage.from - OUTAGE_LIMIT_MS }, from) && to >= outage.from + OUTAGE_LIMIT_MS
+
 const isKnown = (seen: Observations, outage: Period): boolean =>
-  seen.alerts.some(({ from, to }) => from <= outage.to && to >= outage.from + OUTAGE_LIMIT_MS) ||
+  seen.alerts.some((alert) => isAlertFor(outage, alert)) ||
   seen.plannedStops.some((stop) => contains(stop, outage.from) && outage.to <= stop.to + OUTAGE_LIMIT_MS) ||
   hasHeartbeatStopped(seen, outage)
 
