@@ -85,11 +85,7 @@ export const connectHost = async (
   const session = coordinator.hub.connect(host.id)
   coordinator.events.onOpen?.(session)
   await coordinator.context.withLock(() => Promise.resolve())
-  await coordinator.handlers.inventory(
-    session,
-    { ageMs: { hardware: 0, network: 0, state: 0 }, sections: scriptedInventoryOf(host) },
-    arrival('i'),
-  )
+  await reportInventory(coordinator, host, session)
   await sendPendingStepResults(coordinator, host)
   await reportFacts(coordinator, host, nodes)
 }
@@ -339,3 +335,14 @@ export const scriptedInventoryOf = (host: Pick<ScriptedHost, 'name' | 'ip' | 'vo
     },
   }
 }
+
+export const reportInventory = (
+  coordinator: TestCoordinator,
+  host: ScriptedHost,
+  session = coordinator.hub.session(host.id),
+) =>
+  coordinator.handlers.inventory(
+    session,
+    { ageMs: { hardware: 0, network: 0, state: 0 }, sections: scriptedInventoryOf(host) },
+    arrival('i'),
+  )

@@ -6,7 +6,8 @@ import {
   enrolThreeServersAndWorker,
   SMALL_SPEC,
 } from '@drover/test/kit/coordinator/drive.ts'
-import { connectHost, disconnectHost } from '@drover/test/kit/coordinator/scripted-host.ts'
+import { maintenanceSiteOf } from '@drover/test/kit/coordinator/maintenance-site.ts'
+import { connectHost, disconnectHost, reportInventory } from '@drover/test/kit/coordinator/scripted-host.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { describe, expect, it, vi } from 'vitest'
 import { runTask } from '../../fleet/task-runner.ts'
@@ -44,8 +45,9 @@ describe('hosts with new addresses', () => {
   }
   const approver = () => state().runs.get('home')?.approvedBy
   const addressOf = (index: number) => state().clusters.get('home')?.resolved.node[hostAt(index).id]?.ip
-  const lastEvent = async () =>
-    (await readEvents(fixture.coordinator.context.db, 0, 1000)).map(({ said }) => formatMessage(said)).at(-1)
+  const events = async () =>
+    (await readEvents(fixture.coordinator.context.db, 0, 1000)).map(({ said }) => formatMessage(said))
+  const lastEvent = async () => (await events()).at(-1)
 
   it('a server is moved once its address has been the same for two minutes', async () => {
     await create()
@@ -104,6 +106,30 @@ describe('hosts with new addresses', () => {
     const text = `${(await read('clusters/home/conditions')).text}${(await read('clusters/home')).text}`
     expect(text).toContain('NodeAddressMissing')
     expect(text).not.toMatch(/QuorumLost|APIDown|finding\.no-quorum/)
+  })
+
+  it('a move that replaces a rolling reboot leaves no cordon, and reports the reboot as unfinished', async () => {
+    await create()
+    const site = maintenanceSiteOf(fixture)
+    const { name } = hostAt(AGENT)
+    await site.drover(`reboot ${name} ${hostAt(SECOND).name} --yes`)
+    const reboot = site.runId()
+    await site.until(() => site.log.includes(`reboot ${name}`))
+    Object.assign(hostAt(AGENT), { ip: '10.0.0.54' })
+    const { facts } = hostAt(AGENT)
+    hostAt(AGENT).facts = { ...facts, k3s: { ...facts.k3s, state: 'starting' } }
+    await site.pass()
+    await reportInventory(fixture.coordinator, hostAt(AGENT))
+    for (const seconds of [1, 120]) {
+      await site.pass(seconds)
+      await runTask(fixture.coordinator.context, FOLLOW_ADDRESSES_TASK)
+    }
+    expect(approver()).toBe(POLICY)
+    await site.untilRun('done')
+    expect(site.cordoned()).toEqual([])
+    expect(await events()).toContain(
+      `this replaces the unfinished reboot of run ${reboot}. Start that again afterwards, if it is still needed`,
+    )
   })
 
   it('a cancelled move is not repeated', async () => {

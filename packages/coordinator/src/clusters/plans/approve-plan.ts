@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util'
-import { createMessage, DroverError, type Plan } from '@drover/protocol'
+import { createMessage, DroverError, type Message, type Plan } from '@drover/protocol'
 import { commit } from '../../fleet/commit.ts'
 import type { ChangeDeps, Context, PlanningDeps } from '../../fleet/context.ts'
 import { needsApproval } from '../../core/planner/requests.ts'
@@ -154,6 +154,12 @@ const makeWayFor = (run: RunRow, open: RunRow): RunRow => {
   return compactRun({ ...open, ...next, endedAt: run.startedAt })
 }
 
+/** A new run takes over the rest of the spec, but not a person's request, such as a rolling reboot. */
+const describeDroppedRequest = (replaced: RunRow | null): readonly Message[] =>
+  replaced?.state.kind === 'superseded' && replaced.kind !== 'spec' && replaced.origin === 'user'
+    ? [createMessage('run.replaces-request', { kind: replaced.kind, run: replaced.id })]
+    : []
+
 /**
  * Clears the admission of the plan's hosts, because an admission is valid for only one cluster. Otherwise a
  * template would recreate a cluster after its deletion.
@@ -208,8 +214,9 @@ const changesOf = async (context: Deps, options: ApprovedPlan): Promise<Approval
     // The time limits of the run's waits begin now, however long the cluster has been waiting already.
     waits: [{ cluster, since: new Map() }],
     events: [
-      { at: now, cluster, run: run.id, said: createMessage('run.started', { forecast: row.id, who: by }) },
-    ],
+      createMessage('run.started', { forecast: row.id, who: by }),
+      ...(origin === 'user' ? [] : describeDroppedRequest(replaced)),
+    ].map((said) => ({ at: now, cluster, run: run.id, said })),
   }
   return { run, replaced, changes }
 }

@@ -16,6 +16,8 @@ export const RUN_MESSAGES = {
   'run.back.snapshot':
     'to roll back to k3s {have}, run `drover restore {cluster} --snapshot {snapshot} --with-k3s`',
   'run.superseded': 'replaced by a newer approval',
+  'run.replaces-request':
+    'this replaces the unfinished {kind} of run {run}. Start that again afterwards, if it is still needed',
   'run.asks.new': "{kind} on {host} isn't in the approved plan",
   'run.limit': 'that is the approved limit',
   'run.asks.again': '{kind} failed on {host} (attempts: {failed}): {message}',
