@@ -81,8 +81,11 @@ export const membersToMoveTogether = (
   // A server whose Drover agent is disconnected still counts, as long as some server that keeps its address
   // votes.
   const isVoting = staying.some((id) => membershipOf({ ...input, resolved: previous }, id) === 'voter')
-  const left = staying.filter(
-    (id) => (isVoting && !hasBeenRemoved(view.hosts[id])) || view.hosts[id]?.online.value === true,
+  // Otherwise nobody can tell whether a leaving server is still a member.
+  const left = staying.filter((id) =>
+    view.hosts[id]?.online.value === true
+      ? isVoting || previous.leaving?.includes(id) !== true
+      : isVoting && !hasBeenRemoved(view.hosts[id]),
   )
   return left.length < quorumOf(members.length) ? members : null
 }
