@@ -57,6 +57,10 @@ const isOfflineWithoutData = ({ online, own }: HostView): boolean =>
 const hasBeenRemoved = (host: HostView | undefined): boolean =>
   host?.own.k3s?.datastore === 'etcd' && host.external.listed === 'none' && host.external.node === 'absent'
 
+/** While etcd is down, nobody can tell whether such a server has a vote. */
+const isJoiningOrLeaving = ({ previous, view }: Input, id: HostId): boolean =>
+  view.hosts[id]?.own.k3s?.wasActive === false || previous.leaving?.includes(id) === true
+
 /** Returns etcd's members if those that keep their address have no quorum, and otherwise null. */
 export const membersToMoveTogether = (
   input: Input,
@@ -81,10 +85,9 @@ export const membersToMoveTogether = (
   // A server whose Drover agent is disconnected still counts, as long as some server that keeps its address
   // votes.
   const isVoting = staying.some((id) => membershipOf({ ...input, resolved: previous }, id) === 'voter')
-  // Otherwise nobody can tell whether a leaving server is still a member.
   const left = staying.filter((id) =>
     view.hosts[id]?.online.value === true
-      ? isVoting || previous.leaving?.includes(id) !== true
+      ? isVoting || !isJoiningOrLeaving(input, id)
       : isVoting && !hasBeenRemoved(view.hosts[id]),
   )
   return left.length < quorumOf(members.length) ? members : null
