@@ -68,7 +68,8 @@ const hasTrialOrder = (input: PlannerInput, { id }: Member): boolean =>
 const rolloutStatusOf = (input: PlannerInput, role: Member['role']) => {
   const members = remainingMembersOf(input, role)
   // A restored cluster must start without the servers that it has lost, whatever they last reported.
-  const current = members.filter((member) => member.online.value || !isPreRestoreMember(input, member))
+  const isCurrent = (member: Member): boolean => member.online.value || !isPreRestoreMember(input, member)
+  const current = members.filter(isCurrent)
   const unread = members.filter(isFirewallUnreadable)
   const pending = members.filter(
     (member) =>
@@ -87,7 +88,7 @@ const rolloutStatusOf = (input: PlannerInput, role: Member['role']) => {
     ),
     unread,
     /** Hosts that have outdated rules on trial. They are updated before any other host. */
-    outdated: pending.filter(({ own }) => own.firewall.staged !== null),
+    outdated: pending.filter((member) => member.own.firewall.staged !== null && isCurrent(member)),
     pending: pending.filter((member) => isReachable(input, member)),
     unreached: pending.filter((member) => !isReachable(input, member)),
   }
