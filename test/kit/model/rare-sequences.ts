@@ -1,5 +1,12 @@
 import type { Step } from './draw.ts'
 
+/** A server dies, and its repair runs for this many ticks. */
+const duringRepair = (ticks: number): readonly Step[] => [
+  'off home 1',
+  'hour home',
+  ...Array.from({ length: ticks }, (): Step => 'tick home'),
+]
+
 /** Short sequences that once broke a promise. */
 export const RARE_SEQUENCES: Readonly<Record<string, readonly Step[]>> = {
   'a cluster with a waiting upgrade is shut down, and returns behind a new router': [
@@ -307,5 +314,21 @@ export const RARE_SEQUENCES: Readonly<Record<string, readonly Step[]>> = {
     'link-down edge 5',
     'power-on edge 3',
     'begin-shutdown edge 1',
+  ],
+  'a server gets a new address as a repair begins': [...duringRepair(0), 'lease home 2'],
+  'a server gets a new address once a repair has removed the lost one': [
+    ...duringRepair(1),
+    'power-cut home',
+    'lease home 2',
+  ],
+  "a server gets a new address while a repair's spare is joining": [
+    ...duringRepair(5),
+    'power-cut home',
+    'lease home 0',
+  ],
+  "a repair's spare dies in its firewall trial, and the router changes": [
+    ...duringRepair(3),
+    'lose-host home',
+    'router home',
   ],
 }

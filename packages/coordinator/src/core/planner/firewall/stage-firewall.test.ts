@@ -119,6 +119,14 @@ describe('the firewall.stage action', () => {
 describe('firewall rollout order', () => {
   it('tries new rules on one agent first', () => expect(staged(input)).toEqual(['two']))
 
+  it('a server that went off during an old trial holds the others back, unless the cluster has moved since', () => {
+    const claim = { cluster: 'home', incarnation: 1, seed: input.resolved.seed }
+    const statuses = withStatuses({ two: 'active', wok: 'active', zen: 'active', ten: 'other' })
+    const before = offline(withFacts(statuses, { [hostIdOf('ten')]: { claim } }), 'ten')
+    expect(staged(before)).toEqual([])
+    expect(staged({ ...before, resolved: { ...before.resolved, incarnation: 2 } })).toEqual(['one'])
+  })
+
   it('no other host tries new firewall rules while the first host is still trying them', () => {
     expect(staged(withStatuses({ two: 'staged' }))).toEqual([])
     expect(staged(ordered(input, 'firewall.stage', 'two'))).toEqual([])

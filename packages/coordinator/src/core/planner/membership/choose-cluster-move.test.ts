@@ -130,3 +130,23 @@ it("one server can't cause a move by reporting a new address and a higher incarn
 it("a move isn't repeated if servers that only etcd lists could keep a quorum", () => {
   expect(chooseAfterDatabaseRestore(['b', 'c'], NAMES, 5)?.fields).toBeNull()
 })
+
+it.each([
+  { third: 'a member', wasActive: true, leaving: [], moves: false },
+  { third: 'joining', wasActive: false, leaving: [], moves: true },
+  { third: 'leaving', wasActive: true, leaving: [hostIdOf('c')], moves: true },
+])('etcd is down, one server has a new address, and another is $third', ({ wasActive, leaving, moves }) => {
+  const [a, b, c] = NAMES.map(hostIdOf)
+  const healthy = clusterOf(['a', 'b', 'c'])
+  const k3s = { ...healthy.view.hosts[a].own.k3s, state: 'starting' }
+  const down = { etcd: 'none', listed: 'none', k3s }
+  const input = withFacts(healthy, { [a]: down, [b]: down, [c]: { ...down, k3s: { ...k3s, wasActive } } })
+  const previous = { ...input.resolved, leaving }
+  const etcdLogs = Object.fromEntries([a, b, c].map((id) => [id, { term: 2, index: 9 }]))
+  const choice = chooseClusterMove(
+    { ...input, previous, incarnation: 1, artifacts: previous.artifacts, etcdLogs },
+    { ...previous.node, [b]: { ...previous.node[b], ip: '10.0.0.52' } },
+    new Set(leaving),
+  )
+  expect(choice?.fields?.seed).toBe(moves ? a : undefined)
+})
