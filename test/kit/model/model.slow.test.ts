@@ -30,6 +30,14 @@ describe.each([...Map.groupBy(SEEDS, hostSeedOf)])(
       expect(broken).toBeNull()
     })
 
+    it("a drill after a change of the recovery key doesn't read a copy that is being deleted", async () => {
+      const steps: Step[] = ['replace-key edge', 'uncordon edge', 'drill home', 'wait home']
+      const broken = await runSequence(template, steps, async (site) => {
+        expect((await site.cli('status', 'home')).out).toMatch(/^home is healthy/)
+      })
+      expect(broken).toBeNull()
+    })
+
     it("a server that has missed a move doesn't count towards the quorum", async () => {
       const steps: Step[] = [
         'early-move home 2',

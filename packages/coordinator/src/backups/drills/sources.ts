@@ -7,10 +7,14 @@ import type { ClusterRow } from '../../store/clusters.ts'
 
 const takenAt = ({ manifest }: SignedManifest): number => manifest.cluster?.snapshot.at ?? 0
 
-/** Returns the backups in all locations by cluster UID, newest first. */
+/**
+ * Returns the backups in all locations by cluster UID, newest first. After a change of the recovery key, a
+ * snapshot has two. The coordinator's own comes first, because the other is about to be deleted.
+ */
 export const backupsByCluster = (state: FleetState): ReadonlyMap<string, readonly SignedManifest[]> => {
   const copies = [...state.backupLocations.values()].flatMap((location) => [...location.copies.values()])
-  const unique = new Map([...copies, ...localArchives(state)].map((one) => [one.manifest.id, one]))
+  const unique = new Map<string, SignedManifest>(localArchives(state).map((one) => [one.manifest.id, one]))
+  for (const copy of copies) if (!unique.has(copy.manifest.id)) unique.set(copy.manifest.id, copy)
   return Map.groupBy(
     [...unique.values()].toSorted((a, b) => takenAt(b) - takenAt(a)),
     ({ manifest }) => manifest.cluster?.uid ?? '',

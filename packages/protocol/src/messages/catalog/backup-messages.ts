@@ -88,7 +88,7 @@ export const BACKUP_MESSAGES = {
   },
   'finding.drill-failed': {
     text: 'the last restore drill of {cluster} failed for backup {backup} from {location}: {reason}',
-    fix: 'take a new snapshot with drover snapshot create {cluster}, then run drover backup verify {cluster}',
+    fix: 'take a new snapshot and test it: drover snapshot create {cluster} --wait && drover backup verify {cluster}',
     condition: { type: 'BackupRestorable', reason: 'DrillFailed' },
   },
   'finding.drill-overdue': {
