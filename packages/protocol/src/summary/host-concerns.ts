@@ -219,7 +219,9 @@ const summarizeOutage = (
     sentence: `${who} ${describeAbsence(hosts)} since ${context.clock(since)}${why}.`,
     lines: adviseOnHang(context, hosts) ?? [
       describeOutageImpact(hosts),
-      shared === null ? 'Check power and network there.' : 'Check the switch or the uplink that they share.',
+      shared === null
+        ? 'Check power and network there.'
+        : 'Check their power, and the switch or the uplink that they share.',
       ...adviseReplacement(context, hosts),
     ],
     to: linkTo(context, namesOf(hosts), 'silent'),
