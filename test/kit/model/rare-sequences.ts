@@ -331,4 +331,19 @@ export const RARE_SEQUENCES: Readonly<Record<string, readonly Step[]>> = {
     'lose-host home',
     'router home',
   ],
+  'a restored database has missed a repair, and a shutdown is paused': [
+    'backup edge 2',
+    'repair edge 4',
+    'canary home 0',
+    'restore home 5',
+    'begin-shutdown home 2',
+    'pause home 0',
+  ],
+  'only the lost server is turned on after a shutdown during its repair': [
+    'hang home 1',
+    'hour home 0',
+    'shutdown home 3',
+    'router home 3',
+    'on home 1',
+  ],
 }

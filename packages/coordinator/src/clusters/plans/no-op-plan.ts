@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util'
-import { canonicalJson, type Plan, type Json } from '@drover/protocol'
+import { canonicalJson, type Json, type Plan, type ResolvedConfig } from '@drover/protocol'
 import { haveSameRevisions } from '@drover/protocol/secrets'
 import { awaitsPerson } from '../../core/run/activity.ts'
 import { hasRunStopped } from '../../core/run/run.ts'
@@ -15,6 +15,12 @@ const endsStoppedRun = ({ runs, specRuns }: FleetState, cluster: string): boolea
   return hasRunStopped(specRuns.get(cluster)) || (last?.kind === 'os-update' && awaitsPerson(last))
 }
 
+/** A restored database may predate a replacement, which then needs no step, but has to be recorded again. */
+const recordsNewHost = (stored: ResolvedConfig, planned: ResolvedConfig): boolean =>
+  (['roles', 'lost'] as const).some((field) =>
+    Object.keys(planned[field] ?? {}).some((id) => !Object.hasOwn(stored[field] ?? {}, id)),
+  )
+
 /**
  * Whether approving a plan would change nothing: it has no steps, the cluster already has its spec, and no
  * deletion is pending. Going back to an earlier spec or cancelling a deletion needs approval even when no
@@ -24,7 +30,7 @@ export const isNoOpPlan = (state: FleetState, plan: Plan): boolean => {
   if (plan.phases.some((phase) => phase.lines.length > 0)) return false
   const cluster = state.clusters.get(plan.cluster)
   if (cluster === undefined) return true
-  if (endsStoppedRun(state, cluster.name)) return false
+  if (endsStoppedRun(state, cluster.name) || recordsNewHost(cluster.resolved, plan.resolved)) return false
   // Both executing a deletion and withdrawing a pending one need approval.
   if (openRequests(state, cluster.name).some(({ kind }) => kind === 'delete-cluster')) return false
   if (!haveSameRevisions(cluster.resolved.secrets, plan.resolved.secrets)) return false
