@@ -38,6 +38,14 @@ describe.each([...Map.groupBy(SEEDS, hostSeedOf)])(
       expect(broken).toBeNull()
     })
 
+    it('an upgrade that a drain has replaced still alerts while its window is open', async () => {
+      const steps: Step[] = ['upgrade home', 'drain home', 'hour home', 'window-opens home', 'wait home']
+      const broken = await runSequence(template, steps, async (site) => {
+        expect(JSON.stringify(await site.openAlerts())).toContain("isn't scheduled")
+      })
+      expect(broken).toBeNull()
+    })
+
     it("a server that has missed a move doesn't count towards the quorum", async () => {
       const steps: Step[] = [
         'early-move home 2',

@@ -59,20 +59,29 @@ export const findSkippedHosts = (
   })
 }
 
+const hostsAwaitingUpgrade = (state: FleetState, { name, resolved, spec }: ClusterRow): readonly HostId[] => {
+  const wait = state.plans.get(name)?.waits.find(({ reason }) => reason.code === 'wait.window')
+  if (wait !== undefined) return wait.on
+  // Nothing waits while the window is open, but an upgrade without a run doesn't start either.
+  if (state.specRuns.get(name)?.state.kind !== 'superseded' || spec.upgrade?.window === undefined) return []
+  return memberHostsOf(state, resolved.roles)
+    .filter((host) => (plannerFactsOf(host).own.k3s?.runs ?? spec.k3s.version) !== spec.k3s.version)
+    .map(({ id }) => id)
+}
+
 /**
  * Reports an upgrade that waits for its window but has no run, because a drain or uncordon replaced the
  * upgrade's run. Agents that a run skipped aren't reported, because they get a run of their own.
  */
-export const findUnscheduledUpgrade = (
-  { runs, specRuns, plans }: FleetState,
-  { name, spec }: ClusterRow,
-): Finding[] => {
+export const findUnscheduledUpgrade = (state: FleetState, cluster: ClusterRow): Finding[] => {
+  const { runs, specRuns } = state
+  const { name, spec } = cluster
   const run = specRuns.get(name)
   if (run === undefined || runs.get(name)?.state.kind !== 'done' || agentsSkippedBy(run).length > 0) return []
-  const wait = plans.get(name)?.waits.find(({ reason }) => reason.code === 'wait.window')
-  if (wait === undefined) return []
+  const behind = hostsAwaitingUpgrade(state, cluster)
+  if (behind.length === 0) return []
   const message = createMessage('finding.upgrade-unscheduled', { cluster: name, version: spec.k3s.version })
-  return [finding('asks', message, wait.on)]
+  return [finding('asks', message, behind)]
 }
 
 /** Returns the connections of the members that went away or came back after the cluster's last change. */
