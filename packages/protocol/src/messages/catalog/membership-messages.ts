@@ -126,7 +126,7 @@ export const MEMBERSHIP_MESSAGES = {
   },
   'finding.leaves-quorum': {
     text: "{hosts} can't leave: of the {voters|server} that would stay, {left} can vote now, and it takes {quorum}",
-    fix: 'bring the others back first; drover get members {cluster} shows who can vote',
+    fix: 'bring the others back first; drover get members CLUSTER shows who can vote',
   },
   'finding.cordoned': {
     text: 'the Node of {host} is already cordoned, so Drover treats it as drained: pods that still run there stop with k3s',

@@ -1,7 +1,12 @@
 import { createMessage, type Finding, type HostId, quorumOf, type ResolvedConfig } from '@drover/protocol'
 import { finding } from '../finding.ts'
 import { isDeclaredLost } from '../cluster-state/role-candidate.ts'
-import { hasClusterEverStarted, nonVotersOf, quorumMembersOf, remainingServersOf } from '../cluster-state/servers.ts'
+import {
+  hasClusterEverStarted,
+  nonVotersOf,
+  quorumMembersOf,
+  remainingServersOf,
+} from '../cluster-state/servers.ts'
 import type { ResolveInput } from '../cluster-state/resolve-input.ts'
 import { checkVolumeLoss } from './check-volume-loss.ts'
 import { incarnationOf, previousEtcdAddressOf } from '../cluster-state/host-state.ts'
@@ -58,7 +63,6 @@ const checkRemainingServers = (input: ResolveInput, resolved: ResolvedConfig): r
   const quorum = quorumOf(stay.length)
   const args = {
     hosts: servers.map((id) => hostNameOf(input, id)).join(', '),
-    cluster: spec.cluster,
     left: voting.length,
     voters: stay.length,
     quorum,
