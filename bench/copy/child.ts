@@ -38,7 +38,7 @@ const context = {
   params: { snapshot },
   secrets: { 'snapshot-key': key, ticket },
   settings: { releaseBase: '', coordinators: [url], pin },
-  say: () => undefined,
+  reportProgress: () => undefined,
   signal,
   elapsed: () => 0,
 } as unknown as StepContext<StepKind>
