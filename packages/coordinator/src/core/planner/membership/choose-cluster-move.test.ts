@@ -136,7 +136,9 @@ it.each([
   { third: 'joining', wasActive: false, leaving: [], moves: true },
   { third: 'leaving', wasActive: true, leaving: [hostIdOf('c')], moves: true },
 ])('etcd is down, one server has a new address, and another is $third', ({ wasActive, leaving, moves }) => {
-  const [a, b, c] = [hostIdOf('a'), hostIdOf('b'), hostIdOf('c')]
+  const a = hostIdOf('a')
+  const b = hostIdOf('b')
+  const c = hostIdOf('c')
   const healthy = clusterOf(['a', 'b', 'c'])
   const k3s = { ...healthy.view.hosts[a].own.k3s, state: 'starting' }
   const down = { etcd: 'none', listed: 'none', k3s }
