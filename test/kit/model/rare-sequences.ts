@@ -339,6 +339,13 @@ export const RARE_SEQUENCES: Readonly<Record<string, readonly Step[]>> = {
     'begin-shutdown home 2',
     'pause home 0',
   ],
+  'a restored database has missed a repair, and another server is lost': [
+    'hang home 4',
+    'backup edge 1',
+    'renewal edge 5',
+    'restore home 3',
+    'repair home 2',
+  ],
   'only the lost server is turned on after a shutdown during its repair': [
     'hang home 1',
     'hour home 0',

@@ -4,6 +4,7 @@ import { hasLostData, isDropInChanged, isFirstServerBehindMove } from '../cluste
 import { serverIdsOf } from '../cluster-state/members.ts'
 import { membershipOf } from '../cluster-state/membership.ts'
 import type { ResolveInput } from '../cluster-state/resolve-input.ts'
+import { hasBeenRemoved } from '../cluster-state/unrecorded-replacements.ts'
 
 type Input = Pick<ResolveInput, 'now' | 'view' | 'open'> & { readonly previous: ResolvedConfig }
 
@@ -52,10 +53,6 @@ const mayRepeatMove = (
 
 const isOfflineWithoutData = ({ online, own }: HostView): boolean =>
   !online.value && own.k3s?.datastore !== 'etcd'
-
-/** A restored database may predate a server's replacement. */
-const hasBeenRemoved = (host: HostView | undefined): boolean =>
-  host?.own.k3s?.datastore === 'etcd' && host.external.listed === 'none' && host.external.node === 'absent'
 
 /** While etcd is down, nobody can tell whether such a server has a vote. */
 const isJoiningOrLeaving = ({ previous, view }: Input, id: HostId): boolean =>

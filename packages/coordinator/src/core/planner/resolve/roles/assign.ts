@@ -23,6 +23,7 @@ import {
 import { tooFewServersFinding } from './too-few-servers.ts'
 import { compareHostScores, type HostScore, scoreHost } from './score-host.ts'
 import { isBeingChanged, isOutOfEtcd } from '../../cluster-state/role-changes.ts'
+import { hasBeenRemoved, unrecordedReplacementsOf } from '../../cluster-state/unrecorded-replacements.ts'
 
 /**
  * Each host's role, with the reasons, the findings, and messages about the hosts that weren't chosen as
@@ -268,8 +269,8 @@ const isStillInSpec = (input: ResolveInput, one: RoleCandidate, role: Role): boo
 }
 
 /**
- * Picks the servers to remove when there are more than the spec's count: those already chosen, then
- * non-voters, those that `agents` selects, the slowest, and the first server last.
+ * Picks the servers to remove when there are more than the spec's count: those that etcd has removed, those
+ * already chosen, then non-voters, those that `agents` selects, the slowest, and the first server last.
  */
 const surplusServers = (
   input: ResolveInput,
@@ -284,6 +285,7 @@ const surplusServers = (
   const isNotVoting = ({ host }: RoleCandidate): boolean =>
     !host.online.value || (input.previous?.etcd !== undefined && !isVotingMember(host.own.etcd))
   const rank = (one: RoleCandidate): number =>
+    (hasBeenRemoved(one.host) ? 0 : 16) +
     (one.id === input.previous?.seed ? 8 : 0) +
     (input.previous?.roleChanges?.[one.id] === undefined ? 4 : 0) +
     (isNotVoting(one) ? 0 : 2) +
@@ -337,6 +339,8 @@ const keepMembers = (input: ResolveInput, draft: Draft, all: readonly RoleCandid
     draft.roles.set(id, role)
     if (!stays) draft.leaving.add(id)
   }
+  for (const one of unrecordedReplacementsOf(input))
+    if (isStillInSpec(input, one, 'server')) draft.roles.set(one.id, 'server')
   for (const id of surplusServers(input, draft, known)) draft.leaving.add(id)
 }
 
