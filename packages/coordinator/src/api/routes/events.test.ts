@@ -1,5 +1,6 @@
 import type { AddressInfo } from 'node:net'
 import { request } from 'node:https'
+import { createInterface } from 'node:readline'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { createMessage } from '@drover/protocol'
 import { callApi } from '@drover/test/kit/coordinator/call-api.ts'
@@ -16,14 +17,10 @@ beforeEach(async () => {
 })
 afterEach(() => fixture.coordinator.remove())
 
-type Reader = { text: string; readonly seqs: () => number[]; readonly close: () => void }
-
-const read = async (path: string, headers: Record<string, string> = {}): Promise<Reader> => {
-  const reader: Reader = {
-    text: '',
-    seqs: () => [...reader.text.matchAll(/^id: (\d+)$/gm)].map(([, seq]) => Number(seq)),
-    close: () => undefined,
-  }
+/** Parses the stream as it arrives: searching megabytes of it in each poll would starve the server. */
+const read = async (path: string, headers: Record<string, string> = {}) => {
+  const lines: string[] = []
+  const seqs: number[] = []
   const asked = request({
     host: '127.0.0.1',
     port: fixture.port,
@@ -33,17 +30,17 @@ const read = async (path: string, headers: Record<string, string> = {}): Promise
   })
   asked.on('error', () => undefined)
   asked.on('response', (answer) =>
-    answer.setEncoding('utf8').on('data', (chunk: string) => (reader.text += chunk)),
+    createInterface(answer)
+      .on('error', () => undefined)
+      .on('line', (line) => {
+        lines.push(line)
+        if (line === '' && lines.at(-3)?.startsWith('id: ')) seqs.push(Number(lines.at(-3)?.slice(4)))
+      }),
   )
   asked.end()
-  await eventually('the stream is open', () => reader.text.startsWith(': drover\n\n'))
-  return {
-    ...reader,
-    get text() {
-      return reader.text
-    },
-    close: () => void asked.destroy(),
-  }
+  await eventually('the stream is open', () => lines[0] === ': drover' && lines[1] === '')
+  const lastData = () => lines.findLast((line) => line.startsWith('data: '))
+  return { seqs, lastData, close: () => void asked.destroy() }
 }
 const statusOf = (path: string): Promise<number> =>
   new Promise((resolve, reject) => {
@@ -70,9 +67,9 @@ describe('server-sent events', () => {
     await emit('before')
     const reader = await read('/api/v1/events')
     await emit('after')
-    await eventually('the event came', () => reader.seqs().length === 1)
-    expect(reader.seqs()).toEqual([2])
-    expect(reader.text).toContain('"host":"after"')
+    await eventually('the event came', () => reader.seqs.length === 1)
+    expect(reader.seqs).toEqual([2])
+    expect(reader.lastData()).toContain('"host":"after"')
     reader.close()
   })
 
@@ -80,8 +77,8 @@ describe('server-sent events', () => {
     for (let count = 0; count < 1205; count += 1) await emit(`host-${String(count)}`)
     const reader = await read('/api/v1/events', { 'last-event-id': '3' })
     for (let count = 0; count < 20; count += 1) await emit('live')
-    await eventually('all came', () => reader.seqs().length >= 1222)
-    expect(reader.seqs()).toEqual(Array.from({ length: 1222 }, (_, index) => index + 4))
+    await eventually('all came', () => reader.seqs.length >= 1222)
+    expect(reader.seqs).toEqual(Array.from({ length: 1222 }, (_, index) => index + 4))
     reader.close()
   })
 
@@ -104,8 +101,9 @@ describe('server-sent events', () => {
         .execute()
     const reader = await read('/api/v1/events?after=0')
     await emit('at the end')
-    await eventually('all came', () => reader.text.includes('"host":"at the end"'))
-    expect(reader.seqs()).toEqual(Array.from({ length: 12_001 }, (_, index) => index + 1))
+    await eventually('all came', () => reader.seqs.at(-1) === 12_001)
+    expect(reader.lastData()).toContain('"host":"at the end"')
+    expect(reader.seqs).toEqual(Array.from({ length: 12_001 }, (_, index) => index + 1))
     reader.close()
   })
 
