@@ -88,3 +88,11 @@ export const hasFirstServerLeft = (view: View, { seed, roles, incarnation }: Res
     claims.some((claim) => claim.incarnation === incarnation && claim.seed !== seed)
   )
 }
+
+export const isSelectedAsAgent = (input: ResolveInput, { host }: RoleCandidate): boolean => {
+  const { agents } = input.spec
+  return (
+    agents?.names?.includes(host.name) === true ||
+    (agents?.select !== undefined && matchesSelector(host, agents.select))
+  )
+}

@@ -3,10 +3,11 @@ import { type HostId, type HostView, isVotingMember } from '@drover/protocol'
 import { serverIdsOf } from './members.ts'
 import type { ResolveInput } from './resolve-input.ts'
 import { isAssignable, mayTakeRole, type RoleCandidate, roleCandidatesOf } from './role-candidate.ts'
+import { isOutOfEtcd } from './role-changes.ts'
 
 /** True if the other servers report neither an etcd member nor a Node for a server that has data. */
 export const hasBeenRemoved = (host: HostView | undefined): boolean =>
-  host?.own.k3s?.datastore === 'etcd' && host.external.listed === 'none' && host.external.node === 'absent'
+  host !== undefined && isOutOfEtcd(host) && host.external.node === 'absent'
 
 /**
  * Returns the hosts that vote in the cluster's etcd, but have no role. That is only their own report, so it

@@ -5,7 +5,6 @@ import {
   type Role,
   type Message,
   createMessage,
-  isVotingMember,
 } from '@drover/protocol'
 import { finding } from '../../finding.ts'
 import type { ResolveInput } from '../../cluster-state/resolve-input.ts'
@@ -13,8 +12,8 @@ import {
   type RoleCandidate,
   roleCandidatesOf,
   isAssignable,
-  keepsRoleAndAddress,
   isDeclaredLost,
+  isSelectedAsAgent,
   matchesSelector,
   mayTakeRole,
   owningClusterOf,
@@ -22,8 +21,7 @@ import {
 } from '../../cluster-state/role-candidate.ts'
 import { tooFewServersFinding } from './too-few-servers.ts'
 import { compareHostScores, type HostScore, scoreHost } from './score-host.ts'
-import { isBeingChanged, isOutOfEtcd } from '../../cluster-state/role-changes.ts'
-import { hasBeenRemoved, unrecordedReplacementsOf } from '../../cluster-state/unrecorded-replacements.ts'
+import { keepMembers } from './keep-members.ts'
 
 /**
  * Each host's role, with the reasons, the findings, and messages about the hosts that weren't chosen as
@@ -96,14 +94,6 @@ const assignNamedHosts = (
       draft.why.push(createMessage('role.pinned', { host: name, role: of.role }))
     }
   }
-}
-
-const isSelectedAsAgent = (input: ResolveInput, { host }: RoleCandidate): boolean => {
-  const { agents } = input.spec
-  return (
-    agents?.names?.includes(host.name) === true ||
-    (agents?.select !== undefined && matchesSelector(host, agents.select))
-  )
 }
 
 const byScore = (a: ScoredCandidate, b: ScoredCandidate): number =>
@@ -262,88 +252,6 @@ const reportSkippedHosts = (input: ResolveInput, draft: Draft, all: readonly Rol
   }
 }
 
-const isStillInSpec = (input: ResolveInput, one: RoleCandidate, role: Role): boolean => {
-  if (role === 'agent') return isSelectedAsAgent(input, one)
-  const { names, select } = input.spec.servers
-  return names?.includes(one.host.name) ?? (select === undefined || matchesSelector(one.host, select))
-}
-
-/**
- * Picks the servers to remove when there are more than the spec's count: those that etcd has removed, those
- * already chosen, then non-voters, those that `agents` selects, the slowest, and the first server last.
- */
-const surplusServers = (
-  input: ResolveInput,
-  draft: Draft,
-  known: ReadonlyMap<HostId, RoleCandidate>,
-): readonly HostId[] => {
-  const { names, count } = input.spec.servers
-  const stay = [...draft.roles].flatMap(([id, role]) =>
-    role === 'server' && !draft.leaving.has(id) ? (known.get(id) ?? []) : [],
-  )
-  if (names !== undefined || stay.length <= count) return []
-  const isNotVoting = ({ host }: RoleCandidate): boolean =>
-    !host.online.value || (input.previous?.etcd !== undefined && !isVotingMember(host.own.etcd))
-  const rank = (one: RoleCandidate): number =>
-    (hasBeenRemoved(one.host) ? 0 : 16) +
-    (one.id === input.previous?.seed ? 8 : 0) +
-    (input.previous?.roleChanges?.[one.id] === undefined ? 4 : 0) +
-    (isNotVoting(one) ? 0 : 2) +
-    (isSelectedAsAgent(input, one) ? 0 : 1)
-  const order = stay.toSorted(
-    (a, b) =>
-      rank(a) - rank(b) ||
-      compareHostScores(scoreHost(b.host), scoreHost(a.host)) ||
-      (a.host.name < b.host.name ? 1 : -1),
-  )
-  return order.slice(0, stay.length - count).map(({ id }) => id)
-}
-
-/**
- * True if an earlier plan has begun to take this host out for a role change. It then finishes leaving, even
- * if the spec now wants it in its old role.
- */
-const isPartlyRemoved = (input: ResolveInput, { id, host }: RoleCandidate): boolean =>
-  input.previous?.roleChanges?.[id] !== undefined &&
-  input.previous.leaving?.includes(id) === true &&
-  (host.external.node === 'cordoned' ||
-    host.own.k3s === null ||
-    isOutOfEtcd(host) ||
-    isBeingChanged(input, id))
-
-/** An automatic repair keeps a member whose labels have changed, because nobody reviews its plan. */
-const isKeptByRepair = ({ unasked, previous }: ResolveInput, id: HostId): boolean =>
-  unasked === true && previous?.leaving?.includes(id) !== true
-
-const keepsRole = (input: ResolveInput, one: RoleCandidate | undefined, role: Role): boolean =>
-  one !== undefined &&
-  !isDeclaredLost(input, one.id) &&
-  !isPartlyRemoved(input, one) &&
-  (isStillInSpec(input, one, role) || isKeptByRepair(input, one.id))
-
-const isKnownToCluster = (host: HostView | undefined): boolean => {
-  const { node = 'absent', listed = 'none' } = host?.external ?? {}
-  return node !== 'absent' || listed !== 'none'
-}
-
-/** Existing members keep their roles. Those no longer in the spec are marked as leaving. */
-const keepMembers = (input: ResolveInput, draft: Draft, all: readonly RoleCandidate[]): void => {
-  const { previous, view } = input
-  if (previous === null) return
-  const known = new Map(all.map((one) => [one.id, one]))
-  for (const [key, role] of Object.entries(previous.roles)) {
-    const id = key as HostId
-    const stays = keepsRole(input, known.get(id), role)
-    // A wiped host is chosen again like a free one, unless it leaves a Node or an etcd member behind.
-    if (!keepsRoleAndAddress(view, previous, id) && (stays || !isKnownToCluster(view.hosts[id]))) continue
-    draft.roles.set(id, role)
-    if (!stays) draft.leaving.add(id)
-  }
-  for (const one of unrecordedReplacementsOf(input))
-    if (isStillInSpec(input, one, 'server')) draft.roles.set(one.id, 'server')
-  for (const id of surplusServers(input, draft, known)) draft.leaving.add(id)
-}
-
 /** A member needs no fresh inventory to get another role, because it keeps its address. */
 const isUsable = (input: ResolveInput, draft: Draft, one: RoleCandidate): boolean =>
   draft.roles.has(one.id)
@@ -352,17 +260,15 @@ const isUsable = (input: ResolveInput, draft: Draft, one: RoleCandidate): boolea
 
 /** Assigns the servers, then the agents. Members keep their roles as long as the spec allows it. */
 export const assignRoles = (input: ResolveInput): RoleAssignment => {
+  const all = roleCandidatesOf(input.view)
   const draft: Draft = {
-    roles: new Map(),
-    leaving: new Set(),
+    ...keepMembers(input, all),
     nextRoles: new Map(),
     why: [],
     runnersUp: [],
     findings: [],
   }
-  const all = roleCandidatesOf(input.view)
   const byName = new Map(all.map((one) => [one.host.name, one]))
-  keepMembers(input, draft, all)
   const usable = all.filter((one) => isUsable(input, draft, one))
   assignNamedHosts(draft, input.spec.servers.names ?? [], { input, role: 'server', byName })
   if (input.spec.servers.names === undefined) chooseServers(input, draft, usable)

@@ -1,0 +1,99 @@
+// Decides which of a cluster's members keep their roles, and which leave.
+import { type HostId, type HostView, isVotingMember, type Role } from '@drover/protocol'
+import type { ResolveInput } from '../../cluster-state/resolve-input.ts'
+import {
+  isDeclaredLost,
+  isSelectedAsAgent,
+  keepsRoleAndAddress,
+  matchesSelector,
+  type RoleCandidate,
+} from '../../cluster-state/role-candidate.ts'
+import { isBeingChanged, isOutOfEtcd } from '../../cluster-state/role-changes.ts'
+import { hasBeenRemoved, unrecordedReplacementsOf } from '../../cluster-state/unrecorded-replacements.ts'
+import { compareHostScores, scoreHost } from './score-host.ts'
+
+type Members = { readonly roles: Map<HostId, Role>; readonly leaving: Set<HostId> }
+
+const isStillInSpec = (input: ResolveInput, one: RoleCandidate, role: Role): boolean => {
+  if (role === 'agent') return isSelectedAsAgent(input, one)
+  const { names, select } = input.spec.servers
+  return names?.includes(one.host.name) ?? (select === undefined || matchesSelector(one.host, select))
+}
+
+/**
+ * Picks the servers to remove when there are more than the spec's count: those that etcd has removed, those
+ * already chosen, then non-voters, those that `agents` selects, the slowest, and the first server last.
+ */
+const surplusServers = (
+  input: ResolveInput,
+  members: Members,
+  known: ReadonlyMap<HostId, RoleCandidate>,
+): readonly HostId[] => {
+  const { names, count } = input.spec.servers
+  const stay = [...members.roles].flatMap(([id, role]) =>
+    role === 'server' && !members.leaving.has(id) ? (known.get(id) ?? []) : [],
+  )
+  if (names !== undefined || stay.length <= count) return []
+  const isNotVoting = ({ host }: RoleCandidate): boolean =>
+    !host.online.value || (input.previous?.etcd !== undefined && !isVotingMember(host.own.etcd))
+  const rank = (one: RoleCandidate): number =>
+    (hasBeenRemoved(one.host) ? 0 : 16) +
+    (one.id === input.previous?.seed ? 8 : 0) +
+    (input.previous?.roleChanges?.[one.id] === undefined ? 4 : 0) +
+    (isNotVoting(one) ? 0 : 2) +
+    (isSelectedAsAgent(input, one) ? 0 : 1)
+  const order = stay.toSorted(
+    (a, b) =>
+      rank(a) - rank(b) ||
+      compareHostScores(scoreHost(b.host), scoreHost(a.host)) ||
+      (a.host.name < b.host.name ? 1 : -1),
+  )
+  return order.slice(0, stay.length - count).map(({ id }) => id)
+}
+
+/**
+ * True if an earlier plan has begun to take this host out for a role change. It then finishes leaving, even
+ * if the spec now wants it in its old role.
+ */
+const isPartlyRemoved = (input: ResolveInput, { id, host }: RoleCandidate): boolean =>
+  input.previous?.roleChanges?.[id] !== undefined &&
+  input.previous.leaving?.includes(id) === true &&
+  (host.external.node === 'cordoned' ||
+    host.own.k3s === null ||
+    isOutOfEtcd(host) ||
+    isBeingChanged(input, id))
+
+/** An automatic repair keeps a member whose labels have changed, because nobody reviews its plan. */
+const isKeptByRepair = ({ unasked, previous }: ResolveInput, id: HostId): boolean =>
+  unasked === true && previous?.leaving?.includes(id) !== true
+
+const keepsRole = (input: ResolveInput, one: RoleCandidate | undefined, role: Role): boolean =>
+  one !== undefined &&
+  !isDeclaredLost(input, one.id) &&
+  !isPartlyRemoved(input, one) &&
+  (isStillInSpec(input, one, role) || isKeptByRepair(input, one.id))
+
+const isKnownToCluster = (host: HostView | undefined): boolean => {
+  const { node = 'absent', listed = 'none' } = host?.external ?? {}
+  return node !== 'absent' || listed !== 'none'
+}
+
+/** Existing members keep their roles. Those no longer in the spec are marked as leaving. */
+export const keepMembers = (input: ResolveInput, all: readonly RoleCandidate[]): Members => {
+  const { previous, view } = input
+  const members: Members = { roles: new Map(), leaving: new Set() }
+  if (previous === null) return members
+  const known = new Map(all.map((one) => [one.id, one]))
+  for (const [key, role] of Object.entries(previous.roles)) {
+    const id = key as HostId
+    const stays = keepsRole(input, known.get(id), role)
+    // A wiped host is chosen again like a free one, unless it leaves a Node or an etcd member behind.
+    if (!keepsRoleAndAddress(view, previous, id) && (stays || !isKnownToCluster(view.hosts[id]))) continue
+    members.roles.set(id, role)
+    if (!stays) members.leaving.add(id)
+  }
+  for (const one of unrecordedReplacementsOf(input))
+    if (isStillInSpec(input, one, 'server')) members.roles.set(one.id, 'server')
+  for (const id of surplusServers(input, members, known)) members.leaving.add(id)
+  return members
+}
