@@ -34,6 +34,7 @@ const read = async (path: string, headers: Record<string, string> = {}) => {
       .on('error', () => undefined)
       .on('line', (line) => {
         lines.push(line)
+        // An event is three lines: its id, its data and an empty one.
         if (line === '' && lines.at(-3)?.startsWith('id: ')) seqs.push(Number(lines.at(-3)?.slice(4)))
       }),
   )
