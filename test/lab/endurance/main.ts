@@ -49,7 +49,12 @@ const findMissingRequirement = (): string | null => {
   return missingForSickShop() ?? ((process.env['K3S_NEXT_BIN'] ?? '') === '' ? 'needs K3S_NEXT_BIN' : null)
 }
 
-/** Plays rounds on a new cluster, up to the first that fails. Returns those that passed. */
+const reportFailure = (reason: string, played: readonly Round[]): void => {
+  log(`FAILED: ${reason}\nTo repeat it:\n  npm run test:endurance -- ${played.map(formatRound).join(' ')}`)
+  process.exitCode = 1
+}
+
+/** Plays rounds on a new cluster, for as long as it recovers from them. */
 const playSequence = async (rounds: readonly Round[]): Promise<readonly RoundResult[]> => {
   const results: RoundResult[] = []
   log(`rounds: ${rounds.map(formatRound).join(' ')}`)
@@ -58,17 +63,16 @@ const playSequence = async (rounds: readonly Round[]): Promise<readonly RoundRes
     const site = await setUpSite(tour)
     await recover(site)
     for (const round of rounds) {
-      const result = await playRound(site, round)
+      const result = await playRound(site, round, results)
       results.push(result)
+      for (const failure of result.failures) reportFailure(failure, rounds.slice(0, results.length))
       log(
-        `passed round ${String(results.length)} of ${String(rounds.length)}:\n${formatAvailability([result])}`,
+        `finished round ${String(results.length)} of ${String(rounds.length)}:\n${formatAvailability([result])}`,
       )
     }
   } catch (error) {
-    const played = rounds.slice(0, results.length + 1).map(formatRound)
     log(await tour.type('drover status 2>&1 || true; kubectl get pods -A -o wide 2>&1 || true'))
-    log(`FAILED: ${(error as Error).message}\nTo repeat it:\n  npm run test:endurance -- ${played.join(' ')}`)
-    process.exitCode = 1
+    reportFailure((error as Error).message, rounds.slice(0, results.length + 1))
   } finally {
     await tour.close()
   }
@@ -82,7 +86,7 @@ const missing = findMissingRequirement()
 if (missing !== null) refuse(`it ${missing}. See "The endurance test" in CONTRIBUTING.md`)
 const results: RoundResult[] = []
 for (const rounds of sequences) results.push(...(await playSequence(rounds)))
-const passed = results.flatMap(({ round }) => round).length
+const passed = results.flatMap(({ round, failures }) => (failures.length === 0 ? round : [])).length
 console.log(
   `\n${formatAvailability(results)}\n\n${String(passed)} of ${String(sequences.flat(2).length)} events passed.`,
 )

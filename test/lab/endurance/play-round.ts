@@ -85,16 +85,16 @@ const watchStatusDuring = async (site: Site, work: Promise<void>): Promise<void>
     if (!isServing(site, 0)) await readStatus(site)
 }
 
-const checkPromises = async ({ tour, seen }: Site): Promise<void> => {
+const findBrokenPromises = async ({ tour, seen }: Site): Promise<readonly string[]> => {
   const orders = [...seen.orders]
   const rows = await typeUntilSuccess(tour, psqlCommand('select n from orders'))
   const lost = findLostWrites({ ...seen, orders }, new Set(rows.split('\n').map(Number)))
-  if (lost.length > 0)
-    throw new Error(
-      `${String(lost.length)} acknowledged writes are lost, from ${timeOf(Math.min(...lost))} on`,
-    )
   const hidden = findHiddenOutages(seen)
-  if (hidden.length > 0) throw new Error(hidden.join('; '))
+  if (lost.length === 0) return hidden
+  return [
+    ...hidden,
+    `${String(lost.length)} acknowledged writes are lost, from ${timeOf(Math.min(...lost))} on`,
+  ]
 }
 
 export type RoundResult = {
@@ -102,14 +102,21 @@ export type RoundResult = {
   /** From the first event until the cluster has recovered. */
   readonly orders: readonly Order[]
   readonly commands: readonly string[]
+  /** The promises that this round has broken. */
+  readonly failures: readonly string[]
 }
 
-/** Throws if the round breaks a promise. */
-export const playRound = async (site: Site, round: Round): Promise<RoundResult> => {
+/** Throws if a command fails or the cluster doesn't recover. */
+export const playRound = async (
+  site: Site,
+  round: Round,
+  earlier: readonly RoundResult[],
+): Promise<RoundResult> => {
   const began = Date.now()
   await watchStatusDuring(site, runEvents(site, round))
   const commands = await recover(site)
   const orders = site.seen.orders.filter(({ at }) => at >= began)
-  await checkPromises(site)
-  return { round, orders, commands }
+  const reported = earlier.flatMap((result) => result.failures)
+  const failures = (await findBrokenPromises(site)).filter((failure) => !reported.includes(failure))
+  return { round, orders, commands, failures }
 }
