@@ -65,6 +65,8 @@ export const setUpSite = async (tour: QuickStart) => {
 
   const equip = async (host: Host): Promise<void> => {
     await host.writeFile(`${K3S_PRELOAD_FOLDER}/agent/images/postgres.tar`, image)
+    // Without this file, k3s imports every archive again at each start. Hosts with a registry don't wait for that.
+    await host.writeFile(`${K3S_PRELOAD_FOLDER}/agent/images/.cache.json`, '')
     await host.must('systemctl enable ssh')
     await limitMemory(lab, host, HOST_MEMORY_MB)
   }
