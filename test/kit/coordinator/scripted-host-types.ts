@@ -42,6 +42,8 @@ export type ScriptedHost = {
   stamp?: (snapshot: SnapshotFact) => SnapshotFact
   /** The volumes whose data is on the host's own disk. If omitted, the host doesn't report volumes. */
   volumes?: readonly string[]
+  /** The boot ID of its next session. */
+  bootId?: string
   /** Replaces the results of health checks, which otherwise pass while k3s is active. */
   health?: ReportedFacts['health']
   /** The member list that its etcd member reports. */

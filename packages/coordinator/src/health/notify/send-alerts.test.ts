@@ -6,7 +6,7 @@ import { text } from 'node:stream/consumers'
 import { callApi } from '@drover/test/kit/coordinator/call-api.ts'
 import { backupSeederOf } from '@drover/test/kit/coordinator/backup-locations.ts'
 import { startTestCoordinator } from '@drover/test/kit/coordinator/coordinator.ts'
-import { connectAllHosts, advanceOneSecond } from '@drover/test/kit/coordinator/drive.ts'
+import { connectAllHosts, advanceOneSecond, SMALL_SPEC } from '@drover/test/kit/coordinator/drive.ts'
 import { connectHost, disconnectHost } from '@drover/test/kit/coordinator/scripted-host.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { expect, it, onTestFinished, vi } from 'vitest'
@@ -174,4 +174,50 @@ it('after a restart with 10,000 hosts, one that needs two minutes to reconnect c
   expect(arrivals.lastAt).toBe(clock.now())
   await pass(120)
   expect(got).toEqual([])
+})
+
+const STARTING = { components: { status: 'unknown', reason: 'ComponentStarting', subject: 'traefik' } }
+
+/** Restarts the coordinator, and returns the alerts about a cluster whose pods then take `seconds` to start. */
+const alertsAfterRestart = async ({ rebooted = ['node-1', 'node-2'], seconds = 80, spec = '' }) => {
+  const { got, to } = await listen([])
+  await fixture.approve(await fixture.forecast(`${SMALL_SPEC}\n${spec}`))
+  await fixture.until('done')
+  await request('POST /api/v1/receivers', { name: 'hook', to })
+  const { root, clock, stop } = fixture.coordinator
+  await stop()
+  clock.advance(300_000)
+  fixture.coordinator = await startTestCoordinator({ root, clock })
+  const [server] = fixture.site.hosts
+  for (const host of fixture.site.hosts) if (rebooted.includes(host.name)) host.bootId = 'b007-2'
+  server.health = STARTING
+  await connectAllHosts(fixture.coordinator, fixture.site)
+  await fixture.coordinator.plan()
+  await pass(seconds)
+  server.health = {}
+  await pass(80)
+  // A later start of a pod has nothing to do with the reboot.
+  server.health = STARTING
+  await pass(80)
+  return got.map(({ body }) => JSON.parse(body))
+}
+
+it('a slow start after a power cut alerts, although no host was seen to be unreachable', async () => {
+  expect(await alertsAfterRestart({})).toMatchObject([
+    {
+      type: 'begun',
+      sentence: expect.stringMatching(/^home is still starting, after an unplanned reboot of node-1 at/),
+      lines: [expect.stringContaining('traefik'), expect.stringContaining('`drover status home`')],
+    },
+    { type: 'over' },
+  ])
+})
+
+it.each([
+  ['a quick start after a power cut', { seconds: 50 }],
+  ['a restart of the coordinator alone', { rebooted: [] }],
+  ['the reboot of an agent', { rebooted: ['node-2'] }],
+  ['the start of a box that may be switched off', { spec: 'offlineAlertAfter: 16h' }],
+])('%s causes no alert', async (_, options) => {
+  expect(await alertsAfterRestart(options)).toEqual([])
 })

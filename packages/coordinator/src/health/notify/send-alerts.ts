@@ -47,6 +47,7 @@ import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { COPY_GRACE_MS } from '../findings/missing-copies.ts'
 import { isFleetReconnecting } from '../../hosts/sessions/reconnecting.ts'
 import { findTemplateProblems } from '../findings/templates.ts'
+import { trackUnplannedRestarts } from './restart-alerts.ts'
 
 /**
  * Turns the coordinator's own warnings into causes of alerts. Warnings with the same subject count as one
@@ -152,6 +153,7 @@ const alertOf = ({ settings, wallTime }: Context, { id, isTold, cause }: Tracked
 type Problems = {
   readonly overview: Overview
   readonly backups: readonly Finding[]
+  readonly restarts: readonly Summary[]
   readonly others: readonly Summary[]
 }
 
@@ -159,13 +161,14 @@ type Problems = {
 const causesFor = (
   { now: clock, startedAt, state }: Context,
   { shown: { cluster }, notices }: NotificationChannelRow,
-  { overview, backups, others }: Problems,
+  { overview, backups, restarts, others }: Problems,
 ): readonly Summary[] => {
   const now = clock()
   const options = { cluster: cluster ?? undefined, clock: utcTimeFormatter(now), remedy: remedyFor }
   const summaries = withoutUpdateAlerts(state, buildSummaries(overview, options, now), now)
   return [
     ...(cluster === null ? [...withCoordinatorBackupAlerts(summaries, backups), ...others] : summaries),
+    ...restarts.filter((alert) => cluster === null || alert.cluster === cluster),
     ...rolloutAlertsOf(state, cluster),
     ...alertsAwaitingGrace(notices, { startedAt, now }),
   ]
@@ -230,8 +233,11 @@ export const sendDueAlerts = async (context: Context): Promise<void> => {
       about: problem.boxes.map((host) => `box ${host}`),
     })),
   )
+  const restarts = trackUnplannedRestarts(context.state, overview, context.now())
   const others = [...joinTokens, ...standbys, ...templates]
-  await Promise.all(channels.map((row) => sendDueAlertsTo(context, row, { overview, backups, others })))
+  await Promise.all(
+    channels.map((row) => sendDueAlertsTo(context, row, { overview, backups, restarts, others })),
+  )
 }
 
 export const SEND_ALERTS_TASK: Task = {

@@ -6,6 +6,7 @@ import type { HostRow } from '../../store/hosts.ts'
 import { readSetting } from '../../store/settings.ts'
 import { isCloned } from '../../fleet/state/queries.ts'
 import { findingsWithoutCondition } from '../../fleet/state/host-conditions.ts'
+import { recordIfUnplanned } from './unplanned-boots.ts'
 
 type Deps = OrderDeps & Pick<Context, 'wake'>
 
@@ -27,6 +28,7 @@ export const recordBootAndDetectClone = async (context: Deps, host: HostRow, boo
   const before = await readSetting(context.db, keyOf(host.id))
   const seen = before?.seen ?? []
   if (seen.at(-1) === boot) return
+  if (seen.length > 0) recordIfUnplanned(context.state, host, context.now())
   const boots = {
     seen: [...seen.filter((one) => one !== boot), boot].slice(-MAX_BOOTS),
     at: context.now(),
