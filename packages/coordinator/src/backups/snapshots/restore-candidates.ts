@@ -7,7 +7,7 @@ import {
   type Snapshot,
   type SnapshotFact,
 } from '@drover/protocol'
-import { UNREACHABLE_AFTER_MS } from '@drover/protocol/summary'
+import { isUnreachable } from '../../hosts/sessions/reconnecting.ts'
 import type { Context } from '../../fleet/context.ts'
 import type { CachedBackup } from '../../core/backups/choose-backups.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
@@ -68,7 +68,7 @@ export const restoreHostsOf = (context: Deps, cluster: ClusterRow): readonly Hos
     .filter((id) => state.live.get(id)?.online === true)
     .flatMap((id) => state.hosts.get(id) ?? [])
   const members = online.filter(({ facts }) => facts?.value.facts.k3s?.wasActive === true)
-  const configured = isUnreachable(context, seed)
+  const configured = isUnreachable(context.state, seed, context.now())
     ? online.filter(({ facts }) => facts?.value.facts.k3s?.role === 'server')
     : []
   const hasAddress = (host: HostRow): boolean => !hasNewNodeAddress(cluster.resolved, host)
@@ -104,20 +104,11 @@ const softFlawOf = ({ state, now }: Deps, { snapshot }: Source): SnapshotFlaw | 
 }
 
 /**
- * Whether a host has been disconnected for longer than the grace period, which gives it time to reconnect
- * after a coordinator restart.
- */
-const isUnreachable = ({ state, now }: Deps, host: HostId): boolean => {
-  const live = state.live.get(host)
-  return live === undefined || (!live.online && now() - live.onlineAt >= UNREACHABLE_AFTER_MS)
-}
-
-/**
  * Returns the servers that could restore a snapshot right now. If there are none, the cluster can only be
  * restored from a backup onto a new host.
  */
 const reachableRestoreHosts = (context: Deps, cluster: ClusterRow): readonly HostId[] =>
-  restoreHostsOf(context, cluster).filter((host) => !isUnreachable(context, host))
+  restoreHostsOf(context, cluster).filter((host) => !isUnreachable(context.state, host, context.now()))
 
 type Scope = { readonly cluster: ClusterRow; readonly restoreHosts: readonly HostId[] }
 

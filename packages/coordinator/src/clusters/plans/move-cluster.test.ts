@@ -355,3 +355,24 @@ it("a move doesn't continue from a server that is leaving, although its log is t
   await fixture.until('done')
   expect(stepsOf('k3s.restore', 'k3s.uninstall')).toEqual(['node-4 k3s.restore', 'node-3 k3s.uninstall'])
 })
+
+it("after the coordinator's host boots with a new address, the status offers no restore until the others are overdue", async () => {
+  const { root, clock, stop } = fixture.coordinator
+  await stop()
+  fixture.coordinator = await startTestCoordinator({ root, clock })
+  hostNamed('node-1').health = { k3s: { status: 'failed', reason: 'NodeAddressMissing' } }
+  await bootAt('node-1', '10.0.0.99')
+  const statusAfter = async (seconds: number) => {
+    clock.advance(seconds * 1000)
+    await bootAt('node-1', '10.0.0.99')
+    const { out } = await runCliAgainst({ coordinator: fixture.coordinator, token: fixture.admin }, [
+      'status',
+      'home',
+    ])
+    return out.replaceAll(/\s+/g, ' ')
+  }
+  const early = await statusAfter(20)
+  expect(early).not.toContain('drover restore')
+  expect(early).toContain('node-3, node-4 of home may still be reconnecting')
+  expect(await statusAfter(30)).toContain('drover restore home --latest --onto node-1')
+})

@@ -33,7 +33,7 @@ const rulesOf = (name: string): unknown =>
 const messagesOf = ({ json }: TestResponse): string[] =>
   (json['findings'] as { said: Message }[]).map(({ said }) => formatMessage(said))
 const advice = (): string =>
-  findMissingNodeAddresses(context().state, cluster())
+  findMissingNodeAddresses(context().state, cluster(), context().now())
     .map(({ said }) => `${formatMessage(said)}; next: ${remedyFor(said) ?? ''}`)
     .join('\n')
 

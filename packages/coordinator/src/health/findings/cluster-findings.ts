@@ -66,7 +66,7 @@ export const findClusterProblems = (
   { schedules, etcd, addons, now }: HealthInputs,
 ): Finding[] => {
   const blocked = findBlockedRepairs(state, cluster)
-  const lost = findMissingNodeAddresses(state, cluster)
+  const lost = findMissingNodeAddresses(state, cluster, now)
   const isRefused = lost.some(({ said }) => said.code === 'finding.move-refused')
   const moved = isRefused ? [] : findMovedCluster(state, cluster, now)
   return [

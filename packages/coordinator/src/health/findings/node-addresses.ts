@@ -6,7 +6,9 @@ import {
   type Message,
   quorumOf,
   remedyFor,
+  type Time,
 } from '@drover/protocol'
+import { formatNameList } from '@drover/protocol/summary'
 import { finding } from '../../core/planner/finding.ts'
 import { formatAddresses } from '../../core/planner/addresses/choose-address.ts'
 import { renumberSpec } from '../../core/planner/addresses/renumber-spec.ts'
@@ -17,6 +19,7 @@ import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { buildPlannerView } from '../../fleet/state/planner-view.ts'
 import { isHostOnline, memberHostsOf, serverIdsIn } from '../../fleet/state/queries.ts'
 import { policyFailure } from '../../fleet/state/tasks.ts'
+import { isUnreachable } from '../../hosts/sessions/reconnecting.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
 
@@ -109,8 +112,29 @@ const whyNotFollowed = (state: FleetState, cluster: ClusterRow, lost: readonly L
     : policyFailure(state, 'follow-addresses', name)
 }
 
+/** The remedy for missing servers is a restore, which isn't offered while they may only be reconnecting. */
+const findReconnectingServers = (
+  state: FleetState,
+  { name, resolved: { roles } }: ClusterRow,
+  now: Time,
+): Message | undefined => {
+  const names = memberHostsOf(state, roles)
+    .filter(
+      (host) =>
+        roles[host.id] === 'server' && !isHostOnline(state, host) && !isUnreachable(state, host.id, now),
+    )
+    .map((host) => host.name)
+  return names.length === 0
+    ? undefined
+    : createMessage('finding.servers-reconnecting', { cluster: name, hosts: formatNameList(names) })
+}
+
 /** Reports each host that no longer has its node address on the interface that k3s is configured to use. */
-export const findMissingNodeAddresses = (state: FleetState, cluster: ClusterRow): readonly Finding[] => {
+export const findMissingNodeAddresses = (
+  state: FleetState,
+  cluster: ClusterRow,
+  now: Time,
+): readonly Finding[] => {
   const lost = lostAddressesOf(state, cluster)
   if (lost.length === 0) return []
   // What would stop a plan in the middle of a run is gone when the run ends. Hosts that are off may return at any address.
@@ -120,7 +144,11 @@ export const findMissingNodeAddresses = (state: FleetState, cluster: ClusterRow)
     isChanging || online.length === 0 ? () => undefined : findObstacles(state, cluster, online)
   const why = whyNotFollowed(state, cluster, lost)
   const messageOf = ({ row, args }: LostAddress): Message => {
-    const obstacle = obstacleOf(row.id)
+    const found = obstacleOf(row.id)
+    const obstacle =
+      found?.code === 'finding.move-minority'
+        ? (findReconnectingServers(state, cluster, now) ?? found)
+        : found
     if (obstacle !== undefined)
       return createMessage('finding.move-refused', {
         ...args,

@@ -1,4 +1,5 @@
 import type { HostId, Time } from '@drover/protocol'
+import { UNREACHABLE_AFTER_MS } from '@drover/protocol/summary'
 import { isInReconnectWindow } from '../../core/health/reconnect-window.ts'
 import { recheckIntervalOf } from '../../fleet/state/recheck-interval.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
@@ -25,3 +26,12 @@ export const isReconnecting = (context: Deps, cluster: string): boolean =>
   memberIdsIn(context.state.clusters.get(cluster)?.resolved.roles ?? {}).some((id) =>
     isAwaitedBack(context, id),
   )
+
+/**
+ * Whether a host has been disconnected for longer than the grace period, which gives it time to reconnect
+ * after a coordinator restart.
+ */
+export const isUnreachable = (state: FleetState, host: HostId, now: Time): boolean => {
+  const live = state.live.get(host)
+  return live === undefined || (!live.online && now - live.onlineAt >= UNREACHABLE_AFTER_MS)
+}

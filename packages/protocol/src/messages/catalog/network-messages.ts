@@ -76,6 +76,10 @@ export const NETWORK_MESSAGES = {
     text: '{host} is unreachable, and has yet to join',
     fix: "bring {host} back. If it's permanently lost, run drover replace host {host}",
   },
+  'finding.servers-reconnecting': {
+    text: '{hosts} of {cluster} may still be reconnecting',
+    fix: 'wait a minute, then run drover status {cluster}',
+  },
   'finding.moved-overlap': {
     text: 'the new address of {host}, {network}, is in a network that overlaps {field} ({cidr})',
     fix: "give {host} an address in a network outside {cidr}, for example by changing the router's range; {field} can't be changed",
