@@ -9,9 +9,14 @@ import { bundledPackagesOf } from '../bundle/bundled-packages.ts'
 
 const SOURCES = fileURLToPath(new URL('../../packages/dashboard/src', import.meta.url))
 
-const SOURCE_TEXT = globSync('**/*.{ts,tsx}', { cwd: SOURCES })
-  .map((file) => readFileSync(join(SOURCES, file), 'utf8'))
-  .join('\n')
+const readSources = (...patterns: readonly string[]): string =>
+  globSync([...patterns], { cwd: SOURCES })
+    .filter((file) => !file.includes('.test.'))
+    .map((file) => readFileSync(join(SOURCES, file), 'utf8'))
+    .join('\n')
+
+const SOURCE_TEXT = readSources('**/*.{ts,tsx}')
+const SUMMARY_TEXT = readSources('../../protocol/src/{summary,messages}/*.ts')
 
 /** Only the routes that the page names are bundled, so it must not build a route's name from parts. */
 const CALLS = Object.entries<Route>(ROUTES)
@@ -20,17 +25,17 @@ const CALLS = Object.entries<Route>(ROUTES)
   .map(([name, { method, path, right }]) => [name, { method, path, right }] as const)
 
 /**
- * The messages that the web page composes itself, so it needs their templates. For all others it shows the
- * text from the API response.
+ * Whether the web page composes a message itself, so that it needs the template: the code names it, or a step
+ * list fills in several hosts. For all others it shows the text from the API response.
  */
-const BUNDLED_MESSAGES = /^(?:step\.|risk\.|hosts\.each$)/
+const isComposedByPage = ([code, template]: readonly [string, string]): boolean =>
+  (/^(?:step|risk|hosts)\./.test(code) && SUMMARY_TEXT.includes(`'${code}'`)) ||
+  (code.startsWith('step.') && template.includes('{host}'))
 
 const pageMessagesPlugin: Plugin = {
   name: 'bundled-messages',
   setup: (bundler) => {
-    const included = Object.fromEntries(
-      Object.entries(MESSAGES).filter(([code]) => BUNDLED_MESSAGES.test(code)),
-    )
+    const included = Object.fromEntries(Object.entries(MESSAGES).filter(isComposedByPage))
     // Of the findings, the page only has to know which ones have no next step to show.
     const informational = [...FINDINGS].filter(([code]) =>
       isInformationalFinding(createMessage(code as MessageCode)),

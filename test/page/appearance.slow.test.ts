@@ -1,10 +1,8 @@
 import { readFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
-import { gzipSync } from 'node:zlib'
 import { MESSAGES } from '@drover/protocol'
 import type { Page } from 'puppeteer-core'
 import { expect, it, onTestFinished } from 'vitest'
-import { buildPageFiles, isLoadedOnDemand } from '../../scripts/package/page-files.ts'
 import { hasNoBrowser, evaluateInPage, openBrowser, pageTextOf } from '../kit/page/browser.ts'
 import { WebPageFixture } from '../kit/page/page-site.ts'
 import { visitScreens } from '../kit/page/screens.ts'
@@ -52,16 +50,6 @@ const problemsOn = async (page: Page): Promise<readonly string[]> => {
   }
   return faults
 }
-
-it('the files of a first visit total at most 60 kB gzipped, and import no other file statically', async () => {
-  const files = [...(await buildPageFiles())].flatMap(([name, bytes]) =>
-    isLoadedOnDemand(name) ? [] : Buffer.from(bytes),
-  )
-  expect(files.reduce((sum, bytes) => sum + gzipSync(bytes, { level: 9 }).length, 0)).toBeLessThanOrEqual(
-    60_000,
-  )
-  expect(files.join('').match(/(?:from|import)"\.\/[^"]*/g)).toBeNull()
-})
 
 it.skipIf(hasNoBrowser())(
   'in any theme or width, no screen shows raw message codes, fails accessibility or scrolls sideways',

@@ -1,0 +1,28 @@
+import { gzipSync } from 'node:zlib'
+import { MESSAGES } from '@drover/protocol'
+import { expect, it } from 'vitest'
+import { buildPageFiles, isLoadedOnDemand } from './page-files.ts'
+
+const files = [...(await buildPageFiles())].flatMap(([name, bytes]) =>
+  isLoadedOnDemand(name) ? [] : Buffer.from(bytes),
+)
+
+it('the files of a first visit total at most 60 kB gzipped, and import no other file statically', () => {
+  expect(files.reduce((sum, bytes) => sum + gzipSync(bytes, { level: 9 }).length, 0)).toBeLessThanOrEqual(
+    60_000,
+  )
+  expect(files.join('').match(/(?:from|import)"\.\/[^"]*/g)).toBeNull()
+})
+
+it.each([
+  'hosts.each',
+  'hosts.own-address',
+  'risk.restart',
+  'risk.restore',
+  'risk.delete',
+  'step.k3s.restart.agent',
+  'step.firewall.stage.each',
+  'step.node.drain',
+])('the web page has the template of %s, which it composes itself', (code) => {
+  expect(files.join('').includes(`"${code}":${JSON.stringify(MESSAGES[code])}`)).toBe(true)
+})
