@@ -84,6 +84,21 @@ describe('a volume and its host', () => {
       host.facts = { ...host.facts, latePods: [] }
     }))
 
+  it("a replica that is starting after a later change isn't reported as a pod that an upgrade broke", () =>
+    after(['hour home', 'apply home'], async (site) => {
+      const [, host] = site.siteOf('home').machines
+      while (site.state.runs.get('home').state.kind !== 'done') await site.tick()
+      host.facts = {
+        ...host.facts,
+        latePods: ['Deployment kube-system/coredns (2/3 available)', 'shop/web (Error)'],
+      }
+      await site.pass(2 * 60_000)
+      expect((await type(site, 'status home')).out).toMatch(/aren't now: shop\/web/)
+      await site.pass(4 * 60_000)
+      expect((await type(site, 'status home')).out).toContain('2/3 available')
+      host.facts = { ...host.facts, latePods: [] }
+    }))
+
   it("a power cut soon after an upgrade isn't reported as pods that the upgrade broke", () =>
     after(['hour home', 'off home 2'], async (site) => {
       const [, host, victim] = site.siteOf('home').machines

@@ -104,10 +104,12 @@ export const findUnrecoveredPods = (
   const outages = outagesSinceChange(state, cluster)
   if (outages.some(({ onlineAt }) => now - onlineAt < SETTLING_MS)) return []
   const isMemberOff = outages.some(({ online }) => !online)
+  // An upgrade waits for the packaged Deployments. A later change, such as a replacement, ends while they start.
+  const isSettling = now - (state.specRuns.get(cluster.name)?.endedAt ?? -Infinity) < SETTLING_MS
   return memberHostsOf(state, cluster.resolved.roles).flatMap(({ id, name, facts }): Finding[] => {
     // A host that stays off explains its own pods and a Deployment's missing replica, but no other host's pod.
     const isExplained = (pod: string): boolean =>
-      isMemberOff && (isOffline(state, id) || pod.startsWith(LATE_DEPLOYMENT_PREFIX))
+      pod.startsWith(LATE_DEPLOYMENT_PREFIX) ? isMemberOff || isSettling : isMemberOff && isOffline(state, id)
     const pods = (facts?.value.facts.latePods ?? []).filter((pod) => !isExplained(pod))
     const message = createMessage('finding.late-pods', { host: name, pods: pods.join(', ') })
     return pods.length === 0 ? [] : [finding('asks', message, [id])]
