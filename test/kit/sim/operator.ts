@@ -46,17 +46,24 @@ const includesAllHosts = ({ state: { machines } }: SimEnvironment, { findings }:
       machines.some(({ id, isGone }) => !isGone && on.includes(id)),
   )
 
-const approveNext = async (
+/** Applies the next spec, or the last one again if its run has stopped. */
+const approveSpec = async (
   site: SimEnvironment,
   operator: SimOperator,
   coordinator: SimCoordinator,
 ): Promise<void> => {
-  const text = site.story.specs[operator.approved]
+  const index = operator.approved - (latestRunState(coordinator)?.kind === 'asking' ? 1 : 0)
+  const text = site.story.specs[index]
   const spec = text === undefined ? null : parseSpec(text).spec
   if (spec === null) return
   const requestPlan = () => createPlan(coordinator.context, { spec, by: 'somebody' })
+  const { state, startedAt } = coordinator.context
+  const hasOldReports = [...state.hosts.values()].some(
+    ({ facts }) => facts !== null && facts.seenAt < startedAt,
+  )
   if (!(await tryApprove(coordinator, requestPlan, (plan) => includesAllHosts(site, plan)))) return
-  operator.approved += 1
+  operator.approved = index + 1
+  operator.runFromOldReports = hasOldReports ? state.runs.get('home')?.id : undefined
   site.state.note(`spec ${String(operator.approved)} is approved`)
 }
 
@@ -81,7 +88,10 @@ const retryIfStopped = async (
     site.state.note(`the run is ${run.state.kind}: ${formatMessage(run.state.said)}`)
   } else if (now - operator.askedAt >= REACTION_MS) {
     operator.askedAt = null
-    await coordinator.runIfAlive(() => retryRun(coordinator.context, run))
+    // Only such a plan may lack a step. The CLI then advises another apply.
+    if (run.id === operator.runFromOldReports && run.state.said.code === 'run.asks.new')
+      await approveSpec(site, operator, coordinator)
+    else await coordinator.runIfAlive(() => retryRun(coordinator.context, run))
   }
 }
 
@@ -108,7 +118,7 @@ const poll = async (site: SimEnvironment, operator: SimOperator): Promise<void> 
   if (state === null || state.kind === 'done')
     await (
       operator.approved < site.story.specs.length
-        ? approveNext
+        ? approveSpec
         : FINAL_OPERATIONS[site.story.last ?? 'restore'].start
     )(site, operator, coordinator)
   else await retryIfStopped(site, operator, coordinator)
