@@ -4,12 +4,21 @@ import { MINUTE_MS, quorumOf, type Time } from '@drover/protocol'
 import { formatNameList, type Summary, utcTimeFormatter } from '@drover/protocol/summary'
 
 /** With the alert's own delay, a cluster has a minute to start. */
-export const START_GRACE_MS = 30_000
+const START_GRACE_MS = 30_000
 /** By then, whatever hasn't started is a fault with its own alert. */
-export const MAX_START_MS = 15 * MINUTE_MS
+const MAX_START_MS = 15 * MINUTE_MS
 
 /** `at` is when the server connected after its boot. */
 export type UnplannedBoot = { readonly host: string; readonly at: Time }
+
+/**
+ * Whether a boot still explains a cluster's summaries. A server that starts later than the others counts as
+ * lost.
+ */
+export const isStartUnderWay = ({ at }: UnplannedBoot, summaries: readonly Summary[], now: Time): boolean => {
+  const isStarting = summaries.some(({ kind, mark }) => kind === 'reconnecting' || mark === 'lost')
+  return now - at <= (isStarting ? MAX_START_MS : START_GRACE_MS)
+}
 
 type Start = {
   readonly servers: number

@@ -1,6 +1,6 @@
 import type { Overview, Time } from '@drover/protocol'
 import { buildSummaries, type Summary, utcTimeFormatter } from '@drover/protocol/summary'
-import { MAX_START_MS, START_GRACE_MS, unplannedRestartAlertOf } from '../../core/notify/unplanned-restart.ts'
+import { isStartUnderWay, unplannedRestartAlertOf } from '../../core/notify/unplanned-restart.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { serverIdsIn } from '../../fleet/state/queries.ts'
 import { unplannedBootsOf } from '../../hosts/sessions/unplanned-boots.ts'
@@ -23,10 +23,7 @@ export const trackUnplannedRestarts = (
   return [...all].flatMap(([cluster, boots]) => {
     const own = summaries.get(cluster) ?? []
     const waiting = own.find(({ kind }) => kind === 'reconnecting')
-    // A server that starts later than the others counts as lost, which hides what else is starting.
-    const hasStarted = waiting === undefined && own.every(({ mark }) => mark !== 'lost')
-    for (const [id, { at }] of boots)
-      if (now - at > (hasStarted ? START_GRACE_MS : MAX_START_MS)) boots.delete(id)
+    for (const [id, boot] of boots) if (!isStartUnderWay(boot, own, now)) boots.delete(id)
     if (boots.size === 0) all.delete(cluster)
     if (waiting === undefined) return []
     const servers = serverIdsIn(state.clusters.get(cluster)?.resolved.roles ?? {}).length

@@ -199,14 +199,16 @@ const alertsAfterRestart = async ({ rebooted = ['node-1', 'node-2'], seconds = 8
   // A later start of a pod has nothing to do with the reboot.
   server.health = STARTING
   await pass(80)
-  return got.map(({ body }) => JSON.parse(body))
+  return got.map(({ body }) => JSON.parse(body) as unknown)
 }
 
 it('a slow start after a power cut alerts, although no host was seen to be unreachable', async () => {
   expect(await alertsAfterRestart({})).toMatchObject([
     {
       type: 'begun',
-      sentence: expect.stringMatching(/^home is still starting, after an unplanned reboot of node-1 at/),
+      sentence: expect.stringMatching(
+        /^home is still starting, after an unplanned reboot of node-1 at/,
+      ) as string,
       lines: [expect.stringContaining('traefik'), expect.stringContaining('`drover status home`')],
     },
     { type: 'over' },
