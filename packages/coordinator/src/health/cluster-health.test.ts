@@ -201,6 +201,17 @@ describe('a cluster with three servers and an agent', () => {
     expect(await rootCauses()).toBe('NodeMissing node-2')
   })
 
+  it("a cluster isn't called healthy once one server sees a Node that isn't Ready", async () => {
+    const { nodes } = fixture.site
+    await connectHost(fixture.coordinator, host('node-3'), {
+      ...nodes,
+      'node-4': { ...nodes['node-4'], ready: false },
+    })
+    expect((await summaries())[0].sentence).toBe('Checking the health of home.')
+    await pass()
+    expect((await summaries())[0].sentence).toContain('is healthy: 4/4')
+  })
+
   it('a rolling change raises no alert for its restarts, but does for a crash and an older fault', async () => {
     await report({ 'node-2': { memory: failing('MemoryLow') } })
     await fixture.approve(await fixture.forecast(`${LARGE_SPEC}options: { kubelet-arg: [max-pods=200] }\n`))

@@ -106,7 +106,9 @@ type NodeLists = readonly Readonly<Record<string, ObservedNode>>[]
 const nodeVerdict = ({ name: host, nodeName: name = host }: MemberInput, lists: NodeLists): Verdict => {
   if (lists.length === 0) return CHECKING
   const nodes = lists.filter((list) => Object.hasOwn(list, name))
-  if (nodes.filter((list) => list[name]?.ready).length * 2 > lists.length) return PASSED
+  const ready = nodes.filter((list) => list[name]?.ready).length
+  // The servers notice a dead host one by one, and its own last list still counts.
+  if (ready * 2 > lists.length) return ready === nodes.length ? PASSED : CHECKING
   return failed(nodes.length * 2 < lists.length ? 'NodeMissing' : 'NodeNotReady')
 }
 
