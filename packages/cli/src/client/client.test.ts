@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs'
 import { createServer, type RequestListener, type Server } from 'node:http'
 import { createServer as createTlsServer } from 'node:https'
 import type { AddressInfo } from 'node:net'
@@ -273,4 +274,17 @@ describe('API client', () => {
       },
     )
   })
+})
+
+it('a request that waits for its response has TCP keepalive, which notices a power cut', async () => {
+  const { promise: received, resolve } = Promise.withResolvers<Parameters<RequestListener>>()
+  fixture.handler = (...exchange) => resolve(exchange)
+  const calling = createClient(fixture.profile, hooks).call('token.revoke', { params: { id: 'a' } })
+  const [{ socket }, reply] = await received
+  const [from, to] = [socket.remotePort, socket.localPort].map((port) => port.toString(16).padStart(4, '0'))
+  // The fields after the addresses are the state, the queues and the timer, of which kind 2 is keepalive.
+  const timer = new RegExp(`:${from} \\w+:${to} 01 \\S+ (\\d+):`, 'i')
+  await expect.poll(() => timer.exec(readFileSync('/proc/net/tcp', 'utf8'))?.[1]).toBe('02')
+  reply.end(GOOD)
+  await calling
 })
