@@ -25,11 +25,6 @@ const TIMEOUT_MS = 30_000
  * the coordinator is.
  */
 const TCP_TIMEOUT_MS = 10_000
-/**
- * A response may take minutes, so it has no time limit, and a machine that loses power closes nothing. Node
- * gives up 10 s after the first unanswered keepalive probe.
- */
-const KEEPALIVE_AFTER_MS = 30_000
 
 /** No coordinator has answered. */
 export class UnreachableError extends CliError {}
@@ -95,7 +90,6 @@ export const connectTls = async (profile: Profile, timeoutMs: number): Promise<T
         throw unreachableError(profile, error)
       },
     ))
-  connection.setKeepAlive(true, KEEPALIVE_AFTER_MS)
   return new Promise((resolve, reject) => {
     const socket = connect({
       socket: connection,

@@ -15,6 +15,11 @@ type TcpOptions = {
 
 /** The delay between starting a connection attempt to one address and to the next. */
 const ATTEMPT_DELAY_MS = 250
+/**
+ * A response may take minutes, and a machine that loses power closes nothing. Node gives up 10 s after the
+ * first unanswered keepalive probe. Heartbeats come more often than this, so a host's session sends no probes.
+ */
+const KEEPALIVE_AFTER_MS = 40_000
 
 /** Alternates between IPv4 and IPv6, starting with the family that the system prefers. */
 export const alternateFamilies = (found: readonly LookupAddress[]): readonly string[] => {
@@ -83,7 +88,7 @@ export const connectTcp = ({
       const socket = connect({ host: address, port })
       pending.add(socket)
       nextAttempt = setTimeout(() => attemptNext(addresses), ATTEMPT_DELAY_MS)
-      socket.once('connect', () => settle(socket))
+      socket.once('connect', () => settle(socket.setKeepAlive(true, KEEPALIVE_AFTER_MS)))
       socket.on('error', (error) => {
         if (!pending.delete(socket)) return
         errors.push(error)
