@@ -60,10 +60,19 @@ describe.skipIf(skipOrFail())('a cloned host', () => {
       { limitMs: 300_000, everyMs: 2_000 },
     )
     expect((await describeHost(site, 'one')).findings.map(({ code }) => code)).not.toContain('host.clone')
+    const status = () => site.must(['status', 'home'])
+    // The plan has the address of whichever machine was connected.
+    if (applied.stdout.includes(clone.address)) {
+      await until('the advice', async () => (await status()).includes('drover apply home') || null, {
+        limitMs: 60_000,
+        saw: status,
+      })
+      await site.must(['apply', 'home', '--yes'])
+    }
     await until(
       'the cluster',
       async () => ((await listResources(site, 'runs', RunResponseSchema))[0]?.state === 'done' ? true : null),
-      { limitMs: 200_000 },
+      { limitMs: 200_000, saw: status },
     )
     await site.must(['delete', 'cluster', 'home', '--confirm', 'home', '--wait'], { timeoutMs: 200_000 })
   })
