@@ -126,9 +126,10 @@ describe.skipIf(skipOrFail()).each([[['one', 'two', 'three']], [['one']]])('a fu
     const { code, stderr } = await site.drover(DEFRAG, LONG_TIMEOUT)
     expect([code, stderr]).toEqual([1, expect.stringMatching(/the live data fills etcd.*etcd\.quotaGb/s)])
     // A k3s that starts just below the quota clears its own alarm, so etcd is filled to the brim again.
+    // The others keep exiting, and may never be up at the same time.
     await until(
       'etcd to respond',
-      async () => (await status()).members.every(({ id }) => id !== null) || null,
+      async () => (await status()).members.some(({ host, id }) => host === 'one' && id !== null) || null,
       {
         limitMs: 90_000,
       },
