@@ -17,7 +17,8 @@ type TcpOptions = {
 const ATTEMPT_DELAY_MS = 250
 /**
  * A response may take minutes, and a machine that loses power closes nothing. Node gives up 10 s after the
- * first unanswered keepalive probe. Heartbeats come more often than this, so a host's session sends no probes.
+ * first unanswered keepalive probe. Heartbeats come more often than this, so a host's session sends no
+ * probes.
  */
 const KEEPALIVE_AFTER_MS = 40_000
 
