@@ -39,7 +39,7 @@ done`
  * large one has raised. A snapshot that nobody reads keeps etcd from reusing pages, which makes that quick.
  */
 const fillScript = (key: string): string => `${writeScript(key, 400_000)}
-etcd maintenance/snapshot {} | sleep infinity >/dev/null 2>&1 &
+etcd maintenance/snapshot {} | sleep 60 >/dev/null 2>&1 &
 ${DISARM}${writeScript(`${key}-small`, 30_000)}${DISARM}${writeScript(`${key}-tiny`, 100)}
 kill $! || true`
 
