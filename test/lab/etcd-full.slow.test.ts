@@ -58,6 +58,19 @@ describe.skipIf(skipOrFail()).each([[['one', 'two', 'three']], [['one']]])('a fu
       saw: () => readStatusLine(site),
     })
 
+  /** The script stops at any failed write, also while k3s restarts, so it is repeated until etcd is full. */
+  const fill = async (key: string): Promise<void> => {
+    const readMember = () => onFirst('etcd maintenance/status {} || echo {}')
+    const isFull = async () => {
+      const member = await readMember()
+      const { dbSize } = JSON.parse(member) as { dbSize?: string }
+      if (member.includes('NOSPACE') && Number(dbSize) >= QUOTA_MB * 2 ** 20) return true
+      if (dbSize !== undefined) await onFirst(fillScript(key))
+      return null
+    }
+    await until('etcd to be full', isFull, { limitMs: 280_000, saw: readMember })
+  }
+
   /** Restarts k3s on all servers under the alarm, and waits until it has failed to start on one of them. */
   const restartAll = async (): Promise<void> => {
     const hosts = servers.map((name) => site.lab.host(name))
@@ -70,7 +83,8 @@ describe.skipIf(skipOrFail()).each([[['one', 'two', 'three']], [['one']]])('a fu
     ]
     const hasFailed = async () =>
       (await Promise.all(hosts.map((host) => host.exec(grep)))).some(({ code }) => code === 0) || null
-    await until('k3s to exit at startup', hasFailed, { limitMs: 120_000, everyMs: 1000 })
+    const saw = () => onFirst('etcd maintenance/status {} || true; journalctl -u k3s -n 40 -o cat')
+    await until('k3s to exit at startup', hasFailed, { limitMs: 120_000, everyMs: 1000, saw })
   }
 
   const expectWritesOnEveryServer = async (name: string): Promise<void> => {
@@ -107,7 +121,7 @@ describe.skipIf(skipOrFail()).each([[['one', 'two', 'three']], [['one']]])('a fu
   })
 
   test('one command clears the alarm while k3s keeps exiting, and every server accepts writes', async () => {
-    await onFirst(fillScript('history'))
+    await fill('history')
     await until('the alarm', async () => (await status()).alarms.includes('NOSPACE') || null)
     await restartAll()
     await untilStatusSays('drover etcd defrag home')
@@ -121,20 +135,12 @@ describe.skipIf(skipOrFail()).each([[['one', 'two', 'three']], [['one']]])('a fu
       await onFirst(writeScript(`live-${String(count)}-$((100 + i))`, 600_000, count))
       await Promise.all(servers.map((name) => on(name, 'etcd maintenance/defragment {}')))
     }
-    await onFirst(fillScript('live-$i'))
+    await fill('live-$i')
     await restartAll()
     const { code, stderr } = await site.drover(DEFRAG, LONG_TIMEOUT)
     expect([code, stderr]).toEqual([1, expect.stringMatching(/the live data fills etcd.*etcd\.quotaGb/s)])
     // A k3s that starts just below the quota clears its own alarm, so etcd is filled to the brim again.
-    // The others keep exiting, and may never be up at the same time.
-    await until(
-      'etcd to respond',
-      async () => (await status()).members.some(({ host, id }) => host === 'one' && id !== null) || null,
-      {
-        limitMs: 90_000,
-      },
-    )
-    await onFirst(fillScript('more-$i'))
+    await fill('more-$i')
     await restartAll()
     await untilStatusSays('etcd.quotaGb')
     await apply('')
