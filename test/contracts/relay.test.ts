@@ -8,6 +8,7 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { connectTls } from '../../packages/cli/src/client/connect.ts'
 import { writeProfile } from '../../packages/cli/src/client/profile.ts'
 import { startForwarder } from '../../packages/cli/src/direct/forwarder.ts'
+import { routeAdvice } from '../../packages/cli/src/direct/get-kubeconfig.ts'
 import {
   clusterFolderOf,
   fleetFolderOf,
@@ -188,6 +189,8 @@ it("kubectl's forwarder uses the relay when it has no direct route, and says why
   expect(describeCheck(refused.check)).toMatch(
     /^unreachable: connection refused; through the relay: edge-1-host denies the stream/,
   )
+  expect(routeAdvice('edge-1', [refused])).toMatch(/already on.*drover status edge-1/)
+  expect(routeAdvice('edge-1', [{ name: server.name, urls: server.urls }])).toContain('add relay: true')
 
   files.veto = false
   onTestFinished((await startForwarder(folder, Date.now)).stop)

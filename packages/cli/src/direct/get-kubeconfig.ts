@@ -4,6 +4,7 @@ import { shellLine } from '@drover/protocol'
 import { CLUSTER_ROLES, type KubernetesRole } from '@drover/protocol/kubeconfig'
 import { formatDuration, isApiEndpoint } from '@drover/protocol/summary'
 import { CliError, nullOnCliError } from '../cli-error.ts'
+import type { KnownServer } from './known-fleet.ts'
 import { describeCheck, localNetworkLines } from './server-link.ts'
 import { failoverLines, mergeWithFailover, usesFailover } from './set-up-failover.ts'
 import type { Io } from '../io.ts'
@@ -144,6 +145,12 @@ const renewCommand = (
   ])
 }
 
+/** Returns the next step when no route leads to any server. */
+export const routeAdvice = (cluster: string, servers: readonly KnownServer[]): string =>
+  servers.some(({ relayFolder }) => relayFolder !== undefined)
+    ? `The relay is already on. A busy host can answer too late, so check drover status ${cluster}, and try again.`
+    : 'Open TCP port 6443 to it, or give Drover an ssh login for each server with drover add host root@HOST. For a cluster behind NAT, add relay: true to its spec.'
+
 const storeWithFailover = async (
   io: Io,
   { name, text }: { name: string; text: string },
@@ -159,7 +166,7 @@ const storeWithFailover = async (
     {
       remedy: [
         ...localNetworkLines(servers),
-        `Open TCP port 6443 to it, or give Drover an ssh login for each server with drover add host root@HOST. For a cluster behind NAT, add relay: true to its spec. For a plain kubeconfig: drover kubeconfig ${name} --merge --no-failover`,
+        `${routeAdvice(name, servers)} For a plain kubeconfig: drover kubeconfig ${name} --merge --no-failover`,
       ].join('\n'),
     },
   )
