@@ -75,7 +75,9 @@ describe.skipIf(skipOrFail()).each([[['one', 'two', 'three']], [['one']]])('a fu
   const restartAll = async (): Promise<void> => {
     const hosts = servers.map((name) => site.lab.host(name))
     const since = Math.floor(Date.now() / 1000)
-    await Promise.all(hosts.map((host) => host.must('systemctl restart --no-block k3s')))
+    // A stop can take long, and Drover refuses to defragment until it has ended.
+    const restart = 'systemctl stop k3s && systemctl start --no-block k3s'
+    await Promise.all(hosts.map((host) => host.must(restart, LONG_TIMEOUT)))
     const grep = [
       'sh',
       '-c',
