@@ -9,8 +9,9 @@ import {
 } from '@drover/protocol'
 import { buildHost } from '@drover/test/kit/builders/host.ts'
 import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
-import { convergedHostFacts, withFacts } from '@drover/test/kit/builders/member.ts'
+import { convergedHostFacts, convergedPlannerInput, withFacts } from '@drover/test/kit/builders/member.ts'
 import { buildPlannerInput } from '@drover/test/kit/builders/planner-input.ts'
+import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { describe, expect, it } from 'vitest'
 import { startRun, transitionRun } from '../run/run.ts'
 import { type ApprovalContext, checkApprovals, plannedToleranceBefore } from './check-approval.ts'
@@ -74,8 +75,10 @@ describe('an action in the approved plan', () => {
   )
 
   it('returns the planned fault tolerance before an action, and null for an unplanned one', () => {
-    expect(plannedToleranceBefore(install, predicted)).toBe(0)
-    expect(plannedToleranceBefore({ ...install, key: 'other' as typeof install.key }, predicted)).toBeNull()
+    expect(plannedToleranceBefore(install, { run, plan: predicted })).toBe(0)
+    expect(
+      plannedToleranceBefore({ ...install, key: 'other' as typeof install.key }, { run, plan: predicted }),
+    ).toBeNull()
   })
 
   it('allows a config write to differ from the plan in its join URL only', () => {
@@ -126,6 +129,27 @@ describe('an action in the approved plan', () => {
       verdictOf(start, buildContext({ plan: tolerant, tolerates: 0, voteless: new Set([start.host]) })),
     ).toBe('yes')
     expect(verdictOf(install, buildContext({ plan: tolerant, tolerates: 0 }))).toBe('yes')
+  })
+})
+
+describe('a server and an agent that leave together', () => {
+  it.each([
+    { servers: ['one', 'two', 'three'], left: 0 },
+    { servers: ['one', 'two', 'three', 'four', 'five'], left: 1 },
+  ])('lets the agent leave after the server, with $left tolerated failures left', ({ servers, left }) => {
+    const hosts = [...servers, 'worker'].map((name, at) => buildHost({ name, ip: `10.0.0.${11 + at}` }))
+    const spec = buildSpec({ servers: { names: servers }, agents: { names: ['worker'] } })
+    const input = convergedPlannerInput(buildPlannerInput({ hosts, spec }).input)
+    const leaving = ['three', 'worker'].map(hostIdOf)
+    const plan = buildPlan({ ...input, resolved: { ...input.resolved, leaving } })
+    const [ofServer, ofAgent] = leaving.map((id) => actionsOf(plan).filter(({ change }) => change === id))
+    const removed = ofServer.reduce((one, { key }) => transitionRun(one, { kind: 'sent', key }), run)
+    const uninstall = ofAgent.find(({ kind }) => kind === 'k3s.uninstall')
+    const verdicts = (action: Action, tolerates: number) =>
+      [run, removed].map((one) => verdictOf(action, buildContext({ run: one, plan, tolerates })))
+    expect(verdicts(uninstall, left)).toEqual(['ask', 'yes'])
+    expect(verdicts(uninstall, left - 1)).toEqual(['ask', 'ask'])
+    expect(verdicts(ofServer[1], left)).toEqual(['ask', 'ask'])
   })
 })
 

@@ -94,7 +94,22 @@ export const isBelowPlannedTolerance = (
   before: number,
 ): boolean => change !== null && tolerates + (voteless?.has(change) === true ? 1 : 0) < before
 
-type RunContext = ApprovalContext & { readonly run: Run; readonly plan: Plan }
+type ApprovedRun = { readonly run: Run; readonly plan: Plan }
+type RunContext = ApprovalContext & ApprovedRun
+
+/**
+ * A leaving agent waits for its own drain, so a server that the plan removes after it can be gone first. For
+ * such an agent, this lowers the planned tolerance to what is left after the removal steps sent so far.
+ */
+const afterRemovals = ({ run, plan }: ApprovedRun, { change }: Action, before: number): number => {
+  const { roles, leaving = [] } = plan.resolved
+  const isLeaving = (id: HostId | null): id is HostId => id !== null && leaving.includes(id)
+  if (!isLeaving(change) || roles[change] === 'server') return before
+  return plan.phases
+    .flatMap(({ lines }) => lines)
+    .filter(({ action }) => isLeaving(action.change) && run.attempts[action.key] !== undefined)
+    .reduce((lowest, { tolerates }) => Math.min(lowest, tolerates), before)
+}
 
 /**
  * True if the action is a declared follow-up to a step in the approved plan, such as deleting stale Nodes
@@ -133,7 +148,7 @@ const verdictForRun = (context: RunContext, approved: ApprovedActions, action: A
   const sent = run.attempts[action.key]?.sent ?? 0
   const found = approved.get(approvalKeyOf(action))
   if (found === undefined) return verdictForUnplanned(plan, action, sent)
-  if (isBelowPlannedTolerance(context, action, found.before)) return 'ask'
+  if (isBelowPlannedTolerance(context, action, afterRemovals(context, action, found.before))) return 'ask'
   return verdictByAttempts(sent, found.lines, plan.ifItFails.retries)
 }
 
@@ -169,5 +184,7 @@ export const checkApprovals = (
  * Returns how many server failures the plan expected to tolerate before an action, or null if the action
  * isn't in the plan.
  */
-export const plannedToleranceBefore = (action: Action, plan: Plan): number | null =>
-  readApproved(plan).get(approvalKeyOf(action))?.before ?? null
+export const plannedToleranceBefore = (action: Action, approved: ApprovedRun): number | null => {
+  const found = readApproved(approved.plan).get(approvalKeyOf(action))
+  return found === undefined ? null : afterRemovals(approved, action, found.before)
+}

@@ -68,8 +68,8 @@ const reducedToleranceMessage = (
 
 /** Explains why an action needs the operator, including the host's last error if there is one. */
 const attentionReason = (input: PlannerInput, outcome: RoundOutcome, action: Action): Message => {
-  const { run, plan, tolerates } = outcome
-  const before = plannedToleranceBefore(action, plan)
+  const { run, tolerates } = outcome
+  const before = plannedToleranceBefore(action, outcome)
   if (before !== null && isBelowPlannedTolerance(outcome, action, before))
     return reducedToleranceMessage(input, { now: tolerates, forecast: before })
   const msg = approvalNeededMessage(run, action, hostNameOf(input, action.host))
