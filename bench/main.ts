@@ -1,7 +1,6 @@
 import { loadavg } from 'node:os'
 import { parseArgs } from 'node:util'
 import { FAULTS } from '../test/lab/faults/catalogue.ts'
-import { measureAdoption } from './adoption.ts'
 import { measureIdleAgent } from './agent-at-rest.ts'
 import { measureAgentInCluster } from './agent-in-cluster.ts'
 import { measureAgentUpdate } from './agent-update.ts'
@@ -12,7 +11,6 @@ import { measureApplication } from './application.ts'
 import { measureBackupUpload } from './backup-upload.ts'
 import { measureCommands } from './commands.ts'
 import { measureConfigurations } from './configs.ts'
-import { measureDownloadSize } from './download-size.ts'
 import { measureFailover } from './failover.ts'
 import { measureFaults } from './faults.ts'
 import { measureFirewall } from './firewall.ts'
@@ -37,14 +35,12 @@ import { measureAgentSessions } from './sessions.ts'
 import { formatBenchTable } from './table.ts'
 import { measureTemplatePlans } from './templates.ts'
 import { measureThreeServerInstall } from './three-servers.ts'
-import { measureTwoHostInstall } from './two-hosts.ts'
 import { measureUp } from './up.ts'
 import { measureUpgrade } from './upgrade.ts'
 import { measureVipFailover } from './vip.ts'
 import { measureTemplateAtRest } from './template-at-rest.ts'
 
 const BENCHES = [
-  { name: 'adopted', takes: '4 min', measure: measureAdoption },
   { name: 'agent-at-rest', takes: '3 min', measure: measureIdleAgent },
   { name: 'agent-guarded', takes: '3 min', measure: measureAgentWithFirewall },
   { name: 'agent-in-cluster', takes: '6 min', measure: measureAgentInCluster },
@@ -55,7 +51,6 @@ const BENCHES = [
   { name: 'commands', takes: '2 min', measure: measureCommands },
   { name: 'configs', takes: '1 min', measure: measureConfigurations },
   { name: 'copy', takes: '1 min', measure: measureBackupUpload },
-  { name: 'download', takes: 'seconds', measure: measureDownloadSize },
   { name: 'failover', takes: '2 min', measure: measureFailover },
   { name: 'faults', takes: 'up to 2 hours', measure: measureFaults },
   { name: 'firewall', takes: 'seconds', measure: measureFirewall },
@@ -77,7 +72,6 @@ const BENCHES = [
   { name: 'templates', takes: '2 min', measure: measureTemplatePlans },
   { name: 'template-at-rest', takes: '10 min', measure: measureTemplateAtRest },
   { name: 'three-servers', takes: '4 min', measure: measureThreeServerInstall },
-  { name: 'two-hosts', takes: '2 min', measure: measureTwoHostInstall },
   { name: 'up', takes: '3 min', measure: measureUp },
   { name: 'upgraded', takes: '1 hour', measure: (options) => measureUpgrade(20, options) },
   {
