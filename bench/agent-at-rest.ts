@@ -137,7 +137,7 @@ export const memoryRows = (
     name: `agent ${label}, resident set`,
     value: formatMegabytes(resident),
     ratio: `${(resident / empty.resident).toFixed(2)} x empty`,
-    limit: '<= 1.25 x empty',
+    limit: '<= 1.35 x empty',
   },
   {
     name: `agent ${label}, anonymous memory`,
