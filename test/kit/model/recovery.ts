@@ -64,7 +64,7 @@ const readAdvice = (status: string, machines: readonly Machine[]): Advice | null
 
 /** What a command must have said before it destroys these data. */
 const WARNINGS: Readonly<Record<string, RegExp>> = {
-  'the writes since a snapshot': /later writes are kept only in a rollback copy/,
+  'the writes since a snapshot': /the cluster loses all later writes/,
   'shop/data': /shop\/data/,
 }
 

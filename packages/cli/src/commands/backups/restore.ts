@@ -19,7 +19,7 @@ type Options = {
 }
 
 const WARNING =
-  'Everything written since that snapshot will be kept only in a rollback copy, and the API will be unavailable during the restore.'
+  'The cluster will lose everything written since that snapshot, and the API will be unavailable during the restore.'
 
 /** `drover restore CLUSTER --snapshot NAME|--latest` */
 export const restore: CliCommand = (command, io) => {

@@ -23,7 +23,7 @@ export const PLAN_MESSAGES = {
   'hosts.own-address': 'its own address',
   'risk.restart': 'the API is unavailable while k3s restarts on {hosts}',
   'risk.restore':
-    'the API is unavailable while the snapshot is restored on {hosts}, and later writes are kept only in a rollback copy',
+    'the API is unavailable while the snapshot is restored on {hosts}, and the cluster loses all later writes; a server that still has them keeps them in a rollback copy',
   'risk.delete':
     'k3s and all its data are deleted on {hosts}: only a snapshot that is kept elsewhere can bring the data back',
 

@@ -37,7 +37,7 @@ export const RESTORE_MESSAGES = {
 
   // Which snapshot a restore uses.
   'finding.restore-age': {
-    text: 'snapshot {snapshot} is {age} old (taken {taken}); later writes are kept only in a rollback copy',
+    text: 'snapshot {snapshot} is {age} old (taken {taken}); the cluster loses all later writes',
     fix: NO_ACTION,
   },
   'finding.restore-age-unknown': {
