@@ -94,7 +94,7 @@ if (process.argv[2] !== 'install') {
   const others = ['package.json', 'scripts/package.json', 'test/package.json']
   const inputs = ['pnpm-lock.yaml', 'pnpm-workspace.yaml', ...others, ...manifests]
   // A clone that has the development tools keeps them.
-  const isForCli = process.argv[3] === 'do:install:cli' && !existsSync(`${root}node_modules/.stamp`)
+  const isForCli = process.argv[3] === 'do:install:cli' && !existsSync(`${root}node_modules/.bin/vitest`)
   unlessDone(`node_modules/${isForCli ? '.stamp-cli' : '.stamp'}`, inputs, () => {
     run(pnpm, ['install', '--frozen-lockfile', ...(isForNpm ? forNpm : isForCli ? forBuild : [])], root)
     // Check that Node was installed: pnpm ignores a failed download of an optional dependency, and everything

@@ -1,6 +1,9 @@
 import { spawnSync } from 'node:child_process'
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { expect, test } from 'vitest'
+import { expect, onTestFinished, test } from 'vitest'
 import { macNodeOptions } from './package/imitated-mac.ts'
 
 const runOnMac = (script: string, kernel?: string) =>
@@ -18,4 +21,36 @@ test('on a Mac, a script that needs Linux is refused before anything is installe
 
 test('a macOS that is too old for Node 24 is named', () => {
   expect(runOnMac('do:install:cli', '22.5.0').stderr).toContain('needs macOS 13.5 or newer')
+})
+
+/** Runs `install:cli` in an empty clone with these extra files, and returns the arguments that pnpm got. */
+const pnpmArgumentsIn = (extraFiles: readonly string[]): string => {
+  const root = mkdtempSync(join(tmpdir(), 'drover-run-'))
+  onTestFinished(() => rmSync(root, { recursive: true }))
+  const write = (path: string, text = '#!/bin/sh\necho "$@"\n'): void => {
+    mkdirSync(dirname(join(root, path)), { recursive: true })
+    writeFileSync(join(root, path), text, { mode: 0o755 })
+  }
+  const system = `${process.platform}-${process.arch}`
+  const programs = [
+    'npm',
+    `toolchain/node_modules/@pnpm/exe.${system}/pnpm`,
+    `node_modules/node-${system}/bin/node`,
+  ]
+  const manifests = ['.', 'scripts', 'test', 'toolchain', 'packages/cli'].map(
+    (folder) => `${folder}/package.json`,
+  )
+  const locks = ['pnpm-lock.yaml', 'pnpm-workspace.yaml', 'toolchain/package-lock.json']
+  for (const path of [...programs, ...manifests, ...locks, ...extraFiles]) write(path)
+  write('scripts/run.mjs', readFileSync(new URL('run.mjs', import.meta.url), 'utf8'))
+  return spawnSync(process.execPath, ['scripts/run.mjs', 'run', 'do:install:cli'], {
+    cwd: root,
+    env: { PATH: root },
+    encoding: 'utf8',
+  }).stdout
+}
+
+test('install:cli skips the development tools, but never removes them from a clone', () => {
+  expect(pnpmArgumentsIn([])).toContain('install --frozen-lockfile --prod')
+  expect(pnpmArgumentsIn(['node_modules/.bin/vitest'])).toContain('install --frozen-lockfile\n')
 })
