@@ -7,7 +7,7 @@ import {
   SMALL_SPEC,
 } from '../../../../../test/kit/coordinator/drive.ts'
 import { maintenanceSiteOf } from '../../../../../test/kit/coordinator/maintenance-site.ts'
-import { disconnectHost } from '../../../../../test/kit/coordinator/scripted-host.ts'
+import { disconnectHost, reportFacts } from '../../../../../test/kit/coordinator/scripted-host.ts'
 import { useHealth } from '../../../../../test/kit/coordinator/use-health.ts'
 import { useSite } from '../../../../../test/kit/coordinator/use-site.ts'
 import { advanceRollouts } from '../../automation/rollouts/advance-rollouts.ts'
@@ -54,6 +54,25 @@ describe('three servers and an agent', () => {
       ...cycleOf('node-2'),
     ])
     expect(site.cordoned()).toEqual(['node-4'])
+  })
+
+  it('a reboot drains its host if the other Nodes were uncordoned after the last report', async () => {
+    const others = ['node-1', 'node-2', 'node-3'].map(nodeOf)
+    for (const node of others) node.cordoned = true
+    await site.pass()
+    for (const node of others) node.cordoned = false
+    const { coordinator } = fixture
+    coordinator.clock.advance(5000)
+    const server = host('node-1')
+    const send = async (t: string) =>
+      t === 'observe' ? reportFacts(coordinator, server, fixture.site.nodes) : undefined
+    const session = coordinator.hub.session(server.id)
+    const original = { ...session }
+    Object.assign(session, { send })
+    await site.drover('reboot node-4 --yes')
+    Object.assign(session, original)
+    await site.untilRun('done')
+    expect(site.log).toEqual(cycleOf('node-4'))
   })
 
   it("a host that doesn't return causes no alert or repair until the time limit stops the run; retry continues", async () => {

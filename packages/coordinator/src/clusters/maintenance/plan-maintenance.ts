@@ -19,6 +19,7 @@ import { withMaintenanceFacts } from './maintenance-facts.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { StoredPlan } from '../plans/create-plan.ts'
 import { inspectForPlan } from '../plans/inspect-for-plan.ts'
+import { refreshNodes } from '../plans/refresh-hosts.ts'
 import { planWhenIdle, storeAndPlanRequest } from '../requests/plan-request.ts'
 import type { OperationDeps } from '../../fleet/context.ts'
 import { clusterActivityOf } from '../../fleet/state/activity.ts'
@@ -67,6 +68,7 @@ const planMaintenance = async <K extends MaintenanceRequest['kind']>(
   found: ClusterRow,
   { kind, choose, hosts, by, dryRun = false }: Maintenance<K>,
 ): Promise<StoredPlan> => {
+  await refreshNodes(context, found)
   const review =
     kind === 'uncordon'
       ? () => []

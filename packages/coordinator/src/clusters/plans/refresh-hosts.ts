@@ -10,6 +10,7 @@ import { hasNewNodeAddress } from '../../fleet/state/new-addresses.ts'
 import { memberHostsOf, memberIdsIn, serverIdsIn } from '../../fleet/state/queries.ts'
 import { requestFacts, requestInventoryRefresh } from '../../hosts/queries/request-reports.ts'
 import { hasStaleEtcdFacts } from '../../hosts/queries/observe-hosts.ts'
+import type { ClusterRow } from '../../store/clusters.ts'
 
 /**
  * Requests fresh facts from a cluster's connected members where their age matters, and waits a few seconds at
@@ -45,6 +46,20 @@ export const refreshInventories = async (context: Deps, ids: readonly HostId[]):
   const hosts = ids.filter((id) => seenAt(context, id) < requestedAt)
   const waiting = await requestInventoryRefresh(context, hosts)
   await waitUntil(context, () => waiting.every((id) => seenAt(context, id) >= requestedAt))
+}
+
+/**
+ * Requests a fresh list of Nodes, and waits a few seconds at most for the first server's answer. The user may
+ * just have cordoned or uncordoned one with kubectl.
+ */
+export const refreshNodes = async (context: Deps, { resolved }: ClusterRow): Promise<void> => {
+  const requestedAt = context.now()
+  const asked = await requestFacts(context, serverIdsIn(resolved.roles))
+  const listsNodes = (id: HostId): boolean =>
+    Boolean(context.state.hosts.get(id)?.facts?.value.cluster?.nodes)
+  const hasAnswered = (id: HostId): boolean =>
+    (context.state.hosts.get(id)?.facts?.seenAt ?? 0) >= requestedAt
+  await waitUntil(context, () => asked.every(hasAnswered) || asked.filter(listsNodes).some(hasAnswered))
 }
 
 /**
