@@ -269,7 +269,7 @@ describe.skipIf(skipOrFail() || (process.env['K3S_BIN'] ?? '') !== '')('bad inpu
       const twin = await site.lab.addHost({ name: 'twin', machineId: two.machineId })
       await site.join(twin)
       expect(await site.must(['describe', 'host', 'twin'])).toContain(
-        'twin has the same machine-id as two, so it was cloned from a template; give it its own with systemd-machine-id-setup',
+        'twin has the same machine-id as two, so it was cloned from a template; to give it its own, run this there and reboot: ',
       )
       expect((await describeHost(site, 'twin')).id).not.toBe((await describeHost(site, 'two')).id)
     })
