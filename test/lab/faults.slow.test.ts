@@ -215,7 +215,7 @@ describe.skipIf(skipOrFail() || (process.env['K3S_BIN'] ?? '') !== '')('bad inpu
       run = idIn(output, 'run')
       expect(output).toMatch(/^3 [^]*needs attention: .*\/etc\/drover\/VETO exists\nSee why with/)
       expect(await site.must(['status', 'home'])).toContain(
-        'Delete that file on the host, then run `drover retry RUN`.',
+        `Delete that file on the host, then run \`drover retry ${run}\`.`,
       )
     })
 

@@ -1,6 +1,7 @@
+import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { useTestDatabase } from '@drover/test/kit/coordinator/use-store.ts'
 import type { HostId, Run } from '@drover/protocol'
-import { expect, it } from 'vitest'
+import { describe, expect, it } from 'vitest'
 import { writeOrder } from '../../store/orders.ts'
 import { type RunRow, writeRun } from '../../store/runs.ts'
 import { emptyFleetState } from '../../fleet/state/fleet-state.ts'
@@ -51,4 +52,23 @@ it("runStepsView rereads a run's steps from the database only while they may sti
   expect(await detailsOf()).toEqual([[1], [1], [1]])
   await db.updateTable('orders').set({ attempt: 2 }).execute()
   expect(await detailsOf()).toEqual([[1], [2], [2]])
+})
+
+describe('a failed step', () => {
+  const fixture = useSite()
+
+  it.each([
+    ['order.veto', '`drover retry RUN`'],
+    ['etcd.remove', '`drover get members home`'],
+  ] as const)(
+    'the remedy of a step that failed with %s names the run or its cluster',
+    async (code, command) => {
+      fixture.site.hosts[0].script = () => ({ code })
+      const id = await fixture.startRun()
+      await fixture.until('asking')
+      const { context } = fixture.coordinator
+      const steps = (await runStepsView(context, [...context.state.runs.values()])).get(id)
+      expect(steps?.find((step) => step.code === code)?.remedy).toContain(command.replace('RUN', id))
+    },
+  )
 })

@@ -1,5 +1,5 @@
 import { setImmediate } from 'node:timers/promises'
-import { ERRORS, type OrderResponse, type RunResponse } from '@drover/protocol'
+import { ERRORS, type ErrorCode, type OrderResponse, type RunResponse } from '@drover/protocol'
 import type { Context } from '../../fleet/context.ts'
 import { ABANDON_REASONS } from '../../core/run/order.ts'
 import { isRunOver } from '../../core/run/run.ts'
@@ -34,7 +34,7 @@ export const runStepsView = async (
     )
     for (const run of page) {
       const orders = (read.get(run.id) ?? []).map((order) => state.orders.get(order.id) ?? order)
-      const steps = orders.map((order) => orderView(state, order))
+      const steps = orders.map((order) => orderView(state, run, order))
       views.set(run.id, steps)
       if (isRunOver(run) && orders.every(({ endedAt }) => endedAt !== null)) cacheSteps(cache, run.id, steps)
     }
@@ -53,7 +53,11 @@ const detailOf = ({ state, endedAt }: OrderSummary): string => {
   return 'detail' in state ? state.detail : 'message' in state ? state.message : ''
 }
 
-const orderView = (fleet: FleetState, order: OrderSummary): OrderResponse => {
+/** Fills in the placeholders of the error's remedy, so that its commands work as printed. */
+const remedyOf = (code: ErrorCode, { id, cluster }: RunRow): string =>
+  ERRORS[code].remedy.replaceAll(/\b(?:RUN|CLUSTER)\b/g, (name) => (name === 'RUN' ? id : cluster))
+
+const orderView = (fleet: FleetState, run: RunRow, order: OrderSummary): OrderResponse => {
   const { state } = order
   const code = state.kind === 'failed' || state.kind === 'refused' ? state.code : null
   return {
@@ -65,7 +69,7 @@ const orderView = (fleet: FleetState, order: OrderSummary): OrderResponse => {
     state: state.kind,
     detail: detailOf(order),
     code,
-    remedy: code === null ? null : ERRORS[code].remedy,
+    remedy: code === null ? null : remedyOf(code, run),
     evidence: state.kind === 'failed' ? state.evidence : '',
     createdAt: order.createdAt,
     endedAt: order.endedAt,
