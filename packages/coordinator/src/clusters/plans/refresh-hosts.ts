@@ -59,6 +59,7 @@ export const refreshNodes = async (context: Deps, { resolved }: ClusterRow): Pro
     Boolean(context.state.hosts.get(id)?.facts?.value.cluster?.nodes)
   const hasAnswered = (id: HostId): boolean =>
     (context.state.hosts.get(id)?.facts?.seenAt ?? 0) >= requestedAt
+  // A server whose k3s is down answers without Nodes, so its answer ends the wait only if it is the last.
   await waitUntil(context, () => asked.every(hasAnswered) || asked.filter(listsNodes).some(hasAnswered))
 }
 
