@@ -7,6 +7,24 @@ import { skipOrFail } from './skip-or-fail.ts'
 
 const POLL = { timeout: 240_000, interval: 3000 }
 
+/** Holds Helm in the middle of an upgrade, until the ConfigMap `unblock` exists. */
+const BLOCKING_HOOK = {
+  apiVersion: 'v1',
+  kind: 'Pod',
+  metadata: { name: 'hook', annotations: { 'helm.sh/hook': 'pre-upgrade' } },
+  spec: {
+    restartPolicy: 'Never',
+    containers: [
+      {
+        name: 'hook',
+        image: 'busybox:lab',
+        command: ['true'],
+        envFrom: [{ configMapRef: { name: 'unblock' } }],
+      },
+    ],
+  },
+}
+
 const missing = missingForShop()
 if (missing !== null) process.stdout.write(`traefik-upgrades: skipped, because it ${missing}\n`)
 
@@ -71,6 +89,21 @@ describe.skipIf(skipOrFail() || missing !== null)(
       await onAllHosts('systemctl start drover-agent')
       await awaitRollout('--log.level=WARN')
       expect(await inSystem('get service traefik -o jsonpath={.metadata.uid}')).toBe(service)
+    })
+
+    test('an upgrade whose Helm is killed is repeated, without an uninstall', async () => {
+      const service = await inSystem('get service traefik -o jsonpath={.metadata.uid}')
+      await setValues(
+        JSON.stringify({ logs: { general: { level: 'FATAL' } }, extraObjects: [BLOCKING_HOOK] }),
+      )
+      await expect.poll(() => inSystem('get pods -o name'), POLL).toContain('pod/hook')
+      await inSystem('delete pod -l job-name=helm-install-traefik --grace-period=1')
+      await inSystem('create configmap unblock')
+      await awaitRollout('--log.level=FATAL')
+      await awaitStatus(tour, /^home is healthy/)
+      expect(await inSystem('get service traefik -o jsonpath={.metadata.uid}')).toBe(service)
+      // k3s marks the interrupted revision as failed.
+      expect(await inSystem('delete secrets -l status=failed -o name')).toContain('traefik')
     })
 
     test("an update to the host's network finishes, and the user's own replicas win", async () => {

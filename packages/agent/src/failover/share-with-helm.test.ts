@@ -2,6 +2,7 @@ import { gzipSync } from 'node:zlib'
 import { objectAt } from '@drover/test/kit/k3s-double/src/api/kube-object.ts'
 import { openCluster, PATHS, podOf, SYSTEM } from '@drover/test/kit/resident/failover-cluster.ts'
 import { expect, it } from 'vitest'
+import { chartSettingsFor } from '../core/failover/helm-sharing.ts'
 import { createChartsCheck } from '../health/checks/packaged-charts.ts'
 import { helmJobPath, revisionsPath } from '../host/read/addons/helm.ts'
 
@@ -81,4 +82,20 @@ it('repeats a job that has skipped its upgrade, and no other', async () => {
   objects[pod] = podOf('helm')
   expect(await keepsJobAfter('Upgrading helm chart')).toBe(true)
   expect(await keepsJobAfter('Current release revision 3 does not match expected revision 2')).toBe(false)
+})
+
+it.each([
+  ['repeats an interrupted upgrade', 'pending-upgrade', false],
+  ["doesn't repeat a failed upgrade, which would uninstall Traefik,", 'failed', true],
+  ["doesn't repeat an interrupted rollback, which would uninstall Traefik,", 'pending-rollback', true],
+])("%s after k3s's retry has skipped it", async (_, status, keepsJob) => {
+  const { settings, objects, edit } = openWithRelease(status, 'Preparing upgrade')
+  const pod = `/api/v1${SYSTEM}/pods/helm`
+  const message = 'Current release revision 2 does not match expected revision 1'
+  edit(CHART, { spec: { set: chartSettingsFor('3', '') } })
+  objects[pod] = podOf('helm')
+  edit(pod, { status: { containerStatuses: [{ state: { terminated: { message } } }] } })
+  await settings()
+  expect(helmJobPath(RELEASE) in objects).toBe(keepsJob)
+  expect(objects).toHaveProperty([RECORD])
 })

@@ -7,6 +7,7 @@ import {
   hasSkippedHelm,
   HelmPodSchema,
   isOwnConflict,
+  upgradesInPlace,
 } from '../core/failover/helm-sharing.ts'
 import type { Metadata } from '../core/kubernetes/workload.ts'
 import type { HostWriter } from '../host/host.ts'
@@ -62,7 +63,7 @@ const forgetOwnFailure = async (host: HostWriter, api: ClusterApi, revision: Met
   return (await host.kube.change({ method: 'DELETE', path }))?.status === 200
 }
 
-/** A user's change is skipped if it comes during a job that Drover has caused. */
+/** A change is skipped if it comes during another job, or if its own job's first pod died during the upgrade. */
 const wasChangeSkipped = async (api: ClusterApi, release: ObjectName): Promise<boolean> => {
   const uid = (await readHelmJob(api, release))?.metadata.uid ?? ''
   const path = `/api/v1/namespaces/${release.namespace}/pods?${labelQuery(`controller-uid=${uid}`)}` as const
@@ -70,8 +71,8 @@ const wasChangeSkipped = async (api: ClusterApi, release: ObjectName): Promise<b
 }
 
 /**
- * Keeps a packaged chart upgradable, and repeats an upgrade that Drover made fail. Resolves with true if its
- * HelmChart needed no change.
+ * Keeps a packaged chart upgradable, and repeats an upgrade that k3s skipped or Drover made fail. Resolves
+ * with true if its HelmChart needed no change.
  */
 export const shareWithHelm = async (
   host: HostWriter,
@@ -85,11 +86,11 @@ export const shareWithHelm = async (
   const patch = chartPatchOf(chart, settings)
   const revision = (await disown(host, paths)) ? await readFinishedRevision(api, release) : null
   if (revision === null) return false
-  const isDeployed = revision.labels['status'] === 'deployed'
-  if (!isDeployed && !(await forgetOwnFailure(host, api, revision))) return false
+  const isUpgradable = upgradesInPlace(revision.labels['status'])
+  if (!isUpgradable && !(await forgetOwnFailure(host, api, revision))) return false
   // k3s starts a new job when the HelmChart changes, or when the old job is gone.
   if (patch !== null) await patchUnlessChanged(host, path, patch)
-  else if (!isDeployed || (await wasChangeSkipped(api, release)))
+  else if (!isUpgradable || (await wasChangeSkipped(api, release)))
     await changeObject(host, {
       method: 'DELETE',
       path: `${helmJobPath(release)}?propagationPolicy=Background`,

@@ -53,6 +53,10 @@ export const chartPatchOf = (
   return changes.length === 0 ? null : { metadata, spec: { set: Object.fromEntries(changes) } }
 }
 
+/** True if a new job of k3s would upgrade a release with this status, instead of uninstalling it first. */
+export const upgradesInPlace = (status: string | undefined): boolean =>
+  status === 'deployed' || status === 'pending-upgrade'
+
 /** True if a release has failed over a field that Drover owned. */
 export const isOwnConflict = (helmError: string): boolean =>
   new RegExp(`conflicts? with "${OWN_MANAGER}"`).test(helmError)
@@ -64,7 +68,7 @@ export const HelmPodSchema = z.object({
   status: z.object({ containerStatuses: z.array(ExitSchema).default([]) }),
 })
 
-/** True if k3s's job has ended without running Helm, because the job before it made a revision meanwhile. */
+/** True if k3s's job has ended without running Helm, because an earlier pod made a revision meanwhile. */
 export const hasSkippedHelm = ({ status }: z.infer<typeof HelmPodSchema>): boolean =>
   status.containerStatuses.some(({ state }) =>
     state.terminated.message.includes('does not match expected revision'),
