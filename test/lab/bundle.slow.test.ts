@@ -95,7 +95,9 @@ describe.skipIf(skipOrFail() || !canRunAddon('traefik') || !hasTools)(
         chart: `${web}/${chart}`,
         values: { image: { registry, tag: 'v3.7.1' } },
       }
-      const file = site.spec('two-vps', JSON.stringify({ ...example, addons: [traefik, ...example.addons] }))
+      // Volume backups would add restic, whose pinned hash only its real release has.
+      const spec = { ...example, volumeBackups: false, addons: [traefik, ...example.addons] }
+      const file = site.spec('two-vps', JSON.stringify(spec))
       return runCommand(
         [process.execPath, CLI, 'bundle', '-f', file, '-o', folder(), '--from', web, '--arch', arch],
         {
