@@ -60,15 +60,18 @@ describe('a failed step', () => {
   it.each([
     ['order.veto', '`drover retry RUN`'],
     ['etcd.remove', '`drover get members home`'],
+    ['k3s.objects', '`drover logs NAME`'],
+    ['node.drain', '--force-drain HOST`'],
   ] as const)(
-    'the remedy of a step that failed with %s names the run or its cluster',
+    'the remedy of a step that failed with %s has the names that its order knows',
     async (code, command) => {
       fixture.site.hosts[0].script = () => ({ code })
       const id = await fixture.startRun()
       await fixture.until('asking')
       const { context } = fixture.coordinator
       const steps = (await runStepsView(context, [...context.state.runs.values()])).get(id)
-      expect(steps?.find((step) => step.code === code)?.remedy).toContain(command.replace('RUN', id))
+      const failed = steps.find((step) => step.code === code)
+      expect(failed.remedy).toContain(command.replace('RUN', id).replace('NAME', failed.host))
     },
   )
 })

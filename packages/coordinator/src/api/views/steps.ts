@@ -1,6 +1,7 @@
 import { setImmediate } from 'node:timers/promises'
 import { ERRORS, type ErrorCode, type OrderResponse, type RunResponse } from '@drover/protocol'
 import type { Context } from '../../fleet/context.ts'
+import { fillRemedy } from '../../core/run/fill-remedy.ts'
 import { ABANDON_REASONS } from '../../core/run/order.ts'
 import { isRunOver } from '../../core/run/run.ts'
 import { type OrderSummary, readOrdersOfRuns } from '../../store/orders.ts'
@@ -53,23 +54,30 @@ const detailOf = ({ state, endedAt }: OrderSummary): string => {
   return 'detail' in state ? state.detail : 'message' in state ? state.message : ''
 }
 
-/** Fills in the placeholders of the error's remedy, so that its commands work as printed. */
-const remedyOf = (code: ErrorCode, { id, cluster }: RunRow): string =>
-  ERRORS[code].remedy.replaceAll(/\b(?:RUN|CLUSTER)\b/g, (name) => (name === 'RUN' ? id : cluster))
+/** A server reports these about another host, so their remedy's HOST isn't the order's. */
+const ABOUT_ANOTHER_HOST: ReadonlySet<ErrorCode> = new Set(['node.drain', 'etcd.promote'])
+
+const remedyOf = (code: ErrorCode, { id, cluster }: RunRow, host: string): string =>
+  fillRemedy(ERRORS[code].remedy, {
+    RUN: id,
+    CLUSTER: cluster,
+    ...(ABOUT_ANOTHER_HOST.has(code) ? {} : { HOST: host }),
+  })
 
 const orderView = (fleet: FleetState, run: RunRow, order: OrderSummary): OrderResponse => {
   const { state } = order
+  const host = hostNameOf(fleet, order.host)
   const code = state.kind === 'failed' || state.kind === 'refused' ? state.code : null
   return {
     id: order.id,
     kind: order.kind,
-    host: hostNameOf(fleet, order.host),
+    host,
     does: copyMessage(describeStep(order.kind, stepParamsOf(order))),
     attempt: order.attempt,
     state: state.kind,
     detail: detailOf(order),
     code,
-    remedy: code === null ? null : remedyOf(code, run),
+    remedy: code === null ? null : remedyOf(code, run, host),
     evidence: state.kind === 'failed' ? state.evidence : '',
     createdAt: order.createdAt,
     endedAt: order.endedAt,

@@ -1,5 +1,6 @@
 import { DroverError, ERRORS, STEPS } from '@drover/protocol'
 import type { OffDeclaration } from '@drover/protocol/maintenance'
+import { fillRemedy } from '../../core/run/fill-remedy.ts'
 import type { Context } from '../../fleet/context.ts'
 import { nodeNameOfHost, requireHost } from '../../fleet/state/host-name.ts'
 import { stepParamsOf } from '../../fleet/state/orders.ts'
@@ -47,6 +48,6 @@ export const readDeclaration = async (
   const about = { id: order.id as OffDeclaration['id'], host: name, cluster: cluster.name, ...NO_OUTCOME }
   if (order.state.kind === 'done') return { ...about, ...successOf(order, order.state.result) }
   if (order.endedAt === null) return { ...about, state: 'running' }
-  const remedy = remedyOf(order, node).replaceAll('HOST', name)
+  const remedy = fillRemedy(remedyOf(order, node), { CLUSTER: cluster.name, HOST: name })
   return { ...about, state: 'failed', message: orderFailureOf(order.state), remedy }
 }

@@ -12,6 +12,7 @@ import {
 } from '../../core/etcd/defrag.ts'
 import { type EtcdCluster, etcdProblem, findDefragRefusal, findServerNotUp } from '../../core/etcd/servers.ts'
 import { makeAction } from '../../core/planner/actions/action.ts'
+import { fillRemedy } from '../../core/run/fill-remedy.ts'
 import type { OrderState } from '../../core/run/order.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
@@ -120,11 +121,8 @@ const withResult = (defrag: Defrag, { kind, host }: DefragStep, result: unknown)
 const failureOf = (state: OrderState, { cluster, host }: { cluster: string; host: string }): EtcdProblem => {
   const code = 'code' in state ? state.code : 'etcd.member-down'
   const message = orderFailureOf(state) ?? 'the step has no usable result'
-  const remedy = ERRORS[code].remedy
-    .replaceAll('drover retry RUN', 'drover etcd defrag CLUSTER')
-    .replaceAll('CLUSTER', cluster)
-    .replaceAll('HOST', host)
-  return { message: `${host}: ${message}`, remedy }
+  const remedy = ERRORS[code].remedy.replaceAll('drover retry RUN', 'drover etcd defrag CLUSTER')
+  return { message: `${host}: ${message}`, remedy: fillRemedy(remedy, { CLUSTER: cluster, HOST: host }) }
 }
 
 /** Applies the result of the step in flight. Returns null while there is none yet. */

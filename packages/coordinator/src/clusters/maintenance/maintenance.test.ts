@@ -301,6 +301,21 @@ describe('one server, an agent and two hosts in no cluster', () => {
     expect(site.log).toEqual(['reboot node-3'])
   })
 
+  it('a failed reboot of a host in no cluster advises another reboot, since it has no run to retry', async () => {
+    await bringUp(spec)
+    host('node-3').script = () => ({ code: 'order.veto' })
+    const token = fixture.admin
+    const { json } = await callApi(fixture.coordinator, 'POST /api/v1/hosts/node-3/reboot', {
+      token,
+      body: {},
+    })
+    await site.pass()
+    const read = `GET /api/v1/hosts/node-3/reboots/${String(json['id'])}` as const
+    expect((await callApi(fixture.coordinator, read, { token })).json['remedy']).toContain(
+      '`drover reboot node-3`',
+    )
+  })
+
   it("--all is a rollout that stops at a host's VETO, and reboots each host once when it is resumed", async () => {
     await bringUp(spec)
     host('node-3').script = () => ({ code: 'order.veto', message: 'the file /etc/drover/VETO exists' })

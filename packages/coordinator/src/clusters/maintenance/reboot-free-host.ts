@@ -5,6 +5,7 @@ import type { ChangeDeps, Context, OrderDeps } from '../../fleet/context.ts'
 import { requireHost } from '../../fleet/state/host-name.ts'
 import { makeAction } from '../../core/planner/actions/action.ts'
 import { agentTooOldFinding } from '../../core/planner/agent-support.ts'
+import { fillRemedy } from '../../core/run/fill-remedy.ts'
 import { clusterOfHost, isCloned, isHostOnline } from '../../fleet/state/queries.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import type { HostRow } from '../../store/hosts.ts'
@@ -24,9 +25,14 @@ const withoutOrder = ({ name }: HostRow, state: 'not-needed' | 'planned'): HostR
   endedAt: null,
 })
 
-const outcomeOf = ({ state, endedAt }: OrderRow): Pick<HostReboot, 'state' | 'message' | 'remedy'> => {
-  if (state.kind === 'failed' || state.kind === 'refused')
-    return { state: 'failed', message: state.message, remedy: ERRORS[state.code].remedy }
+const outcomeOf = (
+  { state, endedAt }: OrderRow,
+  host: string,
+): Pick<HostReboot, 'state' | 'message' | 'remedy'> => {
+  if (state.kind === 'failed' || state.kind === 'refused') {
+    const remedy = ERRORS[state.code].remedy.replaceAll('drover retry RUN', 'drover reboot HOST')
+    return { state: 'failed', message: state.message, remedy: fillRemedy(remedy, { HOST: host }) }
+  }
   if (state.kind === 'done') return { state: 'done', message: null, remedy: null }
   return endedAt === null
     ? { state: 'rebooting', message: null, remedy: null }
@@ -36,7 +42,7 @@ const outcomeOf = ({ state, endedAt }: OrderRow): Pick<HostReboot, 'state' | 'me
 export const rebootOf = ({ name }: HostRow, order: OrderRow): HostReboot => ({
   id: order.id as HostReboot['id'],
   host: name,
-  ...outcomeOf(order),
+  ...outcomeOf(order, name),
   startedAt: order.createdAt,
   endedAt: order.endedAt,
 })
