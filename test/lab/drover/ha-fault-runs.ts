@@ -63,7 +63,12 @@ export const runWithInjectedFaults = async (
   const since = Date.now()
   const before = (await listResources(site, 'runs', RunResponseSchema))[0]?.id
   const commandResult = site.drover(command, { timeoutMs: 290_000 })
-  await Promise.all([commandResult, ...faults.map((fault) => injectFault(site, fault, since))])
+  try {
+    await Promise.all(faults.map((fault) => injectFault(site, fault, since)))
+  } catch (error) {
+    const { stdout, stderr } = await commandResult
+    throw new Error(`a fault wasn't injected. The command printed:\n${stdout}${stderr}`, { cause: error })
+  }
   stdoutOrThrow(['drover', ...command], await commandResult)
   return until(
     'the run to end',
