@@ -44,7 +44,8 @@ find / /var/lib/rancher/ -xdev \\( ${without.map((path) => `-path ${path}`).join
 find /run /var/log -maxdepth 1 ! -name sshd.pid -printf 'file %p %y %m %u %l\\n'
 for top in /run/k3s /run/flannel /run/netns; do [ ! -e $top ] || find $top -xdev -printf 'file %p %y %m %u %l\\n'; done
 find /etc /usr/local /opt /var/lib /var/lib/rancher/ -xdev \\( ${without.map((path) => `-path ${path}`).join(' -o ')} \\) -prune -o -type f -exec sha256sum {} + | sed 's/^/hash /'
-systemctl list-unit-files --no-legend --no-pager | awk '$1 !~ /^(run|drover-command)-/ {print "unit", $1, $2}'
+# With --root, systemctl reads the files itself. Over D-Bus, the list can time out on a busy machine.
+systemctl --root=/ list-unit-files --no-legend --no-pager | awk '$1 !~ /^(run|drover-command)-/ {print "unit", $1, $2}'
 systemctl list-units --no-legend --no-pager --plain --all --state=failed,active --type=service | awk '$1 !~ /^(run|drover-command)-/ {print "service", $1, $3}' | grep -v systemd- || true
 ls /sys/class/net | sed 's/^/link /'
 ip -o address | awk '{print "address", $2, $4}'
