@@ -6,7 +6,7 @@ import { skipOrFail } from './skip-or-fail.ts'
 const LONG = { timeout: 1_800_000 }
 const POLL = { timeout: 400_000, interval: 5000 }
 const NEW: Record<string, string> = { one: '192.168.7.101', two: '192.168.7.102', three: '192.168.7.103' }
-const COMMAND = 'drover up 192.168.7.101 192.168.7.102 192.168.7.103'
+const COMMAND = 'drover up 192.168.7.101 192.168.7.103 192.168.7.102'
 const IS_K3S_RUNNING = 'systemctl is-active k3s | grep -q ^activ'
 const HAS_OLD_DATA = `grep -Eq '"incarnation": ?1' /var/lib/drover/claim.json`
 
