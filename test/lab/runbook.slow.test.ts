@@ -89,7 +89,6 @@ describe.skipIf(skipWalkthrough('runbook'))(
       await runRow('restore a volume')
       await awaitPod()
       expect(await inPod('cat /data/small')).toBe('kept\n')
-      expect(await runRow('delete the backups that a changed spec no longer keeps')).toContain('Keeping')
     })
 
     test('a worker joins, the cluster grows to three servers, and the worker leaves', async () => {
@@ -125,6 +124,7 @@ describe.skipIf(skipWalkthrough('runbook'))(
       await tour.type('kubectl create configmap before')
       await runRow('take a snapshot')
       expect(await runRow('prove that a backup restores')).toContain('restores: k3s started')
+      expect(await runRow('delete the backups that a changed spec no longer keeps')).toContain('Keeping')
       await tour.type('kubectl delete configmap before')
       await runRow('restore a snapshot', '', [['type the name', 'home']])
       expect(await tour.type('kubectl get configmap before -o name')).toBe('configmap/before\n')
