@@ -119,7 +119,8 @@ export const START_FAULTS: readonly Fault[] = [
     inject: 'stop; mount --bind $data $data; mount -o remount,bind,ro $data; restart',
     cause: /read-only/,
     reasons: ['DiskReadOnly'],
-    manual: 'mount -o remount,bind,rw $data; umount -l $data',
+    // The mount stays, because a running k3s would lose its working directory with it.
+    manual: 'mount -o remount,bind,rw $data',
   },
   {
     name: 'data-noexec',
