@@ -109,6 +109,13 @@ describe.skipIf(skipWalkthrough('runbook'))(
       expect(await runRow('see what would stop if a machine died')).toContain('If two died')
     })
 
+    test.runIf(IS_REAL_K3S)('a volume moves to another host with its data', async () => {
+      await runRow('move a volume')
+      await tour.type('kubectl -n shop rollout status deployment/files')
+      expect(await tour.type('kubectl -n shop get pods -o jsonpath={..nodeName}')).toMatch(/^(two|three)$/)
+      expect(await tour.type('kubectl -n shop exec deployment/files -- cat /data/small')).toBe('kept\n')
+    })
+
     test('maintenance', async () => {
       await runRow('take a machine out of service', 'two')
       await runRow('reboot a machine or a cluster', 'three')
