@@ -1,5 +1,11 @@
 import type { Action, Plan, PlannerInput, ResolvedConfig, Round, Run, Wait } from '@drover/protocol'
-import { type ApprovalContext, checkApprovals } from './check-approval.ts'
+import { awaitMissingVotes } from './await-missing-votes.ts'
+import {
+  type ApprovalContext,
+  checkApprovals,
+  isBelowPlannedTolerance,
+  plannedToleranceBefore,
+} from './check-approval.ts'
 import { planRound } from '../planner/plan-round.ts'
 import { faultToleranceOf, nonVotersOf } from '../planner/cluster-state/servers.ts'
 import { withoutOrdersOfOldMembers } from '../planner/cluster-state/old-members.ts'
@@ -96,26 +102,28 @@ const completionOf = (input: PlannerInput, plan: Plan): RunCompletion => {
 export const decideRound = (rawInput: PlannerInput, run: Run | null, plan: Plan | null): RoundDecision => {
   if (run === null || plan === null || !isRunActive(run)) return decideWithoutRun(rawInput, run)
   const input = withoutOrdersOfOldMembers(withLostHosts(rawInput))
-  const round = withFindingWaits(planRound(input))
-  const waiting = waitStartTimes(input, round.waits)
+  const planned = withFindingWaits(planRound(input))
   const { tolerates } = faultToleranceOf(input)
   const voteless = nonVotersOf(input)
-  const verdicts = checkApprovals(round.actions, {
-    run,
-    plan,
-    tolerates,
-    voteless,
-    tried: input.tried ?? {},
-  })
-  const isForbidden = round.findings.some(({ level }) => level === 'fatal')
+  const approval = { run, plan, tolerates, voteless, tried: input.tried ?? {} }
+  const verdicts = checkApprovals(planned.actions, approval)
+  const isForbidden = planned.findings.some(({ level }) => level === 'fatal')
   const send = isForbidden
     ? []
     : verdicts.flatMap(({ action, verdict }) => (verdict === 'ask' ? [] : [action]))
   const needApproval = verdicts.flatMap(({ action, verdict }) => (verdict === 'ask' ? [action] : []))
+  const [firstHeld] = needApproval
+  const lacksTolerance =
+    firstHeld !== undefined &&
+    isBelowPlannedTolerance(approval, firstHeld, plannedToleranceBefore(firstHeld, approval) ?? 0)
+  const voteWaits = lacksTolerance ? awaitMissingVotes(input) : []
+  const round = { ...planned, waits: [...planned.waits, ...voteWaits] }
+  const waiting = waitStartTimes(input, round.waits)
+  const asks = voteWaits.length === 0 ? needApproval : []
   const sent = send.reduce((one, { key }) => transitionRun(one, { kind: 'sent', key }), run)
   const event = nextRunEvent(
     { ...input, waiting },
-    { run: sent, plan, round, tolerates, voteless, sent: send.length, asks: needApproval },
+    { run: sent, plan, round, tolerates, voteless, sent: send.length, asks },
   )
   const next = transitionRun(sent, event)
   return {

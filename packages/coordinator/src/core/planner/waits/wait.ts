@@ -50,6 +50,7 @@ export const WAIT_LIMITS_MS = {
   lostQuorum: minutes(6),
   ca: minutes(10),
   finding: minutes(2),
+  tolerance: minutes(2),
   vip: minutes(5),
 } as const
 

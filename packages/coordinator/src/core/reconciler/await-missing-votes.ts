@@ -1,0 +1,19 @@
+import type { PlannerInput, Wait } from '@drover/protocol'
+import { isOfflinePastGrace } from '../planner/cluster-state/membership.ts'
+import { quorumMembersOf } from '../planner/cluster-state/servers.ts'
+import { expiredWaits, WAIT_LIMITS_MS, waitEtcdVote } from '../planner/waits/wait.ts'
+
+/**
+ * Returns the waits of a run whose cluster tolerates fewer failures than planned, because an election or a
+ * reboot takes votes away only briefly. Returns none once the operator has to decide.
+ */
+export const awaitMissingVotes = (input: PlannerInput): readonly Wait[] => {
+  const missing = quorumMembersOf(input).filter(({ membership }) => membership !== 'voter')
+  if (missing.some((server) => isOfflinePastGrace(input, server))) return []
+  const waits = missing.map((server) => ({
+    ...waitEtcdVote(server),
+    key: `tolerance@${server.id}`,
+    limit: WAIT_LIMITS_MS.tolerance,
+  }))
+  return expiredWaits(waits, input.waiting, input.now).length > 0 ? [] : waits
+}
