@@ -127,7 +127,7 @@ describe.skipIf(skipOrFail() || !canRunAddon('traefik') || !hasTools)(
       const none = await bundle('traefik-9.9.9.tgz')
       const other = await bundle('traefik.tgz', 'arm64')
       expect([none.code, none.stderr]).toEqual([1, expect.stringMatching(/traefik-9\.9\.9\.tgz.*404/s)])
-      expect([other.code, other.stderr]).toEqual([1, expect.stringContaining('is for amd64 alone')])
+      expect([other.code, other.stderr]).toEqual([1, expect.stringContaining('is only for amd64')])
     })
 
     test("planning the bundle's spec reports the missing chart until the bundle is imported", async () => {
