@@ -1,8 +1,9 @@
 import { join } from 'node:path'
+import { HostResponseSchema } from '@drover/protocol'
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
 import type { InjectedFault } from './drover/inject-fault.ts'
 import { nextK3sBinary } from './drover/k3s-binary.ts'
-import { openSite, type Site } from './drover/site.ts'
+import { listResources, openSite, type Site } from './drover/site.ts'
 import {
   type ClusterEndState,
   waitForClusterEndState,
@@ -11,6 +12,7 @@ import {
   HA_SERVERS,
 } from './drover/ha-fault-runs.ts'
 import { skipOrFail } from './skip-or-fail.ts'
+import { until } from './until.ts'
 
 const CLUSTER = 'lasting'
 
@@ -109,7 +111,16 @@ describe.skipIf(skipOrFail())('forty faults during upgrades and rotations', () =
     await site.must(['apply', '-f', now, '--yes', '--wait'], { timeoutMs: 600_000 })
   }, 900_000)
   afterAll(() => site.close())
-  beforeEach(() => clearFakeK3sEventLogs(site))
+  beforeEach(async () => {
+    // The last fault may have killed the coordinator, and a rotation is refused until every server is back.
+    await until(
+      'all hosts to be connected',
+      async () =>
+        (await listResources(site, 'hosts', HostResponseSchema)).every(({ online }) => online) || null,
+      { limitMs: 180_000 },
+    )
+    await clearFakeK3sEventLogs(site)
+  })
 
   const runWithFaults = (command: readonly string[], faults: readonly Fault[]): Promise<string> =>
     runWithInjectedFaults(
