@@ -3,12 +3,15 @@ import { startTestCoordinator, type TestCoordinator } from '@drover/test/kit/coo
 import {
   advanceSecondsUntil,
   enrolServerAndWorker,
+  enrolThreeServersAndWorker,
+  LARGE_SPEC,
   runStateOf,
   type ScriptedFleet,
   SMALL_SPEC,
 } from '@drover/test/kit/coordinator/drive.ts'
 import { disconnectHost, reportFacts } from '@drover/test/kit/coordinator/scripted-host.ts'
-import { afterEach, beforeEach, expect, it } from 'vitest'
+import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
+import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 
 const fixture = {} as { coordinator: TestCoordinator; site: ScriptedFleet; operator: string }
 beforeEach(async () => {
@@ -90,4 +93,23 @@ it('asks a member whose k3s is down for new facts, because it may just have been
     false,
     true,
   ])
+})
+
+describe('three servers and an agent', () => {
+  const large = useSite(enrolThreeServersAndWorker)
+
+  it("once a server's k3s is down, asks all servers for new facts, because they may have stopped with it", async () => {
+    const { coordinator, site } = large
+    await large.approve(await large.forecast(LARGE_SPEC))
+    await large.until('done')
+    const [server] = site.hosts
+    server.facts = { ...server.facts, k3s: { ...server.facts.k3s, state: 'stopped' } }
+    for (const host of site.hosts) await reportFacts(coordinator, host, site.nodes)
+    coordinator.clock.advance(1000)
+    const countRequests = () =>
+      site.hosts.map(({ id }) => coordinator.hub.sent.get(id).filter(({ t }) => t === 'observe').length)
+    const before = countRequests()
+    await large.forecast(LARGE_SPEC)
+    expect(countRequests().map((count, at) => count - before[at])).toEqual([1, 0, 1, 1])
+  })
 })

@@ -22,12 +22,18 @@ const refreshMemberFacts = async (context: Deps, cluster: string): Promise<void>
   if (resolved === undefined) return
   const { roles, etcd } = resolved
   const requestedAt = context.now()
+  // Whatever has stopped one server may have stopped others that have yet to report it.
+  const isServerDown = serverIdsIn(roles).some((id) => wasDownBefore(context, id, requestedAt))
+  const isVoteOutdated = (id: HostId): boolean =>
+    isServerDown ? factsSeenAt(context, id) < requestedAt : hasStaleEtcdFacts(context, id)
   const isOutdated = (id: HostId): boolean =>
-    (etcd !== undefined && roles[id] === 'server' && hasStaleEtcdFacts(context, id)) ||
+    (etcd !== undefined && roles[id] === 'server' && isVoteOutdated(id)) ||
     wasDownBefore(context, id, requestedAt)
   const waiting = await requestFacts(context, memberIdsIn(roles).filter(isOutdated))
   await waitUntil(context, () => !waiting.some(isOutdated))
 }
+
+const factsSeenAt = ({ state }: Deps, id: HostId): number => state.hosts.get(id)?.facts?.seenAt ?? 0
 
 const wasDownBefore = ({ state }: Deps, id: HostId, time: number): boolean => {
   const facts = state.hosts.get(id)?.facts ?? null
@@ -57,8 +63,7 @@ export const refreshNodes = async (context: Deps, { resolved }: ClusterRow): Pro
   const asked = await requestFacts(context, serverIdsIn(resolved.roles))
   const listsNodes = (id: HostId): boolean =>
     Boolean(context.state.hosts.get(id)?.facts?.value.cluster?.nodes)
-  const hasAnswered = (id: HostId): boolean =>
-    (context.state.hosts.get(id)?.facts?.seenAt ?? 0) >= requestedAt
+  const hasAnswered = (id: HostId): boolean => factsSeenAt(context, id) >= requestedAt
   // A server whose k3s is down answers without Nodes, so its answer ends the wait only if it is the last.
   await waitUntil(context, () => asked.every(hasAnswered) || asked.filter(listsNodes).some(hasAnswered))
 }
