@@ -95,7 +95,7 @@ export const isBelowPlannedTolerance = (
 ): boolean => change !== null && tolerates + (voteless?.has(change) === true ? 1 : 0) < before
 
 type ApprovedRun = { readonly run: Run; readonly plan: Plan }
-type RunContext = ApprovalContext & ApprovedRun
+export type RunContext = ApprovalContext & ApprovedRun
 
 /**
  * A leaving agent waits for its own drain, so a server that the plan removes after it can be gone first. For

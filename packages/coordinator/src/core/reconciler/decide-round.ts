@@ -1,11 +1,6 @@
 import type { Action, Plan, PlannerInput, ResolvedConfig, Round, Run, Wait } from '@drover/protocol'
 import { awaitMissingVotes } from './await-missing-votes.ts'
-import {
-  type ApprovalContext,
-  checkApprovals,
-  isBelowPlannedTolerance,
-  plannedToleranceBefore,
-} from './check-approval.ts'
+import { type ApprovalContext, checkApprovals } from './check-approval.ts'
 import { planRound } from '../planner/plan-round.ts'
 import { faultToleranceOf, nonVotersOf } from '../planner/cluster-state/servers.ts'
 import { withoutOrdersOfOldMembers } from '../planner/cluster-state/old-members.ts'
@@ -112,11 +107,7 @@ export const decideRound = (rawInput: PlannerInput, run: Run | null, plan: Plan 
     ? []
     : verdicts.flatMap(({ action, verdict }) => (verdict === 'ask' ? [] : [action]))
   const needApproval = verdicts.flatMap(({ action, verdict }) => (verdict === 'ask' ? [action] : []))
-  const [firstHeld] = needApproval
-  const lacksTolerance =
-    firstHeld !== undefined &&
-    isBelowPlannedTolerance(approval, firstHeld, plannedToleranceBefore(firstHeld, approval) ?? 0)
-  const voteWaits = lacksTolerance ? awaitMissingVotes(input) : []
+  const voteWaits = awaitMissingVotes(input, approval, needApproval)
   const round = { ...planned, waits: [...planned.waits, ...voteWaits] }
   const waiting = waitStartTimes(input, round.waits)
   const asks = voteWaits.length === 0 ? needApproval : []
