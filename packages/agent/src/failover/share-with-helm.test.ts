@@ -43,6 +43,10 @@ it("doesn't interrupt Helm's job", async () => {
   expect(await openWithRelease('deployed', '', 'Running').settings()).toEqual({})
 })
 
+it("doesn't interrupt a user's own `helm upgrade`", async () => {
+  expect(await openWithRelease('pending-upgrade').settings()).toEqual({})
+})
+
 it("repeats an upgrade that failed over Drover's replicas", async () => {
   const { settings, objects } = openWithRelease(
     'failed',

@@ -1,4 +1,5 @@
 import {
+  canUpgrade,
   chartPatchOf,
   type ChartSettings,
   ChartSettingsSchema,
@@ -7,7 +8,6 @@ import {
   hasSkippedHelm,
   HelmPodSchema,
   isOwnConflict,
-  upgradesInPlace,
 } from '../core/failover/helm-sharing.ts'
 import type { Metadata } from '../core/kubernetes/workload.ts'
 import type { HostWriter } from '../host/host.ts'
@@ -86,11 +86,12 @@ export const shareWithHelm = async (
   const patch = chartPatchOf(chart, settings)
   const revision = (await disown(host, paths)) ? await readFinishedRevision(api, release) : null
   if (revision === null) return false
-  const isUpgradable = upgradesInPlace(revision.labels['status'])
+  const wasSkipped = await wasChangeSkipped(api, release)
+  const isUpgradable = canUpgrade(revision.labels['status'], wasSkipped)
   if (!isUpgradable && !(await forgetOwnFailure(host, api, revision))) return false
   // k3s starts a new job when the HelmChart changes, or when the old job is gone.
   if (patch !== null) await patchUnlessChanged(host, path, patch)
-  else if (!isUpgradable || (await wasChangeSkipped(api, release)))
+  else if (!isUpgradable || wasSkipped)
     await changeObject(host, {
       method: 'DELETE',
       path: `${helmJobPath(release)}?propagationPolicy=Background`,

@@ -53,9 +53,13 @@ export const chartPatchOf = (
   return changes.length === 0 ? null : { metadata, spec: { set: Object.fromEntries(changes) } }
 }
 
-/** True if a new job of k3s would upgrade a release with this status, instead of uninstalling it first. */
-export const upgradesInPlace = (status: string | undefined): boolean =>
-  status === 'deployed' || status === 'pending-upgrade'
+/**
+ * True if a new job may upgrade a release with this status. k3s would uninstall a failed one. A pending
+ * upgrade counts as interrupted only if the last job has skipped it, because it may be the user's own `helm
+ * upgrade`.
+ */
+export const canUpgrade = (status: string | undefined, wasSkipped: boolean): boolean =>
+  status === 'deployed' || (status === 'pending-upgrade' && wasSkipped)
 
 /** True if a release has failed over a field that Drover owned. */
 export const isOwnConflict = (helmError: string): boolean =>
