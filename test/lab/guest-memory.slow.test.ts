@@ -40,21 +40,20 @@ describe.skipIf(skipOrFail() || skipWithoutWorkloads('guest-memory'))(
       expect(await guest.must('grep cgroup2 /proc/mounts')).toContain('memory_recursiveprot')
     })
 
-    test('stops a pod that leaks, and the status names it, without a restart of k3s', async () => {
+    test('evicts a pod that leaks, and the status names it, without a restart of k3s', async () => {
       const server = tour.lab.host('one')
       const guest = tour.lab.host('small')
       const k3sStart = () => guest.must('systemctl show k3s-agent -p InvocationID')
       const before = await k3sStart()
-      await kubectl(server, ['apply', '-f', '-'], leakingPodOn(guest))
+      // A faster leak can fill the memory between two of the kubelet's checks, and then the kernel kills the pod.
+      await kubectl(server, ['apply', '-f', '-'], leakingPodOn(guest, 3))
       process.stdout.write(`${JSON.stringify(await awaitStatus(tour, /small.*memory[^]*default\/leak/))}\n`)
-      // The leak can cross the eviction threshold between two of the kubelet's checks, and then the kernel kills it.
-      const reasons = 'jsonpath={.status.reason} {..lastState.terminated.reason}'
       await expect
-        .poll(() => kubectl(server, ['get', 'pod', 'leak', '-o', reasons]), {
+        .poll(() => kubectl(server, ['get', 'pod', 'leak', '-o', 'jsonpath={.status.reason}']), {
           timeout: 600_000,
           interval: 5000,
         })
-        .toMatch(/Evicted|OOMKilled/)
+        .toBe('Evicted')
       expect(await k3sStart()).toBe(before)
     })
   },

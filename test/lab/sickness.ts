@@ -50,11 +50,11 @@ export const throttleDisk = (lab: Lab, host: Host, writesPerSecond: number): voi
 export const setFrozen = (lab: Lab, host: Host, isFrozen: boolean): void =>
   writeFileSync(join(cgroupOf(lab, host, 'freezer'), 'freezer.state'), isFrozen ? 'FROZEN' : 'THAWED')
 
-const LEAK =
-  'BEGIN { s = "x"; while (length(s) < 1e6) s = s s; for (;;) { for (i = 0; i < 12; i++) kept[n++] = s n; system("sleep 1") } }'
+const leakProgram = (mbPerSecond: number): string =>
+  `BEGIN { s = "x"; while (length(s) < 1e6) s = s s; for (;;) { for (i = 0; i < ${String(mbPerSecond)}; i++) kept[n++] = s n; system("sleep 1") } }`
 
-/** The pod `leak`, which has no limit and takes 12 MB more each second. */
-export const leakingPodOn = ({ name }: Host): string =>
+/** The pod `leak`, which has no limit and takes more memory each second. */
+export const leakingPodOn = ({ name }: Host, mbPerSecond = 12): string =>
   JSON.stringify({
     apiVersion: 'v1',
     kind: 'Pod',
@@ -67,7 +67,7 @@ export const leakingPodOn = ({ name }: Host): string =>
           name: 'leak',
           image: 'docker.io/library/busybox:lab',
           imagePullPolicy: 'Never',
-          command: ['awk', LEAK],
+          command: ['awk', leakProgram(mbPerSecond)],
         },
       ],
     },
