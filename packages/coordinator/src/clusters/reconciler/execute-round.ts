@@ -17,7 +17,7 @@ import {
   requestOutcomeMessages,
   requestsClosedByRun,
 } from './finish-requests.ts'
-import { WAIT_RENEWAL_MS } from '../../core/planner/waits/wait.ts'
+import { WAIT_RENEWAL_MS } from '../../core/planner/waits/timers.ts'
 import { submitOrders } from '../../hosts/orders/submit-order.ts'
 
 type Deps = OrderDeps & Pick<Context, 'backups' | 'uploads' | 'hostWaitTimeoutMs' | 'withLock' | 'emitEvent'>

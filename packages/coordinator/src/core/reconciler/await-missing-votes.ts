@@ -1,7 +1,8 @@
 import type { Action, PlannerInput, Wait } from '@drover/protocol'
 import { isOfflinePastGrace } from '../planner/cluster-state/membership.ts'
 import { quorumMembersOf } from '../planner/cluster-state/servers.ts'
-import { expiredWaits, WAIT_LIMITS_MS, waitEtcdVote } from '../planner/waits/wait.ts'
+import { expiredWaits } from '../planner/waits/timers.ts'
+import { WAIT_LIMITS_MS, waitEtcdVote } from '../planner/waits/wait.ts'
 import { isBelowPlannedTolerance, plannedToleranceBefore, type RunContext } from './check-approval.ts'
 
 /**

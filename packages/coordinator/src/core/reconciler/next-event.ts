@@ -12,7 +12,7 @@ import {
 } from '@drover/protocol'
 import { isBelowPlannedTolerance, plannedToleranceBefore } from './check-approval.ts'
 import { isSkippedAgentWait, skippedAgentsOf } from '../planner/waits/wait-skipped-agent.ts'
-import { expiredWaits } from '../planner/waits/wait.ts'
+import { expiredWaits } from '../planner/waits/timers.ts'
 import { approvalNeededMessage, type RunEvent } from '../run/run.ts'
 import { isOfflinePastGrace } from '../planner/cluster-state/membership.ts'
 import { hostNameOf } from '../planner/cluster-state/names.ts'

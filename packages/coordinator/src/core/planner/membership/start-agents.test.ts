@@ -9,7 +9,7 @@ import { expect, it } from 'vitest'
 import { buildPlan } from '../../reconciler/build-plan.ts'
 import { hostNameOf } from '../cluster-state/names.ts'
 import { planRound } from '../plan-round.ts'
-import { expiredWaits } from '../waits/wait.ts'
+import { expiredWaits } from '../waits/timers.ts'
 
 const starts = (input: PlannerInput): readonly string[] =>
   buildPlan(input).phases.flatMap(({ lines }) =>

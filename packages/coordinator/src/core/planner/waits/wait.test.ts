@@ -5,7 +5,8 @@ import { type InFlightOrder, formatMessage } from '@drover/protocol'
 import { describe, expect, it } from 'vitest'
 import { buildPlan } from '../../reconciler/build-plan.ts'
 import { planRound } from '../plan-round.ts'
-import { expiredWaits, waitForStepInFlight } from './wait.ts'
+import { expiredWaits } from './timers.ts'
+import { waitForStepInFlight } from './wait.ts'
 
 describe('waits', () => {
   const { waits } = planRound(buildPlannerInput({ hosts: [buildHost({ name: 'one' })] }).input)
