@@ -731,12 +731,12 @@ uninstall() {
   fi
   rmdir "$CONFIG_DIR" 2>/dev/null || say "Kept, because it has files of yours: $CONFIG_DIR"
   rm -f "$LOCK"
-  say 'Done. If the coordinator still lists this host, run there: drover remove host NAME'
+  say 'Done. If the coordinator still lists this host, run there: drover delete host NAME'
 }
 
 k3s_may_stay() {
   if [ -e "$STATE_DIR/claim.json" ] && [ "$KEEP_K3S" = no ]; then
-    die 3 "Drover manages k3s on this host. On the coordinator, run drover delete cluster NAME or drover remove host NAME first; or add --keep-k3s to leave k3s running without Drover."
+    die 3 "Drover manages k3s on this host. On the coordinator, run drover delete cluster NAME or drover delete host NAME first; or add --keep-k3s to leave k3s running without Drover."
   fi
 }
 

@@ -104,7 +104,7 @@ or select them by a label. Then run tofu apply again."
 # Drover refuses this for a host that is still in a cluster. It also frees the name for a later machine.
 forget_leaving_hosts() {
   leaving=$(each_host 'select(leaving) | .name')
-  for host in $leaving; do drover remove host "$host" --yes; done
+  for host in $leaving; do drover delete host "$host" --yes; done
 }
 
 await_hosts

@@ -259,7 +259,7 @@ describe.skipIf(skipOrFail())('unattended enrolment and CI', SLOW, () => {
     const { code, stderr } = await site.enrol(cloud, line)
     expect([code, stderr]).toEqual([90, expect.not.stringContaining('Waiting')])
     const id = /drvj1_([a-z2-7]+)/.exec(line)?.[1] ?? ''
-    expect(await site.must(['status'])).toContain(`drover remove token ${id}`)
+    expect(await site.must(['status'])).toContain(`drover delete token ${id}`)
     expect(await site.must(['get', 'tokens'])).toMatch(new RegExp(`${id} .*TLS key has changed`))
   })
 })

@@ -1,6 +1,6 @@
 import { type Command, Help } from 'commander'
 import { describeGroup } from './command-hints.ts'
-import { type CommandEntry, pathOf } from './command.ts'
+import { type CommandEntry, pathOf, subcommandsOf } from './command.ts'
 import { COMMANDS, FOOTER_COMMANDS, HIDDEN_GROUPS, INTERNAL_COMMANDS } from './commands/index.ts'
 import type { Io } from './io.ts'
 
@@ -56,6 +56,12 @@ const defineEntry = async (tree: Tree, command: Command, entry: CommandEntry): P
     .addHelpText('after', `\nFor a command's options and an example: ${pathOf(command)} COMMAND --help`)
 }
 
+/** Commander would write an alias after the name, as in `delete|remove`. */
+const WITHOUT_ALIASES: Partial<Help> = {
+  commandUsage: (command) => `${pathOf(command)} ${command.usage()}`,
+  subcommandTerm: (command) => new Help().subcommandTerm(command).replace(/(?<=^\S+)\|\S+/, ''),
+}
+
 /** Commander suggests only "visible" commands for a typo, so the hidden ones are left out when formatting. */
 const MAIN_HELP: Partial<Help> = {
   subcommandTerm: (command) =>
@@ -93,5 +99,7 @@ export const addCommands = async (program: Command, io: Io, argv?: readonly stri
   await addHiddenGroups(tree, program, argv)
   for (const [name, load] of Object.entries(INTERNAL_COMMANDS))
     if (argv?.includes(name) ?? true) (await load())(program.command(name, { hidden: true }), io)
+  for (const command of subcommandsOf(program))
+    command.configureHelp({ ...WITHOUT_ALIASES, ...command.configureHelp() })
   program.description(DESCRIPTION).addHelpText('after', FOOTER).configureHelp(MAIN_HELP)
 }

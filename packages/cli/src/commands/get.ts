@@ -115,7 +115,7 @@ const validateNames = (kind: Kind, { cluster, health, names = [] }: Omit<ListQue
 
 const HELP = `
 Lists, also in the singular:
-  hosts         the machines; alias: nodes
+  hosts         the machines, in a cluster or not
   clusters      the clusters
   spec          a cluster's approved spec, ready to edit and apply
   conditions    the health of clusters and their hosts
@@ -132,9 +132,9 @@ Lists, also in the singular:
   members       a cluster's etcd members
   ports         a cluster's open ports
   topology      a cluster's hosts and networks
-  jobs          past and upcoming scheduled jobs (alias: firings)
+  jobs          past and upcoming scheduled jobs
   certificates  when certificates expire
-  channels      notification channels (alias: receivers)
+  channels      notification channels
   tasks         the coordinator's background tasks
   audit         the audit log
   versions      the versions of k3s and Drover
@@ -170,7 +170,7 @@ export const get: CliCommand = (command, io) => {
     .option('--from <address>', 'only ports that can be reached from there (ports)')
     .option(
       '--probe',
-      'connect to each TCP port from this machine, whose address is --from; exit code 3 if one differs from the rules (ports; alias: --dial)',
+      'connect to each TCP port from this machine, whose address is --from; exit code 3 if one differs from the rules (ports)',
     )
     .addOption(new Option('--dial').implies({ probe: true }).hideHelp())
     .option('--since <time>', 'how far back, such as 12h or 30d (events; audit, with a default of 7d)')

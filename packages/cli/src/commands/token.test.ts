@@ -27,7 +27,7 @@ describe('drover token create', () => {
     expect(message.out).toBe(`echo '${JSON.stringify(login)}' | drover login\n`)
     expect(message.err).toContain('on the machine of anna')
     expect(message.err).toContain('role viewer, only for cluster home, for the next 30 d')
-    expect(message.err).toContain(`drover remove token ${ANNA.id}`)
+    expect(message.err).toContain(`drover delete token ${ANNA.id}`)
   })
 
   it('`drover token create -o json` prints the login details as JSON', async () => {

@@ -61,7 +61,7 @@ const createToken = async (io: Io, requested: TokenOptions, output: Options['out
   const { id, name } = login.access
   io.out(`${loginLine(login)}\n`)
   io.err(
-    `\nRun this line on the machine of ${name}: it logs in with ${formatTokenPermissions(login.access, io.now())}.\nThe token in it isn't shown again. To revoke it: drover remove token ${id}\n`,
+    `\nRun this line on the machine of ${name}: it logs in with ${formatTokenPermissions(login.access, io.now())}.\nThe token in it isn't shown again. To revoke it: drover delete token ${id}\n`,
   )
 }
 

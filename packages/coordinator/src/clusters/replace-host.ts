@@ -69,7 +69,7 @@ export const planHostReplacement = async (
   if (cluster === null)
     throw new DroverError(
       'resource.conflict',
-      `${host.name} isn't in a cluster; if it's permanently lost, run drover remove host ${host.name}`,
+      `${host.name} isn't in a cluster; if it's permanently lost, run drover delete host ${host.name}`,
     )
   assertNoActiveRun(context, cluster)
   const { spec, notes } = specWithout(cluster, host, { other, shrinks })

@@ -72,7 +72,7 @@ export const SNAPSHOT_ERRORS = {
     status: 409,
     retryable: false,
     cause: "This is the cluster's last good snapshot.",
-    remedy: 'Take another one first: `drover snapshot now CLUSTER`.',
+    remedy: 'Take another one first: `drover snapshot create CLUSTER`.',
   },
   'copy.ticket': {
     status: 401,

@@ -1,4 +1,4 @@
-import { Argument } from 'commander'
+import { Argument, InvalidArgumentError } from 'commander'
 import { RequestIdSchema, snapshotNameForRequest } from '@drover/protocol'
 import { pluralize, formatSize } from '@drover/protocol/summary'
 import { approvePlan, printPlan } from '../../actions/execute-plan.ts'
@@ -20,29 +20,31 @@ const SNAPSHOT_TIMEOUT_MS = 600_000
 const LISTING_TIMEOUT_MS = 20_000
 
 type Options = { readonly confirm?: string; readonly wait?: boolean; readonly to?: string }
-type Subcommand = 'list' | 'create' | 'now' | 'delete' | 'download'
+
+const SUBCOMMANDS = ['create', 'list', 'delete', 'download'] as const
+type Subcommand = (typeof SUBCOMMANDS)[number]
+
+/** `now` is the released word for `create`. */
+const parseSubcommand = (text: string): Subcommand => {
+  const found = text === 'now' ? 'create' : SUBCOMMANDS.find((word) => word === text)
+  if (found !== undefined) return found
+  throw new InvalidArgumentError(`Allowed choices are ${SUBCOMMANDS.join(', ')}.`)
+}
 
 /** `drover snapshot create|list|delete|download CLUSTER [NAME]` */
 export const snapshot: CliCommand = (command, io) => {
   command
     .description('take a snapshot of a cluster now, list the snapshots, delete one, or download its backup')
-    .addArgument(
-      new Argument('<what>', 'create (or now), list, delete or download').choices([
-        'create',
-        'list',
-        'now',
-        'delete',
-        'download',
-      ]),
-    )
+    .addArgument(new Argument('<what>', 'what to do').choices(SUBCOMMANDS).argParser(parseSubcommand))
     .argument('[cluster]', 'name of the cluster; optional for list', nameArgument)
     .argument('[name]', 'name of the snapshot to delete or download', snapshotArgument)
     .option('--confirm <name>', "the snapshot's name again, instead of typing it when asked")
     .option('--to <file>', 'new file for the download: the decrypted SQLite database or etcd snapshot')
     .option(...WAIT_OPTION)
     .option(...VERBOSE_OPTION)
-    .addHelpText('after', '\nExample: drover snapshot create home && drover snapshot list home')
-    .hook('preAction', ({ args: [what = '', cluster] }) => {
+    .addHelpText('after', '\nExample: drover snapshot create home && drover get snapshots home')
+    .hook('preAction', ({ processedArgs }) => {
+      const [what, cluster] = processedArgs as [Subcommand, string | undefined]
       if (what !== 'list' && cluster === undefined)
         throw new CliError(2, `which cluster? drover snapshot ${what} CLUSTER`)
     })
@@ -56,7 +58,7 @@ export const snapshot: CliCommand = (command, io) => {
         ]
       ) => {
         if (what === 'list') return listSnapshots(io, cluster, name)
-        if (what === 'create' || what === 'now') return takeSnapshot(io, cluster, name)
+        if (what === 'create') return takeSnapshot(io, cluster, name)
         if (name === undefined)
           throw new CliError(2, `which snapshot? drover snapshot ${what} ${cluster} NAME`, {
             remedy: `List them with drover get snapshots ${cluster}`,

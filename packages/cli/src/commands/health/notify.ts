@@ -93,7 +93,7 @@ export const notify: CliCommand = (command, io) => {
     .argument('[name]', 'name of the channel; without it, test tries all channels', nameArgument)
     .option('--to <address>', 'its URL or e-mail address; - reads it from standard input')
     .addOption(
-      new Option('--format <format>', 'format of the alerts (default: webhook; alias: --form)').choices(
+      new Option('--format <format>', 'format of the alerts (default: webhook)').choices(
         NOTIFICATION_FORMATS,
       ),
     )

@@ -56,7 +56,7 @@ describe('install-line', () => {
           answers: { 'POST /api/v1/tokens': made },
         })
       ).said
-    expect((await run()).err).toMatch(/needs me to have a valid API token.* 30 d[^]*remove token aaaaaaaaaa/)
+    expect((await run()).err).toMatch(/needs me to have a valid API token.* 30 d[^]*delete token aaaaaaaaaa/)
     const { out, err } = await run('-o', 'json')
     expect([JSON.parse(out), err]).toEqual([made, ''])
   })

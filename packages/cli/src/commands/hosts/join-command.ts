@@ -71,7 +71,7 @@ const validityText = ({ token, uses, expiresAt }: JoinCommandResponse, now: numb
       : []),
     ...(expiresAt - token.createdAt > DAY_MS
       ? [
-          `Store it as a secret. drover status warns before it expires. To revoke it: drover remove token ${sanitizeLine(id)}`,
+          `Store it as a secret. drover status warns before it expires. To revoke it: drover delete token ${sanitizeLine(id)}`,
         ]
       : []),
   ].join('\n')

@@ -44,7 +44,6 @@ const ROUTE_BY_COMMAND: readonly (readonly [command: string, route: RouteName])[
   ['retry', 'run.retry'],
   ['snapshot create', 'snapshot.take'],
   ['snapshot delete', 'snapshot.delete'],
-  ['snapshot now', 'snapshot.take'],
   ['status', 'cluster.list'],
   ['token create', 'access.make'],
   ['token show', 'access.own'],

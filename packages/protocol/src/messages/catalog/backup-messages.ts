@@ -29,12 +29,12 @@ export const BACKUP_MESSAGES = {
   },
   'finding.no-snapshot': {
     text: "{host} didn't take the snapshot of {cluster} planned for {planned} (tries: {tries}): {message}",
-    fix: 'fix that on {host}; Drover retries automatically, or take one now with drover snapshot now {cluster}',
+    fix: 'fix that on {host}; Drover retries automatically, or take one now with drover snapshot create {cluster}',
     condition: { type: 'SnapshotRecent', reason: 'SnapshotFailed' },
   },
   'finding.snapshot-late': {
     text: 'there is no new snapshot of cluster {cluster} since {since}, although its schedule planned one for {planned}',
-    fix: 'check with drover get hosts that a server is connected, then run drover snapshot now {cluster}',
+    fix: 'check with drover get hosts that a server is connected, then run drover snapshot create {cluster}',
     condition: {
       type: 'SnapshotRecent',
       reason: 'SnapshotOverdue',
@@ -59,7 +59,7 @@ export const BACKUP_MESSAGES = {
   },
   'finding.backup-damaged': {
     text: 'the backup of snapshot {snapshot} of {cluster} is damaged: {reason}',
-    fix: "check the coordinator's disk and keys. If a server still has the snapshot, Drover backs it up again; otherwise run drover snapshot now {cluster}",
+    fix: "check the coordinator's disk and keys. If a server still has the snapshot, Drover backs it up again; otherwise run drover snapshot create {cluster}",
     condition: { type: 'BackupRecent', reason: 'BackupDamaged' },
   },
   'finding.snapshot-future': {

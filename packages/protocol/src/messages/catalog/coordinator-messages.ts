@@ -1,9 +1,9 @@
 import { type Catalog, NO_ACTION } from './definition.ts'
 
 const REPLACE_IT =
-  'put the new join command wherever the old one is stored, then run drover remove token {id}'
+  'put the new join command wherever the old one is stored, then run drover delete token {id}'
 const RENEW_CREATOR =
-  'give {name} a new API token with drover token create --name {name} --role {role} --for 365d, or revoke the join token with drover remove token {id}'
+  'give {name} a new API token with drover token create --name {name} --role {role} --for 365d, or revoke the join token with drover delete token {id}'
 
 /** Messages about the coordinator itself. */
 export const COORDINATOR_MESSAGES = {
@@ -22,7 +22,7 @@ export const COORDINATOR_MESSAGES = {
   },
   'finding.token-approves-binaries': {
     text: "API token {token} of {name}, an operator, is from before Drover 0.10.0, so until {date} it can approve an imported k3s binary that no release's checksums confirm",
-    fix: 'to end that sooner, replace it: drover token create --name {name} --role operator{scope}, then drover remove token {token}',
+    fix: 'to end that sooner, replace it: drover token create --name {name} --role operator{scope}, then drover delete token {token}',
   },
   'finding.task-failing': {
     text: 'the background task {id} keeps failing: {message}',

@@ -180,7 +180,7 @@ export const MEMBERSHIP_MESSAGES = {
   },
   'finding.left-behind': {
     text: '{host} is unreachable, so k3s stays on it: {script} is not run there',
-    fix: "when it's back, run sudo {script} there, then drover remove host {host}",
+    fix: "when it's back, run sudo {script} there, then drover delete host {host}",
   },
   'finding.copies-stay': {
     text: 'the coordinator keeps its backups of {cluster} ({count}) in {folder}',
