@@ -15,6 +15,12 @@ it('`drover backup prune` only previews with --keep-daily, and shows the reasons
   expect(await runCliCommand(['backup', 'prune', '--keep-last', '1.5'])).toMatchObject({ code: 2, sent: [] })
 })
 
+it("an empty `drover backup prune` doesn't deny that volumes have backups", async () => {
+  const { said } = await runCliCommand(['backup', 'prune'], { answers: { 'POST /api/v1/pruning': [] } })
+  expect(said.out).toContain('No backups of snapshots or of the coordinator.')
+  expect(said.err).toContain('To see them: drover get volumes -o wide\n')
+})
+
 it('`drover backup prune` fails with the cause if a target refuses', async () => {
   const answers = { 'POST /api/v1/pruning': [kept, { ...old, error: 'access denied' }] }
   const { code, said } = await runCliCommand(['backup', 'prune'], { answers })

@@ -38,7 +38,7 @@ const REASONS: Readonly<Partial<Record<RetentionReason, string>>> = {
 
 const LISTING: ResourceListing<RetentionEntry> = {
   name: ({ snapshot, id }) => snapshot ?? id ?? '',
-  none: 'No backups.',
+  none: 'No backups of snapshots or of the coordinator.',
   columns: [
     ['WHERE', ({ target }) => target ?? 'coordinator'],
     [
@@ -97,8 +97,8 @@ const endingOf = ({ endGracePeriod }: Options, isAllowed: boolean): Pick<Options
   })
 }
 
-const volumesHint = (cluster = ''): string =>
-  `Volume backups are pruned in the background. To see them: drover get volumes ${cluster} -o wide\n`
+const volumesHint = (cluster: string | undefined): string =>
+  `Volume backups are pruned in the background. To see them: drover get volumes ${cluster === undefined ? '' : `${cluster} `}-o wide\n`
 
 const run = async (io: Io, cluster: string | undefined, options: Options): Promise<void> => {
   const preview = previewOf(options)
@@ -114,7 +114,7 @@ const run = async (io: Io, cluster: string | undefined, options: Options): Promi
     entries,
     sanitizeText(`${renderList(entries, LISTING, 'table')}\n${summarize(entries, isDryRun)}\n`),
   )
-  if ('endGracePeriod' in ending) io.err(volumesHint(cluster))
+  if ('endGracePeriod' in ending || entries.length === 0) io.err(volumesHint(cluster))
   const errors = new Set(
     entries.flatMap(({ target, error }) =>
       error === undefined ? [] : `${target ?? 'coordinator'}: ${error}`,
