@@ -25,5 +25,9 @@ it('the saved record has the last pass for each kind of k3s, and orders the file
     'b\tnone\t2026',
   ])
   rmSync(join(root, 'node_modules'), { recursive: true })
-  expect(sortOldestFirst(root, ['a', 'b', 'c'])).toEqual(['c', 'b', 'a'])
+  expect(sortOldestFirst(root, ['a', 'b', 'c'])).toEqual([
+    { file: 'c', seconds: 0 },
+    { file: 'b', seconds: 1 },
+    { file: 'a', seconds: 1 },
+  ])
 })

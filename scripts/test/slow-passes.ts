@@ -29,10 +29,16 @@ export const recordSlowPass = (root: string, pass: SlowPass): void => {
   appendFileSync(join(root, LOCAL_FILE), lineOf(pass))
 }
 
+/** A slow file with the duration of its last pass, or 0 if it has none. */
+export type TimedFile = { readonly file: string; readonly seconds: number }
+
 /** Sorts the files by their last pass on any k3s. Those without one come first. */
-export const sortOldestFirst = (root: string, files: readonly string[]): readonly string[] => {
-  const lastPass = new Map(readPasses(root).map(({ file, at }) => [file, at]))
-  return files.toSorted((a, b) => (lastPass.get(a) ?? '').localeCompare(lastPass.get(b) ?? ''))
+export const sortOldestFirst = (root: string, files: readonly string[]): readonly TimedFile[] => {
+  const lastPass = new Map(readPasses(root).map((pass) => [pass.file, pass]))
+  const timeOf = (file: string): string => lastPass.get(file)?.at ?? ''
+  return files
+    .toSorted((a, b) => timeOf(a).localeCompare(timeOf(b)))
+    .map((file) => ({ file, seconds: Number(lastPass.get(file)?.seconds ?? 0) }))
 }
 
 /** Writes the last passes of these files to the committed record. Returns the files that have none. */
