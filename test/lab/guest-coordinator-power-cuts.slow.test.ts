@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { SEED, WAIT, withGuestAs } from './guest/power-cuts.ts'
-import { GUEST_TIMEOUT_MS } from './guest/quick-start-tests.ts'
+import { GUEST_TIMEOUT_MS, waitUntilHealthy } from './guest/quick-start-tests.ts'
 import { skipOrFail } from './skip-or-fail.ts'
 import { until } from './until.ts'
 
@@ -10,7 +10,7 @@ describe.skipIf(skipOrFail())(
   `power cuts of the coordinator's guest (seed ${String(SEED)})`,
   { timeout: GUEST_TIMEOUT_MS },
   () => {
-    const { tour, guest, cuts, list, waitUntilRecovered } = withGuestAs('coordinator')
+    const { tour, guest, cuts, list } = withGuestAs('coordinator')
 
     test('a cut loses a write that was not synced, and keeps one that was', async () => {
       await guest().must('echo kept >synced; sync; echo lost >cached')
@@ -70,7 +70,7 @@ describe.skipIf(skipOrFail())(
     )
 
     test('after all cuts, the cluster is healthy and the audit log is intact', async () => {
-      await waitUntilRecovered()
+      await waitUntilHealthy(tour())
       await tour().type('drover audit verify')
       expect(cuts.count()).toBe(7)
     })

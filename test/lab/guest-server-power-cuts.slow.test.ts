@@ -4,7 +4,7 @@ import { AGENT_LAYOUT } from '@drover/protocol/agent-update'
 import { beforeAll, describe, expect, test } from 'vitest'
 import { createReleaseBuilder } from './drover/next-release.ts'
 import { SEED, WAIT, withGuestAs } from './guest/power-cuts.ts'
-import { GUEST_TIMEOUT_MS } from './guest/quick-start-tests.ts'
+import { GUEST_TIMEOUT_MS, waitUntilHealthy } from './guest/quick-start-tests.ts'
 import type { Host } from './host.ts'
 import { skipOrFail } from './skip-or-fail.ts'
 import { until } from './until.ts'
@@ -13,7 +13,7 @@ describe.skipIf(skipOrFail())(
   `power cuts of the server's guest (seed ${String(SEED)})`,
   { timeout: GUEST_TIMEOUT_MS },
   () => {
-    const { tour, guest, cuts, list, waitUntilRecovered } = withGuestAs('server')
+    const { tour, guest, cuts, list } = withGuestAs('server')
     const coordinator = (): Host => tour().lab.host('coordinator')
 
     test('the same `drover up` continues after a cut in each stage of the installation', async () => {
@@ -88,7 +88,7 @@ describe.skipIf(skipOrFail())(
     })
 
     test('after all cuts, the cluster is healthy and the newest backup passes a drill', async () => {
-      await waitUntilRecovered()
+      await waitUntilHealthy(tour())
       await tour().type('drover backup verify home')
       expect(cuts.count()).toBe(13)
     })

@@ -2,7 +2,6 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { findPrintedCommands, splitAdvice } from '../../kit/printed-commands.ts'
 import { psqlCommand } from '../drover/ledger-site.ts'
 import type { Host } from '../host.ts'
-import { isHealthyOrFlapping } from '../drover/flapping.ts'
 import type { Round } from './draw.ts'
 import { EVENTS } from './events.ts'
 import { findHiddenOutages, findLostWrites, type Order, timeOf } from './promises.ts'
@@ -15,6 +14,8 @@ const PATIENCE_MS = 150_000
 const RECOVERY_LIMIT_MS = 900_000
 const MAX_COMMANDS = 3
 const STEADY_ORDERS = 10
+/** A year's faults within an hour make hosts count as flapping, which is true and ends by itself. */
+const FLAPPING = /^.*disconnected \d+ times within an hour/
 /** All hosts are on when the admin reads the status. */
 const GIVES_UP_A_HOST = /replace host|declare-off|--without/
 
@@ -29,6 +30,12 @@ const isServing = ({ seen }: Site, since: number): boolean =>
   seen.orders.slice(-STEADY_ORDERS).filter(({ at, isAcknowledged }) => isAcknowledged && at > since)
     .length === STEADY_ORDERS
 
+const isHealthy = async ({ tour }: Site, status: string): Promise<boolean> => {
+  if (!FLAPPING.test(status)) return status.startsWith('home is healthy')
+  const conditions = (await tour.type('drover get conditions')).split('\n')
+  return conditions.every((line) => !/ (?:False|Unknown) /.test(line) || FLAPPING.test(line))
+}
+
 /** Waits until the cluster is healthy and the application answers. Returns the commands that it took. */
 export const recover = async (site: Site): Promise<readonly string[]> => {
   const began = Date.now()
@@ -39,7 +46,7 @@ export const recover = async (site: Site): Promise<readonly string[]> => {
     const [headline = ''] = status.split('\n')
     if (headline !== shown) log(`status: ${headline}`)
     shown = headline
-    if (isServing(site, began) && (await isHealthyOrFlapping(site.tour, status))) return typed
+    if (isServing(site, began) && (await isHealthy(site, status))) return typed
     const command = splitAdvice(status)
       .flatMap(findPrintedCommands)
       .find((one) => !GIVES_UP_A_HOST.test(one))

@@ -1,11 +1,9 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { afterAll, beforeAll } from 'vitest'
 import { seededRandom } from '../../kit/builders/random.ts'
-import { isHealthyOrFlapping } from '../drover/flapping.ts'
 import { openQuickStart, type QuickStart } from '../drover/quick-start.ts'
 import type { Host } from '../host.ts'
-import { until } from '../until.ts'
-import { GUEST_TIMEOUT_MS } from './quick-start-tests.ts'
+import { GUEST_TIMEOUT_MS, waitUntilHealthy } from './quick-start-tests.ts'
 
 export const SEED = Number(process.env['DROVER_SEED'] ?? 1)
 export const WAIT = { limitMs: 900_000, everyMs: 3000 }
@@ -43,14 +41,6 @@ export const withGuestAs = (role: 'coordinator' | 'server') => {
   const waitFor = (condition: string): Promise<string> =>
     guest().must(`until ${condition}; do sleep 1; done`, { timeoutMs: WAIT.limitMs })
 
-  const waitUntilRecovered = (): Promise<true> => {
-    const readStatus = (): Promise<string> => tour.type('drover status 2>&1 || true')
-    const saw = (): Promise<string> => tour.type('drover status || true; drover get conditions')
-    const poll = async (): Promise<true | null> =>
-      (await isHealthyOrFlapping(tour, await readStatus())) || null
-    return until('a healthy cluster', poll, { ...WAIT, saw })
-  }
-
   /** Cuts the power once each of the paths appears, and types the same `drover up` after each cut. */
   const duringUp = async (paths: readonly string[]): Promise<void> => {
     const up = `drover up root@10.0.0.12 --coordinator root@10.0.0.11 ${tour.laptop.k3sOptions} --yes`
@@ -72,13 +62,12 @@ export const withGuestAs = (role: 'coordinator' | 'server') => {
       }
     }
     await Promise.all([cutAtEachPath(), repeatUp()])
-    await waitUntilRecovered()
+    await waitUntilHealthy(tour)
   }
   const after = (condition: string): Promise<void> => waitFor(condition).then(() => soon(condition))
   return {
     tour: () => tour,
     guest,
-    waitUntilRecovered,
     cuts: { soon, after, duringUp, count: () => count },
     list: async <T>(what: string): Promise<T[]> =>
       JSON.parse(await tour.type(`drover get ${what} -o json`)) as T[],
