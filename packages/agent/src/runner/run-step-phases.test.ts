@@ -46,7 +46,12 @@ describe('runStepPhases', () => {
 
   it.each([
     ['new', (minute: number) => `${String(minute)} MiB copied`, { type: 'DONE' }],
-    ['the same', () => 'copying', { type: 'FAILED', code: 'step.timeout' }],
+    [
+      'the same',
+      () => 'copying',
+      { type: 'FAILED', code: 'step.timeout', message: 'timed out; last status: copying' },
+    ],
+    ['no', () => '', { type: 'FAILED', code: 'step.timeout', message: 'timed out' }],
   ])(
     'a step outlasts its timeout only with progress: %s status each minute',
     async (_what, statusAt, end) => {

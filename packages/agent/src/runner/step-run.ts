@@ -130,8 +130,8 @@ const guardedHost = (running: StepRun, signal: AbortSignal): HostWriter =>
     return go()
   })
 
-const timeoutError = (running: StepRun): DroverError =>
-  new DroverError('step.timeout', `timed out; last status: ${running.lastStatus}`)
+const timeoutError = ({ lastStatus }: StepRun): DroverError =>
+  new DroverError('step.timeout', lastStatus === '' ? 'timed out' : `timed out; last status: ${lastStatus}`)
 
 /**
  * Runs one phase until it finishes or the step times out. A phase that ignores the abort signal gets ten more
