@@ -28,6 +28,8 @@ hierarchies() {
 
 # make_group TREE PATH: every folder on the way, usable by processes and by groups below
 make_group() {
+	# Another lab that ends removes the shared parent if it is empty. So make all folders before setting any up.
+	mkdir -p "$1/$2" 2>/dev/null || mkdir -p "$1/$2"
 	made=$1
 	for part in $(echo "$2" | tr / ' '); do
 		if [ -e "$made/cgroup.controllers" ] && [ "$1" = /sys/fs/cgroup ]; then
@@ -37,7 +39,6 @@ make_group() {
 		fi
 		above=$made
 		made=$made/$part
-		mkdir -p "$made"
 		if [ -e "$made/cpuset.cpus" ] && [ -e "$made/cgroup.clone_children" ]; then
 			cat "$above/cpuset.cpus" >"$made/cpuset.cpus"
 			cat "$above/cpuset.mems" >"$made/cpuset.mems"
