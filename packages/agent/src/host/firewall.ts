@@ -6,6 +6,7 @@ import {
   allowInFrontEnds,
   cleanUpFrontEnds,
   compareFrontEnds,
+  type OnProgress,
   readReplacedFrontEnd,
   setFrontEndState,
   syncFrontEnds,
@@ -45,11 +46,11 @@ export type FirewallReader = {
  */
 export type FirewallWriter = FirewallReader & {
   /** Applies rules for a trial period. The host rolls them back automatically unless they are committed. */
-  readonly stage: (wanted: FirewallTrialRequest) => Promise<void>
+  readonly stage: (wanted: FirewallTrialRequest, onProgress?: OnProgress) => Promise<void>
   /** Makes the rules on trial, or the active rules, permanent: first on disk and then in the kernel. */
-  readonly commit: (ruleset: Ruleset) => Promise<void>
+  readonly commit: (ruleset: Ruleset, onProgress?: OnProgress) => Promise<void>
   /** Updates the cluster member addresses in the active rules, first on disk and then in the kernel. */
-  readonly setMembers: (members: FirewallMembers) => Promise<void>
+  readonly setMembers: (members: FirewallMembers, onProgress?: OnProgress) => Promise<void>
   /**
    * Loads the saved rules, or removes all rules if none are saved. Rules on trial are discarded, but their
    * rollback timer keeps running.
@@ -63,7 +64,7 @@ export type FirewallWriter = FirewallReader & {
    */
   readonly open: () => Promise<void>
   /** Like `open`, but also removes the rules that Drover added to ufw or firewalld and no longer needs. */
-  readonly align: () => Promise<void>
+  readonly align: (onProgress?: OnProgress) => Promise<void>
   /** Enables or disables ufw or firewalld. */
   readonly turn: (name: DistroFirewall, to: 'on' | 'off') => Promise<void>
   /**
@@ -104,7 +105,8 @@ const remove = async (host: BaseHostWriter): Promise<readonly string[]> => {
  * firewalld rules.
  */
 export const createHostFirewall = (host: BaseHostWriter): FirewallWriter => {
-  const align = async (): Promise<void> => syncFrontEnds(host, await currentRulesets(host))
+  const align = async (onProgress?: OnProgress): Promise<void> =>
+    syncFrontEnds(host, await currentRulesets(host), onProgress)
   return {
     backend: async () => (await findBackend(host))?.name ?? null,
     state: async () => (await requireBackend(host)).read(host),
@@ -115,21 +117,22 @@ export const createHostFirewall = (host: BaseHostWriter): FirewallWriter => {
       const all = await compareFrontEnds(host, rulesets)
       return (['lacking', 'surplus'] as const).find((how) => all.some((one) => one[how].length > 0)) ?? null
     },
-    stage: async (wanted) => {
-      await allowInFrontEnds(host, [wanted.ruleset])
+    stage: async (wanted, onProgress) => {
+      await allowInFrontEnds(host, [wanted.ruleset], onProgress)
       await (await requireBackend(host)).stage(host, wanted)
     },
-    commit: async (ruleset) => {
+    commit: async (ruleset, onProgress) => {
       await (await requireBackend(host)).commit(host, ruleset)
-      await align()
+      await align(onProgress)
     },
-    setMembers: async (members) => {
+    setMembers: async (members, onProgress) => {
       await allowInFrontEnds(
         host,
         (await currentRulesets(host)).map((ruleset) => ({ ...ruleset, ...members })),
+        onProgress,
       )
       await (await requireBackend(host)).setMembers(host, members)
-      await align()
+      await align(onProgress)
     },
     restore: async () => (await requireBackend(host)).restore(host),
     disarm: () => disarmRollbackTimer(host),

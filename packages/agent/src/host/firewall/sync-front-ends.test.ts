@@ -5,6 +5,7 @@ import { expireFirewallTrial } from '@drover/test/kit/fake-host/fake-host.ts'
 import { installSimUfw, runSimUfw } from '@drover/test/kit/fake-host/sim-ufw.ts'
 import { afterEach, beforeEach, expect, it } from 'vitest'
 import { firewallDriftRepair as upkeep } from '../../drift-repair/firewall.ts'
+import { startProgressTimer } from '../progress-timer.ts'
 
 const RULES: Ruleset = {
   ...EXAMPLE_RULESET,
@@ -50,6 +51,42 @@ it("ufw's rules track cluster membership, and are restored when Drover's firewal
   await fakeHostAt(fixture.root).firewall.turn('ufw', 'off')
   await fakeHostAt(fixture.root).firewall.remove()
   expect(files()).toBe(before)
+})
+
+it('each ufw command is reported as progress', async () => {
+  const reports: string[] = []
+  const report = (detail: string): void => void reports.push(detail)
+  const { firewall } = fakeHostAt(fixture.root)
+  const countRules = (): number => files().split('### tuple').length - 1
+  const before = countRules()
+  await firewall.stage({ ruleset: RULES, windowMs: 5_000 }, report)
+  expect(reports.slice(0, 2)).toEqual(['adding rules to ufw: command 1', 'adding rules to ufw: command 2'])
+  expect(reports).toHaveLength(countRules() - before)
+  await firewall.commit(RULES)
+  reports.length = 0
+  await firewall.setMembers({ nodes: ['10.0.0.11', '10.0.0.13'], servers: ['10.0.0.11'] }, report)
+  expect(reports).toEqual(
+    expect.arrayContaining(['adding rules to ufw: command 1', 'updating the rules of ufw: command 1']),
+  )
+})
+
+it("a step whose ufw commands together outlast its time limit doesn't time out", async () => {
+  let now = 0
+  const timeouts: { at: number; controller: AbortController }[] = []
+  const timer = startProgressTimer(60_000, {
+    monotonic: () => now,
+    timeout: (ms) => {
+      const controller = new AbortController()
+      timeouts.push({ at: now + ms, controller })
+      return controller.signal
+    },
+  })
+  await fakeHostAt(fixture.root).firewall.stage({ ruleset: RULES, windowMs: 5_000 }, (detail) => {
+    timer.advance(detail)
+    now += 30_000
+    for (const { at, controller } of timeouts) if (at <= now) controller.abort()
+  })
+  expect([now, timer.signal.aborted]).toEqual([150_000, false])
 })
 
 it('rolling back a firewall trial also removes the ufw rules that were added for it', async () => {

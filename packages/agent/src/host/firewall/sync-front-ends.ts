@@ -30,20 +30,47 @@ export const compareFrontEnds = async (
     })),
   )
 
+/** Receives a line about the change that is in progress. */
+export type OnProgress = (detail: string) => void
+
+/**
+ * Reports each command that is run on the host, which extends a step's timeout. ufw needs a command for each
+ * rule and firewalld about 14 in all, and each takes seconds on a slow host.
+ */
+const withProgress = (host: BaseHostWriter, action: string, onProgress?: OnProgress): BaseHostWriter => {
+  let count = 0
+  const run: BaseHostWriter['units']['run'] = (command) => {
+    count += 1
+    onProgress?.(`${action}: command ${String(count)}`)
+    return host.units.run(command)
+  }
+  return { ...host, units: { ...host.units, run } }
+}
+
 /**
  * Adds the missing rules to the front ends. Allowing more traffic can't lock anyone out, so this needs no
  * rollback timer.
  */
-export const allowInFrontEnds = async (host: BaseHostWriter, rulesets: readonly Ruleset[]): Promise<void> => {
+export const allowInFrontEnds = async (
+  host: BaseHostWriter,
+  rulesets: readonly Ruleset[],
+  onProgress?: OnProgress,
+): Promise<void> => {
   for (const { frontEnd, lacking } of await compareFrontEnds(host, rulesets))
-    if (lacking.length > 0) await frontEnd.add(host, lacking)
+    if (lacking.length > 0)
+      await frontEnd.add(withProgress(host, `adding rules to ${frontEnd.name}`, onProgress), lacking)
 }
 
 /** Adds the missing rules to the front ends, and removes Drover's rules that are no longer needed. */
-export const syncFrontEnds = async (host: BaseHostWriter, rulesets: readonly Ruleset[]): Promise<void> => {
+export const syncFrontEnds = async (
+  host: BaseHostWriter,
+  rulesets: readonly Ruleset[],
+  onProgress?: OnProgress,
+): Promise<void> => {
   for (const { frontEnd, lacking, surplus } of await compareFrontEnds(host, rulesets)) {
-    if (lacking.length > 0) await frontEnd.add(host, lacking)
-    await frontEnd.remove(host, surplus)
+    const reporting = withProgress(host, `updating the rules of ${frontEnd.name}`, onProgress)
+    if (lacking.length > 0) await frontEnd.add(reporting, lacking)
+    await frontEnd.remove(reporting, surplus)
   }
 }
 

@@ -32,12 +32,12 @@ const check = async (host: HostReader, { params }: Context): Promise<StepCheckRe
   )
 }
 
-const apply = async (host: HostWriter, { params }: Context): Promise<null> => {
+const apply = async (host: HostWriter, { params, reportProgress }: Context): Promise<null> => {
   const { active, staged } = await host.firewall.state()
   const ruleset = [staged, active].find((one) => one?.digests.rules === params.rules)?.ruleset ?? null
   if (ruleset === null)
     throw new DroverError('firewall.not-staged', 'the rules rolled back before they could be made permanent')
-  await host.firewall.commit(ruleset)
+  await host.firewall.commit(ruleset, reportProgress)
   return null
 }
 

@@ -35,8 +35,8 @@ export const firewallMembersStep: StepModule<'firewall.members'> = {
   kind: 'firewall.members',
   check,
   note: (host, context) => saveFiles(host, context.order, [FIREWALL_PATHS.active]),
-  apply: async (host, { params }) => {
-    await host.firewall.setMembers(verifiedMemberList(params))
+  apply: async (host, { params, reportProgress }) => {
+    await host.firewall.setMembers(verifiedMemberList(params), reportProgress)
     return null
   },
   verify: async (host, context) => {

@@ -27,9 +27,9 @@ export const firewallReplaceStep: StepModule<'firewall.replace'> = {
   kind: 'firewall.replace',
   check,
   note: async () => ({}),
-  apply: async (host, { params }) => {
+  apply: async (host, { params, reportProgress }) => {
     await host.firewall.turn(params.frontEnd, params.turn)
-    await host.firewall.align()
+    await host.firewall.align(reportProgress)
     return null
   },
   verify: async (host, context) => {

@@ -53,10 +53,10 @@ export const firewallStageStep: StepModule<'firewall.stage'> = {
   kind: 'firewall.stage',
   check,
   note: async (host) => ({ active: (await host.firewall.state()).active?.digests ?? null }),
-  apply: async (host, { params }) => {
+  apply: async (host, { params, reportProgress }) => {
     const named = await readMdnsAddresses(host, rulesetOf(params))
     const deadlineMs = (await uptimeMs(host)) + params.windowMs
-    await host.firewall.stage({ ruleset: rulesetOf(params), windowMs: params.windowMs })
+    await host.firewall.stage({ ruleset: rulesetOf(params), windowMs: params.windowMs }, reportProgress)
     // Other machines can't test the name, because their caches outlast the trial.
     for (const address of named)
       if (!(await host.net.answersMdns(address, 10_000)))
