@@ -26,7 +26,7 @@ it('the saved record has the last pass for each kind of k3s, and orders the file
   ])
   rmSync(join(root, 'node_modules'), { recursive: true })
   expect(sortOldestFirst(root, ['a', 'b', 'c'])).toEqual([
-    { file: 'c', seconds: 0 },
+    { file: 'c', seconds: Infinity },
     { file: 'b', seconds: 1 },
     { file: 'a', seconds: 1 },
   ])

@@ -29,7 +29,7 @@ export const recordSlowPass = (root: string, pass: SlowPass): void => {
   appendFileSync(join(root, LOCAL_FILE), lineOf(pass))
 }
 
-/** A slow file with the duration of its last pass, or 0 if it has none. */
+/** A slow file with the duration of its last pass, or Infinity if it has none. */
 export type TimedFile = { readonly file: string; readonly seconds: number }
 
 /** Sorts the files by their last pass on any k3s. Those without one come first. */
@@ -38,7 +38,7 @@ export const sortOldestFirst = (root: string, files: readonly string[]): readonl
   const timeOf = (file: string): string => lastPass.get(file)?.at ?? ''
   return files
     .toSorted((a, b) => timeOf(a).localeCompare(timeOf(b)))
-    .map((file) => ({ file, seconds: Number(lastPass.get(file)?.seconds ?? 0) }))
+    .map((file) => ({ file, seconds: Number(lastPass.get(file)?.seconds ?? Infinity) }))
 }
 
 /** Writes the last passes of these files to the committed record. Returns the files that have none. */
