@@ -154,6 +154,25 @@ it("when the timer has rolled an update back, the resumed step fails and doesn't
   expect([await updateTo(NEXT_RELEASE), current()]).toMatchObject([{ code: 'update.failed' }, trial.from])
 })
 
+it('a step that resumes after a reboot restarts the timer before it restarts the Drover agent', async () => {
+  await updateTo(NEXT_RELEASE)
+  const marker = absolutePath('/var/lib/drover/marker')
+  await armTimer(fakeHostAt(host.root), { from: INSTALLED_RELEASE.id, to: NEXT_RELEASE.id, marker })
+  const changes: string[] = []
+  const watched = interceptMutations(fakeHostAt(host.root), (name, target, proceed) => {
+    if (name === 'units.restart' || name === 'units.stop') changes.push(`${name} ${target}`)
+    return proceed()
+  })
+  const order = orderForCase('agent.update', host.orders + 1)
+  expect(await executeStepOnFakeHost({ root: host.root, order, host: watched })).toMatchObject({
+    type: 'DONE',
+  })
+  expect(changes.slice(0, 2)).toEqual([
+    'units.restart drover-agent-rollback.timer',
+    'units.stop drover-agent',
+  ])
+})
+
 it('the timer rolls back on a full disk, if the unit file is unchanged', async () => {
   const { root } = host
   const unit = INSTALLED_RELEASE.contents['drover-agent.service'] ?? ''

@@ -74,8 +74,9 @@ const apply = async (host: HostWriter, context: Context, notes: Json): Promise<J
     await disarmTimer(host)
     downloadedBytes = await stageRelease(host, context, { target, current: trial.from })
     await awaitOtherSteps(host, context)
-    await armTimer(host, trial)
   }
+  // After a reboot, the timer has been counting since the boot. It mustn't fire while the agent restarts.
+  await armTimer(host, trial)
   context.reportProgress(`waiting for ${trial.to} to connect`)
   await switchRelease(host, trial.to)
   const fault = await awaitConnection(host, AGENT_TRIAL_SECONDS.connect)
