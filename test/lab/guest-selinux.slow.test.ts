@@ -19,6 +19,8 @@ describe.skipIf(skipOrFail())(
       } as const
       tour = await openQuickStart({ name: 'guest-selinux', hosts: [one, { name: 'two' }] })
       await tour.lab.host('two').must('systemctl mask --now dbus.socket dbus.service')
+      // The stand-in reports its start with this program, which Debian's policy denies a socket.
+      await tour.lab.host('one').must('chcon -t bin_t /usr/bin/systemd-notify')
       await tour.lab.host('one').must('systemctl start firewalld', { timeoutMs: GUEST_TIMEOUT_MS })
       await tour.type(tour.blocks.install)
     }, GUEST_TIMEOUT_MS)
