@@ -1,6 +1,21 @@
-import { type Plan, type HostId, type PlannedAction, formatMessage, type Wait } from '@drover/protocol'
+import {
+  type Plan,
+  type HostId,
+  type PlannedAction,
+  type Finding,
+  formatMessage,
+  remedyFor,
+  type Wait,
+} from '@drover/protocol'
 import { stepDefinitionOf } from '../../../packages/coordinator/src/core/planner/step-of.ts'
 import type { PlannerHarness } from '../planner-harness/harness.ts'
+
+/** Throws if the finding's advice has a gap where the planner should have passed a value. */
+const formatFinding = ({ level, said: message }: Finding): string => {
+  const remedy = remedyFor(message) ?? ''
+  if (/\bCLUSTER\b| \?/.test(remedy)) throw new Error(`${message.code} advises: ${remedy}`)
+  return `${level} ${formatMessage(message)}\n`
+}
 
 const nameOf = (harness: PlannerHarness, id: HostId): string =>
   [...harness.hosts.values()].find((host) => host.id === id)?.name ?? id
@@ -25,7 +40,7 @@ export const formatScenarioPlan = (harness: PlannerHarness, plan: Plan): string 
   })
   const why = plan.resolved.why.map((message) => `because ${formatMessage(message)}\n`)
   const others = plan.runnersUp.map((message) => `other ${formatMessage(message)}\n`)
-  const findings = plan.findings.map(({ level, said: message }) => `${level} ${formatMessage(message)}\n`)
+  const findings = plan.findings.map((one) => formatFinding(one))
   return [
     ...why,
     ...others,

@@ -22,6 +22,12 @@ const ONLY_IN_FIX: Readonly<Record<string, string>> = {
   'finding.endpoint': 'cluster',
   'finding.volume-database.official': 'image change',
   'finding.certificates-end': 'cluster',
+  'finding.downgrade': 'cluster',
+  'finding.cni-needed': 'cluster',
+  'finding.cni-guess': 'cluster',
+  'finding.endpoint-moves': 'cluster',
+  'finding.leaves-quorum': 'cluster',
+  'finding.front-end.left': 'cluster',
   'finding.token-approves-binaries': 'scope',
 }
 
@@ -42,6 +48,12 @@ describe('finding remedies', () => {
       )
     },
   )
+
+  it("no suggested fix leaves it to the user to fill in the cluster's name", () =>
+    expect([...FINDINGS].filter(([, { fix }]) => /\bCLUSTER\b/.test(fix))).toEqual([]))
+
+  it("a finding that doesn't name its cluster gets a placeholder in its command", () =>
+    expect(remedyFor(createMessage('finding.leaves-quorum'))).toContain('drover get members CLUSTER'))
 
   it("remedyFor fills in the suggested fix with the finding's arguments", () => {
     expect(remedyFor(createMessage('finding.no-hash', { version: 'v1.36.2+k3s1', arch: 'arm64' }))).toBe(

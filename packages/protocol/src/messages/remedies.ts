@@ -7,7 +7,9 @@ import { fillTemplate } from './format-message.ts'
 /** Returns the formatted remedy for a finding, or null if the message is not a finding. */
 export const remedyFor = ({ code, args, nextStep }: Message): string | null => {
   const finding = FINDINGS.get(code)
-  return finding === undefined ? (nextStep ?? null) : fillTemplate(finding.fix, args)
+  if (finding === undefined) return nextStep ?? null
+  // Some findings of older coordinators don't name their cluster.
+  return fillTemplate(finding.fix, { cluster: 'CLUSTER', ...args })
 }
 
 /** True for a finding whose remedy only says that there is nothing to do. */

@@ -101,7 +101,7 @@ export const FIREWALL_MESSAGES = {
   },
   'finding.front-end.left': {
     text: "{frontEnd} on {host} will have only its own rules again, which may close k3s's ports",
-    fix: 'first open in {frontEnd} what drover get ports CLUSTER lists for nodes, or keep firewall in the spec',
+    fix: 'first open in {frontEnd} what drover get ports {cluster} lists for nodes, or keep firewall in the spec',
   },
   'finding.front-end.iptables': {
     text: "the iptables rules of {host} stay, and get Drover's accept rules ahead of their rejects, also in the file that is loaded at boot; what they allow and the spec doesn't is closed from now on",

@@ -118,7 +118,7 @@ export const MEMBERSHIP_MESSAGES = {
   },
   'finding.endpoint-moves': {
     text: 'the API endpoint moves from {was} to {endpoint}: kubeconfigs with the old address stop working once that server has left',
-    fix: 'when the run is done, get new ones with drover kubeconfig CLUSTER; to keep them valid permanently, set apiEndpoint to a DNS name that covers all servers',
+    fix: 'when the run is done, get new ones with drover kubeconfig {cluster}; to keep them valid permanently, set apiEndpoint to a DNS name that covers all servers',
   },
   'finding.last-data': {
     text: "{host} can't leave cluster {cluster}: its SQLite file is the only copy of the data. Delete the cluster, or move it to etcd and add another server first",
@@ -126,7 +126,7 @@ export const MEMBERSHIP_MESSAGES = {
   },
   'finding.leaves-quorum': {
     text: "{hosts} can't leave: of the {voters|server} that would stay, {left} can vote now, and it takes {quorum}",
-    fix: 'bring the others back first; drover get members CLUSTER shows who can vote',
+    fix: 'bring the others back first; drover get members {cluster} shows who can vote',
   },
   'finding.cordoned': {
     text: 'the Node of {host} is already cordoned, so Drover treats it as drained: pods that still run there stop with k3s',

@@ -154,7 +154,7 @@ export const NETWORK_MESSAGES = {
   },
   'finding.cni-needed': {
     text: 'flannel is off and no add-on installs a CNI, so the Nodes stay NotReady and the run waits until you install one',
-    fix: 'add the CNI as an add-on with bootstrap: true, or install it while the run waits, with the kubeconfig from drover kubeconfig CLUSTER; see docs/guides/cni.md',
+    fix: 'add the CNI as an add-on with bootstrap: true, or install it while the run waits, with the kubeconfig from drover kubeconfig {cluster}; see docs/guides/cni.md',
   },
   'finding.cni-addon': {
     text: 'flannel is off, so the Nodes stay NotReady until they get a CNI from the add-on {names}',
@@ -162,7 +162,7 @@ export const NETWORK_MESSAGES = {
   },
   'finding.cni-guess': {
     text: 'flannel is off, so the Nodes stay NotReady until they get a CNI, presumably from the add-on {names}',
-    fix: "if that add-on isn't a CNI, install one while the run waits, with the kubeconfig from drover kubeconfig CLUSTER",
+    fix: "if that add-on isn't a CNI, install one while the run waits, with the kubeconfig from drover kubeconfig {cluster}",
   },
   'finding.cni-network-policy': {
     text: "k3s's network policy controller is on without flannel: it conflicts with a CNI's own, and makes k3s exit if a Node has no CNI after 15 minutes",

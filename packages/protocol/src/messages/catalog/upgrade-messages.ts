@@ -29,7 +29,7 @@ export const UPGRADE_MESSAGES = {
   },
   'finding.downgrade': {
     text: "k3s can't be downgraded from {have} to {want}",
-    fix: 'set k3s.version to {have} or later, or restore the snapshot from before the upgrade with drover restore CLUSTER --snapshot NAME --with-k3s',
+    fix: 'set k3s.version to {have} or later, or restore the snapshot from before the upgrade with drover restore {cluster} --snapshot NAME --with-k3s',
   },
   'finding.goes-back': {
     text: 'k3s on {host} is rolled back from {have} to {want}',

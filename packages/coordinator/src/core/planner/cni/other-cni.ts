@@ -24,10 +24,11 @@ const isWithoutCni = (input: PlannerInput): boolean =>
 /** Says where the Nodes get their CNI from. */
 const describeCniSource = (spec: ClusterSpec, addon: AddonSpec | undefined): Finding => {
   if (addon !== undefined) return finding('note', createMessage('finding.cni-addon', { names: addon.name }))
+  const { cluster } = spec
   const names = bootstrapAddonsOf(spec).map(({ name }) => name)
   return names.length === 0
-    ? finding('asks', createMessage('finding.cni-needed'))
-    : finding('note', createMessage('finding.cni-guess', { names: names.join(' or ') }))
+    ? finding('asks', createMessage('finding.cni-needed', { cluster }))
+    : finding('note', createMessage('finding.cni-guess', { cluster, names: names.join(' or ') }))
 }
 
 /** The replicas of Cilium's operator, two by default, can't share a Node. */

@@ -190,9 +190,10 @@ export const checkFrontEnd = ({ spec }: PlannerInput, member: Member): readonly 
   const { id, name: host, own } = member
   const frontEnd = frontEndOf(own.firewall)
   const left = frontEnd ?? own.firewall.replaced
+  const { cluster } = spec
   if (spec.firewall === undefined)
     return left !== undefined && hasDroverFirewall(member)
-      ? [finding('asks', createMessage('finding.front-end.left', { host, frontEnd: left }), [id])]
+      ? [finding('asks', createMessage('finding.front-end.left', { cluster, host, frontEnd: left }), [id])]
       : []
   const isReplaced = spec.firewall.existing === 'replace' && frontEnd !== 'iptables'
   return frontEnd === undefined || hasDroverFirewall(member) || isReplaced

@@ -63,6 +63,7 @@ const checkRemainingServers = (input: ResolveInput, resolved: ResolvedConfig): r
   if (stay.length === 0) return [cannot('finding.last-server')]
   const quorum = quorumOf(stay.length)
   const args = {
+    cluster: spec.cluster,
     hosts: servers.map((id) => hostNameOf(input, id)).join(', '),
     left: voting.length,
     voters: stay.length,
@@ -104,7 +105,7 @@ const checkFirstServerChange = (
   input: ResolveInput,
   { seed, apiEndpoint }: ResolvedConfig,
 ): readonly Finding[] => {
-  const { previous } = input
+  const { previous, spec } = input
   if (previous === null || previous.seed === seed || !hasClusterEverStarted(input, previous)) return []
   const moved =
     previous.apiEndpoint === apiEndpoint
@@ -112,7 +113,11 @@ const checkFirstServerChange = (
       : [
           finding(
             'note',
-            createMessage('finding.endpoint-moves', { was: previous.apiEndpoint, endpoint: apiEndpoint }),
+            createMessage('finding.endpoint-moves', {
+              cluster: spec.cluster,
+              was: previous.apiEndpoint,
+              endpoint: apiEndpoint,
+            }),
           ),
         ]
   return [

@@ -1,4 +1,5 @@
 import {
+  type ClusterSpec,
   canDowngradeInPlace,
   LAST_K3S_WITH_ETCD_3_5,
   compareK3sVersions,
@@ -43,11 +44,16 @@ const requiredIntermediateVersion = (have: string, want: string): string | null 
 }
 
 /** Returns why a host can't go directly from one release to another, or null if it can. */
-const versionChangeBlocker = (have: string, want: string, isEtcdMember: boolean): Message | null => {
+const versionChangeBlocker = (
+  { cluster, k3s }: ClusterSpec,
+  have: string,
+  isEtcdMember: boolean,
+): Message | null => {
+  const want = k3s.version
   if (compareK3sVersions(want, have) < 0)
     return canDowngradeInPlace({ from: have, to: want }, isEtcdMember)
       ? null
-      : createMessage('finding.downgrade', { want, have })
+      : createMessage('finding.downgrade', { cluster, want, have })
   if (parseK3sVersion(want)[1] - parseK3sVersion(have)[1] > 1)
     return createMessage('finding.skips-minor', { want, have, next: nextMinor(have) })
   if (!isEtcdMember) return null
@@ -88,7 +94,7 @@ const checkPlannedChange = (input: PlannerInput, member: Member): readonly Findi
   if (have === undefined || have === want || isUpgradedByHand(input, member)) return []
   // A downgrade is allowed during a restore, because the older k3s starts from a snapshot of its own version.
   if (restoreRequestOf(input) !== undefined && compareK3sVersions(want, have) < 0) return []
-  const message = versionChangeBlocker(have, want, role === 'server' && isOnEtcd(input))
+  const message = versionChangeBlocker(input.spec, have, role === 'server' && isOnEtcd(input))
   if (message !== null) return [finding('fatal', message, [id])]
   return compareK3sVersions(want, have) < 0
     ? [finding('asks', createMessage('finding.goes-back', { host: name, have, want }), [id])]
