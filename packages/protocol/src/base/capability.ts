@@ -185,6 +185,12 @@ export const Capability = {
   everydayHosts: 23,
   /** From level 24 (0.30.0), it downloads an upgrade and its images ahead of the run. */
   upgradePreparation: 24,
+
+  /**
+   * From level 25 (0.32.0), it restarts what has watched a cluster before its restore, loads a dump in a
+   * temporary pod, and reports everything that uses a claim.
+   */
+  workingRestores: 25,
 } as const
 
 /** The capability level of this build's Drover agent. */
