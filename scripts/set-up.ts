@@ -1,6 +1,6 @@
 // Installs the Debian packages that lab hosts, verify and packaging need, when run as root on Debian. With
-// micromamba, it also installs S3 servers, restic, helm and actionlint for the tests. It prints what it
-// installs. Set DROVER_SET_UP=no to skip the installation.
+// micromamba, it also installs S3 servers, restic, helm, actionlint and a Kubernetes control plane for the
+// tests. It prints what it installs. Set DROVER_SET_UP=no to skip the installation.
 import { spawnSync } from 'node:child_process'
 import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'

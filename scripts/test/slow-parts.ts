@@ -11,6 +11,7 @@ export const SLOW_TEST_GROUPS: Readonly<Record<string, readonly string[]>> = {
   crash: ['packages/**/crash', 'test/contracts/step/*'],
   tools: ['test/contracts/*', 'test/docs/*', 'test/page/*', 'scripts/{package,release}/*'],
   postgres: ['test/contracts/store/*'],
+  kubernetes: ['test/{kit,contracts}/kubernetes/*'],
   install: [
     'test/lab/{install-*,released-*,npm,container,state-files,new-certificate,clone,clean-up,lab,main,kinds,faults,unattended,unsupported-systems,units,private-ca,needrestart,up,agent-update*,update-drover}',
   ],
