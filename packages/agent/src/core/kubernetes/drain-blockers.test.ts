@@ -40,6 +40,9 @@ describe('pods that block a drain', () => {
       'PodDisruptionBudget shop/web (disruptionsAllowed: 0 since 2026-12-20T14:03:00Z) holds shop/web-1; PodDisruptionBudget shop/data (disruptionsAllowed: 0) holds shop/db-0',
     ))
 
+  it('a PodDisruptionBudget without a selector is left out, and one with an empty selector is kept', () =>
+    expect(parseBudgets('shop/none\t0\t\t\nshop/all\t0\t\t{}')).toMatchObject([{ name: 'shop/all' }]))
+
   it('the drain error still names the blocked pods when no PodDisruptionBudget could be read', () =>
     expect(describeBlockedPods(['shop/web-1'], { pods: [], budgets: [] })).toBe(
       'a PodDisruptionBudget holds shop/web-1',

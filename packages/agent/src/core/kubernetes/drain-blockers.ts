@@ -119,9 +119,10 @@ export const parseEvictedPods = (pods: string, volumes: string): readonly Evicte
   )
 }
 
+/** Leaves out budgets without a selector, which cover no pod. An empty selector, `{}`, covers all. */
 export const parseBudgets = (text: string): readonly Budget[] =>
-  rowsOf(text).flatMap(([name = '', allowed, since = '', selector]) => {
-    const read = jsonOf(LabelSelectorSchema, selector)
+  rowsOf(text).flatMap(([name = '', allowed, since = '', selector = '']) => {
+    const read = parseJsonAs(LabelSelectorSchema, selector)
     return read === null
       ? []
       : [{ name, since: since === '' ? null : since, selector: read, isExhausted: allowed === '0' }]
