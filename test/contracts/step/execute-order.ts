@@ -29,6 +29,7 @@ export type ExecuteStepOrderOptions = {
   readonly hook?: JournalAppendHook
   readonly proxies?: ProxySettings
   readonly secrets?: Readonly<Record<string, string>>
+  readonly progress?: (progress: { readonly detail: string }) => void
 }
 
 /**
@@ -42,6 +43,7 @@ export const executeStepOnFakeHost = async ({
   hook,
   proxies = { http: '', https: '', except: '' },
   secrets = STEP_TEST_SECRETS,
+  progress = () => undefined,
 }: ExecuteStepOrderOptions): Promise<FinalRecord> => {
   const journal = openJournal(`${root}.journal`, { order: order.id, attempt: order.attempt }, hook)
   try {
@@ -58,7 +60,7 @@ export const executeStepOnFakeHost = async ({
         pin: 'cGlu',
         proxies,
       },
-      progress: () => undefined,
+      progress,
     })
   } finally {
     journal.close()

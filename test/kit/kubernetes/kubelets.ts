@@ -25,6 +25,12 @@ const PHASES = { ready: 'Running', unready: 'Running', succeeded: 'Succeeded', f
 const containerStateOf = (outcome: PodOutcome): object =>
   PHASES[outcome] === 'Running' ? { running: {} } : { terminated: { exitCode: outcome === 'failed' ? 1 : 0 } }
 
+/** A pod needs an address to count as a Service's endpoint. Nothing connects to it. */
+const addressOf = ({ metadata: { uid } }: Pod): object => {
+  const ip = `10.42.${Buffer.from(uid.slice(0, 4), 'hex').join('.')}`
+  return { podIP: ip, podIPs: [{ ip }] }
+}
+
 /** Reports a pod's status, as its kubelet would. */
 export const reportPod = async (api: ApiClient, pod: Pod, outcome: PodOutcome): Promise<void> => {
   const ready = outcome === 'ready'
@@ -41,7 +47,7 @@ export const reportPod = async (api: ApiClient, pod: Pod, outcome: PodOutcome): 
   const conditions = [{ type: 'Ready', status: ready ? 'True' : 'False', lastTransitionTime }]
   await api.send('PATCH', `${pathOf('pods', pod)}/status`, {
     metadata: { uid: pod.metadata.uid },
-    status: { phase: PHASES[outcome], conditions, containerStatuses },
+    status: { phase: PHASES[outcome], ...addressOf(pod), conditions, containerStatuses },
   })
 }
 

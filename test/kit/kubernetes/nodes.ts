@@ -16,6 +16,7 @@ export const registerNode = (api: ApiClient, name: string, address: string): Pro
     metadata: { name, labels: { 'kubernetes.io/hostname': name, 'kubernetes.io/os': 'linux' } },
     status: {
       conditions: [readyCondition(true)],
+      nodeInfo: { kubeletVersion: 'v1.36.2+k3s1' },
       capacity: CAPACITY,
       allocatable: CAPACITY,
       addresses: [

@@ -1,4 +1,4 @@
-import { mkdirSync, writeFileSync } from 'node:fs'
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { K3S_LAYOUT } from '@drover/protocol'
 import {
@@ -40,12 +40,30 @@ export const writeControlPlaneFiles = async (folder: string, { server, client }:
   await writeLeaf(`${folder}/client-admin`, client, ADMIN)
 }
 
+/** Puts the CA and the admin's certificate into the k3s.yaml of a fake host. */
+const updateAdminKubeconfig = (root: string): void => {
+  const path = `${root}${K3S_LAYOUT.kubeconfig}`
+  const files = {
+    'certificate-authority': 'server-ca.crt',
+    'client-certificate': 'client-admin.crt',
+    'client-key': 'client-admin.key',
+  }
+  let text = readFileSync(path, 'utf8')
+  for (const [field, file] of Object.entries(files))
+    text = text.replace(
+      new RegExp(`(?<=${field}-data: ).*`),
+      readFileSync(`${root}${K3S_LAYOUT.serverTls}/${file}`, 'base64'),
+    )
+  write(path, text)
+}
+
 /** Writes the admin's and the kubelet's certificates where k3s keeps them on a host. */
 export const writeHostCertificates = async (root: string, node: string, pki: Pki): Promise<void> => {
   const tls = `${root}${K3S_LAYOUT.serverTls}`
   const agent = `${root}${K3S_LAYOUT.data}/agent`
   for (const folder of [tls, agent]) write(`${folder}/server-ca.crt`, pki.server.certificate)
   await writeLeaf(`${tls}/client-admin`, pki.client, ADMIN)
+  updateAdminKubeconfig(root)
   await writeLeaf(`${agent}/client-kubelet`, pki.client, {
     commonName: `system:node:${node}`,
     organization: 'system:nodes',

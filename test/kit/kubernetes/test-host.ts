@@ -11,6 +11,7 @@ export type StepOptions = {
   /** Replaces the host, for example to add overrides. */
   readonly host?: HostWriter
   readonly secrets?: Readonly<Record<string, string>>
+  readonly progress?: (progress: { readonly detail: string }) => void
   /** Replaces fields of the order, such as its ID. */
   readonly order?: Partial<TypedOrder>
 }
