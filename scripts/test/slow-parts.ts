@@ -91,6 +91,11 @@ export const RELEASE_GATE: readonly TestStage[] = [
     'scripts/package/make-packages',
     'test/contracts/failover',
     'test/contracts/shared-files',
+    'test/contracts/kubernetes/drain',
+    'test/contracts/kubernetes/failover',
+    'test/contracts/kubernetes/nodes',
+    'test/contracts/kubernetes/addons',
+    'test/contracts/kubernetes/kubeconfigs',
   ]),
   // Two clusters of a real k3s starve each other on two cores.
   stage((process.env['K3S_BIN'] ?? '') === '' ? 2 : 1, [
