@@ -111,7 +111,7 @@ const installFromConda = (tool: string, conda: string): void => {
     '--override-channels',
     '-c',
     'conda-forge',
-    conda,
+    ...conda.split(' '),
   ])
 }
 

@@ -13,11 +13,12 @@ const PROGRAMS = [
 
 export type KubernetesProgram = (typeof PROGRAMS)[number]
 
-const find = (program: KubernetesProgram): string | undefined =>
-  pathWithSlowLaneTools()
-    .split(':')
-    .map((folder) => join(folder, program))
-    .find((path) => existsSync(path))
+/** Prefers the programs beside the API server, whose versions suit it. */
+const find = (program: KubernetesProgram): string | undefined => {
+  const folders = pathWithSlowLaneTools().split(':')
+  const beside = folders.filter((folder) => existsSync(join(folder, 'kube-apiserver')))
+  return [...beside, ...folders].map((folder) => join(folder, program)).find((path) => existsSync(path))
+}
 
 export const pathOfProgram = (program: KubernetesProgram): string => {
   const path = find(program)
