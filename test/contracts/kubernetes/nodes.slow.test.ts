@@ -62,6 +62,21 @@ describe.runIf(hasKubernetes('steps for Nodes'))('steps for Nodes', () => {
     ])
   })
 
+  it('a Node with 600 labels, as from hardware discovery, is labelled, drained and uncordoned', async () => {
+    const names = Array.from(
+      { length: 600 },
+      (_, at) => `feature.node.kubernetes.io/pci-device-${String(at)}.present`,
+    )
+    await cluster.change('PATCH', TWO, {
+      metadata: { labels: Object.fromEntries(names.map((name) => [name, 'true'])) },
+    })
+    await step('node.label', { given: ['tier=web'] })
+    await step('node.drain')
+    await step('node.uncordon')
+    expect((await two()).metadata.labels).toHaveProperty('tier', 'web')
+    expect((await two()).spec.unschedulable).toBeUndefined()
+  })
+
   it('node.declare-off refuses a ready Node, and leaves it as it is', async () => {
     const end = await cluster.hostOf('one').runStep('node.declare-off')
     expect(end).toMatchObject({ code: 'declare-off.answers' })
