@@ -15,12 +15,12 @@ import { REJOIN_CASE, removeOwnMember } from './rejoin-case.ts'
 import {
   fakeHostAt,
   stepKindOf,
-  prerequisiteStepOrder,
   createStepPreconditions,
   STEP_TEST_SECRETS,
   type StepTestCase,
   prerequisiteStepsOf,
 } from './step-case.ts'
+import { prerequisiteStepOrder } from './prerequisite-orders.ts'
 
 export type ExecuteStepOrderOptions = {
   readonly root: string

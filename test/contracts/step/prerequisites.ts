@@ -43,6 +43,7 @@ export const PREREQUISITES: { readonly [K in StepKind]: readonly StepKind[] } = 
   'snapshot.tidy': [...RUNNING, 'snapshot.take'],
   'k3s.restore': RUNNING,
   'k3s.set-aside': RUNNING,
+  'k3s.stop-pods': RUNNING,
   'etcd.leave': RUNNING,
   'etcd.stop': RUNNING,
   'etcd.discard': RUNNING,

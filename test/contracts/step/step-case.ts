@@ -167,11 +167,13 @@ export const STEP_TEST_PARAMS: { readonly [K in StepKind]: StepParams<K> } = {
     snapshot: 'older',
     sha256: sha(OLDER),
     request: REQUEST,
+    stopsPods: true,
   },
   'etcd.discard': { cluster: CLUSTER, incarnation: 1 },
   'etcd.leave': { cluster: CLUSTER, incarnation: 1, ip: '10.0.0.99' },
   'etcd.stop': { cluster: CLUSTER, incarnation: 2, seed: STEP_TEST_HOST_ID, log: { term: 2, index: 3 } },
-  'k3s.set-aside': { cluster: CLUSTER, incarnation: 2, seed: HostIdSchema.parse('h-bbbbbbbbbbbbbbbb') },
+  'k3s.set-aside': { cluster: CLUSTER, incarnation: 2, seed: OTHER, stopsPods: true },
+  'k3s.stop-pods': { cluster: CLUSTER, incarnation: 2, seed: OTHER },
   'snapshot.fetch': { snapshot: OLDER_SNAPSHOT, request: REQUEST },
   'backup.drill': {
     snapshot: { ...OLDER_SNAPSHOT, datastore: 'etcd' },
@@ -337,35 +339,6 @@ export const createFakeHostDir = (): string => {
   }
   return root
 }
-
-/** Parameter overrides for clusters whose datastore is etcd. */
-const ON_ETCD: { readonly [K in 'k3s.config' | 'k3s.start']: StepParams<K> } = {
-  'k3s.config': {
-    ...STEP_TEST_PARAMS['k3s.config'],
-    config: { ...STEP_TEST_PARAMS['k3s.config'].config, 'cluster-init': true },
-  },
-  'k3s.start': { ...STEP_TEST_PARAMS['k3s.start'], datastore: 'etcd' },
-}
-
-const NEEDS_ETCD: ReadonlySet<StepTestCase> = new Set([
-  'etcd.promote',
-  'etcd.remove',
-  'etcd.leave',
-  'etcd.stop',
-  'etcd.discard',
-  'etcd.compact',
-  'etcd.defrag',
-  'etcd.disarm',
-  'k3s.set-aside',
-  'snapshot.take on etcd',
-  REJOIN_CASE,
-])
-
-/** Builds the message that tells a host to run `before`, a prerequisite step of the test case `of`. */
-export const prerequisiteStepOrder = (before: StepKind, of: StepTestCase): TypedOrder =>
-  NEEDS_ETCD.has(of) && (before === 'k3s.config' || before === 'k3s.start')
-    ? ({ ...orderForCase(before), params: ON_ETCD[before] } as TypedOrder)
-    : orderForCase(before)
 
 /** Pre-existing snapshots, keyed by the step that needs them. */
 const EXISTING_SNAPSHOTS: Partial<Record<StepKind, readonly string[]>> = {

@@ -25,6 +25,7 @@ import {
   type LoopbackResponse,
   type LoopbackRequest,
   readKineObjectKeys,
+  readKineObjects,
   type RunResult,
   setSysctl,
   type UploadRequest,
@@ -235,6 +236,7 @@ export const createFakeHost = (options: FakeHostOptions): HostWriter => {
       setSysctl: (name, value) => setSysctl(root, name, value),
     },
     sqlite: {
+      objects: (database, prefixes) => readKineObjects(`${root}${database}`, prefixes),
       objectKeys: (database) => readKineObjectKeys(root, database),
       copy: (wanted) => copyDatabase(root, wanted),
     },

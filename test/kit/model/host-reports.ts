@@ -93,6 +93,7 @@ const EMPTY_REPORTS: Readonly<Record<string, Json>> = {
   'running-jobs': { items: [], omitted: 0 },
   'node-workloads': { workloads: [], volumes: [], containers: [] },
   'late-workloads': { workloads: [], volumes: [] },
+  'restored-workloads': { late: [], stranded: [] },
 }
 
 export const inspect = (

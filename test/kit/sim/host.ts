@@ -186,6 +186,7 @@ export const createSimHost = ({ state: sim, machine, caller }: SimHost): HostWri
       setSysctl: notSimulated,
     },
     sqlite: {
+      objects: async () => [],
       objectKeys: async (path) => keysIn(sim, readDiskText(disk, path)),
       copy: (wanted) => copyDatabase(sim, disk, wanted),
     },

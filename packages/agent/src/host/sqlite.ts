@@ -1,3 +1,4 @@
+import type { StoredObject } from '../core/snapshots/stored-objects.ts'
 import type { HostSubsystem } from './subsystem.ts'
 import type { AbsolutePath } from './path.ts'
 
@@ -18,6 +19,8 @@ export type SqliteReader = {
    * snapshot.damaged.
    */
   readonly objectKeys: (database: AbsolutePath) => Promise<readonly string[]>
+  /** Returns the objects in an idle kine database whose keys have one of these prefixes. */
+  readonly objects: (database: AbsolutePath, prefixes: readonly string[]) => Promise<readonly StoredObject[]>
 }
 
 /** Access to SQLite databases, including copying them. */

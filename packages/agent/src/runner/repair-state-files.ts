@@ -36,7 +36,13 @@ export const repairFencesFile = async (host: HostWriter, sources: FenceRepairSou
   await writeFences(host, orders.reduce(withRaisedFences, { epoch: sources.epoch, fences: {} }))
 }
 
-const CLAIMING_STEP_KINDS: readonly string[] = ['k3s.adopt', 'k3s.config', 'k3s.restore', 'k3s.set-aside']
+const CLAIMING_STEP_KINDS: readonly string[] = [
+  'k3s.adopt',
+  'k3s.config',
+  'k3s.restore',
+  'k3s.set-aside',
+  'k3s.stop-pods',
+]
 
 /** Returns the cluster membership record (claim) that a step writes, or null if the step doesn't change it. */
 const claimSetBy = ({ kind, params }: Order): ClusterClaim | null => {

@@ -46,6 +46,7 @@ const STEP_MODULES: { readonly [K in StepKind]: () => Promise<StepModule<K>> } =
   'kubeconfig.revoke': async () => (await import('./kubernetes/kubeconfig-revoke.ts')).kubeconfigRevokeStep,
   'k3s.restore': async () => (await import('./k3s/k3s-restore.ts')).k3sRestoreStep,
   'k3s.set-aside': async () => (await import('./k3s/k3s-set-aside.ts')).k3sSetAsideStep,
+  'k3s.stop-pods': async () => (await import('./k3s/k3s-stop-pods.ts')).k3sStopPodsStep,
   'schedule.set': async () => (await import('./backups/schedule-set.ts')).scheduleSetStep,
   'manifests.set': async () => (await import('./addons/manifests-set.ts')).manifestsSetStep,
   'vip.set': async () => (await import('./network/vip-set.ts')).vipSetStep,

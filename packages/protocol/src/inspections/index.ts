@@ -5,7 +5,7 @@ import { DEPRECATED_REQUESTS, HELM_OBJECTS } from './api-use.ts'
 import { DISPLACED_PODS } from './displaced-pods.ts'
 import { HOST_LOSS } from './host-loss.ts'
 import { RUNNING_JOBS } from './jobs.ts'
-import { INTERRUPTIONS, LATE_WORKLOADS, NODE_WORKLOADS } from './workloads.ts'
+import { INTERRUPTIONS, LATE_WORKLOADS, NODE_WORKLOADS, RESTORED_WORKLOADS } from './workloads.ts'
 import { CLAIM_PODS, CLAIMS, VOLUME_FOLDERS, VOLUME_SIZE } from './volumes.ts'
 
 /** The params and the report of each topic. Released topics never change, and numbers are integers. */
@@ -18,6 +18,7 @@ export const INSPECTIONS = {
   'displaced-pods': DISPLACED_PODS,
   'node-workloads': NODE_WORKLOADS,
   'late-workloads': LATE_WORKLOADS,
+  'restored-workloads': RESTORED_WORKLOADS,
   /** The end of the server's etcd log, read from its disk. Null if it has none. */
   'etcd-log': { params: z.strictObject({}), report: RaftPositionSchema.nullable() },
   claims: CLAIMS,
@@ -37,4 +38,4 @@ export const MAX_REPORT_BYTES = 60_000
 
 export { LOSS_OUTCOMES, type LossOutcome } from './host-loss.ts'
 export type { RunningJob } from './jobs.ts'
-export type { Interruption, LateWorkloads, NodeWorkloads } from './workloads.ts'
+export type { Interruption, LateWorkloads, NodeWorkloads, RestoredWorkloads } from './workloads.ts'

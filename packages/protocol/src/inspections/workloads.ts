@@ -40,6 +40,30 @@ export const LATE_WORKLOADS = {
   report: LateWorkloadsSchema,
 } as const
 
+const RestoredWorkloadsSchema = z.strictObject({
+  /** They can come back by themselves. */
+  late: LateListSchema,
+  /** They wait for a lost host or volume, or may depend on a workload that does. */
+  stranded: LateListSchema,
+})
+export type RestoredWorkloads = z.infer<typeof RestoredWorkloadsSchema>
+
+/**
+ * The workloads that have fewer ready pods than in the snapshot that this server has restored. Null if the
+ * server doesn't know their state in the snapshot.
+ */
+export const RESTORED_WORKLOADS = {
+  params: z.strictObject({
+    /** The Nodes of the members whose Drover agent is too old to restart pods. */
+    unrestarted: z.array(z.string().max(253)),
+    /** The Nodes of the members that haven't joined the restored cluster. */
+    absent: z.array(z.string().max(253)),
+    /** True if the restore goes without some of the cluster's hosts. */
+    lacksHosts: z.boolean(),
+  }),
+  report: RestoredWorkloadsSchema.nullable(),
+} as const
+
 const InterruptionSchema = z.strictObject({
   /** A workload, a pod without a controller, or a Longhorn volume. */
   name: NameSchema,

@@ -44,6 +44,8 @@ export const DROVER_LAYOUT = {
   wasActive: '/var/lib/drover/k3s-was-active',
   /** The incarnation for which `etcd.stop` has stopped this host's member. */
   etcdStopped: '/var/lib/drover/etcd-stopped',
+  /** Which workloads were ready in the snapshot that this server has last restored. */
+  restoredWorkloads: '/var/lib/drover/restored-workloads.json',
   started: '/var/lib/drover/k3s-started.json',
   held: '/var/lib/drover/k3s-held.json',
   installed: '/var/lib/drover/k3s-installed.json',

@@ -101,6 +101,7 @@ type WaitKind =
   | 'rebooted'
   | 'recheck'
   | 'removal-offline'
+  | 'restored-workloads'
   | 'server-restart'
   | 'shutdown'
   | 'skipped-agent'

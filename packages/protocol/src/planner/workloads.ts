@@ -1,5 +1,5 @@
 import type { HostId } from '../base/ids.ts'
-import type { LateWorkloads, NodeWorkloads } from '../inspections/index.ts'
+import type { LateWorkloads, NodeWorkloads, RestoredWorkloads } from '../inspections/index.ts'
 
 /** What depended on a host just before a run drained, rebooted or updated it. */
 export type InterruptedHost = {
@@ -12,13 +12,15 @@ export type InterruptedHost = {
 
 /**
  * A server's latest report about a host's workloads. `phase` says whether the report is from before the run
- * interrupts the host, while the host is away, or after the host is back. All other fields are omitted until
- * the server has answered.
+ * interrupts the host, while the host is away, or after the host is back. The phase `restored` is about the
+ * whole cluster, and belongs to the server that has restored it. All other fields are omitted until the
+ * server has answered.
  */
 export type WorkloadReading = {
-  readonly phase: 'before' | 'away' | 'back'
+  readonly phase: 'before' | 'away' | 'back' | 'restored'
   readonly found?: NodeWorkloads
   readonly late?: LateWorkloads
+  readonly restored?: RestoredWorkloads | null
   readonly error?: string
 }
 

@@ -29,6 +29,7 @@ import { k3sRestoreStep } from './k3s/k3s-restore.ts'
 import { k3sSetAsideStep } from './k3s/k3s-set-aside.ts'
 import { k3sRotateStep } from './k3s/k3s-rotate.ts'
 import { k3sStartStep } from './k3s/k3s-start.ts'
+import { k3sStopPodsStep } from './k3s/k3s-stop-pods.ts'
 import { k3sToEtcdStep } from './k3s/k3s-to-etcd.ts'
 import { k3sUninstallStep } from './k3s/k3s-uninstall.ts'
 import { kubeconfigIssueStep } from './kubernetes/kubeconfig-issue.ts'
@@ -103,6 +104,7 @@ export const STEPS = {
   'snapshot.fetch': snapshotFetchStep,
   'k3s.restore': k3sRestoreStep,
   'k3s.set-aside': k3sSetAsideStep,
+  'k3s.stop-pods': k3sStopPodsStep,
   'schedule.set': scheduleSetStep,
   'manifests.set': manifestsSetStep,
   'vip.set': vipSetStep,

@@ -98,8 +98,12 @@ export const STEP_CAPABILITIES: Readonly<Record<StepKind, StepCapability>> = {
   'agent.update': { min: Capability.selfUpdate },
   'agent.rekey': { min: Capability.selfUpdate },
   'backup.drill': { min: Capability.restoreDrills },
-  'k3s.restore': { ...BASE, required: { fromLog: Capability.clusterMove } },
-  'k3s.set-aside': BASE,
+  'k3s.restore': {
+    ...BASE,
+    required: { fromLog: Capability.clusterMove, stopsPods: Capability.workingRestores },
+  },
+  'k3s.set-aside': { ...BASE, required: { stopsPods: Capability.workingRestores } },
+  'k3s.stop-pods': { min: Capability.workingRestores },
   'schedule.set': BASE,
   'manifests.set': {
     min: Capability.addons,

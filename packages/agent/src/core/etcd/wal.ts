@@ -1,6 +1,7 @@
 // Reads etcd's write-ahead log. A segment file is a series of frames: a 64-bit length, a protobuf record, and
 // padding to 8 bytes. Each record carries the running CRC-32C of the data of all records up to it.
 import { compareRaftPositions, type RaftPosition } from '@drover/protocol'
+import { decodeVarint } from '../protobuf.ts'
 
 const RECORD_TYPES = { entry: 2, state: 3, crc: 4, snapshot: 5 } as const
 const LENGTH_BYTES = 8
@@ -20,15 +21,6 @@ const crc32c = (previous: number, data: Uint8Array): number => {
 
 /** A protobuf message's integers by field number, and its last field of bytes. */
 type Fields = { readonly numbers: readonly (number | undefined)[]; readonly data: Uint8Array }
-
-const decodeVarint = (bytes: Uint8Array, start: number): { readonly value: number; readonly end: number } => {
-  let value = 0
-  for (let at = start; ; at += 1) {
-    const byte = bytes[at] ?? 0
-    value += (byte & 0x7f) * 128 ** (at - start)
-    if (byte < 0x80) return { value, end: at + 1 }
-  }
-}
 
 const decodeFields = (bytes: Uint8Array): Fields => {
   const numbers: number[] = []

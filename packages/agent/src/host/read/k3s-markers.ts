@@ -54,6 +54,7 @@ export const HOST_PATHS = {
   claim: absolutePath(DROVER_LAYOUT.claim),
   snapshots: absolutePath(DROVER_LAYOUT.snapshots),
   installed: absolutePath(DROVER_LAYOUT.installed),
+  restoredWorkloads: absolutePath(DROVER_LAYOUT.restoredWorkloads),
   started: absolutePath(DROVER_LAYOUT.started),
   held: absolutePath(DROVER_LAYOUT.held),
   wasActive: absolutePath(DROVER_LAYOUT.wasActive),

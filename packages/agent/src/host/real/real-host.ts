@@ -14,6 +14,7 @@ import type { LoopbackClient, LoopbackRequest } from '../loopback.ts'
 import { absolutePath } from '../path.ts'
 import { createWhich } from '../tools.ts'
 import { createUnitActions } from '../units.ts'
+import { readKineObjects } from './read-kine-objects.ts'
 import { copyDatabase, readKineObjectKeys } from './copy-database.ts'
 import { saveEtcdSnapshot } from './save-etcd-snapshot.ts'
 import { downloadFile } from './download.ts'
@@ -81,6 +82,7 @@ export const createRealHost = (
       setSysctl: (name, value) => setSysctl('', name, value),
     },
     sqlite: {
+      objects: readKineObjects,
       objectKeys: (database) => readKineObjectKeys('', database),
       copy: (wanted) => copyDatabase('', wanted),
     },

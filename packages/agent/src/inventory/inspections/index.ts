@@ -14,6 +14,7 @@ import { inspectHostLoss } from './host-loss.ts'
 import { inspectInterruptions } from './interruptions.ts'
 import { inspectRunningJobs } from './jobs.ts'
 import { inspectLateWorkloads, inspectNodeWorkloads } from './node-workloads.ts'
+import { inspectRestoredWorkloads } from './restored-workloads.ts'
 import { inspectDeprecatedRequests, inspectHelmObjects } from './api-use.ts'
 import { inspectClaimPods, inspectClaims, inspectVolumeFolders, inspectVolumeSize } from './volumes.ts'
 
@@ -32,6 +33,7 @@ const INSPECTORS: {
   'displaced-pods': inspectDisplacedPods,
   'node-workloads': inspectNodeWorkloads,
   'late-workloads': inspectLateWorkloads,
+  'restored-workloads': inspectRestoredWorkloads,
   'etcd-log': (host) => readLogPosition(host, DATASTORE_PATHS.wal),
   claims: inspectClaims,
   'claim-pods': inspectClaimPods,

@@ -19,6 +19,8 @@ import {
   writeClaim,
 } from '../restore/server-state.ts'
 import { isRestoredDbUntouched, restoreSqliteSnapshot, restoreStagingDir } from '../restore/restore-sqlite.ts'
+import { forgetSnapshotWorkloads, recordSnapshotWorkloads } from '../restore/record-workloads.ts'
+import { stopContainers } from '../restore/stop-containers.ts'
 import {
   blocked,
   type BlockedCheck,
@@ -155,6 +157,10 @@ const apply = async (host: HostWriter, context: Context): Promise<null> => {
   if (!(await hasNewClaim(host, context))) {
     await replaceData(host, context)
     await host.files.removeTree(restoreStagingDir(context))
+    if (context.params.stopsPods === true) {
+      await recordSnapshotWorkloads(host, context.params)
+      await stopContainers(host, context)
+    }
     // Record that k3s has run here, so that the restored data isn't mistaken for the remains of an
     // interrupted first start.
     if (!(await host.files.has(HOST_PATHS.wasActive))) await host.files.write(HOST_PATHS.wasActive, '', 0o644)
@@ -201,6 +207,7 @@ export const k3sRestoreStep: StepModule<'k3s.restore'> = {
   undo: async (host, context, notes) => {
     const before = ServerUndoStateSchema.parse(notes)
     await rollBackData(host, context, before.db)
+    await forgetSnapshotWorkloads(host, context.params)
     await applyServerUndoState(host, before, context.reportProgress)
   },
 }

@@ -13,6 +13,7 @@ import {
   stopAndDisableServer,
   writeClaim,
 } from '../restore/server-state.ts'
+import { stopContainers } from '../restore/stop-containers.ts'
 
 type Context = StepContext<'k3s.set-aside'>
 
@@ -51,6 +52,7 @@ const apply = async (host: HostWriter, context: Context): Promise<null> => {
   const { cluster, incarnation, seed } = context.params
   context.reportProgress('stopping k3s')
   await stopAndDisableServer(host)
+  if (context.params.stopsPods === true) await stopContainers(host, context)
   await moveData(host, context)
   await stashBootstrapFiles(host, rollbackDirOf(context))
   // Remove the record that k3s has run here, so that this server joins the restored cluster as a new member.

@@ -59,6 +59,7 @@ const removeCniFromNetwork = async (host: HostWriter): Promise<readonly string[]
     for (const args of CALICO_ROUTE_FLUSHES) await host.tools.change('ip', args)
   return [...links.map((name) => `link ${name}`), ...(await removeCniPacketRules(host))]
 }
+import { stopContainers } from '../restore/stop-containers.ts'
 
 type Context = StepContext<'k3s.uninstall'>
 
@@ -193,6 +194,8 @@ const listKeptFiles = async (host: HostReader, kept: readonly string[]): Promise
 
 const apply = async (host: HostWriter, context: Context): Promise<{ removed: string[] }> => {
   await stopUnits(host, context)
+  // An agent that a cluster is restored onto can't be drained first.
+  if (context.params.keepsBinary === true) await stopContainers(host, context)
   const locations = await readK3sDirLocations(host)
   const shared = await readKubeVipAddress(host)
   const cni = await removeCniFromNetwork(host)

@@ -8,6 +8,7 @@ import { poll } from '../../host/poll.ts'
 import type { AbsolutePath } from '../../host/path.ts'
 import { DATASTORE_PATHS } from '../../host/read/datastore.ts'
 import { MIB } from '../../core/disk-space.ts'
+import { stopTemporaryContainerd } from './stop-containers.ts'
 
 const UNIT = k3sUnitOf('server')
 
@@ -77,6 +78,7 @@ export const applyServerUndoState = async (
   before: ServerUndoState,
   reportProgress: (detail: string) => void,
 ): Promise<void> => {
+  await stopTemporaryContainerd(host)
   await restoreMarkers(host, before)
   const unit = await host.units.state(UNIT)
   if (before.enabled && !unit.enabled) await host.units.enable(UNIT)

@@ -74,7 +74,9 @@ It has all Secrets of the cluster, but not the contents of volumes.
 The SHA-256 of ${FILES[datastore]} is ${sha256}.
 
 You need a Linux machine with the binary of k3s ${K3S_VERSION.test(version) ? version : 'in the version of the cluster'}; an older one won't do.
-Stop k3s on all old servers. If this machine was one, move ${SERVER} away.
+Stop k3s and its pods on all old servers and agents with k3s-killall.sh; shut databases down first if you can.
+A kubelet or pod that keeps running, such as DNS or ingress, would go on serving the state from before the restore.
+If this machine was a server, move ${SERVER} away.
 Run the commands as root, in the folder where you unpacked the backup.
 ${missingParts(subject)}
 1. Put the data in place. The networks and secrets-encryption must be those of the old cluster.
@@ -88,7 +90,7 @@ the token as it is, but saves that agents now use it too. Without that, k3s may 
     until k3s kubectl get nodes; do sleep 2; done
     K3S_TOKEN="$(cat ${FILES.token})" k3s token rotate --new-token "$(cat ${FILES.token})"
 
-3. Remove each Node that no longer exists with "k3s kubectl delete node NAME". Other machines join with
-the token in the file "${FILES.token}".${subject.spec === null ? '' : ` The cluster's other settings are in ${FILES.spec}.`}
+3. Remove each Node that no longer exists with "k3s kubectl delete node NAME". Then start k3s on the other machines.
+They join with the token in the file "${FILES.token}".${subject.spec === null ? '' : ` The cluster's other settings are in ${FILES.spec}.`}
 `
 }

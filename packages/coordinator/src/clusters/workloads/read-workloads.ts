@@ -1,15 +1,18 @@
 import type { HostId, WorkloadReading } from '@drover/protocol'
 import type { LateWorkloads } from '@drover/protocol/inspections'
-import type { ChangeDeps } from '../../fleet/context.ts'
+import type { ChangeDeps, PlanningDeps } from '../../fleet/context.ts'
 import { nodeNameOfHost } from '../../fleet/state/host-name.ts'
 import { type WorkloadWatch, WORKLOADS_TASK, workloadWatchesOf } from './workload-watches.ts'
 import type { Task } from '../../fleet/task.ts'
 import { type InspectDeps, inspectingServersOf, inspectServer } from '../../hosts/queries/inspect-cluster.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
+import { restoredWorkloadsParamsOf } from '../../core/planner/restore/await-restored-workloads.ts'
+import { openRequests } from '../../fleet/state/queries.ts'
+import { buildPlannerInput } from '../planner-input.ts'
 import { saveInterrupted } from './watch.ts'
 
-type Deps = ChangeDeps & InspectDeps
+type Deps = ChangeDeps & InspectDeps & PlanningDeps
 type WatchedHost = { readonly cluster: ClusterRow; readonly watch: WorkloadWatch; readonly id: HostId }
 
 const REFRESH_MS = 4_000
@@ -18,11 +21,23 @@ const RECONNECT_MS = 60_000
 /** Limits concurrent reads, because each read starts a process on a server. */
 const MAX_CONCURRENT = 4
 
+const askRestoredServer = async (
+  context: Deps,
+  cluster: ClusterRow,
+  server: HostRow,
+): Promise<WorkloadReading> => {
+  const requests = openRequests(context.state, cluster.name)
+  const params = restoredWorkloadsParamsOf(buildPlannerInput(context, cluster.name, { ...cluster, requests }))
+  const { report, error } = await inspectServer(context, server, { topic: 'restored-workloads', params })
+  return error === null ? { phase: 'restored', restored: report } : { phase: 'restored', error }
+}
+
 const askServer = async (
   context: Deps,
   { cluster, watch, id }: WatchedHost,
   { server, phase }: { readonly server: HostRow; readonly phase: WorkloadReading['phase'] },
 ): Promise<WorkloadReading> => {
+  if (phase === 'restored') return askRestoredServer(context, cluster, server)
   const host = context.state.hosts.get(id)
   const interrupted = watch.interrupted[id]
   const node = host === undefined ? '' : nodeNameOfHost(cluster.resolved, host)
@@ -44,7 +59,8 @@ const read = async (
   { cluster, watch, id }: WatchedHost,
   { phase, error: lastError }: WorkloadReading,
 ): Promise<WorkloadReading | null> => {
-  const servers = inspectingServersOf(context, cluster)
+  // Only the server that has restored a snapshot knows what was ready in it.
+  const servers = inspectingServersOf(context, cluster).filter((one) => phase !== 'restored' || one.id === id)
   const server =
     servers[lastError === undefined ? 0 : Math.floor(context.now() / REFRESH_MS) % servers.length]
   if (server === undefined)
@@ -81,8 +97,9 @@ const refresh = async (context: Deps, subject: WatchedHost, asked: WorkloadReadi
     if (workloadWatchesOf(context.state).get(cluster.name) !== watch || watch.readings[id] !== asked) return
     if (reading.phase === 'back' && reading.late !== undefined)
       await forgetRecovered(context, subject, reading.late)
-    if (reading.phase === 'before' && reading.error !== undefined) watch.unreadable.add(id)
-    else watch.unreadable.delete(id)
+    if (reading.phase === 'restored' || (reading.phase === 'before' && reading.error !== undefined))
+      watch.skippable.add(id)
+    else watch.skippable.delete(id)
     watch.readings = { ...watch.readings, [id]: reading }
     watch.readAt.set(reading, context.now())
     context.wake(cluster.name)

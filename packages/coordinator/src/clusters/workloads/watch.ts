@@ -1,10 +1,17 @@
 // Connects the planner's waits for workloads to the database. Call all of this under the global lock.
-import type { HostId, InterruptedHost, PlannerInput, RunWorkloads } from '@drover/protocol'
+import {
+  createMessage,
+  type HostId,
+  type InterruptedHost,
+  type PlannerInput,
+  type RunWorkloads,
+} from '@drover/protocol'
 import {
   baselineFor,
   hostInterruptedBy,
   readingsWantedBy,
 } from '../../core/planner/maintenance/await-workloads.ts'
+import { describeLate } from '../../core/planner/maintenance/workload-waits.ts'
 import type { RoundDecision } from '../../core/reconciler/decide-round.ts'
 import { commit } from '../../fleet/commit.ts'
 import type { CommitDeps, Context } from '../../fleet/context.ts'
@@ -29,7 +36,7 @@ const watchOf = async (
     interrupted,
     readings: {},
     readAt: new WeakMap(),
-    unreadable: new Set(),
+    skippable: new Set(),
   }
   workloadWatchesOf(state).set(cluster, watch)
   return watch
@@ -61,6 +68,23 @@ export const withWorkloads = async (
   return { ...input, workloads: { run: run.id, canInspect, interrupted, readings } }
 }
 
+/** Tells the user what a restore that is done hasn't waited for. */
+const reportUnawaited = async (
+  context: CommitDeps,
+  cluster: string,
+  { run, readings }: WorkloadWatch,
+): Promise<void> => {
+  const events = Object.values(readings).flatMap(({ restored }) => {
+    if (restored === undefined || restored?.stranded.length === 0) return []
+    const said =
+      restored === null
+        ? createMessage('restore.workloads-unknown')
+        : createMessage('restore.workloads-left', { what: describeLate(restored.stranded) })
+    return [{ at: context.now(), cluster, run, said }]
+  })
+  if (events.length > 0) await commit(context, { events })
+}
+
 /** Stores the baseline of each host that a round interrupts, so call it before that round's steps are sent. */
 export const recordWorkloads = async (
   context: CommitDeps,
@@ -80,6 +104,7 @@ export const recordWorkloads = async (
   })
   if (begun.length > 0)
     await saveInterrupted(context, cluster, { ...watch.interrupted, ...Object.fromEntries(begun) })
+  if (decision.run?.state.kind === 'done') await reportUnawaited(context, cluster, watch)
   // Interrupting another host makes all current readings out of date.
   watch.readings = begun.length > 0 ? {} : readingsWantedBy(input, decision.round.waits)
   if (Object.values(watch.readings).some((reading) => !watch.readAt.has(reading)))
@@ -102,13 +127,13 @@ export const skipWorkloadWaits = async (context: CommitDeps, run: RunRow): Promi
   const all = Object.entries(watch.interrupted) as [HostId, InterruptedHost][]
   const kind = all.some(([, { before }]) => before.workloads.length > 0) ? 'workloads' : 'volumes'
   const skipped = [
-    ...[...watch.unreadable].map((id) => [id, UNCHECKED_HOST] as const),
+    ...[...watch.skippable].map((id) => [id, UNCHECKED_HOST] as const),
     ...all
       .filter(([, { before }]) => before[kind].length > 0)
       .map(([id, host]) => [id, { ...host, before: { ...host.before, [kind]: [] } }] as const),
   ]
   await saveInterrupted(context, run.cluster, { ...watch.interrupted, ...Object.fromEntries(skipped) })
   watch.readings = {}
-  watch.unreadable.clear()
+  watch.skippable.clear()
   return skipped.map(([id]) => id)
 }

@@ -10,8 +10,11 @@ export type WorkloadWatch = {
   readings: RunWorkloads['readings']
   /** When each reading was answered. */
   readonly readAt: WeakMap<WorkloadReading, Time>
-  /** The hosts whose steps couldn't begin, because no server reported on their workloads. */
-  readonly unreadable: Set<HostId>
+  /**
+   * The hosts outside `interrupted` that have a wait to skip: those whose steps couldn't begin because no
+   * server reported on their workloads, and the server that has restored the cluster.
+   */
+  readonly skippable: Set<HostId>
 }
 
 export const WORKLOADS_TASK = 'read-workloads'

@@ -42,6 +42,8 @@ import { serveKubeconfig } from './membership/serve-kubeconfig.ts'
 import { moveCluster } from './restore/move-cluster.ts'
 import { restoreSnapshotRule } from './restore/restore-snapshot.ts'
 import { stopPreRestoreMembers } from './restore/set-aside-old-members.ts'
+import { stopPreRestoreAgents } from './restore/stop-old-pods.ts'
+import { awaitRestoredWorkloads } from './restore/await-restored-workloads.ts'
 import { setEarlyManifests, setManifests } from './addons/set-manifests.ts'
 import { setSnapshotSchedule } from './snapshots/set-schedule.ts'
 import { setSysctls } from './host-setup/set-sysctls.ts'
@@ -76,6 +78,7 @@ const RULES: readonly Rule[] = [
   deleteClusterRule,
   restoreSnapshotRule,
   stopPreRestoreMembers,
+  stopPreRestoreAgents,
   // Prepare each host and set up its firewall.
   installBinary,
   setSysctls,
@@ -157,7 +160,10 @@ export const planRound = (rawInput: PlannerInput): Round => {
   const draft = rules.includes(writeConfig)
     ? planWithDeferredConfig(input, (assumed) => applyPlannerRules(assumed, rules))
     : applyPlannerRules(input, rules)
-  const { actions, waits } = awaitWorkloads(input, awaitLateReports(input, awaitNodeAddresses(input, draft)))
+  const { actions, waits } = awaitRestoredWorkloads(
+    input,
+    awaitWorkloads(input, awaitLateReports(input, awaitNodeAddresses(input, draft))),
+  )
   const before = input.isPredicted === true ? [] : runPreflight(withKeptSettingsMerged(input))
   return {
     actions: actions.map((action) => withCleanupAuthority(rawInput.resolved, action)),

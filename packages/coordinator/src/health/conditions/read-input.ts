@@ -50,6 +50,7 @@ const CLUSTER_WIDE_STEPS: ReadonlySet<string> = new Set(['k3s.restore', 'k3s.rot
 /** After these steps, k3s stays down until the run starts it again. */
 const STOPPING_STEPS: ReadonlySet<string> = new Set([
   'k3s.set-aside',
+  'k3s.stop-pods',
   'k3s.uninstall',
   'k3s.release',
   'etcd.leave',

@@ -10,6 +10,19 @@ export const RESTORE_MESSAGES = {
   'why.set-aside':
     '{host} still has data from before the restore; the old cluster stops before the restored one starts',
   'why.set-aside.late': '{host} is back with data from before the restore',
+  'why.stop-pods': "they have run on {host} since before the restore, and wouldn't notice it",
+  'finding.restore-restarts': {
+    text: 'all pods restart, because a controller that kept running would miss the restore. Applications are down until their hosts have joined the restored cluster',
+    fix: NO_ACTION,
+  },
+  'finding.restore-old-agents': {
+    text: 'the Drover agent on {hosts} is too old to restart pods, so DNS, ingress and other controllers there may go on serving the state from before the restore. Once the restore is done, run sudo reboot on each of these hosts, one at a time',
+    fix: 'or update them first with drover upgrade agents, and plan the restore again',
+  },
+  'finding.restore-unchecked': {
+    text: "the restore won't wait for the workloads, because the Drover agent on {host} is too old",
+    fix: 'check them afterwards with kubectl get pods -A',
+  },
   'finding.restore-absent': {
     text: "can't reach {hosts}: {away} of the {members} etcd members, and a quorum of {quorum} could keep the old cluster running. The restore waits for them, so that you never have two clusters side by side",
     fix: 'turn them back on, or make sure they stay off permanently and name them after --without',
@@ -34,6 +47,18 @@ export const RESTORE_MESSAGES = {
     text: '{host} has the snapshot, so it becomes the first server; {seed}, the first server until now, joins like the others',
     fix: NO_ACTION,
   },
+
+  // The workloads of a restored cluster.
+  'wait.restored-workloads': "the workloads of the restored cluster aren't back yet: {what}",
+  'wait.restored-workloads.ends':
+    'they have as many ready pods as in the snapshot (to skip this: drover retry {run} --skip-wait)',
+  'finding.restored-workloads-late': {
+    text: "{cluster} is restored, but these workloads aren't back after {seconds/duration}, so run {run} has stopped: {what}",
+    fix: 'fix that, then run drover retry {run}; or finish without them: drover retry {run} --skip-wait',
+  },
+  'restore.workloads-left': "the restore hasn't waited for these workloads, which aren't back yet: {what}",
+  'restore.workloads-unknown':
+    "the restore hasn't waited for the workloads, because their state in the snapshot can't be read; check them with kubectl get pods -A",
 
   // Which snapshot a restore uses.
   'finding.restore-age': {

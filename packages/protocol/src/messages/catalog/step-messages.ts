@@ -56,6 +56,11 @@ export const STEP_MESSAGES = {
   'step.snapshot.tidy.irreversible': "what is removed can't be recovered",
   'step.k3s.restore':
     'restore cluster {cluster} from snapshot {snapshot}; the current data is moved to a rollback copy',
+  'step.k3s.restore.pods':
+    "restore cluster {cluster} from snapshot {snapshot}, then stop the host's pods; the current data is moved to a rollback copy",
+  'step.k3s.set-aside.pods':
+    'stop k3s and its pods, and move its data to a rollback copy, so that the host can join the restored cluster {cluster}',
+  'step.k3s.stop-pods': 'stop the k3s agent and its pods',
   'step.k3s.restore.log':
     'start cluster {cluster} afresh from all the writes in this etcd member; its data is kept as a rollback copy',
   'step.etcd.stop': 'stop k3s until the cluster has moved',

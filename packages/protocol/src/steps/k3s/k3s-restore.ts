@@ -30,6 +30,12 @@ export const k3sRestoreStep = defineStep({
         .describe(
           "instead of those three: make the snapshot from the complete log of the host's stopped etcd member",
         ),
+      stopsPods: z
+        .literal(true)
+        .optional()
+        .describe(
+          "once the snapshot is in place, stop the host's containers, and record which workloads were ready in it",
+        ),
     }),
   result: () =>
     z.strictObject({
@@ -37,10 +43,12 @@ export const k3sRestoreStep = defineStep({
       aside: z.string().describe('where the old data was set aside'),
     }),
   class: () => 'destroy',
+  // `stopsPods` needn't match the approved plan, because Drover may have been updated since the approval.
+  approvalIdentity: ({ stopsPods: _stopsPods, ...params }, host) => [host, params],
   describe: (params) =>
     params.snapshot === undefined
       ? createMessage('step.k3s.restore.log', { cluster: params.cluster })
-      : createMessage('step.k3s.restore', {
+      : createMessage(params.stopsPods === true ? 'step.k3s.restore.pods' : 'step.k3s.restore', {
           cluster: params.cluster,
           snapshot: params.snapshot,
           incarnation: params.incarnation,

@@ -30,14 +30,20 @@ export const k3sSetAsideStep = defineStep({
       cluster: ClusterNameSchema,
       incarnation: z.int().min(2).describe('the new one'),
       seed: HostIdSchema.describe('the host that starts from a snapshot; never this one'),
+      stopsPods: z.literal(true).optional().describe("also stop the host's containers"),
     }),
   result: () =>
     z.strictObject({
       aside: z.string().nullable().describe('where its data was set aside; null: it had none'),
     }),
   class: () => 'destroy',
+  // `stopsPods` needn't match the approved plan, because Drover may have been updated since the approval.
+  approvalIdentity: ({ stopsPods: _stopsPods, ...params }, host) => [host, params],
   describe: (params) =>
-    createMessage('step.k3s.set-aside', { cluster: params.cluster, incarnation: params.incarnation }),
+    createMessage(params.stopsPods === true ? 'step.k3s.set-aside.pods' : 'step.k3s.set-aside', {
+      cluster: params.cluster,
+      incarnation: params.incarnation,
+    }),
   touches: (params) => [
     { what: 'unit', name: 'k3s.service', how: 'changed' },
     { what: 'file', name: `${K3S_LAYOUT.data}/server/db.before-${String(params.incarnation)}`, how: 'made' },

@@ -156,6 +156,7 @@ export const K3S_MARKER_FILES = [
   DROVER_LAYOUT.installed,
   DROVER_LAYOUT.wasActive,
   DROVER_LAYOUT.etcdStopped,
+  DROVER_LAYOUT.restoredWorkloads,
   DROVER_LAYOUT.previousBinary,
   DROVER_LAYOUT.workingSettings,
 ] as const

@@ -25,15 +25,17 @@ import {
 } from '../desired-state/host-status.ts'
 import { fileOrdersFor } from '../desired-state/spec-files.ts'
 import { isSnapshotRestored } from '../requests.ts'
+import { isPreRestoreAgent } from '../restore/stop-old-pods.ts'
 import { hasCurrentCredentials } from '../desired-state/rotation.ts'
 
 /**
  * True if a server's config must not be written yet, because that records the new restore generation
- * (incarnation). After a restore, this holds for servers that still have old etcd data. After an abandoned
- * restore, it holds for the first server until all others are written, because its record marks the restore
- * as done.
+ * (incarnation). After a restore, this holds for servers that still have old etcd data, and for agents that
+ * still run their old pods. After an abandoned restore, it holds for the first server until all others are
+ * written, because its record marks the restore as done.
  */
 const isTooEarly = (input: PlannerInput, member: Member): boolean => {
+  if (isPreRestoreAgent(input, member)) return true
   if (isSnapshotRestored(input)) return isPreRestoreMember(input, member)
   return (
     member.id === input.resolved.seed &&

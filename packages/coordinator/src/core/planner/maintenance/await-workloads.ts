@@ -194,6 +194,7 @@ type WantedReading = readonly [HostId, WorkloadReading['phase']]
 
 const wantedBy = (input: PlannerInput, { kind, on }: Wait): readonly WantedReading[] => {
   if (kind === 'workloads' || kind === 'volumes') return on.map((id) => [id, 'back'])
+  if (kind === 'restored-workloads') return on.map((id) => [id, 'restored'])
   if (kind !== 'workloads-before' && kind !== 'workloads-shared') return []
   // Only the pods of a drained host can be ready elsewhere before it is back.
   const drained = on.slice(1).filter((id) => input.view.hosts[id]?.external.node === 'cordoned')

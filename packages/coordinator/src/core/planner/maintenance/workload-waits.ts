@@ -54,7 +54,7 @@ const argsOf = (input: PlannerInput, id: HostId) => ({
  * Waits for a server's report on the workloads. The wait can't time out before a server has been queried,
  * which could otherwise happen after a long outage of the coordinator.
  */
-const waitForReading = (input: PlannerInput, target: WaitTarget, error: string | undefined): Wait => {
+export const waitForReading = (input: PlannerInput, target: WaitTarget, error: string | undefined): Wait => {
   const args = argsOf(input, target.id)
   const ends = createMessage('wait.workloads.reading.ends')
   if (error !== undefined)
@@ -74,6 +74,14 @@ export const waitForBaseline = (input: PlannerInput, id: HostId): Wait =>
     readingOf(input, id, 'before')?.error,
   )
 
+/** Names the first few of a report's workloads or volumes, with their problems. */
+export const describeLate = (late: LateWorkloads['workloads']): string =>
+  formatFirst(
+    late.map(({ name, problem }) => `${name} ${problem}`),
+    3,
+    '; ',
+  )
+
 /** Waits for the workloads and the volumes of a host whose maintenance has finished. */
 export const waitsForRecovery = (input: PlannerInput, id: HostId): readonly Wait[] => {
   const { late, error } = readingOf(input, id, 'back') ?? {}
@@ -85,12 +93,7 @@ export const waitsForRecovery = (input: PlannerInput, id: HostId): readonly Wait
   if (late === undefined)
     return kinds.slice(0, 1).map((kind) => waitForReading(input, { kind, limit: limits[kind], id }, error))
   return kinds.map((kind) => {
-    const what = formatFirst(
-      late[kind].map(({ name, problem }) => `${name} ${problem}`),
-      3,
-      '; ',
-    )
-    const args = { ...argsOf(input, id), what }
+    const args = { ...argsOf(input, id), what: describeLate(late[kind]) }
     const ends = createMessage(CODES[kind].ends, { run: args.run })
     return buildWait({ kind, limit: limits[kind], id }, createMessage(CODES[kind].wait, args), ends)
   })
@@ -122,8 +125,8 @@ export const waitForSharedWorkloads = (
 /** Explains workloads or volumes that aren't back in time. Null for any other wait. */
 export const workloadTimeoutMessage = ({ kind, reason, limit }: Wait, cluster: string): Message | null => {
   const args = { ...reason.args, cluster, seconds: Math.round(limit / 1000) }
-  if (kind !== 'workloads' && kind !== 'volumes' && kind !== 'workloads-before') return null
-  return kind === 'workloads-before' || reason.code === 'wait.workloads.unreadable'
-    ? createMessage('finding.workloads-unreadable', args)
-    : createMessage(CODES[kind].late, args)
+  if (kind === 'workloads-before' || reason.code === 'wait.workloads.unreadable')
+    return createMessage('finding.workloads-unreadable', args)
+  if (kind === 'restored-workloads') return createMessage('finding.restored-workloads-late', args)
+  return kind === 'workloads' || kind === 'volumes' ? createMessage(CODES[kind].late, args) : null
 }

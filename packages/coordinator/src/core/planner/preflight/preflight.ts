@@ -19,6 +19,7 @@ import {
 } from '../host-setup/check-host-settings.ts'
 import { checkNodeNetwork } from './pod-network.ts'
 import { checkOsUpdatesSpec } from '../os-updates/check-os-updates.ts'
+import { checkRestarts } from '../restore/stop-old-pods.ts'
 import { checkRestore } from '../restore/unreachable-members.ts'
 import { checkUpgrade } from '../upgrade/check-upgrade.ts'
 import { checkOldRelease } from '../upgrade/check-old-release.ts'
@@ -72,7 +73,11 @@ export const runPreflight = (input: PlannerInput): readonly Finding[] => {
     ...checkWorkloadFailover(input),
     ...(restore === undefined
       ? []
-      : [...checkRestore(input, restore), ...checkAgentCanServe(input, firstServerOf(input))]),
+      : [
+          ...checkRestore(input, restore),
+          ...checkRestarts(input),
+          ...checkAgentCanServe(input, firstServerOf(input)),
+        ]),
     ...hostFindings,
   ]
 }

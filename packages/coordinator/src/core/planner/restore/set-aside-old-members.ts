@@ -12,12 +12,19 @@ import { waitForPreRestoreMembers } from './unreachable-members.ts'
 import { pickEtcdChangeServer } from '../cluster-state/servers.ts'
 import { nodeParamsOf } from '../actions/node-actions.ts'
 import { isReachable } from '../cluster-state/freshness.ts'
+import { mustStopPods, preRestoreAgentsOf, stopPodsAction } from './stop-old-pods.ts'
 
-const setAside = (input: PlannerInput, { id, name }: Member): Action => {
+const setAside = (input: PlannerInput, server: Member): Action => {
+  const { id, name } = server
   const { incarnation, seed } = input.resolved
   const action = makeAction(
     ['k3s.set-aside', id],
-    { cluster: input.spec.cluster, incarnation, seed },
+    {
+      cluster: input.spec.cluster,
+      incarnation,
+      seed,
+      ...(mustStopPods(input, server) ? { stopsPods: true } : {}),
+    },
     createMessage(hasRestoredClusterStarted(input) ? 'why.set-aside.late' : 'why.set-aside', {
       host: name,
       incarnation,
@@ -41,6 +48,17 @@ const clearLateServer = (input: PlannerInput, server: Member): Action => {
   return { ...makeAction(['etcd.remove', by.id], params, why), change: server.id }
 }
 
+/**
+ * Agents stop before the restored cluster starts, so that no old controller acts on it, and no pod of the
+ * snapshot starts beside one that still has its volume. An agent that fails to stop doesn't keep the API
+ * down.
+ */
+const agentStops = (input: PlannerInput): readonly Action[] =>
+  preRestoreAgentsOf(input)
+    .filter((agent) => isReachable(input, agent))
+    .map((agent) => stopPodsAction(input, agent))
+    .filter(({ key }) => (input.tried?.[key]?.said ?? null) === null)
+
 const decide = (input: PlannerInput): RuleResult => {
   const reachable = preRestoreMembersOf(input).filter((server) => isReachable(input, server))
   if (hasRestoredClusterStarted(input))
@@ -50,7 +68,7 @@ const decide = (input: PlannerInput): RuleResult => {
     )
   const request = restoreRequestOf(input)
   return ruleResult(
-    reachable.map((server) => setAside(input, server)),
+    [...reachable.map((server) => setAside(input, server)), ...agentStops(input)],
     request === undefined ? [] : waitForPreRestoreMembers(unreachableOldMembersOf(input, request)),
   )
 }

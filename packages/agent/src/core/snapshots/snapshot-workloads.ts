@@ -1,0 +1,53 @@
+import * as z from 'zod'
+import { decodeProtobuf, type ProtobufField } from '../protobuf.ts'
+import type { StoredObject } from './stored-objects.ts'
+
+export const SnapshotWorkloadsSchema = z.object({
+  incarnation: z.int(),
+  /** No pod in the snapshot has a later resourceVersion. */
+  revision: z.int(),
+  /** The number of ready pods of each workload that had any, by a name such as `Deployment shop/web`. */
+  ready: z.record(z.string(), z.int()),
+})
+/** Which workloads were ready in a restored snapshot (/var/lib/drover/restored-workloads.json). */
+export type SnapshotWorkloads = z.infer<typeof SnapshotWorkloadsSchema>
+
+/** Each kind's prefix in the datastore, and the field of its status that counts the ready pods. */
+const KINDS = [
+  { kind: 'Deployment', prefix: '/registry/deployments/', readyField: 7 },
+  { kind: 'StatefulSet', prefix: '/registry/statefulsets/', readyField: 3 },
+  { kind: 'DaemonSet', prefix: '/registry/daemonsets/', readyField: 4 },
+] as const
+
+/** The objects that {@link summarizeWorkloads} needs. */
+export const WORKLOAD_PREFIXES: readonly string[] = [...KINDS.map(({ prefix }) => prefix), '/registry/pods/']
+
+const MAGIC = 'k8s\0'
+const RAW_FIELD = 2
+const STATUS_FIELD = 3
+
+const fieldOf = (message: Uint8Array | undefined, id: number): ProtobufField | undefined =>
+  message && decodeProtobuf(message).find((field) => field.id === id)
+
+/** Kubernetes stores its own kinds as protobuf, in an envelope. */
+const readyPodsOf = (value: Uint8Array, readyField: number): number => {
+  if (String.fromCodePoint(...value.subarray(0, MAGIC.length)) !== MAGIC) return 0
+  const object = fieldOf(value.subarray(MAGIC.length), RAW_FIELD)
+  return fieldOf(fieldOf(object?.data, STATUS_FIELD)?.data, readyField)?.value ?? 0
+}
+
+export const summarizeWorkloads = (
+  objects: readonly StoredObject[],
+): Omit<SnapshotWorkloads, 'incarnation'> => {
+  const counts = KINDS.flatMap(({ kind, prefix, readyField }) =>
+    objects
+      .filter(({ key }) => key.startsWith(prefix))
+      .map(
+        ({ key, value }) => [`${kind} ${key.slice(prefix.length)}`, readyPodsOf(value, readyField)] as const,
+      ),
+  )
+  return {
+    revision: objects.reduce((newest, { revision }) => Math.max(newest, revision), 0),
+    ready: Object.fromEntries(counts.filter(([, ready]) => ready > 0)),
+  }
+}

@@ -1,0 +1,61 @@
+import type { StepParams } from '@drover/protocol'
+import {
+  type SnapshotWorkloads,
+  summarizeWorkloads,
+  WORKLOAD_PREFIXES,
+} from '../../core/snapshots/snapshot-workloads.ts'
+import { findEtcdObjects, type StoredObject } from '../../core/snapshots/stored-objects.ts'
+import type { HostReader, HostWriter } from '../../host/host.ts'
+import { HOST_PATHS } from '../../host/read/k3s-markers.ts'
+import { readSnapshotWorkloads } from '../../host/read/snapshot-workloads.ts'
+import { snapshotFile } from '../../host/read/snapshots.ts'
+
+type Params = StepParams<'k3s.restore'>
+
+const MAX_ETCD_BYTES = 2 ** 30
+
+const readObjects = async (
+  host: HostReader,
+  { snapshot = '', datastore }: Params,
+): Promise<readonly StoredObject[]> => {
+  const path = snapshotFile({ name: snapshot, datastore })
+  if (datastore === 'sqlite') return host.sqlite.objects(path, WORKLOAD_PREFIXES)
+  const bytes = (await host.files.read(path, MAX_ETCD_BYTES)) ?? new Uint8Array()
+  const file = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)
+  return WORKLOAD_PREFIXES.flatMap((prefix) => findEtcdObjects(file, (from) => file.indexOf(prefix, from)))
+}
+
+/** The first snapshot after a restore is taken while pods restart, so the counts of that restore apply to it. */
+const readInherited = async (
+  host: HostReader,
+  { snapshot = '' }: Params,
+): Promise<SnapshotWorkloads['ready']> => {
+  const earlier = await readSnapshotWorkloads(host)
+  return earlier !== null && snapshot.split('-', 2).join('-') === `restored-${String(earlier.incarnation)}`
+    ? earlier.ready
+    : {}
+}
+
+/**
+ * Records which workloads were ready in the snapshot, so that the run can wait for them. The API can't say
+ * that later, because k3s overwrites their status as it starts. A snapshot that can't be read for this is
+ * still restored, and the run then says that it hasn't waited.
+ */
+export const recordSnapshotWorkloads = async (host: HostWriter, params: Params): Promise<void> => {
+  if ((await readSnapshotWorkloads(host))?.incarnation === params.incarnation) return
+  const objects = await readObjects(host, params).catch(() => null)
+  if (objects === null) return
+  const { revision, ready } = summarizeWorkloads(objects)
+  const record = {
+    incarnation: params.incarnation,
+    revision,
+    ready: { ...ready, ...(await readInherited(host, params)) },
+  }
+  await host.files.write(HOST_PATHS.restoredWorkloads, `${JSON.stringify(record)}\n`, 0o644)
+}
+
+/** Removes the record of a restore that is rolled back. */
+export const forgetSnapshotWorkloads = async (host: HostWriter, { incarnation }: Params): Promise<void> => {
+  if ((await readSnapshotWorkloads(host))?.incarnation === incarnation)
+    await host.files.remove(HOST_PATHS.restoredWorkloads)
+}

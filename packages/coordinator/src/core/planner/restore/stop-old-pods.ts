@@ -1,0 +1,86 @@
+// A restore takes the datastore's revision back, and a watch from the old revision gets neither events nor an
+// error. So every kubelet and container that has seen the old cluster stops. Servers do that in the steps that
+// replace their data, and agents in a step of their own.
+import {
+  type Action,
+  Capability,
+  createMessage,
+  type Finding,
+  type PlannerInput,
+  type Rule,
+} from '@drover/protocol'
+import { makeAction } from '../actions/action.ts'
+import { perMemberRule } from '../actions/rule-results.ts'
+import { incarnationOf } from '../cluster-state/host-state.ts'
+import { firstServerOf, type Member, remainingMembersOf } from '../cluster-state/members.ts'
+import { formatFirst, idsOf } from '../cluster-state/names.ts'
+import { isBeingConfigured } from '../cluster-state/orders-in-flight.ts'
+import { finding } from '../finding.ts'
+
+export const canStopPods = ({ capability }: Pick<Member, 'capability'>): boolean =>
+  capability >= Capability.workingRestores
+
+/**
+ * True if the first server's data has been replaced since this host last recorded its cluster. A move keeps
+ * the revision, so it doesn't count while `resolved.move` shows that it was one.
+ */
+export const mustStopPods = (input: PlannerInput, member: Member): boolean => {
+  const { seed, incarnation, move } = input.resolved
+  const restored = Math.min(
+    incarnationOf(input.view.hosts[seed]),
+    move === undefined ? incarnation : incarnation - 1,
+  )
+  return (
+    canStopPods(member) &&
+    member.own.claim?.cluster === input.spec.cluster &&
+    incarnationOf(member) < restored
+  )
+}
+
+/** True for a k3s agent that has yet to stop what ran before a restore. */
+export const isPreRestoreAgent = (input: PlannerInput, member: Member): boolean =>
+  member.role === 'agent' &&
+  member.own.k3s?.role === 'agent' &&
+  member.own.k3s.wasActive &&
+  mustStopPods(input, member) &&
+  !isBeingConfigured(input, member.id)
+
+export const preRestoreAgentsOf = (input: PlannerInput): readonly Member[] =>
+  remainingMembersOf(input, 'agent').filter((agent) => isPreRestoreAgent(input, agent))
+
+/** The step takes no vote from etcd, so it isn't a change that the planned fault tolerance could forbid. */
+export const stopPodsAction = ({ spec, resolved }: PlannerInput, { id, name }: Member): Action => ({
+  ...makeAction(
+    ['k3s.stop-pods', id],
+    { cluster: spec.cluster, incarnation: resolved.incarnation, seed: resolved.seed },
+    createMessage('why.stop-pods', { host: name }),
+  ),
+  change: null,
+})
+
+/** Stops k3s and its pods on the agents after a restore, also on those that return later. */
+export const stopPreRestoreAgents: Rule = perMemberRule(preRestoreAgentsOf, (input, agent) => ({
+  action: stopPodsAction(input, agent),
+}))
+
+/** Says what a restore restarts, and what the user has to restart on hosts with an older Drover agent. */
+export const checkRestarts = (input: PlannerInput): readonly Finding[] => {
+  const running = remainingMembersOf(input).filter(({ own }) => own.k3s?.wasActive === true)
+  const old = running.filter((member) => !canStopPods(member))
+  const hosts = formatFirst(
+    old.map(({ name }) => name),
+    old.length,
+  )
+  const firstServer = firstServerOf(input)
+  return [
+    ...(old.length > 0
+      ? [finding('asks', createMessage('finding.restore-old-agents', { hosts }), idsOf(old))]
+      : []),
+    ...(old.length === 0 && running.length > 0
+      ? [finding('note', createMessage('finding.restore-restarts'))]
+      : []),
+    ...(firstServer === undefined || canStopPods(firstServer)
+      ? []
+      : [finding('note', createMessage('finding.restore-unchecked', { host: firstServer.name }))]),
+  ]
+}
