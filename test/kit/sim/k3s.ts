@@ -400,6 +400,7 @@ const runAgent = async (run: SimK3sProcess): Promise<void> => {
   writeActiveMarker(run)
   await runKubelet(run, config, () => {
     const store = find()
+    if (store !== null) run.k3s.watched ??= store
     const urls = JSON.stringify(store?.members.map(({ ip }) => `https://${ip}:6443`) ?? [])
     if (store !== null && urls !== readDiskText(machine.disk, BALANCER))
       writeDiskText(machine.disk, BALANCER, urls)

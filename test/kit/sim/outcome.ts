@@ -76,6 +76,9 @@ export const differencesFromSpec = (
     ...machines
       .filter((machine) => !isCurrent(store, story, machine))
       .map(({ name }) => `k3s on ${name} isn't as it is to be`),
+    ...machines
+      .filter(({ k3s }) => story.last === 'restore' && (k3s?.watched ?? store) !== store)
+      .map(({ name }) => `${name} still watches the cluster from before the restore`),
     ...(store.objects.includes(POST_SNAPSHOT_OBJECT) ? ['what was made after the snapshot is there'] : []),
     ...(store.nodes.size === machines.length ? [] : [`${String(store.nodes.size)} Nodes`]),
   ]

@@ -57,6 +57,8 @@ export type SimK3s = {
   readonly work: SimTask
   etcd: { readonly store: SimDatastore; readonly member: string } | null
   store: SimDatastore | null
+  /** The first datastore that an agent has reached. Its watches stay at that datastore's revisions. */
+  watched?: SimDatastore
   api: boolean
 }
 

@@ -1,6 +1,7 @@
 import { DroverError, k3sUnitOf } from '@drover/protocol'
 import * as z from 'zod'
 import type { HostReader, HostWriter } from '../../host/host.ts'
+import { poll } from '../../host/poll.ts'
 import { HOST_PATHS, unitFileOf } from '../../host/read/k3s-markers.ts'
 import { isUnitStopped } from '../../host/units.ts'
 import { matchClaim, matchClaimOrEarlier } from '../preconditions/claim.ts'
@@ -11,6 +12,7 @@ import { blocked, type StepCheckResult, type StepContext, type StepModule } from
 type Context = StepContext<'k3s.stop-pods'>
 
 const UNIT = k3sUnitOf('agent')
+const MAX_UNDO_POLLS = 60
 
 const NotesSchema = z.strictObject({ active: z.boolean(), enabled: z.boolean(), claim: z.string() })
 
@@ -43,7 +45,13 @@ const undo: StepModule<'k3s.stop-pods'>['undo'] = async (host, _context, notes) 
     await host.files.write(HOST_PATHS.claim, before.claim, 0o644)
   const unit = await host.units.state(UNIT)
   if (before.enabled && !unit.enabled) await host.units.enable(UNIT)
-  if (before.active && isUnitStopped(unit)) await host.units.start(UNIT)
+  if (!before.active || !isUnitStopped(unit)) return
+  await host.units.start(UNIT)
+  await poll(
+    host,
+    { intervalMs: 1000, retries: MAX_UNDO_POLLS },
+    async () => (await host.units.state(UNIT)).active === 'active',
+  )
 }
 
 /** After a restore, stops a k3s agent and its containers. They stay stopped until a later step starts k3s. */

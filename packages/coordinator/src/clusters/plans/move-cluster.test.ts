@@ -15,6 +15,7 @@ import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { beforeEach, expect, it } from 'vitest'
 import { catchUpSkippedHosts, isCatchUpDue } from '../../automation/policies/catch-up.ts'
 import { previewResolvedConfig } from './resolve-spec.ts'
+import { readWorkloads } from '../workloads/read-workloads.ts'
 
 const fixture = useSite(enrolThreeServersAndWorker)
 const SERVERS = ['node-1', 'node-3', 'node-4']
@@ -245,6 +246,12 @@ it.each([
     const restore = await post('clusters/home/restoration', { snapshot: 'first', onto: left })
     expect(findingsOf(restore, 'fatal')).toEqual([])
     await fixture.approve(restore)
+    await advanceSecondsUntil(fixture.coordinator, fixture.site, {
+      until: () =>
+        fixture.coordinator.context.state.plans.get('home')?.waits[0]?.kind === 'restored-workloads',
+    })
+    enableInspections(fixture.coordinator, host.id, () => ({ late: [], stranded: [] }))
+    await readWorkloads(fixture.coordinator.context)
     await fixture.until('done')
     expect(host.facts.config?.text).toContain(`node-ip: "${host.ip}"`)
   },

@@ -53,9 +53,11 @@ describe('restoring a snapshot on three etcd servers', () => {
     await until('done')
     expect(stepsSinceSetup().filter((line) => !line.endsWith('k3s.config'))).toEqual([
       'node-1 k3s.restore',
+      'node-2 k3s.stop-pods',
       'node-3 k3s.set-aside',
       'node-4 k3s.set-aside',
       'node-1 k3s.start',
+      'node-2 k3s.start',
       'node-1 etcd.promote',
       'node-3 k3s.start',
       'node-1 etcd.promote',
@@ -113,7 +115,9 @@ describe('restoring a snapshot on three etcd servers', () => {
     await until('done')
     expect(stepsSinceSetup().filter((line) => !line.endsWith('k3s.config'))).toEqual([
       'node-1 k3s.restore',
+      'node-2 k3s.stop-pods',
       'node-1 k3s.start',
+      'node-2 k3s.start',
     ])
     expect(incarnations()).toEqual([2, 2, 1, 1])
   })

@@ -99,13 +99,16 @@ describe('snapshot requests', () => {
 })
 
 describe('snapshot restore', () => {
-  it('a snapshot restore raises the restore counter, restarts no agent node and reports object counts', async () => {
+  it('a snapshot restore raises the restore counter, restarts the agent node and reports object counts', async () => {
     const name = await take()
     const plan = await post('clusters/home/restoration', { snapshot: null })
     expect(plan).toMatchObject({ status: 201 })
     expect((await approve(plan)).status).toBe(201)
     await until('done')
-    expect(ledger()).toEqual([['snapshot.take', 'k3s.restore', 'k3s.start', 'snapshot.take'], ['k3s.config']])
+    expect(ledger()).toEqual([
+      ['snapshot.take', 'k3s.restore', 'k3s.start', 'snapshot.take'],
+      ['k3s.stop-pods', 'k3s.start'],
+    ])
     expect((await get('clusters/home')).json).toMatchObject({ incarnation: 2, revision: 1 })
     expect(fixture.site.hosts.map(({ facts }) => facts.claim?.incarnation)).toEqual([2, 2])
     const messages = (await readEvents(fixture.coordinator.context.db, 0, 200)).map((event) => event.said)

@@ -84,3 +84,11 @@ export const withoutOrdersOfOldMembers = (input: PlannerInput): PlannerInput => 
     ? input
     : { ...input, open: input.open.filter(({ host }) => !off.some(({ id }) => id === host)) }
 }
+
+/**
+ * True while a server still serves the cluster from before a restore. Its API counts as up, but an agent that
+ * started now would watch the old data.
+ */
+export const isOldClusterServing = (input: PlannerInput): boolean =>
+  incarnationOf(input.view.hosts[input.resolved.seed]) >= input.resolved.incarnation &&
+  preRestoreMembersOf(input).some(({ online, own }) => online.value && own.k3s?.state === 'active')

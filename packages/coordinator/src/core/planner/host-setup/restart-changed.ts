@@ -2,6 +2,7 @@ import type { Action, PlannerInput, Rule, RuleResult } from '@drover/protocol'
 import { isApiUp, otherNonVoters, preferredServerOf } from '../cluster-state/servers.ts'
 import { isOnEtcd } from '../cluster-state/datastore.ts'
 import { firstServerOf, type Member } from '../cluster-state/members.ts'
+import { isOldClusterServing } from '../cluster-state/old-members.ts'
 import { drainBeforeUpgradeAction } from '../upgrade/drain.ts'
 import { drainOrderOf } from '../cluster-state/orders-in-flight.ts'
 import {
@@ -40,7 +41,11 @@ const limitToOneDrain = (input: PlannerInput, actions: readonly Action[]): reado
 const decide = (input: PlannerInput): RuleResult => {
   const { due, waits } = nextRestarts(input)
   const firstServer = firstServerOf(input)
-  if (due.some(({ role }) => role === 'agent') && firstServer !== undefined && !isApiUp(input))
+  if (
+    due.some(({ role }) => role === 'agent') &&
+    firstServer !== undefined &&
+    (!isApiUp(input) || isOldClusterServing(input))
+  )
     return ruleResult([], [...waits, waitForApi(preferredServerOf(input, firstServer))])
   const next = decideForEachMember(input, due, (member) => restart(input, member))
   return ruleResult(limitToOneDrain(input, actionsIn(next)), [...waits, ...waitsIn(next)])

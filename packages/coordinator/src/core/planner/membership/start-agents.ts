@@ -6,6 +6,7 @@ import {
   type Member,
   remainingMembersOf,
 } from '../cluster-state/members.ts'
+import { isOldClusterServing } from '../cluster-state/old-members.ts'
 import { decideForEachMember, type HostDecision, ruleResult, withWaits } from '../actions/rule-results.ts'
 import { isRunningCurrentConfig } from '../desired-state/host-status.ts'
 import { missingPrerequisites } from '../host-setup/start-prerequisites.ts'
@@ -54,7 +55,8 @@ export const startAgents: Rule = {
     const agents = remainingMembersOf(input, 'agent').filter((agent) => !isUp(agent))
     const firstServer = firstServerOf(input)
     if (agents.length === 0 || firstServer === undefined) return { kind: 'done' }
-    if (!isApiUp(input)) return ruleResult([], [waitForApi(preferredServerOf(input, firstServer))])
+    if (!isApiUp(input) || isOldClusterServing(input))
+      return ruleResult([], [waitForApi(preferredServerOf(input, firstServer))])
     const waitingForVip = isVipHeld(input) ? [] : agents.filter(({ own }) => own.k3s?.wasActive !== true)
     const now = decideForEachMember(
       input,
