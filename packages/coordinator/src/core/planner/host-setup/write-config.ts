@@ -25,7 +25,7 @@ import {
 } from '../desired-state/host-status.ts'
 import { fileOrdersFor } from '../desired-state/spec-files.ts'
 import { isSnapshotRestored } from '../requests.ts'
-import { isPreRestoreAgent } from '../restore/stop-old-pods.ts'
+import { isPreRestoreAgent } from '../cluster-state/old-pods.ts'
 import { hasCurrentCredentials } from '../desired-state/rotation.ts'
 
 /**

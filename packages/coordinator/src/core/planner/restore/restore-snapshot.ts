@@ -17,7 +17,7 @@ import { decideForEachMember, ruleResult } from '../actions/rule-results.ts'
 import { hasSnapshot, isSnapshotRestored, restoreRequestOf } from '../requests.ts'
 import { credentialGenerationsFor, desiredCredentialGeneration } from '../desired-state/rotation.ts'
 import { waitForPreRestoreMembers } from './unreachable-members.ts'
-import { canStopPods } from './stop-old-pods.ts'
+import { canStopPods } from '../cluster-state/old-pods.ts'
 import { currentDatastoreOf } from '../cluster-state/datastore.ts'
 
 /**

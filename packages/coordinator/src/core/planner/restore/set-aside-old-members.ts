@@ -12,7 +12,8 @@ import { waitForPreRestoreMembers } from './unreachable-members.ts'
 import { pickEtcdChangeServer } from '../cluster-state/servers.ts'
 import { nodeParamsOf } from '../actions/node-actions.ts'
 import { isReachable } from '../cluster-state/freshness.ts'
-import { mustStopPods, preRestoreAgentsOf, stopPodsAction } from './stop-old-pods.ts'
+import { mustStopPods, preRestoreAgentsOf } from '../cluster-state/old-pods.ts'
+import { stopPodsAction } from './stop-old-pods.ts'
 
 const setAside = (input: PlannerInput, server: Member): Action => {
   const { id, name } = server

@@ -1,52 +1,13 @@
 // A restore takes the datastore's revision back, and a watch from the old revision gets neither events nor an
 // error. So every kubelet and container that has seen the old cluster stops. Servers do that in the steps that
 // replace their data, and agents in a step of their own.
-import {
-  type Action,
-  Capability,
-  createMessage,
-  type Finding,
-  type PlannerInput,
-  type Rule,
-} from '@drover/protocol'
+import { type Action, createMessage, type Finding, type PlannerInput, type Rule } from '@drover/protocol'
 import { makeAction } from '../actions/action.ts'
 import { perMemberRule } from '../actions/rule-results.ts'
-import { incarnationOf } from '../cluster-state/host-state.ts'
 import { firstServerOf, type Member, remainingMembersOf } from '../cluster-state/members.ts'
 import { formatFirst, idsOf } from '../cluster-state/names.ts'
-import { isBeingConfigured } from '../cluster-state/orders-in-flight.ts'
+import { canStopPods, preRestoreAgentsOf } from '../cluster-state/old-pods.ts'
 import { finding } from '../finding.ts'
-
-export const canStopPods = ({ capability }: Pick<Member, 'capability'>): boolean =>
-  capability >= Capability.workingRestores
-
-/**
- * True if the first server's data has been replaced since this host last recorded its cluster. A move keeps
- * the revision, so it doesn't count while `resolved.move` shows that it was one.
- */
-export const mustStopPods = (input: PlannerInput, member: Member): boolean => {
-  const { seed, incarnation, move } = input.resolved
-  const restored = Math.min(
-    incarnationOf(input.view.hosts[seed]),
-    move === undefined ? incarnation : incarnation - 1,
-  )
-  return (
-    canStopPods(member) &&
-    member.own.claim?.cluster === input.spec.cluster &&
-    incarnationOf(member) < restored
-  )
-}
-
-/** True for a k3s agent that has yet to stop what ran before a restore. */
-export const isPreRestoreAgent = (input: PlannerInput, member: Member): boolean =>
-  member.role === 'agent' &&
-  member.own.k3s?.role === 'agent' &&
-  member.own.k3s.wasActive &&
-  mustStopPods(input, member) &&
-  !isBeingConfigured(input, member.id)
-
-export const preRestoreAgentsOf = (input: PlannerInput): readonly Member[] =>
-  remainingMembersOf(input, 'agent').filter((agent) => isPreRestoreAgent(input, agent))
 
 /** The step takes no vote from etcd, so it isn't a change that the planned fault tolerance could forbid. */
 export const stopPodsAction = ({ spec, resolved }: PlannerInput, { id, name }: Member): Action => ({

@@ -2,10 +2,10 @@ import { createMessage, type PlannerInput, type Round, type Wait } from '@drover
 import type { InspectionParams } from '@drover/protocol/inspections'
 import { firstServerOf, type Member, membersOf } from '../cluster-state/members.ts'
 import { isReachable } from '../cluster-state/freshness.ts'
-import { describeLate, readingOf, waitForReading, workloadLimitsOf } from '../maintenance/workload-waits.ts'
+import { describeLate, readingOf, waitForReading, workloadLimitsOf } from './workload-waits.ts'
 import { restoreRequestOf } from '../requests.ts'
 import { isSkippedAgentWait } from '../waits/wait-skipped-agent.ts'
-import { canStopPods } from './stop-old-pods.ts'
+import { canStopPods } from '../cluster-state/old-pods.ts'
 
 type Draft = Omit<Round, 'findings'>
 
