@@ -96,7 +96,7 @@ describe.skipIf(skipOrFail())('restoring a three-server cluster from a snapshot'
     const output = await site.must(['restore', 'ha-three', '--latest', '--confirm', 'ha-three'], LONG_TIMEOUT)
     expect(output).toMatch(
       new RegExp(
-        `^ *\\d+ +${onlinePeer} +stop k3s and move its data to a rollback copy, so that the host can join the restored cluster ha-three$`,
+        `^ *\\d+ +${onlinePeer} +stop k3s and its pods, and move its data to a rollback copy, so that the host can join the restored cluster ha-three$`,
         'm',
       ),
     )

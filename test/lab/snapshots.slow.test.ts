@@ -96,11 +96,18 @@ describe.skipIf(skipOrFail())('snapshot and restore of a SQLite cluster', () => 
     )
   })
 
-  test('a restore brings back deleted objects and drops newer ones without restarting the k3s agent', async () => {
+  /** The stand-in has no containers, only a process in the place of their shim. */
+  const containersOn = async (host: typeof one): Promise<readonly string[]> => {
+    const { stdout } = await host.sh(site.k3s.isReal ? 'k3s crictl ps --quiet' : 'pgrep containerd-shim')
+    return stdout.split('\n').filter((id) => id !== '')
+  }
+
+  test('a restore brings back deleted objects and drops newer ones, and restarts the k3s agent and the containers', async () => {
     const [taken] = await snapshots()
     await kubectl('delete', 'configmap', 'dear', '-n', 'default')
     await kubectl('create', 'configmap', 'later', '--from-literal=a=b', '-n', 'default')
     const agent = await invocation(two, 'k3s-agent')
+    const before = await Promise.all([one, two].map(containersOn))
     const refused = await site.drover(['restore', 'home', '--latest'])
     expect([refused.code, refused.stdout]).toEqual([
       3,
@@ -117,7 +124,10 @@ describe.skipIf(skipOrFail())('snapshot and restore of a SQLite cluster', () => 
     )
     expect(await configMaps()).toContain('configmap/dear')
     expect(await configMaps()).not.toContain('configmap/later')
-    expect(await invocation(two, 'k3s-agent')).toBe(agent)
+    expect(await invocation(two, 'k3s-agent')).not.toBe(agent)
+    const after = await Promise.all([one, two].map(containersOn))
+    expect(before.flat()).not.toEqual([])
+    expect(after.flatMap((ids, at) => ids.filter((id) => before[at]?.includes(id)))).toEqual([])
     expect(await incarnation()).toBe(2)
     for (const host of [one, two])
       expect(JSON.parse(await host.readFile('/var/lib/drover/claim.json'))).toMatchObject({ incarnation: 2 })
