@@ -144,7 +144,7 @@ const cordonStateOf = (response: LoopbackResponse | null): NodeCordonState | nul
  */
 export const createKubeReader = (loopback: LoopbackClient, asKubelet = loopback): KubeReader => {
   const getAsAdmin: KubeReader['getAsAdmin'] = (path) =>
-    loopback({ ...AS_ADMIN, url: `${LOCAL_API_URL}${path}` })
+    loopback({ ...AS_ADMIN, url: `${LOCAL_API_URL}${path}`, maxBytes: MAX_LIST_BYTES })
   return {
     getAsAdmin,
     get: ({ who, port, address = '127.0.0.1' }, path, isTable = false) =>
