@@ -64,6 +64,7 @@ export const PREREQUISITES: { readonly [K in StepKind]: readonly StepKind[] } = 
   'volume.restore': [],
   'volume.bind': RUNNING,
   'volume.load': RUNNING,
+  'volume.rebind': RUNNING,
   'workload.stop': RUNNING,
   'workload.start': RUNNING,
   'firewall.stage': [],

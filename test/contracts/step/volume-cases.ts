@@ -23,7 +23,12 @@ export const VOLUME_STEP_PARAMS = {
   'volume.copy': STEPS['volume.copy'].example,
   'volume.restore': { ...STEPS['volume.restore'].example, restic },
   'volume.bind': STEPS['volume.bind'].example,
-  'volume.load': { ...STEPS['volume.load'].example, restic },
+  'volume.load': {
+    ...STEPS['volume.load'].example,
+    restic,
+    isolated: { template: STEPS['volume.bind'].example.claim, storage: STORAGE, node: 'two' },
+  },
+  'volume.rebind': STEPS['volume.rebind'].example,
   'workload.stop': STEPS['workload.stop'].example,
   'workload.start': {},
 }
@@ -66,9 +71,8 @@ export const VOLUME_STEP_SETUP = {
   'volume.drill': installRestic,
   'volume.restore': installRestic,
   'volume.bind': withWorkload(),
-  'volume.load': withWorkload({
-    [PATHS.newVolume]: { ...named('pvc-2', { annotations: { 'drover.io/restore': 'empty' } }), spec: {} },
-  }),
+  'volume.load': withWorkload(),
+  'volume.rebind': withWorkload(),
   'workload.stop': withWorkload(),
   'workload.start': withWorkload({
     [PATHS.workload]: {

@@ -86,6 +86,13 @@ it('a failed volume.restore leaves no folder that a claim could be bound to', as
   expect(readdirSync(root + STORAGE)).toEqual(['pvc-1_shop_data'])
 })
 
+it('volume.restore leaves the SELinux labels to the host, which may refuse their removal', async () => {
+  const root = await fresh('volume.restore')
+  const seen: string[] = []
+  await run(root, 'volume.restore', { restic: async ({ args }) => void seen.push(...args) })
+  expect(seen).toContain('--exclude-xattr=security.selinux')
+})
+
 describe('volume.bind', () => {
   it("retains the old volume, and restarts the claim's pods", async () => {
     const root = await fresh('volume.bind')
@@ -110,7 +117,10 @@ it('volume.load refuses to load a dump again that was partly loaded', async () =
   const root = await fresh('volume.load')
   await run(root, 'volume.load', { restic: failing })
   const again = await run(root, 'volume.load', { index: 1 })
-  expect(again).toHaveProperty('message', expect.stringContaining('drover volume restore home shop/data'))
+  expect(again).toHaveProperty(
+    'message',
+    expect.stringContaining('drover volume restore home shop/data --partial data-partial-pvc-2'),
+  )
 })
 
 describe('workload.stop', () => {

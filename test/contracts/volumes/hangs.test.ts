@@ -93,6 +93,49 @@ it.each([
   },
 )
 
+it.each([
+  {
+    how: 'hangs',
+    option: '',
+    detail: () => '0 MB',
+    minutes: 10,
+    text: /made no progress for 10 min.*--max-stop 30m/,
+  },
+  { how: 'is slow', option: '', detail: advancing, minutes: 30, text: /stopped for 30 min.*--max-stop 120m/ },
+  {
+    how: 'exceeds its own limit',
+    option: ' --max-stop 3m',
+    detail: advancing,
+    minutes: 3,
+    text: /stopped for 3 min/,
+  },
+])(
+  'a workload whose move $how is started again on its old volume',
+  async ({ option, detail, minutes, text }) => {
+    await start('true')
+    site.before = ({ kind }) => {
+      if (kind.startsWith('workload.')) site.hasStopped = kind === 'workload.stop'
+      if (kind === 'workload.stop') site.hanging = { kind: 'volume.backup', detail }
+    }
+    expect(await site.drover(`volume move home shop/data --onto node-1 --yes${option}`)).toMatchObject({
+      code: 0,
+    })
+    await runUntil(() => count('volume.backup') === 3)
+    await pass(minutes - 1)
+    expect(site.hasStopped).toBe(true)
+    await pass(1)
+    await runUntil(() => !site.hasStopped)
+    const status = (await site.drover('status home')).out.replaceAll(/\s+/g, ' ')
+    expect([status, count('volume.bind')]).toEqual([expect.stringMatching(text), 0])
+    site.hanging = null
+    site.before = () => undefined
+    await site.awaitIdle()
+    const [, command] = /To try again: drover (.*?--max-stop \d+m)/.exec(status)
+    expect(await site.drover(`${command} --yes`)).toMatchObject({ code: 0 })
+    await runUntil(() => count('volume.bind') === 1)
+  },
+)
+
 it('a workload is started again when the coordinator restarts while its backup hangs', async () => {
   await start(STOP)
   await hangIn('volume.backup')

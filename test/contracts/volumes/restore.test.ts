@@ -1,3 +1,4 @@
+import { Capability } from '@drover/protocol'
 import { beforeEach, expect, it } from 'vitest'
 import { callApi, type TestResponse } from '../../kit/coordinator/call-api.ts'
 import { runStateOf, SMALL_SPEC } from '../../kit/coordinator/drive.ts'
@@ -24,17 +25,54 @@ beforeEach(async () => {
   await runUntil(async () => (await site.list()).volumes.every(({ state }) => state === 'saved'))
 })
 
-it('verifies all volumes before it replaces a claim, and loads the dumps last', async () => {
+it('verifies all volumes and loads all dumps before it replaces a claim', async () => {
   const kinds = new Map<string, string>()
   site.before = ({ kind, id }) => /restore|bind|load/.test(kind) && kinds.set(id, kind.slice(7))
   await start({ namespace: 'shop' })
   await untilRun('done')
-  expect([...kinds.values()]).toEqual(['restore', 'restore', 'bind', 'bind', 'load'])
+  expect([...kinds.values()]).toEqual(['restore', 'restore', 'load', 'bind', 'bind'])
   expect(paramsOf('volume.bind')).toMatchObject([
-    { claim: { name: 'data' }, node: 'node-2', replaces: true, empty: true },
+    { claim: { name: 'data' }, node: 'node-2', replaces: true, empty: false },
     { claim: { name: 'files' }, empty: false },
   ])
-  expect(paramsOf('volume.load')).toMatchObject([{ load: { command: 'load' } }])
+  expect(paramsOf('volume.load')).toMatchObject([{ load: { command: 'load' }, isolated: { node: 'node-2' } }])
+})
+
+it('after a failed load, only the claims that had lost their files have a new volume', async () => {
+  fixture.site.hosts[0].script = ({ kind }) => (kind === 'volume.load' ? { code: 'volume.load' } : null)
+  await start({ namespace: 'shop' })
+  await untilRun('asking')
+  expect(paramsOf('volume.bind')).toEqual([])
+  const { volume } = buildClaim('files')
+  site.setClaim(buildClaim('files', { volume: { ...volume, local: { ...volume.local, node: 'gone' } } }))
+  fixture.coordinator.clock.advance(1)
+  await start({ namespace: 'shop' })
+  await untilRun('asking')
+  expect(paramsOf('volume.bind')).toMatchObject([{ claim: { name: 'files' } }])
+})
+
+it("an older Drover agent loads a dump in the claim's own pod, after a warning", async () => {
+  const { hosts } = fixture.coordinator.context.state
+  const { id } = fixture.site.hosts[0]
+  hosts.set(id, { ...hosts.get(id), capability: Capability.upgradePreparation })
+  const plan = await api(RESTORE, { claims: ['shop/data'] })
+  expect(codesOf(plan)).toContain('finding.volume-old-agents')
+  await fixture.approve(plan)
+  await untilRun('done')
+  expect(steps()).toEqual(['node-1 volume.bind', 'node-1 volume.load', 'node-2 volume.restore'])
+  expect([paramsOf('volume.bind'), paramsOf('volume.load')]).toEqual([
+    [expect.objectContaining({ empty: true })],
+    [expect.not.objectContaining({ isolated: expect.anything() })],
+  ])
+})
+
+it('takes a snapshot once the claims have their new volumes', async () => {
+  await start({ claims: ['shop/files'] })
+  await runUntil(() => fixture.ledger().includes('node-1 snapshot.take'))
+  expect(fixture.ledger().filter((line) => /bind|snapshot\.take/.test(line))).toEqual([
+    'node-1 volume.bind',
+    'node-1 snapshot.take',
+  ])
 })
 
 it('restores beside the original and onto another host, without the labels that select the original', async () => {
@@ -54,6 +92,8 @@ it('refuses what it cannot restore, and anyone but an admin', async () => {
     [{ claims: ['shop/data'], as: 'files' }, 'shop/files exists'],
     [{ claims: ['shop/data'], onto: 'node-9' }, "node-9 isn't a host"],
     [{ namespace: 'shop', as: 'copy' }, 'for one claim only'],
+    [{ claims: ['shop/data'], partial: 'files' }, 'no restore of shop/data has left a claim called files'],
+    [{ namespace: 'shop', partial: 'files' }, 'for one claim'],
     [{ lost: true }, 'no lost claim has a backup'],
     [{ claims: ['../etc'] }, 'NAMESPACE/CLAIM'],
   ]
@@ -90,12 +130,12 @@ it('a cancellation before the data is verified replaces no claim, and backups go
 
 it('can be resumed after a takeover, without repeating a step', async () => {
   const run = await start({ claims: ['shop/data'] })
-  await runUntil(() => steps().includes('node-1 volume.bind'))
+  await runUntil(() => steps().includes('node-1 volume.load'))
   await site.restart(restartAsTakeover)
   await runUntil(async () => (await site.drover('recovery confirm --yes')).code === 0)
   await api(`POST /api/v1/runs/${run}/resume`, {})
   await untilRun('done')
-  expect(steps()).toEqual(['node-1 volume.bind', 'node-1 volume.load', 'node-2 volume.restore'])
+  expect(steps()).toEqual(['node-1 volume.load', 'node-1 volume.bind', 'node-2 volume.restore'])
 })
 
 it('no backup starts during a drain, and the removal of a host names the age of its backups', async () => {

@@ -57,6 +57,13 @@ const runFakeRestic = async (root: string, { access, args, folder, to }: ResticC
   to(JSON.stringify({ message_type: 'summary', snapshot_id: id, total_bytes_processed: bytes }))
 }
 
+/** Gives the hosts a real API server, on which all steps for volumes and all inspections really run. */
+export type RealKubernetes = {
+  readonly hostOf: (root: string) => HostWriter
+  /** The command that stands in for kubectl in `kubectl exec`. */
+  readonly kubectl: readonly [string, ...string[]]
+}
+
 export type VolumeHost = {
   readonly coordinator: TestCoordinator
   readonly root: string
@@ -68,6 +75,7 @@ export type VolumeHost = {
   /** Called before each file of a copy, which it can interrupt by throwing. */
   readonly beforeCopiedFile?: () => void
   readonly signal: AbortSignal
+  readonly kubernetes?: RealKubernetes | undefined
 }
 
 export const cacheRestic = async (
@@ -95,6 +103,7 @@ const hostFor = ({
   hostFreeBytes,
   beforeCopiedFile,
   signal,
+  kubernetes,
 }: VolumeHost): HostWriter => {
   const url = `https://127.0.0.1:${String((app.server.address() as AddressInfo).port)}`
   const served = <T extends Pick<ResticCommand, 'access'>>(call: T): T => ({
@@ -102,7 +111,9 @@ const hostFor = ({
     access: { ...call.access, coordinators: [url], pin: context.keys.pin.replace('sha256//', '') },
   })
   const pods = { status: 200, body: JSON.stringify({ items: [READY_POD] }) }
-  const host = fakeHostAt(root, (request) => (request.url.includes('/pods?') ? pods : undefined))
+  const host =
+    kubernetes?.hostOf(root) ??
+    fakeHostAt(root, (request) => (request.url.includes('/pods?') ? pods : undefined))
   return withHostOverrides(host, {
     files: {
       diskBytes: async () => 10 ** 9,
@@ -121,7 +132,7 @@ const hostFor = ({
         restic === null
           ? runFakeRestic(root, served(command))
           : runRestic(
-              { root, kubectl: kubectlWith(kubectlFilter), signal, orderCheckMs: 500 },
+              { root, kubectl: kubernetes?.kubectl ?? kubectlWith(kubectlFilter), signal, orderCheckMs: 500 },
               served(command),
             ),
       copy: (copy) =>

@@ -2,6 +2,7 @@ import { mkdirSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Order } from '@drover/protocol'
+import type { InspectionParams } from '@drover/protocol/inspections'
 import { type Claim, claimNameOf, type ClusterVolumesResponse, type Volume } from '@drover/protocol/volumes'
 import { afterEach, beforeEach } from 'vitest'
 import { inspectCluster } from '../../../packages/agent/src/inventory/inspections/index.ts'
@@ -9,6 +10,7 @@ import { createCopyReconciler } from '../../../packages/coordinator/src/backups/
 import { createVolumeTask } from '../../../packages/coordinator/src/backups/volumes/volume-task.ts'
 import { volumeStatesOf } from '../../../packages/coordinator/src/backups/volumes/volume-state.ts'
 import { saveGracePeriods } from '../../../packages/coordinator/src/backups/grace-periods.ts'
+import { readWorkloads } from '../../../packages/coordinator/src/clusters/workloads/read-workloads.ts'
 import { createFakeHostDir, fakeHostAt, removeFakeHostDir } from '../../contracts/step/step-case.ts'
 import { STORAGE } from '../../contracts/step/volume-cases.ts'
 import { runCliAgainst } from '../cli/connected-io.ts'
@@ -18,7 +20,7 @@ import { processOrders, unstartedOrdersOf } from './scripted-host.ts'
 import type { ScriptedHost } from './scripted-host-types.ts'
 import { useBackups } from './use-backups.ts'
 import { type SiteFixture, useSite } from './use-site.ts'
-import { cacheRestic, executeVolumeOrder, REAL_STEPS } from './volume-host.ts'
+import { cacheRestic, executeVolumeOrder, REAL_STEPS, type RealKubernetes } from './volume-host.ts'
 import { createUploadTask } from '../../../packages/coordinator/src/backups/targets/replicator.ts'
 
 export const buildClaim = (name: string, more: Partial<Claim> = {}, uid = '1'): Claim => ({
@@ -54,6 +56,7 @@ const initialState = () => ({
   hanging: null as { readonly kind: string; readonly detail: () => string } | null,
   /** Called before a host runs a step. */
   before: (_order: Order): unknown => undefined,
+  kubernetes: undefined as RealKubernetes | undefined,
   /** The hosts' folders, by name. */
   roots: {} as Record<string, string>,
   task: createVolumeTask(),
@@ -65,6 +68,10 @@ type Site = ReturnType<typeof initialState> & {
   readonly restic: string | null
 }
 
+/** Each claim has a ready pod of its own, which fits on the first Node. */
+const groupsOf = ({ claims, nodes }: InspectionParams<'claim-pods'>) =>
+  claims.map((claim) => ({ claims: [claim], node: nodes[0] ?? null, unready: null }))
+
 const listen = async (site: Site): Promise<void> => {
   const { coordinator } = site.fixture
   Object.assign(site, { task: createVolumeTask(), uploads: createUploadTask(), stop: new AbortController() })
@@ -72,12 +79,17 @@ const listen = async (site: Site): Promise<void> => {
   await coordinator.app.listen({ host: '127.0.0.1', port: 0 })
   for (const { id, name } of site.fixture.site.hosts)
     enableInspections(coordinator, id, (topic, params) => {
-      if (topic === 'volume-size') return inspectCluster(fakeHostAt(site.roots[name]), topic, params)
+      if (site.kubernetes !== undefined)
+        return inspectCluster(site.kubernetes.hostOf(site.roots[name]), topic, params)
+      if (topic === 'volume-size' || topic === 'other-files')
+        return inspectCluster(fakeHostAt(site.roots[name]), topic, params)
       const only = (params as { only?: Claim['template'] | null }).only ?? null
       const claims = [...site.claims.values()].filter(
         ({ template }) => (only ?? template).name === template.name,
       )
       if (topic === 'claims') return { claims, hasMore: false, hasStopped: site.hasStopped }
+      if (topic === 'restored-workloads') return { late: [], stranded: [] }
+      if (topic === 'claim-pods') return { groups: groupsOf(params as InspectionParams<'claim-pods'>) }
       return topic === 'volume-folders' ? { missing: [] } : new Error('not simulated')
     })
 }
@@ -98,7 +110,8 @@ const runOrders = async (site: Site, host: ScriptedHost): Promise<void> => {
   reportHanging(site, host)
   for (const order of unstartedOrdersOf(coordinator, host)) {
     await site.before(order)
-    if (!REAL_STEPS.test(order.kind) || host.script(order) !== null) continue
+    const isReal = (site.kubernetes === undefined ? REAL_STEPS : /^(?:volume|workload)\./).test(order.kind)
+    if (!isReal || host.script(order) !== null) continue
     host.ledger.push(order)
     const own = { ...site, coordinator, root: site.roots[host.name] ?? '', signal: site.stop.signal }
     host.outbox.set(order.id, await executeVolumeOrder(own, order))
@@ -110,7 +123,7 @@ const runOrders = async (site: Site, host: ScriptedHost): Promise<void> => {
 /** Runs the coordinator and the hosts until the condition holds. The clock advances 10 ms in each round. */
 const runUntil = async (site: Site, condition: () => unknown): Promise<void> => {
   const reconcileCopies = createCopyReconciler()
-  const deadline = Date.now() + 60_000
+  const deadline = Date.now() + (site.kubernetes === undefined ? 60_000 : 600_000)
   for (; !(await condition()); await delay(10)) {
     if (Date.now() > deadline) throw new Error(`never ${String(condition)}`)
     const { context, clock, plan } = site.fixture.coordinator
@@ -119,6 +132,7 @@ const runUntil = async (site: Site, condition: () => unknown): Promise<void> => 
     await reconcileCopies(context)
     await site.uploads.run(context, site.stop.signal)
     await plan()
+    await readWorkloads(context)
     if (cluster !== undefined) await saveGracePeriods(context, cluster)
     if ('perCluster' in site.task && cluster !== undefined)
       await site.task.perCluster(context, cluster, site.stop.signal)

@@ -20,10 +20,16 @@ const isListed = ({ pathname, searchParams }: URL, [path, item]: [string, object
       STOPPED in objectAt(item, 'metadata', 'labels')
     : path.startsWith(pathname)
 
-/** Does the controllers' work: a claim is bound at once, and a workload without replicas has no pods. */
+const READY = { phase: 'Running', conditions: [{ type: 'Ready', status: 'True' }] }
+
+/**
+ * Does the controllers' work: a claim is bound and a pod ready at once, and a workload without replicas has
+ * no pods.
+ */
 const reconcile = (objects: Record<string, object>, key: string): void => {
   if (key.includes('/persistentvolumeclaims/') && key in objects)
     objects[key] = { ...objects[key], status: { phase: 'Bound' } }
+  if (key.includes('/pods/') && key in objects) objects[key] = { status: READY, ...objects[key] }
   if (objectAt(objects[key], 'spec')['replicas'] === 0)
     for (const path of Object.keys(objects))
       if (path.includes('/pods/')) Reflect.deleteProperty(objects, path)
@@ -42,6 +48,11 @@ export const readSimObject = (root: string, url: string): LoopbackResponse | und
   return respond(200, { metadata: {}, items })
 }
 
+const inNamespaceOf = (path: string, body: object): object => {
+  const [, namespace] = /\/namespaces\/([^/]+)\//.exec(path) ?? []
+  return namespace === undefined ? body : objectAt(mergePatch(body, { metadata: { namespace } }))
+}
+
 /** Creates, patches or deletes an object, or approves and signs a certificate signing request. */
 export const changeSimObject = (
   root: string,
@@ -54,7 +65,7 @@ export const changeSimObject = (
     const status = { ...objectAt(body, 'status'), certificate: btoa(SIM_CERTIFICATE) }
     if (method === 'DELETE') Reflect.deleteProperty(objects, key)
     else if (method === 'PATCH') objects[key] = objectAt(mergePatch(objects[key], body))
-    else objects[key] = method === 'PUT' ? { ...body, status } : body
+    else objects[key] = method === 'PUT' ? { ...body, status } : inNamespaceOf(path, body)
     reconcile(objects, key)
     return respond(200)
   })

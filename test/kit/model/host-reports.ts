@@ -105,7 +105,7 @@ export const inspect = (
   if (topic === 'volume-folders') return { missing: [] }
   if (topic === 'volume-size') return { bytes: 100 }
   if (!works(site, machine)) return new Error("the API doesn't answer")
-  if (topic.startsWith('claim')) return inspectVolume(site.k3s.volume, machine, params)
+  if (topic === 'claims' || topic === 'claim-pods') return inspectVolume(site.k3s.volume, machine, params)
   if (topic !== 'host-loss') return EMPTY_REPORTS[topic] ?? new Error(`${topic} isn't simulated`)
   const notReady = Object.entries(site.k3s.nodes).flatMap(([name, { ready }]) => (ready ? [] : [name]))
   return { notReady, workloads: [], volumes: [], omitted: { workloads: 0, volumes: 0 } }

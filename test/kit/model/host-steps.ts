@@ -5,7 +5,7 @@ import { executeScriptedOrder } from '../coordinator/scripted-orders.ts'
 import { dateNewSnapshots, TRANSFERS } from './host-backups.ts'
 import { joinEtcd, type K3sSite, works } from './k3s-cluster.ts'
 import { bootIdOf, CERTIFICATE_LIFETIME_MS, type Machine, startK3s } from './machine.ts'
-import { applyVolumeStep } from './volume.ts'
+import { applyVolumeStep, restoreBinding } from './volume.ts'
 
 /** `losses` collects the data that steps have destroyed. */
 export type StepSite = K3sSite & {
@@ -22,7 +22,8 @@ type Node = K3sSite['k3s']['nodes'][string]
 
 /** How long a step tries before it gives up on the API. */
 const TIME_LIMIT_MS = 300_000
-const NEEDS_API = /^(?:node\.|etcd\.(?:remove|promote)|snapshot\.take|kubeconfig\.|workload\.|volume\.bind)/
+const NEEDS_API =
+  /^(?:node\.|etcd\.(?:remove|promote)|snapshot\.take|kubeconfig\.|workload\.|volume\.(?:re)?bind)/
 
 const onNode =
   (change: (node: Node, params: Params) => Json | void): Effect =>
@@ -37,9 +38,10 @@ const setCordon = (node: Node, isCordoned: boolean): void => {
 }
 
 const restore: Effect = ({ k3s, losses }, machine, params) => {
-  const { fromLog, incarnation, datastore } = params as StepParams<'k3s.restore'>
+  const { fromLog, incarnation, datastore, snapshot } = params as StepParams<'k3s.restore'>
   if (fromLog !== true) losses.push('the writes since a snapshot')
   else if (machine.lastWrite < k3s.writes) losses.push('acknowledged writes')
+  if (fromLog !== true) restoreBinding(k3s.volume, machine.snapshots.get(snapshot)?.at ?? -Infinity)
   machine.lastWrite = k3s.writes
   k3s.incarnation = incarnation
   k3s.members.clear()
@@ -128,7 +130,7 @@ const start = (site: StepSite, machine: Machine, step: Step): Outcome => {
 }
 
 const apply = async (site: StepSite, machine: Machine, order: Order): Promise<Outcome> => {
-  const failure = applyVolumeStep(site.k3s.volume, order, site.losses)
+  const failure = applyVolumeStep(site.k3s.volume, order, site)
   if (failure !== null) return failure
   if (order.kind === 'binary.prepare' && machine.failsPulls) return { code: 'binary.origin' }
   const transfer = TRANSFERS[order.kind]

@@ -28,6 +28,19 @@ describe('a volume and its host', () => {
       expect(await type(site, offer)).toMatchObject({ code: 0, out: 'No claim is left to move.\n' })
     }))
 
+  it('a moved claim keeps its volume when a snapshot from before the move is restored', () =>
+    after([], async (site) => {
+      const [snapshot] = /manual-\w+/.exec((await type(site, 'snapshot create edge --wait')).out) ?? []
+      await site.pass(60_000)
+      await type(site, 'volume move edge shop/data --wait')
+      const { name } = volumeOf(site)
+      site.namedLosses.add('the writes since a snapshot')
+      expect(await type(site, `restore edge --snapshot ${snapshot} --confirm edge --wait`)).toMatchObject({
+        code: 0,
+      })
+      expect(volumeOf(site)).toMatchObject({ name, node: 'edge-1' })
+    }))
+
   it('a workload starts again where it was if a host of its move goes off', () =>
     after(['volume-move edge 0'], async (site) => {
       for (let ticks = 0; ticks < 50 && !volumeOf(site).isStopped; ticks += 1) await site.tick()

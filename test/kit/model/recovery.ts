@@ -5,6 +5,7 @@ import { changeIn, STORED_SECRET } from './promises.ts'
 import type { ModelSite } from './site.ts'
 import { CLUSTERS, type ClusterName, HOUR, MINUTE } from './specs.ts'
 import type { Turn } from './turn.ts'
+import { hasOlderVolume } from './volume.ts'
 
 type Ending = Pick<Turn, 'site' | 'decisions' | 'memory'>
 
@@ -145,5 +146,7 @@ export const recover = async (ending: Ending): Promise<string | null> => {
     const broken = await recoverCluster(ending, cluster)
     if (broken !== null) return broken
   }
-  return ending.site.world.k3s.edge.volume.isStopped ? 'edge is healthy, and its workload is stopped' : null
+  const { volume } = ending.site.world.k3s.edge
+  if (hasOlderVolume(volume)) return 'edge is healthy, and its claim has an older volume than it had'
+  return volume.isStopped ? 'edge is healthy, and its workload is stopped' : null
 }

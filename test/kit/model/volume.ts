@@ -1,11 +1,13 @@
 // The one claim of the cluster `edge`, and a workload that writes to it whenever it isn't stopped.
 import type { ErrorCode, Json, Order } from '@drover/protocol'
-import type { Claim } from '@drover/protocol/volumes'
+import type { Claim, ClaimBinding } from '@drover/protocol/volumes'
 import type { Machine } from './machine.ts'
 
 export type ModelVolume = {
   name: string
   node: string
+  /** Each volume that a step has bound the claim to, oldest first. */
+  readonly bindings: { readonly at: number; readonly name: string; readonly node: string }[]
   isStopped: boolean
   /** Rises each time that the workload stops or starts. */
   generation: number
@@ -18,6 +20,7 @@ const FIRST_NAME = 'pvc-data'
 export const newVolume = (): ModelVolume => ({
   name: FIRST_NAME,
   node: 'edge-2',
+  bindings: [{ at: -Infinity, name: FIRST_NAME, node: 'edge-2' }],
   isStopped: false,
   generation: 0,
   marks: {},
@@ -67,6 +70,7 @@ type Params = {
   readonly from?: string
   readonly pass?: string
   readonly moves?: true
+  readonly bindings?: readonly ClaimBinding[]
 }
 export type VolumeFailure = { readonly code: ErrorCode; readonly message: string }
 
@@ -75,10 +79,20 @@ export const scale = (volume: ModelVolume, isStopped: boolean): void => {
   volume.isStopped = isStopped
 }
 
+/** A snapshot names the volume that the claim had at its time. */
+export const restoreBinding = (volume: ModelVolume, snapshotAt: number): void => {
+  const { name, node } = volume.bindings.findLast(({ at }) => at <= snapshotAt) ?? volume
+  Object.assign(volume, { name, node })
+}
+
+export const hasOlderVolume = ({ name, bindings }: ModelVolume): boolean => name !== bindings.at(-1)?.name
+
+type Site = { readonly losses: string[]; readonly now: number }
+
 const bind = (
   volume: ModelVolume,
   { volume: name, node, moves }: Params,
-  losses: string[],
+  { losses, now }: Site,
 ): VolumeFailure | null => {
   if (volume.name === name) return null
   const isCurrent = (kind: string): boolean => volume.marks[`${kind} ${name}`] === volume.generation
@@ -87,18 +101,16 @@ const bind = (
   if (!moves) losses.push('shop/data')
   else if (!isCurrent('volume.backup') || !isCurrent('volume.restore')) losses.push('writes in a move')
   Object.assign(volume, { name, node })
+  volume.bindings.push({ at: now, name, node })
   return null
 }
 
 /** Applies a step to the claim and its workload, with the same guards as the real step. */
-export const applyVolumeStep = (
-  volume: ModelVolume,
-  order: Order,
-  losses: string[],
-): VolumeFailure | null => {
+export const applyVolumeStep = (volume: ModelVolume, order: Order, site: Site): VolumeFailure | null => {
   const { kind, run } = order
   const params = order.params as Params
-  if (kind === 'volume.bind') return bind(volume, params, losses)
+  if (kind === 'volume.bind') return bind(volume, params, site)
+  for (const { volume: name, node } of params.bindings ?? []) Object.assign(volume, { name, node })
   if (kind === 'workload.stop' && params.from !== volume.name)
     return { code: 'volume.workload', message: `run drover cancel ${String(run)}` }
   if (kind.startsWith('workload.')) scale(volume, kind === 'workload.stop')

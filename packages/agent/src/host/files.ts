@@ -8,12 +8,16 @@ export type FileStat = {
   readonly mode: number
   readonly uid: number
   readonly bytes: number
+  /** Without its holes, and divided among its hard links. */
+  readonly storedBytes: number
   readonly modifiedMs: number
 }
 
 /** A regular file that `search` has found. */
 export type FoundFile = {
   readonly name: string
+  /** Relative to the searched folder. Like `name`, it has one Latin-1 character for each byte. */
+  readonly path: string
   readonly bytes: number
   /** Without its holes, and divided among its hard links. */
   readonly storedBytes: number

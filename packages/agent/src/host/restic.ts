@@ -20,6 +20,13 @@ export type RepositoryAccess = {
   readonly ticket: string
 }
 
+/** `onLine` gets all that the command prints. Its last line must end with `trailer`. */
+export type DumpReader = {
+  readonly kubectl: readonly string[]
+  readonly trailer: string
+  readonly onLine: (line: string) => void
+}
+
 export type ResticCommand = {
   readonly access: RepositoryAccess
   readonly password: string
@@ -35,10 +42,10 @@ export type ResticCommand = {
    */
   readonly from?: { readonly kubectl: readonly string[]; readonly trailer: string }
   /**
-   * Arguments of a kubectl command that reads restic's output, or a function that is called with each line.
-   * By default, the output is discarded.
+   * A kubectl command that reads restic's output, or a function that is called with each line. By default,
+   * the output is discarded.
    */
-  readonly to?: readonly string[] | ((line: string) => void)
+  readonly to?: DumpReader | ((line: string) => void)
 }
 
 export type RepositoryCopy = {

@@ -70,10 +70,11 @@ const STEP_MODULES: { readonly [K in StepKind]: () => Promise<StepModule<K>> } =
   'volume.bind': async () => (await import('./volumes/volume-bind.ts')).volumeBindStep,
   'volume.copy': async () => (await import('./volumes/volume-copy.ts')).volumeCopyStep,
   'volume.drill': async () => (await import('./volumes/volume-drill.ts')).volumeDrillStep,
+  'volume.rebind': async () => (await import('./volumes/volume-rebind.ts')).volumeRebindStep,
   'volume.load': async () => (await import('./volumes/volume-load.ts')).volumeLoadStep,
   'volume.restore': async () => (await import('./volumes/volume-restore.ts')).volumeRestoreStep,
   'workload.stop': async () => (await import('./kubernetes/workload-stop.ts')).workloadStopStep,
-  'workload.start': async () => (await import('./kubernetes/workload-stop.ts')).workloadStartStep,
+  'workload.start': async () => (await import('./kubernetes/workload-start.ts')).workloadStartStep,
 }
 
 /**

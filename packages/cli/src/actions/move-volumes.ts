@@ -5,7 +5,8 @@ import type { Io } from '../io.ts'
 import { printResult } from '../output.ts'
 import { fetchClusterRun } from '../queries/resources.ts'
 import { type ApprovalOptions, executePlan } from './execute-plan.ts'
-import { awaitClaimPods, followLastRun } from './recover-volumes.ts'
+import { awaitClaimPods, readUnreadyWorkloads } from './await-claim-pods.ts'
+import { followLastRun } from './recover-volumes.ts'
 import { listWhenRecovered } from './restore-volumes.ts'
 
 const isSelected = ({ claims, namespace }: VolumeMove, { name }: Volume): boolean =>
@@ -38,13 +39,10 @@ export const moveVolumes = async (
   )
   const isKnown =
     claims.every((claim) => hosts.has(claim)) && cluster.members.some(({ host }) => host === (from ?? host))
+  const unreadyBefore = await readUnreadyWorkloads(io, name)
   if (left.length === 0 && hosts.size > 0 && isKnown)
     printResult(io, { plan: null, run: null }, 'No claim is left to move.\n')
   else await executePlan(io, await io.client().call('volume.move', { params: { name }, body }), options)
-  if (shouldFollow(io, options))
-    await awaitClaimPods(
-      io,
-      name,
-      [...before].flatMap(([claim, host]) => (host === (from ?? host) ? claim : [])),
-    )
+  const moved = [...before].flatMap(([claim, host]) => (host === (from ?? host) ? claim : []))
+  if (shouldFollow(io, options)) await awaitClaimPods(io, name, { claims: moved, unreadyBefore })
 }

@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest'
 import { CliError } from '../cli-error.ts'
-import { awaitClaimPods, describeVolumeLosses } from './recover-volumes.ts'
+import { awaitClaimPods } from './await-claim-pods.ts'
+import { describeVolumeLosses } from './recover-volumes.ts'
 
 const HOUR = 3_600_000
 
@@ -32,7 +33,18 @@ it("asks for no approval if the volumes' loss can't be read", async () => {
 })
 
 it("fails if the pods' state can't be read until the time limit", async () => {
-  await expect(awaitClaimPods(ioAnswering(unreachable), 'home', null)).rejects.toThrow(
+  await expect(awaitClaimPods(ioAnswering(unreachable), 'home', { claims: null })).rejects.toThrow(
     "after 10 min the coordinator doesn't answer",
+  )
+})
+
+it("doesn't take a pod that is ready only between its crashes for ready", async () => {
+  let polls = 0
+  const crashing = async () => {
+    polls += 1
+    return { groups: [{ claims: ['db/data'], unready: polls % 3 === 0 ? "pod db/db-0 isn't ready" : null }] }
+  }
+  await expect(awaitClaimPods(ioAnswering(crashing), 'home', { claims: ['db/data'] })).rejects.toThrow(
+    'db/db-0',
   )
 })

@@ -1,56 +1,17 @@
 // The end of every recovery: the lost hosts' volumes are restored, and their pods become ready.
-import { formatNameList, type PlanResponse, type RunResponse } from '@drover/protocol'
+import { type PlanResponse, type RunResponse } from '@drover/protocol'
 import { formatDuration } from '@drover/protocol/summary'
 import type { Volume } from '@drover/protocol/volumes'
-import { asProblem, CliError, isNotFoundError, nullIfNotFound } from '../cli-error.ts'
+import { CliError, nullIfNotFound } from '../cli-error.ts'
 import { followRun } from '../follow/follow-run.ts'
 import type { Io } from '../io.ts'
 import { overrideIo } from '../override-io.ts'
 import { fetchPlan } from '../queries/resources.ts'
 import { isRunActive } from '../render/runs/run.ts'
 import { sanitizeLines } from '../sanitize-text.ts'
+import { awaitClaimPods } from './await-claim-pods.ts'
 import { type ApprovalOptions, executePlan } from './execute-plan.ts'
 import { listWhenRecovered } from './restore-volumes.ts'
-
-const POLL_INTERVAL_MS = 2000
-const PODS_TIMEOUT_MS = 600_000
-const MESSAGE_INTERVAL_MS = 30_000
-
-/** Returns what the pods still lack, or null if the cluster or its coordinator is too old to tell. */
-const readUnready = async (
-  io: Io,
-  name: string,
-  claims: readonly string[] | null,
-): Promise<readonly string[] | null> => {
-  try {
-    const { groups } = await io.client().call('volume.pods', { params: { name } })
-    const own = groups?.filter((group) => claims?.some((claim) => group.claims.includes(claim)) ?? true)
-    return own?.length ? own.flatMap(({ unready }) => unready ?? []) : null
-  } catch (error) {
-    return isNotFoundError(error) ? null : [asProblem(error).message]
-  }
-}
-
-/** Waits until the pods of these claims are ready. With null, it waits for those of all restored claims. */
-export const awaitClaimPods = async (
-  io: Io,
-  cluster: string,
-  claims: readonly string[] | null,
-): Promise<void> => {
-  const deadline = io.now() + PODS_TIMEOUT_MS
-  for (let printedAt = -Infinity; ; await io.sleep(POLL_INTERVAL_MS)) {
-    const unready = await readUnready(io, cluster, claims)
-    if (unready === null) return
-    if (unready.length === 0) return io.out('The pods of these volumes are ready.\n')
-    if (io.now() > deadline)
-      throw new CliError(1, `the data is in place, but after 10 min ${formatNameList(unready)}`, {
-        remedy: 'To find the cause: kubectl get events -A --field-selector type=Warning',
-      })
-    if (io.now() - printedAt < MESSAGE_INTERVAL_MS) continue
-    io.err(sanitizeLines([`Waiting: ${formatNameList(unready)} …`]))
-    printedAt = io.now()
-  }
-}
 
 /** Follows the run that an interrupted command has left, if it is still going. Returns the last run. */
 export const followLastRun = async (io: Io, cluster: string): Promise<RunResponse | undefined> => {
@@ -128,7 +89,8 @@ export const recoverVolumes = async (
   // The command's JSON result stays that of the replacement.
   const io = overrideIo(base, { json: undefined })
   const claims = await readLostClaims(io, cluster)
-  if (claims.length === 0) return awaitsEarlier === true ? awaitClaimPods(io, cluster, null) : undefined
+  if (claims.length === 0)
+    return awaitsEarlier === true ? awaitClaimPods(io, cluster, { claims: null }) : undefined
   const plan = await planRestore(io, cluster, claims)
   if (plan === null) return io.out(`The rest needs an admin. ${remedyFor(cluster)}\n`)
   io.out('\n')
@@ -136,5 +98,5 @@ export const recoverVolumes = async (
     yes: yes === true || plan.findings.every(({ level }) => level === 'note'),
     wait: true,
   })
-  await awaitClaimPods(io, cluster, claims)
+  await awaitClaimPods(io, cluster, { claims })
 }

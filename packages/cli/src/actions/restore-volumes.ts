@@ -6,6 +6,7 @@ import type { Io } from '../io.ts'
 import { printResult } from '../output.ts'
 import { fetchClusterRun, fetchPlan } from '../queries/resources.ts'
 import { sanitizeLines } from '../sanitize-text.ts'
+import { awaitClaimPods, readUnreadyWorkloads } from './await-claim-pods.ts'
 import { type ApprovalOptions, executePlan } from './execute-plan.ts'
 import { shouldFollow } from '../input/shared-options.ts'
 
@@ -50,6 +51,11 @@ const reportEarlierRestore = async (io: Io, name: string, volumes: readonly Volu
   return true
 }
 
+const claimsBoundBy = ({ phases }: PlanResponse): readonly string[] =>
+  phases
+    .flatMap(({ lines }) => lines)
+    .flatMap(({ kind, does }) => (kind === 'volume.bind' ? String(does.args['claim']) : []))
+
 export const restoreVolumes = async (
   io: Io,
   name: string,
@@ -57,7 +63,12 @@ export const restoreVolumes = async (
 ): Promise<void> => {
   const { volumes } = await listWhenRecovered(io, name, { refresh: 'true' })
   if (body.lost === true && (await reportEarlierRestore(io, name, volumes))) return
-  await executePlan(io, await io.client().call('volume.restore', { params: { name }, body }), options)
+  const unreadyBefore = await readUnreadyWorkloads(io, name)
+  const plan = await io.client().call('volume.restore', { params: { name }, body })
+  await executePlan(io, plan, options)
+  // A new claim beside the original has no pods.
+  if (body.as === undefined && shouldFollow(io, options))
+    await awaitClaimPods(io, name, { claims: claimsBoundBy(plan), unreadyBefore })
 }
 
 const AFFECTS_VOLUMES: readonly string[] = ['finding.volume-backup-ages', 'finding.volumes-not-in-snapshot']

@@ -1,14 +1,13 @@
-import type { PlannerInput, Request, StepParams } from '@drover/protocol'
+import type { PlannerInput, Request } from '@drover/protocol'
 import { pendingVolumeRestoreOf } from '../backups/volumes/pending-restore.ts'
+import { volumeProgressOf } from '../backups/volumes/run-progress.ts'
 import { maintenanceRequestOf } from '../core/planner/maintenance/request.ts'
-import { awaitedOrders } from '../core/planner/requests.ts'
+import { awaitedOrders, restoreRequestOf } from '../core/planner/requests.ts'
 import { openOrders } from './open-orders.ts'
 import { withMaintenanceFacts, withShutdownFacts } from './maintenance/maintenance-facts.ts'
 import { buildPlannerView, type HostScope } from '../fleet/state/planner-view.ts'
 import type { Context } from '../fleet/context.ts'
 import { volumeRestoreRequestOf } from '../core/planner/restore/restore-volumes.ts'
-import { restoreProgressKeyOf } from '@drover/protocol/volumes'
-import { stepParamsOf } from '../fleet/state/orders.ts'
 import type { RunRow } from '../store/runs.ts'
 import { shutdownRequestOf } from '../core/planner/maintenance/shut-down.ts'
 
@@ -17,21 +16,19 @@ type InputOptions = Pick<PlannerInput, 'spec' | 'resolved'> & {
   readonly requests?: readonly Request[]
 }
 
-/** The run's own record says which steps of a restore of volumes are done. */
-const withRestoreProgress = (input: PlannerInput, run: RunRow | undefined): PlannerInput => {
-  const done = Object.entries(run?.attempts ?? {})
-    .filter(([key, attempts]) => /^(?:volume|workload)\./.test(key) && attempts.done > 0)
-    .map(([actionKey]) => {
-      const params = stepParamsOf({ actionKey }) as StepParams<'volume.restore'>
-      return [restoreProgressKeyOf(actionKey.slice(0, actionKey.indexOf('@')), params), true] as const
-    })
-  const answered = { value: Object.fromEntries(done), seenAt: input.now }
-  // The dead host whose volumes are restored will never report on its last steps.
-  const open = input.open.filter(
-    ({ host, kind }) => input.view.hosts[host]?.online.value === true || kind.startsWith('volume.'),
-  )
-  return { ...input, open, view: { ...input.view, facts: { ...input.view.facts, answered } } }
+const withVolumeProgress = (input: PlannerInput, run: RunRow | undefined): PlannerInput => {
+  const { view, now } = input
+  const answered = { value: { ...view.facts.answered?.value, ...volumeProgressOf(run) }, seenAt: now }
+  return { ...input, view: { ...view, facts: { ...view.facts, answered } } }
 }
+
+/** The dead host whose volumes are restored will never report on its last steps. */
+const withoutOrdersOfDeadHosts = (input: PlannerInput): PlannerInput => ({
+  ...input,
+  open: input.open.filter(
+    ({ host, kind }) => input.view.hosts[host]?.online.value === true || kind.startsWith('volume.'),
+  ),
+})
 
 /** Builds the planner's input from a cluster's spec, its resolved config and the current state. */
 export const buildPlannerInput = (
@@ -49,8 +46,11 @@ export const buildPlannerInput = (
     waiting: Object.fromEntries(state.waiting.get(cluster) ?? []),
     ...pendingVolumeRestoreOf(state, { spec, resolved }),
   }
-  if (volumeRestoreRequestOf(input) !== undefined) return withRestoreProgress(input, state.runs.get(cluster))
+  const run = state.runs.get(cluster)
+  if (volumeRestoreRequestOf(input) !== undefined)
+    return withVolumeProgress(withoutOrdersOfDeadHosts(input), run)
   if (shutdownRequestOf(input) !== undefined) return withShutdownFacts(state, input)
+  if (restoreRequestOf(input)?.params.bindings !== undefined) return withVolumeProgress(input, run)
   const maintenance = maintenanceRequestOf(input)
   return maintenance === undefined ? input : withMaintenanceFacts(state, input, maintenance.askedAt)
 }

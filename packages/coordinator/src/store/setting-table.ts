@@ -3,6 +3,7 @@ import { HostIdSchema, type InterruptedHost } from '@drover/protocol'
 import { keyRotationsSchema, signedReleaseSchema } from '@drover/protocol/agent-update'
 import { BackupTargetSchema, DrillResultSchema, type RecoveryKeyResponse } from '@drover/protocol/backups'
 import type { GracePeriod } from '../core/backups/grace-period.ts'
+import type { KnownBinding } from '../core/volumes/bindings.ts'
 import type { Defrag } from '../core/etcd/defrag.ts'
 import type { ShutdownRecord } from '../core/run/shutdown-record.ts'
 import { lenientSchemaOf } from './json/lenient-schema.ts'
@@ -155,6 +156,15 @@ export const SETTINGS = {
         prunedAt: number,
       }),
     ),
+  ),
+
+  /**
+   * For each cluster UID: the folder that each claim uses. A restore ignores the records that are older than
+   * its snapshot, and the next reading of the claims renews the others.
+   */
+  'volume-bindings': defineSetting(
+    'keep',
+    listOf(recordWith<KnownBinding>({ claim: z.looseObject({}), volume: text, path: text, since: number })),
   ),
 
   /**

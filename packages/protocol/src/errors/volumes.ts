@@ -14,6 +14,12 @@ export const VOLUME_ERRORS = {
     cause: "restic, or the command in the claim's pod, has failed.",
     remedy: 'Fix what the message names, then run the command again.',
   },
+  'volume.load': {
+    status: 500,
+    retryable: false,
+    cause: "A dump wasn't loaded completely. The claim still has the volume that it had before.",
+    remedy: 'Do what the message says. `drover get volumes CLUSTER -o wide` lists the other backups.',
+  },
   'volume.damaged': {
     status: 500,
     retryable: false,

@@ -6,7 +6,16 @@ import { DISPLACED_PODS } from './displaced-pods.ts'
 import { HOST_LOSS } from './host-loss.ts'
 import { RUNNING_JOBS } from './jobs.ts'
 import { INTERRUPTIONS, LATE_WORKLOADS, NODE_WORKLOADS, RESTORED_WORKLOADS } from './workloads.ts'
-import { CLAIM_PODS, CLAIMS, VOLUME_FOLDERS, VOLUME_SIZE } from './volumes.ts'
+import {
+  CLAIM_MANIFEST,
+  CLAIM_PODS,
+  CLAIM_USERS,
+  CLAIMS,
+  OTHER_FILES,
+  UNREADY_WORKLOADS,
+  VOLUME_FOLDERS,
+  VOLUME_SIZE,
+} from './volumes.ts'
 
 /** The params and the report of each topic. Released topics never change, and numbers are integers. */
 export const INSPECTIONS = {
@@ -23,6 +32,10 @@ export const INSPECTIONS = {
   'etcd-log': { params: z.strictObject({}), report: RaftPositionSchema.nullable() },
   claims: CLAIMS,
   'claim-pods': CLAIM_PODS,
+  'claim-manifest': CLAIM_MANIFEST,
+  'claim-users': CLAIM_USERS,
+  'other-files': OTHER_FILES,
+  'unready-workloads': UNREADY_WORKLOADS,
   'volume-folders': VOLUME_FOLDERS,
   'volume-size': VOLUME_SIZE,
 } as const
@@ -37,5 +50,6 @@ export { MAX_API_NAME_LENGTH, MAX_API_USES, MAX_UNREAD_RELEASES } from './api-us
 export const MAX_REPORT_BYTES = 60_000
 
 export { LOSS_OUTCOMES, type LossOutcome } from './host-loss.ts'
+export type { ClaimUse, HostTie, OtherFiles } from './volumes.ts'
 export type { RunningJob } from './jobs.ts'
 export type { Interruption, LateWorkloads, NodeWorkloads, RestoredWorkloads } from './workloads.ts'

@@ -1,5 +1,5 @@
 import * as z from 'zod'
-import { claimRefSchema, claimSchema } from '../volumes/claim.ts'
+import { claimManifestSchema, claimRefSchema, claimSchema } from '../volumes/claim.ts'
 
 /** A page of the cluster's PersistentVolumeClaims, by `NAMESPACE/NAME`. */
 export const CLAIMS = {
@@ -42,4 +42,65 @@ export const CLAIM_PODS = {
       }),
     ),
   }),
+} as const
+
+const volumeNameManagerSchema = () =>
+  z.string().max(128).nullable().describe("the tool whose manifest names the claim's volume, such as `helm`")
+
+/** What a backup stores to create a claim again. Null if the claim doesn't exist or is too large. */
+export const CLAIM_MANIFEST = {
+  params: z.strictObject({ claim: claimRefSchema() }),
+  report: z
+    .strictObject({ json: claimManifestSchema(), volumeNameManager: volumeNameManagerSchema() })
+    .nullable(),
+} as const
+
+/** Such as `Deployment shop/web`. */
+const UserSchema = z.string().max(400)
+
+/** Something that a pod has on its host, and may lack on another. */
+const HostTieSchema = z.strictObject({
+  user: UserSchema,
+  kind: z
+    .enum(['host-path', 'host-port', 'image', 'node-name', 'node-selector'])
+    .describe("image: it is never pulled, and the other Node doesn't list it"),
+  value: z.string().max(1024),
+  isRequired: z.boolean().describe("a workload that runs now can't start without it"),
+  holdsData: z.boolean().describe('a hostPath that the pod may write its own files to'),
+})
+export type HostTie = z.infer<typeof HostTieSchema>
+
+const ClaimUseSchema = z.strictObject({
+  claim: z.string().max(400),
+  users: z
+    .array(z.strictObject({ name: UserSchema, gitOpsTool: z.string().max(400).nullable() }))
+    .describe('the workloads, CronJobs, Jobs and pods that use it or would'),
+  stopObstacle: z.string().max(800).nullable().describe('why `workload.stop` would fail'),
+  ownerPod: z.string().max(253).nullable().describe('the pod that the claim is deleted with'),
+  volumeNameManager: volumeNameManagerSchema(),
+  ties: z.array(HostTieSchema),
+})
+export type ClaimUse = z.infer<typeof ClaimUseSchema>
+
+/** What the steps of a restore or a move would meet, if each claim went to its `node`. */
+export const CLAIM_USERS = {
+  params: z.strictObject({
+    claims: z.array(z.strictObject({ claim: claimRefSchema(), node: z.string().max(253) })),
+  }),
+  report: z.strictObject({ claims: z.array(ClaimUseSchema).describe('the first ones that fit') }),
+} as const
+
+const OtherFilesSchema = z.strictObject({
+  paths: z.array(z.string().max(400)).describe('the largest files and folders, relative to the volume'),
+  bytes: z.int().min(0),
+})
+export type OtherFiles = z.infer<typeof OtherFilesSchema>
+
+/** The files in a volume's folder that aren't its database's. Null if it has no database that Drover knows. */
+export const OTHER_FILES = { params: VOLUME_SIZE.params, report: OtherFilesSchema.nullable() } as const
+
+/** The Deployments and StatefulSets that have fewer available pods than they want. */
+export const UNREADY_WORKLOADS = {
+  params: z.strictObject({}),
+  report: z.strictObject({ names: z.array(UserSchema) }),
 } as const

@@ -4,7 +4,12 @@ import { SnapshotNameSchema, SnapshotSchema } from '../backups/snapshot.ts'
 import { OsUpdateScopeSchema } from '../facts/os-updates.ts'
 import { ROTATABLE_CREDENTIALS } from '../k3s/rotation.ts'
 import { once } from '../base/once.ts'
-import { claimTemplateSchema, podCommandSchema } from '../volumes/claim.ts'
+import {
+  claimBindingSchema,
+  claimManifestSchema,
+  claimTemplateSchema,
+  podCommandSchema,
+} from '../volumes/claim.ts'
 
 /** Defines a kind of one-time operation that a user can request, such as a restore or a snapshot. */
 type RequestDefinition<K extends string, P> = {
@@ -171,6 +176,10 @@ export const restoreRequest = defineRequest({
       onto: HostIdSchema.optional().describe(
         'a free host or a k3s agent of the cluster, which becomes its only server',
       ),
+      bindings: z
+        .array(claimBindingSchema())
+        .optional()
+        .describe('the claims that got their volumes after the snapshot, and keep them'),
     }),
 })
 
@@ -220,7 +229,15 @@ export const restoreVolumesRequest = defineRequest({
           storage: z.string().optional().describe("where its folder is created; default: the request's"),
           replaces: z.boolean().describe('false: it is restored under a new name'),
           load: podCommandSchema().nullable().describe('set if a dump is loaded'),
+          manifest: claimManifestSchema().optional(),
+          isLost: z.literal(true).optional().describe('the claim has no data that a failure could keep'),
+          isPartial: z.literal(true).optional().describe('`volume` exists, and has a partly loaded dump'),
         }),
       ),
+      isolatesLoads: z
+        .literal(true)
+        .optional()
+        .describe('dumps are loaded in temporary pods, before their claims are bound'),
+      maxStopMinutes: z.int().optional().describe('in a move: how long a workload may be stopped'),
     }),
 })

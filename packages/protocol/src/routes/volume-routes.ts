@@ -48,6 +48,12 @@ export const VOLUME_ROUTES = {
         )
         .nullable()
         .describe("null if the servers' Drover agents are older than 0.27.0"),
+      unreadyWorkloads: z
+        .array(z.string())
+        .optional()
+        .describe(
+          "the cluster's Deployments and StatefulSets that lack a ready pod, whichever claims they use",
+        ),
     }),
     returns: 'The claims, grouped by their pods',
     errors: ['resource.conflict'],

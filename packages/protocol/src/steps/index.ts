@@ -66,7 +66,12 @@ import {
   workloadStartStep,
   workloadStopStep,
 } from './volumes/volume-backups.ts'
-import { volumeBindStep, volumeLoadStep, volumeRestoreStep } from './volumes/volume-restore.ts'
+import {
+  volumeBindStep,
+  volumeLoadStep,
+  volumeRebindStep,
+  volumeRestoreStep,
+} from './volumes/volume-restore.ts'
 
 /** The catalogue of steps. The wire format, agent registry, docs and contract tests are all derived from it. */
 export const STEPS = {
@@ -138,6 +143,7 @@ export const STEPS = {
   'volume.restore': volumeRestoreStep,
   'volume.bind': volumeBindStep,
   'volume.load': volumeLoadStep,
+  'volume.rebind': volumeRebindStep,
   'workload.stop': workloadStopStep,
   'workload.start': workloadStartStep,
 } as const

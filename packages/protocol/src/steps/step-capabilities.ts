@@ -135,8 +135,13 @@ export const STEP_CAPABILITIES: Readonly<Record<StepKind, StepCapability>> = {
   'volume.copy': { min: Capability.volumeBackups, optional: { restic: Capability.volumeMoves } },
   'volume.drill': { min: Capability.volumeBackups },
   'volume.restore': { min: Capability.volumeBackups, required: { pass: Capability.volumeMoves } },
-  'volume.bind': { min: Capability.volumeBackups, required: { moves: Capability.volumeMoves } },
-  'volume.load': { min: Capability.volumeBackups },
+  'volume.bind': {
+    min: Capability.volumeBackups,
+    required: { moves: Capability.volumeMoves },
+    optional: { manifest: Capability.workingRestores },
+  },
+  'volume.load': { min: Capability.volumeBackups, required: { isolated: Capability.workingRestores } },
+  'volume.rebind': { min: Capability.workingRestores },
   'workload.stop': { min: Capability.volumeBackups, required: { volume: Capability.volumeMoves } },
   'workload.start': { min: Capability.volumeBackups, required: { volume: Capability.volumeMoves } },
 }

@@ -67,6 +67,38 @@ type NewVolume = { readonly storage: string; readonly volume: string; readonly c
 export const restoredFolderOf = ({ storage, volume, claim }: NewVolume): string =>
   `${storage}/${`${volume}_${claim.namespace}_${claim.name}`.slice(0, 255)}`
 
+/**
+ * Labels the claim and the pod in which a dump is loaded, with the name of the new PersistentVolume. The
+ * claim stays after a failed load.
+ */
+export const LOAD_LABEL = 'drover.io/load'
+
+/** Names the claim and the pod in which a dump is loaded. */
+export const partialClaimOf = ({ claim, volume }: Omit<NewVolume, 'storage'>): ClaimRef => ({
+  namespace: claim.namespace,
+  name: `${claim.name.slice(0, 40).replace(/[.-]+$/, '')}-partial-${volume.slice(-5)}`,
+})
+
+export const MAX_MANIFEST_CHARS = 16_000
+
+export const claimManifestSchema = () =>
+  z
+    .string()
+    .max(MAX_MANIFEST_CHARS)
+    .describe("the claim's metadata and spec as JSON, with its field managers")
+
+/** The folder that a claim uses. */
+export const claimBindingSchema = () =>
+  z.strictObject({
+    claim: claimRefSchema(),
+    volume: objectNameSchema(),
+    node: z.string().max(253),
+    path: z.string().max(4096),
+    reclaimPolicy: z.string().max(16),
+    isRestored: z.boolean().describe('a restore or a move has created the volume'),
+  })
+export type ClaimBinding = z.infer<ReturnType<typeof claimBindingSchema>>
+
 /** A move copies a volume twice: while its workload runs, and once that has stopped. */
 export const movePassSchema = () => z.enum(['first', 'final'])
 export type MovePass = z.infer<ReturnType<typeof movePassSchema>>
@@ -82,3 +114,13 @@ export const moveTagOf = ({ volume = '', pass = '' }: StepOfVolume): string => `
  */
 export const restoreProgressKeyOf = (kind: string, { volume = '', pass = '' }: StepOfVolume): string =>
   `${kind} ${volume} ${pass}`
+
+export type StepOfVolumes = StepOfVolume & { readonly bindings?: readonly StepOfVolume[] }
+
+/** Returns the progress that a step makes. It may be about one volume, about several, or about none. */
+export const restoreProgressOf = (kind: string, params: StepOfVolumes): Record<string, true> =>
+  Object.fromEntries(
+    (params.bindings ?? [params])
+      .filter(({ volume }) => volume !== undefined)
+      .map((one) => [restoreProgressKeyOf(kind, one), true]),
+  )

@@ -89,11 +89,20 @@ export const VolumeRestoreSchema = VolumeSelectionSchema.extend({
     .describe('for one claim; default: the newest, or the last full one if the claim has shrunk'),
   as: objectNameSchema().optional().describe('for one claim: a new claim beside it gets the data'),
   onto: NameSchema.optional().describe('the host that gets the data; default: where it is or was'),
+  partial: objectNameSchema()
+    .optional()
+    .describe('for one claim, instead of a backup: the claim that a failed load of its dump has left'),
 })
 export type VolumeRestore = z.infer<typeof VolumeRestoreSchema>
 
 export const VolumeMoveSchema = VolumeSelectionSchema.extend({
   from: NameSchema.optional().describe('only the claims on this host'),
   onto: NameSchema.optional().describe('the host that gets the data; default: one where the pods fit'),
+  maxStopMinutes: z
+    .int()
+    .min(1)
+    .max(720)
+    .optional()
+    .describe('how long a workload may be stopped; default: 30'),
 })
 export type VolumeMove = z.infer<typeof VolumeMoveSchema>

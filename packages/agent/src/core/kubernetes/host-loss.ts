@@ -3,13 +3,14 @@
 import type { InspectionParams, InspectionReport } from '@drover/protocol/inspections'
 import * as z from 'zod'
 import { isStateless, SILENT_REASON } from '../failover/silent-node.ts'
+import { hostPathsOf } from './host-paths.ts'
 import { subjectOf } from './interruptions.ts'
 import { type Job, jobNameOf, jobOf, type JobPod } from './jobs.ts'
 import type { LonghornVolume } from './longhorn.ts'
 import { evictionSecondsOf, type LostPods, outcomeOf, type Remainder } from './loss-outcome.ts'
 import { PlacementNodeSchema, selectsNode } from './placement.ts'
 import { type BoundVolume, claimsOf, findExclusiveClaims, findVolumeHomes } from './volume-homes.ts'
-import { controllerOf, isLive, isServing, isUnschedulable, workloadOf } from './workload-pods.ts'
+import { controllerOf, isLive, isServing, isUnschedulable, podNameOf, workloadOf } from './workload-pods.ts'
 
 export const LossNodeSchema = PlacementNodeSchema.extend({
   status: PlacementNodeSchema.shape.status
@@ -182,6 +183,18 @@ const assessWorkload = (
   return { name, service: stoppedServiceOf(pod, scenario), readyElsewhere, outcome, evictionSeconds }
 }
 
+/** Names the hostPath volumes with an application's files. Those of DaemonSets and operators serve the Node. */
+const hostPathVolumesOn = (node: string, { byNode }: ObjectIndex): Losses['volumes'] => {
+  const names = (byNode.get(node) ?? [])
+    .filter((pod) => ['ReplicaSet', 'StatefulSet', undefined].includes(controllerOf(pod)?.kind))
+    .flatMap((pod) =>
+      hostPathsOf(pod.spec)
+        .filter(({ holdsData }) => holdsData)
+        .map(({ path }) => `hostPath ${path} of ${workloadOf(pod) ?? podNameOf(pod)}`.slice(0, 400)),
+    )
+  return [...new Set(names)].map((name) => ({ name, node, kind: 'local' }))
+}
+
 const lossOf = (target: LossNode, scenario: Scenario): Omit<Losses, 'notReady'> => {
   const node = target.metadata.name
   const volumes = scenario.index.homes
@@ -193,7 +206,7 @@ const lossOf = (target: LossNode, scenario: Scenario): Omit<Losses, 'notReady'> 
     const found = name === null || pod === undefined ? null : assessWorkload(name, [pod, ...more], scenario)
     return found === null ? [] : [{ ...found, node }]
   })
-  return { workloads, volumes }
+  return { workloads, volumes: [...volumes, ...hostPathVolumesOn(node, scenario.index)] }
 }
 
 /** Adds a not-Ready placeholder for each deleted Node, because volumes and pods may still be tied to its name. */

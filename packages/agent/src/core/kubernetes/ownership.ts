@@ -21,6 +21,10 @@ export const controllerIn = ({ ownerReferences }: OwnedMetadata): string | undef
   return owner && `${owner.kind} ${owner.name}`
 }
 
+/** Names the pod that an object is deleted with, as a generic ephemeral volume's claim is. */
+export const ownerPodOf = ({ ownerReferences }: OwnedMetadata): string | undefined =>
+  ownerReferences.find(({ kind }) => kind === 'Pod')?.name
+
 /** Names the field manager of a field in `spec`. A manager that changes a field becomes its only owner. */
 export const managerOf = ({ managedFields }: OwnedMetadata, field: string): string | undefined =>
   managedFields.find(({ manager, fieldsV1 }) => manager !== '' && `f:${field}` in fieldsV1['f:spec'])?.manager
@@ -44,11 +48,15 @@ const k3sManifestOf = ({ annotations }: OwnedMetadata): string | undefined =>
     ? annotations['objectset.rio.cattle.io/owner-name']
     : undefined
 
+/** Names the tool that applies the object again by itself, such as `Flux's Kustomization apps`. */
+export const gitOpsToolOf = (metadata: OwnedMetadata): string | undefined =>
+  withPrefix("Flux's HelmRelease", metadata.labels['helm.toolkit.fluxcd.io/name']) ??
+  withPrefix("Flux's Kustomization", metadata.labels['kustomize.toolkit.fluxcd.io/name']) ??
+  withPrefix("Argo CD's Application", argoApplicationOf(metadata))
+
 /** Names what would undo an edit of the object, such as `Cluster db` or `the Helm release shop`. */
 export const ownerOf = (metadata: OwnedMetadata): string | undefined =>
   controllerIn(metadata) ??
-  withPrefix("Flux's HelmRelease", metadata.labels['helm.toolkit.fluxcd.io/name']) ??
-  withPrefix("Flux's Kustomization", metadata.labels['kustomize.toolkit.fluxcd.io/name']) ??
-  withPrefix("Argo CD's Application", argoApplicationOf(metadata)) ??
+  gitOpsToolOf(metadata) ??
   withPrefix('the Helm release', metadata.annotations['meta.helm.sh/release-name']) ??
   withPrefix("k3s's add-on manifest", k3sManifestOf(metadata))

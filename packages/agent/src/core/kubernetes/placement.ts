@@ -1,6 +1,7 @@
 // Estimates whether the scheduler could put a pod on a Node. Only `keepsSpread` reads spread constraints.
 import * as z from 'zod'
 import { LabelSelectorSchema, LabelsSchema, matchesSelector } from './label-selector.ts'
+import { HostPathSchema } from './pod-spec.ts'
 import { WorkloadPodSchema } from './workload-pods.ts'
 
 const text = z.string().default('')
@@ -10,6 +11,14 @@ export const TermSchema = LabelSelectorSchema.extend({
   matchFields: LabelSelectorSchema.shape.matchExpressions,
 })
 const REQUIRED_AFFINITY_FIELD = 'requiredDuringSchedulingIgnoredDuringExecution'
+
+const PodAffinitySchema = z
+  .object({
+    [REQUIRED_AFFINITY_FIELD]: listOf(
+      z.object({ labelSelector: LabelSelectorSchema.optional(), topologyKey: text }),
+    ),
+  })
+  .prefault({})
 
 export const PlacedPodSchema = WorkloadPodSchema.extend({
   metadata: WorkloadPodSchema.shape.metadata.extend({ creationTimestamp: text }),
@@ -29,6 +38,7 @@ export const PlacedPodSchema = WorkloadPodSchema.extend({
       z.object({
         resources: z.object({ requests: ResourcesSchema }).prefault({}),
         ports: listOf(z.object({ hostPort: z.number().default(0), protocol: text })),
+        volumeMounts: listOf(z.object({ name: text, readOnly: z.boolean().optional() })),
       }),
     ),
     topologySpreadConstraints: listOf(
@@ -40,7 +50,13 @@ export const PlacedPodSchema = WorkloadPodSchema.extend({
         labelSelector: LabelSelectorSchema.optional(),
       }),
     ),
-    volumes: listOf(z.looseObject({ persistentVolumeClaim: z.object({ claimName: text }).optional() })),
+    volumes: listOf(
+      z.looseObject({
+        name: text,
+        persistentVolumeClaim: z.object({ claimName: text }).optional(),
+        hostPath: HostPathSchema.optional(),
+      }),
+    ),
     affinity: z
       .object({
         nodeAffinity: z
@@ -48,13 +64,8 @@ export const PlacedPodSchema = WorkloadPodSchema.extend({
             [REQUIRED_AFFINITY_FIELD]: z.object({ nodeSelectorTerms: listOf(TermSchema) }).prefault({}),
           })
           .prefault({}),
-        podAntiAffinity: z
-          .object({
-            [REQUIRED_AFFINITY_FIELD]: listOf(
-              z.object({ labelSelector: LabelSelectorSchema.optional(), topologyKey: text }),
-            ),
-          })
-          .prefault({}),
+        podAffinity: PodAffinitySchema,
+        podAntiAffinity: PodAffinitySchema,
       })
       .prefault({}),
   }),
@@ -141,6 +152,20 @@ const isRepelled = (
           ({ metadata }) =>
             metadata.namespace === pod.metadata.namespace && matchesSelector(metadata.labels, labelSelector),
         ),
+  )
+
+/** True if the Node is near the pods that this pod must run beside. It counts the pods of any namespace. */
+export const meetsPodAffinity = (
+  pod: PlacedPod,
+  { metadata: { labels } }: PlacementNode,
+  all: readonly Candidate[],
+): boolean =>
+  pod.spec.affinity.podAffinity[REQUIRED_AFFINITY_FIELD].every(
+    ({ labelSelector, topologyKey }) =>
+      labelSelector === undefined ||
+      all
+        .filter(({ node }) => node.metadata.labels[topologyKey] === labels[topologyKey])
+        .some(({ pods }) => pods.some(({ metadata }) => matchesSelector(metadata.labels, labelSelector))),
   )
 
 const hostPortsOf = ({ spec }: PlacedPod): readonly string[] =>

@@ -1,9 +1,22 @@
 // A pod runs only where all its local volumes are, so claims that share a pod are placed together.
 import type { InspectionParams, InspectionReport } from '@drover/protocol/inspections'
-import { type Candidate, fitsOn, type PlacedPod, type PlacementNode } from '../kubernetes/placement.ts'
+import type { ClaimRef } from '@drover/protocol/volumes'
+import {
+  type Candidate,
+  fitsOn,
+  meetsPodAffinity,
+  type PlacedPod,
+  type PlacementNode,
+} from '../kubernetes/placement.ts'
 import { claimsOf } from '../kubernetes/volume-homes.ts'
 import { isLive, isServing, isUnschedulable, podNameOf } from '../kubernetes/workload-pods.ts'
-import { type ClaimWorkload, createsPodFor, workloadNameOf } from './claim-workloads.ts'
+import {
+  type ClaimWorkload,
+  createsPodFor,
+  isCronJob,
+  podSpecFor,
+  workloadNameOf,
+} from './claim-workloads.ts'
 
 type Objects = {
   /** The pods that haven't ended. */
@@ -16,9 +29,23 @@ type Objects = {
 
 type Group = { readonly claims: readonly string[]; readonly pods: readonly PlacedPod[] }
 
+const refOf = (claim: string): ClaimRef => {
+  const [namespace = '', name = ''] = claim.split('/')
+  return { namespace, name }
+}
+
+/** A workload without a pod, or a CronJob, needs its claims on one host too once it runs. */
+const claimsInTemplatesWith = (claim: ClaimRef, { workloads }: Objects): readonly string[] =>
+  workloads
+    .flatMap((workload) => podSpecFor(workload, claim)?.volumes ?? [])
+    .flatMap(({ persistentVolumeClaim: other }) => (other ? `${claim.namespace}/${other.claimName}` : []))
+
 const groupAround = (claims: readonly string[], objects: Objects): Group => {
   const pods = objects.pods.filter((pod) => claimsOf(pod).some((claim) => claims.includes(claim)))
-  const linked = pods.flatMap(claimsOf).filter((claim) => objects.localClaims.has(claim))
+  const linked = [
+    ...pods.flatMap(claimsOf),
+    ...claims.flatMap((claim) => claimsInTemplatesWith(refOf(claim), objects)),
+  ].filter((claim) => objects.localClaims.has(claim))
   const all = [...new Set([...claims, ...linked])]
   return all.length === claims.length ? { claims, pods } : groupAround(all, objects)
 }
@@ -36,16 +63,21 @@ const withPodsOn = (
   return withPodsOn(name, rest, next)
 }
 
+const fitOn = (name: string, pods: readonly PlacedPod[], all: readonly Candidate[]): boolean => {
+  const placed = withPodsOn(name, pods, all)
+  const target = placed?.find(({ node }) => node.metadata.name === name)
+  return placed !== null && pods.every((pod) => target && meetsPodAffinity(pod, target.node, placed))
+}
+
 const describeUnready = ({ claims, pods }: Group, { workloads }: Objects): string | null => {
   const pod = pods.filter(isLive).find((one) => !isServing(one))
   if (pod !== undefined)
     return `pod ${podNameOf(pod)} ${isUnschedulable(pod) ? 'fits on no Node' : "isn't ready"}`
-  if (pods.some(isLive)) return null
-  const awaited = workloads.find((workload) =>
-    claims.some((claim) => {
-      const [namespace = '', name = ''] = claim.split('/')
-      return workload.metadata.namespace === namespace && createsPodFor(workload, { namespace, name })
-    }),
+  const used = new Set(pods.filter(isLive).flatMap(claimsOf))
+  const awaited = workloads.find(
+    (workload) =>
+      !isCronJob(workload) &&
+      claims.some((claim) => !used.has(claim) && createsPodFor(workload, refOf(claim))),
   )
   return awaited === undefined ? null : `${workloadNameOf(awaited)} has no pod yet`
 }
@@ -66,7 +98,7 @@ export const placeClaimGroups = (
   return groups.map((group) => {
     // A StatefulSet's pod on a dead Node has no replacement yet.
     const pods = group.pods.some(isLive) ? group.pods.filter(isLive) : group.pods
-    const node = nodes.find((name) => withPodsOn(name, pods, candidates) !== null) ?? null
+    const node = nodes.find((name) => fitOn(name, pods, candidates)) ?? null
     candidates = withPodsOn(node ?? '', pods, candidates) ?? candidates
     return { claims: [...group.claims], node, unready: describeUnready(group, objects) }
   })

@@ -6,17 +6,16 @@ import { controllerOf, WorkloadPodSchema } from '../kubernetes/workload-pods.ts'
 
 export const PROVISIONER = { 'pv.kubernetes.io/provisioned-by': 'rancher.io/local-path' } as const
 export const HOSTNAME_LABEL = 'kubernetes.io/hostname'
-/** Labels a workload that is scaled to zero for a backup. The value is its previous number of replicas. */
+/** Labels a workload that is stopped for a backup or a move. The value is its previous number of replicas. */
 export const STOPPED_LABEL = 'drover.io/stopped-replicas'
 /** On a restored PersistentVolume: `complete`, or `empty` and then `loading` while it awaits its dump. */
 export const RESTORE_ANNOTATION = 'drover.io/restore'
 
 export const claimsPathOf = (namespace: string) =>
   `/api/v1/namespaces/${namespace}/persistentvolumeclaims` as const
+export const claimPathOf = ({ namespace, name }: ClaimRef) => `${claimsPathOf(namespace)}/${name}` as const
 export const VOLUMES_PATH = '/api/v1/persistentvolumes'
-export const STOPPED_WORKLOAD_LISTS = ['deployments', 'statefulsets'].map(
-  (kind) => [kind, `/apis/apps/v1/${kind}?labelSelector=${encodeURIComponent(STOPPED_LABEL)}`] as const,
-)
+export const STOPPED_QUERY = `labelSelector=${encodeURIComponent(STOPPED_LABEL)}`
 
 const storage = z.object({ storage: z.string().default('') }).prefault({})
 
@@ -39,6 +38,7 @@ export const PvSchema = z.object({
   spec: z.object({
     local: path,
     hostPath: path,
+    claimRef: z.object({ namespace: z.string(), name: z.string(), uid: z.string().optional() }).optional(),
     volumeMode: z.string().default('Filesystem'),
     persistentVolumeReclaimPolicy: z.string().default('Delete'),
     nodeAffinity: z.object({ required: z.object({ nodeSelectorTerms: z.array(TermSchema) }) }).optional(),
@@ -49,35 +49,18 @@ export type Pv = z.infer<typeof PvSchema>
 export const ClaimPodSchema = WorkloadPodSchema.extend({
   spec: WorkloadPodSchema.shape.spec.extend({
     volumes: z
-      .array(
-        z.object({ name: z.string(), persistentVolumeClaim: z.object({ claimName: z.string() }).optional() }),
-      )
-      .default([]),
-    containers: z
-      .array(
-        z.object({ name: z.string(), volumeMounts: z.array(z.object({ name: z.string() })).default([]) }),
-      )
+      .array(z.object({ persistentVolumeClaim: z.object({ claimName: z.string() }).optional() }))
       .default([]),
   }),
 })
 export type ClaimPod = z.infer<typeof ClaimPodSchema>
 
-const volumeNamesFor = ({ metadata, spec }: ClaimPod, { namespace, name }: ClaimRef): readonly string[] =>
-  spec.volumes
-    .filter((one) => metadata.namespace === namespace && one.persistentVolumeClaim?.claimName === name)
-    .map((one) => one.name)
-
-export const usesClaim = (pod: ClaimPod, claim: ClaimRef): boolean => volumeNamesFor(pod, claim).length > 0
+export const usesClaim = ({ metadata, spec }: ClaimPod, { namespace, name }: ClaimRef): boolean =>
+  metadata.namespace === namespace &&
+  spec.volumes.some((one) => one.persistentVolumeClaim?.claimName === name)
 
 export const hasEnded = ({ status: { phase } }: ClaimPod): boolean =>
   phase === 'Succeeded' || phase === 'Failed'
-
-/** Returns the first container that mounts the claim. */
-export const containerFor = (pod: ClaimPod, claim: ClaimRef): string | undefined => {
-  const names = volumeNamesFor(pod, claim)
-  return pod.spec.containers.find(({ volumeMounts }) => volumeMounts.some(({ name }) => names.includes(name)))
-    ?.name
-}
 
 type PodsAndNodes = {
   readonly pods: readonly ClaimPod[]
@@ -132,7 +115,9 @@ const entriesWithinSizeLimit = (entries: readonly (readonly [string, string])[])
   )
 }
 
-const BINDING_ANNOTATION = /^(?:pv|volume)\.(?:beta\.)?kubernetes\.io\//
+/** The annotations with which Kubernetes records a claim's binding. */
+export const BINDING_ANNOTATION =
+  /^(?:pv\.kubernetes\.io\/|volume\.(?:beta\.)?kubernetes\.io\/(?!storage-class$))/
 
 export const describeClaim = (
   { metadata, spec }: Pvc,

@@ -17,6 +17,7 @@ export const ResticLineSchema = z.object({
   type: z.string().default(''),
   path: z.string().default(''),
   size: count,
+  mtime: z.string().default(''),
 })
 export type ResticLine = z.infer<typeof ResticLineSchema>
 

@@ -1,14 +1,30 @@
-import { type ClaimWorkload, SCALABLE_KINDS, ScalableSchema } from '../../core/volumes/claim-workloads.ts'
+import {
+  type ClaimWorkload,
+  CronJobSchema,
+  SCALABLE_KINDS,
+  ScalableSchema,
+} from '../../core/volumes/claim-workloads.ts'
 import type { HostReader } from '../host.ts'
 import { createClusterApi } from './addons/cluster-api.ts'
 
-export const listScalable = async (
+const KINDS = [...SCALABLE_KINDS, 'CronJob']
+
+const workloadListPathOf = (kind: string, namespace?: string) =>
+  `/apis/${kind === 'CronJob' ? 'batch' : 'apps'}/v1${namespace === undefined ? '' : `/namespaces/${namespace}`}/${kind.toLowerCase()}s` as const
+
+export const workloadPathOf = ({ kind, metadata }: ClaimWorkload) =>
+  `${workloadListPathOf(kind, metadata.namespace)}/${metadata.name}` as const
+
+/** Lists the Deployments, StatefulSets and CronJobs, by default of all namespaces. */
+export const listWorkloads = async (
   host: HostReader,
-  scope: `/apis/apps/v1${string}`,
+  { namespace, query }: { readonly namespace?: string; readonly query?: string } = {},
 ): Promise<readonly ClaimWorkload[]> => {
   const api = createClusterApi(host)
-  const lists = SCALABLE_KINDS.map(async (kind) =>
-    (await api.list(`${scope}/${kind.toLowerCase()}s`, ScalableSchema)).map((one) => ({ kind, ...one })),
-  )
+  const lists = KINDS.map(async (kind) => {
+    const path = `${workloadListPathOf(kind, namespace)}${query === undefined ? '' : `?${query}`}` as const
+    if (kind === 'CronJob') return api.list(path, CronJobSchema)
+    return (await api.list(path, ScalableSchema)).map((one) => ({ kind, ...one }))
+  })
   return (await Promise.all(lists)).flat()
 }

@@ -102,6 +102,7 @@ const toFileStat = (stats: Stats): FileStat => ({
   mode: stats.mode & 0o7777,
   uid: stats.uid,
   bytes: stats.size,
+  storedBytes: Math.min(stats.size, stats.blocks * 512) / Math.max(1, stats.nlink),
   modifiedMs: Math.floor(stats.mtimeMs),
 })
 

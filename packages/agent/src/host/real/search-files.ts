@@ -39,12 +39,16 @@ const readStart = (path: Buffer, bytes: number): string => {
   }
 }
 
-const identifyFile = ({ identify, left }: Search, folder: number, name: string): string | null => {
-  const path = pathIn(folder, name)
+/** An open folder, with the names that lead to it. */
+type Folder = { readonly descriptor: number; readonly names: readonly string[] }
+
+const identifyFile = ({ identify, left }: Search, folder: Folder, name: string): string | null => {
+  const path = pathIn(folder.descriptor, name)
   try {
     const { size, blocks, nlink } = lstatSync(path)
     return identify({
       name,
+      path: [...folder.names, name].join('/'),
       bytes: size,
       storedBytes: Math.min(size, blocks * 512) / Math.max(1, nlink),
       readStart: (bytes) => ((left.reads -= 1) < 0 ? '' : readStart(path, bytes)),
@@ -70,18 +74,21 @@ const inFolder = async (
 }
 
 /** A folder's own files come first, so that a huge subfolder can't hide them. */
-const searchFolder = async (search: Search, folder: number, depth: number): Promise<string | null> => {
+const searchFolder = async (search: Search, folder: Folder): Promise<string | null> => {
   const { left } = search
+  const { descriptor, names } = folder
   const subfolders: string[] = []
-  for await (const entry of await opendir(pathOf(folder), { encoding: 'latin1', bufferSize: 256 })) {
+  for await (const entry of await opendir(pathOf(descriptor), { encoding: 'latin1', bufferSize: 256 })) {
     left.entries -= 1
     if (left.entries < 0) return null
     const found = entry.isFile() ? identifyFile(search, folder, entry.name) : null
     if (found !== null) return found
-    if (entry.isDirectory() && depth < left.depth) subfolders.push(entry.name)
+    if (entry.isDirectory() && names.length < left.depth) subfolders.push(entry.name)
   }
   for (const name of subfolders) {
-    const found = await inFolder(pathIn(folder, name), (inner) => searchFolder(search, inner, depth + 1))
+    const found = await inFolder(pathIn(descriptor, name), (inner) =>
+      searchFolder(search, { descriptor: inner, names: [...names, name] }),
+    )
     if (found !== null || left.entries < 0) return found
   }
   return null
@@ -94,5 +101,7 @@ export const searchFiles = (
   limits = LIMITS,
 ): Promise<string | null> =>
   inFolder(path, async (folder) =>
-    readlinkSync(pathOf(folder)) === path ? searchFolder({ identify, left: { ...limits } }, folder, 0) : null,
+    readlinkSync(pathOf(folder)) === path
+      ? searchFolder({ identify, left: { ...limits } }, { descriptor: folder, names: [] })
+      : null,
   )

@@ -16,7 +16,14 @@ import { inspectRunningJobs } from './jobs.ts'
 import { inspectLateWorkloads, inspectNodeWorkloads } from './node-workloads.ts'
 import { inspectRestoredWorkloads } from './restored-workloads.ts'
 import { inspectDeprecatedRequests, inspectHelmObjects } from './api-use.ts'
-import { inspectClaimPods, inspectClaims, inspectVolumeFolders, inspectVolumeSize } from './volumes.ts'
+import { inspectClaimManifest, inspectClaimUsers, inspectUnreadyWorkloads } from './claim-users.ts'
+import {
+  inspectClaimPods,
+  inspectClaims,
+  inspectOtherFiles,
+  inspectVolumeFolders,
+  inspectVolumeSize,
+} from './volumes.ts'
 
 /** An inspector throws if it can't read what it needs. The error's message is shown to the user. */
 const INSPECTORS: {
@@ -37,6 +44,10 @@ const INSPECTORS: {
   'etcd-log': (host) => readLogPosition(host, DATASTORE_PATHS.wal),
   claims: inspectClaims,
   'claim-pods': inspectClaimPods,
+  'claim-manifest': inspectClaimManifest,
+  'claim-users': inspectClaimUsers,
+  'other-files': inspectOtherFiles,
+  'unready-workloads': inspectUnreadyWorkloads,
   'volume-folders': inspectVolumeFolders,
   'volume-size': inspectVolumeSize,
 }

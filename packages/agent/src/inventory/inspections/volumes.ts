@@ -9,13 +9,15 @@ import {
   describeClaim,
   PvcSchema,
   PvSchema,
-  STOPPED_WORKLOAD_LISTS,
+  STOPPED_QUERY,
   VOLUMES_PATH,
 } from '../../core/volumes/claims.ts'
+import { findOtherFiles, type VolumeFile } from '../../core/volumes/other-files.ts'
 import type { HostReader } from '../../host/host.ts'
 import { absolutePath } from '../../host/path.ts'
 import { createClusterApi } from '../../host/read/addons/cluster-api.ts'
-import { listScalable } from '../../host/read/scalable-workloads.ts'
+import { databaseOf } from '../../host/read/database-files.ts'
+import { listWorkloads } from '../../host/read/scalable-workloads.ts'
 import { resolveVolumeFolder } from '../../host/read/volume-folder.ts'
 import { runningPodsQuery } from '../../host/read/workload-pods.ts'
 
@@ -26,12 +28,12 @@ export const inspectClaims = async (
   const api = createClusterApi(host)
   const scope = only === null ? '/api/v1' : (`/api/v1/namespaces/${only.namespace}` as const)
   const query = only === null ? '' : `fieldSelector=metadata.name%3D${only.name}`
-  const [pvcs, pvs, pods, nodes, ...stopped] = await Promise.all([
+  const [pvcs, pvs, pods, nodes, stopped] = await Promise.all([
     api.list(`${scope}/persistentvolumeclaims?${query}`, PvcSchema),
     api.list(`${VOLUMES_PATH}`, PvSchema),
     api.list(`${scope}/pods`, ClaimPodSchema),
     api.metadata('/api/v1/nodes'),
-    ...STOPPED_WORKLOAD_LISTS.map(([, path]) => api.metadata(path)),
+    listWorkloads(host, { query: STOPPED_QUERY }),
   ])
   const volumes = new Map(pvs.map((pv) => [pv.metadata.name, pv]))
   const all = pvcs
@@ -47,7 +49,7 @@ export const inspectClaims = async (
   const claims = all.filter(
     (claim) => (bytes += Buffer.byteLength(JSON.stringify(claim)) + 1) <= MAX_REPORT_BYTES,
   )
-  return { claims, hasMore: claims.length < all.length, hasStopped: stopped.flat().length > 0 }
+  return { claims, hasMore: claims.length < all.length, hasStopped: stopped.length > 0 }
 }
 
 export const inspectClaimPods = async (
@@ -59,7 +61,7 @@ export const inspectClaimPods = async (
     api.list(`/api/v1/pods?${runningPodsQuery()}`, PlacedPodSchema),
     api.list('/api/v1/nodes', PlacementNodeSchema),
     api.list(`${VOLUMES_PATH}`, BoundVolumeSchema),
-    listScalable(host, '/apis/apps/v1'),
+    listWorkloads(host),
   ])
   const localClaims = new Set(findVolumeHomes({ pods, nodes, volumes, longhorn: [] }).map(({ name }) => name))
   // A volume whose Node is gone has no home.
@@ -92,4 +94,18 @@ export const inspectVolumeSize = async (
     return performance.now() < deadline ? null : 'out of time'
   })
   return { bytes: Math.floor(bytes) }
+}
+
+export const inspectOtherFiles = async (
+  host: HostReader,
+  folder: InspectionParams<'other-files'>,
+): Promise<InspectionReport<'other-files'>> => {
+  const deadline = performance.now() + MEASURE_LIMIT_MS
+  const files: VolumeFile[] = []
+  await host.files.search(await resolveVolumeFolder(host, folder), (file) => {
+    const path = Buffer.from(file.path, 'latin1').toString()
+    files.push({ path, bytes: file.bytes, database: databaseOf(file) })
+    return performance.now() < deadline ? null : 'out of time'
+  })
+  return findOtherFiles(files)
 }

@@ -1,138 +1,109 @@
 import { DroverError } from '@drover/protocol'
 import { claimNameOf, type ClaimRef } from '@drover/protocol/volumes'
-import { controllerIn, managerOf } from '../../core/kubernetes/ownership.ts'
-import { parseWorkloadName, workloadOf } from '../../core/kubernetes/workload-pods.ts'
-import {
-  type ClaimWorkload,
-  createsPodFor,
-  SCALABLE_KINDS,
-  ScalableSchema,
-  workloadNameOf,
-} from '../../core/volumes/claim-workloads.ts'
-import {
-  type ClaimPod,
-  claimsPathOf,
-  hasEnded,
-  PvcSchema,
-  STOPPED_LABEL,
-  STOPPED_WORKLOAD_LISTS,
-} from '../../core/volumes/claims.ts'
-import type { HostReader } from '../../host/host.ts'
+import { managerOf } from '../../core/kubernetes/ownership.ts'
+import { isJobPod, type NamespaceObjects } from '../../core/volumes/claim-users.ts'
+import { type ClaimWorkload, isCronJob, workloadNameOf } from '../../core/volumes/claim-workloads.ts'
+import { claimPathOf, PvcSchema, STOPPED_LABEL } from '../../core/volumes/claims.ts'
+import { findStopObstacle, hasReplicas, objectsToStop } from '../../core/volumes/stop-obstacle.ts'
+import type { HostReader, HostWriter } from '../../host/host.ts'
 import { poll } from '../../host/poll.ts'
-import { createClusterApi } from '../../host/read/addons/cluster-api.ts'
+import { readNamespaceObjects } from '../../host/read/claim-users.ts'
 import { readObject } from '../../host/read/kube-objects.ts'
-import { listScalable } from '../../host/read/scalable-workloads.ts'
+import { workloadPathOf } from '../../host/read/scalable-workloads.ts'
+import { blocked, type StepContext, type StepModule } from '../shared/step.ts'
 import { hasStopRecord, recordStop } from '../volumes/stop-record.ts'
 import { changeObject } from './admin-api.ts'
-import { blocked, type StepContext, type StepModule } from '../shared/step.ts'
-import { listClaimPods } from '../volumes/claim-pods.ts'
 
 // The original replica count is stored in a label on the workload, so that any server can start the workload
 // again.
 
-type ClaimUsers = { readonly pods: readonly ClaimPod[]; readonly workloads: readonly ClaimWorkload[] }
+type Context = StepContext<'workload.stop'>
+type Move = { readonly claim: ClaimRef; readonly from: string; readonly volume: string }
 
-const listPathOf = (kind: string, namespace: string) =>
-  `/apis/apps/v1/namespaces/${namespace}/${kind.toLowerCase()}s` as const
+const MAX_JOB_SECONDS = 240
 
-/**
- * Pods are listed after workloads, so that the list includes any pod that a controller created before it saw
- * the scale-down.
- */
-const readUsers = async (host: HostReader, claim: ClaimRef): Promise<ClaimUsers> => {
-  const all = await listScalable(host, `/apis/apps/v1/namespaces/${claim.namespace}`)
-  const pods = (await listClaimPods(host, claim)).filter((pod) => !hasEnded(pod))
-  const withPods = new Set(pods.map(workloadOf))
-  return {
-    pods,
-    workloads: all.filter((one) => withPods.has(workloadNameOf(one)) || createsPodFor(one, claim)),
-  }
+const moveOf = ({ claim, from, volume }: Context['params']): Move | null =>
+  from === undefined || volume === undefined ? null : { claim, from, volume }
+
+/** A backup leaves CronJobs alone, because it loses no write if one of them runs. */
+const readUsers = async (host: HostReader, { params }: Context): Promise<NamespaceObjects> => {
+  const { pods, workloads } = objectsToStop(
+    await readNamespaceObjects(host, params.claim.namespace),
+    params.claim,
+  )
+  return { pods, workloads: workloads.filter((one) => moveOf(params) !== null || !isCronJob(one)) }
 }
 
-const hasReplicas = ({ spec }: ClaimWorkload): boolean => spec.replicas > 0
-
-const isStopped = ({ pods, workloads }: ClaimUsers): boolean =>
+const isStopped = ({ pods, workloads }: NamespaceObjects): boolean =>
   pods.length === 0 &&
   workloads.every((one) => !hasReplicas(one) && one.status.observedGeneration >= one.metadata.generation)
 
-const cannotStopError = (code: 'volume.workload' | 'volume.owner', reason: string): DroverError =>
-  new DroverError(code, `${reason}: give the claim the mode dump or live, or stop it yourself for a move`)
-
-const assertPodStoppable = (pod: ClaimPod): void => {
-  const workload = workloadOf(pod)
-  const { name } = pod.metadata
-  // A pod that runs to completion, such as a Job's, may be gone at the next attempt.
-  if (workload === null)
-    throw cannotStopError(
-      'volume.workload',
-      `the pod ${name} belongs to no Deployment or StatefulSet, so it can't be stopped`,
-    )
-  if (!SCALABLE_KINDS.includes(parseWorkloadName(workload).kind))
-    throw cannotStopError(
-      'volume.owner',
-      `the pod ${name} belongs to ${workload}, which would start it again`,
-    )
+const stop = async (host: HostWriter, workloads: readonly ClaimWorkload[]): Promise<void> => {
+  for (const workload of workloads.filter(hasReplicas))
+    await changeObject(host, {
+      method: 'PATCH',
+      path: workloadPathOf(workload),
+      body: {
+        metadata: { labels: { [STOPPED_LABEL]: String(workload.spec.replicas) } },
+        spec: isCronJob(workload) ? { suspend: true } : { replicas: 0 },
+      },
+    })
 }
 
-/**
- * Throws if a workload can't safely be scaled to zero. Scaling is still attempted under an autoscaler or
- * GitOps tool, because these aren't owners and many of them leave zero replicas alone.
- */
-const assertScalable = (workload: ClaimWorkload): void => {
-  const name = workloadNameOf(workload)
-  const owner = controllerIn(workload.metadata)
-  if (owner !== undefined)
-    throw cannotStopError('volume.owner', `${name} belongs to ${owner}, which would start it again`)
-  if (workload.spec.persistentVolumeClaimRetentionPolicy?.whenScaled === 'Delete')
-    throw cannotStopError('volume.workload', `${name} deletes its claims when it is scaled down`)
+/** Suspends the claim's CronJobs, and lets its Jobs finish while the other workloads still run. */
+const finishJobs = async (host: HostWriter, context: Context): Promise<void> => {
+  await stop(host, (await readUsers(host, context)).workloads.filter(isCronJob))
+  await poll(host, { intervalMs: 1000, retries: MAX_JOB_SECONDS }, async () => {
+    const pod = (await readUsers(host, context)).pods.find(isJobPod)
+    if (pod !== undefined) context.reportProgress(`waiting for the Job's pod ${pod.metadata.name} to finish`)
+    return pod === undefined
+  })
 }
 
-const scalingUndone = (workload: ClaimWorkload): DroverError =>
-  new DroverError(
+const scalingUndone = (workload: ClaimWorkload): DroverError => {
+  const [field, verb] = isCronJob(workload) ? ['suspend', 'resumed'] : ['replicas', 'scaled']
+  return new DroverError(
     'volume.owner',
-    `${managerOf(workload.metadata, 'replicas') ?? 'something'} scaled ${workloadNameOf(workload)} up again: ` +
-      'make it leave spec.replicas alone, or give the claim the mode dump or live',
+    `${managerOf(workload.metadata, field) ?? 'something'} ${verb} ${workloadNameOf(workload)} ${isCronJob(workload) ? 'again' : 'up again'}: ` +
+      `make it leave spec.${field} alone, or give the claim the mode dump or live`,
   )
-
-const moveOf = ({ claim, from, volume }: StepContext<'workload.stop'>['params']) =>
-  from === undefined || volume === undefined ? null : { claim, from, volume }
+}
 
 export const workloadStopStep: StepModule<'workload.stop'> = {
   kind: 'workload.stop',
-  check: async (host, { params, order }) => {
-    const { claim } = params
+  check: async (host, context) => {
+    const { params, order } = context
     const move = moveOf(params)
-    const pvc = move && (await readObject(host, `${claimsPathOf(claim.namespace)}/${claim.name}`, PvcSchema))
+    const pvc = move && (await readObject(host, claimPathOf(params.claim), PvcSchema))
     if (pvc?.spec.volumeName !== move?.from)
       return blocked(
         'volume.workload',
-        `${claimNameOf(claim)} has got another volume since its move was planned: run drover cancel ${String(order.run)}`,
+        `${claimNameOf(params.claim)} has got another volume since its move was planned: run drover cancel ${String(order.run)}`,
       )
-    return isStopped(await readUsers(host, claim)) && (move === null || (await hasStopRecord(host, move)))
+    return isStopped(await readUsers(host, context)) && (move === null || (await hasStopRecord(host, move)))
       ? { is: 'satisfied', message: 'no pod or workload uses the claim' }
       : { is: 'needed', message: 'pods or workloads use the claim' }
   },
-  apply: async (host, { params, reportProgress }) => {
-    const { claim } = params
-    const move = moveOf(params)
-    const { pods, workloads } = await readUsers(host, claim)
-    const running = workloads.filter(hasReplicas)
-    for (const pod of pods) assertPodStoppable(pod)
-    for (const workload of running) assertScalable(workload)
-    for (const { kind, metadata, spec } of running)
-      await changeObject(host, {
-        method: 'PATCH',
-        path: `${listPathOf(kind, metadata.namespace)}/${metadata.name}`,
-        body: { metadata: { labels: { [STOPPED_LABEL]: String(spec.replicas) } }, spec: { replicas: 0 } },
-      })
-    reportProgress("waiting for the claim's pods to end")
-    const until = (users: ClaimUsers): boolean => isStopped(users) || users.workloads.some(hasReplicas)
-    await poll(host, { intervalMs: 500, retries: 600, until }, () => readUsers(host, claim))
-    if (move !== null && isStopped(await readUsers(host, claim))) await recordStop(host, move)
+  apply: async (host, context) => {
+    const move = moveOf(context.params)
+    if (move !== null) await finishJobs(host, context)
+    const users = await readUsers(host, context)
+    const obstacle = findStopObstacle(users)
+    if (obstacle !== undefined)
+      throw new DroverError(
+        obstacle.code,
+        `${obstacle.reason}: give the claim the mode dump or live, or stop it yourself for a move`,
+      )
+    await stop(host, users.workloads)
+    context.reportProgress("waiting for the claim's pods to end")
+    const until = (left: NamespaceObjects): boolean => isStopped(left) || left.workloads.some(hasReplicas)
+    await poll(host, { intervalMs: 500, retries: 600, until }, () => readUsers(host, context))
+    if (move !== null && isStopped(await readUsers(host, context))) await recordStop(host, move)
     return null
   },
-  verify: async (host, { params: { claim } }) => {
-    const users = await readUsers(host, claim)
+  verify: async (host, context) => {
+    const { claim } = context.params
+    const users = await readUsers(host, context)
     if (isStopped(users)) return {}
     const restarted = users.workloads.find(hasReplicas)
     if (restarted !== undefined) throw scalingUndone(restarted)
@@ -145,38 +116,4 @@ export const workloadStopStep: StepModule<'workload.stop'> = {
     )
   },
   undo: 'irreversible',
-}
-
-const listStopped = async (host: HostReader) => {
-  const api = createClusterApi(host)
-  const lists = STOPPED_WORKLOAD_LISTS.map(async ([kind, path]) =>
-    (await api.list(path, ScalableSchema)).map((workload) => ({ kind, ...workload })),
-  )
-  return (await Promise.all(lists)).flat()
-}
-
-export const workloadStartStep: StepModule<'workload.start'> = {
-  kind: 'workload.start',
-  check: async (host) =>
-    (await listStopped(host)).length === 0
-      ? { is: 'satisfied', message: 'no workload is stopped' }
-      : { is: 'needed', message: 'workloads are stopped' },
-  apply: async (host) => {
-    for (const { kind, metadata, spec } of await listStopped(host)) {
-      // Keep the current replica count if somebody has scaled the workload up in the meantime.
-      const replicas = spec.replicas > 0 ? spec.replicas : Number(metadata.labels[STOPPED_LABEL]) || 1
-      await changeObject(host, {
-        method: 'PATCH',
-        path: `/apis/apps/v1/namespaces/${metadata.namespace}/${kind}/${metadata.name}`,
-        body: { metadata: { labels: { [STOPPED_LABEL]: null } }, spec: { replicas } },
-      })
-    }
-    return null
-  },
-  verify: async (host) => {
-    const [left] = await listStopped(host)
-    if (left === undefined) return {}
-    throw new DroverError('volume.workload', `${claimNameOf(left.metadata)} is still stopped`)
-  },
-  undo: 'nothing-to-undo',
 }

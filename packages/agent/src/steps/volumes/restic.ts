@@ -66,7 +66,7 @@ export const readOutput =
     else if (line !== null) onLine(line)
   }
 
-type Restore = {
+export type Restore = {
   /** The arguments that select the snapshot. */
   readonly from: readonly string[]
   readonly into: AbsolutePath
@@ -88,6 +88,8 @@ export const restoreSnapshot = (
       '/volume',
       '--sparse',
       '--verify',
+      // restic would remove a label that the backup lacks, which SELinux refuses. The kubelet sets it anyway.
+      '--exclude-xattr=security.selinux',
       ...(only ?? []).map((path) => `--include=${path}`),
     ],
     folder: { path: into, isReadOnly: false },

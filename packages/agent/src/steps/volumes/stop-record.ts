@@ -2,11 +2,11 @@
 // claim's users on the old PersistentVolume. Scaling a workload up and down again changes it.
 import { hash } from 'node:crypto'
 import type { ClaimRef } from '@drover/protocol/volumes'
-import { createsPodFor } from '../../core/volumes/claim-workloads.ts'
+import { createsPodFor, podSpecFor } from '../../core/volumes/claim-workloads.ts'
 import { hasEnded, PvSchema, VOLUMES_PATH } from '../../core/volumes/claims.ts'
 import type { HostReader, HostWriter } from '../../host/host.ts'
 import { readObject } from '../../host/read/kube-objects.ts'
-import { listScalable } from '../../host/read/scalable-workloads.ts'
+import { listWorkloads } from '../../host/read/scalable-workloads.ts'
 import { changeObject } from '../kubernetes/admin-api.ts'
 import { listClaimPods } from './claim-pods.ts'
 
@@ -15,9 +15,7 @@ const STOP_ANNOTATION = 'drover.io/stopped-for'
 type Move = { readonly claim: ClaimRef; readonly from: string; readonly volume: string }
 
 const recordFor = async (host: HostReader, { claim, volume }: Move): Promise<string> => {
-  const workloads = (await listScalable(host, `/apis/apps/v1/namespaces/${claim.namespace}`)).filter((one) =>
-    createsPodFor({ ...one, spec: { ...one.spec, replicas: Infinity } }, claim),
-  )
+  const workloads = (await listWorkloads(host, claim)).filter((one) => podSpecFor(one, claim) !== undefined)
   const pods = await listClaimPods(host, claim)
   if (!pods.every(hasEnded) || workloads.some((one) => one.spec.replicas > 0 && createsPodFor(one, claim)))
     return usedRecordOf(volume)

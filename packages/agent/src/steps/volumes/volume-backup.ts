@@ -2,11 +2,11 @@ import { randomUUID } from 'node:crypto'
 import { DroverError, STEPS } from '@drover/protocol'
 import { claimNameOf, moveTagOf } from '@drover/protocol/volumes'
 import type { HostReader } from '../../host/host.ts'
+import { databaseOf } from '../../host/read/database-files.ts'
 import { resolveVolumeFolder } from '../../host/read/volume-folder.ts'
 import { DUMP_FILE, type ResticCommand, VOLUME_MOUNT } from '../../host/restic.ts'
 import type { StepContext, StepModule } from '../shared/step.ts'
 import { execArguments, findReadyPod, noReadyPod } from './claim-pods.ts'
-import { databaseOf } from './database-files.ts'
 import { readOutput, runRestic } from './restic.ts'
 
 const sourceOf = async (
@@ -18,11 +18,11 @@ const sourceOf = async (
       args: [VOLUME_MOUNT],
       folder: { path: await resolveVolumeFolder(host, source), isReadOnly: true },
     }
-  const pod = await findReadyPod(host, claim)
-  if (pod === undefined) throw noReadyPod(claim)
+  const pod = await findReadyPod(host, claim, source)
+  if (pod === undefined) throw noReadyPod(claim, source)
   // kubectl exec can lose the end of the output and still succeed.
   const trailer = randomUUID()
-  const kubectl = execArguments(pod, claim, { ...source, after: `printf %s ${trailer}` })
+  const kubectl = execArguments(pod, claim, { ...source, hasInput: false, after: `printf %s ${trailer}` })
   return { args: ['--stdin', '--stdin-filename', DUMP_FILE], from: { kubectl, trailer } }
 }
 

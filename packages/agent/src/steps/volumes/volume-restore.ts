@@ -4,6 +4,7 @@ import type { HostWriter } from '../../host/host.ts'
 import { type AbsolutePath, absolutePath, joinPath } from '../../host/path.ts'
 import { DUMP_FILE, VOLUME_MOUNT } from '../../host/restic.ts'
 import type { StepContext, StepModule } from '../shared/step.ts'
+import { removeFilesToRewrite } from './move-staging.ts'
 import { restoreSnapshot, runRestic } from './restic.ts'
 
 type Context = StepContext<'volume.restore'>
@@ -29,7 +30,8 @@ const restoreIntoFolder = async (
 ): Promise<AbsolutePath> => {
   const folder = joinPath(into, VOLUME_MOUNT.slice(1))
   const { snapshot = '', pass, empty } = context.params
-  const from = pass === undefined ? [snapshot] : ['latest', '--tag', moveTagOf(context.params), '--delete']
+  const from = pass === undefined ? [snapshot] : ['latest', '--tag', moveTagOf(context.params)]
+  if (!empty && (await host.files.has(folder))) await removeFilesToRewrite(host, context, { from, into })
   if (empty) {
     // restic checks the hash of all that it reads.
     await runRestic(host, context, {
@@ -37,7 +39,8 @@ const restoreIntoFolder = async (
       isLowPriority: false,
     })
     await host.files.makeFolder(folder, 0o777)
-  } else await restoreSnapshot(host, context, { from, into })
+  } else
+    await restoreSnapshot(host, context, { from: pass === undefined ? from : [...from, '--delete'], into })
   if ((await host.files.stat(folder))?.kind !== 'folder')
     throw new DroverError('volume.damaged', "the backup doesn't hold a folder")
   return folder

@@ -12,7 +12,7 @@ import { moveVolumes } from '../../actions/move-volumes.ts'
 import { restoreVolumes } from '../../actions/restore-volumes.ts'
 import { CliError } from '../../cli-error.ts'
 import type { CliCommand } from '../../command.ts'
-import { nameArgument } from '../../input/arguments.ts'
+import { nameArgument, parseDurationMinutes } from '../../input/arguments.ts'
 import { confirmByTypingName } from '../../input/confirm.ts'
 import type { Io } from '../../io.ts'
 import { LISTS } from '../../lists/index.ts'
@@ -108,6 +108,7 @@ const restore: CliCommand = (command, io) => {
     )
     .option('--as <name>', 'restore one claim under this name, beside the original')
     .option('--onto <host>', 'the host that gets the data (default: where it is or was)', nameArgument)
+    .option('--partial <claim>', 'use the claim that a failed load of the dump has left, instead of a backup')
   addApprovalOptions(command)
     .addHelpText('after', '\nExample: drover volume restore home shop/data-postgres-0')
     .hook('preAction', ({ args: [name = '', ...claims] }) => {
@@ -118,8 +119,10 @@ const restore: CliCommand = (command, io) => {
         })
     })
     .action((name: string, claims: readonly string[], options: RestoreOptions) => {
-      const { namespace, lost, backup: id, as, onto } = options
-      const given = Object.entries({ lost, backup: id, as, onto }).filter(([, value]) => value !== undefined)
+      const { namespace, lost, backup: id, as, onto, partial } = options
+      const given = Object.entries({ lost, backup: id, as, onto, partial }).filter(
+        ([, value]) => value !== undefined,
+      )
       return restoreVolumes(io, name, {
         ...options,
         body: { ...selectionOf(claims, namespace), ...Object.fromEntries(given) },
@@ -127,7 +130,8 @@ const restore: CliCommand = (command, io) => {
     })
 }
 
-type MoveOptions = ApprovalOptions & Omit<VolumeMove, 'claims'>
+type MoveOptions = ApprovalOptions &
+  Omit<VolumeMove, 'claims' | 'maxStopMinutes'> & { readonly maxStop?: number }
 
 const move: CliCommand = (command, io) => {
   command
@@ -137,6 +141,11 @@ const move: CliCommand = (command, io) => {
     .option(...NAMESPACE_OPTION)
     .option('--from <host>', 'the claims on this host', nameArgument)
     .option('--onto <host>', 'the host that gets the data (default: one where the pods fit)', nameArgument)
+    .option(
+      '--max-stop <duration>',
+      'how long a workload may be stopped, up to 12h (default: 30m)',
+      parseDurationMinutes,
+    )
   addApprovalOptions(command)
     .addHelpText('after', '\nExample: drover volume move home shop/data-postgres-0 --onto node-3')
     .hook('preAction', ({ args: [name = '', ...claims] }) => {
@@ -147,8 +156,13 @@ const move: CliCommand = (command, io) => {
         })
     })
     .action((name: string, claims: readonly string[], options: MoveOptions) => {
-      const { namespace, from, onto } = options
-      const body = { ...selectionOf(claims, namespace), ...(from && { from }), ...(onto && { onto }) }
+      const { namespace, from, onto, maxStop: maxStopMinutes } = options
+      const body = {
+        ...selectionOf(claims, namespace),
+        ...(from && { from }),
+        ...(onto && { onto }),
+        ...(maxStopMinutes && { maxStopMinutes }),
+      }
       return moveVolumes(io, name, { ...options, body })
     })
 }

@@ -114,6 +114,8 @@ const loadClusterSettings = async (db: Db, state: MutableFleetState): Promise<vo
   for (const [uid, repository] of Object.entries(await readSettingOrDefault(db, 'volume-repositories')))
     volumesOf(state, { uid }).repository = repository
   const uids = [...state.clusters.values()].map(({ uid }) => uid)
+  for (const [uid, bindings] of await readSettingsById(db, 'volume-bindings', uids))
+    volumesOf(state, { uid }).bindings = bindings
   for (const [uid, periods] of await readSettingsById(db, 'grace-periods', uids))
     state.gracePeriods.set(uid, periods)
   for (const [uid, record] of await readSettingsById(db, 'shutdown', uids)) state.shutdowns.set(uid, record)

@@ -8,6 +8,7 @@ import { DEFAULT_MAX_STOP_MINUTES } from '../../core/volumes/work-age.ts'
 import { nextBackupTimeOf, type VolumeStatus } from './volume-status.ts'
 import { type ActiveBackup, volumesOf } from './volume-state.ts'
 import type { HostRow } from '../../store/hosts.ts'
+import { readClaimManifest, readOtherFiles } from './inspect-claim.ts'
 import { createRepository, openRepository, repositoryOf, requestPrune } from './open-repository.ts'
 import { inspectClaims, requireServers } from './read-claims.ts'
 import { addRecord, allBackupsIn } from './records.ts'
@@ -75,7 +76,10 @@ const requireNewSnapshot = async (repository: Repository, snapshot: string): Pro
 
 type ClaimOnHost = { readonly claim: Claim; readonly host: HostRow; readonly isRequested: boolean }
 
-export const folderOf = ({ cluster }: VolumeJob, { volume }: Claim): InspectionParams<'volume-size'> => {
+export const folderOf = (
+  { cluster }: Pick<VolumeJob, 'cluster'>,
+  { volume }: Claim,
+): InspectionParams<'volume-size'> => {
   const path = volume?.local?.path ?? ''
   return { storage: parentFolderOf(cluster.spec, path) ?? storageFolderOf(cluster.spec), path }
 }
@@ -115,6 +119,7 @@ const backUp = async (job: VolumeJob, subject: ClaimOnHost, active: ActiveBackup
   const repository = await requireRepository(job)
   const source = dump ?? folderOf(job, claim)
   active.roomBytes = await requireRoom(job, repository, { name: active.claim, host, source })
+  const manifest = await readClaimManifest(context, cluster, ref)
   const at = context.now()
   if (rule?.mode === 'stop') await stopWorkload(job, server, { ...rule, ...ref })
   const result = STEPS['volume.backup'].result.parse(
@@ -125,7 +130,10 @@ const backUp = async (job: VolumeJob, subject: ClaimOnHost, active: ActiveBackup
     await deleteFiles(repository, [`snapshots/${result.snapshot}`])
     throw error
   })
-  const backup = { ...result, ...describeSubject(subject), at, mode, load: podCommandOf(rule, 'restore') }
+  const mayBeDumped = mode === 'dump' || (mode === 'live' && result.database !== null)
+  const otherFiles = mayBeDumped ? await readOtherFiles(context, host, folderOf(job, claim)) : undefined
+  const load = podCommandOf(rule, 'restore')
+  const backup = { ...result, ...describeSubject(subject), at, mode, load, manifest, otherFiles }
   const history = repository.volumes.backups?.get(claimNameOf(template)) ?? []
   await addRecord(context, repository, { ...backup, ...stampFor(backup, history, context.epoch) })
 }

@@ -1,6 +1,8 @@
 import { Capability, DroverError, errorMessageOf } from '@drover/protocol'
 import type { InspectionParams, InspectionReport } from '@drover/protocol/inspections'
 import { type Claim, claimNameOf } from '@drover/protocol/volumes'
+import type { ChangeDeps } from '../../fleet/context.ts'
+import { mayRecordBindings, recordBindings } from './record-bindings.ts'
 import { hostOfClaim } from './volume-status.ts'
 import { volumesOf } from './volume-state.ts'
 import { canTakeOrders } from '../../hosts/agent-updates/host-states.ts'
@@ -49,7 +51,7 @@ export const inspectClaims = async (
 }
 
 /** Returns the indexes of the paths that a host lacks, or null if it can't tell. */
-const readMissing = async (context: InspectDeps, host: HostRow | undefined, paths: string[]) => {
+export const readMissing = async (context: InspectDeps, host: HostRow | undefined, paths: string[]) => {
   if (host === undefined || !supportsVolumes(host) || !canTakeOrders(context.state, host)) return null
   const { report } = await inspectServer(context, host, { topic: 'volume-folders', params: { paths } })
   return report?.missing ?? null
@@ -84,10 +86,11 @@ const findOldFolders = async (context: InspectDeps, cluster: ClusterRow, claims:
   return (await Promise.all(found)).flat()
 }
 
-const read = async (context: InspectDeps, cluster: ClusterRow): Promise<void> => {
+const read = async (context: InspectDeps & ChangeDeps, cluster: ClusterRow): Promise<void> => {
   const volumes = volumesOf(context.state, cluster)
   const at = context.now()
   const claims = new Map<string, Claim>()
+  const mayRecord = mayRecordBindings(context, cluster)
   try {
     for (let hasMore = true; hasMore;) {
       const page = await inspectClaims(context, cluster, {
@@ -103,6 +106,7 @@ const read = async (context: InspectDeps, cluster: ClusterRow): Promise<void> =>
     const missingFolders = await findMissingFolders(context, cluster, [...claims.values()])
     const oldFolders = await findOldFolders(context, cluster, [...claims.values()])
     Object.assign(volumes, { claims, missingFolders, oldFolders, read: { at, error: null } })
+    if (mayRecord) await recordBindings(context, cluster)
   } catch (error) {
     volumes.read = { at, error: errorMessageOf(error) }
   }
@@ -110,7 +114,7 @@ const read = async (context: InspectDeps, cluster: ClusterRow): Promise<void> =>
 
 /** Reads a cluster's claims into the state, unless a reading has begun since `since`. It never throws. */
 export const readClaims = async (
-  context: InspectDeps,
+  context: InspectDeps & ChangeDeps,
   cluster: ClusterRow,
   since = context.now(),
 ): Promise<void> => {

@@ -1,7 +1,10 @@
 import type { HostId, Time } from '@drover/protocol'
+import type { InspectionReport } from '@drover/protocol/inspections'
 import type { Claim, ClaimTemplate, PodCommand } from '@drover/protocol/volumes'
 import type { BackupFailure } from '../../core/backups/backoff.ts'
 import type { BackupRecord } from '../../core/volumes/backup-record.ts'
+import type { KnownBinding } from '../../core/volumes/bindings.ts'
+import type { WorkAge } from '../../core/volumes/work-age.ts'
 import type { VolumeWork } from '../../core/volumes/decide-work.ts'
 import type { Watch } from './watch-work.ts'
 import type { StoredRepository } from '../../store/setting-values.ts'
@@ -24,6 +27,8 @@ export type VolumeBackup = BackupRecord & {
   /** The command that reads a dump. */
   readonly load: PodCommand | null
   readonly addedBytes: number
+  /** Records from before 0.32.0 lack it, and so do those of an older Drover agent. */
+  readonly manifest?: NonNullable<InspectionReport<'claim-manifest'>> | undefined
 }
 
 /** An urgent failure alerts at once, and any other only when it recurs. */
@@ -53,8 +58,8 @@ export type RepositoryCopy = {
 }
 
 /**
- * What the coordinator knows about a cluster's volumes. Only `repository` is stored in the database.
- * `RepositoryState` explains the fields from `revision` to `isPruning`.
+ * What the coordinator knows about a cluster's volumes. Only `repository` and `bindings` are stored in the
+ * database. `RepositoryState` explains the fields from `revision` to `isPruning`.
  */
 export type ClusterVolumes = {
   repository: StoredRepository | null
@@ -89,6 +94,9 @@ export type ClusterVolumes = {
 
   /** Null until a server has reported them. */
   claims: ReadonlyMap<string, Claim> | null
+  bindings: readonly KnownBinding[]
+  /** Set while a move keeps a workload stopped. `volume` is the first of its new volumes. */
+  movePause: { readonly volume: string; readonly age: WorkAge } | null
   /** The PersistentVolumes whose host lacks their folder. */
   missingFolders: ReadonlySet<string>
   /** The last backup of each folder that a connected host still has, although its claim is now elsewhere. */
@@ -131,6 +139,8 @@ export const volumesOf = (state: FleetState, { uid }: { readonly uid: string }):
     watches: new Set(),
     freeShare: 1,
     claims: null,
+    bindings: [],
+    movePause: null,
     missingFolders: new Set(),
     oldFolders: [],
     hasStoppedWorkloads: false,

@@ -103,7 +103,8 @@ export const isSaved = ({
   claim: { uid, volume },
   backups: [newest],
 }: Pick<ClaimHistory, 'claim' | 'backups'>): boolean =>
-  newest !== undefined && (newest.claimUid === uid || volume?.restore === 'complete')
+  newest !== undefined &&
+  (newest.claimUid === uid || newest.volume === volume?.name || volume?.restore === 'complete')
 
 const backupsOf = ({ backups: all, incomplete }: ClusterVolumes, name: string) => {
   const history = all?.get(name) ?? []
@@ -172,5 +173,7 @@ export const earlierBackupOf = ({ claim, backups }: VolumeStatus): VolumeBackup 
   const isRestored =
     claim === undefined ? backups[0]?.isRestoredVolume : (claim.volume?.restore ?? null) !== null
   const uid = claim?.uid ?? backups[0]?.claimUid
-  return isRestored === true ? undefined : backups.find(({ claimUid }) => claimUid !== uid)
+  return isRestored === true
+    ? undefined
+    : backups.find(({ claimUid, volume }) => claimUid !== uid && volume !== claim?.volume?.name)
 }

@@ -16,6 +16,7 @@ import { abandonOrder } from '../../hosts/orders/expire-orders.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { backUpClaim, startWorkloads } from './back-up-claim.ts'
 import { checkRepository, repairRepository } from './check-repository.ts'
+import { limitMovePause } from './limit-move.ts'
 import { openRepository, repositoryOf } from './open-repository.ts'
 import { pruneRepository } from './prune-repository.ts'
 import { readClaims } from './read-claims.ts'
@@ -50,10 +51,12 @@ const readPeriodOf = (job: VolumeJob): number => {
   return hasStops ? READ_INTERVALS_MS.withStops : READ_INTERVALS_MS.idle
 }
 
+const volumeRequestOf = ({ context: { state }, cluster }: VolumeJob) =>
+  volumeRestoreRequestOf({ requests: approvedRequestsOf(state, cluster.name) })?.params
+
 /** Returns the hosts of the cluster's unfinished move of volumes. */
-const moveHostsOf = ({ context: { state }, cluster }: VolumeJob): readonly HostId[] => {
-  const { volumes = [] } =
-    volumeRestoreRequestOf({ requests: approvedRequestsOf(state, cluster.name) })?.params ?? {}
+const moveHostsOf = (job: VolumeJob): readonly HostId[] => {
+  const { volumes = [] } = volumeRequestOf(job) ?? {}
   return volumes.flatMap(({ host, from }) => (from === undefined ? [] : [host, from.host]))
 }
 
@@ -211,6 +214,7 @@ export const createVolumeTask = (): Task => {
     const job = { context, cluster, signal }
     const volumes = volumesOf(context.state, cluster)
     enforceLimits(volumes.watches, context.now())
+    await limitMovePause(job, isMoving(job) ? volumeRequestOf(job) : undefined)
     const error = errors.get(cluster.uid)
     if (errors.delete(cluster.uid)) throw error
     const start = (kind: WorkKind, work: Work): void => {

@@ -27,6 +27,7 @@ import { findRenderingChanges } from '../../core/planner/addons/changed-values.t
 import {
   noteBackupAges,
   noteEndingBackups,
+  noteNewDumps,
   noteExpiringBackups,
   offerVolumeMoves,
 } from '../volumes/backup-notes.ts'
@@ -55,6 +56,7 @@ export const createPlan = async (
     ...offerVolumeMoves(context, base, resolved),
     ...noteBackupAges(context, base, resolved),
     ...noteEndingBackups(context, base, input.spec),
+    ...noteNewDumps(context, base, input.spec),
     ...noteExpiringBackups(context, base, input.spec),
   ]
   const adminOnly = (await hasUnapprovedBinary(context, unlisted)) ? [IMPORTED_BINARY] : []

@@ -11,13 +11,14 @@ import { reportedSnapshotsOf } from '../../backups/snapshots/reported-snapshots.
 import { memberIdsIn, openRequests } from '../../fleet/state/queries.ts'
 import { requestInventoryRefresh } from '../../hosts/queries/request-reports.ts'
 import { closeRequest, type ClosedRequest } from '../../store/requests.ts'
+import { submitRequest } from '../requests/requests.ts'
 import { describeOsUpdateOutcome } from '../maintenance/plan-os-update.ts'
 import { formatNameList } from '@drover/protocol/summary'
 import { claimNameOf } from '@drover/protocol/volumes'
 
 type Deps = CommitDeps &
   PlanningDeps &
-  Pick<Context, 'backups' | 'uploads' | 'hostWaitTimeoutMs' | 'hub' | 'withLock'>
+  Pick<Context, 'backups' | 'uploads' | 'hostWaitTimeoutMs' | 'hub' | 'withLock' | 'log' | 'wake'>
 
 /**
  * Returns the requests that end with a run: those that it executed and, if the cluster was deleted, all
@@ -49,14 +50,17 @@ export const queueBackupsOfDeletedSnapshots = (
   )
 
 /**
- * Starts the follow-up to a closed request: rereads the certificates after a rotation, or removes a deleted
- * snapshot's backup.
+ * Starts the follow-up to a closed request: rereads the certificates after a rotation, removes a deleted
+ * snapshot's backup, or takes a snapshot that has the claims' new volumes. The caller holds the lock.
  */
 export const followUpOnRequest = async (
   context: Deps,
-  { cluster, kind, state }: ClosedRequest,
+  { cluster, kind, state, askedBy: by }: ClosedRequest,
 ): Promise<void> => {
-  const { roles = {} } = context.state.clusters.get(cluster)?.resolved ?? {}
+  const row = context.state.clusters.get(cluster)
+  const { roles = {} } = row?.resolved ?? {}
+  if (kind === 'restore-volumes' && state === 'done' && row !== undefined)
+    await submitRequest(context, row, { kind: 'snapshot', params: { failed: [] }, by })
   if (kind === 'delete-snapshot') wakeTask(context.state, DELETE_BACKUPS_TASK)
   if (kind === 'rotate' && state === 'done') await requestInventoryRefresh(context, memberIdsIn(roles))
 }

@@ -29,6 +29,7 @@ import { parsePlanRow, readPlanIds, readPlanRow } from '../../store/plans.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
 import { memberIdsIn } from '../../fleet/state/queries.ts'
 import { noteVolumesOfRestore } from '../volumes/backup-notes.ts'
+import { planBindings } from '../volumes/plan-bindings.ts'
 
 /**
  * True if a snapshot has encrypted Secrets, by the spec that was approved when it was taken. If that plan is
@@ -88,11 +89,18 @@ export const planSnapshotRestore = async (
     target,
     await wasEncryptedAt(context, cluster, snapshot),
   )
+  const kept = await planBindings(context, cluster, { snapshotAt: snapshot.at, server: target.resolved.seed })
   return context.withLock(() => {
     assertNoActiveRun(context, cluster)
     requireBackup(context, asked.params.fetch)
-    const all = [...(asked.findings ?? []), ...findings, ...noteVolumesOfRestore(context, cluster)]
-    return storeAndPlanRequest(context, { ...target, ...config }, { ...asked, findings: all })
+    const all = [
+      ...(asked.findings ?? []),
+      ...findings,
+      ...noteVolumesOfRestore(context, cluster),
+      ...kept.findings,
+    ]
+    const params = { ...asked.params, ...kept.params }
+    return storeAndPlanRequest(context, { ...target, ...config }, { ...asked, params, findings: all })
   })
 }
 

@@ -6,7 +6,8 @@ import { BACKUP_KINDS, mayDisplaceBackups } from '../../core/volumes/spec-change
 import { volumeLossOfHost } from '../../backups/loss/volume-data.ts'
 import { describeVolumeLosses } from '../../core/loss/describe-loss.ts'
 import { finding } from '../../core/planner/finding.ts'
-import { exclusionOf, whyNotCovered } from '../../core/volumes/policy.ts'
+import { describeOtherFiles } from '../../core/volumes/databases.ts'
+import { claimRuleOf, exclusionOf, whyNotCovered } from '../../core/volumes/policy.ts'
 import type { Context } from '../../fleet/context.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
 import { type VolumeStatus, volumeStatusesOf } from '../../backups/volumes/volume-status.ts'
@@ -87,6 +88,38 @@ export const noteEndingBackups = (
       ? []
       : [finding('note', createMessage('finding.volume-backups-end', { claims, reason }))]
   })
+}
+
+/** Says what the claims that another spec would back up as dumps no longer have in their backups. */
+export const noteNewDumps = (
+  { state, now }: Pick<Context, 'state' | 'now'>,
+  cluster: ClusterRow | undefined,
+  spec: ClusterSpec,
+): readonly Finding[] => {
+  if (cluster === undefined) return []
+  const dumped = volumeStatusesOf(state, cluster, now()).filter(
+    ({ claim, mode }) =>
+      claim !== undefined &&
+      mode !== 'dump' &&
+      claimRuleOf(spec, claim.template)?.mode === 'dump' &&
+      exclusionOf(spec, claim.template) === null,
+  )
+  const warnings = dumped.flatMap(({ name: claim, backups: [newest] }) => {
+    const files = describeOtherFiles(newest?.otherFiles)
+    return files === null
+      ? []
+      : createMessage('finding.volume-dump-omits', { cluster: cluster.name, claim, files })
+  })
+  const claims = formatNameList(
+    dumped.map(({ name }) => name),
+    MAX_LISTED,
+  )
+  return [
+    ...(dumped.length === 0
+      ? []
+      : [finding('note', createMessage('finding.volume-dump-begins', { claims }))]),
+    ...warnings.map((message) => finding('asks', message)),
+  ]
 }
 
 /** Says how many existing backups another spec wouldn't keep, and when they would go. */

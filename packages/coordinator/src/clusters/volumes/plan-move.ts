@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto'
-import { createMessage, DroverError, formatNameList } from '@drover/protocol'
-import { formatSize } from '@drover/protocol/summary'
+import { createMessage, DroverError, type Finding, formatNameList, MINUTE_MS } from '@drover/protocol'
+import { formatDuration, formatSize } from '@drover/protocol/summary'
 import type { Claim, VolumeMove } from '@drover/protocol/volumes'
 import { folderOf, requireRepository } from '../../backups/volumes/back-up-claim.ts'
 import { repositoryOf } from '../../backups/volumes/open-repository.ts'
@@ -10,7 +10,9 @@ import { queueWork, volumesOf } from '../../backups/volumes/volume-state.ts'
 import { type VolumeStatus, volumeStatusesOf } from '../../backups/volumes/volume-status.ts'
 import { LOCAL_VOLUMES_DIR } from '../../core/planner/cluster-state/local-volumes.ts'
 import { finding } from '../../core/planner/finding.ts'
+import { findGitOpsTools, whyUnmovable } from '../../core/volumes/claim-effects.ts'
 import { moveObstacleOf, roomForMove } from '../../core/volumes/moves.ts'
+import { DEFAULT_MAX_STOP_MINUTES } from '../../core/volumes/work-age.ts'
 import type { Context } from '../../fleet/context.ts'
 import { nodeNameOfHost } from '../../fleet/state/host-name.ts'
 import { isHostOnline } from '../../fleet/state/queries.ts'
@@ -19,14 +21,15 @@ import type { HostRow } from '../../store/hosts.ts'
 import type { StoredPlan } from '../plans/create-plan.ts'
 import { assertNoActiveRun } from '../requests/plan-request.ts'
 import { readClaimGroups, requireMember, volumeHostsOf } from './claim-groups.ts'
+import { checkHostTies, type ClaimUses, readClaimUses } from './claim-uses.ts'
+import { selectVolumes } from './select-volumes.ts'
 import {
   approvedStorageOf,
   assertNotRecovering,
   findInPlaceEffects,
   type Item,
   planVolumeRequest,
-} from './plan-restore.ts'
-import { selectVolumes } from './select-volumes.ts'
+} from './volume-request.ts'
 
 type Movable = VolumeStatus & { readonly claim: Claim; readonly host: HostRow }
 type Move = Movable & { readonly target: HostRow; readonly group: number }
@@ -77,7 +80,7 @@ const chooseMoves = async (job: VolumeJob, request: VolumeMove): Promise<readonl
   return groups.flatMap(({ claims, host: target }, group) => {
     if (target === undefined)
       throw refusal(
-        `the pods of ${formatNameList(claims)} wouldn't fit on ${onto ?? 'any other host'}: check their node selectors, tolerations and requests, and that the Node is Ready and not cordoned`,
+        `the pods of ${formatNameList(claims)} wouldn't fit on ${onto ?? 'any other host'}: check their node selectors, affinities, tolerations and requests, and that the Node is Ready and not cordoned`,
       )
     return all
       .filter(({ name, host }) => claims.includes(name) && host?.id !== target.id)
@@ -125,28 +128,62 @@ const itemOf = (job: VolumeJob, { claim, host, target, group }: Move): Item => {
   }
 }
 
+/** Refuses before anything is copied, and gives the command for the claims that can move. */
+const assertStoppable = (
+  moves: readonly Move[],
+  { byClaim }: ClaimUses,
+  { cluster, onto }: Pick<VolumeJob, 'cluster'> & VolumeMove,
+): void => {
+  const stuck = moves.flatMap(({ name, group }) => {
+    const use = byClaim.get(name)
+    const reason = use && whyUnmovable(use)
+    return reason ? [{ name, group, reason }] : []
+  })
+  const [first, ...more] = stuck
+  if (first === undefined) return
+  const others = moves
+    .filter(({ group }) => stuck.every((one) => one.group !== group))
+    .map(({ name }) => name)
+  const also = more.length === 0 ? '' : ` Neither can ${formatNameList(more.map(({ name }) => name))}.`
+  const command = `drover volume move ${cluster.name} ${others.join(' ')}${onto === undefined ? '' : ` --onto ${onto}`}`
+  throw refusal(
+    `${first.name} can't move: ${first.reason}.${also}${others.length === 0 ? '' : ` To move the others: ${command}`}`,
+  )
+}
+
+const describeMoves = (moves: readonly Move[], { byClaim }: ClaimUses, minutes: number): readonly Finding[] =>
+  [...Map.groupBy(moves, ({ target }) => target.name)].map(([host, own]) => {
+    const users = own.flatMap(({ name }) => byClaim.get(name)?.users ?? []).map(({ name }) => name)
+    const args = {
+      host,
+      claims: formatNameList(own.map(({ name }) => name)),
+      users: formatNameList(users) || 'the workload',
+      limit: formatDuration(minutes * MINUTE_MS),
+    }
+    return finding('note', createMessage('finding.volume-move', args))
+  })
+
 export const planVolumeMove = async (
   context: Context,
   cluster: ClusterRow,
-  { by, ...request }: VolumeMove & { readonly by: string },
+  { by, maxStopMinutes = DEFAULT_MAX_STOP_MINUTES, ...request }: VolumeMove & { readonly by: string },
 ): Promise<StoredPlan> => {
   assertNotRecovering(context, cluster)
   assertNoActiveRun(context, cluster)
   const job = { context, cluster, signal: new AbortController().signal }
-  const moves = await chooseMoves(job, request)
+  const moves = (await chooseMoves(job, request)).map((move) => ({ ...move, item: itemOf(job, move) }))
+  const volumes = moves.map(({ item }) => item)
+  const uses = await readClaimUses(context, cluster, volumes)
+  assertStoppable(moves, uses, { cluster, ...request })
   await requireRoomForMoves(job, moves)
-  const findings = [
-    ...[...Map.groupBy(moves, ({ target }) => target.name)].map(([host, own]) =>
-      finding(
-        'note',
-        createMessage('finding.volume-move', { host, claims: formatNameList(own.map(({ name }) => name)) }),
-      ),
-    ),
-    ...moves.flatMap((move) => findInPlaceEffects(cluster.name, move)),
-  ]
-  return planVolumeRequest(context, cluster, {
-    volumes: moves.map((move) => itemOf(job, move)),
-    findings,
-    by,
-  })
+  const findings = [...describeMoves(moves, uses, maxStopMinutes), ...uses.findings]
+  for (const move of moves) {
+    const use = uses.byClaim.get(move.name)
+    findings.push(
+      ...findInPlaceEffects(cluster.name, move, use),
+      ...(use === undefined ? [] : findGitOpsTools(use)),
+      ...(await checkHostTies(context, use, move.target)),
+    )
+  }
+  return planVolumeRequest(context, cluster, { volumes, maxStopMinutes, findings, by })
 }

@@ -1,37 +1,24 @@
 import { randomUUID } from 'node:crypto'
-import {
-  createMessage,
-  DroverError,
-  type Finding,
-  formatNameList,
-  type RequestParams,
-} from '@drover/protocol'
-import { formatDuration } from '@drover/protocol/summary'
-import { claimNameOf, type VolumeRestore } from '@drover/protocol/volumes'
+import { createMessage, DroverError, type Finding, formatNameList } from '@drover/protocol'
+import { claimNameOf } from '@drover/protocol/volumes'
 import { podCommandOf } from '../../backups/volumes/back-up-claim.ts'
-import { approvedFoldersOf, claimRuleOf, parentFolderOf, storageFolderOf } from '../../core/volumes/policy.ts'
-import { liveDatabaseOf } from '../../core/volumes/databases.ts'
+import { claimRuleOf } from '../../core/volumes/policy.ts'
 import { defaultBackupOf } from '../../core/volumes/shrinking.ts'
 import { finding } from '../../core/planner/finding.ts'
-import type { Context } from '../../fleet/context.ts'
 import { isDeclaredOff } from '../../fleet/state/declared-off.ts'
-import { archOf, isHostOnline, memberHostsOf, serverIdsIn } from '../../fleet/state/queries.ts'
+import { isHostOnline, memberHostsOf } from '../../fleet/state/queries.ts'
 import { nodeNameOfHost } from '../../fleet/state/host-name.ts'
-import { isRecoveringVolumes } from '../../backups/volumes/volume-copies.ts'
-import { earlierBackupOf, type VolumeStatus } from '../../backups/volumes/volume-status.ts'
-import { type VolumeBackup, volumesOf } from '../../backups/volumes/volume-state.ts'
-import { findRestic } from '../../hosts/releases/restic-artifact.ts'
+import type { VolumeStatus } from '../../backups/volumes/volume-status.ts'
+import { volumesOf } from '../../backups/volumes/volume-state.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
-import { checkUnfinishedRun } from '../maintenance/plan-maintenance.ts'
 import type { StoredPlan } from '../plans/create-plan.ts'
-import { planWhenIdle, storeAndPlanRequest } from '../requests/plan-request.ts'
 import { type ClaimGroup, readClaimGroups, requireMember, volumeHostsOf } from './claim-groups.ts'
+import { readClaimUses } from './claim-uses.ts'
+import { planPartialRestore } from './plan-partial.ts'
+import { checkRestore, type Restore, type VolumeToRestore } from './restore-findings.ts'
 import { selectVolumes } from './select-volumes.ts'
-
-type Restore = VolumeRestore & { readonly context: Context; readonly cluster: ClusterRow }
-type VolumeToRestore = VolumeStatus & { readonly backup: VolumeBackup }
-export type Item = RequestParams<'restore-volumes'>['volumes'][number]
+import { approvedStorageOf, assertNotRecovering, type Item, planVolumeRequest } from './volume-request.ts'
 
 const notFoundError = (message: string, { name }: ClusterRow): DroverError =>
   new DroverError('resource.unknown', `${message}: see drover get volumes ${name} -o wide`)
@@ -125,18 +112,9 @@ const templateOf = ({ context, cluster, as }: Restore, { claim, backup }: Volume
   throw new DroverError('resource.conflict', `the claim ${claimNameOf(renamed)} exists: choose another name`)
 }
 
-/**
- * Returns the entry of `volumeBackups.folders` that held the volume, if any. The volume is restored to that
- * folder, which may be on a different disk than k3s's data.
- */
-export const approvedStorageOf = (
-  { spec }: ClusterRow,
-  { path = '' }: Pick<VolumeBackup, 'path'>,
-): string | undefined => approvedFoldersOf(spec).find((folder) => folder === parentFolderOf(spec, path))
-
 const itemOf = (restore: Restore, chosen: VolumeToRestore, host: HostRow): Item => {
   const { cluster, as } = restore
-  const { snapshot, load } = chosen.backup
+  const { snapshot, load, manifest } = chosen.backup
   const claim = templateOf(restore, chosen)
   // Under a new name there is no pod that could load a dump, so the volume gets it as a file.
   const isLoaded = as === undefined && load !== null
@@ -149,114 +127,32 @@ const itemOf = (restore: Restore, chosen: VolumeToRestore, host: HostRow): Item 
     host: host.id,
     node: nodeNameOfHost(cluster.resolved, host),
     replaces: as === undefined,
+    ...(as === undefined && manifest !== undefined && chosen.claim === undefined
+      ? { manifest: manifest.json }
+      : {}),
+    ...(chosen.state === 'lost' ? { isLost: true } : {}),
     load: isLoaded ? (podCommandOf(claimRuleOf(cluster.spec, claim), 'restore') ?? load) : null,
   }
 }
 
-const obstacleOf = ({ claim }: VolumeStatus): string | null => {
-  if (claim?.volume?.local === null) return "it isn't a folder on one host now"
-  const pod = claim?.barePod ?? null
-  return pod === null
-    ? null
-    : `its pod ${pod} has no controller that would create it again, so delete that first`
-}
-
-const DELETE_PATCH = '{"spec":{"persistentVolumeReclaimPolicy":"Delete"}}'
-
-export const findInPlaceEffects = (cluster: string, chosen: VolumeStatus): readonly Finding[] => {
-  const { name: claim, host, state } = chosen
-  const reason = obstacleOf(chosen)
-  const volume = chosen.claim?.volume?.name
-  if (reason !== null)
-    return [finding('fatal', createMessage('finding.volume-not-restorable', { cluster, claim, reason }))]
-  return volume === undefined || host === undefined || state === 'lost'
-    ? []
-    : [
-        finding(
-          'note',
-          createMessage('finding.volume-retained', { claim, volume, host: host.name, patch: DELETE_PATCH }),
-        ),
-      ]
-}
-
-const findingsOf = (
-  { context, cluster: { name: cluster }, as, backup: id }: Restore,
-  chosen: VolumeToRestore,
-): readonly Finding[] => {
-  const { name: claim, backup } = chosen
-  const earlier = earlierBackupOf(chosen) ?? backup
-  const age = formatDuration(context.now() - backup.at)
-  const database = liveDatabaseOf(backup)
-  return [
-    finding(
-      'note',
-      createMessage('finding.volume-restore', { claim, age, backup: backup.snapshot.slice(0, 8) }),
-    ),
-    ...(database === null
-      ? []
-      : [finding('note', createMessage('finding.volume-restore-database', { claim, database }))]),
-    ...(id === undefined && backup === chosen.lastFull
-      ? [finding('note', createMessage('finding.volume-restore-last-full', { claim }))]
-      : []),
-    ...(id === undefined && earlier !== backup
-      ? [
-          finding(
-            'asks',
-            createMessage('finding.volume-recreated', {
-              cluster,
-              claim,
-              backup: earlier.snapshot.slice(0, 8),
-            }),
-          ),
-        ]
-      : []),
-    ...(as === undefined ? findInPlaceEffects(cluster, chosen) : []),
-  ]
-}
-
-export const assertNotRecovering = ({ state, now }: Context, cluster: ClusterRow): void => {
-  if (isRecoveringVolumes(state, cluster, now()))
-    throw new DroverError(
-      'volume.busy',
-      'the coordinator is still fetching the volume backups from their copies',
-    )
-}
-
-/** Stores a request to restore or move volumes, and creates its plan. */
-export const planVolumeRequest = async (
-  context: Context,
-  cluster: ClusterRow,
-  {
-    volumes,
-    findings,
-    by,
-  }: { readonly volumes: Item[]; readonly findings: readonly Finding[]; readonly by: string },
-): Promise<StoredPlan> => {
-  const runners = [
-    ...volumes.flatMap(({ host, from }) => [host, from?.host]),
-    ...(volumes.some(({ load }) => load !== null) ? serverIdsIn(cluster.resolved.roles) : []),
-  ]
-  const restic: Record<string, string> = {}
-  for (const host of memberHostsOf(context.state, cluster.resolved.roles).filter(({ id }) =>
-    runners.includes(id),
-  ))
-    restic[archOf(host)] ??= await findRestic(context, archOf(host))
-  return planWhenIdle(context, cluster, () =>
-    storeAndPlanRequest(context, cluster, {
-      kind: 'restore-volumes',
-      params: { storage: storageFolderOf(cluster.spec), restic, volumes },
-      by,
-      findings: [...findings, ...checkUnfinishedRun(context, cluster)],
-    }),
-  )
-}
-
 export const planVolumeRestore = async (restore: Restore, by: string): Promise<StoredPlan> => {
-  const { context, cluster } = restore
+  const { context, cluster, partial } = restore
   assertNotRecovering(context, cluster)
+  if (partial !== undefined) return planPartialRestore({ ...restore, partial }, by)
   const chosen = await chooseBackups(restore)
   const groups = await placeVolumes(restore, chosen)
-  const volumes = chosen.map((one) => itemOf(restore, one, chooseHost(restore, one, groups)))
-  const findings = [...chosen.flatMap((one) => findingsOf(restore, one)), ...groups.flatMap(findStrandedPods)]
+  const placed = chosen.map((one) => {
+    const target = chooseHost(restore, one, groups)
+    return { ...one, target, item: itemOf(restore, one, target) }
+  })
+  const volumes = placed.map(({ item }) => item)
+  const uses = await readClaimUses(
+    context,
+    cluster,
+    volumes.filter(({ replaces }) => replaces),
+  )
+  const findings: Finding[] = []
+  for (const one of placed) findings.push(...(await checkRestore(restore, one, uses.byClaim.get(one.name))))
+  findings.push(...groups.flatMap(findStrandedPods), ...uses.findings)
   return planVolumeRequest(context, cluster, { volumes, findings, by })
 }

@@ -40,6 +40,7 @@ import { rotateDatastoreCredential } from './rotation/rotate-datastore.ts'
 import { deleteClusterRule } from './membership/delete-cluster.ts'
 import { serveKubeconfig } from './membership/serve-kubeconfig.ts'
 import { moveCluster } from './restore/move-cluster.ts'
+import { rebindClaims } from './restore/rebind-claims.ts'
 import { restoreSnapshotRule } from './restore/restore-snapshot.ts'
 import { stopPreRestoreMembers } from './restore/set-aside-old-members.ts'
 import { stopPreRestoreAgents } from './restore/stop-old-pods.ts'
@@ -97,6 +98,7 @@ const RULES: readonly Rule[] = [
   rejoinAfterAddressChange,
   removeUnstartedHosts,
   startFirstServer,
+  rebindClaims,
   migrateToEtcd,
   joinServers,
   startAgents,

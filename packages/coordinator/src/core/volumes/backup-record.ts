@@ -1,4 +1,5 @@
 import type { Ms, Time } from '@drover/protocol'
+import type { OtherFiles } from '@drover/protocol/inspections'
 import type { BackupMode } from '@drover/protocol/volumes'
 
 /** What a backup's record says about its size. */
@@ -35,6 +36,8 @@ export type BackupRecord = HistoryStamp & {
   readonly bytes: number
   /** The database whose files the volume seemed to hold. */
   readonly database?: string | null
+  /** What the volume had besides that database. Records from before 0.32.0 lack it. */
+  readonly otherFiles?: OtherFiles | undefined
   /** It was made on request, while none was due. Records from before 0.24.0 count as scheduled. */
   readonly isRequested?: boolean
 }

@@ -1,4 +1,6 @@
 // A database whose files are copied while it runs may not restore. A dump does.
+import type { OtherFiles } from '@drover/protocol/inspections'
+import { formatSize } from '@drover/protocol/summary'
 import type { ClaimRef } from '@drover/protocol/volumes'
 import type { BackupRecord } from './backup-record.ts'
 
@@ -7,6 +9,14 @@ export const liveDatabaseOf = (backup: BackupRecord | undefined): string | null 
   backup?.mode === 'live' ? (backup.database ?? null) : null
 
 export const describeLiveCopy = (database: string): string => `a live copy of ${database} may not restore`
+
+/** Names the files that a dump of their volume leaves out, or returns null if none is known. */
+export const describeOtherFiles = (files: OtherFiles | undefined): string | null =>
+  files === undefined || files.bytes === 0 ? null : `${files.paths.join(', ')} (${formatSize(files.bytes)})`
+
+/** Names the files that a backup has left out because it is a dump. */
+export const filesOmittedBy = (backup: BackupRecord | undefined): string | null =>
+  backup?.mode === 'dump' ? describeOtherFiles(backup.otherFiles) : null
 
 const POSTGRES_USER = '-U "${POSTGRES_USER:-postgres}"'
 const MARIADB_PASSWORD = 'MYSQL_PWD="${MARIADB_ROOT_PASSWORD:-$MYSQL_ROOT_PASSWORD}"'

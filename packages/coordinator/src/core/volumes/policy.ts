@@ -1,7 +1,7 @@
 import { type ClusterSpec, K3S_LAYOUT } from '@drover/protocol'
 import type { RetentionPolicy } from '@drover/protocol/backups'
 import { k3sOptionsFor } from '@drover/protocol/spec'
-import type { Claim, ClaimTemplate } from '@drover/protocol/volumes'
+import { type Claim, type ClaimTemplate, LOAD_LABEL } from '@drover/protocol/volumes'
 import { DEFAULT_BACKUPS_KEPT } from '../backups/snapshot-policy.ts'
 
 type Settings = Exclude<ClusterSpec['volumeBackups'], false | undefined>
@@ -37,6 +37,7 @@ export const exclusionOf = (
 ): string | null => {
   const settings = volumeSettingsOf(spec)
   if (settings === null) return "the spec doesn't have volumeBackups: true"
+  if (LOAD_LABEL in claim.labels) return "a restore has created it to load another claim's dump"
   if (settings.exclude?.some(selects(claim)) === true) return 'volumeBackups.exclude selects it'
   return settings.include?.some(selects(claim)) === false ? "volumeBackups.include doesn't select it" : null
 }

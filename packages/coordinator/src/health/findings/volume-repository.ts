@@ -107,3 +107,11 @@ export const findRepositoryProblems = (input: Input): readonly Finding[] =>
     findMissingCopies,
     findHeldPrune,
   ].flatMap((check) => check(input))
+
+export const MAX_NAMED_CLAIMS = 50
+
+export const claimNamesOf = (volumes: readonly VolumeStatus[]): string =>
+  formatNameList(
+    volumes.map(({ name }) => name),
+    MAX_NAMED_CLAIMS,
+  )

@@ -1,8 +1,7 @@
-import { createMessage, type Finding, type Message, type Time } from '@drover/protocol'
+import { createMessage, type Finding, type Time } from '@drover/protocol'
 import { formatDuration, formatNameList } from '@drover/protocol/summary'
 import { claimNameOf } from '@drover/protocol/volumes'
-import { dumpEntriesFor, liveDatabaseOf } from '../../core/volumes/databases.ts'
-import { claimRuleOf, exclusionOf, volumeSettingsOf } from '../../core/volumes/policy.ts'
+import { exclusionOf, volumeSettingsOf } from '../../core/volumes/policy.ts'
 import { readVolumeData } from '../../backups/loss/volume-data.ts'
 import { OTHER_STORAGE } from '../../core/loss/cost-of-loss.ts'
 import { finding } from '../../core/planner/finding.ts'
@@ -18,8 +17,11 @@ import {
 } from '../../backups/volumes/volume-status.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { COPY_GRACE_MS } from './missing-copies.ts'
+import { findDatabases, findOmittedFiles } from './volume-databases.ts'
 import {
+  claimNamesOf,
   FAILURES_BEFORE_ALERT,
+  MAX_NAMED_CLAIMS,
   findRepositoryProblems,
   needsAlert,
   type VolumeFindingInput as Input,
@@ -28,15 +30,7 @@ import { volumeStatesOf } from '../../backups/volumes/volume-state.ts'
 import { mayGoAhead } from '../../fleet/state/activity.ts'
 import { latenessOf } from '../../fleet/state/absences.ts'
 
-const MAX_NAMED_CLAIMS = 50
-const MAX_DUMP_ENTRIES = 5
 const RECREATED_NOTICE_MS = 7 * 86_400_000
-
-const namesOf = (volumes: readonly VolumeStatus[]): string =>
-  formatNameList(
-    volumes.map(({ name }) => name),
-    MAX_NAMED_CLAIMS,
-  )
 
 /** Names the volumes of a cluster whose spec doesn't say whether they are backed up. */
 const findUnprotected = (state: FleetState, cluster: ClusterRow, now: Time): readonly Finding[] => {
@@ -60,7 +54,7 @@ const findFailures = ({ state: fleet, cluster, volumes, all, now }: Input): read
   const reason = `${failed.length > 1 ? `${first.name}: ` : ''}${volumes.read?.error ?? first.reason ?? ''}`
   const message = createMessage('finding.volume-backup-failed', {
     cluster: cluster.name,
-    claims: namesOf(failed),
+    claims: claimNamesOf(failed),
     last,
     reason,
   })
@@ -99,34 +93,11 @@ const findLostData = ({ state: fleet, cluster: { name: cluster }, all, now }: In
     const args = { cluster, claim: one.name, backup: earlier.snapshot.slice(0, 8) }
     return [finding('note', createMessage('finding.volume-recreated', args))]
   })
-  const args = { cluster, claims: namesOf(lost), reason: lost[0]?.reason ?? '' }
+  const args = { cluster, claims: claimNamesOf(lost), reason: lost[0]?.reason ?? '' }
   return [
     ...(lost.length === 0 ? [] : [finding('asks', createMessage('finding.volumes-to-restore', args))]),
     ...recreated.slice(0, 3),
   ]
-}
-
-const describeDatabases = ({ spec }: ClusterRow, database: string, own: readonly VolumeStatus[]): Message => {
-  const args = { claims: namesOf(own), database }
-  const templates = own.slice(0, MAX_DUMP_ENTRIES).flatMap(({ claim }) => claim?.template ?? [])
-  const dump = dumpEntriesFor(database, templates)
-  if (dump === null) return createMessage('finding.volume-database', args)
-  const change =
-    volumeSettingsOf(spec)?.claims === undefined
-      ? `set this in the spec, beside any other settings of volumeBackups: \`volumeBackups: { claims: [${dump.entries}] }\``
-      : `add this to volumeBackups.claims: \`${dump.entries}\``
-  return createMessage('finding.volume-database.official', { ...args, image: dump.image, change })
-}
-
-/** A claim that has a rule in the spec gets no notice, because its mode, even `live`, was chosen on purpose. */
-const findDatabases = ({ cluster, all }: Input): readonly Finding[] => {
-  const byDefault = all.filter(
-    ({ claim, mode }) =>
-      claim !== undefined && mode !== null && claimRuleOf(cluster.spec, claim.template) === undefined,
-  )
-  return [...Map.groupBy(byDefault, ({ backups }) => liveDatabaseOf(backups[0]))].flatMap(([database, own]) =>
-    database === null ? [] : [finding('note', describeDatabases(cluster, database, own))],
-  )
 }
 
 /**
@@ -141,7 +112,7 @@ const findClaimsWithoutBackup = ({ cluster, all }: Input): readonly Finding[] =>
   const hasEnded = ({ claim, state, backups }: VolumeStatus): boolean =>
     claim !== undefined && state === 'not-covered' && isSaved({ claim, backups })
   return [...Map.groupBy(all.filter(isUnsaved), ({ reason }) => reason ?? '')].map(([reason, own]) => {
-    const args = { cluster: cluster.name, claims: namesOf(own), reason }
+    const args = { cluster: cluster.name, claims: claimNamesOf(own), reason }
     return finding(own.some(hasEnded) ? 'asks' : 'note', createMessage('finding.volumes-not-backed-up', args))
   })
 }
@@ -171,6 +142,7 @@ const CHECKS = [
   findRepositoryProblems,
   findClaimsWithoutBackup,
   findDatabases,
+  findOmittedFiles,
   findOldFolders,
 ]
 

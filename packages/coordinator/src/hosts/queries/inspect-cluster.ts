@@ -22,7 +22,7 @@ export type Inspected<T extends InspectionTopic> =
 export const serversOf = ({ state }: Pick<Context, 'state'>, { resolved }: ClusterRow): readonly HostRow[] =>
   serverIdsIn(resolved.roles).flatMap((id) => state.hosts.get(id) ?? [])
 
-const isApiReady = ({ facts }: HostRow): boolean => facts?.value.cluster?.ready === true
+export const isApiReady = ({ facts }: HostRow): boolean => facts?.value.cluster?.ready === true
 
 /** Returns the connected servers that can inspect their cluster, those with a working API first. */
 export const inspectingServersOf = (

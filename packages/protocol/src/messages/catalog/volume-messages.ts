@@ -16,6 +16,13 @@ export const VOLUME_MESSAGES = {
   'step.volume.bind.replace': 'bind {claim} to the new volume on {host}, and restart its pods',
   'step.volume.bind.irreversible': 'the claim stays on the new volume, and the old one is retained',
   'step.volume.load': 'load the dump in the pod of {claim}: {command}',
+  'step.volume.load.isolated':
+    'load the dump of {claim} in a temporary pod that no client can reach: {command}',
+  'step.volume.load.irreversible': 'the new volume keeps what was loaded',
+  'step.volume.rebind': 'keep the current volumes of {claims}',
+  'why.volume.rebind': 'the snapshot may name older volumes',
+  'run.asks.move-pause':
+    'the move of {claims} {problem}, so Drover starts the workload again on its old volume. No write is lost. Check the disks and the network of {hosts}. To try again: {command}',
   'why.volume.move': '{who} asked to move it',
   'step.volume.send.first': 'send the files of {claim} while its pods run',
   'step.volume.send.final': 'send what has changed in {claim}',
@@ -40,7 +47,7 @@ export const VOLUME_MESSAGES = {
   },
   'finding.volume-workload-stopped': {
     text: "a workload in {cluster} was stopped for a volume backup, and can't be started again: {reason}",
-    fix: 'fix that cause, and Drover starts it. To list such workloads: kubectl get deployments,statefulsets -A -l drover.io/stopped-replicas',
+    fix: 'fix that cause, and Drover starts it. To list such workloads: kubectl get deployments,statefulsets,cronjobs -A -l drover.io/stopped-replicas',
     condition: { type: 'BackupRecent', reason: 'VolumeBackupFailed' },
   },
   'finding.volume-backup-failed': {
@@ -94,7 +101,55 @@ export const VOLUME_MESSAGES = {
   },
   'finding.volume-database.official': {
     text: '{claims} seems to hold a database ({database}), and a copy of its files while it runs may not restore',
-    fix: 'back up a dump instead. For the official {image} image, {change}',
+    fix: 'back up a dump instead, if the volume has nothing but the database. For the official {image} image, {change}',
+  },
+  'finding.volume-database.other-files': {
+    text: '{claim} seems to hold a database ({database}), and a copy of its files while it runs may not restore. A dump would leave out {files}',
+    fix: 'give the claim the mode stop in volumeBackups.claims, or put the database on a claim of its own. The mode live hides this notice',
+  },
+  'finding.volume-dump-begins': {
+    text: 'the backups of {claims} will have only the dump, and none of the files on the volume',
+    fix: NO_ACTION,
+  },
+  'finding.volume-dump-omits': {
+    text: 'the dump of {claim} in {cluster} leaves out {files}, so these get no backup',
+    fix: 'give the claim the mode stop in volumeBackups.claims, or put the database on a claim of its own',
+  },
+  'finding.volume-restore-dump': {
+    text: 'the backup of {claim} is a dump, so the new volume gets the database and no other file',
+    fix: NO_ACTION,
+  },
+  'finding.volume-restore-omits': {
+    text: 'the backup of {claim} is a dump, so the new volume will lack {files}',
+    fix: '{remedy}',
+  },
+  'finding.volume-restore-partial': {
+    text: '{claim} gets the volume of {partial}, which has only a part of its dump',
+    fix: 'check that the data you need is there before you approve',
+  },
+  'finding.volume-load-no-pod': {
+    text: 'no workload uses {claim}, so there is no pod in which its dump could be loaded',
+    fix: 'deploy its database first. To get the dump as a file: drover volume restore {cluster} {claim} --as restored',
+  },
+  'finding.volume-old-agents': {
+    text: 'the Drover agents on {hosts} are older than 0.32.0, so {effect}',
+    fix: 'update them first with drover upgrade agents',
+  },
+  'finding.volume-name-in-manifest': {
+    text: 'the manifest of {claim} names its volume, and Kubernetes will refuse it from {manager} once the claim has the new one',
+    fix: 'afterwards, set volumeName: {volume} in that manifest, and remove the old PersistentVolume from your manifests. Until then, suspend any tool that applies them by itself, such as Flux or Argo CD',
+  },
+  'finding.volume-host-tie': {
+    text: '{user} {problem}',
+    fix: '{remedy}',
+  },
+  'finding.volume-move-gitops': {
+    text: '{tool} may start {user} again during the move, which then fails and loses nothing',
+    fix: 'if it corrects drift, suspend it until the move is done',
+  },
+  'finding.volumes-rebound': {
+    text: "{claims} got a volume after this snapshot was taken. If the snapshot names an older one, the claim keeps today's, and the older PersistentVolume is retained",
+    fix: NO_ACTION,
   },
   'finding.volume-restore-database': {
     text: 'the backup of {claim} has the files of a running database ({database}), which may not start from them',
@@ -137,7 +192,7 @@ export const VOLUME_MESSAGES = {
     fix: 'copy what you need, then delete the folder on {host}, and run kubectl delete pv {volume}',
   },
   'finding.volume-move': {
-    text: '{claims} will move to {host}. All replicas of the workload stop for the last part of the copy',
+    text: '{claims} will move to {host}. All pods of {users} stop for the last part of the copy, for at most {limit}',
     fix: NO_ACTION,
   },
   'finding.volumes-to-move': {

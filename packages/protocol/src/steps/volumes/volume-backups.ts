@@ -8,7 +8,8 @@ import {
   movePassSchema,
   objectNameSchema,
   podCommandSchema,
-  restoreProgressKeyOf,
+  restoreProgressOf,
+  type StepOfVolumes,
 } from '../../volumes/claim.ts'
 import { REPOSITORY_COPIES_FOLDER } from '../../volumes/repository.ts'
 import { defineStep } from '../define-step.ts'
@@ -37,14 +38,12 @@ const movedVolumeSchema = () => objectNameSchema().optional().describe('in a mov
 /** Predicts the progress of a restore or a move. */
 export const markDone =
   (kind: string) =>
-  (view: View, _host: string, params: Parameters<typeof restoreProgressKeyOf>[1]): ClusterViewPatch =>
-    params.volume === undefined
+  (view: View, _host: string, params: StepOfVolumes): ClusterViewPatch => {
+    const progress = restoreProgressOf(kind, params)
+    return Object.keys(progress).length === 0
       ? {}
-      : {
-          cluster: {
-            answered: { ...view.facts.answered?.value, [restoreProgressKeyOf(kind, params)]: true },
-          },
-        }
+      : { cluster: { answered: { ...view.facts.answered?.value, ...progress } } }
+  }
 
 const SEND_MESSAGES = { first: 'step.volume.send.first', final: 'step.volume.send.final' } as const
 
@@ -136,7 +135,7 @@ const WORKLOAD_STEP = {
 export const workloadStopStep = defineStep({
   kind: 'workload.stop',
   summary:
-    "Scales the Deployments and StatefulSets that use a claim to zero, records each one's replicas in a label, and waits for their pods to end.",
+    "Scales the Deployments and StatefulSets that use a claim to zero, records each one's replicas in a label, and waits for their pods to end. In a move, it first suspends the claim's CronJobs, and waits for its Jobs.",
   params: () =>
     z.strictObject({
       claim: claimRefSchema(),
@@ -155,7 +154,7 @@ export const workloadStopStep = defineStep({
 
 export const workloadStartStep = defineStep({
   kind: 'workload.start',
-  summary: 'Scales up every workload that `workload.stop` has labelled.',
+  summary: 'Scales up or resumes every workload that `workload.stop` has labelled.',
   params: () => z.strictObject({ volume: movedVolumeSchema() }),
   ...WORKLOAD_STEP,
   effect: markDone('workload.start'),

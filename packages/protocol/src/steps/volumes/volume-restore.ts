@@ -1,7 +1,10 @@
 import * as z from 'zod'
 import { Sha256Schema } from '../../base/ids.ts'
 import { createMessage } from '../../messages/format-message.ts'
+import { formatNameList } from '../../messages/host-names.ts'
 import {
+  claimBindingSchema,
+  claimManifestSchema,
   claimNameOf,
   claimRefSchema,
   claimTemplateSchema,
@@ -67,7 +70,7 @@ export const volumeRestoreStep = defineStep({
 export const volumeBindStep = defineStep({
   kind: 'volume.bind',
   summary:
-    'Creates a PersistentVolume for a restored folder, and the claim for it. An existing claim is replaced: its volume is retained, and its pods are restarted.',
+    'Creates a PersistentVolume for a restored folder, and the claim for it. An existing claim is created again with its fields and their managers: its volume is retained, and its pods are restarted.',
   params: () =>
     z.strictObject({
       claim: claimTemplateSchema(),
@@ -75,7 +78,8 @@ export const volumeBindStep = defineStep({
       storage: storageSchema(),
       node: objectNameSchema().describe('the Node that has the folder'),
       replaces: z.boolean().describe('false: fail if the claim exists'),
-      empty: z.boolean(),
+      manifest: claimManifestSchema().optional().describe('from the backup, for a claim that was deleted'),
+      empty: z.boolean().describe('its dump is loaded afterwards'),
       moves: z
         .literal(true)
         .optional()
@@ -117,7 +121,7 @@ export const volumeBindStep = defineStep({
 export const volumeLoadStep = defineStep({
   kind: 'volume.load',
   summary:
-    "Waits until the claim's pod is ready on its new, empty volume, and pipes a dump into a command there.",
+    "Starts a copy of the claim's pod that no client can reach on the new, empty volume, and pipes a dump into a command there. It fails if the command prints a database error.",
   params: () =>
     z.strictObject({
       claim: claimRefSchema(),
@@ -125,14 +129,53 @@ export const volumeLoadStep = defineStep({
       restic: resticHashSchema(),
       snapshot: Sha256Schema,
       load: podCommandSchema(),
+      isolated: z
+        .strictObject({ template: claimTemplateSchema(), storage: storageSchema(), node: objectNameSchema() })
+        .optional()
+        .describe("without it, the claim is bound already, and the dump is loaded in the claim's own pod"),
     }),
   result: () => z.strictObject({}),
   ...RESTIC_STEP,
   approvalIdentity: ({ restic: _restic, ...params }) => [params],
-  describe: ({ claim, load }) =>
-    createMessage('step.volume.load', { claim: claimNameOf(claim), command: load.command }),
+  describe: ({ claim, load, isolated }) =>
+    createMessage(isolated ? 'step.volume.load.isolated' : 'step.volume.load', {
+      claim: claimNameOf(claim),
+      command: load.command,
+    }),
   touches: () => [],
   effect: markDone('volume.load'),
-  undo: { irreversible: createMessage('step.volume.bind.irreversible') },
+  undo: { irreversible: createMessage('step.volume.load.irreversible') },
   example: { ...EXAMPLE_BACKUP, load: { command: 'psql -U postgres', container: null } },
+})
+
+export const volumeRebindStep = defineStep({
+  kind: 'volume.rebind',
+  summary:
+    "After a snapshot's restore, binds each of these claims to the folder that it used before, if the snapshot has it with another volume. That volume is retained.",
+  params: () => z.strictObject({ bindings: z.array(claimBindingSchema()).min(1) }),
+  result: () => z.strictObject({}),
+  class: () => 'prepare',
+  // Until it has run, a pod can start on the older folder.
+  queue: () => 'urgent',
+  approvalIdentity: (params) => [params],
+  describe: ({ bindings }) =>
+    createMessage('step.volume.rebind', {
+      claims: formatNameList(bindings.map(({ claim }) => claimNameOf(claim))),
+    }),
+  touches: () => [],
+  effect: markDone('volume.rebind'),
+  timeout: 600_000,
+  undo: { irreversible: createMessage('step.volume.bind.irreversible') },
+  example: {
+    bindings: [
+      {
+        claim: EXAMPLE_CLAIM,
+        volume: 'pvc-2',
+        node: 'two',
+        path: `${EXAMPLE_STORAGE}/pvc-2_shop_data`,
+        reclaimPolicy: 'Delete',
+        isRestored: true,
+      },
+    ],
+  },
 })

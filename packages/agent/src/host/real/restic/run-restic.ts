@@ -6,7 +6,7 @@ import { pipeline } from 'node:stream/promises'
 import { DroverError } from '@drover/protocol'
 import { MIB } from '../../../core/disk-space.ts'
 import { classifyBackupLine, resticErrorOf } from '../../../core/volumes/restic-output.ts'
-import { RESTIC_ROOT, type ResticCommand, VOLUME_MOUNT } from '../../restic.ts'
+import { type DumpReader, RESTIC_ROOT, type ResticCommand, VOLUME_MOUNT } from '../../restic.ts'
 import { TOOL_FOLDERS } from '../../tools.ts'
 import { createRepositoryClient, type RepositoryClient } from './repository-client.ts'
 import { createRestBackend } from './rest-backend.ts'
@@ -143,6 +143,23 @@ async function* completeDump({ child, ended }: Process, trailer: string): AsyncG
   if (bytes === trailer.length) throw new DroverError('volume.failed', 'the dump command printed nothing')
 }
 
+/** Resolves with null if the command has read the whole dump and succeeded, and otherwise with the reason. */
+const awaitReader = async (
+  { child, ended }: Process,
+  { trailer, onLine }: DumpReader,
+): Promise<string | null> => {
+  let hasTrailer = false
+  for (const input of [child.stdout, child.stderr])
+    createInterface({ input }).on('line', (line) => {
+      hasTrailer ||= line.endsWith(trailer)
+      onLine(line)
+    })
+  const failure = await ended
+  if (failure !== null) return failure
+  if (!child.stdin.writableEnded) return "it didn't read the dump"
+  return hasTrailer ? null : 'its output was cut off'
+}
+
 const runProcesses = async (host: ResticHost, command: ResticCommand, fail: (error: unknown) => void) => {
   const { from, to } = command
   const kubectl = (args: readonly string[]): Process =>
@@ -155,21 +172,18 @@ const runProcesses = async (host: ResticHost, command: ResticCommand, fail: (err
       () => child.stdin.end(),
       (error: unknown) => error instanceof DroverError && fail(error),
     )
-  const reader = typeof to === 'object' ? kubectl(to) : null
+  const reader = typeof to === 'object' ? kubectl(to.kubectl) : null
   if (typeof to === 'function') createInterface({ input: child.stdout }).on('line', to)
   else if (reader === null) child.stdout.resume()
-  else {
-    reader.child.stdout.resume()
-    child.stdout.pipe(reader.child.stdin, { end: false })
-    void reader.ended.then((failure) => {
-      if (failure !== null || !reader.child.stdin.writableEnded)
-        fail(commandFailed(failure ?? "it didn't read the dump"))
-    })
-  }
+  else child.stdout.pipe(reader.child.stdin, { end: false })
+  const read =
+    reader !== null && typeof to === 'object'
+      ? awaitReader(reader, to).then((failure) => failure !== null && fail(commandFailed(failure)))
+      : null
   const failure = await (command.args[0] === 'backup' ? awaitBackup({ child, ended }) : ended)
   if (failure !== null) fail(resticErrorOf(failure))
   reader?.child.stdin.end()
-  await reader?.ended
+  await read
 }
 
 const checkSpace = async (folder: string, reserveBytes: number): Promise<void> => {

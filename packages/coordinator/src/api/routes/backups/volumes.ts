@@ -1,6 +1,7 @@
 import type { ClusterName } from '@drover/protocol'
 import type { Volume } from '@drover/protocol/volumes'
 import { acceptClaimChange, deleteClaimBackups } from '../../../backups/volumes/edit-history.ts'
+import { readUnreadyWorkloads } from '../../../backups/volumes/inspect-claim.ts'
 import { readClaims } from '../../../backups/volumes/read-claims.ts'
 import { backupHoldOf, isQueueBusy } from '../../../backups/volumes/volume-input.ts'
 import { readClaimGroups } from '../../../clusters/volumes/claim-groups.ts'
@@ -8,7 +9,7 @@ import { planVolumeMove } from '../../../clusters/volumes/plan-move.ts'
 import { planVolumeRestore } from '../../../clusters/volumes/plan-restore.ts'
 import { requestVolumeBackups } from '../../../clusters/volumes/select-volumes.ts'
 import { isCopyCurrent } from '../../../core/volumes/copies.ts'
-import { describeLiveCopy, liveDatabaseOf } from '../../../core/volumes/databases.ts'
+import { describeLiveCopy, filesOmittedBy, liveDatabaseOf } from '../../../core/volumes/databases.ts'
 import { defaultBackupOf } from '../../../core/volumes/shrinking.ts'
 import type { Context } from '../../../fleet/context.ts'
 import { copyLocationsOf, isRecoveringVolumes } from '../../../backups/volumes/volume-copies.ts'
@@ -51,6 +52,8 @@ const noteOf = (status: VolumeStatus): string | null => {
     status.state === 'pending'
   )
     return 'the claim was created again, and its backups are of the earlier one'
+  const omitted = filesOmittedBy(status.backups[0])
+  if (omitted !== null) return status.reason ?? `the dump leaves out ${omitted}`
   return status.reason ?? (database === null ? null : describeLiveCopy(database))
 }
 
@@ -109,8 +112,11 @@ export const volumeHandlers: Handlers<'volume'> = {
     const restored = [...(volumesOf(context.state, cluster).claims ?? [])].flatMap(([name, { volume }]) =>
       volume?.restore ? name : [],
     )
-    const groups = await readClaimGroups(context, cluster, { claims: restored, hosts: [] })
-    return { groups: groups?.map(({ claims, unready }) => ({ claims, unready })) ?? null }
+    const [groups, unreadyWorkloads] = await Promise.all([
+      readClaimGroups(context, cluster, { claims: restored, hosts: [] }),
+      readUnreadyWorkloads(context, cluster),
+    ])
+    return { groups: groups?.map(({ claims, unready }) => ({ claims, unready })) ?? null, unreadyWorkloads }
   },
 
   'volume.backup': async (context, { params, body }) => ({

@@ -1,4 +1,4 @@
-import type { FoundFile } from '../../host/files.ts'
+import type { FoundFile } from '../files.ts'
 
 /**
  * File names that identify a database. SQLite's patterns catch encrypted databases, which have no SQLite

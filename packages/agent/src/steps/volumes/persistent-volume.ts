@@ -1,0 +1,64 @@
+// The PersistentVolume of a folder that a restore or a move has filled.
+import type { ClaimRef } from '@drover/protocol/volumes'
+import * as z from 'zod'
+import { ConditionsSchema, MetadataSchema } from '../../core/kubernetes/workload.ts'
+import { type ClaimManifest, storageClassOf } from '../../core/volumes/claim-manifest.ts'
+import { HOSTNAME_LABEL, PROVISIONER, type Pv, PvSchema, VOLUMES_PATH } from '../../core/volumes/claims.ts'
+import type { HostReader, HostWriter } from '../../host/host.ts'
+import { readObject } from '../../host/read/kube-objects.ts'
+import { changeObject } from '../kubernetes/admin-api.ts'
+
+const NodeSchema = z.object({
+  metadata: MetadataSchema,
+  status: z.object({ conditions: ConditionsSchema }).prefault({}),
+})
+
+export const readNode = (host: HostReader, name: string) =>
+  readObject(host, `/api/v1/nodes/${name}`, NodeSchema)
+
+export const readVolume = (host: HostReader, name: string): Promise<Pv | null> =>
+  readObject(host, `${VOLUMES_PATH}/${name}`, PvSchema)
+
+export const patchVolume = (host: HostWriter, name: string, body: object): Promise<void> =>
+  changeObject(host, { method: 'PATCH', path: `${VOLUMES_PATH}/${name}`, body })
+
+export type NewVolume = {
+  readonly claim: ClaimRef
+  readonly volume: string
+  readonly node: string
+  readonly path: string
+  readonly reclaimPolicy: string
+  readonly annotations: Readonly<Record<string, string>>
+}
+
+/** The fields in which a volume must match its claim. */
+export const volumeSpecFor = (manifest: ClaimManifest): object => ({
+  capacity: { storage: manifest.spec.resources.requests.storage },
+  accessModes: manifest.spec.accessModes,
+  storageClassName: storageClassOf(manifest),
+})
+
+/**
+ * Creates the PersistentVolume and reserves it for the claim's name. The claim then binds to this volume even
+ * if a StatefulSet creates the claim before Drover does.
+ */
+export const createVolume = async (
+  host: HostWriter,
+  { claim: { namespace, name }, volume, node, path, reclaimPolicy, annotations }: NewVolume,
+  manifest: ClaimManifest,
+): Promise<void> => {
+  const hostname = (await readNode(host, node))?.metadata.labels[HOSTNAME_LABEL] ?? node
+  const matchExpressions = [{ key: HOSTNAME_LABEL, operator: 'In', values: [hostname] }]
+  const metadata = {
+    name: volume,
+    annotations: { ...PROVISIONER, 'local.path.provisioner/selected-node': node, ...annotations },
+  }
+  const spec = {
+    ...volumeSpecFor(manifest),
+    persistentVolumeReclaimPolicy: reclaimPolicy,
+    local: { path },
+    nodeAffinity: { required: { nodeSelectorTerms: [{ matchExpressions }] } },
+    claimRef: { namespace, name },
+  }
+  await changeObject(host, { method: 'POST', path: VOLUMES_PATH, body: { metadata, spec } })
+}

@@ -1,0 +1,58 @@
+import type { ClaimBinding } from '@drover/protocol/volumes'
+import { ownerPodOf } from '../../core/kubernetes/ownership.ts'
+import type { HostReader, HostWriter } from '../../host/host.ts'
+import type { StepContext, StepModule } from '../shared/step.ts'
+import {
+  bindClaim,
+  isBindingUnderWay,
+  isOfOtherVolume,
+  notBound,
+  readClaim,
+  reserveVolume,
+} from './bind-claim.ts'
+
+type Context = StepContext<'volume.rebind'>
+
+/** A claim that the snapshot doesn't have is left alone, and so is one that ends with its pod. */
+const isOutdated = async (host: HostReader, binding: ClaimBinding): Promise<boolean> => {
+  if (await isBindingUnderWay(host, binding)) return true
+  const pvc = await readClaim(host, binding.claim)
+  if (pvc === null || ownerPodOf(pvc.metadata) !== undefined) return false
+  return pvc.spec.volumeName === '' || isOfOtherVolume(pvc, binding)
+}
+
+const findOutdated = async (host: HostReader, { params }: Context): Promise<readonly ClaimBinding[]> =>
+  (await Promise.all(params.bindings.map(async (one) => ((await isOutdated(host, one)) ? [one] : [])))).flat()
+
+/** The pods in a snapshot have no containers any more, and their kubelets may not have started yet. */
+const rebind = async (host: HostWriter, context: Context, wanted: ClaimBinding): Promise<void> => {
+  const binding = {
+    ...wanted,
+    restore: wanted.isRestored ? 'complete' : null,
+    replaces: true,
+    isForced: true,
+  }
+  const manifest = await reserveVolume(host, context, { ...binding, fallback: null })
+  await bindClaim(host, context, { ...binding, manifest })
+}
+
+export const volumeRebindStep: StepModule<'volume.rebind'> = {
+  kind: 'volume.rebind',
+  check: async (host, context) =>
+    (await findOutdated(host, context)).length === 0
+      ? { is: 'satisfied', message: 'no claim has an older volume' }
+      : { is: 'needed', message: 'claims have older volumes' },
+  apply: async (host, context) => {
+    // All at once, so that no pod has time to start on an older folder.
+    const outdated = await findOutdated(host, context)
+    const results = await Promise.allSettled(outdated.map((binding) => rebind(host, context, binding)))
+    for (const result of results) if (result.status === 'rejected') throw result.reason
+    return null
+  },
+  verify: async (host, context) => {
+    const [left] = await findOutdated(host, context)
+    if (left === undefined) return {}
+    throw notBound(left)
+  },
+  undo: 'irreversible',
+}

@@ -1,0 +1,59 @@
+// A restore or a move is done when the application runs again.
+import { formatNameList } from '@drover/protocol'
+import { asProblem, CliError, isNotFoundError, nullOnCliError } from '../cli-error.ts'
+import type { Io } from '../io.ts'
+import { sanitizeLines } from '../sanitize-text.ts'
+
+const POLL_INTERVAL_MS = 2000
+const PODS_TIMEOUT_MS = 600_000
+const MESSAGE_INTERVAL_MS = 30_000
+/** Without a readiness probe, a pod that crashes on its data is ready for a moment. */
+const STABLE_POLLS = 3
+
+type Awaited = {
+  /** Null stands for all restored claims. */
+  readonly claims: readonly string[] | null
+  /** If given, the other workloads must be ready too, because they may be clients of the claims' pods. */
+  readonly unreadyBefore?: readonly string[] | undefined
+}
+
+/** Returns undefined if the cluster can't tell. */
+export const readUnreadyWorkloads = async (io: Io, name: string): Promise<readonly string[] | undefined> =>
+  (await io.client().call('volume.pods', { params: { name } }).catch(nullOnCliError))?.unreadyWorkloads
+
+/** Returns what the pods still lack, or null if the cluster or its coordinator is too old to tell. */
+const readUnready = async (
+  io: Io,
+  name: string,
+  { claims, unreadyBefore }: Awaited,
+): Promise<readonly string[] | null> => {
+  try {
+    const { groups, unreadyWorkloads = [] } = await io.client().call('volume.pods', { params: { name } })
+    const own = groups?.filter((group) => claims?.some((claim) => group.claims.includes(claim)) ?? true)
+    if (!own?.length) return null
+    const pods = own.flatMap(({ unready }) => unready ?? [])
+    const others = unreadyWorkloads.filter((workload) => unreadyBefore?.includes(workload) === false)
+    return pods.length > 0 ? pods : others.map((workload) => `${workload} isn't ready`)
+  } catch (error) {
+    return isNotFoundError(error) ? null : [asProblem(error).message]
+  }
+}
+
+export const awaitClaimPods = async (io: Io, cluster: string, awaited: Awaited): Promise<void> => {
+  const deadline = io.now() + PODS_TIMEOUT_MS
+  let readyPolls = 0
+  for (let printedAt = -Infinity; ; await io.sleep(POLL_INTERVAL_MS)) {
+    const unready = await readUnready(io, cluster, awaited)
+    if (unready === null) return
+    readyPolls = unready.length === 0 ? readyPolls + 1 : 0
+    if (readyPolls === STABLE_POLLS) return io.out('The pods of these volumes are ready.\n')
+    if (readyPolls > 0) continue
+    if (io.now() > deadline)
+      throw new CliError(1, `the data is in place, but after 10 min ${formatNameList(unready)}`, {
+        remedy: 'To find the cause: kubectl get events -A --field-selector type=Warning',
+      })
+    if (io.now() - printedAt < MESSAGE_INTERVAL_MS) continue
+    io.err(sanitizeLines([`Waiting: ${formatNameList(unready)} …`]))
+    printedAt = io.now()
+  }
+}

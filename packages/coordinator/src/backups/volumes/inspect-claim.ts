@@ -1,0 +1,46 @@
+// What a restore needs to know about a claim besides its data. An older Drover agent can't tell.
+import { Capability } from '@drover/protocol'
+import type { InspectionParams, OtherFiles } from '@drover/protocol/inspections'
+import type { ClaimRef } from '@drover/protocol/volumes'
+import { isHostOnline } from '../../fleet/state/queries.ts'
+import { type InspectDeps, inspectingServersOf, inspectServer } from '../../hosts/queries/inspect-cluster.ts'
+import type { ClusterRow } from '../../store/clusters.ts'
+import type { HostRow } from '../../store/hosts.ts'
+import type { VolumeBackup } from './volume-state.ts'
+
+const knowsClaims = ({ capability }: HostRow): boolean => capability >= Capability.workingRestores
+
+export const findCurrentServer = (context: InspectDeps, cluster: ClusterRow): HostRow | undefined =>
+  inspectingServersOf(context, cluster).find(knowsClaims)
+
+export const readClaimManifest = async (
+  context: InspectDeps,
+  cluster: ClusterRow,
+  claim: ClaimRef,
+): Promise<VolumeBackup['manifest']> => {
+  const server = findCurrentServer(context, cluster)
+  return (
+    (server &&
+      (await inspectServer(context, server, { topic: 'claim-manifest', params: { claim } })).report) ??
+    undefined
+  )
+}
+
+export const readOtherFiles = async (
+  context: InspectDeps,
+  host: HostRow,
+  params: InspectionParams<'other-files'>,
+): Promise<OtherFiles | undefined> =>
+  knowsClaims(host) && isHostOnline(context.state, host)
+    ? ((await inspectServer(context, host, { topic: 'other-files', params })).report ?? undefined)
+    : undefined
+
+export const readUnreadyWorkloads = async (
+  context: InspectDeps,
+  cluster: ClusterRow,
+): Promise<string[] | undefined> => {
+  const server = findCurrentServer(context, cluster)
+  return (
+    server && (await inspectServer(context, server, { topic: 'unready-workloads', params: {} })).report?.names
+  )
+}

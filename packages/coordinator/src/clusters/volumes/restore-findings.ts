@@ -1,0 +1,111 @@
+// What the plan of a restore says about each volume.
+import { createMessage, type Finding } from '@drover/protocol'
+import type { ClaimUse } from '@drover/protocol/inspections'
+import { formatDuration } from '@drover/protocol/summary'
+import type { VolumeRestore } from '@drover/protocol/volumes'
+import { folderOf } from '../../backups/volumes/back-up-claim.ts'
+import { readOtherFiles } from '../../backups/volumes/inspect-claim.ts'
+import type { VolumeBackup } from '../../backups/volumes/volume-state.ts'
+import { earlierBackupOf, type VolumeStatus } from '../../backups/volumes/volume-status.ts'
+import { finding } from '../../core/planner/finding.ts'
+import { findNamedVolume } from '../../core/volumes/claim-effects.ts'
+import { describeOtherFiles, liveDatabaseOf } from '../../core/volumes/databases.ts'
+import type { Context } from '../../fleet/context.ts'
+import type { ClusterRow } from '../../store/clusters.ts'
+import type { HostRow } from '../../store/hosts.ts'
+import { checkHostTies } from './claim-uses.ts'
+import { findInPlaceEffects, type Item } from './volume-request.ts'
+
+export type Restore = VolumeRestore & { readonly context: Context; readonly cluster: ClusterRow }
+export type VolumeToRestore = VolumeStatus & { readonly backup: VolumeBackup }
+type Placed = VolumeToRestore & { readonly target: HostRow; readonly item: Item }
+
+const describeBackup = (
+  { context, cluster: { name: cluster }, backup: id }: Restore,
+  chosen: VolumeToRestore,
+): readonly Finding[] => {
+  const { name: claim, backup } = chosen
+  const earlier = earlierBackupOf(chosen) ?? backup
+  const age = formatDuration(context.now() - backup.at)
+  const database = liveDatabaseOf(backup)
+  return [
+    finding(
+      'note',
+      createMessage('finding.volume-restore', { claim, age, backup: backup.snapshot.slice(0, 8) }),
+    ),
+    ...(database === null
+      ? []
+      : [finding('note', createMessage('finding.volume-restore-database', { claim, database }))]),
+    ...(id === undefined && backup === chosen.lastFull
+      ? [finding('note', createMessage('finding.volume-restore-last-full', { claim }))]
+      : []),
+    ...(id === undefined && earlier !== backup
+      ? [
+          finding(
+            'asks',
+            createMessage('finding.volume-recreated', {
+              cluster,
+              claim,
+              backup: earlier.snapshot.slice(0, 8),
+            }),
+          ),
+        ]
+      : []),
+  ]
+}
+
+const whereOtherFilesAre = (
+  { context, cluster }: Restore,
+  { name, state, host, backups }: Placed,
+): string => {
+  if (state !== 'lost' && host !== undefined)
+    return `copy them from the current volume, which stays on ${host.name}`
+  const backup = backups.find(({ mode }) => mode !== 'dump')
+  if (backup === undefined) return 'no backup has them'
+  const command = `drover volume restore ${cluster.name} ${name} --backup ${backup.snapshot.slice(0, 8)} --as ${backup.claim.name}-files`
+  return `a backup of ${formatDuration(context.now() - backup.at)} ago has the volume's files. To get them beside the database: ${command}`
+}
+
+/** The volume itself knows best which files a dump lacks. Once it is lost, its newest record does. */
+const checkDump = async (
+  restore: Restore,
+  placed: Placed,
+  use: ClaimUse | undefined,
+): Promise<readonly Finding[]> => {
+  const { context, cluster } = restore
+  const { name: claim, host, backups } = placed
+  const current =
+    host && placed.claim && (await readOtherFiles(context, host, folderOf(restore, placed.claim)))
+  const files = describeOtherFiles(current ?? backups.find(({ otherFiles }) => otherFiles)?.otherFiles)
+  const remedy = whereOtherFilesAre(restore, placed)
+  return [
+    files === null
+      ? finding('note', createMessage('finding.volume-restore-dump', { claim }))
+      : finding('asks', createMessage('finding.volume-restore-omits', { claim, files, remedy })),
+    ...(use?.users.length === 0
+      ? [finding('asks', createMessage('finding.volume-load-no-pod', { cluster: cluster.name, claim }))]
+      : []),
+  ]
+}
+
+export const checkRestore = async (
+  restore: Restore,
+  placed: Placed,
+  use: ClaimUse | undefined,
+): Promise<readonly Finding[]> => {
+  const { context, cluster, as } = restore
+  const { name, claim, backup, host, target, item } = placed
+  if (as !== undefined) return describeBackup(restore, placed)
+  const isAtHome = target.id === (host?.id ?? backup.host)
+  const ties = isAtHome ? [] : await checkHostTies(context, use, target)
+  return [
+    ...describeBackup(restore, placed),
+    ...(item.load === null ? [] : await checkDump(restore, placed, use)),
+    ...findInPlaceEffects(cluster.name, placed, use),
+    ...(claim === undefined
+      ? findNamedVolume(name, backup.manifest?.volumeNameManager ?? null, item.volume)
+      : []),
+    // The data is worth having back even if a pod then has to wait for its device.
+    ...ties.map((tie) => (tie.level === 'fatal' ? { ...tie, level: 'asks' as const } : tie)),
+  ]
+}

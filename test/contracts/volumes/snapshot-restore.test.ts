@@ -1,0 +1,84 @@
+import { Capability } from '@drover/protocol'
+import { beforeEach, expect, it } from 'vitest'
+import { runStateOf } from '../../kit/coordinator/drive.ts'
+import { restartCoordinatorWith } from '../../kit/coordinator/restore-backup.ts'
+import { planFindingsOf, useBackups } from '../../kit/coordinator/use-backups.ts'
+import { buildClaim, useVolumeSite } from '../../kit/coordinator/volume-site.ts'
+
+const site = useVolumeSite()
+const { fixture, api } = site
+const backups = useBackups(fixture)
+const MOVED = buildClaim('data', {
+  volume: { name: 'pvc-moved', local: { node: 'node-1', path: '/moved' }, restore: 'complete' },
+})
+
+const readClaims = async () => {
+  fixture.coordinator.clock.advance(1000)
+  await api('GET /api/v1/clusters/home/volumes?refresh=true')
+}
+const takeSnapshot = async (name: string) => {
+  await readClaims()
+  backups.takeSnapshot(name, [fixture.site.hosts[0]])
+  await backups.advanceSeconds(10)
+}
+const plan = (snapshot: string) => api('POST /api/v1/clusters/home/restoration', { snapshot })
+const untilDone = () =>
+  site.runUntil(() => {
+    fixture.coordinator.clock.advance(100)
+    return runStateOf(fixture.coordinator) === 'done'
+  })
+const restore = async (snapshot: string) => {
+  await fixture.approve(await plan(snapshot))
+  await untilDone()
+}
+const rebound = () =>
+  fixture.site.hosts[0].ledger.flatMap(({ kind, params }) =>
+    kind === 'volume.rebind' ? params.bindings : [],
+  )
+
+beforeEach(async () => {
+  site.setClaim(buildClaim('files'))
+  await site.apply('')
+  await takeSnapshot('manual-before')
+  site.setClaim(MOVED)
+})
+
+it('a claim keeps the volume that it got after the snapshot, before any other host starts', async () => {
+  const planned = await plan('manual-before')
+  expect(planFindingsOf(planned)).toContainEqual({
+    code: 'finding.volumes-rebound',
+    args: { claims: 'shop/data' },
+  })
+  const kinds = new Map<string, string>()
+  site.before = ({ kind, id }) => /rebind|k3s\.start/.test(kind) && kinds.set(id, kind)
+  await fixture.approve(planned)
+  await untilDone()
+  expect([...kinds.values()]).toEqual(['k3s.start', 'volume.rebind', 'k3s.start'])
+  expect(rebound()).toMatchObject([
+    { claim: { name: 'data' }, volume: 'pvc-moved', node: 'node-1', path: '/moved' },
+  ])
+})
+
+it('a snapshot from after the move needs no such step', async () => {
+  await takeSnapshot('manual-after')
+  await restore('manual-after')
+  expect(rebound()).toEqual([])
+})
+
+it("the volume is known after the coordinator's restart, and a cancelled restore's older one doesn't replace it", async () => {
+  const { json } = await fixture.approve(await plan('manual-before'))
+  site.setClaim(buildClaim('data'))
+  await readClaims()
+  await api(`POST /api/v1/runs/${String(json.id)}/cancel`, {})
+  await site.restart(restartCoordinatorWith)
+  await readClaims()
+  await restore('manual-before')
+  expect(rebound()).toMatchObject([{ volume: 'pvc-moved' }])
+})
+
+it("the plan warns if the server's Drover agent can't keep the volume", async () => {
+  const { hosts } = fixture.coordinator.context.state
+  const { id } = fixture.site.hosts[0]
+  hosts.set(id, { ...hosts.get(id), capability: Capability.upgradePreparation })
+  expect((await plan('manual-before')).text).toContain('shop/data may go back to an older volume')
+})
