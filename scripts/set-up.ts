@@ -24,11 +24,11 @@ const PACKAGES = {
 const GUEST_PACKAGES = 'qemu-system-x86 qemu-system-arm qemu-user-static e2fsprogs openssh-client tcpdump'
 
 /**
- * For `test:online`, and the imitations of the Internet, a home router and a Mac. The option `--quick` leaves
- * these out.
+ * For `test:online`, MariaDB's dumps, and the imitations of the Internet, a home router and a Mac. The option
+ * `--quick` leaves these out.
  */
 const SLOW_PACKAGES =
-  'pebble docker-registry skopeo vde-switch vde-wirefilter bzip2 libarchive-tools busybox dnsmasq-base'
+  'pebble docker-registry skopeo vde-switch vde-wirefilter bzip2 libarchive-tools busybox dnsmasq-base mariadb-server-core mariadb-client'
 
 /** Each option limits the set-up to what one command needs. */
 const SUBSETS = {

@@ -12,10 +12,6 @@ const CONTRACTS = findSlowTestFiles(['test/contracts/kubernetes/*'])
 /** Steps that import code that can change objects, but have no contract test, and why. */
 const EXCEPTIONS: Readonly<Record<string, string>> = {
   'binary.install': 'it only runs `kubectl version --client`',
-  'volume.bind': 'its test is still to be written',
-  'volume.load': 'its test is still to be written',
-  'workload.start': 'its test is still to be written',
-  'workload.stop': 'its test is still to be written',
 }
 
 const read = (path: string): string => readFileSync(path, 'utf8')

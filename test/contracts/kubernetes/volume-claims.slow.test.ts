@@ -1,0 +1,166 @@
+// After `'volume.bind'` or `'volume.rebind'`, the user's own tools must still be able to apply their claim.
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { describe, expect, it, onTestFinished } from 'vitest'
+import type { Claim, Volume } from '../../kit/kubernetes/objects.ts'
+import { until } from '../../kit/kubernetes/until.ts'
+import { STORAGE } from '../step/volume-cases.ts'
+import {
+  canRunVolumeSite,
+  claimOf,
+  CLAIMS,
+  deploymentOf,
+  podSpecOf,
+  useKubernetesVolumeSite,
+} from './volume-site.ts'
+
+describe.runIf(canRunVolumeSite('claims'))('a claim that gets another volume', () => {
+  const world = useKubernetesVolumeSite()
+  const { site, run, deploy, placeOf } = world
+  const succeed = async (line: string) => expect(await run(line)).toMatchObject({ code: 0 })
+  const fieldsOf = async (name: string) => {
+    const { metadata, spec } = (await world.cluster.get<Claim>(`${CLAIMS}/${name}`)) as Claim
+    const own = Object.entries(metadata.annotations ?? {}).filter(([key]) => !/^(?:pv|volume)\./.test(key))
+    const managers = metadata.managedFields?.filter((entry) => !('subresource' in entry))
+    return {
+      labels: metadata.labels,
+      own,
+      finalizers: metadata.finalizers,
+      managers,
+      spec: { ...spec, volumeName: '' },
+    }
+  }
+
+  const createChart = () => {
+    const folder = mkdtempSync(join(tmpdir(), 'drover-chart-'))
+    onTestFinished(() => rmSync(folder, { recursive: true }))
+    mkdirSync(`${folder}/templates`)
+    const labels = { 'helm.sh/chart': 'notes-{{ .Chart.Version }}' }
+    writeFileSync(`${folder}/templates/claim.yaml`, JSON.stringify(claimOf('notes', {}, { labels })))
+    return (version: string, replicas = 1) => {
+      const workload = deploymentOf('notes', podSpecOf('notes', ['notes']), replicas)
+      writeFileSync(`${folder}/templates/workload.yaml`, JSON.stringify(workload))
+      writeFileSync(`${folder}/Chart.yaml`, `apiVersion: v2\nname: notes\nversion: ${version}\n`)
+      return world.cluster.helm(['upgrade', '--install', 'notes', folder])
+    }
+  }
+
+  it('is upgraded by Helm after a move, a restore, and the restore of the deleted claim', async () => {
+    const upgradeTo = createChart()
+    await deploy(() => upgradeTo('1.0.0'))
+    writeFileSync(`${(await placeOf('notes')).folder}/rows`, 'saved')
+    await site.apply('volumeBackups: true')
+    await succeed('volume backup home')
+
+    const before = await fieldsOf('notes')
+    await succeed('volume move home default/notes --onto node-1 --yes --wait')
+    expect([(await placeOf('notes')).node, await fieldsOf('notes')]).toEqual(['node-1', before])
+    // The move has scaled the Deployment, so a new replica count must not conflict with Drover either.
+    await upgradeTo('1.0.1', 2)
+
+    await succeed('volume restore home default/notes --yes --wait')
+    await upgradeTo('1.0.2')
+
+    await succeed('volume backup home')
+    const backedUp = await fieldsOf('notes')
+    await world.cluster.kubectl('delete deployment,pvc notes')
+    await succeed('volume restore home default/notes --yes --wait')
+    expect(await fieldsOf('notes')).toEqual(backedUp)
+    await upgradeTo('1.0.3')
+    expect(readFileSync(`${(await placeOf('notes')).folder}/rows`, 'utf8')).toBe('saved')
+  })
+
+  const handMadeVolume = (name: string) => {
+    mkdirSync(`${world.cluster.hostOf('node-2').root}${STORAGE}/${name}`, { recursive: true })
+    const matchExpressions = [{ key: 'kubernetes.io/hostname', operator: 'In', values: ['node-2'] }]
+    const spec = {
+      capacity: { storage: '1Gi' },
+      accessModes: ['ReadWriteOnce'],
+      storageClassName: 'manual',
+      local: { path: `${STORAGE}/${name}` },
+      nodeAffinity: { required: { nodeSelectorTerms: [{ matchExpressions }] } },
+    }
+    return { apiVersion: 'v1', kind: 'PersistentVolume', metadata: { name, labels: { disk: name } }, spec }
+  }
+  const applyOnClient = (items: readonly object[]) =>
+    world.cluster.kubectl('apply -f -', JSON.stringify({ apiVersion: 'v1', kind: 'List', items }))
+
+  it('keeps its selector, finalizers and long annotations, so that its manifest still applies', async () => {
+    const metadata = { annotations: { notes: 'x'.repeat(5000) }, finalizers: ['example.org/keep'] }
+    const claim = claimOf(
+      'media',
+      { storageClassName: 'manual', selector: { matchLabels: { disk: 'a' } } },
+      metadata,
+    )
+    const manifests = [handMadeVolume('a'), claim, deploymentOf('media', podSpecOf('media', ['media']))]
+    await deploy(() => applyOnClient(manifests))
+    await site.apply('')
+    const before = await fieldsOf('media')
+    const { code, text } = await run('volume move home default/media --yes --wait')
+    expect({ code, text }).toEqual({ code: 0, text: expect.not.stringContaining('volumeName') })
+    expect(await fieldsOf('media')).toEqual(before)
+    await applyOnClient(manifests)
+  })
+
+  it.each([
+    ['server', (items: readonly object[]) => world.cluster.apply(items)],
+    ['client', applyOnClient],
+  ])("is applied on the %s's side with the volumeName that the plan has given", async (side, apply) => {
+    const claimFor = (volumeName: string) => claimOf('media', { storageClassName: 'manual', volumeName })
+    await deploy(() =>
+      apply([handMadeVolume(side), claimFor(side), deploymentOf('media', podSpecOf('media', ['media']))]),
+    )
+    await site.apply('')
+    const { code, text } = await run('volume move home default/media --yes --wait')
+    const [, advised] = /set volumeName: (\S+) in that manifest/.exec(text) ?? []
+    expect([code, advised]).toEqual([0, (await placeOf('media')).volume])
+    await apply([claimFor(advised)])
+  })
+
+  it("keeps what was added to a StatefulSet's claim, whoever creates it again", async () => {
+    const { spec } = deploymentOf('db', { containers: podSpecOf('db', ['data']).containers })
+    const volumeClaimTemplates = [{ metadata: { name: 'data' }, spec: claimOf('data').spec }]
+    const persistentVolumeClaimRetentionPolicy = { whenDeleted: 'Delete' }
+    const statefulSet = { ...spec, volumeClaimTemplates, persistentVolumeClaimRetentionPolicy }
+    await deploy([
+      { apiVersion: 'apps/v1', kind: 'StatefulSet', metadata: { name: 'db' }, spec: statefulSet },
+    ])
+    await world.cluster.kubectl('label pvc data-db-0 backup=daily')
+    await site.apply('volumeBackups: true')
+    await succeed('volume backup home')
+    const owners = () =>
+      world.cluster.kubectl('get pvc data-db-0 -o jsonpath={.metadata.ownerReferences[*].name}')
+    await until('the StatefulSet owns its claim', async () => (await owners()) === 'db')
+    const before = await fieldsOf('data-db-0')
+    await succeed('volume restore home default/data-db-0 --yes --wait')
+    expect([await fieldsOf('data-db-0'), await owners()]).toEqual([before, 'db'])
+  })
+
+  it('gets its newer folder again after a snapshot has brought back the older one', async () => {
+    const upgradeTo = createChart()
+    await deploy(() => upgradeTo('2.0.0'))
+    const older = await placeOf('notes')
+    const path = `${STORAGE}/newer`
+    mkdirSync(`${world.cluster.hostOf('node-1').root}${path}`, { recursive: true })
+    const binding = { volume: 'newer', node: 'node-1', path, reclaimPolicy: 'Delete', isRestored: true }
+    const bindings = [
+      { ...binding, claim: { namespace: 'default', name: 'notes' } },
+      { ...binding, claim: { namespace: 'default', name: 'not-in-snapshot' }, volume: 'other' },
+    ]
+    for (const _attempt of [1, 2])
+      expect(await world.cluster.hostOf('node-1').runStep('volume.rebind', { bindings })).toMatchObject({
+        type: 'DONE',
+      })
+    const policyOf = async (name: string) =>
+      (await world.cluster.get<Volume>(`/api/v1/persistentvolumes/${name}`))?.spec
+        .persistentVolumeReclaimPolicy
+    expect(await placeOf('notes')).toMatchObject({ volume: 'newer', node: 'node-1' })
+    expect(await Promise.all([older.volume, 'newer', 'other'].map(policyOf))).toEqual([
+      'Retain',
+      'Delete',
+      undefined,
+    ])
+    await upgradeTo('2.0.1')
+  })
+})
