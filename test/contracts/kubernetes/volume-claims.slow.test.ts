@@ -18,7 +18,6 @@ import {
 describe.runIf(canRunVolumeSite('claims'))('a claim that gets another volume', () => {
   const world = useKubernetesVolumeSite()
   const { site, run, deploy, placeOf } = world
-  const succeed = async (line: string) => expect(await run(line)).toMatchObject({ code: 0 })
   const fieldsOf = async (name: string) => {
     const { metadata, spec } = (await world.cluster.get<Claim>(`${CLAIMS}/${name}`)) as Claim
     const own = Object.entries(metadata.annotations ?? {}).filter(([key]) => !/^(?:pv|volume)\./.test(key))
@@ -51,21 +50,21 @@ describe.runIf(canRunVolumeSite('claims'))('a claim that gets another volume', (
     await deploy(() => upgradeTo('1.0.0'))
     writeFileSync(`${(await placeOf('notes')).folder}/rows`, 'saved')
     await site.apply('volumeBackups: true')
-    await succeed('volume backup home')
+    await run('volume backup home')
 
     const before = await fieldsOf('notes')
-    await succeed('volume move home default/notes --onto node-1 --yes --wait')
+    await run('volume move home default/notes --onto node-1 --yes --wait')
     expect([(await placeOf('notes')).node, await fieldsOf('notes')]).toEqual(['node-1', before])
     // The move has scaled the Deployment, so a new replica count must not conflict with Drover either.
     await upgradeTo('1.0.1', 2)
 
-    await succeed('volume restore home default/notes --yes --wait')
+    await run('volume restore home default/notes --yes --wait')
     await upgradeTo('1.0.2')
 
-    await succeed('volume backup home')
+    await run('volume backup home')
     const backedUp = await fieldsOf('notes')
     await world.cluster.kubectl('delete deployment,pvc notes')
-    await succeed('volume restore home default/notes --yes --wait')
+    await run('volume restore home default/notes --yes --wait')
     expect(await fieldsOf('notes')).toEqual(backedUp)
     await upgradeTo('1.0.3')
     expect(readFileSync(`${(await placeOf('notes')).folder}/rows`, 'utf8')).toBe('saved')
@@ -97,8 +96,7 @@ describe.runIf(canRunVolumeSite('claims'))('a claim that gets another volume', (
     await deploy(() => applyOnClient(manifests))
     await site.apply('')
     const before = await fieldsOf('media')
-    const { code, text } = await run('volume move home default/media --yes --wait')
-    expect({ code, text }).toEqual({ code: 0, text: expect.not.stringContaining('volumeName') })
+    expect(await run('volume move home default/media --yes --wait')).not.toContain('volumeName')
     expect(await fieldsOf('media')).toEqual(before)
     await applyOnClient(manifests)
   })
@@ -112,9 +110,9 @@ describe.runIf(canRunVolumeSite('claims'))('a claim that gets another volume', (
       apply([handMadeVolume(side), claimFor(side), deploymentOf('media', podSpecOf('media', ['media']))]),
     )
     await site.apply('')
-    const { code, text } = await run('volume move home default/media --yes --wait')
+    const text = await run('volume move home default/media --yes --wait')
     const [, advised] = /set volumeName: (\S+) in that manifest/.exec(text) ?? []
-    expect([code, advised]).toEqual([0, (await placeOf('media')).volume])
+    expect(advised).toBe((await placeOf('media')).volume)
     await apply([claimFor(advised)])
   })
 
@@ -128,12 +126,12 @@ describe.runIf(canRunVolumeSite('claims'))('a claim that gets another volume', (
     ])
     await world.cluster.kubectl('label pvc data-db-0 backup=daily')
     await site.apply('volumeBackups: true')
-    await succeed('volume backup home')
+    await run('volume backup home')
     const owners = () =>
       world.cluster.kubectl('get pvc data-db-0 -o jsonpath={.metadata.ownerReferences[*].name}')
     await until('the StatefulSet owns its claim', async () => (await owners()) === 'db')
     const before = await fieldsOf('data-db-0')
-    await succeed('volume restore home default/data-db-0 --yes --wait')
+    await run('volume restore home default/data-db-0 --yes --wait')
     expect([await fieldsOf('data-db-0'), await owners()]).toEqual([before, 'db'])
   })
 

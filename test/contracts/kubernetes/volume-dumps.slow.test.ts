@@ -48,13 +48,11 @@ describe.runIf(canRunVolumeSite('dumps') && hasDatabases)('the restore of a dump
   }
   const backUpWith = async (setting: string) => {
     await site.apply(setting)
-    const result = await run('volume backup home')
-    expect(result).toMatchObject({ code: 0 })
-    return result.text
+    return run('volume backup home')
   }
   const readAdvice = async () => {
     await backUpWith('volumeBackups: true')
-    return (await run('status home')).text
+    return run('status home')
   }
   const followAdvice = async () => backUpWith(/`(volumeBackups: .*?)`/.exec(await readAdvice())?.[1] ?? '')
   const dumpSetting = (dump: string, restore: string) =>
@@ -86,11 +84,11 @@ describe.runIf(canRunVolumeSite('dumps') && hasDatabases)('the restore of a dump
             .catch(() => null)
         return outcome
       }
-      expect(await run(RESTORE)).toMatchObject({ code: 0 })
+      await run(RESTORE)
       expect(await query('select count(*) from users')).toBe('3')
       expect(started[0].spec).toMatchObject({
         containers: [{ image }],
-        hostAliases: [{ hostnames: expect.arrayContaining(['db']) }],
+        hostAliases: [{ hostnames: expect.arrayContaining(['db']) as string[] }],
       })
       const policies = '/apis/networking.k8s.io/v1/networkpolicies'
       expect(await Promise.all([PODS, CLAIMS, policies].map(names))).toEqual([['db-0'], [CLAIM], []])
@@ -107,11 +105,8 @@ describe.runIf(canRunVolumeSite('dumps') && hasDatabases)('the restore of a dump
     await followAdvice()
     await query("insert into users values ('later')")
     const before = await placeOf(CLAIM)
-    const { code, text } = await run(RESTORE)
-    expect({ code, text }).toEqual({
-      code: 3,
-      text: expect.stringContaining('ERROR: relation "users" does not exist'),
-    })
+    const text = await run(RESTORE, 3)
+    expect(text).toContain('ERROR: relation "users" does not exist')
     expect([await placeOf(CLAIM), await query('select count(*) from users'), await names(PODS)]).toEqual([
       before,
       '4',
@@ -119,7 +114,7 @@ describe.runIf(canRunVolumeSite('dumps') && hasDatabases)('the restore of a dump
     ])
 
     const [command] = /drover volume restore \S+ \S+ --partial [\w-]+/.exec(text) ?? ['']
-    expect(await run(`${command} --yes --wait`)).toMatchObject({ code: 0 })
+    await run(`${command} --yes --wait`)
     expect(await query('select (select count(*) from users), (select count(*) from orders)')).toBe('3|0')
     expect(await names(CLAIMS)).toEqual([CLAIM])
   })
@@ -129,8 +124,8 @@ describe.runIf(canRunVolumeSite('dumps') && hasDatabases)('the restore of a dump
     await followAdvice()
     const before = await placeOf(CLAIM)
     world.cluster.hooks.start = () => 'failed'
-    const { code, text } = await run(RESTORE)
-    expect({ code, text }).toEqual({ code: 3, text: expect.stringContaining("didn't become ready") })
+    const text = await run(RESTORE, 3)
+    expect(text).toContain("didn't become ready")
     await world.cluster.kubectl(/kubectl (delete pvc -n \S+ [\w-]+)/.exec(text)?.[1] ?? '')
     expect([await placeOf(CLAIM), await names(CLAIMS), await names(PODS)]).toEqual([
       before,
@@ -153,7 +148,7 @@ describe.runIf(canRunVolumeSite('dumps') && hasDatabases)('the restore of a dump
     const omits = /leaves out uploads \(2/
     expect((await site.fixture.forecast(`${SMALL_SPEC}${setting}`)).text).toMatch(omits)
     expect(await backUpWith(setting)).toMatch(omits)
-    expect((await run('status home')).text).toMatch(omits)
-    expect((await run(`volume restore home default/${CLAIM}`)).text).toMatch(/WARNING.*will lack uploads/)
+    expect(await run('status home')).toMatch(omits)
+    expect(await run(`volume restore home default/${CLAIM}`, 3)).toMatch(/WARNING.*will lack uploads/)
   })
 })

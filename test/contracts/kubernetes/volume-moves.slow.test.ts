@@ -36,13 +36,13 @@ describe.runIf(canRunVolumeSite('moves'))('a move', () => {
       ...application('wiki'),
     ])
     await site.apply('')
-    const { code, text } = await run('volume move home --from node-2 --yes --wait')
-    expect([code, hasCopied()]).toEqual([1, false])
+    const text = await run('volume move home --from node-2 --yes --wait', 1)
+    expect(hasCopied()).toBe(false)
     expect(text).toContain(
       "default/metrics can't move: Deployment default/metrics belongs to Secret operator",
     )
     const [command] = /drover volume move home default\/wiki\b/.exec(text) ?? ['']
-    expect(await run(`${command} --yes --wait`)).toMatchObject({ code: 0 })
+    await run(`${command} --yes --wait`)
     expect(await nodesOf('metrics', 'wiki')).toEqual(['node-2', 'node-1'])
   })
 
@@ -58,19 +58,18 @@ describe.runIf(canRunVolumeSite('moves'))('a move', () => {
     ]
     await deploy(application('house', { volumes }))
     await site.apply('')
-    const loss = (await run('what-if node-2')).text
+    const loss = await run('what-if node-2')
     expect([
       loss.includes('hostPath /srv/recordings of Deployment default/house'),
       loss.includes('tty'),
     ]).toEqual([true, false])
-    const refused = await run('volume move home default/house --yes --wait')
-    expect([refused.code, hasCopied()]).toEqual([3, false])
-    expect(refused.text).toMatch(/ERROR.*hostPath \/dev\/ttyUSB0, which node-1 doesn't have/)
+    const refusal = await run('volume move home default/house --yes --wait', 3)
+    expect(hasCopied()).toBe(false)
+    expect(refusal).toMatch(/ERROR.*hostPath \/dev\/ttyUSB0, which node-1 doesn't have/)
     addDevice('node-1')
-    expect(await run('volume move home default/house --yes --wait')).toEqual({
-      code: 0,
-      text: expect.stringMatching(/WARNING.*hostPath \/srv\/recordings/),
-    })
+    expect(await run('volume move home default/house --yes --wait')).toMatch(
+      /WARNING.*hostPath \/srv\/recordings/,
+    )
   })
 
   it('refuses a pod that must stay beside another, or that names its Node', async () => {
@@ -78,15 +77,9 @@ describe.runIf(canRunVolumeSite('moves'))('a move', () => {
     const affinity = { podAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [term] } }
     await deploy([...application('cache'), ...application('web', { affinity })])
     await site.apply('')
-    expect(await run('volume move home default/web --yes')).toEqual({
-      code: 1,
-      text: expect.stringContaining("wouldn't fit"),
-    })
+    expect(await run('volume move home default/web --yes', 1)).toContain("wouldn't fit")
     await world.cluster.apply(application('cache', { nodeName: 'node-2' }))
-    expect(await run('volume move home default/cache --yes')).toEqual({
-      code: 3,
-      text: expect.stringContaining('has nodeName: node-2'),
-    })
+    expect(await run('volume move home default/cache --yes', 3)).toContain('has nodeName: node-2')
   })
 
   it("takes along a CronJob's other claim, lets its Job finish, and suspends it meanwhile", async () => {
@@ -114,15 +107,12 @@ describe.runIf(canRunVolumeSite('moves'))('a move', () => {
       )
       return pods.length
     }
-    const [{ code, text }, podsWhileJobRan] = await Promise.all([
+    const [text, podsWhileJobRan] = await Promise.all([
       run('volume move home default/wiki --yes --wait'),
       finishJob(),
     ])
-    expect({ code, podsWhileJobRan, text }).toEqual({
-      code: 0,
-      podsWhileJobRan: 2,
-      text: expect.stringContaining('CronJob default/export'),
-    })
+    expect(podsWhileJobRan).toBe(2)
+    expect(text).toContain('CronJob default/export')
     expect([await nodesOf('wiki', 'exports'), await isSuspended()]).toEqual([['node-1', 'node-1'], false])
     await world.cluster.apply([cronJobWith({ suspend: true })])
   })
@@ -138,7 +128,7 @@ describe.runIf(canRunVolumeSite('moves'))('a move', () => {
     )
     site.before = ({ kind }) =>
       kind === 'workload.stop' && sh(old, 'echo row >>segment; echo row >>sparse; truncate -s 100M grows')
-    expect(await run('volume move home default/images --yes --wait')).toMatchObject({ code: 0 })
+    await run('volume move home default/images --yes --wait')
     const moved = (await placeOf('images')).folder
     const list = "stat -c '%n %s %h' *; sha256sum *"
     expect(sh(moved, list)).toBe(sh(old, list))
@@ -153,9 +143,8 @@ describe.runIf(canRunVolumeSite('moves'))('a move', () => {
         kind === 'workload.stop' ? await world.cluster.list<Pod>(`${PODS}?labelSelector=app%3Dclient`) : []
       for (const pod of pods) await reportPod(world.cluster, pod, 'unready')
     }
-    expect(await run('volume move home default/wiki --yes --wait')).toEqual({
-      code: 1,
-      text: expect.stringContaining("after 10 min Deployment default/client isn't ready"),
-    })
+    expect(await run('volume move home default/wiki --yes --wait', 1)).toContain(
+      "after 10 min Deployment default/client isn't ready",
+    )
   })
 })

@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
-import { afterAll, afterEach, beforeAll, beforeEach } from 'vitest'
+import { afterAll, afterEach, beforeAll, beforeEach, expect } from 'vitest'
 import { runCliAgainst } from '../../kit/cli/connected-io.ts'
 import { useVolumeSite } from '../../kit/coordinator/volume-site.ts'
 import { startCluster, type TestCluster } from '../../kit/kubernetes/cluster.ts'
@@ -52,8 +52,11 @@ export const deploymentOf = (name: string, spec: object, replicas = 1) => ({
 })
 
 const actionsOf = (site: ReturnType<typeof useVolumeSite>, state: { readonly cluster: TestCluster }) => ({
-  /** Runs a command line while the coordinator and the hosts work. A second of waiting takes a tenth. */
-  run: async (line: string) => {
+  /**
+   * Runs a command line while the coordinator and the hosts work, checks its exit code, and returns its
+   * output.
+   */
+  run: async (line: string, expectedCode = 0): Promise<string> => {
     const { coordinator } = site.fixture
     const onSleep = async (): Promise<void> => {
       await delay(200)
@@ -67,7 +70,8 @@ const actionsOf = (site: ReturnType<typeof useVolumeSite>, state: { readonly clu
     )
     await site.runUntil(() => isOver)
     const { code, out, err } = await command
-    return { code, text: `${out}${err}`.replaceAll(/\s+/g, ' ') }
+    expect(code, `${out}${err}`).toBe(expectedCode)
+    return `${out}${err}`.replaceAll(/\s+/g, ' ')
   },
   /** Runs `create` while only node-2 takes pods, and waits for them. */
   deploy: async (create: readonly object[] | (() => Promise<unknown>)): Promise<void> => {

@@ -52,18 +52,14 @@ it('after a failed load, only the claims that had lost their files have a new vo
 })
 
 it("an older Drover agent loads a dump in the claim's own pod, after a warning", async () => {
-  const { hosts } = fixture.coordinator.context.state
-  const { id } = fixture.site.hosts[0]
-  hosts.set(id, { ...hosts.get(id), capability: Capability.upgradePreparation })
+  site.setCapability('node-1', Capability.upgradePreparation)
   const plan = await api(RESTORE, { claims: ['shop/data'] })
   expect(codesOf(plan)).toContain('finding.volume-old-agents')
   await fixture.approve(plan)
   await untilRun('done')
   expect(steps()).toEqual(['node-1 volume.bind', 'node-1 volume.load', 'node-2 volume.restore'])
-  expect([paramsOf('volume.bind'), paramsOf('volume.load')]).toEqual([
-    [expect.objectContaining({ empty: true })],
-    [expect.not.objectContaining({ isolated: expect.anything() })],
-  ])
+  expect(paramsOf('volume.bind')).toMatchObject([{ empty: true }])
+  expect(paramsOf('volume.load')[0]).not.toHaveProperty('isolated')
 })
 
 it('takes a snapshot once the claims have their new volumes', async () => {

@@ -1,4 +1,4 @@
-import { Capability } from '@drover/protocol'
+import { Capability, type StepParams } from '@drover/protocol'
 import { beforeEach, expect, it } from 'vitest'
 import { runStateOf } from '../../kit/coordinator/drive.ts'
 import { restartCoordinatorWith } from '../../kit/coordinator/restore-backup.ts'
@@ -33,7 +33,7 @@ const restore = async (snapshot: string) => {
 }
 const rebound = () =>
   fixture.site.hosts[0].ledger.flatMap(({ kind, params }) =>
-    kind === 'volume.rebind' ? params.bindings : [],
+    kind === 'volume.rebind' ? (params as StepParams<'volume.rebind'>).bindings : [],
   )
 
 beforeEach(async () => {
@@ -77,8 +77,6 @@ it("the volume is known after the coordinator's restart, and a cancelled restore
 })
 
 it("the plan warns if the server's Drover agent can't keep the volume", async () => {
-  const { hosts } = fixture.coordinator.context.state
-  const { id } = fixture.site.hosts[0]
-  hosts.set(id, { ...hosts.get(id), capability: Capability.upgradePreparation })
+  site.setCapability('node-1', Capability.upgradePreparation)
   expect((await plan('manual-before')).text).toContain('shop/data may go back to an older volume')
 })

@@ -11,6 +11,7 @@ import { createVolumeTask } from '../../../packages/coordinator/src/backups/volu
 import { volumeStatesOf } from '../../../packages/coordinator/src/backups/volumes/volume-state.ts'
 import { saveGracePeriods } from '../../../packages/coordinator/src/backups/grace-periods.ts'
 import { readWorkloads } from '../../../packages/coordinator/src/clusters/workloads/read-workloads.ts'
+import type { HostRow } from '../../../packages/coordinator/src/store/hosts.ts'
 import { createFakeHostDir, fakeHostAt, removeFakeHostDir } from '../../contracts/step/step-case.ts'
 import { STORAGE } from '../../contracts/step/volume-cases.ts'
 import { runCliAgainst } from '../cli/connected-io.ts'
@@ -158,6 +159,12 @@ const actionsOf = (site: Site) => {
     volume,
     runUntil: (condition: () => unknown) => runUntil(site, condition),
     setClaim: (claim: Claim) => setClaim(site, claim),
+    /** Makes a host's Drover agent count as that of an earlier release. */
+    setCapability: (name: string, capability: number): void => {
+      const { hosts } = fixture.coordinator.context.state
+      for (const host of hosts.values())
+        if (host.name === name) (hosts as Map<string, HostRow>).set(host.id, { ...host, capability })
+    },
     drover: async (line: string) =>
       runCliAgainst({ ...fixture, token: await fixture.coordinator.token('admin') }, line.split(' ')),
     apply: async (settings: string): Promise<void> => {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { PodSpecSchema } from '../kubernetes/pod-spec.ts'
+import { type PodSpec, PodSpecSchema } from '../kubernetes/pod-spec.ts'
 import { buildLoadPod, chooseDatabase } from './load-pod.ts'
 
 const claim = { namespace: 'shop', name: 'data' }
@@ -17,7 +17,7 @@ const build = (spec: object, container: string | null = null, services = []) =>
     JSON.stringify(
       buildLoadPod(userOf('', spec), services, { claim, volume: 'pvc-12345', node: 'two', container }),
     ),
-  )
+  ) as { metadata: object; spec: PodSpec }
 
 it('has nothing that a client could reach it by, and nothing that ties it to the original', () => {
   const { metadata, spec } = build({
@@ -100,7 +100,8 @@ it("copies the workload that has the command's container, and never a Job", () =
     userOf('Deployment shop/web', { containers: [mounting('web')] }),
     userOf('StatefulSet shop/postgres', {}),
   ]
-  const choose = (some, container) => chooseDatabase(some, { claim, container })?.name
+  const choose = (some: typeof users, container: string | null) =>
+    chooseDatabase(some, { claim, container })?.name
   expect([
     choose(users, null),
     choose(users, 'web'),

@@ -6,7 +6,7 @@ import { isAheadOfSchedule, stampFor } from '../../core/volumes/history.ts'
 import { type ClaimRule, claimRuleOf, parentFolderOf, storageFolderOf } from '../../core/volumes/policy.ts'
 import { DEFAULT_MAX_STOP_MINUTES } from '../../core/volumes/work-age.ts'
 import { nextBackupTimeOf, type VolumeStatus } from './volume-status.ts'
-import { type ActiveBackup, volumesOf } from './volume-state.ts'
+import { type ActiveBackup, type VolumeBackup, volumesOf } from './volume-state.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import { readClaimManifest, readOtherFiles } from './inspect-claim.ts'
 import { createRepository, openRepository, repositoryOf, requestPrune } from './open-repository.ts'
@@ -104,6 +104,15 @@ const stopWorkload = async (
   await runStep(job, ['workload.stop', server], { claim: { namespace, name } })
 }
 
+const readFilesBesideDatabase = async (
+  job: VolumeJob,
+  { host, claim }: ClaimOnHost,
+  { mode, database }: Pick<VolumeBackup, 'mode' | 'database'>,
+): Promise<VolumeBackup['otherFiles']> =>
+  mode === 'dump' || (mode === 'live' && database !== null)
+    ? readOtherFiles(job.context, host, folderOf(job, claim))
+    : undefined
+
 const backUp = async (job: VolumeJob, subject: ClaimOnHost, active: ActiveBackup): Promise<void> => {
   const { context, cluster } = job
   const { claim, host } = subject
@@ -130,8 +139,7 @@ const backUp = async (job: VolumeJob, subject: ClaimOnHost, active: ActiveBackup
     await deleteFiles(repository, [`snapshots/${result.snapshot}`])
     throw error
   })
-  const mayBeDumped = mode === 'dump' || (mode === 'live' && result.database !== null)
-  const otherFiles = mayBeDumped ? await readOtherFiles(context, host, folderOf(job, claim)) : undefined
+  const otherFiles = await readFilesBesideDatabase(job, subject, { ...result, mode })
   const load = podCommandOf(rule, 'restore')
   const backup = { ...result, ...describeSubject(subject), at, mode, load, manifest, otherFiles }
   const history = repository.volumes.backups?.get(claimNameOf(template)) ?? []

@@ -73,10 +73,10 @@ export const limitMovePause = async (job: VolumeJob, move: Move | undefined): Pr
   const { state } = job.context
   const now = job.context.now()
   const volumes = volumesOf(state, job.cluster)
-  const paused = move && pausedItemsOf(move, volumeProgressOf(state.runs.get(job.cluster.name)))
-  const volume = paused?.[0]?.volume
-  if (move === undefined || paused === undefined || volume === undefined)
-    return void (volumes.movePause = null)
+  const paused =
+    move === undefined ? [] : pausedItemsOf(move, volumeProgressOf(state.runs.get(job.cluster.name)))
+  const volume = paused[0]?.volume
+  if (move === undefined || volume === undefined) return void (volumes.movePause = null)
   const stop = { at: now, limitMs: (move.maxStopMinutes ?? DEFAULT_MAX_STOP_MINUTES) * MINUTE_MS }
   const before = volumes.movePause?.volume === volume ? volumes.movePause.age : { ...startWork(now), stop }
   const { age, limit } = observeWork(before, progressOf(job), now)

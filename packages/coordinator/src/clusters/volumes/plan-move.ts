@@ -10,7 +10,7 @@ import { queueWork, volumesOf } from '../../backups/volumes/volume-state.ts'
 import { type VolumeStatus, volumeStatusesOf } from '../../backups/volumes/volume-status.ts'
 import { LOCAL_VOLUMES_DIR } from '../../core/planner/cluster-state/local-volumes.ts'
 import { finding } from '../../core/planner/finding.ts'
-import { findGitOpsTools, whyUnmovable } from '../../core/volumes/claim-effects.ts'
+import { findGitOpsTools, whyUnmovable } from '../../core/planner/restore/claim-effects.ts'
 import { moveObstacleOf, roomForMove } from '../../core/volumes/moves.ts'
 import { DEFAULT_MAX_STOP_MINUTES } from '../../core/volumes/work-age.ts'
 import type { Context } from '../../fleet/context.ts'
@@ -151,17 +151,20 @@ const assertStoppable = (
   )
 }
 
-const describeMoves = (moves: readonly Move[], { byClaim }: ClaimUses, minutes: number): readonly Finding[] =>
-  [...Map.groupBy(moves, ({ target }) => target.name)].map(([host, own]) => {
-    const users = own.flatMap(({ name }) => byClaim.get(name)?.users ?? []).map(({ name }) => name)
-    const args = {
-      host,
-      claims: formatNameList(own.map(({ name }) => name)),
-      users: formatNameList(users) || 'the workload',
-      limit: formatDuration(minutes * MINUTE_MS),
-    }
-    return finding('note', createMessage('finding.volume-move', args))
-  })
+const describeMoves = (
+  moves: readonly Move[],
+  { byClaim }: ClaimUses,
+  minutes: number,
+): readonly Finding[] => {
+  const users = [...byClaim.values()].flatMap((use) => use.users).map(({ name }) => name)
+  const pause = { users: formatNameList(users) || 'the workload', limit: formatDuration(minutes * MINUTE_MS) }
+  return [
+    ...[...Map.groupBy(moves, ({ target }) => target.name)].map(([host, own]) =>
+      createMessage('finding.volume-move', { host, claims: formatNameList(own.map(({ name }) => name)) }),
+    ),
+    createMessage('finding.volume-move-pause', pause),
+  ].map((message) => finding('note', message))
+}
 
 export const planVolumeMove = async (
   context: Context,

@@ -1,5 +1,5 @@
 import { createMessage, DroverError } from '@drover/protocol'
-import { claimNameOf, partialClaimOf } from '@drover/protocol/volumes'
+import { claimNameOf, type ClaimRef, partialClaimOf } from '@drover/protocol/volumes'
 import { volumeStatusesOf } from '../../backups/volumes/volume-status.ts'
 import { finding } from '../../core/planner/finding.ts'
 import { nodeNameOfHost } from '../../fleet/state/host-name.ts'
@@ -11,34 +11,41 @@ import { findInPlaceEffects, type Item, planVolumeRequest } from './volume-reque
 
 type PartialRestore = Restore & { readonly partial: string }
 
-const requireChoice = async (restore: PartialRestore) => {
-  const { context, cluster, claims, partial } = restore
-  if (claims?.length !== 1 || (restore.as ?? restore.backup ?? restore.onto ?? restore.lost) !== undefined)
+const assertOneClaim = ({ claims, as, backup, onto, lost }: PartialRestore): void => {
+  if (claims?.length !== 1 || (as ?? backup ?? onto ?? lost) !== undefined)
     throw new DroverError(
       'request.invalid',
       'a partial volume can be given for one claim, and with no other option',
     )
-  const [chosen] = await selectVolumes(context, cluster, restore)
-  const template = chosen?.claim?.template ?? chosen?.backups[0]?.claim
-  const left = volumeStatusesOf(context.state, cluster, context.now()).find(({ name, claim }) => {
-    const own =
-      template && claim?.volume?.restore && partialClaimOf({ claim: template, volume: claim.volume.name })
-    return own?.name === partial && claimNameOf(own) === name
-  })
-  const volume = left?.claim?.volume?.name
-  if (chosen && template && volume !== undefined && left?.host)
-    return { chosen, template, volume, host: left.host }
+}
+
+/** Only an admin can give a PersistentVolume the name and the mark of a restore. */
+const requirePartial = ({ context, cluster, partial }: PartialRestore, claim: ClaimRef) => {
+  const name = claimNameOf({ ...claim, name: partial })
+  const { claim: left, host } =
+    volumeStatusesOf(context.state, cluster, context.now()).find((one) => one.name === name) ?? {}
+  const volume = left?.volume?.restore ? left.volume.name : undefined
+  if (volume !== undefined && host !== undefined && partialClaimOf({ claim, volume }).name === partial)
+    return { volume, host }
   throw new DroverError(
     'resource.unknown',
-    `no restore of ${claims.join()} has left a claim called ${partial}: see drover get volumes ${cluster.name}`,
+    `no restore of ${claimNameOf(claim)} has left a claim called ${partial}: see drover get volumes ${cluster.name}`,
   )
 }
 
 /** Plans to give a claim the volume in which the load of its dump has failed. */
 export const planPartialRestore = async (restore: PartialRestore, by: string): Promise<StoredPlan> => {
   const { context, cluster, partial } = restore
-  const { chosen, template, volume, host } = await requireChoice(restore)
-  const manifest = chosen.claim === undefined ? chosen.backups[0]?.manifest?.json : undefined
+  assertOneClaim(restore)
+  const [chosen] = await selectVolumes(context, cluster, restore)
+  const backup = chosen?.history[0]
+  if (chosen === undefined || backup === undefined)
+    throw new DroverError(
+      'resource.unknown',
+      `${String(restore.claims)} has no backup, so it has no partial volume`,
+    )
+  const template = chosen.claim?.template ?? backup.claim
+  const { volume, host } = requirePartial(restore, template)
   const item: Item = {
     claim: template,
     volume,
@@ -47,7 +54,7 @@ export const planPartialRestore = async (restore: PartialRestore, by: string): P
     replaces: true,
     load: null,
     isPartial: true,
-    ...(manifest === undefined ? {} : { manifest }),
+    ...(backup.manifest && { manifest: backup.manifest.json }),
   }
   const uses = await readClaimUses(context, cluster, [item])
   const findings = [

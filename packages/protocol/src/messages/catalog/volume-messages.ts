@@ -192,7 +192,11 @@ export const VOLUME_MESSAGES = {
     fix: 'copy what you need, then delete the folder on {host}, and run kubectl delete pv {volume}',
   },
   'finding.volume-move': {
-    text: '{claims} will move to {host}. All pods of {users} stop for the last part of the copy, for at most {limit}',
+    text: '{claims} will move to {host}. All replicas of the workload stop for the last part of the copy',
+    fix: NO_ACTION,
+  },
+  'finding.volume-move-pause': {
+    text: 'the move stops {users}, for at most {limit}. --max-stop allows longer',
     fix: NO_ACTION,
   },
   'finding.volumes-to-move': {

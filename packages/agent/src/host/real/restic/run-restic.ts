@@ -148,16 +148,16 @@ const awaitReader = async (
   { child, ended }: Process,
   { trailer, onLine }: DumpReader,
 ): Promise<string | null> => {
-  let hasTrailer = false
+  const seen = { trailer: false }
   for (const input of [child.stdout, child.stderr])
     createInterface({ input }).on('line', (line) => {
-      hasTrailer ||= line.endsWith(trailer)
+      seen.trailer ||= line.endsWith(trailer)
       onLine(line)
     })
   const failure = await ended
   if (failure !== null) return failure
   if (!child.stdin.writableEnded) return "it didn't read the dump"
-  return hasTrailer ? null : 'its output was cut off'
+  return seen.trailer ? null : 'its output was cut off'
 }
 
 const runProcesses = async (host: ResticHost, command: ResticCommand, fail: (error: unknown) => void) => {

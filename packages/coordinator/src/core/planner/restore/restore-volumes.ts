@@ -92,12 +92,17 @@ export const pausedItemsOf = (params: VolumeRequest['params'], done: Progress): 
   return stage?.pass === 'final' ? stage.items : []
 }
 
+const optionsOfBind = ({ manifest, from }: Item) => ({
+  ...(manifest && { manifest }),
+  ...(from && { moves: true }),
+})
+
 const paramsFor = (
   { params }: VolumeRequest,
   item: Item,
   [{ kind, pass }, host]: readonly [Stage, Member],
 ) => {
-  const { volume, snapshot, node, replaces, load, manifest, from, storage = params.storage } = item
+  const { volume, snapshot, node, replaces, load, from, storage = params.storage } = item
   const claim = { namespace: item.claim.namespace, name: item.claim.name }
   const data = { claim, volume, restic: params.restic[host.arch] ?? '', ...(pass ? { pass } : { snapshot }) }
   const empty = hasDump(item)
@@ -113,8 +118,7 @@ const paramsFor = (
       node,
       replaces,
       empty: empty && isolated === undefined,
-      ...(manifest && { manifest }),
-      ...(from && { moves: true }),
+      ...optionsOfBind(item),
     },
     'workload.stop': { claim, volume, from: from?.volume },
     'workload.start': { volume },

@@ -1,7 +1,7 @@
 // Turns what a server reports about a claim's users into the findings of a restore's or a move's plan.
 import { createMessage, type Finding } from '@drover/protocol'
 import type { ClaimUse, HostTie } from '@drover/protocol/inspections'
-import { finding } from '../planner/finding.ts'
+import { finding } from '../finding.ts'
 
 /** `missingPaths` are the hostPaths that the new host lacks, as far as it has said. */
 export type Target = { readonly host: string; readonly missingPaths: ReadonlySet<string> }
