@@ -1,0 +1,80 @@
+// The README's cluster with the applications, for tests that judge each operation from outside.
+import { checkApplications } from '../applications/check.ts'
+import { deployApplications } from '../applications/deploy.ts'
+import { buildImages, preloadImages } from '../applications/images.ts'
+import { HELM_UPGRADE, KUBECTL_APPLY } from '../applications/user-tools.ts'
+import type { StatedLoss } from '../applications/writes.ts'
+import { openQuickStart, type QuickStart } from './quick-start.ts'
+import { provideRestic } from './walkthrough.ts'
+
+/** Undoes the damage that a faulty operation may leave, so that the next one is judged by itself. */
+const REPAIR = `kubectl delete pods -n kube-system --field-selector status.phase=Running
+  kubectl rollout status -n kube-system deployment/traefik --timeout 300s
+  ${KUBECTL_APPLY}
+  ${HELM_UPGRADE} --force-conflicts`
+
+const timed = async <T>(what: string, work: () => Promise<T>, show: (result: T) => string): Promise<T> => {
+  const began = Date.now()
+  const result = await work()
+  process.stdout.write(`${what}\n${show(result)}\n(${String(Math.round((Date.now() - began) / 1000))} s)\n`)
+  return result
+}
+
+const setUp = async (tour: QuickStart) => {
+  const { lab, laptop } = tour
+  const type = (line: string): Promise<string> =>
+    timed(`$ ${line}`, () => tour.type(`{ ${line}; } 2>&1`), String)
+  const images = await buildImages(laptop.home)
+  await Promise.all([
+    tour.type(tour.blocks.install),
+    ...lab.hosts().map((host) => preloadImages(host, images)),
+  ])
+  await type(`${tour.blocks.up} --recovery-key-file recovery.key --yes`)
+  await provideRestic(tour)
+  const applications = await timed(
+    'the applications',
+    () => deployApplications(tour, 'two'),
+    () => 'work',
+  )
+  return {
+    tour,
+    type,
+    client: applications.client,
+    /** Runs an operation under a writing client, and returns what is wrong as soon as it has ended. */
+    judge: async (operation: () => Promise<readonly StatedLoss[] | void>): Promise<readonly string[]> => {
+      const stopWriting = applications.client.keepWriting(lab.host('one').address)
+      try {
+        const losses = (await operation()) ?? []
+        const check = () => checkApplications(applications, losses)
+        const problems = await timed('the check', check, (all) => all.join('\n') || 'passes')
+        if (problems.length > 0)
+          await timed(
+            'the repair',
+            () => laptop.sh(REPAIR),
+            ({ stderr }) => stderr,
+          )
+        return problems
+      } finally {
+        await stopWriting()
+      }
+    },
+  }
+}
+
+export type ApplicationSite = Awaited<ReturnType<typeof setUp>>
+
+/**
+ * `drover up` makes the first three hosts servers, or only the first if there are two. The volumes are on
+ * `two`.
+ */
+export const openApplicationSite = async (
+  name: string,
+  hosts: readonly string[],
+): Promise<ApplicationSite> => {
+  const tour = await openQuickStart({ name, hosts: hosts.map((host) => ({ name: host })) })
+  return setUp(tour).catch(async (error: unknown) => {
+    process.stdout.write((await tour.laptop.sh('kubectl get pods,pvc -A -o wide')).stdout)
+    await tour.close()
+    throw error
+  })
+}
