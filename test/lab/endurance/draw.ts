@@ -1,15 +1,25 @@
 import { seededRandom } from '../../kit/builders/random.ts'
 import { type EventName, EVENTS } from './events.ts'
 
-/** `server` counts from 1. A replacement takes the number of the lost host. */
+/**
+ * `server` counts from 1. A replacement takes the number of the lost host. For a volume, it counts the
+ * claims.
+ */
 export type DrawnEvent = { readonly name: EventName; readonly server: number }
 
 /** Events that overlap. The cluster must recover before the next round. */
 export type Round = readonly DrawnEvent[]
 
 const NAMES = Object.keys(EVENTS) as readonly EventName[]
-/** These switch several hosts themselves, or wait for an admin who needs the others. */
-const ALONE: readonly EventName[] = ['site-power-cut', 'shutdown', 'rolling-reboot', 'lost-host']
+/** These switch several hosts themselves, wait for an admin who needs the others, or undo writes. */
+const ALONE: readonly EventName[] = [
+  'site-power-cut',
+  'shutdown',
+  'rolling-reboot',
+  'lost-host',
+  'snapshot-restore',
+  'volume-restore',
+]
 const INTERRUPTIONS: readonly EventName[] = ['power-cut', 'power-cut', 'long-power-cut', 'new-address']
 const OVERLAP_SHARE = 0.5
 

@@ -1,10 +1,16 @@
 // What happens to the cluster. Each event ends its own fault, and its delays are that fault's length.
 import { setTimeout as delay } from 'node:timers/promises'
+import { CLAIMS } from '../applications/writes.ts'
+import {
+  changeSpec,
+  parseStatedLosses,
+  restoreDeletedIngresses,
+  restoreVolume,
+} from '../drover/application-operations.ts'
 import { awaitStatus, HOST_MEMORY_MB } from '../drover/sick-shop.ts'
 import type { Host } from '../host.ts'
 import { leakingPodOn, limitMemory, setFrozen } from '../sickness.ts'
 import { until } from '../until.ts'
-import { CLAIM } from './application.ts'
 import { OUTAGE_LIMIT_MS } from './promises.ts'
 import { type Site, typeUntilSuccess } from './site.ts'
 
@@ -43,8 +49,15 @@ const loseHost: Event = async (site, host) => {
     `drover replace host ${host.name} --with root@${spare.address} --recovery-key-file recovery.key`,
   )
   servers[servers.indexOf(host)] = spare
-  const since = new RegExp(`${CLAIM} loses the writes since (.*?) UTC`).exec(screen)?.[1]
-  if (since !== undefined) site.seen.statedLosses.push({ from: Date.parse(`${since}Z`), to: lostAt })
+  site.seen.statedLosses.push(...parseStatedLosses(screen, lostAt))
+}
+
+const claimFor = ({ servers }: Site, host: Host): string => CLAIMS[servers.indexOf(host)] as string
+
+const backUpAndRestore: Event = async (site, host) => {
+  const claim = claimFor(site, host)
+  await site.type(`drover volume backup home ${claim}`)
+  site.seen.statedLosses.push(...(await restoreVolume(site, claim)))
 }
 
 export const EVENTS = {
@@ -75,11 +88,21 @@ export const EVENTS = {
     })
     await cutPower(servers, SHORT_MS)
   }),
-  upgrade: ({ changeSpec, nextVersion }) => changeSpec(`k3s: { version: ${nextVersion}, origin: cache }`),
+  upgrade: (site) => changeSpec(site, `k3s: { version: ${site.nextVersion}, origin: cache }`),
   'rotate-certificates': ({ type }) => type('drover rotate certificates home'),
   'rotate-token': ({ type }) => type('drover rotate server-token home'),
-  'volume-move': plannedStop(({ type }) => type(`drover volume move home ${CLAIM}`)),
+  'volume-move': plannedStop((site, host) => site.type(`drover volume move home ${claimFor(site, host)}`)),
+  'volume-restore': plannedStop(backUpAndRestore),
+  'snapshot-restore': plannedStop(restoreDeletedIngresses),
   'lost-host': loseHost,
 } satisfies Record<string, Event>
 
 export type EventName = keyof typeof EVENTS
+
+/** When the command of such an event returns, the applications must answer. */
+export const RESTORES_AND_MOVES: readonly EventName[] = [
+  'volume-move',
+  'volume-restore',
+  'snapshot-restore',
+  'lost-host',
+]

@@ -1,5 +1,6 @@
 // Runs `npm run test:endurance`. See CONTRIBUTING.md.
 import { parseArgs } from 'node:util'
+import { missingForApplications } from '../applications/requirements.ts'
 import { hasDnsmasq } from '../dhcp.ts'
 import { missingForSickShop } from '../drover/sick-shop.ts'
 import { missingLabRequirements } from '../requirements.ts'
@@ -46,7 +47,11 @@ const findMissingRequirement = (): string | null => {
   const [missing] = missingLabRequirements()
   if (missing !== undefined) return `needs ${missing.what}: ${missing.how}`
   if (!hasDnsmasq()) return "needs Debian's dnsmasq-base"
-  return missingForSickShop() ?? ((process.env['K3S_NEXT_BIN'] ?? '') === '' ? 'needs K3S_NEXT_BIN' : null)
+  return (
+    missingForSickShop() ??
+    missingForApplications() ??
+    ((process.env['K3S_NEXT_BIN'] ?? '') === '' ? 'needs K3S_NEXT_BIN' : null)
+  )
 }
 
 const reportFailure = (reason: string, played: readonly Round[]): void => {
@@ -59,8 +64,10 @@ const playSequence = async (rounds: readonly Round[]): Promise<readonly RoundRes
   const results: RoundResult[] = []
   log(`rounds: ${rounds.map(formatRound).join(' ')}`)
   const tour = await bootHosts()
+  let stopClient = (): Promise<void> => Promise.resolve()
   try {
     const site = await setUpSite(tour)
+    stopClient = site.stopClient
     await recover(site)
     for (const round of rounds) {
       const result = await playRound(site, round, results)
@@ -74,6 +81,7 @@ const playSequence = async (rounds: readonly Round[]): Promise<readonly RoundRes
     log(await tour.type('drover status 2>&1 || true; kubectl get pods -A -o wide 2>&1 || true'))
     reportFailure((error as Error).message, rounds.slice(0, results.length + 1))
   } finally {
+    await stopClient()
     await tour.close()
   }
   return results

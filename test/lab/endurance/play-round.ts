@@ -1,11 +1,11 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { findPrintedCommands, splitAdvice } from '../../kit/printed-commands.ts'
-import { psqlCommand } from '../drover/ledger-site.ts'
+import { checkAnswers, checkApplications } from '../applications/check.ts'
 import type { Host } from '../host.ts'
 import type { Round } from './draw.ts'
-import { EVENTS } from './events.ts'
-import { findHiddenOutages, findLostWrites, type Order, timeOf } from './promises.ts'
-import { log, type Site, typeUntilSuccess } from './site.ts'
+import { EVENTS, RESTORES_AND_MOVES } from './events.ts'
+import { findHiddenOutages, type Order } from './promises.ts'
+import { log, type Site } from './site.ts'
 
 const OVERLAP_AFTER_MS = 15_000
 const POLL_MS = 10_000
@@ -85,17 +85,11 @@ const watchStatusDuring = async (site: Site, work: Promise<void>): Promise<void>
     if (!isServing(site, 0)) await readStatus(site)
 }
 
-const findBrokenPromises = async ({ tour, seen }: Site): Promise<readonly string[]> => {
-  const orders = [...seen.orders]
-  const rows = await typeUntilSuccess(tour, psqlCommand('select n from orders'))
-  const lost = findLostWrites({ ...seen, orders }, new Set(rows.split('\n').map(Number)))
-  const hidden = findHiddenOutages(seen)
-  if (lost.length === 0) return hidden
-  return [
-    ...hidden,
-    `${String(lost.length)} acknowledged writes are lost, from ${timeOf(Math.min(...lost))} on`,
-  ]
-}
+/** A round of several events may interrupt its command, which then promises nothing. */
+const findEarlySuccess = async ({ applications }: Site, round: Round): Promise<readonly string[]> =>
+  round.every(({ name }) => RESTORES_AND_MOVES.includes(name))
+    ? (await checkAnswers(applications)).map((problem) => `after the command has returned, ${problem}`)
+    : []
 
 export type RoundResult = {
   readonly round: Round
@@ -114,9 +108,14 @@ export const playRound = async (
 ): Promise<RoundResult> => {
   const began = Date.now()
   await watchStatusDuring(site, runEvents(site, round))
+  const early = await findEarlySuccess(site, round)
   const commands = await recover(site)
   const orders = site.seen.orders.filter(({ at }) => at >= began)
   const reported = earlier.flatMap((result) => result.failures)
-  const failures = (await findBrokenPromises(site)).filter((failure) => !reported.includes(failure))
+  const failures = [
+    ...early,
+    ...(await checkApplications(site.applications, site.seen.statedLosses)),
+    ...findHiddenOutages(site.seen).filter((failure) => !reported.includes(failure)),
+  ]
   return { round, orders, commands, failures }
 }

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { findHiddenOutages, findLostWrites, noObservations } from './promises.ts'
+import { findHiddenOutages, noObservations } from './promises.ts'
 
 const period = (from, to) => ({ from: from * 1000, to: to * 1000 })
 const every = (seconds) => Array.from({ length: 600 / seconds }, (_, at) => at * seconds * 1000)
@@ -37,9 +37,4 @@ it.each([
   ],
 ])('an outage of five minutes with %s', (_, seen, expected) => {
   expect(findHiddenOutages({ ...withOutageUntil(360), ...seen })).toEqual(expected)
-})
-
-it('a write is lost if it was acknowledged, is missing, and is outside the stated loss', () => {
-  const orders = [1, 2, 3, 4, 5].map((at) => ({ at, isAcknowledged: at !== 2 }))
-  expect(findLostWrites({ orders, statedLosses: [{ from: 4, to: 4 }] }, new Set([1]))).toEqual([3, 5])
 })

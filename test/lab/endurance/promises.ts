@@ -1,8 +1,8 @@
 // Judges what the client and the admin have seen. All times are Unix times in ms.
+import type { Period, StatedLoss } from '../applications/writes.ts'
 
-/** `at` is also the row that the order writes. */
+/** A write to PostgreSQL. Outages are those of the application that has two replicas. */
 export type Order = { readonly at: number; readonly isAcknowledged: boolean }
-export type Period = { readonly from: number; readonly to: number }
 
 export type Observations = {
   readonly orders: Order[]
@@ -11,10 +11,10 @@ export type Observations = {
   readonly heartbeats: number[]
   /** When `drover status` has called the cluster healthy. */
   readonly healthyAt: number[]
-  /** Shutdowns and moves, which stop the database because the admin has asked for it. */
+  /** Shutdowns, moves and restores, which stop an application because the admin has asked for it. */
   readonly plannedStops: Period[]
-  /** The writes that a recovery has said it would lose. */
-  readonly statedLosses: Period[]
+  /** The writes that a recovery or a restore has said it would lose. */
+  readonly statedLosses: StatedLoss[]
 }
 
 export const OUTAGE_LIMIT_MS = 120_000
@@ -31,7 +31,7 @@ export const noObservations = (): Observations => ({
 })
 
 export const timeOf = (at: number): string => new Date(at).toISOString().slice(11, 19)
-export const contains = ({ from, to }: Period, at: number): boolean => from <= at && at <= to
+const contains = ({ from, to }: Period, at: number): boolean => from <= at && at <= to
 
 /** An order that gets through now and then doesn't end an outage. */
 const MIN_RECOVERY_MS = 5000
@@ -78,13 +78,3 @@ export const findHiddenOutages = (seen: Observations): readonly string[] =>
         ...(healthyAt === undefined ? [] : [`the status said healthy at ${timeOf(healthyAt)}, in ${name}`]),
       ]
     })
-
-/** Returns the acknowledged orders that the database lacks, although no recovery has said so. */
-export const findLostWrites = (
-  { orders, statedLosses }: Pick<Observations, 'orders' | 'statedLosses'>,
-  rows: ReadonlySet<number>,
-): readonly number[] =>
-  orders
-    .filter(({ at, isAcknowledged }) => isAcknowledged && !rows.has(at))
-    .map(({ at }) => at)
-    .filter((at) => !statedLosses.some((loss) => contains(loss, at)))

@@ -1,22 +1,18 @@
-// The quick start's cluster with the application, its client, and an admin who gets the alerts.
-import { writeFileSync } from 'node:fs'
-import { join } from 'node:path'
-import { createInterface } from 'node:readline'
+// The quick start's cluster with the applications, their client, and an admin who gets the alerts.
+import { deployApplications } from '../applications/deploy.ts'
+import { buildImages, preloadImages } from '../applications/images.ts'
 import { startDhcp, switchToDhcp } from '../dhcp.ts'
+import { changeSpec, pasteDumpLine } from '../drover/application-operations.ts'
 import { startRequestRecorder } from '../drover/host-loss.ts'
 import { nextK3sBinary } from '../drover/k3s-binary.ts'
-import { psqlCommand } from '../drover/ledger-site.ts'
 import { openQuickStart, type QuickStart } from '../drover/quick-start.ts'
 import { VIP } from '../drover/shop.ts'
 import { HOST_MEMORY_MB } from '../drover/sick-shop.ts'
 import { VIP_PROVIDER, vipPackagesFor } from '../drover/vip.ts'
-import { buildPostgresImage } from '../drover/volume-lab.ts'
-import { provideRestic, setYamlFields, typeAndAgree } from '../drover/walkthrough.ts'
-import { K3S_PRELOAD_FOLDER } from '../host-extras.ts'
+import { provideRestic, typeAndAgree } from '../drover/walkthrough.ts'
 import type { Host } from '../host.ts'
 import { limitMemory } from '../sickness.ts'
 import { until } from '../until.ts'
-import { APPLICATION, ORDER_PATH } from './application.ts'
 import { noObservations, type Observations, timeOf } from './promises.ts'
 
 const installed = vipPackagesFor(VIP_PROVIDER)
@@ -36,16 +32,6 @@ const recordRequest = ({ alerts, heartbeats }: Observations, line: string): void
   if (type === 'over') for (const alert of alerts) if (alert.cause === cause) alert.to = Date.now()
 }
 
-const startClient = ({ lab }: QuickStart, { orders }: Observations): void => {
-  const argv = [process.execPath, join(import.meta.dirname, 'client.ts'), `http://${VIP}${ORDER_PATH}`]
-  const { stdout } = lab.spawnAdmin(argv)
-  if (stdout !== null)
-    createInterface({ input: stdout }).on('line', (line) => {
-      const [at, result] = line.split(' ')
-      orders.push({ at: Number(at), isAcknowledged: result === 'ok' })
-    })
-}
-
 /** Repeats a command, such as one of kubectl while its server is down. */
 export const typeUntilSuccess = ({ type }: QuickStart, line: string): Promise<string> =>
   until(line, () => type(line).catch(() => null), {
@@ -60,13 +46,11 @@ export const setUpSite = async (tour: QuickStart) => {
   const { url } = startRequestRecorder(lab, (line) => recordRequest(seen, line))
   const router = await startDhcp(lab)
   const leases: Record<string, string> = {}
-  const image = await buildPostgresImage(laptop.home)
+  const images = await buildImages(laptop.home)
   const next = await nextK3sBinary(laptop.home, tour.k3s)
 
   const equip = async (host: Host): Promise<void> => {
-    await host.writeFile(`${K3S_PRELOAD_FOLDER}/agent/images/postgres.tar`, image)
-    // Without this file, k3s imports every archive again at each start. Hosts with a registry don't wait for that.
-    await host.writeFile(`${K3S_PRELOAD_FOLDER}/agent/images/.cache.json`, '')
+    await preloadImages(host, images)
     await host.must('systemctl enable ssh')
     await limitMemory(lab, host, HOST_MEMORY_MB)
   }
@@ -77,29 +61,25 @@ export const setUpSite = async (tour: QuickStart) => {
     log(screen.trimEnd().split('\n').slice(-3).join('\n'))
     return screen
   }
-  const changeSpec = async (fields: string): Promise<void> => {
-    await tour.type('drover get spec home >home.yaml')
-    setYamlFields(join(laptop.home, 'drover/home.yaml'), fields)
-    await type('drover apply -f home.yaml')
-  }
+  const admin = { tour, type }
 
   await Promise.all([tour.type(tour.blocks.install), ...lab.hosts().map(equip)])
   const alerting = `--alert-url ${url}/hook --heartbeat-url ${url}/ping`
   await type(`${tour.blocks.up} ${alerting} --recovery-key-file recovery.key`)
-  await changeSpec(`vip: { address: ${VIP}, by: ${VIP_PROVIDER} }`)
+  await changeSpec(admin, `vip: { address: ${VIP}, by: ${VIP_PROVIDER} }`)
   await provideRestic(tour)
   await type(`drover artifacts import ${next.path} --version ${next.version}`)
-  writeFileSync(join(laptop.home, 'drover/application.json'), APPLICATION)
-  await type('kubectl apply -f application.json')
-  await typeUntilSuccess(tour, psqlCommand('create table if not exists orders (n bigint primary key)'))
-  await typeUntilSuccess(tour, `curl -sm 5 "http://${VIP}${ORDER_PATH}?$(date +%s)" | grep -qx '[0-9]*'`)
-  startClient(tour, seen)
+  const applications = await deployApplications(tour, 'two')
+  await pasteDumpLine(admin)
+  const stopClient = applications.client.keepWriting(VIP, ({ collection, from, isAcknowledged }) => {
+    if (collection === 'users') seen.orders.push({ at: from, isAcknowledged })
+  })
 
   return {
-    tour,
+    ...admin,
     seen,
-    type,
-    changeSpec,
+    applications,
+    stopClient,
     nextVersion: next.version,
     servers: lab.hosts(),
     /** The host gets this address at its next boot. */
