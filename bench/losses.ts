@@ -1,14 +1,21 @@
 import { existsSync, globSync, readFileSync } from 'node:fs'
 import { findRestic } from '../test/kit/restic.ts'
 import { TEST_S3_CREDENTIALS } from '../test/kit/s3/s3-server.ts'
-import { type LedgerSite, openLedgerSite, psqlCommand, SERVERS } from '../test/lab/drover/ledger-site.ts'
+import { type BucketSite, openBucketSite, SERVERS } from '../test/lab/drover/bucket-site.ts'
 import { runOn } from '../test/lab/drover/recovery-story.ts'
+import { applyObjects, namespaceObject, postgresWorkload } from '../test/lab/drover/volume-lab.ts'
 import type { Host } from '../test/lab/host.ts'
 import { k3sLabelOf, rowsWithoutLab } from './on-site.ts'
 import type { BenchRow } from './row.ts'
 
 const TITLE = 'a lost site and a move'
 const VOLUME = '/var/lib/rancher/k3s/storage/*_db_data-orders-0'
+const SPEC = `options: { disable: [traefik, metrics-server, servicelb, coredns] }
+volumeBackups: { claims: [{ namespace: db, mode: stop }] }
+`
+
+const psqlCommand = (query: string): string =>
+  `kubectl --request-timeout 10s exec -n db orders-0 -- psql -U postgres -qAtc "${query}"`
 
 const timed = async (work: () => Promise<unknown>): Promise<number> => {
   const start = performance.now()
@@ -26,7 +33,7 @@ const compare = (name: string, [drover, plain]: readonly [number, number], targe
 const addGigabyte = (host: Host, prefix: string): Promise<string> =>
   runOn(host, `cd ${VOLUME}; head -c 1GB /dev/urandom | split -a 3 -d -b 1MB - ${prefix}`)
 
-const measureSite = async (site: LedgerSite, restic: string): Promise<BenchRow> => {
+const measureSite = async (site: BucketSite, restic: string): Promise<BenchRow> => {
   const { lab } = site.tour
   const two = lab.host('two')
   await addGigabyte(two, 'a')
@@ -46,7 +53,7 @@ const measureSite = async (site: LedgerSite, restic: string): Promise<BenchRow> 
 }
 
 /** Returns the seconds for stopping the database, copying its volume with rsync, and starting it. */
-const measureRsync = async (site: LedgerSite, from: Host, onto: Host): Promise<number> => {
+const measureRsync = async (site: BucketSite, from: Host, onto: Host): Promise<number> => {
   for (const host of [from, onto]) {
     await host.writeFile('/usr/bin/rsync', readFileSync('/usr/bin/rsync'), 0o755)
     await host.writeFile('/usr/lib/libpopt.so.0', readFileSync(globSync('/usr/lib/*/libpopt.so.0')[0] ?? ''))
@@ -64,7 +71,7 @@ const measureRsync = async (site: LedgerSite, from: Host, onto: Host): Promise<n
   })
 }
 
-const measureMove = async (site: LedgerSite): Promise<BenchRow> => {
+const measureMove = async (site: BucketSite): Promise<BenchRow> => {
   const { lab } = site.tour
   const from = lab.host(await site.type("kubectl get pod -n db orders-0 -o jsonpath='{.spec.nodeName}'"))
   const onto = lab.host(from.name === 'new-two' ? 'new-three' : 'new-two')
@@ -89,8 +96,16 @@ export const measureLosses = async (): Promise<readonly BenchRow[]> => {
   if (skipped !== null) return skipped
   if (restic === null || !existsSync('/usr/bin/rsync') || process.env['K3S_IMAGES'] === undefined)
     return [{ name: TITLE, value: 'needs restic, rsync, K3S_BIN and K3S_IMAGES' }]
-  const site = await openLedgerSite('bench-losses')
+  const site = await openBucketSite('bench-losses', SPEC)
   try {
+    await applyObjects(site.tour.lab.host('one'), [
+      namespaceObject('db'),
+      postgresWorkload('db', 'orders', 'two'),
+    ])
+    await site.awaitOutput(
+      psqlCommand('create table if not exists orders (n serial primary key); select 42'),
+      /^42$/m,
+    )
     const rows = [await measureSite(site, restic), await measureMove(site)]
     return rows.map((row) => ({ ...row, k3s: k3sLabelOf(site.tour) }))
   } finally {

@@ -1,15 +1,9 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { findRestic } from '../kit/restic.ts'
+import { buildImages, preloadImages } from './applications/images.ts'
 import { skipWithoutLabInternet } from './drover/lab-internet.ts'
 import { type OnlineQuickStart, openOnlineQuickStart, registryArchives } from './drover/online-quick-start.ts'
-import {
-  applyObjects,
-  buildPostgresImage,
-  importImage,
-  inPod,
-  namespaceObject,
-  postgresWorkload,
-} from './drover/volume-lab.ts'
+import { applyObjects, inPod, namespaceObject, postgresWorkload } from './drover/volume-lab.ts'
 import { waitUntilHealthy } from './guest/quick-start-tests.ts'
 import { skipOrFail } from './skip-or-fail.ts'
 import { until } from './until.ts'
@@ -52,6 +46,7 @@ describe.skipIf(skipOrFail() || skipWithoutPods() || skipWithoutLabInternet(SCEN
         name: SCENARIO,
         hosts: ['one', 'two', 'three'].map((name) => ({ name })),
       })
+      await preloadImages(tour.lab.host('one'), await buildImages(tour.laptop.home))
       await tour.type(tour.blocks.install)
     }, LONG.timeout)
     afterAll(() => tour.close())
@@ -76,7 +71,6 @@ describe.skipIf(skipOrFail() || skipWithoutPods() || skipWithoutLabInternet(SCEN
           `drover artifacts import ${restic} --kind restic --arch ${process.arch === 'arm64' ? 'arm64' : 'amd64'}`,
         )
         const one = tour.lab.host('one')
-        await importImage(one, await buildPostgresImage(tour.laptop.home))
         await applyObjects(one, [namespaceObject('shop'), postgresWorkload('shop', 'db', 'one')])
         await sql('create table orders as select generate_series(1, 1000) n; checkpoint')
         await awaitOutput(

@@ -3,7 +3,13 @@ import { DatabaseSync } from 'node:sqlite'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { RESERVED_DISK_BYTES } from '../../packages/coordinator/src/system/free-space.ts'
 import { findRestic } from '../kit/restic.ts'
-import { skipWithoutWorkloads } from './drover/example-specs.ts'
+import { type Applications, checkApplications } from './applications/check.ts'
+import { deployApplications } from './applications/deploy.ts'
+import { buildImages, preloadImages } from './applications/images.ts'
+import { skipWithoutApplications } from './applications/requirements.ts'
+import { psqlCommand } from './applications/user-tools.ts'
+import { DATABASE_CLAIM } from './applications/writes.ts'
+import { createLaptop } from './drover/laptop.ts'
 import {
   awaitCopiesOn,
   enrolHosts,
@@ -16,18 +22,7 @@ import {
   runOn,
   takeBackups,
 } from './drover/recovery-story.ts'
-import {
-  applyHome,
-  applyObjects,
-  awaitOutput,
-  buildPostgresImage,
-  importImage,
-  importRestic,
-  inPod,
-  listVolumes,
-  namespaceObject,
-  postgresWorkload,
-} from './drover/volume-lab.ts'
+import { applyHome, awaitOutput, copyKubeconfig, importRestic, listVolumes } from './drover/volume-lab.ts'
 import type { Host } from './host.ts'
 import { skipOrFail } from './skip-or-fail.ts'
 
@@ -37,44 +32,45 @@ const POLICY = '/etc/drover/policy.json'
 const REPOSITORY = `${HOME}/volumes/home.*`
 const AGENTS = 'agents: { names: [two] }\n'
 const specWithMode = (mode: string): string =>
-  `${AGENTS}volumeBackups: { keep: 1, claims: [{ namespace: db, mode: ${mode} }] }\n`
+  `${AGENTS}volumeBackups: { keep: 1, claims: [{ namespace: accounts, name: data-accounts-postgresql-0, mode: ${mode} }] }\n`
 const SUMMARY = "select count(*), md5(string_agg(payload, '' order by n)) from orders"
 /** Enough random data for several of restic's packs. */
 const addRows = (from: number, to: number): string =>
   `insert into orders select n, (select string_agg(md5(random()::text || n || i), '') from generate_series(1, 50) i)
    from generate_series(${String(from)}, ${String(to)}) n`
 
-describe.skipIf(skipOrFail() || skipWithoutWorkloads('volume-recovery') || restic === null)(
-  "two hosts, of which the one with the coordinator and PostgreSQL's volume is lost",
+describe.skipIf(skipOrFail() || skipWithoutApplications('volume-recovery'))(
+  "two hosts, of which the one with the coordinator and the applications' volumes is lost",
   () => {
     let site: RecoveryLab
     let two: Host
-    let image: Buffer
+    let applications: Applications
     let rows: string
-    const sql = (server: Host, query: string) =>
-      inPod(server, 'db/orders-0', `psql -U postgres -Atc "${query}"`)
+    const sql = (query: string) => applications.laptop.must(psqlCommand(query))
     const countFiles = async (pattern: string) => Number((await two.sh(`ls ${pattern} | wc -l`)).stdout)
 
     beforeAll(async () => {
       site = await openRecoveryLab('volume-recovery', ['one', 'two'])
       const one = site.lab.host('one')
       two = site.lab.host('two')
-      ;[image] = await Promise.all([buildPostgresImage(site.work), installDrover(site, one)])
+      const images = await buildImages(site.work)
+      await Promise.all([installDrover(site, one), preloadImages(one, images), preloadImages(two, images)])
       await runOn(one, `drover init --advertise https://${one.address}:8443 --recovery-key-file recovery.key`)
       await Promise.all([importK3s(site, one), importRestic(one, restic ?? ''), enrolHosts(one, [one, two])])
       await applyHome(site, AGENTS)
-      await importImage(one, image)
-      await applyObjects(one, [namespaceObject('db'), postgresWorkload('db', 'orders', 'one')])
-      await sql(one, `create table orders (n int primary key, payload text); ${addRows(1, 40_000)}`)
+      const laptop = createLaptop(site.lab, { home: join(site.work, 'home'), k3s: site.k3s })
+      await copyKubeconfig(one, laptop)
+      applications = await deployApplications({ lab: site.lab, laptop }, 'one')
+      await sql(`create table orders (n int primary key, payload text); ${addRows(1, 40_000)}`)
       await applyHome(site, specWithMode('live'))
-      await awaitOutput(one, 'drover get volumes', / saved /)
-      await sql(one, addRows(40_001, 50_000))
-      rows = await sql(one, SUMMARY)
+      await awaitOutput(one, 'drover get volumes', /(?: saved .*){3}/)
+      await sql(addRows(40_001, 50_000))
+      rows = await sql(SUMMARY)
       // Another mode makes a backup due. It displaces the first one, whose data is left for a prune.
       await applyHome(site, specWithMode('stop'))
-      await awaitOutput(one, `ls ${REPOSITORY}/records | wc -l`, /^2 /)
+      await awaitOutput(one, `ls ${REPOSITORY}/records | wc -l`, /^4 /)
       await runOn(one, 'drover backup prune home --end-grace-period')
-      await awaitOutput(one, `ls ${REPOSITORY}/records | wc -l`, /^1 /)
+      await awaitOutput(one, `ls ${REPOSITORY}/records | wc -l`, /^3 /)
       await awaitOutput(one, 'drover get volumes', /on the coordinator and two\./)
       await awaitCopiesOn(two, await takeBackups(one))
       await two.writeFile('/root/recovery.key', await one.readFile('/root/recovery.key'), 0o600)
@@ -107,14 +103,15 @@ describe.skipIf(skipOrFail() || skipWithoutWorkloads('volume-recovery') || resti
       ])
     }, 900_000)
 
-    test('with more space, it finishes, the prune runs, and PostgreSQL is restored with every row', async () => {
+    test('with more space, it finishes, the prune runs, and the applications are restored with all their data', async () => {
       await two.must(`mount -o remount,size=4g ${HOME}/volumes`)
       await awaitOutput(two, `cat ${REPOSITORY}/deleted`, /data\//)
-      await importImage(two, image)
+      await copyKubeconfig(two, applications.laptop)
       await runOn(two, 'drover volume restore home --lost --yes --wait')
-      expect(await sql(two, SUMMARY)).toBe(rows)
+      expect(await checkApplications(applications)).toEqual([])
+      expect(await sql(SUMMARY)).toBe(rows)
       expect(rows).toMatch(/^50000\|/)
-      expect((await listVolumes(two))['db/data-orders-0']?.backups).not.toEqual([])
+      expect((await listVolumes(two))[DATABASE_CLAIM]?.backups).not.toEqual([])
     }, 900_000)
   },
 )

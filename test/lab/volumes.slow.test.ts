@@ -3,8 +3,12 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { findRestic } from '../kit/restic.ts'
 import { findS3Tool } from '../kit/s3/s3-tools.ts'
-import { skipWithoutWorkloads } from './drover/example-specs.ts'
+import { type Applications, checkApplications } from './applications/check.ts'
+import { deployApplications } from './applications/deploy.ts'
+import { buildImages, type Images, preloadImages } from './applications/images.ts'
+import { skipWithoutApplications } from './applications/requirements.ts'
 import { S3_CREDENTIALS_FILE, startLabS3 } from './drover/lab-s3.ts'
+import { createLaptop } from './drover/laptop.ts'
 import {
   enrolHosts,
   guideCommand,
@@ -21,10 +25,9 @@ import {
   applyHome,
   applyObjects,
   awaitOutput,
-  buildPostgresImage,
   claimObject,
+  copyKubeconfig,
   filesWorkload,
-  importImage,
   importRestic,
   inPod,
   listVolumes,
@@ -81,11 +84,12 @@ const forgedVolume = (name: string, path: string) => [
   claimObject('forged', name, { storageClassName: 'manual', volumeName: name }),
 ]
 
-describe.skipIf(skipOrFail() || skipWithoutWorkloads('volumes') || restic === null || weed === null)(
+describe.skipIf(skipOrFail() || skipWithoutApplications('volumes') || weed === null)(
   'backups of volumes with PostgreSQL and files',
   () => {
     let site = {} as RecoveryLab
-    let image = Buffer.alloc(0) as Buffer
+    let images: Images
+    let applications: Applications
     let key = ''
     let fingerprint = ''
     let one: Host
@@ -108,12 +112,12 @@ describe.skipIf(skipOrFail() || skipWithoutWorkloads('volumes') || restic === nu
       site = await openRecoveryLab('volumes', ['one', 'two'])
       one = site.lab.host('one')
       const two = site.lab.host('two')
-      ;[image] = await Promise.all([buildPostgresImage(site.work), installDrover(site, one)])
+      images = await buildImages(site.work)
+      await Promise.all([installDrover(site, one), preloadImages(one, images), preloadImages(two, images)])
       await runOn(one, `drover init --advertise https://${one.address}:8443 --recovery-key-file recovery.key`)
       key = await one.readFile('/root/recovery.key')
       await Promise.all([importK3s(site, one), importRestic(one, restic ?? ''), enrolHosts(one, [one, two])])
       await applyHome(site, 'agents: { names: [two] }')
-      await Promise.all([one, two].map((host) => importImage(host, image)))
       await applyObjects(one, [
         ...['shop', 'db', 'forged'].map(namespaceObject),
         ...['files', 'scratch'].flatMap((name) => filesWorkload('shop', name, 'one')),
@@ -278,20 +282,24 @@ describe.skipIf(skipOrFail() || skipWithoutWorkloads('volumes') || restic === nu
     })
 
     test('after its host is destroyed, replacing it restores every committed row', async () => {
+      const laptop = createLaptop(site.lab, { home: join(site.work, 'home'), k3s: site.k3s })
+      await copyKubeconfig(one, laptop)
+      applications = await deployApplications({ lab: site.lab, laptop }, 'two')
       await addRows(1001, 2000)
       await awaitOutput(one, 'drover volume backup home', /^(?!.*wasn't).*backed up/)
       await addRows(2001, 2001)
       await site.lab.host('two').powerCut()
       const three = await site.addHost('three')
       await enrolHosts(one, [three])
-      await three.writeFile('/var/lib/rancher/k3s/agent/images/postgres.tar', image)
+      await preloadImages(three, images)
       await awaitOutput(one, 'k3s kubectl get nodes', /two NotReady/)
       await awaitOutput(
         one,
         'drover replace host two --with three',
-        /backups of the volumes on two: db\/data-dumped-0 \(backed up \d+ \w+ ago\)/,
+        /backups of the volumes on two: \S+ \(backed up \d+ \w+ ago\)/,
       )
       await runOnTerminal(one, 'drover replace host two --with three', [[/Approve this plan/, 'y']])
+      expect(await checkApplications(applications)).toEqual([])
       expect(await rowsIn()).toEqual(['2000|2001000', '2000|2001000'])
       expect(await inPod(one, FILES, FINGERPRINT)).toBe(fingerprint)
     }, 900_000)
@@ -309,7 +317,7 @@ describe.skipIf(skipOrFail() || skipWithoutWorkloads('volumes') || restic === nu
       await awaitOutput(one, 'drover backup target list -o json', /"pending": 0/)
       await Promise.all([one.powerCut(), site.lab.host('three').powerCut()])
       const four = await site.addHost('four')
-      await installDrover(site, four)
+      await Promise.all([installDrover(site, four), preloadImages(four, images)])
       await four.writeFile('/root/s3.env', S3_CREDENTIALS_FILE)
       await recoverCoordinator(
         four,
@@ -319,8 +327,9 @@ describe.skipIf(skipOrFail() || skipWithoutWorkloads('volumes') || restic === nu
       await Promise.all([importK3s(site, four), importRestic(four, restic ?? ''), enrolHosts(four, [four])])
       const restore = 'drover restore home --latest --onto four --without three --confirm home --wait'
       const output = await runOn(four, restore)
-      await importImage(four, image)
+      await copyKubeconfig(four, applications.laptop)
       await runOn(four, `${/(?<=To restore them: ).*/.exec(output)?.[0] ?? 'false'} --yes --wait`)
+      expect(await checkApplications(applications)).toEqual([])
       expect(await rowsIn(four)).toEqual(['3000|4501500', '3000|4501500'])
       expect(await inPod(four, FILES, FINGERPRINT)).toBe(fingerprint)
     }, 1_200_000)

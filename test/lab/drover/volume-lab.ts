@@ -1,33 +1,17 @@
-import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Volume } from '@drover/protocol/volumes'
-import { runOrThrow } from '../command.ts'
+import { POSTGRES_IMAGE } from '../applications/images.ts'
 import type { Host } from '../host.ts'
 import { until } from '../until.ts'
-import { packImageArchive } from './image-archive.ts'
+import type { Laptop } from './laptop.ts'
 import { type RecoveryLab, runOn } from './recovery-story.ts'
 
-export const POSTGRES_IMAGE = 'docker.io/library/postgres:lab'
-
-/** Packs this machine's PostgreSQL, with its libraries and a shell, as an image archive. */
-export const buildPostgresImage = async (work: string): Promise<Buffer> => {
-  const [version = ''] = readdirSync('/usr/lib/postgresql')
-  const home = `/usr/lib/postgresql/${version}`
-  const folder = join(work, 'postgres-image')
-  mkdirSync(join(folder, 'etc'), { recursive: true })
-  writeFileSync(join(folder, 'etc/passwd'), 'postgres:x:999:999::/data:/bin/sh\n')
-  const script = `programs="$(echo ${home}/bin/*) /bin/sh /bin/sleep"
-    libraries=$(ldd $programs | grep -o '/[^ ]* (' | tr -d ' (' | sort -u)
-    tar chf layer.tar --hard-dereference --exclude=bitcode --exclude=llvmjit* --exclude=man etc $programs $libraries ${home}/lib /usr/share/postgresql/${version} 2>/dev/null`
-  await runOrThrow(['sh', '-c', `${script} || test -s layer.tar`], { cwd: folder })
-  const config = { Env: [`PATH=${home}/bin:/bin`, 'PGHOST=127.0.0.1'], User: '999' }
-  return readFileSync(await packImageArchive(folder, [POSTGRES_IMAGE], config))
-}
-
-/** Imports the image on a host whose k3s is running. */
-export const importImage = async (host: Host, image: Buffer): Promise<void> => {
-  await host.writeFile('/root/image.tar', image)
-  await runOn(host, 'k3s ctr --namespace k8s.io images import image.tar && rm image.tar')
+/** Makes the laptop's kubectl and Helm use this server, as its admin. */
+export const copyKubeconfig = async (server: Host, { home }: Laptop): Promise<void> => {
+  const kubeconfig = await server.readFile('/etc/rancher/k3s/k3s.yaml')
+  mkdirSync(join(home, '.kube'), { recursive: true })
+  writeFileSync(join(home, '.kube/config'), kubeconfig.replace('127.0.0.1', server.address), { mode: 0o600 })
 }
 
 export const importRestic = async (coordinator: Host, restic: string): Promise<void> => {
@@ -85,18 +69,13 @@ export const filesWorkload = (namespace: string, name: string, node: string): re
   ]
 }
 
-const START_POSTGRES = `[ -e /data/pg/PG_VERSION ] || initdb -D /data/pg -A trust --no-locale
-echo 'host all all all trust' >/data/pg/pg_hba.conf
-exec postgres -D /data/pg -c unix_socket_directories= -c jit=off`
-
 /** A StatefulSet of PostgreSQL, whose claim is `data-NAME-0`. */
 export const postgresWorkload = (namespace: string, name: string, node: string): object => {
   const readinessProbe = { tcpSocket: { port: 5432 }, periodSeconds: 2 }
-  const container = {
-    image: POSTGRES_IMAGE,
-    command: ['sh', '-c', `${START_POSTGRES} -h '*'`],
-    readinessProbe,
-  }
+  // With PGHOST, psql can't reach the temporary server that initialises the folder.
+  const variables = { PGDATA: '/data/pg', PGHOST: '127.0.0.1', POSTGRES_HOST_AUTH_METHOD: 'trust' }
+  const env = Object.entries(variables).map(([variable, value]) => ({ name: variable, value }))
+  const container = { image: POSTGRES_IMAGE, env, readinessProbe }
   const spec = {
     ...podTemplate(name, node, container),
     volumeClaimTemplates: [{ metadata: { name: 'data' }, spec: CLAIM_SPEC }],
@@ -144,11 +123,15 @@ export const awaitOutput = async (host: Host, command: string, pattern: RegExp):
 }
 
 /** Applies the spec of `home`, whose only server is `one`. */
-export const applyHome = async ({ lab, k3s }: RecoveryLab, more: string): Promise<string> => {
+export const applyHome = async (
+  { lab, k3s }: RecoveryLab,
+  more: string,
+  disabled: readonly string[] = [],
+): Promise<string> => {
   const spec = `cluster: home
 k3s: { version: ${k3s.version} }
 servers: { names: [one] }
-options: { disable: [traefik, metrics-server, servicelb, coredns] }
+options: { disable: [${['metrics-server', ...disabled].join(', ')}] }
 ${more}`
   await lab.host('one').writeFile('/root/home.yaml', spec)
   return runOn(lab.host('one'), 'drover apply -f home.yaml --yes --wait')

@@ -1,47 +1,24 @@
-// A site that `drover up` has made, with a bucket, PostgreSQL, and a client that commits numbered rows.
+// A site that `drover up` has made, with a firewall, a bucket and the applications' images.
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { findRestic } from '../../kit/restic.ts'
 import { findS3Tool } from '../../kit/s3/s3-tools.ts'
+import { buildImages, preloadImages } from '../applications/images.ts'
 import type { Host } from '../host.ts'
-import { K3S_PRELOAD_FOLDER } from '../host-extras.ts'
 import type { HostSpec } from '../host-spec.ts'
 import { until } from '../until.ts'
 import { S3_CREDENTIALS_FILE, startLabS3 } from './lab-s3.ts'
-import { openQuickStart, type QuickStart } from './quick-start.ts'
-import { buildPostgresImage, namespaceObject, postgresWorkload } from './volume-lab.ts'
+import { openQuickStart } from './quick-start.ts'
 
 export const SERVERS = ['one', 'two', 'three']
 const SPEC = `servers: { names: [${SERVERS.join()}] }
-options: { disable: [traefik, metrics-server, servicelb, coredns] }
-volumeBackups: { claims: [{ namespace: db, mode: stop }] }
 network: { node: 10.0.0.0/24 }
-firewall: { admins: [10.0.0.0/24], window: 180, expose: [{ ports: [6443], to: admins }] }
+firewall: { admins: [10.0.0.0/24], window: 180, expose: [{ ports: [80, 6443], to: admins }] }
 `
 const WAIT = { limitMs: 300_000, everyMs: 2000 }
 
-export const psqlCommand = (query: string): string =>
-  `kubectl --request-timeout 10s exec -n db orders-0 -- psql -U postgres -qAtc "${query}"`
-
-/** Commits one row after another, until it is stopped. Returns the numbers that were acknowledged. */
-const startClient = ({ laptop }: QuickStart): (() => Promise<readonly number[]>) => {
-  const stop = new AbortController()
-  const acknowledged: number[] = []
-  const insert = `timeout 15 ${psqlCommand('insert into orders default values returning n')} 2>/dev/null; sleep 0.5`
-  const ended = (async () => {
-    while (!stop.signal.aborted) {
-      const { stdout } = await laptop.sh(`set +e; ${insert}`)
-      if (/^\d+$/.test(stdout.trim())) acknowledged.push(Number(stdout))
-    }
-  })()
-  return async () => {
-    stop.abort()
-    await ended
-    return acknowledged
-  }
-}
-
-export const openLedgerSite = async (name: string) => {
+/** `fields` are added to the spec. */
+export const openBucketSite = async (name: string, fields: string) => {
   const tour = await openQuickStart({
     name,
     bridges: ['10.0.0.1/24', '10.8.0.1/24'].map((address, at) => ({ name: `br${String(at)}`, address })),
@@ -59,17 +36,15 @@ export const openLedgerSite = async (name: string) => {
     const saw = (): Promise<string> => tour.type(`${line} 2>&1 || true`)
     return until(line, () => saw().then((text) => (pattern.test(text) ? text : null)), { ...WAIT, saw })
   }
-  const image = await buildPostgresImage(laptop.home)
-  const preload = (host: Host) => host.writeFile(`${K3S_PRELOAD_FOLDER}/agent/images/postgres.tar`, image)
+  const images = await buildImages(laptop.home)
+  const preload = (host: Host) => preloadImages(host, images)
   const [endpoint] = await Promise.all([
     startLabS3(lab, findS3Tool('weed') ?? '', join(laptop.home, 's3')),
     tour.type(tour.blocks.install),
     ...lab.hosts().map(preload),
   ])
-  write('home.yaml', `cluster: home\nk3s: { version: ${k3s.version}, origin: cache }\n${SPEC}`)
+  write('home.yaml', `cluster: home\nk3s: { version: ${k3s.version}, origin: cache }\n${SPEC}${fields}`)
   write('s3.env', S3_CREDENTIALS_FILE)
-  const items = [namespaceObject('db'), postgresWorkload('db', 'orders', 'two')]
-  write('orders.json', JSON.stringify({ apiVersion: 'v1', kind: 'List', items }))
   const bucket = `s3://backups/drover --endpoint ${endpoint} --credentials-file s3.env`
   const began = performance.now()
   await type(`${tour.blocks.up} --recovery-key-file recovery.key --yes`)
@@ -77,11 +52,7 @@ export const openLedgerSite = async (name: string) => {
   await type(
     `drover artifacts import ${findRestic() ?? ''} --kind restic --arch ${process.arch === 'arm64' ? 'arm64' : 'amd64'}`,
   )
-  await type(`drover backup target add offsite ${bucket}; kubectl apply -f orders.json`)
-  await awaitOutput(
-    psqlCommand('create table if not exists orders (n serial primary key); select 42'),
-    /^42$/m,
-  )
+  await type(`drover backup target add offsite ${bucket}`)
   return {
     tour,
     bucket,
@@ -89,12 +60,6 @@ export const openLedgerSite = async (name: string) => {
     upSeconds,
     type,
     awaitOutput,
-    startClient: () => startClient(tour),
-    rows: async (): Promise<readonly number[]> =>
-      (await awaitOutput(psqlCommand('select n from orders order by n'), /^[\d\n]+$/))
-        .trim()
-        .split('\n')
-        .map(Number),
     /** Backs everything up, and waits until the bucket has it. */
     backUp: async (): Promise<void> => {
       await type('drover volume backup home; drover snapshot create home --wait')
@@ -109,4 +74,4 @@ export const openLedgerSite = async (name: string) => {
   }
 }
 
-export type LedgerSite = Awaited<ReturnType<typeof openLedgerSite>>
+export type BucketSite = Awaited<ReturnType<typeof openBucketSite>>
