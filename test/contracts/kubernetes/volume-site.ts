@@ -63,12 +63,16 @@ const actionsOf = (site: ReturnType<typeof useVolumeSite>, state: { readonly clu
       const isBusy = [...coordinator.context.state.orders.values()].some(({ endedAt }) => endedAt === null)
       coordinator.clock.advance(isBusy ? 0 : 2000)
     }
+    // A real API server needs longer than a scripted host.
+    const { hostWaitTimeoutMs } = coordinator.context
+    Object.assign(coordinator.context, { hostWaitTimeoutMs: 10_000 })
     let isOver = false
     const target = { coordinator, token: await coordinator.token('admin'), onSleep }
     const command = runCliAgainst(target, line.replace(/^drover /, '').split(' ')).finally(
       () => (isOver = true),
     )
     await site.runUntil(() => isOver)
+    Object.assign(coordinator.context, { hostWaitTimeoutMs })
     const { code, out, err } = await command
     expect(code, `${out}${err}`).toBe(expectedCode)
     return `${out}${err}`.replaceAll(/\s+/g, ' ')
@@ -117,7 +121,6 @@ export const useKubernetesVolumeSite = () => {
       hostOf: (root) => hosts[hosts.findIndex((one) => one.root === root)].host,
       kubectl: ['sh', '-c', EXEC, 'sh', state.pods],
     }
-    site.fixture.coordinator.context.hostWaitTimeoutMs = 30_000
   })
   afterEach(async () => {
     site.roots = ownRoots

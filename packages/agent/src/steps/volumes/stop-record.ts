@@ -14,19 +14,20 @@ const STOP_ANNOTATION = 'drover.io/stopped-for'
 
 type Move = { readonly claim: ClaimRef; readonly from: string; readonly volume: string }
 
+/** The record is the new volume, the digest of the workloads, and the pods that had ended. */
 const recordFor = async (host: HostReader, { claim, volume }: Move): Promise<string> => {
   const workloads = (await listWorkloads(host, claim)).filter((one) => podSpecFor(one, claim) !== undefined)
   const pods = await listClaimPods(host, claim)
   if (!pods.every(hasEnded) || workloads.some((one) => one.spec.replicas > 0 && createsPodFor(one, claim)))
     return usedRecordOf(volume)
-  const users = [
-    ...workloads.map(({ metadata }) => `${metadata.uid} ${String(metadata.generation)}`),
-    // The pods that the stop has ended may still be listed.
-    ...pods
-      .filter(({ metadata }) => metadata.deletionTimestamp === undefined)
-      .map(({ metadata }) => metadata.name),
-  ]
-  return `${volume} ${hash('sha256', users.toSorted().join())}`
+  const generations = workloads.map(({ metadata }) => `${metadata.uid} ${String(metadata.generation)}`)
+  // The pods that the stop has ended may still be listed.
+  const ended = pods.filter(({ metadata }) => metadata.deletionTimestamp === undefined)
+  return [
+    volume,
+    hash('sha256', generations.toSorted().join()),
+    ...ended.map(({ metadata }) => metadata.name),
+  ].join(' ')
 }
 
 const usedRecordOf = (volume: string): string => `${volume} used`
@@ -52,8 +53,12 @@ export const recordStop = async (host: HostWriter, move: Move): Promise<void> =>
 /** True if nothing has used the claim since its stop. Once it is false, it stays so for this move. */
 export const confirmStop = async (host: HostWriter, move: Move): Promise<boolean> => {
   const used = usedRecordOf(move.volume)
-  const record = await readRecord(host, move)
-  if (record !== used && record === (await recordFor(host, move))) return true
+  const record = (await readRecord(host, move)) ?? used
+  const current = await recordFor(host, move)
+  // An ended pod may have been deleted since, as by the bind of another of its claims.
+  const recorded = new Set(record.split(' '))
+  if (record !== used && current !== used && current.split(' ').every((part) => recorded.has(part)))
+    return true
   await writeRecord(host, move, used)
   return false
 }

@@ -20,8 +20,7 @@ import {
 import { WAIT_RENEWAL_MS } from '../../core/planner/waits/timers.ts'
 import { submitOrders } from '../../hosts/orders/submit-order.ts'
 
-type Deps = OrderDeps &
-  Pick<Context, 'backups' | 'uploads' | 'hostWaitTimeoutMs' | 'withLock' | 'emitEvent' | 'wake'>
+type Deps = OrderDeps & Pick<Context, 'backups' | 'uploads' | 'hostWaitTimeoutMs' | 'withLock' | 'emitEvent'>
 
 /** The decisions of one planner pass (round) for a cluster, and the cluster's run as it was before that pass. */
 export type DecidedPlanningRound = {

@@ -11,14 +11,13 @@ import { reportedSnapshotsOf } from '../../backups/snapshots/reported-snapshots.
 import { memberIdsIn, openRequests } from '../../fleet/state/queries.ts'
 import { requestInventoryRefresh } from '../../hosts/queries/request-reports.ts'
 import { closeRequest, type ClosedRequest } from '../../store/requests.ts'
-import { submitRequest } from '../requests/requests.ts'
 import { describeOsUpdateOutcome } from '../maintenance/plan-os-update.ts'
 import { formatNameList } from '@drover/protocol/summary'
 import { claimNameOf } from '@drover/protocol/volumes'
 
 type Deps = CommitDeps &
   PlanningDeps &
-  Pick<Context, 'backups' | 'uploads' | 'hostWaitTimeoutMs' | 'hub' | 'withLock' | 'log' | 'wake'>
+  Pick<Context, 'backups' | 'uploads' | 'hostWaitTimeoutMs' | 'hub' | 'withLock'>
 
 /**
  * Returns the requests that end with a run: those that it executed and, if the cluster was deleted, all
@@ -50,17 +49,14 @@ export const queueBackupsOfDeletedSnapshots = (
   )
 
 /**
- * Starts the follow-up to a closed request: rereads the certificates after a rotation, removes a deleted
- * snapshot's backup, or takes a snapshot that has the claims' new volumes. The caller holds the lock.
+ * Starts the follow-up to a closed request: rereads the certificates after a rotation, or removes a deleted
+ * snapshot's backup.
  */
 export const followUpOnRequest = async (
   context: Deps,
-  { cluster, kind, state, askedBy: by }: ClosedRequest,
+  { cluster, kind, state }: ClosedRequest,
 ): Promise<void> => {
-  const row = context.state.clusters.get(cluster)
-  const { roles = {} } = row?.resolved ?? {}
-  if (kind === 'restore-volumes' && state === 'done' && row !== undefined)
-    await submitRequest(context, row, { kind: 'snapshot', params: { failed: [] }, by })
+  const { roles = {} } = context.state.clusters.get(cluster)?.resolved ?? {}
   if (kind === 'delete-snapshot') wakeTask(context.state, DELETE_BACKUPS_TASK)
   if (kind === 'rotate' && state === 'done') await requestInventoryRefresh(context, memberIdsIn(roles))
 }

@@ -1,6 +1,6 @@
 import { DroverError, type Finding, type HostId, type RequestResponse, createMessage } from '@drover/protocol'
 import { commit } from '../../fleet/commit.ts'
-import type { CommitDeps, Context, OperationDeps } from '../../fleet/context.ts'
+import type { Context, OperationDeps } from '../../fleet/context.ts'
 import { finding } from '../../core/planner/finding.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { type RequestRow, withdrawRequest } from '../../store/requests.ts'
@@ -25,8 +25,8 @@ export type KubeconfigOptions = {
 }
 
 /** Stores a request that needs no approval, and wakes the reconcile loop, which carries it out. */
-export const submitRequest = async <K extends 'kubeconfig' | 'snapshot'>(
-  context: CommitDeps & Pick<Context, 'log' | 'wake'>,
+const submitRequest = async <K extends 'kubeconfig' | 'snapshot'>(
+  context: OperationDeps,
   cluster: ClusterRow,
   { kind, params, by }: Pick<RequestToPlan<K>, 'kind' | 'params' | 'by'>,
 ): Promise<RequestRow> => {
