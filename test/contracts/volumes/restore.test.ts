@@ -64,7 +64,7 @@ it("an older Drover agent loads a dump in the claim's own pod, after a warning",
 
 it('takes a snapshot once the claims have their new volumes', async () => {
   await start({ claims: ['shop/files'] })
-  await runUntil(() => fixture.ledger().includes('node-1 snapshot.take'))
+  await untilRun('done')
   expect(fixture.ledger().filter((line) => /bind|snapshot\.take/.test(line))).toEqual([
     'node-1 volume.bind',
     'node-1 snapshot.take',

@@ -46,14 +46,18 @@ export const readRequest = async (db: Db, id: string): Promise<RequestRow | null
 /** Returns those of the ids that are stored requests of the given kind for the cluster. */
 export const readExistingRequestIds = async (
   db: Db,
-  options: { readonly cluster: string; readonly kind: Request['kind']; readonly ids: readonly RequestId[] },
+  options: {
+    readonly cluster: string
+    readonly kinds: readonly Request['kind'][]
+    readonly ids: readonly RequestId[]
+  },
 ): Promise<readonly RequestId[]> => {
   const rows = await db
     .selectFrom('request')
     .select('id')
     .where('cluster', '=', options.cluster)
     .where(belongsToLatestCluster('request'))
-    .where('kind', '=', options.kind)
+    .where('kind', 'in', options.kinds)
     .where('id', 'in', options.ids)
     .orderBy('id')
     .execute()

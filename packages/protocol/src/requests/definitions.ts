@@ -238,6 +238,7 @@ export const restoreVolumesRequest = defineRequest({
         .literal(true)
         .optional()
         .describe('dumps are loaded in temporary pods, before their claims are bound'),
+      endsWithSnapshot: z.literal(true).optional().describe('a plan from before 0.32.0 has no such step'),
       maxStopMinutes: z.int().optional().describe('in a move: how long a workload may be stopped'),
     }),
 })

@@ -20,7 +20,10 @@ export const filterRequestedSnapshots = async (
     .filter((name) => name.startsWith(MANUAL_PREFIX))
     .map((name) => RequestIdSchema.safeParse(`req-${name.slice(MANUAL_PREFIX.length)}`))
     .flatMap(({ data }) => (data === undefined ? [] : [data]))
-  const known = ids.length === 0 ? [] : await readExistingRequestIds(db, { cluster, kind: 'snapshot', ids })
+  const known =
+    ids.length === 0
+      ? []
+      : await readExistingRequestIds(db, { cluster, kinds: ['snapshot', 'restore-volumes'], ids })
   return new Set(known.map(snapshotNameForRequest))
 }
 

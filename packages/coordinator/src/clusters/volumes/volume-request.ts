@@ -87,7 +87,13 @@ export const planVolumeRequest = async (
   return planWhenIdle(context, cluster, () =>
     storeAndPlanRequest(context, cluster, {
       kind: 'restore-volumes',
-      params: { storage: storageFolderOf(cluster.spec), restic, ...params, ...isolation },
+      params: {
+        storage: storageFolderOf(cluster.spec),
+        restic,
+        ...params,
+        ...isolation,
+        endsWithSnapshot: true,
+      },
       by,
       findings: [...findings, ...checkUnfinishedRun(context, cluster)],
     }),

@@ -20,6 +20,7 @@ export const VOLUME_MESSAGES = {
     'load the dump of {claim} in a temporary pod that no client can reach: {command}',
   'step.volume.load.irreversible': 'the new volume keeps what was loaded',
   'step.volume.rebind': 'keep the current volumes of {claims}',
+  'why.snapshot.volumes': 'the earlier snapshots name the old volumes',
   'why.volume.rebind': 'the snapshot may name older volumes',
   'run.asks.move-pause':
     'the move of {claims} {problem}, so Drover starts the workload again on its old volume. No write is lost. Check the disks and the network of {hosts}. To try again: {command}',

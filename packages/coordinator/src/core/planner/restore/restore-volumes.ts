@@ -6,6 +6,7 @@ import {
   type PlannerInput,
   type RequestOfKind,
   type RuleResult,
+  snapshotNameForRequest,
   type StepParams,
 } from '@drover/protocol'
 import { type MovePass, restoreProgressKeyOf } from '@drover/protocol/volumes'
@@ -15,6 +16,7 @@ import { firstServerOf, type Member, membersOf } from '../cluster-state/members.
 import { isReachable } from '../cluster-state/freshness.ts'
 import { isApiUp, preferredServerOf, startedServers } from '../cluster-state/servers.ts'
 import { isRequestOfKind } from '../requests.ts'
+import { missingSnapshot, snapshotCapableServers, takeSnapshotAction } from '../snapshots/snapshot-actions.ts'
 import { waitForApi } from '../waits/wait.ts'
 
 type VolumeRequest = RequestOfKind<'restore-volumes'>
@@ -139,6 +141,18 @@ const serverFor = (input: PlannerInput, firstServer: Member): Member => {
   return [preferred, ...startedServers(input)].find(isAble) ?? preferred
 }
 
+/** The newest snapshot must name the new volumes, in case the coordinator is lost with its record of them. */
+const snapshotNewBindings = (
+  input: PlannerInput,
+  { id, params }: VolumeRequest,
+  firstServer: Member,
+): RuleResult => {
+  const snapshot = missingSnapshot(input, snapshotNameForRequest(id), createMessage('why.snapshot.volumes'))
+  if (snapshot === null || params.endsWithSnapshot !== true) return { kind: 'done' }
+  const server = snapshotCapableServers(input).find((one) => isReachable(input, one)) ?? firstServer
+  return decideForEachMember(input, [server], () => ({ action: takeSnapshotAction(input, server, snapshot) }))
+}
+
 /**
  * Fills a new volume for each claim, and binds the claim to it. A host gets one step at a time, because an
  * order that waits for hours in its queue would be abandoned.
@@ -148,7 +162,8 @@ export const restoreVolumes = (input: PlannerInput, request: VolumeRequest): Rul
   const done = input.view.facts.answered?.value ?? {}
   const stage = currentStageOf(request.params, done)
   const firstServer = firstServerOf(input)
-  if (stage === undefined || firstServer === undefined) return { kind: 'done' }
+  if (firstServer === undefined) return { kind: 'done' }
+  if (stage === undefined) return snapshotNewBindings(input, request, firstServer)
   const server = serverFor(input, firstServer)
   const needsApi = stage.items.some((item) => dataHostOf(stage, item) === undefined)
   if (needsApi && !isApiUp(input) && input.isPredicted !== true) return ruleResult([], [waitForApi(server)])
