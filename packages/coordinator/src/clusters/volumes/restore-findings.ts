@@ -1,5 +1,5 @@
 // What the plan of a restore says about each volume.
-import { createMessage, type Finding } from '@drover/protocol'
+import { createMessage, type Finding, type Message } from '@drover/protocol'
 import type { ClaimUse } from '@drover/protocol/inspections'
 import { formatDuration } from '@drover/protocol/summary'
 import type { VolumeRestore } from '@drover/protocol/volumes'
@@ -54,16 +54,19 @@ const describeBackup = (
   ]
 }
 
-const whereOtherFilesAre = (
-  { context, cluster }: Restore,
-  { name, state, host, backups }: Placed,
-): string => {
+const describeOmitted = ({ context, cluster }: Restore, placed: Placed, files: string): Message => {
+  const { name: claim, state, host, backups } = placed
   if (state !== 'lost' && host !== undefined)
-    return `copy them from the current volume, which stays on ${host.name}`
-  const backup = backups.find(({ mode }) => mode !== 'dump')
-  if (backup === undefined) return 'no backup has them'
-  const command = `drover volume restore ${cluster.name} ${name} --backup ${backup.snapshot.slice(0, 8)} --as ${backup.claim.name}-files`
-  return `a backup of ${formatDuration(context.now() - backup.at)} ago has the volume's files. To get them beside the database: ${command}`
+    return createMessage('finding.volume-restore-omits', { claim, files, host: host.name })
+  const earlier = backups.find(({ mode }) => mode !== 'dump')
+  if (earlier === undefined) return createMessage('finding.volume-restore-omits.lost', { claim, files })
+  const backup = { backup: earlier.snapshot.slice(0, 8), age: formatDuration(context.now() - earlier.at) }
+  return createMessage('finding.volume-restore-omits.earlier', {
+    cluster: cluster.name,
+    claim,
+    files,
+    ...backup,
+  })
 }
 
 /** The volume itself knows best which files a dump lacks. Once it is lost, its newest record does. */
@@ -77,11 +80,10 @@ const checkDump = async (
   const current =
     host && placed.claim && (await readOtherFiles(context, host, folderOf(restore, placed.claim)))
   const files = describeOtherFiles(current ?? backups.find(({ otherFiles }) => otherFiles)?.otherFiles)
-  const remedy = whereOtherFilesAre(restore, placed)
   return [
     files === null
       ? finding('note', createMessage('finding.volume-restore-dump', { claim }))
-      : finding('asks', createMessage('finding.volume-restore-omits', { claim, files, remedy })),
+      : finding('asks', describeOmitted(restore, placed, files)),
     ...(use?.users.length === 0
       ? [finding('asks', createMessage('finding.volume-load-no-pod', { cluster: cluster.name, claim }))]
       : []),

@@ -121,15 +121,23 @@ export const VOLUME_MESSAGES = {
     fix: NO_ACTION,
   },
   'finding.volume-restore-omits': {
-    text: 'the backup of {claim} is a dump, so the new volume will lack {files}',
-    fix: '{remedy}',
+    text: 'the backup of {claim} is a dump, so the new volume will lack {files}, which stay in the current volume on {host}',
+    fix: 'copy them from there afterwards',
+  },
+  'finding.volume-restore-omits.earlier': {
+    text: 'the backup of {claim} in {cluster} is a dump, so the new volume will lack {files}. Backup {backup} of {age} ago has the files of that time',
+    fix: 'to get them in a claim of their own: drover volume restore {cluster} {claim} --backup {backup} --as restored',
+  },
+  'finding.volume-restore-omits.lost': {
+    text: 'the backup of {claim} is a dump, so the new volume will lack {files}, which no backup has',
+    fix: 'copy them from the old disk, if you can still read it',
   },
   'finding.volume-restore-partial': {
     text: '{claim} gets the volume of {partial}, which has only a part of its dump',
     fix: 'check that the data you need is there before you approve',
   },
   'finding.volume-load-no-pod': {
-    text: 'no workload uses {claim}, so there is no pod in which its dump could be loaded',
+    text: 'no workload in {cluster} uses {claim}, so there is no pod in which its dump could be loaded',
     fix: 'deploy its database first. To get the dump as a file: drover volume restore {cluster} {claim} --as restored',
   },
   'finding.volume-old-agents': {
@@ -137,12 +145,32 @@ export const VOLUME_MESSAGES = {
     fix: 'update them first with drover upgrade agents',
   },
   'finding.volume-name-in-manifest': {
-    text: 'the manifest of {claim} names its volume, and Kubernetes will refuse it from {manager} once the claim has the new one',
+    text: 'the manifest of {claim} names its volume, and Kubernetes will refuse it from {manager} once the claim has the new volume {volume}',
     fix: 'afterwards, set volumeName: {volume} in that manifest, and remove the old PersistentVolume from your manifests. Until then, suspend any tool that applies them by itself, such as Flux or Argo CD',
   },
-  'finding.volume-host-tie': {
-    text: '{user} {problem}',
-    fix: '{remedy}',
+  'finding.volume-host-path-missing': {
+    text: "{user} mounts the hostPath {value}, which {host} doesn't have, and which isn't part of its claim",
+    fix: 'copy or attach it to {host} first, or choose another host with --onto',
+  },
+  'finding.volume-host-path': {
+    text: "{user} mounts the hostPath {value}, whose files aren't part of its claim, and don't come along to {host}",
+    fix: 'check that {host} has the same files there',
+  },
+  'finding.volume-node-name': {
+    text: "{user} has nodeName: {value}, so it can't run on {host}",
+    fix: 'remove that field, because its volume places the pod anyway',
+  },
+  'finding.volume-node-selector': {
+    text: "{user} has a node selector or affinity that rules out {host}, so its next pod won't start",
+    fix: 'change that, or choose another host with --onto',
+  },
+  'finding.volume-image': {
+    text: "{user} never pulls its image {value}, which {host} doesn't seem to have",
+    fix: 'import the image on {host} first',
+  },
+  'finding.volume-host-port': {
+    text: "{user} listens on its host's ports, so it will answer at the address of {host}",
+    fix: 'change the clients that use the old address',
   },
   'finding.volume-move-gitops': {
     text: '{tool} may start {user} again during the move, which then fails and loses nothing',

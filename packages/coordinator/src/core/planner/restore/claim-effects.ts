@@ -6,66 +6,28 @@ import { finding } from '../finding.ts'
 /** `missingPaths` are the hostPaths that the new host lacks, as far as it has said. */
 export type Target = { readonly host: string; readonly missingPaths: ReadonlySet<string> }
 
-type Effect = { readonly level: Finding['level']; readonly problem: string; readonly remedy: string }
+const TIE_MESSAGES = {
+  'host-path': 'finding.volume-host-path',
+  'host-port': 'finding.volume-host-port',
+  image: 'finding.volume-image',
+  'node-name': 'finding.volume-node-name',
+  'node-selector': 'finding.volume-node-selector',
+} as const
 
-const effectOfHostPath = (
-  { value: path, isRequired, holdsData }: HostTie,
-  { host, missingPaths }: Target,
-): Effect | null => {
-  const mounts = `mounts the hostPath ${path}`
-  if (missingPaths.has(path))
-    return {
-      level: isRequired ? 'fatal' : 'asks',
-      problem: `${mounts}, which ${host} doesn't have, and which isn't part of its claim`,
-      remedy: `copy or attach it to ${host} first, or choose another host with --onto`,
-    }
-  return holdsData
-    ? {
-        level: 'asks',
-        problem: `${mounts}, whose files aren't part of its claim, and don't come along`,
-        remedy: `check that ${host} has the same files there`,
-      }
-    : null
-}
-
-const effectOf = (tie: HostTie, target: Target): Effect | null => {
-  const { host } = target
-  const { kind, value, isRequired } = tie
-  if (kind === 'host-path') return effectOfHostPath(tie, target)
-  return (
-    {
-      'node-name': {
-        level: isRequired ? 'fatal' : 'asks',
-        problem: `has nodeName: ${value}, so it can't run on ${host}`,
-        remedy: 'remove that field, because its volume places the pod anyway',
-      },
-      'node-selector': {
-        level: 'asks',
-        problem: `has a node selector or affinity that rules out ${host}, so its next pod won't start`,
-        remedy: 'change that, or choose another host with --onto',
-      },
-      image: {
-        level: 'asks',
-        problem: `never pulls its image ${value}, which ${host} doesn't seem to have`,
-        remedy: `import the image on ${host} first`,
-      },
-      'host-port': {
-        level: 'note',
-        problem: `listens on its host's ports, so it will answer at the address of ${host}`,
-        remedy: 'change the clients that use the old address',
-      },
-    } as const
-  )[kind]
+const findingOf = (tie: HostTie, { host, missingPaths }: Target): readonly Finding[] => {
+  const { user, kind, value, isRequired, holdsData } = tie
+  const args = { user, value, host }
+  const level = isRequired ? 'fatal' : 'asks'
+  if (kind !== 'host-path')
+    return [finding(kind === 'host-port' ? 'note' : level, createMessage(TIE_MESSAGES[kind], args))]
+  if (missingPaths.has(value))
+    return [finding(level, createMessage('finding.volume-host-path-missing', args))]
+  return holdsData ? [finding('asks', createMessage(TIE_MESSAGES[kind], args))] : []
 }
 
 /** `fatal` means that a workload which runs now couldn't start on the new host. */
 export const findHostTies = ({ ties }: ClaimUse, target: Target): readonly Finding[] =>
-  ties.flatMap((tie) => {
-    const effect = effectOf(tie, target)
-    if (effect === null) return []
-    const { level, ...args } = effect
-    return [finding(level, createMessage('finding.volume-host-tie', { user: tie.user, ...args }))]
-  })
+  ties.flatMap((tie) => findingOf(tie, target))
 
 /** A claim's `volumeName` can't be changed, so a manifest with the old one no longer applies. */
 export const findNamedVolume = (claim: string, manager: string | null, volume: string): readonly Finding[] =>
