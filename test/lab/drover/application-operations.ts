@@ -2,7 +2,7 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Volume } from '@drover/protocol/volumes'
-import { DATABASE_CLAIM, type StatedLoss } from '../applications/writes.ts'
+import { DATABASE_CLAIM, NOTES_CLAIM, type StatedLoss } from '../applications/writes.ts'
 import { until } from '../until.ts'
 import type { QuickStart } from './quick-start.ts'
 import { setYamlFields } from './walkthrough.ts'
@@ -86,4 +86,18 @@ export const restoreVolume = async ({ tour, type }: Admin, claim: string): Promi
   const volumes = await tour.type('drover get volumes home -o json')
   await type(`drover volume restore home ${claim} --yes --wait`)
   return lossesSinceBackups(volumes, [claim])
+}
+
+/** Deletes the namespace `notes` with its volume by mistake, and runs the commands that bring both back. */
+export const restoreDeletedNamespace = async (admin: Admin): Promise<readonly StatedLoss[]> => {
+  const { tour, type } = admin
+  await type(`drover volume backup home ${NOTES_CLAIM}`)
+  const volumes = await tour.type('drover get volumes home -o json')
+  const snapshot = await createSnapshot(admin)
+  const volume = await tour.type('kubectl get pvc -n notes data -o jsonpath={.spec.volumeName}')
+  await type(`kubectl delete namespace notes && kubectl wait --for delete pv/${volume.trim()} --timeout 120s`)
+  const [command] = /drover volume restore home --lost$/m.exec(await restoreSnapshot(admin, snapshot)) ?? []
+  if (command === undefined) throw new Error("the restore doesn't offer to restore the lost volume")
+  await type(`${command} --yes --wait`)
+  return lossesSinceBackups(volumes, [NOTES_CLAIM])
 }

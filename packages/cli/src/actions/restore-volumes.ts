@@ -56,18 +56,20 @@ const claimsBoundBy = ({ phases }: PlanResponse): readonly string[] =>
     .flatMap(({ lines }) => lines)
     .flatMap(({ kind, does }) => (kind === 'volume.bind' ? String(does.args['claim']) : []))
 
+/** `hasPods` is false for claims that no pod is going to use, such as a new one beside the original. */
+type RestoreOptions = ApprovalOptions & { readonly body: VolumeRestore; readonly hasPods?: boolean }
+
 export const restoreVolumes = async (
   io: Io,
   name: string,
-  { body, ...options }: ApprovalOptions & { readonly body: VolumeRestore },
+  { body, hasPods = body.as === undefined, ...options }: RestoreOptions,
 ): Promise<void> => {
   const { volumes } = await listWhenRecovered(io, name, { refresh: 'true' })
   if (body.lost === true && (await reportEarlierRestore(io, name, volumes))) return
   const unreadyBefore = await readUnreadyWorkloads(io, name)
   const plan = await io.client().call('volume.restore', { params: { name }, body })
   await executePlan(io, plan, options)
-  // A new claim beside the original has no pods.
-  if (body.as === undefined && shouldFollow(io, options))
+  if (hasPods && shouldFollow(io, options))
     await awaitClaimPods(io, name, { claims: claimsBoundBy(plan), unreadyBefore })
 }
 

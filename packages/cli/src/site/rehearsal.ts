@@ -91,5 +91,5 @@ export const restoreWithoutPods = async ({ io, cluster: { name } }: ClusterOnSit
       .filter((one) => volumes.every((other) => other.name !== `${one.name}-dump`))
       .map((one) => ({ claims: [one.name], as: `${one.name.replace(/.*\//, '')}-dump` })),
   ]
-  for (const body of requests) await restoreVolumes(io, name, { body, yes: true, wait: true })
+  for (const body of requests) await restoreVolumes(io, name, { body, hasPods: false, yes: true, wait: true })
 }

@@ -60,6 +60,8 @@ export const RESTORED_WORKLOADS = {
     absent: z.array(z.string().max(253)),
     /** True if the restore goes without some of the cluster's hosts. */
     lacksHosts: z.boolean(),
+    /** The claims whose folders are gone, as after the deletion of their namespace. */
+    lostClaims: z.array(z.string().max(400)),
   }),
   report: RestoredWorkloadsSchema.nullable(),
 } as const

@@ -7,7 +7,9 @@ const { metadata, spec } = WorkloadPodSchema.shape
 export const RestoredPodSchema = WorkloadPodSchema.extend({
   metadata: metadata.extend({ resourceVersion: z.string().default('') }),
   spec: spec.extend({
-    volumes: z.array(z.object({ persistentVolumeClaim: z.object({}).optional() })).default([]),
+    volumes: z
+      .array(z.object({ persistentVolumeClaim: z.object({ claimName: z.string().default('') }).optional() }))
+      .default([]),
   }),
 })
 export type RestoredPod = z.infer<typeof RestoredPodSchema>
@@ -20,6 +22,7 @@ export type RestoredCluster = {
   /** The Nodes that exist, but whose hosts haven't joined the restored cluster. */
   readonly absent: readonly string[]
   readonly lacksHosts: boolean
+  readonly lostClaims: readonly string[]
 }
 
 /** The readiness that the snapshot has stored proves nothing, so a pod must have been updated since. */
@@ -29,24 +32,34 @@ export const isBack = (pod: RestoredPod, { revision, unrestarted, absent }: Rest
   return isServing(pod) && isCurrent && !absent.includes(node)
 }
 
-const hasClaim = (pod: RestoredPod): boolean =>
-  pod.spec.volumes.some(({ persistentVolumeClaim }) => persistentVolumeClaim !== undefined)
+const claimsOf = ({ metadata, spec: { volumes } }: RestoredPod): readonly string[] =>
+  volumes.flatMap(({ persistentVolumeClaim: claim }) =>
+    claim ? `${metadata.namespace}/${claim.claimName}` : [],
+  )
 
-/** A pod with a claim that hasn't started, or is still that of the snapshot, may have lost its volume. */
-export const mayLackVolume = (pod: RestoredPod, cluster: RestoredCluster): boolean =>
-  cluster.lacksHosts &&
-  hasClaim(pod) &&
-  !isBack(pod, cluster) &&
-  (pod.status.phase === 'Pending' ||
-    !(Number(pod.metadata.resourceVersion) > cluster.revision) ||
-    isOnAbsentNode(pod, cluster))
+/**
+ * Without some hosts, any pod with a claim that hasn't started, or is still that of the snapshot, may have
+ * lost its volume.
+ */
+export const mayLackVolume = (pod: RestoredPod, cluster: RestoredCluster): boolean => {
+  const claims = isBack(pod, cluster) ? [] : claimsOf(pod)
+  if (claims.some((claim) => cluster.lostClaims.includes(claim))) return true
+  return (
+    cluster.lacksHosts &&
+    claims.length > 0 &&
+    (pod.status.phase === 'Pending' ||
+      !(Number(pod.metadata.resourceVersion) > cluster.revision) ||
+      isOnAbsentNode(pod, cluster))
+  )
+}
 
 const isOnAbsentNode = (pod: RestoredPod, { absent }: RestoredCluster): boolean =>
   absent.includes(pod.spec.nodeName ?? '')
 
 /** True if a pod waits for a lost host or volume. */
 export const isStranded = (pod: RestoredPod, cluster: RestoredCluster): boolean =>
-  cluster.lacksHosts && (isOnAbsentNode(pod, cluster) || isUnschedulable(pod) || mayLackVolume(pod, cluster))
+  mayLackVolume(pod, cluster) ||
+  (cluster.lacksHosts && (isOnAbsentNode(pod, cluster) || isUnschedulable(pod)))
 
 /**
  * Counts a workload's pods. `expected` is as many as were ready in the snapshot, unless the workload wants

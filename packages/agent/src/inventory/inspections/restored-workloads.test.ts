@@ -20,7 +20,10 @@ const pod = (workload: string, { status = READY as object, resourceVersion = '10
       resourceVersion,
       ownerReferences: [{ kind, name, controller: true }],
     },
-    spec: { nodeName: name, volumes: workload === DB ? [{ persistentVolumeClaim: {} }] : [] },
+    spec: {
+      nodeName: name,
+      volumes: workload === DB ? [{ persistentVolumeClaim: { claimName: 'data' } }] : [],
+    },
     status,
   }
 }
@@ -49,6 +52,7 @@ const inspect = (
     unrestarted: [],
     absent: [],
     lacksHosts: false,
+    lostClaims: [],
     ...params,
   })
 }
@@ -66,6 +70,13 @@ it.each([
     {},
     [],
     [],
+  ],
+  [
+    "a database's folder was deleted with its namespace",
+    [pod(DB, { status: UNREADY }), pod(WEB, { status: UNREADY }), pod(DNS, { status: UNREADY })],
+    { lostClaims: ['shop/data'] },
+    [DNS],
+    [DB, WEB],
   ],
   ['a pod fits nowhere although all hosts are there', [pod(WEB, { status: UNSCHEDULABLE })], {}, [WEB], []],
   ['a pod fits on none of the remaining hosts', [pod(WEB, { status: UNSCHEDULABLE })], LOST, [], [WEB]],

@@ -1,5 +1,8 @@
 import type { HostId, WorkloadReading } from '@drover/protocol'
 import type { LateWorkloads } from '@drover/protocol/inspections'
+import { readClaims } from '../../backups/volumes/read-claims.ts'
+import { volumesOf } from '../../backups/volumes/volume-state.ts'
+import { volumeStatusesOf } from '../../backups/volumes/volume-status.ts'
 import type { ChangeDeps, PlanningDeps } from '../../fleet/context.ts'
 import { nodeNameOfHost } from '../../fleet/state/host-name.ts'
 import { type WorkloadWatch, WORKLOADS_TASK, workloadWatchesOf } from './workload-watches.ts'
@@ -21,13 +24,32 @@ const RECONNECT_MS = 60_000
 /** Limits concurrent reads, because each read starts a process on a server. */
 const MAX_CONCURRENT = 4
 
+const CLAIMS_MAX_AGE_MS = 20_000
+/** Keeps the question within the size of one message. */
+const MAX_LOST_CLAIMS = 100
+
+/** A snapshot brings back a deleted claim without its folder. */
+const readLostClaims = async (context: Deps, cluster: ClusterRow): Promise<string[]> => {
+  const { state, now } = context
+  await readClaims(context, cluster, now() - CLAIMS_MAX_AGE_MS)
+  const { missingFolders } = volumesOf(state, cluster)
+  return volumeStatusesOf(state, cluster, now())
+    .filter(
+      ({ claim, host }) =>
+        claim?.volume?.local && (host === undefined || missingFolders.has(claim.volume.name)),
+    )
+    .map(({ name }) => name)
+    .slice(0, MAX_LOST_CLAIMS)
+}
+
 const askRestoredServer = async (
   context: Deps,
   cluster: ClusterRow,
   server: HostRow,
 ): Promise<WorkloadReading> => {
   const requests = openRequests(context.state, cluster.name)
-  const params = restoredWorkloadsParamsOf(buildPlannerInput(context, cluster.name, { ...cluster, requests }))
+  const input = buildPlannerInput(context, cluster.name, { ...cluster, requests })
+  const params = { ...restoredWorkloadsParamsOf(input), lostClaims: await readLostClaims(context, cluster) }
   const { report, error } = await inspectServer(context, server, { topic: 'restored-workloads', params })
   return error === null ? { phase: 'restored', restored: report } : { phase: 'restored', error }
 }

@@ -54,6 +54,20 @@ describe('a restore whose steps are done', () => {
     expect(runStateOf(fixture.coordinator)).toBe('done')
   })
 
+  it('a restore that starts no pod, as in a rehearsal, waits for none', async () => {
+    report = { late: [], stranded: [] }
+    await pass(2)
+    report = { late: [WEB], stranded: [] }
+    await fixture.approve(await fixture.forecast(`${SMALL_SPEC}options: { disable-scheduler: true }`))
+    await pass(12)
+    const [server] = fixture.site.hosts
+    server.facts = { ...server.facts, snapshots: { second: { cluster: 'home', incarnation: 2 } } }
+    await pass(1)
+    expect(await site.drover('restore home --snapshot second --confirm home')).toMatchObject({ code: 0 })
+    await pass(12)
+    expect(runStateOf(fixture.coordinator)).toBe('done')
+  })
+
   it.each([
     [{ late: [], stranded: [WEB] }, `which aren't back yet: ${WEB.name}`],
     [null, "their state in the snapshot can't be read"],

@@ -1,5 +1,6 @@
 import { createMessage, type PlannerInput, type Round, type Wait } from '@drover/protocol'
 import type { InspectionParams } from '@drover/protocol/inspections'
+import { k3sOptionsFor } from '@drover/protocol/spec'
 import { firstServerOf, type Member, membersOf } from '../cluster-state/members.ts'
 import { isReachable } from '../cluster-state/freshness.ts'
 import { describeLate, readingOf, waitForReading, workloadLimitsOf } from './workload-waits.ts'
@@ -10,7 +11,9 @@ import { canStopPods } from '../cluster-state/old-pods.ts'
 type Draft = Omit<Round, 'findings'>
 
 /** Tells the first server which pods it can't expect to come back. */
-export const restoredWorkloadsParamsOf = (input: PlannerInput): InspectionParams<'restored-workloads'> => {
+export const restoredWorkloadsParamsOf = (
+  input: PlannerInput,
+): Omit<InspectionParams<'restored-workloads'>, 'lostClaims'> => {
   const nodeOf = ({ id, name }: Member): string => input.resolved.node[id]?.name ?? name
   const { onto, without = [] } = restoreRequestOf(input)?.params ?? {}
   const absent = membersOf(input).filter((member) => !isReachable(input, member))
@@ -48,6 +51,8 @@ export const awaitRestoredWorkloads = (input: PlannerInput, draft: Draft): Draft
   const firstServer = firstServerOf(input)
   if (restoreRequestOf(input) === undefined || firstServer === undefined || !canStopPods(firstServer))
     return draft
+  // A rehearsal starts no pod.
+  if (k3sOptionsFor(input.spec, 'server')['disable-scheduler'] === true) return draft
   const isBusy = draft.actions.length > 0 || !draft.waits.every(isSkippedAgentWait)
   return isBusy ? draft : { ...draft, waits: [...draft.waits, ...waitsFor(input, firstServer)] }
 }
