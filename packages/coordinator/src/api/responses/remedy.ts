@@ -32,6 +32,7 @@ const ROUTE_BY_COMMAND: readonly (readonly [command: string, route: RouteName])[
   ['get hosts', 'host.list'],
   ['get members', 'cluster.members'],
   ['get snapshots', 'snapshot.list'],
+  ['get volumes', 'volume.list'],
   ['join-command', 'token.make'],
   ['kubeconfig CLUSTER --list', 'kubeconfig.list'],
   ['logs', 'host.logs'],
