@@ -16,8 +16,8 @@ const ADVICE: readonly string[] = [
 ]
 
 /**
- * Words that only look like spec fields: settings of the coordinator, values of charts, a field of a
- * claim, a protocol and a file.
+ * Words that only look like spec fields: settings of the coordinator, values of charts, a field of a claim, a
+ * protocol and a file.
  */
 const NON_SPEC_FIELDS = [
   'releaseBase',

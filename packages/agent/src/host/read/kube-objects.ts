@@ -23,6 +23,11 @@ const PageSchema = z.lazy(() =>
   }),
 )
 
+export const isApiReady = async (host: Server): Promise<boolean> => {
+  const response = await host.kube.getAsAdmin('/readyz')
+  return response?.status === 200 && response.body.trim() === 'ok'
+}
+
 export const apiError = (request: string, response: LoopbackResponse | null): ApiUnavailableError => {
   if (response === null) return new ApiUnavailableError("the Kubernetes API doesn't answer")
   const reason = parseJsonAs(StatusSchema, response.body)?.message ?? `HTTP ${String(response.status)}`

@@ -8,6 +8,7 @@ import {
   gradeEtcdSnapshot,
 } from '../../core/snapshots/meta.ts'
 import { DATASTORE_PATHS, ETCD_DATABASE, sqliteBytes } from '../../host/read/datastore.ts'
+import { isApiReady } from '../../host/read/kube-objects.ts'
 import type { EtcdCount } from '../../core/etcd/responses.ts'
 import { readEtcdMemberFact } from '../../facts/readers/etcd.ts'
 import { MIB } from '../../core/disk-space.ts'
@@ -29,11 +30,6 @@ export type Snapshotter = {
     to: AbsolutePath,
     reportProgress: StepContext<'snapshot.take'>['reportProgress'],
   ) => Promise<SnapshotDetails>
-}
-
-const isApiReady = async (host: HostReader): Promise<boolean> => {
-  const response = await host.kube.getAsAdmin('/readyz')
-  return response?.status === 200 && response.body.trim() === 'ok'
 }
 
 /**

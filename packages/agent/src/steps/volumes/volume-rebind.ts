@@ -1,6 +1,8 @@
 import type { ClaimBinding } from '@drover/protocol/volumes'
 import { ownerPodOf } from '../../core/kubernetes/ownership.ts'
 import type { HostReader, HostWriter } from '../../host/host.ts'
+import { poll } from '../../host/poll.ts'
+import { isApiReady } from '../../host/read/kube-objects.ts'
 import type { StepContext, StepModule } from '../shared/step.ts'
 import {
   bindClaim,
@@ -12,6 +14,9 @@ import {
 } from './bind-claim.ts'
 
 type Context = StepContext<'volume.rebind'>
+
+/** The order arrives while k3s starts, so that the claims change before its kubelet has started their pods. */
+const API_WAIT = { intervalMs: 250, retries: 1200 }
 
 /** A claim that the snapshot doesn't have is left alone, and so is one that ends with its pod. */
 const isOutdated = async (host: HostReader, binding: ClaimBinding): Promise<boolean> => {
@@ -39,10 +44,11 @@ const rebind = async (host: HostWriter, context: Context, wanted: ClaimBinding):
 export const volumeRebindStep: StepModule<'volume.rebind'> = {
   kind: 'volume.rebind',
   check: async (host, context) =>
-    (await findOutdated(host, context)).length === 0
+    (await isApiReady(host)) && (await findOutdated(host, context)).length === 0
       ? { is: 'satisfied', message: 'no claim has an older volume' }
-      : { is: 'needed', message: 'claims have older volumes' },
+      : { is: 'needed', message: 'claims may have older volumes' },
   apply: async (host, context) => {
+    await poll(host, { ...API_WAIT, signal: context.signal }, () => isApiReady(host))
     // All at once, so that no pod has time to start on an older folder.
     const outdated = await findOutdated(host, context)
     const results = await Promise.allSettled(outdated.map((binding) => rebind(host, context, binding)))

@@ -12,6 +12,7 @@ import { isRunningCurrentConfig } from '../desired-state/host-status.ts'
 import { missingPrerequisites } from '../host-setup/start-prerequisites.ts'
 import { isVipHeld } from '../vip/desired-vip.ts'
 import { restartPhaseOf, serverToRestartFirst } from '../host-setup/restart-order.ts'
+import { pendingBindingsOf } from '../restore/rebind-claims.ts'
 import { startK3sAction } from '../actions/start-action.ts'
 import {
   waitForApi,
@@ -47,7 +48,8 @@ const decideHost = (input: PlannerInput, agent: Member): HostDecision => {
 
 /**
  * Starts agents in any order once the API is up, and a slow or offline agent doesn't delay the others. A
- * first start also waits for the virtual IP, if there is one.
+ * first start also waits for the virtual IP, if there is one, and a start after a restore for the claims'
+ * volumes.
  */
 export const startAgents: Rule = {
   independent: true,
@@ -55,7 +57,7 @@ export const startAgents: Rule = {
     const agents = remainingMembersOf(input, 'agent').filter((agent) => !isUp(agent))
     const firstServer = firstServerOf(input)
     if (agents.length === 0 || firstServer === undefined) return { kind: 'done' }
-    if (!isApiUp(input) || isOldClusterServing(input))
+    if (!isApiUp(input) || isOldClusterServing(input) || pendingBindingsOf(input).length > 0)
       return ruleResult([], [waitForApi(preferredServerOf(input, firstServer))])
     const waitingForVip = isVipHeld(input) ? [] : agents.filter(({ own }) => own.k3s?.wasActive !== true)
     const now = decideForEachMember(

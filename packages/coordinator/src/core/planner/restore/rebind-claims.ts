@@ -1,5 +1,5 @@
-import { type Action, createMessage, type Rule } from '@drover/protocol'
-import { restoreProgressKeyOf } from '@drover/protocol/volumes'
+import { type Action, createMessage, type PlannerInput, type Rule } from '@drover/protocol'
+import { type ClaimBinding, restoreProgressKeyOf } from '@drover/protocol/volumes'
 import { makeAction } from '../actions/action.ts'
 import { ruleResult } from '../actions/rule-results.ts'
 import { isReachable } from '../cluster-state/freshness.ts'
@@ -11,6 +11,14 @@ import { waitForApi } from '../waits/wait.ts'
 /** Keeps an order well within the size of one message. */
 const MAX_PER_STEP = 50
 
+/** Returns the bindings that a snapshot's restore has yet to apply. */
+export const pendingBindingsOf = (input: PlannerInput): readonly ClaimBinding[] => {
+  const done = input.view.facts.answered?.value ?? {}
+  return (restoreRequestOf(input)?.params.bindings ?? []).filter(
+    (binding) => done[restoreProgressKeyOf('volume.rebind', binding)] !== true,
+  )
+}
+
 /**
  * Gives the claims that got a volume after the snapshot that volume again. It does so as soon as the restored
  * server runs, and the other hosts start only afterwards, so that their pods never see an older folder.
@@ -18,10 +26,7 @@ const MAX_PER_STEP = 50
 export const rebindClaims: Rule = {
   independent: false,
   decide: (input) => {
-    const done = input.view.facts.answered?.value ?? {}
-    const bindings = (restoreRequestOf(input)?.params.bindings ?? [])
-      .filter((binding) => done[restoreProgressKeyOf('volume.rebind', binding)] !== true)
-      .slice(0, MAX_PER_STEP)
+    const bindings = pendingBindingsOf(input).slice(0, MAX_PER_STEP)
     const server = firstServerOf(input)
     if (bindings.length === 0 || server === undefined || !isSnapshotRestored(input)) return { kind: 'done' }
     if (!isRunningCurrentConfig(server) || !isReachable(input, server))
