@@ -2,6 +2,7 @@
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import type { HostWriter } from '@drover/agent'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import type { Claim, Volume } from '../../kit/kubernetes/objects.ts'
 import { until } from '../../kit/kubernetes/until.ts'
@@ -14,6 +15,18 @@ import {
   podSpecOf,
   useKubernetesVolumeSite,
 } from './volume-site.ts'
+
+/** Returns the host with an API server that refuses its first three reads, as k3s does while it starts. */
+const whileApiStarts = (host: HostWriter): HostWriter => {
+  let reads = 0
+  const refuse = () => ((reads += 1) > 3 ? null : { status: 503, body: '{"message":"apiserver not ready"}' })
+  const kube: HostWriter['kube'] = {
+    ...host.kube,
+    get: async (...args) => refuse() ?? host.kube.get(...args),
+    getAsAdmin: async (path) => refuse() ?? host.kube.getAsAdmin(path),
+  }
+  return { ...host, kube }
+}
 
 describe.runIf(canRunVolumeSite('claims'))('a claim that gets another volume', () => {
   const world = useKubernetesVolumeSite()
@@ -146,10 +159,9 @@ describe.runIf(canRunVolumeSite('claims'))('a claim that gets another volume', (
       { ...binding, claim: { namespace: 'default', name: 'notes' } },
       { ...binding, claim: { namespace: 'default', name: 'not-in-snapshot' }, volume: 'other' },
     ]
-    for (const _attempt of [1, 2])
-      expect(await world.cluster.hostOf('node-1').runStep('volume.rebind', { bindings })).toMatchObject({
-        type: 'DONE',
-      })
+    const server = world.cluster.hostOf('node-1')
+    for (const host of [whileApiStarts(server.host), server.host])
+      expect(await server.runStep('volume.rebind', { bindings }, { host })).toMatchObject({ type: 'DONE' })
     const policyOf = async (name: string) =>
       (await world.cluster.get<Volume>(`/api/v1/persistentvolumes/${name}`))?.spec
         .persistentVolumeReclaimPolicy

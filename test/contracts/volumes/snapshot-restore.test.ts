@@ -59,6 +59,16 @@ it('a claim keeps the volume that it got after the snapshot, before any other ho
   ])
 })
 
+it('no k3s agent starts while a claim still has its older volume', async () => {
+  const starts = () => fixture.site.hosts[1].ledger.filter(({ kind }) => kind === 'k3s.start').length
+  const before = starts()
+  let rounds = 0
+  site.hanging = { kind: 'volume.rebind', detail: () => `round ${String((rounds += 1))}` }
+  await fixture.approve(await plan('manual-before'))
+  await site.runUntil(() => rounds > 30)
+  expect(starts()).toBe(before)
+})
+
 it('a snapshot from after the move needs no such step', async () => {
   await takeSnapshot('manual-after')
   await restore('manual-after')
