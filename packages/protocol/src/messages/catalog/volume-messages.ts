@@ -177,7 +177,7 @@ export const VOLUME_MESSAGES = {
     fix: 'if it corrects drift, suspend it until the move is done',
   },
   'finding.volumes-rebound': {
-    text: "{claims} got a volume after this snapshot was taken. If the snapshot names an older one, the claim keeps today's, and the older PersistentVolume is retained",
+    text: "if the snapshot names an older volume for {claims}, the claim keeps today's, and the older PersistentVolume is retained",
     fix: NO_ACTION,
   },
   'finding.volume-restore-database': {
