@@ -59,14 +59,16 @@ it('a claim keeps the volume that it got after the snapshot, before any other ho
   ])
 })
 
-it('no k3s agent starts while a claim still has its older volume', async () => {
-  const starts = () => fixture.site.hosts[1].ledger.filter(({ kind }) => kind === 'k3s.start').length
-  const before = starts()
+it('no k3s agent starts, and no snapshot is taken, while a claim still has its older volume', async () => {
+  const count = (host: 0 | 1, step: string) =>
+    fixture.site.hosts[host].ledger.filter(({ kind }) => kind === step).length
+  const counts = () => [count(1, 'k3s.start'), count(0, 'snapshot.take')]
+  const before = counts()
   let rounds = 0
   site.hanging = { kind: 'volume.rebind', detail: () => `round ${String((rounds += 1))}` }
   await fixture.approve(await plan('manual-before'))
   await site.runUntil(() => rounds > 30)
-  expect(starts()).toBe(before)
+  expect(counts()).toEqual(before)
 })
 
 it('a snapshot from after the move needs no such step', async () => {

@@ -8,6 +8,7 @@ import {
   type RequestOfKind,
   REQUESTS,
 } from '@drover/protocol'
+import { type ClaimBinding, restoreProgressKeyOf } from '@drover/protocol/volumes'
 import { hasDroverFirewall, hasClusterFiles } from './cluster-state/host-state.ts'
 import { membersOf, type Member, firstServerOf } from './cluster-state/members.ts'
 import { hostsSkippedByRestore } from './cluster-state/old-members.ts'
@@ -31,6 +32,14 @@ export const restoreRequestOf = ({
   requests,
 }: Pick<PlannerInput, 'requests'>): RequestOfKind<'restore'> | undefined =>
   requests.filter(isRequestOfKind('restore')).find(({ state }) => state === 'open')
+
+/** Returns the bindings that a snapshot's restore has yet to apply. */
+export const pendingBindingsOf = (input: PlannerInput): readonly ClaimBinding[] => {
+  const done = input.view.facts.answered?.value ?? {}
+  return (restoreRequestOf(input)?.params.bindings ?? []).filter(
+    (binding) => done[restoreProgressKeyOf('volume.rebind', binding)] !== true,
+  )
+}
 
 /**
  * True while the cluster's data is being replaced, either by a snapshot or, in a cluster move, by a server's

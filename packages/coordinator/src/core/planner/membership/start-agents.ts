@@ -12,7 +12,7 @@ import { isRunningCurrentConfig } from '../desired-state/host-status.ts'
 import { missingPrerequisites } from '../host-setup/start-prerequisites.ts'
 import { isVipHeld } from '../vip/desired-vip.ts'
 import { restartPhaseOf, serverToRestartFirst } from '../host-setup/restart-order.ts'
-import { pendingBindingsOf } from '../restore/rebind-claims.ts'
+import { pendingBindingsOf } from '../requests.ts'
 import { startK3sAction } from '../actions/start-action.ts'
 import {
   waitForApi,

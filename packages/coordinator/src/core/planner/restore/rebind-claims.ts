@@ -1,23 +1,14 @@
-import { type Action, createMessage, type PlannerInput, type Rule } from '@drover/protocol'
-import { type ClaimBinding, restoreProgressKeyOf } from '@drover/protocol/volumes'
+import { type Action, createMessage, type Rule } from '@drover/protocol'
 import { makeAction } from '../actions/action.ts'
 import { ruleResult } from '../actions/rule-results.ts'
 import { isReachable } from '../cluster-state/freshness.ts'
 import { firstServerOf } from '../cluster-state/members.ts'
 import { isRunningCurrentConfig } from '../desired-state/host-status.ts'
-import { isSnapshotRestored, restoreRequestOf } from '../requests.ts'
+import { isSnapshotRestored, pendingBindingsOf } from '../requests.ts'
 import { waitForApi } from '../waits/wait.ts'
 
 /** Keeps an order well within the size of one message. */
 const MAX_PER_STEP = 50
-
-/** Returns the bindings that a snapshot's restore has yet to apply. */
-export const pendingBindingsOf = (input: PlannerInput): readonly ClaimBinding[] => {
-  const done = input.view.facts.answered?.value ?? {}
-  return (restoreRequestOf(input)?.params.bindings ?? []).filter(
-    (binding) => done[restoreProgressKeyOf('volume.rebind', binding)] !== true,
-  )
-}
 
 /**
  * Gives the claims that got a volume after the snapshot that volume again. It does so as soon as the restored

@@ -15,6 +15,7 @@ import {
   anyServerHasSnapshot,
   hasSnapshot,
   isSnapshotRestored,
+  pendingBindingsOf,
   postRestoreSnapshotName,
   isRestoring,
 } from '../requests.ts'
@@ -72,6 +73,8 @@ const waitFor = (input: PlannerInput, { server }: PendingSnapshot): Wait | null 
   const reachWait = waitIfUnreachable(input, awaited)
   if (reachWait !== null) return reachWait
   if (server === null) return waitEtcdVote(awaited)
+  // It would name a claim's older volume, and be too new for a later restore to correct that.
+  if (pendingBindingsOf(input).length > 0) return waitForApi(awaited)
   return isOnEtcd(input) || isApiUp(input) ? null : waitForApi(awaited)
 }
 
