@@ -28,7 +28,7 @@ const ONE_CHANGE = new Set([
 
 /** A dump that was partly loaded is never loaded again. */
 const unexpected = (mismatches: readonly unknown[]) =>
-  mismatches.filter((one) => !JSON.stringify(one).includes('the dump was only partly loaded'))
+  mismatches.filter((one) => !JSON.stringify(one).includes('the dump of shop/data was only partly loaded'))
 
 describe.each(STEP_TEST_CASES)('step %s', (kind) => {
   it('a step killed before or after any journal append resumes and ends as if uninterrupted', async () => {
