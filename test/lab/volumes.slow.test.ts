@@ -253,7 +253,7 @@ describe.skipIf(skipOrFail() || skipWithoutApplications('volumes') || weed === n
       await two.must('until pgrep -x restic; do :; done')
       await two.powerCut()
       await two.boot()
-      await awaitOutput(one, 'drover status home', /Run \S+ done 2 of 2/)
+      await awaitOutput(one, 'drover status home', /Run \S+ done 3 of 3/)
       expect([await inPod(one, FILES, FINGERPRINT), await two.must(`ls -A ${STORAGE}`)]).toEqual([
         fingerprint,
         expect.not.stringContaining('.restore'),
