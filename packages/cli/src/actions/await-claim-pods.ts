@@ -17,11 +17,11 @@ type Awaited = {
   readonly unreadyBefore?: readonly string[] | undefined
 }
 
-/** Returns undefined if the cluster can't tell. */
+/** Returns undefined if the cluster doesn't report them. */
 export const readUnreadyWorkloads = async (io: Io, name: string): Promise<readonly string[] | undefined> =>
   (await io.client().call('volume.pods', { params: { name } }).catch(nullOnCliError))?.unreadyWorkloads
 
-/** Returns what the pods still lack, or null if the cluster or its coordinator is too old to tell. */
+/** Returns what the pods still lack, or null if the cluster or its coordinator is too old to report it. */
 const readUnready = async (
   io: Io,
   name: string,

@@ -20,5 +20,5 @@ it.each([
   expect(findOtherFiles(filesOf(paths))?.paths).toEqual(others),
 )
 
-it("can't tell without a database that it knows", () =>
+it('reports nothing without a database that it recognises', () =>
   expect(findOtherFiles(filesOf('dump.rdb'))).toBeNull())

@@ -1,4 +1,4 @@
-// What a restore needs to know about a claim besides its data. An older Drover agent can't tell.
+// What a restore needs to know about a claim besides its data. An older Drover agent doesn't report it.
 import { Capability } from '@drover/protocol'
 import type { InspectionParams, OtherFiles } from '@drover/protocol/inspections'
 import type { ClaimRef } from '@drover/protocol/volumes'

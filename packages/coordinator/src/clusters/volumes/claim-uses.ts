@@ -15,7 +15,7 @@ const CLAIMS_PER_QUESTION = 50
 
 type Destination = { readonly claim: ClaimRef; readonly node: string }
 
-/** `byClaim` is empty if the cluster can't tell, and `findings` then says so. */
+/** `byClaim` is empty if the cluster doesn't report the uses, and `findings` then says so. */
 export type ClaimUses = {
   readonly byClaim: ReadonlyMap<string, ClaimUse>
   readonly findings: readonly Finding[]
