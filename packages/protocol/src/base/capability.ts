@@ -191,6 +191,12 @@ export const Capability = {
    * temporary pod, and reports everything that uses a claim.
    */
   workingRestores: 25,
+
+  /**
+   * From level 26 (0.33.0), it continues an interrupted restore of a volume, creates an empty one, and
+   * reports the room for volumes.
+   */
+  recoveries: 26,
 } as const
 
 /** The capability level of this build's Drover agent. */

@@ -24,6 +24,8 @@ export type OntoInput = Pick<PlannerInput, 'spec' | 'resolved' | 'view' | 'now'>
   readonly datastore: Datastore
   /** The address from which the restore is asked for. */
   readonly operator?: string | undefined
+  /** The names of the hosts that join afterwards. Without them, `onto` stays the only server. */
+  readonly others?: { readonly servers: readonly string[]; readonly agents: readonly string[] } | undefined
 }
 
 const memberIdsOf = ({ roles }: ResolvedConfig): readonly HostId[] => Object.keys(roles) as HostId[]
@@ -40,25 +42,30 @@ const cannotReturn = ({ view, resolved }: OntoInput, id: HostId): boolean => {
   return isAddressTaken || host.own.k3s?.wasActive !== true || resolved.leaving?.includes(id) === true
 }
 
+const isDroppedServer = (input: OntoInput, id: HostId): boolean =>
+  input.resolved.roles[id] === 'server' && input.others?.servers.includes(hostNameOf(input, id)) !== true
+
 /** Returns the hosts that stop being members. Other unreachable agents stay, and catch up when they return. */
 export const hostsLostByRestore = (input: OntoInput): readonly HostId[] =>
   memberIdsOf(input.resolved)
     .filter((id) => id !== input.onto)
-    .filter(
-      (id) => input.resolved.roles[id] === 'server' || input.without.includes(id) || cannotReturn(input, id),
-    )
+    .filter((id) => isDroppedServer(input, id) || input.without.includes(id) || cannotReturn(input, id))
     .toSorted()
 
+const withAgents = (spec: ClusterSpec, added: readonly string[]): ClusterSpec =>
+  added.length === 0
+    ? spec
+    : { ...spec, agents: { ...spec.agents, names: [...new Set([...(spec.agents?.names ?? []), ...added])] } }
+
 const specOnto = (input: OntoInput, lost: readonly HostId[]): ClusterSpec => {
-  const { accept } = input.spec.servers
-  const servers = {
-    names: [hostNameOf(input, input.onto)],
-    count: 1,
-    ...(accept === undefined ? {} : { accept }),
-  }
-  const spec = [input.onto, ...lost].reduce(
-    (rest, id) => replaceHostInSpec(rest, hostNameOf(input, id), undefined),
-    { ...input.spec, servers } as ClusterSpec,
+  const { servers: otherServers = [], agents = [] } = input.others ?? {}
+  const names = [hostNameOf(input, input.onto), ...otherServers]
+  const even = names.length % 2 === 0 ? { even: 'a server was lost' } : undefined
+  const accept = even === undefined ? input.spec.servers.accept : { ...even, ...input.spec.servers.accept }
+  const servers = { names, count: names.length, ...(accept === undefined ? {} : { accept }) }
+  const spec = [...names, ...lost.map((id) => hostNameOf(input, id))].reduce(
+    (rest, name) => replaceHostInSpec(rest, name, undefined),
+    { ...withAgents(input.spec, agents), servers } as ClusterSpec,
   )
   // A single server defaults to SQLite, so set the datastore explicitly to keep etcd data on etcd.
   return datastoreOf(spec) === input.datastore ? spec : { ...spec, datastore: input.datastore }
@@ -104,6 +111,7 @@ export const startRestoreOnto = (input: OntoInput): RenumberedSpec => {
   const isMember = resolved.roles[onto] !== undefined
   const previous: ResolvedConfig = {
     ...rest,
+    ...(resolved.roles[onto] === 'server' ? { seed: onto } : {}),
     roles: { ...omit(resolved.roles, lost), ...(isMember ? { [onto]: 'server' } : {}) },
     node: omit(resolved.node, lost),
     leaving: leaving.filter((id) => id !== onto && !lost.includes(id)),
