@@ -262,7 +262,10 @@ export const createFakeHost = (options: FakeHostOptions): HostWriter => {
       upload: async (wanted) => upload(root, wanted),
       send: async () => undefined,
     },
-    restic: { run: async (command) => runSimRestic(root, command), copy: async () => undefined },
+    restic: {
+      run: async (command) => runSimRestic(root, command),
+      copy: async () => ({ hasRecords: false, bytes: 0 }),
+    },
     pause: async () => undefined,
   })
 }

@@ -1,12 +1,14 @@
 // Carries out the decisions of `decideVolumeWork` on model repositories, as `backups/volumes` does on real ones.
-import { planRepositoryCopy } from '@drover/protocol/volumes'
+import { isRecordFile, planRepositoryCopy } from '@drover/protocol/volumes'
 import { type BackupAttempts, countFailure } from '../../../packages/coordinator/src/core/backups/backoff.ts'
 import { type CopyAction, heldAfterUpdate } from '../../../packages/coordinator/src/core/volumes/copies.ts'
+import type { CopyContents } from '../../../packages/coordinator/src/core/volumes/fetch.ts'
 import { newestFirst } from '../../../packages/coordinator/src/core/volumes/history.ts'
 import type { ClaimName, HostName } from './events.ts'
 import type { Catalog, ModelBackup, Store } from './model-repository.ts'
 
 export type ModelCopy = {
+  contents: CopyContents | null
   returned: number | null
   synced: { revision: number; at: number } | null
   failure: BackupAttempts | undefined
@@ -20,12 +22,19 @@ export type ModelCopy = {
 }
 
 /** What survives a restart. A recovery keeps only `holders` and `prunedAt`, which are in the database. */
-export type Disk = { store: Store; deleted: string[]; holders: Set<HostName>; prunedAt: number }
+export type Disk = {
+  store: Store
+  deleted: string[]
+  holders: Set<HostName>
+  prunedAt: number
+  isFetching: boolean
+}
 
 /** `copy` and `disk` count down the files that get through before the link breaks or the disk is full. */
 export type Limits = { copy: number; disk: number }
 
 const newCopy = (): ModelCopy => ({
+  contents: null,
   returned: null,
   synced: null,
   failure: undefined,
@@ -42,6 +51,7 @@ export class ModelCoordinator {
     needsRepair: false,
     incomplete: new Set<string>(),
     isPruning: false,
+    isFetching: false,
   }
   readonly copies: Record<HostName, ModelCopy> = { 'node-1': newCopy(), 'node-2': newCopy() }
   readonly requested = new Set<ClaimName>()
@@ -55,7 +65,17 @@ export class ModelCoordinator {
   constructor(catalog: Catalog, disk: Disk) {
     this.catalog = catalog
     this.disk = disk
+    this.repository.isFetching = disk.isFetching
     this.loadRecords()
+  }
+
+  unfetched(): Set<string> {
+    return new Set(this.backups.map(({ snapshot }) => snapshot).filter((file) => !this.disk.store.has(file)))
+  }
+
+  endFetch(): void {
+    this.disk.isFetching = false
+    Object.assign(this.repository, { isFetching: false, incomplete: this.unfetched() })
   }
 
   historyOf(claim: ClaimName): readonly ModelBackup[] {
@@ -159,7 +179,8 @@ export class ModelCoordinator {
         work(file)
         return true
       })
-    if (!each(recover, (file) => this.receive(file, store), 'disk')) return false
+    const returned = action === 'records' ? recover.filter(isRecordFile) : recover
+    if (!each(returned, (file) => this.receive(file, store), 'disk')) return false
     if (action === 'remove') store.clear()
     if (action !== 'update') return true
     return each(add, (file) => store.add(file), 'copy') && each(remove, (file) => store.delete(file), 'copy')
@@ -183,7 +204,10 @@ export class ModelCoordinator {
     this.loadRecords()
     if (!isDone) return void (copy.failure = countFailure(copy.failure, at))
     const { revision, held } = running
-    Object.assign(copy, { returned: revision, synced: { revision, at }, held, failure: undefined })
+    copy.failure = undefined
+    copy.contents ??= { hasRecords: [...store].some(isRecordFile), bytes: 0 }
+    if (running.action !== 'records') copy.returned = revision
+    if (running.action === 'update') Object.assign(copy, { synced: { revision, at }, held })
     if (running.action === 'remove') this.disk.holders.delete(host)
   }
 }

@@ -5,6 +5,7 @@ import {
   decideVolumeWork,
   type VolumeWork,
 } from '../../../packages/coordinator/src/core/volumes/decide-work.ts'
+import { fetchProgressOf } from '../../../packages/coordinator/src/core/volumes/fetch.ts'
 import {
   dueTimeOf,
   isAheadOfSchedule,
@@ -64,7 +65,13 @@ class ModelSite {
     this.spec = new ModelSpec({ keep, keepDaily })
     this.witness = new Witness(this.catalog, this.stores, { keep, keepDaily })
     this.random = seededRandom(sequence.seed + 1)
-    const disk = { store: new Set<string>(), deleted: [], holders: new Set<HostName>(), prunedAt: this.now }
+    const disk = {
+      store: new Set<string>(),
+      deleted: [],
+      holders: new Set<HostName>(),
+      prunedAt: this.now,
+      isFetching: false,
+    }
     this.coordinator = new ModelCoordinator(this.catalog, disk)
   }
 
@@ -104,9 +111,11 @@ class ModelSite {
       failure: coordinator.failures.get(name),
       host: { id: 'node-2', isBusy: coordinator.copies['node-2'].running !== null },
     }))
-    const isRecovering =
-      coordinator.backups.length === 0 &&
-      copies.some(({ isReachable, returned, failure }) => isReachable && returned === null && !failure)
+    const sources = copies.map(
+      (copy) => ({ ...copy, reach: copy.isReachable ? 'reachable' : 'absent', isAdvancing: false }) as const,
+    )
+    if (repository.isFetching && fetchProgressOf(sources, coordinator.unfetched()).isOver)
+      coordinator.endFetch()
     return decideVolumeWork({
       now,
       repository,
@@ -115,7 +124,7 @@ class ModelSite {
       mayDelete: true,
       grace: this.spec.grace({ now, epoch: this.epoch }),
       needed: new Set(),
-      may: { backUp: !isRecovering, followSchedule: true, stopWorkloads: true, maintain: true },
+      may: { backUp: true, followSchedule: true, stopWorkloads: true, maintain: true },
       maintenance: {
         prunedAt: disk.prunedAt,
         isDiskLow: this.limits.disk <= 0,
@@ -287,7 +296,7 @@ class ModelSite {
       this.local = event.host
       this.offline.delete(event.host)
       this.limits.disk = event.files ?? Infinity
-      this.restart({ ...disk, store: new Set(), deleted: [] })
+      this.restart({ ...disk, store: new Set(), deleted: [], isFetching: true })
     }
     this.witness.seeLoss(this.coordinator)
   }

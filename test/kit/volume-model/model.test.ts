@@ -14,6 +14,7 @@ it('300 sequences of faults lose no volume backup, and include every kind of wor
     'leave',
     'loss',
     'prune',
+    'records',
     'remove',
     'repair',
     'update',

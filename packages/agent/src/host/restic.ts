@@ -1,4 +1,5 @@
 import { DROVER_LAYOUT } from '@drover/protocol'
+import type { contentsOfCopy } from '@drover/protocol/volumes'
 import { type AbsolutePath, absolutePath, joinPath } from './path.ts'
 import type { HostSubsystem } from './subsystem.ts'
 
@@ -51,8 +52,11 @@ export type ResticCommand = {
 export type RepositoryCopy = {
   readonly access: RepositoryAccess
   readonly folder: AbsolutePath
-  /** If false, the copy isn't updated. It is only used to upload the files that the coordinator has lost. */
-  readonly updates: boolean
+  /**
+   * Only `update` changes the copy. The others upload the files, or the records, that the coordinator has
+   * lost.
+   */
+  readonly action: 'update' | 'leave' | 'records'
   /**
    * Throws unless there is room for a copy of `total` bytes, of which `growth` are new. With `isBrief`, the
    * growth is temporary, so less space has to stay free.
@@ -65,11 +69,13 @@ export type RepositoryCopy = {
   readonly onProgress: (detail: string) => void
 }
 
+export type CopyContents = ReturnType<typeof contentsOfCopy>
+
 export type ResticWriter = {
   /** Runs restic on the repository at the coordinator. Throws DroverError unless every process succeeds. */
   readonly run: (command: ResticCommand) => Promise<void>
-  /** Brings a copy of the repository up to date. */
-  readonly copy: (copy: RepositoryCopy) => Promise<void>
+  /** Brings a copy of the repository up to date. Returns what it had before. */
+  readonly copy: (copy: RepositoryCopy) => Promise<CopyContents>
 }
 
 export const RESTIC_MUTATIONS: HostSubsystem<object, ResticWriter> = {

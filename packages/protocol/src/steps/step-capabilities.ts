@@ -132,7 +132,11 @@ export const STEP_CAPABILITIES: Readonly<Record<StepKind, StepCapability>> = {
   'firewall.remove': BASE,
   'firewall.replace': { min: Capability.firewallInterfaces },
   'volume.backup': { min: Capability.volumeBackups, required: { pass: Capability.volumeMoves } },
-  'volume.copy': { min: Capability.volumeBackups, optional: { restic: Capability.volumeMoves } },
+  'volume.copy': {
+    min: Capability.volumeBackups,
+    required: { 'copy.records': Capability.recoveries },
+    optional: { restic: Capability.volumeMoves },
+  },
   'volume.drill': { min: Capability.volumeBackups },
   'volume.restore': { min: Capability.volumeBackups, required: { pass: Capability.volumeMoves } },
   'volume.bind': {

@@ -20,6 +20,8 @@ export {
   type StepOfVolumes,
 } from './claim.ts'
 export {
+  contentsOfCopy,
+  isRecordFile,
   planRepositoryCopy,
   REPOSITORY_COPIES_FOLDER,
   REPOSITORY_FILE_TYPES,

@@ -42,6 +42,14 @@ export type RepositoryListing = {
  */
 export type CopyPlan = Readonly<Record<'recover' | 'add' | 'remove', readonly string[]>>
 
+export const isRecordFile = (file: string): boolean => file.startsWith('records/')
+
+/** Sums up a copy from the sizes of its files. */
+export const contentsOfCopy = (sizes: ReadonlyMap<string, number>) => ({
+  hasRecords: [...sizes.keys()].some(isRecordFile),
+  bytes: [...sizes].reduce((total, [file, size]) => total + (file === 'config' ? 0 : size), 0),
+})
+
 const rankOf = (file: string): number => REPOSITORY_FILE_TYPES.findIndex((type) => file.startsWith(type))
 const referencedFirst = (files: readonly string[]): readonly string[] =>
   files.toSorted((a, b) => rankOf(a) - rankOf(b))

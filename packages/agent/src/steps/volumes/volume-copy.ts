@@ -1,4 +1,4 @@
-import { DroverError } from '@drover/protocol'
+import { DroverError, type StepResult } from '@drover/protocol'
 import { REPOSITORY_COPIES_FOLDER } from '@drover/protocol/volumes'
 import { describeCopySpaceShortage, MIN_FREE_SHARE_OF_DISK } from '../../core/disk-space.ts'
 import { absolutePath, joinPath } from '../../host/path.ts'
@@ -11,10 +11,10 @@ export const volumeCopyStep: StepModule<'volume.copy'> = {
   apply: async (host, context) => {
     const { repository, copy, budgetBytes, restic } = context.params
     const folder = joinPath(absolutePath(REPOSITORY_COPIES_FOLDER), repository)
-    await host.restic.copy({
+    const contents = await host.restic.copy({
       access: accessOf(context),
       folder,
-      updates: copy === 'update',
+      action: copy === 'remove' ? 'leave' : copy,
       onProgress: context.reportProgress,
       checkSpace: async ({ total, growth, isBrief }) => {
         const free = await host.files.freeBytes(folder)
@@ -32,8 +32,8 @@ export const volumeCopyStep: StepModule<'volume.copy'> = {
     if (restic !== undefined)
       await installRestic(host, { ...context, params: { restic } }).catch(() => undefined)
     if (copy === 'remove') await host.files.removeTree(folder)
-    return null
+    return copy === 'records' ? { contents } : null
   },
-  verify: async () => ({}),
+  verify: async (_host, _context, receipt) => (receipt ?? {}) as StepResult<'volume.copy'>,
   undo: 'irreversible',
 }

@@ -36,6 +36,8 @@ const findDamage = async (job: VolumeJob, repository: Repository): Promise<strin
 export const drillVolumes = async (job: VolumeJob): Promise<VolumeVerdict> => {
   const repository = repositoryOf(job.context, job.cluster.uid)
   if (repository === null || (repository.volumes.backups?.size ?? 0) === 0) return {}
+  if (repository.volumes.isFetching)
+    return { reason: "the volume backups weren't checked: they are still being fetched from their copies" }
   try {
     const damage = await findDamage(job, repository)
     if (damage !== null)

@@ -16,6 +16,11 @@ type Edit = { readonly claim: string; readonly by: string }
 const requireHistory = (context: Context, cluster: ClusterRow, claim: string) => {
   assertMayPrune(context)
   const repository = repositoryOf(context, cluster.uid)
+  if (repository?.volumes.isFetching === true)
+    throw new DroverError(
+      'resource.conflict',
+      'the coordinator is still fetching the volume backups from their copies',
+    )
   const history = repository?.volumes.backups?.get(claim)
   if (repository === null || history === undefined)
     throw new DroverError(

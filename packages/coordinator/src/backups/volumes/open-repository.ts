@@ -9,10 +9,13 @@ import type { ResticDeps } from '../../hosts/releases/restic-artifact.ts'
 import type { StoredRepository } from '../../store/setting-values.ts'
 import { runOwnRestic } from './own-restic.ts'
 import { loadRecords } from './records.ts'
-import type { Repository } from './repository-files.ts'
+import { hasFile, pathIn, type Repository } from './repository-files.ts'
 import type { Watched } from './watch-work.ts'
 
 type Deps = ChangeDeps & ResticDeps & Pick<Context, 'keys'>
+
+/** This file is in the repository's folder during a fetch, so that a restart doesn't take it for complete. */
+const FETCHING_FILE = 'fetching'
 
 /** Returns a cluster's repository, or null before its first backup. */
 export const repositoryOf = (
@@ -50,7 +53,11 @@ export const requestPrune = (context: ChangeDeps, uid: string): Promise<void> =>
  * Creates the repository's folders, and writes restic's config and key files from the database if they are
  * missing or differ.
  */
-export const writeOwnFiles = async ({ folder, config, key }: Repository): Promise<void> => {
+export const writeOwnFiles = async ({
+  folder,
+  config,
+  key,
+}: Pick<Repository, 'folder' | 'config' | 'key'>): Promise<void> => {
   for (const name of ['keys', 'data', 'index', 'snapshots', 'locks'])
     await mkdir(join(folder, name), { recursive: true, mode: 0o700 })
   const keyPath = join('keys', hash('sha256', Buffer.from(key, 'base64')))
@@ -59,14 +66,28 @@ export const writeOwnFiles = async ({ folder, config, key }: Repository): Promis
       writeFileDurably(join(folder, path), Buffer.from(content, 'base64'))
 }
 
-/** Removes what a crash has left, and reads the list of backups. */
+/** Removes what a crash has left, and reads the list of backups. A repository that is gone will be fetched. */
 export const openRepository = async (
   context: Pick<Context, 'keys'>,
   repository: Repository,
 ): Promise<void> => {
   await rm(join(repository.folder, 'tmp'), { recursive: true, force: true })
+  if (!(await hasFile(repository, 'snapshots'))) {
+    await mkdir(repository.folder, { recursive: true, mode: 0o700 })
+    writeFileDurably(pathIn(repository, FETCHING_FILE), '')
+  }
+  repository.volumes.isFetching = await hasFile(repository, FETCHING_FILE)
   await writeOwnFiles(repository)
   await loadRecords(context, repository)
+}
+
+/** The backups that no copy has delivered count as incomplete from now on. */
+export const endFetch = async (repository: Repository): Promise<void> => {
+  const { volumes } = repository
+  await rm(pathIn(repository, FETCHING_FILE), { force: true })
+  volumes.incomplete = volumes.unfetched
+  volumes.unfetched = new Set()
+  volumes.isFetching = false
 }
 
 /**
@@ -87,6 +108,7 @@ export const createRepository = async (
   const key = await readFile(join(folder, 'keys', keyName), 'base64')
   await rm(folder, { recursive: true })
   const name = `${uid}-${keyName.slice(0, 8)}`
+  await writeOwnFiles({ folder: join(context.dataDir.volumes, name), config, key })
   const now = context.now()
   await updateRepository(context, uid, () => ({
     name,

@@ -69,6 +69,13 @@ export const loadRecords = async (context: Pick<Context, 'keys'>, repository: Re
     if (record === null) markDamaged(repository.volumes, file)
     else found.push({ ...record, file })
   }
+  const { volumes } = repository
+  // A copy sends a snapshot after all its packs and indexes.
+  if (volumes.isFetching) {
+    const present = await listFiles(repository, ['snapshots'])
+    const snapshots = [...allBackupsIn(repository), ...found].map(({ snapshot }) => snapshot)
+    volumes.unfetched = new Set(snapshots.filter((snapshot) => !(`snapshots/${snapshot}` in present)))
+  }
   await publish(repository, found)
   await deleteFiles(
     repository,

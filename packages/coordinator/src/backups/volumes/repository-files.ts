@@ -6,6 +6,7 @@ import { pipeline } from 'node:stream/promises'
 import { DroverError } from '@drover/protocol'
 import { fsyncPath, writeFileDurably } from '@drover/protocol/node'
 import {
+  isRecordFile,
   REPOSITORY_FILE_TYPES,
   repositoryFileAt,
   repositoryHashOf,
@@ -148,7 +149,8 @@ export const addFile = async (
   repository: Repository,
   { file, bytes, content, isReturned, isWanted }: NewFile,
 ): Promise<void> => {
-  await requireSpace(context, repository, bytes)
+  // The records are small, and without them nobody can say which backups a full disk is keeping out.
+  if (isReturned !== true || !isRecordFile(file)) await requireSpace(context, repository, bytes)
   const partial = join(repository.folder, 'tmp', randomUUID())
   const path = pathIn(repository, file)
   const hash = createHash('sha256')

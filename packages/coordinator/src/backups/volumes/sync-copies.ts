@@ -1,5 +1,14 @@
-import { DroverError, errorMessageOf, type HostId } from '@drover/protocol'
 import {
+  Capability,
+  DroverError,
+  errorMessageOf,
+  type HostId,
+  type StepResult,
+  type Time,
+} from '@drover/protocol'
+import {
+  contentsOfCopy,
+  isRecordFile,
   planRepositoryCopy,
   repositoryFileAt,
   repositoryHashOf,
@@ -8,6 +17,7 @@ import {
 } from '@drover/protocol/volumes'
 import { countFailure } from '../../core/backups/backoff.ts'
 import { type CopyAction, heldAfterUpdate, isUpdateDue } from '../../core/volumes/copies.ts'
+import { type CopyContents, fetchActionOf } from '../../core/volumes/fetch.ts'
 import type { Context } from '../../fleet/context.ts'
 import { archOf } from '../../fleet/state/queries.ts'
 import { isRehearsal } from '../../fleet/state/recovery.ts'
@@ -22,7 +32,7 @@ import { type Upload, uploadOfBytes, uploadOfFile } from '../targets/upload.ts'
 import { receiveFile } from './authenticate-files.ts'
 import { repositoryOf, updateRepository } from './open-repository.ts'
 import { allBackupsIn, loadRecords } from './records.ts'
-import { listRepository, pathIn, type Repository } from './repository-files.ts'
+import { listFiles, listRepository, pathIn, type Repository, requireSpace } from './repository-files.ts'
 import { runStep, type VolumeJob } from './run-step.ts'
 import { isStall, type Watched, watchWork } from './watch-work.ts'
 
@@ -33,39 +43,63 @@ type Sync = Pick<CopyLocation, 'copy'> & {
   readonly signal: AbortSignal
 }
 
-/** `sync` calls `onReturned` once the copy has returned every file that the coordinator lacks. */
+/** Refuses a fetch that can't finish, before it fills the disk that the recovery needs. */
+const requireRoomForCopy = async (context: SyncDeps, { repository, copy }: Sync): Promise<void> => {
+  const own = contentsOfCopy(new Map(Object.entries(await listFiles(repository))))
+  const lacking = (copy.contents?.bytes ?? 0) - own.bytes
+  if (lacking > 0) await requireSpace(context, repository, lacking)
+}
+
+/** A fetch that lacks space holds up a recovery until someone acts. */
+const isUrgent = ({ volumes }: Repository, error: unknown): boolean =>
+  isStall(error) || (volumes.isFetching && error instanceof DroverError && error.code === 'copy.space')
+
+/**
+ * `transfer` calls `onReturned` once the copy has returned every file that the coordinator lacks. For the
+ * action `records`, it returns what the copy has instead.
+ */
 const track = async (
   context: SyncDeps,
-  { repository, copy, action, signal }: Sync,
-  sync: (onReturned: () => Promise<void>, watched: Watched) => Promise<unknown>,
+  sync: Sync,
+  transfer: (onReturned: () => Promise<void>, watched: Watched) => Promise<CopyContents | null>,
 ): Promise<void> => {
+  const { repository, copy, action, signal } = sync
   const { volumes } = repository
   const { revision, storedFiles } = volumes
   const onReturned = async (): Promise<void> => {
     await loadRecords(context, repository)
     copy.returned = revision
+    copy.contents ??= { hasRecords: allBackupsIn(repository).length > 0, bytes: 0 }
   }
   const held = action === 'update' ? heldAfterUpdate(volumes, allBackupsIn(repository), copy.held) : null
   if (action === 'remove') copy.held = new Set()
-  copy.isSyncing = true
+  Object.assign(copy, { isSyncing: true, startBytes: volumes.receivedBytes })
   try {
-    try {
-      const subject = {
-        watches: volumes.watches,
-        name: 'the copy',
-        isCopy: true,
-        now: context.now,
-        signal,
-      } as const
-      await watchWork(subject, (watched) => sync(onReturned, watched))
-    } finally {
-      await loadRecords(context, repository)
-    }
-    Object.assign(copy, { returned: revision, synced: { revision, at: context.now() }, failure: undefined })
-    copy.held = held ?? copy.held
+    if (volumes.isFetching) await requireRoomForCopy(context, sync)
+    const subject = {
+      watches: volumes.watches,
+      name: 'the copy',
+      isCopy: true,
+      now: context.now,
+      signal,
+    } as const
+    const contents = await watchWork(subject, (watched) => transfer(onReturned, watched)).catch(
+      async (error: unknown) => {
+        await loadRecords(context, repository)
+        throw error
+      },
+    )
+    await (contents === null ? onReturned() : loadRecords(context, repository))
+    copy.contents = contents ?? copy.contents
+    if (held !== null) Object.assign(copy, { held, synced: { revision, at: context.now() } })
+    copy.failure = undefined
   } catch (error) {
     const message = errorMessageOf(error)
-    copy.failure = { ...countFailure(copy.failure, context.now()), message, isUrgent: isStall(error) }
+    copy.failure = {
+      ...countFailure(copy.failure, context.now()),
+      message,
+      isUrgent: isUrgent(repository, error),
+    }
     throw error
   } finally {
     // Files recovered from the copy may make an incomplete backup complete again.
@@ -78,6 +112,7 @@ const track = async (
 type TargetSync = Watched &
   TargetAccess & {
     readonly repository: Repository
+    readonly action: CopyAction
     readonly onReturned: () => Promise<void>
   }
 
@@ -113,8 +148,8 @@ const withProgress = (upload: Upload, { progress }: Watched): Upload => ({
   },
 })
 
-const syncTarget = async (context: SyncDeps, sync: TargetSync): Promise<void> => {
-  const { repository, store, signal, progress } = sync
+const syncTarget = async (context: SyncDeps, sync: TargetSync): Promise<CopyContents | null> => {
+  const { repository, action, store, signal, progress } = sync
   progress?.follow(() => String(repository.volumes.receivedBytes))
   const prefix = `volumes/${repository.name}/`
   const listing = await listRepository(repository)
@@ -129,9 +164,14 @@ const syncTarget = async (context: SyncDeps, sync: TargetSync): Promise<void> =>
     listing,
     new Map([...versions].map(([file, all]) => [file, sizeOf(file, all)])),
   )
-  for (const file of recover) await recoverFile(context, sync, [file, versions.get(file) ?? []])
+  for (const file of action === 'records' ? recover.filter(isRecordFile) : recover)
+    await recoverFile(context, sync, [file, versions.get(file) ?? []])
+  if (action === 'records')
+    return contentsOfCopy(new Map([...versions].map(([file, [newest]]) => [file, newest?.bytes ?? 0])))
   await sync.onReturned()
-  if (!isRehearsal(context.state)) await updateTarget(sync, { prefix, listing, add, remove })
+  if (action === 'update' && !isRehearsal(context.state))
+    await updateTarget(sync, { prefix, listing, add, remove })
+  return null
 }
 
 type Update = Pick<ReturnType<typeof planRepositoryCopy>, 'add' | 'remove'> & {
@@ -172,6 +212,11 @@ export type TargetJob = {
   readonly run: (signal: AbortSignal) => Promise<void>
 }
 
+const targetActionOf = ({ volumes }: Repository, copy: RepositoryCopy, now: Time): CopyAction | null => {
+  if (volumes.isFetching) return fetchActionOf(copy, now)
+  return copy.isSyncing || isUpdateDue({ repository: volumes, now }, copy) ? 'update' : null
+}
+
 /** Returns a job for each repository whose copy in a target isn't current. */
 export const dueTargetSyncs = (
   context: SyncDeps,
@@ -183,14 +228,20 @@ export const dueTargetSyncs = (
     if (repository === null || repository.volumes.backups === null) return []
     const { copy } =
       copyLocationsOf(context.state, cluster).find(({ name, host }) => host === null && name === target) ?? {}
-    const isDue = (one: RepositoryCopy): boolean =>
-      isUpdateDue({ repository: repository.volumes, now: context.now() }, one)
-    if (copy === undefined || !(copy.isSyncing || isDue(copy))) return []
-    const run = (signal: AbortSignal) =>
-      track(context, { repository, copy, action: 'update', signal }, (onReturned, watched) =>
-        syncTarget(context, { ...watched, ...access, repository, onReturned }),
-      )
-    return [{ key: `volumes/${cluster.uid}`, slot: 'volumes', run }]
+    const action = copy === undefined ? null : targetActionOf(repository, copy, context.now())
+    if (copy === undefined || action === null) return []
+    const run = async (signal: AbortSignal): Promise<void> => {
+      try {
+        await track(context, { repository, copy, action, signal }, (onReturned, watched) =>
+          syncTarget(context, { ...watched, ...access, repository, action, onReturned }),
+        )
+      } catch (error) {
+        // A fetch is retried sooner than a failing target, and must not pause the target's other jobs.
+        if (action === 'update') throw error
+      }
+    }
+    // One cluster's records don't wait for the data of another.
+    return [{ key: `volumes/${cluster.uid}`, slot: action === 'records' ? 'volume-records' : 'volumes', run }]
   })
 
 const setHolder = ({ context, cluster }: VolumeJob, host: HostId, holds: boolean): Promise<void> =>
@@ -200,28 +251,30 @@ const setHolder = ({ context, cluster }: VolumeJob, host: HostId, holds: boolean
   })
 
 /** Starts a host's `volume.copy`, whose failure is recorded in the state. A target has its own replicator. */
-export const startHostSync = (job: VolumeJob, { host: id, copy }: CopyLocation, action: CopyAction): void => {
+export const startHostSync = (job: VolumeJob, { host: id, copy }: CopyLocation, wanted: CopyAction): void => {
   const { context, cluster } = job
   const host = id === null ? undefined : context.state.hosts.get(id)
   const repository = repositoryOf(context, cluster.uid)
   if (host === undefined || repository === null) return
+  // An older Drover agent sends the records last, with all other files.
+  const action = wanted === 'records' && host.capability < Capability.recoveries ? 'leave' : wanted
   track(context, { repository, copy, action, signal: job.signal }, async (onReturned, watched) => {
     const { budgetBytes } = await readSettingOrDefault(context.db, 'backup-hosts')
     const restic = await findCachedRestic(context, archOf(host))
     if (!repository.holders.includes(host.id)) await setHolder(job, host.id, true)
-    try {
-      await runStep({ ...job, ...watched }, ['volume.copy', host], {
-        repository: repository.name,
-        copy: action,
-        budgetBytes,
-        ...(restic && action === 'update' ? { restic: restic.sha256 } : {}),
-      })
-    } catch (error) {
+    const result = await runStep({ ...job, ...watched }, ['volume.copy', host], {
+      repository: repository.name,
+      copy: action,
+      budgetBytes,
+      ...(restic && action === 'update' ? { restic: restic.sha256 } : {}),
+    }).catch(async (error: unknown) => {
       // A host reports a lack of space only after it has sent every file that the coordinator lacks. Record
       // that progress, because a prune may free the space.
-      if (error instanceof DroverError && error.code === 'step.space') await onReturned()
+      if (error instanceof DroverError && error.code === 'step.space' && action === 'update')
+        await onReturned()
       throw error
-    }
+    })
     if (action === 'remove') await setHolder(job, host.id, false)
+    return (result as StepResult<'volume.copy'> | null)?.contents ?? null
   }).catch(() => undefined)
 }

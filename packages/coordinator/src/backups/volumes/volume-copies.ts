@@ -1,10 +1,14 @@
 import { Capability, type HostId, type Time } from '@drover/protocol'
+import { type FetchProgress, fetchProgressOf, type FetchSource } from '../../core/volumes/fetch.ts'
+import { defaultBackupOf } from '../../core/volumes/shrinking.ts'
+import { canTakeOrders } from '../../hosts/agent-updates/host-states.ts'
+import { isDeclaredLost } from '../../hosts/orders/expire-orders.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { hostLocationKey, targetLocationKey } from '../../fleet/state/backup-location.ts'
 import { isTargetFor, listTargets } from '../backup-index.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
-import { type RepositoryCopy, repositoryCopyOf, volumesOf } from './volume-state.ts'
+import { type RepositoryCopy, repositoryCopyOf, type VolumeBackup, volumesOf } from './volume-state.ts'
 import { hostCopyStateOf } from '../host-copies/host-copy-state.ts'
 
 /**
@@ -46,22 +50,85 @@ export const copyLocationsOf = (
   }))
 }
 
-/**
- * True while the coordinator has no volume backups of a cluster but may still get them from a copy, for
- * example after the coordinator was recovered.
- */
-export const isRecoveringVolumes = (state: FleetState, cluster: ClusterRow, now: Time): boolean => {
-  const { repository, backups } = volumesOf(state, cluster)
-  if (repository === null || (backups?.size ?? 0) > 0) return false
-  const mayAnswer = (host: HostId | null): boolean => {
-    const { online = true, onlineAt = now } = (host === null ? undefined : state.live.get(host)) ?? {}
-    return online || now - onlineAt < RECONNECT_MS
-  }
-  return (
-    backups === null ||
-    hostCopyStateOf(state).placements === null ||
-    copyLocationsOf(state, cluster).some(
-      ({ host, copy }) => copy.returned === null && copy.failure === undefined && mayAnswer(host),
-    )
+/** A host may store the copies of a cluster that it isn't a member of. */
+const isLost = (state: FleetState, host: HostId): boolean =>
+  [...state.clusters.values()].some(
+    ({ name, resolved }) =>
+      (resolved.roles[host] ?? resolved.lost?.[host]) !== undefined && isDeclaredLost(state, name, host),
   )
+
+/** `reason` says why it isn't delivering, if it isn't. */
+export type LocatedSource = FetchSource & { readonly location: CopyLocation; readonly reason: string }
+
+type Reach = Pick<LocatedSource, 'reach' | 'reason'>
+
+const reachable = ({ copy }: CopyLocation): Reach => ({
+  reach: 'reachable',
+  reason: copy.failure?.message ?? '',
+})
+
+const reachOfTarget = (state: FleetState, location: CopyLocation): Reach => {
+  const error = state.backupLocations.get(targetLocationKey(location.name))?.error ?? null
+  return error === null || location.copy.isSyncing ? reachable(location) : { reach: 'absent', reason: error }
 }
+
+/** Returns null for a host that will never answer. */
+const reachOf = (state: FleetState, location: CopyLocation, now: Time): Reach | null => {
+  const { host } = location
+  if (host === null) return reachOfTarget(state, location)
+  const row = state.hosts.get(host)
+  if (row !== undefined && canTakeOrders(state, row)) return reachable(location)
+  if (isLost(state, host)) return null
+  const isExpected = now - (state.live.get(host)?.onlineAt ?? 0) < RECONNECT_MS
+  return { reach: isExpected ? 'expected' : 'absent', reason: 'it is unreachable' }
+}
+
+/** Returns null unless the repository is being fetched, or may have to be. */
+export const fetchOf = (
+  state: FleetState,
+  cluster: Pick<ClusterRow, 'uid' | 'name'>,
+  now: Time,
+): FetchProgress<LocatedSource> | null => {
+  const { repository, backups, isFetching, unfetched, receivedBytes } = volumesOf(state, cluster)
+  if (repository === null || (backups !== null && !isFetching)) return null
+  if (backups === null || hostCopyStateOf(state).placements === null)
+    return { areRecordsKnown: false, isOver: false, obstacle: null }
+  const sources = copyLocationsOf(state, cluster).flatMap((location) => {
+    const { copy } = location
+    const reach = reachOf(state, location, now)
+    const isAdvancing = copy.isSyncing && receivedBytes > copy.startBytes
+    return reach === null ? [] : [{ ...copy, ...reach, isAdvancing, location }]
+  })
+  return fetchProgressOf(sources, unfetched)
+}
+
+/** How far a coordinator that has lost a cluster's repository has got it back from the copies. */
+export type FetchState = {
+  /** While this is false, a claim without a listed backup may still have one. */
+  readonly areRecordsKnown: boolean
+  /** Each claim's default backup can be restored. Others may still be in the cluster's `unfetched`. */
+  readonly isComplete: boolean
+  /** Why no copy is delivering. It may name a host outside the cluster, or quote a target's error. */
+  readonly failure: string | null
+  readonly receivedBytes: number
+}
+
+export const fetchStateOf = (
+  state: FleetState,
+  cluster: Pick<ClusterRow, 'uid' | 'name'>,
+  now: Time,
+): FetchState => {
+  const { backups, incomplete, unfetched, receivedBytes } = volumesOf(state, cluster)
+  const { areRecordsKnown = true, obstacle = null } = fetchOf(state, cluster, now) ?? {}
+  const isAwaited = (history: readonly VolumeBackup[]): boolean =>
+    unfetched.has(defaultBackupOf(history, incomplete)?.snapshot ?? '')
+  const isComplete = areRecordsKnown && ![...(backups?.values() ?? [])].some(isAwaited)
+  const failure =
+    obstacle === null || isComplete
+      ? null
+      : `the volume backups can't be fetched from ${obstacle.location.name}: ${obstacle.reason}`
+  return { areRecordsKnown, isComplete, failure, receivedBytes }
+}
+
+export const isRecoveringVolumes = (state: FleetState, cluster: ClusterRow, now: Time): boolean =>
+  !fetchStateOf(state, cluster, now).isComplete

@@ -8,7 +8,7 @@ import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { stepParamsOf } from '../../fleet/state/orders.ts'
 import { openRequests } from '../../fleet/state/queries.ts'
 import { isDbRestoreUnconfirmed } from '../../fleet/state/recovery.ts'
-import { type CopyLocation, copyLocationsOf, isRecoveringVolumes } from './volume-copies.ts'
+import { type CopyLocation, copyLocationsOf, fetchOf } from './volume-copies.ts'
 import type { VolumeStatus } from './volume-status.ts'
 import { type ClusterVolumes, type VolumeBackup, volumesOf, volumeStatesOf } from './volume-state.ts'
 import { canTakeOrders } from '../../hosts/agent-updates/host-states.ts'
@@ -59,7 +59,7 @@ export const isQueueBusy = ({ orders }: FleetState, host: HostId): boolean =>
 /** Returns what must end before the cluster's next backup can begin, or null. */
 export const backupHoldOf = ({ state, now }: Deps, cluster: ClusterRow): string | null => {
   if (!mayGoAhead(state, cluster.name, 'volume-backup')) return "the cluster's run has ended"
-  if (isRecoveringVolumes(state, cluster, now())) return 'the earlier backups are fetched from their copies'
+  if (fetchOf(state, cluster, now()) !== null) return 'the earlier backups are fetched from their copies'
   if (volumesOf(state, cluster).needsRepair) return 'the damaged backups are repaired'
   if (hasOpenBackup(state, cluster)) return 'an earlier backup has ended'
   const running = [...volumeStatesOf(state).values()].filter(

@@ -4,6 +4,7 @@ import type { Claim, ClaimTemplate, PodCommand } from '@drover/protocol/volumes'
 import type { BackupFailure } from '../../core/backups/backoff.ts'
 import type { BackupRecord } from '../../core/volumes/backup-record.ts'
 import type { KnownBinding } from '../../core/volumes/bindings.ts'
+import type { CopyContents } from '../../core/volumes/fetch.ts'
 import type { WorkAge } from '../../core/volumes/work-age.ts'
 import type { VolumeWork } from '../../core/volumes/decide-work.ts'
 import type { Watch } from './watch-work.ts'
@@ -49,17 +50,20 @@ export type ActiveBackup = {
 
 /** A host's or a target's copy of a repository. `CopyState` explains the fields. */
 export type RepositoryCopy = {
+  contents: CopyContents | null
   returned: number | null
   synced: { readonly revision: number; readonly at: Time } | null
   /** The backups that it is known to have completely. */
   held: ReadonlySet<VolumeBackup>
   failure: WorkFailure | undefined
   isSyncing: boolean
+  /** The repository's `receivedBytes` when its last attempt began. */
+  startBytes: number
 }
 
 /**
  * What the coordinator knows about a cluster's volumes. Only `repository` and `bindings` are stored in the
- * database. `RepositoryState` explains the fields from `revision` to `isPruning`.
+ * database. `RepositoryState` explains the fields from `revision` to `isFetching`.
  */
 export type ClusterVolumes = {
   repository: StoredRepository | null
@@ -72,6 +76,9 @@ export type ClusterVolumes = {
   needsRepair: boolean
   incomplete: ReadonlySet<string>
   isPruning: boolean
+  isFetching: boolean
+  /** During a fetch, the snapshots of the listed backups whose data hasn't arrived. */
+  unfetched: ReadonlySet<string>
   /** By the key of the location. */
   readonly copies: Map<string, RepositoryCopy>
   /** The files that don't have their checksum, and the indexes that refer to missing packs. */
@@ -134,6 +141,8 @@ export const volumesOf = (state: FleetState, { uid }: { readonly uid: string }):
     scrubbedAt: 0,
     masterKey: null,
     isPruning: false,
+    isFetching: false,
+    unfetched: new Set(),
     maintenanceFailure: undefined,
     work: null,
     watches: new Set(),
@@ -157,11 +166,13 @@ export const volumesOf = (state: FleetState, { uid }: { readonly uid: string }):
 
 export const repositoryCopyOf = ({ copies }: ClusterVolumes, key: string): RepositoryCopy => {
   const copy = copies.get(key) ?? {
+    contents: null,
     returned: null,
     synced: null,
     held: new Set(),
     failure: undefined,
     isSyncing: false,
+    startBytes: 0,
   }
   copies.set(key, copy)
   return copy

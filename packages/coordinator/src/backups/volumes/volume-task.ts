@@ -17,13 +17,14 @@ import type { ClusterRow } from '../../store/clusters.ts'
 import { backUpClaim, startWorkloads } from './back-up-claim.ts'
 import { checkRepository, repairRepository } from './check-repository.ts'
 import { limitMovePause } from './limit-move.ts'
-import { openRepository, repositoryOf } from './open-repository.ts'
+import { endFetch, openRepository, repositoryOf } from './open-repository.ts'
 import { pruneRepository } from './prune-repository.ts'
 import { readClaims } from './read-claims.ts'
 import { forgetBackups } from './records.ts'
 import { type Repository, requireSpace, scrubRepository } from './repository-files.ts'
 import { type VolumeJob, watchJob } from './run-step.ts'
 import { startHostSync } from './sync-copies.ts'
+import { fetchOf } from './volume-copies.ts'
 import { hasOpenBackup, repositoryOrdersOf, volumeInputOf } from './volume-input.ts'
 import { enforceLimits, isStall } from './watch-work.ts'
 
@@ -192,6 +193,14 @@ const forgetUnscheduled = ({ context, cluster }: VolumeJob, statuses: readonly V
     }
 }
 
+const endFinishedFetch = async (
+  { context, cluster }: VolumeJob,
+  repository: Repository | null,
+): Promise<void> => {
+  if (repository !== null && fetchOf(context.state, cluster, context.now())?.isOver === true)
+    await endFetch(repository)
+}
+
 const startDecidedWork = (job: VolumeJob, start: (kind: WorkKind, work: Work) => void): void => {
   const { context, cluster } = job
   const statuses = volumeStatusesOf(context.state, cluster, context.now())
@@ -229,6 +238,7 @@ export const createVolumeTask = (): Task => {
     const repository = repositoryOf(context, cluster.uid)
     if (volumes.work === null) start('other', nextReadJob(job, repository))
     if (repository?.volumes.backups === null) return
+    await endFinishedFetch(job, repository)
     startDecidedWork(job, start)
   }
   return {

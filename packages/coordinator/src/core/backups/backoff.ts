@@ -10,6 +10,8 @@ const DELAYS_MS = {
   refused: inUnits(HOUR_MS, [1, 4, 12, 24]),
   target: inUnits(SECOND_MS, [5, 10, 20, 40, 80, 160, 300]),
   host: inUnits(SECOND_MS, [15, 60, 240, 960, 3600]),
+  /** Of a lost repository from its copies, which a recovery waits for. */
+  fetch: inUnits(SECOND_MS, [5, 10, 20, 40, 60]),
   standby: inUnits(SECOND_MS, [30]),
 }
 

@@ -2,6 +2,7 @@
 import type { Time } from '@drover/protocol'
 import { type BackupAttempts, isRetryDue } from '../backups/backoff.ts'
 import { type CopyStanding, mayDeleteCopy } from '../backups/deletion-rule.ts'
+import { fetchActionOf, type FetchedCopy } from './fetch.ts'
 
 /** What the coordinator has learned about its own repository since the coordinator started. */
 export type RepositoryState = {
@@ -18,10 +19,12 @@ export type RepositoryState = {
   readonly incomplete: ReadonlySet<string>
   /** Set during a prune or a repair, which nothing else may disturb. */
   readonly isPruning: boolean
+  /** Set from the loss of the repository until it is back from the copies. No other work is done meanwhile. */
+  readonly isFetching: boolean
 }
 
 /** A host's or a target's copy. */
-export type CopyState = {
+export type CopyState = Pick<FetchedCopy, 'contents'> & {
   /** False for a host that only keeps its copy until the chosen locations have everything. */
   readonly isChosen: boolean
   readonly isReachable: boolean
@@ -35,8 +38,11 @@ export type CopyState = {
   readonly isSyncing: boolean
 }
 
-/** In each action, the copy first sends back the files that the coordinator lacks. `leave` does nothing else. */
-export type CopyAction = 'update' | 'leave' | 'remove'
+/**
+ * In each action, the copy first sends back the files that the coordinator lacks. `leave` does nothing else,
+ * and `records` sends only the records.
+ */
+export type CopyAction = 'records' | 'update' | 'leave' | 'remove'
 
 export type CopiesInput<C extends CopyState = CopyState> = {
   readonly now: Time
@@ -83,12 +89,10 @@ const isReplaced = ({ repository, copies, mayDelete }: CopiesInput): boolean => 
   return mayDelete && repository.incomplete.size === 0 && mayDeleteCopy(standings.map((one) => [one]))
 }
 
+const isAvailable = (copy: CopyState): boolean => copy.isReachable && !copy.isReserved && !copy.isSyncing
+
 const canSync = ({ repository, now }: CopiesInput, copy: CopyState): boolean =>
-  copy.isReachable &&
-  !copy.isReserved &&
-  !copy.isSyncing &&
-  !repository.isPruning &&
-  isRetryDue('host', copy.failure, now)
+  isAvailable(copy) && !repository.isPruning && isRetryDue('host', copy.failure, now)
 
 /** True if a copy that is no longer chosen waits only for a check of the repository. */
 export const isRemovalDue = (input: CopiesInput, copy: CopyState): boolean =>
@@ -102,6 +106,7 @@ export const isUpdateDue = (
   (!isCopyCurrent(repository, copy) || Math.abs(now - (copy.synced?.at ?? 0)) >= RESYNC_MS)
 
 export const copyActionOf = (input: CopiesInput, copy: CopyState): CopyAction | null => {
+  if (input.repository.isFetching) return isAvailable(copy) ? fetchActionOf(copy, input.now) : null
   if (!canSync(input, copy)) return null
   if (copy.isChosen) return isUpdateDue(input, copy) ? 'update' : null
   if (!hasReturnedAll(input.repository, copy)) return 'leave'

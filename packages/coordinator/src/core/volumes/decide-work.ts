@@ -68,7 +68,7 @@ export type VolumeDecision<B, C> = {
 /** Returns the claims that wait for a backup: the requested ones, and then the longest overdue. */
 const waitingClaimsOf = ({ claims, may, now, repository }: Input): readonly ClaimState[] => {
   // A backup would refer to the data that is missing.
-  if (!may.backUp || repository.needsRepair) return []
+  if (!may.backUp || repository.needsRepair || repository.isFetching) return []
   const isDue = ({ mode, dueAt, failure }: ClaimState): boolean =>
     dueAt !== null &&
     (mode !== 'stop' || may.stopWorkloads) &&
@@ -172,7 +172,7 @@ export const decideVolumeWork = <B extends BackupRecord, C extends HostedCopy>(
   // A workload is stopped only once its backup can begin, and its host gets no new copy until then.
   const next = waiting.find(({ mode, host }) => mode !== 'stop' || host?.isBusy !== true)
   const reserved = new Set(waiting.flatMap(({ mode, host }) => (mode === 'stop' ? (host?.id ?? []) : [])))
-  const work = workOf(input, next)
+  const work = input.repository.isFetching ? null : workOf(input, next)
   if (work?.kind === 'prune' || work?.kind === 'repair') return { work, syncs: [] }
   const syncs = (input.copies ?? []).flatMap((copy) => {
     const action = copy.host !== null && reserved.has(copy.host) ? null : copyActionOf(input, copy)

@@ -5,7 +5,7 @@ import { finding } from '../../core/planner/finding.ts'
 import { hasReturnedAll, isCopyCurrent } from '../../core/volumes/copies.ts'
 import { volumeSettingsOf } from '../../core/volumes/policy.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
-import { type CopyLocation, copyLocationsOf } from '../../backups/volumes/volume-copies.ts'
+import { type CopyLocation, copyLocationsOf, fetchOf } from '../../backups/volumes/volume-copies.ts'
 import type { VolumeStatus } from '../../backups/volumes/volume-status.ts'
 import type { ClusterVolumes, WorkFailure } from '../../backups/volumes/volume-state.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
@@ -98,15 +98,24 @@ const findIncomplete = ({ cluster, all }: Input): readonly Finding[] =>
       return finding('asks', createMessage('finding.volume-backups-incomplete', args))
     })
 
+const findFetch = ({ state, cluster, now }: Input): readonly Finding[] => {
+  const obstacle = fetchOf(state, cluster, now)?.obstacle ?? null
+  if (obstacle === null)
+    return [finding('note', createMessage('finding.volume-fetching', { cluster: cluster.name }))]
+  const { location, reach } = obstacle
+  const { failure } = location.copy
+  const isOwnError = reach === 'reachable' ? failure?.isUrgent === true : location.host !== null
+  const reason = isOwnError || isMember(cluster, location) ? obstacle.reason : 'it fails'
+  const args = { cluster: cluster.name, location: visibleNameOf(cluster, location), reason }
+  const level = reach === 'absent' || needsAlert(failure) ? 'asks' : 'note'
+  return [finding(level, createMessage('finding.volume-fetch-failed', args))]
+}
+
+const CHECKS = [findIncomplete, findLowDisk, findFailedMaintenance, findMissingCopies, findHeldPrune]
+
+/** During a fetch, the usual advice to lower the retention or to remove a host could destroy the backups. */
 export const findRepositoryProblems = (input: Input): readonly Finding[] =>
-  [
-    findIncomplete,
-    findLowDisk,
-    findFailedMaintenance,
-    findStuckWork,
-    findMissingCopies,
-    findHeldPrune,
-  ].flatMap((check) => check(input))
+  [findStuckWork, ...(input.volumes.isFetching ? [findFetch] : CHECKS)].flatMap((check) => check(input))
 
 export const MAX_NAMED_CLAIMS = 50
 

@@ -43,7 +43,7 @@ const findUnprotected = (state: FleetState, cluster: ClusterRow, now: Time): rea
 }
 
 const findFailures = ({ state: fleet, cluster, volumes, all, now }: Input): readonly Finding[] => {
-  const failed = all.filter(({ state }) => state === 'failed')
+  const failed = volumes.isFetching ? [] : all.filter(({ state }) => state === 'failed')
   const isUrgent = ({ name, dueAt }: VolumeStatus): boolean =>
     needsAlert(volumes.failures.get(name)) ||
     (latenessOf(fleet, cluster, { dueAt: dueAt ?? now, now }) > OVERDUE_MS && volumes.active?.claim !== name)
@@ -104,7 +104,8 @@ const findLostData = ({ state: fleet, cluster: { name: cluster }, all, now }: In
  * Reports every claim without a current backup, whatever the reason, unless the claim is excluded or has its
  * own alert.
  */
-const findClaimsWithoutBackup = ({ cluster, all }: Input): readonly Finding[] => {
+const findClaimsWithoutBackup = ({ cluster, volumes, all }: Input): readonly Finding[] => {
+  if (volumes.isFetching) return []
   const isUnsaved = ({ claim, state, backups }: VolumeStatus): boolean =>
     claim !== undefined &&
     exclusionOf(cluster.spec, claim.template) === null &&

@@ -189,6 +189,15 @@ export const VOLUME_MESSAGES = {
     fix: 'free space there. Or lower volumeBackups.keep, apply that, and run drover backup prune {cluster} --end-grace-period; drover get volumes {cluster} -o wide shows the sizes',
     condition: { type: 'BackupRecent', reason: 'BackupDiskLow' },
   },
+  'finding.volume-fetching': {
+    text: 'the coordinator is fetching the volume backups of {cluster} from their copies, and makes no new ones until then',
+    fix: NO_ACTION,
+  },
+  'finding.volume-fetch-failed': {
+    text: "the coordinator can't fetch the volume backups of {cluster} from {location}, and makes no new ones until then: {reason}",
+    fix: 'fix that cause, and Drover tries again within a minute. Keep that host or target, because it may have the only copy',
+    condition: { type: 'BackupRecent', reason: 'VolumeFetchFailed' },
+  },
   'finding.volume-copy-behind': {
     text: 'the newest volume backups of {cluster} have no copy on {location}: {reason}',
     fix: 'fix that cause, and Drover tries again within an hour; drover get volumes {cluster} shows the copies',

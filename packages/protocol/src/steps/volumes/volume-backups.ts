@@ -106,11 +106,19 @@ export const volumeCopyStep = defineStep({
   params: () =>
     z.strictObject({
       repository: z.string().regex(/^[a-z0-9][a-z0-9.-]{0,159}$/),
-      copy: z.enum(['update', 'leave', 'remove']),
+      copy: z
+        .enum(['update', 'leave', 'remove', 'records'])
+        .describe('`records` returns only the list of backups'),
       restic: resticHashSchema().optional().describe('stored too, for a recovered coordinator'),
       budgetBytes: z.int().min(0).nullable().describe('null: only the free space limits it'),
     }),
-  result: () => z.strictObject({}),
+  result: () =>
+    z.strictObject({
+      contents: z
+        .strictObject({ hasRecords: z.boolean(), bytes: z.int().min(0) })
+        .optional()
+        .describe('after `records`'),
+    }),
   ...RESTIC_STEP,
   secrets: () => ['ticket'],
   background: true,

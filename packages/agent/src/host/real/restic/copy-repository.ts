@@ -6,12 +6,14 @@ import { pipeline } from 'node:stream/promises'
 import { DroverError } from '@drover/protocol'
 import { fsyncPath } from '@drover/protocol/node'
 import {
+  contentsOfCopy,
+  isRecordFile,
   planRepositoryCopy,
   repositoryFileAt,
   repositoryHashOf,
   repositoryPathOf,
 } from '@drover/protocol/volumes'
-import type { RepositoryCopy } from '../../restic.ts'
+import type { CopyContents, RepositoryCopy } from '../../restic.ts'
 import { nullIfMissing } from '../errno.ts'
 import { createRepositoryClient, type RepositoryClient } from './repository-client.ts'
 
@@ -45,7 +47,7 @@ export const copyRepository = async (
   root: string,
   copy: RepositoryCopy,
   signal: AbortSignal,
-): Promise<void> => {
+): Promise<CopyContents> => {
   const folder = root + copy.folder
   const client = createRepositoryClient(copy.access, root)
   const pathOf = (file: string): string => join(folder, repositoryPathOf(file))
@@ -60,13 +62,13 @@ export const copyRepository = async (
     const listing = await client.list('all')
     const own = await listFiles(folder)
     const { recover, add, remove } = planRepositoryCopy(listing, own)
-    await forEach('returning', recover, (file) =>
+    await forEach('returning', copy.action === 'records' ? recover.filter(isRecordFile) : recover, (file) =>
       client.write(file, createReadStream(pathOf(file)), own.get(file) ?? 0).catch((error: unknown) => {
         if (error instanceof DroverError && error.code === 'copy.damaged') return rm(pathOf(file))
         throw error
       }),
     )
-    if (!copy.updates) return
+    if (copy.action !== 'update') return contentsOfCopy(own)
     const total = sum(Object.values(listing.files))
     const growth = sum(add.map((file) => listing.files[file] ?? 0))
     const freed = sum(remove.map((file) => own.get(file) ?? 0))
@@ -80,6 +82,7 @@ export const copyRepository = async (
       await download(client, folder, file)
     })
     await forEach('removing', remove, (file) => rm(pathOf(file), { force: true }))
+    return contentsOfCopy(own)
   } finally {
     client.close()
   }

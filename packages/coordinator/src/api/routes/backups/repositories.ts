@@ -47,6 +47,11 @@ const authorize = (
   if (writable === undefined || repository === null) throw wrongTicket()
   if (repository.volumes.isPruning || repository.volumes.backups === null)
     throw new DroverError('volume.busy', 'the coordinator is pruning the volume backups')
+  if (repository.volumes.isFetching && order.kind === 'volume.backup')
+    throw new DroverError(
+      'volume.busy',
+      'the coordinator is still fetching the volume backups from their copies',
+    )
   return { ...repository, kind: order.kind, writable }
 }
 
