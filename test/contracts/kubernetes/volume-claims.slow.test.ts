@@ -3,6 +3,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { HostWriter } from '@drover/agent'
+import { STEPS } from '@drover/protocol'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import type { Claim, Volume } from '../../kit/kubernetes/objects.ts'
 import { until } from '../../kit/kubernetes/until.ts'
@@ -44,7 +45,7 @@ describe.runIf(canRunVolumeSite('claims'))('a claim that gets another volume', (
     }
   }
 
-  const createChart = () => {
+  const createChart = (options: readonly string[] = []) => {
     const folder = mkdtempSync(join(tmpdir(), 'drover-chart-'))
     onTestFinished(() => rmSync(folder, { recursive: true }))
     mkdirSync(`${folder}/templates`)
@@ -54,7 +55,7 @@ describe.runIf(canRunVolumeSite('claims'))('a claim that gets another volume', (
       const workload = deploymentOf('notes', podSpecOf('notes', ['notes']), replicas)
       writeFileSync(`${folder}/templates/workload.yaml`, JSON.stringify(workload))
       writeFileSync(`${folder}/Chart.yaml`, `apiVersion: v2\nname: notes\nversion: ${version}\n`)
-      return world.cluster.helm(['upgrade', '--install', 'notes', folder])
+      return world.cluster.helm(['upgrade', '--install', 'notes', folder, ...options])
     }
   }
 
@@ -82,6 +83,48 @@ describe.runIf(canRunVolumeSite('claims'))('a claim that gets another volume', (
     await upgradeTo('1.0.3')
     expect(readFileSync(`${(await placeOf('notes')).folder}/rows`, 'utf8')).toBe('saved')
   })
+
+  it.each(['helm', 'client', 'server'])(
+    'is created with its namespace, where %s then installs its application',
+    async (tool) => {
+      const namespace = `new-${tool}`
+      const helm = {
+        labels: { 'app.kubernetes.io/managed-by': 'Helm' },
+        annotations: { 'meta.helm.sh/release-name': 'notes', 'meta.helm.sh/release-namespace': namespace },
+      }
+      const claim = {
+        ...STEPS['volume.bind'].example.claim,
+        namespace,
+        name: 'notes',
+        ...(tool === 'helm' && helm),
+      }
+      const target = { volume: namespace, storage: STORAGE }
+      const { runStep } = world.cluster.hostOf('node-1')
+      const folder = {
+        ...target,
+        claim: { namespace, name: 'notes' },
+        empty: true,
+        restic: undefined,
+        snapshot: undefined,
+      }
+      expect(await runStep('volume.restore', folder)).toMatchObject({ type: 'DONE' })
+      const binding = { ...target, claim, node: 'node-1', replaces: false, empty: false }
+      expect(await runStep('volume.bind', binding)).toMatchObject({ type: 'DONE' })
+
+      const manifests = [
+        { apiVersion: 'v1', kind: 'Namespace', metadata: { name: namespace, labels: { team: 'shop' } } },
+        claimOf('notes', {}, { namespace }),
+      ]
+      if (tool === 'helm') await createChart(['--namespace', namespace, '--create-namespace'])('1.0.0', 0)
+      else await (tool === 'client' ? applyOnClient(manifests) : world.cluster.apply(manifests))
+      expect(
+        await world.cluster.get(`/api/v1/namespaces/${namespace}/persistentvolumeclaims/notes`),
+      ).toMatchObject({
+        spec: { volumeName: namespace },
+        status: { phase: 'Bound' },
+      })
+    },
+  )
 
   const handMadeVolume = (name: string) => {
     mkdirSync(`${world.cluster.hostOf('node-2').root}${STORAGE}/${name}`, { recursive: true })

@@ -1,8 +1,9 @@
-import { existsSync, mkdirSync, readdirSync, symlinkSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, readdirSync, statSync, symlinkSync, writeFileSync } from 'node:fs'
 import { DatabaseSync } from 'node:sqlite'
 import type { HostWriter } from '@drover/agent'
-import { DroverError, type StepKind } from '@drover/protocol'
+import { Capability, DAY_MS, DroverError, requiredCapability, type StepKind, STEPS } from '@drover/protocol'
 import { describe, expect, it } from 'vitest'
+import { removeAbandonedStaging } from '../../../packages/agent/src/host/restore-staging.ts'
 import { readHostState, updateHostState } from '../../kit/fake-host/host-state.ts'
 import { withHostOverrides } from '../../kit/fake-host/override-host.ts'
 import { executeStepOnFakeHost } from './execute-order.ts'
@@ -84,6 +85,59 @@ it('a failed volume.restore leaves no folder that a claim could be bound to', as
   const root = await fresh('volume.restore')
   expect(await run(root, 'volume.restore', { restic: failing })).toMatchObject({ type: 'FAILED' })
   expect(readdirSync(root + STORAGE)).toEqual(['pvc-1_shop_data'])
+})
+
+describe('an interrupted volume.restore', () => {
+  const interruptedBy =
+    (root: string, code: 'volume.failed' | 'step.space'): Options['restic'] =>
+    async ({ folder }) => {
+      mkdirSync(`${root}${folder?.path ?? ''}/volume`)
+      writeFileSync(`${root}${folder?.path ?? ''}/volume/begun`, '')
+      throw new DroverError(code, 'interrupted')
+    }
+  const interrupted = async (code: 'volume.failed' | 'step.space' = 'volume.failed') => {
+    const root = await fresh('volume.restore')
+    expect(await run(root, 'volume.restore', { restic: interruptedBy(root, code) })).toMatchObject({ code })
+    return root
+  }
+
+  it.each([
+    ['is continued for the same backup', {}, ['begun', 'rows']],
+    ['is removed for another backup', { snapshot: 'd'.repeat(64) }, ['rows']],
+  ])('%s, also by another plan', async (_, params, files) => {
+    const root = await interrupted()
+    await run(root, 'volume.restore', { params: { ...params, volume: 'pvc-3' }, index: 1 })
+    expect(readdirSync(`${root}${STORAGE}/pvc-3_shop_data`)).toEqual(files)
+    expect(readdirSync(root + STORAGE)).toEqual(['pvc-1_shop_data', 'pvc-3_shop_data'])
+  })
+
+  it("doesn't keep a disk full", async () => {
+    expect(readdirSync((await interrupted('step.space')) + STORAGE)).toEqual(['pvc-1_shop_data'])
+  })
+
+  it('is removed after three days', async () => {
+    const root = await interrupted()
+    const countAfter = async (days: number) => {
+      await removeAbandonedStaging(fakeHostAt(root), Date.now() + days * DAY_MS)
+      return readdirSync(root + STORAGE).length
+    }
+    expect([await countAfter(2), await countAfter(4)]).toEqual([2, 1])
+    expect(readdirSync(`${root}/var/lib/drover/restores`)).toEqual([])
+  })
+})
+
+it('volume.restore without a backup creates an empty folder, and needs no restic and no repository', async () => {
+  const root = await fresh('volume.restore')
+  const { restic: _restic, snapshot: _snapshot, ...rest } = STEPS['volume.restore'].example
+  const params = { ...rest, empty: true }
+  const order = { ...orderForCase('volume.restore'), params }
+  const host = withHostOverrides(fakeHostAt(root), { restic: { run: failing } })
+  expect(await executeStepOnFakeHost({ root, host, order })).toMatchObject({ type: 'DONE' })
+  const folder = `${root}${STORAGE}/pvc-2_shop_data`
+  expect([readdirSync(folder), statSync(folder).mode & 0o777]).toEqual([[], 0o777])
+  expect(STEPS['volume.restore'].secrets(params)).toEqual([])
+  expect(STEPS['volume.restore'].describe(params).code).toBe('step.volume.create')
+  expect(requiredCapability({ kind: 'volume.restore', params })).toBe(Capability.recoveries)
 })
 
 it('volume.restore leaves the SELinux labels to the host, which may refuse their removal', async () => {

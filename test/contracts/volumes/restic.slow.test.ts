@@ -10,6 +10,7 @@ import {
   symlinkSync,
   writeFileSync,
 } from 'node:fs'
+import type { IncomingMessage } from 'node:http'
 import { basename, join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { drillVolumes } from '../../../packages/coordinator/src/backups/drills/drill-volumes.ts'
@@ -140,6 +141,44 @@ describe.skipIf(restic === null || process.getuid() !== 0)('volume backups with 
     expect(volumes().maintenanceFailure).toBeUndefined()
     for (const folder of [site.repository(), join(copy, readdirSync(copy)[0])]) check(folder)
     expect(readdirSync(await restore('copy'))).toEqual(['new'])
+  })
+
+  it('an interrupted restore continues without reading again what it has written', async () => {
+    const content = randomBytes(60_000_000)
+    write('file', content)
+    await turnOn()
+    const reads: string[] = []
+    let limit = 2
+    fixture.coordinator.app.server.prependListener(
+      'request',
+      ({ url = '', headers, socket }: IncomingMessage) => {
+        const [, first = '0', last = '0'] = /(\d+)-(\d+)/.exec(headers.range ?? '') ?? []
+        if (!url.includes('data%2F') || Number(last) - Number(first) < 100_000) return
+        reads.push(url)
+        if (reads.length <= limit) return
+        socket.destroy()
+        // restic retries until it has written what it got, and is then ended.
+        if (reads.length > limit + 4) site.stop.abort()
+      },
+    )
+    expect(await restore('copy')).toBeUndefined()
+    const received = reads.splice(0).slice(0, limit)
+    limit = Infinity
+    site.stop = new AbortController()
+    await site.drover(`retry ${fixture.coordinator.context.state.runs.get('home').id}`)
+    await runUntil(() => runStateOf(fixture.coordinator) === 'done')
+    expect(readFileSync(globSync(`${storage()}/*_shop_copy/file`)[0]).equals(content)).toBe(true)
+    expect([reads.length > 0, reads.filter((url) => received.includes(url))]).toEqual([true, []])
+  })
+
+  it('a lost repository is restored from as soon as it is fetched', async () => {
+    write('file', 'text')
+    await turnOn()
+    const folder = site.repository()
+    await site.restart(() => restartCoordinatorWith(fixture, () => rmSync(folder, { recursive: true })))
+    await runUntil(async () => !(await site.list()).recovering)
+    expect(readFileSync(join(await restore('copy'), 'file'), 'utf8')).toBe('text')
+    check()
   })
 
   it('a restore that meets a damaged pack keeps nothing, and the pack comes back from a copy', async () => {

@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, rmSync } from 'node:fs'
+import { existsSync, lutimesSync, readdirSync, mkdirSync, rmSync } from 'node:fs'
 import { DroverError, type OrderReport } from '@drover/protocol'
 import {
   removeFakeHostDir,
@@ -12,6 +12,8 @@ import { newOrderKeys, sealAndSign } from '@drover/test/kit/orders/sign-order.ts
 import { withHostOverrides } from '@drover/test/kit/fake-host/override-host.ts'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import type { HostWriter } from '../host/host.ts'
+import { absolutePath } from '../host/path.ts'
+import { openStaging } from '../host/restore-staging.ts'
 import { createExecutor, type Executor } from './executor.ts'
 import { readJournalHead } from './journal-head.ts'
 import { journalFileName, openJournal, readJournal } from './journal.ts'
@@ -172,5 +174,14 @@ describe('executor fault handling', () => {
     executorOf().start()
     await vi.waitFor(() => expect(existsSync(finished ?? '')).toBe(false))
     expect(existsSync(open ?? '')).toBe(true)
+  })
+
+  it('the executor deletes the staging folder of a restore that nobody has continued', async () => {
+    const links = `${fixture.root}/var/lib/drover/restores`
+    await openStaging(fakeHostAt(fixture.root), absolutePath('/srv/.restore-1'))
+    for (const name of readdirSync(links)) lutimesSync(`${links}/${name}`, 0, 0)
+    executorOf().start()
+    await vi.waitFor(() => expect(readdirSync(links)).toEqual([]))
+    expect(readdirSync(`${fixture.root}/srv`)).toEqual([])
   })
 })

@@ -1,6 +1,7 @@
-import type { OrderReport, ScheduledJob } from '@drover/protocol'
+import { HOUR_MS, type OrderReport, type ScheduledJob } from '@drover/protocol'
 import type { SignedOrderText } from '@drover/protocol/wire'
 import type { JobAttempts } from '../core/schedule/retry.ts'
+import { removeAbandonedStaging } from '../host/restore-staging.ts'
 import { reportAndBackOff, superviseAttempt, type Supervisor } from './supervise-attempt.ts'
 import { byArrival, finalReportOf, isAttemptUnfinished, openJournalStore } from './journal-store.ts'
 import { readJobAttempts } from './scheduled-jobs.ts'
@@ -59,6 +60,7 @@ const RETAINED_JOURNALS = 200
 /** Creates the executor for a journal directory. Nothing runs until `start` is called. */
 export const createExecutor = (options: ExecutorOptions): Executor => {
   let stopped = false
+  let sweeps: NodeJS.Timeout | undefined
   const supervisor: Supervisor = {
     options,
     store: openJournalStore(options.dir, options.hook),
@@ -89,6 +91,8 @@ export const createExecutor = (options: ExecutorOptions): Executor => {
       sweepRollbackCopies(options.host, state.store).catch((error: unknown) =>
         options.onWarning(`couldn't remove old rollback copies: ${String(error)}`),
       )
+      sweepStaging(options)
+      sweeps = setInterval(() => sweepStaging(options), HOUR_MS).unref()
       for (const entry of state.store.all().toSorted(byArrival)) {
         if (entry.corrupt !== null) reportCorruptJournal(state, entry)
         else if (isAttemptUnfinished(entry)) requeue(state, entry)
@@ -108,10 +112,16 @@ export const createExecutor = (options: ExecutorOptions): Executor => {
     open: queues.main.size,
     stop: () => {
       stopped = true
+      clearInterval(sweeps)
       for (const queue of Object.values(queues)) queue.stop()
     },
   }
 }
+
+const sweepStaging = ({ host, onWarning }: ExecutorOptions): void =>
+  void removeAbandonedStaging(host, Date.now()).catch((error: unknown) =>
+    onWarning(`couldn't remove an abandoned restore: ${String(error)}`),
+  )
 
 const acknowledge = (state: ExecutorState, id: AttemptId): void => {
   const entry = state.store.find(id)

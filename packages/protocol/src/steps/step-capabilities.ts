@@ -15,6 +15,8 @@ export type StepCapability = {
    * are left out when the step is sent to an older agent.
    */
   readonly optional?: Readonly<Record<string, number>>
+  /** Parameters that became optional later, each with the capability level that it takes to omit it. */
+  readonly omitted?: Readonly<Record<string, number>>
 }
 
 const BASE: StepCapability = { min: Capability.base }
@@ -138,7 +140,11 @@ export const STEP_CAPABILITIES: Readonly<Record<StepKind, StepCapability>> = {
     optional: { restic: Capability.volumeMoves },
   },
   'volume.drill': { min: Capability.volumeBackups },
-  'volume.restore': { min: Capability.volumeBackups, required: { pass: Capability.volumeMoves } },
+  'volume.restore': {
+    min: Capability.volumeBackups,
+    required: { pass: Capability.volumeMoves },
+    omitted: { restic: Capability.recoveries },
+  },
   'volume.bind': {
     min: Capability.volumeBackups,
     required: { moves: Capability.volumeMoves },
@@ -166,9 +172,10 @@ const valueAt = (params: unknown, path: string): unknown =>
 
 /** The capability that an agent needs to run a step with these parameters. */
 export const requiredCapability = ({ kind, params }: Step): number => {
-  const { min, required = {} } = STEP_CAPABILITIES[kind]
+  const { min, required = {}, omitted = {} } = STEP_CAPABILITIES[kind]
   const used = Object.entries(required).filter(([path]) => valueAt(params, path) !== undefined)
-  return Math.max(min, ...used.map(([, capability]) => capability))
+  const absent = Object.entries(omitted).filter(([path]) => valueAt(params, path) === undefined)
+  return Math.max(min, ...[...used, ...absent].map(([, capability]) => capability))
 }
 
 /** The parameters of a step without the optional ones that an agent of this capability doesn't know. */

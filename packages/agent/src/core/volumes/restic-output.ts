@@ -10,6 +10,7 @@ export const ResticLineSchema = z.object({
   message_type: z.string().default(''),
   bytes_done: count,
   bytes_restored: count,
+  bytes_skipped: count,
   total_bytes: count,
   snapshot_id: z.string().default(''),
   total_bytes_processed: count,
@@ -21,9 +22,14 @@ export const ResticLineSchema = z.object({
 })
 export type ResticLine = z.infer<typeof ResticLineSchema>
 
-export const describeProgress = ({ bytes_done, bytes_restored, total_bytes }: ResticLine): string => {
+export const describeProgress = ({
+  bytes_done,
+  bytes_restored,
+  bytes_skipped,
+  total_bytes,
+}: ResticLine): string => {
   const megabytes = (bytes: number): string => String(Math.round(bytes / MIB))
-  return `${megabytes(bytes_done + bytes_restored)}${total_bytes === 0 ? '' : ` of ${megabytes(total_bytes)}`} MB`
+  return `${megabytes(bytes_done + bytes_restored + bytes_skipped)}${total_bytes === 0 ? '' : ` of ${megabytes(total_bytes)}`} MB`
 }
 
 const ErrorLineSchema = z.object({

@@ -5,8 +5,7 @@ import type { ResticLine } from '../../core/volumes/restic-output.ts'
 import type { FileStat } from '../../host/files.ts'
 import type { HostWriter } from '../../host/host.ts'
 import { type AbsolutePath, joinPath } from '../../host/path.ts'
-import type { StepContext } from '../shared/step.ts'
-import { readOutput, type Restore, runRestic } from './restic.ts'
+import { readOutput, type ResticContext, type Restore, runRestic } from './restic.ts'
 
 /** restic always writes a smaller file completely. */
 const MIN_CHUNK_BYTES = MIB / 2
@@ -25,7 +24,7 @@ const statWithoutLinks = async (host: HostWriter, path: AbsolutePath): Promise<F
 /** Removes the changed files of an earlier copy that restic must write from scratch. */
 export const removeFilesToRewrite = async (
   host: HostWriter,
-  context: StepContext<'volume.restore'>,
+  context: ResticContext,
   { from, into }: Restore,
 ): Promise<void> => {
   const files: ResticLine[] = []

@@ -9,7 +9,7 @@ import { coordinatorSources, downloadVerified } from '../shared/download.ts'
 import type { StepContext } from '../shared/step.ts'
 
 type Context = Pick<StepContext<StepKind>, 'settings' | 'secrets' | 'reportProgress'>
-type ResticContext = Context & { readonly params: { readonly restic: string } }
+export type ResticContext = Context & { readonly params: { readonly restic: string } }
 
 /**
  * The minimum disk space that restic must leave free. It is small because a backup writes only restic's

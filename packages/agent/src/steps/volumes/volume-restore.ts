@@ -1,8 +1,9 @@
-import { DroverError } from '@drover/protocol'
-import { moveTagOf, restoredFolderOf } from '@drover/protocol/volumes'
+import { DroverError, type ErrorCode, textDigest } from '@drover/protocol'
+import { claimNameOf, moveTagOf, restoredFolderOf } from '@drover/protocol/volumes'
 import type { HostWriter } from '../../host/host.ts'
 import { type AbsolutePath, absolutePath, joinPath } from '../../host/path.ts'
 import { DUMP_FILE, VOLUME_MOUNT } from '../../host/restic.ts'
+import { openStaging, removeStaging } from '../../host/restore-staging.ts'
 import type { StepContext, StepModule } from '../shared/step.ts'
 import { removeFilesToRewrite } from './move-staging.ts'
 import { restoreSnapshot, runRestic } from './restic.ts'
@@ -11,39 +12,49 @@ type Context = StepContext<'volume.restore'>
 
 const folderOf = ({ params }: Context): AbsolutePath => absolutePath(restoredFolderOf(params))
 
-/** A move's staging folder is named after its claim, so that another attempt builds on what it holds. */
-const stagingOf = ({ params }: Context): AbsolutePath =>
-  absolutePath(
-    params.pass === undefined
-      ? `${params.storage}/.restore-${params.volume}`
-      : restoredFolderOf({ ...params, volume: '.move' }),
+const stagingPrefixOf = ({ params }: Context): string =>
+  `.restore-${textDigest(claimNameOf(params.claim)).slice(0, 12)}-`
+
+/** A staging folder isn't named after the new volume, so that another plan builds on what it holds too. */
+const stagingOf = (context: Context): AbsolutePath => {
+  const { pass, storage, snapshot = 'empty' } = context.params
+  return absolutePath(
+    pass === undefined
+      ? `${storage}/${stagingPrefixOf(context)}${snapshot.slice(0, 12)}`
+      : restoredFolderOf({ ...context.params, volume: '.move' }),
   )
+}
 
 const resultOf = (context: Context): AbsolutePath =>
   context.params.pass === 'first' ? stagingOf(context) : folderOf(context)
 
-/** Returns the folder with the verified data. */
-const restoreIntoFolder = async (
+/** Fills `folder`, which is in `into`, with verified data. */
+const fill = async (
   host: HostWriter,
   context: Context,
-  into: AbsolutePath,
-): Promise<AbsolutePath> => {
-  const folder = joinPath(into, VOLUME_MOUNT.slice(1))
-  const { snapshot = '', pass, empty } = context.params
-  const from = pass === undefined ? [snapshot] : ['latest', '--tag', moveTagOf(context.params)]
-  if (!empty && (await host.files.has(folder))) await removeFilesToRewrite(host, context, { from, into })
+  { into, folder }: Readonly<Record<'into' | 'folder', AbsolutePath>>,
+): Promise<void> => {
+  const { snapshot, pass, empty, restic = '' } = context.params
+  const withRestic = { ...context, params: { restic } }
   if (empty) {
     // restic checks the hash of all that it reads.
-    await runRestic(host, context, {
-      args: ['dump', snapshot, DUMP_FILE],
-      isLowPriority: false,
-    })
-    await host.files.makeFolder(folder, 0o777)
-  } else
-    await restoreSnapshot(host, context, { from: pass === undefined ? from : [...from, '--delete'], into })
+    if (snapshot !== undefined)
+      await runRestic(host, withRestic, { args: ['dump', snapshot, DUMP_FILE], isLowPriority: false })
+    return host.files.makeFolder(folder, 0o777)
+  }
+  const from = pass === undefined ? [snapshot ?? ''] : ['latest', '--tag', moveTagOf(context.params)]
+  if (await host.files.has(folder)) await removeFilesToRewrite(host, withRestic, { from, into })
+  await restoreSnapshot(host, withRestic, { from: pass === undefined ? from : [...from, '--delete'], into })
   if ((await host.files.stat(folder))?.kind !== 'folder')
     throw new DroverError('volume.damaged', "the backup doesn't hold a folder")
-  return folder
+}
+
+/** Frees the space that unfinished restores of the claim's other backups take. */
+const removeOtherStaging = async (host: HostWriter, context: Context): Promise<void> => {
+  const storage = absolutePath(context.params.storage)
+  for (const name of (await host.files.list(storage)) ?? [])
+    if (name.startsWith(stagingPrefixOf(context)) && joinPath(storage, name) !== stagingOf(context))
+      await removeStaging(host, joinPath(storage, name))
 }
 
 /** The folder gets its name only once it is complete and flushed. */
@@ -51,8 +62,11 @@ const restore = async (host: HostWriter, context: Context): Promise<void> => {
   const storage = absolutePath(context.params.storage)
   const staging = stagingOf(context)
   if (!(await host.files.has(storage))) await host.files.makeFolder(storage, 0o700)
-  await host.files.makeFolder(staging, 0o700)
-  const folder = await restoreIntoFolder(host, context, (await host.files.realPath(staging)) ?? staging)
+  await removeOtherStaging(host, context)
+  await openStaging(host, staging)
+  const into = (await host.files.realPath(staging)) ?? staging
+  const folder = joinPath(into, VOLUME_MOUNT.slice(1))
+  await fill(host, context, { into, folder })
   // restic doesn't flush what it restores.
   const synced = await host.tools.change('sync', ['--file-system', folder])
   if (synced.code !== 0)
@@ -60,21 +74,32 @@ const restore = async (host: HostWriter, context: Context): Promise<void> => {
   if (context.params.pass !== 'first') await host.files.rename(folder, folderOf(context))
 }
 
+/** After these failures, the files would keep the disk full, or might be wrong. */
+const DISCARDING_ERRORS: readonly ErrorCode[] = ['step.space', 'volume.damaged']
+
+/** A move starts again, because restic can fail in the same way each time that it updates a changed file. */
+const canContinueAfter = ({ params }: Context, error: unknown): boolean =>
+  params.pass === undefined && !(error instanceof DroverError && DISCARDING_ERRORS.includes(error.code))
+
 export const volumeRestoreStep: StepModule<'volume.restore'> = {
   kind: 'volume.restore',
   check: async (host, context) =>
     (await host.files.has(folderOf(context))) && !(await host.files.has(stagingOf(context)))
       ? { is: 'satisfied', message: 'the folder is restored' }
       : { is: 'needed', message: "the folder isn't restored yet" },
-  note: async () => ({}),
   apply: async (host, context) => {
-    if (!(await host.files.has(folderOf(context)))) await restore(host, context)
-    if (context.params.pass !== 'first') await host.files.removeTree(stagingOf(context))
+    try {
+      if (!(await host.files.has(folderOf(context)))) await restore(host, context)
+    } catch (error) {
+      if (!canContinueAfter(context, error)) await removeStaging(host, stagingOf(context))
+      throw error
+    }
+    if (context.params.pass !== 'first') await removeStaging(host, stagingOf(context))
     return null
   },
   verify: async (host, context) => {
     if (await host.files.has(resultOf(context))) return {}
     throw new DroverError('volume.failed', `${resultOf(context)} has disappeared`)
   },
-  undo: (host, context) => host.files.removeTree(stagingOf(context)),
+  undo: 'nothing-to-undo',
 }

@@ -12,6 +12,7 @@ export const VOLUME_MESSAGES = {
   'step.workload.start': 'start the workloads that were stopped',
   'step.volume.restore': 'restore backup {backup} into a new volume for {claim}, and verify it',
   'step.volume.restore.empty': 'verify the dump {backup}, and create an empty volume for {claim}',
+  'step.volume.create': 'create an empty volume for {claim}',
   'step.volume.bind': 'create the claim {claim} for the new volume on {host}',
   'step.volume.bind.replace': 'bind {claim} to the new volume on {host}, and restart its pods',
   'step.volume.bind.irreversible': 'the claim stays on the new volume, and the old one is retained',

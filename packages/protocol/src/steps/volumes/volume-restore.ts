@@ -37,30 +37,38 @@ const EXAMPLE_BACKUP = {
 export const volumeRestoreStep = defineStep({
   kind: 'volume.restore',
   summary:
-    'Restores a backup into a new folder beside the local-path volumes, and reads it back to verify it.',
+    'Restores a backup into a new folder beside the local-path volumes, and reads it back to verify it. Another attempt continues where one was interrupted.',
   params: () =>
     z.strictObject({
       claim: claimRefSchema(),
       volume: volumeSchema(),
       storage: storageSchema(),
-      restic: resticHashSchema(),
+      restic: resticHashSchema().optional(),
       snapshot: Sha256Schema.optional(),
       pass: movePassSchema()
         .optional()
         .describe('of a move, instead of `snapshot`; the first one leaves the folder hidden'),
-      empty: z.boolean().describe('only verify the dump, and leave the folder empty for `volume.load`'),
+      empty: z
+        .boolean()
+        .describe(
+          'only verify the dump, and leave the folder empty for `volume.load`; without `snapshot` and `restic`, only create the folder',
+        ),
     }),
   result: () => z.strictObject({}),
   ...RESTIC_STEP,
-  describe: ({ claim, snapshot = '', pass, empty }) =>
-    pass
-      ? createMessage(pass === 'first' ? 'step.volume.receive.first' : 'step.volume.receive.final', {
-          claim: claimNameOf(claim),
-        })
-      : createMessage(empty ? 'step.volume.restore.empty' : 'step.volume.restore', {
-          claim: claimNameOf(claim),
-          backup: snapshot.slice(0, 8),
-        }),
+  secrets: ({ restic }) => (restic === undefined ? [] : RESTIC_STEP.secrets()),
+  describe: ({ claim: ref, snapshot, pass, empty }) => {
+    const claim = claimNameOf(ref)
+    if (pass !== undefined)
+      return createMessage(pass === 'first' ? 'step.volume.receive.first' : 'step.volume.receive.final', {
+        claim,
+      })
+    if (snapshot === undefined) return createMessage('step.volume.create', { claim })
+    return createMessage(empty ? 'step.volume.restore.empty' : 'step.volume.restore', {
+      claim,
+      backup: snapshot.slice(0, 8),
+    })
+  },
   touches: (params) => [{ what: 'file', name: restoredFolderOf(params), how: 'made' }],
   effect: markDone('volume.restore'),
   undo: 'undoes',
