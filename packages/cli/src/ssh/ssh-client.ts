@@ -12,6 +12,7 @@ import {
   connectError,
   FORWARDING_PROHIBITED,
   forwardingRefusedError,
+  HOST_KEY_CHANGED,
   sessionRefusedError,
 } from './ssh-errors.ts'
 
@@ -123,6 +124,14 @@ const overSocket = (socket: string, ...args: readonly string[]): readonly string
 const loginError = ({ label, loginLine, socket }: Login, { stdout, stderr }: ProcessResult): CliError =>
   connectError(label, loginLine(), [stdout, stderr, readLog(socket)].join('\n'))
 
+/** With StrictHostKeyChecking=no, ssh accepts a changed key after a warning, which only its log would have. */
+const requireLogin = async (master: RunningProcess, login: Login, onPoll: () => void): Promise<void> => {
+  const isLoggedIn = await awaitLogin(master, login.socket, onPoll)
+  if (isLoggedIn && !readLog(login.socket).includes(HOST_KEY_CHANGED)) return
+  master.child.stdin.end()
+  throw loginError(login, await master.ended)
+}
+
 /**
  * The first session shows that the user has a shell. It stays open, because sshd's UnusedConnectionTimeout
  * would otherwise end the connection while the user reads a question.
@@ -184,10 +193,9 @@ export const createSshClient = (options: readonly string[], canPrompt: boolean):
     if (mayPromptAtOnce) onMayPrompt()
     const loginLine = (...more: readonly string[]): string => shellLine(['ssh', ...more, ...target])
     const login = { label, loginLine, socket }
-    const isLoggedIn = await awaitLogin(master, socket, () => {
+    await requireLogin(master, login, () => {
       if (readLog(socket).includes('Remote protocol version')) onMayPrompt()
     })
-    if (!isLoggedIn) throw loginError(login, await master.ended)
     const run = await openSessions(login)
     const isDirect = !isProxied && !/^(?:localhost|127\..*|::1)$/.test(config('hostname'))
     const hostname = isDirect ? config('hostname') : null

@@ -19,16 +19,46 @@ const causeIn = (stderr: string): string => {
   )
 }
 
+/** What ssh logs about a changed host key, also if its config lets it connect anyway. */
+export const HOST_KEY_CHANGED = 'REMOTE HOST IDENTIFICATION HAS CHANGED'
+
+/** ssh knows another key for the host. */
+export class HostKeyChangedError extends CliError {}
+
+/** Returns the names under which known_hosts may have the old key: the host's name, and its address. */
+const knownHostsNamesIn = (log: string): readonly string[] => {
+  const [, host, port = '22'] = /Authenticating to (\S+):(\d+) /.exec(log) ?? []
+  const address = /Connecting to \S+ \[(\S+)\] port/.exec(log)?.[1]
+  const own = [...new Set([host, address])]
+    .filter((name) => name !== undefined)
+    .map((name) => (port === '22' ? name : `[${name}]:${port}`))
+  // The key may be that of a jump host, or be saved under an alias.
+  const named = (
+    /^(?:\w+ h|H)ost key for (\S+) has changed/m.exec(log) ?? /using hostkeyalias: (\S+)/.exec(log)
+  )?.[1]
+  return named === undefined || named === own[0] ? own : [named]
+}
+
+const hostKeyChangedError = (host: string, login: string, log: string): CliError => {
+  const names = knownHostsNamesIn(log)
+  const file = /^Offending \S+ key in (.+):\d+/m.exec(log)?.[1]
+  const forget = names.map((name) =>
+    shellLine(['ssh-keygen', ...(file === undefined ? [] : ['-f', file]), '-R', name]),
+  )
+  const [, type = 'ed25519', fingerprint = 'what ssh shows'] =
+    /fingerprint for the (\w+) key sent by the remote host is\s+(\S+)\./.exec(log) ?? []
+  return new HostKeyChangedError(
+    1,
+    `${host}: the host key of ${names[0] ?? host} has changed, so Drover doesn't connect`,
+    {
+      remedy: `A reinstall causes this, but so does an intercepted connection. On the machine's console, check that \`ssh-keygen -lf /etc/ssh/ssh_host_${type.toLowerCase()}_key.pub\` prints ${fingerprint}. If it does, replace the old key as follows, and run this command again: ${[...forget, `${login} true`].join(' && ')}`,
+    },
+  )
+}
+
 /** Explains why ssh couldn't log in. `login` is the shell line that logs in to the host. */
 export const connectError = (host: string, login: string, stderr: string): CliError => {
-  const changed = /^(?:\w+ h|H)ost key for (\S+) has changed/m.exec(stderr)?.[1]
-  if (changed !== undefined) {
-    const file = /^Offending \S+ key in (.+):\d+/m.exec(stderr)?.[1]
-    const forget = shellLine(['ssh-keygen', ...(file === undefined ? [] : ['-f', file]), '-R', changed])
-    return new CliError(1, `${host}: the host key of ${changed} has changed, so ssh refuses to connect`, {
-      remedy: `Someone may be intercepting the connection. If you reinstalled the machine, remove the old key and verify the new one: ${forget} && ${login} true`,
-    })
-  }
+  if (stderr.includes(HOST_KEY_CHANGED)) return hostKeyChangedError(host, login, stderr)
   if (stderr.includes('Host key verification failed'))
     return new CliError(1, `${host}: ssh doesn't trust its host key yet`, {
       remedy: `Verify the key and accept it: ${login} true`,
