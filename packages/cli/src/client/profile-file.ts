@@ -31,7 +31,8 @@ const faultOf = (json: unknown, { issues: [issue] }: z.ZodError): string =>
 export const readProfileFile = (path: string): Profile => {
   if (!existsSync(path))
     throw new CliError(1, `no profile at ${path}`, {
-      remedy: 'Set up a coordinator with drover up HOST, or log in to an existing one with drover login',
+      remedy:
+        'Set up a coordinator with drover up HOST, or log in to an existing one with drover login.\nIf its machine is lost, restore it first from the other hosts: drover coordinator restore root@HOST...',
     })
   if ((statSync(dirname(path)).mode & 0o002) !== 0)
     throw new CliError(1, `anyone can write to the folder of ${path}: run chmod o-w ${dirname(path)}`)

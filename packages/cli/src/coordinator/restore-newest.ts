@@ -22,6 +22,8 @@ export type RestoreOptions = Pick<HostOptions, 'identity' | 'sshConfig' | 'yes'>
   readonly recoveryKeyFile?: string
   readonly advertise: readonly string[]
   readonly without?: readonly string[]
+  /** The names of hosts that are known to be lost. Their saved logins aren't tried. */
+  readonly lost?: readonly string[]
 }
 
 type Search = {

@@ -1,7 +1,7 @@
 import { asProblem, CliError, nullOnCliError } from '../cli-error.ts'
 import { UnreachableError } from '../client/connect.ts'
 import { type Profile, writeProfile } from '../client/profile.ts'
-import { parseDestination } from '../ssh/destination.ts'
+import { type Destination, parseDestination } from '../ssh/destination.ts'
 import { createShell } from '../ssh/remote-shell.ts'
 import { ForwardingRefusedError } from '../ssh/ssh-errors.ts'
 import type { SshHost } from '../up/check-hosts.ts'
@@ -79,6 +79,19 @@ export const logInAgain = async (
   return login
 }
 
+const chooseDestinations = (
+  profile: Profile | null,
+  names: readonly string[],
+  { without, lost = [] }: RestoreOptions,
+): readonly Destination[] => {
+  if (names.length > 0) return leaveOutHosts(names.map(parseDestination), without)
+  const known = knownHostsOf(profile)
+  return leaveOutHosts(
+    known.map(({ ssh }) => ssh),
+    without,
+  ).filter((login) => !known.some(({ name, ssh }) => ssh === login && lost.includes(name)))
+}
+
 /** Brings the coordinator back: starts it if its machine is up, and otherwise restores it on another host. */
 export const recoverCoordinator = async (
   session: Session,
@@ -86,10 +99,7 @@ export const recoverCoordinator = async (
   options: RestoreOptions,
 ): Promise<Recovered> => {
   const saved = currentProfile(session.progress.io)
-  const destinations = leaveOutHosts(
-    names.length > 0 ? names.map(parseDestination) : knownHostsOf(saved).map(({ ssh }) => ssh),
-    options.without,
-  )
+  const destinations = chooseDestinations(saved, names, options)
   if (saved !== null) await refuseIfAnswering(session, saved)
   if (destinations.length === 0)
     throw new CliError(2, "this machine doesn't know how to reach the hosts", {

@@ -43,7 +43,7 @@ const systemProblem = (host: SshHost): CliError | null => {
     })
   }
   // A host that already runs Drover has Drover's SELinux policy module, and needs no boolean.
-  if (facts.selinuxBoolean !== '' && facts.hostId === null && !facts.hasCoordinator)
+  if (facts.selinuxBoolean !== '' && isBare(facts))
     return new CliError(1, `SELinux on ${label} forbids executable memory, which Drover's Node.js needs`, {
       remedy: `To allow it: ${rootCommandLine(host, `setsebool -P ${facts.selinuxBoolean}`)}`,
     })
@@ -75,10 +75,20 @@ const NTP_WAIT_MS = 60_000
 const awaitsNtp = ({ clockOffsetMs, uptimeSeconds }: HostFacts): boolean =>
   clockOffsetMs < -MAX_CLOCK_OFFSET_MS && uptimeSeconds < 300
 
-const readFactsAfterNtp = async ({ progress }: Session, login: Login): Promise<HostFacts | null> => {
+const isBare = ({ hostId, hasCoordinator }: HostFacts): boolean => hostId === null && !hasCoordinator
+
+/** `awaitsBareHosts: false` doesn't wait for the clock of a host that has nothing of Drover. */
+type ReachOptions = { readonly awaitsBareHosts?: boolean }
+
+const readFactsAfterNtp = async (
+  { progress }: Session,
+  login: Login,
+  { awaitsBareHosts = true }: ReachOptions,
+): Promise<HostFacts | null> => {
   const read = (): Promise<HostFacts | null> => readHostFacts(login.root, createShell(login))
   let facts = await read()
   if (facts === null || !awaitsNtp(facts)) return facts
+  if (!awaitsBareHosts && isBare(facts)) return facts
   progress.stage(`Waiting up to a minute for NTP to set the clock of ${login.label}`)
   const deadline = progress.io.now() + NTP_WAIT_MS
   while (facts !== null && awaitsNtp(facts) && progress.io.now() < deadline) {
@@ -88,8 +98,12 @@ const readFactsAfterNtp = async ({ progress }: Session, login: Login): Promise<H
   return facts
 }
 
-const inspect = async (session: Session, login: Login): Promise<SshHost | CliError> => {
-  const facts = await readFactsAfterNtp(session, login)
+const inspect = async (
+  session: Session,
+  login: Login,
+  options: ReachOptions,
+): Promise<SshHost | CliError> => {
+  const facts = await readFactsAfterNtp(session, login, options)
   if (facts === null)
     return new CliError(1, `${login.label}: the check of the host broke off`, {
       remedy: `To test the connection: ${login.loginLine()} true`,
@@ -112,11 +126,12 @@ const duplicateProblems = (hosts: readonly SshHost[]): readonly CliError[] =>
 export const reachHosts = async (
   session: Session,
   destinations: readonly Destination[],
+  options: ReachOptions = {},
 ): Promise<readonly (SshHost | CliError)[]> => {
   const logins = await connectAll(session, destinations)
   session.progress.stage('Checking the hosts')
   return Promise.all(
-    logins.map(async (login) => (login instanceof CliError ? login : inspect(session, login))),
+    logins.map(async (login) => (login instanceof CliError ? login : inspect(session, login, options))),
   )
 }
 
