@@ -2,7 +2,8 @@ import { rmSync, writeFileSync } from 'node:fs'
 import { startKnownCluster, useEmptyConfig } from '@drover/test/kit/cli/api-servers.ts'
 import { createFakeIo } from '@drover/test/kit/cli/fake-io.ts'
 import { runCliCommand } from '@drover/test/kit/cli/run-command.ts'
-import { beforeEach, expect, it } from 'vitest'
+import { beforeEach, expect, it, onTestFinished, vi } from 'vitest'
+import { runCli } from '../program.ts'
 import { unreachableError } from '../client/connect.ts'
 import {
   clusterFolderOf,
@@ -11,7 +12,9 @@ import {
   readKnownServers,
   rememberHosts,
   rememberingClusters,
+  saveMembers,
 } from './known-fleet.ts'
+import { reportWithoutCoordinator } from './offline-status.ts'
 import { parseDestination } from '../ssh/destination.ts'
 
 beforeEach(useEmptyConfig)
@@ -42,6 +45,40 @@ it('without the coordinator, drover status checks each server, and prints the co
     expect.stringMatching(/no route to host\n[^]*\n {2}drover coordinator restore root@127/),
   ])
   expect((await status('-o', 'json')).out).toBe('')
+})
+
+it('while it still waits for the coordinator, drover status says that a cluster works', async () => {
+  const { servers } = await startKnownCluster()
+  servers[0].cutPower()
+  servers[1].cutPower()
+  const io = createFakeIo()
+  const called = Promise.withResolvers<void>()
+  const answer = Promise.withResolvers<never>()
+  const call = (): Promise<never> => {
+    called.resolve()
+    return answer.promise
+  }
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] })
+  onTestFinished(() => void vi.useRealTimers())
+  const ended = runCli(['status'], { ...io, client: () => ({ ...io.client(), call }) })
+  await called.promise
+  vi.advanceTimersByTime(4_000)
+  vi.useRealTimers()
+  await expect.poll(() => io.said.err).toContain('home still works: its API is ready on three.')
+  answer.reject(unreachableError(profile, new Error('no route to host')))
+  expect(await ended).toBe(1)
+})
+
+it.each([
+  ['ada@one', 'ada@one'],
+  ['pi', 'ssh://pi'],
+])("the advice for the coordinator's reinstalled host has its saved login %s", async (login, printed) => {
+  const fleet = fleetFolderOf(profile)
+  saveMembers(clusterFolderOf(fleet, 'home'), [{ name: 'one', isServer: false, urls: [profile.url] }])
+  rememberHosts(fleet, [host('one', login)], ['one'])
+  const io = { ...createFakeIo(), dial: async () => ({ outcome: 'refused', connectUs: 1 }) as const }
+  const { remedy } = await reportWithoutCoordinator(io, undefined, unreachableError(profile, new Error('')))
+  expect(remedy).toContain(`drover replace host one --with ${printed}`)
 })
 
 it.each([

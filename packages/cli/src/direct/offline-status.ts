@@ -17,7 +17,13 @@ import {
   readMembers,
 } from './known-fleet.ts'
 import { readAccess, trustOf } from './kubectl-access.ts'
-import { type CheckedServer, checkServers, describeCheck, localNetworkLines } from './server-link.ts'
+import {
+  type CheckedServer,
+  checkServers,
+  createServerLink,
+  describeCheck,
+  localNetworkLines,
+} from './server-link.ts'
 
 /** A kernel accepts connections even while its host's programs hang. */
 const acceptsConnections = async (url: string): Promise<boolean> =>
@@ -56,6 +62,31 @@ const checkCluster = async (fleet: string, name: string): Promise<string> => {
 }
 
 /**
+ * Names each cluster as soon as one of its servers is ready, because giving up on a dead coordinator and on
+ * dead servers takes many seconds. Returns a function that stops the checks.
+ */
+export const announceWorkingClusters = (io: Io, only: string | undefined): (() => void) => {
+  const fleet = fleetFolderOf(io.profile())
+  const waiting = new Set(knownClusterNames(fleet).filter((name) => (only ?? name) === name))
+  const links = [...waiting].flatMap((name) => {
+    const folder = clusterFolderOf(fleet, name)
+    return readKnownServers(folder).map((server) => ({
+      name,
+      link: createServerLink(server, trustOf(readAccess(folder))),
+    }))
+  })
+  for (const { name, link } of links)
+    void link.check().then(({ is }) => {
+      if (is === 'ready' && waiting.delete(name))
+        io.err(sanitizeText(`${name} still works: its API is ready on ${link.name}.\n`))
+    })
+  return () => {
+    waiting.clear()
+    for (const { link } of links) link.close()
+  }
+}
+
+/**
  * Guesses ssh logins for the hosts that may hold the coordinator's backups. Returns none if logins are
  * already saved.
  */
@@ -76,9 +107,18 @@ const replacementAdviceOf = (profile: Profile, context: readonly string[]): stri
     .flatMap((name) => readMembers(clusterFolderOf(fleet, name)))
     .find(({ urls }) => urls.some((url) => addressOf(url).ip === addressOf(profile.url).ip))
   if (host === undefined || readKnownHosts(fleet).length === 0) return ''
+  const replace = ['drover', 'replace', 'host', host.name]
+  const login = readKnownHosts(fleet).find(({ name }) => name === host.name)?.ssh.text
+  // An alias of the ssh config would be taken for the name of an enrolled host.
+  const reinstall =
+    login === undefined
+      ? ''
+      : `
+If it was reinstalled, this gives it its place again:
+  ${shellLine([...replace, '--with', login.includes('@') ? login : `ssh://${login}`, ...context])}`
   return `
 If ${host.name} is permanently lost, this also takes it out of its cluster, and restores its volumes:
-  ${shellLine(['drover', 'replace', 'host', host.name, ...context])}`
+  ${shellLine([...replace, ...context])}${reinstall}`
 }
 
 /** Prints what this machine can see without the coordinator, and returns the error with the way to recover it. */
@@ -98,7 +138,8 @@ export const reportWithoutCoordinator = async (
   const context =
     selectedContext()?.isCurrent === false ? ['--context', process.env[CONTEXT_VARIABLE] ?? ''] : []
   const advice = cause.remedy.includes(LOCAL_NETWORK_ADVICE) ? `${LOCAL_NETWORK_ADVICE}\n` : ''
-  const replacement = (await acceptsConnections(profile.url)) ? '' : replacementAdviceOf(profile, context)
+  const isListening = (await io.dial(addressOf(profile.url))).outcome === 'open'
+  const replacement = isListening ? '' : replacementAdviceOf(profile, context)
   return new CliError(1, cause.message, {
     remedy: `${advice}Clusters don't need it to run, but changes, backups and alerts stop until it is back.
 This starts it again, or restores it on another host if its machine is lost:

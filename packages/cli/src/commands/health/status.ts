@@ -5,7 +5,7 @@ import { sanitizeText } from '../../sanitize-text.ts'
 import { CliError, nullOnCliError } from '../../cli-error.ts'
 import { UnreachableError, WrongServerError } from '../../client/connect.ts'
 import { followMovedCoordinator } from '../../direct/moved-coordinator.ts'
-import { reportWithoutCoordinator } from '../../direct/offline-status.ts'
+import { announceWorkingClusters, reportWithoutCoordinator } from '../../direct/offline-status.ts'
 import type { CliCommand } from '../../command.ts'
 import type { Io } from '../../io.ts'
 import { fetchClusterRun, fetchClusters } from '../../queries/resources.ts'
@@ -148,12 +148,17 @@ const NOTICE_AFTER_MS = 4_000
 
 const printStatusOrCheckServers = async (io: Io, name: string | undefined): Promise<void> => {
   const notice = setTimeout(() => io.err('waiting for the coordinator\n'), NOTICE_AFTER_MS)
+  let stopChecks: (() => void) | undefined
+  const checks = setTimeout(() => (stopChecks = announceWorkingClusters(io, name)), NOTICE_AFTER_MS)
   try {
     await printStatus(io, name).finally(() => clearTimeout(notice))
   } catch (error) {
     const mayHaveMoved = error instanceof UnreachableError || error instanceof WrongServerError
     if (mayHaveMoved && (await followMovedCoordinator(io))) return printStatus(io, name)
     throw error instanceof UnreachableError ? await reportWithoutCoordinator(io, name, error) : error
+  } finally {
+    clearTimeout(checks)
+    stopChecks?.()
   }
 }
 
