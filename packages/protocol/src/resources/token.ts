@@ -34,7 +34,9 @@ export const JoinTokenBodySchema = z
       .default([]),
     labels: LabelsSchema.default({}),
     approve: z.enum(['auto', 'manual']).default('auto'),
-    replace: NameSchema.optional().describe('the host whose name a reinstalled machine takes over'),
+    replace: NameSchema.optional().describe(
+      'the host whose name a reinstalled machine takes over; a member must then be replaced',
+    ),
   })
   .refine(
     ({ forMinutes, approve, cidr }) =>

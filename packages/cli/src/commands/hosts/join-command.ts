@@ -11,6 +11,7 @@ import { CliError } from '../../cli-error.ts'
 import type { CliCommand } from '../../command.ts'
 import { parseDurationMinutes } from '../../input/arguments.ts'
 import { parseLabels } from '../../input/labels.ts'
+import type { Io } from '../../io.ts'
 import { sanitizeLine } from '../../sanitize-text.ts'
 import { printResult } from '../../output.ts'
 
@@ -77,6 +78,12 @@ const validityText = ({ token, uses, expiresAt }: JoinCommandResponse, now: numb
   ].join('\n')
 }
 
+/** The join command alone takes over only a host that is in no cluster. */
+const replacementText = async (io: Io, name: string | undefined): Promise<string> =>
+  name === undefined || (await io.client().call('host.read', { params: { name } })).cluster === null
+    ? ''
+    : `When the machine has enrolled, give it the name and the place of ${name}: drover replace host ${name}\n`
+
 const HELP = `
 The command waits while the coordinator is unreachable.
 Example: drover join-command --count 3 --label role=worker
@@ -111,7 +118,10 @@ export const joinCommand: CliCommand = (command, io) => {
         .choices(['auto', 'manual'])
         .default('auto'),
     )
-    .option('--replace <name>', 'name of a reinstalled host, for the new one to take over')
+    .option(
+      '--replace <name>',
+      'name of a reinstalled host, for the new one to take over; a member then needs drover replace host',
+    )
     .option('-q, --quiet', 'print only the command')
     .addHelpText('after', HELP)
     .action(async (options: Options) => {
@@ -131,6 +141,7 @@ export const joinCommand: CliCommand = (command, io) => {
       const created = { ...made, line: await pinKey(made.line) }
       if (options.output === 'json') return printResult(io, created)
       io.out(`${created.line}\n`)
-      if (options.quiet !== true) io.err(`\n${validityText(created, io.now())}\n`)
+      if (options.quiet !== true)
+        io.err(`\n${validityText(created, io.now())}\n${await replacementText(io, options.replace)}`)
     })
 }

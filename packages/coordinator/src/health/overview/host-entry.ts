@@ -1,4 +1,5 @@
 import { displayedK3sVersion, type HostId, type HostOverview, type Inventory } from '@drover/protocol'
+import { currentHostFindings } from '../../hosts/enrolment/duplicate-machines.ts'
 import { memoizeByIdentity } from '../../system/memoize.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
@@ -103,18 +104,18 @@ const pendingRebootOf = ({ facts }: HostRow): Pick<HostOverview, 'rebootPending'
 
 /** Builds a host's entry in the live overview. It contains no ages, so it changes only when the host does. */
 export const buildHostEntry = (
-  { live }: FleetState,
+  state: FleetState,
   row: HostRow,
   membership: HostMembership = NO_MEMBERSHIP,
 ): HostOverview => {
-  const { online = false, clockOffsetMs = null } = live.get(row.id) ?? {}
+  const { online = false, clockOffsetMs = null } = state.live.get(row.id) ?? {}
   return {
     name: row.name,
     state: row.state,
     enrolledAt: row.enrolledAt,
     joinToken: row.tokenId,
     silentSince: online ? null : (row.lastSeen ?? row.enrolledAt),
-    findings: [...row.findings],
+    findings: currentHostFindings(state, row),
     from: row.address,
     site: row.labels['site'] ?? null,
     agent: row.agentVersion,

@@ -1,5 +1,6 @@
 import { createMessage, type Message } from '@drover/protocol'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
+import { findReinstalled } from '../../fleet/state/reinstalled-hosts.ts'
 import type { HostRow } from '../../store/hosts.ts'
 
 const isSameAndSet = (a: string | null, b: string | null): boolean => a !== null && a === b
@@ -27,14 +28,24 @@ export const findDuplicateMachines = (
   ]
 }
 
+const FROM_ENROLMENT: ReadonlySet<string> = new Set([
+  'host.same-machine',
+  'host.reinstalled',
+  'host.replaces',
+])
+
 /** Returns a host's stored findings. Those from its enrolment are checked again, so they end with their cause. */
-export const currentHostFindings = ({ hosts }: FleetState, host: HostRow): Message[] => {
-  const lasting = host.findings.filter(
-    ({ code }) => code !== 'host.same-machine' && code !== 'host.reinstalled',
-  )
+export const currentHostFindings = (state: FleetState, host: HostRow): Message[] => {
+  const lasting = host.findings.filter(({ code }) => !FROM_ENROLMENT.has(code))
   if (lasting.length === host.findings.length) return lasting
-  const older = [...hosts.values()].filter(
+  const older = [...state.hosts.values()].filter(
     ({ id, enrolledAt }) => id !== host.id && enrolledAt <= host.enrolledAt,
   )
-  return [...findDuplicateMachines(older, host), ...lasting]
+  const named = new Set(host.findings.map(({ args }) => args['other']))
+  const replaced = older.find(
+    (other) => named.has(other.name) && findReinstalled(state, other)?.id === host.id,
+  )
+  return replaced === undefined
+    ? [...findDuplicateMachines(older, host), ...lasting]
+    : [createMessage('host.replaces', { other: replaced.name, id: replaced.id }), ...lasting]
 }

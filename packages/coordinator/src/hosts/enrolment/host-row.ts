@@ -1,10 +1,18 @@
 // Builds a host's row from its hello, and from its join token or its enrolment record.
-import { type HostId, isInAny, readCapabilityLevel, type Time } from '@drover/protocol'
+import {
+  createMessage,
+  type HostId,
+  isInAny,
+  type Message,
+  readCapabilityLevel,
+  type Time,
+} from '@drover/protocol'
 import type { AuthenticatedHello, EnrolHello, ResumeHello } from '@drover/protocol/node'
 import type { Context } from '../../fleet/context.ts'
 import { hostIdOf } from '../../system/ids.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import type { JoinTokenRow } from '../../store/auth/join-tokens.ts'
+import { hostByName } from '../../fleet/state/queries.ts'
 import { findDuplicateMachines } from './duplicate-machines.ts'
 import { unmapIpv4 } from '../../system/unmap-ipv4.ts'
 
@@ -51,6 +59,12 @@ export const identityOf = (greeting: AuthenticatedHello, id: HostId): Identity =
   journalCount: greeting.body.journalHead.count,
 })
 
+/** A member keeps its name and its place until someone approves its replacement. */
+const markAsSuccessor = ({ state }: Pick<Context, 'state'>, { replaces }: JoinTokenRow): Message[] => {
+  const member = replaces === null ? null : hostByName(state, replaces)
+  return member === null ? [] : [createMessage('host.replaces', { other: member.name, id: member.id })]
+}
+
 export const newHost = (
   context: Pick<Context, 'state'>,
   options: { greeting: EnrolHello; token: JoinTokenRow; replaced: HostRow | null; now: Time },
@@ -71,7 +85,10 @@ export const newHost = (
     tokenId: token.id,
     enrolledAt: now,
     lastSeen: now,
-    findings: findDuplicateMachines(others, { name, machine: greeting.body.machine }),
+    findings: [
+      ...findDuplicateMachines(others, { name, machine: greeting.body.machine }),
+      ...(replaced === null ? markAsSuccessor(context, token) : []),
+    ],
     inventory: { sections: {}, seenAt: {} },
     facts: null,
   }

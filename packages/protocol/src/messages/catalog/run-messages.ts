@@ -53,6 +53,8 @@ export const RUN_MESSAGES = {
     '{host} has the same machine-id as {other}, so it was cloned from a template; to give it its own, run this there and reboot: sudo rm -f /var/lib/dbus/machine-id && systemd-id128 new | sudo tee /etc/machine-id',
   'host.reinstalled':
     '{host} looks like {other} after a reinstall: to keep the name, use drover join-command --replace {other}',
+  'host.replaces':
+    'this host is {other} after a reinstall: to give it that place, run drover replace host {other}',
   'host.rolled-back':
     '{host} came back with an older journal: its disk was rolled back. Drover uses what the host reports now; to acknowledge this, run drover approve host {host}',
 

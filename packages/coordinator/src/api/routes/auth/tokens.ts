@@ -10,7 +10,6 @@ import {
   readJoinTokens,
   writeJoinTokenPin,
 } from '../../../store/auth/join-tokens.ts'
-import { clusterOfHost } from '../../../fleet/state/queries.ts'
 import { revokeToken } from '../helpers/revoke-token.ts'
 import type { Handlers } from '../../types.ts'
 import { requireHost } from '../../../fleet/state/host-name.ts'
@@ -103,15 +102,12 @@ export const tokenHandlers: Handlers<'token'> = {
   'token.revoke': (context, { params: { id }, principal }) => revokeToken(context, id, principal),
 }
 
-/** A new host may take over another host's name only if that host is offline and in no cluster. */
+/** Only a host that is offline can be replaced. */
 const validateReplacement = ({ state }: Deps, { replace, count }: JoinTokenBody): void => {
   if (replace === undefined) return
   if (count !== 1)
     throw new DroverError('request.invalid', 'a join command that replaces a host can only be used once')
   const host = requireHost(state, replace)
-  const cluster = clusterOfHost(state, host.id)
-  if (cluster !== null)
-    throw new DroverError('host.in-cluster', `${replace} belongs to cluster ${cluster.name}`)
   if (state.live.get(host.id)?.online === true)
     throw new DroverError('resource.conflict', `${replace} is connected, so it hasn't been reinstalled`)
 }
