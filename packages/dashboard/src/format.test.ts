@@ -19,6 +19,14 @@ it.each([
   [{ node: 'notReady', reached: false }, 'down'],
   [{ node: 'notReady', reached: true }, "unreachable; its Node isn't Ready"],
   [{ node: 'ready', reached: false }, "unreachable; the other servers can't reach it either"],
+  [
+    { node: null, reached: null, occupant: { host: 'b', isReinstalled: true, isFree: true } },
+    'reinstalled as b',
+  ],
+  [
+    { node: null, reached: null, occupant: { host: 'b', isReinstalled: false, isFree: true } },
+    'unreachable; b has its address',
+  ],
   [{ node: null, reached: null }, 'unreachable; k3s state unknown'],
 ] as const)(
   'a host\'s status says "down" or "unreachable" depending on what the other servers report: %j',

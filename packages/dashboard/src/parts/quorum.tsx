@@ -52,12 +52,12 @@ const isLost = ({ others, k3s, silentSince }: HostOverview): boolean =>
   others.reached === false || (silentSince === null && (k3s === 'failed' || k3s === 'stopped'))
 
 const LostVoter = ({ host }: { readonly host: HostOverview }) => {
-  const { now } = usePage()
+  const { live, now } = usePage()
   const { name, silentSince } = host
+  // The coordinator doesn't know when a host was lost before its own start.
+  const since = (at: number): string => (at < live.startedAt ? '' : ` for ${formatDuration(now - at)}`)
   const how =
-    silentSince === null
-      ? 'not voting'
-      : `${isHostDown(host) ? 'down' : 'unreachable'} for ${formatDuration(now - silentSince)}`
+    silentSince === null ? 'not voting' : `${isHostDown(host) ? 'down' : 'unreachable'}${since(silentSince)}`
   return (
     <p class="voter gone">
       <span>

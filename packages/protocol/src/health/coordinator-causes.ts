@@ -2,6 +2,8 @@ import { APPLY_COMMAND, type Causes } from './cause.ts'
 
 const CHECK_NOW = 'run the checks again with `drover doctor {cluster}`'
 const READ_LOG = 'see why with `drover logs {host} --unit {unit}`'
+const CHECK_POWER =
+  'check its power and network, and `systemctl status drover-agent` there. If it is permanently lost, run `drover replace host {host}`'
 
 /** The causes that the coordinator derives from facts and its own records. */
 export const COORDINATOR_CAUSES = {
@@ -14,13 +16,24 @@ export const COORDINATOR_CAUSES = {
   PoweredOff: { message: '{host} was powered off by a shutdown' },
   HostUnreachable: {
     message: '{host} is unreachable',
-    advice:
-      'check its power and network, and `systemctl status drover-agent` there. If it is permanently lost, run `drover replace host {host}`',
+    advice: CHECK_POWER,
   },
   HostNotResponding: {
-    message: '{host} is not responding, although its kernel answers',
+    message: '{host} is not responding, although its address answers',
     advice:
-      'look for a lack of memory or a stalled disk on its console, and check `systemctl status drover-agent {unit}` there. If it hangs, power-cycle it',
+      'look for a lack of memory or a stalled disk on its console, and check `systemctl status drover-agent {unit}` there. If it hangs, power-cycle it. If it was reinstalled, run `drover replace host {host} --with root@{subject}`',
+  },
+  HostReinstalled: {
+    message: '{host} was reinstalled, and has enrolled again as {subject}',
+    command: 'drover replace host {host}',
+  },
+  AddressTaken: {
+    message: '{host} is unreachable, and the host {subject} has its address',
+    advice: CHECK_POWER,
+  },
+  AddressTakenByFreeHost: {
+    message: '{host} is unreachable, and the free host {subject} has its address',
+    advice: `${CHECK_POWER}. If {subject} is the same machine after a reinstall, run \`drover replace host {host} --with {subject}\``,
   },
   ReportsStale: {
     message: 'The Drover agent on {host} is connected, but has stopped reporting',

@@ -5,6 +5,16 @@ import { LostWorkloadSchema } from '../inspections/host-loss.ts'
 
 export type LostWorkload = z.infer<typeof LostWorkloadSchema>
 
+/** The connected host that is in the place of a disconnected member. */
+export const OccupantSchema = z.strictObject({
+  host: z.string(),
+  isReinstalled: z
+    .boolean()
+    .describe("it is the member's machine after a reinstall; false: it only has its address"),
+  isFree: z.boolean(),
+})
+export type Occupant = z.infer<typeof OccupantSchema>
+
 export const OutageSchema = z
   .strictObject({
     error: z.string().nullable().describe('why no server could report on the workloads'),
@@ -17,7 +27,8 @@ export const OutageSchema = z
         answers: z
           .literal(true)
           .optional()
-          .describe('its Drover agent is disconnected, but its kernel answers'),
+          .describe('its Drover agent is disconnected, but its address answers'),
+        occupant: OccupantSchema.optional(),
         workloads: z.array(LostWorkloadSchema).describe('the most serious first'),
         lines: z.array(z.string()).describe('the same as text'),
       }),

@@ -3,7 +3,7 @@ import { TimeSchema } from '../base/ids.ts'
 import { MessageSchema } from '../message.ts'
 import { ConditionSchema } from './condition.ts'
 import { EventSeqSchema } from './event.ts'
-import { OutageSchema } from './host-loss.ts'
+import { OccupantSchema, OutageSchema } from './host-loss.ts'
 import { FindingResponseSchema, WaitResponseSchema } from './plan.ts'
 import { RunResponseSchema } from './run.ts'
 
@@ -90,7 +90,8 @@ const HostOverviewSchema = z
       .strictObject({
         node: z.enum(['ready', 'notReady']).nullable(),
         reached: z.boolean().nullable(),
-        answers: z.literal(true).optional().describe('its kernel answers the other hosts'),
+        answers: z.literal(true).optional().describe('its address answers the other hosts'),
+        occupant: OccupantSchema.optional(),
       })
       .describe('what online servers report about its Node and its etcd member'),
     k3s: z.string().nullable().describe('state of the service'),

@@ -247,3 +247,11 @@ it('the remedy for a finding on several hosts names one of them', () => {
   )
   expect(lines).toEqual(['Next: drover logs s1; likewise for the others.'])
 })
+
+it("a contact from before the coordinator's start isn't given as the time of the loss", () => {
+  const overview = { ...buildTestOverview(AT_RISK, servers(DOWN, 's2')), startedAt: SILENT.silentSince + 1 }
+  const now = TEST_OVERVIEW_TIMESTAMP
+  expect(buildSummaries(overview, { clock: utcTimeFormatter(now) }, now)[0].sentence).toMatch(
+    /^s2 is down \(last recorded contact: 07:04 UTC\)\./,
+  )
+})

@@ -8,7 +8,12 @@ import {
   type Summary,
   SUMMARY_KINDS,
 } from './concern.ts'
-import { rootConditionsOf, serverLossOf, summarizeConditions } from './condition-concerns.ts'
+import {
+  OCCUPIED_REASONS,
+  rootConditionsOf,
+  serverLossOf,
+  summarizeConditions,
+} from './condition-concerns.ts'
 import { isHostUnreachable } from './host-status.ts'
 import {
   summarizeAllUnreachable,
@@ -127,7 +132,9 @@ const withOfflineAllowance = (
 }
 
 const summarizeCluster = (context: StatusCheckContext): readonly Summary[] => {
-  const mentioned = new Set<string>()
+  // These hosts are described by their conditions.
+  const occupied = rootConditionsOf(context).filter(({ reason }) => OCCUPIED_REASONS.includes(reason))
+  const mentioned = new Set(occupied.flatMap(({ hosts }) => hosts))
   const isNew = ({ name }: HostOverview): boolean => !mentioned.has(name)
   const ofHosts = HOST_CONCERNS.flatMap((concern) => {
     const found = concern({ ...context, silent: context.silent.filter(isNew) })

@@ -11,6 +11,8 @@ const ENDS_BY_ITSELF = ['RunInProgress', 'WarmingUp', 'ComponentStarting']
 
 /** Conditions with these reasons have their own summaries, which group hosts and show times. */
 const REACHABILITY = ['HostUnreachable', 'HostNotResponding', 'Reconnecting', 'Rebooting', 'PoweredOff']
+/** Another host is in the place of a host with one of these reasons. Each has its own command. */
+export const OCCUPIED_REASONS = ['HostReinstalled', 'AddressTaken', 'AddressTakenByFreeHost']
 /** A host with one of these conditions False is out of service. */
 const OUT_OF_SERVICE = ['K3sRunning', 'APIServerAvailable', 'EtcdMemberHealthy', 'NodeReady']
 
@@ -84,7 +86,7 @@ const subjectsOf = (
   cluster: string,
 ): readonly string[] => {
   if (reason === 'NoRestorePoint') return [cluster]
-  if (OUT_OF_SERVICE.includes(type)) return hosts
+  if (OUT_OF_SERVICE.includes(type) || OCCUPIED_REASONS.includes(reason)) return hosts
   return (fromFinding === true ? findings : [type]).flatMap((name) =>
     hosts.length === 0 ? [name] : hosts.map((host) => `${name} ${host}`),
   )

@@ -55,6 +55,23 @@ const groupIntoOutages = (
 
 const namesOf = (hosts: readonly HostOverview[]): readonly string[] => hosts.map(({ name }) => name)
 
+/**
+ * A contact from before the coordinator's start doesn't tell when a host was lost, because the coordinator
+ * may have been down itself, or restored from a backup.
+ */
+const describeSince = (
+  { live, clock }: StatusCheckContext,
+  state: 'down' | 'unreachable' | 'not responding',
+  { isOne, since }: { readonly isOne: boolean; readonly since: number },
+): string => {
+  const is = isOne ? 'is' : 'are'
+  const has = isOne ? 'has' : 'have'
+  if (since < live.startedAt) return `${is} ${state} (last recorded contact: ${clock(since)})`
+  return state === 'not responding'
+    ? `${is} not responding, and ${has} been silent since ${clock(since)}`
+    : `${has} been ${state} since ${clock(since)}`
+}
+
 /** The remedy for another server's fault may need these back first. */
 const unreachableServerLines = (context: StatusCheckContext): readonly string[] => {
   const servers = context.silent.filter(({ role }) => role === 'server')
@@ -91,35 +108,44 @@ export const summarizeNoWrites: ClusterStatusCheck = (context) => {
 }
 
 /** Reports that all of a cluster's hosts are unreachable, so its state is unknown. */
-export const summarizeAllUnreachable: ClusterStatusCheck = ({ cluster: { name }, hosts, silent, clock }) =>
-  hosts.length === 0 || silent.length < hosts.length
+export const summarizeAllUnreachable: ClusterStatusCheck = (context) => {
+  const { hosts, silent } = context
+  const { name } = context.cluster
+  const since = Math.max(...silent.map(sinceOf))
+  return hosts.length === 0 || silent.length < hosts.length
     ? []
     : [
         {
           kind: 'all-silent',
           mark: 'silent',
           about: namesOf(hosts),
-          sentence: `All hosts in ${name} have been unreachable since ${clock(Math.max(...silent.map(({ silentSince }) => silentSince ?? 0)))}.`,
+          sentence: `All hosts in ${name} ${describeSince(context, 'unreachable', { isOne: false, since })}.`,
           lines: [
             'k3s may still be running there. Check their power, and the network between them and the coordinator.',
           ],
           to: { path: `/c/${name}`, text: `See ${name}` },
         },
       ]
+}
 
 const answers = ({ others }: HostOverview): boolean => others.answers === true
 
-const describeAbsence = (hosts: readonly HostOverview[]): string => {
-  const has = hosts.length === 1 ? 'has' : 'have'
-  if (hosts.every(answers))
-    return `${hosts.length === 1 ? 'is' : 'are'} not responding, and ${has} been silent`
-  return `${has} been ${hosts.every(isHostDown) ? 'down' : 'unreachable'}`
+const describeAbsence = (
+  context: StatusCheckContext,
+  hosts: readonly HostOverview[],
+  since: number,
+): string => {
+  const lost = hosts.every(isHostDown) ? 'down' : 'unreachable'
+  return describeSince(context, hosts.every(answers) ? 'not responding' : lost, {
+    isOne: hosts.length === 1,
+    since,
+  })
 }
 
-const describeLostHosts = ({ clock }: StatusCheckContext, lost: readonly HostOverview[]): string =>
-  `${formatNameList(namesOf(lost))} ${describeAbsence(lost)} since ${clock(Math.max(...lost.map(sinceOf)))}.`
+const describeLostHosts = (context: StatusCheckContext, lost: readonly HostOverview[]): string =>
+  `${formatNameList(namesOf(lost))} ${describeAbsence(context, lost, Math.max(...lost.map(sinceOf)))}.`
 
-/** Returns the evidence and the advice for hosts that hang, or null unless all of these do. */
+/** Returns the evidence and the advice for hosts whose addresses answer, or null unless all of these do. */
 const adviseOnHang = (
   { cluster }: StatusCheckContext,
   hosts: readonly HostOverview[],
@@ -132,7 +158,7 @@ const adviseOnHang = (
   )
   if (condition === undefined || !hosts.every(answers)) return null
   return [
-    `The kernel of ${formatNameList(condition.hosts)} answers. ${condition.evidence ?? ''}`,
+    `A machine answers at the address of ${formatNameList(condition.hosts)}. ${condition.evidence ?? ''}`,
     condition.remedy ?? '',
   ]
 }
@@ -216,7 +242,7 @@ const summarizeOutage = (
     kind: 'silent',
     mark: isDown ? 'lost' : 'silent',
     about: namesOf(hosts),
-    sentence: `${who} ${describeAbsence(hosts)} since ${context.clock(since)}${why}.`,
+    sentence: `${who} ${describeAbsence(context, hosts, since)}${why}.`,
     lines: adviseOnHang(context, hosts) ?? [
       describeOutageImpact(hosts),
       shared === null

@@ -26,6 +26,11 @@ export const isK3sStillRunning = ({ others: { node, reached }, cluster }: HostOv
 /** Describes a disconnected host's state, based on what the cluster's servers report about it. */
 export const describeUnreachableHost = (host: HostOverview): string => {
   if (host.cluster === null) return 'unreachable'
+  const { occupant } = host.others
+  if (occupant !== undefined)
+    return occupant.isReinstalled
+      ? `reinstalled as ${occupant.host}`
+      : `unreachable; ${occupant.host} has its address`
   if (host.others.answers === true) return 'not responding'
   if (isHostDown(host)) return 'down'
   if (host.others.reached === false) return "unreachable; the other servers can't reach it either"

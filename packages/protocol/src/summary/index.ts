@@ -32,7 +32,7 @@ export {
   UNREACHABLE_AFTER_MS,
 } from './host-status.ts'
 export { compareNames, formatNameList } from '../messages/host-names.ts'
-export type { HostWhatIf, LostWorkload, Outage, WhatIf } from '../resources/host-loss.ts'
+export type { HostWhatIf, LostWorkload, Occupant, Outage, WhatIf } from '../resources/host-loss.ts'
 export { describeControlPlaneImpact, describeFailureImpact, isApiEndpoint } from './failure-impact.ts'
 export { formatMessage, createMessage } from '../messages/format-message.ts'
 export { isAdvice, isInformationalFinding } from '../messages/remedies.ts'
@@ -48,3 +48,4 @@ export {
   parseLabelSelector,
 } from './label-selector.ts'
 export { awaitRunCommand, type Prerequisite, withPrerequisite } from '../messages/prerequisite.ts'
+export { OCCUPIED_REASONS } from './condition-concerns.ts'

@@ -32,7 +32,8 @@ export const describeDamage = (loss: Loss, { error, omitted, isOn, volumes }: Ou
   const data = isOn || volumes === '' ? [] : [`Data that exists only on ${host}: ${volumes}.`]
   if (error !== null) return [`Drover can't tell which workloads are affected: ${error}.`, ...data]
   const stopped = describeStopped(workloads, omitted > 0)
-  const remedies = isOn ? {} : remediesOf(host)
+  // A host can't be declared off while its address answers.
+  const remedies = isOn || loss.occupant !== undefined ? {} : remediesOf(host)
   return [
     ...(stopped === null && omitted > 0 ? [] : [describeExtent(loss, stopped)]),
     ...describeOutcomes(workloads, { host, maxNames: MAX_NAMES, remedies }),

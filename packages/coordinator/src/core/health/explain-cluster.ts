@@ -1,3 +1,4 @@
+import { OCCUPIED_REASONS } from '@drover/protocol/summary'
 import type { HostConditionType } from '@drover/protocol'
 import type { LostWorkload } from '@drover/protocol/summary'
 import { hostThatStopped } from './outage.ts'
@@ -56,7 +57,11 @@ const OWN_FAULT_OF_WORKLOAD: ReadonlySet<string> = new Set([
   'ComponentMissing',
   'HelmReleaseFailed',
 ])
-const DISCONNECTED: ReadonlySet<string> = new Set(['HostUnreachable', 'HostNotResponding'])
+const DISCONNECTED: ReadonlySet<string> = new Set([
+  'HostUnreachable',
+  'HostNotResponding',
+  ...OCCUPIED_REASONS,
+])
 const LOST_DATA: ReadonlySet<string> = new Set(['DatastoreDamaged', 'EtcdDataDamaged', 'DatastoreLost'])
 /** The DNS check finds these, but they are faults of the host's own network. */
 const NO_SERVICES: ReadonlySet<string> = new Set(['ServiceRulesMissing', 'ServiceRouteMissing'])

@@ -11,7 +11,7 @@ import {
 import { pluralize, formatDuration } from '@drover/protocol/summary'
 import { verdictsOfFindings } from './finding-verdicts.ts'
 import type { ConditionInput, MemberInput } from './input.ts'
-import { isOnlyKernelAnswering } from './outage.ts'
+import { isOnlyKernelAnswering, occupantOf } from './outage.ts'
 import {
   AGENT_TOO_OLD,
   CHECKING,
@@ -145,10 +145,16 @@ const describeLastReport = ({ facts: { health } }: MemberInput): string => {
   return `Its last report ${signs.join(', and ') || 'named no cause'}.`
 }
 
-const absenceVerdict = (member: MemberInput, { outage }: ConditionInput): Verdict =>
-  member.reachable.reason === UNREACHABLE.reason && isOnlyKernelAnswering(outage, member.name)
-    ? failed('HostNotResponding', { evidence: describeLastReport(member) })
+const absenceVerdict = (member: MemberInput, { outage }: ConditionInput): Verdict => {
+  if (member.reachable.reason !== UNREACHABLE.reason) return member.reachable
+  const occupant = occupantOf(outage, member.name)
+  if (occupant?.isReinstalled === true) return failed('HostReinstalled', { subject: occupant.host })
+  if (occupant !== undefined)
+    return failed(occupant.isFree ? 'AddressTakenByFreeHost' : 'AddressTaken', { subject: occupant.host })
+  return isOnlyKernelAnswering(outage, member.name)
+    ? failed('HostNotResponding', { subject: member.ip, evidence: describeLastReport(member) })
     : member.reachable
+}
 
 const unreachableVerdicts = (reachable: Verdict): HostVerdicts => {
   const effect = unknown(reachable.reason, { causedBy: reachable.reason })

@@ -18,6 +18,7 @@ export type MemberInput = {
   /** The name of its Node; default: `name`. */
   readonly nodeName?: string | undefined
   readonly role: Role
+  readonly ip?: string | undefined
   /** True only while its reports are fresh. Otherwise `facts` is its last state, which proves nothing. */
   readonly reachable: Verdict
   readonly canCheck: boolean

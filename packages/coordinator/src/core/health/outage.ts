@@ -1,7 +1,7 @@
 // Decides which hosts may have taken workloads with them, and when to ask a server about that.
 import type { ClusterOverview, HostOverview } from '@drover/protocol'
 import type { InspectionReport } from '@drover/protocol/inspections'
-import { isK3sStillRunning, type LostWorkload, type Outage } from '@drover/protocol/summary'
+import { isK3sStillRunning, type LostWorkload, type Occupant, type Outage } from '@drover/protocol/summary'
 import { describeDamage } from './describe-outage.ts'
 
 /** Long enough for a Drover agent to restart, and well before the host counts as unreachable. */
@@ -47,8 +47,9 @@ export type Suspect = {
   readonly host: string
   readonly node: string
   readonly isOnline: boolean
-  /** Its Drover agent is disconnected, but its kernel answers another host. */
+  /** Its Drover agent is disconnected, but its address answers, and no other host is known to have that. */
   readonly answers: boolean
+  readonly occupant: Occupant | undefined
   readonly volumes: string
 }
 
@@ -63,10 +64,11 @@ export const outageFrom = (
   const order = [...listed, ...suspects].map(({ node }) => node)
   const hosts = suspects
     .toSorted((a, b) => order.indexOf(a.node) - order.indexOf(b.node))
-    .map(({ host, node, isOnline, answers, volumes }) => {
+    .map(({ host, node, isOnline, answers, occupant, volumes }) => {
       const loss = {
         host,
         ...(answers ? { answers } : {}),
+        ...(occupant && { occupant }),
         confirmed: notReady.includes(node),
         workloads: workloadsOn(listed, node),
       }
@@ -89,6 +91,9 @@ export const hostThatStopped = (
       workloads.some((one) => one.readyElsewhere === 0 && one.outcome !== 'starting' && isMeant(one)),
   )?.host
 
-/** True for a disconnected host whose kernel still answers. */
+/** True for a disconnected host whose address answers: it hangs, or was reinstalled and hasn't enrolled. */
 export const isOnlyKernelAnswering = (outage: Outage | undefined, name: string): boolean =>
   outage?.hosts.some(({ host, answers }) => host === name && answers === true) === true
+
+export const occupantOf = (outage: Outage | undefined, name: string): Occupant | undefined =>
+  outage?.hosts.find(({ host }) => host === name)?.occupant

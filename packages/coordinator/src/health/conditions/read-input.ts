@@ -178,6 +178,7 @@ export const readConditionInput = (
   const run = runPhaseOf(state, state.runs.get(cluster.name), now)
   const steps = Map.groupBy(round?.actions.filter(isDrift) ?? [], ({ host }) => host)
   const hosts = memberHostsOf(state, roles)
+  const ipOf = (id: HostRow['id']): string | undefined => cluster.resolved.node[id]?.ip
   const memberOf = (host: HostRow): MemberInput => {
     const { id, name } = host
     const role = roles[id] ?? 'agent'
@@ -188,6 +189,7 @@ export const readConditionInput = (
       name,
       nodeName: nodeNameOfHost(cluster.resolved, host),
       role,
+      ip: ipOf(id),
       ...report,
       hasOldData: (report.facts.claim?.incarnation ?? incarnation) < incarnation,
       reachable: reachabilityOf(state, host, now),

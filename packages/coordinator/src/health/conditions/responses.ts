@@ -8,7 +8,7 @@ import {
   remedyFor,
 } from '@drover/protocol'
 import { type CauseText, describeCause, describePassedCondition } from '@drover/protocol/health'
-import { ensureFullStop, formatNameList, withPrerequisite } from '@drover/protocol/summary'
+import { ensureFullStop, formatNameList, OCCUPIED_REASONS, withPrerequisite } from '@drover/protocol/summary'
 import type { Context } from '../../fleet/context.ts'
 import { SUMMED_UP } from '../../core/health/cluster-verdicts.ts'
 import type { ClusterHealth } from '../cluster-health.ts'
@@ -169,10 +169,18 @@ const NAMES_A_POD: ReadonlySet<string> = new Set(['MemoryLow', 'MemoryPressure',
 
 const mergeKeyOf = ({
   type,
-  verdict: { status, reason, causedBy, evidence },
+  verdict: { status, reason, causedBy, evidence, subject },
   mute,
 }: ConditionEntry): string =>
-  [type, status, reason, causedBy, mute?.reason, NAMES_A_POD.has(reason) ? evidence : ''].join('\n')
+  [
+    type,
+    status,
+    reason,
+    causedBy,
+    mute?.reason,
+    NAMES_A_POD.has(reason) ? evidence : '',
+    OCCUPIED_REASONS.includes(reason) ? subject : '',
+  ].join('\n')
 
 /** Faults come before what is unknown, root causes before effects, and a k3s that is down before the rest. */
 const rankOf = ({ type, status, causedBy }: Condition): number =>

@@ -8,7 +8,7 @@ import {
   type Message,
   quorumOf,
 } from '@drover/protocol'
-import { isOnlyKernelAnswering } from '../../core/health/outage.ts'
+import { isOnlyKernelAnswering, occupantOf } from '../../core/health/outage.ts'
 import { finding } from '../../core/planner/finding.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
@@ -58,10 +58,11 @@ export const findMissingServers = (
     want,
     tolerates: etcd.tolerates,
   })
-  // A server that hangs has a condition with its own advice, and shouldn't be replaced.
+  // A server whose address answers has a condition with its own advice.
   const outage = outageReadingsOf(state).get(name)?.outage
   return messages
     .filter(({ args }) => !isOnlyKernelAnswering(outage, String(args['host'])))
+    .filter(({ args }) => occupantOf(outage, String(args['host'])) === undefined)
     .map((message) => finding('asks', message))
 }
 

@@ -1,11 +1,18 @@
-import { Capability, type Json } from '@drover/protocol'
+import { Capability, ROUTES, type Json } from '@drover/protocol'
 import type { InspectionReport } from '@drover/protocol/inspections'
 import type { LostWorkload, WhatIf } from '@drover/protocol/summary'
 import { runCliAgainst } from '@drover/test/kit/cli/connected-io.ts'
+import { answerPortProbes } from '@drover/test/kit/coordinator/answer-probes.ts'
 import { callApi } from '@drover/test/kit/coordinator/call-api.ts'
 import { enrolThreeServersAndWorker, LARGE_SPEC } from '@drover/test/kit/coordinator/drive.ts'
 import { enableInspections } from '@drover/test/kit/coordinator/inspecting-host.ts'
-import { connectHost, disconnectHost } from '@drover/test/kit/coordinator/scripted-host.ts'
+import {
+  connectHost,
+  disconnectHost,
+  enrolHost,
+  enrolWithToken,
+  makeScriptedHost,
+} from '@drover/test/kit/coordinator/scripted-host.ts'
 import { failing, useHealth } from '@drover/test/kit/coordinator/use-health.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { buildClaim } from '@drover/test/kit/coordinator/volume-site.ts'
@@ -204,6 +211,121 @@ describe('status and alerts', () => {
     await wait(10)
     expect((await headlineLines())[0]).toContain(
       'is older than 0.18.0; update it with `drover upgrade agents`',
+    )
+  })
+})
+
+describe('a machine in the place of an unreachable member', () => {
+  const lose = async (name: string): Promise<void> => {
+    await cutPower(name)
+    setReady(name, false)
+    await wait(50)
+  }
+  const enrol = async (name: string, ip: string, token?: string): Promise<void> => {
+    const machine = makeScriptedHost({ name, ip })
+    await (token === undefined
+      ? enrolHost(fixture.coordinator, machine)
+      : enrolWithToken(fixture.coordinator, machine, token))
+    await wait(5)
+  }
+  const alertTexts = async (): Promise<readonly string[]> =>
+    (await summaries()).filter(needsAlert).map(({ sentence, lines }) => [sentence, ...lines].join('\n'))
+  const createToken = async (name: string): Promise<string> =>
+    ROUTES['token.make'].response.parse(
+      JSON.parse((await drover(`join-command --replace ${name} -o json`)).out),
+    ).token.id
+
+  it.each(['node-3', 'node-2'])(
+    '%s is reported as reinstalled once it has enrolled, in the same alert',
+    async (name) => {
+      const track = async (before: readonly TrackedAlert[]) =>
+        updateAlerts(before, (await summaries()).filter(needsAlert), {
+          now: 0,
+          newId: () => String(before.length),
+        })
+      await lose(name)
+      const alerts = await track([])
+      await enrol(name, host(name).ip)
+      expect(await alertTexts()).toEqual([
+        expect.stringMatching(
+          `^${name} was reinstalled, and has enrolled again as ${name}-2\\..* run \`drover replace host ${name}\`\\.`,
+        ),
+      ])
+      expect((await drover('status home')).out).not.toMatch(/power|not responding|declare-off/)
+      expect(await track(alerts)).toMatchObject([{ id: '0', goneAt: null }])
+    },
+  )
+
+  it('two reinstalled hosts each get their own command', async () => {
+    for (const name of ['node-2', 'node-3']) {
+      await lose(name)
+      await enrol(name, host(name).ip)
+    }
+    expect(await alertTexts()).toEqual(
+      ['node-3', 'node-2'].map((name) => expect.stringContaining(`replace host ${name}\``) as string),
+    )
+  })
+
+  it('another host that has its address is named', async () => {
+    await lose('node-3')
+    await enrol('printer', host('node-3').ip)
+    expect(await alertTexts()).toEqual([
+      expect.stringMatching(
+        /^node-3 is unreachable, and the free host printer has its address.*`drover replace host node-3 --with printer`/,
+      ),
+    ])
+  })
+
+  it('a host with the same hostname and private address at another site is not taken for it', async () => {
+    await lose('node-3')
+    await enrol('node-3', host('node-3').ip)
+    const { state } = fixture.coordinator.context
+    const rows = [...state.hosts.values()].filter(({ name }) => name === 'node-3-2')
+    applyChanges(state, { hosts: rows.map((row) => ({ ...row, address: '203.0.113.9' })) })
+    await wait(5)
+    expect((await alertTexts()).join()).not.toContain('node-3-2')
+  })
+
+  it('a join command with --replace marks any machine as its successor, and changes nothing else', async () => {
+    await lose('node-3')
+    expect((await drover('join-command --replace node-3')).err).toMatch(/: drover replace host node-3\n$/)
+    await enrol('debian', '10.0.0.99', await createToken('node-3'))
+    expect((await alertTexts())[0]).toMatch(/^node-3 was reinstalled, and has enrolled again as node-3-2/)
+    expect((await api('GET /api/v1/hosts/node-3')).json).toMatchObject({
+      id: host('node-3').id,
+      cluster: 'home',
+    })
+    expect((await api('GET /api/v1/hosts/node-3-2')).json).toMatchObject({
+      cluster: null,
+      findings: [{ code: 'host.replaces' }],
+    })
+  })
+
+  it('a member that has returned since is no longer replaced by that machine', async () => {
+    await lose('node-3')
+    await enrol('debian', '10.0.0.99', await createToken('node-3'))
+    await connectHost(fixture.coordinator, host('node-3'), fixture.site.nodes)
+    await wait(5)
+    await lose('node-3')
+    expect((await alertTexts()).join()).not.toContain('node-3-2')
+    expect((await api('GET /api/v1/hosts/node-3-2')).json['findings']).toEqual([])
+  })
+
+  it('an address that answers gets the advice for a hang and for a reinstall', async () => {
+    const { hub } = fixture.coordinator
+    for (const prober of fixture.site.hosts) {
+      const session = hub.session(prober.id)
+      if (session === undefined) continue
+      const { send } = session
+      const answering: typeof send = async (type, body) => {
+        await send(type, body)
+        if (type === 'probe') await answerPortProbes(fixture.coordinator, prober)
+      }
+      Object.assign(session, { send: answering })
+    }
+    await lose('node-3')
+    expect((await alertTexts())[0]).toContain(
+      `If it hangs, power-cycle it. If it was reinstalled, run \`drover replace host node-3 --with root@${host('node-3').ip}\`.`,
     )
   })
 })

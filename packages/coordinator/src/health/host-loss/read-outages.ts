@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util'
 import type { HostOverview, Overview } from '@drover/protocol'
+import type { Occupant } from '@drover/protocol/summary'
 import { probeHost } from '../../clusters/declare-off/probe-host.ts'
 import { isAnswer } from '../../core/health/declare-off.ts'
 import { isReadingDue, mayHaveLostPods, outageFrom, type Suspect } from '../../core/health/outage.ts'
@@ -8,6 +9,7 @@ import { describeVolumeLosses } from '../../core/loss/describe-loss.ts'
 import type { Context } from '../../fleet/context.ts'
 import { nodeNameOfHost } from '../../fleet/state/host-name.ts'
 import { memberHostsOf } from '../../fleet/state/queries.ts'
+import { findAddressHolder, findReinstalled, isFreeHost } from '../../fleet/state/reinstalled-hosts.ts'
 import { isReconnecting } from '../../hosts/sessions/reconnecting.ts'
 import type { Task } from '../../fleet/task.ts'
 import type { HostRow } from '../../store/hosts.ts'
@@ -20,6 +22,8 @@ const MAX_CONCURRENT = 100
 const MAX_VOLUME_NAMES = 5
 const MAX_PROBED_HOSTS = 10
 const MAX_PROBERS = 2
+/** A new host may be a lost one after a reinstall. It reports its addresses within this time. */
+const NEW_HOST_MS = 30_000
 
 /** Returns the hosts whose pods may be gone, by cluster. */
 const findSuspects = (
@@ -41,6 +45,12 @@ const findSuspects = (
 const subjectOf = (suspects: readonly HostOverview[]): string =>
   suspects.map(({ name, others }) => `${name} ${String(others.node)}`).join()
 
+const findOccupant = ({ state }: Context, member: HostRow): Occupant | undefined => {
+  const reinstalled = findReinstalled(state, member)
+  const host = reinstalled ?? findAddressHolder(state, member)
+  return host && { host: host.name, isReinstalled: host === reinstalled, isFree: isFreeHost(state, host) }
+}
+
 const readOutage = async (
   context: Context,
   name: string,
@@ -52,8 +62,9 @@ const readOutage = async (
   const online = new Map(suspects.map((host) => [host.name, host.silentSince === null]))
   const suspectOf = async (host: HostRow, index: number): Promise<Suspect> => {
     const isOnline = online.get(host.name) === true
+    const occupant = findOccupant(context, host)
     const probes =
-      isOnline || index >= MAX_PROBED_HOSTS
+      isOnline || occupant !== undefined || index >= MAX_PROBED_HOSTS
         ? []
         : await probeHost(context, cluster, { host, maxProbers: MAX_PROBERS })
     const now = context.now()
@@ -67,6 +78,7 @@ const readOutage = async (
       node: nodeNameOfHost(cluster.resolved, host),
       isOnline,
       answers: probes.some(isAnswer),
+      occupant,
       volumes,
     }
   }
@@ -90,11 +102,13 @@ const readOutage = async (
 /** Asks the servers of each cluster that has lost a host which workloads are affected. Others aren't asked. */
 export const readOutages = async (context: Context): Promise<void> => {
   const outages = outageReadingsOf(context.state)
-  const suspects = findSuspects(await overviewFeedOf(context).latest(), context.now())
+  const overview = await overviewFeedOf(context).latest()
+  const suspects = findSuspects(overview, context.now())
+  const hasNewHost = overview.hosts.some(({ enrolledAt }) => context.now() - enrolledAt < NEW_HOST_MS)
   for (const name of outages.keys()) if (!suspects.has(name)) outages.delete(name)
   const isDue = (name: string, hosts: readonly HostOverview[]): boolean => {
     const last = outages.get(name)
-    return last?.subject !== subjectOf(hosts) || isReadingDue(last, context.now())
+    return last?.subject !== subjectOf(hosts) || hasNewHost || isReadingDue(last, context.now())
   }
   const readAt = (name: string): number => outages.get(name)?.at ?? 0
   await Promise.all(

@@ -1,6 +1,6 @@
 import type { ClusterOverview, ClusterResponse, HostId, Message } from '@drover/protocol'
 import { describeStep } from '../../clusters/plans/plan-view.ts'
-import { isOnlyKernelAnswering } from '../../core/health/outage.ts'
+import { isOnlyKernelAnswering, occupantOf } from '../../core/health/outage.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { isClusterOrder, stepParamsOf } from '../../fleet/state/orders.ts'
 import { etcdReportsOf, isCurrentVoter } from '../../fleet/state/etcd-reports.ts'
@@ -100,10 +100,12 @@ export const hostMembershipsOf = (observed: ObservedCluster): ReadonlyMap<HostId
       const id = ids.get(member.host)
       if (id === undefined) return []
       const { reached, ...etcd } = inEtcd(member)
+      const occupant = occupantOf(view.outage, member.host)
       const others = {
         node: hasFreshServerReport ? nodeOf(member) : null,
         reached,
         ...(isOnlyKernelAnswering(view.outage, member.host) ? { answers: true as const } : {}),
+        ...(occupant && { occupant }),
       }
       return [
         [
