@@ -425,6 +425,7 @@ export {
   NOTIFICATION_FORMATS,
   type NotificationFormat,
 } from './resources/notification-channel.ts'
+export type { ClusterRecovery, PlannedRecovery } from './resources/cluster-recovery.ts'
 export type { CoordinatorRecovery } from './resources/recovery.ts'
 export type { Session } from './resources/session.ts'
 export type { ResourceUsage } from './wire-messages/to-coordinator.ts'

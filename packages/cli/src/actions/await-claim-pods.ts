@@ -57,3 +57,24 @@ export const awaitClaimPods = async (io: Io, cluster: string, awaited: Awaited):
     printedAt = io.now()
   }
 }
+
+/** Kubernetes takes about a minute to replace the pods of a deleted Node. */
+const WORKLOADS_TIMEOUT_MS = 120_000
+
+/** Gives the cluster's workloads time to start, and then names each one that doesn't run, and why. */
+export const reportStoppedWorkloads = async (io: Io, name: string): Promise<void> => {
+  const deadline = io.now() + WORKLOADS_TIMEOUT_MS
+  for (let printedAt = -Infinity; ; await io.sleep(POLL_INTERVAL_MS)) {
+    const { unreadyWorkloads: stopped = [], problems = [] } =
+      (await io.client().call('volume.pods', { params: { name } }).catch(nullOnCliError)) ?? {}
+    if (stopped.length === 0) return
+    if (io.now() > deadline) {
+      const causes = new Map(problems.map((one) => [one.name, one.problem]))
+      const lines = stopped.map((one) => `  ${one}: ${causes.get(one) ?? 'kubectl describe says why'}`)
+      return io.out(sanitizeLines(['', "These workloads don't run:", ...lines]))
+    }
+    if (io.now() - printedAt < MESSAGE_INTERVAL_MS) continue
+    io.err(sanitizeLines([`Waiting up to 2 min for ${formatNameList(stopped)} …`]))
+    printedAt = io.now()
+  }
+}

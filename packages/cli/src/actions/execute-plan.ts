@@ -9,6 +9,10 @@ import { type GivenBinary, hasFatalFinding } from '../render/runs/plan-notes.ts'
 import { renderPlanDetails } from '../render/runs/plan-details.ts'
 import { renderPlanSummary } from '../render/runs/plan-summary.ts'
 import { shouldFollow, WAIT_OPTION, YES_OPTION } from '../input/shared-options.ts'
+import { describeClaimOutcomes } from '@drover/protocol/summary'
+import { sanitizeLines } from '../sanitize-text.ts'
+import { followRecovery } from './follow-recovery.ts'
+import { askForConsent, type ConsentOptions } from './recovery-consent.ts'
 
 /** Controls how much of a plan or run is printed. `steps` lists each step of each host separately. */
 export type PlanDetailOptions = {
@@ -23,11 +27,17 @@ export const STEPS_OPTION = [
   'show each step of each host, with every reason, file, diff, unit, rule and wait',
 ] as const
 
+const renderClaimOutcomes = ({ recovery, createdAt, quiet }: PlanResponse): string => {
+  const lines = recovery === undefined || quiet ? [] : describeClaimOutcomes(recovery, createdAt)
+  return lines.length === 0 ? '' : sanitizeLines(['', 'Volumes:', ...lines.map((line) => `  ${line}`)])
+}
+
 /** Renders a plan for a terminal of the given width. With `columns` 0 (no terminal), lines aren't wrapped. */
 export const renderPlan = (
   plan: PlanResponse,
   { columns, steps = false, binaries }: PlanDetailOptions & { readonly columns: number },
-): string => (steps ? renderPlanDetails(plan, columns) : renderPlanSummary(plan, columns, binaries))
+): string =>
+  `${steps ? renderPlanDetails(plan, columns) : renderPlanSummary(plan, columns, binaries)}${renderClaimOutcomes(plan)}`
 
 export const printPlan = (io: Io, plan: PlanResponse, detail: PlanDetailOptions = {}): void =>
   io.out(renderPlan(plan, { columns: io.columns, ...detail }))
@@ -36,7 +46,8 @@ export const printPlan = (io: Io, plan: PlanResponse, detail: PlanDetailOptions 
  * Options for approving a plan. `yes` skips the prompt. `wait` follows the run to its end even without a
  * terminal.
  */
-export type ApprovalOptions = PlanDetailOptions & { readonly yes?: boolean; readonly wait?: boolean }
+export type ApprovalOptions = PlanDetailOptions &
+  ConsentOptions & { readonly wait?: boolean; readonly onApproved?: () => Promise<void> }
 
 /** Adds the flags of `ApprovalOptions`, and `--verbose`. */
 export const addApprovalOptions = (command: Command): Command =>
@@ -64,30 +75,32 @@ export const showPlan = (io: Io, plan: PlanResponse, detail: PlanDetailOptions =
 }
 
 /** Prints a plan, prompts for approval and follows the resulting run. A plan with no changes is only printed. */
-export const executePlan = async (
-  io: Io,
-  plan: PlanResponse,
-  options: ApprovalOptions & { readonly afterwards?: string },
-): Promise<void> => {
+export const executePlan = async (io: Io, plan: PlanResponse, options: ApprovalOptions): Promise<void> => {
   showPlan(io, plan, options)
   throwOnPlanErrors(plan)
   if (plan.quiet) return
-  if (options.afterwards) io.out(options.afterwards)
   if (options.yes !== true) await confirmPlan(io, plan)
-  await approvePlan(io, plan, shouldFollow(io, options))
+  await approvePlan(io, plan, shouldFollow(io, options), options)
 }
 
 /**
  * Approves a plan, and with `follow` follows its run to the end. Sends the hash of the plan that the user
  * saw, so that a changed plan is rejected.
  */
-export const approvePlan = async (io: Io, plan: PlanResponse, follow: boolean): Promise<void> => {
-  const run = await io
-    .client()
-    .call('forecast.approve', { params: { id: plan.id }, body: { hash: plan.hash } })
-  io.out(`Approved. Run ${run.id} has started; follow it with: drover status ${plan.cluster}\n`)
+export const approvePlan = async (
+  io: Io,
+  plan: PlanResponse,
+  follow: boolean,
+  options: ApprovalOptions = {},
+): Promise<void> => {
+  const { id, hash, cluster, recovery } = plan
+  const consent = recovery && (await askForConsent(io, { cluster, recovery }, options))
+  const run = await io.client().call('forecast.approve', { params: { id }, body: { hash, ...consent } })
+  io.out(`Approved. Run ${run.id} has started; follow it with: drover status ${cluster}\n`)
   printResult(io, { plan, run })
-  if (follow) await followRun(io, run.id, plan)
+  await options.onApproved?.()
+  if (follow)
+    await (recovery === undefined ? followRun(io, run.id, plan) : followRecovery(io, cluster, run.id))
 }
 
 /**

@@ -6,7 +6,7 @@ import { printResult } from '../output.ts'
 import { fetchClusterRun } from '../queries/resources.ts'
 import { type ApprovalOptions, executePlan } from './execute-plan.ts'
 import { awaitClaimPods, readUnreadyWorkloads } from './await-claim-pods.ts'
-import { followLastRun } from './recover-volumes.ts'
+import { followLastRun } from './last-run.ts'
 import { listWhenRecovered } from './restore-volumes.ts'
 
 const isSelected = ({ claims, namespace }: VolumeMove, { name }: Volume): boolean =>

@@ -1,6 +1,6 @@
 import type { PlanResponse } from '@drover/protocol'
 import { formatNameList } from '@drover/protocol/summary'
-import type { ClusterVolumesResponse, Volume, VolumeRestore } from '@drover/protocol/volumes'
+import type { ClusterVolumesResponse, VolumeRestore } from '@drover/protocol/volumes'
 import { isYes } from '../input/confirm.ts'
 import type { Io } from '../io.ts'
 import { printResult } from '../output.ts'
@@ -35,20 +35,15 @@ export const listWhenRecovered = async (
   }
 }
 
-/** A script may run `volume restore --lost` after `drover replace host`, which has done that already. */
-const reportEarlierRestore = async (io: Io, name: string, volumes: readonly Volume[]): Promise<boolean> => {
-  if (volumes.some(({ state }) => state === 'lost')) return false
-  const cluster = await io.client().call('cluster.read', { params: { name } })
-  const run = await fetchClusterRun(io, cluster)
-  if (
-    run?.kind !== 'restore-volumes' ||
-    run.state !== 'done' ||
-    cluster.members.some(({ online }) => !online)
-  )
-    return false
-  const text = `No claim is lost since run ${run.id}.\n`
-  printResult(io, { plan: await fetchPlan(io, run.forecast), run }, text)
-  return true
+/** A script may run `volume restore --lost` after a recovery, which has done that already. */
+const reportEarlierRestore = async (io: Io, name: string): Promise<void> => {
+  const run = await fetchClusterRun(io, await io.client().call('cluster.read', { params: { name } }))
+  if (run)
+    printResult(
+      io,
+      { plan: await fetchPlan(io, run.forecast), run },
+      `No claim is lost since run ${run.id}.\n`,
+    )
 }
 
 const claimsBoundBy = ({ phases }: PlanResponse): readonly string[] =>
@@ -64,10 +59,11 @@ export const restoreVolumes = async (
   name: string,
   { body, hasPods = body.as === undefined, ...options }: RestoreOptions,
 ): Promise<void> => {
-  const { volumes } = await listWhenRecovered(io, name, { refresh: 'true' })
-  if (body.lost === true && (await reportEarlierRestore(io, name, volumes))) return
+  await listWhenRecovered(io, name)
   const unreadyBefore = await readUnreadyWorkloads(io, name)
   const plan = await io.client().call('volume.restore', { params: { name }, body })
+  if (body.lost === true && plan.findings.length === 0 && plan.phases.length === 0)
+    return reportEarlierRestore(io, name)
   await executePlan(io, plan, options)
   if (hasPods && shouldFollow(io, options))
     await awaitClaimPods(io, name, { claims: claimsBoundBy(plan), unreadyBefore })

@@ -14,6 +14,7 @@ import { readSpec } from '../input/read-spec.ts'
 import type { Io } from '../io.ts'
 import { fetchPlan } from '../queries/resources.ts'
 import { shouldFollow, WAIT_OPTION } from '../input/shared-options.ts'
+import { addConsentOptions, type ConsentOptions } from '../actions/recovery-consent.ts'
 
 /** The `--file` flag of `drover approve`. */
 const PLAN_SOURCE_OPTION = [
@@ -48,11 +49,10 @@ const fetchReviewedPlan = async (io: Io, id: string, file: string | undefined): 
   return plan
 }
 
-type Options = {
+type Options = ConsentOptions & {
   readonly wait?: boolean
   readonly file?: string
   readonly selector?: LabelSelector
-  readonly yes?: boolean
 }
 
 const approveHost = async (io: Io, name: string | undefined, options: Options): Promise<void> => {
@@ -67,7 +67,7 @@ const approveHost = async (io: Io, name: string | undefined, options: Options): 
 
 /** `drover approve PLAN` and `drover approve host NAME|-l SELECTOR` */
 export const approve: CliCommand = (command, io) => {
-  command
+  addConsentOptions(command)
     .description(
       'approve a plan by its ID, or a host (approve host NAME): admit a pending host, or confirm that its clone is gone',
     )
@@ -99,6 +99,6 @@ export const approve: CliCommand = (command, io) => {
           remedy: `Follow it with: drover status ${plan.cluster}`,
         })
       printPlan(io, plan)
-      await approvePlan(io, plan, shouldFollow(io, options))
+      await approvePlan(io, plan, shouldFollow(io, options), options)
     })
 }

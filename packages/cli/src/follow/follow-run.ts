@@ -109,9 +109,15 @@ const showRun = (
 
 /**
  * Shows a run's progress, and what it is waiting for, until it ends. A terminal gets one updating line per
- * host, and a pipe one plain line per step. Both end with the result and the next command.
+ * host, and a pipe one plain line per step. Both end with the result and the next command. `isEnough` can end
+ * that while the run goes on.
  */
-export const followRun = async (io: Io, id: string, plan: PlanResponse): Promise<RunResponse> => {
+export const followRun = async (
+  io: Io,
+  id: string,
+  plan: PlanResponse,
+  isEnough?: (run: RunResponse) => Promise<boolean>,
+): Promise<RunResponse> => {
   const screen = createDisplay(io, plan)
   const runProbes = createPortProber(io)
   const minutes = maxOutageMinutes(plan)
@@ -131,6 +137,7 @@ export const followRun = async (io: Io, id: string, plan: PlanResponse): Promise
       lastResponseAt = io.now()
       last = run
       if (showRun(io, run, { plan, screen })) return throwUnlessDone(run)
+      if (await isEnough?.(run)) return run
       await runProbes(run).catch((error: unknown) =>
         screen.showError(
           `couldn't report which ports this command reached: ${sanitizeLine(String(error))}\n`,

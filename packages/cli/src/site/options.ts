@@ -1,8 +1,10 @@
 import type { TargetOptions } from '../input/target-options.ts'
 import type { SshHost } from '../up/check-hosts.ts'
 import type { SshOptions } from '../up/options.ts'
+import type { ConsentOptions } from '../actions/recovery-consent.ts'
 
 export type SiteOptions = SshOptions &
+  ConsentOptions &
   TargetOptions & {
     readonly from: string
     readonly name?: string
@@ -10,7 +12,6 @@ export type SiteOptions = SshOptions &
     readonly advertise: readonly string[]
     readonly rehearse?: boolean
     readonly workloads?: boolean
-    readonly yes?: boolean
   }
 
 /** The new hosts, of which the first gets the coordinator. */

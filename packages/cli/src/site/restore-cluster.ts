@@ -1,16 +1,20 @@
 import { type ClusterResponse, formatNameList } from '@drover/protocol'
 import { type Document, parseDocument } from 'yaml'
 import { executePlan } from '../actions/execute-plan.ts'
-import { describeVolumeLosses, finishLastRun } from '../actions/recover-volumes.ts'
+import { continueRecovery, readClusterRecovery } from '../actions/follow-recovery.ts'
+import { offerToEndHold } from '../actions/recovery-consent.ts'
 import { withFetchedBackup } from '../actions/wait-for-fetch.ts'
 import { CliError } from '../cli-error.ts'
 import { specBodyOf } from '../input/read-manifests.ts'
 import type { Io } from '../io.ts'
 import { fetchCluster } from '../queries/resources.ts'
 import type { Session } from '../up/session.ts'
-import { defaultServerCount, editedText } from '../up/spec-text.ts'
+import { editedText } from '../up/spec-text.ts'
 import { readRecovery } from './backup-source.ts'
 import type { SiteOptions } from './options.ts'
+import { rememberNewNames } from '../up/remember-new-names.ts'
+import { describeSpecChange } from '../up/spec-change.ts'
+import { finishLastRun } from '../actions/last-run.ts'
 
 /** A cluster as its coordinator's backup has it, and the new hosts that take it. */
 export type ClusterOnSite = {
@@ -43,25 +47,39 @@ const awaitCache = async ({ progress }: Session, io: Io): Promise<void> => {
   while ((await readRecovery(io)).fetchingArtifacts === true) await io.sleep(500)
 }
 
-/** Restores the newest backup onto the first host. The plan and the volumes' ages are the summary of the loss. */
-export const restoreOntoFirstHost = async (
-  session: Session,
-  { io, cluster, hosts, options }: ClusterOnSite,
-): Promise<void> => {
+/**
+ * Has the coordinator plan the cluster on the new hosts, and follows that once it is approved. After an
+ * interruption, the members are the new hosts already.
+ */
+export const recoverCluster = async (session: Session, site: ClusterOnSite): Promise<void> => {
+  const { io, cluster, hosts, options } = site
   const { name, members } = cluster
-  const [onto = ''] = hosts
-  if (members.some(({ host }) => host === onto)) {
-    session.progress.pause()
-    return void (await finishLastRun(io, name))
-  }
-  const without = members.map(({ host }) => host)
-  await awaitCache(session, io)
+  const isBegun = members.some(({ host }) => host === hosts[0])
+  const earlier = isBegun ? await readClusterRecovery(io, name) : null
+  if (!isBegun) await awaitCache(session, io)
   session.progress.pause()
-  const afterwards = await describeVolumeLosses(io, name, without)
-  const request = { params: { name }, body: { snapshot: null, onto, without } }
-  const plan = await withFetchedBackup(io, name, () => io.client().call('snapshot.restore', request))
+  if (isBegun && options.rehearse === true) return void (await finishLastRun(io, name))
+  if (earlier?.state === 'open') {
+    await offerToEndHold(io, options)
+    return continueRecovery(io, earlier)
+  }
+  const body = {
+    hosts: earlier?.hosts ?? members.map(({ host }) => host),
+    with: [...hosts],
+    shrink: true as const,
+  }
+  const plan = await withFetchedBackup(io, name, () =>
+    io.client().call('cluster.recover', { params: { name }, body }),
+  )
+  if (plan.quiet) return offerToEndHold(io, options)
   io.out('\n')
-  await executePlan(io, plan, { ...options, afterwards, wait: true })
+  const onApproved = async (): Promise<void> => {
+    if (options.rehearse === true) return
+    session.ifInterrupted(`The recovery of ${name} goes on by itself.`)
+    rememberNewNames(io, plan)
+    io.out(describeSpecChange(cluster, await fetchCluster(io, name)))
+  }
+  await executePlan(io, plan, { ...options, wait: true, onApproved })
 }
 
 /** Applies a change that the user has approved with the command itself. */
@@ -77,19 +95,5 @@ export const changeSpec = async (
   await executePlan(io, await io.client().call('cluster.forecast', { params: { name }, query: {}, body }), {
     yes: true,
     wait: true,
-  })
-}
-
-/** A cluster on etcd gets three servers if there are enough hosts. The others become agents. */
-export const addOtherHosts = async (site: ClusterOnSite): Promise<void> => {
-  const { io, cluster, hosts } = site
-  const { spec, members } = await fetchCluster(io, cluster.name)
-  if (hosts.every((name) => members.some(({ host }) => host === name))) return
-  const count = spec?.datastore === 'etcd' ? defaultServerCount(hosts.length) : 1
-  await changeSpec(site, (doc) => {
-    doc.setIn(['servers', 'names'], doc.createNode(hosts.slice(0, count), { flow: true }))
-    doc.deleteIn(['servers', 'count'])
-    if (hosts.length > count)
-      doc.setIn(['agents', 'names'], doc.createNode(hosts.slice(count), { flow: true }))
   })
 }

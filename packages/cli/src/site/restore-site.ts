@@ -1,25 +1,17 @@
 // Each stage finds out what is done already, so running the command again continues.
 import { formatNameList } from '@drover/protocol'
-import { recoverVolumes } from '../actions/recover-volumes.ts'
-import { offerConfirmation } from '../coordinator/finish-recovery.ts'
+import { readClusterRecovery } from '../actions/follow-recovery.ts'
+import { listWhenRecovered, restoreVolumes } from '../actions/restore-volumes.ts'
 import type { Io } from '../io.ts'
-import { overrideIo } from '../override-io.ts'
-import { fetchCluster } from '../queries/resources.ts'
 import { checkHosts, rootCommandLine, type SshHost } from '../up/check-hosts.ts'
 import { enrolHosts, type EnrolledHost, withEnrolment } from '../up/enrol-hosts.ts'
 import { hostsJson, tunnelLines } from '../up/report.ts'
 import type { Session } from '../up/session.ts'
 import { setUpKubectl } from '../up/set-up-kubectl.ts'
-import { describeSpecChange } from '../up/spec-change.ts'
 import { readBackupSource, UPLOADED_FOLDER } from './backup-source.ts'
 import type { NewSite, SiteOptions } from './options.ts'
 import { blockRealHosts, confirmWorkloads, restoreWithoutPods, startWorkloads } from './rehearsal.ts'
-import {
-  addOtherHosts,
-  chooseLostCluster,
-  type ClusterOnSite,
-  restoreOntoFirstHost,
-} from './restore-cluster.ts'
+import { chooseLostCluster, type ClusterOnSite, recoverCluster } from './restore-cluster.ts'
 import { restoreSiteCoordinator } from './restore-coordinator.ts'
 
 const finishRehearsal = async (
@@ -30,7 +22,9 @@ const finishRehearsal = async (
   const { io, cluster, options } = site
   if (options.workloads === true) {
     await startWorkloads(session, host, site)
-    await recoverVolumes(io, cluster.name, { ...options, awaitsEarlier: true })
+    const { volumes } = await listWhenRecovered(io, cluster.name, { refresh: 'true' })
+    if (volumes.some(({ state, backups }) => state === 'lost' && backups.length > 0))
+      await restoreVolumes(io, cluster.name, { body: { lost: true }, yes: true, wait: true })
   } else await restoreWithoutPods(site)
   return [
     `A copy of ${cluster.name} is running on ${host.label}, ${options.workloads === true ? 'with' : 'without'} its pods. Your profile and kubeconfig are unchanged.`,
@@ -49,26 +43,25 @@ const dropUploadedFolder = async (io: Io): Promise<readonly string[]> => {
   ]
 }
 
+/** Reinstalled machines have their old names by now. */
+const withCurrentNames = async (
+  io: Io,
+  enrolled: readonly EnrolledHost[],
+): Promise<readonly EnrolledHost[]> => {
+  const all = await io.client().call('host.list')
+  return enrolled.map((one) => ({ ...one, host: all.find(({ id }) => id === one.host.id) ?? one.host }))
+}
+
 const finishSite = async (
   session: Session,
-  site: ClusterOnSite,
+  { io, cluster: { name } }: ClusterOnSite,
   hosts: readonly EnrolledHost[],
 ): Promise<readonly string[]> => {
-  const { io, cluster, options } = site
-  const { name } = cluster
-  await addOtherHosts(site)
   const kubectl = await setUpKubectl(session, io, { name, hosts })
-  session.ifInterrupted(
-    `Cluster ${name} is running, and an approved restore of its volumes goes on by itself.`,
-  )
-  session.progress.pause()
-  await recoverVolumes(io, name, { ...options, awaitsEarlier: true })
   const notes = await dropUploadedFolder(io)
-  await offerConfirmation(io, options.yes === true)
-  io.out(describeSpecChange(cluster, await fetchCluster(io, name)))
   const lost = (await io.client().call('host.list')).filter(({ replacedIn }) => replacedIn === name)
   return [
-    `${name} is restored on ${formatNameList(site.hosts)}, and kubectl uses the context ${kubectl.context} in ${kubectl.path}.`,
+    `${name} is restored on ${formatNameList(hosts.map(({ host }) => host.name))}, and kubectl uses the context ${kubectl.context} in ${kubectl.path}.`,
     ...notes,
     ...lost.map((host) => `To revoke the key of the lost host ${host.name}: drover delete host ${host.name}`),
   ]
@@ -85,26 +78,29 @@ export const restoreSite = async (
   await confirmWorkloads(session, options)
   const hosts = (await checkHosts(session, names, {})).hosts as NewSite['hosts']
   const coordinator = await restoreSiteCoordinator(session, { hosts, options }, source)
-  // Each run would end with advice that this command follows by itself.
-  const io = overrideIo(coordinator.io, {
-    out: (text) => coordinator.io.out(text.replace(/^Next: .*\n/m, '')),
-  })
+  const { io } = coordinator
   const cluster = await chooseLostCluster(session, io, options)
   const enrolled = await withEnrolment(session, { io, hosts, label: [] }, (one) =>
     enrolHosts(session, io, one),
   )
   const site = { io, cluster, hosts: enrolled.map(({ host }) => host.name), options }
-  session.ifInterrupted('The coordinator is restored, and an approved run goes on by itself.')
+  session.ifInterrupted('The coordinator is restored.')
   if (isRehearsal) await blockRealHosts(session, hosts[0], site)
-  await restoreOntoFirstHost(session, site)
+  await recoverCluster(session, site).catch(async (error: unknown) => {
+    // Whatever is still missing, the user needs kubectl to see to it.
+    if (!isRehearsal && (await readClusterRecovery(io, cluster.name))?.state === 'done')
+      await setUpKubectl(session, io, { name: cluster.name, hosts: await withCurrentNames(io, enrolled) })
+    throw error
+  })
+  const named = await withCurrentNames(io, enrolled)
   const lines = isRehearsal
     ? await finishRehearsal(session, hosts[0], site)
-    : [...(await finishSite(session, site, enrolled)), ...tunnelLines({ coordinator })]
+    : [...(await finishSite(session, site, named)), ...tunnelLines({ coordinator })]
   for (const line of ['', ...lines]) session.progress.print(line)
   return {
     cluster: cluster.name,
     coordinator: coordinator.url,
-    hosts: hostsJson(enrolled),
+    hosts: hostsJson(named),
     rehearsal: isRehearsal,
   }
 }

@@ -1,22 +1,19 @@
 import { isIP } from 'node:net'
-import type { ClusterResponse, HostResponse, PlanResponse, RouteInput } from '@drover/protocol'
+import { type ClusterResponse, formatNameList, type HostResponse, type PlanResponse } from '@drover/protocol'
 import { executePlan } from '../actions/execute-plan.ts'
-import {
-  describeVolumeLosses,
-  finishLastRun,
-  followLastRun,
-  recoverVolumes,
-} from '../actions/recover-volumes.ts'
+import { continueRecovery, readClusterRecovery } from '../actions/follow-recovery.ts'
+import { offerToEndHold } from '../actions/recovery-consent.ts'
 import { type BoxOptions, planBoxReplacement } from '../actions/replace-box.ts'
 import { withFetchedBackup } from '../actions/wait-for-fetch.ts'
 import { CliError } from '../cli-error.ts'
 import { nameArgument } from '../input/arguments.ts'
-import { shouldFollow } from '../input/shared-options.ts'
 import type { Io } from '../io.ts'
 import { printResult } from '../output.ts'
+import { fetchCluster } from '../queries/resources.ts'
 import { parseDestination } from '../ssh/destination.ts'
 import { checkHosts } from './check-hosts.ts'
 import { enrolHosts, withEnrolment } from './enrol-hosts.ts'
+import { rememberNewNames } from './remember-new-names.ts'
 import type { Session } from './session.ts'
 import { describeSpecChange } from './spec-change.ts'
 
@@ -37,7 +34,7 @@ export const enrolOverSsh = async (session: Session, login: string, io: Io): Pro
 }
 
 export type ReplaceOptions = BoxOptions & {
-  readonly with?: string | undefined
+  readonly with: readonly string[]
   readonly shrink?: boolean
   readonly enrol: (login: string) => Promise<string>
 }
@@ -53,115 +50,132 @@ const askForReplacement = async (io: Io, name: string): Promise<string> => {
   return answer?.trim() ?? ''
 }
 
-const NEEDS_SUCCESSOR: readonly string[] = ['finding.lost-named', 'finding.no-server']
+const NEEDS_SUCCESSOR: readonly string[] = [
+  'finding.lost-named',
+  'finding.no-server',
+  'finding.needs-successor',
+]
 
-/** Returns the host that takes the lost one's place, or null if the cluster goes on without one. */
-const chooseSuccessor = async (io: Io, name: string, options: ReplaceOptions): Promise<string | null> => {
-  const { yes, shrink } = options
-  const given = options.with ?? (io.isTerminal && !yes && !shrink ? await askForReplacement(io, name) : '')
-  if (given !== '') return isLogin(given) ? options.enrol(given) : nameArgument(given)
-  if (shrink || !yes) return null
-  throw new CliError(3, `no free host can take the place of ${name}, so its cluster is unchanged`, {
-    remedy: `Name one with --with HOST, or go on with the hosts that remain: drover replace host ${name} --shrink --yes --wait`,
-  })
-}
+type Loss = { readonly names: readonly string[]; readonly cluster: ClusterResponse }
 
-/** The only server had the cluster's data, so its successor or an agent gets the newest backup. */
-const planRestore = async (
+/** Returns the hosts that take the lost ones' places. With too few, the cluster goes on without the others. */
+const askForSuccessors = async (
   io: Io,
-  { name, members }: ClusterResponse,
-  successor: string | null,
-): Promise<PlanResponse> => {
-  const onto = successor ?? members.find(({ online }) => online)?.host
-  if (onto === undefined)
-    throw new CliError(3, `no host of ${name} is left; nothing was changed`, {
-      remedy: "Add --with and a free host, or a new machine's ssh login.",
-    })
-  const request = { params: { name }, body: { snapshot: null, onto } }
-  return withFetchedBackup(io, name, () => io.client().call('snapshot.restore', request))
-}
-
-type Loss = { readonly name: string; readonly cluster: ClusterResponse }
-
-const planMemberReplacement = async (
-  io: Io,
-  { name, cluster }: Loss,
+  { names }: Loss,
   options: ReplaceOptions,
-): Promise<PlanResponse> => {
-  const planWith = (body: RouteInput<'host.replace'>['body']): Promise<PlanResponse> =>
-    io.client().call('host.replace', { params: { name }, body })
-  const given = options.with
-  const isEnrolled = given !== undefined && !isLogin(given)
+): Promise<readonly string[]> => {
+  const { yes, with: given } = options
+  if (yes === true) {
+    const command = ['drover replace host', ...names, ...given.map((one) => `--with ${one}`)].join(' ')
+    throw new CliError(
+      3,
+      `no free host can take the place of ${formatNameList(names)}, so its cluster is unchanged`,
+      {
+        remedy: `Name one with --with HOST, or go on with the hosts that remain: ${command} --shrink --yes --wait`,
+      },
+    )
+  }
+  const answers = [...given]
+  for (const name of io.isTerminal ? names.slice(given.length) : [])
+    answers.push(await askForReplacement(io, name))
+  return answers.filter((answer) => answer !== '').map(parseReplacement)
+}
+
+const enrolEach = async (successors: readonly string[], { enrol }: ReplaceOptions): Promise<string[]> => {
+  const names: string[] = []
+  for (const one of successors) names.push(isLogin(one) ? await enrol(one) : one)
+  return names
+}
+
+const planRecovery = async (io: Io, loss: Loss, options: ReplaceOptions): Promise<PlanResponse> => {
+  const { name } = loss.cluster
+  const planWith = async (successors: readonly string[], shrink = false): Promise<PlanResponse> => {
+    const body = {
+      hosts: [...loss.names],
+      with: await enrolEach(successors, options),
+      ...(shrink && { shrink }),
+    }
+    const plan = await withFetchedBackup(io, name, () =>
+      io.client().call('cluster.recover', { params: { name }, body }),
+    )
+    printResult(io, { plan, run: null })
+    return plan
+  }
   // Planning comes before enrolling, so that a host that isn't lost is refused without any change.
-  const first = await planWith(isEnrolled ? { with: given } : {})
-  printResult(io, { plan: first, run: null })
-  if (cluster.members.every(({ host, role }) => (role === 'server') === (host === name)))
-    return planRestore(io, cluster, await chooseSuccessor(io, name, options))
-  const lacksSuccessor = first.findings.some(({ said }) => NEEDS_SUCCESSOR.includes(said.code))
-  if (isEnrolled || (given === undefined && !lacksSuccessor)) return first
-  const successor = await chooseSuccessor(io, name, options)
-  return planWith(successor === null ? { shrink: true } : { with: successor })
+  const first = await planWith(options.with.filter((one) => !isLogin(one)))
+  const plan = options.with.some(isLogin) && !first.quiet ? await planWith(options.with) : first
+  const lacksSuccessor = plan.findings.some(({ said }) => NEEDS_SUCCESSOR.includes(said.code))
+  if (!lacksSuccessor || options.with.length >= loss.names.length) return plan
+  return planWith(options.shrink === true ? options.with : await askForSuccessors(io, loss, options), true)
 }
 
 const planReplacement = async (io: Io, loss: Loss, options: ReplaceOptions): Promise<PlanResponse> => {
-  const { name, cluster } = loss
-  const given = options.with
-  if (cluster.template === undefined || cluster.members.length > 1) {
-    if (options.restore !== false && options.confirm === undefined)
-      return planMemberReplacement(io, loss, options)
+  const { cluster } = loss
+  const [name = ''] = loss.names
+  const isBox = cluster.template !== undefined && cluster.members.length === 1
+  if (!isBox && (options.restore === false || options.confirm !== undefined))
     throw new CliError(2, "--no-restore and --confirm are only for the box of a template's cluster", {
       remedy: 'Leave them out.',
     })
-  }
-  if (given === undefined)
-    throw new CliError(2, `which box takes the place of ${name}?`, {
-      remedy: `Find it with drover get hosts, then run: drover replace host ${name} --with NAME`,
-    })
-  const successor = isLogin(given) ? await options.enrol(given) : given
-  return planBoxReplacement(io, { dead: name, successor, cluster: cluster.name }, options)
+  if (!isBox || cluster.members[0]?.host !== name || cluster.members[0].online)
+    return planRecovery(io, loss, options)
+  const [successor] = await enrolEach(options.with, options)
+  if (successor !== undefined)
+    return planBoxReplacement(io, { dead: name, successor, cluster: cluster.name }, options)
+  const body = { hosts: [name], with: [] }
+  const request = () => io.client().call('cluster.recover', { params: { name: cluster.name }, body })
+  const reinstalled = options.restore === false ? null : await withFetchedBackup(io, cluster.name, request)
+  if (reinstalled?.findings.some(({ said }) => said.code === 'finding.takes-name') === true)
+    return reinstalled
+  throw new CliError(2, `which box takes the place of ${name}?`, {
+    remedy: `Find it with drover get hosts, then run: drover replace host ${name} --with NAME`,
+  })
 }
 
-const readCluster = (io: Io, name: string): Promise<ClusterResponse> =>
-  io.client().call('cluster.read', { params: { name } })
-
-const continueReplacement = async (io: Io, cluster: string, options: ReplaceOptions): Promise<void> => {
-  const run = await finishLastRun(io, cluster)
-  await recoverVolumes(io, cluster, { ...options, awaitsEarlier: run?.kind === 'restore-volumes' })
+const readLoss = async (io: Io, hosts: readonly HostResponse[]): Promise<Loss> => {
+  const names = hosts.map(({ name }) => name)
+  const [{ name = '', cluster = null, replacedIn = null } = {}] = hosts
+  const owner = cluster ?? replacedIn
+  if (owner !== null) return { names, cluster: await fetchCluster(io, owner) }
+  throw new CliError(1, `${name} isn't in a cluster (resource.conflict)`, {
+    remedy: `If it's permanently lost, run drover delete host ${name}`,
+    code: 'resource.conflict',
+  })
 }
 
-/** Returns the host's cluster, or null if an earlier command has taken the host out of it. */
-const findClusterToChange = async (
+/**
+ * Plans the recovery from the loss of these hosts, and follows it once it is approved. Running it again
+ * continues.
+ */
+export const replaceHosts = async (
   io: Io,
-  name: string,
+  names: readonly string[],
   options: ReplaceOptions,
-): Promise<ClusterResponse | null> => {
-  const read = (): Promise<HostResponse> => io.client().call('host.read', { params: { name } })
-  const before = await read()
-  const { replacedIn } = before
-  if (replacedIn !== undefined) await followLastRun(io, replacedIn)
-  const { cluster } = replacedIn === undefined ? before : await read()
-  if (cluster !== null) return readCluster(io, cluster)
-  // The coordinator explains why a free host can't be replaced.
-  if (replacedIn === undefined)
-    await executePlan(io, await io.client().call('host.replace', { params: { name }, body: {} }), options)
-  else await continueReplacement(io, replacedIn, options)
-  return null
-}
-
-/** Replaces a lost host, and restores its volumes. Running it again continues. */
-export const replaceHost = async (io: Io, name: string, options: ReplaceOptions): Promise<void> => {
-  const cluster = await findClusterToChange(io, name, options)
-  if (cluster === null) return io.out(`${name} is replaced.\n`)
-  const isEmpty = options.restore === false
-  const restores = !isEmpty && shouldFollow(io, options)
-  const afterwards = restores ? await describeVolumeLosses(io, cluster.name, [name]) : ''
-  const plan = await planReplacement(io, { name, cluster }, options)
+): Promise<void> => {
+  const hosts = await Promise.all(names.map((name) => io.client().call('host.read', { params: { name } })))
+  const loss = await readLoss(io, hosts)
+  const { cluster } = loss
+  const earlier = await readClusterRecovery(io, cluster.name)
+  const isBegun = ({ name, online, replacedIn }: HostResponse): boolean =>
+    earlier?.hosts.includes(name) === true && (online || replacedIn !== undefined)
+  if (earlier?.state === 'open' && hosts.every(isBegun)) {
+    await offerToEndHold(io, options)
+    return continueRecovery(io, earlier)
+  }
+  const plan = await planReplacement(io, loss, options)
+  if (plan.quiet) {
+    await offerToEndHold(io, options)
+    return io.out(`${formatNameList(names)} ${names.length === 1 ? 'is' : 'are'} replaced.\n`)
+  }
   // The typed name has confirmed an empty start.
-  await executePlan(io, plan, { ...options, afterwards, ...(isEmpty ? { yes: true, wait: true } : {}) })
-  io.out(
-    cluster.template === undefined
-      ? describeSpecChange(cluster, await readCluster(io, cluster.name))
-      : `Keep ${name} off. To revoke its key: drover delete host ${name}\n`,
-  )
-  if (restores) await recoverVolumes(io, cluster.name, options)
+  const confirmed = options.restore === false ? { yes: true, wait: true } : {}
+  const onApproved = async (): Promise<void> => {
+    rememberNewNames(io, plan)
+    io.out(
+      cluster.template === undefined
+        ? describeSpecChange(cluster, await fetchCluster(io, cluster.name))
+        : `Keep ${formatNameList(names)} off. To revoke its key: drover delete host ${names[0] ?? ''}\n`,
+    )
+  }
+  await executePlan(io, plan, { ...options, ...confirmed, onApproved })
 }

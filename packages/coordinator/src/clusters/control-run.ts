@@ -6,11 +6,13 @@ import type { Changes } from '../store/changes.ts'
 import type { ClusterRow } from '../store/clusters.ts'
 import type { RunRow } from '../store/runs.ts'
 import { clearFirewallTrials } from '../fleet/state/firewall-trial.ts'
-import { hostByName, memberIdsIn } from '../fleet/state/queries.ts'
+import { hostByName, memberIdsIn, openRequests } from '../fleet/state/queries.ts'
 import { requestInventoryRefresh } from '../hosts/queries/request-reports.ts'
 import { supersedeQueuedOrders } from '../hosts/orders/dispatch.ts'
 import { hostNameOf } from '../fleet/state/host-name.ts'
 import { skipWorkloadWaits } from './workloads/watch.ts'
+import { interruptedRunOf } from '../core/run/interruptions.ts'
+import { withdrawRequest } from '../store/requests.ts'
 
 type Deps = ChangeDeps & PlanningDeps & Pick<Context, 'hostWaitTimeoutMs' | 'hub'>
 
@@ -19,6 +21,12 @@ export const cancelRun = (context: Deps, found: RunRow, by: string): Promise<Run
   context.withLock(async () => {
     const run = currentRun(context, found)
     if (run.state.kind === 'cancelled') return run
+    const waiting = openRequests(context.state, run.cluster).filter((one) => interruptedRunOf(one) === run.id)
+    if (waiting.length > 0) {
+      const requests = waiting.map((request) => withdrawRequest(request, `${by} has cancelled it`))
+      const cancelled: RunRow = { ...run, state: { kind: 'cancelled', by } }
+      return commitRun(context, cancelled, { requests, message: createMessage('run.cancelled', { who: by }) })
+    }
     if (isRunOver(run)) throw new DroverError('run.not-open', `run ${run.id} is ${run.state.kind}`)
     const cancelled: RunRow = {
       ...run,
@@ -123,7 +131,7 @@ const currentRun = (context: Deps, found: RunRow): RunRow => {
   return latest?.id === found.id ? latest : found
 }
 
-type RunChanges = Pick<Changes, 'orders' | 'waits' | 'clusters'> & { readonly message: Message }
+type RunChanges = Pick<Changes, 'orders' | 'waits' | 'clusters' | 'requests'> & { readonly message: Message }
 
 const commitRun = async (
   context: Deps,

@@ -2,7 +2,7 @@ import type { PlannerInput, Request } from '@drover/protocol'
 import { pendingVolumeRestoreOf } from '../backups/volumes/pending-restore.ts'
 import { volumeProgressOf } from '../backups/volumes/run-progress.ts'
 import { maintenanceRequestOf } from '../core/planner/maintenance/request.ts'
-import { awaitedOrders, restoreRequestOf } from '../core/planner/requests.ts'
+import { awaitedOrders, recoveryRequestOf, restoreRequestOf } from '../core/planner/requests.ts'
 import { openOrders } from './open-orders.ts'
 import { withMaintenanceFacts, withShutdownFacts } from './maintenance/maintenance-facts.ts'
 import { buildPlannerView, type HostScope } from '../fleet/state/planner-view.ts'
@@ -50,7 +50,8 @@ export const buildPlannerInput = (
   if (volumeRestoreRequestOf(input) !== undefined)
     return withVolumeProgress(withoutOrdersOfDeadHosts(input), run)
   if (shutdownRequestOf(input) !== undefined) return withShutdownFacts(state, input)
-  if (restoreRequestOf(input)?.params.bindings !== undefined) return withVolumeProgress(input, run)
   const maintenance = maintenanceRequestOf(input)
-  return maintenance === undefined ? input : withMaintenanceFacts(state, input, maintenance.askedAt)
+  if (maintenance !== undefined) return withMaintenanceFacts(state, input, maintenance.askedAt)
+  const hasVolumeSteps = (restoreRequestOf(input)?.params.bindings ?? recoveryRequestOf(input)) !== undefined
+  return hasVolumeSteps ? withVolumeProgress(input, run) : input
 }

@@ -5,6 +5,7 @@ import {
   desiredServerCount,
   DroverError,
   type Finding,
+  formatNameList,
   type HostId,
   type LostHost,
   toleratedFailures,
@@ -25,69 +26,142 @@ import { measureRoundTrips } from './plans/measure-round-trips.ts'
 import { confirmedNodeLookup, livenessSeenByCluster, newestServerReportAt } from './confirmed-node.ts'
 import { observedClusterOf } from '../fleet/state/observed-cluster.ts'
 
-/** Options for replacing a lost host. `other` names the replacement, for specs that list their hosts by name. */
-export type ReplaceHostOptions = Omit<PlanRequest, 'spec'> & {
-  readonly other?: string | undefined
-  readonly shrinks?: boolean
-}
+export type ReplaceHostOptions = Omit<PlanRequest, 'spec'> & { readonly shrinks?: boolean }
+
+/** A lost member, and the name of its replacement. */
+export type Replacement = { readonly host: Pick<HostRow, 'id' | 'name'>; readonly other?: string | undefined }
+
+/** A replacement that takes over the name needs no change. */
+export const withReplacementsInSpec = (
+  spec: ClusterSpec,
+  replacements: readonly Replacement[],
+): ClusterSpec =>
+  replacements
+    .filter(({ host, other }) => other !== host.name)
+    .reduce(
+      (rest, { host: { name }, other }) =>
+        moveHostSettings(replaceHostInSpec(rest, name, other), name, other),
+      spec,
+    )
 
 const specWithout = (
   { name: cluster, spec: before, resolved }: ClusterRow,
-  { id, name: host }: HostRow,
-  { other, shrinks }: Pick<ReplaceHostOptions, 'other' | 'shrinks'>,
+  replacements: readonly Replacement[],
+  shrinks: boolean,
 ): { readonly spec: ClusterSpec; readonly notes: readonly Finding[] } => {
-  const spec = moveHostSettings(replaceHostInSpec(before, host, other), host, other)
+  const spec = withReplacementsInSpec(before, replacements)
+  const unreplaced = replacements.flatMap(({ host, other }) =>
+    other === undefined && resolved.roles[host.id] === 'server' ? [host] : [],
+  )
   // A repeated plan starts from a spec that has shrunk already.
   const count = serverIdsIn(resolved.roles).filter(
-    (one) => one !== id && !resolved.leaving?.includes(one),
+    (one) => unreplaced.every(({ id }) => id !== one) && !resolved.leaving?.includes(one),
   ).length
-  const isShort = resolved.roles[id] === 'server' && count > 0 && count < desiredServerCount(before)
-  if (shrinks === true && other === undefined && isShort) {
+  const dropped = unreplaced.slice(0, Math.max(0, desiredServerCount(before) - count))
+  if (shrinks && count > 0 && dropped.length > 0) {
+    const host = formatNameList(dropped.map(({ name }) => name))
     const message = createMessage('finding.shrinks', {
       host,
       cluster,
       count,
       tolerates: toleratedFailures(count),
     })
-    return { spec: withoutServer(spec, host), notes: [finding('asks', message, [id])] }
+    return {
+      spec: dropped.reduce((rest, { name }) => withoutServer(rest, name), spec),
+      notes: [
+        finding(
+          'asks',
+          message,
+          dropped.map(({ id }) => id),
+        ),
+      ],
+    }
   }
-  const note = finding('note', createMessage('finding.spec-names', { host }), [id])
-  return { spec, notes: isDeepStrictEqual(spec, before) ? [] : [note] }
+  const notes = replacements
+    .filter((one) => !isDeepStrictEqual(withReplacementsInSpec(before, [one]), before))
+    .map(({ host: { id, name: host } }) =>
+      finding('note', createMessage('finding.spec-names', { host }), [id]),
+    )
+  return { spec, notes }
 }
 
-/**
- * Plans the replacement of a permanently lost host: its cluster removes it, and the next host that the spec
- * selects takes its place. The host counts as lost once the plan is approved. The caller must check that it
- * is really unreachable.
- */
-export const planHostReplacement = async (
+/** Asks the hosts for fresh reports, and returns what the plan needs besides them. */
+export const prepareReplacements = async (
   context: OperationDeps,
-  host: HostRow,
-  { other, shrinks = false, unasked, ...options }: ReplaceHostOptions,
-): Promise<StoredPlan> => {
-  const cluster = clusterOfHost(context.state, host.id)
-  if (cluster === null)
-    throw new DroverError(
-      'resource.conflict',
-      `${host.name} isn't in a cluster; if it's permanently lost, run drover delete host ${host.name}`,
-    )
-  assertNoActiveRun(context, cluster)
-  const { spec, notes } = specWithout(cluster, host, { other, shrinks })
+  cluster: ClusterRow,
+  { replacements, ...options }: ReplaceHostOptions & { readonly replacements: readonly Replacement[] },
+): Promise<Pick<PlanRequest, 'followsAddresses' | 'etcdLogs'>> => {
+  const { spec } = specWithout(cluster, replacements, options.shrinks === true)
   await Promise.all([
     refreshHostsForSpec(context, spec, options.among),
     measureRoundTrips(context, spec, options.among),
     waitForLeftoverOrders(context, cluster.name),
   ])
-  const move = unasked === true ? {} : await moveOptionsOf(context, { ...cluster, spec }, options)
-  return createPlan(
-    context,
-    { ...options, ...move, spec, notes, base: cluster, unasked, versionWord: cluster.resolved.versionWord },
-    withLost(cluster, host.id, {
-      role: cluster.resolved.roles[host.id] ?? 'agent',
+  return options.unasked === true ? {} : moveOptionsOf(context, { ...cluster, spec }, options)
+}
+
+/**
+ * Plans the replacement of permanently lost hosts in a cluster that has a quorum: it removes them, and the
+ * next hosts that the spec selects take their places. They count as lost once the plan is approved.
+ */
+export const planReplacements = (
+  context: OperationDeps,
+  cluster: ClusterRow,
+  {
+    replacements,
+    shrinks = false,
+    ...options
+  }: ReplaceHostOptions & { readonly replacements: readonly Replacement[] },
+): Promise<StoredPlan> => {
+  const { resolved } = cluster
+  const { unasked } = options
+  const { spec, notes } = specWithout(cluster, replacements, shrinks)
+  const lost = replacements.map(({ host: { id } }): [HostId, LostHost] => [
+    id,
+    {
+      role: resolved.roles[id] ?? 'agent',
       at: context.now(),
       ...(unasked === undefined ? { keepsVolumes: true } : { unasked }),
-    }),
+    },
+  ])
+  return createPlan(
+    context,
+    {
+      ...options,
+      spec,
+      notes: [...notes, ...(options.notes ?? [])],
+      base: cluster,
+      versionWord: resolved.versionWord,
+    },
+    lost.length === 0 ? resolved : { ...resolved, lost: { ...resolved.lost, ...Object.fromEntries(lost) } },
   )
+}
+
+export const requireClusterOf = ({ state }: Pick<Context, 'state'>, { id, name }: HostRow): ClusterRow => {
+  const cluster = clusterOfHost(state, id)
+  if (cluster !== null) return cluster
+  throw new DroverError(
+    'resource.conflict',
+    `${name} isn't in a cluster; if it's permanently lost, run drover delete host ${name}`,
+  )
+}
+
+/**
+ * Plans an automatic repair, which leaves the volumes alone. The caller must check that the host is
+ * unreachable.
+ */
+export const planHostReplacement = async (
+  context: OperationDeps,
+  host: HostRow,
+  options: ReplaceHostOptions,
+): Promise<StoredPlan> => {
+  const cluster = requireClusterOf(context, host)
+  assertNoActiveRun(context, cluster)
+  const request = { ...options, replacements: [{ host }] }
+  return planReplacements(context, cluster, {
+    ...request,
+    ...(await prepareReplacements(context, cluster, request)),
+  })
 }
 
 /** No server can join or leave while another has lost its address, so the plan then also moves the hosts. */
@@ -105,11 +179,6 @@ const moveOptionsOf = async (
   const renumbered = withNewAddresses(context, { ...options, spec, followsAddresses: true })
   return { followsAddresses: true, etcdLogs: await readEtcdLogs(context, renumbered.spec) }
 }
-
-const withLost = ({ resolved }: ClusterRow, id: HostId, lost: LostHost): ClusterRow['resolved'] => ({
-  ...resolved,
-  lost: { ...resolved.lost, [id]: lost },
-})
 
 /**
  * Throws resource.conflict if a cluster's host is still alive: its agent is connected, its Node is Ready, or

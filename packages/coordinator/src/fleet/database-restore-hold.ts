@@ -1,4 +1,4 @@
-import { createMessage } from '@drover/protocol'
+import { createMessage, type HostId } from '@drover/protocol'
 import { commit } from './commit.ts'
 import type { CommitDeps, Context } from './context.ts'
 import { isDisruptive } from '../core/planner/actions/action.ts'
@@ -22,6 +22,20 @@ export const saveDatabaseRestoreRecord = async (
   const settings = [{ key: 'restore', value: record } as const, ...(otherChanges.settings ?? [])]
   await commit(context, { ...otherChanges, settings })
   context.state.recovery.restore = record
+}
+
+/** Keeps what a recovery does to these hosts out of the report. Call it while holding the lock. */
+export const freezeHostReports = async (context: HoldContext, ids: readonly HostId[]): Promise<void> => {
+  const {
+    hosts,
+    recovery: { restore },
+  } = context.state
+  if (restore === null || restore.confirmed !== null) return
+  const now = ids.flatMap((id) => hosts.get(id) ?? []).map((host) => [host.id, summarizeHost(host)] as const)
+  await saveDatabaseRestoreRecord(context, {
+    ...restore,
+    reported: { ...Object.fromEntries(now), ...restore.reported },
+  })
 }
 
 type PausedChanges = { run: 'runs'; orders: 'orders'; rollout: 'rollouts' }[KindsWithPolicy<'pause'>]

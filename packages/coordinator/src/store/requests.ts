@@ -1,4 +1,4 @@
-import type { Request, RequestId, Time } from '@drover/protocol'
+import type { Request, RequestId, RequestOfKind, Time } from '@drover/protocol'
 import { belongsToLatestCluster } from './cluster-identities.ts'
 import type { Db } from './db.ts'
 import { insertionOrder } from './insertion-order.ts'
@@ -81,6 +81,28 @@ export const readCompletedRequests = async (
     .orderBy(insertionOrder('request'))
     .execute()
   return rows.map(fromRow)
+}
+
+/** Reads a cluster's newest request of one kind, in this state or in any. */
+export const readNewestRequest = async <K extends Request['kind']>(
+  db: Db,
+  {
+    cluster,
+    kind,
+    state,
+  }: { readonly cluster: string; readonly kind: K; readonly state?: RequestRow['state'] },
+): Promise<(RequestRow & RequestOfKind<K>) | null> => {
+  const all = db
+    .selectFrom('request')
+    .selectAll()
+    .where('cluster', '=', cluster)
+    .where(belongsToLatestCluster('request'))
+    .where('kind', '=', kind as Request['kind'])
+  const row = await (state === undefined ? all : all.where('state', '=', state))
+    .orderBy(insertionOrder('request'), 'desc')
+    .limit(1)
+    .executeTakeFirst()
+  return row === undefined ? null : (fromRow(row) as RequestRow & RequestOfKind<K>)
 }
 
 export const readOpenRequests = async (db: Db): Promise<RequestRow[]> =>

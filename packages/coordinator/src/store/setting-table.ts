@@ -221,6 +221,7 @@ export const SETTINGS = {
       detectedBy: text.nullable(),
       epochSeen: number,
       hosts: storedMapSchema(storedMapSchema(text)),
+      reported: storedMapSchema(storedMapSchema(text)).optional(),
       confirmed: z.looseObject({ by: text, at: number }).nullable(),
     }),
   ),

@@ -25,6 +25,8 @@ export type DatabaseRestoreRecord = {
   readonly epochSeen: number
   /** The hosts as the backup has them. Emptied when the restore is confirmed. */
   readonly hosts: Readonly<Record<string, HostSummary>>
+  /** What hosts had reported when a recovery began to change them. */
+  readonly reported?: Readonly<Record<string, HostSummary>>
   readonly confirmed: { readonly by: string; readonly at: Time } | null
 }
 

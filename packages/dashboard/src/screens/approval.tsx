@@ -1,6 +1,7 @@
 import { useState } from 'preact/hooks'
 import type { PlanResponse, PlanOutline } from '@drover/protocol'
 import {
+  describeClaimOutcomes,
   ensureFullStop,
   formatServerCount,
   pluralize,
@@ -16,6 +17,7 @@ import { describePlanActions } from '../parts/plan-history.tsx'
 import { Checkbox, useField } from '../parts/field.tsx'
 import { Findings, findingTexts } from '../parts/findings.tsx'
 import { capitalize, formatDateTime } from '../format.ts'
+import { type Consent, RecoveryConsent } from './recovery-consent.tsx'
 
 /** The props for showing a plan that isn't approved yet. `again` refetches the plan's state. */
 export type ApprovalProps = {
@@ -71,6 +73,7 @@ const ApprovalForm = ({
   const { now } = usePage()
   const typed = useField()
   const [ticked, setTicked] = useState<readonly number[]>([])
+  const [consent, setConsent] = useState<Consent>({})
   const mayApprove = useHasPermission(outline.right)
   const asks = findingTexts(plan.findings, 'asks')
   const byline = `Planned by ${createdBy} at ${formatDateTime(createdAt, now)}.`
@@ -102,6 +105,7 @@ const ApprovalForm = ({
           {text}
         </Checkbox>
       ))}
+      {plan.recovery && <RecoveryConsent recovery={plan.recovery} consent={consent} set={setConsent} />}
       {outline.isFinal && (
         <label>
           Type <b>{cluster}</b> to confirm <input autocomplete="off" {...typed} />
@@ -111,7 +115,7 @@ const ApprovalForm = ({
         <ActionButton
           first
           route="forecast.approve"
-          request={{ params: { id }, body: { hash } }}
+          request={{ params: { id }, body: { hash, ...consent } }}
           disabledReason={disabledReason}
           onDone={again}
           onRefused={onRefused}
@@ -164,7 +168,10 @@ export const PlanApproval = (props: ApprovalProps) => {
     <StatusHeadline
       mark="ask"
       sentence={planHeadline(outline)}
-      lines={risksOf(props).map((message) => ensureFullStop(formatMessage(message)))}
+      lines={[
+        ...risksOf(props).map((message) => ensureFullStop(formatMessage(message))),
+        ...(plan.recovery ? describeClaimOutcomes(plan.recovery, plan.createdAt) : []),
+      ]}
     >
       <ApprovalForm {...props} onStale={setStale} />
     </StatusHeadline>

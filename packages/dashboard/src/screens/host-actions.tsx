@@ -6,28 +6,49 @@ import { ActionButton, useHasPermission } from '../parts/action-button.tsx'
 import { Checkbox, Select, useField } from '../parts/field.tsx'
 import { HostMaintenance } from './maintenance.tsx'
 import { isAvailable } from '../format.ts'
+import { formatNameList } from '@drover/protocol/summary'
 
 type Props = { readonly host: HostOverview }
 
-/** Creates a plan to replace a lost host with another one. */
-export const ReplaceHostButton = ({ host: { name } }: Props) => {
+/** No host can have this name. */
+const SHRINK = '-'
+
+/** With one successor for several hosts, the cluster goes on without the others. */
+const successorOf = (choice: string) =>
+  choice === '' ? { with: [] } : { with: choice === SHRINK ? [] : [choice], shrink: true as const }
+
+/** Creates the plan of a recovery from the loss of this host. */
+export const ReplaceHostButton = ({ host: { name, cluster } }: Props) => {
   const { live } = usePage()
   const other = useField()
   const mayAct = useHasPermission('operate')
+  const [withOthers, setWithOthers] = useState(false)
   const free = live.hosts.filter(isAvailable)
+  const others = live.hosts
+    .filter((host) => host.cluster === cluster && host.name !== name && host.silentSince !== null)
+    .map((host) => host.name)
   const options = Object.fromEntries([
     ['', 'as the spec says'],
+    [SHRINK, 'no other host'],
     ...free.map((host) => [host.name, host.name]),
   ]) as Record<string, string>
   return (
     <>
       <ActionButton
-        route="host.replace"
-        request={{ params: { name }, body: other.value === '' ? {} : { with: other.value } }}
+        route="cluster.recover"
+        request={{
+          params: { name: cluster ?? '' },
+          body: { hosts: [name, ...(withOthers ? others : [])], ...successorOf(other.value) },
+        }}
       >
         Replace host…
       </ActionButton>
-      {mayAct && free.length > 0 && <Select label="with" field={other} options={options} />}
+      {mayAct && <Select label="with" field={other} options={options} />}
+      {mayAct && others.length > 0 && (
+        <Checkbox is={withOthers} set={setWithOthers}>
+          {`Also permanently lost: ${formatNameList(others)}`}
+        </Checkbox>
+      )}
     </>
   )
 }

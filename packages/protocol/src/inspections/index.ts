@@ -14,6 +14,7 @@ import {
   OTHER_FILES,
   UNREADY_WORKLOADS,
   VOLUME_FOLDERS,
+  VOLUME_ROOM,
   VOLUME_SIZE,
 } from './volumes.ts'
 
@@ -37,6 +38,7 @@ export const INSPECTIONS = {
   'other-files': OTHER_FILES,
   'unready-workloads': UNREADY_WORKLOADS,
   'volume-folders': VOLUME_FOLDERS,
+  'volume-room': VOLUME_ROOM,
   'volume-size': VOLUME_SIZE,
 } as const
 

@@ -27,6 +27,12 @@ export const VOLUME_SIZE = {
   report: z.strictObject({ bytes: z.int().min(0) }),
 } as const
 
+/** The size of the disk that holds this folder, or would hold it, and its free space. */
+export const VOLUME_ROOM = {
+  params: z.strictObject({ storage: z.string().max(1024) }),
+  report: z.strictObject({ freeBytes: z.int().min(0), diskBytes: z.int().min(0) }),
+} as const
+
 /** Groups these claims with the other claims of their pods, and estimates where each group's pods fit. */
 export const CLAIM_PODS = {
   params: z.strictObject({
@@ -101,6 +107,12 @@ export const OTHER_FILES = { params: VOLUME_SIZE.params, report: OtherFilesSchem
 
 /** The Deployments and StatefulSets that have fewer available pods than they want. */
 export const UNREADY_WORKLOADS = {
-  params: z.strictObject({}),
-  report: z.strictObject({ names: z.array(UserSchema) }),
+  params: z.strictObject({ explains: z.literal(true).optional() }),
+  report: z.strictObject({
+    names: z.array(UserSchema),
+    problems: z
+      .array(z.strictObject({ name: UserSchema, problem: z.string().max(400) }))
+      .optional()
+      .describe('with `explains`, for the first of them'),
+  }),
 } as const

@@ -1,7 +1,7 @@
 import type { RaftPosition } from '../base/raft-position.ts'
 import type { HostId, Ms, Role, Time } from '../base/ids.ts'
 import type { EtcdTiming } from '../k3s/etcd.ts'
-import type { Request } from '../requests/index.ts'
+import type { Request, RequestParams } from '../requests/index.ts'
 import type { RotationCounts } from '../k3s/rotation.ts'
 import type { Message } from '../message.ts'
 import type { StepKind, StepParams } from '../steps/index.ts'
@@ -41,6 +41,8 @@ type Authority =
   | { readonly kind: 'undo' }
   /** The step reapplies a setting of the approved spec, in case a user or a snapshot restore has changed it. */
   | { readonly kind: 'spec' }
+  /** The step gives a claim the outcome that an approved recovery has named. */
+  | { readonly kind: 'recovery' }
   /** The step removes a stuck etcd learner, if the plan's failure policy allows that. */
   | { readonly kind: 'compensation' }
   /**
@@ -76,6 +78,7 @@ type WaitKind =
   | 'api'
   | 'ca'
   | 'claim'
+  | 'claim-outcomes'
   | 'clone'
   | 'cni'
   | 'etcd-vote'
@@ -405,10 +408,18 @@ export type Plan = {
   readonly diffs?: PlanDiffs
   /** The changes to the spec that only an admin may approve, as a list for people. Omitted if there are none. */
   readonly adminOnly?: string
+  /** Set in the plan of a recovery. Its approval stores this as a request. */
+  readonly recovery?: RequestParams<'recover'>
 }
 
 /** How many times an action was sent, succeeded and failed. */
-export type AttemptCounts = { readonly sent: number; readonly done: number; readonly failed: number }
+export type AttemptCounts = {
+  readonly sent: number
+  readonly done: number
+  readonly failed: number
+  /** A failure that no retry can fix, with which the run stops once it has nothing else to do. */
+  readonly error?: Message
+}
 export type RunState =
   | { readonly kind: 'running' | 'waiting' }
   /**

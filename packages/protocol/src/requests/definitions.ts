@@ -10,6 +10,7 @@ import {
   claimTemplateSchema,
   podCommandSchema,
 } from '../volumes/claim.ts'
+import { claimOutcomeSchema } from '../volumes/claim-outcome.ts'
 
 /** Defines a kind of one-time operation that a user can request, such as a restore or a snapshot. */
 type RequestDefinition<K extends string, P> = {
@@ -90,6 +91,9 @@ export const deleteSnapshotRequest = defineRequest({
 const votersSchema = () =>
   z.array(HostIdSchema).describe('the servers that were up when it was planned, and must be for each step')
 
+const interruptedRunSchema = () =>
+  z.string().optional().describe('the run that served it until another went first; it continues afterwards')
+
 const evictsSchema = () => z.boolean().describe('whether its pods are evicted')
 
 /**
@@ -115,6 +119,7 @@ export const rebootRequest = defineRequest({
         .strictObject({ last: z.array(HostIdSchema).describe("the coordinator's hosts") })
         .optional()
         .describe('only in requests from before 0.25.0, where it meant a shutdown'),
+      interruptedRun: interruptedRunSchema(),
     }),
 })
 
@@ -138,6 +143,7 @@ export const drainRequest = defineRequest({
     z.strictObject({
       hosts: z.array(z.strictObject({ id: HostIdSchema, evicts: evictsSchema() })),
       voters: votersSchema(),
+      interruptedRun: interruptedRunSchema(),
     }),
 })
 
@@ -145,7 +151,11 @@ export const drainRequest = defineRequest({
 export const uncordonRequest = defineRequest({
   kind: 'uncordon',
   needsApproval: true,
-  params: () => z.strictObject({ hosts: z.array(z.strictObject({ id: HostIdSchema })) }),
+  params: () =>
+    z.strictObject({
+      hosts: z.array(z.strictObject({ id: HostIdSchema })),
+      interruptedRun: interruptedRunSchema(),
+    }),
 })
 
 /** A request to install OS updates on some of a cluster's hosts. */
@@ -157,6 +167,7 @@ export const osUpdateRequest = defineRequest({
       install: OsUpdateScopeSchema,
       hosts: z.array(HostIdSchema).describe('in the order of their updates, within each role'),
       closesAt: TimeSchema.optional().describe('no host starts after this; absent: no limit'),
+      interruptedRun: interruptedRunSchema(),
     }),
 })
 
@@ -198,6 +209,31 @@ export const rotateRequest = defineRequest({
     }),
 })
 
+const volumeItemSchema = () =>
+  z.strictObject({
+    claim: claimTemplateSchema(),
+    snapshot: Sha256Schema.optional().describe('without it and `from`, the volume starts empty'),
+    from: z
+      .strictObject({
+        host: HostIdSchema,
+        volume: z.string(),
+        storage: z.string(),
+        path: z.string(),
+        group: z.int(),
+      })
+      .optional()
+      .describe('in a move, instead of `snapshot`. The claims of a group share pods'),
+    volume: z.string(),
+    host: HostIdSchema,
+    node: z.string(),
+    storage: z.string().optional().describe("where its folder is created; default: the request's"),
+    replaces: z.boolean().describe('false: it is restored under a new name'),
+    load: podCommandSchema().nullable().describe('set if a dump is loaded'),
+    manifest: claimManifestSchema().optional(),
+    isLost: z.literal(true).optional().describe('the claim has no data that a failure could keep'),
+    isPartial: z.literal(true).optional().describe('`volume` exists, and has a partly loaded dump'),
+  })
+
 /**
  * A request to restore or move volumes. Each is restored into a new PersistentVolume named `volume`, on
  * `host`.
@@ -209,36 +245,38 @@ export const restoreVolumesRequest = defineRequest({
     z.strictObject({
       storage: z.string(),
       restic: z.record(z.string(), Sha256Schema).describe('by architecture'),
-      volumes: z.array(
-        z.strictObject({
-          claim: claimTemplateSchema(),
-          snapshot: Sha256Schema.optional(),
-          from: z
-            .strictObject({
-              host: HostIdSchema,
-              volume: z.string(),
-              storage: z.string(),
-              path: z.string(),
-              group: z.int(),
-            })
-            .optional()
-            .describe('in a move, instead of `snapshot`. The claims of a group share pods'),
-          volume: z.string(),
-          host: HostIdSchema,
-          node: z.string(),
-          storage: z.string().optional().describe("where its folder is created; default: the request's"),
-          replaces: z.boolean().describe('false: it is restored under a new name'),
-          load: podCommandSchema().nullable().describe('set if a dump is loaded'),
-          manifest: claimManifestSchema().optional(),
-          isLost: z.literal(true).optional().describe('the claim has no data that a failure could keep'),
-          isPartial: z.literal(true).optional().describe('`volume` exists, and has a partly loaded dump'),
-        }),
-      ),
+      volumes: z.array(volumeItemSchema()),
       isolatesLoads: z
         .literal(true)
         .optional()
         .describe('dumps are loaded in temporary pods, before their claims are bound'),
       endsWithSnapshot: z.literal(true).optional().describe('a plan from before 0.32.0 has no such step'),
       maxStopMinutes: z.int().optional().describe('in a move: how long a workload may be stopped'),
+    }),
+})
+
+/**
+ * What is left of a recovery besides the spec. It is stored when its plan is approved, and every later run of
+ * the spec serves it until it is done or cancelled.
+ */
+export const recoverRequest = defineRequest({
+  kind: 'recover',
+  needsApproval: true,
+  params: () =>
+    z.strictObject({
+      hosts: z.array(z.string()).describe('the names of the lost hosts'),
+      successors: z.array(HostIdSchema).describe('the hosts that join'),
+      reinstalled: z
+        .array(z.strictObject({ id: HostIdSchema, was: HostIdSchema }))
+        .describe("the successors that take over a lost host's name"),
+      claims: z.array(claimOutcomeSchema()),
+      isListed: z.boolean().describe('false: the lost hosts may have had further claims'),
+      recreates: z.array(z.string()).describe('the claims that are created again if the snapshot lacks them'),
+      kept: z.array(volumeItemSchema()).describe('how to create those of them whose folders have survived'),
+      work: restoreVolumesRequest.params.optional().describe('the volumes whose hosts are ready for them'),
+      delay: z
+        .strictObject({ reason: z.string(), isFailure: z.boolean() })
+        .optional()
+        .describe("why other claims can't be restored yet"),
     }),
 })

@@ -7,6 +7,7 @@ import {
   kubeconfigRequest,
   osUpdateRequest,
   rebootRequest,
+  recoverRequest,
   restoreRequest,
   restoreVolumesRequest,
   rotateRequest,
@@ -29,6 +30,7 @@ export const REQUESTS = {
   restore: restoreRequest,
   rotate: rotateRequest,
   'restore-volumes': restoreVolumesRequest,
+  recover: recoverRequest,
 } as const
 
 export type RequestKind = keyof typeof REQUESTS

@@ -165,7 +165,20 @@ export const RotationBodySchema = z.strictObject({
     .describe('certificates: the leaf certificates of k3s on each host, not the CAs'),
 })
 /** Body of POST …/approve. */
-export const ApproveBodySchema = z.strictObject({ hash: z.string().regex(/^[0-9a-f]{64}$/) })
+export const ApproveBodySchema = z.strictObject({
+  hash: z.string().regex(/^[0-9a-f]{64}$/),
+  startEmpty: z
+    .literal(true)
+    .optional()
+    .describe('in a recovery, for an admin: the claims with the outcome `empty` get empty volumes'),
+  endHold: z
+    .string()
+    .regex(/^[0-9a-f]{64}$/)
+    .optional()
+    .describe(
+      'for an admin: also end the restore hold; the digest of the recovery report that you have read',
+    ),
+})
 
 /** A one-off request as the API returns it. `answer` holds the encrypted kubeconfig once it is available. */
 export const RequestResponseSchema = z

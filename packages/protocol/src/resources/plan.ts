@@ -1,6 +1,7 @@
 import * as z from 'zod'
 import { PlanIdSchema, Sha256Schema, TimeSchema } from '../base/ids.ts'
 import { MessageSchema } from '../message.ts'
+import { PlannedRecoverySchema } from './cluster-recovery.ts'
 
 const HostChangeSchema = z.strictObject({
   what: z.enum(['file', 'unit', 'link', 'route', 'rule', 'process', 'member', 'node']),
@@ -103,6 +104,9 @@ export const PlanSchema = z
         'a server that is lost before it becomes a voter may be removed from etcd, so that the next one can join',
       ),
     findings: z.array(FindingResponseSchema),
+    recovery: PlannedRecoverySchema.optional().describe(
+      'in the plan of a recovery: what happens to each claim',
+    ),
   })
   .meta({ id: 'Forecast' })
 export type PlanResponse = z.infer<typeof PlanSchema>

@@ -115,6 +115,7 @@ export const COORDINATOR_ROUTES = {
     right: 'read',
     about: 'site',
     summary: "After a restore of the coordinator's database, list how the hosts differ from the backup",
+    allowsWebSession: true,
     response: CoordinatorRecoverySchema,
     returns: 'The report',
   },

@@ -8,6 +8,7 @@ import { CONDITION_ROUTES } from './condition-routes.ts'
 import { COORDINATOR_ROUTES, STANDBY_ROUTES } from './coordinator-routes.ts'
 import { ETCD_ROUTES } from './etcd-routes.ts'
 import { fillPath, type UrlParts } from './fill-path.ts'
+import { CLUSTER_RECOVERY_ROUTES } from './cluster-recovery-routes.ts'
 import { HOST_LOSS_ROUTES } from './host-loss-routes.ts'
 import { HOST_LABEL_ROUTES, HOST_ROUTES } from './host-routes.ts'
 import { KUBECONFIG_ROUTES } from './kubeconfig-routes.ts'
@@ -39,6 +40,7 @@ const ROUTE_TABLE = {
   ...SECRET_ROUTES,
   ...CONDITION_ROUTES,
   ...HOST_LOSS_ROUTES,
+  ...CLUSTER_RECOVERY_ROUTES,
   ...PLAN_ROUTES,
   ...ROLLOUT_ROUTES,
   ...TEMPLATE_ROUTES,

@@ -54,6 +54,10 @@ export const VOLUME_ROUTES = {
         .describe(
           "the cluster's Deployments and StatefulSets that lack a ready pod, whichever claims they use",
         ),
+      problems: z
+        .array(z.strictObject({ name: z.string(), problem: z.string() }))
+        .optional()
+        .describe("why each of the first of those workloads isn't ready"),
     }),
     returns: 'The claims, grouped by their pods',
     errors: ['resource.conflict'],

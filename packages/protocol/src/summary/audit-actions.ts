@@ -19,6 +19,7 @@ export const AUDIT_ACTIONS: Readonly<Record<AuditedRoute, string | null>> = {
   'host.admit': 'approve several hosts',
   'host.remove': 'remove the host #',
   'host.replace': 'plan to replace #',
+  'cluster.recover': 'plan to recover #',
   'host-label.update': 'change the labels of #',
   'cluster.check-network': 'check the network of #',
   'cluster.forecast': 'plan a spec for #',

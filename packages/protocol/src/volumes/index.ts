@@ -19,6 +19,7 @@ export {
   restoreProgressOf,
   type StepOfVolumes,
 } from './claim.ts'
+export { type ClaimOutcome, claimOutcomeSchema } from './claim-outcome.ts'
 export {
   contentsOfCopy,
   isRecordFile,

@@ -89,6 +89,10 @@ export const VolumeRestoreSchema = VolumeSelectionSchema.extend({
     .describe('for one claim; default: the newest, or the last full one if the claim has shrunk'),
   as: objectNameSchema().optional().describe('for one claim: a new claim beside it gets the data'),
   onto: NameSchema.optional().describe('the host that gets the data; default: where it is or was'),
+  empty: z
+    .literal(true)
+    .optional()
+    .describe('for named claims whose data is lost, instead of a backup: they get empty volumes'),
   partial: objectNameSchema()
     .optional()
     .describe('for one claim, instead of a backup: the claim that a failed load of its dump has left'),

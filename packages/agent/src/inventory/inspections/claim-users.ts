@@ -8,14 +8,12 @@ import {
   volumeNameManagerOf,
 } from '../../core/volumes/claim-manifest.ts'
 import { findClaimUsers, isJobPod, type NamespaceObjects } from '../../core/volumes/claim-users.ts'
-import { workloadNameOf } from '../../core/volumes/claim-workloads.ts'
 import { claimPathOf } from '../../core/volumes/claims.ts'
 import { findHostTies, TargetNodeSchema } from '../../core/volumes/host-ties.ts'
 import { findStopObstacle, objectsToStop } from '../../core/volumes/stop-obstacle.ts'
 import type { HostReader } from '../../host/host.ts'
 import { type ClusterApi, createClusterApi } from '../../host/read/addons/cluster-api.ts'
 import { readNamespaceObjects } from '../../host/read/claim-users.ts'
-import { listWorkloads } from '../../host/read/scalable-workloads.ts'
 import { takeFitting } from './report-budget.ts'
 
 const MAX_LISTED = 20
@@ -66,13 +64,4 @@ export const inspectClaimUsers = async (
     for (const one of own) uses.push(await describeUse(api, objects, one))
   }
   return { claims: takeFitting(uses) }
-}
-
-export const inspectUnreadyWorkloads = async (
-  host: HostReader,
-): Promise<InspectionReport<'unready-workloads'>> => {
-  const unready = (await listWorkloads(host)).filter(
-    ({ spec, status }) => status.availableReplicas < spec.replicas,
-  )
-  return { names: takeFitting(unready.map(workloadNameOf)) }
 }

@@ -16,12 +16,14 @@ import { inspectRunningJobs } from './jobs.ts'
 import { inspectLateWorkloads, inspectNodeWorkloads } from './node-workloads.ts'
 import { inspectRestoredWorkloads } from './restored-workloads.ts'
 import { inspectDeprecatedRequests, inspectHelmObjects } from './api-use.ts'
-import { inspectClaimManifest, inspectClaimUsers, inspectUnreadyWorkloads } from './claim-users.ts'
+import { inspectClaimManifest, inspectClaimUsers } from './claim-users.ts'
+import { inspectUnreadyWorkloads } from './unready-workloads.ts'
 import {
   inspectClaimPods,
   inspectClaims,
   inspectOtherFiles,
   inspectVolumeFolders,
+  inspectVolumeRoom,
   inspectVolumeSize,
 } from './volumes.ts'
 
@@ -49,6 +51,7 @@ const INSPECTORS: {
   'other-files': inspectOtherFiles,
   'unready-workloads': inspectUnreadyWorkloads,
   'volume-folders': inspectVolumeFolders,
+  'volume-room': inspectVolumeRoom,
   'volume-size': inspectVolumeSize,
 }
 

@@ -80,6 +80,14 @@ export const inspectVolumeFolders = async (
   return { missing: found.flatMap((isThere, at) => (isThere ? [] : [at])) }
 }
 
+export const inspectVolumeRoom = async (
+  { files }: HostReader,
+  { storage }: InspectionParams<'volume-room'>,
+): Promise<InspectionReport<'volume-room'>> => {
+  const folder = absolutePath(posix.resolve('/', storage))
+  return { freeBytes: await files.freeBytes(folder), diskBytes: await files.diskBytes(folder) }
+}
+
 /** The coordinator waits only so long for an inspection. */
 const MEASURE_LIMIT_MS = 15_000
 

@@ -11,11 +11,13 @@ import { restoreSite } from '../../site/restore-site.ts'
 import { addSshOptions, commandLineOf, listOption, parseAdvertise } from '../../up/options.ts'
 import { withSession } from '../../up/session.ts'
 import { checkKubeconfig } from '../../up/set-up-kubectl.ts'
+import { addConsentOptions } from '../../actions/recovery-consent.ts'
 
 const HELP = `
 It restores the coordinator on the first host, then the cluster and its volumes, and ends when their pods are ready.
 The hosts may be fewer than before, and have other addresses. The recovery key stays on this machine.
-To continue after an interruption, run it again.
+Once approved, the recovery goes on without this command. To follow it again, or after an earlier interruption,
+run it again.
 
 Example: drover restore-site root@10.0.0.21 --from s3://backups/drover --credentials-file s3.env`
 
@@ -41,7 +43,7 @@ export const restoreSiteCommand: CliCommand = (command, io) => {
     )
     .option('--rehearse', 'restore a copy onto one spare machine while the real site runs')
     .option('--workloads', "in a rehearsal, also start the copy's pods, which have real secrets")
-  addSshOptions(addBucketOptions(command))
+  addConsentOptions(addSshOptions(addBucketOptions(command)))
     .option(...YES_OPTION)
     .addHelpText('after', HELP)
     .action((names: readonly string[], options: SiteOptions) => {

@@ -7,8 +7,9 @@ import { nameArgument, snapshotArgument } from '../../input/arguments.ts'
 import { VERBOSE_OPTION } from '../../follow/follow-run.ts'
 import { offerVolumeRestore } from '../../actions/restore-volumes.ts'
 import { shouldFollow, WAIT_OPTION } from '../../input/shared-options.ts'
+import { addConsentOptions, type ConsentOptions } from '../../actions/recovery-consent.ts'
 
-type Options = {
+type Options = ConsentOptions & {
   readonly snapshot?: string
   readonly latest?: boolean
   readonly without: string[]
@@ -23,7 +24,7 @@ const WARNING =
 
 /** `drover restore CLUSTER --snapshot NAME|--latest` */
 export const restore: CliCommand = (command, io) => {
-  command
+  addConsentOptions(command)
     .description('restore a cluster from a snapshot; its servers keep the current data as a rollback copy')
     .argument('<cluster>', 'name of the cluster', nameArgument)
     .option('--snapshot <name>', 'name of the snapshot (drover get snapshots)', snapshotArgument)
@@ -68,7 +69,7 @@ export const restore: CliCommand = (command, io) => {
           throw error
         },
       )
-      await approvePlan(io, plan, shouldFollow(io, options))
+      await approvePlan(io, plan, shouldFollow(io, options), options)
       await offerVolumeRestore(io, plan, options)
     })
 }

@@ -108,6 +108,7 @@ const restore: CliCommand = (command, io) => {
     )
     .option('--as <name>', 'restore one claim under this name, beside the original')
     .option('--onto <host>', 'the host that gets the data (default: where it is or was)', nameArgument)
+    .option('--empty', 'give the named claims, whose data is lost, empty volumes instead of a backup')
     .option('--partial <claim>', 'use the claim that a failed load of the dump has left, instead of a backup')
   addApprovalOptions(command)
     .addHelpText('after', '\nExample: drover volume restore home shop/data-postgres-0')
@@ -119,8 +120,8 @@ const restore: CliCommand = (command, io) => {
         })
     })
     .action((name: string, claims: readonly string[], options: RestoreOptions) => {
-      const { namespace, lost, backup: id, as, onto, partial } = options
-      const given = Object.entries({ lost, backup: id, as, onto, partial }).filter(
+      const { namespace, lost, backup: id, as, onto, partial, empty } = options
+      const given = Object.entries({ lost, backup: id, as, onto, partial, empty }).filter(
         ([, value]) => value !== undefined,
       )
       return restoreVolumes(io, name, {

@@ -1,4 +1,4 @@
-import { DroverError } from '@drover/protocol'
+import { DroverError, hasPermission } from '@drover/protocol'
 import type { ChangeDeps, Context, PlanningDeps } from '../../fleet/context.ts'
 import { prefetchForPlan } from '../../hosts/releases/share-releases.ts'
 import { mapYielding } from '../../system/map-yielding.ts'
@@ -34,6 +34,8 @@ import { certificatesView } from '../../health/status/certificates.ts'
 import { readRequest } from '../../store/requests.ts'
 import { pendingPlansOf } from '../../fleet/state/pending-plans.ts'
 import { findValidKubeconfigs } from '../../clusters/kubeconfigs/records.ts'
+import { planRecovery } from '../../clusters/recovery/plan-recovery.ts'
+import { clusterRecoveryView } from '../views/cluster-recovery.ts'
 
 type Deps = ChangeDeps &
   PlanningDeps &
@@ -148,6 +150,24 @@ export const clusterHandlers: Handlers<'cluster' | 'version' | 'certificate' | '
       await planClusterDeletion(context, cluster, { by: principal.name, without, release, findings }),
     )
   },
+
+  'cluster.recover': async (context, { params, body, principal, ip }) => {
+    const options = {
+      ...body,
+      shrinks: body.shrink === true,
+      restores: hasPermission(principal.role, 'admin') ? 'allowed' : 'forbidden',
+      by: principal.name,
+      from: ip,
+      among: principal.cluster === null ? 'all' : 'members',
+    } as const
+    return newPlanResponse(
+      context,
+      await planRecovery(context, requireCluster(context, params.name), options),
+    )
+  },
+
+  'cluster.recovery': (context, { params }) =>
+    clusterRecoveryView(context, requireCluster(context, params.name)),
 
   'cluster.rotate': async (context, { params, body, principal }) => {
     const cluster = requireCluster(context, params.name)

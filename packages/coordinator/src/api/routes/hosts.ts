@@ -7,7 +7,7 @@ import { mapYielding } from '../../system/map-yielding.ts'
 import { clearCloneFlag } from '../../hosts/sessions/detect-clone.ts'
 import { readUnitLogs, searchLogs, toLogsQuery } from '../../hosts/queries/read-logs.ts'
 import { refreshInventories } from '../../clusters/plans/refresh-hosts.ts'
-import { planHostReplacement, throwIfHostAlive } from '../../clusters/replace-host.ts'
+import { requireClusterOf, throwIfHostAlive } from '../../clusters/replace-host.ts'
 import { hostView } from '../views/host.ts'
 import { createCachedHostViewBuilder } from '../views/cached-hosts.ts'
 import { hostChecksView } from '../views/host-checks.ts'
@@ -20,6 +20,7 @@ import { selectPage } from '../responses/list-page.ts'
 import type { Handlers } from '../types.ts'
 import { requireHost } from '../../fleet/state/host-name.ts'
 import { findingsWithoutCondition } from '../../fleet/state/host-conditions.ts'
+import { planRecovery } from '../../clusters/recovery/plan-recovery.ts'
 
 type Deps = ChangeDeps &
   PlanningDeps &
@@ -61,17 +62,19 @@ export const hostHandlers: Handlers<'host'> = {
   },
 
   'host.replace': async (context, { params, body, principal, ip }) => {
-    const among = principal.cluster === null ? 'all' : 'members'
+    const host = requireHost(context.state, params.name)
     const options = {
-      other: body.with,
+      hosts: [host.name],
+      with: body.with === undefined ? [] : [body.with],
       shrinks: body.shrink === true,
+      restores: 'never',
       by: principal.name,
       from: ip,
-      among,
+      among: principal.cluster === null ? 'all' : 'members',
     } as const
-    const host = requireHost(context.state, params.name)
+    const cluster = requireClusterOf(context, host)
     throwIfHostAlive(context, host)
-    return newPlanResponse(context, await planHostReplacement(context, host, options))
+    return newPlanResponse(context, await planRecovery(context, cluster, options))
   },
 
   'host.checks': async (context, { params, query: { role, look } }) => {

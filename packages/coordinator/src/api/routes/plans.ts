@@ -1,4 +1,4 @@
-import { DroverError, type Plan } from '@drover/protocol'
+import { DroverError, hasPermission, type Plan } from '@drover/protocol'
 import type { ChangeDeps, Context, PlanningDeps } from '../../fleet/context.ts'
 import { IMPORTED_BINARY } from '../../core/approval-rights.ts'
 import { approvePlan, discardPlan } from '../../clusters/plans/approve-plan.ts'
@@ -11,6 +11,8 @@ import { plannedSpecView } from '../views/spec-text.ts'
 import { clusterOfHost } from '../../fleet/state/queries.ts'
 import { readAdminRights, requireApprovalRole } from './helpers/approval-role.ts'
 import type { Handlers } from '../types.ts'
+import { freezeHostReports } from '../../fleet/database-restore-hold.ts'
+import { endHold, requireEndOfHold } from './helpers/end-hold.ts'
 
 type Deps = ChangeDeps & PlanningDeps & Pick<Context, 'log'>
 
@@ -59,7 +61,15 @@ export const planHandlers: Handlers<'forecast'> = {
     const content = parsePlanRow(row)
     await requireApprovalRole(context, content, principal)
     if (principal.cluster !== null) rejectUnassignedHosts(context, content)
-    return runView(context, await approvePlan(context, { row, hash: body.hash, by: principal.name }))
+    const consent = { isAdmin: hasPermission(principal.role, 'admin'), startsEmpty: body.startEmpty === true }
+    if (consent.startsEmpty && !consent.isAdmin)
+      throw new DroverError('auth.forbidden', 'only the role admin can start a claim empty')
+    if (body.endHold !== undefined) await requireEndOfHold(context, body.endHold, principal)
+    const run = await approvePlan(context, { row, hash: body.hash, by: principal.name, consent })
+    if (body.endHold !== undefined) await context.withLock(() => endHold(context, principal.name))
+    else if (content.recovery !== undefined)
+      await context.withLock(() => freezeHostReports(context, hostsInPlan(content)))
+    return runView(context, run)
   },
 }
 

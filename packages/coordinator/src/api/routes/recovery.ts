@@ -1,10 +1,9 @@
-import { DroverError, createMessage } from '@drover/protocol'
-import { saveDatabaseRestoreRecord } from '../../fleet/database-restore-hold.ts'
+import { DroverError } from '@drover/protocol'
 import { epochStatementOf } from '../../hosts/sessions/coordinator-addresses.ts'
 import { declareServersLost } from '../../failover/takeover/await-servers.ts'
 import { receiveEpochStatement } from '../../fleet/leadership/supersede.ts'
 import { recoveryView } from '../views/recovery.ts'
-import { startGracePeriods } from '../../backups/grace-periods.ts'
+import { endHold, requireEndOfHold } from './helpers/end-hold.ts'
 import type { Handlers } from '../types.ts'
 
 /**
@@ -29,23 +28,8 @@ export const recoveryHandlers: Handlers<'recovery'> = {
 
   'recovery.confirm': (context, { body, principal }) =>
     context.withLock(async () => {
-      const { restore } = context.state.recovery
-      if (restore === null || restore.confirmed !== null) return recoveryView(context)
-      if (body.digest !== (await recoveryView(context)).digest)
-        throw new DroverError(
-          'resource.conflict',
-          'hosts have reported more since you read the report: run drover recovery confirm again',
-        )
-      const at = context.now()
-      const by = principal.name
-      const events = [{ at, said: createMessage('recovery.confirmed', { who: by }) }]
-      // The restored specs may keep fewer backups than the lost ones did.
-      const gracePeriods = [...context.state.clusters.values()].flatMap((cluster) =>
-        startGracePeriods(context, cluster, () => true),
-      )
-      const confirmed = { ...restore, hosts: {}, confirmed: { by, at } }
-      await saveDatabaseRestoreRecord(context, confirmed, { events, gracePeriods })
-      context.wake(null)
+      await requireEndOfHold(context, body.digest, principal)
+      await endHold(context, principal.name)
       return recoveryView(context)
     }),
 }

@@ -9,6 +9,7 @@ import { hostNameOf } from '../../fleet/state/host-name.ts'
 import { isDbRestoreUnconfirmed, isRehearsal } from '../../fleet/state/recovery.ts'
 import { readArtifacts } from '../../store/artifacts.ts'
 import type { HostRow } from '../../store/hosts.ts'
+import { isGivenUp } from '../../fleet/state/replaced-hosts.ts'
 
 export type FollowUpDeps = Pick<Context, 'state' | 'db' | 'dataDir' | 'settings'>
 
@@ -60,7 +61,10 @@ const lostClustersOf = (state: FleetState): FollowUps['lostClusters'] => {
 
 const missingHostsOf = ({ state, settings }: FollowUpDeps): FollowUps['missingHosts'] =>
   (state.recovery.takeover === null ? [] : sortedHosts(state))
-    .filter((host) => isMissing(state, host) && !state.recovery.removedMembers.has(host.id))
+    .filter(
+      (host) =>
+        isMissing(state, host) && !state.recovery.removedMembers.has(host.id) && !isGivenUp(state, host),
+    )
     .map(({ name, capability }) => ({
       host: name,
       command:

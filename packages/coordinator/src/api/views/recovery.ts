@@ -8,6 +8,7 @@ import { hostNameOf } from '../../fleet/state/host-name.ts'
 import { findRemovedMembers } from '../../clusters/reconciler/removed-members.ts'
 import { type FollowUpDeps, recoveryFollowUps } from './recovery-follow-ups.ts'
 import { type RestoredRecordsDeps, restoredRecordsOf } from './restored-records.ts'
+import { isGivenUp } from '../../fleet/state/replaced-hosts.ts'
 
 /**
  * Whether the coordinator already knows the restore counter (incarnation) that a host reports. A cluster
@@ -21,10 +22,10 @@ const isIncarnationKnown = ({ clusters }: FleetState, { facts }: HostRow): boole
 const differencesOf = (
   state: FleetState,
   host: HostRow,
-  { hosts }: DatabaseRestoreRecord,
+  { hosts, reported }: DatabaseRestoreRecord,
 ): CoordinatorRecovery['differences'] => {
   const backup = hosts[host.id]
-  const now = summarizeHost(host)
+  const now = reported?.[host.id] ?? summarizeHost(host)
   const changed = [...new Set([...Object.keys(backup ?? {}), ...Object.keys(now)])]
     .map((what) => ({ host: host.name, what, backup: backup?.[what] ?? 'none', now: now[what] ?? 'none' }))
     .filter((one) => one.backup !== one.now)
@@ -39,7 +40,10 @@ type Comparison = Pick<CoordinatorRecovery, 'differences' | 'unreported' | 'unkn
 const compare = (state: FleetState, restore: DatabaseRestoreRecord | null): Comparison => {
   if (restore === null || restore.confirmed !== null)
     return { differences: [], unreported: [], unknownClusters: [] }
-  const hosts = [...state.hosts.values()].toSorted((a, b) => compareNames(a.name, b.name))
+  // This coordinator has enrolled or given up the others itself.
+  const hosts = [...state.hosts.values()]
+    .filter((host) => host.enrolledAt <= restore.since && !isGivenUp(state, host))
+    .toSorted((a, b) => compareNames(a.name, b.name))
   const hasReported = ({ facts }: HostRow): boolean => facts !== null && facts.seenAt >= restore.since
   const reported = hosts.filter(hasReported)
   const claimed = new Set(reported.flatMap(({ facts }) => facts?.value.facts.claim?.cluster ?? []))

@@ -1,6 +1,6 @@
 // What a restore needs to know about a claim besides its data. An older Drover agent doesn't report it.
 import { Capability } from '@drover/protocol'
-import type { InspectionParams, OtherFiles } from '@drover/protocol/inspections'
+import type { InspectionParams, InspectionReport, OtherFiles } from '@drover/protocol/inspections'
 import type { ClaimRef } from '@drover/protocol/volumes'
 import { isHostOnline } from '../../fleet/state/queries.ts'
 import { type InspectDeps, inspectingServersOf, inspectServer } from '../../hosts/queries/inspect-cluster.ts'
@@ -38,9 +38,9 @@ export const readOtherFiles = async (
 export const readUnreadyWorkloads = async (
   context: InspectDeps,
   cluster: ClusterRow,
-): Promise<string[] | undefined> => {
+): Promise<InspectionReport<'unready-workloads'> | undefined> => {
   const server = findCurrentServer(context, cluster)
-  return (
-    server && (await inspectServer(context, server, { topic: 'unready-workloads', params: {} })).report?.names
-  )
+  if (server === undefined) return undefined
+  const params = server.capability < Capability.recoveries ? {} : ({ explains: true } as const)
+  return (await inspectServer(context, server, { topic: 'unready-workloads', params })).report ?? undefined
 }

@@ -19,10 +19,10 @@ const MAX_CLAIMS = 10_000
 
 export const supportsVolumes = ({ capability }: HostRow): boolean => capability >= Capability.volumeBackups
 
-export const oldAgentError = ({ name }: HostRow): DroverError =>
+export const oldAgentError = ({ name }: HostRow, version = '0.14.0'): DroverError =>
   new DroverError(
     'resource.conflict',
-    `the Drover agent on ${name} is older than 0.14.0: update it with drover upgrade agents`,
+    `the Drover agent on ${name} is older than ${version}: update it with drover upgrade agents`,
   )
 
 /** Returns the servers that can run the steps for volumes, those with a working API first. */

@@ -3,7 +3,7 @@ import { Capability, DroverError, type StepParams } from '@drover/protocol'
 import { formatSize } from '@drover/protocol/summary'
 import { exclusionOf, whyNotCovered } from '../../core/volumes/policy.ts'
 import { type DiskSpace, findShortage, roomForBackup, type Shortage } from '../../core/volumes/room.ts'
-import type { Context } from '../../fleet/context.ts'
+import type { QueryDeps } from '../../fleet/context.ts'
 import { inspectServer } from '../../hosts/queries/inspect-cluster.ts'
 import { readUsage } from '../../hosts/queries/read-usage.ts'
 import type { HostRow } from '../../store/hosts.ts'
@@ -28,7 +28,7 @@ export const measureVolume = async (
 }
 
 export const readDiskSpace = async (
-  context: Context,
+  context: QueryDeps,
   hosts: readonly HostRow[],
 ): Promise<readonly (DiskSpace | null)[]> =>
   (await readUsage(context, hosts)).map(

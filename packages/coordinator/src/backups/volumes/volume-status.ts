@@ -23,6 +23,8 @@ export type VolumeStatus = Pick<Volume, 'name' | 'state' | 'reason' | 'mode'> & 
   readonly history: readonly VolumeBackup[]
   /** The full backup that a restore takes, while the newer ones are far smaller and nobody has accepted that. */
   readonly lastFull: VolumeBackup | undefined
+  /** Why the claim's folder is gone, also if the spec doesn't back it up. */
+  readonly loss: string | null
   /** When its next backup is due, or null if it gets none. */
   readonly dueAt: Time | null
 }
@@ -81,15 +83,10 @@ const lossOf = (
 }
 
 /** Returns null for a claim that is backed up on schedule. */
-const whyUnscheduled = (
-  { spec }: ClusterRow,
-  volumes: ClusterVolumes,
-  subject: ClaimHistory,
-): Verdict | null => {
+const whyUnscheduled = ({ spec }: ClusterRow, subject: ClaimHistory, loss: string | null): Verdict | null => {
   const { template, volume, isDeleting } = subject.claim
   const obstacle = whyNotCovered(spec, subject.claim)
   if (obstacle !== null) return { state: 'not-covered', reason: obstacle }
-  const loss = lossOf(volumes, subject)
   const exclusion = exclusionOf(spec, template)
   if (loss !== null && (exclusion === null || subject.backups.length > 0))
     return { state: 'lost', reason: loss }
@@ -143,13 +140,14 @@ export const volumeStatusesOf = (
     const claim = volumes.claims?.get(name)
     const { backups, history, lastFull } = backupsOf(volumes, name)
     const host = hostOfClaim(state, cluster, claim)
-    const common = { name, claim, host, backups, history, lastFull, mode: null, dueAt: null }
+    const common = { name, claim, host, backups, history, lastFull, mode: null, dueAt: null, loss: null }
     if (volumes.claims === null)
       return { ...common, state: 'pending', reason: "the cluster hasn't reported its claims" }
     if (claim === undefined) return { ...common, state: 'deleted', reason: 'the claim no longer exists' }
     const subject = { ...common, claim, isHostOff: isDeclaredOff(state, cluster, host) }
-    const unscheduled = whyUnscheduled(cluster, volumes, subject)
-    if (unscheduled !== null) return { ...common, ...unscheduled }
+    const loss = lossOf(volumes, subject)
+    const unscheduled = whyUnscheduled(cluster, subject, loss)
+    if (unscheduled !== null) return { ...common, ...unscheduled, loss }
     const mode = claimRuleOf(cluster.spec, claim.template)?.mode ?? 'live'
     const schedule = { mode, now, volume: claim.volume?.name ?? '', incomplete: volumes.incomplete }
     const dueAt = dueTimeOf(history, { ...schedule, nextTimeAfter: nextTimeAfter(cluster.spec) })

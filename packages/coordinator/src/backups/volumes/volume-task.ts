@@ -14,6 +14,7 @@ import { wakeTask } from '../../fleet/state/tasks.ts'
 import type { Task } from '../../fleet/task.ts'
 import { abandonOrder } from '../../hosts/orders/expire-orders.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
+import { recoveryWork } from '../recovery/advance-recovery.ts'
 import { backUpClaim, startWorkloads } from './back-up-claim.ts'
 import { checkRepository, repairRepository } from './check-repository.ts'
 import { limitMovePause } from './limit-move.ts'
@@ -137,7 +138,7 @@ const orphanWork = (job: VolumeJob): Work => {
 /** Returns the work that brings the state up to date, which comes before any decision. */
 const nextReadJob = (job: VolumeJob, repository: Repository | null): Work => {
   if (repository?.volumes.backups === null) return () => openRepository(job.context, repository)
-  return orphanWork(job) ?? claimWork(job) ?? (repository && scrubWork(job, repository))
+  return orphanWork(job) ?? recoveryWork(job) ?? claimWork(job) ?? (repository && scrubWork(job, repository))
 }
 
 type Maintenance = Exclude<VolumeWork<VolumeBackup>, { readonly kind: 'backup' }>

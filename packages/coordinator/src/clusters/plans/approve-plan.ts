@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util'
-import { createMessage, DroverError, type Message, type Plan } from '@drover/protocol'
+import { createMessage, DroverError, type Plan } from '@drover/protocol'
 import { commit } from '../../fleet/commit.ts'
 import type { ChangeDeps, Context, PlanningDeps } from '../../fleet/context.ts'
 import { needsApproval } from '../../core/planner/requests.ts'
@@ -13,7 +13,7 @@ import type { Changes } from '../../store/changes.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import { countPlanSteps, parsePlanRow, type PlanRow } from '../../store/plans.ts'
-import { type RequestRow, withdrawRequest } from '../../store/requests.ts'
+import { withdrawRequest } from '../../store/requests.ts'
 import type { RunRow } from '../../store/runs.ts'
 import { secretId } from '../../store/secrets.ts'
 import { clearFirewallTrials } from '../../fleet/state/firewall-trial.ts'
@@ -35,6 +35,10 @@ import {
 import type { ClusterTarget } from '../../core/templates/target.ts'
 import type { TargetChange } from '../../store/templates.ts'
 import { handedOverAddonsOf } from '../../core/planner/addons/hand-over.ts'
+import type { Consent } from '../../core/volumes/claim-outcomes.ts'
+import { recoveryChangesOf } from '../recovery/start-recovery.ts'
+import { withNamesTakenOver } from '../recovery/take-over-names.ts'
+import { settleOtherRequests } from '../requests/other-requests.ts'
 
 type Deps = ChangeDeps & PlanningDeps & Pick<Context, 'log' | 'epoch'>
 
@@ -43,6 +47,8 @@ type Approval = {
   readonly hash: string
   readonly by: string
   readonly origin?: RunOrigin
+  /** What the approver allows a recovery to do with volumes. Without it, nothing. */
+  readonly consent?: Consent
   /** Called under the global lock; it throws to refuse the approval. */
   readonly check?: () => void
   /** Returns the cluster's new target, which is stored together with the run. */
@@ -55,7 +61,7 @@ type Approval = {
  */
 export const approvePlan = (context: Deps, options: Approval): Promise<RunRow> =>
   context.withLock(async () => {
-    const { row, by, origin = 'user' } = options
+    const { row, by, origin = 'user', consent = { isAdmin: false, startsEmpty: false } } = options
     assertNotSuperseded(context.state)
     if (row.hash !== options.hash) throw new DroverError('forecast.hash', "the hash doesn't match this plan")
     options.check?.()
@@ -65,8 +71,19 @@ export const approvePlan = (context: Deps, options: Approval): Promise<RunRow> =
     if (kind !== 'shutdown') assertNotShuttingDown(context, plan)
     assertNoFatalFindings(plan)
     assertCurrent(context, row)
-    await assertStillValid(context, row, plan)
-    const { run, replaced, changes } = await changesOf(context, { row, content: plan, by, kind, origin })
+    await assertStillValid(
+      withNamesTakenOver(context, plan.cluster, plan.recovery?.reinstalled ?? []),
+      row,
+      plan,
+    )
+    const { run, replaced, changes } = await changesOf(context, {
+      row,
+      content: plan,
+      by,
+      kind,
+      origin,
+      consent,
+    })
     const target = options.target?.() ?? context.state.targets.get(plan.cluster)
     await commit(context, { ...changes, targets: withHandOversArrived(target, plan) })
     if (replaced !== null)
@@ -111,6 +128,7 @@ type ApprovedPlan = Pick<RunRow, 'kind' | 'origin'> & {
   readonly row: PlanRow
   readonly content: Plan
   readonly by: string
+  readonly consent: Consent
 }
 
 /** Everything that an approval changes. `replaced` is the previously open run, if any. */
@@ -134,16 +152,6 @@ const approvedCluster = ({ state, now }: Deps, plan: Plan): ClusterRow => {
   return { ...before, revision, generation: before.generation + 1, spec, resolved }
 }
 
-/**
- * Withdraws the open requests that need approval and aren't part of this plan. A shutdown keeps those of
- * other kinds, for the run that it interrupts.
- */
-const withdrawOtherRequests = ({ state }: Deps, plan: Plan, kind: RunKind): readonly RequestRow[] =>
-  openRequests(state, plan.cluster)
-    .filter((request) => needsApproval(request) && !plan.requests.includes(request.id))
-    .filter((request) => kind !== 'shutdown' || request.kind === kind)
-    .map((request) => withdrawRequest(request, 'another plan has been approved'))
-
 /** Ends the open run. A shutdown only interrupts it, and `track-shutdown.ts` opens it again. */
 const makeWayFor = (run: RunRow, open: RunRow): RunRow => {
   const isInterrupted = run.kind === 'shutdown' && open.kind !== 'shutdown'
@@ -153,12 +161,6 @@ const makeWayFor = (run: RunRow, open: RunRow): RunRow => {
   )
   return compactRun({ ...open, ...next, endedAt: run.startedAt })
 }
-
-/** A new run takes over the rest of the spec, but not a person's request, such as a rolling reboot. */
-const describeDroppedRequest = (replaced: RunRow | null): readonly Message[] =>
-  replaced?.state.kind === 'superseded' && replaced.kind !== 'spec' && replaced.origin === 'user'
-    ? [createMessage('run.replaces-request', { kind: replaced.kind, run: replaced.id })]
-    : []
 
 /**
  * Clears the admission of the plan's hosts, because an admission is valid for only one cluster. Otherwise a
@@ -178,7 +180,7 @@ const gracePeriodsFor = (context: Deps, { cluster, spec }: Plan): readonly Grace
 }
 
 const changesOf = async (context: Deps, options: ApprovedPlan): Promise<ApprovalResult> => {
-  const { row, content: plan, by, kind, origin } = options
+  const { row, content: plan, by, kind, origin, consent } = options
   const { cluster } = plan
   const now = context.now()
   const run: RunRow = {
@@ -201,22 +203,26 @@ const changesOf = async (context: Deps, options: ApprovedPlan): Promise<Approval
   const tokens = await tokensToGenerate(context, plan)
   const secrets = tokens.map((name) => generateSecret(context, secretId(cluster, name)))
   const succession = await boxSuccessionOf(context, plan)
+  const recovery = await recoveryChangesOf(context, plan, { run, consent })
+  const others = await settleOtherRequests(context, plan, { run, replaced })
   const changes: Changes = {
     approvals: [{ id: row.id, by, at: now }],
     secrets: await Promise.all(secrets),
-    hosts: [...withoutAdmissions(context.state, plan), ...succession.hosts],
-    settings: succession.settings,
+    hosts: [...withoutAdmissions(context.state, plan), ...succession.hosts, ...recovery.hosts],
+    settings: [...succession.settings, ...recovery.settings],
     clusters: [{ ...approvedCluster(context, plan), ...specRun }],
     gracePeriods: gracePeriodsFor(context, plan),
     runs: [...(replaced === null ? [] : [replaced]), run],
     orders: last === undefined ? [] : supersedeQueuedOrders(context, last, run.id),
-    requests: withdrawOtherRequests(context, plan, kind),
+    requests: [...others.requests, ...recovery.requests],
     // The time limits of the run's waits begin now, however long the cluster has been waiting already.
     waits: [{ cluster, since: new Map() }],
-    events: [
-      createMessage('run.started', { forecast: row.id, who: by }),
-      ...(origin === 'user' ? [] : describeDroppedRequest(replaced)),
-    ].map((said) => ({ at: now, cluster, run: run.id, said })),
+    events: [createMessage('run.started', { forecast: row.id, who: by }), ...others.messages].map((said) => ({
+      at: now,
+      cluster,
+      run: run.id,
+      said,
+    })),
   }
   return { run, replaced, changes }
 }

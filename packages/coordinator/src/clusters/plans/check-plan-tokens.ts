@@ -34,12 +34,13 @@ export const hasRunAsServer = ({ facts }: HostRow): boolean =>
 const findUnfinishedRestore = (state: FleetState, plan: Plan): readonly Finding[] => {
   const cluster = state.clusters.get(plan.cluster)
   if (cluster === undefined || plan.requests.length > 0) return []
-  const { roles, incarnation } = cluster.resolved
-  const [server, ...others] = memberHostsOf(state, roles).filter(({ id }) => roles[id] === 'server')
-  if (server === undefined || server.facts === null || others.length > 0) return []
+  const { roles, incarnation, seed } = cluster.resolved
+  const servers = memberHostsOf(state, roles).filter(({ id }) => roles[id] === 'server')
+  const server = servers.find(({ id }) => id === seed)
+  if (server === undefined || server.facts === null) return []
   const backups = backupsOfCluster(state, cluster)
   const isUnfinished =
-    !hasRunAsServer(server) &&
+    !servers.some(hasRunAsServer) &&
     backups.length > 0 &&
     backups.every(({ snapshot }) => snapshot.incarnation < incarnation)
   const message = createMessage('finding.restore-onto.unfinished', {

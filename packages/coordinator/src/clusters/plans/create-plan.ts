@@ -32,6 +32,7 @@ import {
   offerVolumeMoves,
 } from '../volumes/backup-notes.ts'
 import { type PlanRequest, resolveSpec, candidateViewOf } from './resolve-spec.ts'
+import { noteInterruption } from '../requests/other-requests.ts'
 
 /** A plan's database row and its parsed content. */
 export type StoredPlan = { readonly row: PlanRow; readonly plan: Plan }
@@ -50,18 +51,23 @@ export const createPlan = async (
   await context.specThread.renderCharts({ spec: input.spec, resolved })
   const config = { ...input, resolved, ...pendingVolumeRestoreOf(context.state, { ...input, resolved }) }
   const unlisted = await findUnlistedBinaries(context, config)
+  const recovery = await options.recover?.(config)
   const added = [
     ...unlisted.map(unlistedBinaryFinding),
     ...findRenderingChanges(config, base),
     ...offerVolumeMoves(context, base, resolved),
-    ...noteBackupAges(context, base, resolved),
+    ...(recovery === undefined ? noteBackupAges(context, base, resolved) : []),
+    ...noteInterruption(context.state, input.spec.cluster, recovery !== undefined),
     ...noteEndingBackups(context, base, input.spec),
     ...noteNewDumps(context, base, input.spec),
     ...noteExpiringBackups(context, base, input.spec),
   ]
   const adminOnly = (await hasUnapprovedBinary(context, unlisted)) ? [IMPORTED_BINARY] : []
   const plan = planWithDiffs(context, config, { runnersUp, findings: [...findings, ...added], adminOnly })
-  return storePlan(context, withReview(plan, config, options.review), { ...options, base })
+  return storePlan(context, withReview({ ...plan, ...(recovery && { recovery }) }, config, options.review), {
+    ...options,
+    base,
+  })
 }
 
 const withReview = (plan: Plan, input: PlannerInput, review: PlanReview | undefined): Plan =>
@@ -95,6 +101,7 @@ export type RequestPlanOptions = {
   readonly isDryRun?: boolean
   /** What it changes that only an admin may approve. */
   readonly adminOnly?: readonly string[]
+  readonly recovery?: Plan['recovery']
 }
 
 /** Creates and stores the plan for requests such as deleting or restoring a cluster. */
@@ -102,12 +109,16 @@ export const createRequestPlan = async (
   context: PlanningDeps,
   options: RequestPlanOptions,
 ): Promise<StoredPlan> => {
-  const { cluster, requests, by, hosts = 'members', findings = [], isDryRun = false } = options
+  const { cluster, requests, by, hosts = 'members', findings = [], isDryRun = false, recovery } = options
   const approved = buildPlannerInput(context, cluster.name, { ...cluster, hosts, requests })
   const view = candidateViewOf(context, cluster.name, 'all')
   const input = { ...approved, resolved: withCoordinatorLocation({ ...approved, view }, context.location) }
   const plan = planWithDiffs(context, input, { runnersUp: [], findings, adminOnly: options.adminOnly ?? [] })
-  return storePlan(context, withReview(plan, input, options.review), { by, base: cluster, isDryRun })
+  return storePlan(context, withReview({ ...plan, ...(recovery && { recovery }) }, input, options.review), {
+    by,
+    base: cluster,
+    isDryRun,
+  })
 }
 
 const storePlan = async (

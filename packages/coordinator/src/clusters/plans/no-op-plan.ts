@@ -5,6 +5,7 @@ import { awaitsPerson } from '../../core/run/activity.ts'
 import { hasRunStopped } from '../../core/run/run.ts'
 import { openRequests } from '../../fleet/state/queries.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
+import { isClaimPending } from '../../core/planner/restore/recover-volumes.ts'
 
 /**
  * Only a completed run lets policies change the cluster again. A new plan is also the advice for an OS update
@@ -28,6 +29,7 @@ const recordsNewHost = (stored: ResolvedConfig, planned: ResolvedConfig): boolea
  */
 export const isNoOpPlan = (state: FleetState, plan: Plan): boolean => {
   if (plan.phases.some((phase) => phase.lines.length > 0)) return false
+  if (plan.recovery?.claims.some(isClaimPending) === true) return false
   const cluster = state.clusters.get(plan.cluster)
   if (cluster === undefined) return true
   if (endsStoppedRun(state, cluster.name) || recordsNewHost(cluster.resolved, plan.resolved)) return false

@@ -5,7 +5,9 @@ import {
   type Message,
   type Plan,
   type PlannedAction,
+  type PlannedRecovery,
   type PlanResponse,
+  type RequestParams,
   type StepDefinition,
   STEPS,
   type Wait,
@@ -82,8 +84,19 @@ export const planView = (
     retries: content.ifItFails.retries,
     removesLearner: content.ifItFails.removesLearner === true,
     findings: content.findings.map((finding) => findingView(state, finding)),
+    ...(content.recovery && { recovery: plannedRecoveryView(content.recovery) }),
   }
 }
+
+export const plannedRecoveryView = ({
+  hosts,
+  claims,
+  isListed,
+}: RequestParams<'recover'>): PlannedRecovery => ({
+  hosts,
+  claims,
+  isListed,
+})
 
 /** Returns the message that describes what a step with these params does. */
 export const describeStep = (kind: string, params: unknown): Message => {

@@ -4,6 +4,7 @@ import {
   type Finding,
   type HostId,
   type PlannerInput,
+  type RequestParams,
   type ResolvedConfig,
   type View,
 } from '@drover/protocol'
@@ -56,6 +57,8 @@ export type PlanRequest = Pick<ResolveInput, 'etcdLogs' | 'isRestore'> & {
   /** Findings from parsing the spec's text. */
   readonly notes?: readonly Finding[]
   readonly review?: PlanReview
+  /** Makes it the plan of a recovery, and returns what becomes of the claims with the resolved config. */
+  readonly recover?: (target: Pick<PlannerInput, 'spec' | 'resolved'>) => Promise<RequestParams<'recover'>>
   /** The channel or alias by which the spec names its k3s release. Null or omitted if it names an exact tag. */
   readonly versionWord?: string | null | undefined
   /** Set if the spec is rendered from a template. Otherwise the cluster keeps what it has. */

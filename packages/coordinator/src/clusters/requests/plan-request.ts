@@ -18,6 +18,7 @@ import { hasRunStopped } from '../../core/run/run.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
 import { waitUntil } from '../../fleet/wait-until.ts'
 import { mayGoAhead } from '../../fleet/state/activity.ts'
+import { goesBeforeRecovery } from '../../core/run/purpose.ts'
 
 type WaitDeps = Pick<Context, 'state' | 'hostWaitTimeoutMs'>
 
@@ -58,7 +59,7 @@ export type RequestToPlan<K extends RequestKind> = Omit<RequestPlanOptions, 'clu
 /** Builds an open request without storing it. */
 export const newRequest = <K extends RequestKind>(
   kind: K,
-  cluster: ClusterRow,
+  cluster: Pick<ClusterRow, 'name'>,
   options: { readonly params: RequestParams<K>; readonly by: string; readonly now: number },
 ): RequestRow =>
   ({
@@ -97,6 +98,10 @@ export const assertNoActiveRun = ({ state }: Pick<Context, 'state'>, { name }: C
     'resource.conflict',
     `run ${id} is still in progress on this cluster: stop it first with drover cancel ${id}`,
   )
+}
+
+export const assertMayRecover = (context: Pick<Context, 'state'>, cluster: ClusterRow): void => {
+  if (goesBeforeRecovery(context.state.runs.get(cluster.name)?.kind)) assertNoActiveRun(context, cluster)
 }
 
 /**

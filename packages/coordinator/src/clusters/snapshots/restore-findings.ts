@@ -1,4 +1,4 @@
-import { type Finding, createMessage, type Time } from '@drover/protocol'
+import { type Finding, createMessage, type RequestParams, type Time } from '@drover/protocol'
 import { formatDuration } from '@drover/protocol/summary'
 import type { Context } from '../../fleet/context.ts'
 import { finding } from '../../core/planner/finding.ts'
@@ -7,6 +7,7 @@ import type { ClusterRow } from '../../store/clusters.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
 import type { ChosenSnapshot, SkippedSnapshot } from '../../backups/snapshots/choose-snapshot.ts'
 import { hasNoServerOnline, suggestRestoreHost } from '../../backups/snapshots/restore-candidates.ts'
+import type { OntoInput } from '../../core/planner/restore/resolve-onto.ts'
 
 type Deps = Pick<Context, 'state' | 'now'>
 
@@ -20,6 +21,9 @@ export type RestoreOptions = {
   readonly onto?: string | undefined
   /** Also roll k3s back to the version that took the snapshot. */
   readonly withK3s?: boolean
+  /** With `onto`: the recovery that the restore is a part of, the hosts that join, and its findings. */
+  readonly recovery?: Pick<RequestParams<'recover'>, 'hosts' | 'reinstalled'> &
+    Pick<OntoInput, 'others'> & { readonly notes: readonly Finding[] }
 }
 
 const formatUtcMinute = (at: Time): string =>

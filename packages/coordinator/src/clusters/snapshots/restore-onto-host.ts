@@ -107,19 +107,27 @@ const requireTokenOf = async (
  * A restore onto a member adds no hosts, and keeps the approved k3s files. The member has them, and a
  * recovered coordinator may have neither its cache nor the internet.
  */
-const scopeOf = ({ resolved, onto }: OntoInput): Pick<PlanRequest, 'among' | 'artifacts'> =>
-  resolved.roles[onto] === undefined ? {} : { among: 'members', artifacts: resolved.artifacts }
+const scopeOf = (
+  { resolved, onto }: OntoInput,
+  { recovery }: OntoOptions,
+): Pick<PlanRequest, 'among' | 'artifacts'> => {
+  const { servers = [], agents = [] } = recovery?.others ?? {}
+  const addsHosts =
+    resolved.roles[onto] === undefined ||
+    servers.length + agents.length + (recovery?.reinstalled.length ?? 0) > 0
+  return addsHosts ? {} : { among: 'members', artifacts: resolved.artifacts }
+}
 
-type OntoOptions = Pick<RestoreOptions, 'without'> &
+type OntoOptions = Pick<RestoreOptions, 'without' | 'recovery'> &
   Pick<PlanRequest, 'by' | 'from'> & { readonly onto: string }
 
 const ontoInputOf = (
   context: PlanningDeps,
   cluster: ClusterRow,
-  { onto, from, without = [] }: OntoOptions,
+  { onto, from, without = [], recovery }: OntoOptions,
 ): OntoInput => {
   const target = requireTarget(context, cluster, onto)
-  requireServersLost(context, cluster, target)
+  if (recovery === undefined) requireServersLost(context, cluster, target)
   const now = context.now()
   const ifConnected = "it isn't lost: leave it out of --without"
   return {
@@ -129,12 +137,14 @@ const ontoInputOf = (
     view: buildPlannerView(context.state, { cluster: cluster.name, hosts: 'all', now }),
     now,
     onto: target.id,
+    others: recovery?.others,
     without: without.map((name) => requireOfflineMemberId(context, cluster, { name, ifConnected })),
     datastore: currentDatastoreOf(context, cluster),
   }
 }
 
-const resolveOnto = async (context: PlanningDeps, input: OntoInput, { by, from }: OntoOptions) => {
+const resolveOnto = async (context: PlanningDeps, input: OntoInput, options: OntoOptions) => {
+  const { by, from } = options
   const { spec, previous, findings: renumbered } = startRestoreOnto(input)
   const resolution = await resolveSpec(
     context,
@@ -144,7 +154,7 @@ const resolveOnto = async (context: PlanningDeps, input: OntoInput, { by, from }
       ...(from === undefined ? {} : { from }),
       versionWord: previous.versionWord,
       isRestore: true,
-      ...scopeOf(input),
+      ...scopeOf(input, options),
     },
     previous,
   )

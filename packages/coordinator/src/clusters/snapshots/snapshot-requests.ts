@@ -1,4 +1,11 @@
-import { createMessage, DroverError, type Finding, type HostId, type Snapshot } from '@drover/protocol'
+import {
+  createMessage,
+  DroverError,
+  type Finding,
+  type HostId,
+  type Plan,
+  type Snapshot,
+} from '@drover/protocol'
 import type { Context, OperationDeps } from '../../fleet/context.ts'
 import type { HostSnapshot } from '../../core/backups/choose-backups.ts'
 import {
@@ -10,6 +17,7 @@ import type { ClusterRow } from '../../store/clusters.ts'
 import { intactBackupOf } from '../../backups/snapshots/cluster-backups.ts'
 import { snapshotsOnHost } from '../../backups/snapshots/reported-snapshots.ts'
 import {
+  assertMayRecover,
   assertNoActiveRun,
   planWhenIdle,
   type RequestToPlan,
@@ -30,6 +38,9 @@ import { hostNameOf } from '../../fleet/state/host-name.ts'
 import { memberIdsIn } from '../../fleet/state/queries.ts'
 import { noteVolumesOfRestore } from '../volumes/backup-notes.ts'
 import { planBindings } from '../volumes/plan-bindings.ts'
+import { planClaims } from '../../backups/recovery/plan-claims.ts'
+import { isRehearsal } from '../../fleet/state/recovery.ts'
+import { noteInterruption } from '../requests/other-requests.ts'
 
 /**
  * True if a snapshot has encrypted Secrets, by the spec that was approved when it was taken. If that plan is
@@ -78,8 +89,9 @@ export const planSnapshotRestore = async (
   cluster: ClusterRow,
   options: RestoreRequestOptions,
 ): Promise<StoredPlan> => {
+  const assertMayStart = options.recovery === undefined ? assertNoActiveRun : assertMayRecover
   await requireNoRunningOrders(context, cluster.name)
-  assertNoActiveRun(context, cluster)
+  assertMayStart(context, cluster)
   // Prepare outside the global lock, because `--onto` and `--with-k3s` may download the checksums of a k3s
   // release.
   const { target, asked, snapshot } = await (options.onto === undefined
@@ -90,18 +102,37 @@ export const planSnapshotRestore = async (
     await wasEncryptedAt(context, cluster, snapshot),
   )
   const kept = await planBindings(context, cluster, { snapshotAt: snapshot.at, server: target.resolved.seed })
+  const recovery = await planLostVolumes(context, cluster, { ...options, target, asked, snapshot })
   return context.withLock(() => {
-    assertNoActiveRun(context, cluster)
+    assertMayStart(context, cluster)
     requireBackup(context, asked.params.fetch)
     const all = [
       ...(asked.findings ?? []),
       ...findings,
-      ...noteVolumesOfRestore(context, cluster),
+      ...(recovery === undefined
+        ? noteVolumesOfRestore(context, cluster)
+        : noteInterruption(context.state, cluster.name, true)),
       ...kept.findings,
     ]
     const params = { ...asked.params, ...kept.params }
-    return storeAndPlanRequest(context, { ...target, ...config }, { ...asked, params, findings: all })
+    return storeAndPlanRequest(
+      context,
+      { ...target, ...config },
+      { ...asked, params, findings: all, recovery },
+    )
   })
+}
+
+/** A restore onto another host gives hosts up, so it is a recovery. A rehearsal restores its volumes itself. */
+const planLostVolumes = async (
+  context: OperationDeps,
+  cluster: ClusterRow,
+  { onto, recovery, target, asked, snapshot }: Omit<RestoreOptions, 'snapshot'> & PreparedRestore,
+): Promise<Plan['recovery']> => {
+  if (onto === undefined || isRehearsal(context.state)) return undefined
+  const dropped = (asked.params.without ?? []).map((id) => hostNameOf(context.state, id))
+  const { hosts = dropped, reinstalled = [] } = recovery ?? {}
+  return planClaims(context, cluster, { hosts, reinstalled, target, snapshotAt: snapshot.at })
 }
 
 /**
@@ -183,7 +214,12 @@ const restoreOnto = async (
 ): Promise<PreparedRestore> => {
   const prepared = await prepareRestoreOntoHost(context, cluster, options)
   const { params, spec, resolved } = prepared
-  const findings = [...restoreFindings(context, prepared.chosen, options), ...prepared.findings]
+  const { notes } = options.recovery ?? {}
+  const findings = [
+    ...(notes ?? []),
+    ...restoreFindings(context, prepared.chosen, options),
+    ...prepared.findings.filter(({ said }) => notes === undefined || said.code !== 'finding.restore-onto'),
+  ]
   const asked = { kind: 'restore', params, by: options.by, findings, hosts: 'all' } as const
   return { target: { ...cluster, spec, resolved }, asked, snapshot: prepared.chosen.snapshot }
 }

@@ -20,16 +20,11 @@ import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import type { StoredPlan } from '../plans/create-plan.ts'
 import { assertNoActiveRun } from '../requests/plan-request.ts'
-import { readClaimGroups, requireMember, volumeHostsOf } from './claim-groups.ts'
+import { readClaimGroups, requireMember, volumeHostsOf } from '../../backups/volumes/claim-groups.ts'
 import { checkHostTies, type ClaimUses, readClaimUses } from './claim-uses.ts'
 import { selectVolumes } from './select-volumes.ts'
-import {
-  approvedStorageOf,
-  assertNotRecovering,
-  findInPlaceEffects,
-  type Item,
-  planVolumeRequest,
-} from './volume-request.ts'
+import { assertNotRecovering, findInPlaceEffects, planVolumeRequest } from './volume-request.ts'
+import { approvedStorageOf, type Item } from '../../backups/recovery/volume-items.ts'
 
 type Movable = VolumeStatus & { readonly claim: Claim; readonly host: HostRow }
 type Move = Movable & { readonly target: HostRow; readonly group: number }
@@ -115,7 +110,7 @@ const requireRoomForMoves = async (job: VolumeJob, moves: readonly Move[]): Prom
 
 const itemOf = (job: VolumeJob, { claim, host, target, group }: Move): Item => {
   const folder = folderOf(job, claim)
-  const storage = approvedStorageOf(job.cluster, folder)
+  const storage = approvedStorageOf(job.cluster.spec, folder.path)
   return {
     ...(storage === undefined ? {} : { storage }),
     claim: claim.template,

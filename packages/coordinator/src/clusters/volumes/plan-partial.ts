@@ -7,12 +7,13 @@ import type { StoredPlan } from '../plans/create-plan.ts'
 import { readClaimUses } from './claim-uses.ts'
 import type { Restore } from './restore-findings.ts'
 import { selectVolumes } from './select-volumes.ts'
-import { findInPlaceEffects, type Item, planVolumeRequest } from './volume-request.ts'
+import { findInPlaceEffects, planVolumeRequest } from './volume-request.ts'
+import type { Item } from '../../backups/recovery/volume-items.ts'
 
 type PartialRestore = Restore & { readonly partial: string }
 
-const assertOneClaim = ({ claims, as, backup, onto, lost }: PartialRestore): void => {
-  if (claims?.length !== 1 || (as ?? backup ?? onto ?? lost) !== undefined)
+const assertOneClaim = ({ claims, as, backup, onto, lost, empty }: PartialRestore): void => {
+  if (claims?.length !== 1 || (as ?? backup ?? onto ?? lost ?? empty) !== undefined)
     throw new DroverError(
       'request.invalid',
       'a partial volume can be given for one claim, and with no other option',

@@ -1,24 +1,25 @@
-import { randomUUID } from 'node:crypto'
 import { createMessage, DroverError, type Finding, formatNameList } from '@drover/protocol'
+import { formatSize } from '@drover/protocol/summary'
 import { claimNameOf } from '@drover/protocol/volumes'
-import { podCommandOf } from '../../backups/volumes/back-up-claim.ts'
-import { claimRuleOf } from '../../core/volumes/policy.ts'
+import { type Placement, placementOf, placeVolumes } from '../../backups/recovery/place-volumes.ts'
+import { asLostVolume, type Item, itemInPlace, templateOf } from '../../backups/recovery/volume-items.ts'
+import { requireMember, volumeHostsOf } from '../../backups/volumes/claim-groups.ts'
+import { totalBytesOf } from '../../core/volumes/placement.ts'
 import { defaultBackupOf } from '../../core/volumes/shrinking.ts'
 import { finding } from '../../core/planner/finding.ts'
 import { isDeclaredOff } from '../../fleet/state/declared-off.ts'
 import { isHostOnline, memberHostsOf } from '../../fleet/state/queries.ts'
-import { nodeNameOfHost } from '../../fleet/state/host-name.ts'
 import type { VolumeStatus } from '../../backups/volumes/volume-status.ts'
 import { volumesOf } from '../../backups/volumes/volume-state.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import type { StoredPlan } from '../plans/create-plan.ts'
-import { type ClaimGroup, readClaimGroups, requireMember, volumeHostsOf } from './claim-groups.ts'
 import { readClaimUses } from './claim-uses.ts'
+import { isRestoredAlready } from './earlier-restore.ts'
 import { planPartialRestore } from './plan-partial.ts'
 import { checkRestore, type Restore, type VolumeToRestore } from './restore-findings.ts'
 import { selectVolumes } from './select-volumes.ts'
-import { approvedStorageOf, assertNotRecovering, type Item, planVolumeRequest } from './volume-request.ts'
+import { assertNotRecovering, planVolumeRequest } from './volume-request.ts'
 
 const notFoundError = (message: string, { name }: ClusterRow): DroverError =>
   new DroverError('resource.unknown', `${message}: see drover get volumes ${name} -o wide`)
@@ -34,6 +35,23 @@ const nothingChosenError = (
   return new DroverError(
     'resource.unknown',
     `${String(name)} doesn't count as lost, because ${host.name} may still be running. If it is off, first run drover declare-off ${host.name}. If it is permanently lost, run drover replace host ${host.name}`,
+  )
+}
+
+/** A claim that still has its data is never emptied. */
+const chooseEmptyStarts = async (restore: Restore): Promise<readonly VolumeToRestore[]> => {
+  const { context, cluster, claims, backup, as, lost } = restore
+  if (claims === undefined || (backup ?? as ?? lost) !== undefined)
+    throw new DroverError(
+      'request.invalid',
+      'an empty start needs the names of the claims, and takes no backup',
+    )
+  const selected = await selectVolumes(context, cluster, restore)
+  const intact = selected.find(({ loss }) => loss === null)
+  if (intact === undefined) return selected.map((status) => ({ ...status, backup: undefined }))
+  throw new DroverError(
+    'resource.conflict',
+    `the data of ${intact.name} isn't lost, so it doesn't get an empty volume: see drover get volumes ${cluster.name}`,
   )
 }
 
@@ -54,7 +72,8 @@ const chooseBackups = async (restore: Restore): Promise<readonly VolumeToRestore
         throw notFoundError(`${status.name} has no backup ${id}`.trim(), cluster)
       return backup === undefined ? [] : [{ ...status, backup }]
     })
-  if (chosen.length === 0) throw nothingChosenError(restore, selected)
+  if (chosen.length === 0 && !(await isRestoredAlready(restore, selected)))
+    throw nothingChosenError(restore, selected)
   return chosen
 }
 
@@ -63,34 +82,40 @@ const homeOf = (
   { context: { state }, cluster }: Restore,
   { host, backup }: VolumeToRestore,
 ): HostRow | undefined => {
-  const home = host ?? memberHostsOf(state, cluster.resolved.roles).find(({ id }) => id === backup.host)
+  const home = host ?? memberHostsOf(state, cluster.resolved.roles).find(({ id }) => id === backup?.host)
   return isDeclaredOff(state, cluster, home) ? undefined : home
 }
 
-/** Finds hosts for the volumes that have lost theirs. The estimate is no reason to refuse a restore. */
-const placeVolumes = async (
+const placeHomeless = (
   restore: Restore,
   chosen: readonly VolumeToRestore[],
-): Promise<readonly ClaimGroup[]> => {
+): Promise<readonly Placement[]> => {
   const { context, cluster, onto } = restore
-  const claims = chosen.filter((one) => homeOf(restore, one) === undefined).map(({ name }) => name)
-  if (onto !== undefined || claims.length === 0) return []
+  const homeless = chosen.filter((one) => onto === undefined && homeOf(restore, one) === undefined)
   const hosts = volumeHostsOf(context.state, cluster)
-  return (await readClaimGroups(context, cluster, { claims, hosts }).catch(() => null)) ?? []
+  const volumes = homeless.map((one) => asLostVolume(cluster.spec, one))
+  return placeVolumes(context, cluster, { volumes, hosts, nodes: hosts })
 }
 
-const findStrandedPods = ({ claims, host }: ClaimGroup): readonly Finding[] =>
-  host === undefined
-    ? [finding('asks', createMessage('finding.volume-pods-fit-nowhere', { claims: formatNameList(claims) }))]
-    : []
+const checkPlacement = ({ volumes, host, doPodsFit }: Placement): readonly Finding[] => {
+  const claims = formatNameList(volumes.map(({ name }) => name))
+  if (host === undefined)
+    return [
+      finding(
+        'fatal',
+        createMessage('finding.volume-no-room', { claims, size: formatSize(totalBytesOf(volumes)) }),
+      ),
+    ]
+  return doPodsFit ? [] : [finding('asks', createMessage('finding.volume-pods-fit-nowhere', { claims }))]
+}
 
-const chooseHost = (restore: Restore, chosen: VolumeToRestore, groups: readonly ClaimGroup[]): HostRow => {
+const chooseHost = (restore: Restore, chosen: VolumeToRestore, placements: readonly Placement[]): HostRow => {
   const { cluster, onto } = restore
   const { state } = restore.context
   const found =
     onto === undefined
       ? (homeOf(restore, chosen) ??
-        groups.find(({ claims }) => claims.includes(chosen.name))?.host ??
+        placementOf(placements, chosen.name)?.host ??
         volumeHostsOf(state, cluster)[0])
       : requireMember(state, cluster, onto)
   if (found !== undefined && isHostOnline(state, found)) return found
@@ -100,49 +125,27 @@ const chooseHost = (restore: Restore, chosen: VolumeToRestore, groups: readonly 
   )
 }
 
-/**
- * Returns the claim to restore into. The current claim is preferred to the backed-up claim, because its
- * labels or size may have changed since the backup.
- */
-const templateOf = ({ context, cluster, as }: Restore, { claim, backup }: VolumeToRestore): Item['claim'] => {
-  const current = claim === undefined || claim.volume?.local === null ? backup.claim : claim.template
-  if (as === undefined) return current
-  const renamed = { ...current, name: as, labels: {}, annotations: {} }
-  if (volumesOf(context.state, cluster).claims?.has(claimNameOf(renamed)) !== true) return renamed
-  throw new DroverError('resource.conflict', `the claim ${claimNameOf(renamed)} exists: choose another name`)
-}
-
-const itemOf = (restore: Restore, chosen: VolumeToRestore, host: HostRow): Item => {
-  const { cluster, as } = restore
-  const { snapshot, load, manifest } = chosen.backup
-  const claim = templateOf(restore, chosen)
+const itemOf = ({ context, cluster, as }: Restore, chosen: VolumeToRestore, host: HostRow): Item => {
+  const template = templateOf(chosen)
+  if (template === undefined) throw notFoundError(`${chosen.name} has no backup`, cluster)
+  const item = itemInPlace(cluster, { ...chosen, template }, host)
+  if (as === undefined) return { ...item, ...(chosen.loss !== null && { isLost: true }) }
+  const claim = { ...template, name: as, labels: {}, annotations: {} }
+  if (volumesOf(context.state, cluster).claims?.has(claimNameOf(claim)) === true)
+    throw new DroverError('resource.conflict', `the claim ${claimNameOf(claim)} exists: choose another name`)
+  const { manifest: _manifest, ...rest } = item
   // Under a new name there is no pod that could load a dump, so the volume gets it as a file.
-  const isLoaded = as === undefined && load !== null
-  const storage = approvedStorageOf(cluster, chosen.backup)
-  return {
-    ...(storage === undefined ? {} : { storage }),
-    claim,
-    snapshot,
-    volume: `pvc-${randomUUID()}`,
-    host: host.id,
-    node: nodeNameOfHost(cluster.resolved, host),
-    replaces: as === undefined,
-    ...(as === undefined && manifest !== undefined && chosen.claim === undefined
-      ? { manifest: manifest.json }
-      : {}),
-    ...(chosen.state === 'lost' ? { isLost: true } : {}),
-    load: isLoaded ? (podCommandOf(claimRuleOf(cluster.spec, claim), 'restore') ?? load) : null,
-  }
+  return { ...rest, claim, replaces: false, load: null }
 }
 
 export const planVolumeRestore = async (restore: Restore, by: string): Promise<StoredPlan> => {
   const { context, cluster, partial } = restore
   assertNotRecovering(context, cluster)
   if (partial !== undefined) return planPartialRestore({ ...restore, partial }, by)
-  const chosen = await chooseBackups(restore)
-  const groups = await placeVolumes(restore, chosen)
+  const chosen = await (restore.empty === true ? chooseEmptyStarts : chooseBackups)(restore)
+  const placements = await placeHomeless(restore, chosen)
   const placed = chosen.map((one) => {
-    const target = chooseHost(restore, one, groups)
+    const target = chooseHost(restore, one, placements)
     return { ...one, target, item: itemOf(restore, one, target) }
   })
   const volumes = placed.map(({ item }) => item)
@@ -153,6 +156,6 @@ export const planVolumeRestore = async (restore: Restore, by: string): Promise<S
   )
   const findings: Finding[] = []
   for (const one of placed) findings.push(...(await checkRestore(restore, one, uses.byClaim.get(one.name))))
-  findings.push(...groups.flatMap(findStrandedPods), ...uses.findings)
+  findings.push(...placements.flatMap(checkPlacement), ...uses.findings)
   return planVolumeRequest(context, cluster, { volumes, findings, by })
 }

@@ -14,17 +14,21 @@ import type { Context } from '../../fleet/context.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import { checkHostTies } from './claim-uses.ts'
-import { findInPlaceEffects, type Item } from './volume-request.ts'
+import { findInPlaceEffects } from './volume-request.ts'
+import type { Item } from '../../backups/recovery/volume-items.ts'
 
 export type Restore = VolumeRestore & { readonly context: Context; readonly cluster: ClusterRow }
-export type VolumeToRestore = VolumeStatus & { readonly backup: VolumeBackup }
+/** Without a backup, the claim starts empty. */
+export type VolumeToRestore = VolumeStatus & { readonly backup: VolumeBackup | undefined }
 type Placed = VolumeToRestore & { readonly target: HostRow; readonly item: Item }
 
 const describeBackup = (
   { context, cluster: { name: cluster }, backup: id }: Restore,
-  chosen: VolumeToRestore,
+  chosen: Placed,
 ): readonly Finding[] => {
-  const { name: claim, backup } = chosen
+  const { name: claim, backup, target } = chosen
+  if (backup === undefined)
+    return [finding('asks', createMessage('finding.volume-starts-empty', { claim, host: target.name }))]
   const earlier = earlierBackupOf(chosen) ?? backup
   const age = formatDuration(context.now() - backup.at)
   const database = liveDatabaseOf(backup)
@@ -98,14 +102,14 @@ export const checkRestore = async (
   const { context, cluster, as } = restore
   const { name, claim, backup, host, target, item } = placed
   if (as !== undefined) return describeBackup(restore, placed)
-  const isAtHome = target.id === (host?.id ?? backup.host)
+  const isAtHome = target.id === (host?.id ?? backup?.host)
   const ties = isAtHome ? [] : await checkHostTies(context, use, target)
   return [
     ...describeBackup(restore, placed),
     ...(item.load === null ? [] : await checkDump(restore, placed, use)),
     ...findInPlaceEffects(cluster.name, placed, use),
     ...(claim === undefined
-      ? findNamedVolume(name, backup.manifest?.volumeNameManager ?? null, item.volume)
+      ? findNamedVolume(name, backup?.manifest?.volumeNameManager ?? null, item.volume)
       : []),
     // The data is worth having back even if a pod then has to wait for its device.
     ...ties.map((tie) => (tie.level === 'fatal' ? { ...tie, level: 'asks' as const } : tie)),

@@ -1,6 +1,6 @@
 import type { Run } from '@drover/protocol'
 import { awaitRunCommand, type Prerequisite } from '@drover/protocol/summary'
-import { appliesSpec, type RunKind } from '../run/purpose.ts'
+import { appliesSpec, goesBeforeRecovery, type RunKind } from '../run/purpose.ts'
 import { canRetryRun, hasRunStopped } from '../run/run.ts'
 import { type Activity, isPoweredDown, mayGoAheadDuring, type Work } from '../run/activity.ts'
 
@@ -54,7 +54,7 @@ const afterRestore: Rule = (work) => {
  * accepted.
  */
 const RULES: Readonly<Record<string, Rule>> = {
-  'replace host': insteadOfWorkingRun,
+  'replace host': (work) => (goesBeforeRecovery(work.run?.kind) ? insteadOfWorkingRun(work) : []),
   restore: insteadOfWorkingRun,
   rotate: afterSpec,
   reboot: afterRestore,

@@ -147,6 +147,8 @@ const ADMIN_ONLY: Readonly<Record<RequestKind, string | null>> = {
   'os-update': null,
   restore: 'restore a snapshot',
   'restore-volumes': 'restore a volume',
+  // An operator's approval leaves out its volumes.
+  recover: null,
   rotate: null,
   snapshot: null,
   reboot: null,

@@ -67,6 +67,7 @@ import { awaitRecheck } from './drift/await-recheck.ts'
 import { serversWipedBeyondRepair } from './drift/check-drift.ts'
 import { volumeRestoreRequestOf } from './restore/restore-volumes.ts'
 import { planShutdownRound, shutdownRequestOf } from './maintenance/shut-down.ts'
+import { recoverVolumes } from './restore/recover-volumes.ts'
 
 /**
  * The planner rules, in the order they run. A rule with unfinished work holds back the disruptive actions of
@@ -99,6 +100,7 @@ const RULES: readonly Rule[] = [
   removeUnstartedHosts,
   startFirstServer,
   rebindClaims,
+  deleteStaleNodes,
   migrateToEtcd,
   joinServers,
   startAgents,
@@ -112,7 +114,6 @@ const RULES: readonly Rule[] = [
   changeRoles,
   cleanUpReturnedServer,
   removeMembers,
-  deleteStaleNodes,
   // Install add-ons, one at a time.
   installPackages,
   setManifests,
@@ -162,9 +163,10 @@ export const planRound = (rawInput: PlannerInput): Round => {
   const draft = rules.includes(writeConfig)
     ? planWithDeferredConfig(input, (assumed) => applyPlannerRules(assumed, rules))
     : applyPlannerRules(input, rules)
+  const paced = awaitWorkloads(input, awaitLateReports(input, awaitNodeAddresses(input, draft)))
   const { actions, waits } = awaitRestoredWorkloads(
     input,
-    awaitWorkloads(input, awaitLateReports(input, awaitNodeAddresses(input, draft))),
+    rules === RULES ? recoverVolumes(input, paced) : paced,
   )
   const before = input.isPredicted === true ? [] : runPreflight(withKeptSettingsMerged(input))
   return {

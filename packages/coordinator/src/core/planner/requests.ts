@@ -33,6 +33,12 @@ export const restoreRequestOf = ({
 }: Pick<PlannerInput, 'requests'>): RequestOfKind<'restore'> | undefined =>
   requests.filter(isRequestOfKind('restore')).find(({ state }) => state === 'open')
 
+/** Returns the approved recovery that isn't done yet, if any. */
+export const recoveryRequestOf = ({
+  requests,
+}: Pick<PlannerInput, 'requests'>): RequestOfKind<'recover'> | undefined =>
+  requests.filter(isRequestOfKind('recover')).find(({ state }) => state === 'open')
+
 /** Returns the bindings that a snapshot's restore has yet to apply. */
 export const pendingBindingsOf = (input: PlannerInput): readonly ClaimBinding[] => {
   const done = input.view.facts.answered?.value ?? {}
@@ -53,7 +59,9 @@ export const isRestoring = (input: PlannerInput): boolean => {
   if (!isSnapshotRestored(input)) return true
   const hasNewSnapshot = ({ own }: Member): boolean =>
     Object.values(own.snapshots).some((one) => one.incarnation === incarnation && one.foreign !== true)
-  const isOtherRun = input.requests.some((request) => request.state === 'open' && needsApproval(request))
+  const isOtherRun = input.requests.some(
+    (request) => request.state === 'open' && needsApproval(request) && request.kind !== 'recover',
+  )
   return !isOtherRun && !membersOf(input, 'server').some(hasNewSnapshot)
 }
 
@@ -62,10 +70,14 @@ export const needsApproval = ({ kind }: Pick<Request, 'kind'>): boolean => REQUE
 
 /**
  * Returns the requests that the reconciler may act on. A request that needs approval counts only if the
- * approved plan lists it.
+ * approved plan lists it. A recovery is stored only once it is approved, and any run serves it.
  */
 export const approvedRequests = (requests: readonly Request[], plan: Plan | null): readonly Request[] =>
-  requests.filter((request) => !needsApproval(request) || plan?.requests.includes(request.id) === true)
+  requests.filter(
+    (request) =>
+      !needsApproval(request) ||
+      (plan !== null && (request.kind === 'recover' || plan.requests.includes(request.id))),
+  )
 
 /** Returns the hosts that a cluster deletion leaves untouched, because they are permanently offline. */
 export const hostsSkippedByDeletion = (

@@ -144,7 +144,9 @@ const verdictForUnplanned = (plan: Plan, action: Action, sent: number): Approval
 
 const verdictForRun = (context: RunContext, approved: ApprovedActions, action: Action): ApprovalVerdict => {
   const { run, plan } = context
-  if (followsApprovedStep(plan, action)) return verdictByOwnAttempts(context, action)
+  if (run.attempts[action.key]?.error !== undefined) return 'ask'
+  if (action.authority?.kind === 'recovery' || followsApprovedStep(plan, action))
+    return verdictByOwnAttempts(context, action)
   const sent = run.attempts[action.key]?.sent ?? 0
   const found = approved.get(approvalKeyOf(action))
   if (found === undefined) return verdictForUnplanned(plan, action, sent)

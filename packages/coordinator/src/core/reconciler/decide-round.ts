@@ -11,6 +11,9 @@ import { withFindingWaits } from '../planner/waits/wait.ts'
 import { isRunActive, transitionRun } from '../run/run.ts'
 import { nextRunEvent } from './next-event.ts'
 import { resolvedAfterConfirmedRemovals, resolvedAfterRemovals } from './record-removals.ts'
+import { recoveryRequestOf } from '../planner/requests.ts'
+import { hasPendingClaims, isRecoveryDone } from '../planner/restore/recover-volumes.ts'
+import { withoutRemovedHosts } from '../planner/cluster-state/without-removed-hosts.ts'
 
 /** The result of a finished run: the requests it served, and the resolved config without the hosts that left. */
 export type RunCompletion = {
@@ -90,6 +93,16 @@ const completionOf = (input: PlannerInput, plan: Plan): RunCompletion => {
   }
 }
 
+/** A recovery can be done before its run. */
+const completionOfRound = (rawInput: PlannerInput, round: Round, done: Plan | null): RunCompletion | null => {
+  const end = done === null ? forgetRemovedMembers(rawInput) : completionOf(rawInput, done)
+  const request = recoveryRequestOf(rawInput)
+  if (request === undefined || hasPendingClaims(request.params)) return end
+  if (done === null && !isRecoveryDone(withoutRemovedHosts(withLostHosts(rawInput)), request, round))
+    return end
+  return { resolved: rawInput.resolved, ...end, served: [...(end?.served ?? []), request.id] }
+}
+
 /**
  * Decides one reconciler pass: plans from the current state, picks the approved actions to send, and updates
  * the run's state. It is pure, so the coordinator, plan previews, scenario tests and the simulator all share
@@ -123,6 +136,6 @@ export const decideRound = (rawInput: PlannerInput, run: Run | null, plan: Plan 
     waiting,
     send,
     run: next,
-    end: next.state.kind === 'done' ? completionOf(rawInput, plan) : forgetRemovedMembers(rawInput),
+    end: completionOfRound(rawInput, round, next.state.kind === 'done' ? plan : null),
   }
 }

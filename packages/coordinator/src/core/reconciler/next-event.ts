@@ -69,6 +69,8 @@ const reducedToleranceMessage = (
 /** Explains why an action needs the operator, including the host's last error if there is one. */
 const attentionReason = (input: PlannerInput, outcome: RoundOutcome, action: Action): Message => {
   const { run, tolerates } = outcome
+  const { error } = run.attempts[action.key] ?? {}
+  if (error !== undefined) return error
   const before = plannedToleranceBefore(action, outcome)
   if (before !== null && isBelowPlannedTolerance(outcome, action, before))
     return reducedToleranceMessage(input, { now: tolerates, forecast: before })

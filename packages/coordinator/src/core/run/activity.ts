@@ -60,7 +60,8 @@ const REPLICA_WAITS: readonly Wait['kind'][] = ['workloads', 'volumes']
 
 const activityOfActiveRun = (run: RunSummary, input: ActivityInput): Activity => {
   const waits = input.waits()
-  if (run.state.kind === 'waiting' && waits.some(({ kind }) => kind === 'window')) return 'scheduled'
+  const has = (kind: Wait['kind']): boolean => waits.some((wait) => wait.kind === kind)
+  if (run.state.kind === 'waiting' && has('window') && !has('claim-outcomes')) return 'scheduled'
   const long = input.hasRunningStep() ? [] : waits.filter(({ since }) => input.now - since > STANDSTILL_MS)
   if (long.length === 0) return 'working'
   const isAwaitingAbsentHost = long.some(
@@ -126,6 +127,8 @@ const MAY_GO_AHEAD = {
   rollout: ['idle', 'scheduled', 'stopped', 'failed'],
   /** A person's reboot, rotation, restore or the like. They cancel a run that is at work first. */
   operation: ['idle', 'scheduled', 'stopped', 'failed', ...POWERED_DOWN],
+  /** What a recovery, a repair or an address move has interrupted. */
+  continuation: ['idle'],
   /** Any plan but a shutdown's, which may always go ahead. */
   approval: [...AT_REST, 'working', 'waiting', ...POWERED_DOWN],
   /** After its system clock was changed. */

@@ -11,6 +11,7 @@ export const POLICY_TASKS = [
   'renew-certificates',
   'auto-patch',
   'follow-addresses',
+  'continue-requests',
 ] as const
 export type PolicyTask = (typeof POLICY_TASKS)[number]
 
@@ -27,6 +28,13 @@ export const isAutoPatchRun = ({ origin }: { readonly origin: RunOrigin }): bool
  */
 export const appliesSpec = (kind: RunKind): boolean =>
   !['drain', 'uncordon', 'reboot', 'shutdown', 'restore-volumes'].includes(kind)
+
+/**
+ * A recovery interrupts any other run. A restore or a deletion mustn't be left halfway unless a person says
+ * so.
+ */
+export const goesBeforeRecovery = (kind: RunKind | undefined): boolean =>
+  kind === 'shutdown' || kind === 'restore' || kind === 'delete-cluster'
 
 /**
  * Whether a new run becomes its cluster's spec run, whose state says if the spec is fully applied. An OS

@@ -30,6 +30,8 @@ export type RunEvent =
   | {
       readonly kind: 'order-failed'
       readonly isTolerated?: boolean
+      /** The run does its other work before it stops for this failure. */
+      readonly isDeferred?: boolean
       readonly key: ActionKey
       readonly code: ErrorCode
       readonly said: Message
@@ -88,7 +90,7 @@ export const canRetryRun = (run: Pick<Run, 'state'>): boolean => !isRunActive(ru
 
 const NO_ATTEMPTS: AttemptCounts = { sent: 0, done: 0, failed: 0 }
 
-const countAttempt = (run: Run, key: ActionKey, counter: keyof AttemptCounts): Run => {
+const countAttempt = (run: Run, key: ActionKey, counter: 'sent' | 'done' | 'failed'): Run => {
   const attempts = run.attempts[key] ?? NO_ATTEMPTS
   return { ...run, attempts: { ...run.attempts, [key]: { ...attempts, [counter]: attempts[counter] + 1 } } }
 }
@@ -117,9 +119,10 @@ const onOrderFailed = (run: Run, event: Extract<RunEvent, { kind: 'order-failed'
   const next = countAttempt(run, event.key, 'failed')
   if (agentsSkippedBy(run).length > 0 && BAD_CHANGE_CODES.has(event.code))
     return withState(next, { kind: 'failed', said: event.said })
-  return isRunActive(run) && event.isTolerated !== true && !ERRORS[event.code].retryable
-    ? withState(next, { kind: 'asking', said: event.said })
-    : next
+  if (!isRunActive(run) || event.isTolerated === true || ERRORS[event.code].retryable) return next
+  if (event.isDeferred !== true) return withState(next, { kind: 'asking', said: event.said })
+  const counts = { ...(next.attempts[event.key] ?? NO_ATTEMPTS), error: event.said }
+  return { ...next, attempts: { ...next.attempts, [event.key]: counts } }
 }
 
 const stopIfActive = (run: Run, state: RunState): Run => (isRunActive(run) ? withState(run, state) : run)

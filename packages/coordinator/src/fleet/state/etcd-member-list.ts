@@ -84,8 +84,9 @@ export const etcdMemberListOf = (
     (a, b) => (b.claim?.incarnation ?? 0) - (a.claim?.incarnation ?? 0) || b.seenAt - a.seenAt,
   )
   if (newest === undefined) return null
-  const servers = serverIdsIn(resolved.roles)
-  // k3s names a member after its Node, with a random suffix.
+  // k3s names a member after its Node, with a random suffix. A lost server has the name before its successor.
+  const isOnline = (id: HostId): number => Number(state.live.get(id)?.online === true)
+  const servers = serverIdsIn(resolved.roles).toSorted((a, b) => isOnline(a) - isOnline(b))
   const ownerOf = (member: string): HostId | undefined =>
     servers.find(
       (id) => (resolved.node[id]?.name ?? state.hosts.get(id)?.name) === member.replace(/-[\da-f]{8}$/, ''),

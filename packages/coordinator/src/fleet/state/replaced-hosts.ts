@@ -15,3 +15,7 @@ export const replacedInOf = (state: FleetState, { id, facts }: HostRow): Cluster
   const isDropped = !Object.hasOwn(roles, id) && claim.incarnation < incarnation
   return isDropped || Object.hasOwn(lost, id) ? cluster : undefined
 }
+
+/** True for a replaced host that hasn't come back. */
+export const isGivenUp = (state: FleetState, host: HostRow): boolean =>
+  state.live.get(host.id)?.online !== true && replacedInOf(state, host) !== undefined

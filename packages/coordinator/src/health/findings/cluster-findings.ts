@@ -35,6 +35,7 @@ import { findVolumeProblems } from './volumes.ts'
 import { findFailoverGaps, findMissingWorkloadFailover } from './workload-failover.ts'
 import { mayGoAhead } from '../../fleet/state/activity.ts'
 import { findHostsLeftOn } from './shutdown.ts'
+import { findInterruptedRequests } from './interrupted-requests.ts'
 
 type HealthInputs = Pick<ClusterResponse, 'schedules' | 'etcd'> & {
   readonly addons: NonNullable<ClusterResponse['addons']>
@@ -76,6 +77,7 @@ export const findClusterProblems = (
     ...blocked,
     ...findReturnedHostsWithVolumes(state, cluster, now),
     ...findSkippedHosts(state, cluster),
+    ...findInterruptedRequests(state, cluster),
     ...findUnscheduledUpgrade(state, cluster),
     ...findRepeatedErrors(state, cluster),
     ...(moved.length > 0 ? [] : lost),

@@ -29,6 +29,7 @@ import {
 import { volumeStatesOf } from '../../backups/volumes/volume-state.ts'
 import { mayGoAhead } from '../../fleet/state/activity.ts'
 import { latenessOf } from '../../fleet/state/absences.ts'
+import { fetchStateOf } from '../../backups/volumes/volume-copies.ts'
 
 const RECREATED_NOTICE_MS = 7 * 86_400_000
 
@@ -82,9 +83,23 @@ const findStoppedWorkloads = ({ cluster, volumes: { startFailure } }: Input): re
 
 const isRestoring = (state: FleetState, cluster: string): boolean =>
   !mayGoAhead(state, cluster, 'findings') &&
-  openRequests(state, cluster).some(({ kind }) => kind === 'restore-volumes')
+  openRequests(state, cluster).some(({ kind }) => kind === 'restore-volumes' || kind === 'recover')
 
-const findLostData = ({ state: fleet, cluster: { name: cluster }, all, now }: Input): readonly Finding[] => {
+const isLostForGood = ({ loss, history, claim }: VolumeStatus): boolean =>
+  loss !== null && history.length === 0 && claim?.isDeleting === false
+
+/** While the backups aren't all known, a claim may still turn out to have one. */
+const findClaimsToStartEmpty = ({ state, cluster, all, now }: Input): readonly Finding[] => {
+  const lost = all.filter(isLostForGood)
+  if (lost.length === 0 || !fetchStateOf(state, cluster, now).areRecordsKnown) return []
+  const names = lost.map(({ name }) => name).join(' ')
+  const args = { cluster: cluster.name, claims: claimNamesOf(lost), names, reason: lost[0]?.loss ?? '' }
+  return [finding('asks', createMessage('finding.volumes-to-start-empty', args))]
+}
+
+const findLostData = (input: Input): readonly Finding[] => {
+  const { state: fleet, all, now } = input
+  const cluster = input.cluster.name
   if (isRestoring(fleet, cluster)) return []
   const lost = all.filter(({ state, backups }) => state === 'lost' && backups.length > 0)
   const recreated = all.flatMap((one) => {
@@ -96,6 +111,7 @@ const findLostData = ({ state: fleet, cluster: { name: cluster }, all, now }: In
   const args = { cluster, claims: claimNamesOf(lost), reason: lost[0]?.reason ?? '' }
   return [
     ...(lost.length === 0 ? [] : [finding('asks', createMessage('finding.volumes-to-restore', args))]),
+    ...findClaimsToStartEmpty(input),
     ...recreated.slice(0, 3),
   ]
 }
@@ -106,10 +122,12 @@ const findLostData = ({ state: fleet, cluster: { name: cluster }, all, now }: In
  */
 const findClaimsWithoutBackup = ({ cluster, volumes, all }: Input): readonly Finding[] => {
   if (volumes.isFetching) return []
-  const isUnsaved = ({ claim, state, backups }: VolumeStatus): boolean =>
+  const isUnsaved = ({ claim, state, backups, history }: VolumeStatus): boolean =>
     claim !== undefined &&
     exclusionOf(cluster.spec, claim.template) === null &&
-    (state === 'not-covered' || state === 'pending' || (state === 'lost' && backups.length === 0))
+    (state === 'not-covered' ||
+      state === 'pending' ||
+      (state === 'lost' && backups.length === 0 && history.length > 0))
   const hasEnded = ({ claim, state, backups }: VolumeStatus): boolean =>
     claim !== undefined && state === 'not-covered' && isSaved({ claim, backups })
   return [...Map.groupBy(all.filter(isUnsaved), ({ reason }) => reason ?? '')].map(([reason, own]) => {

@@ -30,6 +30,7 @@ import { wakeTask } from '../../fleet/state/tasks.ts'
 import { recordScheduledJob } from '../sessions/record-scheduled-job.ts'
 import { findOrder } from './await-order.ts'
 import { uploadErrorsOf, uploadRefusalsOf } from './snapshot-uploads.ts'
+import { stepParamsOf } from '../../fleet/state/orders.ts'
 
 /** Whether a host is online and last reported a healthy, voting etcd member. */
 const canTakeSnapshot = ({ hosts, live }: FleetState, host: HostId): boolean => {
@@ -124,6 +125,12 @@ const currentRun = async (context: Deps, order: OrderRow): Promise<RunRow | null
   return latest?.id === order.run ? latest : readRun(context.db, order.run)
 }
 
+/** One volume's failure mustn't hold up the others. A move stops at once, because its workload may be down. */
+const restoresVolume = (order: OrderRow): boolean => {
+  const params = stepParamsOf(order) as object
+  return /^volume\.(?:restore|load|bind)$/.test(order.kind) && !('pass' in params || 'moves' in params)
+}
+
 const advanceRun = (
   run: RunRow,
   options: {
@@ -144,6 +151,7 @@ const advanceRun = (
           said: message,
           // The other hosts have a deadline.
           isTolerated: run.kind === 'shutdown',
+          isDeferred: restoresVolume(order),
         } as const)
       : ({ kind: 'order-done', key: order.actionKey } as const)
   const next = transitionRun(run, event)

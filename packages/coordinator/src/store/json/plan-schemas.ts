@@ -7,6 +7,7 @@ import {
   type Finding,
   type Plan,
   type PlanPhase,
+  REQUESTS,
   type RunState,
   type ResolvedConfig,
 } from '@drover/protocol'
@@ -148,6 +149,7 @@ export const STORED_PLAN: z.ZodType<EncodedPlan> = storedObjectSchema<EncodedPla
   runnersUp: z.array(StoredMessageSchema),
   diffs: z.looseObject({ spec: diffs.nullable(), files: diffs }).optional(),
   adminOnly: text.optional(),
+  recovery: z.lazy(() => lenientSchemaOf<Plan['recovery']>(REQUESTS.recover.params, 'filled')).optional(),
 })
 
 export const STORED_RUN_STATE: z.ZodType<RunState> = storedUnionSchema<RunState>({
@@ -163,7 +165,12 @@ export const STORED_RUN_STATE: z.ZodType<RunState> = storedUnionSchema<RunState>
 
 /** How many times a run has sent, completed and failed each action. */
 export const STORED_ATTEMPTS: z.ZodType<Record<string, AttemptCounts>> = storedMapSchema(
-  storedObjectSchema<AttemptCounts>({ sent: number, done: number, failed: number }),
+  storedObjectSchema<AttemptCounts>({
+    sent: number,
+    done: number,
+    failed: number,
+    error: StoredMessageSchema.optional(),
+  }),
 )
 
 const workingStateFields = { at: number, detail: text, elapsedMs: number }

@@ -14,6 +14,7 @@ import { MAINTENANCE_MESSAGES } from './maintenance-messages.ts'
 import { MEMBERSHIP_MESSAGES } from './membership-messages.ts'
 import { NETWORK_MESSAGES } from './network-messages.ts'
 import { PLAN_MESSAGES } from './plan-messages.ts'
+import { RECOVERY_MESSAGES } from './recovery-messages.ts'
 import { RESTORE_MESSAGES } from './restore-messages.ts'
 import { ROLLOUT_MESSAGES } from './rollout-messages.ts'
 import { ROTATION_MESSAGES } from './rotation-messages.ts'
@@ -47,6 +48,7 @@ const CATALOGS = [
   WORKLOAD_MESSAGES,
   HOST_HEALTH_MESSAGES,
   RESTORE_MESSAGES,
+  RECOVERY_MESSAGES,
   BACKUP_MESSAGES,
   VOLUME_MESSAGES,
   ROLLOUT_MESSAGES,

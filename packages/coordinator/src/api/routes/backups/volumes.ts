@@ -4,7 +4,7 @@ import { acceptClaimChange, deleteClaimBackups } from '../../../backups/volumes/
 import { readUnreadyWorkloads } from '../../../backups/volumes/inspect-claim.ts'
 import { readClaims } from '../../../backups/volumes/read-claims.ts'
 import { backupHoldOf, isQueueBusy } from '../../../backups/volumes/volume-input.ts'
-import { readClaimGroups } from '../../../clusters/volumes/claim-groups.ts'
+import { readClaimGroups } from '../../../backups/volumes/claim-groups.ts'
 import { planVolumeMove } from '../../../clusters/volumes/plan-move.ts'
 import { planVolumeRestore } from '../../../clusters/volumes/plan-restore.ts'
 import { requestVolumeBackups } from '../../../clusters/volumes/select-volumes.ts'
@@ -112,11 +112,15 @@ export const volumeHandlers: Handlers<'volume'> = {
     const restored = [...(volumesOf(context.state, cluster).claims ?? [])].flatMap(([name, { volume }]) =>
       volume?.restore ? name : [],
     )
-    const [groups, unreadyWorkloads] = await Promise.all([
+    const [groups, unready] = await Promise.all([
       readClaimGroups(context, cluster, { claims: restored, hosts: [] }),
       readUnreadyWorkloads(context, cluster),
     ])
-    return { groups: groups?.map(({ claims, unready }) => ({ claims, unready })) ?? null, unreadyWorkloads }
+    return {
+      groups: groups?.map(({ host: _host, ...group }) => group) ?? null,
+      unreadyWorkloads: unready?.names,
+      problems: unready?.problems,
+    }
   },
 
   'volume.backup': async (context, { params, body }) => ({

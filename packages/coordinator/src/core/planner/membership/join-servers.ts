@@ -37,6 +37,7 @@ import { hasLostData } from '../cluster-state/host-state.ts'
 import { removeWipedMembers } from './remove-wiped-members.ts'
 import { makeAction } from '../actions/action.ts'
 import { nodeParamsOf } from '../actions/node-actions.ts'
+import { awaitsPredecessor } from '../restore/delete-stale-nodes.ts'
 
 /**
  * Builds the action in which a voting server promotes a joining server's etcd learner. It counts as the same
@@ -136,7 +137,7 @@ const promoteOrJoin = (input: PlannerInput, firstServer: Member): RuleResult => 
   const joiner = nextJoiner(input)
   const nonVoters = serversAwaitingVote(input, joiner)
   if (nonVoters.length > 0) return awaitVotes(input, nonVoters)
-  if (joiner === undefined) return { kind: 'done' }
+  if (joiner === undefined || awaitsPredecessor(input, joiner)) return { kind: 'done' }
   return isApiUp(input)
     ? join(input, joiner)
     : ruleResult([], [waitForApi(preferredServerOf(input, firstServer))])

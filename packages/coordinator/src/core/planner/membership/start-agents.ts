@@ -22,6 +22,7 @@ import {
   waitForVip,
 } from '../waits/wait.ts'
 import { waitNodeReadyOrCni } from '../waits/wait-node.ts'
+import { awaitsPredecessor } from '../restore/delete-stale-nodes.ts'
 
 const isUp = (member: Member): boolean =>
   isRunningCurrentConfig(member) &&
@@ -36,6 +37,8 @@ const decideHost = (input: PlannerInput, agent: Member): HostDecision => {
   if (isUp(agent) || restartPhaseOf(input, agent) === 'rolling') return null
   if (isRunningCurrentConfig(agent))
     return isOnlyOffline(input, agent) ? null : { wait: waitNodeReadyOrCni(input, agent) }
+  // The steps that delete the old Node keep the run going.
+  if (awaitsPredecessor(input, agent)) return null
   const caWait = agent.own.k3s?.wasActive === true ? null : waitForMatchingCa(input)
   if (caWait !== null) return { wait: caWait }
   const server = serverToRestartFirst(input, agent)

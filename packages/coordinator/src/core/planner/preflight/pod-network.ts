@@ -43,11 +43,17 @@ const checkDuplicateAddresses = (input: PlannerInput, members: readonly Member[]
   return findings
 }
 
-/** Checks that the pod CIDR is large enough for all hosts, and that no two hosts have the same address. */
+/**
+ * Checks that the pod CIDR is large enough for all hosts, and that no two hosts have the same address. A lost
+ * host is removed before its successor starts.
+ */
 export const checkNodeNetwork = (input: PlannerInput): readonly Finding[] => {
   const members = membersOf(input)
   return [
     ...cidrsIn(input.spec.network.pods).flatMap((cidr) => checkPodCidrSize(input, cidr, members.length)),
-    ...checkDuplicateAddresses(input, members),
+    ...checkDuplicateAddresses(
+      input,
+      members.filter(({ id }) => input.resolved.lost?.[id] === undefined),
+    ),
   ]
 }

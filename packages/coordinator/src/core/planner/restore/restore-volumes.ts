@@ -11,7 +11,7 @@ import {
 } from '@drover/protocol'
 import { type MovePass, restoreProgressKeyOf } from '@drover/protocol/volumes'
 import { makeAction } from '../actions/action.ts'
-import { decideForEachMember, ruleResult } from '../actions/rule-results.ts'
+import { decideForEachMember, mergeResults, withWaits } from '../actions/rule-results.ts'
 import { firstServerOf, type Member, membersOf } from '../cluster-state/members.ts'
 import { isReachable } from '../cluster-state/freshness.ts'
 import { isApiUp, preferredServerOf, startedServers } from '../cluster-state/servers.ts'
@@ -21,6 +21,9 @@ import { waitForApi } from '../waits/wait.ts'
 
 type VolumeRequest = RequestOfKind<'restore-volumes'>
 type Item = VolumeRequest['params']['volumes'][number]
+
+/** The volumes of a request to restore or move them, or those of a recovery. */
+export type VolumeWork = Pick<VolumeRequest, 'id' | 'askedBy' | 'params'>
 
 export const volumeRestoreRequestOf = ({
   requests,
@@ -36,33 +39,17 @@ type Stage = {
   readonly items: readonly Item[]
 }
 
+const startsEmpty = ({ snapshot, from }: Item): boolean => snapshot === undefined && from === undefined
+
 const hasDump = ({ load }: Item): boolean => load !== null
 
-/**
- * No claim loses its volume until all folders are verified and all dumps are loaded. A claim that has lost
- * its data has nothing to keep, so it doesn't wait for the dumps of the others.
- */
-const restoreStagesOf = ({ volumes, isolatesLoads }: VolumeRequest['params']): readonly Stage[] => {
-  const restore: Stage = { kind: 'volume.restore', items: volumes.filter(({ isPartial }) => !isPartial) }
-  // A Drover agent before 0.32.0 loads a dump in the claim's own pod.
-  if (isolatesLoads !== true)
-    return [
-      restore,
-      { kind: 'volume.bind', items: volumes },
-      { kind: 'volume.load', items: volumes.filter(hasDump) },
-    ]
-  const lost = volumes.filter(({ isLost }) => isLost)
-  const batches = [
-    lost.filter((item) => !hasDump(item)),
-    ...lost.filter(hasDump).map((item) => [item]),
-    volumes.filter(({ isLost }) => !isLost),
-  ]
+const restoreStagesOf = (items: readonly Item[], isolatesLoads: boolean): readonly Stage[] => {
+  const load: Stage = { kind: 'volume.load', items: items.filter(hasDump) }
+  const bind: Stage = { kind: 'volume.bind', items }
   return [
-    restore,
-    ...batches.flatMap((items): Stage[] => [
-      { kind: 'volume.load', items: items.filter(hasDump) },
-      { kind: 'volume.bind', items },
-    ]),
+    { kind: 'volume.restore', items: items.filter(({ isPartial }) => !isPartial) },
+    // A Drover agent before 0.32.0 loads a dump in the claim's own pod.
+    ...(isolatesLoads ? [load, bind] : [bind, load]),
   ]
 }
 
@@ -83,27 +70,38 @@ type Progress = Readonly<Record<string, unknown>>
 const pendingAt = ({ kind, pass, items }: Stage, done: Progress): readonly Item[] =>
   items.filter(({ volume }) => done[restoreProgressKeyOf(kind, { volume, pass })] !== true)
 
-const currentStageOf = (params: VolumeRequest['params'], done: Progress): Stage | undefined =>
-  (isVolumeMove(params) ? moveStagesOf : restoreStagesOf)(params).find(
-    (one) => pendingAt(one, done).length > 0,
+/**
+ * No claim loses its volume until all folders are verified and all dumps are loaded. A claim that has lost
+ * its data has nothing to keep, so it goes through the stages alone.
+ */
+const sequencesOf = (params: VolumeRequest['params']): readonly (readonly Stage[])[] => {
+  if (isVolumeMove(params)) return [moveStagesOf(params)]
+  const { volumes, isolatesLoads = false } = params
+  const lost = isolatesLoads ? volumes.filter(({ isLost }) => isLost) : []
+  return [...lost.map((item) => [item]), volumes.filter((item) => !lost.includes(item))].map((items) =>
+    restoreStagesOf(items, isolatesLoads),
   )
+}
+
+const currentStagesOf = (params: VolumeRequest['params'], done: Progress): readonly Stage[] =>
+  sequencesOf(params).flatMap((stages) => stages.find((one) => pendingAt(one, done).length > 0) ?? [])
+
+export const isVolumeDone = (item: Item, done: Progress): boolean =>
+  restoreStagesOf([item], true).every((stage) => pendingAt(stage, done).length === 0)
 
 /** Returns the claims whose workload is stopped for the last copy of their move. */
-export const pausedItemsOf = (params: VolumeRequest['params'], done: Progress): readonly Item[] => {
-  const stage = currentStageOf(params, done)
-  return stage?.pass === 'final' ? stage.items : []
-}
+export const pausedItemsOf = (params: VolumeRequest['params'], done: Progress): readonly Item[] =>
+  currentStagesOf(params, done).flatMap(({ pass, items }) => (pass === 'final' ? items : []))
+
+/** The key in a run's progress that marks a step which won't be sent again until the run is retried. */
+export const givenUpKeyOf = (progressKey: string): string => `given up ${progressKey}`
 
 const optionsOfBind = ({ manifest, from }: Item) => ({
   ...(manifest && { manifest }),
   ...(from && { moves: true }),
 })
 
-const paramsFor = (
-  { params }: VolumeRequest,
-  item: Item,
-  [{ kind, pass }, host]: readonly [Stage, Member],
-) => {
+const paramsFor = ({ params }: VolumeWork, item: Item, [{ kind, pass }, host]: readonly [Stage, Member]) => {
   const { volume, snapshot, node, replaces, load, from, storage = params.storage } = item
   const claim = { namespace: item.claim.namespace, name: item.claim.name }
   const data = { claim, volume, restic: params.restic[host.arch] ?? '', ...(pass ? { pass } : { snapshot }) }
@@ -111,7 +109,9 @@ const paramsFor = (
   const isolated = params.isolatesLoads && { isolated: { template: item.claim, storage, node } }
   return {
     'volume.backup': { ...data, source: { storage: from?.storage, path: from?.path } },
-    'volume.restore': { ...data, storage, empty },
+    'volume.restore': startsEmpty(item)
+      ? { claim, volume, storage, empty: true }
+      : { ...data, storage, empty },
     'volume.load': { ...data, load, ...isolated },
     'volume.bind': {
       claim: item.claim,
@@ -142,38 +142,66 @@ const serverFor = (input: PlannerInput, firstServer: Member): Member => {
 }
 
 /** The newest snapshot must name the new volumes, in case the coordinator is lost with its record of them. */
-const snapshotNewBindings = (
-  input: PlannerInput,
-  { id, params }: VolumeRequest,
-  firstServer: Member,
-): RuleResult => {
+export const snapshotNewBindings = (input: PlannerInput, { id, params }: VolumeWork): RuleResult => {
+  const firstServer = firstServerOf(input)
   const snapshot = missingSnapshot(input, snapshotNameForRequest(id), createMessage('why.snapshot.volumes'))
-  if (snapshot === null || params.endsWithSnapshot !== true) return { kind: 'done' }
+  if (snapshot === null || params.endsWithSnapshot !== true || firstServer === undefined)
+    return { kind: 'done' }
   const server = snapshotCapableServers(input).find((one) => isReachable(input, one)) ?? firstServer
   return decideForEachMember(input, [server], () => ({ action: takeSnapshotAction(input, server, snapshot) }))
 }
 
+type DueStep = { readonly stage: Stage; readonly item: Item }
+
 /**
- * Fills a new volume for each claim, and binds the claim to it. A host gets one step at a time, because an
- * order that waits for hours in its queue would be abandoned.
+ * A host gets one long step at a time, because an order that waits for hours in its queue would be abandoned.
+ * A bind is short, and needn't wait for those.
  */
-export const restoreVolumes = (input: PlannerInput, request: VolumeRequest): RuleResult => {
-  const isMove = isVolumeMove(request.params)
-  const done = input.view.facts.answered?.value ?? {}
-  const stage = currentStageOf(request.params, done)
+const sendOneAtATime = (input: PlannerInput, work: VolumeWork, steps: readonly DueStep[]): RuleResult => {
   const firstServer = firstServerOf(input)
   if (firstServer === undefined) return { kind: 'done' }
-  if (stage === undefined) return snapshotNewBindings(input, request, firstServer)
   const server = serverFor(input, firstServer)
-  const needsApi = stage.items.some((item) => dataHostOf(stage, item) === undefined)
-  if (needsApi && !isApiUp(input) && input.isPredicted !== true) return ruleResult([], [waitForApi(server)])
-  const byHost = Map.groupBy(pendingAt(stage, done), (item) => dataHostOf(stage, item) ?? server.id)
-  const why = createMessage(isMove ? 'why.volume.move' : 'why.volume.restore', { who: request.askedBy })
-  return decideForEachMember(input, membersOf(input), (host) => {
-    const [item] = byHost.get(host.id) ?? []
-    if (item === undefined) return null
-    const action = makeAction([stage.kind, host.id], paramsFor(request, item, [stage, host]), why)
-    // These steps disrupt a workload, and not the host that runs them.
-    return { action: { ...action, change: null } as Action }
+  const hasApi = isApiUp(input) || input.isPredicted === true
+  const possible = steps.filter(({ stage, item }) => hasApi || dataHostOf(stage, item) !== undefined)
+  const code = isVolumeMove(work.params) ? 'why.volume.move' : 'why.volume.restore'
+  const why = createMessage(code, { who: work.askedBy })
+  const isInFlight = ({ key }: Action): boolean => input.open.some((order) => order.key === key)
+  const queues = Map.groupBy(possible, ({ stage }) => stage.kind === 'volume.bind').values()
+  const results = [...queues].map((queue) => {
+    const byHost = Map.groupBy(queue, ({ stage, item }) => dataHostOf(stage, item) ?? server.id)
+    return decideForEachMember(input, membersOf(input), (host) => {
+      const actions = (byHost.get(host.id) ?? []).map(
+        ({ stage, item }) =>
+          makeAction([stage.kind, host.id], paramsFor(work, item, [stage, host]), why) as Action,
+      )
+      const action = actions.find(isInFlight) ?? actions[0]
+      // These steps disrupt a workload, and not the host that runs them.
+      return action === undefined ? null : { action: { ...action, change: null } }
+    })
   })
+  return withWaits(mergeResults(results), possible.length < steps.length ? [waitForApi(server)] : [])
+}
+
+/** Returns the next steps, and apart from them those that have failed for good. */
+export const nextVolumeSteps = (
+  input: PlannerInput,
+  work: VolumeWork,
+): Readonly<Record<'due' | 'givenUp', RuleResult>> => {
+  const done = input.view.facts.answered?.value ?? {}
+  const steps = currentStagesOf(work.params, done).flatMap((stage) =>
+    pendingAt(stage, done).map((item) => ({ stage, item })),
+  )
+  const { due = [], givenUp = [] } = Object.groupBy(steps, ({ stage: { kind, pass }, item: { volume } }) =>
+    done[givenUpKeyOf(restoreProgressKeyOf(kind, { volume, pass }))] === true ? 'givenUp' : 'due',
+  )
+  return { due: sendOneAtATime(input, work, due), givenUp: sendOneAtATime(input, work, givenUp) }
+}
+
+/**
+ * Fills a new volume for each claim, and binds the claim to it. A step that has failed for good comes last,
+ * because the run stops there.
+ */
+export const restoreVolumes = (input: PlannerInput, request: VolumeRequest): RuleResult => {
+  const { due, givenUp } = nextVolumeSteps(input, request)
+  return [due, givenUp].find(({ kind }) => kind !== 'done') ?? snapshotNewBindings(input, request)
 }

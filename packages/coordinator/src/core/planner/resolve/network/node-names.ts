@@ -40,11 +40,13 @@ export const withNodeNames = (input: ResolveInput, nodes: Nodes): Nodes =>
 
 /** Refuses to rename a Node, which Kubernetes can't do, and to give two Nodes one name. */
 export const checkNodeNames = (input: ResolveInput, resolved: ResolvedConfig): readonly Finding[] => {
-  const nodes = (Object.keys(resolved.node) as HostId[]).map((id) => ({
-    id,
-    host: hostNameOf(input, id),
-    node: nodeNameOf({ view: input.view, resolved }, id),
-  }))
+  const nodes = (Object.keys(resolved.node) as HostId[])
+    .filter((id) => resolved.lost?.[id] === undefined)
+    .map((id) => ({
+      id,
+      host: hostNameOf(input, id),
+      node: nodeNameOf({ view: input.view, resolved }, id),
+    }))
   const byName = Map.groupBy(nodes, ({ node }) => node)
   return nodes.flatMap(({ id, host, node }) => {
     const wanted = wantedNameOf(input, id)

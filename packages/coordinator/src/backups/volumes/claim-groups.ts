@@ -1,10 +1,9 @@
 import { Capability, DroverError } from '@drover/protocol'
-import { requireServers } from '../../backups/volumes/read-claims.ts'
-import type { Context } from '../../fleet/context.ts'
+import { requireServers } from './read-claims.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { nodeNameOfHost } from '../../fleet/state/host-name.ts'
 import { isHostOnline, memberHostsOf } from '../../fleet/state/queries.ts'
-import { inspectServer } from '../../hosts/queries/inspect-cluster.ts'
+import { type InspectDeps, inspectServer } from '../../hosts/queries/inspect-cluster.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
 
@@ -15,13 +14,15 @@ export type ClaimGroup = {
   readonly unready: string | null
 }
 
-const isTainted = ({ spec, resolved }: ClusterRow, host: HostRow): boolean => {
+type Config = Pick<ClusterRow, 'spec' | 'resolved'>
+
+const isTainted = ({ spec, resolved }: Config, host: HostRow): boolean => {
   const group = resolved.roles[host.id] === 'server' ? spec.servers : spec.agents
   return [group?.taints, spec.nodes?.[host.name]?.taints].some((taints = []) => taints.length > 0)
 }
 
 /** Returns the members that may get volumes. Untainted ones come first, and of those the newest. */
-export const volumeHostsOf = (state: FleetState, cluster: ClusterRow): readonly HostRow[] =>
+export const volumeHostsOf = (state: FleetState, cluster: Config): readonly HostRow[] =>
   memberHostsOf(state, cluster.resolved.roles)
     .filter((host) => isHostOnline(state, host) && cluster.resolved.leaving?.includes(host.id) !== true)
     .toSorted(
@@ -43,7 +44,7 @@ export const requireMember = (state: FleetState, cluster: ClusterRow, name: stri
 
 /** Asks a server about the pods of these claims. Returns null if no server's Drover agent can tell. */
 export const readClaimGroups = async (
-  context: Context,
+  context: InspectDeps,
   cluster: ClusterRow,
   { claims, hosts }: { readonly claims: readonly string[]; readonly hosts: readonly HostRow[] },
 ): Promise<readonly ClaimGroup[] | null> => {

@@ -1,0 +1,98 @@
+// The coordinator runs a recovery by itself. This only shows its progress, and how it has ended.
+import type { ClusterRecovery, RunResponse } from '@drover/protocol'
+import { formatNameList } from '@drover/protocol/summary'
+import type { ClaimOutcome } from '@drover/protocol/volumes'
+import { CliError, nullIfNotFound, nullOnCliError } from '../cli-error.ts'
+import { followRun } from '../follow/follow-run.ts'
+import type { Io } from '../io.ts'
+import { fetchPlan, fetchRun } from '../queries/resources.ts'
+import { isRunActive } from '../render/runs/run.ts'
+import { sanitizeLines } from '../sanitize-text.ts'
+import { awaitClaimPods, reportStoppedWorkloads } from './await-claim-pods.ts'
+
+export const readClusterRecovery = (io: Io, name: string): Promise<ClusterRecovery | null> =>
+  io.client().call('cluster.recovery', { params: { name } }).catch(nullIfNotFound)
+
+const describeResult = ({
+  claim,
+  outcome,
+  result,
+  host = '',
+  reason,
+  command,
+}: ClaimOutcome): readonly string[] => {
+  if (result === undefined) return [`  ${claim} isn't restored yet.`]
+  if (result === 'left')
+    return [
+      `  ${claim} has no volume: ${reason ?? ''}.`,
+      ...(command === undefined ? [] : [`    next: ${command}`]),
+    ]
+  if (reason !== undefined || host === '') return [`  ${claim} needs no volume any more.`]
+  return [`  ${claim} ${outcome === 'empty' ? 'has started empty' : 'is restored'} on ${host}.`]
+}
+
+const printResults = (io: Io, { claims }: ClusterRecovery): void => {
+  const lines = claims
+    .filter(({ outcome, result }) => outcome !== 'kept' || result !== 'done')
+    .flatMap(describeResult)
+  if (lines.length > 0) io.out(sanitizeLines(['', 'Volumes:', ...lines]))
+}
+
+/** Another run may take over, as when a host gets a new address. */
+const followRuns = async (io: Io, cluster: string, id: string): Promise<ClusterRecovery | null> => {
+  const read = (): Promise<ClusterRecovery | null> => readClusterRecovery(io, cluster).catch(nullOnCliError)
+  const isDone = async ({ state }: RunResponse): Promise<boolean> =>
+    state === 'waiting' && (await read())?.state === 'done'
+  try {
+    const plan = await fetchPlan(io, (await fetchRun(io, id)).forecast)
+    const run = await followRun(io, id, plan, isDone)
+    if (isRunActive(run))
+      io.out(`The recovery is done. Run ${id} goes on with other work: drover status ${cluster}\n`)
+    return await readClusterRecovery(io, cluster)
+  } catch (error) {
+    const recovery = error instanceof CliError ? await read() : null
+    if (recovery?.state === 'open' && recovery.run !== id) return followRuns(io, cluster, recovery.run)
+    if (recovery !== null) printResults(io, recovery)
+    throw error
+  }
+}
+
+/** Throws unless every claim has got its outcome, and the pods of the restored ones are ready. */
+export const followRecovery = async (io: Io, cluster: string, run: string): Promise<void> => {
+  const recovery = await followRuns(io, cluster, run)
+  if (recovery === null) return
+  printResults(io, recovery)
+  const { missing = [], restored = [] } = Object.groupBy(
+    recovery.claims.filter(({ outcome, result }) => outcome !== 'kept' || result !== 'done'),
+    ({ result }) => (result === 'done' ? 'restored' : 'missing'),
+  )
+  try {
+    // A pod that also uses a missing volume would never be ready.
+    if (missing.length === 0 && restored.length > 0)
+      await awaitClaimPods(io, cluster, { claims: restored.map(({ claim }) => claim) })
+  } finally {
+    await reportStoppedWorkloads(io, cluster)
+  }
+  if (missing.length > 0)
+    throw new CliError(
+      3,
+      `the recovery has left ${formatNameList(missing.map(({ claim }) => claim))} without a volume`,
+      {
+        remedy:
+          missing[0]?.command === undefined
+            ? `See drover get volumes ${cluster}`
+            : `Next: ${missing[0].command}`,
+      },
+    )
+}
+
+/**
+ * Follows a recovery that an earlier command has begun. If it has stopped, as after a power cut, it is tried
+ * again.
+ */
+export const continueRecovery = async (io: Io, { cluster, run: id }: ClusterRecovery): Promise<void> => {
+  const { state } = await fetchRun(io, id)
+  if (state === 'asking') await io.client().call('run.retry', { params: { id }, query: {} })
+  io.out(`Run ${id} is ${state === 'asking' ? 'tried again' : 'still going'}.\n`)
+  await followRecovery(io, cluster, id)
+}

@@ -1,0 +1,90 @@
+// What the approval of a recovery can include besides its plan.
+import type { CoordinatorRecovery, PlannedRecovery, RouteInput } from '@drover/protocol'
+import { claimsStartingEmpty, formatNameList } from '@drover/protocol/summary'
+import type { Command } from 'commander'
+import { nullOnCliError } from '../cli-error.ts'
+import { isYes } from '../input/confirm.ts'
+import type { Io } from '../io.ts'
+import { renderRecoveryReport } from '../render/resources/recovery.ts'
+
+export type ConsentOptions = {
+  readonly yes?: boolean
+  readonly startEmpty?: boolean
+  readonly endHold?: boolean
+}
+
+export type Consent = Omit<RouteInput<'forecast.approve'>['body'], 'hash'>
+
+export const addConsentOptions = (command: Command): Command =>
+  command
+    .option(
+      '--start-empty',
+      "in a recovery, give the claims without a backup empty volumes; --yes alone doesn't",
+    )
+    .option(
+      '--end-hold',
+      "after a restore of the coordinator, turn repair and pruning back on; --yes alone doesn't",
+    )
+
+/** Only a person at a terminal is asked, and otherwise the option decides. */
+const agrees = async (
+  io: Io,
+  question: string,
+  given: boolean | undefined,
+  { yes }: ConsentOptions,
+): Promise<boolean> => given ?? (io.isTerminal && yes !== true && isYes(await io.ask(`\n${question} [y/N] `)))
+
+/** The recovery itself deals with the lost hosts, and with the run that it replaces. */
+const withoutLostHosts = (
+  report: CoordinatorRecovery,
+  cluster: string,
+  lost: readonly string[],
+): CoordinatorRecovery => ({
+  ...report,
+  unreported: report.unreported.filter((host) => !lost.includes(host)),
+  missingHosts: report.missingHosts?.filter(({ host }) => !lost.includes(host)),
+  lostClusters: report.lostClusters?.filter((one) => one.cluster !== cluster),
+  waitingClusters: report.waitingClusters?.filter((one) => one.cluster !== cluster),
+  pausedRuns: report.pausedRuns.filter((one) => one.cluster !== cluster),
+})
+
+/** Shows the report of a restore hold. Returns its digest if the user wants the hold to end. */
+export const askToEndHold = async (
+  io: Io,
+  options: ConsentOptions,
+  recovery?: { readonly cluster: string; readonly hosts: readonly string[] },
+): Promise<string | undefined> => {
+  const report = await io.client().call('recovery.read').catch(nullOnCliError)
+  if (report?.held !== true) return undefined
+  io.out(
+    `\n${renderRecoveryReport(recovery ? withoutLostHosts(report, recovery.cluster, recovery.hosts) : report)}`,
+  )
+  if (
+    await agrees(
+      io,
+      'Turn repair, catch-up, certificate renewal and pruning back on?',
+      options.endHold,
+      options,
+    )
+  )
+    return report.digest
+  io.out('When you have checked this: drover recovery confirm\n')
+  return undefined
+}
+
+export const offerToEndHold = async (io: Io, options: ConsentOptions): Promise<void> => {
+  const digest = await askToEndHold(io, options)
+  if (digest !== undefined) await io.client().call('recovery.confirm', { body: { digest } })
+}
+
+export const askForConsent = async (
+  io: Io,
+  { cluster, recovery }: { readonly cluster: string; readonly recovery: PlannedRecovery },
+  options: ConsentOptions,
+): Promise<Consent> => {
+  const empty = claimsStartingEmpty(recovery)
+  const question = `Start ${formatNameList(empty, 20)} with no data?`
+  const startEmpty = empty.length > 0 && (await agrees(io, question, options.startEmpty, options))
+  const endHold = await askToEndHold(io, options, { cluster, hosts: recovery.hosts })
+  return { ...(startEmpty && { startEmpty }), ...(endHold !== undefined && { endHold }) }
+}

@@ -1,0 +1,22 @@
+import { type ClusterRecovery, DroverError } from '@drover/protocol'
+import { plannedRecoveryView } from '../../clusters/plans/plan-view.ts'
+import type { Context } from '../../fleet/context.ts'
+import type { ClusterRow } from '../../store/clusters.ts'
+import { readNewestRequest } from '../../store/requests.ts'
+
+export const clusterRecoveryView = async (
+  { db, state }: Pick<Context, 'db' | 'state'>,
+  { name: cluster }: ClusterRow,
+): Promise<ClusterRecovery> => {
+  const request = await readNewestRequest(db, { cluster, kind: 'recover' })
+  const run = state.runs.get(cluster)
+  if (request === null || run === undefined)
+    throw new DroverError('resource.unknown', `${cluster} has had no recovery`)
+  const isOpen = request.state === 'open' && run.state.kind !== 'cancelled'
+  return {
+    ...plannedRecoveryView(request.params),
+    cluster: cluster as ClusterRecovery['cluster'],
+    state: request.state === 'done' ? 'done' : isOpen ? 'open' : 'cancelled',
+    run: run.id as ClusterRecovery['run'],
+  }
+}

@@ -1,0 +1,82 @@
+// Lists a cluster's claims for the plan of a recovery, also if the API is gone.
+import type { HostId, Time } from '@drover/protocol'
+import { claimNameOf } from '@drover/protocol/volumes'
+import type { Uncertainty } from '../../core/volumes/claim-outcomes.ts'
+import { defaultBackupOf } from '../../core/volumes/shrinking.ts'
+import type { FleetState } from '../../fleet/state/fleet-state.ts'
+import { nodeNameOfHost } from '../../fleet/state/host-name.ts'
+import { memberHostsOf } from '../../fleet/state/queries.ts'
+import type { ClusterRow } from '../../store/clusters.ts'
+import { fetchStateOf } from '../volumes/volume-copies.ts'
+import { volumesOf } from '../volumes/volume-state.ts'
+import { type VolumeStatus, volumeStatusesOf } from '../volumes/volume-status.ts'
+import type { VolumeSource } from './volume-items.ts'
+
+type Source = { readonly state: FleetState; readonly now: Time }
+
+export type BackedUpClaim = VolumeSource & Pick<VolumeStatus, 'loss'> & { readonly isLastFull: boolean }
+
+/** `host` is the member that has or had its folder. */
+export type KnownClaim = BackedUpClaim & {
+  readonly host: HostId | undefined
+  readonly volume: string
+  readonly path: string | undefined
+}
+
+/** The cause may name a host of another cluster, so only the status gives it. */
+export const FETCH_FAILED =
+  "the volume backups can't be fetched from their copies, and drover status says why"
+
+export const uncertaintyOf = ({ state, now }: Source, cluster: ClusterRow): Uncertainty => {
+  const { areRecordsKnown, failure } = fetchStateOf(state, cluster, now)
+  if (areRecordsKnown) return null
+  return failure === null ? 'the volume backups are still being fetched' : FETCH_FAILED
+}
+
+/** Returns each claim that exists or has backups, with the backup that a restore takes. */
+export const backedUpClaimsOf = (
+  { state, now }: Source,
+  cluster: ClusterRow,
+): ReadonlyMap<string, BackedUpClaim & Pick<VolumeStatus, 'host'>> =>
+  new Map(
+    volumeStatusesOf(state, cluster, now).map(({ name, claim, host, loss, history, backups }) => {
+      const backup = defaultBackupOf(history, volumesOf(state, cluster).incomplete)
+      return [name, { name, claim, host, loss, backup, isLastFull: backup !== backups[0] }]
+    }),
+  )
+
+/**
+ * A recovered coordinator has only its record of the bindings, which is as old as its database. A backup
+ * without one is of a deleted claim, unless it is newer than the snapshot.
+ */
+const claimsWithoutApi = (source: Source, cluster: ClusterRow, snapshotAt: Time): readonly KnownClaim[] => {
+  const { bindings } = volumesOf(source.state, cluster)
+  const all = backedUpClaimsOf(source, cluster)
+  const members = memberHostsOf(source.state, cluster.resolved.roles)
+  const bound = bindings.map(({ claim, node, volume, path }) => {
+    const name = claimNameOf(claim)
+    const host = members.find((one) => nodeNameOfHost(cluster.resolved, one) === node)?.id
+    const own = all.get(name) ?? { name, claim: undefined, loss: null, backup: undefined, isLastFull: false }
+    return { ...own, host, volume, path }
+  })
+  const others = [...all.values()].flatMap((one) => {
+    const { name, backup } = one
+    if (backup === undefined || bound.some((other) => other.name === name)) return []
+    const host = members.find(({ id }) => id === backup.host)?.id
+    return bindings.length === 0 || backup.at > snapshotAt
+      ? [{ ...one, host, volume: backup.volume, path: backup.path }]
+      : []
+  })
+  return [...bound, ...others]
+}
+
+/** Returns the claims whose volumes are folders on one host. */
+export const knownClaimsOf = (source: Source, cluster: ClusterRow, snapshotAt: Time): readonly KnownClaim[] =>
+  volumesOf(source.state, cluster).claims === null
+    ? claimsWithoutApi(source, cluster, snapshotAt)
+    : [...backedUpClaimsOf(source, cluster).values()].flatMap((one) => {
+        const { volume, isDeleting } = one.claim ?? {}
+        return volume?.local && !isDeleting
+          ? [{ ...one, host: one.host?.id, volume: volume.name, path: volume.local.path }]
+          : []
+      })

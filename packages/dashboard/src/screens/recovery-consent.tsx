@@ -1,0 +1,52 @@
+import type { CoordinatorRecovery, PlannedRecovery, RouteInput } from '@drover/protocol'
+import { claimsStartingEmpty, formatNameList } from '@drover/protocol/summary'
+import { useQuery } from '../live/page-context.ts'
+import { useHasPermission } from '../parts/action-button.tsx'
+import { Checkbox } from '../parts/field.tsx'
+
+export type Consent = Omit<RouteInput<'forecast.approve'>['body'], 'hash'>
+
+type Props = {
+  readonly recovery: PlannedRecovery
+  readonly consent: Consent
+  readonly set: (consent: Consent) => void
+}
+
+const describeHold = ({ differences }: CoordinatorRecovery): string => {
+  const changes = formatNameList(differences.map(({ host, what }) => `${what} on ${host}`))
+  const comparison = changes === '' ? 'No host differs from its backup.' : `These differ from its backup: ${changes}.`
+  return `Turn repair and pruning back on. They are off since the coordinator was restored. ${comparison}`
+}
+
+/** Offers what the approval of a recovery doesn't include unless an admin ticks it. */
+export const RecoveryConsent = ({ recovery, consent, set }: Props) => {
+  const isAdmin = useHasPermission('admin')
+  const hold = useQuery('recovery.read', isAdmin ? {} : null).value
+  const empty = claimsStartingEmpty(recovery)
+  if (!isAdmin)
+    return (
+      recovery.claims.some(({ outcome }) => outcome !== 'kept') && (
+        <p class="soft">The volumes then wait for an admin.</p>
+      )
+    )
+  return (
+    <>
+      {empty.length > 0 && (
+        <Checkbox
+          is={consent.startEmpty === true}
+          set={(is) => set({ ...consent, startEmpty: is || undefined })}
+        >
+          {`Start ${formatNameList(empty)} with no data.`}
+        </Checkbox>
+      )}
+      {hold?.held === true && (
+        <Checkbox
+          is={consent.endHold !== undefined}
+          set={(is) => set({ ...consent, endHold: is ? hold.digest : undefined })}
+        >
+          {describeHold(hold)}
+        </Checkbox>
+      )}
+    </>
+  )
+}

@@ -1,0 +1,55 @@
+import { type Catalog, NO_ACTION } from './definition.ts'
+
+/** Messages about the recovery from a loss of hosts, and about the requests that it interrupts. */
+export const RECOVERY_MESSAGES = {
+  'finding.needs-successor': {
+    text: 'no host is named to take the place of {hosts}',
+    fix: 'name one with --with, or add --shrink to go on with the hosts that remain',
+  },
+  'finding.recovery-restores': {
+    text: '{cluster} has no quorum without {hosts}, so its newest snapshot is restored on {host}',
+    fix: 'approve this plan only if {hosts} will stay off',
+  },
+  'finding.takes-name': {
+    text: '{successor} is {host} after a reinstall, and takes over its name, its labels and the name of its Node. The old record of the host becomes {renamed}',
+    fix: NO_ACTION,
+  },
+  'why.node.reinstalled':
+    "the Node of {host} is from before its reinstall, and k3s wouldn't accept its new password",
+  'wait.claim-outcomes': 'the volumes of the lost hosts: {reason}',
+  'wait.claim-outcomes.ends': 'each claim has the outcome that the plan gave it',
+  'volumes.started-empty': 'gave {claims} in cluster {cluster} an empty volume',
+  'finding.volume-starts-empty': {
+    text: '{claim} is deleted, and created again with an empty volume on {host}',
+    fix: NO_ACTION,
+  },
+  'finding.volume-no-room': {
+    text: 'no host has room for the {size} of {claims}',
+    fix: 'free some space or add a host; or choose one anyway with --onto',
+  },
+  'finding.volumes-to-start-empty': {
+    text: "the data of {claims} in {cluster} is lost, and has no backup, so its pods can't start: {reason}",
+    fix: "if the data won't come back, delete the claim and start it empty with drover volume restore {cluster} {names} --empty",
+    condition: {
+      type: 'BackupRecent',
+      reason: 'VolumeLost',
+      command: 'drover volume restore {cluster} {names} --empty',
+    },
+  },
+
+  'run.interrupts-request': 'this interrupts the {kind} of run {run}, which continues afterwards',
+  'run.continues-request': 'continuing the {kind} that run {run} had begun',
+  'run.continues-recovery': 'continuing the recovery from the loss of {hosts}',
+  'finding.interrupts-request': {
+    text: 'this interrupts the {kind} of run {run}, which continues afterwards',
+    fix: 'nothing to do; to end it instead: drover cancel {run}',
+  },
+  'finding.request-waits': {
+    text: "the {kind} of run {run} was interrupted, and continues when the cluster's other work is done",
+    fix: 'nothing to do; to end it instead: drover cancel {run}',
+  },
+  'finding.request-blocked': {
+    text: "the interrupted {kind} of run {run} can't continue: {why}",
+    fix: 'fix that, and it continues by itself; or end it with drover cancel {run}',
+  },
+} satisfies Catalog
