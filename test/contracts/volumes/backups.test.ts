@@ -73,6 +73,16 @@ describe('scheduled backups', () => {
     expect(copiedSnapshots()).toHaveLength(2)
   })
 
+  it("continue while a database restore isn't confirmed, and none expires", async () => {
+    await apply('volumeBackups: { keep: 1, keepDaily: 0 }')
+    await untilState('saved')
+    await site.restart(restartAsTakeover)
+    await site.awaitIdle()
+    for (const _ of [1, 2]) await site.nextBackup(8 * 24 * HOUR_MS)
+    await site.awaitIdle()
+    expect((await volume()).backups).toHaveLength(3)
+  })
+
   it('alert at the third failure, and keep the earlier backups', async () => {
     await apply('volumeBackups: true')
     const { backups } = await backUp()

@@ -7,7 +7,7 @@ import type { Context } from '../../fleet/context.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { stepParamsOf } from '../../fleet/state/orders.ts'
 import { openRequests } from '../../fleet/state/queries.ts'
-import { isDbRestoreUnconfirmed } from '../../fleet/state/recovery.ts'
+import { isDbRestoreUnconfirmed, isRehearsal } from '../../fleet/state/recovery.ts'
 import { type CopyLocation, copyLocationsOf, fetchOf } from './volume-copies.ts'
 import type { VolumeStatus } from './volume-status.ts'
 import { type ClusterVolumes, type VolumeBackup, volumesOf, volumeStatesOf } from './volume-state.ts'
@@ -119,18 +119,17 @@ export const volumeInputOf = (
   const { state } = context
   const volumes = volumesOf(state, cluster)
   const { repository, work, read } = volumes
-  const isConfirmed = !isDbRestoreUnconfirmed(state)
   return {
     now: context.now(),
     repository: volumes,
     copies: hostCopyStateOf(state).placements === null ? null : copiesOf(state, cluster),
-    mayDelete: isConfirmed && mayGoAhead(state, cluster.name, 'backup-expiry'),
+    mayDelete: !isDbRestoreUnconfirmed(state) && mayGoAhead(state, cluster.name, 'backup-expiry'),
     claims: statuses.map((status) => claimStateOf(state, cluster, status)),
     grace: gracePeriodOf(context, cluster, 'volumes'),
     needed: snapshotsBeingRestored(state, cluster),
     may: {
       backUp: work === null && read?.error === null && backupHoldOf(context, cluster) === null,
-      followSchedule: isConfirmed,
+      followSchedule: !isRehearsal(state),
       stopWorkloads: volumes.startFailure === undefined,
       maintain:
         work === null &&
