@@ -138,6 +138,17 @@ describe.runIf(hasKubernetes('steps for Nodes'))('steps for Nodes', () => {
     expect(await cluster.get(`${leases}/k3s-etcd`)).toMatchObject({ spec: { holderIdentity: '' } })
   })
 
+  it('node.delete releases the Lease of a third server that a snapshot has brought back', async () => {
+    const path = `${LEASES}/kube-system/leases/k3s` as const
+    await cluster.change('POST', '/api/v1/nodes', { metadata: { name: 'old' } })
+    await cluster.change('PATCH', path, {
+      spec: { holderIdentity: 'gone', renewTime: '2020-01-01T00:00:00.000000Z' },
+    })
+    const { runStep } = cluster.hostOf('one')
+    expect(await runStep('node.delete', { node: 'old', role: 'agent' })).toMatchObject({ type: 'DONE' })
+    expect(await cluster.get(path)).toMatchObject({ spec: { holderIdentity: '' } })
+  })
+
   it("k3s.start gives a server's Node its new address", async () => {
     const path = '/api/v1/nodes/one'
     const one = cluster.hostOf('one')

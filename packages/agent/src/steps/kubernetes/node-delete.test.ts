@@ -55,11 +55,55 @@ describe('node.delete', () => {
     ])
   })
 
+  /** Deletes the Node of an agent. Returns the Leases that were released, and how long the step has paused. */
+  const deleteWithLeases = async (leaseOf: (name: string) => object | undefined) => {
+    const root = await fresh('node.delete')
+    const seen = fakeHostAt(root, ({ url }) => {
+      const lease = leaseOf(url.split('/leases/')[1] ?? '')
+      return lease && { status: 200, body: JSON.stringify(lease) }
+    })
+    const result = { released: [] as string[], pausedMs: 0 }
+    const host = {
+      ...withHostOverrides(seen, {
+        kube: { change: async ({ path }) => (result.released.push(path.split('/leases/')[1] ?? ''), null) },
+      }),
+      pause: async (ms: number) => void (result.pausedMs += ms),
+    }
+    const typical = orderForCase('node.delete') as TypedOrder<'node.delete'>
+    const order = { ...typical, params: { ...typical.params, role: 'agent' as const } }
+    expect(await executeStepOnFakeHost({ root, order, host })).toMatchObject({ type: 'DONE' })
+    return result
+  }
+  const lease = (holderIdentity: string, ageMs: number, resourceVersion = 1) => ({
+    metadata: { resourceVersion: String(resourceVersion) },
+    spec: { holderIdentity, renewTime: new Date(Date.now() - ageMs).toISOString() },
+  })
+
+  it('releases the Lease of any server that has stopped renewing it, but not of one whose clock is behind', async () => {
+    let renewals = 0
+    const { released } = await deleteWithLeases((name) => {
+      if (name === 'k3s-etcd') return lease('three', 3_600_000)
+      return name === 'k3s' ? lease('one', 3_600_000, (renewals += 1)) : undefined
+    })
+    expect(released).toEqual(['k3s-etcd'])
+  })
+
+  it.each([
+    ['has long been silent', 3_600_000, 0],
+    ['has just been running', 5000, 5000],
+  ])("watches for the Node's return only if that can happen: its kubelet %s", async (_, ageMs, pausedMs) => {
+    const leases = new Map([
+      ['two', lease('two', ageMs)],
+      ['k3s', lease('one', 1000)],
+    ])
+    expect(await deleteWithLeases((name) => leases.get(name))).toEqual({ released: [], pausedMs })
+  })
+
   it('fails when the Node reappears because k3s is still running on its host', async () => {
     const root = await fresh('node.delete')
     let requests = 0
-    const host = fakeHostAt(root, () => {
-      requests += 1
+    const host = fakeHostAt(root, ({ url }) => {
+      if (url.endsWith('/nodes/two')) requests += 1
       if (requests === 4) updateHostState(root, (state) => void (state.nodes['two'] = false))
       return undefined
     })

@@ -77,35 +77,58 @@ const deleteSnapshotRecords = async (host: HostWriter, node: string): Promise<vo
 
 const LeaseSchema = z.object({
   metadata: z.object({ resourceVersion: z.string() }),
-  spec: z.object({ holderIdentity: z.string() }),
+  spec: z.object({ holderIdentity: z.string().default(''), renewTime: z.string().default('') }),
 })
+type Lease = z.infer<typeof LeaseSchema>
+
+/** How long k3s's Leases last. That of a kubelet lasts 40 s. */
+const LEASE_MS = 45_000
+/** k3s renews its Leases every 2 s. */
+const RENEWAL_WAIT_MS = 3000
+
+const leasePathOf = (namespace: string, name: string) =>
+  `/apis/coordination.k8s.io/v1/namespaces/${namespace}/leases/${name}` as const
+
+const readLease = (host: HostReader, path: ReturnType<typeof leasePathOf>): Promise<Lease | null> =>
+  readObject(host, path, LeaseSchema).catch(nullIfUnavailable)
+
+const isExpired = (lease: Lease | null): boolean =>
+  Date.now() - Date.parse(lease?.spec.renewTime ?? '') > LEASE_MS
 
 /**
- * The controllers behind a Node's finalizers run on the holder of these Leases. After a restore, that may be
- * the very server that is deleted, and k3s would wait 45 s for them to expire.
+ * The controllers behind every Node's finalizers run on the holder of these Leases. After a restore, that may
+ * be a server that is gone, and k3s would wait 45 s from its own start, however old the last renewal is.
  */
-const releaseLeases = async (host: HostWriter, node: string): Promise<void> => {
-  for (const name of ['k3s', 'k3s-etcd']) {
-    const path = `/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/${name}` as const
-    const lease = await readObject(host, path, LeaseSchema).catch(nullIfUnavailable)
-    if (lease?.spec.holderIdentity === node)
-      await host.kube.change({
-        method: 'PATCH',
-        path,
-        body: { metadata: lease.metadata, spec: { holderIdentity: '' } },
-      })
+const releaseLease = async (host: HostWriter, name: string, node: string): Promise<void> => {
+  const path = leasePathOf('kube-system', name)
+  const lease = await readLease(host, path)
+  if (lease === null || lease.spec.holderIdentity === '') return
+  if (lease.spec.holderIdentity !== node) {
+    if (!isExpired(lease)) return
+    // The holder's clock may be behind, and a k3s that loses its Lease exits.
+    await host.pause(RENEWAL_WAIT_MS)
+    if ((await readLease(host, path))?.metadata.resourceVersion !== lease.metadata.resourceVersion) return
   }
+  await host.kube.change({
+    method: 'PATCH',
+    path,
+    body: { metadata: lease.metadata, spec: { holderIdentity: '' } },
+  })
 }
 
-const apply = async (host: HostWriter, context: Context): Promise<{ seconds: number }> => {
+/** `wasSilent`: the Node's kubelet had stopped long before. */
+const ReceiptSchema = z.object({ seconds: z.int().default(0), wasSilent: z.boolean().default(false) })
+
+const apply = async (host: HostWriter, context: Context): Promise<z.infer<typeof ReceiptSchema>> => {
   const began = context.elapsed()
   const { node, role } = context.params
-  if (role === 'server') await releaseLeases(host, node)
+  const wasSilent = isExpired(await readLease(host, leasePathOf('kube-node-lease', node)))
+  await Promise.all(['k3s', 'k3s-etcd'].map((name) => releaseLease(host, name, node)))
   await deleteNode(host, node)
   if (role === 'server') await deleteSnapshotRecords(host, node)
   await kubectlDelete(host, ['secret', `${node.toLowerCase()}.node-password.k3s`, '-n', 'kube-system'])
   if (context.params.longhorn === true) await deleteLonghornNode(host, context)
-  return { seconds: Math.round((context.elapsed() - began) / 1000) }
+  return { seconds: Math.round((context.elapsed() - began) / 1000), wasSilent }
 }
 
 /**
@@ -115,18 +138,23 @@ const apply = async (host: HostWriter, context: Context): Promise<{ seconds: num
 const VERIFY_POLLS = 5
 
 const verify: StepModule<'node.delete'>['verify'] = async (host, { params }, receipt) => {
+  const { seconds, wasSilent } = ReceiptSchema.parse(receipt ?? {})
   const node = await poll(
     host,
-    { intervalMs: 1000, retries: VERIFY_POLLS, until: (last) => last !== null && last.is !== 'absent' },
+    {
+      intervalMs: 1000,
+      retries: VERIFY_POLLS,
+      until: (last) => last !== null && (wasSilent || last.is !== 'absent'),
+    },
     () => host.kube.node(params.node),
   )
   if (node !== null && node.is !== 'absent')
     throw new DroverError('node.delete', `Node ${params.node} is back: k3s is still running on its host`)
   if (node === null) throw new DroverError('node.delete', `can't tell whether Node ${params.node} is gone`)
-  return z.strictObject({ seconds: z.int() }).parse(receipt ?? { seconds: 0 })
+  return { seconds }
 }
 
-/** Deletes the Node of a host that has left, and checks for a few seconds that it doesn't come back. */
+/** Deletes the Node of a host that has left. If it was alive just now, this checks that it doesn't come back. */
 export const nodeDeleteStep: StepModule<'node.delete'> = {
   kind: 'node.delete',
   check,
