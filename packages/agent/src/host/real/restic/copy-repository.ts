@@ -18,12 +18,10 @@ import { nullIfMissing } from '../errno.ts'
 import { createRepositoryClient, type RepositoryClient } from './repository-client.ts'
 
 const listFiles = async (folder: string): Promise<Map<string, number>> => {
-  const sizes = new Map<string, number>()
-  for (const path of (await nullIfMissing(readdir(folder, { recursive: true }))) ?? []) {
-    const file = repositoryFileAt(path)
-    if (file !== null) sizes.set(file, (await stat(join(folder, path))).size)
-  }
-  return sizes
+  const paths = (await nullIfMissing(readdir(folder, { recursive: true }))) ?? []
+  const withSize = async (file: string) =>
+    [file, (await stat(join(folder, repositoryPathOf(file)))).size] as const
+  return new Map(await Promise.all(paths.flatMap((path) => repositoryFileAt(path) ?? []).map(withSize)))
 }
 
 const download = async (client: RepositoryClient, folder: string, file: string): Promise<void> => {
