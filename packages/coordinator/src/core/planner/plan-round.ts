@@ -27,7 +27,7 @@ import { labelNodes } from './host-setup/label-nodes.ts'
 import { rejoinAfterAddressChange } from './membership/rejoin-after-address-change.ts'
 import { removeFirewall } from './firewall/remove-firewall.ts'
 import { removeLostHosts } from './membership/replace-host-remove-lost.ts'
-import { cleanUpReturnedServer, removeMembers } from './membership/remove-members.ts'
+import { cleanUpReturnedAgents, cleanUpReturnedServer, removeMembers } from './membership/remove-members.ts'
 import {
   hasSettingsToMerge,
   mergeKeptSettings,
@@ -113,6 +113,7 @@ const RULES: readonly Rule[] = [
   awaitRecheck,
   changeRoles,
   cleanUpReturnedServer,
+  cleanUpReturnedAgents,
   removeMembers,
   // Install add-ons, one at a time.
   installPackages,

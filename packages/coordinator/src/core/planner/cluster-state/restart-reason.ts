@@ -47,6 +47,10 @@ export const reportedFaultOf = (input: PlannerInput, member: Member): Repairable
 export const restartReasonOf = (input: PlannerInput, member: Member): RepairableFault | null =>
   member.own.drift.start === 'old' ? reportedFaultOf(input, member) : null
 
+/** True if k3s is down or has a fault, so that its start waits for no upgrade's window or health gate. */
+export const isRestartRepair = (input: PlannerInput, member: Member): boolean =>
+  !isK3sRunning(member.own.k3s) || restartReasonOf(input, member) !== null
+
 /** True if a running k3s needs the k3s.start step to restart it, enable it or restore its node password. */
 export const needsRepair = (input: PlannerInput, member: Member): boolean => {
   const { k3s, nodePassword } = member.own

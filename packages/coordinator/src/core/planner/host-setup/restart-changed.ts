@@ -3,6 +3,7 @@ import { isApiUp, otherNonVoters, preferredServerOf } from '../cluster-state/ser
 import { isOnEtcd } from '../cluster-state/datastore.ts'
 import { firstServerOf, type Member } from '../cluster-state/members.ts'
 import { isOldClusterServing } from '../cluster-state/old-members.ts'
+import { pendingBindingsOf } from '../requests.ts'
 import { drainBeforeUpgradeAction } from '../upgrade/drain.ts'
 import { drainOrderOf } from '../cluster-state/orders-in-flight.ts'
 import {
@@ -44,7 +45,7 @@ const decide = (input: PlannerInput): RuleResult => {
   if (
     due.some(({ role }) => role === 'agent') &&
     firstServer !== undefined &&
-    (!isApiUp(input) || isOldClusterServing(input))
+    (!isApiUp(input) || isOldClusterServing(input) || pendingBindingsOf(input).length > 0)
   )
     return ruleResult([], [...waits, waitForApi(preferredServerOf(input, firstServer))])
   const next = decideForEachMember(input, due, (member) => restart(input, member))

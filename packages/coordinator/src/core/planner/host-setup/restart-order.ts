@@ -11,6 +11,7 @@ import { isBeingConfigured } from '../cluster-state/orders-in-flight.ts'
 import { upgradeHealthWaits } from '../upgrade/await-upgraded.ts'
 import { agentRestartBatchOf } from '../upgrade/batch.ts'
 import { hasPendingUpgrade, hasPendingVersionChange } from '../cluster-state/host-state.ts'
+import { isRestartRepair } from '../cluster-state/restart-reason.ts'
 import { membersWaitingForWindow, waitForMaintenanceWindow } from '../upgrade/maintenance-window.ts'
 import { skippedAgentWait } from '../waits/wait-skipped-agent.ts'
 import { waitForMatchingCa } from '../waits/wait.ts'
@@ -56,39 +57,53 @@ const serverToRenewFirst = (input: PlannerInput, agent: Member): Member | undefi
 export const serverToRestartFirst = (input: PlannerInput, agent: Member): Member | undefined =>
   serverToRenewFirst(input, agent) ?? serverToUpdateFirst(input, agent)
 
+const isOutOfService = (input: PlannerInput, agent: Member): boolean =>
+  agent.external.isMoving === true || agent.own.k3s?.wasActive !== true || isRestartRepair(input, agent)
+
 const serverToUpdateFirst = (input: PlannerInput, agent: Member): Member | undefined => {
   const { k3s, binary } = agent.own
   const isSame = (k3s?.runs ?? binary?.version) === binary?.version
   if (k3s?.wasActive === true && isSame && !hasOutdatedSharedSettings(input, agent)) return undefined
   return currentServersOf(input)
     .filter(({ own }) => own.k3s?.wasActive === true)
-    .filter((server) => !(agent.external.isMoving === true && acceptsNewerJoiner(input, server)))
+    .filter((server) => !(isOutOfService(input, agent) && acceptsNewerAgent(input, server)))
     .find((server) => isOlder(server, agent) || isLagging(input, server))
 }
 
-/**
- * True if a new server, or an agent at a new address, may join with the newer k3s version before this server
- * is upgraded. That is allowed when the versions are compatible and the upgrade is waiting for its
- * maintenance window, which may take days, or for a third voter.
- */
-const acceptsNewerJoiner = (input: PlannerInput, server: Member): boolean => {
-  const { runs } = server.own.k3s ?? {}
-  const isCompatible =
-    runs !== undefined && canDowngradeInPlace({ from: input.spec.k3s.version, to: runs }, isOnEtcd(input))
-  if (!isCompatible) return false
-  return waitsForWindow(input, server) || awaitsThirdVoter(input, server)
-}
+const runsCompatibleVersion = (input: PlannerInput, { own: { k3s } }: Member): boolean =>
+  k3s?.runs !== undefined &&
+  canDowngradeInPlace({ from: input.spec.k3s.version, to: k3s.runs }, isOnEtcd(input))
 
-/** Restarting one of two voters would cost the quorum. */
-const awaitsThirdVoter = (input: PlannerInput, server: Member): boolean => {
+/**
+ * True if an agent that is out of service may start before this server is upgraded, because that upgrade is
+ * held up, perhaps for days. Kubernetes allows a kubelet a newer patch release, but no newer minor version.
+ */
+const acceptsNewerAgent = (input: PlannerInput, server: Member): boolean =>
+  runsCompatibleVersion(input, server) &&
+  (acceptsNewerServer(input, server) ||
+    (isSubjectToGate(input, server) && upgradeHealthWaits(input, false).some(({ kind }) => kind !== 'order')))
+
+/**
+ * True if a new server may join with the newer k3s version before this server is upgraded. The replacement of
+ * a lost server always may. Any other needs a compatible version, and an upgrade that waits for its window or
+ * for a third voter: restarting one of two voters would cost the quorum.
+ */
+const acceptsNewerServer = (input: PlannerInput, server: Member): boolean => {
   const servers = remainingMembersOf(input, 'server')
-  return (
+  const isJoinPending =
     hasPendingUpgrade(server) &&
     server.membership === 'voter' &&
-    servers.filter(({ membership }) => membership === 'voter').length === 2 &&
     servers.some(({ membership, online }) => membership === 'none' && online.value)
+  if (isJoinPending && Object.values(input.resolved.lost ?? {}).some(({ role }) => role === 'server'))
+    return true
+  const voters = servers.filter(({ membership }) => membership === 'voter').length
+  return (
+    runsCompatibleVersion(input, server) && (waitsForWindow(input, server) || (isJoinPending && voters === 2))
   )
 }
+
+const isSubjectToGate = (input: PlannerInput, member: Member): boolean =>
+  hasPendingVersionChange(member) && !isRestartRepair(input, member)
 
 /**
  * True if an agent needn't wait for its restart batch: its k3s is already down, it isn't being upgraded, and
@@ -107,7 +122,7 @@ const hasNothingToLose = (input: PlannerInput, agent: Member): boolean =>
  */
 const precedesJoins = (input: PlannerInput, server: Member): boolean =>
   missingPrerequisites(input, server) === null &&
-  !acceptsNewerJoiner(input, server) &&
+  !acceptsNewerServer(input, server) &&
   (server.membership !== 'voter' ||
     remainingMembersOf(input, 'server').every(
       ({ membership }) => membership === 'voter' || membership === 'none',
@@ -159,7 +174,8 @@ type DueRestarts = { readonly due: readonly Member[]; readonly waits: readonly W
 
 /**
  * Returns the hosts that may restart now. Version upgrades go ahead only within the maintenance window and
- * while every upgraded host is healthy. Offline agents restart when they are back.
+ * while every upgraded host is healthy, unless the restart is a repair. Offline agents restart when they are
+ * back.
  */
 const dueRestarts = (input: PlannerInput): DueRestarts => {
   const all = remainingMembersOf(input).filter(
@@ -172,7 +188,7 @@ const dueRestarts = (input: PlannerInput): DueRestarts => {
   return {
     due: changed.filter(
       (member) =>
-        !waitingForWindow.includes(member) && (upgradeWaits.length === 0 || !hasPendingVersionChange(member)),
+        !waitingForWindow.includes(member) && (upgradeWaits.length === 0 || !isSubjectToGate(input, member)),
     ),
     waits: [
       ...(waitingForWindow.length === 0 ? [] : [waitForMaintenanceWindow(input, waitingForWindow)]),

@@ -88,8 +88,7 @@ export const decideRemoval = (input: PlannerInput, leaver: Member): HostDecision
 }
 
 /** Picks a tenth of the agents, at least one. Agents whose removal has begun come first. */
-const nextAgentBatch = (input: PlannerInput): readonly Member[] => {
-  const leaving = byProgress(input, 'agent')
+const nextAgentBatch = (input: PlannerInput, leaving: readonly Member[]): readonly Member[] => {
   const available = leaving.filter(
     (leaver) => isReachable(input, leaver) || !hasClusterFiles(leaver, input.spec.cluster),
   )
@@ -115,18 +114,19 @@ const byProgress = (input: PlannerInput, role: Member['role']): readonly Member[
 export const removeMembers: Rule = {
   independent: false,
   decide: (input) => {
-    const leaving = [...nextAgentBatch(input), ...byProgress(input, 'server').slice(0, 1)]
+    const leaving = [
+      ...nextAgentBatch(input, byProgress(input, 'agent')),
+      ...byProgress(input, 'server').slice(0, 1),
+    ]
     return collectDecisions(leaving.map((leaver) => decideRemoval(input, leaver)))
   },
 }
 
-/** True for a permanently lost host that is back, and that neither etcd nor Kubernetes knows any more. */
-const hasReturned = (input: PlannerInput, { id, online, external }: Member): boolean =>
-  Object.hasOwn(input.resolved.lost ?? {}, id) &&
-  isLeaving(input, id) &&
-  online.value &&
-  external.node === 'absent' &&
-  external.listed === 'none'
+const hasReturned = (input: PlannerInput, { id, online }: Member): boolean =>
+  Object.hasOwn(input.resolved.lost ?? {}, id) && isLeaving(input, id) && online.value
+
+const isForgotten = ({ external }: Member): boolean =>
+  external.node === 'absent' && external.listed === 'none'
 
 /**
  * Cleans up a replaced server that has come back. That can't affect the cluster, so it waits neither for a
@@ -135,7 +135,19 @@ const hasReturned = (input: PlannerInput, { id, online, external }: Member): boo
 export const cleanUpReturnedServer: Rule = {
   independent: true,
   decide: (input) => {
-    const server = membersOf(input, 'server').find((member) => hasReturned(input, member))
+    const server = membersOf(input, 'server').find((one) => hasReturned(input, one) && isForgotten(one))
     return collectDecisions(server !== undefined && isApiUp(input) ? [decideRemoval(input, server)] : [])
+  },
+}
+
+/**
+ * Removes the replaced agents that have come back. Their pods run a second time, so this waits for no
+ * upgrade.
+ */
+export const cleanUpReturnedAgents: Rule = {
+  independent: true,
+  decide: (input) => {
+    const returned = byProgress(input, 'agent').filter((agent) => hasReturned(input, agent))
+    return collectDecisions(nextAgentBatch(input, returned).map((agent) => decideRemoval(input, agent)))
   },
 }

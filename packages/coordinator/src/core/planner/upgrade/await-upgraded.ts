@@ -8,7 +8,6 @@ import {
 } from '../cluster-state/members.ts'
 import { WAIT_LIMITS_MS, waitForApi, waitForStepInFlight } from '../waits/wait.ts'
 import { isPreRestoreMember } from '../cluster-state/old-members.ts'
-import { isRestoring } from '../requests.ts'
 import { hasStartOrder } from '../cluster-state/orders-in-flight.ts'
 
 /** True if the host's k3s has been started with the spec's version. */
@@ -95,8 +94,6 @@ const awaitServers = (input: PlannerInput): readonly Wait[] =>
  */
 export const upgradeHealthWaits = (input: PlannerInput, isLast: boolean): readonly Wait[] => {
   const firstServer = firstServerOf(input)
-  // After a restore or a move, no host can be healthy until the first server has started.
-  if (firstServer?.membership === 'stopped' && isRestoring(input)) return []
   // A server that has left etcd or missed a move joins only after the others' restarts, so they can't wait
   // for it.
   const upgraded = remainingMembersOf(input).filter(

@@ -11,6 +11,7 @@ import { certificateRotation } from '../desired-state/rotation.ts'
 import { hasPendingUpgrade } from '../cluster-state/host-state.ts'
 import type { Member } from '../cluster-state/members.ts'
 import { idsOf } from '../cluster-state/names.ts'
+import { isRestartRepair } from '../cluster-state/restart-reason.ts'
 
 const WINDOW_WAIT_KEY = 'window@upgrade'
 
@@ -56,11 +57,12 @@ const isRenewal = (input: PlannerInput, member: Member): boolean =>
   )
 
 /**
- * Only a running k3s can wait for the window. A host that is down, already drained, being downgraded or
- * moving to a new address restarts immediately.
+ * Only a working k3s can wait for the window. A host that is down, faulty, already drained, being downgraded
+ * or moving to a new address restarts immediately.
  */
 const mayWait = (input: PlannerInput, member: Member): boolean =>
   member.own.k3s?.state === 'active' &&
+  !isRestartRepair(input, member) &&
   member.external.drained !== true &&
   member.external.isMoving !== true &&
   (hasPendingUpgrade(member) || isRenewal(input, member))
