@@ -11,11 +11,12 @@ import type { SshHost } from '../up/check-hosts.ts'
 import { ipOf } from '../up/choose-addresses.ts'
 import type { Session } from '../up/session.ts'
 import { requireSuccess } from './backup-source.ts'
+import { BLOCK_NETWORK_VOLUMES, describeBlockedVolumes } from './network-volumes.ts'
 import type { SiteOptions } from './options.ts'
 import { changeSpec, type ClusterOnSite } from './restore-cluster.ts'
 
 const WORKLOADS_WARNING = `With --workloads, the copy's pods run with their real secrets. They may send mail, charge cards, change DNS
-records or write to outside databases, as the real ones do.\n`
+records or write to outside databases, as the real ones do. They get no network volumes.\n`
 
 export const confirmWorkloads = async (session: Session, { workloads, yes }: SiteOptions): Promise<void> => {
   if (workloads !== true) return
@@ -70,6 +71,9 @@ for space in $(k3s kubectl get daemonsets -A -o wide | awk '/metallb/ && !seen[$
 done`
 
 export const startWorkloads = async (session: Session, host: SshHost, site: ClusterOnSite): Promise<void> => {
+  const blocked = await host.root.run(BLOCK_NETWORK_VOLUMES)
+  requireSuccess(session, "the real site's network volumes can't be blocked, so no pod was started", blocked)
+  site.io.out(describeBlockedVolumes(blocked.stdout))
   requireSuccess(
     session,
     "the virtual IP and MetalLB can't be turned off",
