@@ -1,14 +1,23 @@
-import type { ClusterSpec, HostFacts, HostId, InFlightOrder, PlannerInput } from '@drover/protocol'
+import {
+  type ClusterSpec,
+  type HostFacts,
+  type HostId,
+  type InFlightOrder,
+  type PlannerInput,
+  STEPS,
+} from '@drover/protocol'
 import { buildHost } from '@drover/test/kit/builders/host.ts'
 import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
 import { convergedPlannerInput, withFacts } from '@drover/test/kit/builders/member.ts'
 import { buildPlannerInput } from '@drover/test/kit/builders/planner-input.ts'
+import { buildRequest } from '@drover/test/kit/builders/request.ts'
 import { plannedActions, plannedWaits } from '@drover/test/kit/builders/round-summary.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { describe, expect, it } from 'vitest'
 import { buildPlan } from '../../reconciler/build-plan.ts'
 import { hostNameOf } from '../cluster-state/names.ts'
 import { planRound } from '../plan-round.ts'
+import { restartOutdatedK3s } from './restart-changed.ts'
 
 const OLD = 'v1.36.1+k3s1'
 const NEW = 'v1.36.2+k3s1'
@@ -310,4 +319,17 @@ describe('draining during an upgrade', () => {
     const next = withFacts(two, { [hostIdOf('w11')]: cordoned('drover') })
     expect(plannedActions(next)).toEqual(['k3s.start w11', 'node.drain one for w12'])
   })
+})
+
+it('after a restore, a stopped agent with a new version starts only once the claims have their volumes', () => {
+  const upgraded = upgrading({}, SERVERS)
+  const input = withFacts(upgraded, { [hostIdOf('w10')]: k3sOf(upgraded, 'w10', { state: 'stopped' }) })
+  const restore = { snapshot: 'first', sha256: 'c'.repeat(64) }
+  const startsWith = (bindings: unknown): boolean =>
+    restartOutdatedK3s.decide({
+      ...input,
+      requests: [buildRequest('restore', { ...restore, bindings } as typeof restore)],
+    }).kind === 'act'
+  expect(startsWith([])).toBe(true)
+  expect(startsWith(STEPS['volume.rebind'].example.bindings)).toBe(false)
 })
