@@ -179,6 +179,11 @@ export type LostHost = {
   readonly unasked?: true
   /** If it returns, k3s is uninstalled without its volumes. */
   readonly keepsVolumes?: true
+  /**
+   * Set for a host that a restore has replaced. It is a free host, and its data may be newer than the backup,
+   * so if it returns, k3s and its pods are only stopped.
+   */
+  readonly onlyStops?: true
 }
 
 /** How the cluster knows a host. Optional fields are omitted when they don't apply. */
@@ -300,6 +305,11 @@ export type ResolvedConfig = {
   readonly memoryReserves?: Readonly<Record<HostId, MemoryReserve>>
   /** How each add-on's chart is installed. Omitted if there is none, and by releases before 0.7.0. */
   readonly charts?: Readonly<Record<string, ResolvedChart>>
+  /**
+   * Manifest files that stay as the servers have them, because an automatic run had no approval to change
+   * them. The next spec that a person applies ends that. Omitted when empty.
+   */
+  readonly keptManifests?: readonly string[]
   /** etcd's heartbeat and election timing. Omitted for SQLite. */
   readonly etcd?: EtcdTiming
   /** Omitted if the spec has no firewall. */

@@ -18,6 +18,7 @@ import { isDbRestoreUnconfirmed } from '../../fleet/state/recovery.ts'
 import { policyFailure } from '../../fleet/state/tasks.ts'
 import { approvePlan } from '../../clusters/plans/approve-plan.ts'
 import type { StoredPlan } from '../../clusters/plans/create-plan.ts'
+import { checkDeletions, readUnfinishedPlans, spareAddons } from './review-deletions.ts'
 
 const hasManualChanges = ({ drift, k3s }: ReportedFacts): boolean =>
   [drift.binary, drift.files, drift.datastore, k3s?.disabled].some((change) => change !== undefined)
@@ -103,15 +104,21 @@ const findNetworkRisk = ({ clusters }: FleetState, plan: Plan): string | null =>
   return risk === undefined ? null : `${risk}: review it with drover apply ${plan.cluster}`
 }
 
+const findRiskToHosts = (state: FleetState, plan: Plan): string | null =>
+  findNetworkRisk(state, plan) ?? findUndoneManualChange(state, plan)
+
 const withRemedy = (message: Message): string =>
   [formatMessage(message), remedyFor(message)].filter((part) => part !== null).join(': ')
 
-type PlanWithPrecondition = Pick<AutomaticChange, 'plan' | 'precondition'>
+type PlanWithPrecondition = Pick<AutomaticChange, 'plan' | 'precondition'> & {
+  /** The approved plans whose work it continues. It may delete what they named. */
+  readonly approved?: readonly Plan[]
+}
 
 /** Returns the plan if a policy may approve it, and otherwise the reason why not. */
 export const approvablePlan = async (
   state: FleetState,
-  { plan, precondition }: PlanWithPrecondition,
+  { plan, precondition, approved = [] }: PlanWithPrecondition,
 ): Promise<StoredPlan | string> => {
   const result = await plan()
   if (typeof result === 'string') return result
@@ -120,12 +127,25 @@ export const approvablePlan = async (
     return `only an admin may change ${adminOnly}: review it with drover apply ${cluster}`
   const fatal = result.plan.findings.find(({ level }) => level === 'fatal')
   return fatal === undefined
-    ? (findUndonePatch(result.plan) ??
+    ? (checkDeletions(state, result.plan, approved) ??
+        findUndonePatch(result.plan) ??
         precondition?.(result.plan) ??
-        findNetworkRisk(state, result.plan) ??
-        findUndoneManualChange(state, result.plan) ??
+        findRiskToHosts(state, result.plan) ??
         result)
     : withRemedy(fatal.said)
+}
+
+const planAutomaticChange = async (
+  context: PolicyDeps,
+  cluster: string,
+  change: AutomaticChange,
+): Promise<StoredPlan | string> => {
+  const approved = await readUnfinishedPlans(context, cluster)
+  const plan = async (): Promise<StoredPlan | string> => {
+    const planned = await change.plan()
+    return typeof planned === 'string' ? planned : spareAddons(context, planned, approved)
+  }
+  return approvablePlan(context.state, { ...change, plan, approved })
 }
 
 /**
@@ -140,7 +160,7 @@ export const planAndAutoApprove = async (
   const subject = { cluster: name, ...(change.host === undefined ? {} : { host: change.host }) }
   const findHold = (): string | null =>
     appliesSpec(change.kind) ? specHoldOf(context.state.specRuns.get(name)) : null
-  const result = findHold() ?? (await approvablePlan(context.state, change))
+  const result = findHold() ?? (await planAutomaticChange(context, name, change))
   if (typeof result === 'string') {
     if (change.blockedMessage !== undefined && result !== policyFailure(context.state, change.task, name))
       await context.emitEvent({ ...subject, at: context.now(), said: change.blockedMessage(result) })

@@ -9,6 +9,7 @@ import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { findUnlistedBinaries, hasUnapprovedBinary } from '../../hosts/releases/find-artifacts.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import { findUndoneManualChange } from '../policies/auto-approve.ts'
+import { checkDeletions, readUnfinishedPlans } from '../policies/review-deletions.ts'
 import { readApprovedPlan } from '../rollouts/kinds/apply.ts'
 import { planErrorsOf, planSpecText, type SpecToPlan } from '../rollouts/specs/plan-specs.ts'
 import { renderBox } from './render-box.ts'
@@ -102,9 +103,14 @@ export const planTarget = async (
   if (Array.isArray(planned)) return planned.map(({ text }) => text).join('; ')
   const [error] = planErrorsOf(planned.plan)
   if (error !== undefined) return error.text
+  const continued = [
+    ...(await readUnfinishedPlans(context, cluster)),
+    ...(approved === null ? [] : [approved]),
+  ]
   const present = state.clusters.get(cluster)?.resolved
   const reason =
     (await findNeedForReview(context, { fresh: planned.plan, approved, present })) ??
     (await findOperatorInput(context, subject, planned.plan))
-  return reason === null ? planned : `${reason}: to review that, apply the template again`
+  if (reason !== null) return `${reason}: to review that, apply the template again`
+  return checkDeletions(state, planned.plan, continued) ?? planned
 }

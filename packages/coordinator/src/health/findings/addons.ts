@@ -1,9 +1,17 @@
 import { type ClusterResponse, createMessage, type Finding, k3sAddonName } from '@drover/protocol'
+import { unrecordedAddonsOf } from '../../core/planner/addons/unrecorded-manifests.ts'
+import { ownFactsIn } from '../../fleet/state/own-facts.ts'
 import { finding } from '../../core/planner/finding.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { memberHostsOf } from '../../fleet/state/queries.ts'
 import { mayGoAhead } from '../../fleet/state/activity.ts'
+
+/** Until the spec is fully applied, its run explains why the servers have other add-ons. */
+const unrecordedAddonsIn = (state: FleetState, cluster: ClusterRow): readonly string[] =>
+  state.specRuns.get(cluster.name)?.state.kind === 'done'
+    ? unrecordedAddonsOf(cluster, ownFactsIn(state))
+    : []
 
 /**
  * Finds add-ons that aren't ready, and those changed by hand, which Drover doesn't revert automatically.
@@ -15,8 +23,10 @@ export const findAddonProblems = (
   addons: NonNullable<ClusterResponse['addons']>,
 ): readonly Finding[] => {
   if (!mayGoAhead(state, cluster.name, 'findings')) return []
-  return addons.flatMap(
-    ({ name, ready, said: message, changedOn, rolledBack, hasUpdate }): readonly Finding[] => {
+  const unrecorded = unrecordedAddonsIn(state, cluster)
+  const problems = addons
+    .filter(({ name }) => !unrecorded.includes(name))
+    .flatMap(({ name, ready, said: message, changedOn, rolledBack, hasUpdate }): readonly Finding[] => {
       const args = { cluster: cluster.name, name }
       if (changedOn.length > 0)
         return [
@@ -30,8 +40,10 @@ export const findAddonProblems = (
           ? createMessage('finding.addon-late', args)
           : createMessage('finding.addon-late.why', { ...args, why: message })
       return [finding('asks', why)]
-    },
-  )
+    })
+  const warn = (name: string): Finding =>
+    finding('asks', createMessage('finding.addon-unrecorded', { cluster: cluster.name, name }))
+  return [...unrecorded.map(warn), ...problems]
 }
 
 /** Reports each Helm chart that k3s can't install, according to the newest server report. */

@@ -44,6 +44,7 @@ export const STORED_RESOLVED_CONFIG: z.ZodType<ResolvedConfig> = storedObjectSch
   lost: storedMapSchema(z.looseObject({ role, at: number })).optional(),
   adopts: StringListSchema.optional(),
   forced: StringListSchema.optional(),
+  keptManifests: StringListSchema.optional(),
   move: z
     .looseObject({ servers: StringListSchema, log: z.looseObject({ term: number, index: number }) })
     .optional(),

@@ -63,6 +63,15 @@ export const ADDON_MESSAGES = {
     fix: 'to undo the change, run drover apply {cluster}; to keep the change, put it into the spec first',
     condition: { type: 'MatchesSpec', reason: 'AddonChanged', command: 'drover apply {cluster}' },
   },
+  'finding.addon-unrecorded': {
+    text: "the servers of {cluster} have a version of add-on {name} that the stored spec lacks, as after a restore of the coordinator's database",
+    fix: 'apply your newest spec file or template again. The stored spec would delete the objects that only this version has',
+    condition: { type: 'MatchesSpec', reason: 'AddonUnrecorded' },
+  },
+  'finding.addon-unrecorded.deleted': {
+    text: 'the servers have a version of add-on {name} that this spec lacks. This deletes the objects that only that version has, including all their data',
+    fix: 'to keep them, apply the spec or template that has that version instead',
+  },
   'finding.addon-data': {
     text: 'this deletes {what} of add-on {name}, including all their data',
     fix: 'back up what you need before you approve this plan',

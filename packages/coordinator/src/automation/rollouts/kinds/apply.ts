@@ -20,6 +20,7 @@ import type { ItemProgress, Obstacle, RolloutItem } from '../../../core/rollouts
 import type { StoredPlan } from '../../../clusters/plans/create-plan.ts'
 import { planSpec } from '../../../clusters/plans/plan-spec.ts'
 import { findUndoneManualChange } from '../../policies/auto-approve.ts'
+import { checkDeletions, readUnfinishedPlans } from '../../policies/review-deletions.ts'
 import { hostNameOf } from '../../../fleet/state/host-name.ts'
 import { isNoOpPlan } from '../../../clusters/plans/no-op-plan.ts'
 import { readPlanMetadata } from '../../../store/plan-notes.ts'
@@ -96,9 +97,15 @@ const runApprovedPlan = (
     throw error
   })
 
-const findExcess = ({ state }: Context, comparison: PlanComparison): string | null =>
-  findUnapprovedChange(comparison) ??
-  (addedActionsOf(comparison).length > 0 ? findUndoneManualChange(state, comparison.fresh) : null)
+const findExcess = async (context: Context, comparison: PlanComparison): Promise<string | null> => {
+  const { state } = context
+  const { approved, fresh } = comparison
+  return (
+    findUnapprovedChange(comparison) ??
+    (addedActionsOf(comparison).length > 0 ? findUndoneManualChange(state, fresh) : null) ??
+    checkDeletions(state, fresh, [approved, ...(await readUnfinishedPlans(context, fresh.cluster))])
+  )
+}
 
 const hasErrors = ({ findings }: Plan): boolean => findings.some(({ level }) => level === 'fatal')
 
@@ -125,7 +132,7 @@ const planAgain = async (context: Context, subject: ItemInRollout): Promise<Stor
     nameOf: (id: HostId) => hostNameOf(state, id),
   }
   const warning = findUnseenWarning(comparison)
-  const excess = findExcess(context, comparison)
+  const excess = await findExcess(context, comparison)
   const changes = changesSinceApproval(comparison)
   if (warning !== null) return notApproved(subject, warning, changes)
   if (excess === null) return fresh

@@ -1,5 +1,6 @@
 import {
   type AddonSpec,
+  canonicalJson,
   Capability,
   type ClusterSpec,
   createMessage,
@@ -7,6 +8,7 @@ import {
   formatMessage,
   formatNameList,
   type HostId,
+  type Json,
 } from '@drover/protocol'
 import {
   addonFindingsIn,
@@ -19,6 +21,7 @@ import {
 import type { ResolveInput } from '../cluster-state/resolve-input.ts'
 import { installedChartOf } from './check-chart-changes.ts'
 import { checkHandOvers, handedOverAddonsOf } from './hand-over.ts'
+import { unrecordedAddonsOf } from './unrecorded-manifests.ts'
 import { finding } from '../finding.ts'
 
 /** More findings than this would only clutter a plan. */
@@ -100,6 +103,16 @@ const checkTraefikCrds = (input: ResolveInput): readonly Finding[] => {
   return old.length === 0 ? [] : [finding('asks', createMessage('finding.traefik-crds', { hosts }))]
 }
 
+/** The spec's diff shows nothing for an add-on that only the servers have, or have in another version. */
+const checkUnrecorded = ({ spec, approved, previous, view }: ResolveInput): readonly Finding[] => {
+  if (approved === undefined || previous === null) return []
+  const textIn = ({ addons = [] }: ClusterSpec, file: string): string =>
+    canonicalJson(addons.filter(({ name }) => file === name || file.startsWith(`${name}-`)) as Json)
+  return unrecordedAddonsOf({ spec: approved, resolved: previous }, (id) => view.hosts[id]?.own)
+    .filter((name) => [textIn(approved, name), '[]'].includes(textIn(spec, name)))
+    .map((name) => finding('asks', createMessage('finding.addon-unrecorded.deleted', { name })))
+}
+
 const isChart = ({ manifest }: AddonSpec): boolean => manifest === undefined
 
 /** Objects removed from a spec are deleted. Warns if that deletes data, and says what stays of a chart. */
@@ -116,6 +129,7 @@ export const checkRemovedAddons = (input: ResolveInput): readonly Finding[] => {
   return [
     ...checkHandOvers(input),
     ...checkDataLoss(input),
+    ...checkUnrecorded(input),
     ...checkTraefikCrds(input),
     ...removed.flatMap((addon) => checkRemovedChart(input, addon)),
   ]

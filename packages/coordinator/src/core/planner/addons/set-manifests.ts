@@ -80,6 +80,9 @@ const isPrerequisiteOf = (name: string, other: string): boolean =>
 const dependsOn = (name: string, other: string): boolean =>
   isPrerequisiteOf(other, name) || (name.startsWith(`${other}-`) && !isPrerequisiteOf(name, other))
 
+const isKept = ({ resolved }: PlannerInput, name: string): boolean =>
+  resolved.keptManifests?.includes(name) === true
+
 /** Splits the servers' files that are no longer wanted by whether their objects are to stay. */
 const unwantedFiles = (
   input: PlannerInput,
@@ -87,7 +90,7 @@ const unwantedFiles = (
 ): Readonly<Record<'handedOver' | 'removed', readonly string[]>> => {
   const wanted = new Set(desiredManifests(input).map(({ name }) => name))
   const present = new Set(servers.flatMap(({ own }) => Object.keys(own.manifests)))
-  const unwanted = [...present].filter((name) => !wanted.has(name)).toSorted()
+  const unwanted = [...present].filter((name) => !wanted.has(name) && !isKept(input, name)).toSorted()
   const isHandedOver = (name: string): boolean =>
     handedOverAddonsOf(input.spec).some((addon) => isFileOf(addon, name))
   return {
@@ -183,7 +186,9 @@ const decide = (input: PlannerInput): RuleResult => {
     input,
     servers.map(({ own }) => own.manifests),
   )
-  const wanted = desiredManifests(input).filter(({ addon }) => !held.includes(addon))
+  const wanted = desiredManifests(input).filter(
+    ({ addon, name }) => !held.includes(addon) && !isKept(input, name),
+  )
   const rollback = followRollbacks(input, servers, wanted)
   if (rollback !== null) return rollback
   const { handedOver, removed } = unwantedFiles(input, servers)
