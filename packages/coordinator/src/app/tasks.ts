@@ -26,6 +26,7 @@ import { createUploadTask } from '../backups/targets/replicator.ts'
 import { createFetchTask } from '../backups/snapshots/fetch-backups.ts'
 import { BACKUP_TASKS } from '../backups/snapshots/tasks.ts'
 import { AUTO_APPROVING_TASKS } from '../automation/policies/tasks.ts'
+import { STOP_REPLACED_HOSTS_TASK } from '../automation/policies/stop-replaced-hosts.ts'
 import { TAKEOVER_TASKS } from '../failover/takeover/tasks.ts'
 import { ROLLOUT_TASK } from '../automation/rollouts/advance-rollouts.ts'
 import { TEMPLATE_TASK } from '../automation/templates/reconcile-targets.ts'
@@ -59,6 +60,7 @@ export const createBackgroundTasks = (context: Deps, backup: WriteDatabaseBackup
   DEFRAG_TASK,
   KUBECONFIG_TASK,
   REINSTATE_TASK,
+  STOP_REPLACED_HOSTS_TASK,
   ROLLOUT_TASK,
   SETTLED_HEALTH_TASK,
   TEMPLATE_TASK,

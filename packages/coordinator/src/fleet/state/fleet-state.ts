@@ -60,7 +60,7 @@ export type HostConnection = {
  */
 export type FleetState = {
   /** Without removed hosts. */
-  readonly hosts: ReadonlyIndexedMap<HostId, HostRow, 'name'>
+  readonly hosts: ReadonlyIndexedMap<HostId, HostRow, 'name' | 'claim'>
   readonly live: Map<HostId, HostConnection>
   readonly clusters: ReadonlyIndexedMap<string, ClusterRow, 'host'>
   /** The open run of a cluster, or its last one. */
@@ -159,7 +159,10 @@ export type MutableFleetState = {
 }
 
 export const emptyFleetState = (): MutableFleetState => ({
-  hosts: new IndexedMap<HostId, HostRow, 'name'>({ name: ({ name }) => [name] }),
+  hosts: new IndexedMap<HostId, HostRow, 'name' | 'claim'>({
+    name: ({ name }) => [name],
+    claim: ({ facts }) => (facts?.value.facts.claim ? [facts.value.facts.claim.cluster] : []),
+  }),
   live: new Map(),
   clusters: new IndexedMap<string, ClusterRow, 'host'>({
     host: ({ resolved }) => Object.keys(resolved.roles),

@@ -19,3 +19,7 @@ export const replacedInOf = (state: FleetState, { id, facts }: HostRow): Cluster
 /** True for a replaced host that hasn't come back. */
 export const isGivenUp = (state: FleetState, host: HostRow): boolean =>
   state.live.get(host.id)?.online !== true && replacedInOf(state, host) !== undefined
+
+/** Returns the hosts outside any cluster whose own record still names this one. */
+export const formerMembersOf = (state: FleetState, { name }: ClusterRow): readonly HostRow[] =>
+  state.hosts.where('claim', name).filter(({ id }) => clusterOfHost(state, id) === null)

@@ -34,6 +34,7 @@ import { findFillingDisks, findLowRunTmpfsSpace } from './disk-space.ts'
 import { findVolumeProblems } from './volumes.ts'
 import { findFailoverGaps, findMissingWorkloadFailover } from './workload-failover.ts'
 import { mayGoAhead } from '../../fleet/state/activity.ts'
+import { findReplacedHosts } from './replaced-hosts.ts'
 import { findHostsLeftOn } from './shutdown.ts'
 import { findInterruptedRequests } from './interrupted-requests.ts'
 
@@ -76,6 +77,7 @@ export const findClusterProblems = (
     ...(moved.length > 0 ? moved : findLostQuorum(state, cluster, now)),
     ...blocked,
     ...findReturnedHostsWithVolumes(state, cluster, now),
+    ...findReplacedHosts(state, cluster),
     ...findSkippedHosts(state, cluster),
     ...findInterruptedRequests(state, cluster),
     ...findUnscheduledUpgrade(state, cluster),

@@ -28,6 +28,7 @@ import { interruptedRunOf } from '../../core/run/interruptions.ts'
 
 // A cluster is steady while no run has touched it lately and all its hosts report on time. Its view and
 // conditions then depend on what the hosts report, and not on when.
+import { formerMembersOf } from '../../fleet/state/replaced-hosts.ts'
 
 /** A run excuses faults for up to two minutes after its end. This adds a minute as a margin. */
 const AFTER_RUN_MS = 180_000
@@ -123,7 +124,7 @@ const sourcesOf = (
     patchRollout && `${patchRollout.id} ${patchRollout.state}`,
     ...openRequests(state, cluster.name).map(interruptedRunOf),
     ...POLICY_TASKS.map((task) => policyFailure(state, task, cluster.name)),
-    ...rowsOf(state, Object.keys(lost ?? {})),
+    ...rowsOf(state, [...Object.keys(lost ?? {}), ...formerMembersOf(state, cluster).map(({ id }) => id)]),
   ]
   for (const id of members)
     sources.push(

@@ -37,7 +37,24 @@ export const RESTORE_MESSAGES = {
   },
   'finding.restore-onto': {
     text: '{host} becomes the only server, in the place of {gone}; from then on the spec of the cluster names {host}',
-    fix: 'name {host} under servers in your own spec file too, with datastore: etcd if there were several servers; keep {gone} off, or run the uninstall script there first',
+    fix: 'name {host} under servers in your own spec file too, with datastore: etcd if there were several servers',
+  },
+  'finding.replaced-hosts-stop': {
+    text: 'if a replaced host ({hosts}) connects again, its k3s and its pods are stopped, and stay stopped. It keeps its volumes, and a server also its datastore, as a rollback copy',
+    fix: 'keep them off if you can: a host that boots runs its old pods until it reaches the coordinator',
+  },
+  'finding.replaced-hosts-run': {
+    text: 'if a replaced host ({hosts}) boots again, it runs a second copy of the cluster: its Drover agent is too old to stop the pods',
+    fix: 'keep them off, or run the uninstall script there first',
+  },
+  'why.replaced-host': '{host} was replaced in a restore, and still has the old cluster',
+  'finding.replaced-host-runs': {
+    text: '{host} was replaced in a restore, but still runs k3s with an old copy of {cluster}, whose pods may take writes',
+    fix: 'to stop it and keep its data, run this on {host}: sudo systemctl disable --now {unit} && sudo {killall}',
+  },
+  'finding.replaced-host-stopped': {
+    text: '{host} was replaced in a restore. Its k3s is stopped, and it still has its old data',
+    fix: 'to use it again as a k3s {role}, name it in the spec and apply that. To delete all its data, and free it for any use, run this on {host}: sudo {uninstall}',
   },
   'finding.restore-k3s': {
     text: 'all hosts and the spec of the cluster are rolled back from k3s {have} to {want}',

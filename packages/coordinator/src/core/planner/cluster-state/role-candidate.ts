@@ -2,6 +2,7 @@ import {
   type HostId,
   type HostView,
   formatMessage,
+  type LostHost,
   type Role,
   createMessage,
   type ResolvedConfig,
@@ -29,9 +30,13 @@ export const roleCandidatesOf = (view: View): readonly RoleCandidate[] =>
 export const owningClusterOf = (host: HostView): string | null =>
   host.cluster ?? host.own.claim?.cluster ?? null
 
+/** False for a host that a restore has replaced, which is free to join again. */
+export const isToBeCleanedUp = (lost: LostHost | undefined): boolean =>
+  lost !== undefined && lost.onlyStops !== true
+
 /** True for a host that the operator declared permanently lost, until it has been cleaned up. */
 export const isDeclaredLost = ({ previous }: Pick<ResolveInput, 'previous'>, id: HostId): boolean =>
-  Object.hasOwn(previous?.lost ?? {}, id)
+  isToBeCleanedUp(previous?.lost?.[id])
 
 /**
  * True if a host can be given a role: it is active, isn't lost or in another cluster, and has a fresh

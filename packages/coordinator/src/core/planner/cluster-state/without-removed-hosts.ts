@@ -43,13 +43,21 @@ const dropHosts = (resolved: ResolvedConfig, { gone, cleaned }: RemovedHosts): R
   }
 }
 
+/** A host that a restore has replaced is forgotten once it is a member again, or has nothing of the cluster. */
+const releasedHostsOf = ({ spec, resolved: { lost = {}, roles }, view }: RemovalState): readonly HostId[] =>
+  (Object.keys(lost) as HostId[]).filter((id) => {
+    const host = view.hosts[id]
+    const isWiped = host?.online.value === true && host.own.claim?.cluster !== spec.cluster
+    return lost[id]?.onlyStops === true && (isWiped || Object.hasOwn(roles, id))
+  })
+
 /** Returns the resolved config without the hosts that have left. The result is cached per set of such hosts. */
 export const resolvedWithoutRemovedHosts = (input: RemovalState): ResolvedConfig => {
-  if (input.resolved.leaving === undefined) return input.resolved
-  const gone = input.resolved.leaving.filter((id) => hasLeft(input, id))
-  if (gone.length === 0) return input.resolved
+  const gone = input.resolved.leaving?.filter((id) => hasLeft(input, id)) ?? []
+  const released = releasedHostsOf(input)
+  if (gone.length === 0 && released.length === 0) return input.resolved
   // A lost host is forgotten only after it has come back and been cleaned up.
-  const cleaned = gone.filter((id) => input.view.hosts[id]?.online.value === true)
+  const cleaned = [...gone.filter((id) => input.view.hosts[id]?.online.value === true), ...released]
   const cached = CACHE.get(input.resolved) ?? new Map<string, ResolvedConfig>()
   CACHE.set(input.resolved, cached)
   const key = `${gone.join()} ${cleaned.join()}`

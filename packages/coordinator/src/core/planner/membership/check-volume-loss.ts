@@ -46,6 +46,7 @@ const returnedHostsToClean = (
     return (
       host?.online.value === true &&
       isOurs &&
+      isDeclaredLost({ previous }, id) &&
       !leaving.includes(id) &&
       !isKeptForLocalVolumes(host, previous?.lost?.[id])
     )

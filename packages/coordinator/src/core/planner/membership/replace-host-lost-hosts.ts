@@ -8,6 +8,7 @@ import {
   type Role,
 } from '@drover/protocol'
 import { isKeptForLocalVolumes } from '../cluster-state/local-volumes.ts'
+import { isToBeCleanedUp } from '../cluster-state/role-candidate.ts'
 import { deletionRequestOf } from '../requests.ts'
 
 const roleOf = (
@@ -41,7 +42,7 @@ export const withLostHosts = (input: PlannerInput): PlannerInput => {
   const { cluster } = input.spec
   const ids = (Object.keys(resolved.lost) as HostId[]).filter((id) => {
     const host = view.hosts[id]
-    return host !== undefined && (host.cluster ?? cluster) === cluster
+    return host !== undefined && (host.cluster ?? cluster) === cluster && isToBeCleanedUp(resolved.lost?.[id])
   })
   // A deletion also wipes the lost hosts that were being kept for their local volumes.
   const isKept = (id: HostId): boolean =>
@@ -76,6 +77,6 @@ const CLEANUP_KINDS: ReadonlySet<Action['kind']> = new Set([
  * removing the cluster from it.
  */
 export const withCleanupAuthority = ({ lost = {} }: ResolvedConfig, action: Action): Action =>
-  CLEANUP_KINDS.has(action.kind) && Object.hasOwn(lost, action.change ?? action.host)
+  CLEANUP_KINDS.has(action.kind) && isToBeCleanedUp(lost[action.change ?? action.host])
     ? { ...action, authority: { kind: 'cleanup' } }
     : action

@@ -4,7 +4,9 @@ import {
   type Datastore,
   datastoreOf,
   type Finding,
+  formatNameList,
   type HostId,
+  type LostHost,
   isInAny,
   type PlannerInput,
   type ResolvedConfig,
@@ -13,6 +15,7 @@ import {
 import { replaceHostInSpec } from '@drover/protocol/spec'
 import { subnetOf } from '../addresses/address-moves.ts'
 import { hostNameOf } from '../cluster-state/names.ts'
+import { canStopPods } from '../cluster-state/old-pods.ts'
 import { mayTakeRole } from '../cluster-state/role-candidate.ts'
 import { finding } from '../finding.ts'
 import { type RenumberedSpec, renumberSpec } from '../addresses/renumber-spec.ts'
@@ -160,10 +163,41 @@ const newestIncarnationFor = ({ resolved, view, onto }: OntoInput): number =>
     resolved.roles[onto] === 'server' ? (view.hosts[onto]?.own.claim?.incarnation ?? 0) : 0,
   )
 
+/** Sorts the lost hosts that have k3s by whether their Drover agent can stop its pods. */
+const replacedHostsOf = (input: OntoInput): Partial<Record<'stops' | 'runs', readonly HostId[]>> => {
+  const { hosts } = input.view
+  const installed = hostsLostByRestore(input).filter(
+    (id) => hosts[id]?.own.claim?.cluster === input.spec.cluster,
+  )
+  return Object.groupBy(installed, (id) => (canStopPods(hosts[id] ?? { capability: 0 }) ? 'stops' : 'runs'))
+}
+
+const lostAfter = (input: OntoInput): Pick<ResolvedConfig, 'lost'> => {
+  const { resolved, now: at } = input
+  // A release that doesn't know `onlyStops` uninstalls k3s, and must at least keep the volumes.
+  const replaced = (replacedHostsOf(input).stops ?? []).map((id): [HostId, LostHost] => [
+    id,
+    { role: resolved.roles[id] ?? 'agent', at, keepsVolumes: true, onlyStops: true },
+  ])
+  const lost = { ...resolved.lost, ...Object.fromEntries(replaced) }
+  return Object.keys(lost).length === 0 ? {} : { lost }
+}
+
+const checkReplacedHosts = (input: OntoInput): readonly Finding[] => {
+  const { stops, runs } = replacedHostsOf(input)
+  const argsOf = (ids: readonly HostId[]) => ({
+    hosts: formatNameList(ids.map((id) => hostNameOf(input, id)).toSorted()),
+  })
+  return [
+    ...(stops ? [finding('note', createMessage('finding.replaced-hosts-stop', argsOf(stops)))] : []),
+    ...(runs ? [finding('asks', createMessage('finding.replaced-hosts-run', argsOf(runs)))] : []),
+  ]
+}
+
 /**
  * Completes the config that was resolved from {@link startRestoreOnto}. The other agents restart, because they
- * still point at the lost servers. The lost hosts become free hosts, so that a server that returns keeps its
- * data, which may be newer than the backup.
+ * still point at the lost servers. The lost hosts become free hosts. One that returns is stopped, and keeps
+ * its data, which may be newer than the backup.
  */
 export const finishRestoreOnto = (
   input: OntoInput,
@@ -178,7 +212,7 @@ export const finishRestoreOnto = (
   return {
     resolved: {
       ...resolved,
-      ...(before.lost === undefined ? {} : { lost: before.lost }),
+      ...lostAfter(input),
       // A server that already had this number would count as restored.
       incarnation: Math.max(resolved.incarnation, newestIncarnationFor(input) + 1),
       shared: (before.shared ?? 0) + 1,
@@ -187,6 +221,7 @@ export const finishRestoreOnto = (
       ...(gone.length === 0
         ? []
         : [finding('note', createMessage('finding.restore-onto', { host, gone: gone.join(', ') }), [onto])]),
+      ...checkReplacedHosts(input),
       ...checkFormerAgent(input),
       ...checkEndpoint(input, resolved),
       ...away.map((id) =>

@@ -1,0 +1,47 @@
+import {
+  createMessage,
+  type Finding,
+  isK3sRunning,
+  K3S_LAYOUT,
+  k3sUnitOf,
+  uninstallScriptOf,
+} from '@drover/protocol'
+import { inBinFolder } from '@drover/protocol/systems'
+import { finding } from '../../core/planner/finding.ts'
+import { hasSupersededK3s } from '../../core/planner/restore/replaced-hosts.ts'
+import type { FleetState } from '../../fleet/state/fleet-state.ts'
+import { ownFactsIn } from '../../fleet/state/own-facts.ts'
+import { isHostOnline } from '../../fleet/state/queries.ts'
+import { formerMembersOf } from '../../fleet/state/replaced-hosts.ts'
+import type { ClusterRow } from '../../store/clusters.ts'
+import type { HostRow } from '../../store/hosts.ts'
+
+const scriptOn = ({ inventory }: HostRow, path: string): string => {
+  const folder = inventory.sections.state?.traits?.binFolder
+  return folder === undefined ? path : inBinFolder(path, folder)
+}
+
+const checkHost = (state: FleetState, cluster: ClusterRow, host: HostRow): readonly Finding[] => {
+  const { id, name } = host
+  const factsOf = ownFactsIn(state)
+  const k3s = factsOf(id)?.k3s
+  if (!k3s || !isHostOnline(state, host)) return []
+  const isSuperseded = hasSupersededK3s(cluster, id, factsOf)
+  if (isK3sRunning(k3s)) {
+    const args = {
+      host: name,
+      cluster: cluster.name,
+      unit: k3sUnitOf(k3s.role),
+      killall: scriptOn(host, K3S_LAYOUT.killall),
+    }
+    return isSuperseded ? [finding('asks', createMessage('finding.replaced-host-runs', args), [id])] : []
+  }
+  const args = { host: name, role: k3s.role, uninstall: scriptOn(host, uninstallScriptOf(k3s.role)) }
+  return isSuperseded || cluster.resolved.lost?.[id]?.onlyStops === true
+    ? [finding('note', createMessage('finding.replaced-host-stopped', args), [id])]
+    : []
+}
+
+/** Reports the connected hosts that a restore has replaced, whether or not Drover may stop them. */
+export const findReplacedHosts = (state: FleetState, cluster: ClusterRow): readonly Finding[] =>
+  formerMembersOf(state, cluster).flatMap((host) => checkHost(state, cluster, host))
