@@ -1,4 +1,4 @@
-import type { PlannerInput, Rule, RuleResult, Wait } from '@drover/protocol'
+import { isK3sRunning, type PlannerInput, type Rule, type RuleResult, type Wait } from '@drover/protocol'
 import { isApiUp, startedServers } from '../cluster-state/servers.ts'
 import { isOnEtcd } from '../cluster-state/datastore.ts'
 import { firstServerOf, type Member, remainingMembersOf } from '../cluster-state/members.ts'
@@ -16,6 +16,7 @@ import {
 import { waitNodeReadyOrCni } from '../waits/wait-node.ts'
 import { hasLostData } from '../cluster-state/host-state.ts'
 import { needsRepair } from '../cluster-state/restart-reason.ts'
+import { isRestoring } from '../requests.ts'
 
 /**
  * Waits until every planned server reports that it has recorded its cluster and first server (its claim),
@@ -51,7 +52,9 @@ const decide = (input: PlannerInput, firstServer: Member): RuleResult => {
   if (isRunningCurrentConfig(firstServer)) return ruleResult([], waitUp(input, firstServer))
   const missing = missingPrerequisites(input, firstServer)
   if (missing !== null) return ruleResult([], [waitForPrerequisites(input, firstServer, missing)])
-  return needsRestart(input, firstServer)
+  // The rules between this one and the restarts wait for a restored cluster's API.
+  const isRestored = isRestoring(input) && !isK3sRunning(firstServer.own.k3s)
+  return needsRestart(input, firstServer) && !isRestored
     ? { kind: 'done' }
     : ruleResult([startK3sAction(input, firstServer, false)], [])
 }
