@@ -17,6 +17,7 @@ import { openRequests } from '../../fleet/state/queries.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { type RequestRow, withdrawRequest } from '../../store/requests.ts'
 import { approvablePlan, planAndAutoApprove, type PolicyDeps } from './auto-approve.ts'
+import { readUnfinishedPlans } from './review-deletions.ts'
 
 type Interrupted = RequestRow & ContinuableRequest
 
@@ -100,6 +101,7 @@ export const continueRequests = async (context: PolicyDeps, cluster: ClusterRow)
   const by = recovery.askedBy
   const result = await approvablePlan(state, {
     plan: () => createRequestPlan(context, { cluster, requests: [], by }),
+    approved: await readUnfinishedPlans(context, cluster.name),
   })
   if (typeof result === 'string') throw new Error(result)
   const run = await approvePlan(context, {
