@@ -1,6 +1,12 @@
 import { type HostId, type Json, TO_AGENT_SCHEMAS } from '@drover/protocol'
 import type { TestCoordinator } from './coordinator.ts'
 
+/** A scripted snapshot has no workloads, so a restore waits for none unless the test simulates them. */
+const withDefaults = <T>(topic: string, found: T): T | Json =>
+  topic === 'restored-workloads' && found instanceof Error && found.message === 'not simulated'
+    ? { late: [], stranded: [] }
+    : found
+
 /**
  * Makes a connected scripted server answer inspections. `answer` returns the report, an Error for a failure,
  * or undefined to stay silent.
@@ -16,7 +22,7 @@ export const enableInspections = (
   const send: typeof originalSend = async (t, body) => {
     if (t !== 'cluster.inspect') return originalSend(t, body)
     const { id: re, topic, params } = TO_AGENT_SCHEMAS[t].parse(body)
-    const found = await answer(topic, params)
+    const found = withDefaults(topic, await answer(topic, params))
     if (found === undefined) return
     const result =
       found instanceof Error ? { report: null, error: found.message } : { report: found, error: null }

@@ -113,12 +113,19 @@ export const processOrders = async (
   await answerPortProbes(coordinator, host)
 }
 
+/** A reinstalled machine takes over its old name, under which its k3s then registers. */
+export const followRename = ({ context }: TestCoordinator, host: Pick<ScriptedHost, 'id' | 'name'>): void => {
+  const name = context.state.hosts.get(host.id)?.name ?? ''
+  if (host.name.startsWith(`${name}-`) || name.startsWith(`${host.name}-old`)) Object.assign(host, { name })
+}
+
 /** Executes the steps newly sent to the host, and queues their results in its outbox. */
 export const executeNewOrders = (
   coordinator: TestCoordinator,
   host: ScriptedHost,
   nodes: ScriptedNodes,
 ): void => {
+  followRename(coordinator, host)
   if (host.facts.etcd === 'learner' && nodes[host.name]?.votes === true)
     host.facts = { ...host.facts, etcd: 'voter' }
   for (const order of unstartedOrdersOf(coordinator, host)) executeScriptedOrder(host, order, nodes)

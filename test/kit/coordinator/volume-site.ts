@@ -89,7 +89,6 @@ const listen = async (site: Site): Promise<void> => {
         ({ template }) => (only ?? template).name === template.name,
       )
       if (topic === 'claims') return { claims, hasMore: false, hasStopped: site.hasStopped }
-      if (topic === 'restored-workloads') return { late: [], stranded: [] }
       if (topic === 'claim-pods') return { groups: groupsOf(params as InspectionParams<'claim-pods'>) }
       return topic === 'volume-folders' ? { missing: [] } : new Error('not simulated')
     })

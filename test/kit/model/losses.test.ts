@@ -81,7 +81,7 @@ describe('a volume and its host', () => {
         await site.pass(120_000)
         const { out } = await type(site, `status ${cluster}`)
         expect(out).toMatch(/-2 is not responding[^]*Its last report[^]*power-cycle/)
-        expect(out).not.toMatch(/\bdown since|replace host|declare-off/)
+        expect(out).not.toMatch(/\bdown since|permanently lost|declare-off/)
       }),
   )
 

@@ -4,6 +4,7 @@ import { sendReports, sendResults, takeOrders, updateSession } from './host-link
 import { receiveOrder, runSteps, type StepSite } from './host-steps.ts'
 import { advanceK3s, keepsExiting, works } from './k3s-cluster.ts'
 import { boot, type Machine, restartK3sUnit, rollBackStagedRules } from './machine.ts'
+import { followRename } from '../coordinator/scripted-host.ts'
 
 /** `hasChanged`: a host has connected or disconnected, or has ended a step of a run. */
 export type Progress = { readonly hasChanged: boolean; readonly hasOrders: boolean }
@@ -36,6 +37,7 @@ export const runMachines = async (site: StepSite): Promise<Progress> => {
   const sessionChanges: boolean[] = []
   for (const link of links) {
     const { machine } = link
+    followRename(coordinator, machine)
     runTimers(site, machine)
     sessionChanges.push(await updateSession(link))
     for (const order of takeOrders(link)) receiveOrder(machine, order, now)

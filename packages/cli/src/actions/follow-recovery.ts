@@ -9,6 +9,7 @@ import { fetchPlan, fetchRun } from '../queries/resources.ts'
 import { isRunActive } from '../render/runs/run.ts'
 import { sanitizeLines } from '../sanitize-text.ts'
 import { awaitClaimPods, reportStoppedWorkloads } from './await-claim-pods.ts'
+import { watchFailure } from './lasting-failure.ts'
 
 export const readClusterRecovery = (io: Io, name: string): Promise<ClusterRecovery | null> =>
   io.client().call('cluster.recovery', { params: { name } }).catch(nullIfNotFound)
@@ -41,8 +42,12 @@ const printResults = (io: Io, { claims }: ClusterRecovery): void => {
 /** Another run may take over, as when a host gets a new address. */
 const followRuns = async (io: Io, cluster: string, id: string): Promise<ClusterRecovery | null> => {
   const read = (): Promise<ClusterRecovery | null> => readClusterRecovery(io, cluster).catch(nullOnCliError)
-  const isDone = async ({ state }: RunResponse): Promise<boolean> =>
-    state === 'waiting' && (await read())?.state === 'done'
+  const noteFailure = watchFailure(io, `The recovery continues by itself once that is fixed: drover status ${cluster}`)
+  const isDone = async ({ state }: RunResponse): Promise<boolean> => {
+    const recovery = state === 'waiting' ? await read() : null
+    noteFailure(recovery?.failure)
+    return recovery?.state === 'done'
+  }
   try {
     const plan = await fetchPlan(io, (await fetchRun(io, id)).forecast)
     const run = await followRun(io, id, plan, isDone)

@@ -9,6 +9,7 @@ import { sanitizeLines } from '../sanitize-text.ts'
 import { awaitClaimPods, readUnreadyWorkloads } from './await-claim-pods.ts'
 import { type ApprovalOptions, executePlan } from './execute-plan.ts'
 import { shouldFollow } from '../input/shared-options.ts'
+import { watchFailure } from './lasting-failure.ts'
 
 const POLL_INTERVAL_MS = 2000
 const POLLS_PER_MESSAGE = 15
@@ -22,11 +23,13 @@ export const listWhenRecovered = async (
   name: string,
   query: { refresh?: 'true' } = {},
 ): Promise<ClusterVolumesResponse> => {
+  const noteFailure = watchFailure(io, `See why with drover status ${name}. Then run this command again`)
   for (let polls = 0; ; polls += 1) {
     const response = await io
       .client()
       .call('volume.list', { params: { name }, query: polls === 0 ? query : {} })
     if (!response.recovering) return response
+    noteFailure(response.fetchFailing && "the volume backups can't be fetched from their copies")
     if (polls % POLLS_PER_MESSAGE === 0)
       io.err(
         `Fetching the volume backups from ${formatNameList(response.copies.map((copy) => copy.name)) || 'their copies'} …\n`,
@@ -81,7 +84,8 @@ export const offerVolumeRestore = async (
   { yes, wait }: ApprovalOptions,
 ): Promise<void> => {
   const wasFollowed = shouldFollow(io, { wait })
-  if (!wasFollowed || !plan.findings.some(({ said }) => AFFECTS_VOLUMES.includes(said.code))) return
+  if (!wasFollowed || plan.recovery !== undefined) return
+  if (!plan.findings.some(({ said }) => AFFECTS_VOLUMES.includes(said.code))) return
   const { volumes } = await listWhenRecovered(io, plan.cluster, { refresh: 'true' })
   const lost = volumes.filter(({ state, backups }) => state === 'lost' && backups.length > 0)
   if (lost.length === 0) return

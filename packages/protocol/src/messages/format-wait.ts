@@ -11,7 +11,8 @@ export const withoutRunningStepWaits = (waits: readonly WaitResponse[]): readonl
 
 /**
  * These waits have no time limit, so they never need the operator's attention. An upgrade window always opens
- * eventually, an offline host doesn't block the others, and a CNI is installed by the operator.
+ * eventually, an offline host doesn't block the others, a CNI is installed by the operator, and a failed fetch
+ * of volume backups has an alert of its own.
  */
 const WAITS_WITHOUT_LIMIT: readonly WaitResponse['reason']['code'][] = [
   'wait.shutdown',
@@ -22,6 +23,7 @@ const WAITS_WITHOUT_LIMIT: readonly WaitResponse['reason']['code'][] = [
   'wait.away',
   'wait.moved',
   'wait.cni',
+  'wait.claim-outcomes',
 ]
 
 /**

@@ -21,6 +21,7 @@ const ONLY_IN_FIX: Readonly<Record<string, string>> = {
   'finding.move-minority': 'onto',
   'finding.endpoint': 'cluster',
   'finding.volume-database.official': 'image change',
+  'finding.volumes-to-start-empty': 'names',
   'finding.certificates-end': 'cluster',
   'finding.downgrade': 'cluster',
   'finding.cni-needed': 'cluster',

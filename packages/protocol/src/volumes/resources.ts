@@ -60,6 +60,7 @@ export const ClusterVolumesSchema = z
       .nullable()
       .describe("why the claims couldn't be read, so that the list may be outdated"),
     recovering: z.boolean().describe('the coordinator is fetching the backups from their copies'),
+    fetchFailing: z.literal(true).optional().describe('no copy delivers; the coordinator keeps trying'),
     volumes: z.array(VolumeSchema).readonly(),
     copies: z
       .array(z.strictObject({ name: z.string(), current: z.boolean(), failing: z.boolean() }))

@@ -141,6 +141,9 @@ const MAX_VOLUME_NAMES = 32
 
 const isNonEmpty = async (folder: string): Promise<boolean> => (await readdir(folder)).length > 0
 
+/** A restore or a move has left these, and nothing uses them. */
+const UNFINISHED_FOLDER = /^\.(?:restore-|move_|discarded-)/
+
 const claimOf = (folder: string): string => folder.replace(VOLUME_FOLDER_PATTERN, '$2/$3').slice(0, 200)
 
 /**
@@ -168,7 +171,9 @@ export const readLocalPathVolumes = async ({
     if (error.code === 'ENOENT') return []
     throw error
   })
-  const folders = entries.filter((entry) => entry.isDirectory()).map(({ name }) => name)
+  const folders = entries
+    .filter((entry) => entry.isDirectory() && !UNFINISHED_FOLDER.test(entry.name))
+    .map(({ name }) => name)
   const filled = await Promise.all(folders.map((folder) => isNonEmpty(join(storage, folder))))
   const names = volumeNamesOf(folders.filter((_, at) => filled[at]))
   return { count: names.length, names: names.toSorted().slice(0, MAX_VOLUME_NAMES) }

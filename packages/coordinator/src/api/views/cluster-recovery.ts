@@ -13,10 +13,12 @@ export const clusterRecoveryView = async (
   if (request === null || run === undefined)
     throw new DroverError('resource.unknown', `${cluster} has had no recovery`)
   const isOpen = request.state === 'open' && run.state.kind !== 'cancelled'
+  const { delay } = request.params
   return {
     ...plannedRecoveryView(request.params),
     cluster: cluster as ClusterRecovery['cluster'],
     state: request.state === 'done' ? 'done' : isOpen ? 'open' : 'cancelled',
     run: run.id as ClusterRecovery['run'],
+    ...(isOpen && delay?.isFailure === true && { failure: delay.reason }),
   }
 }

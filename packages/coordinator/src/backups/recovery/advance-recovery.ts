@@ -14,7 +14,6 @@ import { type ClaimOutcome, claimNameOf } from '@drover/protocol/volumes'
 import { recoveryRequestOf } from '../../core/planner/requests.ts'
 import {
   CLAIMS_WAIT_KEY,
-  FAILED_CLAIMS_WAIT_KEY,
   isClaimPending,
 } from '../../core/planner/restore/recover-volumes.ts'
 import { isVolumeDone } from '../../core/planner/restore/restore-volumes.ts'
@@ -224,7 +223,7 @@ export const recoveryWork = (job: VolumeJob): (() => Promise<void>) | null => {
   const { context, cluster } = job
   const { state } = context
   const waits = state.plans.get(cluster.name)?.waits ?? []
-  if (!waits.some(({ key }) => key === CLAIMS_WAIT_KEY || key === FAILED_CLAIMS_WAIT_KEY)) return null
+  if (!waits.some(({ key }) => key === CLAIMS_WAIT_KEY)) return null
   const request = recoveryRequestOf({ requests: openRequests(state, cluster.name) })
   if (request === undefined) return null
   const row = request as RequestRow & typeof request

@@ -39,6 +39,7 @@ import {
 import { assertMayRecover } from '../requests/plan-request.ts'
 import { planSnapshotRestore } from '../snapshots/snapshot-requests.ts'
 import { type Reinstalled, retiredNameOf, withNamesTakenOver } from './take-over-names.ts'
+import { isRehearsal } from '../../fleet/state/recovery.ts'
 
 export type RecoveryOptions = Pick<PlanRequest, 'by' | 'from' | 'among'> & {
   readonly hosts: readonly string[]
@@ -101,11 +102,11 @@ const withSuccessors = async (
       ? []
       : [...new Set(options.with)].map((name) => requireSuccessor(context, options, name))
   const paired = pairSuccessors(lost, named)
-  // A member of any cluster keeps its name.
+  // A member of any cluster keeps its name. In a rehearsal, a real Node's name would start that Node's pods.
   const successions = paired.successions.map((one) => ({
     ...one,
     takesName:
-      one.takesName && one.successor !== undefined && clusterOfHost(state, one.successor.id) === null,
+      one.takesName && !isRehearsal(state) && one.successor !== undefined && clusterOfHost(state, one.successor.id) === null,
   }))
   const reinstalled = successions.flatMap(({ host, successor, takesName }) =>
     takesName && successor !== undefined ? [{ id: successor.id, was: host.id }] : [],

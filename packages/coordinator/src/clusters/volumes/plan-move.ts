@@ -23,7 +23,7 @@ import { assertNoActiveRun } from '../requests/plan-request.ts'
 import { readClaimGroups, requireMember, volumeHostsOf } from '../../backups/volumes/claim-groups.ts'
 import { checkHostTies, type ClaimUses, readClaimUses } from './claim-uses.ts'
 import { selectVolumes } from './select-volumes.ts'
-import { assertNotRecovering, findInPlaceEffects, planVolumeRequest } from './volume-request.ts'
+import { findInPlaceEffects, planVolumeRequest, stillFetchingError } from './volume-request.ts'
 import { approvedStorageOf, type Item } from '../../backups/recovery/volume-items.ts'
 
 type Movable = VolumeStatus & { readonly claim: Claim; readonly host: HostRow }
@@ -166,7 +166,8 @@ export const planVolumeMove = async (
   cluster: ClusterRow,
   { by, maxStopMinutes = DEFAULT_MAX_STOP_MINUTES, ...request }: VolumeMove & { readonly by: string },
 ): Promise<StoredPlan> => {
-  assertNotRecovering(context, cluster)
+  // The repository takes no backup until it is complete.
+  if (volumesOf(context.state, cluster).isFetching) throw stillFetchingError()
   assertNoActiveRun(context, cluster)
   const job = { context, cluster, signal: new AbortController().signal }
   const moves = (await chooseMoves(job, request)).map((move) => ({ ...move, item: itemOf(job, move) }))

@@ -19,7 +19,8 @@ import { isRestoredAlready } from './earlier-restore.ts'
 import { planPartialRestore } from './plan-partial.ts'
 import { checkRestore, type Restore, type VolumeToRestore } from './restore-findings.ts'
 import { selectVolumes } from './select-volumes.ts'
-import { assertNotRecovering, planVolumeRequest } from './volume-request.ts'
+import { planVolumeRequest, stillFetchingError } from './volume-request.ts'
+import { isRecoveringVolumes } from '../../backups/volumes/volume-copies.ts'
 
 const notFoundError = (message: string, { name }: ClusterRow): DroverError =>
   new DroverError('resource.unknown', `${message}: see drover get volumes ${name} -o wide`)
@@ -60,7 +61,7 @@ const chooseBackups = async (restore: Restore): Promise<readonly VolumeToRestore
   if ((restore.as ?? restore.backup) !== undefined && claims?.length !== 1)
     throw new DroverError('request.invalid', 'a new name or a backup can be given for one claim only')
   const selected = await selectVolumes(context, cluster, restore)
-  const { incomplete } = volumesOf(context.state, cluster)
+  const { incomplete, unfetched } = volumesOf(context.state, cluster)
   const chosen = selected
     .filter(({ state }) => lost === undefined || state === 'lost')
     .flatMap((status) => {
@@ -70,6 +71,7 @@ const chooseBackups = async (restore: Restore): Promise<readonly VolumeToRestore
           : status.backups.find(({ snapshot }) => snapshot.startsWith(id))
       if (backup === undefined && claims !== undefined)
         throw notFoundError(`${status.name} has no backup ${id}`.trim(), cluster)
+      if (unfetched.has(backup?.snapshot ?? '')) throw stillFetchingError()
       return backup === undefined ? [] : [{ ...status, backup }]
     })
   if (chosen.length === 0 && !(await isRestoredAlready(restore, selected)))
@@ -140,7 +142,7 @@ const itemOf = ({ context, cluster, as }: Restore, chosen: VolumeToRestore, host
 
 export const planVolumeRestore = async (restore: Restore, by: string): Promise<StoredPlan> => {
   const { context, cluster, partial } = restore
-  assertNotRecovering(context, cluster)
+  if (isRecoveringVolumes(context.state, cluster, context.now())) throw stillFetchingError()
   if (partial !== undefined) return planPartialRestore({ ...restore, partial }, by)
   const chosen = await (restore.empty === true ? chooseEmptyStarts : chooseBackups)(restore)
   const placements = await placeHomeless(restore, chosen)

@@ -1,7 +1,6 @@
 // What the plans of restores and moves have in common.
 import { createMessage, DroverError, type Finding, type RequestParams } from '@drover/protocol'
 import type { ClaimUse } from '@drover/protocol/inspections'
-import { isRecoveringVolumes } from '../../backups/volumes/volume-copies.ts'
 import type { VolumeStatus } from '../../backups/volumes/volume-status.ts'
 import { finding } from '../../core/planner/finding.ts'
 import { describeOwnerPod, findNamedVolume } from '../../core/planner/restore/claim-effects.ts'
@@ -39,13 +38,8 @@ export const findInPlaceEffects = (
   return [...named, finding('note', createMessage('finding.volume-retained', args))]
 }
 
-export const assertNotRecovering = ({ state, now }: Context, cluster: ClusterRow): void => {
-  if (isRecoveringVolumes(state, cluster, now()))
-    throw new DroverError(
-      'volume.busy',
-      'the coordinator is still fetching the volume backups from their copies',
-    )
-}
+export const stillFetchingError = (): DroverError =>
+  new DroverError('volume.busy', 'the coordinator is still fetching the volume backups from their copies')
 
 type VolumeRequest = Pick<RequestParams<'restore-volumes'>, 'volumes' | 'maxStopMinutes'> & {
   readonly findings: readonly Finding[]

@@ -82,7 +82,7 @@ export const MEMBERSHIP_MESSAGES = {
   },
   'finding.volumes-lost': {
     text: 'the data of these volumes was on {host} alone, in {folder}: {volumes}',
-    fix: 'if its disk can still be read, copy {folder} from it; otherwise restore them from a backup. A claim without a backup must be created again',
+    fix: 'if its disk can still be read, copy {folder} from it, to keep what no backup has',
   },
   'finding.spared': {
     text: '{host} is back after Drover automatically replaced it in cluster {cluster}. k3s stays there, though unused, until you approve deleting its volumes in {folder}: {volumes}',

@@ -12,7 +12,7 @@ import { isCopyCurrent } from '../../../core/volumes/copies.ts'
 import { describeLiveCopy, filesOmittedBy, liveDatabaseOf } from '../../../core/volumes/databases.ts'
 import { defaultBackupOf } from '../../../core/volumes/shrinking.ts'
 import type { Context } from '../../../fleet/context.ts'
-import { copyLocationsOf, isRecoveringVolumes } from '../../../backups/volumes/volume-copies.ts'
+import { copyLocationsOf, fetchStateOf } from '../../../backups/volumes/volume-copies.ts'
 import {
   earlierBackupOf,
   type VolumeStatus,
@@ -87,10 +87,12 @@ export const volumeHandlers: Handlers<'volume'> = {
     const cluster = requireCluster(context, params.name)
     await readClaims(context, cluster, now() - (query.refresh === undefined ? MAX_AGE_MS : 0))
     const volumes = volumesOf(state, cluster)
+    const { isComplete, failure } = fetchStateOf(state, cluster, now())
     return {
       cluster: cluster.name as ClusterName,
       error: volumes.read?.error ?? null,
-      recovering: isRecoveringVolumes(state, cluster, now()),
+      recovering: !isComplete,
+      ...(failure !== null && { fetchFailing: true as const }),
       volumes: volumeStatusesOf(state, cluster, now()).map((one) => volumeView(context, cluster, one)),
       copies: copyLocationsOf(state, cluster)
         .filter(({ isChosen }) => isChosen)

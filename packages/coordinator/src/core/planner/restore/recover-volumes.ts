@@ -4,7 +4,6 @@ import {
   createMessage,
   DAY_MS,
   type HostId,
-  MINUTE_MS,
   type PlannerInput,
   type RequestOfKind,
   type Round,
@@ -30,10 +29,9 @@ export const hasPendingClaims = ({ claims, isListed }: Recovery['params']): bool
 
 /** While a run has this wait, the coordinator reads the claims and chooses their volumes. */
 export const CLAIMS_WAIT_KEY = 'claim-outcomes'
-export const FAILED_CLAIMS_WAIT_KEY = 'claim-outcomes-failed'
 
-/** A fetch that works may take days, and a host that doesn't join has a wait of its own. */
-const LIMITS_MS = { working: 7 * DAY_MS, failing: 10 * MINUTE_MS } as const
+/** A fetch may take days, and is retried if it fails. A host that doesn't join has a wait of its own. */
+const LIMIT_MS = 365 * DAY_MS
 
 const waitForClaims = (key: string, reason: string, on: readonly HostId[]): Wait => ({
   kind: 'claim-outcomes',
@@ -41,7 +39,7 @@ const waitForClaims = (key: string, reason: string, on: readonly HostId[]): Wait
   reason: createMessage('wait.claim-outcomes', { reason }),
   on,
   endsWhen: createMessage('wait.claim-outcomes.ends'),
-  limit: key === FAILED_CLAIMS_WAIT_KEY ? LIMITS_MS.failing : LIMITS_MS.working,
+  limit: LIMIT_MS,
   assume: {},
 })
 
@@ -88,13 +86,12 @@ const decide = (input: PlannerInput, request: Recovery, draft: Draft): RuleResul
   if (!canRebindClaims(input))
     return ruleResult([], [waitForClaims('old-nodes', 'the old Nodes are deleted first', [seed])])
   const { due, givenUp } = work === undefined ? NO_STEPS : nextVolumeSteps(input, work)
-  const { reason = 'they are being restored', isFailure = false } = params.delay ?? {}
+  const reason = params.delay?.reason ?? 'they are being restored'
   const isAllBegun =
     params.isListed && params.claims.filter(isClaimPending).length === work?.params.volumes.length
   // The run stops at a failure, so that comes after everything else.
   const next = due.kind === 'done' && isAllBegun && isAtRest(draft) ? givenUp : due
-  const key = isFailure && due.kind === 'done' ? FAILED_CLAIMS_WAIT_KEY : CLAIMS_WAIT_KEY
-  return withWaits(next, [waitForClaims(key, reason, [seed])])
+  return withWaits(next, [waitForClaims(CLAIMS_WAIT_KEY, reason, [seed])])
 }
 
 /** Adds the steps and waits of an approved recovery's volumes to a round. */
