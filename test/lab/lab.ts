@@ -1,5 +1,5 @@
 import type { ChildProcess, SpawnOptions } from 'node:child_process'
-import { existsSync, mkdirSync } from 'node:fs'
+import { existsSync, mkdirSync, rmSync } from 'node:fs'
 import { withFileLock } from './file-lock.ts'
 import { createHostFilesystem } from './host-filesystem.ts'
 import { createHostHandle, type Host } from './host.ts'
@@ -20,9 +20,22 @@ import {
   createLabNetwork,
   outsideMachineNetwork,
 } from './network.ts'
-import { validateLabName, labHostFolder, labFolder, labsRootFolder, labsLockFile } from './paths.ts'
+import {
+  validateLabName,
+  labHostFolder,
+  labFolder,
+  labsRootFolder,
+  labsLockFile,
+  mountsUnder,
+} from './paths.ts'
 import { ensureRootImage } from './root-image.ts'
-import { removeAbandonedLabs, tearDownLab, tearDownLabLocked, type LabLeftovers } from './teardown.ts'
+import {
+  removeAbandonedLabs,
+  tearDownLab,
+  tearDownLabLocked,
+  unmountAll,
+  type LabLeftovers,
+} from './teardown.ts'
 import { openTunnel, type Tunnel } from './tunnel.ts'
 import { createVantagePoint, type VantagePoint } from './vantage.ts'
 
@@ -57,6 +70,8 @@ export interface Lab {
   host(name: string): Host
   /** Creates and boots a host. Safe to call concurrently. */
   addHost(spec: HostSpec): Promise<Host>
+  /** Cuts a host's power and deletes its disk, so that its name is free again. */
+  removeHost(name: string): Promise<void>
   /** Starts a long-running command on the admin machine. */
   spawnAdmin(argv: readonly string[], options?: SpawnOptions): ChildProcess
   /**
@@ -152,6 +167,14 @@ function createLabHandle(name: string, bridges: readonly Bridge[]): Lab {
       await host.boot()
       hosts.set(spec.name, host)
       return host
+    },
+    removeHost: async (host) => {
+      const folder = labHostFolder(name, host)
+      await hosts.get(host)?.powerCut()
+      await unmountAll(folder)
+      if (mountsUnder(folder).length > 0) throw new Error(`something is still mounted in ${folder}`)
+      rmSync(folder, { recursive: true })
+      hosts.delete(host)
     },
     spawnAdmin: (argv, options) => admin.spawn(argv, options),
     tunnel: (to) => openTunnel(name, admin, to),

@@ -13,10 +13,14 @@ export type Admin = { readonly tour: QuickStart; readonly type: (line: string) =
 const WAIT = { limitMs: 300_000, everyMs: 3000 }
 const PARALLEL_WRITERS = 6
 
-export const changeSpec = async ({ tour, type }: Admin, fields: string): Promise<void> => {
+export const changeSpec = async (
+  { tour, type }: Admin,
+  fields: string,
+  options = '--yes --wait',
+): Promise<void> => {
   await tour.type('drover get spec home >home.yaml')
   setYamlFields(join(tour.laptop.home, 'drover/home.yaml'), fields)
-  await type('drover apply -f home.yaml --yes --wait')
+  await type(`drover apply -f home.yaml ${options}`)
 }
 
 /**

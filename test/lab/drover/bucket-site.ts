@@ -32,12 +32,17 @@ export const openBucketSite = async (name: string, fields: string) => {
     return output
   }
   const write = (file: string, text: string): void => writeFileSync(join(laptop.home, 'drover', file), text)
-  const awaitOutput = (line: string, pattern: RegExp): Promise<string> => {
+  const awaitOutput = (line: string, pattern: RegExp, limitMs = WAIT.limitMs): Promise<string> => {
     const saw = (): Promise<string> => tour.type(`${line} 2>&1 || true`)
-    return until(line, () => saw().then((text) => (pattern.test(text) ? text : null)), { ...WAIT, saw })
+    return until(line, () => saw().then((text) => (pattern.test(text) ? text : null)), {
+      ...WAIT,
+      limitMs,
+      saw,
+    })
   }
   const images = await buildImages(laptop.home)
   const preload = (host: Host) => preloadImages(host, images)
+  const prepareHost = (host: Host) => Promise.all([laptop.trust(host), preload(host)])
   const [endpoint] = await Promise.all([
     startLabS3(lab, findS3Tool('weed') ?? '', join(laptop.home, 's3')),
     tour.type(tour.blocks.install),
@@ -60,6 +65,7 @@ export const openBucketSite = async (name: string, fields: string) => {
     upSeconds,
     type,
     awaitOutput,
+    prepareHost,
     /** Backs everything up, and waits until the bucket has it. */
     backUp: async (): Promise<void> => {
       await type('drover volume backup home; drover snapshot create home --wait')
@@ -68,7 +74,7 @@ export const openBucketSite = async (name: string, fields: string) => {
     },
     addHost: async (spec: HostSpec): Promise<Host> => {
       const host = await lab.addHost({ ...spec, k3sReal: true })
-      await Promise.all([laptop.trust(host), preload(host)])
+      await prepareHost(host)
       return host
     },
   }

@@ -42,7 +42,10 @@ const printResults = (io: Io, { claims }: ClusterRecovery): void => {
 /** Another run may take over, as when a host gets a new address. */
 const followRuns = async (io: Io, cluster: string, id: string): Promise<ClusterRecovery | null> => {
   const read = (): Promise<ClusterRecovery | null> => readClusterRecovery(io, cluster).catch(nullOnCliError)
-  const noteFailure = watchFailure(io, `The recovery continues by itself once that is fixed: drover status ${cluster}`)
+  const noteFailure = watchFailure(
+    io,
+    `The recovery continues by itself once that is fixed: drover status ${cluster}`,
+  )
   const isDone = async ({ state }: RunResponse): Promise<boolean> => {
     const recovery = state === 'waiting' ? await read() : null
     noteFailure(recovery?.failure)

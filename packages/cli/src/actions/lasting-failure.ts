@@ -12,6 +12,7 @@ export const watchFailure = (io: Io, remedy: string): ((failure: string | undefi
   let since: number | undefined
   return (failure) => {
     since = failure === undefined ? undefined : (since ?? io.now())
-    if (failure !== undefined && io.now() - (since ?? 0) >= PATIENCE_MS) throw new CliError(3, failure, { remedy })
+    if (failure !== undefined && io.now() - (since ?? 0) >= PATIENCE_MS)
+      throw new CliError(3, failure, { remedy })
   }
 }

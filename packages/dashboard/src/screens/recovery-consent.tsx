@@ -14,7 +14,8 @@ type Props = {
 
 const describeHold = ({ differences }: CoordinatorRecovery): string => {
   const changes = formatNameList(differences.map(({ host, what }) => `${what} on ${host}`))
-  const comparison = changes === '' ? 'No host differs from its backup.' : `These differ from its backup: ${changes}.`
+  const comparison =
+    changes === '' ? 'No host differs from its backup.' : `These differ from its backup: ${changes}.`
   return `Turn repair and pruning back on. They are off since the coordinator was restored. ${comparison}`
 }
 

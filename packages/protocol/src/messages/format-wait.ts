@@ -11,8 +11,8 @@ export const withoutRunningStepWaits = (waits: readonly WaitResponse[]): readonl
 
 /**
  * These waits have no time limit, so they never need the operator's attention. An upgrade window always opens
- * eventually, an offline host doesn't block the others, a CNI is installed by the operator, and a failed fetch
- * of volume backups has an alert of its own.
+ * eventually, an offline host doesn't block the others, a CNI is installed by the operator, and a failed
+ * fetch of volume backups has an alert of its own.
  */
 const WAITS_WITHOUT_LIMIT: readonly WaitResponse['reason']['code'][] = [
   'wait.shutdown',

@@ -24,6 +24,9 @@ export const ClusterRecoverySchema = PlannedRecoverySchema.extend({
   cluster: ClusterNameSchema,
   state: z.enum(['open', 'done', 'cancelled']).describe('done: each claim has a result'),
   run: RunIdSchema.describe("the cluster's newest run, which serves an open recovery"),
-  failure: z.string().optional().describe('what keeps claims from their outcomes; the coordinator keeps trying'),
+  failure: z
+    .string()
+    .optional()
+    .describe('what keeps claims from their outcomes; the coordinator keeps trying'),
 }).meta({ id: 'ClusterRecovery' })
 export type ClusterRecovery = z.infer<typeof ClusterRecoverySchema>

@@ -12,10 +12,7 @@ import {
 import { formatSize } from '@drover/protocol/summary'
 import { type ClaimOutcome, claimNameOf } from '@drover/protocol/volumes'
 import { recoveryRequestOf } from '../../core/planner/requests.ts'
-import {
-  CLAIMS_WAIT_KEY,
-  isClaimPending,
-} from '../../core/planner/restore/recover-volumes.ts'
+import { CLAIMS_WAIT_KEY, isClaimPending } from '../../core/planner/restore/recover-volumes.ts'
 import { isVolumeDone } from '../../core/planner/restore/restore-volumes.ts'
 import { decideClaim, leaveClaim, outcomeOfLostClaim } from '../../core/volumes/claim-outcomes.ts'
 import { storageFolderOf } from '../../core/volumes/policy.ts'

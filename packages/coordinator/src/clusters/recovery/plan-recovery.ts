@@ -106,7 +106,10 @@ const withSuccessors = async (
   const successions = paired.successions.map((one) => ({
     ...one,
     takesName:
-      one.takesName && !isRehearsal(state) && one.successor !== undefined && clusterOfHost(state, one.successor.id) === null,
+      one.takesName &&
+      !isRehearsal(state) &&
+      one.successor !== undefined &&
+      clusterOfHost(state, one.successor.id) === null,
   }))
   const reinstalled = successions.flatMap(({ host, successor, takesName }) =>
     takesName && successor !== undefined ? [{ id: successor.id, was: host.id }] : [],
@@ -163,13 +166,16 @@ const survivingServersOf = ({ state }: OperationDeps, { resolved }: ClusterRow, 
       successions.every(({ host }) => host.id !== id),
   )
 
-/** After `restore --without`, etcd has fewer members than the cluster has servers. */
+/** A server that a restore has gone on without is no etcd member any more. */
 const hasLostQuorum = (context: OperationDeps, cluster: ClusterRow, recovery: Recovery): boolean => {
   const { state } = context
-  const lost = recovery.successions.filter(({ role }) => role === 'server').length
-  if (lost === 0 || etcdMemberListOf(state, cluster.resolved) !== null) return false
-  const survivors = survivingServersOf(context, cluster, recovery)
-  return survivors.filter((host) => isHostOnline(state, host)).length < quorumOf(survivors.length + lost)
+  const { incarnation } = cluster.resolved
+  const isMember = ({ facts }: HostRow): boolean =>
+    (facts?.value.facts.k3s?.incarnation ?? incarnation) >= incarnation
+  const lost = recovery.successions.filter(({ role }) => role === 'server').map(({ host }) => host)
+  if (lost.length === 0 || etcdMemberListOf(state, cluster.resolved) !== null) return false
+  const members = [...survivingServersOf(context, cluster, recovery), ...lost].filter(isMember)
+  return members.filter((host) => isHostOnline(state, host)).length < quorumOf(members.length)
 }
 
 const assertMayRestore = (context: OperationDeps, cluster: ClusterRow, recovery: Recovery): void => {
