@@ -166,16 +166,24 @@ const survivingServersOf = ({ state }: OperationDeps, { resolved }: ClusterRow, 
       successions.every(({ host }) => host.id !== id),
   )
 
-/** A server that a restore has gone on without is no etcd member any more. */
-const hasLostQuorum = (context: OperationDeps, cluster: ClusterRow, recovery: Recovery): boolean => {
-  const { state } = context
-  const { incarnation } = cluster.resolved
-  const isMember = ({ facts }: HostRow): boolean =>
-    (facts?.value.facts.k3s?.incarnation ?? incarnation) >= incarnation
-  const lost = recovery.successions.filter(({ role }) => role === 'server').map(({ host }) => host)
-  if (lost.length === 0 || etcdMemberListOf(state, cluster.resolved) !== null) return false
-  const members = [...survivingServersOf(context, cluster, recovery), ...lost].filter(isMember)
-  return members.filter((host) => isHostOnline(state, host)).length < quorumOf(members.length)
+/** Returns for each etcd voter whether it may be running. A server that a restore has gone on without is none. */
+const votersOf = ({ state }: OperationDeps, { resolved }: ClusterRow): readonly boolean[] => {
+  const listed = etcdMemberListOf(state, resolved)
+  const isOnline = (host: HostRow | undefined): boolean => host === undefined || isHostOnline(state, host)
+  if (listed !== null)
+    return [...listed.values()]
+      .filter((member) => member.listed === 'voter')
+      .map(({ owner }) => isOnline(owner && state.hosts.get(owner)))
+  return memberHostsOf(state, resolved.roles)
+    .filter(({ id }) => resolved.roles[id] === 'server' && resolved.lost?.[id] === undefined)
+    .filter(({ facts }) => (facts?.value.facts.k3s?.incarnation ?? Infinity) >= resolved.incarnation)
+    .map(isOnline)
+}
+
+const hasLostQuorum = (context: OperationDeps, cluster: ClusterRow, { successions }: Recovery): boolean => {
+  if (successions.every(({ role }) => role !== 'server')) return false
+  const voters = votersOf(context, cluster)
+  return voters.filter(Boolean).length < quorumOf(voters.length)
 }
 
 const assertMayRestore = (context: OperationDeps, cluster: ClusterRow, recovery: Recovery): void => {
