@@ -11,6 +11,7 @@ import { CLUSTERS, HOUR, MINUTE, nextPatchOf } from './specs.ts'
 import { type Action, all, machineOf, type Turn } from './turn.ts'
 import { LIFE_EVENTS } from './life-events.ts'
 import { readRuns } from '../../../packages/coordinator/src/store/runs.ts'
+import { RECOVERY_EVENTS } from './recovery-events.ts'
 
 const planWith = async (
   { site, memory, cluster }: Turn,
@@ -188,6 +189,7 @@ export const ACTIONS = {
   // A standby starts in the same way, on the same data.
   takeover: ({ site }) => site.restartWith(restartCoordinatorWith),
   ...LIFE_EVENTS,
+  ...RECOVERY_EVENTS,
 } satisfies Readonly<Record<string, Action>>
 
 export type ActionName = keyof typeof ACTIONS

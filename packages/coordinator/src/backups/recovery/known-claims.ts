@@ -41,7 +41,11 @@ export const backedUpClaimsOf = (
   new Map(
     volumeStatusesOf(state, cluster, now).map(({ name, claim, host, loss, history, backups }) => {
       const backup = defaultBackupOf(history, volumesOf(state, cluster).incomplete)
-      return [name, { name, claim, host, loss, backup, isLastFull: backup !== backups[0] }]
+      const isLastFull = backup !== backups[0]
+      // A lost host keeps its role until its run ends.
+      return host === undefined || cluster.resolved.lost?.[host.id] === undefined
+        ? [name, { name, claim, host, loss, backup, isLastFull }]
+        : [name, { name, claim, host: undefined, loss: `${host.name} is lost`, backup, isLastFull }]
     }),
   )
 

@@ -70,7 +70,8 @@ const decideKept = (one: ClaimOutcome, { exists, canBindFolder }: ClaimObservati
 
 const decideWithoutBackup = (one: ClaimOutcome, cluster: string, seen: ClaimObservation): ClaimDecision => {
   if (one.outcome !== 'empty' && seen.uncertainty !== null) return 'fetch'
-  if (!seen.isLost) return { ...one, outcome: 'empty', result: 'done' }
+  if (!seen.isLost)
+    return { ...one, outcome: 'empty', result: 'done', reason: "the claim's volume isn't lost any more" }
   // Only the claims that the plan has named may start empty.
   return one.outcome === 'empty'
     ? 'begin'

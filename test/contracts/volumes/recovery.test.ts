@@ -1,0 +1,89 @@
+// What a recovery does with the claims of a lost agent.
+import { restoredFolderOf } from '@drover/protocol/volumes'
+import { beforeEach, expect, it } from 'vitest'
+import { runCliAgainst } from '../../kit/cli/connected-io.ts'
+import { disconnectHost, reportInventory } from '../../kit/coordinator/scripted-host.ts'
+import { buildClaim, useVolumeSite } from '../../kit/coordinator/volume-site.ts'
+
+const site = useVolumeSite()
+const { fixture } = site
+const nodeOf = (name: string) => site.claims.get(`shop/${name}`).volume.local.node
+
+const pass = async (seconds: number) => {
+  let rounds = 0
+  fixture.coordinator.clock.advance(seconds * 1000)
+  await site.runUntil(() => (rounds += 1) > 2)
+}
+
+const drover = async (line: string) => {
+  const token = await fixture.coordinator.token('admin')
+  const { code, out, err } = await runCliAgainst(
+    { ...fixture, token, onSleep: () => pass(4) },
+    line.split(' '),
+  )
+  return { code, text: `${out}${err}` }
+}
+
+const loseAgent = async (settings: string) => {
+  await site.apply(`volumeBackups: ${settings}`)
+  await site.runUntil(async () => (await site.volume()).state === 'saved')
+  await site.awaitIdle()
+  const [server, agent] = fixture.site.hosts
+  await disconnectHost(fixture.coordinator, agent)
+  fixture.site.hosts.splice(1, 1)
+  fixture.site.nodes['node-2'].ready = false
+  for (let times = 0; times < 10; times += 1) await pass(10)
+  await reportInventory(fixture.coordinator, server)
+}
+
+beforeEach(() => {
+  site.setClaim(buildClaim('cache'))
+  site.before = ({ kind, params }) => {
+    if (kind !== 'volume.bind') return
+    const local = { node: params.node, path: restoredFolderOf(params) }
+    const volume = { name: params.volume, local, restore: 'complete' }
+    site.claims.set(
+      `shop/${params.claim.name}`,
+      buildClaim(params.claim.name, { uid: params.volume, volume }),
+    )
+  }
+})
+
+it('--yes alone starts no claim empty, and the printed command does', async () => {
+  await loseAgent('{ exclude: [shop/cache] }')
+  const { code, text } = await drover('replace host node-2 --yes --wait')
+  expect([code, nodeOf('data'), nodeOf('cache')]).toEqual([3, 'node-1', 'node-2'])
+  expect(await site.findings()).toContain('asks finding.volumes-to-start-empty')
+
+  const [, command] = /Next: drover (volume .*)/.exec(text)
+  expect([(await drover(`${command} --yes --wait`)).code, nodeOf('cache')]).toEqual([0, 'node-1'])
+  expect((await drover('volume restore home shop/data --empty --yes')).text).toContain("isn't lost")
+})
+
+it('--start-empty gives the claim without a backup an empty volume', async () => {
+  await loseAgent('{ exclude: [shop/cache] }')
+  const { code, text } = await drover('replace host node-2 --start-empty --yes --wait')
+  expect([code, nodeOf('data'), nodeOf('cache')]).toEqual([0, 'node-1', 'node-1'])
+  expect(text).toMatch(/shop\/cache has started empty on node-1[^]*shop\/data is restored on node-1/)
+})
+
+it("one claim's failure doesn't hold up the other, and the same command continues", async () => {
+  await loseAgent('true')
+  const [server] = fixture.site.hosts
+  server.script = ({ kind, params }) =>
+    kind === 'volume.restore' && params.claim.name === 'cache' ? { code: 'step.space' } : null
+  const { code, text } = await drover('replace host node-2 --yes --wait')
+  expect([code, nodeOf('data'), nodeOf('cache')]).toEqual([3, 'node-1', 'node-2'])
+  expect(text).toContain("shop/cache isn't restored yet")
+
+  server.script = () => null
+  expect([(await drover('replace host node-2 --yes --wait')).code, nodeOf('cache')]).toEqual([0, 'node-1'])
+})
+
+it('a script that restores the lost volumes after the replacement still succeeds', async () => {
+  await loseAgent('true')
+  const codes = []
+  for (const line of ['replace host node-2', 'volume restore home --lost'])
+    codes.push((await drover(`${line} --yes --wait`)).code)
+  expect([codes, fixture.ledger().filter((line) => line.endsWith('volume.bind')).length]).toEqual([[0, 0], 2])
+})
