@@ -7,6 +7,7 @@ import { applyObjects, namespaceObject, postgresWorkload } from '../test/lab/dro
 import type { Host } from '../test/lab/host.ts'
 import { k3sLabelOf, rowsWithoutLab } from './on-site.ts'
 import type { BenchRow } from './row.ts'
+import { until } from '../test/lab/until.ts'
 
 const TITLE = 'a lost site and a move'
 const VOLUME = '/var/lib/rancher/k3s/storage/*_db_data-orders-0'
@@ -30,26 +31,57 @@ const compare = (name: string, [drover, plain]: readonly [number, number], targe
   limit: `${(target * plain).toFixed(1)} s`,
 })
 
-const addGigabyte = (host: Host, prefix: string): Promise<string> =>
-  runOn(host, `cd ${VOLUME}; head -c 1GB /dev/urandom | split -a 3 -d -b 1MB - ${prefix}`)
+const addFiles = (host: Host, prefix: string, size: string): Promise<string> =>
+  runOn(host, `cd ${VOLUME}; head -c ${size} /dev/urandom | split -a 3 -d -b 1MB - ${prefix}`)
 
-const measureSite = async (site: BucketSite, restic: string): Promise<BenchRow> => {
-  const { lab } = site.tour
-  const two = lab.host('two')
-  await addGigabyte(two, 'a')
-  await two.writeFile('/root/restic', readFileSync(restic), 0o755)
+const runningHostsOf = ({ tour }: BucketSite): readonly Host[] =>
+  tour.lab.hosts().filter((host) => host.leader() !== undefined)
+
+const databaseHostOf = async (site: BucketSite): Promise<Host> =>
+  site.tour.lab.host(await site.type("kubectl get pod -n db orders-0 -o jsonpath='{.spec.nodeName}'"))
+
+/**
+ * Restores the site onto new hosts. Returns the seconds until the plan is shown, and until the database
+ * answers.
+ */
+const loseSite = async (site: BucketSite, prefix: string) => {
+  await Promise.all(runningHostsOf(site).map((host) => host.powerCut()))
+  const hosts: Host[] = []
+  for (const name of SERVERS) hosts.push(await site.addHost({ name: `${prefix}-${name}` }))
+  const logins = hosts.map(({ address }) => `root@${address}`).join(' ')
+  const command = `drover restore-site ${logins} --from ${site.bucket} --recovery-key-file recovery.key --end-hold --yes`
+  const query = `k3s ${psqlCommand('select count(*) from orders')}`
+  const answers = async (): Promise<true | null> => (await hosts[0]?.sh(query))?.code === 0 || null
+  const began = Date.now() / 1000
+  const [output, answer] = await Promise.all([
+    site.type(`${command} 2>&1 | while read -r line; do echo "$(date +%s.%1N) $line"; done`),
+    timed(() => until('the database', answers, { limitMs: 1_200_000, everyMs: 3000 })),
+  ])
+  return { plan: Number(/^(\S+) Volumes:/m.exec(output)?.[1]) - began, answer }
+}
+
+const measurePlainRestore = async (site: BucketSite, host: Host, restic: string): Promise<number> => {
+  await host.writeFile('/root/restic', readFileSync(restic), 0o755)
   const { accessKeyId, secretAccessKey } = TEST_S3_CREDENTIALS
   const keys = `AWS_ACCESS_KEY_ID=${accessKeyId} AWS_SECRET_ACCESS_KEY=${secretAccessKey} RESTIC_PASSWORD=bench`
   const plain = `${keys} /root/restic -q -r s3:${site.endpoint}/backups/plain`
+  await runOn(host, `${plain} init && ${plain} backup ${VOLUME}`)
+  return timed(() => runOn(host, `${plain} restore latest --target /root/restored`))
+}
+
+const measureSite = async (site: BucketSite, restic: string): Promise<readonly BenchRow[]> => {
+  await addFiles(await databaseHostOf(site), 'c', '100MB')
   await site.backUp()
-  await runOn(two, `${plain} init && ${plain} backup ${VOLUME}`)
-  const plainRestore = await timed(() => runOn(two, `${plain} restore latest --target /root/restored`))
-  await Promise.all(SERVERS.map((name) => lab.host(name).powerCut()))
-  const logins: string[] = []
-  for (const name of SERVERS) logins.push(`root@${(await site.addHost({ name: `new-${name}` })).address}`)
-  const command = `drover restore-site ${logins.join(' ')} --from ${site.bucket} --recovery-key-file recovery.key --yes`
-  const seconds = await timed(() => site.type(`${command}; ${psqlCommand('select count(*) from orders')}`))
-  return compare('a lost site with 1 GB; drover up and restic', [seconds, site.upSeconds + plainRestore], 1.3)
+  const small = await loseSite(site, 'first')
+  const host = await databaseHostOf(site)
+  await addFiles(host, 'a', '900MB')
+  await site.backUp()
+  const plain = site.upSeconds + (await measurePlainRestore(site, host, restic))
+  const large = await loseSite(site, 'new')
+  return [
+    compare('a lost site with 1 GB; drover up and restic', [large.answer, plain], 1.3),
+    compare('its plan with 1 GB; with 100 MB', [large.plan, small.plan], 1.5),
+  ]
 }
 
 /** Returns the seconds for stopping the database, copying its volume with rsync, and starting it. */
@@ -73,9 +105,9 @@ const measureRsync = async (site: BucketSite, from: Host, onto: Host): Promise<n
 
 const measureMove = async (site: BucketSite): Promise<BenchRow> => {
   const { lab } = site.tour
-  const from = lab.host(await site.type("kubectl get pod -n db orders-0 -o jsonpath='{.spec.nodeName}'"))
+  const from = await databaseHostOf(site)
   const onto = lab.host(from.name === 'new-two' ? 'new-three' : 'new-two')
-  await addGigabyte(from, 'b')
+  await addFiles(from, 'b', '1GB')
   for (const name of SERVERS)
     await lab.host(`new-${name}`).must('tc qdisc add dev eth0 root tbf rate 100mbit burst 256kb latency 50ms')
   const plain = await measureRsync(site, from, onto)
@@ -106,7 +138,7 @@ export const measureLosses = async (): Promise<readonly BenchRow[]> => {
       psqlCommand('create table if not exists orders (n serial primary key); select 42'),
       /^42$/m,
     )
-    const rows = [await measureSite(site, restic), await measureMove(site)]
+    const rows = [...(await measureSite(site, restic)), await measureMove(site)]
     return rows.map((row) => ({ ...row, k3s: k3sLabelOf(site.tour) }))
   } finally {
     await site.tour.close()

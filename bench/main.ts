@@ -80,7 +80,7 @@ const BENCHES = [
     measure: (options) => measureUpgrade(null, options),
   },
   { name: 'vip', takes: '12 min', measure: measureVipFailover },
-  { name: 'losses', takes: '20 min', measure: measureLosses },
+  { name: 'losses', takes: '25 min', measure: measureLosses },
   { name: 'volumes', takes: '9 min', measure: measureVolumeBackups },
 ] as const satisfies readonly {
   readonly name: string
