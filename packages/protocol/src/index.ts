@@ -80,10 +80,8 @@ export {
   type PlannedAction,
   type PlanPhase,
   type Plan,
-  type AttemptCounts,
-  type RunState,
-  type Run,
 } from './planner/plan.ts'
+export type { AttemptCounts, Run, RunState } from './planner/run.ts'
 export type { InterruptedHost, RunWorkloads, WorkloadReading } from './planner/workloads.ts'
 export {
   copyPathSchema,

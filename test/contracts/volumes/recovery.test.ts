@@ -4,6 +4,7 @@ import { beforeEach, expect, it } from 'vitest'
 import { runCliAgainst } from '../../kit/cli/connected-io.ts'
 import { disconnectHost, reportInventory } from '../../kit/coordinator/scripted-host.ts'
 import { buildClaim, useVolumeSite } from '../../kit/coordinator/volume-site.ts'
+import type { Order, StepParams } from '@drover/protocol'
 
 const site = useVolumeSite()
 const { fixture } = site
@@ -30,7 +31,7 @@ const loseAgent = async (settings: string) => {
   await site.awaitIdle()
   const [server, agent] = fixture.site.hosts
   await disconnectHost(fixture.coordinator, agent)
-  fixture.site.hosts.splice(1, 1)
+  Object.assign(fixture.site, { hosts: [server] })
   fixture.site.nodes['node-2'].ready = false
   for (let times = 0; times < 10; times += 1) await pass(10)
   await reportInventory(fixture.coordinator, server)
@@ -38,8 +39,9 @@ const loseAgent = async (settings: string) => {
 
 beforeEach(() => {
   site.setClaim(buildClaim('cache'))
-  site.before = ({ kind, params }) => {
-    if (kind !== 'volume.bind') return
+  site.before = (order: Order) => {
+    if (order.kind !== 'volume.bind') return
+    const params = order.params as StepParams<'volume.bind'>
     const local = { node: params.node, path: restoredFolderOf(params) }
     const volume = { name: params.volume, local, restore: 'complete' }
     site.claims.set(
@@ -70,8 +72,8 @@ it('--start-empty gives the claim without a backup an empty volume', async () =>
 it("one claim's failure doesn't hold up the other, and the same command continues", async () => {
   await loseAgent('true')
   const [server] = fixture.site.hosts
-  server.script = ({ kind, params }) =>
-    kind === 'volume.restore' && params.claim.name === 'cache' ? { code: 'step.space' } : null
+  server.script = ({ kind, params }: Order) =>
+    kind === 'volume.restore' && JSON.stringify(params).includes('cache') ? { code: 'step.space' } : null
   const { code, text } = await drover('replace host node-2 --yes --wait')
   expect([code, nodeOf('data'), nodeOf('cache')]).toEqual([3, 'node-1', 'node-2'])
   expect(text).toContain("shop/cache isn't restored yet")

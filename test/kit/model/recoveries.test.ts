@@ -6,10 +6,12 @@ import { reinstallMachine } from './recovery-events.ts'
 import { runSequence } from './sequences.ts'
 import { ModelSite } from './site.ts'
 import { HOUR, MINUTE } from './specs.ts'
+import type { Machine } from './machine.ts'
 
 const volumeOf = ({ world }: ModelSite) => world.k3s.edge.volume
 const type = (site: ModelSite, line: string) => site.cli(...line.split(' '))
-const machine = (site: ModelSite, name: string) => site.world.machines.find((one) => one.name === name)
+const machine = (site: ModelSite, name: string) =>
+  site.world.machines.find((one) => one.name === name) as Machine
 const recoveryOf = async (site: ModelSite, cluster: string) =>
   (await site.api(`GET /api/v1/clusters/${cluster}/recovery`)).json
 
@@ -26,7 +28,7 @@ describe('a recovery', () => {
   }, 120_000)
   afterAll(() => template.removeTemplate())
 
-  const after = async (steps: readonly Step[], inspect?: (site: ModelSite) => Promise<unknown>) =>
+  const after = async (steps: readonly Step[], inspect: (site: ModelSite) => Promise<unknown>) =>
     expect(await runSequence(template, steps, inspect)).toBeNull()
 
   it('finishes without its command, although the coordinator restarts', () =>
@@ -124,5 +126,5 @@ describe('a recovery', () => {
     ['reinstall home 1', 'router home'],
     ['upgrade home', 'reinstall home 2', 'takeover home'],
     ['reinstall edge 3', 'drain edge 0'],
-  ])('ends healthy after %s, %s', (...steps) => after(steps))
+  ])('ends healthy after %s, %s', async (...steps) => expect(await runSequence(template, steps)).toBeNull())
 })

@@ -80,28 +80,28 @@ export const executePlan = async (io: Io, plan: PlanResponse, options: ApprovalO
   throwOnPlanErrors(plan)
   if (plan.quiet) return
   if (options.yes !== true) await confirmPlan(io, plan)
-  await approvePlan(io, plan, shouldFollow(io, options), options)
+  await approvePlan(io, plan, options)
 }
 
 /**
- * Approves a plan, and with `follow` follows its run to the end. Sends the hash of the plan that the user
- * saw, so that a changed plan is rejected.
+ * Approves a plan, and on a terminal or with `wait` follows its run to the end. Sends the hash of the plan
+ * that the user saw, so that a changed plan is rejected.
  */
-export const approvePlan = async (
-  io: Io,
-  plan: PlanResponse,
-  follow: boolean,
-  options: ApprovalOptions = {},
-): Promise<void> => {
+export const approvePlan = async (io: Io, plan: PlanResponse, options: ApprovalOptions): Promise<void> => {
   const { id, hash, cluster, recovery } = plan
   const consent = recovery && (await askForConsent(io, { cluster, recovery }, options))
   const run = await io.client().call('forecast.approve', { params: { id }, body: { hash, ...consent } })
   io.out(`Approved. Run ${run.id} has started; follow it with: drover status ${cluster}\n`)
   printResult(io, { plan, run })
   await options.onApproved?.()
-  if (follow)
-    await (recovery === undefined ? followRun(io, run.id, plan) : followRecovery(io, cluster, run.id))
+  if (shouldFollow(io, options)) await followPlan(io, run.id, plan)
 }
+
+/** Follows a run to its end, and a recovery until each claim has its outcome. */
+export const followPlan = async (io: Io, run: string, plan: PlanResponse): Promise<void> =>
+  void (await (plan.recovery === undefined
+    ? followRun(io, run, plan)
+    : followRecovery(io, plan.cluster, run)))
 
 /**
  * Discards a plan that the user didn't confirm, and returns true. Without an answer and without a terminal,

@@ -26,13 +26,11 @@ export const addConsentOptions = (command: Command): Command =>
       "after a restore of the coordinator, turn repair and pruning back on; --yes alone doesn't",
     )
 
+type Answers = { readonly given: boolean | undefined; readonly yes?: boolean }
+
 /** Only a person at a terminal is asked, and otherwise the option decides. */
-const agrees = async (
-  io: Io,
-  question: string,
-  given: boolean | undefined,
-  { yes }: ConsentOptions,
-): Promise<boolean> => given ?? (io.isTerminal && yes !== true && isYes(await io.ask(`\n${question} [y/N] `)))
+const agrees = async (io: Io, question: string, { given, yes }: Answers): Promise<boolean> =>
+  given ?? (io.isTerminal && yes !== true && isYes(await io.ask(`\n${question} [y/N] `)))
 
 /** The recovery itself deals with the lost hosts, and with the run that it replaces. */
 const withoutLostHosts = (
@@ -59,15 +57,8 @@ export const askToEndHold = async (
   io.out(
     `\n${renderRecoveryReport(recovery ? withoutLostHosts(report, recovery.cluster, recovery.hosts) : report)}`,
   )
-  if (
-    await agrees(
-      io,
-      'Turn repair, catch-up, certificate renewal and pruning back on?',
-      options.endHold,
-      options,
-    )
-  )
-    return report.digest
+  const question = 'Turn repair, catch-up, certificate renewal and pruning back on?'
+  if (await agrees(io, question, { ...options, given: options.endHold })) return report.digest
   io.out('When you have checked this: drover recovery confirm\n')
   return undefined
 }
@@ -84,7 +75,8 @@ export const askForConsent = async (
 ): Promise<Consent> => {
   const empty = claimsStartingEmpty(recovery)
   const question = `Start ${formatNameList(empty, 20)} with no data?`
-  const startEmpty = empty.length > 0 && (await agrees(io, question, options.startEmpty, options))
+  const startEmpty =
+    empty.length > 0 && (await agrees(io, question, { ...options, given: options.startEmpty }))
   const endHold = await askToEndHold(io, options, { cluster, hosts: recovery.hosts })
   return { ...(startEmpty && { startEmpty }), ...(endHold !== undefined && { endHold }) }
 }

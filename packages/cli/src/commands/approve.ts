@@ -13,7 +13,7 @@ import { readManifestFiles } from '../input/read-manifests.ts'
 import { readSpec } from '../input/read-spec.ts'
 import type { Io } from '../io.ts'
 import { fetchPlan } from '../queries/resources.ts'
-import { shouldFollow, WAIT_OPTION } from '../input/shared-options.ts'
+import { WAIT_OPTION } from '../input/shared-options.ts'
 import { addConsentOptions, type ConsentOptions } from '../actions/recovery-consent.ts'
 
 /** The `--file` flag of `drover approve`. */
@@ -99,6 +99,6 @@ export const approve: CliCommand = (command, io) => {
           remedy: `Follow it with: drover status ${plan.cluster}`,
         })
       printPlan(io, plan)
-      await approvePlan(io, plan, shouldFollow(io, options), options)
+      await approvePlan(io, plan, options)
     })
 }

@@ -10,7 +10,7 @@ import { nounArgument } from '../input/nouns.ts'
 import { printResult } from '../output.ts'
 import { deleteSecret } from './secret.ts'
 import { VERBOSE_OPTION } from '../follow/follow-run.ts'
-import { shouldFollow, WAIT_OPTION } from '../input/shared-options.ts'
+import { WAIT_OPTION } from '../input/shared-options.ts'
 
 /** `drover delete coordinator ID|NAME|URL` */
 const forgetCoordinator = async (io: Io, argument: string): Promise<void> => {
@@ -108,7 +108,7 @@ const deleteCluster = async (io: Io, name: string, options: Options): Promise<vo
     body: { confirm, without: options.without },
   })
   printPlan(io, plan)
-  await approvePlan(io, plan, shouldFollow(io, options))
+  await approvePlan(io, plan, options)
 }
 
 const removeHost = async (io: Io, name: string, { confirm, yes }: Options): Promise<void> => {

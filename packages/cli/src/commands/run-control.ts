@@ -1,7 +1,8 @@
 import type { RunResponse } from '@drover/protocol'
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
-import { followRun, VERBOSE_OPTION } from '../follow/follow-run.ts'
+import { followPlan } from '../actions/execute-plan.ts'
+import { VERBOSE_OPTION } from '../follow/follow-run.ts'
 import type { Io } from '../io.ts'
 import { nameArgument } from '../input/arguments.ts'
 import { printResult } from '../output.ts'
@@ -48,7 +49,7 @@ const reportAndFollow = async (
 ): Promise<void> => {
   printResult(io, { run }, `Run ${run.id} is now ${run.state}.\n`)
   if (!shouldFollow(io, { wait })) return
-  await followRun(io, run.id, await fetchPlan(io, run.forecast))
+  await followPlan(io, run.id, await fetchPlan(io, run.forecast))
 }
 
 /** `drover resume RUN` */

@@ -112,11 +112,10 @@ const showRun = (
  * host, and a pipe one plain line per step. Both end with the result and the next command. `isEnough` can end
  * that while the run goes on.
  */
-export const followRun = async (
+export const followRunUntil = async (
   io: Io,
-  id: string,
-  plan: PlanResponse,
-  isEnough?: (run: RunResponse) => Promise<boolean>,
+  { id, plan }: { readonly id: string; readonly plan: PlanResponse },
+  isEnough: (run: RunResponse) => Promise<boolean>,
 ): Promise<RunResponse> => {
   const screen = createDisplay(io, plan)
   const runProbes = createPortProber(io)
@@ -137,7 +136,7 @@ export const followRun = async (
       lastResponseAt = io.now()
       last = run
       if (showRun(io, run, { plan, screen })) return throwUnlessDone(run)
-      if (await isEnough?.(run)) return run
+      if (await isEnough(run)) return run
       await runProbes(run).catch((error: unknown) =>
         screen.showError(
           `couldn't report which ports this command reached: ${sanitizeLine(String(error))}\n`,
@@ -151,6 +150,9 @@ export const followRun = async (
     await io.sleep(Math.min(pauseMs, MAX_PAUSE_MS))
   }
 }
+
+export const followRun = (io: Io, id: string, plan: PlanResponse): Promise<RunResponse> =>
+  followRunUntil(io, { id, plan }, async () => false)
 
 /** Displays a run's progress. `showError` prints why the display couldn't be updated. */
 type RunDisplay = { readonly show: (run: RunResponse) => void; readonly showError: (why: string) => void }

@@ -91,5 +91,5 @@ export const applyPlan = async (session: Session, io: Io, approval: Approval): P
         throw error
       },
     )
-  await approvePlan(forRun(session, io, plan.cluster), plan, true)
+  await approvePlan(forRun(session, io, plan.cluster), plan, { wait: true })
 }

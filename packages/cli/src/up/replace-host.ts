@@ -109,34 +109,37 @@ const planRecovery = async (io: Io, loss: Loss, options: ReplaceOptions): Promis
   return planWith(options.shrink === true ? options.with : await askForSuccessors(io, loss, options), true)
 }
 
-const planReplacement = async (io: Io, loss: Loss, options: ReplaceOptions): Promise<PlanResponse> => {
-  const { cluster } = loss
+/** Without a successor, only the box itself can take its place, after a reinstall. */
+const planBox = async (io: Io, loss: Loss, options: ReplaceOptions): Promise<PlanResponse> => {
   const [name = ''] = loss.names
-  const isBox = cluster.template !== undefined && cluster.members.length === 1
-  if (!isBox && (options.restore === false || options.confirm !== undefined))
-    throw new CliError(2, "--no-restore and --confirm are only for the box of a template's cluster", {
-      remedy: 'Leave them out.',
-    })
-  if (!isBox || cluster.members[0]?.host !== name || cluster.members[0].online)
-    return planRecovery(io, loss, options)
+  const cluster = loss.cluster.name
   const [successor] = await enrolEach(options.with, options)
-  if (successor !== undefined)
-    return planBoxReplacement(io, { dead: name, successor, cluster: cluster.name }, options)
+  if (successor !== undefined) return planBoxReplacement(io, { dead: name, successor, cluster }, options)
   const body = { hosts: [name], with: [] }
-  const request = () => io.client().call('cluster.recover', { params: { name: cluster.name }, body })
-  const reinstalled = options.restore === false ? null : await withFetchedBackup(io, cluster.name, request)
-  if (reinstalled?.findings.some(({ said }) => said.code === 'finding.takes-name') === true)
-    return reinstalled
+  const request = () => io.client().call('cluster.recover', { params: { name: cluster }, body })
+  const plan = options.restore === false ? null : await withFetchedBackup(io, cluster, request)
+  if (plan?.findings.some(({ said }) => said.code === 'finding.takes-name') === true) return plan
   throw new CliError(2, `which box takes the place of ${name}?`, {
     remedy: `Find it with drover get hosts, then run: drover replace host ${name} --with NAME`,
   })
 }
 
+const planReplacement = async (io: Io, loss: Loss, options: ReplaceOptions): Promise<PlanResponse> => {
+  const { template, members } = loss.cluster
+  const isBox = template !== undefined && members.length === 1
+  if (!isBox && (options.restore === false || options.confirm !== undefined))
+    throw new CliError(2, "--no-restore and --confirm are only for the box of a template's cluster", {
+      remedy: 'Leave them out.',
+    })
+  const isLostBox = isBox && members.some(({ host, online }) => host === loss.names[0] && !online)
+  return (isLostBox ? planBox : planRecovery)(io, loss, options)
+}
+
 const readLoss = async (io: Io, hosts: readonly HostResponse[]): Promise<Loss> => {
   const names = hosts.map(({ name }) => name)
-  const [{ name = '', cluster = null, replacedIn = null } = {}] = hosts
-  const owner = cluster ?? replacedIn
-  if (owner !== null) return { names, cluster: await fetchCluster(io, owner) }
+  const [name = ''] = names
+  const owner = hosts[0]?.cluster ?? hosts[0]?.replacedIn
+  if (owner !== undefined) return { names, cluster: await fetchCluster(io, owner) }
   throw new CliError(1, `${name} isn't in a cluster (resource.conflict)`, {
     remedy: `If it's permanently lost, run drover delete host ${name}`,
     code: 'resource.conflict',

@@ -6,7 +6,7 @@ import { confirmByTypingName } from '../../input/confirm.ts'
 import { nameArgument, snapshotArgument } from '../../input/arguments.ts'
 import { VERBOSE_OPTION } from '../../follow/follow-run.ts'
 import { offerVolumeRestore } from '../../actions/restore-volumes.ts'
-import { shouldFollow, WAIT_OPTION } from '../../input/shared-options.ts'
+import { WAIT_OPTION } from '../../input/shared-options.ts'
 import { addConsentOptions, type ConsentOptions } from '../../actions/recovery-consent.ts'
 
 type Options = ConsentOptions & {
@@ -69,7 +69,7 @@ export const restore: CliCommand = (command, io) => {
           throw error
         },
       )
-      await approvePlan(io, plan, shouldFollow(io, options), options)
+      await approvePlan(io, plan, options)
       await offerVolumeRestore(io, plan, options)
     })
 }

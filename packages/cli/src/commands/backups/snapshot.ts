@@ -12,7 +12,7 @@ import { downloadSnapshot } from '../../actions/download-snapshot.ts'
 import { nameArgument, snapshotArgument } from '../../input/arguments.ts'
 import { printResult } from '../../output.ts'
 import { VERBOSE_OPTION } from '../../follow/follow-run.ts'
-import { shouldFollow, WAIT_OPTION } from '../../input/shared-options.ts'
+import { WAIT_OPTION } from '../../input/shared-options.ts'
 
 const POLL_INTERVAL_MS = 500
 const SNAPSHOT_TIMEOUT_MS = 600_000
@@ -135,7 +135,7 @@ const deleteSnapshot = async (
   }
   const plan = await io.client().call('snapshot.delete', { params: { name: cluster, snapshot: name } })
   printPlan(io, plan)
-  await approvePlan(io, plan, shouldFollow(io, options))
+  await approvePlan(io, plan, options)
 }
 
 /**

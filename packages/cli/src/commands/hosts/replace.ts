@@ -33,8 +33,8 @@ export const replace: CliCommand = (command, io) => {
   command.addArgument(nounArgument('host', ['host']))
   command
     .description('replace permanently lost hosts, or go on without them, and restore their volumes')
-    .argument('<name...>', 'names of the lost hosts', (text, before: readonly string[] = []) => [
-      ...before,
+    .argument('<name...>', 'names of the lost hosts', (text, before?: readonly string[]) => [
+      ...(before ?? []),
       nameArgument(text),
     ])
     .addOption(

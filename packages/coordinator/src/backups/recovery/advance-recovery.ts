@@ -84,7 +84,11 @@ const fetchDelayOf = ({ context: { state, now }, cluster }: VolumeJob): Recovery
     : { reason: FETCH_FAILED, isFailure: true }
 }
 
-const decide = (job: VolumeJob, recovery: Recovery, one: ClaimOutcome, seen: BackedUpClaim | undefined) => {
+const decide = (
+  job: VolumeJob,
+  recovery: Recovery,
+  [one, seen]: readonly [ClaimOutcome, BackedUpClaim | undefined],
+) => {
   const { context, cluster } = job
   const source = { state: context.state, now: context.now() }
   const uncertainty = uncertaintyOf(source, cluster)
@@ -157,7 +161,7 @@ const advanceClaims = async (job: VolumeJob, recovery: Recovery): Promise<readon
   const due: ClaimOutcome[] = []
   const advanced: Advanced[] = []
   for (const one of unbegunClaimsOf(recovery)) {
-    const decision = decide(job, recovery, one, all.get(one.claim))
+    const decision = decide(job, recovery, [one, all.get(one.claim)])
     const item = itemOf(recovery.kept, one)
     if (decision === 'fetch') advanced.push({ outcome: one, delay: fetchDelayOf(job) })
     else if (decision !== 'begin') advanced.push({ outcome: decision })

@@ -82,6 +82,10 @@ const askForGroups = (
 /** `known` is what the cluster has said about the group, if it could be asked. */
 type Group = { readonly volumes: readonly LostVolume[]; readonly known?: ClaimGroup }
 
+const groupsOf = (volumes: readonly LostVolume[], known: readonly ClaimGroup[] | null): readonly Group[] =>
+  known?.map((one) => ({ volumes: volumes.filter(({ name }) => one.claims.includes(name)), known: one })) ??
+  guessGroups(volumes).map((own) => ({ volumes: own }))
+
 /** A pod runs only where all its volumes are, so one that has a host decides for the others. */
 const anchorOf = (
   { state, now }: InspectDeps,
@@ -124,10 +128,9 @@ export const placeVolumes = async (
     volumes.some(({ preferred }) => preferred === host.id) || known?.some((one) => one.host === host) === true
   const hosts = request.hosts.filter((host, at) => at < MAX_CANDIDATES || isNamed(host))
   let room = await readRoom(context, cluster, { ...request, hosts })
-  const groups: Group[] = (
-    known?.map((one) => ({ volumes: volumes.filter(({ name }) => one.claims.includes(name)), known: one })) ??
-    guessGroups(volumes).map((own) => ({ volumes: own }))
-  ).toSorted((a, b) => totalBytesOf(b.volumes) - totalBytesOf(a.volumes))
+  const groups = groupsOf(volumes, known).toSorted(
+    (a, b) => totalBytesOf(b.volumes) - totalBytesOf(a.volumes),
+  )
   const placements: Placement[] = []
   for (let group = groups.shift(); group !== undefined; group = groups.shift()) {
     const anchorId = anchorOf(context, cluster, { ...group, begun })

@@ -92,7 +92,12 @@ const itemOfFolder = ({ state }: Deps, { resolved }: ClusterRow, known: KnownCla
 }
 
 /** Returns the claims that a snapshot may lack. */
-const newClaimsOf = (all: readonly KnownClaim[], bindings: readonly KnownBinding[], snapshotAt: Time) => {
+const newClaimsOf = (
+  all: readonly KnownClaim[],
+  bindings: readonly KnownBinding[],
+  snapshotAt: Time | undefined,
+) => {
+  if (snapshotAt === undefined) return []
   const newer = bindingsNewerThan(bindings, snapshotAt).map(({ claim }) => claimNameOf(claim))
   const isBound = (name: string): boolean => bindings.some(({ claim }) => claimNameOf(claim) === name)
   return all.filter(
@@ -112,7 +117,7 @@ export const planClaims = async (context: Deps, cluster: ClusterRow, loss: Loss)
     isGone(target, host) || (reason !== null && hosts.includes(hostNameOf(state, host ?? '')))
   const { lost = [], kept = [] } = Object.groupBy(all, (one) => (isLost(one) ? 'lost' : 'kept'))
   const { repository, read, bindings } = volumesOf(state, cluster)
-  const newer = snapshotAt === undefined ? [] : newClaimsOf(all, bindings, snapshotAt)
+  const newer = newClaimsOf(all, bindings, snapshotAt)
   const isCertain = hasApi && read?.error === null && uncertaintyOf(source, cluster) === null
   return {
     hosts,

@@ -71,11 +71,7 @@ export const approvePlan = (context: Deps, options: Approval): Promise<RunRow> =
     if (kind !== 'shutdown') assertNotShuttingDown(context, plan)
     assertNoFatalFindings(plan)
     assertCurrent(context, row)
-    await assertStillValid(
-      withNamesTakenOver(context, plan.cluster, plan.recovery?.reinstalled ?? []),
-      row,
-      plan,
-    )
+    await assertStillValid(withNamesTakenOver(context, plan.cluster, plan.recovery), row, plan)
     const { run, replaced, changes } = await changesOf(context, {
       row,
       content: plan,

@@ -90,15 +90,12 @@ const planWithDiffs = (
  * Options for planning one-time operations such as a restore. `cluster` has the spec and resolved config that
  * apply while they run.
  */
-export type RequestPlanOptions = {
+export type RequestPlanOptions = Pick<PlanRequest, 'by' | 'review' | 'isDryRun'> & {
   readonly cluster: ClusterRow
   readonly requests: readonly Request[]
-  readonly by: string
   readonly findings?: readonly Finding[]
-  readonly review?: PlanReview
   /** Use `all` if a host joins the cluster through this plan. */
   readonly hosts?: 'all' | 'members'
-  readonly isDryRun?: boolean
   /** What it changes that only an admin may approve. */
   readonly adminOnly?: readonly string[]
   readonly recovery?: Plan['recovery']

@@ -22,14 +22,16 @@ const recordsNewHost = (stored: ResolvedConfig, planned: ResolvedConfig): boolea
     Object.keys(planned[field] ?? {}).some((id) => !Object.hasOwn(stored[field] ?? {}, id)),
   )
 
+const hasWork = ({ phases, recovery }: Plan): boolean =>
+  phases.some(({ lines }) => lines.length > 0) || recovery?.claims.some(isClaimPending) === true
+
 /**
  * Whether approving a plan would change nothing: it has no steps, the cluster already has its spec, and no
  * deletion is pending. Going back to an earlier spec or cancelling a deletion needs approval even when no
  * host has to change.
  */
 export const isNoOpPlan = (state: FleetState, plan: Plan): boolean => {
-  if (plan.phases.some((phase) => phase.lines.length > 0)) return false
-  if (plan.recovery?.claims.some(isClaimPending) === true) return false
+  if (hasWork(plan)) return false
   const cluster = state.clusters.get(plan.cluster)
   if (cluster === undefined) return true
   if (endsStoppedRun(state, cluster.name) || recordsNewHost(cluster.resolved, plan.resolved)) return false

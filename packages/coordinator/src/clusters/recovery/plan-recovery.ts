@@ -134,8 +134,8 @@ const describeNewNames = ({ state }: OperationDeps, { successions }: Recovery): 
     .map((args) => finding('note', createMessage('finding.takes-name', args)))
 
 /** Returns the context and the cluster as they are once the reinstalled hosts have their names. */
-const afterRenaming = (context: OperationDeps, cluster: ClusterRow, { reinstalled }: Recovery) => {
-  const renamed = withNamesTakenOver(context, cluster.name, reinstalled)
+const afterRenaming = (context: OperationDeps, cluster: ClusterRow, recovery: Recovery) => {
+  const renamed = withNamesTakenOver(context, cluster.name, recovery)
   return [renamed, renamed.state.clusters.get(cluster.name) ?? cluster] as const
 }
 

@@ -47,8 +47,9 @@ const withOldNodeNames = (state: FleetState, cluster: ClusterRow, reinstalled: R
 export const withNamesTakenOver = <D extends Pick<Context, 'state'>>(
   context: D,
   cluster: string,
-  reinstalled: Reinstalled,
+  recovery: { readonly reinstalled: Reinstalled } | undefined,
 ): D => {
+  const { reinstalled = [] } = recovery ?? {}
   if (reinstalled.length === 0) return context
   const { state } = context
   const { hosts, clusters } = emptyFleetState()

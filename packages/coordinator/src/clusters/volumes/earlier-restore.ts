@@ -5,6 +5,10 @@ import type { VolumeStatus } from '../../backups/volumes/volume-status.ts'
 import { isHostOnline, memberHostsOf } from '../../fleet/state/queries.ts'
 import { readNewestRequest } from '../../store/requests.ts'
 import type { Restore } from './restore-findings.ts'
+import type { VolumeParams } from '../../backups/recovery/volume-items.ts'
+
+const claimsIn = (work: VolumeParams | undefined): readonly string[] =>
+  work?.volumes.map(({ claim }) => claimNameOf(claim)) ?? []
 
 /** Returns the claims that the cluster's last run has restored, alone or in a recovery. */
 const claimsOfLastRun = async ({
@@ -12,15 +16,13 @@ const claimsOfLastRun = async ({
   cluster: { name: cluster },
 }: Restore): Promise<readonly string[]> => {
   const run = state.runs.get(cluster)
-  if (run?.kind === 'restore-volumes') {
+  if (run === undefined) return []
+  if (run.kind === 'restore-volumes') {
     const request = await readNewestRequest(db, { cluster, kind: 'restore-volumes', state: 'done' })
-    return run.state.kind === 'done'
-      ? (request?.params.volumes.map(({ claim }) => claimNameOf(claim)) ?? [])
-      : []
+    return run.state.kind === 'done' ? claimsIn(request?.params) : []
   }
   const recovery = await readNewestRequest(db, { cluster, kind: 'recover', state: 'done' })
-  const isOfLastRun = recovery !== null && recovery.askedAt >= (run?.startedAt ?? 0)
-  return isOfLastRun ? (recovery.params.work?.volumes.map(({ claim }) => claimNameOf(claim)) ?? []) : []
+  return recovery !== null && recovery.askedAt >= run.startedAt ? claimsIn(recovery.params.work) : []
 }
 
 /** True if `--lost` has nothing left to do. Throws if the volumes aren't where `--onto` wants them. */

@@ -94,16 +94,17 @@ const checkDump = async (
   ]
 }
 
+const isAtHome = ({ target, host, backup }: Placed): boolean => target.id === (host?.id ?? backup?.host)
+
 export const checkRestore = async (
   restore: Restore,
   placed: Placed,
   use: ClaimUse | undefined,
 ): Promise<readonly Finding[]> => {
   const { context, cluster, as } = restore
-  const { name, claim, backup, host, target, item } = placed
+  const { name, claim, backup, target, item } = placed
   if (as !== undefined) return describeBackup(restore, placed)
-  const isAtHome = target.id === (host?.id ?? backup?.host)
-  const ties = isAtHome ? [] : await checkHostTies(context, use, target)
+  const ties = isAtHome(placed) ? [] : await checkHostTies(context, use, target)
   return [
     ...describeBackup(restore, placed),
     ...(item.load === null ? [] : await checkDump(restore, placed, use)),

@@ -38,7 +38,10 @@ const decideHost = (input: PlannerInput, agent: Member): HostDecision => {
   if (isRunningCurrentConfig(agent))
     return isOnlyOffline(input, agent) ? null : { wait: waitNodeReadyOrCni(input, agent) }
   // The steps that delete the old Node keep the run going.
-  if (awaitsPredecessor(input, agent)) return null
+  return awaitsPredecessor(input, agent) ? null : decideStart(input, agent)
+}
+
+const decideStart = (input: PlannerInput, agent: Member): HostDecision => {
   const caWait = agent.own.k3s?.wasActive === true ? null : waitForMatchingCa(input)
   if (caWait !== null) return { wait: caWait }
   const server = serverToRestartFirst(input, agent)

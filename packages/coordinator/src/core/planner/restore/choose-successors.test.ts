@@ -7,7 +7,7 @@ const lost = (name: string, role = 'server', reinstalled?: object) => ({
   role,
   reinstalled,
 })
-const pairsOf = (...args) =>
+const pairsOf = (...args: Parameters<typeof pairSuccessors>) =>
   pairSuccessors(...args).successions.map((one) => [one.host.name, one.successor?.name, one.takesName])
 
 it('gives a host to a lost server before a lost agent', () =>
@@ -31,15 +31,11 @@ it('takes a reinstalled machine unless the user has named another', () => {
 })
 
 it.each([
-  ['a', 'x y', 3, 'a x y'],
-  ['a', 'x', 3, 'a'],
-  ['a b', '', 5, 'a b'],
-  ['', 'w x y z', 1, 'w x y'],
-  ['', 'x y z', null, 'x'],
-])(
-  'a restore with the servers "%s" and the new hosts "%s", where etcd had %s, has the servers %s',
-  (...row) => {
-    const [survivors, newcomers] = row.slice(0, 2).map((names) => names.split(' ').filter(Boolean))
-    expect(serversAfterRestore({ survivors, newcomers, etcdServers: row[2] }).join(' ')).toBe(row[3])
-  },
+  { survivors: ['a'], newcomers: ['x', 'y'], etcdServers: 3, servers: 'a x y' },
+  { survivors: ['a'], newcomers: ['x'], etcdServers: 3, servers: 'a' },
+  { survivors: ['a', 'b'], newcomers: [], etcdServers: 5, servers: 'a b' },
+  { survivors: [], newcomers: ['w', 'x', 'y', 'z'], etcdServers: 1, servers: 'w x y' },
+  { survivors: [], newcomers: ['x', 'y', 'z'], etcdServers: null, servers: 'x' },
+])('a restore with $survivors and the new hosts $newcomers has the servers $servers', (row) =>
+  expect(serversAfterRestore(row).join(' ')).toBe(row.servers),
 )

@@ -77,6 +77,9 @@ const pendingWorkOf = ({ params: { work, claims }, ...request }: Recovery): Volu
 
 const NO_STEPS: ReturnType<typeof nextVolumeSteps> = { due: { kind: 'done' }, givenUp: { kind: 'done' } }
 
+const isAllBegun = ({ isListed, claims }: Recovery['params'], work: VolumeWork | undefined): boolean =>
+  isListed && claims.filter(isClaimPending).length === work?.params.volumes.length
+
 const decide = (input: PlannerInput, request: Recovery, draft: Draft): RuleResult => {
   const { params } = request
   const { seed } = input.resolved
@@ -87,10 +90,8 @@ const decide = (input: PlannerInput, request: Recovery, draft: Draft): RuleResul
     return ruleResult([], [waitForClaims('old-nodes', 'the old Nodes are deleted first', [seed])])
   const { due, givenUp } = work === undefined ? NO_STEPS : nextVolumeSteps(input, work)
   const reason = params.delay?.reason ?? 'they are being restored'
-  const isAllBegun =
-    params.isListed && params.claims.filter(isClaimPending).length === work?.params.volumes.length
   // The run stops at a failure, so that comes after everything else.
-  const next = due.kind === 'done' && isAllBegun && isAtRest(draft) ? givenUp : due
+  const next = due.kind === 'done' && isAllBegun(params, work) && isAtRest(draft) ? givenUp : due
   return withWaits(next, [waitForClaims(CLAIMS_WAIT_KEY, reason, [seed])])
 }
 
