@@ -57,4 +57,32 @@ describe.skipIf(hasNoBrowser())('volumes on the web page', { timeout: 120_000 },
     )
     expect(site.errors).toEqual([])
   })
+
+  it('replaces a lost host, and starts its claim empty once the admin has ticked that', async () => {
+    const [browser, site] = await Promise.all([openBrowser(), WebPageFixture.open()])
+    onTestFinished(async () => {
+      await browser.close()
+      await site.close()
+    })
+    await site.enrol(6)
+    await (await site.plan(webPageClusterSpec('node-1'))).approve()
+    await site.until()
+    const local = { node: 'node-4', path: '/var/lib/rancher/k3s/storage/cache' }
+    const claims = [buildClaim('cache', { volume: { name: 'cache', local, restore: null } })]
+    enableInspections(site.coordinator, site.hosts[0].id, (topic) =>
+      topic === 'claims' ? { claims, hasMore: false, hasStopped: false } : new Error('not simulated'),
+    )
+    await site.pullPlug('node-4')
+    await site.advanceSeconds(60)
+    const page = await site.signIn(browser)
+    await page.goto(`${site.url}/h/node-4`)
+    await tabToAndPress(page, /Replace host…/)
+    await waitForText(page, /shop\/cache has no backup, so its data is lost/, 'main')
+    await waitForText(page, /Start shop\/cache with no data/, 'main')
+    for (const box of await page.$$('main input[type=checkbox]')) await box.click()
+    await tabToAndPress(page, /^Approve/)
+    const claimsOf = async () => (await site.request('GET /api/v1/clusters/home/recovery')).json['claims']
+    await expect.poll(claimsOf).toEqual([{ claim: 'shop/cache', outcome: 'empty', host: expect.any(String) }])
+    expect(site.errors).toEqual([])
+  })
 })
