@@ -9,6 +9,7 @@ import { changeSpec, lossesSinceBackups } from './drover/application-operations.
 import { type BucketSite, openBucketSite } from './drover/bucket-site.ts'
 import { nextK3sBinary } from './drover/k3s-binary.ts'
 import { skipOrFail } from './skip-or-fail.ts'
+import { readHostStates } from './lab-state.ts'
 
 const KEY = '--recovery-key-file recovery.key'
 const STORAGE = '/var/lib/rancher/k3s/storage'
@@ -35,11 +36,16 @@ describe.skipIf(isSkipped)('a recovery finishes without its command', { timeout:
     return lossesSinceBackups(volumes, CLAIMS)
   }
 
-  /** Gives a machine a new disk. Its name and address stay, and its ssh host key changes. */
+  /** Gives a machine a new disk. Its name and addresses stay, and its ssh host key changes. */
   const reinstall = async (name: string) => {
     const { address } = host(name)
+    const mac = readHostStates(site.tour.lab.name).find((one) => one.name === name)?.nics[0].mac
     await site.tour.lab.removeHost(name)
-    const fresh = await site.tour.lab.addHost({ name, nics: [{ bridge: 'br0', address }], k3sReal: true })
+    const fresh = await site.tour.lab.addHost({
+      name,
+      nics: [{ bridge: 'br0', address, mac }],
+      k3sReal: true,
+    })
     await site.prepareHost(fresh)
     return fresh
   }
@@ -81,7 +87,7 @@ describe.skipIf(isSkipped)('a recovery finishes without its command', { timeout:
   test('two of three hosts are lost while an upgrade waits for its window', async () => {
     const next = await nextK3sBinary(site.tour.laptop.home, site.tour.k3s)
     const day = new Date(Date.now() + 3 * 86_400_000).toUTCString().slice(0, 3)
-    await site.type(`drover artifacts import ${next.path}`)
+    await site.type(`drover artifacts import ${next.path} --version ${next.version}`)
     const upgrade = `k3s: { version: ${next.version}, origin: cache }\nupgrade: { window: ${day} 02:00-05:00 }`
     await changeSpec(site, upgrade, '--yes')
     await site.awaitOutput('drover status home', /window/)

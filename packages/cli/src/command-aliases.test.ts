@@ -23,7 +23,7 @@ const CASES: Readonly<Record<string, readonly [args: string, code: number]>> = {
   'declare-off': ['node-1', 1],
   shutdown: ['home', 1],
   reboot: ['node-1 --no-drain', 1],
-  'replace host': ['node-1 --with node-4', 3],
+  'replace host': ['node-1 --with node-4', 1],
   adopt: ['home --from node-1', 1],
   'release cluster': ['home --without node-2', 3],
   etcd: ['status key', 1],

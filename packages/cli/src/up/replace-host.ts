@@ -66,7 +66,7 @@ const askForSuccessors = async (
 ): Promise<readonly string[]> => {
   const { yes, with: given } = options
   if (yes === true) {
-    const command = ['drover replace host', ...names, ...given.map((one) => `--with ${one}`)].join(' ')
+    const command = `drover replace host ${[...names, ...given.map((one) => `--with ${one}`)].join(' ')}`
     throw new CliError(
       3,
       `no free host can take the place of ${formatNameList(names)}, so its cluster is unchanged`,

@@ -22,6 +22,8 @@ const ONLY_IN_FIX: Readonly<Record<string, string>> = {
   'finding.endpoint': 'cluster',
   'finding.volume-database.official': 'image change',
   'finding.volumes-to-start-empty': 'names',
+  'finding.replaced-host-runs': 'unit killall',
+  'finding.replaced-host-stopped': 'role uninstall',
   'finding.certificates-end': 'cluster',
   'finding.downgrade': 'cluster',
   'finding.cni-needed': 'cluster',

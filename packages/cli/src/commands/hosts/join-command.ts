@@ -120,7 +120,7 @@ export const joinCommand: CliCommand = (command, io) => {
     )
     .option(
       '--replace <name>',
-      'name of a reinstalled host, for the new one to take over; a member then needs drover replace host',
+      'name of a reinstalled host, for the new one to take over; a member then needs drover replace host NAME',
     )
     .option('-q, --quiet', 'print only the command')
     .addHelpText('after', HELP)

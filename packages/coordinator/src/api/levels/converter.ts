@@ -22,6 +22,7 @@ const FALLBACK_ENUM_VALUES: Readonly<Record<string, readonly string[]>> = {
   uncordon: ['snapshot'],
   'os-update': ['snapshot'],
   'restore-volumes': ['restore'],
+  recover: ['restore'],
   // The role that can only plan is shown as the nearest one with fewer permissions.
   planner: ['viewer'],
   // Old clients see a cached Helm chart or restic as an image archive.

@@ -50,7 +50,8 @@ const inEnum = (
   values
     .filter((value) => !accepted.has(value) && nearestOlderValue(value, accepted) === undefined)
     .map(
-      (value) => `${path}: add "${value}" to NEAREST in nearest.ts, with one of ${[...accepted].join(', ')}`,
+      (value) =>
+        `${path}: add "${value}" to the nearest values in converter.ts, with one of ${[...accepted].join(', ')}`,
     )
 
 const inMember = (now: Schema, old: ResponseShape, at: Location): string[] => {
@@ -111,7 +112,7 @@ describe.each(FROZEN_API_LEVELS)('API level $level', (level) => {
   it('the compatibility check detects an unmapped state and a missing or newly nullable field', () => {
     const later = z.object({ status: z.enum(['ok', 'sleepy']), version: z.string().nullable() })
     expect(gapsOf(later, { kind: 'ref', name: 'Health' }, { level, path: 'health' }).slice(0, 3)).toEqual([
-      'health.status: add "sleepy" to NEAREST in nearest.ts, with one of ok, degraded',
+      'health.status: add "sleepy" to the nearest values in converter.ts, with one of ok, degraded',
       'health.version must not be null',
       'health.epoch must always be in the answer',
     ])

@@ -122,7 +122,15 @@ describe('a cluster-scoped token', () => {
         ['host.logs', 'host.component', 'cluster.component', 'cluster.members', 'volume.pods'].includes(name)
       )
         continue
-      if (['maintenance.read-reboot', 'maintenance.read-declare-off', 'etcd.read-defrag'].includes(name))
+      // These find nothing in a cluster that has had no such work.
+      if (
+        [
+          'cluster.recovery',
+          'maintenance.read-reboot',
+          'maintenance.read-declare-off',
+          'etcd.read-defrag',
+        ].includes(name)
+      )
         continue
       expect([name, (await apiRequest(lineOf(route, fixture.home), token)).status]).toEqual([name, 200])
     }

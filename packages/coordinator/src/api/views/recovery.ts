@@ -1,7 +1,7 @@
 import { canonicalJson, compareNames, type CoordinatorRecovery, textDigest } from '@drover/protocol'
 import type { Context } from '../../fleet/context.ts'
 import type { HostRow } from '../../store/hosts.ts'
-import { summarizeHost } from '../../fleet/state/host-summary.ts'
+import { summarizeHost, summaryDigestOf } from '../../fleet/state/host-summary.ts'
 import type { DatabaseRestoreRecord } from '../../store/setting-values.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
@@ -9,6 +9,8 @@ import { findRemovedMembers } from '../../clusters/reconciler/removed-members.ts
 import { type FollowUpDeps, recoveryFollowUps } from './recovery-follow-ups.ts'
 import { type RestoredRecordsDeps, restoredRecordsOf } from './restored-records.ts'
 import { isGivenUp } from '../../fleet/state/replaced-hosts.ts'
+import { desiredFirewall } from '../../core/planner/firewall/ruleset.ts'
+import { clusterOfHost } from '../../fleet/state/queries.ts'
 
 /**
  * Whether the coordinator already knows the restore counter (incarnation) that a host reports. A cluster
@@ -19,8 +21,21 @@ const isIncarnationKnown = ({ clusters }: FleetState, { facts }: HostRow): boole
   return claim !== null && claim.incarnation <= (clusters.get(claim.cluster)?.resolved.incarnation ?? 0)
 }
 
+type Deps = Pick<Context, 'state' | 'location'>
+
+/** The restore of the coordinator has opened its port on its new host. Returns those rules' digest. */
+const firewallWithCoordinatorOf = ({ state, location }: Deps, { id }: HostRow): string | undefined => {
+  const cluster = clusterOfHost(state, id)
+  const firewall = cluster?.resolved.firewall
+  const own = firewall?.hosts[id]
+  if (!cluster || !firewall || !own) return undefined
+  const hosts = { [id]: { ...own, coordinator: location.port } }
+  const resolved = { ...cluster.resolved, firewall: { ...firewall, hosts } }
+  return summaryDigestOf(desiredFirewall({ ...cluster, resolved }, id)?.rules)
+}
+
 const differencesOf = (
-  state: FleetState,
+  context: Deps,
   host: HostRow,
   { hosts, reported }: DatabaseRestoreRecord,
 ): CoordinatorRecovery['differences'] => {
@@ -29,7 +44,8 @@ const differencesOf = (
   const changed = [...new Set([...Object.keys(backup ?? {}), ...Object.keys(now)])]
     .map((what) => ({ host: host.name, what, backup: backup?.[what] ?? 'none', now: now[what] ?? 'none' }))
     .filter((one) => one.backup !== one.now)
-    .filter(({ what }) => what !== 'snapshot restores' || !isIncarnationKnown(state, host))
+    .filter(({ what }) => what !== 'snapshot restores' || !isIncarnationKnown(context.state, host))
+    .filter((one) => one.what !== 'firewall' || one.now !== firewallWithCoordinatorOf(context, host))
   return backup === undefined
     ? [{ host: host.name, what: 'enrolled', backup: 'no', now: 'yes' }, ...changed]
     : changed
@@ -37,7 +53,8 @@ const differencesOf = (
 
 type Comparison = Pick<CoordinatorRecovery, 'differences' | 'unreported' | 'unknownClusters'>
 
-const compare = (state: FleetState, restore: DatabaseRestoreRecord | null): Comparison => {
+const compare = (context: Deps, restore: DatabaseRestoreRecord | null): Comparison => {
+  const { state } = context
   if (restore === null || restore.confirmed !== null)
     return { differences: [], unreported: [], unknownClusters: [] }
   // This coordinator has enrolled or given up the others itself.
@@ -48,7 +65,7 @@ const compare = (state: FleetState, restore: DatabaseRestoreRecord | null): Comp
   const reported = hosts.filter(hasReported)
   const claimed = new Set(reported.flatMap(({ facts }) => facts?.value.facts.claim?.cluster ?? []))
   return {
-    differences: reported.flatMap((host) => differencesOf(state, host, restore)),
+    differences: reported.flatMap((host) => differencesOf(context, host, restore)),
     unreported: hosts
       .filter((host) => !hasReported(host) && !state.recovery.removedMembers.has(host.id))
       .map(({ name }) => name),
@@ -61,12 +78,12 @@ const compare = (state: FleetState, restore: DatabaseRestoreRecord | null): Comp
  * hosts differ from the backup.
  */
 export const recoveryView = async (
-  context: FollowUpDeps & RestoredRecordsDeps & Pick<Context, 'epoch'>,
+  context: FollowUpDeps & RestoredRecordsDeps & Pick<Context, 'epoch' | 'location'>,
 ): Promise<CoordinatorRecovery> => {
   const { state, epoch } = context
   const { restore } = state.recovery
   const { since = null, detectedBy = null, confirmed = null, epochSeen = 0 } = restore ?? {}
-  const comparison = compare(state, restore)
+  const comparison = compare(context, restore)
   const held = since !== null && confirmed === null
   return {
     held,

@@ -108,7 +108,7 @@ describe('hosts with new addresses', () => {
     expect(text).not.toMatch(/QuorumLost|APIDown|finding\.no-quorum/)
   })
 
-  it('a move that replaces a rolling reboot leaves no cordon, and reports the reboot as unfinished', async () => {
+  it('a move that replaces a rolling reboot leaves no cordon, and says that the reboot continues', async () => {
     await create()
     const site = maintenanceSiteOf(fixture)
     const { name } = hostAt(AGENT)
@@ -128,7 +128,7 @@ describe('hosts with new addresses', () => {
     await site.untilRun('done')
     expect(site.cordoned()).toEqual([])
     expect(await events()).toContain(
-      `this replaces the unfinished reboot of run ${reboot}. Start that again afterwards, if it is still needed`,
+      `this interrupts the reboot of run ${reboot}, which continues afterwards`,
     )
   })
 

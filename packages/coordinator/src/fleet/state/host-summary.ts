@@ -3,7 +3,7 @@ import type { HostRow } from '../../store/hosts.ts'
 import type { HostSummary } from '../../store/setting-values.ts'
 import { revisionsIn } from './secret-revisions.ts'
 
-const digest = (value: Json | undefined): string | undefined =>
+export const summaryDigestOf = (value: Json | undefined): string | undefined =>
   value === undefined ? undefined : `digest ${textDigest(canonicalJson(value)).slice(0, 8)}`
 
 const rotations = ({ config, k3s }: ReportedFacts): Record<string, string> =>
@@ -22,18 +22,18 @@ const membership = ({ claim, k3s, binary }: ReportedFacts): Partial<HostSummary>
 })
 
 const settings = ({ config, firewall, schedule, manifests }: ReportedFacts): Partial<HostSummary> => ({
-  'k3s settings': digest(config?.text),
-  files: digest(config?.files as Json | undefined),
+  'k3s settings': summaryDigestOf(config?.text),
+  files: summaryDigestOf(config?.files as Json | undefined),
   ...Object.fromEntries(
     revisionsIn({ config, manifests }).map(([name, revision]) => [
       `secret ${name}`,
       `revision ${String(revision)}`,
     ]),
   ),
-  firewall: digest(firewall.active?.rules),
-  'snapshot schedule': digest(schedule?.text),
+  firewall: summaryDigestOf(firewall.active?.rules),
+  'snapshot schedule': summaryDigestOf(schedule?.text),
   ...Object.fromEntries(
-    Object.entries(manifests).map(([name, one]) => [`add-on ${name}`, digest(one.sha256)]),
+    Object.entries(manifests).map(([name, one]) => [`add-on ${name}`, summaryDigestOf(one.sha256)]),
   ),
 })
 
