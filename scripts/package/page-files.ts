@@ -22,7 +22,7 @@ const SUMMARY_TEXT = readSources('../../protocol/src/{summary,messages}/*.ts')
 const CALLS = Object.entries<Route>(ROUTES)
   .filter(([name, route]) => route.allowsWebSession === true || name === 'session.begin')
   .filter(([name]) => SOURCE_TEXT.includes(`'${name}'`) || SOURCE_TEXT.includes(`"${name}"`))
-  .map(([name, { method, path, right }]) => [name, { method, path, right }] as const)
+  .map(([name, { method, path, right }]) => [name, method, path, right].join(' '))
 
 /**
  * Whether the web page composes a message itself, so that it needs the template: the code names it, or a step
@@ -65,7 +65,7 @@ export const buildPage = async () => {
     chunkNames: `${ON_DEMAND_PREFIX}[name]-[hash]`,
     outdir: 'page',
     // As a string, because the bundler would put an object into a chunk that every other file imports.
-    define: { PAGE_CALLS: JSON.stringify(JSON.stringify(Object.fromEntries(CALLS))) },
+    define: { PAGE_CALLS: JSON.stringify(CALLS.join('\n')) },
     // Makes Chromium compile the script off the main thread while it loads.
     banner: { js: '//# allFunctionsCalledOnLoad' },
     write: false,

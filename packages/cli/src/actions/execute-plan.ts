@@ -9,7 +9,6 @@ import { type GivenBinary, hasFatalFinding } from '../render/runs/plan-notes.ts'
 import { renderPlanDetails } from '../render/runs/plan-details.ts'
 import { renderPlanSummary } from '../render/runs/plan-summary.ts'
 import { shouldFollow, WAIT_OPTION, YES_OPTION } from '../input/shared-options.ts'
-import { describeClaimOutcomes } from '@drover/protocol/summary'
 import { sanitizeLines } from '../sanitize-text.ts'
 import { followRecovery } from './follow-recovery.ts'
 import { askForConsent, type ConsentOptions } from './recovery-consent.ts'
@@ -27,8 +26,8 @@ export const STEPS_OPTION = [
   'show each step of each host, with every reason, file, diff, unit, rule and wait',
 ] as const
 
-const renderClaimOutcomes = ({ recovery, createdAt, quiet }: PlanResponse): string => {
-  const lines = recovery === undefined || quiet ? [] : describeClaimOutcomes(recovery, createdAt)
+const renderClaimOutcomes = ({ recovery, quiet }: PlanResponse): string => {
+  const lines = recovery === undefined || quiet ? [] : recovery.text
   return lines.length === 0 ? '' : sanitizeLines(['', 'Volumes:', ...lines.map((line) => `  ${line}`)])
 }
 

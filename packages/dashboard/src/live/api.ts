@@ -11,11 +11,17 @@ import {
   type RouteInput,
 } from '@drover/protocol/routes'
 
-/** The subset of the route table that the page needs, as JSON, injected by the bundler. */
+/**
+ * The routes that the page needs, injected by the bundler: the name, method, path and right of each, in a
+ * line.
+ */
 declare const PAGE_CALLS: string
-export const API_ROUTES = JSON.parse(PAGE_CALLS) as Readonly<
-  Record<WebSessionRoute | 'session.begin', Pick<Route, 'method' | 'path' | 'right'>>
->
+export const API_ROUTES = Object.fromEntries(
+  PAGE_CALLS.split('\n').map((line) => {
+    const [name = '', method, path, right] = line.split(' ')
+    return [name, { method, path, right }]
+  }),
+) as Readonly<Record<WebSessionRoute | 'session.begin', Pick<Route, 'method' | 'path' | 'right'>>>
 
 /** The JSON routes that the page can call. */
 export type CallableRoute = (WebSessionRoute | 'session.begin') & JsonRoute

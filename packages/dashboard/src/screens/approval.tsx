@@ -1,7 +1,6 @@
 import { useState } from 'preact/hooks'
 import type { PlanResponse, PlanOutline } from '@drover/protocol'
 import {
-  describeClaimOutcomes,
   ensureFullStop,
   formatServerCount,
   pluralize,
@@ -170,7 +169,7 @@ export const PlanApproval = (props: ApprovalProps) => {
       sentence={planHeadline(outline)}
       lines={[
         ...risksOf(props).map((message) => ensureFullStop(formatMessage(message))),
-        ...(plan.recovery ? describeClaimOutcomes(plan.recovery, plan.createdAt) : []),
+        ...(plan.recovery?.text ?? []),
       ]}
     >
       <ApprovalForm {...props} onStale={setStale} />

@@ -14,9 +14,7 @@ type Props = {
 
 const describeHold = ({ differences }: CoordinatorRecovery): string => {
   const changes = formatNameList(differences.map(({ host, what }) => `${what} on ${host}`))
-  const comparison =
-    changes === '' ? 'No host differs from its backup.' : `These differ from its backup: ${changes}.`
-  return `Turn repair and pruning back on. They are off since the coordinator was restored. ${comparison}`
+  return `Turn repair and pruning back on. Changed since the coordinator's backup: ${changes || 'nothing'}.`
 }
 
 /** Offers what the approval of a recovery doesn't include unless an admin ticks it. */

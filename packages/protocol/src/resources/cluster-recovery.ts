@@ -17,6 +17,7 @@ export const PlannedRecoverySchema = z.strictObject({
   hosts: z.array(z.string()).describe('the lost hosts'),
   claims: z.array(claimOutcomeSchema()).describe('the claims whose volumes are folders on one host'),
   isListed: z.boolean().describe("false: the lost hosts may have had further claims, which aren't known yet"),
+  text: z.array(z.string()).readonly().describe('the planned outcomes, as sentences'),
 })
 export type PlannedRecovery = z.infer<typeof PlannedRecoverySchema>
 

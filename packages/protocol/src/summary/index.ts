@@ -48,5 +48,5 @@ export {
   parseLabelSelector,
 } from './label-selector.ts'
 export { awaitRunCommand, type Prerequisite, withPrerequisite } from '../messages/prerequisite.ts'
-export { claimsStartingEmpty, describeClaimOutcomes } from './claim-outcomes.ts'
+export { claimsStartingEmpty } from './claim-outcomes.ts'
 export { OCCUPIED_REASONS } from './condition-concerns.ts'

@@ -15,7 +15,7 @@ export const clusterRecoveryView = async (
   const isOpen = request.state === 'open' && run.state.kind !== 'cancelled'
   const { delay } = request.params
   return {
-    ...plannedRecoveryView(request.params),
+    ...plannedRecoveryView(request.params, request.askedAt),
     cluster: cluster as ClusterRecovery['cluster'],
     state: request.state === 'done' ? 'done' : isOpen ? 'open' : 'cancelled',
     run: run.id as ClusterRecovery['run'],

@@ -114,7 +114,7 @@ describe('drover shutdown on three servers and an agent', () => {
     expect(await alerts()).toEqual([])
     await pass(200)
     expect(await alerts()).not.toEqual([])
-    expect((await drover('status home')).out).toMatch(/^node-4 has been/)
+    expect((await drover('status home')).out).toMatch(/^node-4 is unreachable \(last recorded contact/)
   })
 
   it('neither a failing snapshot nor a host that hangs keeps the last host on beyond the deadline', async () => {

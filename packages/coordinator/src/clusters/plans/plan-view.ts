@@ -19,6 +19,7 @@ import type { PlanRow } from '../../store/plans.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { isNoOpPlan } from './no-op-plan.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
+import { describeClaimOutcomes } from '../../core/volumes/describe-outcomes.ts'
 
 /** Converts a condition that a run is waiting for to its API response, replacing host IDs with names. */
 export const waitView = (
@@ -84,19 +85,17 @@ export const planView = (
     retries: content.ifItFails.retries,
     removesLearner: content.ifItFails.removesLearner === true,
     findings: content.findings.map((finding) => findingView(state, finding)),
-    ...(content.recovery && { recovery: plannedRecoveryView(content.recovery) }),
+    ...(content.recovery && { recovery: plannedRecoveryView(content.recovery, row.created_at) }),
   }
 }
 
-export const plannedRecoveryView = ({
-  hosts,
-  claims,
-  isListed,
-}: RequestParams<'recover'>): PlannedRecovery => ({
-  hosts,
-  claims,
-  isListed,
-})
+export const plannedRecoveryView = (
+  recovery: RequestParams<'recover'>,
+  plannedAt: number,
+): PlannedRecovery => {
+  const { hosts, claims, isListed } = recovery
+  return { hosts, claims, isListed, text: describeClaimOutcomes(recovery, plannedAt) }
+}
 
 /** Returns the message that describes what a step with these params does. */
 export const describeStep = (kind: string, params: unknown): Message => {

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { decideClaim, outcomeOfLostClaim, withConsent } from './claim-outcomes.ts'
+import { describeClaimOutcomes } from './describe-outcomes.ts'
 
 const BACKUP = { snapshot: '0123456789abcdef', at: 5, bytes: 2e9 }
 const LOST = { name: 'shop/db', backup: BACKUP, isLastFull: false, host: 'two' }
@@ -18,6 +19,13 @@ describe('the planned outcome of a lost claim', () => {
   ])('%s', (...[, change, uncertainty, expected]) =>
     expect(outcomeOfLostClaim({ ...LOST, ...change }, uncertainty)).toMatchObject(expected),
   )
+})
+
+it('dates the loss of a volume that has shrunk by the backup that will be restored', () => {
+  const claims = [outcomeOfLostClaim({ ...LOST, isLastFull: true }, null)]
+  expect(describeClaimOutcomes({ claims, isListed: true }, 7 * 3_600_000 + 5)).toEqual([
+    expect.stringContaining('00:00:00 UTC, 7 h ago, and is restored on two. It has shrunk'),
+  ])
 })
 
 describe('an approval', () => {

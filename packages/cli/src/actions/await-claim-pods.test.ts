@@ -1,7 +1,6 @@
 import { expect, it } from 'vitest'
 import { CliError } from '../cli-error.ts'
 import { awaitClaimPods } from './await-claim-pods.ts'
-import { describeVolumeLosses } from './recover-volumes.ts'
 
 const HOUR = 3_600_000
 
@@ -15,22 +14,6 @@ const ioAnswering = (call: () => Promise<unknown>) => {
   }
 }
 const unreachable = () => Promise.reject(new CliError(1, "the coordinator doesn't answer"))
-
-it('dates the loss of a volume that has shrunk by the backup that will be restored', async () => {
-  const backups = [
-    { id: 'small', at: 9 * HOUR },
-    { id: 'full', at: 3 * HOUR },
-  ]
-  const volumes = [{ name: 'db/data', host: 'two', state: 'shrunk', backups, defaultBackup: 'full' }]
-  const io = ioAnswering(async () => ({ volumes }))
-  expect(await describeVolumeLosses(io, 'home', ['two'])).toContain('03:00:00 UTC, 7 h ago. It has shrunk')
-})
-
-it("asks for no approval if the volumes' loss can't be read", async () => {
-  await expect(describeVolumeLosses(ioAnswering(unreachable), 'home', ['two'])).rejects.toThrow(
-    "doesn't answer",
-  )
-})
 
 it("fails if the pods' state can't be read until the time limit", async () => {
   await expect(awaitClaimPods(ioAnswering(unreachable), 'home', { claims: null })).rejects.toThrow(
