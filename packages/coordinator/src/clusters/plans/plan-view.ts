@@ -20,6 +20,7 @@ import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { isNoOpPlan } from './no-op-plan.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
 import { describeClaimOutcomes } from '../../core/volumes/describe-outcomes.ts'
+import { withNamesTakenOver } from '../recovery/take-over-names.ts'
 
 /** Converts a condition that a run is waiting for to its API response, replacing host IDs with names. */
 export const waitView = (
@@ -53,11 +54,14 @@ export const serversFirst = (a: Member, b: Member): number =>
 
 /** Converts a stored plan to its API response. */
 export const planView = (
-  state: FleetState,
+  fleet: FleetState,
   row: PlanRow,
   options: { readonly content: Plan; readonly run: string | null },
 ): PlanResponse => {
   const { content, run } = options
+  // A reinstalled host is shown under the name that the approval gives it.
+  const recovery = row.approved_at === null ? content.recovery : undefined
+  const { state } = withNamesTakenOver({ state: fleet }, row.cluster, recovery)
   return {
     id: row.id as PlanResponse['id'],
     hash: row.hash,

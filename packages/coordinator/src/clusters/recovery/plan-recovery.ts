@@ -258,11 +258,8 @@ const planWithoutQuorum = async (
   // With fewer hosts than before, a lost host's taints could keep all pods off its successor.
   const isEachReplaced = successions.every(({ successor }) => successor !== undefined)
   const spec = isEachReplaced ? withReplacementsInSpec(current.spec, replacementsOf(recovery)) : current.spec
-  const args = {
-    cluster: cluster.name,
-    hosts: formatNameList(successions.map(({ host }) => host.name)),
-    host: onto,
-  }
+  const without = successions.map(({ host }) => hostNameOf(renamed.state, host.id))
+  const args = { cluster: cluster.name, hosts: formatNameList(without), host: onto }
   const notes = [
     finding('asks', createMessage('finding.recovery-restores', args)),
     ...describeNewNames(context, recovery),
@@ -275,7 +272,7 @@ const planWithoutQuorum = async (
       ...(from && { from }),
       snapshot: null,
       onto,
-      without: successions.map(({ host }) => hostNameOf(renamed.state, host.id)),
+      without,
       recovery: { hosts: [...hosts], reinstalled, others, notes },
     },
   )
