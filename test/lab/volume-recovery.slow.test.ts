@@ -78,12 +78,12 @@ describe.skipIf(skipOrFail() || skipWithoutApplications('volume-recovery'))(
     }, 1_200_000)
     afterAll(() => site.close())
 
-    test('a recovery that runs out of disk space holds the prune back', async () => {
+    test("a recovery that can't fetch the backups says why, and holds the prune back", async () => {
       // The copy returns nothing until the disk is prepared.
       await two.writeFile(POLICY, '{ "version": 1, "deny_types": ["volume.copy"] }')
       await recoverCoordinator(two, await two.readFile('/root/recovery.key'))
       await Promise.all([importK3s(site, two), importRestic(two, restic ?? '')])
-      await restoreClusterOnto(two, two)
+      await expect(restoreClusterOnto(two, two)).rejects.toThrow("the volume backups can't be fetched")
       await runOn(two, 'drover recovery confirm --yes && systemctl stop drover-coordinator')
       await two.must(
         `mount -t tmpfs -o size=${String(RESERVED_DISK_BYTES + 25_000_000)} tmpfs ${HOME}/volumes`,
@@ -96,18 +96,15 @@ describe.skipIf(skipOrFail() || skipWithoutApplications('volume-recovery'))(
       ) where key = 'volume-repositories'`)
       database.close()
       await two.must('systemctl start drover-coordinator')
-      await awaitOutput(two, 'drover status home', /aren't pruned, because two may have files/)
-      await awaitOutput(two, `ls ${REPOSITORY}/data/*/*`, /data\/\w\w\/\w{64}/)
-      expect([await countFiles(`${REPOSITORY}/records`), await countFiles(`${REPOSITORY}/deleted`)]).toEqual([
-        0, 0,
-      ])
+      await awaitOutput(two, 'drover status home', /can't fetch the volume backups of home from two.*disk/)
+      expect(await countFiles(`${REPOSITORY}/deleted`)).toBe(0)
     }, 900_000)
 
-    test('with more space, it finishes, the prune runs, and the applications are restored with all their data', async () => {
+    test('with more space, it restores the applications by itself, and the prune runs', async () => {
       await two.must(`mount -o remount,size=4g ${HOME}/volumes`)
       await awaitOutput(two, `cat ${REPOSITORY}/deleted`, /data\//)
       await copyKubeconfig(two, applications.laptop)
-      await runOn(two, 'drover volume restore home --lost --yes --wait')
+      await awaitOutput(two, 'drover status home', /^home is healthy/m)
       expect(await checkApplications(applications)).toEqual([])
       expect(await sql(SUMMARY)).toBe(rows)
       expect(rows).toMatch(/^50000\|/)

@@ -296,7 +296,7 @@ describe.skipIf(skipOrFail() || skipWithoutApplications('volumes') || weed === n
       await awaitOutput(
         one,
         'drover replace host two --with three',
-        /backups of the volumes on two: \S+ \(backed up \d+ \w+ ago\)/,
+        /\S+ loses the writes since .*, \d+ \w+ ago, and is restored on/,
       )
       await runOnTerminal(one, 'drover replace host two --with three', [[/Approve this plan/, 'y']])
       expect(await checkApplications(applications)).toEqual([])
@@ -326,9 +326,10 @@ describe.skipIf(skipOrFail() || skipWithoutApplications('volumes') || weed === n
       )
       await Promise.all([importK3s(site, four), importRestic(four, restic ?? ''), enrolHosts(four, [four])])
       const restore = 'drover restore home --latest --onto four --without three --confirm home --wait'
-      const output = await runOn(four, restore)
+      expect(await runOn(four, restore)).toContain('The pods of these volumes are ready')
       await copyKubeconfig(four, applications.laptop)
-      await runOn(four, `${/(?<=To restore them: ).*/.exec(output)?.[0] ?? 'false'} --yes --wait`)
+      // A script that was written for an earlier release does this next.
+      await runOn(four, 'drover volume restore home --lost --yes --wait')
       expect(await checkApplications(applications)).toEqual([])
       expect(await rowsIn(four)).toEqual(['3000|4501500', '3000|4501500'])
       expect(await inPod(four, FILES, FINGERPRINT)).toBe(fingerprint)

@@ -82,7 +82,7 @@ describe.skipIf(hasNoBrowser())('volumes on the web page', { timeout: 120_000 },
     for (const box of await page.$$('main input[type=checkbox]')) await box.click()
     await tabToAndPress(page, /^Approve/)
     const claimsOf = async () => (await site.request('GET /api/v1/clusters/home/recovery')).json['claims']
-    await expect.poll(claimsOf).toEqual([{ claim: 'shop/cache', outcome: 'empty', host: expect.any(String) }])
+    await expect.poll(claimsOf).toEqual([{ claim: 'shop/cache', outcome: 'empty', host: 'node-5' }])
     expect(site.errors).toEqual([])
   })
 })

@@ -21,7 +21,7 @@ const awaitSurvivors = async ({ progress }: Session, io: Io, names: readonly str
     const lost = hosts.filter(({ name }) => names.includes(name))
     if (lost.length < names.length || lost.some(({ online }) => online)) return
     const others = hosts.filter((host) => !lost.includes(host) && host.cluster === lost[0]?.cluster)
-    // Without a quorum, nobody updates the Nodes.
+    // Without a quorum, the Nodes aren't updated.
     const hasQuorum = countServers(others) > countServers(lost)
     const isNoticed = !hasQuorum || lost.every(({ node }) => ![null, 'ready'].includes(node))
     if (isNoticed && others.every(({ online }) => online)) return

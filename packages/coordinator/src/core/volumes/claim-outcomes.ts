@@ -36,7 +36,8 @@ export const leaveClaim = (one: ClaimOutcome, cluster: string, reason: string): 
   command: `drover volume restore ${cluster} ${one.claim}${one.outcome === 'empty' ? ' --empty' : ''}`,
 })
 
-const NEEDS_CONSENT = 'it has no backup, and nobody has agreed to delete the claim and start it empty'
+const NEEDS_CONSENT =
+  "it has no backup, and the approval didn't include deleting the claim and starting it empty"
 
 export type Consent = { readonly isAdmin: boolean; readonly startsEmpty: boolean }
 

@@ -49,7 +49,7 @@ export const hostsWithRoom = (
   return hosts.filter(fits).toSorted((a, b) => Number(isPreferred(b)) - Number(isPreferred(a)))
 }
 
-/** Without the API nobody knows the pods. Only claims of one namespace and one host can have shared a pod. */
+/** Without the API the pods are unknown. Only claims of one namespace and one host can have shared a pod. */
 export const guessGroups = (volumes: readonly LostVolume[]): readonly (readonly LostVolume[])[] => [
   ...Map.groupBy(volumes, ({ name, origin }) => `${origin} ${name.slice(0, name.indexOf('/'))}`).values(),
 ]
