@@ -67,10 +67,12 @@ export const runDatabasePods = (hooks: PodHooks, folder: string) => {
     })
     servers.set(name, { image, process })
     await until(`${name} is up`, () => {
+      // The pod may be deleted while its server starts.
+      if (process.killed) return true
       if (process.exitCode !== null) throw new Error(readFileSync(`${run}/log`, 'utf8'))
       return sh(name, IMAGES[image].isUp).catch(() => null)
     })
-    if (isNew) await sh(name, IMAGES[image].createDatabase)
+    if (isNew && !process.killed) await sh(name, IMAGES[image].createDatabase)
     return 'ready'
   }
   hooks.stop = async ({ metadata: { name } }) => {

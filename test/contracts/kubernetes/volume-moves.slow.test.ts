@@ -21,7 +21,7 @@ describe.runIf(canRunVolumeSite('moves'))('a move', () => {
     claimOf(name),
     deploymentOf(name, podSpecOf(name, [name], more)),
   ]
-  const hasCopied = () => site.fixture.ledger().some((line) => line.includes(' volume.'))
+  const volumeSteps = () => site.fixture.ledger().filter((line) => line.includes(' volume.'))
   const nodesOf = (...claims: string[]) =>
     Promise.all(claims.map(async (claim) => (await placeOf(claim)).node))
 
@@ -37,7 +37,7 @@ describe.runIf(canRunVolumeSite('moves'))('a move', () => {
     ])
     await site.apply('')
     const text = await run('volume move home --from node-2 --yes --wait', 1)
-    expect(hasCopied()).toBe(false)
+    expect(volumeSteps()).toEqual([])
     expect(text).toContain(
       "default/metrics can't move: Deployment default/metrics belongs to Secret operator",
     )
@@ -64,7 +64,7 @@ describe.runIf(canRunVolumeSite('moves'))('a move', () => {
       loss.includes('tty'),
     ]).toEqual([true, false])
     const refusal = await run('volume move home default/house --yes --wait', 3)
-    expect(hasCopied()).toBe(false)
+    expect(volumeSteps()).toEqual([])
     expect(refusal).toMatch(/ERROR.*hostPath \/dev\/ttyUSB0, which node-1 doesn't have/)
     addDevice('node-1')
     expect(await run('volume move home default/house --yes --wait')).toMatch(
