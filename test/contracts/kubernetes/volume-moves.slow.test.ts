@@ -21,7 +21,8 @@ describe.runIf(canRunVolumeSite('moves'))('a move', () => {
     claimOf(name),
     deploymentOf(name, podSpecOf(name, [name], more)),
   ]
-  const volumeSteps = () => site.fixture.ledger().filter((line) => line.includes(' volume.'))
+  /** Planning creates the repository, whose empty copies don't count. */
+  const volumeSteps = () => site.fixture.ledger().filter((line) => / volume\.(?!copy)/.test(line))
   const nodesOf = (...claims: string[]) =>
     Promise.all(claims.map(async (claim) => (await placeOf(claim)).node))
 
