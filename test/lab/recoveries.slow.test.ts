@@ -90,7 +90,7 @@ describe.skipIf(isSkipped)('a recovery finishes without its command', { timeout:
     await site.type(`drover artifacts import ${next.path} --version ${next.version}`)
     const upgrade = `k3s: { version: ${next.version}, origin: cache }\nupgrade: { window: ${day} 02:00-05:00 }`
     await changeSpec(site, upgrade, '--yes')
-    await site.awaitOutput('drover status home', /window/)
+    await site.awaitOutput('drover status home', /^Run \S+ +waiting[^]*waits for the upgrade window/m)
     const losses = await backUpThenWrite()
     await Promise.all(['one', 'three'].map((name) => host(name).powerCut()))
     const added = [await site.addHost({ name: 'four' }), await site.addHost({ name: 'five' })]
