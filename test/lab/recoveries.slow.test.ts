@@ -56,7 +56,7 @@ describe.skipIf(isSkipped)('a recovery finishes without its command', { timeout:
       `: >log; ${command} --end-hold --yes >log 2>&1 & ${untilApproved}; kill -HUP $! || true; wait; cat log`,
     )
     expect(summary).toMatch(/^Approved/m)
-    expect(summary).not.toContain('The pods of these volumes')
+    expect(summary).not.toMatch(/The pods of these volumes|k3s wasn't changed/)
     for (const claim of CLAIMS) expect(summary).toContain(`${claim} loses the writes since`)
     process.stdout.write(await site.awaitOutput('drover status home', /^home is healthy/m, 900_000))
   }

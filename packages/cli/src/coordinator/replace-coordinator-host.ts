@@ -9,6 +9,7 @@ import type { RestoreOptions } from './restore-newest.ts'
 import { recoverCoordinator } from './restore.ts'
 
 const NOTICE_TIMEOUT_MS = 150_000
+const IF_INTERRUPTED = 'The coordinator is restored, and an approved recovery goes on by itself.'
 
 const countServers = (hosts: readonly HostResponse[]): number =>
   hosts.filter(({ role }) => role === 'server').length
@@ -44,12 +45,16 @@ export const replaceCoordinatorHost = async (
   const { io, url } = coordinator
   progress.print(`The coordinator is running on ${host.label}, and your profile uses it at ${url}.`)
   for (const line of tunnelLines({ coordinator })) progress.print(line)
-  session.ifInterrupted('The coordinator is restored, and an approved recovery goes on by itself.')
+  session.ifInterrupted(IF_INTERRUPTED)
   await awaitSurvivors(session, io, names)
   progress.pause()
   await replaceHosts(overrideIo(io, { json: options.json }), names, {
     ...options,
     wait: true,
-    enrol: (login) => enrolOverSsh(session, login, io),
+    enrol: async (login) => {
+      const name = await enrolOverSsh(session, login, io)
+      session.ifInterrupted(IF_INTERRUPTED)
+      return name
+    },
   })
 }
