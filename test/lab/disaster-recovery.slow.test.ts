@@ -96,6 +96,7 @@ describe.skipIf(skipOrFail())('the machine with the coordinator and the only ser
       [/on this machine\? \[y\/N]/, 'y'],
       [/permanently lost, run .* now\?/, 'y'],
       [/now\?[^]*type/i, 'home'],
+      [/pruning back on\? \[y\/N]/, 'n'],
     ])
     expect(output).not.toContain('AGE-SECRET-KEY-1')
     expect(output).toContain(`The coordinator is running at https://${story.two.address}:8443`)
