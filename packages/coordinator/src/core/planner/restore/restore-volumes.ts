@@ -133,12 +133,22 @@ const dataHostOf = ({ kind }: Stage, { host, from }: Item): HostId | undefined =
   return kind === 'volume.restore' ? host : undefined
 }
 
-/** An older Drover agent would lose a claim's field managers, and can't load a dump in a temporary pod. */
+const SERVER_STEP = /^(?:volume\.(?:bind|load)|workload\.)/
+
+const isServing = ({ own }: Member): boolean => own.k3s?.state === 'active'
+
+/**
+ * An older Drover agent would lose a claim's field managers, and can't load a dump in a temporary pod. A
+ * server keeps the steps while it runs one, so that no other repeats it.
+ */
 const serverFor = (input: PlannerInput, firstServer: Member): Member => {
   const preferred = preferredServerOf(input, firstServer)
-  const isAble = (server: Member): boolean =>
-    server.capability >= Capability.workingRestores && isReachable(input, server)
-  return [preferred, ...startedServers(input)].find(isAble) ?? preferred
+  const able = [preferred, ...startedServers(input)].filter(
+    (server) => server.capability >= Capability.workingRestores && isReachable(input, server),
+  )
+  const isBusy = ({ id }: Member): boolean =>
+    input.open.some(({ host, kind }) => host === id && SERVER_STEP.test(kind))
+  return able.find(isBusy) ?? able.find(isServing) ?? able[0] ?? preferred
 }
 
 /** The newest snapshot must name the new volumes, in case the coordinator is lost with its record of them. */
@@ -161,7 +171,7 @@ const sendOneAtATime = (input: PlannerInput, work: VolumeWork, steps: readonly D
   const firstServer = firstServerOf(input)
   if (firstServer === undefined) return { kind: 'done' }
   const server = serverFor(input, firstServer)
-  const hasApi = isApiUp(input) || input.isPredicted === true
+  const hasApi = (isApiUp(input) && isServing(server)) || input.isPredicted === true
   const possible = steps.filter(({ stage, item }) => hasApi || dataHostOf(stage, item) !== undefined)
   const code = isVolumeMove(work.params) ? 'why.volume.move' : 'why.volume.restore'
   const why = createMessage(code, { who: work.askedBy })

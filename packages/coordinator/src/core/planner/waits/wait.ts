@@ -221,11 +221,12 @@ export const waitEtcdVote = (member: Member): Wait => ({
  * Waits until all servers report the same CA, because a joining host sends its token only to a server with
  * that CA. Null if they already do.
  */
-export const waitForMatchingCa = ({ view: { facts } }: PlannerInput): Wait | null => {
+export const waitForMatchingCa = ({ view: { facts }, resolved }: PlannerInput): Wait | null => {
   const other = facts.otherCa?.value ?? null
-  const awaited = facts.awaitedCa?.value ?? null
-  const id = other ?? awaited
-  if (id === null) return null
+  const awaited = other ?? facts.awaitedCa?.value ?? null
+  if (awaited === null) return null
+  // The plan of a recovery has the facts of the cluster that was lost.
+  const id = other ?? (awaited in resolved.roles ? awaited : resolved.seed)
   return {
     kind: 'ca',
     key: `ca@${id}`,

@@ -1,0 +1,48 @@
+import type { PlannerInput } from '@drover/protocol'
+import { buildHost } from '@drover/test/kit/builders/host.ts'
+import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
+import { convergedPlannerInput, withFacts } from '@drover/test/kit/builders/member.ts'
+import { buildPlannerInput } from '@drover/test/kit/builders/planner-input.ts'
+import { buildSpec } from '@drover/test/kit/builders/spec.ts'
+import { buildClaim } from '@drover/test/kit/coordinator/volume-site.ts'
+import { expect, it } from 'vitest'
+import { actionsIn } from '../actions/rule-results.ts'
+import { hostNameOf } from '../cluster-state/names.ts'
+import { nextVolumeSteps } from './restore-volumes.ts'
+
+const SERVERS = ['one', 'two', 'three']
+const hosts = SERVERS.map((name, at) => buildHost({ name, ip: `10.0.0.${String(11 + at)}` }))
+const spec = buildSpec({ servers: { names: SERVERS } })
+const CLUSTER = convergedPlannerInput(buildPlannerInput({ hosts, spec }).input)
+
+const ITEM = {
+  claim: buildClaim('data').template,
+  volume: 'pvc-new',
+  host: hostIdOf('one'),
+  node: 'one',
+  replaces: true,
+  load: null,
+  isPartial: true,
+}
+const WORK = { id: 'req', askedBy: 'anna', params: { storage: '/storage', restic: {}, volumes: [ITEM] } }
+
+const starting = (input: PlannerInput, name: string): PlannerInput =>
+  withFacts(
+    input,
+    { [hostIdOf(name)]: { k3s: { ...input.view.hosts[hostIdOf(name)].own.k3s, state: 'starting' } } },
+    'up',
+  )
+const bindersIn = (input: PlannerInput) =>
+  actionsIn(nextVolumeSteps(input, WORK).due).map(({ host }) => hostNameOf(input, host))
+
+it('binds a claim through a server whose k3s is up', () => {
+  const all = SERVERS.reduce(starting, CLUSTER)
+  expect([CLUSTER, starting(CLUSTER, 'one'), all].map(bindersIn)).toEqual([['one'], ['two'], []])
+})
+
+it('leaves a bind with the server that is running it', () => {
+  const open = [
+    { key: 'bind', kind: 'volume.bind', host: hostIdOf('two'), params: {}, change: null, endedAt: null },
+  ]
+  expect(bindersIn({ ...CLUSTER, open })).toEqual(['two'])
+})
