@@ -217,6 +217,10 @@ export const waitEtcdVote = (member: Member): Wait => ({
   assume: assumeHost(member.id, { ...assumeStarted(member), etcd: 'voter' }),
 })
 
+/** The plan of a recovery has the facts of the cluster that was lost. */
+const memberOrFirstServer = ({ roles, seed }: PlannerInput['resolved'], id: HostId): HostId =>
+  id in roles ? id : seed
+
 /**
  * Waits until all servers report the same CA, because a joining host sends its token only to a server with
  * that CA. Null if they already do.
@@ -225,8 +229,7 @@ export const waitForMatchingCa = ({ view: { facts }, resolved }: PlannerInput): 
   const other = facts.otherCa?.value ?? null
   const awaited = other ?? facts.awaitedCa?.value ?? null
   if (awaited === null) return null
-  // The plan of a recovery has the facts of the cluster that was lost.
-  const id = other ?? (awaited in resolved.roles ? awaited : resolved.seed)
+  const id = other ?? memberOrFirstServer(resolved, awaited)
   return {
     kind: 'ca',
     key: `ca@${id}`,
