@@ -1,6 +1,8 @@
 import {
   throwIfHostAlive,
-  planHostReplacement,
+  planReplacements,
+  prepareReplacements,
+  requireClusterOf,
 } from '../../../packages/coordinator/src/clusters/replace-host.ts'
 import type { ClusterRow } from '../../../packages/coordinator/src/store/clusters.ts'
 import type { HostRow } from '../../../packages/coordinator/src/store/hosts.ts'
@@ -45,7 +47,12 @@ export const replaceDeadServer = async (
   }
   const isDecided = await tryApprove(coordinator, async () => {
     throwIfHostAlive(context, host)
-    return planHostReplacement(context, host, { by: 'somebody', other: REPLACEMENT })
+    const cluster = requireClusterOf(context, host)
+    const options = { by: 'somebody', replacements: [{ host, other: REPLACEMENT }] }
+    return planReplacements(context, cluster, {
+      ...options,
+      ...(await prepareReplacements(context, cluster, options)),
+    })
   })
   if (!isDecided) return
   operator.last = 'approved'
