@@ -1,5 +1,5 @@
 import { createFakeIo } from '@drover/test/kit/cli/fake-io.ts'
-import { SAMPLE_HOST, SAMPLE_PLAN, SAMPLE_RUN } from '@drover/test/kit/cli/fixtures.ts'
+import { SAMPLE_CLUSTER, SAMPLE_HOST, SAMPLE_PLAN, SAMPLE_RUN } from '@drover/test/kit/cli/fixtures.ts'
 import { runCliCommand } from '@drover/test/kit/cli/run-command.ts'
 import { afterEach, expect, it, vi } from 'vitest'
 import { CliError } from './cli-error.ts'
@@ -23,7 +23,7 @@ const CASES: Readonly<Record<string, readonly [args: string, code: number]>> = {
   'declare-off': ['node-1', 1],
   shutdown: ['home', 1],
   reboot: ['node-1 --no-drain', 1],
-  'replace host': ['node-1 --with node-4', 1],
+  'replace host': ['node-2 --with node-4 --yes', 0],
   adopt: ['home --from node-1', 1],
   'release cluster': ['home --without node-2', 3],
   etcd: ['status key', 1],
@@ -48,10 +48,13 @@ const CASES: Readonly<Record<string, readonly [args: string, code: number]>> = {
 const RESPONSES: readonly (readonly [RegExp, unknown])[] = [
   [/^GET .*\/hosts(?:\?.*)?$/, [SAMPLE_HOST]],
   [/^GET .*\/hosts\/node-1$/, { ...SAMPLE_HOST, cluster: null }],
+  [/^GET .*\/hosts\/node-2$/, { ...SAMPLE_HOST, name: 'node-2', online: false }],
+  [/^GET .*\/clusters\/home$/, SAMPLE_CLUSTER],
+  [/^GET .*\/home\/recovery$/, new CliError(1, 'there is none', { code: 'resource.unknown' })],
   [/^GET .*\/artifacts$/, []],
-  [/\/runs\//, SAMPLE_RUN],
+  [/\/runs\/|\/approve$/, SAMPLE_RUN],
   [/\/labels$/, { host: 'node-1', labels: { site: 'cellar' }, changed: ['site'], clusters: [] }],
-  [/\/replace|^(?!GET).*\/home(?:\/delet\w+)?$/, SAMPLE_PLAN],
+  [/^POST .*\/recovery$|^(?!GET).*\/home(?:\/delet\w+)?$/, SAMPLE_PLAN],
 ]
 const answers = new Proxy(
   {},

@@ -1,3 +1,4 @@
+import { callApi } from '../coordinator/call-api.ts'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { runCliAgainst } from '../cli/connected-io.ts'
 import { restartCoordinatorWith } from '../coordinator/restore-backup.ts'
@@ -37,6 +38,11 @@ describe('a recovery', () => {
       await site.must('replace', 'host', 'edge-2', '--yes')
       await site.restartWith(restartCoordinatorWith)
       expect(await recoveryOf(site, 'edge')).toMatchObject({ state: 'open' })
+      const readWithTokenOf = async (cluster: string) => {
+        const token = await site.coordinator.token('viewer', { cluster, expiresAt: site.now + HOUR })
+        return (await callApi(site.coordinator, 'GET /api/v1/clusters/edge/recovery', { token })).status
+      }
+      expect([await readWithTokenOf('edge'), await readWithTokenOf('home')]).toEqual([200, 404])
       await site.pass(10 * MINUTE)
       expect(volumeOf(site).node).toBe('edge-1')
       expect(await recoveryOf(site, 'edge')).toMatchObject({

@@ -1,7 +1,7 @@
 // A restore that was interrupted leaves its staging folder, so that the next attempt continues in it. A link in
 // the Drover agent's own folder says where each one is, and when it was last used.
 import { DAY_MS, DROVER_LAYOUT, textDigest, type Time } from '@drover/protocol'
-import type { HostWriter } from './host.ts'
+import type { HostReader, HostWriter } from './host.ts'
 import { type AbsolutePath, absolutePath, joinPath, parentFolderOf } from './path.ts'
 
 type Host = Pick<HostWriter, 'files'>
@@ -16,6 +16,12 @@ export const openStaging = async ({ files }: Host, staging: AbsolutePath): Promi
   await files.symlink(staging, linkOf(staging))
   await files.makeFolder(staging, 0o700)
 }
+
+/** The link is removed last, so this is also true after an interrupted removal. */
+export const hasStaging = async (
+  { files }: Pick<HostReader, 'files'>,
+  staging: AbsolutePath,
+): Promise<boolean> => (await files.readLink(linkOf(staging))) !== null || files.has(staging)
 
 /** The folder is renamed first, so that an attempt which starts meanwhile doesn't write into it. */
 export const removeStaging = async ({ files }: Host, staging: AbsolutePath): Promise<void> => {

@@ -3,7 +3,7 @@ import { claimNameOf, moveTagOf, restoredFolderOf } from '@drover/protocol/volum
 import type { HostWriter } from '../../host/host.ts'
 import { type AbsolutePath, absolutePath, joinPath } from '../../host/path.ts'
 import { DUMP_FILE, VOLUME_MOUNT } from '../../host/restic.ts'
-import { openStaging, removeStaging } from '../../host/restore-staging.ts'
+import { hasStaging, openStaging, removeStaging } from '../../host/restore-staging.ts'
 import type { StepContext, StepModule } from '../shared/step.ts'
 import { removeFilesToRewrite } from './move-staging.ts'
 import { restoreSnapshot, runRestic } from './restic.ts'
@@ -84,7 +84,7 @@ const canContinueAfter = ({ params }: Context, error: unknown): boolean =>
 export const volumeRestoreStep: StepModule<'volume.restore'> = {
   kind: 'volume.restore',
   check: async (host, context) =>
-    (await host.files.has(folderOf(context))) && !(await host.files.has(stagingOf(context)))
+    (await host.files.has(folderOf(context))) && !(await hasStaging(host, stagingOf(context)))
       ? { is: 'satisfied', message: 'the folder is restored' }
       : { is: 'needed', message: "the folder isn't restored yet" },
   apply: async (host, context) => {
