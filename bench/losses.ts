@@ -119,6 +119,7 @@ const measureMove = async (site: BucketSite): Promise<BenchRow> => {
 done`)
   const timeOf = (line: string): number => Number(new RegExp(`^(\\S+) .*${line}$`, 'm').exec(output)?.[1])
   const pause = timeOf('are ready.') - timeOf('receive the files.* done')
+  if (Number.isNaN(pause)) throw new Error(`the move has failed:\n${output}`)
   return compare('the pause in moving 2 GB; rsync', [pause, plain], 0.5)
 }
 
