@@ -326,7 +326,10 @@ describe.skipIf(skipOrFail() || skipWithoutApplications('volumes') || weed === n
       )
       await Promise.all([importK3s(site, four), importRestic(four, restic ?? ''), enrolHosts(four, [four])])
       const restore = 'drover restore home --latest --onto four --without three --confirm home --wait'
-      expect(await runOn(four, restore)).toContain('The pods of these volumes are ready')
+      expect(await runOn(four, `${restore} || echo "exit $?"`)).toMatch(
+        /has left shop\/scratch without a volume\nNext: drover volume restore home shop\/scratch --empty\nexit 3/,
+      )
+      await runOn(four, 'drover volume restore home shop/scratch --empty --yes --wait')
       await copyKubeconfig(four, applications.laptop)
       // A script that was written for an earlier release does this next.
       await runOn(four, 'drover volume restore home --lost --yes --wait')
