@@ -44,6 +44,7 @@ const pageMessagesPlugin: Plugin = {
     const definition = JSON.stringify({ fix: informational[0]?.[1].fix })
     bundler.onLoad({ filter: /catalog\/all-messages\.ts$/ }, () => ({
       contents: `export const MESSAGES = ${JSON.stringify(included)}
+export const REMEDIES = new Map()
 export const FINDINGS = new Map('${names.join(' ')}'.split(' ').map((name) => ['finding.' + name, ${definition}]))`,
     }))
   },

@@ -94,7 +94,7 @@ describe('a command that status advises works as printed', () => {
     Object.assign(fixture.site.nodes['node-4'] ?? {}, { ready: false })
     for (const seconds of [30, 30, 30, 30]) await site.pass(seconds)
     const advice = await adviceEndingIn('replace host [\\w-]+')
-    expect(advice).toEqual([`drover cancel ${site.runId()} && drover replace host node-4`])
+    expect(advice).toEqual(['drover replace host node-4'])
     await run(`${advice.join()} --with ${spare}`)
   })
 })

@@ -12,14 +12,18 @@ type Target = {
   readonly token: string
   /** The answer to every question. */
   readonly typed?: string
+  /** Answers each question instead of `typed`. */
+  readonly ask?: (question: string) => Promise<string>
   readonly isTerminal?: boolean
+  /** The address of the user's machine. */
+  readonly from?: string
   /** Called whenever the command waits. */
   readonly onSleep?: () => Promise<void>
 }
 
 /** Runs a command line against a test coordinator's real routes. Any error response becomes exit code 1. */
 export const runCliAgainst = async (
-  { coordinator, token, typed, isTerminal = false, onSleep = setImmediate }: Target,
+  { coordinator, token, typed, ask, from, isTerminal = false, onSleep = setImmediate }: Target,
   argv: readonly string[],
   input = '',
 ): Promise<{ readonly code: number; readonly out: string; readonly err: string }> => {
@@ -29,7 +33,8 @@ export const runCliAgainst = async (
     const { status, json, text } = await callApi(
       coordinator,
       `${ROUTES[name].method} ${routeUrl(name, request)}`,
-      { token, body },
+      // The real CLI sends no User-Agent, and so gets remedies as commands.
+      { token, body, from, headers: { 'user-agent': undefined } },
     )
     if (status >= 400)
       throw new CliError(1, String(json['message']), json as Pick<Problem, 'code' | 'remedy'>)
@@ -41,6 +46,12 @@ export const runCliAgainst = async (
     await io.sleep(ms)
     await onSleep()
   }
-  const code = await runCli(argv, { ...io, sleep, now: coordinator.clock.now, client: () => client })
+  const code = await runCli(argv, {
+    ...io,
+    ask: ask ?? io.ask,
+    sleep,
+    now: coordinator.clock.now,
+    client: () => client,
+  })
   return { code, ...io.said }
 }

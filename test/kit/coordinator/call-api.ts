@@ -8,6 +8,8 @@ export type TestRequest = {
   /** The exact bytes to send, instead of `body`. */
   readonly raw?: string | Buffer
   readonly headers?: Readonly<Record<string, string>>
+  /** The client's address. */
+  readonly from?: string | undefined
 }
 /** An API response in a test. `json` is empty if the body isn't JSON. */
 export type TestResponse = {
@@ -37,6 +39,7 @@ export const callApi = async (
     method,
     url,
     headers,
+    ...(options.from === undefined ? {} : { remoteAddress: options.from }),
     ...(payload === undefined ? {} : { payload }),
   })
   return {

@@ -1,26 +1,112 @@
-import { formatMessage, type Message, remedyFor, type Time } from '@drover/protocol'
+// Collects what decides whether a cluster accepts a remedy, and tries the remedies of its messages.
+import {
+  type ClusterOverview,
+  compareNames,
+  type Message,
+  once,
+  REMEDIES,
+  remedyFor,
+  type Time,
+} from '@drover/protocol'
+import { fillAdvice, fillRemedy } from '@drover/protocol/health'
+import { newestBackupAt } from '../backups/snapshots/cluster-backups.ts'
+import { hasRestorePoint } from '../backups/snapshots/restore-candidates.ts'
+import { confirmedNodeLookup } from '../clusters/confirmed-node.ts'
 import { readEtcdCluster } from '../clusters/etcd/read-cluster.ts'
 import { buildPlannerInput } from '../clusters/planner-input.ts'
-import { type ClusterWork, findPrerequisite } from '../core/health/prerequisites.ts'
+import type { Quorum } from '../core/quorum/judge-quorum.ts'
+import { remedyForLoss } from '../core/health/loss-remedy.ts'
+import { type ClusterWork, tryRemedy } from '../core/health/try-remedy.ts'
 import { membersWithPendingChange } from '../core/planner/rotation/check-rotation.ts'
-import type { FleetState } from '../fleet/state/fleet-state.ts'
-import type { ClusterRow } from '../store/clusters.ts'
 import { clusterActivityOf } from '../fleet/state/activity.ts'
+import type { FleetState } from '../fleet/state/fleet-state.ts'
+import { hasNewNodeAddress } from '../fleet/state/new-addresses.ts'
+import { observedClusterOf } from '../fleet/state/observed-cluster.ts'
+import { isHostOnline, memberHostsOf } from '../fleet/state/queries.ts'
+import { quorumOfCluster } from '../fleet/state/quorum.ts'
+import { isAbsenceExpected } from '../hosts/sessions/expected-absence.ts'
+import { isUnreachable } from '../hosts/sessions/reconnecting.ts'
+import type { ClusterRow } from '../store/clusters.ts'
+import type { HostRow } from '../store/hosts.ts'
+import { tryApply } from './try-apply.ts'
 
-export const clusterWorkOf = (state: FleetState, cluster: ClusterRow, now: Time): ClusterWork => ({
-  cluster: cluster.name,
-  run: state.runs.get(cluster.name),
-  activity: clusterActivityOf(state, cluster.name),
-  hasPendingChange: () =>
-    membersWithPendingChange(buildPlannerInput({ state, now: () => now }, cluster.name, cluster)).length > 0,
-  isDefragHeld: () => {
-    const { isChanging, isFull } = readEtcdCluster(state, cluster, now)
-    return isChanging && !isFull
-  },
-})
-
-/** If the cluster would now refuse the command that a message advises, adds what must be done first. */
-export const withUsableAdvice = (message: Message, work: ClusterWork): Message => {
-  const prerequisite = findPrerequisite(remedyFor(message) ?? formatMessage(message), work)
-  return prerequisite === null ? message : { ...message, args: { ...message.args, ...prerequisite } }
+const membersOf = (
+  state: FleetState,
+  cluster: ClusterRow,
+  { quorum, now }: { quorum: Quorum; now: Time },
+) => {
+  const { roles } = cluster.resolved
+  const nodeOf = confirmedNodeLookup(state, cluster, observedClusterOf(state, cluster))
+  const isRunning = (host: HostRow): boolean =>
+    quorum.state === 'held' && (quorum.standings.get(host.id) === 'voting' || nodeOf(host) === 'ready')
+  const isLost = (host: HostRow): boolean =>
+    isUnreachable(state, host.id, now) && !isAbsenceExpected(state, host.id, now) && !isRunning(host)
+  const presenceOf = (host: HostRow) => {
+    if (isHostOnline(state, host)) return 'connected'
+    return isLost(host) ? 'lost' : 'away'
+  }
+  return memberHostsOf(state, roles)
+    .map(
+      (host) =>
+        ({
+          id: host.id,
+          name: host.name,
+          role: roles[host.id] ?? 'agent',
+          presence: presenceOf(host),
+          hasMoved: hasNewNodeAddress(cluster.resolved, host),
+        }) as const,
+    )
+    .toSorted((a, b) => compareNames(a.name, b.name))
 }
+
+/** Adds the result of trying a message's remedy to its arguments. */
+const withTrial = (message: Message, work: () => ClusterWork): Message => {
+  const { remedy } = REMEDIES.get(message.code) ?? {}
+  const trial = remedy && tryRemedy(fillRemedy(remedy, message.args), work())
+  return trial === undefined ? message : { ...message, args: { ...message.args, ...trial } }
+}
+
+const readWork = (state: FleetState, cluster: ClusterRow, now: Time): ClusterWork => {
+  const context = { state, now: () => now }
+  const quorum = quorumOfCluster(state, cluster, now)
+  const members = membersOf(state, cluster, { quorum, now })
+  const work: ClusterWork = {
+    cluster: cluster.name,
+    quorum,
+    members,
+    isBox: cluster.resolved.template !== undefined && members.length === 1,
+    run: state.runs.get(cluster.name),
+    activity: clusterActivityOf(state, cluster.name),
+    hasSnapshot: once(
+      () => newestBackupAt(state, cluster, now) !== null || hasRestorePoint(context, cluster),
+    ),
+    hasPendingChange: () =>
+      membersWithPendingChange(buildPlannerInput(context, cluster.name, cluster)).length > 0,
+    isDefragHeld: () => {
+      const { isChanging, isFull } = readEtcdCluster(state, cluster, now)
+      return isChanging && !isFull
+    },
+    findSpecObstacle: once(() => {
+      const error = tryApply(state, cluster, now).findings.find(({ level }) => level === 'fatal')
+      const tried = error && withTrial(error.said, () => ({ ...work, findSpecObstacle: () => undefined }))
+      return (tried && remedyFor(tried)) ?? undefined
+    }),
+  }
+  return work
+}
+
+/** Tries remedies on a cluster as it is at one time. Nothing is read until one is tried. */
+export const createAdviser = (state: FleetState, cluster: ClusterRow, now: Time) => {
+  const work = once(() => readWork(state, cluster, now))
+  return {
+    tryRemedy: (remedy: Parameters<typeof tryRemedy>[0]) => tryRemedy(remedy, work()),
+    advise: (message: Message): Message => withTrial(message, work),
+    ifLost: (): ClusterOverview['ifLost'] => {
+      const loss = remedyForLoss(work())
+      if (loss === null) return undefined
+      return { hosts: [...loss.hosts], command: fillAdvice('{remedy}', loss, tryRemedy(loss.remedy, work())) }
+    },
+  }
+}
+
+export type Adviser = ReturnType<typeof createAdviser>

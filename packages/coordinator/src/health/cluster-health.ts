@@ -8,8 +8,7 @@ import { memoizeByIdentity } from '../system/memoize.ts'
 import { cachedClusterView, isSteadyView } from './status/cached-clusters.ts'
 import { evaluateConditions, type EvaluationWithHistory } from '../core/health/evaluate.ts'
 import { readConditionInput } from './conditions/read-input.ts'
-import type { ClusterWork } from '../core/health/prerequisites.ts'
-import { clusterWorkOf } from './advice.ts'
+import { type Adviser, createAdviser } from './advice.ts'
 import { isTrue } from '../core/health/verdict.ts'
 import { conditionMemoriesOf } from './conditions/condition-memory.ts'
 import { awaitedChecksOf } from '../hosts/queries/request-reports.ts'
@@ -23,7 +22,7 @@ const MAX_AGE_MS = 1_000
 export type ClusterHealth = EvaluationWithHistory & {
   readonly row: ClusterRow
   readonly view: ClusterResponse
-  readonly work: ClusterWork
+  readonly adviser: Adviser
   readonly isHealthy: boolean
   readonly at: number
 }
@@ -57,7 +56,7 @@ export const clusterHealthOf = (context: Deps, row: ClusterRow, pending: string 
     history: evaluation.history,
     verifiedRun: isVerified && state.runs.get(row.name)?.state.kind === 'done' ? view.run : verifiedRun,
   })
-  cache.last = { ...evaluation, row, view, work: clusterWorkOf(state, row, at), isHealthy, at }
+  cache.last = { ...evaluation, row, view, adviser: createAdviser(state, row, at), isHealthy, at }
   return cache.last
 }
 

@@ -1,4 +1,5 @@
-import { APPLY_COMMAND, type Causes } from './cause.ts'
+import { APPLY } from '../messages/remedy.ts'
+import type { Causes } from './cause.ts'
 
 const READ_LOG = 'read the log with `drover logs {host} --unit {unit}`'
 const RESTART = 'run `sudo systemctl restart {unit}` on {host}'
@@ -53,13 +54,13 @@ export const CHECK_CAUSES = {
   },
   K3sDisabled: {
     message: "k3s won't start when {host} boots, because {unit}.service isn't enabled",
-    command: APPLY_COMMAND,
+    remedy: APPLY,
   },
   DroverAgentDisabled: {
     message: "the Drover agent won't start when {host} boots, because drover-agent.service isn't enabled",
     advice: 'run `sudo systemctl enable drover-agent` on {host}',
   },
-  BinaryReplaced: { message: 'the k3s binary on {host} was replaced or removed', command: APPLY_COMMAND },
+  BinaryReplaced: { message: 'the k3s binary on {host} was replaced or removed', remedy: APPLY },
 
   APIServerNotReady: {
     message: "the API server on {host} isn't ready, because its check of {subject} fails",
@@ -156,7 +157,7 @@ export const CHECK_CAUSES = {
       'repair its Service, or uninstall the add-on or chart that would create it again; if that is gone already, run `kubectl delete apiservice {subject}`',
   },
 
-  NodeMissing: { message: '{host} has no Node in Kubernetes: it was deleted', command: APPLY_COMMAND },
+  NodeMissing: { message: '{host} has no Node in Kubernetes: it was deleted', remedy: APPLY },
   NodeNotReady: { message: "the Node {host} isn't Ready", advice: READ_LOG },
   NetworkPluginNotReady: {
     message: "the Node {host} isn't Ready, because its network plugin (CNI) isn't configured",
@@ -172,10 +173,10 @@ export const CHECK_CAUSES = {
     advice:
       "install your cloud's controller manager, as an add-on with `bootstrap: true`, or read its log if it is installed",
   },
-  KubeletNotResponding: { message: "the kubelet on {host} doesn't respond", command: APPLY_COMMAND },
+  KubeletNotResponding: { message: "the kubelet on {host} doesn't respond", remedy: APPLY },
   ContainerRuntimeDown: {
     message: "{host} can't start or stop pods, because containerd doesn't respond",
-    command: APPLY_COMMAND,
+    remedy: APPLY,
   },
   DiskPressure: {
     message: 'the kubelet on {host} is evicting pods, because its disk is nearly full',
@@ -192,15 +193,15 @@ export const CHECK_CAUSES = {
 
   IPForwardingDisabled: {
     message: 'pods on {host} are cut off from the network, because IP forwarding is off ({subject})',
-    command: APPLY_COMMAND,
+    remedy: APPLY,
   },
   BridgeNetfilterDisabled: {
     message: "pods on {host} can't use Services reliably, because {subject} is off",
-    command: APPLY_COMMAND,
+    remedy: APPLY,
   },
   FlannelInterfaceMissing: {
     message: 'the pod network on {host} is broken, because {subject} is missing or down',
-    command: APPLY_COMMAND,
+    remedy: APPLY,
   },
   PodBridgeDown: {
     message: 'pods on {host} are cut off from the network, because the bridge cni0 is down',
@@ -210,7 +211,7 @@ export const CHECK_CAUSES = {
     message: 'pods on {host} are cut off from the network, because the bridge cni0 was deleted',
     advice:
       'run `sudo /usr/local/bin/k3s-killall.sh` on {host}, which stops k3s and its pods; with a read-only /usr it is in /opt/bin',
-    command: APPLY_COMMAND,
+    remedy: APPLY,
   },
   CNIPluginMissing: {
     message: "{host} can't start new pods, because CNI plugins are missing ({subject})",
@@ -232,7 +233,7 @@ export const CHECK_CAUSES = {
   },
   ServiceRulesMissing: {
     message: "Services don't work on {host}, because kube-proxy's rules are missing",
-    command: APPLY_COMMAND,
+    remedy: APPLY,
   },
   ServiceRouteMissing: {
     message: "Services don't work on {host}, because it has no default route, nor another one to {subject}",

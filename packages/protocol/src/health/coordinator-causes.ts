@@ -1,9 +1,13 @@
-import { APPLY_COMMAND, type Causes } from './cause.ts'
+import { APPLY, createRemedy, REPLACE_HOST, TAKE_SNAPSHOT } from '../messages/remedy.ts'
+import type { Causes } from './cause.ts'
 
 const CHECK_NOW = 'run the checks again with `drover doctor {cluster}`'
 const READ_LOG = 'see why with `drover logs {host} --unit {unit}`'
-const CHECK_POWER =
-  'check its power and network, and `systemctl status drover-agent` there. If it is permanently lost, run `drover replace host {host}`'
+const CHECK_POWER = {
+  advice: 'check its power and network, and `systemctl status drover-agent` there',
+  orElse: ' If it is permanently lost, run `{remedy}`.',
+  remedy: REPLACE_HOST,
+}
 
 /** The causes that the coordinator derives from facts and its own records. */
 export const COORDINATOR_CAUSES = {
@@ -16,24 +20,28 @@ export const COORDINATOR_CAUSES = {
   PoweredOff: { message: '{host} was powered off by a shutdown' },
   HostUnreachable: {
     message: '{host} is unreachable',
-    advice: CHECK_POWER,
+    ...CHECK_POWER,
   },
   HostNotResponding: {
     message: '{host} is not responding, although its address answers',
     advice:
-      'look for a lack of memory or a stalled disk on its console, and check `systemctl status drover-agent {unit}` there. If it hangs, power-cycle it. If it was reinstalled, run `drover replace host {host} --with root@{subject}`',
+      'look for a lack of memory or a stalled disk on its console, and check `systemctl status drover-agent {unit}` there. If it hangs, power-cycle it',
+    orElse: ' If it was reinstalled, run `{remedy}`.',
+    remedy: createRemedy('replace host', '{host}', '--with', 'root@{subject}'),
   },
   HostReinstalled: {
     message: '{host} was reinstalled, and has enrolled again as {subject}',
-    command: 'drover replace host {host}',
+    remedy: REPLACE_HOST,
   },
   AddressTaken: {
     message: '{host} is unreachable, and the host {subject} has its address',
-    advice: CHECK_POWER,
+    ...CHECK_POWER,
   },
   AddressTakenByFreeHost: {
     message: '{host} is unreachable, and the free host {subject} has its address',
-    advice: `${CHECK_POWER}. If {subject} is the same machine after a reinstall, run \`drover replace host {host} --with {subject}\``,
+    ...CHECK_POWER,
+    orElse: ' If it is permanently lost, or {subject} is the same machine after a reinstall, run `{remedy}`.',
+    remedy: createRemedy('replace host', '{host}', '--with', '{subject}'),
   },
   ReportsStale: {
     message: 'The Drover agent on {host} is connected, but has stopped reporting',
@@ -57,21 +65,21 @@ export const COORDINATOR_CAUSES = {
     advice:
       "run `sudo timedatectl set-ntp true` on {host} and check that it reaches a time server, or correct the coordinator's clock",
   },
-  K3sNotInstalled: { message: "k3s isn't installed on {host}", command: APPLY_COMMAND },
+  K3sNotInstalled: { message: "k3s isn't installed on {host}", remedy: APPLY },
   K3sExited: { message: 'k3s on {host} has exited with an error', advice: READ_LOG },
 
-  ConfigChanged: { message: 'The k3s settings on {host} differ from the spec', command: APPLY_COMMAND },
+  ConfigChanged: { message: 'The k3s settings on {host} differ from the spec', remedy: APPLY },
   UnitChanged: {
     message: 'The systemd unit of k3s on {host} was changed or deleted',
-    command: APPLY_COMMAND,
+    remedy: APPLY,
   },
-  TokenChanged: { message: 'A token file of k3s on {host} was changed or deleted', command: APPLY_COMMAND },
+  TokenChanged: { message: 'A token file of k3s on {host} was changed or deleted', remedy: APPLY },
   NodePasswordMissing: {
     message: "The node password on {host} is missing, so k3s couldn't join again after a restart",
-    command: APPLY_COMMAND,
+    remedy: APPLY,
   },
-  RestartPending: { message: 'k3s on {host} needs a restart to match the spec', command: APPLY_COMMAND },
-  SpecNotApplied: { message: '{host} needs a step to match the spec: {subject}', command: APPLY_COMMAND },
+  RestartPending: { message: 'k3s on {host} needs a restart to match the spec', remedy: APPLY },
+  SpecNotApplied: { message: '{host} needs a step to match the spec: {subject}', remedy: APPLY },
 
   EtcdMemberNotResponding: { message: "The etcd member on {host} isn't responding", advice: READ_LOG },
   EtcdLearner: {
@@ -110,5 +118,5 @@ export const COORDINATOR_CAUSES = {
     message: 'Kubeconfigs for {cluster} without failover point to {host}, whose API server is down',
     advice: 'if your kubectl fails, get one that works with `drover kubeconfig {cluster} --server {subject}`',
   },
-  NoRestorePoint: { message: '{cluster} has no restore point', command: 'drover snapshot create {cluster}' },
+  NoRestorePoint: { message: '{cluster} has no restore point', remedy: TAKE_SNAPSHOT },
 } as const satisfies Causes

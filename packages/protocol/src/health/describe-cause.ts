@@ -1,5 +1,8 @@
 import type { Role } from '../base/ids.ts'
 import { k3sUnitOf } from '../k3s/paths.ts'
+import type { Message } from '../message.ts'
+import { fillTemplate } from '../messages/fill-template.ts'
+import { fillAdvice, fillRemedy, type Remedy, type RemedyTrial } from '../messages/remedy.ts'
 import { ensureFullStop } from '../messages/format-text.ts'
 import type { Cause, CauseFix, Causes } from './cause.ts'
 import { CHECK_CAUSES } from './check-causes.ts'
@@ -24,6 +27,9 @@ export type CauseContext = {
   readonly role?: Role | undefined
   readonly subject?: string | undefined
   readonly fix?: CauseFix | undefined
+  /** The arguments of the finding that `fix` comes from. */
+  readonly args?: Message['args'] | undefined
+  readonly tryRemedy?: ((remedy: Remedy) => RemedyTrial) | undefined
 }
 
 /** The texts of a cause. `remedy` includes the command, or says that Drover can't fix it. */
@@ -33,32 +39,37 @@ export type CauseText = {
   readonly command: string | null
 }
 
-const remedyOf = ({ advice, command }: CauseFix): string | null => {
-  if (command === undefined) return advice === undefined ? null : `Drover can't fix this: ${advice}.`
-  return advice === undefined
-    ? `To fix it, run \`${command}\`.`
-    : `To fix it, ${advice}, then run \`${command}\`.`
+const describeRemedy = (fix: CauseFix, args: Message['args']): Pick<CauseText, 'remedy' | 'command'> => {
+  const { advice, remedy, orElse } = fix
+  if (remedy === undefined || orElse !== undefined)
+    return {
+      remedy: advice === undefined ? null : fillAdvice(`Drover can't fix this: ${advice}.`, fix, args),
+      command: null,
+    }
+  const steps = fillAdvice(
+    advice === undefined ? 'run `{remedy}`' : `${advice}, then run \`{remedy}\``,
+    fix,
+    args,
+  )
+  return {
+    remedy: ensureFullStop(`To fix it, ${steps}`),
+    command: args['obstacle'] === undefined ? fillAdvice('{remedy}', fix, args) : null,
+  }
+}
+
+const argumentsOf = (reason: string, context: CauseContext): Message['args'] => {
+  const { cluster, host = 'a host', node = host, role = 'server', subject = 'unknown' } = context
+  return { cluster, host, node, subject, reason, unit: k3sUnitOf(role), ...context.args }
 }
 
 /** Formats the message and remedy for a reason. */
 export const describeCause = (reason: string, context: CauseContext): CauseText => {
-  const { cluster, host = 'a host', role = 'server', subject = 'unknown' } = context
-  const values: Readonly<Record<string, string>> = {
-    cluster,
-    host,
-    node: context.node ?? host,
-    subject,
-    reason,
-    unit: k3sUnitOf(role),
-  }
-  const fill = (text: string): string =>
-    text.replaceAll(/\{(\w+)\}/g, (all, key: string) => values[key] ?? all)
   const cause = (Object.hasOwn(CAUSES, reason) ? CAUSES[reason] : undefined) ?? UNKNOWN_CAUSE
   const fix = context.fix ?? cause
-  const remedy = remedyOf(fix)
+  const args = argumentsOf(reason, context)
+  const trial = fix.remedy && context.tryRemedy?.(fillRemedy(fix.remedy, args))
   return {
-    message: ensureFullStop(fill(cause.message)),
-    remedy: remedy === null ? null : fill(remedy),
-    command: fix.command === undefined ? null : fill(fix.command),
+    message: ensureFullStop(fillTemplate(cause.message, args)),
+    ...describeRemedy(fix, { ...args, ...trial }),
   }
 }

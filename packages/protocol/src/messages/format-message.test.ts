@@ -1,5 +1,5 @@
+import { fillTemplate } from './fill-template.ts'
 import { expect, it } from 'vitest'
-import { fillTemplate } from './format-message.ts'
 
 it.each([
   ['{n|failure}', 1, '1 failure'],

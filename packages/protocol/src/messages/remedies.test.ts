@@ -20,6 +20,10 @@ const ONLY_IN_FIX: Readonly<Record<string, string>> = {
   'finding.move-refused': 'fix',
   'finding.move-minority': 'onto',
   'finding.endpoint': 'cluster',
+  'finding.no-quorum': 'without',
+  'finding.lost-quorum': 'without',
+  'finding.rotate-away': 'without',
+  'finding.reserve-exceeds-memory': 'cluster',
   'finding.volume-database.official': 'image change',
   'finding.volumes-to-start-empty': 'names',
   'finding.replaced-host-runs': 'unit killall',
@@ -45,9 +49,11 @@ describe('finding remedies', () => {
   )
   it.each(others)(
     "the suggested fix for %s uses only placeholders that the finding's own message has",
-    (code, { text, fix }) => {
+    (code, { text, fix, orElse = '', remedy }) => {
+      const whole = `${fix}${orElse}`.replace('{remedy}', remedy?.args.join(' ') ?? '{remedy}')
+      expect(whole === `${fix}${orElse}`).toBe(remedy === undefined)
       expect([...placeholders(text), ...(ONLY_IN_FIX[code]?.split(' ') ?? [])]).toEqual(
-        expect.arrayContaining([...placeholders(fix)]),
+        expect.arrayContaining([...placeholders(whole)]),
       )
     },
   )

@@ -2,14 +2,15 @@ import type { Message } from '../message.ts'
 import { FINDINGS } from './catalog/all-messages.ts'
 import { HOST_CHECKS, type HostCheckCode, type HostCheckText } from './catalog/check-messages.ts'
 import { NO_ACTION } from './catalog/definition.ts'
-import { fillTemplate } from './format-message.ts'
+import { fillTemplate } from './fill-template.ts'
+import { fillAdvice } from './remedy.ts'
 
 /** Returns the formatted remedy for a finding, or null if the message is not a finding. */
 export const remedyFor = ({ code, args, nextStep }: Message): string | null => {
   const finding = FINDINGS.get(code)
   if (finding === undefined) return nextStep ?? null
-  // Some findings of older coordinators don't name their cluster.
-  return fillTemplate(finding.fix, { cluster: 'CLUSTER', ...args })
+  // Some findings of older coordinators don't name their cluster or their hosts.
+  return fillAdvice(finding.fix, finding, { cluster: 'CLUSTER', without: 'HOST', ...args })
 }
 
 /** True for a finding whose remedy only says that there is nothing to do. */

@@ -62,6 +62,10 @@ const ClusterOverviewSchema = z
       .array(z.string())
       .nullable()
       .describe('hosts that need a step to match the approved spec; null: unknown'),
+    ifLost: z
+      .strictObject({ hosts: z.array(z.string()), command: z.string() })
+      .optional()
+      .describe('the command that goes on without these unreachable hosts; absent: there is none now'),
     waits: z.array(WaitResponseSchema),
     findings: z.array(FindingResponseSchema),
     outage: OutageSchema.optional().describe('the workloads that lost hosts affect; absent: no host is lost'),

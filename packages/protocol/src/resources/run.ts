@@ -58,6 +58,10 @@ export const RunResponseSchema = z
       .describe('`spec`, or the kind of the request that it serves, such as `shutdown`'),
     state: z.enum(['running', 'waiting', 'asking', 'failed', 'paused', 'cancelled', 'superseded', 'done']),
     said: MessageSchema.nullable(),
+    continueWith: z
+      .string()
+      .optional()
+      .describe('of a stopped run: the command that continues it, or what must come first'),
     back: MessageSchema.optional().describe(
       'if an upgrade has stopped halfway: how to roll back to the previous k3s version',
     ),

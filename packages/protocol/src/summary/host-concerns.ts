@@ -1,5 +1,4 @@
 import type { HostOverview } from '../resources/overview.ts'
-import { awaitRunCommand } from '../messages/prerequisite.ts'
 import { pluralize } from '../messages/format-text.ts'
 import type { ClusterStatusCheck, StatusCheckContext, Summary } from './concern.ts'
 import { causeOfServerLoss, describeCondition, linkTo, serverLossOf } from './condition-concerns.ts'
@@ -72,12 +71,26 @@ const describeSince = (
     : `${has} been ${state} since ${clock(since)}`
 }
 
+/** Returns the coordinator's command for the loss of one of these hosts, if it has one. */
+const adviseOnLoss = (
+  { cluster: { ifLost } }: StatusCheckContext,
+  hosts: readonly HostOverview[],
+): readonly string[] =>
+  ifLost === undefined || !hosts.some(({ name }) => name === ifLost.hosts[0])
+    ? []
+    : [
+        `If ${formatNameList(ifLost.hosts)} ${ifLost.hosts.length === 1 ? 'is' : 'are'} permanently lost, run \`${ifLost.command}\`.`,
+      ]
+
 /** The remedy for another server's fault may need these back first. */
 const unreachableServerLines = (context: StatusCheckContext): readonly string[] => {
   const servers = context.silent.filter(({ role }) => role === 'server')
   return servers.length === 0
     ? []
-    : [`${describeLostHosts(context, servers)} Check power and network there first.`]
+    : [
+        `${describeLostHosts(context, servers)} Check power and network there first.`,
+        ...adviseOnLoss(context, servers),
+      ]
 }
 
 /** Reports a cluster that accepts no writes, beginning with the fault that caused it if that is known. */
@@ -122,6 +135,7 @@ export const summarizeAllUnreachable: ClusterStatusCheck = (context) => {
           sentence: `All hosts in ${name} ${describeSince(context, 'unreachable', { isOne: false, since })}.`,
           lines: [
             'k3s may still be running there. Check their power, and the network between them and the coordinator.',
+            ...adviseOnLoss(context, hosts),
           ],
           to: { path: `/c/${name}`, text: `See ${name}` },
         },
@@ -163,21 +177,10 @@ const adviseOnHang = (
   ]
 }
 
-/**
- * Returns the command that replaces a host. A replacement is refused during a run, unless the run is only
- * waiting for its upgrade window, so the command may first cancel or wait for the run.
- */
-const replaceCommandOf = ({ cluster: { run, waits } }: StatusCheckContext, host: string): string => {
-  const replace = `drover replace host ${host}`
-  if (run === null || run.said !== null) return replace
-  if (run.state === 'waiting' && waits.some(({ reason }) => reason.code === 'wait.window')) return replace
-  const isAwaited = waits.some(({ on }) => on.includes(host))
-  return `${isAwaited ? `drover cancel ${run.id}` : awaitRunCommand(run.id)} && ${replace}`
-}
-
 const adviseOnLostServers = (context: StatusCheckContext, lost: readonly HostOverview[]): readonly string[] =>
   adviseOnHang(context, lost) ?? [
-    `The control plane of ${context.cluster.name} is running on the others. Check the power and network of the missing one: it catches up automatically when it is back. To replace one that is permanently lost, run \`${replaceCommandOf(context, lost[0]?.name ?? '')}\`.`,
+    `The control plane of ${context.cluster.name} is running on the others. Check the power and network of the missing one: it catches up automatically when it is back.`,
+    ...adviseOnLoss(context, lost),
   ]
 
 /** Reports a cluster that still works but would lose quorum if one more server failed. */
@@ -215,19 +218,6 @@ const describeOutageImpact = (hosts: readonly HostOverview[]): string => {
     : "Drover can't tell whether k3s is still running there."
 }
 
-/** A missing server can be replaced while most servers are connected. */
-const adviseReplacement = (
-  context: StatusCheckContext,
-  outage: readonly HostOverview[],
-): readonly string[] => {
-  const servers = context.hosts.filter(({ role }) => role === 'server')
-  const connected = servers.filter(({ silentSince }) => silentSince === null)
-  const missing = outage.find((host) => servers.includes(host) && !isK3sStillRunning(host))
-  return missing === undefined || connected.length <= servers.length / 2
-    ? []
-    : [`If ${missing.name} is permanently lost, run \`${replaceCommandOf(context, missing.name)}\`.`]
-}
-
 const summarizeOutage = (
   context: StatusCheckContext,
   { hosts, since, shared }: Outage,
@@ -248,7 +238,7 @@ const summarizeOutage = (
       shared === null
         ? 'Check power and network there.'
         : 'Check their power, and the switch or the uplink that they share.',
-      ...adviseReplacement(context, hosts),
+      ...adviseOnLoss(context, hosts),
     ],
     to: linkTo(context, namesOf(hosts), 'silent'),
   }

@@ -47,6 +47,5 @@ export {
   type LabelSelector,
   parseLabelSelector,
 } from './label-selector.ts'
-export { awaitRunCommand, type Prerequisite, withPrerequisite } from '../messages/prerequisite.ts'
 export { claimsStartingEmpty } from './claim-outcomes.ts'
 export { OCCUPIED_REASONS } from './condition-concerns.ts'

@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from 'node:util'
 import { Option } from 'commander'
 import { type ClusterResponse, formatNameList, type RouteResponse } from '@drover/protocol'
+import type { Summary } from '@drover/protocol/summary'
 import { sanitizeText } from '../../sanitize-text.ts'
 import { CliError, nullOnCliError } from '../../cli-error.ts'
 import { UnreachableError, WrongServerError } from '../../client/connect.ts'
@@ -162,12 +163,19 @@ const printStatusOrCheckServers = async (io: Io, name: string | undefined): Prom
   }
 }
 
+/** A stopped run or a warning needn't have a condition. A plan that awaits approval is no problem. */
+const isProblem = ({ kind, mark }: Summary): boolean => mark === 'ask' && kind !== 'plan'
+
 /** Returns the clusters that aren't healthy, or null if there is no cluster. */
 const fetchUnhealthy = async (io: Io, name: string | undefined): Promise<readonly string[] | null> => {
-  const overview = name === undefined ? await fetchOverview(io) : null
-  if (overview !== null && isLargeFleet(overview.clusters)) return unhealthyClustersIn(overview)
+  const overview = await fetchOverview(io, name)
+  const troubled = overview === null ? [] : summariesOf(overview, name).filter(isProblem)
+  const names = troubled.flatMap(({ cluster }) => cluster ?? [])
+  if (overview !== null && isLargeFleet(overview.clusters) && name === undefined)
+    return [...new Set([...unhealthyClustersIn(overview), ...names])]
   const reports = await listConditions(io, name)
-  return reports.length === 0 ? null : reports.filter(({ healthy }) => !healthy).map(({ cluster }) => cluster)
+  const unhealthy = reports.filter(({ cluster, healthy }) => !healthy || names.includes(cluster))
+  return reports.length === 0 ? null : unhealthy.map(({ cluster }) => cluster)
 }
 
 /** Having no cluster fails too, so that a check against the wrong coordinator doesn't pass. */

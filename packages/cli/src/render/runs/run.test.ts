@@ -106,9 +106,9 @@ it("renderRun lists the plan's upcoming steps only while the run is active", () 
   expect(textOf(run([]), view)).not.toContain('Next')
 })
 
-it('for a step outside the plan, a run of the spec or an OS update is continued with a new plan, but a restore is retried', () => {
+it("a stopped run is continued as the coordinator says, and retried if it doesn't say", () => {
   const said = createMessage('run.asks.new', { kind: 'firewall.members', host: 'one' }) as RunResponse['said']
-  for (const kind of ['spec', 'os-update'])
-    expect(runText({ ...run([]), kind, said }, 2000)).toContain('continue with: drover apply home')
-  expect(runText({ ...run([]), kind: 'restore', said }, 2000)).toContain('continue with: drover retry run-')
+  const continueWith = 'drover apply home'
+  expect(runText({ ...run([]), said, continueWith }, 2000)).toContain('continue with: drover apply home')
+  expect(runText({ ...run([]), said }, 2000)).toContain('continue with: drover retry run-')
 })

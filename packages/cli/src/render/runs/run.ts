@@ -90,26 +90,9 @@ export const failureOutputLines = (lines: readonly PlanStepGroup[]): readonly st
     .slice(-MAX_OUTPUT_LINES)
     .map((line) => `       | ${line}`)
 
-/**
- * Whether a run's plan lacks a step, counts on a vote that a connected server lacks, or has an address that a
- * host has lost.
- */
-const isPlanOutdated = ({ said, waits }: RunResponse): boolean =>
-  ['run.asks.new', 'run.asks.tolerance'].includes(said?.code ?? '') ||
-  waits.some(({ reason }) => ['wait.node-address', 'wait.moved'].includes(reason.code))
-
-/** A new plan withdraws a run's request. It finishes the work of these kinds, or their schedule repeats it. */
-const CONTINUED_BY_APPLY = ['spec', 'rotate', 'os-update']
-
-/** A move whose copy is out of date can't be retried, so its error ends with the command for a new one. */
-const NEW_MOVE = /drover volume move [\w.-]+ [\w./-]+ --onto [\w.-]+$/
-
-/** Returns the command that continues a stopped run. */
-export const continueRunCommand = (run: RunResponse): string => {
-  if (CONTINUED_BY_APPLY.includes(run.kind ?? '') && isPlanOutdated(run)) return `drover apply ${run.cluster}`
-  const [newMove] = NEW_MOVE.exec(run.said === null ? '' : formatMessage(run.said)) ?? []
-  return newMove ?? `drover ${run.state === 'paused' ? 'resume' : 'retry'} ${run.id}`
-}
+/** Returns what continues a stopped run. Older coordinators don't say. */
+export const continueRunCommand = ({ continueWith, state, id }: RunResponse): string =>
+  continueWith ?? `drover ${state === 'paused' ? 'resume' : 'retry'} ${id}`
 
 /** Renders a run's state and progress, and its message if it needs attention. */
 export const runHeaderLines = (run: RunResponse, now: number): readonly string[] => {

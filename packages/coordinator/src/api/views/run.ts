@@ -16,6 +16,7 @@ import { agentsSkippedBy, canRetryRun } from '../../core/run/run.ts'
 import type { RunRow } from '../../store/runs.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
+import { continuationView } from './run-continuation.ts'
 import { runStepsView } from './steps.ts'
 import { currentWaitsView } from '../../health/status/cluster.ts'
 import { preUpgradeSnapshotName } from '../../core/planner/upgrade/check-upgrade.ts'
@@ -72,7 +73,8 @@ type Deps = Pick<Context, 'db' | 'state' | 'now'>
  */
 export const runView = async (context: Deps, run: RunRow): Promise<RunResponse> => {
   const steps = await runStepsView(context, [run])
-  return cachedView(context, await withStepCount(context, run), steps.get(run.id) ?? [])
+  const view = cachedView(context, await withStepCount(context, run), steps.get(run.id) ?? [])
+  return { ...view, ...continuationView(context, run, view) }
 }
 
 /** Like {@link runView} for many runs, yielding to the event loop in between. */

@@ -52,7 +52,7 @@ describe('hosts with new addresses', () => {
   it('a server is moved once its address has been the same for two minutes', async () => {
     await create()
     hostAt(FIRST).etcdMembers = [FIRST, THIRD].map((index) => ({
-      id: String(index + 1),
+      id: hostAt(index).ip.replaceAll('.', ''),
       name: `${hostAt(index).name}-00000001`,
       peer: `https://${hostAt(index).ip}:2380`,
       learner: false,

@@ -3,7 +3,7 @@ import { createPlan, type StoredPlan } from '../../clusters/plans/create-plan.ts
 import { waitForLeftoverOrders } from '../../clusters/requests/plan-request.ts'
 import { decideAddressMove, type MoveCandidate } from '../../core/planner/membership/decide-address-move.ts'
 import { isSamePlace } from '../../core/planner/addresses/address-moves.ts'
-import { etcdReportsOf, isCurrentVoter } from '../../fleet/state/etcd-reports.ts'
+import { quorumOfCluster } from '../../fleet/state/quorum.ts'
 import { newNodeAddressesOf, newNodeInterfaceOf } from '../../fleet/state/new-addresses.ts'
 import { isHostOnline, memberHostsOf } from '../../fleet/state/queries.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
@@ -31,9 +31,7 @@ const addressChangesOf = defineFeatureState(
  */
 const observeMembers = (context: PolicyDeps, cluster: ClusterRow): readonly MoveCandidate[] => {
   const { state, now } = context
-  const { roles } = cluster.resolved
-  const voting = etcdReportsOf(state, cluster, now()).filter(isCurrentVoter)
-  return memberHostsOf(state, roles).map((host) => {
+  return memberHostsOf(state, cluster.resolved.roles).map((host) => {
     const change =
       newNodeInterfaceOf(cluster.resolved, host) ?? newNodeAddressesOf(cluster.resolved, host).join()
     const addresses = (isHostOnline(state, host) && change) || null
@@ -41,18 +39,19 @@ const observeMembers = (context: PolicyDeps, cluster: ClusterRow): readonly Move
     const since: Time = before?.addresses === addresses ? before.since : now()
     if (addresses === null) addressChangesOf(state).delete(host.id)
     else addressChangesOf(state).set(host.id, { addresses, since })
-    return {
-      name: host.name,
-      role: roles[host.id] ?? 'agent',
-      movedForMs: addresses === null ? null : now() - since,
-      isVoting: voting.some((report) => report.host === host),
-    }
+    return { id: host.id, name: host.name, movedForMs: addresses === null ? null : now() - since }
   })
 }
 
 const hostsToMove = (context: PolicyDeps, cluster: ClusterRow): readonly string[] => {
   if (cluster.spec.network.followAddresses !== true) return []
-  const hosts = decideAddressMove(observeMembers(context, cluster), cluster.resolved.etcd !== undefined)
+  const members = observeMembers(context, cluster)
+  if (members.every(({ movedForMs }) => movedForMs === null)) return []
+  const isOnEtcd = cluster.resolved.etcd !== undefined
+  const hosts = decideAddressMove(
+    members,
+    isOnEtcd ? quorumOfCluster(context.state, cluster, context.now()) : null,
+  )
   return mayGoAhead(context.state, cluster.name, 'address-move') ? hosts : []
 }
 

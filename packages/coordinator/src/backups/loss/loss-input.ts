@@ -1,14 +1,19 @@
 // Reads the input of `costOfLoss` from the fleet's state.
+import { quorumOfCluster } from '../../fleet/state/quorum.ts'
 import { type HostId, isRestorableSnapshot, type Time } from '@drover/protocol'
 import { COORDINATOR_SERIES } from '@drover/protocol/backups'
-import { COORDINATOR_MACHINE, type LossInput, type StoredData } from '../../core/loss/cost-of-loss.ts'
+import {
+  COORDINATOR_MACHINE,
+  type LossInput,
+  OTHER_STORAGE,
+  type StoredData,
+} from '../../core/loss/cost-of-loss.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { BackupCopy, BackupIndex } from '../backup-index.ts'
 import { seriesOfCluster } from '../host-copies/update-placement.ts'
 import { hasWrongDate } from '../snapshots/cluster-backups.ts'
 import { reportedSnapshotsOf } from '../snapshots/reported-snapshots.ts'
-import { serverIdsOf } from '../snapshots/restore-candidates.ts'
 import { NO_VOLUMES, readVolumeData } from './volume-data.ts'
 
 export type LossSource = {
@@ -59,7 +64,10 @@ const clusterInput = (
       opensWithoutCoordinator: true,
     }))
   return {
-    servers: serverIdsOf(cluster).map((host) => ({ machine: machineOf(source, host), isUp: isUp(host) })),
+    servers: quorumOfCluster(state, cluster, now).voters.map(({ host, standing }) => ({
+      machine: host === undefined ? OTHER_STORAGE : machineOf(source, host),
+      isUp: standing !== 'silent',
+    })),
     stored: [...snapshots, ...storedCopiesOf(source, seriesOfCluster(cluster))],
     ...readVolumeData(source, cluster, (host) => machineOf(source, host)),
   }

@@ -186,6 +186,9 @@ export const listRestoreCandidates = (
     .toSorted((a, b) => b.snapshot.at - a.snapshot.at)
 }
 
+export const hasRestorePoint = (context: Deps, cluster: ClusterRow): boolean =>
+  listRestoreCandidates(context, cluster).some(({ flaw }) => flaw === null || flaw.kind === 'misdated')
+
 /** True if none of a cluster's servers is connected. */
 export const hasNoServerOnline = (state: FleetState, cluster: ClusterRow): boolean =>
   serverIdsOf(cluster).every((id) => state.live.get(id)?.online !== true)

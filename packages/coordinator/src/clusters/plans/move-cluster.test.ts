@@ -153,8 +153,8 @@ it.each([false, true])(
     first.facts = reverted
     await bootAt('node-3', first.ip)
     const listMembers = (names: readonly string[]) => {
-      const members = names.map((name, id) => ({
-        id: String(id + 1),
+      const members = names.map((name) => ({
+        id: hostNamed(name).ip.replaceAll('.', ''),
         name,
         peer: `https://${hostNamed(name).ip}:2380`,
         learner: false,
@@ -364,6 +364,10 @@ it("a move doesn't continue from a server that is leaving, although its log is t
 })
 
 it("after the coordinator's host boots with a new address, the status offers no restore until the others are overdue", async () => {
+  await post('clusters/home/snapshots', {})
+  for (let seconds = 0; seconds < 5; seconds += 1) await advanceOneSecond(fixture.coordinator, fixture.site)
+  const snapshots = fixture.site.hosts.flatMap(({ facts }) => Object.entries(facts.snapshots))
+  Object.assign(hostNamed('node-1').facts, { snapshots: Object.fromEntries(snapshots) })
   const { root, clock, stop } = fixture.coordinator
   await stop()
   fixture.coordinator = await startTestCoordinator({ root, clock })

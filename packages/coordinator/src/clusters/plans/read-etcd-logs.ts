@@ -1,7 +1,7 @@
 import { Capability, type ClusterSpec, type HostId, type RaftPosition } from '@drover/protocol'
 import { membersToMoveTogether } from '../../core/planner/membership/members-to-move.ts'
 import type { OperationDeps } from '../../fleet/context.ts'
-import { openOrders } from '../open-orders.ts'
+import { knownMemberListOf } from '../../fleet/state/quorum.ts'
 import { buildPlannerView } from '../../fleet/state/planner-view.ts'
 import { inspectingServersOf, inspectServer } from '../../hosts/queries/inspect-cluster.ts'
 import type { HostRow } from '../../store/hosts.ts'
@@ -25,7 +25,7 @@ export const readEtcdLogs = async (
   if (cluster?.resolved.etcd === undefined) return undefined
   const now = context.now()
   const view = buildPlannerView(state, { cluster: cluster.name, hosts: 'members', now })
-  const input = { previous: cluster.resolved, view, now, open: openOrders(state, cluster.name) }
+  const input = { previous: cluster.resolved, view, memberList: knownMemberListOf(state, cluster, now) }
   if (membersToMoveTogether(input, previewResolvedConfig(context, spec, 'members').node) === null)
     return undefined
   const asked = inspectingServersOf(context, cluster).map(

@@ -28,7 +28,7 @@ import { buildPlannerView, type HostScope } from '../../fleet/state/planner-view
 import { withHostReportedCounters } from './check-plan-tokens.ts'
 import { withSecretRevisions } from './plan-secrets.ts'
 import { findArtifacts } from '../../hosts/releases/find-artifacts.ts'
-import { etcdMemberListOf } from '../../fleet/state/etcd-member-list.ts'
+import { knownMemberListOf } from '../../fleet/state/quorum.ts'
 
 /** The spec to plan, who requested the plan and from which address, and which hosts it may use. */
 export type PlanRequest = Pick<ResolveInput, 'etcdLogs' | 'isRestore'> & {
@@ -89,7 +89,7 @@ export const resolveSpec = async (
     ...startingPoint(context, cluster, renumbered.previous),
     ...(cluster === undefined
       ? {}
-      : { approved: cluster.spec, listedMembers: etcdMemberListOf(context.state, cluster.resolved)?.size }),
+      : { approved: cluster.spec, memberList: knownMemberListOf(context.state, cluster, context.now()) }),
     ...(options.isAdoption === true ? { isAdoption: true } : {}),
     followsAddresses: options.followsAddresses,
     unasked: options.unasked,

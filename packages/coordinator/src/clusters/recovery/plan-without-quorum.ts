@@ -1,11 +1,12 @@
 // Plans the recovery of a cluster whose remaining servers have no quorum, from its newest snapshot.
-import { createMessage, desiredServerCount, DroverError, formatNameList, quorumOf } from '@drover/protocol'
+import { createMessage, desiredServerCount, DroverError, formatNameList } from '@drover/protocol'
 import { chooseSnapshot } from '../../backups/snapshots/choose-snapshot.ts'
 import { currentDatastoreOf } from '../../backups/snapshots/restore-candidates.ts'
 import { finding } from '../../core/planner/finding.ts'
 import { serversAfterRestore } from '../../core/planner/restore/choose-successors.ts'
 import type { OperationDeps } from '../../fleet/context.ts'
-import { etcdMemberListOf } from '../../fleet/state/etcd-member-list.ts'
+import { canRegainQuorum } from '../../core/quorum/judge-quorum.ts'
+import { quorumOfCluster } from '../../fleet/state/quorum.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
 import { isHostOnline, memberHostsOf } from '../../fleet/state/queries.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
@@ -24,29 +25,14 @@ const survivingServersOf = ({ state }: OperationDeps, { resolved }: ClusterRow, 
       successions.every(({ host }) => host.id !== id),
   )
 
-/** Returns for each etcd voter whether it may be running. A server that a restore has gone on without is none. */
-const votersOf = ({ state }: OperationDeps, { resolved }: ClusterRow): readonly boolean[] => {
-  const listed = etcdMemberListOf(state, resolved)
-  const isOnline = (host: HostRow | undefined): boolean => host === undefined || isHostOnline(state, host)
-  if (listed !== null)
-    return [...listed.values()]
-      .filter((member) => member.listed === 'voter')
-      .map(({ owner }) => isOnline(owner && state.hosts.get(owner)))
-  return memberHostsOf(state, resolved.roles)
-    .filter(({ id }) => resolved.roles[id] === 'server' && resolved.lost?.[id] === undefined)
-    .filter(({ facts }) => (facts?.value.facts.k3s?.incarnation ?? Infinity) >= resolved.incarnation)
-    .map(isOnline)
-}
-
+/** Connected servers count even while their k3s is down, because a plan can start it. */
 export const hasLostQuorum = (
-  context: OperationDeps,
+  { state, now }: OperationDeps,
   cluster: ClusterRow,
   { successions }: Recovery,
-): boolean => {
-  if (successions.every(({ role }) => role !== 'server')) return false
-  const voters = votersOf(context, cluster)
-  return voters.filter(Boolean).length < quorumOf(voters.length)
-}
+): boolean =>
+  successions.some(({ role }) => role === 'server') &&
+  !canRegainQuorum(quorumOfCluster(state, cluster, now()))
 
 export const assertMayRestore = (context: OperationDeps, cluster: ClusterRow, recovery: Recovery): void => {
   const away = survivingServersOf(context, cluster, recovery)

@@ -82,16 +82,16 @@ const apiFaultOf = ({ verdicts }: EvaluatedMember): Verdict | undefined =>
   outageOf(verdicts) ?? [verdicts.APIServerAvailable].find(isFalse)
 
 /** Judges the API as a whole: some server must answer, and so must the one that kubeconfigs point to. */
-const apiVerdict = (servers: readonly EvaluatedMember[], { endpointServer }: ConditionInput): Verdict => {
+const apiVerdict = (servers: readonly EvaluatedMember[], input: ConditionInput): Verdict => {
   const broken = servers.filter((server) => apiFaultOf(server) !== undefined)
   const proven = broken.find(({ verdicts }) => isTrue(verdicts.Reachable))
   if (proven === undefined && broken.length === servers.length) return withoutServers(servers) ?? CHECKING
   if (proven !== undefined && broken.length === servers.length)
     return (
-      ifServersUnobserved(servers) ??
+      ifServersUnobserved(servers, input) ??
       asEffectOf(failed('APIDown', { hosts: namesOf(broken) }), apiFaultOf(proven))
     )
-  const down = broken.find(({ member }) => member.name === endpointServer)
+  const down = broken.find(({ member }) => member.name === input.endpointServer)
   if (down === undefined) return withoutServers(servers) ?? PASSED
   const subject = servers.find((server) => !broken.includes(server))?.member.name
   return asEffectOf(failed('EndpointServerDown', { subject, hosts: [down.member.name] }), apiFaultOf(down))

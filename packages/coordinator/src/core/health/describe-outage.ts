@@ -14,7 +14,7 @@ const MAX_NAMES = 5
 
 const remediesOf = (host: string) => ({
   held: `If you are sure that the host is off, free them with \`drover declare-off ${host}\`.`,
-  'local-volume': `If the host is permanently lost, restore their backups elsewhere with \`drover replace host ${host}\`.`,
+  'local-volume': 'Replacing the host restores their backups elsewhere.',
 })
 
 const describeExtent = ({ host, confirmed }: Loss, stopped: string | null): string => {

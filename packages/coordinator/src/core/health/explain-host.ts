@@ -26,6 +26,7 @@ const BEYOND_APPLY: ReadonlySet<string> = new Set([
   'finding.data-lost',
   'finding.ran-newer',
   'finding.node-password',
+  'finding.reserve-exceeds-memory',
 ])
 
 /** Returns the verdict about k3s if it means that k3s isn't up, and not just that it is unchecked. */

@@ -16,7 +16,7 @@ it('a warning makes the condition in its definition False, with its reason and c
         status: 'False',
         reason: 'EtcdFull',
         hosts: ['one'],
-        fix: { command: 'drover etcd defrag {cluster}' },
+        fix: { remedy: { kind: 'etcd defrag', args: ['{cluster}'] } },
       },
     ],
   ])

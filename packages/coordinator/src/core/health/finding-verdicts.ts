@@ -13,9 +13,9 @@ export const findingCodesOf = (findings: Findings, type: Condition['type']): str
 /** Returns a False verdict if one of the findings fails this condition, and otherwise a True verdict. */
 export const verdictOfFindings = (findings: Findings, type: Condition['type']): Verdict => {
   for (const { said: finding, on: hosts } of findingsOf(findings, type)) {
-    const { reason, command } = FINDINGS.get(finding.code)?.condition ?? {}
+    const { condition: { reason, hasCommand } = {}, remedy } = FINDINGS.get(finding.code) ?? {}
     if (reason !== undefined)
-      return failed(reason, { finding, hosts, ...(command === undefined ? {} : { fix: { command } }) })
+      return failed(reason, { finding, hosts, ...(hasCommand && remedy && { fix: { remedy } }) })
   }
   return PASSED
 }

@@ -67,13 +67,14 @@ const unitVerdict = ({ facts: { k3s }, canCheck }: MemberInput): Verdict => {
  * True for a server that has etcd data, but is missing from the member list of a working quorum. Its own k3s
  * may never notice. During a run, the list may be older than a join.
  */
-const isMemberRemoved = ({ name, facts }: MemberInput, { etcd, isChanging }: ConditionInput): boolean =>
+const isMemberRemoved = ({ id, facts }: MemberInput, { quorum, isChanging }: ConditionInput): boolean =>
   !isChanging &&
   facts.k3s?.datastore === 'etcd' &&
   isK3sRunning(facts.k3s) &&
-  etcd !== null &&
-  etcd.healthy >= etcd.quorum &&
-  etcd.members.every(({ host, peer }) => peer !== null && host !== null && host !== name)
+  facts.etcd?.member !== 'learner' &&
+  quorum.state === 'held' &&
+  quorum.listedAt !== null &&
+  quorum.voters.every(({ host }) => host !== undefined && host !== id)
 
 const SYMPTOMS_OF_REMOVAL: ReadonlySet<string> = new Set(['StartStalled', 'CrashLoop'])
 

@@ -9,6 +9,7 @@ import type {
   ReportedFacts,
   Role,
 } from '@drover/protocol'
+import type { Quorum } from '../quorum/judge-quorum.ts'
 import type { HostVerdicts, Verdict } from './verdict.ts'
 
 /** What the coordinator knows about one member. */
@@ -23,8 +24,6 @@ export type MemberInput = {
   readonly reachable: Verdict
   readonly canCheck: boolean
   readonly facts: ReportedFacts
-  /** Its data predates the cluster's last restore or move, so it isn't a member of the current etcd. */
-  readonly hasOldData: boolean
   /** What a server sees through its own API server. Always null for an agent. */
   readonly observation: {
     readonly ready: boolean
@@ -50,6 +49,7 @@ export type ConditionInput = {
   readonly spec: Pick<ClusterSpec, 'snapshots' | 'drills'>
   readonly members: readonly MemberInput[]
   readonly findings: Findings
+  readonly quorum: Quorum
   /** Null on SQLite. */
   readonly etcd: EtcdResponse | null
   /** What lost hosts have stopped. */

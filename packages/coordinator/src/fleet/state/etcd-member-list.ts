@@ -71,6 +71,20 @@ const promotedSince = (
         : []
     })
 
+/** k3s names a member after its Node, with a random suffix. */
+export const nodeNameOfMember = (member: string): string => member.replace(/-[\da-f]{8}$/, '')
+
+/** A lost server has the name before its successor. */
+export const serverNamedLike = (
+  state: FleetState,
+  { roles, node }: Pick<ResolvedConfig, 'roles' | 'node'>,
+  member: string,
+): HostId | undefined => {
+  const name = nodeNameOfMember(member)
+  const named = serverIdsIn(roles).filter((id) => (node[id]?.name ?? state.hosts.get(id)?.name) === name)
+  return named.find((id) => state.live.get(id)?.online !== true) ?? named[0]
+}
+
 /**
  * Returns the newest etcd member list reported by a connected voter, or null if there is none. A voter with
  * data from before a restore counts last.
@@ -84,16 +98,9 @@ export const etcdMemberListOf = (
     (a, b) => (b.claim?.incarnation ?? 0) - (a.claim?.incarnation ?? 0) || b.seenAt - a.seenAt,
   )
   if (newest === undefined) return null
-  // k3s names a member after its Node, with a random suffix. A lost server has the name before its successor.
-  const isOnline = (id: HostId): number => Number(state.live.get(id)?.online === true)
-  const servers = serverIdsIn(resolved.roles).toSorted((a, b) => isOnline(a) - isOnline(b))
-  const ownerOf = (member: string): HostId | undefined =>
-    servers.find(
-      (id) => (resolved.node[id]?.name ?? state.hosts.get(id)?.name) === member.replace(/-[\da-f]{8}$/, ''),
-    )
   const entries: MemberEntries = newest.members.map(({ name, peer, learner }) => [
     addressOfPeer(peer),
-    { listed: learner ? 'learner' : 'voter', owner: ownerOf(name) },
+    { listed: learner ? 'learner' : 'voter', owner: serverNamedLike(state, resolved, name) },
   ])
   return new Map([...entries, ...promotedSince(state, resolved, newest.seenAt)])
 }

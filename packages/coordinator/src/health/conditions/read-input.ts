@@ -3,13 +3,12 @@ import {
   Capability,
   type ClusterResponse,
   DEFAULT_REPORTED_FACTS,
-  quorumOf,
   STALE_AFTER_MS,
   TIME_LIMITS_MS,
 } from '@drover/protocol'
 import { isApiEndpoint, UNREACHABLE_AFTER_MS } from '@drover/protocol/summary'
 import { describeStep } from '../../clusters/plans/plan-view.ts'
-import { listRestoreCandidates } from '../../backups/snapshots/restore-candidates.ts'
+import { hasRestorePoint } from '../../backups/snapshots/restore-candidates.ts'
 import type { Context } from '../../fleet/context.ts'
 import type { K3sChange } from '../../fleet/state/k3s-changes.ts'
 import { isAbsenceExpected } from '../../hosts/sessions/expected-absence.ts'
@@ -17,7 +16,8 @@ import type { FleetState, HostConnection } from '../../fleet/state/fleet-state.t
 import { isHostOnline, memberHostsOf, openRunOf } from '../../fleet/state/queries.ts'
 import { nodeNameOfHost } from '../../fleet/state/host-name.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
-import { reportedIncarnationOf } from '../../hosts/orders/host-incarnation.ts'
+import type { Quorum } from '../../core/quorum/judge-quorum.ts'
+import { quorumOfCluster } from '../../fleet/state/quorum.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import type { RunRow } from '../../store/runs.ts'
 import { blockingUploadRefusal } from '../findings/backups.ts'
@@ -122,7 +122,8 @@ const isRebootRecent = (
   return isAbsenceExpected(state, host.id, now) || (change?.kind === 'host.reboot' && change.endedAt !== null)
 }
 
-type ClusterInRun = Pick<ClusterRow['resolved'], 'roles'> & {
+type ClusterInRun = {
+  readonly quorum: Quorum
   readonly hosts: readonly HostRow[]
   readonly run: RunPhase
   readonly now: number
@@ -130,13 +131,12 @@ type ClusterInRun = Pick<ClusterRow['resolved'], 'roles'> & {
 
 const changesOf = (
   state: FleetState,
-  { hosts, roles, run, now }: ClusterInRun,
+  { hosts, quorum, run, now }: ClusterInRun,
 ): Pick<ConditionInput, 'isChanging' | 'isChangingAllHosts' | 'isRebooting'> => {
   const rebooted = hosts.filter((host) => isRebootRecent(state, host, { run, now }))
-  const servers = hosts.filter(({ id }) => roles[id] === 'server')
   // Without a quorum of servers, k3s is interrupted on all hosts.
-  const left = servers.filter((host) => !rebooted.includes(host)).length
-  const isApiRebooting = left < servers.length && left < quorumOf(servers.length)
+  const left = quorum.voters.filter(({ host }) => rebooted.every(({ id }) => id !== host)).length
+  const isApiRebooting = left < quorum.voters.length && left < quorum.needed
   return {
     isChanging: run.isChanging || rebooted.length > 0,
     isChangingAllHosts:
@@ -145,9 +145,6 @@ const changesOf = (
     ...(rebooted.length > 0 ? { isRebooting: true } : {}),
   }
 }
-
-const hasRestorePoint = (context: Pick<Context, 'db' | 'state' | 'now'>, cluster: ClusterRow): boolean =>
-  listRestoreCandidates(context, cluster).some(({ flaw }) => flaw === null || flaw.kind === 'misdated')
 
 const hasCertificates = ({ inventory }: HostRow): boolean =>
   Object.keys(inventory.sections.state?.certificates?.leaves ?? {}).length > 0
@@ -172,8 +169,8 @@ export const readConditionInput = (
 ): ConditionInput => {
   const { state } = context
   const now = context.now()
-  const { roles, seed, leaving = [] } = cluster.resolved
-  const incarnation = reportedIncarnationOf(state, cluster.name, seed)
+  const { roles, leaving = [] } = cluster.resolved
+  const quorum = quorumOfCluster(state, cluster, now)
   const round = state.plans.get(cluster.name)
   const run = runPhaseOf(state, state.runs.get(cluster.name), now)
   const steps = Map.groupBy(round?.actions.filter(isDrift) ?? [], ({ host }) => host)
@@ -191,7 +188,6 @@ export const readConditionInput = (
       role,
       ip: ipOf(id),
       ...report,
-      hasOldData: (report.facts.claim?.incarnation ?? incarnation) < incarnation,
       reachable: reachabilityOf(state, host, now),
       canCheck: host.capability >= Capability.healthChecks,
       clockOffsetMs: state.live.get(id)?.clockOffsetMs ?? null,
@@ -204,6 +200,7 @@ export const readConditionInput = (
     spec: cluster.spec,
     members: hosts.map(memberOf),
     findings: view.findings,
+    quorum,
     etcd: view.etcd,
     outage: view.outage,
     addons: view.addons ?? [],
@@ -216,7 +213,7 @@ export const readConditionInput = (
     hasProvedRestore: (drillStateOf(state).records.get(cluster.uid)?.lastProved ?? null) !== null,
     uploadRefusal: blockingUploadRefusal(state, cluster, now),
     isRunOpen: run.isOpen,
-    ...changesOf(state, { hosts, roles, run, now }),
+    ...changesOf(state, { hosts, quorum, run, now }),
     now,
   }
 }

@@ -5,15 +5,16 @@ import {
   type Condition,
   formatMessage,
   HOST_CONDITIONS,
+  type Message,
   remedyFor,
 } from '@drover/protocol'
 import { type CauseText, describeCause, describePassedCondition } from '@drover/protocol/health'
-import { ensureFullStop, formatNameList, OCCUPIED_REASONS, withPrerequisite } from '@drover/protocol/summary'
+import { ensureFullStop, formatNameList, OCCUPIED_REASONS } from '@drover/protocol/summary'
 import type { Context } from '../../fleet/context.ts'
 import { SUMMED_UP } from '../../core/health/cluster-verdicts.ts'
 import type { ClusterHealth } from '../cluster-health.ts'
 import { findingCodesOf } from '../../core/health/finding-verdicts.ts'
-import { type ClusterWork, findPrerequisite } from '../../core/health/prerequisites.ts'
+import type { Adviser } from '../advice.ts'
 import type { MemberInput } from '../../core/health/input.ts'
 import { isFalse, isTrue, PASSED, type Verdict } from '../../core/health/verdict.ts'
 import { isMuteInForce, type Mute } from '../../store/setting-values.ts'
@@ -63,22 +64,28 @@ const capitalize = (message: string): string =>
     (word) => `${word.charAt(0).toUpperCase()}${word.slice(1)}`,
   )
 
-const textOf = ({ type, verdict, member }: ConditionEntry, cluster: string): CauseText => {
+const nextStepOf = (finding: Message): Omit<CauseText, 'message'> => {
+  const next = remedyFor(finding)
+  return { remedy: next === null ? null : `Next: ${ensureFullStop(next)}`, command: null }
+}
+
+const textOf = ({ type, verdict, member }: ConditionEntry, cluster: string, adviser?: Adviser): CauseText => {
   const { reason, subject, fix, finding, hosts = [] } = verdict
   if (reason === PASSED.reason) return { message: describePassedCondition(type), remedy: null, command: null }
   const text = describeCause(reason, {
     cluster,
     host: member?.name ?? hosts[0],
-    node: member?.nodeName,
-    role: member?.role,
+    ...(member && { node: member.nodeName, role: member.role }),
     subject,
     fix,
+    // A finding's remedy has been tried already.
+    ...(finding === undefined ? { tryRemedy: adviser?.tryRemedy } : { args: finding.args }),
   })
   if (finding === undefined) return text
-  const message = ensureFullStop(formatMessage(finding))
-  const next = remedyFor(finding)
-  if (fix !== undefined) return { ...text, message }
-  return { message, remedy: next === null ? null : `Next: ${ensureFullStop(next)}`, command: null }
+  return {
+    ...(fix === undefined ? nextStepOf(finding) : text),
+    message: ensureFullStop(formatMessage(finding)),
+  }
 }
 
 /** Says what is wrong with a condition, or what it means that it is True. */
@@ -98,24 +105,9 @@ const linksOf = ({ type, verdict }: ConditionEntry, { view }: ClusterHealth): Pa
 const sinceOf = ({ type, member }: ConditionEntry, { history, at }: ClusterHealth): number =>
   (member === null ? history.cluster : history.hosts.get(member.id))?.[type]?.since ?? at
 
-/**
- * Adds any prerequisite to a condition's remedy and command. A remedy that comes from a finding is left
- * alone, because it already includes the prerequisite and has no command.
- */
-const withUsableCommand = (text: CauseText, { verdict }: ConditionEntry, work: ClusterWork): CauseText => {
-  const { remedy, command } = text
-  if (remedy === null || (verdict.finding !== undefined && verdict.fix === undefined)) return text
-  const first = findPrerequisite(remedy, work) ?? {}
-  return {
-    ...text,
-    remedy: withPrerequisite(remedy, first),
-    command: command && withPrerequisite(command, first),
-  }
-}
-
 const conditionView = (entry: ConditionEntry, current: ClusterHealth): Condition => {
   const { type, verdict, member, mute } = entry
-  const { message, ...remedy } = withUsableCommand(textOf(entry, current.row.name), entry, current.work)
+  const { message, ...remedy } = textOf(entry, current.row.name, current.adviser)
   return {
     type,
     status: verdict.status,

@@ -1,4 +1,4 @@
-import type { EtcdResponse, HostCertificates, HostId } from '@drover/protocol'
+import type { HostCertificates, HostId } from '@drover/protocol'
 import { describe, expect, it } from 'vitest'
 import type { CachedBackup } from '../../core/backups/choose-backups.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
@@ -27,7 +27,6 @@ type Scenario = {
   readonly version?: string
   /** The k3s agent's free disk space on each of the last days, in MB. */
   readonly free?: readonly number[]
-  readonly etcd?: Partial<EtcdResponse>
   /** The state of k3s that both hosts report while connected. */
   readonly k3s?: 'stopped' | 'active'
 }
@@ -89,11 +88,10 @@ const findingsFor = (scenario: Scenario): readonly (readonly [string, object])[]
       k3s: { version: scenario.version ?? 'v1.36.2+k3s1' },
     },
   } as unknown as ClusterRow
-  const etcd = scenario.etcd === undefined ? null : (scenario.etcd as EtcdResponse)
   const findings = findClusterProblems(stateWith(cluster, scenario), cluster, {
     addons: [],
     schedules: [],
-    etcd,
+    etcd: null,
     now: NOON,
   })
   return findings.map(({ level, said: message }) => [`${level} ${message.code}`, message.args])
@@ -171,31 +169,5 @@ describe('snapshots', () => {
     expect(
       findingsFor({ taken: [], run: { state: { kind: 'done' }, endedAt: NOON - HOUR } as never }),
     ).toEqual([])
-  })
-})
-
-describe('missing servers', () => {
-  const known = { apart: [] } as unknown as EtcdResponse['members'][number]
-  const etcd = { healthy: 2, tolerates: 0, members: [known] }
-
-  it('a cluster with fewer healthy etcd voters than its spec requires gets a warning', () => {
-    expect(findingsFor({ etcd })).toEqual([
-      ['asks finding.fewer-servers', { cluster: 'home', have: 2, want: 3, tolerates: 0 }],
-    ])
-    expect(findingsFor({ etcd: { ...etcd, healthy: 3 } })).toEqual([])
-  })
-
-  it('the warning names the server that is down, and drover apply if its k3s is merely stopped', () => {
-    const down = { ...etcd, members: [{ ...known, host: 'one', member: 'voter' as const, healthy: false }] }
-    const args = { cluster: 'home', have: 2, want: 3, tolerates: 0, host: 'one' }
-    expect(findingsFor({ etcd: down, k3s: 'stopped' })).toEqual([['asks finding.server-stopped', args]])
-    expect(findingsFor({ etcd: down, k3s: 'active' })).toEqual([['asks finding.server-down', args]])
-    expect(findingsFor({ etcd: down })).toEqual([['asks finding.server-down', args]])
-  })
-
-  it('the warning about too few etcd voters is suppressed during a run, or without reports on peers', () => {
-    expect(findingsFor({ etcd, run: { state: { kind: 'running' }, startedAt: NOON } as never })).toEqual([])
-    expect(findingsFor({ etcd: { ...etcd, members: [{ ...known, apart: null }] } })).toEqual([])
-    expect(findingsFor({ etcd: { ...etcd, healthy: 0 } })).toEqual([])
   })
 })

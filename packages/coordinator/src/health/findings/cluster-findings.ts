@@ -1,3 +1,4 @@
+import { quorumOfCluster } from '../../fleet/state/quorum.ts'
 import type { ClusterResponse, Finding } from '@drover/protocol'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
@@ -12,9 +13,15 @@ import {
   findRepeatedErrors,
   findReturnedHostsWithVolumes,
 } from './hosts.ts'
-import { findMissingMemoryReserve } from './memory-reserve.ts'
+import { findExcessiveReserves, findMissingMemoryReserve } from './memory-reserve.ts'
 import { findMissingNodeAddresses } from './node-addresses.ts'
-import { findBlockedRepairs, findLostQuorum, findMissingServers, findMovedCluster } from './servers.ts'
+import {
+  findBlockedRepairs,
+  findLostQuorum,
+  findMissingServers,
+  findMovedCluster,
+  findStrayMembers,
+} from './servers.ts'
 import { findExpiringCertificates, findOldCaCertificates } from './certificates.ts'
 import { findSnapshotProblems } from './snapshots.ts'
 import { findUpgradePreparation } from './upgrade-preparation.ts'
@@ -67,14 +74,17 @@ export const findClusterProblems = (
   cluster: ClusterRow,
   { schedules, etcd, addons, now }: HealthInputs,
 ): Finding[] => {
-  const blocked = findBlockedRepairs(state, cluster)
+  const quorum = quorumOfCluster(state, cluster, now)
+  // Without a quorum, that is why nothing runs automatically.
+  const isDown = quorum.state !== 'held' && quorum.voters.length > 0
+  const blocked = isDown ? [] : findBlockedRepairs(state, cluster)
   const lost = findMissingNodeAddresses(state, cluster, now)
   const isRefused = lost.some(({ said }) => said.code === 'finding.move-refused')
-  const moved = isRefused ? [] : findMovedCluster(state, cluster, now)
+  const moved = isRefused ? [] : findMovedCluster(state, cluster, quorum)
   return [
     ...findHostsLeftOn(state, cluster),
     ...findRemovedMembers(state, cluster),
-    ...(moved.length > 0 ? moved : findLostQuorum(state, cluster, now)),
+    ...(moved.length > 0 ? moved : findLostQuorum(state, cluster, quorum)),
     ...blocked,
     ...findReturnedHostsWithVolumes(state, cluster, now),
     ...findReplacedHosts(state, cluster),
@@ -88,7 +98,8 @@ export const findClusterProblems = (
     ...findFlappingHosts(state, cluster, now),
     ...findLateBackups(state, cluster, { schedules, now }),
     ...findExpiringBackups(state, cluster, now),
-    ...(blocked.length === 0 ? findMissingServers(state, cluster, etcd) : []),
+    ...(blocked.length === 0 ? findMissingServers(state, cluster, { quorum, etcd }) : []),
+    ...findStrayMembers(state, cluster, { quorum, etcd }),
     ...findDeclaredOffHosts(state, cluster),
     ...findDeadNodes(state, cluster),
     ...findLowEtcdSpace(state, cluster, now),
@@ -98,13 +109,14 @@ export const findClusterProblems = (
     ...findLowRunTmpfsSpace(state, cluster),
     ...findOldCaCertificates(state, cluster),
     ...findExpiringCertificates(state, cluster, now),
-    ...findBlockedOsUpdates(state, cluster, now),
+    ...(isDown ? [] : findBlockedOsUpdates(state, cluster, now)),
     ...findAutoPatchNews(state, cluster, now),
     ...findUpgradePreparation(state, cluster),
     ...findPendingReboots(state, cluster),
     ...findK3sEndOfLife(cluster, now),
     ...findMissingWorkloadFailover(cluster),
     ...findMissingMemoryReserve(cluster),
+    ...findExcessiveReserves(state, cluster),
     ...findFailoverGaps(state, cluster),
   ]
 }

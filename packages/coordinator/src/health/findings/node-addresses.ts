@@ -4,24 +4,23 @@ import {
   formatMessage,
   type HostId,
   type Message,
-  quorumOf,
   remedyFor,
   type Time,
 } from '@drover/protocol'
 import { formatNameList } from '@drover/protocol/summary'
 import { finding } from '../../core/planner/finding.ts'
 import { formatAddresses } from '../../core/planner/addresses/choose-address.ts'
-import { renumberSpec } from '../../core/planner/addresses/renumber-spec.ts'
-import { resolveConfig } from '../../core/planner/resolve/resolve-config.ts'
 import { isChangingHosts } from '../../core/run/activity.ts'
 import { clusterActivityOf } from '../../fleet/state/activity.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
-import { buildPlannerView } from '../../fleet/state/planner-view.ts'
-import { isHostOnline, memberHostsOf, serverIdsIn } from '../../fleet/state/queries.ts'
+import { isHostOnline, memberHostsOf } from '../../fleet/state/queries.ts'
+import { quorumOfCluster } from '../../fleet/state/quorum.ts'
 import { policyFailure } from '../../fleet/state/tasks.ts'
 import { isUnreachable } from '../../hosts/sessions/reconnecting.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
+import { createAdviser } from '../advice.ts'
+import { tryApply } from '../try-apply.ts'
 
 type LostAddress = { readonly row: HostRow; readonly args: Message['args'] }
 
@@ -42,31 +41,11 @@ const lostAddressesOf = (
     return [{ row, args: { cluster, host: row.name, ip, iface, has } }]
   })
 
-/**
- * Resolves the approved spec as `drover apply` would, as of the hosts' last reports. Returns for each host
- * why that wouldn't move it, so that the status doesn't advise a command that fails.
- */
-const findObstacles = (state: FleetState, cluster: ClusterRow, lost: readonly LostAddress[]) => {
-  const { name, spec: approved, resolved: before } = cluster
-  const now = Math.min(...lost.flatMap(({ row }) => Object.values(row.inventory.seenAt)))
-  const view = buildPlannerView(state, { cluster: name, hosts: 'all', now })
-  const renumbered = renumberSpec({ spec: approved, approved, previous: before, view, now })
-  const reporting = serverIdsIn(before.roles).filter((id) => view.hosts[id]?.online.value === true)
-  const { resolved, findings } = resolveConfig({
-    ...renumbered,
-    approved,
-    view,
-    now,
-    requests: [],
-    open: [],
-    waiting: {},
-    incarnation: before.incarnation,
-    artifacts: before.artifacts,
-    followsAddresses: true,
-    // Where a log ends only decides which server goes first.
-    etcdLogs: Object.fromEntries(reporting.map((id) => [id, { term: 0, index: 0 }])),
-  })
-  const errors = [...renumbered.findings, ...findings].filter(({ level }) => level === 'fatal')
+/** Returns for each host why `drover apply` wouldn't move it. */
+const findObstacles = (state: FleetState, cluster: ClusterRow, now: Time) => {
+  const before = cluster.resolved
+  const { resolved, findings } = tryApply(state, cluster, now)
+  const errors = findings.filter(({ level }) => level === 'fatal')
   const whyStaying = (id: HostId) =>
     resolved.node[id]?.ip === before.node[id]?.ip
       ? findings.find(({ on, said }) => on.includes(id) && NO_ADDRESS_CODES.includes(said.code))
@@ -100,14 +79,10 @@ const NO_ADDRESS_CODES: readonly string[] = [
 ]
 
 /** Returns why `network.followAddresses` doesn't move these hosts, if that is known. */
-const whyNotFollowed = (state: FleetState, cluster: ClusterRow, lost: readonly LostAddress[]) => {
+const whyNotFollowed = (state: FleetState, cluster: ClusterRow, now: Time) => {
   const { name, spec, resolved } = cluster
   if (spec.network.followAddresses !== true) return undefined
-  const servers = serverIdsIn(resolved.roles)
-  const staying = memberHostsOf(state, resolved.roles).filter(
-    (host) => servers.includes(host.id) && isHostOnline(state, host) && !lost.some(({ row }) => row === host),
-  )
-  return resolved.etcd !== undefined && staying.length < quorumOf(servers.length)
+  return resolved.etcd !== undefined && quorumOfCluster(state, cluster, now).state !== 'held'
     ? "too few servers are connected at their old addresses for etcd's quorum"
     : policyFailure(state, 'follow-addresses', name)
 }
@@ -140,9 +115,9 @@ export const findMissingNodeAddresses = (
   // What would stop a plan in the middle of a run is gone when the run ends. Hosts that are off may return at any address.
   const isChanging = isChangingHosts(clusterActivityOf(state, cluster.name))
   const online = lost.filter(({ row }) => isHostOnline(state, row))
-  const obstacleOf =
-    isChanging || online.length === 0 ? () => undefined : findObstacles(state, cluster, online)
-  const why = whyNotFollowed(state, cluster, lost)
+  const obstacleOf = isChanging || online.length === 0 ? () => undefined : findObstacles(state, cluster, now)
+  const { advise } = createAdviser(state, cluster, now)
+  const why = whyNotFollowed(state, cluster, now)
   const messageOf = ({ row, args }: LostAddress): Message => {
     const found = obstacleOf(row.id)
     const obstacle =
@@ -153,7 +128,7 @@ export const findMissingNodeAddresses = (
       return createMessage('finding.move-refused', {
         ...args,
         why: formatMessage(obstacle),
-        fix: remedyFor(obstacle) ?? '',
+        fix: remedyFor(advise(obstacle)) ?? '',
       })
     return why === undefined
       ? createMessage('finding.address-gone', args)

@@ -111,7 +111,7 @@ describe('status and alerts', () => {
     expect((await drover('status home')).out.split('\n').slice(1, 5)).toEqual([
       '  Because of node-3, no ready pod is left for cluster DNS, the ingress controller and 1 other workload.',
       '  Waiting for node-3, because their pods may still run there: StatefulSet shop/queue (2 pods still ready). If you are sure that the host is off, free them with `drover declare-off node-3`.',
-      '  Waiting for node-3, because their data is only there: StatefulSet shop/db. If the host is permanently lost, restore their backups elsewhere with `drover replace host node-3`.',
+      '  Waiting for node-3, because their data is only there: StatefulSet shop/db. Replacing the host restores their backups elsewhere.',
       '  Returning by themselves on other hosts, 5 min after the Node turns NotReady: Deployment kube-system/coredns (cluster DNS), Deployment kube-system/traefik (the ingress controller).',
     ])
     expect(JSON.parse((await drover('status home -o json')).out)).toMatchObject([

@@ -8,6 +8,7 @@ import { readPlanRow } from '../../store/plans.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { newestBackupAt } from '../../backups/snapshots/cluster-backups.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
+import { type Adviser, createAdviser } from '../advice.ts'
 import { type ObservedCluster, votingStatusOf } from './membership.ts'
 import { drillStateOf } from '../../backups/drills/drill-state.ts'
 import { awaitsPerson } from '../../core/run/activity.ts'
@@ -18,7 +19,7 @@ import { offlineAllowanceOf, SETTLING_MS } from '../../core/run/absence.ts'
 
 type Deps = Pick<Context, 'db' | 'state' | 'now'>
 
-const runEntryOf = (fleet: FleetState, cluster: string): ClusterOverview['run'] => {
+const runEntryOf = (fleet: FleetState, cluster: string, { advise }: Adviser): ClusterOverview['run'] => {
   const run = fleet.runs.get(cluster)
   if (run === undefined || (openRunOf(fleet, cluster) === null && !awaitsPerson(run))) return null
   const { id, planId, state, startedAt, planned = 0 } = run
@@ -27,7 +28,7 @@ const runEntryOf = (fleet: FleetState, cluster: string): ClusterOverview['run'] 
     id,
     forecast: planId,
     state: state.kind,
-    said: 'said' in state ? state.said : null,
+    said: 'said' in state ? advise(state.said) : null,
     done,
     planned,
     startedAt,
@@ -76,7 +77,9 @@ export const buildClusterEntry = async (
   observed: ObservedCluster,
   pending: ClusterOverview['pending'],
 ): Promise<ClusterOverview> => {
-  const { row, view } = observed
+  const { row, view, now } = observed
+  const adviser = createAdviser(context.state, row, now)
+  const ifLost = view.members.every(({ online }) => online) ? undefined : adviser.ifLost()
   return {
     name: row.name,
     datastore: currentDatastoreOf(context, row),
@@ -92,10 +95,11 @@ export const buildClusterEntry = async (
     nextSnapshots: view.schedules.flatMap(({ host, name, nextAt, offsetS }) =>
       name === 'snapshot' && nextAt !== null ? [{ host, at: nextAt + offsetS * 1000 }] : [],
     ),
-    run: runEntryOf(context.state, row.name),
+    run: runEntryOf(context.state, row.name, adviser),
     ...shutdownEntryOf(context.state, row),
     pending,
     differs: driftedHostsOf(context.state, row.name),
+    ...(ifLost && { ifLost }),
     waits: view.waits,
     findings: view.findings,
     ...(view.outage === undefined ? {} : { outage: view.outage }),

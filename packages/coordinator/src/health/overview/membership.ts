@@ -1,3 +1,4 @@
+import { quorumOfCluster } from '../../fleet/state/quorum.ts'
 import type { ClusterOverview, ClusterResponse, HostId, Message } from '@drover/protocol'
 import { describeStep } from '../../clusters/plans/plan-view.ts'
 import { isOnlyKernelAnswering, occupantOf } from '../../core/health/outage.ts'
@@ -41,29 +42,14 @@ const runningStepsByHost = ({ orders }: FleetState, cluster: string): ReadonlyMa
  * server counts as up, because no other server can tell whether it is down.
  */
 export const votingStatusOf = (observed: ObservedCluster): ClusterOverview['votes'] => {
-  const { etcd, members } = observed.view
-  const rebooting = memberHostsOf(observed.state, observed.row.resolved.roles).filter(({ id }) =>
-    isAbsenceExpected(observed.state, id, observed.now),
-  )
-  const isExcusedByRun = (name: string | null): boolean =>
-    (hasActiveRun(observed) && members.some(({ host, online }) => host === name && online)) ||
-    rebooting.some((host) => host.name === name)
-  if (etcd === null || etcd.voters === 0) {
-    const { state, row } = observed
-    const installed = memberHostsOf(state, row.resolved.roles).filter(({ facts }) => facts?.value.facts.k3s)
-    const servers = members.filter(
-      ({ role, host }) => role === 'server' && installed.some(({ name }) => name === host),
-    )
-    const up = servers.filter(
-      ({ host, online, k3s }) => !online || k3s === 'active' || isExcusedByRun(host),
-    ).length
-    const of = etcd === null ? Math.min(1, servers.length) : servers.length
-    return { of, up: Math.min(of, up), needed: Math.min(of, Math.floor(of / 2) + 1) }
-  }
-  const up = etcd.members.filter(
-    ({ member, healthy, host }) => member === 'voter' && (healthy === true || isExcusedByRun(host)),
-  )
-  return { of: etcd.voters, up: Math.max(etcd.healthy, up.length), needed: etcd.quorum }
+  const { state, row, view, now } = observed
+  const { voters, voting, needed } = quorumOfCluster(state, row, now)
+  const isExcused = (host: HostId): boolean =>
+    state.live.get(host)?.online === true
+      ? hasActiveRun(observed) || isAbsenceExpected(state, host, now)
+      : view.etcd === null || isAbsenceExpected(state, host, now)
+  const up = voters.filter(({ host, standing }) => standing === 'voting' || (host && isExcused(host)))
+  return { of: voters.length, up: Math.max(voting, up.length), needed: Math.min(voters.length, needed) }
 }
 
 const NODES = {

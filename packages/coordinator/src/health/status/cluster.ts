@@ -15,7 +15,7 @@ import { plannerFactsOf } from '../../fleet/state/planner-view.ts'
 import { type ObservedCluster, observedClusterOf } from '../../fleet/state/observed-cluster.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { isHostOnline } from '../../fleet/state/queries.ts'
-import { clusterWorkOf, withUsableAdvice } from '../advice.ts'
+import { createAdviser } from '../advice.ts'
 import { addonsView } from './addons.ts'
 import { autoPatchView } from './auto-patch.ts'
 import { etcdView } from './etcd.ts'
@@ -136,11 +136,11 @@ export const currentWaitsView = (
   now: number,
 ): ClusterResponse['waits'] => {
   const since = state.waiting.get(cluster.name)
-  const work = clusterWorkOf(state, cluster, now)
+  const { advise } = createAdviser(state, cluster, now)
   return (state.plans.get(cluster.name)?.waits ?? []).map((wait) =>
     waitView(
       state,
-      { ...wait, endsWhen: withUsableAdvice(wait.endsWhen, work) },
+      { ...wait, reason: advise(wait.reason), endsWhen: advise(wait.endsWhen) },
       since?.get(wait.key) ?? null,
     ),
   )
@@ -157,7 +157,7 @@ export const clusterView = (
   const round = state.plans.get(cluster.name)
   const api = newestServerReportAt(state, cluster) === null ? undefined : observation.api
   const { schedules, etcd, addons, problems } = inspectCluster(state, cluster, now)
-  const work = clusterWorkOf(state, cluster, now)
+  const { advise } = createAdviser(state, cluster, now)
   return {
     name: cluster.name as ClusterResponse['name'],
     spec: cluster.spec,
@@ -183,7 +183,7 @@ export const clusterView = (
     pending: pending as ClusterResponse['pending'],
     waits: currentWaitsView(state, cluster, now),
     findings: [...(round?.findings ?? []), ...problems, ...findRefusedBackupUploads(state, cluster)].map(
-      (finding) => findingView(state, { ...finding, said: withUsableAdvice(finding.said, work) }),
+      (finding) => findingView(state, { ...finding, said: advise(finding.said) }),
     ),
     createdAt: cluster.createdAt,
   }

@@ -30,7 +30,7 @@ const viewOf = (reports: readonly MemberReport[]) => {
     const own = { id: String(index + 1), member: 'voter', healthy: leader !== null, leader } as const
     const etcd: EtcdFact | null = isStopped ? null : { ...own, raftIndex: 7, members: MEMBERS }
     const facts = { value: { facts: { ...DEFAULT_REPORTED_FACTS, etcd, peers }, cluster: null }, seenAt: 5 }
-    state.hosts.set(id, { id, name: MEMBERS[index]?.name, facts } as never)
+    state.hosts.set(id, { id, name: MEMBERS[index]?.name, facts, inventory: { sections: {} } } as never)
     state.live.set(id, { online, onlineAt: 0, clockOffsetMs: null })
   }
   const resolved = {

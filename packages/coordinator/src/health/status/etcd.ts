@@ -1,40 +1,26 @@
-import {
-  compareNames,
-  type EtcdFact,
-  type EtcdResponse,
-  quorumOf,
-  isVotingByOwnReport,
-  toleratedFailures,
-} from '@drover/protocol'
-import { serverIdsOf } from '../../backups/snapshots/restore-candidates.ts'
+import { compareNames, type EtcdFact, type EtcdResponse, isVotingByOwnReport } from '@drover/protocol'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { StoredClusterObservation } from '../../store/hosts.ts'
-import {
-  isReachableByEtcdPeers,
-  isCurrentVoter,
-  type EtcdReport,
-  etcdReportsOf,
-} from '../../fleet/state/etcd-reports.ts'
-import { isPeerAt } from '../../fleet/state/etcd-member-list.ts'
+import { type EtcdReport, etcdReportsOf } from '../../fleet/state/etcd-reports.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
+import { type KnownMemberList, knownMemberListOf, quorumOfCluster } from '../../fleet/state/quorum.ts'
 
-type ListedMember = NonNullable<EtcdFact['members']>[number]
+type ListedMember = KnownMemberList['members'][number]
 
-/**
- * Returns etcd's member list from the first available source: a fresh server report, a stale list that has
- * more members than there are reporting servers, or each member's report about itself.
- */
-const memberListOf = (reports: readonly EtcdReport[]): readonly ListedMember[] =>
-  reports.find(({ etcd: { members }, isFresh }) => isFresh && members !== null)?.etcd.members ??
-  reports.find(({ etcd: { members } }) => members !== null && members.length > reports.length)?.etcd
-    .members ??
-  reports.map(({ host, etcd: { id, member } }) => ({
-    id,
-    name: host.name,
-    peer: '',
-    learner: member === 'learner',
-  }))
+/** Old Drover agents report no list, but only their own member. */
+const memberIn = ({ host, etcd: { id, member } }: EtcdReport): ListedMember => {
+  const learner = member === 'learner'
+  return { id, name: host.name, peer: '', learner, host: host.id, isLearner: learner, isReached: false }
+}
+
+/** An old list is shown only if it has a member that no server reports as its own. */
+const listOf = (known: KnownMemberList | null, reports: readonly EtcdReport[]): readonly ListedMember[] => {
+  const isCurrent = reports.some(({ isFresh, etcd }) => isFresh && etcd.members !== null)
+  return known !== null && (isCurrent || known.members.length > reports.length)
+    ? known.members
+    : reports.map(memberIn)
+}
 
 const nodesOf = ({ host, isFresh }: EtcdReport): StoredClusterObservation['nodes'] =>
   isFresh ? (host.facts?.value.cluster?.nodes ?? null) : null
@@ -58,53 +44,13 @@ const disconnectedPeersOf = ({ etcd: { id, members }, peers, isFresh }: EtcdRepo
 const isMemberHealthy = (etcd: EtcdFact): boolean =>
   isVotingByOwnReport(etcd) || (etcd.healthy && etcd.leader !== null)
 
-type SelfReport = Pick<EtcdResponse['members'][number], 'host' | 'healthy' | 'apart' | 'seenAt'>
+type SelfReport = Pick<EtcdResponse['members'][number], 'healthy' | 'apart' | 'seenAt'>
 
 /** Returns a member's status as reported by its own host. Its health is included only if the report is fresh. */
 const selfReportOf = (own: EtcdReport | undefined): SelfReport => {
-  if (own === undefined) return { host: null, healthy: null, apart: null, seenAt: null }
-  const { host, etcd, isFresh, seenAt } = own
-  return {
-    host: host.name,
-    healthy: isFresh ? isMemberHealthy(etcd) : null,
-    apart: disconnectedPeersOf(own),
-    seenAt,
-  }
-}
-
-/** A stopped member reports nothing about itself, so its server is found by the address in its peer URL. */
-const serverAtPeer = (state: FleetState, cluster: ClusterRow, peer: string): string | null => {
-  const id = serverIdsOf(cluster).find((one) => isPeerAt(peer, cluster.resolved.node[one]?.ip))
-  return id === undefined ? null : hostNameOf(state, id)
-}
-
-type MemberContext = {
-  readonly leader: string | null
-  readonly server: string | null
-  /** The names of the servers' Nodes, by host name. */
-  readonly nodeNames: ReadonlyMap<string | null, string | undefined>
-}
-
-const etcdMemberView = (
-  listed: ListedMember,
-  reports: readonly EtcdReport[],
-  { leader, server, nodeNames }: MemberContext,
-): EtcdResponse['members'][number] => {
-  const own = selfReportOf(reports.find(({ etcd }) => etcd.id === listed.id))
-  // A server that reports a different member ID has rejoined etcd, so this member no longer belongs to that
-  // server.
-  const host = own.host ?? (reports.some((one) => one.host.name === server) ? null : server)
-  return {
-    id: listed.id,
-    name: listed.name,
-    member: listed.learner ? 'learner' : 'voter',
-    leader: listed.id === leader,
-    etcdIsVoter: etcdIsVoterCondition(reports, nodeNames.get(host) ?? host),
-    peer: listed.peer === '' ? null : listed.peer,
-    ...own,
-    host,
-    healthy: own.healthy ?? isReachableByEtcdPeers(reports, listed.id),
-  }
+  if (own === undefined) return { healthy: null, apart: null, seenAt: null }
+  const { etcd, isFresh, seenAt } = own
+  return { healthy: isFresh ? isMemberHealthy(etcd) : null, apart: disconnectedPeersOf(own), seenAt }
 }
 
 /** Returns true while the approved datastore is etcd but the data is still in SQLite. */
@@ -120,26 +66,29 @@ export const etcdView = (state: FleetState, cluster: ClusterRow, now: number): E
   if (timing === undefined || isMigrationPending(state, cluster)) return null
   const reports = etcdReportsOf(state, cluster, now)
   const leader = reports.find(({ etcd, isFresh }) => isFresh && etcd.leader !== null)?.etcd.leader ?? null
-  const list = memberListOf(reports)
-  const nodeNames = new Map(
-    serverIdsOf(cluster).map((id) => [hostNameOf(state, id), cluster.resolved.node[id]?.name]),
-  )
-  const members = list.map((listed) =>
-    etcdMemberView(listed, reports, { leader, nodeNames, server: serverAtPeer(state, cluster, listed.peer) }),
-  )
-  const voting = members.filter(({ member }) => member === 'voter')
-  const voters = voting.length
-  const quorum = quorumOf(voters)
-  // If any voter currently knows a leader, etcd has a quorum. Count at least a quorum of members as healthy,
-  // even if the Drover agents are too old to report which ones.
-  const proved = reports.some(isCurrentVoter) ? quorum : 0
-  const healthy = Math.max(proved, voting.filter((member) => member.healthy === true).length)
+  const list = listOf(knownMemberListOf(state, cluster, now), reports)
+  const members = list.map(({ id, name, peer, isLearner, isReached, host: hostId }) => {
+    const own = selfReportOf(reports.find(({ etcd }) => etcd.id === id))
+    const host = hostId === undefined ? null : hostNameOf(state, hostId)
+    return {
+      id,
+      name,
+      member: isLearner ? ('learner' as const) : ('voter' as const),
+      leader: id === leader,
+      etcdIsVoter: etcdIsVoterCondition(reports, (hostId && cluster.resolved.node[hostId]?.name) ?? host),
+      peer: peer === '' ? null : peer,
+      ...own,
+      host,
+      healthy: own.healthy ?? (isReached || null),
+    }
+  })
+  const { voters, voting, needed } = quorumOfCluster(state, cluster, now)
   return {
     members: members.toSorted((a, b) => compareNames(a.host ?? a.name, b.host ?? b.name)),
-    voters,
-    healthy,
-    quorum,
-    tolerates: Math.min(toleratedFailures(voters), Math.max(0, healthy - quorum)),
+    voters: voters.length,
+    healthy: voting,
+    quorum: needed,
+    tolerates: Math.max(0, voting - needed),
     ...timing,
   }
 }

@@ -1,3 +1,4 @@
+import { APPLY } from '../remedy.ts'
 import type { Catalog } from './definition.ts'
 
 const RENAME_INITIATOR =
@@ -50,18 +51,21 @@ export const ADDON_MESSAGES = {
   },
   'finding.addon-late': {
     text: "add-on {name} of cluster {cluster} isn't ready",
-    fix: 'run drover apply {cluster}, and watch the run',
+    fix: 'run {remedy}, and watch the run',
+    remedy: APPLY,
     condition: { type: 'AddonsAvailable', reason: 'AddonUnavailable' },
   },
   'finding.addon-late.why': {
     text: "add-on {name} of cluster {cluster} isn't ready: {why}",
-    fix: 'look at it with kubectl describe pod and kubectl logs; then run drover apply {cluster}, which also restarts a failed Helm job',
+    fix: 'look at it with kubectl describe pod and kubectl logs; then run {remedy}, which also restarts a failed Helm job',
+    remedy: APPLY,
     condition: { type: 'AddonsAvailable', reason: 'AddonUnavailable' },
   },
   'finding.addon-changed': {
     text: 'someone has changed the manifests of add-on {name} on {hosts}',
-    fix: 'to undo the change, run drover apply {cluster}; to keep the change, put it into the spec first',
-    condition: { type: 'MatchesSpec', reason: 'AddonChanged', command: 'drover apply {cluster}' },
+    fix: 'to undo the change, run {remedy}; to keep the change, put it into the spec first',
+    remedy: APPLY,
+    condition: { type: 'MatchesSpec', reason: 'AddonChanged', hasCommand: true },
   },
   'finding.addon-unrecorded': {
     text: "the servers of {cluster} have a version of add-on {name} that the stored spec lacks, as after a restore of the coordinator's database",
@@ -238,7 +242,8 @@ export const ADDON_MESSAGES = {
   },
   'finding.addon-update': {
     text: 'this Drover release has an update for add-on {name} of cluster {cluster}',
-    fix: 'to see and approve it, run drover apply {cluster}',
+    fix: 'to see and approve it, run {remedy}',
+    remedy: APPLY,
   },
   'finding.addon-rolled-back': {
     text: "add-on {name} of cluster {cluster} was rolled back and differs from the spec, whose change didn't become ready: {why}",

@@ -1,3 +1,4 @@
+import type { Advice } from '../remedy.ts'
 import { ADDON_MESSAGES } from './addon-messages.ts'
 import { ADDRESS_MESSAGES } from './address-messages.ts'
 import { ADOPTION_MESSAGES } from './adoption-messages.ts'
@@ -5,7 +6,7 @@ import { AUTO_PATCH_MESSAGES } from './auto-patch-messages.ts'
 import { BACKUP_MESSAGES } from './backup-messages.ts'
 import { HOST_CHECK_MESSAGES } from './check-messages.ts'
 import { COORDINATOR_MESSAGES } from './coordinator-messages.ts'
-import type { FindingDefinition } from './definition.ts'
+import type { CatalogEntry, FindingDefinition } from './definition.ts'
 import { ETCD_MESSAGES } from './etcd-messages.ts'
 import { FIREWALL_MESSAGES } from './firewall-messages.ts'
 import { HOST_HEALTH_MESSAGES } from './host-health-messages.ts'
@@ -60,7 +61,7 @@ const CATALOGS = [
 
 type CodeOf<Catalog> = Catalog extends unknown ? keyof Catalog : never
 
-const ENTRIES = CATALOGS.flatMap((catalog) => Object.entries<string | FindingDefinition>(catalog))
+const ENTRIES = CATALOGS.flatMap((catalog) => Object.entries<CatalogEntry>(catalog))
 
 // The web page's bundle replaces this file with the few entries that it needs (scripts/package/page-files.ts).
 
@@ -71,5 +72,14 @@ export const MESSAGES = Object.fromEntries(
 
 /** The definition of every finding, by code. */
 export const FINDINGS: ReadonlyMap<string, FindingDefinition> = new Map(
-  ENTRIES.flatMap(([code, entry]) => (typeof entry === 'string' ? [] : [[code, entry] as const])),
+  ENTRIES.flatMap(([code, entry]) =>
+    typeof entry === 'object' && 'fix' in entry ? [[code, entry] as const] : [],
+  ),
+)
+
+/** The remedy of every message that has one, by code. */
+export const REMEDIES: ReadonlyMap<string, Advice> = new Map(
+  ENTRIES.flatMap(([code, entry]) =>
+    typeof entry === 'object' && entry.remedy ? [[code, entry] as const] : [],
+  ),
 )

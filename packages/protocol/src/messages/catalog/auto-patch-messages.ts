@@ -1,3 +1,4 @@
+import { APPLY } from '../remedy.ts'
 import { type Catalog, NO_ACTION } from './definition.ts'
 
 const PIN = 'set k3s.version to {have} and upgrade.autoPatch to false, and apply the spec'
@@ -62,7 +63,8 @@ export const AUTO_PATCH_MESSAGES = {
   },
   'finding.patch-stopped': {
     text: "the automatic upgrade of {cluster} to k3s {version} has stopped (run {run}), and Drover won't continue it by itself",
-    fix: 'to finish it, run drover apply {cluster}; to give it up, set k3s.version to the earlier release and upgrade.autoPatch to false, and apply the spec',
+    fix: 'to finish it, run {remedy}; to give it up, set k3s.version to the earlier release and upgrade.autoPatch to false, and apply the spec',
+    remedy: APPLY,
   },
   'finding.patch-skipped': {
     text: "k3s {version} isn't installed automatically, because it was rolled back, its run has stopped, or its rollout was cancelled or skipped this cluster; later releases are",

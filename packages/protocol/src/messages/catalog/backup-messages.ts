@@ -1,9 +1,9 @@
+import { createRemedy, TAKE_SNAPSHOT } from '../remedy.ts'
 import type { Catalog } from './definition.ts'
 
 const ADD_LOCATION =
   'to survive the loss of a machine, add a host with drover join-command, allow one with drover backup hosts, or run drover backup target add nas /mnt/nas/drover'
 const UPDATE_AGENT = 'run drover join-command, and paste its output on {host}'
-const DRILL_AGAIN = 'fix that cause, then run drover backup verify {cluster}'
 const FIX_UPLOADS =
   'fix that cause, and Drover tries again within an hour; drover get snapshots {cluster} shows what has arrived'
 
@@ -29,16 +29,18 @@ export const BACKUP_MESSAGES = {
   },
   'finding.no-snapshot': {
     text: "{host} didn't take the snapshot of {cluster} planned for {planned} (tries: {tries}): {message}",
-    fix: 'fix that on {host}; Drover retries automatically, or take one now with drover snapshot create {cluster}',
+    fix: 'fix that on {host}; Drover retries automatically, or take one now with {remedy}',
+    remedy: TAKE_SNAPSHOT,
     condition: { type: 'SnapshotRecent', reason: 'SnapshotFailed' },
   },
   'finding.snapshot-late': {
     text: 'there is no new snapshot of cluster {cluster} since {since}, although its schedule planned one for {planned}',
-    fix: 'check with drover get hosts that a server is connected, then run drover snapshot create {cluster}',
+    fix: 'check with drover get hosts that a server is connected, then run {remedy}',
+    remedy: TAKE_SNAPSHOT,
     condition: {
       type: 'SnapshotRecent',
       reason: 'SnapshotOverdue',
-      command: 'drover snapshot create {cluster}',
+      hasCommand: true,
     },
   },
   'finding.copies-refused': {
@@ -59,7 +61,8 @@ export const BACKUP_MESSAGES = {
   },
   'finding.backup-damaged': {
     text: 'the backup of snapshot {snapshot} of {cluster} is damaged: {reason}',
-    fix: "check the coordinator's disk and keys. If a server still has the snapshot, Drover backs it up again; otherwise run drover snapshot create {cluster}",
+    fix: "check the coordinator's disk and keys. If a server still has the snapshot, Drover backs it up again; otherwise run {remedy}",
+    remedy: TAKE_SNAPSHOT,
     condition: { type: 'BackupRecent', reason: 'BackupDamaged' },
   },
   'finding.snapshot-future': {
@@ -88,17 +91,20 @@ export const BACKUP_MESSAGES = {
   },
   'finding.drill-failed': {
     text: 'the last restore drill of {cluster} failed for backup {backup} from {location}: {reason}',
-    fix: 'take a new snapshot and test it: drover snapshot create {cluster} --wait && drover backup verify {cluster}',
+    fix: 'take a new snapshot and test it: drover snapshot create {cluster} --wait && {remedy}',
+    remedy: createRemedy('backup verify', '{cluster}'),
     condition: { type: 'BackupRestorable', reason: 'DrillFailed' },
   },
   'finding.drill-overdue': {
     text: 'the restore drill of {cluster} is overdue: {reason}',
-    fix: DRILL_AGAIN,
+    fix: 'fix that cause, then run {remedy}',
+    remedy: createRemedy('backup verify', '{cluster}'),
     condition: { type: 'BackupRestorable', reason: 'DrillOverdue' },
   },
   'finding.drill-skipped': {
     text: 'the last restore drill of {cluster} was skipped: {reason}',
-    fix: DRILL_AGAIN,
+    fix: 'fix that cause, then run {remedy}',
+    remedy: createRemedy('backup verify', '{cluster}'),
   },
   'finding.coordinator-backup-late': {
     text: "the coordinator isn't backing up its own state: {reason}",

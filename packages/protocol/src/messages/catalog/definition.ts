@@ -1,4 +1,5 @@
 import type { Condition } from '../../resources/condition.ts'
+import { type Advice, REPLACE_HOST } from '../remedy.ts'
 
 /** The health condition that a finding belongs to. */
 export type FindingCondition = {
@@ -9,12 +10,12 @@ export type FindingCondition = {
    * reported twice.
    */
   readonly reason?: string
-  /** The complete command that fixes the problem. */
-  readonly command?: string
+  /** The finding's remedy fixes the problem by itself, so it is the condition's command. */
+  readonly hasCommand?: true
 }
 
 /** An error, warning or info about a spec, host or cluster. Both templates get the finding's arguments. */
-export type FindingDefinition = {
+export type FindingDefinition = Advice & {
   readonly text: string
   /** The suggested fix, which is shown after "next:". */
   readonly fix: string
@@ -26,11 +27,19 @@ export type FindingDefinition = {
   readonly isAdvice?: true
 }
 
+export type CatalogEntry = string | FindingDefinition | (Advice & { readonly text: string })
+
 /** Message templates by code. Each `{name}` is replaced with the argument of that name. */
 export type Catalog = {
   readonly [code: `finding.${string}`]: FindingDefinition
-  readonly [code: string]: string | FindingDefinition
+  readonly [code: string]: CatalogEntry
 }
 
 /** The fix of a finding that is purely informational. */
 export const NO_ACTION = 'nothing to do'
+
+/** The end of a fix that asks for a host to be brought back. */
+export const IF_HOST_IS_LOST = {
+  orElse: '; if {host} is permanently lost, run {remedy}',
+  remedy: REPLACE_HOST,
+}

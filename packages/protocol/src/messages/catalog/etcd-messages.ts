@@ -1,9 +1,10 @@
+import { createRemedy, RESTORE_LATEST } from '../remedy.ts'
 import { type Catalog, NO_ACTION } from './definition.ts'
 
 const RUN_DEFRAG_AGAIN = 'then run drover etcd defrag {cluster}'
 const RAISE_QUOTA = 'in the spec of {cluster}, {change} and apply it, which also clears the alarm'
 const AT_MAX_QUOTA =
-  'the quota is at its maximum, so delete objects if the API still answers, or go back to a snapshot with drover restore {cluster} --latest; see docs/guides/etcd.md'
+  'the quota is at its maximum, so delete objects if the API still answers, or go back to a snapshot with {remedy}; see docs/guides/etcd.md'
 
 /** Messages about etcd. */
 export const ETCD_MESSAGES = {
@@ -68,13 +69,15 @@ export const ETCD_MESSAGES = {
   'agent-too-old.defrag': 'defragmenting etcd',
   'finding.etcd-fills': {
     text: 'etcd of cluster {cluster} uses {used} MB, {percent} % of its {quota} MB quota; once it is full, Kubernetes can no longer change anything',
-    fix: 'run drover etcd defrag {cluster}; if that frees too little, delete what fills it, or set a larger etcd.quotaGb (at most 8) in the spec and apply it',
+    fix: 'run {remedy}; if that frees too little, delete what fills it, or set a larger etcd.quotaGb (at most 8) in the spec and apply it',
+    remedy: createRemedy('etcd defrag', '{cluster}'),
     condition: { type: 'EtcdSpaceAvailable', reason: 'EtcdNearlyFull' },
   },
   'finding.etcd-full': {
     text: "etcd of cluster {cluster} is full ({used} MB of data, quota {quota} MB): pods keep running, but Kubernetes can't change anything until there is room",
-    fix: 'run drover etcd defrag {cluster}',
-    condition: { type: 'EtcdAlarmsClear', reason: 'EtcdFull', command: 'drover etcd defrag {cluster}' },
+    fix: 'run {remedy}',
+    remedy: createRemedy('etcd defrag', '{cluster}'),
+    condition: { type: 'EtcdAlarmsClear', reason: 'EtcdFull', hasCommand: true },
   },
   'finding.etcd-data': {
     text: "etcd of cluster {cluster} is full, and defragmenting doesn't help: its live data takes {used} MB of the {quota} MB quota",
@@ -84,6 +87,7 @@ export const ETCD_MESSAGES = {
   'finding.etcd-data-max': {
     text: "etcd of cluster {cluster} is full, and defragmenting doesn't help: its live data takes {used} MB of the largest quota, {quota} MB",
     fix: AT_MAX_QUOTA,
+    remedy: RESTORE_LATEST,
     condition: { type: 'EtcdAlarmsClear', reason: 'EtcdFull' },
   },
   'etcd.defrag.requested': '{who} started to defragment etcd of {cluster}',
@@ -121,5 +125,5 @@ export const ETCD_MESSAGES = {
   'etcd.quota.field': 'set etcd.quotaGb to {next} or more (at most 8)',
   'etcd.quota.option': 'raise or remove quota-backend-bytes in etcd-arg, which overrides etcd.quotaGb,',
   'etcd.remedy.data': `${RAISE_QUOTA}; or if the API still answers, delete objects that you don't need, ${RUN_DEFRAG_AGAIN}`,
-  'etcd.remedy.data-max': AT_MAX_QUOTA,
+  'etcd.remedy.data-max': { text: AT_MAX_QUOTA, remedy: RESTORE_LATEST },
 } satisfies Catalog

@@ -48,7 +48,7 @@ export const FIREWALL_MESSAGES = {
   },
   'finding.no-witness': {
     text: 'nothing can test the new rules of {host} from outside: the cluster has no other member, and Drover has no machine in {admins}',
-    fix: 'run drover apply -f SPEC --wait from a machine with an address in {admins}, so that the command itself can test them. Or add such a machine with `drover join-command`, or run the coordinator on it, and plan again. Or remove firewall from the spec',
+    fix: 'run this command with --wait from a machine with an address in {admins}, so that it can test them itself. Or add such a machine with `drover join-command`, or run the coordinator on it, and plan again. Or remove firewall from the spec',
   },
   'finding.unguarded': {
     text: 'new on {host} since the approval, and not guarded: {interfaces}',

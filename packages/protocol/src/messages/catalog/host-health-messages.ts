@@ -1,4 +1,5 @@
-import type { Catalog } from './definition.ts'
+import { APPLY, RESTORE_LATEST, RESTORE_WITHOUT } from '../remedy.ts'
+import { type Catalog, IF_HOST_IS_LOST } from './definition.ts'
 
 /** Messages about faults of running hosts. */
 export const HOST_HEALTH_MESSAGES = {
@@ -38,12 +39,20 @@ export const HOST_HEALTH_MESSAGES = {
   // Missing servers.
   'finding.fewer-servers': {
     text: 'only {have} of the {want} servers of cluster {cluster} are working; it tolerates {tolerates|more server failure}',
-    fix: "drover get members {cluster} shows which one is missing; bring it back, or if it's permanently lost, run drover replace host HOST",
+    fix: 'add a server with {remedy}',
+    remedy: APPLY,
     condition: { type: 'EtcdQuorum', reason: 'ServersMissing' },
+  },
+  'finding.stray-member': {
+    text: "etcd of {cluster} has the member {node}, which isn't one of its servers, as after a restore of the coordinator's database; it counts towards the quorum",
+    fix: 'run sudo k3s-uninstall.sh on {node} if that machine still exists, then kubectl delete node {node}',
+    condition: { type: 'EtcdQuorum', reason: 'StrayMember' },
   },
   'finding.no-quorum': {
     text: 'cluster {cluster} has lost its quorum and accepts no writes: {left} of {servers} servers are left, and it takes {quorum}; missing: {hosts}',
-    fix: "bring them back, and the cluster recovers automatically. Drover resets nothing; if they're permanently lost, run drover restore {cluster} --latest --without HOST, naming each of them",
+    fix: 'bring them back, and the cluster recovers automatically. Drover resets nothing',
+    orElse: "; if they're permanently lost, run {remedy}",
+    remedy: RESTORE_WITHOUT,
     condition: { type: 'EtcdQuorum' },
   },
 
@@ -61,18 +70,27 @@ export const HOST_HEALTH_MESSAGES = {
   'wait.recheck.ends': 'that clears, or k3s has run for a minute',
   'finding.server-stopped': {
     text: 'k3s is stopped on {host}: {have} of the {want} servers of cluster {cluster} are working, and it tolerates {tolerates|more server failure}',
-    fix: 'start it with drover apply {cluster}',
-    condition: { type: 'EtcdQuorum', reason: 'ServersMissing', command: 'drover apply {cluster}' },
+    fix: 'start it with {remedy}',
+    remedy: APPLY,
+    condition: { type: 'EtcdQuorum', reason: 'ServersMissing', hasCommand: true },
   },
   'finding.server-down': {
     text: "etcd isn't working on {host}: {have} of the {want} servers of cluster {cluster} are working, and it tolerates {tolerates|more server failure}",
-    fix: 'find the cause with drover doctor {cluster}; if {host} is permanently lost, run drover replace host {host}',
+    fix: 'find the cause with drover doctor {cluster}',
+    ...IF_HOST_IS_LOST,
     condition: { type: 'EtcdQuorum', reason: 'ServersMissing' },
   },
   'finding.data-lost': {
     text: "the datastore of {cluster} is gone from {hosts}, and the cluster can't recover from its other servers",
-    fix: "if a disk isn't mounted, mount it; otherwise restore a snapshot with drover restore {cluster} --latest",
+    fix: "if a disk isn't mounted, mount it; otherwise restore a snapshot with {remedy}",
+    remedy: RESTORE_LATEST,
     condition: { type: 'MatchesSpec', reason: 'DatastoreLost' },
+  },
+  'finding.reserve-exceeds-memory': {
+    text: "{host} now has only {memory} MB of memory, so its kubelet refuses Drover's reserve of {reserved} MB",
+    fix: 'to choose a smaller reserve, run {remedy}',
+    remedy: APPLY,
+    condition: { type: 'MatchesSpec', reason: 'ReserveExceedsMemory', hasCommand: true },
   },
   'finding.ran-newer': {
     text: "{host} has run k3s {have}, which Drover didn't install, and {want} can't safely use its data",

@@ -1,4 +1,5 @@
-import { type Catalog, NO_ACTION } from './definition.ts'
+import { APPLY, createRemedy } from '../remedy.ts'
+import { type Catalog, IF_HOST_IS_LOST, NO_ACTION } from './definition.ts'
 
 /** Messages about the maintenance of hosts. */
 export const MAINTENANCE_MESSAGES = {
@@ -12,7 +13,8 @@ export const MAINTENANCE_MESSAGES = {
   'why.reinstate.requested': '{who} withdrew the declaration that {host} is off',
   'finding.declared-off': {
     text: '{host} is declared off, so its pods and volumes are free to move',
-    fix: 'start it again, which undoes that; if it is permanently lost, run drover replace host {host}',
+    fix: 'start it again, which undoes that',
+    ...IF_HOST_IS_LOST,
   },
   'finding.declared-off.returned': {
     text: '{host} is back, but takes no pods until Drover has removed its out-of-service taint',
@@ -98,7 +100,8 @@ export const MAINTENANCE_MESSAGES = {
   'rebooted.node': "its Node isn't Ready yet",
   'finding.reboot.overdue': {
     text: "{host} hasn't returned from its reboot after {seconds/duration}, so run {run} reboots no further host",
-    fix: "check its console and power, and once it is back, run drover retry {run}; if it's permanently lost, run drover replace host {host}",
+    fix: 'check its console and power, and once it is back, run drover retry {run}',
+    ...IF_HOST_IS_LOST,
   },
   'finding.reboot.unhealthy': {
     text: "{host} isn't healthy {seconds/duration} after its reboot ({what}), so run {run} reboots no further host of {cluster}",
@@ -186,7 +189,8 @@ export const MAINTENANCE_MESSAGES = {
   },
   'finding.upgrade-unscheduled': {
     text: "the upgrade of {cluster} to k3s {version} isn't scheduled, because another run replaced the one that waited for the window",
-    fix: 'schedule it again with drover apply {cluster}',
+    fix: 'schedule it again with {remedy}',
+    remedy: APPLY,
   },
 
   // OS updates and pending reboots.
@@ -207,7 +211,8 @@ export const MAINTENANCE_MESSAGES = {
     'the window of {cluster} closed before the OS updates of {hosts}; they follow in the next window, or now with: drover upgrade os {cluster}',
   'finding.reboot-pending': {
     text: '{cluster} has a pending reboot on {hosts}',
-    fix: 'when it suits you, run drover reboot {cluster} --if-needed',
+    fix: 'when it suits you, run {remedy}',
+    remedy: createRemedy('reboot', '{cluster}', '--if-needed'),
   },
   'finding.reboot-planned': {
     text: 'a reboot is pending on {hosts}; it is due in the window {window} ({timeZone})',

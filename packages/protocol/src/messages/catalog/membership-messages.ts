@@ -1,3 +1,4 @@
+import { APPLY, createRemedy, REPLACE_HOST } from '../remedy.ts'
 import { type Catalog, NO_ACTION } from './definition.ts'
 
 /** Messages about which hosts belong to a cluster, and in which role. */
@@ -86,11 +87,13 @@ export const MEMBERSHIP_MESSAGES = {
   },
   'finding.spared': {
     text: '{host} is back after Drover automatically replaced it in cluster {cluster}. k3s stays there, though unused, until you approve deleting its volumes in {folder}: {volumes}',
-    fix: 'copy what you need out of {folder} on {host}; then run drover apply {cluster}, and approve the plan, which cleans {host}',
+    fix: 'copy what you need out of {folder} on {host}; then run {remedy}, and approve the plan, which cleans {host}',
+    remedy: APPLY,
   },
   'finding.lost-quorum': {
     text: 'only {voting} of the {voters|server} of {cluster} can vote, and it takes {quorum} to remove one',
-    fix: 'bring one of the others back; if they are permanently lost too, run drover restore {cluster} --latest --without HOST, naming each of them',
+    fix: 'bring one of the others back; if they are permanently lost too, run {remedy}',
+    remedy: createRemedy('replace host', '{without}'),
   },
   'finding.shrinks': {
     text: 'no host takes the place of {host}, so {cluster} goes on with {count|server} and tolerates {tolerates|failure}',
@@ -102,7 +105,9 @@ export const MEMBERSHIP_MESSAGES = {
   },
   'finding.repair-blocked': {
     text: "{host} is gone, and Drover can't replace it automatically: {why}",
-    fix: 'fix that, and Drover tries again automatically; or replace it yourself: drover replace host {host}',
+    fix: 'fix that, and Drover tries again automatically',
+    orElse: '; or replace it yourself: {remedy}',
+    remedy: REPLACE_HOST,
   },
   'finding.lost-named': {
     text: 'the spec still names {host}, which is permanently lost',

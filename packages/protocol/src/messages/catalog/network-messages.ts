@@ -1,4 +1,5 @@
-import { type Catalog, NO_ACTION } from './definition.ts'
+import { APPLY, createRemedy } from '../remedy.ts'
+import { type Catalog, IF_HOST_IS_LOST, NO_ACTION } from './definition.ts'
 
 const CHECK_AGAIN = 'then check again'
 
@@ -59,12 +60,14 @@ export const NETWORK_MESSAGES = {
     "{host} has {ip} instead of {had} now, and an etcd member can't change its address: it leaves and joins again",
   'finding.address-gone': {
     text: '{host} no longer has {ip} on {iface}, where the other nodes look for it; it has {has}',
-    fix: 'give {host} that address back, or move it to its new one with drover apply {cluster}',
+    fix: 'give {host} that address back, or move it to its new one with {remedy}',
+    remedy: APPLY,
     condition: { type: 'MatchesSpec', reason: 'NodeAddressMissing' },
   },
   'finding.move-waits': {
     text: "{host} no longer has {ip} on {iface}, and Drover can't follow it automatically: {why}",
-    fix: 'give {host} that address back, or move it to its new one with drover apply {cluster}',
+    fix: 'give {host} that address back, or move it to its new one with {remedy}',
+    remedy: APPLY,
     condition: { type: 'MatchesSpec', reason: 'NodeAddressMissing' },
   },
   'finding.move-refused': {
@@ -74,7 +77,8 @@ export const NETWORK_MESSAGES = {
   },
   'finding.joining-host-away': {
     text: '{host} is unreachable, and has yet to join',
-    fix: "bring {host} back. If it's permanently lost, run drover replace host {host}",
+    fix: 'bring {host} back',
+    ...IF_HOST_IS_LOST,
   },
   'finding.servers-reconnecting': {
     text: '{hosts} of {cluster} may still be reconnecting',
@@ -103,7 +107,8 @@ export const NETWORK_MESSAGES = {
   },
   'finding.cluster-moved': {
     text: 'cluster {cluster} is down, because its servers have new addresses: {moves}',
-    fix: 'to move it there with all its data, run drover apply {cluster}; or, to update your spec file too, drover up {addresses}',
+    fix: 'to move it there with all its data, run {remedy}; or, to update your spec file too, drover up {addresses}',
+    remedy: APPLY,
     condition: { type: 'MatchesSpec', reason: 'NodeAddressMissing' },
   },
   'finding.move': {
@@ -124,7 +129,9 @@ export const NETWORK_MESSAGES = {
   },
   'finding.move-minority': {
     text: 'only {have} of the {servers|server} of {cluster} can take part in a move to the new addresses, and it takes {quorum} to keep every acknowledged write: {why}',
-    fix: "bring the others back, and plan again. If they're permanently lost, this shows what a restore loses before it asks: drover restore {cluster} --latest --onto {onto}",
+    fix: 'bring the others back, and plan again',
+    orElse: ". If they're permanently lost, this shows what a restore loses before it asks: {remedy}",
+    remedy: createRemedy('restore', '{cluster}', '--latest', '--onto', '{onto}'),
   },
   'firewall.follows':
     'if a new router puts {host} into another private network, private addresses count as admins there until the next apply',

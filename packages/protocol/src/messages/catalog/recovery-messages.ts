@@ -1,3 +1,4 @@
+import { createRemedy } from '../remedy.ts'
 import { type Catalog, NO_ACTION } from './definition.ts'
 
 /** Messages about the recovery from a loss of hosts, and about the requests that it interrupts. */
@@ -29,11 +30,12 @@ export const RECOVERY_MESSAGES = {
   },
   'finding.volumes-to-start-empty': {
     text: "the data of {claims} in {cluster} is lost, and has no backup, so its pods can't start: {reason}",
-    fix: "if the data won't come back, delete the claim and start it empty with drover volume restore {cluster} {names} --empty",
+    fix: "if the data won't come back, delete the claim and start it empty with {remedy}",
+    remedy: createRemedy('volume restore', '{cluster}', '{names}', '--empty'),
     condition: {
       type: 'BackupRecent',
       reason: 'VolumeLost',
-      command: 'drover volume restore {cluster} {names} --empty',
+      hasCommand: true,
     },
   },
 

@@ -1,3 +1,4 @@
+import { createRemedy } from '../remedy.ts'
 import { type Catalog, NO_ACTION } from './definition.ts'
 
 /** Messages about replacing certificates, tokens and keys. */
@@ -28,7 +29,8 @@ export const ROTATION_MESSAGES = {
   },
   'finding.rotate-away': {
     text: "{what} of {cluster} can't be replaced while a server isn't up and connected: {hosts}",
-    fix: "bring it back first; if it's permanently lost, run drover replace host HOST",
+    fix: "bring it back first; if it's permanently lost, run {remedy}",
+    remedy: createRemedy('replace host', '{without}'),
   },
   'finding.rotate-changing': {
     text: "{what} of {cluster} can't be replaced while something else is changing on its hosts: {hosts}",
@@ -46,29 +48,32 @@ export const ROTATION_MESSAGES = {
   // Certificates that expire or are outdated.
   'finding.old-issuer': {
     text: "port 6443 still shows a certificate that the current CA of cluster {cluster} hasn't signed, on {hosts}",
-    fix: 'run drover rotate certificates {cluster}',
+    fix: 'run {remedy}',
+    remedy: createRemedy('rotate', 'certificates', '{cluster}'),
     condition: {
       type: 'CertificatesValid',
       reason: 'CertificateOfOldCA',
-      command: 'drover rotate certificates {cluster}',
+      hasCommand: true,
     },
   },
   'finding.certificates-end': {
     text: 'certificates of k3s on {host} expire on {date} (hosts with less than 90 days left: {count}); k3s renews them only when it restarts',
-    fix: 'run drover rotate certificates {cluster}; drover get certificates shows which hosts need it. With upgrade.window in the spec, Drover does that automatically',
+    fix: 'run {remedy}; drover get certificates shows which hosts need it. With upgrade.window in the spec, Drover does that automatically',
+    remedy: createRemedy('rotate', 'certificates', '{cluster}'),
     condition: {
       type: 'CertificatesValid',
       reason: 'CertificateExpiring',
-      command: 'drover rotate certificates {cluster}',
+      hasCommand: true,
     },
   },
   'finding.certificates-expired': {
     text: 'a certificate of k3s on {host} in {cluster} expired on {date}; k3s renews it only when it restarts',
-    fix: 'run drover rotate certificates {cluster}',
+    fix: 'run {remedy}',
+    remedy: createRemedy('rotate', 'certificates', '{cluster}'),
     condition: {
       type: 'CertificatesValid',
       reason: 'CertificateExpired',
-      command: 'drover rotate certificates {cluster}',
+      hasCommand: true,
     },
   },
   'finding.certificates-renewed': {
@@ -77,12 +82,14 @@ export const ROTATION_MESSAGES = {
   },
   'finding.renewal-blocked': {
     text: "certificates of k3s on {host} expire on {date} (hosts with less than 90 days left: {count}), and Drover can't renew those of cluster {cluster} automatically: {why}",
-    fix: 'fix that, and Drover tries again in the upgrade window; or renew them now: drover rotate certificates {cluster}',
+    fix: 'fix that, and Drover tries again in the upgrade window; or renew them now: {remedy}',
+    remedy: createRemedy('rotate', 'certificates', '{cluster}'),
     condition: { type: 'CertificatesValid', reason: 'CertificateExpiring' },
   },
   'finding.ca-ends': {
     text: "a CA of cluster {cluster} expires on {date}; k3s doesn't renew it, and without it no host can connect",
-    fix: 'run drover rotate ca {cluster}',
-    condition: { type: 'CertificatesValid', reason: 'CAExpiring', command: 'drover rotate ca {cluster}' },
+    fix: 'run {remedy}',
+    remedy: createRemedy('rotate', 'ca', '{cluster}'),
+    condition: { type: 'CertificatesValid', reason: 'CAExpiring', hasCommand: true },
   },
 } satisfies Catalog

@@ -1,4 +1,5 @@
-import { type Catalog, NO_ACTION } from './definition.ts'
+import { APPLY } from '../remedy.ts'
+import { type Catalog, IF_HOST_IS_LOST, NO_ACTION } from './definition.ts'
 
 /** Messages about k3s upgrades, and about hosts that missed a run. */
 export const UPGRADE_MESSAGES = {
@@ -61,12 +62,14 @@ export const UPGRADE_MESSAGES = {
   },
   'finding.missed-turn': {
     text: '{host} was unreachable during a run, and missed changes to cluster {cluster} (k3s there: {have}; in the spec: {want})',
-    fix: 'turn it on, and Drover catches up there automatically; if it is permanently lost, run drover replace host {host}, or take it out of the spec and apply that',
+    fix: 'turn it on, and Drover catches up there automatically, or take it out of the spec and apply that',
+    ...IF_HOST_IS_LOST,
   },
   'finding.catch-up-blocked': {
     text: "{host} is back, but Drover can't automatically apply the changes that it missed in cluster {cluster}: {why}",
-    fix: 'run drover apply {cluster}, and approve the plan',
-    condition: { type: 'MatchesSpec', reason: 'CatchUpBlocked', command: 'drover apply {cluster}' },
+    fix: 'run {remedy}, and approve the plan',
+    remedy: APPLY,
+    condition: { type: 'MatchesSpec', reason: 'CatchUpBlocked', hasCommand: true },
   },
   'finding.etcd-first': {
     text: 'etcd in k3s {want} can bring back members that were removed under {have}, and the cluster would lose its quorum; {first} cleans them up first',

@@ -1,3 +1,4 @@
+import { createRemedy } from '../remedy.ts'
 import { type Catalog, NO_ACTION } from './definition.ts'
 
 /** Messages about backups and restores of volumes. */
@@ -54,21 +55,24 @@ export const VOLUME_MESSAGES = {
   },
   'finding.volume-backup-failed': {
     text: "{claims} in {cluster} can't be backed up ({last}): {reason}",
-    fix: 'fix that cause, then run drover volume backup {cluster}',
+    fix: 'fix that cause, then run {remedy}',
+    remedy: createRemedy('volume backup', '{cluster}'),
     condition: { type: 'BackupRecent', reason: 'VolumeBackupFailed' },
   },
   'finding.volumes-to-restore': {
     text: 'the data of {claims} in {cluster} is lost, and has a backup: {reason}',
-    fix: 'run drover volume restore {cluster} --lost',
+    fix: 'run {remedy}',
+    remedy: createRemedy('volume restore', '{cluster}', '--lost'),
     condition: {
       type: 'BackupRecent',
       reason: 'VolumeLost',
-      command: 'drover volume restore {cluster} --lost',
+      hasCommand: true,
     },
   },
   'finding.volume-shrunk': {
     text: '{claim} in {cluster} has shrunk: {change}. Its full backups are kept',
-    fix: 'if its disk is missing, mount it and run drover volume backup {cluster} {claim}. To get the data back: drover volume restore {cluster} {claim}. If the change is intended: drover volume accept {cluster} {claim}',
+    fix: 'if its disk is missing, mount it and run drover volume backup {cluster} {claim}. To get the data back: {remedy}. If the change is intended: drover volume accept {cluster} {claim}',
+    remedy: createRemedy('volume restore', '{cluster}', '{claim}'),
     condition: { type: 'BackupRecent', reason: 'VolumeShrunk' },
   },
   'finding.volume-backups-incomplete': {
@@ -78,7 +82,8 @@ export const VOLUME_MESSAGES = {
   },
   'finding.volumes-not-backed-up': {
     text: 'no backup has the current data of {claims} in {cluster}: {reason}',
-    fix: 'a first backup begins by itself, or now with drover volume backup {cluster}. Change any other cause, or list the claim in volumeBackups.exclude; drover get volumes {cluster} shows each claim',
+    fix: 'a first backup begins by itself, or now with {remedy}. Change any other cause, or list the claim in volumeBackups.exclude; drover get volumes {cluster} shows each claim',
+    remedy: createRemedy('volume backup', '{cluster}'),
     condition: { type: 'BackupRecent', reason: 'VolumeBackupFailed' },
   },
   'finding.volume-backups-end': {
@@ -95,7 +100,8 @@ export const VOLUME_MESSAGES = {
   },
   'finding.volume-recreated': {
     text: 'the claim {claim} in {cluster} was created again; backup {backup} is the newest of the earlier one',
-    fix: 'to get that data back, run drover volume restore {cluster} {claim} --backup {backup}',
+    fix: 'to get that data back, run {remedy}',
+    remedy: createRemedy('volume restore', '{cluster}', '{claim}', '--backup', '{backup}'),
   },
   'finding.volume-database': {
     text: '{claims} seems to hold a database ({database}), and a copy of its files while it runs may not restore',
@@ -206,7 +212,8 @@ export const VOLUME_MESSAGES = {
   },
   'finding.volume-prune-failed': {
     text: "the volume backups of {cluster} can't be checked, pruned or repaired: {reason}",
-    fix: 'fix that cause, then run drover backup verify {cluster}',
+    fix: 'fix that cause, then run {remedy}',
+    remedy: createRemedy('backup verify', '{cluster}'),
     condition: { type: 'BackupRestorable', reason: 'VolumePruneFailed' },
   },
   'finding.volume-work-stuck': {

@@ -1,4 +1,5 @@
-import type { Catalog } from './definition.ts'
+import { RESTORE_WITHOUT } from '../remedy.ts'
+import { type Catalog, IF_HOST_IS_LOST } from './definition.ts'
 
 /** Messages about what a run is waiting for, and what ends each wait (`*.ends`). */
 export const WAIT_MESSAGES = {
@@ -64,12 +65,16 @@ export const WAIT_MESSAGES = {
     'a restart now would leave {left} of {voters} voters, and it takes {quorum}; not voting: {others}',
   'wait.quorum.leave':
     'removing it now would leave {left} of {voters} voters, and it takes {quorum}; not voting: {others}',
-  'wait.leave.offline':
-    'its Drover agent is unreachable, and nothing else can uninstall k3s there: bring the host back, or add it to the spec again and apply; if it is permanently lost, cancel this run and use `drover replace host {host}`',
-  'wait.lost-quorum':
-    'etcd has lost its quorum: {voting} of {voters} voters respond, and every write takes {quorum}',
-  'wait.lost-quorum.ends':
-    'enough of these hosts are back. If they are permanently lost, restore the cluster: drover restore {cluster} --latest --without {without}',
+  'wait.leave.offline': {
+    text: 'its Drover agent is unreachable, and nothing else can uninstall k3s there: bring the host back, or add it to the spec again and apply',
+    ...IF_HOST_IS_LOST,
+  },
+  'wait.lost-quorum': "too few servers report a vote for etcd's quorum",
+  'wait.lost-quorum.ends': {
+    text: 'enough of these hosts are back',
+    orElse: '. If they are permanently lost, restore the cluster: {remedy}',
+    remedy: RESTORE_WITHOUT,
+  },
   'wait.quorum.ends': 'all other etcd members are voting',
   'wait.finding.ends': "that's fixed: {step}",
 } satisfies Catalog

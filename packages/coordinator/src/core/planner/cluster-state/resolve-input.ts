@@ -1,3 +1,4 @@
+import type { MemberList } from '../../quorum/judge-quorum.ts'
 import type { ClusterSpec, HostId, PlannerInput, RaftPosition, ResolvedConfig } from '@drover/protocol'
 
 /** The addresses of the coordinator's machine, and the port that hosts connect to. */
@@ -36,8 +37,8 @@ export type ResolveInput = Omit<PlannerInput, 'resolved'> & {
    * the whole cluster only if this field is set.
    */
   readonly etcdLogs?: Readonly<Record<HostId, RaftPosition | string>> | undefined
-  /** The size of etcd's own member list, if a voter reports one. */
-  readonly listedMembers?: number | undefined
+  /** The newest list of etcd's members that is known. */
+  readonly memberList?: MemberList | null
   /** Set if the cluster is restored onto its only server. */
   readonly isRestore?: true | undefined
   /**

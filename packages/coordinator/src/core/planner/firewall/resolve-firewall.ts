@@ -104,7 +104,10 @@ const resolveProbers = (
 ): Pick<ResolvedFirewall, 'witnesses' | 'operator'> => {
   const witnesses = adminProbersOf(input, nodes)
   const { operator } = input
-  const isAlone = witnesses.length === 0 && Object.keys(nodes.roles).length === 1
+  const connected = (Object.keys(nodes.roles) as HostId[]).filter(
+    (id) => input.view.hosts[id]?.online.value === true,
+  )
+  const isAlone = witnesses.length === 0 && connected.length <= 1
   if (!isAlone || operator === undefined || !isAdmin(input, [operator])) return { witnesses }
   const isHost = Object.values(input.view.hosts).some((host) => addressesOf(host).includes(operator))
   return isHost ? { witnesses } : { witnesses: ['operator'], operator }

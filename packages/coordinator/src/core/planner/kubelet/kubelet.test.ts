@@ -67,6 +67,14 @@ describe('the memory reserve', () => {
       nodes: [{ name: 'one' }],
     })
   })
+
+  it("is compared together with the user's own", () => {
+    const own = inputFor({ options: { 'kubelet-arg': ['kube-reserved=cpu=1,memory=3Gi'] } })
+    const drovers = inputFor({})
+    const { server } = drovers.resolved.memoryReserves[drovers.resolved.seed]
+    expect(DISPLACED_PODS_CHECK.params({ ...drovers, approved: own })).toBeNull()
+    expect(DISPLACED_PODS_CHECK.params({ ...own, approved: drovers })?.nodes[0].lessMb).toBe(3072 - server)
+  })
 })
 
 it.each([

@@ -32,6 +32,11 @@ export const chooseMemoryReserve = (memoryMb: number, runsCoordinator: boolean):
   return { server: reserveAs('server'), agent: reserveAs('agent'), eviction: Math.round(eviction) }
 }
 
+export const withheldMbOf = ({ memoryReserves, roles }: ResolvedConfig, id: HostId): number => {
+  const reserve = memoryReserves?.[id]
+  return reserve === undefined ? 0 : reserve[roles[id] ?? 'agent'] + reserve.eviction
+}
+
 const reserveOf = (
   input: ResolveInput,
   host: HostView | undefined,

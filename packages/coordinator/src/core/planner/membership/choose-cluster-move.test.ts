@@ -99,8 +99,10 @@ const chooseAfterDatabaseRestore = (moved: readonly string[], renumbered = NAMES
   const newNodes = renumbered.map(
     (name, at) => [hostIdOf(name), { ip: `10.0.7.${11 + at}`, iface: 'eth0' }] as const,
   )
+  const members = Array.from({ length: listedMembers }, () => ({ isLearner: false, isReached: true }))
+  const memberList = listedMembers === 0 ? null : { seenAt: NOW, incarnation: 2, members }
   return chooseClusterMove(
-    { ...input, previous, incarnation: 1, artifacts: previous.artifacts, etcdLogs, listedMembers },
+    { ...input, previous, incarnation: 1, artifacts: previous.artifacts, etcdLogs, memberList },
     { ...previous.node, ...Object.fromEntries(newNodes) },
     new Set(),
   )

@@ -12,6 +12,7 @@ import {
 import { serverIdsOf } from '../cluster-state/members.ts'
 import { hostNameOf } from '../cluster-state/names.ts'
 import type { ResolveInput } from '../cluster-state/resolve-input.ts'
+import { quorumInView } from '../cluster-state/planned-quorum.ts'
 import { finding } from '../finding.ts'
 import { membersToMoveTogether, newestIncarnationOf, unrecordedServersOf } from './members-to-move.ts'
 
@@ -22,11 +23,11 @@ export type ClusterMove = {
 }
 
 /** etcd may list servers that a restored database lacks, and that aren't in the plan's view either. */
-const countMembers = (input: ResolveInput, members: readonly HostId[]): number => {
-  const { previous, listedMembers = 0 } = input
-  const isRepeated = previous !== null && newestIncarnationOf({ ...input, previous }) > previous.incarnation
-  return Math.max(members.length, isRepeated ? listedMembers : 0)
-}
+const countMembers = (
+  { previous, view, memberList = null }: ResolveInput,
+  members: readonly HostId[],
+): number =>
+  Math.max(members.length, previous === null ? 0 : quorumInView(previous, view, memberList).voters.length)
 
 const refuseMinority = (
   input: ResolveInput,

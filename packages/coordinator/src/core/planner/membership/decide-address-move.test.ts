@@ -1,3 +1,4 @@
+import { quorumOf } from '@drover/protocol'
 import { expect, it } from 'vitest'
 import { decideAddressMove, type MoveCandidate, STABLE_ADDRESS_MS } from './decide-address-move.ts'
 
@@ -10,12 +11,15 @@ const STATES = [
   { movedForMs: STABLE_ADDRESS_MS, isVoting: true },
 ]
 
-const allClusters = ([role, ...rest]: readonly MoveCandidate['role'][]): MoveCandidate[][] =>
+type Member = MoveCandidate & { role: string; isVoting: boolean }
+
+const allClusters = ([role, ...rest]: readonly string[]): Member[][] =>
   role === undefined
     ? [[]]
-    : allClusters(rest).flatMap((others) =>
-        STATES.map((state) => [{ name: `${role}-${String(rest.length)}`, role, ...state }, ...others]),
-      )
+    : allClusters(rest).flatMap((others) => {
+        const name = `${role}-${String(rest.length)}`
+        return STATES.map((state) => [{ id: name, name, role, ...state }, ...others])
+      })
 
 it.each([1, 2, 3, 5])(
   'with %i servers, hosts move exactly when all are stable and a majority stays',
@@ -28,12 +32,17 @@ it.each([1, 2, 3, 5])(
       const stable = members
         .filter(({ movedForMs }) => movedForMs === STABLE_ADDRESS_MS)
         .map(({ name }) => name)
-      expect(decideAddressMove(members, true)).toEqual(isWaiting || staying.length * 2 <= count ? [] : stable)
+      const voters = members
+        .filter(({ role }) => role === 'server')
+        .map(({ id, isVoting }) => ({ host: id, standing: isVoting ? 'voting' : 'waiting' }))
+      expect(decideAddressMove(members, { voters, needed: quorumOf(count) })).toEqual(
+        isWaiting || staying.length * 2 <= count ? [] : stable,
+      )
     }
   },
 )
 
 it('the only server moves without a quorum if it is on SQLite', () => {
   const server = { name: 'one', role: 'server', movedForMs: STABLE_ADDRESS_MS, isVoting: false } as const
-  expect(decideAddressMove([server], false)).toEqual(['one'])
+  expect(decideAddressMove([server], null)).toEqual(['one'])
 })

@@ -2,30 +2,33 @@
 import { type HostId, type HostView, nodeIpFromConfig, quorumOf, type ResolvedConfig } from '@drover/protocol'
 import { hasLostData, isDropInChanged, isFirstServerBehindMove } from '../cluster-state/host-state.ts'
 import { serverIdsOf } from '../cluster-state/members.ts'
-import { membershipOf } from '../cluster-state/membership.ts'
+import { quorumInView } from '../cluster-state/planned-quorum.ts'
 import type { ResolveInput } from '../cluster-state/resolve-input.ts'
-import { hasBeenRemoved } from '../cluster-state/unrecorded-replacements.ts'
+import { isQuorumMoving } from '../../quorum/judge-quorum.ts'
 
-type Input = Pick<ResolveInput, 'now' | 'view' | 'open'> & { readonly previous: ResolvedConfig }
+type Input = Pick<ResolveInput, 'view' | 'memberList'> & { readonly previous: ResolvedConfig }
 
 export const newestIncarnationOf = ({ previous, view }: Input): number =>
   Math.max(...serverIdsOf(previous.roles).map((id) => view.hosts[id]?.own.claim?.incarnation ?? 0))
 
 /**
- * Returns the servers that may be members of the newest etcd cluster. Including a learner is harmless,
- * because any majority of the returned servers still overlaps every etcd quorum.
+ * Returns the servers that may be members of the newest etcd cluster. Including a learner is harmless, and so
+ * is a list that lacks the last join: any majority of the returned servers still overlaps every etcd quorum.
  */
 const etcdMembersOf = (input: Input): readonly HostId[] => {
   const { previous, view } = input
   const servers = serverIdsOf(previous.roles)
   const incarnationOf = (id: HostId): number | undefined => view.hosts[id]?.own.claim?.incarnation
   const newest = newestIncarnationOf(input)
+  const { listedAt, voters } = quorumInView(previous, view, input.memberList ?? null)
+  const hasData = (host: HostView): boolean =>
+    host.own.k3s?.datastore === 'etcd' || hasLostData({ resolved: previous }, host)
+  const mayBeListed = (id: HostId): boolean =>
+    listedAt === null ? (incarnationOf(id) ?? newest) === newest : voters.some(({ host }) => host === id)
   return servers.filter((id) => {
     const host = view.hosts[id]
-    return host?.online.value !== true
-      ? (incarnationOf(id) ?? newest) === newest
-      : incarnationOf(id) === newest &&
-          (host.own.k3s?.datastore === 'etcd' || hasLostData({ resolved: previous }, host))
+    if (host === undefined) return mayBeListed(id)
+    return (incarnationOf(id) === newest && hasData(host)) || (!host.online.value && mayBeListed(id))
   })
 }
 
@@ -51,12 +54,16 @@ const mayRepeatMove = (
   return moved.length > 0 && Math.max(moved.length, members.length) >= quorumOf(servers.length)
 }
 
-const isOfflineWithoutData = ({ online, own }: HostView): boolean =>
-  !online.value && own.k3s?.datastore !== 'etcd'
+const configuredIpOf = (host: HostView): string | null =>
+  isDropInChanged(host) ? null : nodeIpFromConfig(host.own.config?.text ?? '')
 
-/** While etcd is down, nobody can tell whether such a server has a vote. */
-const isJoiningOrLeaving = ({ previous, view }: Input, id: HostId): boolean =>
-  view.hosts[id]?.own.k3s?.wasActive === false || previous.leaving?.includes(id) === true
+/** Prefers the address in the host's own config, because the database may predate an earlier move. */
+const getsNewAddress = ({ previous, view }: Input, node: ResolvedConfig['node'], id: HostId): boolean => {
+  const host = view.hosts[id]
+  // A server whose data was set aside has no member at the address that is left in its config.
+  if (host === undefined || (!host.online.value && host.own.k3s?.datastore !== 'etcd')) return false
+  return (configuredIpOf(host) ?? previous.node[id]?.ip) !== node[id]?.ip
+}
 
 /** Returns etcd's members if those that keep their address have no quorum, and otherwise null. */
 export const membersToMoveTogether = (
@@ -69,25 +76,10 @@ export const membersToMoveTogether = (
   if (isMoveUnfinished(input)) return members
   // An incarnation that only some servers report is never adopted, so the move is repeated.
   if (isIncarnationDisputed(input, members)) return mayRepeatMove(previous, node, members) ? members : null
-  const staying = members.filter((id) => {
-    const host = view.hosts[id]
-    // A server whose data was set aside has no member at the address that is left in its config.
-    if (host === undefined || isOfflineWithoutData(host)) return true
-    // Prefer the address in the host's own config, because the coordinator's database may predate an earlier
-    // move.
-    const configured = isDropInChanged(host) ? null : nodeIpFromConfig(host.own.config?.text ?? '')
-    return (configured ?? previous.node[id]?.ip) === node[id]?.ip
-  })
-  if (staying.length === members.length) return null
-  // A server whose Drover agent is disconnected still counts, as long as some server that keeps its address
-  // votes.
-  const isVoting = staying.some((id) => membershipOf({ ...input, resolved: previous }, id) === 'voter')
-  const left = staying.filter((id) =>
-    view.hosts[id]?.online.value === true
-      ? isVoting || !isJoiningOrLeaving(input, id)
-      : isVoting && !hasBeenRemoved(view.hosts[id]),
-  )
-  return left.length < quorumOf(members.length) ? members : null
+  const quorum = quorumInView(previous, view, input.memberList ?? null)
+  return isQuorumMoving(quorum, ({ host }) => host !== undefined && getsNewAddress(input, node, host))
+    ? members
+    : null
 }
 
 /**

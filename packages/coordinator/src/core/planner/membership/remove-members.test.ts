@@ -102,7 +102,7 @@ describe('removing a server', () => {
     expect([removalSteps(input), waits(input)]).toEqual([
       [],
       [
-        'three: its Drover agent is unreachable, and nothing else can uninstall k3s there: bring the host back, or add it to the spec again and apply; if it is permanently lost, cancel this run and use `drover replace host three`',
+        'three: its Drover agent is unreachable, and nothing else can uninstall k3s there: bring the host back, or add it to the spec again and apply; if three is permanently lost, run drover replace host three',
       ],
     ])
   })

@@ -59,6 +59,7 @@ export const checkRotation = (
       what: formatMessage(createMessage(name)),
       cluster: input.spec.cluster,
       hosts: hosts.join(', '),
+      without: hosts.join(' '),
     }
     return [finding('fatal', createMessage(code, args), idsOf(members))]
   }

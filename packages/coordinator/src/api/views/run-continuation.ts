@@ -1,0 +1,34 @@
+import type { RunResponse } from '@drover/protocol'
+import { fillAdvice } from '@drover/protocol/health'
+import { claimNameOf } from '@drover/protocol/volumes'
+import { volumeRestoreRequestOf } from '../../core/planner/restore/restore-volumes.ts'
+import { continuationOf } from '../../core/run/continuation.ts'
+import type { Context } from '../../fleet/context.ts'
+import type { FleetState } from '../../fleet/state/fleet-state.ts'
+import { hostNameOf } from '../../fleet/state/host-name.ts'
+import { openRequests } from '../../fleet/state/queries.ts'
+import { createAdviser } from '../../health/advice.ts'
+import type { RunRow } from '../../store/runs.ts'
+
+const outdatedMoveOf = (state: FleetState, { cluster, orders }: RunResponse) => {
+  if (!orders.some(({ code }) => code === 'volume.outdated')) return undefined
+  const { volumes = [] } = volumeRestoreRequestOf({ requests: openRequests(state, cluster) })?.params ?? {}
+  const [first] = volumes
+  return (
+    first && { claims: volumes.map(({ claim }) => claimNameOf(claim)), host: hostNameOf(state, first.host) }
+  )
+}
+
+/** Says how a cluster's last run continues, if it has stopped. */
+export const continuationView = (
+  { state, now }: Pick<Context, 'state' | 'now'>,
+  run: RunRow,
+  view: RunResponse,
+): Pick<RunResponse, 'continueWith'> => {
+  const cluster = state.clusters.get(run.cluster)
+  if (view.said === null || cluster === undefined || state.runs.get(run.cluster)?.id !== run.id) return {}
+  const waits = view.waits.map(({ reason }) => reason.code)
+  const remedy = continuationOf(run, { waits, outdatedMove: outdatedMoveOf(state, view) })
+  const trial = createAdviser(state, cluster, now()).tryRemedy(remedy)
+  return { continueWith: fillAdvice('{remedy}', { remedy }, trial) }
+}

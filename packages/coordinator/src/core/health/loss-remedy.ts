@@ -1,0 +1,72 @@
+// Chooses the one command for a cluster whose unreachable hosts never return.
+import type { HostId, Role } from '@drover/protocol'
+import { createRemedy, type Remedy } from '@drover/protocol/health'
+import { canRegainQuorum, countVoters, type Quorum } from '../quorum/judge-quorum.ts'
+
+export type Absence = {
+  readonly cluster: string
+  readonly quorum: Quorum
+  readonly members: readonly {
+    readonly id: HostId
+    readonly name: string
+    readonly role: Role
+    /** `away`: it may be reconnecting or rebooting, or the other hosts see its k3s run. */
+    readonly presence: 'connected' | 'away' | 'lost'
+    readonly hasMoved: boolean
+  }[]
+  /** A template's box is replaced only by a host that the user names. */
+  readonly isBox: boolean
+  readonly hasSnapshot: () => boolean
+}
+
+export type LossRemedy = { readonly hosts: readonly string[]; readonly remedy: Remedy }
+
+/** More agents than this share a cause, such as a switch. */
+const MAX_AGENTS = 5
+
+export const namesWhere = (
+  { members }: Absence,
+  role: Role,
+  ...presences: readonly Absence['members'][number]['presence'][]
+): readonly string[] =>
+  members.filter((one) => one.role === role && presences.includes(one.presence)).map(({ name }) => name)
+
+const replace = (hosts: readonly string[], ...options: readonly string[]): LossRemedy => ({
+  hosts,
+  remedy: createRemedy('replace host', ...hosts, ...options),
+})
+
+/** A replacement needs the API, unless its plan also moves servers to their new addresses. */
+export const canReplaceWithQuorum = ({ quorum }: Absence): boolean =>
+  quorum.state === 'held' || (canRegainQuorum(quorum) && countVoters(quorum, 'moved') > 0)
+
+/** A restore in place needs a voter at its address. A server at a new one can only start as a new host would. */
+const restoreWithout = ({ cluster, members, quorum }: Absence, hosts: readonly string[]): LossRemedy => {
+  const servers = members.filter(({ role, presence }) => role === 'server' && presence === 'connected')
+  const restore = (...options: readonly string[]): LossRemedy => ({
+    hosts,
+    remedy: createRemedy('restore', cluster, '--latest', ...options),
+  })
+  if (servers.some(({ id, hasMoved }) => !hasMoved && quorum.voters.some(({ host }) => host === id)))
+    return restore('--without', ...hosts)
+  const moved = servers.find(({ hasMoved }) => hasMoved)
+  if (moved !== undefined) return restore('--onto', moved.name)
+  return servers.length === 0 ? replace(hosts) : restore('--without', ...hosts)
+}
+
+/** Returns the command that gives the lost servers up, together with the writes since the last snapshot. */
+export const remedyWithoutQuorum = (absence: Absence): LossRemedy | null => {
+  const hosts = namesWhere(absence, 'server', 'lost')
+  if (hosts.length === 0 || namesWhere(absence, 'server', 'away').length > 0) return null
+  if (absence.isBox) return replace(hosts, '--with', 'HOST')
+  return absence.hasSnapshot() ? restoreWithout(absence, hosts) : null
+}
+
+/** Returns null if no host is lost, or no such command would be accepted now. Servers come first. */
+export const remedyForLoss = (absence: Absence): LossRemedy | null => {
+  if (!canRegainQuorum(absence.quorum)) return remedyWithoutQuorum(absence)
+  const servers = namesWhere(absence, 'server', 'lost')
+  const agents = namesWhere(absence, 'agent', 'lost')
+  const hosts = servers.length > 0 ? servers : agents.slice(0, agents.length > MAX_AGENTS ? 1 : undefined)
+  return hosts.length > 0 && canReplaceWithQuorum(absence) ? replace(hosts) : null
+}

@@ -1,0 +1,155 @@
+// Decides whether a cluster would accept a remedy now, and what must come first otherwise.
+import { formatNameList, type Run } from '@drover/protocol'
+import {
+  createRemedy,
+  formatRemedies,
+  type Remedy,
+  type RemedyKind,
+  type RemedyTrial,
+} from '@drover/protocol/health'
+import { canRegainQuorum } from '../quorum/judge-quorum.ts'
+import {
+  type Activity,
+  isChangingHosts,
+  isPoweredDown,
+  mayGoAheadDuring,
+  type Work,
+} from '../run/activity.ts'
+import { appliesSpec, goesBeforeRecovery, type RunKind } from '../run/purpose.ts'
+import { canRetryRun, hasRunStopped } from '../run/run.ts'
+import {
+  type Absence,
+  canReplaceWithQuorum,
+  namesWhere,
+  remedyForLoss,
+  remedyWithoutQuorum,
+} from './loss-remedy.ts'
+
+/** What decides whether a cluster accepts a command now. The costly parts are computed only when needed. */
+export type ClusterWork = Absence & {
+  readonly run: (Pick<Run, 'id' | 'state'> & { readonly kind: RunKind }) | undefined
+  readonly activity: Activity
+  /** Whether hosts still lack a part of the spec, which keeps a rotation from starting. */
+  readonly hasPendingChange: () => boolean
+  readonly isDefragHeld: () => boolean
+  /** The fix of the error for which the planner would refuse the approved spec. */
+  readonly findSpecObstacle: () => string | undefined
+}
+
+type Rule = {
+  /** Returns the command that does the remedy's job now, or what a person must do first. */
+  readonly adapt?: (remedy: Remedy, work: ClusterWork) => Remedy | string
+  /** Returns the commands that clear the cluster's run out of its way. */
+  readonly after?: (work: ClusterWork) => readonly Remedy[]
+}
+
+/** A run that only waits may be waiting for the very hosts that are lost, and would never end. */
+const afterRunThatHolds =
+  (kind: Work) =>
+  ({ run, activity }: ClusterWork): readonly Remedy[] => {
+    if (run === undefined || mayGoAheadDuring(kind, activity) || isPoweredDown(activity)) return []
+    const isStuck = activity === 'waiting' || activity === 'stalled'
+    // Resuming a run that is in progress changes nothing.
+    return [isStuck ? createRemedy('cancel', run.id) : createRemedy('resume', run.id, '--wait')]
+  }
+
+const afterRun = afterRunThatHolds('operation')
+
+/** Without a quorum, no run gets any further. */
+const insteadOfRun = (work: ClusterWork): readonly Remedy[] =>
+  afterRun(
+    work.run?.state.kind === 'waiting' && work.activity === 'working'
+      ? { ...work, activity: 'waiting' }
+      : work,
+  )
+
+const afterSpec = (work: ClusterWork): readonly Remedy[] => {
+  if (!work.hasPendingChange()) return afterRun(work)
+  const { run, cluster } = work
+  const apply = createRemedy('apply', cluster, '--wait')
+  if (run === undefined || run.state.kind === 'done' || hasRunStopped(run)) return [apply]
+  return [createRemedy('resume', run.id, '--wait'), ...(appliesSpec(run.kind) ? [] : [apply])]
+}
+
+/** Maintenance replaces a stopped run, except a restore or a deletion that nobody has cancelled. */
+const afterRestore = (work: ClusterWork): readonly Remedy[] => {
+  const { run } = work
+  if (run === undefined || !canRetryRun(run) || run.state.kind === 'cancelled') return afterRun(work)
+  return run.kind === 'restore' || run.kind === 'delete-cluster'
+    ? [createRemedy('retry', run.id, '--wait')]
+    : []
+}
+
+const bringBackApi = ({ cluster }: ClusterWork): string => `bring the API of ${cluster} back`
+const bringBack = (hosts: readonly string[]): string => `bring ${formatNameList(hosts)} back`
+
+/** A run that has interrupted the API brings it back by itself. */
+const needsApi = (remedy: Remedy, work: ClusterWork): Remedy | string =>
+  work.quorum.state === 'held' || isChangingHosts(work.activity) ? remedy : bringBackApi(work)
+
+const needsAllServers = (remedy: Remedy, work: ClusterWork): Remedy | string => {
+  const lost = namesWhere(work, 'server', 'lost')
+  return lost.length > 0 ? bringBack(lost) : needsApi(remedy, work)
+}
+
+const needsServer = (remedy: Remedy, work: ClusterWork): Remedy | string =>
+  namesWhere(work, 'server', 'connected').length > 0 ? remedy : bringBackApi(work)
+
+/** Lost servers are given up together, and only a snapshot can replace a majority. */
+const adaptReplacement = (remedy: Remedy, work: ClusterWork): Remedy | string => {
+  const [name = '', ...rest] = remedy.args
+  const host = work.members.find((member) => member.name === name)
+  if (host?.presence !== 'lost') return `wait until ${name} counts as lost`
+  if (host.role === 'agent') return canReplaceWithQuorum(work) ? remedy : bringBackApi(work)
+  const loss = remedyForLoss(work)
+  if (loss === null) return bringBackApi(work)
+  return rest.includes('--with') ? createRemedy('replace host', ...loss.hosts, ...rest) : loss.remedy
+}
+
+const adaptRestore = (remedy: Remedy, work: ClusterWork): Remedy | string => {
+  const away = namesWhere(work, 'server', 'away', 'lost')
+  const isNeeded = !canRegainQuorum(work.quorum) || remedy.args.includes('--onto')
+  if (isNeeded && away.length > 0) return remedyWithoutQuorum(work)?.remedy ?? bringBack(away)
+  if (remedy.args.includes('--without')) return bringBackApi(work)
+  return away.length === 0 ? remedy : createRemedy('restore', ...remedy.args, '--without', ...away)
+}
+
+const adaptApply = (remedy: Remedy, work: ClusterWork): Remedy | string => {
+  const lost = namesWhere(work, 'server', 'lost')
+  if (lost.length > 0 && !canRegainQuorum(work.quorum)) return bringBack(lost)
+  // What would stop a plan in the middle of a run is gone when the run ends.
+  return (isChangingHosts(work.activity) ? undefined : work.findSpecObstacle()) ?? remedy
+}
+
+const RULES: Readonly<Record<RemedyKind, Rule>> = {
+  apply: { adapt: adaptApply },
+  'backup verify': { adapt: needsServer, after: afterRunThatHolds('drill') },
+  cancel: {},
+  'etcd defrag': { after: (work) => (work.isDefragHeld() ? afterRunThatHolds('defragmentation')(work) : []) },
+  reboot: { adapt: needsAllServers, after: afterRestore },
+  'replace host': {
+    adapt: adaptReplacement,
+    after: (work) => (goesBeforeRecovery(work.run?.kind) ? insteadOfRun(work) : []),
+  },
+  restore: { adapt: adaptRestore, after: insteadOfRun },
+  resume: {},
+  retry: {},
+  rotate: { adapt: needsAllServers, after: afterSpec },
+  'snapshot create': { adapt: needsApi },
+  'volume backup': { adapt: needsApi, after: afterRunThatHolds('volume-backup') },
+  'volume move': { adapt: needsApi },
+  'volume restore': { adapt: needsApi, after: afterRun },
+}
+
+export const tryRemedy = (remedy: Remedy, work: ClusterWork): RemedyTrial => {
+  const adapted = RULES[remedy.kind].adapt?.(remedy, work) ?? remedy
+  if (typeof adapted === 'string') return { obstacle: adapted }
+  const first = RULES[adapted.kind].after?.(work) ?? []
+  return {
+    ...(adapted !== remedy && { remedy: formatRemedies([adapted]) }),
+    ...(first.length > 0 && {
+      prerequisite: formatRemedies(first),
+      prerequisiteOf: `drover ${adapted.kind} `,
+    }),
+  }
+}

@@ -1,0 +1,134 @@
+// Judges a cluster's quorum, for everything that describes it or chooses a remedy. The planner's invariants and
+// the Drover agent count for themselves, so that a mistake here can't make a step unsafe.
+import { type HostId, quorumOf, type Time } from '@drover/protocol'
+
+export type ServerReport = {
+  readonly id: HostId
+  /**
+   * `offline`: it has no fresh report. `down`: its k3s is stopped, or fails for a reason of its own.
+   * `starting`: its k3s runs and doesn't vote, or exits because it finds no quorum.
+   */
+  readonly k3s: 'offline' | 'down' | 'starting' | 'voting'
+  /** The incarnation of its data, or null if it has none. */
+  readonly incarnation: number | null
+  readonly hasMoved: boolean
+  readonly change: 'joining' | 'leaving' | null
+}
+
+/** etcd's member list, as a voter reported it. */
+export type MemberList = {
+  readonly seenAt: Time
+  readonly incarnation: number
+  readonly members: readonly {
+    /** Undefined if it is none of the cluster's servers, as after the restore of an older database. */
+    readonly host: HostId | undefined
+    readonly isLearner: boolean
+    /** A server that votes now has a connection to it. */
+    readonly isReached: boolean
+  }[]
+}
+
+/**
+ * - `waiting`: it would vote if enough others did.
+ * - `silent`: neither the coordinator nor a voter hears from it, so it may be running.
+ * - `old-data`: its data predates the cluster's last restore or move.
+ */
+export type Standing = 'voting' | 'waiting' | 'down' | 'silent' | 'moved' | 'joining' | 'leaving' | 'old-data'
+
+export type Voter = { readonly host: HostId | undefined; readonly standing: Standing }
+
+export type Quorum = {
+  /** `unknown`: the silent voters could have a quorum among themselves, and no other server could tell. */
+  readonly state: 'held' | 'lost' | 'unknown'
+  readonly standings: ReadonlyMap<HostId, Standing>
+  readonly voters: readonly Voter[]
+  readonly needed: number
+  readonly voting: number
+  /** The voters that vote, or only wait for the others. */
+  readonly left: number
+  /** When etcd last listed its members. Null if the voters are the servers that have run with its data. */
+  readonly listedAt: Time | null
+}
+
+const standingOf = (server: ServerReport, listed: MemberList['members'][number] | undefined): Standing => {
+  if (server.k3s === 'voting') return 'voting'
+  if (server.k3s === 'offline') return listed?.isReached === true ? 'voting' : 'silent'
+  if (server.hasMoved) return 'moved'
+  // Only the list can say whether such a server has a vote.
+  if (server.change !== null && listed?.isLearner !== false) return server.change
+  return server.k3s === 'down' ? 'down' : 'waiting'
+}
+
+/** Without a list, a server counts once it has run. The stored report of an offline one may predate that. */
+const mayHaveVote = ({ k3s, incarnation, change }: ServerReport, current: number): boolean =>
+  incarnation === null
+    ? k3s === 'offline' && current > 0
+    : incarnation === current && (change !== 'joining' || k3s === 'voting')
+
+export const countVoters = ({ voters }: Pick<Quorum, 'voters'>, ...standings: readonly Standing[]): number =>
+  voters.filter(({ standing }) => standings.includes(standing)).length
+
+const stateOf = (voters: readonly Voter[], hasLeader: boolean): Quorum['state'] => {
+  const needed = quorumOf(voters.length)
+  const count = (...standings: readonly Standing[]): number => countVoters({ voters }, ...standings)
+  // A voter's report may be a few seconds older than another server's news that it is down.
+  if (hasLeader && voters.length - count('down', 'moved') >= needed) return 'held'
+  return count('silent') >= needed && count('waiting') === 0 ? 'unknown' : 'lost'
+}
+
+/** `known` is the newest list. On SQLite there is none, and the server is the only voter. */
+export const judgeQuorum = (servers: readonly ServerReport[], known: MemberList | null): Quorum => {
+  const incarnation = Math.max(0, ...servers.map((server) => server.incarnation ?? 0))
+  const list = known !== null && known.incarnation >= incarnation ? known : null
+  const standings = new Map(
+    servers.map((server): [HostId, Standing] => {
+      const listed = list?.members.find(({ host }) => host === server.id)
+      return [
+        server.id,
+        (server.incarnation ?? incarnation) < incarnation ? 'old-data' : standingOf(server, listed),
+      ]
+    }),
+  )
+  const members =
+    list?.members.filter(({ isLearner }) => !isLearner) ??
+    servers
+      .filter((server) => mayHaveVote(server, incarnation))
+      .map(({ id }) => ({ host: id, isReached: false }))
+  const voters = members.map(({ host, isReached }): Voter => ({
+    host,
+    standing: (host && standings.get(host)) ?? (isReached ? 'voting' : 'silent'),
+  }))
+  const state = stateOf(voters, countVoters({ voters }, 'voting') > 0)
+  const needed = quorumOf(voters.length)
+  // A leader proves a quorum, even if old Drover agents don't report who is in it.
+  const proved = state === 'held' ? needed : 0
+  return {
+    state,
+    standings,
+    voters,
+    needed,
+    voting: Math.max(proved, countVoters({ voters }, 'voting')),
+    left: Math.max(proved, countVoters({ voters }, 'voting', 'waiting')),
+    listedAt: list?.seenAt ?? null,
+  }
+}
+
+/**
+ * Whether a quorum is possible without the silent servers. Otherwise only they, or a snapshot, can bring it
+ * back.
+ */
+export const canRegainQuorum = (quorum: Quorum): boolean =>
+  quorum.state === 'held' || quorum.voters.length - countVoters(quorum, 'silent') >= quorum.needed
+
+/**
+ * Whether too few voters are known to keep their address for a quorum. While there is one, a silent voter
+ * counts. If the quorum is unknown, a move is refused, because it needs the logs of a majority.
+ */
+export const isQuorumMoving = (
+  { state, voters, needed }: Quorum,
+  isMoving: (voter: Voter) => boolean = ({ standing }) => standing === 'moved',
+): boolean => {
+  const doubtful: readonly Standing[] = state === 'held' ? [] : ['silent', 'joining', 'leaving']
+  const staying = voters.filter((voter) => !isMoving(voter) && !doubtful.includes(voter.standing))
+  return voters.some(isMoving) && staying.length < needed
+}

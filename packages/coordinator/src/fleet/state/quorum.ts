@@ -1,0 +1,113 @@
+// Collects what a cluster's quorum is judged by.
+import {
+  DEFAULT_REPORTED_FACTS,
+  type EtcdFact,
+  type HostId,
+  isK3sRunning,
+  isVotingByOwnReport,
+  type ReportedFacts,
+  type Time,
+} from '@drover/protocol'
+import {
+  judgeQuorum,
+  type MemberList,
+  type Quorum,
+  type ServerReport,
+} from '../../core/quorum/judge-quorum.ts'
+import { SYMPTOMS_OF_LOST_QUORUM } from '../../core/health/quorum.ts'
+import { hasFreshReport } from '../../core/planner/cluster-state/freshness.ts'
+import type { ClusterRow } from '../../store/clusters.ts'
+import type { HostRow } from '../../store/hosts.ts'
+import { isPeerAt, serverNamedLike } from './etcd-member-list.ts'
+import { type EtcdReport, etcdReportsOf, isCurrentVoter, isReachableByEtcdPeers } from './etcd-reports.ts'
+import { defineFeatureState, deleteKey } from './feature-state.ts'
+import type { FleetState } from './fleet-state.ts'
+import { hasNewNodeAddress } from './new-addresses.ts'
+import { isHostOnline, serverIdsIn } from './queries.ts'
+
+type ReportedMember = NonNullable<EtcdFact['members']>[number]
+type ReportedList = Omit<MemberList, 'members'> & { readonly members: readonly ReportedMember[] }
+
+export type KnownMemberList = Omit<MemberList, 'members'> & {
+  readonly members: readonly (MemberList['members'][number] & ReportedMember)[]
+}
+
+/** k3s exits without a quorum, and its server then reports no list. */
+const lastListsOf = defineFeatureState(() => new Map<string, ReportedList>(), { onClusterDeleted: deleteKey })
+
+const listIn = ({ host, etcd: { members }, seenAt }: EtcdReport): readonly ReportedList[] =>
+  members === null ? [] : [{ members, seenAt, incarnation: host.facts?.value.facts.claim?.incarnation ?? 0 }]
+
+const newestListOf = (state: FleetState, { name }: ClusterRow, reports: readonly EtcdReport[]) => {
+  const ofVoters = reports.filter(({ etcd }) => isVotingByOwnReport(etcd))
+  const last = lastListsOf(state).get(name)
+  // The first list of the newest incarnation wins.
+  const [newest] = [
+    ...reports.filter(isCurrentVoter).flatMap(listIn),
+    ...[...ofVoters.flatMap(listIn), ...(last ? [last] : [])].toSorted((a, b) => b.seenAt - a.seenAt),
+    ...reports.flatMap(listIn),
+  ].toSorted((a, b) => b.incarnation - a.incarnation)
+  if (newest !== undefined) lastListsOf(state).set(name, newest)
+  return newest
+}
+
+/** Returns the newest member list that a server has reported, or null. */
+export const knownMemberListOf = (
+  state: FleetState,
+  cluster: ClusterRow,
+  now: Time,
+): KnownMemberList | null => {
+  const { resolved } = cluster
+  const reports = etcdReportsOf(state, cluster, now)
+  const list = newestListOf(state, cluster, reports)
+  const hostOf = ({ id, name, peer }: ReportedMember): HostId | undefined => {
+    const owner = reports.find(({ etcd }) => etcd.id === id)?.host.id
+    const server =
+      serverNamedLike(state, resolved, name) ??
+      serverIdsIn(resolved.roles).find((one) => isPeerAt(peer, resolved.node[one]?.ip))
+    // A server that reports another ID has joined again, so the member is no longer its own.
+    return owner ?? (reports.some(({ host }) => host.id === server) ? undefined : server)
+  }
+  if (list === undefined) return null
+  const members = list.members.map((member) => ({
+    ...member,
+    host: hostOf(member),
+    isLearner: member.learner,
+    isReached: isReachableByEtcdPeers(reports, member.id) === true,
+  }))
+  return { ...list, members }
+}
+
+const k3sStateOf = ({ k3s, etcd, health }: ReportedFacts): ServerReport['k3s'] => {
+  const { status, reason = '' } = health?.k3s ?? {}
+  // A k3s that keeps exiting may vote for a moment after each start.
+  if (status === 'failed') return SYMPTOMS_OF_LOST_QUORUM.has(reason) ? 'starting' : 'down'
+  if (k3s?.datastore === 'sqlite' ? k3s.state === 'active' : isVotingByOwnReport(etcd)) return 'voting'
+  return isK3sRunning(k3s) ? 'starting' : 'down'
+}
+
+const incarnationOf = ({ k3s, claim }: ReportedFacts): number | null =>
+  k3s?.role === 'server' ? (claim ?? k3s).incarnation : null
+
+const reportOf = (host: HostRow, resolved: ClusterRow['resolved'], isFresh: boolean): ServerReport => {
+  const facts = host.facts?.value.facts ?? DEFAULT_REPORTED_FACTS
+  const change = facts.k3s?.wasActive === true ? null : 'joining'
+  return {
+    id: host.id,
+    k3s: isFresh ? k3sStateOf(facts) : 'offline',
+    incarnation: incarnationOf(facts),
+    hasMoved: hasNewNodeAddress(resolved, host),
+    change: (resolved.leaving ?? []).includes(host.id) ? 'leaving' : change,
+  }
+}
+
+export const quorumOfCluster = (state: FleetState, cluster: ClusterRow, now: Time): Quorum => {
+  const { resolved } = cluster
+  const isFresh = (host: HostRow): boolean =>
+    host.facts !== null && isHostOnline(state, host) && hasFreshReport(host.facts, now)
+  const servers = serverIdsIn(resolved.roles).flatMap((id) => state.hosts.get(id) ?? [])
+  return judgeQuorum(
+    servers.map((host) => reportOf(host, resolved, isFresh(host))),
+    knownMemberListOf(state, cluster, now),
+  )
+}
