@@ -1,22 +1,14 @@
-import { flushHostReportsTask } from '../../../packages/coordinator/src/fleet/host-reports.ts'
 import { appliesSpec } from '../../../packages/coordinator/src/core/run/purpose.ts'
 import { readRecipients } from '../../../packages/coordinator/src/store/backups/recovery-keys.ts'
-import {
-  copyDatabaseManually,
-  restartCoordinatorWith,
-  restoreDatabaseBackup,
-} from '../coordinator/restore-backup.ts'
+import { restartCoordinatorWith } from '../coordinator/restore-backup.ts'
 import { changeIn } from './promises.ts'
-import { CLUSTERS, HOUR, MINUTE, nextPatchOf } from './specs.ts'
-import { type Action, all, machineOf, type Turn } from './turn.ts'
+import { CLUSTERS, HOUR, MINUTE, nextPatchOf, type SpecChoices } from './specs.ts'
+import { type Action, all, machineOf, runForAWhile, type Turn } from './turn.ts'
 import { LIFE_EVENTS } from './life-events.ts'
-import { readRuns } from '../../../packages/coordinator/src/store/runs.ts'
-import { RECOVERY_EVENTS } from './recovery-events.ts'
+import { addMachine, RECOVERY_EVENTS } from './recovery-events.ts'
+import { REQUEST_EVENTS } from './request-events.ts'
 
-const planWith = async (
-  { site, memory, cluster }: Turn,
-  choices: { readonly version?: string },
-): Promise<void> => {
+const planWith = async ({ site, memory, cluster }: Turn, choices: Partial<SpecChoices>): Promise<void> => {
   const change = (memory.counter += 1)
   const secret = memory.secrets.get(cluster) ?? null
   const { json, status } = await site.api(`POST /api/v1/clusters/${cluster}/forecast`, {
@@ -121,18 +113,23 @@ const loseHost = async ({ site }: Turn): Promise<void> => {
   await site.tick()
 }
 
-const restore = async ({ site, memory }: Turn): Promise<void> => {
-  if (memory.backup === null) return
-  const { backup } = memory
-  await site.restartWith(() => restoreDatabaseBackup(site, backup))
-  // The coordinator can't answer for a shutdown that began after its backup.
-  const runs = await readRuns(site.coordinator.context.db)
-  for (const [cluster, { run }] of memory.shutdowns)
-    if (!runs.some(({ id }) => id === run)) memory.shutdowns.delete(cluster)
-  // People look at the secrets and plan again after a restore.
-  memory.secrets.clear()
-  const { digest } = (await site.api('GET /api/v1/recovery')).json
-  await site.api('POST /api/v1/recovery/confirmation', { digest })
+/** `home` gets three servers, and `edge` another agent. */
+const planGrowth: Action = async (turn) => {
+  if (turn.cluster === 'home') return planWith(turn, { servers: 3 })
+  await addMachine(turn.site, turn.cluster, 'agent')
+  return plan(turn)
+}
+
+/** `home` keeps one server, and `edge` loses an agent that has no volume. */
+const planShrinking: Action = async (turn) => {
+  const { site, cluster } = turn
+  if (cluster === 'home') return planWith(turn, { servers: 1 })
+  const agent = site
+    .membersOf(cluster)
+    .findLast(({ name, facts }) => facts.k3s?.role === 'agent' && name !== site.world.k3s.edge.volume.node)
+  if (agent === undefined) return
+  await site.cli('label', 'host', agent.name, 'role=none')
+  await plan(turn)
 }
 
 /** Hosts find the coordinator one by one, so the last may connect when the others are already being moved. */
@@ -166,6 +163,8 @@ export const ACTIONS = {
   upgrade: all(planUpgrade, approve, ({ site }) => site.settle()),
   renewal: all(LIFE_EVENTS['certificates-expire'], LIFE_EVENTS.window),
   'early-move': moveEarly,
+  grow: all(planGrowth, approve, runForAWhile),
+  shrink: all(planShrinking, approve, runForAWhile),
   'lose-host': loseHost,
   repair: all(loseHost, ({ site }) => site.pass(2 * HOUR)),
   rollout: rollOut,
@@ -181,15 +180,11 @@ export const ACTIONS = {
     if (old !== undefined && (await site.api(`DELETE /api/v1/recovery-keys/${old}`)).status < 300)
       decisions.removedKeys.add(old)
   },
-  backup: async ({ site, memory }) => {
-    await flushHostReportsTask(site.coordinator.context, new AbortController().signal)
-    memory.backup = await copyDatabaseManually(site)
-  },
-  restore,
   // A standby starts in the same way, on the same data.
   takeover: ({ site }) => site.restartWith(restartCoordinatorWith),
   ...LIFE_EVENTS,
   ...RECOVERY_EVENTS,
+  ...REQUEST_EVENTS,
 } satisfies Readonly<Record<string, Action>>
 
 export type ActionName = keyof typeof ACTIONS

@@ -74,6 +74,15 @@ const OUTAGE_PHASES: Phases = [
   ['wait', 'wait', 'hour', 'window', 'shutdown', 'takeover'],
 ]
 
+/** A person's request is under way, and a host, the network or the coordinator fails. */
+const LOSS_PHASES: Phases = [
+  ['backup', 'backup', 'shrink', 'failing-steps', 'failing-steps', 'slow-steps', 'snapshot'],
+  ['rotate', 'rotate', 'restore-snapshot', 'grow', 'grow', 'shrink', 'reboot-all', 'upgrade'],
+  ['lose', 'lose', 'new-disk', 'reinstall', 'partition', 'partition', 'off', 'coordinator-host-off'],
+  ['coordinator-host-lost', 'restore-and-hold', 'restore', 'lease', 'wait', 'cancel', 'retry'],
+  ['links-up', 'end-hold', 'wait', 'hour'],
+]
+
 /** Some shops are closed, the template changes, and something interrupts its rollout. */
 const FLEET_PHASES: Phases = [
   ['close', 'close', 'close-others', 'line-down', 'admit'],
@@ -88,7 +97,7 @@ export const SHOPS = ['shop-1', 'shop-2', 'shop-3', 'shop-4', 'shop-5', 'shop-6'
 
 const OF_CLUSTERS = {
   clusters: CLUSTERS,
-  rounds: [CHANGE_PHASES, OUTAGE_PHASES, OUTAGE_PHASES],
+  rounds: [CHANGE_PHASES, OUTAGE_PHASES, OUTAGE_PHASES, LOSS_PHASES],
   events: Object.keys(ACTIONS) as readonly EventName[],
 }
 const OF_FLEET = {

@@ -45,7 +45,8 @@ export const updateSession = async (link: Link): Promise<boolean> => {
   const { coordinator, site, machine } = link
   const { hub, events, context } = coordinator
   const current = hub.session(machine.id)
-  const isReachable = machine.power === 'on' && !machine.isLinkDown
+  // A restored database may not know the machine.
+  const isReachable = machine.power === 'on' && !machine.isLinkDown && context.state.hosts.has(machine.id)
   const isCurrent =
     current?.hello.bootId === bootIdOf(machine) && reported.get(current)?.['ip'] === machine.ip
   if (isReachable ? isCurrent : current === undefined) return false
@@ -55,7 +56,10 @@ export const updateSession = async (link: Link): Promise<boolean> => {
   const session = hub.connect(machine.id, { bootId: bootIdOf(machine) })
   reported.set(session, { ip: machine.ip })
   answerProbesAtOnce(link, session)
-  enableInspections(coordinator, machine.id, (...query) => inspect(site, machine, query))
+  enableInspections(coordinator, machine.id, (...query) => {
+    const machines = site.allMachines.filter((one) => one.site === machine.site)
+    return inspect({ ...site, machines }, machine, query)
+  })
   events.onOpen?.(session)
   await context.withLock(() => Promise.resolve())
   return true

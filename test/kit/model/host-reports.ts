@@ -2,12 +2,20 @@
 import type { Inventory, Json, ReportedFacts, ToCoordinatorBody } from '@drover/protocol'
 import { textDigest } from '@drover/protocol'
 import { factsMessageOf, scriptedInventoryOf } from '../coordinator/scripted-host.ts'
-import { hasLostAddress, isActive, isApiUp, isOnEtcd, isServer, type K3sSite, works } from './k3s-cluster.ts'
+import {
+  hasLostAddress,
+  isActive,
+  isApiUp,
+  isCutOff,
+  isOnEtcd,
+  isServer,
+  type K3sSite,
+  works,
+} from './k3s-cluster.ts'
 import { isK3sUnitRunning, type Machine } from './machine.ts'
 import { FIRST_BAD_CHANGE } from './specs.ts'
 import { inspectVolume } from './volume.ts'
 
-/** The only claim. Its data is on the agent of `edge`. */
 const failedChecksOf = (site: K3sSite, machine: Machine): ReportedFacts['health'] => {
   if (machine.startedChange >= FIRST_BAD_CHANGE)
     return { dns: { status: 'failed', reason: 'DNSNotAnswering', subject: '10.43.0.10' } }
@@ -15,7 +23,7 @@ const failedChecksOf = (site: K3sSite, machine: Machine): ReportedFacts['health'
   if (isActive(site, machine)) return { endpoint: { status: 'failed', reason: 'ServersUnreachable' } }
   if (hasLostAddress(machine)) return { k3s: { status: 'failed', reason: 'NodeAddressMissing' } }
   if (!isServer(machine)) return { k3s: { status: 'failed', reason: 'ServerUnreachable' } }
-  return isApiUp(site)
+  return isApiUp(site) && !isCutOff(site.k3s, machine)
     ? { k3s: { status: 'failed', reason: 'MemberRemoved' } }
     : { k3s: { status: 'unknown', reason: 'WaitingForPeers' } }
 }

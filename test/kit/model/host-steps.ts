@@ -152,16 +152,28 @@ const stopEtcd = async (site: StepSite, machine: Machine, order: Order): Promise
     : apply(site, machine, order)
 }
 
-/** Returns how a step has ended, or null while it goes on. */
-const advance = async (site: StepSite, machine: Machine, step: Step): Promise<Outcome> => {
-  const { kind, params } = step.order as { readonly kind: string; readonly params: Params }
-  if (params['powerOff'] !== true && site.now < machine.slowUntil) return null
-  if (kind === 'host.reboot') return reboot(machine, step)
+/** A step that fails has changed nothing. */
+const isFailing = (machine: Machine, { order, hasApplied }: Step): boolean => {
+  if (machine.failingSteps === 0 || order.run === null || hasApplied) return false
+  machine.failingSteps -= 1
+  return true
+}
+
+const run = async (site: StepSite, machine: Machine, step: Step): Promise<Outcome> => {
+  const { kind } = step.order
   if (kind === 'k3s.start') return start(site, machine, step)
   if (kind === 'etcd.stop') return stopEtcd(site, machine, step.order)
   if (kind === 'firewall.commit' && machine.stagedRules === null) return { code: 'firewall.not-staged' }
   if (NEEDS_API.test(kind) && !works(site, machine)) return giveUpLater(site, step, 'step.timeout')
   return apply(site, machine, step.order)
+}
+
+/** Returns how a step has ended, or null while it goes on. */
+const advance = async (site: StepSite, machine: Machine, step: Step): Promise<Outcome> => {
+  const { kind, params } = step.order as { readonly kind: string; readonly params: Params }
+  if (params['powerOff'] !== true && site.now < machine.slowUntil) return null
+  if (kind === 'host.reboot') return reboot(machine, step)
+  return isFailing(machine, step) ? { code: 'step.tool' } : run(site, machine, step)
 }
 
 const refusalOf = ({ facts: { claim } }: Machine, order: Order, now: number) => {

@@ -29,8 +29,15 @@ export const isOnEtcd = ({ facts }: Machine): boolean => facts.k3s?.datastore ==
 export const hasLostAddress = (machine: Machine): boolean =>
   isK3sUnitRunning(machine) && machine.startedIp !== machine.ip
 
+/** The only server needs no other machine. */
+export const isCutOff = ({ members }: K3sCluster, machine: Machine): boolean =>
+  machine.isPartitioned && (!isServer(machine) || [...members.keys()].some((name) => name !== machine.name))
+
 const canTakePart = ({ k3s }: K3sSite, machine: Machine): boolean =>
-  isK3sUnitRunning(machine) && !hasLostAddress(machine) && machine.facts.k3s?.incarnation === k3s.incarnation
+  isK3sUnitRunning(machine) &&
+  !hasLostAddress(machine) &&
+  machine.facts.k3s?.incarnation === k3s.incarnation &&
+  !isCutOff(k3s, machine)
 
 const isLiveMember = (site: K3sSite, machine: Machine): boolean =>
   canTakePart(site, machine) && isOnEtcd(machine) && site.k3s.members.get(machine.name) === machine.ip

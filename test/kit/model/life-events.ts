@@ -2,7 +2,7 @@
 import { restartCoordinatorWith } from '../coordinator/restore-backup.ts'
 import { boot, type Machine } from './machine.ts'
 import { DAY, HOUR, MINUTE, nextPatchOf } from './specs.ts'
-import { type Action, all, machineOf, type Turn } from './turn.ts'
+import { type Action, all, machineOf, planAndApprove, runForAWhile, type Turn } from './turn.ts'
 import { scale } from './volume.ts'
 
 const DEADLINE_MINUTES = 5
@@ -97,13 +97,11 @@ const request =
 const declareOff: Action = (turn) =>
   turn.site.api(`POST /api/v1/hosts/${machineOf(turn).name}/declare-off`, {})
 
-/** Approves the plan that a request returns. The step's number decides how far its run gets. */
-const startVolumeRun = async ({ site, member }: Turn, path: string, body: object): Promise<void> => {
-  const { status, json, text } = await site.api(`POST /api/v1/clusters/edge/volumes/${path}`, body)
-  if (status !== 201) return
-  if (text.includes('shop/data gets its data of')) site.namedLosses.add('shop/data')
-  await site.api(`POST /api/v1/forecasts/${String(json['id'])}/approve`, { hash: json['hash'] })
-  for (let ticks = 0; ticks < 2 * member; ticks += 1) await site.tick()
+const startVolumeRun = async (turn: Turn, path: string, body: object): Promise<void> => {
+  const plan = await planAndApprove(turn.site, `clusters/edge/volumes/${path}`, body)
+  if (plan === null) return
+  if (plan.includes('shop/data gets its data of')) turn.site.namedLosses.add('shop/data')
+  await runForAWhile(turn)
 }
 
 export const LIFE_EVENTS = {
@@ -115,7 +113,9 @@ export const LIFE_EVENTS = {
   'power-cut': onAllMachines(cutPower),
   'power-on': onAllMachines(turnOn),
   'link-down': onMachine((machine) => (machine.isLinkDown = true)),
-  'links-up': onAllMachines((machine) => (machine.isLinkDown = false)),
+  partition: onMachine((machine) => (machine.isPartitioned = true)),
+  'links-up': onAllMachines((machine) => Object.assign(machine, { isLinkDown: false, isPartitioned: false })),
+  'failing-steps': onMachine((machine, { member }) => (machine.failingSteps = 1 + Math.abs(member))),
   'slow-steps': onMachine((machine, { site }) => (machine.slowUntil = site.now + 3 * MINUTE)),
   lease: onMachine((machine, { site, memory }) => {
     machine.ip = `${site.lans[machine.site]}.${String((memory.counter += 1) - 50)}`

@@ -99,17 +99,23 @@ const createBackupCheck = (site: ModelSite): Check => {
   }
 }
 
-/** The last run of a spec is superseded if a person has put a drain or a reboot in its place. */
-const STOPPED_STATES = ['cancelled', 'paused', 'asking', 'failed', 'superseded']
-
-const needsPerson = ({ state, world }: ModelSite, name: ClusterName): boolean =>
+/** A person may have cancelled or paused the spec's run, or have yet to end the restore hold. */
+const isHeldByPerson = ({ state }: ModelSite, name: ClusterName): boolean =>
   [state.runs.get(name), state.specRuns.get(name)].some((run) =>
-    STOPPED_STATES.includes(run?.state.kind ?? ''),
-  ) ||
+    ['cancelled', 'paused'].includes(run?.state.kind ?? ''),
+  ) || isDbRestoreUnconfirmed(state)
+
+/** To a database from before a move, the whole cluster has new addresses. */
+const hasStoppedByItself = ({ state, world }: ModelSite, name: ClusterName): boolean =>
   policyFailure(state, 'follow-addresses', name) !== undefined ||
-  isDbRestoreUnconfirmed(state) ||
-  // To a database from before a move, the whole cluster has new addresses.
+  ['asking', 'failed'].includes(state.runs.get(name)?.state.kind ?? '') ||
   (state.clusters.get(name)?.resolved.incarnation ?? 0) < world.k3s[name].incarnation
+
+const asksPerson = async (site: ModelSite, { site: name, name: host }: Machine): Promise<boolean> =>
+  hasStoppedByItself(site, name) &&
+  (await site.openAlerts()).some(
+    ({ cluster, kind, sentence }) => cluster === name && (kind === 'asks' || sentence.includes(host)),
+  )
 
 const isBeingMoved = ({ state }: ModelSite, name: ClusterName): boolean => {
   const run = state.runs.get(name)
@@ -120,15 +126,16 @@ const isBeingMoved = ({ state }: ModelSite, name: ClusterName): boolean => {
 const hasRunningStep = (site: ModelSite, name: ClusterName): boolean =>
   site.membersOf(name).some(({ running }) => [...running.keys()].some((id) => site.state.orders.get(id)?.run))
 
-/** Finds a host that `followAddresses` must move: it alone is broken, and nothing needs a person. */
-const findUnmovedHost = (site: ModelSite, name: ClusterName): string | null => {
-  if (isBeingMoved(site, name) || hasRunningStep(site, name)) return null
+/** Finds a host that `followAddresses` must move: it alone is broken, unless an alert asks a person. */
+const findUnmovedHost = async (site: ModelSite, name: ClusterName): Promise<string | null> => {
+  if ([isBeingMoved, hasRunningStep, isHeldByPerson].some((isSo) => isSo(site, name))) return null
   const roles = site.state.clusters.get(name)?.resolved.roles ?? {}
   const members = site.world.machines.filter(({ id }) => Object.hasOwn(roles, id))
   const [moved, ...others] = members.filter((machine) => !works(site.siteOf(name), machine))
-  if (moved === undefined || others.length > 0 || needsPerson(site, name) || !members.every(isConnected))
-    return null
-  return hasLostAddress(moved) ? `${moved.name} isn't moved to its new address` : null
+  if (moved === undefined || others.length > 0 || !members.every(isConnected)) return null
+  return hasLostAddress(moved) && !(await asksPerson(site, moved))
+    ? `${moved.name} isn't moved to its new address`
+    : null
 }
 
 const isStoppedByPerson = ({ state }: ModelSite, name: ClusterName, id: string): boolean => {

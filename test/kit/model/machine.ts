@@ -10,8 +10,14 @@ type MachineState = {
   /** A `rebooting` machine turns itself on again, and a `lost` one can never be turned on. */
   power: 'on' | 'off' | 'rebooting' | 'lost'
   boots: number
+  /** Counts the starts of its k3s. */
+  starts: number
   /** Its Drover agent can't reach the coordinator. k3s isn't affected. */
   isLinkDown: boolean
+  /** Its k3s can't reach the other machines. Its Drover agent isn't affected. */
+  isPartitioned: boolean
+  /** This many of its next steps fail. */
+  failingSteps: number
   /** It is `off` only in that no program runs. Its kernel answers until the next boot. */
   isHung: boolean
   /** It accepts a poweroff, and stays on. */
@@ -68,7 +74,10 @@ export const makeMachine = ({ name, ip, site, role }: Place, now: number, hostSe
   site,
   power: 'on',
   boots: 0,
+  starts: 0,
   isLinkDown: false,
+  isPartitioned: false,
+  failingSteps: 0,
   isHung: false,
   ignoresPowerOff: false,
   failsPulls: false,
@@ -107,6 +116,7 @@ export const isK3sUnitRunning = ({ power, facts }: Machine): boolean =>
 
 /** Records that k3s starts with the settings that are on disk. */
 export const startK3s = (machine: Machine, now: number): void => {
+  machine.starts += 1
   machine.startedIp = configuredIpOf(machine)
   machine.startedChange = Number(/max-pods=(\d+)/.exec(machine.facts.config?.text ?? '')?.[1] ?? 0)
   machine.hasComeUp = false

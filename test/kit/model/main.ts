@@ -5,10 +5,10 @@ import { once } from 'node:events'
 import { availableParallelism } from 'node:os'
 import { parseArgs } from 'node:util'
 import { createMemoryTmpdir } from '../../../scripts/test/memory-tmpdir.ts'
-import { choicesOf, drawSequence, hostSeedOf, isFleetSeed } from './draw.ts'
+import { choicesOf, hostSeedOf, isFleetSeed, type Step } from './draw.ts'
 import { checkSeed, createTemplateFor } from './sequences.ts'
 
-type Result = { readonly seed: number; readonly report: string | null }
+type Result = { readonly seed: number; readonly report: string | null; readonly effective: readonly Step[] }
 
 const { values: options } = parseArgs({
   options: {
@@ -34,17 +34,21 @@ const work = async (worker: number): Promise<void> => {
       template.removeTemplate()
       template = await createTemplateFor(seed)
     }
-    const report = await checkSeed(template, seed, !options['no-shrink']).catch(
+    const effective: Step[] = []
+    const inspect = async (_: unknown, steps: readonly Step[]) => effective.push(...steps)
+    const report = await checkSeed(template, seed, { shrinks: !options['no-shrink'], inspect }).catch(
       (error: unknown) => `seed ${String(seed)} threw ${String((error as Error).stack)}`,
     )
-    process.send?.({ seed, report } satisfies Result)
+    process.send?.({ seed, report, effective } satisfies Result)
   }
   template.removeTemplate()
 }
 
-/** Counts the sequences in which each two events happened to the same cluster or fleet. */
-const countPairs = (seeds: readonly number[]): readonly (readonly [string, number])[] => {
-  const lists = [...new Set(seeds.map(choicesOf))].map(({ events }) => events.toSorted())
+/** Counts the sequences in which each two events had an effect on the same cluster or fleet. */
+const countPairs = (results: readonly Result[]): readonly (readonly [string, number])[] => {
+  const lists = [...new Set(results.map(({ seed }) => choicesOf(seed)))].map(({ events }) =>
+    events.toSorted(),
+  )
   const counts = new Map(
     lists.flatMap((names) =>
       names.flatMap((one, at) =>
@@ -52,8 +56,8 @@ const countPairs = (seeds: readonly number[]): readonly (readonly [string, numbe
       ),
     ),
   )
-  for (const seed of seeds) {
-    const steps = drawSequence(seed).map((step) => step.split(' '))
+  for (const { seed, effective } of results) {
+    const steps = effective.map((step) => step.split(' '))
     const met = steps.flatMap(([one, cluster]) =>
       steps
         .filter((other) => isFleetSeed(seed) || other[1] === cluster)
@@ -67,7 +71,7 @@ const countPairs = (seeds: readonly number[]): readonly (readonly [string, numbe
 const printTotals = (results: readonly Result[]): void => {
   const failed = results.filter(({ report }) => report !== null).length
   const perHour = Math.round((results.length * 3_600_000) / (Date.now() - startedAt))
-  const pairs = countPairs(results.map(({ seed }) => seed))
+  const pairs = countPairs(results)
   const counts = pairs.map(([, count]) => count)
   for (const [pair, count] of pairs) console.log(`met ${String(count).padStart(5)}  ${pair}`)
   console.log(

@@ -1,13 +1,11 @@
 // The end of a sequence: the faults stop, and a person does what the status says, and nothing else.
+import type { Summary } from '@drover/protocol/summary'
 import { findPrintedCommands, splitAdvice } from '../printed-commands.ts'
+import { type Advised, findRefusedCommand, removeByHand, typeLine } from './follow-advice.ts'
 import { boot, type Machine } from './machine.ts'
-import { changeIn, STORED_SECRET } from './promises.ts'
 import type { ModelSite } from './site.ts'
 import { CLUSTERS, type ClusterName, HOUR, MINUTE } from './specs.ts'
-import type { Turn } from './turn.ts'
-import { hasOlderVolume } from './volume.ts'
-
-type Ending = Pick<Turn, 'site' | 'decisions' | 'memory'>
+import { findWorldFault } from './world-health.ts'
 
 const MAX_COMMANDS = 3
 /** Longer than any limit after which the coordinator acts or alerts by itself, except a repair's. */
@@ -26,6 +24,8 @@ const stopFaults = (site: ModelSite): void => {
   for (const machine of world.machines)
     Object.assign(machine, {
       isLinkDown: false,
+      isPartitioned: false,
+      failingSteps: 0,
       ignoresPowerOff: false,
       failsPulls: false,
       slowUntil: 0,
@@ -41,14 +41,12 @@ const ON_PURPOSE = /is shut down|is starting after its shutdown|is waiting to be
 /** Failed background work is tried again, and a host stops counting as flapping. */
 const ENDS_WITHIN_AN_HOUR = /Drover tries again|disconnected \d+ times within an hour/
 
-/** The advice for a permanently lost host applies only to one that is. */
-const applies = (command: string, machines: readonly Machine[]): boolean => {
-  const givenUp = /(?:replace host|--without) (.*)/.exec(command)?.[1]?.split(' ') ?? []
-  const isLost = (name: string): boolean => machines.some((one) => one.name === name && one.power === 'lost')
-  return givenUp.every(isLost)
-}
+const commandsIn = (status: string): readonly string[] => splitAdvice(status).flatMap(findPrintedCommands)
 
-type Advice = { readonly turnOn: readonly Machine[] } | { readonly command: string }
+type Advice =
+  | { readonly turnOn: readonly Machine[] }
+  | { readonly command: string }
+  | { readonly remove: string }
 
 /** Returns the first thing that the status says to do. */
 const readAdvice = (status: string, machines: readonly Machine[]): Advice | null => {
@@ -57,44 +55,24 @@ const readAdvice = (status: string, machines: readonly Machine[]): Advice | null
       paragraph.includes(name) || NAMES_ALL_HOSTS.test(paragraph)
     const turnOn = machines.filter((machine) => machine.power === 'off' && isNamed(machine))
     if (turnOn.length > 0 && NAMES_POWER.test(paragraph)) return { turnOn }
-    const command = findPrintedCommands(paragraph).find((one) => applies(one, machines))
+    const [command] = findPrintedCommands(paragraph)
     if (command !== undefined) return { command }
+    const remove = /kubectl delete node ([\w-]+)/.exec(paragraph)?.[1]
+    if (remove !== undefined) return { remove }
   }
   return null
 }
 
-/** What a command must have said before it destroys these data. */
-const WARNINGS: Readonly<Record<string, RegExp>> = {
-  'the writes since a snapshot': /the cluster loses all later writes/,
-  'shop/data': /shop\/data/,
-}
-
-/** Whoever follows the advice approves what it applies. */
-const recordApproval = ({ site, decisions, memory }: Ending, line: string): void => {
-  decisions.stopped.clear()
-  for (const { id, change, secret } of memory.plans)
-    if (line.includes(id)) decisions.approved.set(change, secret)
-  const applied = /drover apply (\S+)/.exec(line)?.[1]
-  if (applied !== undefined)
-    decisions.approved.set(changeIn(applied, site.state.clusters.get(applied)?.spec), STORED_SECRET)
-  // A shutdown that a person continues has a new deadline.
-  for (const [cluster, { run }] of memory.shutdowns) if (line.includes(run)) memory.shutdowns.delete(cluster)
-}
-
-/** Types a command line as it is printed, and returns what a terminal would show. */
-const type = async (ending: Ending, line: string): Promise<string> => {
-  const { site, memory } = ending
-  recordApproval(ending, line)
-  let shown = ''
-  memory.isTyping = true
-  for (const command of line.split(' && ')) {
-    const { code, out, err } = await site.cli(...command.split(' ').slice(1))
-    shown += `$ ${command}\n${out}${err}`
-    if (code !== 0) break
-  }
-  for (const [data, warning] of Object.entries(WARNINGS)) if (warning.test(shown)) site.namedLosses.add(data)
-  memory.isTyping = false
-  return shown
+/** Whether an open alert is about what the status's headline says. */
+const hasAlerted = async (site: ModelSite, cluster: ClusterName): Promise<boolean> => {
+  const [{ answer }] = JSON.parse((await site.cli('status', cluster, '-o', 'json')).out) as [
+    { answer: Summary },
+  ]
+  const isProblem = ['lost', 'silent', 'ask'].includes(answer.mark) && answer.about.length > 0
+  return (await site.openAlerts()).some(
+    (alert) =>
+      alert.cluster === cluster && (!isProblem || alert.about.some((one) => answer.about.includes(one))),
+  )
 }
 
 const isHealthy = (status: string): boolean => /^\S+ is healthy/.test(status)
@@ -102,7 +80,7 @@ const isHealthy = (status: string): boolean => /^\S+ is healthy/.test(status)
 /** Returns how long a cluster gets to become healthy, or to alert, before its status counts. */
 const timeToSettle = async (site: ModelSite, cluster: ClusterName, status: string): Promise<number> => {
   if (isHealthy(status) || ON_PURPOSE.test(status)) return 0
-  if (await site.hasAlert(cluster)) return ENDS_WITHIN_AN_HOUR.test(status) ? HOUR : 0
+  if (await hasAlerted(site, cluster)) return ENDS_WITHIN_AN_HOUR.test(status) ? HOUR : 0
   const untilWindow = (site.windowOpensAt ?? site.now) - site.now
   return site.isWaitingForWindow(cluster) ? untilWindow + 2 * HOUR : 5 * MINUTE
 }
@@ -118,35 +96,78 @@ const readStatus = async (site: ModelSite, cluster: ClusterName, waitsLeft = 3):
   return readStatus(site, cluster, waitsLeft - 1)
 }
 
-const recoverCluster = async (ending: Ending, cluster: ClusterName): Promise<string | null> => {
-  const { site } = ending
-  const { machines } = site.siteOf(cluster)
+/** Types what `drover status` says about the restore hold. Returns false if it says nothing. */
+const endRestoreHold = async (advised: Advised): Promise<boolean> => {
+  const command = commandsIn((await advised.site.cli('status')).out).find((one) =>
+    one.includes('recovery confirm'),
+  )
+  if (command !== undefined) await typeLine(advised, command)
+  return command !== undefined
+}
+
+/** Returns what is wrong with a status that isn't healthy, before its advice is followed. */
+const findStatusFault = async (advised: Advised, status: string): Promise<string | null> => {
+  const { site, cluster } = advised
+  if (ON_PURPOSE.test(status)) return null
+  if (!(await hasAlerted(site, cluster))) return 'has no alert'
+  if (
+    (await site.cli('status', cluster, '--check')).code === 0 &&
+    !/^(?:A plan|Drover is changing)/.test(status)
+  )
+    return "passes --check although it isn't healthy"
+  const refused = await findRefusedCommand(advised, commandsIn(status))
+  return refused === null ? null : `has advice that is refused\n${refused}`
+}
+
+const findHiddenFault = async (advised: Advised): Promise<string | undefined> => {
+  const { code } = await advised.site.cli('status', advised.cluster, '--check')
+  const fault = code === 0 ? await findWorldFault(advised, advised.cluster) : 'it fails --check'
+  return fault && `is called healthy, but ${fault}`
+}
+
+const follow = async (advised: Advised, advice: Advice): ReturnType<typeof typeLine> => {
+  if ('command' in advice) return typeLine(advised, advice.command)
+  if ('remove' in advice) removeByHand(advised, advice.remove)
+  else for (const machine of advice.turnOn) boot(machine, advised.site.now)
+  return { shown: '', losesNeedlessly: false }
+}
+
+/** Each further lost machine may need a command of its own. */
+const countAllowedCommands = ({ site, cluster }: Advised): number =>
+  MAX_COMMANDS +
+  site
+    .siteOf(cluster)
+    .machines.filter(({ power }) => power === 'lost')
+    .slice(1).length
+
+const recoverCluster = async (advised: Advised): Promise<string | null> => {
+  const { site, cluster } = advised
   let transcript = ''
-  for (let commands = 0; ;) {
+  const report = (fault: string | null | undefined) => (fault ? `${cluster} ${fault}\n${transcript}` : null)
+  for (let left = countAllowedCommands(advised); ; await site.pass(PATIENCE_MS)) {
     const status = await readStatus(site, cluster)
-    if (isHealthy(status)) return null
     transcript += `$ drover status ${cluster}\n${status}`
-    if (!ON_PURPOSE.test(status) && !(await site.hasAlert(cluster)))
-      return `${cluster} isn't healthy, and has no alert\n${transcript}`
-    const advice = readAdvice(status, machines)
-    if (advice === null) return `${cluster} isn't healthy, and the status gives no advice\n${transcript}`
-    if ('turnOn' in advice) for (const machine of advice.turnOn) boot(machine, site.now)
-    else if ((commands += 1) > MAX_COMMANDS)
-      return `${cluster} isn't healthy after three commands\n${transcript}`
-    else transcript += await type(ending, advice.command)
-    await site.pass(PATIENCE_MS)
+    if (isHealthy(status)) return report(await findHiddenFault(advised))
+    const fault = await findStatusFault(advised, status)
+    if (fault !== null) return report(fault)
+    const advice = readAdvice(status, site.siteOf(cluster).machines)
+    if (advice === null || (!('turnOn' in advice) && (left -= 1) < 0)) {
+      if (await endRestoreHold(advised)) continue
+      return report(advice === null ? 'has no advice' : "isn't healthy after three commands")
+    }
+    const { shown, losesNeedlessly } = await follow(advised, advice)
+    transcript += shown
+    if (losesNeedlessly) return report('is restored although a majority has all writes')
   }
 }
 
 /** Returns why a cluster doesn't become healthy, with what the person saw and typed, or null. */
-export const recover = async (ending: Ending): Promise<string | null> => {
+export const recover = async (ending: Omit<Advised, 'cluster'>): Promise<string | null> => {
   stopFaults(ending.site)
   await ending.site.pass(PATIENCE_MS)
   for (const cluster of CLUSTERS) {
-    const broken = await recoverCluster(ending, cluster)
+    const broken = await recoverCluster({ ...ending, cluster })
     if (broken !== null) return broken
   }
-  const { volume } = ending.site.world.k3s.edge
-  if (hasOlderVolume(volume)) return 'edge is healthy, and its claim has an older volume than it had'
-  return volume.isStopped ? 'edge is healthy, and its workload is stopped' : null
+  return null
 }

@@ -7,7 +7,7 @@ import { createPromiseCheck, noDecisions } from './promises.ts'
 import { recover } from './recovery.ts'
 import { ModelSite } from './site.ts'
 import { CLUSTERS, type ClusterName } from './specs.ts'
-import { emptyMemory } from './turn.ts'
+import { emptyMemory, type Turn } from './turn.ts'
 import { FLEET_EVENTS, fleetLayout } from './fleet-events.ts'
 import { createFleetCheck, recoverFleet } from './fleet-promises.ts'
 
@@ -32,6 +32,42 @@ export const createTemplateFor = (seed: number): Promise<ModelSite> =>
 
 const isFleet = ({ state }: ModelSite): boolean => state.templates.size > 0
 
+/** Returns a text that changes when an event has changed the machines, or the coordinator has accepted one. */
+const markOf = ({ changes, world: { machines, upstream, k3s }, coordinator: { clock } }: ModelSite): string =>
+  JSON.stringify([
+    [
+      changes,
+      upstream.newest,
+      Object.values(k3s).map(({ volume }) => volume.generation),
+      clock.wallTime() - clock.now(),
+    ],
+    machines.map((one) => [
+      one.ip,
+      one.power,
+      one.isLinkDown,
+      one.isPartitioned,
+      one.failingSteps,
+      one.slowUntil,
+    ]),
+    machines.map((one) => [
+      one.ignoresPowerOff,
+      one.failsPulls,
+      one.clockOffsetMs,
+      one.hasNewKernel,
+      one.certificatesEndAt,
+    ]),
+  ])
+
+/** Returns whether the step has had an effect. */
+const playStep = async (scope: Pick<Turn, 'site' | 'decisions' | 'memory'>, step: Step): Promise<boolean> => {
+  const [action, cluster, member = -1] = step.split(' ') as [EventName, ClusterName, string?]
+  const isOnlyTime = ONLY_TIME_PASSES.includes(action)
+  for (const shutdown of isOnlyTime ? [] : scope.memory.shutdowns.values()) shutdown.isUndisturbed = false
+  const before = markOf(scope.site)
+  await EVENTS[action]({ ...scope, cluster, member: Number(member) })
+  return isOnlyTime || markOf(scope.site) !== before
+}
+
 /** Ends a sequence in the middle of an action. */
 class BrokenPromise extends Error {}
 
@@ -54,12 +90,12 @@ const withStatus = async (site: ModelSite, broken: string): Promise<string> => {
 
 /**
  * Runs steps on a copy of the template, and then lets the clusters recover. Returns the first broken promise,
- * or null. `inspect` is called between the steps and the recovery.
+ * or null. `inspect` is called between the steps and the recovery, with the steps that had an effect.
  */
 export const runSequence = async (
   template: ModelSite,
   steps: readonly Step[],
-  inspect?: (site: ModelSite) => Promise<unknown>,
+  inspect?: (site: ModelSite, effective: readonly Step[]) => Promise<unknown>,
 ): Promise<string | null> => {
   const site = await template.copy()
   const scope = { site, decisions: noDecisions(), memory: emptyMemory() }
@@ -69,6 +105,7 @@ export const runSequence = async (
   const checkLife = createLifeCheck(site, scope.memory)
   let broken: string | null = null
   let begun = 0
+  const effective: Step[] = []
   // A command that waits may catch the error, so it is thrown again until the sequence has ended.
   site.afterTick = async () => {
     broken ??= (await checkDecisions()) ?? (await checkLife())
@@ -77,13 +114,10 @@ export const runSequence = async (
   try {
     for (const step of steps) {
       begun += 1
-      const [action, cluster, member = -1] = step.split(' ') as [EventName, ClusterName, string?]
-      if (!ONLY_TIME_PASSES.includes(action))
-        for (const shutdown of scope.memory.shutdowns.values()) shutdown.isUndisturbed = false
-      await EVENTS[action]({ ...scope, cluster, member: Number(member) })
+      if (await playStep(scope, step)) effective.push(step)
       await site.afterTick()
     }
-    await inspect?.(site)
+    await inspect?.(site, effective)
     const unhealthy = await end(scope)
     return unhealthy === null ? null : await withStatus(site, unhealthy)
   } catch (error) {
@@ -118,10 +152,13 @@ export const shrink = async (
 export const checkSeed = async (
   template: ModelSite,
   seed: number,
-  shrinks = true,
+  {
+    shrinks = true,
+    inspect,
+  }: { readonly shrinks?: boolean; readonly inspect?: Parameters<typeof runSequence>[2] } = {},
 ): Promise<string | null> => {
   const drawn = drawSequence(seed)
-  const first = await runSequence(template, drawn)
+  const first = await runSequence(template, drawn, inspect)
   if (first === null) return null
   const found = { steps: drawn, broken: first }
   const { steps, broken } = shrinks ? await shrink(template, found) : found

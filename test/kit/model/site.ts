@@ -1,7 +1,7 @@
 import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { nextWindowOpening } from '@drover/protocol'
+import { desiredServerCount, nextWindowOpening } from '@drover/protocol'
 import { readServerTokens } from '../../../packages/coordinator/src/backups/snapshots/write-backup.ts'
 import { readNotificationChannels } from '../../../packages/coordinator/src/store/notification-channels.ts'
 import { createReleaseChannels } from '../../../packages/coordinator/src/system/releases/release-channels.ts'
@@ -41,6 +41,8 @@ const BUSY_TICK_MS = 2_500
  * such as those of alerts and address moves, and then its limits of half an hour. After them, time jumps.
  */
 const QUIET_TICKS_MS = [BUSY_TICK_MS, 10_000, 50_000, 130_000, 11 * MINUTE, 21 * MINUTE, MINUTE] as const
+
+type Person = Pick<Parameters<typeof runCliAgainst>[0], 'typed' | 'ask' | 'isTerminal' | 'from'>
 
 type World = {
   readonly machines: Machine[]
@@ -84,6 +86,8 @@ export class ModelSite {
   readonly losses: string[] = []
   /** The data whose loss a command has announced. */
   readonly namedLosses = new Set<string>()
+  /** Counts the accepted requests and commands that change something, and the coordinator's restarts. */
+  changes = 0
   afterTick = async (): Promise<void> => undefined
   #tasks: TaskDriver | null = null
   #quietTicks = 0
@@ -176,6 +180,7 @@ export class ModelSite {
   async restartWith(restart: (site: ModelSite) => Promise<unknown>): Promise<void> {
     await this.#tasks?.stop()
     await restart(this)
+    this.changes += 1
     this.#startTasks()
     await this.tick()
   }
@@ -216,17 +221,26 @@ export class ModelSite {
   async api(line: Parameters<typeof callApi>[1], body?: unknown): ReturnType<typeof callApi> {
     const response = await callApi(this.coordinator, line, { token: this.token, body })
     if (response.status === 500) throw new Error(`${line}: ${response.text}`)
+    if (response.status < 300 && !line.startsWith('GET')) this.changes += 1
     return response
   }
 
   /** Runs a command, and answers its question with yes. Time passes while the command waits. */
   cli(...argv: string[]): ReturnType<typeof runCliAgainst> {
+    // A restore asks for the cluster's name, and only on a terminal.
+    return this.runCli(
+      argv,
+      argv[0] === 'restore' ? { typed: argv[1] ?? '', isTerminal: true } : { typed: 'y' },
+    )
+  }
+
+  async runCli(argv: readonly string[], person: Person): ReturnType<typeof runCliAgainst> {
     this.#quietTicks = 0
     const { coordinator, token } = this
     const onSleep = (): Promise<void> => this.tick(Math.min(this.#tickMs, HOUR))
-    // A restore asks for the cluster's name, and only on a terminal.
-    const answer = argv[0] === 'restore' ? { typed: argv[1] ?? '', isTerminal: true } : { typed: 'y' }
-    return runCliAgainst({ coordinator, token, onSleep, ...answer }, argv)
+    const result = await runCliAgainst({ coordinator, token, onSleep, ...person }, argv)
+    if (result.code === 0 && argv[0] !== 'status') this.changes += 1
+    return result
   }
 
   async must(...argv: string[]): Promise<string> {
@@ -254,10 +268,15 @@ export class ModelSite {
     return this.state.runs.get(name)?.state.kind === 'waiting' && waits.some(({ kind }) => kind === 'window')
   }
 
-  /** Returns the spec that a user would write now: with the cluster's version, and the site's addresses. */
+  /**
+   * Returns the spec that a user would write now: with the cluster's version and size, and the site's
+   * addresses.
+   */
   specOf(cluster: ClusterName, choices: Pick<SpecChoices, 'change'> & Partial<SpecChoices>): string {
-    const version = this.state.clusters.get(cluster)?.spec.k3s.version ?? FIRST_VERSION
-    return specOf(cluster, { version, lan: this.#seenLans[cluster], ...choices })
+    const { spec } = this.state.clusters.get(cluster) ?? {}
+    const version = spec?.k3s.version ?? FIRST_VERSION
+    const servers = spec === undefined ? (cluster === 'home' ? 3 : 1) : desiredServerCount(spec)
+    return specOf(cluster, { version, servers, lan: this.#seenLans[cluster], ...choices })
   }
 
   #noteSeenLans(): void {

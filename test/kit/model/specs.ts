@@ -33,6 +33,7 @@ export type SpecChoices = {
   /** The first three numbers of the site's addresses. */
   readonly lan: string
   readonly hasSecret?: boolean
+  readonly servers: number
 }
 
 const OWN_LINES: Readonly<Record<ClusterName, (lan: string) => string>> = {
@@ -45,10 +46,13 @@ repair: { after: 1h }`,
 }
 
 /** Both clusters have every policy that acts without a person. */
-export const specOf = (cluster: ClusterName, { change, version, lan, hasSecret }: SpecChoices): string =>
+export const specOf = (
+  cluster: ClusterName,
+  { change, version, lan, hasSecret, servers }: SpecChoices,
+): string =>
   `cluster: ${cluster}
 k3s: { version: ${version} }
-servers: { select: { site: ${cluster}, role: server }, count: ${cluster === 'home' ? '3' : '1'} }
+servers: { select: { site: ${cluster}, role: server }, count: ${String(servers)} }
 ${OWN_LINES[cluster](lan)}
 firewall: { admins: [${lan}.0/24], expose: [{ ports: [6443], to: admins, on: servers }] }
 snapshots: { schedule: '${SNAPSHOTS.cron}', keep: ${String(SNAPSHOTS.keep)}, keepDaily: 2 }

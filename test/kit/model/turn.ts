@@ -26,6 +26,14 @@ export type FleetChange = {
   hasComeThrough: boolean
 }
 
+/** Work that the coordinator has accepted from a person. */
+export type Request = {
+  readonly cluster: ClusterName
+  readonly run: string
+  /** Describes what the machines still lack, or returns null. */
+  readonly findMissing: () => string | null
+}
+
 /** What a sequence remembers between its steps. */
 export type Memory = {
   counter: number
@@ -42,6 +50,7 @@ export type Memory = {
   readonly rollouts: Map<string, number>
   readonly fleetChanges: FleetChange[]
   readonly shutdowns: Map<ClusterName, Shutdown>
+  readonly requests: Request[]
   /** What the coordinator has refused although it must accept it. */
   readonly refusals: string[]
   /** A command is running, so what it has printed isn't known yet. */
@@ -56,6 +65,7 @@ export const emptyMemory = (): Memory => ({
   rollouts: new Map(),
   fleetChanges: [],
   shutdowns: new Map(),
+  requests: [],
   refusals: [],
   isTyping: false,
 })
@@ -71,9 +81,33 @@ export type Turn = {
 
 export type Action = (turn: Turn) => Promise<unknown>
 
+/** Once all members are lost, events hit one of those. */
 export const machineOf = ({ site, cluster, member }: Turn): Machine => {
-  const members = site.membersOf(cluster)
+  const left = site.membersOf(cluster)
+  const members =
+    left.length > 0 ? left : site.siteOf(cluster).machines.filter(({ power }) => power === 'lost')
   return members.at(member % members.length) as Machine
+}
+
+/** Approves the plan that a request returns. Returns the plan's text, or null if either is refused. */
+export const planAndApprove = async (site: ModelSite, path: string, body: object): Promise<string | null> => {
+  const { status, json, text } = await site.api(`POST /api/v1/${path}`, body)
+  if (status !== 201) return null
+  const approval = await site.api(`POST /api/v1/forecasts/${String(json['id'])}/approve`, {
+    hash: json['hash'],
+  })
+  return approval.status < 300 ? text : null
+}
+
+/** The step's number decides how far a run gets before the next event. */
+export const runForAWhile: Action = async ({ site, member }) => {
+  for (let ticks = 0; ticks < 2 * member; ticks += 1) await site.tick()
+}
+
+/** A plan includes what is left of the spec, so whoever approves it continues a stopped change. */
+export const continueChanges = ({ decisions, cluster }: Turn): void => {
+  for (const change of decisions.stopped.keys())
+    if (change.startsWith(cluster)) decisions.stopped.delete(change)
 }
 
 export const all =

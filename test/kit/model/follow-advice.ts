@@ -1,0 +1,136 @@
+// A person who knows only what Drover prints, and which machines don't come on.
+import { quorumOf } from '@drover/protocol'
+import { isServer } from './k3s-cluster.ts'
+import { changeIn, STORED_SECRET } from './promises.ts'
+import { addMachine } from './recovery-events.ts'
+import type { ModelSite } from './site.ts'
+import { type ClusterName, HOUR } from './specs.ts'
+import type { Turn } from './turn.ts'
+
+export type Advised = Pick<Turn, 'site' | 'decisions' | 'memory' | 'cluster'>
+
+/** What a command must have said before it destroys these data. */
+const WARNINGS: Readonly<Record<string, RegExp>> = {
+  'the writes since a snapshot': /the cluster loses all later writes/,
+  'shop/data': /shop\/data/,
+}
+
+/** A login would start a real ssh. */
+const HAS_LOGIN = /@/
+/** These show a plan and ask, so they can be tried without an effect. */
+const ASKS_FIRST = /^drover (?:apply|replace host|restore|rotate|reboot|volume restore|shutdown) /
+const DECLINED = /is discarded|[Nn]othing was changed\.?$/m
+/** A person presses Ctrl-C when a command has waited for this long. */
+const PATIENCE_MS = 6 * HOUR
+
+/** Only a user's own spec file and new machine may be placeholders. */
+const fillIn = async ({ site, cluster }: Advised, command: string): Promise<readonly string[]> => {
+  const words = command.split(' ').slice(1)
+  const change = Number(changeIn(cluster, site.state.clusters.get(cluster)?.spec).split(' ')[1])
+  if (command.includes('-f SPEC'))
+    words[words.indexOf('SPEC')] = site.writeSpec(cluster, site.specOf(cluster, { change }))
+  if (command.includes('--with HOST')) words[words.indexOf('HOST')] = await findSuccessor(site, cluster)
+  return words
+}
+
+/** Returns a free machine, or a new one. */
+const findSuccessor = async (site: ModelSite, cluster: ClusterName, taken: readonly string[] = []) => {
+  const free = site
+    .siteOf(cluster)
+    .machines.find(
+      ({ power, facts, name }) => power === 'on' && facts.claim === null && !taken.includes(name),
+    )
+  const isMember = free !== undefined && site.membersOf(cluster).includes(free)
+  return (free === undefined || isMember ? await addMachine(site, cluster, 'server') : free).name
+}
+
+const runOnTerminal = async (advised: Advised, command: string, agrees: boolean) => {
+  const { site, cluster } = advised
+  if (HAS_LOGIN.test(command)) throw new Error(`the simulation has no ssh: ${command}`)
+  const taken: string[] = []
+  const ask = async (question: string): Promise<string> => {
+    if (question.startsWith('What replaces'))
+      return taken[taken.push(await findSuccessor(site, cluster, taken)) - 1]
+    if (!agrees) return 'n'
+    return question.includes('type the name') ? cluster : 'y'
+  }
+  const { afterTick } = site
+  const end = site.now + PATIENCE_MS
+  site.afterTick = async () => {
+    await afterTick()
+    if (site.now > end) throw new Error('^C')
+  }
+  const { code, out, err } = await site
+    .runCli(await fillIn(advised, command), { ask, isTerminal: true, from: `${site.lans[cluster]}.200` })
+    .catch((error: unknown) => {
+      if (site.now <= end) throw error
+      return { code: 130, out: '', err: '^C\n' }
+    })
+    .finally(() => (site.afterTick = afterTick))
+  return { code, shown: `$ ${command}\n${out}${err}` }
+}
+
+/** Tries each command that asks first, and declines. Returns what the first one that is refused has shown. */
+export const findRefusedCommand = async (
+  advised: Advised,
+  lines: readonly string[],
+): Promise<string | null> => {
+  const unfilled = lines.find((line) => /\b(?:(?<!--with )HOST|CLUSTER|NAME|RUN)\b|[{?]/.test(line))
+  if (unfilled !== undefined) return `$ ${unfilled}\nit has a placeholder\n`
+  for (const line of new Set(
+    lines.filter((one) => ASKS_FIRST.test(one) && !HAS_LOGIN.test(one) && !one.includes(' && ')),
+  )) {
+    const { code, shown } = await runOnTerminal(advised, line, false)
+    if (code !== 0 && (!DECLINED.test(shown) || shown.includes('the plan has errors'))) return shown
+  }
+  return null
+}
+
+/** Whoever follows the advice approves what it applies. */
+const recordApproval = ({ site, decisions, memory }: Advised, line: string): void => {
+  decisions.stopped.clear()
+  for (const { id, change, secret } of memory.plans)
+    if (line.includes(id)) decisions.approved.set(change, secret)
+  const applied = /drover apply (\S+)/.exec(line)?.[1]
+  if (applied !== undefined)
+    decisions.approved.set(changeIn(applied, site.state.clusters.get(applied)?.spec), STORED_SECRET)
+  // A shutdown that a person continues has a new deadline.
+  for (const [cluster, { run }] of memory.shutdowns) if (line.includes(run)) memory.shutdowns.delete(cluster)
+}
+
+/** While a majority of the servers has the cluster's data, no write needs to be lost. */
+const hasCurrentData = ({ site, cluster }: Advised): boolean => {
+  const { k3s, machines } = site.siteOf(cluster)
+  const holders = machines.filter(
+    (one) => one.power !== 'lost' && isServer(one) && one.facts.k3s?.incarnation === k3s.incarnation,
+  )
+  const members = holders.filter(({ name }) => k3s.members.size === 0 || k3s.members.has(name))
+  return members.length >= quorumOf(Math.max(1, k3s.members.size))
+}
+
+/** Does what the advice on an etcd member that Drover doesn't know says. */
+export const removeByHand = ({ site, cluster }: Advised, node: string): void => {
+  const { k3s, machines } = site.siteOf(cluster)
+  for (const machine of machines.filter(({ name }) => name === node))
+    machine.facts = { ...machine.facts, k3s: null, etcd: 'none' }
+  Reflect.deleteProperty(k3s.nodes, node)
+  k3s.members.delete(node)
+}
+
+/** Types a command line as it is printed, and returns what a terminal would show. */
+export const typeLine = async (advised: Advised, line: string) => {
+  const { site, memory } = advised
+  // A run that goes on has had its own approval.
+  const isNeedless = hasCurrentData(advised) && /drover (?:restore|replace) /.test(line)
+  recordApproval(advised, line)
+  let all = ''
+  memory.isTyping = true
+  for (const command of line.split(' && ')) {
+    const { code, shown } = await runOnTerminal(advised, command, true)
+    all += shown
+    if (code !== 0) break
+  }
+  for (const [data, warning] of Object.entries(WARNINGS)) if (warning.test(all)) site.namedLosses.add(data)
+  memory.isTyping = false
+  return { shown: all, losesNeedlessly: isNeedless && WARNINGS['the writes since a snapshot'].test(all) }
+}
