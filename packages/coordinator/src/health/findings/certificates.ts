@@ -25,10 +25,10 @@ type LeafCertificateExpiry = {
 const leafFinding = (
   state: FleetState,
   { name, spec: { upgrade } }: ClusterRow,
-  { level, hasExpired, named }: LeafCertificateExpiry,
+  { level, hasExpired, named, isDown }: LeafCertificateExpiry & { readonly isDown: boolean },
 ): Omit<Finding, 'on'> => {
   const why = policyFailure(state, 'renew-certificates', name)
-  if (why !== undefined)
+  if (why !== undefined && !isDown)
     return { level: 'asks', said: createMessage('finding.renewal-blocked', { ...named, why }) }
   if (hasExpired) return { level, said: createMessage('finding.certificates-expired', named) }
   if (upgrade?.window === undefined || level === 'asks')
@@ -41,7 +41,11 @@ const leafFinding = (
  * Reports k3s certificates that expire within 90 days of `now` (ms), and cluster CAs that expire within two
  * years.
  */
-export const findExpiringCertificates = (state: FleetState, cluster: ClusterRow, now: number): Finding[] => {
+export const findExpiringCertificates = (
+  state: FleetState,
+  cluster: ClusterRow,
+  { now, isDown }: { readonly now: number; readonly isDown: boolean },
+): Finding[] => {
   const { own, authority } = certificatesNearExpiry(state, cluster, now)
   const argsOf = ({ at }: CertificateExpiry): { cluster: string; date: string } => ({
     cluster: cluster.name,
@@ -56,7 +60,7 @@ export const findExpiringCertificates = (state: FleetState, cluster: ClusterRow,
     const named = { ...argsOf(leaf), host: hostNameOf(state, leaf.id), count: own.length }
     const level = levelOf(leaf, URGENT_LEAF_MS)
     found.push({
-      ...leafFinding(state, cluster, { level, hasExpired: leaf.at <= now, named }),
+      ...leafFinding(state, cluster, { level, hasExpired: leaf.at <= now, named, isDown }),
       on: own.map(({ id }) => id),
     })
   }

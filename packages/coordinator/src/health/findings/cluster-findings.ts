@@ -108,7 +108,7 @@ export const findClusterProblems = (
     ...findFillingDisks(state, cluster, now),
     ...findLowRunTmpfsSpace(state, cluster),
     ...findOldCaCertificates(state, cluster),
-    ...findExpiringCertificates(state, cluster, now),
+    ...findExpiringCertificates(state, cluster, { now, isDown }),
     ...(isDown ? [] : findBlockedOsUpdates(state, cluster, now)),
     ...findAutoPatchNews(state, cluster, now),
     ...findUpgradePreparation(state, cluster),
