@@ -13,7 +13,9 @@ export const createTestJoinToken = async (
 ): Promise<string> => {
   const { context, clock } = coordinator
   const token = generateToken('join')
-  await coordinator.token('operator')
+  // A test may have set the system clock ahead.
+  const now = Math.max(clock.now(), clock.wallTime())
+  await coordinator.token('operator', { expiresAt: now + 86_400_000 })
   await insertJoinToken(context.db, {
     id: token.id,
     publicKey: tokenSigningKey(token).publicKey,
@@ -26,7 +28,7 @@ export const createTestJoinToken = async (
     replaces: null,
     createdBy: 'operator-person',
     createdAt: clock.now(),
-    expiresAt: clock.now() + 60_000,
+    expiresAt: now + 60_000,
     revokedAt: null,
   })
   return token.id

@@ -81,7 +81,7 @@ export const findRefusedCommand = async (
     lines.filter((one) => ASKS_FIRST.test(one) && !HAS_LOGIN.test(one) && !one.includes(' && ')),
   )) {
     const { code, shown } = await runOnTerminal(advised, line, false)
-    if (code !== 0 && (!DECLINED.test(shown) || shown.includes('the plan has errors'))) return shown
+    if (code !== 0 && (!DECLINED.test(shown) || shown.includes('\nERROR '))) return shown
   }
   return null
 }

@@ -2,6 +2,7 @@
 import type { ErrorCode, Json, Order, OrderReport, StepParams } from '@drover/protocol'
 import type { TestCoordinator } from '../coordinator/coordinator.ts'
 import { executeScriptedOrder } from '../coordinator/scripted-orders.ts'
+import { sealTokens } from '../coordinator/seal-tokens.ts'
 import { dateNewSnapshots, TRANSFERS } from './host-backups.ts'
 import { joinEtcd, type K3sSite, works } from './k3s-cluster.ts'
 import { bootIdOf, CERTIFICATE_LIFETIME_MS, type Machine, startK3s } from './machine.ts'
@@ -22,6 +23,8 @@ type Node = K3sSite['k3s']['nodes'][string]
 
 /** How long a step tries before it gives up on the API. */
 const TIME_LIMIT_MS = 300_000
+/** A machine doesn't keep its tokens, so it reports these to a database that has missed a rotation. */
+const READ_TOKENS = { server: 'read', agent: 'read' }
 const NEEDS_API =
   /^(?:node\.|etcd\.(?:remove|promote)|snapshot\.take|kubeconfig\.|workload\.|volume\.(?:re)?bind)/
 
@@ -133,6 +136,10 @@ const apply = async (site: StepSite, machine: Machine, order: Order): Promise<Ou
   const failure = applyVolumeStep(site.k3s.volume, order, site)
   if (failure !== null) return failure
   if (order.kind === 'binary.prepare' && machine.failsPulls) return { code: 'binary.origin' }
+  if (order.kind === 'tokens.read')
+    return {
+      result: { sealed: await sealTokens(order, READ_TOKENS), held: { ...machine.facts.config?.held } },
+    }
   const transfer = TRANSFERS[order.kind]
   if (transfer !== undefined)
     return transfer(site.coordinator, machine, order).then(

@@ -164,7 +164,7 @@ const createShutdownChecks = (
       (isLate && (await site.hasAlert(name)))
     )
       excused.add(shutdown)
-    const on = isLate ? [...boots.keys()].find(isConnected) : undefined
+    const on = isLate ? site.membersOf(name).find((one) => boots.has(one) && isConnected(one)) : undefined
     return on === undefined ? null : `${on.name} has stayed on after a shutdown, with no alert`
   }
   const findLatePowerOff = (): string | null => {

@@ -14,9 +14,15 @@ const findMachineFault = (site: ModelSite, cluster: ClusterName): string | undef
   const { spec } = site.state.clusters.get(cluster) ?? {}
   const working = world.machines.filter((machine) => works(world, machine))
   const servers = working.filter(isServer).length
+  // `drover recovery`, and not the status, lists the hosts that a restored database lacks.
+  const isKnown = (name: string): boolean =>
+    world.machines.every((one) => one.name !== name || site.state.hosts.has(one.id))
   // A person who cancels a change knows that hosts lack it.
-  const changed = site.state.specRuns.get(cluster)?.state.kind === 'cancelled' ? [] : working
-  const isDead = (name: string): boolean => !working.some((machine) => machine.name === name)
+  const changed =
+    site.state.specRuns.get(cluster)?.state.kind === 'cancelled'
+      ? []
+      : working.filter(({ name }) => isKnown(name))
+  const isDead = (name: string): boolean => isKnown(name) && !working.some((machine) => machine.name === name)
   return [
     ...(isApiUp(world) ? [] : ['its API is down']),
     ...(spec === undefined || servers === desiredServerCount(spec) ? [] : [`it has ${servers} servers`]),
@@ -25,7 +31,7 @@ const findMachineFault = (site: ModelSite, cluster: ClusterName): string | undef
       .filter(isDead)
       .map((name) => `the Node ${name} is down`),
     ...world.machines
-      .filter((machine) => isK3sUnitRunning(machine) && !working.includes(machine))
+      .filter((machine) => isK3sUnitRunning(machine) && !working.includes(machine) && isKnown(machine.name))
       .map(({ name }) => `k3s runs on ${name}, outside the cluster`),
     ...changed
       .filter(({ startedChange }) => changeIn(cluster, spec) !== `${cluster} ${String(startedChange)}`)
