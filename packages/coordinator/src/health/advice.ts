@@ -28,7 +28,7 @@ import { isAbsenceExpected } from '../hosts/sessions/expected-absence.ts'
 import { isUnreachable } from '../hosts/sessions/reconnecting.ts'
 import type { ClusterRow } from '../store/clusters.ts'
 import type { HostRow } from '../store/hosts.ts'
-import { tryApply } from './try-apply.ts'
+import { findApplyError } from './try-apply.ts'
 
 const membersOf = (
   state: FleetState,
@@ -87,8 +87,8 @@ const readWork = (state: FleetState, cluster: ClusterRow, now: Time): ClusterWor
       return isChanging && !isFull
     },
     findSpecObstacle: once(() => {
-      const error = tryApply(state, cluster, now).findings.find(({ level }) => level === 'fatal')
-      const tried = error && withTrial(error.said, () => ({ ...work, findSpecObstacle: () => undefined }))
+      const error = findApplyError(state, cluster, now)
+      const tried = error && withTrial(error, () => ({ ...work, findSpecObstacle: () => undefined }))
       return (tried && remedyFor(tried)) ?? undefined
     }),
   }

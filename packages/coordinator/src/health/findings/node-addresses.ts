@@ -44,7 +44,7 @@ const lostAddressesOf = (
 /** Returns for each host why `drover apply` wouldn't move it. */
 const findObstacles = (state: FleetState, cluster: ClusterRow, now: Time) => {
   const before = cluster.resolved
-  const { resolved, findings } = tryApply(state, cluster, now)
+  const { resolved, findings } = tryApply(state, cluster, { at: now, hosts: 'all' })
   const errors = findings.filter(({ level }) => level === 'fatal')
   const whyStaying = (id: HostId) =>
     resolved.node[id]?.ip === before.node[id]?.ip
