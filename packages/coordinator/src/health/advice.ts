@@ -8,7 +8,7 @@ import {
   remedyFor,
   type Time,
 } from '@drover/protocol'
-import { fillAdvice, fillRemedy } from '@drover/protocol/health'
+import { fillAdvice, fillRemedy, type Remedy } from '@drover/protocol/health'
 import { newestBackupAt } from '../backups/snapshots/cluster-backups.ts'
 import { hasRestorePoint } from '../backups/snapshots/restore-candidates.ts'
 import { confirmedNodeLookup } from '../clusters/confirmed-node.ts'
@@ -98,13 +98,16 @@ const readWork = (state: FleetState, cluster: ClusterRow, now: Time): ClusterWor
 /** Tries remedies on a cluster as it is at one time. Nothing is read until one is tried. */
 export const createAdviser = (state: FleetState, cluster: ClusterRow, now: Time) => {
   const work = once(() => readWork(state, cluster, now))
+  const format = (remedy: Remedy): string => fillAdvice('{remedy}', { remedy }, tryRemedy(remedy, work()))
   return {
-    tryRemedy: (remedy: Parameters<typeof tryRemedy>[0]) => tryRemedy(remedy, work()),
+    tryRemedy: (remedy: Remedy) => tryRemedy(remedy, work()),
     advise: (message: Message): Message => withTrial(message, work),
+    /** Returns the command line for a remedy, or what must come first. */
+    format,
     ifLost: (): ClusterOverview['ifLost'] => {
       const loss = remedyForLoss(work())
       if (loss === null) return undefined
-      return { hosts: [...loss.hosts], command: fillAdvice('{remedy}', loss, tryRemedy(loss.remedy, work())) }
+      return { hosts: [...loss.hosts], command: format(loss.remedy) }
     },
   }
 }

@@ -39,6 +39,7 @@ const ClusterOverviewSchema = z
         forecast: z.string(),
         state: RunResponseSchema.shape.state,
         said: MessageSchema.nullable(),
+        continueWith: RunResponseSchema.shape.continueWith,
         done: z.int(),
         planned: z.int(),
         startedAt: TimeSchema,

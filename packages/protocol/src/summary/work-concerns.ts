@@ -49,7 +49,7 @@ export const summarizeBlockedRun: ClusterStatusCheck = (context) => {
       mark: run.state === 'paused' ? 'wait' : 'ask',
       about: [run.id],
       sentence: ensureFullStop(`The run on ${name} ${what}: ${formatMessage(run.said)}`),
-      lines: remedyLines(context.remedy(run.said)),
+      lines: remedyLines(context.remedy(run.said) ?? run.continueWith ?? null),
       to: { path: planPath(context, run.forecast), text: 'See the run' },
     },
   ]

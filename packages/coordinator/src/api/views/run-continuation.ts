@@ -1,5 +1,4 @@
 import type { RunResponse } from '@drover/protocol'
-import { fillAdvice } from '@drover/protocol/health'
 import { claimNameOf } from '@drover/protocol/volumes'
 import { volumeRestoreRequestOf } from '../../core/planner/restore/restore-volumes.ts'
 import { continuationOf } from '../../core/run/continuation.ts'
@@ -29,6 +28,5 @@ export const continuationView = (
   if (view.said === null || cluster === undefined || state.runs.get(run.cluster)?.id !== run.id) return {}
   const waits = view.waits.map(({ reason }) => reason.code)
   const remedy = continuationOf(run, { waits, outdatedMove: outdatedMoveOf(state, view) })
-  const trial = createAdviser(state, cluster, now()).tryRemedy(remedy)
-  return { continueWith: fillAdvice('{remedy}', { remedy }, trial) }
+  return { continueWith: createAdviser(state, cluster, now()).format(remedy) }
 }

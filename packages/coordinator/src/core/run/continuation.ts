@@ -8,7 +8,7 @@ type Circumstances = {
   /** The reasons for which the run's last round waited. */
   readonly waits: readonly MessageCode[]
   /** The claims and the host of a move whose copy is out of date, which no retry can finish. */
-  readonly outdatedMove: { readonly claims: readonly string[]; readonly host: string } | undefined
+  readonly outdatedMove?: { readonly claims: readonly string[]; readonly host: string } | undefined
 }
 
 /** The plan lacks a step, counts on a vote that a connected server lacks, or has an address that is gone. */

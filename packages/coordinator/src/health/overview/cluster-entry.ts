@@ -11,6 +11,8 @@ import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { type Adviser, createAdviser } from '../advice.ts'
 import { type ObservedCluster, votingStatusOf } from './membership.ts'
 import { drillStateOf } from '../../backups/drills/drill-state.ts'
+import { continuationOf } from '../../core/run/continuation.ts'
+import type { RunRow } from '../../store/runs.ts'
 import { awaitsPerson } from '../../core/run/activity.ts'
 import { powerOfCluster } from '../../fleet/state/activity.ts'
 import { openRunOf } from '../../fleet/state/queries.ts'
@@ -19,16 +21,25 @@ import { offlineAllowanceOf, SETTLING_MS } from '../../core/run/absence.ts'
 
 type Deps = Pick<Context, 'db' | 'state' | 'now'>
 
-const runEntryOf = (fleet: FleetState, cluster: string, { advise }: Adviser): ClusterOverview['run'] => {
+/** Only its steps tell whether a move can be retried, and the error of one that can't has the command. */
+const hasContinuation = ({ kind }: RunRow): boolean => kind !== 'restore-volumes'
+
+const runEntryOf = (
+  { state: fleet, view }: ObservedCluster,
+  { advise, format }: Adviser,
+): ClusterOverview['run'] => {
+  const cluster = view.name
   const run = fleet.runs.get(cluster)
   if (run === undefined || (openRunOf(fleet, cluster) === null && !awaitsPerson(run))) return null
   const { id, planId, state, startedAt, planned = 0 } = run
+  const waits = view.waits.map(({ reason }) => reason.code)
   const done = Object.values(run.attempts).reduce((sum, attempts) => sum + attempts.done, 0)
   return {
     id,
     forecast: planId,
     state: state.kind,
     said: 'said' in state ? advise(state.said) : null,
+    ...('said' in state && hasContinuation(run) && { continueWith: format(continuationOf(run, { waits })) }),
     done,
     planned,
     startedAt,
@@ -95,7 +106,7 @@ export const buildClusterEntry = async (
     nextSnapshots: view.schedules.flatMap(({ host, name, nextAt, offsetS }) =>
       name === 'snapshot' && nextAt !== null ? [{ host, at: nextAt + offsetS * 1000 }] : [],
     ),
-    run: runEntryOf(context.state, row.name, adviser),
+    run: runEntryOf(observed, adviser),
     ...shutdownEntryOf(context.state, row),
     pending,
     differs: driftedHostsOf(context.state, row.name),
