@@ -51,6 +51,20 @@ describe('a recovery', () => {
       })
     }))
 
+  it.each([
+    ['edge', ['edge-1', 'edge-2']],
+    ['home', ['home-2', 'home-3']],
+    ['home', ['home-1', 'home-2', 'home-3']],
+  ])('restores %s from a snapshot that has the Nodes of the reinstalled %j', (cluster, names) =>
+    after([], async (site) => {
+      await lose(site, ...names)
+      for (const name of names) await reinstallMachine(site, machine(site, name))
+      await site.must('replace', 'host', ...names, '--yes', '--wait')
+      const { nodes } = site.siteOf(cluster as 'home').k3s
+      expect(names.map((name) => nodes[name].ready)).toEqual(names.map(() => true))
+    }),
+  )
+
   it('restores no volume once it is cancelled', () =>
     after([], async (site) => {
       await lose(site, 'edge-2')

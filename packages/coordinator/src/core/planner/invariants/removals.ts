@@ -8,7 +8,7 @@ import {
   type PlannerInput,
   quorumOf,
 } from '@drover/protocol'
-import { deletionRequestOf, restoreRequestOf } from '../requests.ts'
+import { deletionRequestOf, recoveryRequestOf, restoreRequestOf } from '../requests.ts'
 import { membersOf } from '../cluster-state/members.ts'
 import { nodeNameOf } from '../cluster-state/names.ts'
 import { hasLostData, incarnationOf } from '../cluster-state/host-state.ts'
@@ -35,6 +35,16 @@ const isStaleNode = (input: PlannerInput, { kind, params }: Action): boolean =>
   kind === 'node.delete' &&
   restoreRequestOf(input) !== undefined &&
   membersOf(input).every(({ id }) => id !== params.member && nodeNameOf(input, id) !== params.node)
+
+/**
+ * True if the action deletes, during a restore, the snapshot's Node of a reinstalled host that has yet to
+ * start.
+ */
+const isOfReinstalledHost = (input: PlannerInput, { kind, params }: Action): boolean =>
+  kind === 'node.delete' &&
+  restoreRequestOf(input) !== undefined &&
+  recoveryRequestOf(input)?.params.reinstalled.some(({ id }) => id === params.member) === true &&
+  input.view.hosts[params.member]?.own.k3s?.wasActive !== true
 
 /**
  * True if the action uninstalls the k3s agent that a cluster is restored onto, and that host has the
@@ -82,7 +92,9 @@ const checkRemovalsRequested = (input: PlannerInput, actions: readonly Action[])
     )
       return []
     if (
-      [isStaleNode, isOfWipedServer, isOfRevertedServer, makesRoomForRestore].some((is) => is(input, action))
+      [isStaleNode, isOfReinstalledHost, isOfWipedServer, isOfRevertedServer, makesRoomForRestore].some(
+        (is) => is(input, action),
+      )
     )
       return []
     if (isLearnerOnly(action) && input.view.hosts[removed]?.external.listed === 'learner') return []
