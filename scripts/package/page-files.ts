@@ -43,8 +43,9 @@ const pageMessagesPlugin: Plugin = {
     const names = informational.map(([code]) => code.replace('finding.', '')).toSorted()
     const definition = JSON.stringify({ fix: informational[0]?.[1].fix })
     bundler.onLoad({ filter: /catalog\/all-messages\.ts$/ }, () => ({
-      contents: `export const MESSAGES = ${JSON.stringify(included)}
-export const REMEDIES = new Map()
+      contents: `import { fillTemplate } from '../fill-template.ts'
+export const fillMessage = (code, args) => fillTemplate(MESSAGES[code], args)
+export const MESSAGES = ${JSON.stringify(included)}
 export const FINDINGS = new Map('${names.join(' ')}'.split(' ').map((name) => ['finding.' + name, ${definition}]))`,
     }))
   },

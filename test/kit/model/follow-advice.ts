@@ -23,14 +23,22 @@ const DECLINED = /is discarded|[Nn]othing was changed\.?$/m
 /** A person presses Ctrl-C when a command has waited for this long. */
 const PATIENCE_MS = 6 * HOUR
 
-/** Only a user's own spec file and new machine may be placeholders. */
+/**
+ * Only a user's own spec file, a new machine, and one that doesn't start after a shutdown may be
+ * placeholders.
+ */
 const fillIn = async ({ site, cluster }: Advised, command: string): Promise<readonly string[]> => {
   const words = command.split(' ').slice(1)
   const change = Number(changeIn(cluster, site.state.clusters.get(cluster)?.spec).split(' ')[1])
   if (command.includes('-f SPEC'))
     words[words.indexOf('SPEC')] = site.writeSpec(cluster, site.specOf(cluster, { change }))
   if (command.includes('--with HOST')) words[words.indexOf('HOST')] = await findSuccessor(site, cluster)
-  return words
+  const dead = site
+    .siteOf(cluster)
+    .machines.filter(
+      ({ id, power }) => power === 'lost' && id in (site.state.clusters.get(cluster)?.resolved.roles ?? {}),
+    )
+  return words.flatMap((word) => (word === 'HOST' ? dead.map(({ name }) => name) : word))
 }
 
 /** Returns a free machine, or a new one. */

@@ -353,4 +353,24 @@ export const RARE_SEQUENCES: Readonly<Record<string, readonly Step[]>> = {
     'router home 3',
     'on home 1',
   ],
+  'a lost server is replaced although the database has missed a restore': [
+    'backup home',
+    'restore-snapshot home 5',
+    'wait home',
+    'lose home 2',
+    'restore home',
+  ],
+  'two lost servers are given up although the database has missed a restore': [
+    'backup home',
+    'restore-snapshot home 5',
+    'wait home',
+    'lose home 2',
+    'lose home 1',
+    'restore home',
+  ],
+  'the only server is replaced if it dies while it is shut down': [
+    'shutdown edge',
+    'lose edge 1',
+    'lose edge 0',
+  ],
 }

@@ -1,6 +1,5 @@
 import type { Message, MessageCode } from '../message.ts'
-import { FINDINGS, MESSAGES, REMEDIES } from './catalog/all-messages.ts'
-import { fillAdvice } from './remedy.ts'
+import { fillMessage, MESSAGES } from './catalog/all-messages.ts'
 
 export const createMessage = (code: MessageCode, args: Message['args'] = {}): Message => ({ code, args })
 
@@ -11,8 +10,5 @@ export const isKnownMessageCode = (code: string): code is MessageCode => Object.
  * Formats a message as text. For a code that this version doesn't know, it returns the text that the
  * coordinator sent.
  */
-export const formatMessage = ({ code, args, text }: Message): string => {
-  if (!isKnownMessageCode(code)) return text ?? code
-  // A finding's remedy belongs to its fix.
-  return fillAdvice(MESSAGES[code], FINDINGS.has(code) ? undefined : REMEDIES.get(code), args)
-}
+export const formatMessage = ({ code, args, text }: Message): string =>
+  isKnownMessageCode(code) ? fillMessage(code, args) : (text ?? code)

@@ -30,7 +30,7 @@ export const summarizeShutdown: ClusterStatusCheck = ({ cluster: { name, shutdow
       mark: 'wait',
       about,
       sentence,
-      lines: remedyLines(next),
+      lines: [...remedyLines(next), "If one doesn't start, run `drover replace host HOST`."],
       to: { path: `/c/${name}`, text: `See ${name}` },
     },
   ]

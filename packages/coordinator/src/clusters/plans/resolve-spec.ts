@@ -155,7 +155,7 @@ const startingPoint = (
   previous: ResolvedConfig | undefined,
 ): { readonly incarnation: number; readonly previous: ResolvedConfig | null } => {
   if (cluster === undefined) return { incarnation: 1, previous: null }
-  const { incarnation } = withHostIncarnation(state, cluster)
+  const { incarnation } = withHostIncarnation(state, { ...cluster, resolved: previous ?? cluster.resolved })
   return { incarnation, previous: { ...(previous ?? cluster.resolved), incarnation } }
 }
 

@@ -41,6 +41,7 @@ import { planBindings } from '../volumes/plan-bindings.ts'
 import { planClaims } from '../../backups/recovery/plan-claims.ts'
 import { isRehearsal } from '../../fleet/state/recovery.ts'
 import { noteInterruption } from '../requests/other-requests.ts'
+import { reportedIncarnationOf } from '../../hosts/orders/host-incarnation.ts'
 
 /**
  * True if a snapshot has encrypted Secrets, by the spec that was approved when it was taken. If that plan is
@@ -175,8 +176,10 @@ const restoreInPlace = async (
       ? await withSnapshotK3sVersion(context, cluster, { snapshot, by: options.by })
       : cluster
   const { move: _move, ...kept } = base.resolved
+  // Without the lost servers, no apply can bring a restored database up to date first.
+  const reported = without.length === 0 ? 0 : reportedIncarnationOf(context.state, cluster.name, seed)
   const resolved = await withSnapshotToken(context, cluster.name, {
-    resolved: { ...kept, incarnation: cluster.resolved.incarnation + 1, seed },
+    resolved: { ...kept, incarnation: Math.max(cluster.resolved.incarnation, reported) + 1, seed },
     fingerprint: snapshot.token,
   })
   const findings = [

@@ -29,6 +29,8 @@ import {
 export type ClusterWork = Absence & {
   readonly run: (Pick<Run, 'id' | 'state'> & { readonly kind: RunKind }) | undefined
   readonly activity: Activity
+  /** The database has missed a restore or a move. It catches up only if all servers agree, or by a new move. */
+  readonly isDatabaseBehind: boolean
   /** Whether hosts still lack a part of the spec, which keeps a rotation from starting. */
   readonly hasPendingChange: () => boolean
   readonly isDefragHeld: () => boolean
@@ -116,7 +118,8 @@ const adaptRestore = (remedy: Remedy, work: ClusterWork): Remedy | string => {
 
 const adaptApply = (remedy: Remedy, work: ClusterWork): Remedy | string => {
   const lost = namesWhere(work, 'server', 'lost')
-  if (lost.length > 0 && !canRegainQuorum(work.quorum)) return bringBack(lost)
+  const needsAll = work.isDatabaseBehind && !work.members.some(({ hasMoved }) => hasMoved)
+  if (lost.length > 0 && (needsAll || !canRegainQuorum(work.quorum))) return bringBack(lost)
   // What would stop a plan in the middle of a run is gone when the run ends.
   return (isChangingHosts(work.activity) ? undefined : work.findSpecObstacle()) ?? remedy
 }
@@ -138,7 +141,7 @@ const RULES: Readonly<Record<RemedyKind, Rule>> = {
   'snapshot create': { adapt: needsApi },
   'volume backup': { adapt: needsApi, after: afterRunThatHolds('volume-backup') },
   'volume move': { adapt: needsApi },
-  'volume restore': { adapt: needsApi, after: afterRun },
+  'volume restore': { adapt: needsApi, after: afterRestore },
 }
 
 export const tryRemedy = (remedy: Remedy, work: ClusterWork): RemedyTrial => {

@@ -40,6 +40,8 @@ export type Voter = { readonly host: HostId | undefined; readonly standing: Stan
 export type Quorum = {
   /** `unknown`: the silent voters could have a quorum among themselves, and no other server could tell. */
   readonly state: 'held' | 'lost' | 'unknown'
+  /** The newest that a server has. */
+  readonly incarnation: number
   readonly standings: ReadonlyMap<HostId, Standing>
   readonly voters: readonly Voter[]
   readonly needed: number
@@ -104,6 +106,7 @@ export const judgeQuorum = (servers: readonly ServerReport[], known: MemberList 
   const proved = state === 'held' ? needed : 0
   return {
     state,
+    incarnation,
     standings,
     voters,
     needed,

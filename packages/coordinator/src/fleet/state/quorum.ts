@@ -106,8 +106,11 @@ export const quorumOfCluster = (state: FleetState, cluster: ClusterRow, now: Tim
   const isFresh = (host: HostRow): boolean =>
     host.facts !== null && isHostOnline(state, host) && hasFreshReport(host.facts, now)
   const servers = serverIdsIn(resolved.roles).flatMap((id) => state.hosts.get(id) ?? [])
+  const reports = servers.map((host) => reportOf(host, resolved, isFresh(host)))
+  // If the database has missed a restore or a move, so have the reports that it has of offline servers.
+  const isBehind = reports.some(({ incarnation }) => (incarnation ?? 0) > resolved.incarnation)
   return judgeQuorum(
-    servers.map((host) => reportOf(host, resolved, isFresh(host))),
+    reports.map((one) => (isBehind && one.k3s === 'offline' ? { ...one, incarnation: null } : one)),
     knownMemberListOf(state, cluster, now),
   )
 }

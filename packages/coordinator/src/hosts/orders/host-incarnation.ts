@@ -15,13 +15,14 @@ export const reportedIncarnationOf = ({ hosts }: FleetState, cluster: string, ho
 
 /**
  * Raises the config's restore counter (incarnation) to the one that the servers report. It is raised only if
- * they all agree, because a server with a lower counter would lose its data.
+ * they all agree, because a server with a lower counter would lose its data. Servers that are declared lost
+ * don't count.
  */
 export const withHostIncarnation = (
   state: FleetState,
   { name, resolved }: NamedClusterConfig,
 ): ResolvedConfig => {
-  const servers = serverIdsIn(resolved.roles)
+  const servers = serverIdsIn(resolved.roles).filter((id) => resolved.lost?.[id] === undefined)
   const [incarnation = 0, ...others] = new Set(servers.map((id) => reportedIncarnationOf(state, name, id)))
   return others.length === 0 && incarnation > resolved.incarnation ? { ...resolved, incarnation } : resolved
 }

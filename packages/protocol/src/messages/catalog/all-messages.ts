@@ -1,4 +1,5 @@
-import type { Advice } from '../remedy.ts'
+import type { TemplateArgs } from '../fill-template.ts'
+import { type Advice, fillAdvice } from '../remedy.ts'
 import { ADDON_MESSAGES } from './addon-messages.ts'
 import { ADDRESS_MESSAGES } from './address-messages.ts'
 import { ADOPTION_MESSAGES } from './adoption-messages.ts'
@@ -83,3 +84,7 @@ export const REMEDIES: ReadonlyMap<string, Advice> = new Map(
     typeof entry === 'object' && entry.remedy ? [[code, entry] as const] : [],
   ),
 )
+
+/** A finding's remedy belongs to its fix, and any other message's to its text. */
+export const fillMessage = (code: keyof typeof MESSAGES, args: TemplateArgs): string =>
+  fillAdvice(MESSAGES[code], FINDINGS.has(code) ? undefined : REMEDIES.get(code), args)
