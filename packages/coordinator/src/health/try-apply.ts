@@ -1,4 +1,5 @@
 import type { Message, Time } from '@drover/protocol'
+import { findUnfinishedRestore } from '../clusters/plans/check-plan-tokens.ts'
 import { renumberSpec } from '../core/planner/addresses/renumber-spec.ts'
 import { resolveConfig } from '../core/planner/resolve/resolve-config.ts'
 import type { FleetState } from '../fleet/state/fleet-state.ts'
@@ -35,7 +36,14 @@ export const tryApply = (
     // Where a log ends only decides which server goes first.
     etcdLogs: Object.fromEntries(reporting.map((id) => [id, { term: 0, index: 0 }])),
   })
-  return { resolved, findings: [...renumbered.findings, ...findings] }
+  return {
+    resolved,
+    findings: [
+      ...findUnfinishedRestore(state, { cluster: name, requests: [] }),
+      ...renumbered.findings,
+      ...findings,
+    ],
+  }
 }
 
 /**

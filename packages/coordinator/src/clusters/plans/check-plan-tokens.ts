@@ -31,7 +31,10 @@ export const hasRunAsServer = ({ facts }: HostRow): boolean =>
  * A restore with `--onto` replaces the servers when it is approved. If it is then cancelled, no server has
  * the data, and a plan for the spec would start an empty cluster.
  */
-const findUnfinishedRestore = (state: FleetState, plan: Plan): readonly Finding[] => {
+export const findUnfinishedRestore = (
+  state: FleetState,
+  plan: Pick<Plan, 'cluster' | 'requests'>,
+): readonly Finding[] => {
   const cluster = state.clusters.get(plan.cluster)
   if (cluster === undefined || plan.requests.length > 0) return []
   const { roles, incarnation, seed } = cluster.resolved

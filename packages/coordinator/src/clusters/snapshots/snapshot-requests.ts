@@ -175,7 +175,10 @@ const restoreInPlace = async (
     options.withK3s === true
       ? await withSnapshotK3sVersion(context, cluster, { snapshot, by: options.by })
       : cluster
-  const { move: _move, ...kept } = base.resolved
+  const { move: _move, leaving: wereLeaving = [], ...others } = base.resolved
+  // The server that was to stay may be lost, and a leaving one is never started.
+  const leaving = wereLeaving.filter((id) => id !== seed)
+  const kept = { ...others, ...(leaving.length > 0 && { leaving }) }
   // Without the lost servers, no apply can bring a restored database up to date first.
   const reported = without.length === 0 ? 0 : reportedIncarnationOf(context.state, cluster.name, seed)
   const resolved = await withSnapshotToken(context, cluster.name, {

@@ -36,8 +36,8 @@ const replace = (hosts: readonly string[], ...options: readonly string[]): LossR
   remedy: createRemedy('replace host', ...hosts, ...options),
 })
 
-/** A replacement needs the API, unless its plan also moves servers to their new addresses. */
-export const canReplaceWithQuorum = ({ quorum }: Absence): boolean =>
+/** A server's replacement needs the API, unless its plan also moves the others to their new addresses. */
+const canReplaceWithQuorum = ({ quorum }: Absence): boolean =>
   quorum.state === 'held' || (canRegainQuorum(quorum) && countVoters(quorum, 'moved') > 0)
 
 /** A restore in place needs a voter at its address. A server at a new one can only start as a new host would. */
@@ -66,7 +66,8 @@ export const remedyWithoutQuorum = (absence: Absence): LossRemedy | null => {
 export const remedyForLoss = (absence: Absence): LossRemedy | null => {
   if (!canRegainQuorum(absence.quorum)) return remedyWithoutQuorum(absence)
   const servers = namesWhere(absence, 'server', 'lost')
+  if (servers.length > 0) return canReplaceWithQuorum(absence) ? replace(servers) : null
   const agents = namesWhere(absence, 'agent', 'lost')
-  const hosts = servers.length > 0 ? servers : agents.slice(0, agents.length > MAX_AGENTS ? 1 : undefined)
-  return hosts.length > 0 && canReplaceWithQuorum(absence) ? replace(hosts) : null
+  if (agents.length === 0 || absence.quorum.state !== 'held') return null
+  return replace(agents.length > MAX_AGENTS ? agents.slice(0, 1) : agents)
 }

@@ -17,13 +17,7 @@ import {
 } from '../run/activity.ts'
 import { appliesSpec, goesBeforeRecovery, type RunKind } from '../run/purpose.ts'
 import { canRetryRun, hasRunStopped } from '../run/run.ts'
-import {
-  type Absence,
-  canReplaceWithQuorum,
-  namesWhere,
-  remedyForLoss,
-  remedyWithoutQuorum,
-} from './loss-remedy.ts'
+import { type Absence, namesWhere, remedyForLoss, remedyWithoutQuorum } from './loss-remedy.ts'
 
 /** What decides whether a cluster accepts a command now. The costly parts are computed only when needed. */
 export type ClusterWork = Absence & {
@@ -102,7 +96,7 @@ const adaptReplacement = (remedy: Remedy, work: ClusterWork): Remedy | string =>
   const [name = '', ...rest] = remedy.args
   const host = work.members.find((member) => member.name === name)
   if (host?.presence !== 'lost') return `wait until ${name} counts as lost`
-  if (host.role === 'agent') return canReplaceWithQuorum(work) ? remedy : bringBackApi(work)
+  if (host.role === 'agent') return work.quorum.state === 'held' ? remedy : bringBackApi(work)
   const loss = remedyForLoss(work)
   if (loss === null) return bringBackApi(work)
   return rest.includes('--with') ? createRemedy('replace host', ...loss.hosts, ...rest) : loss.remedy

@@ -9,6 +9,7 @@ it.each([
   ['spec', 'asking', 'run.asks.new', {}, 'drover apply home'],
   ['os-update', 'asking', 'order.failed', { waits: ['wait.node-address'] }, 'drover apply home'],
   ['restore', 'asking', 'run.asks.new', {}, 'drover retry R'],
+  ['restore', 'asking', 'order.failed', { waits: ['wait.node-address'] }, 'drover apply home'],
   ['spec', 'paused', 'order.failed', {}, 'drover resume R'],
   [
     'restore-volumes',

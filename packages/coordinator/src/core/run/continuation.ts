@@ -11,16 +11,22 @@ type Circumstances = {
   readonly outdatedMove?: { readonly claims: readonly string[]; readonly host: string } | undefined
 }
 
-/** The plan lacks a step, counts on a vote that a connected server lacks, or has an address that is gone. */
-const OF_OUTDATED_PLAN: ReadonlySet<string> = new Set([
-  'run.asks.new',
-  'run.asks.tolerance',
-  'wait.node-address',
-  'wait.moved',
-])
+/** The plan has an address that a host has lost. */
+const OF_LOST_ADDRESS: readonly MessageCode[] = ['wait.node-address', 'wait.moved']
+/** It may also lack a step, or count on a vote that a connected server lacks. */
+const OF_OUTDATED_PLAN: readonly MessageCode[] = [...OF_LOST_ADDRESS, 'run.asks.new', 'run.asks.tolerance']
 
-/** A new plan withdraws a run's request. It finishes the work of these kinds, or their schedule repeats it. */
-const CONTINUED_BY_APPLY: readonly RunKind[] = ['spec', 'rotate', 'os-update']
+/**
+ * A new plan finishes the work of these kinds, or their schedule repeats it. It withdraws a restore, which is
+ * worth that only if no retry can work.
+ */
+const CONTINUED_BY_APPLY: Partial<Record<RunKind, readonly MessageCode[]>> = {
+  spec: OF_OUTDATED_PLAN,
+  recover: OF_OUTDATED_PLAN,
+  rotate: OF_OUTDATED_PLAN,
+  'os-update': OF_OUTDATED_PLAN,
+  restore: OF_LOST_ADDRESS,
+}
 
 /** Returns the command that continues a stopped run. */
 export const continuationOf = (
@@ -28,7 +34,7 @@ export const continuationOf = (
   { waits, outdatedMove }: Circumstances,
 ): Remedy => {
   const reasons = 'said' in state ? [state.said.code, ...waits] : waits
-  if (CONTINUED_BY_APPLY.includes(kind) && reasons.some((code) => OF_OUTDATED_PLAN.has(code)))
+  if (CONTINUED_BY_APPLY[kind]?.some((code) => reasons.includes(code)) === true)
     return createRemedy('apply', cluster)
   if (outdatedMove !== undefined)
     return createRemedy('volume move', cluster, ...outdatedMove.claims, '--onto', outdatedMove.host)
