@@ -2,7 +2,7 @@
 import { quorumOf } from '@drover/protocol'
 import { isServer } from './k3s-cluster.ts'
 import { changeIn, STORED_SECRET } from './promises.ts'
-import { addMachine } from './recovery-events.ts'
+import { addMachine, reinstallMachine } from './recovery-events.ts'
 import type { ModelSite } from './site.ts'
 import { type ClusterName, HOUR } from './specs.ts'
 import type { Turn } from './turn.ts'
@@ -15,7 +15,7 @@ const WARNINGS: Readonly<Record<string, RegExp>> = {
   'shop/data': /shop\/data/,
 }
 
-/** A login would start a real ssh. */
+/** A login must never reach the CLI, which would start a real ssh. */
 const HAS_LOGIN = /@/
 /** These show a plan and ask, so they can be tried without an effect. */
 const ASKS_FIRST = /^drover (?:apply|replace host|restore|rotate|reboot|volume restore|shutdown) /
@@ -33,6 +33,8 @@ const fillIn = async ({ site, cluster }: Advised, command: string): Promise<read
   if (command.includes('-f SPEC'))
     words[words.indexOf('SPEC')] = site.writeSpec(cluster, site.specOf(cluster, { change }))
   if (command.includes('--with HOST')) words[words.indexOf('HOST')] = await findSuccessor(site, cluster)
+  const login = words.findIndex((word) => HAS_LOGIN.test(word))
+  if (login >= 0) words[login] = await enrolAt(site, words[login].replace(/.*@/, ''))
   const dead = site
     .siteOf(cluster)
     .machines.filter(
@@ -41,12 +43,21 @@ const fillIn = async ({ site, cluster }: Advised, command: string): Promise<read
   return words.flatMap((word) => (word === 'HOST' ? dead.map(({ name }) => name) : word))
 }
 
+/** Stands in for ssh. A machine that a restored database lacks is reinstalled first. */
+const enrolAt = async (site: ModelSite, address: string): Promise<string> => {
+  const old = site.world.machines.find(({ ip, power }) => ip === address && power === 'on')
+  if (old === undefined) throw new Error(`no machine answers at ${address}`)
+  old.power = 'lost'
+  return (await reinstallMachine(site, { ...old, name: old.name.replace(/(?<=-\d+)-\d+$/, '') })).name
+}
+
 /** Returns a free machine, or a new one. */
 const findSuccessor = async (site: ModelSite, cluster: ClusterName, taken: readonly string[] = []) => {
   const free = site
     .siteOf(cluster)
     .machines.find(
-      ({ power, facts, name }) => power === 'on' && facts.claim === null && !taken.includes(name),
+      ({ id, power, facts, name }) =>
+        site.state.hosts.has(id) && power === 'on' && facts.claim === null && !taken.includes(name),
     )
   const isMember = free !== undefined && site.membersOf(cluster).includes(free)
   return (free === undefined || isMember ? await addMachine(site, cluster, 'server') : free).name
@@ -54,7 +65,6 @@ const findSuccessor = async (site: ModelSite, cluster: ClusterName, taken: reado
 
 const runOnTerminal = async (advised: Advised, command: string, agrees: boolean) => {
   const { site, cluster } = advised
-  if (HAS_LOGIN.test(command)) throw new Error(`the simulation has no ssh: ${command}`)
   const taken: string[] = []
   const ask = async (question: string): Promise<string> => {
     if (question.startsWith('What replaces'))
@@ -110,7 +120,11 @@ const recordApproval = ({ site, decisions, memory }: Advised, line: string): voi
 const hasCurrentData = ({ site, cluster }: Advised): boolean => {
   const { k3s, machines } = site.siteOf(cluster)
   const holders = machines.filter(
-    (one) => one.power !== 'lost' && isServer(one) && one.facts.k3s?.incarnation === k3s.incarnation,
+    (one) =>
+      one.power !== 'lost' &&
+      site.state.hosts.has(one.id) &&
+      isServer(one) &&
+      one.facts.k3s?.incarnation === k3s.incarnation,
   )
   const members = holders.filter(({ name }) => k3s.members.size === 0 || k3s.members.has(name))
   return members.length >= quorumOf(Math.max(1, k3s.members.size))

@@ -373,4 +373,10 @@ export const RARE_SEQUENCES: Readonly<Record<string, readonly Step[]>> = {
     'lose edge 1',
     'lose edge 0',
   ],
+  'a cluster is restored on a leaving server if the one that was to stay is lost': [
+    'failing-steps home 4',
+    'shrink home 4',
+    'wait home',
+    'lose home 0',
+  ],
 }

@@ -13,7 +13,9 @@ const findMachineFault = (site: ModelSite, cluster: ClusterName): string | undef
   const world = site.siteOf(cluster)
   const { spec } = site.state.clusters.get(cluster) ?? {}
   const working = world.machines.filter((machine) => works(world, machine))
-  const servers = working.filter(isServer).length
+  const servers = working.filter(
+    (one) => isServer(one) && (site.state.hosts.has(one.id) || world.k3s.members.has(one.name)),
+  ).length
   // `drover recovery`, and not the status, lists the hosts that a restored database lacks.
   const isKnown = (name: string): boolean =>
     world.machines.every((one) => one.name !== name || site.state.hosts.has(one.id))
