@@ -80,8 +80,11 @@ describe.each([...Map.groupBy(SEEDS, hostSeedOf)])(
       expect(broken).toBeNull()
     })
 
-    it.each(seeds.filter((seed) => !OPEN_SEEDS.includes(seed)))('the sequence of seed %i breaks no promise', async (seed) => {
-      expect(await checkSeed(template, seed)).toBeNull()
-    })
+    it.each(seeds.filter((seed) => !OPEN_SEEDS.includes(seed)))(
+      'the sequence of seed %i breaks no promise',
+      async (seed) => {
+        expect(await checkSeed(template, seed)).toBeNull()
+      },
+    )
   },
 )

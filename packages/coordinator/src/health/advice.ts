@@ -53,6 +53,7 @@ const membersOf = (
           name: host.name,
           role: roles[host.id] ?? 'agent',
           presence: presenceOf(host),
+          isGivenUp: cluster.resolved.lost?.[host.id] !== undefined,
           hasMoved: hasNewNodeAddress(cluster.resolved, host),
         }) as const,
     )

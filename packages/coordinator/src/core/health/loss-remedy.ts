@@ -13,6 +13,8 @@ export type Absence = {
     /** `away`: it may be reconnecting or rebooting, or the other hosts see its k3s run. */
     readonly presence: 'connected' | 'away' | 'lost'
     readonly hasMoved: boolean
+    /** An approved plan has declared it lost, although it may be back. */
+    readonly isGivenUp: boolean
   }[]
   /** A template's box is replaced only by a host that the user names. */
   readonly isBox: boolean
@@ -42,7 +44,9 @@ const canReplaceWithQuorum = ({ quorum }: Absence): boolean =>
 
 /** A restore in place needs a voter at its address. A server at a new one can only start as a new host would. */
 const restoreWithout = ({ cluster, members, quorum }: Absence, hosts: readonly string[]): LossRemedy => {
-  const servers = members.filter(({ role, presence }) => role === 'server' && presence === 'connected')
+  const servers = members.filter(
+    (one) => one.role === 'server' && one.presence === 'connected' && !one.isGivenUp,
+  )
   const restore = (...options: readonly string[]): LossRemedy => ({
     hosts,
     remedy: createRemedy('restore', cluster, '--latest', ...options),

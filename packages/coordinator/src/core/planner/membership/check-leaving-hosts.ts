@@ -86,7 +86,7 @@ const checkQuorumWithoutLost = (input: ResolveInput, resolved: ResolvedConfig): 
   const voters = quorumMembersOf(observation)
   const voting = voters.filter(({ membership }) => membership === 'voter').length
   const quorum = quorumOf(voters.length)
-  const without = voters.flatMap(({ name, online }) => (online.value ? [] : name)).join(' ')
+  const without = voters.flatMap(({ name, online }) => (online.value ? [] : name)).join(' ') || 'HOST'
   const args = { cluster: spec.cluster, voting, voters: voters.length, quorum, without }
   return voting >= quorum ? [] : [finding('fatal', createMessage('finding.lost-quorum', args), lost)]
 }
