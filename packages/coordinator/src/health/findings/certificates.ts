@@ -1,4 +1,5 @@
 import { compareNames, createMessage, DAY_MS, type Finding, type Message } from '@drover/protocol'
+import { specHoldOf } from '../../core/run/purpose.ts'
 import { finding } from '../../core/planner/finding.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { type CertificateExpiry, certificatesNearExpiry } from '../expiring-certificates.ts'
@@ -28,7 +29,9 @@ const leafFinding = (
   { level, hasExpired, named, isDown }: LeafCertificateExpiry & { readonly isDown: boolean },
 ): Omit<Finding, 'on'> => {
   const why = policyFailure(state, 'renew-certificates', name)
-  if (why !== undefined && !isDown)
+  // The reason for a held spec advises an apply, which needs the quorum.
+  const isMisleading = isDown && specHoldOf(state.specRuns.get(name)) !== null
+  if (why !== undefined && !isMisleading)
     return { level: 'asks', said: createMessage('finding.renewal-blocked', { ...named, why }) }
   if (hasExpired) return { level, said: createMessage('finding.certificates-expired', named) }
   if (upgrade?.window === undefined || level === 'asks')
