@@ -49,7 +49,8 @@ systemctl --root=/ list-unit-files --no-legend --no-pager | awk '$1 !~ /^(run|dr
 systemctl list-units --no-legend --no-pager --plain --all --state=failed,active --type=service | awk '$1 !~ /^(run|drover-command)-/ {print "service", $1, $3}' | grep -v systemd- || true
 ls /sys/class/net | sed 's/^/link /'
 ip -o address | awk '{print "address", $2, $4}'
-for family in -4 -6; do ip $family route show table all; ip $family rule; done | sed 's/^/route /; s/ expires [0-9]*sec//'
+# The route of a link-local address appears a moment after the boot, when its duplicate detection has ended.
+for family in -4 -6; do ip $family route show table all; ip $family rule; done | sed '/^local fe80:/d; s/^/route /; s/ expires [0-9]*sec//'
 awk '{print "mount", $2, $3}' /proc/self/mounts
 for save in iptables-save ip6tables-save; do $save 2>/dev/null | grep -E '^-A|^:.* - ' | sed "s/^/$save /" || true; done
 for family in ip ip6; do
