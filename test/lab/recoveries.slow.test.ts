@@ -94,7 +94,7 @@ describe.skipIf(isSkipped)('a recovery finishes without its command', { timeout:
     const losses = await backUpThenWrite()
     await Promise.all(['one', 'three'].map((name) => host(name).powerCut()))
     const added = [await site.addHost({ name: 'four' }), await site.addHost({ name: 'five' })]
-    await site.awaitOutput('drover status', /quorum|can't reach/)
+    await site.awaitOutput('drover status', /--without one three|can't reach/)
 
     const logins = added.map(({ address }) => `--with root@${address}`).join(' ')
     await recoverAndHangUp(`drover replace host one three ${logins} ${KEY} --wait`)
