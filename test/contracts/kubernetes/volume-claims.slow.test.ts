@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import type { HostWriter } from '@drover/agent'
 import { STEPS } from '@drover/protocol'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import type { Claim, Volume } from '../../kit/kubernetes/objects.ts'
+import { type Claim, isReady, type Pod, type Volume } from '../../kit/kubernetes/objects.ts'
 import { until } from '../../kit/kubernetes/until.ts'
 import { STORAGE } from '../step/volume-cases.ts'
 import {
@@ -13,6 +13,7 @@ import {
   claimOf,
   CLAIMS,
   deploymentOf,
+  PODS,
   podSpecOf,
   useKubernetesVolumeSite,
 } from './volume-site.ts'
@@ -189,6 +190,35 @@ describe.runIf(canRunVolumeSite('claims'))('a claim that gets another volume', (
     const before = await fieldsOf('data-db-0')
     await run('volume restore home default/data-db-0 --yes --wait')
     expect([await fieldsOf('data-db-0'), await owners()]).toEqual([before, 'db'])
+  })
+
+  it('has its pod scheduled again if that got another Node while the claim had no volume', async () => {
+    await deploy([claimOf('rows'), deploymentOf('rows', podSpecOf('rows', ['rows']))])
+    const server = world.cluster.hostOf('node-1')
+    const path = `${STORAGE}/rows`
+    mkdirSync(`${server.root}${path}`, { recursive: true })
+    const pods = () => world.cluster.list<Pod>(PODS)
+    // The scheduler makes this mistake within milliseconds, so the test makes it instead.
+    const misplacePod = async () => {
+      await until('a pod has no Node', async () => (await pods()).some(({ spec }) => !spec.nodeName))
+      const { name } = (await pods()).find(({ spec }) => !spec.nodeName)?.metadata ?? {}
+      await world.cluster.send('POST', `${PODS}/${String(name)}/binding`, {
+        metadata: { name },
+        target: { name: 'node-2' },
+      })
+    }
+    const change: HostWriter['kube']['change'] = async (request) => {
+      if (request.method === 'POST' && request.path === CLAIMS) await misplacePod()
+      return server.host.kube.change(request)
+    }
+    const claim = { namespace: 'default', name: 'rows' }
+    const bindings = [
+      { claim, volume: 'rows', node: 'node-1', path, reclaimPolicy: 'Delete', isRestored: true },
+    ]
+    const host = { ...server.host, kube: { ...server.host.kube, change } }
+    expect(await server.runStep('volume.rebind', { bindings }, { host })).toMatchObject({ type: 'DONE' })
+    await until('the pod is ready', async () => (await pods()).some(isReady))
+    expect((await pods()).map(({ spec }) => spec.nodeName)).toEqual(['node-1'])
   })
 
   it('gets its newer folder again after a snapshot has brought back the older one', async () => {

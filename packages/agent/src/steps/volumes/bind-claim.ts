@@ -4,6 +4,8 @@ import { claimNameOf, type ClaimRef, LOAD_LABEL } from '@drover/protocol/volumes
 import type * as z from 'zod'
 import { parseJsonAs } from '../../core/json.ts'
 import { controllerIn, managerOf, OwnedMetadataSchema } from '../../core/kubernetes/ownership.ts'
+import type { FullPod } from '../../core/kubernetes/pod-spec.ts'
+import { workloadOf } from '../../core/kubernetes/workload-pods.ts'
 import { type ClaimManifest, ClaimManifestSchema } from '../../core/volumes/claim-manifest.ts'
 import {
   claimPathOf,
@@ -29,6 +31,7 @@ import {
 
 /** While the claim doesn't exist, its manifest is kept on the new volume, so that any server can go on. */
 const MANIFEST_ANNOTATION = 'drover.io/claim'
+const BOUND_BY_CONTROLLER = 'pv.kubernetes.io/bound-by-controller'
 const PROTECTION = 'kubernetes.io/pvc-protection'
 const RETAIN = { persistentVolumeReclaimPolicy: 'Retain' } as const
 
@@ -70,6 +73,14 @@ const isNodeUp = async (host: HostReader, name: string): Promise<boolean> =>
     ({ type, status }) => type === 'Ready' && status === 'True',
   ) === true
 
+/** A pod on a dead Node is force-deleted, because no kubelet would confirm that it has stopped. */
+const deletePod = async (host: HostWriter, { metadata, spec }: FullPod, isForced: boolean): Promise<void> => {
+  const isGraceful = !isForced && spec.nodeName !== undefined && (await isNodeUp(host, spec.nodeName))
+  const query = isGraceful ? '' : '?gracePeriodSeconds=0'
+  const path = `/api/v1/namespaces/${metadata.namespace}/pods/${metadata.name}${query}` as const
+  await changeObject(host, { method: 'DELETE', path })
+}
+
 /**
  * Deletes a claim and its pods, because Kubernetes removes a claim only after its pods are gone. The
  * replacement pods stay Pending until the new claim exists.
@@ -83,13 +94,8 @@ const removeClaim = async (host: HostWriter, { metadata, spec }: Pvc, isForced: 
     await changeObject(host, { method: 'PATCH', path, body: { metadata: { finalizers: [PROTECTION] } } })
     await changeObject(host, { method: 'DELETE', path })
   }
-  for (const pod of await listClaimPods(host, metadata)) {
-    if (pod.spec.nodeName === undefined) continue
-    // A pod on a dead Node is force-deleted, because no kubelet would confirm that it has stopped.
-    const query = !isForced && (await isNodeUp(host, pod.spec.nodeName)) ? '' : '?gracePeriodSeconds=0'
-    const podPath = `/api/v1/namespaces/${metadata.namespace}/pods/${pod.metadata.name}${query}` as const
-    await changeObject(host, { method: 'DELETE', path: podPath })
-  }
+  for (const pod of await listClaimPods(host, metadata))
+    if (pod.spec.nodeName !== undefined) await deletePod(host, pod, isForced)
 }
 
 /** Frees a volume that exists already: from the claim in which its dump was loaded, or from a deleted one. */
@@ -179,6 +185,21 @@ const claimRecreated = (context: Context, { metadata, spec }: OwnedPvc): DroverE
   )
 }
 
+/**
+ * A StatefulSet creates its claim without a volume, and the scheduler may choose any Node for the pod of such
+ * a claim. It doesn't check that choice if the claim is bound in the meantime, and the pod then never starts.
+ * A pod without a Node may be in the middle of this.
+ */
+const rescheduleMisplacedPods = async (host: HostWriter, { claim, node }: Binding): Promise<void> => {
+  const wasUnbound = (await readClaim(host, claim))?.metadata.annotations[BOUND_BY_CONTROLLER] !== undefined
+  for (const pod of await listClaimPods(host, claim)) {
+    const { nodeName } = pod.spec
+    const isMisplaced = nodeName === undefined ? wasUnbound && workloadOf(pod) !== null : nodeName !== node
+    // No container has started, so there is nothing to wait for.
+    if (isMisplaced && pod.status.phase === 'Pending') await deletePod(host, pod, true)
+  }
+}
+
 /** Binds the claim to the volume that `reserveVolume` has prepared. */
 export const bindClaim = async (
   host: HostWriter,
@@ -200,6 +221,7 @@ export const bindClaim = async (
   })
   if (!hasBound) return
   await restoreMetadata(host, claim, manifest)
+  await rescheduleMisplacedPods(host, binding)
   await patchVolume(host, volume, {
     metadata: { annotations: { [MANIFEST_ANNOTATION]: null } },
     spec: { persistentVolumeReclaimPolicy: reclaimPolicy },
