@@ -1,7 +1,10 @@
 import { expect, it } from 'vitest'
 import { canRegainQuorum, isQuorumMoving, judgeQuorum } from './judge-quorum.ts'
 
-/** Takes the servers a, b, c and so on. A suffix says that one has `moved`, is `joining` or has `old` data. */
+/**
+ * Takes the servers a, b, c and so on. A suffix says that one has `moved`, is `joining`, has `old` data or is
+ * declared `lost`.
+ */
 const serversOf = (states: string) =>
   states.split(' ').map((state, at) => {
     const [k3s, suffix] = state.split('+')
@@ -12,6 +15,7 @@ const serversOf = (states: string) =>
       incarnation: suffix === 'old' ? 1 : 2,
       hasMoved: suffix === 'moved',
       change,
+      isGivenUp: suffix === 'lost',
     }
   })
 
@@ -66,6 +70,13 @@ it.each([
   ['starting offline offline', false],
 ])('the connected ones of the servers %s can regain a quorum: %s', (states, expected) => {
   expect(canRegainQuorum(judgeQuorum(serversOf(states), listOf('abc')))).toBe(expected)
+})
+
+it.each([
+  ['offline+lost offline down down', true],
+  ['offline+lost offline down down+joining', false],
+])('without a list, the connected ones of the servers %s can regain a quorum: %s', (states, expected) => {
+  expect(canRegainQuorum(judgeQuorum(serversOf(states), null))).toBe(expected)
 })
 
 it.each([

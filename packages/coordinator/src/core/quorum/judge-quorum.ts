@@ -13,6 +13,8 @@ export type ServerReport = {
   readonly incarnation: number | null
   readonly hasMoved: boolean
   readonly change: 'joining' | 'leaving' | null
+  /** An approved plan has declared it lost, and may have removed its etcd member. */
+  readonly isGivenUp: boolean
 }
 
 /** etcd's member list, as a voter reported it. */
@@ -67,6 +69,13 @@ const mayHaveVote = ({ k3s, incarnation, change }: ServerReport, current: number
     ? k3s === 'offline' && current > 0
     : incarnation === current && (change !== 'joining' || k3s === 'voting')
 
+/** A successor joins only after the lost server's member is removed, so the two never both have a vote. */
+const assumedVotersOf = (servers: readonly ServerReport[], current: number): readonly ServerReport[] => {
+  const voters = servers.filter((server) => mayHaveVote(server, current))
+  const staying = servers.filter(({ isGivenUp }) => !isGivenUp)
+  return voters.length > staying.length ? voters.filter(({ isGivenUp }) => !isGivenUp) : voters
+}
+
 export const countVoters = ({ voters }: Pick<Quorum, 'voters'>, ...standings: readonly Standing[]): number =>
   voters.filter(({ standing }) => standings.includes(standing)).length
 
@@ -93,9 +102,7 @@ export const judgeQuorum = (servers: readonly ServerReport[], known: MemberList 
   )
   const members =
     list?.members.filter(({ isLearner }) => !isLearner) ??
-    servers
-      .filter((server) => mayHaveVote(server, incarnation))
-      .map(({ id }) => ({ host: id, isReached: false }))
+    assumedVotersOf(servers, incarnation).map(({ id }) => ({ host: id, isReached: false }))
   const voters = members.map(({ host, isReached }): Voter => ({
     host,
     standing: (host && standings.get(host)) ?? (isReached ? 'voting' : 'silent'),

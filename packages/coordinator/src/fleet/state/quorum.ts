@@ -98,6 +98,7 @@ const reportOf = (host: HostRow, resolved: ClusterRow['resolved'], isFresh: bool
     incarnation: incarnationOf(facts),
     hasMoved: hasNewNodeAddress(resolved, host),
     change: (resolved.leaving ?? []).includes(host.id) ? 'leaving' : change,
+    isGivenUp: resolved.lost?.[host.id] !== undefined,
   }
 }
 

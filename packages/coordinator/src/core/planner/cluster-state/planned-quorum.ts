@@ -30,6 +30,7 @@ const reportOf = (resolved: ResolvedConfig, id: HostId, host: HostView): ServerR
     // The plan decides which servers move.
     hasMoved: false,
     change: resolved.leaving?.includes(id) === true ? 'leaving' : change,
+    isGivenUp: resolved.lost?.[id] !== undefined,
   }
 }
 
