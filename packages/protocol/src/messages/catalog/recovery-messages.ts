@@ -1,4 +1,4 @@
-import { createRemedy } from '../remedy.ts'
+import { createRemedy, REPLACE_HOST } from '../remedy.ts'
 import { type Catalog, NO_ACTION } from './definition.ts'
 
 /** Messages about the recovery from a loss of hosts, and about the requests that it interrupts. */
@@ -10,6 +10,12 @@ export const RECOVERY_MESSAGES = {
   'finding.recovery-restores': {
     text: '{cluster} has no quorum without {hosts}, so its newest snapshot is restored on {host}',
     fix: 'approve this plan only if {hosts} will stay off',
+  },
+  'finding.has-members-address': {
+    text: "{other} has the address of {host}, which is unreachable, so {other} isn't in this plan",
+    fix: 'give {other} another address',
+    orElse: '; if it is {host} after a reinstall, run {remedy}',
+    remedy: REPLACE_HOST,
   },
   'finding.takes-name': {
     text: '{successor} is {host} after a reinstall, and takes over its name, its labels and the name of its Node. The old record of the host becomes {renamed}',

@@ -38,17 +38,30 @@ export const isToBeCleanedUp = (lost: LostHost | undefined): boolean =>
 export const isDeclaredLost = ({ previous }: Pick<ResolveInput, 'previous'>, id: HostId): boolean =>
   isToBeCleanedUp(previous?.lost?.[id])
 
+/** Returns the unreachable member whose node address a free host has, as it does after a reinstall. */
+export const displacedMemberOf = (input: ResolveInput, { id, host }: RoleCandidate): HostView | undefined => {
+  const { roles = {}, node = {} } = input.previous ?? {}
+  if (id in roles) return undefined
+  const addresses = host.measured?.value.addresses.map(({ ip }) => ip) ?? []
+  return (Object.keys(roles) as HostId[])
+    .filter((other) => addresses.includes(node[other]?.ip ?? '') && !isDeclaredLost(input, other))
+    .map((other) => input.view.hosts[other])
+    .find((member) => member?.online.value === false)
+}
+
 /**
- * True if a host can be given a role: it is active, isn't lost or in another cluster, and has a fresh
- * inventory.
+ * True if a host can be given a role: it is active, isn't lost or in another cluster, has a fresh inventory,
+ * and has no member's address.
  */
-export const isAssignable = (input: ResolveInput, { id, host }: RoleCandidate): boolean => {
+export const isAssignable = (input: ResolveInput, one: RoleCandidate): boolean => {
+  const { id, host } = one
   const owner = owningClusterOf(host)
   return (
     !isDeclaredLost(input, id) &&
     host.state === undefined &&
     (owner === null || owner === input.spec.cluster) &&
-    hasFreshInventory(host, input.now)
+    hasFreshInventory(host, input.now) &&
+    displacedMemberOf(input, one) === undefined
   )
 }
 

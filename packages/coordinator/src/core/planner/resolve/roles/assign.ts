@@ -10,6 +10,7 @@ import { finding } from '../../finding.ts'
 import type { ResolveInput } from '../../cluster-state/resolve-input.ts'
 import {
   type RoleCandidate,
+  displacedMemberOf,
   roleCandidatesOf,
   isAssignable,
   isDeclaredLost,
@@ -237,6 +238,9 @@ const skipReason = (input: ResolveInput, one: RoleCandidate): Message => {
     return createMessage('finding.not-active', { host: host.name, state: host.state })
   if (owner !== null && owner !== input.spec.cluster)
     return createMessage('finding.other-cluster', { host: host.name, cluster: owner })
+  const member = displacedMemberOf(input, one)
+  if (member !== undefined)
+    return createMessage('finding.has-members-address', { host: member.name, other: host.name })
   return mayTakeRole(host, 'agent')
     ? createMessage('finding.no-inventory', { host: host.name })
     : roleLimit(host, 'agent')

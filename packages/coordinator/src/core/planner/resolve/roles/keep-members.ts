@@ -52,16 +52,17 @@ const surplusServers = (
 }
 
 /**
- * True if an earlier plan has begun to take this host out for a role change. It then finishes leaving, even
- * if the spec now wants it in its old role.
+ * True if an earlier plan has uninstalled this host, or has begun to take it out for a role change. It then
+ * finishes leaving, even if the spec now wants it in its old role.
  */
-const isPartlyRemoved = (input: ResolveInput, { id, host }: RoleCandidate): boolean =>
-  input.previous?.roleChanges?.[id] !== undefined &&
-  input.previous.leaving?.includes(id) === true &&
-  (host.external.node === 'cordoned' ||
-    host.own.k3s === null ||
-    isOutOfEtcd(host) ||
-    isBeingChanged(input, id))
+const isPartlyRemoved = (input: ResolveInput, { id, host }: RoleCandidate): boolean => {
+  if (input.previous?.leaving?.includes(id) !== true) return false
+  if (host.own.k3s === null) return true
+  return (
+    input.previous.roleChanges?.[id] !== undefined &&
+    (host.external.node === 'cordoned' || isOutOfEtcd(host) || isBeingChanged(input, id))
+  )
+}
 
 /** An automatic repair keeps a member whose labels have changed, because nobody reviews its plan. */
 const isKeptByRepair = ({ unasked, previous }: ResolveInput, id: HostId): boolean =>
