@@ -1,6 +1,8 @@
-import type { Message, Time } from '@drover/protocol'
-import { findUnfinishedRestore } from '../clusters/plans/check-plan-tokens.ts'
+import type { Finding, Message, Time } from '@drover/protocol'
+import { findUnfinishedRestore } from '../clusters/plans/unfinished-restore.ts'
 import { renumberSpec } from '../core/planner/addresses/renumber-spec.ts'
+import { withLostHosts } from '../core/planner/membership/replace-host-lost-hosts.ts'
+import { planRound } from '../core/planner/plan-round.ts'
 import { resolveConfig } from '../core/planner/resolve/resolve-config.ts'
 import type { FleetState } from '../fleet/state/fleet-state.ts'
 import { buildPlannerView, type HostScope } from '../fleet/state/planner-view.ts'
@@ -21,14 +23,11 @@ export const tryApply = (
   const view = buildPlannerView(state, { cluster: name, hosts, now })
   const renumbered = renumberSpec({ spec: approved, approved, previous: before, view, now })
   const reporting = serverIdsIn(before.roles).filter((id) => view.hosts[id]?.online.value === true)
+  const input = { spec: renumbered.spec, view, now, requests: [], open: [], waiting: {} }
   const { resolved, findings } = resolveConfig({
     ...renumbered,
+    ...input,
     approved,
-    view,
-    now,
-    requests: [],
-    open: [],
-    waiting: {},
     incarnation: before.incarnation,
     artifacts: before.artifacts,
     followsAddresses: true,
@@ -37,7 +36,8 @@ export const tryApply = (
     etcdLogs: Object.fromEntries(reporting.map((id) => [id, { term: 0, index: 0 }])),
   })
   return {
-    resolved,
+    ...input,
+    resolved: { ...resolved, ...(before.secrets && { secrets: before.secrets }) },
     findings: [
       ...findUnfinishedRestore(state, { cluster: name, requests: [] }),
       ...renumbered.findings,
@@ -46,12 +46,16 @@ export const tryApply = (
   }
 }
 
+const isFatal = ({ level }: Finding): boolean => level === 'fatal'
+
 /**
- * Returns why `drover apply` would be refused. Free hosts can only help, and a large fleet has many to look
- * at.
+ * Returns why `drover apply` would be refused, by its preflight checks and its first steps. Free hosts can
+ * only help, and a large fleet has many to look at.
  */
 export const findApplyError = (state: FleetState, cluster: ClusterRow, at: Time): Message | undefined => {
-  const errorAmong = (hosts: HostScope): Message | undefined =>
-    tryApply(state, cluster, { at, hosts }).findings.find(({ level }) => level === 'fatal')?.said
+  const errorAmong = (hosts: HostScope): Message | undefined => {
+    const { findings, ...input } = tryApply(state, cluster, { at, hosts })
+    return (findings.find(isFatal) ?? planRound(withLostHosts(input)).findings.find(isFatal))?.said
+  }
   return errorAmong('members') && errorAmong('all')
 }

@@ -32,7 +32,7 @@ import { unmapIpv4 } from '../../system/unmap-ipv4.ts'
 import { createRequestPlan, type StoredPlan } from '../plans/create-plan.ts'
 import { type PlanRequest, resolveSpec } from '../plans/resolve-spec.ts'
 import type { RestoreOptions } from './restore-findings.ts'
-import { hasRunAsServer } from '../plans/check-plan-tokens.ts'
+import { hasRunAsServer } from '../plans/unfinished-restore.ts'
 import { requireOfflineMemberId } from '../requests/plan-request.ts'
 
 /** The spec, config and request for restoring a cluster from a backup onto a host that wasn't a server. */

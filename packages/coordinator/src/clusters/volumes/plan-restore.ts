@@ -8,7 +8,7 @@ import { totalBytesOf } from '../../core/volumes/placement.ts'
 import { defaultBackupOf } from '../../core/volumes/shrinking.ts'
 import { finding } from '../../core/planner/finding.ts'
 import { isDeclaredOff } from '../../fleet/state/declared-off.ts'
-import { isHostOnline, memberHostsOf } from '../../fleet/state/queries.ts'
+import { isHostOnline } from '../../fleet/state/queries.ts'
 import type { VolumeStatus } from '../../backups/volumes/volume-status.ts'
 import { volumesOf } from '../../backups/volumes/volume-state.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
@@ -79,12 +79,12 @@ const chooseBackups = async (restore: Restore): Promise<readonly VolumeToRestore
   return chosen
 }
 
-/** Returns the member that has or had a volume, unless that is declared off. */
+/** Returns the member that has a volume, or a connected one that had it, unless that is declared off. */
 const homeOf = (
   { context: { state }, cluster }: Restore,
   { host, backup }: VolumeToRestore,
 ): HostRow | undefined => {
-  const home = host ?? memberHostsOf(state, cluster.resolved.roles).find(({ id }) => id === backup?.host)
+  const home = host ?? volumeHostsOf(state, cluster).find(({ id }) => id === backup?.host)
   return isDeclaredOff(state, cluster, home) ? undefined : home
 }
 

@@ -47,8 +47,8 @@ export const FIREWALL_MESSAGES = {
     fix: 'for a real SSH test, add a host in one of the firewall.admins networks, or run the coordinator in one',
   },
   'finding.no-witness': {
-    text: 'nothing can test the new rules of {host} from outside: the cluster has no other member, and Drover has no machine in {admins}',
-    fix: 'run this command with --wait from a machine with an address in {admins}, so that it can test them itself. Or add such a machine with `drover join-command`, or run the coordinator on it, and plan again. Or remove firewall from the spec',
+    text: 'nothing can test the new rules of {host} from outside: no other member can reach it, and Drover has no machine in {admins}',
+    fix: 'bring another member back, or plan again with --wait on a machine with an address in {admins}, which then tests them. Or enrol such a machine, run the coordinator on it, or remove firewall from the spec',
   },
   'finding.unguarded': {
     text: 'new on {host} since the approval, and not guarded: {interfaces}',

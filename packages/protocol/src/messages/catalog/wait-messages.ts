@@ -1,4 +1,4 @@
-import { RESTORE_WITHOUT } from '../remedy.ts'
+import { APPLY, RESTORE_WITHOUT } from '../remedy.ts'
 import { type Catalog, IF_HOST_IS_LOST } from './definition.ts'
 
 /** Messages about what a run is waiting for, and what ends each wait (`*.ends`). */
@@ -20,8 +20,11 @@ export const WAIT_MESSAGES = {
     "it is unreachable or has a new address, so the new firewall rules of {host} can't be tested",
   'wait.trial-hosts.ends': 'it is connected at its node address',
   'wait.node-address': 'it no longer has its node address {ip}',
-  'wait.node-address.ends':
-    'it has that address again, or you move it to its new one with drover apply {cluster}',
+  'wait.node-address.ends': {
+    text: 'it has that address again',
+    orElse: ', or you move it to its new one with {remedy}',
+    remedy: APPLY,
+  },
   'wait.offline.ends': 'its Drover agent reconnects',
   'wait.clone': 'two machines are using its key, so neither gets any steps',
   'wait.clone.ends': 'the clone is stopped or has its own key, and you have run drover approve host {host}',
