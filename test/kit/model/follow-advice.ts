@@ -1,6 +1,6 @@
 // A person who knows only what Drover prints, and which machines don't come on.
 import { quorumOf } from '@drover/protocol'
-import { isServer } from './k3s-cluster.ts'
+import { hasClusterData, isServer } from './k3s-cluster.ts'
 import { changeIn, STORED_SECRET } from './promises.ts'
 import { addMachine, reinstallMachine } from './recovery-events.ts'
 import type { ModelSite } from './site.ts'
@@ -116,7 +116,10 @@ const recordApproval = ({ site, decisions, memory }: Advised, line: string): voi
   for (const [cluster, { run }] of memory.shutdowns) if (line.includes(run)) memory.shutdowns.delete(cluster)
 }
 
-/** While a majority of the servers has the cluster's data, no write needs to be lost. */
+/**
+ * While a majority of the servers has the cluster's data, no write needs to be lost. A restored cluster may
+ * have none yet.
+ */
 const hasCurrentData = ({ site, cluster }: Advised): boolean => {
   const { k3s, machines } = site.siteOf(cluster)
   const holders = machines.filter(
@@ -124,10 +127,11 @@ const hasCurrentData = ({ site, cluster }: Advised): boolean => {
       one.power !== 'lost' &&
       site.state.hosts.has(one.id) &&
       isServer(one) &&
-      one.facts.k3s?.incarnation === k3s.incarnation,
+      one.lastWrite > 0 &&
+      hasClusterData(k3s, one),
   )
   const members = holders.filter(({ name }) => k3s.members.size === 0 || k3s.members.has(name))
-  return members.length >= quorumOf(Math.max(1, k3s.members.size))
+  return k3s.writes !== k3s.restoredAt && members.length >= quorumOf(Math.max(1, k3s.members.size))
 }
 
 /** Does what the advice on an etcd member that Drover doesn't know says. */

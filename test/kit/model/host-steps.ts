@@ -45,6 +45,7 @@ const restore: Effect = ({ k3s, losses }, machine, params) => {
   if (fromLog !== true) losses.push('the writes since a snapshot')
   else if (machine.lastWrite < k3s.writes) losses.push('acknowledged writes')
   if (fromLog !== true) restoreBinding(k3s.volume, machine.snapshots.get(snapshot)?.at ?? -Infinity)
+  if (fromLog !== true) k3s.restoredAt = k3s.writes
   machine.lastWrite = k3s.writes
   k3s.incarnation = incarnation
   k3s.members.clear()

@@ -10,6 +10,8 @@ export type K3sCluster = {
   incarnation: number
   /** Counts the writes that the API has acknowledged. */
   writes: number
+  /** That count at the last restore of a snapshot. */
+  restoredAt?: number
   readonly volume: ModelVolume
 }
 
@@ -33,10 +35,14 @@ export const hasLostAddress = (machine: Machine): boolean =>
 export const isCutOff = ({ members }: K3sCluster, machine: Machine): boolean =>
   machine.isPartitioned && (!isServer(machine) || [...members.keys()].some((name) => name !== machine.name))
 
+/** A plan that abandons a restore gives the hosts its higher number, but leaves their data as it is. */
+export const hasClusterData = (k3s: K3sCluster, { facts }: Machine): boolean =>
+  (facts.k3s?.incarnation ?? 0) >= k3s.incarnation
+
 const canTakePart = ({ k3s }: K3sSite, machine: Machine): boolean =>
   isK3sUnitRunning(machine) &&
   !hasLostAddress(machine) &&
-  machine.facts.k3s?.incarnation === k3s.incarnation &&
+  hasClusterData(k3s, machine) &&
   !isCutOff(k3s, machine)
 
 const isLiveMember = (site: K3sSite, machine: Machine): boolean =>

@@ -6,7 +6,7 @@ import { isSnapshotFutureDated } from '../../../packages/coordinator/src/core/ba
 import { isDbRestoreUnconfirmed } from '../../../packages/coordinator/src/fleet/state/recovery.ts'
 import { policyFailure } from '../../../packages/coordinator/src/fleet/state/tasks.ts'
 import { overviewFeedOf } from '../../../packages/coordinator/src/health/overview/feed.ts'
-import { hasLostAddress, works } from './k3s-cluster.ts'
+import { hasLostAddress, isOnEtcd, works } from './k3s-cluster.ts'
 import type { Machine } from './machine.ts'
 import type { ModelSite } from './site.ts'
 import { CLUSTERS, type ClusterName, DAY, MINUTE } from './specs.ts'
@@ -133,6 +133,8 @@ const findUnmovedHost = async (site: ModelSite, name: ClusterName): Promise<stri
   const members = site.world.machines.filter(({ id }) => Object.hasOwn(roles, id))
   const [moved, ...others] = members.filter((machine) => !works(site.siteOf(name), machine))
   if (moved === undefined || others.length > 0 || !members.every(isConnected)) return null
+  // The only etcd member is a whole cluster, whose move needs a person.
+  if (isOnEtcd(moved) && site.world.k3s[name].members.size === 1) return null
   return hasLostAddress(moved) && !(await asksPerson(site, moved))
     ? `${moved.name} isn't moved to its new address`
     : null

@@ -52,7 +52,7 @@ const restoreSnapshot: Action = (turn) => {
 const rebootAll: Action = async (turn) => {
   const { site, cluster } = turn
   const findUnrebooted = expectChange(turn, site.membersOf(cluster), ({ boots }) => boots)
-  if ((await site.cli('reboot', cluster, '--yes')).code !== 0) return
+  if (!(await site.cli('reboot', cluster, '--yes')).out.includes('Approved.')) return
   expectOutcome(turn, findUnrebooted)
   await runForAWhile(turn)
 }
