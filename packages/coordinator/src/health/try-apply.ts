@@ -1,5 +1,5 @@
 import type { Finding, Message, Time } from '@drover/protocol'
-import { findUnfinishedRestore } from '../clusters/plans/unfinished-restore.ts'
+import { findRestoreConflicts } from '../clusters/plans/restore-conflicts.ts'
 import { renumberSpec } from '../core/planner/addresses/renumber-spec.ts'
 import { withLostHosts } from '../core/planner/membership/replace-host-lost-hosts.ts'
 import { planRound } from '../core/planner/plan-round.ts'
@@ -8,6 +8,7 @@ import type { FleetState } from '../fleet/state/fleet-state.ts'
 import { buildPlannerView, type HostScope } from '../fleet/state/planner-view.ts'
 import { isHostOnline, memberHostsOf, serverIdsIn } from '../fleet/state/queries.ts'
 import { knownMemberListOf } from '../fleet/state/quorum.ts'
+import { withHostIncarnation } from '../hosts/orders/host-incarnation.ts'
 import type { ClusterRow } from '../store/clusters.ts'
 
 /** Resolves the approved spec as `drover apply` would, but from the hosts' last reports. */
@@ -16,7 +17,8 @@ export const tryApply = (
   cluster: ClusterRow,
   { at, hosts }: { readonly at: Time; readonly hosts: HostScope },
 ) => {
-  const { name, spec: approved, resolved: before } = cluster
+  const { name, spec: approved } = cluster
+  const before = withHostIncarnation(state, cluster)
   const online = memberHostsOf(state, before.roles).filter((host) => isHostOnline(state, host))
   // A real plan asks for new inventories, so their age is no obstacle.
   const now = Math.min(at, ...online.flatMap(({ inventory }) => Object.values(inventory.seenAt)))
@@ -39,7 +41,7 @@ export const tryApply = (
     ...input,
     resolved: { ...resolved, ...(before.secrets && { secrets: before.secrets }) },
     findings: [
-      ...findUnfinishedRestore(state, { cluster: name, requests: [] }),
+      ...findRestoreConflicts(state, { cluster: name, resolved, requests: [] }),
       ...renumbered.findings,
       ...findings,
     ],

@@ -3,6 +3,7 @@ import {
   formatMessage,
   type Message,
   type Plan,
+  REMEDIES,
   remedyFor,
   type ReportedFacts,
 } from '@drover/protocol'
@@ -107,8 +108,11 @@ const findNetworkRisk = ({ clusters }: FleetState, plan: Plan): string | null =>
 const findRiskToHosts = (state: FleetState, plan: Plan): string | null =>
   findNetworkRisk(state, plan) ?? findUndoneManualChange(state, plan)
 
-const withRemedy = (message: Message): string =>
-  [formatMessage(message), remedyFor(message)].filter((part) => part !== null).join(': ')
+/** The status shows this reason for hours, so it leaves out a command that may be refused by then. */
+const describeError = (message: Message): string => {
+  const fix = REMEDIES.get(message.code)?.remedy === undefined ? remedyFor(message) : null
+  return fix === null ? formatMessage(message) : `${formatMessage(message)}: ${fix}`
+}
 
 type PlanWithPrecondition = Pick<AutomaticChange, 'plan' | 'precondition'> & {
   /** The approved plans whose work it continues. It may delete what they named. */
@@ -132,7 +136,7 @@ export const approvablePlan = async (
         precondition?.(result.plan) ??
         findRiskToHosts(state, result.plan) ??
         result)
-    : withRemedy(fatal.said)
+    : describeError(fatal.said)
 }
 
 const planAutomaticChange = async (

@@ -8,7 +8,7 @@ import {
   type RotatableCredential,
 } from '@drover/protocol'
 import type { Context } from '../../fleet/context.ts'
-import { reportedIncarnationOf, withHostIncarnation } from '../../hosts/orders/host-incarnation.ts'
+import { withHostIncarnation } from '../../hosts/orders/host-incarnation.ts'
 import {
   hostsWithClusterTokens,
   type NamedClusterConfig,
@@ -17,11 +17,10 @@ import {
   withReportedRotations,
 } from '../../hosts/orders/token-holders.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
-import { memberHostsOf } from '../../fleet/state/queries.ts'
 import { requiredTokenNames } from '../../hosts/orders/secrets/cluster-tokens.ts'
 import { explainUnknownToken, findHostWithUnknownToken } from '../../hosts/orders/secrets/missing-tokens.ts'
 import { finding } from '../../core/planner/finding.ts'
-import { findUnfinishedRestore } from './unfinished-restore.ts'
+import { findRestoreConflicts } from './restore-conflicts.ts'
 
 type Deps = Pick<Context, 'db' | 'state' | 'keys'>
 
@@ -71,27 +70,6 @@ const tokenFinding = async (context: Deps, plan: Plan): Promise<Finding | null> 
 }
 
 /**
- * Returns a fatal finding if a server's restore counter (incarnation) is higher than the plan's, because the
- * server would refuse every step. For a restore plan, the counter from before the restore is used: a server
- * that already has the new value would wrongly count as restored.
- */
-const findRestoredLater = ({ state }: Deps, plan: Plan): readonly Finding[] => {
-  const { cluster, resolved, requests } = plan
-  if (isExempt(state, plan)) return []
-  const stored = (requests.length > 0 ? state.clusters.get(cluster)?.resolved : null) ?? resolved
-  const incarnation = Math.max(stored.incarnation, resolved.incarnation - 1)
-  const host = memberHostsOf(state, resolved.roles).find(
-    ({ id }) =>
-      resolved.roles[id] === 'server' &&
-      state.live.get(id)?.online === true &&
-      reportedIncarnationOf(state, cluster, id) > incarnation,
-  )
-  return host === undefined
-    ? []
-    : [finding('fatal', createMessage('finding.restored-later', { cluster, host: host.name }))]
-}
-
-/**
  * Adds a fatal finding to a plan if the hosts use tokens that the coordinator lacks, or have been through a
  * snapshot restore that it doesn't know of or that is unfinished.
  */
@@ -99,8 +77,7 @@ export const withTokenFindings = async (context: Deps, plan: Plan): Promise<Plan
   const found = await tokenFinding(context, plan)
   const added = [
     ...(found === null ? [] : [found]),
-    ...findRestoredLater(context, plan),
-    ...findUnfinishedRestore(context.state, plan),
+    ...(isExempt(context.state, plan) ? [] : findRestoreConflicts(context.state, plan)),
   ]
   return added.length === 0 ? plan : { ...plan, findings: [...plan.findings, ...added] }
 }

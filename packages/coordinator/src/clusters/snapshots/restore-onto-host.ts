@@ -23,6 +23,7 @@ import type { HostRow } from '../../store/hosts.ts'
 import { intactBackupOf } from '../../backups/snapshots/cluster-backups.ts'
 import { hasNewNodeAddress } from '../../fleet/state/new-addresses.ts'
 import { clusterOfHost } from '../../fleet/state/queries.ts'
+import { quorumOfCluster } from '../../fleet/state/quorum.ts'
 import { hostNameOf, requireHost } from '../../fleet/state/host-name.ts'
 import { buildPlannerView } from '../../fleet/state/planner-view.ts'
 import { chooseSnapshot, type ChosenSnapshot } from '../../backups/snapshots/choose-snapshot.ts'
@@ -32,7 +33,7 @@ import { unmapIpv4 } from '../../system/unmap-ipv4.ts'
 import { createRequestPlan, type StoredPlan } from '../plans/create-plan.ts'
 import { type PlanRequest, resolveSpec } from '../plans/resolve-spec.ts'
 import type { RestoreOptions } from './restore-findings.ts'
-import { hasRunAsServer } from '../plans/unfinished-restore.ts'
+import { hasRunAsServer } from '../plans/restore-conflicts.ts'
 import { requireOfflineMemberId } from '../requests/plan-request.ts'
 
 /** The spec, config and request for restoring a cluster from a backup onto a host that wasn't a server. */
@@ -63,7 +64,7 @@ const requireTarget = (context: PlanningDeps, cluster: ClusterRow, name: string)
  * Throws if a server is connected, because the restore must then run on that server. The target of an
  * unfinished restore is listed as a server, but doesn't count until it has the data. A server that has lost
  * its address doesn't count either, because a restore in place would fail there. If the target is such a
- * server, those that haven't joined the current cluster don't count.
+ * server, those without a vote don't count.
  */
 const requireServersLost = (context: PlanningDeps, cluster: ClusterRow, target: HostRow): void => {
   const hasData = hasRunAsServer(target)
@@ -71,12 +72,9 @@ const requireServersLost = (context: PlanningDeps, cluster: ClusterRow, target: 
     const host = context.state.hosts.get(id)
     return host !== undefined && hasNewNodeAddress(cluster.resolved, host)
   }
-  const hasJoined = (id: HostId): boolean => {
-    const k3s = context.state.hosts.get(id)?.facts?.value.facts.k3s
-    return k3s?.wasActive === true && k3s.incarnation === cluster.resolved.incarnation
-  }
+  const { voters } = quorumOfCluster(context.state, cluster, context.now())
   const isAlternative = (id: HostId): boolean =>
-    id === target.id ? hasData : hasJoined(id) || !hasMoved(target.id)
+    id === target.id ? hasData : voters.some(({ host }) => host === id) || !hasMoved(target.id)
   const online = serverIdsOf(cluster).find(
     (id) => isOnline(context, id) && !hasMoved(id) && isAlternative(id),
   )

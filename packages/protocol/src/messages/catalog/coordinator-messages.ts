@@ -154,7 +154,7 @@ export const COORDINATOR_MESSAGES = {
   },
   'finding.restored-later': {
     text: "{host} has been through a snapshot restore of {cluster} that the coordinator's database doesn't know, and would refuse this plan",
-    fix: 'once all servers are connected, apply the spec of {cluster} again; if one is lost, restore a newer backup of the coordinator, or run drover release cluster {cluster} --without HOST and adopt the cluster again; if {host} is left over from a deleted cluster, run sudo k3s-uninstall.sh there',
+    fix: 'bring all servers of {cluster} back, or replace those that are permanently lost, and then apply its spec again; if {host} is left over from a deleted cluster, run sudo k3s-uninstall.sh there',
   },
   'finding.tokens-kept': {
     text: '{cluster} already runs on {host}: it keeps its tokens, which Drover reads from a server',
