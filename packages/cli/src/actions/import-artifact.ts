@@ -19,11 +19,19 @@ const ARTIFACT_KIND_LABELS = {
   restic: 'restic',
 } as const
 
+/** A file may be named after its version, such as `k3s-v1.36.3+k3s1`, which the cache wouldn't accept. */
+export const artifactNameOf = (file: string): string =>
+  basename(file)
+    .toLowerCase()
+    .replaceAll(/[^a-z0-9._-]+/g, '-')
+    .slice(-120)
+    .replace(/^[._-]+/, '') || 'file'
+
 /** Checks that a file matches its declared metadata, then uploads it to the coordinator's artifact cache. */
 export const importArtifact = async (io: Io, file: string, metadata: ArtifactMetadata): Promise<Artifact> => {
   const { kind, arch, version } = metadata
   const size = sizeOf(file)
-  const name = basename(file).toLowerCase()
+  const name = artifactNameOf(file)
   const fault = artifactFileError({ kind, arch, name, size, head: readFileHead(file) })
   if (fault !== null) throw new CliError(2, `${file} isn't ${ARTIFACT_KIND_LABELS[kind]}: ${fault}`)
   const sha256 = await sha256OfFile(file)
