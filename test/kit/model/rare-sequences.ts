@@ -379,4 +379,9 @@ export const RARE_SEQUENCES: Readonly<Record<string, readonly Step[]>> = {
     'wait home',
     'lose home 0',
   ],
+  "a reboot's plan names the server that it leaves out": [
+    'link-down edge 4',
+    'takeover home',
+    'reboot-all edge',
+  ],
 }

@@ -51,9 +51,12 @@ const restoreSnapshot: Action = (turn) => {
 
 const rebootAll: Action = async (turn) => {
   const { site, cluster } = turn
-  const findUnrebooted = expectChange(turn, site.membersOf(cluster), ({ boots }) => boots)
-  if (!(await site.cli('reboot', cluster, '--yes')).out.includes('Approved.')) return
-  expectOutcome(turn, findUnrebooted)
+  const boots = new Map(site.membersOf(cluster).map((machine) => [machine, machine.boots]))
+  const { out } = await site.cli('reboot', cluster, '--yes')
+  if (!out.includes('Approved.')) return
+  const isLeftOut = (one: Machine): boolean =>
+    one.boots === boots.get(one) && !out.includes(`${one.name} isn't rebooted`)
+  expectOutcome(turn, () => site.membersOf(cluster).find(isLeftOut)?.name ?? null)
   await runForAWhile(turn)
 }
 
