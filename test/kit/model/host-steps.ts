@@ -25,8 +25,7 @@ type Node = K3sSite['k3s']['nodes'][string]
 const TIME_LIMIT_MS = 300_000
 /** A machine doesn't keep its tokens, so it reports these to a database that has missed a rotation. */
 const READ_TOKENS = { server: 'read', agent: 'read' }
-const NEEDS_API =
-  /^(?:node\.|etcd\.(?:remove|promote)|snapshot\.take|kubeconfig\.|workload\.|volume\.(?:re)?bind)/
+const NEEDS_API = /^(?:node\.|etcd\.(?:remove|promote)|kubeconfig\.|workload\.|volume\.(?:re)?bind)/
 
 const onNode =
   (change: (node: Node, params: Params) => Json | void): Effect =>
@@ -172,7 +171,10 @@ const run = async (site: StepSite, machine: Machine, step: Step): Promise<Outcom
   if (kind === 'k3s.start') return start(site, machine, step)
   if (kind === 'etcd.stop') return stopEtcd(site, machine, step.order)
   if (kind === 'firewall.commit' && machine.stagedRules === null) return { code: 'firewall.not-staged' }
-  if (NEEDS_API.test(kind) && !works(site, machine)) return giveUpLater(site, step, 'step.timeout')
+  // SQLite's snapshot is a copy of its file.
+  const needsApi =
+    NEEDS_API.test(kind) || (kind === 'snapshot.take' && machine.facts.k3s?.datastore === 'etcd')
+  if (needsApi && !works(site, machine)) return giveUpLater(site, step, 'step.timeout')
   return apply(site, machine, step.order)
 }
 

@@ -384,4 +384,20 @@ export const RARE_SEQUENCES: Readonly<Record<string, readonly Step[]>> = {
     'takeover home',
     'reboot-all edge',
   ],
+  'a stopped run advises no replacement of a host that is back': [
+    'router home 1',
+    'power-on home 1',
+    'shrink home 1',
+    'hang home 4',
+  ],
+  "the only server is lost with the coordinator, whose backup lacks the agents' new token": [
+    'backup edge 1',
+    'rotate edge 3',
+    'coordinator-host-lost edge 0',
+  ],
+  'an upgrade replaces a restore that has stopped k3s': [
+    'slow-steps edge 5',
+    'restore-snapshot edge 5',
+    'upgrade edge 1',
+  ],
 }

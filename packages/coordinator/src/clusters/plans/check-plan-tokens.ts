@@ -17,6 +17,8 @@ import {
   withReportedRotations,
 } from '../../hosts/orders/token-holders.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
+import { serverIdsIn } from '../../fleet/state/queries.ts'
+import type { ClusterRow } from '../../store/clusters.ts'
 import { requiredTokenNames } from '../../hosts/orders/secrets/cluster-tokens.ts'
 import { explainUnknownToken, findHostWithUnknownToken } from '../../hosts/orders/secrets/missing-tokens.ts'
 import { finding } from '../../core/planner/finding.ts'
@@ -52,6 +54,15 @@ export const withHostReportedCounters = (
 const isExempt = (state: FleetState, { requests }: Plan): boolean =>
   requests.some((id) => ['delete-cluster', 'shutdown'].includes(state.requests.get(id)?.kind ?? ''))
 
+/** No server is left to tell its tokens, and the restore gives the agents those of the snapshot. */
+const replacesAllServers = (
+  state: FleetState,
+  { resolved: before }: ClusterRow,
+  { resolved }: Plan,
+): boolean =>
+  resolved.incarnation > before.incarnation &&
+  serverIdsIn(before.roles).every((id) => state.live.get(id)?.online !== true)
+
 const tokenFinding = async (context: Deps, plan: Plan): Promise<Finding | null> => {
   const { cluster: name, resolved } = plan
   const { state } = context
@@ -64,7 +75,7 @@ const tokenFinding = async (context: Deps, plan: Plan): Promise<Finding | null> 
       ? finding('note', createMessage('finding.tokens-kept', { cluster: name, host: member }))
       : error({ name, resolved }, member)
   const cluster = state.clusters.get(name)
-  if (cluster === undefined || isExempt(state, plan)) return null
+  if (cluster === undefined || isExempt(state, plan) || replacesAllServers(state, cluster, plan)) return null
   const host = await findHostWithUnknownToken(context, cluster)
   return host === null ? null : error(cluster, host)
 }

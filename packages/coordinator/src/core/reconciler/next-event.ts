@@ -43,8 +43,10 @@ export type RoundOutcome = {
 const timeoutMessage = (input: PlannerInput, wait: Wait): Message => {
   if (wait.kind === 'finding' || (wait.kind === 'manifest' && wait.limit === 0)) return wait.reason
   const hosts = wait.on.map((id) => hostNameOf(input, id)).join(', ')
+  // The run keeps this text, so an obstacle leaves out a remedy that may be refused by then.
+  const reason = { ...wait.reason, args: { ...wait.reason.args, obstacle: '' } }
   return createMessage('run.asks.wait', {
-    reason: `${hosts}: ${formatMessage(wait.reason)}`,
+    reason: `${hosts}: ${formatMessage(reason)}`,
     seconds: Math.round(wait.limit / 1000),
   })
 }
