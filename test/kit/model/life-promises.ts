@@ -126,6 +126,10 @@ const isBeingMoved = ({ state }: ModelSite, name: ClusterName): boolean => {
 const hasRunningStep = (site: ModelSite, name: ClusterName): boolean =>
   site.membersOf(name).some(({ running }) => [...running.keys()].some((id) => site.state.orders.get(id)?.run))
 
+/** The only etcd member is a whole cluster, whose move needs a person. */
+const mustBeMoved = ({ world }: ModelSite, name: ClusterName, machine: Machine): boolean =>
+  hasLostAddress(machine) && !(isOnEtcd(machine) && world.k3s[name].members.size === 1)
+
 /** Finds a host that `followAddresses` must move: it alone is broken, unless an alert asks a person. */
 const findUnmovedHost = async (site: ModelSite, name: ClusterName): Promise<string | null> => {
   if ([isBeingMoved, hasRunningStep, isHeldByPerson].some((isSo) => isSo(site, name))) return null
@@ -133,9 +137,7 @@ const findUnmovedHost = async (site: ModelSite, name: ClusterName): Promise<stri
   const members = site.world.machines.filter(({ id }) => Object.hasOwn(roles, id))
   const [moved, ...others] = members.filter((machine) => !works(site.siteOf(name), machine))
   if (moved === undefined || others.length > 0 || !members.every(isConnected)) return null
-  // The only etcd member is a whole cluster, whose move needs a person.
-  if (isOnEtcd(moved) && site.world.k3s[name].members.size === 1) return null
-  return hasLostAddress(moved) && !(await asksPerson(site, moved))
+  return mustBeMoved(site, name, moved) && !(await asksPerson(site, moved))
     ? `${moved.name} isn't moved to its new address`
     : null
 }
