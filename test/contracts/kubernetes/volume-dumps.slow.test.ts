@@ -54,7 +54,8 @@ describe.runIf(canRunVolumeSite('dumps') && hasDatabases)('the restore of a dump
     await backUpWith('volumeBackups: true')
     return run('status home')
   }
-  const followAdvice = async () => backUpWith(/`(volumeBackups: .*?)`/.exec(await readAdvice())?.[1] ?? '')
+  const followAdvice = async () =>
+    backUpWith(/`(volumeBackups: \{ claims.*?)`/.exec(await readAdvice())?.[1] ?? '')
   const dumpSetting = (dump: string, restore: string) =>
     `volumeBackups: { claims: [{ name: ${CLAIM}, mode: dump, dump: '${dump}', restore: '${restore}' }] }`
 

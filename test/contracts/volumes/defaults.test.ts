@@ -80,7 +80,7 @@ it.each([
     expect((await api('GET /metrics')).text).toMatch(/^drover_volume_backup_live_database\{.*\} 1$/m)
     const plan = await api('POST /api/v1/clusters/home/volumes/restore', { claims: ['shop/data'] })
     expect(planFindingsOf(plan).map(({ code }) => code)).toContain('finding.volume-restore-database')
-    const line = /`(volumeBackups: .*)`/.exec((await site.drover('status home')).out)[1]
+    const line = /`(volumeBackups: \{ claims.*)`/.exec((await site.drover('status home')).out)[1]
     await apply(line)
     await runUntil(async () => (await volume()).backups[0].mode === 'dump')
     expect([(await volume()).reason, await findings()]).toEqual([null, []])

@@ -54,6 +54,7 @@ import { simDaemonReload, pollSimUnit, simSystemctl } from './sim-systemd.ts'
 import { runSimUfw } from './sim-ufw.ts'
 import { updateHostState, readHostState, type FakeHostState, ensureSimUnit } from './host-state.ts'
 import { simReboot } from './sim-reboot.ts'
+import { takeShadowCopy } from '../../../packages/agent/src/host/real/shadow/take-shadow-copy.ts'
 import { runSimRestic } from './sim-restic.ts'
 
 export type FakeHostOptions = {
@@ -263,6 +264,7 @@ export const createFakeHost = (options: FakeHostOptions): HostWriter => {
       send: async () => undefined,
     },
     restic: {
+      shadow: (copy) => takeShadowCopy(root, copy, new AbortController().signal),
       run: async (command) => runSimRestic(root, command),
       copy: async () => ({ hasRecords: false, bytes: 0 }),
     },

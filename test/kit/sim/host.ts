@@ -211,7 +211,7 @@ export const createSimHost = ({ state: sim, machine, caller }: SimHost): HostWri
       changeShared: notSimulated,
     },
     net: { ...createSimUploads({ state: sim, machine, caller }), download: notSimulated, send: notSimulated },
-    restic: { run: notSimulated, copy: notSimulated },
+    restic: { run: notSimulated, copy: notSimulated, shadow: notSimulated },
     pause: (ms) => sim.timeline.pause(caller.work, ms, caller.signal),
   }
   return createHostFromSubsystems(whileAlive(sim, parts, caller))

@@ -1,5 +1,6 @@
 import { DROVER_LAYOUT } from '@drover/protocol'
-import type { contentsOfCopy } from '@drover/protocol/volumes'
+import type { contentsOfCopy, PauseResult } from '@drover/protocol/volumes'
+import type { GuardScripts } from '../core/linux/pod-freezer.ts'
 import { type AbsolutePath, absolutePath, joinPath } from './path.ts'
 import type { HostSubsystem } from './subsystem.ts'
 
@@ -33,8 +34,12 @@ export type ResticCommand = {
   readonly password: string
   readonly args: readonly string[]
   readonly isLowPriority: boolean
-  /** The path must have no symbolic link in it. */
-  readonly folder?: { readonly path: AbsolutePath; readonly isReadOnly: boolean }
+  /** No path may have a symbolic link in it. Each overlay takes the place of the subfolder `to`. */
+  readonly folder?: {
+    readonly path: AbsolutePath
+    readonly isReadOnly: boolean
+    readonly overlays?: readonly { readonly path: AbsolutePath; readonly to: string }[]
+  }
   /** restic is stopped once the disk that it writes to has less than this much free space. */
   readonly reserveBytes: number
   /**
@@ -71,7 +76,29 @@ export type RepositoryCopy = {
 
 export type CopyContents = ReturnType<typeof contentsOfCopy>
 
+/** A copy of a volume as of one instant, for restic to read. */
+export type ShadowCopy = {
+  readonly volume: AbsolutePath
+  /** Its parent folder belongs to this copy alone, and only root may enter it. */
+  readonly copy: AbsolutePath
+  /** The subfolders that stay empty in the copy. */
+  readonly skipped: readonly string[]
+  /** The longest pause. */
+  readonly limitMs: number
+  readonly reserveBytes: number
+  /** Runs `pause` in a process that outlives the caller, and `thaw` when that ends. */
+  readonly guard: {
+    readonly start: (scripts: GuardScripts) => Promise<void>
+    readonly stop: () => Promise<void>
+  }
+  readonly onProgress: (detail: string) => void
+}
+
+export type ShadowOutcome = { readonly pause: PauseResult; readonly writtenBytes: number }
+
 export type ResticWriter = {
+  /** Brings a shadow copy up to date. It is of one instant unless the outcome has an obstacle. */
+  readonly shadow: (copy: ShadowCopy) => Promise<ShadowOutcome>
   /** Runs restic on the repository at the coordinator. Throws DroverError unless every process succeeds. */
   readonly run: (command: ResticCommand) => Promise<void>
   /** Brings a copy of the repository up to date. Returns what it had before. */
@@ -81,4 +108,5 @@ export type ResticWriter = {
 export const RESTIC_MUTATIONS: HostSubsystem<object, ResticWriter> = {
   run: ({ args: [verb = ''] }) => verb,
   copy: ({ folder }) => folder,
+  shadow: ({ copy }) => copy,
 }

@@ -1,7 +1,7 @@
 import { HOUR_MS, type OrderReport, type ScheduledJob } from '@drover/protocol'
 import type { SignedOrderText } from '@drover/protocol/wire'
 import type { JobAttempts } from '../core/schedule/retry.ts'
-import { removeAbandonedStaging } from '../host/restore-staging.ts'
+import { removeAbandonedStaging } from '../host/staging-folders.ts'
 import { reportAndBackOff, superviseAttempt, type Supervisor } from './supervise-attempt.ts'
 import { byArrival, finalReportOf, isAttemptUnfinished, openJournalStore } from './journal-store.ts'
 import { readJobAttempts } from './scheduled-jobs.ts'

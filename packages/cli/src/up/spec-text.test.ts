@@ -28,7 +28,7 @@ describe('the spec of drover up', () => {
       servers: { names: ['true'] },
       agents: { names: ['1e3', 'null'] },
       workloadFailover: true,
-      volumeBackups: true,
+      volumeBackups: { databases: { mode: 'pause', schedule: '*/15 * * * *' }, excludeCaches: true },
     })
   })
 

@@ -112,7 +112,10 @@ export const renderSpec = ({
     ...(servers.length + agents.length > 1
       ? [withComment('workloadFailover: true', 'DNS, ingress and applications outlive a dead host')]
       : []),
-    withComment('volumeBackups: true', 'backs up the data in volumes, on the schedule of the snapshots'),
+    withComment('volumeBackups:', 'backs up the data in volumes, on the schedule of the snapshots'),
+    '  # A database is backed up as of one instant. Its pod pauses for at most a second.',
+    '  databases: { mode: pause, schedule: "*/15 * * * *" }',
+    withComment('  excludeCaches: true', 'leaves out folders that have a CACHEDIR.TAG'),
     withComment('reserveMemory: true', "pods can't take the memory that their host needs"),
     withComment('shutdownGraceSeconds: 60', 'how long a poweroff or reboot waits for pods to stop'),
     ...networkLines({ nodeNetwork, wireguard }, servers.length + agents.length === 1),

@@ -197,6 +197,9 @@ export const Capability = {
    * reports the room for volumes.
    */
   recoveries: 26,
+
+  /** From level 27 (0.35.0), it pauses a volume's pods for a consistent backup, and leaves out subfolders. */
+  pausedBackups: 27,
 } as const
 
 /** The capability level of this build's Drover agent. */

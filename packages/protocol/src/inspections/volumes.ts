@@ -1,5 +1,5 @@
 import * as z from 'zod'
-import { claimManifestSchema, claimRefSchema, claimSchema } from '../volumes/claim.ts'
+import { claimManifestSchema, claimRefSchema, claimSchema, omissionsSchema } from '../volumes/claim.ts'
 
 /** A page of the cluster's PersistentVolumeClaims, by `NAMESPACE/NAME`. */
 export const CLAIMS = {
@@ -23,7 +23,11 @@ export const VOLUME_FOLDERS = {
 
 /** Adds up the files in a volume's folder below `storage`. For a huge tree, the result is only a lower bound. */
 export const VOLUME_SIZE = {
-  params: z.strictObject({ storage: z.string().max(1024), path: z.string().max(4096) }),
+  params: z.strictObject({
+    storage: z.string().max(1024),
+    path: z.string().max(4096),
+    omit: omissionsSchema().optional(),
+  }),
   report: z.strictObject({ bytes: z.int().min(0) }),
 } as const
 

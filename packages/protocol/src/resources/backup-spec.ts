@@ -1,7 +1,8 @@
 // The fields `snapshots` and `volumeBackups` of a cluster's spec.
 import * as z from 'zod'
 import { CronSchema, TimeZoneSchema } from '../schedule/schedule.ts'
-import { BACKUP_MODES, objectNameSchema } from '../volumes/claim.ts'
+import { parseCron } from '../schedule/cron.ts'
+import { BACKUP_MODES, objectNameSchema, subfolderSchema } from '../volumes/claim.ts'
 import { LabelsSchema } from './label-spec.ts'
 
 const keepPeriods = (periods: string) =>
@@ -32,6 +33,38 @@ const ClaimSelectorSchema = z.strictObject({
 
 const podCommand = (meaning: string) => z.string().min(1).max(2000).optional().describe(meaning)
 
+const MIN_INTERVAL_MINUTES = 5
+
+const hasShortInterval = (text: string): boolean => {
+  const { minutes = [], hours = [] } = parseCron(text) ?? {}
+  const times = [...hours, ...hours.map((hour) => hour + 24)]
+    .flatMap((hour) => minutes.map((minute) => 60 * hour + minute))
+    .toSorted((a, b) => a - b)
+  return times.some((time, at) => time - (times[at - 1] ?? -Infinity) < MIN_INTERVAL_MINUTES)
+}
+
+/** The settings that the databases and a single claim can both have. */
+const CLAIM_SETTINGS = {
+  schedule: CronSchema.refine(
+    (text) => !hasShortInterval(text),
+    'must leave five minutes between backups, as "*/5 * * * *" does',
+  )
+    .optional()
+    .describe('when they are backed up; default: like all volumes'),
+  maxPauseSeconds: z
+    .number()
+    .min(0.1)
+    .max(60)
+    .optional()
+    .describe('for the mode pause: if it would take longer, a live copy is made instead; default: 1'),
+  dailyBudgetGb: z
+    .number()
+    .min(0.1)
+    .max(100_000)
+    .optional()
+    .describe('what the backups of each may write and upload in a day, before they get rarer; default: 5'),
+}
+
 export const VolumeBackupsSchema = z.strictObject({
   include: z
     .array(ClaimSelectorSchema)
@@ -50,14 +83,32 @@ export const VolumeBackupsSchema = z.strictObject({
     .max(64)
     .optional()
     .describe("other folders than k3s's whose volumes may be read; only an admin can add one"),
+  excludeCaches: z
+    .boolean()
+    .optional()
+    .describe('leave out the contents of folders that have a CACHEDIR.TAG; default: false'),
+  databases: z
+    .strictObject({
+      mode: z.enum(['pause', 'live']).describe('as for a claim'),
+      ...CLAIM_SETTINGS,
+    })
+    .optional()
+    .describe('the defaults for claims that hold a database which Drover recognises'),
   claims: z
     .array(
       ClaimSelectorSchema.extend({
         mode: z
           .enum(BACKUP_MODES)
+          .optional()
           .describe(
-            "live: copy the files in use; dump: store a command's output; stop: stop the workload meanwhile",
+            "live: copy the files in use; dump: store a command's output; stop: stop the workload meanwhile; pause: copy the files as of one instant",
           ),
+        ...CLAIM_SETTINGS,
+        excludeFolders: z
+          .array(subfolderSchema())
+          .max(32)
+          .optional()
+          .describe('folders inside the volume whose contents are left out, such as cache/transcodes'),
         dump: podCommand(
           "a shell command in the claim's pod that prints the data, such as pg_dumpall -U postgres",
         ),

@@ -133,7 +133,14 @@ export const STEP_CAPABILITIES: Readonly<Record<StepKind, StepCapability>> = {
   'firewall.members': BASE,
   'firewall.remove': BASE,
   'firewall.replace': { min: Capability.firewallInterfaces },
-  'volume.backup': { min: Capability.volumeBackups, required: { pass: Capability.volumeMoves } },
+  'volume.backup': {
+    min: Capability.volumeBackups,
+    required: {
+      pass: Capability.volumeMoves,
+      pause: Capability.pausedBackups,
+      omit: Capability.pausedBackups,
+    },
+  },
   'volume.copy': {
     min: Capability.volumeBackups,
     required: { 'copy.records': Capability.recoveries },

@@ -14,6 +14,10 @@ export const claimOutcomeSchema = () =>
         id: z.string().describe("the short ID of restic's snapshot"),
         at: TimeSchema.describe('later writes are lost'),
         isLastFull: z.literal(true).optional().describe("it has shrunk since, so newer backups aren't used"),
+        consistent: z
+          .strictObject({ id: z.string(), at: TimeSchema })
+          .optional()
+          .describe('if it is a live copy because its pause failed: the newest consistent backup'),
       })
       .optional(),
     reason: z.string().optional().describe("why the outcome is unknown, or why it hasn't happened"),

@@ -58,8 +58,26 @@ export const podCommandSchema = () =>
   z.strictObject({ command: z.string().min(1).max(2000), container: objectNameSchema().nullable() })
 export type PodCommand = z.infer<ReturnType<typeof podCommandSchema>>
 
-export const BACKUP_MODES = ['live', 'dump', 'stop'] as const
+export const BACKUP_MODES = ['live', 'dump', 'stop', 'pause'] as const
 export type BackupMode = (typeof BACKUP_MODES)[number]
+
+/** A folder inside a volume. restic would read the characters that it excludes as a pattern. */
+export const subfolderSchema = () =>
+  z
+    .string()
+    .max(256)
+    .regex(
+      /^(?:(?!\.\.?(?:\/|$)|!)[^/*?[\\\p{Cc}]+(?:\/|$))+$/u,
+      'must be a folder inside the volume, such as cache/transcodes, without wildcards',
+    )
+
+/** What a backup leaves out of a volume. */
+export const omissionsSchema = () =>
+  z.strictObject({
+    folders: z.array(subfolderSchema()).max(32).readonly(),
+    caches: z.boolean().describe('the folders that have a CACHEDIR.TAG'),
+  })
+export type Omissions = z.infer<ReturnType<typeof omissionsSchema>>
 
 type NewVolume = { readonly storage: string; readonly volume: string; readonly claim: ClaimRef }
 

@@ -1,5 +1,6 @@
 export {
   BACKUP_MODES,
+  type Omissions,
   type BackupMode,
   type Claim,
   type ClaimBinding,
@@ -42,3 +43,4 @@ export {
   type VolumeSelection,
 } from './resources.ts'
 export { RESTIC_VERSION, type ResticRelease, resticReleaseFor } from './restic-release.ts'
+export type { PauseResult } from './pause.ts'

@@ -27,6 +27,8 @@ const VolumeBackupSchema = z.strictObject({
     .nullable()
     .optional()
     .describe('the database whose files were copied while it ran; such a copy may not restore'),
+  pauseMs: z.int().min(0).optional().describe('for the mode pause: how long the pods were paused'),
+  whyLive: z.string().optional().describe("why it is a live copy, although the spec's mode was pause"),
 })
 
 const VolumeSchema = z

@@ -56,25 +56,44 @@ export const meminfoBytes = (meminfo: string, name: 'MemTotal' | 'MemAvailable')
 /** A mount from /proc/self/mountinfo. `options` combines the mount options and the superblock options. */
 type Mount = {
   readonly point: string
+  readonly device: string
+  /** The folder of the file system that is mounted. */
+  readonly root: string
   readonly filesystem: string
   readonly options: readonly string[]
 }
+
+const parseMounts = (mountinfo: string): readonly Mount[] =>
+  mountinfo.split('\n').flatMap((line) => {
+    const [left = '', right = ''] = line.split(' - ')
+    const [, , device = '', root = '', point = '', mountOptions = ''] = left.split(' ')
+    const [filesystem = '', , superOptions = ''] = right.split(' ')
+    const options = [...mountOptions.split(','), ...superOptions.split(',')]
+    return point === ''
+      ? []
+      : [{ point: unescapeOctal(point), device, root: unescapeOctal(root), filesystem, options }]
+  })
 
 /**
  * Returns the mount that contains a path: the longest matching mount point, and the latest if several are
  * stacked. Returns null if none matches.
  */
 export const findMountOfPath = (mountinfo: string, path: string): Mount | null => {
-  const containing = mountinfo.split('\n').flatMap((line) => {
-    const [left = '', right = ''] = line.split(' - ')
-    const fields = left.split(' ')
-    const [filesystem = '', , superOptions = ''] = right.split(' ')
-    const point = unescapeOctal(fields[4] ?? '')
-    const options = [...(fields[5] ?? '').split(','), ...superOptions.split(',')]
-    return point !== '' && containsPath(point, path) ? [{ point, filesystem, options }] : []
-  })
+  const containing = parseMounts(mountinfo).filter(({ point }) => containsPath(point, path))
   const longest = containing.reduce((max, mount) => Math.max(max, mount.point.length), -1)
   return containing.findLast((mount) => mount.point.length === longest) ?? null
+}
+
+/** Whether a container has mounted one of the host's folders, or a part of it. Takes both mountinfo files. */
+export const hasMountedFolder = (container: string, host: string, folder: string): boolean => {
+  const own = findMountOfPath(host, folder)
+  if (own === null) return false
+  const inFilesystem = `${own.root}/${folder.slice(own.point.length)}`
+    .replaceAll(/\/+/g, '/')
+    .replace(/(?<=.)\/$/, '')
+  return parseMounts(container).some(
+    ({ device, root }) => device === own.device && containsPath(inFilesystem, root),
+  )
 }
 
 const containsPath = (point: string, path: string): boolean =>

@@ -13,3 +13,13 @@ export const nullIfMissing = async <T>(promise: Promise<T>): Promise<T | null> =
     throw error
   }
 }
+
+/** Like `nullIfMissing`, for a synchronous call. */
+export const nullIfMissingSync = <T>(call: () => T): T | null => {
+  try {
+    return call()
+  } catch (error) {
+    if (MISSING_PATH_CODES.has(errnoOf(error))) return null
+    throw error
+  }
+}

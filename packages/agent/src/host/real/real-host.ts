@@ -120,6 +120,7 @@ export const createRealHost = (
         return (await import('./restic/run-restic.ts')).runRestic({ root: '', kubectl, signal }, command)
       },
       copy: async (copy) => (await import('./restic/copy-repository.ts')).copyRepository('', copy, signal),
+      shadow: async (copy) => (await import('./shadow/take-shadow-copy.ts')).takeShadowCopy('', copy, signal),
     },
     pause: (ms) => wait(ms, undefined, { signal }).catch(() => undefined),
   })

@@ -1,41 +1,21 @@
-import { closeSync, constants, fstatSync, lstatSync, openSync, readlinkSync, readSync } from 'node:fs'
+import { closeSync, lstatSync, readlinkSync, readSync } from 'node:fs'
 import { opendir } from 'node:fs/promises'
 import type { FoundFile } from '../files.ts'
-
-// Any path may become a symlink or a device between two system calls. So each path component is resolved
-// separately, relative to its open parent folder. Node has no openat, but paths under /proc/self/fd have the
-// same effect.
-
-/**
- * A flag that gets a descriptor for a file without opening its content. Node doesn't export the flag, whose
- * value is the same on x64 and arm64.
- */
-const O_PATH = 0o10_000_000
+import { openFolder, openRegularFile, pathIn, pathOf } from './untrusted-paths.ts'
 
 type Limits = { entries: number; reads: number; depth: number }
 const LIMITS: Readonly<Limits> = { entries: 300_000, reads: 20_000, depth: 200 }
 
 type Search = { readonly identify: (file: FoundFile) => string | null; readonly left: Limits }
 
-const pathOf = (descriptor: number): string => `/proc/self/fd/${String(descriptor)}`
-
-/** File names are read as Latin-1, which preserves names that aren't valid UTF-8. */
-const pathIn = (folder: number, name: string): Buffer => Buffer.from(`${pathOf(folder)}/${name}`, 'latin1')
-
 const readStart = (path: Buffer, bytes: number): string => {
-  const handle = openSync(path, O_PATH | constants.O_NOFOLLOW)
+  const file = openRegularFile(path)
+  if (file === null) return ''
   try {
-    if (!fstatSync(handle).isFile()) return ''
-    // Without O_NONBLOCK, another process's lease on the file would delay the open.
-    const file = openSync(pathOf(handle), constants.O_RDONLY | constants.O_NONBLOCK)
-    try {
-      const buffer = Buffer.alloc(bytes)
-      return buffer.toString('latin1', 0, readSync(file, buffer))
-    } finally {
-      closeSync(file)
-    }
+    const buffer = Buffer.alloc(bytes)
+    return buffer.toString('latin1', 0, readSync(file, buffer))
   } finally {
-    closeSync(handle)
+    closeSync(file)
   }
 }
 
@@ -64,7 +44,7 @@ const inFolder = async (
 ): Promise<string | null> => {
   let folder: number | undefined
   try {
-    folder = openSync(path, O_PATH | constants.O_NOFOLLOW | constants.O_DIRECTORY)
+    folder = openFolder(path)
     return await work(folder)
   } catch {
     return null

@@ -18,6 +18,7 @@ import { absolutePath } from '../../host/path.ts'
 import { createClusterApi } from '../../host/read/addons/cluster-api.ts'
 import { databaseOf } from '../../host/read/database-files.ts'
 import { listWorkloads } from '../../host/read/scalable-workloads.ts'
+import { surveyVolume } from '../../host/read/survey-volume.ts'
 import { resolveVolumeFolder } from '../../host/read/volume-folder.ts'
 import { runningPodsQuery } from '../../host/read/workload-pods.ts'
 
@@ -96,12 +97,8 @@ export const inspectVolumeSize = async (
   folder: InspectionParams<'volume-size'>,
 ): Promise<InspectionReport<'volume-size'>> => {
   const deadline = performance.now() + MEASURE_LIMIT_MS
-  let bytes = 0
-  await host.files.search(await resolveVolumeFolder(host, folder), ({ storedBytes }) => {
-    bytes += storedBytes
-    return performance.now() < deadline ? null : 'out of time'
-  })
-  return { bytes: Math.floor(bytes) }
+  const path = await resolveVolumeFolder(host, folder)
+  return { bytes: Math.floor((await surveyVolume(host, path, { omit: folder.omit, deadline })).totalBytes) }
 }
 
 export const inspectOtherFiles = async (

@@ -1,29 +1,56 @@
 import { randomUUID } from 'node:crypto'
 import { DroverError, STEPS } from '@drover/protocol'
-import { claimNameOf, moveTagOf } from '@drover/protocol/volumes'
-import type { HostReader } from '../../host/host.ts'
+import { claimNameOf, moveTagOf, type Omissions } from '@drover/protocol/volumes'
+import type { HostWriter } from '../../host/host.ts'
 import { databaseOf } from '../../host/read/database-files.ts'
 import { resolveVolumeFolder } from '../../host/read/volume-folder.ts'
 import { DUMP_FILE, type ResticCommand, VOLUME_MOUNT } from '../../host/restic.ts'
 import type { StepContext, StepModule } from '../shared/step.ts'
 import { execArguments, findReadyPod, noReadyPod } from './claim-pods.ts'
 import { readOutput, runRestic } from './restic.ts'
+import { type PausedSource, preparePausedSource, removeShadowCopy, type VolumeFolder } from './shadow-copy.ts'
 
-const sourceOf = async (
-  host: HostReader,
-  { params: { claim, source } }: StepContext<'volume.backup'>,
-): Promise<Pick<ResticCommand, 'args' | 'folder' | 'from'>> => {
-  if ('path' in source)
+type Source = Pick<ResticCommand, 'args' | 'folder' | 'from'> & Omit<PausedSource, 'folder'>
+
+const readFolder = async (
+  host: HostWriter,
+  context: StepContext<'volume.backup'>,
+  volume: VolumeFolder,
+): Promise<PausedSource> => {
+  const { pass, pause } = context.params
+  const folder = { path: volume.path, isReadOnly: true }
+  if (pass !== undefined) return { folder, database: null }
+  const source: PausedSource =
+    pause === undefined
+      ? { folder, database: await host.files.search(volume.path, databaseOf) }
+      : await preparePausedSource(host, context, { volume, pause })
+  const isCopyUseful =
+    source.pause !== undefined && !('obstacle' in source.pause && source.pause.obstacle === 'no-room')
+  if (!isCopyUseful) await removeShadowCopy(host, volume)
+  return source
+}
+
+/** The folders themselves stay, with their owners. */
+const excludeOptionsOf = (omit: Omissions | undefined): readonly string[] => [
+  ...(omit?.folders ?? []).map((folder) => `--exclude=${VOLUME_MOUNT}/${folder}/*`),
+  ...(omit?.caches === true ? ['--exclude-caches'] : []),
+]
+
+const sourceOf = async (host: HostWriter, context: StepContext<'volume.backup'>): Promise<Source> => {
+  const { claim, source } = context.params
+  if ('path' in source) {
+    const volume = { storage: source.storage, path: await resolveVolumeFolder(host, source) }
     return {
-      args: [VOLUME_MOUNT],
-      folder: { path: await resolveVolumeFolder(host, source), isReadOnly: true },
+      args: [...excludeOptionsOf(context.params.omit), VOLUME_MOUNT],
+      ...(await readFolder(host, context, volume)),
     }
+  }
   const pod = await findReadyPod(host, claim, source)
   if (pod === undefined) throw noReadyPod(claim, source)
   // kubectl exec can lose the end of the output and still succeed.
   const trailer = randomUUID()
   const kubectl = execArguments(pod, claim, { ...source, hasInput: false, after: `printf %s ${trailer}` })
-  return { args: ['--stdin', '--stdin-filename', DUMP_FILE], from: { kubectl, trailer } }
+  return { args: ['--stdin', '--stdin-filename', DUMP_FILE], from: { kubectl, trailer }, database: null }
 }
 
 export const volumeBackupStep: StepModule<'volume.backup'> = {
@@ -31,12 +58,8 @@ export const volumeBackupStep: StepModule<'volume.backup'> = {
   check: async () => ({ is: 'needed', message: 'every order makes a backup' }),
   apply: async (host, context) => {
     const { pass } = context.params
-    const source = await sourceOf(host, context)
-    const database =
-      source.folder === undefined || pass !== undefined
-        ? null
-        : await host.files.search(source.folder.path, databaseOf)
-    const result = { snapshot: '', bytes: 0, addedBytes: 0, database }
+    const { database, pause, writtenBytes = 0, ...source } = await sourceOf(host, context)
+    const result = { snapshot: '', bytes: 0, addedBytes: 0, database, ...(pause && { pause, writtenBytes }) }
     await runRestic(host, context, {
       ...source,
       args: [

@@ -3,7 +3,7 @@ import { claimNameOf, moveTagOf, restoredFolderOf } from '@drover/protocol/volum
 import type { HostWriter } from '../../host/host.ts'
 import { type AbsolutePath, absolutePath, joinPath } from '../../host/path.ts'
 import { DUMP_FILE, VOLUME_MOUNT } from '../../host/restic.ts'
-import { hasStaging, openStaging, removeStaging } from '../../host/restore-staging.ts'
+import { hasStaging, openStaging, removeStaging } from '../../host/staging-folders.ts'
 import type { StepContext, StepModule } from '../shared/step.ts'
 import { removeFilesToRewrite } from './move-staging.ts'
 import { restoreSnapshot, runRestic } from './restic.ts'

@@ -8,12 +8,12 @@ import {
 } from '@drover/protocol/volumes'
 import { InvalidArgumentError } from 'commander'
 import { addApprovalOptions, type ApprovalOptions } from '../../actions/execute-plan.ts'
+import { deleteVolumeBackups, type DeletionOptions } from '../../actions/delete-volume-backups.ts'
 import { moveVolumes } from '../../actions/move-volumes.ts'
 import { restoreVolumes } from '../../actions/restore-volumes.ts'
 import { CliError } from '../../cli-error.ts'
 import type { CliCommand } from '../../command.ts'
 import { nameArgument, parseDurationMinutes } from '../../input/arguments.ts'
-import { confirmByTypingName } from '../../input/confirm.ts'
 import type { Io } from '../../io.ts'
 import { LISTS } from '../../lists/index.ts'
 import { listCommand } from '../../lists/print-list.ts'
@@ -170,17 +170,28 @@ const move: CliCommand = (command, io) => {
 
 const deleteBackups: CliCommand = (command, io) => {
   command
-    .description('delete all backups of a claim, also on other hosts and in targets')
+    .description(
+      'delete all backups of a claim, or of the deleted claims, also on other hosts and in targets',
+    )
     .argument('<cluster>', 'name of the cluster', nameArgument)
-    .argument('<claim>', 'NAMESPACE/CLAIM', claimArgument)
-    .option('--confirm <claim>', "the claim's name again, instead of typing it when asked")
-    .addHelpText('after', '\nExample: drover volume delete-backups home shop/old-data')
-    .action(async (name: string, given: string, { confirm }: { readonly confirm?: string }) => {
-      await confirmByTypingName(io, { name: given, warning: "This can't be undone.", given: confirm })
-      const [namespace = '', claim = ''] = given.split('/')
-      const result = await io.client().call('volume.delete-backups', { params: { name, namespace, claim } })
-      printResult(io, result, `deleted the backups of ${given}\n`)
-    })
+    .argument('[claim]', 'NAMESPACE/CLAIM', claimArgument)
+    .option('--deleted', 'instead of one claim: all claims that no longer exist')
+    .option(
+      '--older-than <age>',
+      'with --deleted: only those whose last backup is older, such as 30d',
+      parseDurationMinutes,
+    )
+    .option(
+      '--confirm <claim>',
+      "the claim's name again, or with --deleted the cluster's, instead of typing it when asked",
+    )
+    .addHelpText(
+      'after',
+      '\nExamples:\n  drover volume delete-backups home shop/old-data\n  drover volume delete-backups home --deleted --older-than 30d',
+    )
+    .action((name: string, claim: string | undefined, options: DeletionOptions) =>
+      deleteVolumeBackups(io, name, { ...options, claim }),
+    )
 }
 
 const accept: CliCommand = (command, io) => {

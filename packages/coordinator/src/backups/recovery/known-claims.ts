@@ -1,7 +1,8 @@
 // Lists a cluster's claims for the plan of a recovery, also if the API is gone.
 import type { HostId, Time } from '@drover/protocol'
 import { claimNameOf } from '@drover/protocol/volumes'
-import type { Uncertainty } from '../../core/volumes/claim-outcomes.ts'
+import { consistentBackupBefore } from '../../core/volumes/databases.ts'
+import type { LostClaim, Uncertainty } from '../../core/volumes/claim-outcomes.ts'
 import { defaultBackupOf } from '../../core/volumes/shrinking.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { nodeNameOfHost } from '../../fleet/state/host-name.ts'
@@ -14,7 +15,9 @@ import type { VolumeSource } from './volume-items.ts'
 
 type Source = { readonly state: FleetState; readonly now: Time }
 
-export type BackedUpClaim = VolumeSource & Pick<VolumeStatus, 'loss'> & { readonly isLastFull: boolean }
+export type BackedUpClaim = VolumeSource &
+  Pick<VolumeStatus, 'loss'> &
+  Pick<LostClaim, 'isLastFull' | 'consistent'>
 
 /** `host` is the member that has or had its folder. */
 export type KnownClaim = BackedUpClaim & {
@@ -41,11 +44,15 @@ export const backedUpClaimsOf = (
   new Map(
     volumeStatusesOf(state, cluster, now).map(({ name, claim, host, loss, history, backups }) => {
       const backup = defaultBackupOf(history, volumesOf(state, cluster).incomplete)
-      const isLastFull = backup !== backups[0]
+      const chosen = {
+        backup,
+        isLastFull: backup !== backups[0],
+        consistent: consistentBackupBefore(backup, backups),
+      }
       // A lost host keeps its role until its run ends.
       return host === undefined || cluster.resolved.lost?.[host.id] === undefined
-        ? [name, { name, claim, host, loss, backup, isLastFull }]
-        : [name, { name, claim, host: undefined, loss: `${host.name} is lost`, backup, isLastFull }]
+        ? [name, { name, claim, host, loss, ...chosen }]
+        : [name, { name, claim, host: undefined, loss: `${host.name} is lost`, ...chosen }]
     }),
   )
 

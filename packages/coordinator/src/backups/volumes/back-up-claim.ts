@@ -1,11 +1,13 @@
-import { DroverError, errorMessageOf, STEPS, type Time } from '@drover/protocol'
+import { Capability, DroverError, errorMessageOf, type StepResult, STEPS, type Time } from '@drover/protocol'
 import type { InspectionParams } from '@drover/protocol/inspections'
 import { type Claim, claimNameOf, type ClaimRef, type PodCommand } from '@drover/protocol/volumes'
 import { countFailure } from '../../core/backups/backoff.ts'
+import { type ClaimPolicy, claimPolicyOf } from '../../core/volumes/claim-policy.ts'
+import { scheduleStampFor } from '../../core/volumes/claim-schedule.ts'
 import { isAheadOfSchedule, stampFor } from '../../core/volumes/history.ts'
 import { type ClaimRule, claimRuleOf, parentFolderOf, storageFolderOf } from '../../core/volumes/policy.ts'
 import { DEFAULT_MAX_STOP_MINUTES } from '../../core/volumes/work-age.ts'
-import { nextBackupTimeOf, type VolumeStatus } from './volume-status.ts'
+import { claimScheduleOf, nextBackupTimeOf, type VolumeStatus } from './volume-status.ts'
 import { type ActiveBackup, type VolumeBackup, volumesOf } from './volume-state.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import { readClaimManifest, readOtherFiles } from './inspect-claim.ts'
@@ -79,7 +81,7 @@ type ClaimOnHost = { readonly claim: Claim; readonly host: HostRow; readonly isR
 export const folderOf = (
   { cluster }: Pick<VolumeJob, 'cluster'>,
   { volume }: Claim,
-): InspectionParams<'volume-size'> => {
+): Pick<InspectionParams<'volume-size'>, 'storage' | 'path'> => {
   const path = volume?.local?.path ?? ''
   return { storage: parentFolderOf(cluster.spec, path) ?? storageFolderOf(cluster.spec), path }
 }
@@ -113,12 +115,28 @@ const readFilesBesideDatabase = async (
     ? readOtherFiles(job.context, host, folderOf(job, claim))
     : undefined
 
+/** An older Drover agent makes a live copy of all folders. */
+const optionsFor = ({ capability }: HostRow, { pause, omit }: ClaimPolicy) =>
+  capability < Capability.pausedBackups ? {} : { ...(pause && { pause }), ...(omit && { omit }) }
+
+/** Returns the mode that a backup has really had. */
+const outcomeOf = (
+  { mode, pause: wanted }: ClaimPolicy,
+  { pause, database }: StepResult<'volume.backup'>,
+): Pick<VolumeBackup, 'mode' | 'pause'> => {
+  if (wanted === undefined) return { mode, pause: undefined }
+  if (pause !== undefined) return { mode: 'obstacle' in pause ? 'live' : 'pause', pause }
+  return {
+    mode: 'live',
+    pause: wanted.onlyDatabase && database === null ? undefined : { obstacle: 'old-agent' },
+  }
+}
+
 const backUp = async (job: VolumeJob, subject: ClaimOnHost, active: ActiveBackup): Promise<void> => {
   const { context, cluster } = job
   const { claim, host } = subject
   const { template } = claim
   const rule = claimRuleOf(cluster.spec, template)
-  const mode = rule?.mode ?? 'live'
   const dump = podCommandOf(rule, 'dump')
   const ref = { namespace: template.namespace, name: template.name }
   const [server] = requireServers(context, cluster)
@@ -126,24 +144,31 @@ const backUp = async (job: VolumeJob, subject: ClaimOnHost, active: ActiveBackup
   // Whatever can fail early comes before the workload is stopped.
   const restic = await requireRestic(job, runner)
   const repository = await requireRepository(job)
+  const historyOf = () => repository.volumes.backups?.get(claimNameOf(template)) ?? []
+  const policy = claimPolicyOf(cluster.spec, template, historyOf()[0])
+  const options = optionsFor(runner, policy)
   const source = dump ?? folderOf(job, claim)
-  active.roomBytes = await requireRoom(job, repository, { name: active.claim, host, source })
+  active.roomBytes = await requireRoom(job, repository, { name: active.claim, host, source, ...options })
   const manifest = await readClaimManifest(context, cluster, ref)
   const at = context.now()
   if (rule?.mode === 'stop') await stopWorkload(job, server, { ...rule, ...ref })
   const result = STEPS['volume.backup'].result.parse(
-    await runStep(job, ['volume.backup', runner], { claim: ref, restic, source }),
+    await runStep(job, ['volume.backup', runner], { claim: ref, restic, source, ...options }),
   )
   await requireNewSnapshot(repository, result.snapshot)
-  await assertUnchanged(job, claim, mode === 'stop').catch(async (error: unknown) => {
+  await assertUnchanged(job, claim, policy.mode === 'stop').catch(async (error: unknown) => {
     await deleteFiles(repository, [`snapshots/${result.snapshot}`])
     throw error
   })
-  const otherFiles = await readFilesBesideDatabase(job, subject, { ...result, mode })
+  const made = { ...result, ...outcomeOf(policy, result), omit: options.omit }
+  const otherFiles = await readFilesBesideDatabase(job, subject, made)
   const load = podCommandOf(rule, 'restore')
-  const backup = { ...result, ...describeSubject(subject), at, mode, load, manifest, otherFiles }
-  const history = repository.volumes.backups?.get(claimNameOf(template)) ?? []
-  await addRecord(context, repository, { ...backup, ...stampFor(backup, history, context.epoch) })
+  const backup = { ...made, ...describeSubject(subject), at, load, manifest, otherFiles }
+  await addRecord(context, repository, {
+    ...backup,
+    ...stampFor(backup, historyOf(), context.epoch),
+    ...scheduleStampFor(backup, historyOf(), claimScheduleOf(cluster.spec, policy)),
+  })
 }
 
 const URGENT_ERRORS: readonly unknown[] = ['copy.space', 'volume.owner', 'volume.stalled']

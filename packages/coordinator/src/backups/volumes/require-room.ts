@@ -1,6 +1,7 @@
 // Keeps one large volume from filling a disk: by its size before its backup, and by its uploads during it.
 import { Capability, DroverError, type StepParams } from '@drover/protocol'
 import { formatSize } from '@drover/protocol/summary'
+import type { Omissions } from '@drover/protocol/volumes'
 import { exclusionOf, whyNotCovered } from '../../core/volumes/policy.ts'
 import { type DiskSpace, findShortage, roomForBackup, type Shortage } from '../../core/volumes/room.ts'
 import type { QueryDeps } from '../../fleet/context.ts'
@@ -16,15 +17,18 @@ type Subject = {
   readonly name: string
   readonly host: HostRow
   readonly source: StepParams<'volume.backup'>['source']
+  readonly omit?: Omissions
+  readonly isMove?: boolean
 }
 
 /** Returns null if the size isn't known, as for a dump. */
 export const measureVolume = async (
   { context }: VolumeJob,
-  { host, source }: Subject,
+  { host, source, omit }: Subject,
 ): Promise<number | null> => {
   if (!('path' in source) || host.capability < Capability.volumeSizes) return null
-  return (await inspectServer(context, host, { topic: 'volume-size', params: source })).report?.bytes ?? null
+  const params = { ...source, ...(omit && { omit }) }
+  return (await inspectServer(context, host, { topic: 'volume-size', params })).report?.bytes ?? null
 }
 
 export const readDiskSpace = async (
@@ -54,13 +58,19 @@ const readSharedCopies = async (
   return readDiskSpace(context, hosts)
 }
 
-const waysOutOf = (claim: string, folder: string): string =>
-  `Free space there, move ${folder} to a larger disk, or add ${claim} to volumeBackups.exclude`
+/** A move travels through the repository, so excluding its claim wouldn't help. */
+const lastWayOutOf = ({ name, isMove }: Pick<Subject, 'name' | 'isMove'>): string =>
+  isMove === true
+    ? `copy the files of ${name} into a new claim yourself`
+    : `add ${name} to volumeBackups.exclude`
 
-const describeShortage = ({ where, needed, room }: Shortage, claim: string, folder: string): string =>
+const waysOutOf = (subject: Pick<Subject, 'name' | 'isMove'>, folder: string): string =>
+  `Free space there, move ${folder} to a larger disk, or ${lastWayOutOf(subject)}`
+
+const describeShortage = ({ where, needed, room }: Shortage, subject: Subject, folder: string): string =>
   where === 'coordinator'
-    ? `it needs ${formatSize(needed)}, and the coordinator's disk has room for ${formatSize(room)}. ${waysOutOf(claim, folder)}`
-    : `it needs ${formatSize(needed)}, and the hosts that store copies have room for ${formatSize(room)}, so the other claims' backups would get no copy. Free space there, add an off-site target, or add ${claim} to volumeBackups.exclude`
+    ? `it needs ${formatSize(needed)}, and the coordinator's disk has room for ${formatSize(room)}. ${waysOutOf(subject, folder)}`
+    : `it needs ${formatSize(needed)}, and the hosts that store copies have room for ${formatSize(room)}, so the other claims' backups would get no copy. Free space there, add an off-site target, or ${lastWayOutOf(subject)}`
 
 /** Throws `copy.space` if a claim's backup doesn't fit. Otherwise it returns how much the backup may upload. */
 export const requireRoom = async (
@@ -75,7 +85,7 @@ export const requireRoom = async (
   const copies = bytes === null ? [] : await readSharedCopies(job, repository, subject.name)
   const shortage = findShortage({ bytes: bytes ?? 0, earlierBytes, coordinator, copies })
   if (shortage === null) return roomForBackup(coordinator)
-  throw new DroverError('copy.space', describeShortage(shortage, subject.name, job.context.dataDir.volumes))
+  throw new DroverError('copy.space', describeShortage(shortage, subject, job.context.dataDir.volumes))
 }
 
 /** Counts an upload of the running backup, and throws `copy.space` once that has used its room. */
@@ -85,6 +95,6 @@ export const spendRoom = ({ volumes: { active } }: Repository, bytes: number, fo
   if (active.roomBytes < 0)
     throw new DroverError(
       'copy.space',
-      `it needs more room than the coordinator's disk has. ${waysOutOf(active.claim, folder)}`,
+      `it needs more room than the coordinator's disk has. ${waysOutOf({ name: active.claim }, folder)}`,
     )
 }

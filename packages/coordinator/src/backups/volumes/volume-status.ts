@@ -3,7 +3,9 @@ import { formatSize } from '@drover/protocol/summary'
 import type { Claim, Volume } from '@drover/protocol/volumes'
 import { dueTimeOf } from '../../core/volumes/history.ts'
 import { backupBeforeLoss } from '../../core/volumes/shrinking.ts'
-import { claimRuleOf, exclusionOf, volumePolicyOf, whyNotCovered } from '../../core/volumes/policy.ts'
+import { type ClaimPolicy, claimPolicyOf } from '../../core/volumes/claim-policy.ts'
+import { type ClaimSchedule, nextBackupOf } from '../../core/volumes/claim-schedule.ts'
+import { exclusionOf, volumePolicyOf, whyNotCovered } from '../../core/volumes/policy.ts'
 import { isDeclaredOff } from '../../fleet/state/declared-off.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
@@ -27,6 +29,8 @@ export type VolumeStatus = Pick<Volume, 'name' | 'state' | 'reason' | 'mode'> & 
   readonly loss: string | null
   /** When its next backup is due, or null if it gets none. */
   readonly dueAt: Time | null
+  /** Its daily budget, if that delays its next backup. */
+  readonly exceededBudgetBytes?: number
 }
 
 /**
@@ -35,20 +39,27 @@ export type VolumeStatus = Pick<Volume, 'name' | 'state' | 'reason' | 'mode'> & 
  */
 export const OVERDUE_MS = 2 * 3_600_000
 
-const scheduleOf = memoizeByIdentity((spec: ClusterSpec) => {
+/** Returns the next time of a claim's own schedule, or of that of all volumes. */
+export const nextBackupTimeOf = (spec: ClusterSpec, after: Time, own?: string): Time | null => {
   const { schedule, timeZone } = volumePolicyOf(spec)
-  return { cron: parseCron(schedule), clock: wallClockOf(timeZone) }
-})
-
-export const nextBackupTimeOf = (spec: ClusterSpec, after: Time): Time | null => {
-  const { cron, clock } = scheduleOf(spec)
+  const cron = parseCron(own ?? schedule)
+  const clock = wallClockOf(timeZone)
   return cron && clock && nextCronTime(cron, clock, after)
 }
 
 /** The conversion of time zones is slow, and the status is computed often. */
-const nextTimeAfter = memoizeByIdentity((spec: ClusterSpec) =>
-  memoizeByIdentity(({ at }: VolumeBackup) => nextBackupTimeOf(spec, at)),
+const knownTimesOf = memoizeByIdentity((_spec: ClusterSpec) =>
+  memoizeByIdentity((_backup: VolumeBackup) => new Map<string | undefined, Time | null>()),
 )
+
+export const claimScheduleOf = (spec: ClusterSpec, policy: ClaimPolicy): ClaimSchedule<VolumeBackup> => ({
+  ...policy,
+  nextTimeAfter: (backup, own) => {
+    const known = knownTimesOf(spec)(backup)
+    if (!known.has(own)) known.set(own, nextBackupTimeOf(spec, backup.at, own))
+    return known.get(own) ?? null
+  },
+})
 
 export const hostOfClaim = (
   state: FleetState,
@@ -148,13 +159,16 @@ export const volumeStatusesOf = (
     const loss = lossOf(volumes, subject)
     const unscheduled = whyUnscheduled(cluster, subject, loss)
     if (unscheduled !== null) return { ...common, ...unscheduled, loss }
-    const mode = claimRuleOf(cluster.spec, claim.template)?.mode ?? 'live'
+    const policy = claimPolicyOf(cluster.spec, claim.template, history[0])
+    const { mode } = policy
+    const next = nextBackupOf(history, claimScheduleOf(cluster.spec, policy))
     const schedule = { mode, now, volume: claim.volume?.name ?? '', incomplete: volumes.incomplete }
-    const dueAt = dueTimeOf(history, { ...schedule, nextTimeAfter: nextTimeAfter(cluster.spec) })
+    const dueAt = dueTimeOf(history, { ...schedule, nextTimeAfter: () => next.at })
     return {
       ...common,
       mode,
       dueAt,
+      ...(next.isOverBudget && { exceededBudgetBytes: policy.dailyBudgetBytes }),
       ...verdictOf(volumes, subject, latenessOf(state, cluster, { dueAt: dueAt ?? now, now })),
     }
   }

@@ -94,7 +94,7 @@ const requireRoomForMoves = async (job: VolumeJob, moves: readonly Move[]): Prom
     (await queueWork(volumesOf(context.state, cluster), 'other', () => requireRepository(job)))
   const needed = new Map<HostRow, number>()
   for (const move of moves) {
-    const subject = { ...move, source: folderOf(job, move.claim) }
+    const subject = { ...move, source: folderOf(job, move.claim), isMove: true }
     const [bytes] = await Promise.all([measureVolume(job, subject), requireRoom(job, repository, subject)])
     if (subject.source.storage === LOCAL_VOLUMES_DIR)
       needed.set(move.target, (needed.get(move.target) ?? 0) + (bytes ?? 0))

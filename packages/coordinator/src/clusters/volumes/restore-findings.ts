@@ -13,6 +13,7 @@ import { describeOtherFiles, liveDatabaseOf } from '../../core/volumes/databases
 import type { Context } from '../../fleet/context.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
+import { findBackupLimits } from '../../core/planner/restore/backup-limits.ts'
 import { checkHostTies } from './claim-uses.ts'
 import { findInPlaceEffects } from './volume-request.ts'
 import type { Item } from '../../backups/recovery/volume-items.ts'
@@ -40,6 +41,7 @@ const describeBackup = (
     ...(database === null
       ? []
       : [finding('note', createMessage('finding.volume-restore-database', { claim, database }))]),
+    ...findBackupLimits({ cluster, claim, backup, backups: chosen.backups }, context.now()),
     ...(id === undefined && backup === chosen.lastFull
       ? [finding('note', createMessage('finding.volume-restore-last-full', { claim }))]
       : []),

@@ -1,6 +1,6 @@
 import type { Ms, Time } from '@drover/protocol'
 import type { OtherFiles } from '@drover/protocol/inspections'
-import type { BackupMode } from '@drover/protocol/volumes'
+import type { BackupMode, Omissions, PauseResult } from '@drover/protocol/volumes'
 
 /** What a backup's record says about its size. */
 export type SizeStamp = {
@@ -14,6 +14,8 @@ export type SizeStamp = {
   readonly isGradualLoss?: true
   /** An admin has accepted its size, so later backups aren't compared with earlier ones. */
   readonly isAccepted?: true
+  /** The volume is back at a usual size. The far larger backup before that stays until this `elapsedMs`. */
+  readonly peak?: { readonly snapshot: string; readonly until: Ms }
 }
 
 /** What a backup's record says about its place in the history. Records from before 0.17.0 have none of it. */
@@ -40,4 +42,11 @@ export type BackupRecord = HistoryStamp & {
   readonly otherFiles?: OtherFiles | undefined
   /** It was made on request, while none was due. Records from before 0.24.0 count as scheduled. */
   readonly isRequested?: boolean
+  /** Only the claim's own schedule has called for it, and not that of all volumes. */
+  readonly isExtra?: boolean
+  /** Set if its pods were to be paused. With an obstacle, its mode is `live`. */
+  readonly pause?: PauseResult | undefined
+  /** How much of the claim's daily budget was used once it was made. */
+  readonly budgetUsedBytes?: number
+  readonly omit?: Omissions | undefined
 }

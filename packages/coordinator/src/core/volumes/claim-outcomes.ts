@@ -8,6 +8,7 @@ export type LostClaim = {
   /** The backup that a restore takes. */
   readonly backup: { readonly snapshot: string; readonly at: Time; readonly bytes: number } | undefined
   readonly isLastFull: boolean
+  readonly consistent?: { readonly snapshot: string; readonly at: Time } | undefined
   /** The name of the host that it is placed on. Undefined if none has room. */
   readonly host: string | undefined
 }
@@ -17,7 +18,7 @@ export type Uncertainty = string | null
 
 /** A claim is said to have no backup only if all backups are known. */
 export const outcomeOfLostClaim = (
-  { name: claim, backup, isLastFull, host }: LostClaim,
+  { name: claim, backup, isLastFull, consistent, host }: LostClaim,
   uncertainty: Uncertainty,
 ): ClaimOutcome => {
   if (backup === undefined && uncertainty !== null)
@@ -25,7 +26,12 @@ export const outcomeOfLostClaim = (
   if (host === undefined)
     return { claim, outcome: 'unknown', reason: `no host has room for its ${formatSize(backup?.bytes ?? 0)}` }
   if (backup === undefined) return { claim, outcome: 'empty', host }
-  const taken = { id: backup.snapshot.slice(0, 8), at: backup.at, ...(isLastFull && { isLastFull }) }
+  const taken = {
+    id: backup.snapshot.slice(0, 8),
+    at: backup.at,
+    ...(isLastFull && { isLastFull }),
+    ...(consistent && { consistent: { id: consistent.snapshot.slice(0, 8), at: consistent.at } }),
+  }
   return { claim, outcome: 'restored', host, backup: taken }
 }
 

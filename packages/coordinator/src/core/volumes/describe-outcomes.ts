@@ -2,11 +2,16 @@ import { formatNameList, type RequestParams } from '@drover/protocol'
 import { formatDuration } from '@drover/protocol/summary'
 import type { ClaimOutcome } from '@drover/protocol/volumes'
 
+const offerConsistent = ({ backup }: Pick<ClaimOutcome, 'backup'>, now: number): string =>
+  backup?.consistent === undefined
+    ? ''
+    : ` That backup is a live copy. If its database is damaged, restore the consistent backup ${backup.consistent.id} of ${formatDuration(Math.max(0, now - backup.consistent.at))} ago afterwards.`
+
 const describeRestore = ({ claim, host = '', backup }: ClaimOutcome, now: number): string => {
   const at = backup?.at ?? now
   const time = new Date(at).toISOString().slice(0, 19).replace('T', ' ')
   const why = backup?.isLastFull === true ? ' It has shrunk since, so its newer backups are not used.' : ''
-  return `${claim} loses the writes since ${time} UTC, ${formatDuration(Math.max(0, now - at))} ago, and is restored on ${host}.${why}`
+  return `${claim} loses the writes since ${time} UTC, ${formatDuration(Math.max(0, now - at))} ago, and is restored on ${host}.${why}${offerConsistent({ backup }, now)}`
 }
 
 const describeLoss = (one: ClaimOutcome, now: number): string => {

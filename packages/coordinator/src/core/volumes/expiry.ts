@@ -3,6 +3,7 @@ import type { RetentionPolicy } from '@drover/protocol/backups'
 import { countsDuring, type GracePeriod, isInGracePeriod } from '../backups/grace-period.ts'
 import { selectByCounts } from '../backups/retention.ts'
 import type { BackupRecord } from './backup-record.ts'
+import { consistentBackupBefore } from './databases.ts'
 import { judgeSizes, referencesToKeep } from './shrinking.ts'
 
 /**
@@ -12,6 +13,9 @@ import { judgeSizes, referencesToKeep } from './shrinking.ts'
 const EARLIER_VOLUME_MS = 31 * DAY_MS
 /** How long a requested backup stays at least, so that a burst of requests deletes none at once. */
 const REQUESTED_MS = DAY_MS
+/** The backups that only a claim's own schedule has called for are thinned out, and go after a day. */
+const EXTRA_COUNTS = { last: 4, hourly: 24 } as const
+const EXTRA_MS = DAY_MS
 
 export type ExpiryInput = {
   /** Null if the spec doesn't back the claim up. Nothing expires then. */
@@ -39,17 +43,23 @@ const alsoOnly =
   (backups: readonly B[]): readonly (readonly B[])[] =>
     backups.every(isIncluded) ? [backups] : [backups, backups.filter(isIncluded)]
 
-/** Counts the scheduled and the requested backups separately. The rules for periods select only the former. */
+/** Counts the scheduled, the requested and the extra backups separately. The spec's periods are for the first. */
 const selectBackups = <B extends BackupRecord>(
   backups: readonly B[],
   counts: RetentionPolicy,
 ): readonly B[] => {
   const items = backups.map((backup) => ({ at: backup.at, since: backup.at, backup }))
   const requested = items.filter(({ backup }) => backup.isRequested === true)
-  const scheduled = items.filter(({ backup }) => backup.isRequested !== true)
-  return [...selectByCounts(scheduled, counts), ...selectByCounts(requested, { last: counts.last })].map(
-    ([{ backup }]) => backup,
-  )
+  const extra = items.filter(({ backup }) => backup.isExtra === true)
+  const scheduled = items.filter(({ backup }) => backup.isRequested !== true && backup.isExtra !== true)
+  const isRecent = (backup: B): boolean => (backups[0]?.elapsedMs ?? 0) - (backup.elapsedMs ?? 0) < EXTRA_MS
+  return [
+    ...selectByCounts(scheduled, counts),
+    ...selectByCounts(requested, { last: counts.last }),
+    ...selectByCounts(extra, EXTRA_COUNTS).filter(([{ backup }]) => isRecent(backup)),
+  ]
+    .map(([{ backup }]) => backup)
+    .concat(consistentBackupBefore(backups[0], backups) ?? [])
 }
 
 /**
@@ -68,7 +78,8 @@ export const expiredBackupsOf = <B extends BackupRecord>(
     .flatMap(alsoOnly((backup) => isFull.has(backup)))
     .flatMap(alsoOnly(({ snapshot }) => !incomplete.has(snapshot)))
     .flatMap((backups) => selectBackups(backups, countsDuring(grace, retention)))
-  const kept = new Set([...selected, ...referencesToKeep(references)])
+  const peaks = history.filter(({ snapshot }) => snapshot === full[0]?.peak?.snapshot)
+  const kept = new Set([...selected, ...referencesToKeep(references), ...peaks])
   const isTooYoung = (backup: B): boolean =>
     isInGracePeriod(grace, backup.at) ||
     (backup.isRequested === true && ageOf(backup, history, now) < REQUESTED_MS)

@@ -2,6 +2,7 @@
 import { HOUR_MS, type Time } from '@drover/protocol'
 import type { BackupMode } from '@drover/protocol/volumes'
 import type { BackupRecord, HistoryStamp } from './backup-record.ts'
+import { intendedModeOf } from './claim-policy.ts'
 import { judgeSizes, sizeStampFor } from './shrinking.ts'
 
 const MAX_GAP_MS = 24 * HOUR_MS
@@ -20,11 +21,12 @@ export const stampFor = (
   const highest = (field: 'epoch' | 'counter' | 'elapsedMs'): number =>
     history.reduce((max, one) => Math.max(max, one[field] ?? 0), 0)
   const gapMs = Math.min(MAX_GAP_MS, Math.max(0, backup.at - (history[0]?.at ?? backup.at)))
+  const elapsedMs = highest('elapsedMs') + gapMs
   return {
     epoch: Math.max(epoch, highest('epoch')),
     counter: highest('counter') + 1,
-    elapsedMs: highest('elapsedMs') + gapMs,
-    ...sizeStampFor(backup, history),
+    elapsedMs,
+    ...sizeStampFor({ ...backup, elapsedMs }, history),
   }
 }
 
@@ -48,7 +50,7 @@ export const dueTimeOf = <B extends BackupRecord>(
   { mode, volume, now, nextTimeAfter, incomplete }: Schedule<B>,
 ): Time | null => {
   const [newest] = history
-  if (newest?.mode !== mode || newest.at > now) return now
+  if (newest === undefined || intendedModeOf(newest) !== mode || newest.at > now) return now
   // A restore has replaced the volume that shrank. Back up the new volume now, because that ends the alert.
   if (newest.volume !== volume && judgeSizes(history).full[0] !== newest) return now
   const next = nextTimeAfter(newest)

@@ -8,9 +8,15 @@ const REFERENCE_DAYS = 7
 const MIN_LOSS_BYTES = 1_048_576
 const UNSTAMPED_LINEAGE = 'unstamped'
 
-/** A dump's size says nothing about the size of the files. */
+/** A size is usual if this many recent backups were within a fifth of it. */
+const USUAL_SIZE_BACKUPS = 2
+
+const omissionsOf = ({ omit }: BackupRecord): string =>
+  JSON.stringify([omit?.folders ?? [], omit?.caches ?? false])
+
+/** A dump's size says nothing about the size of the files, nor does a backup that leaves out other folders. */
 const isComparable = (a: BackupRecord, b: BackupRecord): boolean =>
-  (a.mode === 'dump') === (b.mode === 'dump')
+  (a.mode === 'dump') === (b.mode === 'dump') && (a.omit === b.omit || omissionsOf(a) === omissionsOf(b))
 
 const isFarSmaller = (backup: BackupRecord, before: BackupRecord): boolean => {
   const { bytes } = backup
@@ -28,7 +34,10 @@ const referencesAfter = <B extends BackupRecord>(references: readonly B[], backu
   if (backup.isAccepted === true || isFarSmaller(backup, references.at(-1) ?? backup)) return [backup]
   const larger = references.filter(
     (one) =>
-      isComparable(backup, one) && one.bytes > backup.bytes && dayOf(backup) - dayOf(one) <= REFERENCE_DAYS,
+      isComparable(backup, one) &&
+      one.bytes > backup.bytes &&
+      dayOf(backup) - dayOf(one) <= REFERENCE_DAYS &&
+      !(backup.peak !== undefined && isFarSmaller(backup, one)),
   )
   return [...larger.filter((one, at) => at === 0 || dayOf(one) !== dayOf(larger[at - 1] ?? one)), backup]
 }
@@ -62,12 +71,34 @@ export const referencesToKeep = <B extends BackupRecord>(references: readonly B[
   return references.filter((one) => bytes < 0.9 * one.bytes || one.bytes - bytes >= MIN_LOSS_BYTES)
 }
 
-/** Compares a new backup with its history. */
+/** Whether a volume is back at a size that it had before a peak, and isn't nearly empty. */
+const isUsualSize = (backup: BackupRecord, peak: BackupRecord, full: readonly BackupRecord[]): boolean => {
+  const isAlike = (one: BackupRecord): boolean =>
+    one.isExtra !== true &&
+    one.volume === backup.volume &&
+    isComparable(backup, one) &&
+    dayOf(backup) - dayOf(one) <= REFERENCE_DAYS &&
+    Math.abs(one.bytes - backup.bytes) <= one.bytes / 5
+  return (
+    backup.bytes >= Math.max(MIN_LOSS_BYTES, peak.bytes / 100) &&
+    full.slice(full.indexOf(peak) + 1).filter(isAlike).length >= USUAL_SIZE_BACKUPS
+  )
+}
+
+/** Compares a new backup, which has its `elapsedMs`, with its history. */
 export const sizeStampFor = (backup: BackupRecord, history: readonly BackupRecord[]): SizeStamp => {
   const { full, references } = judgeSizes(history)
   const [lastFull] = full
   if (lastFull === undefined) return { lineage: backup.snapshot }
-  if (!references.some((one) => isFarSmaller(backup, one))) return { lineage: lineageOf(lastFull) }
+  const { elapsedMs = 0 } = backup
+  const lineage = lineageOf(lastFull)
+  const peak = references.find((one) => isFarSmaller(backup, one))
+  if (peak === undefined)
+    return lastFull.peak !== undefined && elapsedMs < lastFull.peak.until
+      ? { lineage, peak: lastFull.peak }
+      : { lineage }
+  if (isUsualSize(backup, peak, full))
+    return { lineage, peak: { snapshot: peak.snapshot, until: elapsedMs + REFERENCE_DAYS * DAY_MS } }
   const isGradual = history[0] === lastFull ? !isFarSmaller(backup, lastFull) : history[0]?.isGradualLoss
   return isGradual === true ? { isGradualLoss: true } : {}
 }

@@ -23,8 +23,15 @@ const scheduleOf = (kind: BackupKind, spec: BackupSpec): Json => {
   const settings = volumeSettingsOf(spec)
   if (settings === null) return null
   const { schedule, timeZone } = volumePolicyOf(spec)
-  const { include = [], exclude = [], folders = [], claims = [] } = settings
-  return [schedule, timeZone, include, exclude, folders, claims] as Json
+  const {
+    include = [],
+    exclude = [],
+    folders = [],
+    claims = [],
+    databases = null,
+    excludeCaches = false,
+  } = settings
+  return [schedule, timeZone, include, exclude, folders, claims, databases, excludeCaches] as Json
 }
 
 /**

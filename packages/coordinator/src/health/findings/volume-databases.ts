@@ -1,9 +1,12 @@
 import { createMessage, type Finding, type Message } from '@drover/protocol'
+import { formatDuration } from '@drover/protocol/summary'
 import type { VolumeStatus } from '../../backups/volumes/volume-status.ts'
 import { finding } from '../../core/planner/finding.ts'
 import {
+  consistentBackupBefore,
   describeOtherFiles,
   dumpEntriesFor,
+  explainLiveCopy,
   filesOmittedBy,
   liveDatabaseOf,
 } from '../../core/volumes/databases.ts'
@@ -25,19 +28,34 @@ const describeDatabases = ({ spec }: ClusterRow, database: string, own: readonly
   return createMessage('finding.volume-database.official', { ...args, image: dump.image, change })
 }
 
+const PAUSE_SETTING = "databases: { mode: pause, schedule: '*/15 * * * *' }"
+
+const offerPause = ({ spec }: ClusterRow, own: readonly VolumeStatus[]): Message => {
+  const change =
+    Object.keys(volumeSettingsOf(spec) ?? {}).length === 0
+      ? `set this in the spec: \`volumeBackups: { ${PAUSE_SETTING} }\``
+      : `add this to volumeBackups in the spec: \`${PAUSE_SETTING}\``
+  return createMessage('finding.volume-pause-off', { claims: claimNamesOf(own), change })
+}
+
 const otherFilesOf = ({ backups: [newest] }: VolumeStatus): string | null =>
   describeOtherFiles(newest?.otherFiles)
 
 /**
- * A claim that has a rule in the spec gets no notice, because its mode, even `live`, was chosen on purpose. A
+ * A claim that has a mode in the spec gets no notice, because that, even `live`, was chosen on purpose. A
  * dump is never advised where it would end the backups of other files.
  */
 export const findDatabases = ({ cluster, all }: Input): readonly Finding[] => {
+  const { databases } = volumeSettingsOf(cluster.spec) ?? {}
+  const chosen = databases?.mode === 'live' ? databases.mode : undefined
   const byDefault = all.filter(
     ({ claim, mode }) =>
-      claim !== undefined && mode !== null && claimRuleOf(cluster.spec, claim.template) === undefined,
+      claim !== undefined &&
+      mode !== null &&
+      (claimRuleOf(cluster.spec, claim.template)?.mode ?? chosen) === undefined,
   )
-  return [...Map.groupBy(byDefault, ({ backups }) => liveDatabaseOf(backups[0]))].flatMap(
+  const live = byDefault.filter(({ backups }) => liveDatabaseOf(backups[0]) !== null)
+  const notices = [...Map.groupBy(byDefault, ({ backups }) => liveDatabaseOf(backups[0]))].flatMap(
     ([database, own]) => {
       if (database === null) return []
       const alone = own.filter((one) => otherFilesOf(one) === null)
@@ -47,10 +65,28 @@ export const findDatabases = ({ cluster, all }: Input): readonly Finding[] => {
       return [
         ...(alone.length === 0 ? [] : [describeDatabases(cluster, database, alone)]),
         ...mixed.map((args) => createMessage('finding.volume-database.other-files', args)),
-      ].map((message) => finding('note', message))
+      ]
     },
   )
+  const isPauseOff = live.length > 0 && databases === undefined
+  return [...(isPauseOff ? [offerPause(cluster, live)] : []), ...notices].map((message) =>
+    finding('note', message),
+  )
 }
+
+export const findFailedPauses = ({ all, now }: Input): readonly Finding[] =>
+  all.flatMap(({ name: claim, mode, backups }) => {
+    const explanation = mode === 'pause' ? explainLiveCopy(backups[0]) : null
+    if (explanation === null) return []
+    const last = consistentBackupBefore(backups[0], backups)
+    const consistent =
+      last === undefined
+        ? 'It has no consistent backup'
+        : `Its last consistent one is ${formatDuration(now - last.at)} old, and is kept`
+    return [
+      finding('note', createMessage('finding.volume-pause-failed', { claim, ...explanation, consistent })),
+    ]
+  })
 
 export const findOmittedFiles = ({ cluster: { name: cluster }, all }: Input): readonly Finding[] =>
   all.flatMap(({ name: claim, mode, backups: [newest] }) => {

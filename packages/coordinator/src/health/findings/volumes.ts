@@ -17,7 +17,8 @@ import {
 } from '../../backups/volumes/volume-status.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { COPY_GRACE_MS } from './missing-copies.ts'
-import { findDatabases, findOmittedFiles } from './volume-databases.ts'
+import { findDeletedClaims, findExceededBudgets, findPeaks } from './volume-costs.ts'
+import { findDatabases, findFailedPauses, findOmittedFiles } from './volume-databases.ts'
 import {
   claimNamesOf,
   FAILURES_BEFORE_ALERT,
@@ -160,8 +161,12 @@ const CHECKS = [
   findShrunk,
   findRepositoryProblems,
   findClaimsWithoutBackup,
+  findFailedPauses,
   findDatabases,
   findOmittedFiles,
+  findExceededBudgets,
+  findPeaks,
+  findDeletedClaims,
   findOldFolders,
 ]
 

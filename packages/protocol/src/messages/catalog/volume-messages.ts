@@ -103,9 +103,29 @@ export const VOLUME_MESSAGES = {
     fix: 'to get that data back, run {remedy}',
     remedy: createRemedy('volume restore', '{cluster}', '{claim}', '--backup', '{backup}'),
   },
+  'finding.volume-pause-off': {
+    text: '{claims} could be backed up as of one instant, every 15 minutes, with a pause of at most a second',
+    fix: '{change}',
+  },
+  'finding.volume-pause-failed': {
+    text: 'the newest backup of {claim} is a live copy, because {why}. {consistent}',
+    fix: '{fix}',
+  },
+  'finding.volume-over-budget': {
+    text: '{claims} is backed up less often than its schedule says, because its backups would write and upload more than {budget} a day',
+    fix: "if the host's disk can bear more, raise dailyBudgetGb in volumeBackups.databases or in the claim's entry",
+  },
+  'finding.volume-after-peak': {
+    text: '{claim} is back at its usual size of {size}, from {peak}. Backup {backup} has that peak, and stays for seven days',
+    fix: 'if data is missing, run drover volume restore {cluster} {claim} --backup {backup}',
+  },
+  'finding.volumes-deleted': {
+    text: '{claims} no longer exists, and its backups stay until you delete them (about {size})',
+    fix: "if you don't need them, run drover volume delete-backups {cluster} --deleted --older-than 7d",
+  },
   'finding.volume-database': {
     text: '{claims} seems to hold a database ({database}), and a copy of its files while it runs may not restore',
-    fix: 'give the claim the mode dump or stop in volumeBackups.claims, or the mode live to hide this notice',
+    fix: 'give the claim the mode pause, dump or stop in volumeBackups.claims, or the mode live to hide this notice',
   },
   'finding.volume-database.official': {
     text: '{claims} seems to hold a database ({database}), and a copy of its files while it runs may not restore',
@@ -190,6 +210,14 @@ export const VOLUME_MESSAGES = {
   'finding.volume-restore-database': {
     text: 'the backup of {claim} has the files of a running database ({database}), which may not start from them',
     fix: 'check the database afterwards. If it is damaged, choose another backup with --backup',
+  },
+  'finding.volume-restore-consistent': {
+    text: 'the older backup {backup} of {claim} is of one instant, and is {age} old',
+    fix: 'to restore that one, run drover volume restore {cluster} {claim} --backup {backup}',
+  },
+  'finding.volume-restore-without': {
+    text: 'the backup of {claim} leaves out the contents of {folders}, so they start empty',
+    fix: NO_ACTION,
   },
   'finding.volume-disk': {
     text: "the coordinator's disk has {free}% free, and the volume backups of {cluster} stop at 10%",

@@ -10,6 +10,7 @@ const MODE_OF_FIELD = [
   ['restore', 'dump'],
   ['container', 'dump'],
   ['maxStopMinutes', 'stop'],
+  ['maxPauseSeconds', 'pause'],
 ] as const
 
 /** The mode `dump` needs both of its commands, and a mode would ignore the fields of another. */
@@ -22,6 +23,9 @@ export const checkVolumeBackups = ({ volumeBackups = false }: ClusterSpec): read
     )
     return [
       ...ignored.map(([field, mode]) => ({ path: [...path, field], reason: `is only for mode: ${mode}` })),
+      ...(rule.mode === 'dump' && rule.excludeFolders !== undefined
+        ? [{ path: [...path, 'excludeFolders'], reason: "isn't for mode: dump, which has no folders" }]
+        : []),
       ...missing.map((field) => ({
         path,
         reason: `needs a command for the mode dump, such as ${field}: ${EXAMPLES[field]}`,

@@ -7,10 +7,12 @@ import {
   claimRefSchema,
   movePassSchema,
   objectNameSchema,
+  omissionsSchema,
   podCommandSchema,
   restoreProgressOf,
   type StepOfVolumes,
 } from '../../volumes/claim.ts'
+import { pauseResultSchema } from '../../volumes/pause.ts'
 import { REPOSITORY_COPIES_FOLDER } from '../../volumes/repository.ts'
 import { defineStep } from '../define-step.ts'
 
@@ -61,6 +63,11 @@ export const volumeBackupStep = defineStep({
       ]),
       volume: movedVolumeSchema(),
       pass: movePassSchema().optional().describe('in a move, which reads every file again'),
+      pause: z
+        .strictObject({ limitMs: z.int().min(1).max(60_000), onlyDatabase: z.boolean() })
+        .optional()
+        .describe("restic reads a copy, for whose last changes the volume's pods are paused"),
+      omit: omissionsSchema().optional().describe('the subfolders whose contents are left out'),
     }),
   result: () =>
     z.strictObject({
@@ -68,6 +75,8 @@ export const volumeBackupStep = defineStep({
       bytes: z.int().min(0),
       addedBytes: z.int().min(0),
       database: z.string().max(64).nullable().describe('the database whose files the folder seems to hold'),
+      pause: pauseResultSchema().optional(),
+      writtenBytes: z.int().min(0).optional().describe('to the copy for the pause'),
     }),
   ...RESTIC_STEP,
   background: true,

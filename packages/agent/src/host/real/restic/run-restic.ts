@@ -7,7 +7,7 @@ import { DroverError } from '@drover/protocol'
 import { MIB } from '../../../core/disk-space.ts'
 import { classifyBackupLine, resticErrorOf } from '../../../core/volumes/restic-output.ts'
 import { type DumpReader, RESTIC_ROOT, type ResticCommand, VOLUME_MOUNT } from '../../restic.ts'
-import { TOOL_FOLDERS } from '../../tools.ts'
+import { SANDBOX_ENV, sandboxed } from '../sandbox.ts'
 import { createRepositoryClient, type RepositoryClient } from './repository-client.ts'
 import { createRestBackend } from './rest-backend.ts'
 
@@ -22,36 +22,13 @@ export type ResticHost = {
 
 /** A folder on tmpfs for the password file and the socket. */
 const RUN_FOLDER = '/run/drover/restic'
-const ENV = { PATH: TOOL_FOLDERS.join(':'), LANG: 'C', HOME: '/nonexistent' } as const
 const RESTIC_ENV = {
-  ...ENV,
+  ...SANDBOX_ENV,
   RESTIC_REPOSITORY: 'rest:http+unix:///run/socket:/',
   RESTIC_PASSWORD_FILE: '/run/password',
   RESTIC_CACHE_DIR: '/cache',
   RESTIC_PROGRESS_FPS: '0.5',
 } as const
-
-/**
- * Runs restic in a chroot, because a pod can replace a folder with a symlink at any moment. The script checks
- * the working directory after it has been entered, and mounts that directory instead of the path. In the
- * chroot, a symlink can reach no host files except the loader and libraries that a distribution's build of
- * restic needs.
- */
-const SANDBOX_SCRIPT = `set -e
-root=$1 run=$2 folder=$3 mode=$4
-shift 4
-mount --bind "$run" "$root/run"
-for library in $(ldd /bin/sh "$root/restic" 2>/dev/null | grep -o '/[^ ]* (' | tr -d '(' | sort -u); do
-  mkdir -p "$root\${library%/*}"
-  touch "$root$library"
-  mount --bind -o ro "$library" "$root$library"
-done
-if [ -n "$folder" ]; then
-  [ "$(pwd -P)" = "$folder" ] || { echo "$folder was moved" >&2; exit 1; }
-  mount --no-canonicalize --bind . "$root${VOLUME_MOUNT}"
-  mount -o "remount,bind,$mode" "$root${VOLUME_MOUNT}"
-fi
-exec chroot "$root" /restic "$@"`
 
 const LOW_PRIORITY = ['nice', '-n', '19', 'ionice', '-t', '-c', '2', '-n', '7']
 
@@ -84,25 +61,17 @@ const startRestic = (
   { root, signal }: ResticHost,
   { folder, args, isLowPriority }: ResticCommand,
 ): Process => {
-  const path = folder === undefined ? '' : root + folder.path
-  const confine = [root + RESTIC_ROOT, root + RUN_FOLDER, path, folder?.isReadOnly === false ? 'rw' : 'ro']
-  const command = [
-    'unshare',
-    '--mount',
-    '--propagation',
-    'private',
-    'sh',
-    '-c',
-    SANDBOX_SCRIPT,
-    'sh',
-    ...confine,
-    ...args,
+  const folders = folder === undefined ? [] : [{ ...folder, to: '' }, ...(folder.overlays ?? [])]
+  const mounts = [
+    { from: root + RUN_FOLDER, to: '/run', isReadOnly: false },
+    ...folders.map(({ path, to }) => ({
+      from: root + path,
+      to: `${VOLUME_MOUNT}/${to}`,
+      isReadOnly: folder?.isReadOnly !== false,
+    })),
   ]
-  return start(isLowPriority ? [...LOW_PRIORITY, ...command] : command, {
-    cwd: path || '/',
-    env: RESTIC_ENV,
-    signal,
-  })
+  const command = sandboxed({ jail: root + RESTIC_ROOT, mounts }, ['/restic', ...args])
+  return start(isLowPriority ? [...LOW_PRIORITY, ...command] : command, { cwd: '/', env: RESTIC_ENV, signal })
 }
 
 /**
@@ -163,7 +132,7 @@ const awaitReader = async (
 const runProcesses = async (host: ResticHost, command: ResticCommand, fail: (error: unknown) => void) => {
   const { from, to } = command
   const kubectl = (args: readonly string[]): Process =>
-    start([...host.kubectl, ...args], { cwd: '/', env: ENV, signal: host.signal })
+    start([...host.kubectl, ...args], { cwd: '/', env: SANDBOX_ENV, signal: host.signal })
   const { child, ended } = startRestic(host, command)
   // If the dump fails, restic's input stays open, so that restic is killed before it can store a snapshot.
   if (from === undefined) child.stdin.end()

@@ -9,7 +9,12 @@ import { planVolumeMove } from '../../../clusters/volumes/plan-move.ts'
 import { planVolumeRestore } from '../../../clusters/volumes/plan-restore.ts'
 import { requestVolumeBackups } from '../../../clusters/volumes/select-volumes.ts'
 import { isCopyCurrent } from '../../../core/volumes/copies.ts'
-import { describeLiveCopy, filesOmittedBy, liveDatabaseOf } from '../../../core/volumes/databases.ts'
+import {
+  describeLiveCopy,
+  explainLiveCopy,
+  filesOmittedBy,
+  liveDatabaseOf,
+} from '../../../core/volumes/databases.ts'
 import { defaultBackupOf } from '../../../core/volumes/shrinking.ts'
 import type { Context } from '../../../fleet/context.ts'
 import { copyLocationsOf, fetchStateOf } from '../../../backups/volumes/volume-copies.ts'
@@ -43,8 +48,16 @@ const progressOf = (context: Context, cluster: ClusterRow, status: VolumeStatus)
   return order !== undefined && 'detail' in order && order.detail !== '' ? order.detail : 'working'
 }
 
+const describeWeakness = (backup: VolumeStatus['backups'][number] | undefined): string | null => {
+  const omitted = filesOmittedBy(backup)
+  if (omitted !== null) return `the dump leaves out ${omitted}`
+  const why = explainLiveCopy(backup)?.why
+  if (why !== undefined) return `a live copy, because ${why}`
+  const database = liveDatabaseOf(backup)
+  return database === null ? null : describeLiveCopy(database)
+}
+
 const noteOf = (status: VolumeStatus): string | null => {
-  const database = liveDatabaseOf(status.backups[0])
   if (
     status.claim !== undefined &&
     earlierBackupOf(status) === status.backups[0] &&
@@ -52,9 +65,7 @@ const noteOf = (status: VolumeStatus): string | null => {
     status.state === 'pending'
   )
     return 'the claim was created again, and its backups are of the earlier one'
-  const omitted = filesOmittedBy(status.backups[0])
-  if (omitted !== null) return status.reason ?? `the dump leaves out ${omitted}`
-  return status.reason ?? (database === null ? null : describeLiveCopy(database))
+  return status.reason ?? describeWeakness(status.backups[0])
 }
 
 const volumeView = (context: Context, cluster: ClusterRow, status: VolumeStatus): Volume => ({
@@ -74,6 +85,8 @@ const volumeView = (context: Context, cluster: ClusterRow, status: VolumeStatus)
     earlierClaim: backup.claimUid !== (status.claim?.uid ?? status.backups[0]?.claimUid),
     requested: backup.isRequested === true,
     liveDatabase: liveDatabaseOf(backup),
+    pauseMs: backup.pause !== undefined && 'ms' in backup.pause ? backup.pause.ms : undefined,
+    whyLive: explainLiveCopy(backup)?.why,
   })),
   defaultBackup: defaultBackupOf(
     status.history,

@@ -1,5 +1,5 @@
-// A restore that was interrupted leaves its staging folder, so that the next attempt continues in it. A link in
-// the Drover agent's own folder says where each one is, and when it was last used.
+// An interrupted restore and a volume's shadow copy each leave a folder beside the volumes, in which the next one
+// continues. A link in the Drover agent's own folder says where each one is, and when it was last used.
 import { DAY_MS, DROVER_LAYOUT, textDigest, type Time } from '@drover/protocol'
 import type { HostReader, HostWriter } from './host.ts'
 import { type AbsolutePath, absolutePath, joinPath, parentFolderOf } from './path.ts'

@@ -1,0 +1,70 @@
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { setTimeout as wait } from 'node:timers/promises'
+import { type Freezer, guardScriptsOf, podFreezerOf } from '../../../core/linux/pod-freezer.ts'
+import { hasMountedFolder } from '../../../core/linux/proc.ts'
+import type { ShadowCopy } from '../../restic.ts'
+
+/** A process or a pod may end at any moment. */
+const readText = (path: string): string => {
+  try {
+    return readFileSync(path, 'utf8')
+  } catch {
+    return ''
+  }
+}
+
+/** Returns the freezers of the pods that have mounted a folder, or a part of it. */
+export const findFreezers = (folder: string): readonly Freezer[] => {
+  const own = readText('/proc/self/mountinfo')
+  const found = new Map<string, Freezer>()
+  for (const pid of readdirSync('/proc').filter((name) => /^\d+$/.test(name))) {
+    const freezer = podFreezerOf(readText(`/proc/${pid}/cgroup`))
+    if (freezer === null || found.has(freezer.control)) continue
+    if (hasMountedFolder(readText(`/proc/${pid}/mountinfo`), own, folder)) found.set(freezer.control, freezer)
+  }
+  return [...found.values()]
+}
+
+const thawNow = ({ control, thaw }: Freezer): void => {
+  try {
+    writeFileSync(control, thaw)
+  } catch {
+    // The guard tries again.
+  }
+}
+
+const isFrozen = ({ status, frozen }: Freezer): boolean => readText(status).includes(frozen)
+const isThawed = ({ control, thaw }: Freezer): boolean => [thaw, ''].includes(readText(control).trim())
+
+const waitUntil = async (isDone: () => boolean): Promise<void> => {
+  while (!isDone()) await wait(1)
+}
+
+/** How long systemd may take to start the guard. */
+const GUARD_START_MS = 10_000
+
+/**
+ * Runs `work` while the pods are frozen, and returns how long they were. Returns null if the limit came
+ * first. Only the guard freezes, so the pods are thawed at that limit even if this process dies or hangs.
+ */
+export const whilePaused = async (
+  freezers: readonly Freezer[],
+  { guard, limitMs }: Pick<ShadowCopy, 'guard' | 'limitMs'>,
+  work: (deadline: number) => boolean,
+): Promise<number | null> => {
+  if (freezers.length === 0) return work(performance.now() + limitMs) ? 0 : null
+  const starting = { deadline: performance.now() + GUARD_START_MS }
+  const started = guard.start(guardScriptsOf(freezers, limitMs))
+  started.catch(() => (starting.deadline = 0))
+  try {
+    await waitUntil(() => !freezers.every(isThawed) || performance.now() > starting.deadline)
+    const since = performance.now()
+    await waitUntil(() => freezers.every(isFrozen) || performance.now() > since + limitMs)
+    const isDone = freezers.every(isFrozen) && work(since + limitMs) && freezers.every(isFrozen)
+    return isDone ? Math.ceil(performance.now() - since) : null
+  } finally {
+    for (const freezer of freezers) thawNow(freezer)
+    await started
+    await guard.stop()
+  }
+}

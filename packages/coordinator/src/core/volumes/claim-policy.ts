@@ -1,0 +1,64 @@
+// How and how often one claim is backed up.
+import { type ClusterSpec, HOUR_MS, type StepParams } from '@drover/protocol'
+import type { BackupMode, ClaimTemplate, Omissions } from '@drover/protocol/volumes'
+import type { BackupRecord } from './backup-record.ts'
+import { type ClaimRule, claimRuleOf, volumeSettingsOf } from './policy.ts'
+
+const DEFAULT_MAX_PAUSE_SECONDS = 1
+/** An SD card of 32 GB bears about 10 TB of writes, which this spreads over five years. */
+const DEFAULT_DAILY_BUDGET_GB = 5
+/** A new claim's first backup may come before its database has created any file. */
+const NEW_CLAIM_MS = HOUR_MS
+
+export type ClaimPolicy = {
+  readonly mode: BackupMode
+  /** Also set while the mode is `live`, if the host should pause for a database that it finds. */
+  readonly pause: StepParams<'volume.backup'>['pause']
+  /** Replaces the schedule of all volumes. */
+  readonly schedule: string | undefined
+  readonly dailyBudgetBytes: number
+  readonly omit: Omissions | undefined
+}
+
+const omissionsOf = (folders: readonly string[] = [], caches = false): Omissions | undefined =>
+  folders.length === 0 && !caches
+    ? undefined
+    : { folders: folders.map((folder) => folder.replace(/\/$/, '')), caches }
+
+const hasDatabase = (newest: BackupRecord | undefined): boolean => typeof newest?.database === 'string'
+
+/** The settings for databases don't apply to a claim that is stopped or dumped. */
+const countsAsDatabase = ({ mode }: ClaimRule, newest: BackupRecord | undefined): boolean =>
+  mode !== 'dump' && mode !== 'stop' && (hasDatabase(newest) || (newest?.elapsedMs ?? 0) < NEW_CLAIM_MS)
+
+/** Without a mode of its own, a claim is paused only if it has a database. */
+const modeOf = (
+  { mode = 'live', maxPauseSeconds = DEFAULT_MAX_PAUSE_SECONDS }: ClaimRule,
+  onlyDatabase: boolean,
+  newest: BackupRecord | undefined,
+): Pick<ClaimPolicy, 'mode' | 'pause'> => ({
+  mode: onlyDatabase && !hasDatabase(newest) ? 'live' : mode,
+  pause: mode === 'pause' ? { limitMs: Math.round(1000 * maxPauseSeconds), onlyDatabase } : undefined,
+})
+
+/** A claim's entry goes before the settings for databases. */
+export const claimPolicyOf = (
+  spec: Pick<ClusterSpec, 'volumeBackups'>,
+  claim: ClaimTemplate,
+  newest: BackupRecord | undefined,
+): ClaimPolicy => {
+  const { databases, excludeCaches } = volumeSettingsOf(spec) ?? {}
+  const rule = claimRuleOf(spec, claim) ?? {}
+  const merged = { ...databases, ...rule }
+  const { schedule, dailyBudgetGb = DEFAULT_DAILY_BUDGET_GB } = countsAsDatabase(rule, newest) ? merged : rule
+  return {
+    ...modeOf(merged, rule.mode === undefined, newest),
+    schedule,
+    dailyBudgetBytes: dailyBudgetGb * 1e9,
+    omit: rule.mode === 'dump' ? undefined : omissionsOf(rule.excludeFolders, excludeCaches),
+  }
+}
+
+/** The mode that the spec had for a backup. */
+export const intendedModeOf = ({ mode, pause }: Pick<BackupRecord, 'mode' | 'pause'>): BackupMode =>
+  pause === undefined ? mode : 'pause'

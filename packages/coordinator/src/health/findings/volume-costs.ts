@@ -1,0 +1,38 @@
+// Notices about backups that cost more writes or room than a user would expect.
+import { createMessage, DAY_MS, type Finding } from '@drover/protocol'
+import { formatSize } from '@drover/protocol/summary'
+import type { VolumeStatus } from '../../backups/volumes/volume-status.ts'
+import { finding } from '../../core/planner/finding.ts'
+import { claimNamesOf, type VolumeFindingInput as Input } from './volume-repository.ts'
+
+/** A claim that was deleted by mistake is usually missed sooner. */
+const DELETED_NOTICE_MS = 7 * DAY_MS
+
+export const findExceededBudgets = ({ all }: Input): readonly Finding[] =>
+  [...Map.groupBy(all, ({ exceededBudgetBytes }) => exceededBudgetBytes)].flatMap(([bytes, own]) => {
+    if (bytes === undefined) return []
+    const args = { claims: claimNamesOf(own), budget: formatSize(bytes) }
+    return [finding('note', createMessage('finding.volume-over-budget', args))]
+  })
+
+export const findPeaks = ({ cluster: { name: cluster }, all }: Input): readonly Finding[] =>
+  all.flatMap(({ name: claim, mode, backups }) => {
+    const [newest] = backups
+    const peak = backups.find(({ snapshot }) => snapshot === newest?.peak?.snapshot)
+    if (mode === null || newest === undefined || peak === undefined || peak.bytes <= newest.bytes) return []
+    const sizes = { size: formatSize(newest.bytes), peak: formatSize(peak.bytes) }
+    const args = { cluster, claim, ...sizes, backup: peak.snapshot.slice(0, 8) }
+    return [finding('note', createMessage('finding.volume-after-peak', args))]
+  })
+
+/** The backups share most of their data, so the largest stands for all. */
+const sizeOf = ({ history }: VolumeStatus): number => Math.max(0, ...history.map(({ bytes }) => bytes))
+
+export const findDeletedClaims = ({ cluster, all, now }: Input): readonly Finding[] => {
+  const old = all.filter(
+    ({ state, history: [newest] }) => state === 'deleted' && now - (newest?.at ?? now) > DELETED_NOTICE_MS,
+  )
+  const size = formatSize(old.reduce((sum, one) => sum + sizeOf(one), 0))
+  const args = { cluster: cluster.name, claims: claimNamesOf(old), size }
+  return old.length === 0 ? [] : [finding('note', createMessage('finding.volumes-deleted', args))]
+}

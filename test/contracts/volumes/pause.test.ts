@@ -1,0 +1,86 @@
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { expect, it } from 'vitest'
+import { buildClaim, useVolumeSite } from '../../kit/coordinator/volume-site.ts'
+import { STORAGE } from '../step/volume-cases.ts'
+
+const site = useVolumeSite()
+const { fixture, api, apply, runUntil, volume, findings } = site
+
+const DATABASES = "volumeBackups: { databases: { mode: pause, schedule: '*/15 * * * *' } }"
+const storage = () => `${site.roots['node-2']}${STORAGE}`
+const write = (path: string, text: string) => writeFileSync(`${storage()}/${path}`, text)
+const shadowCopies = () => readdirSync(storage()).filter((name) => name.startsWith('.shadow-'))
+const modesOf = async (name = 'data') => (await volume(name)).backups.map(({ mode }) => mode)
+const untilSaved = (name = 'data') => runUntil(async () => (await volume(name)).state === 'saved')
+const pass = async (minutes: number) => {
+  fixture.coordinator.clock.advance(minutes * 60_000)
+  await site.awaitIdle()
+}
+
+it('a database is paused from its first backup on, every 15 minutes, and other claims are not', async () => {
+  site.setClaim(buildClaim('files'))
+  write('data/PG_VERSION', '17')
+  await apply(DATABASES)
+  await untilSaved()
+  await untilSaved('files')
+  await pass(61)
+  const files = await modesOf('files')
+  await pass(15)
+  expect([await modesOf(), await modesOf('files'), await findings()]).toEqual([
+    ['pause', 'pause', 'pause'],
+    files,
+    [],
+  ])
+  expect(files).not.toContain('pause')
+  expect(
+    shadowCopies().map((name) => readFileSync(`${storage()}/${name}/volume/PG_VERSION`, 'utf8')),
+  ).toEqual(['17'])
+})
+
+it("a database that appears after its claim's first backup is paused at the next quarter", async () => {
+  await apply(DATABASES)
+  await untilSaved()
+  write('data/PG_VERSION', '17')
+  await pass(15)
+  expect(await modesOf()).toEqual(['pause', 'live'])
+})
+
+it('an existing cluster is told the line, and the mode live removes the shadow copy', async () => {
+  write('data/PG_VERSION', '17')
+  await apply('volumeBackups: true')
+  await untilSaved()
+  await apply(/`(volumeBackups: \{ databases.*)`/.exec((await site.drover('status home')).out)[1])
+  await runUntil(async () => (await modesOf())[0] === 'pause')
+  await apply('volumeBackups: { databases: { mode: live } }')
+  await runUntil(async () => (await modesOf())[0] === 'live')
+  expect([shadowCopies(), await findings()]).toEqual([[], []])
+})
+
+it('without room for the copy, the backup is live, says why, and a restore offers the consistent one', async () => {
+  write('data/PG_VERSION', '17')
+  await apply(DATABASES)
+  await untilSaved()
+  const [{ id }] = (await volume()).backups
+  site.hostFreeBytes = 149_000_000
+  await pass(15)
+  await site.awaitIdle()
+  expect([await modesOf(), shadowCopies()]).toEqual([['live', 'pause'], []])
+  expect((await volume()).reason).toContain("less than 15% of its host's disk free")
+  expect(await findings()).toContain('note finding.volume-pause-failed')
+  const plan = await api('POST /api/v1/clusters/home/volumes/restore', { claims: ['shop/data'] })
+  expect(plan.text).toContain('is of one instant')
+  expect(plan.text).toContain(`drover volume restore home shop/data --backup ${String(id)}`)
+})
+
+it("a deleted claim's backups are reported after a week, and the printed command deletes only the old ones", async () => {
+  for (const name of ['old', 'recent']) site.setClaim(buildClaim(name))
+  await apply('volumeBackups: true')
+  for (const name of ['old', 'recent']) await untilSaved(name)
+  site.claims.delete('shop/old')
+  await pass(8 * 24 * 60)
+  site.claims.delete('shop/recent')
+  await pass(11)
+  const [command] = /volume delete-backups .*/.exec((await site.drover('status home')).out)
+  await site.drover(`${command} --confirm home`)
+  expect((await site.list()).volumes.map(({ name }) => name)).toEqual(['shop/data', 'shop/recent'])
+})
