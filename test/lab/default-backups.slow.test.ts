@@ -1,9 +1,11 @@
+import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { findRestic } from '../kit/restic.ts'
 import { buildImages, preloadImages } from './applications/images.ts'
 import { skipWithoutLabInternet } from './drover/lab-internet.ts'
 import { type OnlineQuickStart, openOnlineQuickStart, registryArchives } from './drover/online-quick-start.ts'
 import { applyObjects, inPod, namespaceObject, postgresWorkload } from './drover/volume-lab.ts'
+import { setYamlFields } from './drover/walkthrough.ts'
 import { waitUntilHealthy } from './guest/quick-start-tests.ts'
 import { skipOrFail } from './skip-or-fail.ts'
 import { until } from './until.ts'
@@ -75,10 +77,9 @@ describe.skipIf(skipOrFail() || skipWithoutPods() || skipWithoutLabInternet(SCEN
         await sql('create table orders as select generate_series(1, 1000) n; checkpoint')
         await awaitOutput(
           'drover get volumes home',
-          /data-db-0 saved one live .* the coordinator, \w+ and \w+\./,
+          /data-db-0 saved one pause .* the coordinator, \w+ and \w+\./,
         )
-        const survives =
-          /shop\/data-db-0 \(backed up \d+ \w+ ago; a live copy of PostgreSQL may not restore\)/
+        const survives = /shop\/data-db-0 \(backed up \d+ \w+ ago\)/
         await awaitOutput('drover what-if one', survives)
         expect(await output('drover get backups home')).toMatch(survives)
         expect(await output('drover what-if one')).toContain('would switch to another server')
@@ -86,16 +87,19 @@ describe.skipIf(skipOrFail() || skipWithoutPods() || skipWithoutLabInternet(SCEN
     )
 
     test('a restore brings back a dropped table', LONG, async () => {
-      expect(await restore()).toContain('files of a running database')
+      expect(await restore()).not.toContain('files of a running database')
     })
 
     test(
-      'the line that the status prints turns the backup into a dump, which restores too',
+      'without pauses, the line that the status prints turns the backup into a dump, which restores too',
       LONG,
       async () => {
-        const line = (await awaitOutput('drover status home', /`(volumeBackups: [^`]*)`/))[1]
-        await tour.type(`sed -i '/^volumeBackups:/d' home.yaml\ncat >>home.yaml <<'END'\n${line}\nEND`)
-        await tour.type('drover apply -f home.yaml --yes --wait')
+        const apply = async (line: string) => {
+          setYamlFields(join(tour.laptop.home, 'drover/home.yaml'), line)
+          await tour.type('drover apply -f home.yaml --yes --wait')
+        }
+        await apply('volumeBackups: true')
+        await apply((await awaitOutput('drover status home', /`(volumeBackups: \{ claims[^`]*)`/))[1])
         await awaitOutput('drover get volumes home -o wide', /data-db-0 \w{8} [\d: -]+ dump /)
         expect(await restore()).not.toContain('files of a running database')
         await waitUntilHealthy(tour)

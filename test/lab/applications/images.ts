@@ -8,7 +8,7 @@ import { K3S_PRELOAD_FOLDER } from '../host-extras.ts'
 import type { Host } from '../host.ts'
 
 export const POSTGRES_IMAGE = 'docker.io/library/postgres:lab'
-const PROGRAMS_IMAGE = 'example.test/applications:lab'
+export const PROGRAMS_IMAGE = 'example.test/applications:lab'
 
 /** Image archives, by their file names. */
 export type Images = Readonly<Record<string, Buffer>>

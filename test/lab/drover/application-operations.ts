@@ -24,14 +24,15 @@ export const changeSpec = async (
 }
 
 /**
- * Pastes the line that `drover status` advises for PostgreSQL into the spec. A backup makes it notice the
- * database.
+ * Turns the pauses off, and pastes the dump line that `drover status` then advises for PostgreSQL into the
+ * spec. A backup makes it notice the database.
  */
 export const pasteDumpLine = async (admin: Admin): Promise<void> => {
+  await changeSpec(admin, 'volumeBackups: true')
   await admin.type(`drover volume backup home ${DATABASE_CLAIM}`)
   const saw = (): Promise<string> => admin.tour.type('drover status || true')
   const findLine = async (): Promise<string | null> =>
-    /`(volumeBackups: [^`]*)`/.exec((await saw()).replaceAll(/\s+/g, ' '))?.[1] ?? null
+    /`(volumeBackups: \{ claims[^`]*)`/.exec((await saw()).replaceAll(/\s+/g, ' '))?.[1] ?? null
   await changeSpec(admin, await until('the dump line', findLine, { ...WAIT, saw }))
 }
 
