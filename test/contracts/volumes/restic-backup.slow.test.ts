@@ -33,7 +33,7 @@ describe.skipIf(restic === null || process.getuid() !== 0)('a backup with a real
   afterEach(() => void execFileSync('rm', ['-rf', root]))
 
   /** Calls `change` at restic's first line about a file. Its full pipe keeps it from getting far meanwhile. */
-  const backUp = (change?: () => void): Promise<void> => {
+  const backUp = (change?: () => void, overlaid?: string): Promise<void> => {
     let pending = change
     return runRestic(
       { root, kubectl: ['false'], signal: new AbortController().signal },
@@ -41,7 +41,11 @@ describe.skipIf(restic === null || process.getuid() !== 0)('a backup with a real
         access: { coordinators: [], pin: null, ticket: '' },
         password: PASSWORD,
         args: ['backup', '--json', '--verbose=2', '--repo=/repository', VOLUME_MOUNT],
-        folder: { path: absolutePath('/data'), isReadOnly: true },
+        folder: {
+          path: absolutePath('/data'),
+          isReadOnly: true,
+          overlays: overlaid === undefined ? [] : [{ path: absolutePath('/live'), to: overlaid }],
+        },
         isLowPriority: false,
         reserveBytes: 0,
         to: (line) => {
@@ -75,6 +79,17 @@ describe.skipIf(restic === null || process.getuid() !== 0)('a backup with a real
     )
     expect(run('dump', 'latest', '/volume/stays')).toBe('text')
     expect(run('ls', 'latest').split('\n').length).toBeLessThan(2000)
+  })
+
+  it('reads an overlay in place of a folder, and refuses to mount it through a link', async () => {
+    for (const folder of ['live', 'elsewhere']) mkdirSync(join(root, folder))
+    writeFileSync(join(root, 'live/film'), 'large')
+    symlinkSync(join(root, 'elsewhere'), at('link'))
+    await backUp(undefined, 'busy')
+    expect(run('dump', 'latest', '/volume/busy/film')).toBe('large')
+    await expect(backUp(undefined, 'link')).rejects.toMatchObject({
+      evidence: expect.stringContaining('link was moved') as string,
+    })
   })
 
   it('fails with the error of an unreadable file, although thousands vanish after it', async () => {

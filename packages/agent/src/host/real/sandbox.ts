@@ -5,7 +5,7 @@ export const SANDBOX_ENV = { PATH: TOOL_FOLDERS.join(':'), LANG: 'C', HOME: '/no
 
 export type Sandbox = {
   readonly jail: string
-  /** In order. `from` must have no symlink in it. The file systems that are mounted below it come with it. */
+  /** In order. Neither path may have a symlink in it. The file systems that are mounted below it come with it. */
   readonly mounts: readonly { readonly from: string; readonly to: string; readonly isReadOnly: boolean }[]
 }
 
@@ -15,7 +15,7 @@ export type Sandbox = {
  * in /bin is the host's, and any other is in the jail.
  */
 const SCRIPT = `set -e
-jail=$1 program=$2
+jail=$(cd -P "$1" && pwd -P) program=$2
 shift 2
 case $program in /bin/*) own=$program file=$program ;; *) own= file=$jail$program ;; esac
 for library in $own $(ldd /bin/sh "$file" 2>/dev/null | grep -o '/[^ ]* (' | tr -d '(' | sort -u); do
@@ -24,8 +24,10 @@ for library in $own $(ldd /bin/sh "$file" 2>/dev/null | grep -o '/[^ ]* (' | tr 
   mount --bind -o ro "$library" "$jail$library"
 done
 while [ "$1" != -- ]; do
-  cd -P "$1"
-  [ "$(pwd -P)" = "$1" ] || { echo "$1 was moved" >&2; exit 1; }
+  for folder in "$jail$2" "$1"; do
+    cd -P "$folder"
+    [ "$(pwd -P)" = "$folder" ] || { echo "$folder was moved" >&2; exit 1; }
+  done
   mount --no-canonicalize --rbind . "$jail$2"
   mount -o "remount,bind,$3" "$jail$2"
   shift 3

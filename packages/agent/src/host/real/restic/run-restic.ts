@@ -1,6 +1,7 @@
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdir, rm, statfs, writeFile } from 'node:fs/promises'
+import { posix } from 'node:path'
 import { createInterface } from 'node:readline'
 import { pipeline } from 'node:stream/promises'
 import { DroverError } from '@drover/protocol'
@@ -66,7 +67,7 @@ const startRestic = (
     { from: root + RUN_FOLDER, to: '/run', isReadOnly: false },
     ...folders.map(({ path, to }) => ({
       from: root + path,
-      to: `${VOLUME_MOUNT}/${to}`,
+      to: posix.join(VOLUME_MOUNT, to),
       isReadOnly: folder?.isReadOnly !== false,
     })),
   ]
