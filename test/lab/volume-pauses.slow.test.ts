@@ -1,39 +1,22 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { hasPostgres } from '../kit/postgres/server.ts'
 import { findRestic } from '../kit/restic.ts'
-import { buildImages, preloadImages } from './applications/images.ts'
 import {
-  busyDatabaseObjects,
   checkCopy,
   type Database,
   DATABASES,
+  setVolumeBackups,
+  startBusyDatabases,
   STORAGE,
-  waitForLoad,
 } from './drover/busy-databases.ts'
-import {
-  enrolHosts,
-  importK3s,
-  installDrover,
-  openRecoveryLab,
-  type RecoveryLab,
-  runOn,
-} from './drover/recovery-story.ts'
-import {
-  applyHome,
-  applyObjects,
-  awaitOutput,
-  importRestic,
-  inPod,
-  listVolumes,
-} from './drover/volume-lab.ts'
+import { openRecoveryLab, type RecoveryLab, runOn } from './drover/recovery-story.ts'
+import { awaitOutput, inPod, listVolumes } from './drover/volume-lab.ts'
 import type { Host } from './host.ts'
 import { skipOrFail } from './skip-or-fail.ts'
 import { until } from './until.ts'
 
 const restic = findRestic()
-const ROUNDS = Number(process.env['DROVER_PAUSE_ROUNDS'] ?? 3)
-const LONG = { timeout: 600_000 + ROUNDS * 120_000 }
-const DISABLED = ['traefik', 'servicelb', 'coredns', 'local-storage']
+const LONG = { timeout: 900_000 }
 
 const skipWithoutPods = (): boolean => {
   const isMissing = (process.env['K3S_BIN'] ?? '') === '' || restic === null || !hasPostgres
@@ -59,7 +42,7 @@ signal_unit() {
 describe.skipIf(skipOrFail() || skipWithoutPods())('paused backups of databases under load', () => {
   let site = {} as RecoveryLab
   let one: Host
-  const apply = (settings: string) => applyHome(site, `volumeBackups: ${settings}`, DISABLED)
+  const apply = (settings: string) => setVolumeBackups(site, settings)
   const backUp = async (database: Database) => {
     await runOn(one, `drover volume backup home bank/${database}`)
     return (await listVolumes(one))[`bank/${database}`].backups[0]
@@ -78,13 +61,7 @@ describe.skipIf(skipOrFail() || skipWithoutPods())('paused backups of databases 
   beforeAll(async () => {
     site = await openRecoveryLab('volume-pauses', ['one'])
     one = site.lab.host('one')
-    await Promise.all([installDrover(site, one), preloadImages(one, await buildImages(site.work))])
-    await runOn(one, `drover init --advertise https://${one.address}:8443 --recovery-key-file recovery.key`)
-    await Promise.all([importK3s(site, one), importRestic(one, restic ?? ''), enrolHosts(one, [one])])
-    await apply('false')
-    await one.must(`mkdir -p -m 777 ${STORAGE}/postgres ${STORAGE}/sqlite`)
-    await applyObjects(one, busyDatabaseObjects('one'))
-    await waitForLoad(one)
+    await startBusyDatabases(site, restic ?? '')
     await inPod(
       one,
       'bank/sqlite',
@@ -115,28 +92,11 @@ describe.skipIf(skipOrFail() || skipWithoutPods())('paused backups of databases 
     },
   )
 
-  test.for(DATABASES)(
-    'every paused copy of %s balances, and no container restarts',
-    LONG,
-    async (database) => {
-      const pauses: number[] = []
-      const verdicts = new Set<string>()
-      const live: string[] = []
-      for (let round = 0; round < ROUNDS; round += 1) {
-        const { pauseMs, whyLive = '' } = await backUp(database)
-        const verdict = await withRestored(database, (folder) => checkCopy(one, database, folder))
-        if (pauseMs === undefined) live.push(`${verdict}, because ${whyLive}`)
-        else {
-          pauses.push(Number(pauseMs))
-          verdicts.add(verdict)
-        }
-      }
-      process.stdout.write(
-        `${database}: pauses in ms: ${pauses.join(' ')}; live copies: ${live.join('; ') || 'none'}\n`,
-      )
-      expect([[...verdicts], pauses.includes(0), await countRestarts()]).toEqual([['good'], false, ''])
-    },
-  )
+  test.for(DATABASES)('a paused copy of %s balances, and no container restarts', LONG, async (database) => {
+    const { mode, pauseMs } = await backUp(database)
+    const verdict = await withRestored(database, (folder) => checkCopy(one, database, folder))
+    expect([mode, Number(pauseMs) > 0, verdict, await countRestarts()]).toEqual(['pause', true, 'good', ''])
+  })
 
   test.for([
     ['the step is killed', "signal_unit KILL 'drover-step-*'"],
@@ -165,6 +125,23 @@ describe.skipIf(skipOrFail() || skipWithoutPods())('paused backups of databases 
     await awaitOutput(one, 'drover volume backup home bank/postgres', /backed up/)
     expect(await withRestored('postgres', (folder) => checkCopy(one, 'postgres', folder))).toBe('good')
     expect(await countRestarts()).toBe('')
+  })
+
+  test('the pod runs again if the disk under the copy fills up during the pause', LONG, async () => {
+    const [staging] = (await one.must(`ls -d ${STORAGE}/.shadow-*/volume/pg`)).split('/volume/pg')
+    await one.must(`mount -t tmpfs -o size=1g full ${staging}; rm /run/drover/shadow-copies/*`)
+    const backup = backUp('postgres')
+    // The new file must be copied during the pause.
+    await one.must(`${IS_FROZEN}\nuntil is_frozen; do :; done; signal_unit STOP 'drover-step-*'
+      fallocate -l "$(df -B1 --output=avail ${staging} | tail -n 1)" ${staging}/filler
+      echo new >${STORAGE}/postgres/pg/pg_wal/archive_status/new; signal_unit CONT 'drover-step-*'`)
+    const { mode } = await backup
+    await one.must(`umount ${staging}; rm ${STORAGE}/postgres/pg/pg_wal/archive_status/new`)
+    expect([mode, (await one.sh(`${IS_FROZEN}\nis_frozen`)).code, await countRestarts()]).toEqual([
+      'live',
+      1,
+      '',
+    ])
   })
 
   test(

@@ -1,6 +1,7 @@
 import { EXAMPLE_RULESET, type Ruleset } from '@drover/protocol'
 import { expect, it } from 'vitest'
-import { checkReachability } from './port-reachability.ts'
+import { checkReachability } from './on-demand/firewall.ts'
+import { describeReachability } from './port-reachability.ts'
 
 const RULES: Ruleset = {
   ...EXAMPLE_RULESET,
@@ -20,6 +21,7 @@ it.each([
   ['2001:db8::1', '53/udp', /^true,Port 53\/udp is open to anyone/],
   ['192.0.2', '53', /^null$/],
   ['192.0.2.1', '65536', /^null$/],
-])('checkReachability explains whether the firewall rules let %s reach port %s', (from, port, words) =>
-  expect(String(checkReachability(RULES, from, port))).toMatch(words),
-)
+])('checkReachability explains whether the firewall rules let %s reach port %s', (from, port, words) => {
+  const found = checkReachability(RULES, from, port)
+  expect(String(found && [found.source !== undefined, describeReachability(found)])).toMatch(words)
+})

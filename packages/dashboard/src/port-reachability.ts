@@ -1,5 +1,6 @@
-import type { PortsResponse, Ruleset } from '@drover/protocol'
-import { rulesetAllows, cidrContains, formatList, parseCidr } from '@drover/protocol/summary'
+import type { PortsResponse } from '@drover/protocol'
+import { formatList } from '@drover/protocol/summary'
+import type { Reachability } from './on-demand/firewall.ts'
 
 /** Display names for the sources that a port can be open to. */
 export const PORT_SOURCE_LABELS = {
@@ -9,55 +10,29 @@ export const PORT_SOURCE_LABELS = {
   servers: 'the servers',
 } as const
 
-/**
- * Returns whether the firewall rules let an address reach a port (`6443`, `8472/udp`), with an explanation.
- * Returns null if the typed address or port isn't valid yet.
- */
-export const checkReachability = (
-  ruleset: Ruleset,
-  from: string,
-  portInput: string,
-): readonly [boolean, string] | null => {
-  const [, digits, kind] = /^(\d{1,5})(?:\/(tcp|udp))?$/.exec(portInput) ?? []
-  const port = Number(digits)
-  const proto = kind === 'udp' ? 'udp' : 'tcp'
-  const isAddress = parseCidr(`${from}/${from.includes(':') ? '128' : '32'}`) !== null
-  if (!isAddress || !(port >= 1 && port <= 65_535)) return null
-  const opening = ruleset.admit.filter((one) =>
-    rulesetAllows({ ...ruleset, admit: [{ ...one, from: 'anyone' }] }, { from, proto, port }),
-  )
-  const [by] = opening.filter((one) => rulesetAllows({ ...ruleset, admit: [one] }, { from, proto, port }))
-  if (by !== undefined)
-    return [
-      true,
-      `${describeAdminNetwork(ruleset, from, by.from)}Port ${portInput} is open to ${PORT_SOURCE_LABELS[by.from]}. The rules don't say whether anything is listening there.`,
-    ]
+export const describeReachability = ({
+  port,
+  proto,
+  sources,
+  source,
+  adminNetwork,
+}: Reachability): string => {
+  const name = formatOpenPorts({ ports: [port], proto })
+  if (source !== undefined) {
+    const network = source === 'admins' ? `It is in your network ${String(adminNetwork)}. ` : ''
+    return `${network}Port ${name} is open to ${PORT_SOURCE_LABELS[source]}. The rules don't say whether anything is listening there.`
+  }
   const whom =
-    opening.length === 0
+    sources.length === 0
       ? 'closed'
-      : `open only to ${formatList([...new Set(opening.map((one) => PORT_SOURCE_LABELS[one.from]))])}`
-  return [
-    false,
-    `Port ${portInput} is ${whom}. To open it to your networks, add \`{ ports: [${String(port)}], proto: ${proto}, to: admins }\` under \`firewall.expose\`.`,
-  ]
-}
-
-const describeAdminNetwork = (
-  { admins }: Ruleset,
-  address: string,
-  as: keyof typeof PORT_SOURCE_LABELS,
-): string => {
-  const network = admins.find((text) => {
-    const cidr = parseCidr(text)
-    return cidr !== null && cidrContains(cidr, address)
-  })
-  return as === 'admins' ? `It is in your network ${String(network)}. ` : ''
+      : `open only to ${formatList(sources.map((one) => PORT_SOURCE_LABELS[one]))}`
+  return `Port ${name} is ${whom}. To open it to your networks, add \`{ ports: [${String(port)}], proto: ${proto}, to: admins }\` under \`firewall.expose\`.`
 }
 
 type PortOpening = PortsResponse['openings'][number]
 
 /** Formats ports as `80, 443` or `8472/udp`. */
-export const formatOpenPorts = ({ ports, proto }: PortOpening): string =>
+export const formatOpenPorts = ({ ports, proto }: Pick<PortOpening, 'ports' | 'proto'>): string =>
   ports.map((port) => `${String(port)}${proto === 'udp' ? '/udp' : ''}`).join(', ')
 
 /** Describes in one sentence which ports of the cluster are open to anyone. */

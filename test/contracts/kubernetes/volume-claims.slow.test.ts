@@ -5,9 +5,11 @@ import { join } from 'node:path'
 import type { HostWriter } from '@drover/agent'
 import { STEPS } from '@drover/protocol'
 import { describe, expect, it, onTestFinished } from 'vitest'
+import { mountPodOf } from '../../../packages/agent/src/core/volumes/mount-pod.ts'
 import { type Claim, isReady, type Pod, type Volume } from '../../kit/kubernetes/objects.ts'
 import { until } from '../../kit/kubernetes/until.ts'
 import { STORAGE } from '../step/volume-cases.ts'
+import { runTwice } from './run-twice.ts'
 import {
   canRunVolumeSite,
   claimOf,
@@ -219,6 +221,27 @@ describe.runIf(canRunVolumeSite('claims'))('a claim that gets another volume', (
     expect(await server.runStep('volume.rebind', { bindings }, { host })).toMatchObject({ type: 'DONE' })
     await until('the pod is ready', async () => (await pods()).some(isReady))
     expect((await pods()).map(({ spec }) => spec.nodeName)).toEqual(['node-1'])
+  })
+
+  it('gets a volume of its class through a pod that a restricted namespace admits', async () => {
+    const { cluster } = world
+    await cluster.kubectl('create namespace strict')
+    await cluster.kubectl('label namespace strict pod-security.kubernetes.io/enforce=restricted')
+    const { runStep } = cluster.hostOf('node-1')
+    const claim = { ...STEPS['volume.bind'].example.claim, namespace: 'strict' }
+    const params = { claim, volume: 'planned', node: 'node-2', exists: false }
+    const pods = '/api/v1/namespaces/strict/pods'
+    expect(
+      await runStep('volume.mount', { ...params, claim: { ...claim, storageClass: 'gone' } }),
+    ).toHaveProperty('message', expect.stringContaining('nothing creates volumes of the class gone'))
+    await runTwice(cluster, [`${pods}/${mountPodOf(params).name}`], () => runStep('volume.mount', params))
+    expect((await cluster.list<Pod>(pods)).map(({ spec }) => spec.nodeName)).toEqual(['node-2'])
+    const mounted = { claim: { namespace: 'strict', name: claim.name }, volume: 'planned' }
+    await runTwice(cluster, [], () => runStep('volume.unmount', mounted))
+    const volumes = await cluster.list<Volume>(
+      '/api/v1/persistentvolumes?labelSelector=drover.io/load=planned',
+    )
+    expect([await cluster.list(pods), volumes.map(({ status }) => status.phase)]).toEqual([[], ['Bound']])
   })
 
   it('gets its newer folder again after a snapshot has brought back the older one', async () => {

@@ -65,6 +65,8 @@ export const PREREQUISITES: { readonly [K in StepKind]: readonly StepKind[] } = 
   'volume.bind': RUNNING,
   'volume.load': RUNNING,
   'volume.rebind': RUNNING,
+  'volume.mount': RUNNING,
+  'volume.unmount': RUNNING,
   'workload.stop': RUNNING,
   'workload.start': RUNNING,
   'firewall.stage': [],

@@ -29,6 +29,8 @@ export const VOLUME_STEP_PARAMS = {
     isolated: { template: STEPS['volume.bind'].example.claim, storage: STORAGE, node: 'two' },
   },
   'volume.rebind': STEPS['volume.rebind'].example,
+  'volume.mount': { ...STEPS['volume.mount'].example, exists: true },
+  'volume.unmount': STEPS['volume.unmount'].example,
   'workload.stop': STEPS['workload.stop'].example,
   'workload.start': {},
 }
@@ -73,6 +75,8 @@ export const VOLUME_STEP_SETUP = {
   'volume.bind': withWorkload(),
   'volume.load': withWorkload(),
   'volume.rebind': withWorkload(),
+  'volume.mount': withWorkload(),
+  'volume.unmount': withWorkload({ '/api/v1/namespaces/shop/pods/data-partial-pvc-2-mount': READY_POD }),
   'workload.stop': withWorkload(),
   'workload.start': withWorkload({
     [PATHS.workload]: {

@@ -15,6 +15,7 @@ import { basename, join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { drillVolumes } from '../../../packages/coordinator/src/backups/drills/drill-volumes.ts'
 import { abandonOrder } from '../../../packages/coordinator/src/hosts/orders/expire-orders.ts'
+import { callApi } from '../../kit/coordinator/call-api.ts'
 import { runStateOf } from '../../kit/coordinator/drive.ts'
 import { restartCoordinatorWith } from '../../kit/coordinator/restore-backup.ts'
 import { passwordOfHome } from '../../kit/coordinator/volume-host.ts'
@@ -68,6 +69,34 @@ describe.skipIf(restic === null || process.getuid() !== 0)('volume backups with 
     await runUntil(() => verdict)
     return verdict
   }
+
+  it('an admin gets a file and a folder of an older backup, whatever their names, and nobody else does', async () => {
+    const name = '-a *[1] "ü"'
+    mkdirSync(join(storage(), 'data', name))
+    write(`${name}/${name}`, 'first')
+    await turnOn()
+    const [{ id }] = (await volume()).backups
+    rmSync(join(storage(), 'data', name), { recursive: true })
+    write('other', 'second')
+    await backUp()
+    const get = async (route: string, path: string, role: 'admin' | 'operator' = 'admin') => {
+      const query = String(new URLSearchParams({ path, backup: String(id) }))
+      const token = await fixture.coordinator.token(role)
+      return callApi(fixture.coordinator, `GET /api/v1/clusters/home/volumes/shop/data/${route}?${query}`, {
+        token,
+      })
+    }
+    expect((await get('files', name)).json).toMatchObject({ files: [{ path: `${name}/${name}`, bytes: 5 }] })
+    expect((await get('download', `/${name}/${name}`)).text).toBe('first')
+    const input = (await get('download', name)).text
+    expect(execFileSync('tar', ['xO'], { input, encoding: 'utf8' })).toBe('first')
+    const refusals = [
+      get('download', 'other'),
+      get('files', '', 'operator'),
+      get('download', name, 'operator'),
+    ]
+    expect((await Promise.all(refusals)).map(({ status }) => status)).toEqual([404, 403, 403])
+  })
 
   it('a host ends a restic that hangs, once the coordinator has ended its order', async () => {
     await turnOn()

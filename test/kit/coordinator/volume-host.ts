@@ -42,7 +42,7 @@ const sizeOf = (folder: string | undefined): number =>
 
 /** Uploads a random pack and a snapshot for a backup, and restores an empty folder. */
 const runFakeRestic = async (root: string, { access, args, folder, to }: ResticCommand): Promise<void> => {
-  if (args[0] === 'restore') mkdirSync(`${root}${folder?.path ?? ''}/volume`)
+  if (args[0] === 'restore') mkdirSync(`${root}${folder?.path ?? ''}/volume`, { recursive: true })
   if (args[0] !== 'backup' || typeof to !== 'function') return
   const client = createRepositoryClient(access, root)
   const content = sealForRestic({ time: '2026-01-01T00:00:00Z', tree: 'a'.repeat(64), paths: ['/volume'] })

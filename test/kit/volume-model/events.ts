@@ -27,7 +27,11 @@ export type VolumeEvent =
   | { readonly kind: 'lose-pack'; readonly pick: number }
   | { readonly kind: 'free-disk' | 'junk' | 'restart' | 'retry-run' }
 
+/** The claim `data` is backed up this often, and each backup uses this share of its daily budget. */
+export type OwnSchedule = { readonly intervalMs: number; readonly cost: number }
+
 export type VolumeSequence = Counts & {
+  readonly ownSchedule: OwnSchedule | null
   readonly seed: number
   readonly events: readonly VolumeEvent[]
 }
@@ -71,5 +75,6 @@ export const drawSequence = (seed: number, length = 16): VolumeSequence => {
     seed,
     ...counts(),
     events: Array.from({ length }, () => pick(wait, wait, change, change, fault, fault, use)()),
+    ownSchedule: seed % 3 === 0 ? { intervalMs: pick(5, 15, 60) * 60_000, cost: pick(0, 0.01, 0.2) } : null,
   }
 }

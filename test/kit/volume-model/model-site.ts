@@ -1,5 +1,9 @@
 // Runs a sequence of events against `decideVolumeWork`, without I/O, and checks the promises after every step.
 import { countFailure } from '../../../packages/coordinator/src/core/backups/backoff.ts'
+import {
+  nextBackupOf,
+  scheduleStampFor,
+} from '../../../packages/coordinator/src/core/volumes/claim-schedule.ts'
 import { isChecked, isCopyCurrent } from '../../../packages/coordinator/src/core/volumes/copies.ts'
 import {
   decideVolumeWork,
@@ -19,6 +23,7 @@ import {
   FULL_BYTES,
   type HostName,
   HOUR_MS,
+  type OwnSchedule,
   type VolumeEvent,
   type VolumeSequence,
 } from './events.ts'
@@ -34,6 +39,9 @@ const CLAIMS: readonly ClaimName[] = ['data', 'logs']
 const HOSTS: readonly HostName[] = ['node-1', 'node-2']
 const MODES = { data: 'live', logs: 'stop' } as const
 const MAX_STEPS = 200
+const BUDGET_BYTES = 1000
+/** How many intervals of an own schedule pass one by one in each wait. */
+const SHORT_WAITS = 6
 
 class ModelSite {
   readonly counts = new Map<string, number>()
@@ -50,6 +58,7 @@ class ModelSite {
   private readonly hanging = new Set<'work' | 'copy'>()
   private readonly witness: Witness
   private readonly spec: ModelSpec
+  private readonly ownSchedule: OwnSchedule | null
   private readonly random: () => number
   private coordinator: ModelCoordinator
   /** The coordinator's host, which isn't chosen for a copy. */
@@ -62,6 +71,7 @@ class ModelSite {
 
   constructor(sequence: VolumeSequence) {
     const { keep, keepDaily } = sequence
+    this.ownSchedule = sequence.ownSchedule
     this.spec = new ModelSpec({ keep, keepDaily })
     this.witness = new Witness(this.catalog, this.stores, { keep, keepDaily })
     this.random = seededRandom(sequence.seed + 1)
@@ -79,13 +89,24 @@ class ModelSite {
     return this.witness.realNow + this.clockError
   }
 
+  private scheduleOf(claim: ClaimName) {
+    const own = claim === 'data' ? this.ownSchedule : null
+    return {
+      cost: own?.cost ?? 0,
+      schedule: own === null ? undefined : 'own',
+      dailyBudgetBytes: BUDGET_BYTES,
+      nextTimeAfter: ({ at }: { at: number }, schedule?: string) =>
+        at + (schedule === undefined ? 6 * HOUR_MS : own.intervalMs),
+    }
+  }
+
   private dueTimeOf(claim: ClaimName): number | null {
     if (this.spec.isOff) return null
     return dueTimeOf(this.coordinator.historyOf(claim), {
       mode: MODES[claim],
       volume: this.volumes[claim].name,
       now: this.now,
-      nextTimeAfter: ({ at }) => at + 6 * HOUR_MS,
+      nextTimeAfter: () => nextBackupOf(this.coordinator.historyOf(claim), this.scheduleOf(claim)).at,
       incomplete: this.coordinator.repository.incomplete,
     })
   }
@@ -175,8 +196,13 @@ class ModelSite {
     const isRequested = isAheadOfSchedule(dueAt, now)
     const subject = { snapshot, claim, volume, bytes }
     const backup = { ...subject, chunks, claimUid: volume, at: now, mode: MODES[claim], isRequested }
-    coordinator.record({ ...backup, ...stampFor(backup, coordinator.historyOf(claim), this.epoch) })
-    this.witness.seeBackup(coordinator, { ...subject, isRequested: dueAt > now })
+    const history = coordinator.historyOf(claim)
+    const { cost, ...schedule } = this.scheduleOf(claim)
+    const stamp = scheduleStampFor({ ...backup, addedBytes: cost * BUDGET_BYTES }, history, schedule)
+    const isExtra = stamp.isExtra === true
+    if (isExtra) this.count('extra')
+    coordinator.record({ ...backup, ...stampFor(backup, history, this.epoch), ...stamp })
+    this.witness.seeBackup(coordinator, { ...subject, isRequested: dueAt > now, isExtra, cost })
   }
 
   private carryOut(work: VolumeWork<ModelBackup>): void {
@@ -261,6 +287,12 @@ class ModelSite {
     }
   }
 
+  private wait(backups: number, gapMs: number): void {
+    this.repeat(backups, () => this.advance(gapMs))
+    const intervalMs = this.ownSchedule?.intervalMs
+    if (intervalMs !== undefined) this.repeat(SHORT_WAITS, () => this.advance(intervalMs))
+  }
+
   private shrink(claim: ClaimName, share: number): void {
     const volume = this.volumes[claim]
     volume.bytes = Math.round(volume.bytes * share)
@@ -316,7 +348,7 @@ class ModelSite {
   }
 
   apply(event: VolumeEvent): void {
-    if (event.kind === 'wait') this.repeat(event.backups, () => this.advance(event.gapMs))
+    if (event.kind === 'wait') this.wait(event.backups, event.gapMs)
     else if (event.kind === 'burst')
       this.repeat(event.requests, () => this.changeClaim('request', event.claim))
     else if (event.kind === 'shrink') this.repeat(event.backups, () => this.shrink(event.claim, event.share))

@@ -10,6 +10,7 @@ it('300 sequences of faults lose no volume backup, and include every kind of wor
     'backup',
     'check',
     'expire',
+    'extra',
     'hang',
     'leave',
     'loss',

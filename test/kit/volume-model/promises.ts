@@ -1,5 +1,5 @@
 // What the guide promises, judged from what really happened, without the code under test.
-import { type ClaimName, type Counts, DAY_MS, FULL_BYTES } from './events.ts'
+import { type ClaimName, type Counts, DAY_MS, FULL_BYTES, HOUR_MS } from './events.ts'
 
 export class BrokenPromise extends Error {}
 
@@ -14,6 +14,10 @@ export type MadeBackup = RealTime & {
   readonly bytes: number
   /** None was due. */
   readonly isRequested: boolean
+  /** Only the claim's own schedule has called for it. */
+  readonly isExtra: boolean
+  /** Its share of the claim's daily budget. */
+  readonly cost: number
   /** Counts the losses of files before it, after which a history can have gaps. */
   readonly losses: number
   /** Someone has accepted its size. */
@@ -51,6 +55,21 @@ export const backupsBeforeLoss = (made: readonly MadeBackup[]): readonly MadeBac
   )
 }
 
+/** An extra backup never stands in for a regular one, and those of one day stay within the budget. */
+export const checkExtraBackup = ([newest, ...earlier]: readonly MadeBackup[]): void => {
+  const isUndisturbed = ({ jumps, losses }: MadeBackup) => jumps === newest.jumps && losses === newest.losses
+  if (!newest.isExtra || !earlier.every(isUndisturbed)) return
+  if (!earlier.some((one) => !one.isExtra && !one.isRequested && isWithin(0.25, one, newest)))
+    throw new BrokenPromise(`${newest.snapshot} counts as extra, although a regular backup was due`)
+  const today = earlier.filter(
+    (one) => one.isExtra && one.volume === newest.volume && isWithin(1, one, newest),
+  )
+  const hours = (newest.realAt - (today.at(-1) ?? newest).realAt) / HOUR_MS
+  // A quarter of the budget may be used at once.
+  if (today.reduce((sum, { cost }) => sum + cost, 0) > 0.26 + hours / 24)
+    throw new BrokenPromise(`${newest.snapshot} exceeds the budget`)
+}
+
 /** Returns the backups of one claim that must still exist, each with the promise. `made` is newest first. */
 export const promisedBackupsOf = (
   made: readonly MadeBackup[],
@@ -71,7 +90,15 @@ export const promisedBackupsOf = (
     ...because('backups are off', counts === null ? made : []),
     ...because(
       'it is one of the newest scheduled ones',
-      made.filter((one) => !one.isRequested).slice(0, keep),
+      made.filter((one) => !one.isRequested && !one.isExtra).slice(0, keep),
+    ),
+    ...because('it is the newest', made.slice(0, 1)),
+    ...because(
+      'it is one of the newest four extra ones',
+      made
+        .filter((one) => one.isExtra)
+        .slice(0, 4)
+        .filter((one) => isWithin(1, one, now)),
     ),
     ...because('it is one of the newest requested ones', requested.slice(0, keep)),
     ...because(

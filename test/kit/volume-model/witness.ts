@@ -6,13 +6,17 @@ import type { Catalog, ModelBackup, Store } from './model-repository.ts'
 import {
   backupsBeforeLoss,
   BrokenPromise,
+  checkExtraBackup,
   type MadeBackup,
   promisedBackupsOf,
   type RealTime,
   type SpecHistory,
 } from './promises.ts'
 
-type NewBackup = Pick<MadeBackup, 'snapshot' | 'claim' | 'volume' | 'bytes' | 'isRequested'>
+type NewBackup = Pick<
+  MadeBackup,
+  'snapshot' | 'claim' | 'volume' | 'bytes' | 'isRequested' | 'isExtra' | 'cost'
+>
 
 export class Witness {
   realNow = 1000 * DAY_MS
@@ -63,6 +67,7 @@ export class Witness {
     const state = { losses: this.losses, isAccepted: false, isDestroyed, isExpired: false }
     this.made[backup.claim].unshift({ ...backup, ...this.now, ...state })
     this.checkShrinking(coordinator, backup.claim)
+    checkExtraBackup(this.made[backup.claim])
   }
 
   seeAcceptance(snapshot: string): void {

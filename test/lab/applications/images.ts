@@ -8,6 +8,7 @@ import { K3S_PRELOAD_FOLDER } from '../host-extras.ts'
 import type { Host } from '../host.ts'
 
 export const POSTGRES_IMAGE = 'docker.io/library/postgres:lab'
+export const MARIADB_IMAGE = 'docker.io/library/mariadb:lab'
 export const PROGRAMS_IMAGE = 'example.test/applications:lab'
 
 /** Image archives, by their file names. */
@@ -44,6 +45,20 @@ const buildPostgresImage = async (folder: string): Promise<string> => {
     Cmd: ['postgres'],
     StopSignal: 'SIGINT',
   })
+}
+
+/** It has only Debian's programs, and no entrypoint. */
+export const buildMariadbImage = async (folder: string): Promise<Buffer> => {
+  mkdirSync(join(folder, 'root/etc'), { recursive: true })
+  writeFileSync(join(folder, 'root/etc/passwd'), 'root:x:0:0::/root:/bin/sh\n')
+  await packLayer(
+    folder,
+    '/usr/sbin/mariadbd /usr/bin/mariadb /usr/bin/my_print_defaults',
+    '/usr/bin/mariadb-install-db /usr/share/mysql',
+  )
+  return readFileSync(
+    await packImageArchive(folder, [MARIADB_IMAGE], { Env: ['PATH=/usr/sbin:/usr/bin:/bin'] }),
+  )
 }
 
 /** Copies a package and its dependencies into a flat `node_modules`. */

@@ -1,10 +1,19 @@
-// PostgreSQL and SQLite under load, whose accounts must balance in every consistent copy.
-import { POSTGRES_IMAGE, PROGRAMS_IMAGE } from '../applications/images.ts'
+// PostgreSQL, MariaDB and SQLite under load, whose accounts must balance in every consistent copy.
+import { join } from 'node:path'
+import {
+  buildImages,
+  buildMariadbImage,
+  MARIADB_IMAGE,
+  POSTGRES_IMAGE,
+  preloadImages,
+  PROGRAMS_IMAGE,
+} from '../applications/images.ts'
 import type { Host } from '../host.ts'
-import { claimObject, inPod, namespaceObject } from './volume-lab.ts'
+import { enrolHosts, importK3s, installDrover, type RecoveryLab, runOn } from './recovery-story.ts'
+import { applyHome, applyObjects, claimObject, importRestic, inPod, namespaceObject } from './volume-lab.ts'
 
 export const STORAGE = '/var/lib/rancher/k3s/storage'
-export const DATABASES = ['postgres', 'sqlite'] as const
+export const DATABASES = ['postgres', 'mariadb', 'sqlite'] as const
 export type Database = (typeof DATABASES)[number]
 
 /** About 100 MB, with 200 transactions a second. A checkpoint every 30 s makes a live copy fail sooner. */
@@ -22,7 +31,29 @@ const SQLITE_LOAD = `const { DatabaseSync } = require('node:sqlite')
   setInterval(() => { db.exec('begin'); add.run(7, any()); add.run(-7, any()); db.exec('commit') }, 5)
   require('node:http').createServer((_, response) => response.end()).listen(8080)`
 
+const mariadbServer = (folder: string) =>
+  `mariadbd --no-defaults --user=root --datadir=${folder}/db --skip-networking --socket=/tmp/socket --innodb-log-file-size=32M`
+const MARIADB_CLIENT = 'mariadb --no-defaults -N -S /tmp/socket'
+
+const MARIADB_LOAD = `mariadb-install-db --no-defaults --force --basedir=/usr --datadir=/data/db --innodb-log-file-size=32M
+  ${mariadbServer('/data')} &
+  until ${MARIADB_CLIENT} -e 'create database bank'; do sleep 1; done
+  ${MARIADB_CLIENT} bank --delimiter=// -e "
+    create table accounts (id int primary key, balance int, filler blob) select seq id, 0 balance, random_bytes(800) filler from seq_1_to_100000//
+    begin not atomic declare account int; loop
+      start transaction;
+      set account = 1 + floor(rand() * 100000); update accounts set balance = balance + 7 where id = account;
+      set account = 1 + floor(rand() * 100000); update accounts set balance = balance - 7 where id = account;
+      commit; do sleep(0.004);
+    end loop; end//"`
+
 const CHECKS = {
+  mariadb: (folder: string) => `${mariadbServer(folder)} 2>/tmp/log &
+    until ${MARIADB_CLIENT} -e 'do 1' 2>/dev/null; do
+      grep -qE 'Aborting|got signal' /tmp/log && { echo "it doesn't start"; kill -9 $! || true; exit; }; sleep 0.2
+    done
+    ${MARIADB_CLIENT} bank 2>&1 -e "select if(sum(balance) = 0 and count(*) = 100000, 'good', 'wrong sums') from accounts" || true
+    kill -9 $!; wait || true`,
   postgres: (folder: string) => `cd ${folder}/pg; rm -f postmaster.pid
     run() { setpriv --reuid 999 --regid 999 --clear-groups "$@"; }
     run pg_ctl -D . -o '-c fsync=off' -l /tmp/log -w start >/dev/null || { echo "it doesn't start"; exit; }
@@ -75,7 +106,7 @@ const environmentOf = (variables: Record<string, string>) =>
   Object.entries(variables).map(([name, value]) => ({ name, value }))
 
 /** The volumes' folders must exist on that Node. Each probe fails after Kubernetes's default of one second. */
-export const busyDatabaseObjects = (node: string): readonly object[] => {
+const busyDatabaseObjects = (node: string): readonly object[] => {
   const env = environmentOf({
     PGDATA: '/data/pg',
     PGHOST: '127.0.0.1',
@@ -108,19 +139,45 @@ export const busyDatabaseObjects = (node: string): readonly object[] => {
     ...DATABASES.flatMap((name) => volumeOf(name, node)),
     { apiVersion: 'v1', kind: 'ServiceAccount', metadata: { namespace: 'bank', name: 'default' } },
     podOf('postgres', withClaim('postgres', postgres, load)),
+    podOf('mariadb', withClaim('mariadb', { image: MARIADB_IMAGE, command: ['sh', '-c', MARIADB_LOAD] })),
     podOf('sqlite', withClaim('sqlite', sqlite)),
     checker('postgres', POSTGRES_IMAGE),
+    checker('mariadb', MARIADB_IMAGE),
     checker('sqlite', PROGRAMS_IMAGE),
   ]
 }
 
-export const waitForLoad = async (server: Host): Promise<void> => {
+const waitForLoad = async (server: Host): Promise<void> => {
   await inPod(
     server,
     'bank/postgres',
     'psql -U postgres -Atc "select 1 from pgbench_history limit 1" | grep 1',
   )
+  await inPod(
+    server,
+    'bank/mariadb',
+    `${MARIADB_CLIENT} -e 'select 1 from bank.accounts where balance > 0 limit 1' | grep 1`,
+  )
   await inPod(server, 'bank/sqlite', 'test "$(stat -c %s /data/bank.db)" -gt 90000000')
+}
+
+export const setVolumeBackups = (site: RecoveryLab, settings: string): Promise<string> =>
+  applyHome(site, `volumeBackups: ${settings}`, ['traefik', 'servicelb', 'coredns', 'local-storage'])
+
+/** Creates the cluster `home` on the host `one`, without backups, and starts the load. */
+export const startBusyDatabases = async (site: RecoveryLab, restic: string): Promise<void> => {
+  const one = site.lab.host('one')
+  const images = {
+    ...(await buildImages(site.work)),
+    'mariadb.tar': await buildMariadbImage(join(site.work, 'mariadb')),
+  }
+  await Promise.all([installDrover(site, one), preloadImages(one, images)])
+  await runOn(one, `drover init --advertise https://${one.address}:8443 --recovery-key-file recovery.key`)
+  await Promise.all([importK3s(site, one), importRestic(one, restic), enrolHosts(one, [one])])
+  await setVolumeBackups(site, 'false')
+  await one.must(`mkdir -p ${STORAGE}; cd ${STORAGE}; mkdir -m 777 ${DATABASES.join(' ')}`)
+  await applyObjects(one, busyDatabaseObjects('one'))
+  await waitForLoad(one)
 }
 
 /** Starts a database on a folder below `STORAGE`. Returns `good`, or what is wrong. */

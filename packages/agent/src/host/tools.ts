@@ -14,6 +14,7 @@ export type ReadOnlyTool =
   | 'systemctl'
   | 'journalctl'
   | 'ss'
+  | 'stat'
   | 'wg'
   | `${'' | 'k3s/'}ip${'' | '6'}tables`
   | NetfilterTool<'save'>

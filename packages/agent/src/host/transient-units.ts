@@ -15,6 +15,10 @@ export type TransientUnitCommand = {
   readonly command: readonly string[]
 }
 
+/** The name of the unit in which an attempt of an order runs. */
+export const stepUnitName = (id: { readonly order: string; readonly attempt: number }): string =>
+  `drover-step-${id.order}-${String(id.attempt)}`
+
 type Tools = Pick<ToolsWriter, 'read' | 'change'>
 
 const omitUnknown = async (

@@ -1,6 +1,6 @@
 import type { StepKind } from '@drover/protocol'
 import { YIELD_TO_K3S } from '../core/linux/unit-properties.ts'
-import { runAsUnit } from '../host/transient-units.ts'
+import { runAsUnit, stepUnitName } from '../host/transient-units.ts'
 import type { ToolsWriter } from '../host/tools.ts'
 import { isUnitStopped, type UnitsReader } from '../host/units.ts'
 import type { AttemptId } from './journal.ts'
@@ -36,9 +36,6 @@ export type Launcher = {
   /** Watches the folder that the children write to. Without it, a running child is polled. */
   readonly watch?: (folder: string) => FolderWatch
 }
-
-/** The name of an attempt's transient unit. */
-const stepUnitName = (id: AttemptId): string => `drover-step-${id.order}-${String(id.attempt)}`
 
 const UNIT_PROPERTIES = [
   'KillMode=control-group',

@@ -72,6 +72,8 @@ const STEP_MODULES: { readonly [K in StepKind]: () => Promise<StepModule<K>> } =
   'volume.drill': async () => (await import('./volumes/volume-drill.ts')).volumeDrillStep,
   'volume.rebind': async () => (await import('./volumes/volume-rebind.ts')).volumeRebindStep,
   'volume.load': async () => (await import('./volumes/volume-load.ts')).volumeLoadStep,
+  'volume.mount': async () => (await import('./volumes/volume-mount.ts')).volumeMountStep,
+  'volume.unmount': async () => (await import('./volumes/volume-mount.ts')).volumeUnmountStep,
   'volume.restore': async () => (await import('./volumes/volume-restore.ts')).volumeRestoreStep,
   'workload.stop': async () => (await import('./kubernetes/workload-stop.ts')).workloadStopStep,
   'workload.start': async () => (await import('./kubernetes/workload-start.ts')).workloadStartStep,

@@ -60,7 +60,7 @@ type RestoreOptions = ApprovalOptions & { readonly body: VolumeRestore; readonly
 export const restoreVolumes = async (
   io: Io,
   name: string,
-  { body, hasPods = body.as === undefined, ...options }: RestoreOptions,
+  { body, hasPods = (body.as ?? body.into) === undefined, ...options }: RestoreOptions,
 ): Promise<void> => {
   await listWhenRecovered(io, name)
   const unreadyBefore = await readUnreadyWorkloads(io, name)

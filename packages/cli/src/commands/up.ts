@@ -6,6 +6,7 @@ import type { CliCommand } from '../command.ts'
 import type { Io } from '../io.ts'
 import { printResult } from '../output.ts'
 import { bringUp } from '../up/bring-up.ts'
+import { takeFirstSnapshot } from '../up/first-snapshot.ts'
 import { readK3sFiles } from '../up/k3s-files.ts'
 import { parseNetworkOption } from '../up/node-network.ts'
 import { addHostOptions, commandLineOf, listOption, parseAdvertise, type UpOptions } from '../up/options.ts'
@@ -62,6 +63,7 @@ const run = async (io: Io, command: Command, names: readonly string[]): Promise<
     const result = await bringUp(session, { names, options, files, commandLineFor })
     const { coordinator, target, hosts } = result
     const kubectl = await setUpKubectl(session, coordinator.io, { name: target.name, hosts })
+    await takeFirstSnapshot(session, result)
     const { lines, json } = await reportCluster(result, kubectl, await setUpAlerts(coordinator.io, options))
     for (const line of lines) session.progress.print(line)
     printResult(io, json)

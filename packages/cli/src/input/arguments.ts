@@ -1,4 +1,5 @@
-import { Option } from 'commander'
+import { ClaimNameSchema } from '@drover/protocol/volumes'
+import { InvalidArgumentError, Option } from 'commander'
 import { NameSchema, SnapshotNameSchema } from '@drover/protocol'
 import type * as z from 'zod'
 import { CliError } from '../cli-error.ts'
@@ -44,3 +45,9 @@ export const parseDurationMinutes = (text: string): number => {
 /** The `-o text|json` option. Every command gets it, so add it only to give it another description. */
 export const outputOption = (description = 'output format'): Option =>
   new Option('-o, --output <format>', description).choices(['text', 'json']).default('text')
+
+export const claimArgument = (text: string): string => {
+  const issue = ClaimNameSchema.safeParse(text).error?.issues[0]
+  if (issue !== undefined) throw new InvalidArgumentError(`It ${issue.message}.`)
+  return text
+}

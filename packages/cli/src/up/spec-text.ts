@@ -115,6 +115,7 @@ export const renderSpec = ({
     withComment('volumeBackups:', 'backs up the data in volumes, on the schedule of the snapshots'),
     '  # A database is backed up as of one instant. Its pod pauses for at most a second.',
     '  databases: { mode: pause, schedule: "*/15 * * * *" }',
+    withComment('  csi: true', "also volumes such as Longhorn's"),
     withComment('  excludeCaches: true', 'leaves out folders that have a CACHEDIR.TAG'),
     withComment('reserveMemory: true', "pods can't take the memory that their host needs"),
     withComment('shutdownGraceSeconds: 60', 'how long a poweroff or reboot waits for pods to stop'),

@@ -52,6 +52,7 @@ export type Api = {
     request: RouteInput<K>,
     idempotencyKey?: string,
   ) => Promise<RouteResponse<K>>
+  readonly download: (request: RouteInput<'volume.download'>) => Promise<Blob>
   readonly follow: (after: number, signal: AbortSignal) => Promise<Response>
 }
 
@@ -95,6 +96,10 @@ export const createApi = (onSignedOut: () => void): Api => {
       })
       return (await response.json().catch(throwNoResponse)) as RouteResponse<typeof name>
     },
+    download: async (request) =>
+      (await send(fillPath(API_ROUTES['volume.download'].path, request as UrlParts), {}))
+        .blob()
+        .catch(throwNoResponse),
     follow: (after, signal) =>
       send(fillPath(API_ROUTES['live.follow'].path, { query: { after: String(after) } }), { signal }),
   }

@@ -16,6 +16,7 @@ import { Select, useField } from '../parts/field.tsx'
 import { InternalError, StatusHeadline } from '../parts/headline.tsx'
 import { Section } from '../parts/section.tsx'
 import { Table } from '../parts/table.tsx'
+import { saveFile } from '../save-file.ts'
 
 const ROLE_DESCRIPTIONS: Readonly<Record<KubernetesRole, string>> = {
   view: 'The role view reads most objects in all namespaces, but no Secrets.',
@@ -34,12 +35,6 @@ const LIFETIMES = [
 ] as const
 
 const fileNameOf = ({ cluster, id }: PersonalKubeconfig): string => `${cluster}-${id.slice(3, 9)}.kubeconfig`
-
-const saveFile = (name: string, text: string): void => {
-  const href = URL.createObjectURL(new Blob([text], { type: 'application/octet-stream' }))
-  Object.assign(document.createElement('a'), { href, download: name }).click()
-  setTimeout(() => URL.revokeObjectURL(href), 60_000)
-}
 
 type FormProps = {
   readonly cluster: string

@@ -2,6 +2,7 @@ import { useState } from 'preact/hooks'
 import type { ClusterOverview, NetworkCheck, PortsResponse } from '@drover/protocol'
 import { compareNames, pluralize } from '@drover/protocol/summary'
 import { useQuery, usePage } from '../live/page-context.ts'
+import { useModule } from '../on-demand/use-module.ts'
 import { ActionButton, useHasPermission } from '../parts/action-button.tsx'
 import { StatusHeadline, LoadingOrError } from '../parts/headline.tsx'
 import { useField } from '../parts/field.tsx'
@@ -13,7 +14,7 @@ import { FormattedText } from '../parts/text.tsx'
 import {
   formatOpenPorts,
   summarizePublicPorts,
-  checkReachability,
+  describeReachability,
   PORT_SOURCE_LABELS,
 } from '../port-reachability.ts'
 import { capitalize } from '../format.ts'
@@ -22,13 +23,14 @@ type Props = { readonly ports: PortsResponse }
 
 const ReachabilityResult = ({ from, port, host }: Readonly<Record<'from' | 'port' | 'host', string>>) => {
   const rules = useQuery('host.rules', { params: { name: host } }).value
-  const found = rules?.ruleset && checkReachability(rules.ruleset, from, port)
+  const firewall = useModule(() => import('../on-demand/firewall.ts'))
+  const found = rules?.ruleset && firewall?.checkReachability(rules.ruleset, from, port)
   if (!found) return <output>Type an address, and a port such as 443 or 8472/udp.</output>
-  const [isOpen, why] = found
+  const isOpen = found.source !== undefined
   return (
     <output>
       <StatusIcon is={isOpen ? 'well' : 'lost'} />
-      <b>{isOpen ? 'Yes.' : 'No.'}</b> <FormattedText>{why}</FormattedText>
+      <b>{isOpen ? 'Yes.' : 'No.'}</b> <FormattedText>{describeReachability(found)}</FormattedText>
       {!rules.inForce && ` These rules aren't in force on ${host} yet.`}
     </output>
   )

@@ -200,6 +200,9 @@ export const Capability = {
 
   /** From level 27 (0.35.0), it pauses a volume's pods for a consistent backup, and leaves out subfolders. */
   pausedBackups: 27,
+
+  /** From level 28 (0.35.0), it backs up and restores CSI and NFS volumes through a pod's mount. */
+  mountedVolumes: 28,
 } as const
 
 /** The capability level of this build's Drover agent. */

@@ -3,7 +3,11 @@ import { claimManifestSchema, claimRefSchema, claimSchema, omissionsSchema } fro
 
 /** A page of the cluster's PersistentVolumeClaims, by `NAMESPACE/NAME`. */
 export const CLAIMS = {
-  params: z.strictObject({ after: z.string().max(400), only: claimRefSchema().nullable() }),
+  params: z.strictObject({
+    after: z.string().max(400),
+    only: claimRefSchema().nullable(),
+    mounts: z.literal(true).optional(),
+  }),
   report: z.strictObject({
     claims: z.array(claimSchema()),
     hasMore: z.boolean(),

@@ -26,6 +26,7 @@ const ONLY_IN_FIX: Readonly<Record<string, string>> = {
   'finding.reserve-exceeds-memory': 'cluster',
   'finding.volume-database.official': 'image change',
   'finding.volume-pause-off': 'change',
+  'finding.volumes-on-other-storage': 'change',
   'finding.volume-pause-failed': 'fix',
   'finding.volume-after-peak': 'cluster',
   'finding.volumes-deleted': 'cluster',

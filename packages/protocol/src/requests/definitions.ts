@@ -230,6 +230,10 @@ const volumeItemSchema = () =>
     replaces: z.boolean().describe('false: it is restored under a new name'),
     load: podCommandSchema().nullable().describe('set if a dump is loaded'),
     manifest: claimManifestSchema().optional(),
+    mount: z
+      .enum(['new', 'existing'])
+      .optional()
+      .describe("instead of a folder, `host` fills a new volume of the claim's class, or the claim's own"),
     isLost: z.literal(true).optional().describe('the claim has no data that a failure could keep'),
     isPartial: z.literal(true).optional().describe('`volume` exists, and has a partly loaded dump'),
   })

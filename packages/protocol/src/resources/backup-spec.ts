@@ -73,6 +73,15 @@ export const VolumeBackupsSchema = z.strictObject({
     .optional()
     .describe('the claims to back up; default: all'),
   exclude: z.array(ClaimSelectorSchema).max(64).optional().describe('the claims to leave out'),
+  csi: z
+    .boolean()
+    .optional()
+    .describe("also back up CSI volumes that one host mounts, such as Longhorn's; default: false"),
+  shared: z
+    .array(ClaimSelectorSchema)
+    .max(64)
+    .optional()
+    .describe('the NFS and ReadWriteMany claims to back up; default: none'),
   folders: z
     .array(
       z

@@ -4,6 +4,8 @@ import { PlanSchema } from '../resources/plan.ts'
 import { objectNameSchema } from '../volumes/claim.ts'
 import { REPOSITORY_FILE_PATTERN, REPOSITORY_FILE_TYPES, REPOSITORY_PATH } from '../volumes/repository.ts'
 import {
+  BackupFilesSchema,
+  BackupPathSchema,
   ClusterVolumesSchema,
   VolumeMoveSchema,
   VolumeRestoreSchema,
@@ -12,6 +14,8 @@ import {
 import { NEW_PLAN_DESCRIPTION, type Routes } from './route.ts'
 
 const FileSchema = z.string().regex(REPOSITORY_FILE_PATTERN)
+
+const READ_ERRORS = ['volume.busy', 'volume.failed', 'artifact.unknown'] as const
 
 export const VOLUME_ROUTES = {
   'volume.list': {
@@ -103,6 +107,33 @@ export const VOLUME_ROUTES = {
     response: PlanSchema,
     returns: NEW_PLAN_DESCRIPTION,
     errors: ['resource.conflict', 'host.offline', 'copy.space', 'volume.busy', 'artifact.unknown'],
+  },
+  'volume.files': {
+    method: 'GET',
+    path: '/api/v1/clusters/:name/volumes/:namespace/:claim/files',
+    right: 'admin',
+    about: 'cluster',
+    summary: "List a folder in a claim's backup",
+    allowsWebSession: true,
+    params: { name: ClusterNameSchema, namespace: objectNameSchema(), claim: objectNameSchema() },
+    query: BackupPathSchema,
+    response: BackupFilesSchema,
+    returns: 'The file or folder, and its contents',
+    errors: READ_ERRORS,
+  },
+  'volume.download': {
+    method: 'GET',
+    path: '/api/v1/clusters/:name/volumes/:namespace/:claim/download',
+    right: 'admin',
+    about: 'cluster',
+    summary: "Download a file or a folder from a claim's backup",
+    allowsWebSession: true,
+    gives: 'file',
+    params: { name: ClusterNameSchema, namespace: objectNameSchema(), claim: objectNameSchema() },
+    query: BackupPathSchema,
+    returns: 'The file, or the folder as a tar archive',
+    media: 'application/octet-stream',
+    errors: [...READ_ERRORS, 'resource.conflict'],
   },
   'volume.accept': {
     method: 'POST',

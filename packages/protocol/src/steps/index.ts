@@ -69,8 +69,10 @@ import {
 import {
   volumeBindStep,
   volumeLoadStep,
+  volumeMountStep,
   volumeRebindStep,
   volumeRestoreStep,
+  volumeUnmountStep,
 } from './volumes/volume-restore.ts'
 
 /** The catalogue of steps. The wire format, agent registry, docs and contract tests are all derived from it. */
@@ -144,6 +146,8 @@ export const STEPS = {
   'volume.bind': volumeBindStep,
   'volume.load': volumeLoadStep,
   'volume.rebind': volumeRebindStep,
+  'volume.mount': volumeMountStep,
+  'volume.unmount': volumeUnmountStep,
   'workload.stop': workloadStopStep,
   'workload.start': workloadStartStep,
 } as const

@@ -139,6 +139,7 @@ export const STEP_CAPABILITIES: Readonly<Record<StepKind, StepCapability>> = {
       pass: Capability.volumeMoves,
       pause: Capability.pausedBackups,
       omit: Capability.pausedBackups,
+      'source.mount': Capability.mountedVolumes,
     },
   },
   'volume.copy': {
@@ -149,16 +150,21 @@ export const STEP_CAPABILITIES: Readonly<Record<StepKind, StepCapability>> = {
   'volume.drill': { min: Capability.volumeBackups },
   'volume.restore': {
     min: Capability.volumeBackups,
-    required: { pass: Capability.volumeMoves },
+    required: { pass: Capability.volumeMoves, provisioned: Capability.mountedVolumes },
     omitted: { restic: Capability.recoveries },
   },
   'volume.bind': {
     min: Capability.volumeBackups,
-    required: { moves: Capability.volumeMoves },
+    required: { moves: Capability.volumeMoves, provisioned: Capability.mountedVolumes },
     optional: { manifest: Capability.workingRestores },
   },
-  'volume.load': { min: Capability.volumeBackups, required: { isolated: Capability.workingRestores } },
+  'volume.load': {
+    min: Capability.volumeBackups,
+    required: { isolated: Capability.workingRestores, provisioned: Capability.mountedVolumes },
+  },
   'volume.rebind': { min: Capability.workingRestores },
+  'volume.mount': { min: Capability.mountedVolumes },
+  'volume.unmount': { min: Capability.mountedVolumes },
   'workload.stop': { min: Capability.volumeBackups, required: { volume: Capability.volumeMoves } },
   'workload.start': { min: Capability.volumeBackups, required: { volume: Capability.volumeMoves } },
 }

@@ -29,6 +29,8 @@ export const AUDIT_ACTIONS: Readonly<Record<AuditedRoute, string | null>> = {
   'volume.backup': 'back up volumes of #',
   'volume.restore': 'plan to restore volumes of #',
   'volume.move': 'plan to move volumes of #',
+  'volume.files': 'list the backed-up files of #',
+  'volume.download': 'download backed-up files of #',
   'volume.accept': 'accept the loss of data in #',
   'volume.delete-backups': 'delete the backups of #',
   'cluster.rotate': 'plan a rotation for #',

@@ -1,7 +1,4 @@
 // The entry point for turning API responses into text. It doesn't import zod, so the web page can use it.
-export { rulesetAllows } from '../firewall/admits.ts'
-export { portBounds } from '../firewall/ports.ts'
-export { cidrContains, parseCidr } from '../net/cidr.ts'
 export { isPrivateAddress, isPublicAddress } from '../net/ranges.ts'
 export { groupSimilar, formatMessageGroup } from '../messages/group-similar.ts'
 export {

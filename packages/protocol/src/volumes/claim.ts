@@ -40,6 +40,15 @@ export const claimSchema = () =>
          * volumes.
          */
         local: z.strictObject({ node: z.string().max(253), path: z.string().max(4096) }).nullable(),
+        /** Set for a CSI or NFS volume with a file system, if the inspection has asked for it. */
+        mount: z
+          .strictObject({
+            /** Pods on several hosts, or other machines, may write to it. */
+            isShared: z.boolean(),
+            /** A running pod that has it. */
+            pod: z.strictObject({ node: z.string().max(253), uid: z.string().max(64) }).nullable(),
+          })
+          .optional(),
         /** Set if Drover created the volume. `incomplete`: its dump hasn't been loaded. */
         restore: z.enum(['complete', 'incomplete']).nullable(),
       })
@@ -86,12 +95,12 @@ export const restoredFolderOf = ({ storage, volume, claim }: NewVolume): string 
   `${storage}/${`${volume}_${claim.namespace}_${claim.name}`.slice(0, 255)}`
 
 /**
- * Labels the claim and the pod in which a dump is loaded, with the name of the new PersistentVolume. The
- * claim stays after a failed load.
+ * Labels the temporary claim and pod of a restore, with its name for the new PersistentVolume. A provisioner
+ * chooses another name, so its volume gets this label too. The claim stays after a failure.
  */
 export const LOAD_LABEL = 'drover.io/load'
 
-/** Names the claim and the pod in which a dump is loaded. */
+/** Names a restore's temporary claim, and the pod in which a dump is loaded. */
 export const partialClaimOf = ({ claim, volume }: Omit<NewVolume, 'storage'>): ClaimRef => ({
   namespace: claim.namespace,
   name: `${claim.name.slice(0, 40).replace(/[.-]+$/, '')}-partial-${volume.slice(-5)}`,

@@ -34,6 +34,9 @@ export {
   repositoryPathOf,
 } from './repository.ts'
 export {
+  type BackupFile,
+  type BackupFiles,
+  type BackupPath,
   ClaimNameSchema,
   type ClusterVolumesResponse,
   type Volume,

@@ -83,14 +83,47 @@ export const VolumeSelectionSchema = z.strictObject({
 })
 export type VolumeSelection = z.infer<typeof VolumeSelectionSchema>
 
+const BackupIdSchema = z.string().regex(/^[0-9a-f]{8,64}$/, "must be a backup's ID, such as 4f2a9c1e")
+
+export const BackupPathSchema = z.strictObject({
+  backup: BackupIdSchema.optional().describe('default: the one that a restore takes'),
+  path: z
+    .string()
+    .max(4096)
+    .regex(/^[^\0]*$/, 'must be a path inside the volume')
+    .optional()
+    .describe('inside the volume; default: its top folder'),
+})
+export type BackupPath = z.infer<typeof BackupPathSchema>
+
+const BackupFileSchema = z.strictObject({
+  path: z.string().describe('inside the volume'),
+  type: z.enum(['file', 'folder', 'link', 'other']),
+  bytes: z.int().min(0),
+  modifiedAt: z.int(),
+})
+export type BackupFile = z.infer<typeof BackupFileSchema>
+
+export const BackupFilesSchema = z
+  .strictObject({
+    backup: z.string(),
+    at: TimeSchema.describe('when the backup was made'),
+    entry: BackupFileSchema.describe('what is at the path'),
+    files: z.array(BackupFileSchema).describe("a folder's contents, by name"),
+    hasMore: z.boolean().describe('the folder has more entries than are listed'),
+  })
+  .meta({ id: 'BackupFiles' })
+export type BackupFiles = z.infer<typeof BackupFilesSchema>
+
 export const VolumeRestoreSchema = VolumeSelectionSchema.extend({
   lost: z.literal(true).optional().describe('only the claims whose data is lost'),
-  backup: z
-    .string()
-    .regex(/^[0-9a-f]{8,64}$/, "must be a backup's ID, such as 4f2a9c1e")
-    .optional()
-    .describe('for one claim; default: the newest, or the last full one if the claim has shrunk'),
+  backup: BackupIdSchema.optional().describe(
+    'for one claim; default: the newest, or the last full one if the claim has shrunk',
+  ),
   as: objectNameSchema().optional().describe('for one claim: a new claim beside it gets the data'),
+  into: objectNameSchema()
+    .optional()
+    .describe('for one claim: an empty CSI or NFS claim in its namespace gets the data'),
   onto: NameSchema.optional().describe('the host that gets the data; default: where it is or was'),
   empty: z
     .literal(true)

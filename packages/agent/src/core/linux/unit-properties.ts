@@ -8,6 +8,7 @@ import { OLDEST_SYSTEMD } from '@drover/protocol/systems'
  */
 export const FIRST_SYSTEMD_WITH = {
   BindPaths: OLDEST_SYSTEMD,
+  BindsTo: OLDEST_SYSTEMD,
   CapabilityBoundingSet: OLDEST_SYSTEMD,
   CPUWeight: OLDEST_SYSTEMD,
   Description: OLDEST_SYSTEMD,

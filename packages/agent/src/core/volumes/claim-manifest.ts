@@ -1,6 +1,6 @@
 // Kubernetes can't change a claim's volume, so the claim is deleted and created again. It must come back
 // with the same fields and the same field managers, or the user's next Helm upgrade or apply fails.
-import type { ClaimTemplate } from '@drover/protocol/volumes'
+import { type ClaimTemplate, LOAD_LABEL } from '@drover/protocol/volumes'
 import * as z from 'zod'
 import { parseJsonAs } from '../json.ts'
 import { LabelsSchema } from '../kubernetes/label-selector.ts'
@@ -58,6 +58,10 @@ export const manifestFromTemplate = (template: ClaimTemplate): ClaimManifest => 
     spec: { accessModes, storageClassName: storageClass, resources: { requests: { storage: capacity } } },
   }
 }
+
+/** For the claim that has a restore's new volume until that is filled. */
+export const temporaryManifestOf = (template: ClaimTemplate, volume: string): ClaimManifest =>
+  manifestFromTemplate({ ...template, labels: { [LOAD_LABEL]: volume }, annotations: {} })
 
 /** Kubernetes's own binder, and Drover, whose requests had no name before 0.32.0. */
 const BINDERS: readonly string[] = ['k3s', 'kube-controller-manager', 'drover', 'unknown']

@@ -32,3 +32,17 @@ it.each([
   const pv = PvSchema.parse({ metadata: { name: 'pv' }, spec })
   expect(describeClaim(pvc, pv, { nodes, pods: pods.map(podOn) }).volume?.local?.node).toBe(node)
 })
+
+const longhorn = { csi: { driver: 'driver.longhorn.io' }, accessModes: ['ReadWriteOnce'] }
+
+it.each([
+  ['a CSI volume', longhorn, false],
+  ['a ReadWriteMany volume', { ...longhorn, accessModes: ['ReadWriteMany'] }, true],
+  ["an NFS driver's volume", { ...longhorn, csi: { driver: 'nfs.csi.k8s.io' } }, true],
+  ['an NFS volume', { nfs: { server: 'nas', path: '/data' } }, true],
+  ['a CSI block device', { ...longhorn, volumeMode: 'Block' }, undefined],
+])('%s is reported as a mount if it has a file system, and only on request', (_name, spec, isShared) => {
+  const pv = PvSchema.parse({ metadata: { name: 'pv' }, spec })
+  const mountOf = (mounts?: true) => describeClaim(pvc, pv, { nodes, pods: [], mounts }).volume?.mount
+  expect([mountOf(true)?.isShared, mountOf()]).toEqual([isShared, undefined])
+})

@@ -2,7 +2,7 @@ import type { Claim, ClaimRef } from '@drover/protocol/volumes'
 import * as z from 'zod'
 import { matchesTerms, type PlacementNode, TermSchema } from '../kubernetes/placement.ts'
 import { MetadataSchema } from '../kubernetes/workload.ts'
-import { controllerOf, WorkloadPodSchema } from '../kubernetes/workload-pods.ts'
+import { controllerOf, isServing, WorkloadPodSchema } from '../kubernetes/workload-pods.ts'
 
 export const PROVISIONER = { 'pv.kubernetes.io/provisioned-by': 'rancher.io/local-path' } as const
 export const HOSTNAME_LABEL = 'kubernetes.io/hostname'
@@ -38,6 +38,9 @@ export const PvSchema = z.object({
   spec: z.object({
     local: path,
     hostPath: path,
+    csi: z.object({ driver: z.string() }).optional(),
+    nfs: z.object({}).optional(),
+    accessModes: z.array(z.string()).default([]),
     claimRef: z.object({ namespace: z.string(), name: z.string(), uid: z.string().optional() }).optional(),
     volumeMode: z.string().default('Filesystem'),
     persistentVolumeReclaimPolicy: z.string().default('Delete'),
@@ -47,6 +50,7 @@ export const PvSchema = z.object({
 export type Pv = z.infer<typeof PvSchema>
 
 export const ClaimPodSchema = WorkloadPodSchema.extend({
+  metadata: WorkloadPodSchema.shape.metadata.extend({ uid: z.string().optional() }),
   spec: WorkloadPodSchema.shape.spec.extend({
     volumes: z
       .array(z.object({ persistentVolumeClaim: z.object({ claimName: z.string() }).optional() }))
@@ -65,6 +69,8 @@ export const hasEnded = ({ status: { phase } }: ClaimPod): boolean =>
 type PodsAndNodes = {
   readonly pods: readonly ClaimPod[]
   readonly nodes: readonly PlacementNode['metadata'][]
+  /** A coordinator before 0.35.0 refuses a report with mounts. */
+  readonly mounts?: true | undefined
 }
 
 const onlyOf = (names: readonly string[]): string | undefined =>
@@ -94,12 +100,36 @@ const localFolderOf = (pv: Pv, surroundings: PodsAndNodes): NonNullable<Claim['v
     : { node: node.slice(0, 253), path: folder.slice(0, 4096) }
 }
 
+/** Such a driver mounts a file server's folder, whatever access mode the claim has asked for. */
+const FILE_SERVER_DRIVER = /nfs|smb/
+
+const isShared = ({ csi, accessModes }: Pv['spec']): boolean =>
+  csi === undefined ||
+  FILE_SERVER_DRIVER.test(csi.driver) ||
+  accessModes.some((mode) => mode.endsWith('Many'))
+
+const mountOf = ({ spec }: Pv, { pods, mounts }: PodsAndNodes): NonNullable<Claim['volume']>['mount'] => {
+  const { csi, nfs, volumeMode } = spec
+  if (mounts === undefined || (csi ?? nfs) === undefined || volumeMode === 'Block') return undefined
+  const running = pods.filter(
+    ({ metadata, status }) => status.phase === 'Running' && metadata.deletionTimestamp === undefined,
+  )
+  // A pod on a dead host stays Running, but isn't ready.
+  const pod = running.find(isServing) ?? running[0]
+  return {
+    isShared: isShared(spec),
+    pod: pod === undefined ? null : { node: pod.spec.nodeName ?? '', uid: pod.metadata.uid ?? '' },
+  }
+}
+
 const volumeOf = (pv: Pv, surroundings: PodsAndNodes): Claim['volume'] => {
   const progress = pv.metadata.annotations[RESTORE_ANNOTATION]
   const restore = progress === 'complete' ? progress : 'incomplete'
+  const mount = mountOf(pv, surroundings)
   return {
     name: pv.metadata.name,
     local: localFolderOf(pv, surroundings),
+    ...(mount && { mount }),
     restore: progress === undefined ? null : restore,
   }
 }
@@ -122,7 +152,7 @@ export const BINDING_ANNOTATION =
 export const describeClaim = (
   { metadata, spec }: Pvc,
   pv: Pv | undefined,
-  { pods, nodes }: PodsAndNodes,
+  { pods, ...others }: PodsAndNodes,
 ): Claim => {
   const users = pods.filter((pod) => usesClaim(pod, metadata) && !hasEnded(pod))
   return {
@@ -140,7 +170,7 @@ export const describeClaim = (
     },
     uid: metadata.uid,
     isDeleting: metadata.deletionTimestamp !== undefined,
-    volume: pv === undefined ? null : volumeOf(pv, { pods: users, nodes }),
+    volume: pv === undefined ? null : volumeOf(pv, { ...others, pods: users }),
     pods: users.length,
     barePod: users.find((pod) => controllerOf(pod) === undefined)?.metadata.name ?? null,
   }

@@ -35,7 +35,8 @@ done
 shift
 exec chroot "$jail" "$program" "$@"`
 
-const IN_OWN_MOUNTS = ['unshare', '--mount', '--propagation', 'private', 'sh', '-c', SCRIPT, 'sh']
+/** With private mounts, it would keep every volume mounted that the kubelet unmounts meanwhile. */
+const IN_OWN_MOUNTS = ['unshare', '--mount', '--propagation', 'slave', 'sh', '-c', SCRIPT, 'sh']
 
 /** Returns the command line that runs a command in the sandbox. */
 export const sandboxed = (

@@ -24,7 +24,7 @@ import { runningPodsQuery } from '../../host/read/workload-pods.ts'
 
 export const inspectClaims = async (
   host: HostReader,
-  { after, only }: InspectionParams<'claims'>,
+  { after, only, mounts }: InspectionParams<'claims'>,
 ): Promise<InspectionReport<'claims'>> => {
   const api = createClusterApi(host)
   const scope = only === null ? '/api/v1' : (`/api/v1/namespaces/${only.namespace}` as const)
@@ -44,6 +44,7 @@ export const inspectClaims = async (
       describeClaim(pvc, pvc.status.phase === 'Bound' ? volumes.get(pvc.spec.volumeName) : undefined, {
         pods,
         nodes,
+        mounts,
       }),
     )
   let bytes = 100

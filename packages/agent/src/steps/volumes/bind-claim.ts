@@ -98,17 +98,18 @@ const removeClaim = async (host: HostWriter, { metadata, spec }: Pvc, isForced: 
     if (pod.spec.nodeName !== undefined) await deletePod(host, pod, isForced)
 }
 
-/** Frees a volume that exists already: from the claim in which its dump was loaded, or from a deleted one. */
+/** Frees a volume that exists already: from the temporary claim of its restore, or from a deleted one. */
 const takeOverVolume = async (host: HostWriter, context: Context, binding: Binding): Promise<void> => {
   const { claim, volume, isForced } = binding
-  const holder = (await readVolume(host, volume))?.spec.claimRef
+  const pv = await readVolume(host, volume)
+  const holder = pv?.spec.claimRef
   const readHolder = async (): Promise<OwnedPvc | null> => {
     const pvc = holder === undefined ? null : await readClaim(host, holder)
     return pvc?.spec.volumeName === volume ? pvc : null
   }
   const held = await readHolder()
   if (held !== null && claimNameOf(held.metadata) === claimNameOf(claim)) return
-  if (held !== null && held.metadata.labels[LOAD_LABEL] !== volume)
+  if (held !== null && held.metadata.labels[LOAD_LABEL] !== (pv?.metadata.labels[LOAD_LABEL] ?? volume))
     throw new DroverError('volume.workload', `${claimNameOf(held.metadata)} uses the volume ${volume} now`)
   const isFree = await poll(host, { intervalMs: 1000, signal: context.signal }, async () => {
     const pvc = await readHolder()
@@ -141,7 +142,7 @@ export const reserveVolume = async (
   else {
     await patchVolume(host, volume, {
       metadata: { annotations },
-      spec: { ...volumeSpecFor(manifest), ...RETAIN },
+      spec: { ...(!(LOAD_LABEL in pv.metadata.labels) && volumeSpecFor(manifest)), ...RETAIN },
     })
     await takeOverVolume(host, context, binding)
   }
@@ -190,7 +191,8 @@ const claimRecreated = (context: Context, { metadata, spec }: OwnedPvc): DroverE
  * a claim. It doesn't check that choice if the claim is bound in the meantime, and the pod then never starts.
  * A pod without a Node may be in the middle of this.
  */
-const rescheduleMisplacedPods = async (host: HostWriter, { claim, node }: Binding): Promise<void> => {
+const rescheduleMisplacedPods = async (host: HostWriter, { claim, volume, node }: Binding): Promise<void> => {
+  if ((await readVolume(host, volume))?.spec.nodeAffinity === undefined) return
   const wasUnbound = (await readClaim(host, claim))?.metadata.annotations[BOUND_BY_CONTROLLER] !== undefined
   for (const pod of await listClaimPods(host, claim)) {
     const { nodeName } = pod.spec

@@ -1,14 +1,8 @@
 // Starts and removes the temporary pod in which a dump is loaded.
 import { DroverError } from '@drover/protocol'
-import {
-  claimNameOf,
-  type ClaimRef,
-  LOAD_LABEL,
-  partialClaimOf,
-  restoredFolderOf,
-} from '@drover/protocol/volumes'
+import { claimNameOf, type ClaimRef, partialClaimOf, restoredFolderOf } from '@drover/protocol/volumes'
 import * as z from 'zod'
-import { manifestFromTemplate } from '../../core/volumes/claim-manifest.ts'
+import { temporaryManifestOf } from '../../core/volumes/claim-manifest.ts'
 import { findClaimUsers } from '../../core/volumes/claim-users.ts'
 import { RESTORE_ANNOTATION } from '../../core/volumes/claims.ts'
 import { buildLoadPod, buildLoadPolicy, chooseDatabase, ServiceSchema } from '../../core/volumes/load-pod.ts'
@@ -92,12 +86,14 @@ export const startLoadPod = async (
       'volume.workload',
       `no workload uses ${claimNameOf(claim)}, so there is no pod in which its dump could be loaded. Deploy its database, and run drover retry ${String(order.run)}`,
     )
-  const partial = { claim: partialClaimOf(params), volume }
-  const manifest = manifestFromTemplate({ ...template, labels: { [LOAD_LABEL]: volume }, annotations: {} })
-  const path = restoredFolderOf({ claim, volume, storage })
-  const annotations = { [RESTORE_ANNOTATION]: 'empty' }
-  await createVolume(host, { ...partial, node, path, reclaimPolicy: 'Delete', annotations }, manifest)
-  await createClaim(host, partial, manifest)
+  if (params.provisioned === undefined) {
+    const partial = { claim: partialClaimOf(params), volume }
+    const manifest = temporaryManifestOf(template, volume)
+    const path = restoredFolderOf({ claim, volume, storage })
+    const annotations = { [RESTORE_ANNOTATION]: 'empty' }
+    await createVolume(host, { ...partial, node, path, reclaimPolicy: 'Delete', annotations }, manifest)
+    await createClaim(host, partial, manifest)
+  }
   const services = await createClusterApi(host).list(
     `/api/v1/namespaces/${claim.namespace}/services`,
     ServiceSchema,

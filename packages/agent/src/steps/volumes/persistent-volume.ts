@@ -1,11 +1,12 @@
-// The PersistentVolume of a folder that a restore or a move has filled.
-import type { ClaimRef } from '@drover/protocol/volumes'
+// The PersistentVolume that a restore or a move has filled.
+import { DroverError } from '@drover/protocol'
+import { type ClaimRef, LOAD_LABEL } from '@drover/protocol/volumes'
 import * as z from 'zod'
 import { ConditionsSchema, MetadataSchema } from '../../core/kubernetes/workload.ts'
 import { type ClaimManifest, storageClassOf } from '../../core/volumes/claim-manifest.ts'
 import { HOSTNAME_LABEL, PROVISIONER, type Pv, PvSchema, VOLUMES_PATH } from '../../core/volumes/claims.ts'
 import type { HostReader, HostWriter } from '../../host/host.ts'
-import { readObject } from '../../host/read/kube-objects.ts'
+import { listObjects, readObject } from '../../host/read/kube-objects.ts'
 import { changeObject } from '../kubernetes/admin-api.ts'
 
 const NodeSchema = z.object({
@@ -18,6 +19,19 @@ export const readNode = (host: HostReader, name: string) =>
 
 export const readVolume = (host: HostReader, name: string): Promise<Pv | null> =>
   readObject(host, `${VOLUMES_PATH}/${name}`, PvSchema)
+
+/** Returns the real name of a restore's new volume, which a provisioner may have chosen. */
+export const newVolumeNameOf = async (
+  host: HostReader,
+  { volume, provisioned }: { readonly volume: string; readonly provisioned?: true | undefined },
+): Promise<string> => {
+  if (provisioned === undefined) return volume
+  const selector = encodeURIComponent(`${LOAD_LABEL}=${volume}`)
+  const [pv] = await listObjects(host, `${VOLUMES_PATH}?labelSelector=${selector}`, PvSchema)
+  if (pv === undefined)
+    throw new DroverError('volume.workload', 'the new volume was deleted: start a new restore')
+  return pv.metadata.name
+}
 
 export const patchVolume = (host: HostWriter, name: string, body: object): Promise<void> =>
   changeObject(host, { method: 'PATCH', path: `${VOLUMES_PATH}/${name}`, body })

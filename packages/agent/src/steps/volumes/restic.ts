@@ -70,6 +70,8 @@ export type Restore = {
   /** The arguments that select the snapshot. */
   readonly from: readonly string[]
   readonly into: AbsolutePath
+  /** A mounted volume that takes the place of the folder `volume`. */
+  readonly mount?: AbsolutePath
   readonly only?: readonly string[]
 }
 
@@ -77,7 +79,7 @@ export type Restore = {
 export const restoreSnapshot = (
   host: HostWriter,
   context: ResticContext,
-  { from, into, only }: Restore,
+  { from, into, mount, only }: Restore,
 ): Promise<void> =>
   runRestic(host, context, {
     args: [
@@ -92,7 +94,7 @@ export const restoreSnapshot = (
       '--exclude-xattr=security.selinux',
       ...(only ?? []).map((path) => `--include=${path}`),
     ],
-    folder: { path: into, isReadOnly: false },
+    folder: { path: into, isReadOnly: false, ...(mount && { overlays: [{ path: mount, to: 'volume' }] }) },
     isLowPriority: only !== undefined,
     to: readOutput(context),
   })

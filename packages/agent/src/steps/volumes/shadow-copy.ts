@@ -13,13 +13,14 @@ const FREE_SHARE_OF_DISK = 0.15
 const GUARD_GRACE_SECONDS = 2
 
 type Pause = NonNullable<StepParams<'volume.backup'>['pause']>
-export type VolumeFolder = { readonly storage: string; readonly path: AbsolutePath }
+/** Unlike the path of a mount, `id` stays the same when the pod is replaced. */
+export type VolumeFolder = { readonly storage: string; readonly path: AbsolutePath; readonly id: string }
 
 /** The copy is beside the volumes, because Drover's own folder may be on a smaller disk. */
-const stagingOf = async (host: HostReader, { storage, path }: VolumeFolder): Promise<AbsolutePath> =>
+const stagingOf = async (host: HostReader, { storage, id }: VolumeFolder): Promise<AbsolutePath> =>
   joinPath(
     (await host.files.realPath(absolutePath(storage))) ?? absolutePath(storage),
-    `.shadow-${textDigest(path)}`,
+    `.shadow-${textDigest(id)}`,
   )
 
 export const removeShadowCopy = async (host: HostWriter, volume: VolumeFolder): Promise<void> => {

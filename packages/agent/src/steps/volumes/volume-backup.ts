@@ -6,6 +6,8 @@ import { databaseOf } from '../../host/read/database-files.ts'
 import { resolveVolumeFolder } from '../../host/read/volume-folder.ts'
 import { DUMP_FILE, type ResticCommand, VOLUME_MOUNT } from '../../host/restic.ts'
 import type { StepContext, StepModule } from '../shared/step.ts'
+import { findPodMount } from '../../core/volumes/pod-mounts.ts'
+import { useMount } from './use-mount.ts'
 import { execArguments, findReadyPod, noReadyPod } from './claim-pods.ts'
 import { readOutput, runRestic } from './restic.ts'
 import { type PausedSource, preparePausedSource, removeShadowCopy, type VolumeFolder } from './shadow-copy.ts'
@@ -36,10 +38,26 @@ const excludeOptionsOf = (omit: Omissions | undefined): readonly string[] => [
   ...(omit?.caches === true ? ['--exclude-caches'] : []),
 ]
 
+type FileSource = Extract<StepContext<'volume.backup'>['params']['source'], { readonly storage: string }>
+
+const folderOf = async (
+  host: HostWriter,
+  { order }: StepContext<'volume.backup'>,
+  source: FileSource,
+): Promise<VolumeFolder> => {
+  const { storage } = source
+  if ('mount' in source) {
+    const path = await useMount(host, order, (points) => findPodMount(points, source.mount))
+    return { storage, path, id: source.mount.volume }
+  }
+  const path = await resolveVolumeFolder(host, source)
+  return { storage, path, id: path }
+}
+
 const sourceOf = async (host: HostWriter, context: StepContext<'volume.backup'>): Promise<Source> => {
   const { claim, source } = context.params
-  if ('path' in source) {
-    const volume = { storage: source.storage, path: await resolveVolumeFolder(host, source) }
+  if ('storage' in source) {
+    const volume = await folderOf(host, context, source)
     return {
       args: [...excludeOptionsOf(context.params.omit), VOLUME_MOUNT],
       ...(await readFolder(host, context, volume)),

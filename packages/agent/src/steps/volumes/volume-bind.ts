@@ -4,7 +4,7 @@ import { parseJsonAs } from '../../core/json.ts'
 import { ownerPodOf } from '../../core/kubernetes/ownership.ts'
 import { ClaimManifestSchema, manifestFromTemplate } from '../../core/volumes/claim-manifest.ts'
 import { VOLUMES_PATH } from '../../core/volumes/claims.ts'
-import type { HostWriter } from '../../host/host.ts'
+import type { HostReader, HostWriter } from '../../host/host.ts'
 import { changeObject } from '../kubernetes/admin-api.ts'
 import { blocked, type StepContext, type StepModule } from '../shared/step.ts'
 import {
@@ -17,12 +17,14 @@ import {
   reserveVolume,
   restoreBeside,
 } from './bind-claim.ts'
+import { newVolumeNameOf } from './persistent-volume.ts'
 import { confirmStop } from './stop-record.ts'
 
 type Context = StepContext<'volume.bind'>
 
-const bindingOf = (params: Context['params']): Binding => ({
+const bindingOf = async (host: HostReader, { params }: Context): Promise<Binding> => ({
   ...params,
+  volume: await newVolumeNameOf(host, params),
   path: restoredFolderOf(params),
   reclaimPolicy: params.claim.reclaimPolicy,
   restore: params.empty ? 'empty' : 'complete',
@@ -47,7 +49,7 @@ const requireUnused = async (host: HostWriter, { order, params }: Context): Prom
 export const volumeBindStep: StepModule<'volume.bind'> = {
   kind: 'volume.bind',
   check: async (host, context) => {
-    const { params } = context
+    const params = await bindingOf(host, context)
     const claim = claimNameOf(params.claim)
     const pvc = await readClaim(host, params.claim)
     if (!params.replaces && isOfOtherVolume(pvc, params))
@@ -65,7 +67,7 @@ export const volumeBindStep: StepModule<'volume.bind'> = {
   },
   apply: async (host, context) => {
     const { params } = context
-    const binding = bindingOf(params)
+    const binding = await bindingOf(host, context)
     const fallback =
       parseJsonAs(ClaimManifestSchema, params.manifest ?? '') ?? manifestFromTemplate(params.claim)
     const manifest = await reserveVolume(host, context, { ...binding, fallback })
@@ -73,9 +75,10 @@ export const volumeBindStep: StepModule<'volume.bind'> = {
     await bindClaim(host, context, { ...binding, manifest })
     return null
   },
-  verify: async (host, { params }) => {
-    if (await isBindingDone(host, params)) return {}
-    throw notBound(params)
+  verify: async (host, context) => {
+    const binding = await bindingOf(host, context)
+    if (await isBindingDone(host, binding)) return {}
+    throw notBound(binding)
   },
   undo: 'irreversible',
 }

@@ -11,7 +11,7 @@ import { DUMP_FILE } from '../../host/restic.ts'
 import type { StepContext, StepModule } from '../shared/step.ts'
 import { execArguments, findReadyPod, noReadyPod } from './claim-pods.ts'
 import { hasLoadObjects, readLoadPod, removeLoadPod, startLoadPod } from './load-pod.ts'
-import { patchVolume, readVolume } from './persistent-volume.ts'
+import { newVolumeNameOf, patchVolume, readVolume } from './persistent-volume.ts'
 import { runRestic } from './restic.ts'
 
 type Context = StepContext<'volume.load'>
@@ -28,10 +28,12 @@ const MAX_SHOWN_ERRORS = 3
 const AWAIT_LISTENER = `n=0; until grep -qs ' 0A ' /proc/net/tcp /proc/net/tcp6 || [ $((n += 1)) -gt 180 ]; do sleep 1; done`
 
 const readProgress = async (host: HostReader, { params }: Context): Promise<string | undefined> =>
-  (await readVolume(host, params.volume))?.metadata.annotations[RESTORE_ANNOTATION]
+  (await readVolume(host, await newVolumeNameOf(host, params)))?.metadata.annotations[RESTORE_ANNOTATION]
 
-const recordProgress = (host: HostWriter, { params }: Context, progress: string): Promise<void> =>
-  patchVolume(host, params.volume, { metadata: { annotations: { [RESTORE_ANNOTATION]: progress } } })
+const recordProgress = async (host: HostWriter, { params }: Context, progress: string): Promise<void> =>
+  patchVolume(host, await newVolumeNameOf(host, params), {
+    metadata: { annotations: { [RESTORE_ANNOTATION]: progress } },
+  })
 
 /** Returns the claim that has the new volume during the load. */
 const loadedClaimOf = ({ params }: Context): ClaimRef =>

@@ -1,5 +1,6 @@
 import { DroverError, type ErrorCode, textDigest } from '@drover/protocol'
 import { claimNameOf, moveTagOf, restoredFolderOf } from '@drover/protocol/volumes'
+import { findMarkedMount } from '../../core/volumes/pod-mounts.ts'
 import type { HostWriter } from '../../host/host.ts'
 import { type AbsolutePath, absolutePath, joinPath } from '../../host/path.ts'
 import { DUMP_FILE, VOLUME_MOUNT } from '../../host/restic.ts'
@@ -7,6 +8,7 @@ import { hasStaging, openStaging, removeStaging } from '../../host/staging-folde
 import type { StepContext, StepModule } from '../shared/step.ts'
 import { removeFilesToRewrite } from './move-staging.ts'
 import { restoreSnapshot, runRestic } from './restic.ts'
+import { useMount } from './use-mount.ts'
 
 type Context = StepContext<'volume.restore'>
 
@@ -28,6 +30,21 @@ const stagingOf = (context: Context): AbsolutePath => {
 const resultOf = (context: Context): AbsolutePath =>
   context.params.pass === 'first' ? stagingOf(context) : folderOf(context)
 
+/** restic checks the hash of all that it reads. */
+const verifyDump = async (host: HostWriter, context: Context): Promise<void> => {
+  const { snapshot, restic = '' } = context.params
+  if (snapshot === undefined) return
+  const command = { args: ['dump', snapshot, DUMP_FILE], isLowPriority: false }
+  await runRestic(host, { ...context, params: { restic } }, command)
+}
+
+/** restic doesn't flush what it restores. */
+const flush = async (host: HostWriter, folder: AbsolutePath): Promise<void> => {
+  const synced = await host.tools.change('sync', ['--file-system', folder])
+  if (synced.code !== 0)
+    throw new DroverError('step.tool', `the restored files can't be flushed: ${synced.stderr}`)
+}
+
 /** Fills `folder`, which is in `into`, with verified data. */
 const fill = async (
   host: HostWriter,
@@ -37,9 +54,7 @@ const fill = async (
   const { snapshot, pass, empty, restic = '' } = context.params
   const withRestic = { ...context, params: { restic } }
   if (empty) {
-    // restic checks the hash of all that it reads.
-    if (snapshot !== undefined)
-      await runRestic(host, withRestic, { args: ['dump', snapshot, DUMP_FILE], isLowPriority: false })
+    await verifyDump(host, context)
     return host.files.makeFolder(folder, 0o777)
   }
   const from = pass === undefined ? [snapshot ?? ''] : ['latest', '--tag', moveTagOf(context.params)]
@@ -67,11 +82,27 @@ const restore = async (host: HostWriter, context: Context): Promise<void> => {
   const into = (await host.files.realPath(staging)) ?? staging
   const folder = joinPath(into, VOLUME_MOUNT.slice(1))
   await fill(host, context, { into, folder })
-  // restic doesn't flush what it restores.
-  const synced = await host.tools.change('sync', ['--file-system', folder])
-  if (synced.code !== 0)
-    throw new DroverError('step.tool', `the restored files can't be flushed: ${synced.stderr}`)
+  await flush(host, folder)
   if (context.params.pass !== 'first') await host.files.rename(folder, folderOf(context))
+}
+
+/** The staging folder stays empty. It records that this restore has found the volume empty, and may continue. */
+const restoreIntoMount = async (host: HostWriter, context: Context): Promise<void> => {
+  const { storage, volume, snapshot = '', restic = '', empty } = context.params
+  const mount = await useMount(host, context.order, (points) => findMarkedMount(points, volume))
+  const staging = absolutePath(`${storage}/.restore-${volume}`)
+  const other = (await host.files.list(mount))?.find((name) => name !== 'lost+found')
+  if (other !== undefined && !(await hasStaging(host, staging)))
+    throw new DroverError(
+      'volume.workload',
+      `the volume isn't empty (it has ${JSON.stringify(other)}), and a restore overwrites nothing. Cancel this run, and restore into an empty claim with --into`,
+    )
+  if (empty) return verifyDump(host, context)
+  await openStaging(host, staging)
+  const into = (await host.files.realPath(staging)) ?? staging
+  await host.files.makeFolder(joinPath(into, VOLUME_MOUNT.slice(1)), 0o700)
+  await restoreSnapshot(host, { ...context, params: { restic } }, { from: [snapshot], into, mount })
+  await flush(host, mount)
 }
 
 /** After these failures, the files would keep the disk full, or might be wrong. */
@@ -88,6 +119,7 @@ export const volumeRestoreStep: StepModule<'volume.restore'> = {
       ? { is: 'satisfied', message: 'the folder is restored' }
       : { is: 'needed', message: "the folder isn't restored yet" },
   apply: async (host, context) => {
+    if (context.params.provisioned === true) return restoreIntoMount(host, context).then(() => null)
     try {
       if (!(await host.files.has(folderOf(context)))) await restore(host, context)
     } catch (error) {
@@ -98,7 +130,8 @@ export const volumeRestoreStep: StepModule<'volume.restore'> = {
     return null
   },
   verify: async (host, context) => {
-    if (await host.files.has(resultOf(context))) return {}
+    // restic has read a mounted volume back.
+    if (context.params.provisioned === true || (await host.files.has(resultOf(context)))) return {}
     throw new DroverError('volume.failed', `${resultOf(context)} has disappeared`)
   },
   undo: 'nothing-to-undo',

@@ -2,7 +2,7 @@ import { mkdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { ARCHIVE_SUFFIX, MANIFEST_SUFFIX } from '@drover/protocol/backups'
 import { formatSize } from '@drover/protocol/summary'
-import { refuseExistingFile, saveDownload } from '../../actions/download-snapshot.ts'
+import { refuseExistingFile, saveDownload } from '../../actions/save-download.ts'
 import { withFetchedBackup } from '../../actions/wait-for-fetch.ts'
 import { CliError, fileErrorText } from '../../cli-error.ts'
 import type { CliCommand } from '../../command.ts'
@@ -31,7 +31,7 @@ export const backupDownload: CliCommand = (command, io) => {
       await mkdir(to, { recursive: true }).catch(cannotWrite(to))
       for (const file of [archive, manifest]) await refuseExistingFile(file)
       await saveDownload(() => io.client().open('archive.download', { params }), archive, {
-        name,
+        what: `snapshot ${name}`,
         bytes,
         sha256,
       })

@@ -1,7 +1,7 @@
 import { Argument, InvalidArgumentError } from 'commander'
-import { RequestIdSchema, snapshotNameForRequest } from '@drover/protocol'
 import { pluralize, formatSize } from '@drover/protocol/summary'
 import { approvePlan, printPlan } from '../../actions/execute-plan.ts'
+import { requestSnapshot } from '../../actions/request-snapshot.ts'
 import { CliError, nullOnCliError } from '../../cli-error.ts'
 import type { CliCommand } from '../../command.ts'
 import type { Io } from '../../io.ts'
@@ -15,7 +15,6 @@ import { VERBOSE_OPTION } from '../../follow/follow-run.ts'
 import { WAIT_OPTION } from '../../input/shared-options.ts'
 
 const POLL_INTERVAL_MS = 500
-const SNAPSHOT_TIMEOUT_MS = 600_000
 /** How long to wait for a host to report a snapshot that it has just taken. */
 const LISTING_TIMEOUT_MS = 20_000
 
@@ -79,22 +78,7 @@ const listSnapshots = (io: Io, cluster: string, name: string | undefined): Promi
 const takeSnapshot = async (io: Io, cluster: string, name: string | undefined): Promise<void> => {
   if (name !== undefined)
     throw new CliError(2, `unexpected argument ${JSON.stringify(name)}: Drover names snapshots itself`)
-  const client = io.client()
-  const created = await client.call('snapshot.take', { params: { name: cluster } })
-  const began = io.now()
-  for (let state = created.state; state !== 'done'; await io.sleep(POLL_INTERVAL_MS)) {
-    const request = await client.call('request.read', { params: { id: created.id } })
-    if (request.state === 'refused' || request.state === 'withdrawn')
-      throw new CliError(1, `no snapshot was taken: ${request.message ?? ''}`, {
-        remedy: `See the cluster with drover status ${cluster}`,
-      })
-    if (io.now() - began > SNAPSHOT_TIMEOUT_MS)
-      throw new CliError(1, `no server of ${cluster} has taken the snapshot within 10 min`, {
-        remedy: `See the cluster with drover status ${cluster}`,
-      })
-    state = request.state
-  }
-  await printNewSnapshot(io, cluster, snapshotNameForRequest(RequestIdSchema.parse(created.id)))
+  await printNewSnapshot(io, cluster, await requestSnapshot(io, cluster))
 }
 
 /** Waits for the host to report the new snapshot and describes it. On timeout, gives only its name. */

@@ -1,33 +1,27 @@
 import { formatSize, pluralize } from '@drover/protocol/summary'
 import {
-  ClaimNameSchema,
   type Volume,
   type VolumeMove,
   type VolumeRestore,
   type VolumeSelection,
 } from '@drover/protocol/volumes'
-import { InvalidArgumentError } from 'commander'
 import { addApprovalOptions, type ApprovalOptions } from '../../actions/execute-plan.ts'
 import { deleteVolumeBackups, type DeletionOptions } from '../../actions/delete-volume-backups.ts'
 import { moveVolumes } from '../../actions/move-volumes.ts'
 import { restoreVolumes } from '../../actions/restore-volumes.ts'
 import { CliError } from '../../cli-error.ts'
 import type { CliCommand } from '../../command.ts'
-import { nameArgument, parseDurationMinutes } from '../../input/arguments.ts'
+import { claimArgument, nameArgument, parseDurationMinutes } from '../../input/arguments.ts'
 import type { Io } from '../../io.ts'
 import { LISTS } from '../../lists/index.ts'
 import { listCommand } from '../../lists/print-list.ts'
 import { printResult } from '../../output.ts'
 import { sanitizeLines } from '../../sanitize-text.ts'
 import { alwaysWaitsOption } from '../../input/shared-options.ts'
+import { downloadFiles, listFiles } from './volume-files.ts'
 
 const POLL_INTERVAL_MS = 1000
 
-const claimArgument = (text: string): string => {
-  const issue = ClaimNameSchema.safeParse(text).error?.issues[0]
-  if (issue !== undefined) throw new InvalidArgumentError(`It ${issue.message}.`)
-  return text
-}
 const claimsArgument = (text: string, before: readonly string[] = []): string[] => [
   ...before,
   claimArgument(text),
@@ -107,6 +101,7 @@ const restore: CliCommand = (command, io) => {
       "one claim's backup, from drover get volumes -o wide (default: the newest full one)",
     )
     .option('--as <name>', 'restore one claim under this name, beside the original')
+    .option('--into <claim>', "restore one claim's files into this empty CSI or NFS claim in its namespace")
     .option('--onto <host>', 'the host that gets the data (default: where it is or was)', nameArgument)
     .option('--empty', 'give the named claims, whose data is lost, empty volumes instead of a backup')
     .option('--partial <claim>', 'use the claim that a failed load of the dump has left, instead of a backup')
@@ -120,8 +115,8 @@ const restore: CliCommand = (command, io) => {
         })
     })
     .action((name: string, claims: readonly string[], options: RestoreOptions) => {
-      const { namespace, lost, backup: id, as, onto, partial, empty } = options
-      const given = Object.entries({ lost, backup: id, as, onto, partial, empty }).filter(
+      const { namespace, lost, backup: id, as, into, onto, partial, empty } = options
+      const given = Object.entries({ lost, backup: id, as, into, onto, partial, empty }).filter(
         ([, value]) => value !== undefined,
       )
       return restoreVolumes(io, name, {
@@ -231,6 +226,8 @@ export const volume: CliCommand = (group, io) => {
   for (const [name, define] of Object.entries({
     backup,
     restore,
+    files: listFiles,
+    download: downloadFiles,
     move,
     accept,
     'delete-backups': deleteBackups,

@@ -66,6 +66,12 @@ const kubeconfigDetailsOf = ({ routeOptions: { config }, body }: FastifyRequest,
   return ` to ${user} with the role ${role}${id === null ? '' : ` (${id})`}`.slice(0, MAX_FIELD_CHARS)
 }
 
+/** Returns the path that is read in a volume's backup. */
+const fileDetailsOf = ({ routeOptions: { config }, query }: FastifyRequest): string => {
+  const isRead = config.name === 'volume.files' || config.name === 'volume.download'
+  return isRead ? ` (${JSON.stringify(stringFieldOf(query, 'path') ?? '/').slice(0, MAX_FIELD_CHARS)})` : ''
+}
+
 const planIdOf = async ({ db }: Deps, { routeOptions, params }: FastifyRequest): Promise<string | null> => {
   const { id = '' } = params as { readonly id?: string }
   const subject = routeOptions.config.route?.about
@@ -85,7 +91,7 @@ const auditedActionOf = async (context: Deps, request: FastifyRequest): Promise<
     via: session === undefined ? 'api' : 'page',
     from: unmapIpv4(request.ip),
     what,
-    on: `${targetOf(request)}${muteDetailsOf(request)}${kubeconfigDetailsOf(request, who)}${labelDetailsOf(request).slice(0, MAX_FIELD_CHARS)}`,
+    on: `${targetOf(request)}${muteDetailsOf(request)}${fileDetailsOf(request)}${kubeconfigDetailsOf(request, who)}${labelDetailsOf(request).slice(0, MAX_FIELD_CHARS)}`,
     cluster: await targetClusterOf(context, request),
     plan,
     hash: plan === null ? null : await readPlanHash(context.db, plan),

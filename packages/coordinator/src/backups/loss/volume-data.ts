@@ -33,9 +33,10 @@ const dataOfClaim = (
 ): readonly VolumeData[] => {
   if (claim === undefined || claim.volume === null) return []
   const { local, restore } = claim.volume
-  if (local === null) return [{ name, machine: OTHER_STORAGE, history: [], claimUid: claim.uid }]
+  const claimUid = restore === null ? claim.uid : null
+  if (local === null) return [{ name, machine: OTHER_STORAGE, history, claimUid }]
   const machine = state === 'lost' || host === undefined ? null : machineOf(host.id)
-  return [{ name, machine, history, claimUid: restore === null ? claim.uid : null }]
+  return [{ name, machine, history, claimUid }]
 }
 
 /** Until a server has reported the claims, the backups and the hosts' folders show which volumes there are. */
@@ -45,6 +46,7 @@ const dataWithoutClaims = (
   machineOf: MachineOf,
 ): readonly VolumeData[] => {
   const backedUp = all.flatMap(({ name, history }) => {
+    if (history[0]?.isMounted === true) return [{ name, machine: OTHER_STORAGE, history, claimUid: null }]
     const host = members.find(({ id }) => id === history[0]?.host)
     return [{ name, machine: host === undefined ? null : machineOf(host.id), history, claimUid: null }]
   })

@@ -72,7 +72,8 @@ const claimsWithoutApi = (source: Source, cluster: ClusterRow, snapshotAt: Time)
   })
   const others = [...all.values()].flatMap((one) => {
     const { name, backup } = one
-    if (backup === undefined || bound.some((other) => other.name === name)) return []
+    if (backup === undefined || backup.isMounted === true || bound.some((other) => other.name === name))
+      return []
     const host = members.find(({ id }) => id === backup.host)?.id
     return bindings.length === 0 || backup.at > snapshotAt
       ? [{ ...one, host, volume: backup.volume, path: backup.path }]

@@ -1,4 +1,12 @@
-import { Capability, DroverError, errorMessageOf, type StepResult, STEPS, type Time } from '@drover/protocol'
+import {
+  Capability,
+  DroverError,
+  errorMessageOf,
+  type StepParams,
+  type StepResult,
+  STEPS,
+  type Time,
+} from '@drover/protocol'
 import type { InspectionParams } from '@drover/protocol/inspections'
 import { type Claim, claimNameOf, type ClaimRef, type PodCommand } from '@drover/protocol/volumes'
 import { countFailure } from '../../core/backups/backoff.ts'
@@ -7,12 +15,12 @@ import { scheduleStampFor } from '../../core/volumes/claim-schedule.ts'
 import { isAheadOfSchedule, stampFor } from '../../core/volumes/history.ts'
 import { type ClaimRule, claimRuleOf, parentFolderOf, storageFolderOf } from '../../core/volumes/policy.ts'
 import { DEFAULT_MAX_STOP_MINUTES } from '../../core/volumes/work-age.ts'
-import { claimScheduleOf, nextBackupTimeOf, type VolumeStatus } from './volume-status.ts'
+import { claimScheduleOf, hostWithFilesOf, nextBackupTimeOf, type VolumeStatus } from './volume-status.ts'
 import { type ActiveBackup, type VolumeBackup, volumesOf } from './volume-state.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import { readClaimManifest, readOtherFiles } from './inspect-claim.ts'
 import { createRepository, openRepository, repositoryOf, requestPrune } from './open-repository.ts'
-import { inspectClaims, requireServers } from './read-claims.ts'
+import { inspectClaims, oldAgentError, requireServers } from './read-claims.ts'
 import { addRecord, allBackupsIn } from './records.ts'
 import { deleteFiles, listFiles, type Repository } from './repository-files.ts'
 import { requireRoom } from './require-room.ts'
@@ -45,18 +53,19 @@ export const requireRepository = async (job: VolumeJob): Promise<Repository> => 
   return repository
 }
 
+const readClaim = async (
+  { context, cluster }: VolumeJob,
+  { namespace, name }: ClaimRef,
+): Promise<Claim | undefined> =>
+  (await inspectClaims(context, cluster, { after: '', only: { namespace, name } })).claims[0]
+
 /**
  * Throws if the claim was deleted or replaced during its backup, or if its stopped workload was started.
  * restic wouldn't notice a deletion, because it skips the files that vanish when the provisioner empties the
  * claim's folder.
  */
-const assertUnchanged = async (
-  { context, cluster }: VolumeJob,
-  before: Claim,
-  isStopped: boolean,
-): Promise<void> => {
-  const { namespace, name } = before.template
-  const [claim] = (await inspectClaims(context, cluster, { after: '', only: { namespace, name } })).claims
+const assertUnchanged = async (job: VolumeJob, before: Claim, isStopped: boolean): Promise<void> => {
+  const claim = await readClaim(job, before.template)
   if (claim?.uid !== before.uid || claim.volume?.name !== before.volume?.name)
     throw new DroverError('volume.workload', 'the claim was deleted or replaced during its backup')
   if (isStopped && claim.pods > 0)
@@ -86,6 +95,24 @@ export const folderOf = (
   return { storage: parentFolderOf(cluster.spec, path) ?? storageFolderOf(cluster.spec), path }
 }
 
+const filesOf = (job: VolumeJob, claim: Claim): StepParams<'volume.backup'>['source'] => {
+  const { name: volume = '', mount } = claim.volume ?? {}
+  return mount?.pod
+    ? { storage: storageFolderOf(job.cluster.spec), mount: { pod: mount.pod.uid, volume } }
+    : folderOf(job, claim)
+}
+
+/** The pod that had a mounted claim at the last reading may have been replaced since. */
+const locate = async (job: VolumeJob, known: Claim): Promise<Pick<ClaimOnHost, 'claim' | 'host'>> => {
+  const claim = known.volume?.mount === undefined ? known : await readClaim(job, known.template)
+  const host = hostWithFilesOf(job.context.state, job.cluster, claim)
+  if (claim === undefined || host === undefined)
+    throw new DroverError('volume.workload', 'no running pod on a host of the cluster has it mounted')
+  if (claim.volume?.mount !== undefined && host.capability < Capability.mountedVolumes)
+    throw oldAgentError(host, '0.35.0')
+  return { claim, host }
+}
+
 const describeSubject = ({ claim: { template, uid, volume }, host, isRequested }: ClaimOnHost) => ({
   isRequested,
   claim: template,
@@ -95,6 +122,7 @@ const describeSubject = ({ claim: { template, uid, volume }, host, isRequested }
   host: host.id,
   hostName: host.name,
   path: volume?.local?.path,
+  ...(volume?.mount && { isMounted: true as const }),
 })
 
 const stopWorkload = async (
@@ -111,7 +139,7 @@ const readFilesBesideDatabase = async (
   { host, claim }: ClaimOnHost,
   { mode, database }: Pick<VolumeBackup, 'mode' | 'database'>,
 ): Promise<VolumeBackup['otherFiles']> =>
-  mode === 'dump' || (mode === 'live' && database !== null)
+  claim.volume?.local && (mode === 'dump' || (mode === 'live' && database !== null))
     ? readOtherFiles(job.context, host, folderOf(job, claim))
     : undefined
 
@@ -145,9 +173,9 @@ const backUp = async (job: VolumeJob, subject: ClaimOnHost, active: ActiveBackup
   const restic = await requireRestic(job, runner)
   const repository = await requireRepository(job)
   const historyOf = () => repository.volumes.backups?.get(claimNameOf(template)) ?? []
-  const policy = claimPolicyOf(cluster.spec, template, historyOf()[0])
+  const policy = claimPolicyOf(cluster.spec, claim, historyOf()[0])
   const options = optionsFor(runner, policy)
-  const source = dump ?? folderOf(job, claim)
+  const source = dump ?? filesOf(job, claim)
   active.roomBytes = await requireRoom(job, repository, { name: active.claim, host, source, ...options })
   const manifest = await readClaimManifest(context, cluster, ref)
   const at = context.now()
@@ -202,22 +230,20 @@ const recordFailure = (
 }
 
 /** Backs up one claim, and records a failure in the state instead of throwing it. */
-export const backUpClaim = async (
-  job: VolumeJob,
-  { name, claim, host, dueAt }: VolumeStatus,
-): Promise<void> => {
+export const backUpClaim = async (job: VolumeJob, { name, claim, dueAt }: VolumeStatus): Promise<void> => {
   const { context, cluster, signal } = job
   const volumes = volumesOf(context.state, cluster)
-  if (claim === undefined || host === undefined) return void volumes.requested.delete(name)
+  const { id, name: host } = hostWithFilesOf(context.state, cluster, claim) ?? { name: 'its host' }
+  if (claim === undefined) return void volumes.requested.delete(name)
   const isStopped = claimRuleOf(cluster.spec, claim.template)?.mode === 'stop'
-  const active = { claim: name, reserved: isStopped ? host.id : undefined, order: null, roomBytes: 0 }
+  const active = { claim: name, reserved: isStopped ? id : undefined, order: null, roomBytes: 0 }
   volumes.active = active
   // A request that arrives during this backup wants a later one.
   volumes.requested.delete(name)
   const isRequested = isAheadOfSchedule(dueAt, context.now())
   try {
-    await watchJob(job, `its backup on ${host.name}`, (watched) =>
-      backUp(watched, { claim, host, isRequested }, active),
+    await watchJob(job, `its backup on ${host}`, async (watched) =>
+      backUp(watched, { ...(await locate(watched, claim)), isRequested }, active),
     )
     volumes.failures.delete(name)
   } catch (error) {

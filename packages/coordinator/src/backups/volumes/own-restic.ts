@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs'
 import { mkdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
+import type { Writable } from 'node:stream'
 import { DroverError } from '@drover/protocol'
 import type { Context } from '../../fleet/context.ts'
 import { repositoryPasswordOf } from '../../hosts/orders/secrets/repository-keys.ts'
@@ -14,6 +15,8 @@ type Command = {
   readonly args: readonly string[]
   /** Gets each line of the output. Without it, restic runs with `--quiet`. */
   readonly onLine?: (line: string) => void
+  /** Gets the output instead, and isn't ended. */
+  readonly output?: Writable
 }
 
 const MAX_STDERR_CHARS = 4000
@@ -32,7 +35,7 @@ const transferredBy = (pid: number | undefined): string => {
 export const runOwnRestic = async (
   { context, signal, progress }: Watched & { readonly context: ResticDeps & Pick<Context, 'keys'> },
   { uid, folder }: Pick<Repository, 'uid' | 'folder'>,
-  { args, onLine }: Command,
+  { args, onLine, output }: Command,
 ): Promise<void> => {
   const program = await findOwnRestic(context)
   const cwd = join(folder, 'tmp')
@@ -54,7 +57,8 @@ export const runOwnRestic = async (
     for (const stream of [child.stdout, child.stderr]) stream.destroy()
   })
   child.stderr.setEncoding('utf8').on('data', addError)
-  createInterface({ input: child.stdout }).on('line', (line) => onLine?.(line))
+  if (output === undefined) createInterface({ input: child.stdout }).on('line', (line) => onLine?.(line))
+  else child.stdout.pipe(output, { end: false })
   child.stdin.on('error', () => undefined).end(repositoryPasswordOf(context.keys.kek, uid))
   const ending = await new Promise<number | string | null>((resolve) =>
     child.on('close', (code, killedBy) => resolve(code ?? killedBy)),

@@ -45,7 +45,10 @@ export const inspectClaims = async (
   params: InspectionParams<'claims'>,
 ): Promise<InspectionReport<'claims'>> => {
   const servers = requireServers(context, cluster)
-  const { report, error } = await inspectAnyServer(context, servers, { topic: 'claims', params })
+  // If only some servers reported mounts, a claim's backups would come and go.
+  const mounts = servers.every(({ capability }) => capability >= Capability.mountedVolumes)
+  const asked = { ...params, ...(mounts && { mounts }) }
+  const { report, error } = await inspectAnyServer(context, servers, { topic: 'claims', params: asked })
   if (report === null) throw new DroverError('resource.conflict', error)
   return report
 }

@@ -25,6 +25,8 @@ export type VolumeBackup = BackupRecord & {
   readonly hostName: string
   /** The volume's folder. Records from before 0.17.0 lack it. */
   readonly path?: string | undefined
+  /** It is of a CSI or NFS volume, which `host` has only had mounted. */
+  readonly isMounted?: true
   /** The command that reads a dump. */
   readonly load: PodCommand | null
   readonly addedBytes: number

@@ -1,4 +1,4 @@
-import { type ClusterSpec, nextCronTime, parseCron, type Time, wallClockOf } from '@drover/protocol'
+import { type ClusterSpec, HOUR_MS, nextCronTime, parseCron, type Time, wallClockOf } from '@drover/protocol'
 import { formatSize } from '@drover/protocol/summary'
 import type { Claim, Volume } from '@drover/protocol/volumes'
 import { dueTimeOf } from '../../core/volumes/history.ts'
@@ -29,6 +29,8 @@ export type VolumeStatus = Pick<Volume, 'name' | 'state' | 'reason' | 'mode'> & 
   readonly loss: string | null
   /** When its next backup is due, or null if it gets none. */
   readonly dueAt: Time | null
+  /** Its backup is so late that it should alert. */
+  readonly isOverdue?: boolean
   /** Its daily budget, if that delays its next backup. */
   readonly exceededBudgetBytes?: number
 }
@@ -37,7 +39,7 @@ export type VolumeStatus = Pick<Volume, 'name' | 'state' | 'reason' | 'mode'> & 
  * How late a backup may be before it counts as overdue. This allows for a run that delays backups, and for
  * other claims that are backed up first.
  */
-export const OVERDUE_MS = 2 * 3_600_000
+const overdueMsOf = ({ schedule }: ClaimPolicy): number => (schedule === undefined ? 2 : 1) * HOUR_MS
 
 /** Returns the next time of a claim's own schedule, or of that of all volumes. */
 export const nextBackupTimeOf = (spec: ClusterSpec, after: Time, own?: string): Time | null => {
@@ -61,14 +63,27 @@ export const claimScheduleOf = (spec: ClusterSpec, policy: ClaimPolicy): ClaimSc
   },
 })
 
-export const hostOfClaim = (
+const hostOfNode = (
   state: FleetState,
   { resolved }: ClusterRow,
+  node: string | undefined,
+): HostRow | undefined =>
+  memberHostsOf(state, resolved.roles).find((host) => nodeNameOfHost(resolved, host) === node)
+
+/** Returns the member that has a claim's folder. */
+export const hostOfClaim = (
+  state: FleetState,
+  cluster: ClusterRow,
+  claim: Claim | undefined,
+): HostRow | undefined => hostOfNode(state, cluster, claim?.volume?.local?.node)
+
+/** Returns the member that has a claim's folder, or on which a pod has mounted it. */
+export const hostWithFilesOf = (
+  state: FleetState,
+  cluster: ClusterRow,
   claim: Claim | undefined,
 ): HostRow | undefined =>
-  memberHostsOf(state, resolved.roles).find(
-    (host) => nodeNameOfHost(resolved, host) === claim?.volume?.local?.node,
-  )
+  hostOfNode(state, cluster, (claim?.volume?.local ?? claim?.volume?.mount?.pod)?.node)
 
 type ClaimHistory = Pick<VolumeStatus, 'name' | 'host' | 'backups' | 'history' | 'lastFull'> & {
   readonly claim: Claim
@@ -103,6 +118,7 @@ const whyUnscheduled = ({ spec }: ClusterRow, subject: ClaimHistory, loss: strin
     return { state: 'lost', reason: loss }
   if (exclusion !== null) return { state: 'excluded', reason: exclusion }
   if (volume === null) return { state: 'pending', reason: 'it has no volume until a pod uses it' }
+  if (volume.mount?.pod === null) return { state: 'pending', reason: 'no running pod has it mounted' }
   return isDeleting ? { state: 'pending', reason: "it is being deleted, so it isn't backed up" } : null
 }
 
@@ -129,10 +145,10 @@ export const describeShrinking = ({
   return `${now}, and had ${formatSize(lastFull?.bytes ?? 0)} in backup ${lastFull?.snapshot.slice(0, 8) ?? ''}`
 }
 
-const verdictOf = ({ failures }: ClusterVolumes, subject: ClaimHistory, lateMs: number): Verdict => {
+const verdictOf = ({ failures }: ClusterVolumes, subject: ClaimHistory, isOverdue: boolean): Verdict => {
   const failure = failures.get(subject.name)
   if (failure !== undefined) return { state: 'failed', reason: failure.message }
-  if (lateMs > OVERDUE_MS) return { state: 'failed', reason: 'its scheduled backup is overdue' }
+  if (isOverdue) return { state: 'failed', reason: 'its scheduled backup is overdue' }
   if (subject.lastFull !== undefined) return { state: 'shrunk', reason: describeShrinking(subject) }
   return isSaved(subject)
     ? { state: 'saved', reason: null }
@@ -159,17 +175,19 @@ export const volumeStatusesOf = (
     const loss = lossOf(volumes, subject)
     const unscheduled = whyUnscheduled(cluster, subject, loss)
     if (unscheduled !== null) return { ...common, ...unscheduled, loss }
-    const policy = claimPolicyOf(cluster.spec, claim.template, history[0])
+    const policy = claimPolicyOf(cluster.spec, claim, history[0])
     const { mode } = policy
     const next = nextBackupOf(history, claimScheduleOf(cluster.spec, policy))
     const schedule = { mode, now, volume: claim.volume?.name ?? '', incomplete: volumes.incomplete }
     const dueAt = dueTimeOf(history, { ...schedule, nextTimeAfter: () => next.at })
+    const isOverdue = latenessOf(state, cluster, { dueAt: dueAt ?? now, now }) > overdueMsOf(policy)
     return {
       ...common,
       mode,
       dueAt,
+      isOverdue,
       ...(next.isOverBudget && { exceededBudgetBytes: policy.dailyBudgetBytes }),
-      ...verdictOf(volumes, subject, latenessOf(state, cluster, { dueAt: dueAt ?? now, now })),
+      ...verdictOf(volumes, subject, isOverdue),
     }
   }
   return [...new Set([...(volumes.claims?.keys() ?? []), ...(volumes.backups?.keys() ?? [])])]

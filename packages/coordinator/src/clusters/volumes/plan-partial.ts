@@ -1,8 +1,10 @@
 import { createMessage, DroverError } from '@drover/protocol'
-import { claimNameOf, type ClaimRef, partialClaimOf } from '@drover/protocol/volumes'
+import { type Claim, claimNameOf, type ClaimRef, LOAD_LABEL, partialClaimOf } from '@drover/protocol/volumes'
+import { volumeHostsOf } from '../../backups/volumes/claim-groups.ts'
 import { volumeStatusesOf } from '../../backups/volumes/volume-status.ts'
 import { finding } from '../../core/planner/finding.ts'
 import { nodeNameOfHost } from '../../fleet/state/host-name.ts'
+import type { HostRow } from '../../store/hosts.ts'
 import type { StoredPlan } from '../plans/create-plan.ts'
 import { readClaimUses } from './claim-uses.ts'
 import type { Restore } from './restore-findings.ts'
@@ -12,22 +14,29 @@ import type { Item } from '../../backups/recovery/volume-items.ts'
 
 type PartialRestore = Restore & { readonly partial: string }
 
-const assertOneClaim = ({ claims, as, backup, onto, lost, empty }: PartialRestore): void => {
-  if (claims?.length !== 1 || (as ?? backup ?? onto ?? lost ?? empty) !== undefined)
+const assertOneClaim = ({ claims, as, into, backup, onto, lost, empty }: PartialRestore): void => {
+  if (claims?.length !== 1 || (as ?? into ?? backup ?? onto ?? lost ?? empty) !== undefined)
     throw new DroverError(
       'request.invalid',
       'a partial volume can be given for one claim, and with no other option',
     )
 }
 
+/** Returns the restore's name for the volume, unless that is a folder without a host. */
+const plannedVolumeOf = ({ template, volume }: Claim, host: HostRow | undefined): string | undefined => {
+  if (!volume?.restore) return undefined
+  return volume.mount === undefined ? host && volume.name : template.labels[LOAD_LABEL]
+}
+
 /** Only an admin can give a PersistentVolume the name and the mark of a restore. */
 const requirePartial = ({ context, cluster, partial }: PartialRestore, claim: ClaimRef) => {
   const name = claimNameOf({ ...claim, name: partial })
-  const { claim: left, host } =
+  const { claim: left, host: home } =
     volumeStatusesOf(context.state, cluster, context.now()).find((one) => one.name === name) ?? {}
-  const volume = left?.volume?.restore ? left.volume.name : undefined
+  const volume = left && plannedVolumeOf(left, home)
+  const host = home ?? volumeHostsOf(context.state, cluster)[0]
   if (volume !== undefined && host !== undefined && partialClaimOf({ claim, volume }).name === partial)
-    return { volume, host }
+    return { volume, host, isMounted: left?.volume?.mount !== undefined }
   throw new DroverError(
     'resource.unknown',
     `no restore of ${claimNameOf(claim)} has left a claim called ${partial}: see drover get volumes ${cluster.name}`,
@@ -46,7 +55,7 @@ export const planPartialRestore = async (restore: PartialRestore, by: string): P
       `${String(restore.claims)} has no backup, so it has no partial volume`,
     )
   const template = chosen.claim?.template ?? backup.claim
-  const { volume, host } = requirePartial(restore, template)
+  const { volume, host, isMounted } = requirePartial(restore, template)
   const item: Item = {
     claim: template,
     volume,
@@ -55,6 +64,7 @@ export const planPartialRestore = async (restore: PartialRestore, by: string): P
     replaces: true,
     load: null,
     isPartial: true,
+    ...(isMounted && { mount: 'new' }),
     ...(backup.manifest && { manifest: backup.manifest.json }),
   }
   const uses = await readClaimUses(context, cluster, [item])

@@ -9,13 +9,14 @@ import { defaultBackupOf } from '../../core/volumes/shrinking.ts'
 import { finding } from '../../core/planner/finding.ts'
 import { isDeclaredOff } from '../../fleet/state/declared-off.ts'
 import { isHostOnline } from '../../fleet/state/queries.ts'
-import type { VolumeStatus } from '../../backups/volumes/volume-status.ts'
+import { hostWithFilesOf, type VolumeStatus } from '../../backups/volumes/volume-status.ts'
 import { volumesOf } from '../../backups/volumes/volume-state.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import type { StoredPlan } from '../plans/create-plan.ts'
 import { readClaimUses } from './claim-uses.ts'
 import { isRestoredAlready } from './earlier-restore.ts'
+import { isProvisioned, itemInto } from './mounted-claims.ts'
 import { planPartialRestore } from './plan-partial.ts'
 import { checkRestore, type Restore, type VolumeToRestore } from './restore-findings.ts'
 import { selectVolumes } from './select-volumes.ts'
@@ -41,8 +42,8 @@ const nothingChosenError = (
 
 /** A claim that still has its data is never emptied. */
 const chooseEmptyStarts = async (restore: Restore): Promise<readonly VolumeToRestore[]> => {
-  const { context, cluster, claims, backup, as, lost } = restore
-  if (claims === undefined || (backup ?? as ?? lost) !== undefined)
+  const { context, cluster, claims, backup, as, into, lost } = restore
+  if (claims === undefined || (backup ?? as ?? into ?? lost) !== undefined)
     throw new DroverError(
       'request.invalid',
       'an empty start needs the names of the claims, and takes no backup',
@@ -58,7 +59,7 @@ const chooseEmptyStarts = async (restore: Restore): Promise<readonly VolumeToRes
 
 const chooseBackups = async (restore: Restore): Promise<readonly VolumeToRestore[]> => {
   const { context, cluster, claims, lost, backup: id = '' } = restore
-  if ((restore.as ?? restore.backup) !== undefined && claims?.length !== 1)
+  if ((restore.as ?? restore.into ?? restore.backup) !== undefined && claims?.length !== 1)
     throw new DroverError('request.invalid', 'a new name or a backup can be given for one claim only')
   const selected = await selectVolumes(context, cluster, restore)
   const { incomplete, unfetched } = volumesOf(context.state, cluster)
@@ -82,9 +83,11 @@ const chooseBackups = async (restore: Restore): Promise<readonly VolumeToRestore
 /** Returns the member that has a volume, or a connected one that had it, unless that is declared off. */
 const homeOf = (
   { context: { state }, cluster }: Restore,
-  { host, backup }: VolumeToRestore,
+  { claim, host, backup }: VolumeToRestore,
 ): HostRow | undefined => {
-  const home = host ?? volumeHostsOf(state, cluster).find(({ id }) => id === backup?.host)
+  const connected = volumeHostsOf(state, cluster)
+  const mounting = connected.find(({ id }) => id === hostWithFilesOf(state, cluster, claim)?.id)
+  const home = host ?? mounting ?? connected.find(({ id }) => id === backup?.host)
   return isDeclaredOff(state, cluster, home) ? undefined : home
 }
 
@@ -93,7 +96,9 @@ const placeHomeless = (
   chosen: readonly VolumeToRestore[],
 ): Promise<readonly Placement[]> => {
   const { context, cluster, onto } = restore
-  const homeless = chosen.filter((one) => onto === undefined && homeOf(restore, one) === undefined)
+  const homeless = chosen.filter(
+    (one) => onto === undefined && !isProvisioned(restore, one) && homeOf(restore, one) === undefined,
+  )
   const hosts = volumeHostsOf(context.state, cluster)
   const volumes = homeless.map((one) => asLostVolume(cluster.spec, one))
   return placeVolumes(context, cluster, { volumes, hosts, nodes: hosts })
@@ -127,10 +132,16 @@ const chooseHost = (restore: Restore, chosen: VolumeToRestore, placements: reado
   )
 }
 
-const itemOf = ({ context, cluster, as }: Restore, chosen: VolumeToRestore, host: HostRow): Item => {
-  const template = templateOf(chosen)
+const itemOf = (restore: Restore, chosen: VolumeToRestore, host: HostRow): Item => {
+  const { context, cluster, as, into } = restore
+  const isMounted = isProvisioned(restore, chosen)
+  const template = isMounted && chosen.claim ? chosen.claim.template : templateOf(chosen)
   if (template === undefined) throw notFoundError(`${chosen.name} has no backup`, cluster)
-  const item = itemInPlace(cluster, { ...chosen, template }, host)
+  const item: Item = {
+    ...itemInPlace(cluster, { ...chosen, template }, host),
+    ...(isMounted && { mount: 'new' }),
+  }
+  if (into !== undefined) return itemInto({ ...restore, into }, item)
   if (as === undefined) return { ...item, ...(chosen.loss !== null && { isLost: true }) }
   const claim = { ...template, name: as, labels: {}, annotations: {} }
   if (volumesOf(context.state, cluster).claims?.has(claimNameOf(claim)) === true)

@@ -15,6 +15,7 @@ import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import { findBackupLimits } from '../../core/planner/restore/backup-limits.ts'
 import { checkHostTies } from './claim-uses.ts'
+import { checkProvisioning } from './mounted-claims.ts'
 import { findInPlaceEffects } from './volume-request.ts'
 import type { Item } from '../../backups/recovery/volume-items.ts'
 
@@ -96,22 +97,24 @@ const checkDump = async (
   ]
 }
 
-const isAtHome = ({ target, host, backup }: Placed): boolean => target.id === (host?.id ?? backup?.host)
+const isAtHome = ({ target, host, backup, item }: Placed): boolean =>
+  item.mount !== undefined || target.id === (host?.id ?? backup?.host)
 
 export const checkRestore = async (
   restore: Restore,
   placed: Placed,
   use: ClaimUse | undefined,
 ): Promise<readonly Finding[]> => {
-  const { context, cluster, as } = restore
+  const { context, cluster } = restore
   const { name, claim, backup, target, item } = placed
-  if (as !== undefined) return describeBackup(restore, placed)
+  const refusals = checkProvisioning(cluster.name, placed, use)
+  if (!item.replaces || refusals.length > 0) return [...describeBackup(restore, placed), ...refusals]
   const ties = isAtHome(placed) ? [] : await checkHostTies(context, use, target)
   return [
     ...describeBackup(restore, placed),
     ...(item.load === null ? [] : await checkDump(restore, placed, use)),
     ...findInPlaceEffects(cluster.name, placed, use),
-    ...(claim === undefined
+    ...(claim === undefined && item.mount === undefined
       ? findNamedVolume(name, backup?.manifest?.volumeNameManager ?? null, item.volume)
       : []),
     // The data is worth having back even if a pod then has to wait for its device.

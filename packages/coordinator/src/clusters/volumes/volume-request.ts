@@ -12,7 +12,8 @@ import { planWhenIdle, storeAndPlanRequest } from '../requests/plan-request.ts'
 import { type Item, volumeParamsFor } from '../../backups/recovery/volume-items.ts'
 
 const obstacleOf = ({ claim }: VolumeStatus, use: ClaimUse | undefined): string | null => {
-  if (claim?.volume?.local === null) return "it isn't a folder on one host now"
+  if (claim?.volume?.local === null && claim.volume.mount === undefined)
+    return 'it is neither a folder on one host now, nor a CSI or NFS volume with a file system'
   const pod = claim?.barePod ?? null
   return pod === null
     ? describeOwnerPod(use ?? { ownerPod: null })
@@ -21,20 +22,24 @@ const obstacleOf = ({ claim }: VolumeStatus, use: ClaimUse | undefined): string 
 
 const DELETE_PATCH = '{"spec":{"persistentVolumeReclaimPolicy":"Delete"}}'
 
+const placeOf = ({ host }: VolumeStatus, { mount }: Item): string | undefined =>
+  mount === undefined ? host?.name : 'its storage'
+
 /** Says what follows from giving a claim the volume of `item`. */
 export const findInPlaceEffects = (
   cluster: string,
   chosen: VolumeStatus & { readonly item: Item },
   use: ClaimUse | undefined,
 ): readonly Finding[] => {
-  const { name: claim, host, loss, item } = chosen
+  const { name: claim, loss, item } = chosen
+  const host = placeOf(chosen, item)
   const reason = obstacleOf(chosen, use)
   const volume = chosen.claim?.volume?.name
   if (reason !== null)
     return [finding('fatal', createMessage('finding.volume-not-restorable', { cluster, claim, reason }))]
   const named = findNamedVolume(claim, use?.volumeNameManager ?? null, item.volume)
   if (volume === undefined || host === undefined || loss !== null) return named
-  const args = { claim, volume, host: host.name, patch: DELETE_PATCH }
+  const args = { claim, volume, host, patch: DELETE_PATCH }
   return [...named, finding('note', createMessage('finding.volume-retained', args))]
 }
 

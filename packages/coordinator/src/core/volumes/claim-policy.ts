@@ -1,6 +1,6 @@
 // How and how often one claim is backed up.
 import { type ClusterSpec, HOUR_MS, type StepParams } from '@drover/protocol'
-import type { BackupMode, ClaimTemplate, Omissions } from '@drover/protocol/volumes'
+import type { BackupMode, Claim, Omissions } from '@drover/protocol/volumes'
 import type { BackupRecord } from './backup-record.ts'
 import { type ClaimRule, claimRuleOf, volumeSettingsOf } from './policy.ts'
 
@@ -44,15 +44,17 @@ const modeOf = (
 /** A claim's entry goes before the settings for databases. */
 export const claimPolicyOf = (
   spec: Pick<ClusterSpec, 'volumeBackups'>,
-  claim: ClaimTemplate,
+  { template, volume }: Pick<Claim, 'template' | 'volume'>,
   newest: BackupRecord | undefined,
 ): ClaimPolicy => {
   const { databases, excludeCaches } = volumeSettingsOf(spec) ?? {}
-  const rule = claimRuleOf(spec, claim) ?? {}
+  const rule = claimRuleOf(spec, template) ?? {}
   const merged = { ...databases, ...rule }
   const { schedule, dailyBudgetGb = DEFAULT_DAILY_BUDGET_GB } = countsAsDatabase(rule, newest) ? merged : rule
+  // Pausing the pods of one host doesn't stop a shared volume's other writers.
+  const canPause = volume?.mount?.isShared !== true || merged.mode !== 'pause'
   return {
-    ...modeOf(merged, rule.mode === undefined, newest),
+    ...modeOf(canPause ? merged : {}, rule.mode === undefined, newest),
     schedule,
     dailyBudgetBytes: dailyBudgetGb * 1e9,
     omit: rule.mode === 'dump' ? undefined : omissionsOf(rule.excludeFolders, excludeCaches),

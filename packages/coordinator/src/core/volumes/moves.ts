@@ -13,6 +13,7 @@ export const roomForMove = ({ diskBytes, freeBytes }: DiskSpace): number =>
 /** Returns why a claim can't move, or null. */
 export const moveObstacleOf = (spec: ClusterSpec, claim: Claim): string | null => {
   if (claim.volume === null) return 'it has no volume until a pod uses it'
+  if (claim.volume.mount !== undefined) return "it isn't a folder on one host"
   if (claim.isDeleting) return 'it is being deleted'
   if (claim.barePod !== null) return `its pod ${claim.barePod} has no controller, so delete that first`
   // A move copies the files, also of a claim that is backed up as a dump.

@@ -77,9 +77,32 @@ export const parentFolderOf = (spec: ClusterSpec, volumePath: string): string | 
   return parent ?? (approved.includes(path) ? path.slice(0, path.lastIndexOf('/')) || '/' : null)
 }
 
+/** Returns the field of `volumeBackups` that a CSI or NFS claim still needs, if any. */
+export const missingSettingOf = (spec: ClusterSpec, { template, volume }: Claim): 'csi' | 'shared' | null => {
+  if (volume?.mount === undefined) return null
+  const { csi = false, shared = [] } = volumeSettingsOf(spec) ?? {}
+  if (volume.mount.isShared) return shared.some(selects(template)) ? null : 'shared'
+  return csi ? null : 'csi'
+}
+
+const MISSING_SETTINGS = {
+  csi: "it is a CSI volume, and the spec doesn't have volumeBackups.csi: true",
+  shared: "it is an NFS or ReadWriteMany volume, and volumeBackups.shared doesn't select it",
+} as const
+
+const whyMountNotCovered = (spec: ClusterSpec, claim: Claim): string | null => {
+  const missing = missingSettingOf(spec, claim)
+  if (missing !== null) return MISSING_SETTINGS[missing]
+  return claimRuleOf(spec, claim.template)?.mode === 'stop'
+    ? 'the mode stop would unmount it: use pause or dump'
+    : null
+}
+
 /** Returns why a claim's volume can't be backed up with this spec, or null if it can or doesn't exist yet. */
-export const whyNotCovered = (spec: ClusterSpec, { template, volume }: Claim): string | null => {
+export const whyNotCovered = (spec: ClusterSpec, claim: Claim): string | null => {
+  const { template, volume } = claim
   if (volume === null) return null
+  if (volume.mount !== undefined) return whyMountNotCovered(spec, claim)
   if (volume.local === null)
     return `it isn't a local-path volume, or another folder on one host (class: ${template.storageClass || 'none'})`
   const { path } = volume.local

@@ -23,15 +23,10 @@ const scheduleOf = (kind: BackupKind, spec: BackupSpec): Json => {
   const settings = volumeSettingsOf(spec)
   if (settings === null) return null
   const { schedule, timeZone } = volumePolicyOf(spec)
-  const {
-    include = [],
-    exclude = [],
-    folders = [],
-    claims = [],
-    databases = null,
-    excludeCaches = false,
-  } = settings
-  return [schedule, timeZone, include, exclude, folders, claims, databases, excludeCaches] as Json
+  const { include = [], exclude = [], folders = [], claims = [], shared = [] } = settings
+  const { databases = null, excludeCaches, csi } = settings
+  const selection = [include, exclude, folders, shared, csi === true, excludeCaches === true]
+  return [schedule, timeZone, claims, databases, selection] as Json
 }
 
 /**

@@ -30,13 +30,17 @@ const describeDatabases = ({ spec }: ClusterRow, database: string, own: readonly
 
 const PAUSE_SETTING = "databases: { mode: pause, schedule: '*/15 * * * *' }"
 
-const offerPause = ({ spec }: ClusterRow, own: readonly VolumeStatus[]): Message => {
-  const change =
-    Object.keys(volumeSettingsOf(spec) ?? {}).length === 0
-      ? `set this in the spec: \`volumeBackups: { ${PAUSE_SETTING} }\``
-      : `add this to volumeBackups in the spec: \`${PAUSE_SETTING}\``
-  return createMessage('finding.volume-pause-off', { claims: claimNamesOf(own), change })
-}
+/** Says how to give `volumeBackups` another field. */
+export const describeSetting = (spec: ClusterRow['spec'], setting: string): string =>
+  Object.keys(volumeSettingsOf(spec) ?? {}).length === 0
+    ? `set this in the spec: \`volumeBackups: { ${setting} }\``
+    : `add this to volumeBackups in the spec: \`${setting}\``
+
+const offerPause = ({ spec }: ClusterRow, own: readonly VolumeStatus[]): Message =>
+  createMessage('finding.volume-pause-off', {
+    claims: claimNamesOf(own),
+    change: describeSetting(spec, PAUSE_SETTING),
+  })
 
 const otherFilesOf = ({ backups: [newest] }: VolumeStatus): string | null =>
   describeOtherFiles(newest?.otherFiles)
@@ -54,7 +58,9 @@ export const findDatabases = ({ cluster, all }: Input): readonly Finding[] => {
       mode !== null &&
       (claimRuleOf(cluster.spec, claim.template)?.mode ?? chosen) === undefined,
   )
-  const live = byDefault.filter(({ backups }) => liveDatabaseOf(backups[0]) !== null)
+  const live = byDefault.filter(
+    ({ claim, backups }) => claim?.volume?.mount?.isShared !== true && liveDatabaseOf(backups[0]) !== null,
+  )
   const notices = [...Map.groupBy(byDefault, ({ backups }) => liveDatabaseOf(backups[0]))].flatMap(
     ([database, own]) => {
       if (database === null) return []

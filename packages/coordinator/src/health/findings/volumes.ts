@@ -1,7 +1,7 @@
-import { createMessage, type Finding, type Time } from '@drover/protocol'
+import { createMessage, type Finding, type Message, type Time } from '@drover/protocol'
 import { formatDuration, formatNameList } from '@drover/protocol/summary'
 import { claimNameOf } from '@drover/protocol/volumes'
-import { exclusionOf, volumeSettingsOf } from '../../core/volumes/policy.ts'
+import { exclusionOf, missingSettingOf, volumeSettingsOf } from '../../core/volumes/policy.ts'
 import { readVolumeData } from '../../backups/loss/volume-data.ts'
 import { OTHER_STORAGE } from '../../core/loss/cost-of-loss.ts'
 import { finding } from '../../core/planner/finding.ts'
@@ -11,14 +11,13 @@ import {
   describeShrinking,
   earlierBackupOf,
   isSaved,
-  OVERDUE_MS,
   type VolumeStatus,
   volumeStatusesOf,
 } from '../../backups/volumes/volume-status.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { COPY_GRACE_MS } from './missing-copies.ts'
 import { findDeletedClaims, findExceededBudgets, findPeaks } from './volume-costs.ts'
-import { findDatabases, findFailedPauses, findOmittedFiles } from './volume-databases.ts'
+import { describeSetting, findDatabases, findFailedPauses, findOmittedFiles } from './volume-databases.ts'
 import {
   claimNamesOf,
   FAILURES_BEFORE_ALERT,
@@ -29,7 +28,6 @@ import {
 } from './volume-repository.ts'
 import { volumeStatesOf } from '../../backups/volumes/volume-state.ts'
 import { mayGoAhead } from '../../fleet/state/activity.ts'
-import { latenessOf } from '../../fleet/state/absences.ts'
 import { fetchStateOf } from '../../backups/volumes/volume-copies.ts'
 
 const RECREATED_NOTICE_MS = 7 * 86_400_000
@@ -44,11 +42,10 @@ const findUnprotected = (state: FleetState, cluster: ClusterRow, now: Time): rea
   return names.length === 0 ? [] : [finding('note', createMessage('finding.volumes-unprotected', args))]
 }
 
-const findFailures = ({ state: fleet, cluster, volumes, all, now }: Input): readonly Finding[] => {
+const findFailures = ({ cluster, volumes, all, now }: Input): readonly Finding[] => {
   const failed = volumes.isFetching ? [] : all.filter(({ state }) => state === 'failed')
-  const isUrgent = ({ name, dueAt }: VolumeStatus): boolean =>
-    needsAlert(volumes.failures.get(name)) ||
-    (latenessOf(fleet, cluster, { dueAt: dueAt ?? now, now }) > OVERDUE_MS && volumes.active?.claim !== name)
+  const isUrgent = ({ name, isOverdue = false }: VolumeStatus): boolean =>
+    needsAlert(volumes.failures.get(name)) || (isOverdue && volumes.active?.claim !== name)
   const first = failed.find(isUrgent) ?? failed[0]
   if (first === undefined) return []
   const [newest] = first.backups
@@ -117,6 +114,26 @@ const findLostData = (input: Input): readonly Finding[] => {
   ]
 }
 
+/** Gives the line for the spec, if that is all that these claims lack. */
+const describeUnsaved = (
+  { name: cluster, spec }: ClusterRow,
+  own: readonly VolumeStatus[],
+  reason: string,
+): Message => {
+  const claims = claimNamesOf(own)
+  const setting = own[0]?.claim && missingSettingOf(spec, own[0].claim)
+  if (!setting) return createMessage('finding.volumes-not-backed-up', { cluster, claims, reason })
+  const names = own
+    .slice(0, MAX_NAMED_CLAIMS)
+    .map(({ name }) => name)
+    .join(', ')
+  const change =
+    setting === 'shared' && volumeSettingsOf(spec)?.shared !== undefined
+      ? `add this to volumeBackups.shared in the spec: \`${names}\``
+      : describeSetting(spec, setting === 'csi' ? 'csi: true' : `shared: [${names}]`)
+  return createMessage('finding.volumes-on-other-storage', { cluster, claims, change })
+}
+
 /**
  * Reports every claim without a current backup, whatever the reason, unless the claim is excluded or has its
  * own alert.
@@ -131,10 +148,9 @@ const findClaimsWithoutBackup = ({ cluster, volumes, all }: Input): readonly Fin
       (state === 'lost' && backups.length === 0 && history.length > 0))
   const hasEnded = ({ claim, state, backups }: VolumeStatus): boolean =>
     claim !== undefined && state === 'not-covered' && isSaved({ claim, backups })
-  return [...Map.groupBy(all.filter(isUnsaved), ({ reason }) => reason ?? '')].map(([reason, own]) => {
-    const args = { cluster: cluster.name, claims: claimNamesOf(own), reason }
-    return finding(own.some(hasEnded) ? 'asks' : 'note', createMessage('finding.volumes-not-backed-up', args))
-  })
+  return [...Map.groupBy(all.filter(isUnsaved), ({ reason }) => reason ?? '')].map(([reason, own]) =>
+    finding(own.some(hasEnded) ? 'asks' : 'note', describeUnsaved(cluster, own, reason)),
+  )
 }
 
 const findShrunk = ({ cluster: { name: cluster }, all }: Input): readonly Finding[] =>

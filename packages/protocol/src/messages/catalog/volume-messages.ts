@@ -14,6 +14,11 @@ export const VOLUME_MESSAGES = {
   'step.volume.restore': 'restore backup {backup} into a new volume for {claim}, and verify it',
   'step.volume.restore.empty': 'verify the dump {backup}, and create an empty volume for {claim}',
   'step.volume.create': 'create an empty volume for {claim}',
+  'step.volume.mount': 'mount {claim} on {node}, in a temporary pod',
+  'step.volume.mount.new':
+    'get a new volume of the class {storageClass} for {claim}, and mount it on {node} in a temporary pod',
+  'step.volume.mount.irreversible': 'a later step removes the pod',
+  'step.volume.unmount': 'remove the temporary pod for {claim}',
   'step.volume.bind': 'create the claim {claim} for the new volume on {host}',
   'step.volume.bind.replace': 'bind {claim} to the new volume on {host}, and restart its pods',
   'step.volume.bind.irreversible': 'the claim stays on the new volume, and the old one is retained',
@@ -84,6 +89,11 @@ export const VOLUME_MESSAGES = {
     text: 'no backup has the current data of {claims} in {cluster}: {reason}',
     fix: 'a first backup begins by itself, or now with {remedy}. Change any other cause, or list the claim in volumeBackups.exclude; drover get volumes {cluster} shows each claim',
     remedy: createRemedy('volume backup', '{cluster}'),
+    condition: { type: 'BackupRecent', reason: 'VolumeBackupFailed' },
+  },
+  'finding.volumes-on-other-storage': {
+    text: 'no backup has the data of {claims} in {cluster}, which is on other storage than a folder of one host',
+    fix: 'to back it up, {change}. To hide this notice, list the claim in volumeBackups.exclude',
     condition: { type: 'BackupRecent', reason: 'VolumeBackupFailed' },
   },
   'finding.volume-backups-end': {
@@ -284,6 +294,10 @@ export const VOLUME_MESSAGES = {
   'finding.volume-not-restorable': {
     text: "{claim} in {cluster} can't be restored in place: {reason}",
     fix: 'change that, or restore it beside the original with drover volume restore {cluster} {claim} --as restored',
+  },
+  'finding.volume-needs-claim': {
+    text: "{claim} in {cluster} can't get a new volume, because {reason}",
+    fix: 'create an empty claim in its namespace, and restore into that: drover volume restore {cluster} {claim} --into restored',
   },
   'finding.volumes-not-in-snapshot': {
     text: 'a snapshot has no data of volumes, so those that still exist keep their current data. If others are still lost afterwards, restore them with: drover volume restore {cluster} --lost',

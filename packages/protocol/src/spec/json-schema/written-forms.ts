@@ -217,6 +217,8 @@ export const WRITTEN_FORMS: Readonly<Record<string, SchemaTransform>> = {
   volumeBackups: optionalFeature,
   'volumeBackups.include.*': claimSelector,
   'volumeBackups.exclude.*': claimSelector,
+  'volumeBackups.shared.*': claimSelector,
+  'volumeBackups.shared.*.labels': labels,
   'volumeBackups.include.*.labels': labels,
   'volumeBackups.exclude.*.labels': labels,
   'volumeBackups.claims.*.labels': labels,

@@ -147,6 +147,8 @@ const NORMALIZERS: Readonly<Record<string, Normalizer>> = {
   volumeBackups: normalizeOptionalFeature,
   'volumeBackups.include.*': normalizeClaimSelector,
   'volumeBackups.exclude.*': normalizeClaimSelector,
+  'volumeBackups.shared.*': normalizeClaimSelector,
+  'volumeBackups.shared.*.labels': normalizeLabels,
   'volumeBackups.include.*.labels': normalizeLabels,
   'volumeBackups.exclude.*.labels': normalizeLabels,
   'volumeBackups.claims.*.labels': normalizeLabels,

@@ -52,7 +52,7 @@ const SEND_MESSAGES = { first: 'step.volume.send.first', final: 'step.volume.sen
 export const volumeBackupStep = defineStep({
   kind: 'volume.backup',
   summary:
-    "Runs restic at low priority on a volume's folder, which is all that it can see, or on the output of a command in the claim's pod.",
+    "Runs restic at low priority on a volume's folder or mount, which is all that it can see, or on the output of a command in the claim's pod.",
   params: () =>
     z.strictObject({
       claim: claimRefSchema(),
@@ -60,6 +60,10 @@ export const volumeBackupStep = defineStep({
       source: z.union([
         z.strictObject({ storage: storageSchema(), path: z.string().max(4096) }),
         podCommandSchema(),
+        z.strictObject({
+          storage: storageSchema(),
+          mount: z.strictObject({ pod: z.string().max(64).describe('its UID'), volume: objectNameSchema() }),
+        }),
       ]),
       volume: movedVolumeSchema(),
       pass: movePassSchema().optional().describe('in a move, which reads every file again'),

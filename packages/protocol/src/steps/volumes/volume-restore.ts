@@ -27,6 +27,17 @@ import {
 // volume.
 
 const volumeSchema = () => objectNameSchema().describe('the name of the new PersistentVolume')
+const provisionedSchema = () =>
+  z.literal(true).optional().describe('the new volume is the one that `volume.mount` has got')
+const EXAMPLE_TEMPLATE = {
+  ...EXAMPLE_CLAIM,
+  labels: {},
+  annotations: {},
+  storageClass: 'local-path',
+  capacity: '1Gi',
+  accessModes: ['ReadWriteOnce'],
+  reclaimPolicy: 'Delete',
+}
 const EXAMPLE_BACKUP = {
   claim: EXAMPLE_CLAIM,
   volume: 'pvc-2',
@@ -37,7 +48,7 @@ const EXAMPLE_BACKUP = {
 export const volumeRestoreStep = defineStep({
   kind: 'volume.restore',
   summary:
-    'Restores a backup into a new folder beside the local-path volumes, and reads it back to verify it. Another attempt continues where one was interrupted.',
+    'Restores a backup into a new folder beside the local-path volumes, or into an empty mounted volume, and reads it back to verify it. Another attempt continues where one was interrupted.',
   params: () =>
     z.strictObject({
       claim: claimRefSchema(),
@@ -53,6 +64,7 @@ export const volumeRestoreStep = defineStep({
         .describe(
           'only verify the dump, and leave the folder empty for `volume.load`; without `snapshot` and `restic`, only create the folder',
         ),
+      provisioned: provisionedSchema(),
     }),
   result: () => z.strictObject({}),
   ...RESTIC_STEP,
@@ -69,10 +81,60 @@ export const volumeRestoreStep = defineStep({
       backup: snapshot.slice(0, 8),
     })
   },
-  touches: (params) => [{ what: 'file', name: restoredFolderOf(params), how: 'made' }],
+  touches: (params) =>
+    params.provisioned ? [] : [{ what: 'file', name: restoredFolderOf(params), how: 'made' }],
   effect: markDone('volume.restore'),
   undo: 'undoes',
   example: { ...EXAMPLE_BACKUP, storage: EXAMPLE_STORAGE, empty: false },
+})
+
+export const volumeMountStep = defineStep({
+  kind: 'volume.mount',
+  summary:
+    "Gets a volume from a claim's storage class, or takes an existing claim's, and starts a temporary pod that mounts it on one Node.",
+  params: () =>
+    z.strictObject({
+      claim: claimTemplateSchema(),
+      volume: volumeSchema(),
+      node: objectNameSchema(),
+      exists: z.boolean().describe('mount the claim itself, instead of a temporary one of its class'),
+    }),
+  result: () => z.strictObject({}),
+  class: () => 'prepare',
+  approvalIdentity: (params) => [params],
+  describe: ({ claim, node, exists }) =>
+    exists
+      ? createMessage('step.volume.mount', { claim: claimNameOf(claim), node })
+      : createMessage('step.volume.mount.new', {
+          claim: claimNameOf(claim),
+          node,
+          storageClass: claim.storageClass,
+        }),
+  touches: () => [],
+  effect: markDone('volume.mount'),
+  timeout: 600_000,
+  undo: { irreversible: createMessage('step.volume.mount.irreversible') },
+  example: {
+    claim: { ...EXAMPLE_TEMPLATE, storageClass: 'longhorn' },
+    volume: 'pvc-2',
+    node: 'two',
+    exists: false,
+  },
+})
+
+export const volumeUnmountStep = defineStep({
+  kind: 'volume.unmount',
+  summary: 'Deletes the temporary pod of `volume.mount`, and waits for it to end.',
+  params: () => z.strictObject({ claim: claimRefSchema(), volume: volumeSchema() }),
+  result: () => z.strictObject({}),
+  class: () => 'prepare',
+  approvalIdentity: (params) => [params],
+  describe: ({ claim }) => createMessage('step.volume.unmount', { claim: claimNameOf(claim) }),
+  touches: () => [],
+  effect: markDone('volume.unmount'),
+  timeout: 600_000,
+  undo: 'undoes',
+  example: { claim: EXAMPLE_CLAIM, volume: 'pvc-2' },
 })
 
 export const volumeBindStep = defineStep({
@@ -92,16 +154,17 @@ export const volumeBindStep = defineStep({
         .literal(true)
         .optional()
         .describe("fail if the claim's pods may have run since `workload.stop`"),
+      provisioned: provisionedSchema(),
     }),
   result: () => z.strictObject({}),
   class: ({ replaces }) => (replaces ? 'disrupt' : 'prepare'),
   approvalIdentity: (params) => [params],
-  describe: ({ claim, node, replaces, moves }) =>
+  describe: ({ claim, node, replaces, moves, provisioned }) =>
     createMessage(
       moves ? 'step.volume.bind.move' : replaces ? 'step.volume.bind.replace' : 'step.volume.bind',
       {
         claim: claimNameOf(claim),
-        host: node,
+        host: provisioned ? `the class ${claim.storageClass}` : node,
       },
     ),
   touches: () => [],
@@ -109,15 +172,7 @@ export const volumeBindStep = defineStep({
   timeout: 600_000,
   undo: { irreversible: createMessage('step.volume.bind.irreversible') },
   example: {
-    claim: {
-      ...EXAMPLE_CLAIM,
-      labels: {},
-      annotations: {},
-      storageClass: 'local-path',
-      capacity: '1Gi',
-      accessModes: ['ReadWriteOnce'],
-      reclaimPolicy: 'Delete',
-    },
+    claim: EXAMPLE_TEMPLATE,
     volume: 'pvc-2',
     storage: EXAMPLE_STORAGE,
     node: 'two',
@@ -141,6 +196,7 @@ export const volumeLoadStep = defineStep({
         .strictObject({ template: claimTemplateSchema(), storage: storageSchema(), node: objectNameSchema() })
         .optional()
         .describe("without it, the claim is bound already, and the dump is loaded in the claim's own pod"),
+      provisioned: provisionedSchema(),
     }),
   result: () => z.strictObject({}),
   ...RESTIC_STEP,

@@ -1,5 +1,8 @@
+import type { FastifyReply } from 'fastify'
 import type { ClusterName } from '@drover/protocol'
 import type { Volume } from '@drover/protocol/volumes'
+import { listBackupFiles, openBackupFile } from '../../../backups/volumes/backup-files.ts'
+import type { VolumeJob } from '../../../backups/volumes/run-step.ts'
 import { acceptClaimChange, deleteClaimBackups } from '../../../backups/volumes/edit-history.ts'
 import { readUnreadyWorkloads } from '../../../backups/volumes/inspect-claim.ts'
 import { readClaims } from '../../../backups/volumes/read-claims.ts'
@@ -20,12 +23,14 @@ import type { Context } from '../../../fleet/context.ts'
 import { copyLocationsOf, fetchStateOf } from '../../../backups/volumes/volume-copies.ts'
 import {
   earlierBackupOf,
+  hostWithFilesOf,
   type VolumeStatus,
   volumeStatusesOf,
 } from '../../../backups/volumes/volume-status.ts'
 import { volumesOf } from '../../../backups/volumes/volume-state.ts'
 import { FOREIGN_HOST } from '../../../health/foreign-hosts.ts'
 import type { ClusterRow } from '../../../store/clusters.ts'
+import { sendFile } from '../../responses/send-file.ts'
 import type { Handlers } from '../../types.ts'
 import { newPlanResponse, requireCluster } from '../helpers/lookups.ts'
 
@@ -72,7 +77,7 @@ const volumeView = (context: Context, cluster: ClusterRow, status: VolumeStatus)
   name: status.name,
   state: status.state,
   reason: noteOf(status),
-  host: status.host?.name ?? null,
+  host: hostWithFilesOf(context.state, cluster, status.claim)?.name ?? null,
   mode: status.mode,
   progress: progressOf(context, cluster, status),
   backups: status.backups.map((backup) => ({
@@ -93,6 +98,13 @@ const volumeView = (context: Context, cluster: ClusterRow, status: VolumeStatus)
     volumesOf(context.state, cluster).incomplete,
   )?.snapshot.slice(0, 8),
 })
+
+/** Its work ends when the client goes away. */
+const jobFor = (context: Context, name: ClusterName, reply: FastifyReply): VolumeJob => {
+  const abort = new AbortController()
+  reply.raw.once('close', () => abort.abort())
+  return { context, cluster: requireCluster(context, name), signal: abort.signal }
+}
 
 export const volumeHandlers: Handlers<'volume'> = {
   'volume.list': async (context, { params, query, principal }) => {
@@ -151,6 +163,15 @@ export const volumeHandlers: Handlers<'volume'> = {
     const cluster = requireCluster(context, params.name)
     return newPlanResponse(context, await planVolumeMove(context, cluster, { ...body, by: principal.name }))
   },
+
+  'volume.files': (context, { params: { name, namespace, claim }, query }, reply) =>
+    listBackupFiles(jobFor(context, name, reply), { ...query, claim: `${namespace}/${claim}` }),
+
+  'volume.download': async (context, { params: { name, namespace, claim }, query }, reply) =>
+    sendFile(
+      reply,
+      await openBackupFile(jobFor(context, name, reply), { ...query, claim: `${namespace}/${claim}` }),
+    ),
 
   'volume.accept': (context, { params: { name, namespace, claim }, principal }) =>
     acceptClaimChange(context, requireCluster(context, name), {

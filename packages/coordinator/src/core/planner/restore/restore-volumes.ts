@@ -34,7 +34,9 @@ export const isVolumeMove = ({ volumes }: VolumeRequest['params']): boolean =>
   volumes.some(({ from }) => from !== undefined)
 
 type Stage = {
-  readonly kind: `volume.${'backup' | 'restore' | 'bind' | 'load'}` | `workload.${'stop' | 'start'}`
+  readonly kind:
+    | `volume.${'backup' | 'mount' | 'restore' | 'unmount' | 'bind' | 'load'}`
+    | `workload.${'stop' | 'start'}`
   readonly pass?: MovePass
   readonly items: readonly Item[]
 }
@@ -45,9 +47,13 @@ const hasDump = ({ load }: Item): boolean => load !== null
 
 const restoreStagesOf = (items: readonly Item[], isolatesLoads: boolean): readonly Stage[] => {
   const load: Stage = { kind: 'volume.load', items: items.filter(hasDump) }
-  const bind: Stage = { kind: 'volume.bind', items }
+  const bind: Stage = { kind: 'volume.bind', items: items.filter(({ mount }) => mount !== 'existing') }
+  const unfilled = items.filter(({ isPartial }) => !isPartial)
+  const mounted = unfilled.filter(({ mount }) => mount !== undefined)
   return [
-    { kind: 'volume.restore', items: items.filter(({ isPartial }) => !isPartial) },
+    { kind: 'volume.mount', items: mounted },
+    { kind: 'volume.restore', items: unfilled },
+    { kind: 'volume.unmount', items: mounted },
     // A Drover agent before 0.32.0 loads a dump in the claim's own pod.
     ...(isolatesLoads ? [load, bind] : [bind, load]),
   ]
@@ -101,18 +107,23 @@ const optionsOfBind = ({ manifest, from }: Item) => ({
   ...(from && { moves: true }),
 })
 
+const optionsOfMount = ({ mount }: Item) => mount && { provisioned: true }
+
 const paramsFor = ({ params }: VolumeWork, item: Item, [{ kind, pass }, host]: readonly [Stage, Member]) => {
   const { volume, snapshot, node, replaces, load, from, storage = params.storage } = item
   const claim = { namespace: item.claim.namespace, name: item.claim.name }
   const data = { claim, volume, restic: params.restic[host.arch] ?? '', ...(pass ? { pass } : { snapshot }) }
   const empty = hasDump(item)
+  const provisioned = optionsOfMount(item)
   const isolated = params.isolatesLoads && { isolated: { template: item.claim, storage, node } }
   return {
     'volume.backup': { ...data, source: { storage: from?.storage, path: from?.path } },
     'volume.restore': startsEmpty(item)
       ? { claim, volume, storage, empty: true }
-      : { ...data, storage, empty },
-    'volume.load': { ...data, load, ...isolated },
+      : { ...data, storage, empty, ...provisioned },
+    'volume.mount': { claim: item.claim, volume, node, exists: item.mount === 'existing' },
+    'volume.unmount': { claim, volume },
+    'volume.load': { ...data, load, ...isolated, ...provisioned },
     'volume.bind': {
       claim: item.claim,
       volume,
@@ -121,6 +132,7 @@ const paramsFor = ({ params }: VolumeWork, item: Item, [{ kind, pass }, host]: r
       replaces,
       empty: empty && isolated === undefined,
       ...optionsOfBind(item),
+      ...provisioned,
     },
     'workload.stop': { claim, volume, from: from?.volume },
     'workload.start': { volume },
@@ -133,7 +145,7 @@ const dataHostOf = ({ kind }: Stage, { host, from }: Item): HostId | undefined =
   return kind === 'volume.restore' ? host : undefined
 }
 
-const SERVER_STEP = /^(?:volume\.(?:bind|load)|workload\.)/
+const SERVER_STEP = /^(?:volume\.(?:bind|load|mount|unmount)|workload\.)/
 
 const isServing = ({ own }: Member): boolean => own.k3s?.state === 'active'
 

@@ -1,0 +1,77 @@
+import { posix } from 'node:path'
+import { formatSize } from '@drover/protocol/summary'
+import type { BackupFile } from '@drover/protocol/volumes'
+import { refuseExistingFile, saveDownload } from '../../actions/save-download.ts'
+import type { CliCommand } from '../../command.ts'
+import { claimArgument, nameArgument } from '../../input/arguments.ts'
+import { printResult } from '../../output.ts'
+import { renderList, type ResourceListing } from '../../render/text/list-output.ts'
+import { formatUtcMinute } from '../../render/text/units.ts'
+import { sanitizeLine, sanitizeLines } from '../../sanitize-text.ts'
+
+type Options = { readonly backup?: string; readonly to?: string }
+type Arguments = readonly [cluster: string, claim: string, path: string | undefined, options: Options]
+
+const BACKUP_OPTION = [
+  '--backup <id>',
+  'from drover get volumes -o wide (default: the newest full one)',
+] as const
+
+const FILE_LISTING: ResourceListing<BackupFile> = {
+  name: ({ path }) => path,
+  none: 'The folder is empty.',
+  columns: [
+    ['TYPE', ({ type }) => type],
+    ['SIZE', ({ type, bytes }) => (type === 'file' ? formatSize(bytes) : '-')],
+    ['MODIFIED (UTC)', ({ modifiedAt }) => formatUtcMinute(modifiedAt)],
+    ['PATH', ({ path }) => sanitizeLine(path)],
+  ],
+}
+
+const requestFor = ([name, given, path = '', { backup }]: Arguments) => {
+  const [namespace = '', claim = ''] = given.split('/')
+  return { params: { name, namespace, claim }, query: { path, ...(backup !== undefined && { backup }) } }
+}
+
+/** `drover volume files CLUSTER CLAIM [PATH]` */
+export const listFiles: CliCommand = (command, io) => {
+  command
+    .description("list the files in a claim's backup")
+    .argument('<cluster>', 'name of the cluster', nameArgument)
+    .argument('<claim>', 'NAMESPACE/CLAIM', claimArgument)
+    .argument('[folder]', 'a folder inside the volume (default: its top folder)')
+    .option(...BACKUP_OPTION)
+    .addHelpText('after', '\nExample: drover volume files home shop/files invoices/2026')
+    .action(async (...args: Arguments) => {
+      const listing = await io.client().call('volume.files', requestFor(args))
+      const { backup, at, entry, files, hasMore } = listing
+      const table = renderList(entry.type === 'folder' ? files : [entry], FILE_LISTING, 'table')
+      const more = hasMore ? `Only the first ${String(files.length)} entries are listed. ` : ''
+      printResult(io, listing, `${table}\n${more}This is backup ${backup}, of ${formatUtcMinute(at)} UTC.\n`)
+    })
+}
+
+/** `drover volume download CLUSTER CLAIM PATH` */
+export const downloadFiles: CliCommand = (command, io) => {
+  command
+    .description("download a file from a claim's backup, or a folder as a tar archive")
+    .argument('<cluster>', 'name of the cluster', nameArgument)
+    .argument('<claim>', 'NAMESPACE/CLAIM', claimArgument)
+    .argument('<path>', 'a file or a folder inside the volume, or / for all of it')
+    .option(...BACKUP_OPTION)
+    .option('--to <file>', 'a file that does not exist yet (default: its own name, in this folder)')
+    .addHelpText('after', '\nExample: drover volume download home shop/files invoices/2026/17.pdf')
+    .action(async (...args: Arguments) => {
+      const { params, query } = requestFor(args)
+      const { backup, at, entry } = await io.client().call('volume.files', { params, query })
+      const name = posix.basename(entry.path) || params.claim
+      const { to = entry.type === 'folder' ? `${name}.tar` : name } = args[3]
+      await refuseExistingFile(to)
+      const size = entry.type === 'file' ? ` (${formatSize(entry.bytes)})` : ''
+      io.err(sanitizeLines([`Downloading ${name}${size} from backup ${backup} …`]))
+      const request = { params, query: { ...query, backup } }
+      await saveDownload(() => io.client().open('volume.download', request), to, { what: name })
+      const saved = `Saved ${to}, as it was at ${formatUtcMinute(at)} UTC.`
+      printResult(io, { file: to, backup, at, entry }, sanitizeLines([saved]))
+    })
+}
