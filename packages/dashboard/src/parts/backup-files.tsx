@@ -59,7 +59,7 @@ export const BackupFiles = ({ cluster, volume }: { readonly cluster: string; rea
           {refusal?.message ?? (value === null ? 'Reading the backup…' : note)}
         </span>
       </p>
-      <Table columns={COLUMNS} rows={rows} />
+      <Table key={folder} columns={COLUMNS} rows={rows} />
       {hasMore && <p class="soft">The folder has more entries.</p>}
     </Section>
   )
