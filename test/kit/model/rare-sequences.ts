@@ -21,6 +21,11 @@ export const RARE_SEQUENCES: Readonly<Record<string, readonly Step[]>> = {
     'approve home',
     'repair home 1',
   ],
+  'a restore that is cancelled before its agent has restarted is finished': [
+    'failing-steps edge 3',
+    'restore-snapshot edge 3',
+    'cancel edge 0',
+  ],
   'a cluster moves although a server went off at its new address': ['router home', 'off home 0'],
   'a cluster moves although a lost server has yet to leave': ['repair home 2', 'cancel home', 'lease home 1'],
   'a cluster moves although a server that is off has a newer k3s': [

@@ -43,7 +43,7 @@ import { findFailoverGaps, findMissingWorkloadFailover } from './workload-failov
 import { mayGoAhead } from '../../fleet/state/activity.ts'
 import { findReplacedHosts } from './replaced-hosts.ts'
 import { findHostsLeftOn } from './shutdown.ts'
-import { findInterruptedRequests } from './interrupted-requests.ts'
+import { findCancelledRestore, findInterruptedRequests } from './interrupted-requests.ts'
 
 type HealthInputs = Pick<ClusterResponse, 'schedules' | 'etcd'> & {
   readonly addons: NonNullable<ClusterResponse['addons']>
@@ -90,6 +90,7 @@ export const findClusterProblems = (
     ...findReplacedHosts(state, cluster),
     ...findSkippedHosts(state, cluster),
     ...findInterruptedRequests(state, cluster),
+    ...(isDown ? [] : findCancelledRestore(state, cluster)),
     ...findUnscheduledUpgrade(state, cluster),
     ...findRepeatedErrors(state, cluster),
     ...(moved.length > 0 ? [] : lost),

@@ -16,3 +16,13 @@ export const findInterruptedRequests = (state: FleetState, { name }: ClusterRow)
       ? finding('note', createMessage('finding.request-waits', args))
       : finding('asks', createMessage('finding.request-blocked', { ...args, why }))
   })
+
+/** Some hosts may still run pods from before the restore, and claims may have the snapshot's older volumes. */
+export const findCancelledRestore = (state: FleetState, { name }: ClusterRow): readonly Finding[] => {
+  const run = state.runs.get(name)
+  if (run?.kind !== 'restore' || run.state.kind !== 'cancelled') return []
+  const hasRestored = Object.entries(run.attempts).some(
+    ([key, { done }]) => key.startsWith('k3s.restore@') && done > 0,
+  )
+  return hasRestored ? [finding('asks', createMessage('finding.restore-cancelled', { run: run.id }))] : []
+}

@@ -52,6 +52,11 @@ export const RECOVERY_MESSAGES = {
     text: 'this interrupts the {kind} of run {run}, which continues afterwards',
     fix: 'nothing to do; to end it instead: drover cancel {run}',
   },
+  'finding.restore-cancelled': {
+    text: 'run {run} was cancelled after it had restored its snapshot, so pods and volumes may not match the restored objects',
+    fix: 'finish it with {remedy}',
+    remedy: createRemedy('retry', '{run}'),
+  },
   'finding.request-waits': {
     text: "the {kind} of run {run} was interrupted, and continues when the cluster's other work is done",
     fix: 'nothing to do; to end it instead: drover cancel {run}',
