@@ -173,18 +173,17 @@ describe.skipIf(skipOrFail() || skipWithoutPods())('claims on CSI and NFS storag
       )
       expect(refusal).toMatch(/the volume isn't empty/)
       expect(await one.must('cat /var/lib/rancher/nfs/restored/film')).toBe('newer\n')
-      await drover(`cancel ${/run-\w+/.exec(refusal)?.[0] ?? ''} --yes`)
+      await drover(`cancel ${/run-\w+/.exec(refusal)?.[0] ?? ''}`)
     },
   )
 
   test('a backup that hangs lets go of a volume whose pod has ended', LONG, async () => {
     const handle = await kubectl(`get pv ${await volumeOf('files')} -o jsonpath={.spec.csi.volumeHandle}`)
     const holders = async () => (await one.sh(`grep -l /csi/${handle} /proc/[0-9]*/mountinfo`)).stdout
-    await inFiles('head -c 200M /dev/urandom >large')
+    await inFiles('head -c 200000000 /dev/urandom >large')
     const backup = one.sh('drover volume backup home shop/files')
-    await one.must(
-      'until pkill -STOP -x restic --parent "$(pgrep -f run-step)"; do sleep 0.05; done 2>/dev/null',
-    )
+    await one.must(`until pid=$(grep -ls '/csi/${handle} /volume ' /proc/[0-9]*/mountinfo | cut -d / -f 3); [ -n "$pid" ]
+      do sleep 0.05; done; kill -STOP $pid`)
     await kubectl('scale deploy/files --replicas 0')
     await until('the release', async () => (await holders()) === '' || null, {
       limitMs: 20_000,
@@ -203,7 +202,7 @@ describe.skipIf(skipOrFail() || skipWithoutPods())('claims on CSI and NFS storag
     await one.must(`[ -e /dev/fuse ] || mknod /dev/fuse c 10 229
       systemd-run --unit hang sh -c 'exec 3<>/dev/fuse; mount -i -t fuse -o fd=3,rootmode=40000,user_id=0,group_id=0 hang ${mount}; exec sleep 1d'`)
     await awaitOutput(one, 'cat /proc/self/mountinfo', /fuse hang/)
-    const { stdout } = await one.sh('drover volume backup home shop/files shop/films')
+    const { stdout } = await one.sh('drover volume backup home shop/files shop/films', { timeoutMs: 400_000 })
     expect(stdout).toMatch(/shop\/files wasn't backed up: on one, its mount doesn't respond/)
     expect(await newest()).not.toBe(before)
     await one.must(`systemctl stop hang; umount -l ${mount}`)

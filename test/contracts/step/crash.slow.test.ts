@@ -13,6 +13,7 @@ const fresh = createPreparedHostFactory()
 const ONE_CHANGE = new Set([
   'snapshot.copy',
   'node.drain',
+  'volume.unmount',
   'node.label',
   'node.declare-off',
   'node.reinstate',

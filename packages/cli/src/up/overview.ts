@@ -62,7 +62,7 @@ const writesNewSpec = ({ target, options }: Overview): boolean =>
   (target.written ?? target.approved) === null && options.adopt !== true
 
 const BACKUP_LINE =
-  "back up the cluster and the data in its volumes every six hours, to the coordinator's disk"
+  "back up the cluster and the data in its volumes every six hours, and databases every 15 minutes, to the coordinator's disk"
 
 /** What `drover up` is going to do. The detailed plan can only be made once the hosts are enrolled. */
 export const renderOverview = (overview: Overview, columns: number): string => {

@@ -17,7 +17,9 @@ export const runTool = async (name: string, args: readonly string[], stdin?: str
   const file = toolPath(name)
   if (file === null) throw new DroverError('step.tool', `${name} isn't installed`)
   const keepBytes = name.endsWith('-save') ? IPTABLES_SAVE_MAX_BYTES : undefined
-  return runProgram({ file, args, stdin, timeoutMs: TIME_LIMITS_MS.program, keepBytes })
+  // `stat` probes a mount that may hang, while the host's other backups wait.
+  const timeoutMs = name === 'stat' ? 30_000 : TIME_LIMITS_MS.program
+  return runProgram({ file, args, stdin, timeoutMs, keepBytes })
 }
 
 const systemctl = async (args: readonly string[]): Promise<string> => {
