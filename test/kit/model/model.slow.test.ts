@@ -7,7 +7,7 @@ import { ModelSite } from './site.ts'
 const COUNT = Number(process.env['DROVER_MODEL_SEQUENCES'] ?? 500)
 
 /** These seeds still break a promise. CONTRIBUTING.md lists the causes. */
-const OPEN_SEEDS = [22, 56, 81, 86, 166, 278, 344, 360]
+const OPEN_SEEDS = [86, 166, 278]
 
 const SEEDS = Array.from({ length: COUNT }, (_, seed) => seed).filter((seed) => !isFleetSeed(seed))
 
