@@ -129,7 +129,7 @@ describe.skipIf(skipOrFail() || skipWithoutPods())('paused backups of databases 
 
   test('the pod runs again if the disk under the copy fills up during the pause', LONG, async () => {
     const [staging] = (await one.must(`ls -d ${STORAGE}/.shadow-*/volume/pg`)).split('/volume/pg')
-    await one.must(`mount -t tmpfs -o size=1g full ${staging}; rm /run/drover/shadow-copies/*`)
+    await one.must(`mount -t tmpfs -o size=1g full ${staging}; rm -f /run/drover/shadow-copies/*`)
     const backup = backUp('postgres')
     // The new file must be copied during the pause.
     await one.must(`${IS_FROZEN}\nuntil is_frozen; do :; done; signal_unit STOP 'drover-step-*'

@@ -141,8 +141,8 @@ const MAX_VOLUME_NAMES = 32
 
 const isNonEmpty = async (folder: string): Promise<boolean> => (await readdir(folder)).length > 0
 
-/** A restore or a move has left these, and nothing uses them. */
-const UNFINISHED_FOLDER = /^\.(?:restore-|move_|discarded-)/
+/** Drover's own folders for backups, restores and moves. No pod uses them. */
+const STAGING_FOLDER = /^\.(?:shadow-|restore-|move_|discarded-)/
 
 const claimOf = (folder: string): string => folder.replace(VOLUME_FOLDER_PATTERN, '$2/$3').slice(0, 200)
 
@@ -172,7 +172,7 @@ export const readLocalPathVolumes = async ({
     throw error
   })
   const folders = entries
-    .filter((entry) => entry.isDirectory() && !UNFINISHED_FOLDER.test(entry.name))
+    .filter((entry) => entry.isDirectory() && !STAGING_FOLDER.test(entry.name))
     .map(({ name }) => name)
   const filled = await Promise.all(folders.map((folder) => isNonEmpty(join(storage, folder))))
   const names = volumeNamesOf(folders.filter((_, at) => filled[at]))

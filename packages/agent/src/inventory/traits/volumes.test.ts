@@ -30,6 +30,12 @@ it('counts all local-path volumes but names only the first 32', async () => {
   expect([count, names.length]).toEqual([42, 32])
 })
 
+it("Drover's own folders beside the volumes aren't volumes", async () => {
+  const before = await readLocalPathVolumes(tools)
+  for (const name of ['.shadow-15cafc69', '.restore-pvc-2']) fill(name)
+  expect(await readLocalPathVolumes(tools)).toEqual(before)
+})
+
 it('two volumes of one claim are told apart by their PersistentVolumes', async () => {
   const restored = UID.replace('0b', '1c')
   for (const uid of [UID, restored]) fill(`pvc-${uid}_app_data`)
