@@ -23,9 +23,10 @@ const stagingOf = async (host: HostReader, { storage, id }: VolumeFolder): Promi
     `.shadow-${textDigest(id)}`,
   )
 
+/** A copy that can't be removed, as on a full disk, mustn't cost the backup. The next one tries again. */
 export const removeShadowCopy = async (host: HostWriter, volume: VolumeFolder): Promise<void> => {
   const staging = await stagingOf(host, volume)
-  if (await hasStaging(host, staging)) await removeStaging(host, staging)
+  if (await hasStaging(host, staging)) await removeStaging(host, staging).catch(() => undefined)
 }
 
 const sizeOf = async (host: HostReader, folder: AbsolutePath): Promise<number> => {
