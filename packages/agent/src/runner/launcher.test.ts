@@ -40,6 +40,7 @@ describe('createUnitLauncher', () => {
       '--',
       process.execPath,
       '--min-semi-space-size=8',
+      '--max-semi-space-size=8',
       '/children.cjs',
       'run-step',
       ID.order,

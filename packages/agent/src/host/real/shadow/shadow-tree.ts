@@ -43,8 +43,8 @@ type Pass = {
 
 const inodeOf = ({ dev, ino }: BigIntStats): string => `${String(dev)}:${String(ino)}`
 
-const signatureOf = (stats: BigIntStats): string =>
-  `${inodeOf(stats)} ${String(stats.size)} ${String(stats.ctimeNs)}`
+/** `join` makes one flat string. A template would keep all its parts in memory, for every file. */
+const signatureOf = (stats: BigIntStats): string => [inodeOf(stats), stats.size, stats.ctimeNs].join(' ')
 
 const isIntact = (target: Buffer, wanted: BigIntStats): boolean => {
   const present = statsOf(target)
