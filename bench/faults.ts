@@ -87,7 +87,7 @@ export const measureFaults = async (options: BenchOptions): Promise<readonly Ben
   return [
     { name: 'faults tried', value: `${String(diagnoses.length)} of ${String(chosen.length)}` },
     { name: 'called healthy', value: ofTried(diagnoses.filter((one) => one.isCalledHealthy)), limit: '0' },
-    { name: 'right cause within two minutes', value: ofTried(seconds), limit: '>= 90%' },
+    { name: 'right cause in time', value: ofTried(seconds), limit: '>= 90%' },
     { name: 'time to the right cause', value: seconds.length === 0 ? '-' : times },
     { name: 'healthy after the printed remedy', value: ofTried(outcomes.filter((one) => one.isRecovered)) },
   ].map((row) => ({ ...row, k3s }))

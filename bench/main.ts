@@ -24,6 +24,7 @@ import { measureSickness } from './sickness.ts'
 import { measureVolumeBackups } from './volumes.ts'
 import { measureWebPage } from './page.ts'
 import { measurePathProbes } from './paths.ts'
+import { measureApplications } from './application-health.ts'
 import { measurePauses } from './pauses.ts'
 import { measurePlanner } from './planner.ts'
 import { measureQuietCluster } from './quiet-cluster.ts'
@@ -63,6 +64,7 @@ const BENCHES = [
   { name: 'maintenance', takes: '25 min', measure: measureMaintenance },
   { name: 'page', takes: '6 min', measure: measureWebPage },
   { name: 'paths', takes: '1 min', measure: measurePathProbes },
+  { name: 'application-health', takes: '18 min', measure: measureApplications },
   { name: 'pauses', takes: '40 min', measure: measurePauses },
   { name: 'planner', takes: 'seconds', measure: measurePlanner },
   { name: 'quiet', takes: '1 hour', measure: measureQuietCluster },

@@ -11,6 +11,7 @@ agents:
   select: { role: worker }
 workloadFailover: true # DNS, ingress and applications outlive a dead host
 volumeBackups: true # backs up the data in local-path volumes
+applicationHealth: true # alerts you to a broken workload, volume or certificate
 reserveMemory: true # pods can't take the memory that their host needs
 shutdownGraceSeconds: 60 # a poweroff or reboot waits for pods to stop
 network:

@@ -59,6 +59,7 @@ describe.each(globRepoFiles('deploy/examples/*.yaml'))('example spec %s', (path)
     expect(parsed.spec).toMatchObject({
       workloadFailover: true,
       volumeBackups: {},
+      applicationHealth: {},
       reserveMemory: true,
       shutdownGraceSeconds: 60,
       network: { followAddresses: true },

@@ -50,6 +50,9 @@ export const FORGED_FACTS: {
   rebootPending: () => ({ reasons: ['a lie'] }),
   osUpdates: () => ({ isUnsupported: true }),
   failoverGaps: () => ({ unwatched: ['invented'], singleReplica: ['traefik'] }),
+  applications: () => [
+    { kind: 'Deployment', namespace: 'a', name: 'lie', reason: 'OOMKilled', since: 1, isLasting: true },
+  ],
   fallbackLink: () => true,
   etcdStopped: () => 2,
   etcdFull: () => ({ sizeMb: 1, quotaMb: 1 }),

@@ -46,6 +46,8 @@ export type ScriptedHost = {
   bootId?: string
   /** Replaces the results of health checks, which otherwise pass while k3s is active. */
   health?: ReportedFacts['health']
+  /** What it reports as wrong with the cluster's applications. */
+  applications?: ReportedFacts['applications']
   /** The member list that its etcd member reports. */
   etcdMembers?: NonNullable<ReportedFacts['etcd']>['members']
   /** The sizes that its etcd member reports. */

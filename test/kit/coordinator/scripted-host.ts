@@ -263,6 +263,7 @@ export const factsMessageOf = (host: ScriptedHost): ToCoordinatorBody<'facts'> =
     schedule: schedule === null ? null : { text: schedule, fired: {} },
     etcd: etcdOf(etcd, host),
     osUpdates: scriptedOsUpdatesOf(host),
+    applications: host.applications,
     health: scriptedHealthOf(
       k3s,
       own.health === null ? host.health : { k3s: { status: 'failed', reason: own.health } },

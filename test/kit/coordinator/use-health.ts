@@ -1,4 +1,5 @@
 import { type Condition, type HealthResult, ROUTES } from '@drover/protocol'
+import type { ApplicationProblem } from '@drover/protocol/health'
 import { buildSummaries, type Summary, utcTimeFormatter } from '@drover/protocol/summary'
 import { needsAlert } from '../../../packages/coordinator/src/core/notify/alerts.ts'
 import { callApi } from './call-api.ts'
@@ -12,6 +13,13 @@ export const failing = (reason: string, subject?: string): HealthResult => ({
   reason,
   ...(subject === undefined ? {} : { subject }),
 })
+
+/** Builds a server's report of a Deployment, such as `shop/web`, that keeps crashing. */
+export const crashing = (path: string, more: Partial<ApplicationProblem> = {}): ApplicationProblem => {
+  const [namespace = '', name = ''] = path.split('/')
+  const cause = { reason: 'CrashLoopBackOff', evidence: 'it exits with code 1' } as const
+  return { kind: 'Deployment', namespace, name, since: 1, isLasting: true, ...cause, ...more }
+}
 
 /** Shortcuts for reading the health of cluster `home` through the API. */
 export const useHealth = (fixture: SiteFixture) => {

@@ -93,6 +93,17 @@ const FLEET_PHASES: Phases = [
   ['open', 'open-all', 'open-all'],
 ]
 
+/** A revision passes its rollout and breaks its boxes at their next boot. Then more boxes turn up. */
+const LATE_FAULT_PHASES: Phases = [
+  ['close', 'close', 'close-others', 'break-workload'],
+  ['late-revision', 'late-revision', 'good-revision'],
+  ['afternoon'],
+  ['reboot-open', 'reboot-open', 'break-workload'],
+  ['close', 'restart', 'same-revision', 'night'],
+  ['open-all', 'open-all', 'admit'],
+  ['afternoon', 'next-wave'],
+]
+
 export const SHOPS = ['shop-1', 'shop-2', 'shop-3', 'shop-4', 'shop-5', 'shop-6'] as const
 
 const OF_CLUSTERS = {
@@ -102,7 +113,7 @@ const OF_CLUSTERS = {
 }
 const OF_FLEET = {
   clusters: SHOPS,
-  rounds: [FLEET_PHASES],
+  rounds: [FLEET_PHASES, FLEET_PHASES, LATE_FAULT_PHASES],
   events: Object.keys(FLEET_EVENTS) as readonly EventName[],
 }
 

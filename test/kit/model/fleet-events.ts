@@ -3,7 +3,15 @@ import { restartCoordinatorWith } from '../coordinator/restore-backup.ts'
 import { LIFE_EVENTS } from './life-events.ts'
 import { boot } from './machine.ts'
 import type { Layout, ModelSite } from './site.ts'
-import { FIRST_BAD_CHANGE, FIRST_CHANGE, FIRST_VERSION, HOUR, MINUTE, SNAPSHOTS } from './specs.ts'
+import {
+  FIRST_BAD_CHANGE,
+  FIRST_CHANGE,
+  FIRST_LATE_CHANGE,
+  FIRST_VERSION,
+  HOUR,
+  MINUTE,
+  SNAPSHOTS,
+} from './specs.ts'
 import { type Action, all, type FleetChange, type Turn } from './turn.ts'
 
 const ADDON_STAGES = [
@@ -20,6 +28,7 @@ select: { role: shop }
 cluster: \${label:site}
 k3s: { version: ${FIRST_VERSION} }
 offlineAlertAfter: 16h
+applicationHealth: true
 snapshots: { schedule: '${SNAPSHOTS.cron}', keep: ${String(SNAPSHOTS.keep)} }
 options: { kubelet-arg: [max-pods=${String(change)}] }
 ${ADDON_STAGES[addonStage] ?? ''}
@@ -51,12 +60,14 @@ const approveRevision = async (site: ModelSite, revision: Revision): Promise<str
   return code === 0 ? (/ro-\w{16}/.exec(out)?.[0] ?? null) : null
 }
 
+const FIRST_CHANGE_OF = { good: 0, 'hand-over': 0, late: FIRST_LATE_CHANGE, bad: FIRST_BAD_CHANGE }
+
 export const changeTemplate = async (
   { site, memory }: Scope,
-  kind: 'good' | 'bad' | 'hand-over',
+  kind: keyof typeof FIRST_CHANGE_OF,
 ): Promise<void> => {
   const revision = {
-    change: (memory.counter += 1) + (kind === 'bad' ? FIRST_BAD_CHANGE : 0),
+    change: (memory.counter += 1) + FIRST_CHANGE_OF[kind],
     addonStage: (memory.fleetChanges.at(-1)?.addonStage ?? 0) + (kind === 'hand-over' ? 1 : 0),
   }
   const rollout = await approveRevision(site, revision)
@@ -111,6 +122,13 @@ const closeOthers: Action = async ({ site, cluster }) => {
   for (const machine of site.world.machines) if (machine.site !== cluster) machine.power = 'off'
 }
 
+const rebootOpen: Action = async ({ site }) => {
+  const open = site.world.machines.filter(({ power }) => power === 'on')
+  for (const machine of open) machine.power = 'off'
+  await site.tick()
+  for (const machine of open) boot(machine, site.now)
+}
+
 const admitNext: Action = async ({ site }) => {
   const next = site.world.machines.find(
     ({ id, site: shop }) =>
@@ -122,6 +140,13 @@ const admitNext: Action = async ({ site }) => {
 export const FLEET_EVENTS = {
   'good-revision': all((turn) => changeTemplate(turn, 'good'), someTicks),
   'bad-revision': all((turn) => changeTemplate(turn, 'bad'), someTicks),
+  'late-revision': all((turn) => changeTemplate(turn, 'late'), someTicks),
+  'break-workload': all(
+    async ({ site, cluster }) =>
+      Object.assign(site.siteOf(cluster).machines[0] ?? {}, { hasBrokenWorkload: true }),
+    someTicks,
+  ),
+  'reboot-open': all(rebootOpen, ({ site }) => site.pass(20 * MINUTE)),
   'hand-over': all((turn) => changeTemplate(turn, 'hand-over'), someTicks),
   'same-revision': all(applyAgain, someTicks),
   'cancel-revision': cancelChange,

@@ -81,6 +81,17 @@ describe("a template's fleet", { timeout: 600_000 }, () => {
         'same-revision shop-3 5',
       ],
     ],
+    [
+      'a revision that breaks boxes at their next boot reaches no box that turns up later',
+      [
+        'close shop-3',
+        'late-revision shop-1',
+        'afternoon shop-1',
+        'reboot-open shop-1',
+        'open-all shop-1',
+        'admit shop-1',
+      ],
+    ],
   ])('%s', async (_, steps) => {
     expect(await runSequence(template, steps)).toBeNull()
   })

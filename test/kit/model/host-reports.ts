@@ -13,7 +13,8 @@ import {
   works,
 } from './k3s-cluster.ts'
 import { isK3sUnitRunning, type Machine } from './machine.ts'
-import { FIRST_BAD_CHANGE } from './specs.ts'
+import { crashing } from '../coordinator/use-health.ts'
+import { FIRST_BAD_CHANGE, FIRST_LATE_CHANGE } from './specs.ts'
 import { inspectVolume } from './volume.ts'
 
 const failedChecksOf = (site: K3sSite, machine: Machine): ReportedFacts['health'] => {
@@ -27,6 +28,14 @@ const failedChecksOf = (site: K3sSite, machine: Machine): ReportedFacts['health'
     ? { k3s: { status: 'failed', reason: 'MemberRemoved' } }
     : { k3s: { status: 'unknown', reason: 'WaitingForPeers' } }
 }
+
+export const hasBrokenLate = ({ startedChange, boots, changedInBoot }: Machine): boolean =>
+  startedChange >= FIRST_LATE_CHANGE && startedChange < FIRST_BAD_CHANGE && boots > changedInBoot
+
+const applicationsOf = (machine: Machine): ReportedFacts['applications'] => [
+  ...(machine.hasBrokenWorkload ? [crashing('office/mail')] : []),
+  ...(hasBrokenLate(machine) ? [crashing('shop/till')] : []),
+]
 
 const memberIdOf = (ip: string): string => ip.replaceAll('.', '')
 
@@ -56,7 +65,13 @@ export const siteSignatureOf = (site: K3sSite): string =>
   JSON.stringify([
     site.k3s.nodes,
     [...site.k3s.members],
-    site.machines.map((machine) => [works(site, machine), machine.hasComeUp, machine.ip, machine.startedIp]),
+    site.machines.map((machine) => [
+      works(site, machine),
+      machine.hasComeUp,
+      machine.ip,
+      machine.startedIp,
+      machine.hasBrokenWorkload,
+    ]),
   ])
 
 export const factsOf = (site: K3sSite, machine: Machine): ToCoordinatorBody<'facts'> => {
@@ -68,6 +83,7 @@ export const factsOf = (site: K3sSite, machine: Machine): ToCoordinatorBody<'fac
     // The simulated health checks never describe the time before a start.
     facts: { ...facts, k3s, drift: { ...facts.drift, start: 'old' } },
     health: failedChecksOf(site, machine),
+    applications: works(site, machine) ? applicationsOf(machine) : undefined,
     stamp: (snapshot) => ({ ...snapshot, objects: 100, ...snapshots.get(snapshot.name) }),
   })
   const isServing = isServer(machine) && works(site, machine)
@@ -93,6 +109,15 @@ export const inventoryOf = ({ k3s }: K3sSite, machine: Machine): Inventory => {
   }
 }
 
+/** These need no API. */
+const HOST_REPORTS: Readonly<Record<string, Json>> = {
+  'last-boot': { wasClean: false, endedAt: 0, distress: [] },
+  'volume-folders': { missing: [] },
+  'volume-size': { bytes: 100 },
+}
+
+const NONE = { count: 0, names: [] }
+
 /** The cluster runs no workloads, so most inspections find nothing. */
 const EMPTY_REPORTS: Readonly<Record<string, Json>> = {
   'deprecated-requests': { requests: [] },
@@ -101,6 +126,7 @@ const EMPTY_REPORTS: Readonly<Record<string, Json>> = {
   'running-jobs': { items: [], omitted: 0 },
   'node-workloads': { workloads: [], volumes: [], containers: [] },
   'late-workloads': { workloads: [], volumes: [] },
+  'longhorn-risks': { total: 0, faulted: NONE, newer: NONE, rebuilt: NONE },
   'restored-workloads': { late: [], stranded: [] },
 }
 
@@ -110,8 +136,7 @@ export const inspect = (
   [topic, params]: readonly [string, Json],
 ): Json | Error => {
   if (topic === 'etcd-log') return isOnEtcd(machine) ? { term: 2, index: machine.lastWrite } : null
-  if (topic === 'volume-folders') return { missing: [] }
-  if (topic === 'volume-size') return { bytes: 100 }
+  if (topic in HOST_REPORTS) return HOST_REPORTS[topic] ?? null
   if (!works(site, machine)) return new Error("the API doesn't answer")
   if (topic === 'claims' || topic === 'claim-pods') return inspectVolume(site.k3s.volume, machine, params)
   if (topic !== 'host-loss') return EMPTY_REPORTS[topic] ?? new Error(`${topic} isn't simulated`)

@@ -33,6 +33,10 @@ type MachineState = {
   startedIp: string | null
   /** The number of the change with which its k3s was last started. */
   startedChange: number
+  /** The boot in which k3s first started with that change. */
+  changedInBoot: number
+  /** A workload on it is down for a reason of its own. */
+  hasBrokenWorkload: boolean
   /** Its k3s has worked since it was last started. */
   hasComeUp: boolean
   /** The last of its cluster's writes that its datastore has. */
@@ -86,6 +90,8 @@ export const makeMachine = ({ name, ip, site, role }: Place, now: number, hostSe
   hasNewKernel: false,
   startedIp: null,
   startedChange: 0,
+  changedInBoot: 0,
+  hasBrokenWorkload: false,
   hasComeUp: false,
   lastWrite: 0,
   certificatesEndAt: now + CERTIFICATE_LIFETIME_MS,
@@ -118,7 +124,9 @@ export const isK3sUnitRunning = ({ power, facts }: Machine): boolean =>
 export const startK3s = (machine: Machine, now: number): void => {
   machine.starts += 1
   machine.startedIp = configuredIpOf(machine)
-  machine.startedChange = Number(/max-pods=(\d+)/.exec(machine.facts.config?.text ?? '')?.[1] ?? 0)
+  const change = Number(/max-pods=(\d+)/.exec(machine.facts.config?.text ?? '')?.[1] ?? 0)
+  if (change !== machine.startedChange) machine.changedInBoot = machine.boots
+  machine.startedChange = change
   machine.hasComeUp = false
   if (machine.certificatesEndAt - now < RENEWAL_MS) machine.certificatesEndAt = now + CERTIFICATE_LIFETIME_MS
 }

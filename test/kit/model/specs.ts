@@ -17,6 +17,8 @@ export const DAY = 24 * HOUR
 export const FIRST_CHANGE = 100
 /** A change with this number or a higher one breaks cluster DNS. */
 export const FIRST_BAD_CHANGE = 9000
+/** From here up to the bad changes, a change breaks a workload only at its machine's next boot. */
+export const FIRST_LATE_CHANGE = 5000
 export const FIRST_VERSION = 'v1.36.2+k3s1'
 /** Backups are weekly, so that a simulated month is cheap. Unix time began on a Thursday. */
 export const SNAPSHOTS = { cron: '0 0 * * 4', everyMs: 7 * DAY, keep: 2 } as const
@@ -42,6 +44,7 @@ network: { followAddresses: true }
 volumeBackups: { schedule: '${SNAPSHOTS.cron}', keep: ${String(SNAPSHOTS.keep)}, keepDaily: 2 }`,
   home: (lan) => `network: { node: ${lan}.0/24, followAddresses: true }
 reserveMemory: true
+applicationHealth: true
 repair: { after: 1h }`,
 }
 

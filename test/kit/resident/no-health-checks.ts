@@ -3,6 +3,7 @@ import type { HealthMonitor } from '../../../packages/agent/src/health/health-mo
 /** The health monitor of a host outside any cluster. */
 export const NO_HEALTH_CHECKS: HealthMonitor = {
   read: async () => null,
+  readApplications: () => undefined,
   checkNow: async () => undefined,
   onStepEnd: () => undefined,
   stop: () => undefined,

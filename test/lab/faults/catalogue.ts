@@ -1,3 +1,4 @@
+import { APPLICATION_FAULTS } from './application-faults.ts'
 import { DRIFT_FAULTS } from './drift-faults.ts'
 import { ETCD_FAULTS } from './etcd-faults.ts'
 import type { Fault } from './fault.ts'
@@ -30,6 +31,7 @@ export const FAULTS: readonly Fault[] = [
   ...DRIFT_FAULTS,
   ...NETWORK_FAULTS,
   ...KUBERNETES_FAULTS,
+  ...APPLICATION_FAULTS,
   ...HOST_FAULTS,
   ...ETCD_FAULTS,
 ].toSorted((a, b) => rankOf(a) - rankOf(b))

@@ -24,6 +24,7 @@ export const applyFaultCluster = (
     k3s: { version, origin: 'cache' },
     servers: { names: servers },
     ...(agents.length === 0 ? {} : { agents: { names: agents } }),
+    applicationHealth: site.k3s.isReal,
     options: { disable: site.k3s.isReal ? WITHOUT_IMAGES : ['coredns', ...WITHOUT_IMAGES] },
   }
   return site.must(['apply', '-f', site.spec(name, JSON.stringify(spec)), '--yes', '--wait'], {

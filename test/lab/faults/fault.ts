@@ -26,6 +26,8 @@ export type Fault = {
   readonly manual?: FaultAction
   /** What repairs the host without Drover, after `manual` and before a restart of k3s. */
   readonly undo?: FaultAction
+  /** How long the diagnosis may take; default: two minutes. */
+  readonly limitMs?: number
   /** Set if the stand-in for k3s can't show the fault. */
   readonly needsRealK3s?: true
 }

@@ -46,8 +46,8 @@ const readDiagnosis = async (site: Site, fault: Fault, startedAt: number): Promi
 }
 
 /**
- * Breaks the cluster, and polls `drover status` until its first line has the right cause, for at most two
- * minutes. With `hurry`, `drover doctor` spares the wait for the hosts' next checks.
+ * Breaks the cluster, and polls `drover status` until its first line has the right cause, for at most the
+ * fault's limit. With `hurry`, `drover doctor` spares the wait for the hosts' next checks.
  */
 export const injectAndDiagnose = async (site: Site, fault: Fault, hurry = false): Promise<Diagnosis> => {
   await runFaultAction(site, fault, fault.inject)
@@ -55,7 +55,8 @@ export const injectAndDiagnose = async (site: Site, fault: Fault, hurry = false)
   for (;;) {
     await (hurry ? runDoctor(site) : wait(POLL_MS))
     const diagnosis = await readDiagnosis(site, fault, startedAt)
-    if (diagnosis.isCauseRight || diagnosis.seconds * 1000 + POLL_MS > DIAGNOSIS_LIMIT_MS) return diagnosis
+    if (diagnosis.isCauseRight || diagnosis.seconds * 1000 + POLL_MS > (fault.limitMs ?? DIAGNOSIS_LIMIT_MS))
+      return diagnosis
   }
 }
 

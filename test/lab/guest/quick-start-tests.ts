@@ -11,7 +11,7 @@ const WAIT = { limitMs: 900_000, everyMs: 5000 }
 const IDLE_MS = 240_000
 
 /** Answers every request with 200, and prints its body as a line. */
-const WEBHOOK = `require('node:http').createServer(async (request, response) => {
+export const WEBHOOK = `require('node:http').createServer(async (request, response) => {
   console.log(await require('node:stream/consumers').text(request)); response.end() }).listen(9000)`
 
 /** Types `drover up` on a terminal, answers its question, and returns what it printed before the question. */

@@ -41,7 +41,12 @@ const start = (role: Role | null, diagnoseK3s: () => Promise<HealthResult>) => {
 it.each([
   [null, []],
   ['server', HEALTH_CHECKS],
-  ['agent', HEALTH_CHECKS.filter((name) => !['api', 'writes', 'admission', 'components'].includes(name))],
+  [
+    'agent',
+    HEALTH_CHECKS.filter(
+      (name) => !['api', 'writes', 'admission', 'components', 'applications'].includes(name),
+    ),
+  ],
 ] as const)('a host with the role %s reports its checks', async (role, names) => {
   const { monitor } = start(role, async () => ({ status: 'passed' }))
   await monitor.checkNow()

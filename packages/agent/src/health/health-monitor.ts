@@ -6,6 +6,7 @@ import { KUBELET_CERTIFICATE } from '../host/kube.ts'
 import { HOST_PATHS, readClaim } from '../host/read/k3s-markers.ts'
 import { nodeNameFromCertificate } from '../host/read/kubelet.ts'
 import { withTimeout } from '../host/poll.ts'
+import { createApplicationCheck } from './applications/check-applications.ts'
 import { type CheckRunner, createCheckRunner } from './check-runner.ts'
 import {
   type CheckOutcome,
@@ -66,7 +67,7 @@ const createRepeatedErrorReader = (monotonic: () => number): RepeatedErrorReader
  */
 const TIMING = { rest: 15_000, soon: 5_000, watch: 12_000, timeout: 40_000, request: 16_000, notify: 200 }
 
-const SERVER_CHECKS: readonly HealthCheck[] = ['api', 'writes', 'admission', 'components']
+const SERVER_CHECKS: readonly HealthCheck[] = ['api', 'writes', 'admission', 'components', 'applications']
 
 const createHostChecks = (
   monotonic: () => number,
@@ -89,10 +90,9 @@ const createHostChecks = (
   ]
 }
 
-const createK3sChecks = (): readonly (readonly [
-  HealthCheck,
-  (context: K3sContext) => Promise<CheckOutcome>,
-])[] => [
+type K3sCheck = (context: K3sContext, isRequested: boolean) => Promise<CheckOutcome>
+
+const createK3sChecks = (applications: K3sCheck): readonly (readonly [HealthCheck, K3sCheck])[] => [
   ['installation', createInstallationCheck()],
   ['api', checkApi],
   ['endpoint', createEndpointCheck()],
@@ -102,12 +102,14 @@ const createK3sChecks = (): readonly (readonly [
   ['node', checkNode],
   ['podNetwork', createPodNetworkCheck()],
   ['dns', createDnsCheck()],
+  ['applications', applications],
 ]
 
 /** Runs the health checks in the background, and holds their latest results. */
 export type HealthMonitor = {
   /** Returns the `health` fact, without waiting for any check. */
   readonly read: () => Promise<ReportedFacts['health']>
+  readonly readApplications: () => ReportedFacts['applications']
   /** Runs every check now. Resolves when they have finished, or after 16 s. */
   readonly checkNow: () => Promise<void>
   /**
@@ -183,7 +185,7 @@ const runK3sChecks = async (state: State, context: HostContext, isRequested: boo
   await Promise.all(
     checks.map(([name, check]) =>
       runners[name].run(async () => {
-        const outcome = await check(await (shared ??= readK3sContext(context, time)))
+        const outcome = await check(await (shared ??= readK3sContext(context, time)), isRequested)
         return [outcome].flat().map((result) => warmUp.excuse(result, now))
       }, isRequested),
     ),
@@ -229,19 +231,23 @@ export const startHealthMonitor = (options: HealthMonitorOptions): HealthMonitor
   const onMiss = (): void => {
     watchUntil = monotonic() + TIMING.watch
   }
-  const onChange = (): void => {
-    onMiss()
+  const notify = (): void => {
     notifyTimer ??= setTimeout(() => {
       notifyTimer = undefined
       options.onChange()
     }, TIMING.notify)
   }
+  const onChange = (): void => {
+    onMiss()
+    notify()
+  }
   const runners = createRunners({ monotonic, onChange, onMiss })
+  const applications = createApplicationCheck(notify)
   const state: State = {
     ...options,
     runners,
     hostChecks: createHostChecks(monotonic),
-    k3sChecks: createK3sChecks(),
+    k3sChecks: createK3sChecks(applications.check),
     warmUp: createWarmUp(),
     errors: createRepeatedErrorReader(monotonic),
     role: null,
@@ -275,6 +281,8 @@ export const startHealthMonitor = (options: HealthMonitorOptions): HealthMonitor
       await startTime
       return resultsOf(state)
     },
+    readApplications: () =>
+      runners.applications.result()?.status === 'passed' ? applications.read() : undefined,
     checkNow: () => withTimeout('health checks', TIMING.request, () => round(true)).catch(() => undefined),
     onStepEnd: () => {
       startTime = dropIfRestarted(startTime)

@@ -189,8 +189,8 @@ export const readLogs = async (
   mask: SecretMask = (text) => text,
 ): Promise<readonly ToCoordinatorBody<'logs.chunk'>[]> => {
   const args = [
-    '-u',
-    `${request.unit}.service`,
+    ...(request.unit === 'kernel' ? ['-t', 'kernel'] : ['-u', `${request.unit}.service`]),
+    ...(request.previous === true ? ['-b', '-1'] : []),
     '-n',
     String(request.lines),
     '-o',
@@ -199,7 +199,9 @@ export const readLogs = async (
     '-q',
   ]
   const { stdout, stderr, code } = await tools.read('journalctl', args)
-  const text = redactSecrets(mask(code === 0 ? stdout : stderr), [])
+  // journalctl fails if it has no previous boot.
+  const error = request.previous === true ? '' : stderr
+  const text = redactSecrets(mask(code === 0 ? stdout : error), [])
   const lines = text
     .split('\n')
     .filter((line) => line !== '')

@@ -137,7 +137,8 @@ const assemble = (options: AgentDaemonOptions) => {
     read: async (bypassCache, only) => {
       if (only === undefined) triggers.poll()
       const read = await source.read(bypassCache, only)
-      return { ...read, facts: { ...read.facts, health: await health.read() } }
+      const checked = { health: await health.read(), applications: health.readApplications() }
+      return { ...read, facts: { ...read.facts, ...checked } }
     },
     send: (body) => send('facts', body),
     sendNodes: (body) => send('nodes', body),

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util'
 import type { PlanResponse } from '@drover/protocol'
-import type { LabelSelector } from '@drover/protocol/summary'
+import { formatNameList, type LabelSelector } from '@drover/protocol/summary'
 import { admitHosts } from '../actions/admit-hosts.ts'
 import { approvePlan, printPlan } from '../actions/execute-plan.ts'
 import { CliError, nullIfNotFound } from '../cli-error.ts'
@@ -65,14 +65,24 @@ const approveHost = async (io: Io, name: string | undefined, options: Options): 
   printResult(io, host, `${host.name} is now ${host.state}\n`)
 }
 
-/** `drover approve PLAN` and `drover approve host NAME|-l SELECTOR` */
+const approveTemplate = async (io: Io, name: string | undefined): Promise<void> => {
+  if (name === undefined) throw new CliError(2, 'which template? drover approve template NAME')
+  const result = await io.client().call('template.approve', { params: { name: nameArgument(name) } })
+  const text =
+    result.clusters.length === 0
+      ? `No broken box is holding back template ${name}.`
+      : `The faults of ${formatNameList(result.clusters)} no longer hold back template ${name}.`
+  printResult(io, result, `${text}\nTo see its boxes: drover describe template ${name}\n`)
+}
+
+/** `drover approve PLAN`, `drover approve host NAME|-l SELECTOR` and `drover approve template NAME` */
 export const approve: CliCommand = (command, io) => {
   addConsentOptions(command)
     .description(
-      'approve a plan by its ID, or a host (approve host NAME): admit a pending host, or confirm that its clone is gone',
+      'approve a plan by its ID, a host that is pending or was cloned (approve host NAME), or a template that broken boxes hold back (approve template NAME)',
     )
-    .argument('<plan>', 'ID of the plan, or the word host')
-    .argument('[name]', 'name of the host')
+    .argument('<plan>', 'ID of the plan, or the word host or template')
+    .argument('[name]', 'name of the host or template')
     .option(...PLAN_SOURCE_OPTION)
     .option(
       '-l, --selector <selector>',
@@ -90,6 +100,7 @@ export const approve: CliCommand = (command, io) => {
       if (target === 'host' || target === 'hosts') return approveHost(io, name, options)
       if (options.selector !== undefined)
         throw new CliError(2, '--selector only works with hosts: drover approve host -l role=shop')
+      if (target === 'template') return approveTemplate(io, name)
       parsePlanId(target)
       if (name !== undefined)
         throw new CliError(2, `unexpected argument ${JSON.stringify(name)}; use: drover approve ${target}`)

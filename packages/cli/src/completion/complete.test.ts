@@ -51,6 +51,7 @@ describe('completion', () => {
       'backups',
       'backup-status',
       'volumes',
+      'workloads',
       'members',
       'ports',
       'topology',

@@ -34,6 +34,7 @@ import { planListing } from '../render/resources/plans.ts'
 import { itemList, type ListDefinition } from './list-definition.ts'
 import { fetchOnlyClusterName, renderSpec } from './render-spec.ts'
 import { renderVolumes } from '../render/resources/volumes.ts'
+import { renderWorkloads } from '../render/resources/workloads.ts'
 import {
   inCluster,
   fetchTokens,
@@ -209,6 +210,17 @@ export const LISTS = {
         output,
         io.now(),
       )
+    },
+  },
+  workloads: {
+    cluster: 'optional',
+    render: async (io, { cluster, output }) => {
+      const name = cluster ?? (await fetchOnlyClusterName(io))
+      const workloads = await io.client().call('workload.list', { params: { name } })
+      if (workloads.error === null) return renderWorkloads(workloads, output)
+      throw new CliError(1, `the workloads of ${name} can't be listed: ${workloads.error}`, {
+        remedy: `To see its known problems: drover status ${name}`,
+      })
     },
   },
   members: {

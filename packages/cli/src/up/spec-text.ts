@@ -117,6 +117,7 @@ export const renderSpec = ({
     '  databases: { mode: pause, schedule: "*/15 * * * *" }',
     withComment('  csi: true', "also volumes such as Longhorn's"),
     withComment('  excludeCaches: true', 'leaves out folders that have a CACHEDIR.TAG'),
+    withComment('applicationHealth: true', 'alerts you to a broken workload, volume or certificate'),
     withComment('reserveMemory: true', "pods can't take the memory that their host needs"),
     withComment('shutdownGraceSeconds: 60', 'how long a poweroff or reboot waits for pods to stop'),
     ...networkLines({ nodeNetwork, wireguard }, servers.length + agents.length === 1),

@@ -39,6 +39,7 @@ import { tokenHandlers } from './routes/auth/tokens.ts'
 import { specHandlers } from './routes/specs.ts'
 import { usageHandlers } from './routes/usage.ts'
 import { whatIfHandlers } from './routes/what-if.ts'
+import { workloadHandlers } from './routes/workloads.ts'
 import type { Handlers } from './types.ts'
 import { repositoryHandlers } from './routes/backups/repositories.ts'
 import { volumeHandlers } from './routes/backups/volumes.ts'
@@ -58,6 +59,7 @@ export const HANDLERS: Handlers<string> = {
   ...secretHandlers,
   ...conditionHandlers,
   ...whatIfHandlers,
+  ...workloadHandlers,
   ...planHandlers,
   ...rolloutHandlers,
   ...templateHandlers,

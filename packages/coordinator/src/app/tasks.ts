@@ -15,6 +15,7 @@ import { REINSTATE_TASK } from '../clusters/declare-off/reinstate-task.ts'
 import { READ_WORKLOADS_TASK } from '../clusters/workloads/read-workloads.ts'
 import { CHECK_RELEASES_TASK } from '../hosts/releases/check-releases.ts'
 import { expireOrders } from '../hosts/orders/expire-orders.ts'
+import { EXPLAIN_BOOTS_TASK } from '../health/host-loss/explain-boots.ts'
 import { READ_OUTAGES_TASK } from '../health/host-loss/read-outages.ts'
 import { SEND_ALERTS_TASK } from '../health/notify/send-alerts.ts'
 import { SEND_HEARTBEATS_TASK } from '../health/notify/send-heartbeats.ts'
@@ -90,6 +91,7 @@ export const createBackgroundTasks = (context: Deps, backup: WriteDatabaseBackup
     },
   },
   READ_OUTAGES_TASK,
+  EXPLAIN_BOOTS_TASK,
   SEND_ALERTS_TASK,
   SEND_HEARTBEATS_TASK,
   createWatchTask(),

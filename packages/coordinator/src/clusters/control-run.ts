@@ -9,7 +9,6 @@ import { clearFirewallTrials } from '../fleet/state/firewall-trial.ts'
 import { hostByName, memberIdsIn, openRequests } from '../fleet/state/queries.ts'
 import { requestInventoryRefresh } from '../hosts/queries/request-reports.ts'
 import { supersedeQueuedOrders } from '../hosts/orders/dispatch.ts'
-import { hostNameOf } from '../fleet/state/host-name.ts'
 import { skipWorkloadWaits } from './workloads/watch.ts'
 import { interruptedRunOf } from '../core/run/interruptions.ts'
 import { withdrawRequest } from '../store/requests.ts'
@@ -104,7 +103,7 @@ export const skipRunWait = (context: Deps, found: RunRow): Promise<void> =>
     const run = currentRun(context, found)
     if (isRunOver(run) || context.state.runs.get(run.cluster)?.id !== run.id)
       throw new DroverError('run.not-open', `run ${run.id} is ${run.state.kind}`)
-    const hosts = (await skipWorkloadWaits(context, run)).map((id) => hostNameOf(context.state, id))
+    const hosts = await skipWorkloadWaits(context, run)
     if (hosts.length > 0)
       await commitRun(context, run, {
         message: createMessage('run.skipped-wait', { hosts: formatNameList(hosts) }),

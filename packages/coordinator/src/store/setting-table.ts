@@ -129,6 +129,7 @@ export const SETTINGS = {
       interrupted: storedMapSchema(
         recordWith<InterruptedHost>({ before: z.looseObject({}), returns: z.boolean(), boot: text }),
       ),
+      downBefore: z.array(text).readonly().optional(),
     }),
   ),
   /** Personal kubeconfigs. The data directory's file `removed` lists the revoked kubeconfigs. */

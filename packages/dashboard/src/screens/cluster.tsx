@@ -12,6 +12,7 @@ import { QuorumDiagram } from '../parts/quorum.tsx'
 import { Table } from '../parts/table.tsx'
 import { FormattedText, Time } from '../parts/text.tsx'
 import { usageFacts, useUsage } from '../parts/usage.tsx'
+import { Workloads } from '../parts/workloads.tsx'
 import { formatDateTime, formatReadyCount } from '../format.ts'
 import { totalUsage, type UsageByHost } from '../usage.ts'
 import { ReplaceHostButton } from './host-actions.tsx'
@@ -140,6 +141,7 @@ export const ClusterScreen = ({ cluster }: { readonly cluster: ClusterOverview }
       <Section title="Hosts">
         <HostTable hosts={hosts} usages={usages} />
       </Section>
+      <Workloads name={cluster.name} />
       <ClusterMaintenance name={cluster.name} hosts={hosts} />
       <Conditions cluster={cluster} />
       <Addons details={details} />

@@ -203,6 +203,12 @@ export const Capability = {
 
   /** From level 28 (0.35.0), it backs up and restores CSI and NFS volumes through a pod's mount. */
   mountedVolumes: 28,
+
+  /**
+   * From level 29 (0.36.0), it watches workloads, Longhorn volumes and Ingress certificates, reads the
+   * kernel's log and the previous boot's, and lets storage pods stop after the others.
+   */
+  applicationHealth: 29,
 } as const
 
 /** The capability level of this build's Drover agent. */

@@ -3,8 +3,8 @@ import type { DeepReadonly } from '../base/json.ts'
 import { defineFactWithView } from './define-fact.ts'
 
 /**
- * The health checks that a Drover agent runs on its own host. Only servers run `api`, `writes`, `admission`
- * and `components`.
+ * The health checks that a Drover agent runs on its own host. Only servers run `api`, `writes`, `admission`,
+ * `components` and `applications`, which passes while the fact of that name is current.
  */
 export const HEALTH_CHECKS = [
   'k3s',
@@ -21,6 +21,7 @@ export const HEALTH_CHECKS = [
   'node',
   'podNetwork',
   'dns',
+  'applications',
 ] as const
 export type HealthCheck = (typeof HEALTH_CHECKS)[number]
 

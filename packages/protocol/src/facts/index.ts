@@ -1,6 +1,7 @@
 import type * as z from 'zod'
 import type { DeepReadonly } from '../base/json.ts'
 import { agentFact, canRelabelNodeFact, deniedOptionsFact } from './agent.ts'
+import { applicationsFact } from './applications.ts'
 import { backupCopiesFact, snapshotScheduleFact, snapshotsFact } from './snapshots.ts'
 import {
   clusterClaimFact,
@@ -57,6 +58,7 @@ export const HOST_FACTS = {
   rebootPending: rebootPendingFact,
   osUpdates: osUpdatesFact,
   failoverGaps: failoverGapsFact,
+  applications: applicationsFact,
 } as const
 
 type Facts = typeof HOST_FACTS

@@ -4,14 +4,25 @@ import { componentConfigFolderOf } from './destination.ts'
 
 export const SHUTDOWN_KUBELET_PATH = `${componentConfigFolderOf({})}/kubelet.conf.d/${SHUTDOWN_KUBELET_FILE}`
 
-/** Critical pods, such as storage drivers, stop last, and get a quarter of the time. */
-export const renderShutdownKubeletConfig = (
-  seconds: number,
-): string => `apiVersion: kubelet.config.k8s.io/v1beta1
-kind: KubeletConfiguration
-shutdownGracePeriod: ${String(seconds)}s
-shutdownGracePeriodCriticalPods: ${String(Math.ceil(seconds / 4))}s
-`
+/** The priority of `longhorn-critical`, and the highest that a PriorityClass of a user can have. */
+const STORAGE_PRIORITY = 1_000_000_000
 
-export const shutdownSecondsIn = (kubeletConfig: string): string | undefined =>
-  /^shutdownGracePeriod: (\d+)s$/m.exec(kubeletConfig)?.[1]
+/**
+ * Critical pods stop last, and get a quarter of the time. With `storageStopsLast`, so do Longhorn's, which
+ * aren't critical to the kubelet.
+ */
+export const renderShutdownKubeletConfig = (seconds: number, storageStopsLast = false): string => {
+  const last = Math.ceil(seconds / 4)
+  const periods = storageStopsLast
+    ? `shutdownGracePeriodByPodPriority:
+- { priority: 0, shutdownGracePeriodSeconds: ${String(seconds - last)} }
+- { priority: ${String(STORAGE_PRIORITY)}, shutdownGracePeriodSeconds: ${String(last)} }`
+    : `shutdownGracePeriod: ${String(seconds)}s
+shutdownGracePeriodCriticalPods: ${String(last)}s`
+  return `apiVersion: kubelet.config.k8s.io/v1beta1\nkind: KubeletConfiguration\n${periods}\n`
+}
+
+export const shutdownSecondsIn = (kubeletConfig: string): string | undefined => {
+  const periods = [...kubeletConfig.matchAll(/shutdownGracePeriod(?:Seconds)?: (\d+)/g)]
+  return periods.length === 0 ? undefined : String(periods.reduce((sum, [, time]) => sum + Number(time), 0))
+}

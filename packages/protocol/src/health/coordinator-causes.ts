@@ -15,6 +15,11 @@ export const COORDINATOR_CAUSES = {
   Checking: { message: "A health check in {cluster} hasn't reported yet" },
   Recovering: { message: '{cluster} is recovering from a fault, and {subject} is expected to follow' },
   RunInProgress: { message: 'A run is changing {cluster}, or has only just ended' },
+  WorkloadsStarting: { message: "{subject} in {cluster} isn't ready yet" },
+  ApplicationAffected: {
+    message: '{subject} in {cluster} is affected by another fault',
+    advice: 'to see what is affected, run `drover get workloads {cluster}`',
+  },
   Reconnecting: { message: 'Waiting for {host} to reconnect' },
   Rebooting: { message: '{host} is rebooting' },
   PoweredOff: { message: '{host} was powered off by a shutdown' },

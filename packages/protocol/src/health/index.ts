@@ -11,3 +11,12 @@ export {
   type RemedyTrial,
   RESTORE_LATEST,
 } from '../messages/remedy.ts'
+export {
+  type ApplicationProblem,
+  IGNORE_HEALTH_LABEL,
+  MAX_APPLICATION_PROBLEMS,
+  MAX_PROBLEM_EVIDENCE,
+  PROBLEM_REASONS,
+  type ProblemReason,
+} from '../facts/applications.ts'
+export type { ClusterWorkloads } from '../resources/workloads.ts'

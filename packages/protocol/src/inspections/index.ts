@@ -5,7 +5,15 @@ import { DEPRECATED_REQUESTS, HELM_OBJECTS } from './api-use.ts'
 import { DISPLACED_PODS } from './displaced-pods.ts'
 import { HOST_LOSS } from './host-loss.ts'
 import { RUNNING_JOBS } from './jobs.ts'
-import { INTERRUPTIONS, LATE_WORKLOADS, NODE_WORKLOADS, RESTORED_WORKLOADS } from './workloads.ts'
+import { LAST_BOOT } from './last-boot.ts'
+import { LONGHORN_RISKS } from './longhorn.ts'
+import {
+  ALL_WORKLOADS,
+  INTERRUPTIONS,
+  LATE_WORKLOADS,
+  NODE_WORKLOADS,
+  RESTORED_WORKLOADS,
+} from './workloads.ts'
 import {
   CLAIM_MANIFEST,
   CLAIM_PODS,
@@ -26,6 +34,9 @@ export const INSPECTIONS = {
   'host-loss': HOST_LOSS,
   'running-jobs': RUNNING_JOBS,
   'displaced-pods': DISPLACED_PODS,
+  'last-boot': LAST_BOOT,
+  'longhorn-risks': LONGHORN_RISKS,
+  workloads: ALL_WORKLOADS,
   'node-workloads': NODE_WORKLOADS,
   'late-workloads': LATE_WORKLOADS,
   'restored-workloads': RESTORED_WORKLOADS,
@@ -51,6 +62,7 @@ export { MAX_API_NAME_LENGTH, MAX_API_USES, MAX_UNREAD_RELEASES } from './api-us
 /** A report must fit into one control message, so each topic limits its lists. */
 export const MAX_REPORT_BYTES = 60_000
 
+export { DISTRESS_KINDS } from './last-boot.ts'
 export { LOSS_OUTCOMES, type LossOutcome } from './host-loss.ts'
 export type { ClaimUse, HostTie, OtherFiles } from './volumes.ts'
 export type { RunningJob } from './jobs.ts'

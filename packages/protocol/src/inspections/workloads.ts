@@ -1,4 +1,5 @@
 import * as z from 'zod'
+import { listedWorkloadSchema } from '../facts/applications.ts'
 
 /** Such as `Deployment shop/web`. */
 const NameSchema = z.string().max(400)
@@ -9,17 +10,22 @@ const NodeWorkloadsSchema = z.strictObject({
    * Node.
    */
   workloads: z.array(z.strictObject({ name: NameSchema, ready: z.int().min(0), isDaemonSet: z.boolean() })),
-  /** The Longhorn volumes that have a replica on the Node, or are attached to it. */
+  /** The Longhorn volumes that have a replica on the Node, or are attached to it, unless they are faulted. */
   volumes: z.array(z.strictObject({ name: NameSchema, isHealthy: z.boolean() })),
   /** The start of one container ID for each pod on the Node. */
   containers: z.array(z.string().max(16)),
 })
-export type NodeWorkloads = z.infer<typeof NodeWorkloadsSchema>
+
+const NodeReportSchema = NodeWorkloadsSchema.extend({
+  /** The volumes whose rebuild needs the Node. A Drover agent before 0.36.0 doesn't report them. */
+  rebuilding: z.array(NameSchema).optional(),
+})
+export type NodeWorkloads = z.infer<typeof NodeReportSchema>
 
 /** What depends on a Node, and how healthy it is. */
 export const NODE_WORKLOADS = {
   params: z.strictObject({ node: z.string().max(253) }),
-  report: NodeWorkloadsSchema,
+  report: NodeReportSchema,
 } as const
 
 /** Only the first few entries explain their `problem`. For the others it is empty. */
@@ -91,4 +97,10 @@ export const INTERRUPTIONS = {
     returns: z.boolean(),
   }),
   report: z.strictObject({ items: z.array(InterruptionSchema), omitted: z.int().min(0) }),
+} as const
+
+/** All Deployments, StatefulSets, DaemonSets and claims, the incomplete ones first. */
+export const ALL_WORKLOADS = {
+  params: z.strictObject({}),
+  report: z.strictObject({ items: z.array(listedWorkloadSchema()), omitted: z.int().min(0) }),
 } as const

@@ -13,6 +13,17 @@ const WITH_COMPUTED_QUOTA = 'finding.etcd-data'
 /** Arguments that a finding has only for its command. The tests of these findings check the command. */
 const ONLY_IN_FIX: Readonly<Record<string, string>> = {
   'finding.cluster-moved': 'addresses',
+  'finding.application-notice': 'next',
+  'finding.longhorn-shutdown-order': 'cluster',
+  'finding.workload-crashes': 'object container',
+  'finding.ingress-certificate': 'object',
+  'finding.volume-degraded': 'object',
+  'finding.volume-faulted': 'object',
+  'finding.workload-container': 'object',
+  'finding.workload-image': 'object',
+  'finding.workload-out-of-memory': 'object',
+  'finding.workload-unschedulable': 'object',
+  'finding.workload-volume': 'object',
   'finding.addon-changed': 'cluster',
   'finding.address-gone': 'cluster',
   'finding.shutdown.failed': 'cluster',

@@ -118,6 +118,8 @@ type WaitKind =
   | 'workloads'
   | 'workloads-before'
   | 'workloads-shared'
+  | 'workloads-elsewhere'
+  | 'volumes-before'
 
 /** Explains why the planner can't act yet: what it is waiting for, what ends the wait, and when it times out. */
 export type Wait = {
@@ -301,6 +303,8 @@ export type ResolvedConfig = {
   readonly template?: TemplateRef
   /** The GPU vendor of each host that has a GPU, if the spec asks for GPU support. Omitted when empty. */
   readonly gpus?: Readonly<Record<HostId, string>>
+  /** Set if Longhorn's pods outlast the others in a poweroff. */
+  readonly storageStopsLast?: true
   /** Omitted without `reserveMemory`. */
   readonly memoryReserves?: Readonly<Record<HostId, MemoryReserve>>
   /** How each add-on's chart is installed. Omitted if there is none, and by releases before 0.7.0. */

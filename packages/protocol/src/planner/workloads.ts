@@ -31,4 +31,6 @@ export type RunWorkloads = {
   readonly canInspect: boolean
   readonly interrupted: Readonly<Record<HostId, InterruptedHost>>
   readonly readings: Readonly<Record<HostId, WorkloadReading>>
+  /** The workloads on any host that have gone down during an unattended run, such as `Deployment shop/web`. */
+  readonly newlyDown?: readonly string[]
 }

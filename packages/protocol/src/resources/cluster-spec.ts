@@ -258,6 +258,29 @@ export const ClusterSpecSchema = z
       .describe(
         "true: run CoreDNS and Traefik on several hosts, and move a dead host's traffic and stateless pods within seconds; default: false",
       ),
+    applicationHealth: z
+      .union([
+        z.literal(false),
+        z.strictObject({
+          exclude: z
+            .array(
+              z
+                .string()
+                .max(320)
+                .regex(
+                  /^[a-z0-9-]+(?:\/[a-z0-9.-]+)?$/,
+                  'must be NAMESPACE or NAMESPACE/NAME, such as shop/web',
+                ),
+            )
+            .max(100)
+            .optional()
+            .describe('the namespaces, or the workloads, claims and Ingresses, to leave out'),
+        }),
+      ])
+      .optional()
+      .describe(
+        'true: a workload that is down, a broken Longhorn volume or an overdue certificate makes the cluster unhealthy; default: they are only notices',
+      ),
     reserveMemory: z
       .boolean()
       .optional()

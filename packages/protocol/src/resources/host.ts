@@ -86,7 +86,11 @@ export const ReplacementBodySchema = z.strictObject({
 
 /** Query of GET …/logs: the systemd unit, and the number of latest lines to return. */
 export const HostLogsQuerySchema = z.strictObject({
-  unit: z.enum(['drover-agent', 'k3s', 'k3s-agent']).default('drover-agent'),
+  unit: z.enum(['drover-agent', 'k3s', 'k3s-agent', 'kernel']).default('drover-agent'),
+  previous: z
+    .literal('true')
+    .optional()
+    .describe('the end of the previous boot, instead of the newest lines'),
   lines: z
     .string()
     .regex(/^[1-9][0-9]{0,2}$/)

@@ -9,7 +9,7 @@ import { COORDINATOR_ROUTES, STANDBY_ROUTES } from './coordinator-routes.ts'
 import { ETCD_ROUTES } from './etcd-routes.ts'
 import { fillPath, type UrlParts } from './fill-path.ts'
 import { CLUSTER_RECOVERY_ROUTES } from './cluster-recovery-routes.ts'
-import { HOST_LOSS_ROUTES } from './host-loss-routes.ts'
+import { WORKLOAD_ROUTES } from './workload-routes.ts'
 import { HOST_LABEL_ROUTES, HOST_ROUTES } from './host-routes.ts'
 import { KUBECONFIG_ROUTES } from './kubeconfig-routes.ts'
 import { MAINTENANCE_ROUTES, OS_UPDATE_ROUTES } from './maintenance-routes.ts'
@@ -39,7 +39,7 @@ const ROUTE_TABLE = {
   ...OS_UPDATE_ROUTES,
   ...SECRET_ROUTES,
   ...CONDITION_ROUTES,
-  ...HOST_LOSS_ROUTES,
+  ...WORKLOAD_ROUTES,
   ...CLUSTER_RECOVERY_ROUTES,
   ...PLAN_ROUTES,
   ...ROLLOUT_ROUTES,

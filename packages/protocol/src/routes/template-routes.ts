@@ -79,6 +79,17 @@ export const TEMPLATE_ROUTES = {
     returns: 'The deleted template',
     errors: ['resource.unknown'],
   },
+  'template.approve': {
+    method: 'POST',
+    path: '/api/v1/templates/:name/approval',
+    right: 'admin',
+    about: 'site',
+    summary: "Let a template's settings reach more boxes, although boxes have broken after getting them",
+    params: { name: NameSchema },
+    response: z.strictObject({ template: z.string(), clusters: z.array(z.string()) }),
+    returns: 'The broken boxes whose faults were holding it; empty if nothing was held',
+    errors: ['resource.unknown'],
+  },
   'template.set-secret': {
     method: 'PUT',
     path: '/api/v1/templates/:name/secrets/:secret',

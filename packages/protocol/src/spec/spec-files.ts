@@ -41,11 +41,17 @@ export const registriesTextOf = (spec: ClusterSpec): string | null => {
   return text
 }
 
-export const shutdownTextOf = ({ shutdownGraceSeconds: seconds }: ClusterSpec): string | null =>
-  seconds === undefined ? null : renderShutdownKubeletConfig(seconds)
+export const shutdownTextOf = (
+  { shutdownGraceSeconds: seconds }: ClusterSpec,
+  storageStopsLast?: true,
+): string | null => (seconds === undefined ? null : renderShutdownKubeletConfig(seconds, storageStopsLast))
 
 /** Returns a host's entries of `files`, its `registries.yaml`, and its kubelet's shutdown settings. */
-export const specFilesFor = (spec: ClusterSpec, host: FileRecipient): readonly HostFile[] => {
+export const specFilesFor = (
+  spec: ClusterSpec,
+  host: FileRecipient,
+  storageStopsLast?: true,
+): readonly HostFile[] => {
   const byPath = new Map(
     (spec.files ?? [])
       .filter((file) => isFileFor(file, host))
@@ -54,7 +60,7 @@ export const specFilesFor = (spec: ClusterSpec, host: FileRecipient): readonly H
   )
   const registries = registriesTextOf(spec)
   if (registries !== null) byPath.set(registriesPathOf(host.options), registries)
-  const shutdown = shutdownTextOf(spec)
+  const shutdown = shutdownTextOf(spec, storageStopsLast)
   if (shutdown !== null) byPath.set(SHUTDOWN_KUBELET_PATH, shutdown)
   return [...byPath].map(([path, content]) => ({ path, content }))
 }

@@ -64,6 +64,7 @@ export const AUDIT_ACTIONS: Readonly<Record<AuditedRoute, string | null>> = {
   'rollout.cancel': 'stop rollout #',
   'template.plan': 'plan the template #',
   'template.plan-clusters': null,
+  'template.approve': 'accept the broken boxes of template #',
   'template.delete': 'delete the template #',
   'template.set-secret': 'store the shared secret #',
   'template.delete-secret': 'delete the shared secret #',

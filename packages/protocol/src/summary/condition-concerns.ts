@@ -1,5 +1,7 @@
 import type { Condition } from '../resources/condition.ts'
-import { pluralize } from '../messages/format-text.ts'
+import type { Message } from '../message.ts'
+import { formatMessage } from '../messages/format-message.ts'
+import { ensureFullStop, pluralize } from '../messages/format-text.ts'
 import type { ClusterStatusCheck, StatusCheckContext, Summary } from './concern.ts'
 
 type ClusterSummary = Omit<Summary, 'cluster'>
@@ -7,7 +9,7 @@ type ClusterSummary = Omit<Summary, 'cluster'>
 /** A condition that stays Unknown for this long needs attention. */
 const UNKNOWN_TOO_LONG_MS = 180_000
 /** These Unknown reasons have time limits of their own. */
-const ENDS_BY_ITSELF = ['RunInProgress', 'WarmingUp', 'ComponentStarting']
+const ENDS_BY_ITSELF = ['RunInProgress', 'WarmingUp', 'ComponentStarting', 'WorkloadsStarting']
 
 /** Conditions with these reasons have their own summaries, which group hosts and show times. */
 const REACHABILITY = ['HostUnreachable', 'HostNotResponding', 'Reconnecting', 'Rebooting', 'PoweredOff']
@@ -111,6 +113,27 @@ const summarizeCondition = (context: StatusCheckContext, condition: Condition): 
   }
 }
 
+/** A broken application mustn't hide the next one, so each incident gets a summary, and thus an alert. */
+const splitByIncident = (
+  { cluster, remedy }: StatusCheckContext,
+  condition: Condition,
+): readonly (readonly [Condition, Partial<ClusterSummary>])[] => {
+  const messages = cluster.findings
+    .map(({ said }) => said)
+    .filter(
+      ({ code, args }) => condition.fromFinding && 'incident' in args && condition.findings?.includes(code),
+    )
+  const incidents = [...new Set(messages.map(({ args }) => args['incident']))]
+  if (incidents.length === 0) return [[condition, {}]]
+  return incidents.map((incident) => {
+    const own = messages.filter(({ args }) => args['incident'] === incident)
+    const [message = '', ...others] = own.map((one) => ensureFullStop(formatMessage(one)))
+    const next = `Next: ${ensureFullStop(remedy(own[0] as Message) ?? '')}`
+    const about = own.map(({ args }) => [args['kind'], args['namespace'], args['name']].join())
+    return [{ ...condition, message, remedy: next, evidence: others.join(' ') }, { about }]
+  })
+}
+
 /**
  * Reports each root cause that has no summary of its own. Conditions that are still being checked produce at
  * most one summary, and none during a run.
@@ -119,7 +142,8 @@ export const summarizeConditions: ClusterStatusCheck = (context) => {
   const shown = [serverLossOf(context), causeOfServerLoss(context)]
   const all = rootConditionsOf(context)
     .filter((one) => !shown.includes(one) && !REACHABILITY.includes(one.reason))
-    .map((condition) => summarizeCondition(context, condition))
+    .flatMap((condition) => splitByIncident(context, condition))
+    .map(([condition, own]) => ({ ...summarizeCondition(context, condition), ...own }))
   const checking = context.cluster.run === null ? all.find(({ mark }) => mark === 'wait') : undefined
   return all.filter((one) => one.mark !== 'wait' || one === checking)
 }

@@ -36,7 +36,9 @@ export const TO_AGENT_SCHEMAS = {
   'inventory.refresh': z.strictObject({}),
   'logs.read': z.strictObject({
     id: z.string().max(64),
-    unit: z.enum(['drover-agent', 'k3s', 'k3s-agent']),
+    /** `kernel` and `previous` need `Capability.applicationHealth`. */
+    unit: z.enum(['drover-agent', 'k3s', 'k3s-agent', 'kernel']),
+    previous: z.literal(true).optional(),
     lines: z.int().min(1).max(1000),
   }),
   /** Tells an agent with `Capability.coordinatorMove` what to store for a recovery of the coordinator. */

@@ -1,8 +1,14 @@
+import type { ApplicationProblem } from '@drover/protocol/health'
 import * as z from 'zod'
+import { ConditionsSchema } from './workload.ts'
 
 /** The fields of a `replicas.longhorn.io` object that say whether it has its volume's data. */
 export const LonghornReplicaSchema = z.object({
-  metadata: z.object({ namespace: z.string(), deletionTimestamp: z.string().optional() }),
+  metadata: z.object({
+    namespace: z.string(),
+    creationTimestamp: z.string().optional(),
+    deletionTimestamp: z.string().optional(),
+  }),
   spec: z.object({
     volumeName: z.string(),
     nodeID: z.string().default(''),
@@ -14,10 +20,17 @@ export type LonghornReplica = z.infer<typeof LonghornReplicaSchema>
 
 /** The fields of a `volumes.longhorn.io` object that name its PersistentVolumeClaim and its health. */
 export const LonghornVolumeSchema = z.object({
-  metadata: z.object({ name: z.string() }),
+  metadata: z.object({
+    name: z.string(),
+    namespace: z.string().optional(),
+    creationTimestamp: z.string().optional(),
+    deletionTimestamp: z.string().optional(),
+  }),
   status: z
     .object({
       robustness: z.string().optional(),
+      lastDegradedAt: z.string().optional(),
+      conditions: ConditionsSchema.optional().catch(undefined),
       currentNodeID: z.string().optional(),
       kubernetesStatus: z
         .object({ namespace: z.string().default(''), pvcName: z.string().default('') })
@@ -87,15 +100,46 @@ export const longhornVolumes = ({ replicas, volumes, nodes }: LonghornLists): re
     .toSorted((a, b) => (a.name < b.name ? -1 : 1))
 }
 
+type VolumeObject = LonghornLists['volumes'][number]
+
+const scheduledConditionOf = ({ status }: VolumeObject) =>
+  status?.conditions?.find(({ type }) => type === 'Scheduled')
+
+/**
+ * A replica that is being built has a Node, but no `healthyAt`. Longhorn is about to reuse a failed one on a
+ * working Node, unless it can't schedule it.
+ */
+const isRebuilding = (
+  volume: VolumeObject,
+  replicas: readonly LonghornReplica[],
+  working: readonly string[],
+): boolean =>
+  volume.status?.robustness === 'degraded' &&
+  replicas.some(
+    ({ metadata, spec: { nodeID, healthyAt, failedAt } }) =>
+      metadata.deletionTimestamp === undefined &&
+      working.includes(nodeID) &&
+      (failedAt === '' ? healthyAt === '' : scheduledConditionOf(volume)?.status !== 'False'),
+  )
+
 /**
  * Returns each volume's robustness, which is `unknown` while it is detached, and the Nodes that have one of
- * its replicas or are using it.
+ * its replicas or are using it. `rebuildSources` has the Nodes whose loss would break off its rebuild.
  */
-export const volumeHealthOf = ({ replicas, volumes }: LonghornLists) => {
+export const volumeHealthOf = ({ replicas, volumes, nodes }: LonghornLists) => {
   const byVolume = Map.groupBy(replicas, ({ spec }) => spec.volumeName)
+  const working = nodes.filter(isAvailable).map(({ metadata }) => metadata.name)
+  const sourcesOf = (volume: VolumeObject, own: readonly LonghornReplica[] = []) =>
+    isRebuilding(volume, own, working)
+      ? [
+          volume.status?.currentNodeID,
+          ...own.flatMap(({ spec }) => (spec.failedAt === '' ? spec.nodeID : [])),
+        ]
+      : []
   return volumes.map((volume) => ({
     name: claimOf(volume),
     robustness: volume.status?.robustness ?? 'unknown',
+    rebuildSources: sourcesOf(volume, byVolume.get(volume.metadata.name)),
     nodes: [
       volume.status?.currentNodeID,
       ...(byVolume.get(volume.metadata.name) ?? []).map(({ spec }) => spec.nodeID),
@@ -111,3 +155,61 @@ export const volumesWithLastReplicaOn = (
   volumes
     .filter(({ nodes, available }) => nodes.includes(node) && available.every((other) => other === node))
     .map(({ name }) => name)
+
+const MAX_NAMES = 20
+
+/** Finds the volumes that are faulted, or that a snapshot from the time `snapshotAt` has no replica of. */
+export const risksOf = ({ replicas, volumes }: LonghornLists, snapshotAt: number | null) => {
+  const isNewer = ({ metadata }: VolumeObject | LonghornReplica): boolean =>
+    Date.parse(metadata.creationTimestamp ?? '') >= Math.floor((snapshotAt ?? Infinity) / 1000) * 1000
+  const withData = Map.groupBy(
+    replicas.filter(({ spec }) => spec.healthyAt !== '' && spec.failedAt === ''),
+    ({ spec }) => spec.volumeName,
+  )
+  const list = (isMeant: (volume: VolumeObject) => boolean) => {
+    const names = volumes.filter(isMeant).map(claimOf)
+    return { count: names.length, names: names.toSorted().slice(0, MAX_NAMES) }
+  }
+  return {
+    total: volumes.length,
+    faulted: list(({ status }) => status?.robustness === 'faulted'),
+    newer: list(isNewer),
+    rebuilt: list(
+      (volume) => !isNewer(volume) && withData.get(volume.metadata.name)?.every(isNewer) === true,
+    ),
+  }
+}
+
+type VolumeFault = Pick<ApplicationProblem, 'namespace' | 'name' | 'object' | 'reason' | 'evidence'>
+
+/** Longhorn salvages a faulted volume by itself if it can. */
+const SALVAGE_MS = 45_000
+/** By default, Longhorn waits ten minutes for a replica to return before it builds another. */
+const DEGRADED_MS = 900_000
+
+const subjectOf = ({ metadata, status }: VolumeObject): Omit<VolumeFault, 'reason'> => {
+  const { namespace = '', pvcName = '' } = status?.kubernetesStatus ?? {}
+  return pvcName === '' || namespace === ''
+    ? { namespace: metadata.namespace ?? 'longhorn-system', name: metadata.name, object: metadata.name }
+    : { namespace, name: pvcName, object: metadata.name }
+}
+
+const explainDegraded = (volume: VolumeObject): string => {
+  const scheduled = scheduledConditionOf(volume)
+  return scheduled?.status === 'False'
+    ? `a replica can't be scheduled${scheduled.message === '' ? '' : ` (${scheduled.message})`}`
+    : 'it has fewer healthy replicas than it should'
+}
+
+/** Judges a volume that has been faulted, or degraded, for `seenForMs`. Returns null if that may still pass. */
+export const volumeFaultOf = (
+  volume: VolumeObject,
+  { seenForMs, now }: { readonly seenForMs: number; readonly now: number },
+): VolumeFault | null => {
+  const { robustness, lastDegradedAt = '' } = volume.status ?? {}
+  if (seenForMs < SALVAGE_MS || volume.metadata.deletionTimestamp !== undefined) return null
+  if (robustness === 'faulted') return { ...subjectOf(volume), reason: 'VolumeFaulted' }
+  return seenForMs >= DEGRADED_MS || now - Date.parse(lastDegradedAt) >= DEGRADED_MS
+    ? { ...subjectOf(volume), reason: 'VolumeDegraded', evidence: explainDegraded(volume) }
+    : null
+}

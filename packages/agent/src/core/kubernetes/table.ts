@@ -7,11 +7,14 @@ const TableSchema = z.lazy(() =>
   z.object({
     kind: z.literal('Table'),
     columnDefinitions: z.array(z.object({ name: z.string() })),
-    rows: z.array(z.object({ cells: z.array(z.unknown()) })),
+    rows: z.array(z.object({ cells: z.array(z.unknown()) })).nullable(),
   }),
 )
 
-/** Looks up a cell of a Kubernetes Table row by column name. Non-string cells read as empty. */
+/**
+ * Looks up a cell of a Kubernetes Table row by column name. A cell that is neither text nor a number reads as
+ * empty.
+ */
 export type KubeTableRow = (column: string) => string
 
 /** Returns the rows of a Kubernetes Table response, or null if the value isn't a Table. */
@@ -19,8 +22,8 @@ export const parseKubeTableRows = (value: unknown): readonly KubeTableRow[] | nu
   const table = TableSchema.safeParse(value)
   if (!table.success) return null
   const at = new Map(table.data.columnDefinitions.map((column, index) => [column.name, index]))
-  return table.data.rows.map(({ cells }) => (column) => {
+  return (table.data.rows ?? []).map(({ cells }) => (column) => {
     const cell = cells[at.get(column) ?? -1]
-    return typeof cell === 'string' ? cell : ''
+    return typeof cell === 'string' || typeof cell === 'number' ? String(cell) : ''
   })
 }

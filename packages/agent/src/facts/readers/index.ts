@@ -60,6 +60,7 @@ export const FACT_READERS: FactReaders = {
   osUpdates: readOsUpdates,
   // The checks take seconds, so only the resident process runs them.
   health: async () => null,
+  applications: async () => undefined,
   // Only the resident process watches the Nodes.
   failoverGaps: async () => undefined,
 }

@@ -10,10 +10,10 @@ import { listObjects, nullIfUnavailable } from './kube-objects.ts'
 /** Where Longhorn's objects are in the Kubernetes API. */
 export const LONGHORN_API = '/apis/longhorn.io/v1beta2'
 
-const listAll = async (kube: KubeReader): Promise<LonghornLists> => {
+export const listLonghornObjects = async (kube: KubeReader): Promise<LonghornLists> => {
   const replicas = await listObjects({ kube }, `${LONGHORN_API}/replicas`, LonghornReplicaSchema)
-  if (replicas.length === 0) return { replicas, volumes: [], nodes: [] }
   const volumes = await listObjects({ kube }, `${LONGHORN_API}/volumes`, LonghornVolumeSchema)
+  if (replicas.length === 0) return { replicas, volumes, nodes: [] }
   return { replicas, volumes, nodes: await listObjects({ kube }, '/api/v1/nodes', KubeNodeSchema) }
 }
 
@@ -22,4 +22,4 @@ const listAll = async (kube: KubeReader): Promise<LonghornLists> => {
  * API doesn't respond.
  */
 export const readLonghornObjects = (kube: KubeReader): Promise<LonghornLists | null> =>
-  listAll(kube).catch(nullIfUnavailable)
+  listLonghornObjects(kube).catch(nullIfUnavailable)

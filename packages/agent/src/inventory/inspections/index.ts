@@ -9,6 +9,9 @@ import {
 import type { HostReader } from '../../host/host.ts'
 import { DATASTORE_PATHS } from '../../host/read/datastore.ts'
 import { readLogPosition } from '../../host/read/etcd-log.ts'
+import { risksOf } from '../../core/kubernetes/longhorn.ts'
+import { listLonghornObjects } from '../../host/read/longhorn.ts'
+import { inspectLastBoot } from './last-boot.ts'
 import { inspectDisplacedPods } from './displaced-pods.ts'
 import { inspectHostLoss } from './host-loss.ts'
 import { inspectInterruptions } from './interruptions.ts'
@@ -26,6 +29,7 @@ import {
   inspectVolumeRoom,
   inspectVolumeSize,
 } from './volumes.ts'
+import { inspectWorkloads } from './workloads.ts'
 
 /** An inspector throws if it can't read what it needs. The error's message is shown to the user. */
 const INSPECTORS: {
@@ -40,6 +44,9 @@ const INSPECTORS: {
   'deprecated-requests': inspectDeprecatedRequests,
   'helm-objects': inspectHelmObjects,
   'displaced-pods': inspectDisplacedPods,
+  'last-boot': inspectLastBoot,
+  'longhorn-risks': async ({ kube }, { snapshotAt }) => risksOf(await listLonghornObjects(kube), snapshotAt),
+  workloads: inspectWorkloads,
   'node-workloads': inspectNodeWorkloads,
   'late-workloads': inspectLateWorkloads,
   'restored-workloads': inspectRestoredWorkloads,

@@ -38,15 +38,18 @@ export const inspectNodeWorkloads = async (
   const here = await api.list(`/api/v1/pods?${runningPodsQuery(`spec.nodeName=${node}`)}`, WorkloadPodSchema)
   const names = [...new Set(here.flatMap((pod) => workloadOf(pod) ?? []))].toSorted()
   const pods = await listPodsBeside(api, names)
+  const volumes = (await readVolumeHealth(host)).filter(
+    ({ nodes, robustness }) => nodes.includes(node) && robustness !== 'faulted',
+  )
+  const rebuilding = volumes.filter(({ rebuildSources }) => rebuildSources.includes(node))
   return {
     workloads: names.map((name) => ({
       name,
       ready: podsOfWorkload(pods, name, node).filter(isServing).length,
       isDaemonSet: isDaemonSet(name),
     })),
-    volumes: (await readVolumeHealth(host))
-      .filter(({ nodes }) => nodes.includes(node))
-      .map(({ name, robustness }) => ({ name, isHealthy: robustness === 'healthy' })),
+    volumes: volumes.map(({ name, robustness }) => ({ name, isHealthy: robustness === 'healthy' })),
+    ...(rebuilding.length === 0 ? {} : { rebuilding: rebuilding.slice(0, 20).map(({ name }) => name) }),
     containers: here.flatMap((pod) => containerOf(pod) ?? []),
   }
 }
@@ -101,11 +104,13 @@ const findLateWorkloads = async (
  * been deleted, scaled down or detached is ignored.
  */
 export const inspectLateWorkloads = async (host: HostReader, params: LateParams): Promise<LateWorkloads> => {
-  const healthy = new Set(params.before.volumes.filter(({ isHealthy }) => isHealthy).map(({ name }) => name))
+  const wasHealthy = new Map(params.before.volumes.map(({ name, isHealthy }) => [name, isHealthy]))
   return {
     workloads: await findLateWorkloads(createClusterApi(host), params),
-    volumes: (healthy.size === 0 ? [] : await readVolumeHealth(host))
-      .filter(({ name, robustness }) => healthy.has(name) && ['degraded', 'faulted'].includes(robustness))
+    volumes: (wasHealthy.size === 0 ? [] : await readVolumeHealth(host))
+      .filter(({ name, robustness }) =>
+        robustness === 'faulted' ? wasHealthy.has(name) : robustness === 'degraded' && wasHealthy.get(name),
+      )
       .map(({ name, robustness }, at) => ({ name, problem: at < MAX_EXPLAINED ? `is ${robustness}` : '' })),
   }
 }

@@ -2,6 +2,7 @@ import { lookup } from 'node:dns/promises'
 import { hostname } from 'node:os'
 import type { HostTraits } from '@drover/protocol'
 import { OTHER_KUBERNETES } from '@drover/protocol/systems'
+import { blacklistsLonghorn } from '../../core/inventory/multipath.ts'
 import type { CollectorContext } from '../collector.ts'
 import { existingPaths } from '../read-files.ts'
 import { hasK3sSelinuxPolicy, readSelinuxMode } from '../../host/read/selinux.ts'
@@ -85,6 +86,17 @@ export const readDhcpRanges = async ({ host }: CollectorContext): Promise<string
 const NFS_MOUNT_HELPERS = ['/sbin/mount.nfs', '/usr/sbin/mount.nfs']
 const LONGHORN_FOLDER = absolutePath('/var/lib/longhorn')
 
+const MULTIPATH_FOLDER = '/etc/multipath/conf.d'
+
+const isLonghornBlacklisted = async ({ files }: CollectorContext['host']): Promise<boolean> => {
+  const names = ((await files.list(absolutePath(MULTIPATH_FOLDER))) ?? []).filter((name) =>
+    name.endsWith('.conf'),
+  )
+  const paths = ['/etc/multipath.conf', ...names.map((name) => `${MULTIPATH_FOLDER}/${name}`)]
+  const texts = await Promise.all(paths.map((path) => files.text(absolutePath(path)).catch(() => null)))
+  return texts.some((text) => blacklistsLonghorn(text ?? ''))
+}
+
 /** Checks the host services and disk space that Longhorn needs, and multipathd, which interferes with it. */
 export const readLonghornPrerequisites = async ({
   host,
@@ -93,7 +105,7 @@ export const readLonghornPrerequisites = async ({
   return {
     iscsid: await runs('iscsid.service'),
     nfs: (await existingPaths(NFS_MOUNT_HELPERS)).size > 0,
-    multipathd: await runs('multipathd.service'),
+    multipathd: (await runs('multipathd.service')) && !(await isLonghornBlacklisted(host)),
     freeMb: Math.floor((await host.files.freeBytes(LONGHORN_FOLDER)) / MIB),
     sizeMb: Math.floor((await host.files.diskBytes(LONGHORN_FOLDER)) / MIB),
     encryption:

@@ -51,22 +51,35 @@ type Unit = RouteInput<'host.logs'>['query']
 type Options = LogOptions & {
   unit: NonNullable<Unit['unit']>
   component?: ComponentLogs['component']
+  kernel?: true
+  previous?: true
 }
 
 /** `drover logs HOST`, `drover logs CLUSTER --component etcd` */
 export const logs: CliCommand = (command, io) => {
   command
-    .description('show the last log lines of a service on a host, or of one component of k3s in a cluster')
+    .description(
+      'show the last log lines of a service or the kernel on a host, or of one component of k3s in a cluster',
+    )
     .argument('<host>', 'name of the host, or with --component of a host or cluster', nameArgument)
     .addOption(
       new Option('--unit <unit>', 'which service; k3s finds the right unit on servers and agents')
-        .choices(['drover-agent', 'k3s', 'k3s-agent'])
+        .choices(['drover-agent', 'k3s', 'k3s-agent', 'kernel'])
         .default('drover-agent'),
     )
     .addOption(
       new Option('--component <name>', 'which component of k3s, instead of a service')
         .choices(LOG_COMPONENTS)
         .conflicts('unit'),
+    )
+    .addOption(
+      new Option('-k, --kernel', "the kernel's log, instead of a service's").conflicts(['unit', 'component']),
+    )
+    .addOption(
+      new Option('-p, --previous', 'the end of the previous boot, to see why the host went down').conflicts([
+        'component',
+        'follow',
+      ]),
     )
     .option(
       '-n, --lines <n>',
@@ -78,7 +91,7 @@ export const logs: CliCommand = (command, io) => {
     .addOption(outputOption('output format; json with --follow prints one document per line'))
     .addHelpText(
       'after',
-      '\nExample: drover logs node-1 --unit k3s -f\n         drover logs home --component etcd --since 1h',
+      '\nExample: drover logs node-1 --unit k3s -f\n         drover logs node-1 --kernel --previous\n         drover logs home --component etcd --since 1h',
     )
     .action(async (name: string, { component, ...options }: Options) =>
       component === undefined
@@ -117,25 +130,31 @@ const MAX_UNIT_LINES = '999'
 
 const textOf = (lines: readonly string[]): string => sanitizeText(joinLines(lines))
 
+const whyEmpty = (
+  host: string,
+  { unit, previous }: { readonly unit: string; readonly previous?: true | undefined },
+): string => {
+  if (previous === true) return ' in an earlier boot; it keeps those only if /var/log/journal exists'
+  return unit.startsWith('k3s') ? `; drover describe host ${host} shows what runs there` : ''
+}
+
 const printUnitLogs = async (io: Io, name: string, options: Options): Promise<void> => {
-  const { lines = '200', since, follow } = options
+  const { lines = '200', since, follow, previous } = options
   if (since !== undefined)
     throw new CliError(2, '--since needs --component', {
       remedy: `For example: drover logs ${name} --component k3s --since 1h`,
     })
   if (lines.length > 3)
     throw new CliError(2, `--lines ${lines} is too many: the limit is 999, or 9999 with --component`)
-  const unit = await findUnit(io, name, options.unit)
+  const unit = options.kernel === true ? 'kernel' : await findUnit(io, name, options.unit)
   const read = () =>
     io.client().call('host.logs', {
       params: { name },
-      query: { unit, lines: follow === true ? MAX_UNIT_LINES : lines },
+      query: { unit, lines: follow === true ? MAX_UNIT_LINES : lines, ...(previous && { previous: 'true' }) },
     })
   const response = await read()
   if (response.lines.length === 0)
-    io.err(
-      `the journal on ${name} has no lines from ${unit}${unit === 'drover-agent' ? '' : `; drover describe host ${name} shows what runs there`}\n`,
-    )
+    io.err(`the journal on ${name} has no lines from ${unit}${whyEmpty(name, { unit, previous })}\n`)
   if (follow !== true) return printResult(io, response, textOf(response.lines))
   const show = (some: readonly string[]): void =>
     printFormatted(io, io.json === undefined ? textOf(some) : jsonLine({ ...response, lines: some }))

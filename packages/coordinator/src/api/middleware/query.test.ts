@@ -29,7 +29,7 @@ it('the API rejects an unknown or repeated query parameter, and lists the valid 
     '400 there is no query parameter "limt": this route has limit, name, health, pageSize, cursor, cluster, selector',
   )
   expect(await get('/api/v1/hosts/node-1/logs?line=1')).toBe(
-    '400 there is no query parameter "line": this route has unit, lines',
+    '400 there is no query parameter "line": this route has unit, previous, lines',
   )
   expect(await get('/api/v1/hosts/node-1?limit=1')).toBe(
     '400 there is no query parameter "limit": this route has none',

@@ -86,9 +86,10 @@ export const hostHandlers: Handlers<'host'> = {
     })
   },
 
-  'host.logs': async (context, { params, query: { unit, lines } }) => {
+  'host.logs': async (context, { params, query: { unit, lines, previous } }) => {
     const host = requireHost(context.state, params.name)
-    return { host: host.name, unit, lines: await readUnitLogs(context, { host, unit, lines: Number(lines) }) }
+    const request = { host, unit, lines: Number(lines), ...(previous && { previous: true as const }) }
+    return { host: host.name, unit, lines: await readUnitLogs(context, request) }
   },
 
   'host.component': async (context, { params, query }) =>

@@ -1,6 +1,7 @@
 import { DroverError } from '@drover/protocol'
 import type { RolloutResponse, RolloutSummary } from '@drover/protocol/rollouts'
 import type { Context } from '../../fleet/context.ts'
+import { acceptSkippedBoxes } from '../../automation/templates/held-settings.ts'
 import { type Actor, cancelled, paused, resumed, withoutItems } from '../../core/rollouts/control.ts'
 import { resumeEventsOf } from '../../core/rollouts/events.ts'
 import type { Rollout } from '../../core/rollouts/rollout.ts'
@@ -68,7 +69,9 @@ const control = (
     const isCancellation = after.state === 'cancelled' && !['planned', 'cancelled'].includes(before.state)
     await commit(context, {
       ...rolloutChangesOf(context.now(), [{ before, after }], resumeEventsOf(before, after, principal.name)),
-      ...(isCancellation ? withdrawalsOf(context.state, after) : {}),
+      ...(isCancellation
+        ? withdrawalsOf(context.state, after)
+        : { targets: acceptSkippedBoxes(context.state, before, after) }),
     })
     return rolloutView(after)
   })

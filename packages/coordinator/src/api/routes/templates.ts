@@ -2,6 +2,7 @@ import { compareNames, DroverError } from '@drover/protocol'
 import { parseTemplate } from '@drover/protocol/templates'
 import { requireRollout } from '../../automation/rollouts/save-rollout.ts'
 import { deleteTemplate } from '../../automation/templates/delete-template.ts'
+import { releaseHeldSettings } from '../../automation/templates/held-settings.ts'
 import { handOver, planBoxReplacement } from '../../automation/templates/replace-box.ts'
 import { createTemplateDraft, planNextBoxes } from '../../automation/templates/plan-template.ts'
 import { templateSummaryView, templateView } from '../../automation/templates/template-view.ts'
@@ -50,6 +51,12 @@ export const templateHandlers: Handlers<'template'> = {
     const summary = await templateSummaryView(context, params.name)
     await deleteTemplate(context, params.name, principal.name)
     return summary
+  },
+
+  'template.approve': async (context, { params: { name }, principal }) => {
+    if (!context.state.templates.has(name))
+      throw new DroverError('resource.unknown', `there is no template called ${name}`)
+    return { template: name, clusters: await releaseHeldSettings(context, name, principal.name) }
   },
 
   'template.set-secret': (context, { params, body: { value }, principal: { role } }) =>

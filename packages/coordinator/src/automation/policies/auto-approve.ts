@@ -8,6 +8,7 @@ import {
   type ReportedFacts,
 } from '@drover/protocol'
 import { wantsAutoPatch } from '@drover/protocol/maintenance'
+import { isApplicationCondition } from '../../core/health/application-problems.ts'
 import { isTrue } from '../../core/health/verdict.ts'
 import { findLostAccess } from '../../core/planner/firewall/check-admin-access.ts'
 import { currentHealth } from '../../health/cluster-health.ts'
@@ -70,7 +71,10 @@ export type AutomaticChange = {
 /** Returns why the cluster isn't healthy, or null if it is. */
 export const findUnhealthy = async (context: PolicyDeps, { name }: ClusterRow): Promise<string | null> => {
   const [current] = await currentHealth(context, [name])
-  const failing = Object.entries(current?.cluster ?? {}).filter(([, verdict]) => !isTrue(verdict))
+  // An application that is already broken mustn't keep a cluster from its updates.
+  const failing = Object.entries(current?.cluster ?? {}).filter(
+    ([type, verdict]) => !isTrue(verdict) && !isApplicationCondition(type),
+  )
   return failing.length === 0
     ? null
     : `the cluster isn't healthy (${failing.map(([type]) => type).join(', ')})`

@@ -1,5 +1,6 @@
 import { setImmediate } from 'node:timers/promises'
 import { createMessage, DroverError } from '@drover/protocol'
+import { templateDraftOf } from '../../clusters/templates.ts'
 import type { Context } from '../../fleet/context.ts'
 import { decideRollout, itemsToObserve, withObstacles, withProgress } from '../../core/rollouts/decide.ts'
 import { type ItemProgress, mapItems, type Rollout, type RolloutItem } from '../../core/rollouts/rollout.ts'
@@ -136,7 +137,8 @@ const decide = async (context: Context, id: string): Promise<void> => {
   const now = context.now()
   const rollout = withObstacles(before, (item) => obstacleOf(context, before, item), now)
   const silences = observeSilences(context, rollout)
-  const observed = await observeHealth(context, itemsToObserve(rollout, now, silences))
+  const items = itemsToObserve(rollout, { now, silences }, templateDraftOf(rollout) === null)
+  const observed = await observeHealth(context, items)
   const health = withoutNewerFaults(context.state, rollout, observed)
   const decided = decideRollout(rollout, { now, startedAt: context.startedAt, health, silences })
   const after = await withUnfinishedItems(context, before, decided)

@@ -1,11 +1,25 @@
-import type { Condition } from '@drover/protocol'
+import { type Condition, formatMessage } from '@drover/protocol'
+import type { ApplicationProblem } from '@drover/protocol/health'
 import { UNREACHABLE_AFTER_MS } from '@drover/protocol/summary'
 import { type ClusterHealth, currentHealth } from '../../health/cluster-health.ts'
-import { conditionEntriesOf, conditionMessageOf } from '../../health/conditions/responses.ts'
+import {
+  type ConditionEntry,
+  conditionEntriesOf,
+  conditionMessageOf,
+} from '../../health/conditions/responses.ts'
 import type { Context } from '../../fleet/context.ts'
-import { isTrue, RECONNECTING, RUN_IN_PROGRESS, UNREACHABLE } from '../../core/health/verdict.ts'
+import { isFalse, isTrue, RECONNECTING, RUN_IN_PROGRESS, UNREACHABLE } from '../../core/health/verdict.ts'
 import type { ItemHealth } from '../../core/rollouts/decide.ts'
-import type { Fault } from '../../core/rollouts/health-gate.ts'
+import { baselineOf, type Fault, faultOfProblem } from '../../core/rollouts/health-gate.ts'
+import {
+  conditionOfProblem,
+  describeProblem,
+  isApplicationCondition,
+  isCausedByLostHost,
+  isExcluded,
+  wantsApplicationHealth,
+} from '../../core/health/application-problems.ts'
+import { reportedProblemsOf } from '../../fleet/state/application-problems.ts'
 import type { RolloutItem } from '../../core/rollouts/rollout.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
 import { mapYielding } from '../../system/map-yielding.ts'
@@ -31,19 +45,62 @@ const BACKUP_CONDITIONS: ReadonlySet<string> = new Set<Condition['type']>([
 ])
 
 /**
- * Lists the conditions that aren't True and may stop a rollout: each host's, servers first, then the
- * cluster's.
+ * Lists the workloads and volumes that are down, whatever the spec says. No change makes a certificate
+ * expire.
+ */
+const applicationProblemsOf = (
+  { state }: Deps,
+  { row, view }: ClusterHealth,
+): readonly ApplicationProblem[] => {
+  const all = reportedProblemsOf(state, { ...row, spec: {} })
+  return all.filter((one) => one.kind !== 'Ingress' && !isCausedByLostHost(one, all, view))
+}
+
+const isWatched = ({ row: { spec } }: ClusterHealth, problem: ApplicationProblem): boolean =>
+  wantsApplicationHealth(spec) && !isExcluded(spec, problem)
+
+const toFault = ({ row }: ClusterHealth, problem: ApplicationProblem): Fault =>
+  faultOfProblem(problem, formatMessage(describeProblem(row.name, problem)))
+
+/** Returns the baseline of the broken workloads and volumes that don't affect the cluster's health. */
+export const unwatchedBaselineOf = (context: Deps, current: ClusterHealth): readonly string[] =>
+  baselineOf(
+    applicationProblemsOf(context, current)
+      .filter((problem) => !isWatched(current, problem))
+      .map((problem) => toFault(current, problem)),
+  )
+
+const applicationFaultsOf = (context: Deps, current: ClusterHealth): readonly Fault[] => {
+  const problems = applicationProblemsOf(context, current).filter((problem) => isWatched(current, problem))
+  if (problems.length === 0) return []
+  const muted = conditionEntriesOf(context, current, () => true).flatMap(({ type, mute }) =>
+    mute ? type : [],
+  )
+  return problems
+    .filter((problem) => !muted.includes(conditionOfProblem(problem)))
+    .map((problem) => toFault(current, problem))
+}
+
+/** An application's condition counts only while nothing is known about the workloads. */
+const isSpelledOut = ({ type, verdict }: ConditionEntry): boolean =>
+  isApplicationCondition(type) && (isFalse(verdict) || verdict.reason === 'WorkloadsStarting')
+
+/**
+ * Lists what may stop a rollout: the conditions of each host that aren't True, servers first, then the
+ * cluster's, and then its workloads and volumes.
  */
 export const conditionFaultsOf = (context: Deps, current: ClusterHealth): readonly Fault[] => {
-  if (current.isHealthy) return []
+  const applications = applicationFaultsOf(context, current)
+  if (current.isHealthy) return applications
   const faults = conditionEntriesOf(context, current, (verdict) => !isTrue(verdict))
-    .filter(({ type, mute }) => mute === undefined && !BACKUP_CONDITIONS.has(type))
+    .filter((entry) => entry.mute === undefined && !BACKUP_CONDITIONS.has(entry.type) && !isSpelledOut(entry))
     .map((entry): Fault => {
       const text = conditionMessageOf(entry, current.row.name).replace(/\.$/, '')
       return { ...entry.verdict, type: entry.type, host: entry.member?.name ?? null, text }
     })
   const byHost = Map.groupBy(faults, ({ host }) => host)
-  return [...current.view.members.map(({ host }) => host), null].flatMap((host) => byHost.get(host) ?? [])
+  const hosts = [...current.view.members.map(({ host }) => host), null]
+  return [...hosts.flatMap((host) => byHost.get(host) ?? []), ...applications]
 }
 
 /** Hosts repeat their health checks after a run. Until they answer, their results are from before the change. */
@@ -105,6 +162,7 @@ export const observeHealth = async (
     )
     const health = {
       faults: excuseReconnects(context, faults),
+      unwatched: current === undefined ? [] : unwatchedBaselineOf(context, current),
       hasJustConnected,
       ...boxHistoryOf(context, current),
     }

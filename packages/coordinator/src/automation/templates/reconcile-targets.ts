@@ -27,6 +27,8 @@ import { commonObstacleOf } from '../rollouts/obstacles.ts'
 import { isTargetOverridden } from '../rollouts/specs/params.ts'
 import { handOversFor } from '../rollouts/specs/pending-hand-overs.ts'
 import { targetFailuresOf } from '../rollouts/specs/target-failures.ts'
+import type { AppliedChange, HeldSetting } from '../../core/templates/applied-changes.ts'
+import { changesAfter, findHold, readBaseline, readHeldSettings } from './held-settings.ts'
 import { newBoxTargetsOf } from './new-boxes.ts'
 import { hostOfTarget, planTarget } from './plan-target.ts'
 import { proveRevision } from './prove-revision.ts'
@@ -84,10 +86,15 @@ const assertStillDue = (context: Context, subject: TargetOfCluster): void => {
   if (!isDue || !isAvailable(context, subject) || isDbRestoreUnconfirmed(state)) throw new RolloutHeldError()
 }
 
-const appliedTargetOf = (state: FleetState, subject: TargetOfCluster): ClusterTarget => {
+const appliedTargetOf = (
+  state: FleetState,
+  subject: TargetOfCluster,
+  baseline: AppliedChange['baseline'],
+): ClusterTarget => {
   const { cluster, target } = subject
   const { handOvers } = state.targets.get(cluster) ?? NO_TARGET
-  const applied = { current: { ...target, isApplied: true }, previous: null, handOvers }
+  const changes = changesAfter(state, subject, baseline)
+  const applied = { current: { ...target, isApplied: true }, previous: null, handOvers, changes }
   const newest = state.templates.get(target.template)?.current
   const host = hostOfTarget(state, subject)
   if (newest === undefined || host === undefined) return applied
@@ -105,7 +112,8 @@ const applyPlan = async (
   const { cluster } = subject
   const { template: name, revision } = subject.target
   const check = (): void => assertStillDue(context, subject)
-  const target = (): ClusterTarget => appliedTargetOf(state, subject)
+  const baseline = await readBaseline(context, subject)
+  const target = (): ClusterTarget => appliedTargetOf(state, subject, baseline)
   if (state.clusters.has(cluster) && isNoOpPlan(state, plan))
     return context.withLock(() => {
       check()
@@ -141,10 +149,13 @@ const tryTarget = async (context: Context, subject: TargetOfCluster): Promise<st
 
 const inputOf = ({ target }: TargetOfCluster): string => JSON.stringify(target)
 
-const reconcileTarget = async (context: Context, subject: TargetOfCluster): Promise<void> => {
+const recordOutcome = async (
+  context: Context,
+  subject: TargetOfCluster,
+  why: string | null,
+): Promise<void> => {
   const { cluster, target } = subject
   const failures = targetFailuresOf(context.state)
-  const why = await tryTarget(context, subject)
   // A plan fails if its box is switched off meanwhile, which needs no person.
   if (why === null || !isAvailable(context, subject)) return void failures.delete(cluster)
   const before = failures.get(cluster)
@@ -161,6 +172,16 @@ const reconcileTarget = async (context: Context, subject: TargetOfCluster): Prom
     host,
     said: createMessage(code, { name: target.template, host, why }),
   })
+}
+
+const reconcileTarget = async (
+  context: Context,
+  subject: TargetOfCluster,
+  held: readonly HeldSetting[],
+): Promise<void> => {
+  const hold = findHold(context.state, held, subject)
+  if (hold === null) await recordOutcome(context, subject, await tryTarget(context, subject))
+  else if (hold.why !== null) await recordOutcome(context, subject, hold.why)
 }
 
 const isDue = (context: Context, subject: TargetOfCluster): boolean => {
@@ -181,9 +202,15 @@ const reconcileTargets = async (context: Context, signal: AbortSignal): Promise<
   const inputs = new Set(open.map(inputOf))
   const failures = targetFailuresOf(state)
   for (const [cluster, { input }] of failures) if (!inputs.has(input)) failures.delete(cluster)
+  const held = new Map<string, readonly HeldSetting[]>()
   for (let at = 0; at < open.length && !signal.aborted; at += PARALLEL_STARTS) {
     const due = open.slice(at, at + PARALLEL_STARTS).filter((subject) => isDue(context, subject))
-    await Promise.all(due.map((subject) => reconcileTarget(context, subject)))
+    for (const { target } of due)
+      if (!held.has(target.template))
+        held.set(target.template, await readHeldSettings(context, target.template))
+    await Promise.all(
+      due.map((subject) => reconcileTarget(context, subject, held.get(subject.target.template) ?? [])),
+    )
   }
 }
 

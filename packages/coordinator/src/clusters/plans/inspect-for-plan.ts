@@ -1,5 +1,6 @@
 import { Capability, createMessage, type Finding, formatNameList } from '@drover/protocol'
 import type { InspectionTopic } from '@drover/protocol/inspections'
+import { LONGHORN_UPGRADE_CHECK } from '../../core/planner/addons/check-longhorn-risks.ts'
 import { finding } from '../../core/planner/finding.ts'
 import { DISPLACED_PODS_CHECK } from '../../core/planner/kubelet/check-displaced-pods.ts'
 import { INTERRUPTIONS_CHECK } from '../../core/planner/maintenance/check-interruptions.ts'
@@ -64,6 +65,7 @@ const CHECKS: readonly Check[] = [
   onServers(JOBS_CHECK),
   onServers(DISPLACED_PODS_CHECK),
   onServers(HELM_RELEASES_CHECK),
+  onServers(LONGHORN_UPGRADE_CHECK),
   onServers(API_CLIENTS_CHECK),
 ]
 

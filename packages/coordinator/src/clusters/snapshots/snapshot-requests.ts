@@ -36,6 +36,7 @@ import { wantsEncryption } from '../../core/planner/desired-state/secrets-encryp
 import { parsePlanRow, readPlanIds, readPlanRow } from '../../store/plans.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
 import { memberIdsIn } from '../../fleet/state/queries.ts'
+import { findLonghornRisks } from './longhorn-risks.ts'
 import { noteVolumesOfRestore } from '../volumes/backup-notes.ts'
 import { planBindings } from '../volumes/plan-bindings.ts'
 import { planClaims } from '../../backups/recovery/plan-claims.ts'
@@ -103,6 +104,7 @@ export const planSnapshotRestore = async (
     await wasEncryptedAt(context, cluster, snapshot),
   )
   const kept = await planBindings(context, cluster, { snapshotAt: snapshot.at, server: target.resolved.seed })
+  const longhorn = await findLonghornRisks(context, cluster, snapshot.at)
   const recovery = await planLostVolumes(context, cluster, { ...options, target, asked, snapshot })
   return context.withLock(() => {
     assertMayStart(context, cluster)
@@ -114,6 +116,7 @@ export const planSnapshotRestore = async (
         ? noteVolumesOfRestore(context, cluster)
         : noteInterruption(context.state, cluster.name, true)),
       ...kept.findings,
+      ...longhorn,
     ]
     const params = { ...asked.params, ...kept.params }
     return storeAndPlanRequest(

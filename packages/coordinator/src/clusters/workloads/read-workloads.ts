@@ -119,8 +119,8 @@ const refresh = async (context: Deps, subject: WatchedHost, asked: WorkloadReadi
     if (workloadWatchesOf(context.state).get(cluster.name) !== watch || watch.readings[id] !== asked) return
     if (reading.phase === 'back' && reading.late !== undefined)
       await forgetRecovered(context, subject, reading.late)
-    if (reading.phase === 'restored' || (reading.phase === 'before' && reading.error !== undefined))
-      watch.skippable.add(id)
+    const holdsTurn = reading.error !== undefined || reading.found?.rebuilding !== undefined
+    if (reading.phase === 'restored' || (reading.phase === 'before' && holdsTurn)) watch.skippable.add(id)
     else watch.skippable.delete(id)
     watch.readings = { ...watch.readings, [id]: reading }
     watch.readAt.set(reading, context.now())

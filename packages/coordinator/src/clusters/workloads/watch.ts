@@ -21,6 +21,29 @@ import { inspectingServersOf } from '../../hosts/queries/inspect-cluster.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { RunRow } from '../../store/runs.ts'
 import { readSetting } from '../../store/settings.ts'
+import {
+  conditionOfProblem,
+  nameOfProblem,
+  wantsApplicationHealth,
+} from '../../core/health/application-problems.ts'
+import { isAutoPatchRun } from '../../core/run/purpose.ts'
+import { hostNameOf } from '../../fleet/state/host-name.ts'
+import { reportedProblemsOf } from '../../fleet/state/application-problems.ts'
+
+const downWorkloadsOf = ({ state }: CommitDeps, name: string): readonly string[] => {
+  const cluster = state.clusters.get(name)
+  return cluster === undefined || !wantsApplicationHealth(cluster.spec)
+    ? []
+    : reportedProblemsOf(state, cluster)
+        .filter((problem) => conditionOfProblem(problem) === 'WorkloadsAvailable')
+        .map(nameOfProblem)
+}
+
+/** A host's maintenance can also break a workload elsewhere, which no person would see in an unattended run. */
+const newlyDownOf = (context: CommitDeps, run: RunRow, { downBefore }: WorkloadWatch): readonly string[] =>
+  downBefore !== null && (run.origin === 'os-updates' || isAutoPatchRun(run))
+    ? downWorkloadsOf(context, run.cluster).filter((name) => !downBefore.includes(name))
+    : []
 
 const watchOf = async (
   { db, state, now }: CommitDeps,
@@ -29,11 +52,12 @@ const watchOf = async (
   const cached = workloadWatchesOf(state).get(cluster)
   if (cached?.run === run) return cached
   const stored = await readSetting(db, `workload-waits/${cluster}`)
-  const interrupted = stored?.run === run ? stored.interrupted : {}
+  const { interrupted = {}, downBefore = null } = stored?.run === run ? stored : {}
   const watch: WorkloadWatch = {
     run,
     loadedAt: now(),
     interrupted,
+    downBefore,
     readings: {},
     readAt: new WeakMap(),
     skippable: new Set(),
@@ -50,10 +74,11 @@ export const saveInterrupted = async (
 ): Promise<void> => {
   const watch = workloadWatchesOf(context.state).get(cluster)
   if (watch === undefined) return
+  const downBefore = watch.downBefore ?? downWorkloadsOf(context, cluster)
   await commit(context, {
-    settings: [{ key: `workload-waits/${cluster}`, value: { run: watch.run, interrupted } }],
+    settings: [{ key: `workload-waits/${cluster}`, value: { run: watch.run, interrupted, downBefore } }],
   })
-  watch.interrupted = interrupted
+  Object.assign(watch, { interrupted, downBefore })
 }
 
 /** Adds what an active run knows about workloads to the planner's input. */
@@ -63,9 +88,11 @@ export const withWorkloads = async (
   { cluster, run }: { readonly cluster: ClusterRow; readonly run: RunRow | null },
 ): Promise<PlannerInput> => {
   if (run === null) return input
-  const { interrupted, readings } = await watchOf(context, run)
+  const watch = await watchOf(context, run)
+  const { interrupted, readings } = watch
+  const newlyDown = newlyDownOf(context, run, watch)
   const canInspect = inspectingServersOf(context, cluster).length > 0
-  return { ...input, workloads: { run: run.id, canInspect, interrupted, readings } }
+  return { ...input, workloads: { run: run.id, canInspect, interrupted, readings, newlyDown } }
 }
 
 /** Tells the user what a restore that is done hasn't waited for. */
@@ -119,13 +146,18 @@ const UNCHECKED_HOST: InterruptedHost = {
 }
 
 /**
- * Ends a run's current waits for workloads or volumes, and returns the affected hosts. Volumes hold data, so
- * waits for volumes are skipped only when no waits for workloads are left.
+ * Ends a run's current waits for workloads or volumes, and returns the names of the affected hosts, or the
+ * cluster's. Volumes hold data, so waits for volumes are skipped only when no waits for workloads are left.
  */
-export const skipWorkloadWaits = async (context: CommitDeps, run: RunRow): Promise<readonly HostId[]> => {
+export const skipWorkloadWaits = async (context: CommitDeps, run: RunRow): Promise<readonly string[]> => {
   const watch = await watchOf(context, run)
+  const newlyDown = newlyDownOf(context, run, watch)
+  if (newlyDown.length > 0) watch.downBefore = [...(watch.downBefore ?? []), ...newlyDown]
   const all = Object.entries(watch.interrupted) as [HostId, InterruptedHost][]
-  const kind = all.some(([, { before }]) => before.workloads.length > 0) ? 'workloads' : 'volumes'
+  const kind =
+    newlyDown.length > 0 || all.some(([, { before }]) => before.workloads.length > 0)
+      ? 'workloads'
+      : 'volumes'
   const skipped = [
     ...[...watch.skippable].map((id) => [id, UNCHECKED_HOST] as const),
     ...all
@@ -135,5 +167,6 @@ export const skipWorkloadWaits = async (context: CommitDeps, run: RunRow): Promi
   await saveInterrupted(context, run.cluster, { ...watch.interrupted, ...Object.fromEntries(skipped) })
   watch.readings = {}
   watch.skippable.clear()
-  return skipped.map(([id]) => id)
+  const hosts = skipped.map(([id]) => hostNameOf(context.state, id))
+  return hosts.length === 0 && newlyDown.length > 0 ? [run.cluster] : hosts
 }

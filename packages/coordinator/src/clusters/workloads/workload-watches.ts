@@ -6,6 +6,8 @@ export type WorkloadWatch = {
   readonly run: string
   readonly loadedAt: Time
   interrupted: RunWorkloads['interrupted']
+  /** The workloads that the run doesn't wait for. It is stored with `interrupted`, and null until then. */
+  downBefore: readonly string[] | null
   /** The reports that the run waits for. A new entry replaces one whose answer would be out of date. */
   readings: RunWorkloads['readings']
   /** When each reading was answered. */

@@ -13,9 +13,12 @@ import {
   restartAsTakeover,
   restoreDatabaseBackup,
 } from '../../../../../test/kit/coordinator/restore-backup.ts'
+import { crashing } from '../../../../../test/kit/coordinator/use-health.ts'
 import { useSite } from '../../../../../test/kit/coordinator/use-site.ts'
 import { advanceRollouts } from '../../automation/rollouts/advance-rollouts.ts'
 import { applyChanges } from '../../fleet/state/apply-changes.ts'
+import { OS_UPDATES_TASK } from '../../automation/policies/tasks.ts'
+import { runTask } from '../../fleet/task-runner.ts'
 import { readWorkloads } from './read-workloads.ts'
 
 const WEB = 'Deployment shop/web'
@@ -30,6 +33,7 @@ describe('a server and three agents in one batch', () => {
     web: string[]
     late: string[]
     degraded: boolean
+    rebuilding?: string[]
     items: Interruption[]
     jobs?: RunningJob[]
     error?: Error
@@ -46,6 +50,7 @@ describe('a server and three agents in one batch', () => {
         workloads: hasWeb ? [{ name: WEB, ready: 2, isDaemonSet: false }] : [],
         volumes: hasWeb ? [{ name: `shop/${node}`, isHealthy: true }] : [],
         containers: [],
+        ...(cluster.rebuilding && { rebuilding: cluster.rebuilding }),
       }
     return {
       workloads: before.workloads.flatMap(({ name }) =>
@@ -104,6 +109,43 @@ describe('a server and three agents in one batch', () => {
   })
 
   const cycleOf = (node: string): string[] => ['drain', 'reboot', 'uncordon'].map((step) => `${step} ${node}`)
+
+  it.each(['ends', 'is skipped'])(
+    'a reboot without a drain waits for a rebuild until that %s',
+    async (how) => {
+      cluster.rebuilding = ['shop/data']
+      await site.drover('reboot node-2 --no-drain --yes')
+      await pass(6)
+      expect([site.log, await status()]).toEqual([[], expect.stringContaining('shop/data is rebuilding')])
+      if (how === 'ends') delete cluster.rebuilding
+      else await site.drover(`retry ${site.runId()} --skip-wait`)
+      await pass(8)
+      expect([site.log, runStateOf(fixture.coordinator)]).toEqual([['reboot node-2'], 'done'])
+    },
+  )
+
+  it('an automatic reboot stops at a workload that goes down on another host, but not at one that was down', async () => {
+    const policy =
+      "applicationHealth: true\nosUpdates: { reboot: if-needed }\nupgrade: { window: '00:00-23:59' }"
+    await fixture.approve(
+      await fixture.forecast(specWith('node-2, node-3, node-4').replace(/^upgrade.*/m, policy)),
+    )
+    await fixture.until('done')
+    const [server, ...agents] = fixture.site.hosts
+    server.applications = [crashing('shop/old')]
+    for (const agent of agents.slice(0, 2)) {
+      agent.facts = { ...agent.facts, rebootPending: { reasons: ['libc6 was updated'] } }
+      agent.script = () => ((server.applications = [crashing('shop/old'), crashing('nas/films')]), null)
+    }
+    await pass(2)
+    await runTask(fixture.coordinator.context, OS_UPDATES_TASK)
+    await pass(40, 30)
+    expect(site.log).toEqual(cycleOf('node-2'))
+    expect(await status()).toContain('has stopped: Deployment nas/films has no ready pod')
+    await site.drover(`retry ${site.runId()} --skip-wait`)
+    await pass(10)
+    expect(site.log).toEqual([...cycleOf('node-2'), ...cycleOf('node-3')])
+  })
 
   const waitAfterNode2 = async (): Promise<void> => {
     cluster.late = ['node-2']

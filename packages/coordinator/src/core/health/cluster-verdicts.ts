@@ -5,6 +5,8 @@ import {
   type HostConditionType,
 } from '@drover/protocol'
 import { formatNameList } from '@drover/protocol/summary'
+import { judgeApplications } from './application-verdicts.ts'
+import type { ConditionHistory } from './history.ts'
 import { ifK3sDown } from './explain-host.ts'
 import { verdictOfFindings, verdictsOfFindings } from './finding-verdicts.ts'
 import { verdictOfCheck } from './host-verdicts.ts'
@@ -132,6 +134,15 @@ const addonsVerdict = (
   return withoutServers(servers) ?? worstOf(verdictOfFindings(findings, 'AddonsAvailable'), unready)
 }
 
+/** One server that can read the applications is enough. */
+const applicationCheckOf = (servers: readonly EvaluatedMember[]): Verdict => {
+  const capable = servers.filter(({ member }) => member.canCheckApplications)
+  const checks = capable.filter(isUp).map(({ member }) => verdictOfCheck(member, 'applications'))
+  const fix = { advice: 'to update it, run `drover upgrade agents`' }
+  const unread = capable.length === 0 ? { ...AGENT_TOO_OLD, hosts: namesOf(servers), fix } : CHECKING
+  return withoutServers(servers) ?? checks.find(isTrue) ?? checks[0] ?? unread
+}
+
 const snapshotVerdict = ({
   spec,
   findings,
@@ -176,7 +187,11 @@ const drillVerdict = ({ spec, findings, hasBackup, hasProvedRestore }: Condition
  * Returns the cluster's verdicts. A condition that isn't named here follows from the findings alone.
  * Conditions that only summarize the hosts are True at this point, and {@link sumUpHosts} fills them in later.
  */
-export const judgeCluster = (hosts: readonly EvaluatedMember[], input: ConditionInput): ClusterVerdicts => {
+export const judgeCluster = (
+  hosts: readonly EvaluatedMember[],
+  input: ConditionInput,
+  before: ConditionHistory,
+): ClusterVerdicts => {
   const servers = hosts.filter(({ member }) => member.role === 'server')
   const found = verdictsOfFindings(input.findings, CLUSTER_CONDITIONS)
   const corruption = corruptionOf(servers, input)
@@ -191,6 +206,7 @@ export const judgeCluster = (hosts: readonly EvaluatedMember[], input: Condition
     PodsAdmitted: combineServers(servers, 'admission'),
     ComponentsAvailable: worstOf(combineServers(servers, 'components'), found.ComponentsAvailable),
     AddonsAvailable: addonsVerdict(servers, input),
+    ...judgeApplications(input, { check: applicationCheckOf(servers), before }),
     SnapshotRecent: snapshot,
     BackupRecent: backupVerdict(input, snapshot),
     BackupRedundant: redundancyVerdict(input),

@@ -61,7 +61,7 @@ export const evaluateConditions = (
   const isRecent = ({ member }: EvaluatedMember): boolean =>
     now - (before.hosts.get(member.id)?.['NodeReady']?.since ?? now) < RESCHEDULING_MS ||
     before.hosts.get(member.id)?.['NodeReady']?.status === 'True'
-  const cluster = excuseSideEffects(judgeCluster(judged, input), before.cluster, input)
+  const cluster = excuseSideEffects(judgeCluster(judged, input, before.cluster), before.cluster, input)
   const explained = resolveCauses(explainAcrossHosts({ cluster, hosts: failing }, input, isRecent))
   const final = new Map(
     explained.hosts.map(({ member, verdicts }) => [

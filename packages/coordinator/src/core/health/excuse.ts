@@ -54,6 +54,8 @@ const SHARED_CONDITIONS: ReadonlySet<string> = new Set<Condition['type']>([
   'PodNetworkAvailable',
   'ComponentsAvailable',
   'AddonsAvailable',
+  'VolumesHealthy',
+  'WorkloadsAvailable',
 ])
 
 /**

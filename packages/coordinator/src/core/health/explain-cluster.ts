@@ -129,6 +129,23 @@ const explainBackups = (cluster: ClusterVerdicts, { api, down }: SharedCauses) =
   }
 }
 
+/** A fault with a finding may be the application's own. Any other is known to be an effect. */
+const explainApplications = (cluster: ClusterVerdicts, { api, host, network }: SharedCauses) => {
+  const { VolumesHealthy: volumes, WorkloadsAvailable: workloads, AddonsAvailable: addons } = cluster
+  const platform = [network, dnsCauseOf(cluster), cluster.PodsAdmitted].find((one) => one && isFalse(one))
+  const explain = (verdict: Verdict, cause: Verdict | undefined): Verdict =>
+    asEffectOf(verdict, api ?? (verdict.reason === 'ApplicationAffected' ? (host ?? cause) : undefined))
+  const mayFollowPlatform = ['CrashLoopBackOff', 'PodsNotReady', 'PodsNotCreated'].includes(workloads.reason)
+  return {
+    VolumesHealthy: explain(volumes, undefined),
+    WorkloadsAvailable: asEffectOf(
+      explain(workloads, [addons, volumes].find(isFalse)),
+      mayFollowPlatform ? platform : undefined,
+    ),
+    IngressCertificatesValid: explain(cluster.IngressCertificatesValid, undefined),
+  }
+}
+
 const explainServices = (cluster: ClusterVerdicts, causes: SharedCauses): ClusterVerdicts => {
   const { api, host, pods, network, stopped } = causes
   const { ComponentsAvailable: components } = cluster
@@ -144,6 +161,7 @@ const explainServices = (cluster: ClusterVerdicts, causes: SharedCauses): Cluste
     ComponentsAvailable: asEffectOf(ofWorkloads(components), lostHost),
     AddonsAvailable: ofWorkloads(cluster.AddonsAvailable),
     SnapshotRecent: asEffectOf(cluster.SnapshotRecent, api),
+    ...explainApplications(cluster, causes),
     ...explainBackups(cluster, causes),
   }
 }

@@ -9,6 +9,7 @@ import type {
   ReportedFacts,
   Role,
 } from '@drover/protocol'
+import type { ApplicationProblem } from '@drover/protocol/health'
 import type { Quorum } from '../quorum/judge-quorum.ts'
 import type { HostVerdicts, Verdict } from './verdict.ts'
 
@@ -23,6 +24,7 @@ export type MemberInput = {
   /** True only while its reports are fresh. Otherwise `facts` is its last state, which proves nothing. */
   readonly reachable: Verdict
   readonly canCheck: boolean
+  readonly canCheckApplications: boolean
   readonly facts: ReportedFacts
   /** What a server sees through its own API server. Always null for an agent. */
   readonly observation: {
@@ -46,7 +48,7 @@ export type UploadRefusal = { readonly hosts: readonly string[]; readonly messag
 
 /** Everything that a cluster's conditions are computed from. */
 export type ConditionInput = {
-  readonly spec: Pick<ClusterSpec, 'snapshots' | 'drills'>
+  readonly spec: Pick<ClusterSpec, 'snapshots' | 'drills' | 'applicationHealth'>
   readonly members: readonly MemberInput[]
   readonly findings: Findings
   readonly quorum: Quorum
@@ -55,6 +57,7 @@ export type ConditionInput = {
   /** What lost hosts have stopped. */
   readonly outage?: ClusterResponse['outage']
   readonly addons: readonly { readonly ready: boolean }[]
+  readonly applications: readonly ApplicationProblem[]
   /** The server whose address kubeconfigs have, unless only its Drover agent is offline. */
   readonly endpointServer: string | undefined
   /** False before the planner's first round. */

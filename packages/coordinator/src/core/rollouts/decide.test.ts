@@ -47,7 +47,7 @@ const pass = (before: Rollout, fleet: Fleet = {}): Rollout => {
   const { now = 0, startedAt = 0, faults = {}, obstacles = {}, hasJustConnected = false } = fleet
   const rollout = withObstacles(before, ({ name }) => obstacles[name] ?? null, now)
   const silences = new Map(fleet.silent?.map((name) => [name, { since: 0, allowanceMs: DAY }]))
-  const health = itemsToObserve(rollout, now, silences).map(
+  const health = itemsToObserve(rollout, { now, silences }, true).map(
     ({ name }) => [name, { ...fleet, faults: faults[name] ?? [], hasJustConnected }] as const,
   )
   return decideRollout(rollout, { now, startedAt, health: new Map(health), silences })

@@ -5,7 +5,9 @@ import {
   checkChangedItem,
   checkEarlierItem,
   type Fault,
+  isApplicationFault,
   isHealthyBaseline,
+  isUndecidedWorkload,
   withFaultConfirmed,
 } from './health-gate.ts'
 import { endIfNothingWaits } from './patch-rollout.ts'
@@ -24,6 +26,8 @@ import { findHoldingItems, isUndecided, overdueSilences, type Silences } from '.
 
 export type ItemHealth = {
   readonly faults: readonly Fault[]
+  /** The baseline of the applications that the spec doesn't watch yet. The change may turn that on. */
+  readonly unwatched?: readonly string[]
   /** The item has only just connected, so its faults may still clear on their own. */
   readonly hasJustConnected: boolean
   /** None of the item's servers is reachable, so its health is unknown. */
@@ -84,9 +88,19 @@ export const withObstacles = (
     return { ...item, state: 'pending', message: null, ...obstacle }
   })
 
-/** Returns the items whose health `decideRollout` needs now. Between two waves, that is nearly all of them. */
-export const itemsToObserve = (rollout: Rollout, now: Time, silences: Silences): readonly RolloutItem[] => {
-  const { waitEndsAt, postponedAt } = rollout
+const endedBeforePostponement = ({ postponedAt }: Rollout, { endedAt }: RolloutItem): boolean =>
+  (endedAt ?? 0) <= (postponedAt ?? -1)
+
+/**
+ * Returns the items whose health `decideRollout` needs now. Between two waves, that is nearly all of them. A
+ * template doesn't watch for late faults here, because it holds back each setting that has broken boxes.
+ */
+export const itemsToObserve = (
+  rollout: Rollout,
+  { now, silences }: Pick<Observations, 'now' | 'silences'>,
+  watchesLateFaults: boolean,
+): readonly RolloutItem[] => {
+  const { waitEndsAt } = rollout
   const items = presentItemsOf(rollout, silences)
   const isBetweenWaves =
     goesOnByItself(rollout) &&
@@ -94,10 +108,8 @@ export const itemsToObserve = (rollout: Rollout, now: Time, silences: Silences):
     findHoldingItems(rollout, silences).length === 0 &&
     !items.some((item) => isChanging(item) || item.state === 'verifying') &&
     (!items.some(isInWave) || now >= (waitEndsAt ?? Infinity))
-  // Ignore the items that finished before the rollout was postponed. A postponed cluster may return weeks
-  // later, when the faults of those items say nothing about the change.
   const isWatched = (item: RolloutItem): boolean =>
-    item.state === 'done' && (item.endedAt ?? 0) > (postponedAt ?? -1)
+    item.state === 'done' && (watchesLateFaults || !endedBeforePostponement(rollout, item))
   return items.filter((item) => isInWave(item) || (isBetweenWaves && (isReady(item) || isWatched(item))))
 }
 
@@ -107,7 +119,9 @@ const withHealthChecked = (rollout: Rollout, { now, startedAt, health, silences 
   const check = (item: RolloutItem, found: ItemHealth): RolloutItem => {
     const { faults, isOffline, box } = found
     const isBooting = isSettling(found, now, item.startedAt)
-    if (item.state === 'done') return isOffline === true || isBooting ? item : checkEarlierItem(item, faults)
+    // A postponed cluster may return weeks later. By then, only a broken application counts against the change.
+    const late = endedBeforePostponement(rollout, item) ? faults.filter(isApplicationFault) : faults
+    if (item.state === 'done') return isOffline === true || isBooting ? item : checkEarlierItem(item, late)
     const since = Math.max(
       startedAt,
       ...[item.endedAt, rollout.waitEndsAt, box?.connectedAt].map((at) => at ?? 0),
@@ -152,7 +166,7 @@ const findPostponedCanary = (rollout: Rollout): RolloutItem | undefined => {
  */
 const settledBaselineOf = (health: ItemHealth, now: Time): readonly string[] | null => {
   const { faults, hasJustConnected, box } = health
-  if (hasJustConnected && faults.length > 0) return null
+  if ((hasJustConnected && faults.length > 0) || faults.some(isUndecidedWorkload)) return null
   const present = baselineOf(faults)
   if (box === undefined || !isSettling(health, now)) return present
   const missing = box.lastSettled.filter((key) => !present.includes(key))
@@ -164,7 +178,9 @@ const startWave = (rollout: Rollout, { now, health }: Observations): Rollout => 
   const candidates = rollout.items.filter(isReady).flatMap((item) => {
     const found = health.get(item.name)
     const baseline = found && settledBaselineOf(found, now)
-    return baseline ? [{ item, baseline, isHealthy: isHealthyBaseline(baseline) }] : []
+    if (!baseline) return []
+    const isHealthy = isHealthyBaseline(baseline) && !found.faults.some(isApplicationFault)
+    return [{ item, baseline: [...baseline, ...(found.unwatched ?? [])], isHealthy }]
   })
   const baselines = new Map(candidates.map(({ item, baseline }) => [item, baseline]))
   const { items, isCanary } = chooseWave(rollout, candidates)

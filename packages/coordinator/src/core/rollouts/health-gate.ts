@@ -1,8 +1,10 @@
 import { createMessage, type Time } from '@drover/protocol'
+import type { ApplicationProblem } from '@drover/protocol/health'
+import { nameOfProblem } from '../health/application-problems.ts'
 import { isFalse, isRootFault, type Verdict } from '../health/verdict.ts'
 import type { Rollout, RolloutItem } from './rollout.ts'
 
-/** A health condition that isn't True. */
+/** A health condition that isn't True, or one workload or volume that is broken. */
 export type Fault = Verdict & { readonly type: string; readonly host: string | null; readonly text: string }
 
 /** How long a changed item's health may stay unknown before the item fails. */
@@ -18,13 +20,36 @@ const conditionNameOf = ({ type, host }: Fault): string => (host === null ? type
 
 const reasonKeyOf = (fault: Fault): string => `${conditionNameOf(fault)}: ${fault.reason}`
 
-const keyOf = (fault: Fault): string => (isFalse(fault) ? conditionNameOf(fault) : reasonKeyOf(fault))
+const APPLICATION_REASON = 'ApplicationDown'
+
+/** Each workload and volume is a fault of its own, so that one that is broken doesn't excuse the others. */
+export const faultOfProblem = (problem: ApplicationProblem, text: string): Fault => ({
+  type: nameOfProblem(problem),
+  host: null,
+  status: problem.isLasting ? 'False' : 'Unknown',
+  reason: APPLICATION_REASON,
+  text,
+})
+
+export const isApplicationFault = ({ reason }: Fault): boolean => reason === APPLICATION_REASON
+
+/** True for a workload that may be starting, or broken. That is known within five minutes. */
+export const isUndecidedWorkload = (fault: Fault): boolean => isApplicationFault(fault) && !isFalse(fault)
+
+const keyOf = (fault: Fault): string =>
+  isFalse(fault) && !isApplicationFault(fault) ? conditionNameOf(fault) : reasonKeyOf(fault)
+
+/** Returns the condition, workload or volume of a baseline's key. Null if that was only Unknown. */
+export const brokenPartOf = (key: string): string | null => {
+  const [name = '', reason = APPLICATION_REASON] = key.split(': ')
+  return reason === APPLICATION_REASON ? name : null
+}
 
 /** Returns what to remember of the faults that an item has before its change. */
 export const baselineOf = (faults: readonly Fault[]): readonly string[] =>
   faults.filter(({ reason }) => !TRANSIENT_REASONS.has(reason)).map((fault) => keyOf(fault))
 
-/** True if no condition was False. Only the keys of Unknown conditions have a reason. */
+/** True if no condition was False. Their keys have no reason, unlike those of a broken application. */
 export const isHealthyBaseline = (baseline: readonly string[] | null): boolean =>
   (baseline ?? []).every((key) => key.includes(': '))
 

@@ -1,6 +1,7 @@
 // A cluster stores the revision that it should reach. A rollout is only one attempt to get it there.
 import type { HostId } from '@drover/protocol'
 import { isChanging, type Rollout, type RolloutItem } from '../rollouts/rollout.ts'
+import type { AppliedChange } from './applied-changes.ts'
 import type { TemplateRecord, TemplateRevision } from './template.ts'
 
 export type Target = {
@@ -27,6 +28,8 @@ export type ClusterTarget = {
   readonly previous: Target | null
   /** The add-ons whose hand-over is approved, and hasn't reached the cluster. Cancelling doesn't end that. */
   readonly handOvers: readonly string[]
+  /** Absent until a release from 0.36.0 on has created or changed the cluster. */
+  readonly changes?: readonly AppliedChange[] | undefined
 }
 
 export const NO_TARGET: ClusterTarget = { current: null, previous: null, handOvers: [] }

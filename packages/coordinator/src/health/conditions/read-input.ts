@@ -20,6 +20,7 @@ import type { Quorum } from '../../core/quorum/judge-quorum.ts'
 import { quorumOfCluster } from '../../fleet/state/quorum.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import type { RunRow } from '../../store/runs.ts'
+import { reportedProblemsOf } from '../../fleet/state/application-problems.ts'
 import { blockingUploadRefusal } from '../findings/backups.ts'
 import { newestBackupAt } from '../../backups/snapshots/cluster-backups.ts'
 import { firstSnapshotDueAt } from '../findings/snapshots.ts'
@@ -190,6 +191,7 @@ export const readConditionInput = (
       ...report,
       reachable: reachabilityOf(state, host, now),
       canCheck: host.capability >= Capability.healthChecks,
+      canCheckApplications: host.capability >= Capability.applicationHealth,
       clockOffsetMs: state.live.get(id)?.clockOffsetMs ?? null,
       hasCertificates: hasCertificates(host),
       nextStep: firstStepOf(steps.get(id)),
@@ -204,6 +206,7 @@ export const readConditionInput = (
     etcd: view.etcd,
     outage: view.outage,
     addons: view.addons ?? [],
+    applications: reportedProblemsOf(state, cluster),
     endpointServer: endpointServerOf(view),
     isPlanned: round !== undefined,
     hasRestorePoint: hasRestorePoint(context, cluster),

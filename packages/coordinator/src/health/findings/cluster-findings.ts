@@ -4,6 +4,7 @@ import type { ClusterRow } from '../../store/clusters.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { findRemovedMembers } from '../../clusters/reconciler/removed-members.ts'
 import { findAddonProblems, findStuckCharts } from './addons.ts'
+import { findApplicationProblems } from './applications.ts'
 import { checkBackupProtection } from './backup-protection.ts'
 import { findBackupProblems } from './backups.ts'
 import {
@@ -42,7 +43,7 @@ import { findVolumeProblems } from './volumes.ts'
 import { findFailoverGaps, findMissingWorkloadFailover } from './workload-failover.ts'
 import { mayGoAhead } from '../../fleet/state/activity.ts'
 import { findReplacedHosts } from './replaced-hosts.ts'
-import { findHostsLeftOn } from './shutdown.ts'
+import { findHostsLeftOn, findLonghornShutdownOrder } from './shutdown.ts'
 import { findCancelledRestore, findInterruptedRequests } from './interrupted-requests.ts'
 
 type HealthInputs = Pick<ClusterResponse, 'schedules' | 'etcd'> & {
@@ -106,6 +107,7 @@ export const findClusterProblems = (
     ...findLowEtcdSpace(state, cluster, now),
     ...findStuckCharts(state, cluster),
     ...findAddonProblems(state, cluster, addons),
+    ...findApplicationProblems(state, cluster, addons),
     ...findFillingDisks(state, cluster, now),
     ...findLowRunTmpfsSpace(state, cluster),
     ...findOldCaCertificates(state, cluster),
@@ -117,6 +119,7 @@ export const findClusterProblems = (
     ...findK3sEndOfLife(cluster, now),
     ...findMissingWorkloadFailover(cluster),
     ...findMissingMemoryReserve(cluster),
+    ...findLonghornShutdownOrder(state, cluster),
     ...findExcessiveReserves(state, cluster),
     ...findFailoverGaps(state, cluster),
   ]

@@ -4,6 +4,7 @@ import { hasStayedOn } from '../../core/run/shutdown-record.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
 import { memberPowerOf } from '../../fleet/state/host-power.ts'
+import { knownLonghornVolumesOf } from '../../fleet/state/longhorn-volumes.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 
 /** Reports each host that is still running after its cluster was shut down. */
@@ -22,3 +23,10 @@ export const findHostsLeftOn = (state: FleetState, cluster: ClusterRow): readonl
       return finding('asks', message, [id])
     })
 }
+
+export const findLonghornShutdownOrder = (state: FleetState, cluster: ClusterRow): readonly Finding[] =>
+  cluster.spec.shutdownGraceSeconds !== undefined &&
+  cluster.resolved.storageStopsLast !== true &&
+  knownLonghornVolumesOf(state, cluster).count > 0
+    ? [finding('note', createMessage('finding.longhorn-shutdown-order', { cluster: cluster.name }))]
+    : []

@@ -1,4 +1,5 @@
 import {
+  Capability,
   type ComponentLogs,
   createMessage,
   DroverError,
@@ -101,6 +102,11 @@ export const readUnitLogs = async (
   context: QueryDeps,
   { host, ...body }: { readonly host: HostRow } & Omit<ToAgentBody<'logs.read'>, 'id'>,
 ): Promise<string[]> => {
+  if ((body.unit === 'kernel' || body.previous === true) && host.capability < Capability.applicationHealth)
+    throw new DroverError(
+      'resource.conflict',
+      `the Drover agent on ${host.name} is too old to read that log: run drover upgrade agents`,
+    )
   const lines: string[] = []
   return queryHost(context, host, {
     t: 'logs.read',

@@ -12,9 +12,13 @@ export const unplannedBootsOf = defineFeatureState(() => new Map<string, Map<Hos
   onClusterDeleted: deleteKey,
 })
 
+/** The hosts that haven't yet said how their previous boot ended, and how often they were asked. */
+export const unexplainedBootsOf = defineFeatureState(() => new Map<HostId, number>())
+
 /** Call it for the first session after a reboot, before the host counts as online. */
 export const recordIfUnplanned = (state: FleetState, { id, name }: HostRow, now: Time): void => {
   if (isAbsenceExpected(state, id, now)) return
+  unexplainedBootsOf(state).set(id, 0)
   const cluster = clusterOfHost(state, id)
   if (cluster?.resolved.roles[id] !== 'server' || mayBeSwitchedOff(cluster)) return
   const boots = unplannedBootsOf(state)

@@ -86,6 +86,7 @@ export const STORED_RESOLVED_CONFIG: z.ZodType<ResolvedConfig> = storedObjectSch
       secrets: storedMapSchema(number),
     })
     .optional(),
+  storageStopsLast: z.literal(true).optional(),
   memoryReserves: storedMapSchema(
     storedObjectSchema<MemoryReserve>({ server: z.number(), agent: z.number(), eviction: z.number() }),
   ).optional(),

@@ -1,4 +1,5 @@
 import * as z from 'zod'
+import type { AppliedChange } from '../../core/templates/applied-changes.ts'
 import type { TemplateRecord, TemplateRevision } from '../../core/templates/template.ts'
 import { storedMapSchema, storedObjectSchema, StringListSchema } from './schema-helpers.ts'
 import type { ClusterTarget, Target } from '../../core/templates/target.ts'
@@ -40,4 +41,13 @@ export const STORED_TARGET = storedObjectSchema<ClusterTarget>({
   current: target,
   previous: target,
   handOvers: StringListSchema,
+  changes: z
+    .array(
+      storedObjectSchema<AppliedChange>({
+        revision: z.number(),
+        settings: storedMapSchema(z.string()),
+        baseline: StringListSchema.nullable(),
+      }),
+    )
+    .optional(),
 })

@@ -94,8 +94,31 @@ export const ADDON_MESSAGES = {
   },
   'finding.longhorn-multipath': {
     text: "multipathd on {host} can take the disks of Longhorn's volumes, which then can't be mounted",
-    fix: 'run this on {host} if no disk there has several paths: sudo systemctl disable --now multipathd.socket multipathd',
+    fix: 'if no disk on {host} has several paths, run this there: sudo systemctl disable --now multipathd.socket multipathd; otherwise add the vendor IET to the blacklist in /etc/multipath.conf',
   },
+  'finding.longhorn-small': {
+    text: '{host} has {memoryMb} MiB of memory and {cpus|CPU}, and Longhorn recommends 4 GiB and 4 CPUs',
+    fix: 'give it more, or expect slow rebuilds and little room for other pods',
+  },
+  'finding.longhorn-faulted-upgrade': {
+    text: 'an upgrade of Longhorn can lose its faulted volumes: {volumes}',
+    fix: 'salvage, restore or delete them first; to list them, run kubectl get volumes.longhorn.io -A',
+  },
+  'finding.longhorn-shutdown-order': {
+    text: 'a poweroff stops Longhorn together with the pods that use its volumes, which can damage their data',
+    fix: 'update the Drover agents with drover upgrade agents, then run drover apply {cluster}, which restarts k3s',
+    isAdvice: true,
+  },
+  'finding.longhorn-restore': {
+    text: "Longhorn's records of volumes and replicas go back to the snapshot, but their data doesn't. {risk}",
+    fix: 'back up those volumes first, or choose a newer snapshot; afterwards, check them with kubectl get volumes.longhorn.io -A',
+  },
+  'longhorn-restore.newer': 'These are newer than the snapshot, and will vanish: {volumes}.',
+  'longhorn-restore.rebuilt':
+    'These have had all their replicas replaced since, and will have no valid one: {volumes}.',
+  'longhorn-restore.unknown':
+    "Volumes that are newer than the snapshot will vanish, and those whose replicas were all replaced since will have no valid one. They can't be listed now; the last known volumes are: {volumes}.",
+  'longhorn-restore.none': 'Each present volume has a replica that the snapshot knows.',
   'finding.longhorn-evicts': {
     text: 'these Longhorn volumes have healthy replicas only on {hosts}: {volumes}. The drain waits until Longhorn has rebuilt them on another host',
     fix: 'make sure that a host that stays has enough free disk space for them',

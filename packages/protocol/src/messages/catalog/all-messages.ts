@@ -26,6 +26,7 @@ import { STEP_MESSAGES } from './step-messages.ts'
 import { TEMPLATE_MESSAGES } from './template-messages.ts'
 import { UPGRADE_MESSAGES } from './upgrade-messages.ts'
 import { WAIT_MESSAGES } from './wait-messages.ts'
+import { APPLICATION_MESSAGES } from './application-messages.ts'
 import { WORKLOAD_MESSAGES } from './workload-messages.ts'
 import { VOLUME_MESSAGES } from './volume-messages.ts'
 
@@ -48,6 +49,7 @@ const CATALOGS = [
   FIREWALL_MESSAGES,
   MAINTENANCE_MESSAGES,
   WORKLOAD_MESSAGES,
+  APPLICATION_MESSAGES,
   HOST_HEALTH_MESSAGES,
   RESTORE_MESSAGES,
   RECOVERY_MESSAGES,

@@ -30,6 +30,18 @@ export const RUN_MESSAGES = {
   'witness.reached': '{witnesses} reached {host} on {ports} through its new firewall rules',
   'host.enrolled': '{host} enrolled from {address}',
   'host.online': '{host} connected',
+  'host.stopped.distress':
+    '{host} is back after an unclean stop at about {time}. Its journal last showed {signs}. For more, run: drover logs {host} --kernel --previous',
+  'host.stopped.silently':
+    '{host} is back after an unclean stop at about {time}. Its journal showed no error before that, which suggests a power cut, a reset or a sudden freeze. To see it, run: drover logs {host} --kernel --previous',
+  'host.stopped.no-journal':
+    "{host} is back after a reboot that Drover didn't start, and has no journal from before it. To keep one, run this on it: sudo mkdir -p /var/log/journal && sudo journalctl --flush",
+  'distress.panic': 'a kernel or hardware error ({line})',
+  'distress.io': 'I/O errors ({line})',
+  'distress.memory': 'a lack of memory ({line})',
+  'distress.power': 'too low a voltage ({line})',
+  'distress.heat': 'overheating ({line})',
+  'distress.hang': 'a hang ({line})',
   'address-move.begun':
     'the address of {hosts} has changed, so Drover updates {cluster}, as network.followAddresses in its spec says',
   'address-move.blocked':

@@ -56,6 +56,9 @@ export const TEMPLATE_MESSAGES = {
     "the template's first rollout hasn't passed its canary: drover rollout status {id}",
   'template.box.creating': 'its cluster is about to be created',
   'template.box.plan-error': '{why}',
+  'template.box.held':
+    'revision {revision} would change {settings}, and a fault has followed that change on {clusters} (on {cluster}: {part}). See it with drover status {cluster}, and apply a corrected template. If the fault has another cause, an admin can go on with: drover approve template {template}',
+  'template.released': '{who} let template {name} go on, although {clusters} broke after one of its changes',
   'template.box.in-rollout': 'it waits for its turn in rollout {id}',
   'template.box.changing': 'run {run} is changing it',
   'template.box.run-stopped': "its run hasn't finished: drover status {cluster}",

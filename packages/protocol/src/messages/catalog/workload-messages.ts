@@ -4,6 +4,7 @@ import type { Catalog } from './definition.ts'
 export const WORKLOAD_MESSAGES = {
   // The waits of a run.
   'wait.workloads': 'its workloads are not back yet: {what}',
+  'wait.workloads.elsewhere': 'workloads of {host} have gone down during this run: {what}',
   'wait.workloads.ends':
     'they have as many ready pods as before (to skip this: drover retry {run} --skip-wait)',
   'wait.volumes': "its Longhorn volumes aren't healthy yet: {what}",

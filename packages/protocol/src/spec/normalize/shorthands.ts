@@ -144,6 +144,7 @@ const NORMALIZERS: Readonly<Record<string, Normalizer>> = {
   'agents.taints.*': normalizeTaint,
   snapshots: normalizeOptionalFeature,
   drills: normalizeOptionalFeature,
+  applicationHealth: normalizeOptionalFeature,
   volumeBackups: normalizeOptionalFeature,
   'volumeBackups.include.*': normalizeClaimSelector,
   'volumeBackups.exclude.*': normalizeClaimSelector,

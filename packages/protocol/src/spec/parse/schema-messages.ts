@@ -26,6 +26,7 @@ const EXAMPLES: Readonly<Record<string, string>> = {
   'servers.accept': 'accept: { even: why you want an even number }',
   upgrade: 'upgrade: { batch: 2, window: Sat 02:00-05:00 }',
   drills: 'must be false, or have every, such as { every: 30d }',
+  applicationHealth: 'must be true, false, or have settings such as { exclude: [sandbox] }',
   volumeBackups: 'must be true, false, or have settings such as { exclude: [scratch] }',
   'upgrade.autoPatch': 'must be true, false, or have a waiting time such as { after: 3d }',
   'upgrade.batch': 'batch: 2',

@@ -31,6 +31,7 @@ export const OPENAPI_TAGS: { readonly [N in RoutePrefix]: Tag } = {
   maintenance: { name: 'Maintenance', description: 'Drains and reboots of hosts' },
   condition: CLUSTERS,
   'what-if': CLUSTERS,
+  workload: CLUSTERS,
   'os-update': CLUSTERS,
   etcd: CLUSTERS,
   secret: CLUSTERS,

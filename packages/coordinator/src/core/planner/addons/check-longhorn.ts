@@ -59,6 +59,15 @@ const diskMessages = (
     : []),
 ]
 
+/** Longhorn recommends 4 GiB, of which a host reports somewhat less. */
+const RECOMMENDED = { memoryMb: 3500, cpus: 4 }
+
+const checkSize = ({ id, name: host, measured }: Member): readonly Finding[] => {
+  const { memoryMb = Infinity, cpus = Infinity } = measured?.value ?? {}
+  if (memoryMb >= RECOMMENDED.memoryMb && cpus >= RECOMMENDED.cpus) return []
+  return [finding('note', createMessage('finding.longhorn-small', { host, memoryMb, cpus }), [id])]
+}
+
 /**
  * Reports host problems that would break Longhorn and that no step fixes. A host that hasn't reported its
  * tools is assumed to be fine.
@@ -68,13 +77,14 @@ export const checkLonghorn = (input: PlannerInput, member: Member): readonly Fin
   const { traits, modules } = measured?.value ?? {}
   const tools = traits?.volumeTools
   if (tools === undefined) return []
-  return [
+  const warnings = [
     ...(own.installable.includes('longhorn')
       ? []
       : [...missingToolMessages(host, tools), ...initiatorMessages(input, member, tools)]),
     ...(modules?.['iscsi_tcp'] === 'missing' ? [createMessage('finding.longhorn-module', { host })] : []),
     ...diskMessages(host, tools),
   ].map((message) => finding('asks', message, [id]))
+  return [...warnings, ...checkSize(member)]
 }
 
 type LonghornVolumeGroups = NonNullable<HostTraits['longhornVolumes']>
@@ -88,6 +98,9 @@ const reportedVolumes = ({ view, previous }: ResolveInput): LonghornVolumeGroups
     .flatMap((id) => view.hosts[id]?.measured ?? [])
     .filter(({ value }) => value.traits?.longhornVolumes !== undefined)
     .toSorted((a, b) => b.seenAt - a.seenAt)[0]?.value.traits?.longhornVolumes ?? []
+
+export const usesLonghorn = (input: ResolveInput): boolean =>
+  input.spec.addons?.some(({ name }) => name === 'longhorn') === true || reportedVolumes(input).length > 0
 
 /**
  * True if the host will be drained before removal, which moves its Longhorn replicas away. Only a Ready,

@@ -39,7 +39,7 @@ export const hostFiles = (input: PlannerInput, id: HostId): readonly HostFile[] 
   const options = optionsOf(input, id)
   const host = { role: input.resolved.roles[id] ?? 'agent', name: input.view.hosts[id]?.name, options }
   const content = renderSecretOptions(options)
-  const files = specFilesFor(input.spec, host)
+  const files = specFilesFor(input.spec, host, input.resolved.storageStopsLast)
   const reserve = input.resolved.memoryReserves?.[id]
   return [
     ...files,
@@ -73,7 +73,7 @@ export const findSpecFile = ({ spec, resolved }: ApprovedConfig, sha256: string)
   [
     ...(spec.files ?? []).map(({ content }) => content),
     registriesTextOf(spec) ?? [],
-    shutdownTextOf(spec) ?? [],
+    shutdownTextOf(spec, resolved.storageStopsLast) ?? [],
     ...Object.values(resolved.memoryReserves ?? {}).map((reserve) => [
       renderMemoryKubeletConfig(reserve, 'server'),
       renderMemoryKubeletConfig(reserve, 'agent'),

@@ -2,6 +2,7 @@
 import type { HostId, HostView, ResolvedConfig, Role } from '@drover/protocol'
 import type { MemoryReserve } from '@drover/protocol/files'
 import type { ResolveInput } from '../cluster-state/resolve-input.ts'
+import { keepsKubeletSettings } from './keep-settings.ts'
 import { coordinatorOn } from '../firewall/resolve-firewall.ts'
 import { usersKubeletSettings } from './users-settings.ts'
 
@@ -49,18 +50,12 @@ const reserveOf = (
   return hasOwn ? { ...reserve, server: 0, agent: 0 } : reserve
 }
 
-/** A new reserve restarts k3s, so it waits until a user applies the spec while all hosts are connected. */
-const keepsReserves = ({ followsAddresses, unasked, previous, view }: ResolveInput): boolean =>
-  followsAddresses !== true ||
-  unasked === true ||
-  (Object.keys(previous?.roles ?? {}) as HostId[]).some((id) => view.hosts[id]?.online.value !== true)
-
 export const resolveMemoryReserves = (
   input: ResolveInput,
   roles: ResolvedConfig['roles'],
 ): Pick<ResolvedConfig, 'memoryReserves'> => {
   if (input.spec.reserveMemory !== true) return {}
-  const isKept = keepsReserves(input)
+  const isKept = keepsKubeletSettings(input)
   const entries = (Object.keys(roles) as HostId[]).flatMap((id) => {
     const before = input.previous?.memoryReserves?.[id]
     const fresh = reserveOf(input, input.view.hosts[id], roles[id] ?? 'agent')

@@ -18,7 +18,9 @@ import { maintenanceRequestOf } from './request.ts'
 import {
   readingOf,
   waitForBaseline,
+  waitForRebuild,
   waitForSharedWorkloads,
+  waitsForNewlyDown,
   waitsForRecovery,
   workloadLimitsOf,
 } from './workload-waits.ts'
@@ -90,7 +92,11 @@ export const baselineFor = (
     .map((one) => (one.isDaemonSet ? one : { ...one, ready: readyBefore(input, one) }))
   return {
     returns,
-    before: { ...found, workloads, volumes: returns && limits.volumes > 0 ? found.volumes : [] },
+    before: {
+      containers: found.containers,
+      workloads,
+      volumes: returns && limits.volumes > 0 ? found.volumes : [],
+    },
   }
 }
 
@@ -146,6 +152,8 @@ const admitNewHost = (input: PlannerInput, gate: Gate, [action, id]: [Action, Ho
   if (isDraining(input)) return {}
   const before = baselineFor(input, action, id)?.before
   if (before === undefined) return { waits: [waitForBaseline(input, id)] }
+  const rebuild = action.kind === 'packages.upgrade' ? null : waitForRebuild(input, id)
+  if (rebuild !== null) return { waits: [rebuild] }
   // An OS update stops no pods, so its batch stays together.
   const shared = [...(action.kind === 'packages.upgrade' ? [] : gate.away)]
     .map((other) => [other[0], sharedWith(input, before, other)] as const)
@@ -177,7 +185,8 @@ export const awaitWorkloads = <D extends Draft>(input: PlannerInput, draft: D): 
     interruptedOf(input),
     (one) => `${isAway(input, draft, one)}` as const,
   )
-  const recovery = back.flatMap(([id]) => waitsForRecovery(input, id))
+  const own = back.flatMap(([id]) => waitsForRecovery(input, id))
+  const recovery = own.length > 0 || away.length > 0 ? own : waitsForNewlyDown(input)
   const gate = {
     away: new Map(away.map(([id, { before }]) => [id, before])),
     isRecovering: recovery.length > 0,
@@ -195,7 +204,7 @@ type WantedReading = readonly [HostId, WorkloadReading['phase']]
 const wantedBy = (input: PlannerInput, { kind, on }: Wait): readonly WantedReading[] => {
   if (kind === 'workloads' || kind === 'volumes') return on.map((id) => [id, 'back'])
   if (kind === 'restored-workloads') return on.map((id) => [id, 'restored'])
-  if (kind !== 'workloads-before' && kind !== 'workloads-shared') return []
+  if (!['workloads-before', 'volumes-before', 'workloads-shared'].includes(kind)) return []
   // Only the pods of a drained host can be ready elsewhere before it is back.
   const drained = on.slice(1).filter((id) => input.view.hosts[id]?.external.node === 'cordoned')
   return [

@@ -2,6 +2,7 @@ import {
   createMessage,
   type HostId,
   type Message,
+  type MessageCode,
   MINUTE_MS,
   type Ms,
   type PlannerInput,
@@ -14,9 +15,17 @@ import { formatFirst, hostNameOf } from '../cluster-state/names.ts'
 const UNREADABLE_LIMIT_MS = 3 * MINUTE_MS
 
 const CODES = {
-  workloads: { wait: 'wait.workloads', ends: 'wait.workloads.ends', late: 'finding.workloads-late' },
-  volumes: { wait: 'wait.volumes', ends: 'wait.volumes.ends', late: 'finding.volumes-late' },
+  workloads: { wait: 'wait.workloads', ends: 'wait.workloads.ends' },
+  volumes: { wait: 'wait.volumes', ends: 'wait.volumes.ends' },
 } as const
+
+const LATE_CODES: Partial<Readonly<Record<Wait['kind'], MessageCode>>> = {
+  workloads: 'finding.workloads-late',
+  'workloads-elsewhere': 'finding.workloads-late',
+  'restored-workloads': 'finding.restored-workloads-late',
+  volumes: 'finding.volumes-late',
+  'volumes-before': 'finding.volumes-late',
+}
 
 /** The spec's time limits. 0 turns a wait off. */
 export const workloadLimitsOf = ({
@@ -74,6 +83,38 @@ export const waitForBaseline = (input: PlannerInput, id: HostId): Wait =>
     readingOf(input, id, 'before')?.error,
   )
 
+/** Waits before a host's turn, while Longhorn is rebuilding a volume from it or onto it. Otherwise null. */
+export const waitForRebuild = (input: PlannerInput, id: HostId): Wait | null => {
+  const names = readingOf(input, id, 'before')?.found?.rebuilding ?? []
+  const limit = workloadLimitsOf(input.spec).volumes
+  if (names.length === 0 || limit === 0) return null
+  const args = {
+    ...argsOf(input, id),
+    what: formatFirst(
+      names.map((name) => `${name} is rebuilding`),
+      3,
+      '; ',
+    ),
+  }
+  const ends = createMessage('wait.volumes.ends', { run: args.run })
+  return buildWait({ kind: 'volumes-before', limit, id }, createMessage('wait.volumes', args), ends)
+}
+
+/** Waits for the workloads that have gone down during an unattended run, wherever they ran. */
+export const waitsForNewlyDown = ({ workloads, spec, resolved }: PlannerInput): readonly Wait[] => {
+  const { newlyDown = [], run = '' } = workloads ?? {}
+  const limit = workloadLimitsOf(spec).workloads
+  if (newlyDown.length === 0 || limit === 0) return []
+  const what = formatFirst(
+    newlyDown.map((name) => `${name} has no ready pod`),
+    3,
+    '; ',
+  )
+  const reason = createMessage('wait.workloads.elsewhere', { host: spec.cluster, run, what })
+  const ends = createMessage('wait.workloads.ends', { run })
+  return [buildWait({ kind: 'workloads-elsewhere', limit, id: resolved.seed }, reason, ends)]
+}
+
 /** Names the first few of a report's workloads or volumes, with their problems. */
 export const describeLate = (late: LateWorkloads['workloads']): string =>
   formatFirst(
@@ -127,6 +168,6 @@ export const workloadTimeoutMessage = ({ kind, reason, limit }: Wait, cluster: s
   const args = { ...reason.args, cluster, seconds: Math.round(limit / 1000) }
   if (kind === 'workloads-before' || reason.code === 'wait.workloads.unreadable')
     return createMessage('finding.workloads-unreadable', args)
-  if (kind === 'restored-workloads') return createMessage('finding.restored-workloads-late', args)
-  return kind === 'workloads' || kind === 'volumes' ? createMessage(CODES[kind].late, args) : null
+  const code = LATE_CODES[kind]
+  return code === undefined ? null : createMessage(code, args)
 }

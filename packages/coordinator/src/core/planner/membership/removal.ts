@@ -42,10 +42,7 @@ export const uninstallAction = ({ input, leaver }: Pick<MemberRemoval, 'input' |
 
 /** A host that only changes its role keeps its Longhorn node, with the disks and tags that the user gave it. */
 const longhornParams = ({ input, leaver }: MemberRemoval): { longhorn?: true } =>
-  input.spec.addons?.some(({ name }) => name === 'longhorn') === true &&
-  nextRoleOf(input.resolved, leaver.id) === undefined
-    ? { longhorn: true }
-    : {}
+  nextRoleOf(input.resolved, leaver.id) === undefined ? { longhorn: true } : {}
 
 export const deleteNodeAction = (removal: MemberRemoval): Action =>
   asChangeOf(

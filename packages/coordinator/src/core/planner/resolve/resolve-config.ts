@@ -9,6 +9,7 @@ import {
 } from '@drover/protocol'
 import { haveSameInheritedOptions } from '@drover/protocol/spec'
 import { resolveRotationCounts } from '../encryption/change-encryption.ts'
+import { resolveShutdownOrder } from '../kubelet/shutdown-order.ts'
 import { resolveMemoryReserves } from '../kubelet/memory-reserve.ts'
 import { checkAgainstCluster } from './check-against-cluster.ts'
 import { chooseDataSource, withDeferredHandover } from './first-server.ts'
@@ -157,6 +158,7 @@ export const resolveConfig = (rawInput: ResolveInput): ResolveResult => {
     ...resolveCharts(input),
     ...shared,
     ...resolveMemoryReserves(input, newRoles),
+    ...resolveShutdownOrder(input, newRoles),
     ...(Object.keys(gpus).length === 0 ? {} : { gpus }),
     ...(etcd === null ? {} : { etcd: etcd.timing }),
     ...(firewall === null ? {} : { firewall: firewall.firewall }),

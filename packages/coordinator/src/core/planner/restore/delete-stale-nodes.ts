@@ -50,7 +50,7 @@ export const oldNodesOf = (input: PlannerInput): readonly OldNode[] => [
 
 const deleteNode = ({ spec, resolved }: PlannerInput, { host, node, role }: OldNode): Action => {
   const { incarnation, seed, roles } = resolved
-  const params = { cluster: spec.cluster, incarnation, member: host, node, role }
+  const params = { cluster: spec.cluster, incarnation, member: host, node, role, longhorn: true as const }
   const why = createMessage(roles[host] === undefined ? 'why.node.stale' : 'why.node.reinstalled', {
     host: node,
   })

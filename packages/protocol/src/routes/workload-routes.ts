@@ -1,9 +1,21 @@
 import * as z from 'zod'
 import { ClusterNameSchema, NameSchema } from '../base/ids.ts'
 import { WhatIfSchema } from '../resources/host-loss.ts'
+import { ClusterWorkloadsSchema } from '../resources/workloads.ts'
 import type { Routes } from './route.ts'
 
-export const HOST_LOSS_ROUTES = {
+export const WORKLOAD_ROUTES = {
+  'workload.list': {
+    method: 'GET',
+    path: '/api/v1/clusters/:name/workloads',
+    right: 'read',
+    about: 'cluster',
+    summary: "List a cluster's workloads and volumes, with their problems",
+    allowsWebSession: true,
+    params: { name: ClusterNameSchema },
+    response: ClusterWorkloadsSchema,
+    returns: 'The workloads and volumes, as a server has listed them within the last five seconds',
+  },
   'what-if.read': {
     method: 'GET',
     path: '/api/v1/clusters/:name/what-if',

@@ -1,0 +1,118 @@
+// Only the names and dates of a certificate are kept. The schemas drop its key as each page is read.
+import { X509Certificate } from 'node:crypto'
+import type { ApplicationProblem } from '@drover/protocol/health'
+import * as z from 'zod'
+import { describeExpiry, isRenewalOverdue, type Validity } from '../../core/applications/certificates.ts'
+import { ConditionsSchema, MetadataSchema } from '../../core/kubernetes/workload.ts'
+import type { KubeApi } from '../kube-api.ts'
+import { readItems } from './lists.ts'
+import { createFirstSightings, type Watcher } from './watcher.ts'
+
+type Certificate = Validity & { readonly names: readonly string[]; readonly manager: string | undefined }
+
+/** An Ingress may also name a Secret of another type. Each of those takes a request. */
+const MAX_SINGLE_READS = 10
+
+const IngressSchema = z.lazy(() =>
+  z
+    .object({
+      metadata: MetadataSchema,
+      spec: z.object({ tls: z.array(z.object({ secretName: z.string().optional() })).default([]) }),
+    })
+    .transform(({ metadata: { namespace, name }, spec }) =>
+      spec.tls.flatMap(({ secretName: secret = '' }) =>
+        /^[\w.-]{1,253}$/.test(secret) ? { namespace, name, secret, key: `${namespace}/${secret}` } : [],
+      ),
+    ),
+)
+
+const SecretSchema = z.lazy(() =>
+  z
+    .object({ metadata: MetadataSchema, data: z.object({ 'tls.crt': z.string().default('') }).prefault({}) })
+    .transform(({ metadata: { namespace, name, annotations }, data }) => ({
+      key: `${namespace}/${name}`,
+      chain: data['tls.crt'],
+      manager: annotations['cert-manager.io/certificate-name'],
+    })),
+)
+type Secret = z.infer<typeof SecretSchema>
+
+const ManagerSchema = z.lazy(() =>
+  z.object({
+    status: z.object({ renewalTime: z.string().optional(), conditions: ConditionsSchema }).prefault({}),
+  }),
+)
+
+const parseCertificate = ({ chain, manager }: Secret): Certificate | null => {
+  try {
+    const { validFrom, validTo, subjectAltName = '' } = new X509Certificate(Buffer.from(chain, 'base64'))
+    const names = [...subjectAltName.matchAll(/DNS:([\w*.-]+)/g)].map(([, name = '']) => name)
+    return { from: Date.parse(validFrom), to: Date.parse(validTo), names, manager }
+  } catch {
+    return null
+  }
+}
+
+const readManagerStatus = async (
+  api: KubeApi,
+  namespace: string,
+  name = '',
+): Promise<Partial<z.infer<typeof ManagerSchema>['status']>> => {
+  if (name === '') return {}
+  const path = `/apis/cert-manager.io/v1/namespaces/${namespace}/certificates/${encodeURIComponent(name)}`
+  return (await api.get(path, ManagerSchema).catch(() => null))?.status ?? {}
+}
+
+/** Returns why a certificate is a problem, or null. */
+const explainOverdue = async (
+  api: KubeApi,
+  namespace: string,
+  certificate: Certificate,
+): Promise<string | null> => {
+  const now = Date.now()
+  const { manager, names } = certificate
+  if (!isRenewalOverdue(certificate, { now })) return null
+  const { renewalTime, conditions = [] } = await readManagerStatus(api, namespace, manager)
+  const renewsAt = Date.parse(renewalTime ?? '') || undefined
+  if (!isRenewalOverdue(certificate, { now, renewsAt })) return null
+  const issuing = conditions.find(({ type }) => type === 'Issuing')?.message
+  return `${describeExpiry(names, certificate, now)}${issuing ? `; cert-manager says: ${issuing}` : ''}`
+}
+
+/** Watches the certificates that Ingresses name. A Secret that several of them share is reported once. */
+export const createCertificateWatcher = (): Watcher => {
+  const sight = createFirstSightings()
+  return async ({ api, now }): Promise<readonly ApplicationProblem[]> => {
+    const uses = (await readItems(api, '/apis/networking.k8s.io/v1/ingresses', IngressSchema)).flat()
+    const path = '/api/v1/secrets?fieldSelector=type%3Dkubernetes.io%2Ftls'
+    const secrets = uses.length === 0 ? [] : await readItems(api, path, SecretSchema)
+    const byKey = new Map(secrets.map((secret) => [secret.key, secret]))
+    const unique = [...new Map(uses.toReversed().map((use) => [use.key, use])).values()]
+    const unlisted = unique.filter(({ key }) => !byKey.has(key)).slice(0, MAX_SINGLE_READS)
+    for (const { namespace, secret } of unlisted) {
+      const found = await api.get(`/api/v1/namespaces/${namespace}/secrets/${secret}`, SecretSchema)
+      if (found !== null) byKey.set(found.key, found)
+    }
+    const overdue: ((typeof unique)[number] & { readonly evidence: string })[] = []
+    for (const use of unique) {
+      const secret = byKey.get(use.key)
+      const certificate = secret && parseCertificate(secret)
+      const evidence = certificate && (await explainOverdue(api, use.namespace, certificate))
+      if (evidence) overdue.push({ ...use, evidence })
+    }
+    const sightingOf = sight(
+      overdue.map(({ key }) => key),
+      now,
+    )
+    return overdue.map(({ namespace, name, secret, key, evidence }) => ({
+      kind: 'Ingress',
+      namespace,
+      name,
+      object: secret,
+      reason: 'CertificateNotRenewed',
+      since: sightingOf(key).since,
+      isLasting: true,
+      evidence,
+    }))
+  }
+}

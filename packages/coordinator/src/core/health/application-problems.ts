@@ -1,0 +1,153 @@
+// Decides which problems of a cluster's applications are their own, and which of them share an alert.
+import {
+  type ClusterResponse,
+  type ClusterSpec,
+  createMessage,
+  type Finding,
+  formatMessage,
+  type Message,
+  type MessageCode,
+  remedyFor,
+} from '@drover/protocol'
+import { type ApplicationProblem, PROBLEM_REASONS, type ProblemReason } from '@drover/protocol/health'
+import { finding } from '../planner/finding.ts'
+import { hostThatStopped } from './outage.ts'
+
+type Subject = Pick<ApplicationProblem, 'kind' | 'namespace' | 'name'>
+type Spec = Pick<ClusterSpec, 'applicationHealth'>
+
+/** Workloads of one namespace that go down within this time are taken to have one cause. */
+const INCIDENT_MS = 120_000
+const MAX_FINDINGS = 12
+
+const CODES = {
+  VolumeFaulted: 'finding.volume-faulted',
+  VolumeMountFailing: 'finding.workload-volume',
+  Unschedulable: 'finding.workload-unschedulable',
+  ImagePullFailing: 'finding.workload-image',
+  PodsNotCreated: 'finding.workload-no-pods',
+  ContainerNotCreated: 'finding.workload-container',
+  OOMKilled: 'finding.workload-out-of-memory',
+  CrashLoopBackOff: 'finding.workload-crashes',
+  PodsNotReady: 'finding.workload-not-ready',
+  VolumeDegraded: 'finding.volume-degraded',
+  CertificateNotRenewed: 'finding.ingress-certificate',
+} as const satisfies Record<ProblemReason, MessageCode>
+
+/** A workload fails in these ways if something that it depends on is down. */
+const MAY_BE_EFFECT: readonly ProblemReason[] = ['CrashLoopBackOff', 'PodsNotReady']
+const NEEDS_HOST: readonly ProblemReason[] = ['Unschedulable', 'VolumeDegraded', 'VolumeFaulted']
+
+export const APPLICATION_CONDITIONS = [
+  'VolumesHealthy',
+  'WorkloadsAvailable',
+  'IngressCertificatesValid',
+] as const
+export type ApplicationCondition = (typeof APPLICATION_CONDITIONS)[number]
+
+export const isApplicationCondition = (type: string): type is ApplicationCondition =>
+  APPLICATION_CONDITIONS.some((one) => one === type)
+
+export const conditionOfProblem = ({ kind }: Subject): ApplicationCondition => {
+  if (kind === 'Ingress') return 'IngressCertificatesValid'
+  return kind === 'Volume' ? 'VolumesHealthy' : 'WorkloadsAvailable'
+}
+
+/** Such as `Deployment shop/web`. */
+export const nameOfProblem = ({ kind, namespace, name }: Subject): string => `${kind} ${namespace}/${name}`
+
+export const wantsApplicationHealth = ({ applicationHealth = false }: Spec): boolean =>
+  applicationHealth !== false
+
+export const isExcluded = ({ applicationHealth }: Spec, { namespace, name }: Subject): boolean =>
+  typeof applicationHealth === 'object' &&
+  applicationHealth.exclude?.some((one) => one === namespace || one === `${namespace}/${name}`) === true
+
+const rankOf = ({ reason }: ApplicationProblem): number => PROBLEM_REASONS.indexOf(reason)
+
+/**
+ * Merges the servers' reports, causes first. They differ after one server has restarted, because it must
+ * watch a problem for some minutes again.
+ */
+export const mergeProblems = (
+  spec: Spec,
+  reports: readonly (readonly ApplicationProblem[])[],
+): readonly ApplicationProblem[] => {
+  const all = reports
+    .flat()
+    .filter((problem) => !isExcluded(spec, problem))
+    .toSorted((a, b) => Number(b.isLasting) - Number(a.isLasting) || a.since - b.since)
+  return [...Map.groupBy(all, nameOfProblem).values()]
+    .flatMap((same) => same.slice(0, 1))
+    .toSorted((a, b) => rankOf(a) - rankOf(b))
+}
+
+export const describeProblem = (cluster: string, problem: ApplicationProblem): Message => {
+  const { kind, namespace, name, reason, object = name, container = name } = problem
+  const { evidence = "its cause hasn't been read yet" } = problem
+  return createMessage(CODES[reason], { cluster, kind, namespace, name, object, container, evidence })
+}
+
+type Surroundings = Pick<ClusterResponse, 'outage' | 'addons'>
+
+export const isCausedByLostHost = (
+  problem: ApplicationProblem,
+  all: readonly ApplicationProblem[],
+  { outage }: Surroundings,
+): boolean => {
+  if (outage?.hosts.some(({ confirmed }) => confirmed) !== true) return false
+  const isStopped = (one: Subject): boolean =>
+    hostThatStopped(outage, ({ name }) => name === nameOfProblem(one)) !== undefined
+  const hasStoppedNeighbour = all.some((one) => one.namespace === problem.namespace && isStopped(one))
+  return (
+    isStopped(problem) ||
+    NEEDS_HOST.includes(problem.reason) ||
+    (MAY_BE_EFFECT.includes(problem.reason) && hasStoppedNeighbour)
+  )
+}
+
+/** True if a lost host, an add-on or a faulted volume has the alert for this problem. */
+const isEffect = (
+  problem: ApplicationProblem,
+  all: readonly ApplicationProblem[],
+  surroundings: Surroundings,
+): boolean =>
+  isCausedByLostHost(problem, all, surroundings) ||
+  surroundings.addons?.some(({ name, ready }) => name === problem.addon && !ready) === true ||
+  (problem.reason === 'VolumeMountFailing' &&
+    all.some(({ reason, namespace }) => reason === 'VolumeFaulted' && namespace === problem.namespace))
+
+/** Names the first problem that is likely to have the same cause, which may be this one. */
+const incidentOf = (problem: ApplicationProblem, all: readonly ApplicationProblem[]): string =>
+  nameOfProblem(
+    all.find(
+      (other) =>
+        Math.abs(other.since - problem.since) <= INCIDENT_MS &&
+        (MAY_BE_EFFECT.includes(problem.reason)
+          ? other.namespace === problem.namespace && conditionOfProblem(other) === 'WorkloadsAvailable'
+          : other.reason === problem.reason),
+    ) ?? problem,
+  )
+
+/** Returns a warning for each lasting problem that nothing else explains, or a notice without the spec's line. */
+export const applicationFindingsOf = (
+  { name: cluster, spec }: { readonly name: string; readonly spec: Spec },
+  problems: readonly ApplicationProblem[],
+  surroundings: Surroundings,
+): readonly Finding[] => {
+  if (spec.applicationHealth === false) return []
+  const own = problems.filter((one) => one.isLasting && !isEffect(one, problems, surroundings))
+  const listed = [...Map.groupBy(own, conditionOfProblem).values()].flatMap((same) =>
+    same.slice(0, MAX_FINDINGS),
+  )
+  const findings = listed.map((problem) => {
+    const message = describeProblem(cluster, problem)
+    if (wantsApplicationHealth(spec))
+      return finding('asks', { ...message, args: { ...message.args, incident: incidentOf(problem, own) } })
+    const args = { problem: formatMessage(message), next: remedyFor(message) ?? '' }
+    return finding('note', createMessage('finding.application-notice', args))
+  })
+  return listed.length === own.length
+    ? findings
+    : [...findings, finding('note', createMessage('finding.application-problems-omitted', { cluster }))]
+}

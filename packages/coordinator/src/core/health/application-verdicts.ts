@@ -1,0 +1,45 @@
+import { formatNameList } from '@drover/protocol/summary'
+import {
+  type ApplicationCondition,
+  conditionOfProblem,
+  nameOfProblem,
+  wantsApplicationHealth,
+} from './application-problems.ts'
+import { verdictOfFindings } from './finding-verdicts.ts'
+import type { ConditionHistory } from './history.ts'
+import type { ConditionInput } from './input.ts'
+import { failed, isTrue, NOT_APPLICABLE, PASSED, unknown, type Verdict } from './verdict.ts'
+
+type Sources = {
+  /** Whether the servers' reports on the applications are current. */
+  readonly check: Verdict
+  readonly before: ConditionHistory
+}
+
+const verdictOf = (
+  type: ApplicationCondition,
+  input: ConditionInput,
+  { check, before }: Sources,
+): Verdict => {
+  if (!wantsApplicationHealth(input.spec)) return NOT_APPLICABLE
+  const found = verdictOfFindings(input.findings, type)
+  if (!isTrue(found)) return found
+  if (!isTrue(check)) return check
+  const problems = input.applications.filter((problem) => conditionOfProblem(problem) === type)
+  const lasting = problems.filter(({ isLasting }) => isLasting)
+  if (lasting.length > 0)
+    return failed('ApplicationAffected', { subject: formatNameList(lasting.map(nameOfProblem)) })
+  // An ordinary deployment changes nothing, but after a boot or a fault, each workload has to come back.
+  return problems.length === 0 || before[type]?.status === 'True'
+    ? PASSED
+    : unknown('WorkloadsStarting', { subject: formatNameList(problems.map(nameOfProblem)) })
+}
+
+export const judgeApplications = (
+  input: ConditionInput,
+  sources: Sources,
+): Readonly<Record<ApplicationCondition, Verdict>> => ({
+  VolumesHealthy: verdictOf('VolumesHealthy', input, sources),
+  WorkloadsAvailable: verdictOf('WorkloadsAvailable', input, sources),
+  IngressCertificatesValid: verdictOf('IngressCertificatesValid', input, sources),
+})

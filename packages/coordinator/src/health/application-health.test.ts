@@ -1,0 +1,86 @@
+import type { ApplicationProblem } from '@drover/protocol/health'
+import { enrolThreeServersAndWorker, SMALL_SPEC } from '@drover/test/kit/coordinator/drive.ts'
+import { crashing, failing, useHealth } from '@drover/test/kit/coordinator/use-health.ts'
+import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
+import { expect, it } from 'vitest'
+import { findUnhealthy } from '../automation/policies/auto-approve.ts'
+import { applicationFindingsOf } from '../core/health/application-problems.ts'
+import { needsAlert } from '../core/notify/alerts.ts'
+
+const fixture = useSite(enrolThreeServersAndWorker)
+const { api, list, pass, summaries } = useHealth(fixture)
+
+const bringUp = async (line: string): Promise<void> => {
+  await fixture.approve(await fixture.forecast(`${SMALL_SPEC}${line}\n`))
+  await fixture.until('done')
+  await pass()
+}
+const report = async (...problems: readonly ApplicationProblem[]): Promise<void> => {
+  for (const host of fixture.site.hosts) host.applications = problems
+  await pass()
+}
+const alerts = async () =>
+  (await summaries()).filter(needsAlert).map(({ sentence }) => sentence.split(' in home')[0])
+const findings = async () => JSON.stringify((await api('GET /api/v1/clusters/home')).json)
+const workloads = async () => (await list()).conditions.find(({ type }) => type === 'WorkloadsAvailable')
+
+it('without the line, a broken workload is a notice, and with `false` not even that', async () => {
+  await bringUp('')
+  await report(crashing('shop/web'))
+  expect([(await list()).healthy, await alerts()]).toEqual([true, []])
+  expect(await findings()).toMatch(/"note".*shop\/web in home is down/)
+  await bringUp('applicationHealth: false')
+  expect(await findings()).not.toContain('shop/web')
+})
+
+it('a cause and its effects share an alert, and a later fault gets its own', async () => {
+  await bringUp('applicationHealth: { exclude: [lab, shop/old] }')
+  await report(crashing('lab/toy'), crashing('shop/old'), crashing('shop/new', { isLasting: false }))
+  expect((await list()).healthy).toBe(true)
+  await report(
+    crashing('shop/web'),
+    crashing('shop/db', { reason: 'ImagePullFailing' }),
+    crashing('shop/mail', { since: 3_600_000 }),
+  )
+  expect(await alerts()).toEqual(['Deployment shop/db', 'Deployment shop/mail'])
+  expect(await workloads()).toMatchObject({ status: 'False', reason: 'ImagePullFailing' })
+  const { context } = fixture.coordinator
+  expect(await findUnhealthy(context, context.state.clusters.get('home') as never)).toBeNull()
+})
+
+it("a workload whose volume is faulted stays under that volume's alert", async () => {
+  await bringUp('applicationHealth: true')
+  await report(
+    crashing('shop/db', { reason: 'VolumeMountFailing' }),
+    crashing('shop/data', { kind: 'Volume', reason: 'VolumeFaulted' }),
+  )
+  expect(await alerts()).toEqual(['the Longhorn volume shop/data'])
+  expect(await workloads()).toMatchObject({ status: 'False', causedBy: 'VolumeFaulted' })
+})
+
+it("a cluster isn't healthy again until its workloads are known to be ready", async () => {
+  await bringUp('applicationHealth: true')
+  for (const host of fixture.site.hosts)
+    host.health = { applications: { ...failing('CheckError'), status: 'unknown' } }
+  await report()
+  expect((await workloads())?.status).toBe('Unknown')
+  for (const host of fixture.site.hosts) host.health = null
+  await report(crashing('shop/web', { isLasting: false }))
+  expect([(await workloads())?.reason, await alerts()]).toEqual(['WorkloadsStarting', []])
+  await report()
+  expect((await list()).healthy).toBe(true)
+})
+
+it("a lost host's workloads and what depends on them stay under that host, but no others", () => {
+  const stopped = [{ name: 'Deployment shop/db', readyElsewhere: 0, outcome: 'stays' }]
+  const outage = { hosts: [{ host: 'two', confirmed: true, workloads: stopped }] } as never
+  const problems = [
+    crashing('shop/db', { reason: 'PodsNotReady' }),
+    crashing('shop/web'),
+    crashing('blog/web'),
+  ]
+  const found = applicationFindingsOf({ name: 'home', spec: { applicationHealth: {} } }, problems, {
+    outage,
+  })
+  expect(found.map(({ said }) => said.args['incident'])).toEqual(['Deployment blog/web'])
+})

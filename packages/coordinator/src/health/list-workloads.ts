@@ -1,0 +1,60 @@
+import { Capability, formatMessage, remedyFor, type Time } from '@drover/protocol'
+import type { ApplicationProblem, ClusterWorkloads } from '@drover/protocol/health'
+import { describeProblem, isExcluded, nameOfProblem } from '../core/health/application-problems.ts'
+import { defineFeatureState, deleteKey } from '../fleet/state/feature-state.ts'
+import type { Context } from '../fleet/context.ts'
+import { inspectAnyServer, type Inspected, inspectingServersOf } from '../hosts/queries/inspect-cluster.ts'
+import type { ClusterRow } from '../store/clusters.ts'
+import { reportedProblemsOf } from '../fleet/state/application-problems.ts'
+
+type Item = ClusterWorkloads['items'][number]
+
+/** Each listing starts a process on a server, so viewers share it. */
+const CACHE_MS = 5_000
+
+const listingsOf = defineFeatureState(
+  () => new Map<string, { readonly at: Time; readonly listing: Promise<Inspected<'workloads'>> }>(),
+  { onClusterDeleted: deleteKey },
+)
+
+const askServer = async (context: Context, cluster: ClusterRow): Promise<Inspected<'workloads'>> => {
+  const connected = inspectingServersOf(context, cluster)
+  const able = connected.filter(({ capability }) => capability >= Capability.applicationHealth)
+  return able.length === 0 && connected.length > 0
+    ? { report: null, error: "its servers' Drover agents are older than 0.36.0: run drover upgrade agents" }
+    : inspectAnyServer(context, able.slice(0, 2), { topic: 'workloads', params: {} })
+}
+
+const readListing = (context: Context, cluster: ClusterRow): Promise<Inspected<'workloads'>> => {
+  const listings = listingsOf(context.state)
+  for (const [name, { at }] of listings) if (context.now() - at >= CACHE_MS) listings.delete(name)
+  const entry = listings.get(cluster.name) ?? { at: context.now(), listing: askServer(context, cluster) }
+  listings.set(cluster.name, entry)
+  return entry.listing
+}
+
+const problemItemOf = (cluster: string, problem: ApplicationProblem, state = 'unknown'): Item => {
+  const { kind, namespace, name, reason } = problem
+  const message = describeProblem(cluster, problem)
+  const texts = { problem: formatMessage(message), nextStep: remedyFor(message) }
+  return { kind, namespace, name, state, isComplete: false, isExempt: false, reason, ...texts }
+}
+
+/** Lists a cluster's workloads and volumes, with those that have a lasting problem first. */
+export const listWorkloads = async (context: Context, cluster: ClusterRow): Promise<ClusterWorkloads> => {
+  const { report, error } = await readListing(context, cluster)
+  const { items = [], omitted = 0 } = report ?? {}
+  const listed = new Map(items.map((item) => [nameOfProblem(item), item]))
+  const problems = reportedProblemsOf(context.state, cluster)
+    .filter(({ isLasting }) => isLasting)
+    .map((problem) => problemItemOf(cluster.name, problem, listed.get(nameOfProblem(problem))?.state))
+  for (const problem of problems) listed.delete(nameOfProblem(problem))
+  const others = [...listed.values()].map((item): Item => ({
+    ...item,
+    isExempt: item.isExempt || isExcluded(cluster.spec, item),
+    reason: null,
+    problem: null,
+    nextStep: null,
+  }))
+  return { cluster: cluster.name, items: [...problems, ...others], omitted, error }
+}

@@ -1,0 +1,79 @@
+import type { Catalog, FindingDefinition } from './definition.ts'
+
+const DESCRIBE_POD = 'kubectl -n {namespace} describe pod {object}'
+const LONGHORN_VOLUME = 'kubectl get replicas.longhorn.io -A -l longhornvolume={object}'
+
+const workloadDown = (reason: string, why: string, fix: string): FindingDefinition => ({
+  text: `{kind} {namespace}/{name} in {cluster} is down${why}`,
+  fix,
+  condition: { type: 'WorkloadsAvailable', reason },
+})
+
+/** Messages about the health of the user's workloads, volumes and certificates. */
+export const APPLICATION_MESSAGES = {
+  'finding.workload-crashes': workloadDown(
+    'CrashLoopBackOff',
+    ', because it keeps crashing (CrashLoopBackOff): {evidence}',
+    'see why with kubectl -n {namespace} logs {object} -c {container}',
+  ),
+  'finding.workload-out-of-memory': workloadDown(
+    'OOMKilled',
+    ', because it runs out of memory (OOMKilled): {evidence}',
+    `raise its memory limit, or free memory on its host; to see the limit, run ${DESCRIBE_POD}`,
+  ),
+  'finding.workload-image': workloadDown(
+    'ImagePullFailing',
+    ", because its image can't be pulled: {evidence}",
+    `correct the image's name, or its access to the registry; for the whole error, run ${DESCRIBE_POD}`,
+  ),
+  'finding.workload-unschedulable': workloadDown(
+    'Unschedulable',
+    ', because no Node fits its pod: {evidence}',
+    `change its requests, selectors or tolerations, or add a Node; to see them, run ${DESCRIBE_POD}`,
+  ),
+  'finding.workload-volume': workloadDown(
+    'VolumeMountFailing',
+    ", because a volume won't mount: {evidence}",
+    `create or repair what the volume refers to; to see its volumes, run ${DESCRIBE_POD}`,
+  ),
+  'finding.workload-container': workloadDown(
+    'ContainerNotCreated',
+    ", because its container can't be created: {evidence}",
+    `correct its settings; to see them, run ${DESCRIBE_POD}`,
+  ),
+  'finding.workload-no-pods': workloadDown(
+    'PodsNotCreated',
+    ', because it has no pod: {evidence}',
+    'see why with kubectl -n {namespace} describe {kind} {name}',
+  ),
+  'finding.workload-not-ready': workloadDown(
+    'PodsNotReady',
+    ', because none of its pods is ready: {evidence}',
+    'see why with kubectl -n {namespace} events --types Warning',
+  ),
+  'finding.volume-faulted': {
+    text: 'the Longhorn volume {namespace}/{name} in {cluster} is faulted: none of its replicas is healthy',
+    fix: `bring back a host that has a replica, or restore its backup; to list its replicas, run ${LONGHORN_VOLUME}`,
+    condition: { type: 'VolumesHealthy', reason: 'VolumeFaulted' },
+  },
+  'finding.volume-degraded': {
+    text: 'the Longhorn volume {namespace}/{name} in {cluster} stays degraded: {evidence}',
+    fix: `give Longhorn a Node and room for each replica, or wait for the rebuild; to list its replicas, run ${LONGHORN_VOLUME}`,
+    condition: { type: 'VolumesHealthy', reason: 'VolumeDegraded' },
+  },
+  'finding.ingress-certificate': {
+    text: 'the certificate of Ingress {namespace}/{name} in {cluster} should have been renewed: {evidence}',
+    fix: 'renew it, or repair what renews it; to see what manages it, run kubectl -n {namespace} describe secret {object}',
+    condition: { type: 'IngressCertificatesValid', reason: 'CertificateNotRenewed' },
+  },
+  'finding.application-notice': {
+    text: '{problem}',
+    fix: '{next}. To be alerted of this, add applicationHealth: true to the spec and apply it',
+    isAdvice: true,
+  },
+  'finding.application-problems-omitted': {
+    text: '{cluster} has more problems with its applications than are listed here',
+    fix: 'to list them, run drover get workloads {cluster}',
+    isAdvice: true,
+  },
+} satisfies Catalog
