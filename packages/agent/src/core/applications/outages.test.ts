@@ -50,3 +50,11 @@ it.each([
 ])('%s', (_, series, reported) => {
   expect(play(...series)).toBe(reported)
 })
+
+it('a crash stays the cause while the container runs for a moment, but not after five minutes without one', () => {
+  const [down] = recordSample([], [workloadOf('web')], { now: 0, wallTime: 0 })
+  const crashing = withDiagnosis(down as Outage, DIAGNOSES.c, 0)
+  const running = withDiagnosis(crashing, DIAGNOSES.r, 120_000)
+  expect(running.diagnosis?.cause.reason).toBe('CrashLoopBackOff')
+  expect(withDiagnosis(running, DIAGNOSES.r, 300_000).diagnosis?.cause.reason).toBe('PodsNotReady')
+})

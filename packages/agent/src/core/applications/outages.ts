@@ -29,7 +29,7 @@ export type Outage = {
   readonly spans: readonly { readonly from: number; readonly to: number }[]
   readonly isDown: boolean
   readonly isLasting: boolean
-  readonly diagnosis?: Diagnosis & { readonly at: number }
+  readonly diagnosis?: Diagnosis & { readonly at: number; readonly causeSeenAt: number }
 }
 
 export type SampleTime = { readonly now: number; readonly wallTime: number }
@@ -87,19 +87,17 @@ export const outagesToDiagnose = (
     })
     .toSorted((a, b) => Math.sign(diagnosedAt(a) - diagnosedAt(b)) || 0)
 
-/** A pod that is ready between two crashes shows no cause, so the earlier one stays. */
+/** A pod that runs between two crashes may show no cause, so the earlier one stays. */
 export const withDiagnosis = (outage: Outage, diagnosis: Diagnosis, now: number): Outage => {
-  const earlier = outage.diagnosis?.cause
+  const earlier = outage.diagnosis
   const keepsCause =
-    isCrash(earlier) &&
+    earlier !== undefined &&
+    isCrash(earlier.cause) &&
     !diagnosis.hasLeftCrashLoop &&
     diagnosis.cause.reason === 'PodsNotReady' &&
-    now - lastDownAt(outage) < RECOVERY_MS &&
-    !outage.isDown
-  return {
-    ...outage,
-    diagnosis: { ...diagnosis, cause: (keepsCause && earlier) || diagnosis.cause, at: now },
-  }
+    now - earlier.causeSeenAt < WINDOW_MS
+  const { cause, causeSeenAt } = keepsCause ? earlier : { cause: diagnosis.cause, causeSeenAt: now }
+  return { ...outage, diagnosis: { ...diagnosis, cause, causeSeenAt, at: now } }
 }
 
 /** A crash loop counts sooner, unless a neighbour that it may be waiting for is still starting. */
