@@ -2,7 +2,9 @@ import { readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { CURL_AS_FUNCTION } from '../../packages/agent/src/core/linux/curl-script.ts'
+import { findRestic } from '../kit/restic.ts'
 import { openQuickStart, type QuickStart } from './drover/quick-start.ts'
+import { claimObject, filesWorkload } from './drover/volume-lab.ts'
 import { GUEST_TIMEOUT_MS, testClusterLasts, upLineFor, waitUntilHealthy } from './guest/quick-start-tests.ts'
 import { withHomeRouter } from './profiles/home-network.ts'
 import { LIKE_UBUNTU, UBUNTU_PASSWORD } from './profiles/images.ts'
@@ -109,6 +111,47 @@ describe.skipIf(skipOrFail())(
       await tour.type(`kubectl run writer --image none --restart Never --overrides '${JSON.stringify({ spec })}'
       kubectl wait pod/writer --for 'jsonpath={.status.phase}=Succeeded' --timeout 10m`)
       expect(await guest.readFile('/srv/media/mount')).toContain(' nfs4 ')
+    })
+
+    test('on a real k3s, an NFS claim is backed up and restored, and cgroup v2 pauses a pod', async (context) => {
+      if (!isReal) return void (await context.annotate('not checked: the stand-in runs no pods'))
+      const guest = tour.lab.host('confined')
+      await guest.must(`mkdir -m 777 /srv/restored; echo '/srv/restored *(rw)' >>/etc/exports; exportfs -a`)
+      const items = [
+        filesWorkload('default', 'media', guest.name)[1],
+        ...filesWorkload('default', 'local', guest.name),
+        {
+          apiVersion: 'v1',
+          kind: 'PersistentVolume',
+          metadata: { name: 'restored' },
+          spec: {
+            capacity: { storage: '1Gi' },
+            accessModes: ['ReadWriteOnce'],
+            nfs: { server: guest.address, path: '/srv/restored' },
+          },
+        },
+        claimObject('default', 'restored', { storageClassName: '', volumeName: 'restored' }),
+      ]
+      await tour.type(`drover artifacts import ${findRestic() ?? ''} --kind restic --arch amd64
+      kubectl cordon plain
+      kubectl apply -f - <<'END'\n${JSON.stringify({ apiVersion: 'v1', kind: 'List', items })}\nEND
+      kubectl wait deploy/media deploy/local --for condition=Available --timeout 10m
+      for name in media local; do kubectl exec deploy/$name -- sh -c "echo $name >/data/note"; done
+      kubectl uncordon plain
+      sed -i '/^volumeBackups:/a\\  shared: [default/media]\\n  claims: [{ name: local, mode: pause, maxPauseSeconds: 20 }]' home.yaml
+      drover apply -f home.yaml --yes --wait
+      drover volume backup home`)
+      expect(await tour.type('drover get volumes home')).toMatch(
+        /local +saved +confined +pause[^]*media +saved +confined +live/,
+      )
+      expect(await tour.type('kubectl exec deploy/local -- cat /data/note')).toBe('local\n')
+      const refused = await tour.type(
+        'drover volume restore home default/media --into restored --onto confined --yes --wait 2>&1 || true',
+      )
+      expect(refused).toContain('export it with no_root_squash')
+      await guest.must(`sed -i '/restored/s/rw/rw,no_root_squash/' /etc/exports; exportfs -ar`)
+      await tour.type(`${/drover retry \S+/.exec(refused)?.[0] ?? 'false'} --wait`)
+      expect(await guest.readFile('/srv/restored/note')).toBe('media\n')
     })
 
     testClusterLasts(() => tour, LOGINS)

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { classifyBackupLine } from './restic-output.ts'
+import { classifyBackupLine, resticErrorOf } from './restic-output.ts'
 
 const classify = (message: string, item = '/volume/a') =>
   classifyBackupLine(JSON.stringify({ message_type: 'error', error: { message }, during: 'archival', item }))
@@ -36,4 +36,10 @@ it("a file's name can't disguise an error", () => {
 it('a broken error line is an error, and other output is none', () => {
   expect(classifyBackupLine('{"message_type":"error","error":{"mess')).toBe('error')
   expect(classifyBackupLine('Save(<data/1f>) returned error, retrying after 1s')).toBe('other')
+})
+
+it("a restore that can't set owners names the NFS option that allows it", () => {
+  const error = { message: 'lchown /volume/volume: operation not permitted' }
+  const stderr = `${JSON.stringify({ message_type: 'error', error, item: '/volume' })}\nFatal: There were 1 errors\n`
+  expect(resticErrorOf(stderr).message).toContain('export it with no_root_squash')
 })

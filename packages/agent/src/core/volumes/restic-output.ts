@@ -77,11 +77,16 @@ export const classifyBackupLine = (line: string): 'harmless' | 'error' | 'other'
 const DAMAGE =
   /ciphertext verification failed|invalid data returned|hash does not match|wrong hash|not found in (?:repository|index)|unexpected EOF|too short/i
 
+const OWNER_REFUSED = /lchown .*: operation not permitted/
+const OWNER_ADVICE =
+  "root can't set the owners of the files in this volume; if it is an NFS share, export it with no_root_squash until the restore is done"
+
 /** Converts a failed restic's output to an error. It quotes two lines, because the last line is only a count. */
 export const resticErrorOf = (stderr: string): DroverError => {
   const messages = stderr.trim().split('\n').map(messageIn)
   const text = `restic failed: ${messages.slice(-2).join('; ').slice(-600)}`
   if (/no space left on device/.test(stderr))
     return new DroverError('step.space', 'the disk is full', { evidence: stderr })
+  if (OWNER_REFUSED.test(stderr)) return new DroverError('volume.failed', OWNER_ADVICE, { evidence: stderr })
   return new DroverError(DAMAGE.test(stderr) ? 'volume.damaged' : 'volume.failed', text, { evidence: stderr })
 }
