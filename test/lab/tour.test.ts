@@ -50,7 +50,7 @@ describe.skipIf(skipOrFail())(
       expect(screen).toMatch(/This is your recovery key[^]*Plan for cluster home[^]*home is up: .*3 servers/)
       expect(screen).toMatch(/the data in its volumes[^]*Go ahead\?/)
       expect(screen).toMatch(/switches to another server[^]*No alerts are set up/)
-      expect(screen.match(/\[y\/N\]/g)).toHaveLength(1)
+      expect(screen.match(/\[y\/N\]/g)).toHaveLength(/^WARNING .*(?:disk|round trip)/m.test(screen) ? 2 : 1)
       expect(code).toBe(0)
     })
 

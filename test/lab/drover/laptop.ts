@@ -67,11 +67,20 @@ const furnishHome = (home: string, k3s: K3sBinary): void => {
   )
 }
 
+const NEW_WARNING = 'The plan has a new warning. Approve it? [y/N]'
+
 const startOnTerminal = (lab: Lab, argv: readonly string[]): TerminalSession => {
   const child = lab.admin.spawn(argv)
   let text = ''
   let isOver = false
-  child.stdout?.on('data', (chunk: Buffer) => (text += chunk.toString()))
+  let hasAcceptedWarning = false
+  child.stdout?.on('data', (chunk: Buffer) => {
+    text += chunk.toString()
+    // A busy machine adds warnings to a plan, such as that of a slow disk.
+    if (hasAcceptedWarning || !text.includes(NEW_WARNING)) return
+    hasAcceptedWarning = true
+    child.stdin?.write('y\n')
+  })
   const screen = (): string => text.replaceAll('\r', '')
   const ended = new Promise<{ code: number; screen: string }>((resolve) => {
     child.once('close', (code) => {

@@ -62,7 +62,11 @@ const run = async (io: Io, command: Command, names: readonly string[]): Promise<
     const files = await readK3sFiles(options)
     const result = await bringUp(session, { names, options, files, commandLineFor })
     const { coordinator, target, hosts } = result
-    const kubectl = await setUpKubectl(session, coordinator.io, { name: target.name, hosts })
+    const kubectl = await setUpKubectl(session, coordinator.io, {
+      name: target.name,
+      hosts,
+      isAdmin: options.adminKubeconfig,
+    })
     await takeFirstSnapshot(session, result)
     const { lines, json } = await reportCluster(result, kubectl, await setUpAlerts(coordinator.io, options))
     for (const line of lines) session.progress.print(line)
@@ -96,6 +100,11 @@ export const up: CliCommand = (command, io) => {
     )
     .option('--no-firewall', "add no firewall to a new cluster, and open no port in the hosts' own")
     .option('--no-wireguard', "don't encrypt a new cluster's pod traffic between public addresses")
+    .option('--no-traefik', "leave out a new cluster's ingress, so that ports 80 and 443 stay as they are")
+    .option(
+      '--admin-kubeconfig',
+      "merge k3s's admin kubeconfig, which outlives your token and can't be revoked",
+    )
     .option(
       '--reboot',
       'if a host needs a boot option, as a Raspberry Pi does, set it and reboot the host without asking',

@@ -1,4 +1,4 @@
-import { type PlanResponse, shellQuote } from '@drover/protocol'
+import { type MessageCode, type PlanResponse, shellQuote } from '@drover/protocol'
 import { approvePlan, printPlan } from '../actions/execute-plan.ts'
 import { CliError } from '../cli-error.ts'
 import { followRun } from '../follow/follow-run.ts'
@@ -47,6 +47,8 @@ type Approval = {
   readonly file: string
   readonly files: readonly K3sFile[]
   readonly isApproved: boolean
+  /** The warnings that an earlier approval covers. With --yes, it covers all. */
+  readonly coveredWarnings?: readonly MessageCode[] | 'all'
   /** The user vouches that the hosts' own firewalls allow the cluster's traffic. */
   readonly areOwnFirewallsOpen: boolean
 }
@@ -72,7 +74,11 @@ const checkPortsOpen = ({ commandLine }: Session, { plan, file, areOwnFirewallsO
     })
 }
 
-/** Shows the plan, asks for approval unless it was given, and follows the run. */
+const hasNewWarning = ({ plan, coveredWarnings = [] }: Approval): boolean =>
+  coveredWarnings !== 'all' &&
+  plan.findings.some(({ level, said }) => level === 'asks' && !coveredWarnings.includes(said.code))
+
+/** Shows the plan, asks for approval unless an earlier one covers it, and follows the run. */
 export const applyPlan = async (session: Session, io: Io, approval: Approval): Promise<void> => {
   const { plan, file, files, isApproved } = approval
   io.out('\n')
@@ -84,8 +90,9 @@ export const applyPlan = async (session: Session, io: Io, approval: Approval): P
     })
   if (plan.quiet) return
   if (isApproved) checkPortsOpen(session, approval)
-  else
-    await confirm(session, 'Approve this plan?', "The hosts stay enrolled, and k3s wasn't changed.").catch(
+  const question = isApproved ? 'The plan has a new warning. Approve it?' : 'Approve this plan?'
+  if (!isApproved || hasNewWarning(approval))
+    await confirm(session, question, "The hosts stay enrolled, and k3s wasn't changed.").catch(
       async (error: unknown) => {
         await io.client().call('forecast.discard', { params: { id: plan.id } })
         throw error

@@ -95,6 +95,19 @@ const isApproved = async (
   return isYes(await progress.io.ask('Set the boot options and reboot now? [y/N] ').finally(progress.resume))
 }
 
+const problemsOf = (error: unknown): readonly unknown[] =>
+  error instanceof ProblemList ? error.problems : [error]
+
+/** Rethrows an error of the check that follows the reboot, for which another reboot is no cure. */
+export const explainIneffectiveBootOption = (error: unknown): never => {
+  const problem = problemsOf(error).find((one) => one instanceof BootOptionProblem)
+  if (problem === undefined) throw error
+  const file = problem.host.facts.cmdlineFile ?? ''
+  throw new CliError(1, `${problem.message}, also after a reboot with the boot option`, {
+    remedy: `Check in /proc/cmdline whether the host boots with the options in ${file}. Its earlier options are in ${file}.before-drover.`,
+  })
+}
+
 type Approval = { readonly yes?: boolean; readonly reboot?: boolean }
 
 /**
@@ -106,7 +119,7 @@ export const offerBootOptionFix = async (
   error: unknown,
   approval: Approval,
 ): Promise<void> => {
-  const problems = error instanceof ProblemList ? error.problems : [error]
+  const problems = problemsOf(error)
   if (
     !problems.every((one) => one instanceof BootOptionProblem) ||
     !(await isApproved(session, problems, approval))

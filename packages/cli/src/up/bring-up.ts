@@ -2,7 +2,7 @@ import { formatNameList, NEWEST_KNOWN_K3S_MINOR, type PlanResponse, shellLine } 
 import { createFirstReleaseKey } from '../agent-updates/pin-release-key.ts'
 import { asProblem, CliError } from '../cli-error.ts'
 import { applyPlan, confirm, followOpenRun } from './apply-plan.ts'
-import { offerBootOptionFix } from './boot-options.ts'
+import { explainIneffectiveBootOption, offerBootOptionFix } from './boot-options.ts'
 import { checkHosts, type SshHost } from './check-hosts.ts'
 import { k3sRequirementProblems, machineProblems } from './check-k3s-requirements.ts'
 import { chooseCluster, type Target } from './choose-cluster.ts'
@@ -19,7 +19,7 @@ import {
 } from './new-coordinator.ts'
 import { hasMovedHost, textWithNewAddresses, withKnownLogins } from './moved-hosts.ts'
 import type { UpOptions } from './options.ts'
-import { type Overview, renderOverview } from './overview.ts'
+import { type Overview, renderOverview, warningsCoveredBy } from './overview.ts'
 import { type ClusterInputs, planAgain, planCluster } from './plan-cluster.ts'
 import { planProtection } from './protection.ts'
 import type { Protection } from './protection-types.ts'
@@ -87,8 +87,8 @@ const checkRunningK3s = (hosts: readonly SshHost[], { options, commandLineFor }:
 
 /**
  * Asks for approval before the first change if the overview covers everything that will happen, and returns
- * true once approved. The user is asked only once. An adoption, or an edited spec of a running cluster, is
- * therefore approved later, with the detailed plan.
+ * true once approved. An adoption, or an edited spec of a running cluster, is approved later, with the
+ * detailed plan.
  */
 const askUpFront = async (session: Session, overview: Overview, isInstalling: boolean): Promise<boolean> => {
   const { io } = session.progress
@@ -126,13 +126,13 @@ type Stage = {
   readonly coordinator: Coordinator
   readonly target: Target
   readonly isApproved: boolean
-  readonly protection: Protection
+  readonly overview: Overview
 }
 
 const enrolAndApply = async (
   session: Session,
   { files, options }: UpRequest,
-  { coordinator, target, isApproved, protection, enrolment }: Stage & { readonly enrolment: Enrolment },
+  { coordinator, target, isApproved, overview, enrolment }: Stage & { readonly enrolment: Enrolment },
 ): Promise<UpResult> => {
   const { io } = coordinator
   const upload = importK3sFiles(io, files).then(() => null, asProblem)
@@ -147,7 +147,7 @@ const enrolAndApply = async (
     hosts,
     files,
     options,
-    protection,
+    protection: overview.protection,
     coordinatorUrl: enrolment.url ?? coordinator.url,
     withNewAddresses: (text, plan) => textWithNewAddresses(session, { file: target.file, text }, plan),
   }
@@ -160,6 +160,7 @@ const enrolAndApply = async (
     files,
     // The overview didn't mention changed addresses, so approving it doesn't approve them.
     isApproved: options.yes === true || (isApproved && !hasMoved),
+    coveredWarnings: options.yes === true ? 'all' : warningsCoveredBy(overview),
     areOwnFirewallsOpen: !options.firewall,
   })
   return { coordinator, target, hosts }
@@ -206,7 +207,7 @@ const withNewCoordinator = async (
     const target = await chooseCluster(session, { io, known: [...enrolment.known.values()] }, request)
     // An earlier coordinator's data may contain a cluster that the approved overview didn't mention.
     const isApproved = options.yes === true || (wasApproved && target.approved === null)
-    return enrolAndApply(session, request, { coordinator, target, isApproved, protection, enrolment })
+    return enrolAndApply(session, request, { coordinator, target, isApproved, overview, enrolment })
   })
 }
 
@@ -245,7 +246,7 @@ const checkAndBringUp = async (session: Session, request: UpRequest): Promise<Up
       isInstalling || Boolean(protection.chosen?.firewall),
     )
     await installNft(session, protection)
-    return enrolAndApply(session, request, { coordinator, target, isApproved, protection, enrolment })
+    return enrolAndApply(session, request, { coordinator, target, isApproved, overview, enrolment })
   })
 }
 
@@ -253,5 +254,5 @@ const checkAndBringUp = async (session: Session, request: UpRequest): Promise<Up
 export const bringUp = (session: Session, request: UpRequest): Promise<UpResult> =>
   checkAndBringUp(session, request).catch(async (error: unknown) => {
     await offerBootOptionFix(session, error, request.options)
-    return checkAndBringUp(session, request)
+    return checkAndBringUp(session, request).catch(explainIneffectiveBootOption)
   })

@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto'
-import { BlockList, isIPv6 } from 'node:net'
+import { BlockList, isIP, isIPv6 } from 'node:net'
 import { shellQuote } from '@drover/protocol'
 import { CliError } from '../cli-error.ts'
 import type { SshHost } from './check-hosts.ts'
@@ -24,7 +24,11 @@ export const firstPassing = async <T>(
   return others.find((_, at) => results[at]) ?? null
 }
 
-const CURL = "curl -sg --noproxy '*' --connect-timeout 3 -m 8"
+const CURL = "curl -sg --noproxy '*' -m 30 --connect-timeout"
+
+/** curl's limit includes the lookup of a name, which takes 10 s or more where a resolver drops questions. */
+export const connectSecondsFor = (url: string, seconds = 3): string =>
+  isIP(addressOf(url).ip) === 0 ? '25' : String(seconds)
 
 /**
  * Builds a script that answers on the coordinator's port with a random text, until standard input ends.
@@ -39,8 +43,8 @@ answer='while read -r line && [ -n "${'$'}{line%?}" ]; do :; done; printf "HTTP/
 systemd-socket-activate --listen ${String(port)} --accept --inetd sh -c "$answer" 2>&1 &
 listener=$!
 {
-  while read -r url; do
-    case $(${CURL} "$url") in *${nonce}*) echo "reached <$url>" ;; *) echo "missed <$url>" ;; esac &
+  while read -r seconds url; do
+    case $(${CURL} "$seconds" "$url") in *${nonce}*) echo "reached <$url>" ;; *) echo "missed <$url>" ;; esac &
   done
   kill $listener
 } <&3 2>/dev/null &
@@ -77,8 +81,10 @@ const withListener = async <T>(
   const result = await host.root.run(listenerScript(port, nonce), async ({ child, printed }) => {
     const reaches: ReachabilityProbe = async (from, url) => {
       const plain = url.replace('https:', 'http:')
-      if (from !== host) return (await from.root.run(`${CURL} ${shellQuote(plain)}`)).stdout.includes(nonce)
-      child.stdin.write(`${plain}\n`)
+      const seconds = connectSecondsFor(url)
+      if (from !== host)
+        return (await from.root.run(`${CURL} ${seconds} ${shellQuote(plain)}`)).stdout.includes(nonce)
+      child.stdin.write(`${seconds} ${plain}\n`)
       return Promise.race([printed(`reached <${plain}>`), printed(`missed <${plain}>`).then(() => false)])
     }
     if (await printed('Listening on')) outcome.value = await work(reaches).finally(() => child.stdin.end())

@@ -8,7 +8,7 @@ import { readSpec } from '../input/read-spec.ts'
 import type { Io } from '../io.ts'
 import type { K3sFile } from './k3s-files.ts'
 import type { UpOptions } from './options.ts'
-import { protectionIn } from './written-protection.ts'
+import { disabledComponentsIn, protectionIn } from './written-protection.ts'
 import type { Session } from './session.ts'
 
 /** The cluster that `drover up` creates or continues. */
@@ -74,6 +74,8 @@ const contradictedNetwork = (text: string, { network }: UpOptions) => {
 const contradictedOptOut = (text: string, options: UpOptions) => {
   const { firewall, wireguard } = protectionIn(text)
   if (firewall && !options.firewall) return { flag: '--no-firewall', spec: 'has a firewall' }
+  if (options.traefik === false && !disabledComponentsIn(text).includes('traefik'))
+    return { flag: '--no-traefik', spec: "doesn't disable traefik" }
   return wireguard && !options.wireguard
     ? { flag: '--no-wireguard', spec: 'uses wireguard-native' }
     : undefined

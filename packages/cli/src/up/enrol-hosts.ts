@@ -11,7 +11,7 @@ import { CliError, nullOnCliError } from '../cli-error.ts'
 import { fleetFolderOf, type KnownHost, rememberHosts } from '../direct/known-fleet.ts'
 import type { Io } from '../io.ts'
 import { rootCommandLine, type SshHost } from './check-hosts.ts'
-import { firstPassing, ipOf, unreachableProblem } from './choose-addresses.ts'
+import { connectSecondsFor, firstPassing, ipOf, unreachableProblem } from './choose-addresses.ts'
 import { HOST_LOCK, outputExcerpt, type Session, throwProblems } from './session.ts'
 import { mapLimited } from '../map-limited.ts'
 import { labelsOf } from './options.ts'
@@ -89,10 +89,12 @@ const urlsIn = (line: string): string[] =>
 
 const reachProblem = async ({ host, line }: Join, pin: string): Promise<CliError | null> => {
   const urls = urlsIn(line)
-  const curl = `curl -sgk -o /dev/null --connect-timeout 5 -m 15 --pinnedpubkey ${shellQuote(pin)}`
+  const curl = `curl -sgk -o /dev/null -m 40 --pinnedpubkey ${shellQuote(pin)}`
   const otherKeys: string[] = []
   const reaches = async (url: string): Promise<boolean> => {
-    const { code } = await host.root.run(`${curl} ${shellQuote(`${url}/api/v1/health`)}`)
+    const { code } = await host.root.run(
+      `${curl} --connect-timeout ${connectSecondsFor(url, 5)} ${shellQuote(`${url}/api/v1/health`)}`,
+    )
     if (code === CURL_WRONG_PIN) otherKeys.push(url)
     return code === 0
   }

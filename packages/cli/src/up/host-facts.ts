@@ -46,7 +46,7 @@ export type HostFacts = {
   readonly uptimeSeconds: number
   readonly missingTools: readonly string[]
   readonly freeMb: { readonly opt: number; readonly varLib: number }
-  /** Addresses with their prefix length. Those of the default route's interface come first. */
+  /** Addresses with their prefix length. The default route's source is first, and then its interface's. */
   readonly addresses: readonly string[]
   readonly hasDefaultRoute: boolean
   /** The address at which the ssh connection arrived. */
@@ -113,7 +113,8 @@ fact opt "$(free_mb /opt)"
 fact varLib "$(free_mb /var/lib)"
 device=$({ ip -4 route show default; ip -6 route show default; } | sed -n 's/.* dev \([^ ]*\).*/\1/p' | head -n 1)
 fact device "$device"
-fact addresses "$(addresses dev "$device"; addresses)"
+source=$(ip -4 route show default | sed -n '1s/.* src \([^ ]*\).*/\1/p')
+fact addresses "$(addresses dev "$device" to "$source" primary; addresses dev "$device"; addresses)"
 fact hostId "$(grep -o '"nodeId": *"h-[a-z2-7]*"' /var/lib/drover/enrolment.json | head -n 1 | cut -d'"' -f4)"
 fact k3s "$([ -e /var/lib/drover/claim.json ] || systemctl list-units --plain --no-legend --state=active,activating 'k3s*.service')"
 fact k3sUnit "$(systemctl list-unit-files --no-legend k3s.service k3s-agent.service)"

@@ -1,5 +1,6 @@
 // The network on which the nodes reach each other: that of `--network`, or else that of the default route.
 import { formatNameList, isInAny, mergeCidrs, parseCidr } from '@drover/protocol'
+import { sortNodeAddresses } from '@drover/protocol/net'
 import { CliError } from '../cli-error.ts'
 import { ipOf } from './choose-addresses.ts'
 import type { InterfaceAddress } from './host-network.ts'
@@ -22,12 +23,14 @@ export const parseNetworkOption = (text: string): string => {
 export const nodeAddressOf = (
   [{ facts }, { interfaces }]: NetworkedHost,
   network: string | null | undefined,
-): InterfaceAddress | undefined =>
-  interfaces.find(({ iface, cidr }) =>
-    typeof network === 'string'
-      ? iface === network || isInAny([network], ipOf(cidr))
-      : cidr === facts.addresses[0],
+): InterfaceAddress | undefined => {
+  const routeSource = ipOf(facts.addresses[0] ?? '')
+  const all = interfaces.map((one) => ({ ...one, ip: ipOf(one.cidr), dynamic: one.isLeased }))
+  const wanted = network ?? all.find(({ ip }) => ip === routeSource)?.iface ?? ''
+  return sortNodeAddresses(all, facts.hasDefaultRoute ? routeSource : undefined).find(
+    ({ iface, ip }) => iface === wanted || isInAny([wanted], ip),
   )
+}
 
 export const missingNetworkProblems = (
   hosts: readonly NetworkedHost[],

@@ -36,6 +36,9 @@ export type UpOptions = HostOptions & {
   readonly firewall: boolean
   /** False with --no-wireguard. */
   readonly wireguard: boolean
+  /** False with --no-traefik. */
+  readonly traefik?: boolean
+  readonly adminKubeconfig?: boolean
 }
 
 export const COORDINATOR_PORT = 8443

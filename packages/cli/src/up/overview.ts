@@ -1,4 +1,4 @@
-import { formatNameList } from '@drover/protocol'
+import { formatNameList, type MessageCode } from '@drover/protocol'
 import { alignColumns } from '../render/text/columns.ts'
 import { sanitizeText } from '../sanitize-text.ts'
 import type { SshHost } from './check-hosts.ts'
@@ -12,6 +12,7 @@ import type { UpOptions } from './options.ts'
 import { FIREWALL_NAMES, protectionLines } from './protection-lines.ts'
 import type { Protection } from './protection-types.ts'
 import { defaultServerCount } from './spec-text.ts'
+import { webPortWarning } from './web-ports.ts'
 
 export type Overview = {
   readonly hosts: readonly SshHost[]
@@ -89,7 +90,14 @@ export const renderOverview = (overview: Overview, columns: number): string => {
   const notes = [
     leaseNote(servers, chosen?.nodeNetwork),
     untestedVersionWarning(overview.target, overview.options),
+    webPortWarning(joining, overview.target, overview.options),
   ].flatMap((note) => (note === null ? [] : ['', note]))
   const list = steps.map((step) => `  - ${step}`)
   return sanitizeText(['', ...table, '', 'Drover will:', ...list, ...notes, '', ''].join('\n'))
 }
+
+/** Returns the codes of the plan's warnings that the overview has already given. */
+export const warningsCoveredBy = ({ protection, target, options }: Overview): readonly MessageCode[] => [
+  ...(webPortWarning(protection.joining, target, options) === null ? [] : (['finding.web-port'] as const)),
+  ...(options.firewall ? [] : (['finding.firewall-in-charge'] as const)),
+]

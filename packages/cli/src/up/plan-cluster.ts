@@ -107,6 +107,7 @@ const newSpec = (inputs: ClusterInputs, version: string): string => {
     files,
     nodeNetwork,
     wireguard,
+    traefik: options.traefik,
     firewall: firewall && {
       ...firewall,
       coordinatorPort: coordinatorPortToExpose(protection, coordinatorUrl),

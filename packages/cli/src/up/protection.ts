@@ -18,7 +18,7 @@ export const ANYWHERE = ['0.0.0.0/0', '::/0'] as const
 export const publicAddressOf = ({ addresses }: HostNetwork): string | undefined =>
   addresses.map(ipOf).find(isPublicAddress)
 
-/** The planner takes the node address from the interface of the default route. */
+/** The planner takes the source address of the default route. */
 const isPublicByDefault = ([{ facts }]: NetworkedHost): boolean =>
   isPublicAddress(ipOf(facts.addresses[0] ?? ''))
 

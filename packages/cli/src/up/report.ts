@@ -2,6 +2,7 @@ import type { ClusterResponse } from '@drover/protocol'
 import { pluralize } from '@drover/protocol/summary'
 import { failoverLines } from '../direct/set-up-failover.ts'
 import { LOCAL_NETWORK_ADVICE, needsLocalNetwork } from '../local-network.ts'
+import { formatUtcDate } from '../render/text/units.ts'
 import type { UpResult } from './bring-up.ts'
 import type { EnrolledHost } from './enrol-hosts.ts'
 import type { Coordinator } from './login.ts'
@@ -53,18 +54,23 @@ const readyLine = ({ name, members }: ClusterResponse): string => {
 /** The result of `drover up`, as text and as JSON. */
 export const reportCluster = async (
   { coordinator, target, hosts }: UpResult,
-  kubectl: KubectlAccess,
+  kubectl: KubectlAccess & { readonly endsAt: number | null },
   alerts: readonly string[],
 ) => {
   const { name, file } = target
   const cluster = await fetchCluster(coordinator.io, name)
-  const { path, context, server, failover } = kubectl
+  const { path, context, server, failover, endsAt } = kubectl
   const roleOf = (host: string) => cluster.members.find((member) => member.host === host)?.role ?? null
   return {
     lines: [
       '',
       readyLine(cluster),
       `Its spec is ${file}, and kubectl now uses the context ${context} in ${path}.`,
+      ...(endsAt === null
+        ? []
+        : [
+            `That context ends with your token, on ${formatUtcDate(endsAt)} at the latest; drover rotate token renews both.`,
+          ]),
       ...(failover === undefined ? [] : failoverLines(context, failover)),
       ...(coordinator.isRecoveryKeyNew === true ? ['Remember to save the recovery key (see above).'] : []),
       ...tunnelLines({ coordinator, kubectl }),
@@ -76,7 +82,14 @@ export const reportCluster = async (
       spec: file,
       coordinator: coordinator.url,
       hosts: hostsJson(hosts).map((host) => ({ ...host, role: roleOf(host.name) })),
-      kubeconfig: { path, context, server, failover: failover !== undefined },
+      kubeconfig: {
+        path,
+        context,
+        server,
+        failover: failover !== undefined,
+        kind: endsAt === null ? 'admin' : 'everyday',
+        expiresAt: endsAt,
+      },
       tunnels: tunnelCommands({ coordinator, kubectl }),
     },
   }

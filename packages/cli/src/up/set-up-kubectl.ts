@@ -43,7 +43,8 @@ export const checkKubeconfig = (commandLine: string): void => {
   }
 }
 
-type Kubeconfig = { readonly text: string; readonly cluster: ClusterResponse; readonly isRevocable: boolean }
+/** `endsAt` is null for the admin kubeconfig, which can't be revoked. */
+type Kubeconfig = { readonly text: string; readonly cluster: ClusterResponse; readonly endsAt: number | null }
 
 /**
  * Merges the kubeconfig with an address that works from this machine. It tries the cluster's own address,
@@ -79,12 +80,12 @@ const mergePlain = async (
 /** Returns null if the cluster has one server or an endpoint of its own, or no server can be reached. */
 const mergeIfSeveralServers = async (
   io: Io,
-  { text, cluster, isRevocable }: Kubeconfig,
+  { text, cluster, endsAt }: Kubeconfig,
 ): Promise<KubectlAccess | null> => {
   const { name, spec, members } = cluster
   const hasEndpoint = (spec?.apiEndpoint ?? spec?.vip) !== undefined
   if (hasEndpoint || members.filter(({ role }) => role === 'server').length < 2) return null
-  const renew = `${isRevocable ? everydayCommand(name) : `drover kubeconfig ${name}`} --failover`
+  const renew = `${endsAt === null ? `drover kubeconfig ${name}` : everydayCommand(name)} --failover`
   const { merged, servers } = await mergeWithFailover({ profile: io.profile(), cluster, text, renew })
   return merged === null ? null : { ...merged, tunnel: null, failover: servers }
 }
@@ -105,30 +106,40 @@ const fetchKubeconfig = async (
     await io.sleep(2_000)
     everyday = await fetchEverydayKubeconfig(io, name).catch(asProblem)
   }
-  if (!(everyday instanceof CliError)) return { text: everyday.text, isRevocable: true }
+  if (!(everyday instanceof CliError)) return { text: everyday.text, endsAt: everyday.details.expiresAt }
   const text = await fetchAdminKubeconfig(io, name)
   io.err(
     sanitizeText(
       `You get the admin kubeconfig, which can't be revoked, because no other could be issued: ${everyday.message}\nTo try again later: ${everydayCommand(name)}\n`,
     ),
   )
-  return { text, isRevocable: false }
+  return { text, endsAt: null }
 }
 
-/** Merges the everyday kubeconfig into the user's own. */
+type KubectlRequest = {
+  readonly name: string
+  readonly hosts: readonly EnrolledHost[]
+  readonly isAdmin?: boolean | undefined
+}
+
+/** Merges the everyday kubeconfig, or on request the admin's, into the user's own. */
 export const setUpKubectl = async (
   { progress, ifInterrupted }: Session,
   io: Io,
-  { name, hosts }: { readonly name: string; readonly hosts: readonly EnrolledHost[] },
-): Promise<KubectlAccess> => {
+  { name, hosts, isAdmin }: KubectlRequest,
+): Promise<KubectlAccess & Pick<Kubeconfig, 'endsAt'>> => {
   ifInterrupted(`Cluster ${name} is running. Only your kubeconfig is missing.`)
   progress.stage('Fetching the kubeconfig')
-  const kubeconfig = { ...(await fetchKubeconfig(progress, io, name)), cluster: await fetchCluster(io, name) }
+  const fetched =
+    isAdmin === true
+      ? { text: await fetchAdminKubeconfig(io, name), endsAt: null }
+      : await fetchKubeconfig(progress, io, name)
+  const kubeconfig = { ...fetched, cluster: await fetchCluster(io, name) }
   try {
     const access = (await mergeIfSeveralServers(io, kubeconfig)) ?? (await mergePlain(io, kubeconfig, hosts))
-    if (kubeconfig.isRevocable)
+    if (fetched.endsAt !== null)
       rememberEverydayKubeconfig(io, name, { text: kubeconfig.text, path: access.path })
-    return access
+    return { ...access, endsAt: fetched.endsAt }
   } catch (error) {
     throw new CliError(1, `${name} is running, but ${asCliError(error).message}`, {
       remedy: `To get the kubeconfig in a file of its own: drover kubeconfig ${name} --everyday --to ${name}.kubeconfig`,

@@ -14,6 +14,7 @@ export type NewSpec = {
   /** `coordinatorPort` is set if the spec has to expose the coordinator's port. */
   readonly firewall: (NewFirewall & { readonly coordinatorPort: number | null }) | null
   readonly tlsSans: readonly string[]
+  readonly traefik?: boolean | undefined
 }
 
 /** Two servers would tolerate no more failures than one, and more than three are rarely needed. */
@@ -92,6 +93,7 @@ export const renderSpec = ({
   wireguard,
   firewall,
   tlsSans,
+  traefik,
 }: NewSpec): string =>
   [
     SPEC_SCHEMA_COMMENT,
@@ -126,6 +128,9 @@ export const renderSpec = ({
       : [
           withComment(`tlsSans: ${toFlowYaml(tlsSans)}`, 'more addresses at which kubectl may reach the API'),
         ]),
+    ...(traefik === false
+      ? ['options:', withComment('  disable: [traefik]', 'leaves ports 80 and 443 alone')]
+      : []),
     ...(firewall === null ? [] : firewallLines(firewall)),
     '',
   ].join('\n')

@@ -8,8 +8,8 @@ import type { Ms } from './ids.ts'
 export const TIME_LIMITS_MS = {
   /** One request to the Kubernetes API, etcd, the kubelet or containerd. */
   response: 10_000,
-  /** One attempt at a lookup on the internet. glibc waits 5 s for each DNS packet that is lost. */
-  lookup: 20_000,
+  /** One attempt at a lookup on the internet. glibc takes 10 s for each name whose AAAA questions are lost. */
+  lookup: 30_000,
   /** One run of a program that usually ends within a second, such as systemctl or kubectl. */
   program: 120_000,
   /**

@@ -17,6 +17,8 @@ export type HostMeasurements = {
   /** The kind of each interface by its name, also of those without an address. Null for a network card. */
   readonly links?: Readonly<Record<string, string | null>>
   readonly defaultInterface: string | null
+  /** The IPv4 address from which the default route sends. */
+  readonly defaultSource?: string
   /** The line of `ip` output that shows the default route. */
   readonly defaultEvidence?: string
   /** Set if the host has an IPv6 address, but no IPv6 default route. */

@@ -1,4 +1,4 @@
-// What the coordinator and the Drover agent both need to know about a host's interfaces and networks.
+// What several of Drover's programs need to know about a host's interfaces and networks.
 export {
   isNetworkCardName,
   isVirtualInterfaceName,
@@ -6,3 +6,4 @@ export {
   VIRTUAL_INTERFACE_PREFIXES,
 } from './interfaces.ts'
 export { coversNetworks } from './merge-cidrs.ts'
+export { sortNodeAddresses } from './node-address.ts'

@@ -28,6 +28,7 @@ export {
   KERNEL_MODULES,
   MAX_CLOCK_OFFSET_MS,
   MIN_FREE_DISK_MB,
+  WEB_PORTS,
   OTHER_KUBERNETES,
   otherKubernetesAt,
   unmetControllers,

@@ -17,6 +17,9 @@ export const K3S_LISTENERS = {
 /** The files that configure the kernel command line, best first. Raspberry Pi OS has used two locations. */
 export const KERNEL_CMDLINE_FILES = ['/boot/firmware/cmdline.txt', '/boot/cmdline.txt', '/etc/default/grub']
 
+/** ServiceLB gives these to Traefik on every host. */
+export const WEB_PORTS: readonly string[] = ['tcp/80', 'tcp/443']
+
 /** k3s exits at startup without these cgroup controllers. */
 const CONTROLLERS = ['cpu', 'cpuset', 'memory'] as const
 
@@ -27,8 +30,8 @@ const CONTROLLERS = ['cpu', 'cpuset', 'memory'] as const
 const enableControllerCommand = (controller: string, file = '/etc/default/grub'): string => {
   const kernelArgs = `${controller === 'memory' ? 'cgroup_memory=1 ' : ''}cgroup_enable=${controller}`
   return file.endsWith('cmdline.txt')
-    ? `sudo sed -i '1 s/\\s*$/ ${kernelArgs}/' ${file}`
-    : `sudo sed -i 's/cgroup_disable=${controller}\\b//; s/^GRUB_CMDLINE_LINUX="/&${kernelArgs} /' ${file} && sudo update-grub`
+    ? `sudo sed -i '1 { /${kernelArgs}$/! s/\\s*$/ ${kernelArgs}/ }' ${file}`
+    : `sudo sed -i 's/cgroup_disable=${controller}\\b//; /${kernelArgs} /! s/^GRUB_CMDLINE_LINUX="/&${kernelArgs} /' ${file} && sudo update-grub`
 }
 
 export const unmetControllers = (

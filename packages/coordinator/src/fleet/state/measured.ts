@@ -14,13 +14,16 @@ export const interfacesOf = ({
   defaultRoute,
 }: NetworkSection): Pick<
   HostMeasurements,
-  'addresses' | 'links' | 'defaultInterface' | 'defaultEvidence' | 'vpns'
+  'addresses' | 'links' | 'defaultInterface' | 'defaultSource' | 'defaultEvidence' | 'vpns'
 > => {
   const vpns = nics.flatMap(({ name, vpn }) => (vpn === undefined ? [] : [{ iface: name, ...vpn }]))
+  // The kernel picks an IPv6 source for each destination.
+  const source = defaultRoute?.source ?? ''
   return {
     addresses: nics.flatMap((nic) => nic.addresses),
     links: Object.fromEntries(nics.map(({ name, kind }) => [name, kind])),
     defaultInterface: defaultRoute?.iface ?? null,
+    ...(source.includes('.') ? { defaultSource: source } : {}),
     ...(defaultRoute === null ? {} : { defaultEvidence: defaultRoute.evidence }),
     ...(vpns.length === 0 ? {} : { vpns }),
   }

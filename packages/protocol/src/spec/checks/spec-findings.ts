@@ -10,8 +10,7 @@ import { knownAddon } from '../known-addons.ts'
 import type { HostPort } from '../manifests/manifest-ports.ts'
 import { summarizeApprovedManifest } from '../manifests/manifest-summary.ts'
 import { disabledComponentsOf } from '../options/options.ts'
-
-const WEB_PORTS = ['tcp/80', 'tcp/443']
+import { WEB_PORTS } from '../../systems/machine-requirements.ts'
 
 const manifestHostPorts = ({ name, manifest = '' }: AddonSpec, hasServiceLb: boolean): readonly HostPort[] =>
   summarizeApprovedManifest(manifest)

@@ -21,6 +21,12 @@ describe('chooseNodeAddress', () => {
     )
   })
 
+  it("the default route's source beats a lower address on its interface, such as a Droplet's anchor", () => {
+    const addresses = ['10.10.0.5', '198.51.100.9'].map((ip) => ({ ...lan, ip, source: route }))
+    const host = buildHost({ name: 'one', measured: { addresses, defaultSource: '198.51.100.9' } })
+    expect(chooseNodeAddress(host, { network: undefined, family: 4 })?.ip).toBe('198.51.100.9')
+  })
+
   it('skips temporary and deprecated IPv6 addresses', () =>
     expect(
       chosen(

@@ -10,6 +10,7 @@ import {
   parseAddress,
   parseCidr,
 } from '@drover/protocol'
+import { sortNodeAddresses } from '@drover/protocol/net'
 
 /** The address chosen for a node, with its interface and the reason for the choice. */
 export type ChosenAddress = { readonly ip: string; readonly iface: string; readonly why: Message }
@@ -17,7 +18,9 @@ export type ChosenAddress = { readonly ip: string; readonly iface: string; reado
 /** The criteria for a node address: the spec's network (a CIDR or interface) and the pods' IP family. */
 export type AddressCriteria = { readonly network: string | undefined; readonly family: 4 | 6 }
 
-type Networks = Pick<HostMeasurements, 'addresses' | 'defaultInterface'>
+type Networks = Pick<HostMeasurements, 'addresses' | 'defaultInterface' | 'defaultSource'>
+
+export const NO_NETWORKS: Networks = { addresses: [], defaultInterface: null }
 
 /** Link-local, loopback and unspecified addresses can't identify a host to others. */
 const isGlobal = ({ ip }: Address): boolean => !/^(?:127\.|169\.254\.|0\.|fe80:|::1$|::$)/i.test(ip)
@@ -28,14 +31,6 @@ const isGlobal = ({ ip }: Address): boolean => !/^(?:127\.|169\.254\.|0\.|fe80:|
  */
 const isOwn = ({ iface }: Address): boolean =>
   iface !== FALLBACK_ROUTE.link && !/^(?:cni|flannel|kube-|veth|docker)/.test(iface)
-
-/** Sorts static addresses before dynamic ones, then lower ones first, so that the choice is stable. */
-const byStability = (a: Address, b: Address): number => {
-  if (a.dynamic !== b.dynamic) return a.dynamic ? 1 : -1
-  const left = parseAddress(a.ip)?.value ?? 0n
-  const right = parseAddress(b.ip)?.value ?? 0n
-  return left < right ? -1 : 1
-}
 
 const outsideNetworkReason = (
   { ip, iface }: Address,
@@ -72,10 +67,10 @@ export const rankAddresses = (
   host: Networks,
   wanted: AddressCriteria,
 ): readonly (Address & { readonly rejection: Message | null })[] =>
-  host.addresses
-    .filter((address) => isGlobal(address) && isOwn(address))
-    .toSorted(byStability)
-    .map((address) => ({ ...address, rejection: unsuitableReason(address, wanted, host) }))
+  sortNodeAddresses(
+    host.addresses.filter((address) => isGlobal(address) && isOwn(address)),
+    host.defaultSource,
+  ).map((address) => ({ ...address, rejection: unsuitableReason(address, wanted, host) }))
 
 /** Lists a host's candidate addresses briefly, for a message. */
 export const formatAddresses = (host: Networks): string => {

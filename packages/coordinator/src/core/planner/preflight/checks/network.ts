@@ -1,5 +1,6 @@
 import { type Cidr, cidrContains, cidrsOverlap, parseCidr, SAVED_IPTABLES } from '@drover/protocol'
 import { cidrsIn, disabledComponentsOf } from '@drover/protocol/spec'
+import { WEB_PORTS } from '@drover/protocol/systems'
 import type { HostCheck, HostCheckInput } from './check.ts'
 
 const rangesOf = ({ spec }: HostCheckInput): readonly (readonly [field: string, cidr: string])[] =>
@@ -73,8 +74,6 @@ export const checkOtherFirewall: HostCheck = ({ host: { own, seenAt }, spec }) =
 }
 
 /** ServiceLB forwards these ports on every host to Traefik, ahead of any local listener. */
-const WEB_PORTS = ['tcp/80', 'tcp/443']
-
 export const checkWebPorts: HostCheck = ({ measured: { usedPorts }, spec }) => {
   const disabled = disabledComponentsOf(spec)
   if (disabled.includes('traefik') || disabled.includes('servicelb')) return []

@@ -14,6 +14,7 @@ import {
   type ChosenAddress,
   formatAddresses,
   isSameAddress,
+  NO_NETWORKS,
   rankAddresses,
 } from '../../addresses/choose-address.ts'
 
@@ -21,7 +22,7 @@ import {
 const noAddressMessage = (host: HostView, wanted: AddressCriteria, isDualStack = false): Message => {
   const { network, family } = wanted
   const other = chooseNodeAddress(host, { network, family: family === 6 ? 4 : 6 })
-  const has = formatAddresses(host.measured?.value ?? { addresses: [], defaultInterface: null })
+  const has = formatAddresses(host.measured?.value ?? NO_NETWORKS)
   if (other === null) return outsideNetworkMessage(host, network, has)
   return isDualStack
     ? createMessage('finding.second-address', { host: host.name, family, where: other.iface, has })
@@ -45,8 +46,6 @@ export type ResolvedNode = ResolvedConfig['node'][HostId]
 export type NodeChoice =
   | { readonly node: ResolvedNode; readonly why: Message | null }
   | { readonly error: Message }
-
-const NO_NETWORKS = { addresses: [], defaultInterface: null }
 
 /** The addresses in `nodes.NAME.address`. */
 export const pinnedAddressesOf = (spec: ClusterSpec, host: string): readonly string[] =>

@@ -8,20 +8,26 @@ import {
 } from '@drover/protocol'
 import { ipFamiliesOf } from '@drover/protocol/spec'
 import { finding } from '../../finding.ts'
-import { chooseNodeAddress } from '../../addresses/choose-address.ts'
+import { NO_NETWORKS, rankAddresses } from '../../addresses/choose-address.ts'
 import type { ResolveInput } from '../../cluster-state/resolve-input.ts'
 
 type ResolvedNodes = Pick<ResolvedConfig, 'roles' | 'node'>
 type ExternalAddresses = NonNullable<ResolvedConfig['external']>
 type HostAddress = { readonly id: HostId; readonly host: string; readonly address: ExternalAddresses[HostId] }
 
+/** A host keeps its address for as long as that fits, because a change restarts k3s. */
 const find = (input: ResolveInput, network: string, id: HostId): readonly HostAddress[] => {
   const host = input.view.hosts[id]
   if (host === undefined) return []
   const family = parseCidr(network)?.family ?? ipFamiliesOf(input.spec)[0] ?? 4
-  const chosen = chooseNodeAddress(host, { network, family })
-  const address = chosen === null ? input.previous?.external?.[id] : { ip: chosen.ip, iface: chosen.iface }
-  return address === undefined ? [] : [{ id, host: host.name, address }]
+  const previous = input.previous?.external?.[id]
+  const suitable = rankAddresses(host.measured?.value ?? NO_NETWORKS, { network, family }).filter(
+    ({ rejection }) => rejection === null,
+  )
+  const chosen = suitable.find(({ ip }) => ip === previous?.ip) ?? suitable[0] ?? previous
+  return chosen === undefined
+    ? []
+    : [{ id, host: host.name, address: { ip: chosen.ip, iface: chosen.iface } }]
 }
 
 /** The external interface must differ from the node interface, and at least one host must have one. */
