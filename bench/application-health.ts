@@ -48,6 +48,7 @@ options: { disable: [traefik, metrics-server, servicelb, local-storage, coredns]
 
 const measure = async (site: Site, ms: number): Promise<readonly BenchRow[]> => {
   const hosts = site.lab.hosts()
+  for (const host of hosts) await site.enrol(host, (await site.must(['join-command', '-q'])).trim())
   await Promise.all(hosts.map((host) => createCluster(site, host)))
   await removeCheck(site.lab.host('without'))
   await Promise.all(hosts.map((host) => host.must('systemctl restart drover-agent')))

@@ -20,7 +20,8 @@ type Copy = { readonly database: Database; readonly pauseMs: number | undefined;
 
 /** Backs up each database, and starts a server on what the repository returns. */
 const copyAll = async (one: Host): Promise<readonly Copy[]> => {
-  await one.sh('drover volume backup home')
+  const { code, stdout, stderr } = await one.sh('drover volume backup home')
+  if (code !== 0) process.stdout.write(stdout + stderr)
   const volumes = await listVolumes(one)
   const copies = DATABASES.map(async (database) => {
     const folder = `${STORAGE}/copy-${database}`

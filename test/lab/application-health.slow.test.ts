@@ -102,6 +102,9 @@ describe.skipIf(skipOrFail() || skipWithoutWorkloads('application-health'))(
 
     test("a dead host's workload stays under its alert, and its event says what its journal showed", async () => {
       const two = site.lab.host('two')
+      await applyObjects(one, filesWorkload('default', 'files', 'two'))
+      await one.must('k3s kubectl rollout status deploy/files', LONG)
+      received = ''
       await two.must(
         "echo 'I/O error, dev sda, sector 2048' | systemd-cat -t kernel -p err; journalctl --sync",
       )

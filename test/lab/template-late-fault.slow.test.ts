@@ -59,6 +59,7 @@ describe.skipIf(skipOrFail() || process.env['K3S_IMAGES'] === undefined)(
     test("is named in an alert, and doesn't reach a third box", async () => {
       const late = site.lab.host('box-3')
       await late.powerCut()
+      await expect.poll(() => output('describe template shops'), POLL).toMatch(/box-3 1 offline/)
       await apply('mkdir /state/lock || exit 7')
       await Promise.all(BOXES.slice(0, 2).map((name) => site.lab.host(name).reboot()))
       await expect.poll(() => alerts, POLL).toMatch(/till.*box-1/)
