@@ -6,8 +6,8 @@ import { dataLines, fileLines, manifestLines } from './yaml-lines.ts'
 import { managedAddonsOf } from '@drover/protocol/spec'
 
 /**
- * Leaves out the manifests and the files' contents, which get diffs of their own, and adds the channel that
- * chose the version.
+ * Leaves out the manifests and the files' contents, which get diffs of their own, and the count of named
+ * servers, which users don't write. Adds the channel that chose the version.
  */
 const specLines = ({ spec, resolved: { versionWord } }: ApprovedConfig): readonly Line[] =>
   dataLines({
@@ -16,6 +16,7 @@ const specLines = ({ spec, resolved: { versionWord } }: ApprovedConfig): readonl
       ...spec.k3s,
       version: versionWord === undefined ? spec.k3s.version : `${spec.k3s.version} (${versionWord})`,
     },
+    servers: { ...spec.servers, count: spec.servers.names === undefined ? spec.servers.count : undefined },
     files: spec.files?.map((file) => ({ ...file, content: undefined })),
     addons: spec.addons?.map((addon) => ({ ...addon, manifest: undefined })),
   })

@@ -6,6 +6,7 @@ import { buildLabelledHosts } from '@drover/test/kit/cli/plan-response.ts'
 import { expect, it } from 'vitest'
 import { applyPatches, applyPredictedEffects } from '../planner/actions/apply-patch.ts'
 import { buildPlan } from '../reconciler/build-plan.ts'
+import { diffSpec } from './diff-spec.ts'
 import { withDiffs } from './with-diffs.ts'
 
 type Fields = Parameters<typeof buildSpec>[0]
@@ -103,4 +104,10 @@ it('changed firewall rules, schedules and kernel values have diffs', () => {
   })
   const lines = plan.diffs?.files.flatMap((diff) => diff.lines)
   expect(lines).toEqual(expect.arrayContaining(['+  - 172.16.0.0/12', '+  keep: 9', '+kernel.panic = 10']))
+})
+
+it("the diff of named servers has no count, which the user didn't write", () => {
+  const approved = running({})
+  const planned = { ...approved, spec: { ...approved.spec, servers: { ...approved.spec.servers, count: 2 } } }
+  expect(diffSpec(approved, planned)).toEqual([])
 })

@@ -5,6 +5,8 @@ import { ClusterSpecSchema } from '../../resources/cluster-spec.ts'
 import type { FieldError } from '../../resources/problem.ts'
 import { closestMatch, findLookalike } from '../errors/suggestions.ts'
 import { locateIssues, type SpecIssue, type SpecPath, type YamlSource } from '../errors/spec-error.ts'
+import { findOption } from '../options/options.ts'
+import { ownedOptionReason } from '../options/owned-options.ts'
 import { describeSchemaIssue, fieldExampleOf } from './schema-messages.ts'
 import { schemaKeysAt } from './schema-keys.ts'
 import { explainLineMistake } from '../errors/syntax-error.ts'
@@ -31,6 +33,15 @@ const intendedParentOf = ({ doc }: YamlSource, path: SpecPath, key: string): str
   })
 }
 
+/** Says where a k3s option belongs, or what replaces it. */
+const placeOfK3sOption = (name: string): string | undefined => {
+  const owned = ownedOptionReason(name, '')
+  if (owned !== undefined) return `is a k3s option. ${owned.replace(/^isn't/, "It isn't")}`
+  return findOption(name, '') === undefined
+    ? undefined
+    : `is a k3s option: move it under options, at the top level, as in options: { ${name}: … }`
+}
+
 const unknownKey = (source: YamlSource, path: SpecPath, key: string): SchemaIssue | null => {
   const known = schemaKeysAt(ClusterSpecSchema, path)
   const lookalike = findLookalike(key)
@@ -42,7 +53,9 @@ const unknownKey = (source: YamlSource, path: SpecPath, key: string): SchemaIssu
     const reason = `belongs to ${nameOf([...path, parent])}: indent this line by two spaces more than ${parent}`
     return { ...at, reason, explains: [nameOf([...path, parent, key])] }
   }
-  return intended === null ? null : { ...at, reason: 'is unknown here', known }
+  if (intended !== null) return { ...at, reason: 'is unknown here', known }
+  const place = placeOfK3sOption(key)
+  return place === undefined ? null : { ...at, reason: place }
 }
 
 /** Unknown keys that resemble no valid key become one error, so that the valid keys are listed once. */
