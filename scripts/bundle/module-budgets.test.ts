@@ -36,7 +36,7 @@ const modulesLoadedBy = (program: string, args: readonly string[]): readonly str
 }
 
 test.each([
-  ['cli', '--help', 360],
+  ['cli', '--help', 310],
   ['cli', 'status', 420],
   ['children', 'run-step', 320],
   ['children', 'due', 170],

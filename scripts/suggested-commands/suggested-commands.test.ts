@@ -3,6 +3,7 @@ import { fileURLToPath } from 'node:url'
 import { createFakeIo } from '@drover/test/kit/cli/fake-io.ts'
 import { describe, expect, it } from 'vitest'
 import { subcommandsOf } from '../../packages/cli/src/command.ts'
+import { expandCommandAlias } from '../../packages/cli/src/command-aliases.ts'
 import { buildProgram } from '../../packages/cli/src/program.ts'
 import { ARGUMENT_PARSERS } from '../../packages/coordinator/src/app/commands/arguments.ts'
 import { findCommands, textsInScript, textsInSource } from './find-commands.ts'
@@ -30,7 +31,8 @@ const parseCli = async (args: readonly string[]): Promise<void> => {
   // CLUSTER`.
   const words =
     args[0] === 'get' && args.length > 2 && isPlaceholder(args[1] ?? '') ? args.with(1, 'ports') : args
-  await program.parseAsync([...words], { from: 'user' }).catch((error: { readonly exitCode?: number }) => {
+  const typed = args[0] === 'help' ? expandCommandAlias(args) : words
+  await program.parseAsync([...typed], { from: 'user' }).catch((error: { readonly exitCode?: number }) => {
     // --help and --version end the parser with exit code 0.
     if (error.exitCode !== 0) throw error
   })
@@ -107,7 +109,7 @@ describe('commands that Drover suggests', () => {
   it.each([
     ['Run `drover get` to list what exists.', 'missing required argument'],
     ['Run drover get pods, then try again.', 'invalid'],
-    ['See drover get members.', 'which cluster'],
+    ['See drover snapshot delete.', 'which cluster'],
     ['Fix it with drover aply -f SPEC', 'unknown command'],
     ['Fix it with drover apply', 'which spec'],
     ['drover restore NAME', 'which snapshot'],

@@ -38,7 +38,7 @@ describe.skipIf(skipOrFail())(
     test('--admin-kubeconfig gives the kind that outlives the token, and the JSON says so', async () => {
       const { kubeconfig } = JSON.parse(
         await tour.type(`${upLine()} --admin-kubeconfig --yes -o json 2>/dev/null`),
-      )
+      ) as { kubeconfig: object }
       expect(kubeconfig).toMatchObject({ kind: 'admin', expiresAt: null })
       expect(await tour.type('kubectl get nodes')).toMatch(/^one +Ready/m)
     })

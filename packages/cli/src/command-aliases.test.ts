@@ -106,10 +106,10 @@ it('the hidden `drover host list` keeps its own output formats', async () => {
 })
 
 it.each([
-  ['upgrade home', 'change k3s.version'],
-  ['upgrade k3s --version v1.36', 'change k3s.version'],
+  ['upgrade home', 'drover upgrade k3s CLUSTER'],
+  ['update k3s', 'drover upgrade k3s CLUSTER'],
   ['--context a cluster create home', 'drover up root@HOST'],
-  ['backup home', 'drover snapshot create CLUSTER'],
+  ['backup home', 'drover backup create CLUSTER'],
   ['host drian', 'drover drain'],
   ['spec', 'drover validate'],
 ])('the wrong guess `drover %s` is answered with "%s"', async (line, hint) => {

@@ -42,6 +42,7 @@ export const commandPositionsIn = (argv: readonly string[]): readonly number[] =
   )
 
 export const expandCommandAlias = (argv: readonly string[]): readonly string[] => {
+  if (argv.join(' ') === 'help --all') return ['--help', '--all']
   const [group, name] = commandPositionsIn(argv)
   if (group === undefined || name === undefined) return argv
   const words = COMMAND_ALIASES.get([argv[group], argv[name]].join(' '))?.split(' ')

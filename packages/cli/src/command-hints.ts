@@ -5,7 +5,7 @@ import { commandPositionsIn, commandsInGroup } from './command-aliases.ts'
 const HINTS: readonly (readonly [RegExp, string])[] = [
   [
     /^(?:cluster )?(?:upgrade|update)\b/,
-    'To upgrade k3s, change k3s.version in the spec, then run: drover apply -f SPEC\nIf the spec names a channel such as stable: drover apply -f SPEC --upgrade\nFor Drover itself or OS packages: drover upgrade --help',
+    'To upgrade k3s: drover upgrade k3s CLUSTER\nFor Drover itself or OS packages: drover upgrade --help',
   ],
   [/^(?:cluster )?(?:create|install|new|bootstrap)\b/, 'To create a cluster: drover up root@HOST'],
   [/^(?:join|scale|add)\b/, 'To add a machine to a cluster: drover up root@HOST --name CLUSTER'],
@@ -27,11 +27,37 @@ const HINTS: readonly (readonly [RegExp, string])[] = [
     /^(?:rollback|undo)\b/,
     'To undo a change, apply the earlier spec: drover apply -f SPEC\nTo return to the last snapshot: drover restore CLUSTER --latest',
   ],
-  [
-    /^backup\b/,
-    "To back up a cluster's datastore now: drover snapshot create CLUSTER\nFor its volumes: drover volume backup CLUSTER",
-  ],
+  [/^backup\b/, "To back up a cluster's objects and volumes now: drover backup create CLUSTER"],
 ]
+
+export const RESTORE_TABLE = `What have you lost?
+  the data in a volume          drover volume restore CLUSTER NAMESPACE/CLAIM
+  one file of a volume          drover volume download CLUSTER NAMESPACE/CLAIM PATH
+  Kubernetes objects            drover restore CLUSTER --latest
+  hosts, also with the quorum   drover replace host NAME
+  a host's disk                 drover replace host NAME --with root@ADDRESS
+  the coordinator               drover coordinator restore
+  the whole site                drover restore-site root@HOST --from s3://BUCKET/PREFIX
+  the recovery key              drover backup key create`
+
+/** Matches the first two words of a command line that asks for a restore, but names no command for one. */
+const RESTORE_GUESS =
+  /^(?:recover |restore (?:(?:volume|backup|snapshot|host|node|cluster)s?|site|coordinator|etcd|pvc)?$|(?:(?:backup|snapshot|host|node|cluster)s?|site|etcd|recovery) (?:restore|recover)$|(?:volume|coordinator) recover$)/
+
+const commandWordsOf = (argv: readonly string[]): string => {
+  const [first = '', second = ''] = commandPositionsIn(argv).map((at) => argv[at])
+  return `${first} ${second}`
+}
+
+/** `restore site --latest` isn't a guess, because a cluster may have that name. */
+export const isRestoreGuess = (argv: readonly string[]): boolean => {
+  const words = commandWordsOf(argv)
+  const isComplete =
+    words.startsWith('restore ') && argv.some((word) => /^--(?:latest|snapshot)\b/.test(word))
+  return (
+    RESTORE_GUESS.test(words) && !isComplete && !['help', '__complete'].some((word) => argv.includes(word))
+  )
+}
 
 export const describeGroup = (group: string): string =>
   `Related commands:\n${commandsInGroup(group)
@@ -40,8 +66,9 @@ export const describeGroup = (group: string): string =>
 
 /** Returns the lines to print after "unknown command", or an empty string. */
 export const hintForUnknownCommand = (argv: readonly string[]): string => {
-  const [first = '', second = ''] = commandPositionsIn(argv).map((at) => argv[at])
-  const [, hint] = HINTS.find(([pattern]) => pattern.test(`${first} ${second}`)) ?? []
+  const words = commandWordsOf(argv)
+  const [first = ''] = words.split(' ')
+  const [, hint] = HINTS.find(([pattern]) => pattern.test(words)) ?? []
   if (hint !== undefined) return `${hint}\n`
   return commandsInGroup(first).length > 0 ? describeGroup(first) : ''
 }

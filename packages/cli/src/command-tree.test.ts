@@ -4,6 +4,7 @@ import { createFakeIo } from '@drover/test/kit/cli/fake-io.ts'
 import { runCliCommand } from '@drover/test/kit/cli/run-command.ts'
 import type { Command } from 'commander'
 import { describe, expect, it } from 'vitest'
+import { isRestoreGuess } from './command-hints.ts'
 import { pathOf, subcommandsOf } from './command.ts'
 import { COMMANDS } from './commands/index.ts'
 import { buildProgram } from './program.ts'
@@ -112,8 +113,8 @@ describe('every command', () => {
     expect(faults).toEqual([])
   })
 
-  it('has one line in the main help on 80 columns, after a quick start that begins with drover up', async () => {
-    const { out } = (await runCliCommand(['--help'], { columns: 80 })).said
+  it('has one line in help --all on 80 columns, after a quick start that begins with drover up', async () => {
+    const { out } = (await runCliCommand(['help', '--all'], { columns: 80 })).said
     const groups = out.slice(out.indexOf('Get started:'), out.indexOf("For a command's options"))
     expect(out).toMatch(/Quick start:\n {2}drover up /)
     expect(groups.split('\n').filter((line) => line.startsWith(' '))).toHaveLength(
@@ -147,3 +148,34 @@ it.each([
   const { commands: all } = await buildProgram(io, argv)
   expect(all.filter((one) => one.registeredArguments.length > 0).map((one) => one.name())).toEqual(names)
 })
+
+it('the main help fits on a screen of 80 by 24, and points to the rest', async () => {
+  const lines = (await runCliCommand(['--help'], { columns: 80 })).said.out.trimEnd().split('\n')
+  expect(lines.filter((line) => line.startsWith('  '))).toHaveLength(15)
+  expect(lines.length).toBeLessThan(24)
+  expect(lines.filter((line) => line.length > 80)).toEqual([])
+  expect(lines.at(-1)).toContain('drover help --all')
+})
+
+it.each([
+  'restore',
+  'restore home',
+  'recover',
+  'recover home',
+  'backup restore home',
+  'snapshot restore home',
+  'restore volume home shop/db',
+  'restore coordinator',
+  'etcd restore',
+])('drover %s asks what was lost', async (line) => {
+  const { code, said } = await runCliCommand(line.split(' '))
+  expect([code, said.err]).toEqual([2, expect.stringMatching(/What have you lost\?[^]*drover restore-site/)])
+})
+
+it.each([
+  'restore site --latest',
+  'status restore',
+  'volume restore home a/b',
+  'help restore',
+  'restore --help',
+])('drover %s is no guess', (line) => expect(isRestoreGuess(line.split(' '))).toBe(false))

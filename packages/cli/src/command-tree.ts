@@ -1,10 +1,18 @@
 import { type Command, Help } from 'commander'
 import { describeGroup } from './command-hints.ts'
 import { type CommandEntry, pathOf, subcommandsOf } from './command.ts'
-import { COMMANDS, FOOTER_COMMANDS, HIDDEN_GROUPS, INTERNAL_COMMANDS } from './commands/index.ts'
+import {
+  COMMANDS,
+  EVERYDAY_COMMANDS,
+  FOOTER_COMMANDS,
+  HIDDEN_GROUPS,
+  INTERNAL_COMMANDS,
+} from './commands/index.ts'
 import type { Io } from './io.ts'
 
-const DESCRIPTION = `Turns bare Linux hosts into highly available k3s clusters and keeps them healthy.
+const SUMMARY = 'Turns bare Linux hosts into k3s clusters, and keeps them healthy.'
+
+const DESCRIPTION = `${SUMMARY}
 
 Quick start:
   drover up root@a root@b root@c   # set up a cluster over ssh
@@ -62,16 +70,34 @@ const WITHOUT_ALIASES: Partial<Help> = {
   subcommandTerm: (command) => new Help().subcommandTerm(command).replace(/(?<=^\S+)\|\S+/, ''),
 }
 
-/** Commander suggests only "visible" commands for a typo, so the hidden ones are left out when formatting. */
-const MAIN_HELP: Partial<Help> = {
-  subcommandTerm: (command) =>
-    [command.name(), COMMANDS[command.helpGroup()]?.[command.name()]?.noun ?? []].flat().join(' '),
-  visibleCommands: ({ commands }) => commands.filter((one) => !one.name().startsWith('__')),
-  formatHelp: (program, helper) => {
-    const visibleCommands = (): Command[] => program.commands.filter((one) => one.helpGroup() !== '')
-    return new Help().formatHelp(program, Object.assign(helper, { visibleCommands }))
-  },
+const termOf = (command: Command): string =>
+  [command.name(), COMMANDS[command.helpGroup()]?.[command.name()]?.noun ?? []].flat().join(' ')
+
+const formatShortHelp = ({ commands }: Command): string => {
+  const listed = EVERYDAY_COMMANDS.flatMap((name) => commands.filter((one) => one.name() === name))
+  const width = Math.max(...listed.map((one) => termOf(one).length))
+  return `Usage: drover COMMAND [options]
+${SUMMARY}
+
+${listed.map((one) => `  ${termOf(one).padEnd(width)}  ${one.summary()}`).join('\n')}
+
+Quick start:  drover up root@a root@b root@c
+Details:      drover COMMAND --help
+All commands: drover help --all
+`
 }
+
+const formatFullHelp: Help['formatHelp'] = (program, helper) => {
+  const visibleCommands = (): Command[] => program.commands.filter((one) => one.helpGroup() !== '')
+  return `${new Help().formatHelp(program, Object.assign(helper, { visibleCommands }))}${FOOTER}\n`
+}
+
+/** Commander suggests only "visible" commands for a typo, so the hidden ones are left out when formatting. */
+const mainHelpFor = (argv: readonly string[] = []): Partial<Help> => ({
+  subcommandTerm: termOf,
+  visibleCommands: ({ commands }) => commands.filter((one) => !one.name().startsWith('__')),
+  formatHelp: argv.includes('--all') ? formatFullHelp : formatShortHelp,
+})
 
 /** Adds a hidden group only if the arguments name it, so that nothing completes or suggests it. */
 const addHiddenGroups = async (tree: Tree, program: Command, argv: readonly string[] = []): Promise<void> => {
@@ -101,5 +127,5 @@ export const addCommands = async (program: Command, io: Io, argv?: readonly stri
     if (argv?.includes(name) ?? true) (await load())(program.command(name, { hidden: true }), io)
   for (const command of subcommandsOf(program))
     command.configureHelp({ ...WITHOUT_ALIASES, ...command.configureHelp() })
-  program.description(DESCRIPTION).addHelpText('after', FOOTER).configureHelp(MAIN_HELP)
+  program.description(DESCRIPTION).configureHelp(mainHelpFor(argv))
 }

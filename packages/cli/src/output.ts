@@ -1,5 +1,5 @@
 import type { Io } from './io.ts'
-import { jsonText } from './render/text/json-yaml.ts'
+import { jsonText } from './render/text/json.ts'
 
 /**
  * Reports a command's result: `value` with `-o json`, and `text` otherwise. The value is printed when the

@@ -65,7 +65,7 @@ describe('an invalid command line exits with 2, prints to standard error and sen
     ['cancel', 'run-1'],
     ['retry', '../runs'],
     ['snapshot', 'home'],
-    ['snapshot', 'now'],
+    ['snapshot', 'delete'],
     ['snapshot', 'now', 'home', 'name'],
     ['snapshot', 'delete', 'home'],
     ['snapshot', 'delete', 'home', '../x'],

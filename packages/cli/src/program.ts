@@ -3,7 +3,7 @@ import type { FieldError } from '@drover/protocol'
 import { asCliError, CliError, ExitStatus } from './cli-error.ts'
 import { CONTEXT_VARIABLE, parseContextName } from './client/profile.ts'
 import { expandCommandAlias } from './command-aliases.ts'
-import { hintForUnknownCommand } from './command-hints.ts'
+import { hintForUnknownCommand, isRestoreGuess, RESTORE_TABLE } from './command-hints.ts'
 import type { Io } from './io.ts'
 import { createOutput } from './output.ts'
 import { withKnownNames } from './queries/unknown-name.ts'
@@ -112,6 +112,8 @@ export const runCli = async (typed: readonly string[], io: Io): Promise<number> 
   const output = createOutput(io)
   try {
     rejectTokenArgument(argv)
+    if (isRestoreGuess(argv))
+      throw new CliError(2, 'there are several kinds of restore', { remedy: RESTORE_TABLE })
     const program = await buildProgram(output.io, argv)
     await program
       .hook('preAction', (_program, command) => {

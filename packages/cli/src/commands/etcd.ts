@@ -3,6 +3,7 @@ import { formatDuration } from '@drover/protocol/summary'
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
 import { nameArgument } from '../input/arguments.ts'
+import { addClusterArgument } from '../input/cluster-argument.ts'
 import type { Io } from '../io.ts'
 import { printResult } from '../output.ts'
 import {
@@ -143,10 +144,8 @@ export const etcd: CliCommand = (group, io) => {
     .description("show how much space a cluster's etcd uses, and free it")
     .addHelpText('after', '\nExample: drover etcd status home')
   listCommand(LISTS.members)(group.command('list').description("list a cluster's etcd members"), io)
-  group
-    .command('status')
+  addClusterArgument(group.command('status'), io)
     .description("show etcd's members, leader, sizes, quota and alarms")
-    .argument('<cluster>', 'name of the cluster', nameArgument)
     .addHelpText('after', '\nExample: drover etcd status home')
     .action(async (name: string) => {
       const status = await fetchStatus(io, name)

@@ -83,7 +83,6 @@ describe('drover get with names', () => {
     ['get snapshot nightly', 1, 'there is no snapshot called nightly'],
     ['get hsots', 2, 'Did you mean hosts?'],
     ['get clusters -l a=b', 2, '--selector is only for hosts, os-updates and tokens'],
-    ['get members', 2, 'which cluster?'],
   ])('`drover %s` exits with %i and says %j', async (line, code, text) => {
     const result = await run(line)
     expect([result.code, result.said.err]).toEqual([code, expect.stringContaining(text)])

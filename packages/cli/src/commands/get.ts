@@ -2,7 +2,7 @@ import { HEALTH_FILTERS } from '@drover/protocol'
 import { formatList } from '@drover/protocol/summary'
 import { type Command, Option } from 'commander'
 import { CliError } from '../cli-error.ts'
-import type { CliCommand } from '../command.ts'
+import { type CliCommand, pathOf } from '../command.ts'
 import { nameArgument, snapshotArgument } from '../input/arguments.ts'
 import { nounArgument } from '../input/nouns.ts'
 import { selectorArgument } from '../input/labels.ts'
@@ -90,9 +90,11 @@ const queryOf = (command: Command): Omit<ListQuery, 'output'> => {
   const options = command.opts<Options>()
   const list: ListDefinition = LISTS[kind]
   rejectUnsupportedFlags(kind, options)
-  const query = { ...options, ...splitArguments(kind, command.args, options.cluster) }
-  if (query.cluster === undefined && list.cluster === 'required')
-    throw new CliError(2, `which cluster? drover get ${kind} CLUSTER`)
+  const query = {
+    ...options,
+    command: `${pathOf(command)} ${kind}`,
+    ...splitArguments(kind, command.args, options.cluster),
+  }
   if (query.cluster !== undefined && list.cluster === undefined)
     throw new CliError(2, `${kind} can't be listed by cluster`, { remedy: 'Leave out --cluster.' })
   if (query.names.length > 0 && list.takesNames !== true)

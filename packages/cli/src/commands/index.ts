@@ -21,7 +21,7 @@ const COORDINATOR: CommandEntry = {
   },
 }
 
-/** All commands, under the headings and in the order of `drover --help`. */
+/** All commands, under the headings and in the order of `drover help --all`. */
 export const COMMANDS: Readonly<Record<string, Readonly<Record<string, CommandEntry>>>> = {
   'Get started:': {
     up: {
@@ -186,7 +186,7 @@ export const COMMANDS: Readonly<Record<string, Readonly<Record<string, CommandEn
     },
     upgrade: {
       load: async () => (await import('./upgrade.ts')).upgrade,
-      summary: "update Drover itself, or hosts' OS packages",
+      summary: "upgrade k3s, Drover itself, or hosts' OS packages",
     },
   },
   'Protect:': {
@@ -196,11 +196,11 @@ export const COMMANDS: Readonly<Record<string, Readonly<Record<string, CommandEn
     },
     backup: {
       load: async () => (await import('./backups/backup.ts')).backup,
-      summary: 'manage backup targets, recovery keys and restore drills',
+      summary: 'back up a cluster, test its backups, or choose where they go',
     },
     restore: {
       load: async () => (await import('./backups/restore.ts')).restore,
-      summary: 'restore a cluster from a snapshot',
+      summary: 'restore a cluster, or show how to get back what you lost',
     },
     volume: {
       load: async () => (await import('./backups/volume.ts')).volume,
@@ -265,7 +265,26 @@ export const COMMANDS: Readonly<Record<string, Readonly<Record<string, CommandEn
   },
 }
 
-/** The commands that `drover --help` names only in its footer. */
+/** The commands of `drover --help`, which fits on one screen. */
+export const EVERYDAY_COMMANDS: readonly string[] = [
+  'up',
+  'status',
+  'kubeconfig',
+  'open',
+  'get',
+  'logs',
+  'doctor',
+  'apply',
+  'upgrade',
+  'reboot',
+  'replace',
+  'backup',
+  'restore',
+  'notify',
+  'delete',
+]
+
+/** The commands that `drover help --all` names only in its footer. */
 export const FOOTER_COMMANDS: Readonly<Record<string, CommandEntry>> = {
   completion: {
     load: async () => (await import('./completion.ts')).completion,

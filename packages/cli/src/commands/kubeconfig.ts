@@ -4,6 +4,7 @@ import { getKubeconfig, type KubeconfigOptions } from '../direct/get-kubeconfig.
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
 import { nameArgument, parseDurationMinutes } from '../input/arguments.ts'
+import { addClusterArgument } from '../input/cluster-argument.ts'
 import type { Io } from '../io.ts'
 import { kubeconfigListing, revokePersonalKubeconfigs } from '../kubeconfig/personal-kubeconfig.ts'
 import { renderList } from '../render/text/list-output.ts'
@@ -44,9 +45,13 @@ Example: drover kubeconfig home --role view --user anna --for 2h --to anna.kubec
 Example: drover kubeconfig home --revoke anna`
 
 export const kubeconfig: CliCommand = (command, io) => {
-  command
+  command.hook('preAction', ({ args }) => {
+    const { revoke } = command.opts<ListOptions>()
+    if (revoke !== undefined && args.length === 0)
+      throw new CliError(2, 'which cluster? drover kubeconfig CLUSTER --revoke ID-OR-USER')
+  })
+  addClusterArgument(command, io)
     .description('get, list or revoke kubeconfigs of a cluster')
-    .argument('<cluster>', 'name of the cluster', nameArgument)
     .addOption(
       new Option('--everyday', "merge an admin's revocable kubeconfig that lasts as long as your token")
         .implies({ merge: true })

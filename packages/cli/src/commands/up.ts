@@ -8,6 +8,7 @@ import { printResult } from '../output.ts'
 import { bringUp } from '../up/bring-up.ts'
 import { takeFirstSnapshot } from '../up/first-snapshot.ts'
 import { readK3sFiles } from '../up/k3s-files.ts'
+import { parseK3sVersion } from '../up/k3s-version.ts'
 import { parseNetworkOption } from '../up/node-network.ts'
 import { addHostOptions, commandLineOf, listOption, parseAdvertise, type UpOptions } from '../up/options.ts'
 import { reportCluster } from '../up/report.ts'
@@ -29,14 +30,6 @@ const parseServers = (text: string): number => {
   throw new CliError(2, `--servers ${JSON.stringify(text.slice(0, 20))} isn't an odd number from 1 to 9`, {
     remedy:
       'Use 1, or 3 to tolerate the failure of one. An even number tolerates no more than the odd one below it.',
-  })
-}
-
-const parseVersion = (text: string): string => {
-  if (/^(?:stable|latest|v?1\.\d{1,3}(?:\.\d{1,3}(?:-rc\d{1,2})?(?:\+k3s\d{1,2})?)?)$/.test(text))
-    return text.replace(/^(?=\d.*\+)/, 'v')
-  throw new CliError(2, `--k3s-version ${JSON.stringify(text.slice(0, 40))} isn't a k3s version`, {
-    remedy: 'Use stable, latest, a minor version such as 1.36, or a tag such as v1.36.2+k3s1',
   })
 }
 
@@ -88,7 +81,7 @@ export const up: CliCommand = (command, io) => {
     .option(
       '--k3s-version <version>',
       `a release tag or channel (default: ${NEWEST_KNOWN_K3S_MINOR}, the newest tested)`,
-      parseVersion,
+      parseK3sVersion('--k3s-version'),
     )
     .addOption(listOption('--k3s-binary <file>', "k3s binary, for hosts that can't download it"))
     .addOption(listOption('--k3s-images <file>', "image archive, for hosts that can't pull images"))

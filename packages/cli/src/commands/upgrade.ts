@@ -4,7 +4,10 @@ import { formatDuration } from '@drover/protocol/summary'
 import { readUpdateSettings, upgradeAgents, type UpgradeOptions } from '../agent-updates/upgrade-agents.ts'
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
-import { parseDurationMinutes } from '../input/arguments.ts'
+import { addApprovalOptions } from '../actions/execute-plan.ts'
+import { type K3sUpgradeOptions, upgradeK3s } from '../actions/upgrade-k3s.ts'
+import { parseK3sVersion } from '../up/k3s-version.ts'
+import { nameArgument, parseDurationMinutes } from '../input/arguments.ts'
 import { addRolloutOptions, splitNames } from '../input/rollout-options.ts'
 import type { Io } from '../io.ts'
 import { printResult } from '../output.ts'
@@ -28,6 +31,27 @@ const parseValidity = (text: string): number => {
   if (minutes > 365 * DAY_MINUTES)
     throw new CliError(2, `--valid-for ${text}: a signature lasts 365d at most`)
   return minutes
+}
+
+const addK3sCommand = (group: Command, io: Io): void => {
+  const command = group
+    .command('k3s')
+    .description("upgrade a cluster's k3s, and write the version into its spec")
+    .argument('<cluster>', 'name of the cluster', nameArgument)
+    .addOption(
+      new Option(
+        '--to <version>',
+        "a release tag, or a channel such as 1.36 (default: the newest of the spec's channel or minor version)",
+      ).argParser(parseK3sVersion('--to')),
+    )
+    .option(
+      '-f, --file <file>',
+      'the spec to apply and update (default: CLUSTER.yaml, if it is the approved one)',
+    )
+    .option('--dry-run', 'only show the plan')
+  addApprovalOptions(command)
+    .addHelpText('after', '\nExample: drover upgrade k3s home --to 1.36')
+    .action((cluster: string, options: K3sUpgradeOptions) => upgradeK3s(io, cluster, options))
 }
 
 const addAgentsCommand = (group: Command, io: Io): void => {
@@ -111,14 +135,12 @@ const policyText = ({ policy, policyHeld, signed }: AgentUpdateSettings, now: nu
   ].join('\n')
 }
 
-/** `drover upgrade coordinator|agents|os|policy` */
+/** `drover upgrade k3s|coordinator|agents|os|policy` */
 export const upgrade: CliCommand = (group, io) => {
   group
-    .description("update Drover itself, or hosts' OS packages")
-    .addHelpText(
-      'after',
-      '\nTo upgrade k3s, change k3s.version in the spec and apply it.\nExample: drover upgrade agents --dry-run',
-    )
+    .description("upgrade k3s, Drover itself, or hosts' OS packages")
+    .addHelpText('after', '\nExample: drover upgrade k3s home --dry-run')
+  addK3sCommand(group, io)
   addCoordinatorCommand(group, io)
   addAgentsCommand(group, io)
   upgradeOs(group.command('os'), io)

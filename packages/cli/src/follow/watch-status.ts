@@ -2,7 +2,7 @@ import { sanitizeLine } from '../sanitize-text.ts'
 import { CliError } from '../cli-error.ts'
 import type { Io } from '../io.ts'
 import { createLiveScreen } from './live-screen.ts'
-import { jsonLine } from '../render/text/json-yaml.ts'
+import { jsonLine } from '../render/text/json.ts'
 import {
   createAgeFormatter,
   clusterStatusLines,

@@ -32,7 +32,7 @@ import { fetchClusters, fetchRun } from '../queries/resources.ts'
 import { ADDON_LISTING } from '../render/resources/addons.ts'
 import { planListing } from '../render/resources/plans.ts'
 import { itemList, type ListDefinition } from './list-definition.ts'
-import { fetchOnlyClusterName, renderSpec } from './render-spec.ts'
+import { renderSpec } from './render-spec.ts'
 import { renderVolumes } from '../render/resources/volumes.ts'
 import { renderWorkloads } from '../render/resources/workloads.ts'
 import {
@@ -74,9 +74,8 @@ export const LISTS = {
     listing: osUpdateListing,
   }),
   spec: {
-    cluster: 'optional',
-    render: async (io, { cluster, output }) =>
-      renderSpec(io, cluster ?? (await fetchOnlyClusterName(io)), output),
+    cluster: 'required',
+    render: (io, { cluster = '', output }) => renderSpec(io, cluster, output),
   },
   conditions: {
     cluster: 'optional',
@@ -202,9 +201,9 @@ export const LISTS = {
     },
   },
   volumes: {
-    cluster: 'optional',
-    render: async (io, { cluster, output }) => {
-      const params = { name: cluster ?? (await fetchOnlyClusterName(io)) }
+    cluster: 'required',
+    render: async (io, { cluster: name = '', output }) => {
+      const params = { name }
       return renderVolumes(
         await io.client().call('volume.list', { params, query: { refresh: 'true' } }),
         output,
@@ -213,9 +212,8 @@ export const LISTS = {
     },
   },
   workloads: {
-    cluster: 'optional',
-    render: async (io, { cluster, output }) => {
-      const name = cluster ?? (await fetchOnlyClusterName(io))
+    cluster: 'required',
+    render: async (io, { cluster: name = '', output }) => {
       const workloads = await io.client().call('workload.list', { params: { name } })
       if (workloads.error === null) return renderWorkloads(workloads, output)
       throw new CliError(1, `the workloads of ${name} can't be listed: ${workloads.error}`, {

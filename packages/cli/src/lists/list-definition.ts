@@ -3,8 +3,8 @@ import type { LabelSelector } from '@drover/protocol/summary'
 import { CliError } from '../cli-error.ts'
 import type { Io } from '../io.ts'
 import { suggestNames } from '../queries/unknown-name.ts'
-import { jsonText, yamlText } from '../render/text/json-yaml.ts'
-import { type OutputFormat, renderList, type ResourceListing } from '../render/text/list-output.ts'
+import { jsonText } from '../render/text/json.ts'
+import { type OutputFormat, renderList, type ResourceListing, yamlText } from '../render/text/list-output.ts'
 import { sanitizeLine } from '../sanitize-text.ts'
 import { fetchMatchingClusters } from '../queries/fleet-lists.ts'
 
@@ -17,6 +17,8 @@ export type ListQuery = {
   readonly selector?: LabelSelector | undefined
   readonly health?: FleetQuery['health']
   readonly from?: string | undefined
+  /** The command as typed, for the example in an error. */
+  readonly command?: string
   readonly since?: string | undefined
   /** An unknown cluster gives a warning and an empty list, as scripts expect of the older lists. */
   readonly toleratesUnknownCluster?: boolean
@@ -24,7 +26,7 @@ export type ListQuery = {
 
 /** One list of `drover get`. */
 export type ListDefinition = {
-  /** Whether it can, or must, be limited to one cluster. */
+  /** Whether it can, or must, be limited to one cluster. The latter defaults to the only cluster. */
   readonly cluster?: 'optional' | 'required'
   /** Set if items can be asked for by name. Otherwise the only argument is the cluster. */
   readonly takesNames?: true

@@ -2,11 +2,17 @@ import type { Io } from '../io.ts'
 import { nameArgument } from '../input/arguments.ts'
 import { printFormatted } from '../output.ts'
 import type { ListDefinition, ListQuery } from './list-definition.ts'
-import type { CliCommand } from '../command.ts'
+import { fetchOnlyClusterName } from '../input/cluster-argument.ts'
+import { type CliCommand, pathOf } from '../command.ts'
 
 /** Prints a list, for `drover get` and for commands such as `drover snapshot list`. */
-export const printList = async (io: Io, list: ListDefinition, query: ListQuery): Promise<void> =>
-  printFormatted(io, await list.render(io, query))
+export const printList = async (io: Io, list: ListDefinition, query: ListQuery): Promise<void> => {
+  const needsCluster = list.cluster === 'required' && query.cluster === undefined
+  const cluster = needsCluster
+    ? await fetchOnlyClusterName(io, query.command ?? 'drover status')
+    : query.cluster
+  printFormatted(io, await list.render(io, { ...query, cluster }))
+}
 
 /** Prints a list of `drover get` for `drover NOUN list`, whose only other format is JSON. */
 export const printNounList = (
@@ -20,12 +26,11 @@ export const listCommand =
   (list: ListDefinition): CliCommand =>
   (command, io) => {
     const isRequired = list.cluster === 'required'
-    if (list.cluster !== undefined)
-      command.argument(isRequired ? '<cluster>' : '[cluster]', 'name of the cluster', nameArgument)
+    if (list.cluster !== undefined) command.argument('[cluster]', 'name of the cluster', nameArgument)
     command
       .addHelpText(
         'after',
         `\nExample: drover ${command.parent?.name() ?? ''} list${isRequired ? ' home' : ''}`,
       )
-      .action(() => printNounList(io, list, { cluster: command.args[0] }))
+      .action(() => printNounList(io, list, { cluster: command.args[0], command: pathOf(command) }))
   }

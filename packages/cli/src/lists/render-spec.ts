@@ -3,7 +3,7 @@ import { SPEC_SCHEMA_COMMENT, type SpecText } from '@drover/protocol'
 import { CliError } from '../cli-error.ts'
 import { inlineFiles } from '../input/read-manifests.ts'
 import type { Io } from '../io.ts'
-import { jsonText } from '../render/text/json-yaml.ts'
+import { jsonText } from '../render/text/json.ts'
 import type { OutputFormat } from '../render/text/list-output.ts'
 import { sanitizeText } from '../sanitize-text.ts'
 import { fetchCluster } from '../queries/resources.ts'
@@ -23,17 +23,6 @@ const fetchStoredSpec = async (io: Io, name: string): Promise<object> => {
   if (spec !== null) return spec
   throw new CliError(1, `${name} has no approved spec yet`, {
     remedy: `See its plans: drover get plans ${name}`,
-  })
-}
-
-/** `drover get spec` needs a name only if there are several clusters. */
-export const fetchOnlyClusterName = async (io: Io): Promise<string> => {
-  const [first, ...others] = await io.client().call('cluster.list')
-  if (first === undefined)
-    throw new CliError(1, 'there are no clusters yet', { remedy: 'Create one: drover apply -f FILE' })
-  if (others.length === 0) return first.name
-  throw new CliError(2, `which cluster? There are ${String(others.length + 1)}`, {
-    remedy: `Name one, as in: drover get spec ${first.name}`,
   })
 }
 

@@ -9,7 +9,7 @@ import type { Io } from '../io.ts'
 import { sanitizeLines, sanitizeText } from '../sanitize-text.ts'
 import { type BundleScope, collectFiles } from './collect-files.ts'
 import { MASK, secretsOfSpec } from './spec-secrets.ts'
-import { jsonText } from '../render/text/json-yaml.ts'
+import { jsonText } from '../render/text/json.ts'
 
 /** The ports of etcd, the API server and the kubelet, Services, registries, and the source of k3s releases. */
 const PUBLIC_URL = /^[^/]*(?::(?:23[78]\d|644[34]|10250)|\.svc(?::\d+)?)\/|^[^/]*\/v2\/|^github\.com\//

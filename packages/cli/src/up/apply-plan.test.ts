@@ -24,10 +24,14 @@ const firstAction = async (level: 'asks' | 'note', coveredWarnings: readonly str
 }
 
 it.each([
-  ['a warning that the overview lacked is asked about', 'asks', [], /new warning/],
-  ['a warning that the overview gave needs no second question', 'asks', ['finding.web-port'], /approve$/],
-  ['--yes covers every warning', 'asks', 'all', /approve$/],
-  ['a notice needs no question', 'note', [], /approve$/],
-] as const)('%s', async (_, level, covered, action) => {
+  ['a warning that the overview lacked is asked about', { level: 'asks', covered: [] }, /new warning/],
+  [
+    'a warning that the overview gave needs no second question',
+    { level: 'asks', covered: ['finding.web-port'] },
+    /approve$/,
+  ],
+  ['--yes covers every warning', { level: 'asks', covered: 'all' }, /approve$/],
+  ['a notice needs no question', { level: 'note', covered: [] }, /approve$/],
+] as const)('%s', async (_, { level, covered }, action) => {
   expect(await firstAction(level, covered)).toMatch(action)
 })

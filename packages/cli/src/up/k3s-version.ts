@@ -1,6 +1,6 @@
 import { NEWEST_KNOWN_K3S_MINOR, type PlanResponse } from '@drover/protocol'
 import { parseDocument } from 'yaml'
-import { asProblem } from '../cli-error.ts'
+import { asProblem, CliError } from '../cli-error.ts'
 import type { Target } from './choose-cluster.ts'
 import type { UpOptions } from './options.ts'
 
@@ -49,3 +49,14 @@ export const untestedVersionWarning = (
     written === null ? 'leave out --k3s-version' : `set k3s.version to ${NEWEST_KNOWN_K3S_MINOR} in ${file}`
   return `Warning: k3s ${version} ${isChannel ? 'may be' : 'is'} newer than ${NEWEST_KNOWN_K3S_MINOR}, the newest that Drover has been tested with. For a tested one, ${fix}.`
 }
+
+/** Returns the parser of an option that takes a release tag or a channel. */
+export const parseK3sVersion =
+  (flag: string) =>
+  (text: string): string => {
+    if (/^(?:stable|latest|v?1\.\d{1,3}(?:\.\d{1,3}(?:-rc\d{1,2})?(?:\+k3s\d{1,2})?)?)$/.test(text))
+      return text.replace(/^(?=\d.*\+)/, 'v')
+    throw new CliError(2, `${flag} ${JSON.stringify(text.slice(0, 40))} isn't a k3s version`, {
+      remedy: 'Use stable, latest, a minor version such as 1.36, or a tag such as v1.36.2+k3s1',
+    })
+  }

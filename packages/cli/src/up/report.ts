@@ -69,7 +69,7 @@ export const reportCluster = async (
       ...(endsAt === null
         ? []
         : [
-            `That context ends with your token, on ${formatUtcDate(endsAt)} at the latest; drover rotate token renews both.`,
+            `That context ends with your token, on ${formatUtcDate(endsAt)} at the latest. To renew both: drover rotate token`,
           ]),
       ...(failover === undefined ? [] : failoverLines(context, failover)),
       ...(coordinator.isRecoveryKeyNew === true ? ['Remember to save the recovery key (see above).'] : []),

@@ -2,7 +2,7 @@ import type { DrillRequest, DrillResult, RunningDrill } from '@drover/protocol/b
 import { formatDuration, pluralize } from '@drover/protocol/summary'
 import { CliError, nullOnCliError } from '../../cli-error.ts'
 import type { CliCommand } from '../../command.ts'
-import { nameArgument } from '../../input/arguments.ts'
+import { addClusterArgument } from '../../input/cluster-argument.ts'
 import type { Io } from '../../io.ts'
 import { formatAge } from '../../render/text/units.ts'
 import { printResult } from '../../output.ts'
@@ -87,9 +87,8 @@ const describePassed = ({
 
 /** `drover backup verify CLUSTER [--backup NAME] [--from LOCATION]`, added to the `backup` group. */
 export const backupVerify: CliCommand = (command, io) => {
-  command
+  addClusterArgument(command, io)
     .description('prove that a backup restores, with a restore drill')
-    .argument('<cluster>', 'name of the cluster', nameArgument)
     .option('--backup <name>', "a backup's id, or the name of its snapshot (default: the newest)")
     .option('--from <location>', 'a target, a host or "coordinator" (default: the furthest)')
     .addOption(alwaysWaitsOption())

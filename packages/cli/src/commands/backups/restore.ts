@@ -1,6 +1,7 @@
 import { approvePlan, discardIfDeclined, showPlan } from '../../actions/execute-plan.ts'
 import { withFetchedBackup } from '../../actions/wait-for-fetch.ts'
 import { CliError } from '../../cli-error.ts'
+import { RESTORE_TABLE } from '../../command-hints.ts'
 import type { CliCommand } from '../../command.ts'
 import { confirmByTypingName } from '../../input/confirm.ts'
 import { nameArgument, snapshotArgument } from '../../input/arguments.ts'
@@ -42,12 +43,15 @@ export const restore: CliCommand = (command, io) => {
     .option('--confirm <name>', "the cluster's name again, instead of typing it when asked")
     .option(...WAIT_OPTION)
     .option(...VERBOSE_OPTION)
-    .addHelpText('after', '\nExample: drover restore home --latest')
+    .addHelpText(
+      'after',
+      `\nThis restores the Kubernetes objects, and not the data in volumes.\n${RESTORE_TABLE}\n\nExample: drover restore home --latest`,
+    )
     .hook('preAction', () => {
       const { snapshot, latest = false } = command.opts<Options>()
       if ((snapshot === undefined) !== latest)
         throw new CliError(2, 'which snapshot? Add --snapshot NAME or --latest', {
-          remedy: `List them with drover get snapshots ${String(command.processedArgs[0])}`,
+          remedy: `List them with drover get snapshots ${String(command.processedArgs[0])}\n\n${RESTORE_TABLE}`,
         })
     })
     .action(async (name: string, options: Options) => {

@@ -10,6 +10,7 @@ import { printNounList } from '../../lists/print-list.ts'
 import { confirmByTypingName } from '../../input/confirm.ts'
 import { downloadSnapshot } from '../../actions/download-snapshot.ts'
 import { nameArgument, snapshotArgument } from '../../input/arguments.ts'
+import { fetchOnlyClusterName } from '../../input/cluster-argument.ts'
 import { printResult } from '../../output.ts'
 import { VERBOSE_OPTION } from '../../follow/follow-run.ts'
 import { WAIT_OPTION } from '../../input/shared-options.ts'
@@ -35,7 +36,11 @@ export const snapshot: CliCommand = (command, io) => {
   command
     .description('take a snapshot of a cluster now, list the snapshots, delete one, or download its backup')
     .addArgument(new Argument('<what>', 'what to do').choices(SUBCOMMANDS).argParser(parseSubcommand))
-    .argument('[cluster]', 'name of the cluster; optional for list', nameArgument)
+    .argument(
+      '[cluster]',
+      'name of the cluster; optional for list, and for create if there is only one',
+      nameArgument,
+    )
     .argument('[name]', 'name of the snapshot to delete or download', snapshotArgument)
     .option('--confirm <name>', "the snapshot's name again, instead of typing it when asked")
     .option('--to <file>', 'new file for the download: the decrypted SQLite database or etcd snapshot')
@@ -44,7 +49,7 @@ export const snapshot: CliCommand = (command, io) => {
     .addHelpText('after', '\nExample: drover snapshot create home && drover get snapshots home')
     .hook('preAction', ({ processedArgs }) => {
       const [what, cluster] = processedArgs as [Subcommand, string | undefined]
-      if (what !== 'list' && cluster === undefined)
+      if (what !== 'list' && what !== 'create' && cluster === undefined)
         throw new CliError(2, `which cluster? drover snapshot ${what} CLUSTER`)
     })
     .action(
@@ -57,7 +62,8 @@ export const snapshot: CliCommand = (command, io) => {
         ]
       ) => {
         if (what === 'list') return listSnapshots(io, cluster, name)
-        if (what === 'create') return takeSnapshot(io, cluster, name)
+        if (what === 'create')
+          return takeSnapshot(io, cluster || (await fetchOnlyClusterName(io, 'drover snapshot create')), name)
         if (name === undefined)
           throw new CliError(2, `which snapshot? drover snapshot ${what} ${cluster} NAME`, {
             remedy: `List them with drover get snapshots ${cluster}`,

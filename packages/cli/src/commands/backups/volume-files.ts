@@ -3,7 +3,8 @@ import { formatSize } from '@drover/protocol/summary'
 import type { BackupFile } from '@drover/protocol/volumes'
 import { refuseExistingFile, saveDownload } from '../../actions/save-download.ts'
 import type { CliCommand } from '../../command.ts'
-import { claimArgument, nameArgument } from '../../input/arguments.ts'
+import { claimArgument } from '../../input/arguments.ts'
+import { addClusterArgument } from '../../input/cluster-argument.ts'
 import { printResult } from '../../output.ts'
 import { renderList, type ResourceListing } from '../../render/text/list-output.ts'
 import { formatUtcMinute } from '../../render/text/units.ts'
@@ -35,9 +36,8 @@ const requestFor = ([name, given, path = '', { backup }]: Arguments) => {
 
 /** `drover volume files CLUSTER CLAIM [PATH]` */
 export const listFiles: CliCommand = (command, io) => {
-  command
+  addClusterArgument(command, io)
     .description("list the files in a claim's backup")
-    .argument('<cluster>', 'name of the cluster', nameArgument)
     .argument('<claim>', 'NAMESPACE/CLAIM', claimArgument)
     .argument('[folder]', 'a folder inside the volume (default: its top folder)')
     .option(...BACKUP_OPTION)
@@ -53,9 +53,8 @@ export const listFiles: CliCommand = (command, io) => {
 
 /** `drover volume download CLUSTER CLAIM PATH` */
 export const downloadFiles: CliCommand = (command, io) => {
-  command
+  addClusterArgument(command, io)
     .description("download a file from a claim's backup, or a folder as a tar archive")
-    .argument('<cluster>', 'name of the cluster', nameArgument)
     .argument('<claim>', 'NAMESPACE/CLAIM', claimArgument)
     .argument('<path>', 'a file or a folder inside the volume, or / for all of it')
     .option(...BACKUP_OPTION)

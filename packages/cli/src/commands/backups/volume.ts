@@ -1,26 +1,20 @@
 import { formatSize, pluralize } from '@drover/protocol/summary'
-import {
-  type Volume,
-  type VolumeMove,
-  type VolumeRestore,
-  type VolumeSelection,
-} from '@drover/protocol/volumes'
+import { type VolumeMove, type VolumeRestore, type VolumeSelection } from '@drover/protocol/volumes'
 import { addApprovalOptions, type ApprovalOptions } from '../../actions/execute-plan.ts'
+import { backUpVolumes, describeVolumeBackups, throwOnUnsavedVolumes } from '../../actions/back-up-volumes.ts'
 import { deleteVolumeBackups, type DeletionOptions } from '../../actions/delete-volume-backups.ts'
 import { moveVolumes } from '../../actions/move-volumes.ts'
 import { restoreVolumes } from '../../actions/restore-volumes.ts'
 import { CliError } from '../../cli-error.ts'
 import type { CliCommand } from '../../command.ts'
 import { claimArgument, nameArgument, parseDurationMinutes } from '../../input/arguments.ts'
-import type { Io } from '../../io.ts'
+import { addClusterArgument } from '../../input/cluster-argument.ts'
 import { LISTS } from '../../lists/index.ts'
 import { listCommand } from '../../lists/print-list.ts'
 import { printResult } from '../../output.ts'
 import { sanitizeLines } from '../../sanitize-text.ts'
 import { alwaysWaitsOption } from '../../input/shared-options.ts'
 import { downloadFiles, listFiles } from './volume-files.ts'
-
-const POLL_INTERVAL_MS = 1000
 
 const claimsArgument = (text: string, before: readonly string[] = []): string[] => [
   ...before,
@@ -34,55 +28,17 @@ const selectionOf = (claims: readonly string[], namespace: string | undefined): 
   ...(namespace === undefined ? {} : { namespace }),
 })
 
-/** Prints each change of progress, and returns the claims once none is queued or running. */
-const followBackups = async (io: Io, name: string, queued: readonly string[]): Promise<readonly Volume[]> => {
-  for (let shown = ''; ; await io.sleep(POLL_INTERVAL_MS)) {
-    const { volumes, error } = await io.client().call('volume.list', { params: { name }, query: {} })
-    const own = volumes.filter((one) => queued.includes(one.name))
-    if (own.every(({ progress }) => progress === null)) return own
-    const active = volumes.find(({ progress }) => progress?.startsWith('queued') === false)
-    const waiting = own.find(({ progress }) => progress !== null)?.progress ?? ''
-    const line =
-      active === undefined
-        ? `${waiting}${error === null ? '' : `: ${error}`}`
-        : `${active.name}: ${active.progress ?? ''}`
-    if (line !== shown) io.err(sanitizeLines([`  ${line}`]))
-    shown = line
-  }
-}
-
-const describeResult = ({ name, state, reason, backups: [newest] }: Volume): string =>
-  (state === 'saved' || state === 'shrunk') && newest !== undefined
-    ? `backed up ${name} as ${newest.id}: ${formatSize(newest.bytes)}, of which ${formatSize(newest.addedBytes)} were sent${reason === null ? '' : `; ${reason}`}`
-    : `${name} wasn't backed up: ${reason ?? state}`
-
 const backup: CliCommand = (command, io) => {
-  command
+  addClusterArgument(command, io)
     .description('back up volumes now, and wait for the result')
-    .argument('<cluster>', 'name of the cluster', nameArgument)
     .argument('[claim...]', 'NAMESPACE/CLAIM (default: all that the spec selects)', claimsArgument)
     .option(...NAMESPACE_OPTION)
     .addOption(alwaysWaitsOption())
     .addHelpText('after', '\nExample: drover volume backup home shop/data-postgres-0')
     .action(async (name: string, claims: readonly string[], { namespace }: VolumeSelection) => {
-      const { queued } = await io
-        .client()
-        .call('volume.backup', { params: { name }, body: selectionOf(claims, namespace) })
-      const volumes = await followBackups(io, name, queued)
-      printResult(
-        io,
-        volumes,
-        sanitizeLines(queued.length === 0 ? ['There is no claim to back up.'] : volumes.map(describeResult)),
-      )
-      if (volumes.some(({ state }) => state !== 'saved' && state !== 'shrunk'))
-        throw new CliError(1, 'not every volume was backed up', {
-          remedy: 'Fix the cause, then run this command again.',
-        })
-      const shrunk = volumes.find(({ state }) => state === 'shrunk')
-      if (shrunk !== undefined)
-        throw new CliError(1, `${shrunk.name} has shrunk, so its full backups are kept`, {
-          remedy: `Check that its disk is mounted. If the change is intended: drover volume accept ${name} ${shrunk.name}`,
-        })
+      const volumes = await backUpVolumes(io, name, selectionOf(claims, namespace))
+      printResult(io, volumes, describeVolumeBackups(volumes))
+      throwOnUnsavedVolumes(name, volumes)
     })
 }
 

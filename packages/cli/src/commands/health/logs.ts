@@ -3,7 +3,7 @@ import { type ComponentLogs, LOG_COMPONENTS, type RouteInput } from '@drover/pro
 import { joinLines, sanitizeText } from '../../sanitize-text.ts'
 import { CliError, isNotFoundError, nullIfNotFound } from '../../cli-error.ts'
 import type { CliCommand } from '../../command.ts'
-import { jsonLine } from '../../render/text/json-yaml.ts'
+import { jsonLine } from '../../render/text/json.ts'
 import type { Io } from '../../io.ts'
 import { type LogOptions, printComponentLogs } from './print-component-logs.ts'
 import { nameArgument, outputOption } from '../../input/arguments.ts'

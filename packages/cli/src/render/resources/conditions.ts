@@ -2,8 +2,8 @@ import type { ClusterConditions, Condition } from '@drover/protocol'
 import { formatDuration, formatNameList, pluralize, utcTimeFormatter } from '@drover/protocol/summary'
 import type { RunRenderOptions } from '../runs/run.ts'
 import { alignColumns } from '../text/columns.ts'
-import { jsonText, yamlText } from '../text/json-yaml.ts'
-import { type OutputFormat, renderList, type ResourceListing } from '../text/list-output.ts'
+import { jsonText } from '../text/json.ts'
+import { type OutputFormat, renderList, type ResourceListing, yamlText } from '../text/list-output.ts'
 import { renderLines } from '../text/wrap-line.ts'
 
 /** A cluster's condition, or a host condition that is the same on all hosts in `members`. */

@@ -46,11 +46,6 @@ describe('drover get members', () => {
     )
   })
 
-  it('`drover get members` requires a cluster name', async () => {
-    const { code, said: message } = await runCliCommand(['get', 'members'])
-    expect([code, message.err]).toEqual([2, expect.stringContaining('drover get members CLUSTER')])
-  })
-
   it('describe cluster and describe host include the etcd members', async () => {
     const answers = {
       'GET /api/v1/clusters/home': { ...SAMPLE_CLUSTER, run: null, etcd: SAMPLE_ETCD_STATUS },

@@ -1,8 +1,8 @@
 import type { ClusterResponse, EtcdResponse } from '@drover/protocol'
 import { pluralize } from '@drover/protocol/summary'
 import { sanitizeText } from '../../sanitize-text.ts'
-import { renderList, type ResourceListing, type OutputFormat } from '../text/list-output.ts'
-import { jsonText, yamlText } from '../text/json-yaml.ts'
+import { renderList, type ResourceListing, type OutputFormat, yamlText } from '../text/list-output.ts'
+import { jsonText } from '../text/json.ts'
 import { formatAge } from '../text/units.ts'
 
 type Member = EtcdResponse['members'][number]

@@ -2,8 +2,8 @@ import type { PortsResponse } from '@drover/protocol'
 import { pluralize } from '@drover/protocol/summary'
 import { sanitizeText } from '../../sanitize-text.ts'
 import { type ProbedPort, contradictsFirewallRules } from '../../queries/probe-ports.ts'
-import { jsonText, yamlText } from '../text/json-yaml.ts'
-import { type ResourceListing, renderList, type OutputFormat } from '../text/list-output.ts'
+import { jsonText } from '../text/json.ts'
+import { type ResourceListing, renderList, type OutputFormat, yamlText } from '../text/list-output.ts'
 
 type PortOpening = PortsResponse['openings'][number]
 

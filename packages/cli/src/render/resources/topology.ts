@@ -1,7 +1,7 @@
 import type { Topology } from '@drover/protocol'
 import { sanitizeText } from '../../sanitize-text.ts'
-import { jsonText, yamlText } from '../text/json-yaml.ts'
-import type { OutputFormat } from '../text/list-output.ts'
+import { jsonText } from '../text/json.ts'
+import { type OutputFormat, yamlText } from '../text/list-output.ts'
 import { renderTable } from '../text/columns.ts'
 
 /**

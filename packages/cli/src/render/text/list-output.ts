@@ -1,5 +1,10 @@
-import { jsonText, yamlText } from './json-yaml.ts'
+import { stringify } from 'yaml'
+import { sanitizeText } from '../../sanitize-text.ts'
+import { jsonText } from './json.ts'
 import { renderTable } from './columns.ts'
+
+/** Formats a value as YAML, removing characters that a terminal would interpret. */
+export const yamlText = (value: unknown): string => sanitizeText(stringify(value))
 
 /** The output formats of `drover get`. */
 export const OUTPUT_FORMATS = ['table', 'wide', 'json', 'yaml', 'name'] as const

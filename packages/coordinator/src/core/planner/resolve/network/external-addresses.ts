@@ -1,6 +1,7 @@
 import {
   type Finding,
   type HostId,
+  type HostView,
   parseCidr,
   type Message,
   createMessage,
@@ -8,26 +9,33 @@ import {
 } from '@drover/protocol'
 import { ipFamiliesOf } from '@drover/protocol/spec'
 import { finding } from '../../finding.ts'
-import { NO_NETWORKS, rankAddresses } from '../../addresses/choose-address.ts'
+import { type AddressCriteria, NO_NETWORKS, rankAddresses } from '../../addresses/choose-address.ts'
 import type { ResolveInput } from '../../cluster-state/resolve-input.ts'
 
 type ResolvedNodes = Pick<ResolvedConfig, 'roles' | 'node'>
 type ExternalAddresses = NonNullable<ResolvedConfig['external']>
 type HostAddress = { readonly id: HostId; readonly host: string; readonly address: ExternalAddresses[HostId] }
 
+type Address = ExternalAddresses[HostId]
+
 /** A host keeps its address for as long as that fits, because a change restarts k3s. */
+const choose = (
+  host: HostView,
+  wanted: AddressCriteria,
+  previous: Address | undefined,
+): Address | undefined => {
+  const suitable = rankAddresses(host.measured?.value ?? NO_NETWORKS, wanted)
+    .filter(({ rejection }) => rejection === null)
+    .map(({ ip, iface }) => ({ ip, iface }))
+  return suitable.find(({ ip }) => ip === previous?.ip) ?? suitable[0] ?? previous
+}
+
 const find = (input: ResolveInput, network: string, id: HostId): readonly HostAddress[] => {
   const host = input.view.hosts[id]
   if (host === undefined) return []
   const family = parseCidr(network)?.family ?? ipFamiliesOf(input.spec)[0] ?? 4
-  const previous = input.previous?.external?.[id]
-  const suitable = rankAddresses(host.measured?.value ?? NO_NETWORKS, { network, family }).filter(
-    ({ rejection }) => rejection === null,
-  )
-  const chosen = suitable.find(({ ip }) => ip === previous?.ip) ?? suitable[0] ?? previous
-  return chosen === undefined
-    ? []
-    : [{ id, host: host.name, address: { ip: chosen.ip, iface: chosen.iface } }]
+  const address = choose(host, { network, family }, input.previous?.external?.[id])
+  return address === undefined ? [] : [{ id, host: host.name, address }]
 }
 
 /** The external interface must differ from the node interface, and at least one host must have one. */

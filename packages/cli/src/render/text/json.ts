@@ -1,6 +1,3 @@
-import { stringify } from 'yaml'
-import { sanitizeText } from '../../sanitize-text.ts'
-
 const INVISIBLE_CHARACTERS = /[\u007f-\u009f\u200b-\u200f\u2028-\u202e\u2060-\u2069\ufeff]/g
 
 const escapeInvisible = (json: string): string =>
@@ -14,6 +11,3 @@ export const jsonText = (value: unknown): string => `${escapeInvisible(JSON.stri
 
 /** Like `jsonText`, but on a single line. */
 export const jsonLine = (value: unknown): string => `${escapeInvisible(JSON.stringify(value))}\n`
-
-/** Formats a value as YAML, removing characters that a terminal would interpret. */
-export const yamlText = (value: unknown): string => sanitizeText(stringify(value))

@@ -1,0 +1,52 @@
+import { formatSize } from '@drover/protocol/summary'
+import type { Volume, VolumeSelection } from '@drover/protocol/volumes'
+import { CliError } from '../cli-error.ts'
+import type { Io } from '../io.ts'
+import { sanitizeLines } from '../sanitize-text.ts'
+
+const POLL_INTERVAL_MS = 1000
+
+/** Prints each change of progress, and returns the claims once none is queued or running. */
+const followBackups = async (io: Io, name: string, queued: readonly string[]): Promise<readonly Volume[]> => {
+  for (let shown = ''; ; await io.sleep(POLL_INTERVAL_MS)) {
+    const { volumes, error } = await io.client().call('volume.list', { params: { name }, query: {} })
+    const own = volumes.filter((one) => queued.includes(one.name))
+    if (own.every(({ progress }) => progress === null)) return own
+    const active = volumes.find(({ progress }) => progress?.startsWith('queued') === false)
+    const waiting = own.find(({ progress }) => progress !== null)?.progress ?? ''
+    const line =
+      active === undefined
+        ? `${waiting}${error === null ? '' : `: ${error}`}`
+        : `${active.name}: ${active.progress ?? ''}`
+    if (line !== shown) io.err(sanitizeLines([`  ${line}`]))
+    shown = line
+  }
+}
+
+const describeResult = ({ name, state, reason, backups: [newest] }: Volume): string =>
+  (state === 'saved' || state === 'shrunk') && newest !== undefined
+    ? `backed up ${name} as ${newest.id}: ${formatSize(newest.bytes)}, of which ${formatSize(newest.addedBytes)} were sent${reason === null ? '' : `; ${reason}`}`
+    : `${name} wasn't backed up: ${reason ?? state}`
+
+/** Backs up claims now, and returns them with their results. */
+export const backUpVolumes = async (
+  io: Io,
+  name: string,
+  body: VolumeSelection,
+): Promise<readonly Volume[]> =>
+  followBackups(io, name, (await io.client().call('volume.backup', { params: { name }, body })).queued)
+
+export const describeVolumeBackups = (volumes: readonly Volume[]): string =>
+  sanitizeLines(volumes.length === 0 ? ['There is no claim to back up.'] : volumes.map(describeResult))
+
+export const throwOnUnsavedVolumes = (name: string, volumes: readonly Volume[]): void => {
+  if (volumes.some(({ state }) => state !== 'saved' && state !== 'shrunk'))
+    throw new CliError(1, 'not every volume was backed up', {
+      remedy: 'Fix the cause, then run this command again.',
+    })
+  const shrunk = volumes.find(({ state }) => state === 'shrunk')
+  if (shrunk !== undefined)
+    throw new CliError(1, `${shrunk.name} has shrunk, so its full backups are kept`, {
+      remedy: `Check that its disk is mounted. If the change is intended: drover volume accept ${name} ${shrunk.name}`,
+    })
+}

@@ -1,0 +1,38 @@
+import type { Command } from 'commander'
+import { CliError } from '../cli-error.ts'
+import { pathOf } from '../command.ts'
+import type { Io } from '../io.ts'
+import { nameArgument } from './arguments.ts'
+
+/** Returns the name of the only cluster. `command` is how the error begins its example. */
+export const fetchOnlyClusterName = async (io: Io, command: string): Promise<string> => {
+  const [first, ...others] = await io.client().call('cluster.list')
+  if (first === undefined)
+    throw new CliError(1, 'there are no clusters yet', { remedy: 'Create one: drover up root@HOST' })
+  if (others.length === 0) return first.name
+  throw new CliError(2, `which cluster? There are ${String(others.length + 1)}`, {
+    remedy: `Name one, as in: ${command} ${first.name}`,
+  })
+}
+
+const OMITTED = '\0'
+
+/**
+ * Adds the first argument of a command that only reads or backs up. With only one cluster it can be left out,
+ * also before a NAMESPACE/CLAIM.
+ */
+export const addClusterArgument = (command: Command, io: Io): Command => {
+  const parseOptions = command.parseOptions.bind(command)
+  command.parseOptions = (argv) => {
+    const { operands, unknown } = parseOptions(argv)
+    const isClaimFirst = command.registeredArguments.length > 1 && operands[0]?.includes('/') === true
+    return { operands: isClaimFirst ? [OMITTED, ...operands] : operands, unknown }
+  }
+  return command
+    .argument('[cluster]', 'name of the cluster (default: the only one)', (text) =>
+      text === OMITTED ? undefined : nameArgument(text),
+    )
+    .hook('preAction', async ({ processedArgs }) => {
+      processedArgs[0] ??= await fetchOnlyClusterName(io, pathOf(command))
+    })
+}
