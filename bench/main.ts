@@ -9,21 +9,15 @@ import { measureLosses } from './losses.ts'
 import { measureNewRouter } from './new-router.ts'
 import { measureApplication } from './application.ts'
 import { measureBackupUpload } from './backup-upload.ts'
-import { measureCommands } from './commands.ts'
-import { measureConfigurations } from './configs.ts'
 import { measureFailover } from './failover.ts'
 import { measureFaults } from './faults.ts'
 import { measureFirewall } from './firewall.ts'
 import { measureFirewallFlush } from './firewall-flush.ts'
 import { measureGrowToHa } from './grow-to-ha.ts'
-import { measureHistory } from './history.ts'
-import { measureInputValidation } from './input.ts'
 import { measureKubectlFailover } from './kubectl-failover.ts'
 import { measureMaintenance } from './maintenance.ts'
 import { measureSickness } from './sickness.ts'
 import { measureVolumeBackups } from './volumes.ts'
-import { measureWebPage } from './page.ts'
-import { measurePathProbes } from './paths.ts'
 import { measureApplications } from './application-health.ts'
 import { measurePauses } from './pauses.ts'
 import { measurePlanner } from './planner.ts'
@@ -40,7 +34,6 @@ import { measureThreeServerInstall } from './three-servers.ts'
 import { measureUp } from './up.ts'
 import { measureUpgrade } from './upgrade.ts'
 import { measureVipFailover } from './vip.ts'
-import { measureTemplateAtRest } from './template-at-rest.ts'
 
 const BENCHES = [
   { name: 'agent-at-rest', takes: '3 min', measure: measureIdleAgent },
@@ -50,20 +43,14 @@ const BENCHES = [
   { name: 'new-router', takes: '12 min', measure: measureNewRouter },
   { name: 'application', takes: '30 min', measure: measureApplication },
   { name: 'sickness', takes: '30 min', measure: measureSickness },
-  { name: 'commands', takes: '2 min', measure: measureCommands },
-  { name: 'configs', takes: '1 min', measure: measureConfigurations },
   { name: 'copy', takes: '1 min', measure: measureBackupUpload },
   { name: 'failover', takes: '2 min', measure: measureFailover },
   { name: 'faults', takes: 'up to 2 hours', measure: measureFaults },
   { name: 'firewall', takes: 'seconds', measure: measureFirewall },
   { name: 'flushed', takes: '2 min', measure: measureFirewallFlush },
   { name: 'grown', takes: '4 min', measure: measureGrowToHa },
-  { name: 'history', takes: '5 min', measure: measureHistory },
-  { name: 'input', takes: '1 min', measure: measureInputValidation },
   { name: 'kubectl', takes: '9 min', measure: measureKubectlFailover },
   { name: 'maintenance', takes: '25 min', measure: measureMaintenance },
-  { name: 'page', takes: '6 min', measure: measureWebPage },
-  { name: 'paths', takes: '1 min', measure: measurePathProbes },
   { name: 'application-health', takes: '18 min', measure: measureApplications },
   { name: 'pauses', takes: '40 min', measure: measurePauses },
   { name: 'planner', takes: 'seconds', measure: measurePlanner },
@@ -74,7 +61,6 @@ const BENCHES = [
   { name: 's3', takes: '3 min', measure: () => measureS3Upload(1000) },
   { name: 'sessions', takes: '17 min', measure: measureAgentSessions },
   { name: 'templates', takes: '2 min', measure: measureTemplatePlans },
-  { name: 'template-at-rest', takes: '10 min', measure: measureTemplateAtRest },
   { name: 'three-servers', takes: '4 min', measure: measureThreeServerInstall },
   { name: 'up', takes: '3 min', measure: measureUp },
   { name: 'upgraded', takes: '1 hour', measure: (options) => measureUpgrade(20, options) },
@@ -93,13 +79,12 @@ const BENCHES = [
 }[]
 
 const HELP = `npm run bench [-- NAME | --only NAME…]
-npm run bench -- configs [FILE]
 npm run bench -- faults [FAULT…] [--site pair|ha]
 npm run bench -- quiet|agent-in-cluster [--minutes N] [--site pair|ha]
 npm run bench -- upgraded|upgraded-local [--runs N]
 npm run bench -- sessions [--hosts N] [--cluster-size N] [--profile FILE]
 Measures, prints one table and asserts nothing; bench/README.md says how each figure comes about and what it does not prove.
-${BENCHES.map(({ name, takes }) => `  ${name.padEnd(16)} ${takes}\n`).join('')}Faults: ${FAULTS.map(({ name }) => name).join(' ')}
+${BENCHES.map(({ name, takes }) => `  ${name.padEnd(18)} ${takes}\n`).join('')}Faults: ${FAULTS.map(({ name }) => name).join(' ')}
 `
 
 const print = (text: string): void => void process.stdout.write(text)
@@ -125,10 +110,8 @@ const { values, positionals } = parseArgs({
 })
 const named = [...values.only, ...positionals.slice(0, 1)]
 const wanted = BENCHES.filter(({ name }) => named.length === 0 || named.includes(name))
-const [part, ...rest] = positionals
 const options: BenchOptions = {
-  faults: part === 'configs' ? [] : rest,
-  file: part === 'configs' ? rest[0] : undefined,
+  faults: positionals.slice(1),
   site: (['pair', 'ha'] as const).find((site) => site === values.site),
   minutes: values.minutes === undefined ? undefined : Number(values.minutes),
   hosts: Number(values.hosts),

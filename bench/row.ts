@@ -3,8 +3,7 @@ import type { FaultSiteName } from '../test/lab/faults/fault.ts'
 /** What the command line chose for the parts that take options. */
 export type BenchOptions = {
   readonly faults: readonly string[]
-  /** The configurations to try, instead of those in configs/corpus.yaml. */
-  readonly file: string | undefined
+
   readonly site: FaultSiteName | undefined
   readonly minutes: number | undefined
   readonly runs?: number

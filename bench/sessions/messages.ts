@@ -46,9 +46,3 @@ export type ApiTimingJob = {
 
 /** Response times from the API client process, in ascending order, and the size of the last body. */
 export type ResponseTimes = { readonly ms: readonly number[]; readonly bytes: number }
-
-/** The event stream for the reader process to follow, and the request headers of each session. */
-export type EventStreamReaderJob = {
-  readonly url: string
-  readonly sessions: readonly Readonly<Record<string, string>>[]
-}

@@ -9,8 +9,9 @@ import {
   type AcceptedEnrolment,
   connectToCoordinator,
   type Link,
+  LinkClosed,
 } from '../../packages/agent/src/link/index.ts'
-import { ignoreLinkClosed, parseCredentials } from './connect-hosts.ts'
+import { parseCredentials } from './join-credentials.ts'
 import type { CoordinatorEndpoint } from './messages.ts'
 import type { HostReports } from './reports.ts'
 import type { SeededHost } from './seed-fleet.ts'
@@ -37,6 +38,11 @@ const collectInventory = ({ inventory }: HostReports): HostReports['inventory'] 
   if (state === undefined) return inventory
   const freeMb = state.data.freeMb + Math.floor(Math.random() * 1_000)
   return { ...inventory, state: { ...state, data: { ...state.data, freeMb } } }
+}
+
+/** A host reports its facts again after it reconnects, so a closed connection loses nothing. */
+const ignoreLinkClosed = (error: unknown): void => {
+  if (!(error instanceof LinkClosed)) throw error
 }
 
 type Reporters = { readonly resend: (digests: AcceptMessage['digests']) => void; readonly stop: () => void }

@@ -16,14 +16,14 @@ const ConfigurationSchema = z.object({
   nic: z.enum(['tailscale0', 'eth1', 'enp7s0']).optional(),
   v6: z.boolean().optional(),
 })
-/** One cluster of a corpus; bench/configs/corpus.yaml explains the fields. */
+/** One cluster of the corpus; corpus.yaml explains the fields. */
 export type Configuration = z.infer<typeof ConfigurationSchema>
 
-export const CORPUS_FILE = new URL('../../../bench/configs/corpus.yaml', import.meta.url)
+const CORPUS_FILE = new URL('corpus.yaml', import.meta.url)
 export const CORPUS_K3S_VERSION = 'v1.36.2+k3s1'
 
-export const readCorpus = (file: string | URL = CORPUS_FILE): readonly Configuration[] =>
-  z.array(ConfigurationSchema).parse(parse(readFileSync(file, 'utf8')))
+export const readCorpus = (): readonly Configuration[] =>
+  z.array(ConfigurationSchema).parse(parse(readFileSync(CORPUS_FILE, 'utf8')))
 
 /** A machine of a configuration. Its default route is on eth0. */
 export type CorpusHost = {

@@ -9,7 +9,7 @@ const MAX_SECONDS = 200
 export type ClusterShape = { readonly servers: number; readonly agents: number }
 
 /** A cluster of scripted hosts, servers first, with its Nodes once it is up. */
-export type FleetCluster = {
+type FleetCluster = {
   readonly name: string
   readonly hosts: readonly ScriptedHost[]
   readonly servers: number
@@ -74,7 +74,7 @@ const BATCH_SIZE = 20
 export const makeFleet = async (
   coordinator: TestCoordinator,
   clusters: number,
-  { servers, agents }: ClusterShape = { servers: 3, agents: 0 },
+  { servers, agents }: ClusterShape,
 ): Promise<readonly FleetCluster[]> => {
   const token = await coordinator.token('admin')
   const all = Array.from({ length: clusters }, (_, index) => ({
