@@ -12,6 +12,7 @@ export type LedgerEvent =
   | { readonly event: 'start'; readonly role: 'server' | 'agent'; readonly pid: number }
   | { readonly event: 'ready'; readonly role: 'server' | 'agent' }
   | { readonly event: 'stop'; readonly role: 'server' | 'agent' }
+  /** A start found that the data of an earlier start is gone. */
   | { readonly event: 'wiped'; readonly role: 'server' | 'agent' }
   | { readonly event: 'registered'; readonly node: string }
   | { readonly event: 'died'; readonly point: string }

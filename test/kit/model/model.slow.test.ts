@@ -1,13 +1,11 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { hostSeedOf, isFleetSeed, type Step } from './draw.ts'
+import { OPEN_SEEDS } from './open-seeds.ts'
 import { RARE_SEQUENCES } from './rare-sequences.ts'
 import { checkSeed, runSequence } from './sequences.ts'
 import { ModelSite } from './site.ts'
 
 const COUNT = Number(process.env['DROVER_MODEL_SEQUENCES'] ?? 500)
-
-/** These seeds still break a promise. CONTRIBUTING.md lists the causes. */
-const OPEN_SEEDS = [86, 166, 278]
 
 const SEEDS = Array.from({ length: COUNT }, (_, seed) => seed).filter((seed) => !isFleetSeed(seed))
 

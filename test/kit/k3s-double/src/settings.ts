@@ -17,18 +17,26 @@ export type CrashPoint = (typeof CRASH_POINTS)[number]
 
 /** Test settings for the fake k3s, read from `/etc/k3s-double.json`. Times are in milliseconds. */
 export type FakeK3sSettings = {
+  /** How long unpacking takes. */
   readonly unpackMs: number
+  /** The delay until the API answers. */
   readonly apiMs: number
+  /** The delay from a Node's registration until it is Ready. */
   readonly kubeletMs: number
   /**
    * The delay from Ready until a new Node gets its role label, and again until its initial taints are
    * removed.
    */
   readonly settleMs: number
+  /** How often an agent polls for its server. */
   readonly retryMs: number
+  /** How often an agent polls for its configuration. */
   readonly configRetryMs: number
+  /** The pause between the five polls of a bootstrap lock that an interrupted start left. */
   readonly lockWaitMs: number
+  /** How often a Node's Lease is renewed. */
   readonly heartbeatMs: number
+  /** The delay from the last renewal until the Node is Unknown. */
   readonly graceMs: number
   /**
    * The process kills itself with SIGKILL at this point. It does so once per host, tracked by a marker file,
