@@ -7,6 +7,7 @@ import { expect, it, onTestFinished } from 'vitest'
 import { readTableNames } from '../../../packages/coordinator/src/store/catalog.ts'
 import type { Db } from '../../../packages/coordinator/src/store/db.ts'
 import { FIRST_MIGRATION } from '../../../packages/coordinator/src/store/postgres/migrations/0009-first.ts'
+import { oldestReaderSql } from '../../../packages/coordinator/src/store/oldest-reader.ts'
 import { POSTGRES_SCHEMA_VERSION } from '../../../packages/coordinator/src/store/postgres/migrations/index.ts'
 import { connectPostgres } from '../../../packages/coordinator/src/store/postgres/open.ts'
 import { readSetting } from '../../../packages/coordinator/src/store/settings.ts'
@@ -105,6 +106,8 @@ export const testOpening = (postgres: { readonly server: TestPostgres }): void =
   it('refuses a newer schema', async () => {
     const url = await createTestDatabase()
     await postgres.server.admin('update drover_schema set version = version + 1', url)
+    await postgres.server.admin(oldestReaderSql('9.1.0'), url)
+    expect(await refusalOf(url)).toContain('9.1.0 or later')
     expect(await refusalOf(url)).toMatch(/newer version of Drover.*\nInstall that version/)
     await expect(connectPostgres(url)).rejects.toThrow('newer version of Drover')
   })

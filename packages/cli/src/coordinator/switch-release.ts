@@ -6,13 +6,20 @@ import { type Release, sendRelease, unpackScript } from '../up/install-coordinat
 import { awaitStart, type CoordinatorPlace } from '../up/login.ts'
 import { HOST_LOCK, outputExcerpt, type Session, withOutputAtEnd } from '../up/session.ts'
 
-const INSTALL_DIR = '/opt/drover-coordinator'
-const BACKUPS = '/var/lib/drover-coordinator/backups'
+export const INSTALL_DIR = '/opt/drover-coordinator'
+export const DATA_DIR = '/var/lib/drover-coordinator'
+export const BACKUPS = `${DATA_DIR}/backups`
+
+export type Versions = { readonly from: string; readonly to: string }
 
 /** The installer keeps two releases, each named VERSION-HASH. */
 export type InstalledReleases = { readonly current: string; readonly other: string | undefined }
 
 export const versionOf = (release: string): string => release.replace(/-[0-9a-f]{12}$/, '')
+
+/** Prints the path of the backup from before the upgrade to a release. */
+export const findBackupCommand = (release: string): string =>
+  `ls ${BACKUPS}/before-${shellQuote(release)}-*.db | tail -n 1`
 
 export const readReleases = async ({ root }: SshHost): Promise<InstalledReleases> => {
   const { stdout } = await root.run(
@@ -35,11 +42,11 @@ const doesStart = async (place: CoordinatorPlace): Promise<boolean> =>
 export const rollBack = async (
   { progress, ifInterrupted }: Session,
   place: CoordinatorPlace,
-  { from, to }: { readonly from: string; readonly to: string },
+  { from, to }: Versions,
 ): Promise<boolean> => {
   const { host } = place
   const run = (command: string) => host.root.run(`${HOST_LOCK}\n${withOutputAtEnd(command)}`)
-  const restore = `drover-coordinator restore --yes "$(ls ${BACKUPS}/before-${shellQuote(from)}-*.db | tail -n 1)"`
+  const restore = `drover-coordinator restore --yes "$(${findBackupCommand(from)})"`
   ifInterrupted(`If the coordinator then doesn't start, run this on ${host.label}: ${restore}`)
   progress.stage(`Rolling the coordinator back to ${versionOf(to)}`)
   let result = await run(`sh ${shellQuote(`${INSTALL_DIR}/releases/${to}/install-coordinator.sh`)}`)

@@ -13,11 +13,11 @@ import { findRelease, releaseProblems } from '../up/install-coordinator.ts'
 import { type CoordinatorPlace, placeOf, startAndReach } from '../up/login.ts'
 import type { SshOptions } from '../up/options.ts'
 import { type Session, throwProblems } from '../up/session.ts'
+import { describeDatabaseRollback } from './describe-rollback.ts'
 import { knownHostsOf, reachSurvivors } from './known-hosts.ts'
-import { installRelease, readReleases, rollBack, versionOf } from './switch-release.ts'
+import { installRelease, readReleases, rollBack, type Versions, versionOf } from './switch-release.ts'
 
 export type UpgradeCoordinatorOptions = SshOptions & { readonly yes?: boolean; readonly rollback?: boolean }
-type Versions = { readonly from: string; readonly to: string }
 
 const RECONNECT_MS = 90_000
 const SIGNATURE_MINUTES = 90 * 1440
@@ -103,15 +103,15 @@ const chooseVersions = async (place: CoordinatorPlace, isRollback: boolean): Pro
       })
 }
 
-const describe = (
+const describe = async (
+  session: Session,
   { host }: CoordinatorPlace,
-  { from, to }: Versions,
-  isRollback: boolean,
-): readonly string[] =>
+  { from, to, isRollback }: Versions & { readonly isRollback: boolean },
+): Promise<readonly string[]> =>
   isRollback
     ? [
         `roll the coordinator on ${host.label} back from ${versionOf(from)} to ${versionOf(to)}`,
-        'keep its database if that version can open it, and otherwise restore the one from before the upgrade',
+        await describeDatabaseRollback(session, host, { from, to }),
         'reinstall the older Drover agent over ssh on the hosts that were enrolled from this machine',
       ]
     : [
@@ -139,7 +139,7 @@ export const upgradeCoordinator = async (
   const online = await onlineHosts(
     isRollback ? progress.io : (await startAndReach(session, profile, place)).io,
   )
-  const steps = describe(place, versions, isRollback).map((step) => `  - ${step}\n`)
+  const steps = (await describe(session, place, { ...versions, isRollback })).map((step) => `  - ${step}\n`)
   progress.io.out(sanitizeText(`\nk3s keeps running. Drover will:\n${steps.join('')}\n`))
   if (yes !== true) await confirm(session, 'Go ahead?', 'Nothing was changed.')
   if (!isRollback) await installRelease(session, place, findRelease())

@@ -1,6 +1,7 @@
 import { setTimeout as wait } from 'node:timers/promises'
 import { DroverError } from '@drover/protocol'
 import type { OpenedDatabase } from '../db.ts'
+import { describeNewerDatabase, OLDEST_READER_QUERY } from '../oldest-reader.ts'
 import type { OnCommit } from '../one-connection-driver.ts'
 import { type BackupOptions, writeCopiedBackup } from '../sqlite/backup.ts'
 import { readBackendPid, readDurabilityWarnings, ReadOnlyServerError } from './check-server.ts'
@@ -19,13 +20,13 @@ const readSchemaVersion = async ({ query, target }: Session): Promise<number> =>
   if (exists.rowCount === 0) return 0
   const version =
     (await query<{ version: number }>('select version from drover_schema')).rows[0]?.version ?? 0
-  if (version > POSTGRES_SCHEMA_VERSION)
-    throw unusableError(
-      target,
-      `was written by a newer version of Drover (schema ${String(version)})`,
-      'Install that version on this machine too.',
-    )
-  return version
+  if (version <= POSTGRES_SCHEMA_VERSION) return version
+  const { rows } = await query<{ value: string }>(OLDEST_READER_QUERY)
+  throw unusableError(
+    target,
+    describeNewerDatabase(version, rows[0]?.value),
+    'Install that version on this machine too.',
+  )
 }
 
 /** Applies the migrations after a schema version, in one transaction. Call it while holding the lock. */

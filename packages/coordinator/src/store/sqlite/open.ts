@@ -3,6 +3,7 @@ import { dirname, join } from 'node:path'
 import Database from 'better-sqlite3'
 import { DroverError } from '@drover/protocol'
 import type { OpenedDatabase } from '../db.ts'
+import { describeNewerDatabase, OLDEST_READER_QUERY } from '../oldest-reader.ts'
 import type { OnCommit } from '../one-connection-driver.ts'
 import { markAsBackup, nativeBindingOption, type SqliteSource, writeSqliteBackup } from './backup.ts'
 import { sqliteDb } from './dialect.ts'
@@ -17,10 +18,8 @@ const migrateDatabase = async (
   const { raw } = source
   const version = raw.pragma('user_version', { simple: true }) as number
   if (version > MIGRATIONS.length) {
-    throw new DroverError(
-      'internal',
-      `${options.file} was written by a newer version of Drover (schema ${String(version)}): install that version`,
-    )
+    const problem = describeNewerDatabase(version, raw.prepare(OLDEST_READER_QUERY).pluck().get())
+    throw new DroverError('internal', `${options.file} ${problem}: install that version`)
   }
   if (version === MIGRATIONS.length) return
   if (!options.fresh)

@@ -2,6 +2,7 @@ import { existsSync, linkSync, renameSync, rmSync } from 'node:fs'
 import Database from 'better-sqlite3'
 import { DroverError, type Time } from '@drover/protocol'
 import type { Db } from '../db.ts'
+import { describeNewerDatabase, OLDEST_READER_QUERY } from '../oldest-reader.ts'
 import type { SecretRow } from '../secrets.ts'
 import { applyMigrations } from './apply-migrations.ts'
 import { nativeBindingOption, markAsBackup } from './backup.ts'
@@ -46,7 +47,7 @@ const findProblem = (raw: Database.Database): string | null => {
   const tables = raw.prepare("select count(*) from sqlite_schema where name in ('host', 'setting', 'event')")
   if (version === 0 || tables.pluck().get() !== 3) return "isn't a database of a Drover coordinator"
   return version > MIGRATIONS.length
-    ? `was written by a newer version of Drover (schema ${String(version)}): install that version first`
+    ? `${describeNewerDatabase(version, raw.prepare(OLDEST_READER_QUERY).pluck().get())}: install that version first`
     : null
 }
 

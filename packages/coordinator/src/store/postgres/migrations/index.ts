@@ -1,3 +1,4 @@
+import { oldestReaderSql } from '../../oldest-reader.ts'
 import { runPurposeSql } from '../../run-purpose-sql.ts'
 import { templatesSql } from '../../templates-sql.ts'
 import { FIRST_MIGRATION } from './0009-first.ts'
@@ -11,6 +12,7 @@ export const POSTGRES_MIGRATIONS: readonly { readonly version: number; readonly 
   { version: 9, sql: FIRST_MIGRATION },
   { version: 10, sql: runPurposeSql('text COLLATE "C"') },
   { version: 11, sql: templatesSql({ text: 'text COLLATE "C"', integer: 'bigint' }) },
+  { version: 12, sql: oldestReaderSql('0.37.0') },
 ]
 
 export const POSTGRES_SCHEMA_VERSION = Math.max(...POSTGRES_MIGRATIONS.map(({ version }) => version))

@@ -1,3 +1,4 @@
+import { oldestReaderSql } from '../../oldest-reader.ts'
 import { runPurposeSql } from '../../run-purpose-sql.ts'
 import { templatesSql } from '../../templates-sql.ts'
 import { INIT_MIGRATION } from './0001-init.ts'
@@ -23,4 +24,5 @@ export const MIGRATIONS: readonly string[] = [
   ROLLOUTS_MIGRATION,
   runPurposeSql('TEXT'),
   templatesSql({ text: 'TEXT', integer: 'INTEGER' }),
+  oldestReaderSql('0.37.0'),
 ]
