@@ -143,3 +143,18 @@ it('a box that starts empty keeps its secret, and the old one is reported and no
   expect((await must(fleet, 'get', 'hosts', '-o', 'json')).out).not.toContain('admittedBy')
   expect((await must(fleet, 'status')).out).toMatch(/^WARNING .* edge-1-host: it was replaced/)
 })
+
+it("an OS package from an operator's label waits for an admin, but a harmless option doesn't", async () => {
+  const fleet = await enrolShops(2)
+  const fields =
+    'packages: ["${label:driver:-nfs-common}"]\noptions: { debug: "${label:debug|bool:-false}" }\n'
+  await applyTemplate(fleet, SHOP_TEMPLATE + fields, '--wait')
+  const token = await fleet.coordinator.token('operator')
+  await fleet.cli(['label', 'host', hostOf(1), 'driver=telnetd'], token)
+  await fleet.cli(['label', 'host', hostOf(2), 'debug=true'], token)
+  await fleet.cli(['approve', 'host', '-l', 'role=shop', '--yes'], token)
+  await untilCurrent(fleet, 1)
+  await pass(fleet)
+  expect(await revisionsOf(fleet)).toEqual([null, 1])
+  expect((await must(fleet, 'status')).out).toContain('an operator has set its label driver')
+})

@@ -16,6 +16,7 @@ import { formatFirst } from './cluster-state/names.ts'
 import type { ApprovedConfig } from './desired-state/addon-file.ts'
 
 const ROLES = ['server', 'agent'] as const
+const OPTION_FIELDS = ['options', 'serverOptions', 'agentOptions', 'nodes'] as const
 
 type Target = readonly [role: (typeof ROLES)[number], host: string | undefined]
 
@@ -55,32 +56,31 @@ const changedFor = (
   })
 }
 
-/** Names what a spec adds or changes that only an admin may approve: options, files, registries and packages. */
-export const adminOnlyChangesOf = (
-  spec: ClusterSpec,
-  approved: ClusterSpec | undefined,
-): readonly string[] => {
+const targetsOf = (spec: ClusterSpec, approved: ClusterSpec | undefined): readonly Target[] => {
   const hosts = Object.keys({ ...approved?.nodes, ...spec.nodes }).filter(
     (host) => (spec.nodes?.[host]?.options ?? approved?.nodes?.[host]?.options) !== undefined,
   )
-  const targets = ROLES.flatMap((role) => [undefined, ...hosts].map((host): Target => [role, host]))
-  const textOf = (value: unknown): string => canonicalJson((value ?? null) as Json)
-  const registriesFilesOf = (of: ClusterSpec | undefined): string =>
+  return ROLES.flatMap((role) => [undefined, ...hosts].map((host): Target => [role, host]))
+}
+
+const changedOptionsOf = (spec: ClusterSpec, approved: ClusterSpec | undefined): readonly string[] => [
+  ...new Set(targetsOf(spec, approved).flatMap((target) => changedFor(spec, approved, target))),
+]
+
+const textOf = (value: unknown): string => canonicalJson((value ?? null) as Json)
+
+const changesRegistries = (spec: ClusterSpec, approved: ClusterSpec | undefined): boolean => {
+  const filesOf = (of: ClusterSpec | undefined): string =>
     of?.registries === undefined
       ? ''
-      : targets.map((target) => registriesPathOf(k3sOptionsFor(of, ...target))).join('\n')
-  const movesRegistries = registriesFilesOf(spec) !== registriesFilesOf(approved)
-  return [
-    ...new Set(targets.flatMap((target) => changedFor(spec, approved, target))),
-    ...(['files', 'registries'] as const).filter(
-      (field) =>
-        textOf(spec[field]) !== textOf(approved?.[field]) || (field === 'registries' && movesRegistries),
-    ),
-    ...(spec.packages?.some((name) => approved?.packages?.includes(name) !== true) === true
-      ? ['packages']
-      : []),
-  ]
+      : targetsOf(spec, approved)
+          .map((target) => registriesPathOf(k3sOptionsFor(of, ...target)))
+          .join('\n')
+  return textOf(spec.registries) !== textOf(approved?.registries) || filesOf(spec) !== filesOf(approved)
 }
+
+const addsPackage = (spec: ClusterSpec, approved: ClusterSpec | undefined): boolean =>
+  spec.packages?.some((name) => approved?.packages?.includes(name) !== true) === true
 
 /** A secret's new value changes the files that hold it. */
 const rotatedSecretsOf = (
@@ -113,6 +113,35 @@ const addsPodCommand = (spec: ClusterSpec, approved: ClusterSpec | undefined): b
 const addsVolumeFolder = (spec: ClusterSpec, approved: ClusterSpec | undefined): boolean =>
   approvedFoldersOf(spec).some((folder) => !approvedFoldersOf(approved ?? {}).includes(folder))
 
+type AdminOnlyRule = {
+  readonly field: keyof ClusterSpec
+  /** Names the change in a plan. */
+  readonly name: string
+  readonly applies: (spec: ClusterSpec, approved: ClusterSpec | undefined) => boolean
+}
+
+/** The changes to a spec that only an admin may approve, apart from those to risky k3s options. */
+const RULES: readonly AdminOnlyRule[] = [
+  {
+    field: 'files',
+    name: 'files',
+    applies: (spec, approved) => textOf(spec.files) !== textOf(approved?.files),
+  },
+  { field: 'registries', name: 'registries', applies: changesRegistries },
+  { field: 'packages', name: 'packages', applies: addsPackage },
+  { field: 'volumeBackups', name: 'the commands in volumeBackups', applies: addsPodCommand },
+  { field: 'volumeBackups', name: 'volumeBackups.folders', applies: addsVolumeFolder },
+]
+
+/**
+ * Returns the fields in which a value can need an admin. Those with options count if the spec has a risky
+ * one.
+ */
+export const adminOnlyFieldsOf = (spec: ClusterSpec): readonly (keyof ClusterSpec)[] => [
+  ...RULES.map(({ field }) => field),
+  ...(changedOptionsOf(spec, undefined).length > 0 ? OPTION_FIELDS : []),
+]
+
 const MAX_NAMES = 8
 
 /**
@@ -125,9 +154,8 @@ export const withAdminOnlyChanges = (
   others: readonly string[] = [],
 ): Plan => {
   const names = [
-    ...adminOnlyChangesOf(plan.spec, approved?.spec),
-    ...(addsPodCommand(plan.spec, approved?.spec) ? ['the commands in volumeBackups'] : []),
-    ...(addsVolumeFolder(plan.spec, approved?.spec) ? ['volumeBackups.folders'] : []),
+    ...changedOptionsOf(plan.spec, approved?.spec),
+    ...RULES.filter(({ applies }) => applies(plan.spec, approved?.spec)).map(({ name }) => name),
     ...rotatedSecretsOf(plan, approved),
     ...others,
   ]

@@ -2,13 +2,10 @@
 import type { Plan, ResolvedConfig } from '@drover/protocol'
 import { secretUsesOf } from '@drover/protocol/spec'
 import { labelKeysIn, labelsFromValues, type Template } from '@drover/protocol/templates'
-import { adminOnlyChangesOf } from '../planner/admin-only.ts'
+import { adminOnlyFieldsOf } from '../planner/admin-only.ts'
 
 /** The names of the labels, and of the cluster's own secrets, whose last change wasn't an admin's. */
 export type OperatorInputs = { readonly labels: readonly string[]; readonly secrets: readonly string[] }
-
-const ADMIN_FIELDS = ['files', 'registries', 'volumeBackups']
-const OPTION_FIELDS = ['options', 'serverOptions', 'nodes']
 
 const isOwnSecret = ({ secrets, template }: ResolvedConfig, name: string): boolean =>
   secrets?.[name] !== template?.secrets[name]
@@ -21,8 +18,7 @@ export const findAdminOnlyInputs = (
 ): readonly string[] => {
   const { spec, resolved, adminOnly } = plan
   if (adminOnly === undefined) return []
-  const hasRiskyOptions = adminOnlyChangesOf(spec, undefined).some((name) => !ADMIN_FIELDS.includes(name))
-  const guarded = labelKeysIn(template, [...ADMIN_FIELDS, ...(hasRiskyOptions ? OPTION_FIELDS : [])])
+  const guarded = labelKeysIn(template, adminOnlyFieldsOf(spec))
   const inHostFiles = new Set(secretUsesOf(spec).flatMap(({ name, isHostFile }) => (isHostFile ? name : [])))
   return [
     ...inputs.labels.filter((key) => guarded.includes(key)).map((key) => `its label ${key}`),
