@@ -15,6 +15,18 @@ const findLookalikes = ({ text, files }: SpecSource): readonly string[] =>
         `${found} isn't a placeholder, so every box gets it as text: write \${label:KEY} or \${host:name}, in lower case and without spaces`,
     )
 
+/** Helm and Jinja write a type after the default, where it is a part of the default's text. */
+const TYPE_AFTER_DEFAULT = /^(.*?) *\| *(?:(bool|boolean)|number|integer|(?:int|float)(?:64)?) *$/i
+
+const findTypesAfterDefaults = ({ text, files }: SpecSource): readonly string[] =>
+  [text, ...Object.values(files)].flatMap(placeholdersIn).flatMap((found) => {
+    const { key, fallback = '' } = parseLabelPlaceholder(found) ?? {}
+    const [, value, bool] = TYPE_AFTER_DEFAULT.exec(fallback) ?? []
+    if (value === undefined) return []
+    const typed = `\${label:${String(key)}|${bool === undefined ? 'number' : 'bool'}:-${value}}`
+    return `${found} has its type after the default, so it gives the text "${fallback}": write ${typed}`
+  })
+
 /** Kubernetes takes only strings under these keys. */
 const TEXT_KEYS = new Set(['data', 'stringData', 'labels', 'matchLabels', 'annotations', 'env', 'args'])
 /** The spec's own fields are validated for each box, but the YAML under these keys isn't. */
@@ -24,6 +36,7 @@ const likelyTypeOf = (
   { fallback = '' }: LabelPlaceholder,
   { keys, isPlain }: StringPlace,
 ): string | undefined => {
+  if (TYPE_AFTER_DEFAULT.test(fallback)) return undefined
   if (TEXT_KEYS.has(keys.at(-1) ?? '') || TEXT_KEYS.has(keys.at(-2) ?? '')) return undefined
   if (/enabled?$|disabled?$/i.test(String(keys.at(-1)))) return 'bool'
   if (/^(?:replicas|replicaCount|port|containerPort|nodePort)$/.test(String(keys.at(-1)))) return 'number'
@@ -50,5 +63,9 @@ const findUntypedValues = ({ text, files }: SpecSource): readonly string[] => {
 }
 
 export const findPlaceholderWarnings = (template: SpecSource): readonly string[] => [
-  ...new Set([...findLookalikes(template), ...findUntypedValues(template)]),
+  ...new Set([
+    ...findLookalikes(template),
+    ...findTypesAfterDefaults(template),
+    ...findUntypedValues(template),
+  ]),
 ]

@@ -168,6 +168,9 @@ describe("a chart's values", () => {
     ['a: ${label:x:-false}', 'write ${label:x|bool:-false}'],
     ['{ enabled: "${label:x}" }', 'write ${label:x|bool}'],
     ['replicas: ${label:x}', 'write ${label:x|number}'],
+    ['paused: ${label:x:-false|bool}', 'gives the text "false|bool": write ${label:x|bool:-false}'],
+    ['enabled: ${label:x:-true | Boolean}', 'write ${label:x|bool:-true}'],
+    ['a: ${label:x:-2|int}Gi', 'write ${label:x|number:-2}'],
     ...['${ label:x }', '${label: x}', '${Label:x}', '${HOST:name}', '{{ label:x }}'].map((text) => [
       `a: "${text}"`,
       `${text} isn't a placeholder`,
@@ -177,13 +180,15 @@ describe("a chart's values", () => {
     expect(remarks.map(({ message }) => message)).toEqual([expect.stringContaining(warning)])
   })
 
-  it.each(['a: "${label:x:-1}"', 'a: "${LABEL:-x} ${label: -1} $${Label:x}"', 'enabled: ${label:x|bool}'])(
-    '%s gets no warning',
-    (values) => {
-      expect(parseTemplate({ text: withValues(values), files: {} })).toMatchObject({
-        errors: [],
-        remarks: [],
-      })
-    },
-  )
+  it.each([
+    'a: "${label:x:-1}"',
+    'a: ${label:x:-get|put}',
+    'a: "${LABEL:-x} ${label: -1} $${Label:x}"',
+    'enabled: ${label:x|bool}',
+  ])('%s gets no warning', (values) => {
+    expect(parseTemplate({ text: withValues(values), files: {} })).toMatchObject({
+      errors: [],
+      remarks: [],
+    })
+  })
 })
