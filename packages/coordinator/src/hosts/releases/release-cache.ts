@@ -45,19 +45,33 @@ const cachedReleasePath = ({ dataDir }: ReleaseCacheDeps, sha256: string): strin
 const partialPath = (context: ReleaseCacheDeps, sha256: string): string =>
   `${cachedReleasePath(context, sha256)}${PARTIAL_UPLOAD_SUFFIX}`
 
+/**
+ * Fails a download unless the spare space remains once all running downloads are complete. It is checked for
+ * each chunk, because sizes are known only from the responses, and other programs fill the disk too.
+ */
+const requireSpace = async (context: ReleaseCacheDeps, own: Progress): Promise<void> => {
+  const free = await context.freeBytes(context.dataDir.releaseCache)
+  const awaited = [...downloadsOf(context.state).values()]
+    .filter(({ progress }) => progress.state === 'running')
+    .reduce((sum, { progress: { bytes, total } }) => sum + (total ?? bytes) - bytes, 0)
+  const shortage = describeSpaceShortage(free, SPARE_DISK_BYTES + awaited, "k3s's releases")
+  if (shortage === null) return
+  // The next download's check must not count this one, or all of them would fail together.
+  Object.assign(own, { state: 'failed', changedAt: context.now() })
+  throw new Error(shortage)
+}
+
 const download = async (
   context: ReleaseCacheDeps,
   { version, name, sha256 }: ReleaseFile,
   { progress, signal }: { readonly progress: Progress; readonly signal: AbortSignal },
 ): Promise<void> => {
   await mkdir(context.dataDir.releaseCache, { recursive: true, mode: 0o700 })
-  const free = await context.freeBytes(context.dataDir.releaseCache)
-  const shortage = describeSpaceShortage(free, SPARE_DISK_BYTES, "k3s's releases")
-  if (shortage !== null) throw new Error(shortage)
+  await requireSpace(context, progress)
   const content = streamDownload(new URL(context.releases.urlOf(version, name)), {
     proxies: context.proxies ?? proxySettingsFromEnv({}),
     headers: { 'user-agent': 'drover-coordinator' },
-    maxBytes: Math.min(MAX_FILE_BYTES, free - SPARE_DISK_BYTES),
+    maxBytes: MAX_FILE_BYTES,
     progress: {
       onBytes: (bytes, total) => Object.assign(progress, { bytes, total, changedAt: context.now() }),
     },
@@ -66,6 +80,7 @@ const download = async (
   const hash = createHash('sha256')
   const hashed = async function* (): AsyncGenerator<Uint8Array> {
     for await (const chunk of content) {
+      await requireSpace(context, progress)
       hash.update(chunk)
       yield chunk
     }

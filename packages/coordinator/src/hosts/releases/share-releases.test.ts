@@ -19,9 +19,10 @@ import {
   useUpstream,
   writeSpecs,
 } from '@drover/test/kit/coordinator/patch-fleet.ts'
-import { afterEach, beforeEach, expect, it } from 'vitest'
+import { afterEach, beforeEach, expect, it, onTestFinished } from 'vitest'
 import { runTask } from '../../fleet/task-runner.ts'
-import { cancelDownloads, listCachedReleases } from './release-cache.ts'
+import { MIB } from '../../system/free-space.ts'
+import { cancelDownloads, listCachedReleases, startDownload } from './release-cache.ts'
 import { PRUNE_RELEASES_TASK } from './share-releases.ts'
 
 usePatchFleet()
@@ -115,6 +116,19 @@ it('a coordinator with little disk space downloads nothing', async () => {
   Object.assign(context(), { freeBytes: async () => 1.5e9 })
   await startUpgrade()
   expect([(await ask()).statusCode, upstream.downloads]).toEqual([404, []])
+})
+
+it('downloads that each fit, but not together, leave the spare disk space alone', async () => {
+  const size = 100 * MIB
+  Object.assign(context(), { freeBytes: async () => 2048 * MIB + 2.5 * size })
+  for (const digit of ['1', '2', '3', '4'])
+    startDownload(context(), { version: NEW, name: 'k3s', sha256: digit.repeat(64) })
+  await upstreamRequest(4)
+  for (const sender of upstream.downloads) sender.writeHead(200, { 'content-length': size })
+  const timer = setInterval(() => upstream.downloads.forEach((sender) => sender.write('a')), 5)
+  onTestFinished(() => clearInterval(timer))
+  const refusals = () => JSON.stringify(fixture.fleet.coordinator.lines).match(/each host downloads it/g)
+  await expect.poll(() => [refusals()?.length, cached().length]).toEqual([2, 2])
 })
 
 it("after a restart, a host's request starts the download again", async () => {
