@@ -17,6 +17,7 @@ import {
 import type { Context } from '../../fleet/context.ts'
 import { makeAction } from '../../core/planner/actions/action.ts'
 import { apiUrl } from '../../core/api-url.ts'
+import { kubeconfigLimitRefusalOf } from '../../core/kubeconfig-limit.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import { requireServerId } from '../requests/requests.ts'
 import type { KubeconfigRecord } from '../../store/setting-values.ts'
@@ -24,9 +25,6 @@ import type { Principal } from '../../store/auth/api-tokens.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { isRevoked, kubeconfigView, recordsOf, servedIncarnationOf, updateRecords } from './records.ts'
 import { findServers, runOnAnyServer, type StepOutcome } from './run-on-server.ts'
-
-/** Bounds the stored list, which a viewer could otherwise grow without limit. */
-const MAX_PER_USER = 200
 
 const minutesOf = (
   { forMinutes: wanted, everyday }: KubeconfigBody,
@@ -89,11 +87,12 @@ const addRecord = (context: Context, cluster: ClusterRow, record: KubeconfigReco
   updateRecords(context, cluster, (records) => {
     if (context.removals.has(record.id) || records.some(({ id }) => id === record.id))
       throw new DroverError('resource.conflict', 'this key has been used before: create a new one')
-    if (records.filter(({ user }) => user === record.user).length >= MAX_PER_USER)
-      throw new DroverError(
-        'resource.conflict',
-        `${record.user} has ${String(MAX_PER_USER)} kubeconfigs of ${cluster.name}: wait until one expires`,
-      )
+    const own = records.filter(({ user }) => user === record.user)
+    const refusal = kubeconfigLimitRefusalOf(
+      own.map((one) => kubeconfigView(context, cluster, one)),
+      { user: record.user, cluster: cluster.name },
+    )
+    if (refusal !== null) throw new DroverError('resource.conflict', refusal)
     return [...records, record]
   })
 

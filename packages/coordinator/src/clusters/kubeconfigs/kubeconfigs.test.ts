@@ -8,6 +8,9 @@ import { processOrders } from '@drover/test/kit/coordinator/scripted-host.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { applyChanges } from '../../fleet/state/apply-changes.ts'
 import { runTask } from '../../fleet/task-runner.ts'
+import type { ClusterRow } from '../../store/clusters.ts'
+import type { KubeconfigRecord } from '../../store/setting-values.ts'
+import { updateRecords } from './records.ts'
 import { KUBECONFIG_TASK } from './revoke.ts'
 import { readSettingOrDefault } from '../../store/settings.ts'
 
@@ -134,4 +137,30 @@ it('an everyday kubeconfig is for admins, lasts as long as their token, and need
     hosts: [...context().state.hosts.values()].map((one) => ({ ...one, capability: 22 })),
   })
   expect((await everyday(fixture.admin)).json).toMatchObject({ code: 'kubeconfig.old-agent' })
+})
+
+/** Issues a kubeconfig for anna, and stores `count` of them with these changes. */
+const fillRecords = async (count: number, changes: Partial<KubeconfigRecord> = {}): Promise<void> => {
+  await issue()
+  await updateRecords(context(), context().state.clusters.get('home') as ClusterRow, ([first]) =>
+    Array.from({ length: count }, (_, at) => ({
+      ...(first as KubeconfigRecord),
+      id: `${String(first?.id.slice(0, -4))}${String(at).padStart(4, '0')}`,
+      ...changes,
+    })),
+  )
+}
+
+it('revoked kubeconfigs make room for new ones, and one revocation ends all of them', async () => {
+  await fillRecords(200)
+  expect(JSON.stringify((await issue()).json)).toContain('drover kubeconfig home --revoke anna')
+  await api(`DELETE ${PATH}/anna`)
+  expect((await issue()).status).toBe(201)
+  await api(`DELETE ${PATH}/anna`)
+  expect(await states()).toEqual(Array.from({ length: 201 }, () => 'revoked'))
+})
+
+it('the revoked kubeconfigs of a user are limited too', async () => {
+  await fillRecords(1000, { revokedAt: 1 })
+  expect(JSON.stringify((await issue()).json)).toMatch(/1000 kubeconfigs .* wait until \d{4}-/)
 })

@@ -144,9 +144,12 @@ export const revokeKubeconfigs = async (
   })
   await updateRecords(context, cluster, (all) => all.map((one) => (ids.includes(one.id) ? revoke(one) : one)))
   context.removals.add(ids)
-  const error = await removeBindings(context, cluster, { by: principal.name })
-  if (error !== null)
-    throw new DroverError('kubeconfig.pending', `the kubeconfig may still work (${error.message})`)
+  const due = recordsOf(context.state, cluster).filter((one) => stateOf(context, cluster, one) === 'revoking')
+  for (let left = due.length; left > 0; left -= BATCH_SIZE) {
+    const error = await removeBindings(context, cluster, { by: principal.name })
+    if (error !== null)
+      throw new DroverError('kubeconfig.pending', `the kubeconfig may still work (${error.message})`)
+  }
   return recordsOf(context.state, cluster)
     .filter(({ id }) => ids.includes(id))
     .map((record) => kubeconfigView(context, cluster, record))
