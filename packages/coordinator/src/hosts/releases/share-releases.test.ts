@@ -112,6 +112,23 @@ it.each([
   expect([(await ask()).statusCode, cached()]).toEqual([404, []])
 })
 
+it('an image archive that is listed with two hashes is named in the plan', async () => {
+  const amd64 = ['a', 'b'].map((digit) => ({ name: 'own.tar', sha256: digit.repeat(64) }))
+  const spec = {
+    cluster: 'edge-1',
+    k3s: { version: NEW, images: { amd64 } },
+    servers: { names: [hostOf().name] },
+    snapshots: false,
+  }
+  const { out, err } = await fixture.fleet.cli([
+    'plan',
+    '-f',
+    fixture.fleet.write('twice.yaml', JSON.stringify(spec)),
+  ])
+  expect(out + err).toContain('k3s.images.amd64 lists own.tar with different hashes')
+  expect(out + err).not.toContain('a bug in Drover')
+})
+
 it('a coordinator with little disk space downloads nothing', async () => {
   Object.assign(context(), { freeBytes: async () => 1.5e9 })
   await startUpgrade()

@@ -111,6 +111,10 @@ export const PLAN_MESSAGES = {
     text: 'k3s.images has archives for {others} only, but {host} is {arch}: it has to download its images',
     fix: 'import the k3s-airgap-images archive for {arch}, and add it to the spec under k3s.images.{arch}',
   },
+  'finding.image-twice': {
+    text: 'k3s.images.{arch} lists {name} with different hashes, but a host can have only one file of that name',
+    fix: 'remove the wrong entry from the spec, or give each archive its own name',
+  },
   'finding.image-not-cached': {
     text: "the coordinator's cache doesn't have {name} for {arch}, as k3s.images names it",
     fix: 'drover artifacts import {name} --kind images --arch {arch}',

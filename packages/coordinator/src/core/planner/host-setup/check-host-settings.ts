@@ -51,6 +51,14 @@ export const checkUnknownNodeNames = (input: PlannerInput): readonly Finding[] =
     .map((name) => finding('note', createMessage('finding.no-such-node', { name }), []))
 }
 
+/** A host stores an archive under its name, so it can't have two of one name. */
+export const checkImageNames = (input: PlannerInput): readonly Finding[] =>
+  [...new Set(remainingMembersOf(input).map(({ arch }) => arch))].flatMap((arch) =>
+    [...Map.groupBy(input.spec.k3s.images?.[arch] ?? [], ({ name }) => name)]
+      .filter(([, archives]) => new Set(archives.map(({ sha256 }) => sha256)).size > 1)
+      .map(([name]) => finding('fatal', createMessage('finding.image-twice', { name, arch }), [])),
+  )
+
 /** Reports a host whose architecture has no image archive in the spec. That host needs internet access. */
 export const checkImageArchives = (
   { spec }: PlannerInput,

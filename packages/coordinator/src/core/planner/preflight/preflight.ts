@@ -14,6 +14,7 @@ import { checkAgentCanServe, checkCgroupsForUpgrade, checkHostRequirements } fro
 import { checkFiles } from '../host-setup/check-files.ts'
 import {
   checkImageArchives,
+  checkImageNames,
   checkKernelDefaults,
   checkUnknownNodeNames,
 } from '../host-setup/check-host-settings.ts'
@@ -61,6 +62,7 @@ export const runPreflight = (input: PlannerInput): readonly Finding[] => {
     ...checkHostOptions(input),
     ...checkEncryptionChange(input),
     ...checkUnknownNodeNames(input),
+    ...checkImageNames(input),
     ...checkFiles(input),
     ...checkKubeletSettings(input),
     ...checkUpgrade(input),
