@@ -11,7 +11,7 @@ import { ReleaseError } from './release/release-error.ts'
 import { readReleaseTime } from './release/release-time.ts'
 import { checkRequiredTools } from './release/required-tools.ts'
 import { CREATE_KEY_HINT, openSigner, type Signer } from './release/signer.ts'
-import { findSystemLibraries } from './release/system-libraries.ts'
+import { findSystemLibraries, requireUpdatedLibraries } from './release/system-libraries.ts'
 
 const HELP = `Builds everything that is published into dist/release. The commit must have passed
 \`npm run test:release\` in this clone.
@@ -55,6 +55,14 @@ const checkKeyOptions = (key: string | undefined, passphraseFile: string | undef
       )
 }
 
+/** Throws now instead of after minutes. */
+const checkLibraries = (arches: readonly Arch[], isSigned: boolean): void => {
+  for (const arch of arches) {
+    const libraries = findSystemLibraries(arch)
+    if (isSigned) requireUpdatedLibraries(libraries, arch)
+  }
+}
+
 const printSummary = (signer: Signer | null): void => {
   if (hasUncommittedChanges(root))
     console.log('The release includes uncommitted changes, so nobody can rebuild it from the commit.')
@@ -76,7 +84,7 @@ const main = async (): Promise<void> => {
   const tested = untested ? 'It is NOT TESTED, so do not publish it.' : requireGatePass(root)
   const arches: readonly Arch[] = fast ? [nativeArch()] : ['amd64', 'arm64']
   checkRequiredTools({ arches, fast, isSigned: key !== undefined })
-  for (const arch of arches) findSystemLibraries(arch) // throws now instead of after minutes
+  checkLibraries(arches, key !== undefined)
   const time = readReleaseTime(root, process.env['SOURCE_DATE_EPOCH'])
   const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as { version: string }
   using signer = key === undefined ? null : openSigner({ key, passphraseFile, time })

@@ -67,6 +67,16 @@ ${readFileSync(`/usr/share/doc/${name}/copyright`, 'utf8')}`,
   }
 }
 
+/** Throws if a library is from a package for cross-compilers. Those are good enough only for unsigned builds. */
+export const requireUpdatedLibraries = (libraries: readonly SystemLibrary[], arch: Arch): void => {
+  const outdated = libraries.map(({ component }) => component.name).filter((name) => name.endsWith('-cross'))
+  if (outdated.length === 0) return
+  const own = PACKAGES.map(({ name }) => `${name}:${arch}`).join(' ')
+  throw new ReleaseError(
+    `the ${arch} image would have no security updates for ${outdated.join(', ')}. Install that architecture's own packages:\n  sudo dpkg --add-architecture ${arch} && sudo apt-get update && sudo apt-get install ${own}`,
+  )
+}
+
 /** Finds the image's system libraries among this machine's Debian packages. */
 export const findSystemLibraries = (arch: Arch): readonly SystemLibrary[] =>
   PACKAGES.map(({ name, license, libraries }) => {

@@ -3,7 +3,10 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { parse } from 'yaml'
 
-type Workflow = { jobs: Record<string, { steps: { name?: string; run?: string }[] }> }
+type Job = { steps: { name?: string; run?: string; uses?: string }[] }
+
+export const readJobs = (clone: string, file = 'release.yml'): Record<string, Job> =>
+  (parse(readFileSync(join(clone, '.github/workflows', file), 'utf8')) as { jobs: Record<string, Job> }).jobs
 
 /** Runs a step of a clone's release workflow, in the shell that GitHub uses. `prelude` can replace programs. */
 export const runReleaseStep = (
@@ -11,8 +14,7 @@ export const runReleaseStep = (
   name: string,
   { env, prelude = '' }: { readonly env: NodeJS.ProcessEnv; readonly prelude?: string },
 ) => {
-  const { jobs } = parse(readFileSync(join(clone, '.github/workflows/release.yml'), 'utf8')) as Workflow
-  const script = Object.values(jobs)
+  const script = Object.values(readJobs(clone))
     .flatMap(({ steps }) => steps)
     .find((step) => step.name === name)?.run
   if (script === undefined) throw new Error(`the workflow has no step "${name}"`)
