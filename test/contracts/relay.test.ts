@@ -53,6 +53,17 @@ describe('a stream', () => {
     expect((await site.fleet.cli(['get', 'audit'])).out).toContain('opened a stream to sshd on edge-1-host')
   })
 
+  it("to an sshd that penalises 127.0.0.1 is refused with the remedy, and doesn't try another source", async () => {
+    const sources: unknown[] = []
+    const site = await startRelaySite((socket) => {
+      sources.push(socket.remoteAddress)
+      socket.end('Not allowed at this time\r\n')
+    })
+    await expect(site.open()).rejects.toThrow('PerSourcePenaltyExemptList 127.0.0.1')
+    expect(sources).toEqual(['127.0.0.1'])
+    await expectNoStreams(site)
+  })
+
   it('stops the sender for a reader that has stalled, while other streams go on, and then delivers everything', async () => {
     const site = await startRelaySite()
     const stalled = await site.open()

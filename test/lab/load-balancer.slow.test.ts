@@ -79,7 +79,7 @@ describe.skipIf(skipOrFail())('a coordinator behind nginx, as in the guide', { t
     )
   })
 
-  test("failed logins through the relay don't lock out a valid key", async () => {
+  test('failed logins through the relay are penalised, until sshd exempts it as the error advises', async () => {
     // On a slow machine, the default penalties expire before they add up.
     await tour.lab
       .host('box')
@@ -87,8 +87,14 @@ describe.skipIf(skipOrFail())('a coordinator behind nginx, as in the guide', { t
         'echo PerSourcePenalties noauth:60 authfail:60 >/etc/ssh/sshd_config.d/lab.conf; systemctl restart ssh',
       )
     await tour.type('! drover ssh -n -o BatchMode=yes nobody-here@box true')
-    expect(await tour.type('drover ssh -n root@box uname -n')).toBe('box\n')
+    const exemption = 'PerSourcePenaltyExemptList 127.0.0.1'
+    expect(await tour.type('! drover ssh -n root@box true 2>&1')).toContain(exemption)
     expect(await tour.lab.host('box').journal('ssh')).toContain('penalty')
+    await tour.lab
+      .host('box')
+      .must(`echo ${exemption} >>/etc/ssh/sshd_config.d/lab.conf; systemctl restart ssh`)
+    await tour.type('! drover ssh -n -o BatchMode=yes nobody-here@box true')
+    expect(await tour.type('drover ssh -n root@box uname -n')).toBe('box\n')
   })
 
   test('a proxy that ends TLS is named as the likely cause', async () => {

@@ -9,10 +9,13 @@ import type { HostReader } from '../host/host.ts'
 import { isVetoed, readHostPolicy } from '../host/read/policy.ts'
 import { connectPinned } from '../host/real/pinned-tls.ts'
 import { createRealHost } from '../host/real/real-host.ts'
-import { connectLocally, connectToSshd } from './relay-target.ts'
+import { connectLocally, isPenalised } from './relay-target.ts'
 import type { RelayRequest, RelayResult } from './spawn-relay.ts'
 
 type Failure = NonNullable<RelayResult['failure']>
+
+const PENALTY_MESSAGE =
+  'sshd turns relayed logins away for now, because some have failed. Wait a few minutes. To prevent this, add PerSourcePenaltyExemptList 127.0.0.1 to sshd_config'
 
 const attach = async (local: Socket, { url, pin, ticket }: RelayRequest): Promise<void> => {
   const connection = await connectPinned(new URL(url), pin.replace('sha256//', ''))
@@ -27,9 +30,13 @@ export const openStream = async (host: HostReader, request: RelayRequest): Promi
   const target = relayPortOf(request.target, { file: await readHostPolicy(host), veto: await isVetoed(host) })
   if ('denial' in target) return { kind: 'denied', message: target.denial }
   const { port } = target
-  const local = await (request.target === 'ssh' ? connectToSshd(port) : connectLocally(port))
+  const local = await connectLocally(port)
   if (local === null)
     return { kind: 'closed', message: `nothing accepts connections on 127.0.0.1:${String(port)}` }
+  if (request.target === 'ssh' && (await isPenalised(local))) {
+    local.destroy()
+    return { kind: 'closed', message: PENALTY_MESSAGE }
+  }
   await attach(local, request).catch((error: unknown) => {
     local.destroy()
     throw error
