@@ -6,6 +6,19 @@ import { CliError } from '../../cli-error.ts'
 import { runCli } from '../../program.ts'
 
 describe('logs', () => {
+  it("--kernel --previous asks for the end of the previous boot's kernel log", async () => {
+    const { code, said } = await runCliCommand(['logs', 'node-1', '--kernel', '--previous'], {
+      answers: {
+        'GET /api/v1/hosts/node-1/logs?unit=kernel&lines=200&previous=true': {
+          host: 'node-1',
+          unit: 'kernel',
+          lines: ['I/O error, dev sda'],
+        },
+      },
+    })
+    expect([code, said.out]).toEqual([0, 'I/O error, dev sda\n'])
+  })
+
   it('`drover logs` prints a notice when the systemd unit has no log lines', async () => {
     const { code, said: message } = await runCliCommand(['logs', 'node-1', '--unit', 'k3s-agent'], {
       answers: {
