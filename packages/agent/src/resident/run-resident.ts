@@ -23,7 +23,7 @@ import {
 } from '../link/index.ts'
 import type { AuditHashStore } from './state/audit-heads.ts'
 import type { CoordinatorWatch } from './coordinator-watch.ts'
-import { runMinorGc } from './minor-gc.ts'
+import { runMinorGc } from '../health/minor-gc.ts'
 import { startFactsReporter } from './reporting/facts-reporter.ts'
 import {
   type ClusterInspector,

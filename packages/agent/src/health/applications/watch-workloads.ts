@@ -33,6 +33,7 @@ import type { K3sContext } from '../check.ts'
 import { isComponentEnabled, PACKAGED_COMPONENTS } from '../checks/packaged-components.ts'
 import type { KubeApi } from '../kube-api.ts'
 import { listOf } from '../kube-objects.ts'
+import { runMinorGc } from '../minor-gc.ts'
 import { readItems, readRows } from './lists.ts'
 import type { Watcher } from './watcher.ts'
 
@@ -112,8 +113,10 @@ export const createWorkloadWatcher = (): Watcher => {
     const known = outages.filter(({ isLasting, firstSeenAt }) => isLasting || firstSeenAt >= upSince)
     const sampled = recordSample(known, down, { now, wallTime: Date.now() })
     const diagnosed = new Map<Outage, Outage>()
-    for (const outage of outagesToDiagnose(sampled, { now, isRequested }).slice(0, MAX_DIAGNOSES))
+    for (const outage of outagesToDiagnose(sampled, { now, isRequested }).slice(0, MAX_DIAGNOSES)) {
       diagnosed.set(outage, withDiagnosis(outage, await diagnose(api, outage.workload), now))
+      runMinorGc()
+    }
     outages = judgeOutages(
       sampled.map((outage) => diagnosed.get(outage) ?? outage),
       now,
