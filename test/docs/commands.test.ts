@@ -74,7 +74,7 @@ describe('drover commands in the docs', () => {
     expect(documentedCalls.length).toBeGreaterThan(30)
     expect(await parseErrorOf(['aply', '-f', 'x'])).toMatch(/unknown command/)
     expect(await parseErrorOf(['apply', '-f', 'x', '--now'])).toMatch(/unknown option/)
-    expect(await parseErrorOf(['kubeconfig'])).toMatch(/missing required argument/)
+    expect(await parseErrorOf(['shutdown'])).toMatch(/missing required argument/)
     expect(await parseErrorOf(['get', 'pods'])).toMatch(/invalid/)
     expect(
       callsOf('sudo drover get hosts > x && ssh h drover-coordinator recover | drover login # drover no'),
@@ -113,6 +113,6 @@ describe('drover commands in the docs', () => {
     const named = readPages().flatMap((page) =>
       inlineCodeOf(page).flatMap((code) => /^drover ([a-z-]+)/.exec(code)?.[1] ?? []),
     )
-    expect(named.filter((verb) => !verbs.has(verb))).toEqual([])
+    expect(named.filter((verb) => !verbs.has(verb) && !['help', '--help'].includes(verb))).toEqual([])
   })
 })

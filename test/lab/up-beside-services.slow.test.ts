@@ -12,7 +12,7 @@ describe.skipIf(skipOrFail())(
 
     beforeAll(async () => {
       tour = await openQuickStart({ name: 'beside', hosts: [{ name: 'one' }] })
-      await tour.lab.host('one').must(`ip address add 9.10.0.5/16 dev eth0
+      await tour.lab.host('one').must(`ip address add 10.0.0.5/30 dev eth0
       systemd-run systemd-socket-activate --listen 80 --accept --inetd printf 'HTTP/1.0 200 OK\\r\\n\\r\\nmy site'`)
       await tour.type(tour.blocks.install)
     }, 900_000)

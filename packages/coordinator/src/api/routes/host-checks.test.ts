@@ -32,7 +32,7 @@ it('a failed host check is reported with its impact and fix, and the same error 
     result: 'fatal',
     is: `${name} runs without the cgroup controller memory`,
     why: "k3s won't start without it",
-    fix: `run this on ${name}, then reboot it: sudo sed -i '1 s/\\s*$/ cgroup_memory=1 cgroup_enable=memory/' /boot/cmdline.txt`,
+    fix: `run this on ${name}, then reboot it: sudo sed -i '1 { /cgroup_memory=1 cgroup_enable=memory$/! s/\\s*$/ cgroup_memory=1 cgroup_enable=memory/ }' /boot/cmdline.txt`,
     step: null,
   })
   expect(checks.find(({ code }) => code === 'finding.disk')).toMatchObject({ result: 'ok', is: null })
