@@ -20,7 +20,7 @@ type Copy = { readonly database: Database; readonly pauseMs: number | undefined;
 
 /** Backs up each database, and starts a server on what the repository returns. */
 const copyAll = async (one: Host): Promise<readonly Copy[]> => {
-  const { code, stdout, stderr } = await one.sh('drover volume backup home')
+  const { code, stdout, stderr } = await one.sh('drover volume backup home', { timeoutMs: 900_000 })
   if (code !== 0) process.stdout.write(stdout + stderr)
   const volumes = await listVolumes(one)
   const copies = DATABASES.map(async (database) => {

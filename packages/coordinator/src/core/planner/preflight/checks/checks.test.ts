@@ -315,10 +315,10 @@ describe('cgroup controllers', () => {
 
   it("a missing cgroup controller gets a fix command that fits the host's boot loader", () => {
     expect(commandFor('/boot/firmware/cmdline.txt')).toBe(
-      "sudo sed -i '1 s/\\s*$/ cgroup_memory=1 cgroup_enable=memory/' /boot/firmware/cmdline.txt",
+      "sudo sed -i '1 { /cgroup_memory=1 cgroup_enable=memory$/! s/\\s*$/ cgroup_memory=1 cgroup_enable=memory/ }' /boot/firmware/cmdline.txt",
     )
     expect(commandFor()).toBe(
-      `sudo sed -i 's/cgroup_disable=memory\\b//; s/^GRUB_CMDLINE_LINUX="/&cgroup_memory=1 cgroup_enable=memory /' /etc/default/grub && sudo update-grub`,
+      `sudo sed -i 's/cgroup_disable=memory\\b//; /cgroup_memory=1 cgroup_enable=memory /! s/^GRUB_CMDLINE_LINUX="/&cgroup_memory=1 cgroup_enable=memory /' /etc/default/grub && sudo update-grub`,
     )
   })
 
