@@ -1,4 +1,5 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { nextK3sBinary } from './drover/k3s-binary.ts'
 import { openQuickStart, type QuickStart } from './drover/quick-start.ts'
 import { upLineFor } from './guest/quick-start-tests.ts'
 import { skipOrFail } from './skip-or-fail.ts'
@@ -13,7 +14,7 @@ describe.skipIf(skipOrFail())(
     beforeAll(async () => {
       tour = await openQuickStart({ name: 'beside', hosts: [{ name: 'one' }] })
       await tour.lab.host('one').must(`ip address add 10.0.0.5/30 dev eth0
-      systemd-run systemd-socket-activate --listen 80 --accept --inetd printf 'HTTP/1.0 200 OK\\r\\n\\r\\nmy site'`)
+      systemd-run systemd-socket-activate --listen 80 --accept --inetd sh -c "sed -un '/^.\\$/q'; printf 'HTTP/1.0 200 OK\\r\\n\\r\\nmy site'"`)
       await tour.type(tour.blocks.install)
     }, 900_000)
     afterAll(() => tour.close())
@@ -41,6 +42,15 @@ describe.skipIf(skipOrFail())(
       ) as { kubeconfig: object }
       expect(kubeconfig).toMatchObject({ kind: 'admin', expiresAt: null })
       expect(await tour.type('kubectl get nodes')).toMatch(/^one +Ready/m)
+    })
+
+    test('backup create and upgrade k3s work without further options, and the spec file follows', async () => {
+      expect(await tour.type('drover backup create')).toMatch(/backed up the objects of home as snapshot/)
+      const next = await nextK3sBinary(tour.laptop.home, tour.k3s)
+      await tour.type(`drover artifacts import ${next.path} --version ${next.version}
+      drover upgrade k3s home --yes --wait`)
+      expect(await tour.type('cat home.yaml')).toContain(`version: ${next.version} # a release tag`)
+      expect(await tour.type('kubectl get nodes')).toContain(next.version)
     })
   },
 )
