@@ -1,12 +1,13 @@
 // Upgrades k3s by changing the version in a cluster's spec.
 import { existsSync, writeFileSync } from 'node:fs'
 import { K3sVersionSchema, type PlanResponse, shellQuote } from '@drover/protocol'
-import { isScalar, parseDocument, type Scalar } from 'yaml'
+import type { Scalar } from 'yaml'
 import { CliError, fileErrorText } from '../cli-error.ts'
 import { readManifestFiles, specBodyOf } from '../input/read-manifests.ts'
 import { readSpec } from '../input/read-spec.ts'
 import type { Io } from '../io.ts'
 import { fetchCluster } from '../queries/resources.ts'
+import { findVersionInSpec } from '../up/k3s-version.ts'
 import { type ApprovalOptions, executePlan, showPlan, throwOnPlanErrors } from './execute-plan.ts'
 
 export type K3sUpgradeOptions = ApprovalOptions & {
@@ -23,11 +24,9 @@ type SpecSource = {
   readonly file: string | null
 }
 
-/** Finds the version in both `k3s: {version: …}` and the short form. The failsafe schema keeps 1.40 a text. */
 const findVersion = (text: string): Scalar<string> => {
-  const doc = parseDocument(text, { schema: 'failsafe' })
-  const node = [doc.get('k3s', true), doc.getIn(['k3s', 'version'], true)].find((one) => isScalar(one))
-  if (node !== undefined) return node as Scalar<string>
+  const node = findVersionInSpec(text)
+  if (node !== undefined) return node
   throw new CliError(2, 'the spec has no k3s.version that can be replaced', {
     remedy: 'Write the version there yourself, and run drover apply -f FILE --upgrade',
   })

@@ -71,6 +71,9 @@ it('with several clusters they ask for it, and commands that change something al
       code: 2,
       err: expect.stringContaining('which cluster?') as string,
     })
+  expect((await two.cli(['volume', 'files', 'shop/db'])).err).toContain(
+    'drover volume files edge-1 shop/db\n',
+  )
   for (const line of ['kubeconfig --revoke anna', 'upgrade k3s', 'etcd defrag'])
     expect((await one.cli(line.split(' '))).code).toBe(2)
 })

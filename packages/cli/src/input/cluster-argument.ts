@@ -1,20 +1,26 @@
 import type { Command } from 'commander'
+import { shellLine } from '@drover/protocol'
 import { CliError } from '../cli-error.ts'
 import { pathOf } from '../command.ts'
 import type { Io } from '../io.ts'
 import { nameArgument } from './arguments.ts'
 
-/** Returns the name of the only cluster. `command` is how the error begins its example. */
-export const fetchOnlyClusterName = async (io: Io, command: string): Promise<string> => {
+/** Returns the name of the only cluster. The error's example puts a name between `command` and `rest`. */
+export const fetchOnlyClusterName = async (
+  io: Io,
+  command: string,
+  rest: readonly string[] = [],
+): Promise<string> => {
   const [first, ...others] = await io.client().call('cluster.list')
   if (first === undefined)
     throw new CliError(1, 'there are no clusters yet', { remedy: 'Create one: drover up root@HOST' })
   if (others.length === 0) return first.name
   throw new CliError(2, `which cluster? There are ${String(others.length + 1)}`, {
-    remedy: `Name one, as in: ${command} ${first.name}`,
+    remedy: `Name one, as in: ${command} ${shellLine([first.name, ...rest])}`,
   })
 }
 
+/** Takes the place of the cluster's name, so that commander gives each later argument its own parser. */
 const OMITTED = '\0'
 
 /**
@@ -32,7 +38,7 @@ export const addClusterArgument = (command: Command, io: Io): Command => {
     .argument('[cluster]', 'name of the cluster (default: the only one)', (text) =>
       text === OMITTED ? undefined : nameArgument(text),
     )
-    .hook('preAction', async ({ processedArgs }) => {
-      processedArgs[0] ??= await fetchOnlyClusterName(io, pathOf(command))
+    .hook('preAction', async ({ args, processedArgs }) => {
+      processedArgs[0] ??= await fetchOnlyClusterName(io, pathOf(command), args.slice(1))
     })
 }

@@ -1,5 +1,5 @@
 import { NEWEST_KNOWN_K3S_MINOR, type PlanResponse } from '@drover/protocol'
-import { parseDocument } from 'yaml'
+import { isScalar, parseDocument, type Scalar } from 'yaml'
 import { asProblem, CliError } from '../cli-error.ts'
 import type { Target } from './choose-cluster.ts'
 import type { UpOptions } from './options.ts'
@@ -31,9 +31,9 @@ export const describeK3sVersion = ({ k3sVersion }: Pick<UpOptions, 'k3sVersion'>
   k3sVersion === undefined ? `the newest k3s ${NEWEST_KNOWN_K3S_MINOR}` : `k3s ${k3sVersion}`
 
 /** Reads both `k3s: {version: …}` and the short form. The failsafe schema keeps 1.40 from becoming 1.4. */
-const versionInSpec = (text: string): string | undefined => {
+export const findVersionInSpec = (text: string): Scalar<string> | undefined => {
   const doc = parseDocument(text, { schema: 'failsafe' })
-  return [doc.get('k3s'), doc.getIn(['k3s', 'version'])].find((value) => typeof value === 'string')
+  return [doc.get('k3s', true), doc.getIn(['k3s', 'version'], true)].find((node) => isScalar<string>(node))
 }
 
 /** Warns if a new cluster gets, or may get, a k3s that Drover hasn't been tested with. */
@@ -41,7 +41,7 @@ export const untestedVersionWarning = (
   { written, approved, file }: Pick<Target, 'written' | 'approved' | 'file'>,
   options: Pick<UpOptions, 'k3sVersion' | 'adopt'>,
 ): string | null => {
-  const version = written === null ? options.k3sVersion : versionInSpec(written)
+  const version = written === null ? options.k3sVersion : findVersionInSpec(written)?.value
   if (version === undefined || approved !== null || options.adopt === true) return null
   const isChannel = /(?:stable|latest)$/i.test(version)
   if (!isChannel && !(minorOf(version) > minorOf(NEWEST_KNOWN_K3S_MINOR))) return null
