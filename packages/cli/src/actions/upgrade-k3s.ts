@@ -5,9 +5,9 @@ import type { Scalar } from 'yaml'
 import { CliError, fileErrorText } from '../cli-error.ts'
 import { readManifestFiles, specBodyOf } from '../input/read-manifests.ts'
 import { readSpec } from '../input/read-spec.ts'
+import { findVersionInSpec } from '../input/spec-version.ts'
 import type { Io } from '../io.ts'
 import { fetchCluster } from '../queries/resources.ts'
-import { findVersionInSpec } from '../up/k3s-version.ts'
 import { type ApprovalOptions, executePlan, showPlan, throwOnPlanErrors } from './execute-plan.ts'
 
 export type K3sUpgradeOptions = ApprovalOptions & {

@@ -1,6 +1,6 @@
 import { NEWEST_KNOWN_K3S_MINOR, type PlanResponse } from '@drover/protocol'
-import { isScalar, parseDocument, type Scalar } from 'yaml'
 import { asProblem, CliError } from '../cli-error.ts'
+import { findVersionInSpec } from '../input/spec-version.ts'
 import type { Target } from './choose-cluster.ts'
 import type { UpOptions } from './options.ts'
 
@@ -29,12 +29,6 @@ export const planWithDefaultVersion = async <T extends PlanResult>(
 /** Describes the k3s that a new spec gets. */
 export const describeK3sVersion = ({ k3sVersion }: Pick<UpOptions, 'k3sVersion'>): string =>
   k3sVersion === undefined ? `the newest k3s ${NEWEST_KNOWN_K3S_MINOR}` : `k3s ${k3sVersion}`
-
-/** Reads both `k3s: {version: …}` and the short form. The failsafe schema keeps 1.40 from becoming 1.4. */
-export const findVersionInSpec = (text: string): Scalar<string> | undefined => {
-  const doc = parseDocument(text, { schema: 'failsafe' })
-  return [doc.get('k3s', true), doc.getIn(['k3s', 'version'], true)].find((node) => isScalar<string>(node))
-}
 
 /** Warns if a new cluster gets, or may get, a k3s that Drover hasn't been tested with. */
 export const untestedVersionWarning = (
