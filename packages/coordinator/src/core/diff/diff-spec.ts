@@ -1,25 +1,39 @@
-import type { AddonSpec, Diff } from '@drover/protocol'
+import type { AddonSpec, ClusterSpec, Diff } from '@drover/protocol'
 import type { FileSpec } from '@drover/protocol/files'
 import type { ApprovedConfig } from '../planner/desired-state/addon-file.ts'
 import { diffLines, limitDiffs, type Line } from './diff-lines.ts'
 import { dataLines, fileLines, manifestLines } from './yaml-lines.ts'
-import { managedAddonsOf } from '@drover/protocol/spec'
+import { managedAddonsOf, shortenSection } from '@drover/protocol/spec'
+
+type Sections = Partial<Record<keyof ClusterSpec, unknown>>
 
 /**
  * Leaves out the manifests and the files' contents, which get diffs of their own, and the count of named
  * servers, which users don't write. Adds the channel that chose the version.
  */
-const specLines = ({ spec, resolved: { versionWord } }: ApprovedConfig): readonly Line[] =>
-  dataLines({
-    ...spec,
-    k3s: {
-      ...spec.k3s,
-      version: versionWord === undefined ? spec.k3s.version : `${spec.k3s.version} (${versionWord})`,
-    },
-    servers: { ...spec.servers, count: spec.servers.names === undefined ? spec.servers.count : undefined },
-    files: spec.files?.map((file) => ({ ...file, content: undefined })),
-    addons: spec.addons?.map((addon) => ({ ...addon, manifest: undefined })),
-  })
+const comparedFieldsOf = ({ spec, resolved: { versionWord } }: ApprovedConfig): Sections => ({
+  ...spec,
+  k3s: {
+    ...spec.k3s,
+    version: versionWord === undefined ? spec.k3s.version : `${spec.k3s.version} (${versionWord})`,
+  },
+  servers: { ...spec.servers, count: spec.servers.names === undefined ? spec.servers.count : undefined },
+  files: spec.files?.map((file) => ({ ...file, content: undefined })),
+  addons: spec.addons?.map((addon) => ({ ...addon, manifest: undefined })),
+})
+
+/** A section that both specs have keeps its defaults, so that a changed field shows both of its values. */
+const specLines = (config: ApprovedConfig, { spec: other }: ApprovedConfig): readonly Line[] => {
+  const sections = Object.entries(comparedFieldsOf(config)) as [keyof ClusterSpec, unknown][]
+  return dataLines(
+    Object.fromEntries(
+      sections.map(([name, value]) => [
+        name,
+        typeof other[name] === 'object' ? value : shortenSection(name, value),
+      ]),
+    ),
+  )
+}
 
 type TextsToCompare = { readonly before: string; readonly after: string }
 
@@ -55,7 +69,7 @@ const diffFile = ({ path, hosts, content }: FileSpec, { spec }: ApprovedConfig):
 export const diffSpec = (approved: ApprovedConfig, planned: ApprovedConfig): Diff[] =>
   limitDiffs(
     [
-      diffLines('spec', specLines(approved), specLines(planned)),
+      diffLines('spec', specLines(approved, planned), specLines(planned, approved)),
       ...managedAddonsOf(planned.spec).map((addon) => diffManifest(addon, approved)),
       ...(planned.spec.files ?? []).map((file) => diffFile(file, approved)),
     ].filter((diff) => diff !== null),

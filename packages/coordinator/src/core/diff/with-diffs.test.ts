@@ -111,3 +111,15 @@ it("the diff of named servers has no count, which the user didn't write", () => 
   const planned = { ...approved, spec: { ...approved.spec, servers: { ...approved.spec.servers, count: 2 } } }
   expect(diffSpec(approved, planned)).toEqual([])
 })
+
+it.each<[Fields, Fields, string[]]>([
+  [{}, { vip: { address: '10.0.0.100' } }, ['+vip:', '+  address: 10.0.0.100']],
+  [{}, { volumeBackups: {} }, ['+volumeBackups: true']],
+  [{ snapshots: false }, {}, ['-snapshots: false', '+snapshots: true']],
+  [{ etcd: { defrag: false } }, {}, ['-etcd:', '-  defrag: false']],
+  [{}, { snapshots: { keep: 9 } }, [' snapshots:', '-  keep: 8', '+  keep: 9']],
+])('from %j to %j, the diff has no default that nobody wrote or changed', (before, after, lines) => {
+  const { resolved } = running({})
+  const [diff] = diffSpec({ spec: specOf(before), resolved }, { spec: specOf(after), resolved })
+  expect(diff?.lines).toEqual(lines)
+})

@@ -16,7 +16,7 @@ export const unwrapToObject = (schema: unknown): unknown => {
   return inner instanceof z.ZodUnion ? inner.options.find((option) => option instanceof z.ZodObject) : inner
 }
 
-const childSchema = (schema: unknown, key: PropertyKey): unknown => {
+export const childSchema = (schema: unknown, key: PropertyKey): unknown => {
   if (schema instanceof z.ZodObject) return (schema.shape as Record<PropertyKey, unknown>)[key]
   if (schema instanceof z.ZodRecord) return schema.valueType
   return schema instanceof z.ZodArray ? schema.element : undefined
