@@ -54,3 +54,5 @@ export const createOutput = (base: Io): Output => {
     },
   }
 }
+
+export const DRY_RUN_NOTICE = 'This was a dry run: nothing was changed.'

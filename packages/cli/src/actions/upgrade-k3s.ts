@@ -7,6 +7,7 @@ import { readManifestFiles, specBodyOf } from '../input/read-manifests.ts'
 import { readSpec } from '../input/read-spec.ts'
 import { findVersionInSpec } from '../input/spec-version.ts'
 import type { Io } from '../io.ts'
+import { DRY_RUN_NOTICE } from '../output.ts'
 import { fetchCluster } from '../queries/resources.ts'
 import { type ApprovalOptions, executePlan, showPlan, throwOnPlanErrors } from './execute-plan.ts'
 
@@ -107,7 +108,7 @@ export const upgradeK3s = async (io: Io, cluster: string, options: K3sUpgradeOpt
   if (options.dryRun === true) {
     showPlan(io, plan, options)
     throwOnPlanErrors(plan)
-    return io.out('\nThis was a dry run: nothing was changed.\n')
+    return io.out(`\n${DRY_RUN_NOTICE}\n`)
   }
   const onApproved = (): Promise<void> =>
     Promise.resolve(after.text === before.text ? undefined : saveVersion(io, after, version))

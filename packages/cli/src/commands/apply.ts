@@ -20,7 +20,7 @@ import { addRolloutOptions, hasRolloutOptions, type RolloutOptions } from '../in
 import { isFolder } from '../input/spec-folder.ts'
 import type { Io } from '../io.ts'
 import { readSpec, type SpecFile } from '../input/read-spec.ts'
-import { printResult } from '../output.ts'
+import { DRY_RUN_NOTICE, printResult } from '../output.ts'
 import { VERBOSE_OPTION } from '../follow/follow-run.ts'
 import { WAIT_OPTION, YES_OPTION } from '../input/shared-options.ts'
 
@@ -111,14 +111,12 @@ const printRolloutPlan = (io: Io, summary: RolloutPlan, { output }: PlanOptions)
   if (!summary.quiet && output !== 'json') io.out(`\nApprove it with: drover rollout approve ${summary.id}\n`)
 }
 
-const DRY_RUN_NOTICE = '\nThis was a dry run: nothing was changed.\n'
-
 type ApplyOptions = PlanOptions & ApprovalOptions & { readonly dryRun?: true }
 
 const applyRollout = async (io: Io, summary: RolloutPlan, options: ApplyOptions): Promise<void> => {
   if (options.dryRun !== true) return executeRollout(io, summary, options)
   showRolloutPlan(io, summary)
-  io.out(DRY_RUN_NOTICE)
+  io.out(`\n${DRY_RUN_NOTICE}\n`)
 }
 
 type PlanCall = {
@@ -192,6 +190,6 @@ export const apply: CliCommand = (command, io) => {
       if (options.dryRun !== true) return executePlan(io, response, options)
       showPlan(io, response, options)
       throwOnPlanErrors(response)
-      io.out(DRY_RUN_NOTICE)
+      io.out(`\n${DRY_RUN_NOTICE}\n`)
     })
 }

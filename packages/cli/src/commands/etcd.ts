@@ -5,7 +5,7 @@ import type { CliCommand } from '../command.ts'
 import { nameArgument } from '../input/arguments.ts'
 import { addClusterArgument } from '../input/cluster-argument.ts'
 import type { Io } from '../io.ts'
-import { printResult } from '../output.ts'
+import { DRY_RUN_NOTICE, printResult } from '../output.ts'
 import {
   describeDefragResult,
   describeMemberResult,
@@ -115,7 +115,7 @@ const start = async (
   }
   if (!preview(io, status)) return null
   if (options.dryRun === true) {
-    io.out('This was a dry run: nothing was changed.\n')
+    io.out(`${DRY_RUN_NOTICE}\n`)
     return null
   }
   if (options.yes !== true) await confirm(io, name)

@@ -18,6 +18,11 @@ it.each([
     'k3s:\r\n  version:   v1.36.2+k3s1 # ours\r\n',
   ],
   ['k3s: { version: "stable", origin: cache }', '1.40', "k3s: { version: '1.40', origin: cache }"],
+  [
+    'cluster: a\rk3s:\r\u00A0 version:\u00A01.35\r',
+    'stable',
+    'cluster: a\rk3s:\r\u00A0 version:\u00A0stable\r',
+  ],
   ['k3s: 1.36\n', 'stable', 'k3s: stable\n'],
   ['k3s: 1.40\n', '1.40', 'k3s: 1.40\n'],
 ])('only the version of %j changes', (text, version, expected) => {
@@ -52,6 +57,8 @@ const READING = [
   'kubeconfig --list',
   'volume files shop/db',
   'volume backup shop/db',
+  'backup download nightly --to backups',
+  'snapshot download nightly --to nightly.db',
 ]
 
 it('with one cluster, commands that read or back up need no name', LONG, async () => {

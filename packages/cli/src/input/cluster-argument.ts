@@ -23,16 +23,18 @@ export const fetchOnlyClusterName = async (
 /** Takes the place of the cluster's name, so that commander gives each later argument its own parser. */
 const OMITTED = '\0'
 
+const startsWithClaim = ([first]: readonly string[]): boolean => first?.includes('/') === true
+
 /**
- * Adds the first argument of a command that only reads or backs up. With only one cluster it can be left out,
- * also before a NAMESPACE/CLAIM.
+ * Adds the first argument of a command that only reads or backs up. With only one cluster it can be left out.
+ * If other arguments follow it, `isOmittedIn` recognises that.
  */
-export const addClusterArgument = (command: Command, io: Io): Command => {
+export const addClusterArgument = (command: Command, io: Io, isOmittedIn = startsWithClaim): Command => {
   const parseOptions = command.parseOptions.bind(command)
   command.parseOptions = (argv) => {
     const { operands, unknown } = parseOptions(argv)
-    const isClaimFirst = command.registeredArguments.length > 1 && operands[0]?.includes('/') === true
-    return { operands: isClaimFirst ? [OMITTED, ...operands] : operands, unknown }
+    const isOmitted = command.registeredArguments.length > 1 && isOmittedIn(operands)
+    return { operands: isOmitted ? [OMITTED, ...operands] : operands, unknown }
   }
   return command
     .argument('[cluster]', 'name of the cluster (default: the only one)', (text) =>

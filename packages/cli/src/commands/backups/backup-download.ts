@@ -6,18 +6,18 @@ import { refuseExistingFile, saveDownload } from '../../actions/save-download.ts
 import { withFetchedBackup } from '../../actions/wait-for-fetch.ts'
 import { CliError, fileErrorText } from '../../cli-error.ts'
 import type { CliCommand } from '../../command.ts'
-import { nameArgument, snapshotArgument } from '../../input/arguments.ts'
+import { snapshotArgument } from '../../input/arguments.ts'
+import { addClusterArgument } from '../../input/cluster-argument.ts'
 import { printResult } from '../../output.ts'
 
 const cannotWrite = (path: string) => (error: NodeJS.ErrnoException) => {
   throw new CliError(2, `can't write ${path}: ${fileErrorText(error)}`)
 }
 
-/** `drover backup download CLUSTER NAME --to DIR` */
+/** `drover backup download [CLUSTER] NAME --to DIR` */
 export const backupDownload: CliCommand = (command, io) => {
-  command
+  addClusterArgument(command, io, (operands) => operands.length === 1)
     .description('download a backup as it is stored: an age-encrypted tar and its signed manifest')
-    .argument('<cluster>', 'name of the cluster', nameArgument)
     .argument('<name>', 'name of the snapshot', snapshotArgument)
     .requiredOption('--to <folder>', 'the folder for the two files')
     .addHelpText('after', '\nExample: drover backup download home before-upgrade --to backups')

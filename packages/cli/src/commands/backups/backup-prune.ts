@@ -7,7 +7,7 @@ import type { Io } from '../../io.ts'
 import { renderList, type ResourceListing } from '../../render/text/list-output.ts'
 import { formatUtcMinute } from '../../render/text/units.ts'
 import { sanitizeText } from '../../sanitize-text.ts'
-import { printResult } from '../../output.ts'
+import { DRY_RUN_NOTICE, printResult } from '../../output.ts'
 import { alwaysWaitsOption } from '../../input/shared-options.ts'
 
 type Options = Readonly<Partial<Record<'target' | `keep${string}`, string>>> & {
@@ -78,7 +78,7 @@ const summarize = (entries: readonly RetentionEntry[], isDryRun: boolean): strin
     ...part('removed', 'Removed'),
     ...part('remove', isDryRun ? 'Would remove' : 'Still to be removed in the background:'),
     ...part('locked', 'Object lock still protects'),
-    ...(isDryRun ? ['This was a dry run: nothing was changed.'] : []),
+    ...(isDryRun ? [DRY_RUN_NOTICE] : []),
   ].join(' ')
 }
 

@@ -1,5 +1,6 @@
 import type { DrillRequest, DrillResult, RunningDrill } from '@drover/protocol/backups'
 import { formatDuration, pluralize } from '@drover/protocol/summary'
+import { waitForSnapshotBackup } from '../../actions/wait-for-snapshot-backup.ts'
 import { CliError, nullOnCliError } from '../../cli-error.ts'
 import type { CliCommand } from '../../command.ts'
 import { addClusterArgument } from '../../input/cluster-argument.ts'
@@ -30,24 +31,17 @@ const start = (io: Io, name: string, body: DrillRequest): Promise<RunningDrill> 
     .catch(explainMissingRoute(io, tooOld, name))
 }
 
-/** True if the cluster's newest good snapshot was just taken, and isn't backed up yet. */
-const isBackupPending = async (io: Io, name: string): Promise<boolean> => {
+/**
+ * Waits for the backup of a snapshot that was just taken. Otherwise a drill right after `drover snapshot
+ * create` would test an older backup, or find none.
+ */
+const waitForPendingBackup = async (io: Io, name: string): Promise<void> => {
   const all = (await io.client().call('snapshot.list').catch(nullOnCliError)) ?? []
   const good = all.filter(({ cluster, grade }) => cluster === name && grade === 'consistent')
   const [newest] = good.toSorted((a, b) => b.at - a.at)
-  if (newest === undefined || io.now() - newest.at > NEW_SNAPSHOT_AGE_MS) return false
-  return !good.some((one) => one.name === newest.name && one.copied !== null)
-}
-
-/**
- * Waits for the backup of the newest snapshot. Otherwise a drill right after `drover snapshot create` would
- * test an older backup, or find none.
- */
-const waitForPendingBackup = async (io: Io, name: string): Promise<void> => {
-  if (!(await isBackupPending(io, name))) return
-  io.err('Waiting for the backup of the newest snapshot …\n')
-  const deadline = io.now() + BACKUP_WAIT_MS
-  while (io.now() < deadline && (await isBackupPending(io, name))) await io.sleep(POLL_INTERVAL_MS)
+  if (newest === undefined || io.now() - newest.at > NEW_SNAPSHOT_AGE_MS) return
+  if (!good.some((one) => one.name === newest.name && one.copied !== null))
+    await waitForSnapshotBackup(io, newest, BACKUP_WAIT_MS)
 }
 
 const waitForResult = async (io: Io, name: string, { id }: RunningDrill): Promise<DrillResult> => {

@@ -38,7 +38,7 @@ export const snapshot: CliCommand = (command, io) => {
     .addArgument(new Argument('<what>', 'what to do').choices(SUBCOMMANDS).argParser(parseSubcommand))
     .argument(
       '[cluster]',
-      'name of the cluster; optional for list, and for create if there is only one',
+      'name of the cluster; optional for list, and for create and download if there is only one',
       nameArgument,
     )
     .argument('[name]', 'name of the snapshot to delete or download', snapshotArgument)
@@ -64,6 +64,8 @@ export const snapshot: CliCommand = (command, io) => {
         if (what === 'list') return listSnapshots(io, cluster, name)
         if (what === 'create')
           return takeSnapshot(io, cluster || (await fetchOnlyClusterName(io, 'drover snapshot create')), name)
+        if (what === 'download' && name === undefined && options.to !== undefined)
+          return downloadFromOnlyCluster(io, cluster, options.to)
         if (name === undefined)
           throw new CliError(2, `which snapshot? drover snapshot ${what} ${cluster} NAME`, {
             remedy: `List them with drover get snapshots ${cluster}`,
@@ -80,6 +82,11 @@ const listSnapshots = (io: Io, cluster: string, name: string | undefined): Promi
     cluster: cluster || undefined,
     names: name === undefined ? [] : [name],
   })
+
+const downloadFromOnlyCluster = async (io: Io, name: string, to: string): Promise<void> => {
+  const cluster = await fetchOnlyClusterName(io, 'drover snapshot download', [name, '--to', to])
+  await downloadSnapshot(io, { cluster, name, to })
+}
 
 const takeSnapshot = async (io: Io, cluster: string, name: string | undefined): Promise<void> => {
   if (name !== undefined)
