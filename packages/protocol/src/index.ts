@@ -69,18 +69,15 @@ export {
   type Finding,
   type Round,
   type InFlightOrder,
-  type LostHost,
-  type ResolvedConfig,
-  type K3sArtifactHashes,
   type ActionHistory,
   type PlannerInput,
-  type ResolvedChart,
   type RuleResult,
   type Rule,
   type PlannedAction,
   type PlanPhase,
   type Plan,
 } from './planner/plan.ts'
+export type { K3sArtifactHashes, LostHost, ResolvedChart, ResolvedConfig } from './planner/resolved-config.ts'
 export type { AttemptCounts, Run, RunState } from './planner/run.ts'
 export type { InterruptedHost, RunWorkloads, WorkloadReading } from './planner/workloads.ts'
 export {

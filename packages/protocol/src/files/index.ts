@@ -34,4 +34,4 @@ export {
 export { SHUTDOWN_KUBELET_PATH, shutdownSecondsIn } from './graceful-shutdown.ts'
 export { isUsersKubeletDropIn, type KubeletSetting, kubeletSettingsIn } from './kubelet-settings.ts'
 export { MEMORY_KUBELET_PATH, renderMemoryKubeletConfig, reservedMbIn } from './memory-reserve.ts'
-export type { MemoryReserve } from '../planner/plan.ts'
+export type { MemoryReserve } from '../planner/resolved-config.ts'

@@ -1,6 +1,6 @@
 // The kubelet's settings for `reserveMemory`.
 import { MEMORY_KUBELET_FILE } from '../k3s/paths.ts'
-import type { MemoryReserve } from '../planner/plan.ts'
+import type { MemoryReserve } from '../planner/resolved-config.ts'
 import { componentConfigFolderOf } from './destination.ts'
 
 export const MEMORY_KUBELET_PATH = `${componentConfigFolderOf({})}/kubelet.conf.d/${MEMORY_KUBELET_FILE}`
