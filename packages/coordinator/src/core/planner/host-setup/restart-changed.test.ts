@@ -130,6 +130,15 @@ describe('k3s upgrade', () => {
     expect(plannedWaits(withFacts(upgrading({}, [...SERVERS, ...AGENTS]), late))).toEqual(['pods one'])
   })
 
+  it("a replacement soon after an upgrade doesn't blame that upgrade for the lost host's replica", () => {
+    const input = withFacts(upgrading({}, [...SERVERS, ...AGENTS]), {
+      [hostIdOf('one')]: { latePods: ['Deployment kube-system/coredns (2/3 available)'] },
+    })
+    const joining = withFacts(input, { [hostIdOf('w10')]: { k3s: null } })
+    const leaving = { ...input, resolved: { ...input.resolved, leaving: [hostIdOf('w10')] } }
+    for (const changing of [joining, leaving]) expect(plannedWaits(changing)).not.toContain('pods one')
+  })
+
   it('an upgrade waits for a non-voting server, but not for one whose etcd is merely out of space', () => {
     const beside = (etcd: 'full' | 'unhealthy'): PlannerInput =>
       withFacts(upgrading({}), Object.fromEntries(SERVERS.map((name) => [hostIdOf(name), { etcd }])))

@@ -2,8 +2,10 @@ import { createMessage, LATE_DEPLOYMENT_PREFIX, type PlannerInput, type Wait } f
 import { isApiUp, preferredServerOf } from '../cluster-state/servers.ts'
 import {
   firstServerOf,
+  isLeaving,
   isSkippableOfflineAgent,
   type Member,
+  membersOf,
   remainingMembersOf,
 } from '../cluster-state/members.ts'
 import { WAIT_LIMITS_MS, waitForApi, waitForStepInFlight } from '../waits/wait.ts'
@@ -62,8 +64,10 @@ const waitPods = ({ id, own: { latePods } }: Member): readonly Wait[] =>
         },
       ]
 
-const hasLateDeployment = ({ own: { latePods } }: Member): boolean =>
-  latePods?.some((entry) => entry.startsWith(LATE_DEPLOYMENT_PREFIX)) === true
+/** While a host joins or leaves, a missing replica isn't the upgrade's fault. */
+const hasLateDeployment = (input: PlannerInput, { own: { latePods } }: Member): boolean =>
+  latePods?.some((entry) => entry.startsWith(LATE_DEPLOYMENT_PREFIX)) === true &&
+  membersOf(input).every(({ id, own }) => own.k3s?.wasActive === true && !isLeaving(input, id))
 
 /**
  * Returns the agents that went offline after their upgrade and can be ignored. If they outnumber the healthy
@@ -113,7 +117,9 @@ export const upgradeHealthWaits = (input: PlannerInput, isLast: boolean): readon
     ...(isApiAwaited ? [waitForApi(preferredServerOf(input, firstServer))] : []),
     ...late.map((member) => waitUpgraded(input, member)),
     ...upgraded
-      .filter((one) => !late.includes(one) && !offline.includes(one) && (!isLast || hasLateDeployment(one)))
+      .filter(
+        (one) => !late.includes(one) && !offline.includes(one) && (!isLast || hasLateDeployment(input, one)),
+      )
       .flatMap(waitPods),
   ]
 }
