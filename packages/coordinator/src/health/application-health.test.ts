@@ -48,6 +48,17 @@ it('a cause and its effects share an alert, and a later fault gets its own', asy
   expect(await findUnhealthy(context, context.state.clusters.get('home') as never)).toBeNull()
 })
 
+it('a plan that waits for approval is the headline only until an application breaks', async () => {
+  await bringUp('applicationHealth: true')
+  await fixture.forecast(`${SMALL_SPEC}applicationHealth: true\ntlsSans: [api.example.com]\n`)
+  expect((await summaries()).map(({ kind }) => kind)[0]).toBe('plan')
+  await report(crashing('shop/web'))
+  expect((await summaries()).slice(0, 2).map(({ sentence }) => sentence.slice(0, 19))).toEqual([
+    'Deployment shop/web',
+    'A plan for home has',
+  ])
+})
+
 it("a workload whose volume is faulted stays under that volume's alert", async () => {
   await bringUp('applicationHealth: true')
   await report(
