@@ -31,3 +31,12 @@ it("doesn't take a pod that is ready only between its crashes for ready", async 
     'db/db-0',
   )
 })
+
+it("doesn't call the pods ready if there are none", async () => {
+  const printed = []
+  const unused = async () => ({ groups: [{ claims: ['db/data'], unready: null, isUnused: true }] })
+  await awaitClaimPods({ ...ioAnswering(unused), out: (text) => printed.push(text) }, 'home', {
+    claims: null,
+  })
+  expect(printed).toEqual([expect.stringMatching(/^No pod uses db\/data yet\. .*install them again/)])
+})

@@ -21,32 +21,43 @@ type Awaited = {
 export const readUnreadyWorkloads = async (io: Io, name: string): Promise<readonly string[] | undefined> =>
   (await io.client().call('volume.pods', { params: { name } }).catch(nullOnCliError))?.unreadyWorkloads
 
+type PodStates = { readonly unready: readonly string[]; readonly unusedClaims: readonly string[] }
+
 /** Returns what the pods still lack, or null if the cluster or its coordinator is too old to report it. */
-const readUnready = async (
+const readPodStates = async (
   io: Io,
   name: string,
   { claims, unreadyBefore }: Awaited,
-): Promise<readonly string[] | null> => {
+): Promise<PodStates | null> => {
   try {
     const { groups, unreadyWorkloads = [] } = await io.client().call('volume.pods', { params: { name } })
     const own = groups?.filter((group) => claims?.some((claim) => group.claims.includes(claim)) ?? true)
     if (!own?.length) return null
     const pods = own.flatMap(({ unready }) => unready ?? [])
     const others = unreadyWorkloads.filter((workload) => unreadyBefore?.includes(workload) === false)
-    return pods.length > 0 ? pods : others.map((workload) => `${workload} isn't ready`)
+    return {
+      unready: pods.length > 0 ? pods : others.map((workload) => `${workload} isn't ready`),
+      unusedClaims: own.flatMap((group) => (group.isUnused ? group.claims : [])),
+    }
   } catch (error) {
-    return isNotFoundError(error) ? null : [asProblem(error).message]
+    return isNotFoundError(error) ? null : { unready: [asProblem(error).message], unusedClaims: [] }
   }
 }
+
+const describeReady = ({ unusedClaims }: PodStates): string =>
+  unusedClaims.length === 0
+    ? 'The pods of these volumes are ready.'
+    : `No pod uses ${formatNameList(unusedClaims)} yet. If the workloads were deleted, install them again: they will find the restored claims.`
 
 export const awaitClaimPods = async (io: Io, cluster: string, awaited: Awaited): Promise<void> => {
   const deadline = io.now() + PODS_TIMEOUT_MS
   let readyPolls = 0
   for (let printedAt = -Infinity; ; await io.sleep(POLL_INTERVAL_MS)) {
-    const unready = await readUnready(io, cluster, awaited)
-    if (unready === null) return
+    const states = await readPodStates(io, cluster, awaited)
+    if (states === null) return
+    const { unready } = states
     readyPolls = unready.length === 0 ? readyPolls + 1 : 0
-    if (readyPolls === STABLE_POLLS) return io.out('The pods of these volumes are ready.\n')
+    if (readyPolls === STABLE_POLLS) return io.out(sanitizeLines([describeReady(states)]))
     if (readyPolls > 0) continue
     if (io.now() > deadline)
       throw new CliError(1, `the data is in place, but after 10 min ${formatNameList(unready)}`, {

@@ -90,7 +90,7 @@ export const approvePlan = async (io: Io, plan: PlanResponse, options: ApprovalO
   const { id, hash, cluster, recovery } = plan
   const consent = recovery && (await askForConsent(io, { cluster, recovery }, options))
   const run = await io.client().call('forecast.approve', { params: { id }, body: { hash, ...consent } })
-  io.out(`Approved. Run ${run.id} has started; follow it with: drover status ${cluster}\n`)
+  io.out(`Approved. Run ${run.id} has started; follow it with: drover status ${cluster} --watch\n`)
   printResult(io, { plan, run })
   await options.onApproved?.()
   if (shouldFollow(io, options)) await followPlan(io, run.id, plan)

@@ -236,7 +236,7 @@ describe('following a run', () => {
     const { code, said: message } = await follow([SAMPLE_RUN, SAMPLE_RUN, FINISHED_RUN], {}, ['--verbose'])
     expect(code).toBe(0)
     expect(message.out.slice(message.out.indexOf('Approved'))).toMatchInlineSnapshot(`
-      "Approved. Run run-aaaaaaaaaaaaaaaa has started; follow it with: drover status home
+      "Approved. Run run-aaaaaaaaaaaaaaaa has started; follow it with: drover status home --watch
       node-1  install k3s v1.36.2+k3s1 (origin: release)  done
       node-2  install k3s v1.36.2+k3s1 (origin: release)  applying: fetched 12 MB
       WAIT node-2, 4 s: its Node isn't Ready yet; ends when it's Ready; needs attention after 5 min

@@ -53,6 +53,7 @@ export const CLAIM_PODS = {
         claims: z.array(z.string().max(400)),
         node: z.string().max(253).nullable().describe('null if the pods fit on none'),
         unready: z.string().max(600).nullable().describe('null if every pod is ready'),
+        isUnused: z.literal(true).optional().describe('set if no pod uses the claims'),
       }),
     ),
   }),

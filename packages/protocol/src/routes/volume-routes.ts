@@ -48,6 +48,7 @@ export const VOLUME_ROUTES = {
           z.strictObject({
             claims: z.array(z.string()).readonly(),
             unready: z.string().nullable().describe('null if every pod is ready'),
+            isUnused: z.literal(true).optional().describe('set if no pod uses the claims'),
           }),
         )
         .nullable()

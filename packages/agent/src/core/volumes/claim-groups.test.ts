@@ -50,4 +50,5 @@ it("awaits a pod that isn't ready or created yet, and none for an unused claim",
     'Deployment shop/web has no pod yet',
     null,
   ])
+  expect(place(objects, ...localClaims).map(({ isUnused }) => isUnused)).toEqual([undefined, undefined, true])
 })

@@ -100,6 +100,8 @@ export const placeClaimGroups = (
     const pods = group.pods.some(isLive) ? group.pods.filter(isLive) : group.pods
     const node = nodes.find((name) => fitOn(name, pods, candidates)) ?? null
     candidates = withPodsOn(node ?? '', pods, candidates) ?? candidates
-    return { claims: [...group.claims], node, unready: describeUnready(group, objects) }
+    const unready = describeUnready(group, objects)
+    const isUnused = unready === null && pods.length === 0
+    return { claims: [...group.claims], node, unready, ...(isUnused && { isUnused }) }
   })
 }

@@ -12,6 +12,7 @@ export type ClaimGroup = {
   readonly claims: readonly string[]
   readonly host: HostRow | undefined
   readonly unready: string | null
+  readonly isUnused?: true | undefined
 }
 
 type Config = Pick<ClusterRow, 'spec' | 'resolved'>
