@@ -82,7 +82,7 @@ export const runDatabasePods = (hooks: PodHooks, folder: string) => {
   }
   return {
     /** Runs SQL in the database `app` of a pod. */
-    query: (pod: string, sql: string): Promise<string> =>
+    query: async (pod: string, sql: string): Promise<string> =>
       sh(pod, IMAGES[(servers.get(pod) as Server).image].query, sql),
   }
 }
