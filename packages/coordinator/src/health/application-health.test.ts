@@ -36,7 +36,8 @@ it('without the line, a broken workload is a notice, and with `false` not even t
 it('a cause and its effects share an alert, and a later fault gets its own', async () => {
   await bringUp('applicationHealth: { exclude: [lab, shop/old] }')
   await report(crashing('lab/toy'), crashing('shop/old'), crashing('shop/new', { isLasting: false }))
-  expect((await list()).healthy).toBe(true)
+  expect([(await list()).healthy, await alerts()]).toEqual([true, []])
+  expect(await findings()).toMatch(/"note"[^}]*"workloads":"Deployment shop\/new"/)
   await report(
     crashing('shop/web'),
     crashing('shop/db', { reason: 'ImagePullFailing' }),

@@ -1,7 +1,7 @@
 import { buildSampleConditions, k3sStoppedOn } from '@drover/test/kit/cli/conditions.ts'
 import { SAMPLE_CLUSTER, SAMPLE_HOST } from '@drover/test/kit/cli/fixtures.ts'
 import { runCliCommand } from '@drover/test/kit/cli/run-command.ts'
-import type { ClusterConditions } from '@drover/protocol'
+import { type ClusterConditions, createMessage } from '@drover/protocol'
 import { describe, expect, it } from 'vitest'
 import { CliError } from '../../cli-error.ts'
 
@@ -29,6 +29,17 @@ describe('drover doctor', () => {
       NodesReady     True    cluster                 Passed
       "
     `)
+  })
+
+  it('names a workload that is too new a problem to fail a condition', async () => {
+    const said = createMessage('finding.workloads-unready', { workloads: 'Deployment shop/web' })
+    const clusters = [{ ...CLUSTER, findings: [{ level: 'note', said, on: [] }] }]
+    const answers = { ...answersWith(buildSampleConditions(3)), 'GET /api/v1/clusters': clusters }
+    const result = await runCliCommand(['doctor'], { answers })
+    expect([result.code, result.said.out]).toEqual([
+      0,
+      expect.stringContaining('no pod is ready in Deployment shop/web'),
+    ])
   })
 
   it('with a fault on 900 of 1,000 hosts, prints its cause and command once, first, and exits with 3', async () => {

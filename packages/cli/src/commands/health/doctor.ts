@@ -1,4 +1,4 @@
-import type { ClusterConditions, ClusterResponse } from '@drover/protocol'
+import { type ClusterConditions, type ClusterResponse, formatMessage } from '@drover/protocol'
 import { formatNameList, pluralize } from '@drover/protocol/summary'
 import { asCliError, CliError } from '../../cli-error.ts'
 import type { CliCommand } from '../../command.ts'
@@ -11,6 +11,7 @@ import { NO_CLUSTERS_TEXT } from '../../render/resources/live-status.ts'
 import { requireNewFile, writeSupportBundle } from '../../support-bundle/write-bundle.ts'
 import { printResult } from '../../output.ts'
 import { requireFewClusters } from '../../queries/large-fleet.ts'
+import { sanitizeLines } from '../../sanitize-text.ts'
 import { VERSION } from '../version.ts'
 
 type Options = { readonly bundle?: string }
@@ -49,13 +50,20 @@ const runChecks = async (io: Io, cluster: string | undefined): Promise<CheckedCl
   }
 }
 
-const printReports = (io: Io, { reports, failure }: CheckedClusters): void => {
+/** Such workloads fail no condition yet, but they may be why the user asks. */
+const describeUnreadyWorkloads = (clusters: readonly ClusterResponse[], name: string): string =>
+  (clusters.find((cluster) => cluster.name === name)?.findings ?? [])
+    .filter(({ said }) => said.code === 'finding.workloads-unready')
+    .map(({ said }) => sanitizeLines(['', `Note: ${formatMessage(said)}.`]))
+    .join('')
+
+const printReports = (io: Io, { clusters, reports, failure }: CheckedClusters): void => {
   if (reports.length === 0 && failure !== null) return
 
   const view = { now: io.now(), columns: io.columns }
   const texts = reports
     .toSorted((a, b) => Number(a.healthy) - Number(b.healthy))
-    .map((report) => renderDiagnosis(report, view))
+    .map((report) => renderDiagnosis(report, view) + describeUnreadyWorkloads(clusters, report.cluster))
   printResult(io, reports, texts.length === 0 ? `${NO_CLUSTERS_TEXT}\n` : texts.join('\n'))
 }
 

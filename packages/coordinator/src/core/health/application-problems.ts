@@ -5,6 +5,7 @@ import {
   createMessage,
   type Finding,
   formatMessage,
+  formatNameList,
   type Message,
   type MessageCode,
   remedyFor,
@@ -129,6 +130,19 @@ const incidentOf = (problem: ApplicationProblem, all: readonly ApplicationProble
     ) ?? problem,
   )
 
+/** Returns a notice about the workloads whose problems are too young for a condition or an alert. */
+const recentProblemFindingsOf = (
+  problems: readonly ApplicationProblem[],
+  surroundings: Surroundings,
+): readonly Finding[] => {
+  const names = problems
+    .filter((one) => !one.isLasting && conditionOfProblem(one) === 'WorkloadsAvailable')
+    .filter((one) => !isEffect(one, problems, surroundings))
+    .map(nameOfProblem)
+  const message = createMessage('finding.workloads-unready', { workloads: formatNameList(names) })
+  return names.length === 0 ? [] : [finding('note', message)]
+}
+
 /** Returns a warning for each lasting problem that nothing else explains, or a notice without the spec's line. */
 export const applicationFindingsOf = (
   { name: cluster, spec }: { readonly name: string; readonly spec: Spec },
@@ -147,7 +161,10 @@ export const applicationFindingsOf = (
     const args = { problem: formatMessage(message), next: remedyFor(message) ?? '' }
     return finding('note', createMessage('finding.application-notice', args))
   })
-  return listed.length === own.length
-    ? findings
-    : [...findings, finding('note', createMessage('finding.application-problems-omitted', { cluster }))]
+  const omitted = finding('note', createMessage('finding.application-problems-omitted', { cluster }))
+  return [
+    ...findings,
+    ...(listed.length === own.length ? [] : [omitted]),
+    ...(wantsApplicationHealth(spec) ? recentProblemFindingsOf(problems, surroundings) : []),
+  ]
 }

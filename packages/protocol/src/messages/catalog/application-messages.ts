@@ -66,6 +66,11 @@ export const APPLICATION_MESSAGES = {
     fix: 'renew it, or repair what renews it; to see what manages it, run kubectl -n {namespace} describe secret {object}',
     condition: { type: 'IngressCertificatesValid', reason: 'CertificateNotRenewed' },
   },
+  'finding.workloads-unready': {
+    text: 'no pod is ready in {workloads}; if that lasts five minutes, it counts as a fault',
+    fix: 'if no deployment explains it, find the cause with kubectl get pods -A',
+    isAdvice: true,
+  },
   'finding.application-notice': {
     text: '{problem}',
     fix: '{next}. To be alerted of this, add applicationHealth: true to the spec and apply it',
