@@ -55,7 +55,11 @@ export const kubeconfigListing = (cluster: string, now: number): ResourceListing
     ['USER', ({ user }) => user],
     ['ROLE', ({ role }) => role],
     ['STATE', ({ state }) => state],
-    ['EXPIRES IN', ({ expiresAt }) => (expiresAt > now ? formatDuration(expiresAt - now) : '-')],
+    [
+      'EXPIRES IN',
+      ({ state, expiresAt }) =>
+        state !== 'revoked' && expiresAt > now ? formatDuration(expiresAt - now) : '-',
+    ],
     ['ISSUED', ({ issuedAt }) => formatAge(now, issuedAt)],
     ['BY', ({ issuedBy }) => issuedBy],
   ],

@@ -7,6 +7,7 @@ import { type BoxOptions, planBoxReplacement } from '../actions/replace-box.ts'
 import { withFetchedBackup } from '../actions/wait-for-fetch.ts'
 import { CliError } from '../cli-error.ts'
 import { nameArgument } from '../input/arguments.ts'
+import { shouldFollow } from '../input/shared-options.ts'
 import type { Io } from '../io.ts'
 import { printResult } from '../output.ts'
 import { fetchCluster } from '../queries/resources.ts'
@@ -172,13 +173,17 @@ export const replaceHosts = async (
   }
   // The typed name has confirmed an empty start.
   const confirmed = options.restore === false ? { yes: true, wait: true } : {}
+  let specChange = ''
   const onApproved = async (): Promise<void> => {
     rememberNewNames(io, plan)
-    io.out(
-      cluster.template === undefined
-        ? describeSpecChange(cluster, await fetchCluster(io, cluster.name))
-        : `Keep ${formatNameList(names)} off. To revoke its key: drover delete host ${names[0] ?? ''}\n`,
-    )
+    if (cluster.template !== undefined)
+      return io.out(
+        `Keep ${formatNameList(names)} off. To revoke its key: drover delete host ${names[0] ?? ''}\n`,
+      )
+    specChange = describeSpecChange(cluster, await fetchCluster(io, cluster.name))
+    io.out(specChange)
   }
   await executePlan(io, plan, { ...options, ...confirmed, onApproved })
+  // By now, the run's output has scrolled it off the screen.
+  if (shouldFollow(io, options)) io.out(specChange)
 }

@@ -130,7 +130,7 @@ export const renderSpec = ({
         ]),
     ...(traefik === false
       ? ['options:', withComment('  disable: [traefik]', 'leaves ports 80 and 443 alone')]
-      : []),
+      : ["# k3s's own flags go under options:", '# options: { kubelet-arg: [max-pods=150] }']),
     ...(firewall === null ? [] : firewallLines(firewall)),
     '',
   ].join('\n')

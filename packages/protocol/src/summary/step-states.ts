@@ -70,9 +70,14 @@ export const matchStepsToOrders = (steps: readonly PlanLine[], run: RunResponse 
 export const countDoneSteps = (run: RunResponse): number =>
   run.orders.filter((order) => order.state === 'done' && order.kind !== 'kubeconfig.read').length
 
+const countOpenSteps = (run: RunResponse): number =>
+  run.orders.filter((order) => order.endedAt === null && order.kind !== 'kubeconfig.read').length
+
 /**
  * Returns a run's total number of steps. Host reports can call for more than the plan lists, and a run that
  * is done may have needed fewer.
  */
 export const countTotalSteps = (run: RunResponse): number =>
-  Math.max(run.state === 'done' ? 0 : run.planned, countDoneSteps(run))
+  run.state === 'done'
+    ? countDoneSteps(run)
+    : Math.max(run.planned, countDoneSteps(run) + countOpenSteps(run))

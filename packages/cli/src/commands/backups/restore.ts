@@ -8,6 +8,7 @@ import { nameArgument, snapshotArgument } from '../../input/arguments.ts'
 import { VERBOSE_OPTION } from '../../follow/follow-run.ts'
 import { offerVolumeRestore } from '../../actions/restore-volumes.ts'
 import { WAIT_OPTION } from '../../input/shared-options.ts'
+import { describePendingPlan } from '../../render/runs/run.ts'
 import { addConsentOptions, type ConsentOptions } from '../../actions/recovery-consent.ts'
 
 type Options = ConsentOptions & {
@@ -69,7 +70,8 @@ export const restore: CliCommand = (command, io) => {
       showPlan(io, plan)
       await confirmByTypingName(io, { name, warning: WARNING, given: options.confirm }).catch(
         async (error: unknown) => {
-          await discardIfDeclined(io, plan, options.confirm ?? null)
+          if (!(await discardIfDeclined(io, plan, options.confirm ?? null)))
+            io.err(`${describePendingPlan(plan.id)}\n`)
           throw error
         },
       )

@@ -18,7 +18,13 @@ import { apiEndpointLines } from './api-endpoint.ts'
 import { renderFaultTolerance } from './etcd.ts'
 import { findingLines } from '../runs/findings.ts'
 import { renderHostTable, MAX_UNGROUPED_HOSTS } from '../text/host-table.ts'
-import { continueRunCommand, isFailedShutdown, isRunActive, runStateLabel } from '../runs/run.ts'
+import {
+  continueRunCommand,
+  describePendingPlan,
+  isFailedShutdown,
+  isRunActive,
+  runStateLabel,
+} from '../runs/run.ts'
 import { wrapLines } from '../text/wrap-line.ts'
 
 export const NO_CLUSTERS_TEXT =
@@ -152,9 +158,7 @@ export const clusterStatusLines = ({ cluster, run }: ClusterStatus, age: AgeForm
   ...runMessageLines(run),
   ...(cluster.etcd === null ? [] : [renderFaultTolerance(cluster.etcd).trimEnd()]),
   ...findingLines(cluster.findings),
-  ...(cluster.pending === null
-    ? []
-    : [`Plan ${cluster.pending} is waiting for approval: drover approve ${cluster.pending}`]),
+  ...(cluster.pending === null ? [] : [describePendingPlan(cluster.pending)]),
 ]
 
 /** Collapses each host's lines into a single row. */

@@ -6,7 +6,7 @@ import { apiEndpointLines } from './api-endpoint.ts'
 import { alignColumns } from '../text/columns.ts'
 import { findingRows } from '../runs/findings.ts'
 import { renderHostTable } from '../text/host-table.ts'
-import { renderRun, type RunRenderOptions } from '../runs/run.ts'
+import { describePendingPlan, renderRun, type RunRenderOptions } from '../runs/run.ts'
 import { wrapLines } from '../text/wrap-line.ts'
 
 const memberRow = (member: ClusterResponse['members'][number], now: number): readonly string[] => [
@@ -53,9 +53,7 @@ export const renderClusterStatus = (
     addonLines(cluster),
     run === null ? ['No run yet.'] : [renderRun(run, view).trimEnd()],
     alignColumns(findingRows(cluster.findings), columns),
-    cluster.pending === null
-      ? []
-      : [`Plan ${cluster.pending} is waiting for approval: drover approve ${cluster.pending}`],
+    cluster.pending === null ? [] : [describePendingPlan(cluster.pending)],
   ]
   return sanitizeText(
     parts

@@ -94,6 +94,9 @@ export const failureOutputLines = (lines: readonly PlanStepGroup[]): readonly st
 export const continueRunCommand = ({ continueWith, state, id }: RunResponse): string =>
   continueWith ?? `drover ${state === 'paused' ? 'resume' : 'retry'} ${id}`
 
+export const describePendingPlan = (id: string): string =>
+  `Plan ${id} is waiting for approval: drover approve ${id}, or drover discard ${id}`
+
 /** Renders a run's state and progress, and its message if it needs attention. */
 export const runHeaderLines = (run: RunResponse, now: number): readonly string[] => {
   const took = formatDuration((run.endedAt ?? now) - run.startedAt)
@@ -125,7 +128,8 @@ export const alignAndIndentRows = (rows: readonly Row[], columns: number): reado
  * the plan is available, the upcoming steps.
  */
 export const renderRun = (run: RunResponse, { now, columns, plan }: RunRenderOptions): string => {
-  const lines = buildPlanStepGroups(plan ?? { phases: [], roles: [] }, run)
+  // A step that failed in a finished run was done by another host, or was no longer needed.
+  const lines = run.state === 'done' ? [] : buildPlanStepGroups(plan ?? { phases: [], roles: [] }, run)
   const next = isRunActive(run) ? lines.filter(({ orders, done }) => orders.length === 0 && done === 0) : []
   return joinLines([
     ...wrapLines(runHeaderLines(run, now), columns),

@@ -111,7 +111,7 @@ export const MEMBERSHIP_MESSAGES = {
   },
   'finding.lost-named': {
     text: 'the spec still names {host}, which is permanently lost',
-    fix: "run drover replace host {host} --with HOST, with a free host or a new machine's ssh login; or go on without it: drover replace host {host} --shrink",
+    fix: "if you have replaced it, name its replacement in the spec file. Otherwise run drover replace host {host} --with HOST, with a free host or a new machine's ssh login; or go on without it: drover replace host {host} --shrink",
   },
   'finding.last-server': {
     text: "{host} can't leave cluster {cluster}: no other server has its data. Its replacement has to become a voter first: name both, apply, then remove {host} from the spec",
