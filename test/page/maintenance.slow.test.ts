@@ -4,6 +4,7 @@ import { readWorkloads } from '../../packages/coordinator/src/clusters/workloads
 import { runStateOf } from '../kit/coordinator/drive.ts'
 import { enableInspections } from '../kit/coordinator/inspecting-host.ts'
 import { maintenanceSiteOf } from '../kit/coordinator/maintenance-site.ts'
+import { crashing } from '../kit/coordinator/use-health.ts'
 import type { SiteFixture } from '../kit/coordinator/use-site.ts'
 import { hasNoBrowser, openBrowser, pageTextOf, tabToAndPress, waitForText } from '../kit/page/browser.ts'
 import { WebPageFixture, webPageClusterSpec } from '../kit/page/page-site.ts'
@@ -127,6 +128,26 @@ describe.skipIf(hasNoBrowser())('maintenance on the web page', { timeout: 120_00
     await tabToAndPress(page, /^node-1/)
     await waitForText(page, /If node-1 died.*Waiting for node-1.*StatefulSet shop.<i>db<.i>/, 'main')
     expect(await page.$('.then i')).toBeNull()
+  })
+
+  it("a cluster's workloads are listed with the broken ones first, and with Kubernetes's reason as text", async () => {
+    const healthy = {
+      kind: 'Deployment',
+      namespace: 'blog',
+      name: 'web',
+      state: '2/2 ready',
+      isExempt: false,
+    }
+    const report = { items: [{ ...healthy, isComplete: true }], omitted: 0 }
+    for (const host of site.hosts) {
+      host.applications = [crashing('shop/web', { evidence: 'it exits with <i>1</i>' })]
+      enableInspections(site.coordinator, host.id, (topic) =>
+        topic === 'workloads' ? report : new Error(topic),
+      )
+    }
+    await hosts().pass(60)
+    await visit('/c/home', /Workloads and volumes.*shop.web.*exits with <i>1<.i>.*blog.web.*2.2 ready/)
+    expect(await page.$('main i')).toBeNull()
   })
 
   it('a free host reboots after a second press', async () => {
