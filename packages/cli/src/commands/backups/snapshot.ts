@@ -64,15 +64,9 @@ export const snapshot: CliCommand = (command, io) => {
         if (what === 'list') return listSnapshots(io, cluster, name)
         if (what === 'create')
           return takeSnapshot(io, cluster || (await fetchOnlyClusterName(io, 'drover snapshot create')), name)
-        if (what === 'download' && name === undefined && options.to !== undefined)
-          return downloadFromOnlyCluster(io, cluster, options.to)
-        if (name === undefined)
-          throw new CliError(2, `which snapshot? drover snapshot ${what} ${cluster} NAME`, {
-            remedy: `List them with drover get snapshots ${cluster}`,
-          })
-        if (what === 'delete') return deleteSnapshot(io, { cluster, name, options })
-        if (options.to === undefined) throw new CliError(2, 'where to? Add --to FILE')
-        await downloadSnapshot(io, { cluster, name, to: options.to })
+        if (what === 'download') return download(io, [cluster, name], options)
+        if (name === undefined) throw missingNameError(what, cluster)
+        await deleteSnapshot(io, { cluster, name, options })
       },
     )
 }
@@ -83,9 +77,26 @@ const listSnapshots = (io: Io, cluster: string, name: string | undefined): Promi
     names: name === undefined ? [] : [name],
   })
 
-const downloadFromOnlyCluster = async (io: Io, name: string, to: string): Promise<void> => {
-  const cluster = await fetchOnlyClusterName(io, 'drover snapshot download', [name, '--to', to])
-  await downloadSnapshot(io, { cluster, name, to })
+const missingNameError = (what: Subcommand, cluster: string): CliError =>
+  new CliError(2, `which snapshot? drover snapshot ${what} ${cluster} NAME`, {
+    remedy: `List them with drover get snapshots ${cluster}`,
+  })
+
+/** With `--to`, a single argument names a snapshot of the only cluster. */
+const download = async (
+  io: Io,
+  [first, second]: readonly [string, string | undefined],
+  { to }: Options,
+): Promise<void> => {
+  if (to === undefined)
+    throw second === undefined
+      ? missingNameError('download', first)
+      : new CliError(2, 'where to? Add --to FILE')
+  const cluster =
+    second === undefined
+      ? await fetchOnlyClusterName(io, 'drover snapshot download', [first, '--to', to])
+      : first
+  await downloadSnapshot(io, { cluster, name: second ?? first, to })
 }
 
 const takeSnapshot = async (io: Io, cluster: string, name: string | undefined): Promise<void> => {
