@@ -61,7 +61,7 @@ function removeLabFolder(lab: string): void {
   const folder = labFolder(lab)
   if (!existsSync(folder) || mountsUnder(folder).length > 0) return
   if (readLabState(lab) !== undefined) {
-    for (const part of ['hosts', 'net', 'lab.json'])
+    for (const part of ['hosts', 'net', 'nsswitch.conf', 'lab.json'])
       rmSync(join(folder, part), { recursive: true, force: true })
   }
   if (readdirSync(folder).length === 0) rmdirSync(folder)
