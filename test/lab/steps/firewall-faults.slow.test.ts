@@ -111,6 +111,14 @@ describe.skipIf(skipOrFail())('firewall steps under faults on a systemd host', (
     },
   )
 
+  it('firewall.commit removes the temporary file that a power cut has left', async () => {
+    await on.host.writeFile('/etc/drover/firewall/transaction.json', '{}')
+    expect(await runStep(on, 'firewall.commit', { rules: rulesDigest(old()) })).toMatchObject({
+      type: 'DONE',
+    })
+    expect(await on.host.must('ls /etc/drover/firewall')).toBe('active.json\n')
+  })
+
   it('the Drover agent restores flushed firewall rules within seconds, without a coordinator', async () => {
     await startAgentService(on, folder)
     await until('the watch', async () => ((await on.host.sh('pgrep -x nft')).code === 0 ? true : null))

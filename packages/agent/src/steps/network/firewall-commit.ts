@@ -6,6 +6,7 @@ import {
   type RulesetDigests,
 } from '@drover/protocol'
 import { isFirewallEnabledAtBoot, restoreFirewallBootState, saveFirewallBootState } from './firewall-boot.ts'
+import { FIREWALL_PATHS } from '../../host/firewall/paths.ts'
 import type { HostReader, HostWriter } from '../../host/host.ts'
 import { poll } from '../../host/poll.ts'
 import { blocked, type StepCheckResult, type StepContext, type StepModule } from '../shared/step.ts'
@@ -15,15 +16,19 @@ type Context = StepContext<'firewall.commit'>
 const isSame = (persisted: Ruleset | null, { rules, members }: RulesetDigests): boolean =>
   persisted !== null && rulesDigest(persisted) === rules && memberAddressesDigest(persisted) === members
 
+/** A power cut while nft loads the last transaction leaves its file behind. */
+const checkCleanedUp = async (host: HostReader): Promise<StepCheckResult> =>
+  (await host.files.has(FIREWALL_PATHS.transaction))
+    ? { is: 'partial', message: 'permanent, but a temporary file is left' }
+    : { is: 'satisfied', message: 'these rules are already permanent' }
+
 const check = async (host: HostReader, { params }: Context): Promise<StepCheckResult> => {
   if ((await host.firewall.backend()) === null) return blocked('firewall.backend', "nft isn't installed")
   const { active, staged } = await host.firewall.state()
   if (active?.digests.rules === params.rules && staged === null) {
     const isPersisted =
       isSame(await host.firewall.saved(), active.digests) && (await isFirewallEnabledAtBoot(host))
-    return isPersisted
-      ? { is: 'satisfied', message: 'these rules are already permanent' }
-      : { is: 'partial', message: 'active, but not permanent yet' }
+    return isPersisted ? checkCleanedUp(host) : { is: 'partial', message: 'active, but not permanent yet' }
   }
   if (staged?.digests.rules === params.rules) return { is: 'needed', message: 'these rules are on trial' }
   return blocked(
