@@ -21,7 +21,10 @@ type Awaited = {
 export const readUnreadyWorkloads = async (io: Io, name: string): Promise<readonly string[] | undefined> =>
   (await io.client().call('volume.pods', { params: { name } }).catch(nullOnCliError))?.unreadyWorkloads
 
-type PodStates = { readonly unready: readonly string[]; readonly unusedClaims: readonly string[] }
+type PodStates = {
+  readonly unready: readonly string[]
+  readonly groups: readonly { readonly claims: readonly string[]; readonly isUnused?: true | undefined }[]
+}
 
 /** Returns what the pods still lack, or null if the cluster or its coordinator is too old to report it. */
 const readPodStates = async (
@@ -37,17 +40,21 @@ const readPodStates = async (
     const others = unreadyWorkloads.filter((workload) => unreadyBefore?.includes(workload) === false)
     return {
       unready: pods.length > 0 ? pods : others.map((workload) => `${workload} isn't ready`),
-      unusedClaims: own.flatMap((group) => (group.isUnused ? group.claims : [])),
+      groups: own,
     }
   } catch (error) {
-    return isNotFoundError(error) ? null : { unready: [asProblem(error).message], unusedClaims: [] }
+    return isNotFoundError(error) ? null : { unready: [asProblem(error).message], groups: [] }
   }
 }
 
-const describeReady = ({ unusedClaims }: PodStates): string =>
-  unusedClaims.length === 0
-    ? 'The pods of these volumes are ready.'
-    : `No pod uses ${formatNameList(unusedClaims)} yet. If the workloads were deleted, install them again: they will find the restored claims.`
+const describeReady = ({ groups }: PodStates): readonly string[] => {
+  const unused = groups.flatMap(({ claims, isUnused }) => (isUnused ? claims : []))
+  const advice = `No pod uses ${formatNameList(unused)} yet. If the workloads were deleted, install them again: they will find their data.`
+  return [
+    ...(groups.some(({ isUnused }) => !isUnused) ? ['The pods of these volumes are ready.'] : []),
+    ...(unused.length > 0 ? [advice] : []),
+  ]
+}
 
 export const awaitClaimPods = async (io: Io, cluster: string, awaited: Awaited): Promise<void> => {
   const deadline = io.now() + PODS_TIMEOUT_MS
@@ -57,7 +64,7 @@ export const awaitClaimPods = async (io: Io, cluster: string, awaited: Awaited):
     if (states === null) return
     const { unready } = states
     readyPolls = unready.length === 0 ? readyPolls + 1 : 0
-    if (readyPolls === STABLE_POLLS) return io.out(sanitizeLines([describeReady(states)]))
+    if (readyPolls === STABLE_POLLS) return io.out(sanitizeLines(describeReady(states)))
     if (readyPolls > 0) continue
     if (io.now() > deadline)
       throw new CliError(1, `the data is in place, but after 10 min ${formatNameList(unready)}`, {
