@@ -1,3 +1,3 @@
 import { testReleasedPrograms } from './install/released-programs.ts'
 
-testReleasedPrograms('a269406f')
+testReleasedPrograms('f9347dec')

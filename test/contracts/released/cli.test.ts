@@ -51,6 +51,7 @@ describe.each([
   ['f833f116', 52],
   ['a8c18f6a', 35],
   ['a269406f', 36],
+  ['f9347dec', 60],
 ])('the commands of release %s', (commit, count) => {
   const pages = readReference(commit)
 

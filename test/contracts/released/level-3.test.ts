@@ -8,27 +8,29 @@ import { checkGetRoutes } from './check-get-routes.ts'
 import { readReleasedApiSchemas } from './released-api.ts'
 import { unpackReleaseFixture } from './unpack.ts'
 
-it.each(['f833f116', 'a8c18f6a', 'a269406f'])(
-  'the data of %s opens, and is served as its openapi.json says',
-  async (commit) => {
-    const home = unpackReleaseFixture('.', `coordinator-home-${commit}.tar.gz`)
-    onTestFinished(() => rmSync(home, { recursive: true, force: true }))
-    const coordinator = await startTestCoordinator({ root: join(home, 'coordinator') })
-    onTestFinished(() => coordinator.stop())
-    const { context } = coordinator
-    await coordinator.plan()
-    expect([...context.state.clusters.keys()]).toEqual(expect.arrayContaining(['home', 'edge-1', 'edge-2']))
-    expect(context.state.backups.size).toBeGreaterThan(1)
-    for (const backup of context.state.backups.values()) await verifyBackup(context, backup)
+it.each([
+  ['f833f116', 'edge-2'],
+  ['a8c18f6a', 'edge-2'],
+  ['a269406f', 'edge-2'],
+  ['f9347dec', 'shop-3'],
+])('the data of %s opens, and is served as its openapi.json says', async (commit, lastCluster) => {
+  const home = unpackReleaseFixture('.', `coordinator-home-${commit}.tar.gz`)
+  onTestFinished(() => rmSync(home, { recursive: true, force: true }))
+  const coordinator = await startTestCoordinator({ root: join(home, 'coordinator') })
+  onTestFinished(() => coordinator.stop())
+  const { context } = coordinator
+  await coordinator.plan()
+  expect([...context.state.clusters.keys()]).toEqual(expect.arrayContaining(['home', 'edge-1', lastCluster]))
+  expect(context.state.backups.size).toBeGreaterThan(1)
+  for (const backup of context.state.backups.values()) await verifyBackup(context, backup)
 
-    const api = readReleasedApiSchemas(commit)
-    const token = await coordinator.token('admin')
-    const headers = { host: new URL(context.settings.advertise[0]).host }
-    const { faults, servedShare } = await checkGetRoutes(api, context.state, (path) =>
-      callApi(coordinator, `GET ${path}`, { token, headers }),
-    )
-    expect(faults).toEqual([])
-    expect(servedShare).toBeGreaterThan(0.7)
-    expect(coordinator.lines.filter(({ level }) => level === 'error')).toEqual([])
-  },
-)
+  const api = readReleasedApiSchemas(commit)
+  const token = await coordinator.token('admin')
+  const headers = { host: new URL(context.settings.advertise[0]).host }
+  const { faults, servedShare } = await checkGetRoutes(api, context.state, (path) =>
+    callApi(coordinator, `GET ${path}`, { token, headers }),
+  )
+  expect(faults).toEqual([])
+  expect(servedShare).toBeGreaterThan(0.7)
+  expect(coordinator.lines.filter(({ level }) => level === 'error')).toEqual([])
+})
