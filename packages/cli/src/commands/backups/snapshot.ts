@@ -3,7 +3,7 @@ import { pluralize, formatSize } from '@drover/protocol/summary'
 import { approvePlan, printPlan } from '../../actions/execute-plan.ts'
 import { requestSnapshot } from '../../actions/request-snapshot.ts'
 import { CliError, nullOnCliError } from '../../cli-error.ts'
-import type { CliCommand } from '../../command.ts'
+import { type CliCommand, pathOf } from '../../command.ts'
 import type { Io } from '../../io.ts'
 import { LISTS } from '../../lists/index.ts'
 import { printNounList } from '../../lists/print-list.ts'
@@ -64,7 +64,8 @@ export const snapshot: CliCommand = (command, io) => {
         if (what === 'list') return listSnapshots(io, cluster, name)
         if (what === 'create')
           return takeSnapshot(io, cluster || (await fetchOnlyClusterName(io, 'drover snapshot create')), name)
-        if (what === 'download') return download(io, [cluster, name], options)
+        if (what === 'download')
+          return download(io, [cluster, name], { to: options.to, command: `${pathOf(command)} ${what}` })
         if (name === undefined) throw missingNameError(what, cluster)
         await deleteSnapshot(io, { cluster, name, options })
       },
@@ -86,16 +87,13 @@ const missingNameError = (what: Subcommand, cluster: string): CliError =>
 const download = async (
   io: Io,
   [first, second]: readonly [string, string | undefined],
-  { to }: Options,
+  { to, command }: { readonly to: string | undefined; readonly command: string },
 ): Promise<void> => {
   if (to === undefined)
     throw second === undefined
       ? missingNameError('download', first)
       : new CliError(2, 'where to? Add --to FILE')
-  const cluster =
-    second === undefined
-      ? await fetchOnlyClusterName(io, 'drover snapshot download', [first, '--to', to])
-      : first
+  const cluster = second === undefined ? await fetchOnlyClusterName(io, command, [first, '--to', to]) : first
   await downloadSnapshot(io, { cluster, name: second ?? first, to })
 }
 
