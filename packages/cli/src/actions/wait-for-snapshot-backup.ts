@@ -1,4 +1,5 @@
 import { formatDuration } from '@drover/protocol/summary'
+import { nullOnCliError } from '../cli-error.ts'
 import type { Io } from '../io.ts'
 
 const POLL_INTERVAL_MS = 1000
@@ -15,7 +16,8 @@ export const waitForSnapshotBackup = async (
   io.err(`Waiting for the backup of snapshot ${name} …\n`)
   const began = io.now()
   for (let shownAt = began; io.now() - began < limitMs; await io.sleep(POLL_INTERVAL_MS)) {
-    const all = await io.client().call('snapshot.list')
+    // The backup goes on while the coordinator restarts.
+    const all = (await io.client().call('snapshot.list').catch(nullOnCliError)) ?? []
     if (all.some((one) => one.cluster === cluster && one.name === name && one.copied !== null)) return true
     if (io.now() - shownAt < PROGRESS_INTERVAL_MS) continue
     shownAt = io.now()
