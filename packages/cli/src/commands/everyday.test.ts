@@ -59,6 +59,7 @@ const READING = [
   'volume backup shop/db',
   'backup download nightly --to backups',
   'snapshot download nightly --to nightly.db',
+  'snapshot download on-demand-one.lan-17 --to nightly.db',
 ]
 
 it('with one cluster, commands that read or back up need no name', LONG, async () => {
@@ -83,4 +84,13 @@ it('with several clusters they ask for it, and commands that change something al
   )
   for (const line of ['kubeconfig --revoke anna', 'upgrade k3s', 'etcd defrag'])
     expect((await one.cli(line.split(' '))).code).toBe(2)
+})
+
+it('a download that names only the cluster is a usage error', LONG, async () => {
+  const fleet = await createFleet(1)
+  for (const noun of ['backup', 'snapshot'])
+    expect(await fleet.cli([noun, 'download', 'edge-1', '--to', 'saved'])).toMatchObject({
+      code: 2,
+      err: expect.stringContaining('an argument is missing after the cluster edge-1') as string,
+    })
 })

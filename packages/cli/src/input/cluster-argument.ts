@@ -11,7 +11,13 @@ export const fetchOnlyClusterName = async (
   command: string,
   rest: readonly string[] = [],
 ): Promise<string> => {
-  const [first, ...others] = await io.client().call('cluster.list')
+  const clusters = await io.client().call('cluster.list')
+  const named = clusters.find(({ name }) => name === rest[0])
+  if (named !== undefined)
+    throw new CliError(2, `an argument is missing after the cluster ${named.name}`, {
+      remedy: `See ${command} --help`,
+    })
+  const [first, ...others] = clusters
   if (first === undefined)
     throw new CliError(1, 'there are no clusters yet', { remedy: 'Create one: drover up root@HOST' })
   if (others.length === 0) return first.name

@@ -31,6 +31,9 @@ const parseSubcommand = (text: string): Subcommand => {
   throw new InvalidArgumentError(`Allowed choices are ${SUBCOMMANDS.join(', ')}.`)
 }
 
+const namesOnlySnapshot = ([what, ...names]: readonly string[]): boolean =>
+  what === 'download' && names.length === 1
+
 /** `drover snapshot create|list|delete|download CLUSTER [NAME]` */
 export const snapshot: CliCommand = (command, io) => {
   command
@@ -39,7 +42,7 @@ export const snapshot: CliCommand = (command, io) => {
     .argument(
       '[cluster]',
       'name of the cluster; optional for list, and for create and download if there is only one',
-      nameArgument,
+      (text) => (namesOnlySnapshot(command.args) ? snapshotArgument(text) : nameArgument(text)),
     )
     .argument('[name]', 'name of the snapshot to delete or download', snapshotArgument)
     .option('--confirm <name>', "the snapshot's name again, instead of typing it when asked")
