@@ -52,7 +52,7 @@ export {
   type RemovedApi,
 } from './manifests/removed-apis.ts'
 export { moveHostSettings, replaceHostInSpec, withoutServer } from './replace-host-in-spec.ts'
-export { shortenSection } from './normalize/omit-defaults.ts'
+export { shortenSection } from './normalize/shorten-section.ts'
 export { expandShorthand } from './normalize/shorthands.ts'
 export {
   haveSameInheritedOptions,

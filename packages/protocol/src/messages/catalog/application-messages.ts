@@ -68,7 +68,7 @@ export const APPLICATION_MESSAGES = {
   },
   'finding.workloads-unready': {
     text: 'no pod is ready in {workloads}; if that lasts five minutes, it counts as a fault',
-    fix: 'if no deployment explains it, find the cause with kubectl get pods -A',
+    fix: 'unless a rollout is under way, find the cause with kubectl get pods -A',
     isAdvice: true,
   },
   'finding.application-notice': {
