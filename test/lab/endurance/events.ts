@@ -60,6 +60,13 @@ const backUpAndRestore: Event = async (site, host) => {
   site.seen.statedLosses.push(...(await restoreVolume(site, claim)))
 }
 
+/** Imports the binary only now, because the cache is lost with the coordinator's host. */
+const upgrade: Event = async (site) => {
+  const { path, version } = site.next
+  await site.type(`drover artifacts import ${path} --version ${version}`)
+  await changeSpec(site, `k3s: { version: ${version}, origin: cache }`)
+}
+
 export const EVENTS = {
   'power-cut': (_, host) => cutPower([host], SHORT_MS),
   'long-power-cut': (_, host) => cutPower([host], LONG_MS),
@@ -88,7 +95,7 @@ export const EVENTS = {
     })
     await cutPower(servers, SHORT_MS)
   }),
-  upgrade: (site) => changeSpec(site, `k3s: { version: ${site.nextVersion}, origin: cache }`),
+  upgrade,
   'rotate-certificates': ({ type }) => type('drover rotate certificates home'),
   'rotate-token': ({ type }) => type('drover rotate server-token home'),
   'volume-move': plannedStop((site, host) => site.type(`drover volume move home ${claimFor(site, host)}`)),

@@ -68,7 +68,6 @@ export const setUpSite = async (tour: QuickStart) => {
   await type(`${tour.blocks.up} ${alerting} --recovery-key-file recovery.key`)
   await changeSpec(admin, `vip: { address: ${VIP}, by: ${VIP_PROVIDER} }`)
   await provideRestic(tour)
-  await type(`drover artifacts import ${next.path} --version ${next.version}`)
   const applications = await deployApplications(tour, 'two')
   await pasteDumpLine(admin)
   const stopClient = applications.client.keepWriting(VIP, ({ collection, from, isAcknowledged }) => {
@@ -80,7 +79,7 @@ export const setUpSite = async (tour: QuickStart) => {
     seen,
     applications,
     stopClient,
-    nextVersion: next.version,
+    next,
     servers: lab.hosts(),
     /** The host gets this address at its next boot. */
     changeLease: (host: Host): Promise<void> => {

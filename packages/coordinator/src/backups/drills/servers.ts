@@ -33,7 +33,7 @@ export const canRunDrills = ({ capability }: HostRow): boolean => capability >= 
 
 /** Finds the k3s binary that wrote a snapshot, for a host. Returns null if its checksum is unknown. */
 export const findDrillBinary = async (
-  context: Pick<Context, 'db' | 'dataDir' | 'releases'>,
+  context: Pick<Context, 'db' | 'state' | 'dataDir' | 'releases'>,
   { spec }: ClusterRow,
   { host, snapshot: { version } }: { readonly host: HostRow; readonly snapshot: Snapshot },
 ): Promise<StepParams<'backup.drill'>['k3s'] | null> => {
