@@ -1,6 +1,8 @@
 import { hash } from 'node:crypto'
+import { writeFileSync } from 'node:fs'
 import { createServer, type ServerResponse } from 'node:http'
 import type { AddressInfo } from 'node:net'
+import { join } from 'node:path'
 import { ClusterResponseSchema, formatMessage } from '@drover/protocol'
 import type { AutoPatchStatus } from '@drover/protocol/maintenance'
 import { callApi } from './call-api.ts'
@@ -122,8 +124,9 @@ export const tick = async (ms: number): Promise<void> => {
 export const tickInWindow = (day: number): Promise<void> =>
   tick(fixture.opensAt + day * DAY + MINUTE - context().now())
 
-export const importRelease = (version: string, sha256 = hashOf(version)): Promise<void> =>
-  writeArtifact(context().db, {
+export const importRelease = (version: string, sha256 = hashOf(version)): Promise<void> => {
+  writeFileSync(join(context().dataDir.artifacts, sha256), 'k')
+  return writeArtifact(context().db, {
     kind: 'k3s',
     name: 'k3s',
     version,
@@ -132,6 +135,7 @@ export const importRelease = (version: string, sha256 = hashOf(version)): Promis
     size: 1,
     addedAt: 0,
   })
+}
 
 export const enrol = async (count: number): Promise<void> => {
   fixture.fleet = await ManyClusters.enrol(count)
