@@ -42,8 +42,7 @@ export const STEP_ERRORS = {
     status: 502,
     retryable: true,
     cause: "The file isn't at its origin, or the origin can't be reached.",
-    remedy:
-      'Check the origin, or use `origin: cache` with `drover artifacts import FILE`, or `origin: file`.',
+    remedy: 'Check the origin. `drover artifacts import FILE` supplies the file for `origin: cache`.',
   },
   'binary.hash': {
     status: 422,
