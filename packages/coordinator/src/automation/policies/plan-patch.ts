@@ -1,6 +1,7 @@
 import { type Action, formatMessage, type Message, type Plan } from '@drover/protocol'
 import { createRequestPlan, type StoredPlan } from '../../clusters/plans/create-plan.ts'
 import { waitForLeftoverOrders } from '../../clusters/requests/plan-request.ts'
+import { checkLostFiles } from '../../core/planner/upgrade/check-lost-files.ts'
 import { actionsOf, describeAction } from '../../core/rollouts/compare-plans.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
@@ -43,9 +44,9 @@ export const resolvePatch = async (
 ): Promise<Pick<Plan, 'spec' | 'resolved' | 'findings'> | string> => {
   const { state, now } = context
   const spec = { ...cluster.spec, k3s: { ...cluster.spec.k3s, version } }
-  const { hosts } = buildPlannerView(state, { cluster: cluster.name, hosts: 'members', now: now() })
-  const archs = new Set(Object.values(hosts).map(({ arch }) => arch))
-  const { artifacts, findings } = await findArtifacts(context, spec, archs)
+  const view = buildPlannerView(state, { cluster: cluster.name, hosts: 'members', now: now() })
+  const archs = new Set(Object.values(view.hosts).map(({ arch }) => arch))
+  const { artifacts, findings, lost } = await findArtifacts(context, spec, archs)
   const unread = findings.find(({ said }) => said.code === 'finding.no-sums')
   if (unread !== undefined) return formatMessage(unread.said)
   // A forced drain applies only to the run in which it was forced.
@@ -53,7 +54,7 @@ export const resolvePatch = async (
   const resolved = { ...kept, artifacts }
   if (await hasUnapprovedBinary(context, await findUnlistedBinaries(context, { spec, resolved })))
     return "the release's checksums don't confirm the imported binary, so only an admin may approve it, or import it again"
-  return { spec, resolved, findings }
+  return { spec, resolved, findings: [...findings, ...checkLostFiles({ spec, view }, lost)] }
 }
 
 const planUpgrade = async (

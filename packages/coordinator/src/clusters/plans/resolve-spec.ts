@@ -27,6 +27,7 @@ import { unmapIpv4 } from '../../system/unmap-ipv4.ts'
 import { buildPlannerView, type HostScope } from '../../fleet/state/planner-view.ts'
 import { withHostReportedCounters } from './check-plan-tokens.ts'
 import { withSecretRevisions } from './plan-secrets.ts'
+import { checkLostFiles } from '../../core/planner/upgrade/check-lost-files.ts'
 import { findArtifacts } from '../../hosts/releases/find-artifacts.ts'
 import { knownMemberListOf } from '../../fleet/state/quorum.ts'
 
@@ -215,9 +216,12 @@ const inputFor = async (
 ): Promise<{ readonly input: UnresolvedInput; readonly unread: readonly Finding[] }> => {
   const { hosts } = candidateViewOf(context, spec.cluster, scope)
   const needed = new Set(Object.values(hosts).map((host) => host.arch))
-  const { artifacts, findings } =
-    known === undefined ? await findArtifacts(context, spec, needed) : { artifacts: known, findings: [] }
-  return { input: unresolvedInput(context, { spec, among: scope, artifacts }), unread: findings }
+  const { artifacts, findings, lost } =
+    known === undefined
+      ? await findArtifacts(context, spec, needed)
+      : { artifacts: known, findings: [], lost: [] }
+  const input = unresolvedInput(context, { spec, among: scope, artifacts })
+  return { input, unread: [...findings, ...checkLostFiles(input, lost)] }
 }
 
 export const candidateViewOf = ({ state, now }: PlanningDeps, cluster: string, scope: HostScope): View => {

@@ -1,6 +1,5 @@
 import { type CoordinatorRecovery } from '@drover/protocol'
 import { signEpochStatement } from '@drover/protocol/node'
-import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { writeTestArchive } from '@drover/test/kit/coordinator/archives.ts'
 import { callApi } from '@drover/test/kit/coordinator/call-api.ts'
 import {
@@ -14,7 +13,6 @@ import { connectHost } from '@drover/test/kit/coordinator/scripted-host.ts'
 import { type SiteFixture, useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { describe, expect, it, vi } from 'vitest'
 import { commit } from '../../fleet/commit.ts'
-import { findArtifacts } from '../../hosts/releases/find-artifacts.ts'
 import { writeArtifact } from '../../store/artifacts.ts'
 import { runTask } from '../../fleet/task-runner.ts'
 import { supersededAlertCauses } from '../../fleet/leadership/supersede.ts'
@@ -87,20 +85,6 @@ describe('a recovered coordinator and a cluster of three servers', () => {
 describe('a recovered coordinator and a cluster of one server', () => {
   const fixture = useSite()
   const { api, pass, report, create, recover, connect } = helpersOf(fixture)
-
-  it('refuses an upgrade whose binary the cache has lost, but not the running version', async () => {
-    await create(SMALL_SPEC)
-    const levelFor = async (version: string, sha256: string) => {
-      const file = { name: 'k3s', kind: 'k3s', version, arch: 'amd64', size: 1, addedAt: 1, sha256 } as const
-      const { context } = fixture.coordinator
-      await writeArtifact(context.db, file)
-      const spec = buildSpec({ cluster: 'home', k3s: { version, origin: 'cache' } })
-      const { findings } = await findArtifacts(context, spec, new Set(['amd64']))
-      return findings.find(({ said }) => said.code === 'finding.artifact-missing')?.level
-    }
-    expect(await levelFor('v1.36.2+k3s1', 'a'.repeat(64))).toBe('note')
-    expect(await levelFor('v1.36.3+k3s1', 'b'.repeat(64))).toBe('fatal')
-  })
 
   it('names the restore onto the agent and the files to import, and an approved plan without the server goes on', async () => {
     await create(SMALL_SPEC)

@@ -3,7 +3,7 @@ import { createWriteStream, existsSync, readdirSync, rmSync } from 'node:fs'
 import { rename, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { pipeline } from 'node:stream/promises'
-import { type Artifact, createMessage, DroverError, type Message, ROUTES } from '@drover/protocol'
+import { type Artifact, DroverError, ROUTES } from '@drover/protocol'
 import type { DataDir } from '../../system/data-dir.ts'
 
 /** File name suffix of an upload in progress. */
@@ -22,10 +22,6 @@ export const removePartialUploads = (folder: string): number => {
 /** Whether a listed artifact has its file. Backups of the coordinator hold the list, but not the files. */
 export const isInCache = (dataDir: DataDir, { sha256 }: Artifact): boolean =>
   existsSync(join(dataDir.artifacts, sha256))
-
-/** The remedy of this message is the command that imports the file. */
-export const missingArtifactMessage = ({ name, kind, version, arch }: Artifact): Message =>
-  createMessage('finding.artifact-missing', { name, kind, version, arch })
 
 /**
  * Streams a file into the cache, named by its hash. If the hash differs from `expected`, this throws and

@@ -3,7 +3,6 @@ import {
   type Artifact,
   cachedChartHash,
   type ClusterSpec,
-  compareK3sVersions,
   createMessage,
   type Finding,
   type K3sArtifactHashes,
@@ -15,9 +14,9 @@ import { managedAddonsOf } from '@drover/protocol/spec'
 import type { Context } from '../../fleet/context.ts'
 import { finding } from '../../core/planner/finding.ts'
 import { readApprovedBinaries, readArtifacts } from '../../store/artifacts.ts'
-import { isInCache, missingArtifactMessage } from './artifact-cache.ts'
+import { isInCache } from './artifact-cache.ts'
 
-type Deps = Pick<Context, 'db' | 'state' | 'releases' | 'dataDir'>
+type Deps = Pick<Context, 'db' | 'releases' | 'dataDir'>
 
 type Arch = 'amd64' | 'arm64'
 const ARCHS: readonly Arch[] = ['amd64', 'arm64']
@@ -29,6 +28,8 @@ const ARCHS: readonly Arch[] = ['amd64', 'arm64']
 export type FoundArtifacts = {
   readonly artifacts: ResolvedConfig['artifacts']
   readonly findings: readonly Finding[]
+  /** The files that only the cache can supply, and that it lists but no longer has. */
+  readonly lost: readonly Artifact[]
 }
 
 /**
@@ -58,19 +59,11 @@ export const findArtifacts = async (
       ...results.flatMap(({ found }) => found ?? []),
       ...missingImages,
       ...findUncachedCharts(spec, cached),
-      ...cached
-        .filter((one) => needsCachedFile(spec, artifacts, one) && !isInCache(context.dataDir, one))
-        .map((one) =>
-          finding(isUpgradeBinary(context, spec, one) ? 'fatal' : 'note', missingArtifactMessage(one)),
-        ),
     ],
+    lost: cached.filter((one) => needsCachedFile(spec, artifacts, one) && !isInCache(context.dataDir, one)),
   }
 }
 
-/**
- * Whether only the cache can supply a file. If the file is lost, as after a recovery, that is usually no
- * error, because hosts that have it installed don't download it.
- */
 const needsCachedFile = (
   { k3s, addons = [] }: ClusterSpec,
   used: ResolvedConfig['artifacts'],
@@ -78,12 +71,6 @@ const needsCachedFile = (
 ): boolean => {
   const { binary, images = [] } = (k3s.origin === 'cache' ? used[arch] : undefined) ?? {}
   return [binary, ...images.map((image) => image.sha256), ...addons.map(cachedChartHash)].includes(sha256)
-}
-
-/** No host has an upgrade's binary yet. Without it the run would fail, and hold up every repair behind it. */
-const isUpgradeBinary = ({ state }: Deps, { cluster, k3s }: ClusterSpec, { kind }: Artifact): boolean => {
-  const current = state.clusters.get(cluster)?.spec.k3s.version
-  return kind === 'k3s' && current !== undefined && compareK3sVersions(k3s.version, current) > 0
 }
 
 const findUncachedCharts = (spec: ClusterSpec, cached: readonly Artifact[]): readonly Finding[] =>
