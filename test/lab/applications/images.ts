@@ -1,8 +1,8 @@
 // The applications' images. Hosts reach no registry, so they are built from this machine's programs.
-import { cpSync, globSync, mkdirSync, readFileSync, realpathSync, writeFileSync } from 'node:fs'
+import { copyFileSync, cpSync, globSync, mkdirSync, readFileSync, realpathSync, writeFileSync } from 'node:fs'
 import { findPackageJSON } from 'node:module'
-import { dirname, join } from 'node:path'
-import { runOrThrow } from '../command.ts'
+import { dirname, join, resolve } from 'node:path'
+import { runCommand, runOrThrow } from '../command.ts'
 import { packImageArchive } from '../drover/image-archive.ts'
 import { K3S_PRELOAD_FOLDER } from '../host-extras.ts'
 import type { Host } from '../host.ts'
@@ -17,12 +17,27 @@ export type Images = Readonly<Record<string, Buffer>>
 /** Both official images are based on Debian, so a command in a pod can count on these. */
 const TOOLS = `$(dpkg -L coreutils | grep 'bin/.') /bin/sh /bin/bash /bin/grep /bin/sed /usr/bin/setpriv`
 
+/**
+ * Copies the programs' loader and libraries into `root`. An image has no `ld.so.cache`, so a library goes
+ * into a folder that the loader searches by default, wherever this machine has it.
+ */
+const copyLibraries = async (programs: string, root: string): Promise<void> => {
+  // ldd fails if one of the programs is a script, but still lists the others' libraries.
+  const { stdout } = await runCommand(['sh', '-c', `ldd ${programs}`])
+  const found = [...stdout.matchAll(/^\t(?:(\S+) => )?(\/.*) \(0x/gm)]
+  const files = new Map(found.map(([, name, path = '']) => [resolve('/usr/lib', name ?? path), path]))
+  for (const [inImage, here] of files) {
+    mkdirSync(join(root, dirname(inImage)), { recursive: true })
+    copyFileSync(here, join(root, inImage))
+  }
+}
+
 /** Writes `layer.tar` with the folder's `root`, and with this machine's programs, their libraries and files. */
-const packLayer = async (folder: string, programs: string, files = ''): Promise<void> => {
-  const script = `set -e; mkdir -p -m 1777 root/tmp; programs=$(echo ${TOOLS} ${programs})
-    libraries=$(ldd $programs | grep -o '/[^ ]* (' | tr -d ' (' | sort -u)
+export const packLayer = async (folder: string, programs: string, files = ''): Promise<void> => {
+  await copyLibraries(`${TOOLS} ${programs}`, join(folder, 'root'))
+  const script = `set -e; mkdir -p -m 1777 root/tmp
     tar chf layer.tar --hard-dereference --owner 0 --group 0 --exclude=bitcode --exclude='llvmjit*' --exclude=man \\
-      $programs $libraries ${files} -C root $(ls root)`
+      ${TOOLS} ${programs} ${files} -C root $(ls root)`
   await runOrThrow(['sh', '-c', script], { cwd: folder })
 }
 
