@@ -62,7 +62,7 @@ resource "terraform_data" "owner" {
 resource "terraform_data" "cluster" {
   count = var.spec_file == null ? 0 : 1
 
-  # Drover reads more than OpenTofu does, such as UTF-16. Such a spec is applied every time.
+  # Drover reads more than OpenTofu does, such as a code fence. Such a spec is applied every time.
   triggers_replace = [filesha256(var.spec_file), local.spec == null ? [plantimestamp()] : local.file_hashes, var.hosts]
 
   # OpenTofu passes this on to the machines. It then destroys one only after the script below has succeeded.

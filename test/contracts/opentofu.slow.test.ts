@@ -51,7 +51,7 @@ describe.skipIf(!hasTools)('the OpenTofu module', () => {
   it("applies a spec every time if OpenTofu can't read it", async () => {
     const site = await openTofuSite(cli)
     site.stubCli()
-    await site.mustApply([], Buffer.from(`\uFEFF${WITH_FILES}`, 'utf16le'))
+    await site.mustApply([], `\`\`\`yaml\n${WITH_FILES}\`\`\`\n`)
     expect(await site.hasChanges()).toBe(true)
   })
 

@@ -4,7 +4,7 @@ import { parseDocument, visit } from 'yaml'
 import { type ParsedSpec, parseSpec } from '@drover/protocol/spec'
 import { globRepoFiles, readPage } from './pages.ts'
 
-type Transform = (text: string) => string | Uint8Array
+type Transform = (text: string) => string
 
 const eachLine =
   (change: (line: string) => string): Transform =>
@@ -50,10 +50,6 @@ const indent = (line: string, by: string): string => line.replace(/^ +/, (spaces
 /** Encodings and layouts that don't change a spec's meaning. */
 const EQUIVALENT_FORMATS: Readonly<Record<string, Transform>> = {
   'UTF-8 with a byte order mark': (text) => `\uFEFF${text}`,
-  'UTF-16 of Windows PowerShell': (text) => Buffer.from(`\uFEFF${text}`, 'utf16le'),
-  'UTF-16, the other byte first': (text) => Buffer.from(`\uFEFF${text}`, 'utf16le').swap16(),
-  'UTF-16 without a mark': (text) => Buffer.from(text, 'utf16le'),
-  'Latin-1 with an umlaut in a comment': (text) => Buffer.from(`# für uns\n${text}`, 'latin1'),
   'line ends of Windows': (text) => text.replaceAll('\n', '\r\n'),
   'line ends of an old Mac': (text) => text.replaceAll('\n', '\r'),
   'no end of the last line': (text) => text.trimEnd(),
@@ -62,14 +58,14 @@ const EQUIVALENT_FORMATS: Readonly<Record<string, Transform>> = {
   'tabs after values': eachLine((line) => `${line}\t`),
   'tabs before comments': (text) => text.replaceAll(/ +#/g, '\t#'),
   'indentation by 4': (text) => reformat(text, () => undefined, 4),
-  'indentation by tabs': (text) => flow(true)(text).toString().replaceAll(/^ +/gm, '\t'),
+  'indentation by tabs': (text) => flow(true)(text).replaceAll(/^ +/gm, '\t'),
   'indentation by spaces that do not break': eachLine((line) => indent(line, '\u00A0')),
   'only such spaces': (text) => text.replaceAll(' ', '\u00A0'),
   'zero-width spaces after colons and at the start': (text) =>
     `\u200B${text.replaceAll(': ', ':\u200B \u200B')}`,
   'values in double quotes': quoted('QUOTE_DOUBLE'),
   'values in single quotes': quoted('QUOTE_SINGLE'),
-  'values in curly quotes': (text) => String(quoted('QUOTE_DOUBLE')(text)).replaceAll(/"([^"]*)"/g, '“$1”'),
+  'values in curly quotes': (text) => quoted('QUOTE_DOUBLE')(text).replaceAll(/"([^"]*)"/g, '“$1”'),
   'flow style': flow(true),
   'block style': flow(false),
   'keys in another order': reverseKeys,
@@ -113,8 +109,7 @@ const REJECTED_FORMATS: Readonly<Record<string, readonly [Transform, RegExp]>> =
   'a line twice': [(text) => text.replace(/^cluster.*\n/m, '$&$&'), /this key is used twice/],
 }
 
-const outcome = (saved: string | Uint8Array): ParsedSpec =>
-  parseSpec(decodeText(typeof saved === 'string' ? Buffer.from(saved) : saved))
+const outcome = (saved: string): ParsedSpec => parseSpec(decodeText(Buffer.from(saved), 'the spec'))
 
 /** Terms that appear only in raw errors from the YAML and schema libraries. */
 const LIBRARY_JARGON =
@@ -153,16 +148,11 @@ describe.each(globRepoFiles('deploy/examples/*.yaml'))('example spec %s', (path)
   )
 
   it('an example spec parses without errors when several formatting variants are combined', () => {
-    const names = Object.keys(EQUIVALENT_FORMATS).filter(
-      (name) => typeof EQUIVALENT_FORMATS[name]?.(text) === 'string',
-    )
+    const names = Object.keys(EQUIVALENT_FORMATS)
     for (let seed = 1; seed <= 10; seed += 1) {
       const roll = seededRandom(seed)
-      const ways = [names[roll(names.length)] ?? '', Object.keys(EQUIVALENT_FORMATS)[roll(4)] ?? '']
-      const saved = ways.reduce<string | Uint8Array>(
-        (one, way) => EQUIVALENT_FORMATS[way]?.(String(one)) ?? one,
-        text,
-      )
+      const ways = [names[roll(names.length)] ?? '', 'UTF-8 with a byte order mark']
+      const saved = ways.reduce((one, way) => EQUIVALENT_FORMATS[way]?.(one) ?? one, text)
       expect([ways, outcome(saved).faults]).toEqual([ways, []])
     }
   })

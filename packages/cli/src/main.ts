@@ -2,12 +2,13 @@ import { createInterface } from 'node:readline/promises'
 import { CliError } from './cli-error.ts'
 import { createClient } from './client/client.ts'
 import { createSuccessorFinder } from './client/successor.ts'
-import { decodeText, dial } from '@drover/protocol/node'
+import { dial } from '@drover/protocol/node'
 import { rememberingClusters } from './direct/known-fleet.ts'
 import { promptSecret } from './input/prompt-secret.ts'
 import type { Io } from './io.ts'
 import { type Profile, readPinnedProfile, writeProfile } from './client/profile.ts'
 import { runCli } from './program.ts'
+import { decodeInput } from './input/read-text.ts'
 
 const MAX_STDIN_BYTES = 1_048_576
 
@@ -67,7 +68,7 @@ const io: Io = {
     return rememberingClusters(createClient(profile, hooks), profile)
   },
   ask: (question) => (process.stdin.isTTY ? promptOnTerminal(question) : Promise.resolve(null)),
-  readInput: async () => decodeText(await readStandardInput()),
+  readInput: async () => decodeInput(await readStandardInput(), 'standard input'),
   readSecret: async (prompt) =>
     process.stdin.isTTY ? Buffer.from(await promptSecret(prompt)) : readStandardInput(),
   dial,

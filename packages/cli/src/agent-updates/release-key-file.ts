@@ -1,10 +1,9 @@
-import { existsSync, mkdirSync, readFileSync, statSync } from 'node:fs'
+import { existsSync, mkdirSync, statSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { shellQuote } from '@drover/protocol'
 import { type KeyRotation, keyRotationsSchema, MAX_KEY_ROTATIONS } from '@drover/protocol/agent-update'
 import {
   createFileDurably,
-  decodeText,
   followKeyRotations,
   formatReleaseKey,
   formatReleaseSecret,
@@ -17,6 +16,7 @@ import {
 } from '@drover/protocol/node'
 import { CliError } from '../cli-error.ts'
 import { envValue, mainProfilePath } from '../client/contexts.ts'
+import { readTextFile } from '../input/read-text.ts'
 
 /** The operator's release key. `rotations` is the signed chain from earlier keys to this one. */
 export type ReleaseKey = {
@@ -66,7 +66,7 @@ export const readReleaseKey = (): ReleaseKey | null => {
     throw new CliError(1, `other users can read the release key ${path}`, {
       remedy: `Run: chmod 600 ${shellQuote(path)}`,
     })
-  const key = isReadable ? parseKeyFile(path, decodeText(readFileSync(path))) : null
+  const key = isReadable ? parseKeyFile(path, readTextFile(path)) : null
   if (key !== null) return key
   throw new CliError(1, `${path} isn't a release key, or is damaged`, {
     remedy:
@@ -97,7 +97,7 @@ export const createReleaseKey = (): ReleaseKey => {
 /** Replaces the key with a successor that it signs. The old file is kept under the returned name. */
 export const rotateReleaseKey = (old: ReleaseKey): { readonly key: ReleaseKey; readonly oldPath: string } => {
   const oldPath = `${old.path}.${old.publicKey.slice('drvr1_'.length, 14)}.old`
-  if (!existsSync(oldPath)) createFileDurably(oldPath, decodeText(readFileSync(old.path)), 0o600)
+  if (!existsSync(oldPath)) createFileDurably(oldPath, readTextFile(old.path), 0o600)
   const seed = generateSigningPair().secret
   const rotation = signKeyRotation(old.signing, formatReleaseKey(signingKeyFromSeed(seed)))
   writeFileDurably(old.path, fileText(seed, [...old.rotations, rotation].slice(-MAX_KEY_ROTATIONS)), 0o600)

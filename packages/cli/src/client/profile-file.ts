@@ -1,9 +1,9 @@
 import { chmodSync, existsSync, mkdirSync, readFileSync, renameSync, statSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'
 import * as z from 'zod'
-import { decodeText } from '@drover/protocol/node'
 import { CliError } from '../cli-error.ts'
 import { parsePastedJson } from '../input/parse-pasted-json.ts'
+import { readTextFile } from '../input/read-text.ts'
 
 /**
  * The CLI's connection settings: the coordinator's URL, its TLS pin and public key, and the API token.
@@ -39,7 +39,7 @@ export const readProfileFile = (path: string): Profile => {
   const { mode, uid } = statSync(path)
   if ((mode & 0o077) !== 0) throw new CliError(1, `other users can read ${path}: run chmod 600 ${path}`)
   if (uid !== process.getuid?.()) throw new CliError(1, `${path} belongs to another user`)
-  const json = parsePastedJson(decodeText(readFileSync(path)))
+  const json = parsePastedJson(readTextFile(path))
   const parsed = ProfileSchema.safeParse(json)
   if (!parsed.success)
     throw new CliError(
@@ -94,7 +94,7 @@ const CoordinatorSchema = z.object({ url: z.string(), key: z.string() })
 /** Tells which coordinator a file is for, even if it isn't usable as a profile. */
 export const peekProfile = (path: string): Pick<Profile, 'url' | 'key'> | null => {
   try {
-    return CoordinatorSchema.parse(parsePastedJson(decodeText(readFileSync(path))))
+    return CoordinatorSchema.parse(parsePastedJson(readTextFile(path)))
   } catch {
     return null
   }

@@ -1,10 +1,10 @@
 import { spawnSync } from 'node:child_process'
-import { existsSync, readFileSync } from 'node:fs'
+import { existsSync } from 'node:fs'
 import { type ApiTokenResponse, completeHttpsUrl, hasPermission } from '@drover/protocol'
 import { BIN_FOLDERS } from '@drover/protocol/systems'
 import * as z from 'zod'
 import { createRecoveryKey, RECOVERY_KEY_FILE_OPTION } from '../actions/create-recovery-key.ts'
-import { CliError, fileErrorText } from '../cli-error.ts'
+import { CliError } from '../cli-error.ts'
 import { type Client, createClient } from '../client/client.ts'
 import type { CliCommand } from '../command.ts'
 import type { Io } from '../io.ts'
@@ -14,6 +14,7 @@ import { overrideIo } from '../override-io.ts'
 import { fetchCurrentTokenInfo, formatWhoAmI } from '../queries/current-token.ts'
 import { contextNotice, type Profile, profilePath, writeProfile } from '../client/profile.ts'
 import { printResult } from '../output.ts'
+import { readOptionFile } from '../input/read-text.ts'
 
 const COORDINATOR_BINARIES = BIN_FOLDERS.map((folder) => `${folder}/drover-coordinator`)
 const COORDINATOR_UNIT_FILE = '/etc/systemd/system/drover-coordinator.service'
@@ -217,20 +218,14 @@ const awaitHealth = async (io: Io, profile: Profile): Promise<number> => {
  * Reads the database URL. The URL is passed to the coordinator on standard input, because the coordinator's
  * user may not be able to read the file.
  */
-const readDatabaseUrl = async (io: Io, file: string | undefined): Promise<string | Buffer | undefined> => {
+const readDatabaseUrl = async (io: Io, file: string | undefined): Promise<string | undefined> => {
   if (file === undefined) return undefined
   if (file.includes('://'))
     throw new CliError(
       2,
       '--database-url-file takes a file, because other users can see a URL in the list of processes',
     )
-  try {
-    return file === '-' ? await io.readInput() : readFileSync(file)
-  } catch (error) {
-    throw new CliError(2, `can't read ${file}: ${fileErrorText(error)}`, {
-      remedy: 'Check the path, then run this again.',
-    })
-  }
+  return file === '-' ? io.readInput() : readOptionFile(file)
 }
 
 const run = (command: string, args: readonly string[], input: string | Buffer = ''): string => {

@@ -24,7 +24,6 @@ const setFromFile = (content: string | Buffer, ...options: readonly string[]) =>
 it.each([
   ['one line', ' pass word \n', ' pass word '],
   ['a Windows line with a byte order mark', '\uFEFFpässword\r\n', 'pässword'],
-  ['UTF-16', Buffer.from('\uFEFFpässword\r\n', 'utf16le'), 'pässword'],
   ['one line and blank ones', 'password\n  \n', 'password'],
   ['several lines', 'first\nsecond\n', 'first\nsecond\n'],
 ])('`drover secret set --from-file` reads %s', async (_what, content, value) => {
@@ -41,8 +40,9 @@ it('--keep-newline keeps the end of a single line', async () => {
 
 it.each([
   ['\n', 'is empty'],
-  [Buffer.from('pässword', 'latin1'), "isn't text in UTF-8"],
-  ['a\0b', "isn't text"],
+  [Buffer.from('pässword', 'latin1'), "value isn't UTF-8 text"],
+  [Buffer.from('\uFEFFpässword\r\n', 'utf16le'), "value isn't UTF-8 text"],
+  ['a\0b', "isn't UTF-8 text"],
   ['é'.repeat(100_000), 'is larger than 12 KiB'],
 ])('refuses a value that would not arrive as it is: %#', async (content, reason) => {
   const { code, said, sent } = await setFromFile(content)

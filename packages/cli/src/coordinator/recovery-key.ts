@@ -1,9 +1,8 @@
 // The recovery key opens every backup, also future ones, so it never leaves this process.
 import { createHash } from 'node:crypto'
-import { readFileSync, statSync } from 'node:fs'
+import { statSync } from 'node:fs'
 import type { BackupManifest, SignedManifest } from '@drover/protocol/backups'
 import {
-  decodeText,
   findAgeIdentities,
   findCoordinatorKeys,
   formatPublicKey,
@@ -14,6 +13,7 @@ import {
 } from '@drover/protocol/node'
 import { CliError } from '../cli-error.ts'
 import type { Session } from '../up/session.ts'
+import { decodeInput, readTextFile } from '../input/read-text.ts'
 
 const MAX_KEY_BYTES = 65_536
 
@@ -28,11 +28,12 @@ const readKeyText = async ({ progress }: Session, file: string | undefined): Pro
   if (file !== undefined && file !== '-') {
     const stats = statSync(file)
     const isReadable = stats.isFIFO() || (stats.isFile() && stats.size <= MAX_KEY_BYTES)
-    return isReadable ? decodeText(readFileSync(file)) : ''
+    return isReadable ? readTextFile(file) : ''
   }
   progress.pause()
-  return decodeText(
+  return decodeInput(
     await progress.io.readSecret("Paste the recovery key (it isn't shown): ").finally(progress.resume),
+    'standard input',
   )
 }
 

@@ -27,6 +27,9 @@ export const promptSecret = (prompt: string): Promise<string> =>
     }
     const finish = (): void => {
       close()
+      // The stream has replaced the bytes that aren't UTF-8, and that would be another password.
+      if (typed.includes('\uFFFD'))
+        return reject(new CliError(2, "the terminal didn't send UTF-8 text: set it to UTF-8, or use a file"))
       resolve(typed.join('').replaceAll(/\r\n?/g, '\n'))
     }
     const onData = (keys: string): void => {

@@ -93,8 +93,8 @@ const readBytes = (hex: string): string | undefined => {
   return readManifestFiles('files: [{ from: data.bin }]', folder)['data.bin']
 }
 
-it('under files, UTF-16 text is read, and a binary key is refused even if it starts like UTF-16', () => {
-  expect(readBytes('fffee4000a00')).toBe('ä\n')
-  for (const hex of ['9f86d081884c7d659a2feaa0c55ad015', 'fffed081884c7d659a2feaa0c55a3015'])
-    expect(() => readBytes(hex)).toThrow("isn't UTF-8 or UTF-16 text")
+it('under files, UTF-8 text is read, and UTF-16 and a binary key are refused', () => {
+  expect(readBytes('c3a40a')).toBe('ä\n')
+  for (const hex of ['fffee4000a00', '9f86d081884c7d659a2feaa0c55ad015'])
+    expect(() => readBytes(hex)).toThrow("data.bin, which the spec names under files, isn't UTF-8 text")
 })

@@ -2,10 +2,10 @@ import { existsSync, readFileSync, realpathSync, statSync } from 'node:fs'
 import { dirname, isAbsolute, join, relative, resolve, sep } from 'node:path'
 import { MANIFEST_TOO_LONG, MAX_MANIFEST_CHARS, MAX_SPEC_REQUEST_BYTES } from '@drover/protocol'
 import { MAX_FILE_CHARS } from '@drover/protocol/files'
-import { decodeText, decodeUnicodeText } from '@drover/protocol/node'
 import { CHART_FILE_NAMES } from '@drover/protocol/spec'
 import { type Document, isMap, isSeq, parseDocument, Scalar, type YAMLMap } from 'yaml'
 import { CliError, fileErrorText } from '../cli-error.ts'
+import { decodeInput } from './read-text.ts'
 
 const FILE_NAMES = {
   ...CHART_FILE_NAMES,
@@ -93,15 +93,6 @@ const assertNearSpec = (folder: string, path: string, subject: string): void => 
   throw new CliError(2, `${subject}, is outside the spec's ${place}: copy it next to the spec`)
 }
 
-const decode = (bytes: Uint8Array, field: NamedSpecFile['field'], subject: string): string => {
-  const text = field === 'from' ? decodeUnicodeText(bytes) : decodeText(bytes)
-  if (text !== null) return text
-  throw new CliError(
-    2,
-    `${subject}, isn't UTF-8 or UTF-16 text: convert it, or copy it to the hosts yourself`,
-  )
-}
-
 export const readNamedFile = (folder: string, { name, field }: NamedSpecFile): string => {
   const { as, max, tooLong } = FILE_KINDS[field]
   const path = resolve(folder, name)
@@ -110,7 +101,7 @@ export const readNamedFile = (folder: string, { name, field }: NamedSpecFile): s
     const stats = statSync(path)
     if (!stats.isFile()) throw new CliError(2, `${subject}, isn't a file`)
     if (field === 'from') assertNearSpec(folder, path, subject)
-    const text = stats.size > MAX_BYTES ? null : decode(readFileSync(path), field, subject)
+    const text = stats.size > MAX_BYTES ? null : decodeInput(readFileSync(path), `${subject},`)
     if (text !== null && text.length <= max) return text
     throw new CliError(2, `${name} (${String(Math.ceil(stats.size / 1024))} KiB) ${tooLong}`)
   } catch (error) {

@@ -2,9 +2,10 @@ import { closeSync, openSync, readSync } from 'node:fs'
 import { MAX_SECRET_BYTES } from '@drover/protocol/secrets'
 import { CliError, fileErrorText } from '../cli-error.ts'
 import type { Io } from '../io.ts'
+import { decodeInput } from './read-text.ts'
 
-/** Enough to tell that a value is too large, also in UTF-16. */
-const MAX_READ_BYTES = 4 * MAX_SECRET_BYTES
+/** Enough to tell that a value is too large, whatever follows its last line. */
+const MAX_READ_BYTES = 2 * MAX_SECRET_BYTES
 
 /** Reads in pieces, because the path may be a pipe or a device without an end. */
 const readStart = (path: string): Buffer => {
@@ -20,23 +21,6 @@ const readStart = (path: string): Buffer => {
     return buffer.subarray(0, size)
   } finally {
     closeSync(file)
-  }
-}
-
-const encodingOf = ([first, second]: Uint8Array): string => {
-  if (first === 0xff && second === 0xfe) return 'utf-16le'
-  return first === 0xfe && second === 0xff ? 'utf-16be' : 'utf-8'
-}
-
-/** Never guesses an encoding, because a wrong guess would store another password. */
-const decode = (bytes: Uint8Array, source: string): string => {
-  try {
-    const isCut = bytes.length >= MAX_READ_BYTES
-    return new TextDecoder(encodingOf(bytes), { fatal: !isCut }).decode(bytes)
-  } catch {
-    throw new CliError(2, `${source} isn't text in UTF-8`, {
-      remedy: 'Nothing was stored. Save it as UTF-8, or store binary data as base64.',
-    })
   }
 }
 
@@ -62,7 +46,8 @@ export const readSecretValue = async (
   { fromFile = '-', keepNewline }: ValueOptions,
 ): Promise<string> => {
   const bytes = fromFile === '-' ? await io.readSecret(`Value of ${name} (hidden): `) : readFile(fromFile)
-  const text = decode(bytes, fromFile === '-' ? 'standard input' : fromFile)
+  if (bytes.length >= MAX_READ_BYTES) throw new CliError(2, `the value of ${name} is larger than 12 KiB`)
+  const text = decodeInput(bytes, fromFile === '-' ? 'standard input' : fromFile)
   const value = keepNewline === true ? text : withoutLineEnd(text)
   if (/^[ \t]|[ \t]$/.test(value))
     io.err('warning: the value starts or ends with a space, which is stored too\n')

@@ -13,12 +13,20 @@ afterAll(() => rmSync(folder, { recursive: true }))
 
 describe('readSpec', () => {
   it.each([
-    ['UTF-16 of Windows PowerShell', Buffer.from('\uFEFFcluster: home\r\n', 'utf16le')],
+    ['a byte order mark', Buffer.from('\uFEFFcluster: home\r\n')],
     ['curly quotes and spaces that do not break', Buffer.from('cluster:\u00A0“home”\n')],
     ['an error further down', Buffer.from('cluster: home\nk3s: {}\nk3s: {}\n')],
   ])('readSpec finds the cluster name in a file with %s', async (_what, bytes) => {
     writeFileSync(file, bytes)
     expect((await readSpec(createFakeIo(), file)).cluster).toBe('home')
+  })
+
+  it("readSpec refuses a file with a byte that isn't UTF-8 as a usage error, and names it", async () => {
+    writeFileSync(file, Buffer.concat([Buffer.from('cluster: home # Zürich'), Buffer.of(0x92)]))
+    await expect(readSpec(createFakeIo(), file)).rejects.toMatchObject({
+      exitCode: 2,
+      message: `${file} isn't UTF-8 text: save it as UTF-8`,
+    })
   })
 
   it('readSpec reads a spec from a pipe under /dev/fd', () => {

@@ -1,10 +1,10 @@
-import { readFileSync, statSync } from 'node:fs'
+import { statSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { ClusterNameSchema, normalizePastedYaml } from '@drover/protocol'
-import { decodeText } from '@drover/protocol/node'
 import { isMap, isScalar, parseDocument } from 'yaml'
 import { CliError, fileErrorText } from '../cli-error.ts'
 import type { Io } from '../io.ts'
+import { readTextFile } from './read-text.ts'
 
 const MAX_SPEC_CHARS = 262_144
 
@@ -65,10 +65,9 @@ const readFile = (file: string): string => {
     const stats = statSync(file)
     if (!stats.isFile() && !(stats.isFIFO() && isOpenPipe(file)))
       throw new CliError(2, `${file} isn't a file`)
-    // Don't read a file whose size already exceeds the character limit. Allow two bytes per character,
-    // because it may be UTF-16.
-    if (stats.size <= 2 * MAX_SPEC_CHARS + 2) {
-      const text = decodeText(readFileSync(file))
+    // Don't read a file whose size already exceeds the limit. UTF-8 needs up to three bytes per character.
+    if (stats.size <= 3 * MAX_SPEC_CHARS + 3) {
+      const text = readTextFile(file)
       if (text.length <= MAX_SPEC_CHARS) return text
     }
     throw new CliError(2, `${file} has ${String(stats.size)} bytes; a spec can have 256 KiB at most`)

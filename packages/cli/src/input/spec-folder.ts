@@ -1,11 +1,11 @@
-import { type Dirent, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs'
+import { type Dirent, readdirSync, realpathSync, statSync } from 'node:fs'
 import { dirname, join, parse, resolve } from 'node:path'
 import { compareNames, normalizePastedYaml } from '@drover/protocol'
-import { decodeText } from '@drover/protocol/node'
 import { isMap, parseDocument } from 'yaml'
 import { CliError, fileErrorText } from '../cli-error.ts'
 import { tryParseJson } from './parse-pasted-json.ts'
 import { filesNamedIn } from './read-manifests.ts'
+import { readTextFile } from './read-text.ts'
 
 /**
  * `ignored` are the YAML files that are neither specs nor manifests, and that no spec names. `links` are the
@@ -77,7 +77,7 @@ const realPathOf = (path: string): string => {
 
 const readText = (path: string): string | null => {
   try {
-    return statSync(path).isFile() && !isLarge(path) ? decodeText(readFileSync(path)) : null
+    return statSync(path).isFile() && !isLarge(path) ? readTextFile(path) : null
   } catch {
     return null
   }

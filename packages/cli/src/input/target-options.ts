@@ -1,4 +1,3 @@
-import { readFileSync } from 'node:fs'
 import { type Command, Option } from 'commander'
 import type * as z from 'zod'
 import { DroverError } from '@drover/protocol'
@@ -12,10 +11,10 @@ import {
   TargetChangeSchema,
   targetKindOf,
 } from '@drover/protocol/backups'
-import { decodeText } from '@drover/protocol/node'
-import { CliError, fileErrorText } from '../cli-error.ts'
+import { CliError } from '../cli-error.ts'
 import type { Io } from '../io.ts'
 import { nameArgument } from './arguments.ts'
+import { readOptionFile } from './read-text.ts'
 
 const RULES = ['Last', 'Hourly', 'Daily', 'Weekly', 'Monthly'] as const
 
@@ -90,16 +89,8 @@ export const addTargetOptions = (command: Command): Command => {
   return command
 }
 
-const readText = (file: string): string => {
-  try {
-    return decodeText(readFileSync(file))
-  } catch (error) {
-    throw new CliError(2, `can't read ${file}: ${fileErrorText(error)}`)
-  }
-}
-
 const readCredentials = async (io: Io, file: string | undefined): Promise<S3Credentials> => {
-  const text = file === undefined ? null : file === '-' ? await io.readInput() : readText(file)
+  const text = file === undefined ? null : file === '-' ? await io.readInput() : readOptionFile(file)
   try {
     return s3CredentialsFrom(text, process.env)
   } catch (error) {
@@ -135,7 +126,7 @@ const settingsOf = async (io: Io, options: TargetOptions): Promise<object> => {
     endpoint,
     region,
     addressing,
-    ca: caFile && readText(caFile),
+    ca: caFile && readOptionFile(caFile),
     credentials: (credentialsFile ?? credentialsFromEnv) && (await readCredentials(io, credentialsFile)),
     bandwidth: bandwidth === 0 ? null : bandwidth,
     lock: lockOf(options),

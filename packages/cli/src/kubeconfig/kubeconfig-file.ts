@@ -6,7 +6,6 @@ import {
   existsSync,
   lstatSync,
   mkdirSync,
-  readFileSync,
   readlinkSync,
   realpathSync,
   renameSync,
@@ -15,9 +14,9 @@ import {
   writeFileSync,
 } from 'node:fs'
 import { dirname, resolve } from 'node:path'
-import { decodeText } from '@drover/protocol/node'
 import { CliError, fileErrorText } from '../cli-error.ts'
 import { type KubeconfigDocument, parseKubeconfig } from './kubeconfig-document.ts'
+import { readTextFile } from '../input/read-text.ts'
 
 const MAX_BYTES = 32 * 1024 * 1024
 const LOCK_ATTEMPTS = 20
@@ -45,7 +44,7 @@ export const readKubeconfigFile = (path: string): KubeconfigDocument =>
     const parsed =
       (stats?.size ?? 0) > MAX_BYTES
         ? { problem: 'too large' }
-        : parseKubeconfig(stats === undefined ? '' : decodeText(readFileSync(path)))
+        : parseKubeconfig(stats === undefined ? '' : readTextFile(path))
     if ('problem' in parsed)
       throw refuseFile(path, `isn't a valid kubeconfig (${parsed.problem})`, 'Repair it or move it away')
     return parsed

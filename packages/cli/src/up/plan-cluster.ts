@@ -1,7 +1,6 @@
-import { readFileSync, writeFileSync } from 'node:fs'
+import { writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { cidrStringsOverlap, formatNameList, K3sVersionSchema, type PlanResponse } from '@drover/protocol'
-import { decodeText } from '@drover/protocol/node'
 import { isPublicAddress } from '@drover/protocol/summary'
 import { type Document, isMap, isSeq, parseDocument } from 'yaml'
 import {
@@ -25,6 +24,7 @@ import type { UpOptions } from './options.ts'
 import { ANYWHERE } from './protection.ts'
 import type { Protection } from './protection-types.ts'
 import { defaultServerCount, editedText, renderSpec, withAgents } from './spec-text.ts'
+import { readTextFile } from '../input/read-text.ts'
 
 /** Lists the image archives of each architecture for which the spec has none. */
 const addImages = (doc: Document, files: readonly K3sFile[]): void => {
@@ -211,4 +211,4 @@ export const planCluster = async (io: Io, inputs: ClusterInputs): Promise<PlanRe
 
 /** Plans the spec that `planCluster` has left in the file. */
 export const planAgain = (io: Io, inputs: ClusterInputs): Promise<PlanResponse> =>
-  requestPlan(io, inputs, { text: decodeText(readFileSync(inputs.target.file)), isDryRun: false })
+  requestPlan(io, inputs, { text: readTextFile(inputs.target.file), isDryRun: false })

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import * as z from 'zod'
-import { writeFileDurably } from '@drover/protocol/node'
+import { decodeText, writeFileDurably } from '@drover/protocol/node'
 import type { DataDir } from '../system/data-dir.ts'
 import { dataFileError } from '../system/data-file-error.ts'
 
@@ -36,8 +36,7 @@ const readUrlFile = (file: string): string | undefined => {
   if (!stat.isFile()) throw dataFileError(file, "isn't a file", HINT)
   if ((stat.mode & 0o077) !== 0)
     throw dataFileError(file, 'can be read by other users', `Run: sudo chmod 600 ${file}`)
-  // `trim` also removes a byte order mark.
-  const text = readFileSync(file, 'utf8').trim()
+  const text = decodeText(readFileSync(file), file)
   try {
     return DatabaseSettingsSchema.parse(JSON.parse(text)).url
   } catch (error) {

@@ -1,23 +1,17 @@
-import { describe, expect, it } from 'vitest'
+import { expect, it } from 'vitest'
 import { decodeText } from './decode-text.ts'
 
-const TEXT = 'cluster: home # für zwei\n'
-const swapped = (text: string): Buffer => Buffer.from(text, 'utf16le').swap16()
+const TEXT = 'city: Zürich\n'
 
-describe('decodeText', () => {
-  it.each([
-    ['UTF-8', Buffer.from(TEXT)],
-    ['UTF-8 with its mark', Buffer.from(`\uFEFF${TEXT}`)],
-    ['UTF-16 of Windows PowerShell', Buffer.from(`\uFEFF${TEXT}`, 'utf16le')],
-    ['UTF-16, the other byte first', swapped(`\uFEFF${TEXT}`)],
-    ['UTF-16 without its mark', Buffer.from(TEXT, 'utf16le')],
-    ['the same, the other byte first', swapped(TEXT)],
-    ['Latin-1', Buffer.from(TEXT, 'latin1')],
-  ])('decodeText detects the encoding and decodes %s', (_name, bytes) => expect(decodeText(bytes)).toBe(TEXT))
+it.each([TEXT, `\uFEFF${TEXT}`])('decodeText reads %j without a byte order mark', (text) => {
+  expect(decodeText(Buffer.from(text), 'home.yaml')).toBe(TEXT)
+})
 
-  it("decodeText falls back to Windows-1252 for bytes that aren't valid UTF-8 or UTF-16", () => {
-    expect(decodeText(Buffer.from([0x93, 0x61, 0x94]))).toBe('“a”')
-    expect(decodeText(Buffer.from([0xff, 0xfe, 0x61]))).toBe('ÿþa')
-    expect(decodeText(new Uint8Array())).toBe('')
-  })
+it.each([
+  ['one stray byte', Buffer.concat([Buffer.from(TEXT), Buffer.of(0x92)])],
+  ['Latin-1', Buffer.from(TEXT, 'latin1')],
+  ['UTF-16', Buffer.from(`\uFEFF${TEXT}`, 'utf16le')],
+  ['UTF-16 whose bytes are valid UTF-8', Buffer.from('city: Wrocław\n', 'utf16le')],
+])('decodeText refuses %s, and names the file', (_what, bytes) => {
+  expect(() => decodeText(bytes, 'home.yaml')).toThrow("home.yaml isn't UTF-8 text: save it as UTF-8")
 })

@@ -1,4 +1,4 @@
-export { decodeText, decodeUnicodeText } from './decode-text.ts'
+export { decodeText } from './decode-text.ts'
 export { concatBytes, equalBytes, fromBase64Url, fromUtf8, toBase64Url, utf8 } from './bytes.ts'
 export { encodeJsonBytes, type JsonResult, parseJsonBytes, parseJsonBytesAs } from './json-bytes.ts'
 export { factsDigest, reportDigest, withoutRaftIndex } from './report-digest.ts'

@@ -1,4 +1,10 @@
-import { DROVER_LAYOUT, normalizePastedJson, parseStrictJson, type StepKind } from '@drover/protocol'
+import {
+  DROVER_LAYOUT,
+  errorMessageOf,
+  normalizePastedJson,
+  parseStrictJson,
+  type StepKind,
+} from '@drover/protocol'
 import { decodeText } from '@drover/protocol/node'
 import {
   evaluatePolicy,
@@ -19,7 +25,18 @@ export const readHostPolicy = async (host: HostReader): Promise<PolicyFile> => {
   if (stat.uid !== 0 || (stat.mode & 0o022) !== 0)
     return { is: 'broken', why: 'it must belong to root, and no one else may be able to write to it' }
   if (stat.bytes > 65_536) return { is: 'broken', why: 'it is larger than 64 KiB' }
-  const text = decodeText((await host.files.read(POLICY)) ?? new Uint8Array())
+  return parsePolicyFile((await host.files.read(POLICY)) ?? new Uint8Array())
+}
+
+const parsePolicyFile = (bytes: Uint8Array): PolicyFile => {
+  try {
+    return parsePolicyText(decodeText(bytes, 'it'))
+  } catch (error) {
+    return { is: 'broken', why: errorMessageOf(error) }
+  }
+}
+
+const parsePolicyText = (text: string): PolicyFile => {
   const written = parseStrictJson(text)
   const parsed = written.ok ? written : parseStrictJson(normalizePastedJson(text))
   if (parsed.ok) return parseHostPolicy(parsed.value)

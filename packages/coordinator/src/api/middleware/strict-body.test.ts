@@ -21,11 +21,16 @@ const postSpec = async (raw: Buffer): Promise<readonly [status: number, text: st
 it.each([
   ['UTF-8', Buffer.from(SPEC)],
   ['UTF-8 with a mark', Buffer.from(`\uFEFF${SPEC}`)],
-  ['UTF-16', Buffer.from(`\uFEFF${SPEC}`, 'utf16le')],
-  ['Windows-1252', Buffer.from(SPEC, 'latin1')],
 ])('the API reads a YAML spec encoded as %s', async (_, raw) => {
   const [status, text] = await postSpec(raw)
   expect([status, text]).toEqual([422, expect.stringContaining('größe')])
+})
+
+it.each([
+  ['UTF-16', Buffer.from(`\uFEFF${SPEC}`, 'utf16le')],
+  ['Windows-1252', Buffer.from(SPEC, 'latin1')],
+])('the API refuses a YAML spec encoded as %s', async (_, raw) => {
+  expect(await postSpec(raw)).toEqual([400, expect.stringContaining("the spec isn't UTF-8 text")])
 })
 
 it("the API rejects a YAML body with 415 on a route that doesn't take a spec", async () => {

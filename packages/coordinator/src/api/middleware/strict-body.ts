@@ -13,7 +13,7 @@ const JSON_MEDIA_TYPE = /^application\/json(?: ?; ?charset="?utf-8"?)?$/i
 
 /**
  * Replaces Fastify's JSON parser with a strict one: UTF-8 and safe integers only, and no duplicate keys,
- * `__proto__` or BOM. Routes that take a spec also accept raw YAML in any supported text encoding.
+ * `__proto__` or BOM. Routes that take a spec also accept raw YAML.
  */
 export const useStrictJson = (app: FastifyInstance): void => {
   app.removeAllContentTypeParsers()
@@ -29,6 +29,12 @@ export const useStrictJson = (app: FastifyInstance): void => {
   app.addContentTypeParser(YAML_MEDIA_TYPE, { parseAs: 'buffer' }, (request, body, done) => {
     if (request.routeOptions.config.route?.takesSpec !== true)
       return done(new DroverError('request.media', 'the body must be application/json in UTF-8'))
-    done(null, { spec: decodeText(body as Buffer) })
+    let spec: string
+    try {
+      spec = decodeText(body as Buffer, 'the spec')
+    } catch (error) {
+      return done(error as DroverError)
+    }
+    done(null, { spec })
   })
 }

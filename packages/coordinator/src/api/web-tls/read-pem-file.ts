@@ -23,6 +23,14 @@ const unreadableFileError = (path: string, error: unknown): WebTlsError => {
     : new WebTlsError(reason, readableCopyFix(path))
 }
 
+const decodePem = (bytes: Uint8Array, path: string): string => {
+  try {
+    return decodeText(bytes, path)
+  } catch {
+    throw new WebTlsError(`${path} isn't UTF-8 text`, 'save it in PEM format, as UTF-8')
+  }
+}
+
 /** Reads a certificate or key. Only regular files are opened, because a FIFO would block. */
 export const readPemFile = async (path: string): Promise<string> => {
   const fail = (error: unknown): never => {
@@ -32,7 +40,7 @@ export const readPemFile = async (path: string): Promise<string> => {
   if (!stats.isFile() || stats.size > MAX_BYTES)
     throw new WebTlsError(`${path} isn't a PEM file`, 'name the file with the certificate chain or the key')
   // Editors and web pages change line ends and add spaces, which OpenSSL doesn't always accept.
-  return decodeText(await readFile(path).catch(fail))
+  return decodePem(await readFile(path).catch(fail), path)
     .split(/[\r\n]+/)
     .map((line) => `${line.trim()}\n`)
     .filter((line) => line !== '\n')

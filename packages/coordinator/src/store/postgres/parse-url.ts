@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { DroverError } from '@drover/protocol'
+import { decodeText } from '@drover/protocol/node'
 import { fileErrorText } from '../../system/file-error-text.ts'
 
 const SSL_MODES = ['disable', 'allow', 'prefer', 'require', 'verify-ca', 'verify-full'] as const
@@ -73,19 +74,24 @@ const splitUrl = (text: string): URL => {
   return url
 }
 
+const readTlsFile = (parameter: string, file: string): Uint8Array => {
+  try {
+    return readFileSync(file)
+  } catch (error) {
+    throw new DroverError(
+      'request.invalid',
+      `can't read ${file}, the database URL's ${parameter} (${fileErrorText(error)}).\nGive an absolute path that the coordinator's user can read, such as in /etc. The service can't see /home, /root or /tmp.`,
+    )
+  }
+}
+
 const readTlsFiles = (parameters: URLSearchParams): PostgresTarget['tls'] =>
   Object.fromEntries(
     Object.entries(TLS_FILES).flatMap(([parameter, field]) => {
       const file = parameters.get(parameter)
-      if (file === null || file === 'system') return []
-      try {
-        return [[field, readFileSync(file, 'utf8')]]
-      } catch (error) {
-        throw new DroverError(
-          'request.invalid',
-          `can't read ${file}, the database URL's ${parameter} (${fileErrorText(error)}).\nGive an absolute path that the coordinator's user can read, such as in /etc. The service can't see /home, /root or /tmp.`,
-        )
-      }
+      return file === null || file === 'system'
+        ? []
+        : [[field, decodeText(readTlsFile(parameter, file), file)]]
     }),
   )
 

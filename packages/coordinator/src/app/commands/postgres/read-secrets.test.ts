@@ -11,11 +11,16 @@ const piped = (input: string | Buffer) => ({
 
 it.each([
   `${URL}\r\n`,
-  Buffer.from(`\uFEFF${URL}\r\n`, 'utf16le'),
+  `\uFEFF${URL}\r\n`,
   `# production\nexport DROVER_DATABASE_URL="${URL}"\n`,
   `{\n  "url": "${URL}"\n}\n`,
 ])('reads the database URL from %j', async (input) => {
   expect(await askDatabaseUrl('-', piped(input))).toBe(URL)
+})
+
+it("refuses a URL that isn't UTF-8", async () => {
+  const input = piped(Buffer.from(URL.replace('s3cret', 'sécret'), 'latin1'))
+  await expect(askDatabaseUrl('-', input)).rejects.toThrow("standard input isn't UTF-8 text")
 })
 
 it('refuses a secret as an argument without repeating it, and says what is missing', async () => {

@@ -12,14 +12,18 @@ export type SecretSources = Pick<Terminal, 'askSecret' | 'readInput'>
 const MAX_BYTES = 65_536
 
 const readFile = async (option: string, file: string, { readInput }: SecretSources): Promise<string> => {
-  if (file === '-') return decodeText(await readInput())
+  if (file === '-') return decodeText(await readInput(), 'standard input')
   if (/:\/\/|^[0-9a-f]{64}$/i.test(file))
     refuseCommand(
       `${option} takes a file, not the secret itself, which other users could see in the list of processes.`,
     )
+  return decodeText(readBytes(option, file), file)
+}
+
+const readBytes = (option: string, file: string): Uint8Array => {
   try {
     if (statSync(file).size > MAX_BYTES) throw new Error('it is too large')
-    return decodeText(readFileSync(file))
+    return readFileSync(file)
   } catch (error) {
     return refuseCommand(
       `can't read ${file} (${fileErrorText(error)}). Check the path, or pass its contents on standard input: ${option} -`,

@@ -17,10 +17,10 @@ const readKeyText = async (file: string | undefined, terminal: Terminal): Promis
       (await terminal.askSecret("Paste the recovery key (it isn't shown): ", /AGE-SECRET-KEY-1/i)) ??
       refuseCommand('this needs the recovery key: add --recovery-key-file FILE, where - is standard input')
     )
-  if (file === '-') return decodeText(await terminal.readInput())
+  if (file === '-') return decodeText(await terminal.readInput(), 'standard input')
   if (/AGE-SECRET-KEY-1/i.test(file))
     refuseCommand('--recovery-key-file takes a file, not the key itself. Leave it out to paste the key')
-  return readFile(file).then(decodeText, (error: unknown) => refuseUnreadable(file, error))
+  return decodeText(await readFile(file).catch((error: unknown) => refuseUnreadable(file, error)), file)
 }
 
 /** Reads the recovery key from a file, from standard input (`-`), or from the terminal. */

@@ -175,12 +175,13 @@ const validateField = <T extends string | null>(value: T, schema: z.ZodType, wha
   return value
 }
 
-const readText = async (file: string | undefined): Promise<string | null> =>
-  file === undefined
-    ? null
-    : readFile(file).then(decodeText, (error: unknown) => {
-        throw new DroverError('request.invalid', `can't read ${file}: ${fileErrorText(error)}`)
-      })
+const readText = async (file: string | undefined): Promise<string | null> => {
+  if (file === undefined) return null
+  const bytes = await readFile(file).catch((error: unknown) => {
+    throw new DroverError('request.invalid', `can't read ${file}: ${fileErrorText(error)}`)
+  })
+  return decodeText(bytes, file)
+}
 
 export const S3_DRIVER: TargetDriver = {
   settings: CONNECTION_SETTINGS,
