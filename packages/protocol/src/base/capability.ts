@@ -209,6 +209,9 @@ export const Capability = {
    * kernel's log and the previous boot's, and lets storage pods stop after the others.
    */
   applicationHealth: 29,
+
+  /** From level 30 (0.38.0), it reports the ports that a new firewall has to keep open. */
+  safeDefaults: 30,
 } as const
 
 /** The capability level of this build's Drover agent. */

@@ -13,7 +13,6 @@ const WITH_COMPUTED_QUOTA = 'finding.etcd-data'
 /** Arguments that a finding has only for its command. The tests of these findings check the command. */
 const ONLY_IN_FIX: Readonly<Record<string, string>> = {
   'finding.cluster-moved': 'addresses',
-  'finding.application-notice': 'next',
   'finding.longhorn-shutdown-order': 'cluster',
   'finding.workload-crashes': 'object container',
   'finding.ingress-certificate': 'object',

@@ -182,8 +182,8 @@ export const ClusterSpecSchema = z
       .describe('scheduled snapshots of the datastore; false: take snapshots only on request'),
     volumeBackups: z
       .union([z.literal(false), VolumeBackupsSchema])
-      .optional()
-      .describe('true: back up the data of all local-path volumes; default: no volume is backed up'),
+      .prefault({})
+      .describe('backups of the data in volumes; false: back up no volume'),
     drills: z
       .union([z.literal(false), DrillsSpecSchema])
       .optional()
@@ -277,9 +277,9 @@ export const ClusterSpecSchema = z
             .describe('the namespaces, or the workloads, claims and Ingresses, to leave out'),
         }),
       ])
-      .optional()
+      .prefault({})
       .describe(
-        'true: a workload that is down, a broken Longhorn volume or an overdue certificate makes the cluster unhealthy; default: they are only notices',
+        "a workload that is down, a broken Longhorn volume or an overdue certificate makes the cluster unhealthy; false: don't watch them",
       ),
     reserveMemory: z
       .boolean()

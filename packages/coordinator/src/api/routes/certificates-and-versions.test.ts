@@ -46,10 +46,6 @@ it("the API reports a cluster's certificate expiry dates and running versions", 
     { program: 'coordinator', version: '0.1.0' },
   ])
   expect(await get('clusters/home')).toMatchObject({
-    findings: [
-      { level: 'asks', said: { code: 'finding.certificates-end' }, on: ['node-1'] },
-      { level: 'note', said: { code: 'finding.no-workload-failover' } },
-      { level: 'note', said: { code: 'finding.no-memory-reserve' } },
-    ],
+    findings: [{ level: 'asks', said: { code: 'finding.certificates-end' }, on: ['node-1'] }],
   })
 })

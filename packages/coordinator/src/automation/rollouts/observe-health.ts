@@ -52,7 +52,7 @@ const applicationProblemsOf = (
   { state }: Deps,
   { row, view }: ClusterHealth,
 ): readonly ApplicationProblem[] => {
-  const all = reportedProblemsOf(state, { ...row, spec: {} })
+  const all = reportedProblemsOf(state, { ...row, spec: { applicationHealth: {} } })
   return all.filter((one) => one.kind !== 'Ingress' && !isCausedByLostHost(one, all, view))
 }
 

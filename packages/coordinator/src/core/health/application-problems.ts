@@ -4,11 +4,9 @@ import {
   type ClusterSpec,
   createMessage,
   type Finding,
-  formatMessage,
   formatNameList,
   type Message,
   type MessageCode,
-  remedyFor,
 } from '@drover/protocol'
 import { type ApplicationProblem, PROBLEM_REASONS, type ProblemReason } from '@drover/protocol/health'
 import { finding } from '../planner/finding.ts'
@@ -57,8 +55,7 @@ export const conditionOfProblem = ({ kind }: Subject): ApplicationCondition => {
 /** Such as `Deployment shop/web`. */
 export const nameOfProblem = ({ kind, namespace, name }: Subject): string => `${kind} ${namespace}/${name}`
 
-export const wantsApplicationHealth = ({ applicationHealth = false }: Spec): boolean =>
-  applicationHealth !== false
+export const wantsApplicationHealth = ({ applicationHealth }: Spec): boolean => applicationHealth !== false
 
 export const isExcluded = ({ applicationHealth }: Spec, { namespace, name }: Subject): boolean =>
   typeof applicationHealth === 'object' &&
@@ -143,28 +140,25 @@ const recentProblemFindingsOf = (
   return names.length === 0 ? [] : [finding('note', message)]
 }
 
-/** Returns a warning for each lasting problem that nothing else explains, or a notice without the spec's line. */
+/** Returns a warning for each lasting problem that nothing else explains. */
 export const applicationFindingsOf = (
   { name: cluster, spec }: { readonly name: string; readonly spec: Spec },
   problems: readonly ApplicationProblem[],
   surroundings: Surroundings,
 ): readonly Finding[] => {
-  if (spec.applicationHealth === false) return []
+  if (!wantsApplicationHealth(spec)) return []
   const own = problems.filter((one) => one.isLasting && !isEffect(one, problems, surroundings))
   const listed = [...Map.groupBy(own, conditionOfProblem).values()].flatMap((same) =>
     same.slice(0, MAX_FINDINGS),
   )
   const findings = listed.map((problem) => {
     const message = describeProblem(cluster, problem)
-    if (wantsApplicationHealth(spec))
-      return finding('asks', { ...message, args: { ...message.args, incident: incidentOf(problem, own) } })
-    const args = { problem: formatMessage(message), next: remedyFor(message) ?? '' }
-    return finding('note', createMessage('finding.application-notice', args))
+    return finding('asks', { ...message, args: { ...message.args, incident: incidentOf(problem, own) } })
   })
   const omitted = finding('note', createMessage('finding.application-problems-omitted', { cluster }))
   return [
     ...findings,
     ...(listed.length === own.length ? [] : [omitted]),
-    ...(wantsApplicationHealth(spec) ? recentProblemFindingsOf(problems, surroundings) : []),
+    ...recentProblemFindingsOf(problems, surroundings),
   ]
 }

@@ -111,7 +111,9 @@ const addsPodCommand = (spec: ClusterSpec, approved: ClusterSpec | undefined): b
  * whoever can create a PersistentVolume chooses their paths.
  */
 const addsVolumeFolder = (spec: ClusterSpec, approved: ClusterSpec | undefined): boolean =>
-  approvedFoldersOf(spec).some((folder) => !approvedFoldersOf(approved ?? {}).includes(folder))
+  approvedFoldersOf(spec).some(
+    (folder) => approved === undefined || !approvedFoldersOf(approved).includes(folder),
+  )
 
 type AdminOnlyRule = {
   readonly field: keyof ClusterSpec

@@ -101,11 +101,6 @@ it('findClusterProblems reports nothing for a healthy cluster', () => {
   expect(findingsFor({})).toEqual([])
 })
 
-it('a spec with several hosts gets a notice until it has chosen workloadFailover', () => {
-  const notices = [undefined, false].map((workloadFailover) => findingsFor({ spec: { workloadFailover } }))
-  expect(notices).toEqual([[['note finding.no-workload-failover', {}]], []])
-})
-
 describe('certificate expiry', () => {
   it('certificates are reported 90 days before they expire, with the earliest host and date', () => {
     expect(findingsFor({ left: { [ONE]: 91 } })).toEqual([])

@@ -14,7 +14,7 @@ import {
   findRepeatedErrors,
   findReturnedHostsWithVolumes,
 } from './hosts.ts'
-import { findExcessiveReserves, findMissingMemoryReserve } from './memory-reserve.ts'
+import { findExcessiveReserves } from './memory-reserve.ts'
 import { findMissingNodeAddresses } from './node-addresses.ts'
 import {
   findBlockedRepairs,
@@ -40,7 +40,7 @@ import { findExpiringBackups } from './grace-periods.ts'
 import { findLowEtcdSpace } from './etcd-space.ts'
 import { findFillingDisks, findLowRunTmpfsSpace } from './disk-space.ts'
 import { findVolumeProblems } from './volumes.ts'
-import { findFailoverGaps, findMissingWorkloadFailover } from './workload-failover.ts'
+import { findFailoverGaps } from './workload-failover.ts'
 import { mayGoAhead } from '../../fleet/state/activity.ts'
 import { findReplacedHosts } from './replaced-hosts.ts'
 import { findHostsLeftOn, findLonghornShutdownOrder } from './shutdown.ts'
@@ -117,8 +117,6 @@ export const findClusterProblems = (
     ...findUpgradePreparation(state, cluster),
     ...findPendingReboots(state, cluster),
     ...findK3sEndOfLife(cluster, now),
-    ...findMissingWorkloadFailover(cluster),
-    ...findMissingMemoryReserve(cluster),
     ...findLonghornShutdownOrder(state, cluster),
     ...findExcessiveReserves(state, cluster),
     ...findFailoverGaps(state, cluster),

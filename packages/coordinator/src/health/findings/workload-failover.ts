@@ -6,12 +6,6 @@ import { nodeNameOfHost } from '../../fleet/state/host-name.ts'
 import { isHostOnline, memberHostsOf } from '../../fleet/state/queries.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 
-/** Suggests `workloadFailover` for a cluster with several hosts, until its spec sets that field either way. */
-export const findMissingWorkloadFailover = ({ spec, resolved }: ClusterRow): readonly Finding[] =>
-  spec.workloadFailover === undefined && Object.keys(resolved.roles).length > 1
-    ? [finding('note', createMessage('finding.no-workload-failover'))]
-    : []
-
 /** Reports where `workloadFailover` won't help. A Node counts as watched if at least one server can reach it. */
 export const findFailoverGaps = (state: FleetState, { resolved }: ClusterRow): readonly Finding[] => {
   const servers = memberHostsOf(state, resolved.roles)

@@ -1,7 +1,9 @@
+import { ClusterSpecSchema } from '@drover/protocol'
+import { lenientSchemaOf } from './lenient-schema.ts'
 import { type JsonFields, isObject } from './schema-helpers.ts'
 
 /** The version of the JSON that this coordinator stores. Raise it with each new entry of {@link UPGRADES}. */
-export const JSON_VERSION = 2
+export const JSON_VERSION = 3
 
 /** Turns one kind of document from the version before `to` into that version. The result is validated. */
 type Upgrade = {
@@ -10,10 +12,17 @@ type Upgrade = {
   readonly apply: (stored: JsonFields) => JsonFields
 }
 
+/** The defaults that stop no pod and close no port, which a stored spec therefore gets without a plan. */
+const HARMLESS_DEFAULTS = lenientSchemaOf(
+  ClusterSpecSchema.pick({ volumeBackups: true, applicationHealth: true }),
+  'filled',
+)
+
 /** All upgrades, oldest first. Version 1 is what was stored before rows had a version. */
 const UPGRADES: readonly Upgrade[] = [
   // A spec approved before schedules existed takes no snapshots until it is applied again.
   { to: 2, document: 'spec', apply: (spec) => ({ snapshots: false, ...spec }) },
+  { to: 3, document: 'spec', apply: (spec) => HARMLESS_DEFAULTS.safeParse(spec).data ?? spec },
 ]
 
 /**

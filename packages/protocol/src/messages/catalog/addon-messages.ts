@@ -149,11 +149,6 @@ export const ADDON_MESSAGES = {
     "add-on {name} was rolled back, because its change didn't become ready: {why}. The rollback has failed too: {now}. Fix the cause and retry",
   'wait.chart.locked': `Longhorn stays until you confirm that its volumes may be deleted: kubectl -n longhorn-system patch settings.longhorn.io deleting-confirmation-flag --type merge -p '{"value":"true"}'`,
   'wait.chart.locked.ends': 'its removal is confirmed',
-  'finding.no-memory-reserve': {
-    text: 'a pod that leaks memory can take its host down, because k3s reserves none for itself',
-    fix: 'add reserveMemory: true to the spec and apply it, or reserveMemory: false to hide this notice',
-    isAdvice: true,
-  },
   'finding.pods-displaced': {
     text: 'beside the memory reserve, {node} has no room for the requests of {pods}, so its kubelet will stop those pods',
     fix: 'unless other Nodes can take them, lower their requests first, or set a smaller reserve with kubelet-arg kube-reserved',
@@ -165,11 +160,6 @@ export const ADDON_MESSAGES = {
   'finding.kubelet-shutdown-conflict': {
     text: '{source} sets {settings} on {hosts}, which conflicts with shutdownGraceSeconds, so pods may get less time to stop, or none',
     fix: 'remove either that setting or shutdownGraceSeconds',
-  },
-  'finding.no-workload-failover': {
-    text: 'if a host dies, cluster DNS and ingress may be down for six minutes, because k3s runs one pod of each',
-    fix: 'add workloadFailover: true to the spec and apply it, or workloadFailover: false to hide this notice',
-    isAdvice: true,
   },
   'finding.failover-unwatched': {
     text: 'workload failover is off for {nodes}, which no other server reaches on port 10250. After a power cut there, pods are replaced only after six minutes',

@@ -71,11 +71,6 @@ export const APPLICATION_MESSAGES = {
     fix: 'unless a rollout is under way, find the cause with kubectl get pods -A',
     isAdvice: true,
   },
-  'finding.application-notice': {
-    text: '{problem}',
-    fix: '{next}. To be alerted of this, add applicationHealth: true to the spec and apply it',
-    isAdvice: true,
-  },
   'finding.application-problems-omitted': {
     text: '{cluster} has more problems with its applications than are listed here',
     fix: 'to list them, run drover get workloads {cluster}',

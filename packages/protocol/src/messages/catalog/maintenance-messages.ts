@@ -66,10 +66,6 @@ export const MAINTENANCE_MESSAGES = {
   },
   'run.paused.shutdown': 'a shutdown has interrupted it, and it continues once all hosts are on again',
   'run.resumed.after-shutdown': 'the run continues, because the shutdown is over',
-  'finding.shutdown.no-grace': {
-    text: "the pods of {cluster} aren't given their grace periods in a shutdown",
-    fix: 'add shutdownGraceSeconds: 60 to the spec, and apply it first',
-  },
   'step.host.reboot.irreversible': "a reboot can't be undone",
   'step.node.cordon': 'keep {host} cordoned until you run drover uncordon {host}',
   'step.node.cordon.irreversible': 'a Node stays cordoned until someone uncordons it',

@@ -155,7 +155,7 @@ export const chooseShutdown = (
   input: PlannerInput,
   { deadlineMinutes = DEFAULT_DEADLINE_MINUTES, coordinatorHosts, rebooting }: Selection,
 ): Choice<RequestParams<'shutdown'>> => {
-  const { cluster, shutdownGraceSeconds } = input.spec
+  const { cluster } = input.spec
   const members = membersOf(input).filter((member) => !isOff(member))
   const targets = members.filter((member) => isConnected(member) || rebooting.includes(member.id))
   const last = targets.filter(({ id }) => coordinatorHosts.includes(id))
@@ -163,9 +163,6 @@ export const chooseShutdown = (
     params: { hosts: [...idsOf(targets)], last: [...idsOf(last)], deadlineMinutes },
     findings: [
       finding('asks', createMessage('finding.shutdown', { cluster })),
-      ...(shutdownGraceSeconds === undefined
-        ? [finding('asks', createMessage('finding.shutdown.no-grace', { cluster }))]
-        : []),
       ...members
         .filter((member) => !targets.includes(member))
         .map((member) => hostFinding(input, ['asks', 'finding.shutdown.unreachable'], member)),

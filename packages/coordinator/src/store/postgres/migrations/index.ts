@@ -13,6 +13,7 @@ export const POSTGRES_MIGRATIONS: readonly { readonly version: number; readonly 
   { version: 10, sql: runPurposeSql('text COLLATE "C"') },
   { version: 11, sql: templatesSql({ text: 'text COLLATE "C"', integer: 'bigint' }) },
   { version: 12, sql: oldestReaderSql('0.37.0') },
+  { version: 13, sql: oldestReaderSql('0.38.0') },
 ]
 
 export const POSTGRES_SCHEMA_VERSION = Math.max(...POSTGRES_MIGRATIONS.map(({ version }) => version))

@@ -25,4 +25,5 @@ export const MIGRATIONS: readonly string[] = [
   runPurposeSql('TEXT'),
   templatesSql({ text: 'TEXT', integer: 'INTEGER' }),
   oldestReaderSql('0.37.0'),
+  oldestReaderSql('0.38.0'),
 ]
