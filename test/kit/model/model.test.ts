@@ -94,20 +94,24 @@ describe('where features meet', { timeout: 120_000 }, () => {
       'wait home',
     ]
     let runs: readonly string[] = []
-    const broken = await runSequence(template, steps, async ({ coordinator }) => {
+    let renewed: readonly string[] = []
+    const broken = await runSequence(template, steps, async ({ coordinator, world }) => {
       const all = await readRuns(coordinator.context.db)
+      renewed = world.machines
+        .filter(({ ledger }) => JSON.stringify(ledger).includes('CertificateExpiring'))
+        .map(({ site }) => site)
       runs = all.map(
         ({ cluster, kind, origin, state }) =>
           `${cluster} ${kind} ${origin.replace(/\/.*/, '')} ${state.kind}`,
       )
     })
+    expect(new Set(renewed)).toEqual(new Set(['edge']))
     // Runs of two clusters that start in the same tick have no order.
     expect([broken, runs.toReversed().slice(4).toSorted()]).toEqual([
       null,
       [
         'edge drain user done',
         'edge os-update os-updates done',
-        'edge rotate renew-certificates done',
         'edge spec rollout done',
         'home os-update os-updates done',
         'home reboot user done',

@@ -10,11 +10,10 @@ import { buildPlannerInput } from './planner-input.ts'
 import { planWhenIdle, storeAndPlanRequest } from './requests/plan-request.ts'
 import type { OperationDeps } from '../fleet/context.ts'
 
-/** What to rotate and who requests it. `inWindow` restricts the rotation to the upgrade window. */
+/** What to rotate and who requests it. */
 export type RotationOptions = {
   readonly what: RotatableCredential
   readonly by: string
-  readonly inWindow?: boolean
 }
 
 /**
@@ -37,7 +36,7 @@ const withHostCertificates = (state: FleetState, resolved: ResolvedConfig): Reso
 export const planRotation = (
   context: OperationDeps,
   cluster: ClusterRow,
-  { what, by, inWindow = false }: RotationOptions,
+  { what, by }: RotationOptions,
 ): Promise<StoredPlan> =>
   planWhenIdle(context, cluster, async () => {
     const isRenewing = what === 'certificates' || what === 'ca'
@@ -49,7 +48,7 @@ export const planRotation = (
       { ...cluster, resolved: { ...resolved, rotated: { ...resolved.rotated, [what]: revision } } },
       {
         kind: 'rotate',
-        params: { what, revision, ...(inWindow ? { inWindow } : {}) },
+        params: { what, revision },
         by,
         findings: checkRotation(input, what, serverNodesWithoutHost(context.state, cluster)),
       },

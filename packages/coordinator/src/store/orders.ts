@@ -146,3 +146,18 @@ export const readLastHostReboot = async (db: Db, host: HostId, since: Time): Pro
     .executeTakeFirst()
   return row === undefined ? null : fromOrderRow(row)
 }
+
+/** Reads a cluster's ended orders that started k3s outside a run, oldest first. */
+export const readEndedStartsOutsideRuns = async (db: Db, cluster: string): Promise<OrderSummary[]> =>
+  (
+    await db
+      .selectFrom('orders')
+      .selectAll()
+      .where('run_id', 'is', null)
+      .where('cluster', '=', cluster)
+      .where('kind', '=', 'k3s.start')
+      .where('ended_at', 'is not', null)
+      .where(belongsToLatestCluster('orders'))
+      .orderBy('created_at')
+      .execute()
+  ).map(toOrderSummary)

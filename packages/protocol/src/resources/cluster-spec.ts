@@ -102,8 +102,12 @@ const UpgradeSchema = z.strictObject({
     .optional()
     .describe("how long to wait for its Longhorn volumes to be healthy again; 0: don't wait; default: 120"),
   window: TimeWindowSchema.optional().describe(
-    'when hosts may be upgraded and expiring certificates renewed, such as Sat 02:00-05:00; default: upgrades at any time, certificate renewal only on request',
+    'when hosts may be upgraded and expiring certificates renewed, such as Sat 02:00-05:00; default: at any time',
   ),
+  renewCertificates: z
+    .boolean()
+    .optional()
+    .describe("false: don't restart k3s to renew its certificates before they expire; default: true"),
   timeZone: TimeZoneSchema.default('UTC').describe("the window's IANA time zone, such as Europe/Berlin"),
   autoPatch: z
     .union([z.literal(false), AutoPatchSpecSchema])

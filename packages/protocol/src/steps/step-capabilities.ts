@@ -48,7 +48,11 @@ export const STEP_CAPABILITIES: Readonly<Record<StepKind, StepCapability>> = {
   'route.keep': { ...BASE, required: { always: Capability.standalone } },
   'k3s.start': {
     ...BASE,
-    required: { restartFor: Capability.driftRepair, noWait: Capability.driftRepair },
+    required: {
+      restartFor: Capability.driftRepair,
+      noWait: Capability.driftRepair,
+      keepsBinary: Capability.safeDefaults,
+    },
     optional: {
       shared: Capability.sharedSettings,
       certificates: Capability.rotation,

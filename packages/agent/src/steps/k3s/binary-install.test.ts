@@ -1,13 +1,27 @@
 import { createHash } from 'node:crypto'
-import { existsSync, mkdirSync, readFileSync, readlinkSync, statSync, writeFileSync } from 'node:fs'
-import { DroverError, type StepParams, type TypedOrder } from '@drover/protocol'
+import {
+  appendFileSync,
+  existsSync,
+  mkdirSync,
+  readFileSync,
+  readlinkSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs'
+import { DroverError, K3S_LAYOUT, type StepParams, type TypedOrder } from '@drover/protocol'
 import { executeStepOnFakeHost, captureHostState } from '@drover/test/contracts/step/execute-order.ts'
 import { createPreparedHostFactory } from '@drover/test/contracts/step/prepared-hosts.ts'
 import { fakeHostAt, orderForCase, STEP_TEST_PARAMS } from '@drover/test/contracts/step/step-case.ts'
-import { createFakeHost, fakeK3sBinary, powerCycle } from '@drover/test/kit/fake-host/fake-host.ts'
+import {
+  createFakeHost,
+  fakeK3sBinary,
+  powerCycle,
+  readK3sEventLog,
+} from '@drover/test/kit/fake-host/fake-host.ts'
 import { withHostOverrides } from '@drover/test/kit/fake-host/override-host.ts'
 import { describe, expect, it } from 'vitest'
 import { readFacts } from '../../facts/read-facts.ts'
+import { FACT_READERS } from '../../facts/readers/index.ts'
 import type { HostWriter } from '../../host/host.ts'
 import { interceptMutations } from '../../host/intercept-mutations.ts'
 
@@ -175,6 +189,39 @@ describe('binary.install', () => {
     expect(readFileSync(`${root}/var/lib/drover/previous/k3s`)).toEqual(
       Buffer.from(fakeK3sBinary('v1.36.2+k3s1')),
     )
+  })
+
+  describe('a restart with keepsBinary while an upgrade is staged', () => {
+    const start = orderForCase('k3s.start', 2)
+    const params = { ...start.params, restartFor: 'CertificateExpiring', keepsBinary: true }
+    const restart = (root: string) =>
+      executeStepOnFakeHost({ root, order: { ...start, params } as typeof start })
+    const startsOf = (root: string): number =>
+      readK3sEventLog(root).filter((line) => line === 'start server').length
+    const staged = async (): Promise<string> => {
+      const root = await fresh('snapshot.delete')
+      const next = fakeK3sBinary('v1.36.3+k3s1')
+      const upgrade = order({ version: 'v1.36.3+k3s1', sha256: shaOf(next), images: [] }, 1)
+      await executeStepOnFakeHost({ root, order: upgrade, host: hostServing(root, next) })
+      return root
+    }
+
+    it('restarts the old binary, and leaves the new one for the upgrade', async () => {
+      const root = await staged()
+      const k3s = () => FACT_READERS.k3s(fakeHostAt(root))
+      expect(await restart(root)).toMatchObject({ type: 'DONE' })
+      expect(readFileSync(`${root}/usr/local/bin/k3s`, 'utf8')).toContain('v1.36.2+k3s1')
+      expect([startsOf(root), await k3s()]).toMatchObject([2, { current: false, runs: 'v1.36.2+k3s1' }])
+      await executeStepOnFakeHost({ root, order: orderForCase('k3s.start', 3) })
+      expect(await k3s()).toMatchObject({ current: true, runs: 'v1.36.3+k3s1' })
+    })
+
+    it('is refused if it would apply new settings', async () => {
+      const root = await staged()
+      appendFileSync(root + K3S_LAYOUT.dropIn, 'disable: traefik\n')
+      expect(await restart(root)).toHaveProperty('message', expect.stringContaining('another change'))
+      expect(startsOf(root)).toBe(1)
+    })
   })
 
   it('an upgrade stages the new k3s binary, and the old one stays in use until k3s.start, even on reboot', async () => {

@@ -31,6 +31,7 @@ const startOf = ({ order, params }: Context): K3sStartOptions => ({
   order: order.id,
   shared: params.shared,
   certificates: params.certificates,
+  keepsBinary: params.keepsBinary,
 })
 
 const awaitStart = async (host: HostReader, context: Context): Promise<void> => {

@@ -27,12 +27,28 @@ import { mayHaveRunBinary } from '../../host/read/k3s-binary.ts'
  * The k3s role to start and the id of the step order. The revision numbers force a restart for changes that
  * aren't in k3s's config files, such as renewed certificates.
  */
-export type K3sStartOptions = RequiredK3sRevisions & { readonly role: Role; readonly order: string }
+export type K3sStartOptions = RequiredK3sRevisions & {
+  readonly role: Role
+  readonly order: string
+  readonly keepsBinary?: true | undefined
+}
 
-/** The binary's version, if Drover installed it. */
-const installedVersion = async (host: HostReader): Promise<{ version?: string }> => {
-  const installed = await readK3sInstallRecord(host)
-  return installed === null ? {} : { version: installed.version }
+/** Returns the binary and settings that k3s is to run with. With `keepsBinary`, a staged binary doesn't count. */
+export const readStateToStart = async (
+  host: HostReader,
+  { role, keepsBinary }: Pick<K3sStartOptions, 'role' | 'keepsBinary'>,
+): Promise<InstalledK3sState> => {
+  const onDisk = await readInstalledK3sState(host, role)
+  return keepsBinary === true ? { ...onDisk, binary: await readActiveBinaryHash(host) } : onDisk
+}
+
+/** The version of the binary that is started, if Drover installed it. */
+const versionToStart = async (
+  host: HostReader,
+  { keepsBinary }: K3sStartOptions,
+): Promise<{ version?: string }> => {
+  const { version } = (await (keepsBinary === true ? readK3sStartRecord : readK3sInstallRecord)(host)) ?? {}
+  return version === undefined ? {} : { version }
 }
 
 type Change = { readonly before: K3sStartRecord | null; readonly onDisk: InstalledK3sState }
@@ -79,8 +95,12 @@ export const logCursorOfOrder = async (host: HostReader, role: Role, order: stri
 }
 
 /** Moves a staged binary into place, so that k3s starts with it from now on. */
-const activateStagedBinary = async (host: HostWriter, { binary }: InstalledK3sState): Promise<void> => {
-  if ((await latestBinaryPath(host)) !== k3sPrograms(host).nextBinary) return
+const activateStagedBinary = async (
+  host: HostWriter,
+  { keepsBinary }: K3sStartOptions,
+  { binary }: InstalledK3sState,
+): Promise<void> => {
+  if (keepsBinary === true || (await latestBinaryPath(host)) !== k3sPrograms(host).nextBinary) return
   await activatePreUnpackedK3s(host, binary ?? '')
   await host.files.rename(k3sPrograms(host).nextBinary, k3sPrograms(host).binary)
 }
@@ -93,10 +113,10 @@ export const startK3sIfNeeded = async (host: HostWriter, start: K3sStartOptions)
   const { role, order, shared } = start
   const name = k3sUnitOf(role)
   const unit = await host.units.state(name)
-  const onDisk = await readInstalledK3sState(host, role)
+  const onDisk = await readStateToStart(host, start)
   const before = await readK3sStartRecord(host)
   if (isUnitRunning(unit) && isRunningK3sUpToDate(before, onDisk, start)) return
-  await activateStagedBinary(host, onDisk)
+  await activateStagedBinary(host, start, onDisk)
   await labelK3sService(host, role)
   const { cursor } = await host.units.log(name, '')
   // Keep the recorded certificate revision unless this start renews the certificates.
@@ -107,7 +127,7 @@ export const startK3sIfNeeded = async (host: HostWriter, start: K3sStartOptions)
     before: unit.invocation,
     cursor,
     order,
-    ...(await installedVersion(host)),
+    ...(await versionToStart(host, start)),
     ...(await readyBeforeUpgrade(host, role, { before, onDisk })),
     ...(shared === undefined ? {} : { shared }),
     ...(certificates === undefined ? {} : { certificates }),

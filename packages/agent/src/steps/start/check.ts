@@ -8,12 +8,12 @@ import {
   hasServerToJoin,
   k3sPrograms,
   readDropInKeys,
-  readInstalledK3sState,
   readK3sStartRecord,
   unitFileOf,
 } from '../../host/read/k3s-markers.ts'
 import { findPortOwner, readOpenPorts } from '../../host/read/network.ts'
 import { isUnitRunning, type UnitState } from '../../host/units.ts'
+import { readStateToStart } from '../k3s/start-k3s.ts'
 import { isTokenListUnsaved } from '../k3s/token-list.ts'
 import { matchClaim } from '../preconditions/claim.ts'
 import { checkFirstServerStart, checkUnplannedEtcdMigration } from '../preconditions/datastore.ts'
@@ -69,7 +69,17 @@ const restartReason = async (host: HostReader, { params }: Context): Promise<str
 const isUpAndEnabled = async (host: HostReader, role: Role, unit: UnitState): Promise<boolean> =>
   unit.enabled && (await isK3sUp(host, role, unit)) && !(await isTokenListUnsaved(host))
 
+/** A staged binary hides from the coordinator whether the settings have changed too. */
+const checkOnlyRestarts = ({ params }: Context): BlockedCheck | null =>
+  params.keepsBinary === true
+    ? blocked(
+        'k3s.start',
+        `a restart would also apply another change: review it with drover apply ${params.cluster}`,
+      )
+    : null
+
 const checkRestart = async (host: HostReader, context: Context): Promise<StepCheckResult> =>
+  checkOnlyRestarts(context) ??
   (await checkEtcdSpaceForRestart(host)) ??
   (await checkQuorumForRestart(host)) ?? { is: 'needed', message: await restartReason(host, context) }
 
@@ -86,7 +96,7 @@ export const checkK3sStart = async (host: HostReader, context: Context): Promise
   const unit = await host.units.state(k3sUnitOf(role))
   const current = isRunningK3sUpToDate(
     await readK3sStartRecord(host),
-    await readInstalledK3sState(host, role),
+    await readStateToStart(host, context.params),
     context.params,
   )
   if (isUnitRunning(unit) && current)

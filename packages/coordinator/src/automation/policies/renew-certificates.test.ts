@@ -1,7 +1,11 @@
 import { formatMessage } from '@drover/protocol'
 import { callApi } from '@drover/test/kit/coordinator/call-api.ts'
 import { SMALL_SPEC, advanceOneSecond } from '@drover/test/kit/coordinator/drive.ts'
-import { disconnectHost, scriptedInventoryOf } from '@drover/test/kit/coordinator/scripted-host.ts'
+import {
+  connectHost,
+  disconnectHost,
+  scriptedInventoryOf,
+} from '@drover/test/kit/coordinator/scripted-host.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { describe, expect, it } from 'vitest'
 import { readEvents } from '../../store/events.ts'
@@ -35,57 +39,113 @@ const reportExpiry = async (days: number, host = fixture.site.hosts[0]): Promise
   )
 }
 
-const runRenewalTask = async (): Promise<string | undefined> => {
-  await runTask(fixture.coordinator.context, RENEW_CERTIFICATES_TASK)
-  return fixture.coordinator.context.state.runs.get('home')?.approvedBy
+/** Runs the task and its steps until it has nothing more to send, and returns the hosts that it restarted. */
+const renew = async (): Promise<readonly string[]> => {
+  const before = new Set(fixture.site.hosts.flatMap(({ ledger }) => ledger))
+  for (let second = 0; second < 12; second += 1) {
+    await runTask(fixture.coordinator.context, RENEW_CERTIFICATES_TASK)
+    await advanceOneSecond(fixture.coordinator, fixture.site)
+  }
+  return fixture.site.hosts
+    .flatMap(({ name, ledger }) =>
+      ledger.filter((order) => !before.has(order)).map((order) => ({ name, order })),
+    )
+    .toSorted((a, b) => a.order.createdAt - b.order.createdAt)
+    .map(
+      ({ name, order }) =>
+        `${order.kind} ${name}${'keepsBinary' in (order.params as object) ? ' keepsBinary' : ''}`,
+    )
 }
 const eventTexts = async (): Promise<readonly string[]> =>
   (await readEvents(fixture.coordinator.context.db, 0, 1000)).map(({ said: message }) =>
     formatMessage(message),
   )
-const renewed = (): readonly (number | undefined)[] =>
-  fixture.site.hosts.map(({ facts }) => facts.k3s?.certificates)
+const reportAll = async (days: number): Promise<void> => {
+  for (const host of fixture.site.hosts) await reportExpiry(days, host)
+}
+const BOTH = ['k3s.start node-1', 'k3s.start node-2']
 
 describe('automatic renewal of k3s certificates', () => {
-  it('expiring certificates are renewed once on all hosts during the upgrade window, with an event', async () => {
+  it('in the upgrade window, hosts with less than 90 days left restart once, with an event', async () => {
     await beginWith(0)
-    await reportExpiry(91)
-    expect(await runRenewalTask()).toBe('admin-person')
-    await reportExpiry(89)
-    expect(await runRenewalTask()).toBe('upgrade.window in the spec')
-    await fixture.until('done')
-    expect(renewed()).toEqual([1, 1])
+    await reportAll(91)
+    expect(await renew()).toEqual([])
+    await reportAll(89)
+    expect(await renew()).toEqual(BOTH)
     expect(await eventTexts()).toContainEqual(
-      expect.stringMatching(/^certificates of k3s in cluster home expire on /),
+      expect.stringMatching(/^certificates of k3s on node-2 expire on /),
     )
-    // The host's last report still shows the old certificates, which must not trigger another renewal.
-    await runRenewalTask()
-    await advanceOneSecond(fixture.coordinator, fixture.site)
-    expect(renewed()).toEqual([1, 1])
+    // The hosts' last reports still show the old certificates.
+    expect(await renew()).toEqual([])
   })
 
   it.each([
     ['the window is closed', 2],
-    ['there is none', null],
-  ])("doesn't renew outside an upgrade window: %s", async (_when, hours) => {
+    ['there is no window', null],
+  ])('certificates are renewed once 30 days are left, although %s', async (_when, hours) => {
     await beginWith(hours)
-    await reportExpiry(89)
-    expect(await runRenewalTask()).toBe('admin-person')
+    await reportAll(31)
+    expect(await renew()).toEqual([])
+    await reportAll(29)
+    expect(await renew()).toEqual(BOTH)
   })
 
-  it('certificate renewal waits while a server is offline, and reports the blocker only once', async () => {
-    await beginWith(0)
-    const [server, agent] = fixture.site.hosts
-    await reportExpiry(89, agent)
-    await disconnectHost(fixture.coordinator, server)
-    expect(await runRenewalTask()).toBe('admin-person')
-    fixture.coordinator.clock.advance(600_000)
-    expect(await runRenewalTask()).toBe('admin-person')
-    const blocked = (await eventTexts()).filter((message) =>
-      message.includes("can't renew them automatically"),
-    )
-    expect(blocked).toEqual([expect.stringContaining("isn't up and connected: node-1")])
+  it('renewCertificates: false turns it off', async () => {
+    await fixture.approve(await fixture.forecast(`${SMALL_SPEC}upgrade: { renewCertificates: false }\n`))
+    await fixture.until('done')
+    await reportAll(5)
+    expect(await renew()).toEqual([])
+  })
+
+  it.each(['cancel', 'pause'])(
+    'after a %s, it leaves the run as it is, and brings none of its change',
+    async (verb) => {
+      await beginWith(null)
+      const { state } = fixture.coordinator.context
+      await fixture.approve(await fixture.forecast(`${SMALL_SPEC}options: { kubelet-arg: [max-pods=99] }\n`))
+      const id = state.runs.get('home')?.id ?? ''
+      await callApi(fixture.coordinator, `POST /api/v1/runs/${id}/${verb}`, { token: fixture.admin })
+      await reportAll(29)
+      expect(await renew()).toEqual(BOTH)
+      expect(state.runs.get('home')).toMatchObject({
+        id,
+        state: { kind: verb === 'pause' ? 'paused' : 'cancelled' },
+      })
+    },
+  )
+
+  it("a renewal doesn't switch to the staged binary of an upgrade", async () => {
+    await beginWith(null)
+    const [server] = fixture.site.hosts
+    const { k3s } = server.facts
+    const binary = { version: 'v1.36.3+k3s1', sha256: 'b'.repeat(64) }
+    server.facts = { ...server.facts, binary, k3s: k3s && { ...k3s, current: false } }
+    await reportExpiry(29)
+    await advanceOneSecond(fixture.coordinator, fixture.site)
+    expect(await renew()).toEqual(['k3s.start node-1 keepsBinary'])
+  })
+
+  it("a host with settings that k3s hasn't started with is reported, and the others are renewed", async () => {
+    await beginWith(null)
+    const [server] = fixture.site.hosts
+    server.facts = { ...server.facts, k3s: server.facts.k3s && { ...server.facts.k3s, current: false } }
+    await advanceOneSecond(fixture.coordinator, fixture.site)
+    await reportAll(29)
+    expect(await renew()).toEqual(['k3s.start node-2'])
+    const blocked = (await eventTexts()).filter((text) => text.includes("can't renew them automatically"))
+    expect(blocked).toEqual([expect.stringContaining('node-1 would also apply another change')])
     const { text } = await callApi(fixture.coordinator, 'GET /api/v1/clusters/home', { token: fixture.admin })
     expect(text).toContain('finding.renewal-blocked')
+  })
+
+  it('an offline host is renewed when it is back', async () => {
+    await beginWith(null)
+    const [, agent] = fixture.site.hosts
+    await reportAll(29)
+    await disconnectHost(fixture.coordinator, agent)
+    expect(await renew()).toEqual(['k3s.start node-1'])
+    await connectHost(fixture.coordinator, agent, fixture.site.nodes)
+    await reportExpiry(29, agent)
+    expect(await renew()).toEqual(['k3s.start node-2'])
   })
 })

@@ -1,58 +1,95 @@
-import { type HostId, createMessage } from '@drover/protocol'
+import { createMessage, formatMessage, type HostId, type Time } from '@drover/protocol'
+import { defragOf } from '../../clusters/etcd/defrag-state.ts'
+import { buildPlannerInput } from '../../clusters/planner-input.ts'
+import {
+  decideRenewal,
+  type LastRenewal,
+  RENEW_BEFORE_MS,
+  wantsCertificateRenewal,
+} from '../../core/planner/rotation/renew-certificates.ts'
 import { isMaintenanceWindowOpen } from '../../core/planner/upgrade/maintenance-window.ts'
-import { formatUtcDate } from '../../system/format-date.ts'
-import type { ClusterRow } from '../../store/clusters.ts'
-import { readCompletedRequests } from '../../store/requests.ts'
-import { certificatesNearExpiry } from '../../health/expiring-certificates.ts'
-import { isHostOnline } from '../../fleet/state/queries.ts'
-import { planAndAutoApprove, type PolicyDeps } from './auto-approve.ts'
-import { planRotation } from '../../clusters/plan-rotation.ts'
+import { commit } from '../../fleet/commit.ts'
+import type { Context, OrderDeps } from '../../fleet/context.ts'
 import { mayGoAhead } from '../../fleet/state/activity.ts'
+import { hostNameOf } from '../../fleet/state/host-name.ts'
+import { hasNewNodeAddress } from '../../fleet/state/new-addresses.ts'
+import { isHostOnline } from '../../fleet/state/queries.ts'
+import { isDbRestoreUnconfirmed } from '../../fleet/state/recovery.ts'
+import { policyFailure } from '../../fleet/state/tasks.ts'
+import { certificatesNearExpiry } from '../../health/expiring-certificates.ts'
+import { orderFailureOf } from '../../hosts/orders/await-order.ts'
+import { submitOrder } from '../../hosts/orders/submit-order.ts'
+import type { ClusterRow } from '../../store/clusters.ts'
+import { readEndedStartsOutsideRuns } from '../../store/orders.ts'
+import { formatUtcDate } from '../../system/format-date.ts'
 
-/** The approver recorded for automatic renewals, which the spec's upgrade window authorizes. */
-const APPROVER = 'upgrade.window in the spec'
-/**
- * The minimum time between renewals. Hosts report their certificates only occasionally, so an old report
- * could otherwise trigger a second renewal.
- */
-const MIN_RENEWAL_INTERVAL_MS = 30 * 86_400_000
+type Deps = OrderDeps & Pick<Context, 'withLock'>
 
-/** Returns the earliest certificate expiry among the online hosts if it is soon, otherwise null. */
-const earliestExpiry = ({ state, now }: PolicyDeps, cluster: ClusterRow): number | null => {
-  const isOnline = (id: HostId): boolean => {
+const TASK = 'renew-certificates'
+
+/** Returns when the certificates expire that may be renewed now, by host and earliest first. */
+const dueExpiries = ({ state, now }: Deps, cluster: ClusterRow): ReadonlyMap<HostId, Time> => {
+  const { name, spec, resolved } = cluster
+  const { own } = certificatesNearExpiry(state, cluster, now())
+  if (own.length === 0 || !wantsCertificateRenewal(spec) || !mayGoAhead(state, name, 'urgent-renewal'))
+    return new Map()
+  const isInWindow = isMaintenanceWindowOpen(spec, now()) && mayGoAhead(state, name, 'routine-change')
+  // k3s can't start with an address that its host has lost.
+  const canRestart = (id: HostId): boolean => {
     const host = state.hosts.get(id)
-    return host !== undefined && isHostOnline(state, host)
+    return host !== undefined && isHostOnline(state, host) && !hasNewNodeAddress(resolved, host)
   }
-  return certificatesNearExpiry(state, cluster, now()).own.find(({ id }) => isOnline(id))?.at ?? null
+  const due = own.filter(({ id, at }) => (isInWindow || at < now() + RENEW_BEFORE_MS) && canRestart(id))
+  return new Map(due.map(({ id, at }) => [id, at]))
 }
 
-/** Whether the cluster's certificates expire soon, its upgrade window is open, and it has no unfinished run. */
-export const isCertificateRenewalDue = (context: PolicyDeps, cluster: ClusterRow): boolean =>
-  isMaintenanceWindowOpen(cluster.spec, context.now()) &&
-  mayGoAhead(context.state, cluster.name, 'routine-change') &&
-  earliestExpiry(context, cluster) !== null
+export const isCertificateRenewalDue = (context: Deps, cluster: ClusterRow): boolean =>
+  dueExpiries(context, cluster).size > 0 && defragOf(context.state, cluster)?.state !== 'running'
 
-/** Renews the k3s certificates before they expire, because k3s itself only does so when it starts. */
-export const renewCertificates = async (context: PolicyDeps, cluster: ClusterRow): Promise<void> => {
-  const { db, now } = context
-  const expiresAt = earliestExpiry(context, cluster)
-  const recentRotations = await readCompletedRequests(db, {
-    cluster: cluster.name,
-    kind: 'rotate',
-    since: now() - MIN_RENEWAL_INTERVAL_MS,
-  })
-  if (
-    expiresAt === null ||
-    recentRotations.some(({ params }) => 'what' in params && params.what === 'certificates')
+/** Only a renewal starts k3s outside a run. */
+const readLastRenewals = async ({ db }: Deps, cluster: string): Promise<ReadonlyMap<HostId, LastRenewal>> => {
+  const orders = await readEndedStartsOutsideRuns(db, cluster)
+  return new Map(
+    orders.map(({ host, endedAt, state }) => [host, { at: endedAt ?? 0, failure: orderFailureOf(state) }]),
   )
-    return
-  const args = { cluster: cluster.name, date: formatUtcDate(expiresAt) }
-  await planAndAutoApprove(context, cluster, {
-    task: 'renew-certificates',
-    kind: 'rotate',
-    by: APPROVER,
-    startedMessage: createMessage('renewal.begun', args),
-    blockedMessage: (why) => createMessage('renewal.blocked', { ...args, why }),
-    plan: () => planRotation(context, cluster, { what: 'certificates', by: APPROVER, inWindow: true }),
+}
+
+const renewNextHost = async (context: Deps, cluster: ClusterRow): Promise<void> => {
+  const { state, now } = context
+  const expiries = dueExpiries(context, cluster)
+  const [earliest] = expiries.values()
+  if (earliest === undefined) return
+  const decision = decideRenewal(buildPlannerInput(context, cluster.name, cluster), {
+    due: new Set(expiries.keys()),
+    last: await readLastRenewals(context, cluster.name),
+  })
+  const about = { at: now(), cluster: cluster.name }
+  if (decision.kind === 'blocked') {
+    const why = formatMessage(decision.why)
+    const said = createMessage('renewal.blocked', {
+      cluster: cluster.name,
+      date: formatUtcDate(earliest),
+      why,
+    })
+    if (why !== policyFailure(state, TASK, cluster.name))
+      await commit(context, { events: [{ ...about, said }] })
+    throw new Error(why)
+  }
+  if (decision.kind === 'wait') return
+  const { action } = decision
+  const host = hostNameOf(state, action.host)
+  const date = formatUtcDate(expiries.get(action.host) ?? earliest)
+  const events = [{ ...about, host, said: createMessage('renewal.restarts', { host, date }) }]
+  await submitOrder(context, action, {
+    cluster,
+    by: TASK,
+    save: (changes) => commit(context, { ...changes, events }),
   })
 }
+
+/** Restarts k3s on the next host whose certificates expire soon. Throws the reason if none can be restarted. */
+export const renewCertificates = (context: Deps, { name }: ClusterRow): Promise<void> =>
+  context.withLock(async () => {
+    const cluster = context.state.clusters.get(name)
+    if (cluster !== undefined && !isDbRestoreUnconfirmed(context.state)) await renewNextHost(context, cluster)
+  })

@@ -41,7 +41,7 @@ export const CATCH_UP_TASK = policy('catch-up', {
 
 /** Renews k3s's certificates. */
 export const RENEW_CERTIFICATES_TASK = policy('renew-certificates', {
-  summary: "Renews k3s's certificates in the upgrade window",
+  summary: 'Restarts k3s on one host at a time before its certificates expire',
   isDue: isCertificateRenewalDue,
   perCluster: renewCertificates,
 })

@@ -123,6 +123,8 @@ const MAY_GO_AHEAD = {
   repair: ['idle', 'scheduled', 'failed'],
   /** OS updates, patches, renewals and catching up. A scheduled run goes first, in the same window. */
   'routine-change': ['idle'],
+  /** Certificates that are about to expire can't wait for a window or a person. A renewal replaces no run. */
+  'urgent-renewal': AT_REST,
   /** A rollout's change, or an update of the Drover agents. */
   rollout: ['idle', 'scheduled', 'stopped', 'failed'],
   /** A person's reboot, rotation, restore or the like. They cancel a run that is at work first. */

@@ -1,7 +1,7 @@
 import type { HostId } from '@drover/protocol'
 import type { OrderRow } from '../../store/orders.ts'
 
-/** The last step of a run that started, stopped or restarted k3s on a host, or its last reboot. */
+/** The last step of a run or a renewal that started, stopped or restarted k3s on a host, or its last reboot. */
 export type K3sChange = Pick<OrderRow, 'kind' | 'run' | 'createdAt' | 'endedAt'>
 
 const interruptsK3s = (kind: string): boolean =>
@@ -16,6 +16,6 @@ export const recordK3sChange = (
   { host, kind, run, state, createdAt, endedAt }: OrderRow,
 ): void => {
   if (kind === 'host.reboot' && endedAt !== null && state.kind !== 'done') changes.delete(host)
-  else if (kind === 'host.reboot' || (run !== null && interruptsK3s(kind)))
+  else if (kind === 'host.reboot' || kind === 'k3s.start' || (run !== null && interruptsK3s(kind)))
     changes.set(host, { kind, run, createdAt, endedAt })
 }

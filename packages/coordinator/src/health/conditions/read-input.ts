@@ -113,6 +113,12 @@ const runPhaseOf = (state: FleetState, run: RunRow | undefined, now: number): Ru
   }
 }
 
+/** True during the restart that renews a host's certificates, which belongs to no run, and shortly after it. */
+const isRenewalRecent = ({ k3sChanges }: FleetState, { id }: HostRow, now: number): boolean => {
+  const change = k3sChanges.get(id)
+  return change?.kind === 'k3s.start' && change.run === null && now - (change.endedAt ?? now) < SETTLE_MS
+}
+
 /** True while a host is expected back from a reboot, and shortly after its return. */
 const isRebootRecent = (
   state: FleetState,
@@ -139,7 +145,8 @@ const changesOf = (
   const left = quorum.voters.filter(({ host }) => rebooted.every(({ id }) => id !== host)).length
   const isApiRebooting = left < quorum.voters.length && left < quorum.needed
   return {
-    isChanging: run.isChanging || rebooted.length > 0,
+    isChanging:
+      run.isChanging || rebooted.length > 0 || hosts.some((host) => isRenewalRecent(state, host, now)),
     isChangingAllHosts:
       isApiRebooting ||
       (run.isChanging && hosts.some((host) => CLUSTER_WIDE_STEPS.has(run.recentChangeOf(host)?.kind ?? ''))),
@@ -195,7 +202,10 @@ export const readConditionInput = (
       clockOffsetMs: state.live.get(id)?.clockOffsetMs ?? null,
       hasCertificates: hasCertificates(host),
       nextStep: firstStepOf(steps.get(id)),
-      isChanging: (run.isOpen && isJoiningOrLeaving) || run.recentChangeOf(host) !== undefined,
+      isChanging:
+        (run.isOpen && isJoiningOrLeaving) ||
+        run.recentChangeOf(host) !== undefined ||
+        isRenewalRecent(state, host, now),
     }
   }
   return {

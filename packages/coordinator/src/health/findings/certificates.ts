@@ -1,6 +1,6 @@
 import { compareNames, createMessage, DAY_MS, type Finding, type Message } from '@drover/protocol'
-import { specHoldOf } from '../../core/run/purpose.ts'
 import { finding } from '../../core/planner/finding.ts'
+import { RENEW_BEFORE_MS, wantsCertificateRenewal } from '../../core/planner/rotation/renew-certificates.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { type CertificateExpiry, certificatesNearExpiry } from '../expiring-certificates.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
@@ -10,7 +10,8 @@ import { memberHostsOf } from '../../fleet/state/queries.ts'
 import { formatUtcDate } from '../../system/format-date.ts'
 import { mayGoAhead } from '../../fleet/state/activity.ts'
 
-const URGENT_LEAF_MS = 30 * DAY_MS
+/** The renewal gets half a day, because it takes hours in a large cluster. */
+const URGENT_LEAF_MS = RENEW_BEFORE_MS - DAY_MS / 2
 const URGENT_CA_MS = 180 * DAY_MS
 
 type LeafCertificateExpiry = {
@@ -19,24 +20,21 @@ type LeafCertificateExpiry = {
   readonly named: Message['args']
 }
 
-/**
- * Builds the finding for expiring leaf certificates. Drover renews them if the spec has an upgrade window,
- * otherwise the operator must.
- */
 const leafFinding = (
   state: FleetState,
-  { name, spec: { upgrade } }: ClusterRow,
+  { name, spec }: ClusterRow,
   { level, hasExpired, named, isDown }: LeafCertificateExpiry & { readonly isDown: boolean },
 ): Omit<Finding, 'on'> => {
   const why = policyFailure(state, 'renew-certificates', name)
-  // The reason for a held spec advises an apply, which needs the quorum.
-  const isMisleading = isDown && specHoldOf(state.specRuns.get(name)) !== null
-  if (why !== undefined && !isMisleading)
+  // The reason may advise an apply, which needs the quorum.
+  if (why !== undefined && !isDown)
     return { level: 'asks', said: createMessage('finding.renewal-blocked', { ...named, why }) }
   if (hasExpired) return { level, said: createMessage('finding.certificates-expired', named) }
-  if (upgrade?.window === undefined || level === 'asks')
+  if (!wantsCertificateRenewal(spec) || level === 'asks')
     return { level, said: createMessage('finding.certificates-end', named) }
-  const { window, timeZone } = upgrade
+  if (spec.upgrade?.window === undefined)
+    return { level, said: createMessage('finding.renewal-planned', named) }
+  const { window, timeZone } = spec.upgrade
   return { level, said: createMessage('finding.certificates-renewed', { ...named, window, timeZone }) }
 }
 

@@ -105,7 +105,14 @@ describe('certificate expiry', () => {
   it('certificates are reported 90 days before they expire, with the earliest host and date', () => {
     expect(findingsFor({ left: { [ONE]: 91 } })).toEqual([])
     expect(findingsFor({ left: { [ONE]: 89, [TWO]: 40 } })).toEqual([
-      ['note finding.certificates-end', { cluster: 'home', host: 'two', date: '2026-12-31', count: 2 }],
+      ['note finding.renewal-planned', { cluster: 'home', host: 'two', date: '2026-12-31', count: 2 }],
+    ])
+  })
+
+  it('certificates that the spec keeps Drover from renewing are left to the user', () => {
+    const spec = { upgrade: { batch: 1, drain: false, timeZone: 'UTC', renewCertificates: false } }
+    expect(findingsFor({ spec, left: { [TWO]: 40 } }).map(([word]) => word)).toEqual([
+      'note finding.certificates-end',
     ])
   })
 

@@ -45,6 +45,14 @@ export const ROTATION_MESSAGES = {
     fix: 'run drover join-command and paste its output there, then try again',
   },
 
+  // Why a host's certificates can't be renewed automatically.
+  'renewal.failed': 'the restart of k3s on {host} failed: {message}',
+  'renewal.not-running': "k3s isn't running on {host}",
+  'renewal.other-change':
+    'a restart of k3s on {host} would also apply another change: review it with drover apply {cluster}',
+  'renewal.no-api': "the API is down, so k3s on {host} couldn't get new ones",
+  'renewal.vote-needed': "etcd needs the vote of {host} while a server isn't up and connected: {hosts}",
+
   // Certificates that expire or are outdated.
   'finding.old-issuer': {
     text: "port 6443 still shows a certificate that the current CA of cluster {cluster} hasn't signed, on {hosts}",
@@ -58,7 +66,7 @@ export const ROTATION_MESSAGES = {
   },
   'finding.certificates-end': {
     text: 'certificates of k3s on {host} expire on {date} (hosts with less than 90 days left: {count}); k3s renews them only when it restarts',
-    fix: 'run {remedy}; drover get certificates shows which hosts need it. With upgrade.window in the spec, Drover does that automatically',
+    fix: 'run {remedy}; drover get certificates shows which hosts need it',
     remedy: createRemedy('rotate', 'certificates', '{cluster}'),
     condition: {
       type: 'CertificatesValid',
@@ -77,12 +85,16 @@ export const ROTATION_MESSAGES = {
     },
   },
   'finding.certificates-renewed': {
-    text: 'certificates of k3s on {host} expire on {date} (hosts with less than 90 days left: {count}); Drover renews them the next time the upgrade window is open ({window}, {timeZone})',
+    text: 'certificates of k3s on {host} expire on {date} (hosts with less than 90 days left: {count}); Drover renews them the next time the upgrade window is open ({window}, {timeZone}), or else when 30 days are left',
+    fix: NO_ACTION,
+  },
+  'finding.renewal-planned': {
+    text: 'certificates of k3s on {host} expire on {date} (hosts with less than 90 days left: {count}); Drover renews them when 30 days are left',
     fix: NO_ACTION,
   },
   'finding.renewal-blocked': {
     text: "certificates of k3s on {host} expire on {date} (hosts with less than 90 days left: {count}), and Drover can't renew those of cluster {cluster} automatically: {why}",
-    fix: 'fix that, and Drover tries again in the upgrade window; or renew them now: {remedy}',
+    fix: 'fix that, and Drover tries again; or renew them now: {remedy}',
     remedy: createRemedy('rotate', 'certificates', '{cluster}'),
     condition: { type: 'CertificatesValid', reason: 'CertificateExpiring' },
   },

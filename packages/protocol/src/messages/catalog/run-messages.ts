@@ -52,6 +52,8 @@ export const RUN_MESSAGES = {
     "{host} has been gone for {minutes} min, but Drover can't replace it automatically: {why}",
   'renewal.begun':
     'certificates of k3s in cluster {cluster} expire on {date}, so Drover renews them: the upgrade window is open',
+  'renewal.restarts':
+    'certificates of k3s on {host} expire on {date}, so Drover restarts k3s there to renew them; pods keep running',
   'renewal.blocked':
     "certificates of k3s in cluster {cluster} expire on {date}, but Drover can't renew them automatically: {why}",
   'host.offline': '{host} disconnected',

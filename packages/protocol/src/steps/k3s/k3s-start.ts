@@ -72,6 +72,10 @@ export const k3sStartStep = defineStep({
         .regex(/^[A-Za-z0-9]{1,48}$/)
         .optional()
         .describe('the fault that a restart repairs: k3s restarts even if its settings are current'),
+      keepsBinary: z
+        .literal(true)
+        .optional()
+        .describe('restart the binary that runs now, and leave the one of an upgrade waiting'),
       noWait: z
         .literal(true)
         .optional()
@@ -99,6 +103,7 @@ export const k3sStartStep = defineStep({
   touches: (params) => [{ what: 'unit', name: `${k3sUnitOf(params.role)}.service`, how: 'changed' }],
   effect: (view, host, params) => {
     const { role, datastore } = params
+    if (params.keepsBinary === true) return {}
     const isMember = role === 'server' && datastore === 'etcd'
     const repaired = predictRepairs(view.hosts[host])
     if (params.noWait === true) {

@@ -82,7 +82,7 @@ type WhyRenew = 'why.renew' | 'why.renew.member' | 'why.renew.server'
 
 const isSingleServer = (input: PlannerInput): boolean => startedServers(input).length < 2
 
-const whyRenew = (input: PlannerInput, { role }: Member): WhyRenew => {
+export const whyRenew = (input: PlannerInput, { role }: Member): WhyRenew => {
   if (role === 'agent') return 'why.renew'
   return isSingleServer(input) ? 'why.renew.server' : 'why.renew.member'
 }
