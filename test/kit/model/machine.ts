@@ -136,11 +136,11 @@ export const rollBackStagedRules = (machine: Machine): void => {
   machine.facts = { ...machine.facts, firewall: { ...machine.facts.firewall, staged: null } }
 }
 
-/** systemd starts k3s with whichever binary and settings are on disk. */
+/** systemd starts k3s with the settings on disk. An upgrade's binary stays staged until `k3s.start`. */
 export const restartK3sUnit = (machine: Machine, now: number): void => {
   const { k3s, binary } = machine.facts
   if (k3s === null || !isK3sUnitRunning(machine)) return
-  machine.facts = { ...machine.facts, k3s: { ...k3s, current: true, runs: binary?.version ?? '' } }
+  machine.facts = { ...machine.facts, k3s: { ...k3s, current: k3s.runs === binary?.version } }
   startK3s(machine, now)
 }
 

@@ -269,10 +269,13 @@ describe('one server, an agent and two hosts in no cluster', () => {
     expect(site.log).toEqual([...cycleOf('node-3'), ...cycleOf('node-2')])
   })
 
-  it('a reboot that would start a staged k3s version is refused, and staged settings are a warning', async () => {
+  it('a reboot may leave an upgrade staged, is refused if it would start another k3s version, and staged settings are a warning', async () => {
     await bringUp(spec)
     const { facts } = host('node-2')
     host('node-2').facts = { ...facts, k3s: facts.k3s && { ...facts.k3s, runs: 'v1.35.5+k3s1' } }
+    await site.pass()
+    expect(flat((await site.drover('reboot node-2 --dry-run')).out)).not.toMatch(/ERROR|would switch/)
+    host('node-2').facts = { ...host('node-2').facts, drift: { binary: { hasRun: false } } }
     await site.pass()
     const refused = await site.drover('reboot node-2 --yes')
     expect(flat(refused.out)).toContain('node-2 would switch it from k3s v1.35.5+k3s1 to v1.36.2+k3s1')

@@ -108,8 +108,8 @@ export const MAINTENANCE_MESSAGES = {
     fix: 'check its power and network, and once it is back, run drover retry {run}; to end the run without it, run drover cancel {run}',
   },
   'finding.reboot.new-version': {
-    text: 'rebooting {host} would switch it from k3s {runs} to {installed}, ahead of its turn in the upgrade of {cluster} and without a rollback',
-    fix: 'reboot after the upgrade has finished, which drover status {cluster} shows; to upgrade now, remove any upgrade.window from the spec and apply it',
+    text: 'rebooting {host} would switch it from k3s {runs} to {installed} without a rollback, because its binary was replaced outside the spec of {cluster}',
+    fix: 'first run drover apply {cluster}',
   },
   'finding.reboot.new-settings': {
     text: "{host} has settings of {cluster} that k3s hasn't started with yet; the reboot applies them, and can't roll them back",

@@ -49,14 +49,15 @@ const whyNotDrained = (
 }
 
 /**
- * After a reboot, k3s starts with the binary and settings that are on disk. An upgrade installs its binary on
- * all hosts before its window opens, so a rebooted agent could even get ahead of the servers.
+ * After a reboot, k3s starts with the binary and settings that are on disk. An upgrade's binary stays staged
+ * until the host's turn, but one that was replaced by hand could even get an agent ahead of the servers.
  */
 const checkStagedChanges = (input: PlannerInput, member: Member): readonly Finding[] => {
-  const { k3s, binary } = member.own
+  const { k3s, binary, drift } = member.own
   if (k3s?.state !== 'active') return []
   if (!hasPendingVersionChange(member))
     return k3s.current ? [] : [hostFinding(input, ['asks', 'finding.reboot.new-settings'], member)]
+  if (drift.binary === undefined) return []
   const versions = { runs: k3s.runs ?? '', installed: binary?.version ?? '' }
   const args = { ...versions, cluster: input.spec.cluster, host: member.name }
   return [finding('fatal', createMessage('finding.reboot.new-version', args), [member.id])]
