@@ -42,7 +42,7 @@ Installs, upgrades or removes the Drover agent on this host.
   --re-enrol    this host belongs to another coordinator: move it to this one
   --yes         with --re-enrol: don't ask for confirmation
   --uninstall   stop and remove the Drover agent; refused while it manages k3s here
-  --keep-k3s    with --uninstall: leave k3s running, without Drover
+  --keep-k3s    with --uninstall: leave k3s running without Drover, and keep snapshots and backups
   --proxies FILE  take HTTPS_PROXY, HTTP_PROXY and NO_PROXY from lines of this file instead of the environment
   --help        this text
 
@@ -570,7 +570,9 @@ end_self_update() {
 config_text() {
   list=''
   for url in $URLS; do list="$list${list:+, }\"$url\""; done
-  printf '{"urls": [%s], "key": "%s", "pin": "%s"}' "$list" "$KEY" "$PIN"
+  # The mirror is the administrator's own setting. An invalid one would keep the agent from starting.
+  mirror=$(json_field releaseBase "$CONFIG_DIR/agent.json" 2>/dev/null | grep -xE 'https?://[^[:space:]\\]+' || true)
+  printf '{"urls": [%s], "key": "%s", "pin": "%s"%s}' "$list" "$KEY" "$PIN" "${mirror:+, \"releaseBase\": \"$mirror\"}"
 }
 
 # Writes a file atomically, also across a power cut, and only where it differs; a change asks for a restart.
@@ -706,8 +708,11 @@ uninstall() {
   fi
   k3s_may_stay
   say "Removing the Drover agent: its service, /opt/drover, $CONFIG_DIR/agent.json, and its state and keys in $STATE_DIR."
-  if [ -d "$STATE_DIR/backups" ]; then say "The copies of backups in $STATE_DIR/backups are removed too."; fi
-  if [ "$KEEP_K3S" = yes ]; then say 'k3s keeps running.'; fi
+  if [ "$KEEP_K3S" = yes ]; then
+    say 'k3s keeps running.'
+  elif [ -d "$STATE_DIR/backups" ]; then
+    say "The copies of backups in $STATE_DIR/backups are removed too."
+  fi
   # Once stopped, the agent starts no further step. A running one may still claim the host for a cluster.
   trap 'systemctl start drover-agent.service || true; exit 1' HUP INT TERM PIPE
   systemctl --quiet stop drover-agent.service 2>/dev/null || true
@@ -765,15 +770,25 @@ remove_recovery_command() {
 # Files that an administrator brought are not ours to delete.
 remove_state() {
   if [ ! -d "$STATE_DIR" ]; then return; fi
-  remove_linked_snapshots
+  [ "$KEEP_K3S" = yes ] || remove_linked_snapshots
   for entry in "$STATE_DIR"/* "$STATE_DIR"/.[!.]*; do
     if [ "$entry" = "$STATE_DIR/import" ] && [ -n "$(ls -A "$entry" 2>/dev/null)" ]; then
       say "Kept, because it has files of yours: $entry"
+    elif [ "$KEEP_K3S" = yes ] && has_backups "$entry"; then
+      say "Kept, because it may have the only backups: $entry"
     elif [ ! -L "$STATE_DIR" ] || is_ours "${entry##*/}"; then
       rm -rf "$entry"
     fi
   done
   [ -L "$STATE_DIR" ] || rmdir "$STATE_DIR" 2>/dev/null || true
+}
+
+# A cluster that stays without Drover has often lost its coordinator, and with it all other backups.
+has_backups() {
+  case ${1##*/} in
+    snapshots | backups | volume-backups) [ -n "$(ls -A "$1" 2>/dev/null)" ] ;;
+    *) return 1 ;;
+  esac
 }
 
 # Where the state folder is a link, other files may be in the folder that it leads to.
@@ -782,6 +797,7 @@ is_ours() {
     boot.json | claim.json | enrolment.json | fences.json | firewall | fsync-probe.json | import | join-token* | journal*) ;;
     k3s-installed.json | k3s-started.json | k3s-was-active | keys | previous | schedules*.json | snapshots) ;;
     backups | coordinator-release | coordinator.json* | packages.json | sysctl-before.json | undo | .*.drover-tmp) ;;
+    coordinator-watch.json | drill | node-password | restic | secret-masks | volume-backups) ;;
     *) return 1 ;;
   esac
 }

@@ -7,10 +7,11 @@ import {
   readdirSync,
   readFileSync,
   rmSync,
+  symlinkSync,
   writeFileSync,
 } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { renderInstaller } from '../../../packages/coordinator/src/system/assets.ts'
 
@@ -126,4 +127,86 @@ describe('install.sh', () => {
       'all_proxy=\nhttp_proxy=\nhttps_proxy=http://proxy.example:3128\nno_proxy=10.0.0.0/8\n',
     )
   })
+})
+
+describe("install.sh's handling of existing files", () => {
+  /** Runs shell code after the installer's functions, with its folders inside the fixture's. */
+  const runFunctions = (code: string): string => {
+    const script = join(fixture.folder, 'functions.sh')
+    const folders = `cd '${fixture.folder}'; CONFIG_DIR=config STATE_DIR=state`
+    writeFileSync(
+      script,
+      readFileSync(fixture.agent, 'utf8').replace(/^main "\$@"$/m, () => `${folders}\n${code}`),
+    )
+    const { code: exitCode, stdout, stderr } = run(script, [])
+    expect([exitCode, stderr]).toEqual([0, ''])
+    return stdout
+  }
+  const write = (path: string, text: string): void => {
+    mkdirSync(dirname(join(fixture.folder, path)), { recursive: true })
+    writeFileSync(join(fixture.folder, path), text)
+  }
+  const writeState = (): void => {
+    for (const path of ['snapshots/a/state.db', 'backups/b', 'volume-backups/c', 'keys/node.json'])
+      write(`state/${path}`, 'data')
+  }
+
+  it('with --keep-k3s, the uninstall keeps and names the snapshots and the copies of backups', () => {
+    writeState()
+    const output = runFunctions('KEEP_K3S=yes; remove_state')
+    expect(readdirSync(join(fixture.folder, 'state'))).toEqual(['backups', 'snapshots', 'volume-backups'])
+    expect(readFileSync(join(fixture.folder, 'state/snapshots/a/state.db'), 'utf8')).toBe('data')
+    expect(output.match(/state\/\S+/g)).toEqual(['state/backups', 'state/snapshots', 'state/volume-backups'])
+  })
+
+  it.each([
+    ['yes', ['a']],
+    ['no', []],
+  ])('with KEEP_K3S=%s, the snapshots behind a link are then %j', (keep, left) => {
+    write('disk/a/state.db', 'data')
+    write('state/keys/node.json', 'key')
+    symlinkSync('../disk', join(fixture.folder, 'state/snapshots'))
+    runFunctions(`KEEP_K3S=${keep}; remove_state`)
+    expect(readdirSync(join(fixture.folder, 'disk'))).toEqual(left)
+  })
+
+  it('without --keep-k3s, the uninstall removes all state', () => {
+    writeState()
+    runFunctions('KEEP_K3S=no; remove_state')
+    expect(existsSync(join(fixture.folder, 'state'))).toBe(false)
+  })
+
+  it("in a linked state folder, the uninstall leaves no secret, and keeps the user's files", () => {
+    const own = [
+      'secret-masks',
+      'node-password',
+      'coordinator-watch.json',
+      'drill',
+      'restic',
+      'volume-backups',
+    ]
+    for (const name of [...own, 'photos']) write(`disk/${name}`, 'data')
+    symlinkSync('disk', join(fixture.folder, 'state'))
+    runFunctions('KEEP_K3S=no; remove_state')
+    expect(readdirSync(join(fixture.folder, 'disk'))).toEqual(['photos'])
+  })
+
+  const newConfig = (): unknown => JSON.parse(runFunctions('URLS=https://new KEY=k PIN=p; config_text'))
+  const CONFIG = { urls: ['https://new'], key: 'k', pin: 'p' }
+
+  it.each([0, 2])('a new agent.json keeps the mirror of one that is indented by %i', (indent) => {
+    const releaseBase = 'http://10.0.0.1:8080/k3s%20releases'
+    write('config/agent.json', JSON.stringify({ releaseBase, urls: ['https://old'] }, null, indent))
+    expect(newConfig()).toEqual({ ...CONFIG, releaseBase })
+  })
+
+  it.each(['', '{"releaseBase": "file:///etc"}', String.raw`{"releaseBase": "http://a\"}`])(
+    'a new agent.json takes nothing from the damaged file %j',
+    (text) => {
+      write('config/agent.json', text)
+      expect(newConfig()).toEqual(CONFIG)
+    },
+  )
+
+  it('the first agent.json has no mirror', () => expect(newConfig()).toEqual(CONFIG))
 })
