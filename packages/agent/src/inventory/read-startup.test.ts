@@ -1,6 +1,6 @@
 import { filesInMemory } from '@drover/test/kit/builders/files-in-memory.ts'
 import { expect, it } from 'vitest'
-import { renderK3sUnit } from '../core/k3s/install/unit.ts'
+import { DROVER_FILE_HEADER, renderK3sUnit } from '../core/k3s/install/unit.ts'
 import { readAdoptionImpact } from './read-existing-k3s.ts'
 
 const UNIT = '/etc/systemd/system/k3s.service'
@@ -9,7 +9,7 @@ const CONFIG = '/etc/rancher/k3s/config.yaml'
 const RUNNING = { disable: ['traefik'] }
 
 const unit = (lines: string): Record<string, string> => ({
-  [UNIT]: `${renderK3sUnit('server')}[Service]\n${lines}\n`,
+  [UNIT]: `${renderK3sUnit('server').replace(DROVER_FILE_HEADER, '')}[Service]\n${lines}\n`,
 })
 const command = (words: string): string => `ExecStart=\nExecStart=${words}`
 
@@ -45,15 +45,20 @@ it.each<[string, Readonly<Record<string, string>>, object]>([
     unit(
       `Environment="OPTS=--disable traefik" L=a\n${command('/usr/local/bin/k3s server $OPTS --log=${L}${NO}$$ $NO')}`,
     ),
-    { pending: ['log'], serviceLosses: ['$L', '$OPTS'] },
+    { pending: ['log'] },
   ],
   [
-    "directives and variables that Drover's unit lacks",
+    "no loss of directives and variables that Drover's unit lacks",
     {
       ...unit('After=tailscaled.service\nEnvironment=GOGC=50 K3S_TOKEN=x\nEnvironmentFile=/etc/proxy'),
       '/etc/proxy': '# mine\nHTTP_PROXY="http://proxy"\n',
     },
-    { pending: ['token'], serviceLosses: ['$GOGC', '$HTTP_PROXY', 'After'] },
+    { pending: ['token'] },
+  ],
+  [
+    "the variables of a file that has k3s's own too",
+    { ...unit('EnvironmentFile=/etc/mine'), '/etc/mine': 'GOGC=50\nK3S_TOKEN=x\n' },
+    { pending: ['token'], serviceLosses: ['$GOGC'] },
   ],
   ['a wrapper around k3s', unit(command('/bin/sh -c "k3s server"')), { serviceLosses: ['ExecStart'] }],
   [

@@ -35,6 +35,12 @@ const assignments = (lines: readonly string[]): readonly (readonly [string, stri
 export const parseEnvironmentDirective = (value: string): Readonly<Record<string, string>> =>
   Object.fromEntries(assignments(splitUnitWords(value)))
 
+/** Returns the value of an `Environment=` directive with only the wanted variables, quoted as they were. */
+export const filterEnvironmentDirective = (value: string, isWanted: (name: string) => boolean): string =>
+  (value.match(WORD) ?? [])
+    .filter((word) => Object.keys(parseEnvironmentDirective(word)).some(isWanted))
+    .join(' ')
+
 /** Parses the variables in a file referenced by `EnvironmentFile=`. */
 export const parseEnvironmentFile = (text: string): Readonly<Record<string, string>> =>
   Object.fromEntries(

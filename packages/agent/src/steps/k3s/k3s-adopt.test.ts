@@ -1,4 +1,12 @@
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import {
+  appendFileSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs'
 import type { StepParams, TypedOrder } from '@drover/protocol'
 import { SECRET_OPTIONS_PATH } from '@drover/protocol/files'
 import { executeStepOnFakeHost, captureHostState } from '@drover/test/contracts/step/execute-order.ts'
@@ -33,6 +41,7 @@ describe('k3s.adopt', () => {
     expect(read(`${K3S}/drover-server-token`)).toBe(`K10${'a'.repeat(64)}::server:secret\n`)
     expect(read(`${K3S}/drover-agent-token`)).toBe(`K10${'a'.repeat(64)}::node:secret\n`)
     expect(read(`${K3S}/config.yaml.d/60-adopted.yaml`)).toContain('write-kubeconfig-mode: "644"')
+    expect(existsSync(`${root}/etc/systemd/system/k3s.service.d`)).toBe(false)
     expect(readdirSync(`${root}${K3S}`)).not.toContain('config.yaml')
     expect(readdirSync(`${root}${K3S}/before-drover`)).toEqual([
       'config.yaml',
@@ -64,6 +73,30 @@ describe('k3s.adopt', () => {
     const host = createFakeHost({ root })
     expect(Object.keys((await readK3sConfigFact(host))?.files ?? {})).toEqual(files.map(({ path }) => path))
     expect(await readChangedFiles(host, 'server')).toEqual([])
+  })
+
+  it("moves the operator's lines of the unit file to a drop-in, without k3s's own variables", async () => {
+    const root = await fresh('k3s.adopt')
+    const unit = `${root}/etc/systemd/system/k3s.service`
+    const service = [
+      'Environment="NO_PROXY=a, b" K3S_TOKEN=secret',
+      'Environment=K3S_CONFIG_FILE=/srv/k3s.yaml',
+      'EnvironmentFile=-/etc/proxy',
+      'ExecStartPre=/sbin/modprobe overlay',
+      'ExecStartPre=/usr/bin/mount \\\n/srv',
+      'KillMode=process',
+    ]
+    appendFileSync(unit, `\n[Unit]\nRequiresMountsFor=/srv\n\n[Service]\n${service.join('\n')}\n`)
+    expect(await executeStepOnFakeHost({ root, order: order() })).toMatchObject({ type: 'DONE' })
+    expect(readFileSync(`${unit}.d/00-adopted.conf`, 'utf8').split('\n').slice(1)).toEqual([
+      '[Unit]',
+      'RequiresMountsFor=/srv',
+      '[Service]',
+      'Environment="NO_PROXY=a, b"',
+      'EnvironmentFile=-/etc/proxy',
+      'ExecStartPre=/usr/bin/mount  /srv',
+      '',
+    ])
   })
 
   it('adoption renames old db.before-N directories, so that the next restore keeps the current data', async () => {

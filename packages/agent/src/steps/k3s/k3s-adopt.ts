@@ -35,6 +35,7 @@ import { saveFiles, undoUnitFiles } from '../shared/rollback-copies.ts'
 import { blocked, type StepCheckResult, type StepContext, type StepModule } from '../shared/step.ts'
 import { withFileHashes } from '../../host/read/changed-files.ts'
 import { readServiceAfterAdoption, serviceOverrides } from '../../core/k3s/settings/service-changes.ts'
+import { adoptedDropInOf, renderAdoptedDropIn } from '../../core/k3s/settings/adopted-drop-in.ts'
 import { fileSourceOf, readRunningK3sSettings } from '../../host/read/k3s-settings.ts'
 import { sealForCoordinator } from '../shared/seal-result.ts'
 
@@ -81,7 +82,10 @@ const desiredFiles = async (host: HostReader, context: Context): Promise<readonl
   const { role, claim, config, kept } = context.params
   const tokens = await tokensFor(host, context)
   const secrets = { 'server-token': tokens.server, 'agent-token': tokens.agent }
+  const ownLines = await renderAdoptedDropIn(fileSourceOf(host), role)
   const files = [
+    // Before the unit file that it is made from is replaced. Its variables may hold a proxy's password.
+    ...(ownLines === null ? [] : [{ path: adoptedDropInOf(role), text: ownLines, mode: 0o600 }]),
     ...(await filesForSpecFiles(host, context)),
     ...withFileHashes(
       desiredK3sFiles({

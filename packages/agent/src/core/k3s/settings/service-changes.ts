@@ -1,7 +1,8 @@
 import { K3S_LAYOUT, k3sUnitFileOf, type Role } from '@drover/protocol'
 import { renderK3sUnit } from '../install/unit.ts'
+import { ADOPTED_DROP_IN, adoptedDropInOf, renderAdoptedDropIn } from './adopted-drop-in.ts'
 import { K3S_FLAG_BY_ENV_VAR } from './flag-table.ts'
-import { type FileSource, type K3sService, readK3sService, type SourcedDirective } from './startup.ts'
+import { type FileSource, type K3sService, readK3sService } from './startup.ts'
 import { isK3sBinaryPath } from '../install/programs.ts'
 import type { ConfigFileFlags } from './config-file.ts'
 import { type K3sSettings, normalizeK3sFlags } from './flags.ts'
@@ -18,14 +19,20 @@ export const stripK3sFlagVariables = (text: string): string | null => {
   return left.some((line) => !/^\s*[#;]/.test(line)) ? `${left.join('\n')}\n` : null
 }
 
-/** Returns the k3s service as it would be with Drover's unit file. Drop-ins and `/etc/default` are unchanged. */
-export const readServiceAfterAdoption = (files: FileSource, role: Role): Promise<K3sService> => {
+/** Returns the k3s service as it would be with Drover's unit file, and the drop-in with the operator's lines. */
+export const readServiceAfterAdoption = async (files: FileSource, role: Role): Promise<K3sService> => {
   const unit = k3sUnitFileOf(role)
+  const adopted = await renderAdoptedDropIn(files, role)
+  const list = async (folder: string): Promise<readonly string[]> => [
+    ...(await files.list(folder)),
+    ...(adopted !== null && folder === `${unit}.d` ? [ADOPTED_DROP_IN] : []),
+  ]
   const text = async (path: string): Promise<string> => {
     if (path === unit) return renderK3sUnit(role)
+    if (adopted !== null && path === adoptedDropInOf(role)) return adopted
     return path === `${unit}.env` ? (stripK3sFlagVariables(await files.text(path)) ?? '') : files.text(path)
   }
-  return readK3sService({ ...files, text }, role)
+  return readK3sService({ list, text }, role)
 }
 
 /**
@@ -44,29 +51,9 @@ export const serviceOverrides = ({ role, command, env, envFiles }: K3sService): 
 }
 
 /**
- * Unit directives to skip when comparing two services. They either don't affect how k3s runs, or are compared
- * separately as the resulting command and environment.
- */
-const IGNORED_DIRECTIVES = /^(?:Description|Documentation|Type|Environment|EnvironmentFile|ExecStart)$/
-
-/**
- * Matches commands that older k3s installers put in the unit: a check for NetworkManager's cloud setup, and
- * modprobe under other paths.
- */
-const INSTALLER_COMMAND = /nm-cloud-setup|^-?\S*modprobe (?:br_netfilter|overlay)$/
-
-const lostDirectives = (current: K3sService, next: K3sService): readonly string[] => {
-  const isKept = ({ key, value }: SourcedDirective): boolean =>
-    next.directives.some((one) => one.key === key && one.value === value)
-  return current.directives
-    .filter((one) => !IGNORED_DIRECTIVES.test(one.key) && !INSTALLER_COMMAND.test(one.value) && !isKept(one))
-    .map(({ key }) => key)
-}
-
-/**
- * Lists what an existing k3s service would lose if Drover's unit replaced it: directives, environment
- * variables (`$NAME`) and a wrapper command. k3s flags aren't included. Only names are returned, because
- * values may be secret.
+ * Lists what an existing k3s service would lose if Drover adopted it: a wrapper command, and the variables
+ * (`$NAME`) of an environment file that also has k3s's own. k3s flags aren't included. Only names are
+ * returned, because values may be secret.
  */
 export const lostServiceSettings = (current: K3sService, next: K3sService): readonly string[] => {
   const variables = Object.entries(current.env)
@@ -74,7 +61,7 @@ export const lostServiceSettings = (current: K3sService, next: K3sService): read
     .map(([name]) => `$${name}`)
   const [program = K3S_LAYOUT.binary] = current.command.words
   const wrapper = program === next.command.words[0] || isK3sBinaryPath(program) ? [] : ['ExecStart']
-  return [...new Set([...lostDirectives(current, next), ...wrapper, ...variables])].toSorted()
+  return [...wrapper, ...variables].toSorted()
 }
 
 /**

@@ -20,7 +20,7 @@ export type FileSource = {
 }
 
 /** A systemd directive and the unit file or drop-in that it comes from. */
-export type SourcedDirective = UnitDirective & { readonly file: string }
+type SourcedDirective = UnitDirective & { readonly file: string }
 
 /** How systemd starts k3s. */
 export type K3sService = {
@@ -55,6 +55,16 @@ const effectiveDirectives = (
 
 type Variables = { readonly file: string; readonly env: Environment }
 
+/** Reads the file that the value of an `EnvironmentFile=` directive names. */
+export const readEnvironmentFile = async (
+  files: FileSource,
+  unit: string,
+  value: string,
+): Promise<Variables> => {
+  const file = value.replace(/^-/, '').replaceAll(/%[Np]/g, unit).replaceAll('%n', `${unit}.service`)
+  return { file, env: parseEnvironmentFile(await files.text(file)) }
+}
+
 /** Environment files override `Environment=`, regardless of order. */
 const readVariables = async (
   files: FileSource,
@@ -66,10 +76,9 @@ const readVariables = async (
     env: parseEnvironmentDirective(value),
   })),
   ...(await Promise.all(
-    effectiveDirectives(directives, 'EnvironmentFile').map(async ({ value }) => {
-      const file = value.replace(/^-/, '').replaceAll(/%[Np]/g, unit).replaceAll('%n', `${unit}.service`)
-      return { file, env: parseEnvironmentFile(await files.text(file)) }
-    }),
+    effectiveDirectives(directives, 'EnvironmentFile').map(({ value }) =>
+      readEnvironmentFile(files, unit, value),
+    ),
   )),
 ]
 
