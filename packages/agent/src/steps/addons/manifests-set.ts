@@ -27,6 +27,17 @@ type ManifestChart = { readonly name: string; readonly chart?: string | undefine
 
 const CHARTS_DIR = absolutePath(STATIC_CHARTS_DIR)
 
+/**
+ * k3s serves the charts without a login, and lists their folder unless it has this page. Without the list, a
+ * private chart can be fetched only by someone who knows the hash in its name.
+ */
+const CHARTS_INDEX = joinPath(CHARTS_DIR, 'index.html')
+
+const needsChartsIndex = async (host: HostReader, { files }: Context['params']): Promise<boolean> =>
+  !(await host.files.has(CHARTS_INDEX)) &&
+  (files.some(({ chart }) => chart !== undefined) ||
+    ((await host.files.list(CHARTS_DIR)) ?? []).some((file) => file.startsWith(k3sAddonName(''))))
+
 /** The path of a manifest's chart, or null if it needs none. */
 const chartPath = ({ name, chart }: ManifestChart): AbsolutePath | null =>
   chart === undefined ? null : joinPath(CHARTS_DIR, chartFileName(name, chart))
@@ -97,7 +108,7 @@ const setChart = async (host: HostWriter, context: Context, file: ManifestFile):
 const note: StepModule<'manifests.set'>['note'] = async (host, { order, params: { files } }) => {
   const older = await Promise.all(files.map((file) => olderCharts(host, file)))
   const charts = files.flatMap((file) => chartPath(file) ?? [])
-  return saveFiles(host, order, [...files.map(pathOf), ...charts, ...older.flat()])
+  return saveFiles(host, order, [...files.map(pathOf), ...charts, ...older.flat(), CHARTS_INDEX])
 }
 
 /**
@@ -121,6 +132,7 @@ const apply = async (host: HostWriter, context: Context): Promise<{ changed: str
   for (const folder of [`${K3S_LAYOUT.data}/server`, MANIFESTS_DIR])
     if (!(await host.files.has(absolutePath(folder))))
       await host.files.makeFolder(absolutePath(folder), 0o700)
+  if (await needsChartsIndex(host, context.params)) await host.files.write(CHARTS_INDEX, '', 0o600)
   for (const file of files) {
     const { sha256, secrets } = file
     await saveWorkingCopy(host, file)
