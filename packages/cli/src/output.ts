@@ -1,5 +1,6 @@
 import type { Io } from './io.ts'
 import { jsonText } from './render/text/json.ts'
+import { repeatContext } from './repeat-context.ts'
 
 /**
  * Reports a command's result: `value` with `-o json`, and `text` otherwise. The value is printed when the
@@ -17,6 +18,8 @@ export type Output = {
   readonly io: Io
   readonly useJson: () => void
   readonly useVerbose: () => void
+  /** Makes the commands that Drover suggests repeat `--context`. */
+  readonly useContext: (name: string) => void
   readonly finish: () => void
 }
 
@@ -28,10 +31,16 @@ export const createOutput = (base: Io): Output => {
   let json: Io['json']
   let result: unknown
   let isVerbose = false
+  let context: string | undefined
+  const withContext = (text: string): string => (context === undefined ? text : repeatContext(text, context))
+  const err = (text: string): void => base.err(withContext(text))
+  // Redirected output may be a spec, a kubeconfig or a log, which must stay as it is.
+  const out = (text: string): void => base.out(base.isTerminal ? withContext(text) : text)
   return {
     io: {
       ...base,
-      out: (text) => (json === undefined ? base.out(text) : base.err(text)),
+      out: (text) => (json === undefined ? out(text) : err(text)),
+      err,
       get json() {
         return json
       },
@@ -39,7 +48,9 @@ export const createOutput = (base: Io): Output => {
         return isVerbose
       },
       get columns() {
-        return base.columns
+        // Lines are wrapped before they get the option, and must still fit afterwards.
+        const added = context === undefined ? 0 : ` --context ${context}`.length
+        return base.columns > 2 * added ? base.columns - added : base.columns
       },
       get rows() {
         return base.rows
@@ -49,6 +60,7 @@ export const createOutput = (base: Io): Output => {
       json = { write: base.out, setResult: (value) => void (result = value) }
     },
     useVerbose: () => void (isVerbose = true),
+    useContext: (name) => void (context = name),
     finish: () => {
       if (result !== undefined) base.out(jsonText(result))
     },

@@ -118,7 +118,10 @@ export const runCli = async (typed: readonly string[], io: Io): Promise<number> 
     await program
       .hook('preAction', (_program, command) => {
         const context = takeContext(command)
-        if (context !== undefined) process.env[CONTEXT_VARIABLE] = context
+        if (context !== undefined) {
+          process.env[CONTEXT_VARIABLE] = context
+          output.useContext(context)
+        }
         if (wantsJson(command)) output.useJson()
         if (command.opts()['verbose'] === true) output.useVerbose()
       })
@@ -132,7 +135,7 @@ export const runCli = async (typed: readonly string[], io: Io): Promise<number> 
     }
     if (error instanceof ExitStatus) return error.code
     const failure = await withKnownNames(io, asCliError(error))
-    io.err(renderError(failure))
+    output.io.err(renderError(failure))
     return failure.exitCode
   }
 }
