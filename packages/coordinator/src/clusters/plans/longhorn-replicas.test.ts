@@ -41,13 +41,23 @@ it('a plan names the Longhorn volumes whose last healthy replica is on a host th
   expect(refreshes(), 'the server is asked where the replicas are now').toBe(before + 1)
 })
 
-it("a plan warns that Longhorn volumes will be lost when the leaving host isn't drained", async () => {
-  Object.assign(fixture.site.nodes['node-2'] ?? {}, { cordoned: true })
-  await advanceOneSecond(fixture.coordinator, fixture.site)
-  expect((await fixture.forecast(WITHOUT_AGENTS)).text).toMatch(
-    /finding\.longhorn-loses[^}]*shop\/db, shop\/files/,
-  )
-})
+it.each([{ cordoned: true }, { ready: false }])(
+  'the removal of a connected host with last replicas is refused while its Node is %j',
+  async (node) => {
+    Object.assign(fixture.site.nodes['node-2'] ?? {}, node)
+    await advanceOneSecond(fixture.coordinator, fixture.site)
+    const plan = await fixture.forecast(WITHOUT_AGENTS)
+    expect(plan.text).toMatch(/finding\.longhorn-loses[^}]*shop\/db, shop\/files/)
+    expect((await fixture.approve(plan)).status).toBe(422)
+
+    Object.assign(fixture.site.nodes['node-2'] ?? {}, { cordoned: false, ready: true })
+    await advanceOneSecond(fixture.coordinator, fixture.site)
+    await fixture.approve(await fixture.forecast(WITHOUT_AGENTS))
+    const { pass } = maintenanceSiteOf(fixture)
+    for (let second = 0; second < 20; second += 1) await pass()
+    expect(fixture.ledger()).toEqual(expect.arrayContaining(['node-1 node.drain', 'node-2 k3s.uninstall']))
+  },
+)
 
 it('a drain blocked by a last Longhorn replica needs attention, without offering to force it', async () => {
   const message = 'node-2 has the last healthy Longhorn replica of shop/db'

@@ -124,8 +124,8 @@ export const ADDON_MESSAGES = {
     fix: 'make sure that a host that stays has enough free disk space for them',
   },
   'finding.longhorn-loses': {
-    text: "the cluster loses these Longhorn volumes: {volumes}. They have healthy replicas only on {hosts}, and Drover can't evict replicas from a Node that is cordoned or not Ready",
-    fix: "to keep them, get {hosts} Ready and uncordoned, and plan again; otherwise restore them from Longhorn's backups",
+    text: "the cluster would lose these Longhorn volumes: {volumes}. They have healthy replicas only on {hosts}, and Drover can't evict replicas from a Node that is cordoned or not Ready",
+    fix: 'get {hosts} Ready and uncordoned, and plan again, or delete the volumes; those of a lost host return only from backups',
   },
   'finding.longhorn-leaves': {
     text: 'Longhorn is removed, and all its volumes with it; it refuses that until you confirm it there',

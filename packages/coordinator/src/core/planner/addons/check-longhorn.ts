@@ -109,7 +109,21 @@ export const usesLonghorn = (input: ResolveInput): boolean =>
 const isDrained = (input: ResolveInput, id: HostId): boolean =>
   !isDeclaredLost(input, id) && input.view.hosts[id]?.external.node === 'ready'
 
-/** Reports the Longhorn volumes whose healthy replicas are all on leaving hosts. */
+/**
+ * True if the host's replicas are still there, and only the state of its Node keeps Drover from moving them.
+ * A host whose removal has begun may be not Ready because its k3s is gone.
+ */
+const canBeDrainedLater = ({ view, previous }: ResolveInput, id: HostId): boolean => {
+  const host = view.hosts[id]
+  if (host?.online.value !== true || previous?.lost?.[id] !== undefined) return false
+  const { node } = host.external
+  return node === 'cordoned' || (node === 'notReady' && previous?.leaving?.includes(id) !== true)
+}
+
+/**
+ * Reports the Longhorn volumes whose healthy replicas are all on leaving hosts, and refuses an avoidable
+ * loss.
+ */
 export const checkLastLonghornReplicas = (
   input: ResolveInput,
   { leaving = [], node: resolvedNodes }: ResolvedConfig,
@@ -121,9 +135,10 @@ export const checkLastLonghornReplicas = (
   return reportedVolumes(input).flatMap(({ nodes, ...volumes }) => {
     const on = nodes.flatMap((node) => ids.get(node) ?? [])
     if (on.length < nodes.length) return []
-    const code = on.some((id) => isDrained(input, id)) ? 'finding.longhorn-evicts' : 'finding.longhorn-loses'
-    return [
-      finding('asks', createMessage(code, { hosts: nodes.join(', '), volumes: formatVolumes(volumes) }), on),
-    ]
+    const args = { hosts: nodes.join(', '), volumes: formatVolumes(volumes) }
+    if (on.some((id) => isDrained(input, id)))
+      return [finding('asks', createMessage('finding.longhorn-evicts', args), on)]
+    const isAvoidable = on.some((id) => canBeDrainedLater(input, id))
+    return [finding(isAvoidable ? 'fatal' : 'asks', createMessage('finding.longhorn-loses', args), on)]
   })
 }
