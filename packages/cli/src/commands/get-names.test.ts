@@ -17,6 +17,9 @@ const event = (id: string, minutesAgo: number) => ({
   forecast: null,
   refused: null,
 })
+const UNKNOWN = new CliError(1, 'there is no cluster called hmoe (resource.unknown)', {
+  code: 'resource.unknown',
+})
 const answers = {
   'GET /api/v1/hosts': [
     SAMPLE_HOST,
@@ -25,9 +28,12 @@ const answers = {
   ],
   'GET /api/v1/clusters': [{ ...SAMPLE_CLUSTER, addons: [ADDON] }],
   'GET /api/v1/clusters/home': SAMPLE_CLUSTER,
-  'GET /api/v1/clusters/hmoe': new CliError(1, 'there is no cluster called hmoe (resource.unknown)', {
-    code: 'resource.unknown',
-  }),
+  'GET /api/v1/clusters/hmoe': UNKNOWN,
+  'GET /api/v1/backup-status?cluster=hmoe': UNKNOWN,
+  'GET /api/v1/runs?cluster=hmoe': UNKNOWN,
+  'GET /api/v1/firings': [],
+  'GET /api/v1/certificates': [],
+  'GET /api/v1/versions': [],
   'GET /api/v1/clusters/home/spec': {
     text: 'cluster: home # ours\naddons:\n  - { name: a, manifest: a.yaml }\n',
     files: { 'a.yaml': MANIFEST },
@@ -79,7 +85,15 @@ describe('drover get with names', () => {
     ['get cluster hmoe', 1, 'Clusters: home. Did you mean home?'],
     ['status hmoe', 1, 'Clusters: home. Did you mean home?'],
     ['snapshot list hmoe', 1, 'Did you mean home?'],
-    ['get snapshots hmoe', 0, 'warning: there is no cluster called hmoe'],
+    ['get snapshots hmoe', 1, 'there is no cluster called hmoe'],
+    ['get backups hmoe', 1, 'Clusters: home. Did you mean home?'],
+    ['get backup-status hmoe', 1, 'Clusters: home. Did you mean home?'],
+    ['get runs hmoe', 1, 'Clusters: home. Did you mean home?'],
+    ['get jobs hmoe', 1, 'Clusters: home. Did you mean home?'],
+    ['get certificates hmoe', 1, 'Clusters: home. Did you mean home?'],
+    ['get versions hmoe', 1, 'Clusters: home. Did you mean home?'],
+    ['get hosts --cluster hmoe', 1, 'Clusters: home. Did you mean home?'],
+    ['backup list hmoe', 1, 'Did you mean home?'],
     ['get snapshot nightly', 1, 'there is no snapshot called nightly'],
     ['get hsots', 2, 'Did you mean hosts?'],
     ['get clusters -l a=b', 2, '--selector is only for hosts, os-updates and tokens'],

@@ -60,12 +60,6 @@ const rejectUnsupportedFlags = (kind: Kind, options: Options): void => {
     throw new CliError(2, '-o svg is only for a topology: drover get topology CLUSTER -o svg')
 }
 
-/**
- * For compatibility, these lists accept a cluster as their first argument, and are empty if that cluster is
- * unknown.
- */
-const CLUSTER_FIRST: readonly string[] = ['runs', 'snapshots', 'jobs', 'firings', 'audit', 'versions']
-
 /** Decides which of the arguments is the cluster, as far as that is possible without the coordinator. */
 const splitArguments = (
   kind: Kind,
@@ -74,14 +68,12 @@ const splitArguments = (
 ) => {
   const { takesNames }: ListDefinition = LISTS[kind]
   const [first, ...rest] = words
-  const isClusterFirst = CLUSTER_FIRST.includes(typed)
   // The list of runs is too long to filter in the CLI, so the request must name the cluster. The argument is
   // therefore taken as a cluster unless it looks like a run ID.
   const mayBeName = takesNames === true && (typed !== 'runs' || /^run-[a-z2-7]{16}$/.test(first ?? ''))
   if (cluster !== undefined) return { cluster, names: words }
-  if (mayBeName)
-    return { cluster, names: words, toleratesUnknownCluster: isClusterFirst && rest.length === 0 }
-  return { cluster: first, names: rest, toleratesUnknownCluster: isClusterFirst }
+  if (mayBeName) return { cluster, names: words, mayNameCluster: typed === 'snapshots' && rest.length === 0 }
+  return { cluster: first, names: rest }
 }
 
 /** Builds the query from the command line. Throws if the list doesn't support it. */

@@ -89,7 +89,6 @@ export const LISTS = {
       const since =
         query.since === undefined ? undefined : io.now() - parseDurationMinutes(query.since) * 60_000
       const events = await readEvents(io, query.cluster, since)
-      if (events.length === 0 && query.cluster !== undefined) await fetchClusters(io, query.cluster)
       return renderList(events, eventListing(io.now()), query.output)
     },
   },
@@ -181,7 +180,7 @@ export const LISTS = {
     cluster: 'optional',
     render: async (io, { cluster, output }) => {
       const snapshots = inCluster(await io.client().call('snapshot.list'), cluster)
-      const statuses = (await fetchBackupStatus(io, cluster)) ?? []
+      const statuses = await fetchBackupStatus(io, cluster)
       return renderBackups(backupRowsOf(snapshots, statuses), statuses, {
         output,
         now: io.now(),
@@ -193,10 +192,6 @@ export const LISTS = {
     cluster: 'optional',
     render: async (io, { cluster, output }) => {
       const statuses = await fetchBackupStatus(io, cluster)
-      if (statuses === null)
-        throw new CliError(1, 'the coordinator is too old to report the status of backups', {
-          remedy: 'Upgrade it to Drover 0.5.0 or later. Until then, see: drover get backups',
-        })
       return renderBackupStatus(statuses, { output, now: io.now(), columns: io.columns })
     },
   },
@@ -244,13 +239,12 @@ export const LISTS = {
     fetch: (io) => io.client().call('firing.list'),
     listing: scheduledJobListing,
   }),
-  certificates: {
+  certificates: itemList({
+    noun: 'certificate',
     cluster: 'optional',
-    render: async (io, { cluster, output }) => {
-      const wanted = inCluster(await io.client().call('certificate.list'), cluster)
-      return renderList(certificateRows(wanted, output), certificateListing(io.now()), output)
-    },
-  },
+    fetch: async (io, { output }) => certificateRows(await io.client().call('certificate.list'), output),
+    listing: certificateListing,
+  }),
   channels: itemList({
     noun: 'channel',
     takesNames: true,

@@ -20,8 +20,8 @@ export type ListQuery = {
   /** The command as typed, for the example in an error. */
   readonly command?: string
   readonly since?: string | undefined
-  /** An unknown cluster gives a warning and an empty list, as scripts expect of the older lists. */
-  readonly toleratesUnknownCluster?: boolean
+  /** The only name is more likely a cluster's than an item's, which the error for an unknown one says. */
+  readonly mayNameCluster?: boolean
 }
 
 /** One list of `drover get`. */
@@ -53,17 +53,13 @@ const unknownError = ({ noun, word, known }: UnknownName): CliError =>
     remedy: suggestNames(noun, word, [...new Set(known)]),
   })
 
-/**
- * Checks that a word which matched no item is a cluster's name. Otherwise throws, or only warns if the query
- * tolerates an unknown cluster.
- */
-const requireCluster = async (io: Io, query: ListQuery, item: UnknownName | string): Promise<void> => {
+/** Throws unless a word that matched no item is a cluster's name. */
+const requireCluster = async (io: Io, item: UnknownName | string): Promise<void> => {
   const word = typeof item === 'string' ? item : item.word
   if ((await fetchMatchingClusters(io, { name: word })).some(({ name }) => name === word)) return
+  if (typeof item !== 'string') throw unknownError(item)
   const known = (await io.client().call('cluster.list')).map(({ name }) => name)
-  const error = unknownError({ noun: 'cluster', word, known })
-  if (query.toleratesUnknownCluster !== true) throw typeof item === 'string' ? error : unknownError(item)
-  io.err(`${sanitizeLine(`warning: ${error.message}. ${error.remedy}`)}\n`)
+  throw unknownError({ noun: 'cluster', word, known })
 }
 
 /** Fetches a list's items, and keeps those that the query's names, clusters and labels select. */
@@ -76,14 +72,15 @@ const selectItems = async <T extends Item>(
   const all = (await source.fetch(io, query)).filter(
     (one) => cluster === undefined || one.cluster === cluster,
   )
-  if (all.length === 0 && cluster !== undefined) await requireCluster(io, query, cluster)
+  if (all.length === 0 && cluster !== undefined) await requireCluster(io, cluster)
   const known = all.map(source.nameOf)
   const names = [...new Set(words)].filter((word) => known.includes(word))
   const clusters = words.filter((word) => !known.includes(word))
   for (const word of clusters) {
     const unknown = { noun: source.noun, word, known }
     if (source.cluster === undefined) throw unknownError(unknown)
-    if (!all.some((one) => one.cluster === word)) await requireCluster(io, query, unknown)
+    if (!all.some((one) => one.cluster === word))
+      await requireCluster(io, query.mayNameCluster === true ? word : unknown)
   }
   return (
     names.length === 0 ? all : names.flatMap((name) => all.filter((one) => source.nameOf(one) === name))

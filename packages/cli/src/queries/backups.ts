@@ -1,17 +1,12 @@
 import type { SnapshotResponse } from '@drover/protocol'
 import type { BackupStatus, ListedBackup } from '@drover/protocol/backups'
-import { nullIfNotFound } from '../cli-error.ts'
 import type { Io } from '../io.ts'
 
-/** A backed-up snapshot. A coordinator before 0.5.0 reports no `locations`. */
+/** A backed-up snapshot. */
 export type BackupRow = SnapshotResponse & Partial<Pick<ListedBackup, 'id' | 'locations'>>
 
-/** Returns null if the coordinator is too old to have the route. */
-export const fetchBackupStatus = (io: Io, cluster: string | undefined): Promise<BackupStatus[] | null> =>
-  io
-    .client()
-    .call('backup-status.list', { query: cluster === undefined ? {} : { cluster } })
-    .catch(nullIfNotFound)
+export const fetchBackupStatus = (io: Io, cluster: string | undefined): Promise<BackupStatus[]> =>
+  io.client().call('backup-status.list', { query: cluster === undefined ? {} : { cluster } })
 
 const keyOf = ({ cluster, at, sha256 }: Pick<SnapshotResponse, 'cluster' | 'at' | 'sha256'>): string =>
   `${cluster} ${String(at)} ${sha256}`

@@ -6,7 +6,7 @@ import {
   type HostsQuery,
   MAX_PAGE_SIZE,
 } from '@drover/protocol'
-import { CliError } from '../cli-error.ts'
+import { CliError, nullIfNotFound } from '../cli-error.ts'
 import type { Io } from '../io.ts'
 
 /** The request's headers must fit into 8 kB. */
@@ -68,8 +68,8 @@ export const fetchNamedHosts = async (io: Io, words: readonly string[]): Promise
   for (const cluster of filter.name === undefined ? [] : words) {
     if (hosts.some(({ name }) => name === cluster)) continue
     const { data } = ClusterNameSchema.safeParse(cluster)
-    const members = data === undefined ? [] : await fetchHosts(io, { cluster: data })
-    if (members.length === 0) return fetchHosts(io)
+    const members = data === undefined ? null : await fetchHosts(io, { cluster: data }).catch(nullIfNotFound)
+    if (members === null || members.length === 0) return fetchHosts(io)
     hosts.push(...members)
   }
   return [...new Map(hosts.map((host) => [host.name, host])).values()].toSorted(

@@ -16,6 +16,7 @@ import { createQueryParamValidator, applyListLimit } from './middleware/query.ts
 import { adaptRemediesToClient } from './responses/remedy.ts'
 import type { Api } from './types.ts'
 import { filterToClusterScope } from './middleware/cluster-scope.ts'
+import { rejectUnknownClusterFilter } from './middleware/unknown-filter.ts'
 
 /**
  * Registers every route of the route table. File upload routes get their own scope with a streaming body
@@ -51,6 +52,7 @@ const register = (app: Api, context: Context, name: RouteName): void => {
     handler: async (request, reply) => {
       const result = await filterToClusterScope(context, request, await handler(context, request, reply))
       if (route.gives !== undefined) return reply
+      rejectUnknownClusterFilter(context, request, result)
       if (route.response === PlanSchema) request.plan = result as PlanResponse
       const body =
         route.isCompressed === true ? result : adaptRemediesToClient(request, applyListLimit(request, result))

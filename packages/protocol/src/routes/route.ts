@@ -120,6 +120,7 @@ export const routeErrorCodes = (route: Route): readonly ErrorCode[] => {
   const groups: readonly (readonly ErrorCode[])[] = [
     COMMON_ERRORS,
     authErrorCodes(route),
+    route.query !== undefined && 'cluster' in route.query.shape ? ['resource.unknown'] : [],
     method === 'GET' ? [] : ['request.json', 'request.media', 'request.too-large'],
     method === 'POST' && returnsSecret !== true ? ['idempotency.conflict'] : [],
     errors,

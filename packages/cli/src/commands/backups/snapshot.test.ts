@@ -17,7 +17,6 @@ import {
   SAMPLE_RUN,
 } from '@drover/test/kit/cli/fixtures.ts'
 import { describe, expect, it } from 'vitest'
-import { CliError } from '../../cli-error.ts'
 import { runCli } from '../../program.ts'
 
 const run = async (
@@ -225,16 +224,6 @@ describe('get snapshots', () => {
     expect(all).toMatch(/home +node-1, coordinator +60 min +5\.1 MB +357 +v1\.36\.2\+k3s1 +consistent\n/)
     expect(all).toContain('other token')
     expect((await run(['get', 'snapshots', 'home', '-o', 'name'], { answers })).said.out).toBe(`${NAME}\n`)
-    expect((await run(['get', 'snapshots', 'nothing'], { answers })).said.out).toContain(
-      'drover snapshot create',
-    )
-  })
-
-  it('get backups lists the snapshots that an older coordinator has a backup of', async () => {
-    const snapshots = {
-      'GET /api/v1/snapshots': [SNAPSHOT, { ...SNAPSHOT, name: 'x', copied: null }],
-      'GET /api/v1/backup-status': new CliError(1, 'not found', { code: 'resource.unknown' }),
-    }
-    expect((await run(['get', 'backups', '-o', 'name'], { answers: snapshots })).said.out).toBe(`${NAME}\n`)
+    expect((await run(['get', 'snapshots', 'nothing'], { answers })).code).toBe(1)
   })
 })

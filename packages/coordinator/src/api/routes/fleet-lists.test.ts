@@ -41,7 +41,6 @@ it.each([
   ['hosts?limit=3', 'node-1 node-2 z'],
   ['hosts?name=a,z,a,nobody', 'a z'],
   ['hosts?cluster=home', 'node-1 node-2'],
-  ['hosts?cluster=other', ''],
   ['hosts?cluster=home&name=a,node-2', 'node-2'],
   ['hosts?selector=zone,zone!%3Dz', 'node-2'],
   ['hosts?health=unhealthy&name=a,b,z', 'b'],
@@ -52,6 +51,15 @@ it.each([
 ])('%s lists %j', async (path, names) => {
   expect(await pageOf(path)).toEqual({ names, cursor: undefined })
 })
+
+it.each(['hosts', 'runs', 'forecasts', 'retention', 'backup-status', 'live', 'log', 'usage'])(
+  "%s refuses a cluster that doesn't exist",
+  async (path) => {
+    expect((await get(`${path}?cluster=home`)).status).toBe(200)
+    const { status, text } = await get(`${path}?cluster=hmoe`)
+    expect([status, text]).toEqual([404, expect.stringContaining('there is no cluster called hmoe')])
+  },
+)
 
 it('a member that goes offline is unhealthy, and so is its cluster', async () => {
   expect((await pageOf('hosts?cluster=home&health=healthy')).names).toBe('node-1 node-2')
@@ -125,5 +133,5 @@ it("a cluster's overview has the same entries as the complete one, and none for 
     hosts: all.hosts.filter(({ cluster }) => cluster === 'home'),
   })
   const token = await fixture.coordinator.token('viewer', { cluster: 'other' })
-  expect((await get('live?cluster=home', token)).json).toMatchObject({ clusters: [], hosts: [] })
+  expect((await get('live?cluster=home', token)).status).toBe(404)
 })

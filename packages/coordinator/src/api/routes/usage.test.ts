@@ -26,7 +26,7 @@ it('usage is read at most every 10 s, and is unknown for an old Drover agent and
   expect(await list(`?host=${host.name}`)).toMatchObject([{ usage: { cpuPercent: 1 } }])
   expect(await list(`?name=other,${old.name}`)).toMatchObject([{ host: old.name }])
   coordinator.clock.advance(10_000)
-  expect(await list('?cluster=other')).toEqual([])
+  expect(await list('?host=other')).toMatchObject({ code: 'resource.unknown' })
   expect(await list(`?host=${host.name}`)).toMatchObject([{ usage: { cpuPercent: 2 } }])
   await disconnectHost(coordinator, host)
   expect(await list()).toMatchObject([{ usage: null }, { usage: null }])

@@ -92,12 +92,10 @@ it("a token for one cluster sees no other cluster, host or error, and not the co
   await seed.drill('failed', { location: 'node-3', reason: 'node-3 sent another file' })
   await pass()
   const token = await fixture.coordinator.token('viewer', { cluster: 'home' })
-  const seen = [
-    await list('', token),
-    await list('?cluster=other', token),
-    await list('?only=coordinator', token),
-  ]
-  expect(seen.map((one) => one.map(({ cluster }) => cluster))).toEqual([['home'], [], []])
+  const seen = [await list('', token), await list('?only=coordinator', token)]
+  expect(seen.map((one) => one.map(({ cluster }) => cluster))).toEqual([['home'], []])
+  const other = await callApi(fixture.coordinator, 'GET /api/v1/backup-status?cluster=other', { token })
+  expect(other.status).toBe(404)
   const { text } = await callApi(fixture.coordinator, 'GET /api/v1/clusters/home/conditions', { token })
   expect(JSON.stringify(seen) + text).toMatch(/^(?!.*(?:node-3|\/other|own-)).*DrillFailed/)
   expect(JSON.stringify(await list())).toMatch(/node-3.*\/other.*own-/)

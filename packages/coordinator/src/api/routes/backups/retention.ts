@@ -12,15 +12,11 @@ import { backupFetchesOf } from '../../../backups/archives/local-archives.ts'
 const HIDDEN_ERROR = 'a token for all clusters shows the cause'
 
 export const retentionHandlers: Handlers<'retention'> = {
-  'retention.list': async (context, { query, principal }) => {
+  'retention.list': (context, { query }) => {
     const preview = RETENTION_RULES.flatMap((rule) =>
       query[rule] === undefined ? [] : [[rule, Number(query[rule])] as const],
     )
-    const entries = await retentionView(context, query, Object.fromEntries(preview))
-    // A deleted cluster may still have backups. A scoped token must not learn which clusters exist.
-    if (query.cluster !== undefined && entries.length === 0 && principal.cluster === null)
-      requireCluster(context, query.cluster)
-    return entries
+    return retentionView(context, query, Object.fromEntries(preview))
   },
 
   'retention.prune': (context, { body }) => pruneNow(context, body),
