@@ -57,7 +57,7 @@ describe.skipIf(skipOrFail())('a server loses power during a backup upload', () 
     )
   const nodes = async (): Promise<string[]> => {
     const file = join(site.adminDir, 'home.kubeconfig')
-    writeFileSync(file, await site.must(['kubeconfig', 'home']), { mode: 0o600 })
+    writeFileSync(file, await site.must(['kubeconfig', 'home', '--admin-kubeconfig']), { mode: 0o600 })
     const names = await site.kubectl(file, 'get', 'nodes', '-o', 'name')
     return names.trim().replaceAll('node/', '').split('\n').toSorted()
   }

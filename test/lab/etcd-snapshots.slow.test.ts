@@ -63,7 +63,7 @@ describe.skipIf(skipOrFail())('snapshots of a three-server etcd cluster', () => 
     })
     await site.must(['apply', '-f', site.spec('home', SPEC), '--yes', '--wait'], LONG_TIMEOUT)
     kubeconfig = join(site.adminDir, 'home.yaml')
-    writeFileSync(kubeconfig, await site.must(['kubeconfig', 'home']), { mode: 0o600 })
+    writeFileSync(kubeconfig, await site.must(['kubeconfig', 'home', '--admin-kubeconfig']), { mode: 0o600 })
   })
   afterAll(() => site.close())
 

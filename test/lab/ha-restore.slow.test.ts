@@ -65,7 +65,9 @@ describe.skipIf(skipOrFail())('restoring a three-server cluster from a snapshot'
     )
     await site.must(['apply', '-f', file, '--yes', '--wait'], LONG_TIMEOUT)
     kubeconfig = join(site.adminDir, 'ha-three.yaml')
-    writeFileSync(kubeconfig, await site.must(['kubeconfig', 'ha-three']), { mode: 0o600 })
+    writeFileSync(kubeconfig, await site.must(['kubeconfig', 'ha-three', '--admin-kubeconfig']), {
+      mode: 0o600,
+    })
     const claim = JSON.parse(await host('one').readFile('/var/lib/drover/claim.json')) as { seed: string }
     const hosts = JSON.parse(await site.must(['get', 'hosts', '-o', 'json'])) as {
       id: string

@@ -119,7 +119,7 @@ describe.skipIf(skipOrFail())('cluster creation converges when processes are kil
       ).toEqual(kinds.map((kind) => `${kind} 1`))
     }
     const kubeconfig = join(site.adminDir, 'home.yaml')
-    writeFileSync(kubeconfig, await site.must(['kubeconfig', 'home']), { mode: 0o600 })
+    writeFileSync(kubeconfig, await site.must(['kubeconfig', 'home', '--admin-kubeconfig']), { mode: 0o600 })
     expect((await site.kubectl(kubeconfig, 'get', 'nodes')).match(/^(?:one|two) +Ready/gm)).toHaveLength(2)
     expect((await site.drover(['apply', '-f', spec])).stdout).toContain('Nothing to do')
   }

@@ -103,7 +103,7 @@ describe.skipIf(skipOrFail())('kubeconfigs', () => {
   test.runIf(isReal)(
     'a stolen admin kubeconfig survives one CA rotation and is refused after the second (needs K3S_BIN)',
     async () => {
-      await get('stolen')
+      await get('stolen', '--admin-kubeconfig')
       // A thief has no reason to check the server's certificate.
       const read = '--insecure-skip-tls-verify get --raw /api'
       await site.must(['rotate', 'ca', 'home', '--yes', '--wait'], LONG_TIMEOUT)

@@ -31,7 +31,7 @@ describe.skipIf(skipOrFail())('a permanently lost server', () => {
 
   const kubectl = async (...args: readonly string[]): Promise<string> => {
     const file = join(site.adminDir, 'lasting.yaml')
-    writeFileSync(file, await site.must(['kubeconfig', 'lasting']), { mode: 0o600 })
+    writeFileSync(file, await site.must(['kubeconfig', 'lasting', '--admin-kubeconfig']), { mode: 0o600 })
     return site.kubectl(file, ...args)
   }
   test('a dead server is replaced by a spare host, and k3s is removed from it when it comes back', async () => {

@@ -31,7 +31,7 @@ describe.skipIf(skipOrFail()).each([
 
   const kubectl = async (...args: readonly string[]): Promise<string> => {
     const file = join(site.adminDir, 'moved.yaml')
-    writeFileSync(file, await site.must(['kubeconfig', 'moved']), { mode: 0o600 })
+    writeFileSync(file, await site.must(['kubeconfig', 'moved', '--admin-kubeconfig']), { mode: 0o600 })
     return site.kubectl(file, ...args)
   }
 

@@ -27,7 +27,7 @@ describe.skipIf(skipOrFail())('rotation on a single SQLite server', () => {
     site = await openSite({ name: 'alone', hosts: { one: 'server' } })
     await site.must(['apply', '-f', site.spec('alone', SPEC), '--yes', '--wait'], LONG_TIMEOUT)
     kubeconfig = join(site.adminDir, 'alone.yaml')
-    writeFileSync(kubeconfig, await site.must(['kubeconfig', 'alone']), { mode: 0o600 })
+    writeFileSync(kubeconfig, await site.must(['kubeconfig', 'alone', '--admin-kubeconfig']), { mode: 0o600 })
     await site.kubectl(kubeconfig, 'create', ...PROBE_RESOURCE, 'kept', '--from-literal=word=still-here')
   }, 900_000)
   afterAll(() => site.close())

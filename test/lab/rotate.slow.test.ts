@@ -41,7 +41,9 @@ describe.skipIf(skipOrFail())('rotations in a cluster of three servers and a wor
     })
     await site.must(['apply', '-f', site.spec('lasting', SPEC), '--yes', '--wait'], LONG_TIMEOUT)
     kubeconfig = join(site.adminDir, 'lasting.yaml')
-    writeFileSync(kubeconfig, await site.must(['kubeconfig', 'lasting']), { mode: 0o600 })
+    writeFileSync(kubeconfig, await site.must(['kubeconfig', 'lasting', '--admin-kubeconfig']), {
+      mode: 0o600,
+    })
   }, 900_000)
   afterAll(() => site.close())
 

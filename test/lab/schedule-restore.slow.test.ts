@@ -52,7 +52,7 @@ describe.skipIf(skipOrFail())('a scheduled snapshot that comes due during a rest
       timeoutMs: 280_000,
     })
     kubeconfig = join(site.adminDir, 'home.yaml')
-    writeFileSync(kubeconfig, await site.must(['kubeconfig', 'home']), { mode: 0o600 })
+    writeFileSync(kubeconfig, await site.must(['kubeconfig', 'home', '--admin-kubeconfig']), { mode: 0o600 })
     await kubectl('create', 'configmap', 'dear', '--from-literal=a=b', '-n', 'default')
     manual =
       /snapshot (manual-\S+) of/.exec(await site.must(['snapshot', 'now', 'home'], LONG_TIMEOUT))?.[1] ?? ''

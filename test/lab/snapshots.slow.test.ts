@@ -48,7 +48,7 @@ describe.skipIf(skipOrFail())('snapshot and restore of a SQLite cluster', () => 
     const file = site.spec('small', readFileSync(example, 'utf8').replace('v1.36.2+k3s1', 'VERSION'))
     await site.must(['apply', '-f', file, '--yes', '--wait'], LONG_TIMEOUT)
     kubeconfig = join(site.adminDir, 'home.yaml')
-    writeFileSync(kubeconfig, await site.must(['kubeconfig', 'home']), { mode: 0o600 })
+    writeFileSync(kubeconfig, await site.must(['kubeconfig', 'home', '--admin-kubeconfig']), { mode: 0o600 })
     expect(await kubectl('get', 'nodes')).toContain('two')
     if (!IS_REAL) await waitUntilHealthy(site)
   })

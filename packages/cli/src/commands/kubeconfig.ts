@@ -34,13 +34,23 @@ const run = async (io: Io, cluster: string, options: KubeconfigOptions & ListOpt
   printResult(io, kubeconfigs, renderList(kubeconfigs, kubeconfigListing(cluster, io.now()), 'table'))
 }
 
-const FOR_GETTING = ['everyday', 'merge', 'failover', 'to', 'server', 'role', 'user', 'for']
+const FOR_GETTING = [
+  'adminKubeconfig',
+  'everyday',
+  'merge',
+  'failover',
+  'to',
+  'server',
+  'role',
+  'user',
+  'for',
+]
 
 const EXAMPLES = `
-Without --everyday or --role, this is the cluster's own admin kubeconfig, which can't be revoked.
+By default, an admin gets a revocable kubeconfig that lasts as long as their token, and others get --role view.
 
-Example: drover kubeconfig home --everyday
-Example: drover kubeconfig home --everyday --failover
+Example: drover kubeconfig home --merge
+Example: drover kubeconfig home --failover
 Example: drover kubeconfig home --role view --user anna --for 2h --to anna.kubeconfig
 Example: drover kubeconfig home --revoke anna`
 
@@ -53,11 +63,12 @@ export const kubeconfig: CliCommand = (command, io) => {
   addClusterArgument(command, io)
     .description('get, list or revoke kubeconfigs of a cluster')
     .addOption(
-      new Option('--everyday', "merge an admin's revocable kubeconfig that lasts as long as your token")
+      new Option('--everyday', 'like --merge, for admins only')
+        .hideHelp()
         .implies({ merge: true })
         .conflicts(['role', 'user', 'for']),
     )
-    .option('--no-everyday', 'with --merge, replace such a context with the admin kubeconfig')
+    .addOption(new Option('--no-everyday', 'like --admin-kubeconfig').hideHelp())
     .option('--merge', 'add it to $KUBECONFIG or ~/.kube/config, and switch to its context')
     .addOption(
       new Option(
@@ -82,6 +93,12 @@ export const kubeconfig: CliCommand = (command, io) => {
       '--server <host>',
       'connect through this server, and use its address instead of the API endpoint',
       nameArgument,
+    )
+    .addOption(
+      new Option(
+        '--admin-kubeconfig',
+        "for emergencies: get k3s's admin kubeconfig, which can't be revoked",
+      ).conflicts(['everyday', 'role', 'user', 'for']),
     )
     .addOption(new Option('--list', 'list the personal kubeconfigs').conflicts([...FOR_GETTING, 'revoke']))
     .addOption(

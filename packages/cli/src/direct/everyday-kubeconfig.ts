@@ -1,7 +1,7 @@
 // An admin's everyday kubeconfig ends with their token, so this machine renews it whenever it gets a new one.
 import { join } from 'node:path'
 import * as z from 'zod'
-import { asCliError } from '../cli-error.ts'
+import { asCliError, asProblem, CliError } from '../cli-error.ts'
 import {
   clusterFolderOf,
   fleetFolderOf,
@@ -15,7 +15,7 @@ import type { Io } from '../io.ts'
 import { sanitizeText } from '../sanitize-text.ts'
 import { renderDocument, setEntry, type Settings } from '../kubeconfig/kubeconfig-document.ts'
 import { readKubeconfigFile, withKubeconfigLocks, writePrivateFile } from '../kubeconfig/kubeconfig-file.ts'
-import { entriesOf, findKubeconfigFiles } from '../kubeconfig/merge-kubeconfig.ts'
+import { entriesOf } from '../kubeconfig/merge-kubeconfig.ts'
 import { fetchPersonalKubeconfig } from '../kubeconfig/personal-kubeconfig.ts'
 
 const CERT = 'client-certificate-data'
@@ -27,10 +27,37 @@ type Saved = z.infer<typeof SavedSchema>
 const folderOf = (io: Io, cluster: string): string => clusterFolderOf(fleetFolderOf(io.profile()), cluster)
 const decode = (data: unknown): string => Buffer.from(String(data), 'base64').toString()
 
-export const everydayCommand = (cluster: string): string => `drover kubeconfig ${cluster} --everyday`
+export const everydayCommand = (cluster: string): string => `drover kubeconfig ${cluster} --merge`
 
-export const fetchEverydayKubeconfig = (io: Io, cluster: string, server?: string) =>
-  fetchPersonalKubeconfig(io, cluster, { role: 'admin', everyday: true, server })
+export const adminKubeconfigCommand = (cluster: string): string =>
+  `drover kubeconfig ${cluster} --admin-kubeconfig`
+
+/** On a slow host, the controller manager signs certificates only a while after the API is up. */
+const SIGNER_RETRIES = 2
+const SIGNER_WAIT_MS = 2000
+
+export const fetchEverydayKubeconfig = async (io: Io, cluster: string, server?: string) => {
+  for (let retries = 0; ; retries += 1) {
+    const fetched = await fetchPersonalKubeconfig(io, cluster, {
+      role: 'admin',
+      everyday: true,
+      server,
+    }).catch(asProblem)
+    if (!(fetched instanceof CliError)) return fetched
+    if (fetched.code !== 'kubeconfig.unavailable' || retries === SIGNER_RETRIES) throw fetched
+    await io.sleep(SIGNER_WAIT_MS)
+  }
+}
+
+/** Returns a rejection handler that offers the admin kubeconfig if no server can issue a revocable one. */
+export const offerAdminKubeconfig =
+  (command: string) =>
+  (error: unknown): never => {
+    const { exitCode, message, remedy, code } = asProblem(error)
+    if (code !== 'kubeconfig.unavailable' && code !== 'kubeconfig.denied') throw error
+    const offer = `In an emergency, get the admin kubeconfig, which can't be revoked: ${command}`
+    throw new CliError(exitCode, message, { remedy: `${remedy}\n${offer}`.trim(), code })
+  }
 
 /** Notes where an everyday kubeconfig was merged. */
 export const rememberEverydayKubeconfig = (
@@ -45,13 +72,6 @@ export const rememberEverydayKubeconfig = (
 const isInUse = (folder: string, { path, cert }: Saved): boolean =>
   readKubeconfigFile(path).users.some(({ settings }) => settings[CERT] === cert) ||
   Object.values(readAccess(folder)?.users ?? {}).some((user) => user.cert === decode(cert))
-
-/** True if a merge into this file, or into the default one, would replace an everyday kubeconfig. */
-export const usesEverydayKubeconfig = (io: Io, cluster: string, path: string | undefined): boolean => {
-  const folder = folderOf(io, cluster)
-  const saved = readSaved(join(folder, SAVED_FILE), SavedSchema)
-  return saved !== null && findKubeconfigFiles(path).paths.includes(saved.path) && isInUse(folder, saved)
-}
 
 const replaceInFile = ({ path, cert }: Saved, settings: Settings): void =>
   withKubeconfigLocks([path], () => {

@@ -9,9 +9,10 @@ import { describeCheck, localNetworkLines } from './server-link.ts'
 import { failoverLines, mergeWithFailover, usesFailover } from './set-up-failover.ts'
 import type { Io } from '../io.ts'
 import {
+  adminKubeconfigCommand,
   fetchEverydayKubeconfig,
+  offerAdminKubeconfig,
   rememberEverydayKubeconfig,
-  usesEverydayKubeconfig,
 } from './everyday-kubeconfig.ts'
 import { fetchAdminKubeconfig, kubeconfigExpiresAt } from '../kubeconfig/fetch-kubeconfig.ts'
 import { checkMergeTarget, mergeKubeconfig } from '../kubeconfig/merge-kubeconfig.ts'
@@ -23,6 +24,7 @@ import { formatUtcDate } from '../render/text/units.ts'
 import { fetchCluster } from '../queries/resources.ts'
 
 export type KubeconfigOptions = {
+  readonly adminKubeconfig?: boolean
   readonly everyday?: boolean
   readonly merge?: boolean
   readonly failover?: boolean
@@ -40,13 +42,20 @@ type FetchedKubeconfig = {
   readonly notes: readonly string[]
 }
 
-const isPersonal = (options: KubeconfigOptions): boolean =>
-  options.everyday === true || (options.role ?? options.user ?? options.for) !== undefined
+const isMerge = ({ merge, failover }: KubeconfigOptions): boolean => merge === true || failover === true
 
-const kindOptionOf = (options: KubeconfigOptions): string => {
-  if (options.everyday === true) return ' --everyday'
-  return isPersonal(options) ? ` --role ${options.role ?? 'view'}` : ''
+const kindOptionOf = ({ adminKubeconfig, everyday, role = 'view' }: KubeconfigOptions): string => {
+  if (adminKubeconfig === true) return ' --admin-kubeconfig'
+  return everyday === true ? '' : ` --role ${role}`
 }
+
+/** The admin kubeconfig goes into a file of its own, which is easy to delete afterwards. */
+const offeredCommand = (cluster: string, options: KubeconfigOptions): string =>
+  [
+    adminKubeconfigCommand(cluster),
+    ...(options.server === undefined ? [] : [`--server ${options.server}`]),
+    `--to ${cluster}-admin.kubeconfig`,
+  ].join(' ')
 
 const fetchAdmin = async (
   io: Io,
@@ -61,7 +70,7 @@ const fetchAdmin = async (
   // k3s renews its own certificate, but not the copy in an exported file.
   const expiresAt = kubeconfigExpiresAt(text)
   const expiry = (at: number): string =>
-    `valid until ${formatUtcDate(at)}; before that, get a new one with drover kubeconfig ${cluster}`
+    `valid until ${formatUtcDate(at)}; before that, get a new one with ${adminKubeconfigCommand(cluster)}`
   return {
     text,
     details: {
@@ -73,7 +82,7 @@ const fetchAdmin = async (
       revocable: false,
     },
     notes: [
-      `this is the cluster's own admin kubeconfig, which can't be revoked; for one that can, run drover kubeconfig ${cluster} --role admin`,
+      `this is the cluster's own admin kubeconfig, which can't be revoked; for one that can, run drover kubeconfig ${cluster}`,
       ...(expiresAt === null ? [] : [expiry(expiresAt)]),
     ],
   }
@@ -86,14 +95,17 @@ const fetchPersonal = async (
 ): Promise<FetchedKubeconfig> => {
   const { role = 'view', user, server, for: forMinutes } = options
   const { text, details } = await (options.everyday === true
-    ? fetchEverydayKubeconfig(io, cluster, server)
+    ? fetchEverydayKubeconfig(io, cluster, server).catch(
+        offerAdminKubeconfig(offeredCommand(cluster, options)),
+      )
     : fetchPersonalKubeconfig(io, cluster, { role, user, server, forMinutes }))
   const access = details.role === 'admin' ? CLUSTER_ROLES.admin : `${role} in all namespaces`
+  const sooner = options.everyday === true ? ', or until your token is rotated or revoked' : ''
   return {
     text,
     details: { ...details, revocable: true },
     notes: [
-      `${details.user} has ${access} for ${formatDuration(details.expiresAt - details.issuedAt)}; to end that early, run drover kubeconfig ${cluster} --revoke ${details.id}`,
+      `${details.user} has ${access} for ${formatDuration(details.expiresAt - details.issuedAt)}${sooner}; to end that early, run drover kubeconfig ${cluster} --revoke ${details.id}`,
     ],
   }
 }
@@ -131,7 +143,7 @@ type StoredKubeconfig = {
 
 const renewCommand = (
   cluster: string,
-  { role, user, for: minutes, to, everyday }: KubeconfigOptions,
+  { role, user, for: minutes, to, adminKubeconfig }: KubeconfigOptions,
 ): string => {
   const given = { role, user, for: minutes && `${String(minutes)}m`, to: to && resolve(to) }
   const flags = Object.entries(given).flatMap(([name, value]) => (value ? [`--${name}`, value] : []))
@@ -139,7 +151,7 @@ const renewCommand = (
     'drover',
     'kubeconfig',
     cluster,
-    ...(everyday === true ? ['--everyday'] : []),
+    ...(adminKubeconfig === true ? ['--admin-kubeconfig'] : []),
     '--failover',
     ...flags,
   ])
@@ -166,7 +178,7 @@ const storeWithFailover = async (
     {
       remedy: [
         ...localNetworkLines(servers),
-        `${routeAdvice(name, servers)} For a plain kubeconfig: drover kubeconfig ${name} --merge --no-failover`,
+        `${routeAdvice(name, servers)} For a plain kubeconfig: drover kubeconfig ${name}${kindOptionOf(options)} --merge --no-failover`,
       ].join('\n'),
     },
   )
@@ -204,23 +216,24 @@ const store = async (
 }
 
 /** Checks the target file before the request, so that no certificate is issued that can't be saved. */
-const checkTarget = ({ merge, failover, to }: KubeconfigOptions): void => {
-  if (merge === true || failover === true) checkMergeTarget(to)
+const checkTarget = (options: KubeconfigOptions): void => {
+  const { to } = options
+  if (isMerge(options)) checkMergeTarget(to)
   else if (to !== undefined) checkSaveTarget(to)
 }
 
-/** A merge that only updates the address must not replace a revocable context with the admin kubeconfig. */
-const withKindOfContext = (io: Io, cluster: string, options: KubeconfigOptions): KubeconfigOptions => {
-  const { everyday, merge, failover, to } = options
-  const replacesContext =
-    everyday === undefined && !isPersonal(options) && (merge === true || failover === true)
-  return replacesContext && usesEverydayKubeconfig(io, cluster, to) ? { ...options, everyday: true } : options
+/** Without an option for the kind, an admin gets the everyday kubeconfig, and everyone else a personal one. */
+const withKind = async (io: Io, options: KubeconfigOptions): Promise<KubeconfigOptions> => {
+  const { adminKubeconfig, everyday, role, user } = options
+  if (everyday === false) return { ...options, adminKubeconfig: true }
+  if ((adminKubeconfig ?? everyday ?? role ?? user ?? options.for) !== undefined) return options
+  return { ...options, everyday: (await io.client().call('access.own')).role === 'admin' }
 }
 
 export const getKubeconfig = async (io: Io, cluster: string, given: KubeconfigOptions): Promise<void> => {
-  const options = withKindOfContext(io, cluster, given)
-  checkTarget(options)
-  const { text, details, notes } = await (isPersonal(options) ? fetchPersonal : fetchAdmin)(
+  checkTarget(given)
+  const options = await withKind(io, given)
+  const { text, details, notes } = await (options.adminKubeconfig === true ? fetchAdmin : fetchPersonal)(
     io,
     cluster,
     options,
@@ -229,7 +242,7 @@ export const getKubeconfig = async (io: Io, cluster: string, given: KubeconfigOp
   if (stored === null) printResult(io, { ...details, kubeconfig: text }, text)
   else {
     const { path, context } = stored
-    if (options.everyday === true) rememberEverydayKubeconfig(io, cluster, { text, path })
+    if (options.everyday === true && isMerge(options)) rememberEverydayKubeconfig(io, cluster, { text, path })
     printResult(io, { ...details, path, context }, sanitizeText(`wrote context ${context} to ${path}\n`))
   }
   const { lines = [] } = stored ?? {}

@@ -32,7 +32,7 @@ type KubeconfigFile = { readonly path: string; readonly document: KubeconfigDocu
 const SECTION_NAMES: readonly Section[] = ['clusters', 'users', 'contexts']
 
 /** The files that kubectl reads, and the one that gets new entries: the first that exists, or else the last. */
-export const findKubeconfigFiles = (path: string | undefined): { paths: readonly string[]; main: string } => {
+const findKubeconfigFiles = (path: string | undefined): { paths: readonly string[]; main: string } => {
   const listed = path === undefined ? (process.env['KUBECONFIG'] ?? '').split(delimiter) : [path]
   const paths = [...new Set(listed.filter((one) => one !== '').map((one) => resolve(one)))]
   const main = paths.find((one) => existsSync(one)) ?? paths.at(-1) ?? join(homedir(), '.kube', 'config')

@@ -4,13 +4,14 @@ import type { CheckedServer } from '../direct/server-link.ts'
 import { mergeWithFailover } from '../direct/set-up-failover.ts'
 import type { Io } from '../io.ts'
 import {
+  adminKubeconfigCommand,
   everydayCommand,
   fetchEverydayKubeconfig,
+  offerAdminKubeconfig,
   rememberEverydayKubeconfig,
 } from '../direct/everyday-kubeconfig.ts'
 import { fetchAdminKubeconfig } from '../kubeconfig/fetch-kubeconfig.ts'
 import { checkMergeTarget, mergeKubeconfig } from '../kubeconfig/merge-kubeconfig.ts'
-import { sanitizeText } from '../sanitize-text.ts'
 import type { SshHost } from './check-hosts.ts'
 import { firstPassing, ipOf } from './choose-addresses.ts'
 import type { EnrolledHost } from './enrol-hosts.ts'
@@ -28,8 +29,6 @@ export type KubectlAccess = {
   readonly failover?: readonly CheckedServer[]
 }
 
-/** On a slow host, the controller manager signs certificates only a while after the API is up. */
-const SIGNER_RETRIES = 2
 const SERVER_LINE = /^(\s*server: )"?(https:[^\s"]+)"?$/m
 
 /** Refuses a kubeconfig that can't take the cluster, before any host is changed. */
@@ -85,35 +84,21 @@ const mergeIfSeveralServers = async (
   const { name, spec, members } = cluster
   const hasEndpoint = (spec?.apiEndpoint ?? spec?.vip) !== undefined
   if (hasEndpoint || members.filter(({ role }) => role === 'server').length < 2) return null
-  const renew = `${endsAt === null ? `drover kubeconfig ${name}` : everydayCommand(name)} --failover`
+  const renew = `${endsAt === null ? adminKubeconfigCommand(name) : everydayCommand(name)} --failover`
   const { merged, servers } = await mergeWithFailover({ profile: io.profile(), cluster, text, renew })
   return merged === null ? null : { ...merged, tunnel: null, failover: servers }
 }
 
-/** An older coordinator or Drover agent has only the admin kubeconfig, and a host's policy may forbid others. */
-const fetchKubeconfig = async (
-  progress: Session['progress'],
-  io: Io,
-  name: string,
-): Promise<Omit<Kubeconfig, 'cluster'>> => {
-  let everyday = await fetchEverydayKubeconfig(io, name).catch(asProblem)
-  for (
-    let retries = 0;
-    retries < SIGNER_RETRIES && everyday instanceof CliError && everyday.code === 'kubeconfig.unavailable';
-    retries += 1
-  ) {
-    progress.stage("Waiting for Kubernetes to sign the kubeconfig's certificate")
-    await io.sleep(2_000)
-    everyday = await fetchEverydayKubeconfig(io, name).catch(asProblem)
-  }
-  if (!(everyday instanceof CliError)) return { text: everyday.text, endsAt: everyday.details.expiresAt }
-  const text = await fetchAdminKubeconfig(io, name)
-  io.err(
-    sanitizeText(
-      `You get the admin kubeconfig, which can't be revoked, because no other could be issued: ${everyday.message}\nTo try again later: ${everydayCommand(name)}\n`,
-    ),
-  )
-  return { text, endsAt: null }
+const fetchKubeconfig = async (io: Io, name: string): Promise<Omit<Kubeconfig, 'cluster'>> => {
+  const { text, details } = await fetchEverydayKubeconfig(io, name)
+    .catch(offerAdminKubeconfig(`${adminKubeconfigCommand(name)} --merge`))
+    .catch((error: unknown) => {
+      const { message, remedy } = asProblem(error)
+      throw new CliError(1, `${name} is running, but you have no kubeconfig yet: ${message}`, {
+        remedy: `To try again: ${everydayCommand(name)}\n${remedy}`.trim(),
+      })
+    })
+  return { text, endsAt: details.expiresAt }
 }
 
 type KubectlRequest = {
@@ -133,7 +118,7 @@ export const setUpKubectl = async (
   const fetched =
     isAdmin === true
       ? { text: await fetchAdminKubeconfig(io, name), endsAt: null }
-      : await fetchKubeconfig(progress, io, name)
+      : await fetchKubeconfig(io, name)
   const kubeconfig = { ...fetched, cluster: await fetchCluster(io, name) }
   try {
     const access = (await mergeIfSeveralServers(io, kubeconfig)) ?? (await mergePlain(io, kubeconfig, hosts))
@@ -142,7 +127,7 @@ export const setUpKubectl = async (
     return { ...access, endsAt: fetched.endsAt }
   } catch (error) {
     throw new CliError(1, `${name} is running, but ${asCliError(error).message}`, {
-      remedy: `To get the kubeconfig in a file of its own: drover kubeconfig ${name} --everyday --to ${name}.kubeconfig`,
+      remedy: `To get the kubeconfig in a file of its own: drover kubeconfig ${name} --to ${name}.kubeconfig`,
     })
   }
 }
