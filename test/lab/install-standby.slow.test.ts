@@ -44,7 +44,10 @@ describe.skipIf(skipOrFail())('two installed coordinators on PostgreSQL', () => 
     const archive = execFileSync('tar', ['cC', release, '.'], { maxBuffer: 2 ** 30 })
     const install = async (host: Host): Promise<void> => {
       await host.writeFile('/root/release.tar', archive)
-      await host.writeFile('/root/url', postgres.url.replace('127.0.0.1', lab.admin.address))
+      await host.writeFile(
+        '/root/url',
+        `${postgres.url.replace('127.0.0.1', lab.admin.address)}?sslmode=disable`,
+      )
       await host.must(
         'mkdir release; tar xf release.tar -C release; chmod +x release/node; sh release/install-coordinator.sh',
       )

@@ -14,7 +14,7 @@ export const NO_TLS = 'The server does not support SSL connections'
 /** As in libpq, `require` verifies the certificate only if it is given a CA. */
 const tlsOptionsOf = ({ host, sslMode, tls }: PostgresTarget): ConnectionOptions | false => {
   if (sslMode === 'disable' || host.startsWith('/')) return false
-  if (sslMode === 'verify-full') return { ...tls, rejectUnauthorized: true }
+  if (sslMode === 'verify-full') return { ...tls, host, rejectUnauthorized: true }
   const rejectUnauthorized = sslMode === 'verify-ca' || tls.ca !== undefined
   return { ...tls, rejectUnauthorized, checkServerIdentity: () => undefined }
 }

@@ -15,6 +15,14 @@ export const unusableError = ({ label }: PostgresTarget, problem: string, remedy
 
 const quote = (name: string): string => `"${name.replaceAll('"', '""')}"`
 
+const WHERE =
+  "An installed coordinator has the URL in its data directory's database.json, or in DROVER_DATABASE_URL."
+
+const useSslMode = ({ isSslModeGiven, separator }: PostgresTarget, mode: PostgresTarget['sslMode']): string =>
+  isSslModeGiven
+    ? `change the database URL's sslmode to ${mode}`
+    : `add ${separator}sslmode=${mode} to the end of the database URL`
+
 type Explanation = readonly [
   matches: RegExp,
   explain: (target: PostgresTarget, detail: string) => readonly [problem: string, remedy: string],
@@ -63,23 +71,25 @@ const EXPLANATIONS: readonly Explanation[] = [
   ],
   [
     new RegExp(NO_TLS),
-    ({ sslMode }) => [
-      `doesn't offer TLS, which sslmode=${sslMode} needs`,
-      'Set ssl = on in its postgresql.conf. On a network that you trust, you can use sslmode=disable instead.',
+    (target) => [
+      `doesn't offer TLS, which sslmode=${target.sslMode} needs`,
+      `Set ssl = on in its postgresql.conf. Or, on a network that you trust, ${useSslMode(target, 'disable')}.\n${WHERE}`,
     ],
   ],
   [
     /^ERR_TLS_CERT_ALTNAME_INVALID/,
-    ({ host }) => [
-      `has a certificate that isn't for ${host}`,
-      "Use one of the certificate's names in the database URL, or sslmode=verify-ca.",
+    (target) => [
+      `has a certificate that isn't for ${target.host}`,
+      `Use one of the certificate's names in the database URL, or ${useSslMode(target, 'verify-ca')}.\n${WHERE}`,
     ],
   ],
   [
     /^\w*(?:CERT|UNABLE_TO_VERIFY|UNABLE_TO_GET_ISSUER)/,
-    (_, detail) => [
+    (target, detail) => [
       `has a certificate that can't be verified (${detail})`,
-      "Check that it hasn't expired, and name its CA in the database URL: ?sslmode=verify-full&sslrootcert=/PATH/ca.crt",
+      target.tls.ca === undefined
+        ? `Check that it hasn't expired, and add its CA to the end of the database URL: ${target.separator}sslrootcert=/PATH/ca.crt\nOr, on a network that you trust, ${useSslMode(target, 'require')}.\n${WHERE}`
+        : "Check that it hasn't expired, and that the database URL's sslrootcert is its CA.",
     ],
   ],
   [

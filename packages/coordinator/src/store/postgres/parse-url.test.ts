@@ -4,13 +4,19 @@ import { parsePostgresUrl } from './parse-url.ts'
 it.each([
   [
     'postgres://me:a%40b@db/fleet',
-    { label: 'db:5432/fleet', user: 'me', password: 'a@b', sslMode: 'prefer' },
+    { label: 'db:5432/fleet', user: 'me', password: 'a@b', sslMode: 'verify-full' },
   ],
   ['postgres://me:a,b@c@db/fleet', { host: 'db', password: 'a,b@c' }],
   [' postgresql://me@[::1]:6432/a%20b\n', { label: '[::1]:6432/a b', host: '::1', port: 6432, password: '' }],
   ['postgres://me@/fleet?host=/run/postgresql', { host: '/run/postgresql', user: 'me' }],
   ['postgres:///fleet?host=db&user=me&password=a+b', { host: 'db', user: 'me', password: 'a+b' }],
   ['postgres://me:x@db/fleet?sslmode=require&channel_binding=require', { sslMode: 'require' }],
+  ['postgres://me:x@10.0.0.5/fleet', { sslMode: 'verify-full' }],
+  ['postgres://me:x@127.0.0.1.example.org/fleet', { sslMode: 'verify-full' }],
+  ['postgres://me:x@localhost/fleet?host=db', { sslMode: 'verify-full' }],
+  ['postgres://me:x@localhost/fleet', { sslMode: 'prefer' }],
+  ['postgres://me:x@127.0.0.1/fleet', { sslMode: 'prefer' }],
+  ['postgres://me:x@[::1]/fleet', { sslMode: 'prefer' }],
   ['postgres://me:x@db/fleet?sslrootcert=system', { sslMode: 'verify-full', tls: {} }],
 ])('parses %j', (url, expected) => {
   expect(parsePostgresUrl(url)).toMatchObject(expected)

@@ -17,6 +17,9 @@ export type PostgresTarget = {
   readonly database: string
   readonly options: string
   readonly sslMode: (typeof SSL_MODES)[number]
+  /** What comes before a parameter that is added to the URL. */
+  readonly separator: '?' | '&'
+  readonly isSslModeGiven: boolean
   /** In PEM format. */
   readonly tls: { readonly ca?: string; readonly cert?: string; readonly key?: string }
 }
@@ -95,8 +98,12 @@ const readTlsFiles = (parameters: URLSearchParams): PostgresTarget['tls'] =>
     }),
   )
 
-const sslModeOf = (parameters: URLSearchParams): PostgresTarget['sslMode'] => {
-  const mode = parameters.get('sslmode') ?? (parameters.has('sslrootcert') ? 'verify-full' : 'prefer')
+/** True for a Unix socket or a loopback address, whose traffic never leaves this machine. */
+const isLocal = (host: string): boolean => /^(?:\/.*|localhost|127(?:\.\d+){3}|::1)$/i.test(host)
+
+const sslModeOf = (host: string, parameters: URLSearchParams): PostgresTarget['sslMode'] => {
+  const usual = isLocal(host) && !parameters.has('sslrootcert') ? 'prefer' : 'verify-full'
+  const mode = parameters.get('sslmode') ?? usual
   return (
     SSL_MODES.find((known) => known === mode) ??
     refuse('has an unknown sslmode', `It can be ${SSL_MODES.join(', ')}.`)
@@ -122,7 +129,9 @@ export const parsePostgresUrl = (text: string): PostgresTarget => {
     database,
     password: part('password', url.password),
     options: parameters.get('options') ?? '',
-    sslMode: sslModeOf(parameters),
+    sslMode: sslModeOf(host, parameters),
+    separator: text.includes('?') ? '&' : '?',
+    isSslModeGiven: parameters.has('sslmode'),
     tls: readTlsFiles(parameters),
   }
 }
