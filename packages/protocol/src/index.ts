@@ -328,6 +328,7 @@ export {
   type RunResponse,
 } from './resources/run.ts'
 export {
+  joinApprovalOf,
   JoinTokenBodySchema,
   MAX_JOIN_TOKEN_MINUTES,
   type JoinTokenBody,

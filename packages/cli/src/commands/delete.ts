@@ -135,10 +135,12 @@ const deleteTemplate = async (io: Io, name: string, { confirm, yes }: Options): 
 /** Revokes a token. Hosts that already enrolled with it are unaffected. */
 const revokeToken = async (io: Io, id: string): Promise<void> => {
   const revoked = await io.client().call('token.revoke', { params: { id } })
-  const { twins, related } = revoked
+  const { twins, created, related } = revoked
   printResult(io, revoked, `token ${id} has been revoked; hosts that enrolled with it stay enrolled\n`)
   if (twins !== undefined)
     io.out(`Also revoked, because they were rotated from it: ${sanitizeLine(twins.join(', '))}\n`)
+  if (created !== undefined)
+    io.out(`Also revoked, because they were created with it: ${sanitizeLine(created.join(', '))}\n`)
   if (related !== undefined)
     io.out(
       `Still valid, and possibly held by the same person: ${sanitizeLine(related.join(', '))}\nIf it was leaked, check them with drover get tokens -o wide\n`,

@@ -164,7 +164,10 @@ it.each([
 ])('plain `drover kubeconfig` prints a revocable one for the role %s', async (role, body) => {
   const issued = { ...ANNA, server: 'https://10.0.0.11:6443', ca: 'ca', certificate: 'cert' }
   const { code, io } = await runPlain(role, issued)
-  expect([code, io.bodies.filter(Boolean)]).toEqual([0, [{ ...body, request: expect.any(String) as unknown }]])
+  expect([code, io.bodies.filter(Boolean)]).toEqual([
+    0,
+    [{ ...body, request: expect.any(String) as unknown }],
+  ])
   expect(io.said.out).toContain('client-key-data')
   expect(io.said.err).toContain(`drover kubeconfig home --revoke ${ANNA.id}`)
 })

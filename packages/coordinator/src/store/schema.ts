@@ -47,6 +47,7 @@ type JoinTokens = JsonVersionColumn & {
   replaces: string | null
   creator_role: ApiRole
   created_by: string
+  created_with: string | null
   created_at: number
   expires_at: number
   revoked_at: number | null
@@ -61,6 +62,7 @@ type ApiTokens = {
   revoked_at: number | null
   cluster: string | null
   created_by: string | null
+  created_with: string | null
   api_level: number | null
   rotated_from: string | null
   ssh: 0 | 1

@@ -1,5 +1,5 @@
 import { useState } from 'preact/hooks'
-import type { ApiTokenResponse, LoginResponse } from '@drover/protocol'
+import type { ApiTokenResponse, LoginResponse, TokenRevoked } from '@drover/protocol'
 import { API_ROLES, type ApiRole, canGrantRole } from '@drover/protocol/routes'
 import { pluralize } from '@drover/protocol/summary'
 import { formatDateTime } from '../format.ts'
@@ -67,7 +67,7 @@ const TokenForm = ({ onToken }: { readonly onToken: (login: LoginResponse) => vo
 
 type TableProps = {
   readonly tokens: readonly ApiTokenResponse[]
-  readonly onRevoked: (id: string, related: readonly string[]) => void
+  readonly onRevoked: (revoked: TokenRevoked) => void
 }
 
 const TokenTable = ({ tokens, onRevoked }: TableProps) => {
@@ -83,11 +83,7 @@ const TokenTable = ({ tokens, onRevoked }: TableProps) => {
       mayRevoke && (session.role === 'admin' || [name, createdBy].includes(session.who)) && (
         <span class="links">
           <ConfirmButton label="Revoke…">
-            <ActionButton
-              route="token.revoke"
-              request={{ params: { id } }}
-              onDone={({ related = [] }) => onRevoked(id, related)}
-            >
+            <ActionButton route="token.revoke" request={{ params: { id } }} onDone={onRevoked}>
               {id === session.token ? 'Revoke your own token and sign out' : `Revoke ${id}`}
             </ActionButton>
           </ConfirmButton>
@@ -108,13 +104,15 @@ export const TokensScreen = () => {
   const [note, setNote] = useState('')
   if (value === null) return <LoadingOrError refusal={refusal} />
   const valid = value.filter(({ revokedAt, expiresAt }) => revokedAt === null && expiresAt > now)
-  const onRevoked = (id: string, related: readonly string[]): void => {
+  const onRevoked = ({ revoked, twins = [], created: made = [], related = [] }: TokenRevoked): void => {
+    const others = [...twins, ...made]
+    const also = others.length === 0 ? '' : `, and the tokens that were made with it: ${others.join(', ')}`
     const warning =
       related.length === 0
         ? ''
         : ` If it was stolen, also check ${related.join(', ')}, which it could have created.`
-    setNote(`Revoked ${id}.${warning}`)
-    if (created?.access.id === id) setCreated(null)
+    setNote(`Revoked ${revoked}${also}.${warning}`)
+    if ([revoked, ...others].includes(created?.access.id ?? '')) setCreated(null)
     again()
   }
   return (

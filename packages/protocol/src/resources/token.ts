@@ -16,6 +16,19 @@ const isLimitedByNetwork = (cidrs: readonly string[]): boolean => {
   return merged.length > 0 && !merged.some((cidr) => cidr.endsWith('/0'))
 }
 
+type Approval = 'auto' | 'manual'
+
+/**
+ * A token for many hosts that lasts more than a day is stored where others can read it, such as in a
+ * machine's user data. So by default its hosts wait for approval.
+ */
+export const joinApprovalOf = (body: {
+  readonly approve?: Approval | undefined
+  readonly count: number
+  readonly forMinutes: number
+}): Approval =>
+  body.approve ?? (body.count > 1 && body.forMinutes > MAX_JOIN_TOKEN_MINUTES.open ? 'manual' : 'auto')
+
 /** Body of POST /tokens: the options for a join token that can be used `count` times. */
 export const JoinTokenBodySchema = z
   .strictObject({
@@ -33,14 +46,19 @@ export const JoinTokenBodySchema = z
       .max(16)
       .default([]),
     labels: LabelsSchema.default({}),
-    approve: z.enum(['auto', 'manual']).default('auto'),
+    approve: z
+      .enum(['auto', 'manual'])
+      .optional()
+      .describe('default: `manual` for several hosts and more than a day, otherwise `auto`'),
     replace: NameSchema.optional().describe(
       'the host whose name a reinstalled machine takes over; a member must then be replaced',
     ),
   })
   .refine(
-    ({ forMinutes, approve, cidr }) =>
-      forMinutes <= MAX_JOIN_TOKEN_MINUTES.open || approve === 'manual' || isLimitedByNetwork(cidr),
+    (body) =>
+      body.forMinutes <= MAX_JOIN_TOKEN_MINUTES.open ||
+      joinApprovalOf(body) === 'manual' ||
+      isLimitedByNetwork(body.cidr),
     {
       path: ['forMinutes'],
       error: "more than a day needs manual approval, or networks that don't cover every address",
@@ -91,6 +109,10 @@ export const TokenRevokedSchema = z.strictObject({
     .array(z.string())
     .exactOptional()
     .describe('tokens that were created from it by rotation, and revoked with it'),
+  created: z
+    .array(z.string())
+    .exactOptional()
+    .describe('API and join tokens that were created with it, at any depth, and revoked with it'),
   related: z.array(z.string()).exactOptional().describe('valid tokens that its holder may also have'),
 })
 export type TokenRevoked = z.infer<typeof TokenRevokedSchema>

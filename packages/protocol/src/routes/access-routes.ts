@@ -48,7 +48,7 @@ export const ACCESS_ROUTES = {
     path: '/api/v1/tokens/:id',
     right: 'operate',
     about: 'token',
-    summary: 'Revoke a token',
+    summary: 'Revoke a token, and the tokens that it created',
     allowsWebSession: true,
     params: { id: TokenIdSchema },
     response: TokenRevokedSchema,

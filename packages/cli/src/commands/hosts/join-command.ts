@@ -53,7 +53,7 @@ type HostOptions = {
   role: string
   cidr: readonly string[]
   label: readonly string[]
-  approve: string
+  approve?: string
   replace?: string
   cluster?: string
 }
@@ -65,6 +65,7 @@ const validityText = ({ token, uses, expiresAt }: JoinCommandResponse, now: numb
   const name = sanitizeLine(createdBy)
   return [
     `Works for ${pluralize(uses, 'host')} for the next ${formatDuration(expiresAt - now)}. To see them afterwards: drover get hosts`,
+    ...(token.approve === 'manual' ? ['Each host waits until you admit it: drover approve host NAME'] : []),
     ...(usableUntil < expiresAt
       ? [
           `It also needs ${name} to have a valid API token, and the last one expires in ${formatDuration(usableUntil - now)}.`,
@@ -87,7 +88,7 @@ const replacementText = async (io: Io, name: string | undefined): Promise<string
 const HELP = `
 The command waits while the coordinator is unreachable.
 Example: drover join-command --count 3 --label role=worker
-         drover join-command --count 50 --for 180d --cidr 10.0.0.0/24`
+         drover join-command --count 50 --for 180d`
 
 /** `drover join-command`: prints a join command, which enrols the host that it is run on. */
 export const joinCommand: CliCommand = (command, io) => {
@@ -114,9 +115,10 @@ export const joinCommand: CliCommand = (command, io) => {
     .option('--label <key=value>', 'label to put on the hosts; can be repeated', collect, [])
     .option('--cluster <name>', 'only let the hosts join this cluster')
     .addOption(
-      new Option('--approve <how>', 'manual: each host waits for drover approve host NAME')
-        .choices(['auto', 'manual'])
-        .default('auto'),
+      new Option(
+        '--approve <how>',
+        'manual: each host waits for drover approve host NAME (default: manual for several hosts and more than a day)',
+      ).choices(['auto', 'manual']),
     )
     .option(
       '--replace <name>',

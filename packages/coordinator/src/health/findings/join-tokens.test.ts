@@ -51,6 +51,16 @@ it('a join token lasts up to a year only if manual approval or a network really 
     expect([(await call('POST /api/v1/tokens', { ...YEAR, ...body })).status, body]).toEqual([status, body])
 })
 
+it.each([
+  ['manual', { ...YEAR, count: 2 }],
+  ['manual', { ...YEAR, count: 2, cidr: [] }],
+  ['auto', { ...YEAR, count: 2, approve: 'auto' as const }],
+  ['auto', YEAR],
+  ['auto', { forMinutes: DAY_MINUTES, count: 2 }],
+])('the approval of hosts is %s for the join token %j', async (approve, body) => {
+  expect(await create(body)).toMatchObject({ approve })
+})
+
 it('a long-lived join token with uses left is reported before it expires, with the command for the next one', async () => {
   const token = await create({ ...YEAR, count: 3, role: 'agent', labels: { site: 'a' } })
   const spent = await create(YEAR)
@@ -69,7 +79,7 @@ it('a long-lived join token with uses left is reported before it expires, with t
   passDays(7)
   expect(await warnings()).toEqual([
     expect.stringMatching(
-      /^asks.*drover join-command --for 365d --count 2 --cidr 10.0.0.0\/24 --role agent --label site=a;/,
+      /^asks.*drover join-command --for 365d --count 2 --cidr 10.0.0.0\/24 --approve manual --role agent --label site=a;/,
     ),
   ])
   passDays(6)

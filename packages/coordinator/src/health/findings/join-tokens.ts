@@ -24,7 +24,7 @@ const replacementCommand = (row: JoinTokenRow): string =>
     `--for ${String(Math.ceil((row.expiresAt - row.createdAt) / DAY_MS))}d`,
     `--count ${String(row.usesLeft)}`,
     ...row.cidrs.map((cidr) => `--cidr ${cidr}`),
-    ...(row.approve === 'manual' ? ['--approve manual'] : []),
+    `--approve ${row.approve}`,
     ...(row.role === 'any' ? [] : [`--role ${row.role}`]),
     ...(row.cluster === null ? [] : [`--cluster ${row.cluster}`]),
     ...(row.replaces === null ? [] : [`--replace ${row.replaces}`]),

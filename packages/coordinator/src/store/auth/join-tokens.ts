@@ -19,6 +19,8 @@ export type JoinTokenRow = {
   readonly createdBy: string
   /** The API role of whoever created the token. Defaults to operator. */
   readonly creatorRole?: ApiRole
+  /** The API token that created it. Releases before 0.38.0 didn't record that. */
+  readonly createdWith?: string
   readonly createdAt: Time
   readonly expiresAt: Time
   readonly revokedAt: Time | null
@@ -39,6 +41,7 @@ export const insertJoinToken = async (db: Db, row: JoinTokenRow): Promise<void> 
       approve: row.approve,
       replaces: row.replaces,
       created_by: row.createdBy,
+      created_with: row.createdWith ?? null,
       creator_role: row.creatorRole ?? 'operator',
       created_at: row.createdAt,
       expires_at: row.expiresAt,
@@ -138,6 +141,7 @@ const fromRow = (row: Schema['join_token']): JoinTokenRow => ({
   replaces: row.replaces,
   createdBy: row.created_by,
   creatorRole: row.creator_role,
+  ...(row.created_with !== null && { createdWith: row.created_with }),
   createdAt: row.created_at,
   expiresAt: row.expires_at,
   revokedAt: row.revoked_at,

@@ -12,15 +12,10 @@ import { generateToken, type TokenParts, formatToken } from '@drover/protocol/no
 import { commit } from '../../../fleet/commit.ts'
 import type { CommitDeps, Context } from '../../../fleet/context.ts'
 import { loginDetailsOf } from '../../../system/login-details.ts'
-import {
-  type ApiTokenRow,
-  type Principal,
-  readApiToken,
-  readApiTokens,
-} from '../../../store/auth/api-tokens.ts'
+import { type ApiTokenRow, type Principal, readApiTokens } from '../../../store/auth/api-tokens.ts'
 import { tokenDigest } from '../../middleware/authenticate.ts'
 import { ownToken, requireCluster } from '../helpers/lookups.ts'
-import { revokeOwnToken } from '../helpers/revoke-token.ts'
+import { requireUnrevokedCaller, revokeOwnToken } from '../helpers/revoke-token.ts'
 import type { Handlers } from '../../types.ts'
 
 type Deps = CommitDeps & Pick<Context, 'keys' | 'settings' | 'wallTime' | 'withLock'>
@@ -61,6 +56,7 @@ export const apiTokenHandlers: Handlers<'access'> = {
       owner: body.name ?? principal.name,
       cluster: validatedCluster(context, body, principal),
       created_by: principal.name,
+      created_with: ownToken(principal).id,
       created_at: context.wallTime(),
       expires_at: validatedExpiry(body, { now: context.wallTime(), last: ownToken(principal).expires_at }),
       revoked_at: null,
@@ -81,9 +77,7 @@ const toLoginResponse = ({ settings, keys }: Deps, token: TokenParts, row: ApiTo
 
 const storeApiToken = async (context: Deps, row: ApiTokenRow, principal: Principal): Promise<void> => {
   const { id, owner: name, role, cluster, created_at: at } = row
-  // Recheck the caller's token, which may have been revoked while this request waited for the lock.
-  if ((await readApiToken(context.db, ownToken(principal).id))?.revoked_at !== null)
-    throw new DroverError('auth.missing', 'your token has been removed')
+  await requireUnrevokedCaller(context, principal)
   if (name !== principal.name) await requireUnusedName(context, name, principal)
   const message = createMessage('token.made', { who: principal.name, id, name, role })
   await commit(context, { apiTokens: [row], events: [{ at, cluster, said: message }] })

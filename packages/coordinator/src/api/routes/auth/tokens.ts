@@ -1,4 +1,10 @@
-import { DroverError, type JoinTokenBody, shellQuote, type TokenResponse } from '@drover/protocol'
+import {
+  DroverError,
+  joinApprovalOf,
+  type JoinTokenBody,
+  shellQuote,
+  type TokenResponse,
+} from '@drover/protocol'
 import { formatPublicKey, formatToken, generateToken, tokenSigningKey } from '@drover/protocol/node'
 import type { CommitDeps, Context } from '../../../fleet/context.ts'
 import { type ApiTokenRow, readApiTokens } from '../../../store/auth/api-tokens.ts'
@@ -10,7 +16,8 @@ import {
   readJoinTokens,
   writeJoinTokenPin,
 } from '../../../store/auth/join-tokens.ts'
-import { revokeToken } from '../helpers/revoke-token.ts'
+import { ownToken } from '../helpers/lookups.ts'
+import { requireUnrevokedCaller, revokeToken } from '../helpers/revoke-token.ts'
 import type { Handlers } from '../../types.ts'
 import { requireHost } from '../../../fleet/state/host-name.ts'
 import { readSettingOrDefault } from '../../../store/settings.ts'
@@ -81,16 +88,20 @@ export const tokenHandlers: Handlers<'token'> = {
       cluster: body.cluster ?? null,
       cidrs: body.cidr,
       labels: body.labels,
-      approve: body.approve,
+      approve: joinApprovalOf(body),
       replaces: body.replace ?? null,
       createdBy: principal.name,
       creatorRole: principal.role,
+      createdWith: ownToken(principal).id,
       createdAt: now,
       expiresAt: now + body.forMinutes * 60_000,
       revokedAt: null,
     }
-    if (isLongLived(row)) await writeJoinTokenPin(context.db, row.id, context.keys.pin)
-    await insertJoinToken(context.db, row)
+    await context.withLock(async () => {
+      await requireUnrevokedCaller(context, principal)
+      if (isLongLived(row)) await writeJoinTokenPin(context.db, row.id, context.keys.pin)
+      await insertJoinToken(context.db, row)
+    })
     const line = buildJoinCommand(
       context,
       formatToken(token),

@@ -13,6 +13,8 @@ const create = async (body: object, by = fixture.admin): Promise<string> =>
   String((await post('access', by, body)).json['token'])
 const rotate = async (token: string): Promise<string> =>
   String((await post('access/own/rotation', token)).json['token'])
+const joinToken = async (by: string): Promise<string> =>
+  ((await post('tokens', by, {})).json['token'] as { id: string }).id
 const remove = (id: string, token = fixture.admin): Promise<TestResponse> =>
   callApi(fixture.coordinator, `DELETE /api/v1/tokens/${id}`, { token })
 const revokeOwn = (token: string): Promise<TestResponse> =>
@@ -35,8 +37,6 @@ describe('an operator', () => {
   it("an operator can revoke another operator's join token, but not an admin's", async () => {
     const operator = await create({ role: 'operator' })
     const other = await create({ role: 'operator', name: 'bob' })
-    const joinToken = async (by: string): Promise<string> =>
-      ((await post('tokens', by, {})).json['token'] as { id: string }).id
     const ofAdmin = await joinToken(fixture.admin)
     expect((await remove(ofAdmin, operator)).status).toBe(403)
     expect((await remove(await joinToken(operator), other)).status).toBe(200)
@@ -45,7 +45,7 @@ describe('an operator', () => {
 })
 
 describe('revoking a token', () => {
-  it('revoking a token also revokes tokens rotated from it, and lists tokens created with it', async () => {
+  it('revoking a token also revokes the tokens rotated from it and created with it', async () => {
     const leaked = await create({ role: 'operator', name: 'anna' })
     const rotated = await rotate(leaked)
     const second = await rotate(rotated)
@@ -54,9 +54,70 @@ describe('revoking a token', () => {
     expect((await remove(idOf(leaked))).json).toEqual({
       revoked: idOf(leaked),
       twins: [idOf(rotated), idOf(second)],
-      related: [idOf(child)],
+      created: [idOf(child)],
     })
-    expect(await areValid(leaked, rotated, second, child)).toEqual([false, false, false, true])
+    expect(await areValid(leaked, rotated, second, child)).toEqual([false, false, false, false])
+  })
+
+  it('revoking a token ends API and join tokens at any depth, but not those of a namesake', async () => {
+    const leaked = await create({ role: 'operator', name: 'anna' })
+    const namesake = await create({ role: 'operator', name: 'anna', forMinutes: 600 })
+    const child = await create({ role: 'operator', name: 'eve' }, leaked)
+    const grandchild = await rotate(await create({ role: 'operator' }, child))
+    const join = await joinToken(grandchild)
+    const spared = await create({ role: 'viewer', name: 'ben' }, namesake)
+    const sparedJoin = await joinToken(namesake)
+    const { created } = (await remove(idOf(leaked))).json
+    expect(created).toEqual(expect.arrayContaining([idOf(child), idOf(grandchild), join]))
+    expect(await areValid(child, grandchild, namesake, spared)).toEqual([false, false, true, true])
+    expect([(await remove(join)).status, (await remove(sparedJoin)).status]).toEqual([404, 200])
+  })
+
+  it('rotating a token keeps what it created, which then ends with its replacement', async () => {
+    const first = await create({ role: 'operator', name: 'anna' })
+    const child = await create({ role: 'viewer', name: 'ben' }, first)
+    const join = await joinToken(first)
+    const second = await rotate(first)
+    await revokeOwn(first)
+    expect(await areValid(first, second, child)).toEqual([false, true, true])
+    expect((await remove(idOf(second))).json).toEqual({ revoked: idOf(second), created: [idOf(child), join] })
+  })
+
+  it("a rotation ends what a thief's earlier replacement created, and nothing of the owner's", async () => {
+    const leaked = await create({ role: 'operator', name: 'anna' })
+    const own = await create({ role: 'viewer', name: 'ben' }, leaked)
+    const stolen = await create({ role: 'viewer', name: 'eve' }, await rotate(leaked))
+    await rotate(leaked)
+    await revokeOwn(leaked)
+    expect(await areValid(own, stolen)).toEqual([true, false])
+  })
+
+  it("revoking one's own token without a replacement ends what it created", async () => {
+    const own = await create({ role: 'operator', name: 'anna' })
+    const child = await create({ role: 'viewer', name: 'ben' }, own)
+    await revokeOwn(own)
+    expect(await areValid(child)).toEqual([false])
+  })
+
+  it("revoking the token that created the caller's spares the caller, and what it created", async () => {
+    const first = await create({ role: 'admin' })
+    const child = await create({ role: 'viewer', name: 'ben' }, first)
+    const caller = await rotate(first)
+    await revokeOwn(first)
+    await remove(idOf(fixture.admin), caller)
+    expect(await areValid(fixture.admin, caller, child)).toEqual([false, true, true])
+  })
+
+  it("a token whose creator wasn't recorded ends only if no other token can have created it", async () => {
+    const leaked = await create({ role: 'operator', name: 'anna' })
+    const certain = await create({ role: 'viewer', name: 'ben' }, leaked)
+    const namesake = await create({ role: 'operator', name: 'anna', forMinutes: 600 })
+    const doubtful = await create({ role: 'viewer', name: 'cleo' }, namesake)
+    await fixture.coordinator.context.db.updateTable('api_token').set({ created_with: null }).execute()
+    expect((await remove(idOf(leaked))).json).toMatchObject({
+      created: [idOf(certain)],
+      related: expect.arrayContaining([idOf(doubtful)]) as unknown,
+    })
   })
 
   it('revoking an already revoked token still revokes the tokens rotated from it', async () => {

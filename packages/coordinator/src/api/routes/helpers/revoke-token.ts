@@ -1,4 +1,5 @@
 import { type ApiRole, DroverError, canGrantRole, type TokenRevoked } from '@drover/protocol'
+import { revokedWith } from '../../../core/revoked-with.ts'
 import { commit } from '../../../fleet/commit.ts'
 import type { CommitDeps, Context } from '../../../fleet/context.ts'
 import { revokeApiTokens } from '../../../fleet/revoke-api-tokens.ts'
@@ -6,9 +7,16 @@ import {
   type ApiTokenRow,
   isValidToken,
   type Principal,
+  readApiToken,
   readApiTokens,
 } from '../../../store/auth/api-tokens.ts'
-import { readJoinToken, revokeJoinToken } from '../../../store/auth/join-tokens.ts'
+import {
+  type JoinTokenRow,
+  readJoinToken,
+  readJoinTokens,
+  revokeJoinToken,
+} from '../../../store/auth/join-tokens.ts'
+import { ownToken } from './lookups.ts'
 
 type Deps = CommitDeps & Pick<Context, 'wallTime' | 'withLock'>
 
@@ -20,29 +28,20 @@ const rejectHigherRole = ({ role }: Principal, needed: ApiRole, token: string): 
 const unknownToken = (id: string): DroverError =>
   new DroverError('resource.unknown', `there is no valid token ${id} that you could remove`)
 
-/**
- * Returns the tokens derived from a token by rotation, directly or indirectly. Skips the token `except` and
- * its descendants.
- */
-const rotationDescendantsOf = (
-  all: readonly ApiTokenRow[],
-  id: string,
-  except?: string,
-): readonly ApiTokenRow[] => {
-  const byOrigin = Map.groupBy(
-    all.filter((row) => row.id !== except),
-    (row) => row.rotated_from,
-  )
+/** Returns the tokens derived from a token by rotation, directly or indirectly. */
+const rotationDescendantsOf = (all: readonly ApiTokenRow[], id: string): readonly ApiTokenRow[] => {
+  const byOrigin = Map.groupBy(all, (row) => row.rotated_from)
   const twins = byOrigin.get(id) ?? []
   for (const descendant of twins) twins.push(...(byOrigin.get(descendant.id) ?? []))
   return twins
 }
 
 /**
- * Returns true if someone holding the revoked token `removed` could have created the token `row`. Such tokens
- * are only reported, not revoked, because the rightful owner may have created them.
+ * Returns true if someone holding the revoked token `removed` could have created the token `row`. That
+ * matters only if the creator of `row` wasn't recorded, and may have been another token of the same owner.
  */
 const couldBeCreatedWith = (removed: ApiTokenRow, row: ApiTokenRow): boolean =>
+  row.created_with === null &&
   row.created_at >= removed.created_at &&
   row.expires_at <= removed.expires_at &&
   (removed.cluster === null || row.cluster === removed.cluster) &&
@@ -56,7 +55,7 @@ const couldBeCreatedWith = (removed: ApiTokenRow, row: ApiTokenRow): boolean =>
 const hasSameGrant = (removed: ApiTokenRow, row: ApiTokenRow): boolean =>
   (['owner', 'role', 'cluster', 'expires_at'] as const).every((column) => row[column] === removed[column])
 
-const idsOf = (rows: readonly ApiTokenRow[]): string[] => rows.map(({ id }) => id)
+const idsOf = (rows: readonly { readonly id: string }[]): string[] => rows.map(({ id }) => id)
 
 /**
  * Callers may revoke tokens that they own or created, and admins may revoke any. No caller may revoke a token
@@ -68,38 +67,83 @@ const requireMayRevoke = (principal: Principal, row: ApiTokenRow): void => {
   rejectHigherRole(principal, row.role, `a token with the role ${row.role}`)
 }
 
+type Ending = { readonly api: readonly ApiTokenRow[]; readonly join: readonly JoinTokenRow[] }
+
+/** Finds the tokens that aren't revoked or expired yet, among `ids` and those that end with them. */
+const findEnding = async (
+  { db, wallTime }: Deps,
+  all: readonly ApiTokenRow[],
+  { ids, caller }: { readonly ids: readonly string[]; readonly caller: string | undefined },
+): Promise<Ending> => {
+  const joinTokens = await readJoinTokens(db)
+  const api = all.map((row) => ({
+    id: row.id,
+    owner: row.owner,
+    role: row.role,
+    rotatedFrom: row.rotated_from,
+    createdBy: row.created_by,
+    createdWith: row.created_with,
+    createdAt: row.created_at,
+    expiresAt: row.expires_at,
+    revokedAt: row.revoked_at,
+  }))
+  const join = joinTokens.map(
+    ({ id, createdBy, createdWith = null, createdAt, creatorRole = 'operator' }) => ({
+      id,
+      createdBy,
+      createdWith,
+      createdAt,
+      role: creatorRole,
+    }),
+  )
+  const ended = revokedWith({ api, join }, ids, caller)
+  const now = wallTime()
+  return {
+    api: all.filter((row) => ended.has(row.id) && isValidToken(row, now)),
+    join: joinTokens.filter(
+      ({ id, revokedAt, expiresAt, usesLeft }) =>
+        ended.has(id) && revokedAt === null && expiresAt > now && usesLeft > 0,
+    ),
+  }
+}
+
+/** The join tokens go first, so that a crash in between can't leave them valid behind a revoked creator. */
+const revokeAll = async (context: Deps, { api, join }: Ending, why: string): Promise<void> => {
+  for (const { id } of join) await revokeJoinToken(context.db, id, context.wallTime())
+  context.removals.add(idsOf(join))
+  await commit(context, revokeApiTokens(api, { now: context.now(), why }))
+}
+
 /**
- * Revokes an API token and all tokens rotated from it. It does so even if the token is already revoked,
- * because a thief may have rotated it and then revoked the original.
+ * Revokes an API token and all that were made with it. It does so even if the token is already revoked,
+ * because a thief may have used it and then revoked it.
  */
 const revokeApiToken = async (context: Deps, id: string, principal: Principal): Promise<TokenRevoked> => {
   const all = await readApiTokens(context.db)
   const row = all.find((one) => one.id === id)
   if (row === undefined) throw unknownToken(id)
   requireMayRevoke(principal, row)
-  const others = new Set(all.filter((one) => isValidToken(one, context.wallTime())))
-  const isOther = (one: ApiTokenRow): boolean =>
-    others.has(one) && one !== row && one.id !== principal.token?.id
-  const twins = rotationDescendantsOf(all, id).filter(isOther)
-  if (row.revoked_at !== null && twins.length === 0) throw unknownToken(id)
-  await commit(
-    context,
-    revokeApiTokens([row, ...twins], { now: context.now(), why: `${principal.name} removed it` }),
-  )
-  for (const descendant of twins) others.delete(descendant)
-  const related = all.filter(
-    (one) => isOther(one) && (couldBeCreatedWith(row, one) || hasSameGrant(row, one)),
-  )
+  const caller = principal.token?.id
+  const { api, join } = await findEnding(context, all, { ids: [id], caller })
+  const others = api.filter((one) => one !== row)
+  if (row.revoked_at !== null && others.length + join.length === 0) throw unknownToken(id)
+  await revokeAll(context, { api: [row, ...others], join }, `${principal.name} removed it`)
+  const twins = rotationDescendantsOf(all, id).filter((one) => others.includes(one))
+  const created = [...others.filter((one) => !twins.includes(one)), ...join]
+  const related = all
+    .filter((one) => isValidToken(one, context.wallTime()) && !api.includes(one) && one.id !== caller)
+    .filter((one) => couldBeCreatedWith(row, one) || hasSameGrant(row, one))
   return {
     revoked: id,
     ...(twins.length === 0 ? {} : { twins: idsOf(twins) }),
+    ...(created.length === 0 ? {} : { created: idsOf(created) }),
     ...(related.length === 0 ? {} : { related: idsOf(related) }),
   }
 }
 
 /**
- * Revokes a join token, or an API token and its replacements (the tokens created by rotating it). A
- * replacement that the caller is using stays valid.
+ * Revokes a join token, or an API token with its replacements and the tokens that they created. Of those, the
+ * one that the caller is using stays valid.
  */
 export const revokeToken = async (context: Deps, id: string, principal: Principal): Promise<TokenRevoked> => {
   const join = await readJoinToken(context.db, id)
@@ -112,19 +156,24 @@ export const revokeToken = async (context: Deps, id: string, principal: Principa
 }
 
 /**
- * Revokes the caller's own token and the tokens rotated from it, except the newest. The newest is the
- * caller's replacement, while earlier ones may belong to an attacker.
+ * Revokes the caller's own token. If it has been rotated, its newest replacement stays, and takes over the
+ * tokens that it created. Earlier replacements may belong to an attacker.
  */
 export const revokeOwnToken = (context: Deps, row: ApiTokenRow): Promise<void> =>
   context.withLock(async () => {
     const all = await readApiTokens(context.db)
-    const replacement = all.find(({ rotated_from }) => rotated_from === row.id)
+    const [replacement, ...earlier] = all.filter(({ rotated_from }) => rotated_from === row.id)
+    const ids = idsOf(replacement === undefined ? [row] : earlier)
+    const { api, join } = await findEnding(context, all, { ids, caller: replacement?.id })
     const why = `${row.owner} has replaced it, or no longer needs it`
-    await commit(
-      context,
-      revokeApiTokens([row, ...rotationDescendantsOf(all, row.id, replacement?.id)], {
-        now: context.now(),
-        why,
-      }),
-    )
+    await revokeAll(context, { api: [...new Set([row, ...api])], join }, why)
   })
+
+/** Call it under the lock: the caller's token may have been revoked while its request waited for that. */
+export const requireUnrevokedCaller = async (
+  { db }: Pick<Context, 'db'>,
+  principal: Principal,
+): Promise<void> => {
+  if ((await readApiToken(db, ownToken(principal).id))?.revoked_at !== null)
+    throw new DroverError('auth.missing', 'your token has been removed')
+}

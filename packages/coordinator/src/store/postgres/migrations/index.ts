@@ -1,6 +1,7 @@
 import { oldestReaderSql } from '../../oldest-reader.ts'
 import { runPurposeSql } from '../../run-purpose-sql.ts'
 import { templatesSql } from '../../templates-sql.ts'
+import { tokenCreatorSql } from '../../token-creator-sql.ts'
 import { FIRST_MIGRATION } from './0009-first.ts'
 
 /**
@@ -14,6 +15,7 @@ export const POSTGRES_MIGRATIONS: readonly { readonly version: number; readonly 
   { version: 11, sql: templatesSql({ text: 'text COLLATE "C"', integer: 'bigint' }) },
   { version: 12, sql: oldestReaderSql('0.37.0') },
   { version: 13, sql: oldestReaderSql('0.38.0') },
+  { version: 14, sql: tokenCreatorSql('text COLLATE "C"') },
 ]
 
 export const POSTGRES_SCHEMA_VERSION = Math.max(...POSTGRES_MIGRATIONS.map(({ version }) => version))

@@ -1,6 +1,7 @@
 import { oldestReaderSql } from '../../oldest-reader.ts'
 import { runPurposeSql } from '../../run-purpose-sql.ts'
 import { templatesSql } from '../../templates-sql.ts'
+import { tokenCreatorSql } from '../../token-creator-sql.ts'
 import { INIT_MIGRATION } from './0001-init.ts'
 import { API_TOKEN_SCOPE_MIGRATION } from './0002-tokens-of-people.ts'
 import { BACKUP_PROVENANCE_MIGRATION } from './0003-words-for-copies.ts'
@@ -26,4 +27,5 @@ export const MIGRATIONS: readonly string[] = [
   templatesSql({ text: 'TEXT', integer: 'INTEGER' }),
   oldestReaderSql('0.37.0'),
   oldestReaderSql('0.38.0'),
+  tokenCreatorSql('TEXT'),
 ]
