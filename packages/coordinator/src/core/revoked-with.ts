@@ -85,5 +85,5 @@ export const revokedWith = (
     size = ended.size
     for (const token of api) if (endsToo(token)) ended.add(token.id)
   }
-  return ended.union(new Set(join.filter(hasEndedCreator).map(({ id }) => id)))
+  return new Set([...ended, ...join.filter(hasEndedCreator).map(({ id }) => id)])
 }

@@ -110,6 +110,8 @@ const sslModeOf = (host: string, parameters: URLSearchParams): PostgresTarget['s
   )
 }
 
+const bracketed = (host: string): string => (host.includes(':') ? `[${host}]` : host)
+
 /** Parses a URL in libpq's format, and reads the certificate files that it names. */
 export const parsePostgresUrl = (text: string): PostgresTarget => {
   const url = splitUrl(text.trim())
@@ -122,7 +124,7 @@ export const parsePostgresUrl = (text: string): PostgresTarget => {
   const user = part('user', url.username) || refuse('has no user name')
   const database = part('dbname', url.pathname.slice(1)) || refuse('names no database')
   return {
-    label: `${host.includes(':') ? `[${host}]` : host}:${String(port)}/${database}`,
+    label: `${bracketed(host)}:${String(port)}/${database}`,
     host,
     port,
     user,
