@@ -6,7 +6,14 @@ import { TARGET_KINDS } from './target.ts'
 
 export const BACKUP_LOCATION_KINDS = ['coordinator', 'host', ...TARGET_KINDS] as const
 
-const PlaceSchema = z.strictObject({ kind: z.enum(BACKUP_LOCATION_KINDS), name: z.string() })
+const PlaceSchema = z.strictObject({
+  kind: z.enum(BACKUP_LOCATION_KINDS),
+  name: z.string(),
+  onCoordinatorDisk: z
+    .literal(true)
+    .exactOptional()
+    .describe("set for a folder on the coordinator's own disk, which isn't off-site"),
+})
 
 const ListedBackupSchema = z.strictObject({
   name: z.string().describe("the snapshot's name; for the coordinator, the id"),

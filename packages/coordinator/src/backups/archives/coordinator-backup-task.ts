@@ -64,7 +64,9 @@ const isDue = async (context: Context, progress: Progress, revision: string): Pr
 const releaseBackedUpKey = ({ state, dataDir, log }: Context, { stagedKeys }: Progress): void => {
   const staged = readStagedSigningKey(dataDir)
   for (const [id, key] of stagedKeys) {
-    const [location] = locationsOfBackup(state, id)
+    const location = locationsOfBackup(state, id).find(
+      ({ isOnCoordinatorDisk }) => isOnCoordinatorDisk !== true,
+    )
     if (key !== staged || !coordinatorArchivesOf(state).has(id)) stagedKeys.delete(id)
     if (key !== staged || location === undefined) continue
     releaseStagedSigningKey(dataDir, key)

@@ -10,7 +10,7 @@ import { type CopyChange, planCopyChange, replacesCopy } from '../../core/backup
 import { type CopyStanding, mayDeleteCopy } from '../../core/backups/deletion-rule.ts'
 import { makeAction } from '../../core/planner/actions/action.ts'
 import type { LocalArchive } from '../archives/local-archives.ts'
-import { hostLocationKey } from '../../fleet/state/backup-location.ts'
+import { hostLocationKey, isOffSite } from '../../fleet/state/backup-location.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import {
   type CopyHolder,
@@ -139,7 +139,7 @@ const isSafeElsewhere = ({ state }: CopyPass, series: string, copies: readonly H
     [...(state.backupLocations.get(key)?.copies.values() ?? [])]
       .filter(({ manifest }) => backupSeriesOf(manifest) === series && credibleTimeOf(manifest) >= newest)
       .map(() => 'proved')
-  const targets = [...state.backupLocations].filter(([, { kind }]) => kind !== 'host')
+  const targets = [...state.backupLocations].filter(([, location]) => isOffSite(location))
   return mayDeleteCopy(
     holders.length > 0
       ? holders.map((host) => asNewIn(hostLocationKey(host)))

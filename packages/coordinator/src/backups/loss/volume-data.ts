@@ -2,6 +2,7 @@
 import type { HostId, Time } from '@drover/protocol'
 import { formatNameList, pluralize } from '@drover/protocol/summary'
 import {
+  COORDINATOR_MACHINE,
   costOfLoss,
   type Loss,
   type LossInput,
@@ -12,7 +13,7 @@ import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { memberHostsOf } from '../../fleet/state/queries.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
-import { copyLocationsOf } from '../volumes/volume-copies.ts'
+import { type CopyLocation, copyLocationsOf } from '../volumes/volume-copies.ts'
 import { volumesOf } from '../volumes/volume-state.ts'
 import { type VolumeStatus, volumeStatusesOf } from '../volumes/volume-status.ts'
 
@@ -71,9 +72,13 @@ export const readVolumeData = (
       ? dataWithoutClaims(memberHostsOf(state, cluster.resolved.roles), all, machineOf)
       : all.flatMap((status) => dataOfClaim(status, machineOf))
   if (repository === null) return { ...NO_VOLUMES, volumes }
+  const machineOfCopy = ({ host, isOffSite }: CopyLocation): string | null => {
+    if (isOffSite) return null
+    return host === null ? COORDINATOR_MACHINE : machineOf(host)
+  }
   const copies = copyLocationsOf(state, cluster)
     .filter(({ host }) => host === null || state.live.get(host)?.online === true)
-    .map(({ host, copy }) => ({ machine: host === null ? null : machineOf(host), held: copy.held }))
+    .map((location) => ({ machine: machineOfCopy(location), held: location.copy.held }))
   return { volumes, repository: { createdAt: repository.createdAt ?? 0, incomplete, copies } }
 }
 

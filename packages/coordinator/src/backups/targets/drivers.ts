@@ -28,8 +28,8 @@ export const openTarget = async (
     proxies,
     readCredentials: async () => credentials ?? readTargetCredentials(db, target.name, keys.kek),
   })
-  const { list, read } = store
+  const { objectLock: _objectLock, ...readOnly } = store
   return isRehearsal(state)
-    ? { list, read, write: refuseChange, remove: refuseChange, discardPartial: refuseChange }
+    ? { ...readOnly, write: refuseChange, remove: refuseChange, discardPartial: refuseChange }
     : store
 }

@@ -15,6 +15,7 @@ import {
 } from './target-store.ts'
 import { createThrottle, damagedUpload, type Throttle, type Upload } from './upload.ts'
 import { hasChecksum } from '../archives/archive-files.ts'
+import type { DataDir } from '../../system/data-dir.ts'
 
 const DROP_INS = '/etc/systemd/system/drover-coordinator.service.d'
 
@@ -100,13 +101,17 @@ const requireMarker = async (folder: Folder): Promise<void> => {
   )
 }
 
-/** Marks an existing folder as a target, and returns the number of the device that it is on. */
-const markFolder = async (root: string): Promise<number> => {
-  const folder = openFolder(root)
+const markFolder = async (folder: Folder): Promise<void> => {
   await requireFolder(folder)
   const text = 'Drover writes backups to this folder only while this file is here.\n'
-  await folder.run(() => writeFile(join(root, MARKER), text, { flush: true }))
-  return (await folder.run(() => stat(root))).dev
+  await folder.run(() => writeFile(join(folder.root, MARKER), text, { flush: true }))
+}
+
+/** The root file system counts too, because the data directory may have a disk of its own. */
+const isOnDiskOf = async (folder: Folder, { root }: DataDir): Promise<boolean> => {
+  const { dev } = await folder.run(() => stat(folder.root))
+  const own = await Promise.all([stat(root), stat('/')])
+  return own.some((one) => one.dev === dev)
 }
 
 const fileAt = async (folder: Folder, path: string): Promise<readonly StoredFile[]> => {
@@ -238,6 +243,11 @@ export const createFolderStore = ({
       for (const path of paths) await unlink(path)
       return true
     },
+    isOnDiskOf: async (dataDir) => {
+      // Without its mount, a folder is on the disk beneath.
+      await requireMarker(folder)
+      return isOnDiskOf(folder, dataDir)
+    },
     discardPartial: async (prefix, keep) => {
       for (const { path } of await walk(folder, prefix, () => undefined))
         if (path.endsWith(PARTIAL_FILE_SUFFIX) && !keep.has(path.slice(0, -PARTIAL_FILE_SUFFIX.length)))
@@ -252,15 +262,17 @@ export const FOLDER_DRIVER: TargetDriver = {
   open: async (target) => createFolderStore(target),
   openFromArguments: async ({ url }) =>
     createFolderStore({ url: resolvePath(url), bandwidth: null, isUnmarked: true }),
-  prepare: async ({ url }, { root }) => {
-    if (`${url}/`.startsWith(`${root}/`))
+  prepare: async ({ url }, dataDir) => {
+    if (`${url}/`.startsWith(`${dataDir.root}/`))
       throw new DroverError(
         'request.invalid',
         `${url} is in the coordinator's data directory: choose another disk`,
       )
-    return (await markFolder(url)) === (await stat(root)).dev
+    const folder = openFolder(url)
+    await markFolder(folder)
+    return (await isOnDiskOf(folder, dataDir))
       ? [
-          `${url} is on the same file system as the coordinator's data, and would be lost with it. Is its disk mounted?`,
+          `${url} is on the coordinator's own disk, and would be lost with it, so it doesn't count as off-site. Is its disk mounted?`,
         ]
       : []
   },

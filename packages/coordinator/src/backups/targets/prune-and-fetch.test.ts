@@ -12,12 +12,12 @@ import {
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { formatMessage } from '@drover/protocol'
-import { backupPathOf, type RetentionEntry } from '@drover/protocol/backups'
+import { backupPathOf, type BackupStatus, type RetentionEntry } from '@drover/protocol/backups'
 import { callApi } from '@drover/test/kit/coordinator/call-api.ts'
 import { SMALL_SPEC } from '@drover/test/kit/coordinator/drive.ts'
 import { planFindingsOf, useBackups } from '@drover/test/kit/coordinator/use-backups.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
-import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
+import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { convertBackups } from '../snapshots/convert-backups.ts'
 import { deleteQueuedBackups } from '../snapshots/deletion-queue.ts'
 import { createFetchTask } from '../snapshots/fetch-backups.ts'
@@ -351,5 +351,30 @@ describe('fetching', () => {
     expect(await remove('b')).toBe(409)
     await pruneTargets()
     expect(namesIn('nas')).toEqual(['b'])
+  })
+})
+
+describe('a folder target', () => {
+  const statusWith = async (url: string) => {
+    await api('POST /api/v1/recovery-keys')
+    await api('POST /api/v1/backup-targets', { name: 'nas', url })
+    await backUp(['a'])
+    expect(namesIn('nas')).toEqual(['a'])
+    const [status] = JSON.parse((await api('GET /api/v1/backup-status?cluster=home')).text) as BackupStatus[]
+    return { loses: status?.exposure?.site.loses, text: JSON.stringify(status?.summary) }
+  }
+
+  it("on the coordinator's own disk doesn't count as off-site", async () => {
+    const { loses, text } = await statusWith(own.root)
+    expect(loses).toBe('everything')
+    expect(text).toMatch(/target nas \(on the coordinator's disk\).*There is no off-site target/)
+  })
+
+  it('on another file system survives the loss of the site', async () => {
+    const url = mkdtempSync('/dev/shm/drover-target-')
+    onTestFinished(() => rmSync(url, { recursive: true }))
+    const { loses, text } = await statusWith(url)
+    expect(loses).toBe('changes')
+    expect(text).not.toContain('off-site')
   })
 })

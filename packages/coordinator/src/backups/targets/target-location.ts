@@ -11,6 +11,7 @@ export type TargetLocationWriter = {
   readonly isPublished: () => boolean
   readonly refresh: (signal: AbortSignal) => Promise<void>
   readonly add: (copy: SignedManifest) => void
+  readonly setOnCoordinatorDisk: (isOnCoordinatorDisk: boolean) => void
   readonly setError: (error: string | null) => void
 }
 
@@ -30,7 +31,9 @@ export const publishTargetLocation = (
   const recent = new Map<string, SignedManifest | null>()
   const isPublished = (): boolean => backupLocations.get(key) === location
   const update = (
-    change: Partial<Pick<BackupLocation, 'copies' | 'checkedAt' | 'error' | 'unreadable'>>,
+    change: Partial<
+      Pick<BackupLocation, 'copies' | 'checkedAt' | 'error' | 'unreadable' | 'isOnCoordinatorDisk'>
+    >,
   ): void => {
     if (!isPublished()) return
     location = { ...location, ...change }
@@ -61,7 +64,11 @@ export const publishTargetLocation = (
     listing = next.catch(() => undefined)
     return next
   }
-  const { copies = new Map<string, SignedManifest>(), checkedAt = null } = backupLocations.get(key) ?? {}
+  const {
+    copies = new Map<string, SignedManifest>(),
+    checkedAt = null,
+    isOnCoordinatorDisk = false,
+  } = backupLocations.get(key) ?? {}
   let location: BackupLocation = {
     kind: targetKindOf(url),
     name,
@@ -70,6 +77,7 @@ export const publishTargetLocation = (
     bandwidth,
     copies,
     checkedAt,
+    isOnCoordinatorDisk,
     error: null,
     read: async function* (backup, signal) {
       try {
@@ -94,6 +102,7 @@ export const publishTargetLocation = (
     current: () => location,
     refresh,
     add: ({ manifest, text }) => record(manifest.id, { manifest, text }),
+    setOnCoordinatorDisk: (isOn) => update({ isOnCoordinatorDisk: isOn }),
     setError: (error) => (error === location.error ? undefined : update({ error })),
   }
 }

@@ -36,6 +36,8 @@ export type TargetStore = {
   readonly remove: (paths: readonly string[], signal: AbortSignal) => Promise<boolean>
   /** Frees what interrupted writes have left under the prefix, except for the paths that will be continued. */
   readonly discardPartial: (prefix: string, keep: ReadonlySet<string>, signal: AbortSignal) => Promise<void>
+  /** Only for a folder: whether it is on the file system of this data directory, or on the root file system. */
+  readonly isOnDiskOf?: (dataDir: DataDir) => Promise<boolean>
   /** Only for a kind of target that can protect new files against deletion. */
   readonly objectLock?: {
     /** Returns a store of the same files that requests no locks. */

@@ -4,7 +4,7 @@ import { defaultBackupOf } from '../../core/volumes/shrinking.ts'
 import { canTakeOrders } from '../../hosts/agent-updates/host-states.ts'
 import { isDeclaredLost } from '../../hosts/orders/expire-orders.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
-import { hostLocationKey, targetLocationKey } from '../../fleet/state/backup-location.ts'
+import { hostLocationKey, isOffSite, targetLocationKey } from '../../fleet/state/backup-location.ts'
 import { isTargetFor, listTargets } from '../backup-index.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
@@ -19,6 +19,7 @@ export type CopyLocation = {
   readonly name: string
   readonly host: HostId | null
   readonly isChosen: boolean
+  readonly isOffSite: boolean
   readonly copy: RepositoryCopy
 }
 
@@ -40,10 +41,17 @@ export const copyLocationsOf = (
       name: hostNameOf(state, host),
       host,
       isChosen: chosen.includes(host),
+      isOffSite: false,
     }))
   const targets = listTargets(state)
     .filter((target) => isTargetFor(target, cluster.name))
-    .map(({ name }) => ({ key: targetLocationKey(name), name, host: null, isChosen: true }))
+    .map((target) => ({
+      key: targetLocationKey(target.name),
+      name: target.name,
+      host: null,
+      isChosen: true,
+      isOffSite: isOffSite(target),
+    }))
   return [...hosts, ...targets].map(({ key, ...location }) => ({
     ...location,
     copy: repositoryCopyOf(volumes, key),

@@ -11,7 +11,7 @@ export const COORDINATOR_MACHINE = 'coordinator'
 /** Stands for the storage of a volume that isn't a folder on one host. Only the loss of the site includes it. */
 export const OTHER_STORAGE = 'other-storage'
 
-/** A copy of a backup, or a snapshot on a server. `machine` is null for a copy in a backup target. */
+/** A copy of a backup, or a snapshot on a server. `machine` is null for a copy in an off-site target. */
 export type StoredData = {
   readonly machine: string | null
   readonly at: Time

@@ -12,11 +12,13 @@ type LocationBase = {
   readonly unreadable?: readonly string[]
   /** Why the location last failed, with the next step, or null if it works. */
   readonly error: string | null
+  /** True for a folder that is lost with the coordinator's machine. It is known from its first listing on. */
+  readonly isOnCoordinatorDisk?: boolean
   /** Streams a copy's encrypted archive. The caller checks the bytes against the manifest. */
   readonly read: (backup: BackupManifest, signal: AbortSignal) => AsyncIterable<Uint8Array>
 }
 
-/** A place other than the coordinator's disk that holds copies of backups. */
+/** A place other than the coordinator's data directory that holds copies of backups. */
 export type BackupLocation =
   | (LocationBase & { readonly kind: 'host'; readonly host: HostId })
   | (LocationBase & {
@@ -33,6 +35,10 @@ export type BackupLocation =
       /** Lists the copies again, and replaces this entry. */
       readonly refresh?: (signal: AbortSignal) => Promise<void>
     })
+
+/** Whether a location is a target that survives the loss of the site's machines. */
+export const isOffSite = ({ kind, isOnCoordinatorDisk }: BackupLocation): boolean =>
+  kind !== 'host' && isOnCoordinatorDisk !== true
 
 /** The keys of `backupLocations`. */
 export const hostLocationKey = (host: HostId): string => `host/${host}`

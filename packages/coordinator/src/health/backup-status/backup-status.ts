@@ -51,7 +51,11 @@ const HIDDEN_ERROR = 'a token for all clusters shows why'
 const placeOf = ({ nameOf }: Source, location: BackupLocation | null): ListedBackup['locations'][number] => {
   if (location === null) return { kind: 'coordinator', name: COORDINATOR_LOCATION }
   const name = location.kind === 'host' ? (nameOf(location.host) ?? FOREIGN_HOST) : location.name
-  return { kind: location.kind, name }
+  return {
+    kind: location.kind,
+    name,
+    ...(location.isOnCoordinatorDisk === true && { onCoordinatorDisk: true as const }),
+  }
 }
 
 const locationsOf = ({ copies }: KnownBackup): readonly (BackupLocation | null)[] => [

@@ -11,8 +11,9 @@ type Line = readonly [label: string, text: string]
 const ADD_TARGET =
   'To add one: `drover backup target add offsite s3://BUCKET/drover --credentials-file s3.env`'
 
-const placeName = ({ kind, name }: ListedBackup['locations'][number]): string => {
+const placeName = ({ kind, name, onCoordinatorDisk }: ListedBackup['locations'][number]): string => {
   if (kind === 'coordinator') return 'the coordinator'
+  if (onCoordinatorDisk === true) return `target ${name} (on the coordinator's disk)`
   return kind === 'host' ? name : `target ${name}`
 }
 
@@ -53,7 +54,9 @@ const describeHostLoss = ({ host, site }: Exposure, status: BackupFacts, now: Ti
 
 const describeSiteLoss = (loss: Loss, { locations }: BackupFacts, now: Time): string => {
   const text = describeLoss('the site', loss, now)
-  return locations.some(({ kind }) => kind !== 'coordinator' && kind !== 'host')
+  return locations.some(
+    ({ kind, onCoordinatorDisk }) => kind !== 'coordinator' && kind !== 'host' && onCoordinatorDisk !== true,
+  )
     ? text
     : `${text} There is no off-site target. ${ADD_TARGET}`
 }

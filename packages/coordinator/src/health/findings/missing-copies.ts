@@ -10,6 +10,7 @@ import {
 } from '../../backups/backup-index.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { hostCopyStateOf } from '../../backups/host-copies/host-copy-state.ts'
+import { isOffSite } from '../../fleet/state/backup-location.ts'
 
 /** How long a copy may be missing. It is longer than Drover takes to replace an unreachable host. */
 export const COPY_GRACE_MS = 20 * 60_000
@@ -40,8 +41,10 @@ type CopiesToCheck = {
 const graceFor = ({ bytes }: KnownBackup, bandwidth: number | null = null): Ms =>
   COPY_GRACE_MS + (1000 * bytes) / Math.min(MIN_BANDWIDTH, bandwidth ?? Infinity)
 
+/** A folder on the coordinator's disk is the same location as the coordinator. */
 const hasTwoLocations = ({ copies, isMisdated }: KnownBackup): boolean =>
-  !isMisdated && copies.some(({ location }) => location !== copies[0]?.location)
+  !isMisdated &&
+  new Set(copies.map(({ location }) => (location?.isOnCoordinatorDisk === true ? null : location))).size > 1
 
 /** Explains why the newest backup isn't on another host, regardless of how long the copy has been missing. */
 const explainNoHostCopy = (state: FleetState, series: string, newest: KnownBackup): SingleLocation | null => {
@@ -61,7 +64,7 @@ const findSingleLocation = (
 ): SingleLocation | null => {
   const single = hasTwoLocations(newest) ? null : explainNoHostCopy(state, series, newest)
   if (single?.kind !== 'lacking')
-    return index.targets.some((target) => isTargetFor(target, cluster)) ? null : single
+    return index.targets.some((target) => isOffSite(target) && isTargetFor(target, cluster)) ? null : single
   const delay = delayOf('hosts', index.backupsOf(series).find(hasTwoLocations)?.at)
   return delay < (single.reason.code === 'copies.pending' ? graceFor(newest) : COPY_GRACE_MS) ? null : single
 }

@@ -77,7 +77,7 @@ export const BACKUP_MESSAGES = {
     condition: { type: 'BackupRedundant', reason: 'OneLocation' },
   },
   'finding.backup-no-other-host': {
-    text: 'no other host or target stores the backups of {cluster}',
+    text: 'no other host or off-site target stores the backups of {cluster}',
     fix: ADD_LOCATION,
   },
   'finding.backup-old-agent': {
@@ -119,7 +119,7 @@ export const BACKUP_MESSAGES = {
     fix: 'create one with drover backup key create',
   },
   'finding.coordinator-no-other-host': {
-    text: "no other host or target stores the coordinator's backups",
+    text: "no other host or off-site target stores the coordinator's backups",
     fix: ADD_LOCATION,
   },
   'finding.coordinator-old-agent': {
