@@ -57,7 +57,7 @@ const setUp = async (site: RecoveryLab, restic: string): Promise<void> => {
   await installDrover(site, one)
   await runOn(one, `drover init --advertise https://${one.address}:8443 --recovery-key-file recovery.key`)
   await Promise.all([importK3s(site, one), importRestic(one, restic), enrolHosts(one, [one, two])])
-  await applyHome(site, 'agents: { names: [two] }\nvolumeBackups: true', ['traefik', 'servicelb', 'coredns'])
+  await applyHome(site, 'agents: { names: [two] }', ['traefik', 'servicelb', 'coredns'])
   const names = Object.keys(CLAIMS)
   await applyObjects(one, [
     namespaceObject('shop'),

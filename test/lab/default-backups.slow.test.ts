@@ -2,6 +2,7 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { findRestic } from '../kit/restic.ts'
 import { buildImages, preloadImages } from './applications/images.ts'
+import { dumpLineFor } from './drover/application-operations.ts'
 import { skipWithoutLabInternet } from './drover/lab-internet.ts'
 import { type OnlineQuickStart, openOnlineQuickStart, registryArchives } from './drover/online-quick-start.ts'
 import { applyObjects, inPod, namespaceObject, postgresWorkload } from './drover/volume-lab.ts'
@@ -91,15 +92,11 @@ describe.skipIf(skipOrFail() || skipWithoutPods() || skipWithoutLabInternet(SCEN
     })
 
     test(
-      'without pauses, the line that the status prints turns the backup into a dump, which restores too',
+      'the line that the status prints for a live copy turns the backup into a dump, which restores too',
       LONG,
       async () => {
-        const apply = async (line: string) => {
-          setYamlFields(join(tour.laptop.home, 'drover/home.yaml'), line)
-          await tour.type('drover apply -f home.yaml --yes --wait')
-        }
-        await apply('volumeBackups: true')
-        await apply((await awaitOutput('drover status home', /`(volumeBackups: \{ claims[^`]*)`/))[1])
+        setYamlFields(join(tour.laptop.home, 'drover/home.yaml'), dumpLineFor('shop/data-db-0'))
+        await tour.type('drover apply -f home.yaml --yes --wait')
         await awaitOutput('drover get volumes home -o wide', /data-db-0 \w{8} [\d: -]+ dump /)
         expect(await restore()).not.toContain('files of a running database')
         await waitUntilHealthy(tour)

@@ -138,7 +138,7 @@ describe.skipIf(skipOrFail())(
       kubectl wait deploy/media deploy/local --for condition=Available --timeout 10m
       for name in media local; do kubectl exec deploy/$name -- sh -c "echo $name >/data/note"; done
       kubectl uncordon plain
-      sed -i '/^volumeBackups:/a\\  shared: [default/media]\\n  claims: [{ name: local, mode: pause, maxPauseSeconds: 20 }]' home.yaml
+      echo 'volumeBackups: { claims: [{ name: local, mode: pause, maxPauseSeconds: 20 }] }' >>home.yaml
       drover apply -f home.yaml --yes --wait
       drover volume backup home`)
       expect(await tour.type('drover get volumes home')).toMatch(

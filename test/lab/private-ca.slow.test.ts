@@ -62,7 +62,7 @@ describe.skipIf(skipOrFail())('an HTTPS mirror under a private CA', () => {
     )
     const spec = (version: string): string =>
       `cluster: mirrored\nk3s: { version: ${version} }\nservers: { names: [one] }\n`
-    await one.writeFile('/root/pinned.yaml', spec(k3s.version))
+    await one.writeFile('/root/pinned.yaml', `${spec(k3s.version)}\nvolumeBackups: false\n`)
     writeFileSync(join(laptop.home, 'stable.yaml'), spec('stable'))
     await one.must(`${FIND_CACHED} -delete`)
     await restart()

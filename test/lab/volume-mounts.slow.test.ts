@@ -84,7 +84,7 @@ describe.skipIf(skipOrFail() || skipWithoutPods())('claims on CSI and NFS storag
     await Promise.all([installDrover(site, one), preloadImages(one, await buildImages(site.work))])
     await runOn(one, `drover init --advertise https://${one.address}:8443 --recovery-key-file recovery.key`)
     await Promise.all([importK3s(site, one), importRestic(one, restic ?? ''), enrolHosts(one, [one])])
-    await apply('')
+    await apply('csi: false, shared: []')
     await one.writeFile('/usr/sbin/mount.nfs', MOUNT_NFS, 0o755)
     await one.writeFile('/root/csi.mts', readFileSync(new URL('drover/csi-driver.ts', import.meta.url)))
     await one.must(
@@ -104,13 +104,7 @@ describe.skipIf(skipOrFail() || skipWithoutPods())('claims on CSI and NFS storag
   }, LONG.timeout)
   afterAll(() => site.close())
 
-  test('the status prints the lines that back them up, and a database is paused', LONG, async () => {
-    await drover('get volumes home')
-    await awaitOutput(
-      one,
-      'drover status home',
-      /`volumeBackups: \{ csi: true \}`.*`volumeBackups: \{ shared: \[shop\/films\] \}`/,
-    )
+  test('they are backed up, and a database is paused', LONG, async () => {
     await apply(SETTINGS)
     const saved = await awaitOutput(one, 'drover get volumes home', /db-0 saved .*files saved .*films saved /)
     expect(saved).toMatch(/db-0 saved one pause .*files saved one live .*films saved one live /)

@@ -117,7 +117,7 @@ describe.skipIf(skipOrFail() || skipWithoutApplications('volumes') || weed === n
       await runOn(one, `drover init --advertise https://${one.address}:8443 --recovery-key-file recovery.key`)
       key = await one.readFile('/root/recovery.key')
       await Promise.all([importK3s(site, one), importRestic(one, restic ?? ''), enrolHosts(one, [one, two])])
-      await applyHome(site, 'agents: { names: [two] }')
+      await applyHome(site, 'agents: { names: [two] }\nvolumeBackups: false')
       await applyObjects(one, [
         ...['shop', 'db', 'forged'].map(namespaceObject),
         ...['files', 'scratch'].flatMap((name) => filesWorkload('shop', name, 'one')),
@@ -130,26 +130,20 @@ describe.skipIf(skipOrFail() || skipWithoutApplications('volumes') || weed === n
     }, 900_000)
     afterAll(() => site.close())
 
-    test('until they are turned on, the status names the claims without a backup', async () => {
+    test('while they are turned off, the claims are listed as excluded', async () => {
       await Promise.all(site.lab.hosts().map((host) => host.must('systemctl restart drover-agent')))
-      await awaitOutput(
-        one,
-        'drover status home',
-        /no backup has the data of .*db\/data-dumped-0.*shop\/files.*volumeBackups: true/,
-      )
+      await awaitOutput(one, 'drover get volumes', /(?: excluded .*){4}/)
       expect((await listVolumes(one))['shop/files']).toMatchObject({ state: 'excluded', host: 'one' })
     })
 
-    test('one line backs up every claim, copies the backups, and warns about a live database', async () => {
-      await applyHome(site, 'agents: { names: [two] }\nvolumeBackups: true')
+    test('by default every claim is backed up, the backups are copied, and a database is paused', async () => {
+      await applyHome(site, 'agents: { names: [two] }')
       await awaitOutput(
         one,
         'drover get volumes',
         /(?: saved .*){4}The backups are on the coordinator and two\./,
       )
-      expect(await awaitOutput(one, 'drover status home', /seems to hold/)).toMatch(
-        /data-stopped-0 seems to hold a database \(PostgreSQL\)/,
-      )
+      expect((await listVolumes(one))['db/data-stopped-0']).toMatchObject({ mode: 'pause' })
     })
 
     test('a dump and a stopped copy are taken, and the workload is started again', async () => {

@@ -51,7 +51,10 @@ describe.runIf(canRunVolumeSite('dumps') && hasDatabases)('the restore of a dump
     return run('volume backup home')
   }
   const readAdvice = async () => {
-    await backUpWith('volumeBackups: true')
+    // Without room for a paused copy, the backup is a live one.
+    site.hostFreeBytes = 0
+    await backUpWith('')
+    site.hostFreeBytes = undefined
     return run('status home')
   }
   const followAdvice = async () =>

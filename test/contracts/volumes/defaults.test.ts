@@ -1,6 +1,9 @@
 import { existsSync, rmSync, statfsSync, writeFileSync } from 'node:fs'
+import type { Message } from '@drover/protocol'
 import { expect, it } from 'vitest'
-import { volumeStatesOf } from '../../../packages/coordinator/src/backups/volumes/volume-state.ts'
+import { volumesOf, volumeStatesOf } from '../../../packages/coordinator/src/backups/volumes/volume-state.ts'
+import { startWork } from '../../../packages/coordinator/src/core/volumes/work-age.ts'
+import { readClusters } from '../../../packages/coordinator/src/store/clusters.ts'
 import { planFindingsOf } from '../../kit/coordinator/use-backups.ts'
 import { buildClaim, useVolumeSite } from '../../kit/coordinator/volume-site.ts'
 import { STORAGE } from '../step/volume-cases.ts'
@@ -23,7 +26,7 @@ const leaveRoom = (bytes: number) => {
 it('a cluster without claims needs no restic, and has no finding about volumes', async () => {
   site.claims.clear()
   rmSync(context().dataDir.artifacts, { recursive: true })
-  await apply('volumeBackups: true')
+  await apply('')
   await runUntil(() => volumes()?.read?.error === null)
   await site.awaitIdle()
   expect([await findings(), volumes().repository, existsSync(context().dataDir.artifacts)]).toEqual([
@@ -31,6 +34,17 @@ it('a cluster without claims needs no restic, and has no finding about volumes',
     null,
     false,
   ])
+})
+
+it("a claim that can't be backed up is a fault, until the printed entry excludes it", async () => {
+  site.setClaim(buildClaim('block', { volume: { name: 'block', local: null, restore: null } }))
+  await apply('')
+  await untilState('saved')
+  expect(await findings()).toEqual(['asks finding.volumes-not-covered'])
+  const { out } = await site.drover('status home')
+  const [, entry] = /volumeBackups\.exclude in the spec: `(.*?)`/.exec(out.replaceAll(/\s+/g, ' '))
+  await apply(`volumeBackups: { exclude: [${entry}] }`)
+  expect([(await volume('block')).state, await findings()]).toEqual(['excluded', []])
 })
 
 it("a volume that doesn't fit is named before it is stopped or copied, and the other claims are backed up", async () => {
@@ -71,10 +85,11 @@ it.each([
   'a live copy with the file %s is reported, and the printed line makes it a dump',
   async (file, database) => {
     writeFileSync(fileIn('data', file), '17')
-    await apply('volumeBackups: true')
+    site.hostFreeBytes = 0
+    await apply('')
     await untilState('saved')
     expect(await volume()).toMatchObject({
-      reason: `a live copy of ${database} may not restore`,
+      reason: expect.stringMatching(/^a live copy, because /) as string,
       backups: [{ liveDatabase: database }],
     })
     expect((await api('GET /metrics')).text).toMatch(/^drover_volume_backup_live_database\{.*\} 1$/m)
@@ -86,3 +101,48 @@ it.each([
     expect([(await volume()).reason, await findings()]).toEqual([null, []])
   },
 )
+
+it('a stored spec of an earlier release gets the defaults, and applying its text again changes nothing', async () => {
+  await apply('')
+  const { db, state } = context()
+  const applied = state.clusters.get('home').spec
+  const readAs = async (volumeBackups: unknown) => {
+    const spec = JSON.stringify({ ...applied, volumeBackups })
+    await db.updateTable('cluster').set({ spec, json_version: 2 }).execute()
+    return (await readClusters(db))[0].spec
+  }
+  expect([await readAs(undefined), await readAs({})]).toEqual([applied, applied])
+  expect((await readAs(false)).volumeBackups).toBe(false)
+  expect((await readAs({ schedule: '0 3 * * *', csi: false })).volumeBackups).toEqual({
+    schedule: '0 3 * * *',
+    csi: false,
+    excludeCaches: true,
+    databases: { mode: 'pause' },
+  })
+})
+
+it("a database's frequent backups aren't overdue while other clusters take every slot, but its regular ones are", async () => {
+  writeFileSync(fileIn('data', 'PG_VERSION'), '17')
+  await apply("volumeBackups: { schedule: '0 0 * * *', databases: { schedule: '*/15 * * * *' } }")
+  await untilState('saved')
+  await site.awaitIdle()
+  const age = startWork(Infinity)
+  for (const uid of ['a', 'b', 'c', 'd'])
+    Object.assign(volumesOf(context().state, { uid }), { active: {}, watches: new Set([{ age }]) })
+  const stateAfter = async (hours: number) => {
+    fixture.coordinator.clock.advance(hours * 3_600_000)
+    await site.awaitIdle()
+    return (await volume()).state
+  }
+  expect([await stateAfter(1.5), await stateAfter(26), steps('volume.backup')]).toEqual([
+    'saved',
+    'failed',
+    1,
+  ])
+})
+
+it('a stored event whose code was deleted still has its text', async () => {
+  const said = { code: 'finding.volumes-unprotected', args: { claims: 'shop/data' } } as unknown as Message
+  await context().emitEvent({ at: context().now(), cluster: 'home', said })
+  expect((await site.drover('get events')).out).toContain('no backup has the data of shop/data')
+})

@@ -11,6 +11,7 @@ import { useVolumeSite } from '../../kit/coordinator/volume-site.ts'
 const site = useVolumeSite()
 const { fixture, api, runUntil, volume, findings } = site
 const MINUTE_MS = 60_000
+const SIX_HOURLY = "{ schedule: '0 */6 * * *' }"
 const STOP = '{ claims: [{ name: data, mode: stop }] }'
 
 const context = () => fixture.coordinator.context
@@ -59,7 +60,7 @@ it('a backup without progress is ended after 30 minutes, alerts, and is tried ag
 })
 
 it('a slow backup that makes progress goes on for hours', async () => {
-  await start('true')
+  await start(SIX_HOURLY)
   await hangIn('volume.backup', () => `${String(context().now())} MB`)
   for (let step = 0; step < 6; step += 1) await pass(29)
   expect([(await volume()).progress, await findings()]).toEqual([expect.stringMatching(/MB$/), []])
@@ -159,7 +160,7 @@ it('a copy without progress is ended, alerts, and is tried again', async () => {
 })
 
 it('a check that hangs lets other clusters go first, is ended, and alerts while backups go on', async () => {
-  await start('true')
+  await start(SIX_HOURLY)
   const program = await findOwnRestic(context())
   const working = readFileSync(program)
   writeFileSync(program, '#!/bin/sh\nexec sleep 100\n'.padEnd(statSync(program).size))

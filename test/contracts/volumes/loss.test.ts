@@ -14,18 +14,17 @@ const siteVolumes = async () =>
   (JSON.parse((await api('GET /api/v1/backup-status?cluster=home')).text) as BackupStatus[])[0].exposure.site
     .volumes
 
-it("a volume without a backup is named alike by the backups' status, what-if and the status", async () => {
-  await apply('')
+it("a volume without a backup is named alike by the backups' status and what-if", async () => {
+  await apply('volumeBackups: false')
   expect(await output('get backups home')).toContain('Volumes: shop/data (no backup).')
   expect(await output('what-if node-2')).toContain('Data that exists only there: shop/data (no backup).')
-  expect(await output('status home')).toContain('no backup has the data of shop/data')
-  expect(await site.findings()).toEqual(['note finding.volumes-unprotected'])
+  expect(await site.findings()).toEqual([])
 })
 
 it('the claims are read again a minute after the last reading if a host has disconnected', async () => {
   await apply('')
   await site.awaitIdle()
-  site.setClaim(buildClaim('new'))
+  site.setClaim(buildClaim('new', { volume: null }))
   fixture.coordinator.clock.advance(61_000)
   await site.awaitIdle()
   expect(await output('status home')).not.toContain('shop/new')
@@ -34,7 +33,7 @@ it('the claims are read again a minute after the last reading if a host has disc
 })
 
 it("a backup's age is the same in what-if and in the plan that removes its host", async () => {
-  await apply('volumeBackups: true')
+  await apply("volumeBackups: { schedule: '0 */6 * * *' }")
   await runUntil(async () => (await volume()).state === 'saved')
   fixture.coordinator.clock.advance(3 * HOUR_MS)
   await site.awaitIdle()

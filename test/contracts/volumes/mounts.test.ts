@@ -1,4 +1,4 @@
-import { mkdirSync, writeFileSync } from 'node:fs'
+import { mkdirSync, statfsSync, writeFileSync } from 'node:fs'
 import { Capability } from '@drover/protocol'
 import { expect, it } from 'vitest'
 import { runStateOf } from '../../kit/coordinator/drive.ts'
@@ -58,21 +58,71 @@ const restore = async (body: object, files: readonly string[] = []) => {
   return `${runStateOf(fixture.coordinator)}: ${[...kinds.values()].join(', ')}`
 }
 
-it("the status prints the line for each kind of storage, and then the pod's host reads the claim", async () => {
+/** A shared claim whose pod on node-1 has one file of this size in it. */
+const setShared = (name: string, bytes: number) => {
+  const mount = `/var/lib/kubelet/pods/${POD.uid}/volumes/kubernetes.io~nfs/pv-${name}`
+  updateHostState(site.roots['node-1'], ({ mounts }) => mounts.push(mount))
+  mkdirSync(`${site.roots['node-1']}${mount}`, { recursive: true })
+  writeFileSync(`${site.roots['node-1']}${mount}/file`, Buffer.alloc(bytes, 1))
+  setMounted(name, { isShared: true })
+}
+
+it("by default the pod's host reads CSI and shared claims", async () => {
   setMounted('data')
-  setMounted('films', { isShared: true })
-  await apply('volumeBackups: true')
-  await site.awaitIdle()
-  const lines = [...(await site.drover('status home')).out.matchAll(/`volumeBackups: \{ (.*) \}`/g)].map(
-    ([, line]) => line,
-  )
-  expect([lines, sourcesOnHost()]).toEqual([['csi: true', 'shared: [shop/films]'], []])
-  await apply(`volumeBackups: { ${lines.join(', ')} }`)
-  await runUntil(() => sourcesOnHost().length === 2)
+  setShared('films', 100)
+  await apply('')
+  await runUntil(async () => (await volume('films')).state === 'saved')
   expect(sourcesOnHost()).toEqual([
     { pod: 'a1', volume: 'pv-data' },
     { pod: 'a1', volume: 'pv-films' },
   ])
+})
+
+it("a shared claim that doesn't fit is a fault, and nothing of it is uploaded", async () => {
+  setShared('films', 3_000_000)
+  const { context } = fixture.coordinator
+  const { blocks, bsize } = statfsSync(context.dataDir.root)
+  Object.assign(context, { freeBytes: async () => Math.max(2 ** 28, 0.1 * blocks * bsize) + 1_000_000 })
+  await apply('')
+  await runUntil(async () => (await volume('films')).state === 'failed')
+  expect(await verdictOf('films')).toMatch(/it needs 3.0 MB, .* add shop\/films to volumeBackups.exclude$/)
+  expect([sourcesOnHost(), await site.findings()]).toEqual([
+    [],
+    ['asks finding.volume-backup-failed', 'asks finding.volume-disk'],
+  ])
+})
+
+it("a shared claim that an older Drover agent can't measure is backed up only if the spec lists it", async () => {
+  setShared('films', 100)
+  site.setCapability('node-1', Capability.safeDefaults - 1)
+  await apply('')
+  await runUntil(async () => (await volume('films')).state === 'failed')
+  expect([await verdictOf('films'), sourcesOnHost()]).toEqual([
+    expect.stringContaining('drover upgrade agents'),
+    [],
+  ])
+  await apply('volumeBackups: { shared: [shop/films] }')
+  fixture.coordinator.clock.advance(60_000)
+  await runUntil(async () => (await volume('films')).state === 'saved')
+})
+
+it.each(['[]', '[shop/other]'])('csi: false and shared: %s exclude such claims', async (shared) => {
+  setMounted('data')
+  setShared('films', 100)
+  await apply(`volumeBackups: { csi: false, shared: ${shared} }`)
+  await site.awaitIdle()
+  const states = (await site.list()).volumes.map(({ state }) => state)
+  expect([states, sourcesOnHost(), await site.findings()]).toEqual([['excluded', 'excluded'], [], []])
+})
+
+it('a claim without a backup becomes a fault once no pod has mounted it for an hour', async () => {
+  setMounted('data', { pod: null })
+  await apply('')
+  await site.awaitIdle()
+  expect(await site.findings()).toEqual(['note finding.volumes-not-backed-up'])
+  fixture.coordinator.clock.advance(61 * 60_000)
+  await site.awaitIdle()
+  expect(await site.findings()).toEqual(['asks finding.volumes-not-covered'])
 })
 
 it('says why a mounted claim gets no backup', async () => {
@@ -81,7 +131,7 @@ it('says why a mounted claim gets no backup', async () => {
   setMounted('stopped')
   setMounted('old', { pod: { ...POD, node: 'node-2' } })
   site.setCapability('node-2', Capability.mountedVolumes - 1)
-  await apply('volumeBackups: { csi: true, claims: [{ name: stopped, mode: stop }] }')
+  await apply('volumeBackups: { claims: [{ name: stopped, mode: stop }] }')
   await runUntil(async () => (await volume('old')).state === 'failed')
   expect(await Promise.all(['idle', 'stopped', 'old'].map(verdictOf))).toEqual([
     'pending: no running pod has it mounted',

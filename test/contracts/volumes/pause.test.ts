@@ -6,7 +6,6 @@ import { STORAGE } from '../step/volume-cases.ts'
 const site = useVolumeSite()
 const { fixture, api, apply, runUntil, volume, findings } = site
 
-const DATABASES = "volumeBackups: { databases: { mode: pause, schedule: '*/15 * * * *' } }"
 const storage = () => `${site.roots['node-2']}${STORAGE}`
 const write = (path: string, text: string) => writeFileSync(`${storage()}/${path}`, text)
 const shadowCopies = () => readdirSync(storage()).filter((name) => name.startsWith('.shadow-'))
@@ -20,7 +19,7 @@ const pass = async (minutes: number) => {
 it('a database is paused from its first backup on, every 15 minutes, and other claims are not', async () => {
   site.setClaim(buildClaim('files'))
   write('data/PG_VERSION', '17')
-  await apply(DATABASES)
+  await apply('')
   await untilSaved()
   await untilSaved('files')
   await pass(61)
@@ -38,19 +37,25 @@ it('a database is paused from its first backup on, every 15 minutes, and other c
 })
 
 it("a database that appears after its claim's first backup is paused at the next quarter", async () => {
-  await apply(DATABASES)
+  await apply('')
   await untilSaved()
   write('data/PG_VERSION', '17')
   await pass(15)
   expect(await modesOf()).toEqual(['pause', 'live'])
 })
 
-it('an existing cluster is told the line, and the mode live removes the shadow copy', async () => {
+it("the spec's own schedule applies to the databases too, which are still paused", async () => {
   write('data/PG_VERSION', '17')
-  await apply('volumeBackups: true')
+  await apply("volumeBackups: { schedule: '0 0 1 1 *' }")
   await untilSaved()
-  await apply(/`(volumeBackups: \{ databases.*)`/.exec((await site.drover('status home')).out)[1])
-  await runUntil(async () => (await modesOf())[0] === 'pause')
+  await pass(120)
+  expect([await modesOf(), await findings()]).toEqual([['pause'], []])
+})
+
+it('the mode live removes the shadow copy', async () => {
+  write('data/PG_VERSION', '17')
+  await apply('')
+  await untilSaved()
   await apply('volumeBackups: { databases: { mode: live } }')
   await runUntil(async () => (await modesOf())[0] === 'live')
   expect([shadowCopies(), await findings()]).toEqual([[], []])
@@ -58,7 +63,7 @@ it('an existing cluster is told the line, and the mode live removes the shadow c
 
 it('without room for the copy, the backup is live, says why, and a restore offers the consistent one', async () => {
   write('data/PG_VERSION', '17')
-  await apply(DATABASES)
+  await apply('')
   await untilSaved()
   const [{ id }] = (await volume()).backups
   site.hostFreeBytes = 149_000_000

@@ -68,7 +68,6 @@ it('a cancelled spec deletes nothing, until an admin runs the command that the s
 
 it.each([
   ['turned off', 'volumeBackups: false'],
-  ['removed from the spec', ''],
   ['ended for the claim', 'volumeBackups: { keep: 1, exclude: [shop] }'],
 ])('backups that are %s never expire, and stay a week once they are on again', async (_how, settings) => {
   const before = await withBackups('{ keep: 1, keepDaily: 30 }', 9, DAY_MS)

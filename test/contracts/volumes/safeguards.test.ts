@@ -158,7 +158,7 @@ it('a folder outside of k3s is named until an admin approves it, and a plan says
   await apply('volumeBackups: true')
   await untilState('saved')
   const named = async () => (await site.drover('status home')).out.match(/shop\/\w+(?= in home)/g)
-  expect(await named()).toEqual(['shop/nfs', 'shop/photos', 'shop/unused'])
+  expect(new Set(await named())).toEqual(new Set(['shop/nfs', 'shop/photos', 'shop/unused']))
   const approved = 'volumeBackups: { folders: [/mnt/disk], exclude: [shop/nfs] }'
   expect(planFindingsOf(await fixture.forecast(SMALL_SPEC + approved))).toContainEqual(
     expect.objectContaining({ args: { changes: 'volumeBackups.folders' } }),
@@ -173,10 +173,10 @@ it('a folder outside of k3s is named until an admin approves it, and a plan says
     planFindingsOf(await fixture.forecast(SMALL_SPEC + settings)).flatMap(({ code, args }) =>
       code === 'finding.volume-backups-end' ? [args.claims] : [],
     )
-  expect(await ending('volumeBackups: true')).toEqual(['shop/photos'])
-  expect(await ending('')).toEqual(['shop/data, shop/photos'])
+  expect(await ending('')).toEqual(['shop/photos'])
+  expect(await ending('volumeBackups: false')).toEqual(['shop/data, shop/photos'])
   await apply('volumeBackups: { exclude: [shop/nfs, shop/unused] }')
-  expect(await findings()).toEqual(['asks finding.volumes-not-backed-up'])
+  expect(await findings()).toEqual(['asks finding.volumes-not-covered'])
 })
 
 it("a workload that its owner keeps running isn't stopped again until someone asks", async () => {

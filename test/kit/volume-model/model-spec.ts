@@ -15,10 +15,9 @@ import {
 import { buildSpec } from '../builders/spec.ts'
 import type { Counts } from './events.ts'
 
-const BASE = buildSpec()
 const TEMPLATE = { namespace: 'shop', name: 'data', labels: {} } as Parameters<typeof claimRetentionOf>[2]
 
-const specWith = (counts: Counts | null): ClusterSpec => ({ ...BASE, volumeBackups: counts ?? false })
+const specWith = (counts: Counts | null): ClusterSpec => buildSpec({ volumeBackups: counts ?? false })
 
 export class ModelSpec {
   private spec: ClusterSpec

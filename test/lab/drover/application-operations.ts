@@ -2,15 +2,14 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Volume } from '@drover/protocol/volumes'
+import { dumpEntriesFor } from '../../../packages/coordinator/src/core/volumes/databases.ts'
 import { DATABASE_CLAIM, NOTES_CLAIM, type StatedLoss } from '../applications/writes.ts'
-import { until } from '../until.ts'
 import type { QuickStart } from './quick-start.ts'
 import { setYamlFields } from './walkthrough.ts'
 
 /** `type` runs a command, logs it, and returns all that it has printed. */
 export type Admin = { readonly tour: QuickStart; readonly type: (line: string) => Promise<string> }
 
-const WAIT = { limitMs: 300_000, everyMs: 3000 }
 const PARALLEL_WRITERS = 6
 
 export const changeSpec = async (
@@ -23,18 +22,13 @@ export const changeSpec = async (
   await type(`drover apply -f home.yaml ${options}`)
 }
 
-/**
- * Turns the pauses off, and pastes the dump line that `drover status` then advises for PostgreSQL into the
- * spec. A backup makes it notice the database.
- */
-export const pasteDumpLine = async (admin: Admin): Promise<void> => {
-  await changeSpec(admin, 'volumeBackups: true')
-  await admin.type(`drover volume backup home ${DATABASE_CLAIM}`)
-  const saw = (): Promise<string> => admin.tour.type('drover status || true')
-  const findLine = async (): Promise<string | null> =>
-    /`(volumeBackups: \{ claims[^`]*)`/.exec((await saw()).replaceAll(/\s+/g, ' '))?.[1] ?? null
-  await changeSpec(admin, await until('the dump line', findLine, { ...WAIT, saw }))
+/** Returns the line that `drover status` advises for a live copy of PostgreSQL. */
+export const dumpLineFor = (claim: string): string => {
+  const [namespace = '', name = ''] = claim.split('/')
+  return `volumeBackups: { claims: [${dumpEntriesFor('PostgreSQL', [{ namespace, name }])?.entries ?? ''}] }`
 }
+
+export const pasteDumpLine = (admin: Admin): Promise<void> => changeSpec(admin, dumpLineFor(DATABASE_CLAIM))
 
 /** Returns the new snapshot's name. */
 export const createSnapshot = async ({ type }: Admin): Promise<string> => {

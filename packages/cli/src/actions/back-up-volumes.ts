@@ -36,6 +36,16 @@ export const backUpVolumes = async (
 ): Promise<readonly Volume[]> =>
   followBackups(io, name, (await io.client().call('volume.backup', { params: { name }, body })).queued)
 
+/** Backs up whichever claims can be, and also returns those that should have a backup and can't get one. */
+export const backUpAllVolumes = async (io: Io, name: string): Promise<readonly Volume[]> => {
+  const { volumes, error } = await io
+    .client()
+    .call('volume.list', { params: { name }, query: { refresh: 'true' } })
+  const hasWork = error !== null || volumes.some(({ mode }) => mode !== null)
+  const isUnprotected = ({ state }: Volume): boolean => state === 'not-covered' || state === 'lost'
+  return [...(hasWork ? await backUpVolumes(io, name, {}) : []), ...volumes.filter(isUnprotected)]
+}
+
 export const describeVolumeBackups = (volumes: readonly Volume[]): string =>
   sanitizeLines(volumes.length === 0 ? ['There is no claim to back up.'] : volumes.map(describeResult))
 

@@ -42,11 +42,6 @@ export const k3sVersionInSpec = (text: string): string => {
   })
 }
 
-export const hasVolumeBackups = (text: string): boolean => {
-  const given: unknown = documentOf(text).get('volumeBackups') ?? false
-  return isMap(given) || /^(?:true|yes|on)$/i.test(String(given))
-}
-
 /** Returns the spec's add-ons as YAML maps, expanding the shorthand of a bare name. */
 const addonMaps = (document: Document): readonly YAMLMap[] => {
   const given: unknown = document.get('addons')

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto'
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http'
-import type { AddressInfo } from 'node:net'
+import type { AddressInfo, Socket } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { createFakeIo, type FakeIo } from '@drover/test/kit/cli/fake-io.ts'
@@ -14,6 +14,7 @@ const SPEC = `cluster: home # at home
 k3s:
   version: ${VERSION}
 servers: { names: [one] }
+volumeBackups: false
 `
 const IMAGES = 'k3s-airgap-images-amd64.tar.zst'
 const FILES: Readonly<Record<string, Buffer>> = {
@@ -107,6 +108,20 @@ it('`drover bundle` packs k3s, its images and the spec, and importing it uploads
   expect(await runCli(['artifacts', 'import', at('usb')], there)).toBe(0)
   expect(there.sent).toEqual(['GET /api/v1/artifacts', line])
   expect(there.said.out).toContain(`drover plan -f ${at('usb', 'home.yaml')}`)
+})
+
+it("`drover bundle` packs restic if the spec doesn't turn volume backups off", async () => {
+  // The proxy refuses the download, so that it never leaves this machine.
+  const refused: unknown[] = []
+  fixture.server.on('connect', ({ url }: IncomingMessage, socket: Socket) => {
+    refused.push(url)
+    socket.end('HTTP/1.1 403 Forbidden\r\n\r\n')
+  })
+  vi.stubEnv('https_proxy', fixture.base)
+  vi.stubEnv('no_proxy', '127.0.0.1')
+  writeFileSync(at('small.yaml'), SPEC.replace('volumeBackups: false\n', ''))
+  expect((await bundle()).io.said.err).toContain('restic_0.18.1_linux_amd64.bz2')
+  expect(refused).toContain('github.com:443')
 })
 
 it('`drover bundle` resumes an interrupted download and fetches nothing twice', async () => {

@@ -4,7 +4,7 @@ import { Option } from 'commander'
 import { NameSchema, proxySettingsFromEnv, K3S_RELEASES_URL, k3sReleaseUrl } from '@drover/protocol'
 import { type Bundle, BUNDLE_INDEX_FILE, bundleSpecFileName } from '../bundle/bundle-index.ts'
 import { downloadFile, sha256OfFile } from '../bundle/download-file.ts'
-import { toOfflineSpec, hasVolumeBackups, k3sVersionInSpec } from '../bundle/offline-spec.ts'
+import { toOfflineSpec, k3sVersionInSpec } from '../bundle/offline-spec.ts'
 import { packAddons } from '../bundle/pack-addons.ts'
 import {
   type Arch,
@@ -16,6 +16,7 @@ import type { CliCommand } from '../command.ts'
 import { readManifestFiles } from '../input/read-manifests.ts'
 import type { Io } from '../io.ts'
 import { readSpec } from '../input/read-spec.ts'
+import { parseSpecOffline } from '@drover/protocol/spec'
 import { resticReleaseFor } from '@drover/protocol/volumes'
 import { sanitizeLine } from '../sanitize-text.ts'
 import { CliError } from '../cli-error.ts'
@@ -102,14 +103,15 @@ export const bundle: CliCommand = (command, io) => {
       mkdirSync(folder, { recursive: true })
       for (const one of k3sFiles)
         await downloadReleaseFile(io, folder, { ...one, url: k3sReleaseUrl(from, release.version, one.name) })
-      const restic = (hasVolumeBackups(text) ? archs : []).map((one) => ({
+      const manifests = readManifestFiles(text, specFolder)
+      const isBackupOff = parseSpecOffline(text, manifests)?.volumeBackups === false
+      const restic = (isBackupOff ? [] : archs).map((one) => ({
         ...resticReleaseFor(one),
         kind: 'restic' as const,
         arch: one,
       }))
       for (const one of restic) await downloadReleaseFile(io, folder, one)
       const spec = bundleSpecFileName(cluster)
-      const manifests = readManifestFiles(text, specFolder)
       const packed = await packAddons(io, text, { folder, archs, manifests, k3s: release.version })
       const files = [...k3sFiles, ...packed.files]
       writeFileSync(join(folder, spec), toOfflineSpec(text, { files, manifests }))

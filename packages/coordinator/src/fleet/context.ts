@@ -95,7 +95,16 @@ export type OrderDeps = CommitDeps & PlanningDeps & Pick<Context, 'epoch' | 'log
 /** The dependencies for resolving a spec and planning a cluster. */
 export type PlanningDeps = Pick<
   Context,
-  'db' | 'state' | 'keys' | 'releases' | 'specThread' | 'location' | 'now' | 'dataDir' | 'removals'
+  | 'db'
+  | 'state'
+  | 'keys'
+  | 'releases'
+  | 'specThread'
+  | 'location'
+  | 'now'
+  | 'dataDir'
+  | 'removals'
+  | 'settings'
 >
 
 /** The dependencies for sending a query to a host and waiting for its response. */

@@ -5,7 +5,7 @@ import { afterEach, describe, expect, it, vi } from 'vitest'
 import { applyChanges } from './state/apply-changes.ts'
 import { wakeTask } from './state/tasks.ts'
 import { runTask, startTasks } from './task-runner.ts'
-import type { Task } from './task.ts'
+import type { PerClusterWork, Task } from './task.ts'
 
 const fixture = useSite()
 afterEach(() => vi.useRealTimers())
@@ -15,7 +15,7 @@ const TASK = { name: 'example', summary: 'An example', everyMs: 3_600_000 }
 
 describe('a task that runs per cluster', () => {
   /** Two clusters, and a task that fails for the first as long as `state.isBroken`. */
-  const twoClusters = async () => {
+  const twoClusters = async (more: Pick<PerClusterWork, 'rankOf'> = {}) => {
     await fixture.startRun()
     const { context } = fixture.coordinator
     const copies = [...context.state.clusters.values()].map((cluster) => ({ ...cluster, name: 'lab' }))
@@ -23,6 +23,7 @@ describe('a task that runs per cluster', () => {
     const state = { isBroken: true, isDue: true, ran: [] as string[] }
     const task: Task = {
       ...TASK,
+      ...more,
       isDue: () => state.isDue,
       perCluster: async (_context, { name }) => {
         state.ran.push(name)
@@ -37,6 +38,12 @@ describe('a task that runs per cluster', () => {
     await run()
     await run()
     expect(state.ran).toEqual(['home', 'lab', 'lab'])
+  })
+
+  it('a task with ranks begins with the cluster of the lowest rank', async () => {
+    const { state, run } = await twoClusters({ rankOf: (_context, { name }) => (name === 'lab' ? 1 : 2) })
+    await run()
+    expect(state.ran).toEqual(['lab', 'home'])
   })
 
   it("a failing task's retry delay doubles up to ten minutes, and the same error is logged once", async () => {

@@ -4,7 +4,8 @@ import type { Context } from './context.ts'
 import { isDbRestoreUnconfirmed, isSuperseded } from './state/recovery.ts'
 import type { TaskFailure, TaskStatus } from './state/tasks.ts'
 import { supersedeOnNewerBackup } from './leadership/supersede.ts'
-import type { Task } from './task.ts'
+import type { PerClusterWork, Task } from './task.ts'
+import type { ClusterRow } from '../store/clusters.ts'
 
 const TICK_MS = 1_000
 /**
@@ -34,14 +35,21 @@ const statusOf = ({ state, now }: Context, { name, summary, everyMs, atStart }: 
   return status
 }
 
-/**
- * Yields a task's jobs: one per cluster, or a single one for the coordinator. Each cluster is read only when
- * its turn comes, because earlier jobs may have taken long.
- */
+/** Each cluster is read only when its turn comes, because earlier jobs may have taken long. */
+const clustersInTurn = function* (context: Context, rankOf: PerClusterWork['rankOf']): Generator<ClusterRow> {
+  const { clusters } = context.state
+  if (rankOf === undefined) return yield* clusters.values()
+  for (const { name } of [...clusters.values()].toSorted((a, b) => rankOf(context, a) - rankOf(context, b))) {
+    const cluster = clusters.get(name)
+    if (cluster !== undefined) yield cluster
+  }
+}
+
+/** Yields a task's jobs: one per cluster, or a single one for the coordinator. */
 const jobsOf = function* (context: Context, task: Task): Generator<Job> {
   if ('run' in task) yield { cluster: null, isDue: () => true, run: (signal) => task.run(context, signal) }
   else
-    for (const cluster of context.state.clusters.values())
+    for (const cluster of clustersInTurn(context, task.rankOf))
       yield {
         cluster: cluster.name,
         isDue: () => task.isDue?.(context, cluster) ?? true,

@@ -3,9 +3,11 @@ import type { ClusterRow } from '../store/clusters.ts'
 
 type GlobalWork = { readonly run: (context: Context, signal: AbortSignal) => Promise<unknown> }
 
-type PerClusterWork = {
+export type PerClusterWork = {
   /** A cheap check. If it is false, the cluster is skipped and its failure and backoff are cleared. */
   readonly isDue?: (context: Context, cluster: ClusterRow) => boolean
+  /** Clusters with a lower rank go first. Set it if they compete for something. */
+  readonly rankOf?: (context: Context, cluster: ClusterRow) => number
   readonly perCluster: (context: Context, cluster: ClusterRow, signal: AbortSignal) => Promise<unknown>
 }
 

@@ -25,13 +25,22 @@ export const VOLUME_FOLDERS = {
   report: z.strictObject({ missing: z.array(z.int().min(0)).describe('indexes of paths') }),
 } as const
 
-/** Adds up the files in a volume's folder below `storage`. For a huge tree, the result is only a lower bound. */
+const FolderParamsSchema = z.strictObject({
+  storage: z.string().max(1024),
+  path: z.string().max(4096),
+  omit: omissionsSchema().optional(),
+})
+
+const MountParamsSchema = FolderParamsSchema.omit({ path: true }).extend({
+  mount: z.strictObject({ pod: z.string().max(64), volume: z.string().max(253) }),
+})
+
+/**
+ * Adds up the files in a volume's folder below `storage`, or in a pod's mount of a CSI or NFS volume. For a
+ * huge tree, the result is only a lower bound.
+ */
 export const VOLUME_SIZE = {
-  params: z.strictObject({
-    storage: z.string().max(1024),
-    path: z.string().max(4096),
-    omit: omissionsSchema().optional(),
-  }),
+  params: z.union([FolderParamsSchema, MountParamsSchema]),
   report: z.strictObject({ bytes: z.int().min(0) }),
 } as const
 
@@ -112,7 +121,7 @@ const OtherFilesSchema = z.strictObject({
 export type OtherFiles = z.infer<typeof OtherFilesSchema>
 
 /** The files in a volume's folder that aren't its database's. Null if it has no database that Drover knows. */
-export const OTHER_FILES = { params: VOLUME_SIZE.params, report: OtherFilesSchema.nullable() } as const
+export const OTHER_FILES = { params: FolderParamsSchema, report: OtherFilesSchema.nullable() } as const
 
 /** The Deployments and StatefulSets that have fewer available pods than they want. */
 export const UNREADY_WORKLOADS = {

@@ -1,5 +1,7 @@
 import type { Message, MessageCode } from '../message.ts'
 import { fillMessage, MESSAGES } from './catalog/all-messages.ts'
+import { fillTemplate } from './fill-template.ts'
+import { RETIRED_MESSAGES } from './retired-messages.ts'
 
 export const createMessage = (code: MessageCode, args: Message['args'] = {}): Message => ({ code, args })
 
@@ -11,4 +13,6 @@ export const isKnownMessageCode = (code: string): code is MessageCode => Object.
  * coordinator sent.
  */
 export const formatMessage = ({ code, args, text }: Message): string =>
-  isKnownMessageCode(code) ? fillMessage(code, args) : (text ?? code)
+  isKnownMessageCode(code)
+    ? fillMessage(code, args)
+    : (text ?? fillTemplate(RETIRED_MESSAGES.get(code) ?? code, args))

@@ -43,14 +43,16 @@ const hasShortInterval = (text: string): boolean => {
   return times.some((time, at) => time - (times[at - 1] ?? -Infinity) < MIN_INTERVAL_MINUTES)
 }
 
+const ClaimScheduleSchema = CronSchema.refine(
+  (text) => !hasShortInterval(text),
+  'must leave five minutes between backups, as "*/5 * * * *" does',
+).optional()
+
+const DATABASE_SCHEDULE = '*/15 * * * *'
+
 /** The settings that the databases and a single claim can both have. */
 const CLAIM_SETTINGS = {
-  schedule: CronSchema.refine(
-    (text) => !hasShortInterval(text),
-    'must leave five minutes between backups, as "*/5 * * * *" does',
-  )
-    .optional()
-    .describe('when they are backed up; default: like all volumes'),
+  schedule: ClaimScheduleSchema.describe('when they are backed up; default: like other claims of their kind'),
   maxPauseSeconds: z
     .number()
     .min(0.1)
@@ -65,7 +67,7 @@ const CLAIM_SETTINGS = {
     .describe('what the backups of each may write and upload in a day, before they get rarer; default: 5'),
 }
 
-export const VolumeBackupsSchema = z.strictObject({
+const VolumeSettingsSchema = z.strictObject({
   include: z
     .array(ClaimSelectorSchema)
     .min(1)
@@ -75,13 +77,13 @@ export const VolumeBackupsSchema = z.strictObject({
   exclude: z.array(ClaimSelectorSchema).max(64).optional().describe('the claims to leave out'),
   csi: z
     .boolean()
-    .optional()
-    .describe("also back up CSI volumes that one host mounts, such as Longhorn's; default: false"),
+    .default(true)
+    .describe("false: leave out the CSI volumes that one host mounts, such as Longhorn's"),
   shared: z
     .array(ClaimSelectorSchema)
     .max(64)
     .optional()
-    .describe('the NFS and ReadWriteMany claims to back up; default: none'),
+    .describe('the NFS and ReadWriteMany claims to back up; []: none; default: all'),
   folders: z
     .array(
       z
@@ -94,14 +96,17 @@ export const VolumeBackupsSchema = z.strictObject({
     .describe("other folders than k3s's whose volumes may be read; only an admin can add one"),
   excludeCaches: z
     .boolean()
-    .optional()
-    .describe('leave out the contents of folders that have a CACHEDIR.TAG; default: false'),
+    .default(true)
+    .describe('leave out the contents of folders that have a CACHEDIR.TAG'),
   databases: z
     .strictObject({
-      mode: z.enum(['pause', 'live']).describe('as for a claim'),
+      mode: z.enum(['pause', 'live']).default('pause').describe('as for a claim'),
       ...CLAIM_SETTINGS,
+      schedule: ClaimScheduleSchema.describe(
+        `when they are backed up; default: volumeBackups.schedule, or else ${DATABASE_SCHEDULE}`,
+      ),
     })
-    .optional()
+    .prefault({})
     .describe('the defaults for claims that hold a database which Drover recognises'),
   claims: z
     .array(
@@ -137,7 +142,7 @@ export const VolumeBackupsSchema = z.strictObject({
     )
     .max(64)
     .optional()
-    .describe('how claims are backed up; the first match applies; default: live'),
+    .describe('how claims are backed up; the first match applies; default: live, except for databases'),
   schedule: CronSchema.optional().describe("when volumes are backed up; default: the snapshots' schedule"),
   timeZone: TimeZoneSchema.optional().describe("the schedule's IANA time zone; default: the snapshots'"),
   keep: z
@@ -151,3 +156,13 @@ export const VolumeBackupsSchema = z.strictObject({
   keepWeekly: keepPeriods('weeks'),
   keepMonthly: keepPeriods('months'),
 })
+
+/** A schedule that the user has given all volumes applies to the databases too. */
+export const VolumeBackupsSchema = VolumeSettingsSchema.overwrite((settings) =>
+  settings.schedule === undefined
+    ? {
+        ...settings,
+        databases: { ...settings.databases, schedule: settings.databases.schedule ?? DATABASE_SCHEDULE },
+      }
+    : settings,
+)

@@ -13,6 +13,7 @@ import {
   VOLUMES_PATH,
 } from '../../core/volumes/claims.ts'
 import { findOtherFiles, type VolumeFile } from '../../core/volumes/other-files.ts'
+import { findPodMount } from '../../core/volumes/pod-mounts.ts'
 import type { HostReader } from '../../host/host.ts'
 import { absolutePath } from '../../host/path.ts'
 import { createClusterApi } from '../../host/read/addons/cluster-api.ts'
@@ -20,6 +21,7 @@ import { databaseOf } from '../../host/read/database-files.ts'
 import { listWorkloads } from '../../host/read/scalable-workloads.ts'
 import { surveyVolume } from '../../host/read/survey-volume.ts'
 import { resolveVolumeFolder } from '../../host/read/volume-folder.ts'
+import { resolveMount } from '../../host/read/volume-mount.ts'
 import { runningPodsQuery } from '../../host/read/workload-pods.ts'
 
 export const inspectClaims = async (
@@ -95,11 +97,14 @@ const MEASURE_LIMIT_MS = 15_000
 
 export const inspectVolumeSize = async (
   host: HostReader,
-  folder: InspectionParams<'volume-size'>,
+  volume: InspectionParams<'volume-size'>,
 ): Promise<InspectionReport<'volume-size'>> => {
   const deadline = performance.now() + MEASURE_LIMIT_MS
-  const path = await resolveVolumeFolder(host, folder)
-  return { bytes: Math.floor((await surveyVolume(host, path, { omit: folder.omit, deadline })).totalBytes) }
+  const path =
+    'mount' in volume
+      ? await resolveMount(host, (points) => findPodMount(points, volume.mount))
+      : await resolveVolumeFolder(host, volume)
+  return { bytes: Math.floor((await surveyVolume(host, path, { omit: volume.omit, deadline })).totalBytes) }
 }
 
 export const inspectOtherFiles = async (

@@ -1,8 +1,8 @@
 // A step may use a pod's mount of a CSI or NFS volume only while the pod has it, and while it responds.
 import { randomUUID } from 'node:crypto'
-import { DroverError } from '@drover/protocol'
 import type { HostWriter } from '../../host/host.ts'
-import { type AbsolutePath, absolutePath } from '../../host/path.ts'
+import type { AbsolutePath } from '../../host/path.ts'
+import { type MountFinder, resolveMount } from '../../host/read/volume-mount.ts'
 import { runAsUnit, stepUnitName } from '../../host/transient-units.ts'
 
 /**
@@ -16,17 +16,9 @@ while grep -qF " $1 " /proc/self/mountinfo; do sleep 0.2; done; systemctl kill -
 export const useMount = async (
   host: HostWriter,
   { id, attempt }: { readonly id: string; readonly attempt: number },
-  find: (points: readonly string[]) => string | undefined,
+  find: MountFinder,
 ): Promise<AbsolutePath> => {
-  const path = find(await host.kernel.mounts())
-  if (path === undefined)
-    throw new DroverError('volume.workload', "its pod has ended, or doesn't have a CSI or NFS volume mounted")
-  const { code, timedOut, stderr } = await host.tools.read('stat', ['-f', path])
-  if (code !== 0)
-    throw new DroverError(
-      'volume.failed',
-      `its mount ${timedOut ? "doesn't respond" : `fails (${stderr.trim()})`}: check its storage`,
-    )
+  const path = await resolveMount(host, find)
   const step = `${stepUnitName({ order: id, attempt })}.service`
   await runAsUnit(host.tools, {
     unit: `drover-mount-guard-${randomUUID()}`,
@@ -34,5 +26,5 @@ export const useMount = async (
     properties: [`BindsTo=${step}`, 'TimeoutStopSec=2'],
     command: ['/bin/sh', '-c', GUARD, 'sh', path, step],
   })
-  return absolutePath(path)
+  return path
 }

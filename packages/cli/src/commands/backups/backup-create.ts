@@ -1,4 +1,8 @@
-import { backUpVolumes, describeVolumeBackups, throwOnUnsavedVolumes } from '../../actions/back-up-volumes.ts'
+import {
+  backUpAllVolumes,
+  describeVolumeBackups,
+  throwOnUnsavedVolumes,
+} from '../../actions/back-up-volumes.ts'
 import { requestSnapshot } from '../../actions/request-snapshot.ts'
 import { waitForSnapshotBackup } from '../../actions/wait-for-snapshot-backup.ts'
 import { CliError } from '../../cli-error.ts'
@@ -13,7 +17,7 @@ const COPY_LIMIT_MS = 300_000
 
 const HELP = `
 A snapshot has the cluster's Kubernetes objects, and stays on a server. A backup is its encrypted copy elsewhere.
-The data in volumes is included if the spec has volumeBackups.
+The data in volumes is backed up too.
 Example: drover backup create home`
 
 const createBackup = async (io: Io, cluster: string): Promise<void> => {
@@ -21,12 +25,12 @@ const createBackup = async (io: Io, cluster: string): Promise<void> => {
   io.err(`Taking a snapshot of ${cluster} …\n`)
   const snapshot = await requestSnapshot(io, cluster)
   io.err(`Took snapshot ${snapshot}.\n`)
-  const volumes = (spec?.volumeBackups ?? false) === false ? null : await backUpVolumes(io, cluster, {})
+  const volumes = spec?.volumeBackups === false ? null : await backUpAllVolumes(io, cluster)
   const isBackedUp = await waitForSnapshotBackup(io, { cluster, name: snapshot }, COPY_LIMIT_MS)
   const objects = isBackedUp ? `backed up the objects of ${cluster} as snapshot ${snapshot}\n` : ''
   const data =
     volumes === null
-      ? "The data in volumes isn't backed up. For that, add volumeBackups: true to the spec and apply it.\n"
+      ? "The data in volumes isn't backed up, because the spec has volumeBackups: false.\n"
       : describeVolumeBackups(volumes)
   printResult(io, { cluster, snapshot, isBackedUp, volumes }, objects + data)
   if (!isBackedUp)

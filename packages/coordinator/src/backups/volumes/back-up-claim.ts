@@ -90,7 +90,7 @@ type ClaimOnHost = { readonly claim: Claim; readonly host: HostRow; readonly isR
 export const folderOf = (
   { cluster }: Pick<VolumeJob, 'cluster'>,
   { volume }: Claim,
-): Pick<InspectionParams<'volume-size'>, 'storage' | 'path'> => {
+): Pick<InspectionParams<'other-files'>, 'storage' | 'path'> => {
   const path = volume?.local?.path ?? ''
   return { storage: parentFolderOf(cluster.spec, path) ?? storageFolderOf(cluster.spec), path }
 }
@@ -238,6 +238,7 @@ export const backUpClaim = async (job: VolumeJob, { name, claim, dueAt }: Volume
   const isStopped = claimRuleOf(cluster.spec, claim.template)?.mode === 'stop'
   const active = { claim: name, reserved: isStopped ? id : undefined, order: null, roomBytes: 0 }
   volumes.active = active
+  volumes.lastBackupAt = context.now()
   // A request that arrives during this backup wants a later one.
   volumes.requested.delete(name)
   const isRequested = isAheadOfSchedule(dueAt, context.now())

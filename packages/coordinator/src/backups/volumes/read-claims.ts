@@ -108,7 +108,9 @@ const read = async (context: InspectDeps & ChangeDeps, cluster: ClusterRow): Pro
     if (!volumes.hasStoppedWorkloads) volumes.startFailure = undefined
     const missingFolders = await findMissingFolders(context, cluster, [...claims.values()])
     const oldFolders = await findOldFolders(context, cluster, [...claims.values()])
-    Object.assign(volumes, { claims, missingFolders, oldFolders, read: { at, error: null } })
+    const names = [...claims.values()].flatMap(({ volume }) => volume?.name ?? [])
+    const seenSince = new Map(names.map((name) => [name, volumes.seenSince.get(name) ?? at]))
+    Object.assign(volumes, { claims, seenSince, missingFolders, oldFolders, read: { at, error: null } })
     if (mayRecord) await recordBindings(context, cluster)
   } catch (error) {
     volumes.read = { at, error: errorMessageOf(error) }

@@ -2,16 +2,18 @@
 import { Capability, DroverError, type StepParams } from '@drover/protocol'
 import { formatSize } from '@drover/protocol/summary'
 import type { Omissions } from '@drover/protocol/volumes'
-import { exclusionOf, whyNotCovered } from '../../core/volumes/policy.ts'
+import { exclusionOf, needsKnownSize, whyNotCovered } from '../../core/volumes/policy.ts'
 import { type DiskSpace, findShortage, roomForBackup, type Shortage } from '../../core/volumes/room.ts'
 import type { QueryDeps } from '../../fleet/context.ts'
 import { inspectServer } from '../../hosts/queries/inspect-cluster.ts'
 import { readUsage } from '../../hosts/queries/read-usage.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import { MIB } from '../../system/free-space.ts'
+import { oldAgentError } from './read-claims.ts'
 import { type Repository, requireSpace } from './repository-files.ts'
 import type { VolumeJob } from './run-step.ts'
 import { copyLocationsOf } from './volume-copies.ts'
+import { volumesOf } from './volume-state.ts'
 
 type Subject = {
   readonly name: string
@@ -21,14 +23,26 @@ type Subject = {
   readonly isMove?: boolean
 }
 
-/** Returns null if the size isn't known, as for a dump. */
+/**
+ * Returns null if the size isn't known, as for a dump. Throws if the claim may be backed up only with a known
+ * size.
+ */
 export const measureVolume = async (
-  { context }: VolumeJob,
-  { host, source, omit }: Subject,
+  { context, cluster }: VolumeJob,
+  { name, host, source, omit }: Subject,
 ): Promise<number | null> => {
-  if (!('path' in source) || host.capability < Capability.volumeSizes) return null
-  const params = { ...source, ...(omit && { omit }) }
-  return (await inspectServer(context, host, { topic: 'volume-size', params })).report?.bytes ?? null
+  if (!('storage' in source)) return null
+  const canMeasure = host.capability >= ('mount' in source ? Capability.safeDefaults : Capability.volumeSizes)
+  const { report, error } = canMeasure
+    ? await inspectServer(context, host, {
+        topic: 'volume-size',
+        params: { ...source, ...(omit && { omit }) },
+      })
+    : { report: null, error: oldAgentError(host, '0.38.0').message }
+  if (report !== null) return report.bytes
+  if (needsKnownSize(cluster.spec, volumesOf(context.state, cluster).claims?.get(name)))
+    throw new DroverError('volume.failed', `it is a shared volume, and its size can't be measured: ${error}`)
+  return null
 }
 
 export const readDiskSpace = async (
@@ -47,8 +61,7 @@ const readSharedCopies = async (
   const { state } = context
   const isShared = [...(volumes.claims ?? [])].some(
     ([name, one]) =>
-      name !== claim &&
-      (exclusionOf(cluster.spec, one.template) ?? whyNotCovered(cluster.spec, one)) === null,
+      name !== claim && (exclusionOf(cluster.spec, one) ?? whyNotCovered(cluster.spec, one)) === null,
   )
   const working = copyLocationsOf(state, cluster).filter(
     ({ isChosen, copy }) => isChosen && copy.failure === undefined,

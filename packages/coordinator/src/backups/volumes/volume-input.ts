@@ -56,16 +56,18 @@ export const hasOpenBackup = (state: FleetState, { name }: ClusterRow): boolean 
 export const isQueueBusy = ({ orders }: FleetState, host: HostId): boolean =>
   orders.where('host', host).some(({ kind, endedAt }) => endedAt === null && kind.startsWith('volume.'))
 
+export const areAllSlotsTaken = ({ state, now }: Pick<Deps, 'state' | 'now'>): boolean =>
+  [...volumeStatesOf(state).values()].filter(
+    ({ active, watches }) => active !== null && isWorkAdvancing(watches, now()),
+  ).length >= MAX_BACKUPS
+
 /** Returns what must end before the cluster's next backup can begin, or null. */
 export const backupHoldOf = ({ state, now }: Deps, cluster: ClusterRow): string | null => {
   if (!mayGoAhead(state, cluster.name, 'volume-backup')) return "the cluster's run has ended"
   if (fetchOf(state, cluster, now()) !== null) return 'the earlier backups are fetched from their copies'
   if (volumesOf(state, cluster).needsRepair) return 'the damaged backups are repaired'
   if (hasOpenBackup(state, cluster)) return 'an earlier backup has ended'
-  const running = [...volumeStatesOf(state).values()].filter(
-    ({ active, watches }) => active !== null && isWorkAdvancing(watches, now()),
-  ).length
-  return running >= MAX_BACKUPS ? 'a backup of another cluster has ended' : null
+  return areAllSlotsTaken({ state, now }) ? 'a backup of another cluster has ended' : null
 }
 
 export type LocatedCopy = HostedCopy & { readonly location: CopyLocation }

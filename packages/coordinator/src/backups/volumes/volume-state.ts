@@ -103,6 +103,8 @@ export type ClusterVolumes = {
 
   /** Null until a server has reported them. */
   claims: ReadonlyMap<string, Claim> | null
+  /** Since when this coordinator has known each claim's volume, by the PersistentVolume's name. */
+  seenSince: ReadonlyMap<string, Time>
   bindings: readonly KnownBinding[]
   /** Set while a move keeps a workload stopped. `volume` is the first of its new volumes. */
   movePause: { readonly volume: string; readonly age: WorkAge } | null
@@ -120,6 +122,10 @@ export type ClusterVolumes = {
   readonly requested: Set<string>
   readonly failures: Map<string, ClaimFailure>
   active: ActiveBackup | null
+  /** When its last backup began. The cluster that has waited longest goes next. */
+  lastBackupAt: Time
+  /** When the other clusters' backups last took all of the coordinator's capacity. */
+  crowdedOutAt: Time
 }
 
 /** By cluster UID. */
@@ -150,6 +156,7 @@ export const volumesOf = (state: FleetState, { uid }: { readonly uid: string }):
     watches: new Set(),
     freeShare: 1,
     claims: null,
+    seenSince: new Map(),
     bindings: [],
     movePause: null,
     missingFolders: new Set(),
@@ -161,6 +168,8 @@ export const volumesOf = (state: FleetState, { uid }: { readonly uid: string }):
     requested: new Set(),
     failures: new Map(),
     active: null,
+    lastBackupAt: 0,
+    crowdedOutAt: 0,
   }
   volumeStatesOf(state).set(uid, entry)
   return entry

@@ -4,7 +4,7 @@ import type { Claim, Volume } from '@drover/protocol/volumes'
 import { dueTimeOf } from '../../core/volumes/history.ts'
 import { backupBeforeLoss } from '../../core/volumes/shrinking.ts'
 import { type ClaimPolicy, claimPolicyOf } from '../../core/volumes/claim-policy.ts'
-import { type ClaimSchedule, nextBackupOf } from '../../core/volumes/claim-schedule.ts'
+import { type ClaimSchedule, nextBackupOf, nextRegularTimeOf } from '../../core/volumes/claim-schedule.ts'
 import { exclusionOf, volumePolicyOf, whyNotCovered } from '../../core/volumes/policy.ts'
 import { isDeclaredOff } from '../../fleet/state/declared-off.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
@@ -108,18 +108,25 @@ const lossOf = (
   return volume.restore === 'incomplete' ? "the dump of its restore hasn't been loaded" : null
 }
 
+const whyPending = ({ volume, isDeleting }: Claim): string | null => {
+  if (volume === null) return 'it has no volume until a pod uses it'
+  if (volume.mount?.pod === null) return 'no running pod has it mounted'
+  return isDeleting ? "it is being deleted, so it isn't backed up" : null
+}
+
 /** Returns null for a claim that is backed up on schedule. */
-const whyUnscheduled = ({ spec }: ClusterRow, subject: ClaimHistory, loss: string | null): Verdict | null => {
-  const { template, volume, isDeleting } = subject.claim
-  const obstacle = whyNotCovered(spec, subject.claim)
-  if (obstacle !== null) return { state: 'not-covered', reason: obstacle }
-  const exclusion = exclusionOf(spec, template)
-  if (loss !== null && (exclusion === null || subject.backups.length > 0))
-    return { state: 'lost', reason: loss }
+const whyUnscheduled = (
+  { spec }: ClusterRow,
+  { claim, backups }: ClaimHistory,
+  loss: string | null,
+): Verdict | null => {
+  const obstacle = whyNotCovered(spec, claim)
+  const exclusion = exclusionOf(spec, claim)
+  if (obstacle !== null && exclusion === null) return { state: 'not-covered', reason: obstacle }
+  if (loss !== null && (exclusion === null || backups.length > 0)) return { state: 'lost', reason: loss }
   if (exclusion !== null) return { state: 'excluded', reason: exclusion }
-  if (volume === null) return { state: 'pending', reason: 'it has no volume until a pod uses it' }
-  if (volume.mount?.pod === null) return { state: 'pending', reason: 'no running pod has it mounted' }
-  return isDeleting ? { state: 'pending', reason: "it is being deleted, so it isn't backed up" } : null
+  const reason = whyPending(claim)
+  return reason === null ? null : { state: 'pending', reason }
 }
 
 /** A restored volume counts as saved, because the backup that filled it is still there. */
@@ -177,10 +184,14 @@ export const volumeStatusesOf = (
     if (unscheduled !== null) return { ...common, ...unscheduled, loss }
     const policy = claimPolicyOf(cluster.spec, claim, history[0])
     const { mode } = policy
-    const next = nextBackupOf(history, claimScheduleOf(cluster.spec, policy))
+    const claimSchedule = claimScheduleOf(cluster.spec, policy)
+    const next = nextBackupOf(history, claimSchedule)
     const schedule = { mode, now, volume: claim.volume?.name ?? '', incomplete: volumes.incomplete }
     const dueAt = dueTimeOf(history, { ...schedule, nextTimeAfter: () => next.at })
-    const isOverdue = latenessOf(state, cluster, { dueAt: dueAt ?? now, now }) > overdueMsOf(policy)
+    // In a fleet that is too large for all frequent backups, only the schedule of all volumes must be met.
+    const excusedUntil = Math.min(volumes.crowdedOutAt, nextRegularTimeOf(history, claimSchedule))
+    const lateSince = Math.max(dueAt ?? now, excusedUntil)
+    const isOverdue = latenessOf(state, cluster, { dueAt: lateSince, now }) > overdueMsOf(policy)
     return {
       ...common,
       mode,

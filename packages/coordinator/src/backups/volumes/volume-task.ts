@@ -26,7 +26,7 @@ import { type Repository, requireSpace, scrubRepository } from './repository-fil
 import { type VolumeJob, watchJob } from './run-step.ts'
 import { startHostSync } from './sync-copies.ts'
 import { fetchOf } from './volume-copies.ts'
-import { hasOpenBackup, repositoryOrdersOf, volumeInputOf } from './volume-input.ts'
+import { areAllSlotsTaken, hasOpenBackup, repositoryOrdersOf, volumeInputOf } from './volume-input.ts'
 import { enforceLimits, isStall } from './watch-work.ts'
 
 /** How often claims are read. Each read starts a process on a server and on every host with a volume. */
@@ -208,6 +208,7 @@ const startDecidedWork = (job: VolumeJob, start: (kind: WorkKind, work: Work) =>
   forgetUnscheduled(job, statuses)
   // The decision looks at all clusters, which is too slow for a large fleet without claims.
   if (repositoryOf(context, cluster.uid) === null && statuses.every(({ mode }) => mode === null)) return
+  if (areAllSlotsTaken(context)) volumesOf(context.state, cluster).crowdedOutAt = context.now()
   const { work, syncs } = decideVolumeWork(volumeInputOf(context, cluster, statuses))
   if (work !== null) start(work.kind, carryOut(job, work, statuses))
   for (const { copy, action } of syncs) startHostSync(job, copy.location, action)
@@ -248,6 +249,7 @@ export const createVolumeTask = (): Task => {
     everyMs: 5_000,
     atStart: true,
     heldWhenSuperseded: true,
+    rankOf: ({ state }, cluster) => volumesOf(state, cluster).lastBackupAt,
     perCluster,
   }
 }

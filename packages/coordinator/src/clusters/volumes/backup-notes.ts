@@ -75,9 +75,7 @@ export const noteEndingBackups = (
   spec: ClusterSpec,
 ): readonly Finding[] => {
   const reasonOf = ({ claim, mode }: VolumeStatus): string | null =>
-    claim === undefined || mode === null
-      ? null
-      : (exclusionOf(spec, claim.template) ?? whyNotCovered(spec, claim))
+    claim === undefined || mode === null ? null : (exclusionOf(spec, claim) ?? whyNotCovered(spec, claim))
   const statuses = cluster === undefined ? [] : volumeStatusesOf(state, cluster, now())
   return [...Map.groupBy(statuses, reasonOf)].flatMap(([reason, own]) => {
     const claims = formatNameList(
@@ -102,7 +100,7 @@ export const noteNewDumps = (
       claim !== undefined &&
       mode !== 'dump' &&
       claimRuleOf(spec, claim.template)?.mode === 'dump' &&
-      exclusionOf(spec, claim.template) === null,
+      exclusionOf(spec, claim) === null,
   )
   const warnings = dumped.flatMap(({ name: claim, backups: [newest] }) => {
     const files = describeOtherFiles(newest?.otherFiles)

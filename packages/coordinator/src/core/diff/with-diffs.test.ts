@@ -114,7 +114,7 @@ it("the diff of named servers has no count, which the user didn't write", () => 
 
 it.each<[Fields, Fields, string[]]>([
   [{}, { vip: { address: '10.0.0.100' } }, ['+vip:', '+  address: 10.0.0.100']],
-  [{}, { volumeBackups: {} }, ['+volumeBackups: true']],
+  [{ volumeBackups: false }, {}, ['-volumeBackups: false', '+volumeBackups: true']],
   [{ snapshots: false }, {}, ['-snapshots: false', '+snapshots: true']],
   [{ etcd: { defrag: false } }, {}, ['-etcd:', '-  defrag: false']],
   [{}, { snapshots: { keep: 9 } }, [' snapshots:', '-  keep: 8', '+  keep: 9']],

@@ -98,7 +98,7 @@ const rotatedSecretsOf = (
 }
 
 const dumpRulesOf = (spec: ClusterSpec | undefined): readonly string[] =>
-  (spec?.volumeBackups === false ? [] : (spec?.volumeBackups?.claims ?? []))
+  (spec?.volumeBackups === false ? [] : (spec?.volumeBackups.claims ?? []))
     .filter(({ mode }) => mode === 'dump')
     .map((rule) => canonicalJson(rule as Json))
 

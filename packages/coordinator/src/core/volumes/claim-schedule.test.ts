@@ -47,6 +47,19 @@ describe("a claim's own schedule", () => {
     expect(Math.min(...extra)).toBeGreaterThan(6 * DAY_MS)
   })
 
+  it.each([undefined, 'own'])(
+    'with the schedule %s, the first paused copy displaces no backup',
+    (schedule) => {
+      const { history } = simulate({ days: 3, change: () => ({ mode: 'live', pause: undefined }) })
+      const at = history[0].at + HOUR_MS
+      const paused = { ...history[0], snapshot: 'paused', at, mode: 'pause' as const, pause: { ms: 5 } }
+      const policy = { schedule, dailyBudgetBytes: 5000 * MB, nextTimeAfter }
+      const stamp = scheduleStampFor({ ...paused, addedBytes: MB }, history, policy)
+      const input = { retention: { last: 8, daily: 5 }, grace: null, now: at, incomplete: new Set<string>() }
+      expect(expiredBackupsOf([{ ...paused, ...stamp }, ...history], input)).toEqual([])
+    },
+  )
+
   it('slows down to the daily budget', () => {
     const { made, isOverBudget } = simulate({
       schedule: 'own',

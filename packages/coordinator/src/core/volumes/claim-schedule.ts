@@ -12,11 +12,12 @@ export type ClaimSchedule<B> = Pick<ClaimPolicy, 'schedule' | 'dailyBudgetBytes'
   readonly nextTimeAfter: (backup: B, schedule?: string) => Time | null
 }
 
-const isSameSeries = (a: BackupRecord, b: BackupRecord): boolean =>
-  a.volume === b.volume && intendedModeOf(a) === intendedModeOf(b)
+/** The first paused copy is made at once, and mustn't displace a backup that the schedule has made. */
+const isFirstPause = (before: BackupRecord, backup: BackupRecord): boolean =>
+  intendedModeOf(before) === 'live' && intendedModeOf(backup) === 'pause'
 
 /** Returns when the schedule of all volumes calls for the next backup. */
-const nextRegularTimeOf = <B extends BackupRecord>(
+export const nextRegularTimeOf = <B extends BackupRecord>(
   history: readonly B[],
   { nextTimeAfter }: ClaimSchedule<B>,
 ): Time => {
@@ -31,16 +32,17 @@ export const scheduleStampFor = <B extends BackupRecord>(
   schedule: ClaimSchedule<B>,
 ): Pick<BackupRecord, 'isExtra' | 'budgetUsedBytes'> => {
   const [before] = history
-  if (schedule.schedule === undefined || before === undefined || !isSameSeries(before, backup)) return {}
+  if (before?.volume !== backup.volume) return {}
+  const isExtra =
+    backup.isRequested !== true && before.at <= backup.at && backup.at < nextRegularTimeOf(history, schedule)
+  if (isFirstPause(before, backup)) return { isExtra }
+  if (schedule.schedule === undefined || intendedModeOf(before) !== intendedModeOf(backup)) return {}
   const { dailyBudgetBytes } = schedule
   const refilled = (dailyBudgetBytes * Math.max(0, backup.at - before.at)) / DAY_MS
   const used =
     Math.max(0, (before.budgetUsedBytes ?? 0) - refilled) + backup.addedBytes + (backup.writtenBytes ?? 0)
   return {
-    isExtra:
-      backup.isRequested !== true &&
-      before.at <= backup.at &&
-      backup.at < nextRegularTimeOf(history, schedule),
+    isExtra,
     budgetUsedBytes: Math.round(Math.min(dailyBudgetBytes, used)),
   }
 }

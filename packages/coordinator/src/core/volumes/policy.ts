@@ -4,14 +4,13 @@ import { k3sOptionsFor } from '@drover/protocol/spec'
 import { type Claim, type ClaimTemplate, LOAD_LABEL } from '@drover/protocol/volumes'
 import { DEFAULT_BACKUPS_KEPT } from '../backups/snapshot-policy.ts'
 
-type Settings = Exclude<ClusterSpec['volumeBackups'], false | undefined>
+type Settings = Exclude<ClusterSpec['volumeBackups'], false>
 export type ClaimRule = NonNullable<Settings['claims']>[number]
 type Selector = NonNullable<Settings['include']>[number]
 
-/** Returns null unless the spec turns volume backups on. */
-export const volumeSettingsOf = ({
-  volumeBackups = false,
-}: Pick<ClusterSpec, 'volumeBackups'>): Settings | null => (volumeBackups === false ? null : volumeBackups)
+/** Returns null if the spec turns volume backups off. */
+export const volumeSettingsOf = ({ volumeBackups }: Pick<ClusterSpec, 'volumeBackups'>): Settings | null =>
+  volumeBackups === false ? null : volumeBackups
 
 /** The schedule and the retention are the snapshots', except for the fields that `volumeBackups` has. */
 export const volumePolicyOf = (
@@ -30,17 +29,31 @@ const selects =
     name === claim.name &&
     Object.entries(labels).every(([key, value]) => claim.labels[key] === value)
 
-/** Returns why the spec leaves a claim out, or null if it is backed up. */
-export const exclusionOf = (
-  spec: Pick<ClusterSpec, 'volumeBackups'>,
-  claim: ClaimTemplate,
-): string | null => {
-  const settings = volumeSettingsOf(spec)
-  if (settings === null) return "the spec doesn't have volumeBackups: true"
-  if (LOAD_LABEL in claim.labels) return "a restore has created it to load another claim's dump"
-  if (settings.exclude?.some(selects(claim)) === true) return 'volumeBackups.exclude selects it'
-  return settings.include?.some(selects(claim)) === false ? "volumeBackups.include doesn't select it" : null
+/** A deleted claim has only its template. */
+type KnownClaim = Pick<Claim, 'template'> & Partial<Pick<Claim, 'volume'>>
+
+const storageExclusionOf = ({ csi, shared }: Settings, { template, volume }: KnownClaim): string | null => {
+  if (volume?.mount === undefined) return null
+  if (!volume.mount.isShared) return csi ? null : 'it is a CSI volume, and volumeBackups.csi is false'
+  return shared?.some(selects(template)) === false
+    ? "it is an NFS or ReadWriteMany volume, and volumeBackups.shared doesn't select it"
+    : null
 }
+
+/** Returns why the spec leaves a claim out, or null if it should be backed up. */
+export const exclusionOf = (spec: Pick<ClusterSpec, 'volumeBackups'>, claim: KnownClaim): string | null => {
+  const settings = volumeSettingsOf(spec)
+  const { template } = claim
+  if (settings === null) return 'the spec has volumeBackups: false'
+  if (LOAD_LABEL in template.labels) return "a restore has created it to load another claim's dump"
+  if (settings.exclude?.some(selects(template)) === true) return 'volumeBackups.exclude selects it'
+  if (settings.include?.some(selects(template)) === false) return "volumeBackups.include doesn't select it"
+  return storageExclusionOf(settings, claim)
+}
+
+/** A shared volume may be huge, so unless the spec lists it, it is backed up only once it is known to fit. */
+export const needsKnownSize = (spec: Pick<ClusterSpec, 'volumeBackups'>, claim: Claim | undefined): boolean =>
+  claim?.volume?.mount?.isShared === true && volumeSettingsOf(spec)?.shared === undefined
 
 export const claimRuleOf = (
   spec: Pick<ClusterSpec, 'volumeBackups'>,
@@ -77,36 +90,16 @@ export const parentFolderOf = (spec: ClusterSpec, volumePath: string): string | 
   return parent ?? (approved.includes(path) ? path.slice(0, path.lastIndexOf('/')) || '/' : null)
 }
 
-/** Returns the field of `volumeBackups` that a CSI or NFS claim still needs, if any. */
-export const missingSettingOf = (spec: ClusterSpec, { template, volume }: Claim): 'csi' | 'shared' | null => {
-  if (volume?.mount === undefined) return null
-  const { csi = false, shared = [] } = volumeSettingsOf(spec) ?? {}
-  if (volume.mount.isShared) return shared.some(selects(template)) ? null : 'shared'
-  return csi ? null : 'csi'
-}
-
-const MISSING_SETTINGS = {
-  csi: "it is a CSI volume, and the spec doesn't have volumeBackups.csi: true",
-  shared: "it is an NFS or ReadWriteMany volume, and volumeBackups.shared doesn't select it",
-} as const
-
-const whyMountNotCovered = (spec: ClusterSpec, claim: Claim): string | null => {
-  const missing = missingSettingOf(spec, claim)
-  if (missing !== null) return MISSING_SETTINGS[missing]
-  return claimRuleOf(spec, claim.template)?.mode === 'stop'
-    ? 'the mode stop would unmount it: use pause or dump'
-    : null
-}
-
 /** Returns why a claim's volume can't be backed up with this spec, or null if it can or doesn't exist yet. */
-export const whyNotCovered = (spec: ClusterSpec, claim: Claim): string | null => {
-  const { template, volume } = claim
+export const whyNotCovered = (spec: ClusterSpec, { template, volume }: Claim): string | null => {
   if (volume === null) return null
-  if (volume.mount !== undefined) return whyMountNotCovered(spec, claim)
+  const mode = claimRuleOf(spec, template)?.mode
+  if (volume.mount !== undefined)
+    return mode === 'stop' ? 'the mode stop would unmount it: use pause or dump' : null
   if (volume.local === null)
     return `it isn't a local-path volume, or another folder on one host (class: ${template.storageClass || 'none'})`
   const { path } = volume.local
-  return claimRuleOf(spec, template)?.mode === 'dump' || parentFolderOf(spec, path) !== null
+  return mode === 'dump' || parentFolderOf(spec, path) !== null
     ? null
     : `its folder ${path} isn't below one in volumeBackups.folders`
 }
@@ -121,7 +114,7 @@ export const claimRetentionOf = (
   backedUp: ClaimTemplate | undefined,
 ): RetentionPolicy | null => {
   const template = claim?.template ?? backedUp
-  const isSelected = template !== undefined && exclusionOf(spec, template) === null
+  const isSelected = template !== undefined && exclusionOf(spec, { ...claim, template }) === null
   const isCovered = claim === undefined || whyNotCovered(spec, claim) === null
   return isSelected && isCovered ? volumePolicyOf(spec).retention : null
 }

@@ -23,9 +23,9 @@ const scheduleOf = (kind: BackupKind, spec: BackupSpec): Json => {
   const settings = volumeSettingsOf(spec)
   if (settings === null) return null
   const { schedule, timeZone } = volumePolicyOf(spec)
-  const { include = [], exclude = [], folders = [], claims = [], shared = [] } = settings
-  const { databases = null, excludeCaches, csi } = settings
-  const selection = [include, exclude, folders, shared, csi === true, excludeCaches === true]
+  const { include = [], exclude = [], folders = [], claims = [], shared = null } = settings
+  const { databases, excludeCaches, csi } = settings
+  const selection = [include, exclude, folders, shared, csi, excludeCaches]
   return [schedule, timeZone, claims, databases, selection] as Json
 }
 

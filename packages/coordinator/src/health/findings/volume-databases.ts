@@ -28,20 +28,6 @@ const describeDatabases = ({ spec }: ClusterRow, database: string, own: readonly
   return createMessage('finding.volume-database.official', { ...args, image: dump.image, change })
 }
 
-const PAUSE_SETTING = "databases: { mode: pause, schedule: '*/15 * * * *' }"
-
-/** Says how to give `volumeBackups` another field. */
-export const describeSetting = (spec: ClusterRow['spec'], setting: string): string =>
-  Object.keys(volumeSettingsOf(spec) ?? {}).length === 0
-    ? `set this in the spec: \`volumeBackups: { ${setting} }\``
-    : `add this to volumeBackups in the spec: \`${setting}\``
-
-const offerPause = ({ spec }: ClusterRow, own: readonly VolumeStatus[]): Message =>
-  createMessage('finding.volume-pause-off', {
-    claims: claimNamesOf(own),
-    change: describeSetting(spec, PAUSE_SETTING),
-  })
-
 const otherFilesOf = ({ backups: [newest] }: VolumeStatus): string | null =>
   describeOtherFiles(newest?.otherFiles)
 
@@ -58,9 +44,6 @@ export const findDatabases = ({ cluster, all }: Input): readonly Finding[] => {
       mode !== null &&
       (claimRuleOf(cluster.spec, claim.template)?.mode ?? chosen) === undefined,
   )
-  const live = byDefault.filter(
-    ({ claim, backups }) => claim?.volume?.mount?.isShared !== true && liveDatabaseOf(backups[0]) !== null,
-  )
   const notices = [...Map.groupBy(byDefault, ({ backups }) => liveDatabaseOf(backups[0]))].flatMap(
     ([database, own]) => {
       if (database === null) return []
@@ -74,10 +57,7 @@ export const findDatabases = ({ cluster, all }: Input): readonly Finding[] => {
       ]
     },
   )
-  const isPauseOff = live.length > 0 && databases === undefined
-  return [...(isPauseOff ? [offerPause(cluster, live)] : []), ...notices].map((message) =>
-    finding('note', message),
-  )
+  return notices.map((message) => finding('note', message))
 }
 
 export const findFailedPauses = ({ all, now }: Input): readonly Finding[] =>

@@ -1,9 +1,7 @@
-import { createMessage, type Finding, type Message, type Time } from '@drover/protocol'
-import { formatDuration, formatNameList } from '@drover/protocol/summary'
+import { createMessage, type Finding, HOUR_MS, type Time } from '@drover/protocol'
+import { formatDuration } from '@drover/protocol/summary'
 import { claimNameOf } from '@drover/protocol/volumes'
-import { exclusionOf, missingSettingOf, volumeSettingsOf } from '../../core/volumes/policy.ts'
-import { readVolumeData } from '../../backups/loss/volume-data.ts'
-import { OTHER_STORAGE } from '../../core/loss/cost-of-loss.ts'
+import { exclusionOf, volumeSettingsOf } from '../../core/volumes/policy.ts'
 import { finding } from '../../core/planner/finding.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { memberHostsOf, openRequests } from '../../fleet/state/queries.ts'
@@ -17,7 +15,7 @@ import {
 import type { ClusterRow } from '../../store/clusters.ts'
 import { COPY_GRACE_MS } from './missing-copies.ts'
 import { findDeletedClaims, findExceededBudgets, findPeaks } from './volume-costs.ts'
-import { describeSetting, findDatabases, findFailedPauses, findOmittedFiles } from './volume-databases.ts'
+import { findDatabases, findFailedPauses, findOmittedFiles } from './volume-databases.ts'
 import {
   claimNamesOf,
   FAILURES_BEFORE_ALERT,
@@ -27,20 +25,13 @@ import {
   type VolumeFindingInput as Input,
 } from './volume-repository.ts'
 import { volumeStatesOf } from '../../backups/volumes/volume-state.ts'
+import { latenessOf } from '../../fleet/state/absences.ts'
 import { mayGoAhead } from '../../fleet/state/activity.ts'
 import { fetchStateOf } from '../../backups/volumes/volume-copies.ts'
 
 const RECREATED_NOTICE_MS = 7 * 86_400_000
-
-/** Names the volumes of a cluster whose spec doesn't say whether they are backed up. */
-const findUnprotected = (state: FleetState, cluster: ClusterRow, now: Time): readonly Finding[] => {
-  if (cluster.spec.volumeBackups !== undefined) return []
-  const names = readVolumeData({ state, now }, cluster, (host) => host)
-    .volumes.filter(({ machine }) => machine !== null && machine !== OTHER_STORAGE)
-    .map(({ name }) => name)
-  const args = { claims: formatNameList(names, MAX_NAMED_CLAIMS) }
-  return names.length === 0 ? [] : [finding('note', createMessage('finding.volumes-unprotected', args))]
-}
+/** How long a new CSI or NFS volume may wait for its first pod. */
+const FIRST_MOUNT_MS = HOUR_MS
 
 const findFailures = ({ cluster, volumes, all, now }: Input): readonly Finding[] => {
   const failed = volumes.isFetching ? [] : all.filter(({ state }) => state === 'failed')
@@ -69,7 +60,8 @@ const findUnreadable = ({ state, cluster, volumes: { claims, read }, now }: Inpu
     ...memberHostsOf(state, cluster.resolved.roles).map(({ id }) => state.live.get(id)?.onlineAt ?? 0),
   )
   const message = createMessage('finding.volumes-unreadable', { cluster: cluster.name, reason })
-  return [finding(now - since > COPY_GRACE_MS ? 'asks' : 'note', message)]
+  const isLate = latenessOf(state, cluster, { dueAt: since, now }) > COPY_GRACE_MS
+  return [finding(isLate ? 'asks' : 'note', message)]
 }
 
 const findStoppedWorkloads = ({ cluster, volumes: { startFailure } }: Input): readonly Finding[] => {
@@ -114,43 +106,47 @@ const findLostData = (input: Input): readonly Finding[] => {
   ]
 }
 
-/** Gives the line for the spec, if that is all that these claims lack. */
-const describeUnsaved = (
-  { name: cluster, spec }: ClusterRow,
-  own: readonly VolumeStatus[],
-  reason: string,
-): Message => {
-  const claims = claimNamesOf(own)
-  const setting = own[0]?.claim && missingSettingOf(spec, own[0].claim)
-  if (!setting) return createMessage('finding.volumes-not-backed-up', { cluster, claims, reason })
-  const names = own
-    .slice(0, MAX_NAMED_CLAIMS)
-    .map(({ name }) => name)
-    .join(', ')
-  const change =
-    setting === 'shared' && volumeSettingsOf(spec)?.shared !== undefined
-      ? `add this to volumeBackups.shared in the spec: \`${names}\``
-      : describeSetting(spec, setting === 'csi' ? 'csi: true' : `shared: [${names}]`)
-  return createMessage('finding.volumes-on-other-storage', { cluster, claims, change })
+/** A claim that can't get a backup until somebody changes it, its pods or the spec. */
+const isUncovered = ({ volumes, now }: Input, { state, claim, backups }: VolumeStatus): boolean => {
+  if (state === 'not-covered') return true
+  if (claim?.volume?.mount?.pod !== null || claim.isDeleting || isSaved({ claim, backups })) return false
+  return now - (volumes.seenSince.get(claim.volume.name) ?? now) > FIRST_MOUNT_MS
 }
+
+const groupByReason = (statuses: readonly VolumeStatus[]) => [
+  ...Map.groupBy(statuses, ({ reason }) => reason ?? ''),
+]
 
 /**
  * Reports every claim without a current backup, whatever the reason, unless the claim is excluded or has its
  * own alert.
  */
-const findClaimsWithoutBackup = ({ cluster, volumes, all }: Input): readonly Finding[] => {
-  if (volumes.isFetching) return []
-  const isUnsaved = ({ claim, state, backups, history }: VolumeStatus): boolean =>
-    claim !== undefined &&
-    exclusionOf(cluster.spec, claim.template) === null &&
-    (state === 'not-covered' ||
-      state === 'pending' ||
-      (state === 'lost' && backups.length === 0 && history.length > 0))
-  const hasEnded = ({ claim, state, backups }: VolumeStatus): boolean =>
-    claim !== undefined && state === 'not-covered' && isSaved({ claim, backups })
-  return [...Map.groupBy(all.filter(isUnsaved), ({ reason }) => reason ?? '')].map(([reason, own]) =>
-    finding(own.some(hasEnded) ? 'asks' : 'note', describeUnsaved(cluster, own, reason)),
+const findClaimsWithoutBackup = (input: Input): readonly Finding[] => {
+  const { name: cluster, spec } = input.cluster
+  if (input.volumes.isFetching) return []
+  const unsaved = input.all.filter(
+    ({ claim, state, backups, history }) =>
+      claim !== undefined &&
+      exclusionOf(spec, claim) === null &&
+      (state === 'not-covered' ||
+        state === 'pending' ||
+        (state === 'lost' && backups.length === 0 && history.length > 0)),
   )
+  const { uncovered = [], waiting = [] } = Object.groupBy(unsaved, (one) =>
+    isUncovered(input, one) ? 'uncovered' : 'waiting',
+  )
+  const faults = groupByReason(uncovered).map(([reason, own]) => {
+    const names = own.slice(0, MAX_NAMED_CLAIMS).map(({ name }) => name)
+    const args = { cluster, claims: claimNamesOf(own), reason, names: names.join(', ') }
+    return finding('asks', createMessage('finding.volumes-not-covered', args))
+  })
+  const notices = groupByReason(waiting).map(([reason, own]) =>
+    finding(
+      'note',
+      createMessage('finding.volumes-not-backed-up', { cluster, claims: claimNamesOf(own), reason }),
+    ),
+  )
+  return [...faults, ...notices]
 }
 
 const findShrunk = ({ cluster: { name: cluster }, all }: Input): readonly Finding[] =>
@@ -189,8 +185,5 @@ const CHECKS = [
 export const findVolumeProblems = (state: FleetState, cluster: ClusterRow, now: Time): readonly Finding[] => {
   const volumes = volumeStatesOf(state).get(cluster.uid)
   const input = volumes && { state, cluster, volumes, now, all: volumeStatusesOf(state, cluster, now) }
-  return [
-    ...findUnprotected(state, cluster, now),
-    ...(input === undefined ? [] : CHECKS.flatMap((check) => check(input))),
-  ]
+  return input === undefined ? [] : CHECKS.flatMap((check) => check(input))
 }

@@ -13,6 +13,12 @@ import { isInCache, storeInCache } from './artifact-cache.ts'
 export type ResticDeps = Pick<Context, 'db' | 'dataDir' | 'proxies' | 'now' | 'shareFiles'>
 type Arch = Artifact['arch']
 
+/** The architecture of the restic that the coordinator itself runs. */
+export const OWN_ARCH: Arch = process.arch === 'arm64' ? 'arm64' : 'amd64'
+
+export const resticImportCommandOf = (file: string, arch: Arch): string =>
+  `drover artifacts import ${file} --kind restic --arch ${arch}`
+
 const download = async (context: ResticDeps, { url, sha256 }: ResticRelease): Promise<void> => {
   const content = streamDownload(new URL(url), {
     proxies: context.proxies ?? proxySettingsFromEnv({}),
@@ -26,7 +32,7 @@ const unpack = (path: string): Readable =>
   pipeline(createReadStream(path), unbzip2(), new PassThrough(), () => undefined)
 
 export const findCachedRestic = async (
-  { db, dataDir }: ResticDeps,
+  { db, dataDir }: Pick<ResticDeps, 'db' | 'dataDir'>,
   arch: Arch,
 ): Promise<Artifact | undefined> =>
   (await readArtifacts(db)).find(
@@ -49,7 +55,7 @@ export const findRestic = async (
     await download(context, release).catch((error: Error) => {
       throw new DroverError(
         'artifact.unknown',
-        `the coordinator can't download restic from ${release.url} (${error.message}). Get that file, and run drover artifacts import ${release.name} --kind restic --arch ${arch}`,
+        `the coordinator can't download restic from ${release.url} (${error.message}). Get that file, and run ${resticImportCommandOf(release.name, arch)}`,
       )
     })
   const archive = join(dataDir.artifacts, cached?.sha256 ?? release.sha256)
@@ -63,10 +69,7 @@ export const findRestic = async (
 
 /** Returns the path of the restic that the coordinator itself runs. */
 export const findOwnRestic = async (context: ResticDeps): Promise<string> => {
-  const path = join(
-    context.dataDir.artifacts,
-    await findRestic(context, process.arch === 'arm64' ? 'arm64' : 'amd64'),
-  )
+  const path = join(context.dataDir.artifacts, await findRestic(context, OWN_ARCH))
   await chmod(path, 0o700)
   return path
 }

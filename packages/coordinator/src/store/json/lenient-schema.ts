@@ -21,9 +21,15 @@ type Definitions = {
 type Convert = (schema: z.core.$ZodType) => z.ZodType
 type Converter<D> = (definition: D, convert: Convert, defaults: MissingDefaultMode) => z.ZodType
 
+/** An object's `overwrite` sets the defaults that depend on its other fields. */
+const fillsDefaults = (check: z.core.$ZodCheck<never>): check is z.core.$ZodCheck<unknown> =>
+  check._zod.def.check === 'overwrite'
+
 const CONVERTERS: { readonly [K in keyof Definitions]: Converter<Definitions[K]> } = {
-  object: ({ shape }, convert) =>
-    z.looseObject(Object.fromEntries(Object.entries(shape).map(([key, field]) => [key, convert(field)]))),
+  object: ({ shape, checks = [] }, convert, defaults) =>
+    z
+      .looseObject(Object.fromEntries(Object.entries(shape).map(([key, field]) => [key, convert(field)])))
+      .check(...(defaults === 'filled' ? checks.filter(fillsDefaults) : [])),
   array: ({ element }, convert) => z.array(convert(element)),
   record: ({ valueType }, convert) => z.record(z.string(), convert(valueType)),
   union: ({ options }, convert) => z.union(options.map((option) => convert(option))),

@@ -44,9 +44,9 @@ export const VOLUME_MESSAGES = {
   'volumes.accepted': '{who} accepted the loss of data in {claim} or its backups',
   'volumes.deleted': '{who} deleted the backups of {claim}',
 
-  'finding.volumes-unprotected': {
-    text: 'no backup has the data of {claims}, because the spec backs up no volume',
-    fix: 'add volumeBackups: true to the spec and apply it, or volumeBackups: false to hide this notice',
+  'finding.restic-missing': {
+    text: "the coordinator doesn't have restic yet, which backs up the volumes. If it has no Internet access, download {urls} on another machine, and run: {commands}",
+    fix: NO_ACTION,
   },
   'finding.volumes-unreadable': {
     text: "no volume of {cluster} is backed up, because its claims can't be read: {reason}",
@@ -60,7 +60,7 @@ export const VOLUME_MESSAGES = {
   },
   'finding.volume-backup-failed': {
     text: "{claims} in {cluster} can't be backed up ({last}): {reason}",
-    fix: 'fix that cause, then run {remedy}',
+    fix: 'fix that cause, then run {remedy}. To do without a backup, list the claim in volumeBackups.exclude',
     remedy: createRemedy('volume backup', '{cluster}'),
     condition: { type: 'BackupRecent', reason: 'VolumeBackupFailed' },
   },
@@ -91,9 +91,9 @@ export const VOLUME_MESSAGES = {
     remedy: createRemedy('volume backup', '{cluster}'),
     condition: { type: 'BackupRecent', reason: 'VolumeBackupFailed' },
   },
-  'finding.volumes-on-other-storage': {
-    text: 'no backup has the data of {claims} in {cluster}, which is on other storage than a folder of one host',
-    fix: 'to back it up, {change}. To hide this notice, list the claim in volumeBackups.exclude',
+  'finding.volumes-not-covered': {
+    text: "{claims} in {cluster} can't be backed up: {reason}",
+    fix: 'change that. To do without a backup, add this to volumeBackups.exclude in the spec: `{names}`',
     condition: { type: 'BackupRecent', reason: 'VolumeBackupFailed' },
   },
   'finding.volume-backups-end': {
@@ -112,10 +112,6 @@ export const VOLUME_MESSAGES = {
     text: 'the claim {claim} in {cluster} was created again; backup {backup} is the newest of the earlier one',
     fix: 'to get that data back, run {remedy}',
     remedy: createRemedy('volume restore', '{cluster}', '{claim}', '--backup', '{backup}'),
-  },
-  'finding.volume-pause-off': {
-    text: '{claims} could be backed up as of one instant, every 15 minutes, with a pause of at most a second',
-    fix: '{change}',
   },
   'finding.volume-pause-failed': {
     text: 'the newest backup of {claim} is a live copy, because {why}. {consistent}',

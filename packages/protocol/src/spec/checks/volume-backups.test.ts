@@ -5,12 +5,21 @@ import { parseSpec } from '../parse/parse-spec.ts'
 const parse = (value: string) =>
   parseSpec(`cluster: home\nk3s: { version: v1.36.2+k3s1 }\nservers: [one]\nvolumeBackups: ${value}\n`)
 
+const DEFAULTS = { csi: true, excludeCaches: true, databases: { mode: 'pause', schedule: '*/15 * * * *' } }
+
 it.each([
-  ['true', {}],
+  ['', DEFAULTS],
+  ['true', DEFAULTS],
+  ['{ csi: false, excludeCaches: false }', { ...DEFAULTS, csi: false, excludeCaches: false }],
+  [
+    '{ databases: { maxPauseSeconds: 3 } }',
+    { ...DEFAULTS, databases: { ...DEFAULTS.databases, maxPauseSeconds: 3 } },
+  ],
+  ['{ schedule: 0 3 * * * }', { ...DEFAULTS, schedule: '0 3 * * *', databases: { mode: 'pause' } }],
   ['no', false],
   [
     '{ exclude: [scratch, shop/cache] }',
-    { exclude: [{ namespace: 'scratch' }, { namespace: 'shop', name: 'cache' }] },
+    { ...DEFAULTS, exclude: [{ namespace: 'scratch' }, { namespace: 'shop', name: 'cache' }] },
   ],
 ])('volumeBackups: %s is read as %j', (text, value) => expect(parse(text).spec?.volumeBackups).toEqual(value))
 

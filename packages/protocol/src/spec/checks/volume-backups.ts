@@ -14,7 +14,7 @@ const MODE_OF_FIELD = [
 ] as const
 
 /** The mode `dump` needs both of its commands, and a mode would ignore the fields of another. */
-export const checkVolumeBackups = ({ volumeBackups = false }: ClusterSpec): readonly SpecIssue[] =>
+export const checkVolumeBackups = ({ volumeBackups }: ClusterSpec): readonly SpecIssue[] =>
   (volumeBackups === false ? [] : (volumeBackups.claims ?? [])).flatMap((rule, at): SpecIssue[] => {
     const path = ['volumeBackups', 'claims', at]
     const ignored = MODE_OF_FIELD.filter(([field, mode]) => rule[field] !== undefined && rule.mode !== mode)
@@ -43,7 +43,7 @@ const EMPTY_SELECTOR = {
  * Warns about an empty selector, which matches every claim. A selector can become empty by accident, because
  * a key without a value, such as `- namespace:`, is dropped.
  */
-export const volumeBackupWarningsOf = ({ volumeBackups = false }: ClusterSpec): readonly Message[] =>
+export const volumeBackupWarningsOf = ({ volumeBackups }: ClusterSpec): readonly Message[] =>
   (['include', 'exclude', 'claims'] as const).flatMap((list) => {
     const selectors = volumeBackups === false ? [] : (volumeBackups[list] ?? [])
     const at = selectors.findIndex(

@@ -21,6 +21,7 @@ const omitDefaults = (schema: unknown, value: unknown): unknown => {
 
 /** Returns a section of a spec as users write it: without its defaults, and as `true` if nothing else is left. */
 export const shortenSection = (name: keyof ClusterSpec, value: unknown): unknown => {
-  const short = omitDefaults(ClusterSpecSchema.shape[name], value)
+  const schema = ClusterSpecSchema.shape[name]
+  const short = isObject(value) && isDefault(schema, value) ? {} : omitDefaults(schema, value)
   return JSON.stringify(short) === JSON.stringify(expandShorthand(name, true)) ? true : short
 }
