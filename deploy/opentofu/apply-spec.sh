@@ -13,6 +13,8 @@ for tool in jq drover; do
   command -v "$tool" >/dev/null || fail "$tool is missing: install it on the machine that runs tofu"
 done
 
+with_spec() { drover "$@" -f "$SPEC_FILE" ${DISCARD_CLAIMS:+--discard-claims "$DISCARD_CLAIMS"}; }
+
 # Assigned first, because a pipe would hide a failure of drover.
 read_hosts() { all_hosts=$(drover get hosts -o json) || exit; }
 
@@ -71,7 +73,7 @@ Bring it back, or add a machine and replace it. Then run tofu apply again.
 find_kept_hosts() {
   kept=$(each_host 'select(leaving_member) | .name')
   [ -n "$kept" ] || return 0
-  plan=$(drover plan -f "$SPEC_FILE" -o json) || { drover plan -f "$SPEC_FILE"; exit 1; }
+  plan=$(with_spec plan -o json) || { with_spec plan; exit 1; }
   kept=$(printf %s "$plan" | jq -r --arg names "$kept" '
     ($names | split(" ")) - [.findings[].said | select(.code | IN("finding.leaves", "finding.lost")) | .args.host] | join(" ")')
 }
@@ -111,6 +113,6 @@ await_hosts
 label_new_hosts
 remove_dead_hosts
 deselect_leaving_hosts
-drover apply -f "$SPEC_FILE" --yes --wait
+with_spec apply --yes --wait
 trap - EXIT
 forget_leaving_hosts

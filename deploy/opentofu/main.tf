@@ -28,6 +28,12 @@ variable "hosts" {
   default     = []
 }
 
+variable "discard_claims" {
+  description = "Claims, as NAMESPACE/NAME, whose data is deleted with a host or an add-on that leaves. Other volumes are moved, or the apply fails. Pass it with -var for one apply."
+  type        = list(string)
+  default     = []
+}
+
 variable "wait_seconds" {
   description = "How long to wait for the hosts."
   type        = number
@@ -74,10 +80,11 @@ resource "terraform_data" "cluster" {
     interpreter = ["sh"]
     command     = "${path.module}/apply-spec.sh"
     environment = {
-      SPEC_FILE    = var.spec_file
-      HOSTS        = join(" ", var.hosts)
-      OWNER        = terraform_data.owner[0].id
-      WAIT_SECONDS = var.wait_seconds
+      SPEC_FILE      = var.spec_file
+      HOSTS          = join(" ", var.hosts)
+      OWNER          = terraform_data.owner[0].id
+      WAIT_SECONDS   = var.wait_seconds
+      DISCARD_CLAIMS = join(",", var.discard_claims)
     }
   }
 }

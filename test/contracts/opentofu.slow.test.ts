@@ -67,6 +67,17 @@ describe.skipIf(!hasTools)('the OpenTofu module', () => {
     expect(await site.hasChanges()).toBe(false)
   })
 
+  it("destroys no machine whose volume can't move, until discard_claims names it", async () => {
+    const site = await openTofuSite(cli)
+    await site.mustApply(['server-1', 'agent-1', 'agent-2'], BY_LABEL)
+    site.host('agent-1').volumes = ['shop/data']
+    const refused = await site.apply(['server-1', 'agent-2'], BY_LABEL)
+    expect(refused.output).toContain("shop/data can't move")
+    expect(site.destroyed).toEqual([])
+    await site.tofu('apply', '-auto-approve', '-var=discard_claims=["shop/data"]')
+    expect(site.destroyed).toEqual([{ name: 'agent-1', ranK3s: false }])
+  })
+
   it('destroys no server while the spec keeps it, and then shrinks etcd first', async () => {
     const site = await openTofuSite(cli)
     await site.mustApply(SERVERS, serversNamed(SERVERS))

@@ -68,6 +68,7 @@ export {
   type Wait,
   type Finding,
   type Round,
+  type EvacuationCheck,
   type InFlightOrder,
   type ActionHistory,
   type PlannerInput,
@@ -77,7 +78,13 @@ export {
   type PlanPhase,
   type Plan,
 } from './planner/plan.ts'
-export type { K3sArtifactHashes, LostHost, ResolvedChart, ResolvedConfig } from './planner/resolved-config.ts'
+export type {
+  Evacuation,
+  K3sArtifactHashes,
+  LostHost,
+  ResolvedChart,
+  ResolvedConfig,
+} from './planner/resolved-config.ts'
 export type { AttemptCounts, Run, RunState } from './planner/run.ts'
 export type { InterruptedHost, RunWorkloads, WorkloadReading } from './planner/workloads.ts'
 export {

@@ -17,11 +17,17 @@ const REPOSITORY = join(import.meta.dirname, '../../..')
 
 /** A machine is a file. Like a provider's API, its destruction returns only when the machine is gone. */
 const MAIN = `variable "names" { type = set(string) }
+variable "discard_claims" {
+  type    = list(string)
+  default = []
+}
 module "drover" {
   source       = "./drover"
   join_command = "join drvj1_a --key drvk1_a"
   spec_file    = "cluster/home.yaml"
   hosts        = [for one in terraform_data.machine : one.output]
+
+  discard_claims = var.discard_claims
 }
 resource "terraform_data" "machine" {
   for_each         = var.names

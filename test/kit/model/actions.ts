@@ -120,13 +120,11 @@ const planGrowth: Action = async (turn) => {
   return plan(turn)
 }
 
-/** `home` keeps one server, and `edge` loses an agent that has no volume. */
+/** `home` keeps one server, and `edge` loses an agent, whose volume moves to another host. */
 const planShrinking: Action = async (turn) => {
   const { site, cluster } = turn
   if (cluster === 'home') return planWith(turn, { servers: 1 })
-  const agent = site
-    .membersOf(cluster)
-    .findLast(({ name, facts }) => facts.k3s?.role === 'agent' && name !== site.world.k3s.edge.volume.node)
+  const agent = site.membersOf(cluster).findLast(({ facts }) => facts.k3s?.role === 'agent')
   if (agent === undefined) return
   await site.cli('label', 'host', agent.name, 'role=none')
   await plan(turn)

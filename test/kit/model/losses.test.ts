@@ -18,14 +18,12 @@ describe('a volume and its host', () => {
   const after = async (steps: readonly Step[], inspect: (site: ModelSite) => Promise<unknown>) =>
     expect(await runSequence(template, steps, inspect)).toBeNull()
 
-  it("the removal of a host offers a move, which ends with the claim's pods ready on another", () =>
+  it("a move ends with the claim's pods ready on another host", () =>
     after([], async (site) => {
-      const spec = site.writeSpec('edge', site.specOf('edge', { change: 100 }).replace(/^agents:.*\n/m, ''))
-      const [, offer = ''] =
-        /run drover (volume move [^,]*)/.exec((await type(site, `plan -f ${spec}`)).out) ?? []
-      expect((await type(site, `${offer} --wait`)).out).toContain('The pods of these volumes are ready')
+      const move = 'volume move edge --from edge-2'
+      expect((await type(site, `${move} --wait`)).out).toContain('The pods of these volumes are ready')
       expect(volumeOf(site)).toMatchObject({ node: 'edge-1', isStopped: false })
-      expect(await type(site, offer)).toMatchObject({ code: 0, out: 'No claim is left to move.\n' })
+      expect(await type(site, move)).toMatchObject({ code: 0, out: 'No claim is left to move.\n' })
     }))
 
   it('a moved claim keeps its volume when a snapshot from before the move is restored', () =>

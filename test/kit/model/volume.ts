@@ -9,6 +9,9 @@ export type ModelVolume = {
   /** Each volume that a step has bound the claim to, oldest first. */
   readonly bindings: { readonly at: number; readonly name: string; readonly node: string }[]
   isStopped: boolean
+  /** The Nodes on which its pod doesn't fit, and those on which it doesn't become ready. */
+  unfit?: readonly string[]
+  failsOn?: readonly string[]
   /** Rises each time that the workload stops or starts. */
   generation: number
   /** The generation at which each move's steps ran, by `KIND VOLUME`. */
@@ -51,12 +54,11 @@ const claimOf = ({ name, node }: ModelVolume): Claim => ({
 /** Answers the topics `claims` and `claim-pods`. */
 export const inspectVolume = (volume: ModelVolume, { site }: Machine, params: Json): Json => {
   const { nodes } = params as { readonly nodes?: readonly string[] }
-  if (nodes !== undefined)
-    return {
-      groups: [
-        { claims: ['shop/data'], node: nodes[0] ?? null, unready: volume.isStopped ? 'no pod' : null },
-      ],
-    }
+  if (nodes !== undefined) {
+    const node = nodes.find((name) => volume.unfit?.includes(name) !== true) ?? null
+    const isDown = volume.isStopped || volume.failsOn?.includes(volume.node) === true
+    return { groups: [{ claims: ['shop/data'], node, unready: isDown ? 'no pod' : null }] }
+  }
   return {
     claims: volume.node.startsWith(site) ? [claimOf(volume)] : [],
     hasMore: false,

@@ -1,6 +1,7 @@
 import type { Command } from 'commander'
 import { ClusterNameSchema, type PlanResponse } from '@drover/protocol'
 import type { RolloutPlan } from '@drover/protocol/rollouts'
+import { discardedClaimSchema } from '@drover/protocol/volumes'
 import {
   type ApprovalOptions,
   executePlan,
@@ -28,7 +29,12 @@ import { WAIT_OPTION, YES_OPTION } from '../input/shared-options.ts'
  * The cluster or spec file to plan. `upgrade` resolves a k3s version such as `stable` or `1.36` to its newest
  * release.
  */
-type SpecOptions = { readonly cluster?: string | undefined; readonly file?: string; readonly upgrade?: true }
+type SpecOptions = {
+  readonly cluster?: string | undefined
+  readonly file?: string
+  readonly upgrade?: true
+  readonly discardClaims?: string[]
+}
 
 const UPGRADE_OPTION = [
   '--upgrade',
@@ -42,6 +48,22 @@ const FILE_OPTION = [
 ] as const
 
 const usageError = (message: string, remedy: string): CliError => new CliError(2, message, { remedy })
+
+const parseClaims = (text: string, earlier: string[] = []): string[] => {
+  const names = text.split(',').map((name) => name.trim())
+  const invalid = names.find((name) => !discardedClaimSchema().safeParse(name).success)
+  if (invalid === undefined) return [...earlier, ...names]
+  throw usageError(
+    `${JSON.stringify(invalid)} isn't the name of a claim`,
+    'Name each as NAMESPACE/NAME, as in --discard-claims shop/cache,shop/tmp',
+  )
+}
+
+const DISCARD_OPTION = [
+  '--discard-claims <claims>',
+  'let the plan delete the data of these claims with a host or an add-on, as NAMESPACE/NAME,…',
+  parseClaims,
+] as const
 
 /** Returns the parser for a command's cluster argument, which is easily mistaken for the spec file. */
 const clusterParserFor =
@@ -103,6 +125,11 @@ const checkedSource = async (io: Io, command: Command): Promise<Source> => {
       '--steps shows one cluster, not a folder or template',
       'For one of its specs: drover plan -f FILE --steps',
     )
+  if ('planRollout' in source && options.discardClaims !== undefined)
+    throw usageError(
+      '--discard-claims is for one cluster, not a folder or template',
+      `Apply that cluster's spec first: drover ${command.name()} -f FILE --discard-claims ${options.discardClaims.join(',')}`,
+    )
   return source
 }
 
@@ -133,12 +160,13 @@ const planCallOf = (spec: SpecFile | null, name = ''): PlanCall => {
 
 const requestPlan = async (
   io: Io,
-  { upgrade, cluster, spec }: SpecOptions & { readonly spec: SpecFile | null },
+  { upgrade, cluster, spec, discardClaims }: SpecOptions & { readonly spec: SpecFile | null },
   isDryRun = false,
 ): Promise<PlanResponse> => {
   const call = planCallOf(spec, cluster)
   return io.client().call('cluster.forecast', {
     ...call,
+    body: { ...call.body, ...(discardClaims && { discardClaims }) },
     query: { ...(upgrade === undefined ? {} : { upgrade: 'yes' }), ...(isDryRun ? { dryRun: 'yes' } : {}) },
   })
 }
@@ -150,6 +178,7 @@ export const plan: CliCommand = (command, io) => {
     .argument(...CLUSTER_ARGUMENT, clusterParserFor('plan'))
     .option(...FILE_OPTION)
     .option(...UPGRADE_OPTION)
+    .option(...DISCARD_OPTION)
     .option(...STEPS_OPTION)
   addRolloutOptions(command)
     .addHelpText('after', '\nExample: drover plan -f home.yaml')
@@ -176,6 +205,7 @@ export const apply: CliCommand = (command, io) => {
     .option(...WAIT_OPTION)
     .option(...VERBOSE_OPTION)
     .option(...UPGRADE_OPTION)
+    .option(...DISCARD_OPTION)
     .option(...STEPS_OPTION)
   addRolloutOptions(command)
     .addHelpText(

@@ -30,6 +30,10 @@ const withoutOrdersOfDeadHosts = (input: PlannerInput): PlannerInput => ({
   ),
 })
 
+const hasVolumeSteps = (input: PlannerInput): boolean =>
+  (restoreRequestOf(input)?.params.bindings ?? recoveryRequestOf(input) ?? input.resolved.evacuation) !==
+  undefined
+
 /** Builds the planner's input from a cluster's spec, its resolved config and the current state. */
 export const buildPlannerInput = (
   { state, now }: Pick<Context, 'state' | 'now'>,
@@ -52,6 +56,5 @@ export const buildPlannerInput = (
   if (shutdownRequestOf(input) !== undefined) return withShutdownFacts(state, input)
   const maintenance = maintenanceRequestOf(input)
   if (maintenance !== undefined) return withMaintenanceFacts(state, input, maintenance.askedAt)
-  const hasVolumeSteps = (restoreRequestOf(input)?.params.bindings ?? recoveryRequestOf(input)) !== undefined
-  return hasVolumeSteps ? withVolumeProgress(input, run) : input
+  return hasVolumeSteps(input) ? withVolumeProgress(input, run) : input
 }

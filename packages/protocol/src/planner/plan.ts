@@ -78,6 +78,7 @@ type WaitKind =
   | 'clone'
   | 'cni'
   | 'etcd-vote'
+  | 'evacuation'
   | 'finding'
   | 'firewall-probe'
   | 'firewall-probe-failed'
@@ -170,6 +171,15 @@ type OrderedStep = {
 /** How many times a step was sent to its host, and the host's error message from the last failure. */
 export type ActionHistory = { readonly sent: number; readonly said: string | null }
 
+/** What the coordinator has last found out about the claims on the hosts that leave. */
+export type EvacuationCheck = {
+  readonly at: Time
+  /** The hosts that haven't been drained since, while no volume has moved either. */
+  readonly unchanged: readonly HostId[]
+  /** Null if no data is left on the hosts, and the moved workloads run. */
+  readonly obstacle: { readonly kind: 'stuck' | 'unready' | 'unread'; readonly reason: Message } | null
+}
+
 /** The complete input for one pass of the planner (`planRound`). */
 export type PlannerInput = {
   readonly now: Time
@@ -187,6 +197,8 @@ export type PlannerInput = {
   readonly isPaced?: true
   /** Set only during a run. */
   readonly workloads?: RunWorkloads
+  /** Set only during a run that removes hosts. */
+  readonly evacuating?: { readonly run: string; readonly check: EvacuationCheck | null }
   /** The history of actions that were already sent. Omitted when empty. */
   readonly tried?: Readonly<Record<ActionKey, ActionHistory>>
   /** Node objects of former members that exist in the cluster during a restore. Omitted when empty. */

@@ -4,6 +4,7 @@ import type { HostId, Role, Time } from '../base/ids.ts'
 import type { EtcdTiming } from '../k3s/etcd.ts'
 import type { RotationCounts } from '../k3s/rotation.ts'
 import type { Message } from '../message.ts'
+import type { RequestParams } from '../requests/index.ts'
 import type { ResolvedFirewall } from './resolved-firewall.ts'
 import type { TemplateRef } from './template-ref.ts'
 
@@ -62,6 +63,19 @@ export type ResolvedChart = {
   readonly forcesConflicts?: true
 }
 
+/** The moves that take the volumes off the hosts that leave a cluster. */
+export type Evacuation = {
+  /** The run that has confirmed the moves, and alone has their progress. A plan's moves have none. */
+  readonly run?: string
+  readonly moves: RequestParams<'restore-volumes'>
+  /** The name of the snapshot that follows the moves. */
+  readonly snapshot: string
+  /** The moved claims whose pods were ready, and must be ready again before a host is wiped. */
+  readonly awaitedClaims: readonly string[]
+  /** If given, all workloads but these must be ready too, because they may be clients of those pods. */
+  readonly unreadyBefore?: readonly string[]
+}
+
 /** All choices that Drover derived from host measurements. They are frozen when the plan is approved. */
 export type ResolvedConfig = {
   readonly incarnation: number
@@ -92,6 +106,10 @@ export type ResolvedConfig = {
    * when empty.
    */
   readonly forced?: readonly HostId[]
+  /** Omitted if no volume has to move, and once the run is done. */
+  readonly evacuation?: Evacuation
+  /** The claims whose data the operator has given up with this plan. Omitted when empty. */
+  readonly discardedClaims?: readonly string[]
   /**
    * Set in the plan that moves a whole etcd cluster to new addresses. `servers` are a majority of the etcd
    * members. `log` is the end of the newest raft log among those servers, which is the first server's log.

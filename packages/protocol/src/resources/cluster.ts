@@ -1,4 +1,5 @@
 import * as z from 'zod'
+import { discardedClaimSchema } from '../volumes/claim.ts'
 import {
   Base64Url32BytesSchema,
   ClusterNameSchema,
@@ -121,6 +122,11 @@ export const PlanBodySchema = z.strictObject({
     .record(z.string().max(300), z.string().max(MAX_MANIFEST_CHARS, MANIFEST_TOO_LONG))
     .optional()
     .describe('contents of the files that addons[].manifest and files[].from name, by that name'),
+  discardClaims: z
+    .array(discardedClaimSchema())
+    .max(1000)
+    .optional()
+    .describe('the claims whose data the plan may delete with a host or an add-on, as NAMESPACE/NAME'),
 })
 /** Query of POST …/forecast. */
 export const PlanQuerySchema = z.strictObject({

@@ -13,6 +13,13 @@ export type ClaimRef = z.infer<ReturnType<typeof claimRefSchema>>
 
 export const claimNameOf = ({ namespace, name }: ClaimRef): string => `${namespace}/${name}`
 
+/** A folder in a host's storage that is named after no claim goes by its own name. */
+export const discardedClaimSchema = () =>
+  z
+    .string()
+    .max(400)
+    .regex(/^[^\s,/]+(?:\/[^\s,/]+)?$/, 'must be NAMESPACE/NAME')
+
 /** The data needed to recreate a claim and its PersistentVolume. */
 export const claimTemplateSchema = () =>
   claimRefSchema().extend({

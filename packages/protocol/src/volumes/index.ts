@@ -5,6 +5,7 @@ export {
   type Claim,
   type ClaimBinding,
   claimNameOf,
+  discardedClaimSchema,
   type ClaimRef,
   type ClaimTemplate,
   claimTemplateSchema,

@@ -124,6 +124,7 @@ export const clusterHandlers: Handlers<'cluster' | 'version' | 'certificate' | '
         ],
         versionWord,
         isAdoption,
+        discardClaims: body.discardClaims,
         isDryRun: query.dryRun === 'yes',
       },
       written,

@@ -11,7 +11,8 @@ import type { RunRow } from '../../store/runs.ts'
 
 const outdatedMoveOf = (state: FleetState, { cluster, orders }: RunResponse) => {
   if (!orders.some(({ code }) => code === 'volume.outdated')) return undefined
-  const { volumes = [] } = volumeRestoreRequestOf({ requests: openRequests(state, cluster) })?.params ?? {}
+  const request = volumeRestoreRequestOf({ requests: openRequests(state, cluster) })
+  const { volumes = [] } = request?.params ?? state.clusters.get(cluster)?.resolved.evacuation?.moves ?? {}
   const [first] = volumes
   return (
     first && { claims: volumes.map(({ claim }) => claimNameOf(claim)), host: hostNameOf(state, first.host) }

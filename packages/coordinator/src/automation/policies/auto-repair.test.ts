@@ -120,16 +120,20 @@ describe('automatic repair of a dead server', () => {
     expect((await replaceAndReturn([]))()).toEqual(['k3s.uninstall'])
   })
 
-  it('a replaced server that returns with volumes is wiped only after a plan listing them is approved', async () => {
+  it('a replaced server that returns with volumes loses its k3s only with an approved plan, and keeps them', async () => {
     const stepsSince = await replaceAndReturn(['shop/db', 'shop/files'])
     const { json } = await callApi(fixture.coordinator, 'GET /api/v1/clusters/home', { token: fixture.admin })
     expect(JSON.stringify(json['findings'])).toMatch(/finding\.spared.*shop\/db, shop\/files/)
     expect(stepsSince()).toEqual([])
     const planned = await fixture.forecast(SPEC)
-    expect(planned.text).toMatch(/finding\.volumes-go.*shop\/db, shop\/files/)
+    expect(planned.text).not.toContain('finding.volumes-go')
     expect(await fixture.approve(planned)).toMatchObject({ status: 201 })
     await fixture.until('done')
     expect(stepsSince()).toEqual(['k3s.uninstall'])
+    const uninstalls = fixture.site.hosts.flatMap(({ ledger }) =>
+      ledger.filter(({ kind }) => kind === 'k3s.uninstall'),
+    )
+    expect(uninstalls).toMatchObject([{ params: { rejoins: true } }])
     expect(fixture.coordinator.context.state.clusters.get('home')?.resolved.lost).toBeUndefined()
   })
 

@@ -1,6 +1,7 @@
 import { Capability, DroverError, errorMessageOf } from '@drover/protocol'
 import type { InspectionParams, InspectionReport } from '@drover/protocol/inspections'
 import { type Claim, claimNameOf } from '@drover/protocol/volumes'
+import { retiringHostsOf } from '../../core/planner/cluster-state/retiring-hosts.ts'
 import type { ChangeDeps } from '../../fleet/context.ts'
 import { mayRecordBindings, recordBindings } from './record-bindings.ts'
 import { hostOfClaim } from './volume-status.ts'
@@ -72,6 +73,8 @@ const findMissingFolders = async (context: InspectDeps, cluster: ClusterRow, cla
 const findOldFolders = async (context: InspectDeps, cluster: ClusterRow, claims: readonly Claim[]) => {
   const { state } = context
   const used = new Set(claims.map(({ volume }) => volume?.local?.path))
+  // The old folders of a leaving host go with it.
+  const retiring = retiringHostsOf(cluster.resolved)
   const earlier = claims
     .filter(({ volume }) => volume?.restore === 'complete')
     .flatMap((claim) =>
@@ -80,7 +83,12 @@ const findOldFolders = async (context: InspectDeps, cluster: ClusterRow, claims:
           path !== undefined && !used.has(path) && host !== hostOfClaim(state, cluster, claim)?.id,
       ),
     )
-  const newest = new Map(earlier.toReversed().map((backup) => [backup.volume, backup]))
+  const newest = new Map(
+    earlier
+      .filter(({ host }) => !retiring.includes(host))
+      .toReversed()
+      .map((backup) => [backup.volume, backup]),
+  )
   const found = [...Map.groupBy(newest.values(), ({ host }) => host)].map(async ([id, own]) => {
     const paths = own.map(({ path = '' }) => path)
     const missing = await readMissing(context, state.hosts.get(id), paths)

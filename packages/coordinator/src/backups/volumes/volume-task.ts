@@ -14,6 +14,7 @@ import { wakeTask } from '../../fleet/state/tasks.ts'
 import type { Task } from '../../fleet/task.ts'
 import { abandonOrder } from '../../hosts/orders/expire-orders.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
+import { evacuationWork, unfinishedEvacuationOf } from '../evacuation/check-hosts.ts'
 import { recoveryWork } from '../recovery/advance-recovery.ts'
 import { backUpClaim, startWorkloads } from './back-up-claim.ts'
 import { checkRepository, repairRepository } from './check-repository.ts'
@@ -54,7 +55,8 @@ const readPeriodOf = (job: VolumeJob): number => {
 }
 
 const volumeRequestOf = ({ context: { state }, cluster }: VolumeJob) =>
-  volumeRestoreRequestOf({ requests: approvedRequestsOf(state, cluster.name) })?.params
+  volumeRestoreRequestOf({ requests: approvedRequestsOf(state, cluster.name) })?.params ??
+  unfinishedEvacuationOf(state, cluster.name)
 
 /** Returns the hosts of the cluster's unfinished move of volumes. */
 const moveHostsOf = (job: VolumeJob): readonly HostId[] => {
@@ -138,7 +140,8 @@ const orphanWork = (job: VolumeJob): Work => {
 /** Returns the work that brings the state up to date, which comes before any decision. */
 const nextReadJob = (job: VolumeJob, repository: Repository | null): Work => {
   if (repository?.volumes.backups === null) return () => openRepository(job.context, repository)
-  return orphanWork(job) ?? recoveryWork(job) ?? claimWork(job) ?? (repository && scrubWork(job, repository))
+  const ofRun = recoveryWork(job) ?? evacuationWork(job)
+  return orphanWork(job) ?? ofRun ?? claimWork(job) ?? (repository && scrubWork(job, repository))
 }
 
 type Maintenance = Exclude<VolumeWork<VolumeBackup>, { readonly kind: 'backup' }>

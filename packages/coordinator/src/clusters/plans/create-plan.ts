@@ -29,13 +29,20 @@ import {
   noteEndingBackups,
   noteNewDumps,
   noteExpiringBackups,
-  offerVolumeMoves,
 } from '../volumes/backup-notes.ts'
 import { type PlanRequest, resolveSpec, candidateViewOf } from './resolve-spec.ts'
 import { noteInterruption } from '../requests/other-requests.ts'
 
 /** A plan's database row and its parsed content. */
 export type StoredPlan = { readonly row: PlanRow; readonly plan: Plan }
+
+/** A spec that has errors already may remove hosts only by mistake, so nothing is asked about their data. */
+const resolveProtected: typeof resolveSpec = async (context, options, previous) => {
+  const result = await resolveSpec(context, options, previous)
+  if (options.protect === undefined || result.findings.some(({ level }) => level === 'fatal')) return result
+  const { resolved, findings } = await options.protect({ spec: result.input.spec, resolved: result.resolved })
+  return { ...result, resolved, findings: [...result.findings, ...findings] }
+}
 
 /**
  * Computes every step needed to reach a spec, stores the plan's exact bytes and returns it. `previous`
@@ -47,7 +54,7 @@ export const createPlan = async (
   previous?: ResolvedConfig,
 ): Promise<StoredPlan> => {
   const base = options.base ?? context.state.clusters.get(options.spec.cluster)
-  const { input, resolved, runnersUp, findings } = await resolveSpec(context, options, previous)
+  const { input, resolved, runnersUp, findings } = await resolveProtected(context, options, previous)
   await context.specThread.renderCharts({ spec: input.spec, resolved })
   const config = { ...input, resolved, ...pendingVolumeRestoreOf(context.state, { ...input, resolved }) }
   const unlisted = await findUnlistedBinaries(context, config)
@@ -55,7 +62,6 @@ export const createPlan = async (
   const added = [
     ...unlisted.map(unlistedBinaryFinding),
     ...findRenderingChanges(config, base),
-    ...offerVolumeMoves(context, base, resolved),
     ...(recovery === undefined ? noteBackupAges(context, base, resolved) : []),
     ...noteInterruption(context.state, input.spec.cluster, recovery !== undefined),
     ...noteEndingBackups(context, base, input.spec),

@@ -5,6 +5,7 @@ import {
   type Finding,
   type HostId,
   isRenumbering,
+  type LostHost,
   type ResolvedConfig,
 } from '@drover/protocol'
 import { finding } from '../../core/planner/finding.ts'
@@ -21,12 +22,13 @@ import { inspectForPlan } from './inspect-for-plan.ts'
 import { measureRoundTrips } from './measure-round-trips.ts'
 import { refreshHostsForSpec } from './refresh-hosts.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
-import type { OperationDeps } from '../../fleet/context.ts'
+import { protectData } from './protect-data.ts'
+import type { Context, OperationDeps } from '../../fleet/context.ts'
 
 /**
  * Returns a cluster's resolved config for a plan that the operator will review, or undefined if there is no
  * such cluster. An automatically replaced host that is back online loses its `unasked` flag, so that the plan
- * wipes it and lists the data that will be deleted.
+ * uninstalls its k3s. Its volumes stay, as on a host that a person has replaced.
  */
 const configWithReturnedHosts = (
   { clusters, live }: FleetState,
@@ -34,9 +36,10 @@ const configWithReturnedHosts = (
 ): ResolvedConfig | undefined => {
   const resolved = clusters.get(name)?.resolved
   if (resolved?.lost === undefined) return resolved
-  const lost = Object.entries(resolved.lost).map(([id, { unasked, ...rest }]) => {
+  const lost = Object.entries(resolved.lost).map(([id, host]): [string, LostHost] => {
+    const { unasked, ...rest } = host
     const isBack = live.get(id as HostId)?.online === true
-    return [id, isBack || unasked === undefined ? rest : { ...rest, unasked }] as const
+    return [id, unasked !== undefined && isBack ? { ...rest, keepsVolumes: true } : host]
   })
   return { ...resolved, lost: Object.fromEntries(lost) }
 }
@@ -74,8 +77,11 @@ const editedTemplateOf = ({ clusters }: FleetState, spec: ClusterSpec): Resolved
 
 /** Plans a spec that a user applies, after asking its hosts for fresh reports. `written` is the user's text. */
 export const planSpec = async (
-  context: OperationDeps,
-  request: PlanRequest,
+  context: Context,
+  {
+    discardClaims = [],
+    ...request
+  }: PlanRequest & { readonly discardClaims?: readonly string[] | undefined },
   written: SubmittedSpec | null,
 ): Promise<StoredPlan> => {
   const { among, isAdoption, notes = [] } = request
@@ -100,6 +106,7 @@ export const planSpec = async (
       spec: submitted,
       notes: [...notes, ...start.notes, ...used, ...blocked],
       review,
+      protect: (target) => protectData(context, target, discardClaims),
       followsAddresses: true,
       etcdLogs,
       template: request.template ?? editedTemplateOf(context.state, submitted),

@@ -60,6 +60,10 @@ export type PlanRequest = Pick<ResolveInput, 'etcdLogs' | 'isRestore'> & {
   readonly review?: PlanReview
   /** Makes it the plan of a recovery, and returns what becomes of the claims with the resolved config. */
   readonly recover?: (target: Pick<PlannerInput, 'spec' | 'resolved'>) => Promise<RequestParams<'recover'>>
+  /** Returns the resolved config with the moves that save the cluster's data, and what it would still lose. */
+  readonly protect?: (
+    target: Pick<PlannerInput, 'spec' | 'resolved'>,
+  ) => Promise<Pick<ResolveResult, 'resolved' | 'findings'>>
   /** The channel or alias by which the spec names its k3s release. Null or omitted if it names an exact tag. */
   readonly versionWord?: string | null | undefined
   /** Set if the spec is rendered from a template. Otherwise the cluster keeps what it has. */

@@ -32,6 +32,9 @@ import { nodesWithoutHost } from '../hostless-nodes.ts'
 import { removedHostName } from '../../fleet/state/host-name.ts'
 import { mayGoAhead, reconciledAtOf } from '../../fleet/state/activity.ts'
 import { isRunActive } from '../../core/run/run.ts'
+import { awaitsEvacuationCheck, evacuationInputOf } from '../../backups/evacuation/check-hosts.ts'
+import { VOLUMES_TASK } from '../../backups/volumes/volume-state.ts'
+import { wakeTask } from '../../fleet/state/tasks.ts'
 import { trackShutdown } from './track-shutdown.ts'
 import { continueAfterAbsence } from './continue-after-absence.ts'
 
@@ -153,7 +156,10 @@ const planAndExecute = async (context: Deps, name: string): Promise<void> => {
   const run = activeRunOf(context.state, name)
   if (run === null) context.state.cache.approved.delete(name)
   const plan = run === null ? null : await approvedPlanOf(context, run)
-  const observed = await withStaleNodes(context, inputOf(context, cluster, plan))
+  const observed = await withStaleNodes(context, {
+    ...inputOf(context, cluster, plan),
+    ...evacuationInputOf(context, cluster, run),
+  })
   const decided = decideOnFreshFacts(context, await withWorkloads(context, observed, { cluster, run }), {
     run,
     plan,
@@ -165,6 +171,7 @@ const planAndExecute = async (context: Deps, name: string): Promise<void> => {
   recordRound(context, name, decision)
   await recordWorkloads(context, input, decision)
   await executePlanningRound(context, { cluster, run, decision })
+  if (awaitsEvacuationCheck(context.state, name)) wakeTask(context.state, VOLUMES_TASK)
   watchAwaitedFacts(context, input, decision)
   checkHealthAfterRun(context, name, decision)
   // What follows the end of a shutdown must not wait for the next poll.

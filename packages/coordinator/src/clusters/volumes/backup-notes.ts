@@ -5,13 +5,13 @@ import { GRACE_DAYS, GRACE_MS } from '../../core/backups/grace-period.ts'
 import { BACKUP_KINDS, mayDisplaceBackups } from '../../core/volumes/spec-changes.ts'
 import { volumeLossOfHost } from '../../backups/loss/volume-data.ts'
 import { describeVolumeLosses } from '../../core/loss/describe-loss.ts'
+import { retiringHostsOf } from '../../core/planner/cluster-state/retiring-hosts.ts'
 import { finding } from '../../core/planner/finding.ts'
 import { describeOtherFiles } from '../../core/volumes/databases.ts'
 import { claimRuleOf, exclusionOf, whyNotCovered } from '../../core/volumes/policy.ts'
 import type { Context } from '../../fleet/context.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
 import { type VolumeStatus, volumeStatusesOf } from '../../backups/volumes/volume-status.ts'
-import { isHostOnline } from '../../fleet/state/queries.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { formatUtcDate } from '../../system/format-date.ts'
 import { isRecoveringVolumes } from '../../backups/volumes/volume-copies.ts'
@@ -30,16 +30,20 @@ export const noteVolumesOfRestore = (
     ? [finding('note', createMessage('finding.volumes-not-in-snapshot', { cluster: cluster.name }))]
     : []
 
-/** Gives the age of the newest backup of each volume on the hosts that a plan removes. */
+/** Gives the age of the newest backup of each volume that a plan gives up with its host. */
 export const noteBackupAges = (
   { state, now }: Pick<Context, 'state' | 'now'>,
   cluster: ClusterRow | undefined,
-  { leaving = [] }: ResolvedConfig,
+  resolved: ResolvedConfig,
 ): readonly Finding[] => {
   if (cluster === undefined || !hasRepository(state, cluster)) return []
   const isKnown = !isRecoveringVolumes(state, cluster, now())
+  const { leaving = [], discardedClaims = [] } = resolved
+  const retiring = retiringHostsOf(resolved)
   return leaving.flatMap((id) => {
-    const volumes = volumeLossOfHost({ state, now: now() }, cluster, id)
+    const volumes = volumeLossOfHost({ state, now: now() }, cluster, id).filter(
+      ({ name }) => !retiring.includes(id) || discardedClaims.includes(name),
+    )
     const args = {
       cluster: cluster.name,
       host: hostNameOf(state, id),
@@ -49,23 +53,6 @@ export const noteBackupAges = (
       ? []
       : [finding('note', createMessage('finding.volume-backup-ages', args), [id])]
   })
-}
-
-/** Offers to move the claims of each connected host that a plan removes. */
-export const offerVolumeMoves = (
-  { state, now }: Pick<Context, 'state' | 'now'>,
-  cluster: ClusterRow | undefined,
-  { leaving = [], roleChanges = {} }: ResolvedConfig,
-): readonly Finding[] => {
-  if (cluster === undefined || leaving.length === 0) return []
-  const hosts = new Set(volumeStatusesOf(state, cluster, now()).flatMap(({ host }) => host ?? []))
-  return [...hosts]
-    .filter(
-      (host) => leaving.includes(host.id) && roleChanges[host.id] === undefined && isHostOnline(state, host),
-    )
-    .map(({ id, name: host }) =>
-      finding('asks', createMessage('finding.volumes-to-move', { cluster: cluster.name, host }), [id]),
-    )
 }
 
 /** Names the claims that are backed up now, and no longer would be with another spec. */

@@ -1,33 +1,31 @@
-import { randomUUID } from 'node:crypto'
 import { createMessage, DroverError, type Finding, formatNameList, MINUTE_MS } from '@drover/protocol'
-import { formatDuration, formatSize } from '@drover/protocol/summary'
-import type { Claim, VolumeMove } from '@drover/protocol/volumes'
-import { folderOf, requireRepository } from '../../backups/volumes/back-up-claim.ts'
-import { repositoryOf } from '../../backups/volumes/open-repository.ts'
-import { measureVolume, readDiskSpace, requireRoom } from '../../backups/volumes/require-room.ts'
+import { formatDuration } from '@drover/protocol/summary'
+import type { VolumeMove } from '@drover/protocol/volumes'
+import {
+  awaitRepository,
+  findLackOfRoom,
+  itemOfMove,
+  measureMove,
+  type Movable,
+  type Move,
+} from '../../backups/volumes/move-items.ts'
 import type { VolumeJob } from '../../backups/volumes/run-step.ts'
-import { queueWork, volumesOf } from '../../backups/volumes/volume-state.ts'
+import { volumesOf } from '../../backups/volumes/volume-state.ts'
 import { type VolumeStatus, volumeStatusesOf } from '../../backups/volumes/volume-status.ts'
-import { LOCAL_VOLUMES_DIR } from '../../core/planner/cluster-state/local-volumes.ts'
 import { finding } from '../../core/planner/finding.ts'
 import { findGitOpsTools, whyUnmovable } from '../../core/planner/restore/claim-effects.ts'
-import { moveObstacleOf, roomForMove } from '../../core/volumes/moves.ts'
+import { moveObstacleOf } from '../../core/volumes/moves.ts'
 import { DEFAULT_MAX_STOP_MINUTES } from '../../core/volumes/work-age.ts'
 import type { Context } from '../../fleet/context.ts'
-import { nodeNameOfHost } from '../../fleet/state/host-name.ts'
 import { isHostOnline } from '../../fleet/state/queries.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import type { StoredPlan } from '../plans/create-plan.ts'
 import { assertNoActiveRun } from '../requests/plan-request.ts'
 import { readClaimGroups, requireMember, volumeHostsOf } from '../../backups/volumes/claim-groups.ts'
-import { checkHostTies, type ClaimUses, readClaimUses } from './claim-uses.ts'
+import { checkHostTies, type ClaimUses, readClaimUses } from '../../backups/volumes/claim-uses.ts'
 import { selectVolumes } from './select-volumes.ts'
 import { findInPlaceEffects, planVolumeRequest, stillFetchingError } from './volume-request.ts'
-import { approvedStorageOf, type Item } from '../../backups/recovery/volume-items.ts'
-
-type Movable = VolumeStatus & { readonly claim: Claim; readonly host: HostRow }
-type Move = Movable & { readonly target: HostRow; readonly group: number }
 
 const refusal = (message: string): DroverError => new DroverError('resource.conflict', message)
 
@@ -83,43 +81,14 @@ const chooseMoves = async (job: VolumeJob, request: VolumeMove): Promise<readonl
   })
 }
 
-/**
- * The files pass through the coordinator's repository. An approved folder may be on a disk that isn't
- * reported.
- */
 const requireRoomForMoves = async (job: VolumeJob, moves: readonly Move[]): Promise<void> => {
-  const { context, cluster } = job
-  const repository =
-    repositoryOf(context, cluster.uid) ??
-    (await queueWork(volumesOf(context.state, cluster), 'other', () => requireRepository(job)))
+  const repository = await awaitRepository(job)
   const needed = new Map<HostRow, number>()
-  for (const move of moves) {
-    const subject = { ...move, source: folderOf(job, move.claim), isMove: true }
-    const [bytes] = await Promise.all([measureVolume(job, subject), requireRoom(job, repository, subject)])
-    if (subject.source.storage === LOCAL_VOLUMES_DIR)
-      needed.set(move.target, (needed.get(move.target) ?? 0) + (bytes ?? 0))
-  }
+  for (const move of moves)
+    needed.set(move.target, (needed.get(move.target) ?? 0) + (await measureMove(job, repository, move)))
   for (const [target, bytes] of needed) {
-    const [disk] = await readDiskSpace(context, [target])
-    if (disk && bytes > roomForMove(disk))
-      throw refusal(
-        `the move needs ${formatSize(bytes)} on ${target.name}, which has room for ${formatSize(roomForMove(disk))}: free space there, or choose another host with --onto`,
-      )
-  }
-}
-
-const itemOf = (job: VolumeJob, { claim, host, target, group }: Move): Item => {
-  const folder = folderOf(job, claim)
-  const storage = approvedStorageOf(job.cluster.spec, folder.path)
-  return {
-    ...(storage === undefined ? {} : { storage }),
-    claim: claim.template,
-    from: { ...folder, host: host.id, volume: claim.volume?.name ?? '', group },
-    volume: `pvc-${randomUUID()}`,
-    host: target.id,
-    node: nodeNameOfHost(job.cluster.resolved, target),
-    replaces: true,
-    load: null,
+    const lack = await findLackOfRoom(job, target, bytes)
+    if (lack !== null) throw refusal(`${lack}: free space there, or choose another host with --onto`)
   }
 }
 
@@ -170,7 +139,7 @@ export const planVolumeMove = async (
   if (volumesOf(context.state, cluster).isFetching) throw stillFetchingError()
   assertNoActiveRun(context, cluster)
   const job = { context, cluster, signal: new AbortController().signal }
-  const moves = (await chooseMoves(job, request)).map((move) => ({ ...move, item: itemOf(job, move) }))
+  const moves = (await chooseMoves(job, request)).map((move) => ({ ...move, item: itemOfMove(job, move) }))
   const volumes = moves.map(({ item }) => item)
   const uses = await readClaimUses(context, cluster, volumes)
   assertStoppable(moves, uses, { cluster, ...request })

@@ -139,9 +139,11 @@ const describeSpecChange = ({ plan, found, nameOf }: OutlineInput): readonly Mes
       }),
     ]
   const isMove = plan.resolved.move !== undefined && plan.resolved.incarnation > found.resolved.incarnation
+  const moved = plan.resolved.evacuation?.moves.volumes
   const reshaped = [
     ...(isMove ? [createMessage('outline.move', { cluster: plan.cluster })] : []),
     ...describeRoleChanges(found.resolved, plan.resolved, nameOf),
+    ...(moved === undefined ? [] : [createMessage('outline.move-volumes', { count: moved.length })]),
     ...describeShapeChange(shapeOf(found, nameOf), after),
   ]
   return [...reshaped, ...describeFieldChanges(found.spec, plan.spec, reshaped.length > 0)]

@@ -9,6 +9,7 @@ import { adoptExistingK3s } from './adoption/adopt-existing.ts'
 import { applyPlannerRules } from './apply-rules.ts'
 import { awaitLateReports, awaitQuorum } from './membership/await-quorum.ts'
 import { removeUnstartedHosts } from './membership/remove-unstarted-hosts.ts'
+import { evacuateHosts } from './maintenance/evacuate-hosts.ts'
 import { changeRoles } from './membership/change-roles.ts'
 import { withoutWaitsBehindCni } from './cni/other-cni.ts'
 import { raiseEtcdQuota, serversAwaitingQuota } from './etcd/raise-quota.ts'
@@ -164,7 +165,8 @@ export const planRound = (rawInput: PlannerInput): Round => {
   const draft = rules.includes(writeConfig)
     ? planWithDeferredConfig(input, (assumed) => applyPlannerRules(assumed, rules))
     : applyPlannerRules(input, rules)
-  const paced = awaitWorkloads(input, awaitLateReports(input, awaitNodeAddresses(input, draft)))
+  const admitted = awaitLateReports(input, awaitNodeAddresses(input, draft))
+  const paced = awaitWorkloads(input, evacuateHosts(input, admitted))
   const { actions, waits } = awaitRestoredWorkloads(
     input,
     rules === RULES ? recoverVolumes(input, paced) : paced,

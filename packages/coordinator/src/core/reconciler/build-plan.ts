@@ -118,10 +118,13 @@ const distinct = (findings: readonly Finding[]): readonly Finding[] => [
  * The number of simulated planner passes after which building a plan gives up: several per host and per
  * restored volume, plus a fixed number for the cluster.
  */
-export const maxRoundsOf = ({ resolved: { roles, roleChanges = {} }, requests }: PlannerInput): number =>
+export const maxRoundsOf = ({
+  resolved: { roles, roleChanges = {}, evacuation },
+  requests,
+}: PlannerInput): number =>
   5 * Object.keys(roles).length +
   20 * Object.keys(roleChanges).length +
-  7 * (volumeRestoreRequestOf({ requests })?.params.volumes.length ?? 0) +
+  7 * ((volumeRestoreRequestOf({ requests })?.params ?? evacuation?.moves)?.volumes.length ?? 0) +
   50
 
 /** An approval tests every firewall again. */

@@ -78,10 +78,10 @@ const decideWithoutRun = (rawInput: PlannerInput, run: Run | null): RoundDecisio
   }
 }
 
-/** Drops the list of hosts to force-drain, because that choice applies only to the plan it was approved with. */
-const withoutForced = (resolved: ResolvedConfig): ResolvedConfig => {
-  const { forced, ...rest } = resolved
-  return forced === undefined ? resolved : rest
+/** Drops the choices that apply only to the plan that they were approved with. */
+const withoutChoicesOfPlan = (resolved: ResolvedConfig): ResolvedConfig => {
+  const { forced, evacuation, discardedClaims, ...rest } = resolved
+  return (forced ?? evacuation ?? discardedClaims) === undefined ? resolved : rest
 }
 
 const completionOf = (input: PlannerInput, plan: Plan): RunCompletion => {
@@ -89,7 +89,7 @@ const completionOf = (input: PlannerInput, plan: Plan): RunCompletion => {
   const isDeleted = served.some(({ kind }) => kind === 'delete-cluster')
   return {
     served: served.map(({ id }) => id),
-    resolved: isDeleted ? null : withoutForced(resolvedAfterRemovals(input)),
+    resolved: isDeleted ? null : withoutChoicesOfPlan(resolvedAfterRemovals(input)),
   }
 }
 

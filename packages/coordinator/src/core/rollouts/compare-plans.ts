@@ -41,10 +41,15 @@ export type PlanComparison = {
 
 type PlanPair = Pick<PlanComparison, 'approved' | 'fresh'>
 
+/** Each plan gives a moved volume another name. Its warnings name the claims, and are compared instead. */
+const isPartOfMove = ({ kind }: Action): boolean => /^(?:volume|workload)\./.test(kind)
+
 /** Returns the steps of the fresh plan that the approved one doesn't have, or has less often. */
 export const addedActionsOf = ({ approved, fresh }: PlanPair): readonly Action[] => {
   const left = Map.groupBy(actionsOf(approved), approvalKeyOf)
-  return actionsOf(fresh).filter((action) => left.get(approvalKeyOf(action))?.pop() === undefined)
+  return actionsOf(fresh).filter(
+    (action) => !isPartOfMove(action) && left.get(approvalKeyOf(action))?.pop() === undefined,
+  )
 }
 
 const findChangedHost = ({ approved, fresh, nameOf }: PlanComparison): string | null => {

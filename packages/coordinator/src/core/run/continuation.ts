@@ -14,7 +14,12 @@ type Circumstances = {
 /** The plan has an address that a host has lost. */
 const OF_LOST_ADDRESS: readonly MessageCode[] = ['wait.node-address', 'wait.moved']
 /** It may also lack a step, or count on a vote that a connected server lacks. */
-const OF_OUTDATED_PLAN: readonly MessageCode[] = [...OF_LOST_ADDRESS, 'run.asks.new', 'run.asks.tolerance']
+const OF_OUTDATED_PLAN: readonly MessageCode[] = [
+  ...OF_LOST_ADDRESS,
+  'run.asks.new',
+  'run.asks.tolerance',
+  'run.asks.move-pause',
+]
 
 /**
  * A new plan finishes the work of these kinds, or their schedule repeats it. It withdraws a restore, which is
@@ -37,6 +42,8 @@ export const continuationOf = (
   if (CONTINUED_BY_APPLY[kind]?.some((code) => reasons.includes(code)) === true)
     return createRemedy('apply', cluster)
   if (outdatedMove !== undefined)
-    return createRemedy('volume move', cluster, ...outdatedMove.claims, '--onto', outdatedMove.host)
+    return kind === 'restore-volumes'
+      ? createRemedy('volume move', cluster, ...outdatedMove.claims, '--onto', outdatedMove.host)
+      : createRemedy('apply', cluster)
   return createRemedy(state.kind === 'paused' ? 'resume' : 'retry', id)
 }

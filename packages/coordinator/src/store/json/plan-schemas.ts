@@ -44,6 +44,16 @@ export const STORED_RESOLVED_CONFIG: z.ZodType<ResolvedConfig> = storedObjectSch
   lost: storedMapSchema(z.looseObject({ role, at: number })).optional(),
   adopts: StringListSchema.optional(),
   forced: StringListSchema.optional(),
+  evacuation: z
+    .looseObject({
+      run: text.optional(),
+      moves: z.looseObject({ storage: text, volumes: z.array(AnyObjectSchema) }),
+      snapshot: text,
+      awaitedClaims: StringListSchema,
+      unreadyBefore: StringListSchema.optional(),
+    })
+    .optional(),
+  discardedClaims: StringListSchema.optional(),
   keptManifests: StringListSchema.optional(),
   move: z
     .looseObject({ servers: StringListSchema, log: z.looseObject({ term: number, index: number }) })

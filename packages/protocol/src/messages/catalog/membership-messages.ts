@@ -77,6 +77,30 @@ export const MEMBERSHIP_MESSAGES = {
     text: '{host} is permanently lost and is removed from cluster {cluster}; if it ever comes back, k3s is uninstalled there, and only its volumes stay',
     fix: 'make sure that {host} stays off, and approve',
   },
+  'finding.evacuation': {
+    text: '{claims} will move from {from} to {host} first. The pods of {users} stop for the last part of the copy',
+    fix: 'approve when that pause is acceptable',
+  },
+  'finding.evacuation-stuck': {
+    text: "{hosts} can't leave without losing data, because {claims} can't move: {reason}",
+    fix: 'remove the cause, or keep the host in the spec. To delete the data instead, add --discard-claims {names} to drover apply',
+  },
+  'finding.claims-discarded': {
+    text: 'the data of {claims} is deleted, as you have asked',
+    fix: 'copy what you still need before you approve this plan',
+  },
+  'finding.claims-not-discarded': {
+    text: 'you have given up the data of {claims}, but this plan deletes none of it',
+    fix: 'check the names with drover get volumes {cluster}',
+  },
+  'why.evacuation': 'its host leaves the cluster',
+  'wait.evacuation': 'checking that no volume is left on {hosts}',
+  'wait.evacuation.ends': 'the volumes have moved, and their workloads are ready',
+  'wait.evacuation.new-host': '{host} gets volumes, so it joins before another host leaves',
+  'wait.evacuation.unread': "the claims can't be read: {why}",
+  'wait.evacuation.unready': 'the volumes have moved, and their old copies stay while {problem}',
+  'wait.evacuation.stuck':
+    "{hosts} stays in the cluster, because {claims} can't move: {reason}. Remove the cause and retry. To delete the data instead: drover apply {cluster} --discard-claims {names}",
   'finding.volumes-go': {
     text: 'the data of these volumes is on {host} alone, in {folder}, and is deleted there: {volumes}',
     fix: 'first back them up, or copy what you need out of {folder} on {host}. A claim without a backup must be created again afterwards, and filled from your copy',
@@ -86,8 +110,8 @@ export const MEMBERSHIP_MESSAGES = {
     fix: 'if its disk can still be read, copy {folder} from it, to keep what no backup has',
   },
   'finding.spared': {
-    text: '{host} is back after Drover automatically replaced it in cluster {cluster}. k3s stays there, though unused, until you approve deleting its volumes in {folder}: {volumes}',
-    fix: 'copy what you need out of {folder} on {host}; then run {remedy}, and approve the plan, which cleans {host}',
+    text: '{host} is back after Drover automatically replaced it in cluster {cluster}. k3s stays there, though unused, and so do its volumes in {folder}: {volumes}',
+    fix: 'run {remedy}, and approve the plan, which uninstalls k3s on {host} and leaves {folder} to you',
     remedy: APPLY,
   },
   'finding.lost-quorum': {

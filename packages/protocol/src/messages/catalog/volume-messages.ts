@@ -279,10 +279,6 @@ export const VOLUME_MESSAGES = {
     text: 'the move stops {users}, for at most {limit}. --max-stop allows longer',
     fix: NO_ACTION,
   },
-  'finding.volumes-to-move': {
-    text: 'the volumes on {host} can move to other hosts of {cluster} first, without losing a write',
-    fix: 'run drover volume move {cluster} --from {host}, then plan this again',
-  },
   'finding.volume-retained': {
     text: "the current data of {claim} stays on {host}, until you run kubectl patch pv {volume} -p '{patch}'",
     fix: NO_ACTION,

@@ -16,6 +16,7 @@ import {
 import { checkLastLonghornReplicas } from '../addons/check-longhorn.ts'
 import { isDeclaredLost } from '../cluster-state/role-candidate.ts'
 import type { ResolveInput } from '../cluster-state/resolve-input.ts'
+import { retiringHostsOf } from '../cluster-state/retiring-hosts.ts'
 import { keepsVolumes } from './check-role-changes.ts'
 
 type Code = 'finding.volumes-go' | 'finding.volumes-lost'
@@ -55,11 +56,11 @@ const returnedHostsToClean = (
 const hostsLosingVolumes = (input: ResolveInput, resolved: ResolvedConfig): readonly HostId[] =>
   [
     ...new Set([...(resolved.leaving ?? []), ...(Object.keys(resolved.roleChanges ?? {}) as HostId[])]),
-  ].filter((id) => !keepsVolumes(input, resolved, id))
+  ].filter((id) => !keepsVolumes(input, resolved, id) && !retiringHostsOf(resolved).includes(id))
 
 /**
- * Reports the volumes that are lost with removed hosts. Their data is on that host's disk, and is deleted
- * with its k3s.
+ * Reports the volumes that are lost with a host's disk or its k3s. Those of a host that leaves in good health
+ * are moved instead.
  */
 export const checkVolumeLoss = (input: ResolveInput, resolved: ResolvedConfig): readonly Finding[] => [
   ...checkLastLonghornReplicas(input, resolved),

@@ -17,7 +17,7 @@ import { hasRestoredClusterStarted, isOldClusterServing } from '../cluster-state
 import { isApiUp } from '../cluster-state/servers.ts'
 import { pendingBindingsOf, recoveryRequestOf } from '../requests.ts'
 import { oldNodesOf } from './delete-stale-nodes.ts'
-import { nextVolumeSteps, snapshotNewBindings, type VolumeWork } from './restore-volumes.ts'
+import { nextVolumeSteps, requestedWorkOf, snapshotNewBindings, type VolumeWork } from './restore-volumes.ts'
 
 type Draft = Omit<Round, 'findings'>
 type Recovery = RequestOfKind<'recover'>
@@ -72,7 +72,7 @@ const isAtRest = ({ actions, waits }: Draft): boolean =>
 const pendingWorkOf = ({ params: { work, claims }, ...request }: Recovery): VolumeWork | undefined => {
   const pending = new Set(claims.filter(isClaimPending).map(({ claim }) => claim))
   const volumes = work?.volumes.filter(({ claim }) => pending.has(claimNameOf(claim))) ?? []
-  return work && { ...request, params: { ...work, volumes } }
+  return work && requestedWorkOf({ ...request, params: { ...work, volumes } })
 }
 
 const NO_STEPS: ReturnType<typeof nextVolumeSteps> = { due: { kind: 'done' }, givenUp: { kind: 'done' } }

@@ -3,6 +3,7 @@ import {
   Capability,
   createMessage,
   type HostId,
+  type Message,
   type PlannerInput,
   type RequestOfKind,
   type RuleResult,
@@ -12,7 +13,7 @@ import {
 import { type MovePass, restoreProgressKeyOf } from '@drover/protocol/volumes'
 import { makeAction } from '../actions/action.ts'
 import { decideForEachMember, mergeResults, withWaits } from '../actions/rule-results.ts'
-import { firstServerOf, type Member, membersOf } from '../cluster-state/members.ts'
+import { firstServerOf, isLeaving, type Member, membersOf } from '../cluster-state/members.ts'
 import { isReachable } from '../cluster-state/freshness.ts'
 import { isApiUp, preferredServerOf, startedServers } from '../cluster-state/servers.ts'
 import { isRequestOfKind } from '../requests.ts'
@@ -22,8 +23,8 @@ import { waitForApi } from '../waits/wait.ts'
 type VolumeRequest = RequestOfKind<'restore-volumes'>
 type Item = VolumeRequest['params']['volumes'][number]
 
-/** The volumes of a request to restore or move them, or those of a recovery. */
-export type VolumeWork = Pick<VolumeRequest, 'id' | 'askedBy' | 'params'>
+/** Volumes to restore or move, the reason for their steps, and the name of the snapshot that follows. */
+export type VolumeWork = Pick<VolumeRequest, 'params'> & { readonly why: Message; readonly snapshot: string }
 
 export const volumeRestoreRequestOf = ({
   requests,
@@ -32,6 +33,17 @@ export const volumeRestoreRequestOf = ({
 
 export const isVolumeMove = ({ volumes }: VolumeRequest['params']): boolean =>
   volumes.some(({ from }) => from !== undefined)
+
+/** Returns the work of a request to restore or move volumes, or that of a recovery. */
+export const requestedWorkOf = ({
+  id,
+  askedBy,
+  params,
+}: Pick<VolumeRequest, 'id' | 'askedBy' | 'params'>): VolumeWork => ({
+  params,
+  why: createMessage(isVolumeMove(params) ? 'why.volume.move' : 'why.volume.restore', { who: askedBy }),
+  snapshot: snapshotNameForRequest(id),
+})
 
 type Stage = {
   readonly kind:
@@ -94,6 +106,14 @@ const currentStagesOf = (params: VolumeRequest['params'], done: Progress): reado
 
 export const isVolumeDone = (item: Item, done: Progress): boolean =>
   restoreStagesOf([item], true).every((stage) => pendingAt(stage, done).length === 0)
+
+export const hasPendingStages = (params: VolumeRequest['params'], done: Progress): boolean =>
+  currentStagesOf(params, done).length > 0
+
+export const hasMoveBegun = ({ view }: PlannerInput, params: VolumeRequest['params']): boolean =>
+  moveStagesOf(params).some(
+    (one) => pendingAt(one, view.facts.answered?.value ?? {}).length < one.items.length,
+  )
 
 /** Returns the claims whose workload is stopped for the last copy of their move. */
 export const pausedItemsOf = (params: VolumeRequest['params'], done: Progress): readonly Item[] =>
@@ -164,12 +184,17 @@ const serverFor = (input: PlannerInput, firstServer: Member): Member => {
 }
 
 /** The newest snapshot must name the new volumes, in case the coordinator is lost with its record of them. */
-export const snapshotNewBindings = (input: PlannerInput, { id, params }: VolumeWork): RuleResult => {
+export const snapshotNewBindings = (
+  input: PlannerInput,
+  { snapshot: name, params }: VolumeWork,
+): RuleResult => {
   const firstServer = firstServerOf(input)
-  const snapshot = missingSnapshot(input, snapshotNameForRequest(id), createMessage('why.snapshot.volumes'))
+  const snapshot = missingSnapshot(input, name, createMessage('why.snapshot.volumes'))
   if (snapshot === null || params.endsWithSnapshot !== true || firstServer === undefined)
     return { kind: 'done' }
-  const server = snapshotCapableServers(input).find((one) => isReachable(input, one)) ?? firstServer
+  const server =
+    snapshotCapableServers(input).find((one) => isReachable(input, one) && !isLeaving(input, one.id)) ??
+    firstServer
   return decideForEachMember(input, [server], () => ({ action: takeSnapshotAction(input, server, snapshot) }))
 }
 
@@ -185,8 +210,6 @@ const sendOneAtATime = (input: PlannerInput, work: VolumeWork, steps: readonly D
   const server = serverFor(input, firstServer)
   const hasApi = (isApiUp(input) && isServing(server)) || input.isPredicted === true
   const possible = steps.filter(({ stage, item }) => hasApi || dataHostOf(stage, item) !== undefined)
-  const code = isVolumeMove(work.params) ? 'why.volume.move' : 'why.volume.restore'
-  const why = createMessage(code, { who: work.askedBy })
   const isInFlight = ({ key }: Action): boolean => input.open.some((order) => order.key === key)
   const queues = Map.groupBy(possible, ({ stage }) => stage.kind === 'volume.bind').values()
   const results = [...queues].map((queue) => {
@@ -194,7 +217,7 @@ const sendOneAtATime = (input: PlannerInput, work: VolumeWork, steps: readonly D
     return decideForEachMember(input, membersOf(input), (host) => {
       const actions = (byHost.get(host.id) ?? []).map(
         ({ stage, item }) =>
-          makeAction([stage.kind, host.id], paramsFor(work, item, [stage, host]), why) as Action,
+          makeAction([stage.kind, host.id], paramsFor(work, item, [stage, host]), work.why) as Action,
       )
       const action = actions.find(isInFlight) ?? actions[0]
       // These steps disrupt a workload, and not the host that runs them.
@@ -223,7 +246,7 @@ export const nextVolumeSteps = (
  * Fills a new volume for each claim, and binds the claim to it. A step that has failed for good comes last,
  * because the run stops there.
  */
-export const restoreVolumes = (input: PlannerInput, request: VolumeRequest): RuleResult => {
-  const { due, givenUp } = nextVolumeSteps(input, request)
-  return [due, givenUp].find(({ kind }) => kind !== 'done') ?? snapshotNewBindings(input, request)
+export const runVolumeSteps = (input: PlannerInput, work: VolumeWork): RuleResult => {
+  const { due, givenUp } = nextVolumeSteps(input, work)
+  return [due, givenUp].find(({ kind }) => kind !== 'done') ?? snapshotNewBindings(input, work)
 }
