@@ -21,6 +21,17 @@ export type TargetLocationWriter = {
  */
 const LOCK_RETRY_MS = 86_400_000
 
+const withChanges = (
+  listed: Iterable<SignedManifest>,
+  changes: ReadonlyMap<string, SignedManifest | null>,
+): BackupLocation['copies'] => {
+  const copies = new Map([...listed].map(({ manifest, text }) => [manifest.id, { manifest, text }]))
+  for (const [id, copy] of changes)
+    if (copy === null) copies.delete(id)
+    else copies.set(id, copy)
+  return copies
+}
+
 export const publishTargetLocation = (
   { state: { backupLocations }, now }: Pick<Context, 'state' | 'now'>,
   { name, url, retention, clusters, bandwidth }: BackupTarget,
@@ -39,16 +50,9 @@ export const publishTargetLocation = (
     location = { ...location, ...change }
     backupLocations.set(key, location)
   }
-  const withRecent = (listed: Iterable<SignedManifest>): BackupLocation['copies'] => {
-    const copies = new Map([...listed].map(({ manifest, text }) => [manifest.id, { manifest, text }]))
-    for (const [id, copy] of recent)
-      if (copy === null) copies.delete(id)
-      else copies.set(id, copy)
-    return copies
-  }
   const record = (id: string, copy: SignedManifest | null): void => {
     recent.set(id, copy)
-    update({ copies: withRecent(location.copies.values()) })
+    update({ copies: withChanges(location.copies.values(), recent) })
   }
   const lockedAt = new Map<string, number>()
   // One listing at a time, because each clears the recent changes.
@@ -56,7 +60,7 @@ export const publishTargetLocation = (
   const refresh = (signal: AbortSignal): Promise<void> => {
     const next = listing.then(async () => {
       recent.clear()
-      const copies = withRecent(await backups.list(signal))
+      const copies = withChanges(await backups.list(signal), recent)
       const unreadable = backups.unreadable().map(({ path, reason }) => `${path}: ${reason}`)
       update({ copies, unreadable, checkedAt: now() })
       for (const id of lockedAt.keys()) if (!location.copies.has(id)) lockedAt.delete(id)
@@ -64,20 +68,16 @@ export const publishTargetLocation = (
     listing = next.catch(() => undefined)
     return next
   }
-  const {
-    copies = new Map<string, SignedManifest>(),
-    checkedAt = null,
-    isOnCoordinatorDisk = false,
-  } = backupLocations.get(key) ?? {}
+  const known = backupLocations.get(key)
   let location: BackupLocation = {
     kind: targetKindOf(url),
     name,
     retention,
     clusters,
     bandwidth,
-    copies,
-    checkedAt,
-    isOnCoordinatorDisk,
+    copies: known?.copies ?? new Map<string, SignedManifest>(),
+    checkedAt: known?.checkedAt ?? null,
+    isOnCoordinatorDisk: known?.isOnCoordinatorDisk ?? false,
     error: null,
     read: async function* (backup, signal) {
       try {
