@@ -66,7 +66,7 @@ const readSharedCopies = async (
   const working = copyLocationsOf(state, cluster).filter(
     ({ isChosen, copy }) => isChosen && copy.failure === undefined,
   )
-  if (!isShared || working.some(({ host }) => host === null)) return []
+  if (!isShared || working.some(({ isOffSite }) => isOffSite)) return []
   const hosts = working.flatMap(({ host }) => (host === null ? [] : (state.hosts.get(host) ?? [])))
   return readDiskSpace(context, hosts)
 }
