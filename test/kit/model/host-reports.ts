@@ -120,6 +120,7 @@ const NONE = { count: 0, names: [] }
 
 /** The cluster runs no workloads, so most inspections find nothing. */
 const EMPTY_REPORTS: Readonly<Record<string, Json>> = {
+  'claim-holders': { claims: [] },
   'deprecated-requests': { requests: [] },
   'helm-objects': { objects: [], omitted: 0, unread: [] },
   interruptions: { items: [], omitted: 0 },

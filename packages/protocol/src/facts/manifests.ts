@@ -20,6 +20,10 @@ const ChartStatusSchema = z.lazy(() =>
       .optional()
       .describe("Helm has failed, and won't succeed until its job is restarted"),
     changedAt: z.int().optional().describe('when it replaced a working revision that can be restored'),
+    mayHaveMigrated: z
+      .literal(true)
+      .optional()
+      .describe('that revision has another version of the chart, and the release has a volume claim'),
     rolledBack: z
       .strictObject({ sha256: Sha256Schema, said: z.string().max(400) })
       .optional()

@@ -15,6 +15,7 @@ import {
   RESTORED_WORKLOADS,
 } from './workloads.ts'
 import {
+  CLAIM_HOLDERS,
   CLAIM_MANIFEST,
   CLAIM_PODS,
   CLAIM_USERS,
@@ -46,6 +47,7 @@ export const INSPECTIONS = {
   'claim-pods': CLAIM_PODS,
   'claim-manifest': CLAIM_MANIFEST,
   'claim-users': CLAIM_USERS,
+  'claim-holders': CLAIM_HOLDERS,
   'other-files': OTHER_FILES,
   'unready-workloads': UNREADY_WORKLOADS,
   'volume-folders': VOLUME_FOLDERS,
@@ -64,6 +66,6 @@ export const MAX_REPORT_BYTES = 60_000
 
 export { DISTRESS_KINDS } from './last-boot.ts'
 export { LOSS_OUTCOMES, type LossOutcome } from './host-loss.ts'
-export type { ClaimUse, HostTie, OtherFiles } from './volumes.ts'
+export type { ClaimUse, HostTie, ManifestObject, OtherFiles } from './volumes.ts'
 export type { RunningJob } from './jobs.ts'
 export type { Interruption, LateWorkloads, NodeWorkloads, RestoredWorkloads } from './workloads.ts'

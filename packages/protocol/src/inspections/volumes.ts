@@ -114,6 +114,23 @@ export const CLAIM_USERS = {
   report: z.strictObject({ claims: z.array(ClaimUseSchema).describe('the first ones that fit') }),
 } as const
 
+/** An object that k3s has applied from one of Drover's manifests. `namespace` is empty if it has none. */
+const ManifestObjectSchema = z.strictObject({
+  file: z.string().max(253),
+  kind: z.string().max(253),
+  namespace: z.string().max(253),
+  name: z.string().max(253),
+})
+export type ManifestObject = z.infer<typeof ManifestObjectSchema>
+
+/** The bound claims that would be deleted with an object of these manifests. */
+export const CLAIM_HOLDERS = {
+  params: z.strictObject({ files: z.array(z.string().max(253)) }),
+  report: z.strictObject({
+    claims: z.array(z.strictObject({ claim: z.string().max(400), holders: z.array(ManifestObjectSchema) })),
+  }),
+} as const
+
 const OtherFilesSchema = z.strictObject({
   paths: z.array(z.string().max(400)).describe('the largest files and folders, relative to the volume'),
   bytes: z.int().min(0),

@@ -13,6 +13,7 @@ const WITH_COMPUTED_QUOTA = 'finding.etcd-data'
 /** Arguments that a finding has only for its command. The tests of these findings check the command. */
 const ONLY_IN_FIX: Readonly<Record<string, string>> = {
   'finding.cluster-moved': 'addresses',
+  'finding.addon-claims': 'names',
   'finding.evacuation-stuck': 'names',
   'finding.claims-not-discarded': 'cluster',
   'finding.longhorn-shutdown-order': 'cluster',

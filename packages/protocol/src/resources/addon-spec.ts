@@ -78,7 +78,9 @@ export const AddonSpecSchema = z.strictObject({
   rollback: z
     .boolean()
     .optional()
-    .describe("false: keep a change to the chart that doesn't become ready, instead of rolling it back"),
+    .describe(
+      "whether a change that doesn't become ready is rolled back; default: unless a release with a claim changes version",
+    ),
   values: z
     .record(z.string(), ValueSchema)
     .optional()

@@ -1,7 +1,12 @@
 import * as z from 'zod'
 import { MetadataSchema } from './workload.ts'
 
-const OwnerSchema = z.object({ kind: z.string(), name: z.string(), controller: z.boolean().default(false) })
+const OwnerSchema = z.object({
+  apiVersion: z.string().default(''),
+  kind: z.string(),
+  name: z.string(),
+  controller: z.boolean().default(false),
+})
 
 const ManagedFieldsSchema = z.object({
   manager: z.string().default(''),
@@ -43,7 +48,8 @@ const argoApplicationOf = (metadata: OwnedMetadata): string | undefined => {
   )
 }
 
-const k3sManifestOf = ({ annotations }: OwnedMetadata): string | undefined =>
+/** Names the manifest from which k3s has applied an object. */
+export const k3sManifestOf = ({ annotations }: OwnedMetadata): string | undefined =>
   annotations['objectset.rio.cattle.io/owner-gvk']?.endsWith('Kind=Addon') === true
     ? annotations['objectset.rio.cattle.io/owner-name']
     : undefined

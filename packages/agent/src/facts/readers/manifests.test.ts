@@ -309,6 +309,29 @@ it.each([
   expect((await readManifests(host))['longhorn']?.chart?.locked).toBe(locked)
 })
 
+const CLAIM = { name: 'data', creationTimestamp: '2020-01-01T00:00:00Z' }
+const storageOf = (volumes: object[], volumeClaimTemplates: object[] = []): Responses => ({
+  '/deployments/web': { spec: { volumeClaimTemplates, template: { spec: { volumes } } } },
+})
+const OWN_CLAIM = { '/persistentvolumeclaims': table({ ...CLAIM, annotations: OWNED }) }
+
+it('reports that a failed change may have migrated data only for a new version of a release with a claim', async () => {
+  const mayHaveMigrated = async (fields: string, responses: Responses): Promise<boolean> => {
+    const changed = chartFile(`spec:\n  ${fields}\n`)
+    const root = await fresh('manifests.set')
+    const before = await hostWith(chartFile('spec:\n  version: 1.0.0\n'), INSTALLED, { root })
+    await saveWorkingCopy(before, { name: 'apps', sha256: textDigest(changed) })
+    const broken = { ...withDeployment({ availableReplicas: 0 }), ...responses }
+    const { chart } = (await readManifests(await hostWith(changed, broken, { root })))['apps'] ?? {}
+    expect(chart?.changedAt).toBeDefined()
+    return chart?.mayHaveMigrated === true
+  }
+  for (const responses of [OWN_CLAIM, storageOf([], [{}]), storageOf([{ persistentVolumeClaim: {} }])])
+    expect(await mayHaveMigrated('version: 2.0.0', responses)).toBe(true)
+  expect(await mayHaveMigrated('version: 2.0.0', { '/persistentvolumeclaims': table(CLAIM) })).toBe(false)
+  expect(await mayHaveMigrated('version: 1.0.0\n  valuesContent: |\n    version: 2', OWN_CLAIM)).toBe(false)
+})
+
 it('offers a rollback only to a revision that worked, and not if it would delete a new volume claim', async () => {
   const changed = chartFile('kind: HelmChart # 2\n')
   const broken = withDeployment({ availableReplicas: 0 })

@@ -11,8 +11,13 @@ import {
   readAppliedChecksum,
   readManifestStatus,
 } from '../../host/read/addons/manifest-status.ts'
+import { hasClaim } from '../../host/read/addons/release-claims.ts'
 import { isRemovalLocked } from '../../host/read/addons/removal.ts'
-import { readRollbackNote, readWorkingCopyState } from '../../host/read/addons/working-copy.ts'
+import {
+  hasChartVersionChanged,
+  readRollbackNote,
+  readWorkingCopyState,
+} from '../../host/read/addons/working-copy.ts'
 import { belongsToRelease, MANAGED_BY_HELM } from '../../host/read/addons/workloads.ts'
 import { type ManifestFile, readManifestFiles } from '../../host/read/manifests.ts'
 import type { FactReader } from './reader.ts'
@@ -65,11 +70,15 @@ const isRollbackSafe = async (
       Date.parse(claim.creationTimestamp) + TIMESTAMP_PRECISION_MS > changedAt,
   )
 
-const readFailureState = async (
+const mayHaveMigrated = async (
   { host, api }: Poll,
   name: string,
-  chart: ChartStatus,
-): Promise<ChartFact> => {
+  { release }: ChartStatus,
+): Promise<boolean> =>
+  release !== undefined && (await hasChartVersionChanged(host, name)) && (await hasClaim(api, release))
+
+const readFailureState = async (poll: Poll, name: string, chart: ChartStatus): Promise<ChartFact> => {
+  const { host, api } = poll
   const { failure } = chart
   const changedAt = Math.floor((await host.files.stat(absolutePath(manifestPath(name))))?.modifiedMs ?? 0)
   const canRollBack =
@@ -79,6 +88,7 @@ const readFailureState = async (
       failed: { job: failure.job, isStale: failure.at + TIMESTAMP_PRECISION_MS < changedAt },
     }),
     ...(canRollBack ? { changedAt } : {}),
+    ...(canRollBack && (await mayHaveMigrated(poll, name, chart)) ? { mayHaveMigrated: true } : {}),
   }
 }
 

@@ -11,9 +11,12 @@ import type { ClusterApi } from './addons/cluster-api.ts'
 
 type Path = `/${string}`
 
-/** Returns where an API version keeps the workload's object, or null if it doesn't have that kind. */
-const findPathIn = async (api: ClusterApi, version: string, workload: string): Promise<Path | null> => {
-  const { kind, namespace, name } = parseWorkloadName(workload)
+/** Returns where an API version keeps an object, or null if it doesn't have that kind. */
+export const findObjectPath = async (
+  api: ClusterApi,
+  version: string,
+  { kind, namespace, name }: Readonly<Record<'kind' | 'namespace' | 'name', string>>,
+): Promise<Path | null> => {
   const base: Path = version === 'v1' ? '/api/v1' : `/apis/${version}`
   const { resources = [] } = (await api.object(base, ApiResourcesSchema)) ?? {}
   const resource = resources.find((one) => one.kind === kind && !one.name.includes('/'))
@@ -33,7 +36,7 @@ const searchPaths = async (api: ClusterApi, workload: string): Promise<readonly 
   let isComplete = listed !== null
   for (const version of ['v1', ...versions]) {
     try {
-      const path = await findPathIn(api, version, workload)
+      const path = await findObjectPath(api, version, parseWorkloadName(workload))
       if (path !== null) paths.push(path)
     } catch (error) {
       if (!(error instanceof ApiUnavailableError)) throw error
@@ -49,7 +52,7 @@ const findPaths = async (
   apiVersion: string | undefined,
 ): Promise<readonly Path[] | null> => {
   if (apiVersion === undefined) return searchPaths(api, workload)
-  const path = await findPathIn(api, apiVersion, workload)
+  const path = await findObjectPath(api, apiVersion, parseWorkloadName(workload))
   return path === null ? null : [path]
 }
 

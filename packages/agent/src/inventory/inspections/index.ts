@@ -19,6 +19,7 @@ import { inspectRunningJobs } from './jobs.ts'
 import { inspectLateWorkloads, inspectNodeWorkloads } from './node-workloads.ts'
 import { inspectRestoredWorkloads } from './restored-workloads.ts'
 import { inspectDeprecatedRequests, inspectHelmObjects } from './api-use.ts'
+import { inspectClaimHolders } from './claim-holders.ts'
 import { inspectClaimManifest, inspectClaimUsers } from './claim-users.ts'
 import { inspectUnreadyWorkloads } from './unready-workloads.ts'
 import {
@@ -55,6 +56,7 @@ const INSPECTORS: {
   'claim-pods': inspectClaimPods,
   'claim-manifest': inspectClaimManifest,
   'claim-users': inspectClaimUsers,
+  'claim-holders': inspectClaimHolders,
   'other-files': inspectOtherFiles,
   'unready-workloads': inspectUnreadyWorkloads,
   'volume-folders': inspectVolumeFolders,

@@ -20,7 +20,7 @@ import { defineFeatureState, deleteKey } from '../../fleet/state/feature-state.t
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { stepParamsOf } from '../../fleet/state/orders.ts'
 import { openRunOf } from '../../fleet/state/queries.ts'
-import { inspectingServersOf, serversOf } from '../../hosts/queries/inspect-cluster.ts'
+import { lacksInspections } from '../../hosts/queries/inspect-cluster.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { RunRow } from '../../store/runs.ts'
 import { requireRepository } from '../volumes/back-up-claim.ts'
@@ -59,11 +59,6 @@ const currentCheckOf = (state: FleetState, cluster: ClusterRow, run: RunRow): Ev
   )
   return { at: check.at, obstacle: check.obstacle, unchanged }
 }
-
-/** True if servers are connected, and none of them answers questions about its cluster. */
-const lacksInspections = (context: Pick<Context, 'state' | 'hub'>, cluster: ClusterRow): boolean =>
-  inspectingServersOf(context, cluster).length === 0 &&
-  serversOf(context, cluster).some(({ id, state }) => state === 'active' && context.hub().session(id))
 
 /** Returns what a round of a run needs to know about the volumes of its leaving hosts. */
 export const evacuationInputOf = (

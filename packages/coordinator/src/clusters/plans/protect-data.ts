@@ -2,9 +2,10 @@
 import { createMessage, type Finding, type PlannerInput, type ResolvedConfig } from '@drover/protocol'
 import { finding } from '../../core/planner/finding.ts'
 import type { Context } from '../../fleet/context.ts'
+import { planAddonClaims } from '../volumes/plan-addon-claims.ts'
 import { planEvacuation } from '../volumes/plan-evacuation.ts'
 
-export type ProtectedConfig = { readonly resolved: ResolvedConfig; readonly findings: readonly Finding[] }
+type ProtectedConfig = { readonly resolved: ResolvedConfig; readonly findings: readonly Finding[] }
 
 const describeDiscarded = (cluster: string, named: readonly string[], lost: readonly string[]): Finding[] =>
   [...Map.groupBy(named, (name) => lost.includes(name))].map(([isLost, names]) => {
@@ -26,8 +27,13 @@ export const protectData = async (
   const resolved = { ...planned, ...(named.length > 0 && { discardedClaims: named }) }
   const job = { context, cluster: { ...before, spec, resolved }, signal: new AbortController().signal }
   const { evacuation, findings, lost } = await planEvacuation(job, before)
+  const addons = await planAddonClaims(job, before)
   return {
     resolved: { ...resolved, ...(evacuation && { evacuation }) },
-    findings: [...findings, ...describeDiscarded(spec.cluster, named, lost)],
+    findings: [
+      ...findings,
+      ...addons.findings,
+      ...describeDiscarded(spec.cluster, named, [...lost, ...addons.lost]),
+    ],
   }
 }

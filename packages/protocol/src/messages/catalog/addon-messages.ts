@@ -76,6 +76,14 @@ export const ADDON_MESSAGES = {
     text: 'the servers have a version of add-on {name} that this spec lacks. This deletes the objects that only that version has, including all their data',
     fix: 'to keep them, apply the spec or template that has that version instead',
   },
+  'finding.addon-claims': {
+    text: 'this deletes {objects} of add-on {name}, and with that the data of {claims}',
+    fix: "to keep the data, leave that in the spec, or replace the add-on's fields with managed: false. To delete it, add --discard-claims {names} to drover apply",
+  },
+  'finding.addon-claims.unread': {
+    text: "this deletes objects of the add-ons {names}, and Drover can't tell whether claims go with them: {why}",
+    fix: 'leave them in the spec until a server answers. If the Drover agents are older than the coordinator, run drover upgrade agents',
+  },
   'finding.addon-data': {
     text: 'this deletes {what} of add-on {name}, including all their data',
     fix: 'back up what you need before you approve this plan',
@@ -141,6 +149,8 @@ export const ADDON_MESSAGES = {
   'why.chart.rollback': "the change didn't become ready: {why}",
   'wait.chart.failed':
     'add-on {name} has failed: {why}. Nothing was deleted. Fix the cause and retry, or correct the spec and apply it',
+  'wait.chart.has-data':
+    "the new version of add-on {name} isn't ready: {why}. It wasn't rolled back, because it may have migrated the data in its claims. Fix the cause and retry. To go back instead, apply the spec with the earlier version, and if that can't read the data, restore a backup from before the change: drover get volumes {cluster} lists them",
   'wait.chart.rolling-back':
     "add-on {name} is being rolled back, because its change didn't become ready: {why}",
   'wait.chart.rolled-back':
@@ -214,8 +224,8 @@ export const ADDON_MESSAGES = {
     fix: 'approve this only if the chart was renamed; otherwise give the add-on a new name',
   },
   'finding.chart-removed': {
-    text: "removing add-on {name} deletes its chart's objects, also its volume claims with their data. Namespace {namespace}, the claims of StatefulSets, CRDs from the chart's crds folder and objects marked to be kept stay",
-    fix: 'back up what you need before you approve this plan; kubectl get pvc -n {namespace} lists the claims',
+    text: "removing add-on {name} deletes its chart's objects. Namespace {namespace}, the claims of StatefulSets, CRDs from the chart's crds folder and objects marked to be kept stay",
+    fix: 'back up what you need before you approve this plan',
   },
   'finding.addon-handed-over': {
     text: 'add-on {name} keeps its objects, and Drover no longer updates or checks it',

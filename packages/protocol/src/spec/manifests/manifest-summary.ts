@@ -71,6 +71,7 @@ export type ManifestSummary = {
   readonly secretGuesses: readonly SecretGuess[]
   readonly files: readonly ManifestFile[]
   readonly ports: readonly ManifestPort[]
+  readonly objects: readonly Pick<KubeObject, 'kind' | 'namespace' | 'name'>[]
   /** The kind and name of each object whose deletion destroys data. */
   readonly dataObjects: readonly string[]
   /** The objects whose API version some Kubernetes release has removed. */
@@ -92,6 +93,7 @@ const summarize = (read: ParsedManifest): ManifestSummary => {
     secretGuesses: manifestSecretGuesses(objects),
     files: manifestFiles(objects),
     ports: manifestPorts(objects),
+    objects: objects.map(({ kind, namespace, name }) => ({ kind, namespace, name })),
     dataObjects: objects
       .filter(({ kind }) => DATA_KINDS.includes(kind))
       .map(({ kind, name }) => `${kind} ${name}`),

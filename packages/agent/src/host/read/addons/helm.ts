@@ -15,7 +15,7 @@ import { parseJson, parseJsonAs } from '../../../core/json.ts'
 
 const text = z.string().default('')
 
-const HelmChartSchema = z.lazy(() =>
+export const HelmChartSchema = z.lazy(() =>
   z.object({
     metadata: MetadataSchema,
     spec: z.object({ targetNamespace: text, chart: text, repo: text, version: text, valuesContent: text }),

@@ -27,6 +27,14 @@ export const readWorkingCopyState = async (
   return copy === (await host.files.sha256(absolutePath(manifestPath(name)))) ? 'in-use' : 'replaced'
 }
 
+/** The lines of a rendered HelmChart that say which chart it installs. An archive has its version in its name. */
+const readChartLines = async (host: HostReader, path: AbsolutePath): Promise<string | undefined> =>
+  (await host.files.text(path))?.match(/^ {2}(?:chart|version): .*(?:\n {4}.*)*/gm)?.join()
+
+export const hasChartVersionChanged = async (host: HostReader, name: string): Promise<boolean> =>
+  (await readChartLines(host, workingManifestPath(name))) !==
+  (await readChartLines(host, absolutePath(manifestPath(name))))
+
 const RollbackNoteSchema = z.lazy(() => z.object({ sha256: Sha256Schema, said: z.string().max(400) }))
 
 /** Returns which manifest was rolled back and why, or null. */

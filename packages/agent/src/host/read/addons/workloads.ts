@@ -23,6 +23,9 @@ const NOT_MANAGED_BY_HELM = labelQuery('app.kubernetes.io/managed-by!=Helm')
 
 const resourceOf = (kind: Workload['kind']): string => `${kind.toLowerCase()}s`
 
+export const workloadPathOf = ({ kind, metadata }: Workload): `/${string}` =>
+  `/apis/apps/v1/namespaces/${metadata.namespace}/${resourceOf(kind)}/${metadata.name}`
+
 export const belongsToRelease = ({ annotations }: Metadata, { namespace, name }: ObjectName): boolean =>
   annotations['meta.helm.sh/release-name'] === name &&
   annotations['meta.helm.sh/release-namespace'] === namespace

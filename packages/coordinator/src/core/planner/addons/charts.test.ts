@@ -102,6 +102,14 @@ describe("a chart that isn't ready", () => {
       expect(roundOf(input, waited * MINUTE)).toEqual(['wait.manifest.why'])
   })
 
+  it('stops the run instead if a new version may have migrated its claims, unless the spec asks for rollbacks', () => {
+    const chart = { changedAt: now - 15 * MINUTE, mayHaveMigrated: true } as const
+    expect(roundOf(unready({ ...chart, failed }), MINUTE)).toEqual(['wait.chart.has-data stops'])
+    expect(roundOf(unready(chart), 14 * MINUTE)).toEqual(['wait.manifest.why'])
+    expect(roundOf(unready(chart), 15 * MINUTE)).toEqual(['wait.chart.has-data stops'])
+    expect(roundOf(unready(chart, { ...WEB, rollback: true }), 15 * MINUTE)).toContain('chart.rollback')
+  })
+
   it('stops the run once the rollback works, and is only written again by a retry', () => {
     const chart = {
       rolledBack: { sha256: desiredManifests(clusterWith(WEB))[0]?.sha256 ?? '', said: 'no image' },
@@ -146,7 +154,7 @@ it.each<[AddonSpec, AddonSpec[], RegExp]>([
   [WEB, [{ ...WEB, namespace: 'shop' }], /^fatal: .*can't move it to shop/],
   [WEB, [{ ...WEB, chart: 'other' }], /^asks: .*Changing it to other deletes/],
   [WEB, [{ ...WEB, repository: 'https://mirror.example.com' }], /^$/],
-  [WEB, [], /^asks: .*volume claims with their data. Namespace web/],
+  [WEB, [], /^asks: .*its chart's objects. Namespace web/],
   [longhorn('1.10.2'), [longhorn('1.11.0')], /^note: /],
   [longhorn('1.10.2'), [{ name: 'longhorn' }], /^fatal: .*one minor version at a time.*newest 1.11 /],
   [longhorn('1.10.2'), [longhorn('1.10.1')], /^fatal: Longhorn can't go back/],

@@ -96,9 +96,17 @@ const rollBack = (subject: FailingChart, why: string): RuleResult => {
   return ruleResult(actions, [{ ...wait, reason, limit: wait.limit + ROLLBACK_MS }])
 }
 
+const rollbackSettingOf = ({ input, manifest }: FailingChart): boolean | undefined =>
+  input.spec.addons?.find(({ name }) => name === manifest.addon)?.rollback
+
 /** Longhorn can't be downgraded. */
-const allowsRollback = ({ input, manifest }: FailingChart): boolean =>
-  input.spec.addons?.find(({ name }) => name === manifest.addon)?.rollback ?? manifest.addon !== 'longhorn'
+const allowsRollback = (subject: FailingChart): boolean =>
+  rollbackSettingOf(subject) ?? subject.manifest.addon !== 'longhorn'
+
+/** An older version may damage data that the newer one has migrated, so only `rollback: true` risks that. */
+const wouldRiskData = (subject: FailingChart): boolean =>
+  rollbackSettingOf(subject) === undefined &&
+  subject.reports.some(({ status }) => status.chart?.mayHaveMigrated === true)
 
 /** Every server needs the working copy, because each applies its own file when k3s starts. */
 const canRollBack = (subject: FailingChart, since: number): boolean =>
@@ -129,10 +137,16 @@ export const recoverChart = (
 
 const giveUp = (subject: FailingChart, status: ManifestStatus, since: number): RuleResult | null => {
   const why = causeOf(status)
+  const { input, manifest, wait } = subject
+  if (allowsRollback(subject) && wouldRiskData(subject))
+    return stopRun(
+      wait,
+      createMessage('wait.chart.has-data', { name: manifest.name, why, cluster: input.spec.cluster }),
+    )
   if (canRollBack(subject, since)) return rollBack(subject, why)
   return status.chart?.failed === undefined
     ? null
-    : stopRun(subject.wait, createMessage('wait.chart.failed', { name: subject.manifest.name, why }))
+    : stopRun(wait, createMessage('wait.chart.failed', { name: manifest.name, why }))
 }
 
 const followRollback = (subject: FailingChart): RuleResult | null => {
