@@ -12,13 +12,6 @@ agents:
 nodes:
   pi:
     labels: { edge: "true" }
-workloadFailover: true # DNS, ingress and applications outlive a dead host
-volumeBackups: true # backs up the data in local-path volumes
-applicationHealth: true # alerts you to a broken workload, volume or certificate
-reserveMemory: true # pods can't take the memory that their host needs
-shutdownGraceSeconds: 60 # a poweroff or reboot waits for pods to stop
-network:
-  followAddresses: true # a host that gets a new address is moved to it
 firewall:
   admins: [192.168.20.0/24]    # your networks: nobody else can use SSH or kubectl
   expose:

@@ -8,13 +8,7 @@ servers:
   select: { role: server }
 agents:
   select: { role: worker }
-workloadFailover: true # DNS, ingress and applications outlive a dead host
-volumeBackups: true # backs up the data in local-path volumes
-applicationHealth: true # alerts you to a broken workload, volume or certificate
-reserveMemory: true # pods can't take the memory that their host needs
-shutdownGraceSeconds: 60 # a poweroff or reboot waits for pods to stop
 network:
-  followAddresses: true # a host that gets a new address is moved to it
   node: 10.0.0.0/24
 options:
   disable: [traefik]

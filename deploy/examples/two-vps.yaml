@@ -11,17 +11,9 @@ servers:
 agents:
   select: { role: worker }
   labels: { node-role: worker }
-workloadFailover: true # DNS, ingress and applications outlive a dead host
-volumeBackups: true # backs up the data in local-path volumes
-applicationHealth: true # alerts you to a broken workload, volume or certificate
-reserveMemory: true # pods can't take the memory that their host needs
-shutdownGraceSeconds: 60 # a poweroff or reboot waits for pods to stop
-network:
-  followAddresses: true # a host that gets a new address is moved to it
 tlsSans: [198.51.100.11]       # the server's public address, for the certificate of the API: kubectl from outside needs it
 options:
   disable: [traefik, servicelb]
-  flannel-backend: vxlan
   secrets-encryption: true
   protect-kernel-defaults: true # Drover sets the kernel values that it needs
   write-kubeconfig-mode: "600"

@@ -3,7 +3,6 @@ template: shops
 select: { role: shop }
 cluster: shop-${label:shop}
 k3s: { version: v1.36.2+k3s1 }
-network: { standalone: true }   # k3s also starts without a network, and survives a new DHCP lease
 relay: true                     # kubectl and ssh may go through the coordinator
 offlineAlertAfter: 16h          # a box may be off overnight
 addons:

@@ -1,3 +1,3 @@
 import { testReleasedPrograms } from './install/released-programs.ts'
 
-testReleasedPrograms('f9347dec')
+testReleasedPrograms('c1ff59b9')

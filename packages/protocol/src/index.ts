@@ -294,6 +294,8 @@ export {
 export { type Artifact } from './resources/artifact.ts'
 export {
   ClusterSpecSchema,
+  firewallOf,
+  shutdownGraceOf,
   type ClusterSpec,
   datastoreOf,
   etcdQuotaMb,

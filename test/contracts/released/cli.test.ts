@@ -52,6 +52,7 @@ describe.each([
   ['a8c18f6a', 35],
   ['a269406f', 36],
   ['f9347dec', 60],
+  ['c1ff59b9', 60],
 ])('the commands of release %s', (commit, count) => {
   const pages = readReference(commit)
 

@@ -13,6 +13,7 @@ it.each([
   ['a8c18f6a', 'edge-2'],
   ['a269406f', 'edge-2'],
   ['f9347dec', 'shop-3'],
+  ['c1ff59b9', 'kiosk-1'],
 ])('the data of %s opens, and is served as its openapi.json says', async (commit, lastCluster) => {
   const home = unpackReleaseFixture('.', `coordinator-home-${commit}.tar.gz`)
   onTestFinished(() => rmSync(home, { recursive: true, force: true }))
@@ -20,7 +21,7 @@ it.each([
   onTestFinished(() => coordinator.stop())
   const { context } = coordinator
   await coordinator.plan()
-  expect([...context.state.clusters.keys()]).toEqual(expect.arrayContaining(['home', 'edge-1', lastCluster]))
+  expect([...context.state.clusters.keys()]).toEqual(expect.arrayContaining(['home', lastCluster]))
   expect(context.state.backups.size).toBeGreaterThan(1)
   for (const backup of context.state.backups.values()) await verifyBackup(context, backup)
 

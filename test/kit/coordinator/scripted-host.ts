@@ -12,6 +12,7 @@ import {
   type SnapshotFact,
   type ReportedFacts,
 } from '@drover/protocol'
+import { FAILOVER_MANIFEST } from '@drover/protocol/failover'
 import type { HelloFacts } from '@drover/protocol/wire'
 import { fromBase64Url, fromUtf8, hostIdOf } from '@drover/protocol/node'
 import type { MessageArrival } from '../../../packages/coordinator/src/fleet/hub/index.ts'
@@ -129,6 +130,16 @@ export const executeNewOrders = (
   if (host.facts.etcd === 'learner' && nodes[host.name]?.votes === true)
     host.facts = { ...host.facts, etcd: 'voter' }
   for (const order of unstartedOrdersOf(coordinator, host)) executeScriptedOrder(host, order, nodes)
+  applyFailoverSettings(host)
+}
+
+/** Every cluster with several hosts has this manifest. A test decides when its other manifests get ready. */
+const applyFailoverSettings = (host: ScriptedHost): void => {
+  const { k3s, manifests } = host.facts
+  const settings = manifests[FAILOVER_MANIFEST]
+  if (k3s?.state !== 'active' || settings?.ready !== false) return
+  const applied = { ...settings, applied: true, ready: true, said: null }
+  host.facts = { ...host.facts, manifests: { ...manifests, [FAILOVER_MANIFEST]: applied } }
 }
 
 /** Returns the step orders that were sent to the host and that it hasn't started yet. */

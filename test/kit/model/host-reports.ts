@@ -112,6 +112,7 @@ export const inventoryOf = ({ k3s }: K3sSite, machine: Machine): Inventory => {
 /** These need no API. */
 const HOST_REPORTS: Readonly<Record<string, Json>> = {
   'last-boot': { wasClean: false, endedAt: 0, distress: [] },
+  listeners: { listeners: [{ proto: 'tcp', port: 22, program: 'sshd', kind: 'ssh' }], sshSources: null },
   'volume-folders': { missing: [] },
   'volume-size': { bytes: 100 },
 }
@@ -124,6 +125,13 @@ const EMPTY_REPORTS: Readonly<Record<string, Json>> = {
   'deprecated-requests': { requests: [] },
   'helm-objects': { objects: [], omitted: 0, unread: [] },
   interruptions: { items: [], omitted: 0 },
+  'displaced-pods': { items: [] },
+  'served-ports': {
+    ports: [
+      { proto: 'tcp', port: 80 },
+      { proto: 'tcp', port: 443 },
+    ],
+  },
   'running-jobs': { items: [], omitted: 0 },
   'node-workloads': { workloads: [], volumes: [], containers: [] },
   'late-workloads': { workloads: [], volumes: [] },

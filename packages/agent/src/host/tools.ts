@@ -10,6 +10,7 @@ type NetfilterTool<Does extends string> =
 
 /** The name of a read-only program. It is looked up in {@link TOOL_FOLDERS} and run without a shell. */
 export type ReadOnlyTool =
+  | 'firewall-cmd'
   | 'ip'
   | 'systemctl'
   | 'journalctl'
@@ -62,6 +63,17 @@ export type ToolsReader = {
 /** Runs programs on the host, including those that change it. */
 export type ToolsWriter = ToolsReader & {
   readonly change: (tool: MutatingTool, args: readonly string[], stdin?: string) => Promise<RunResult>
+}
+
+/** Returns a program's output, and throws if it fails. */
+export const readToolOutput = async (
+  tools: ToolsReader,
+  tool: ReadOnlyTool,
+  args: readonly string[],
+): Promise<string> => {
+  const { code, stdout, stderr } = await tools.read(tool, args)
+  if (code !== 0) throw new Error(`${tool} ${args.join(' ')}: ${stderr.trim().slice(0, 200)}`)
+  return stdout
 }
 
 const SHELL_SEARCH_PATH = [

@@ -65,7 +65,7 @@ const checkPortsOpen = ({ commandLine }: Session, { plan, file, areOwnFirewallsO
       3,
       `a host's own firewall may block the cluster, and ${file} has no firewall. ${outcome}`,
       {
-        remedy: `To let Drover open the ports, add this line to ${file} and run the command again:\n  firewall: {admins: [0.0.0.0/0, "::/0"], expose: [{ports: [6443], to: admins}]}\nIf you have opened them yourself: ${commandLine} --no-firewall`,
+        remedy: `To let Drover open the ports, set firewall: true in ${file} and run the command again.\nIf you have opened them yourself: ${commandLine} --no-firewall`,
       },
     )
   if (has('finding.port-closed') || has('finding.port-silent'))

@@ -177,7 +177,7 @@ const checkBlockers = async (
   const unmet = await k3sRequirementProblems(hosts, target, {
     servers: options.servers ?? defaultServerCount(hosts.length),
     version: options.k3sVersion ?? NEWEST_KNOWN_K3S_MINOR,
-    wireguard: !(protection instanceof CliError) && protection.chosen?.wireguard === true,
+    wireguard: !(protection instanceof CliError) && protection.wireguard,
   })
   return throwProblems<Protection>(session, [protection, ...earlier, ...unmet])[0] as Protection
 }
@@ -240,11 +240,7 @@ const checkAndBringUp = async (session: Session, request: UpRequest): Promise<Up
     const protection = await checkBlockers(session, { hosts: joining, networks, target, options })
     const overview = { hosts, coordinator: url, known, target, options, protection }
     const isInstalling = joins.length > 0 || hostsLackingNft(protection).length > 0
-    const isApproved = await askUpFront(
-      session,
-      overview,
-      isInstalling || Boolean(protection.chosen?.firewall),
-    )
+    const isApproved = await askUpFront(session, overview, isInstalling || protection.firewallReason !== null)
     await installNft(session, protection)
     return enrolAndApply(session, request, { coordinator, target, isApproved, overview, enrolment })
   })

@@ -1,6 +1,6 @@
 import { accessSync, constants, existsSync } from 'node:fs'
 import { dirname } from 'node:path'
-import { type HostResponse, type SpecText, shellQuote } from '@drover/protocol'
+import { type ClusterSpec, type HostResponse, type SpecText, shellQuote } from '@drover/protocol'
 import { isSeq, parseDocument } from 'yaml'
 import { CliError, fileErrorText } from '../cli-error.ts'
 import { readManifestFiles } from '../input/read-manifests.ts'
@@ -8,7 +8,7 @@ import { readSpec } from '../input/read-spec.ts'
 import type { Io } from '../io.ts'
 import type { K3sFile } from './k3s-files.ts'
 import type { UpOptions } from './options.ts'
-import { disabledComponentsIn, protectionIn } from './written-protection.ts'
+import { type StatedSettings, statedSettingsOf } from './stated-settings.ts'
 import type { Session } from './session.ts'
 
 /** The cluster that `drover up` creates or continues. */
@@ -19,6 +19,8 @@ export type Target = {
   readonly written: string | null
   /** The approved spec, if the cluster exists. */
   readonly approved: SpecText | null
+  /** Null if there is neither a file nor a cluster. */
+  readonly stated: StatedSettings | null
 }
 
 const DEFAULT_NAME = 'home'
@@ -37,11 +39,12 @@ const readValidSpec = async (
   io: Io,
   file: string,
   mayBeRunning: boolean,
-): Promise<{ text: string; cluster: string }> => {
+): Promise<{ text: string; cluster: string; spec: ClusterSpec | undefined }> => {
   const { text, cluster, folder } = await readSpec(io, file)
-  const { checkSpecOffline } = await import('@drover/protocol/spec')
-  const { errors } = checkSpecOffline(text, readManifestFiles(text, folder), { mayBeRunning })
-  if (errors.length === 0) return { text, cluster }
+  const { checkSpecOffline, parseSpecOffline } = await import('@drover/protocol/spec')
+  const files = readManifestFiles(text, folder)
+  const { errors } = checkSpecOffline(text, files, { mayBeRunning })
+  if (errors.length === 0) return { text, cluster, spec: parseSpecOffline(text, files) ?? undefined }
   throw new CliError(2, `${file} isn't a valid spec`, {
     faults: errors,
     remedy: `No host was changed. Correct the file and check it with: drover validate -f ${shellQuote(file)}\nTo get a new spec, delete it, or name another file with --file.`,
@@ -71,27 +74,26 @@ const contradictedNetwork = (text: string, { network }: UpOptions) => {
   }
 }
 
-const contradictedOptOut = (text: string, options: UpOptions) => {
-  const { firewall, wireguard } = protectionIn(text)
-  if (firewall && !options.firewall) return { flag: '--no-firewall', spec: 'has a firewall' }
-  if (options.traefik === false && !disabledComponentsIn(text).includes('traefik'))
+const contradictedOptOut = ({ hasFirewall, backend, disabled }: StatedSettings, options: UpOptions) => {
+  if (hasFirewall === true && !options.firewall) return { flag: '--no-firewall', spec: 'has a firewall' }
+  if (options.traefik === false && !disabled.includes('traefik'))
     return { flag: '--no-traefik', spec: "doesn't disable traefik" }
-  return wireguard && !options.wireguard
+  return backend === 'wireguard-native' && !options.wireguard
     ? { flag: '--no-wireguard', spec: 'uses wireguard-native' }
     : undefined
 }
 
 const checkOptionsFit = (
-  { file, name, written, approved }: Target,
+  { file, name, written, approved, stated }: Target,
   options: UpOptions,
   files: readonly K3sFile[],
 ) => {
   const text = written ?? approved?.text
   const found =
-    text === undefined
+    text === undefined || stated === null
       ? undefined
       : (contradictedOption(text, options, files) ??
-        contradictedOptOut(text, options) ??
+        contradictedOptOut(stated, options) ??
         contradictedNetwork(text, options))
   if (found === undefined) return
   throw new CliError(
@@ -111,10 +113,12 @@ const checkMembers = (name: string, members: readonly HostResponse[]): void => {
   })
 }
 
-const approvedSpecOf = async (io: Io | null, name: string): Promise<SpecText | null> => {
+const readApproved = async (io: Io | null, name: string) => {
   const clusters = (await io?.client().call('cluster.list')) ?? []
-  const exists = clusters.some((cluster) => cluster.name === name && cluster.spec !== null)
-  return exists && io !== null ? io.client().call('cluster.spec', { params: { name } }) : null
+  const spec = clusters.find((cluster) => cluster.name === name)?.spec ?? undefined
+  const text =
+    spec === undefined || io === null ? null : await io.client().call('cluster.spec', { params: { name } })
+  return { spec, text }
 }
 
 const locateSpec = async (io: Io, options: UpOptions, memberOf: string | null) => {
@@ -122,11 +126,11 @@ const locateSpec = async (io: Io, options: UpOptions, memberOf: string | null) =
   const file = options.file ?? `${usual}.yaml`
   if (!existsSync(file)) {
     checkWritable(file)
-    return { name: usual, file, written: null }
+    return { name: usual, file, written: null, spec: undefined }
   }
-  const { text, cluster } = await readValidSpec(io, file, memberOf !== null)
+  const { text, cluster, spec } = await readValidSpec(io, file, memberOf !== null)
   if (cluster === usual || (options.name === undefined && options.file !== undefined))
-    return { name: cluster, file, written: text }
+    return { name: cluster, file, written: text, spec }
   throw new CliError(2, `${file} is the spec of cluster ${cluster}, not ${usual}`, {
     remedy: 'No host was changed. Name another file with --file, or another cluster with --name.',
   })
@@ -139,10 +143,11 @@ export const chooseCluster = async (
   { options, files }: { readonly options: UpOptions; readonly files: readonly K3sFile[] },
 ): Promise<Target> => {
   const memberOf = known.map(({ cluster }) => cluster).find((cluster) => cluster !== null) ?? null
-  const located = await locateSpec(progress.io, options, memberOf)
+  const { spec, ...located } = await locateSpec(progress.io, options, memberOf)
   const { name } = located
   checkMembers(name, known)
-  const target = { ...located, approved: await approvedSpecOf(io, name) }
+  const approved = await readApproved(io, name)
+  const target = { ...located, approved: approved.text, stated: await statedSettingsOf(spec, approved.spec) }
   if (target.approved !== null && (memberOf ?? options.name ?? options.file) === undefined)
     throw new CliError(2, `cluster ${name} exists, and none of these hosts is in it`, {
       remedy: `No host was changed. To add them to it: ${commandLine} --name ${name}\nFor another cluster, use another name.`,

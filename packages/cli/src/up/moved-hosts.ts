@@ -102,13 +102,15 @@ const pathTo = (doc: Document, field: string): readonly string[] => {
 const setField = (doc: Document, field: string, text: string): void => {
   const path = pathTo(doc, field)
   const node = doc.getIn(path, true)
+  // The spec may leave the field to the planner.
+  if (node === undefined) return
   const values = text.split(/,\s*/)
   if (isSeq(node))
     node.items = values.map(
       (value) => node.items.find((item) => String(item) === value) ?? doc.createNode(value),
     )
   else if (text.includes(', ')) doc.setIn(path, doc.createNode(values, { flow: true }))
-  else if (node !== undefined) doc.setIn(path, text)
+  else doc.setIn(path, text)
 }
 
 /**

@@ -85,10 +85,10 @@ export const renderOverview = (overview: Overview, columns: number): string => {
         ]),
   ]
   const table = alignColumns([['HOST', 'HOSTNAME', 'ARCH', 'ROLE'], ...rows], columns)
-  const { joining, chosen } = overview.protection
+  const { joining, nodeNetwork } = overview.protection
   const servers = joining.filter(([host]) => roleOf(overview, host) === 'k3s server')
   const notes = [
-    leaseNote(servers, chosen?.nodeNetwork),
+    leaseNote(servers, overview.target.stated?.nodeNetwork ?? nodeNetwork),
     untestedVersionWarning(overview.target, overview.options),
     webPortWarning(joining, overview.target, overview.options),
   ].flatMap((note) => (note === null ? [] : ['', note]))
@@ -99,5 +99,6 @@ export const renderOverview = (overview: Overview, columns: number): string => {
 /** Returns the codes of the plan's warnings that the overview has already given. */
 export const warningsCoveredBy = ({ protection, target, options }: Overview): readonly MessageCode[] => [
   ...(webPortWarning(protection.joining, target, options) === null ? [] : (['finding.web-port'] as const)),
+  ...(protection.firewallReason === null ? [] : (['finding.default-firewall-closes'] as const)),
   ...(options.firewall ? [] : (['finding.firewall-in-charge'] as const)),
 ]

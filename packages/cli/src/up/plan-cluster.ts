@@ -19,11 +19,9 @@ import type { Target } from './choose-cluster.ts'
 import type { EnrolledHost } from './enrol-hosts.ts'
 import type { K3sFile } from './k3s-files.ts'
 import { planWithDefaultVersion } from './k3s-version.ts'
-import { addressOf } from '../client/urls.ts'
 import type { UpOptions } from './options.ts'
-import { ANYWHERE } from './protection.ts'
 import type { Protection } from './protection-types.ts'
-import { defaultServerCount, editedText, renderSpec, withAgents } from './spec-text.ts'
+import { defaultServerCount, editedText, renderSpec, withAgents, withOptOuts } from './spec-text.ts'
 import { readTextFile } from '../input/read-text.ts'
 
 /** Lists the image archives of each architecture for which the spec has none. */
@@ -77,28 +75,12 @@ const tlsSansOf = ({ hostname, facts }: SshHost, nodeNetwork: string | null): re
   return all.filter((name) => /^[a-z\d.:-]+$/.test(name) && !isNodeAddress(name))
 }
 
-/**
- * Returns the coordinator's port if the spec must expose it, because the planner opens that port only to
- * nodes and admins. That isn't enough for new hosts if the admins are limited to certain networks. Nor does
- * it cover a coordinator in a container, whose host the planner can't identify.
- */
-const coordinatorPortToExpose = ({ joining, chosen }: Protection, url: string): number | null => {
-  const { ip, port } = addressOf(url)
-  const isNeeded = joining.some(([{ facts, hostname }, { listeners }]) => {
-    const hasOtherListener = !facts.hasCoordinator && listeners.includes(`${String(port)}/tcp`)
-    const hasCoordinator = facts.hasCoordinator || hostname === ip || facts.addresses.map(ipOf).includes(ip)
-    return hasOtherListener || (hasCoordinator && chosen?.firewall?.admins !== ANYWHERE)
-  })
-  return isNeeded ? port : null
-}
-
 const newSpec = (inputs: ClusterInputs, version: string): string => {
   const { target, hosts, files, options, coordinatorUrl, protection } = inputs
   const count = options.servers ?? defaultServerCount(hosts.length)
   const names = hosts.map(({ host }) => host.name)
   const machines = hosts.map(({ ssh }) => ssh)
-  const { wireguard = false, firewall = null } = protection.chosen ?? {}
-  const nodeNetwork = protection.chosen?.nodeNetwork ?? nodeNetworkOf(machines, coordinatorUrl)
+  const nodeNetwork = protection.nodeNetwork ?? nodeNetworkOf(machines, coordinatorUrl)
   return renderSpec({
     cluster: target.name,
     version,
@@ -106,12 +88,8 @@ const newSpec = (inputs: ClusterInputs, version: string): string => {
     agents: names.slice(count),
     files,
     nodeNetwork,
-    wireguard,
-    traefik: options.traefik,
-    firewall: firewall && {
-      ...firewall,
-      coordinatorPort: coordinatorPortToExpose(protection, coordinatorUrl),
-    },
+    options,
+    hasFirewall: protection.hasFirewall,
     tlsSans: [...new Set(machines.slice(0, count).flatMap((host) => tlsSansOf(host, nodeNetwork)))],
   })
 }
@@ -188,7 +166,9 @@ const planNewSpec = (io: Io, inputs: ClusterInputs): Promise<PlannedSpec> => {
 }
 
 const planExistingSpec = async (io: Io, inputs: ClusterInputs, existing: string): Promise<PlannedSpec> => {
-  const withFiles = withK3sFiles(existing, inputs.files, inputs.target.approved !== null)
+  const { stated } = inputs.target
+  const optedOut = stated === null ? existing : withOptOuts(existing, stated, inputs.options)
+  const withFiles = withK3sFiles(optedOut, inputs.files, inputs.target.approved !== null)
   const planWith = async (text: string): Promise<PlannedSpec> => ({
     text,
     plan: await requestPlan(io, inputs, { text, isDryRun: false }),

@@ -4,8 +4,8 @@ import type { SshHost } from './check-hosts.ts'
 import { ipOf } from './choose-addresses.ts'
 import type { HostNetwork } from './host-network.ts'
 
-/** k3s's default networks of pods and Services, which neither nodes nor admins may overlap. */
-export const CLUSTER_RANGES = '10.42.0.0/15'
+/** k3s's default networks of pods and Services, which nodes may not overlap. */
+const CLUSTER_RANGES = '10.42.0.0/15'
 const MAX_CANDIDATES = 4
 /**
  * Each host tests this many other hosts. That covers every pair among three hosts, and doesn't flood any sshd

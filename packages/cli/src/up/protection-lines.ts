@@ -1,9 +1,8 @@
 import { formatNameList } from '@drover/protocol'
 import type { HostFirewall } from './host-network.ts'
 import { hostsLackingNft } from './install-nft.ts'
-import { ANYWHERE, publicAddressOf } from './protection.ts'
-import type { NewFirewall } from './protection-types.ts'
-import type { NetworkedHost, NewProtection, Protection } from './protection-types.ts'
+import { publicAddressOf } from './protection.ts'
+import type { NetworkedHost, Protection } from './protection-types.ts'
 
 export const FIREWALL_NAMES: Readonly<Record<HostFirewall, string>> = {
   ufw: 'ufw',
@@ -15,7 +14,7 @@ const namesOf = (hosts: readonly NetworkedHost[]): string => formatNameList(host
 /** Continues an item of the overview's list on further lines. */
 const withDetails = (item: string, details: readonly string[]): string => [item, ...details].join('\n      ')
 
-const networkLines = ({ nodeNetwork, isOnPublicAddresses, wireguard }: NewProtection): readonly string[] => {
+const networkLines = ({ nodeNetwork, isOnPublicAddresses, wireguard }: Protection): readonly string[] => {
   const kind = isOnPublicAddresses ? 'network' : 'private network'
   const chosen = nodeNetwork === null ? [] : [`connect the nodes over their ${kind} ${nodeNetwork}`]
   if (!isOnPublicAddresses) return chosen
@@ -28,13 +27,13 @@ const networkLines = ({ nodeNetwork, isOnPublicAddresses, wireguard }: NewProtec
 }
 
 const firewallLine = (
-  hosts: readonly NetworkedHost[],
-  { admins, ssh, vpnPorts = [] }: NewFirewall,
-  { wireguard, coordinatorPort }: { readonly wireguard: boolean; readonly coordinatorPort: number },
+  { joining: hosts, wireguard, firewallReason }: Protection,
+  coordinatorPort: number,
 ): string => {
-  const hasPublic = hosts.some(([, network]) => publicAddressOf(network) !== undefined)
-  const reason = hasPublic ? 'a host has a public address' : "a host's own firewall would block the cluster"
-  const who = admins === ANYWHERE ? 'anyone' : `${admins.join(', ')}, because a host's firewall limits SSH`
+  const ssh = [...new Set(hosts.flatMap(([, { sshPorts }]) => sshPorts))]
+  const vpnPorts = [...new Set(hosts.flatMap(([, network]) => network.vpnPorts))]
+  const hasOwn = hosts.some(([, { firewalls }]) => firewalls.length > 0)
+  const who = hasOwn ? "those whom the hosts' own firewalls admit to SSH" : 'anyone'
   const open = [
     ...[...ssh, coordinatorPort].map((port) => `${String(port)}/tcp`),
     ...vpnPorts.map((port) => `${String(port)}/udp`),
@@ -43,13 +42,16 @@ const firewallLine = (
     const closed = listeners.filter((port) => !open.includes(port))
     return closed.length === 0 ? [] : [`in use on ${label}, and closed too: ${closed.join(', ')}`]
   })
-  return withDetails(`turn on a firewall on each host, because ${reason} (to opt out: --no-firewall)`, [
-    `SSH (${ssh.join(', ')}), the Kubernetes API (6443) and the coordinator: open to ${who}`,
-    `the kubelet (10250), etcd (2379, 2380) and pod traffic (UDP ${wireguard ? '51820, 51821' : '8472'}): open to the nodes`,
-    ...(vpnPorts.length === 0 ? [] : [`the hosts' VPN (UDP ${vpnPorts.join(', ')}): open to anyone`]),
-    'all other ports, including 80 and 443: closed until you list them under firewall.expose in the spec',
-    ...inUse,
-  ])
+  return withDetails(
+    `turn on a firewall on each host, because ${firewallReason ?? ''} (to opt out: --no-firewall)`,
+    [
+      `SSH (${ssh.join(', ')}), the Kubernetes API (6443) and the coordinator: open to ${who}`,
+      `the kubelet (10250), etcd (2379, 2380) and pod traffic (UDP ${wireguard ? '51820, 51821' : '8472'}): open to the nodes`,
+      ...(vpnPorts.length === 0 ? [] : [`the hosts' VPN (UDP ${vpnPorts.join(', ')}): open to anyone`]),
+      'all other ports, including 80 and 443: closed until you list them under firewall.expose in the spec',
+      ...inUse,
+    ],
+  )
 }
 
 const mergeLines = ({ joining, hasFirewall }: Protection): readonly string[] =>
@@ -67,15 +69,15 @@ const mergeLines = ({ joining, hasFirewall }: Protection): readonly string[] =>
 
 /** The items of the overview that say how the cluster is protected. */
 export const protectionLines = (protection: Protection, coordinatorPort: number): readonly string[] => {
-  const { joining, chosen } = protection
+  const { joining, hasFirewall, firewallReason } = protection
   const lacking = hostsLackingNft(protection)
   const exposed = joining.filter(
     ([, one]) => publicAddressOf(one) !== undefined && one.firewalls.length === 0,
   )
-  const isLeftOpen = chosen?.firewall === null && exposed.length > 0
+  const isLeftOpen = !hasFirewall && exposed.length > 0
   return [
-    ...(chosen === null ? [] : networkLines(chosen)),
-    ...(chosen?.firewall ? [firewallLine(joining, chosen.firewall, { ...chosen, coordinatorPort })] : []),
+    ...networkLines(protection),
+    ...(firewallReason === null ? [] : [firewallLine(protection, coordinatorPort)]),
     ...(isLeftOpen ? [`leave all ports open on the public addresses of ${namesOf(exposed)}`] : []),
     ...mergeLines(protection),
     ...(lacking.length === 0 ? [] : [`install the package nftables on ${namesOf(lacking)}`]),

@@ -1,11 +1,12 @@
+import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { describe, expect, it } from 'vitest'
 import type { SshHost } from './check-hosts.ts'
 import { type HostNetwork, parseHostNetwork } from './host-network.ts'
 import { leaseNote, missingNetworkProblems, parseNetworkOption } from './node-network.ts'
 import { privateCandidates } from './private-network.ts'
-import { ANYWHERE, chooseProtection } from './protection.ts'
+import { expectProtection } from './protection.ts'
 import type { NetworkedHost } from './protection-types.ts'
-import { protectionIn } from './written-protection.ts'
+import { statedSettingsOf } from './stated-settings.ts'
 
 const networkOf = (...facts: readonly string[]): HostNetwork =>
   parseHostNetwork(
@@ -17,89 +18,64 @@ const hostWith = (addresses: readonly string[], ...facts: readonly string[]): Ne
   networkOf(...addresses.map((address) => `address=${address}`), ...facts),
 ]
 const DEFAULTS = { firewall: true, wireguard: true }
-const OPEN_SSH = { admins: ANYWHERE, ssh: [22] }
+const NO_SPEC = { approved: null, stated: null }
+const expected = (hosts: readonly NetworkedHost[], nodeNetwork: string | null = null, options = DEFAULTS) =>
+  expectProtection(hosts, { nodeNetwork, target: NO_SPEC }, options)
 
-describe('the protection of a new cluster', () => {
+describe('the protection that drover up announces for a new cluster', () => {
   const vpses = [hostWith(['203.0.113.11/32']), hostWith(['203.0.113.12/32'])]
 
   it('is a firewall and WireGuard between public addresses, unless the user opts out', () => {
-    expect(chooseProtection(vpses, null, DEFAULTS)).toMatchObject({ firewall: OPEN_SSH, wireguard: true })
-    expect(chooseProtection(vpses, null, { firewall: false, wireguard: false })).toMatchObject({
-      firewall: null,
+    expect(expected(vpses)).toMatchObject({ hasFirewall: true, wireguard: true })
+    expect(expected(vpses, null, { firewall: false, wireguard: false })).toMatchObject({
+      hasFirewall: false,
       wireguard: false,
     })
   })
 
   it('is only the firewall if the hosts share a private network', () =>
-    expect(chooseProtection(vpses, '10.0.0.0/16', DEFAULTS)).toMatchObject({
-      firewall: OPEN_SSH,
-      wireguard: false,
-    }))
+    expect(expected(vpses, '10.0.0.0/16')).toMatchObject({ hasFirewall: true, wireguard: false }))
 
   it.each([
-    [['192.168.1.5/24', 'fd00::5/64'], [], null],
-    [['192.168.1.5/24', '2001:db8::5/64'], [], OPEN_SSH],
-    [['192.168.1.5/24'], ['firewall=firewalld', 'firewalld=  services: ssh'], OPEN_SSH],
-  ])('of a host with %j and %j is the firewall %j', (addresses, facts, firewall) =>
-    expect(chooseProtection([hostWith(addresses, ...facts)], null, DEFAULTS)).toMatchObject({
-      firewall,
-      wireguard: false,
-    }),
+    [['192.168.1.5/24', 'fd00::5/64'], [], false],
+    [['192.168.1.5/24', '2001:db8::5/64'], [], true],
+    [['192.168.1.5/24'], ['firewall=firewalld'], true],
+  ])('of a host with %j and %j has a firewall: %s', (addresses, facts, hasFirewall) =>
+    expect(expected([hostWith(addresses, ...facts)])).toMatchObject({ hasFirewall, wireguard: false }),
   )
 
   it.each([
     ['yes', true],
     ['no', false],
   ])('of a single public host with WireGuard "%s" uses it: %s', (answer, wireguard) =>
-    expect(
-      chooseProtection([hostWith(['203.0.113.11/24'], `wireguard=${answer}`)], null, DEFAULTS),
-    ).toMatchObject({ wireguard }),
+    expect(expected([hostWith(['203.0.113.11/24'], `wireguard=${answer}`)])).toMatchObject({ wireguard }),
   )
 
-  it('keeps the VPNs open through which an admin may come', () => {
-    const host = hostWith(
-      ['203.0.113.13/24'],
-      'wireguardPort=51900',
-      'listener=1194/udp users:(("openvpn",pid=1,fd=3))',
-    )
-    expect(chooseProtection([host], null, DEFAULTS).firewall?.vpnPorts).toEqual([51_900, 1194])
-  })
-
-  it("keeps all of sshd's ports open, and doesn't widen a host's own limit on SSH", () => {
-    const limited = hostWith(
-      ['203.0.113.13/24'],
-      'listener=2222/tcp users:(("sshd",pid=1,fd=3))',
-      'firewall=ufw',
-      'ufw=### tuple ### allow tcp 22 0.0.0.0/0 any 198.51.100.0/24 in',
-    )
-    expect(chooseProtection([...vpses, limited], null, DEFAULTS).firewall).toEqual({
-      admins: ['192.0.2.7/32', '198.51.100.0/24'],
-      ssh: [22, 2222],
-    })
+  it.each([
+    [{}, { hasFirewall: true, wireguard: true }],
+    [
+      { firewall: false, network: { flannel: 'vxlan' } },
+      { hasFirewall: false, wireguard: false },
+    ],
+  ])('with a spec file that has %j is %j', async (fields, protection) => {
+    const stated = await statedSettingsOf(buildSpec({ network: {}, ...fields }), undefined)
+    const target = { approved: null, stated }
+    expect(expectProtection(vpses, { nodeNetwork: null, target }, DEFAULTS)).toMatchObject(protection)
   })
 })
 
-it.each([
-  ['ufw', ['### tuple ### limit tcp 22 0.0.0.0/0 any 0.0.0.0/0 OpenSSH - in'], null],
-  ['ufw', ['### tuple ### allow any any 0.0.0.0/0 any 0.0.0.0/0 in_tailscale0'], []],
-  ['ufw', ['DEFAULT_INPUT_POLICY="ACCEPT"'], null],
-  ['firewalld', ['ports: 20-30/tcp'], null],
-  [
-    'firewalld',
-    ['rule family="ipv4" source address="192.0.2.0/24" service name="ssh" accept'],
-    ['192.0.2.0/24'],
-  ],
-  ['iptables', [':INPUT DROP [0:0]', '-A INPUT -p tcp -m tcp --dport 22 -j ACCEPT'], null],
-  [
-    'iptables',
-    ['-A INPUT -s 192.0.2.1/32 -p tcp --dport 22 -j ACCEPT', '-A INPUT -j DROP'],
-    ['192.0.2.1/32'],
-  ],
-])('%s with %j limits SSH to %j', (name, rules, sources) =>
-  expect(networkOf(`firewall=${name}`, ...rules.map((rule) => `${name}=${rule}`)).sshSources).toEqual(
-    sources,
-  ),
-)
+it("reads a host's SSH and VPN ports, and the other ports in use", () => {
+  const listeners = [
+    '1194/udp users:(("openvpn",pid=1,fd=3))',
+    '2222/tcp users:(("sshd",pid=1,fd=3))',
+    '111/tcp users:(("rpcbind",pid=1,fd=3))',
+  ]
+  expect(networkOf('wireguardPort=51900', ...listeners.map((one) => `listener=${one}`))).toMatchObject({
+    sshPorts: [22, 2222],
+    vpnPorts: [51_900, 1194],
+    listeners: ['1194/udp'],
+  })
+})
 
 it.each([
   [[['10.0.0.2/32'], ['10.0.0.3/32']], ['10.0.0.0/16'], ['10.0.0.0/16']],
@@ -119,11 +95,14 @@ it.each([
   expect(privateCandidates(hosts).map(({ cidr }) => cidr)).toEqual(cidrs)
 })
 
-it('reads what an existing spec asks of its hosts', () => {
-  expect(protectionIn('cluster: a\nnetwork:\n')).toEqual({ firewall: false, wireguard: false })
-  expect(protectionIn('firewall: {admins: []}\noptions: {flannel-backend: wireguard-native}')).toEqual({
-    firewall: true,
-    wireguard: true,
+it('a cluster whose next spec omits its firewall and WireGuard keeps both', async () => {
+  const approved = buildSpec({
+    firewall: { admins: ['0.0.0.0/0'] },
+    options: { 'flannel-backend': 'wireguard-native' },
+  })
+  expect(await statedSettingsOf(buildSpec(), approved)).toMatchObject({
+    hasFirewall: true,
+    backend: 'wireguard-native',
   })
 })
 
@@ -146,7 +125,7 @@ describe('the network between the nodes', () => {
     ]))
 
   it('gets WireGuard if it is chosen and public', () =>
-    expect(chooseProtection([leased, fixed], 'eth0', DEFAULTS)).toMatchObject({ wireguard: true }))
+    expect(expected([leased, fixed], 'eth0')).toMatchObject({ wireguard: true }))
 
   it('is an interface or an IPv4 network', () => {
     expect(['tailscale0', '10.8.0.5/24'].map(parseNetworkOption)).toEqual(['tailscale0', '10.8.0.0/24'])

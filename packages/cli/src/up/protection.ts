@@ -1,5 +1,5 @@
-import { cidrStringsOverlap, formatNameList, mergeCidrs } from '@drover/protocol'
-import { isPublicAddress } from '@drover/protocol/summary'
+import { firewallReasonOf, type HostExposure, needsWireguard } from '@drover/protocol/net'
+import { formatNameList, isPublicAddress } from '@drover/protocol/summary'
 import { CliError } from '../cli-error.ts'
 import { rootCommandLine, type SshHost } from './check-hosts.ts'
 import { ipOf } from './choose-addresses.ts'
@@ -8,12 +8,9 @@ import type { HostNetwork, HostNetworks } from './host-network.ts'
 import { nftInstallCommand } from './install-nft.ts'
 import { missingNetworkProblems, nodeAddressOf } from './node-network.ts'
 import type { UpOptions } from './options.ts'
-import { CLUSTER_RANGES, findPrivateNetwork } from './private-network.ts'
+import { findPrivateNetwork } from './private-network.ts'
 import { type Session, throwProblems } from './session.ts'
-import { protectionIn } from './written-protection.ts'
-import type { NewProtection, NetworkedHost, Protection } from './protection-types.ts'
-
-export const ANYWHERE = ['0.0.0.0/0', '::/0'] as const
+import type { NetworkedHost, Protection } from './protection-types.ts'
 
 export const publicAddressOf = ({ addresses }: HostNetwork): string | undefined =>
   addresses.map(ipOf).find(isPublicAddress)
@@ -22,47 +19,43 @@ export const publicAddressOf = ({ addresses }: HostNetwork): string | undefined 
 const isPublicByDefault = ([{ facts }]: NetworkedHost): boolean =>
   isPublicAddress(ipOf(facts.addresses[0] ?? ''))
 
-/**
- * Returns the admin networks, which may use SSH. By default SSH stays open to everyone, because the user's
- * address may change. If the hosts' own firewalls limit SSH, their sources are used instead, because Drover
- * opens the same ports in those firewalls.
- */
-const adminsOf = (networks: readonly HostNetwork[]): readonly string[] => {
-  if (networks.every(({ sshSources }) => sshSources === null)) return ANYWHERE
-  // A single host's firewall rules are tested by the coordinator on that host, so the host's own address must
-  // be an admin.
-  const own = networks.length === 1 ? (networks[0]?.addresses.slice(0, 1).map(ipOf) ?? []) : []
-  const named = networks.flatMap(({ sshSources }) => sshSources ?? [])
-  return mergeCidrs([
-    ...named.filter((cidr) => !cidrStringsOverlap(cidr, CLUSTER_RANGES)),
-    ...networks.map(({ sshClient }) => sshClient).filter((ip) => ip !== ''),
-    ...own,
-  ])
+const exposureOf = (host: NetworkedHost, nodeNetwork: string | null): HostExposure => {
+  const [, network] = host
+  return {
+    hasPublicAddress: publicAddressOf(network) !== undefined,
+    hasOwnFirewall: network.firewalls.length > 0,
+    isNodePublic:
+      nodeNetwork === null
+        ? isPublicByDefault(host)
+        : isPublicAddress(ipOf(nodeAddressOf(host, nodeNetwork)?.cidr ?? '')),
+    lacksWireguard: network.hasWireguard === false,
+  }
 }
 
-/** Decides on the firewall and on encryption, once it is known on which network the nodes are. */
-export const chooseProtection = (
-  hosts: readonly NetworkedHost[],
-  nodeNetwork: string | null,
-  options: Pick<UpOptions, 'firewall' | 'wireguard'>,
-): NewProtection => {
-  const networks = hosts.map(([, network]) => network)
-  const isOnPublicAddresses = hosts.some((host) =>
-    nodeNetwork === null
-      ? isPublicByDefault(host)
-      : isPublicAddress(ipOf(nodeAddressOf(host, nodeNetwork)?.cidr ?? '')),
-  )
-  const needsFirewall = networks.some((one) => publicAddressOf(one) !== undefined || one.firewalls.length > 0)
-  const ssh = [...new Set(networks.flatMap(({ sshPorts }) => sshPorts))]
-  const vpnPorts = [...new Set(networks.flatMap((one) => one.vpnPorts))]
-  const firewall = { admins: adminsOf(networks), ssh, ...(vpnPorts.length > 0 && { vpnPorts }) }
-  // A single host needs WireGuard only for hosts added later, so it may go without if it lacks support.
-  const isWireguardUseful = networks.length > 1 || networks[0]?.hasWireguard === true
-  return {
+/** Predicts the planner's choices for these hosts, with its own rules. */
+export const expectProtection = (
+  joining: readonly NetworkedHost[],
+  {
     nodeNetwork,
-    isOnPublicAddresses,
-    wireguard: options.wireguard && isOnPublicAddresses && isWireguardUseful,
-    firewall: options.firewall && needsFirewall ? firewall : null,
+    target,
+  }: { readonly nodeNetwork: string | null; readonly target: Pick<Target, 'approved' | 'stated'> },
+  options: Pick<UpOptions, 'firewall' | 'wireguard'>,
+): Protection => {
+  const { hasFirewall, backend, nodeNetwork: stated } = { ...target.stated }
+  const isNew = target.approved === null
+  const hosts = joining.map((host) => exposureOf(host, stated ?? nodeNetwork))
+  const firewallReason =
+    hasFirewall === undefined && options.firewall
+      ? firewallReasonOf(hosts.filter(({ hasPublicAddress }) => isNew || hasPublicAddress))
+      : null
+  const isBackendOpen = isNew && backend === undefined
+  return {
+    joining,
+    nodeNetwork,
+    isOnPublicAddresses: isBackendOpen && hosts.some(({ isNodePublic }) => isNodePublic),
+    wireguard: isBackendOpen ? options.wireguard && needsWireguard(hosts) : backend === 'wireguard-native',
+    hasFirewall: hasFirewall ?? firewallReason !== null,
+    firewallReason,
   }
 }
 
@@ -102,15 +95,6 @@ type Inputs = {
   readonly options: UpOptions
 }
 
-const forExistingSpec = (session: Session, joining: readonly NetworkedHost[], text: string) => {
-  const { firewall, wireguard } = protectionIn(text)
-  throwProblems(session, [
-    ...(firewall ? joining.map((one) => firewallProblem(one, 'remove firewall from the spec.')) : []),
-    ...(wireguard ? wireguardProblems(joining, 'Or leave the host out.') : []),
-  ])
-  return { joining, chosen: null, hasFirewall: firewall }
-}
-
 const chooseNodeNetwork = async (
   session: Session,
   hosts: readonly NetworkedHost[],
@@ -125,21 +109,26 @@ const chooseNodeNetwork = async (
   return findPrivateNetwork(hosts)
 }
 
-/** Decides how the joining `hosts` are protected, and throws if one of them can't be. Changes nothing. */
+/** Finds out how the joining `hosts` will be protected, and throws if one of them can't be. Changes nothing. */
 export const planProtection = async (
   session: Session,
   { hosts, networks, target, options }: Inputs,
 ): Promise<Protection> => {
-  if (options.adopt === true) return { joining: [], chosen: null, hasFirewall: false }
-  const joining = [...networks].filter(([host]) => hosts.includes(host))
-  const text = target.written ?? target.approved?.text
-  if (text !== undefined) return forExistingSpec(session, joining, text)
-  const chosen = chooseProtection(joining, await chooseNodeNetwork(session, joining, options), options)
-  const choices = `Or connect the hosts by a private network. Or, to send pod traffic unencrypted: ${session.commandLine} --no-wireguard`
-  const optOut = `run: ${session.commandLine} --no-firewall`
+  const joining = options.adopt === true ? [] : [...networks].filter(([host]) => hosts.includes(host))
+  const isNewSpec = target.stated === null && options.adopt !== true
+  const nodeNetwork = isNewSpec ? await chooseNodeNetwork(session, joining, options) : null
+  const protection = expectProtection(joining, { nodeNetwork, target }, options)
+  const choices =
+    target.stated?.backend === undefined
+      ? `Or connect the hosts by a private network. Or, to send pod traffic unencrypted: ${session.commandLine} --no-wireguard`
+      : 'Or leave the host out.'
+  const optOut =
+    protection.firewallReason === null
+      ? 'set firewall: false in the spec.'
+      : `run: ${session.commandLine} --no-firewall`
   throwProblems(session, [
-    ...(chosen.firewall === null ? [] : joining.map((one) => firewallProblem(one, optOut))),
-    ...(chosen.wireguard ? wireguardProblems(joining, choices) : []),
+    ...(protection.hasFirewall ? joining.map((one) => firewallProblem(one, optOut)) : []),
+    ...(protection.wireguard ? wireguardProblems(joining, choices) : []),
   ])
-  return { joining, chosen, hasFirewall: chosen.firewall !== null }
+  return protection
 }

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest'
 import { parse } from 'yaml'
 import type { SshHost } from './check-hosts.ts'
 import { nodeNetworkOf } from './choose-addresses.ts'
-import { renderSpec, withAgents } from './spec-text.ts'
+import { renderSpec, withAgents, withOptOuts } from './spec-text.ts'
 
 describe('the spec of drover up', () => {
   it('is valid, and keeps names and versions that look like other YAML values as text', () => {
@@ -18,8 +18,8 @@ describe('the spec of drover up', () => {
         { ...file, kind: 'images', name: 'images.tar' },
       ],
       nodeNetwork: '10.10.0.0/24',
-      wireguard: true,
-      firewall: { admins: ['::/0', '2001:db8::/32'], ssh: [22, 2222], coordinatorPort: 8443 },
+      options: { firewall: false, wireguard: false },
+      hasFirewall: false,
       tlsSans: ['2001:db8::1'],
     })
     expect(checkSpecOffline(text).errors).toEqual([])
@@ -27,16 +27,36 @@ describe('the spec of drover up', () => {
       cluster: '007',
       servers: { names: ['true'] },
       agents: { names: ['1e3', 'null'] },
-      workloadFailover: true,
-      volumeBackups: { databases: { mode: 'pause', schedule: '*/15 * * * *' }, excludeCaches: true },
+      network: { flannel: 'vxlan' },
+      firewall: false,
     })
   })
 
-  it('has no workloadFailover for a single host', () => {
-    const hosts = { servers: ['one'], agents: [], files: [], tlsSans: [] }
-    const network = { nodeNetwork: null, wireguard: false, firewall: null }
-    const text = renderSpec({ cluster: 'home', version: 'v1.36.2+k3s1', ...hosts, ...network })
-    expect(text).not.toContain('workloadFailover')
+  it('leaves every protection to the defaults', () => {
+    const hosts = { servers: ['one'], agents: ['two'], files: [], tlsSans: [], nodeNetwork: null }
+    const options = { firewall: true, wireguard: true }
+    const text = renderSpec({
+      cluster: 'home',
+      version: 'v1.36.2+k3s1',
+      ...hosts,
+      options,
+      hasFirewall: true,
+    })
+    expect(Object.keys(parse(text) as object)).toEqual(['cluster', 'k3s', 'servers', 'agents'])
+    expect(checkSpecOffline(text.replace('# firewall:', 'firewall:')).errors).toEqual([])
+  })
+
+  it.each([
+    [
+      'cluster: 007 # mine\n',
+      undefined,
+      'cluster: 007 # mine\nfirewall: false\nnetwork:\n  flannel: vxlan\n',
+    ],
+    ['network: { node: eth1 }\n', false, 'network: {node: eth1, flannel: vxlan}\n'],
+  ])('--no-firewall and --no-wireguard are written into %j', (text, hasFirewall, edited) => {
+    const stated = { hasFirewall, backend: undefined, nodeNetwork: undefined, disabled: [] }
+    expect(withOptOuts(text, stated, { firewall: false, wireguard: false })).toBe(edited)
+    expect(withOptOuts(text, stated, { firewall: true, wireguard: true })).toBe(text)
   })
 
   it.each([

@@ -1,7 +1,8 @@
 import { SPEC_SCHEMA_COMMENT } from '@drover/protocol'
 import { type Document, isMap, isSeq, parseDocument, Scalar, stringify } from 'yaml'
 import type { K3sFile } from './k3s-files.ts'
-import type { NewFirewall } from './protection-types.ts'
+import type { UpOptions } from './options.ts'
+import type { StatedSettings } from './stated-settings.ts'
 
 export type NewSpec = {
   readonly cluster: string
@@ -10,11 +11,10 @@ export type NewSpec = {
   readonly agents: readonly string[]
   readonly files: readonly K3sFile[]
   readonly nodeNetwork: string | null
-  readonly wireguard: boolean
-  /** `coordinatorPort` is set if the spec has to expose the coordinator's port. */
-  readonly firewall: (NewFirewall & { readonly coordinatorPort: number | null }) | null
   readonly tlsSans: readonly string[]
-  readonly traefik?: boolean | undefined
+  readonly options: Pick<UpOptions, 'firewall' | 'wireguard' | 'traefik'>
+  /** True if the planner is going to choose a firewall. */
+  readonly hasFirewall: boolean
 }
 
 /** Two servers would tolerate no more failures than one, and more than three are rarely needed. */
@@ -41,46 +41,27 @@ const imageLines = (files: readonly K3sFile[]): readonly string[] => {
   return lines.length === 0 ? [] : ['  images:', ...lines]
 }
 
-const networkLines = (
-  { nodeNetwork, wireguard }: Pick<NewSpec, 'nodeNetwork' | 'wireguard'>,
-  isSingle: boolean,
-): readonly string[] => [
-  'network:',
-  withComment('  followAddresses: true', 'a host that gets a new address is moved to it automatically'),
-  ...(isSingle
-    ? [withComment('  standalone: true', 'the only host starts its pods even without a network')]
-    : []),
-  ...(nodeNetwork === null
-    ? []
-    : [withComment(`  node: ${toFlowYaml(nodeNetwork)}`, 'the network on which the hosts reach each other')]),
-  ...(wireguard ? [withComment('  flannel: wireguard-native', 'encrypts pod traffic between hosts')] : []),
-]
+const networkLines = ({
+  nodeNetwork,
+  options,
+}: Pick<NewSpec, 'nodeNetwork' | 'options'>): readonly string[] => {
+  const lines = [
+    ...(nodeNetwork === null
+      ? []
+      : [
+          withComment(
+            `  node: ${toFlowYaml(nodeNetwork)}`,
+            'the network on which the hosts reach each other',
+          ),
+        ]),
+    ...(options.wireguard ? [] : [withComment('  flannel: vxlan', "pod traffic isn't encrypted")]),
+  ]
+  return lines.length === 0 ? [] : ['network:', ...lines]
+}
 
-const firewallLines = ({
-  admins,
-  ssh,
-  vpnPorts,
-  coordinatorPort,
-}: NonNullable<NewSpec['firewall']>): readonly string[] => [
-  "# Closes every port that isn't listed here, except those that the nodes need between each other.",
-  'firewall:',
-  withComment(`  admins: ${toFlowYaml(admins)}`, 'who may reach SSH and the coordinator'),
-  `  ssh: ${toFlowYaml(ssh)}`,
-  withComment('  window: 180', 'seconds until untested rules roll back; a slow host needs over a minute'),
-  '  expose:',
-  withComment('    - {ports: [6443], to: admins, on: servers}', 'the Kubernetes API'),
-  ...(coordinatorPort === null
-    ? []
-    : [
-        withComment(
-          `    - {ports: [${String(coordinatorPort)}], to: anyone}`,
-          'the coordinator, for new hosts',
-        ),
-      ]),
-  ...(vpnPorts === undefined
-    ? []
-    : [withComment(`    - {ports: ${toFlowYaml(vpnPorts)}, proto: udp, to: anyone}`, "the hosts' VPN")]),
-  withComment('    # - {ports: [80, 443], to: anyone}', 'ingress'),
+const INGRESS_HINT = [
+  '# The firewall closes ports 80 and 443. To open them:',
+  '# firewall: {expose: [{ports: [80, 443], to: anyone}]}',
 ]
 
 export const renderSpec = ({
@@ -90,10 +71,9 @@ export const renderSpec = ({
   agents,
   files,
   nodeNetwork,
-  wireguard,
-  firewall,
   tlsSans,
-  traefik,
+  options,
+  hasFirewall,
 }: NewSpec): string =>
   [
     SPEC_SCHEMA_COMMENT,
@@ -111,27 +91,17 @@ export const renderSpec = ({
     ...(agents.length === 0
       ? []
       : ['# Agents only run workloads.', 'agents:', `  names: ${toFlowYaml(agents)}`]),
-    ...(servers.length + agents.length > 1
-      ? [withComment('workloadFailover: true', 'DNS, ingress and applications outlive a dead host')]
-      : []),
-    withComment('volumeBackups:', 'backs up the data in volumes, on the schedule of the snapshots'),
-    '  # A database is backed up as of one instant. Its pod pauses for at most a second.',
-    '  databases: { mode: pause, schedule: "*/15 * * * *" }',
-    withComment('  csi: true', "also volumes such as Longhorn's"),
-    withComment('  excludeCaches: true', 'leaves out folders that have a CACHEDIR.TAG'),
-    withComment('applicationHealth: true', 'alerts you to a broken workload, volume or certificate'),
-    withComment('reserveMemory: true', "pods can't take the memory that their host needs"),
-    withComment('shutdownGraceSeconds: 60', 'how long a poweroff or reboot waits for pods to stop'),
-    ...networkLines({ nodeNetwork, wireguard }, servers.length + agents.length === 1),
+    ...networkLines({ nodeNetwork, options }),
     ...(tlsSans.length === 0
       ? []
       : [
           withComment(`tlsSans: ${toFlowYaml(tlsSans)}`, 'more addresses at which kubectl may reach the API'),
         ]),
-    ...(traefik === false
+    ...(options.traefik === false
       ? ['options:', withComment('  disable: [traefik]', 'leaves ports 80 and 443 alone')]
       : ["# k3s's own flags go under options:", '# options: { kubelet-arg: [max-pods=150] }']),
-    ...(firewall === null ? [] : firewallLines(firewall)),
+    ...(options.firewall ? [] : ['firewall: false']),
+    ...(hasFirewall ? INGRESS_HINT : []),
     '',
   ].join('\n')
 
@@ -142,6 +112,18 @@ const quotedIfNeeded = (name: string): Scalar =>
 export const editedText = (doc: Document, original: string): string => {
   const edited = doc.toString(FLOW_STYLE_OPTIONS)
   return original.includes('\r\n') ? edited.replaceAll(/\r?\n/g, '\r\n') : edited
+}
+
+/** Writes `--no-firewall` and `--no-wireguard` into a spec that leaves those settings to the planner. */
+export const withOptOuts = (text: string, stated: StatedSettings, options: NewSpec['options']): string => {
+  const hasNoFirewall = !options.firewall && stated.hasFirewall === undefined
+  const hasNoWireguard = !options.wireguard && stated.backend === undefined
+  if (!hasNoFirewall && !hasNoWireguard) return text
+  const doc = parseDocument(text, { schema: 'failsafe' })
+  if (hasNoFirewall) doc.set('firewall', 'false')
+  if (hasNoWireguard && !isMap(doc.get('network'))) doc.set('network', doc.createNode({}))
+  if (hasNoWireguard) doc.setIn(['network', 'flannel'], 'vxlan')
+  return editedText(doc, text)
 }
 
 /** Adds hosts to `agents.names`, and keeps the comments. Returns null if `agents` has another form. */

@@ -4,7 +4,6 @@ import { WEB_PORTS } from '@drover/protocol/systems'
 import type { Target } from './choose-cluster.ts'
 import type { UpOptions } from './options.ts'
 import type { NetworkedHost } from './protection-types.ts'
-import { disabledComponentsIn } from './written-protection.ts'
 
 const takesWebPorts = (disabled: readonly string[]): boolean =>
   !disabled.includes('traefik') && !disabled.includes('servicelb')
@@ -12,16 +11,15 @@ const takesWebPorts = (disabled: readonly string[]): boolean =>
 /** Returns a warning that names the hosts on which a program listens on port 80 or 443, or null. */
 export const webPortWarning = (
   joining: readonly NetworkedHost[],
-  { file, written, approved }: Target,
+  { file, stated }: Target,
   options: Pick<UpOptions, 'traefik'>,
 ): string | null => {
-  const text = written ?? approved?.text
-  const isTaken = text === undefined ? options.traefik !== false : takesWebPorts(disabledComponentsIn(text))
+  const isTaken = stated === null ? options.traefik !== false : takesWebPorts(stated.disabled)
   const used = joining.flatMap(([{ label, facts }]) => {
     const ports = WEB_PORTS.filter((port) => facts.usedPorts.includes(port)).map((port) => port.slice(4))
     return ports.length === 0 ? [] : `${formatNameList(ports)} on ${label}`
   })
   if (!isTaken || used.length === 0) return null
-  const keep = text === undefined ? 'add --no-traefik' : `set disable: [traefik] under options in ${file}`
+  const keep = stated === null ? 'add --no-traefik' : `set disable: [traefik] under options in ${file}`
   return `WARNING: these TCP ports are in use: ${used.join('; ')}. Traefik, the ingress of k3s, will get their requests, so what runs there now stops answering. To keep it, ${keep}.`
 }

@@ -24,11 +24,11 @@ const alerts = async () =>
 const findings = async () => JSON.stringify((await api('GET /api/v1/clusters/home')).json)
 const workloads = async () => (await list()).conditions.find(({ type }) => type === 'WorkloadsAvailable')
 
-it('without the line, a broken workload is a notice, and with `false` not even that', async () => {
+it('by default, a broken workload makes the cluster unhealthy, and with `false` it is not even named', async () => {
   await bringUp('')
   await report(crashing('shop/web'))
-  expect([(await list()).healthy, await alerts()]).toEqual([true, []])
-  expect(await findings()).toMatch(/"note".*shop\/web in home is down/)
+  expect([(await list()).healthy, await alerts()]).toEqual([false, ['Deployment shop/web']])
+  expect(await findings()).toMatch(/"asks".*shop\/web in home is down/)
   await bringUp('applicationHealth: false')
   expect(await findings()).not.toContain('shop/web')
 })

@@ -1,5 +1,5 @@
 import { useState } from 'preact/hooks'
-import { compareNames, SPEC_SCHEMA_COMMENT } from '@drover/protocol/summary'
+import { compareNames } from '@drover/protocol/summary'
 import { clusterNameConflictMessage, clusterNameFromSpec, suggestClusterName } from '../cluster-names.ts'
 import { usePage, useQuery } from '../live/page-context.ts'
 import { ActionButton } from '../parts/action-button.tsx'
@@ -8,18 +8,7 @@ import { useField } from '../parts/field.tsx'
 import { Section } from '../parts/section.tsx'
 import { SpecEditor } from '../parts/spec-editor.tsx'
 import { isAvailable } from '../format.ts'
-
-const starterSpec = (name: string, free: readonly string[]): string => {
-  const servers = free.length >= 3 ? 3 : 1
-  const agents = free.slice(servers, servers + 9)
-  return `${SPEC_SCHEMA_COMMENT}
-cluster: ${name}
-k3s:
-  version: stable
-servers:
-  names: [${free.slice(0, servers).join(', ')}]
-${agents.length === 0 ? '' : `agents:\n  names: [${agents.join(', ')}]\n`}`
-}
+import { starterSpec } from '../starter-spec.ts'
 
 type AdoptProps = { readonly taken: readonly string[]; readonly onSpec: (text: string) => void }
 

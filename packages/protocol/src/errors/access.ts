@@ -6,14 +6,14 @@ export const ACCESS_ERRORS = {
     status: 409,
     retryable: false,
     cause: "Drover can't use nftables on this host.",
-    remedy: 'Install the nftables package (nft 1.0 or newer, with JSON), or remove firewall from the spec.',
+    remedy: 'Install the nftables package (nft 1.0 or newer, with JSON), or set firewall: false in the spec.',
   },
   'firewall.other-in-charge': {
     status: 409,
     retryable: false,
     cause: "Another firewall on the host decides what comes in, and Drover doesn't override it.",
     remedy:
-      'Turn that one off (`ufw disable`, `systemctl disable --now firewalld`, or remove the rule named from its file), or remove firewall from the spec.',
+      'Turn that one off (`ufw disable`, `systemctl disable --now firewalld`, or remove the rule named from its file), or set firewall: false in the spec.',
   },
   'firewall.cuts-off': {
     status: 409,

@@ -7,6 +7,7 @@ import { HOST_LOSS } from './host-loss.ts'
 import { RUNNING_JOBS } from './jobs.ts'
 import { LAST_BOOT } from './last-boot.ts'
 import { LONGHORN_RISKS } from './longhorn.ts'
+import { LISTENERS, SERVED_PORTS } from './ports.ts'
 import {
   ALL_WORKLOADS,
   INTERRUPTIONS,
@@ -36,6 +37,8 @@ export const INSPECTIONS = {
   'running-jobs': RUNNING_JOBS,
   'displaced-pods': DISPLACED_PODS,
   'last-boot': LAST_BOOT,
+  listeners: LISTENERS,
+  'served-ports': SERVED_PORTS,
   'longhorn-risks': LONGHORN_RISKS,
   workloads: ALL_WORKLOADS,
   'node-workloads': NODE_WORKLOADS,
@@ -67,5 +70,6 @@ export const MAX_REPORT_BYTES = 60_000
 export { DISTRESS_KINDS } from './last-boot.ts'
 export { LOSS_OUTCOMES, type LossOutcome } from './host-loss.ts'
 export type { ClaimUse, HostTie, ManifestObject, OtherFiles } from './volumes.ts'
+export type { Listener, Port } from './ports.ts'
 export type { RunningJob } from './jobs.ts'
 export type { Interruption, LateWorkloads, NodeWorkloads, RestoredWorkloads } from './workloads.ts'

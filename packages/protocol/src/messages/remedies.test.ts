@@ -12,6 +12,9 @@ const COMPUTED_BY_PLANNER = ['finding.file-unlisted', 'finding.file-missing', 'f
 const WITH_COMPUTED_QUOTA = 'finding.etcd-data'
 /** Arguments that a finding has only for its command. The tests of these findings check the command. */
 const ONLY_IN_FIX: Readonly<Record<string, string>> = {
+  'finding.default-firewall-closes': 'example proto',
+  'finding.defaults-pending': 'cluster',
+  'finding.unprotected.ports': 'cluster',
   'finding.cluster-moved': 'addresses',
   'finding.addon-claims': 'names',
   'finding.evacuation-stuck': 'names',

@@ -11,7 +11,7 @@ import { AddonSpecSchema } from './addon-spec.ts'
 import { AutoPatchSpecSchema } from './auto-patch.ts'
 import { SnapshotsSchema, VolumeBackupsSchema } from './backup-spec.ts'
 import { FileSpecSchema, RegistriesSpecSchema } from './file-spec.ts'
-import { FirewallSpecSchema } from './firewall-spec.ts'
+import { type FirewallSpec, FirewallSpecSchema } from './firewall-spec.ts'
 import { labelKey, LabelsSchema, TaintSchema } from './label-spec.ts'
 import { NetworkSpecSchema, nodeNetworkFields } from './network-spec.ts'
 
@@ -136,7 +136,10 @@ const VipSchema = z.strictObject({
     .describe('what keeps it on a healthy server: kube-vip (a pod) or keepalived (a service)'),
 })
 
-/** The desired state of one cluster. */
+/**
+ * The desired state of one cluster. The planner fills in the omitted protections that depend on the hosts or
+ * restart k3s, so in an approved spec an omitted one is off.
+ */
 export const ClusterSpecSchema = z
   .strictObject({
     cluster: ClusterNameSchema.describe("the cluster's name, which can't be changed later"),
@@ -241,9 +244,12 @@ export const ClusterSpecSchema = z
       .optional()
       .describe('settings of single hosts, by name, in addition to those for all servers or agents'),
     network: NetworkSpecSchema.prefault({}).describe('the addresses of nodes, pods and Services'),
-    firewall: FirewallSpecSchema.optional().describe(
-      "blocks inbound traffic that the cluster and this section don't need; default: no firewall",
-    ),
+    firewall: z
+      .union([z.literal(false), FirewallSpecSchema])
+      .optional()
+      .describe(
+        "blocks inbound traffic that the cluster and this section don't need; false: no firewall; default: the one that the cluster has, or a new one if its hosts need it",
+      ),
     relay: z
       .boolean()
       .optional()
@@ -260,7 +266,7 @@ export const ClusterSpecSchema = z
       .boolean()
       .optional()
       .describe(
-        "true: run CoreDNS and Traefik on several hosts, and move a dead host's traffic and stateless pods within seconds; default: false",
+        "run CoreDNS and Traefik on several hosts, and move a dead host's traffic and stateless pods within seconds; default: true with several hosts",
       ),
     applicationHealth: z
       .union([
@@ -288,13 +294,15 @@ export const ClusterSpecSchema = z
     reserveMemory: z
       .boolean()
       .optional()
-      .describe("true: pods can't take the memory that k3s, Drover and the system need; default: false"),
+      .describe(
+        "pods can't take the memory that k3s, Drover and the system need; default: true, unless running pods wouldn't fit",
+      ),
     shutdownGraceSeconds: z
-      .int()
-      .min(10)
-      .max(900)
+      .union([z.literal(false), z.int().min(10).max(900)])
       .optional()
-      .describe("how long a host's poweroff or reboot waits for its pods to stop; default: it doesn't wait"),
+      .describe(
+        "how long a host's poweroff or reboot waits for its pods to stop; false: it doesn't wait; default: 60",
+      ),
     apiEndpoint: z
       .string()
       .regex(
@@ -333,6 +341,14 @@ export const ClusterSpecSchema = z
   })
   .meta({ id: 'ClusterSpec' })
 export type ClusterSpec = z.infer<typeof ClusterSpecSchema>
+
+/** Returns undefined if the spec has no firewall, or turns it off. */
+export const firewallOf = (spec: Pick<ClusterSpec, 'firewall'> | undefined): FirewallSpec | undefined =>
+  spec?.firewall === false ? undefined : spec?.firewall
+
+/** Returns undefined if a poweroff doesn't wait for pods. */
+export const shutdownGraceOf = ({ shutdownGraceSeconds: seconds }: ClusterSpec): number | undefined =>
+  seconds === false ? undefined : seconds
 
 export const desiredServerCount = ({ servers: { names, count } }: Pick<ClusterSpec, 'servers'>): number =>
   names?.length ?? count

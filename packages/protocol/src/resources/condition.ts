@@ -42,6 +42,7 @@ const CLUSTER_CONDITION_MEANINGS = {
   VolumesHealthy: 'No Longhorn volume is faulted or stays degraded.',
   WorkloadsAvailable: 'No Deployment, StatefulSet or DaemonSet stays without a ready pod.',
   IngressCertificatesValid: "No Ingress's certificate is overdue for renewal.",
+  NetworkProtected: 'Public addresses have a firewall and encrypted pod traffic, unless the spec opts out.',
   SnapshotRecent: 'No snapshot is overdue.',
   BackupRecent: 'No backup is overdue.',
   BackupRedundant: 'No copy of the newest backup is overdue.',

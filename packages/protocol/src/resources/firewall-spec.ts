@@ -17,7 +17,10 @@ export const FirewallSpecSchema = z.strictObject({
     .array(z.union([z.cidrv4(), z.cidrv6()]))
     .min(1)
     .max(64)
-    .describe('networks that you work from; they can reach SSH'),
+    .optional()
+    .describe(
+      'networks that you work from; they can reach SSH. Without it, the section adds to the default firewall',
+    ),
   ssh: z.array(port).min(1).max(8).default([22]).describe('TCP ports that sshd listens on'),
   expose: z
     .array(
@@ -25,7 +28,7 @@ export const FirewallSpecSchema = z.strictObject({
         ports: z
           .array(ports)
           .min(1)
-          .max(16)
+          .max(64)
           .describe('ports, ranges such as 8000-8100, and names such as ingress'),
         proto: z
           .enum(['tcp', 'udp'])
@@ -33,9 +36,10 @@ export const FirewallSpecSchema = z.strictObject({
           .describe('the protocol of numeric ports; named ports have their own'),
         to: z.enum(['anyone', 'admins', 'nodes', 'servers']).describe('who can reach the ports'),
         on: z.enum(['all', 'servers', 'agents']).default('all').describe('the hosts that open the ports'),
+        byDefault: z.literal(true).optional().describe("Drover's mark of a rule of the default firewall"),
       }),
     )
-    .max(16)
+    .max(32)
     .default([])
     .describe('ports to open in addition to SSH and those that k3s needs'),
   nodePorts: z
@@ -50,6 +54,7 @@ export const FirewallSpecSchema = z.strictObject({
     .int()
     .min(20)
     .max(600)
-    .default(60)
+    .default(180)
     .describe('seconds until new rules roll back if no test confirms them'),
 })
+export type FirewallSpec = z.infer<typeof FirewallSpecSchema>

@@ -43,7 +43,7 @@ export const NetworkSpecSchema = z.strictObject({
   flannel: z
     .enum(['vxlan', 'wireguard-native', 'host-gw', 'none'])
     .describe(
-      'the flannel backend for pod traffic between hosts; wireguard-native encrypts it; default: vxlan',
+      'the flannel backend for pod traffic between hosts; wireguard-native encrypts it; default: the one that the cluster has; for a new one, wireguard-native between public addresses, and otherwise vxlan',
     )
     .optional(),
   cni: z
@@ -59,14 +59,12 @@ export const NetworkSpecSchema = z.strictObject({
   followAddresses: z
     .boolean()
     .optional()
-    .describe(
-      'true: move a host to its new address automatically, while etcd keeps its quorum; default: false',
-    ),
+    .describe('move a host to its new address automatically, while etcd keeps its quorum; default: true'),
   standalone: z
     .boolean()
     .optional()
     .describe(
-      'true: while the cluster is one host on SQLite, its Node has a fixed address and starts without a network; default: false',
+      'while the cluster is one host on SQLite, its Node has a fixed address and starts without a network; default: true, unless the spec sets its addresses or its CNI',
     ),
   joinUrl: joinUrl
     .optional()

@@ -1,5 +1,6 @@
 // Parses and validates specs, for the coordinator and the CLI. It is an entry point of its own, because it
 // needs two YAML parsers that the Drover agent must not load.
+export { type FirewallSpec, FirewallSpecSchema } from '../resources/firewall-spec.ts'
 export { cidrsIn, familyOf, splitCommaList } from '../net/cidr.ts'
 export {
   type AddressPool,
@@ -27,12 +28,14 @@ export {
 } from './check-offline.ts'
 export { fileDestinationError, filesNamedBy } from '../files/index.ts'
 export { addonFindingsIn, isLonghornBefore } from './checks/addon-findings.ts'
+export { NEVER_OPEN } from './checks/firewall.ts'
 export { checkEvenCount, checkPoolIsFree } from './checks/spec-findings.ts'
 export { findingsInSettings, versionFindingsIn } from './checks/version-findings.ts'
 export {
   addressesIn,
   hostSettingsOf,
   ipFamiliesOf,
+  namedBackendOf,
   nodePrefixOf,
   podNetworkOf,
   WIREGUARD_PORTS,

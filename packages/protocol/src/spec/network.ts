@@ -43,8 +43,12 @@ const BACKENDS: Readonly<Record<string, Omit<PodNetwork, 'backend'>>> = {
   'wireguard-native': { ports: Object.values(WIREGUARD_PORTS), overhead: 80, modules: ['wireguard'] },
 }
 
+/** Returns the flannel backend that a spec names, in `network` or as an option. */
+export const namedBackendOf = (spec: ClusterSpec): string | undefined =>
+  k3sOptionsFor(spec, 'server')['flannel-backend']?.toString()
+
 /** Returns a spec's pod network, with the ports from k3s's documented inbound rules. */
 export const podNetworkOf = (spec: ClusterSpec): PodNetwork => {
-  const backend = String(k3sOptionsFor(spec, 'server')['flannel-backend'] ?? 'vxlan')
+  const backend = namedBackendOf(spec) ?? 'vxlan'
   return { backend, ...(BACKENDS[backend] ?? { ports: [], overhead: 0, modules: [] }) }
 }

@@ -4,7 +4,7 @@ import { renderRegistries } from '../files/content.ts'
 import { renderShutdownKubeletConfig, SHUTDOWN_KUBELET_PATH } from '../files/graceful-shutdown.ts'
 import type { NamedFile } from '../files/named-files.ts'
 import type { K3sConfig } from '../k3s/config.ts'
-import type { ClusterSpec } from '../resources/cluster-spec.ts'
+import { type ClusterSpec, shutdownGraceOf } from '../resources/cluster-spec.ts'
 import type { FileSpec } from '../resources/file-spec.ts'
 import type { Role } from '../base/ids.ts'
 
@@ -41,10 +41,10 @@ export const registriesTextOf = (spec: ClusterSpec): string | null => {
   return text
 }
 
-export const shutdownTextOf = (
-  { shutdownGraceSeconds: seconds }: ClusterSpec,
-  storageStopsLast?: true,
-): string | null => (seconds === undefined ? null : renderShutdownKubeletConfig(seconds, storageStopsLast))
+export const shutdownTextOf = (spec: ClusterSpec, storageStopsLast?: true): string | null => {
+  const seconds = shutdownGraceOf(spec)
+  return seconds === undefined ? null : renderShutdownKubeletConfig(seconds, storageStopsLast)
+}
 
 /** Returns a host's entries of `files`, its `registries.yaml`, and its kubelet's shutdown settings. */
 export const specFilesFor = (

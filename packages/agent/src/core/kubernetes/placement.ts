@@ -215,16 +215,23 @@ export const fitsOn = (pod: PlacedPod, candidate: Candidate, all: readonly Candi
 export const fitsOnAny = (pod: PlacedPod, others: readonly Candidate[]): boolean =>
   others.some((other) => fitsOn(pod, other, others))
 
-/** Returns the pods that a Node rejects with less memory. A kubelet that restarts admits the oldest first. */
-export const findDisplacedPods = ({ node, pods }: Candidate, lessBytes: number): readonly PlacedPod[] => {
+/**
+ * Returns the pods that don't fit on a Node with less memory, by their requests or by the bytes that they
+ * use. A kubelet that restarts admits the oldest first.
+ */
+export const findDisplacedPods = (
+  { node, pods }: Candidate,
+  lessBytes: number,
+  usedBy: (pod: PlacedPod) => number = () => 0,
+): readonly PlacedPod[] => {
   let free = amountOf(node.status.allocatable['memory']) - lessBytes
   const displaced: PlacedPod[] = []
   for (const pod of pods.toSorted((a, b) =>
     a.metadata.creationTimestamp.localeCompare(b.metadata.creationTimestamp),
   )) {
-    const request = requestOf([pod], 'memory')
-    if (request > Math.max(0, free)) displaced.push(pod)
-    else free -= request
+    const needed = Math.max(requestOf([pod], 'memory'), usedBy(pod))
+    if (needed > Math.max(0, free)) displaced.push(pod)
+    else free -= needed
   }
   return displaced
 }

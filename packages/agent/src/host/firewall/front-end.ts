@@ -18,6 +18,8 @@ export type FirewallFrontEnd = {
   readonly enabledEvidence: (host: BaseHostReader) => Promise<string | null>
   /** Matches an nftables table or iptables-save output that belongs to this front end. */
   readonly rulePattern: RegExp
+  /** Reads the lines that decide which inbound connections the front end admits. */
+  readonly readInboundRules: (host: BaseHostReader) => Promise<readonly string[]>
   /** Compares the front end's rules with the wanted ones, without running a program. */
   readonly compare: (host: BaseHostReader, wanted: readonly FirewallAllowance[]) => Promise<FrontEndDiff>
   /**

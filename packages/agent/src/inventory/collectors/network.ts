@@ -3,6 +3,7 @@ import type { NetworkSection } from '@drover/protocol'
 import { buildNetworkSection, parseVpnPorts } from '../../core/inventory/network-section.ts'
 import { parseIpAddr, parseIpRoute, parseRouteGet } from '../../core/linux/ip.ts'
 import { absolutePath } from '../../host/path.ts'
+import { readToolOutput } from '../../host/tools.ts'
 import type { CollectorContext } from '../collector.ts'
 import { existingPaths } from '../read-files.ts'
 
@@ -37,11 +38,8 @@ const vpnPorts = async ({ host }: CollectorContext): Promise<ReadonlyMap<string,
     (await host.files.text(absolutePath('/etc/default/tailscaled'))) ?? '',
   )
 
-const runIp = async ({ host }: CollectorContext, args: readonly string[]): Promise<string> => {
-  const { code, stdout, stderr } = await host.tools.read('ip', ['-j', ...args])
-  if (code !== 0) throw new Error(`ip -j ${args.join(' ')}: ${stderr.trim().slice(0, 200)}`)
-  return stdout
-}
+const runIp = ({ host }: CollectorContext, args: readonly string[]): Promise<string> =>
+  readToolOutput(host.tools, 'ip', ['-j', ...args])
 
 const physicalLinks = async (): Promise<ReadonlySet<string>> => {
   const names = await readdir('/sys/class/net').catch(() => [])

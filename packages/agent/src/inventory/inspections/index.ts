@@ -12,6 +12,8 @@ import { readLogPosition } from '../../host/read/etcd-log.ts'
 import { risksOf } from '../../core/kubernetes/longhorn.ts'
 import { listLonghornObjects } from '../../host/read/longhorn.ts'
 import { inspectLastBoot } from './last-boot.ts'
+import { inspectListeners } from './listeners.ts'
+import { inspectServedPorts } from './served-ports.ts'
 import { inspectDisplacedPods } from './displaced-pods.ts'
 import { inspectHostLoss } from './host-loss.ts'
 import { inspectInterruptions } from './interruptions.ts'
@@ -46,6 +48,8 @@ const INSPECTORS: {
   'helm-objects': inspectHelmObjects,
   'displaced-pods': inspectDisplacedPods,
   'last-boot': inspectLastBoot,
+  listeners: inspectListeners,
+  'served-ports': inspectServedPorts,
   'longhorn-risks': async ({ kube }, { snapshotAt }) => risksOf(await listLonghornObjects(kube), snapshotAt),
   workloads: inspectWorkloads,
   'node-workloads': inspectNodeWorkloads,

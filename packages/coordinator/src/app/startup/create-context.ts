@@ -36,6 +36,8 @@ import { createLock } from '../../system/lock.ts'
 import { loadFleetState } from './load-state.ts'
 import { reapplyRemovals } from './reapply-removals.ts'
 import { patchReleasesOf } from '../../hosts/releases/patch-releases.ts'
+import { digestOf } from '../../automation/rollouts/specs/params.ts'
+import { upgradeSpecDigests } from '../../store/upgrade-spec-digests.ts'
 import { endLegacyShutdowns } from './end-legacy-shutdowns.ts'
 import { legacyHandOversOf } from '../../automation/rollouts/specs/pending-hand-overs.ts'
 
@@ -113,6 +115,7 @@ const loadContext = async (
   const removals = await syncRevocations(opened, { dataDir, now: now() })
   await recoverBinaryRightCutoff(db, dataDir)
   await assignBackupOwners({ db, keys, log, backups })
+  await upgradeSpecDigests(db, digestOf)
   const state = await loadFleetState(db, now(), backups)
   await loadCoordinatorBackups({ state, dataDir, keys, log })
   const events = createEventBus()

@@ -36,8 +36,9 @@ type Deps = Pick<Context, 'db' | 'state' | 'now' | 'wallTime' | 'startedAt'>
 const JUST_CONNECTED_MS = 60_000
 const CHECK_TIMEOUT_MS = 120_000
 
-/** Backups follow their own schedules, so these conditions say nothing about a change made minutes ago. */
-const BACKUP_CONDITIONS: ReadonlySet<string> = new Set<Condition['type']>([
+/** Backups follow their own schedules, and exposure stops nothing, so these say nothing about a recent change. */
+const UNRELATED_CONDITIONS: ReadonlySet<string> = new Set<Condition['type']>([
+  'NetworkProtected',
   'SnapshotRecent',
   'BackupRecent',
   'BackupRedundant',
@@ -93,7 +94,9 @@ export const conditionFaultsOf = (context: Deps, current: ClusterHealth): readon
   const applications = applicationFaultsOf(context, current)
   if (current.isHealthy) return applications
   const faults = conditionEntriesOf(context, current, (verdict) => !isTrue(verdict))
-    .filter((entry) => entry.mute === undefined && !BACKUP_CONDITIONS.has(entry.type) && !isSpelledOut(entry))
+    .filter(
+      (entry) => entry.mute === undefined && !UNRELATED_CONDITIONS.has(entry.type) && !isSpelledOut(entry),
+    )
     .map((entry): Fault => {
       const text = conditionMessageOf(entry, current.row.name).replace(/\.$/, '')
       return { ...entry.verdict, type: entry.type, host: entry.member?.name ?? null, text }

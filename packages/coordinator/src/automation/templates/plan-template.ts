@@ -55,6 +55,7 @@ const revisionOf = async (
   const choices = {
     ...(await pinVersion(context, template, upgrade)),
     secrets: await newestSecretsOf(context, template),
+    hasDefaults: true as const,
   }
   const before = context.state.templates.get(template.name)?.current
   const last = before?.revision ?? context.removals.removedUpTo(RECORD_NAMES.template(template.name))

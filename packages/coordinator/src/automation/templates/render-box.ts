@@ -25,6 +25,7 @@ export const renderBox = (template: TemplateRevision, { host, cluster, file }: T
     file,
     spec: text,
     files,
+    keepsDefaults: template.hasDefaults !== true,
     rendered: { host: host.id, select: template.select, template: { name, revision, values, secrets } },
   }
 }

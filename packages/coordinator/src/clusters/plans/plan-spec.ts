@@ -8,6 +8,7 @@ import {
   type LostHost,
   type ResolvedConfig,
 } from '@drover/protocol'
+import { withChoices } from '../../core/planner/defaults/choose-defaults.ts'
 import { finding } from '../../core/planner/finding.ts'
 import { withRemovedAsLost } from '../../core/planner/membership/leave-out-removed.ts'
 import { removedMembersOf } from '../reconciler/removed-members.ts'
@@ -16,6 +17,7 @@ import { findBlockedJoins } from '../../hosts/queries/check-network.ts'
 import { type SubmittedSpec, writeSpecText } from '../../store/plan-notes.ts'
 import { createPlan, type StoredPlan } from './create-plan.ts'
 import { type PlanRequest, previewResolvedConfig, withNewAddresses } from './resolve-spec.ts'
+import { createDefaultsChooser } from './plan-defaults.ts'
 import { findAddressConflicts } from './find-address-conflicts.ts'
 import { readEtcdLogs } from './read-etcd-logs.ts'
 import { inspectForPlan } from './inspect-for-plan.ts'
@@ -67,10 +69,15 @@ const startingPointOf = ({ state, now }: OperationDeps, submitted: ClusterSpec):
 }
 
 /** A cluster stays in its template when a user gives it another spec, and is then shown as behind. */
-const editedTemplateOf = ({ clusters }: FleetState, spec: ClusterSpec): ResolvedConfig['template'] => {
-  const cluster = clusters.get(spec.cluster)
+const editedTemplateOf = (
+  { clusters }: FleetState,
+  submitted: ClusterSpec,
+  completed: ClusterSpec,
+): ResolvedConfig['template'] => {
+  const cluster = clusters.get(submitted.cluster)
   const template = cluster?.resolved.template
-  return template === undefined || isDeepStrictEqual(cluster?.spec, spec)
+  return template === undefined ||
+    [submitted, completed].some((spec) => isDeepStrictEqual(cluster?.spec, spec))
     ? template
     : { ...template, isEdited: true }
 }
@@ -86,7 +93,9 @@ export const planSpec = async (
 ): Promise<StoredPlan> => {
   const { among, isAdoption, notes = [] } = request
   const { spec: submitted } = startingPointOf(context, request.spec)
-  const { spec } = withNewAddresses(context, { ...request, spec: submitted, followsAddresses: true })
+  const chooseDefaults = createDefaultsChooser(context, { ...request, spec: submitted })
+  const expected = withChoices(submitted, await chooseDefaults())
+  const { spec } = withNewAddresses(context, { ...request, spec: expected, followsAddresses: true })
   const resolved = previewResolvedConfig(context, spec, among)
   const [used, blocked, review] = await Promise.all([
     findAddressConflicts(context, spec, among),
@@ -97,19 +106,21 @@ export const planSpec = async (
     waitForLeftoverOrders(context, spec.cluster),
   ])
   const etcdLogs = await readEtcdLogs(context, spec)
-  // The cluster may have changed while the hosts reported.
+  // The hosts' addresses, and the cluster, may have changed while the hosts reported.
+  const defaults = await chooseDefaults()
+  const completed = withChoices(submitted, defaults)
   const start = startingPointOf(context, request.spec)
   const stored = await createPlan(
     context,
     {
       ...request,
-      spec: submitted,
-      notes: [...notes, ...start.notes, ...used, ...blocked],
+      spec: completed,
+      notes: [...notes, ...defaults.findings, ...start.notes, ...used, ...blocked],
       review,
       protect: (target) => protectData(context, target, discardClaims),
       followsAddresses: true,
       etcdLogs,
-      template: request.template ?? editedTemplateOf(context.state, submitted),
+      template: request.template ?? editedTemplateOf(context.state, submitted, completed),
     },
     start.previous,
   )

@@ -2,6 +2,7 @@ import {
   type ClusterSpec,
   createMessage,
   type Finding,
+  firewallOf,
   type HostId,
   type PlannerInput,
   type RequestParams,
@@ -53,6 +54,8 @@ export type PlanRequest = Pick<ResolveInput, 'etcdLogs' | 'isRestore'> & {
   readonly followsAddresses?: true
   /** Set for an automatic repair or move, whose plan no operator reviews. */
   readonly unasked?: true | undefined
+  /** Set if the spec was approved before. An existing cluster then gets no default that it doesn't have yet. */
+  readonly keepsDefaults?: boolean | undefined
   /** The hashes of the k3s files, if the hosts have those already. Neither the cache nor the release is asked. */
   readonly artifacts?: ResolvedConfig['artifacts']
   /** Findings from parsing the spec's text. */
@@ -89,7 +92,7 @@ export const resolveSpec = async (
   const result = resolveConfig({
     ...input,
     coordinator: context.location,
-    callers: options.spec.firewall === undefined ? [] : callersOf(context),
+    callers: firewallOf(options.spec) === undefined ? [] : callersOf(context),
     ...(options.from === undefined ? {} : { operator: unmapIpv4(options.from) }),
     ...startingPoint(context, cluster, renumbered.previous),
     ...(cluster === undefined
@@ -181,22 +184,29 @@ const callersOf = ({ state: fleet }: PlanningDeps): readonly HostConnection[] =>
       : [{ id, name, address: unmapIpv4(address), online: fleet.live.get(id)?.online === true }]
   })
 
-/** Resolves a spec against the current state without storing anything. */
-export const previewResolvedConfig = (
+/** Returns the input for resolving a spec as `drover apply` does, but without its k3s files. */
+export const previewInputOf = (
   context: PlanningDeps,
   spec: ClusterSpec,
   scope: HostScope = 'all',
-): ResolvedConfig => {
+): ResolveInput => {
   const cluster = context.state.clusters.get(spec.cluster)
-  return resolveConfig({
+  return {
     ...unresolvedInput(context, { spec, among: scope, artifacts: {} }),
     coordinator: context.location,
     followsAddresses: true,
     incarnation: cluster?.resolved.incarnation ?? 1,
     previous: cluster?.resolved ?? null,
     ...(cluster === undefined ? {} : { approved: cluster.spec }),
-  }).resolved
+  }
 }
+
+/** Resolves a spec against the current state without storing anything. */
+export const previewResolvedConfig = (
+  context: PlanningDeps,
+  spec: ClusterSpec,
+  scope?: HostScope,
+): ResolvedConfig => resolveConfig(previewInputOf(context, spec, scope)).resolved
 
 /** Returns the hosts on which a spec would install k3s: new members, and those that change their role. */
 export const previewNewMembers = (

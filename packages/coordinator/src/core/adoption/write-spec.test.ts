@@ -61,6 +61,10 @@ describe('writeAdoptedSpec', () => {
       network:
         # the network that the Nodes have their addresses in; new hosts get theirs there
         node: 10.0.0.0/24
+        standalone: false
+      # an adoption restarts no pod or k3s, and closes no port. Delete the lines with false to get these protections
+      reserveMemory: false
+      shutdownGraceSeconds: false
       "
     `)
   })
@@ -112,6 +116,10 @@ describe('writeAdoptedSpec', () => {
           taints:
             - key: own
               effect: NoSchedule
+      # an adoption restarts no pod or k3s, and closes no port. Delete the lines with false to get these protections
+      reserveMemory: false
+      shutdownGraceSeconds: false
+      workloadFailover: false
       "
     `)
   })

@@ -1,4 +1,5 @@
 import { type ClusterSpec, datastoreOf, type FieldError, SPEC_SCHEMA_COMMENT } from '@drover/protocol'
+import { hasPublicAddress } from '@drover/protocol/net'
 import { Document, isMap, isScalar, visit } from 'yaml'
 import type { AdoptableHost, HostSettings, SpecField } from './adoptable-host.ts'
 import { nodeAddressesOf } from './effective-settings.ts'
@@ -66,6 +67,8 @@ const COMMENTS: Readonly<Record<string, string>> = {
   'network.node': ' the network that the Nodes have their addresses in; new hosts get theirs there',
   apiEndpoint: ' the agents find the servers by it; kubeconfigs get it too',
   'snapshots.schedule': " k3s ran this in the host's time zone; Drover uses timeZone, by default UTC",
+  reserveMemory:
+    ' an adoption restarts no pod or k3s, and closes no port. Delete the lines with false to get these protections',
   'servers.accept': ' an odd number of servers tolerates as many failures, with one host less',
 }
 
@@ -89,7 +92,9 @@ const useFlowLists = (doc: Document): void =>
   })
 
 const SECTION_ORDER = `cluster k3s datastore etcd snapshots servers agents network apiEndpoint tlsSans options
-  serverOptions agentOptions nodes registries files`.split(/\s+/)
+  serverOptions agentOptions nodes registries files reserveMemory shutdownGraceSeconds workloadFailover firewall`.split(
+  /\s+/,
+)
 
 /** Builds a YAML document from fields, without those that have no value. */
 const specDocumentOf = (fields: readonly SpecField[]): Document => {
@@ -122,6 +127,14 @@ const memberFieldsOf = (
     servers.length % 2 === 0 ? 'the cluster had them when it was adopted' : undefined,
   ],
   [['agents', 'names'], namesOf(agents)],
+]
+
+/** Turns off the defaults that would change the running cluster, so that applying the spec again does nothing. */
+const optOutsOf = (hosts: readonly AdoptableHost[]): readonly SpecField[] => [
+  [['reserveMemory'], false],
+  [['shutdownGraceSeconds'], false],
+  [hosts.length > 1 ? ['workloadFailover'] : ['network', 'standalone'], false],
+  [['firewall'], hosts.some(({ addresses }) => hasPublicAddress(addresses)) ? false : undefined],
 ]
 
 /** A generated spec, and the errors that keep Drover from accepting it. */
@@ -157,6 +170,7 @@ export const writeAdoptedSpec = (
     [['apiEndpoint'], endpoint],
     ...settingFieldsOf(settings, { version, isEtcd: datastore === 'etcd' }),
     ...fileFieldsOf(all),
+    ...optOutsOf(all),
   ])
   const faults = removeRefusedSettings(doc)
   const names = hosts.map(({ name }) => name).toSorted()

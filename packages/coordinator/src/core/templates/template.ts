@@ -10,6 +10,8 @@ export type TemplateRevision = Template & {
   /** The k3s release, and the channel that it was resolved from, if any. */
   readonly version: string
   readonly channel: string | null
+  /** Omitted by releases before 0.38.0, whose revisions bring existing boxes no new defaults. */
+  readonly hasDefaults?: true | undefined
   /** The revisions of the shared secrets. */
   readonly secrets: Readonly<Record<string, number>>
 }

@@ -59,7 +59,9 @@ const stateWith = (
     state.hosts.set(id, {
       id,
       name,
-      facts: { value: { facts: { snapshots, k3s: { state: k3s }, etcdFull: null } } },
+      facts: {
+        value: { facts: { snapshots, k3s: { state: k3s }, etcdFull: null, firewall: { inCharge: null } } },
+      },
       inventory: {
         sections: {
           state: {
@@ -82,8 +84,9 @@ const findingsFor = (scenario: Scenario): readonly (readonly [string, object])[]
     spec: {
       snapshots: scenario.snapshots ?? { schedule: '0 */6 * * *', timeZone: 'UTC', keep: 3 },
       servers: { count: 3 },
-      workloadFailover: true,
-      reserveMemory: true,
+      network: { followAddresses: true },
+      options: {},
+      serverOptions: {},
       ...scenario.spec,
       k3s: { version: scenario.version ?? 'v1.36.2+k3s1' },
     },

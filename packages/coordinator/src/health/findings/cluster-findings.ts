@@ -14,6 +14,7 @@ import {
   findRepeatedErrors,
   findReturnedHostsWithVolumes,
 } from './hosts.ts'
+import { findExposedHosts, findPendingDefaults } from './defaults.ts'
 import { findExcessiveReserves } from './memory-reserve.ts'
 import { findMissingNodeAddresses } from './node-addresses.ts'
 import {
@@ -117,6 +118,8 @@ export const findClusterProblems = (
     ...findUpgradePreparation(state, cluster),
     ...findPendingReboots(state, cluster),
     ...findK3sEndOfLife(cluster, now),
+    ...findExposedHosts(state, cluster),
+    ...findPendingDefaults(cluster),
     ...findLonghornShutdownOrder(state, cluster),
     ...findExcessiveReserves(state, cluster),
     ...findFailoverGaps(state, cluster),

@@ -1,4 +1,4 @@
-import { createMessage, type Finding } from '@drover/protocol'
+import { createMessage, type Finding, shutdownGraceOf } from '@drover/protocol'
 import { finding } from '../../core/planner/finding.ts'
 import { hasStayedOn } from '../../core/run/shutdown-record.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
@@ -25,7 +25,7 @@ export const findHostsLeftOn = (state: FleetState, cluster: ClusterRow): readonl
 }
 
 export const findLonghornShutdownOrder = (state: FleetState, cluster: ClusterRow): readonly Finding[] =>
-  cluster.spec.shutdownGraceSeconds !== undefined &&
+  shutdownGraceOf(cluster.spec) !== undefined &&
   cluster.resolved.storageStopsLast !== true &&
   knownLonghornVolumesOf(state, cluster).count > 0
     ? [finding('note', createMessage('finding.longhorn-shutdown-order', { cluster: cluster.name }))]

@@ -3,6 +3,7 @@ import {
   cidrContains,
   FIREWALL_SOURCES,
   type FirewallFact,
+  firewallOf,
   type FirewallSource,
   formatMessage,
   type HostId,
@@ -71,7 +72,7 @@ const sourcesMatching = ({ spec, resolved }: ClusterRow, address: string): reado
   const wanted = canonicalAddress(address)
   const is: Readonly<Record<FirewallSource, boolean>> = {
     anyone: true,
-    admins: (spec.firewall?.admins ?? []).some((text) => {
+    admins: (firewallOf(spec)?.admins ?? []).some((text) => {
       const cidr = parseCidr(text)
       return cidr !== null && cidrContains(cidr, address)
     }),
@@ -140,7 +141,7 @@ const hasOutside = ({ spec, resolved }: ClusterRow): boolean =>
  */
 export const portsView = (state: FleetState, cluster: ClusterRow, from?: string): PortsResponse => {
   const { spec } = cluster
-  const closed = spec.firewall !== undefined
+  const closed = firewallOf(spec) !== undefined
   const is = from === undefined ? FIREWALL_SOURCES : sourcesMatching(cluster, from)
   const checked = networkChecksOf(state).get(cluster.name)
   const paths = checked?.paths ?? []
@@ -148,7 +149,7 @@ export const portsView = (state: FleetState, cluster: ClusterRow, from?: string)
     cluster: spec.cluster,
     ...(checked === undefined ? {} : { measuredAt: checked.at }),
     closed,
-    admins: spec.firewall?.admins ?? [],
+    admins: firewallOf(spec)?.admins ?? [],
     outside: closed && hasOutside(cluster),
     asked: from === undefined ? null : { address: from, is: [...is] },
     openings: openingsIn(state, cluster)

@@ -4,6 +4,7 @@ import {
   compareNames,
   createMessage,
   type Finding,
+  firewallOf,
   type HostId,
   k3sUnitOf,
   type Message,
@@ -154,7 +155,7 @@ export const findBlockedJoins = async (
   const isNew = ({ id }: ProbeEndpoint): boolean => factsOf(context, id)?.k3s?.wasActive !== true
   const isOpenedLater = ({ id }: ProbeEndpoint): boolean => {
     const firewall = factsOf(context, id)?.firewall ?? NO_FIREWALL
-    const isMerged = frontEndOf(firewall) !== undefined && spec.firewall !== undefined
+    const isMerged = frontEndOf(firewall) !== undefined && firewallOf(spec) !== undefined
     return firewall.active !== null || firewall.staged !== null || isMerged
   }
   if (endpoints.length < 2 || !endpoints.some(isNew)) return []

@@ -14,6 +14,7 @@ export const STORED_TEMPLATE_REVISION = storedObjectSchema<TemplateRevision>({
   placeholders: StringListSchema,
   version: z.string(),
   channel: z.string().nullable(),
+  hasDefaults: z.literal(true).optional(),
   secrets: storedMapSchema(z.number()),
 })
 

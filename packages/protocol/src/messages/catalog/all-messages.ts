@@ -7,6 +7,7 @@ import { AUTO_PATCH_MESSAGES } from './auto-patch-messages.ts'
 import { BACKUP_MESSAGES } from './backup-messages.ts'
 import { HOST_CHECK_MESSAGES } from './check-messages.ts'
 import { COORDINATOR_MESSAGES } from './coordinator-messages.ts'
+import { DEFAULT_MESSAGES } from './default-messages.ts'
 import type { CatalogEntry, FindingDefinition } from './definition.ts'
 import { ETCD_MESSAGES } from './etcd-messages.ts'
 import { FIREWALL_MESSAGES } from './firewall-messages.ts'
@@ -37,6 +38,7 @@ const CATALOGS = [
   WAIT_MESSAGES,
   RUN_MESSAGES,
   SPEC_MESSAGES,
+  DEFAULT_MESSAGES,
   MEMBERSHIP_MESSAGES,
   ADDRESS_MESSAGES,
   NETWORK_MESSAGES,

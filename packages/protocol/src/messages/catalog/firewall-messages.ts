@@ -28,7 +28,7 @@ export const FIREWALL_MESSAGES = {
   'witness.doubt': "{witness} couldn't reach {ports}, although the new rules allow it",
   'finding.firewall-backend': {
     text: "Drover can't use nftables on {host}",
-    fix: 'install the nftables package on {host}, or remove firewall from the spec',
+    fix: 'install the nftables package on {host}, or set firewall: false in the spec',
   },
   'finding.firewall-outside': {
     text: 'the Drover agent on {host} is too old to tell outside interfaces from the one that nodes use',
@@ -36,11 +36,11 @@ export const FIREWALL_MESSAGES = {
   },
   'finding.firewall-other': {
     text: 'another firewall is in charge on {host}: {other}',
-    fix: "turn that one off on {host}, or remove firewall from the spec; ufw, firewalld or iptables-persistent may stay if it's the only one and the Drover agent there is up to date",
+    fix: "turn that one off on {host}, or set firewall: false in the spec; ufw, firewalld or iptables-persistent may stay if it's the only one and the Drover agent there is up to date",
   },
   'finding.firewall-interfaces': {
     text: 'the firewall on {host} would have to guard {count} interfaces; the most it can guard is {most}',
-    fix: 'remove addresses that nobody needs from interfaces of {host}, or remove firewall from the spec',
+    fix: 'remove addresses that nobody needs from interfaces of {host}, or set firewall: false in the spec',
   },
   'finding.firewall-paper': {
     text: 'Drover has no machine in firewall.admins to test SSH ({ports}) from: it can only check the rules against the sessions that are open on each host now',
@@ -48,7 +48,7 @@ export const FIREWALL_MESSAGES = {
   },
   'finding.no-witness': {
     text: 'nothing can test the new rules of {host} from outside: no other member can reach it, and Drover has no machine in {admins}',
-    fix: 'bring another member back, or plan again with --wait on a machine with an address in {admins}, which then tests them. Or enrol such a machine, run the coordinator on it, or remove firewall from the spec',
+    fix: 'bring another member back, or plan again with --wait on a machine with an address in {admins}, which then tests them. Or enrol such a machine, run the coordinator on it, or set firewall: false in the spec',
   },
   'finding.unguarded': {
     text: 'new on {host} since the approval, and not guarded: {interfaces}',
@@ -111,7 +111,7 @@ export const FIREWALL_MESSAGES = {
   // Cluster ports on public addresses.
   'finding.public-ports': {
     text: 'anyone can reach {ports} on the public addresses of {hosts}, unless a firewall in front of them blocks that: the spec has no firewall',
-    fix: 'add this to the spec, which leaves only SSH, the API and the coordinator open: firewall: { admins: [0.0.0.0/0, "::/0"], expose: [{ ports: [6443], to: admins }] }',
+    fix: 'set firewall: true in the spec, which leaves only SSH, the API, the coordinator and what the cluster serves open',
   },
   'finding.public-ports.admins': {
     text: 'anyone can reach {ports} on the public addresses of {hosts}: the spec opens them to admins, and firewall.admins includes every address',
@@ -129,6 +129,7 @@ export const FIREWALL_MESSAGES = {
   'port.coordinator': "Drover's coordinator, which runs on {host}",
   'port.vpn': 'the VPN that the nodes are on',
   'port.node-ports': 'Services of type NodePort',
+  'port.default': 'a rule of the default firewall',
   'port.spec': 'firewall.expose in the spec',
   'port.named': 'firewall.expose in the spec: {names}',
   'port.opens': 'the firewall opens {ports} on {on} to {to} ({why})',

@@ -46,7 +46,7 @@ const checkVip = (spec: ClusterSpec): readonly SpecIssue[] => {
 /** Returns the spec field that installs a manifest of this name. */
 const fieldInstalling = (spec: ClusterSpec, name: string): string | null => {
   if (spec.vip?.by === 'kube-vip' && name === VIP_SETTINGS.manifest) return 'vip'
-  return spec.workloadFailover === true && name.startsWith(FAILOVER_MANIFEST) ? 'workloadFailover' : null
+  return spec.workloadFailover !== false && name.startsWith(FAILOVER_MANIFEST) ? 'workloadFailover' : null
 }
 
 const checkReservedAddonNames = (spec: ClusterSpec): readonly SpecIssue[] =>
@@ -112,7 +112,7 @@ const checkTimeZones = ({ snapshots, volumeBackups, upgrade }: ClusterSpec): rea
     { path: ['snapshots', 'timeZone'], value: snapshots === false ? undefined : snapshots.timeZone },
     {
       path: ['volumeBackups', 'timeZone'],
-      value: volumeBackups === false ? undefined : volumeBackups?.timeZone,
+      value: volumeBackups === false ? undefined : volumeBackups.timeZone,
     },
     { path: ['upgrade', 'timeZone'], value: upgrade?.timeZone },
   ]

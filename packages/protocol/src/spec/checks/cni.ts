@@ -2,7 +2,7 @@ import type { Message } from '../../message.ts'
 import { createMessage } from '../../messages/format-message.ts'
 import type { Finding } from '../../planner/plan.ts'
 import type { AddonSpec } from '../../resources/addon-spec.ts'
-import type { ClusterSpec } from '../../resources/cluster-spec.ts'
+import { type ClusterSpec, firewallOf } from '../../resources/cluster-spec.ts'
 import { cniAddonsOf, helmValueAt, type OtherCni, otherCniOf } from '../cni.ts'
 import type { SpecIssue } from '../errors/spec-error.ts'
 import { k3sOptionsFor } from '../options/options.ts'
@@ -68,7 +68,10 @@ const warningsOf = (spec: ClusterSpec): readonly Message[] => {
     )
   return [
     ...messageIf(!isDisabled(spec, 'network-policy'), createMessage('finding.cni-network-policy')),
-    ...messageIf(spec.firewall !== undefined && cni.name === undefined, createMessage('finding.cni-unknown')),
+    ...messageIf(
+      firewallOf(spec) !== undefined && cni.name === undefined,
+      createMessage('finding.cni-unknown'),
+    ),
     ...addonWarnings(spec, cni),
   ]
 }

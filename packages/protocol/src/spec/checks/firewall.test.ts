@@ -19,7 +19,7 @@ describe('a firewall in the spec', () => {
       ssh: [22],
       expose: [],
       nodePorts: 'none',
-      window: 60,
+      window: 180,
     })
   })
 

@@ -1,18 +1,17 @@
 import { resolvePortEntry } from '../../firewall/ports.ts'
 import { cidrStringsOverlap, parseCidr, splitCommaList } from '../../net/cidr.ts'
 import { mergeCidrs } from '../../net/merge-cidrs.ts'
-import type { ClusterSpec } from '../../resources/cluster-spec.ts'
+import { type ClusterSpec, firewallOf } from '../../resources/cluster-spec.ts'
+import type { FirewallSpec } from '../../resources/firewall-spec.ts'
 import { otherCniOf } from '../cni.ts'
 import type { SpecIssue } from '../errors/spec-error.ts'
 import { k3sOptionsFor } from '../options/options.ts'
-
-type Firewall = NonNullable<ClusterSpec['firewall']>
 
 /**
  * Ports that would give control of the cluster to anyone who reaches them: etcd, kubelet, VXLAN and k3s's
  * registry. WireGuard isn't listed, because it ignores peers without a key.
  */
-const NEVER_OPEN = { tcp: [2379, 2380, 5001, 10250], udp: [8472] } as const
+export const NEVER_OPEN = { tcp: [2379, 2380, 5001, 10250], udp: [8472] } as const
 
 const boundsOf = (port: number | string): readonly [first: number, last: number] => {
   const [first = 0, last = first] = String(port).split('-').map(Number)
@@ -26,8 +25,9 @@ const ambiguousCidrMessage = (text: string): string => {
   return `could be one address or its network: type ${alone} or ${String(mergeCidrs([text])[0])}`
 }
 
-const checkAdmins = ({ firewall, network }: ClusterSpec): readonly SpecIssue[] =>
-  (firewall?.admins ?? []).flatMap((text, index, all) => {
+const checkAdmins = (spec: ClusterSpec): readonly SpecIssue[] =>
+  (firewallOf(spec)?.admins ?? []).flatMap((text, index, all) => {
+    const { network } = spec
     const path = ['firewall', 'admins', index]
     const cidr = parseCidr(text)
     if (cidr === null) return []
@@ -50,7 +50,7 @@ const checkAdmins = ({ firewall, network }: ClusterSpec): readonly SpecIssue[] =
 const portError = (
   spec: ClusterSpec,
   port: number | string,
-  { proto, to }: Pick<Firewall['expose'][number], 'proto' | 'to'>,
+  { proto, to }: Pick<FirewallSpec['expose'][number], 'proto' | 'to'>,
 ): string | null => {
   const [first, last] = boundsOf(port)
   if (last > 65_535 || last < first) return 'must be a port from 1 to 65535, or a range such as 8000-8100'
@@ -61,7 +61,7 @@ const portError = (
 }
 
 const checkExposed = (spec: ClusterSpec): readonly SpecIssue[] =>
-  (spec.firewall?.expose ?? []).flatMap((exposed, at) =>
+  (firewallOf(spec)?.expose ?? []).flatMap((exposed, at) =>
     exposed.ports.flatMap((port, index) => {
       const reason = resolvePortEntry(port, exposed.proto)
         .flatMap(({ proto, ports }) => ports.map((one) => portError(spec, one, { proto, to: exposed.to })))
@@ -74,7 +74,7 @@ const checkExposed = (spec: ClusterSpec): readonly SpecIssue[] =>
 
 const checkNodePorts = (spec: ClusterSpec): readonly SpecIssue[] => {
   const range = k3sOptionsFor(spec, 'server')['service-node-port-range']
-  if (spec.firewall?.nodePorts !== 'anyone' || range === undefined) return []
+  if (firewallOf(spec)?.nodePorts !== 'anyone' || range === undefined) return []
   const reason = (['tcp', 'udp'] as const)
     .map((proto) => portError(spec, String(range), { proto, to: 'anyone' }))
     .find((one) => one !== null)

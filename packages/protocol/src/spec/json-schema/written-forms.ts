@@ -214,6 +214,7 @@ export const WRITTEN_FORMS: Readonly<Record<string, SchemaTransform>> = {
     patternSchema(' *(?:[0-9*,/-]+ +){4}[0-9*,/-]+ *', 'a cron expression with five fields'),
   ),
   drills: optionalFeature,
+  firewall: optionalFeature,
   applicationHealth: optionalFeature,
   volumeBackups: optionalFeature,
   'volumeBackups.include.*': claimSelector,

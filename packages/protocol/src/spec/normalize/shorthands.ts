@@ -144,6 +144,8 @@ const NORMALIZERS: Readonly<Record<string, Normalizer>> = {
   'agents.taints.*': normalizeTaint,
   snapshots: normalizeOptionalFeature,
   drills: normalizeOptionalFeature,
+  firewall: normalizeOptionalFeature,
+  shutdownGraceSeconds: normalizeBoolean,
   applicationHealth: normalizeOptionalFeature,
   volumeBackups: normalizeOptionalFeature,
   'volumeBackups.include.*': normalizeClaimSelector,

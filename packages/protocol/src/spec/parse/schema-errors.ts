@@ -74,15 +74,16 @@ const unknownKeys = (source: YamlSource, path: SpecPath, keys: readonly string[]
 const formatFirstNames = (names: readonly string[]): string =>
   names.length > 5 ? `${names.slice(0, 5).join(', ')} and ${String(names.length - 5)} more` : names.join(', ')
 
-/**
- * Returns the issue from the union branch that matched deepest, which is probably the intended branch.
- * Undefined if all failed at the top level.
- */
-const deepestIssue = (branches: readonly (readonly Issue[])[]): Issue | undefined =>
-  branches
-    .flat()
-    .filter(({ path, code }) => path.length > 0 || code === 'unrecognized_keys')
-    .toSorted((a, b) => b.path.length - a.path.length)[0]
+/** Returns -1 for a branch that failed at the top level. */
+const depthOf = (branch: readonly Issue[]): number =>
+  Math.max(
+    -1,
+    ...branch.map(({ path, code }) => (path.length > 0 || code === 'unrecognized_keys' ? path.length : -1)),
+  )
+
+/** Returns the issues of the union branch that matched deepest, which is probably the intended one. */
+const intendedBranchOf = (branches: readonly (readonly Issue[])[]): readonly Issue[] | undefined =>
+  branches.filter((branch) => depthOf(branch) >= 0).toSorted((a, b) => depthOf(b) - depthOf(a))[0]
 
 const valueAt = (source: YamlSource, path: SpecPath): unknown => {
   const found: unknown = path.length === 0 ? source.doc.contents : source.doc.getIn(path, true)
@@ -109,9 +110,11 @@ const reasonFor = (issue: Issue, value: unknown): string => {
 
 const toSpecIssues = (source: YamlSource, issue: Issue): readonly SchemaIssue[] => {
   if (issue.code === 'unrecognized_keys') return unknownKeys(source, issue.path, issue.keys)
-  const intended = issue.code === 'invalid_union' ? deepestIssue(issue.errors) : undefined
+  const intended = issue.code === 'invalid_union' ? intendedBranchOf(issue.errors) : undefined
   if (intended !== undefined)
-    return toSpecIssues(source, { ...intended, path: [...issue.path, ...intended.path] })
+    return intended
+      .slice(0, 100)
+      .flatMap((one) => toSpecIssues(source, { ...one, path: [...issue.path, ...one.path] }))
   const { path } = issue
   const value = valueAt(source, path)
   const isMissing = path.length > 0 && value === undefined && issue.code === 'invalid_type'

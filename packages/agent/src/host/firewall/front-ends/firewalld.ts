@@ -6,6 +6,7 @@ import {
 } from '../../../core/firewall/firewalld-rules.ts'
 import type { BaseHostReader, BaseHostWriter } from '../../subsystems.ts'
 import { type AbsolutePath, absolutePath } from '../../path.ts'
+import { readToolOutput } from '../../tools.ts'
 import { runUnconfined } from '../../transient-units.ts'
 import { listDifference, type ReplaceableFrontEnd } from '../front-end.ts'
 import { isUnitRunning } from '../../units.ts'
@@ -64,6 +65,23 @@ const change = async (
   }
 }
 
+/** Reads the zone of the default route's interface, and the sources of all active zones. */
+const readInboundRules = async ({ tools }: BaseHostReader): Promise<readonly string[]> => {
+  const ask = (...args: readonly string[]): Promise<string> => readToolOutput(tools, 'firewall-cmd', args)
+  const routes = await Promise.all(
+    ['-4', '-6'].map((family) => tools.read('ip', [family, 'route', 'show', 'default'])),
+  )
+  const device = / dev (\S+)/.exec(routes.map(({ stdout }) => stdout).join('\n'))?.[1] ?? ''
+  const zone = await ask(`--get-zone-of-interface=${device}`).catch(() => ask('--get-default-zone'))
+  const [rules, active] = await Promise.all([
+    ask(`--zone=${zone.trim()}`, '--list-all'),
+    ask('--get-active-zones'),
+  ])
+  return [...rules.split('\n'), ...active.split('\n').filter((line) => line.includes('sources:'))].map(
+    (line) => line.trim(),
+  )
+}
+
 /** The firewalld front end. It needs policy support, which arrived in firewalld 0.9. */
 export const firewalld: ReplaceableFrontEnd = {
   name: 'firewalld',
@@ -72,6 +90,7 @@ export const firewalld: ReplaceableFrontEnd = {
     return isUnitRunning(await host.units.state('firewalld')) ? 'its service is active' : null
   },
   rulePattern: /^firewalld|\bINPUT_ZONES\b/,
+  readInboundRules,
   compare: async (host, allowances) => {
     const ours = (await Promise.all(POLICY_NAMES.map((policy) => readOurs(host, policy)))).flat()
     const wanted = allowances.flatMap(firewalldRulesOf)

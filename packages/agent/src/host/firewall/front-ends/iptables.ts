@@ -91,6 +91,12 @@ export const iptables: FirewallFrontEnd = {
     return null
   },
   rulePattern: /^\*filter$|"family": ?"ip6?", ?"table": ?"filter", ?"name": ?"INPUT"/m,
+  readInboundRules: async (host) =>
+    (await readFiles(host))
+      .filter(({ text }) => rejectsByDefault(text))
+      .flatMap(({ text }) => text.split('\n'))
+      .filter((line) => /(?:^:|-A )INPUT /.test(line))
+      .map((line) => line.trim()),
   compare,
   add: (host, rules) => change(host, 'add', rules),
   remove: (host, rules) => change(host, 'remove', rules),

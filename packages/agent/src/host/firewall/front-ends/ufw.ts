@@ -41,6 +41,10 @@ export const ufw: ReplaceableFrontEnd = {
       ? 'ENABLED=yes in /etc/ufw/ufw.conf'
       : null,
   rulePattern: /\bufw6?-/,
+  readInboundRules: async (host) => {
+    const files = ['/etc/default/ufw', '/etc/ufw/user.rules', '/etc/ufw/user6.rules']
+    return (await Promise.all(files.map((path) => textOf(host, path)))).join('\n').split('\n')
+  },
   compare,
   add: (host, rules) => change(host, 'add', rules),
   remove: (host, rules) => change(host, 'delete', rules),

@@ -119,7 +119,11 @@ const planAgain = async (context: Context, subject: ItemInRollout): Promise<Stor
     resolved: { versionWord, artifacts },
   } = approved.plan
   const { written } = await readPlanMetadata(db, approved.row.id)
-  const fresh = await planSpec(context, { ...planOptionsOf(rollout), spec, versionWord, artifacts }, written)
+  const fresh = await planSpec(
+    context,
+    { ...planOptionsOf(rollout), spec, versionWord, artifacts, keepsDefaults: true },
+    written,
+  )
   // Checked after planning, because the approval refuses the plan if the cluster changes from here on.
   if (hasNewerSpec(state, item)) return NEWER_SPEC
   if (hasErrors(fresh.plan)) return fresh

@@ -5,6 +5,7 @@ import {
   DroverError,
   type FieldError,
   type Finding,
+  firewallOf,
   formatMessage,
   type HostId,
   type Json,
@@ -146,14 +147,15 @@ const plannedItem = async (
 }
 
 /** A spec to plan. `rendered` is set if it comes from a template. */
-export type SpecToPlan = Omit<RolloutSpec, 'cluster'> & {
-  readonly cluster: string
-  readonly rendered?: {
-    readonly host: HostId
-    readonly select: Template['select']
-    readonly template: Omit<TemplateRef, 'isEdited'>
+export type SpecToPlan = Omit<RolloutSpec, 'cluster'> &
+  Pick<PlanRequest, 'keepsDefaults'> & {
+    readonly cluster: string
+    readonly rendered?: {
+      readonly host: HostId
+      readonly select: Template['select']
+      readonly template: Omit<TemplateRef, 'isEdited'>
+    }
   }
-}
 
 /** A cluster gets only those of the shared secrets that its spec uses. */
 const templateOptionsOf = (
@@ -164,8 +166,8 @@ const templateOptionsOf = (
   if (rendered === undefined) return {}
   const used = secretUsesOf(spec).map(({ name }) => name)
   const template = { ...rendered.template, secrets: pickRevisions(rendered.template.secrets, used) }
-  const probers =
-    spec.firewall === undefined ? [] : proberHostsOf(state, rendered.select, spec.firewall.admins)
+  const admins = firewallOf(spec)?.admins
+  const probers = admins === undefined ? [] : proberHostsOf(state, rendered.select, admins)
   return { among: [rendered.host, ...probers], template }
 }
 
@@ -175,7 +177,7 @@ export const planSpecText = async (
   request: SpecToPlan,
   { upgrade, ...options }: Omit<PlanRequest, 'spec'> & { readonly upgrade: boolean },
 ): Promise<StoredPlan | Errors> => {
-  const { cluster, spec: text, files = {} } = request
+  const { cluster, spec: text, files = {}, keepsDefaults } = request
   try {
     const parsed = await parseAndPinSpec(context, text, { upgrade, files })
     if (parsed.spec === null) return parsed.faults.map((fault) => specErrorOf(fault))
@@ -185,7 +187,7 @@ export const planSpecText = async (
     const notes = [...parsed.notes, ...checkPendingHandOvers(context.state, spec)]
     return await planSpec(
       context,
-      { ...options, ...templateOptionsOf(context, request, spec), spec, notes, versionWord },
+      { ...options, ...templateOptionsOf(context, request, spec), spec, notes, versionWord, keepsDefaults },
       { text, files },
     )
   } catch (error) {

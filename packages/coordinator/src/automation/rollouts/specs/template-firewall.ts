@@ -43,5 +43,5 @@ export const findUntestableFirewall = (
     return null
   return proberHostsOf(state, template.select, admins).length > 0
     ? null
-    : `nothing can test a box's firewall rules from outside, because neither the coordinator nor a host that isn't a box has an address in ${admins.join(', ')}. Next: add such a machine that can reach the boxes to firewall.admins, or remove firewall from the template`
+    : `nothing can test a box's firewall rules from outside, because neither the coordinator nor a host that isn't a box has an address in ${admins.join(', ')}. Next: add such a machine that can reach the boxes to firewall.admins, or set firewall: false in the template`
 }

@@ -1,5 +1,11 @@
 import { randomUUID } from 'node:crypto'
-import { type FirewallProber, type HostId, type PlannerInput, rulesetAllows } from '@drover/protocol'
+import {
+  firewallOf,
+  type FirewallProber,
+  type HostId,
+  type PlannerInput,
+  rulesetAllows,
+} from '@drover/protocol'
 import type { ChangeDeps, Context } from '../../../fleet/context.ts'
 import {
   isSshOpenToAll,
@@ -32,7 +38,7 @@ type Deps = ChangeDeps & Pick<Context, 'log' | 'location' | 'dial' | 'hub' | 'em
  * results are dropped after the test, unless a prober couldn't reach a port.
  */
 export const requestFirewallProbes = async (context: Deps, input: PlannerInput): Promise<void> => {
-  if (input.spec.firewall === undefined) return
+  if (firewallOf(input.spec) === undefined) return
   for (const member of membersOf(input)) await advanceTrial(context, input, member)
 }
 

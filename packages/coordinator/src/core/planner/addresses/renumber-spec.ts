@@ -3,9 +3,11 @@ import {
   type ClusterSpec,
   createMessage,
   type Finding,
+  firewallOf,
   type HostId,
   type ResolvedConfig,
 } from '@drover/protocol'
+import { valueAt, withValueAt } from '../cluster-state/spec-path.ts'
 import { finding } from '../finding.ts'
 import { findAddressMoves, type MoveInput } from './address-moves.ts'
 import {
@@ -33,15 +35,6 @@ const MAX_REMEMBERED_PER_FIELD = 8
 
 const textOf = (value: unknown): string => [value].flat().join(', ')
 
-const valueAt = (spec: ClusterSpec, path: Edit['path']): unknown =>
-  path.reduce<unknown>((at, key) => (typeof at === 'object' && at !== null ? Reflect.get(at, key) : at), spec)
-
-const withValueAt = <T>(parent: T, [key, ...rest]: Edit['path'], value: Value): T => {
-  if (key === undefined) return value as T
-  const child: unknown = withValueAt(Reflect.get(parent as object, key), rest, value)
-  return (Array.isArray(parent) ? parent.with(Number(key), child) : { ...parent, [key]: child }) as T
-}
-
 const fieldsOf = ({ approved: spec, view }: RenumberInput, renumbering: Renumbering): readonly Field[] => {
   type Renumber<T> = (renumbering: Renumbering, value: T) => Renumbered<T>
   const field = <T extends Value>(path: Edit['path'], approved: T | undefined, renumber: Renumber<T>) =>
@@ -67,7 +60,7 @@ const fieldsOf = ({ approved: spec, view }: RenumberInput, renumbering: Renumber
     ...field(['apiEndpoint'], spec.apiEndpoint, renumberEndpoint),
     ...field(['vip', 'address'], spec.vip?.address, renumberVip),
     ...field(['tlsSans'], spec.tlsSans, each(renumberEndpoint)),
-    ...field(['firewall', 'admins'], spec.firewall?.admins, renumberAdmins),
+    ...field(['firewall', 'admins'], firewallOf(spec)?.admins, renumberAdmins),
     ...(spec.addons ?? []).flatMap(({ pool }, at) =>
       field(['addons', String(at), 'pool'], pool, each(renumberPool)),
     ),

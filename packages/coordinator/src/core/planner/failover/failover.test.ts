@@ -58,10 +58,8 @@ describe('the settings', () => {
   it("reserve their add-on's name", () => {
     const spec = `cluster: home\nk3s: { version: v1.37.2+k3s1 }\nservers: { names: [one] }
 addons: [{ name: workload-failover, chart: 'oci://example.org/chart', version: 1.0.0 }]\n`
-    expect(checkSpecOffline(spec).errors).toEqual([])
-    expect(JSON.stringify(checkSpecOffline(`${spec}workloadFailover: true\n`).errors)).toContain(
-      'is what workloadFailover installs',
-    )
+    expect(checkSpecOffline(`${spec}workloadFailover: false\n`).errors).toEqual([])
+    expect(JSON.stringify(checkSpecOffline(spec).errors)).toContain('is what workloadFailover installs')
   })
 })
 

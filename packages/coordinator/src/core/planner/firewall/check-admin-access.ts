@@ -3,6 +3,7 @@ import {
   type ClusterSpec,
   createMessage,
   type Finding,
+  firewallOf,
   formatMessage,
   type HostId,
   isInAny,
@@ -28,7 +29,7 @@ const adminsOutside = ({ spec, resolved }: Config): readonly string[] => {
       .flatMap(({ ip, secondIp }) => [ip, secondIp ?? ip])
       .flatMap((ip) => mergeCidrs([ip])),
   )
-  return (spec.firewall?.admins ?? []).filter((cidr) => !own.has(cidr))
+  return (firewallOf(spec)?.admins ?? []).filter((cidr) => !own.has(cidr))
 }
 
 const reaches = (admins: readonly string[], subnet: string): boolean =>
@@ -44,7 +45,8 @@ export const checkAdminsInHostNetwork = (
   resolved: ResolvedConfig,
 ): readonly Finding[] => {
   const { spec, approved, previous, view } = input
-  if (previous === null || approved?.firewall === undefined || spec.firewall === undefined) return []
+  if (previous === null || approved === undefined) return []
+  if (firewallOf(approved) === undefined || firewallOf(spec) === undefined) return []
   const moves = findAddressMoves({ ...input, previous, approved })
   const before = adminsOutside({ spec: approved, resolved: previous })
   const after = adminsOutside({ spec, resolved })
@@ -65,17 +67,21 @@ export const checkAdminsInHostNetwork = (
       })
   })
   return [...Map.groupBy(closed, ({ network }) => network)].map(([network, hosts]) => {
-    const args = { network, hosts: formatHostNames(hosts), admins: spec.firewall?.admins.join(', ') ?? '' }
+    const args = {
+      network,
+      hosts: formatHostNames(hosts),
+      admins: firewallOf(spec)?.admins?.join(', ') ?? '',
+    }
     return finding('asks', createMessage('finding.admins-elsewhere', args), idsOf(hosts))
   })
 }
 
 /** Says how a plan would take access away that the approved firewall gives, or returns null. */
 export const findLostAccess = (approved: Config, plan: Pick<Plan, 'spec' | 'resolved' | 'findings'>) => {
-  const { firewall } = plan.spec
+  const firewall = firewallOf(plan.spec)
   if (firewall === undefined) return null
-  if (approved.spec.firewall === undefined) return 'that would turn on the firewall'
-  const lost = adminsOutside(approved).filter((cidr) => !coversNetworks(firewall.admins, [cidr]))
+  if (firewallOf(approved.spec) === undefined) return 'that would turn on the firewall'
+  const lost = adminsOutside(approved).filter((cidr) => !coversNetworks(firewall.admins ?? [], [cidr]))
   if (lost.length > 0) return `that would remove ${lost.join(', ')} from firewall.admins`
   const [message] = [
     ...findClosedPorts(approved.spec, plan),

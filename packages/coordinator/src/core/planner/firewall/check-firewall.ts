@@ -2,6 +2,7 @@ import {
   canonicalAddress,
   createMessage,
   type Finding,
+  firewallOf,
   type Message,
   type PlannerInput,
   type Ruleset,
@@ -94,7 +95,7 @@ const firewallBlockers = (
     !isFirewallConfirmed(input, member) && !hasProber(input, member)
       ? createMessage('finding.no-witness', {
           host: name,
-          admins: (input.spec.firewall?.admins ?? []).slice(0, 3).join(', '),
+          admins: (firewallOf(input.spec)?.admins ?? []).slice(0, 3).join(', '),
         })
       : null,
   ]
@@ -145,7 +146,7 @@ const checkUnprobedSsh = (input: PlannerInput): readonly Finding[] => {
     : [
         finding(
           'note',
-          createMessage('finding.firewall-paper', { ports: (input.spec.firewall?.ssh ?? []).join(', ') }),
+          createMessage('finding.firewall-paper', { ports: (firewallOf(input.spec)?.ssh ?? []).join(', ') }),
           [],
         ),
       ]
@@ -171,7 +172,7 @@ const checkOperatorProbe = (input: PlannerInput): readonly Finding[] => {
  * rechecks its SSH sessions before it applies new rules.
  */
 export const checkFirewallRequirements = (input: PlannerInput): readonly Finding[] =>
-  input.spec.firewall === undefined
+  firewallOf(input.spec) === undefined
     ? []
     : [
         ...membersOf(input).flatMap((member) => checkHostFirewall(input, member)),
@@ -191,11 +192,11 @@ export const checkFrontEnd = ({ spec }: PlannerInput, member: Member): readonly 
   const frontEnd = frontEndOf(own.firewall)
   const left = frontEnd ?? own.firewall.replaced
   const { cluster } = spec
-  if (spec.firewall === undefined)
+  if (firewallOf(spec) === undefined)
     return left !== undefined && hasDroverFirewall(member)
       ? [finding('asks', createMessage('finding.front-end.left', { cluster, host, frontEnd: left }), [id])]
       : []
-  const isReplaced = spec.firewall.existing === 'replace' && frontEnd !== 'iptables'
+  const isReplaced = firewallOf(spec)?.existing === 'replace' && frontEnd !== 'iptables'
   return frontEnd === undefined || hasDroverFirewall(member) || isReplaced
     ? []
     : [finding('asks', createMessage(MERGE_WARNINGS[frontEnd], { host }), [id])]

@@ -2,21 +2,20 @@ import {
   type ClusterSpec,
   createMessage,
   type Finding,
+  firewallOf,
   type FirewallSource,
   formatMessage,
   type HostId,
-  type HostView,
   includesPort,
   type Message,
   type ResolvedConfig,
   type Role,
   subtractPorts,
 } from '@drover/protocol'
-import { isPublicAddress } from '@drover/protocol/summary'
+import { hasPublicAddress } from '@drover/protocol/net'
 import { finding } from '../finding.ts'
 import { clusterPorts, portOpeningsOf } from './ports.ts'
 import type { ResolveInput } from '../cluster-state/resolve-input.ts'
-import { filteredInterfaces } from './resolve-firewall.ts'
 import { formatHostNames, idsOf } from '../cluster-state/names.ts'
 
 type PortChange = { readonly ports: string; readonly to: FirewallSource; readonly why: string }
@@ -72,10 +71,11 @@ export const checkFirewallPortChanges = (
   { spec, approved }: Pick<ResolveInput, 'spec' | 'approved'>,
   resolved: Pick<ResolvedConfig, 'roles'>,
 ): readonly Finding[] => {
-  if (spec.firewall === undefined || approved?.firewall === undefined) return []
+  if (approved === undefined || firewallOf(spec) === undefined || firewallOf(approved) === undefined)
+    return []
   const roles = [...new Set(Object.values(resolved.roles))]
-  const [now = '', before = ''] = [spec.firewall, approved.firewall].map(({ admins }) =>
-    admins.toSorted().join(', '),
+  const [now = '', before = ''] = [spec, approved].map((one) =>
+    firewallOf(one)?.admins?.toSorted().join(', '),
   )
   return [
     ...findClosedPorts(approved, { spec, resolved }),
@@ -98,16 +98,10 @@ const opensPort = (openings: ReturnType<typeof clusterPorts>, { proto, port }: S
 
 const openPortsOf = (spec: ClusterSpec, role: Role): readonly SensitivePort[] => {
   const used = SENSITIVE_PORTS.filter((port) => opensPort(clusterPorts(spec, role), port))
-  if (spec.firewall === undefined) return used
-  if (!spec.firewall.admins.some((cidr) => cidr.endsWith('/0'))) return []
+  if (firewallOf(spec) === undefined) return used
+  if (firewallOf(spec)?.admins?.some((cidr) => cidr.endsWith('/0')) !== true) return []
   const forAdmins = portOpeningsOf(spec, role).filter(({ from }) => from === 'admins')
   return used.filter((port) => opensPort(forAdmins, port))
-}
-
-const hasPublicAddress = ({ measured }: HostView): boolean => {
-  const addresses = measured?.value.addresses ?? []
-  const external = filteredInterfaces({ addresses }, '')
-  return addresses.some(({ iface, ip }) => external.includes(iface) && isPublicAddress(ip))
 }
 
 /**
@@ -123,14 +117,16 @@ export const checkPublicPorts = (
     const id = key as HostId
     const host = view.hosts[id]
     if (host === undefined || open[role].length === 0 || leaving.includes(id)) return []
-    const isFiltered = spec.firewall === undefined && host.own.firewall.inCharge !== null
-    return !isFiltered && hasPublicAddress(host) ? [{ id, name: host.name, ports: open[role] }] : []
+    const isFiltered = firewallOf(spec) === undefined && host.own.firewall.inCharge !== null
+    return !isFiltered && hasPublicAddress(host.measured?.value.addresses)
+      ? [{ id, name: host.name, ports: open[role] }]
+      : []
   })
   if (exposed.length === 0) return []
   const ports = SENSITIVE_PORTS.filter((port) => exposed.some((host) => host.ports.includes(port)))
     .map(({ name, port, proto }) => `${name} (${String(port)}/${proto})`)
     .join(', ')
-  const code = spec.firewall === undefined ? 'finding.public-ports' : 'finding.public-ports.admins'
+  const code = firewallOf(spec) === undefined ? 'finding.public-ports' : 'finding.public-ports.admins'
   const message = createMessage(code, { ports, hosts: formatHostNames(exposed) })
   return [finding('asks', message, idsOf(exposed))]
 }

@@ -5,6 +5,7 @@ import {
   createMessage,
   datastoreOf,
   ETCD_PORTS,
+  firewallOf,
   type HostId,
   type Message,
   NAMED_PORTS,
@@ -12,7 +13,7 @@ import {
   resolvePortEntry,
   type Role,
 } from '@drover/protocol'
-import { k3sOptionsFor, knownAddon, otherCniOf, podNetworkOf } from '@drover/protocol/spec'
+import { type FirewallSpec, k3sOptionsFor, knownAddon, otherCniOf, podNetworkOf } from '@drover/protocol/spec'
 
 /** Ports that the firewall allows, with their purpose. */
 export type PortOpening = AllowRule & {
@@ -94,15 +95,21 @@ const nodePortRange = (spec: ClusterSpec): string =>
 export const essentialTcpPorts = (spec: ClusterSpec, role: Role): readonly number[] =>
   role === 'server' ? [...etcdPorts(spec, role), API_PORT, KUBELET_PORT] : [KUBELET_PORT]
 
-type Firewall = NonNullable<ClusterSpec['firewall']>
-type ExposeRule = Firewall['expose'][number]
+type ExposeRule = FirewallSpec['expose'][number]
 
 const appliesToRole = (on: ExposeRule['on'], role: Role): boolean => on === 'all' || on === `${role}s`
 
-const exposedBy = ({ ports, proto, to }: ExposeRule): readonly PortOpening[] => {
+const purposeOf = ({ ports, byDefault }: ExposeRule): Message => {
+  if (byDefault === true) return createMessage('port.default')
   const names = ports.filter((port) => Object.hasOwn(NAMED_PORTS, port))
-  const why =
-    names.length === 0 ? createMessage('port.spec') : createMessage('port.named', { names: names.join(', ') })
+  return names.length === 0
+    ? createMessage('port.spec')
+    : createMessage('port.named', { names: names.join(', ') })
+}
+
+const exposedBy = (rule: ExposeRule): readonly PortOpening[] => {
+  const { ports, proto, to } = rule
+  const why = purposeOf(rule)
   const all = ports.flatMap((port) => resolvePortEntry(port, proto))
   return (['tcp', 'udp'] as const).flatMap((one) => {
     const mine = all.filter((opened) => opened.proto === one).flatMap((opened) => opened.ports)
@@ -110,7 +117,7 @@ const exposedBy = ({ ports, proto, to }: ExposeRule): readonly PortOpening[] => 
   })
 }
 
-const nodePorts = (spec: ClusterSpec, { nodePorts: from }: Firewall): readonly PortOpening[] =>
+const nodePorts = (spec: ClusterSpec, { nodePorts: from }: FirewallSpec): readonly PortOpening[] =>
   from === 'none'
     ? []
     : (['tcp', 'udp'] as const).map((proto) => ({
@@ -125,7 +132,7 @@ const nodePorts = (spec: ClusterSpec, { nodePorts: from }: Firewall): readonly P
  * returns the ports that the cluster needs.
  */
 export const portOpeningsOf = (spec: ClusterSpec, role: Role): readonly PortOpening[] => {
-  const { firewall } = spec
+  const firewall = firewallOf(spec)
   if (firewall === undefined) return clusterPorts(spec, role)
   return [
     { from: 'admins', proto: 'tcp', ports: firewall.ssh, why: createMessage('port.ssh') },

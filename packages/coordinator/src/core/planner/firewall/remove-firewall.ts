@@ -1,4 +1,4 @@
-import { type Action, createMessage, type Rule } from '@drover/protocol'
+import { type Action, createMessage, firewallOf, type Rule } from '@drover/protocol'
 import { makeAction } from '../actions/action.ts'
 import { type Member, membersOf } from '../cluster-state/members.ts'
 import { decideForEachMember, type HostDecision } from '../actions/rule-results.ts'
@@ -18,7 +18,7 @@ export const decideFirewallRemoval = (member: Member, why: RemovalReason): HostD
 export const removeFirewall: Rule = {
   independent: true,
   decide: (input) =>
-    input.spec.firewall === undefined
+    firewallOf(input.spec) === undefined
       ? decideForEachMember(input, membersOf(input).filter(hasDroverFirewall), (member) =>
           decideFirewallRemoval(member, 'why.firewall.remove'),
         )

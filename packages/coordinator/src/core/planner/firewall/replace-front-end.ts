@@ -1,4 +1,4 @@
-import { type PlannerInput, type Rule, createMessage } from '@drover/protocol'
+import { createMessage, firewallOf, type PlannerInput, type Rule } from '@drover/protocol'
 import { makeAction } from '../actions/action.ts'
 import { isFirewallConfirmed } from './firewall-state.ts'
 import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
@@ -6,7 +6,7 @@ import { type HostDecision, decideForEachMember } from '../actions/rule-results.
 
 const decideHost = (input: PlannerInput, member: Member): HostDecision => {
   const { id, name: host, own } = member
-  const isReplacing = input.spec.firewall?.existing === 'replace'
+  const isReplacing = firewallOf(input.spec)?.existing === 'replace'
   const frontEnd = isReplacing ? own.firewall.frontEnd : own.firewall.replaced
   if (frontEnd === undefined || !isFirewallConfirmed(input, member)) return null
   const why = isReplacing
@@ -22,7 +22,7 @@ const decideHost = (input: PlannerInput, member: Member): HostDecision => {
 export const replaceFirewallFrontEnd: Rule = {
   independent: true,
   decide: (input) =>
-    input.spec.firewall === undefined
+    firewallOf(input.spec) === undefined
       ? { kind: 'done' }
       : decideForEachMember(input, remainingMembersOf(input), (member) => decideHost(input, member)),
 }

@@ -3,6 +3,7 @@ import {
   Capability,
   type ClusterSpec,
   createMessage,
+  firewallOf,
   type FirewallProber,
   type HostId,
   type HostMeasurements,
@@ -46,7 +47,7 @@ const addressesOf = (host: HostView): readonly string[] =>
 
 /** True if a machine with these addresses should test SSH access. */
 const isAdmin = ({ spec }: ResolveInput, addresses: readonly string[]): boolean =>
-  !isSshOpenToAll(spec) && addresses.some((ip) => isInAny(spec.firewall?.admins ?? [], ip))
+  !isSshOpenToAll(spec) && addresses.some((ip) => isInAny(firewallOf(spec)?.admins ?? [], ip))
 
 /** True if one of the addresses of the coordinator's machine belongs to this host. */
 export const isCoordinatorHost = ({ addresses }: CoordinatorAddress, host: HostView): boolean =>
@@ -158,7 +159,7 @@ const flushedOf = (
   before: HostFirewallConfig | null,
 ): Pick<HostFirewallConfig, 'isFlushed'> =>
   before?.isFlushed === true ||
-  (own.firewall.frontEnd === 'firewalld' && spec.firewall?.existing !== 'replace')
+  (own.firewall.frontEnd === 'firewalld' && firewallOf(spec)?.existing !== 'replace')
     ? { isFlushed: true }
     : {}
 
@@ -207,7 +208,8 @@ const plannedNetworksOf = (
   if (spec.network.followAddresses !== true || !isInAny(LAN_NETWORKS, ip)) return {}
   // A host that has lost its address, and isn't moved by this plan, may depend on the rule right now.
   if (addresses.every((one) => one.ip !== ip)) return plannedNetworksIn(previous, id)
-  const areAdmins = (cidrs: readonly string[]): boolean => coversNetworks(spec.firewall?.admins ?? [], cidrs)
+  const areAdmins = (cidrs: readonly string[]): boolean =>
+    coversNetworks(firewallOf(spec)?.admins ?? [], cidrs)
   const own = addresses
     .filter((one) => guarded.includes(one.iface) && !one.ip.includes(':'))
     .map((one) => `${one.ip}/${String(one.prefix)}`)
@@ -242,8 +244,8 @@ const hasSameRules = (
   config: HostFirewallConfig,
   before: HostFirewallConfig | null,
 ): boolean =>
-  canonicalJson([config, spec.firewall] as Json) ===
-  canonicalJson([before, approved?.firewall ?? null] as Json)
+  canonicalJson([config, firewallOf(spec)] as Json) ===
+  canonicalJson([before, firewallOf(approved) ?? null] as Json)
 
 /** Returns a host's config with each addition that its Drover agent supports, from the oldest form on. */
 const ruleFormsOf = (
@@ -295,7 +297,7 @@ export const resolveFirewall = (
   input: ResolveInput,
   nodes: ResolvedNodes,
 ): { readonly firewall: ResolvedFirewall; readonly why: readonly Message[] } | null => {
-  if (input.spec.firewall === undefined) return null
+  if (firewallOf(input.spec) === undefined) return null
   const hosts: Record<HostId, HostFirewallConfig> = {}
   const why: Message[] = []
   // Rules that only an updated Drover agent would change are renewed when a person asks, and the test can run.

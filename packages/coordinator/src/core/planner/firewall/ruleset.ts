@@ -3,6 +3,7 @@ import {
   cidrStringsOverlap,
   type ClusterSpec,
   type FirewallMembers,
+  firewallOf,
   type HostId,
   type MemberListDigest,
   normalizeMemberAddresses,
@@ -98,7 +99,8 @@ const buildDesiredFirewall = (
   id: HostId,
 ): DesiredFirewall | null => {
   const { spec, resolved } = input
-  const { firewall, network } = spec
+  const { network } = spec
+  const firewall = firewallOf(spec)
   const role = resolved.roles[id]
   const host = resolved.firewall?.hosts[id]
   if (firewall === undefined || role === undefined || host === undefined) return null
@@ -106,7 +108,7 @@ const buildDesiredFirewall = (
     guarded: [...host.guarded],
     nodes: [],
     servers: [],
-    admins: firewall.admins,
+    admins: firewall.admins ?? [],
     admit: [...portOpeningsOf(spec, role), ...hostPortOpenings(host, '')].map(({ from, proto, ports }) => ({
       from,
       proto,

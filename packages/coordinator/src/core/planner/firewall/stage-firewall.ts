@@ -1,6 +1,7 @@
 import {
   type Action,
   createMessage,
+  firewallOf,
   formatMessage,
   type PlannerInput,
   type Rule,
@@ -38,7 +39,7 @@ const stage = (input: PlannerInput, { id, name, own }: Member, wanted: DesiredFi
   })
   const cached = ACTION_CACHE.get(wanted)
   if (cached !== undefined) return { ...cached, why }
-  const windowMs = (input.spec.firewall?.window ?? 0) * 1000
+  const windowMs = (firewallOf(input.spec)?.window ?? 0) * 1000
   const keep = wanted.keep.map((port) => ({ proto: 'tcp' as const, port }))
   const { nodes: _nodes, servers: _servers, ...ruleset } = wanted.ruleset
   const action = makeAction(['firewall.stage', id], { ruleset, members: wanted.ref, windowMs, keep }, why)
@@ -135,5 +136,5 @@ const decide = (input: PlannerInput): RuleResult => {
 /** Starts a trial of new firewall rules: on one host first, and never on two servers at a time. */
 export const stageFirewall: Rule = {
   independent: true,
-  decide: (input) => (input.spec.firewall === undefined ? { kind: 'done' } : decide(input)),
+  decide: (input) => (firewallOf(input.spec) === undefined ? { kind: 'done' } : decide(input)),
 }

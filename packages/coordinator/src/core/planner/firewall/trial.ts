@@ -1,6 +1,7 @@
 import {
   type ClusterSpec,
   createMessage,
+  firewallOf,
   type FirewallProber,
   type FirewallSource,
   type HostId,
@@ -27,11 +28,13 @@ export const MAX_PROBERS = 3
  * probed. The admin networks then don't show which machines have a route to the hosts, so no machine outside
  * the cluster is used as a prober.
  */
-export const isSshOpenToAll = ({ firewall }: ClusterSpec): boolean =>
-  areAdminsEveryone(firewall?.admins ?? [])
+export const isSshOpenToAll = (spec: ClusterSpec): boolean =>
+  areAdminsEveryone(firewallOf(spec)?.admins ?? [])
+
+export const EVERYONE = ['0.0.0.0/0', '::/0'] as const
 
 export const areAdminsEveryone = (admins: readonly string[]): boolean =>
-  ['0.0.0.0/0', '::/0'].every((cidr) => admins.includes(cidr))
+  EVERYONE.every((cidr) => admins.includes(cidr))
 
 const hasAdminProber = ({ resolved }: PlannerInput): boolean => (resolved.firewall?.witnesses.length ?? 0) > 0
 
@@ -217,8 +220,8 @@ export const waitFirewallProbe = (input: PlannerInput, member: Member, wanted: D
     ports: portsToProbe(input, member, wanted).join(', ') || wanted.keep.join(', '),
   }),
   on: [member.id],
-  endsWhen: createMessage('wait.witness.ends', { seconds: input.spec.firewall?.window ?? 0 }),
-  limit: (input.spec.firewall?.window ?? 0) * 1000 + GRACE_MS,
+  endsWhen: createMessage('wait.witness.ends', { seconds: firewallOf(input.spec)?.window ?? 0 }),
+  limit: (firewallOf(input.spec)?.window ?? 0) * 1000 + GRACE_MS,
   assume: { hosts: { [member.id]: { witnessed: wanted.rules } } },
 })
 

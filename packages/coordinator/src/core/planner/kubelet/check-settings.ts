@@ -1,16 +1,22 @@
-import { createMessage, type Finding, formatNameList, type PlannerInput } from '@drover/protocol'
+import {
+  createMessage,
+  type Finding,
+  formatNameList,
+  type PlannerInput,
+  shutdownGraceOf,
+} from '@drover/protocol'
 import { remainingMembersOf } from '../cluster-state/members.ts'
 import { formatHostNames, idsOf } from '../cluster-state/names.ts'
 import { finding } from '../finding.ts'
 import { usersKubeletSettings } from './users-settings.ts'
 
-const isAboutShutdown = (setting: string): boolean => /shutdown/i.test(setting)
+export const isAboutShutdown = (setting: string): boolean => /shutdown/i.test(setting)
 
 /** Names the user's kubelet settings that `shutdownGraceSeconds` or `reserveMemory` sets too. */
 export const checkKubeletSettings = (input: PlannerInput): readonly Finding[] => {
   const { spec } = input
   const isShared = (setting: string): boolean =>
-    isAboutShutdown(setting) ? spec.shutdownGraceSeconds !== undefined : spec.reserveMemory === true
+    isAboutShutdown(setting) ? shutdownGraceOf(spec) !== undefined : spec.reserveMemory === true
   const found = remainingMembersOf(input).flatMap((member) =>
     usersKubeletSettings(spec, member, member.role)
       .filter(({ name }) => isShared(name))

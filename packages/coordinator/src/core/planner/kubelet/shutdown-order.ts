@@ -1,4 +1,4 @@
-import { Capability, type HostId, type ResolvedConfig } from '@drover/protocol'
+import { Capability, type HostId, type ResolvedConfig, shutdownGraceOf } from '@drover/protocol'
 import { usesLonghorn } from '../addons/check-longhorn.ts'
 import type { ResolveInput } from '../cluster-state/resolve-input.ts'
 import { keepsKubeletSettings } from './keep-settings.ts'
@@ -12,7 +12,7 @@ export const resolveShutdownOrder = (
   roles: ResolvedConfig['roles'],
 ): Pick<ResolvedConfig, 'storageStopsLast'> => {
   const { spec, previous, view } = input
-  if (spec.shutdownGraceSeconds === undefined) return {}
+  if (shutdownGraceOf(spec) === undefined) return {}
   if (previous?.storageStopsLast === true) return { storageStopsLast: true }
   const areAble = (Object.keys(roles) as HostId[]).every(
     (id) => (view.hosts[id]?.capability ?? Infinity) >= Capability.applicationHealth,

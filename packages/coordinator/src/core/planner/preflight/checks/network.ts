@@ -1,4 +1,11 @@
-import { type Cidr, cidrContains, cidrsOverlap, parseCidr, SAVED_IPTABLES } from '@drover/protocol'
+import {
+  type Cidr,
+  cidrContains,
+  cidrsOverlap,
+  firewallOf,
+  parseCidr,
+  SAVED_IPTABLES,
+} from '@drover/protocol'
 import { cidrsIn, disabledComponentsOf } from '@drover/protocol/spec'
 import { WEB_PORTS } from '@drover/protocol/systems'
 import type { HostCheck, HostCheckInput } from './check.ts'
@@ -50,7 +57,7 @@ export const checkCloudSetup: HostCheck = ({ measured: { traits } }) => {
   return units.length === 0 ? [] : [['asks', { units: units.join(' ') }]]
 }
 
-const MERGE_ADVICE = 'add firewall to the spec, which opens the ports in it'
+const MERGE_ADVICE = 'set firewall: true in the spec, which opens the ports in it'
 
 const disableFirewallAdvice = (other: string): string => {
   if (other === SAVED_IPTABLES)
@@ -68,7 +75,7 @@ const disableFirewallAdvice = (other: string): string => {
 export const checkOtherFirewall: HostCheck = ({ host: { own, seenAt }, spec }) => {
   if (seenAt === null) return null
   const other = own.firewall.inCharge
-  return other === null || spec.firewall !== undefined
+  return other === null || firewallOf(spec) !== undefined
     ? []
     : [['asks', { other, command: disableFirewallAdvice(other) }]]
 }

@@ -1,4 +1,5 @@
 import {
+  type ClusterSpec,
   createMessage,
   datastoreOf,
   FALLBACK_ROUTE,
@@ -18,14 +19,17 @@ type Standalone = {
 }
 
 /**
- * Decides whether the only host runs k3s at a fixed address. On etcd it doesn't, because a second host could
- * then join only after a move of the whole cluster. The fallback link has no IPv6.
+ * On etcd a host isn't standalone, because a second host could then join only after a move of the whole
+ * cluster. The fallback link has no IPv6.
  */
+export const canBeStandalone = (spec: ClusterSpec, hostCount: number): boolean =>
+  hostCount === 1 && datastoreOf(spec) === 'sqlite' && !ipFamiliesOf(spec).includes(6)
+
+/** Decides whether the only host runs k3s at a fixed address. */
 export const resolveStandalone = (input: ResolveInput, hosts: readonly HostId[]): Standalone => {
   const { spec } = input
-  const [only, other] = hosts
-  const isPossible = other === undefined && datastoreOf(spec) === 'sqlite' && !ipFamiliesOf(spec).includes(6)
-  if (spec.network.standalone !== true || only === undefined || !isPossible)
+  const [only] = hosts
+  if (spec.network.standalone !== true || only === undefined || !canBeStandalone(spec, hosts.length))
     return { fields: {}, why: [], isEnding: input.previous?.standalone === true }
   const { ip, link } = FALLBACK_ROUTE
   return {

@@ -1,0 +1,53 @@
+// What the planner has chosen for the protections that a spec omits.
+import { APPLY } from '../remedy.ts'
+import type { Catalog } from './definition.ts'
+
+export const DEFAULT_MESSAGES = {
+  'default.network.followAddresses':
+    'network.followAddresses is on by default: a host that gets a new address is moved to it',
+  'default.network.standalone':
+    'network.standalone is on by default, because there is one host: it starts its pods even without a network',
+  'default.workloadFailover':
+    'workloadFailover is on by default, because there are several hosts: DNS, ingress and applications outlive a dead one',
+  'default.reserveMemory': "reserveMemory is on by default: pods can't take the memory that their host needs",
+  'default.shutdownGraceSeconds':
+    'shutdownGraceSeconds is 60 by default: a poweroff or reboot waits for pods to stop',
+  'default.wireguard':
+    'network.flannel is wireguard-native by default, because nodes use public addresses: pod traffic is encrypted',
+  'default.flannel-kept':
+    'network.flannel stays {backend}, because it changes only if the spec names another',
+  'default.firewall':
+    'firewall is on by default, because {reason}. SSH ({ssh}) and the Kubernetes API stay open to {admins}',
+  'default.firewall-kept': 'the cluster keeps its firewall, because only firewall: false removes it',
+  'default.firewall-served': 'the firewall keeps open what Services, Ingresses and pods serve now: {ports}',
+  'default.firewall-closed':
+    'all other ports are closed, including 80 and 443. To open those: firewall: { expose: [{ ports: [80, 443], to: anyone }] }',
+  'default.postponed':
+    '{fields} would be on by default, but must wait for an apply while k3s runs on every host, at its address',
+  'default.reserve-postponed': 'reserveMemory would be on by default, but stays off, because {why}',
+  'finding.default-firewall-closes': {
+    text: 'the firewall leaves these ports of {host} open only to the other nodes: {ports}',
+    fix: 'to keep one open, list it in the spec, as in firewall: { expose: [{ ports: [{example}], proto: {proto}, to: anyone }] }',
+  },
+  'finding.default-firewall-blocked': {
+    text: "the cluster needs a firewall, but can't get it: {why}",
+    fix: "remove that cause, and apply the spec again; drover upgrade agents updates a Drover agent that can't inspect ports. To do without a firewall, set firewall: false",
+  },
+  'finding.defaults-pending': {
+    text: 'the protections that restart k3s or close ports, such as the memory reserve, come with the next apply',
+    fix: 'review them with {remedy}',
+    remedy: APPLY,
+    isAdvice: true,
+  },
+  'finding.unprotected.ports': {
+    text: 'anyone can reach the kubelet and the pod network on the public addresses of {hosts}, which have no firewall',
+    fix: 'review the default firewall, which keeps your Services and Ingresses open, with {remedy}. If one in front of the hosts does that job, set firewall: false in the spec',
+    remedy: APPLY,
+    condition: { type: 'NetworkProtected', reason: 'NoFirewall' },
+  },
+  'finding.unprotected.traffic': {
+    text: 'pod traffic crosses the public addresses of {hosts} unencrypted',
+    fix: 'set network.flannel to wireguard-native in the spec, and apply it when pods can do without their network for a few minutes. To accept plain traffic, set it to vxlan',
+    condition: { type: 'NetworkProtected', reason: 'PodTrafficUnencrypted' },
+  },
+} satisfies Catalog
