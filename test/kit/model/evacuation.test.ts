@@ -1,6 +1,6 @@
 import { copyFileSync, mkdtempSync } from 'node:fs'
 import { join } from 'node:path'
-import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
 import { addMachine } from './recovery-events.ts'
 import { runSequence } from './sequences.ts'
 import { ModelSite } from './site.ts'
@@ -144,6 +144,16 @@ describe('a healthy host with a volume leaves its cluster', () => {
       await type(site, 'apply edge --yes --wait')
       expect(outcomeOf(site)).toEqual(MOVED)
     }))
+
+  it("a cluster's deletion moves nothing off a host that was leaving", async () => {
+    const site = await template.copy()
+    onTestFinished(() => site.remove())
+    await type(site, `apply -f ${dropAgent(site)} --yes`)
+    await type(site, `cancel ${site.state.runs.get('edge')?.id ?? ''}`)
+    const { out } = await type(site, 'delete cluster edge --confirm edge --wait')
+    expect(out).not.toContain('send the files')
+    expect([hasK3s(site, 'edge-2'), site.state.clusters.has('edge')]).toEqual([false, false])
+  })
 
   it("a folder's rollout moves the volume too", () =>
     onSite(async (site) => {

@@ -128,13 +128,12 @@ const beginMoves = ({ context, cluster: { name } }: VolumeJob, run: RunRow, evac
 
 const checkHosts = async (job: VolumeJob, run: RunRow): Promise<void> => {
   const { context, cluster } = job
-  const at = context.now()
   const found = await examine(job, run).catch((error: unknown): Obstacle => ({
     kind: 'unread',
     reason: createMessage('wait.evacuation.unread', { why: errorMessageOf(error) }),
   }))
   if (found !== null && 'moves' in found) await beginMoves(job, run, found)
-  else checksOf(context.state).set(cluster.name, { at, run, obstacle: found })
+  else checksOf(context.state).set(cluster.name, { at: context.now(), run, obstacle: found })
   context.wake(cluster.name)
 }
 

@@ -166,7 +166,7 @@ export const planRound = (rawInput: PlannerInput): Round => {
     ? planWithDeferredConfig(input, (assumed) => applyPlannerRules(assumed, rules))
     : applyPlannerRules(input, rules)
   const admitted = awaitLateReports(input, awaitNodeAddresses(input, draft))
-  const paced = awaitWorkloads(input, evacuateHosts(input, admitted))
+  const paced = awaitWorkloads(input, rules === RULES ? evacuateHosts(input, admitted) : admitted)
   const { actions, waits } = awaitRestoredWorkloads(
     input,
     rules === RULES ? recoverVolumes(input, paced) : paced,

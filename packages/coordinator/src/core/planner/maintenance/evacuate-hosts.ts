@@ -64,7 +64,7 @@ const nextMoveSteps = (input: PlannerInput, { moves, snapshot }: Evacuation): Dr
 const limitOf = ({ spec }: PlannerInput, obstacle: EvacuationCheck['obstacle']): number => {
   // The check waits for a backup that is running.
   if (obstacle === null) return DAY_MS
-  const limits = { stuck: MINUTE_MS / 2, unread: 10 * MINUTE_MS, unready: workloadLimitsOf(spec).workloads }
+  const limits = { stuck: 2 * MINUTE_MS, unread: 10 * MINUTE_MS, unready: workloadLimitsOf(spec).workloads }
   return limits[obstacle.kind]
 }
 
