@@ -41,7 +41,7 @@ describe.skipIf(restic === null || process.getuid() !== 0)('volume backups with 
       stdio: 'pipe',
     })
   const volumes = () => [...volumeStatesOf(fixture.coordinator.context.state).values()][0]
-  const turnOn = async (settings = 'true') => {
+  const turnOn = async (settings = "{ schedule: '0 */6 * * *' }") => {
     await apply(`volumeBackups: ${settings}`)
     await runUntil(async () => (await volume()).state === 'saved')
     await site.awaitCopies()
