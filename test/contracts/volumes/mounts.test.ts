@@ -106,7 +106,7 @@ it("a shared claim that an older Drover agent can't measure is backed up only if
   await runUntil(async () => (await volume('films')).state === 'saved')
 })
 
-it.each(['[]', '[shop/other]'])('csi: false and shared: %s exclude such claims', async (shared) => {
+it.each(['false', '[]', '[shop/other]'])('csi: false and shared: %s exclude such claims', async (shared) => {
   setMounted('data')
   setShared('films', 100)
   await apply(`volumeBackups: { csi: false, shared: ${shared} }`)

@@ -83,7 +83,7 @@ const VolumeSettingsSchema = z.strictObject({
     .array(ClaimSelectorSchema)
     .max(64)
     .optional()
-    .describe('the NFS and ReadWriteMany claims to back up; []: none; default: all'),
+    .describe('the NFS and ReadWriteMany claims to back up; false: none; default: all'),
   folders: z
     .array(
       z

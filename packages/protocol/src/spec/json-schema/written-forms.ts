@@ -219,6 +219,7 @@ export const WRITTEN_FORMS: Readonly<Record<string, SchemaTransform>> = {
   volumeBackups: optionalFeature,
   'volumeBackups.include.*': claimSelector,
   'volumeBackups.exclude.*': claimSelector,
+  'volumeBackups.shared': (node) => withTypes(node, 'boolean', 'string', 'object'),
   'volumeBackups.shared.*': claimSelector,
   'volumeBackups.shared.*.labels': labels,
   'volumeBackups.include.*.labels': labels,

@@ -130,6 +130,13 @@ const normalizeClaimSelector: Normalizer = (value) => {
   return namespace === undefined ? value : { namespace, ...(name === undefined ? {} : { name }) }
 }
 
+/** Accepts a boolean for a list of claims. An empty selector matches every claim. */
+const normalizeClaimList: Normalizer = (value) => {
+  const normalized = normalizeBoolean(value)
+  if (typeof normalized !== 'boolean') return value
+  return normalized ? [{}] : []
+}
+
 /** The shorthand normalizer of each field, by path. `*` stands for any key or list index. */
 const NORMALIZERS: Readonly<Record<string, Normalizer>> = {
   k3s: (value) => (typeof value === 'string' && /^[\w.+%-]+$/.test(value) ? { version: value } : value),
@@ -150,6 +157,7 @@ const NORMALIZERS: Readonly<Record<string, Normalizer>> = {
   volumeBackups: normalizeOptionalFeature,
   'volumeBackups.include.*': normalizeClaimSelector,
   'volumeBackups.exclude.*': normalizeClaimSelector,
+  'volumeBackups.shared': normalizeClaimList,
   'volumeBackups.shared.*': normalizeClaimSelector,
   'volumeBackups.shared.*.labels': normalizeLabels,
   'volumeBackups.include.*.labels': normalizeLabels,
