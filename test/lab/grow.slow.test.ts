@@ -71,6 +71,7 @@ describe.skipIf(skipOrFail())('growing a SQLite cluster to three etcd servers', 
     ).toEqual([
       'snapshot.take one 1 0',
       'k3s.to-etcd one 1 0',
+      'snapshot.take one 1 0',
       expect.stringMatching(/^k3s\.start (?:two|three) 2 0$/),
       'etcd.promote one 2 0',
       expect.stringMatching(/^k3s\.start (?:two|three) 3 1$/),

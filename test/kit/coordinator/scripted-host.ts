@@ -267,7 +267,8 @@ export const factsMessageOf = (host: ScriptedHost): ToCoordinatorBody<'facts'> =
           ...stored,
           at: index,
           token: host.snapshotToken ?? '0123456789ab',
-          datastore: host.facts.config?.text.includes('etcd-arg') === true ? 'etcd' : 'sqlite',
+          datastore:
+            !stored.sqlite && host.facts.config?.text.includes('etcd-arg') === true ? 'etcd' : 'sqlite',
         }),
       )
       .map((snapshot) => host.stamp?.(snapshot) ?? snapshot),

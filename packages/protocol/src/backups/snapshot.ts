@@ -80,18 +80,29 @@ export const isRestorableSnapshot = (
 export const MAX_REPORTED_SNAPSHOTS = 64
 
 /**
- * A host's snapshots as the planner sees them. `foreign` marks a snapshot that the host's token can't
- * decrypt, which is listed only so that its name isn't reused.
+ * A snapshot as the planner sees it. `foreign` marks one that the host's token can't decrypt, which is listed
+ * only so that its name isn't reused.
  */
-export type SnapshotsByName = Readonly<
-  Record<string, { readonly cluster: string; readonly incarnation: number; readonly foreign?: true }>
->
+type PlannerSnapshot = {
+  readonly cluster: string
+  readonly incarnation: number
+  readonly sqlite?: true
+  readonly foreign?: true
+}
+export type SnapshotsByName = Readonly<Record<string, PlannerSnapshot>>
+
+type IndexedSnapshot = Pick<SnapshotFact, 'name' | 'cluster' | 'incarnation' | 'datastore' | 'opens'>
 
 /** Reduces a host's reported snapshots to the fields that planner rules read. */
-export const indexSnapshotsByName = (all: readonly SnapshotFact[]): SnapshotsByName =>
+export const indexSnapshotsByName = (all: readonly IndexedSnapshot[]): SnapshotsByName =>
   Object.fromEntries(
-    all.map(({ name, cluster, incarnation, opens }) => [
+    all.map(({ name, cluster, incarnation, datastore, opens }) => [
       name,
-      { cluster, incarnation, ...(opens ? {} : { foreign: true as const }) },
+      {
+        cluster,
+        incarnation,
+        ...(datastore === 'sqlite' ? { sqlite: true as const } : {}),
+        ...(opens ? {} : { foreign: true as const }),
+      },
     ]),
   )

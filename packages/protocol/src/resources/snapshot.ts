@@ -18,6 +18,10 @@ export const SnapshotResponseSchema = z
       .literal(true)
       .optional()
       .describe('it belongs to a deleted cluster whose name has been reused'),
+    beforeEtcd: z
+      .literal(true)
+      .optional()
+      .describe("it has SQLite data, which can't be restored since its cluster has moved to etcd"),
     damage: z.string().optional().describe("why its backup can't be read, if only a damaged backup is left"),
   })
   .meta({ id: 'Snapshot' })

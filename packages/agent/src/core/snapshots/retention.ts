@@ -33,7 +33,7 @@ export type CleanupSelection = { readonly snapshots: readonly string[]; readonly
  * snapshots have other names.
  */
 const isAutomaticSnapshot = (name: string): boolean =>
-  /^(?:before|restored)-/.test(name) && parseScheduledJobId(`sched-${name}`) === null
+  /^(?:before|after|restored)-/.test(name) && parseScheduledJobId(`sched-${name}`) === null
 
 /**
  * Returns the entries that are older than `days` and not among the newest `keep`. Entries dated in the future

@@ -214,9 +214,10 @@ export const artifactListing = (now: number): ResourceListing<Artifact> => ({
 const locationOf = ({ host, copied }: SnapshotResponse): string =>
   host === null ? 'coordinator' : `${host}${copied === null ? '' : ', coordinator'}`
 
-const gradeOf = ({ damage, earlierCluster, opens, grade }: SnapshotResponse): string => {
+const gradeOf = ({ damage, earlierCluster, beforeEtcd, opens, grade }: SnapshotResponse): string => {
   if (damage !== undefined) return 'damaged'
   if (earlierCluster === true) return 'earlier cluster'
+  if (beforeEtcd === true) return 'other datastore'
   return opens === false ? 'other token' : grade
 }
 

@@ -1,5 +1,6 @@
 import type { SnapshotFact, SnapshotResponse } from '@drover/protocol'
 import { backupKey } from '../../store/backups/backups.ts'
+import { isFromBeforeEtcd } from '../../backups/snapshots/cluster-backups.ts'
 import { listedBackupName } from '../../backups/snapshots/find-backup.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 
@@ -16,7 +17,15 @@ export const snapshotsView = (state: FleetState): SnapshotResponse[] => {
       copied: damage === undefined ? since : null,
       ...(damage === undefined ? {} : { damage }),
     }))
-  return [...onHosts, ...backupOnly, ...earlierBackups(state)].toSorted((a, b) => b.at - a.at)
+  const current = [...onHosts, ...backupOnly].map((snapshot) => markIfBeforeEtcd(state, snapshot))
+  return [...current, ...earlierBackups(state)].toSorted((a, b) => b.at - a.at)
+}
+
+const markIfBeforeEtcd = (state: FleetState, snapshot: SnapshotResponse): SnapshotResponse => {
+  const cluster = state.clusters.get(snapshot.cluster)
+  return cluster !== undefined && isFromBeforeEtcd(state, cluster, snapshot)
+    ? { ...snapshot, beforeEtcd: true }
+    : snapshot
 }
 
 const earlierBackups = (state: FleetState): readonly SnapshotResponse[] =>

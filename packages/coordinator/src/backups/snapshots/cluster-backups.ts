@@ -56,10 +56,22 @@ export const hasWrongDate = ({ backups }: WithBackups, snapshot: Snapshot, now: 
   return isSnapshotFutureDated(snapshot, isBackedUp ? Math.min(backup.since, now) : now)
 }
 
-/** Returns when a cluster's newest intact backup with a credible date was taken, or null if there is none. */
-export const newestBackupAt = (state: WithBackups, cluster: ClusterRow, now: Time): Time | null => {
+/** Whether a snapshot is from before its cluster's migration to etcd, and so can't be restored any more. */
+export const isFromBeforeEtcd = (
+  { hosts }: Pick<FleetState, 'hosts'>,
+  { resolved }: Pick<ClusterRow, 'resolved'>,
+  { datastore }: Pick<Snapshot, 'datastore'>,
+): boolean => datastore === 'sqlite' && hosts.get(resolved.seed)?.facts?.value.facts.k3s?.datastore === 'etcd'
+
+/** Returns when a cluster's newest restorable backup with a credible date was taken, or null if there is none. */
+export const newestBackupAt = (
+  state: Pick<FleetState, 'backups' | 'hosts'>,
+  cluster: ClusterRow,
+  now: Time,
+): Time | null => {
   const times = backupsOfCluster(state, cluster)
     .filter(({ snapshot, damage }) => damage === undefined && !hasWrongDate(state, snapshot, now))
+    .filter(({ snapshot }) => !isFromBeforeEtcd(state, cluster, snapshot))
     .map(({ snapshot }) => snapshot.at)
   return times.length === 0 ? null : Math.max(...times)
 }

@@ -10,6 +10,9 @@ import {
 import { disconnectHost, reportFacts } from '@drover/test/kit/coordinator/scripted-host.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { describe, expect, it } from 'vitest'
+import { newestBackupAt } from '../../backups/snapshots/cluster-backups.ts'
+import { reportedSnapshotsOf } from '../../backups/snapshots/reported-snapshots.ts'
+import { applyChanges } from '../../fleet/state/apply-changes.ts'
 
 const fixture = useSite(enrolThreeServersAndWorker)
 const { approve, forecast: plan, until } = fixture
@@ -219,8 +222,42 @@ describe('one server on SQLite', () => {
     await begin(LARGE_SPEC)
     expect(await get('clusters/home/members')).toMatchObject({ status: 409, json: { code: 'etcd.none' } })
     await until('done')
-    expect([sent('snapshot.take'), sent('k3s.to-etcd')]).toEqual([['node-1'], ['node-1']])
+    expect([sent('snapshot.take'), sent('k3s.to-etcd')]).toEqual([['node-1', 'node-1'], ['node-1']])
     expect((await get('clusters/home/members')).json).toMatchObject({ voters: 3, tolerates: 1 })
+  })
+
+  it('after the move to etcd, the latest snapshot can be restored', async () => {
+    await begin(LARGE_SPEC.replace('[node-1, node-3, node-4]', '[node-1]'))
+    await until('done')
+    await begin(LARGE_SPEC)
+    await until('done')
+    const body = { snapshot: null }
+    const restore = await callApi(fixture.coordinator, 'POST /api/v1/clusters/home/restoration', {
+      token: fixture.admin,
+      body,
+    })
+    expect([restore.status, restore.text]).toEqual([201, expect.stringContaining('after-etcd-1')])
+  })
+
+  it("a backup from SQLite doesn't count once the cluster is on etcd", async () => {
+    await begin(LARGE_SPEC.replace('[node-1, node-3, node-4]', '[node-1]'))
+    await until('done')
+    await begin(LARGE_SPEC)
+    await until('done')
+    const { state } = fixture.coordinator.context
+    const cluster = state.clusters.get('home')
+    if (cluster === undefined) throw new Error('no cluster')
+    const backUp = (name: string): number | null => {
+      const { snapshot } = reportedSnapshotsOf(state, cluster).find((one) => one.snapshot.name === name) ?? {}
+      const now = fixture.coordinator.clock.now()
+      applyChanges(state, { backups: snapshot && [{ snapshot, since: now, from: null, word: 'alone' }] })
+      return newestBackupAt(state, cluster, now)
+    }
+    expect([backUp('before-etcd-1'), backUp('after-etcd-1')]).toEqual([null, expect.any(Number)])
+    expect((await get('snapshots')).json).toMatchObject([
+      { name: 'after-etcd-1' },
+      { name: 'before-etcd-1', beforeEtcd: true },
+    ])
   })
 })
 

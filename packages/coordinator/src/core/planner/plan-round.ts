@@ -50,6 +50,7 @@ import { setEarlyManifests, setManifests } from './addons/set-manifests.ts'
 import { setSnapshotSchedule } from './snapshots/set-schedule.ts'
 import { setSysctls } from './host-setup/set-sysctls.ts'
 import { setVip } from './vip/set-vip.ts'
+import { snapshotAfterMigration } from './snapshots/snapshot-after-migration.ts'
 import { snapshotBeforeChange } from './snapshots/snapshot-before-change.ts'
 import { stageFirewall } from './firewall/stage-firewall.ts'
 import { startAgents } from './membership/start-agents.ts'
@@ -103,6 +104,7 @@ const RULES: readonly Rule[] = [
   rebindClaims,
   deleteStaleNodes,
   migrateToEtcd,
+  snapshotAfterMigration,
   joinServers,
   startAgents,
   // Update running hosts, and remove the hosts that are no longer in the spec.

@@ -5,7 +5,12 @@ import { serverIdsOf } from '../../backups/snapshots/restore-candidates.ts'
 import { isSnapshotFutureDated } from '../../core/backups/retention.ts'
 import type { UploadRefusal } from '../../core/health/input.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
-import { backupsOfCluster, hasWrongDate, newestBackupAt } from '../../backups/snapshots/cluster-backups.ts'
+import {
+  backupsOfCluster,
+  hasWrongDate,
+  isFromBeforeEtcd,
+  newestBackupAt,
+} from '../../backups/snapshots/cluster-backups.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
 import { reportedSnapshotsOf } from '../../backups/snapshots/reported-snapshots.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
@@ -36,6 +41,7 @@ const backupDueSince = (state: FleetState, cluster: ClusterRow, now: Time): Time
         !uploadRefusalsOf(state).has(host) && isRestorableSnapshot(snapshot, cluster.name),
     )
     .filter(({ snapshot }) => !copied.has(snapshot.name) && !hasWrongDate(state, snapshot, now))
+    .filter(({ snapshot }) => !isFromBeforeEtcd(state, cluster, snapshot))
     .map(({ snapshot }) => snapshot.at)
     .filter((at) => at > newest)
   if (pending.length === 0) return null

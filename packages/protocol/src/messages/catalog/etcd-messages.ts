@@ -11,6 +11,7 @@ export const ETCD_MESSAGES = {
   // etcd's members and timing, and the move from SQLite.
   'why.snapshot.to-etcd':
     'this snapshot lets you recover the data as it was before the move from SQLite to etcd',
+  'why.snapshot.on-etcd': "the snapshots from SQLite can't be restored on etcd",
   'why.to-etcd': 'the spec asks for etcd, and {host} still has its data in SQLite',
   'finding.even': {
     text: 'with {count} servers the cluster tolerates {tolerates|failure}, no more than with {less}, and {quorum} must agree on every write',

@@ -2,7 +2,7 @@ import * as z from 'zod'
 import { RequestIdSchema } from '../../base/ids.ts'
 import { DROVER_LAYOUT } from '../../k3s/paths.ts'
 import { createMessage } from '../../messages/format-message.ts'
-import { SnapshotSchema } from '../../backups/snapshot.ts'
+import { indexSnapshotsByName, SnapshotSchema } from '../../backups/snapshot.ts'
 import { defineStep } from '../define-step.ts'
 import { EXAMPLE_REQUEST, EXAMPLE_SNAPSHOT } from '../examples.ts'
 
@@ -28,14 +28,8 @@ export const snapshotFetchStep = defineStep({
     { what: 'file', name: `${DROVER_LAYOUT.snapshots}/${snapshot.name}`, how: 'made' },
   ],
   effect: (view, host, { snapshot }) => {
-    const { name, cluster, incarnation } = snapshot
-    return {
-      hosts: {
-        [host]: {
-          snapshots: { ...view.hosts[host]?.own.snapshots, [name]: { cluster, incarnation } },
-        },
-      },
-    }
+    const fetched = indexSnapshotsByName([{ ...snapshot, opens: true }])
+    return { hosts: { [host]: { snapshots: { ...view.hosts[host]?.own.snapshots, ...fetched } } } }
   },
   secrets: () => ['ticket'],
   timeout: 3_600_000,

@@ -3,7 +3,7 @@ import { DatastoreSchema } from '../../base/datastore.ts'
 import { ClusterNameSchema, RequestIdSchema } from '../../base/ids.ts'
 import { DROVER_LAYOUT } from '../../k3s/paths.ts'
 import { createMessage } from '../../messages/format-message.ts'
-import { SnapshotNameSchema, SnapshotSchema } from '../../backups/snapshot.ts'
+import { indexSnapshotsByName, SnapshotNameSchema, SnapshotSchema } from '../../backups/snapshot.ts'
 import { defineStep } from '../define-step.ts'
 import { EXAMPLE_CLUSTER, EXAMPLE_REQUEST } from '../examples.ts'
 
@@ -29,8 +29,8 @@ export const snapshotTakeStep = defineStep({
   touches: (params) => [{ what: 'file', name: `${DROVER_LAYOUT.snapshots}/${params.name}`, how: 'made' }],
   effect: (view, host, params) => {
     const existing = view.hosts[host]?.own.snapshots
-    const { name, cluster, incarnation } = params
-    return { hosts: { [host]: { snapshots: { ...existing, [name]: { cluster, incarnation } } } } }
+    const taken = indexSnapshotsByName([{ ...params, opens: true }])
+    return { hosts: { [host]: { snapshots: { ...existing, ...taken } } } }
   },
   timeout: 1_800_000,
   undo: 'undoes',
