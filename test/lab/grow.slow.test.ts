@@ -132,12 +132,10 @@ describe.skipIf(skipOrFail())('growing a SQLite cluster to three etcd servers', 
     expect(nodes).toMatch(/^four +Ready/m)
   })
 
-  test('after the migration to etcd, a copy of the SQLite data remains and reapplying the spec does nothing', async () => {
-    expect(
-      await one.must(
-        `ls ${SERVER}/db; ls ${SERVER}/before-etcd-1; ls ${SERVER}/before-etcd-1/db; stat -c %a ${SERVER}/before-etcd-1`,
-      ),
-    ).toMatch(/state\.db\.migrated[\s\S]*cred\ndb\ntls\ntoken\nstate\.db\n700\n$/)
+  test('after the migration to etcd, the SQLite data is deleted and reapplying the spec does nothing', async () => {
+    await expect
+      .poll(() => one.must(`ls ${SERVER} ${SERVER}/db`), { timeout: 120_000, interval: 2000 })
+      .not.toMatch(/before-etcd|state\.db\.migrated/)
     expect(await one.must('systemctl is-enabled k3s; systemctl show -p Restart --value k3s')).toBe(
       'enabled\nalways\n',
     )

@@ -55,6 +55,7 @@ export const FORGED_FACTS: {
   ],
   fallbackLink: () => true,
   etcdStopped: () => 2,
+  oldDatastores: () => ['db.before-move'],
   etcdFull: () => ({ sizeMb: 1, quotaMb: 1 }),
   backupCopies: () => 'invented',
   agent: () => ({ release: '9.9.9-invented', key: 'invented', denied: null }),

@@ -1,4 +1,5 @@
 import {
+  AUTO_SNAPSHOT_RETENTION,
   errorMessageOf,
   k3sUnitOf,
   MINUTE_MS,
@@ -28,7 +29,6 @@ import {
   writeLastRunTimes,
 } from './schedule-file.ts'
 import { createJobRetries, type JobRetries } from './retries.ts'
-import { AUTO_SNAPSHOT_RETENTION } from '../core/schedule/job-order.ts'
 import { readRollbackCopies } from '../host/read/datastore.ts'
 
 /**

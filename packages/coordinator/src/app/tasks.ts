@@ -9,6 +9,7 @@ import { pruneHistory } from '../clusters/prune-history.ts'
 import { checkNetworkUntilAborted, isNetworkCheckDue } from '../hosts/queries/check-network.ts'
 import { overviewFeedOf } from '../health/overview/feed.ts'
 import { DRILL_TASK } from '../backups/drills/drill-task.ts'
+import { OLD_DATASTORES_TASK } from '../clusters/etcd/old-datastores.ts'
 import { AUTOMATIC_DEFRAG_TASK, DEFRAG_TASK } from '../clusters/etcd/tasks.ts'
 import { KUBECONFIG_TASK } from '../clusters/kubeconfigs/revoke.ts'
 import { REINSTATE_TASK } from '../clusters/declare-off/reinstate-task.ts'
@@ -44,6 +45,15 @@ type Deps = ChangeDeps &
     'keys' | 'dataDir' | 'pendingQueries' | 'backups' | 'uploads' | 'freeBytes' | 'log' | 'wallTime' | 'hub'
   >
 
+const PRUNE_HISTORY_TASK: Task = {
+  name: 'prune-history',
+  summary: 'Removes old plans, runs and events from the database',
+  everyMs: HOUR_MS,
+  atStart: true,
+  heldAfterRestore: true,
+  run: pruneHistory,
+}
+
 export const createBackgroundTasks = (context: Deps, backup: WriteDatabaseBackup): readonly Task[] => [
   ...AUTO_APPROVING_TASKS,
   CHECK_RELEASES_TASK,
@@ -59,6 +69,7 @@ export const createBackgroundTasks = (context: Deps, backup: WriteDatabaseBackup
   DRILL_TASK,
   AUTOMATIC_DEFRAG_TASK,
   DEFRAG_TASK,
+  OLD_DATASTORES_TASK,
   KUBECONFIG_TASK,
   REINSTATE_TASK,
   STOP_REPLACED_HOSTS_TASK,
@@ -115,12 +126,5 @@ export const createBackgroundTasks = (context: Deps, backup: WriteDatabaseBackup
     everyMs: 5 * MINUTE_MS,
     run: createEarlyWarningTask(context),
   },
-  {
-    name: 'prune-history',
-    summary: 'Removes old plans, runs and events from the database',
-    everyMs: HOUR_MS,
-    atStart: true,
-    heldAfterRestore: true,
-    run: pruneHistory,
-  },
+  PRUNE_HISTORY_TASK,
 ]

@@ -101,3 +101,19 @@ export const etcdStoppedFact = defineFact({
   schema: z.lazy(() => z.int().min(2).optional()),
   bare: undefined,
 })
+
+/** Paths in k3s's `server` folder. */
+export const OLD_DATASTORE_PATTERN = /^(?:before-etcd-\d{1,9}|db\.before-move|db\/state\.db\.migrated)$/
+export const MAX_OLD_DATASTORES = 8
+export const oldDatastoresSchema = () =>
+  z.array(z.string().regex(OLD_DATASTORE_PATTERN)).max(MAX_OLD_DATASTORES)
+
+/**
+ * The data that a migration to etcd or a new address has left beside a server's etcd. Absent if there is
+ * none.
+ */
+export const oldDatastoresFact = defineFactWithView({
+  schema: z.lazy(() => oldDatastoresSchema().readonly().optional()),
+  bare: undefined,
+  view: (): undefined => undefined,
+})

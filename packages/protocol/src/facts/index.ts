@@ -12,7 +12,7 @@ import {
   podsUnreadyAfterUpgradeFact,
 } from './k3s.ts'
 import { k3sConfigFact, sysctlsFact, trustedCaFact } from './config.ts'
-import { etcdFact, etcdFullFact, etcdPeersFact, etcdStoppedFact } from './etcd.ts'
+import { etcdFact, etcdFullFact, etcdPeersFact, etcdStoppedFact, oldDatastoresFact } from './etcd.ts'
 import { failoverGapsFact } from './failover.ts'
 import { firewallFact } from './firewall.ts'
 import { healthFact } from './health.ts'
@@ -42,6 +42,7 @@ export const HOST_FACTS = {
   etcd: etcdFact,
   etcdFull: etcdFullFact,
   etcdStopped: etcdStoppedFact,
+  oldDatastores: oldDatastoresFact,
   peers: etcdPeersFact,
   trust: trustedCaFact,
   relabels: canRelabelNodeFact,

@@ -1,4 +1,5 @@
 import {
+  AUTO_SNAPSHOT_RETENTION,
   type ClusterClaim,
   type Datastore,
   type ErrorCode,
@@ -26,12 +27,6 @@ const JOB_STEP_KINDS = {
   prune: 'snapshot.delete',
   tidy: 'snapshot.tidy',
 } as const satisfies Record<ScheduledJob['what'], StepKind>
-
-/**
- * Retention for rollback copies and for the snapshots taken automatically before and after a change: keep the
- * newest `keep` of each type, and anything younger than `days`.
- */
-export const AUTO_SNAPSHOT_RETENTION = { keep: 3, days: 7 } as const
 
 /** Returns the name of the snapshot that a schedule takes for a planned time. */
 const scheduledSnapshotName = (job: Pick<ScheduledJob, 'schedule' | 'at'>): string =>

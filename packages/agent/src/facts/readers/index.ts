@@ -7,7 +7,7 @@ import { readEtcdMemberFact, readReachableEtcdPeers } from './etcd.ts'
 import { readFirewall } from './firewall.ts'
 import { createUnrecoveredPodsReader, readUnrecoveredPods } from './late-pods.ts'
 import { createCachingBinaryInspector, inspectBinary } from '../../host/read/k3s-binary.ts'
-import { readFullEtcd } from '../../host/read/datastore.ts'
+import { readFullEtcd, readOldDatastores } from '../../host/read/datastore.ts'
 import { readEtcdStopped } from '../../host/read/etcd-log.ts'
 import { readLinkedFolders } from '../../host/read/k3s-folders.ts'
 import { readClusterCaHashes, readNodePassword } from '../../host/read/tokens.ts'
@@ -43,6 +43,7 @@ export const FACT_READERS: FactReaders = {
   etcd: readEtcdMemberFact,
   etcdFull: readFullEtcd,
   etcdStopped: readEtcdStopped,
+  oldDatastores: readOldDatastores,
   peers: readReachableEtcdPeers,
   trust: readClusterCaHashes,
   // Drover agents that can't update a Node's labels don't send this field.

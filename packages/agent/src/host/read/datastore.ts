@@ -1,5 +1,5 @@
 import { sqliteRollbackPath } from '@drover/protocol'
-import { parseEtcdQuotaMb } from '@drover/protocol/etcd'
+import { MAX_OLD_DATASTORES, OLD_DATASTORE_PATTERN, parseEtcdQuotaMb } from '@drover/protocol/etcd'
 import type { HostReader } from '../host.ts'
 import { HOST_PATHS } from './k3s-markers.ts'
 import { absolutePath, type AbsolutePath, joinPath } from '../path.ts'
@@ -65,6 +65,21 @@ export const readDatastoreKind = async (
   if (sqlite) return 'sqlite'
   if (etcd) return 'etcd'
   return !migrated && (await host.files.has(absolutePath(sqliteRollbackPath(incarnation)))) ? 'sqlite' : null
+}
+
+/**
+ * Lists the data that a migration to etcd or a new address has left, relative to k3s's server folder. Without
+ * a complete etcd beside it, it may still be needed for a rollback.
+ */
+export const readOldDatastores = async (host: HostReader): Promise<readonly string[] | undefined> => {
+  if (!(await host.files.has(DATASTORE_PATHS.wal))) return undefined
+  const { sqlite, migrated } = await readDatastoresOnDisk(host)
+  const names = [
+    ...((await host.files.list(K3S_SERVER_FOLDER)) ?? []),
+    ...(migrated ? ['db/state.db.migrated'] : []),
+  ]
+  const old = names.filter((name) => OLD_DATASTORE_PATTERN.test(name)).toSorted()
+  return sqlite || old.length === 0 ? undefined : old.slice(0, MAX_OLD_DATASTORES)
 }
 
 type Host = Pick<HostReader, 'files' | 'etcd'>

@@ -1,4 +1,13 @@
-import { existsSync, readdirSync, renameSync, rmSync, symlinkSync, utimesSync, writeFileSync } from 'node:fs'
+import {
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  renameSync,
+  rmSync,
+  symlinkSync,
+  utimesSync,
+  writeFileSync,
+} from 'node:fs'
 import { ClusterNameSchema, type StepParams, type TypedOrder } from '@drover/protocol'
 import { executeStepOnFakeHost } from '@drover/test/contracts/step/execute-order.ts'
 import { createPreparedHostFactory } from '@drover/test/contracts/step/prepared-hosts.ts'
@@ -27,6 +36,21 @@ describe('snapshot.tidy', () => {
       ['before-v1.36.1-k3s1-1', 'first'],
       ['db', 'db.before-3'],
     ])
+  })
+
+  it('removes the old datastores that it is told to, but only beside a complete etcd', async () => {
+    const root = await fresh('snapshot.tidy')
+    const oldDatastores = ['before-etcd-1', 'db/state.db.migrated']
+    const tidy = async (place: number): Promise<readonly string[]> => {
+      const { id } = orderForCase('snapshot.tidy', place)
+      await executeStepOnFakeHost({ root, order: { ...order({ oldDatastores }), id } })
+      return [...oldDatastores, 'db.before-move'].filter((path) => existsSync(`${root}${SERVER}/${path}`))
+    }
+    for (const path of ['before-etcd-1', 'db.before-move', 'db/etcd/member/wal'])
+      mkdirSync(`${root}${SERVER}/${path}`, { recursive: true })
+    expect(await tidy(1)).toEqual(['before-etcd-1', 'db.before-move'])
+    renameSync(`${root}${SERVER}/db/state.db`, `${root}${SERVER}/db/state.db.migrated`)
+    expect(await tidy(2)).toEqual(['db.before-move'])
   })
 
   it("cleanup empties a symlinked rollback copy's target, unless that is the live datastore", async () => {

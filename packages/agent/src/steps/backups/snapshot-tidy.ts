@@ -4,7 +4,12 @@ import { isInsideFolder } from '../../core/k3s/install/leftovers.ts'
 import { type CleanupSelection, selectCleanup } from '../../core/snapshots/retention.ts'
 import type { HostReader, HostWriter } from '../../host/host.ts'
 import { type AbsolutePath, joinPath } from '../../host/path.ts'
-import { DATASTORE_PATHS, K3S_SERVER_FOLDER, readRollbackCopies } from '../../host/read/datastore.ts'
+import {
+  DATASTORE_PATHS,
+  K3S_SERVER_FOLDER,
+  readOldDatastores,
+  readRollbackCopies,
+} from '../../host/read/datastore.ts'
 import { readAllSnapshots, snapshotBytes, snapshotFolder } from '../../host/read/snapshots.ts'
 import { removeK3sFiles } from '../uninstall/k3s-files.ts'
 import { removeSnapshot } from './snapshots.ts'
@@ -21,6 +26,8 @@ const NotesSchema = z.strictObject({
 })
 type Notes = z.infer<typeof NotesSchema>
 
+const folderPath = (name: string): AbsolutePath => joinPath(K3S_SERVER_FOLDER, ...name.split('/'))
+
 /** Lists the snapshots and rollback copies that this step's retention settings allow to be removed now. */
 const findExpired = async (
   host: HostReader,
@@ -31,7 +38,11 @@ const findExpired = async (
     readAllSnapshots(host),
     readRollbackCopies(host, incarnation),
   ])
-  return selectCleanup({ ...params, snapshots, rollbackCopies, now: Date.now() })
+  const expired = selectCleanup({ ...params, snapshots, rollbackCopies, now: Date.now() })
+  const replaced = ((await readOldDatastores(host)) ?? []).filter((path) =>
+    params.oldDatastores?.includes(path),
+  )
+  return { ...expired, folders: [...expired.folders, ...replaced] }
 }
 
 const readIncarnation = async (host: HostReader): Promise<number> => (await readClaim(host))?.incarnation ?? 0
@@ -86,7 +97,7 @@ const removeRollbackCopy = async (host: HostWriter, folder: AbsolutePath): Promi
 const apply = async (host: HostWriter, _context: Context, notes: unknown): Promise<Notes> => {
   const toRemove = NotesSchema.parse(notes)
   for (const name of toRemove.snapshots) await removeSnapshot(host, name)
-  for (const name of toRemove.folders) await removeRollbackCopy(host, joinPath(K3S_SERVER_FOLDER, name))
+  for (const name of toRemove.folders) await removeRollbackCopy(host, folderPath(name))
   return toRemove
 }
 
@@ -103,7 +114,7 @@ export const snapshotTidyStep: StepModule<'snapshot.tidy'> = {
     const removed = NotesSchema.catch({ snapshots: [], folders: [], bytes: 0 }).parse(receipt)
     for (const path of [
       ...removed.snapshots.map((name) => snapshotFolder(name)),
-      ...removed.folders.map((name) => joinPath(K3S_SERVER_FOLDER, name)),
+      ...removed.folders.map((name) => folderPath(name)),
     ]) {
       if (await host.files.has(path)) throw new DroverError('step.tool', `${path} still exists`)
     }

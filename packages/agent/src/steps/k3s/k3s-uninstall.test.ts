@@ -55,6 +55,19 @@ describe('k3s.uninstall', () => {
     expect(readdirSync(data).toSorted()).toEqual(['agent', 'storage'])
   })
 
+  it("a removed server keeps only the snapshots that it is told to, and other clusters'", async () => {
+    const root = await fresh('snapshot.tidy')
+    const folder = root + DROVER_LAYOUT.snapshots
+    const other = `${folder}/before-v1.35.1-k3s1-1/meta.json`
+    writeFileSync(other, JSON.stringify({ ...JSON.parse(readFileSync(other, 'utf8')), cluster: 'other' }))
+    for (const path of [`${folder}/incomplete`, root + K3S_LAYOUT.beforeDrover]) mkdirSync(path)
+    const params = { ...STEP_TEST_PARAMS['k3s.uninstall'], role: 'server', keptSnapshots: ['first'] }
+    const end = await executeStepOnFakeHost({ root, order: { ...order(9), params } as TypedOrder })
+    expect(end).toHaveProperty('result.kept', expect.arrayContaining([`${DROVER_LAYOUT.snapshots}/first`]))
+    expect(readdirSync(folder)).toEqual(['before-v1.35.1-k3s1-1', 'first'])
+    expect(existsSync(root + K3S_LAYOUT.beforeDrover)).toBe(false)
+  })
+
   it('with keepsBinary, the binary and its record stay while the rest of k3s is removed', async () => {
     const root = await fresh('k3s.uninstall')
     const params = { ...STEP_TEST_PARAMS['k3s.uninstall'], rejoins: true, keepsBinary: true }

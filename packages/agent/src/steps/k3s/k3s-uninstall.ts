@@ -18,7 +18,7 @@ import type { HostReader, HostWriter } from '../../host/host.ts'
 import { k3sPrograms, onHost, readClaimFile, readK3sInstallRecord } from '../../host/read/k3s-markers.ts'
 import { absolutePath } from '../../host/path.ts'
 import { readKubeVipAddress } from '../../host/read/vip.ts'
-import { readSnapshot, snapshotNames } from '../../host/read/snapshots.ts'
+import { snapshotFolder, snapshotNames } from '../../host/read/snapshots.ts'
 import { poll } from '../../host/poll.ts'
 import {
   findUnsafeK3sLinks,
@@ -35,7 +35,7 @@ import {
 import { removeLinkedFolders, removeSpecFiles } from '../files/remove-files.ts'
 import { removeCniPacketRules, removeK3sPacketRules } from '../uninstall/packet-rules.ts'
 import { removePodRoutes } from '../network/pod-routes.ts'
-import { removeSnapshot } from '../backups/snapshots.ts'
+import { removeClusterSnapshots } from '../uninstall/cluster-snapshots.ts'
 import { restoreSysctls } from '../shared/sysctls.ts'
 import {
   blocked,
@@ -67,18 +67,6 @@ const keptPathsOf = (host: HostReader, { params }: Context): readonly string[] =
   ...(params.rejoins === true ? FOLDERS_KEPT_FOR_REJOIN : []),
   ...(params.keepsBinary === true ? onHost(host, K3S_RELEASE_PATHS) : []),
 ]
-
-/**
- * Deletes the cluster's snapshots, including incomplete ones, from a server that joins again. They contain
- * Secrets and the encrypted CA keys, which a k3s agent must not have.
- */
-const removeSnapshotsBeforeRejoin = async (host: HostWriter, { params }: Context): Promise<void> => {
-  if (params.rejoins !== true || params.role !== 'server') return
-  for (const name of await snapshotNames(host)) {
-    const cluster = (await readSnapshot(host, name))?.cluster ?? params.cluster
-    if (cluster === params.cluster) await removeSnapshot(host, name)
-  }
-}
 
 const checkOwnership = async (host: HostReader, { params }: Context): Promise<BlockedCheck | null> => {
   const claim = await readClaimFile(host)
@@ -166,6 +154,10 @@ const removeFiles = async (host: HostWriter, kept: readonly string[]): Promise<r
     await remove()
     removed.push(path)
   }
+  // The original files of an adopted k3s have the cluster's tokens.
+  await removeIfPresent(K3S_LAYOUT.beforeDrover, () =>
+    host.files.removeTree(absolutePath(K3S_LAYOUT.beforeDrover)),
+  )
   const links = (await readK3sInstallRecord(host))?.links ?? []
   for (const link of links)
     if ((await host.files.readLink(absolutePath(link))) === 'k3s')
@@ -189,7 +181,8 @@ const listKeptFiles = async (host: HostReader, kept: readonly string[]): Promise
       if (path !== K3S_LAYOUT.dropIns) found.push(path)
     }
   }
-  return [...found, ...(await scanK3sFiles(host, K3S_FOLDERS, kept)).toKeep].slice(0, 64)
+  const snapshots = (await snapshotNames(host)).map(snapshotFolder)
+  return [...snapshots, ...found, ...(await scanK3sFiles(host, K3S_FOLDERS, kept)).toKeep].slice(0, 64)
 }
 
 const apply = async (host: HostWriter, context: Context): Promise<{ removed: string[] }> => {
@@ -220,7 +213,7 @@ const apply = async (host: HostWriter, context: Context): Promise<{ removed: str
   await host.units.reload()
   for (const mark of K3S_MARKER_FILES.filter((one) => !kept.includes(one)))
     await host.files.remove(absolutePath(mark))
-  await removeSnapshotsBeforeRejoin(host, context)
+  await removeClusterSnapshots(host, context.params)
   const mounted = await host.kernel.mounts()
   for (const folder of FOLDERS_REMOVED_IF_EMPTY.filter((one) => !mounted.includes(one)))
     await host.files.removeEmpty(absolutePath(folder))

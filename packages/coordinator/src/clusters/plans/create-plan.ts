@@ -15,6 +15,7 @@ import { DRY_RUN, encodePlan, insertPlan, type PlanRow } from '../../store/plans
 import { memberIdsIn } from '../../fleet/state/queries.ts'
 import { withTokenFindings } from './check-plan-tokens.ts'
 import { withSecretFindings } from './plan-secrets.ts'
+import { withSnapshotFindings } from './snapshot-findings.ts'
 import {
   findUnlistedBinaries,
   hasUnapprovedBinary,
@@ -129,7 +130,8 @@ const storePlan = async (
   planned: Plan,
   { by, base, isDryRun }: Pick<PlanRequest, 'by' | 'isDryRun'> & { readonly base: ClusterRow | undefined },
 ): Promise<StoredPlan> => {
-  const plan = await withSecretFindings(context, await withTokenFindings(context, planned))
+  const checked = await withSecretFindings(context, await withTokenFindings(context, planned))
+  const plan = withSnapshotFindings(context.state, checked)
   const bytes = encodePlan(plan)
   const hasErrors = plan.findings.some(({ level }) => level === 'fatal')
   const quiet = hasErrors || isNoOpPlan(context.state, plan) ? 1 : 0

@@ -20,6 +20,7 @@ import type { OrderRow } from '../../store/orders.ts'
 import type { Fence } from '../../store/settings.ts'
 import { caHashForHost, clusterCaOf } from '../../fleet/state/cluster-ca.ts'
 import { type EtcdVoters, otherEtcdVotersOf } from '../../fleet/state/etcd-member-list.ts'
+import { keptSnapshotsOf } from './kept-snapshots.ts'
 import { tokenSealingPublicKey } from './secrets/adopted-tokens.ts'
 import { resolveOrderSecret } from './secrets/order-secret.ts'
 import { stringFieldOf } from '../../system/string-field.ts'
@@ -34,6 +35,7 @@ type OrderParamsContext = {
   readonly resolved: ResolvedConfig | null
   readonly ca: string | null
   readonly voters?: EtcdVoters
+  readonly keptSnapshots?: readonly string[] | undefined
   readonly capability: number
 }
 
@@ -49,21 +51,23 @@ const configuresJoin = ({ kind, params }: Action): boolean =>
  *
  * A plan has only the digest of a firewall's member list, so the list is added here; this throws if the two
  * don't match. Joining hosts also get the cluster's CA hash, which doesn't exist until the first server
- * starts. A server's start gets the other etcd voters, which change while a plan runs.
+ * starts. A server's start gets the other etcd voters, which change while a plan runs, and its uninstall the
+ * snapshots that have no other copy by then.
  */
 export const buildOrderParams = (action: Action, context: OrderParamsContext): Json =>
   paramsForAgent({ kind: action.kind, params: completeParams(action, context) }, context.capability)
 
-const joinParams = (action: Action, { ca, voters = [] }: OrderParamsContext): object => ({
+const lateParams = (action: Action, { ca, voters = [], keptSnapshots }: OrderParamsContext): object => ({
   ...(ca !== null && configuresJoin(action) ? { ca } : {}),
   ...(voters.length > 0 ? { voters } : {}),
+  ...(keptSnapshots === undefined ? {} : { keptSnapshots }),
 })
 
 const completeParams = (action: Action, context: OrderParamsContext): unknown => {
   const { kind, params } = action
   const { resolved } = context
   if (kind !== 'firewall.stage' && kind !== 'firewall.members')
-    return { ...params, ...joinParams(action, context) }
+    return { ...params, ...lateParams(action, context) }
   const members = resolved === null ? null : firewallMembersOf(resolved)
   if (members === null || members.ref.digest !== params.members.digest)
     throw new Error(`${kind} names members that the cluster doesn't have`)
@@ -104,6 +108,7 @@ export const createOrder = async (context: Deps, source: OrderInput): Promise<Or
   const id = newId('ord') as OrderId
   const notAfter = now + orderLifetime(action.class)
   const request = stringFieldOf(action.params, 'request')
+  const resolved = currentConfig(context, cluster)
   const order: Order = {
     id,
     run: source.run as Order['run'],
@@ -112,7 +117,8 @@ export const createOrder = async (context: Deps, source: OrderInput): Promise<Or
     audience: action.host,
     kind: action.kind,
     params: buildOrderParams(action, {
-      resolved: currentConfig(context, cluster),
+      resolved,
+      keptSnapshots: keptSnapshotsOf(context.state, resolved, action),
       ca: currentCa(context, cluster, host),
       voters: currentVoters(context, cluster, action),
       capability: host.capability,

@@ -12,6 +12,7 @@ export const ETCD_MESSAGES = {
   'why.snapshot.to-etcd':
     'this snapshot lets you recover the data as it was before the move from SQLite to etcd',
   'why.snapshot.on-etcd': "the snapshots from SQLite can't be restored on etcd",
+  'why.old-datastores': 'they hold Secrets in clear text, and a backup replaces them',
   'why.to-etcd': 'the spec asks for etcd, and {host} still has its data in SQLite',
   'finding.even': {
     text: 'with {count} servers the cluster tolerates {tolerates|failure}, no more than with {less}, and {quorum} must agree on every write',
@@ -127,4 +128,18 @@ export const ETCD_MESSAGES = {
   'etcd.quota.option': 'raise or remove quota-backend-bytes in etcd-arg, which overrides etcd.quotaGb,',
   'etcd.remedy.data': `${RAISE_QUOTA}; or if the API still answers, delete objects that you don't need, ${RUN_DEFRAG_AGAIN}`,
   'etcd.remedy.data-max': { text: AT_MAX_QUOTA, remedy: RESTORE_LATEST },
+
+  // The snapshots of a server whose k3s is uninstalled.
+  'finding.snapshots-go': {
+    text: 'this deletes {count|snapshot} of {cluster} from {host}, because snapshots hold Secrets in clear text; their backups stay',
+    fix: NO_ACTION,
+  },
+  'finding.snapshots-stay': {
+    text: 'these snapshots stay on {host} with the Secrets of {cluster} in clear text, unless they have a backup by then, because they may be the only copy: {paths}',
+    fix: 'once you no longer need them, run this on {host}: sudo rm -rf {paths}',
+  },
+  'finding.snapshots-stay.old-agent': {
+    text: 'these snapshots stay on {host} with the Secrets of {cluster} in clear text, because its Drover agent is too old to delete them: {paths}',
+    fix: 'first run drover upgrade agents, or afterwards run this on {host}: sudo rm -rf {paths}',
+  },
 } satisfies Catalog

@@ -1,9 +1,13 @@
 import * as z from 'zod'
 import { ClusterNameSchema } from '../../base/ids.ts'
+import { oldDatastoresSchema } from '../../facts/etcd.ts'
 import { DROVER_LAYOUT, K3S_LAYOUT } from '../../k3s/paths.ts'
 import { createMessage } from '../../messages/format-message.ts'
 import { defineStep } from '../define-step.ts'
 import { EXAMPLE_CLUSTER } from '../examples.ts'
+
+/** How many automatic snapshots and rollback copies a server keeps, and for how many days it keeps all. */
+export const AUTO_SNAPSHOT_RETENTION = { keep: 3, days: 7 } as const
 
 /**
  * Deletes the snapshots that Drover took before and after cluster changes, and the rollback copies from
@@ -18,6 +22,9 @@ export const snapshotTidyStep = defineStep({
       cluster: ClusterNameSchema.describe('must be the cluster of the claim'),
       keep: z.int().min(1).max(64).describe('how many of the newest stay, for each kind'),
       days: z.int().min(1).max(3650).describe('nothing younger than this is removed'),
+      oldDatastores: oldDatastoresSchema()
+        .optional()
+        .describe('also remove these, which a backup has replaced'),
     }),
   result: () =>
     z.strictObject({

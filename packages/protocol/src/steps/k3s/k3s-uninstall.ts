@@ -1,4 +1,5 @@
 import * as z from 'zod'
+import { MAX_REPORTED_SNAPSHOTS, SnapshotNameSchema } from '../../backups/snapshot.ts'
 import { ClusterNameSchema, RequestIdSchema } from '../../base/ids.ts'
 import { EMPTY_SYSCTL_STATE, sysctlsToRestore } from '../../k3s/kubelet.ts'
 import {
@@ -16,13 +17,16 @@ import type { K3sFolders } from '../../k3s/folders.ts'
 import { predictDriftRepaired } from '../../facts/drift.ts'
 import { EXAMPLE_CLUSTER, EXAMPLE_REQUEST } from '../examples.ts'
 
-const removedDataOf = ({ role, rejoins }: { role: string; rejoins?: true | undefined }): readonly string[] =>
-  rejoins === true
-    ? [
-        `${K3S_LAYOUT.data}, except volumes and images`,
-        ...(role === 'server' ? [DROVER_LAYOUT.snapshots] : []),
-      ]
-    : [K3S_LAYOUT.data]
+const removedDataOf = ({
+  role,
+  rejoins,
+}: {
+  role: string
+  rejoins?: true | undefined
+}): readonly string[] => [
+  rejoins === true ? `${K3S_LAYOUT.data}, except volumes and images` : K3S_LAYOUT.data,
+  ...(role === 'server' ? [DROVER_LAYOUT.snapshots] : []),
+]
 
 /** Predicts the host's custom k3s folders. The links to those folders stay if the uninstall keeps any data. */
 const foldersAfter = (keeps: Readonly<Record<string, true | undefined>>): { folders?: K3sFolders } =>
@@ -46,6 +50,11 @@ export const k3sUninstallStep = defineStep({
         .describe(
           "the host joins again: keep its local volumes and container images, and delete the cluster's snapshots",
         ),
+      keptSnapshots: z
+        .array(SnapshotNameSchema)
+        .max(MAX_REPORTED_SNAPSHOTS)
+        .optional()
+        .describe("of a server: delete the cluster's snapshots, except these only copies; only in the order"),
       keepsBinary: z
         .literal(true)
         .optional()
