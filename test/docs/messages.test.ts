@@ -15,7 +15,12 @@ const sources = ['agent', 'cli', 'coordinator', 'protocol'].flatMap((name) =>
  * Message codes that the source no longer uses. They stay in the catalog because plans stored by older
  * versions contain them and must stay readable.
  */
-const RETIRED = ['finding.rotate-old-agent', 'finding.firewall-outside', 'wait.shutdown.ends']
+const RETIRED = [
+  'renewal.begun',
+  'finding.rotate-old-agent',
+  'finding.firewall-outside',
+  'wait.shutdown.ends',
+]
 
 it('every code in the message catalog is used in the source, except the retired ones', () => {
   const all = sources.join('\n')

@@ -146,7 +146,7 @@ describe.skipIf(skipOrFail())('backing up snapshots from a systemd host to the c
     expect((await snapshots()).map((each) => each.name)).toEqual(others)
     const gone = await site.must(['delete', 'cluster', 'home', '--confirm', 'home', '--wait'], LONG_TIMEOUT)
     expect(gone).toMatch(/the coordinator keeps its backups of home/)
-    await one.must('rm -r /var/lib/drover/snapshots')
+    expect(await one.must('ls -A /var/lib/drover/snapshots')).toBe('')
     const left = await until('the host to say that it has none', async () =>
       (await snapshots()).every((each) => each.host === null) ? snapshots() : null,
     )
