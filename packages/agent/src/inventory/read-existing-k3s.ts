@@ -1,17 +1,9 @@
 import { X509Certificate } from 'node:crypto'
-import { dirname, join } from 'node:path'
-import { readdir, stat } from 'node:fs/promises'
-import {
-  type ExistingK3s,
-  ExistingK3sSchema,
-  K3S_LAYOUT,
-  k3sUnitFileOf,
-  k3sUnitOf,
-  type Role,
-} from '@drover/protocol'
+import { type ExistingK3s, ExistingK3sSchema, k3sUnitOf, type Role } from '@drover/protocol'
 import * as z from 'zod'
 import type { NodeSettings } from '../core/k3s/settings/node-settings.ts'
 import { readAdoptableFiles } from '../host/read/adoptable-files.ts'
+import { findExposedTokens } from '../host/read/exposed-tokens.ts'
 import { fileSourceOf, readRunningK3sSettings } from '../host/read/k3s-settings.ts'
 import { nullIfUnavailable, readObject } from '../host/read/kube-objects.ts'
 import { nodeNameFromCertificate } from '../host/read/kubelet.ts'
@@ -28,67 +20,11 @@ import {
 } from '../core/k3s/settings/service-changes.ts'
 import {
   type FileSource,
-  isConfigDropIn,
   k3sArgumentsOf,
   readK3sService,
   readK3sStartFlags,
 } from '../core/k3s/settings/startup.ts'
-import { yamlTopKeys } from '../core/k3s/settings/config-file.ts'
 import { ADMIN_IDENTITY } from '../host/kube.ts'
-
-/** Lists k3s's config files in the order that it reads them. Some may not exist. */
-const listK3sConfigFiles = async (folder: string): Promise<readonly string[]> => [
-  join(folder, 'config.yaml'),
-  ...(await filesIn(join(folder, 'config.yaml.d'))).filter(isConfigDropIn),
-]
-
-/** Matches a token in a command line or environment, but not the path of a token file. */
-const TOKEN_PATTERN = /--(?:agent-)?token\b(?!-)|(?:^|[\s'"])-t(?=[\s'"=])|K3S_(?:AGENT_)?TOKEN=['"]?[^\s'"]/m
-
-const hasToken = (path: string, text: string): boolean =>
-  /\.ya?ml$/.test(path)
-    ? yamlTopKeys(text).some((key) => key === 'token' || key === 'agent-token')
-    : TOKEN_PATTERN.test(text)
-
-const hasModeBit = async (path: string, bit: number): Promise<boolean> => {
-  const found = await stat(path).catch(() => null)
-  return found !== null && (found.mode & bit) !== 0
-}
-
-/** Returns true if every user can traverse the folders above a path. */
-const isWorldTraversable = async (path: string): Promise<boolean> => {
-  const folder = dirname(path)
-  return (await hasModeBit(folder, 0o001)) && (folder === dirname(folder) || isWorldTraversable(folder))
-}
-
-const isWorldReadable = async (path: string): Promise<boolean> =>
-  (await hasModeBit(path, 0o004)) && (await isWorldTraversable(path))
-
-const filesIn = async (folder: string): Promise<readonly string[]> =>
-  (await readdir(folder).catch((): string[] => [])).toSorted().map((name) => join(folder, name))
-
-/**
- * Finds world-readable files that contain a k3s token among the k3s unit, its drop-ins, and its environment
- * and config files.
- */
-export const findExposedTokens = async (locations: {
-  readonly unit: string
-  readonly settings: string
-  readonly environment: string
-}): Promise<string[]> => {
-  const { unit, settings, environment } = locations
-  const paths = [
-    unit,
-    `${unit}.env`,
-    environment,
-    ...(await filesIn(`${unit}.d`)),
-    ...(await listK3sConfigFiles(settings)),
-  ]
-  const exposed = await Promise.all(
-    paths.map(async (path) => hasToken(path, (await readText(path)) ?? '') && (await isWorldReadable(path))),
-  )
-  return paths.filter((_, at) => exposed[at]).slice(0, 8)
-}
 
 type Startup = Pick<ExistingK3s, 'pending' | 'serviceLosses' | 'serviceOverrides'>
 
@@ -194,11 +130,13 @@ const readServer = async (
   }
 }
 
-const readExposed = async (role: Role): Promise<Pick<ExistingK3s, 'exposed'>> => {
-  const settings = dirname(K3S_LAYOUT.configFile)
-  const environment = `/etc/default/${k3sUnitOf(role)}`
-  const exposed = await findExposedTokens({ unit: k3sUnitFileOf(role), settings, environment })
-  return exposed.length === 0 ? {} : { exposed }
+const readExposed = async (
+  { host }: CollectorContext,
+  role: Role,
+  { flags }: NodeSettings,
+): Promise<Pick<ExistingK3s, 'exposed'>> => {
+  const exposed = await findExposedTokens(host, role, flags)
+  return exposed.length === 0 ? {} : { exposed: exposed.slice(0, 8) }
 }
 
 /**
@@ -221,7 +159,7 @@ export const readExistingK3s = async (tools: CollectorContext): Promise<Existing
     sha256,
     ca,
     ...(await readAdoptionImpact(fileSourceOf(tools.host), role, settings.flags)),
-    ...(await readExposed(role)),
+    ...(await readExposed(tools, role, settings)),
     files: [...files],
     secrets: Object.keys(secrets).toSorted(),
     managers: await readManagers(tools, role),

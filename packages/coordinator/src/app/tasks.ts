@@ -9,6 +9,7 @@ import { pruneHistory } from '../clusters/prune-history.ts'
 import { checkNetworkUntilAborted, isNetworkCheckDue } from '../hosts/queries/check-network.ts'
 import { overviewFeedOf } from '../health/overview/feed.ts'
 import { DRILL_TASK } from '../backups/drills/drill-task.ts'
+import { COMPARE_TOKENS_TASK } from '../hosts/orders/secrets/shared-token.ts'
 import { OLD_DATASTORES_TASK } from '../clusters/etcd/old-datastores.ts'
 import { AUTOMATIC_DEFRAG_TASK, DEFRAG_TASK } from '../clusters/etcd/tasks.ts'
 import { KUBECONFIG_TASK } from '../clusters/kubeconfigs/revoke.ts'
@@ -71,6 +72,7 @@ export const createBackgroundTasks = (context: Deps, backup: WriteDatabaseBackup
   DEFRAG_TASK,
   OLD_DATASTORES_TASK,
   KUBECONFIG_TASK,
+  COMPARE_TOKENS_TASK,
   REINSTATE_TASK,
   STOP_REPLACED_HOSTS_TASK,
   ROLLOUT_TASK,

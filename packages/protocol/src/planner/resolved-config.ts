@@ -101,6 +101,8 @@ export type ResolvedConfig = {
    * Omitted when empty.
    */
   readonly adopts?: readonly HostId[]
+  /** The generations of the tokens when a host was adopted on which all users could read one. */
+  readonly exposedTokens?: Readonly<Record<'server-token' | 'agent-token', number>>
   /**
    * Hosts that the operator chose to force-drain in this run, deleting pods that can't be evicted. Omitted
    * when empty.

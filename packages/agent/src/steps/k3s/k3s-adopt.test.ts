@@ -5,6 +5,7 @@ import {
   readdirSync,
   readFileSync,
   rmSync,
+  statSync,
   writeFileSync,
 } from 'node:fs'
 import type { StepParams, TypedOrder } from '@drover/protocol'
@@ -28,6 +29,14 @@ const K3S = '/etc/rancher/k3s'
 const OWN_TOKEN = '/var/lib/rancher/k3s/server/token'
 
 describe('k3s.adopt', () => {
+  it('leaves no token in a file that all users can read', async () => {
+    const root = await fresh('k3s.adopt')
+    mkdirSync(`${root}/etc/default`, { recursive: true })
+    writeFileSync(`${root}/etc/default/k3s`, '# K3S_TOKEN=secret\n', { mode: 0o644 })
+    expect(await executeStepOnFakeHost({ root, order: order() })).toMatchObject({ type: 'DONE' })
+    expect(statSync(`${root}/etc/default/k3s`).mode & 0o777).toBe(0o600)
+  })
+
   it("moves all settings into Drover's files, backs up the originals, and restarts nothing", async () => {
     const root = await fresh('k3s.adopt')
     const read = (path: string): string => readFileSync(`${root}${path}`, 'utf8')

@@ -22,6 +22,7 @@ import {
   readK3sStartRecord,
 } from '../../host/read/k3s-markers.ts'
 import { type ClusterTokens, readClusterTokens } from '../../host/read/tokens.ts'
+import { findExposedTokens } from '../../host/read/exposed-tokens.ts'
 import { isK3sUp } from '../../host/read/services.ts'
 import {
   backUpOriginalConfig,
@@ -237,6 +238,8 @@ const apply = async (host: HostWriter, context: Context): Promise<{ changed: str
   for (const file of files.filter((one) => !claim.includes(one)))
     await host.files.write(absolutePath(file.path), file.text, file.mode)
   await clearOriginalConfig(host, role)
+  for (const path of await findExposedTokens(host, role, context.params.running ?? {}))
+    await host.files.setMode(path, 0o600)
   await renameOldRollbackCopies(host, context)
   // If the spec covers every setting, delete the drop-in for extra settings. One left by an earlier adoption
   // would override the spec.

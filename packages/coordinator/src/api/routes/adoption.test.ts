@@ -1,9 +1,12 @@
-import { Capability, type ExistingK3s } from '@drover/protocol'
+import { Capability, type ExistingK3s, type Finding, remedyFor } from '@drover/protocol'
 import { fromUtf8 } from '@drover/protocol/node'
+import { unmanagedK3sAgent } from '@drover/test/kit/builders/existing-k3s.ts'
 import { callApi, type TestResponse } from '@drover/test/kit/coordinator/call-api.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { beforeEach, describe, expect, it } from 'vitest'
 import { commit } from '../../fleet/commit.ts'
+import { runTask } from '../../fleet/task-runner.ts'
+import { COMPARE_TOKENS_TASK } from '../../hosts/orders/secrets/shared-token.ts'
 import { writeArtifact } from '../../store/artifacts.ts'
 import { clusterSecretId } from '../../store/cluster-secrets.ts'
 import { readSecret } from '../../store/secrets.ts'
@@ -68,6 +71,36 @@ describe("adopting a k3s that Drover didn't install", () => {
       addedAt: 1,
     }),
   )
+
+  it.each<[string, Partial<ExistingK3s>, string[]]>([
+    ['agents have the server token', {}, ['server-token']],
+    ['a token was readable by all', { exposed: ['/etc/default/k3s'] }, ['server-token', 'agent-token']],
+  ])('if %s, the cluster needs attention until the advised rotations', async (_, more, tokens) => {
+    await report(0, { ...EXISTING, nodes: ['node-1', 'node-2'], ...more })
+    await report(1, { ...unmanagedK3sAgent, node: 'node-2' })
+    const { json } = await specOf('node-1', 'node-2')
+    expect(await fixture.approve(await planOf(json['spec']))).toMatchObject({ status: 201 })
+    await fixture.until('done')
+    await runTask(fixture.coordinator.context, COMPARE_TOKENS_TASK)
+    const options = { token: fixture.admin }
+    const advice = async (): Promise<readonly string[]> => {
+      const { json: cluster } = await callApi(fixture.coordinator, 'GET /api/v1/clusters/home', options)
+      return (cluster['findings'] as Finding[])
+        .filter(({ level, said }) => level === 'asks' && said.code.startsWith('finding.token-'))
+        .map(({ said }) => remedyFor(said) ?? '')
+    }
+    for (const what of tokens) {
+      expect(await advice()).toEqual([`run drover rotate ${what} home; pods keep running`])
+      await fixture.approve(
+        await callApi(fixture.coordinator, 'POST /api/v1/clusters/home/rotation', {
+          ...options,
+          body: { what },
+        }),
+      )
+      await fixture.until('done')
+    }
+    expect(await advice()).toEqual([])
+  })
 
   it('an existing k3s cluster is adopted with the generated spec and released again, without a restart', async () => {
     await report(0, EXISTING)

@@ -4,6 +4,7 @@ import type { ClusterRow } from '../../store/clusters.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { findRemovedMembers } from '../../clusters/reconciler/removed-members.ts'
 import { findAddonProblems, findStuckCharts } from './addons.ts'
+import { findLeakedTokens } from './adopted-tokens.ts'
 import { findApplicationProblems } from './applications.ts'
 import { checkBackupProtection } from './backup-protection.ts'
 import { findBackupProblems } from './backups.ts'
@@ -111,6 +112,7 @@ export const findClusterProblems = (
     ...findApplicationProblems(state, cluster, addons),
     ...findFillingDisks(state, cluster, now),
     ...findLowRunTmpfsSpace(state, cluster),
+    ...findLeakedTokens(state, cluster),
     ...findOldCaCertificates(state, cluster),
     ...findExpiringCertificates(state, cluster, { now, isDown }),
     ...(isDown ? [] : findBlockedOsUpdates(state, cluster, now)),

@@ -17,6 +17,7 @@ import { memoizeByIdentity } from '../../system/memoize.ts'
 import { findVolumeProblems } from '../findings/volumes.ts'
 import { outageReadingsOf } from '../host-loss/outage-readings.ts'
 import { networkChecksOf } from '../../hosts/queries/network-checks.ts'
+import { sharedTokensOf } from '../../hosts/orders/secrets/shared-token.ts'
 import { uploadErrorsOf, uploadRefusalsOf } from '../../hosts/orders/snapshot-uploads.ts'
 import { disconnectTimesOf } from '../../hosts/sessions/flapping.ts'
 import { freeSpaceSamplesOf } from '../free-space-samples.ts'
@@ -116,6 +117,7 @@ const sourcesOf = (
     networkChecksOf(state).get(cluster.name),
     outageReadingsOf(state).get(cluster.name)?.outage,
     uploadErrorsOf(state).get(cluster.name),
+    sharedTokensOf(state).get(cluster.name),
     backupsOfCluster(state, cluster),
     ...graceSourcesOf(state, cluster),
     drillStateOf(state).records.get(cluster.uid),

@@ -37,6 +37,7 @@ export const STORED_SPEC: z.ZodType<ClusterSpec> = lenientSchemaOf(ClusterSpecSc
 
 export const STORED_RESOLVED_CONFIG: z.ZodType<ResolvedConfig> = storedObjectSchema<ResolvedConfig>({
   incarnation: number,
+  exposedTokens: z.looseObject({ 'server-token': number, 'agent-token': number }).optional(),
   seed: text,
   roles: storedMapSchema(role),
   leaving: StringListSchema.optional(),

@@ -1,3 +1,4 @@
+import { createRemedy } from '../remedy.ts'
 import type { Catalog } from './definition.ts'
 
 const ADOPTED_CONFIG_PATH = '/etc/rancher/k3s/config.yaml.d/60-adopted.yaml'
@@ -58,6 +59,16 @@ export const ADOPTION_MESSAGES = {
   'finding.adopt.exposed': {
     text: 'every user of {host} could read a token of cluster {cluster}, in {files}',
     fix: 'once the cluster is adopted, replace both tokens, because the agent token may be the same: drover rotate server-token {cluster}, then drover rotate agent-token {cluster}',
+  },
+  'finding.token-exposed': {
+    text: 'before {cluster} was adopted, every user of one of its hosts could read a token, which may be its {token}',
+    fix: 'run {remedy}; pods keep running',
+    remedy: createRemedy('rotate', '{token}', '{cluster}'),
+  },
+  'finding.token-shared': {
+    text: 'the agents of {cluster} have its server token, so each of them could join as a server and read all Secrets',
+    fix: 'run {remedy}; pods keep running',
+    remedy: createRemedy('rotate', 'server-token', '{cluster}'),
   },
   'finding.adopt.left-out': {
     text: "these Nodes belong to the cluster, but their hosts aren't in the spec: {nodes}",

@@ -13,6 +13,22 @@ import { serverIdsOf } from '../cluster-state/members.ts'
 
 type Members = { readonly roles: ReadonlyMap<HostId, unknown>; readonly leaving: ReadonlySet<HostId> }
 
+/** The adoption closes the files that exposed a token, so this is all that is left to show it. */
+const resolveExposedTokens = (
+  input: ResolveInput,
+  adopts: readonly HostId[],
+): Pick<ResolvedConfig, 'exposedTokens'> => {
+  const { rotated = {}, exposedTokens } = input.previous ?? {}
+  if (adopts.some((id) => k3sToAdoptOn(input, adopts, id)?.exposed !== undefined))
+    return {
+      exposedTokens: {
+        'server-token': rotated['server-token'] ?? 0,
+        'agent-token': rotated['agent-token'] ?? 0,
+      },
+    }
+  return exposedTokens === undefined ? {} : { exposedTokens }
+}
+
 /**
  * Returns the hosts that count as adopted: those adopted earlier and not wiped since, plus those with a
  * running k3s if adoption was requested.
@@ -20,7 +36,7 @@ type Members = { readonly roles: ReadonlyMap<HostId, unknown>; readonly leaving:
 export const resolveAdoptedHosts = (
   input: ResolveInput,
   { roles, leaving }: Members,
-): Pick<ResolvedConfig, 'adopts'> => {
+): Pick<ResolvedConfig, 'adopts' | 'exposedTokens'> => {
   const { previous, view } = input
   const ids = [...roles.keys()].filter((id) => {
     const host = view.hosts[id]
@@ -29,7 +45,7 @@ export const resolveAdoptedHosts = (
     const isKnown = previous?.adopts?.includes(id) === true
     return (runs && (isKnown || input.isAdoption === true)) || (isKnown && host.own.claim !== null)
   })
-  return ids.length === 0 ? {} : { adopts: ids.toSorted() }
+  return { ...(ids.length === 0 ? {} : { adopts: ids.toSorted() }), ...resolveExposedTokens(input, ids) }
 }
 
 /**
