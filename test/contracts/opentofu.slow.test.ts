@@ -70,7 +70,7 @@ describe.skipIf(!hasTools)('the OpenTofu module', () => {
   it("destroys no machine whose volume can't move, until discard_claims names it", async () => {
     const site = await openTofuSite(cli)
     await site.mustApply(['server-1', 'agent-1', 'agent-2'], BY_LABEL)
-    site.host('agent-1').volumes = ['shop/data']
+    await site.setVolumes('agent-1', ['shop/data'])
     const refused = await site.apply(['server-1', 'agent-2'], BY_LABEL)
     expect(refused.output).toContain("shop/data can't move")
     expect(site.destroyed).toEqual([])

@@ -9,7 +9,7 @@ import { onTestFinished } from 'vitest'
 import { loginDetailsOf } from '../../../packages/coordinator/src/system/login-details.ts'
 import { dataDirAt, readSettings } from '../../../packages/coordinator/src/system/data-dir.ts'
 import { startTestCoordinator, type TestCoordinator } from './coordinator.ts'
-import { disconnectHost, enrolHost, makeScriptedHost, processOrders } from './scripted-host.ts'
+import { connectHost, disconnectHost, enrolHost, makeScriptedHost, processOrders } from './scripted-host.ts'
 import type { ScriptedHost, ScriptedNodes } from './scripted-host-types.ts'
 import { nodeNameOf } from './scripted-orders.ts'
 
@@ -108,6 +108,11 @@ const runMachines = (coordinator: TestCoordinator, folder: string) => {
     destroyed,
     /** Enrols a host that OpenTofu doesn't manage. */
     addOtherHost: create,
+    /** A scripted host sends its inventory only when it connects. */
+    setVolumes: async (name: string, volumes: readonly string[]): Promise<void> => {
+      host(name).volumes = [...volumes]
+      await connectHost(coordinator, host(name), nodes)
+    },
     powerOff: async (...names: string[]): Promise<void> => {
       for (const name of names) await stop(name)
       coordinator.clock.advance(120_000)

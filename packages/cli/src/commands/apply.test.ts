@@ -28,12 +28,12 @@ const APPROVE = `POST /api/v1/forecasts/${SAMPLE_IDS.forecast}/approve`
 const READ = `GET /api/v1/runs/${SAMPLE_IDS.run}`
 
 describe('plan and apply', () => {
-  it('sends the claims of each --discard-claims, and refuses a malformed one, or a folder of specs', async () => {
-    const plan = (path: string, ...lists: string[]) =>
-      runCliCommand(['plan', '-f', path, ...lists.flatMap((list) => ['--discard-claims', list])], {
+  it('sends the claims of --discard-claims, and refuses a malformed one, or a folder of specs', async () => {
+    const plan = (path: string, list: string) =>
+      runCliCommand(['plan', '-f', path, '--discard-claims', list], {
         answers: { [DRY_RUN]: SAMPLE_PLAN },
       })
-    expect((await plan(file('spec.yaml'), 'a/b, a/c', 'd/e')).bodies).toEqual([
+    expect((await plan(file('spec.yaml'), 'a/b, a/c,d/e')).bodies).toEqual([
       { spec: SPEC, discardClaims: ['a/b', 'a/c', 'd/e'] },
     ])
     expect(await plan(file('spec.yaml'), 'a/b/c')).toMatchObject({ code: 2, bodies: [] })

@@ -49,10 +49,10 @@ const FILE_OPTION = [
 
 const usageError = (message: string, remedy: string): CliError => new CliError(2, message, { remedy })
 
-const parseClaims = (text: string, earlier: string[] = []): string[] => {
+const parseClaims = (text: string): string[] => {
   const names = text.split(',').map((name) => name.trim())
   const invalid = names.find((name) => !discardedClaimSchema().safeParse(name).success)
-  if (invalid === undefined) return [...earlier, ...names]
+  if (invalid === undefined) return names
   throw usageError(
     `${JSON.stringify(invalid)} isn't the name of a claim`,
     'Name each as NAMESPACE/NAME, as in --discard-claims shop/cache,shop/tmp',
