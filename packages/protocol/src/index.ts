@@ -156,7 +156,6 @@ export type { FirewallProber, ResolvedFirewall } from './planner/resolved-firewa
 export { rulesetAllows } from './firewall/admits.ts'
 export { displayedK3sVersion, type HostDrift } from './facts/drift.ts'
 export { type EtcdFact, type EtcdMember, isVotingByOwnReport, isVotingMember } from './facts/etcd.ts'
-export { AUTO_SNAPSHOT_RETENTION } from './steps/backups/snapshot-tidy.ts'
 export {
   type FirewallFact,
   MAX_REPORTED_SSH_SESSIONS,

@@ -1,5 +1,4 @@
 import {
-  AUTO_SNAPSHOT_RETENTION,
   errorMessageOf,
   k3sUnitOf,
   MINUTE_MS,
@@ -9,6 +8,7 @@ import {
   type ScheduledJob,
   type Time,
 } from '@drover/protocol'
+import { AUTO_SNAPSHOT_RETENTION } from '@drover/protocol/etcd'
 import type { DueJobs } from '../core/schedule/due.ts'
 import type { JobAttempts } from '../core/schedule/retry.ts'
 import { selectCleanup, selectPruneJobs } from '../core/snapshots/retention.ts'

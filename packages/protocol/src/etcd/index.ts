@@ -14,3 +14,4 @@ export {
   parseEtcdQuotaMb,
 } from './space.ts'
 export { MAX_OLD_DATASTORES, OLD_DATASTORE_PATTERN } from '../facts/etcd.ts'
+export { AUTO_SNAPSHOT_RETENTION } from '../steps/backups/snapshot-tidy.ts'

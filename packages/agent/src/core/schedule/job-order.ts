@@ -1,5 +1,4 @@
 import {
-  AUTO_SNAPSHOT_RETENTION,
   type ClusterClaim,
   type Datastore,
   type ErrorCode,
@@ -16,6 +15,7 @@ import {
   type TypedOrder,
   toTypedOrder,
 } from '@drover/protocol'
+import { AUTO_SNAPSHOT_RETENTION } from '@drover/protocol/etcd'
 import type { JournalRecord } from '../journal-record.ts'
 
 /** The journal record written before a scheduled job starts. */

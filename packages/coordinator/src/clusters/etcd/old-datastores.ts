@@ -1,11 +1,5 @@
-import {
-  AUTO_SNAPSHOT_RETENTION,
-  createMessage,
-  DAY_MS,
-  type HostId,
-  isVotingByOwnReport,
-  type Time,
-} from '@drover/protocol'
+import { createMessage, DAY_MS, type HostId, isVotingByOwnReport, type Time } from '@drover/protocol'
+import { AUTO_SNAPSHOT_RETENTION } from '@drover/protocol/etcd'
 import { makeAction } from '../../core/planner/actions/action.ts'
 import type { Context } from '../../fleet/context.ts'
 import { mayGoAhead } from '../../fleet/state/activity.ts'
