@@ -732,7 +732,7 @@ uninstall() {
   remove_recovery_command
   remove_state
   if [ -e "$CONFIG_DIR/firewall/active.json" ]; then
-    say "The firewall rules stay in force, also after a reboot. To remove them: systemctl disable --now drover-firewall, nft delete table inet drover, rm -r $CONFIG_DIR/firewall /etc/systemd/system/drover-firewall.service"
+    say "The firewall rules stay in force, also after a reboot. To remove them, which opens every port: systemctl disable --now drover-firewall; rm -r $CONFIG_DIR/firewall /etc/systemd/system/drover-firewall.service; nft delete table inet drover"
   fi
   rmdir "$CONFIG_DIR" 2>/dev/null || say "Kept, because it has files of yours: $CONFIG_DIR"
   rm -f "$LOCK"

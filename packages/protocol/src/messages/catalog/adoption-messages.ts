@@ -2,10 +2,13 @@ import { createRemedy } from '../remedy.ts'
 import type { Catalog } from './definition.ts'
 
 const ADOPTED_CONFIG_PATH = '/etc/rancher/k3s/config.yaml.d/60-adopted.yaml'
+/** The files go before the table, or the Drover agent would restore it from them. */
+const REMOVE_FIREWALL =
+  'systemctl disable --now drover-firewall; rm -r /etc/drover/firewall /etc/systemd/system/drover-firewall.service; nft delete table inet drover'
 const ADD_TARGET =
   'after the adoption, set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY to the keys that k3s uses on {host} (its settings are kept in /etc/rancher/k3s/before-drover), and run: drover backup target add {cluster} {target} --cluster {cluster}'
 
-/** Messages about adopting a running k3s. */
+/** Messages about adopting a running k3s, and releasing it. */
 export const ADOPTION_MESSAGES = {
   'why.adopt': "{host} runs a k3s that Drover hasn't installed; nothing restarts",
   'finding.adopt.none': {
@@ -162,4 +165,12 @@ export const ADOPTION_MESSAGES = {
   'why.merge-settings': 'the spec now has what {host} kept outside it; this step restarts nothing',
   'step.k3s.repair-settings': 'repair {options} in 60-adopted.yaml from before-drover',
   'why.repair-settings': 'an earlier version of Drover wrote them wrongly on {host}; nothing restarts',
+  'finding.firewall-stays': {
+    text: "Drover's firewall stays in force on {hosts}, also after a reboot, and admits no new nodes",
+    fix: `to change it later, adopt the cluster again with a firewall in its spec. To remove it, which opens every port, run as root on each host: ${REMOVE_FIREWALL}`,
+  },
+  'finding.firewall-inherited': {
+    text: "the adoption would open every port of {hosts}: Drover's earlier firewall is still in force there, and the spec has none",
+    fix: `put the earlier firewall section into the spec, or firewall: true for the default one, and adopt again. To go without one, first run as root on each host: ${REMOVE_FIREWALL}`,
+  },
 } satisfies Catalog

@@ -262,6 +262,21 @@ describe('firewall lifecycle', () => {
       expect(host.ledger.slice(-2).map(({ kind }) => kind)).toEqual(['k3s.uninstall', 'firewall.remove'])
   })
 
+  it('keeps the firewall when the cluster is released, and says how to remove it', async () => {
+    await begin()
+    await until(isDone)
+    const { json } = await post('clusters/home/deletion', { confirm: 'home', release: true })
+    await post(`forecasts/${String(json['id'])}/approve`, { hash: json['hash'] })
+    await until(() => !fixture.coordinator.context.state.clusters.has('home'))
+    for (const host of all()) {
+      expect(host.ledger.at(-1)?.kind).toBe('k3s.release')
+      expect(host.facts.firewall.active).not.toBeNull()
+    }
+    expect(json['findings']).toMatchObject([
+      { level: 'note', said: { code: 'finding.firewall-stays', args: { hosts: 'node-1, node-2, node-3' } } },
+    ])
+  })
+
   it("a plan with a firewall can't be approved while another firewall such as ufw is active", async () => {
     const [server] = fixture.site.hosts
     server.facts = {

@@ -1,4 +1,4 @@
-import { type ExistingK3s, remedyFor, type PlannerInput, formatMessage } from '@drover/protocol'
+import { type ExistingK3s, NO_FIREWALL, remedyFor, type PlannerInput, formatMessage } from '@drover/protocol'
 import {
   unmanagedK3sAgent as agent,
   unmanagedK3sServer as server,
@@ -33,6 +33,21 @@ const findingsOf = (of: PlannerInput): readonly string[] =>
 describe('checkAdoption', () => {
   it('reports nothing when k3s runs as the spec says', () => {
     expect(findingsOf(input(server, agent))).toEqual([])
+  })
+
+  it.each([
+    ['is refused if the spec has none', {}, ['finding.firewall-inherited']],
+    ['goes on if the spec has one', { firewall: { admins: ['198.51.100.0/24'] } }, []],
+  ])("the adoption of a host that still has Drover's firewall %s", (_, section, codes) => {
+    const active = { rules: 'a'.repeat(64), members: 'b'.repeat(64) }
+    const facts = { firewall: { ...NO_FIREWALL, active } }
+    const hosts = [buildHost({ name: 'one', measured: { existing: server }, facts })]
+    const spec = buildSpec({ servers: { names: ['one'] }, ...section })
+    const built = buildPlannerInput({ hosts, spec }).input
+    const findings = checkAdoption({ ...built, resolved: { ...built.resolved, adopts: [ONE] } })
+    expect(findings.filter(({ said }) => said.code.includes('firewall'))).toMatchObject(
+      codes.map((code) => ({ level: 'fatal', said: { code, args: { hosts: 'one' } } })),
+    )
   })
 
   it.each<[string, Partial<ExistingK3s>]>([

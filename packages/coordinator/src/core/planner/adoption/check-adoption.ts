@@ -11,6 +11,7 @@ import {
 import { CRITICAL_OPTIONS, criticalValueOf } from '@drover/protocol/options'
 import { defaultCidrFlags } from '../../adoption/effective-settings.ts'
 import { existingK3sOn, isAdopted, membersToAdopt } from '../cluster-state/adoption-state.ts'
+import { hasDroverFirewall } from '../cluster-state/host-state.ts'
 import { type Member, membersOf, remainingMembersOf } from '../cluster-state/members.ts'
 import { formatHostNames, nodeNameOf } from '../cluster-state/names.ts'
 import { checkKeptSettings } from './check-kept-settings.ts'
@@ -156,6 +157,14 @@ const checkBareServers = (input: PlannerInput): readonly Finding[] =>
     .filter(({ id, own }) => !isAdopted(input, id) && own.claim === null)
     .map(({ id, name: host }) => finding('fatal', createMessage('finding.adopt.none', { host }), [id]))
 
+/** A cluster that Drover managed earlier still has its firewall, which a spec without one would remove. */
+const checkInheritedFirewall = (input: PlannerInput): readonly Finding[] => {
+  const guarded = membersToAdopt(input).filter(hasDroverFirewall)
+  return guarded.length === 0 || input.resolved.firewall !== undefined
+    ? []
+    : [finding('fatal', createMessage('finding.firewall-inherited', { hosts: formatHostNames(guarded) }))]
+}
+
 /**
  * Reports hosts from different clusters, Nodes missing from the spec, and servers with mismatched critical
  * flags.
@@ -193,6 +202,7 @@ export const checkAdoption = (input: PlannerInput): readonly Finding[] => {
     ...all.flatMap((member) => checkAdoptedHost(input, member)),
     ...checkAdoptedFiles(input),
     ...checkBareServers(input),
+    ...checkInheritedFirewall(input),
     ...checkClusterConsistency(input, found),
   ]
 }

@@ -30,24 +30,23 @@ const removalAction = (
 
 /**
  * Uninstalls k3s from all agents and then from the servers, removing each host's firewall after its k3s. All
- * other rules are suspended meanwhile. With `release`, Drover only stops managing the cluster, and k3s
- * stays.
+ * other rules are suspended meanwhile. With `release`, Drover only stops managing the cluster, and k3s stays,
+ * and so does the firewall that guards it.
  */
 export const deleteClusterRule: Rule = {
   independent: false,
   decide: (input) => {
     const request = deletionRequestOf(input)
     if (request === undefined) return { kind: 'done' }
-    const isReleased = request.params.release === true
     const installed = membersToUninstall(input, request)
     const agents = installed.filter((member) => member.role === 'agent')
-    const firewallOnly = membersWithLeftoverFirewall(input, request)
+    const firewallOnly = request.params.release === true ? [] : membersWithLeftoverFirewall(input, request)
     const result = decideForEachMember(
       input,
       [...(agents.length > 0 ? agents : installed), ...firewallOnly],
       (member) =>
         firewallOnly.includes(member)
-          ? decideFirewallRemoval(member, isReleased ? 'why.firewall.released' : 'why.firewall.gone')
+          ? decideFirewallRemoval(member, 'why.firewall.gone')
           : { action: removalAction(input, member, request) },
     )
     return result.kind === 'done' ? result : { ...result, waits: result.waits.map(asClusterDeletionWait) }

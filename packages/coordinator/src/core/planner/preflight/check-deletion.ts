@@ -7,7 +7,9 @@ import {
 } from '@drover/protocol'
 import { BIN_FOLDERS, inBinFolder } from '@drover/protocol/systems'
 import { finding } from '../finding.ts'
+import { hasDroverFirewall } from '../cluster-state/host-state.ts'
 import { membersOf } from '../cluster-state/members.ts'
+import { formatHostNames } from '../cluster-state/names.ts'
 import { hostsSkippedByDeletion } from '../requests.ts'
 
 /** Lists the offline hosts that keep their k3s installation when the cluster is deleted. */
@@ -28,5 +30,17 @@ export const checkDeletionSkippedHosts = (
  * Warns that an etcd cluster that Drover stops managing takes no snapshots until k3s restarts, because k3s
  * reads its snapshot setting only at startup. SQLite gets no warning: k3s never snapshots it.
  */
-export const checkClusterRelease = ({ resolved, spec: { cluster } }: PlannerInput): readonly Finding[] =>
+const checkSnapshotsStop = ({ resolved, spec: { cluster } }: PlannerInput): readonly Finding[] =>
   resolved.etcd === undefined ? [] : [finding('note', createMessage('finding.released', { cluster }))]
+
+const checkFirewallStays = (input: PlannerInput): readonly Finding[] => {
+  const guarded = membersOf(input).filter(hasDroverFirewall)
+  return guarded.length === 0
+    ? []
+    : [finding('note', createMessage('finding.firewall-stays', { hosts: formatHostNames(guarded) }))]
+}
+
+export const checkClusterRelease = (input: PlannerInput): readonly Finding[] => [
+  ...checkSnapshotsStop(input),
+  ...checkFirewallStays(input),
+]
