@@ -32,7 +32,7 @@ const POLICY = '/etc/drover/policy.json'
 const REPOSITORY = `${HOME}/volumes/home.*`
 const AGENTS = 'agents: { names: [two] }\n'
 const specWithMode = (mode: string): string =>
-  `${AGENTS}volumeBackups: { keep: 1, claims: [{ namespace: accounts, name: data-accounts-postgresql-0, mode: ${mode} }] }\n`
+  `${AGENTS}volumeBackups: { keep: 1, keepDaily: 0, claims: [{ namespace: accounts, name: data-accounts-postgresql-0, mode: ${mode} }] }\n`
 const SUMMARY = "select count(*), md5(string_agg(payload, '' order by n)) from orders"
 /** Enough random data for several of restic's packs. */
 const addRows = (from: number, to: number): string =>

@@ -59,7 +59,7 @@ describe('scheduled backups', () => {
   })
 
   it('follow the schedule and the retention, and so do their copies', async () => {
-    await apply('volumeBackups: { schedule: "0 * * * *", keep: 2 }')
+    await apply('volumeBackups: { schedule: "0 * * * *", keep: 2, keepDaily: 0 }')
     await untilState('saved')
     const [first] = idsOf(await volume())
     fixture.coordinator.clock.advance(HOUR_MS)
@@ -133,7 +133,7 @@ describe('scheduled backups', () => {
   })
 
   it("don't let the backups of a new, empty claim displace those of the earlier one", async () => {
-    await apply('volumeBackups: { keep: 1 }')
+    await apply('volumeBackups: { keep: 1, keepDaily: 0 }')
     await untilState('saved')
     const [earlier] = idsOf(await volume())
     site.setClaim(buildClaim('data', {}, '2'))
@@ -304,10 +304,10 @@ describe('the repository', () => {
   })
 
   it('keeps newer backups after a database restore, and deletes none until that is confirmed', async () => {
-    await apply('volumeBackups: { keep: 1 }')
+    await apply('volumeBackups: { keep: 1, keepDaily: 0 }')
     await untilState('saved')
     const older = await copyDatabaseManually(fixture)
-    await apply('volumeBackups: { keep: 5 }')
+    await apply('volumeBackups: { keep: 5, keepDaily: 0 }')
     const { backups } = await backUp()
     await site.restart(() => restoreDatabaseBackup(fixture, older))
     await site.awaitCopies()

@@ -146,7 +146,7 @@ describe.skipIf(restic === null || process.getuid() !== 0)('volume backups with 
 
   it("a prune frees space everywhere, despite an interrupted prune's lock and an interrupted backup's files", async () => {
     write('old', randomBytes(3_000_000))
-    await turnOn('{ keep: 1 }')
+    await turnOn('{ keep: 1, keepDaily: 0 }')
     rmSync(join(storage(), 'data/old'))
     write('new', 'text')
     await site.nextBackup()

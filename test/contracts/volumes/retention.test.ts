@@ -30,13 +30,13 @@ const withBackups = async (settings: string, count: number, gapMs?: number) => {
 const status = async () => (await site.drover('status home')).out.replaceAll(/\s+/g, ' ')
 
 it('a lower count names the backups that would go, and deletes them after seven days and a restart', async () => {
-  const before = await withBackups('{ keep: 10 }', 3)
+  const before = await withBackups('{ keep: 10, keepDaily: 0 }', 3)
   const day = new Date(fixture.coordinator.clock.now() + 7 * DAY_MS).toISOString().slice(0, 10)
-  const plan = await fixture.forecast(`${SMALL_SPEC}volumeBackups: { keep: 1 }`)
+  const plan = await fixture.forecast(`${SMALL_SPEC}volumeBackups: { keep: 1, keepDaily: 0 }`)
   expect(planFindingsOf(plan).map((one) => formatMessage(one))).toContain(
     `the new spec doesn't keep 2 volume backups, which would be deleted 7 days after it is applied, on ${day} at the earliest`,
   )
-  await apply('volumeBackups: { keep: 1 }')
+  await apply('volumeBackups: { keep: 1, keepDaily: 0 }')
   await nextBackup(6 * DAY_MS)
   expect((await ids()).slice(1)).toEqual(before)
   expect(await status()).toContain(`3 volume backups of home will be deleted on ${day}`)
@@ -48,9 +48,9 @@ it('a lower count names the backups that would go, and deletes them after seven 
 })
 
 it('a cancelled spec deletes nothing, until an admin runs the command that the status prints', async () => {
-  const before = await withBackups('{ keep: 10 }', 2)
+  const before = await withBackups('{ keep: 10, keepDaily: 0 }', 2)
   const run = await fixture.approve(
-    await fixture.forecast(`${SMALL_SPEC}volumeBackups: { keep: 1 }\ntlsSans: [a.example]`),
+    await fixture.forecast(`${SMALL_SPEC}volumeBackups: { keep: 1, keepDaily: 0 }\ntlsSans: [a.example]`),
   )
   await api(`POST /api/v1/runs/${String(run.json.id)}/cancel`)
   await nextBackup(20 * DAY_MS)
@@ -68,27 +68,27 @@ it('a cancelled spec deletes nothing, until an admin runs the command that the s
 
 it.each([
   ['turned off', 'volumeBackups: false'],
-  ['ended for the claim', 'volumeBackups: { keep: 1, exclude: [shop] }'],
+  ['ended for the claim', 'volumeBackups: { keep: 1, keepDaily: 0, exclude: [shop] }'],
 ])('backups that are %s never expire, and stay a week once they are on again', async (_how, settings) => {
   const before = await withBackups('{ keep: 1, keepDaily: 30 }', 9, DAY_MS)
   await apply(settings)
   fixture.coordinator.clock.advance(30 * DAY_MS)
   expect(await ids()).toEqual(before)
-  await apply('volumeBackups: { keep: 1 }')
+  await apply('volumeBackups: { keep: 1, keepDaily: 0 }')
   expect((await ids()).slice(1)).toEqual(before)
 })
 
 it('a denser schedule displaces no earlier backup', async () => {
-  const before = await withBackups('{ keep: 2 }', 2)
-  await apply('volumeBackups: { keep: 2, schedule: "*/10 * * * *" }')
+  const before = await withBackups('{ keep: 2, keepDaily: 0 }', 2)
+  await apply('volumeBackups: { keep: 2, keepDaily: 0, schedule: "*/10 * * * *" }')
   for (let count = 0; count < 3; count += 1) await nextBackup(600_000)
   expect((await ids()).slice(2)).toEqual(before)
 })
 
 it('a restored database with a lower count deletes nothing when it is confirmed', async () => {
-  await withBackups('{ keep: 1 }', 1)
+  await withBackups('{ keep: 1, keepDaily: 0 }', 1)
   const older = await copyDatabaseManually(fixture)
-  const before = await withBackups('{ keep: 5 }', 3)
+  const before = await withBackups('{ keep: 5, keepDaily: 0 }', 3)
   await site.restart(() => restoreDatabaseBackup(fixture, older))
   await site.awaitCopies()
   expect((await site.drover('recovery confirm --yes')).code).toBe(0)
@@ -96,7 +96,7 @@ it('a restored database with a lower count deletes nothing when it is confirmed'
 })
 
 it('a burst of requested backups deletes none, and a day later only requested ones', async () => {
-  const scheduled = await withBackups('{ keep: 2 }', 1)
+  const scheduled = await withBackups('{ keep: 2, keepDaily: 0 }', 1)
   for (let count = 0; count < 3; count += 1) await site.backUp()
   const all = await ids()
   expect(all).toHaveLength(4)
@@ -108,7 +108,7 @@ it('a volume that shrinks gradually alerts, and a restore takes its largest back
   const file = `${site.roots['node-2']}${STORAGE}/data/file`
   writeFileSync(file, '')
   truncateSync(file, 100_000_000)
-  const [full] = await withBackups('{ keep: 1 }', 1)
+  const [full] = await withBackups('{ keep: 1, keepDaily: 0 }', 1)
   for (const megabytes of [75, 55, 40]) {
     truncateSync(file, megabytes * 1_000_000)
     await nextBackup()

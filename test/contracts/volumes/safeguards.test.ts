@@ -30,7 +30,7 @@ const sizes = async () => (await volume()).backups.map(({ bytes }) => bytes)
 it('a volume that has shrunk alerts, and keeps its full backup until an admin accepts that', async () => {
   const file = `${site.roots['node-2']}${STORAGE}/data/photos`
   writeFileSync(file, Buffer.alloc(5000))
-  await apply('volumeBackups: { keep: 1 }')
+  await apply('volumeBackups: { keep: 1, keepDaily: 0 }')
   await untilState('saved')
   const [full] = (await volume()).backups
   writeFileSync(file, '')
@@ -115,7 +115,7 @@ it('nothing is pruned while a host that may have lost files is unreachable, and 
 })
 
 it('a copy on a full disk keeps its old backup until the new one fits beside it', async () => {
-  await apply('volumeBackups: { keep: 1 }')
+  await apply('volumeBackups: { keep: 1, keepDaily: 0 }')
   await untilState('saved')
   await untilIdle()
   const copied = () =>

@@ -5,13 +5,11 @@ import { parseCron } from '../schedule/cron.ts'
 import { BACKUP_MODES, objectNameSchema, subfolderSchema } from '../volumes/claim.ts'
 import { LabelsSchema } from './label-spec.ts'
 
+const describePeriods = (periods: string): string =>
+  `the coordinator also keeps the newest backup of each of this many ${periods} that have one`
+
 const keepPeriods = (periods: string) =>
-  z
-    .int()
-    .min(0)
-    .max(1000)
-    .optional()
-    .describe(`the coordinator also keeps the newest backup of each of this many ${periods} that have one`)
+  z.int().min(0).max(1000).optional().describe(describePeriods(periods))
 
 export const SnapshotsSchema = z.strictObject({
   schedule: CronSchema.default('0 */6 * * *').describe(
@@ -20,7 +18,7 @@ export const SnapshotsSchema = z.strictObject({
   timeZone: TimeZoneSchema.default('UTC').describe("the schedule's IANA time zone, such as Europe/Berlin"),
   keep: z.int().min(1).max(64).default(8).describe('how many good scheduled snapshots each server retains'),
   keepHourly: keepPeriods('hours'),
-  keepDaily: keepPeriods('days'),
+  keepDaily: keepPeriods('days').unwrap().default(7).describe(describePeriods('days')),
   keepWeekly: keepPeriods('weeks'),
   keepMonthly: keepPeriods('months'),
 })

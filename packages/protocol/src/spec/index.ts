@@ -87,3 +87,4 @@ export {
   specFilesFor,
 } from './spec-files.ts'
 export { createTextCache, type TextCache } from './text-cache.ts'
+export { SnapshotsSchema } from '../resources/backup-spec.ts'

@@ -34,7 +34,7 @@ import { finalizeBackupUpload } from './receive-upload.ts'
 const HOUR_MS = 3_600_000
 const SPEC = SMALL_SPEC.replace(
   'snapshots: false',
-  'snapshots: { schedule: "0 * * * *", keep: 2 }\nworkloadFailover: false\nreserveMemory: false',
+  'snapshots: { schedule: "0 * * * *", keep: 2, keepDaily: 0 }\nworkloadFailover: false\nreserveMemory: false',
 )
 const fixture = useSite()
 const { takeSnapshot, dropSnapshots, advanceSeconds, api, live, overview } = useBackups(fixture)

@@ -22,7 +22,7 @@ type Deps = CommitDeps & GraceDeps & Pick<Context, 'backups' | 'uploads' | 'with
 export const PRUNE_BACKUPS_TASK = 'prune-backups'
 
 /**
- * Returns the retention rules of a spec. If it sets only `keep`, recent backups get no extra protection,
+ * Returns the retention rules of a spec. If only `keep` is above 0, recent backups get no extra protection,
  * because users rely on that count to limit disk use.
  */
 export const snapshotRetentionOf = (

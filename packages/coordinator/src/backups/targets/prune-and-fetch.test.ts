@@ -112,7 +112,7 @@ beforeEach(async () => {
     upload: createUploadTask(),
     fetch: createFetchTask(),
   })
-  await fixture.approve(await fixture.forecast(specWith('keep: 2')))
+  await fixture.approve(await fixture.forecast(specWith('keep: 2, keepDaily: 0')))
   await fixture.until('done')
 })
 afterEach(() => rmSync(own.root, { recursive: true }))
@@ -228,9 +228,10 @@ describe('pruning', () => {
   })
 
   it("a preview changes nothing, the spec's rules apply, and a token prunes only its own cluster", async () => {
-    expect((await fixture.approve(await fixture.forecast(specWith('keep: 2, keepMonthly: 3')))).status).toBe(
-      201,
-    )
+    expect(
+      (await fixture.approve(await fixture.forecast(specWith('keep: 2, keepDaily: 0, keepMonthly: 3'))))
+        .status,
+    ).toBe(201)
     await fixture.until('done')
     await addTarget('nas', 1)
     await backUp(['a', 'b', 'c', 'd'], 40 * DAY_MS)
@@ -269,10 +270,13 @@ describe('pruning', () => {
       await pruneDisk()
       return onDisk().length
     }
-    await apply(specWith('keep: 12'))
+    await apply(specWith('keep: 12, keepDaily: 0'))
     await backUp(['a', 'b', 'c', 'd', 'e', 'f', 'g', 'h', 'i', 'j'])
     expect([await apply(SMALL_SPEC), await countAfter(60)]).toEqual([[], 10])
-    expect([await apply(specWith('keep: 2')), await countAfter(6)]).toEqual([['8 snapshot backups'], 10])
+    expect([await apply(specWith('keep: 2, keepDaily: 0')), await countAfter(6)]).toEqual([
+      ['8 snapshot backups'],
+      10,
+    ])
     expect(rows(await api('GET /api/v1/retention?cluster=home'))).toContain('disk a keep grace-period')
     expect(await countAfter(1)).toBe(2)
   })

@@ -193,7 +193,7 @@ describe('settings that have a field of their own in the spec', () => {
   it("carries over the schedule and retention of k3s's snapshots", () => {
     const flags = { 'etcd-snapshot-schedule-cron': '0 * * * *', 'etcd-snapshot-retention': '48' }
     const { spec } = parseSpec(written([host('one', 11), host('two', 12, { flags })]))
-    expect(spec?.snapshots).toEqual({ schedule: '0 * * * *', timeZone: 'UTC', keep: 48 })
+    expect(spec?.snapshots).toEqual({ schedule: '0 * * * *', timeZone: 'UTC', keep: 48, keepDaily: 7 })
   })
 
   it('the generated spec omits the TLS SANs that k3s adds by itself, such as localhost', () => {

@@ -1,17 +1,16 @@
 import type { ClusterSpec } from '@drover/protocol'
 import type { RetentionPolicy } from '@drover/protocol/backups'
+import { SnapshotsSchema } from '@drover/protocol/spec'
 
-/** How many automatic backups are kept when the spec has no snapshot schedule. */
-export const DEFAULT_BACKUPS_KEPT = 8
+const DEFAULTS = SnapshotsSchema.parse({})
+type Settings = typeof DEFAULTS
+
+/** Without scheduled snapshots, the defaults still apply to automatic snapshots and to volumes. */
+export const snapshotSettingsOf = ({ snapshots }: Pick<ClusterSpec, 'snapshots'>): Settings =>
+  snapshots === false ? DEFAULTS : snapshots
 
 /** Returns the counts for the backups of a cluster's snapshots on the coordinator. */
-export const snapshotCountsOf = ({ snapshots }: Pick<ClusterSpec, 'snapshots'>): RetentionPolicy =>
-  snapshots === false
-    ? { last: DEFAULT_BACKUPS_KEPT }
-    : {
-        last: snapshots.keep,
-        hourly: snapshots.keepHourly,
-        daily: snapshots.keepDaily,
-        weekly: snapshots.keepWeekly,
-        monthly: snapshots.keepMonthly,
-      }
+export const snapshotCountsOf = (spec: Pick<ClusterSpec, 'snapshots'>): RetentionPolicy => {
+  const { keep, keepHourly, keepDaily, keepWeekly, keepMonthly } = snapshotSettingsOf(spec)
+  return { last: keep, hourly: keepHourly, daily: keepDaily, weekly: keepWeekly, monthly: keepMonthly }
+}

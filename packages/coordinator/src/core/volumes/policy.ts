@@ -2,7 +2,7 @@ import { type ClusterSpec, K3S_LAYOUT } from '@drover/protocol'
 import type { RetentionPolicy } from '@drover/protocol/backups'
 import { k3sOptionsFor } from '@drover/protocol/spec'
 import { type Claim, type ClaimTemplate, LOAD_LABEL } from '@drover/protocol/volumes'
-import { DEFAULT_BACKUPS_KEPT } from '../backups/snapshot-policy.ts'
+import { snapshotSettingsOf } from '../backups/snapshot-policy.ts'
 
 type Settings = Exclude<ClusterSpec['volumeBackups'], false>
 export type ClaimRule = NonNullable<Settings['claims']>[number]
@@ -16,8 +16,9 @@ export const volumeSettingsOf = ({ volumeBackups }: Pick<ClusterSpec, 'volumeBac
 export const volumePolicyOf = (
   spec: Pick<ClusterSpec, 'snapshots' | 'volumeBackups'>,
 ): { readonly schedule: string; readonly timeZone: string; readonly retention: RetentionPolicy } => {
-  const fields = { ...(spec.snapshots === false ? {} : spec.snapshots), ...volumeSettingsOf(spec) }
-  const { schedule = '0 */6 * * *', timeZone = 'UTC', keep: last = DEFAULT_BACKUPS_KEPT } = fields
+  const inherited = snapshotSettingsOf(spec)
+  const fields = { ...inherited, ...volumeSettingsOf(spec) }
+  const { schedule = inherited.schedule, timeZone = inherited.timeZone, keep: last = inherited.keep } = fields
   const { keepHourly: hourly, keepDaily: daily, keepWeekly: weekly, keepMonthly: monthly } = fields
   return { schedule, timeZone, retention: { last, hourly, daily, weekly, monthly } }
 }

@@ -14,7 +14,7 @@ type Upgrade = {
 
 /** The defaults that stop no pod and close no port, which a stored spec therefore gets without a plan. */
 const HARMLESS_DEFAULTS = lenientSchemaOf(
-  ClusterSpecSchema.pick({ volumeBackups: true, applicationHealth: true }),
+  ClusterSpecSchema.pick({ snapshots: true, volumeBackups: true, applicationHealth: true }),
   'filled',
 )
 

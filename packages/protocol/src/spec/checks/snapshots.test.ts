@@ -13,11 +13,12 @@ describe('snapshots in a spec', () => {
   it('enables snapshots by default, and accepts partial settings or false', () => {
     const of = (text: string): unknown =>
       parseSpec(`cluster: prod\nk3s: { version: v1.36.2+k3s1 }\nservers: {}\n${text}\n`).spec?.snapshots
-    expect(of('')).toEqual({ schedule: '0 */6 * * *', timeZone: 'UTC', keep: 8 })
+    expect(of('')).toEqual({ schedule: '0 */6 * * *', timeZone: 'UTC', keep: 8, keepDaily: 7 })
     expect(of('snapshots: { timeZone: Europe/Berlin }')).toEqual({
       schedule: '0 */6 * * *',
       timeZone: 'Europe/Berlin',
       keep: 8,
+      keepDaily: 7,
     })
     expect(of('snapshots: false')).toBe(false)
     expect(of('snapshots: off')).toBe(false)
