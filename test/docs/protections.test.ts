@@ -65,7 +65,7 @@ it.each(SPECS)('on public hosts, the spec of %s has every protection', (_name, t
   )
   const choices = chooseDefaults(
     { ...input, previous: null, keepsDefaults: false },
-    { listeners, served: { ports: [] } },
+    { listeners, served: { ports: [] }, otherNodes: [] },
   )
   const spec = withChoices(written, choices)
 

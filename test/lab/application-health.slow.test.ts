@@ -19,7 +19,6 @@ k3s: { version: ${version}, origin: cache }
 servers: { names: [one] }
 agents: { names: [two] }
 options: { disable: [traefik, metrics-server, servicelb] }
-applicationHealth: true
 shutdownGraceSeconds: 20
 volumeBackups: { claims: [{ name: files, mode: stop }] }
 `

@@ -30,7 +30,7 @@ describe.skipIf(skipOrFail() || !hasDnsmasq())('the quick start on hosts with DH
     )
     const output = await tour.type(`${tour.blocks.up} --network eth0 --yes`)
     expect(output).toContain('root@10.0.0.13 have their addresses from DHCP')
-    expect(await tour.type('cat home.yaml')).toMatch(/followAddresses: true.*\n {2}node: eth0/)
+    expect(await tour.type('cat home.yaml')).toMatch(/network:\n {2}node: eth0/)
   })
 
   test("the coordinator's server boots with a new lease, and is back without a command", LONG, async () => {

@@ -20,7 +20,6 @@ const templateOf = (script: string): string => {
 select: { role: shop }
 k3s: { version: VERSION, origin: cache }
 options: { disable: [traefik, metrics-server, servicelb, local-storage, coredns] }
-applicationHealth: true
 offlineAlertAfter: 16h
 addons: [{ name: till, manifest: ${JSON.stringify(JSON.stringify(till))} }]
 `

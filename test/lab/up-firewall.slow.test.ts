@@ -125,7 +125,7 @@ ip route add 10.8.0.0/16 via 10.8.0.1`)
 
   test('a plan without the firewall warns of the open ports', async () => {
     const { stdout } = await site.laptop.sh(
-      "sed '/^firewall:/,$d' home.yaml >open.yaml; drover plan -f open.yaml",
+      "{ cat home.yaml; echo 'firewall: false'; } >open.yaml; drover plan -f open.yaml",
     )
     expect(stdout.replaceAll(/\s+/g, ' ')).toContain('anyone can reach VXLAN (8472/udp), the kubelet')
   })
@@ -172,7 +172,7 @@ describe.skipIf(skipOrFail())('drover up on hosts with firewalld, with ufw and w
     const one = site.lab.host('one')
     const version = site.laptop.k3sOptions.split(' ').at(-1) ?? ''
     await site.laptop.must(
-      `echo '{cluster: home, k3s: {version: ${version}, origin: cache}, servers: {names: [one]}}' >own.yaml`,
+      `echo '{cluster: home, k3s: {version: ${version}, origin: cache}, servers: {names: [one]}, firewall: false}' >own.yaml`,
     )
     const { code, stderr } = await site.laptop.sh(site.up([one], '--yes -f own.yaml'))
     expect(stderr).toContain("a host's own firewall may block the cluster")

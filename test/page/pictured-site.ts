@@ -15,8 +15,6 @@ export const HOME_SPEC = `cluster: home
 k3s: { version: ${FIRST_VERSION} }
 servers: { names: [home-1, home-2, home-3] }
 agents: { names: [home-4, home-5] }
-workloadFailover: true
-reserveMemory: true
 firewall:
   admins: [10.0.0.0/24]
   expose:

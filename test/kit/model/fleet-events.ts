@@ -28,7 +28,6 @@ select: { role: shop }
 cluster: \${label:site}
 k3s: { version: ${FIRST_VERSION} }
 offlineAlertAfter: 16h
-applicationHealth: true
 snapshots: { schedule: '${SNAPSHOTS.cron}', keep: ${String(SNAPSHOTS.keep)} }
 options: { kubelet-arg: [max-pods=${String(change)}] }
 ${ADDON_STAGES[addonStage] ?? ''}

@@ -40,11 +40,8 @@ export type SpecChoices = {
 
 const OWN_LINES: Readonly<Record<ClusterName, (lan: string) => string>> = {
   edge: () => `agents: { select: { site: edge, role: agent } }
-network: { followAddresses: true }
 volumeBackups: { schedule: '${SNAPSHOTS.cron}', keep: ${String(SNAPSHOTS.keep)}, keepDaily: 2 }`,
-  home: (lan) => `network: { node: ${lan}.0/24, followAddresses: true }
-reserveMemory: true
-applicationHealth: true
+  home: (lan) => `network: { node: ${lan}.0/24 }
 repair: { after: 1h }`,
 }
 

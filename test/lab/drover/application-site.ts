@@ -4,6 +4,7 @@ import { deployApplications } from '../applications/deploy.ts'
 import { buildImages, preloadImages } from '../applications/images.ts'
 import { HELM_UPGRADE, KUBECTL_APPLY } from '../applications/user-tools.ts'
 import type { StatedLoss } from '../applications/writes.ts'
+import type { LabSpec } from '../lab.ts'
 import { openQuickStart, type QuickStart } from './quick-start.ts'
 import { provideRestic } from './walkthrough.ts'
 
@@ -20,7 +21,7 @@ const timed = async <T>(what: string, work: () => Promise<T>, show: (result: T) 
   return result
 }
 
-const setUp = async (tour: QuickStart) => {
+const setUp = async (tour: QuickStart, spec: string | undefined) => {
   const { lab, laptop } = tour
   const type = (line: string): Promise<string> =>
     timed(`$ ${line}`, () => tour.type(`{ ${line}; } 2>&1`), String)
@@ -29,7 +30,9 @@ const setUp = async (tour: QuickStart) => {
     tour.type(tour.blocks.install),
     ...lab.hosts().map((host) => preloadImages(host, images)),
   ])
-  await type(`${tour.blocks.up} --recovery-key-file recovery.key --yes`)
+  if (spec !== undefined)
+    await tour.type(`cat >home.yaml <<'END'\n${spec.replace(/v1\.\S+/, tour.k3s.version)}\nEND`)
+  await type(`${tour.blocks.up} -f home.yaml --recovery-key-file recovery.key --yes`)
   await provideRestic(tour)
   const applications = await timed(
     'the applications',
@@ -39,6 +42,7 @@ const setUp = async (tour: QuickStart) => {
   return {
     tour,
     type,
+    images,
     client: applications.client,
     /** Runs an operation under a writing client, and returns what is wrong as soon as it has ended. */
     judge: async (operation: () => Promise<readonly StatedLoss[] | void>): Promise<readonly string[]> => {
@@ -65,14 +69,15 @@ export type ApplicationSite = Awaited<ReturnType<typeof setUp>>
 
 /**
  * `drover up` makes the first three hosts servers, or only the first if there are two. The volumes are on
- * `two`.
+ * `two`. With `spec`, it gets that file, with the lab's k3s version.
  */
 export const openApplicationSite = async (
   name: string,
   hosts: readonly string[],
+  { spec, ...lab }: Pick<LabSpec, 'bridges'> & { readonly spec?: string } = {},
 ): Promise<ApplicationSite> => {
-  const tour = await openQuickStart({ name, hosts: hosts.map((host) => ({ name: host })) })
-  return setUp(tour).catch(async (error: unknown) => {
+  const tour = await openQuickStart({ ...lab, name, hosts: hosts.map((host) => ({ name: host })) })
+  return setUp(tour, spec).catch(async (error: unknown) => {
     process.stdout.write((await tour.laptop.sh('kubectl get pods,pvc -A -o wide')).stdout)
     await tour.close()
     throw error

@@ -13,7 +13,7 @@ import { openQuickStart } from './quick-start.ts'
 export const SERVERS = ['one', 'two', 'three']
 const SPEC = `servers: { names: [${SERVERS.join()}] }
 network: { node: 10.0.0.0/24 }
-firewall: { admins: [10.0.0.0/24], window: 180, expose: [{ ports: [80, 6443], to: admins }] }
+firewall: { admins: [10.0.0.0/24], expose: [{ ports: [80, 6443], to: admins }] }
 `
 const WAIT = { limitMs: 300_000, everyMs: 2000 }
 

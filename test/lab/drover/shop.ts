@@ -48,16 +48,12 @@ export const openShopCluster = async (name: string, memoryMb?: number): Promise<
   }
 }
 
-/** Turns off what `drover up` has turned on. */
+/** Turns off defaults. */
 export const turnOff = async (
   tour: QuickStart,
   ...fields: readonly ('workloadFailover' | 'reserveMemory')[]
 ): Promise<void> => {
-  const spec = readFileSync(specPathOf(tour), 'utf8')
-  writeFileSync(
-    specPathOf(tour),
-    fields.reduce((text, field) => text.replace(`${field}: true`, `${field}: false`), spec),
-  )
+  appendFileSync(specPathOf(tour), fields.map((field) => `${field}: false\n`).join(''))
   await tour.type('drover apply -f home.yaml --yes --wait')
 }
 

@@ -162,6 +162,18 @@ describe('a cluster on public addresses that was created without the defaults', 
         (reports['served-ports'] = { ports: Array.from({ length: 60 }, (_, at) => tcp(30_000 + 2 * at)) }),
     ],
     [
+      "a Node isn't one of Drover's hosts",
+      () => {
+        fixture.site.nodes.windows = {
+          ready: true,
+          cordoned: false,
+          version: 'v1.36.2+k3s1',
+          ip: '198.51.100.20',
+        }
+        return advanceOneSecond(fixture.coordinator, fixture.site)
+      },
+    ],
+    [
       'a host lacks nft',
       async () => {
         const [host] = fixture.site.hosts

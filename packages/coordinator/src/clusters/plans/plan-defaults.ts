@@ -10,6 +10,7 @@ import type { OperationDeps } from '../../fleet/context.ts'
 import { isHostOnline, serverIdsIn } from '../../fleet/state/queries.ts'
 import { inspectAnyServer, isApiReady } from '../../hosts/queries/inspect-cluster.ts'
 import { unmapIpv4 } from '../../system/unmap-ipv4.ts'
+import { nodesWithoutHost } from '../hostless-nodes.ts'
 import { type PlanRequest, previewInputOf, withNewAddresses } from './resolve-spec.ts'
 
 type Query<T extends InspectionTopic> = { readonly topic: T; readonly params: InspectionParams<T> }
@@ -34,7 +35,10 @@ const askHosts = async <T extends InspectionTopic>(
   return error ?? report
 }
 
-const readFirewallReports = async (ask: Ask, input: DefaultsInput): Promise<DefaultsReports> => {
+const readFirewallReports = async (
+  ask: Ask,
+  input: DefaultsInput,
+): Promise<Pick<DefaultsReports, 'served' | 'listeners'>> => {
   const { listeners, needsServedPorts } = firewallQuestionsOf(input)
   const servers = serverIdsIn((input.previous ?? input.resolved).roles)
   const [served, reports] = await Promise.all([
@@ -99,7 +103,10 @@ export const createDefaultsChooser = (
       resolved: resolveConfig(preview).resolved,
       keepsDefaults: request.keepsDefaults === true,
     }
-    const reports = await readFirewallReports(ask, input)
+    const cluster = context.state.clusters.get(spec.cluster)
+    const others = cluster === undefined ? [] : nodesWithoutHost(context.state, cluster)
+    const otherNodes = others.flatMap(({ name, ready }) => (ready ? name : []))
+    const reports = { ...(await readFirewallReports(ask, input)), otherNodes }
     const choices = chooseDefaults(input, reports)
     const reserveObstacle = await findReserveObstacle(ask, input, choices)
     return reserveObstacle === undefined ? choices : chooseDefaults(input, { ...reports, reserveObstacle })

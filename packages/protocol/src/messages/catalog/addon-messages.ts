@@ -160,7 +160,7 @@ export const ADDON_MESSAGES = {
   'wait.chart.locked': `Longhorn stays until you confirm that its volumes may be deleted: kubectl -n longhorn-system patch settings.longhorn.io deleting-confirmation-flag --type merge -p '{"value":"true"}'`,
   'wait.chart.locked.ends': 'its removal is confirmed',
   'finding.pods-displaced': {
-    text: 'beside the memory reserve, {node} has no room for the requests of {pods}, so its kubelet will stop those pods',
+    text: 'beside the memory reserve, {node} has no room for {pods}, so its kubelet will stop those pods',
     fix: 'unless other Nodes can take them, lower their requests first, or set a smaller reserve with kubelet-arg kube-reserved',
   },
   'finding.kubelet-own-memory': {

@@ -1,5 +1,5 @@
 // Decides whether a cluster gets the default firewall. A section without `admins` adds to that firewall.
-import { createMessage, firewallOf, formatMessage, type HostId } from '@drover/protocol'
+import { createMessage, firewallOf, formatMessage, formatNameList, type HostId } from '@drover/protocol'
 import { firewallReasonOf } from '@drover/protocol/net'
 import type { FirewallSpec } from '@drover/protocol/spec'
 import { finding } from '../finding.ts'
@@ -131,6 +131,11 @@ const keepFirewall = (input: DefaultsInput, approved: FirewallSpec, reports: Def
 const newFirewall = (input: DefaultsInput, reports: DefaultsReports): Choices => {
   const hosts = listeningHostsOf(input, reports)
   if (typeof hosts === 'string') return blocked(input, hosts)
+  if (reports.otherNodes.length > 0)
+    return blocked(
+      input,
+      `it would cut off ${formatNameList(reports.otherNodes)}, which Drover doesn't manage`,
+    )
   const served = isNewCluster(input) ? { ports: [] } : reports.served
   if (typeof served === 'string') return blocked(input, `the ports that it serves are unknown: ${served}`)
   const built = buildFirewall(input, { hosts, served: served.ports, reason: reasonOf(input) ?? '' })

@@ -18,6 +18,8 @@ export type DefaultsInput = ResolveInput & {
 export type DefaultsReports = {
   readonly listeners: ReadonlyMap<HostId, InspectionReport<'listeners'> | string>
   readonly served: InspectionReport<'served-ports'> | string
+  /** The Ready Nodes that aren't Drover's hosts, which its firewall would cut off. */
+  readonly otherNodes: readonly string[]
   /** Why the running pods may not fit beside a memory reserve. */
   readonly reserveObstacle?: string | undefined
 }
