@@ -4,6 +4,7 @@ import { expect, it } from 'vitest'
 import { volumesOf, volumeStatesOf } from '../../../packages/coordinator/src/backups/volumes/volume-state.ts'
 import { startWork } from '../../../packages/coordinator/src/core/volumes/work-age.ts'
 import { readClusters } from '../../../packages/coordinator/src/store/clusters.ts'
+import { SMALL_SPEC } from '../../kit/coordinator/drive.ts'
 import { planFindingsOf } from '../../kit/coordinator/use-backups.ts'
 import { buildClaim, useVolumeSite } from '../../kit/coordinator/volume-site.ts'
 import { STORAGE } from '../step/volume-cases.ts'
@@ -34,6 +35,23 @@ it('a cluster without claims needs no restic, and has no finding about volumes',
     null,
     false,
   ])
+})
+
+it('without restic, the plan of an air-gapped cluster has the command that imports it, unless nothing needs it', async () => {
+  const notesFor = async (settings: string) =>
+    planFindingsOf(await fixture.forecast(`${SMALL_SPEC}${settings}`))
+      .filter(({ code }) => code === 'finding.restic-missing')
+      .map(({ args }) => args.commands)
+  const note = expect.stringContaining(
+    'drover artifacts import restic_0.18.1_linux_amd64.bz2 --kind restic --arch amd64',
+  ) as string
+  fixture.admin = await fixture.coordinator.token('admin')
+  expect(await notesFor('')).toEqual([])
+  rmSync(context().dataDir.artifacts, { recursive: true })
+  expect([await notesFor(''), await notesFor('volumeBackups: false')]).toEqual([[note], []])
+  await apply('volumeBackups: false')
+  await site.awaitIdle()
+  expect([await notesFor(''), await notesFor('volumeBackups: { exclude: [shop] }')]).toEqual([[note], []])
 })
 
 it("a claim that can't be backed up is a fault, until the printed entry excludes it", async () => {

@@ -31,6 +31,7 @@ import {
   noteNewDumps,
   noteExpiringBackups,
 } from '../volumes/backup-notes.ts'
+import { noteMissingRestic } from '../volumes/missing-restic.ts'
 import { type PlanRequest, resolveSpec, candidateViewOf } from './resolve-spec.ts'
 import { noteInterruption } from '../requests/other-requests.ts'
 
@@ -68,6 +69,7 @@ export const createPlan = async (
     ...noteEndingBackups(context, base, input.spec),
     ...noteNewDumps(context, base, input.spec),
     ...noteExpiringBackups(context, base, input.spec),
+    ...(await noteMissingRestic(context, config)),
   ]
   const adminOnly = (await hasUnapprovedBinary(context, unlisted)) ? [IMPORTED_BINARY] : []
   const plan = planWithDiffs(context, config, { runnersUp, findings: [...findings, ...added], adminOnly })
