@@ -17,7 +17,9 @@ const sources = ['agent', 'cli', 'coordinator', 'protocol'].flatMap((name) =>
  */
 const RETIRED = [
   'renewal.begun',
+  'finding.cordoned',
   'finding.rotate-old-agent',
+  'why.firewall.released',
   'finding.firewall-outside',
   'wait.shutdown.ends',
 ]

@@ -4,7 +4,7 @@ import { volumeProgressOf } from '../backups/volumes/run-progress.ts'
 import { maintenanceRequestOf } from '../core/planner/maintenance/request.ts'
 import { awaitedOrders, recoveryRequestOf, restoreRequestOf } from '../core/planner/requests.ts'
 import { openOrders } from './open-orders.ts'
-import { withMaintenanceFacts, withShutdownFacts } from './maintenance/maintenance-facts.ts'
+import { withMaintenanceFacts, withRemovalFacts, withShutdownFacts } from './maintenance/maintenance-facts.ts'
 import { buildPlannerView, type HostScope } from '../fleet/state/planner-view.ts'
 import type { Context } from '../fleet/context.ts'
 import { volumeRestoreRequestOf } from '../core/planner/restore/restore-volumes.ts'
@@ -56,5 +56,5 @@ export const buildPlannerInput = (
   if (shutdownRequestOf(input) !== undefined) return withShutdownFacts(state, input)
   const maintenance = maintenanceRequestOf(input)
   if (maintenance !== undefined) return withMaintenanceFacts(state, input, maintenance.askedAt)
-  return hasVolumeSteps(input) ? withVolumeProgress(input, run) : input
+  return withRemovalFacts(state, hasVolumeSteps(input) ? withVolumeProgress(input, run) : input, 0)
 }

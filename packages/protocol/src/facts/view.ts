@@ -19,7 +19,7 @@ export type ExternalFacts = {
   readonly drained: boolean
   /**
    * True once this run has evicted the Node's pods. Like `boot` and `healthy`, it is known only during a
-   * reboot or drain.
+   * reboot, drain or removal.
    */
   readonly evicted: boolean
   /** Set while the Node has an address that its host has lost, and the host has the one that it is to get. */

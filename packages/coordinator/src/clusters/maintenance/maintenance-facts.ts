@@ -53,3 +53,18 @@ export const withMaintenanceFacts = (state: FleetState, input: PlannerInput, ask
   }
   return mapHosts(input, extend)
 }
+
+/**
+ * Adds those facts for the leaving hosts. A new run knows nothing of earlier drains, so its plan counts from
+ * now.
+ */
+export const withRemovalFacts = (state: FleetState, input: PlannerInput, since: Time): PlannerInput => {
+  const { leaving = [] } = input.resolved
+  if (leaving.length === 0) return input
+  const { hosts } = withMaintenanceFacts(state, input, since).view
+  return mapHosts(input, (id, view) => {
+    if (!leaving.includes(id)) return view
+    const { healthy = false, evicted = false } = hosts[id]?.external ?? {}
+    return { ...view, external: { ...view.external, healthy, evicted } }
+  })
+}

@@ -11,6 +11,7 @@ import { clusterOfHost, openRequests } from '../../fleet/state/queries.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { assertSecretsStored } from './plan-secrets.ts'
 import { hostsInPlan } from './create-plan.ts'
+import { withRemovalFacts } from '../maintenance/maintenance-facts.ts'
 import { buildPlannerInput } from '../planner-input.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
 import { mayGoAhead } from '../../fleet/state/activity.ts'
@@ -113,7 +114,8 @@ const assertSameActions = (context: Deps, plan: Plan): void => {
     throw new DroverError('forecast.stale', 'the request behind this plan is no longer open')
   // Include hosts that were declared lost: they have no role, but the plan cleans up any that have come back.
   const involved = [...hostsInPlan(plan), ...(Object.keys(plan.resolved.lost ?? {}) as HostId[])]
-  const input = buildPlannerInput(context, plan.cluster, { ...plan, hosts: involved, requests })
+  const current = buildPlannerInput(context, plan.cluster, { ...plan, hosts: involved, requests })
+  const input = withRemovalFacts(context.state, current, current.now)
   const members: Record<string, unknown> = {}
   for (const id of involved) if (input.view.hosts[id] !== undefined) members[id] = input.view.hosts[id]
   const replanned = buildPlan({

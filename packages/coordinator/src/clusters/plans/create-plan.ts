@@ -21,6 +21,7 @@ import {
   hasUnapprovedBinary,
   unlistedBinaryFinding,
 } from '../../hosts/releases/find-artifacts.ts'
+import { withRemovalFacts } from '../maintenance/maintenance-facts.ts'
 import { buildPlannerInput } from '../planner-input.ts'
 import { forgetPendingPlans } from '../../fleet/state/pending-plans.ts'
 import { secretsRolledBackBy } from '../../fleet/state/secret-revisions.ts'
@@ -88,7 +89,7 @@ const planWithDiffs = (
   { adminOnly = [], ...outcome }: ResolveOutcome & { readonly adminOnly?: readonly string[] },
 ): Plan => {
   const approved = state.clusters.get(input.spec.cluster)
-  const plan = withDiffs(buildPlan(input, outcome), input, approved)
+  const plan = withDiffs(buildPlan(withRemovalFacts(state, input, input.now), outcome), input, approved)
   const rolledBack = secretsRolledBackBy(state, plan).map(
     (name) => `the secret ${name} (back to an older value)`,
   )

@@ -45,8 +45,8 @@ export const nodeDrainStep = defineStep({
   // A Node that was already cordoned isn't labelled as drained by Drover, so it stays cordoned afterwards.
   effect: (view, _host, { member, returns }) => {
     const { node, drained = false } = view.hosts[member]?.external ?? {}
-    const labelled = returns === undefined ? {} : { drained: drained || node !== 'cordoned', evicted: true }
-    return { hosts: { [member]: { node: 'cordoned', ...labelled } } }
+    const labelled = returns === undefined ? {} : { drained: drained || node !== 'cordoned' }
+    return { hosts: { [member]: { node: 'cordoned', evicted: true, ...labelled } } }
   },
   timeout: 420_000,
   undo: 'undoes',

@@ -103,8 +103,8 @@ export const usesLonghorn = (input: ResolveInput): boolean =>
   input.spec.addons?.some(({ name }) => name === 'longhorn') === true || reportedVolumes(input).length > 0
 
 /**
- * True if the host will be drained before removal, which moves its Longhorn replicas away. Only a Ready,
- * uncordoned Node is drained.
+ * True if the host is sure to be drained before removal, which moves its Longhorn replicas away. A cordon
+ * hides whether the Node is Ready.
  */
 const isDrained = (input: ResolveInput, id: HostId): boolean =>
   !isDeclaredLost(input, id) && input.view.hosts[id]?.external.node === 'ready'

@@ -36,6 +36,11 @@ export const hasClusterFiles = ({ own }: HostView, cluster: string): boolean =>
 export const hasDroverFirewall = ({ own: { firewall } }: HostView): boolean =>
   firewall.active !== null || firewall.staged !== null || firewall.unread?.traces === true
 
+/** True if the host's kubelet can stop pods. A Node stays Ready for a while after its k3s has stopped. */
+export const isNodeWorking = ({ online, own, external: { node, healthy } }: HostView): boolean =>
+  (!online.value || own.k3s?.state === 'active') &&
+  (node === 'ready' || (node === 'cordoned' && healthy === true))
+
 /** Returns the incarnation of the cluster whose data a host has, or 0. */
 export const incarnationOf = (host: HostView | undefined): number => host?.own.claim?.incarnation ?? 0
 

@@ -5,7 +5,7 @@ import { decideForEachMember, type HostDecision } from '../actions/rule-results.
 import { isFirewallUnreadable, waitFirewallReadable } from './firewall-state.ts'
 import { hasDroverFirewall } from '../cluster-state/host-state.ts'
 
-type RemovalReason = 'why.firewall.remove' | 'why.firewall.gone' | 'why.firewall.released'
+type RemovalReason = 'why.firewall.remove' | 'why.firewall.gone'
 
 const removal = (member: Member, why: RemovalReason): Action =>
   makeAction(['firewall.remove', member.id], {}, createMessage(why, { host: member.name }))

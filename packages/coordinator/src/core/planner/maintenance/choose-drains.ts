@@ -9,7 +9,8 @@ import { isApiUp } from '../cluster-state/servers.ts'
 import { type Member, membersOf } from '../cluster-state/members.ts'
 import { finding } from '../finding.ts'
 import { takesPodsOf } from '../upgrade/takes-pods.ts'
-import { type Choice, chosenMembers, hostFinding, isNodeWorking, votersOf } from './request.ts'
+import { isNodeWorking } from '../cluster-state/host-state.ts'
+import { type Choice, chosenMembers, hostFinding, votersOf } from './request.ts'
 
 type Hosts = readonly HostId[] | undefined
 

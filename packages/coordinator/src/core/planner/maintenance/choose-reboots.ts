@@ -15,8 +15,8 @@ import { isReachable } from '../cluster-state/freshness.ts'
 import { type Member, membersOf } from '../cluster-state/members.ts'
 import { finding } from '../finding.ts'
 import { takesPodsOf } from '../upgrade/takes-pods.ts'
-import { hasPendingVersionChange } from '../cluster-state/host-state.ts'
-import { type Choice, chosenMembers, hostFinding, isNodeWorking, votersOf } from './request.ts'
+import { hasPendingVersionChange, isNodeWorking } from '../cluster-state/host-state.ts'
+import { type Choice, chosenMembers, hostFinding, votersOf } from './request.ts'
 import { formatHostNames } from '../cluster-state/names.ts'
 
 /** Which hosts to reboot, and how. Without `hosts`, all members. */

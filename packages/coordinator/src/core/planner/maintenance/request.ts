@@ -45,11 +45,6 @@ export const chosenMembers = (input: PlannerInput, hosts: readonly HostId[] | un
 export const votersOf = (input: PlannerInput): HostId[] =>
   membersOf(input, 'server').flatMap(({ id, membership }) => (membership === 'voter' ? [id] : []))
 
-/** True if the host's kubelet can stop pods. A Node stays Ready for a while after its k3s has stopped. */
-export const isNodeWorking = ({ online, own, external: { node, healthy } }: Member): boolean =>
-  (!online.value || own.k3s?.state === 'active') &&
-  (node === 'ready' || (node === 'cordoned' && healthy === true))
-
 export const hostFinding = (
   { spec: { cluster } }: PlannerInput,
   [level, code]: readonly [Finding['level'], MessageCode],

@@ -134,13 +134,9 @@ const checkFirstServerChange = (
   ]
 }
 
-const isCordoned = ({ view }: ResolveInput, id: HostId): boolean =>
-  view.hosts[id]?.external.node === 'cordoned'
-
 /** Reports the hosts that leave the cluster, and anything that prevents their removal. */
 export const checkLeavingHosts = (input: ResolveInput, resolved: ResolvedConfig): readonly Finding[] => {
   const leaving = resolved.leaving ?? []
-  const begun = new Set(input.previous?.leaving ?? [])
   const present = withPresentVoters(input, resolved)
   return [
     ...leaving
@@ -151,17 +147,6 @@ export const checkLeavingHosts = (input: ResolveInput, resolved: ResolvedConfig)
           createMessage(isDeclaredLost(input, id) ? 'finding.lost' : 'finding.leaves', {
             host: hostNameOf(input, id),
             cluster: input.spec.cluster,
-          }),
-          [id],
-        ),
-      ),
-    ...leaving
-      .filter((id) => isCordoned(input, id) && !begun.has(id))
-      .map((id) =>
-        finding(
-          'note',
-          createMessage('finding.cordoned', {
-            host: input.previous?.node[id]?.name ?? hostNameOf(input, id),
           }),
           [id],
         ),

@@ -19,7 +19,7 @@ import {
   remainingMembersOf,
 } from '../cluster-state/members.ts'
 import { collectDecisions, type HostDecision } from '../actions/rule-results.ts'
-import { hasClusterFiles } from '../cluster-state/host-state.ts'
+import { hasClusterFiles, isNodeWorking } from '../cluster-state/host-state.ts'
 import { asHostRemovalWait, waitEtcdVote, waitForOtherVoters, waitIfUnreachable } from '../waits/wait.ts'
 import { isReachable } from '../cluster-state/freshness.ts'
 import { nextRoleOf } from '../cluster-state/role-changes.ts'
@@ -41,12 +41,13 @@ const mustLeaveEtcdFirst = (input: PlannerInput, leaver: Member): boolean => {
 }
 
 /**
- * True if the Node is Ready or its drain is still running. A drain cordons the Node at once, so being
- * cordoned doesn't mean it is done, and the kubelet must keep running until it is.
+ * True if the Node is Ready and may have pods, or its drain is still running. A cordon, whether a user's or
+ * the drain's own, doesn't mean that they are gone, and the kubelet must keep running until they are.
  */
-const needsDrain = ({ open }: PlannerInput, { id, external: { node } }: Member): boolean =>
-  node === 'ready' ||
-  open.some(({ kind, change, endedAt }) => kind === 'node.drain' && change === id && endedAt === null)
+const needsDrain = ({ open }: PlannerInput, leaver: Member): boolean =>
+  leaver.external.node === 'ready' ||
+  (isNodeWorking(leaver) && leaver.external.evicted !== true) ||
+  open.some(({ kind, change, endedAt }) => kind === 'node.drain' && change === leaver.id && endedAt === null)
 
 /**
  * Returns the other servers that must vote again before this member is removed. Empty if it isn't an etcd
