@@ -139,6 +139,17 @@ const EMPTY_REPORTS: Readonly<Record<string, Json>> = {
   'restored-workloads': { late: [], stranded: [] },
 }
 
+/** CoreDNS has a pod for each Node, and that of a drained Node finds no other. */
+const unreadyWorkloadsOf = ({ k3s }: K3sSite): string[] =>
+  Object.values(k3s.nodes).some(({ cordoned }) => cordoned) ? ['Deployment kube-system/coredns'] : []
+
+const hostLossOf = ({ k3s }: K3sSite): Json => ({
+  notReady: Object.entries(k3s.nodes).flatMap(([name, { ready }]) => (ready ? [] : [name])),
+  workloads: [],
+  volumes: [],
+  omitted: { workloads: 0, volumes: 0 },
+})
+
 export const inspect = (
   site: K3sSite,
   machine: Machine,
@@ -147,8 +158,8 @@ export const inspect = (
   if (topic === 'etcd-log') return isOnEtcd(machine) ? { term: 2, index: machine.lastWrite } : null
   if (topic in HOST_REPORTS) return HOST_REPORTS[topic] ?? null
   if (!works(site, machine)) return new Error("the API doesn't answer")
-  if (topic === 'claims' || topic === 'claim-pods') return inspectVolume(site.k3s.volume, machine, params)
-  if (topic !== 'host-loss') return EMPTY_REPORTS[topic] ?? new Error(`${topic} isn't simulated`)
-  const notReady = Object.entries(site.k3s.nodes).flatMap(([name, { ready }]) => (ready ? [] : [name]))
-  return { notReady, workloads: [], volumes: [], omitted: { workloads: 0, volumes: 0 } }
+  if (['claims', 'claim-pods'].includes(topic)) return inspectVolume(site.k3s.volume, machine, params)
+  if (topic === 'unready-workloads') return { names: unreadyWorkloadsOf(site) }
+  if (topic === 'host-loss') return hostLossOf(site)
+  return EMPTY_REPORTS[topic] ?? new Error(`${topic} isn't simulated`)
 }

@@ -82,19 +82,34 @@ export const unfinishedEvacuationOf = (
   return hasPendingStages(evacuation.moves, volumeProgressOf(run)) ? evacuation.moves : undefined
 }
 
-const findUnready = async (
+const hasDrained = ({ attempts }: RunRow): boolean =>
+  Object.entries(attempts).some(([actionKey, { done }]) => actionKey.startsWith('node.drain@') && done > 0)
+
+/**
+ * Other workloads may be clients of the moved ones, so they are awaited too, but only until a drain. A
+ * workload with a pod on every Node, such as CoreDNS, then lacks one until the Node is deleted.
+ */
+const findUnreadyClients = async (
   { context, cluster }: VolumeJob,
-  { awaitedClaims, unreadyBefore }: Evacuation,
-): Promise<Obstacle> => {
+  run: RunRow,
+  { unreadyBefore }: Evacuation,
+): Promise<readonly string[]> => {
+  if (unreadyBefore === undefined || hasDrained(run)) return []
+  const workloads = (await readUnreadyWorkloads(context, cluster))?.names
+  if (workloads === undefined) throw new Error('no server lists the workloads')
+  return workloads.filter((name) => !unreadyBefore.includes(name))
+}
+
+const findUnready = async (job: VolumeJob, run: RunRow, done: Evacuation): Promise<Obstacle> => {
+  const { context, cluster } = job
+  const { awaitedClaims } = done
   const { discardedClaims = [] } = cluster.resolved
   const groups = await readClaimGroups(context, cluster, { claims: awaitedClaims, hosts: [] })
   const pods = (groups ?? [])
     .filter(({ claims }) => claims.some((claim) => awaitedClaims.includes(claim)))
     .filter(({ claims }) => !claims.some((claim) => discardedClaims.includes(claim)))
     .flatMap(({ unready }) => unready ?? [])
-  const workloads = unreadyBefore && (await readUnreadyWorkloads(context, cluster))?.names
-  if (unreadyBefore !== undefined && workloads === undefined) throw new Error('no server lists the workloads')
-  const clients = (workloads ?? []).filter((name) => !unreadyBefore?.includes(name))
+  const clients = await findUnreadyClients(job, run, done)
   const problems = pods.length > 0 ? pods : clients.map((name) => `${name} isn't ready`)
   const reason = createMessage('wait.evacuation.unready', { problem: formatNameList(problems) })
   return problems.length === 0 ? null : { kind: 'unready', reason }
@@ -114,7 +129,7 @@ const examine = async (job: VolumeJob, run: RunRow): Promise<Evacuation | Obstac
       reason: createMessage('wait.evacuation.stuck', { ...stuck, cluster: cluster.name }),
     }
   const { evacuation: done } = cluster.resolved
-  return chosen.evacuation ?? (done?.run === run.id ? findUnready(job, done) : null)
+  return chosen.evacuation ?? (done?.run === run.id ? findUnready(job, run, done) : null)
 }
 
 const beginMoves = ({ context, cluster: { name } }: VolumeJob, run: RunRow, evacuation: Evacuation) =>
