@@ -117,6 +117,8 @@ export const startRestoreOnto = (input: OntoInput): RenumberedSpec => {
     ...(resolved.roles[onto] === 'server' ? { seed: onto } : {}),
     roles: { ...omit(resolved.roles, lost), ...(isMember ? { [onto]: 'server' } : {}) },
     node: omit(resolved.node, lost),
+    // The host may now run the coordinator, and its k3s restarts in any case.
+    ...(resolved.memoryReserves && { memoryReserves: omit(resolved.memoryReserves, [onto]) }),
     leaving: leaving.filter((id) => id !== onto && !lost.includes(id)),
     adopts: adopts.filter((id) => id !== onto),
     lost: { ...resolved.lost, ...Object.fromEntries(lost.map((id) => [id, { role: 'agent', at: now }])) },
