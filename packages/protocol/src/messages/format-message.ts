@@ -1,7 +1,5 @@
 import type { Message, MessageCode } from '../message.ts'
 import { fillMessage, MESSAGES } from './catalog/all-messages.ts'
-import { fillTemplate } from './fill-template.ts'
-import { RETIRED_MESSAGES } from './retired-messages.ts'
 
 export const createMessage = (code: MessageCode, args: Message['args'] = {}): Message => ({ code, args })
 
@@ -13,6 +11,4 @@ export const isKnownMessageCode = (code: string): code is MessageCode => Object.
  * coordinator sent.
  */
 export const formatMessage = ({ code, args, text }: Message): string =>
-  isKnownMessageCode(code)
-    ? fillMessage(code, args)
-    : (text ?? fillTemplate(RETIRED_MESSAGES.get(code) ?? code, args))
+  isKnownMessageCode(code) ? fillMessage(code, args) : (text ?? code)

@@ -117,11 +117,8 @@ export const clusterHandlers: Handlers<'cluster' | 'version' | 'certificate' | '
         by: principal.name,
         from: ip,
         among,
-        notes: [
-          ...notes,
-          ...findPendingSpecs(context.state, spec),
-          ...checkPendingHandOvers(context.state, spec),
-        ],
+        notes: [...notes, ...checkPendingHandOvers(context.state, spec)],
+        checkCompleted: (completed) => findPendingSpecs(context.state, completed),
         versionWord,
         isAdoption,
         discardClaims: body.discardClaims,

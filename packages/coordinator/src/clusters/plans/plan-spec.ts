@@ -115,7 +115,14 @@ export const planSpec = async (
     {
       ...request,
       spec: completed,
-      notes: [...notes, ...defaults.findings, ...start.notes, ...used, ...blocked],
+      notes: [
+        ...notes,
+        ...defaults.findings,
+        ...(request.checkCompleted?.(completed) ?? []),
+        ...start.notes,
+        ...used,
+        ...blocked,
+      ],
       review,
       protect: (target) => protectData(context, target, discardClaims),
       followsAddresses: true,

@@ -60,6 +60,8 @@ export type PlanRequest = Pick<ResolveInput, 'etcdLogs' | 'isRestore'> & {
   readonly artifacts?: ResolvedConfig['artifacts']
   /** Findings from parsing the spec's text. */
   readonly notes?: readonly Finding[]
+  /** Returns findings about the spec once it has its defaults. */
+  readonly checkCompleted?: (spec: ClusterSpec) => readonly Finding[]
   readonly review?: PlanReview
   /** Makes it the plan of a recovery, and returns what becomes of the claims with the resolved config. */
   readonly recover?: (target: Pick<PlannerInput, 'spec' | 'resolved'>) => Promise<RequestParams<'recover'>>

@@ -78,7 +78,7 @@ export const ADDON_MESSAGES = {
   },
   'finding.addon-claims': {
     text: 'this deletes {objects} of add-on {name}, and with that the data of {claims}',
-    fix: "to keep the data, leave that in the spec, or replace the add-on's fields with managed: false. To delete it, add --discard-claims {names} to drover apply",
+    fix: "to keep the data, leave that in the spec, or replace the add-on's fields with managed: false. To delete it, apply the spec with --discard-claims {names}",
   },
   'finding.addon-claims.unread': {
     text: "this deletes objects of the add-ons {names}, and Drover can't tell whether claims go with them: {why}",
@@ -181,7 +181,6 @@ export const ADDON_MESSAGES = {
     fix: 'use cert-manager instead of a resolver. With host ports, hostNetwork or anti-affinity, set updateStrategy.rollingUpdate.maxUnavailable to 1. To hide this notice, set deployment.replicas in its HelmChartConfig',
     isAdvice: true,
   },
-  'agent-too-old.workload-failover': 'workloadFailover',
   'agent-too-old.chart': 'the chart of add-on {name}',
   'finding.chart-version': {
     text: 'add-on {name} changes from version {from} to {to}',

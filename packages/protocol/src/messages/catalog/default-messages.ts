@@ -1,17 +1,16 @@
 // What the planner has chosen for the protections that a spec omits.
 import { APPLY } from '../remedy.ts'
-import type { Catalog } from './definition.ts'
+import { type Catalog, NO_ACTION } from './definition.ts'
 
 export const DEFAULT_MESSAGES = {
-  'default.network.followAddresses':
+  'default.follow-addresses':
     'network.followAddresses is on by default: a host that gets a new address is moved to it',
-  'default.network.standalone':
+  'default.standalone':
     'network.standalone is on by default, because there is one host: it starts its pods even without a network',
-  'default.workloadFailover':
+  'default.failover':
     'workloadFailover is on by default, because there are several hosts: DNS, ingress and applications outlive a dead one',
-  'default.reserveMemory': "reserveMemory is on by default: pods can't take the memory that their host needs",
-  'default.shutdownGraceSeconds':
-    'shutdownGraceSeconds is 60 by default: a poweroff or reboot waits for pods to stop',
+  'default.reserve': "reserveMemory is on by default: pods can't take the memory that their host needs",
+  'default.shutdown': 'shutdownGraceSeconds is 60 by default: a poweroff or reboot waits for pods to stop',
   'default.wireguard':
     'network.flannel is wireguard-native by default, because nodes use public addresses: pod traffic is encrypted',
   'default.flannel-kept':
@@ -31,7 +30,7 @@ export const DEFAULT_MESSAGES = {
   },
   'finding.default-firewall-blocked': {
     text: "the cluster needs a firewall, but can't get it: {why}",
-    fix: "remove that cause, and apply the spec again; drover upgrade agents updates a Drover agent that can't inspect ports. To do without a firewall, set firewall: false",
+    fix: "remove that cause, and apply the spec again. If a Drover agent can't inspect ports, run drover upgrade agents. To do without a firewall, set firewall: false",
   },
   'finding.defaults-pending': {
     text: 'the protections that restart k3s or close ports, such as the memory reserve, come with the next apply',
@@ -50,4 +49,16 @@ export const DEFAULT_MESSAGES = {
     fix: 'set network.flannel to wireguard-native in the spec, and apply it when pods can do without their network for a few minutes. To accept plain traffic, set it to vxlan',
     condition: { type: 'NetworkProtected', reason: 'PodTrafficUnencrypted' },
   },
+
+  // Only stored plans and events have these.
+  'finding.volumes-unprotected': {
+    text: 'no backup has the data of {claims}, because the spec backs up no volume',
+    fix: NO_ACTION,
+  },
+  'finding.volumes-on-other-storage': {
+    text: 'no backup has the data of {claims} in {cluster}',
+    fix: NO_ACTION,
+  },
+  'finding.volume-pause-off': { text: '{claims} could be backed up as of one instant', fix: NO_ACTION },
+  'finding.shutdown.no-grace': { text: "the hosts don't wait for their pods to stop", fix: NO_ACTION },
 } satisfies Catalog

@@ -227,7 +227,7 @@ export const VOLUME_MESSAGES = {
   },
   'finding.volume-disk': {
     text: "the coordinator's disk has {free}% free, and the volume backups of {cluster} stop at 10%",
-    fix: 'free space there. Or lower volumeBackups.keep and keepDaily, apply that, and run drover backup prune {cluster} --end-grace-period; drover get volumes {cluster} -o wide shows the sizes',
+    fix: 'free space there. Or lower volumeBackups.keep and volumeBackups.keepDaily, apply that, and run drover backup prune {cluster} --end-grace-period; drover get volumes {cluster} -o wide shows the sizes',
     condition: { type: 'BackupRecent', reason: 'BackupDiskLow' },
   },
   'finding.volume-fetching': {

@@ -31,6 +31,11 @@ const hasOwnShutdownSettings = (input: DefaultsInput): boolean =>
     ),
   )
 
+/** It stays true of a cluster that has shrunk to one host, whose Node then keeps its address. */
+const isForSeveralHosts = (input: DefaultsInput): boolean =>
+  Object.keys(input.resolved.roles).length > 1 ||
+  (input.spec.workloadFailover === undefined && input.approved?.workloadFailover === true)
+
 /** A standalone Node has an address of Drover's, which would override a choice of the user's. */
 const suitsStandalone = (input: DefaultsInput): boolean => {
   const { spec } = input
@@ -43,6 +48,7 @@ const suitsStandalone = (input: DefaultsInput): boolean => {
     k3sOptionsFor(spec, 'server', name)['node-external-ip'],
   ]
   return (
+    !isForSeveralHosts(input) &&
     canBeStandalone(spec, hosts.length) &&
     podNetworkOf(spec).backend !== 'none' &&
     ownChoices.every((one) => one === undefined)
@@ -53,13 +59,21 @@ const suitsStandalone = (input: DefaultsInput): boolean => {
 const DEFAULTS = {
   'network.followAddresses': () => true,
   'network.standalone': (input) => (suitsStandalone(input) ? true : undefined),
-  workloadFailover: (input) => (plannedHostsOf(input).length > 1 ? true : undefined),
+  workloadFailover: (input) => (isForSeveralHosts(input) ? true : undefined),
   reserveMemory: (input) => (hasKubeletDropIns(input) ? true : undefined),
   shutdownGraceSeconds: (input) =>
     hasKubeletDropIns(input) && !hasOwnShutdownSettings(input) ? 60 : undefined,
 } satisfies Record<string, (input: DefaultsInput) => number | true | undefined>
 
 type Field = keyof typeof DEFAULTS
+
+const REASONS = {
+  'network.followAddresses': 'default.follow-addresses',
+  'network.standalone': 'default.standalone',
+  workloadFailover: 'default.failover',
+  reserveMemory: 'default.reserve',
+  shutdownGraceSeconds: 'default.shutdown',
+} as const
 
 const chooseFields = (input: DefaultsInput, { reserveObstacle }: DefaultsReports): Choices => {
   const mayAdd = mayAddDefaults(input)
@@ -77,7 +91,7 @@ const chooseFields = (input: DefaultsInput, { reserveObstacle }: DefaultsReports
   const wanted = omitted.filter((one) => one.isNew && one.wanted !== undefined)
   const postponed = wanted.filter((one) => one.value !== one.wanted).map(({ field }) => field)
   const messages = [
-    ...wanted.filter((one) => one.value === one.wanted).map(({ field }) => createMessage(`default.${field}`)),
+    ...wanted.filter((one) => one.value === one.wanted).map(({ field }) => createMessage(REASONS[field])),
     ...(postponed.length === 0 || input.keepsDefaults
       ? []
       : [

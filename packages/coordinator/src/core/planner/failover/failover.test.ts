@@ -1,4 +1,4 @@
-import { Capability, type ClusterSpec } from '@drover/protocol'
+import { type ClusterSpec } from '@drover/protocol'
 import { parseFailoverSettings } from '@drover/protocol/failover'
 import { checkSpecOffline } from '@drover/protocol/spec'
 import { buildHost } from '@drover/test/kit/builders/host.ts'
@@ -7,7 +7,6 @@ import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { describe, expect, it } from 'vitest'
 import { parse } from 'yaml'
 import { desiredManifests } from '../addons/index.ts'
-import { checkWorkloadFailover } from './check-failover.ts'
 
 const TAINTS = [{ key: 'only', value: 'control', effect: 'NoSchedule' }]
 const VIP = { address: '10.0.0.50', by: 'keepalived' }
@@ -39,20 +38,6 @@ describe('the settings', () => {
     const etcd = electionMs === undefined ? {} : { etcd: { heartbeatMs: 100, electionMs } }
     const [file] = desiredManifests({ spec, resolved: { ...resolved, ...etcd } })
     expect(parseFailoverSettings(file?.text ?? '')).toEqual(timing)
-  })
-
-  it("need a current Drover agent on the servers, but not on k3s's agents", () => {
-    const input = inputFor({})
-    const hosts = Object.fromEntries(
-      Object.entries(input.view.hosts).map(([id, host]) => [
-        id,
-        { ...host, capability: Capability.failover - 1 },
-      ]),
-    )
-    expect(checkWorkloadFailover(input)).toEqual([])
-    expect(checkWorkloadFailover({ ...input, view: { ...input.view, hosts } })).toMatchObject([
-      { level: 'fatal', said: { code: 'finding.agent-too-old', args: { host: 'one' } } },
-    ])
   })
 
   it("reserve their add-on's name", () => {

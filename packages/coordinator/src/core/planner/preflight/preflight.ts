@@ -7,7 +7,6 @@ import { checkEncryptionChange } from '../encryption/change-encryption.ts'
 import { checkHostOptions } from './check-options.ts'
 import { checkImmutableSettings } from './cluster-changes.ts'
 import { checkCniNeeded } from '../cni/other-cni.ts'
-import { checkWorkloadFailover } from '../failover/check-failover.ts'
 import { checkFirewallRequirements, checkFrontEnd } from '../firewall/check-firewall.ts'
 import { checkClusterRelease, checkDeletionSkippedHosts } from './check-deletion.ts'
 import { checkAgentCanServe, checkCgroupsForUpgrade, checkHostRequirements } from './check-host.ts'
@@ -72,7 +71,6 @@ export const runPreflight = (input: PlannerInput): readonly Finding[] => {
     ...checkFirewallRequirements(input),
     ...checkAddonRequirements(input),
     ...checkAddonPlacement(input),
-    ...checkWorkloadFailover(input),
     ...(restore === undefined
       ? []
       : [
