@@ -18,4 +18,4 @@ const SUGGESTED_COMMAND = new RegExp(
  * coordinator, which may have a cluster of the same name.
  */
 export const repeatContext = (text: string, context: string): string =>
-  text.replaceAll(SUGGESTED_COMMAND, `drover --context ${context}`)
+  text.replaceAll(SUGGESTED_COMMAND, `$& --context ${context.replaceAll('$', '$$$$')}`)

@@ -6,7 +6,8 @@ import { formatDuration, isApiEndpoint } from '@drover/protocol/summary'
 import { CliError, nullOnCliError } from '../cli-error.ts'
 import type { KnownServer } from './known-fleet.ts'
 import { describeCheck, localNetworkLines } from './server-link.ts'
-import { failoverLines, mergeWithFailover, usesFailover } from './set-up-failover.ts'
+import { usesFailover } from './kubectl-access.ts'
+import { failoverLines, mergeWithFailover } from './set-up-failover.ts'
 import type { Io } from '../io.ts'
 import {
   adminKubeconfigCommand,
@@ -23,16 +24,20 @@ import { printResult } from '../output.ts'
 import { formatUtcDate } from '../render/text/units.ts'
 import { fetchCluster } from '../queries/resources.ts'
 
-export type KubeconfigOptions = {
+/** The options that choose the kubeconfig's certificate. */
+type CertificateOptions = {
   readonly adminKubeconfig?: boolean
   readonly everyday?: boolean
+  readonly role?: KubernetesRole
+  readonly user?: string
+  readonly for?: number
+}
+
+export type KubeconfigOptions = CertificateOptions & {
   readonly merge?: boolean
   readonly failover?: boolean
   readonly to?: string
   readonly server?: string
-  readonly role?: KubernetesRole
-  readonly user?: string
-  readonly for?: number
 }
 
 /** A kubeconfig, its fields for `-o json`, and the lines to print about it. */

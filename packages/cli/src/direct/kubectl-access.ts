@@ -3,7 +3,10 @@ import { existsSync, rmSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import * as z from 'zod'
 import { shellLine } from '@drover/protocol'
-import { listFolder, readSaved, saveIfChanged } from './known-fleet.ts'
+import type { Profile } from '../client/profile.ts'
+import { urlOf } from '../client/urls.ts'
+import { hasServer } from '../kubeconfig/kubeconfig-file.ts'
+import { clusterFolderOf, fleetFolderOf, listFolder, readSaved, saveIfChanged } from './known-fleet.ts'
 import type { Trust } from './server-link.ts'
 
 const UserSchema = z.object({
@@ -96,4 +99,10 @@ export const saveAccess = (folder: string, access: KubectlAccess, command: reado
   saveIfChanged(plugin, pluginScript(command), 0o700)
   removeLeases(folder)
   return plugin
+}
+
+/** True if the kubeconfig already reaches this cluster through its forwarder. */
+export const usesFailover = (profile: Profile, cluster: string, path: string | undefined): boolean => {
+  const access = readAccess(clusterFolderOf(fleetFolderOf(profile), cluster))
+  return access !== null && hasServer(urlOf('127.0.0.1', access.port), path)
 }

@@ -6,7 +6,7 @@ import type { Profile } from '../client/profile.ts'
 import { urlOf } from '../client/urls.ts'
 import type { NewEntries } from '../kubeconfig/choose-entries.ts'
 import type { Settings } from '../kubeconfig/kubeconfig-document.ts'
-import { entriesOf, hasServer, mergeKubeconfig } from '../kubeconfig/merge-kubeconfig.ts'
+import { entriesOf, mergeKubeconfig } from '../kubeconfig/merge-kubeconfig.ts'
 import { checkThroughPort } from './credential.ts'
 import {
   clusterFolderOf,
@@ -146,12 +146,6 @@ export const mergeWithFailover = async ({
       useContext: false,
     })
   return { servers, merged: { ...merged, server } }
-}
-
-/** True if the kubeconfig already reaches this cluster through its forwarder. */
-export const usesFailover = (profile: Profile, cluster: string, path: string | undefined): boolean => {
-  const access = readAccess(clusterFolderOf(fleetFolderOf(profile), cluster))
-  return access !== null && hasServer(urlOf('127.0.0.1', access.port), path)
 }
 
 /** Says which servers the context can use, and why not the others. */

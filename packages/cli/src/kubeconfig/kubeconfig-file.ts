@@ -13,7 +13,8 @@ import {
   statSync,
   writeFileSync,
 } from 'node:fs'
-import { dirname, resolve } from 'node:path'
+import { homedir } from 'node:os'
+import { delimiter, dirname, join, resolve } from 'node:path'
 import { CliError, fileErrorText } from '../cli-error.ts'
 import { type KubeconfigDocument, parseKubeconfig } from './kubeconfig-document.ts'
 import { readTextFile } from '../input/read-text.ts'
@@ -114,3 +115,17 @@ export const withKubeconfigLocks = <T>(paths: readonly string[], work: () => T):
     for (const lock of held) if (lock !== null) rmSync(lock, { force: true })
   }
 }
+
+/** The files that kubectl reads, and the one that gets new entries: the first that exists, or else the last. */
+export const findKubeconfigFiles = (path: string | undefined): { paths: readonly string[]; main: string } => {
+  const listed = path === undefined ? (process.env['KUBECONFIG'] ?? '').split(delimiter) : [path]
+  const paths = [...new Set(listed.filter((one) => one !== '').map((one) => resolve(one)))]
+  const main = paths.find((one) => existsSync(one)) ?? paths.at(-1) ?? join(homedir(), '.kube', 'config')
+  return { paths: [main, ...paths.filter((one) => one !== main && existsSync(one))], main }
+}
+
+/** True if the files that `mergeKubeconfig` would use have a cluster at this address. */
+export const hasServer = (url: string, path?: string): boolean =>
+  findKubeconfigFiles(path).paths.some((one) =>
+    readKubeconfigFile(one).clusters.some(({ settings }) => settings['server'] === url),
+  )

@@ -1,6 +1,3 @@
-import { existsSync } from 'node:fs'
-import { homedir } from 'node:os'
-import { delimiter, join, resolve } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import { CliError } from '../cli-error.ts'
 import { chooseEntries, type NewEntries } from './choose-entries.ts'
@@ -13,6 +10,7 @@ import {
   setField,
 } from './kubeconfig-document.ts'
 import {
+  findKubeconfigFiles,
   assertWritable,
   readKubeconfigFile,
   refuseFile,
@@ -30,14 +28,6 @@ export type MergeOptions = {
 type KubeconfigFile = { readonly path: string; readonly document: KubeconfigDocument }
 
 const SECTION_NAMES: readonly Section[] = ['clusters', 'users', 'contexts']
-
-/** The files that kubectl reads, and the one that gets new entries: the first that exists, or else the last. */
-const findKubeconfigFiles = (path: string | undefined): { paths: readonly string[]; main: string } => {
-  const listed = path === undefined ? (process.env['KUBECONFIG'] ?? '').split(delimiter) : [path]
-  const paths = [...new Set(listed.filter((one) => one !== '').map((one) => resolve(one)))]
-  const main = paths.find((one) => existsSync(one)) ?? paths.at(-1) ?? join(homedir(), '.kube', 'config')
-  return { paths: [main, ...paths.filter((one) => one !== main && existsSync(one))], main }
-}
 
 /** Returns the only cluster, user and context of a kubeconfig that Drover made. */
 export const entriesOf = (text: string): NewEntries => {
@@ -75,12 +65,6 @@ export const checkMergeTarget = (path?: string): void => {
   for (const one of paths) readKubeconfigFile(one)
   assertWritable(main)
 }
-
-/** True if the files that `mergeKubeconfig` would use have a cluster at this address. */
-export const hasServer = (url: string, path?: string): boolean =>
-  findKubeconfigFiles(path).paths.some((one) =>
-    readKubeconfigFile(one).clusters.some(({ settings }) => settings['server'] === url),
-  )
 
 /**
  * Merges a kubeconfig that Drover made into the user's own. As in kubectl, an existing entry is updated in

@@ -24,7 +24,7 @@ import { watchStatus } from '../../follow/watch-status.ts'
 import { nameArgument, outputOption } from '../../input/arguments.ts'
 import { printResult } from '../../output.ts'
 import { clustersToShow, isLargeFleet, unhealthyClustersIn } from '../../queries/large-fleet.ts'
-import { usesFailover } from '../../direct/set-up-failover.ts'
+import { usesFailover } from '../../direct/kubectl-access.ts'
 
 /** A kubeconfig that can't be read mustn't hide the status. */
 const hasFailover = (io: Io, cluster: string): boolean => {

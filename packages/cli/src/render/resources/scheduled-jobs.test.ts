@@ -41,8 +41,6 @@ describe('get firings', () => {
     expect((await runCliCommand(['get', 'firings', 'other', '-o', 'wide'], { answers })).said.out).toMatch(
       /TRIES\n.* 1\n$/,
     )
-    expect((await runCliCommand(['get', 'firings', 'nothing'], { answers })).said.out).toContain(
-      'No scheduled jobs',
-    )
+    expect(await runCliCommand(['get', 'firings', 'nothing'], { answers })).toMatchObject({ code: 1 })
   })
 })

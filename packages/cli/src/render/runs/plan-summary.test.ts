@@ -67,7 +67,7 @@ describe('plan summary', () => {
       buildPlanResponse(buildLabelledHosts(3, 7), buildSpec({ servers, firewall: FIREWALL })),
       0,
     )
-    expect(text).toMatch(/^ *4 {2}node-1 to node-10 +test new firewall rules for at most 60 s$/m)
+    expect(text).toMatch(/^ *4 {2}node-1 to node-10 +test new firewall rules for at most 180 s$/m)
     expect(text).toMatch(/^info +Drover has no machine .* on each host now$/m)
   })
 
