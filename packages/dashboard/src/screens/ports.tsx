@@ -140,11 +140,7 @@ export const PortsScreen = ({ cluster }: { readonly cluster: ClusterOverview }) 
       <StatusHeadline
         mark={ports.closed ? forceMark : null}
         sentence={summarizePublicPorts(ports)}
-        lines={[
-          ports.closed
-            ? force
-            : 'Its spec has no `firewall`, so Drover closes no ports. If another firewall protects its hosts, open these ports there.',
-        ]}
+        lines={[ports.closed ? force : 'Its `firewall` is off. If the hosts have another, open these ports.']}
       />
       {ports.closed && (
         <Section title="Check">

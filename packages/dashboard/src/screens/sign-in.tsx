@@ -18,8 +18,6 @@ export const SignInScreen = ({ fault }: { readonly fault: string }) => (
       <code>drover open --qr</code>, or choose <b>Sign in on a phone</b> in the menu of a browser that is
       signed in.
     </p>
-    <p class="soft">
-      No drover command here? Run it on a machine that has one, or as root on the coordinator's machine.
-    </p>
+    <p class="soft">No drover command here? Run it as root on the coordinator's machine.</p>
   </Headline>
 )

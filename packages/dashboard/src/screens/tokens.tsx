@@ -105,14 +105,10 @@ export const TokensScreen = () => {
   if (value === null) return <LoadingOrError refusal={refusal} />
   const valid = value.filter(({ revokedAt, expiresAt }) => revokedAt === null && expiresAt > now)
   const onRevoked = ({ revoked, twins = [], created: made = [], related = [] }: TokenRevoked): void => {
-    const others = [...twins, ...made]
-    const also = others.length === 0 ? '' : `, and the tokens that were made with it: ${others.join(', ')}`
-    const warning =
-      related.length === 0
-        ? ''
-        : ` If it was stolen, also check ${related.join(', ')}, which it could have created.`
-    setNote(`Revoked ${revoked}${also}.${warning}`)
-    if ([revoked, ...others].includes(created?.access.id ?? '')) setCreated(null)
+    const ids = [revoked, ...twins, ...made]
+    const warning = related.length === 0 ? '' : ` If it was stolen, also check ${related.join(', ')}.`
+    setNote(`Revoked ${ids.join(', ')}.${warning}`)
+    if (created !== null && ids.includes(created.access.id)) setCreated(null)
     again()
   }
   return (
