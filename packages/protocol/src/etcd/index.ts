@@ -13,5 +13,4 @@ export {
   MIN_DEFRAG_GAIN_MB,
   parseEtcdQuotaMb,
 } from './space.ts'
-export { MAX_OLD_DATASTORES, OLD_DATASTORE_PATTERN } from '../facts/etcd.ts'
-export { AUTO_SNAPSHOT_RETENTION } from '../steps/backups/snapshot-tidy.ts'
+export { AUTO_SNAPSHOT_RETENTION, MAX_OLD_DATASTORES, OLD_DATASTORE_PATTERN } from '../facts/etcd.ts'

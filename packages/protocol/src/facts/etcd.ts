@@ -117,3 +117,6 @@ export const oldDatastoresFact = defineFactWithView({
   bare: undefined,
   view: (): undefined => undefined,
 })
+
+/** How many automatic snapshots and rollback copies a server keeps, and for how many days it keeps all. */
+export const AUTO_SNAPSHOT_RETENTION = { keep: 3, days: 7 } as const

@@ -6,9 +6,6 @@ import { createMessage } from '../../messages/format-message.ts'
 import { defineStep } from '../define-step.ts'
 import { EXAMPLE_CLUSTER } from '../examples.ts'
 
-/** How many automatic snapshots and rollback copies a server keeps, and for how many days it keeps all. */
-export const AUTO_SNAPSHOT_RETENTION = { keep: 3, days: 7 } as const
-
 /**
  * Deletes the snapshots that Drover took before and after cluster changes, and the rollback copies from
  * restores, once they are old and newer ones exist.
