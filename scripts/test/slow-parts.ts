@@ -94,6 +94,7 @@ export const RELEASE_GATE: readonly TestStage[] = [
     'test/contracts/kubernetes/volume-dumps',
     'test/contracts/kubernetes/volume-moves',
     'test/contracts/kubernetes/volume-claims',
+    'test/contracts/kubernetes/claim-holders',
     'test/contracts/kubernetes/drain',
     'test/contracts/kubernetes/failover',
     'test/contracts/kubernetes/nodes',

@@ -17,6 +17,10 @@ const sources = ['agent', 'cli', 'coordinator', 'protocol'].flatMap((name) =>
  */
 const RETIRED = [
   'renewal.begun',
+  'finding.volumes-unprotected',
+  'finding.volumes-on-other-storage',
+  'finding.volume-pause-off',
+  'finding.shutdown.no-grace',
   'finding.cordoned',
   'finding.rotate-old-agent',
   'why.firewall.released',

@@ -107,7 +107,7 @@ describe("the spec's JSON Schema", () => {
     ['network: { flannel: calico }', '/network/flannel'],
     ['vip: k3s.example.org', '/vip'],
     ['apiEndpoint: https://k3s.example.org', '/apiEndpoint'],
-    ['firewall: { expose: [] }', '/firewall'],
+    ['firewall: { admins: [] }', '/firewall/admins'],
     ['firewall: { admins: [10.0.0.0/24], ssh: [70000] }', '/firewall/ssh/0'],
     ['addons: [metalb]', '/addons/0'],
     ['options: { flannel-backend: calico }', '/options/flannel-backend'],

@@ -52,7 +52,7 @@ describe.skipIf(skipOrFail())(
     afterAll(() => site.close())
 
     test('the plan finds the pod network blocked in IPv6 too', async () => {
-      const { firewall: _, ...without } = { firewall: null, ...spec() }
+      const without = { ...spec(), firewall: false }
       // A host listens for probes only while it runs no step.
       const text = await until('a plan with a probe of UDP', async () => {
         const planned = (await planSpec(site, without)).text

@@ -49,7 +49,7 @@ describe.skipIf(skipOrFail()).each(Object.entries(FRONT_ENDS))(
       agents: { names: agents },
       options: { disable: ['coredns', 'local-storage', 'metrics-server', 'servicelb', 'traefik'] },
       ...(firewall === null
-        ? {}
+        ? { firewall: false }
         : { firewall: { admins: ['10.0.0.2/32'], expose: [{ ports: [80], to: 'anyone' }], ...firewall } }),
     })
     const nodesReachEachOther = (): Promise<true> =>

@@ -87,7 +87,7 @@ it.each([
     network: { followAddresses: true },
   })
   expect(plan.spec).toMatchObject(own)
-  expect(plan.findings.map(({ said }) => said.code)).toContain('default.reserveMemory')
+  expect(plan.findings.map(({ said }) => said.code)).toContain('default.reserve')
 })
 
 it('an explicit false stays', async () => {

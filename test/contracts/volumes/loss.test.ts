@@ -1,5 +1,6 @@
 import type { BackupStatus } from '@drover/protocol/backups'
 import { expect, it } from 'vitest'
+import { callApi } from '../../kit/coordinator/call-api.ts'
 import { SMALL_SPEC } from '../../kit/coordinator/drive.ts'
 import { disconnectHost } from '../../kit/coordinator/scripted-host.ts'
 import { planFindingsOf } from '../../kit/coordinator/use-backups.ts'
@@ -32,14 +33,20 @@ it('the claims are read again a minute after the last reading if a host has disc
   await site.runUntil(async () => (await output('status home')).includes('shop/new'))
 })
 
-it("a backup's age is the same in what-if and in the plan that removes its host", async () => {
+it("a backup's age is the same in what-if and in the plan that discards it with its host", async () => {
   await apply("volumeBackups: { schedule: '0 */6 * * *' }")
   await runUntil(async () => (await volume()).state === 'saved')
   fixture.coordinator.clock.advance(3 * HOUR_MS)
   await site.awaitIdle()
   expect(await output('what-if node-2')).toContain('only there: shop/data (backed up 3 h ago).')
   fixture.admin = await fixture.coordinator.token('admin')
-  const plan = await fixture.forecast(`${SMALL_SPEC.replace(/agents:.*\n/, '')}volumeBackups: true`)
+  const plan = await callApi(fixture.coordinator, 'POST /api/v1/clusters/home/forecast', {
+    token: fixture.admin,
+    body: {
+      spec: `${SMALL_SPEC.replace(/agents:.*\n/, '')}volumeBackups: true`,
+      discardClaims: ['shop/data'],
+    },
+  })
   const ages = planFindingsOf(plan).find(({ code }) => code === 'finding.volume-backup-ages')
   expect(ages.args.ages).toBe('shop/data (backed up 3 h ago)')
   expect(planFindingsOf(plan).map(({ code }) => code)).not.toContain('spec.read-as')

@@ -134,8 +134,11 @@ it('can be resumed after a takeover, without repeating a step', async () => {
   expect(steps()).toEqual(['node-1 volume.load', 'node-1 volume.bind', 'node-2 volume.restore'])
 })
 
-it('no backup starts during a drain, and the removal of a host names the age of its backups', async () => {
-  const removal = await fixture.forecast(SMALL_SPEC.replace(/^agents:.*\n/m, ''))
+it('no backup starts during a drain, and discarding claims names the age of their backups', async () => {
+  const removal = await api('POST /api/v1/clusters/home/forecast', {
+    spec: SMALL_SPEC.replace(/^agents:.*\n/m, ''),
+    discardClaims: ['shop/data', 'shop/files'],
+  })
   const ages = planFindingsOf(removal).find(({ code }) => code === 'finding.volume-backup-ages')
   expect(ages.args.ages).toMatch(/^shop\/data \(backed up .* ago\), shop\/files \(backed up .* ago\)$/)
   await fixture.approve(await api('POST /api/v1/clusters/home/drain', { hosts: ['node-2'] }))

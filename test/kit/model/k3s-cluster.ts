@@ -1,5 +1,5 @@
 // What k3s and etcd do by themselves: who has a quorum, whose k3s comes up, and which Nodes are Ready.
-import { type ObservedNode, quorumOf } from '@drover/protocol'
+import { FALLBACK_ROUTE, type ObservedNode, quorumOf } from '@drover/protocol'
 import { isK3sUnitRunning, type Machine } from './machine.ts'
 import { type ModelVolume, newVolume } from './volume.ts'
 
@@ -29,7 +29,7 @@ export type K3sSite = { readonly k3s: K3sCluster; readonly machines: readonly Ma
 export const isServer = ({ facts }: Machine): boolean => facts.k3s?.role === 'server'
 export const isOnEtcd = ({ facts }: Machine): boolean => facts.k3s?.datastore === 'etcd'
 export const hasLostAddress = (machine: Machine): boolean =>
-  isK3sUnitRunning(machine) && machine.startedIp !== machine.ip
+  isK3sUnitRunning(machine) && ![machine.ip, FALLBACK_ROUTE.ip].includes(machine.startedIp ?? '')
 
 /** The only server needs no other machine. */
 export const isCutOff = ({ members }: K3sCluster, machine: Machine): boolean =>

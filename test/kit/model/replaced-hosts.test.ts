@@ -14,7 +14,7 @@ describe('a server that a restore has replaced', { timeout: 120_000 }, () => {
   beforeEach(async () => {
     site = await template.copy()
     // A single host would have nobody to test its new firewall rules.
-    const spec = site.specOf('edge', { change: 100 }).replace(/^firewall:.*\n/m, '')
+    const spec = site.specOf('edge', { change: 100 }).replace(/^firewall:.*/m, 'firewall: false')
     await site.must('apply', '-f', site.writeSpec('edge', spec), '--yes', '--wait')
     await site.must('snapshot', 'create', 'edge', '--wait')
     await site.pass(5 * MINUTE)

@@ -33,7 +33,7 @@ const ledger = (): string[][] =>
   fixture.site.hosts.map((host) =>
     host.ledger
       .map(({ kind }) => kind)
-      .filter((kind) => kind !== 'snapshot.copy')
+      .filter((kind) => kind !== 'snapshot.copy' && kind !== 'manifests.set')
       .slice(3),
   )
 

@@ -28,7 +28,7 @@ it('by default, a broken workload makes the cluster unhealthy, and with `false` 
   await bringUp('')
   await report(crashing('shop/web'))
   expect([(await list()).healthy, await alerts()]).toEqual([false, ['Deployment shop/web']])
-  expect(await findings()).toMatch(/"asks".*shop\/web in home is down/)
+  expect(await findings()).toContain('shop/web')
   await bringUp('applicationHealth: false')
   expect(await findings()).not.toContain('shop/web')
 })

@@ -118,9 +118,13 @@ describe("adopting a k3s that Drover didn't install", () => {
       network:
         # the network that the Nodes have their addresses in; new hosts get theirs there
         node: 10.0.0.0/24
+        standalone: false
       options:
         disable: [traefik]
         write-kubeconfig-mode: "600"
+      # an adoption restarts no pod or k3s, and closes no port. Delete the lines with false to get these protections
+      reserveMemory: false
+      shutdownGraceSeconds: false
       "
     `)
     const plan = await planOf(json['spec'])

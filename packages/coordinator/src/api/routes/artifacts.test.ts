@@ -66,7 +66,7 @@ it('the coordinator serves the add-on manifests of approved specs by their SHA-2
   const { id, hash } = (await request('POST /api/v1/clusters/home/forecast', { spec })).json
   await request(`POST /api/v1/forecasts/${String(id)}/approve`, { hash })
   const cluster = coordinator.context.state.clusters.get('home')
-  const [wanted] = cluster === undefined ? [] : desiredManifests(cluster)
+  const wanted = cluster && desiredManifests(cluster).find(({ name }) => name === 'apps')
   const got = await callApi(coordinator, `GET /artifacts/sha256/${wanted?.sha256 ?? ''}`)
   expect([got.status, textDigest(got.text), got.text.includes(manifest)]).toEqual([200, wanted?.sha256, true])
   expect((await callApi(coordinator, `GET /artifacts/sha256/${textDigest(EMPTY_MANIFEST)}`)).text).toBe(

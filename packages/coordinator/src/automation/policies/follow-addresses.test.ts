@@ -14,8 +14,7 @@ import { runTask } from '../../fleet/task-runner.ts'
 import { readEvents } from '../../store/events.ts'
 import { FOLLOW_ADDRESSES_TASK } from './tasks.ts'
 
-const PLAIN = SMALL_SPEC.replace('{ select: { role: server } }', '{ select: { role: server }, count: 3 }')
-const SPEC = PLAIN.replace('/24 }', '/24, followAddresses: true }')
+const SPEC = SMALL_SPEC.replace('{ select: { role: server } }', '{ select: { role: server }, count: 3 }')
 const FIRST = 0
 const AGENT = 1
 const SECOND = 2
@@ -84,8 +83,8 @@ describe('hosts with new addresses', () => {
     await fixture.until('done')
   })
 
-  it('nothing is moved without the line in the spec', async () => {
-    await create(PLAIN)
+  it('nothing is moved with followAddresses: false', async () => {
+    await create(SPEC.replace('/24 }', '/24, followAddresses: false }'))
     await move(AGENT, '10.0.0.54')
     await pass(600)
     expect(approver()).not.toBe(POLICY)

@@ -79,7 +79,7 @@ describe('drover shutdown on three servers and an agent', () => {
   })
 
   it("a snapshot comes first and the coordinator's host last; a week off raises no alert, and starts no repair", async () => {
-    expect((await drover('shutdown home --yes')).out).toContain('add shutdownGraceSeconds: 60')
+    expect(await drover('shutdown home --yes')).toMatchObject({ code: 0 })
     await pass(1, 2)
     expect(fixture.ledger().filter((step) => step.endsWith('snapshot.take'))).toHaveLength(1)
     expect(orderedNames()).toEqual([])

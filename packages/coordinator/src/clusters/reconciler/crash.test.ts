@@ -8,7 +8,7 @@ import {
 
 const SAMPLE_COUNT = 6
 const EXPECTED_STEPS = [
-  ...['binary.install', 'k3s.config', 'k3s.start', 'kubeconfig.read', 'k3s.uninstall'].map(
+  ...['binary.install', 'k3s.config', 'manifests.set', 'k3s.start', 'kubeconfig.read', 'k3s.uninstall'].map(
     (kind) => `node-1 ${kind}`,
   ),
   ...['binary.install', 'k3s.config', 'k3s.start', 'k3s.uninstall'].map((kind) => `node-2 ${kind}`),

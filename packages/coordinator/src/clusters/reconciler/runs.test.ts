@@ -22,6 +22,7 @@ const { approve, startRun, forecast: fullPlan, ledger, until } = state
 const BRING_UP = [
   'node-1 binary.install',
   'node-1 k3s.config',
+  'node-1 manifests.set',
   'node-1 k3s.start',
   'node-2 binary.install',
   'node-2 k3s.config',
@@ -34,13 +35,13 @@ describe('a run', () => {
     await until('done')
     expect(ledger()).toEqual(BRING_UP)
     const response = await callApi(state.coordinator, `GET /api/v1/runs/${run}`, { token: state.admin })
-    expect(response.json).toMatchObject({ state: 'done', planned: 6 })
+    expect(response.json).toMatchObject({ state: 'done', planned: 7 })
     const [server, agent] = state.site.hosts
     const starts = [server.ledger, agent.ledger].map((orders) =>
       orders.find((order) => order.kind === 'k3s.start'),
     )
     expect(starts[0]?.createdAt).toBeLessThan(starts[1]?.createdAt ?? 0)
-    expect(starts.map((order) => order?.fence.value)).toEqual([3, 3])
+    expect(starts.map((order) => order?.fence.value)).toEqual([4, 3])
     const again = await fullPlan()
     expect(again.json['quiet']).toBe(true)
   })
@@ -263,7 +264,7 @@ describe('two clusters', () => {
         return runStateOf(state.coordinator) === 'done' && runStateOf(state.coordinator, 'away') === 'done'
       },
     })
-    expect(third.ledger.map((order) => order.cluster)).toEqual(['away', 'away', 'away'])
+    expect(third.ledger.map((order) => order.cluster)).toEqual(['away', 'away', 'away', 'away'])
   })
 })
 

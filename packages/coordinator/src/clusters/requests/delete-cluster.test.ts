@@ -14,6 +14,7 @@ const { approve, startRun, forecast: plan, ledger, until } = fixture
 const BRING_UP = [
   'node-1 binary.install',
   'node-1 k3s.config',
+  'node-1 manifests.set',
   'node-1 k3s.start',
   'node-2 binary.install',
   'node-2 k3s.config',

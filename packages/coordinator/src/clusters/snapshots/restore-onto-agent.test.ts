@@ -74,11 +74,12 @@ it.each(['sqlite', 'etcd'])(
     const { ledger } = fixture.site.hosts[1]
     const before = ledger.length
     await run(await restore({ onto: 'node-2' }))
-    expect(ledger.slice(before, before + 5).map(({ kind }) => kind)).toEqual([
+    expect(ledger.slice(before, before + 6).map(({ kind }) => kind)).toEqual([
       'snapshot.fetch',
       'k3s.uninstall',
       'k3s.config',
       'k3s.restore',
+      'manifests.set',
       'k3s.start',
     ])
     expect(Object.keys(fixture.site.nodes)).toEqual(['node-2'])

@@ -96,6 +96,7 @@ describe.each([
       'k3s.config',
       'snapshot.fetch',
       'k3s.restore',
+      'manifests.set',
       'k3s.start',
       'snapshot.take',
       'snapshot.copy',

@@ -30,6 +30,7 @@ const ledger = (): string[][] =>
     host.ledger
       .map(({ kind }) => kind)
       .filter((kind) => kind !== 'snapshot.copy')
+      .filter((kind) => kind !== 'manifests.set')
       .slice(3),
   )
 const names = async (): Promise<unknown[]> =>

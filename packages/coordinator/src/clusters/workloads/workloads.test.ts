@@ -16,6 +16,7 @@ import {
 import { crashing } from '../../../../../test/kit/coordinator/use-health.ts'
 import { useSite } from '../../../../../test/kit/coordinator/use-site.ts'
 import { advanceRollouts } from '../../automation/rollouts/advance-rollouts.ts'
+import { createVolumeTask } from '../../backups/volumes/volume-task.ts'
 import { applyChanges } from '../../fleet/state/apply-changes.ts'
 import { OS_UPDATES_TASK } from '../../automation/policies/tasks.ts'
 import { runTask } from '../../fleet/task-runner.ts'
@@ -28,6 +29,7 @@ const specWith = (agents: string): string =>
 
 describe('a server and three agents in one batch', () => {
   const fixture = useSite(enrolThreeServersAndWorker)
+  const volumeTask = createVolumeTask()
   let site: ReturnType<typeof maintenanceSiteOf>
   let cluster: {
     web: string[]
@@ -44,6 +46,7 @@ describe('a server and three agents in one batch', () => {
     if (cluster.error) return cluster.error
     if (topic === 'interruptions') return { items: cluster.items, omitted: 0 }
     if (topic === 'running-jobs') return { items: cluster.jobs ?? [], omitted: 0 }
+    if (topic === 'claims') return { claims: [], hasMore: false, hasStopped: false }
     const hasWeb = cluster.web.includes(node)
     if (topic === 'node-workloads')
       return {
@@ -69,6 +72,7 @@ describe('a server and three agents in one batch', () => {
         if (hub.session(id)?.hello.takes?.includes('cluster.inspect') !== true && hub.session(id))
           enableInspections(fixture.coordinator, id, answer)
       await readWorkloads(context)
+      await runTask(context, volumeTask)
     }
   }
   const status = async (): Promise<string> => flat((await site.drover('status home')).out)
