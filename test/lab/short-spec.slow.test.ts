@@ -1,6 +1,7 @@
 // The README's spec of three lines, with no edit but its hosts, judged by the applications.
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { codeBlocksOf, readPage } from '../docs/pages.ts'
+import { findEntrances } from './applications/entrances.ts'
 import { preloadImages } from './applications/images.ts'
 import { skipWithoutApplications } from './applications/requirements.ts'
 import { CLAIMS } from './applications/writes.ts'
@@ -65,10 +66,12 @@ describe.skipIf(isSkipped)("the README's spec", () => {
   test('a healthy host with a volume is dropped from the spec with a plain --yes', async () => {
     const [leaving] = await volumeNodes()
     await site.type(`drover add host ${await addHost('five')} --yes`)
-    const names = ['one', 'three', 'four', 'five'].filter((name) => name !== leaving)
+    const running = await findEntrances(site.tour.lab)
+    const names = running.map(({ host }) => host.name).filter((name) => name !== leaving)
     const problems = await site.judge(async () => {
       await site.type(`sed -i -E 's/names: \\[.*\\]/names: [${names.join(', ')}]/' home.yaml; cat home.yaml`)
       await site.type('drover apply -f home.yaml --yes --wait')
+      await site.tour.lab.host(leaving).powerCut()
     })
     expect(problems).toEqual([])
     expect(await volumeNodes()).not.toContain(leaving)
