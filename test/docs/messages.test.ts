@@ -21,6 +21,7 @@ const RETIRED = [
   'finding.volumes-on-other-storage',
   'finding.volume-pause-off',
   'finding.shutdown.no-grace',
+  'finding.ipv6-masq',
   'finding.cordoned',
   'finding.rotate-old-agent',
   'why.firewall.released',

@@ -59,6 +59,26 @@ const faults = async () => {
     .filter((code) => /unprotected|defaults-pending/.test(code))
 }
 
+it('a new cluster without flannel loses the network policy controller, also when it is applied again', async () => {
+  const text = `${SHORT}network: { flannel: none, cni: other }\n`
+  const { spec, codes } = await plan(text)
+  expect([spec.options, codes.filter((code) => code.includes('network-policy'))]).toEqual([
+    { 'disable-network-policy': true },
+    ['note default.network-policy'],
+  ])
+  await apply(text)
+  expect((await plan(text)).response.json['quiet']).toBe(true)
+})
+
+it.each([
+  ['fd42::/56', '', true],
+  ['fd42::/56', 'options: { flannel-ipv6-masq: false }', false],
+  ['2001:db8:42::/56', '', undefined],
+])('masquerading of the pods in %s, with "%s", is %s', async (range, line, expected) => {
+  const network = `network: { pods: '10.42.0.0/16,${range}', services: '10.43.0.0/16,fd43::/112' }`
+  expect((await plan(`${SHORT}${network}\n${line}`)).spec.options['flannel-ipv6-masq']).toBe(expected)
+})
+
 describe('a new cluster on public addresses', () => {
   it('gets a firewall and WireGuard, each with its reason', async () => {
     const { spec, firewall, codes } = await plan(SHORT)

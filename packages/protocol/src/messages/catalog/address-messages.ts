@@ -117,10 +117,6 @@ export const ADDRESS_MESSAGES = {
     text: "pod traffic crosses the internet, and flannel's backend {backend} doesn't encrypt it",
     fix: 'set network.flannel to wireguard-native',
   },
-  'finding.ipv6-masq': {
-    text: "pods won't reach IPv6 addresses outside the cluster, because {cidr} is a private range",
-    fix: 'set options.flannel-ipv6-masq to true, unless your routers know that range',
-  },
   'finding.accept-ra': {
     text: '{host} will lose the IPv6 routes that it learns on {iface} when k3s turns on forwarding, because {sysctl} is 1',
     fix: 'on {host}, run: echo {sysctl}=2 | sudo tee -a /etc/sysctl.d/90-accept-ra.conf && sudo sysctl --system',

@@ -13,6 +13,10 @@ export const DEFAULT_MESSAGES = {
   'default.shutdown': 'shutdownGraceSeconds is 60 by default: a poweroff or reboot waits for pods to stop',
   'default.wireguard':
     'network.flannel is wireguard-native by default, because nodes use public addresses: pod traffic is encrypted',
+  'default.network-policy':
+    "disable-network-policy is on by default, because flannel is off: k3s's controller would conflict with the CNI's",
+  'default.ipv6-masq':
+    "flannel-ipv6-masq is on by default, because the pods' IPv6 range is private: they can reach other networks",
   'default.flannel-kept':
     'network.flannel stays {backend}, because it changes only if the spec names another',
   'default.firewall':
@@ -61,4 +65,5 @@ export const DEFAULT_MESSAGES = {
   },
   'finding.volume-pause-off': { text: '{claims} could be backed up as of one instant', fix: NO_ACTION },
   'finding.shutdown.no-grace': { text: "the hosts don't wait for their pods to stop", fix: NO_ACTION },
+  'finding.ipv6-masq': { text: "pods won't reach IPv6 addresses outside {cidr}", fix: NO_ACTION },
 } satisfies Catalog

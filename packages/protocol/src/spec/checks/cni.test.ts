@@ -5,7 +5,7 @@ import { otherCniOf } from '../cni.ts'
 import { parseSpec } from '../parse/parse-spec.ts'
 
 const HEAD = 'cluster: home\nk3s: { version: v1.36.2+k3s1 }\nservers: { names: [one] }\n'
-const NONE = 'network: { flannel: none }\noptions: { disable-network-policy: true }\n'
+const NONE = 'network: { flannel: none }\n'
 const NO_PROXY = 'serverOptions: { disable-kube-proxy: true }\n'
 const FIREWALL = 'firewall: { admins: [198.51.100.0/24] }\n'
 const IPAM = 'ipam: { mode: kubernetes }'
@@ -22,7 +22,11 @@ const warningsIn = (text: string): readonly string[] => {
 it.each([
   ['flannel', '', []],
   ['a CNI that is installed by hand', NONE, []],
-  ['the network policy controller', 'options: { flannel-backend: none }\n', ['network-policy']],
+  [
+    'the network policy controller',
+    'options: { flannel-backend: none, disable-network-policy: false }\n',
+    ['network-policy'],
+  ],
   ['a firewall and an unknown CNI', NONE + FIREWALL, ['unknown']],
   ['a firewall and a named CNI', NONE.replace('none', 'none, cni: other') + FIREWALL, []],
   ['a CNI add-on beside flannel', cilium(IPAM), ['and-flannel']],

@@ -67,7 +67,10 @@ const warningsOf = (spec: ClusterSpec): readonly Message[] => {
       createMessage('finding.cni-and-flannel', { name: addon.name }),
     )
   return [
-    ...messageIf(!isDisabled(spec, 'network-policy'), createMessage('finding.cni-network-policy')),
+    ...messageIf(
+      String(k3sOptionsFor(spec, 'server')['disable-network-policy']) === 'false',
+      createMessage('finding.cni-network-policy'),
+    ),
     ...messageIf(
       firewallOf(spec) !== undefined && cni.name === undefined,
       createMessage('finding.cni-unknown'),

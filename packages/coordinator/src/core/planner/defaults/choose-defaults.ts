@@ -10,6 +10,7 @@ import { isAboutShutdown } from '../kubelet/check-settings.ts'
 import { usersKubeletSettings } from '../kubelet/users-settings.ts'
 import { canBeStandalone } from '../resolve/network/standalone.ts'
 import { chooseFirewall } from './default-firewall.ts'
+import { chooseOptions } from './default-options.ts'
 import {
   type Choices,
   type DefaultsInput,
@@ -134,7 +135,7 @@ const merge = (all: readonly Choices[]): Choices => ({
 })
 
 export const chooseDefaults = (input: DefaultsInput, reports: DefaultsReports): Choices => {
-  const first = merge([chooseFields(input, reports), chooseFlannel(input)])
+  const first = merge([chooseFields(input, reports), chooseFlannel(input), chooseOptions(input)])
   // The firewall's ports depend on flannel's backend.
   return merge([first, chooseFirewall({ ...input, spec: withChoices(input.spec, first) }, reports)])
 }

@@ -57,7 +57,7 @@ describe('dual stack', () => {
   const network = { pods: '10.42.0.0/16,fd42::/56', services: '10.43.0.0/16,fd43::/112' }
   const ipv6First = { pods: 'fd42::/56,10.42.0.0/16', services: 'fd43::/112,10.43.0.0/16' }
 
-  it('gives every Node both addresses, and advises masquerading for a private IPv6 range', () => {
+  it('gives every Node both addresses', () => {
     const { config, found } = resolve([one, two], { network })
     expect(config('one')).toMatchObject({
       'node-ip': '10.0.0.11,fd0a::11',
@@ -66,7 +66,7 @@ describe('dual stack', () => {
       'cluster-cidr': network.pods,
     })
     expect(config('two')).toMatchObject({ 'node-ip': '10.0.0.12,fd0a::12', server: 'https://10.0.0.11:6443' })
-    expect(found).toEqual(['note ipv6-masq'])
+    expect(found).toEqual([])
   })
 
   it.each([

@@ -4,11 +4,10 @@ import {
   type Finding,
   type HostId,
   type HostView,
-  isInAny,
   type Message,
   type ResolvedConfig,
 } from '@drover/protocol'
-import { bootstrapAddonsOf, cidrsIn, ipFamiliesOf, k3sOptionsFor, podNetworkOf } from '@drover/protocol/spec'
+import { bootstrapAddonsOf, ipFamiliesOf } from '@drover/protocol/spec'
 import { agentTooOldFinding } from '../../agent-support.ts'
 import { hostNameOf } from '../../cluster-state/names.ts'
 import { serverUrlFor, specJoinUrlOf } from '../../cluster-state/addresses.ts'
@@ -19,15 +18,6 @@ import { checkNodeNames, withNodeNames } from './node-names.ts'
 import { withSites } from './sites.ts'
 import { awaitsCloudController, kubeletArgOf } from '../../cluster-state/node-readiness.ts'
 import { finding } from '../../finding.ts'
-
-/** Nothing outside the cluster has a route to a unique local range, and flannel only masquerades IPv4. */
-const checkMasquerading = ({ spec, previous, isAdoption }: ResolveInput): readonly Finding[] => {
-  const cidr = cidrsIn(spec.network.pods).find((one) => isInAny(['fc00::/7'], one.replace(/\/.*/, '')))
-  const isDecided = previous !== null || isAdoption === true || podNetworkOf(spec).backend === 'none'
-  return cidr === undefined || isDecided || k3sOptionsFor(spec, 'server')['flannel-ipv6-masq'] !== undefined
-    ? []
-    : [finding('note', createMessage('finding.ipv6-masq', { cidr }))]
-}
 
 /** k3s turns on IPv6 forwarding, and with `accept_ra` at 1 the kernel then drops the routes that it learned. */
 const checkRouterAdvertisements = (id: HostId, { name: host, measured }: HostView): readonly Finding[] => {
@@ -48,14 +38,13 @@ const checkDefaultRoute = (id: HostId, { name: host, measured }: HostView): read
 /** Reports what a cluster with IPv6 needs besides addresses. */
 const checkIpv6 = (input: ResolveInput, { node }: ResolvedConfig): readonly Finding[] => {
   if (!ipFamiliesOf(input.spec).includes(6) || Object.keys(node).length === 0) return []
-  const onHosts = (Object.keys(node) as HostId[]).flatMap((id) => {
+  return (Object.keys(node) as HostId[]).flatMap((id) => {
     const host = input.view.hosts[id]
     const isInPlace = input.previous === null || isSamePlace(input.previous.node[id] ?? node[id], node[id])
     return host === undefined || (host.own.k3s?.wasActive === true && isInPlace)
       ? []
       : [...checkRouterAdvertisements(id, host), ...checkDefaultRoute(id, host)]
   })
-  return [...checkMasquerading(input), ...onHosts]
 }
 
 /** Says, when hosts are about to join, that their Nodes need a cloud controller that k3s doesn't bring. */
