@@ -17,7 +17,7 @@ const CHOICES = [
 const MAX_ROWS = 12
 
 const describeChoice = (named: NamedHosts | null): string => {
-  if (named === null) return 'To pick hosts here, the spec must be valid YAML and list its hosts under names.'
+  if (named === null) return 'To pick hosts, the spec must be valid YAML and list them under names.'
   const { length } = named.servers
   if (length === 0) return 'Pick at least one server.'
   const advice = length % 2 === 0 ? ' Use an odd number of servers.' : ''

@@ -84,11 +84,7 @@ export const SpecScreen = ({ cluster }: Props) => {
     <>
       <StatusHeadline
         {...specHeadline(cluster)}
-        lines={
-          spec.value.isOriginal
-            ? []
-            : ['Drover wrote this text from what it has stored, so it has no comments.']
-        }
+        lines={spec.value.isOriginal ? [] : ['This is the stored spec, so it has no comments.']}
       />
       <Section title="Spec">
         <SpecEditor spec={spec.value} cluster={name} />
