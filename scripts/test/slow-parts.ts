@@ -23,7 +23,7 @@ export const SLOW_TEST_GROUPS: Readonly<Record<string, readonly string[]>> = {
   kills: ['test/lab/*kills'],
   backup: [
     'test/contracts/volumes/*',
-    'test/lab/{backup*,*restore*,disaster-recovery,recoveries,short-spec,*snapshots,schedule,volume*}',
+    'test/lab/{backup*,*restore*,disaster-recovery,recoveries,short-spec,named-losses,*snapshots,schedule,volume*}',
     'test/lab/steps/snapshot-*',
   ],
   lifecycle: [

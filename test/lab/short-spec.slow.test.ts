@@ -36,7 +36,12 @@ describe.skipIf(isSkipped)("the README's spec", () => {
 
   test('runs DNS on several hosts, reserves memory, and backs up every claim by itself', async () => {
     const savedClaims = async () =>
-      (JSON.parse(await site.tour.type('drover get volumes home -o json')) as { name: string; backups: [] }[])
+      (
+        JSON.parse(await site.tour.type('drover get volumes home -o json')) as {
+          name: string
+          backups: unknown[]
+        }[]
+      )
         .filter(({ backups }) => backups.length > 0)
         .map(({ name }) => name)
     await expect.poll(savedClaims, POLL).toEqual(expect.arrayContaining([...CLAIMS]))

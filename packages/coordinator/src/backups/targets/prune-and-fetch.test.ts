@@ -17,7 +17,7 @@ import { callApi } from '@drover/test/kit/coordinator/call-api.ts'
 import { SMALL_SPEC } from '@drover/test/kit/coordinator/drive.ts'
 import { planFindingsOf, useBackups } from '@drover/test/kit/coordinator/use-backups.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
-import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest'
+import { afterEach, beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { convertBackups } from '../snapshots/convert-backups.ts'
 import { deleteQueuedBackups } from '../snapshots/deletion-queue.ts'
 import { createFetchTask } from '../snapshots/fetch-backups.ts'
@@ -359,6 +359,11 @@ describe('fetching', () => {
 })
 
 describe('a folder target', () => {
+  // The coordinator's data must not be in /dev/shm, which stands for another disk.
+  beforeAll(() => {
+    vi.stubEnv('TMPDIR', '/var/tmp')
+    return () => void vi.unstubAllEnvs()
+  })
   const statusWith = async (url: string) => {
     await api('POST /api/v1/recovery-keys')
     await api('POST /api/v1/backup-targets', { name: 'nas', url })
