@@ -105,10 +105,8 @@ async function waitForBoot(host: PowerTarget, ended: () => boolean, previousInit
     if (pid === undefined || pid === previousInitPid) continue
     try {
       if ((await host.exec(argv, { timeoutMs: Math.max(1, limit - Date.now()) })).code === 0) return
-    } catch (error) {
-      // Retry if the host's init PID has changed: during startup, the PID that was found may still have been
-      // systemd-nspawn's.
-      if (host.leader() === pid) throw error
+    } catch {
+      // During startup, init's PID can change, and init can be missed while it moves to its own cgroup.
     }
   }
 }
