@@ -178,10 +178,10 @@ describe.skipIf(skipOrFail())('the two-vps example', () => {
     expect(await kubectl('get', 'service', 'public', '-o', 'jsonpath={.status.loadBalancer}')).toBe('{}')
   })
 
-  test('secrets-encryption and flannel-backend match the spec', async () => {
+  test("secrets are encrypted, and private addresses keep k3s's VXLAN", async () => {
     const drop = await master.readFile('/etc/rancher/k3s/config.yaml.d/50-drover.yaml')
     expect(drop).toContain('secrets-encryption: true')
-    expect(drop).toMatch(/flannel-backend: "?vxlan/)
+    expect(drop).not.toContain('flannel-backend')
     if (!site.k3s.isReal) return
     expect(await master.must('k3s secrets-encrypt status')).toMatch(/Encryption Status: Enabled/)
     await kubectl('create', 'secret', 'generic', 'hidden', '--from-literal=word=rosebud-in-the-clear')
