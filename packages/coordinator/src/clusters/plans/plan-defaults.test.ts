@@ -70,6 +70,14 @@ it('a new cluster without flannel loses the network policy controller, also when
   expect((await plan(text)).response.json['quiet']).toBe(true)
 })
 
+it('a running cluster without flannel keeps its network policy controller, with a warning', async () => {
+  const text = `${SHORT}network: { flannel: none, cni: other }\n`
+  await apply(`${text}options: { disable-network-policy: false }`)
+  const { spec, codes } = await plan(text)
+  expect(spec.options).toEqual({})
+  expect(codes).toContain('asks finding.cni-network-policy')
+})
+
 it.each([
   ['fd42::/56', '', true],
   ['fd42::/56', 'options: { flannel-ipv6-masq: false }', false],

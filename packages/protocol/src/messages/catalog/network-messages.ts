@@ -173,7 +173,7 @@ export const NETWORK_MESSAGES = {
   },
   'finding.cni-network-policy': {
     text: "k3s's network policy controller is on without flannel: it conflicts with a CNI's own, and makes k3s exit if a Node has no CNI after 15 minutes",
-    fix: 'remove disable-network-policy: false from the options',
+    fix: 'set disable-network-policy to true under options',
   },
   'finding.cni-unknown': {
     text: "the firewall doesn't know which CNI replaces flannel, so it would block that CNI's tunnels between the nodes",

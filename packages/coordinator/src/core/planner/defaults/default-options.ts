@@ -1,4 +1,4 @@
-// Chooses the k3s options that a spec's network needs. k3s doesn't let them change, so only a new cluster gets them.
+// Chooses the k3s options that a spec's network needs. All servers must agree on them, so only a new cluster gets them.
 import { type ClusterSpec, createMessage, isInAny } from '@drover/protocol'
 import { cidrsIn, k3sOptionsFor, podNetworkOf } from '@drover/protocol/spec'
 import { finding } from '../finding.ts'
@@ -25,14 +25,18 @@ const OPTIONS = [
 export const chooseOptions = (input: DefaultsInput): Choices => {
   const { spec, approved } = input
   const isNew = isNewCluster(input)
-  const chosen = OPTIONS.filter(
-    ({ name, isNeeded }) =>
-      isNeeded(spec) &&
-      k3sOptionsFor(spec, 'server')[name] === undefined &&
-      (isNew || approved?.options[name] === true),
+  const omitted = OPTIONS.filter(
+    ({ name, isNeeded }) => isNeeded(spec) && k3sOptionsFor(spec, 'server')[name] === undefined,
+  )
+  const chosen = omitted.filter(({ name }) => isNew || approved?.options[name] === true)
+  const keepsController = omitted.some(
+    (one) => one.name === 'disable-network-policy' && !chosen.includes(one),
   )
   return {
     values: chosen.map(({ name }) => ({ path: ['options', name], value: true })),
-    findings: isNew ? chosen.map(({ reason }) => finding('note', createMessage(reason))) : [],
+    findings: [
+      ...(isNew ? chosen.map(({ reason }) => finding('note', createMessage(reason))) : []),
+      ...(keepsController ? [finding('asks', createMessage('finding.cni-network-policy'))] : []),
+    ],
   }
 }
