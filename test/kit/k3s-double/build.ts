@@ -27,7 +27,7 @@ export async function buildFakeK3s(
     write: false,
     platform: 'node',
     format: 'cjs', // The format above is CommonJS because it starts faster: an ESM import of a Node.js module loads everything that it exports.
-    target: 'node24',
+    target: 'node26',
     minify: true,
     legalComments: 'none',
     banner: { js: `#!${options.node ?? LAB_NODE_BINARY}` },

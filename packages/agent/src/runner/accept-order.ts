@@ -88,8 +88,8 @@ const FENCE_MESSAGES = {
  * - for this host, and for its cluster or none
  * - not superseded, and not expired by the coordinator's clock
  * - of a known kind, with valid params
- * - allowed by policy.json and the VETO file An accepted order's sequence counters (epoch and fence) are saved
- *   to disk before this resolves.
+ * - allowed by policy.json and the VETO file An accepted order's sequence counters (epoch and fence) are
+ *   saved to disk before this resolves.
  */
 export const acceptOrder = async (order: Order, options: AcceptOrderOptions): Promise<AcceptOrderResult> => {
   const { host, hostId, serverNow } = options

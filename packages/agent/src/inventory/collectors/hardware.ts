@@ -1,20 +1,15 @@
 import { cpus, hostname, release, totalmem } from 'node:os'
 import process from 'node:process'
 import type { HardwareSection } from '@drover/protocol'
-import {
-  bios,
-  blockDevices,
-  cpu,
-  diskLayout,
-  mem,
-  osInfo,
-  system,
-  type Systeminformation,
-} from 'systeminformation'
+import { bios, blockDevices, cpu, diskLayout, mem, osInfo, system } from 'systeminformation/linux'
 import { withTimeoutOrNull } from '../collector.ts'
 import { MIB } from '../../core/disk-space.ts'
 
 type Disk = HardwareSection['disks'][number]
+type BlockDevice = Awaited<ReturnType<typeof blockDevices>>[number]
+type DiskLayout = Awaited<ReturnType<typeof diskLayout>>[number]
+type OsInfo = Awaited<ReturnType<typeof osInfo>>
+
 const PSEUDO_DISK_PATTERN = /^(?:loop|ram|zram|fd|sr|nbd)\d/
 
 /**
@@ -37,10 +32,7 @@ const readDisks = async (): Promise<Disk[]> => {
     )
 }
 
-const diskOf = (
-  device: Systeminformation.BlockDevicesData,
-  layout: Systeminformation.DiskLayoutData | undefined,
-): Disk => ({
+const diskOf = (device: BlockDevice, layout: DiskLayout | undefined): Disk => ({
   device: device.name.slice(0, 128),
   type: typeOf(device, layout).slice(0, 128),
   sizeMb: Math.floor(device.size / MIB),
@@ -51,10 +43,7 @@ const diskOf = (
  * Returns a disk's type, or `virtual` for a virtio or Xen disk. A virtio disk reports itself as rotational,
  * and the guest can't see the real medium.
  */
-const typeOf = (
-  device: Systeminformation.BlockDevicesData,
-  layout: Systeminformation.DiskLayoutData | undefined,
-): string => {
+const typeOf = (device: BlockDevice, layout: DiskLayout | undefined): string => {
   if (/^(?:vd|xvd)/.test(device.name)) return 'virtual'
   return layout?.type ?? device.physical
 }
@@ -81,7 +70,7 @@ const readSystemDetails = async (): Promise<Pick<HardwareSection, 'system' | 'bi
   }
 }
 
-const osOf = (os: Systeminformation.OsData | null): HardwareSection['os'] => ({
+const osOf = (os: OsInfo | null): HardwareSection['os'] => ({
   distro: cleanField(os?.distro),
   release: cleanField(os?.release),
   codename: cleanField(os?.codename),

@@ -167,8 +167,8 @@ const FileRecordSchema = z.object({
  *
  * - `sha256` and `secrets`: as in the order.
  * - `onDisk`: the hash of the file itself. It may cover a secret, so it is never reported.
- * - `stamp`: part of the digest of k3s's settings. It changes whenever k3s must restart to read the files, and
- *   stays when Drover only takes over a file that k3s has read.
+ * - `stamp`: part of the digest of k3s's settings. It changes whenever k3s must restart to read the files,
+ *   and stays when Drover only takes over a file that k3s has read.
  */
 export type FileRecord = z.infer<typeof FileRecordSchema>
 
