@@ -7,7 +7,6 @@ import { TEST_FILES_RUN_ALONE } from './scripts/test/slow-parts.ts'
 import { SlowPassReporter } from './scripts/test/slow-pass-reporter.ts'
 
 const built = ['**/node_modules/**', '**/dist/**']
-const notQuick = [...built, '**/*.slow.test.ts']
 
 // Settings for tests on lab hosts (systemd containers), which need root. Each file has its own process and
 // its own networks.
@@ -42,22 +41,31 @@ export default defineConfig({
       thresholds: { lines: 90, '**/core/**': { lines: 100 } },
     },
     projects: [
-      // One project, because each starts its own workers, which load and compile the sources again.
+      // A file's suffix decides which command runs it. Each lane has as few projects as possible, because each
+      // project starts its own workers, which load and compile the sources again.
       {
         extends: true,
         test: {
           name: 'unit',
-          include: ['{packages,test/{kit,contracts,scenarios,docs,page},scripts,deploy,bench}/**/*.test.ts'],
-          exclude: notQuick,
+          include: ['**/*.test.ts'],
+          exclude: [...built, '**/*.{integration,slow}.test.ts'],
+        },
+      },
+      {
+        extends: true,
+        test: {
+          name: 'integration',
+          include: ['**/*.integration.test.ts'],
+          exclude: [...built, 'test/lab/**'],
         },
       },
       {
         extends: true,
         test: {
           ...onLabHosts,
-          name: 'lab',
-          include: ['test/lab/**/*.test.ts'],
-          exclude: notQuick,
+          name: 'integration-lab',
+          include: ['test/lab/**/*.integration.test.ts'],
+          exclude: built,
           maxWorkers: 4,
           testTimeout: 600_000,
           hookTimeout: 600_000, // the first tests wait for the root image to be built

@@ -1,6 +1,7 @@
 // Installs the Debian packages that lab hosts, verify and packaging need, when run as root on Debian. With
 // micromamba, it also installs S3 servers, restic, helm, actionlint and a Kubernetes control plane for the
-// tests. It prints what it installs. Set DROVER_SET_UP=no to skip the installation.
+// tests. It prints what it installs. Set DROVER_SET_UP=no to skip the installation. Without an option, it installs
+// what the slow tests need.
 import { spawnSync } from 'node:child_process'
 import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
@@ -13,7 +14,7 @@ const PACKAGES = {
   release: 'rpm gpg gpg-agent gpgv',
   verify: 'shellcheck',
   lab: 'systemd-container debootstrap dbus iproute2 nftables procps',
-  tests: 'age openssl strace',
+  tests: 'age openssl',
   postgres: 'postgresql',
   page: 'chromium fonts-dejavu-core',
   arm64:
@@ -24,19 +25,28 @@ const PACKAGES = {
 const GUEST_PACKAGES = 'qemu-system-x86 qemu-system-arm qemu-user-static e2fsprogs openssh-client tcpdump'
 
 /**
- * For `test:online`, MariaDB's dumps, and the imitations of the Internet, a home router and a Mac. The option
- * `--quick` leaves these out.
+ * For `test:online`, MariaDB's dumps, crashes of a recovery, and the imitations of the Internet, a home
+ * router and a Mac.
  */
 const SLOW_PACKAGES =
-  'pebble docker-registry skopeo vde-switch vde-wirefilter bzip2 libarchive-tools busybox dnsmasq-base mariadb-server-core mariadb-client'
+  'pebble docker-registry skopeo vde-switch vde-wirefilter bzip2 libarchive-tools busybox dnsmasq-base mariadb-server-core mariadb-client strace'
 
 /** Each option limits the set-up to what one command needs. */
 const SUBSETS = {
+  '--unit': [PACKAGES.verify, PACKAGES.tests, PACKAGES.packaging],
+  '--integration': [
+    PACKAGES.tests,
+    PACKAGES.packaging,
+    PACKAGES.arm64,
+    PACKAGES.lab,
+    PACKAGES.page,
+    PACKAGES.postgres,
+  ],
   '--lab-only': [PACKAGES.lab, PACKAGES.packaging, PACKAGES.page],
   '--release-only': [PACKAGES.packaging, PACKAGES.release, PACKAGES.arm64],
 }
 const subset = Object.entries(SUBSETS).find(([option]) => process.argv.includes(option))?.[1]
-const isForSlowTests = subset === undefined && !process.argv.includes('--quick')
+const isForSlowTests = subset === undefined
 
 const isInstalled = (name: string): boolean =>
   spawnSync('dpkg-query', ['-W', '-f=${Status}', name], { encoding: 'utf8' }).stdout.includes(
@@ -123,9 +133,10 @@ const installS3Server = ({ tool, conda }: (typeof S3_SERVERS)[number]): void => 
   installFromConda(tool, conda)
 }
 
-// `--quick` leaves out what only the slow tests use.
-const servers = S3_SERVERS.filter(({ tool }) => tool !== 'rclone' || !process.argv.includes('--quick'))
-for (const server of subset === undefined ? servers : []) {
+const servers = S3_SERVERS.filter(
+  ({ tool }) => isForSlowTests || (tool === 'weed' && process.argv.includes('--integration')),
+)
+for (const server of servers) {
   if (mayInstall && findS3Tool(server.tool) === null) installS3Server(server)
   if (findS3Tool(server.tool) === null)
     console.log(
@@ -133,8 +144,8 @@ for (const server of subset === undefined ? servers : []) {
     )
 }
 
-if (subset === undefined && mayInstall && findRestic() === null) installFromConda('restic', 'restic')
-if (subset === undefined && findRestic() === null)
+if (isForSlowTests && mayInstall && findRestic() === null) installFromConda('restic', 'restic')
+if (isForSlowTests && findRestic() === null)
   console.log(
     'set-up: restic 0.18 is missing, so the tests of volume backups are skipped; with micromamba it is installed here',
   )

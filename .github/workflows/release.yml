@@ -62,6 +62,7 @@ jobs:
       - name: Run the tests and the release gate
         run: |
           npm test
+          npm run test:integration
           npm run test:release
       - name: Hand over the gate's passes
         id: gate

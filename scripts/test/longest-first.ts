@@ -8,14 +8,14 @@ export const SLOWEST_TEST_FILES = [
   'test/kit/sim/seeds.slow.test.ts',
   'test/lab/ha-partitions.slow.test.ts',
   'test/lab/ha-lifecycle.slow.test.ts',
-  'test/lab/tour.test.ts',
-  'test/lab/install.test.ts',
-  'test/lab/bring-up.test.ts',
-  'test/page/keyboard-flows.test.ts',
-  'test/contracts/step/crash.test.ts',
-  'test/contracts/step/lifecycle.test.ts',
-  'test/kit/sim/sim.test.ts',
-  'packages/coordinator/src/backups/targets/s3/s3-store.test.ts',
+  'test/lab/tour.integration.test.ts',
+  'test/lab/install.integration.test.ts',
+  'test/lab/bring-up.integration.test.ts',
+  'test/page/keyboard-flows.integration.test.ts',
+  'test/contracts/step/crash.integration.test.ts',
+  'test/contracts/step/lifecycle.integration.test.ts',
+  'test/kit/sim/sim.integration.test.ts',
+  'packages/coordinator/src/backups/targets/s3/s3-store.integration.test.ts',
 ] as const
 
 const rankOf = ({ moduleId }: TestSpecification): number => {

@@ -11,14 +11,14 @@ const describeK3s = (): string => {
   return process.exit(1)
 }
 
-type Tests = 'quick' | 'slow' | 'guests'
+type Tests = 'unit' | 'integration' | 'slow' | 'guests'
 
 /** Installs what the tests need, and adds the programs from conda-forge to this process's PATH. */
 export const installTestTools = (tests: Tests): void => {
   const args = [join(import.meta.dirname, '../set-up.ts'), ...(tests === 'slow' ? [] : [`--${tests}`])]
   const { status } = spawnSync(process.execPath, args, { stdio: 'inherit' })
   if (status !== 0) process.exit(status ?? 1)
-  if (tests !== 'quick') process.env['PATH'] = pathWithSlowLaneTools()
+  if (tests === 'slow' || tests === 'guests') process.env['PATH'] = pathWithSlowLaneTools()
 }
 
 /** Installs what the tests need. Prints and returns the name of the k3s that they will use. */
