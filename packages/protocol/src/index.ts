@@ -125,7 +125,7 @@ export { cidrContains, cidrsOverlap, cidrStringsOverlap, isInAny } from './net/c
 export { completeHttpsUrl } from './net/complete-url.ts'
 export { shellLine, shellQuote } from './text/shell-quote.ts'
 export { canonicalAddress, cidrsForRange, mergeCidrs, formatIpAddress } from './net/merge-cidrs.ts'
-export { parseProxy, proxySettingsFromEnv, proxyFor, formatProxyUrl } from './net/proxy.ts'
+export { parseProxy, ProxyError, proxySettingsFromEnv, proxyFor, formatProxyUrl } from './net/proxy.ts'
 export type { ProxySettings } from './net/proxy.ts'
 export { resolvePortEntry, NAMED_PORTS } from './firewall/ports.ts'
 export { type PortOrRange, includesPort, portBounds, mergePorts, subtractPorts } from './firewall/ports.ts'

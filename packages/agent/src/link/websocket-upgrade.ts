@@ -15,7 +15,7 @@ const MAX_RESPONSE_HEAD_BYTES = 16_384
 /**
  * Performs the WebSocket upgrade on an unused connection (RFC 6455, 4.1). Resolves with the bytes that
  * followed the response and leaves the connection paused; rejects on any other response or on close. It is
- * hand-written because `node:http` would stay in memory for the sake of one request.
+ * hand-written because `ws` would load `node:https` for one request, which keeps 1.2 MB of memory.
  */
 export const upgradeToWebSocket = async (
   tls: TLSSocket,

@@ -1,18 +1,14 @@
 import type { X509Certificate } from 'node:crypto'
-import type { Socket } from 'node:net'
-import { connect, type TLSSocket } from 'node:tls'
-import { errorMessageOf, proxySettingsFromEnv } from '@drover/protocol'
+import type { TLSSocket } from 'node:tls'
+import { errorMessageOf, ProxyError, proxySettingsFromEnv } from '@drover/protocol'
 import {
   certificatePin,
-  connectTcp,
-  endpointOf,
+  connectUnverified,
   fetchKeyRotationRecords,
   latestCoordinatorIdentity,
   parsePublicKey,
-  serverNameOf,
   TLS_PROXY_ADVICE,
   toVerifyKey,
-  tunnelIfProxied,
 } from '@drover/protocol/node'
 import { CliError } from '../cli-error.ts'
 import { mayLackLocalNetwork, withLocalNetworkAdvice } from '../local-network.ts'
@@ -51,17 +47,6 @@ const verifyNewPin = async (profile: Profile, presentedPin: string): Promise<Pro
   return pin === presentedPin ? { ...profile, pin, epoch: serial } : null
 }
 
-/** Opens a tunnel through the proxy set in the environment. Returns null if no proxy applies. */
-const openProxyTunnel = async (profile: Profile, url: URL, timeoutMs: number): Promise<Socket | null> => {
-  try {
-    return await tunnelIfProxied(url, proxySettingsFromEnv(process.env), AbortSignal.timeout(timeoutMs))
-  } catch (error) {
-    throw new CliError(1, `can't reach the coordinator at ${profile.url}: ${errorMessageOf(error)}`, {
-      remedy: `If this machine reaches it without a proxy, run: export NO_PROXY=${url.hostname}`,
-    })
-  }
-}
-
 /** A verified connection to the coordinator, and the profile to use from now on (its pin may have changed). */
 type PinnedConnection = { readonly socket: TLSSocket; readonly currentProfile: Profile }
 
@@ -81,31 +66,15 @@ export const connectPinned = async (profile: Profile, timeoutMs: number): Promis
 }
 
 /** Opens a TLS connection without verifying the peer or sending any data. */
-export const connectTls = async (profile: Profile, timeoutMs: number): Promise<TLSSocket> => {
+export const connectTls = (profile: Profile, timeoutMs: number): Promise<TLSSocket> => {
   const url = new URL(profile.url)
-  const connection =
-    (await openProxyTunnel(profile, url, timeoutMs)) ??
-    (await connectTcp({ ...endpointOf(url), timeoutMs: Math.min(timeoutMs, TCP_TIMEOUT_MS) }).catch(
-      (error: Error) => {
-        throw unreachableError(profile, error)
-      },
-    ))
-  return new Promise((resolve, reject) => {
-    const socket = connect({
-      socket: connection,
-      servername: serverNameOf(endpointOf(url).host),
-      rejectUnauthorized: false,
-      minVersion: 'TLSv1.3',
+  const proxies = proxySettingsFromEnv(process.env)
+  const tcpTimeoutMs = Math.min(timeoutMs, TCP_TIMEOUT_MS)
+  return connectUnverified(url, { proxies, timeoutMs, tcpTimeoutMs }).catch((error: Error) => {
+    if (!(error instanceof ProxyError)) throw unreachableError(profile, error)
+    throw new CliError(1, `can't reach the coordinator at ${profile.url}: ${error.message}`, {
+      remedy: `If this machine reaches it without a proxy, run: export NO_PROXY=${url.hostname}`,
     })
-    socket.setTimeout(timeoutMs)
-    socket.once('secureConnect', () => {
-      socket.setTimeout(0)
-      resolve(socket)
-    })
-    socket.once('timeout', () =>
-      socket.destroy(new Error(`no response within ${String(timeoutMs / 1000)} s`)),
-    )
-    socket.once('error', (error: Error) => reject(unreachableError(profile, error)))
   })
 }
 

@@ -20,6 +20,9 @@ export type ProxySettings = { readonly http: string; readonly https: string; rea
  */
 export type ProxyTarget = { readonly protocol: string; readonly hostname: string; readonly port: string }
 
+/** A proxy or its setting is at fault, rather than the destination. */
+export class ProxyError extends Error {}
+
 /** The ports that curl assumes for a proxy URL without one. */
 const DEFAULT_PROXY_PORTS = { http: 1080, https: 443 } as const
 
@@ -68,7 +71,7 @@ export const formatProxyUrl = ({ secure, host, port }: ProxyServer): string =>
 
 /**
  * Returns the proxy to use for a destination, or null to connect directly. Loopback is never proxied. Throws
- * RangeError for an unusable proxy setting, without echoing its value.
+ * ProxyError for an unusable proxy setting, without echoing its value.
  */
 export const proxyFor = (target: ProxyTarget, { http, https, except }: ProxySettings): ProxyServer | null => {
   const isPlain = target.protocol === 'http:'
@@ -76,7 +79,7 @@ export const proxyFor = (target: ProxyTarget, { http, https, except }: ProxySett
   if (text === '' || matchesNoProxy(target, `localhost 127.0.0.0/8 ::1 ${except}`)) return null
   const proxy = parseProxy(text)
   if (proxy === null)
-    throw new RangeError(
+    throw new ProxyError(
       `${isPlain ? 'HTTP_PROXY' : 'HTTPS_PROXY'} must be the address of an HTTP proxy, like http://proxy.example:3128`,
     )
   return proxy

@@ -3,12 +3,15 @@ import { connect, isIP, type Socket } from 'node:net'
 import process from 'node:process'
 import { errorMessageOf } from '../../errors/error-message.ts'
 
-type TcpOptions = {
+export type ConnectLimits = {
+  readonly timeoutMs?: number | undefined
+  /** Aborts connecting, and has no effect on an open connection. */
+  readonly signal?: AbortSignal | undefined
+}
+
+type TcpOptions = ConnectLimits & {
   readonly host: string
   readonly port: number
-  readonly timeoutMs?: number
-  /** Aborts connecting, and has no effect on an open connection. */
-  readonly signal?: AbortSignal
   /** Only tests pass this. */
   readonly lookUp?: (host: string) => Promise<readonly string[]>
 }
@@ -51,11 +54,11 @@ const combineErrors = (errors: readonly NodeJS.ErrnoException[]): Error => {
   })
 }
 
-const timeoutError = (timeoutMs: number): Error =>
+export const timeoutError = (timeoutMs: number): Error =>
   Object.assign(new Error(`no response within ${String(timeoutMs / 1000)} s`), { code: 'ETIMEDOUT' })
 
 /**
- * Connects to whichever address of a host answers first (Happy Eyeballs, RFC 8305). Node's own implementation
+ * Connects to whichever address of a host answers first (Happy Eyeballs, RFC 8305). Node's `autoSelectFamily`
  * closes each attempt when it starts the next, so it either fails on a slow link or waits a long time for a
  * dead address.
  */
@@ -105,6 +108,3 @@ export const connectTcp = ({
       .then((addresses) => attemptNext([...addresses]))
       .catch(settle)
   })
-
-/** The name that a TLS client sends, by which a load balancer may choose the backend. An address has none. */
-export const serverNameOf = (host: string): string => (isIP(host) === 0 ? host.replace(/\.$/, '') : '')

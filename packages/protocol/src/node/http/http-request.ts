@@ -1,12 +1,12 @@
 import { type ClientRequest, type IncomingMessage, request as httpRequest } from 'node:http'
-import { isIP, type Socket } from 'node:net'
-import { connect as connectTls } from 'node:tls'
+import type { Socket } from 'node:net'
 import { urlToHttpOptions } from 'node:url'
 import { PORTAL_HINT } from '../../net/http-responses.ts'
 import { proxyFor, type ProxySettings } from '../../net/proxy.ts'
 import { connectTcp, endpointOf } from './connect-tcp.ts'
+import { connectTls } from './connect-tls.ts'
 import { explainUnknownCa, trustSystemCas } from './system-cas.ts'
-import { connectToProxy, proxyAuthorization, tunnelIfProxied } from './tunnel.ts'
+import { connectToProxy, proxyAuthorization, signalOf } from './tunnel.ts'
 
 /** `timeoutMs` is an inactivity timeout, and `signal` aborts the entire request. */
 export type HttpRequestOptions = {
@@ -48,7 +48,7 @@ const explainCertificateError = (error: NodeJS.ErrnoException): Error => {
  * system's CAs. Redirects are not followed.
  */
 export const sendHttpRequest = async (url: URL, options: HttpRequestOptions): Promise<IncomingMessage> => {
-  const { timeoutMs, signal, body, ca, method = body === undefined ? 'GET' : 'POST' } = options
+  const { timeoutMs, signal, body, method = body === undefined ? 'GET' : 'POST' } = options
   const { socket, path, headers } = await openTransport(url, options)
   const { auth } = urlToHttpOptions(url)
   return new Promise((resolve, reject) => {
@@ -65,7 +65,7 @@ export const sendHttpRequest = async (url: URL, options: HttpRequestOptions): Pr
     sent.on('timeout', () =>
       (response ?? sent).destroy(new Error(`no data for ${String(timeoutMs / 1000)} s`)),
     )
-    sent.on('error', (error) => reject(ca === undefined ? explainCertificateError(error) : error))
+    sent.on('error', reject)
     if (typeof body === 'object') sendChunks(sent, body).catch((error: Error) => sent.destroy(error))
     else sent.end(body)
   })
@@ -74,48 +74,31 @@ export const sendHttpRequest = async (url: URL, options: HttpRequestOptions): Pr
 /** An open connection, and the target and headers of the request to send on it. */
 type Transport = Pick<HttpRequestOptions, 'headers'> & { readonly socket: Socket; readonly path: string }
 
-const httpsTransport = async (
+const connectVerified = (
   url: URL,
-  { proxies, headers, signal, timeoutMs, ca }: HttpRequestOptions,
-): Promise<Transport> => {
+  { proxies, signal, timeoutMs, ca }: HttpRequestOptions,
+): Promise<Socket> => {
   if (ca === undefined) trustSystemCas()
-  const { host, port } = endpointOf(url)
-  const tunnel = await tunnelIfProxied(
-    url,
-    proxies,
-    AbortSignal.any([signal, AbortSignal.timeout(timeoutMs)]),
-  )
-  const socket = connectTls({
-    socket: tunnel ?? (await connectTcp({ host, port, timeoutMs, signal })),
-    host,
-    ca,
-    ...(isIP(host) === 0 ? { servername: host } : {}),
+  return connectTls(url, { proxies, signal, timeoutMs, ca }).catch((error: Error) => {
+    throw ca === undefined ? explainCertificateError(error) : error
   })
-  return { socket, path: url.pathname + url.search, headers }
-}
-
-/** A plain HTTP request is not tunnelled: the proxy receives the full URL and makes the request itself. */
-const httpTransport = async (
-  url: URL,
-  { proxies, headers, signal, timeoutMs }: HttpRequestOptions,
-): Promise<Transport> => {
-  const proxy = proxyFor(url, proxies)
-  if (proxy === null) {
-    const socket = await connectTcp({ ...endpointOf(url), timeoutMs, signal })
-    return { socket, path: url.pathname + url.search, headers }
-  }
-  const login = proxyAuthorization(proxy)
-  return {
-    socket: await connectToProxy(proxy, AbortSignal.any([signal, AbortSignal.timeout(timeoutMs)])),
-    path: url.href,
-    headers: { ...headers, ...(login === null ? {} : { 'proxy-authorization': login }) },
-  }
 }
 
 const openTransport = async (url: URL, options: HttpRequestOptions): Promise<Transport> => {
-  const { socket, headers } = options
-  if (socket !== undefined) return { socket, path: url.pathname + url.search, headers }
-  return url.protocol === 'https:' ? httpsTransport(url, options) : httpTransport(url, options)
+  const { socket, proxies, headers, signal, timeoutMs } = options
+  const direct = { path: url.pathname + url.search, headers }
+  if (socket !== undefined) return { ...direct, socket }
+  if (url.protocol === 'https:') return { ...direct, socket: await connectVerified(url, options) }
+  const proxy = proxyFor(url, proxies)
+  if (proxy === null)
+    return { ...direct, socket: await connectTcp({ ...endpointOf(url), timeoutMs, signal }) }
+  // A plain HTTP request is not tunnelled: the proxy receives the full URL and makes the request itself.
+  const login = proxyAuthorization(proxy)
+  return {
+    socket: await connectToProxy(proxy, signalOf(options)),
+    path: url.href,
+    headers: { ...headers, ...(login === null ? {} : { 'proxy-authorization': login }) },
+  }
 }
 
 const MAX_REDIRECTS = 5

@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs'
 import { hostname } from 'node:os'
-import process from 'node:process'
+import { getCACertificates, setDefaultCACertificates } from 'node:tls'
+import { once } from '../../base/once.ts'
 
 /** The folder for an administrator's CAs and the command that activates them: Debian, RHEL and SUSE. */
 const CA_STORES = [
@@ -11,24 +12,16 @@ const CA_STORES = [
 
 const UNKNOWN_CA = /^UNABLE_TO_(?:VERIFY_LEAF|GET_ISSUER)|SELF_SIGNED_CERT/
 
-const loadState = { isDone: false }
-
-/** False on Node before 22.19, which can't change its default CAs. The CLI also runs on those versions. */
-const canTrustSystemCas = (): boolean => 'setDefaultCACertificates' in process.getBuiltinModule('node:tls')
-
 /**
  * Adds the system's CAs to Node's own. Call it before a connection that verifies a certificate. Unlike
  * NODE_USE_SYSTEM_CA, this needs no launcher, and costs nothing in the many processes that only check a pin.
  */
-export const trustSystemCas = (): void => {
-  if (loadState.isDone || !canTrustSystemCas()) return
-  const tls = process.getBuiltinModule('node:tls')
-  tls.setDefaultCACertificates([...new Set([...tls.getCACertificates(), ...tls.getCACertificates('system')])])
-  loadState.isDone = true
-}
+export const trustSystemCas = once(() =>
+  setDefaultCACertificates([...new Set([...getCACertificates(), ...getCACertificates('system')])]),
+)
 
 const howToAddCa = (): string => {
-  const store = canTrustSystemCas() ? CA_STORES.find(([folder]) => existsSync(folder)) : undefined
+  const store = CA_STORES.find(([folder]) => existsSync(folder))
   return store === undefined
     ? 'set NODE_EXTRA_CA_CERTS to its PEM file there'
     : `run \`sudo cp CA.crt ${store[0]}/ && sudo ${store[1]}\` there`

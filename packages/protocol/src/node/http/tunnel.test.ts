@@ -1,8 +1,8 @@
 import { type AddressInfo, createServer } from 'node:net'
 import { afterEach, beforeEach, expect, it } from 'vitest'
 import { startProxy, type TestProxy } from '../../../../../test/kit/proxy/start-proxy.ts'
-import { parseProxy } from '../../net/proxy.ts'
-import { openTunnel } from './tunnel.ts'
+import { proxySettingsFromEnv } from '../../net/proxy.ts'
+import { tunnelIfProxied } from './tunnel.ts'
 
 const state = {} as { proxy: TestProxy; port: number; stop: () => void }
 beforeEach(async () => {
@@ -19,9 +19,7 @@ afterEach(async () => {
 })
 
 const through = async (by: string, url: string, signal = new AbortController().signal): Promise<string> => {
-  const proxy = parseProxy(by)
-  if (proxy === null) throw new Error('no proxy')
-  const socket = await openTunnel({ proxy, url: new URL(url), signal })
+  const socket = await tunnelIfProxied(new URL(url), proxySettingsFromEnv({ HTTPS_PROXY: by }), { signal })
   let text = ''
   for await (const chunk of socket as AsyncIterable<Buffer>) text += chunk.toString()
   return text
@@ -34,7 +32,7 @@ it('a proxy tunnel reaches a name that only the proxy can resolve, without losin
   expect(state.proxy.asked).toEqual([`CONNECT ${to}`])
 })
 
-it("openTunnel reports the proxy's error status without leaking credentials", async () => {
+it("a tunnel reports the proxy's error status without leaking credentials", async () => {
   await expect(through(withLogin('anna:wrong'), 'https://coordinator.test')).rejects.toThrow(
     `the proxy ${state.proxy.url} asks for a user name and a password that are right (407)`,
   )
@@ -43,7 +41,7 @@ it("openTunnel reports the proxy's error status without leaking credentials", as
   )
 })
 
-it('openTunnel reports a proxy that is unreachable, hangs up or times out', async () => {
+it('a tunnel reports a proxy that is unreachable, hangs up or times out', async () => {
   await expect(through('http://127.0.0.1:1', 'https://a.test')).rejects.toThrow(
     "the proxy http://127.0.0.1:1 can't be reached: connect ECONNREFUSED",
   )

@@ -1,22 +1,16 @@
 import type { Socket } from 'node:net'
-import { connect as connectTls } from 'node:tls'
 import {
   type ProxyTarget,
   type ProxySettings,
+  ProxyError,
   proxyFor,
   type ProxyServer,
   formatProxyUrl,
 } from '../../net/proxy.ts'
 import { errorMessageOf } from '../../errors/error-message.ts'
-import { connectTcp } from './connect-tcp.ts'
+import { type ConnectLimits, connectTcp } from './connect-tcp.ts'
+import { startTls } from './start-tls.ts'
 import { explainUnknownCa, trustSystemCas } from './system-cas.ts'
-
-/** The proxy and destination of a tunnel. Only the proxy resolves the destination's name. */
-export type TunnelOptions = {
-  readonly proxy: ProxyServer
-  readonly url: ProxyTarget
-  readonly signal: AbortSignal
-}
 
 const MAX_RESPONSE_HEADER_BYTES = 16_384
 
@@ -25,25 +19,34 @@ export const proxyAuthorization = ({ login }: ProxyServer): string | null =>
   login === null ? null : `Basic ${Buffer.from(login).toString('base64')}`
 
 const proxyError = (proxy: ProxyServer, fault: string, cause?: unknown): Error =>
-  new Error(`the proxy ${formatProxyUrl(proxy)} ${fault}`, { cause })
+  new ProxyError(`the proxy ${formatProxyUrl(proxy)} ${fault}`, { cause })
 
 const TOO_SLOW = "didn't connect in time"
 
+const unreachable = (error: Error): string => `can't be reached: ${errorMessageOf(explainUnknownCa(error))}`
+
+/** Returns a signal that aborts at either limit. */
+export const signalOf = ({ signal, timeoutMs }: ConnectLimits): AbortSignal =>
+  AbortSignal.any([signal ?? [], timeoutMs === undefined ? [] : AbortSignal.timeout(timeoutMs)].flat())
+
 export const connectToProxy = async (proxy: ProxyServer, signal: AbortSignal): Promise<Socket> => {
   const { host, port } = proxy
-  const socket = await connectTcp({ host, port, signal }).catch((error: unknown) => {
-    throw proxyError(proxy, signal.aborted ? TOO_SLOW : `can't be reached: ${errorMessageOf(error)}`, error)
-  })
-  if (!proxy.secure) return socket
-  trustSystemCas()
-  return connectTls({ socket, host, servername: host })
+  try {
+    const socket = await connectTcp({ host, port, signal })
+    if (!proxy.secure) return socket
+    trustSystemCas()
+    return await startTls(socket, host, { signal })
+  } catch (error) {
+    throw proxyError(proxy, signal.aborted ? TOO_SLOW : unreachable(error as Error), error)
+  }
 }
 
 /**
  * Opens a CONNECT tunnel through a proxy (RFC 9110, 9.3.6), and rejects with the proxy's response or the
- * connection error. HTTP is written by hand, because `node:http` would stay in the resident agent's memory.
+ * connection error. Only the proxy resolves the destination's name. HTTP is written by hand, because
+ * `node:http` would add 1.2 MB to the resident agent's memory.
  */
-export const openTunnel = async ({ proxy, url, signal }: TunnelOptions): Promise<Socket> => {
+const openTunnel = async (proxy: ProxyServer, url: ProxyTarget, signal: AbortSignal): Promise<Socket> => {
   const socket = await connectToProxy(proxy, signal)
   return new Promise((resolve, reject) => {
     const to = `${url.hostname}:${url.port === '' ? '443' : url.port}`
@@ -57,7 +60,7 @@ export const openTunnel = async ({ proxy, url, signal }: TunnelOptions): Promise
     }
     const abort = (): void => finish(TOO_SLOW)
     const closed = (): void => finish(`hung up on the way to ${to}`)
-    const failed = (error: Error): void => finish(`can't be reached: ${explainUnknownCa(error).message}`)
+    const failed = (error: Error): void => finish(unreachable(error))
     const onData = (bytes: Buffer): void => {
       received = Buffer.concat([received, bytes])
       const end = received.indexOf('\r\n\r\n')
@@ -87,15 +90,12 @@ const faultOf = (head: string, to: string): string | null => {
   return `refuses to connect to ${to} (${status})`
 }
 
-/**
- * Opens a tunnel if a proxy applies to the destination, otherwise returns null. Errors from `proxyFor` and
- * `openTunnel` propagate.
- */
+/** Opens a tunnel if a proxy applies to the destination, otherwise returns null. Throws only ProxyError. */
 export const tunnelIfProxied = async (
   url: ProxyTarget,
   proxies: ProxySettings,
-  signal: AbortSignal,
+  limits: ConnectLimits,
 ): Promise<Socket | null> => {
   const proxy = proxyFor(url, proxies)
-  return proxy === null ? null : openTunnel({ proxy, url, signal })
+  return proxy === null ? null : openTunnel(proxy, url, signalOf(limits))
 }

@@ -1,7 +1,7 @@
-import { connect, type TLSSocket } from 'node:tls'
+import { addAbortSignal } from 'node:stream'
+import type { TLSSocket } from 'node:tls'
 import type { ProxySettings } from '../../net/proxy.ts'
-import { connectTcp, endpointOf, serverNameOf } from './connect-tcp.ts'
-import { tunnelIfProxied } from './tunnel.ts'
+import { connectUnverified } from './connect-tls.ts'
 
 export type UnpinnedRequestOptions = { readonly proxies: ProxySettings | null; readonly signal: AbortSignal }
 
@@ -10,20 +10,15 @@ type Request = { readonly path: string; readonly body?: object }
 
 const MAX_RESPONSE_BYTES = 131_072
 
-/** Reads until the peer closes the connection. */
-const readAll = (tls: TLSSocket): Promise<Buffer> =>
-  new Promise((resolve, reject) => {
-    const chunks: Buffer[] = []
-    let size = 0
-    tls.on('data', (bytes: Buffer) => {
-      chunks.push(bytes)
-      size += bytes.length
-      if (size > MAX_RESPONSE_BYTES) tls.destroy(new Error('the answer is too long'))
-    })
-    tls.once('end', () => resolve(Buffer.concat(chunks)))
-    tls.once('error', reject)
-    tls.once('close', () => reject(new Error('the connection was cut')))
-  })
+/** Reads until the peer closes the connection, which is destroyed in any case. */
+const readAll = async (tls: TLSSocket): Promise<Buffer> => {
+  const chunks: Buffer[] = []
+  for await (const chunk of tls as AsyncIterable<Buffer>) {
+    chunks.push(chunk)
+    if (tls.bytesRead > MAX_RESPONSE_BYTES) throw new Error('the answer is too long')
+  }
+  return Buffer.concat(chunks)
+}
 
 const bodyOf = (response: Buffer): Uint8Array => {
   const end = response.indexOf('\r\n\r\n')
@@ -41,33 +36,18 @@ const requestText = ({ host }: URL, { path, body }: Request): string => {
 /**
  * Exchanges signed records with a coordinator whose certificate may have changed. The peer isn't
  * authenticated, so the request must carry no secrets. Resolves with the response body, which is empty on
- * failure. HTTP is written by hand, because `node:http` would stay in the resident agent's memory.
+ * failure. HTTP is written by hand, because `node:http` would add 1.2 MB to the resident agent's memory.
  */
 export const sendUnpinnedRequest = async (
   url: URL,
   request: Request,
-  { proxies, signal }: UnpinnedRequestOptions,
+  options: UnpinnedRequestOptions,
 ): Promise<Uint8Array> => {
-  let tls: TLSSocket | null = null
-  const giveUp = (): void => void tls?.destroy()
-  signal.addEventListener('abort', giveUp, { once: true })
   try {
-    const through = proxies && (await tunnelIfProxied(url, proxies, signal))
-    signal.throwIfAborted()
-    tls = connect({
-      socket: through ?? (await connectTcp({ ...endpointOf(url), signal })),
-      servername: serverNameOf(endpointOf(url).host),
-      rejectUnauthorized: false,
-      minVersion: 'TLSv1.3',
-      ca: [],
-    })
-    const answered = readAll(tls)
+    const tls = addAbortSignal(options.signal, await connectUnverified(url, options))
     tls.write(requestText(url, request))
-    return bodyOf(await answered)
+    return bodyOf(await readAll(tls))
   } catch {
     return new Uint8Array()
-  } finally {
-    signal.removeEventListener('abort', giveUp)
-    tls?.destroy()
   }
 }
