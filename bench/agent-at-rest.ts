@@ -7,7 +7,8 @@ import { setTimeout as wait } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { formatToken } from '@drover/protocol/node'
 import { bundle, entryPointOf } from '../scripts/bundle/bundle.ts'
-import { nativeArch, nodeRuntimeFor } from '../scripts/package/runtime.ts'
+import { nativeArch } from '../scripts/package/arches.ts'
+import { nodeRuntimeFor } from '../scripts/package/runtime.ts'
 import { type TestHubServer, startTestHubServer } from '../test/kit/resident/hub-server.ts'
 import { cpuTimeMsOf, stopProcess, type ProcessMemory, readProcessMemory, pidOf } from './process-stats.ts'
 import { readUnitSettings, type SystemdUnitSettings } from '../test/kit/read-unit.ts'
@@ -109,7 +110,7 @@ export const measureIdleAgentsWithLabel = async (label: string): Promise<readonl
   const folder = mkdtempSync(join(tmpdir(), 'drover-bench-'))
   const coordinator = await startTestHubServer()
   try {
-    const { node } = nodeRuntimeFor(nativeArch(), {
+    const { node } = await nodeRuntimeFor(nativeArch(), {
       root,
       cache: join(root, 'node_modules/.cache/drover-package'),
     })

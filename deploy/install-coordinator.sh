@@ -315,12 +315,10 @@ lay_out() {
   WORK=''
 }
 
-# The launcher makes commands start faster. After a rollback, the release may be too old to have one.
 cli_wrapper() {
   cat <<END
 #!/bin/sh
-if [ -x $CURRENT/drover ]; then exec $CURRENT/drover "\$@"; fi
-exec $CURRENT/node $CURRENT/drover.cjs "\$@"
+exec $CURRENT/drover "\$@"
 END
 }
 

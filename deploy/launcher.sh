@@ -6,7 +6,7 @@
 # agent archive. `--bundled-node` prints the path of the release's Node instead, for the coordinator.
 set -eu
 
-MIN_NODE=22.12.0
+MIN_NODE=26.0.0
 
 fail() { printf 'drover: %s\n' "$1" >&2; exit 1; }
 
@@ -55,7 +55,9 @@ find_bundled_node() {
     [ "$(id -u)" -ne 0 ] || fail "can't unpack Node.js, because $FOLDER is read-only. Copy that folder to a writable place."
     cache=${XDG_CACHE_HOME:-${HOME:-/nonexistent}/.cache}/drover
     NODE=$cache/node-$(cat "$FOLDER/NODE_VERSION")
-    mkdir -p "$cache" 2>/dev/null || fail "can't unpack Node.js into $cache. Run this once: sudo drover --version"
+    # Node looks for libatomic in the folder lib beside it.
+    { mkdir -p "$cache" && ln -sfn "$FOLDER/lib" "$cache/lib"; } 2>/dev/null ||
+      fail "can't unpack Node.js into $cache. Run this once: sudo drover --version"
   fi
   [ -x "$NODE" ] || unpack_node
   "$NODE" --version >/dev/null 2>&1
@@ -77,7 +79,7 @@ unpack_node() {
   trap 'rm -rf "$work"' EXIT
   trap 'exit 1' HUP INT TERM
   { tar -xozf "$ARCHIVE" -C "$work" node && chmod 0755 "$work/node" && mv -f "$work/node" "$NODE"; } ||
-    fail "can't unpack Node.js from $ARCHIVE to $NODE. It needs tar, gzip and 130 MB of free space."
+    fail "can't unpack Node.js from $ARCHIVE to $NODE. It needs tar, gzip and 150 MB of free space."
   rm -rf "$work"
   trap - EXIT HUP INT TERM
 }

@@ -21,8 +21,8 @@ try {
     console.log(`Building Drover ${version}, with agents for amd64 and arm64 hosts`)
     const programs = await bundleAll(work, version)
     const agents = await buildAgentArchives({ places, version, arches, programs, say: console.log }, ['npm'])
-    const runtime = cliRuntime(places)
-    await writeReleaseFolder(folder, { root, arches, version, runtime, programs, agents })
+    const runtime = await cliRuntime(places)
+    await writeReleaseFolder(folder, { places, arches, version, runtime, programs, agents })
   })
   console.log(`\nInstalled ${command}\n${pathAdvice(command, process.env)}`)
 } catch (error) {

@@ -7,7 +7,7 @@ import { fileURLToPath } from 'node:url'
 import { parseArgs } from 'node:util'
 import { bundleAll } from './bundle/bundle.ts'
 import { makePackages } from './package/make-packages.ts'
-import { nativeArch } from './package/runtime.ts'
+import { nativeArch } from './package/arches.ts'
 
 const root = fileURLToPath(new URL('..', import.meta.url))
 const out = join(root, 'dist')

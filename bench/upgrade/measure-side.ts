@@ -1,7 +1,7 @@
 // Brings five hosts up behind one line, and upgrades them: either with Drover, or with a script.
 import { join } from 'node:path'
 import { K3S_RELEASES_URL, k3sBinaryAssetName, k3sReleaseUrl } from '@drover/protocol'
-import { nativeArch } from '../../scripts/package/runtime.ts'
+import { nativeArch } from '../../scripts/package/arches.ts'
 import { type K3sBinary, nextK3sBinary } from '../../test/lab/drover/k3s-binary.ts'
 import {
   connectToLabInternet,

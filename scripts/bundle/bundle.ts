@@ -4,7 +4,6 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { toAsciiOnly } from './ascii-only.ts'
 import { bundledPackagesOf } from './bundled-packages.ts'
-import { MIN_CLI_NODE } from './cli-node.ts'
 import { directImports } from './direct-imports.ts'
 import { lazyBuiltins } from './lazy-builtins.ts'
 import { lazyTextLayout } from './lazy-text-layout.ts'
@@ -120,7 +119,7 @@ export const bundle = async ({
     banner: { js: `${head} process.env.DROVER_VERSION = ${JSON.stringify(version)};` },
     bundle: true,
     platform: 'node',
-    target: program === 'cli' ? `node${MIN_CLI_NODE}` : 'node26',
+    target: 'node26',
     metafile: true,
     minifyWhitespace: true,
     minifySyntax: true,

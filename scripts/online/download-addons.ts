@@ -5,7 +5,7 @@ import { chartSourceOf } from '@drover/protocol/spec'
 import { packImages } from '../../packages/cli/src/bundle/pack-images.ts'
 import { pullChart } from '../../packages/cli/src/bundle/pull-chart.ts'
 import { runOrThrow } from '../../test/lab/command.ts'
-import { nativeArch } from '../package/runtime.ts'
+import { nativeArch } from '../package/arches.ts'
 import type { Downloads } from './download-folder.ts'
 
 /** Pulls images into one archive in the folder, as `drover bundle` does, and returns its path. */

@@ -16,7 +16,7 @@ import {
 } from '../../packages/coordinator/src/system/releases/release-channels.ts'
 import { runOrThrow } from '../../test/lab/command.ts'
 import { imagesInArchive } from '../../test/lab/drover/image-archive.ts'
-import { nativeArch } from '../package/runtime.ts'
+import { nativeArch } from '../package/arches.ts'
 import type { Downloads } from './download-folder.ts'
 
 const proxies = proxySettingsFromEnv(process.env)

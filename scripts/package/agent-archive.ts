@@ -6,8 +6,10 @@ import type { BundledPrograms } from '../bundle/bundle.ts'
 import { packEntries } from './archive.ts'
 import { agentComponents } from './components.ts'
 import type { CompressionMethod } from './compress.ts'
+import { LIBATOMIC } from './libatomic.ts'
 import { formatNotices, NOTICES_FILE } from './notices.ts'
-import type { Arch, BuildPaths, NodeRuntime } from './runtime.ts'
+import type { Arch } from './arches.ts'
+import type { BuildPaths, HostRuntime } from './runtime.ts'
 
 /** One entry of agent-bundles.json: an agent archive that the coordinator serves by hash. `size` is in bytes. */
 export interface AgentBundle {
@@ -26,7 +28,7 @@ export interface AgentBundle {
 export interface AgentArchiveInputs {
   readonly arch: Arch
   readonly version: string
-  readonly runtime: NodeRuntime
+  readonly runtime: HostRuntime
   readonly programs: BundledPrograms
   readonly places: BuildPaths
 }
@@ -62,6 +64,7 @@ export const buildAgentArchive = async (
   })
   const entries = [
     { path: 'node', mode: 0o755, content: readFileSync(runtime.node), packing: packings[arch] },
+    text(LIBATOMIC, runtime.libatomic),
     text('LICENSE', join(root, 'LICENSE')),
     text('LICENSE.node', runtime.license),
     { path: NOTICES_FILE, mode: 0o644, content: Buffer.from(notices), packing: packings.text },

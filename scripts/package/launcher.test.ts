@@ -14,7 +14,7 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { afterAll, expect, test } from 'vitest'
 import { MIN_CLI_NODE } from '../bundle/cli-node.ts'
-import { nativeArch } from './runtime.ts'
+import { nativeArch } from './arches.ts'
 
 const work = realpathSync(mkdtempSync(join(tmpdir(), 'drover-launcher-')))
 afterAll(() => rmSync(work, { recursive: true }))
@@ -36,7 +36,7 @@ const machine = (system: 'Linux' | 'Darwin', ownNode: string) => {
   cpSync(new URL('../../deploy/launcher.sh', import.meta.url), join(release, 'drover'))
   writeFileSync(join(release, 'drover.cjs'), '')
   mkdirSync(join(release, 'assets'))
-  fakeNode(join(home, 'node'), 'v24.99.0')
+  fakeNode(join(home, 'node'), 'v26.99.0')
   execFileSync('tar', ['-czf', `release/assets/drover-agent-1-linux-${nativeArch()}.tar.gz`, 'node'], {
     cwd: home,
   })
@@ -56,7 +56,7 @@ test("through two symlinks, the launcher runs the user's Node and passes the arg
   )
 })
 
-test.each(['v8.17.0', 'v20.19.0', 'v22.9.0', 'v22.11.99'])(
+test.each(['v8.17.0', 'v20.19.0', 'v24.21.0', 'v25.9.0'])(
   'on macOS, Node %s is refused with advice',
   (old) => {
     const { status, stderr } = machine('Darwin', old).run([])
@@ -67,7 +67,7 @@ test.each(['v8.17.0', 'v20.19.0', 'v22.9.0', 'v22.11.99'])(
 )
 
 test('on Linux, the Node in the agent archive replaces one that is too old', () => {
-  expect(machine('Linux', 'v18.19.0').run([]).stdout).toMatch(/^v24.99.0\|/)
+  expect(machine('Linux', 'v18.19.0').run([]).stdout).toMatch(/^v26.99.0\|/)
 })
 
 test("a release's Node that doesn't run on this machine is passed over", () => {
@@ -85,12 +85,12 @@ test.each([
   expect(run([]).stderr).toContain(cause)
   expect(run(['--bundled-node']).stderr).toContain(cause)
   expect(existsSync(join(release, 'node'))).toBe(false)
-  expect(run([], { DROVER_NODE: fakeNode(join(home, 'own'), 'v25.0.0') }).status).toBe(0)
+  expect(run([], { DROVER_NODE: fakeNode(join(home, 'own'), 'v27.0.0') }).status).toBe(0)
 })
 
 test('DROVER_NODE comes first, and a wrong one is an error', () => {
   const { home, run } = machine('Linux', 'v26.0.0')
-  expect(run([], { DROVER_NODE: fakeNode(join(home, 'other'), 'v25.0.0') }).stdout).toMatch(/^v25.0.0\|/)
+  expect(run([], { DROVER_NODE: fakeNode(join(home, 'other'), 'v27.0.0') }).stdout).toMatch(/^v27.0.0\|/)
   expect(run([], { DROVER_NODE: join(home, 'none') }).stderr).toContain('none) is not Node.js')
 })
 

@@ -5,7 +5,8 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { createImitatedMac, type ImitatedMac } from './imitated-mac.ts'
-import { ARCHES, elfMachine } from './runtime.ts'
+import { ARCHES } from './arches.ts'
+import { elfMachine } from './elf.ts'
 
 const work = mkdtempSync(join(tmpdir(), 'drover-macos-'))
 afterAll(() => rmSync(work, { recursive: true }))

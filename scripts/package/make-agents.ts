@@ -1,6 +1,7 @@
 import type { BundledPrograms } from '../bundle/bundle.ts'
 import { AGENT_COMPRESSION_PRESETS, buildAgentArchive, type AgentBundle } from './agent-archive.ts'
-import { nodeRuntimeFor, type Arch, type BuildPaths } from './runtime.ts'
+import type { Arch } from './arches.ts'
+import { nodeRuntimeFor, type BuildPaths } from './runtime.ts'
 
 export interface AgentArchivesOptions {
   readonly places: BuildPaths
@@ -10,7 +11,7 @@ export interface AgentArchivesOptions {
   readonly say: (line: string) => void
 }
 
-export const MAX_AGENT_ARCHIVE_BYTES = { xz: 30_000_000, gz: 42_000_000 }
+export const MAX_AGENT_ARCHIVE_BYTES = { xz: 33_000_000, gz: 47_000_000 }
 
 /** Builds an agent archive for each architecture and compression preset. */
 export const buildAgentArchives = async (
@@ -19,7 +20,7 @@ export const buildAgentArchives = async (
 ): Promise<readonly { readonly bundle: AgentBundle; readonly bytes: Uint8Array }[]> => {
   const agents = []
   for (const arch of arches) {
-    const runtime = nodeRuntimeFor(arch, places)
+    const runtime = await nodeRuntimeFor(arch, places)
     for (const preset of presets) {
       const built = await buildAgentArchive({ arch, version, runtime, programs, places }, preset)
       agents.push(built)

@@ -8,7 +8,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { makePackages, type Packages } from './make-packages.ts'
 import { NOTICES_FILE } from './notices.ts'
 import { emulatorCommandFor } from './verify-archive.ts'
-import { nativeArch } from './runtime.ts'
+import { nativeArch } from './arches.ts'
 
 const root = fileURLToPath(new URL('../..', import.meta.url))
 const folder = mkdtempSync(join(tmpdir(), 'drover-packages-'))
@@ -67,6 +67,18 @@ describe('packages for this machine', () => {
     )
   })
 
+  test("libatomic's notice has the GPL, GCC's exception and the place of its source", () => {
+    const agent = join(folder, top, 'assets', packages.agents[0]?.file ?? '')
+    expect(String(execFileSync('tar', ['-xzOf', agent, NOTICES_FILE]))).toMatch(
+      /^libatomic1 [^]*Its source is at [^]*GNU GENERAL PUBLIC LICENSE[^]*GCC RUNTIME LIBRARY EXCEPTION/m,
+    )
+  })
+
+  test("the release's Node loads the release's libatomic, and not this machine's", () => {
+    const maps = execFileSync(join(folder, top, 'node'), ['-p', "fs.readFileSync('/proc/self/maps', 'utf8')"])
+    expect(String(maps)).toContain(join(folder, top, `lib/${arch}/libatomic.so.1`))
+  })
+
   test('./drover runs in the unpacked archive on a machine without Node', () => {
     const output = execFileSync(join(folder, top, 'drover'), { env: { PATH: '/usr/bin:/bin' } })
     expect(String(output)).toBe(`drover.cjs on ${process.version}\n`)
@@ -92,6 +104,7 @@ describe('packages for this machine', () => {
       'children.cjs',
       'drover-agent.service',
       'install.sh',
+      'libatomic.so.1',
       'node',
     ])
   })

@@ -5,7 +5,8 @@ import type { AgentBundle } from './agent-archive.ts'
 import { MAX_AGENT_ARCHIVE_BYTES, buildAgentArchives, formatArchiveSize } from './make-agents.ts'
 import { verifyAgentArchive } from './verify-archive.ts'
 import { writeReleaseFolder, packRelease } from './release-folder.ts'
-import { nodeRuntimeFor, type Arch, type BuildPaths } from './runtime.ts'
+import type { Arch } from './arches.ts'
+import { nodeRuntimeFor, type BuildPaths } from './runtime.ts'
 
 export interface PackageOptions {
   readonly places: BuildPaths
@@ -55,11 +56,11 @@ export const makePackages = async (options: PackageOptions): Promise<Packages> =
     const { out, version, fast, places, programs } = options
     const folder = join(out, `release-linux-${arch}`)
     await writeReleaseFolder(folder, {
-      root: places.root,
+      places,
       // A host of the other architecture can recover the coordinator from its copy of this release.
       arches: options.arches,
       version,
-      runtime: nodeRuntimeFor(arch, places),
+      runtime: await nodeRuntimeFor(arch, places),
       programs,
       agents,
     })

@@ -3,7 +3,8 @@ import { bundleAll } from '../bundle/bundle.ts'
 import type { AGENT_COMPRESSION_PRESETS } from './agent-archive.ts'
 import { buildAgentArchives } from './make-agents.ts'
 import { writeReleaseFolder } from './release-folder.ts'
-import type { Arch, BuildPaths } from './runtime.ts'
+import type { Arch } from './arches.ts'
+import type { BuildPaths } from './runtime.ts'
 
 /** The inputs and target architectures of `dist/npm`. */
 export interface NpmFolderOptions {
@@ -26,7 +27,7 @@ export const makeNpmFolder = async (options: NpmFolderOptions): Promise<void> =>
   const programs = await bundleAll(out, version)
   const agents = await buildAgentArchives({ ...options, programs }, [packing])
   await writeReleaseFolder(join(out, 'npm'), {
-    root: places.root,
+    places,
     arches,
     version,
     runtime: null,

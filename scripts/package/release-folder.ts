@@ -14,14 +14,23 @@ import type { BundledPrograms } from '../bundle/bundle.ts'
 import { buildCompressedTar, type PackedEntry } from './archive.ts'
 import { writePageFiles } from './page-files.ts'
 import { releaseComponents } from './components.ts'
+import { LIBATOMIC } from './libatomic.ts'
 import { formatNotices, NOTICES_FILE } from './notices.ts'
 import type { AgentBundle } from './agent-archive.ts'
-import { ARCHES, installedNode, nodeFromLockfile, type Arch, type NodeRuntime } from './runtime.ts'
+import { ARCHES, type Arch } from './arches.ts'
+import {
+  type BuildPaths,
+  installedNode,
+  libraryFolderOf,
+  nodeFromLockfile,
+  nodeRuntimeFor,
+  type NodeRuntime,
+} from './runtime.ts'
 
 /** The contents of a coordinator's release folder. */
 export interface ReleaseInputs {
-  readonly root: string
-  /** The target architectures. A SQLite binding is included for each. */
+  readonly places: BuildPaths
+  /** The target architectures. A SQLite binding and libatomic are included for each. */
   readonly arches: readonly Arch[]
   readonly version: string
   /** The bundled Node runtime, or null for the npm package, which provides Node separately. */
@@ -35,11 +44,12 @@ const modeOf = (path: string): number => (EXECUTABLES.has(path) ? 0o755 : 0o644)
 
 /** Writes the folder that the coordinator and CLI run and are installed from, replacing any existing contents. */
 export const writeReleaseFolder = async (folder: string, parts: ReleaseInputs): Promise<void> => {
-  const { root, arches, version, runtime, programs, agents } = parts
+  const { places, arches, version, runtime, programs, agents } = parts
+  const { root } = places
   const notices = formatNotices(await releaseComponents(root, programs))
   rmSync(folder, { recursive: true, force: true })
   const sqlite = arches.map((arch) => `linux-${ARCHES[arch].node}.node`)
-  const files: Readonly<Record<string, string>> = {
+  const files: Record<string, string> = {
     ...(runtime === null ? {} : { node: runtime.node }),
     'LICENSE.node': (runtime ?? installedNode(root)).license,
     LICENSE: join(root, 'LICENSE'),
@@ -69,6 +79,8 @@ export const writeReleaseFolder = async (folder: string, parts: ReleaseInputs): 
       ]),
     ),
   }
+  for (const arch of arches)
+    files[`${libraryFolderOf(arch)}/${LIBATOMIC}`] = (await nodeRuntimeFor(arch, places)).libatomic
   for (const [name, from] of Object.entries(files)) {
     mkdirSync(dirname(join(folder, name)), { recursive: true })
     copyFileSync(from, join(folder, name))

@@ -1,9 +1,21 @@
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { execFileSync } from 'node:child_process'
+import {
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  realpathSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { afterAll, describe, expect, onTestFinished, test, vi } from 'vitest'
-import { ARCHES, elfMachine, nodeFromLockfile, nativeArch, nodeRuntimeFor } from './runtime.ts'
+import { ARCHES, nativeArch } from './arches.ts'
+import { elfMachine } from './elf.ts'
+import { LIBATOMIC_VERSION } from './libatomic.ts'
+import { nodeFromLockfile, nodeRuntimeFor } from './runtime.ts'
 
 const root = fileURLToPath(new URL('../..', import.meta.url))
 const folder = mkdtempSync(join(tmpdir(), 'drover-runtime-'))
@@ -39,11 +51,18 @@ describe('nodeFromLockfile', () => {
 })
 
 describe('nodeRuntimeFor', () => {
-  test('nodeRuntimeFor keeps the Node binary that a concurrent process cached first', () => {
+  test("a host's Node loads the libatomic beside it, without any variable", async () => {
+    const cache = join(root, 'node_modules/.cache/drover-package')
+    const { node, libatomic } = await nodeRuntimeFor(nativeArch(), { root, cache })
+    const maps = execFileSync(node, ['-p', "fs.readFileSync('/proc/self/maps', 'utf8')"], { env: {} })
+    expect(String(maps)).toContain(realpathSync(libatomic))
+  })
+
+  test('nodeRuntimeFor keeps the Node binary that a concurrent process cached first', async () => {
     const bin = join(folder, 'bin')
     const cache = join(folder, 'shared-cache')
     const { version } = nodeFromLockfile(readFileSync(join(root, 'pnpm-lock.yaml'), 'utf8'), nativeArch())
-    const name = `node-${version}-${nativeArch()}`
+    const name = `node-${version}-${nativeArch()}-libatomic-${LIBATOMIC_VERSION}`
     // A fake `strip` fills the cache, which simulates another process finishing while this one is still
     // working.
     mkdirSync(bin)
@@ -51,11 +70,11 @@ describe('nodeRuntimeFor', () => {
     writeFileSync(join(bin, 'strip'), strip, { mode: 0o755 })
     vi.stubEnv('PATH', `${bin}:${process.env['PATH'] ?? ''}`)
     onTestFinished(() => void vi.unstubAllEnvs())
-    const { node } = nodeRuntimeFor(nativeArch(), { root, cache })
+    const { node } = await nodeRuntimeFor(nativeArch(), { root, cache })
     expect([readFileSync(node).length, readdirSync(cache)]).toEqual(['theirs\n'.length, [name]])
   })
 
-  test("nodeRuntimeFor rejects a Node binary whose architecture doesn't match its package", () => {
+  test("nodeRuntimeFor rejects a Node binary whose architecture doesn't match its package", async () => {
     const fake = join(folder, 'repository')
     const modules = join(fake, `node_modules/node-linux-${ARCHES[nativeArch()].node}/bin`)
     mkdirSync(modules, { recursive: true })
@@ -65,7 +84,7 @@ describe('nodeRuntimeFor', () => {
     writeFileSync(join(modules, 'node'), binary)
     writeFileSync(join(modules, '../LICENSE'), '')
     // Either strip rejects the unknown architecture, or the ELF check after it does.
-    expect(() => nodeRuntimeFor(nativeArch(), { root: fake, cache: join(folder, 'cache') })).toThrow(
+    await expect(nodeRuntimeFor(nativeArch(), { root: fake, cache: join(folder, 'cache') })).rejects.toThrow(
       /strip|machine 8/,
     )
   })

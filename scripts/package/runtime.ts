@@ -1,22 +1,20 @@
 import { execFileSync, spawnSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
-import { copyFileSync, existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync } from 'node:fs'
+import {
+  copyFileSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs'
 import { join } from 'node:path'
+import { type Arch, ARCHES, nativeArch } from './arches.ts'
+import { elfMachine, setRunPath } from './elf.ts'
 import { InstallError } from './install-error.ts'
-
-/** Architectures by the names that Debian and k3s use. */
-export type Arch = 'amd64' | 'arm64'
-
-/** Each architecture's npm and Node name, GNU triplet, and ELF machine number. */
-export const ARCHES: Readonly<
-  Record<Arch, { readonly node: 'x64' | 'arm64'; readonly gnu: string; readonly elf: number }>
-> = {
-  amd64: { node: 'x64', gnu: 'x86_64-linux-gnu', elf: 62 },
-  arm64: { node: 'arm64', gnu: 'aarch64-linux-gnu', elf: 183 },
-}
-
-/** The architecture of this machine. */
-export const nativeArch = (): Arch => (process.arch === 'arm64' ? 'arm64' : 'amd64')
+import { downloadLibatomic, LIBATOMIC, LIBATOMIC_VERSION } from './libatomic.ts'
 
 /** The repository root, and a cache folder that may be deleted at any time. */
 export interface BuildPaths {
@@ -30,6 +28,14 @@ export interface NodeRuntime {
   readonly license: string
 }
 
+/** Node for a Linux host, with the library that it needs there. */
+export interface HostRuntime extends NodeRuntime {
+  readonly libatomic: string
+}
+
+/** Where a release has libatomic. It has one for each architecture, because its Node is unpacked on the host. */
+export const libraryFolderOf = (arch: Arch): string => `lib/${arch}`
+
 const runtimeIn = (npmPackage: string): NodeRuntime => ({
   node: join(npmPackage, 'bin/node'),
   license: join(npmPackage, 'LICENSE'),
@@ -42,24 +48,31 @@ export const installedNode = (root: string): NodeRuntime => {
 }
 
 /** Returns the Node for this machine's CLI. A Mac's isn't stripped, which would break its code signature. */
-export const cliRuntime = (places: BuildPaths): NodeRuntime =>
+export const cliRuntime = async (places: BuildPaths): Promise<NodeRuntime> =>
   process.platform === 'linux' ? nodeRuntimeFor(nativeArch(), places) : installedNode(places.root)
 
 const isNativeLinux = (arch: Arch): boolean => process.platform === 'linux' && arch === nativeArch()
 
 /**
  * Returns a stripped, cached Node binary for Linux on an architecture. It comes from the installed package,
- * or is downloaded and verified against the lock file.
+ * or is downloaded and verified against the lock file. It finds libatomic beside itself or in a release's
+ * library folder without any variable, because a Drover agent starts the Node of its update directly.
  */
-export const nodeRuntimeFor = (arch: Arch, places: BuildPaths): NodeRuntime => {
+export const nodeRuntimeFor = async (arch: Arch, places: BuildPaths): Promise<HostRuntime> => {
   const { version, integrity } = nodeFromLockfile(
     readFileSync(join(places.root, 'pnpm-lock.yaml'), 'utf8'),
     arch,
   )
   const strip = findStripCommand(arch)
-  const folder = join(places.cache, `node-${version}-${arch}${strip === undefined ? '-whole' : ''}`)
-  const runtime = { node: join(folder, 'node'), license: join(folder, 'LICENSE') }
+  const name = `node-${version}-${arch}-libatomic-${LIBATOMIC_VERSION}${strip === undefined ? '-whole' : ''}`
+  const folder = join(places.cache, name)
+  const runtime = {
+    node: join(folder, 'node'),
+    license: join(folder, 'LICENSE'),
+    libatomic: join(folder, LIBATOMIC),
+  }
   if (existsSync(runtime.node)) return runtime
+  const libatomic = await downloadLibatomic(arch)
   mkdirSync(places.cache, { recursive: true })
   const work = mkdtempSync(join(places.cache, 'work-'))
   const source = isNativeLinux(arch)
@@ -68,11 +81,15 @@ export const nodeRuntimeFor = (arch: Arch, places: BuildPaths): NodeRuntime => {
   copyFileSync(source.node, join(work, 'node'))
   copyFileSync(source.license, join(work, 'LICENSE'))
   if (strip !== undefined) execFileSync(strip, [join(work, 'node')])
-  const machine = elfMachine(readFileSync(join(work, 'node')))
+  const node = readFileSync(join(work, 'node'))
+  const machine = elfMachine(node)
   if (machine !== ARCHES[arch].elf)
     throw new Error(
       `node-linux-${ARCHES[arch].node} holds an ELF file for machine ${String(machine)}, not ${String(ARCHES[arch].elf)}`,
     )
+  setRunPath(node, `$ORIGIN:$ORIGIN/${libraryFolderOf(arch)}`)
+  writeFileSync(join(work, 'node'), node)
+  writeFileSync(join(work, LIBATOMIC), libatomic)
   rmSync(join(work, 'package'), { recursive: true, force: true })
   publish(work, folder)
   return runtime
@@ -102,17 +119,6 @@ export const nodeFromLockfile = (
   if (version === undefined || integrity === undefined)
     throw new Error(`pnpm-lock.yaml names no node-linux-${ARCHES[arch].node}`)
   return { version, integrity }
-}
-
-/**
- * Returns the machine number of an ELF header (62 is x86-64, 183 is AArch64), or undefined unless the bytes
- * are a 64-bit little-endian ELF file.
- */
-export const elfMachine = (bytes: Uint8Array): number | undefined => {
-  const head = Buffer.from(bytes.subarray(0, 20))
-  if (head.length < 20 || head.readUInt32BE(0) !== 0x7f454c46 || head[4] !== 2 || head[5] !== 1)
-    return undefined
-  return head.readUInt16LE(18)
 }
 
 interface DownloadOptions {

@@ -2,7 +2,8 @@ import { spawnSync } from 'node:child_process'
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { ARCHES, elfMachine, nativeArch, type Arch } from './runtime.ts'
+import { ARCHES, nativeArch, type Arch } from './arches.ts'
+import { elfMachine } from './elf.ts'
 
 /**
  * Returns the command prefix for running another architecture's binaries with qemu and Debian's cross

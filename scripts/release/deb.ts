@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { TAR_END, tarEntry, type TarEntry } from '@drover/protocol/node'
 import { buildCompressedTar } from '../package/archive.ts'
 import { compress } from '../package/compress.ts'
-import type { Arch } from '../package/runtime.ts'
+import type { Arch } from '../package/arches.ts'
 import {
   INSTALLER_COMMAND,
   listPackageContents,

@@ -3,7 +3,7 @@ import { basename, dirname, join } from 'node:path'
 import type { TarEntry } from '@drover/protocol/node'
 import { formatNotices, NOTICES_FILE } from '../package/notices.ts'
 import { readReleaseEntries } from '../package/release-folder.ts'
-import type { Arch } from '../package/runtime.ts'
+import type { Arch } from '../package/arches.ts'
 import { findSystemLibraries, SYSTEM_LICENSE_TEXTS } from './system-libraries.ts'
 
 export const IMAGE_USER = 65_532

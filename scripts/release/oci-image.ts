@@ -4,7 +4,8 @@ import { join } from 'node:path'
 import { TAR_END, tarEntry, type TarEntry } from '@drover/protocol/node'
 import { buildCompressedTar } from '../package/archive.ts'
 import { packReleaseEntry } from '../package/release-folder.ts'
-import type { Arch, BuildPaths } from '../package/runtime.ts'
+import type { Arch } from '../package/arches.ts'
+import type { BuildPaths } from '../package/runtime.ts'
 import { IMAGE_DATA, IMAGE_RELEASE, IMAGE_USER, imageLayers } from './image-files.ts'
 
 export interface OciImageOptions {

@@ -1,7 +1,8 @@
 import { globSync, readFileSync, statSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import type { TarEntry } from '@drover/protocol/node'
-import type { Arch, BuildPaths } from '../package/runtime.ts'
+import type { Arch } from '../package/arches.ts'
+import type { BuildPaths } from '../package/runtime.ts'
 
 /** Where a package puts the release folder. install-coordinator.sh and deploy/packages name it too. */
 export const PACKAGE_DIR = 'usr/lib/drover'

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { nativeArch } from '../package/runtime.ts'
+import { nativeArch } from '../package/arches.ts'
 import { checkRequiredTools } from './required-tools.ts'
 
 test('a fast, unsigned release needs only rpmbuild and strip', () => {

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
-import { ARCHES, nativeArch, type Arch } from '../package/runtime.ts'
+import { ARCHES, nativeArch, type Arch } from '../package/arches.ts'
 import { ReleaseError } from './release-error.ts'
 
 /** What a release is asked to contain. */

@@ -2,7 +2,7 @@ import { chmodSync, copyFileSync, mkdirSync, mkdtempSync, rmSync, utimesSync, wr
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { TarEntry } from '@drover/protocol/node'
-import { ARCHES } from '../package/runtime.ts'
+import { ARCHES } from '../package/arches.ts'
 import {
   INSTALLER_COMMAND,
   listPackageContents,

@@ -8,7 +8,8 @@ import {
   releaseComponents,
   uniqueComponents,
 } from '../package/components.ts'
-import type { Arch, BuildPaths } from '../package/runtime.ts'
+import type { Arch } from '../package/arches.ts'
+import type { BuildPaths } from '../package/runtime.ts'
 import { findSystemLibraries } from './system-libraries.ts'
 
 export interface SbomOptions {

@@ -1,13 +1,11 @@
 import { execFileSync, spawnSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { basename } from 'node:path'
-import type { Component } from '../package/components.ts'
-import { ARCHES, type Arch } from '../package/runtime.ts'
+import { type Component, GCC_LICENSE } from '../package/components.ts'
+import { ARCHES, type Arch } from '../package/arches.ts'
 import { ReleaseError } from './release-error.ts'
 
-const GCC_LICENSE = 'GPL-3.0-or-later WITH GCC-exception-3.1'
-
-/** The Debian packages with the libraries that Node and the SQLite binding link to. */
+/** The Debian packages with the libraries that Node and the SQLite binding link to. The release has libatomic. */
 const PACKAGES = [
   {
     name: 'libc6',

@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url'
 import { DEFAULT_REPORTED_FACTS, type Inventory, type LogComponent, type LogLine } from '@drover/protocol'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { bundle } from '../../scripts/bundle/bundle.ts'
-import { nativeArch, nodeRuntimeFor } from '../../scripts/package/runtime.ts'
+import { readRuntimeFiles } from './runtime.ts'
 import { startWatchedCoordinator, type WatchedCoordinator } from './agent/watched-coordinator.ts'
 import type { Host } from './host.ts'
 import { openLab, type Lab } from './lab.ts'
@@ -32,11 +32,8 @@ describe.skipIf(skipOrFail())('the Drover agent on a systemd host', () => {
     host = lab.host('one')
     const opened = await startWatchedCoordinator(lab, join(folder, 'coordinator.json'))
     coordinator = opened.coordinator
-    const { node } = nodeRuntimeFor(nativeArch(), {
-      root,
-      cache: join(root, 'node_modules/.cache/drover-package'),
-    })
-    await host.writeFile('/opt/drover/current/node', readFileSync(node), 0o755)
+    for (const [name, content] of Object.entries(await readRuntimeFiles()))
+      await host.writeFile(`/opt/drover/current/${name}`, content, 0o755)
     for (const program of ['agent', 'children'] as const) {
       const outFile = join(folder, `${program}.cjs`)
       await bundle({ program, outFile, version: '1.2.3' })

@@ -43,7 +43,7 @@ export interface HostExtra {
    * Bind mounts from this machine into the host. `folder` is a per-host directory on a real filesystem, and
    * `etcd` is the binary that is built with the image.
    */
-  readonly binds?: readonly { readonly at: string; readonly of: 'folder' | 'node' | 'etcd' }[]
+  readonly binds?: readonly { readonly at: string; readonly of: 'folder' | 'node' | 'libatomic' | 'etcd' }[]
 }
 
 /**
@@ -141,6 +141,7 @@ export const hostExtras: readonly HostExtra[] = [
     when: 'node',
     binds: [
       { at: '/usr/lib/drover-lab/node', of: 'node' },
+      { at: '/usr/lib/drover-lab/libatomic.so.1', of: 'libatomic' },
       { at: '/usr/lib/drover-lab/etcd', of: 'etcd' },
     ],
   },

@@ -6,6 +6,7 @@ import { hostExtrasFor, type ExtraFile, type HostExtra, type LabHostRequirements
 import { writeHostState } from './lab-state.ts'
 import { labHostFolder } from './paths.ts'
 import { etcdBinaryOf } from './root-image.ts'
+import { labRuntime } from './runtime.ts'
 
 /** Inputs for building a lab host's filesystem. */
 export interface HostFilesystemSpec {
@@ -99,7 +100,7 @@ function clearPath(path: string): string {
 
 async function bindInto(
   folder: string,
-  bind: { at: string; of: 'folder' | 'node' | 'etcd' },
+  bind: NonNullable<HostExtra['binds']>[number],
   etcd: string,
 ): Promise<void> {
   const at = join(folder, 'root', bind.at)
@@ -112,6 +113,6 @@ async function bindInto(
   }
   mkdirSync(dirname(at), { recursive: true, mode: 0o755 })
   writeFileSync(at, '')
-  await runOrThrow(['mount', '--bind', bind.of === 'node' ? process.execPath : etcd, at])
+  await runOrThrow(['mount', '--bind', { ...(await labRuntime()), etcd }[bind.of], at])
   await runOrThrow(['mount', '-o', 'remount,bind,ro', at])
 }

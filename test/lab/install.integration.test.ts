@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { nativeArch, nodeRuntimeFor } from '../../scripts/package/runtime.ts'
+import { readRuntimeFiles } from './runtime.ts'
 import type { ExecResult } from './command.ts'
 import type { Host } from './host.ts'
 import {
@@ -37,7 +37,7 @@ describe.skipIf(skipOrFail())('install.sh on systemd hosts', () => {
   const stub = (version: string, overrides: Partial<AgentRelease> = {}): AgentRelease => ({
     version,
     program: '',
-    node: stubNode,
+    runtime: { node: stubNode },
     compressions: ['xz', 'gz'],
     ...overrides,
   })
@@ -78,11 +78,7 @@ describe.skipIf(skipOrFail())('install.sh on systemd hosts', () => {
 
   describe('with the bundled Node.js', () => {
     beforeAll(async () => {
-      const { node } = nodeRuntimeFor(nativeArch(), {
-        root,
-        cache: join(root, 'node_modules/.cache/drover-package'),
-      })
-      await site.offer({ version: '1.0.0', program, node: readFileSync(node), compressions: ['gz'] })
+      await site.offer({ version: '1.0.0', program, runtime: await readRuntimeFiles(), compressions: ['gz'] })
     })
 
     test('the join command installs the agent, enrols the host and reports success', async () => {
@@ -194,7 +190,7 @@ describe.skipIf(skipOrFail())('install.sh on systemd hosts', () => {
     })
 
     test('install.sh rolls back an agent release that crashes, even when `systemctl restart` fails', async () => {
-      await site.offer(stub('1.2.0', { node: brokenNode }))
+      await site.offer(stub('1.2.0', { runtime: { node: brokenNode } }))
       await host.must(
         'mkdir /tmp/fails; printf \'#!/bin/sh\\n/usr/bin/systemctl "$@" && [ "$1" != restart ]\\n\' >/tmp/fails/systemctl; chmod +x /tmp/fails/systemctl',
       )
@@ -211,7 +207,7 @@ describe.skipIf(skipOrFail())('install.sh on systemd hosts', () => {
     })
 
     test('install.sh prints the rule for fapolicyd if that runs and Node does not start', async () => {
-      await site.offer(stub('1.3.0', { node: Buffer.from('#!/bin/sh\nexit 126\n') }))
+      await site.offer(stub('1.3.0', { runtime: { node: Buffer.from('#!/bin/sh\nexit 126\n') } }))
       await host.must('systemd-run --quiet --collect --unit=fapolicyd sleep 1000')
       const { code, stderr } = await script(host, `--url ${site.url} --key ${KEY}`)
       await host.must('systemctl stop fapolicyd')

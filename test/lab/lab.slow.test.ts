@@ -65,6 +65,7 @@ describe.skipIf(skipOrFail())('a lab of two hosts', () => {
     expect(two.machineId).toMatch(/^[0-9a-f]{32}$/)
     expect(await one.must('cat /etc/ssh/*.pub')).not.toBe(await two.must('cat /etc/ssh/*.pub'))
     expect((await two.sh('command -v node nodejs npm k3s xz')).code).not.toBe(0)
+    expect(await one.must('ldconfig -p')).not.toContain('libatomic')
     expect(await one.must('/usr/lib/drover-lab/node --version; command -v xz')).toBe(
       `${process.version}\n/usr/bin/xz\n`,
     )

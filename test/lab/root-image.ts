@@ -10,8 +10,8 @@ import {
   writeFileSync,
 } from 'node:fs'
 import { join } from 'node:path'
-import { nativeArch } from '../../scripts/package/runtime.ts'
-import { aptMirror } from './apt-mirror.ts'
+import { aptMirror } from '../../scripts/package/apt-mirror.ts'
+import { nativeArch } from '../../scripts/package/arches.ts'
 import { runCommand, runOrThrow } from './command.ts'
 import { withFileLock } from './file-lock.ts'
 import { bootstrapGuest, finishGuestImage, guestPackages, type GuestSpec } from './guest/image.ts'

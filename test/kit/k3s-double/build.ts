@@ -7,7 +7,7 @@ import { build } from 'esbuild'
 export type FakeK3sBuildOptions = {
   /** A k3s release such as `v1.36.2+k3s1`. */
   readonly version: string
-  /** The absolute path of Node.js 24 on the host, for the shebang line. */
+  /** The absolute path of Node.js on the host, for the shebang line. */
   readonly node?: string
 }
 

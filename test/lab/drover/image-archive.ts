@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import * as z from 'zod'
-import { nativeArch } from '../../../scripts/package/runtime.ts'
+import { nativeArch } from '../../../scripts/package/arches.ts'
 import { runOrThrow } from '../command.ts'
 
 const ManifestSchema = z.array(z.object({ RepoTags: z.array(z.string()).nullable() }))

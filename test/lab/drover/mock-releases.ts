@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto'
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { K3S_RELEASES_URL, k3sBinaryAssetName, k3sReleaseUrl } from '@drover/protocol'
-import { nativeArch } from '../../../scripts/package/runtime.ts'
+import { nativeArch } from '../../../scripts/package/arches.ts'
 import type { K3sBinary } from './k3s-binary.ts'
 import type { LabInternet } from './lab-internet.ts'
 

@@ -4,7 +4,8 @@ import { fileURLToPath } from 'node:url'
 import type { BundledRelease } from '@drover/protocol/agent-update'
 import { bundle as bundleProgram, type BundledPrograms } from '../../../scripts/bundle/bundle.ts'
 import { buildAgentArchive } from '../../../scripts/package/agent-archive.ts'
-import { nativeArch, nodeRuntimeFor } from '../../../scripts/package/runtime.ts'
+import { nativeArch } from '../../../scripts/package/arches.ts'
+import { nodeRuntimeFor } from '../../../scripts/package/runtime.ts'
 import type { DroverLab } from './drover-lab.ts'
 
 const root = fileURLToPath(new URL('../../..', import.meta.url))
@@ -48,7 +49,7 @@ export const createReleaseBuilder = async (
     writeFileSync(programs.agent, misbehaviour + sourceOf(built.agent))
     writeFileSync(programs.children, sourceOf(built.children))
     const arch = nativeArch()
-    const runtime = nodeRuntimeFor(nativeArch(), places)
+    const runtime = await nodeRuntimeFor(nativeArch(), places)
     const { bundle, bytes } = await buildAgentArchive({ arch, version, runtime, programs, places }, 'fast')
     if (bundle.release === undefined) throw new Error('a gzip archive lists its files')
     writeFileSync(join(folder, 'assets', bundle.file), bytes)

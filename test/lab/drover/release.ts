@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { bundleAll } from '../../../scripts/bundle/bundle.ts'
 import { makePackages } from '../../../scripts/package/make-packages.ts'
-import { type Arch, nativeArch } from '../../../scripts/package/runtime.ts'
+import { type Arch, nativeArch } from '../../../scripts/package/arches.ts'
 import { withFileLock } from '../file-lock.ts'
 
 const root = fileURLToPath(new URL('../../..', import.meta.url))

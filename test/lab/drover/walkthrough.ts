@@ -3,7 +3,7 @@ import { appendFileSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } f
 import { dirname, join } from 'node:path'
 import { stripVTControlCharacters } from 'node:util'
 import { parse, parseDocument } from 'yaml'
-import { nativeArch } from '../../../scripts/package/runtime.ts'
+import { nativeArch } from '../../../scripts/package/arches.ts'
 import type { CodeBlock } from '../../docs/pages.ts'
 import { findRestic } from '../../kit/restic.ts'
 import { skipOrFail } from '../skip-or-fail.ts'

@@ -1,6 +1,6 @@
 import { copyFileSync, globSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { type Arch, nativeArch } from '../../../scripts/package/runtime.ts'
+import { type Arch, nativeArch } from '../../../scripts/package/arches.ts'
 import { runOrThrow } from '../command.ts'
 
 /** Makes a lab host a QEMU guest with its own kernel. By default it has AppArmor and systemd-networkd. */

@@ -5,18 +5,18 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { buildCompressedTar } from '../../../scripts/package/archive.ts'
-import { nativeArch } from '../../../scripts/package/runtime.ts'
+import { nativeArch } from '../../../scripts/package/arches.ts'
 import { renderInstaller } from '../../../packages/coordinator/src/system/assets.ts'
 import type { Lab } from '../lab.ts'
 
 const root = fileURLToPath(new URL('../../..', import.meta.url))
 const read = (path: string): Buffer => readFileSync(join(root, path))
 
-/** An agent release to serve: its version, its program, a Node.js binary or stub script, and its compressions. */
+/** An agent release to serve: its version, its program, the files of Node.js or a stub, and its compressions. */
 export interface AgentRelease {
   readonly version: string
   readonly program: string
-  readonly node: Uint8Array
+  readonly runtime: Readonly<Record<string, Uint8Array>>
   readonly compressions: readonly ('xz' | 'gz')[]
 }
 
@@ -93,7 +93,7 @@ export const startDownloadServer = async (lab: Lab, folder: string): Promise<Ins
 }
 
 const pack = async (
-  { version, program, node }: AgentRelease,
+  { version, program, runtime }: AgentRelease,
   compression: 'xz' | 'gz',
   cache: string,
 ): Promise<Uint8Array> => {
@@ -102,7 +102,7 @@ const pack = async (
   const unit = read('deploy/systemd/drover-agent.service')
   return buildCompressedTar(
     [
-      entry('node', node, 0o755),
+      ...Object.entries(runtime).map(([name, content]) => entry(name, content, 0o755)),
       entry('agent.cjs', Buffer.from(program)),
       entry('children.cjs', Buffer.from('')),
       entry('drover-agent.service', unit),

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { bundle } from '../../../scripts/bundle/bundle.ts'
-import { nativeArch, nodeRuntimeFor } from '../../../scripts/package/runtime.ts'
+import { readRuntimeFiles } from '../runtime.ts'
 import type { StepTestHost } from './order-host.ts'
 
 const root = fileURLToPath(new URL('../../..', import.meta.url))
@@ -12,11 +12,8 @@ const root = fileURLToPath(new URL('../../..', import.meta.url))
  * on its own. `folder` receives the build output.
  */
 export const startAgentService = async (on: StepTestHost, folder: string): Promise<void> => {
-  const { node } = nodeRuntimeFor(nativeArch(), {
-    root,
-    cache: join(root, 'node_modules/.cache/drover-package'),
-  })
-  await on.host.writeFile('/opt/drover/current/node', readFileSync(node), 0o755)
+  for (const [name, content] of Object.entries(await readRuntimeFiles()))
+    await on.host.writeFile(`/opt/drover/current/${name}`, content, 0o755)
   for (const program of ['agent', 'children'] as const) {
     const outFile = join(folder, `${program}.cjs`)
     await bundle({ program, outFile, version: '1.2.3' })

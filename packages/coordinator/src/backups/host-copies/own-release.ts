@@ -21,6 +21,7 @@ const RELEASE_FILES = [
   'drover.cjs',
   'drover-coordinator.service',
   'sqlite-linux-*.node',
+  'lib/*/libatomic.so.1',
   'assets/install.sh',
   'assets/agent-bundles.json',
   'assets/page/*',

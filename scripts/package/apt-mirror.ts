@@ -12,19 +12,24 @@ const RELEASES = ['bookworm', 'trixie']
 
 /**
  * Returns the Debian mirror that this machine's apt uses for `suite`, falling back to the mirror of another
- * release. `DROVER_LAB_MIRROR` overrides it.
+ * release. `DROVER_DEBIAN_MIRROR` overrides it.
  */
-export function aptMirror(suite: string, etcApt = '/etc/apt'): string {
-  const named = process.env['DROVER_LAB_MIRROR']
+export function findAptMirror(suite: string, etcApt = '/etc/apt'): string | undefined {
+  const named = process.env['DROVER_DEBIAN_MIRROR']
   if (named !== undefined && named !== '') return named
   const sources = aptSources(etcApt).filter(({ types }) => types.includes('deb'))
-  const found = [suite, ...RELEASES]
+  return [suite, ...RELEASES]
     .flatMap((release) => sources.filter(({ suites }) => suites.includes(release)))
     .flatMap(({ uris }) => uris)
     .find((uri) => /^(https?|file):/.test(uri))
+}
+
+/** Like {@link findAptMirror}, but throws if there is none. */
+export function aptMirror(suite: string, etcApt = '/etc/apt'): string {
+  const found = findAptMirror(suite, etcApt)
   if (found === undefined) {
     throw new Error(
-      `no apt source of this machine is a Debian mirror: set DROVER_LAB_MIRROR to a Debian mirror`,
+      `no apt source of this machine is a Debian mirror: set DROVER_DEBIAN_MIRROR to a Debian mirror`,
     )
   }
   return found

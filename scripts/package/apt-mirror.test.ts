@@ -10,7 +10,7 @@ describe('aptMirror', () => {
   beforeEach(() => {
     etcApt = mkdtempSync(join(tmpdir(), 'apt-'))
     mkdirSync(join(etcApt, 'sources.list.d'))
-    vi.stubEnv('DROVER_LAB_MIRROR', undefined)
+    vi.stubEnv('DROVER_DEBIAN_MIRROR', undefined)
   })
 
   afterEach(() => {
@@ -53,9 +53,9 @@ Components: main
     expect(aptMirror('trixie', etcApt)).toBe('http://right.example/debian')
   })
 
-  it('aptMirror throws when apt has no mirror, unless DROVER_LAB_MIRROR is set', () => {
-    expect(() => aptMirror('bookworm', etcApt)).toThrow('DROVER_LAB_MIRROR')
-    vi.stubEnv('DROVER_LAB_MIRROR', 'http://set.example/debian')
+  it('aptMirror throws when apt has no mirror, unless DROVER_DEBIAN_MIRROR is set', () => {
+    expect(() => aptMirror('bookworm', etcApt)).toThrow('DROVER_DEBIAN_MIRROR')
+    vi.stubEnv('DROVER_DEBIAN_MIRROR', 'http://set.example/debian')
     expect(aptMirror('bookworm', etcApt)).toBe('http://set.example/debian')
   })
 })
