@@ -1,5 +1,5 @@
-// Builds dist/npm. npm runs this before packing the repository, for `npm pack` and `npm install git+…`. It is
-// plain JavaScript for any Node >= 18, like run.mjs, which installs the tools.
+// Builds dist/npm. npm runs this before packing the repository, for `npm pack` and `npm install git+…`.
+import './require-node.mjs'
 import { spawnSync } from 'node:child_process'
 import { cpSync, existsSync, lstatSync, realpathSync, rmSync } from 'node:fs'
 import process from 'node:process'
@@ -26,14 +26,14 @@ const takeLinkBack = () => {
 
 const build = () => {
   console.log(
-    'Drover is built from its sources: that fetches pnpm, Node 24 and some packages from the npm registry.',
+    'Drover is built from its sources: that fetches pnpm, Node 26 and some packages from the npm registry, and libatomic from Debian.',
   )
   const { status } = spawnSync(process.execPath, [`${root}scripts/run.mjs`, 'run', 'do:prepare'], {
     stdio: 'inherit',
   })
   if (status === 0) return
   console.error(
-    'Drover could not be built: what failed stands above. It needs the npm registry, 1 GB of room and some minutes.',
+    'Drover could not be built: what failed stands above. It needs the npm registry, a Debian mirror, 1 GB of room and some minutes.',
   )
   process.exit(1)
 }

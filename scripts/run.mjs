@@ -1,5 +1,6 @@
-// Bootstraps the repository's own pnpm and Node from any Node >= 18 with npm, and then runs the given pnpm
-// command. It is plain JavaScript without dependencies, because nothing is installed yet.
+// Installs the repository's pnpm and its packages, with the Node that releases ship, and then runs the given
+// pnpm command. It has no dependencies, because nothing is installed yet.
+import './require-node.mjs'
 import { spawnSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
 import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
@@ -33,7 +34,7 @@ To install the drover command on this Mac: npm run install:cli`)
   const [major, minor] = release().split('.').map(Number)
   if (major * 100 + minor < 2206)
     fail(
-      'Drover is built with Node 24, which needs macOS 13.5 or newer. Update macOS, or unpack a CLI archive that was built elsewhere: see docs/guides/install.md',
+      'Drover is built with Node 26, which needs macOS 13.5 or newer. Update macOS, or unpack a CLI archive that was built elsewhere: see docs/guides/install.md',
     )
 }
 

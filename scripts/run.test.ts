@@ -19,9 +19,22 @@ test('on a Mac, a script that needs Linux is refused before anything is installe
   expect(status).toBe(1)
 })
 
-test('a macOS that is too old for Node 24 is named', () => {
+test('a macOS that is too old for Node 26 is named', () => {
   expect(runOnMac('do:install:cli', '22.5.0').stderr).toContain('needs macOS 13.5 or newer')
 })
+
+test.each(['run.mjs', 'prepare.mjs'])(
+  '%s gives an older Node one line, before it installs anything',
+  (name) => {
+    const imitate = "Object.defineProperty(process.versions,'node',{value:'24.21.0'})"
+    const args = [`--import=data:text/javascript,${imitate}`, join(import.meta.dirname, name)]
+    expect(spawnSync(process.execPath, args, { env: { PATH: '/none' }, encoding: 'utf8' })).toMatchObject({
+      status: 1,
+      stdout: '',
+      stderr: expect.stringMatching(/^Drover needs Node.js 26 or newer, .*nodejs.org\n$/),
+    })
+  },
+)
 
 /** Runs `install:cli` in an empty clone with these extra files, and returns the arguments that pnpm got. */
 const pnpmArgumentsIn = (extraFiles: readonly string[]): string => {
@@ -42,7 +55,8 @@ const pnpmArgumentsIn = (extraFiles: readonly string[]): string => {
   )
   const locks = ['pnpm-lock.yaml', 'pnpm-workspace.yaml', 'toolchain/package-lock.json']
   for (const path of [...programs, ...manifests, ...locks, ...extraFiles]) write(path)
-  write('scripts/run.mjs', readFileSync(new URL('run.mjs', import.meta.url), 'utf8'))
+  for (const name of ['run.mjs', 'require-node.mjs'])
+    write(`scripts/${name}`, readFileSync(new URL(name, import.meta.url), 'utf8'))
   return spawnSync(process.execPath, ['scripts/run.mjs', 'run', 'do:install:cli'], {
     cwd: root,
     env: { PATH: root },

@@ -39,7 +39,7 @@ jobs:
     timeout-minutes: 360
     # The same container as in test.yml, for the same reasons.
     container:
-      image: debian:12
+      image: node:26-bookworm-slim
       options: --privileged --cgroupns=host --init
       volumes:
         - /mnt/drover:/drover
@@ -47,10 +47,10 @@ jobs:
       DROVER_LAB_DIR: /drover/labs
       DROVER_LAB_CACHE: /drover/cache
     steps:
-      - name: Install Node and git
+      - name: Install git
         run: |
           apt-get update -qq
-          apt-get install -y -qq --no-install-recommends ca-certificates git nodejs npm
+          apt-get install -y -qq --no-install-recommends ca-certificates git
           git config --system safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/checkout@11d5960a326750d5838078e36cf38b85af677262 # v4.4.0
         with:
@@ -75,18 +75,18 @@ jobs:
     environment: release
     timeout-minutes: 120
     container:
-      image: debian:12
+      image: node:26-bookworm-slim
       options: --init
     steps:
       # The images get their libraries from these packages.
-      - name: Install Node, git and the current libraries
+      - name: Install git and the current libraries
         env:
           DEBIAN_FRONTEND: noninteractive
         run: |
           dpkg --add-architecture arm64
           apt-get update -qq
           apt-get upgrade -y -qq
-          apt-get install -y -qq --no-install-recommends ca-certificates git nodejs npm \
+          apt-get install -y -qq --no-install-recommends ca-certificates git \
             libc6:arm64 libgcc-s1:arm64 libstdc++6:arm64
           git config --system safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/checkout@11d5960a326750d5838078e36cf38b85af677262 # v4.4.0
