@@ -40,7 +40,6 @@ const CASES: Readonly<Record<string, readonly [args: string, code: number]>> = {
   'restore-site': ['node-1 --from /nowhere --workloads', 2],
   recovery: ['lost node-1', 1],
   audit: ['verify', 1],
-  'api-level': ['2', 1],
   bundle: ['-f /nowhere/home.yaml', 2],
   artifacts: ['list', 0],
 }

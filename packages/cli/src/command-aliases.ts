@@ -30,7 +30,6 @@ export const COMMAND_ALIASES: ReadonlyMap<string, string> = new Map([
   ['coordinator restore-site', 'restore-site'],
   ['coordinator recovery', 'recovery'],
   ['coordinator audit', 'audit'],
-  ['coordinator api-level', 'api-level'],
   ['cache bundle', 'bundle'],
   ['cache artifacts', 'artifacts'],
 ])

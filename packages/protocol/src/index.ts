@@ -16,7 +16,7 @@ export {
   type Role,
 } from './base/ids.ts'
 export { API_LEVEL, API_LEVEL_HEADER } from './api/level.ts'
-export { type ApiLevels, type TaskResponse } from './resources/coordinator.ts'
+export { type TaskResponse } from './resources/coordinator.ts'
 export { once } from './base/once.ts'
 export {
   AGENT_CAPABILITY,

@@ -11,8 +11,8 @@ export const MessageSchema: z.ZodType<Message> = z.strictObject({
     once(() => z.enum(Object.keys(MESSAGES) as [MessageCode, ...MessageCode[]]).meta({ id: 'MessageCode' })),
   ),
   args: z.record(z.string(), z.union([z.string(), z.int()])),
-  text: z.string().exactOptional().describe('the message for people; in every answer from API level 3 on'),
-  nextStep: z.string().exactOptional().describe('of a finding, what to do about it; from API level 3 on'),
+  text: z.string().exactOptional().describe('the message for people; in every answer'),
+  nextStep: z.string().exactOptional().describe('of a finding, what to do about it'),
 })
 export type Message = {
   readonly code: MessageCode

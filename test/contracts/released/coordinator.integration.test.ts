@@ -1,8 +1,9 @@
 import { hash } from 'node:crypto'
 import { readdirSync, readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
-import { afterEach, describe, expect, it } from 'vitest'
-import type { HostId, HostResponse } from '@drover/protocol'
+import { afterEach, describe, expect, it, onTestFinished } from 'vitest'
+import type { Finding, HostId, HostResponse } from '@drover/protocol'
+import { isAdvice } from '@drover/protocol/summary'
 import { runRotateKeyCommand } from '../../../packages/coordinator/src/app/commands/rotate-key.ts'
 import { convertBackups } from '../../../packages/coordinator/src/backups/snapshots/convert-backups.ts'
 import { verifyBackup } from '../../../packages/coordinator/src/backups/snapshots/open-backup.ts'
@@ -11,6 +12,8 @@ import { callApi } from '../../kit/coordinator/call-api.ts'
 import { createTestClock } from '../../kit/coordinator/clock.ts'
 import { startTestCoordinator } from '../../kit/coordinator/coordinator.ts'
 import { runClusterLifecycle } from '../../kit/coordinator/cluster-lifecycle.ts'
+import { checkGetRoutes } from './check-get-routes.ts'
+import { readReleasedApiSchemas } from './released-api.ts'
 import { RELEASED_FIXTURES_DIR, unpackReleaseFixture, RELEASED_VERSIONS } from './unpack.ts'
 
 const DAY_MS = 86_400_000
@@ -51,13 +54,19 @@ const corrected = (path: string, recorded: unknown): unknown =>
       : value
   })
 
+/** Parses a response, and drops the standing advice, which those releases didn't give. */
+const withoutAdvice = (text: string): unknown =>
+  JSON.parse(text, (key, value: unknown) =>
+    key === 'findings' ? (value as Finding[]).filter(({ said }) => !isAdvice(said)) : value,
+  )
+
 const BACKUPS: Readonly<Record<string, readonly string[]>> = {
   '0d90f54': ['before-etcd-1 alone', 'manual-3astyz6x6jzhtqms asked', 'restored-2 alone'],
   '3312bca9': ['manual-un34tfcejxp5gflv asked'],
 }
 
 describe.each(RELEASED_VERSIONS)('data directory written by the coordinator of release %s', (version) => {
-  it("given an older release's data, the coordinator returns the same API responses as that release", async () => {
+  it("given an older release's data, the API responses have everything that they had in that release", async () => {
     const { at, answers } = JSON.parse(
       withCurrentWording(readFileSync(join(RELEASED_FIXTURES_DIR, version, 'answers.json'), 'utf8')),
     ) as RecordedResponses
@@ -66,8 +75,8 @@ describe.each(RELEASED_VERSIONS)('data directory written by the coordinator of r
     const token = await coordinator.token('admin')
     const headers = { host: '10.0.0.2:8443' }
     for (const [path, expected] of Object.entries(answers)) {
-      const { status, json } = await callApi(coordinator, `GET ${path}`, { token, headers })
-      expect([path, status, json]).toEqual([path, 200, corrected(path, expected)])
+      const { status, text } = await callApi(coordinator, `GET ${path}`, { token, headers })
+      expect.soft([path, status, withoutAdvice(text)]).toMatchObject([path, 200, corrected(path, expected)])
     }
     const stored = [...coordinator.context.state.hosts.values()].map(({ name, facts }) => [
       name,
@@ -80,6 +89,22 @@ describe.each(RELEASED_VERSIONS)('data directory written by the coordinator of r
     await coordinator.plan()
     expect(coordinator.lines.filter(({ level }) => level === 'error')).toEqual([])
     await coordinator.stop()
+  })
+
+  it('the stored default API level is ignored, and a request that names none is answered in full', async () => {
+    const root = join(unpackTemporarily(version, 'coordinator-home.tar.gz'), 'coordinator')
+    const coordinator = await startTestCoordinator({ root })
+    onTestFinished(() => coordinator.stop())
+    const { db, state } = coordinator.context
+    const stored = await db.selectFrom('setting').select('value').where('key', '=', 'api-level').execute()
+    expect(stored).toEqual([{ value: version === '0d90f54' ? '1' : '2' }])
+    await coordinator.plan()
+    const token = await coordinator.token('admin')
+    const { faults, servedShare } = await checkGetRoutes(readReleasedApiSchemas('c1ff59b9'), state, (path) =>
+      callApi(coordinator, `GET ${path}`, { token, headers: { host: '10.0.0.2:8443' } }),
+    )
+    expect(faults).toEqual([])
+    expect(servedShare).toBeGreaterThan(0.7)
   })
 
   it('every backup from an older release names the host that uploaded it, and can be decrypted', async () => {

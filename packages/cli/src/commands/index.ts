@@ -246,10 +246,6 @@ export const COMMANDS: Readonly<Record<string, Readonly<Record<string, CommandEn
       load: async () => (await import('./audit.ts')).audit,
       summary: 'list, verify or export the audit log',
     },
-    'api-level': {
-      load: async () => (await import('./api-level.ts')).apiLevel,
-      summary: 'set the API level for older clients',
-    },
     'release-key': {
       load: async () => (await import('./release-key.ts')).releaseKey,
       summary: 'manage the key that signs updates of the Drover agent',

@@ -20,7 +20,6 @@ import { planHandlers } from './routes/plans.ts'
 import { hostLabelHandlers } from './routes/host-labels.ts'
 import { hostHandlers } from './routes/hosts.ts'
 import { kubeconfigHandlers } from './routes/auth/kubeconfigs.ts'
-import { apiLevelHandlers } from './routes/api-levels.ts'
 import { osUpdateHandlers } from './routes/os-updates.ts'
 import { overviewHandlers } from './routes/overview.ts'
 import { maintenanceHandlers } from './routes/maintenance.ts'
@@ -66,7 +65,6 @@ export const HANDLERS: Handlers<string> = {
   ...runHandlers,
   ...tokenHandlers,
   ...apiTokenHandlers,
-  ...apiLevelHandlers,
   ...artifactHandlers,
   ...snapshotHandlers,
   ...backupHandlers,

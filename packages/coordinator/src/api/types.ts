@@ -21,8 +21,6 @@ declare module 'fastify' {
   interface FastifyRequest {
     /** The caller. Set before any handler runs. */
     principal: Principal
-    /** The API version (level) that the client understands. The response is converted to it. */
-    apiLevel: number
     /** Set if the response must be stored under an Idempotency-Key. */
     replay: { readonly key: string; readonly digest: string; readonly done: () => void } | null
     /** Set if the response is a plan, so that the audit log can name it. */

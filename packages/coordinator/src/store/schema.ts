@@ -63,7 +63,6 @@ type ApiTokens = {
   cluster: string | null
   created_by: string | null
   created_with: string | null
-  api_level: number | null
   rotated_from: string | null
   ssh: 0 | 1
 }

@@ -245,8 +245,6 @@ export const SETTINGS = {
    * update is never repeated. `turn` identifies the rollout and the attempt of the rollout's item.
    */
   'agent-update': defineSetting('keep', z.object({ release: text, order: text, turn: text })),
-  /** The API level for requests that don't specify one. Migration 0008 stores the initial value. */
-  'api-level': defineSetting('keep', number),
   /**
    * The hosts that were chosen to store each series of backups. The choice is stored so that a restart
    * doesn't move copies to other hosts.

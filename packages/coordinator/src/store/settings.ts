@@ -1,5 +1,4 @@
 import type { Selectable } from 'kysely'
-import { API_LEVEL } from '@drover/protocol'
 import type { Db } from './db.ts'
 import { JSON_VERSION, parseStoredJson } from './json/index.ts'
 import type { Schema } from './schema.ts'
@@ -83,9 +82,6 @@ export const writeSetting = async (db: Db, { key, value }: Setting): Promise<voi
     .onConflict((on) => on.column('key').doUpdateSet(row))
     .execute()
 }
-
-export const readDefaultApiLevel = async (db: Db): Promise<number> =>
-  (await readSetting(db, 'api-level')) ?? API_LEVEL
 
 /**
  * Increments and returns the epoch, which counts the coordinator's starts. Hosts refuse steps from an older

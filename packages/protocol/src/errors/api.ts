@@ -165,8 +165,8 @@ export const API_ERRORS = {
   'request.level': {
     status: 400,
     retryable: false,
-    cause: "This drover command is older than 0.2.0, and can't read answers at the default API level.",
+    cause: 'The client asked for an API level that this coordinator no longer serves.',
     remedy:
-      'Update the command, or ask an admin to lower the API level: on the coordinator, run `drover api-level`.',
+      "Send the header `Drover-Api-Level: 3`, and make the client ignore fields, states and codes that it doesn't know.",
   },
 } as const satisfies Record<string, ErrorEntry>

@@ -1,12 +1,8 @@
 import * as z from 'zod'
 import {
-  ApiLevelBodySchema,
-  ApiLevelsSchema,
   CoordinatorIdSchema,
   CoordinatorResponseSchema,
   TaskResponseSchema,
-  TokenApiLevelBodySchema,
-  TokenApiLevelSchema,
 } from '../resources/coordinator.ts'
 import { HealthSchema } from '../resources/event.ts'
 import { ListQuerySchema } from '../resources/list-query.ts'
@@ -68,36 +64,6 @@ export const COORDINATOR_ROUTES = {
     summary: 'Check whether the coordinator is healthy',
     response: HealthSchema,
     returns: "The coordinator's health",
-  },
-  'level.read': {
-    method: 'GET',
-    path: '/api/v1/api-level',
-    right: 'read',
-    about: 'site',
-    summary: 'Get the default API level',
-    response: ApiLevelsSchema,
-    returns: 'The default API levels',
-  },
-  'level.set': {
-    method: 'PUT',
-    path: '/api/v1/api-level',
-    right: 'admin',
-    about: 'site',
-    summary: 'Set the default API level',
-    body: ApiLevelBodySchema,
-    response: ApiLevelsSchema,
-    returns: 'The default API levels',
-  },
-  'level.token': {
-    method: 'PUT',
-    path: '/api/v1/access/:id/api-level',
-    right: 'admin',
-    about: 'access',
-    summary: "Set a token's default API level",
-    params: { id: TokenIdSchema },
-    body: TokenApiLevelBodySchema,
-    response: TokenApiLevelSchema,
-    returns: "The token's default API level",
   },
   'task.list': {
     method: 'GET',

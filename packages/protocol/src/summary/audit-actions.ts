@@ -90,8 +90,6 @@ export const AUDIT_ACTIONS: Readonly<Record<AuditedRoute, string | null>> = {
   'access.make': 'create an API token for #',
   'access.rotate': 'rotate their own token',
   'access.end': 'revoke their own token',
-  'level.set': 'change the default API level',
-  'level.token': 'change the API level of the token #',
   'artifact.import': 'import the file #',
   'artifact.remove': 'remove the file #',
   'snapshot.take': 'take a snapshot of #',

@@ -1,6 +1,5 @@
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import { DroverError, type ErrorCode, ERRORS, type FieldError, type Problem } from '@drover/protocol'
-import { errorFormatForLevel } from '../levels/index.ts'
 import type { Log } from '../../system/log.ts'
 import { isDiskFault } from '../../store/is-disk-fault.ts'
 import { RateLimitError } from './limits.ts'
@@ -46,7 +45,7 @@ const sendProblem = (request: FastifyRequest, reply: FastifyReply, error: Drover
     faults: error instanceof SpecValidationError ? [...error.faults] : [],
   }
   if (error instanceof RateLimitError) reply.header('retry-after', String(error.retryAfter))
-  const text = JSON.stringify(errorFormatForLevel(request.apiLevel).convert(body))
+  const text = JSON.stringify(body)
   return reply.status(ERRORS[error.code].status).type('application/json').send(text)
 }
 

@@ -1,4 +1,3 @@
-import { API_LEVEL, type RouteName, ROUTES } from '@drover/protocol'
 import { expect, it } from 'vitest'
 import { callApi } from '../../../../../test/kit/coordinator/call-api.ts'
 import { startTestCoordinator } from '../../../../../test/kit/coordinator/coordinator.ts'
@@ -8,11 +7,7 @@ import {
   enrolHost,
   makeScriptedHost,
 } from '../../../../../test/kit/coordinator/scripted-host.ts'
-import { responseFormatsOf } from '../levels/index.ts'
 import { createListItemSerializer } from './response-sender.ts'
-
-const writerOf = (name: RouteName): ReturnType<typeof createListItemSerializer> =>
-  createListItemSerializer(name, responseFormatsOf(ROUTES[name])(API_LEVEL))
 
 it("a host's JSON is the same in the host list and the single-host route, also after the host changes", async () => {
   const coordinator = await startTestCoordinator()
@@ -40,7 +35,11 @@ it("a host's JSON is the same in the host list and the single-host route, also a
 })
 
 it('the serializer validates whole items of the token list, and the cached fields of the host list', () => {
-  expect(() => writerOf('token.list')?.({ id: 'token-1' })).toThrow("doesn't match the schema")
-  expect(() => writerOf('host.list')?.({ inventory: { hardware: 5 } })).toThrow("doesn't match the schema")
-  expect(writerOf('run.read')).toBeNull()
+  expect(() => createListItemSerializer('token.list')?.({ id: 'token-1' })).toThrow(
+    "doesn't match the schema",
+  )
+  expect(() => createListItemSerializer('host.list')?.({ inventory: { hardware: 5 } })).toThrow(
+    "doesn't match the schema",
+  )
+  expect(createListItemSerializer('run.read')).toBeNull()
 })

@@ -14,7 +14,6 @@ import {
  */
 const ROUTE_BY_COMMAND: readonly (readonly [command: string, route: RouteName])[] = [
   ['adopt', 'cluster.adopt'],
-  ['api-level', 'level.set'],
   ['apply', 'cluster.forecast'],
   ['approve host', 'host.approve'],
   ['artifacts import', 'artifact.import'],

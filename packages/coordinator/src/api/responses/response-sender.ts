@@ -4,10 +4,10 @@ import type { FastifyReply } from 'fastify'
 import { type Route, type RouteName, ROUTES } from '@drover/protocol'
 import { serializerCompiler } from 'fastify-type-provider-zod'
 import * as z from 'zod'
-import { type ResponseFormat, responseFormatsOf } from '../levels/index.ts'
 import { mapYielding } from '../../system/map-yielding.ts'
 import { memoizeByIdentity } from '../../system/memoize.ts'
 import { buildJsonArrayBody } from './list-body.ts'
+import { toResponseJson, withMessageTexts } from './message-texts.ts'
 import { sendCompressed } from './compression.ts'
 
 type Serialize = (value: unknown) => string
@@ -23,40 +23,31 @@ const CACHED_ITEM_FIELDS: { readonly [N in RouteName]?: readonly string[] } = {
 }
 
 /**
- * Returns a function that validates and serialises one list item, or null if the route returns no list. For
- * an older API level, items are converted instead of validated.
+ * Returns a function that validates and serialises one list item, or null if the route returns no list.
  *
  * Validation is by far the slowest part, so routes in `CACHED_ITEM_FIELDS` validate only those fields, once
  * per object. Their other fields are built by the same code as in the single-item route, which is fully
  * validated.
  */
-export const createListItemSerializer = (
-  name: RouteName,
-  { isCurrent, convertItem }: ResponseFormat,
-): Serialize | null => {
+export const createListItemSerializer = (name: RouteName): Serialize | null => {
   const { method, path: url, response }: Route = ROUTES[name]
   if (!(response instanceof z.ZodArray)) return null
   const { element } = response
   const parts = CACHED_ITEM_FIELDS[name]
-  if (!isCurrent) {
-    const write: Serialize = (item) => JSON.stringify(convertItem(item))
-    return parts === undefined ? write : (memoizeByIdentity<object, string>(write) as Serialize)
-  }
   const serializerOf = (schema: unknown): Serialize => {
     const serialize = serializerCompiler({ schema: schema as z.ZodType, method, url }) as Serialize
-    return (value) => serialize(convertItem(value))
+    return (value) => serialize(withMessageTexts(value))
   }
   if (parts === undefined || !(element instanceof z.ZodObject)) return serializerOf(element)
   const write = serializeByField(
     new Map(parts.map((key) => [key, memoizeByIdentity(serializerOf(element.shape[key]))])),
-    convertItem,
   )
   // An unchanged item is the same object, so its JSON can be cached.
   return memoizeByIdentity<object, string>(write) as Serialize
 }
 
 const serializeByField =
-  (parts: ReadonlyMap<string, (part: object) => string>, convert: ResponseFormat['convertItem']): Serialize =>
+  (parts: ReadonlyMap<string, (part: object) => string>): Serialize =>
   (item) => {
     const rest = { ...(item as Record<string, object | null | undefined>) }
     let texts = ''
@@ -65,7 +56,7 @@ const serializeByField =
       texts += `,"${key}":${part === null ? 'null' : write(part)}`
       rest[key] = undefined
     }
-    return `${JSON.stringify(convert(rest)).slice(0, -1)}${texts}}`
+    return `${toResponseJson(rest).slice(0, -1)}${texts}}`
   }
 
 const FIRST_CHUNK_BYTES = 65_536
@@ -119,32 +110,29 @@ const MAX_BUFFERED_ITEMS = 1_000
  * Serialises an object that contains lists. Each list entry's JSON is cached, because most entries reappear
  * unchanged in later responses.
  */
-const createEntrySerializer = ({ convert }: ResponseFormat): ((body: object) => Promise<Buffer>) => {
-  const write = (value: unknown): string => JSON.stringify(convert(value))
-  const cached = memoizeByIdentity<object, string>(write)
+const createEntrySerializer = (): ((body: object) => Promise<Buffer>) => {
+  const cached = memoizeByIdentity<object, string>(toResponseJson)
   const writeEntry = (entry: unknown): string =>
-    typeof entry === 'object' && entry !== null ? cached(entry) : write(entry)
+    typeof entry === 'object' && entry !== null ? cached(entry) : toResponseJson(entry)
   return async (body) => {
     const parts: Buffer[] = []
     for (const [name, value] of Object.entries(body).filter(([, field]) => field !== undefined)) {
       parts.push(Buffer.from(`${parts.length === 0 ? '{' : ','}"${name}":`))
       if (Array.isArray(value)) for await (const chunk of chunksOf(value, writeEntry)) parts.push(chunk)
-      else parts.push(Buffer.from(write(value)))
+      else parts.push(Buffer.from(toResponseJson(value)))
     }
     return Buffer.concat([...parts, Buffer.from('}')])
   }
 }
 
-const createSenderForLevel = (name: RouteName, form: ResponseFormat): Send => {
+/** Creates the function that sends a route's JSON responses. Lists are serialised in chunks. */
+export const createResponseSender = (name: RouteName): Send => {
   const { isCompressed }: Route = ROUTES[name]
   if (isCompressed === true) {
-    const serialize = form.isCurrent
-      ? createEntrySerializer(form)
-      : async (body: object) => Buffer.from(JSON.stringify(form.convert(body)))
-    const bytesOf = memoizeByIdentity(serialize)
+    const bytesOf = memoizeByIdentity(createEntrySerializer())
     return async (reply, response) => sendCompressed(reply.type(JSON_TYPE), await bytesOf(response as object))
   }
-  const item = createListItemSerializer(name, form)
+  const item = createListItemSerializer(name)
   if (item !== null)
     return async (reply, response) => {
       const list = response as readonly unknown[]
@@ -152,26 +140,14 @@ const createSenderForLevel = (name: RouteName, form: ResponseFormat): Send => {
         .type(JSON_TYPE)
         .send(
           list.length > MAX_BUFFERED_ITEMS
-            ? streamJsonArray(list, (one) => JSON.stringify(form.convertItem(one)))
+            ? streamJsonArray(list, toResponseJson)
             : buildJsonArrayBody(await mapYielding(list, item), reply.raw),
         )
     }
   return async (reply, response) => {
-    const [converted] = await mapYielding([response], form.convert)
-    const text = JSON.stringify(converted)
+    const [body] = await mapYielding([response], withMessageTexts)
+    const text = JSON.stringify(body)
     // Fastify validates an object against the route's schema, but sends a string unchanged.
-    return form.isCurrent && text.length <= MAX_VALIDATED_CHARS
-      ? reply.send(converted)
-      : reply.type(JSON_TYPE).send(text)
+    return text.length <= MAX_VALIDATED_CHARS ? reply.send(body) : reply.type(JSON_TYPE).send(text)
   }
-}
-
-/**
- * Creates the function that sends a route's JSON responses at the request's API level. Lists are serialised
- * in chunks.
- */
-export const createResponseSender = (name: RouteName): Send => {
-  const forms = responseFormatsOf(ROUTES[name])
-  const senders = memoizeByIdentity((form: ResponseFormat) => createSenderForLevel(name, form))
-  return (reply, response) => senders(forms(reply.request.apiLevel))(reply, response)
 }

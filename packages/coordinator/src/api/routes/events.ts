@@ -1,6 +1,6 @@
 import type { ServerResponse } from 'node:http'
-import { type Event, EventSeqSchema, ROUTES } from '@drover/protocol'
-import { responseFormatsOf } from '../levels/index.ts'
+import { type Event, EventSeqSchema } from '@drover/protocol'
+import { toResponseJson } from '../responses/message-texts.ts'
 import type { Context } from '../../fleet/context.ts'
 import { readEvents } from '../../store/events.ts'
 import type { Handlers } from '../types.ts'
@@ -19,22 +19,19 @@ export const eventHandlers: Handlers<'event'> = {
     const after = query.after ?? EventSeqSchema.safeParse(headers['last-event-id']).data
     const from = after === undefined ? null : await scopedResumeSeq(context, request, Number(after))
     reply.hijack()
-    const { convert } = responseFormatsOf(ROUTES['event.follow'])(request.apiLevel)
     const subscriber = {
       raw: reply.raw,
       isVisible: (event: Event) => canSeeEvent(context, request, event),
-      convert,
     }
     await streamEvents(context, subscriber, from)
     return reply
   },
 }
 
-/** An event stream's client: its response, which events it may see, and the conversion to its API level. */
+/** An event stream's client: its response, and which events it may see. */
 type Subscriber = {
   readonly raw: ServerResponse
   readonly isVisible: (event: Event) => boolean
-  readonly convert: (event: Event) => unknown
 }
 
 /**
@@ -42,7 +39,7 @@ type Subscriber = {
  * Cleans up when the client disconnects or can't be served.
  */
 const streamEvents = async (context: Deps, subscriber: Subscriber, after: number | null): Promise<void> => {
-  const { raw, isVisible, convert } = subscriber
+  const { raw, isVisible } = subscriber
   raw.writeHead(200, {
     'content-type': 'text/event-stream',
     'cache-control': 'no-store',
@@ -57,7 +54,7 @@ const streamEvents = async (context: Deps, subscriber: Subscriber, after: number
     last = event.seq
     if (!isVisible(event)) return
     if (raw.writableLength < MAX_BUFFERED_BYTES)
-      raw.write(`id: ${String(event.seq)}\ndata: ${JSON.stringify(convert(event))}\n\n`)
+      raw.write(`id: ${String(event.seq)}\ndata: ${toResponseJson(event)}\n\n`)
     else raw.destroy()
   }
   const stop = context.listen((event) => (isLive ? write(event) : early.push(event)))

@@ -1,5 +1,5 @@
-import { DroverError, type Overview, type OverviewChange, ROUTES } from '@drover/protocol'
-import { type ResponseFormat, responseFormatsOf } from '../levels/index.ts'
+import { DroverError, type Overview, type OverviewChange } from '@drover/protocol'
+import { toResponseJson } from '../responses/message-texts.ts'
 import { diffOverview, overviewForCluster } from '../../health/overview/diff.ts'
 import { type OverviewDeps, overviewFeedOf, type OverviewSubscriber } from '../../health/overview/feed.ts'
 import { memoizeByIdentity } from '../../system/memoize.ts'
@@ -10,9 +10,7 @@ import type { Handlers } from '../types.ts'
 const HEARTBEAT_INTERVAL_MS = 15_000
 const MAX_BUFFERED_BYTES = 4_194_304
 
-const writerOf = memoizeByIdentity(({ convert }: ResponseFormat) =>
-  memoizeByIdentity((change: OverviewChange): string => `data: ${JSON.stringify(convert(change))}\n\n`),
-)
+const textOf = memoizeByIdentity((change: OverviewChange): string => `data: ${toResponseJson(change)}\n\n`)
 
 /**
  * Creates the overview subscriber for a cluster-scoped token. It sends only changes to that cluster and its
@@ -53,8 +51,7 @@ export const overviewHandlers: Handlers<'live'> = {
     return cluster === null ? overview : overviewForCluster(overview, cluster)
   },
 
-  'live.follow': async (context, { query, principal, apiLevel }, reply) => {
-    const textOf = writerOf(responseFormatsOf(ROUTES['live.follow'])(apiLevel))
+  'live.follow': async (context, { query, principal }, reply) => {
     const feed = overviewFeedOf(context)
     const { raw } = reply
     const overview = await feed.latest()

@@ -6,12 +6,12 @@ import type { Schema } from '../schema.ts'
 /**
  * A stored API token: the SHA-256 of its secret, its role and its owner. `cluster` restricts it to one
  * cluster, `created_by` is null if root created it on the coordinator, `created_with` is the token that
- * created it, `api_level` is its own default level, `rotated_from` is the token that it was rotated from, and
- * `ssh` its right to reach sshd through the relay.
+ * created it, `rotated_from` is the token that it was rotated from, and `ssh` its right to reach sshd through
+ * the relay.
  */
 export type ApiTokenRow = Schema['api_token']
 
-type Optional = 'cluster' | 'created_by' | 'created_with' | 'api_level' | 'rotated_from' | 'ssh'
+type Optional = 'cluster' | 'created_by' | 'created_with' | 'rotated_from' | 'ssh'
 
 /** An API token to insert. It is valid for all clusters unless `cluster` is set. */
 export type NewApiToken = Omit<ApiTokenRow, Optional> & Partial<Pick<ApiTokenRow, Optional>>
@@ -27,12 +27,12 @@ export const insertApiToken = async (db: Db, row: NewApiToken): Promise<void> =>
     .execute()
 }
 
-/** Inserts an API token, or updates its revocation time and API level. */
+/** Inserts an API token, or updates its revocation time. */
 export const writeApiToken = async (db: Db, row: ApiTokenRow): Promise<void> => {
   await db
     .insertInto('api_token')
     .values(row)
-    .onConflict((on) => on.column('id').doUpdateSet({ revoked_at: row.revoked_at, api_level: row.api_level }))
+    .onConflict((on) => on.column('id').doUpdateSet({ revoked_at: row.revoked_at }))
     .execute()
 }
 

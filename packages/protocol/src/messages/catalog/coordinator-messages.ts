@@ -87,6 +87,7 @@ export const COORDINATOR_MESSAGES = {
   },
   'agent-too-old.step': 'the step {step}',
   'agent-too-old.rotation': 'replacing {what}',
+  // Only stored events have these two.
   'api-level.set': '{who} set the default API level to {level}',
   'api-level.token': '{who} set the API level of token {id} to {level}',
 

@@ -20,10 +20,7 @@ export type FindingDefinition = Advice & {
   /** The suggested fix, which is shown after "next:". */
   readonly fix: string
   readonly condition?: FindingCondition
-  /**
-   * Marks standing advice for a healthy cluster, which emits no event. Advice is hidden from older clients,
-   * because they expect a healthy cluster to have no findings.
-   */
+  /** Marks standing advice for a healthy cluster, which emits no event. */
   readonly isAdvice?: true
 }
 

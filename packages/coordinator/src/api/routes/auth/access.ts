@@ -60,7 +60,6 @@ export const apiTokenHandlers: Handlers<'access'> = {
       created_at: context.wallTime(),
       expires_at: validatedExpiry(body, { now: context.wallTime(), last: ownToken(principal).expires_at }),
       revoked_at: null,
-      api_level: null,
       rotated_from: null,
       ssh: validatedSshRight(body, principal),
     }

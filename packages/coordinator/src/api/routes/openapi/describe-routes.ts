@@ -99,7 +99,7 @@ const header = (name: string, description: string): Json => ({
 
 const LEVEL_HEADER = header(
   'Drover-Api-Level',
-  `${String(API_LEVEL)} for the responses described here; without it, the default of your token or the installation`,
+  `the level that the client was written for: ${String(API_LEVEL)}, which is also the default. Lower levels are refused`,
 )
 
 const headersOf = ({ method, about, returnsSecret, right, gives }: Route): readonly Json[] => [

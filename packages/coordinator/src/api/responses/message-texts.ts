@@ -38,3 +38,5 @@ export const withMessageTexts = (value: unknown): unknown => {
   if (Array.isArray(value)) return inList(value)
   return isMessage(value as Fields) ? withText(value as Message) : inObject(value as Fields)
 }
+
+export const toResponseJson = (value: unknown): string => JSON.stringify(withMessageTexts(value))
