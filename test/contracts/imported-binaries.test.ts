@@ -1,18 +1,13 @@
 import { createHash } from 'node:crypto'
-import { writeFileSync } from 'node:fs'
-import type { Finding } from '@drover/protocol'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import { dataDirAt } from '../../packages/coordinator/src/system/data-dir.ts'
 import { callApi } from '../kit/coordinator/call-api.ts'
-import { edgeSpecOf, ManyClusters, rolloutIdIn } from '../kit/coordinator/many-clusters.ts'
-import { restartCoordinatorWith } from '../kit/coordinator/restore-backup.ts'
+import { edgeSpecOf, ManyClusters } from '../kit/coordinator/many-clusters.ts'
 
 const BINARY = Buffer.from('#!/bin/sh\n')
 const SHA256 = createHash('sha256').update(BINARY).digest('hex')
-const A_FILE = 'files: [{ path: /etc/rancher/k3s/a, content: a }]\n'
 
-const specOf = (name: string, more = ''): string =>
-  edgeSpecOf(name, more).replace(/^k3s:.*/m, 'k3s: { version: v1.36.3+k3s1, origin: cache }')
+const specOf = (name: string): string =>
+  edgeSpecOf(name).replace(/^k3s:.*/m, 'k3s: { version: v1.36.3+k3s1, origin: cache }')
 
 describe('who may approve an imported k3s binary that no checksums list', () => {
   let fleet: ManyClusters
@@ -32,8 +27,8 @@ describe('who may approve an imported k3s binary that no checksums list', () => 
     )
   }
   /** Returns the right that the web page is told, and the status of the approval. */
-  const planAndApprove = async (token: string, more = ''): Promise<readonly unknown[]> => {
-    const spec = specOf('edge-1', more)
+  const planAndApprove = async (token: string): Promise<readonly unknown[]> => {
+    const spec = specOf('edge-1')
     const { json } = await call('POST /api/v1/clusters/edge-1/forecast', token, { spec })
     const path = `/api/v1/forecasts/${String(json['id'])}`
     const outline = await call(`GET ${path}/outline`, token)
@@ -43,15 +38,13 @@ describe('who may approve an imported k3s binary that no checksums list', () => 
   const REFUSED = ['admin', 403]
   const APPROVED = ['operate', 201]
 
-  /** Returns an operator's token that is older than the backup which 0.10.0 made before its migration. */
+  /** Returns an operator's token from before 0.10.0, marked as releases up to 0.37.0 did it. */
   const olderOperator = async (): Promise<string> => {
-    const token = await fleet.coordinator.token('operator', { owner: 'pipeline' })
-    const migratedAt = fleet.coordinator.clock.now() + 1
-    await restartCoordinatorWith(fleet, (root) =>
-      writeFileSync(`${dataDirAt(root).database}.before-10-${String(migratedAt)}`, ''),
-    )
-    for (const { name } of fleet.sites) await fleet.connect(name)
-    return token
+    const { token, context, clock } = fleet.coordinator
+    const older = await token('operator', { owner: 'pipeline' })
+    const cutoff = { key: 'binary-right-cutoff', value: String(clock.now() + 1), json_version: 2 }
+    await context.db.insertInto('setting').values(cutoff).execute()
+    return older
   }
 
   it("an admin's import of it as k3s approves it until it is removed, even if an operator imports it again", async () => {
@@ -68,35 +61,17 @@ describe('who may approve an imported k3s binary that no checksums list', () => 
     expect(await planAndApprove(operator)).toEqual(APPROVED)
   })
 
-  it('an older token keeps that right alone, also when rotated, and status lists it', async () => {
+  it("an operator's token from before 0.10.0 can't approve it", async () => {
     const older = await olderOperator()
-    const created = await call('POST /api/v1/access', older, { role: 'operator' })
-    const rotated = await call('POST /api/v1/access/own/rotation', older, {})
-    const token = String(rotated.json['token'])
-    const findings = JSON.parse((await call('GET /api/v1/findings', token)).text) as Finding[]
-    const listed = findings.filter(({ said }) => said.code === 'finding.token-approves-binaries')
-    const isListed = ({ json }: typeof created): boolean =>
-      listed.some(({ said }) => said.args['token'] === (json['access'] as { id: string }).id)
-    expect([rotated, created].map(isListed)).toEqual([true, false])
-    await importAs(token)
-    expect(await planAndApprove(String(created.json['token']))).toEqual(REFUSED)
-    expect(await planAndApprove(token, A_FILE)).toEqual(REFUSED)
-    expect(await planAndApprove(token)).toEqual(APPROVED)
-    const run = fleet.coordinator.context.state.runs.get('edge-1')?.id ?? ''
-    await fleet.cli(['cancel', run], token)
-    expect((await fleet.cli(['retry', run], token)).code).toBe(0)
+    await importAs(older)
+    expect(await planAndApprove(older)).toEqual(REFUSED)
   })
 
-  it('an older token approves and resumes a rollout, unless any of its clusters needs an admin for more', async () => {
+  it('nor can that token approve a rollout that uses it, and the error says what an admin can do', async () => {
     const older = await olderOperator()
-    const apply = () => fleet.cli(['apply', '-f', fleet.folder, '--yes'], older)
     await importAs(older)
-    fleet.write('edge-1.yaml', specOf('edge-1'))
-    fleet.write('edge-2.yaml', specOf('edge-2', A_FILE))
-    expect((await apply()).err).toContain('only the role admin can approve a change of files')
-    fleet.write('edge-2.yaml', specOf('edge-2'))
-    const id = rolloutIdIn(await apply())
-    await fleet.cli(['rollout', 'pause', id], older)
-    expect((await fleet.cli(['rollout', 'resume', id], older)).code).toBe(0)
+    for (const name of ['edge-1', 'edge-2']) fleet.write(`${name}.yaml`, specOf(name))
+    const { err } = await fleet.cli(['apply', '-f', fleet.folder, '--yes'], older)
+    expect(err).toContain('only the role admin can approve a change of the imported k3s binary: ask an admin')
   })
 })

@@ -10,7 +10,6 @@ import { FIRST_MIGRATION } from '../../../packages/coordinator/src/store/postgre
 import { oldestReaderSql } from '../../../packages/coordinator/src/store/oldest-reader.ts'
 import { POSTGRES_SCHEMA_VERSION } from '../../../packages/coordinator/src/store/postgres/migrations/index.ts'
 import { connectPostgres } from '../../../packages/coordinator/src/store/postgres/open.ts'
-import { readSetting } from '../../../packages/coordinator/src/store/settings.ts'
 import { MIGRATIONS } from '../../../packages/coordinator/src/store/sqlite/migrations/index.ts'
 import { openSqlite } from '../../../packages/coordinator/src/store/sqlite/open.ts'
 import { freePort } from '../../kit/free-port.ts'
@@ -74,7 +73,7 @@ export const testOpening = (postgres: { readonly server: TestPostgres }): void =
     expect(await settings(db)).toEqual(await settings(sqlite.db))
   })
 
-  it('the migration to schema 10 records when the newest API token was created', async () => {
+  it('a database of schema 9 is migrated, and keeps its rows', async () => {
     const url = await postgres.server.createDatabase()
     await postgres.server.admin(
       `set role drover; ${FIRST_MIGRATION}; update drover_schema set version = 9;
@@ -84,7 +83,10 @@ export const testOpening = (postgres: { readonly server: TestPostgres }): void =
     )
     const { db, close } = await connectPostgres(url)
     onTestFinished(close)
-    expect(await readSetting(db, 'binary-right-cutoff')).toBe(1_780_000_000_002)
+    expect(await db.selectFrom('api_token').select(['owner', 'ssh']).orderBy('id').execute()).toEqual([
+      { owner: 'ci', ssh: 0 },
+      { owner: 'anna', ssh: 0 },
+    ])
   })
 
   it.each([

@@ -1,16 +1,13 @@
 /**
  * Adds the kind and origin of runs, each cluster's spec run and who imported each artifact, on both
  * databases. Existing runs are classified by their approver and their steps, and default to a user's run of
- * the spec. The migration also records which API tokens predate the rule that an imported k3s binary needs an
- * admin.
+ * the spec.
  */
 export const runPurposeSql = (text: string): string => `
 ALTER TABLE run ADD COLUMN kind ${text} NOT NULL DEFAULT 'spec';
 ALTER TABLE run ADD COLUMN origin ${text} NOT NULL DEFAULT 'user';
 ALTER TABLE artifact ADD COLUMN imported_by ${text};
 ALTER TABLE cluster ADD COLUMN spec_run ${text};
-INSERT INTO setting (key, value)
-  SELECT 'binary-right-cutoff', CAST(created_at AS TEXT) FROM api_token ORDER BY created_at DESC LIMIT 1;
 UPDATE run SET origin = 'repair' WHERE approved_by = 'repair in the spec';
 UPDATE run SET origin = 'catch-up' WHERE approved_by = 'catch-up';
 UPDATE run SET origin = 'renew-certificates', kind = 'rotate' WHERE approved_by = 'upgrade.window in the spec';

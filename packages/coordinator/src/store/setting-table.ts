@@ -195,8 +195,6 @@ export const SETTINGS = {
 
   /** The hashes of the k3s binaries in the cache that an admin has imported. */
   'approved-binaries': defineSetting('keep', listOf(text)),
-  /** Operators' tokens that were created up to this time may approve any imported k3s binary. */
-  'binary-right-cutoff': defineSetting('keep', number),
 
   // After a database restore, these deletions wait until the restore is confirmed. Each entry's checksum or
   // time keeps it from deleting a later backup with the same name.

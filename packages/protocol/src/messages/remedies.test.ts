@@ -56,7 +56,6 @@ const ONLY_IN_FIX: Readonly<Record<string, string>> = {
   'finding.endpoint-moves': 'cluster',
   'finding.leaves-quorum': 'cluster',
   'finding.front-end.left': 'cluster',
-  'finding.token-approves-binaries': 'scope',
 }
 
 describe('finding remedies', () => {

@@ -1,6 +1,5 @@
 import { DroverError, hasPermission, type Plan } from '@drover/protocol'
 import type { ChangeDeps, Context, PlanningDeps } from '../../fleet/context.ts'
-import { IMPORTED_BINARY } from '../../core/approval-rights.ts'
 import { approvePlan, discardPlan } from '../../clusters/plans/approve-plan.ts'
 import { hostsInPlan } from '../../clusters/plans/create-plan.ts'
 import { parsePlanRow, type PlanRow, readPlanRow, readPlanIds, readRunIdOfPlan } from '../../store/plans.ts'
@@ -9,7 +8,7 @@ import { planOutlineView } from '../../clusters/plans/plan-outline.ts'
 import { runView } from '../views/run.ts'
 import { plannedSpecView } from '../views/spec-text.ts'
 import { clusterOfHost } from '../../fleet/state/queries.ts'
-import { readAdminRights, requireApprovalRole } from './helpers/approval-role.ts'
+import { requireApprovalRole } from './helpers/approval-role.ts'
 import type { Handlers } from '../types.ts'
 import { freezeHostReports } from '../../fleet/database-restore-hold.ts'
 import { endHold, requireEndOfHold } from './helpers/end-hold.ts'
@@ -37,15 +36,8 @@ export const planHandlers: Handlers<'forecast'> = {
     return all
   },
 
-  'forecast.outline': async (context, { params, principal }) => {
-    const row = await requirePlan(context, params.id)
-    const outline = await planOutlineView(context, row)
-    // The web page uses the outline's `right` field to decide whether to offer the approval.
-    const mayApprove =
-      (await readAdminRights(context, principal)) === 'imported-binary' &&
-      parsePlanRow(row).adminOnly === IMPORTED_BINARY
-    return mayApprove ? { ...outline, right: 'operate' } : outline
-  },
+  'forecast.outline': async (context, { params }) =>
+    planOutlineView(context, await requirePlan(context, params.id)),
 
   'forecast.spec': async (context, { params }) =>
     plannedSpecView(context, await requirePlan(context, params.id)),

@@ -12,8 +12,7 @@ import type { Principal } from '../../store/auth/api-tokens.ts'
 import { readCountedRollouts } from '../../store/rollouts.ts'
 import { rolloutPlanView } from '../../automation/rollouts/specs/rollout-plan-view.ts'
 import { rolloutSummaryView, rolloutView, type TokenScope } from '../../automation/rollouts/rollout-view.ts'
-import { specParamsOf } from '../../automation/rollouts/specs/params.ts'
-import { type AdminRights, readAdminRights, requireAdminRights } from './helpers/approval-role.ts'
+import { requireAdminFor } from './helpers/approval-role.ts'
 import type { Handlers } from '../types.ts'
 import { templateDraftOf } from '../../clusters/templates.ts'
 import { withdrawalsOf } from '../../automation/rollouts/specs/template-approval.ts'
@@ -41,13 +40,6 @@ const assertInScope = (context: Context, principal: Principal, rollout: Rollout)
     throw wrongClusterError(scope.name, 'this rollout has other clusters too')
   if (items.some(({ hosts }) => hosts.some((id) => clusterOfHost(context.state, id)?.uid !== scope.uid)))
     throw wrongClusterError(scope.name, 'this rollout adds hosts to it')
-}
-
-/** Resuming starts changes, and skipping may remove the canary, so both need the same role as approving. */
-const assertMayRun = (rights: AdminRights, rollout: Rollout): void => {
-  // `rollout.adminOnly` names only the first admin-only change, so check each cluster's change too.
-  const specs = rollout.kind === 'apply' ? rollout.items.map(specParamsOf) : []
-  requireAdminRights(rights, [rollout.adminOnly, ...specs.map(({ outline }) => outline?.adminOnly ?? null)])
 }
 
 const summaryOf = (rollout: Rollout): RolloutSummary => {
@@ -113,31 +105,27 @@ export const rolloutHandlers: Handlers<'rollout'> = {
   },
 
   'rollout.approve': async (context, { params: { id }, body: { hash }, principal }) => {
-    const rights = await readAdminRights(context, principal)
     const check = (rollout: Rollout): void => {
       assertInScope(context, principal, rollout)
-      assertMayRun(rights, rollout)
+      requireAdminFor(rollout.adminOnly, principal)
     }
     return rolloutView(await approveDraft(context, { id, hash, by: principal.name, check }))
   },
 
   'rollout.pause': (context, request) => control(context, request, paused),
 
-  'rollout.resume': async (context, request) => {
-    const rights = await readAdminRights(context, request.principal)
-    return control(context, request, (rollout, actor) => {
-      assertMayRun(rights, rollout)
+  // Resuming starts changes, and skipping may remove the canary, so both need the same role as approving.
+  'rollout.resume': (context, request) =>
+    control(context, request, (rollout, actor) => {
+      requireAdminFor(rollout.adminOnly, request.principal)
       return resumed(withoutItems(rollout, request.body.skip, actor))
-    })
-  },
+    }),
 
-  'rollout.skip': async (context, request) => {
-    const rights = await readAdminRights(context, request.principal)
-    return control(context, request, (rollout, actor) => {
-      assertMayRun(rights, rollout)
+  'rollout.skip': (context, request) =>
+    control(context, request, (rollout, actor) => {
+      requireAdminFor(rollout.adminOnly, request.principal)
       return withoutItems(rollout, request.body.names, actor)
-    })
-  },
+    }),
 
   'rollout.cancel': (context, request) => control(context, request, cancelled),
 }

@@ -27,7 +27,6 @@ import { openSharing } from '../../failover/standby/open-sharing.ts'
 import { readDatabaseUrl } from '../../store/database-url.ts'
 import type { OpenedDatabase } from '../../store/db.ts'
 import { openRevocations, type Revocations } from '../../fleet/revocations.ts'
-import { recoverBinaryRightCutoff } from '../../fleet/binary-right.ts'
 import { readRevokedIds, reapplyRevocations } from '../../store/auth/revocations.ts'
 import { incrementEpoch, readSetting } from '../../store/settings.ts'
 import type { OpenDatabaseOptions } from '../../store/sqlite/open.ts'
@@ -113,7 +112,6 @@ const loadContext = async (
     publisher?.publish(paths).catch((error: unknown) => log.warn({ error }, "a file can't be shared yet"))
   const backups = createFolderBackupStore(dataDir.snapshots, { keys, log, freeBytes, shareFiles })
   const removals = await syncRevocations(opened, { dataDir, now: now() })
-  await recoverBinaryRightCutoff(db, dataDir)
   await assignBackupOwners({ db, keys, log, backups })
   await upgradeSpecDigests(db, digestOf)
   const state = await loadFleetState(db, now(), backups)

@@ -144,6 +144,9 @@ export const adminOnlyFieldsOf = (spec: ClusterSpec): readonly (keyof ClusterSpe
   ...(changedOptionsOf(spec, undefined).length > 0 ? OPTION_FIELDS : []),
 ]
 
+/** The name of this change in a plan's `adminOnly`. */
+export const IMPORTED_BINARY = 'the imported k3s binary'
+
 const MAX_NAMES = 8
 
 /**

@@ -4,7 +4,6 @@ import { createMessage, DAY_MS, type Finding, type Message, type Time } from '@d
 import { finding } from '../../core/planner/finding.ts'
 import type { Context } from '../../fleet/context.ts'
 import { type ApiTokenRow, isValidToken, readApiTokens } from '../../store/auth/api-tokens.ts'
-import { readTokensWithBinaryRight } from '../../fleet/binary-right.ts'
 import { findSuperseded, findUnconfirmedDbRestore } from '../../fleet/state/recovery.ts'
 import { readRecipients } from '../../store/backups/recovery-keys.ts'
 import { formatUtcDate } from '../../system/format-date.ts'
@@ -96,15 +95,6 @@ const findExpiringTokens = async ({ db, wallTime }: Deps): Promise<Finding[]> =>
   )
 }
 
-const findTokensWithBinaryRight = async ({ db, wallTime }: Deps): Promise<Finding[]> =>
-  (await readTokensWithBinaryRight(db))
-    .filter((row) => isValidToken(row, wallTime()))
-    .map(({ id: token, owner: name, cluster, expires_at }) => {
-      const scope = cluster === null ? '' : ` --cluster ${cluster}`
-      const args = { token, name, scope, date: formatUtcDate(expires_at) }
-      return finding('note', createMessage('finding.token-approves-binaries', args))
-    })
-
 const findExpiringCertificate = ({ keys, wallTime }: Deps): Finding[] => {
   const at = new X509Certificate(keys.tlsCertificate).validToDate.getTime()
   if (at > wallTime() + CERTIFICATE_WARNING_MS) return []
@@ -130,7 +120,6 @@ export const findCoordinatorFindings = async (context: Deps): Promise<Finding[]>
   ...findStandbyProblems(context.state),
   ...findExpiringCertificate(context),
   ...(await findExpiringTokens(context)),
-  ...(await findTokensWithBinaryRight(context)),
   ...(await findJoinTokenProblems(context)),
   ...(await findMissingRecoveryKey(context)),
   ...findUnusedSigningKey(context),

@@ -20,10 +20,6 @@ export const COORDINATOR_MESSAGES = {
     text: 'API token {id} of {name}, an admin, expires on {date}',
     fix: 'on the coordinator, create the next one with sudo drover-coordinator recover --owner {name}',
   },
-  'finding.token-approves-binaries': {
-    text: "API token {token} of {name}, an operator, is from before Drover 0.10.0, so until {date} it can approve an imported k3s binary that no release's checksums confirm",
-    fix: 'to end that sooner, replace it: drover token create --name {name} --role operator{scope}, then drover delete token {token}',
-  },
   'finding.task-failing': {
     text: 'the background task {id} keeps failing: {message}',
     fix: 'fix the cause, and Drover retries within ten minutes; drover get tasks shows the last error',

@@ -1,44 +1,30 @@
 import { DroverError, type Plan, hasPermission } from '@drover/protocol'
 import type { Context } from '../../../fleet/context.ts'
-import { isBinaryApproval } from '../../../core/approval-rights.ts'
-import { adminOnlyActionOf } from '../../../core/planner/admin-only.ts'
-import { readTokensWithBinaryRight } from '../../../fleet/binary-right.ts'
+import { adminOnlyActionOf, IMPORTED_BINARY } from '../../../core/planner/admin-only.ts'
 import type { Principal } from '../../../store/auth/api-tokens.ts'
 import { readRequest } from '../../../store/requests.ts'
 
-type Deps = Pick<Context, 'db'>
+const BINARY_APPROVAL = adminOnlyActionOf({ requests: [], adminOnly: IMPORTED_BINARY }, [])
+const BINARY_ADVICE =
+  ': ask an admin to approve this, or to import the file with drover artifacts import FILE --version TAG, and then plan again'
 
-/** Which admin-only actions a caller may take. */
-export type AdminRights = 'all' | 'imported-binary' | 'none'
-
-export const readAdminRights = async ({ db }: Deps, { role, token }: Principal): Promise<AdminRights> => {
-  if (hasPermission(role, 'admin')) return 'all'
-  const holders = await readTokensWithBinaryRight(db)
-  return holders.some(({ id }) => id === token?.id) ? 'imported-binary' : 'none'
-}
-
-/** Throws auth.forbidden unless the rights cover every action. A null entry is an action that needs no admin. */
-export const requireAdminRights = (rights: AdminRights, actions: readonly (string | null)[]): void => {
-  const needed = rights === 'all' ? [] : actions.filter((action) => action !== null)
-  const other = needed.find((action) => !isBinaryApproval(action))
-  if (other !== undefined) throw new DroverError('auth.forbidden', `only the role admin can ${other}`)
-  const [binary] = needed
-  if (binary !== undefined && rights === 'none')
-    throw new DroverError(
-      'auth.forbidden',
-      `only the role admin can ${binary}: ask an admin to approve this, or to import the file with drover artifacts import FILE --version TAG, and then plan again`,
-    )
+/** Throws auth.forbidden unless the caller is an admin. A null `action` needs no admin. */
+export const requireAdminFor = (action: string | null, { role }: Principal): void => {
+  if (action === null || hasPermission(role, 'admin')) return
+  const advice = action === BINARY_APPROVAL ? BINARY_ADVICE : ''
+  throw new DroverError('auth.forbidden', `only the role admin can ${action}${advice}`)
 }
 
 /**
  * Throws auth.forbidden if the caller may not execute the plan, whether by approving it or by retrying or
  * resuming its run.
  */
-export const requireApprovalRole = async (context: Deps, plan: Plan, principal: Principal): Promise<void> => {
-  const requests = await Promise.all(plan.requests.map((id) => readRequest(context.db, id)))
-  const action = adminOnlyActionOf(
-    plan,
-    requests.filter((request) => request !== null),
-  )
-  if (action !== null) requireAdminRights(await readAdminRights(context, principal), [action])
+export const requireApprovalRole = async (
+  { db }: Pick<Context, 'db'>,
+  plan: Plan,
+  principal: Principal,
+): Promise<void> => {
+  const stored = await Promise.all(plan.requests.map((id) => readRequest(db, id)))
+  const requests = stored.filter((request) => request !== null)
+  requireAdminFor(adminOnlyActionOf(plan, requests), principal)
 }

@@ -38,16 +38,3 @@ it("schema 10 recognizes older runs, and doesn't take a drain for a cancelled ru
   ])
   expect(raw.prepare('SELECT spec_run FROM cluster').pluck().get()).toBe('run-1')
 })
-
-it('schema 10 records when the newest API token was created', () => {
-  const raw = new Database(':memory:').exec(MIGRATIONS.slice(0, 9).join(';'))
-  onTestFinished(() => void raw.close())
-  raw.exec(
-    `INSERT INTO api_token (id, digest, role, owner, created_at, expires_at)
-    VALUES ('a', x'01', 'operator', 'ci', 1780000000002, 0), ('b', x'02', 'admin', 'anna', 1780000000001, 0)`,
-  )
-  raw.exec(MIGRATIONS[9] ?? '')
-  expect(raw.prepare("SELECT value FROM setting WHERE key = 'binary-right-cutoff'").pluck().get()).toBe(
-    '1780000000002',
-  )
-})
