@@ -1,6 +1,5 @@
 import * as z from 'zod'
 import { NameSchema } from '../base/ids.ts'
-import { HostResponseSchema } from '../resources/host.ts'
 import { PlanSchema } from '../resources/plan.ts'
 import { SPEC_BATCH } from '../rollouts/rollout-plan.ts'
 import { RolloutIdSchema } from '../rollouts/rollout.ts'
@@ -129,17 +128,5 @@ export const TEMPLATE_ROUTES = {
     response: PlanSchema,
     returns: NEW_PLAN_DESCRIPTION,
     errors: SNAPSHOT_ROUTES['snapshot.restore'].errors,
-  },
-  'template.hand-over': {
-    method: 'POST',
-    path: '/api/v1/hosts/:name/successor',
-    right: 'admin',
-    about: 'site',
-    summary: "Give a free host the labels of a template's dead box, without creating a cluster on it",
-    params: { name: NameSchema },
-    body: z.strictObject({ with: NameSchema.describe('the free host, which may still be pending') }),
-    response: HostResponseSchema,
-    returns: "The free host; restore the dead box's cluster onto it next",
-    errors: ['resource.unknown', 'resource.conflict', 'host.in-cluster'],
   },
 } as const satisfies Routes

@@ -69,7 +69,6 @@ export const AUDIT_ACTIONS: Readonly<Record<AuditedRoute, string | null>> = {
   'template.set-secret': 'store the shared secret #',
   'template.delete-secret': 'delete the shared secret #',
   'template.replace-box': 'plan to replace box #',
-  'template.hand-over': 'name a successor for the host #',
   'run.cancel': 'stop #',
   'run.pause': 'pause #',
   'run.resume': 'resume #',

@@ -3,7 +3,7 @@ import { parseTemplate } from '@drover/protocol/templates'
 import { requireRollout } from '../../automation/rollouts/save-rollout.ts'
 import { deleteTemplate } from '../../automation/templates/delete-template.ts'
 import { releaseHeldSettings } from '../../automation/templates/held-settings.ts'
-import { handOver, planBoxReplacement } from '../../automation/templates/replace-box.ts'
+import { planBoxReplacement } from '../../automation/templates/replace-box.ts'
 import { createTemplateDraft, planNextBoxes } from '../../automation/templates/plan-template.ts'
 import { templateSummaryView, templateView } from '../../automation/templates/template-view.ts'
 import { deleteNamedSecret, setNamedSecret } from '../../clusters/named-secrets.ts'
@@ -11,7 +11,6 @@ import { templateDraftOf } from '../../clusters/templates.ts'
 import { sharedSecretOwner } from '../../store/cluster-secrets.ts'
 import { SpecValidationError } from '../middleware/error-handler.ts'
 import type { Handlers } from '../types.ts'
-import { hostView } from '../views/host.ts'
 import { newPlanResponse } from './helpers/lookups.ts'
 
 export const templateHandlers: Handlers<'template'> = {
@@ -74,10 +73,5 @@ export const templateHandlers: Handlers<'template'> = {
       from: ip,
     }
     return newPlanResponse(context, await planBoxReplacement(context, request))
-  },
-
-  'template.hand-over': async (context, { params, body, principal }) => {
-    const host = await handOver(context, { dead: params.name, successor: body.with, by: principal.name })
-    return hostView(context.state, host, context.now())
   },
 }
