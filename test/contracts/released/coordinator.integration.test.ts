@@ -1,6 +1,5 @@
-import { hash } from 'node:crypto'
 import { readdirSync, readFileSync, rmSync } from 'node:fs'
-import { join } from 'node:path'
+import { extname, join } from 'node:path'
 import { afterEach, describe, expect, it, onTestFinished } from 'vitest'
 import type { Finding, HostId, HostResponse } from '@drover/protocol'
 import { isAdvice } from '@drover/protocol/summary'
@@ -15,8 +14,6 @@ import { runClusterLifecycle } from '../../kit/coordinator/cluster-lifecycle.ts'
 import { checkGetRoutes } from './check-get-routes.ts'
 import { readReleasedApiSchemas } from './released-api.ts'
 import { RELEASED_FIXTURES_DIR, unpackReleaseFixture, RELEASED_VERSIONS } from './unpack.ts'
-
-const DAY_MS = 86_400_000
 
 const folders: string[] = []
 const unpackTemporarily = (version: string, archive: string): string => {
@@ -126,24 +123,14 @@ describe.each(RELEASED_VERSIONS)('data directory written by the coordinator of r
 describe('data directory of release 0d90f54 only', () => {
   const version = '0d90f54'
 
-  it("an older release's backups become archives with their tokens at once, and the old files stay for 30 days", async () => {
+  it("an older release's backups become archives with their tokens, which replace the old files", async () => {
     const root = join(unpackTemporarily(version, 'coordinator-home.tar.gz'), 'coordinator')
-    const folder = join(root, 'snapshots/home')
-    const digests = (): string[] =>
-      readdirSync(folder)
-        .filter((name) => name.endsWith('.copy'))
-        .map((name) => `${name} ${hash('sha256', readFileSync(join(folder, name)))}`)
-    const released = digests()
+    const extensions = (): string[] => readdirSync(join(root, 'snapshots/home')).map(extname).toSorted()
     const coordinator = await startTestCoordinator({ root })
-    const { context, clock } = coordinator
-    const { signal } = new AbortController()
-    await convertBackups(context, signal)
-    clock.advance(29 * DAY_MS)
-    await convertBackups(context, signal)
-    expect([digests(), readdirSync(folder).length]).toEqual([released, 9])
-    clock.advance(DAY_MS)
-    await convertBackups(context, signal)
-    expect([digests(), readdirSync(folder).length]).toEqual([[], 6])
+    const { context } = coordinator
+    expect(extensions()).toEqual(['.copy', '.copy', '.copy'])
+    await convertBackups(context, new AbortController().signal)
+    expect(extensions()).toEqual(['.age', '.age', '.age', '.manifest', '.manifest', '.manifest'])
     for (const backup of context.state.backups.values()) {
       expect(backup.lacksToken).toBe(false)
       await verifyBackup(context, backup)

@@ -3,7 +3,6 @@ import { join } from 'node:path'
 import { afterEach, beforeEach, expect, it } from 'vitest'
 import { dataDirAt } from '../../../packages/coordinator/src/system/data-dir.ts'
 import { openDatabase } from '../../../packages/coordinator/src/app/startup/open-database.ts'
-import { assignBackupOwners } from '../../../packages/coordinator/src/backups/snapshots/assign-owners.ts'
 import { readClusterIdentities } from '../../../packages/coordinator/src/store/cluster-identities.ts'
 import { readJoinTokens } from '../../../packages/coordinator/src/store/auth/join-tokens.ts'
 import { callApi } from '../../kit/coordinator/call-api.ts'
@@ -93,14 +92,4 @@ it('repeating the upgrade from the old database assigns the backups to the same 
   await withCoordinator(backupsByCluster)
   renameSync(before, database)
   expect(await withCoordinator(backupsByCluster)).toEqual(BACKUPS)
-})
-
-it('the coordinator finds the backups of a cluster that was recreated during a downgrade', async () => {
-  writeFileSync(join(fixture.root, 'snapshots/home.owner'), 'home.1\n')
-  await withCoordinator(async ({ context }) => {
-    expect([...context.state.backups.keys()]).toContain('home/of-third')
-    expect([...context.state.backups.keys()].join()).not.toMatch(/first|second/)
-    await assignBackupOwners(context)
-    expect(await context.backups.list()).toHaveLength(5)
-  })
 })

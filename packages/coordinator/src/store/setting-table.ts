@@ -281,7 +281,6 @@ export const SETTINGS = {
       }),
     ),
   ),
-  'legacy-backups-until': defineSetting('keep', number),
   /** For each cluster UID: the conditions that weren't True when its box had last settled. */
   'settled-health': defineSetting('keep', listOf(text)),
 } as const

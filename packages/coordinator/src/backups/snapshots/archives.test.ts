@@ -132,11 +132,14 @@ describe('backups of an older release', () => {
     expect((await readStoredBackup(fixture.coordinator, snapshotOf('a'))).equals(PLAIN)).toBe(true)
   })
 
-  it("aren't held up by a damaged one, and outlive their 30 days until their archive is intact", async () => {
+  it("aren't held up by a damaged one, and stay until their archive is intact", async () => {
     truncateSync(paths['a'] ?? '', 2000)
     await convertBackups(context(), signal)
+    expect(files().filter((name) => name.endsWith('.copy'))).toEqual(['a.copy'])
+    // Releases up to 0.37.0 kept the old file beside the archive.
+    writeLegacyBackup(fixture.coordinator, snapshotOf('b'), PLAIN)
+    await restart()
     truncateSync(entry('b')?.archive?.path ?? '', 2000)
-    fixture.coordinator.clock.advance(31 * 86_400_000)
     await convertBackups(context(), signal)
     expect(files().filter((name) => name.endsWith('.copy'))).toEqual(['a.copy', 'b.copy'])
     await verifyBackups(context(), signal)

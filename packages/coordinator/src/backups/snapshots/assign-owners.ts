@@ -55,31 +55,8 @@ const assignUnowned = async (
   for (const other of new Set(copies.map((copy) => copy.uid).filter((one) => one !== uid)))
     context.log.warn(
       { cluster: name },
-      `moved the backups of an earlier cluster called ${name} to ${context.backups.locationOf(name, other)}; to use them with release 0.1.0, move them back`,
+      `moved the backups of an earlier cluster called ${name} to ${context.backups.locationOf(name, other)}`,
     )
-}
-
-/**
- * Moves backups to the right cluster after Drover was rolled back to an older release. That release picks the
- * folder by cluster name, so if it recreated a cluster, it stored the new backups with the previous
- * cluster's. They are recognised by their server token.
- */
-const assignAfterRollback = async (
-  context: AssignContext,
-  cluster: ClusterRow,
-  files: readonly BackupFile[],
-): Promise<void> => {
-  const { name, uid, createdAt } = cluster
-  const isMigrated = uid === `${name}.${String(createdAt)}`
-  const others = files.filter((file) => file.uid !== uid && file.snapshot.at >= createdAt)
-  if (!isMigrated || others.length === 0) return
-  const tokens = await readServerTokens(context, name)
-  const own = others.filter(({ snapshot }) => tokens.has(snapshot.token))
-  if (own.length === 0) return
-  await context.backups.assign(
-    { cluster: name, uid },
-    own.map(({ snapshot }) => ({ ...snapshot, uid })),
-  )
 }
 
 /**
@@ -94,6 +71,5 @@ export const assignBackupOwners = async (context: AssignContext): Promise<void> 
     const deleted = identities.filter((one) => one.name === name && one.uid !== present?.uid)
     if (files.some(({ uid }) => uid === undefined))
       await assignUnowned(context, { name, present, deleted }, files)
-    else if (present !== undefined) await assignAfterRollback(context, present, files)
   }
 }

@@ -1,12 +1,10 @@
 import { utimes } from 'node:fs/promises'
 import { CLUSTER_ARCHIVE_FILES } from '@drover/protocol/backups'
 import type { ArchiveFile } from '../archives/tar-stream.ts'
-import { commit } from '../../fleet/commit.ts'
 import type { Context } from '../../fleet/context.ts'
 import type { CachedBackup } from '../../core/backups/choose-backups.ts'
 import { backupOfClusterUid, backupOwnerOf } from './cluster-backups.ts'
 import { readRecipients } from '../../store/backups/recovery-keys.ts'
-import { readSetting } from '../../store/settings.ts'
 import { installBackup, type InstallDeps } from './install-backup.ts'
 import { openBackup, readCompanionFiles, verifyBackup } from './open-backup.ts'
 import { damageReasonOf } from './verify-backups.ts'
@@ -17,27 +15,11 @@ import {
   type WriteBackupDeps,
 } from './write-backup.ts'
 
-type Deps = InstallDeps & WriteBackupDeps & Pick<Context, 'log' | 'wallTime'>
+type Deps = InstallDeps & WriteBackupDeps & Pick<Context, 'log'>
 type BackupWithOwner = { readonly uid: string; readonly backup: CachedBackup }
 
 /** The name of the task that runs {@link convertBackups}. */
 export const CONVERT_BACKUPS_TASK = 'convert-backups'
-/** How long after an upgrade it must stay possible to roll back to the release that made the backups. */
-export const ROLLBACK_PERIOD_MS = 30 * 86_400_000
-
-/**
- * Whether a rollback to the previous release must still be possible. The period starts on the first call, and
- * starts again if the clock was set back.
- */
-const isInRollbackPeriod = async (context: Deps): Promise<boolean> => {
-  const until = await readSetting(context.db, 'legacy-backups-until')
-  const now = context.wallTime()
-  if (until !== null && until <= now + ROLLBACK_PERIOD_MS) return now < until
-  await context.withLock(() =>
-    commit(context, { settings: [{ key: 'legacy-backups-until', value: now + ROLLBACK_PERIOD_MS }] }),
-  )
-  return true
-}
 
 const isUnchanged = (current: CachedBackup | undefined, backup: CachedBackup): current is CachedBackup =>
   current?.since === backup.since && current.archive?.path === backup.archive?.path
@@ -116,20 +98,18 @@ const allBackups = ({ state }: Deps): readonly BackupWithOwner[] =>
 
 /**
  * Gives each backup, newest first, an archive that has its token and opens with every recovery key. The file
- * of an older release stays for {@link ROLLBACK_PERIOD_MS}. An error on one backup doesn't stop the others;
- * it is thrown at the end. Damage is left to the integrity check.
+ * of an older release is deleted once that archive has been verified. An error on one backup doesn't stop the
+ * others; it is thrown at the end. Damage is left to the integrity check.
  */
 export const convertBackups = async (context: Deps, signal: AbortSignal): Promise<void> => {
   const all = allBackups(context)
   const recipients = await readRecipients(context.db)
-  const keepsLegacy =
-    all.every(({ backup }) => backup.legacyPath === undefined) || (await isInRollbackPeriod(context))
   const convert = async ({ uid, backup: { snapshot } }: BackupWithOwner): Promise<void> => {
     const backup = backupOfClusterUid(context.state, uid, snapshot)
     if (backup !== undefined && (await needsNewArchive(context, backup, recipients)))
       await writeNewArchive(context, { uid, backup }, signal)
     const converted = backupOfClusterUid(context.state, uid, snapshot)
-    if (converted !== undefined && !keepsLegacy) await removeLegacyFile(context, converted, signal)
+    if (converted !== undefined) await removeLegacyFile(context, converted, signal)
   }
   const errors: unknown[] = []
   for (const owned of all) {

@@ -1,4 +1,4 @@
-import { DroverError, type Message, type Snapshot } from '@drover/protocol'
+import { DroverError, type Message } from '@drover/protocol'
 import type { SignedManifest } from '@drover/protocol/backups'
 import { commitHostReport } from '../../fleet/commit.ts'
 import type { ChangeDeps, Context } from '../../fleet/context.ts'
@@ -23,15 +23,6 @@ type Installation = {
   readonly entryOf: (current: CachedBackup | undefined) => Promise<CachedBackup | null> | CachedBackup | null
   readonly event?: Message
 }
-
-/** If only a converted backup's archive is replaced, the older release's file is still needed for a rollback. */
-export const keptLegacyFile = (
-  current: CachedBackup | undefined,
-  { sha256 }: Snapshot,
-): Pick<CachedBackup, 'legacyPath'> =>
-  current?.snapshot.sha256 === sha256 && current.archive !== undefined && current.legacyPath !== undefined
-    ? { legacyPath: current.legacyPath }
-    : {}
 
 /** Returns the files of `before` that `after` doesn't use. */
 const unusedFiles = (
@@ -97,7 +88,7 @@ export const importArchive = async (
       if (hasLocalBackup(context.state, uid, snapshot)) return null
       const word = await snapshotProvenanceOf(context, snapshot)
       const from = current?.snapshot.sha256 === snapshot.sha256 ? current.from : null
-      return { snapshot, since: createdAt, from, word, archive, ...keptLegacyFile(current, snapshot) }
+      return { snapshot, since: createdAt, from, word, archive }
     },
   })
   if (backupOfClusterUid(context.state, uid, snapshot)?.archive?.manifest.id === id) return archive

@@ -23,8 +23,8 @@ const fileIn = (folder: string, { name }: Snapshot): string =>
 const exists = async (path: string): Promise<boolean> => (await orIfMissing(stat(path), null)) !== null
 
 /**
- * Moves other clusters' backups into their UID folders. The owner's backups stay where older releases look
- * for them. The folder's owner is recorded last, after all the moves.
+ * Moves other clusters' backups into their UID folders. The folder's owner is recorded last, after all the
+ * moves.
  */
 export const assignLegacyFiles = async (
   root: string,

@@ -12,7 +12,7 @@ import { encodeBackupHeader } from '@drover/protocol/node'
 import { backupOwnerOf, intactBackupOf } from './cluster-backups.ts'
 import { backupDecryptionKeys } from '../../hosts/orders/secrets/backup-keys.ts'
 import { decryptSnapshot } from './decrypt-backup.ts'
-import { installBackup, type InstallDeps, keptLegacyFile } from './install-backup.ts'
+import { installBackup, type InstallDeps } from './install-backup.ts'
 import { snapshotProvenanceOf } from './provenance.ts'
 import { companionFilesOf, writeBackupArchive, type WriteBackupDeps } from './write-backup.ts'
 import { isDamage } from '../archives/archive-files.ts'
@@ -43,18 +43,10 @@ export const finalizeBackupUpload = async (
   await installBackup(context, {
     archive: written.archive,
     event: createMessage('snapshot.copied', { cluster, name, bytes }),
-    entryOf: async (current) => {
+    entryOf: async () => {
       const now = context.now()
       const word = await snapshotProvenanceOf(context, snapshot)
-      return {
-        snapshot,
-        since: now,
-        from,
-        word,
-        checkedAt: now,
-        ...written,
-        ...keptLegacyFile(current, snapshot),
-      }
+      return { snapshot, since: now, from, word, checkedAt: now, ...written }
     },
   })
   await context.backups.removeUpload(upload)
