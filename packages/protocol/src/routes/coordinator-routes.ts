@@ -12,7 +12,6 @@ import {
   RecoveryConfirmationSchema,
 } from '../resources/recovery.ts'
 import { SPEC_SCHEMA_FILE } from '../resources/spec-schema-file.ts'
-import { TokenIdSchema } from '../resources/token.ts'
 import { KeyRotationRecordsSchema } from '../wire/handshake.ts'
 import { EPOCH_STATEMENT_PATH, SignedEpochStatementSchema } from '../wire/takeover.ts'
 import type { Routes } from './route.ts'

@@ -61,7 +61,6 @@ export const OPENAPI_TAGS: { readonly [N in RoutePrefix]: Tag } = {
   artifact: FILES,
   installer: FILES,
   api: COORDINATOR,
-  level: COORDINATOR,
   health: COORDINATOR,
   coordinator: COORDINATOR,
   event: COORDINATOR,
