@@ -8,6 +8,7 @@ const PROFILES =
 it.each([
   'export AWS_ACCESS_KEY_ID=AKIA1 # rotated\r\n#AWS_SECRET_ACCESS_KEY=old\r\nexport AWS_SECRET_ACCESS_KEY="a/b+c="\r\n',
   '[backup]\ntype = s3\naccess_key_id = AKIA1\nsecret_access_key = a/b+c=\nsession_token =\n',
+  'export AWS_ACCESS_KEY_ID=AKIA1 AWS_SECRET_ACCESS_KEY=a/b+c=',
   PROFILES.replace('new', 'default'),
   "etcd-s3: true\netcd-s3-access-key: AKIA1\netcd-s3-secret-key: 'a/b+c='\n",
   '{"AccessKey":{"AccessKeyId":"AKIA1","SecretAccessKey":"a\\/b+c="}}',
@@ -16,6 +17,18 @@ it.each([
 ])('finds the keys in %j', (text) => {
   expect(parseS3Credentials(text)).toEqual(KEYS)
 })
+
+it.each(['x#y', 'x;y', 'x{y}', 'x\\/y'])('the secret %s is read exactly', (secret) => {
+  for (const value of [secret, `'${secret}'`])
+    expect(parseS3Credentials(`access_key = A\nsecret_key = ${value}`).secretAccessKey).toBe(secret)
+})
+
+it.each(['x y', 'x"y', "'x''y'", '"x\\u002By"', '"x\\"y"'])(
+  'the secret %s is refused instead of misread',
+  (value) => {
+    expect(() => parseS3Credentials(`access_key: A\nsecret_key: ${value}`)).toThrow('exact key')
+  },
+)
 
 it.each([
   ['', 'no AWS_ACCESS_KEY_ID'],

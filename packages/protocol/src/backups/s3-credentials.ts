@@ -27,16 +27,31 @@ const FIELD_NAMES: readonly (readonly [Field, RegExp])[] = [
 const fieldOf = (name: string): Field | undefined =>
   FIELD_NAMES.find(([, pattern]) => pattern.test(name.toLowerCase().replaceAll(/[^a-z3]/g, '')))?.[0]
 
-const ASSIGNMENT = /([\w-]{1,40})["']?\s*[=:]\s*(?:"([^"]*)"|'([^']*)'|([^\s"'{]+))/g
+const invalidRequestError = (problem: string): DroverError => new DroverError('request.invalid', problem)
+
+// `util.parseEnv` and the `ini` package don't fit: both silently cut the secret `x#y` to `x`.
+const ASSIGNMENT = /([\w-]{1,40})["']?\s*[=:]\s*(?:"([^"]*)"|'([^']*)'|([^\s"'{][^\s"']*))/g
+/** Text after a value that is neither a comment nor another assignment, and so may belong to the value. */
+const CONTINUATION = /^["'\w]|^\s+\w[^=:]*$/
+
+/** Returns an assignment's value, and refuses one that tools read in different ways. */
+const valueOf = (match: RegExpExecArray): string => {
+  const [all, name = '', double, single, bare = ''] = match
+  const unescaped = double?.replaceAll('\\/', '/')
+  if (unescaped?.includes('\\') === true || CONTINUATION.test(match.input.slice(match.index + all.length)))
+    throw invalidRequestError(
+      `${name} in the credentials has a space, a quote or an escape: put the exact key in single quotes`,
+    )
+  return (unescaped ?? single ?? bare).trim()
+}
 
 const readAssignments = (lines: readonly string[]): readonly Entry[] => {
   let section = 'default'
   return lines.flatMap((line) => {
     section = /^\[\s*(?:profile\s+)?(.*?)\s*\]/.exec(line)?.[1] ?? section
-    return [...line.matchAll(ASSIGNMENT)].flatMap(([, name = '', double, single, bare = '']) => {
-      const field = fieldOf(name)
-      const value = (double ?? single ?? bare).trim().replaceAll('\\/', '/')
-      return field === undefined || value === '' ? [] : [{ section, field, value }]
+    return [...line.matchAll(ASSIGNMENT)].flatMap((match) => {
+      const field = fieldOf(match[1] ?? '')
+      return field === undefined || valueOf(match) === '' ? [] : [{ section, field, value: valueOf(match) }]
     })
   })
 }
@@ -57,8 +72,6 @@ const readTable = (lines: readonly string[]): readonly Entry[] => {
     }),
   )
 }
-
-const invalidRequestError = (problem: string): DroverError => new DroverError('request.invalid', problem)
 
 const chooseSection = (entries: readonly Entry[], profile: string | undefined): string => {
   const sections = [...new Set(entries.map(({ section }) => section))]
