@@ -1,3 +1,6 @@
+// `tar-stream` doesn't fit. It has no API for a single header, which release archives compress separately. It
+// writes sizes from 8 GiB on in binary, which released versions can't restore, and it accepts an archive that
+// was cut between two files.
 export const TAR_BLOCK_BYTES = 512
 
 /**

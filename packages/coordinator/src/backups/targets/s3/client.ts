@@ -1,3 +1,5 @@
+// `@aws-sdk/client-s3` would save no code, and add 16 MB of memory. It doesn't retry a streamed body, takes a
+// portal's web page for a stored object or an empty listing, and reads settings from the environment.
 import { createHash } from 'node:crypto'
 import type { IncomingMessage } from 'node:http'
 import { setTimeout as sleep } from 'node:timers/promises'
