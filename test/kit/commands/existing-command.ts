@@ -1,4 +1,5 @@
 import type { ExistingK3s } from '@drover/protocol'
+import { parse } from 'yaml'
 import { hostNamed } from '../planner-harness/harness.ts'
 import type { ScenarioCommand } from './command.ts'
 
@@ -10,11 +11,14 @@ const flagsOf = (words: readonly string[]): ExistingK3s['flags'] =>
     }),
   )
 
-/** Gives a host an unmanaged k3s with the given role and flags. All such hosts belong to the same cluster. */
+/**
+ * Gives a host an unmanaged k3s with the given role and flags. All such hosts belong to the same cluster. A
+ * YAML body replaces fields of its report.
+ */
 export const addUnmanagedK3sCommand: ScenarioCommand = {
   name: 'existing',
   example: 'existing one server disable=traefik',
-  run: (harness, { words: [name = '', role, ...flags] }) => {
+  run: (harness, { words: [name = '', role, ...flags], body }) => {
     const host = hostNamed(harness, name)
     const others = [...harness.hosts.values()].filter(({ measured }) => measured.existing !== undefined)
     const isServer = role === 'server'
@@ -32,6 +36,7 @@ export const addUnmanagedK3sCommand: ScenarioCommand = {
       ...(isServer
         ? { datastore: hasEtcd ? 'etcd' : 'sqlite', nodes: [...others.map((one) => one.name), name] }
         : {}),
+      ...(parse(body) as Partial<ExistingK3s> | null),
     }
     host.measured = { ...host.measured, existing, foreignK3s: ['/usr/local/bin/k3s'] }
     host.facts = { ...host.facts, node: 'ready' }

@@ -13,6 +13,7 @@ import { convergedHostFacts, convergedPlannerInput, withFacts } from '@drover/te
 import { TEST_ARTIFACTS, buildPlannerInput } from '@drover/test/kit/builders/planner-input.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { buildRequest } from '@drover/test/kit/builders/request.ts'
+import { codeAndArgs } from '@drover/test/kit/code-and-args.ts'
 import { describe, expect, it } from 'vitest'
 import { planRound } from './plan-round.ts'
 
@@ -66,15 +67,15 @@ describe('two bare hosts', () => {
     const action = planRound(withFacts(bare, { [ONE]: { binary: other } })).actions.find(({ key }) =>
       key.startsWith('binary.install'),
     )
-    expect(action === undefined ? '' : formatMessage(action.why)).toBe(
-      "one has v1.36.2+k3s1, but its binary or images don't match the SHA-256 recorded for the cluster",
+    expect(action === undefined ? '' : codeAndArgs(action.why)).toBe(
+      'why.binary-file host=one version=v1.36.2+k3s1',
     )
   })
   it('the planner waits, without starting k3s, for a server that has its config but no binary', () => {
     const input = withFacts(bare, { [ONE]: { ...prepared('one'), binary: null } })
     expect(actionsOf(input)).not.toContain('k3s.start one')
-    expect(planRound(input).waits.map(({ reason }) => formatMessage(reason))).toContain(
-      'still missing: the k3s binary',
+    expect(planRound(input).waits.map(({ reason }) => codeAndArgs(reason))).toContain(
+      'wait.prepared host=one what=the k3s binary',
     )
   })
 
@@ -151,7 +152,7 @@ describe('unreachable hosts', () => {
   it('waits for a host whose facts are stale or missing, and shows their age', () => {
     const old = planRound({ ...bare, now: 45_001 })
     expect(old.actions).toEqual([])
-    expect(old.waits.map(({ reason }) => formatMessage(reason))).toContain('its last report is 45 s old')
+    expect(old.waits.map(({ reason }) => codeAndArgs(reason))).toContain('wait.stale host=one seconds=45')
     const host = bare.view.hosts[TWO]
     const input =
       host === undefined
@@ -238,8 +239,8 @@ describe('orders in flight', () => {
     for (const endedAt of [null, 5]) {
       const input = { ...bare, open: open({ endedAt }) }
       expect(actionsOf(input)).toEqual(['binary.install two'])
-      expect(planRound(input).waits.map(({ reason }) => formatMessage(reason))).toContain(
-        'running binary.install',
+      expect(planRound(input).waits.map(({ reason }) => codeAndArgs(reason))).toContain(
+        'wait.order host=one kind=binary.install',
       )
     }
   })
@@ -249,7 +250,9 @@ describe('orders in flight', () => {
       ...ready,
       open: open({ key: 'old.step@h-x#{}', kind: 'old.step' as never, params: {}, host: hostIdOf('gone') }),
     }
-    expect(planRound(input).waits.map(({ reason }) => formatMessage(reason))).toEqual(['running old.step'])
+    expect(planRound(input).waits.map(({ reason }) => codeAndArgs(reason))).toEqual([
+      `wait.order host=${hostIdOf('gone')} kind=old.step`,
+    ])
   })
 
   it('the planner starts no other server change while a step that changes a server is in flight', () => {

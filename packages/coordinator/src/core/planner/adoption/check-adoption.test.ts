@@ -1,4 +1,4 @@
-import { type ExistingK3s, NO_FIREWALL, remedyFor, type PlannerInput, formatMessage } from '@drover/protocol'
+import { type ExistingK3s, NO_FIREWALL, remedyFor, type PlannerInput } from '@drover/protocol'
 import {
   unmanagedK3sAgent as agent,
   unmanagedK3sServer as server,
@@ -7,6 +7,7 @@ import { buildHost } from '@drover/test/kit/builders/host.ts'
 import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
 import { buildPlannerInput } from '@drover/test/kit/builders/planner-input.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
+import { codeAndArgs } from '@drover/test/kit/code-and-args.ts'
 import { describe, expect, it } from 'vitest'
 import { adoptedFilesOf } from '../desired-state/adopted-files.ts'
 import { membersOf } from '../cluster-state/members.ts'
@@ -28,7 +29,7 @@ const input = (one: ExistingK3s | null, two: ExistingK3s | null, adopts = [ONE, 
   return { ...built, resolved: { ...built.resolved, adopts } }
 }
 const findingsOf = (of: PlannerInput): readonly string[] =>
-  checkAdoption(of).map((found) => `${found.level} ${formatMessage(found.said)}`)
+  checkAdoption(of).map((found) => `${found.level} ${codeAndArgs(found.said)}`)
 
 describe('checkAdoption', () => {
   it('reports nothing when k3s runs as the spec says', () => {
@@ -51,51 +52,36 @@ describe('checkAdoption', () => {
   })
 
   it.each<[string, Partial<ExistingK3s>]>([
-    ['fatal k3s runs on one as agent, and the spec gives it another role', { role: 'agent' }],
-    ['fatal the Node of one is called other, and the spec gives it another name', { node: 'other' }],
+    ['fatal finding.adopt.role host=one role=agent', { role: 'agent' }],
+    ['fatal finding.adopt.node host=one node=other', { node: 'other' }],
+    ['fatal finding.adopt.datastore host=one', { datastore: 'external' }],
+    ['fatal finding.adopt.version have=v1.35.1+k3s1 host=one want=v1.36.2+k3s1', { version: 'v1.35.1+k3s1' }],
     [
-      'fatal one keeps the objects of its cluster in an external datastore, which Drover can neither back up nor restore; it manages SQLite and embedded etcd',
-      { datastore: 'external' },
-    ],
-    ['fatal one runs k3s v1.35.1+k3s1, and the spec wants v1.36.2+k3s1', { version: 'v1.35.1+k3s1' }],
-    [
-      "fatal something else manages the k3s on one too: Rancher's system agent",
+      "fatal finding.adopt.manager host=one what=Rancher's system agent",
       { managers: ["Rancher's system agent"] },
     ],
+    ['fatal finding.adopt.left-out nodes=three', { nodes: ['one', 'three'] }],
+    ['note finding.adopt.pending host=one options=tls-san', { pending: ['tls-san'] }],
     [
-      "fatal these Nodes belong to the cluster, but their hosts aren't in the spec: three",
-      { nodes: ['one', 'three'] },
-    ],
-    [
-      "note settings in the config files of one aren't in effect, and Drover won't adopt them: tls-san",
-      { pending: ['tls-san'] },
-    ],
-    [
-      'note every user of one could read a token of cluster home, in /etc/systemd/system/k3s.service',
+      'note finding.adopt.exposed cluster=home files=/etc/systemd/system/k3s.service host=one',
       { exposed: ['/etc/systemd/system/k3s.service'] },
     ],
+    ['fatal finding.adopt.unwritable host=one options=log', { flags: { log: ['-'] } }],
     [
-      "fatal k3s on one runs with values that Drover can't write to a config file: log",
-      { flags: { log: ['-'] } },
-    ],
-    [
-      'fatal on one, /etc/systemd/system/k3s.service.d/override.conf sets ExecStart for k3s, which overrides the spec',
+      'fatal finding.service-override file=/etc/systemd/system/k3s.service.d/override.conf host=one name=ExecStart',
       { serviceOverrides: { ExecStart: '/etc/systemd/system/k3s.service.d/override.conf' } },
     ],
     [
-      "asks Drover's unit k3s on one doesn't have these settings of the current one: $GOGC, After",
+      'asks finding.adopt.service-losses host=one settings=$GOGC, After unit=k3s',
       { serviceLosses: ['$GOGC', 'After'] },
     ],
     [
-      "asks k3s on one reads /etc/rancher/k3s/registries.yaml, which isn't in the spec, so new hosts won't get it",
+      'asks finding.adopt.file-missing hosts=one path=/etc/rancher/k3s/registries.yaml',
       { files: [{ path: '/etc/rancher/k3s/registries.yaml', option: 'registries' }] },
     ],
+    ['asks finding.adopt.files-unknown hosts=one', { files: undefined }],
     [
-      "asks the Drover agent on one is too old to report registries.yaml and k3s's other files, so the spec may lack them",
-      { files: undefined },
-    ],
-    [
-      'note at the next start of k3s on one, node-ip changes from 10.0.0.11, fd00::11 to 10.0.0.11',
+      'note finding.adopt.differs from=10.0.0.11, fd00::11 host=one option=node-ip to=10.0.0.11',
       { secondIp: 'fd00::11' },
     ],
   ])('the adoption check reports the finding "%s"', (wanted, overrides) => {
@@ -108,19 +94,19 @@ describe('checkAdoption', () => {
       findingsOf(of).filter((line) => line.startsWith('fatal'))
     expect(fatal(input({ ...server, flags }, agent))).toEqual([])
     expect(fatal(input({ ...server, flags: { ...flags, 'https-listen-port': ['7443'] } }, agent))).toEqual([
-      "fatal k3s on one runs with settings that Drover can't manage: https-listen-port",
+      'fatal finding.adopt.unfit host=one options=https-listen-port',
     ])
   })
 
   it.each(['vpn-auth', 'vpn-auth-file'])('adoption is refused when k3s runs with the flag %s', (flag) => {
     expect(findingsOf(input({ ...server, flags: { [flag]: ['x'] } }, agent))).toContain(
-      `fatal k3s on one runs with settings that Drover can't manage: ${flag}`,
+      `fatal finding.adopt.unfit host=one options=${flag}`,
     )
   })
 
   it('adoption is refused for a dual-stack host whose second address is unknown', () => {
     expect(findingsOf(input(server, { ...agent, dualStack: true }))).toEqual([
-      'fatal the cluster is dual-stack, but the Node of two shows only the address 10.0.0.12',
+      'fatal finding.adopt.dual-stack host=two ip=10.0.0.12',
     ])
   })
 
@@ -133,12 +119,12 @@ describe('checkAdoption', () => {
     }
     const plan = input({ ...server, datastore: 'etcd', flags }, agent)
     expect(findingsOf(plan)).toEqual([
-      "asks Drover's backups of home replace the S3 uploads of k3s on one at its next start; to keep using the bucket, add it as a backup target: s3://etcd --keep-last 48",
-      "asks Drover's snapshots replace those of k3s on one, and don't follow these settings: etcd-snapshot-dir=/srv, etcd-snapshot-retention=48",
-      "note Drover's snapshots replace those of k3s on one: schedule 0 */6 * * * (UTC), keep 8",
+      'asks finding.adopt.s3-target cluster=home host=one target=s3://etcd --keep-last 48',
+      'asks finding.adopt.snapshots-differ host=one options=etcd-snapshot-dir=/srv, etcd-snapshot-retention=48',
+      'note finding.adopt.snapshots host=one keep=8 schedule=0 */6 * * * (UTC)',
     ])
     expect(findingsOf({ ...plan, spec: { ...plan.spec, snapshots: false } }).at(-1)).toMatch(
-      /^asks .* schedule none/,
+      /^asks finding.adopt.snapshots .*schedule=none/,
     )
   })
 
@@ -153,20 +139,16 @@ describe('checkAdoption', () => {
     const other: ExistingK3s = { ...server, node: 'two', ip: '10.0.0.12', flags: { disable: ['traefik'] } }
     const flags = { disable: ['servicelb'], 'flannel-backend': ['host-gw'], v: ['2'] }
     expect(findingsOf(input({ ...server, flags }, other))).toContain(
-      'fatal the servers run with different settings where all must have the same, so no other server could join: disable, flannel-backend',
+      'fatal finding.adopt.unlike options=disable, flannel-backend',
     )
   })
 
   it('rejects hosts from different clusters, and hosts without a running k3s', () => {
     expect(findingsOf(input(server, { ...agent, ca: 'd'.repeat(64) }))).toEqual([
-      'fatal two belongs to another cluster than one',
+      'fatal finding.adopt.other-ca host=two other=one',
     ])
-    expect(findingsOf(input(server, null))).toEqual([
-      "fatal two doesn't report a running k3s that Drover could adopt",
-    ])
-    expect(findingsOf(input(null, agent, [TWO]))).toEqual([
-      "fatal one doesn't report a running k3s that Drover could adopt",
-    ])
+    expect(findingsOf(input(server, null))).toEqual(['fatal finding.adopt.none host=two'])
+    expect(findingsOf(input(null, agent, [TWO]))).toEqual(['fatal finding.adopt.none host=one'])
   })
 })
 

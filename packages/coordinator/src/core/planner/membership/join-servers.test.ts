@@ -17,6 +17,7 @@ import {
 import { buildPlannerInput } from '@drover/test/kit/builders/planner-input.ts'
 import { plannedActions, fatalFindings, plannedWaits } from '@drover/test/kit/builders/round-summary.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
+import { codeAndArgs } from '@drover/test/kit/code-and-args.ts'
 import { describe, expect, it } from 'vitest'
 import { desiredFirewall } from '../firewall/ruleset.ts'
 import { planRound } from '../plan-round.ts'
@@ -167,9 +168,7 @@ describe('joining servers', () => {
       [TWO]: { k3s: { ...stopped, state: 'failed', wasActive: true, current: true }, etcd: 'none' },
     })
     expect(plannedActions(down)).toEqual(['k3s.start two'])
-    expect(planRound(down).actions.map(({ why }) => formatMessage(why))).toEqual([
-      'two is already an etcd member and carries on as one',
-    ])
+    expect(planRound(down).actions.map(({ why }) => codeAndArgs(why))).toEqual(['why.start.member host=two'])
   })
 
   it('plans nothing when all servers vote and every Node is Ready', () =>
@@ -189,9 +188,7 @@ describe('restarts on etcd', () => {
       [THREE]: { k3s: { ...stopped, state: 'active', wasActive: true, current: true }, etcd: 'unhealthy' },
     })
     expect(plannedActions(away)).toEqual([])
-    expect(planRound(away).waits.map(({ reason }) => formatMessage(reason))).toContain(
-      "its etcd member isn't voting yet",
-    )
+    expect(planRound(away).waits.map(({ reason }) => codeAndArgs(reason))).toContain('wait.member host=three')
   })
 
   it('a non-voting server is restarted before the voting ones', () => {

@@ -11,20 +11,23 @@ import { convergedHostFacts, convergedPlannerInput, withFacts } from '@drover/te
 import { buildPlannerInput } from '@drover/test/kit/builders/planner-input.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { buildRequest } from '@drover/test/kit/builders/request.ts'
+import { codeAndArgs } from '@drover/test/kit/code-and-args.ts'
 import { describe, expect, it } from 'vitest'
 import { runPreflight } from './preflight.ts'
 
 const ONE = hostIdOf('one')
 const worker = { role: 'worker' }
 const findingsOf = (input: PlannerInput): readonly string[] =>
-  runPreflight(input).map(({ level, said: message }) => `${level} ${formatMessage(message)}`)
-const server = (
-  patch: Partial<TestHostSpec>,
-  options: Readonly<Record<string, boolean | string | string[]>> = {},
-): readonly string[] =>
-  findingsOf(
-    buildPlannerInput({ hosts: [buildHost({ name: 'one', ...patch })], spec: buildSpec({ options }) }).input,
-  )
+  runPreflight(input).map(({ level, said }) => `${level} ${codeAndArgs(said)}`)
+/** For the findings that no scenario prints. */
+const textsOf = (input: PlannerInput): readonly string[] =>
+  runPreflight(input).map(({ level, said }) => `${level} ${formatMessage(said)}`)
+
+type Options = Readonly<Record<string, boolean | string | string[]>>
+const serverInput = (patch: Partial<TestHostSpec>, options: Options = {}): PlannerInput =>
+  buildPlannerInput({ hosts: [buildHost({ name: 'one', ...patch })], spec: buildSpec({ options }) }).input
+const server = (patch: Partial<TestHostSpec>, options?: Options): readonly string[] =>
+  findingsOf(serverInput(patch, options))
 const agent = (patch: Partial<TestHostSpec>): readonly string[] =>
   findingsOf(
     buildPlannerInput({
@@ -42,55 +45,27 @@ describe('host requirements', () => {
     [
       'a used port',
       { usedPorts: ['tcp/6443 (nginx)'] },
-      ['fatal tcp/6443 (nginx) is already in use on one; k3s needs it'],
+      ['fatal finding.used-port host=one port=tcp/6443 (nginx)'],
     ],
     ['a port that k3s does not use', { usedPorts: ['tcp/8443', 'tcp/2379'] }, []],
-    [
-      'too little disk',
-      { diskFreeMb: 2_047 },
-      ['fatal one has 2047 MB free for k3s and needs 2048 MB; on a full disk pods are evicted'],
-    ],
-    [
-      'little disk',
-      { diskFreeMb: 10_239 },
-      ['note one has 10239 MB free for k3s and needs 10240 MB; on a full disk pods are evicted'],
-    ],
+    ['too little disk', { diskFreeMb: 2_047 }, ['fatal finding.disk free=2047 host=one need=2048']],
+    ['little disk', { diskFreeMb: 10_239 }, ['note finding.disk free=10239 host=one need=10240']],
     ['enough disk', { diskFreeMb: 10_240 }, []],
-    [
-      'little memory',
-      { memoryMb: 2_047 },
-      ['note one has 2047 MB of memory; for the role server it needs 2048 MB; pods may get killed'],
-    ],
-    [
-      'a clock that is off',
-      { clockOffsetMs: -300_001 },
-      ['fatal the clock on one is off by 5 min; certificates of other hosts may not be valid there yet'],
-    ],
-    [
-      'a clock that is a little off',
-      { clockOffsetMs: 30_001 },
-      ['note the clock on one is off by 30 s; certificates of other hosts may not be valid there yet'],
-    ],
+    ['little memory', { memoryMb: 2_047 }, ['note finding.memory have=2047 host=one need=2048 role=server']],
+    ['a clock that is off', { clockOffsetMs: -300_001 }, ['fatal finding.clock host=one offset=-300001']],
+    ['a clock that is a little off', { clockOffsetMs: 30_001 }, ['note finding.clock host=one offset=30001']],
     ['a clock that is right', { clockOffsetMs: -30_000 }, []],
-    [
-      'a slow disk',
-      { fsyncP99Us: 10_001 },
-      ['note the disk of one is slow: its fsync p99 is 10 ms; every change in the cluster waits for it'],
-    ],
+    ['a slow disk', { fsyncP99Us: 10_001 }, ['note finding.latency host=one us=10001']],
     ['a disk that was not measured', { fsyncP99Us: null }, []],
     [
       'foreign k3s',
       { foreignK3s: ['/usr/local/bin/k3s', 'k3s.service'] },
-      [
-        "fatal one has a k3s that Drover didn't install: /usr/local/bin/k3s, k3s.service; a plan would install another one beside it",
-      ],
+      ['fatal finding.foreign-k3s host=one what=/usr/local/bin/k3s, k3s.service'],
     ],
     [
       'cgroup v1',
       { cgroup: 'v1' },
-      [
-        'fatal one uses cgroup v1; Kubernetes 1.35 and later refuse it unless the kubelet has fail-cgroupv1=false',
-      ],
+      ['fatal finding.cgroup host=one setting=options: { kubelet-arg: [fail-cgroupv1=false] }'],
     ],
   ])('preflight reports the right finding, or none, for a server with %s', (_what, measured, findings) =>
     expect(server({ measured: measured ?? {} })).toEqual(findings),
@@ -101,8 +76,8 @@ describe('host requirements', () => {
       [],
     )
     expect(agent({ measured: { usedPorts: ['tcp/10250 (x)', 'udp/8472 (y)'] } })).toEqual([
-      'fatal tcp/10250 (x) is already in use on two; k3s needs it',
-      'fatal udp/8472 (y) is already in use on two; k3s needs it',
+      'fatal finding.used-port host=two port=tcp/10250 (x)',
+      'fatal finding.used-port host=two port=udp/8472 (y)',
     ])
   })
 
@@ -156,7 +131,7 @@ describe('protect-kernel-defaults', () => {
     expect(server({}, option)).toEqual([]))
 
   it("with protect-kernel-defaults, preflight rejects a wrong sysctl that Drover doesn't manage", () => {
-    expect(server({ measured: { kernel } }, option)).toEqual([
+    expect(textsOf(serverInput({ measured: { kernel } }, option))).toEqual([
       'fatal protect-kernel-defaults needs kernel.keys.root_maxkeys = 1000000, but one has 200',
     ])
     expect(server({ measured: { kernel } })).toEqual([])
@@ -165,7 +140,7 @@ describe('protect-kernel-defaults', () => {
   it('rejects a host where a later sysctl file would override a value at boot', () => {
     const refusal =
       'fatal on one, /etc/sysctl.d/99-mine.conf sets kernel.panic = 60 at every boot and so overrides /etc/sysctl.d/90-drover.conf; protect-kernel-defaults needs 10'
-    expect(server({ facts: { sysctls } }, option)).toEqual([refusal])
+    expect(textsOf(serverInput({ facts: { sysctls } }, option))).toEqual([refusal])
     expect(server({ facts: { sysctls } })).toEqual([])
   })
 
@@ -174,7 +149,7 @@ describe('protect-kernel-defaults', () => {
     const { input } = buildPlannerInput({ hosts: [buildHost({ name: 'one', measured: { kernel } })], spec })
     const resolved = convergedPlannerInput(input)
     expect(findingsOf(resolved)).toEqual([])
-    expect(findingsOf(withFacts(resolved, { [ONE]: { sysctls } }))).toEqual([
+    expect(textsOf(withFacts(resolved, { [ONE]: { sysctls } }))).toEqual([
       expect.stringMatching(/^note on one, .*99-mine.conf sets kernel.panic = 60/),
     ])
   })
@@ -183,16 +158,20 @@ describe('protect-kernel-defaults', () => {
 describe('host ownership', () => {
   const claim = { cluster: 'shop', incarnation: 1, seed: ONE } as unknown as HostFacts['claim']
   it.each<[string, Partial<TestHostSpec>, readonly string[]]>([
-    ['given to another cluster', { cluster: 'shop' }, ['fatal one belongs to cluster shop']],
-    ['claimed by another cluster', { facts: { claim } }, ['fatal one belongs to cluster shop']],
+    ['given to another cluster', { cluster: 'shop' }, ['fatal finding.other-cluster cluster=shop host=one']],
+    [
+      'claimed by another cluster',
+      { facts: { claim } },
+      ['fatal finding.other-cluster cluster=shop host=one'],
+    ],
     [
       'claimed by another although given to this',
       { cluster: 'home', facts: { claim } },
-      ['fatal one belongs to cluster shop'],
+      ['fatal finding.other-cluster cluster=shop host=one'],
     ],
     ['ours', { cluster: 'home' }, []],
-    ['pending', { state: 'pending' }, ['fatal one is pending']],
-    ['revoked', { state: 'revoked' }, ['fatal one is revoked']],
+    ['pending', { state: 'pending' }, ['fatal finding.not-active host=one state=pending']],
+    ['revoked', { state: 'revoked' }, ['fatal finding.not-active host=one state=revoked']],
   ])('preflight accepts only active hosts that no other cluster owns: host is %s', (_what, patch, findings) =>
     expect(server(patch)).toEqual(findings),
   )
@@ -206,7 +185,7 @@ describe('host ownership', () => {
           ? null
           : { ...config, overridden: { disable: '/etc/rancher/k3s/config.yaml.d/90-mine.yaml' } },
     }
-    expect(findingsOf(withFacts(convergedPlannerInput(input), { [ONE]: facts }))).toEqual([
+    expect(textsOf(withFacts(convergedPlannerInput(input), { [ONE]: facts }))).toEqual([
       'note on one, /etc/rancher/k3s/config.yaml.d/90-mine.yaml overrides disable',
     ])
   })
@@ -222,25 +201,27 @@ describe('networks', () => {
   }
   it("rejects a pod or service CIDR that overlaps a host's network", () => {
     expect(with2({ ip: '10.42.9.9' })).toEqual([
-      "fatal network.pods 10.42.0.0/16 overlaps the network 10.42.9.9/24 of two; pods couldn't reach what is there",
+      'fatal finding.cidr-overlap cidr=10.42.0.0/16 field=network.pods host=two network=10.42.9.9/24',
     ])
     expect(with2({ ip: '10.43.9.9' })).toEqual([
-      "fatal network.services 10.43.0.0/16 overlaps the network 10.43.9.9/24 of two; pods couldn't reach what is there",
+      'fatal finding.cidr-overlap cidr=10.43.0.0/16 field=network.services host=two network=10.43.9.9/24',
     ])
   })
   it('rejects two hosts with the same address', () =>
-    expect(with2({ ip: '10.0.0.11' })).toEqual(['fatal two and one both have the address 10.0.0.11']))
+    expect(with2({ ip: '10.0.0.11' })).toEqual([
+      'fatal finding.same-address host=two ip=10.0.0.11 other=one',
+    ]))
   it("doesn't report a duplicate address when neither host has an address", () =>
     expect(with2({}, { node: '192.168.7.0/24' })).toEqual([]))
   it('rejects a pod CIDR that is too small for the hosts', () => {
     expect(with2({}, { pods: '10.60.0.0/24' })).toEqual([
-      'fatal network.pods 10.60.0.0/24 has room for 1 nodes, but the cluster has 2',
+      'fatal finding.cidr-small cidr=10.60.0.0/24 field=network.pods hosts=2 room=1',
     ])
   })
 })
 
 const noWayBack = (to: string): string =>
-  `note home can't be downgraded from k3s ${to}+k3s1 to v1.36.2+k3s1 later: the only way to roll back is to restore before-${to}-k3s1-1, a snapshot that Drover takes first`
+  `note finding.no-way-back cluster=home have=v1.36.2+k3s1 snapshot=before-${to}-k3s1-1 want=${to}+k3s1`
 
 describe('changes to an existing cluster', () => {
   const { input } = buildPlannerInput({ hosts: [buildHost({ name: 'one' })] })
@@ -252,38 +233,35 @@ describe('changes to an existing cluster', () => {
     [
       'pods',
       { network: { pods: '10.60.0.0/16' } },
-      ['fatal network.pods can\'t be changed on an existing cluster; it is "10.42.0.0/16"'],
+      ['fatal finding.immutable field=network.pods was="10.42.0.0/16"'],
     ],
     [
       'services',
       { network: { services: '10.61.0.0/16' } },
-      ['fatal network.services can\'t be changed on an existing cluster; it is "10.43.0.0/16"'],
+      ['fatal finding.immutable field=network.services was="10.43.0.0/16"'],
     ],
     ['secrets encryption, which is turned on in place', { options: { 'secrets-encryption': true } }, []],
     ['what may change', { options: { disable: ['traefik'] }, tlsSans: ['a.example.org'] }, []],
     [
       'an older release of the same minor version',
       { k3s: { version: 'v1.36.1+k3s1' } },
-      ['asks k3s on one is rolled back from v1.36.2+k3s1 to v1.36.1+k3s1'],
+      ['asks finding.goes-back have=v1.36.2+k3s1 host=one want=v1.36.1+k3s1'],
     ],
     [
       'an older minor version',
       { k3s: { version: 'v1.35.9+k3s1' } },
-      ["fatal k3s can't be downgraded from v1.36.2+k3s1 to v1.35.9+k3s1"],
+      ['fatal finding.downgrade cluster=home have=v1.36.2+k3s1 want=v1.35.9+k3s1'],
     ],
     [
       'a newer release of the same minor version',
       { k3s: { version: 'v1.36.3+k3s1' } },
-      ['note if k3s v1.36.3+k3s1 causes trouble, you can roll back to v1.36.2+k3s1 and keep all data'],
+      ['note finding.way-back have=v1.36.2+k3s1 want=v1.36.3+k3s1'],
     ],
     ['the next minor version', { k3s: { version: 'v1.37.0+k3s1' } }, [noWayBack('v1.37.0')]],
     [
       'one minor version left out',
       { k3s: { version: 'v1.38.0+k3s1' } },
-      [
-        noWayBack('v1.38.0'),
-        'fatal going from k3s v1.36.2+k3s1 to v1.38.0+k3s1 skips a minor version: upgrade to v1.37 first',
-      ],
+      [noWayBack('v1.38.0'), 'fatal finding.skips-minor have=v1.36.2+k3s1 next=v1.37 want=v1.38.0+k3s1'],
     ],
   ])(
     "preflight accepts, warns about or rejects a running cluster's spec change: %s",

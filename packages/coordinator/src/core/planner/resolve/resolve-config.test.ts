@@ -3,6 +3,7 @@ import { BARE_HOST_FACTS, buildHost } from '@drover/test/kit/builders/host.ts'
 import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
 import { buildPlannerInput } from '@drover/test/kit/builders/planner-input.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
+import { codeAndArgs } from '@drover/test/kit/code-and-args.ts'
 import { describe, expect, it } from 'vitest'
 import type { ResolveResult } from './resolve-config.ts'
 
@@ -12,6 +13,8 @@ const two = buildHost({ name: 'two', ip: '10.0.0.12', labels: worker })
 
 const findingsOf = ({ findings }: ResolveResult): readonly string[] =>
   findings.map(({ level, said: text }) => `${level} ${formatMessage(text)}`)
+const codesOf = ({ findings }: ResolveResult): readonly string[] =>
+  findings.map(({ level, said }) => `${level} ${codeAndArgs(said)}`)
 const rolesOf = ({ resolved }: ResolveResult, names: readonly string[]): readonly (string | undefined)[] =>
   names.map((name) => resolved.roles[hostIdOf(name)])
 
@@ -46,8 +49,8 @@ describe('node addresses', () => {
       measured: { defaultEvidence: 'default via 10.0.0.1 dev eth0 proto dhcp' },
     })
     const { why } = buildPlannerInput({ hosts: [seen], spec: buildSpec({ network: {} }) }).resolved
-    expect(why.map(formatMessage)).toContain(
-      'one uses 10.0.0.11 on eth0, which has the default route (default via 10.0.0.1 dev eth0 proto dhcp)',
+    expect(why.map(codeAndArgs)).toContain(
+      'address.default evidence=default via 10.0.0.1 dev eth0 proto dhcp host=one iface=eth0 ip=10.0.0.11',
     )
   })
   it('the node address has the same IP family as the pod CIDR', () => {
@@ -62,16 +65,16 @@ describe('node addresses', () => {
       hosts: [multi],
       spec: buildSpec({ network: { node: '192.168.0.0/24' } }),
     })
-    expect(findingsOf(away)).toEqual([
-      'fatal one has no address in 192.168.0.0/24; it has 10.0.0.20 on lan0, fd00::20 on lan0, 10.0.0.21 on lan0, 203.0.113.9 on wan0',
-      expect.stringMatching(/^asks anyone can reach/),
+    expect(codesOf(away)).toEqual([
+      'fatal finding.no-address has=10.0.0.20 on lan0, fd00::20 on lan0, 10.0.0.21 on lan0, 203.0.113.9 on wan0 host=one network=192.168.0.0/24',
+      expect.stringMatching(/^asks finding.public-ports /),
     ])
     const routeless = buildPlannerInput({
       hosts: [buildHost({ name: 'one', measured: { defaultInterface: null } })],
       spec: buildSpec({ network: {} }),
     })
-    expect(findingsOf(routeless)).toEqual([
-      'fatal one has no address in the network of its default route (it has none: set network.node); it has 10.0.0.11 on eth0',
+    expect(codesOf(routeless)).toEqual([
+      'fatal finding.no-address has=10.0.0.11 on eth0 host=one network=the network of its default route (it has none: set network.node)',
     ])
   })
 
@@ -135,21 +138,19 @@ describe('an existing cluster', () => {
       spec,
       previous: first,
     })
-    expect(findingsOf(result)).toEqual([
-      'asks two will leave cluster home: its pods are evicted, k3s is uninstalled with all its data, and its Node is deleted',
-    ])
+    expect(codesOf(result)).toEqual(['asks finding.leaves cluster=home host=two'])
     expect([rolesOf(result, ['one', 'two', 'x']), result.resolved.leaving]).toEqual([
       ['server', 'agent', 'agent'],
       [hostIdOf('two')],
     ])
     const gone = buildPlannerInput({ hosts: [member('one', '10.0.0.11')], previous: first })
-    expect(findingsOf(gone)[0]).toMatch(/^fatal h-[a-z2-7]{16} will leave cluster home/)
+    expect(codesOf(gone)[0]).toBe(`fatal finding.leaves cluster=home host=${hostIdOf('two')}`)
   })
 
   it('rejects moving to another node network', () => {
     const hosts = [member('one', '10.0.0.11'), member('two', '10.0.0.12')]
     expect(
-      findingsOf(
+      codesOf(
         buildPlannerInput({
           hosts,
           spec: buildSpec({ network: { node: '192.168.0.0/24' } }),
@@ -157,8 +158,8 @@ describe('an existing cluster', () => {
         }),
       ),
     ).toEqual([
-      "fatal network.node can't be changed on an existing cluster; it is 10.0.0.11",
-      "fatal network.node can't be changed on an existing cluster; it is 10.0.0.12",
+      'fatal finding.immutable field=network.node was=10.0.0.11',
+      'fatal finding.immutable field=network.node was=10.0.0.12',
     ])
   })
 

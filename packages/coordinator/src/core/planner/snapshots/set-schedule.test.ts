@@ -1,9 +1,10 @@
-import { formatMessage, type HostFacts, type PlannerInput, serializeSchedules } from '@drover/protocol'
+import { type HostFacts, type PlannerInput, serializeSchedules } from '@drover/protocol'
 import { buildHost } from '@drover/test/kit/builders/host.ts'
 import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
 import { convergedPlannerInput, withFacts } from '@drover/test/kit/builders/member.ts'
 import { buildPlannerInput } from '@drover/test/kit/builders/planner-input.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
+import { codeAndArgs } from '@drover/test/kit/code-and-args.ts'
 import { describe, expect, it } from 'vitest'
 import { planRound } from '../plan-round.ts'
 import { desiredSnapshotSchedules, setSnapshotSchedule } from './set-schedule.ts'
@@ -19,14 +20,14 @@ const without = (input: PlannerInput, facts: Partial<HostFacts> = { schedule: nu
   withFacts(input, { [ONE]: facts })
 const actionsOf = (input: PlannerInput): readonly string[] =>
   planRound(input).actions.map(
-    ({ kind, host, why }) => `${kind} ${input.view.hosts[host]?.name ?? ''}: ${formatMessage(why)}`,
+    ({ kind, host, why }) => `${kind} ${input.view.hosts[host]?.name ?? ''}: ${codeAndArgs(why)}`,
   )
 
 describe('setSnapshotSchedule', () => {
   it("gives a running server the spec's schedule, which is enabled by default", () => {
     const input = inputOf()
     expect(actionsOf(input)).toEqual([])
-    expect(actionsOf(without(input))).toEqual(["schedule.set one: the schedules on one don't match the spec"])
+    expect(actionsOf(without(input))).toEqual(['schedule.set one: why.schedule host=one'])
     expect(planRound(without(input)).actions[0]).toMatchObject({
       class: 'prepare',
       change: null,
@@ -45,7 +46,7 @@ describe('setSnapshotSchedule', () => {
     expect(actionsOf(none)).toEqual([])
     expect(
       actionsOf(without(none, { schedule: serializeSchedules(desiredSnapshotSchedules(inputOf().spec, 0)) })),
-    ).toEqual(['schedule.set one: one has a schedule that is no longer in the spec'])
+    ).toEqual(['schedule.set one: why.schedule.none host=one'])
   })
 
   it('sets no schedule until the server is up, and waits for one that went offline while starting', () => {
@@ -53,7 +54,7 @@ describe('setSnapshotSchedule', () => {
     expect(actionsOf(withFacts(input, {}, 'down'))).toEqual([])
     const k3s = input.view.hosts[ONE]?.own.k3s
     const coming = without(input, { k3s: k3s ? { ...k3s, state: 'starting' } : null })
-    expect(actionsOf(coming)).not.toContain("schedule.set one: the schedules on one don't match the spec")
+    expect(actionsOf(coming)).not.toContain('schedule.set one: why.schedule host=one')
     const { hosts: seen } = coming.view
     const away = {
       ...coming,
@@ -78,9 +79,9 @@ describe('setSnapshotSchedule', () => {
           k3s: k3s ? { ...k3s, state: 'stopped', wasActive: true, current: true } : null,
         }),
       ),
-    ).not.toContain("schedule.set one: the schedules on one don't match the spec")
+    ).not.toContain('schedule.set one: why.schedule host=one')
     expect(actionsOf(without(input, { claim: null }))).not.toContain(
-      "schedule.set one: the schedules on one don't match the spec",
+      'schedule.set one: why.schedule host=one',
     )
   })
 

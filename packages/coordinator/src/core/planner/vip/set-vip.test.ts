@@ -10,6 +10,7 @@ import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
 import { convergedPlannerInput, withFacts, withHostsOffline } from '@drover/test/kit/builders/member.ts'
 import { buildPlannerInput } from '@drover/test/kit/builders/planner-input.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
+import { codeAndArgs } from '@drover/test/kit/code-and-args.ts'
 import { expect, it } from 'vitest'
 import { planRound } from '../plan-round.ts'
 
@@ -31,7 +32,7 @@ const inputOf = (patch: Parameters<typeof buildSpec>[0] = { vip }): PlannerInput
 const actions = (input: PlannerInput): readonly string[] =>
   planRound(input)
     .actions.filter(({ kind }) => kind === 'vip.set')
-    .map(({ host, why }) => `${input.view.hosts[host]?.name ?? ''}: ${formatMessage(why)}`)
+    .map(({ host, why }) => `${input.view.hosts[host]?.name ?? ''}: ${codeAndArgs(why)}`)
 const vipOf = (input: PlannerInput, id: HostId, patch: Partial<HostFacts['vip']>): Partial<HostFacts> => ({
   vip: { text: null, holds: false, lacks: null, ...input.view.hosts[id]?.own.vip, ...patch },
 })
@@ -46,9 +47,9 @@ it('gives each server its keepalived peers, and agents nothing', () => {
     Object.fromEntries([ONE, TWO, THREE].map((id) => [id, vipOf(input, id, { text: null })])),
   )
   expect(actions(none)).toEqual([
-    "one: one isn't set up for it yet",
-    "two: two isn't set up for it yet",
-    "three: three isn't set up for it yet",
+    'one: why.vip address=10.0.0.50 host=one',
+    'two: why.vip address=10.0.0.50 host=two',
+    'three: why.vip address=10.0.0.50 host=three',
   ])
   expect(planRound(none).actions[0]?.params).toEqual({
     cluster: 'home',
@@ -63,15 +64,15 @@ it("adds a new server to the existing servers' peers first, even if one is offli
     [TWO]: vipOf(input, TWO, { text: text('10.0.0.12', ['10.0.0.11']) }),
     [THREE]: vipOf(input, THREE, { text: null }),
   })
-  const changed = 'the servers that share 10.0.0.50 have changed'
-  expect(actions(grown)).toEqual([`one: ${changed}`, `two: ${changed}`])
-  expect(actions(withHostsOffline(grown, TWO))).toEqual([`one: ${changed}`])
+  const changed = (host: string): string => `${host}: why.vip.peers address=10.0.0.50 host=${host}`
+  expect(actions(grown)).toEqual([changed('one'), changed('two')])
+  expect(actions(withHostsOffline(grown, TWO))).toEqual([changed('one')])
 })
 
 it('removes keepalived from all servers when the spec has no virtual IP', () => {
   const input = inputOf({})
   const kept = withFacts(input, { [TWO]: vipOf(input, TWO, { text: text('10.0.0.12', []) }) })
-  expect(actions(kept)).toEqual(['two: two is still set up for a virtual IP, but the spec has none for it'])
+  expect(actions(kept)).toEqual(['two: why.vip.none host=two'])
 })
 
 it('starts new agents only once a server holds the virtual IP, without delaying existing agents', () => {

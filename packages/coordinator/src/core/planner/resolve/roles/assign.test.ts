@@ -5,6 +5,7 @@ import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
 import { convergedPlannerInput, withFacts } from '@drover/test/kit/builders/member.ts'
 import { buildPlannerInput } from '@drover/test/kit/builders/planner-input.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
+import { codeAndArgs } from '@drover/test/kit/code-and-args.ts'
 import { describe, expect, it } from 'vitest'
 import { resolveConfig, type ResolveResult } from '../resolve-config.ts'
 
@@ -14,6 +15,8 @@ const two = buildHost({ name: 'two', ip: '10.0.0.12', labels: worker })
 
 const findingsOf = ({ findings }: ResolveResult): readonly string[] =>
   findings.map(({ level, said: text }) => `${level} ${formatMessage(text)}`)
+const codesOf = ({ findings }: ResolveResult): readonly string[] =>
+  findings.map(({ level, said }) => `${level} ${codeAndArgs(said)}`)
 const rolesOf = ({ resolved }: ResolveResult, names: readonly string[]): readonly (string | undefined)[] =>
   names.map((name) => resolved.roles[hostIdOf(name)])
 
@@ -27,7 +30,7 @@ describe('assignRoles', () => {
 
   it("reports a named host that doesn't exist", () => {
     const result = buildPlannerInput({ hosts: [one], spec: buildSpec({ servers: { names: ['nobody'] } }) })
-    expect(findingsOf(result)).toEqual(['fatal there is no host called nobody'])
+    expect(codesOf(result)).toEqual(['fatal finding.unknown-host host=nobody'])
   })
 
   const ungraded = buildSpec({ servers: { count: 1 } })
@@ -162,15 +165,12 @@ describe('assignRoles', () => {
     const hosts = ['one', 'two', 'three'].map((name, index) =>
       buildHost({ name, ip: `10.0.0.${String(11 + index)}` }),
     )
-    const noted =
-      "note the quick start's kubeconfig fails over to another server, but a plain one works only while one (10.0.0.11) is up"
+    const noted = 'note finding.endpoint cluster=home endpoint=10.0.0.11 host=one'
     const result = buildPlannerInput({ hosts, spec })
-    expect(findingsOf(result)).toContain(noted)
-    expect(findingsOf(buildPlannerInput({ hosts, spec, previous: result.input.resolved }))).not.toContain(
-      noted,
-    )
+    expect(codesOf(result)).toContain(noted)
+    expect(codesOf(buildPlannerInput({ hosts, spec, previous: result.input.resolved }))).not.toContain(noted)
     expect(
-      findingsOf(
+      codesOf(
         buildPlannerInput({ hosts: hosts.slice(0, 1), spec: buildSpec({ servers: { names: ['one'] } }) }),
       ),
     ).not.toContain(noted)
@@ -243,19 +243,17 @@ describe('assignRoles', () => {
 
   it('rejects an even number of servers unless the spec gives a reason', () => {
     const names = ['one', 'two']
-    const refusal =
-      'with 2 servers the cluster tolerates 0 failures, no more than with 1, and 2 must agree on every write'
     expect(
-      findingsOf(buildPlannerInput({ hosts: [one, two], spec: buildSpec({ servers: { names } }) })),
-    ).toContain(`fatal ${refusal}`)
+      codesOf(buildPlannerInput({ hosts: [one, two], spec: buildSpec({ servers: { names } }) })),
+    ).toContain('fatal finding.even count=2 less=1 quorum=2 tolerates=0')
     expect(
-      findingsOf(
+      codesOf(
         buildPlannerInput({
           hosts: [one, two],
           spec: buildSpec({ servers: { names, accept: { even: 'a third one comes' } } }),
         }),
       ),
-    ).toContain(`note ${refusal}; the reason in the spec: a third one comes`)
+    ).toContain('note finding.even.meant count=2 less=1 quorum=2 tolerates=0 why=a third one comes')
   })
 
   it('chooses servers by selector, and reports when too few hosts match', () => {
@@ -265,8 +263,8 @@ describe('assignRoles', () => {
       spec,
     })
     expect(rolesOf(result, ['one', 'three'])).toEqual([undefined, 'server'])
-    expect(result.resolved.why.map(formatMessage)).toContain(
-      'three has the role server, chosen by selector: role=server',
+    expect(result.resolved.why.map(codeAndArgs)).toContain(
+      'role.selected host=three role=server selector=role=server',
     )
     expect(findingsOf(buildPlannerInput({ hosts: [one], spec }))).toEqual([
       'fatal not enough hosts can become servers: 0 of 1 found (selector: role=server); nearest: one (without the label role=server)',
@@ -282,8 +280,8 @@ describe('assignRoles', () => {
       spec: buildSpec({ agents: { select: {} } }),
     })
     expect(rolesOf(result, ['x'])).toEqual(['agent'])
-    expect(result.resolved.why.map(formatMessage)).toContain(
-      'x has the role agent, chosen by selector: any host',
+    expect(result.resolved.why.map(codeAndArgs)).toContain(
+      'role.selected host=x role=agent selector=any host',
     )
   })
 
