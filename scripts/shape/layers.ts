@@ -9,6 +9,8 @@ export const LAYERS: Readonly<Record<string, string>> = {
     'adoption backups volumes quorum planner loss logs notify paths etcd diff run reconciler health rollouts releases templates',
   'packages/coordinator/src/core/planner': `cluster-state addresses waits desired-state actions vip upgrade drift encryption firewall failover addons
     cni kubelet host-setup adoption invariants rotation snapshots restore os-updates preflight membership resolve defaults maintenance etcd`,
+  'packages/coordinator/src/backups':
+    'archives catalog snapshots host-copies targets volumes loss recovery evacuation drills retention tasks',
   'packages/protocol/src': `base errors api wire text secrets schedule net backups volumes firewall k3s failover inventory facts
     wire-messages inspections etcd requests resources messages systems kubeconfig health rollouts agent-update maintenance steps
     planner files spec options templates routes summary alerts node`,

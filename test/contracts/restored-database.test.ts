@@ -3,7 +3,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { formatReleaseKey, signKeyRotation } from '../../packages/protocol/src/node/release-key.ts'
 import { flushHostReportsTask } from '../../packages/coordinator/src/fleet/host-reports.ts'
 import { runTask } from '../../packages/coordinator/src/fleet/task-runner.ts'
-import { BACKUP_TASKS } from '../../packages/coordinator/src/backups/snapshots/tasks.ts'
+import { BACKUP_TASKS } from '../../packages/coordinator/src/backups/tasks/snapshot-tasks.ts'
 import { callApi } from '../kit/coordinator/call-api.ts'
 import { A_CHANGE, edgeSpecOf, ManyClusters, rolloutIdIn } from '../kit/coordinator/many-clusters.ts'
 import {

@@ -7,7 +7,7 @@ import { NEEDS_POSTGRES, repeatTestFiles, usePostgres } from '../../kit/postgres
 describe.skipIf(!hasPostgres)(`the coordinator on PostgreSQL${NEEDS_POSTGRES}`, () => {
   usePostgres()
   repeatTestFiles([
-    'backups/archives/coordinator-backup-task',
+    'backups/tasks/coordinator-backup-task',
     'clusters/prune-history',
     'app/commands/promote',
     'hosts/enrolment/restored-database',

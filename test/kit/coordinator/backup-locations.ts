@@ -7,7 +7,7 @@ import type { BackupLocation } from '../../../packages/coordinator/src/fleet/sta
 import { putBackup } from '../../../packages/coordinator/src/fleet/state/apply-changes.ts'
 import type { SiteFixture } from './use-site.ts'
 import { coordinatorArchivesOf } from '../../../packages/coordinator/src/backups/archives/local-archives.ts'
-import { hostCopyStateOf } from '../../../packages/coordinator/src/backups/host-copies/host-copy-state.ts'
+import { hostCopyStateOf } from '../../../packages/coordinator/src/backups/catalog/host-copy-state.ts'
 
 export const TEST_RECIPIENT = 'age1ql3z7hjy54pw3hyww5ayyfg7zqgvc7w3j2elw8zmrj2kg5sfn9aqmcac8p'
 

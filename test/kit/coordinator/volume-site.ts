@@ -7,9 +7,9 @@ import { type Claim, claimNameOf, type ClusterVolumesResponse, type Volume } fro
 import { afterEach, beforeEach } from 'vitest'
 import { inspectCluster } from '../../../packages/agent/src/inventory/inspections/index.ts'
 import { createCopyReconciler } from '../../../packages/coordinator/src/backups/host-copies/reconcile-copies.ts'
-import { createVolumeTask } from '../../../packages/coordinator/src/backups/volumes/volume-task.ts'
+import { createVolumeTask } from '../../../packages/coordinator/src/backups/tasks/volume-task.ts'
 import { volumeStatesOf } from '../../../packages/coordinator/src/backups/volumes/volume-state.ts'
-import { saveGracePeriods } from '../../../packages/coordinator/src/backups/grace-periods.ts'
+import { saveGracePeriods } from '../../../packages/coordinator/src/backups/retention/grace-periods.ts'
 import { readWorkloads } from '../../../packages/coordinator/src/clusters/workloads/read-workloads.ts'
 import type { HostRow } from '../../../packages/coordinator/src/store/hosts.ts'
 import { createFakeHostDir, fakeHostAt, removeFakeHostDir } from '../../contracts/step/step-case.ts'
@@ -22,7 +22,7 @@ import type { ScriptedHost } from './scripted-host-types.ts'
 import { useBackups } from './use-backups.ts'
 import { type SiteFixture, useSite } from './use-site.ts'
 import { cacheRestic, executeVolumeOrder, REAL_STEPS, type RealKubernetes } from './volume-host.ts'
-import { createUploadTask } from '../../../packages/coordinator/src/backups/targets/replicator.ts'
+import { createUploadTask } from '../../../packages/coordinator/src/backups/tasks/replicator.ts'
 
 export const buildClaim = (name: string, more: Partial<Claim> = {}, uid = '1'): Claim => ({
   template: {

@@ -7,7 +7,7 @@ import { type Json, type Order, scheduledJobId, type StepParams, textDigest } fr
 import { createBackupEncryptor } from '@drover/protocol/node'
 import { REPOSITORY_PATH } from '@drover/protocol/volumes'
 import { localArchives } from '../../../packages/coordinator/src/backups/archives/local-archives.ts'
-import { hostCopyStateOf } from '../../../packages/coordinator/src/backups/host-copies/host-copy-state.ts'
+import { hostCopyStateOf } from '../../../packages/coordinator/src/backups/catalog/host-copy-state.ts'
 import { finalizeBackupUpload } from '../../../packages/coordinator/src/backups/snapshots/receive-upload.ts'
 import { deriveBackupKey } from '../../../packages/coordinator/src/hosts/orders/secrets/backup-keys.ts'
 import { encryptBackupFile } from '../coordinator/backup-order.ts'

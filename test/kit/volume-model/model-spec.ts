@@ -1,4 +1,4 @@
-// The cluster's spec and its grace period, as the database holds them and `backups/grace-periods.ts` updates them.
+// The cluster's spec and its grace period, as the database holds them and `backups/retention/grace-periods.ts` updates them.
 import type { ClusterSpec } from '@drover/protocol'
 import {
   advanceGracePeriod,

@@ -9,7 +9,7 @@ import {
   type Time,
 } from '@drover/protocol'
 import { fillAdvice, fillRemedy, type Remedy } from '@drover/protocol/health'
-import { newestBackupAt } from '../backups/snapshots/cluster-backups.ts'
+import { newestBackupAt } from '../backups/catalog/cluster-backups.ts'
 import { hasRestorePoint } from '../backups/snapshots/restore-candidates.ts'
 import { confirmedNodeLookup } from '../clusters/confirmed-node.ts'
 import { readEtcdCluster } from '../clusters/etcd/read-cluster.ts'

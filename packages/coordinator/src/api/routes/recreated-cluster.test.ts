@@ -17,7 +17,7 @@ import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { deriveBackupKey } from '../../hosts/orders/secrets/backup-keys.ts'
 import { finalizeBackupUpload } from '../../backups/snapshots/receive-upload.ts'
 import { readJoinTokens } from '../../store/auth/join-tokens.ts'
-import { BACKUP_TASKS } from '../../backups/snapshots/tasks.ts'
+import { BACKUP_TASKS } from '../../backups/tasks/snapshot-tasks.ts'
 import { runTask } from '../../fleet/task-runner.ts'
 
 const fixture = useSite()

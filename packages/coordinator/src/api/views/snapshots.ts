@@ -1,6 +1,6 @@
 import type { SnapshotFact, SnapshotResponse } from '@drover/protocol'
 import { backupKey } from '../../store/backups/backups.ts'
-import { isFromBeforeEtcd } from '../../backups/snapshots/cluster-backups.ts'
+import { isFromBeforeEtcd } from '../../backups/catalog/cluster-backups.ts'
 import { listedBackupName } from '../../backups/snapshots/find-backup.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 

@@ -21,7 +21,7 @@ import { hostCopyStatusOf } from './copy-status.ts'
 import { seriesOfCluster } from './update-placement.ts'
 import { readSettingOrDefault } from '../../store/settings.ts'
 import type { SettingValue } from '../../store/setting-table.ts'
-import { hostCopyStateOf } from './host-copy-state.ts'
+import { hostCopyStateOf } from '../catalog/host-copy-state.ts'
 
 const namesOf = (state: FleetState, hosts: readonly HostId[]): readonly string[] =>
   hosts.map((id) => hostNameOf(state, id))

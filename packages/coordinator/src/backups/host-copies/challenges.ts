@@ -4,7 +4,12 @@ import { backupPathOf, type BackupManifest } from '@drover/protocol/backups'
 import { checkArchiveBytes, streamFile } from '../archives/archive-files.ts'
 import type { Context } from '../../fleet/context.ts'
 import { type LocalArchive, localArchives } from '../archives/local-archives.ts'
-import { type ChallengeAnswer, type CopyHolder, standingOf, hostCopyStateOf } from './host-copy-state.ts'
+import {
+  type ChallengeAnswer,
+  type CopyHolder,
+  standingOf,
+  hostCopyStateOf,
+} from '../catalog/host-copy-state.ts'
 import { recordFalseCopy } from './record-results.ts'
 
 type Deps = Pick<Context, 'state' | 'log' | 'now'>

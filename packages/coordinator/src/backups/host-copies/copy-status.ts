@@ -8,7 +8,7 @@ import {
   problemsWithSeries,
   standingOf,
   hostCopyStateOf,
-} from './host-copy-state.ts'
+} from '../catalog/host-copy-state.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
 import { type BackupLocation, hostLocationKey } from '../../fleet/state/backup-location.ts'
 import type { CopyPass } from './next-order.ts'

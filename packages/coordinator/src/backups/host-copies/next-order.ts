@@ -19,10 +19,10 @@ import {
   type ProblemScope,
   standingOf,
   hostCopyStateOf,
-} from './host-copy-state.ts'
+} from '../catalog/host-copy-state.ts'
 import { dueChallenges } from './challenges.ts'
 import type { OwnRelease } from './own-release.ts'
-import { hasWrongDate } from '../snapshots/cluster-backups.ts'
+import { hasWrongDate } from '../catalog/cluster-backups.ts'
 
 /** What one pass over the hosts decides from. */
 export type CopyPass = {

@@ -17,7 +17,7 @@ import {
   type ProblemScope,
   recordProblem,
   hostCopyStateOf,
-} from './host-copy-state.ts'
+} from '../catalog/host-copy-state.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
 import { stepParamsOf } from '../../fleet/state/orders.ts'
 import type { OrderRow } from '../../store/orders.ts'

@@ -11,7 +11,7 @@ import {
 } from '../../core/backups/place-copies.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { clusterOfHost, isCloned } from '../../fleet/state/queries.ts'
-import { isHolderFailing, hostCopyStateOf } from './host-copy-state.ts'
+import { isHolderFailing, hostCopyStateOf } from '../catalog/host-copy-state.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import { unmapIpv4 } from '../../system/unmap-ipv4.ts'

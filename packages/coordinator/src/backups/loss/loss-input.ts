@@ -10,9 +10,9 @@ import {
 } from '../../core/loss/cost-of-loss.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
-import type { BackupCopy, BackupIndex } from '../backup-index.ts'
+import type { BackupCopy, BackupIndex } from '../catalog/backup-index.ts'
 import { seriesOfCluster } from '../host-copies/update-placement.ts'
-import { hasWrongDate } from '../snapshots/cluster-backups.ts'
+import { hasWrongDate } from '../catalog/cluster-backups.ts'
 import { reportedSnapshotsOf } from '../snapshots/reported-snapshots.ts'
 import { NO_VOLUMES, readVolumeData } from './volume-data.ts'
 

@@ -30,7 +30,7 @@ import { fetchStateOf } from '../volumes/volume-copies.ts'
 import { volumesOf } from '../volumes/volume-state.ts'
 import { type BackedUpClaim, backedUpClaimsOf, FETCH_FAILED, uncertaintyOf } from './known-claims.ts'
 import { placementOf, placeVolumes } from './place-volumes.ts'
-import { asLostVolume, type Item, itemInPlace, templateOf, volumeParamsFor } from './volume-items.ts'
+import { asLostVolume, type Item, itemInPlace, templateOf, volumeParamsFor } from '../volumes/volume-items.ts'
 
 type Recovery = RequestOfKind<'recover'>['params']
 

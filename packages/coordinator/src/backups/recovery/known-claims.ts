@@ -11,7 +11,7 @@ import type { ClusterRow } from '../../store/clusters.ts'
 import { fetchStateOf } from '../volumes/volume-copies.ts'
 import { volumesOf } from '../volumes/volume-state.ts'
 import { type VolumeStatus, volumeStatusesOf } from '../volumes/volume-status.ts'
-import type { VolumeSource } from './volume-items.ts'
+import type { VolumeSource } from '../volumes/volume-items.ts'
 
 type Source = { readonly state: FleetState; readonly now: Time }
 

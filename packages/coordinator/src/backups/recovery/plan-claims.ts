@@ -14,7 +14,7 @@ import { readClaims } from '../volumes/read-claims.ts'
 import { volumesOf } from '../volumes/volume-state.ts'
 import { type KnownClaim, knownClaimsOf, uncertaintyOf } from './known-claims.ts'
 import { placementOf, placeVolumes } from './place-volumes.ts'
-import { asLostVolume, type Item, templateOf } from './volume-items.ts'
+import { asLostVolume, type Item, templateOf } from '../volumes/volume-items.ts'
 
 type Deps = ChangeDeps & InspectDeps
 type Recovery = RequestParams<'recover'>

@@ -12,9 +12,9 @@ import {
   type SnapshotFlaw,
 } from './restore-candidates.ts'
 import { filterRemoteBackups, listRemoteBackups, type RemoteBackup, requestFetch } from './remote-backups.ts'
-import { hasLocalBackup } from './cluster-backups.ts'
+import { hasLocalBackup } from '../catalog/cluster-backups.ts'
 import { backupFetchesOf } from '../archives/local-archives.ts'
-import { hostCopyStateOf } from '../host-copies/host-copy-state.ts'
+import { hostCopyStateOf } from '../catalog/host-copy-state.ts'
 
 type Deps = Pick<Context, 'db' | 'state' | 'now'>
 

@@ -1,7 +1,7 @@
 import type { BackupManifest } from '@drover/protocol/backups'
 import { commit } from '../../fleet/commit.ts'
 import type { CommitDeps, Context } from '../../fleet/context.ts'
-import { backupOfClusterUid } from './cluster-backups.ts'
+import { backupOfClusterUid } from '../catalog/cluster-backups.ts'
 import { wakeTask } from '../../fleet/state/tasks.ts'
 import { readSetting, type Setting } from '../../store/settings.ts'
 

@@ -4,7 +4,7 @@ import type { CommitDeps, Context } from '../../fleet/context.ts'
 import type { Changes } from '../../store/changes.ts'
 import { backupKey } from '../../store/backups/backups.ts'
 import { readSetting } from '../../store/settings.ts'
-import { backupOwnerOf } from './cluster-backups.ts'
+import { backupOwnerOf } from '../catalog/cluster-backups.ts'
 import { deletionsSetting, rememberDeletion } from './deleted-backups.ts'
 import { removeBackup } from './remove-backup.ts'
 

@@ -9,7 +9,7 @@ import {
   backupFetchesOf,
 } from '../archives/local-archives.ts'
 import type { BackupLocation } from '../../fleet/state/backup-location.ts'
-import { backupsOfCluster, hasLocalBackup, newestBackupAt } from './cluster-backups.ts'
+import { backupsOfCluster, hasLocalBackup, newestBackupAt } from '../catalog/cluster-backups.ts'
 import { wakeTask } from '../../fleet/state/tasks.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { readIsDeleted } from './deleted-backups.ts'

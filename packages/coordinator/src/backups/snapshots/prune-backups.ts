@@ -9,10 +9,10 @@ import {
 import { mayDeleteCopy } from '../../core/backups/deletion-rule.ts'
 import { RECENT_DAYS } from '../../core/backups/retention.ts'
 import { snapshotCountsOf } from '../../core/backups/snapshot-policy.ts'
-import { type GraceDeps, gracePeriodOf } from '../grace-periods.ts'
+import { type GraceDeps, gracePeriodOf } from '../../fleet/grace-period.ts'
 import { fetchKeyOf, backupFetchesOf } from '../archives/local-archives.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
-import { backupsOfCluster } from './cluster-backups.ts'
+import { backupsOfCluster } from '../catalog/cluster-backups.ts'
 import { openRequests } from '../../fleet/state/queries.ts'
 import { removeBackup } from './remove-backup.ts'
 

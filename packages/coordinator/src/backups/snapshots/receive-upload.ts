@@ -9,7 +9,7 @@ import {
   type Snapshot,
 } from '@drover/protocol'
 import { encodeBackupHeader } from '@drover/protocol/node'
-import { backupOwnerOf, intactBackupOf } from './cluster-backups.ts'
+import { backupOwnerOf, intactBackupOf } from '../catalog/cluster-backups.ts'
 import { backupDecryptionKeys } from '../../hosts/orders/secrets/backup-keys.ts'
 import { decryptSnapshot } from './decrypt-backup.ts'
 import { installBackup, type InstallDeps } from './install-backup.ts'

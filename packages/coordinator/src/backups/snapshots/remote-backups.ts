@@ -12,7 +12,7 @@ import {
 import { wakeTask } from '../../fleet/state/tasks.ts'
 import { assertNotSuperseded } from '../../fleet/leadership/supersede.ts'
 import { readIsDeleted } from './deleted-backups.ts'
-import { hasLocalBackup } from './cluster-backups.ts'
+import { hasLocalBackup } from '../catalog/cluster-backups.ts'
 
 type Deps = Pick<Context, 'db' | 'state' | 'now'>
 

@@ -26,10 +26,10 @@ import { removeBackup } from '../snapshots/remove-backup.ts'
 import { verifyBackups } from '../snapshots/verify-backups.ts'
 import { runTask } from '../../fleet/task-runner.ts'
 import type { OwnBackups } from './own-backups.ts'
-import { listTargets } from '../backup-index.ts'
+import { listTargets } from '../catalog/backup-index.ts'
 import { PRUNE_TARGETS, pruneTarget } from './prune-targets.ts'
 import { publishTargetLocation } from './target-location.ts'
-import { createUploadTask } from './replicator.ts'
+import { createUploadTask } from '../tasks/replicator.ts'
 
 const MINUTE_MS = 60_000
 const DAY_MS = 86_400_000

@@ -8,7 +8,7 @@ import { confirmActive } from '../../fleet/leadership/epochs.ts'
 import { isDbRestoreUnconfirmed } from '../../fleet/state/recovery.ts'
 import { assertNotSuperseded, supersedeOnNewerBackup } from '../../fleet/leadership/supersede.ts'
 import { judgeTarget } from './select-copies.ts'
-import { listTargets, type TargetLocation } from '../backup-index.ts'
+import { listTargets, type TargetLocation } from '../catalog/backup-index.ts'
 import { targetLocationKey } from '../../fleet/state/backup-location.ts'
 
 export type PruneTargetDeps = ChangeDeps & Pick<Context, 'epoch' | 'keys' | 'log' | 'hub'>

@@ -15,12 +15,12 @@ import {
   localArchives,
   backupFetchesOf,
 } from '../archives/local-archives.ts'
-import { backupOfClusterUid } from '../snapshots/cluster-backups.ts'
+import { backupOfClusterUid } from '../catalog/cluster-backups.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { readIsDeleted } from '../snapshots/deleted-backups.ts'
 import { filterRequestedSnapshots } from '../snapshots/provenance.ts'
 import { RECENT_DAYS } from '../../core/backups/retention.ts'
-import { isTargetFor, type TargetLocation } from '../backup-index.ts'
+import { isTargetFor, type TargetLocation } from '../catalog/backup-index.ts'
 
 type JudgeDeps = Pick<Context, 'db' | 'state' | 'now'>
 

@@ -15,9 +15,8 @@ import { formatUtcDate } from '../../system/format-date.ts'
 import { describeSpaceShortage } from '../../system/free-space.ts'
 import { streamFile } from '../archives/archive-files.ts'
 import { installationIdOf } from '../archives/archive-keys.ts'
-import { isTargetFor, listTargets } from '../backup-index.ts'
-import type { TargetJob } from '../volumes/sync-copies.ts'
-import type { StoredFile, TargetAccess, TargetStore } from './target-store.ts'
+import { isTargetFor, listTargets } from '../catalog/backup-index.ts'
+import type { StoredFile, TargetAccess, TargetJob, TargetStore } from './target-store.ts'
 import { uploadOfFile } from './upload.ts'
 
 type Deps = Pick<Context, 'db' | 'state' | 'keys' | 'dataDir' | 'freeBytes' | 'now'>

@@ -53,6 +53,13 @@ export type TargetAccess = {
   readonly mayDelete: (signal: AbortSignal) => Promise<boolean>
 }
 
+/** Work for a target's replicator, which counts failures by `key`, and runs one job for each `slot`. */
+export type TargetJob = {
+  readonly key: string
+  readonly slot: string
+  readonly run: (signal: AbortSignal) => Promise<void>
+}
+
 /** A target as a command line names it. `env` provides the AWS and proxy variables. */
 export type TargetArguments = {
   readonly url: string

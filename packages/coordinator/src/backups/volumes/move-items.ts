@@ -6,7 +6,7 @@ import { LOCAL_VOLUMES_DIR } from '../../core/planner/cluster-state/local-volume
 import { roomForMove } from '../../core/volumes/moves.ts'
 import { nodeNameOfHost } from '../../fleet/state/host-name.ts'
 import type { HostRow } from '../../store/hosts.ts'
-import { approvedStorageOf, type Item } from '../recovery/volume-items.ts'
+import { approvedStorageOf, type Item } from './volume-items.ts'
 import { folderOf, requireRepository } from './back-up-claim.ts'
 import { repositoryOf } from './open-repository.ts'
 import type { Repository } from './repository-files.ts'

@@ -27,7 +27,7 @@ import { type CopyLocation, copyLocationsOf } from './volume-copies.ts'
 import { markDamaged, type RepositoryCopy, VOLUMES_TASK } from './volume-state.ts'
 import { readSettingOrDefault } from '../../store/settings.ts'
 import { isDamage } from '../archives/archive-files.ts'
-import type { StoredFile, TargetAccess } from '../targets/target-store.ts'
+import type { StoredFile, TargetAccess, TargetJob } from '../targets/target-store.ts'
 import { type Upload, uploadOfBytes, uploadOfFile } from '../targets/upload.ts'
 import { receiveFile } from './authenticate-files.ts'
 import { repositoryOf, updateRepository } from './open-repository.ts'
@@ -203,13 +203,6 @@ const updateTarget = async (sync: TargetSync, { prefix, listing, add, remove }: 
     progress?.advance()
   }
   await store.discardPartial(prefix, new Set(), signal)
-}
-
-/** Work for a target's replicator, which counts failures by `key`, and runs one job for each `slot`. */
-export type TargetJob = {
-  readonly key: string
-  readonly slot: string
-  readonly run: (signal: AbortSignal) => Promise<void>
 }
 
 const targetActionOf = ({ volumes }: Repository, copy: RepositoryCopy, now: Time): CopyAction | null => {

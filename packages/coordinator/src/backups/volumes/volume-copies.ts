@@ -5,11 +5,11 @@ import { canTakeOrders } from '../../hosts/agent-updates/host-states.ts'
 import { isDeclaredLost } from '../../hosts/orders/expire-orders.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { hostLocationKey, isOffSite, targetLocationKey } from '../../fleet/state/backup-location.ts'
-import { isTargetFor, listTargets } from '../backup-index.ts'
+import { isTargetFor, listTargets } from '../catalog/backup-index.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
 import { type RepositoryCopy, repositoryCopyOf, type VolumeBackup, volumesOf } from './volume-state.ts'
-import { hostCopyStateOf } from '../host-copies/host-copy-state.ts'
+import { hostCopyStateOf } from '../catalog/host-copy-state.ts'
 
 /**
  * A place with a copy of a cluster's repository. A host that is no longer chosen still counts until its copy

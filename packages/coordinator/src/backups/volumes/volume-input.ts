@@ -14,9 +14,9 @@ import { type ClusterVolumes, type VolumeBackup, volumesOf, volumeStatesOf } fro
 import { canTakeOrders } from '../../hosts/agent-updates/host-states.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { OrderRow } from '../../store/orders.ts'
-import { gracePeriodOf } from '../grace-periods.ts'
+import { gracePeriodOf } from '../../fleet/grace-period.ts'
 import { isWorkAdvancing } from './watch-work.ts'
-import { hostCopyStateOf } from '../host-copies/host-copy-state.ts'
+import { hostCopyStateOf } from '../catalog/host-copy-state.ts'
 import { mayGoAhead } from '../../fleet/state/activity.ts'
 
 type Deps = Pick<Context, 'state' | 'now' | 'epoch'>

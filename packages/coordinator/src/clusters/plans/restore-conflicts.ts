@@ -1,6 +1,6 @@
 // Finds plans that don't fit the snapshot restores that a cluster's servers have been through.
 import { createMessage, type Finding, type Plan } from '@drover/protocol'
-import { backupsOfCluster } from '../../backups/snapshots/cluster-backups.ts'
+import { backupsOfCluster } from '../../backups/catalog/cluster-backups.ts'
 import { finding } from '../../core/planner/finding.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { memberHostsOf } from '../../fleet/state/queries.ts'

@@ -10,7 +10,7 @@ import {
 import { disconnectHost, reportFacts } from '@drover/test/kit/coordinator/scripted-host.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { describe, expect, it } from 'vitest'
-import { newestBackupAt } from '../../backups/snapshots/cluster-backups.ts'
+import { newestBackupAt } from '../../backups/catalog/cluster-backups.ts'
 import { reportedSnapshotsOf } from '../../backups/snapshots/reported-snapshots.ts'
 import { applyChanges } from '../../fleet/state/apply-changes.ts'
 

@@ -20,7 +20,7 @@ import {
 import { isRehearsal } from '../../fleet/state/recovery.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
-import { intactBackupOf } from '../../backups/snapshots/cluster-backups.ts'
+import { intactBackupOf } from '../../backups/catalog/cluster-backups.ts'
 import { hasNewNodeAddress } from '../../fleet/state/new-addresses.ts'
 import { clusterOfHost } from '../../fleet/state/queries.ts'
 import { quorumOfCluster } from '../../fleet/state/quorum.ts'

@@ -14,7 +14,7 @@ import {
 } from '../../core/planner/encryption/change-encryption.ts'
 import { finding } from '../../core/planner/finding.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
-import { intactBackupOf } from '../../backups/snapshots/cluster-backups.ts'
+import { intactBackupOf } from '../../backups/catalog/cluster-backups.ts'
 import { snapshotsOnHost } from '../../backups/snapshots/reported-snapshots.ts'
 import {
   assertMayRecover,

@@ -1,6 +1,6 @@
 import { type ClusterSpec, createMessage, type Finding, type ResolvedConfig } from '@drover/protocol'
 import { formatNameList, pluralize } from '@drover/protocol/summary'
-import { BACKUP_NOUNS, countExpiringBackups } from '../../backups/expiring-backups.ts'
+import { BACKUP_NOUNS, countExpiringBackups } from '../../backups/retention/expiring-backups.ts'
 import { GRACE_DAYS, GRACE_MS } from '../../core/backups/grace-period.ts'
 import { BACKUP_KINDS, mayDisplaceBackups } from '../../core/volumes/spec-changes.ts'
 import { volumeLossOfHost } from '../../backups/loss/volume-data.ts'

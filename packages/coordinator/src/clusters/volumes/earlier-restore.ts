@@ -5,7 +5,7 @@ import type { VolumeStatus } from '../../backups/volumes/volume-status.ts'
 import { isHostOnline, memberHostsOf } from '../../fleet/state/queries.ts'
 import { readNewestRequest } from '../../store/requests.ts'
 import type { Restore } from './restore-findings.ts'
-import type { VolumeParams } from '../../backups/recovery/volume-items.ts'
+import type { VolumeParams } from '../../backups/volumes/volume-items.ts'
 
 const claimsIn = (work: VolumeParams | undefined): readonly string[] =>
   work?.volumes.map(({ claim }) => claimNameOf(claim)) ?? []

@@ -10,7 +10,7 @@ import { readClaimUses } from '../../backups/volumes/claim-uses.ts'
 import type { Restore } from './restore-findings.ts'
 import { selectVolumes } from './select-volumes.ts'
 import { findInPlaceEffects, planVolumeRequest } from './volume-request.ts'
-import type { Item } from '../../backups/recovery/volume-items.ts'
+import type { Item } from '../../backups/volumes/volume-items.ts'
 
 type PartialRestore = Restore & { readonly partial: string }
 

@@ -2,7 +2,7 @@ import { createMessage, DroverError, type Finding, formatNameList } from '@drove
 import { formatSize } from '@drover/protocol/summary'
 import { claimNameOf } from '@drover/protocol/volumes'
 import { type Placement, placementOf, placeVolumes } from '../../backups/recovery/place-volumes.ts'
-import { asLostVolume, type Item, itemInPlace, templateOf } from '../../backups/recovery/volume-items.ts'
+import { asLostVolume, type Item, itemInPlace, templateOf } from '../../backups/volumes/volume-items.ts'
 import { requireMember, volumeHostsOf } from '../../backups/volumes/claim-groups.ts'
 import { totalBytesOf } from '../../core/volumes/placement.ts'
 import { defaultBackupOf } from '../../core/volumes/shrinking.ts'

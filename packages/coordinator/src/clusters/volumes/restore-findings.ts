@@ -17,7 +17,7 @@ import { findBackupLimits } from '../../core/planner/restore/backup-limits.ts'
 import { checkHostTies } from '../../backups/volumes/claim-uses.ts'
 import { checkProvisioning } from './mounted-claims.ts'
 import { findInPlaceEffects } from './volume-request.ts'
-import type { Item } from '../../backups/recovery/volume-items.ts'
+import type { Item } from '../../backups/volumes/volume-items.ts'
 
 export type Restore = VolumeRestore & { readonly context: Context; readonly cluster: ClusterRow }
 /** Without a backup, the claim starts empty. */

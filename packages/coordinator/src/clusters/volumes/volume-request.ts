@@ -9,7 +9,7 @@ import type { ClusterRow } from '../../store/clusters.ts'
 import { checkUnfinishedRun } from '../maintenance/plan-maintenance.ts'
 import type { StoredPlan } from '../plans/create-plan.ts'
 import { planWhenIdle, storeAndPlanRequest } from '../requests/plan-request.ts'
-import { type Item, volumeParamsFor } from '../../backups/recovery/volume-items.ts'
+import { type Item, volumeParamsFor } from '../../backups/volumes/volume-items.ts'
 
 const obstacleOf = ({ claim }: VolumeStatus, use: ClaimUse | undefined): string | null => {
   if (claim?.volume?.local === null && claim.volume.mount === undefined)

@@ -7,7 +7,7 @@ import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { beforeEach, expect, it } from 'vitest'
 import { rememberDeletion } from '../../backups/snapshots/deleted-backups.ts'
 import { commit } from '../../fleet/commit.ts'
-import { hostCopyStateOf } from '../../backups/host-copies/host-copy-state.ts'
+import { hostCopyStateOf } from '../../backups/catalog/host-copy-state.ts'
 
 const fixture = useSite(enrolThreeServersAndWorker)
 const { api, pass } = useHealth(fixture)

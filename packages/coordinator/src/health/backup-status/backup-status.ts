@@ -10,8 +10,13 @@ import {
 import { compareNames } from '@drover/protocol/summary'
 import { seriesOfCluster } from '../../backups/host-copies/update-placement.ts'
 import { type BackupLocation, hostLocationKey } from '../../fleet/state/backup-location.ts'
-import { indexBackups, isTargetFor, type KnownBackup, newestBackupOf } from '../../backups/backup-index.ts'
-import { backupOwnerOf } from '../../backups/snapshots/cluster-backups.ts'
+import {
+  indexBackups,
+  isTargetFor,
+  type KnownBackup,
+  newestBackupOf,
+} from '../../backups/catalog/backup-index.ts'
+import { backupOwnerOf } from '../../backups/catalog/cluster-backups.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { FOREIGN_HOST, withoutForeignHost } from '../foreign-hosts.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
@@ -19,7 +24,7 @@ import type { ClusterRow } from '../../store/clusters.ts'
 import type { LossSource } from '../../backups/loss/loss-input.ts'
 import { createExposureReader } from './exposure.ts'
 import { type BackupFacts, summarizeBackupStatus } from './summary.ts'
-import { type HostCopyState, hostCopyStateOf } from '../../backups/host-copies/host-copy-state.ts'
+import { type HostCopyState, hostCopyStateOf } from '../../backups/catalog/host-copy-state.ts'
 import { drillStateOf } from '../../backups/drills/drill-state.ts'
 
 export type BackupStatusOptions = {

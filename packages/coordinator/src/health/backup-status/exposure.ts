@@ -1,5 +1,5 @@
 import type { HostId } from '@drover/protocol'
-import { hostCopyStateOf } from '../../backups/host-copies/host-copy-state.ts'
+import { hostCopyStateOf } from '../../backups/catalog/host-copy-state.ts'
 import { createLossInputReader, type LossSource } from '../../backups/loss/loss-input.ts'
 import { describeUncounted } from '../../backups/loss/volume-data.ts'
 import { COORDINATOR_MACHINE, type Loss, siteLoss, worstMachineLoss } from '../../core/loss/cost-of-loss.ts'

@@ -22,7 +22,7 @@ import type { HostRow } from '../../store/hosts.ts'
 import type { RunRow } from '../../store/runs.ts'
 import { reportedProblemsOf } from '../../fleet/state/application-problems.ts'
 import { blockingUploadRefusal } from '../findings/backups.ts'
-import { newestBackupAt } from '../../backups/snapshots/cluster-backups.ts'
+import { newestBackupAt } from '../../backups/catalog/cluster-backups.ts'
 import { firstSnapshotDueAt } from '../findings/snapshots.ts'
 import type { ConditionInput, MemberInput } from '../../core/health/input.ts'
 import {

@@ -2,7 +2,7 @@ import { createMessage, type Finding, formatMessage, type Time } from '@drover/p
 import { finding } from '../../core/planner/finding.ts'
 import { seriesOfCluster } from '../../backups/host-copies/update-placement.ts'
 import { timeDelays, backupDelaysOf } from './backup-delays.ts'
-import { recentBackupIndex, type TargetLocation } from '../../backups/backup-index.ts'
+import { recentBackupIndex, type TargetLocation } from '../../backups/catalog/backup-index.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { FOREIGN_HOST } from '../foreign-hosts.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'

@@ -10,7 +10,7 @@ import {
   hasWrongDate,
   isFromBeforeEtcd,
   newestBackupAt,
-} from '../../backups/snapshots/cluster-backups.ts'
+} from '../../backups/catalog/cluster-backups.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
 import { reportedSnapshotsOf } from '../../backups/snapshots/reported-snapshots.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'

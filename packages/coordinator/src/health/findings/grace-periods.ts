@@ -1,6 +1,6 @@
 import { createMessage, type Finding, type Time } from '@drover/protocol'
 import { pluralize } from '@drover/protocol/summary'
-import { BACKUP_NOUNS, countExpiringBackups } from '../../backups/expiring-backups.ts'
+import { BACKUP_NOUNS, countExpiringBackups } from '../../backups/retention/expiring-backups.ts'
 import { finding } from '../../core/planner/finding.ts'
 import { BACKUP_KINDS } from '../../core/volumes/spec-changes.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'

@@ -7,9 +7,9 @@ import {
   type KnownBackup,
   newestBackupOf,
   type TargetLocation,
-} from '../../backups/backup-index.ts'
+} from '../../backups/catalog/backup-index.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
-import { hostCopyStateOf } from '../../backups/host-copies/host-copy-state.ts'
+import { hostCopyStateOf } from '../../backups/catalog/host-copy-state.ts'
 import { isOffSite } from '../../fleet/state/backup-location.ts'
 
 /** How long a copy may be missing. It is longer than Drover takes to replace an unreachable host. */

@@ -12,7 +12,7 @@ import {
 import { finding } from '../../core/planner/finding.ts'
 import { memoizeByIdentity } from '../../system/memoize.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
-import { hasWrongDate, isFromBeforeEtcd } from '../../backups/snapshots/cluster-backups.ts'
+import { hasWrongDate, isFromBeforeEtcd } from '../../backups/catalog/cluster-backups.ts'
 import { reportedSnapshotsOf } from '../../backups/snapshots/reported-snapshots.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { isJobOfCluster, type ScheduledJob, scheduledJobIdOf } from '../../store/backups/scheduled-job.ts'

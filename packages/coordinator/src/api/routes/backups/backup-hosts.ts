@@ -7,7 +7,7 @@ import type { FleetState } from '../../../fleet/state/fleet-state.ts'
 import { stepParamsOf } from '../../../fleet/state/orders.ts'
 import type { OrderRow } from '../../../store/orders.ts'
 import type { Handlers } from '../../types.ts'
-import { hostCopyStateOf } from '../../../backups/host-copies/host-copy-state.ts'
+import { hostCopyStateOf } from '../../../backups/catalog/host-copy-state.ts'
 
 const wrongTicket = (): DroverError => new DroverError('copy.ticket', 'the ticket is for another request')
 

@@ -1,6 +1,6 @@
 import { RETENTION_RULES } from '@drover/protocol/backups'
-import { pruneNow } from '../../../backups/prune-now.ts'
-import { retentionView } from '../../../backups/retention-view.ts'
+import { pruneNow } from '../../../backups/retention/prune-now.ts'
+import { retentionView } from '../../../backups/retention/retention-view.ts'
 import type { Handlers } from '../../types.ts'
 import { requireCluster } from '../helpers/lookups.ts'
 import { backupFetchesOf } from '../../../backups/archives/local-archives.ts'

@@ -1,5 +1,5 @@
 import { createMessage, DroverError, hasPermission } from '@drover/protocol'
-import { startGracePeriods } from '../../../backups/grace-periods.ts'
+import { startGracePeriods } from '../../../backups/retention/grace-periods.ts'
 import type { Context } from '../../../fleet/context.ts'
 import { saveDatabaseRestoreRecord } from '../../../fleet/database-restore-hold.ts'
 import type { Principal } from '../../../store/auth/api-tokens.ts'

@@ -1,12 +1,12 @@
 import { backupTimeOf, type RetentionEntry, type RetentionPolicy } from '@drover/protocol/backups'
-import { judgeCoordinatorBackups } from './archives/coordinator-backups.ts'
-import { judgeBackups } from './snapshots/prune-backups.ts'
-import type { Context } from '../fleet/context.ts'
-import type { CopyVerdict } from '../core/backups/copy-retention.ts'
-import type { ClusterRow } from '../store/clusters.ts'
-import { judgeTarget } from './targets/select-copies.ts'
-import { listTargets, type TargetLocation } from './backup-index.ts'
-import { unknownTarget } from './targets/manage-targets.ts'
+import { judgeCoordinatorBackups } from '../archives/coordinator-backups.ts'
+import { judgeBackups } from '../snapshots/prune-backups.ts'
+import type { Context } from '../../fleet/context.ts'
+import type { CopyVerdict } from '../../core/backups/copy-retention.ts'
+import type { ClusterRow } from '../../store/clusters.ts'
+import { judgeTarget } from '../targets/select-copies.ts'
+import { listTargets, type TargetLocation } from '../catalog/backup-index.ts'
+import { unknownTarget } from '../targets/manage-targets.ts'
 
 type Deps = Pick<Context, 'db' | 'state' | 'now' | 'epoch'>
 

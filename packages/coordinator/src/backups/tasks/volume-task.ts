@@ -8,27 +8,38 @@ import type { Context } from '../../fleet/context.ts'
 import { confirmActive } from '../../fleet/leadership/epochs.ts'
 import { clusterActivityOf } from '../../fleet/state/activity.ts'
 import { approvedRequestsOf, isOffline } from '../../fleet/state/queries.ts'
-import { type VolumeStatus, volumeStatusesOf } from './volume-status.ts'
-import { queueWork, type VolumeBackup, VOLUMES_TASK, volumesOf, type WorkKind } from './volume-state.ts'
+import { type VolumeStatus, volumeStatusesOf } from '../volumes/volume-status.ts'
+import {
+  queueWork,
+  type VolumeBackup,
+  VOLUMES_TASK,
+  volumesOf,
+  type WorkKind,
+} from '../volumes/volume-state.ts'
 import { wakeTask } from '../../fleet/state/tasks.ts'
 import type { Task } from '../../fleet/task.ts'
 import { abandonOrder } from '../../hosts/orders/expire-orders.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { evacuationWork, unfinishedEvacuationOf } from '../evacuation/check-hosts.ts'
 import { recoveryWork } from '../recovery/advance-recovery.ts'
-import { backUpClaim, startWorkloads } from './back-up-claim.ts'
-import { checkRepository, repairRepository } from './check-repository.ts'
-import { limitMovePause } from './limit-move.ts'
-import { endFetch, openRepository, repositoryOf } from './open-repository.ts'
-import { pruneRepository } from './prune-repository.ts'
-import { readClaims } from './read-claims.ts'
-import { forgetBackups } from './records.ts'
-import { type Repository, requireSpace, scrubRepository } from './repository-files.ts'
-import { type VolumeJob, watchJob } from './run-step.ts'
-import { startHostSync } from './sync-copies.ts'
-import { fetchOf } from './volume-copies.ts'
-import { areAllSlotsTaken, hasOpenBackup, repositoryOrdersOf, volumeInputOf } from './volume-input.ts'
-import { enforceLimits, isStall } from './watch-work.ts'
+import { backUpClaim, startWorkloads } from '../volumes/back-up-claim.ts'
+import { checkRepository, repairRepository } from '../volumes/check-repository.ts'
+import { limitMovePause } from '../volumes/limit-move.ts'
+import { endFetch, openRepository, repositoryOf } from '../volumes/open-repository.ts'
+import { pruneRepository } from '../volumes/prune-repository.ts'
+import { readClaims } from '../volumes/read-claims.ts'
+import { forgetBackups } from '../volumes/records.ts'
+import { type Repository, requireSpace, scrubRepository } from '../volumes/repository-files.ts'
+import { type VolumeJob, watchJob } from '../volumes/run-step.ts'
+import { startHostSync } from '../volumes/sync-copies.ts'
+import { fetchOf } from '../volumes/volume-copies.ts'
+import {
+  areAllSlotsTaken,
+  hasOpenBackup,
+  repositoryOrdersOf,
+  volumeInputOf,
+} from '../volumes/volume-input.ts'
+import { enforceLimits, isStall } from '../volumes/watch-work.ts'
 
 /** How often claims are read. Each read starts a process on a server and on every host with a volume. */
 const READ_INTERVALS_MS = {

@@ -10,10 +10,10 @@ import { archOf, memberHostsOf, serverIdsIn } from '../../fleet/state/queries.ts
 import { findRestic } from '../../hosts/releases/restic-artifact.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
-import { podCommandOf } from '../volumes/back-up-claim.ts'
-import { findCurrentServer } from '../volumes/inspect-claim.ts'
-import type { VolumeBackup } from '../volumes/volume-state.ts'
-import type { VolumeStatus } from '../volumes/volume-status.ts'
+import { podCommandOf } from './back-up-claim.ts'
+import { findCurrentServer } from './inspect-claim.ts'
+import type { VolumeBackup } from './volume-state.ts'
+import type { VolumeStatus } from './volume-status.ts'
 
 export type VolumeParams = RequestParams<'restore-volumes'>
 export type Item = VolumeParams['volumes'][number]

@@ -2,15 +2,19 @@ import { statSync } from 'node:fs'
 import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { DroverError, type Time } from '@drover/protocol'
-import { COORDINATOR_SMALL_FILES, writeCoordinatorArchive } from './coordinator-archive.ts'
-import { makeRoomForCoordinatorBackup, pruneCoordinatorBackups } from './coordinator-backups.ts'
+import { COORDINATOR_SMALL_FILES, writeCoordinatorArchive } from '../archives/coordinator-archive.ts'
+import { makeRoomForCoordinatorBackup, pruneCoordinatorBackups } from '../archives/coordinator-backups.ts'
 import type { Context } from '../../fleet/context.ts'
-import { locationsOfBackup, coordinatorArchivesOf } from './local-archives.ts'
+import { locationsOfBackup, coordinatorArchivesOf } from '../archives/local-archives.ts'
 import { COORDINATOR_BACKUP_TASK } from '../../fleet/state/tasks.ts'
 import { readDatabaseBytes } from '../../store/catalog.ts'
 import { readRecoveryMarks } from '../../store/recovery-marks.ts'
 import { readStagedSigningKey, releaseStagedSigningKey } from '../../system/next-signing-key.ts'
-import { backUpDatabase, isDatabaseBackupDue, type WriteDatabaseBackup } from '../database-backups.ts'
+import {
+  backUpDatabase,
+  isDatabaseBackupDue,
+  type WriteDatabaseBackup,
+} from '../archives/database-backups.ts'
 import type { Task } from '../../fleet/task.ts'
 import { volumeStatesOf } from '../volumes/volume-state.ts'
 

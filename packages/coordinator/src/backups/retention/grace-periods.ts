@@ -1,31 +1,20 @@
 // Stores each cluster's grace periods. `core/backups/grace-period.ts` has the rule.
 import type { Time } from '@drover/protocol'
-import { advanceGracePeriod, type GracePeriod, startGracePeriod } from '../core/backups/grace-period.ts'
-import { BACKUP_KINDS, type BackupKind, countsOf, isTurnedOff } from '../core/volumes/spec-changes.ts'
-import { commit } from '../fleet/commit.ts'
-import type { CommitDeps, Context } from '../fleet/context.ts'
-import type { FleetState } from '../fleet/state/fleet-state.ts'
-import type { ClusterRow } from '../store/clusters.ts'
-import type { GraceChange } from '../store/backups/grace-periods.ts'
-import { backupsOfCluster } from './snapshots/cluster-backups.ts'
-import { volumeStatesOf } from './volumes/volume-state.ts'
+import { type GracePeriod, startGracePeriod } from '../../core/backups/grace-period.ts'
+import { BACKUP_KINDS, type BackupKind, countsOf } from '../../core/volumes/spec-changes.ts'
+import { commit } from '../../fleet/commit.ts'
+import type { CommitDeps, Context } from '../../fleet/context.ts'
+import { type GraceDeps, gracePeriodOf } from '../../fleet/grace-period.ts'
+import type { FleetState } from '../../fleet/state/fleet-state.ts'
+import type { ClusterRow } from '../../store/clusters.ts'
+import type { GraceChange } from '../../store/backups/grace-periods.ts'
+import { backupsOfCluster } from '../catalog/cluster-backups.ts'
+import { volumeStatesOf } from '../volumes/volume-state.ts'
 
-export type GraceDeps = Pick<Context, 'state' | 'now' | 'epoch'>
 type SaveDeps = GraceDeps & CommitDeps & Pick<Context, 'withLock'>
 
 /** How often the remaining time is stored. */
 const SAVE_INTERVAL_MS = 3_600_000
-
-export const gracePeriodOf = (
-  { state, now, epoch }: GraceDeps,
-  { uid, name, spec }: ClusterRow,
-  kind: BackupKind,
-): GracePeriod | null => {
-  const run = state.specRuns.get(name)
-  const appliedAt = run?.state.kind === 'done' ? run.endedAt : null
-  const stored = state.gracePeriods.get(uid)?.[kind] ?? null
-  return advanceGracePeriod(stored, { now: now(), epoch, appliedAt, isOff: isTurnedOff(kind, spec) })
-}
 
 const changesFor = (
   { uid }: ClusterRow,

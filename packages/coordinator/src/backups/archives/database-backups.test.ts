@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { useTestDatabase } from '@drover/test/kit/coordinator/use-store.ts'
-import { dataDirAt } from '../system/data-dir.ts'
+import { dataDirAt } from '../../system/data-dir.ts'
 import { backUpDatabase, isDatabaseBackupDue } from './database-backups.ts'
 
 const store = useTestDatabase()

@@ -5,16 +5,16 @@ import {
   COORDINATOR_SERIES,
   type SignedManifest,
 } from '@drover/protocol/backups'
-import type { CachedBackup } from '../core/backups/choose-backups.ts'
-import { isSnapshotFutureDated } from '../core/backups/retention.ts'
-import { memoizeByIdentity } from '../system/memoize.ts'
-import type { BackupLocation } from '../fleet/state/backup-location.ts'
-import { backupOwnerOf } from './snapshots/cluster-backups.ts'
-import { validCacheEntry, type CacheEntry } from '../system/cache-entry.ts'
-import type { FleetState } from '../fleet/state/fleet-state.ts'
-import { type HostCopyState, hostCopyStateOf } from './host-copies/host-copy-state.ts'
-import { coordinatorArchivesOf } from './archives/local-archives.ts'
-import { defineFeatureState } from '../fleet/state/feature-state.ts'
+import type { CachedBackup } from '../../core/backups/choose-backups.ts'
+import { isSnapshotFutureDated } from '../../core/backups/retention.ts'
+import { memoizeByIdentity } from '../../system/memoize.ts'
+import type { BackupLocation } from '../../fleet/state/backup-location.ts'
+import { backupOwnerOf } from './cluster-backups.ts'
+import { validCacheEntry, type CacheEntry } from '../../system/cache-entry.ts'
+import type { FleetState } from '../../fleet/state/fleet-state.ts'
+import { type HostCopyState, hostCopyStateOf } from './host-copy-state.ts'
+import { coordinatorArchivesOf } from '../archives/local-archives.ts'
+import { defineFeatureState } from '../../fleet/state/feature-state.ts'
 
 export type TargetLocation = Exclude<BackupLocation, { readonly kind: 'host' }>
 

@@ -1,9 +1,9 @@
-import { verifyBackups } from './verify-backups.ts'
-import { CONVERT_BACKUPS_TASK, convertBackups } from './convert-backups.ts'
-import { DELETE_BACKUPS_TASK, deleteQueuedBackups } from './deletion-queue.ts'
-import { prunableBackups, PRUNE_BACKUPS_TASK, pruneBackups } from './prune-backups.ts'
+import { verifyBackups } from '../snapshots/verify-backups.ts'
+import { CONVERT_BACKUPS_TASK, convertBackups } from '../snapshots/convert-backups.ts'
+import { DELETE_BACKUPS_TASK, deleteQueuedBackups } from '../snapshots/deletion-queue.ts'
+import { prunableBackups, PRUNE_BACKUPS_TASK, pruneBackups } from '../snapshots/prune-backups.ts'
 import { PRUNE_TARGETS } from '../targets/prune-targets.ts'
-import { isGraceSaveDue, saveGracePeriods } from '../grace-periods.ts'
+import { isGraceSaveDue, saveGracePeriods } from '../retention/grace-periods.ts'
 import type { Task } from '../../fleet/task.ts'
 
 const TEN_MINUTES_MS = 600_000

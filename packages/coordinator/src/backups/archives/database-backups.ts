@@ -1,10 +1,10 @@
 import { readdir, rm, stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import { DroverError, HOUR_MS } from '@drover/protocol'
-import type { Context } from '../fleet/context.ts'
-import { describeSpaceShortage } from '../system/free-space.ts'
-import { readDatabaseBytes } from '../store/catalog.ts'
-import { clearOldRequestAnswers } from '../store/requests.ts'
+import type { Context } from '../../fleet/context.ts'
+import { describeSpaceShortage } from '../../system/free-space.ts'
+import { readDatabaseBytes } from '../../store/catalog.ts'
+import { clearOldRequestAnswers } from '../../store/requests.ts'
 
 const MAX_BACKUPS = 24
 

@@ -1,13 +1,13 @@
 import type { ClusterSpec } from '@drover/protocol'
-import { retainedBackups } from '../core/backups/choose-backups.ts'
-import { expiredBackupsOf } from '../core/volumes/expiry.ts'
-import { claimRetentionOf } from '../core/volumes/policy.ts'
-import { type BackupKind, isTurnedOff } from '../core/volumes/spec-changes.ts'
-import type { FleetState } from '../fleet/state/fleet-state.ts'
-import type { ClusterRow } from '../store/clusters.ts'
-import { backupsOfCluster } from './snapshots/cluster-backups.ts'
-import { snapshotRetentionOf } from './snapshots/prune-backups.ts'
-import { volumeStatesOf } from './volumes/volume-state.ts'
+import { retainedBackups } from '../../core/backups/choose-backups.ts'
+import { expiredBackupsOf } from '../../core/volumes/expiry.ts'
+import { claimRetentionOf } from '../../core/volumes/policy.ts'
+import { type BackupKind, isTurnedOff } from '../../core/volumes/spec-changes.ts'
+import type { FleetState } from '../../fleet/state/fleet-state.ts'
+import type { ClusterRow } from '../../store/clusters.ts'
+import { backupsOfCluster } from '../catalog/cluster-backups.ts'
+import { snapshotRetentionOf } from '../snapshots/prune-backups.ts'
+import { volumeStatesOf } from '../volumes/volume-state.ts'
 
 type Question = { readonly kind: BackupKind; readonly spec: ClusterSpec; readonly now: number }
 
