@@ -75,6 +75,9 @@ catalogs:
     better-sqlite3:
       specifier: 13.3.0
       version: 13.3.0
+    cidr-tools:
+      specifier: 13.0.4
+      version: 13.0.4
     cli-truncate:
       specifier: 6.2.2
       version: 6.2.2
@@ -93,6 +96,9 @@ catalogs:
     fastify-type-provider-zod:
       specifier: 7.0.0
       version: 7.0.0
+    ip-bigint:
+      specifier: 10.0.4
+      version: 10.0.4
     js-yaml:
       specifier: 4.4.2
       version: 4.4.2
@@ -138,6 +144,9 @@ catalogs:
     oxlint-tsgolint:
       specifier: 7.1.2003
       version: 7.1.2003
+    p-map:
+      specifier: 7.1.2
+      version: 7.1.2
     pg:
       specifier: 8.23.1
       version: 8.23.1
@@ -213,6 +222,9 @@ importers:
       node-cron:
         specifier: 'catalog:'
         version: 4.7.0
+      p-map:
+        specifier: 'catalog:'
+        version: 7.1.2
       reflect-metadata:
         specifier: 'catalog:'
         version: 0.2.2
@@ -253,6 +265,9 @@ importers:
       commander:
         specifier: 'catalog:'
         version: 15.1.0
+      p-map:
+        specifier: 'catalog:'
+        version: 7.1.2
       string-width:
         specifier: 'catalog:'
         version: 9.0.0
@@ -418,6 +433,12 @@ importers:
       '@scure/base':
         specifier: 'catalog:'
         version: 2.5.1
+      cidr-tools:
+        specifier: 'catalog:'
+        version: 13.0.4
+      ip-bigint:
+        specifier: 'catalog:'
+        version: 10.0.4
       js-yaml:
         specifier: 'catalog:'
         version: 4.4.2
@@ -1806,6 +1827,14 @@ packages:
     peerDependencies:
       devtools-protocol: '*'
 
+  cidr-regex@7.1.2:
+    resolution: {integrity: sha512-D8F5oI0M5PagJvTjyycBf7LG+LufTNLrg0WY9J0cPUuG1dIWC2hFvl5SNQr8btm4Qtl7bS7IPvhw/+30IyhBmA==}
+    engines: {node: '>=22'}
+
+  cidr-tools@13.0.4:
+    resolution: {integrity: sha512-2gZGh2NX9csasya2Wat+6gQbO4+lq9BUaY3V+Z0fZXZ6PtZX5mAYLTBk1/Cjp185+m2Te5aPEb+kvapRTGrWkw==}
+    engines: {node: '>=22'}
+
   cli-truncate@6.2.2:
     resolution: {integrity: sha512-l8fEyr07yQs9At0oRJTFcUWfkxIJU3RonwLRPYiK3zZLIw1IexjHYy8plnvkajB+tMlc/0ZYYIT5vzkFCtHqBQ==}
     engines: {node: '>=22'}
@@ -1953,6 +1982,10 @@ packages:
   index-to-position@1.2.0:
     resolution: {integrity: sha512-Yg7+ztRkqslMAS2iFaU+Oa4KTSidr63OsFGlOrJoW981kIYO3CGCS3wA95P1mUi/IVSJkn0D479KTJpVpvFNuw==}
     engines: {node: '>=18'}
+
+  ip-bigint@10.0.4:
+    resolution: {integrity: sha512-gqRmLzWERE3bUOwCGMrFYdPsE7CprYGNFw+NwDA/+sBSu+RJD/Pw6w/lqqW8SSV6QkE0SNFNoQeHYaWb2oEBww==}
+    engines: {node: '>=22'}
 
   ipaddr.js@2.5.0:
     resolution: {integrity: sha512-aq+t5NAc+cS6rZQQVWC2x98CPqGtKKTMDd4Gaodv0wShnItdKg/51djkGJ1hqH+Oy0ivDftCbSLCQob8zso01w==}
@@ -2185,6 +2218,10 @@ packages:
         optional: true
       vite-plus:
         optional: true
+
+  p-map@7.1.2:
+    resolution: {integrity: sha512-pwkZBFsy3HUZPeQjWLqYeSxW7tZS+3sCitdRIaEgnib19IJOsZIlNfsKr7yHr9pYpJQTbTkzboRLvngjgjv7ag==}
+    engines: {node: '>=18'}
 
   parse-json@8.3.0:
     resolution: {integrity: sha512-ybiGyvspI+fAoRQbIPRddCcSTV9/LsJbf0e/S85VLowVGzRmokfneg2kwVW/KU5rOXrPSbF1qAKPMgNTqqROQQ==}
@@ -3498,6 +3535,13 @@ snapshots:
       mitt: 3.0.1
       zod: 4.7.4
 
+  cidr-regex@7.1.2: {}
+
+  cidr-tools@13.0.4:
+    dependencies:
+      cidr-regex: 7.1.2
+      ip-bigint: 10.0.4
+
   cli-truncate@6.2.2:
     dependencies:
       slice-ansi: 10.0.1
@@ -3657,6 +3701,10 @@ snapshots:
   ieee754@1.2.1: {}
 
   index-to-position@1.2.0: {}
+
+  ip-bigint@10.0.4:
+    dependencies:
+      cidr-regex: 7.1.2
 
   ipaddr.js@2.5.0: {}
 
@@ -3896,6 +3944,8 @@ snapshots:
       '@oxlint/binding-win32-ia32-msvc': 1.101.0
       '@oxlint/binding-win32-x64-msvc': 1.101.0
       oxlint-tsgolint: 7.1.2003
+
+  p-map@7.1.2: {}
 
   parse-json@8.3.0:
     dependencies:

@@ -1,4 +1,4 @@
-import type { ClusterOverview, HostOverview } from '@drover/protocol'
+import { type ClusterOverview, editDistance, type HostOverview } from '@drover/protocol'
 import {
   pluralize,
   hasK3sFailed,
@@ -108,19 +108,6 @@ export const hostStatusLabel = (
   const wait = withoutRunningStepWaits(waits).find(({ on }) => on.includes(name))
   if (wait !== undefined) return ['wait', formatWait(wait, now)]
   return [null, nodeStatus(host)]
-}
-
-const editDistance = (a: string, b: string): number => {
-  let row = Array.from({ length: b.length + 1 }, (_, at) => at)
-  for (let from = 0; from < a.length; from += 1) {
-    const next = [from + 1]
-    for (let to = 0; to < b.length; to += 1)
-      next.push(
-        Math.min((row[to + 1] ?? 0) + 1, (next[to] ?? 0) + 1, (row[to] ?? 0) + (a[from] === b[to] ? 0 : 1)),
-      )
-    row = next
-  }
-  return row.at(-1) ?? 0
 }
 
 /** Returns the name closest to the typed one, for a "did you mean" hint. */

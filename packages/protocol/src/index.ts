@@ -301,7 +301,7 @@ export {
   etcdQuotaMb,
   desiredServerCount,
 } from './resources/cluster-spec.ts'
-export { closestMatch } from './spec/errors/suggestions.ts'
+export { closestMatch, editDistance } from './text/closest-match.ts'
 export { SPEC_SCHEMA_COMMENT, SPEC_SCHEMA_FILE } from './resources/spec-schema-file.ts'
 export { type EtcdResponse, EtcdResponseSchema } from './resources/etcd.ts'
 export { ClusterResponseSchema, type ClusterResponse, type RequestResponse } from './resources/cluster.ts'

@@ -2,10 +2,10 @@ import { execFile } from 'node:child_process'
 import { promisify } from 'node:util'
 import type { ClusterConditions, ClusterResponse, HostResponse } from '@drover/protocol'
 import { compareNames, formatNameList } from '@drover/protocol/summary'
+import pMap from 'p-map'
 import { asProblem, CliError } from '../cli-error.ts'
 import type { Client } from '../client/client.ts'
 import { maskSpec } from './spec-secrets.ts'
-import { mapLimited } from '../map-limited.ts'
 
 const MAX_LOG_HOSTS = 20
 const LOG_LINES = '999'
@@ -116,13 +116,17 @@ const generalSources = (client: Client, { clusters, isAll }: BundleScope): reado
 const readSources = async (sources: readonly Source[]): Promise<CollectedFiles> => {
   const files = new Map<string, unknown>()
   const missing: string[] = []
-  await mapLimited(sources, PARALLEL_REQUESTS, async ([path, read]) => {
-    try {
-      files.set(path, await read())
-    } catch (error) {
-      missing.push(`${path}: ${asProblem(error).message}`)
-    }
-  })
+  await pMap(
+    sources,
+    async ([path, read]) => {
+      try {
+        files.set(path, await read())
+      } catch (error) {
+        missing.push(`${path}: ${asProblem(error).message}`)
+      }
+    },
+    { concurrency: PARALLEL_REQUESTS },
+  )
   return { files, missing: missing.toSorted(compareNames) }
 }
 

@@ -1,12 +1,12 @@
 import { pluralize } from '@drover/protocol/summary'
 import { MAX_CLOCK_OFFSET_MS } from '@drover/protocol/systems'
+import pMap from 'p-map'
 import { asProblem, CliError } from '../cli-error.ts'
 import { type Destination, parseDestination } from '../ssh/destination.ts'
 import { createShell, openRootShell, type RemoteShell } from '../ssh/remote-shell.ts'
 import type { SshConnection } from '../ssh/ssh-client.ts'
 import { privilegedContainerProblems } from './check-k3s-requirements.ts'
 import { type HostFacts, readHostFacts } from './host-facts.ts'
-import { mapLimited } from '../map-limited.ts'
 import { type Session, throwProblems } from './session.ts'
 
 /** A host that is connected and can run Drover. */
@@ -64,7 +64,9 @@ const connectAll = (session: Session, destinations: readonly Destination[]) => {
     return { ...connection, root: await openRootShell(connection, session.sudoPasswords) }
   }
   if (!canPrompt) progress.stage(`Connecting to ${pluralize(destinations.length, 'host')}`)
-  return mapLimited(destinations, canPrompt ? 1 : MAX_PARALLEL_LOGINS, (one) => connect(one).catch(asProblem))
+  return pMap(destinations, (one) => connect(one).catch(asProblem), {
+    concurrency: canPrompt ? 1 : MAX_PARALLEL_LOGINS,
+  })
 }
 
 type Login = SshConnection & { readonly root: RemoteShell }

@@ -6,6 +6,7 @@ import {
   TIME_LIMITS_MS,
 } from '@drover/protocol'
 import { TLS_PROXY_ADVICE } from '@drover/protocol/node'
+import pMap from 'p-map'
 import { createKeyPinner } from '../agent-updates/pin-release-key.ts'
 import { CliError, nullOnCliError } from '../cli-error.ts'
 import { fleetFolderOf, type KnownHost, rememberHosts } from '../direct/known-fleet.ts'
@@ -13,7 +14,6 @@ import type { Io } from '../io.ts'
 import { rootCommandLine, type SshHost } from './check-hosts.ts'
 import { connectSecondsFor, firstPassing, ipOf, unreachableProblem } from './choose-addresses.ts'
 import { HOST_LOCK, outputExcerpt, type Session, throwProblems } from './session.ts'
-import { mapLimited } from '../map-limited.ts'
 import { labelsOf } from './options.ts'
 import { readReleaseKey } from '../agent-updates/release-key-file.ts'
 
@@ -202,7 +202,7 @@ const awaitInventories = async (session: Session, io: Io, ids: ReadonlyMap<SshHo
     missing = [...ids.keys()].filter((ssh) => !isReported(hostOf(ssh)))
     if (missing.length === 0) return listed
     if (io.now() - began < INVENTORY_TIMEOUT_MS) continue
-    const problems = await mapLimited(missing, MAX_PARALLEL_INSTALLS, missingInventoryProblem)
+    const problems = await pMap(missing, missingInventoryProblem, { concurrency: MAX_PARALLEL_INSTALLS })
     throwProblems(session, problems, 'The hosts stay enrolled.')
   }
 }
@@ -228,13 +228,17 @@ export const enrolHosts = async (
     ifInterrupted(`The installation of the Drover agent finishes or rolls back by itself on ${names}.`)
     progress.stage('Installing the Drover agent', () => formatNameList([...open]))
   }
-  const results = await mapLimited(joins, MAX_PARALLEL_INSTALLS, async (join) => {
-    const result = await runJoin(join)
-    open.delete(join.host.label)
-    if (result instanceof CliError) return result
-    ids.set(join.host, result)
-    return progress.print(`  ${join.host.label} is ${known.has(join.host) ? 'up to date' : 'enrolled'}`)
-  })
+  const results = await pMap(
+    joins,
+    async (join) => {
+      const result = await runJoin(join)
+      open.delete(join.host.label)
+      if (result instanceof CliError) return result
+      ids.set(join.host, result)
+      return progress.print(`  ${join.host.label} is ${known.has(join.host) ? 'up to date' : 'enrolled'}`)
+    },
+    { concurrency: MAX_PARALLEL_INSTALLS },
+  )
   throwProblems(session, results, 'An installation that fails is rolled back. The other hosts stay enrolled.')
   ifInterrupted(`${formatNameList(hosts.map(({ label }) => label))}: enrolled. k3s wasn't changed.`)
   const listed = await awaitInventories(session, io, ids)

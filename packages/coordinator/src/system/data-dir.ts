@@ -105,8 +105,7 @@ export const initDataDir = async (home: DataDir, settings: Settings): Promise<vo
   // revisions makes this coordinator copy the shared keys from the database again.
   if (existsSync(home.sharedRevisions) && ![home.signing, home.tlsKey].every((file) => existsSync(file)))
     writeFileDurably(home.sharedRevisions, '{}\n')
-  if (!existsSync(home.signing))
-    writeFileDurably(home.signing, Buffer.from(generateSigningPair().secret).toString('hex'))
+  if (!existsSync(home.signing)) writeFileDurably(home.signing, generateSigningPair().secret.toHex())
   if (!existsSync(home.kek)) writeFileDurably(home.kek, randomBytes(32).toString('hex'))
   await renewCertificate(home, settings)
   writeFileDurably(home.settings, `${JSON.stringify({ ...preservedSettings(home), ...settings }, null, 2)}\n`)
@@ -245,7 +244,7 @@ export const replaceSigningKey = (
   const record = { serial, key: toBase64Url(next.publicKey), pin: keys.pin }
   const records = [...keys.succession, signKeyRotationRecord(record, keys.signing)]
   writeFileDurably(home.succession, `${records.join('\n')}\n`)
-  writeFileDurably(home.signing, Buffer.from(seed).toString('hex'))
+  writeFileDurably(home.signing, seed.toHex())
 }
 
 const readTlsKey = ({ tlsKey, tlsCertificate }: DataDir): string => {

@@ -11,7 +11,7 @@ export const readStagedSigningKey = ({ stagedSigning }: DataDir): string | null 
 
 /** Creates a new signing key, which replaces any other that isn't active yet. Returns its text. */
 export const stageSigningKey = (home: DataDir): string => {
-  const key = Buffer.from(generateSigningPair().secret).toString('hex')
+  const key = generateSigningPair().secret.toHex()
   writeFileDurably(home.stagedSigning, key)
   return key
 }

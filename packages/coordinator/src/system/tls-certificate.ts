@@ -69,7 +69,7 @@ const newKeyPem = (): string =>
 const serialNumber = (): string => {
   const bytes = webcrypto.getRandomValues(new Uint8Array(16))
   bytes[0] = ((bytes[0] ?? 0) & 0x7f) | 0x40
-  return Buffer.from(bytes).toString('hex')
+  return bytes.toHex()
 }
 
 const webKeys = async (keyPem: string): Promise<webcrypto.CryptoKeyPair> => {

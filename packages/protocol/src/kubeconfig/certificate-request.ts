@@ -16,6 +16,7 @@ const KEY_PREFIX = '3059301306072a8648ce3d020106082a8648ce3d03010703420004'
 const KEY_BYTES = 91
 const KEY_ALGORITHM = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' } as const
 
+// The web page runs this, and not every browser has Uint8Array's own fromHex and toHex.
 const fromHex = (hex: string): Bytes => [...hexToBytes(hex)]
 const toHex = (bytes: Bytes): string => bytesToHex(Uint8Array.from(bytes))
 

@@ -1,4 +1,4 @@
-// Addresses are parsed here because ipaddr.js would push the web page over its 60 kB budget.
+import { ipVersion, parseIp } from 'ip-bigint'
 
 /** A parsed CIDR: the IP family, the first address as a number, and the prefix length. */
 export type Cidr = {
@@ -10,46 +10,13 @@ export type Cidr = {
 
 export const ADDRESS_BITS = { 4: 32, 6: 128 } as const
 
-const parseV4 = (text: string): bigint | null => {
-  const parts = text.split('.')
-  if (parts.length !== 4 || !parts.every((part) => /^(?:0|[1-9]\d{0,2})$/.test(part) && Number(part) <= 255))
-    return null
-  return parts.reduce((sum, part) => sum * 256n + BigInt(part), 0n)
-}
-
-/** The last two groups of an IPv6 address may be written as IPv4. */
-const expandIpv4Suffix = (text: string): string | null => {
-  const at = text.lastIndexOf(':')
-  if (!text.includes('.')) return text
-  const tail = parseV4(text.slice(at + 1))
-  return tail === null
-    ? null
-    : `${text.slice(0, at + 1)}${(tail >> 16n).toString(16)}:${(tail & 0xffffn).toString(16)}`
-}
-
-const groupsOf = (text: string): readonly string[] => (text === '' ? [] : text.split(':'))
-
-const parseV6 = (text: string): bigint | null => {
-  const plain = expandIpv4Suffix(text)
-  if (plain === null) return null
-  const [head = '', tail, ...more] = plain.split('::')
-  const left = groupsOf(head)
-  const right = groupsOf(tail ?? '')
-  const gap = 8 - left.length - right.length
-  if (more.length > 0 || (tail === undefined ? gap !== 0 : gap < 1)) return null
-  const groups = [...left, ...Array.from({ length: gap }, () => '0'), ...right]
-  if (!groups.every((group) => /^[0-9a-fA-F]{1,4}$/.test(group))) return null
-  return groups.reduce((sum, group) => sum * 65_536n + BigInt(`0x${group}`), 0n)
-}
-
 /**
  * Parses an IP address into its family and numeric value. Returns null if it is invalid, which includes
- * octets with leading zeros.
+ * octets with leading zeros and a zone such as `%eth0`.
  */
 export const parseAddress = (text: string): { readonly family: 4 | 6; readonly value: bigint } | null => {
-  const family = text.includes(':') ? 6 : 4
-  const value = family === 6 ? parseV6(text) : parseV4(text)
-  return value === null ? null : { family, value }
+  const family = text.includes('%') ? 0 : ipVersion(text)
+  return family === 0 ? null : { family, value: parseIp(text, { validate: false }).number }
 }
 
 /** Parses a CIDR, or returns null if it is invalid. Host bits are kept in `address`. */

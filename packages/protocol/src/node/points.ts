@@ -9,12 +9,10 @@ import { KEY_LENGTH } from '../wire/layout.ts'
 import { concatBytes, toBase64Url } from './bytes.ts'
 import { once } from '../base/once.ts'
 
-const fromHex = (hex: string): Uint8Array => new Uint8Array(Buffer.from(hex, 'hex'))
-
 /** Each curve's name in a JWK, and the PKCS#8 prefix of a raw private key (RFC 8410). */
 const CURVES = {
-  ed25519: { name: 'Ed25519', pkcs8: fromHex('302e020100300506032b657004220420') },
-  x25519: { name: 'X25519', pkcs8: fromHex('302e020100300506032b656e04220420') },
+  ed25519: { name: 'Ed25519', pkcs8: Uint8Array.fromHex('302e020100300506032b657004220420') },
+  x25519: { name: 'X25519', pkcs8: Uint8Array.fromHex('302e020100300506032b656e04220420') },
 } as const
 
 export type Curve = keyof typeof CURVES
@@ -70,7 +68,7 @@ export type InvalidKeyReason = 'length' | 'non-canonical' | 'small-order'
  */
 export const validateSigningKey = (raw: Uint8Array): InvalidKeyReason | null => {
   if (raw.length !== KEY_LENGTH) return 'length'
-  if (SMALL_ORDER_ENCODINGS.includes(Buffer.from(raw).toString('hex'))) return 'small-order'
+  if (SMALL_ORDER_ENCODINGS.includes(raw.toHex())) return 'small-order'
   return isBelowPrime(raw) ? null : 'non-canonical'
 }
 

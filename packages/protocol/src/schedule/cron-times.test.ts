@@ -129,4 +129,8 @@ describe('wallClockOf', () => {
     expect(wallClockOf('Europe/Nowhere')).toBeNull()
     expect(formatted(zone('Europe/Berlin')(Date.parse('2026-07-01T12:00:00Z')))).toBe('2026-07-01T14:00')
   })
+
+  it('wallClockOf knows the abbreviations that stored schedules may use', () => {
+    expect(formatted(zone('JST')(Date.parse('2026-07-01T12:00:00Z')))).toBe('2026-07-01T21:00')
+  })
 })

@@ -1,3 +1,7 @@
+// No library keeps the times of stored schedules. node-cron only counts from the present. Of 1,188 instants around
+// clock changes, croner 11 gives another next time for 57 (it runs `30 2,3 * * *` three times in one night), and
+// cron-parser 5 for 38 (it can skip a day of `30 2 * * *`).
+
 import type { Ms, Time } from '../base/ids.ts'
 import type { Cron } from './cron.ts'
 

@@ -9,8 +9,6 @@ describe('parseCron', () => {
       days: Array.from({ length: 31 }, (_, index) => index + 1),
       months: [1, 3],
       weekdays: [1, 2, 3, 4, 5],
-      anyDay: true,
-      anyWeekday: false,
     })
     expect(parseCron('10-30/10 0 1 * *')?.minutes).toEqual([10, 20, 30])
   })

@@ -1,12 +1,10 @@
-/** A parsed cron expression. Weekday 0 is Sunday. `anyDay` and `anyWeekday` are true if that field is `*`. */
+/** A parsed cron expression. Weekday 0 is Sunday. */
 export type Cron = {
   readonly minutes: readonly number[]
   readonly hours: readonly number[]
   readonly days: readonly number[]
   readonly months: readonly number[]
   readonly weekdays: readonly number[]
-  readonly anyDay: boolean
-  readonly anyWeekday: boolean
 }
 
 const FIELD_RANGES = [
@@ -56,7 +54,7 @@ const parseField = (text: string, range: FieldRange): readonly number[] | null =
 /**
  * Parses a five-field cron expression of numbers, ranges, lists and steps, or returns null. Restricting both
  * the day of the month and the weekday is rejected, because cron implementations disagree on its meaning.
- * Both 0 and 7 mean Sunday.
+ * Both 0 and 7 mean Sunday. node-cron's parser imports node:child_process, so pure code can't use it.
  */
 export const parseCron = (text: string): Cron | null => {
   const fields = text.split(' ')
@@ -65,16 +63,12 @@ export const parseCron = (text: string): Cron | null => {
     parseField(field, FIELD_RANGES[index] ?? [0, 0]),
   )
   if (!minutes || !hours || !days || !months || !weekdays) return null
-  const anyDay = fields[2] === '*'
-  const anyWeekday = fields[4] === '*'
-  if (!anyDay && !anyWeekday) return null
+  if (fields[2] !== '*' && fields[4] !== '*') return null
   return {
     minutes,
     hours,
     days,
     months,
     weekdays: [...new Set(weekdays.map((day) => day % 7))].toSorted((a, b) => a - b),
-    anyDay,
-    anyWeekday,
   }
 }

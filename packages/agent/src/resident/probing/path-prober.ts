@@ -1,5 +1,5 @@
 import { type ToAgentBody, type ToCoordinatorBody, cidrContains, parseCidr } from '@drover/protocol'
-import { mapConcurrently } from './map-concurrently.ts'
+import pMap from 'p-map'
 import { measureNetworkPath, type SourceAddress } from './measure-path.ts'
 import { createProbeResponders, type ListenEndpoint, type ProbeResponders } from './responders.ts'
 
@@ -86,10 +86,13 @@ const probe = async (
   )
   if (node === undefined) return { re: id, paths: [] }
   const until = performance.now() + withinMs
-  const found = await mapConcurrently(to, PROBE_CONCURRENCY, async (peer) =>
-    performance.now() < until
-      ? [{ ip: peer.ip, path: await measureNetworkPath({ key, node, overlay }, peer) }]
-      : [],
+  const found = await pMap(
+    to,
+    async (peer) =>
+      performance.now() < until
+        ? [{ ip: peer.ip, path: await measureNetworkPath({ key, node, overlay }, peer) }]
+        : [],
+    { concurrency: PROBE_CONCURRENCY },
   )
   // Cap the measured MTU at the one that the kernel learned from routers. The kernel fragments larger
   // packets, so they wrongly appear to pass.

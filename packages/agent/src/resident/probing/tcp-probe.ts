@@ -1,7 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises'
 import type { ToAgentBody, ToCoordinatorBody } from '@drover/protocol'
 import { type DialResult, createTcpDialer } from '@drover/protocol/node'
-import { mapConcurrently } from './map-concurrently.ts'
+import pMap from 'p-map'
 
 type Target = ToAgentBody<'probe'>['targets'][number]
 type Result = ToCoordinatorBody<'probed'>['results'][number]
@@ -52,7 +52,7 @@ export const probeTcpTargets = async (
   request: ToAgentBody<'probe'>,
 ): Promise<ToCoordinatorBody<'probed'>> => ({
   id: request.id,
-  results: await mapConcurrently(request.targets, PROBE_LIMITS.concurrency, (target) =>
-    probeOne(target, request),
-  ),
+  results: await pMap(request.targets, (target) => probeOne(target, request), {
+    concurrency: PROBE_LIMITS.concurrency,
+  }),
 })

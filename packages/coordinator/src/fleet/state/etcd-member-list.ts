@@ -1,9 +1,9 @@
 import {
+  canonicalAddress,
   type EtcdFact,
   type HostFacts,
   type HostId,
   type HostView,
-  parseAddress,
   isVotingByOwnReport,
   type ResolvedConfig,
   type StepParams,
@@ -18,11 +18,6 @@ export type EtcdMemberList = ReadonlyMap<string, ListedMember> | null
 type ListedMember = { readonly listed: HostFacts['listed']; readonly owner: HostId | undefined }
 
 const PEER_URL_HOST = /^https?:\/\/(?:\[([^\]]+)\]|([^:/[\]]+)):[0-9]+$/
-
-const canonicalAddress = (text: string): string => {
-  const address = parseAddress(text)
-  return address === null ? text : `${String(address.family)}/${String(address.value)}`
-}
 
 const addressOfPeer = (peer: string): string => {
   const [, ipv6, ipv4] = PEER_URL_HOST.exec(peer) ?? []

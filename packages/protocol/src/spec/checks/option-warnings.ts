@@ -1,7 +1,7 @@
 import type { Message } from '../../message.ts'
 import { createMessage } from '../../messages/format-message.ts'
 import type { ClusterSpec } from '../../resources/cluster-spec.ts'
-import { closestMatch } from '../errors/suggestions.ts'
+import { closestMatch } from '../../text/closest-match.ts'
 import { COMPONENT_FLAGS, REMOVED_K3S_OPTIONS } from '../options/component-flags.ts'
 import { FEATURE_GATES, parseFeatureGates } from '../options/feature-gates.ts'
 import type { K3sOption } from '../options/option.ts'

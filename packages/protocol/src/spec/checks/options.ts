@@ -24,7 +24,7 @@ import {
   splitItem,
 } from '../options/options.ts'
 import { ownedOptionReason } from '../options/owned-options.ts'
-import { closestMatch } from '../errors/suggestions.ts'
+import { closestMatch } from '../../text/closest-match.ts'
 
 /** Quotes a value if YAML would otherwise read it differently, including inside a list. */
 const quoteIfNeeded = (word: string): string =>

@@ -1,6 +1,7 @@
 import { type Document, isCollection, isMap, isPair, type LineCounter } from 'yaml'
 import type { FieldError } from '../../resources/problem.ts'
-import { closestMatch, findLookalike } from './suggestions.ts'
+import { closestMatch } from '../../text/closest-match.ts'
+import { findLookalike } from './find-lookalike.ts'
 
 /** A parsed YAML document, with a line counter to locate its nodes. */
 export type YamlSource = { readonly doc: Document; readonly lines: LineCounter }

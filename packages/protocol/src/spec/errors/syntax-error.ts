@@ -1,4 +1,4 @@
-import { findLookalike } from './suggestions.ts'
+import { findLookalike } from './find-lookalike.ts'
 
 /** A problem at an offset in YAML text, with the offending text. */
 export type YamlProblem = { readonly at: number; readonly reason: string; readonly value: string | null }

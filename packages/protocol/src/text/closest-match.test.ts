@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { editDistance, closestMatch } from './suggestions.ts'
+import { editDistance, closestMatch } from './closest-match.ts'
 
 describe('edit distance', () => {
   it.each([
@@ -17,6 +17,7 @@ describe('edit distance', () => {
   it('finds the closest word ignoring case and dashes, or null if none is close', () => {
     expect(closestMatch('apiendpoint', ['apiEndpoint', 'agents'])).toBe('apiEndpoint')
     expect(closestMatch('tls_sans', ['tlsSans'])).toBe('tlsSans')
+    expect(closestMatch('ulrs', ['pin', 'urls'])).toBe('urls')
     expect(closestMatch('x', ['apiEndpoint', 'agents'])).toBeNull()
     expect(closestMatch('a', [])).toBeNull()
   })
