@@ -30,11 +30,8 @@ type Fault = TableFault | ExternalFault
 /** Caches the digests of committed rules, which are checked every few seconds and rarely change. */
 const DIGEST_CACHE = new WeakMap<Ruleset, RulesetDigests>()
 
-const committedDigests = (committed: Ruleset): RulesetDigests => {
-  const digests = DIGEST_CACHE.get(committed) ?? rulesetDigests(committed)
-  DIGEST_CACHE.set(committed, digests)
-  return digests
-}
+const committedDigests = (committed: Ruleset): RulesetDigests =>
+  DIGEST_CACHE.getOrInsertComputed(committed, rulesetDigests)
 
 const findExternalFault = async (
   host: HostReader,

@@ -28,9 +28,8 @@ export const findMissingMasquerading = async (host: HostReader): Promise<readonl
     LAST_SEEN.delete(host)
     return []
   }
-  const seen = LAST_SEEN.get(host) ?? new Map<4 | 6, NatChain>()
+  const seen = LAST_SEEN.getOrInsertComputed(host, () => new Map())
   const missing: NatChain[] = []
-  LAST_SEEN.set(host, seen)
   for (const family of families) {
     const before = seen.get(family)
     const now = await readNatChain(host, family, CHAIN)

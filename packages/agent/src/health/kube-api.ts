@@ -50,11 +50,8 @@ export const openKubeApi = async (host: HostReader, probes: HealthProbes, role: 
     })
   const get: KubeApi['get'] = (path, schema) => getObject(send, path as `/${string}`, schema)
   const nodes = new Map<string, Promise<KubeNode | null>>()
-  const getNode: KubeApi['getNode'] = (name) => {
-    const node = nodes.get(name) ?? get(`/api/v1/nodes/${name}`, NodeSchema)
-    nodes.set(name, node)
-    return node
-  }
+  const getNode: KubeApi['getNode'] = (name) =>
+    nodes.getOrInsertComputed(name, () => get(`/api/v1/nodes/${name}`, NodeSchema))
   return { url, send, get, getNode }
 }
 

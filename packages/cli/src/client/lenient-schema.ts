@@ -50,11 +50,7 @@ const loosenShape = ({ shape }: z.ZodObject): z.ZodRawShape =>
 
 const lenientSchemaCache = new WeakMap<Schema, Schema>()
 
-const loosen = (schema: Schema): Schema => {
-  const result = lenientSchemaCache.get(schema) ?? buildLoosened(schema)
-  lenientSchemaCache.set(schema, result)
-  return result
-}
+const loosen = (schema: Schema): Schema => lenientSchemaCache.getOrInsertComputed(schema, buildLoosened)
 
 const buildLoosened = (schema: Schema): Schema => {
   if (schema === MessageSchema) return LenientMessageSchema

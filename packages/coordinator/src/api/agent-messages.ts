@@ -92,8 +92,7 @@ const handleNodes = (
 ): void => {
   const id = options.session.nodeId as HostId
   if (clusterOfHost(context.state, id)?.resolved.roles[id] !== 'server') return
-  const nodes = nodeLists.get(options.session) ?? createNodeListAssembler()
-  nodeLists.set(options.session, nodes)
+  const nodes = nodeLists.getOrInsertComputed(options.session, () => createNodeListAssembler())
   nodes.take(options.body)
 }
 

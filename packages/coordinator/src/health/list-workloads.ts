@@ -28,8 +28,10 @@ const askServer = async (context: Context, cluster: ClusterRow): Promise<Inspect
 const readListing = (context: Context, cluster: ClusterRow): Promise<Inspected<'workloads'>> => {
   const listings = listingsOf(context.state)
   for (const [name, { at }] of listings) if (context.now() - at >= CACHE_MS) listings.delete(name)
-  const entry = listings.get(cluster.name) ?? { at: context.now(), listing: askServer(context, cluster) }
-  listings.set(cluster.name, entry)
+  const entry = listings.getOrInsertComputed(cluster.name, () => ({
+    at: context.now(),
+    listing: askServer(context, cluster),
+  }))
   return entry.listing
 }
 

@@ -3,12 +3,6 @@
  * mutated, such as the rows in the fleet state.
  */
 export const memoizeByIdentity = <S extends object, T>(compute: (source: S) => T): ((source: S) => T) => {
-  const cache = new WeakMap<S, { readonly made: T }>()
-  return (source) => {
-    const cached = cache.get(source)
-    if (cached !== undefined) return cached.made
-    const made = compute(source)
-    cache.set(source, { made })
-    return made
-  }
+  const cache = new WeakMap<S, T>()
+  return (source) => cache.getOrInsertComputed(source, compute)
 }

@@ -91,10 +91,8 @@ const findOtherCni = (spec: ClusterSpec): OtherCni | null => {
 const CACHE = new WeakMap<ClusterSpec, OtherCni | null>()
 
 /** Returns the CNI that replaces flannel, or null if the cluster runs flannel. */
-export const otherCniOf = (spec: ClusterSpec): OtherCni | null => {
-  if (!CACHE.has(spec)) CACHE.set(spec, findOtherCni(spec))
-  return CACHE.get(spec) ?? null
-}
+export const otherCniOf = (spec: ClusterSpec): OtherCni | null =>
+  CACHE.getOrInsertComputed(spec, findOtherCni)
 
 /** Reads one of an add-on's Helm values by its dotted path. */
 export const helmValueAt = ({ values }: AddonSpec, path: string): Json | undefined =>

@@ -36,9 +36,7 @@ const REGISTRIES_TEXTS = new WeakMap<ClusterSpec, string>()
 
 export const registriesTextOf = (spec: ClusterSpec): string | null => {
   if (spec.registries === undefined) return null
-  const text = REGISTRIES_TEXTS.get(spec) ?? renderRegistries(spec.registries)
-  REGISTRIES_TEXTS.set(spec, text)
-  return text
+  return REGISTRIES_TEXTS.getOrInsertComputed(spec, () => renderRegistries(spec.registries))
 }
 
 export const shutdownTextOf = (spec: ClusterSpec, storageStopsLast?: true): string | null => {

@@ -87,8 +87,5 @@ const buildAllowances = ({
 }
 
 /** Returns the traffic that ufw or firewalld must allow for a ruleset to work. */
-export const firewallAllowancesOf = (ruleset: Ruleset): readonly FirewallAllowance[] => {
-  const allowances = CACHE.get(ruleset) ?? buildAllowances(canonicalRuleset(ruleset))
-  CACHE.set(ruleset, allowances)
-  return allowances
-}
+export const firewallAllowancesOf = (ruleset: Ruleset): readonly FirewallAllowance[] =>
+  CACHE.getOrInsertComputed(ruleset, () => buildAllowances(canonicalRuleset(ruleset)))

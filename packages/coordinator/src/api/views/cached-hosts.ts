@@ -42,11 +42,8 @@ export const createCachedHostViewBuilder = (
 ): ((host: HostRow) => HostResponse) => {
   const buildView = createHostViewBuilder(state, now)
   const keys = new Map<ClusterRow, CacheEntry<null>>()
-  const keyOf = (cluster: ClusterRow): CacheEntry<null> => {
-    const key = keys.get(cluster) ?? nodeReportsKey(state, cluster)
-    keys.set(cluster, key)
-    return key
-  }
+  const keyOf = (cluster: ClusterRow): CacheEntry<null> =>
+    keys.getOrInsertComputed(cluster, () => nodeReportsKey(state, cluster))
   return (host) => {
     const cluster = clusterOfHost(state, host.id)
     const sources = [

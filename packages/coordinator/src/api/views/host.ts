@@ -47,9 +47,9 @@ export const hostView = (state: FleetState, host: HostRow, now: number): HostRes
 export const createHostViewBuilder = (state: FleetState, now: number): ((host: HostRow) => HostResponse) => {
   const seen = new Map<string, NodeLookup>()
   const nodeOf = (cluster: ClusterRow, host: HostRow): HostResponse['node'] => {
-    const lookup =
-      seen.get(cluster.name) ?? confirmedNodeLookup(state, cluster, observedClusterOf(state, cluster))
-    seen.set(cluster.name, lookup)
+    const lookup = seen.getOrInsertComputed(cluster.name, () =>
+      confirmedNodeLookup(state, cluster, observedClusterOf(state, cluster)),
+    )
     return lookup(host) ?? null
   }
   return (host) => {

@@ -100,11 +100,8 @@ const withStepCount = async ({ db }: Deps, run: RunRow): Promise<RunWithStepCoun
  */
 const VIEW_CACHE = new WeakMap<RunResponse['orders'], RunResponse>()
 
-const cachedView = (context: Deps, run: RunWithStepCount, orders: RunResponse['orders']): RunResponse => {
-  const view = VIEW_CACHE.get(orders) ?? buildView(context, run, orders)
-  VIEW_CACHE.set(orders, view)
-  return view
-}
+const cachedView = (context: Deps, run: RunWithStepCount, orders: RunResponse['orders']): RunResponse =>
+  VIEW_CACHE.getOrInsertComputed(orders, () => buildView(context, run, orders))
 
 const buildView = (
   { state, now }: Deps,

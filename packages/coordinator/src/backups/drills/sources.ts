@@ -14,7 +14,7 @@ const takenAt = ({ manifest }: SignedManifest): number => manifest.cluster?.snap
 export const backupsByCluster = (state: FleetState): ReadonlyMap<string, readonly SignedManifest[]> => {
   const copies = [...state.backupLocations.values()].flatMap((location) => [...location.copies.values()])
   const unique = new Map<string, SignedManifest>(localArchives(state).map((one) => [one.manifest.id, one]))
-  for (const copy of copies) if (!unique.has(copy.manifest.id)) unique.set(copy.manifest.id, copy)
+  for (const copy of copies) unique.getOrInsert(copy.manifest.id, copy)
   return Map.groupBy(
     [...unique.values()].toSorted((a, b) => takenAt(b) - takenAt(a)),
     ({ manifest }) => manifest.cluster?.uid ?? '',

@@ -58,8 +58,7 @@ export const claimScheduleOf = (spec: ClusterSpec, policy: ClaimPolicy): ClaimSc
   ...policy,
   nextTimeAfter: (backup, own) => {
     const known = knownTimesOf(spec)(backup)
-    if (!known.has(own)) known.set(own, nextBackupTimeOf(spec, backup.at, own))
-    return known.get(own) ?? null
+    return known.getOrInsertComputed(own, () => nextBackupTimeOf(spec, backup.at, own))
   },
 })
 

@@ -87,8 +87,7 @@ export const createDefaultsChooser = (
   const answers = new Map<string, Promise<unknown>>()
   const ask: Ask = <T extends InspectionTopic>(hosts: readonly HostId[], query: Query<T>) => {
     const key = JSON.stringify([hosts, query])
-    const answer = answers.get(key) ?? askHosts(context, hosts, query)
-    answers.set(key, answer)
+    const answer = answers.getOrInsertComputed(key, () => askHosts(context, hosts, query))
     return answer as Promise<InspectionReport<T> | string>
   }
   return async () => {

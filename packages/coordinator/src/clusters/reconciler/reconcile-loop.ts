@@ -126,11 +126,8 @@ export const createReconcileLoop = (context: () => Context): ReconcileLoop => {
   let stopped = false
   // `wake` is called while the global lock is held, so start each pass outside the caller's async context.
   const runOutsideLock = AsyncLocalStorage.snapshot()
-  const scheduleOf = (cluster: string): ClusterSchedule => {
-    const schedule = schedules.get(cluster) ?? { ...NEW_SCHEDULE }
-    schedules.set(cluster, schedule)
-    return schedule
-  }
+  const scheduleOf = (cluster: string): ClusterSchedule =>
+    schedules.getOrInsertComputed(cluster, () => ({ ...NEW_SCHEDULE }))
   const run = async (cluster: string): Promise<void> => {
     if (stopped) return
     const schedule = scheduleOf(cluster)

@@ -132,9 +132,7 @@ export const findNetworkPathProblems = (
   const record = ({ from, to }: ProbedPath, faults: readonly PathProblem[]): void => {
     for (const fault of faults) {
       const key = JSON.stringify(fault.said)
-      const known = problemsByKey.get(key) ?? { fault, to, from: [] }
-      known.from.push(from.name)
-      problemsByKey.set(key, known)
+      problemsByKey.getOrInsert(key, { fault, to, from: [] }).from.push(from.name)
     }
   }
   const orient = orientTowardsCause(all)

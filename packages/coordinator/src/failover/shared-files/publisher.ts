@@ -38,11 +38,8 @@ type PublisherState = {
   readonly writing: Set<string>
 }
 
-const sharedIn = ({ shared }: PublisherState, folder: string): Map<string, NewSharedFile> => {
-  const files = shared.get(folder) ?? new Map<string, NewSharedFile>()
-  shared.set(folder, files)
-  return files
-}
+const sharedIn = ({ shared }: PublisherState, folder: string): Map<string, NewSharedFile> =>
+  shared.getOrInsertComputed(folder, () => new Map<string, NewSharedFile>())
 
 const writeChunks = async (
   { db }: PublisherState,

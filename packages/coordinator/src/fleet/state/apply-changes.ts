@@ -144,8 +144,7 @@ export const applyChanges = (state: FleetState, changes: Changes): void => {
 export const putBackup = (state: FleetState, uid: string, backup: ChangeRows['backups']): void => {
   const { backups, backupOwners, earlierBackups } = asMutable(state)
   const { cluster, name } = backup.snapshot
-  if (!backupOwners.has(cluster)) backupOwners.set(cluster, uid)
-  if (backupOwners.get(cluster) === uid) backups.set(backupKey(cluster, name), backup)
+  if (backupOwners.getOrInsert(cluster, uid) === uid) backups.set(backupKey(cluster, name), backup)
   else earlierBackups.set(backupKey(uid, name), { ...backup, uid })
 }
 

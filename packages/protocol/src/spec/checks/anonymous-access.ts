@@ -126,10 +126,7 @@ const possibleHostsOf = (spec: ClusterSpec): readonly FileRecipient[] => {
 /** Warns if the API or a kubelet would answer requests without a login, because of a config file. */
 export const anonymousAccessWarningsOf = (spec: ClusterSpec): readonly Message[] => {
   const parsed = new Map<string, unknown>()
-  const read = (content: string): unknown => {
-    if (!parsed.has(content)) parsed.set(content, parseFileData(content))
-    return parsed.get(content)
-  }
+  const read = (content: string): unknown => parsed.getOrInsertComputed(content, parseFileData)
   const warnings = possibleHostsOf(spec)
     .map((host) => ({ ...host, files: specFilesFor(spec, host), read }))
     .flatMap((host) => [...apiServerWarnings(host), ...kubeletWarnings(host)])

@@ -35,11 +35,8 @@ export const createClusterApi = (host: HostReader): ClusterApi => {
     if (response?.status === 404 || response?.status === 400) return ''
     throw apiError(`GET ${path}`, response)
   }
-  const get = (path: Path, isTable = false): Promise<string> => {
-    const request = requests.get(path) ?? send(path, isTable)
-    requests.set(path, request)
-    return request
-  }
+  const get = (path: Path, isTable = false): Promise<string> =>
+    requests.getOrInsertComputed(path, () => send(path, isTable))
   return {
     text: (path) => get(path),
     object: async (path, schema) => parseJsonAs(schema, await get(path)),

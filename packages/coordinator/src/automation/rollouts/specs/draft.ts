@@ -119,10 +119,9 @@ export const withItems = (rollout: Rollout, added: readonly RolloutItem[]): Roll
   const items = new Map(rollout.items.map((item) => [item.name, item]))
   for (const item of added) {
     const { file } = specParamsOf(item)
-    const other = specParamsOf(items.get(item.name) ?? item).file
+    const other = specParamsOf(items.getOrInsert(item.name, item)).file
     if (other !== file)
       throw new DroverError('request.invalid', `${other} and ${file} are both specs of cluster ${item.name}`)
-    if (!items.has(item.name)) items.set(item.name, item)
   }
   const { specs } = applyParamsOf(rollout)
   if (items.size > specs)

@@ -24,8 +24,7 @@ const readCandidates = (input: PlannerInput): readonly JoinCandidate[] => {
 }
 
 const otherCandidates = (input: PlannerInput, id: HostId): readonly JoinCandidate[] => {
-  const all = CANDIDATES_CACHE.get(input) ?? readCandidates(input)
-  CANDIDATES_CACHE.set(input, all)
+  const all = CANDIDATES_CACHE.getOrInsertComputed(input, readCandidates)
   return all.filter((candidate) => candidate.id !== id)
 }
 

@@ -37,8 +37,7 @@ const MEMBERS_CACHE = new WeakMap<PlannerInput, readonly Member[]>()
  * no known state are skipped.
  */
 export const membersOf = (input: PlannerInput, only?: Role): readonly Member[] => {
-  const all = MEMBERS_CACHE.get(input) ?? readMembers(input)
-  MEMBERS_CACHE.set(input, all)
+  const all = MEMBERS_CACHE.getOrInsertComputed(input, readMembers)
   return only === undefined ? all : all.filter(({ role }) => role === only)
 }
 

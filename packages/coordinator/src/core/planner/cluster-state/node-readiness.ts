@@ -24,8 +24,5 @@ export const awaitsCloudController = (input: Input, id: HostId): boolean =>
 const CACHE = new WeakMap<PlannerInput, boolean>()
 
 /** True if any Node is Ready, which proves that the cluster has a CNI. */
-export const hasReadyNode = (input: PlannerInput): boolean => {
-  const found = CACHE.get(input) ?? membersOf(input).some(({ external }) => external.node === 'ready')
-  CACHE.set(input, found)
-  return found
-}
+export const hasReadyNode = (input: PlannerInput): boolean =>
+  CACHE.getOrInsertComputed(input, () => membersOf(input).some(({ external }) => external.node === 'ready'))

@@ -58,12 +58,9 @@ export const resolvedWithoutRemovedHosts = (input: RemovalState): ResolvedConfig
   if (gone.length === 0 && released.length === 0) return input.resolved
   // A lost host is forgotten only after it has come back and been cleaned up.
   const cleaned = [...gone.filter((id) => input.view.hosts[id]?.online.value === true), ...released]
-  const cached = CACHE.get(input.resolved) ?? new Map<string, ResolvedConfig>()
-  CACHE.set(input.resolved, cached)
+  const cached = CACHE.getOrInsertComputed(input.resolved, () => new Map<string, ResolvedConfig>())
   const key = `${gone.join()} ${cleaned.join()}`
-  const made = cached.get(key) ?? dropHosts(input.resolved, { gone, cleaned })
-  cached.set(key, made)
-  return made
+  return cached.getOrInsertComputed(key, () => dropHosts(input.resolved, { gone, cleaned }))
 }
 
 /** Returns the planner input without the hosts that have left the cluster. */

@@ -27,8 +27,7 @@ const digestOf = (content: string): string => DIGESTS.get(content, () => textDig
 
 const matchOf = ({ path, content }: HostFile): string | null => {
   const byPath = COMPARABLE_DIGESTS.get(content, () => new Map())
-  if (!byPath.has(path)) byPath.set(path, comparableDigest(path, content))
-  return byPath.get(path) ?? null
+  return byPath.getOrInsertComputed(path, () => comparableDigest(path, content))
 }
 
 const optionsOf = ({ spec, resolved, view }: PlannerInput, id: HostId): K3sConfig =>
