@@ -119,7 +119,7 @@ export {
   frameIndexAtOffset,
   parseContentRange,
 } from './backups/layout.ts'
-export { normalizePastedJson, normalizePastedYaml } from './text/normalize-pasted-text.ts'
+export { normalizePastedYaml } from './text/normalize-pasted-text.ts'
 export { ADDRESS_BITS, type Cidr, parseAddress, parseCidr } from './net/cidr.ts'
 export { cidrContains, cidrsOverlap, cidrStringsOverlap, isInAny } from './net/cidr.ts'
 export { completeHttpsUrl } from './net/complete-url.ts'

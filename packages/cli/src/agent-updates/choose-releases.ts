@@ -10,7 +10,7 @@ import {
 } from '@drover/protocol/agent-update'
 import * as z from 'zod'
 import { CliError } from '../cli-error.ts'
-import { tryParseJson } from '../input/parse-pasted-json.ts'
+import { tryParseJson } from '../input/try-parse-json.ts'
 
 export type ReleaseOptions = { readonly release?: string; readonly trustCoordinator?: boolean }
 

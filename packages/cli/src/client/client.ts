@@ -23,7 +23,7 @@ import { unreachableError } from './connect.ts'
 import { createFailover, type Exchange, type Failover, type FailoverHooks } from './failover.ts'
 import { toLenientSchema } from './lenient-schema.ts'
 import type { Profile } from './profile.ts'
-import { tryParseJson } from '../input/parse-pasted-json.ts'
+import { tryParseJson } from '../input/try-parse-json.ts'
 
 const MAX_RESPONSE_BYTES = 67_108_864
 const IDLE_TIMEOUT_MS = 30_000

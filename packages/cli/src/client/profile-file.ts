@@ -2,7 +2,7 @@ import { chmodSync, existsSync, mkdirSync, readFileSync, renameSync, statSync, w
 import { dirname } from 'node:path'
 import * as z from 'zod'
 import { CliError } from '../cli-error.ts'
-import { parsePastedJson } from '../input/parse-pasted-json.ts'
+import { tryParseJson } from '../input/try-parse-json.ts'
 import { readTextFile } from '../input/read-text.ts'
 
 /**
@@ -39,7 +39,7 @@ export const readProfileFile = (path: string): Profile => {
   const { mode, uid } = statSync(path)
   if ((mode & 0o077) !== 0) throw new CliError(1, `other users can read ${path}: run chmod 600 ${path}`)
   if (uid !== process.getuid?.()) throw new CliError(1, `${path} belongs to another user`)
-  const json = parsePastedJson(readTextFile(path))
+  const json = tryParseJson(readTextFile(path))
   const parsed = ProfileSchema.safeParse(json)
   if (!parsed.success)
     throw new CliError(
@@ -67,7 +67,7 @@ const EpochSchema = z.object({
  */
 const readEpoch = (path: string, key: string): Pick<Profile, 'epoch' | 'urls'> => {
   if (!existsSync(epochPath(path))) return {}
-  const { data } = EpochSchema.safeParse(parsePastedJson(readFileSync(epochPath(path), 'utf8')))
+  const { data } = EpochSchema.safeParse(tryParseJson(readFileSync(epochPath(path), 'utf8')))
   const { key: savedKey, ...saved } = data ?? { key: null }
   return savedKey === key ? saved : {}
 }
@@ -94,7 +94,7 @@ const CoordinatorSchema = z.object({ url: z.string(), key: z.string() })
 /** Tells which coordinator a file is for, even if it isn't usable as a profile. */
 export const peekProfile = (path: string): Pick<Profile, 'url' | 'key'> | null => {
   try {
-    return CoordinatorSchema.parse(parsePastedJson(readTextFile(path)))
+    return CoordinatorSchema.parse(tryParseJson(readTextFile(path)))
   } catch {
     return null
   }

@@ -8,7 +8,7 @@ import { CliError } from '../cli-error.ts'
 import { type Client, createClient } from '../client/client.ts'
 import type { CliCommand } from '../command.ts'
 import type { Io } from '../io.ts'
-import { parsePastedJson } from '../input/parse-pasted-json.ts'
+import { tryParseJson } from '../input/try-parse-json.ts'
 import { renewEverydayKubeconfigs } from '../direct/everyday-kubeconfig.ts'
 import { overrideIo } from '../override-io.ts'
 import { fetchCurrentTokenInfo, formatWhoAmI } from '../queries/current-token.ts'
@@ -235,5 +235,11 @@ const run = (command: string, args: readonly string[], input: string | Buffer = 
 }
 
 /** Extracts the JSON object from the input, because users may paste the entire command around it. */
-const extractJson = (text: string): unknown =>
-  parsePastedJson(text.slice(text.indexOf('{'), text.lastIndexOf('}') + 1))
+const extractJson = (text: string): unknown => {
+  const json = tryParseJson(text.slice(text.indexOf('{'), text.lastIndexOf('}') + 1))
+  if (json !== null || !text.includes('{')) return json
+  throw new CliError(2, "the login details aren't valid JSON", {
+    remedy:
+      'Chat and mail programs change quotes and spaces, and break long lines. Have them sent as a file, and run: drover login < FILE',
+  })
+}

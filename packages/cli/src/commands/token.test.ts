@@ -88,6 +88,12 @@ describe('token identity', () => {
     const away = { 'GET /api/v1/access/own': refused }
     expect((await runCliCommand(['login'], { isTerminal: true, typed: '', answers: away })).code).toBe(2)
   })
+
+  it('`drover login` names the cause when a chat has changed the quotes of the login details', async () => {
+    const typed = '{“url”:“https://10.0.0.1:8443”}'
+    const { code, said } = await runCliCommand(['login'], { isTerminal: true, typed })
+    expect([code, said.err]).toEqual([2, expect.stringContaining('drover login < FILE')])
+  })
 })
 
 describe('drover status', () => {

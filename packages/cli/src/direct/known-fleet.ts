@@ -10,7 +10,7 @@ import { mainProfilePath } from '../client/contexts.ts'
 import type { Profile } from '../client/profile.ts'
 import { addressOf, urlOf } from '../client/urls.ts'
 import { withNewAddress } from '../ssh/destination.ts'
-import { tryParseJson } from '../input/parse-pasted-json.ts'
+import { tryParseJson } from '../input/try-parse-json.ts'
 
 /** A large fleet is monitored by other means, and saving it all would slow every list down. */
 const MAX_CLUSTERS = 20

@@ -3,7 +3,7 @@ import { dirname, join, parse, resolve } from 'node:path'
 import { compareNames, normalizePastedYaml } from '@drover/protocol'
 import { isMap, parseDocument } from 'yaml'
 import { CliError, fileErrorText } from '../cli-error.ts'
-import { tryParseJson } from './parse-pasted-json.ts'
+import { tryParseJson } from './try-parse-json.ts'
 import { filesNamedIn } from './read-manifests.ts'
 import { readTextFile } from './read-text.ts'
 

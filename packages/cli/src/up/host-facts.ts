@@ -7,7 +7,7 @@ import {
   OTHER_KUBERNETES,
   REQUIRED_SYSCTLS,
 } from '@drover/protocol/systems'
-import { tryParseJson } from '../input/parse-pasted-json.ts'
+import { tryParseJson } from '../input/try-parse-json.ts'
 import type { RemoteShell } from '../ssh/remote-shell.ts'
 
 const CoordinatorConfigSchema = z.object({

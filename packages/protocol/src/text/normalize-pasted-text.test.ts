@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { normalizePastedJson, normalizePastedYaml } from './normalize-pasted-text.ts'
+import { normalizePastedYaml } from './normalize-pasted-text.ts'
 
 describe('normalizePastedYaml', () => {
   it.each([
@@ -26,8 +26,4 @@ describe('normalizePastedYaml', () => {
     ['tabs among spaces', 'a:\n  b: 1\n\tc: 2'],
     ['a mark that turns letters around', 'a: \u202Eb'],
   ])('normalizePastedYaml leaves %s unchanged', (_what, text) => expect(normalizePastedYaml(text)).toBe(text))
-})
-
-it('normalizePastedJson fixes curly quotes and non-breaking spaces', () => {
-  expect(normalizePastedJson('{“a”:\u00A0“b”}\r\n')).toBe('{"a": "b"}\n')
 })

@@ -24,14 +24,13 @@ const normalizeWhitespace = (text: string): string =>
     .replaceAll(INVISIBLE_CHARACTERS, '')
     .replaceAll(/(?<![ \t])[ \t]+$/gm, '')
 
-/** Cleans up pasted JSON: normalises spaces, removes invisible characters and straightens quotes. */
-export const normalizePastedJson = (text: string): string =>
-  normalizeWhitespace(text).replaceAll(/[“”„‟«»]/g, '"')
-
 /**
  * Undoes what editors, chats and web pages do to pasted YAML: unusual spaces and line endings, invisible
  * characters, curly quotes, typographic dashes and bullets, code fences, tab indentation and a trailing empty
  * document. Line numbers are preserved.
+ *
+ * Stored data depends on these rules, so they can't go or change: a template is stored as it was written and
+ * parsed again for each box, and `drover up` plans the approved text again.
  */
 export const normalizePastedYaml = (text: string): string =>
   expandIndentTabs(normalizeWhitespace(text))
@@ -41,3 +40,17 @@ export const normalizePastedYaml = (text: string): string =>
     .replaceAll(/^( *)[–—•·](?= )/gm, '$1-')
     .replaceAll(/^ *```.*$/gm, '')
     .replace(/\n---[ \t]*(?:#.*)?(?:\n[ \t]*(?:#.*)?)*$/, '\n')
+
+const withoutComment = (line: string): string => line.replace(/(?:^|(?<![ \t])[ \t]+)(?:#.*)?$/s, '')
+
+/** Returns the lines, outside comments, that {@link normalizePastedYaml} changes. The first is number 1. */
+export const findPastedLines = (
+  text: string,
+): readonly { readonly line: number; readonly text: string }[] => {
+  const plain = normalizePastedYaml(text).split('\n')
+  return text
+    .replace(/^\uFEFF/, '')
+    .split(/\r\n?|\n/)
+    .map((line, at) => ({ line: at + 1, text: withoutComment(line) }))
+    .filter((one) => one.text !== withoutComment(plain[one.line - 1] ?? ''))
+}

@@ -1,10 +1,4 @@
-import {
-  DROVER_LAYOUT,
-  errorMessageOf,
-  normalizePastedJson,
-  parseStrictJson,
-  type StepKind,
-} from '@drover/protocol'
+import { DROVER_LAYOUT, errorMessageOf, parseStrictJson, type StepKind } from '@drover/protocol'
 import { decodeText } from '@drover/protocol/node'
 import {
   evaluatePolicy,
@@ -37,13 +31,13 @@ const parsePolicyFile = (bytes: Uint8Array): PolicyFile => {
 }
 
 const parsePolicyText = (text: string): PolicyFile => {
-  const written = parseStrictJson(text)
-  const parsed = written.ok ? written : parseStrictJson(normalizePastedJson(text))
+  const parsed = parseStrictJson(text)
   if (parsed.ok) return parseHostPolicy(parsed.value)
-  return {
-    is: 'broken',
-    why: `line ${String(text.slice(0, parsed.at).split('\n').length)}: ${parsed.reason}`,
-  }
+  const reason =
+    parsed.reason === 'syntax' && text.charCodeAt(parsed.at) > 0x7f
+      ? 'it has a character such as a curly quote or a no-break space: retype its quotes and spaces'
+      : parsed.reason
+  return { is: 'broken', why: `line ${String(text.slice(0, parsed.at).split('\n').length)}: ${reason}` }
 }
 
 const VETO = absolutePath(DROVER_LAYOUT.veto)

@@ -5,6 +5,10 @@ export const SPEC_MESSAGES = {
   // How the spec was interpreted.
   'spec.read-as': 'line {line} of the spec: {field} {typed} is read as {read}',
   'spec.left-out': 'line {line} of the spec: {field} is empty, so it counts as left out',
+  'spec.paste-repaired':
+    'line {line} of the spec: curly quotes, no-break spaces or other marks of pasted text are read as plain YAML, also within values. To keep a value exactly, write the whole spec without such marks and short forms',
+  'spec.paste-kept':
+    'line {line} of the spec: a curly quote, no-break space or similar character counts as part of the value. If it was pasted by mistake, retype it',
   'spec.release.stable': 'k3s {version}, the release that k3s calls stable now',
   'spec.release.latest': 'k3s {version}, the newest release',
   'spec.release.line': 'k3s {version}, the newest stable release of {line}',

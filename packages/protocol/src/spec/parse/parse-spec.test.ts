@@ -5,7 +5,9 @@ import {
   validSpecWithLine,
 } from '@drover/test/kit/builders/spec-errors.ts'
 import { describe, expect, it } from 'vitest'
-import { parseSpec } from './parse-spec.ts'
+import { type ParsedSpec, parseSpec } from './parse-spec.ts'
+
+type ValidSpec = Extract<ParsedSpec, { notes: unknown }>
 
 describe('a valid spec', () => {
   it('parseSpec fills in the default CIDRs and k3s origin', () => {
@@ -13,6 +15,20 @@ describe('a valid spec', () => {
     expect(faults).toEqual([])
     expect(spec?.network).toEqual({ node: '10.0.0.0/24', pods: '10.42.0.0/16', services: '10.43.0.0/16' })
     expect(spec?.k3s.origin).toBe('release')
+  })
+
+  it.each([
+    ['spec.paste-kept', '“x”', '“x”', ''],
+    ['spec.paste-kept', 'x\u00A0', 'x\u00A0', ''],
+    ['spec.paste-repaired', '“x”', 'x', 'relay: yes\n'],
+    ['spec.paste-repaired', "'for *.example.org'", 'for "*.example.org"', 'relay: yes\n'],
+  ])('parseSpec notes %s where the value %j is read as %j', (code, typed, title, more) => {
+    const addon = `addons:\n  - name: a # “a”\n    chart: oci://example.org/a\n    version: 1.0.0\n    values:\n`
+    const { spec, notes } = parseSpec(`${addon}      title: ${typed}\n${VALID_SPEC}${more}`) as ValidSpec
+    expect(spec.addons?.[0]?.values).toEqual({ title })
+    expect(notes.map(({ said }) => said).filter((one) => one.code.startsWith('spec.paste'))).toMatchObject([
+      { code, args: { line: 6 } },
+    ])
   })
 
   it('accepts labels, taints, extra SANs and air-gap images', () => {

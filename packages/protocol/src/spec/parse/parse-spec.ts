@@ -1,7 +1,7 @@
 import type { Finding } from '../../planner/plan.ts'
 import { type ClusterSpec, ClusterSpecSchema } from '../../resources/cluster-spec.ts'
 import type { FieldError } from '../../resources/problem.ts'
-import { normalizePastedYaml } from '../../text/normalize-pasted-text.ts'
+import { findPastedLines, normalizePastedYaml } from '../../text/normalize-pasted-text.ts'
 import { expandChartFields } from '../charts/chart-fields.ts'
 import { autoPatchWarningsOf } from '../checks/auto-patch.ts'
 import { checkSpec } from '../checks/check-spec.ts'
@@ -192,6 +192,21 @@ const read = (
   }
 }
 
+const MAX_PASTE_NOTES = 5
+
+/** Adds a note for each of the first few lines that look pasted, so that none is changed or kept unnoticed. */
+const withPasteNotes = (
+  parsed: ParsedSpec,
+  code: 'spec.paste-repaired' | 'spec.paste-kept',
+  lines: readonly { readonly line: number }[],
+): ParsedSpec => {
+  if (parsed.spec === null) return parsed
+  const notes = lines
+    .slice(0, MAX_PASTE_NOTES)
+    .map(({ line }): Finding => ({ level: 'note', said: createMessage(code, { line }), on: [] }))
+  return { ...parsed, notes: [...parsed.notes, ...notes] }
+}
+
 /**
  * Parses and validates a spec, and never throws. A spec that isn't valid as written is normalized and
  * validated again. `release` resolves its version alias, and `files` has the contents of the files it names.
@@ -205,10 +220,12 @@ export const parseSpec = (
   const parsed = written.isAmbiguous
     ? invalidSpec([])
     : read({ ...written, text }, asWritten, { release, files })
-  if (parsed.spec !== null) return parsed
+  if (parsed.spec !== null) {
+    const kept = findPastedLines(text).filter((line) => /\P{ASCII}/u.test(line.text))
+    return withPasteNotes(parsed, 'spec.paste-kept', kept)
+  }
   const plain = normalizePastedYaml(text)
-  return read({ ...(plain === text ? written : readYaml(plain)), text: plain }, normalizeSpec, {
-    release,
-    files,
-  })
+  const yaml = plain === text ? written : readYaml(plain)
+  const repaired = read({ ...yaml, text: plain }, normalizeSpec, { release, files })
+  return withPasteNotes(repaired, 'spec.paste-repaired', findPastedLines(text))
 }
