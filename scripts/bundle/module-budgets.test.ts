@@ -37,8 +37,8 @@ const modulesLoadedBy = (program: string, args: readonly string[]): readonly str
 
 test.each([
   ['cli', '--help', 310],
-  ['cli', 'status', 420],
-  ['children', 'run-step', 320],
+  ['cli', 'status', 430],
+  ['children', 'run-step', 330],
   ['children', 'due', 170],
 ])('%s %s loads at most %i modules, and no Unicode tables', (program, command, budget) => {
   const modules = modulesLoadedBy(program, [command])

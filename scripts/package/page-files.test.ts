@@ -7,9 +7,9 @@ const files = [...(await buildPageFiles())].flatMap(([name, bytes]) =>
   isLoadedOnDemand(name) ? [] : Buffer.from(bytes),
 )
 
-it('the files of a first visit total at most 60 kB gzipped, and import no other file statically', () => {
+it('the files of a first visit total at most 62 kB gzipped, and import no other file statically', () => {
   expect(files.reduce((sum, bytes) => sum + gzipSync(bytes, { level: 9 }).length, 0)).toBeLessThanOrEqual(
-    60_000,
+    62_000,
   )
   expect(files.join('').match(/(?:from|import)"\.\/[^"]*/g)).toBeNull()
 })

@@ -159,6 +159,14 @@ describe('acceptOrder', () => {
     })
   })
 
+  it('refuses an order when policy.json has curly quotes, and names the line and the fix', async () => {
+    policy('{\n“version”: 1}')
+    expect(await accept()).toMatchObject({
+      code: 'order.policy',
+      message: expect.stringMatching(/line 2: .*retype its quotes/) as string,
+    })
+  })
+
   it('accepts an order that policy.json does not deny', async () => {
     policy({ version: 1, deny_types: ['k3s.uninstall'] })
     expect(await accept()).toMatchObject({ ok: true })

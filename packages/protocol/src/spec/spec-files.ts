@@ -35,8 +35,9 @@ export const precedenceOf = ({ hosts = 'all' }: FileSpec): number =>
 const REGISTRIES_TEXTS = new WeakMap<ClusterSpec, string>()
 
 export const registriesTextOf = (spec: ClusterSpec): string | null => {
-  if (spec.registries === undefined) return null
-  return REGISTRIES_TEXTS.getOrInsertComputed(spec, () => renderRegistries(spec.registries))
+  const { registries } = spec
+  if (registries === undefined) return null
+  return REGISTRIES_TEXTS.getOrInsertComputed(spec, () => renderRegistries(registries))
 }
 
 export const shutdownTextOf = (spec: ClusterSpec, storageStopsLast?: true): string | null => {

@@ -12,8 +12,9 @@ import {
 import { dirname } from 'node:path'
 import process from 'node:process'
 import type * as z from 'zod'
-import { closestMatch, parseStrictJson, STRICT_JSON_LIMITS } from '@drover/protocol'
+import { parseStrictJson, STRICT_JSON_LIMITS } from '@drover/protocol'
 import { fromUtf8 } from '@drover/protocol/node'
+import { findClosestMatch } from '../../core/text.ts'
 
 /**
  * Thrown for an invalid config or state file, with its path and the reason. The reader never repairs or
@@ -138,7 +139,7 @@ const issueOf = (issue: z.core.$ZodIssue | undefined, validKeys: readonly string
 const lineOf = (text: string, at: number): number => text.slice(0, at).split('\n').length
 
 const unknownKey = (key: string, validKeys: readonly string[]): string => {
-  const near = closestMatch(key, validKeys)
+  const near = findClosestMatch(key, validKeys)
   return `unknown key "${key.slice(0, 64)}"${near === null ? `; the valid keys are ${validKeys.join(', ')}` : `; did you mean "${near}"?`}`
 }
 
