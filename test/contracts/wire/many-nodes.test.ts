@@ -8,6 +8,7 @@ import { hostIdOf, formatToken } from '@drover/protocol/node'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { readAgentConfig } from '../../../packages/agent/src/config.ts'
 import { createKubeApiPoller, type KubeApiPoller } from '../../../packages/agent/src/facts/read-cluster.ts'
+import { createHttpClient } from '../../../packages/agent/src/host/real/loopback.ts'
 import { openEnrolmentStore } from '../../../packages/agent/src/resident/state/link-store.ts'
 import { openNodeKeys } from '../../../packages/agent/src/resident/state/node-keys.ts'
 import { createPathProber } from '../../../packages/agent/src/resident/probing/path-prober.ts'
@@ -99,6 +100,7 @@ describe('a server that reports 1,200 nodes with maximum-length names', () => {
     )
     await new Promise<void>((resolve) => api.listen(0, '127.0.0.1', resolve))
     readCluster = createKubeApiPoller({
+      request: createHttpClient(60_000),
       url: `https://127.0.0.1:${String((api.address() as AddressInfo).port)}`,
       tls: folder,
     })

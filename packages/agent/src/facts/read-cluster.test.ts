@@ -7,6 +7,7 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest'
 import { newAuthority, signLeaf } from '../../../../test/kit/k3s-double/src/pki/certificates.ts'
 import { newKey } from '../../../../test/kit/k3s-double/src/pki/keys.ts'
+import { createHttpClient } from '../host/real/loopback.ts'
 import { createKubeApiPoller } from './read-cluster.ts'
 
 const NODES = JSON.stringify({
@@ -33,7 +34,7 @@ describe('createKubeApiPoller', () => {
   let requests: IncomingMessage[]
   let ca: string
   const read = (): ReturnType<ReturnType<typeof createKubeApiPoller>> =>
-    createKubeApiPoller({ url, tls: folder })()
+    createKubeApiPoller({ url, tls: folder, request: createHttpClient(60_000) })()
 
   beforeAll(async () => {
     const [authority, clients, key, adminKey] = await Promise.all([
@@ -82,7 +83,7 @@ describe('createKubeApiPoller', () => {
   })
 
   it("API server polls authenticate with k3s's admin certificate and reuse one connection", async () => {
-    const readCluster = createKubeApiPoller({ url, tls: folder })
+    const readCluster = createKubeApiPoller({ url, tls: folder, request: createHttpClient(60_000) })
     const first = await readCluster()
     expect(first).toEqual({
       ready: true,
@@ -101,7 +102,7 @@ describe('createKubeApiPoller', () => {
         ],
       }),
     )
-    const readCluster = createKubeApiPoller({ url, tls: folder })
+    const readCluster = createKubeApiPoller({ url, tls: folder, request: createHttpClient(60_000) })
     expect(
       [await readCluster(), await readCluster()].map((reading) => reading?.nodes?.[0]?.etcdIsVoter),
     ).toEqual([false, false])
@@ -109,7 +110,7 @@ describe('createKubeApiPoller', () => {
   })
 
   it('flags drained Nodes, querying them on every poll only while a Node is cordoned', async () => {
-    const readCluster = createKubeApiPoller({ url, tls: folder })
+    const readCluster = createKubeApiPoller({ url, tls: folder, request: createHttpClient(60_000) })
     const times = (): number => requests.filter((request) => request.url === DRAINED_PATH).length
     await readCluster()
     await readCluster()
@@ -129,7 +130,7 @@ describe('createKubeApiPoller', () => {
       const taints = [{ key: 'node.kubernetes.io/out-of-service', effect: 'NoExecute', ...taint }]
       return ok(JSON.stringify({ items: [{ metadata, spec: { taints } }] }))
     }
-    const readCluster = createKubeApiPoller({ url, tls: folder })
+    const readCluster = createKubeApiPoller({ url, tls: folder, request: createHttpClient(60_000) })
     const isFlagged = async (): Promise<unknown> => (await readCluster())?.nodes?.[0]?.declaredOff
     handlers[DECLARED_OFF_PATH] = listing({ timeAdded: '2026-01-01T00:00:00Z' })
     expect(await isFlagged()).toBe(true)
@@ -156,7 +157,7 @@ describe('createKubeApiPoller', () => {
     handlers[NODES_PATH] = ok(JSON.stringify({ kind: 'NodeList', items }))
     handlers[GIVEN_PATH] = ok(page('one', 'web', 'next/1'))
     handlers[`${GIVEN_PATH}&continue=next%2F1`] = ok(page('two', 'db', ''))
-    const readCluster = createKubeApiPoller({ url, tls: folder })
+    const readCluster = createKubeApiPoller({ url, tls: folder, request: createHttpClient(60_000) })
     const given = async (refresh = false): Promise<unknown> =>
       (await readCluster(refresh))?.nodes?.map((node) => node.given)
     expect(await given()).toEqual([['tier=web'], [], ['tier=db']])
@@ -194,7 +195,9 @@ describe('createKubeApiPoller', () => {
 
   it('polling the API server returns null when /readyz times out', async () => {
     handlers['/readyz'] = () => undefined
-    expect(await createKubeApiPoller({ url, tls: folder }, 50)()).toBeNull()
+    expect(
+      await createKubeApiPoller({ url, tls: folder, request: createHttpClient(60_000) }, 50)(),
+    ).toBeNull()
   })
 
   it('an API server that answers after seconds is ready', async () => {
@@ -212,6 +215,12 @@ describe('createKubeApiPoller', () => {
     rmSync(join(folder, 'server-ca.crt'))
     expect(await read()).toBeNull()
     writeFileSync(join(folder, 'server-ca.crt'), ca)
-    expect(await createKubeApiPoller({ url: 'https://127.0.0.1:1', tls: folder })()).toBeNull()
+    expect(
+      await createKubeApiPoller({
+        url: 'https://127.0.0.1:1',
+        tls: folder,
+        request: createHttpClient(60_000),
+      })(),
+    ).toBeNull()
   })
 })

@@ -1,11 +1,11 @@
-import { readFile } from 'node:fs/promises'
-import { Agent, request } from 'node:https'
 import { DRAINED_LABEL, MANAGED_LABELS_KEY, type ObservedNode, TIME_LIMITS_MS } from '@drover/protocol'
 import { parseNodeList, parseVoterConditions } from '../core/kubernetes/node-list.ts'
 import { TABLE_ACCEPT_HEADER } from '../core/kubernetes/table.ts'
 import { DECLARED_OFF_LABEL, parseDeclaredOffNodes } from '../core/kubernetes/out-of-service.ts'
 import { LabelledNodeSchema, managedLabelsOf } from '../core/kubernetes/managed-labels.ts'
 import { getList, type KubeGet, nullIfUnavailable, PAGE_SIZE } from '../host/read/kube-objects.ts'
+import type { LoopbackClient, LoopbackResponse } from '../host/loopback.ts'
+import { absolutePath } from '../host/path.ts'
 
 /**
  * Lists only Nodes with Drover-managed labels or taints. Full objects are needed because a Table omits both,
@@ -85,8 +85,8 @@ const DRAINED_PATH = `${NODES_PATH}&labelSelector=${encodeURIComponent(DRAINED_L
 const VOTERS_CACHE_MS = 15_000
 const MAX_BODY_BYTES = 8_388_608
 
-/** The URL of a server's Kubernetes API, and the folder with k3s's admin credentials. */
-export type KubeApiEndpoint = { readonly url: string; readonly tls: string }
+/** The URL of a server's Kubernetes API, the folder with k3s's admin credentials, and a client to reach it. */
+export type KubeApiEndpoint = { readonly url: string; readonly tls: string; readonly request: LoopbackClient }
 
 /** Whether the API server's /readyz succeeded, and its Nodes sorted by name (null if they couldn't be listed). */
 export type KubeApiStatus = { readonly ready: boolean; readonly nodes: readonly ObservedNode[] | null }
@@ -97,18 +97,19 @@ export type KubeApiStatus = { readonly ready: boolean; readonly nodes: readonly 
  */
 export type KubeApiPoller = (refresh?: boolean) => Promise<KubeApiStatus | null>
 
-type Credentials = { readonly ca: Buffer; readonly cert: Buffer; readonly key: Buffer }
-type ApiResponse = { readonly status: number; readonly body: string }
-
 /**
- * Creates a reader for /readyz and the Node list that uses k3s's admin client certificate and reuses one
- * connection. Each request gets `timeoutMs`, and a poll twice that, so that the other facts stay fresh.
+ * Creates a reader for /readyz and the Node list that uses k3s's admin client certificate. Each request gets
+ * `timeoutMs`, and a poll twice that, so that the other facts stay fresh.
  */
 export const createKubeApiPoller = (
   source: KubeApiEndpoint,
   timeoutMs: number = TIME_LIMITS_MS.response,
 ): KubeApiPoller => {
-  let agent: Agent | null = null
+  const credentials = {
+    ca: absolutePath(`${source.tls}/server-ca.crt`),
+    cert: absolutePath(`${source.tls}/client-admin.crt`),
+    key: absolutePath(`${source.tls}/client-admin.key`),
+  }
   let voters: { readonly at: number; readonly conditions: ReadonlyMap<string, boolean> } = {
     at: Number.NEGATIVE_INFINITY,
     conditions: new Map(),
@@ -116,15 +117,16 @@ export const createKubeApiPoller = (
   const addManagedLabels = createLabelEnricher()
   const addDeclaredOff = createDeclaredOffEnricher()
   return async (refresh = false) => {
-    const credentials = await readCredentials(source.tls)
-    if (credentials === null) return null
-    // Created on first use, so that hosts that aren't servers needn't load HTTP.
-    const httpAgent = (agent ??= new Agent({ keepAlive: true, maxSockets: 1, timeout: 60_000 }))
     const endsAt = performance.now() + 2 * timeoutMs
-    const get = (path: string, accept: string): Promise<ApiResponse | null> => {
+    const get = (path: string, accept: string): Promise<LoopbackResponse | null> => {
       const leftMs = Math.max(0, Math.min(timeoutMs, Math.ceil(endsAt - performance.now())))
-      const signal = AbortSignal.timeout(leftMs)
-      return sendRequest({ url: source.url + path, accept, credentials, agent: httpAgent, signal })
+      return source.request({
+        url: source.url + path,
+        ...credentials,
+        accept,
+        timeoutMs: leftMs,
+        maxBytes: MAX_BODY_BYTES,
+      })
     }
     const ready = await get('/readyz', 'text/plain')
     if (ready === null) return null
@@ -143,12 +145,12 @@ export const createKubeApiPoller = (
   }
 }
 
-const nodesFromResponse = (response: ApiResponse | null): readonly ObservedNode[] | null =>
+const nodesFromResponse = (response: LoopbackResponse | null): readonly ObservedNode[] | null =>
   response?.status === 200 ? parseNodeList(response.body) : null
 
 /** Lists all Nodes and flags those that Drover has drained. Returns null if either query fails. */
 const listNodes = async (
-  get: (path: string) => Promise<ApiResponse | null>,
+  get: (path: string) => Promise<LoopbackResponse | null>,
   isDue: boolean,
 ): Promise<readonly ObservedNode[] | null> => {
   const nodes = nodesFromResponse(await get(NODES_PATH))
@@ -167,50 +169,4 @@ const withVoters = (
   nodes.map((node) => {
     const etcdIsVoter = conditions.get(node.name)
     return etcdIsVoter === undefined ? node : { ...node, etcdIsVoter }
-  })
-
-const readCredentials = async (folder: string): Promise<Credentials | null> => {
-  try {
-    const [ca, cert, key] = await Promise.all([
-      readFile(`${folder}/server-ca.crt`),
-      readFile(`${folder}/client-admin.crt`),
-      readFile(`${folder}/client-admin.key`),
-    ])
-    return { ca, cert, key }
-  } catch {
-    return null
-  }
-}
-
-type ApiRequest = {
-  readonly url: string
-  readonly accept: string
-  readonly credentials: Credentials
-  readonly agent: Agent
-  readonly signal: AbortSignal
-}
-
-const sendRequest = (apiRequest: ApiRequest): Promise<ApiResponse | null> =>
-  new Promise((resolve) => {
-    const options = {
-      ...apiRequest.credentials,
-      agent: apiRequest.agent,
-      headers: { accept: apiRequest.accept },
-      signal: apiRequest.signal,
-    }
-    const sent = request(apiRequest.url, options, (response) => {
-      const chunks: Buffer[] = []
-      let length = 0
-      response.on('data', (chunk: Buffer) => {
-        chunks.push(chunk)
-        length += chunk.length
-        if (length > MAX_BODY_BYTES) sent.destroy()
-      })
-      response.on('end', () =>
-        resolve({ status: response.statusCode ?? 0, body: Buffer.concat(chunks).toString('utf8') }),
-      )
-      response.on('close', () => resolve(null))
-    })
-    sent.on('error', () => resolve(null))
-    sent.end()
   })

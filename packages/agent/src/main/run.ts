@@ -5,6 +5,7 @@ import { DROVER_LAYOUT, K3S_LAYOUT, LOCAL_API_URL } from '@drover/protocol'
 import { createTcpDialer, equalBytes, keyFingerprint, readLanAddresses } from '@drover/protocol/node'
 import { type AgentConfig, readAgentConfig } from '../config.ts'
 import { createKubeApiPoller } from '../facts/read-cluster.ts'
+import { createHttpClient } from '../host/real/loopback.ts'
 import { createHostFactsReader } from '../facts/read-facts.ts'
 import { createStatefulReaders } from '../facts/readers/index.ts'
 import { createK3sDiagnosis } from '../health/diagnose-k3s.ts'
@@ -205,6 +206,7 @@ const factSourcesOf = (
     const cluster = createKubeApiPoller({
       url: LOCAL_API_URL,
       tls: K3S_LAYOUT.serverTls,
+      request: createHttpClient(60_000),
     })
     const { readers, stop } = startDriftRepairs({ host, isAtRest, monitor: streamToolOutput, log })
     return {
