@@ -5,7 +5,7 @@ import { access, open } from 'node:fs/promises'
  * unreadable. It reads until EOF, because /proc files report no size.
  */
 export const readText = async (path: string, limit = 1_048_576): Promise<string | null> => {
-  const file = await open(path, 'r').catch(() => null)
+  await using file = await open(path, 'r').catch(() => null)
   if (file === null) return null
   try {
     const chunks: Buffer[] = []
@@ -19,8 +19,6 @@ export const readText = async (path: string, limit = 1_048_576): Promise<string 
     return Buffer.concat(chunks).toString('utf8')
   } catch {
     return null
-  } finally {
-    await file.close()
   }
 }
 

@@ -25,7 +25,8 @@ export type ClusterInspector = (
 /** Connects a target to the coordinator's relay. It reports a failure instead of throwing. */
 export type StreamOpener = (body: ToAgentBody<'relay.open'>) => Promise<ToCoordinatorBody<'relay.opened'>>
 
-type HandlerDependencies = {
+/** The sources used to answer the coordinator's queries. */
+export type QuerySources = {
   readonly logs: LogSources
   readonly paths: PathProber
   readonly heads: AuditHashStore
@@ -33,6 +34,9 @@ type HandlerDependencies = {
   readonly inspect: ClusterInspector
   readonly openStream: StreamOpener
   readonly watch: CoordinatorWatch
+}
+
+type HandlerDependencies = QuerySources & {
   readonly takeover: TakeoverStore | undefined
   readonly orders: OrderService
   readonly facts: ReturnType<typeof startFactsReporter>

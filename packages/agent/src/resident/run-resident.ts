@@ -11,7 +11,6 @@ import type { AcceptMessage, HelloFacts } from '@drover/protocol/wire'
 import { isFinalReport } from '../core/step-machine.ts'
 import type { ReadFacts } from '../facts/read-facts.ts'
 import type { HealthMonitor, HealthMonitorOptions } from '../health/health-monitor.ts'
-import type { LogSources } from '../host/log-sources.ts'
 import type { InventoryOutput } from '../inventory/collect.ts'
 import type { OrderService } from '../runner/executor.ts'
 import {
@@ -21,21 +20,12 @@ import {
   type LinkOptions,
   type LinkState,
 } from '../link/index.ts'
-import type { AuditHashStore } from './state/audit-heads.ts'
-import type { CoordinatorWatch } from './coordinator-watch.ts'
 import { runMinorGc } from '../health/minor-gc.ts'
 import { startFactsReporter } from './reporting/facts-reporter.ts'
-import {
-  type ClusterInspector,
-  type MessageHandlers,
-  type StreamOpener,
-  createMessageHandlers,
-} from './message-handlers.ts'
+import { type MessageHandlers, type QuerySources, createMessageHandlers } from './message-handlers.ts'
 import { startInventoryReporter } from './reporting/inventory-reporter.ts'
 import { createInventoryTriggers } from './reporting/inventory-triggers.ts'
-import type { PathProber } from './probing/path-prober.ts'
 import { createReportOutbox } from './reporting/report-outbox.ts'
-import type { UsageReader } from './reporting/usage-reader.ts'
 
 type Messages = typeof TO_AGENT_SCHEMAS
 type AgentLink = Pick<LinkOptions<Messages>, 'coordinator' | 'keys' | 'store' | 'times'>
@@ -44,16 +34,7 @@ export type AgentDaemonOptions = {
   readonly link: AgentLink
   /** Returns the host details for the handshake's HELLO message. Called for each connection. */
   readonly hello: () => Promise<HelloFacts>
-  /** The sources used to answer the coordinator's queries. */
-  readonly queries: {
-    readonly logs: LogSources
-    readonly paths: PathProber
-    readonly heads: AuditHashStore
-    readonly usage: UsageReader
-    readonly inspect: ClusterInspector
-    readonly openStream: StreamOpener
-    readonly watch: CoordinatorWatch
-  }
+  readonly queries: QuerySources
   /**
    * Creates the step executor, given a callback that sends its reports and the coordinator's clock (ms, null
    * until known). The clock decides whether a step has expired.

@@ -66,10 +66,6 @@ export const fsyncFolderSync = (path: string): void => {
 
 /** Makes the content of a file, or the entries of a folder, durable. */
 export const fsyncPath = async (path: string): Promise<void> => {
-  const handle = await open(path, 'r')
-  try {
-    await handle.sync()
-  } finally {
-    await handle.close()
-  }
+  await using handle = await open(path, 'r')
+  await handle.sync()
 }

@@ -43,29 +43,21 @@ const createEmptyFile = async (path: string): Promise<void> => {
 }
 
 const backUp = async (sqlite: Sqlite, from: string, to: string): Promise<void> => {
-  const source = new sqlite.DatabaseSync(from, { readOnly: true, timeout: 10_000 })
-  try {
-    source.exec('BEGIN; SELECT count(*) FROM sqlite_schema')
-    await sqlite.backup(source, to, { rate: PAGES_PER_STEP })
-  } finally {
-    source.close()
-  }
+  using source = new sqlite.DatabaseSync(from, { readOnly: true, timeout: 10_000 })
+  source.exec('BEGIN; SELECT count(*) FROM sqlite_schema')
+  await sqlite.backup(source, to, { rate: PAGES_PER_STEP })
 }
 
 const verifyAndCount = (sqlite: Sqlite, path: string, count: string): number => {
-  const copy = new sqlite.DatabaseSync(path)
-  try {
-    copy.exec('PRAGMA journal_mode = DELETE')
-    const [result] = values(copy, 'PRAGMA quick_check(1)')
-    if (result !== 'ok')
-      throw new DroverError(
-        'snapshot.damaged',
-        `SQLite reports a fault in the copied database: ${String(result)}`,
-      )
-    return Number(values(copy, count)[0])
-  } finally {
-    copy.close()
-  }
+  using copy = new sqlite.DatabaseSync(path)
+  copy.exec('PRAGMA journal_mode = DELETE')
+  const [result] = values(copy, 'PRAGMA quick_check(1)')
+  if (result !== 'ok')
+    throw new DroverError(
+      'snapshot.damaged',
+      `SQLite reports a fault in the copied database: ${String(result)}`,
+    )
+  return Number(values(copy, count)[0])
 }
 
 /**
@@ -75,12 +67,8 @@ const verifyAndCount = (sqlite: Sqlite, path: string, count: string): number => 
 export const readKineObjectKeys = async (root: string, path: string): Promise<readonly string[]> => {
   const sqlite = await import('node:sqlite')
   try {
-    const database = new sqlite.DatabaseSync(`${root}${path}`, { readOnly: true })
-    try {
-      return Array.from(database.prepare(KINE_OBJECT_KEYS_SQL).iterate(), (row) => String(row['name']))
-    } finally {
-      database.close()
-    }
+    using database = new sqlite.DatabaseSync(`${root}${path}`, { readOnly: true })
+    return Array.from(database.prepare(KINE_OBJECT_KEYS_SQL).iterate(), (row) => String(row['name']))
   } catch (error) {
     throw toDroverError(error, path)
   }

@@ -34,20 +34,16 @@ const contentOf = (
 
 const writeNewFile = async (path: string, content: AsyncIterable<Uint8Array>): Promise<DownloadedFile> => {
   const hash = createHash('sha256')
-  const file = await open(path, 'wx', 0o600)
+  await using file = await open(path, 'wx', 0o600)
   let bytes = 0
-  try {
-    for await (const chunk of content) {
-      bytes += chunk.length
-      hash.update(chunk)
-      // Blocking is fine here, because only step processes download. writeFileSync writes the entire chunk,
-      // whereas `write` may stop short on a full disk.
-      writeFileSync(file.fd, chunk)
-    }
-    await file.sync()
-  } finally {
-    await file.close()
+  for await (const chunk of content) {
+    bytes += chunk.length
+    hash.update(chunk)
+    // Blocking is fine here, because only step processes download. writeFileSync writes the entire chunk,
+    // whereas `write` may stop short on a full disk.
+    writeFileSync(file.fd, chunk)
   }
+  await file.sync()
   return { bytes, sha256: hash.digest('hex') }
 }
 

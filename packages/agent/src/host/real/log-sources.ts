@@ -69,18 +69,14 @@ async function* linesOf(output: AsyncIterable<Buffer>): AsyncGenerator<string> {
 }
 
 const readTail: LogSources['tail'] = async (path, bytes) => {
-  const file = await open(path, 'r').catch(() => null)
+  await using file = await open(path, 'r').catch(() => null)
   if (file === null) return null
-  try {
-    const { size } = await file.stat()
-    const from = Math.max(0, size - bytes)
-    const buffer = Buffer.alloc(Math.min(size, bytes))
-    const { bytesRead } = await file.read(buffer, 0, buffer.length, from)
-    const text = buffer.subarray(0, bytesRead).toString('utf8')
-    return from === 0
-      ? { text, isComplete: true }
-      : { text: text.slice(text.indexOf('\n') + 1), isComplete: false }
-  } finally {
-    await file.close()
-  }
+  const { size } = await file.stat()
+  const from = Math.max(0, size - bytes)
+  const buffer = Buffer.alloc(Math.min(size, bytes))
+  const { bytesRead } = await file.read(buffer, 0, buffer.length, from)
+  const text = buffer.subarray(0, bytesRead).toString('utf8')
+  return from === 0
+    ? { text, isComplete: true }
+    : { text: text.slice(text.indexOf('\n') + 1), isComplete: false }
 }

@@ -10,16 +10,12 @@ export const readKineObjects = async (
   prefixes: readonly string[],
 ): Promise<readonly StoredObject[]> => {
   const sqlite = await import('node:sqlite')
-  const database = new sqlite.DatabaseSync(path, { readOnly: true })
-  try {
-    return prefixes
-      .flatMap((prefix) => database.prepare(NEWEST_ROWS_SQL).all(`${prefix}*`))
-      .map((row) => ({
-        key: String(row['name']),
-        revision: Number(row['id']),
-        value: row['value'] as Uint8Array,
-      }))
-  } finally {
-    database.close()
-  }
+  using database = new sqlite.DatabaseSync(path, { readOnly: true })
+  return prefixes
+    .flatMap((prefix) => database.prepare(NEWEST_ROWS_SQL).all(`${prefix}*`))
+    .map((row) => ({
+      key: String(row['name']),
+      revision: Number(row['id']),
+      value: row['value'] as Uint8Array,
+    }))
 }

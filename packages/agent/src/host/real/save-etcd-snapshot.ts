@@ -33,7 +33,7 @@ export const saveEtcdSnapshot = async (
   signal: AbortSignal,
 ): Promise<number> => {
   await nullIfMissing(unlink(to))
-  const file = await open(to, 'wx', 0o600)
+  await using file = await open(to, 'wx', 0o600)
   try {
     const bytes = await receive(await sendRequest(request, signal), file, onBytes)
     await file.sync()
@@ -41,8 +41,6 @@ export const saveEtcdSnapshot = async (
     return bytes
   } catch (error) {
     throw toDroverError(error, to)
-  } finally {
-    await file.close()
   }
 }
 

@@ -216,31 +216,27 @@ export const uploadFile = async (
   signal: AbortSignal,
 ): Promise<{ sent: number }> => {
   const { total } = upload.sealer.layout
-  const file = await open(`${root}${upload.from}`, 'r')
+  await using file = await open(`${root}${upload.from}`, 'r')
   let sent = 0
   let furthest = -1
-  try {
-    for (let left = MAX_ATTEMPTS_WITHOUT_PROGRESS; ; left -= 1) {
-      try {
-        const { bytes: offset, whole: isComplete } = await getUploadStatus(upload, signal)
-        if (isComplete) return { sent }
-        if (offset > furthest) left = MAX_ATTEMPTS_WITHOUT_PROGRESS
-        furthest = Math.max(furthest, offset)
-        upload.onBytes(offset, total)
-        let position = offset
-        const onSent = (bytes: number): void => {
-          sent += bytes
-          position += bytes
-          upload.onBytes(position, total)
-        }
-        await send(upload, { file, offset, signal, onSent })
-        return { sent }
-      } catch (error) {
-        if (left <= 1 || signal.aborted || !isTransient(error)) throw error
-        await wait(500 + Math.random() * 1500, undefined, { signal }).catch(() => undefined)
+  for (let left = MAX_ATTEMPTS_WITHOUT_PROGRESS; ; left -= 1) {
+    try {
+      const { bytes: offset, whole: isComplete } = await getUploadStatus(upload, signal)
+      if (isComplete) return { sent }
+      if (offset > furthest) left = MAX_ATTEMPTS_WITHOUT_PROGRESS
+      furthest = Math.max(furthest, offset)
+      upload.onBytes(offset, total)
+      let position = offset
+      const onSent = (bytes: number): void => {
+        sent += bytes
+        position += bytes
+        upload.onBytes(position, total)
       }
+      await send(upload, { file, offset, signal, onSent })
+      return { sent }
+    } catch (error) {
+      if (left <= 1 || signal.aborted || !isTransient(error)) throw error
+      await wait(500 + Math.random() * 1500, undefined, { signal }).catch(() => undefined)
     }
-  } finally {
-    await file.close()
   }
 }

@@ -82,18 +82,14 @@ const writeChunks = async (
   read: () => AsyncIterable<Uint8Array>,
   maxBytes = Infinity,
 ): Promise<void> => {
-  const file = await open(to, 'wx', 0o600)
-  try {
-    let left = maxBytes
-    for await (const chunk of read()) {
-      await file.writeFile(chunk.subarray(0, left))
-      left -= chunk.length
-      if (left <= 0) break
-    }
-    await file.sync()
-  } finally {
-    await file.close()
+  await using file = await open(to, 'wx', 0o600)
+  let left = maxBytes
+  for await (const chunk of read()) {
+    await file.writeFile(chunk.subarray(0, left))
+    left -= chunk.length
+    if (left <= 0) break
   }
+  await file.sync()
 }
 
 const linkOrCopy = async (from: string, to: string): Promise<void> => {

@@ -26,8 +26,8 @@ export const startTls = async (
   const tls = connect({ ...options, socket, host, servername: serverNameOf(host) })
   // An error must not be unhandled while the caller has no listener yet.
   tls.on('error', () => undefined)
-  using _deadline =
-    timeoutMs === undefined ? null : setTimeout(() => tls.destroy(timeoutError(timeoutMs)), timeoutMs)
+  const deadline =
+    timeoutMs === undefined ? undefined : setTimeout(() => tls.destroy(timeoutError(timeoutMs)), timeoutMs)
   try {
     await once(tls, 'secureConnect', { signal })
     allowUnreadTickets(tls)
@@ -35,5 +35,7 @@ export const startTls = async (
   } catch (error) {
     tls.destroy()
     throw error
+  } finally {
+    clearTimeout(deadline)
   }
 }
