@@ -3,7 +3,6 @@ import { fileURLToPath } from 'node:url'
 import { createFakeIo } from '@drover/test/kit/cli/fake-io.ts'
 import { describe, expect, it } from 'vitest'
 import { subcommandsOf } from '../../packages/cli/src/command.ts'
-import { expandCommandAlias } from '../../packages/cli/src/command-aliases.ts'
 import { buildProgram } from '../../packages/cli/src/program.ts'
 import { ARGUMENT_PARSERS } from '../../packages/coordinator/src/app/commands/arguments.ts'
 import { findCommands, textsInScript, textsInSource } from './find-commands.ts'
@@ -31,7 +30,7 @@ const parseCli = async (args: readonly string[]): Promise<void> => {
   // CLUSTER`.
   const words =
     args[0] === 'get' && args.length > 2 && isPlaceholder(args[1] ?? '') ? args.with(1, 'ports') : args
-  const typed = args[0] === 'help' ? expandCommandAlias(args) : words
+  const typed = args.join(' ') === 'help --all' ? ['--help'] : words
   await program.parseAsync([...typed], { from: 'user' }).catch((error: { readonly exitCode?: number }) => {
     // --help and --version end the parser with exit code 0.
     if (error.exitCode !== 0) throw error

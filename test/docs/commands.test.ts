@@ -1,12 +1,8 @@
 import { describe, expect, it } from 'vitest'
-import { COMMAND_ALIASES } from '../../packages/cli/src/command-aliases.ts'
-import { pathOf, subcommandsOf } from '../../packages/cli/src/command.ts'
+import { subcommandsOf } from '../../packages/cli/src/command.ts'
 import { buildProgram } from '../../packages/cli/src/program.ts'
 import type { Io } from '../../packages/cli/src/io.ts'
-import { codeBlocksOf, globRepoFiles, inlineCodeOf, readPage, readPages } from './pages.ts'
-
-/** Released words that an argument's parser accepts, so the command tree doesn't list them. */
-const ARGUMENT_ALIASES = ['snapshot now', 'get firings', 'get receivers']
+import { codeBlocksOf, inlineCodeOf, readPages } from './pages.ts'
 
 const never = (): never => {
   throw new Error('no command is carried out here')
@@ -79,31 +75,6 @@ describe('drover commands in the docs', () => {
     expect(
       callsOf('sudo drover get hosts > x && ssh h drover-coordinator recover | drover login # drover no'),
     ).toEqual([['get', 'hosts'], ['login']])
-  })
-
-  it('no page, help text, message or script shows an alias of a command', async () => {
-    const aliases = [
-      ...[...COMMAND_ALIASES.keys(), ...ARGUMENT_ALIASES].map((words) => `drover ${words}`),
-      ...subcommandsOf(await buildProgram(noopIo)).flatMap((command) =>
-        command.aliases().map((name) => pathOf(command).replace(/\S+$/, name)),
-      ),
-    ]
-    const alias = new RegExp(`(?:${aliases.join('|')})(?![\\w-])`, 'g')
-    const sources = [
-      ...globRepoFiles('packages/*/src/**/*.{ts,tsx}').filter((path) => !path.includes('.test.')),
-      ...globRepoFiles('deploy/**/*.{sh,yaml,yml}'),
-    ]
-    const found = [...readPages(), ...sources.map(readPage)].flatMap(({ path, text }) =>
-      (text.match(alias) ?? []).map((words) => `${path}: ${words}`),
-    )
-    expect(found).toEqual([])
-  })
-
-  it('no help page names a second word for a command, list or option', () => {
-    const { text } = readPage('docs/reference/cli.md')
-    expect(
-      text.match(/^(?:Usage: drover[a-z -]*| {2}[a-z-]+)\|.*|.*(?:alias:|\(or now\)|"now").*/gm),
-    ).toBeNull()
   })
 
   it('every subcommand mentioned in the docs exists', async () => {

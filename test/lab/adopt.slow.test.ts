@@ -123,7 +123,7 @@ describe.skipIf(skipOrFail())('adopting a cluster installed by the upstream k3s 
     expect([await unitInvocationOf(one, 'k3s'), await unitInvocationOf(two, 'k3s-agent')]).toEqual(before)
     expect((await site.drover(['apply', '-f', file])).stdout).toContain('Nothing to do')
     expect(await kubectl('get', 'configmap', 'before', '-n', 'default', '-o', 'name')).toContain('before')
-    expect(await site.must(['snapshot', 'now', 'mine'], { timeoutMs: 120_000 })).toContain('mine')
+    expect(await site.must(['snapshot', 'create', 'mine'], { timeoutMs: 120_000 })).toContain('mine')
 
     // Restart k3s to check that Drover's config files reproduce the settings that it ran with before
     // adoption.

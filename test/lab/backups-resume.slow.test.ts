@@ -44,7 +44,7 @@ describe.skipIf(skipOrFail())('a server loses power during a backup upload', () 
   afterAll(() => site.close())
 
   const takeSnapshot = async (): Promise<{ name: string; host: string }> => {
-    const output = await site.must(['snapshot', 'now', 'home'], LONG_TIMEOUT)
+    const output = await site.must(['snapshot', 'create', 'home'], LONG_TIMEOUT)
     const [, name = '', host = ''] = /took snapshot (\S+) .* on (\S+)/.exec(output) ?? []
     expect([...SERVERS, 'spare']).toContain(host)
     return { name, host }

@@ -99,7 +99,7 @@ describe.skipIf(skipOrFail() || !canRunAddon('traefik') || !hasTools)(
       const spec = { ...example, volumeBackups: false, addons: [traefik, ...example.addons] }
       const file = site.spec('two-vps', JSON.stringify(spec))
       return runCommand(
-        [process.execPath, CLI, 'bundle', '-f', file, '-o', folder(), '--from', web, '--arch', arch],
+        [process.execPath, CLI, 'bundle', '-f', file, '--to', folder(), '--from', web, '--arch', arch],
         {
           ...LONG_TIMEOUT,
           env,

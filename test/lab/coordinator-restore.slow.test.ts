@@ -76,7 +76,7 @@ describe.skipIf(skipOrFail())('a coordinator whose database is older than its cl
     const dataDir = file('coordinator')
     const copy = file('copy')
     cpSync(dataDir, copy, { recursive: true, filter: (path) => !path.includes('/artifacts/') })
-    await site.must(['snapshot', 'now', 'home'], LONG_TIMEOUT)
+    await site.must(['snapshot', 'create', 'home'], LONG_TIMEOUT)
     const report = await restartWith(() => {
       rmSync(join(dataDir, 'drover.db-wal'), { force: true })
       cpSync(copy, dataDir, { recursive: true })

@@ -39,11 +39,11 @@ describe.skipIf(skipOrFail())('snapshots of a three-server etcd cluster', () => 
   const snapshots = (): Promise<SnapshotResponse[]> =>
     listResources(site, 'snapshots', SnapshotResponseSchema)
   const scheduledJobs = (): Promise<ScheduledJobResponse[]> =>
-    listResources(site, 'firings', ScheduledJobResponseSchema)
+    listResources(site, 'jobs', ScheduledJobResponseSchema)
   /** Takes a snapshot, and returns its name and the server that holds it. */
   const take = async (): Promise<{ readonly name: string; readonly on: string }> => {
     const [, name = '', on = ''] =
-      TAKEN.exec(await site.must(['snapshot', 'now', 'home'], LONG_TIMEOUT)) ?? []
+      TAKEN.exec(await site.must(['snapshot', 'create', 'home'], LONG_TIMEOUT)) ?? []
     expect(on).not.toBe('')
     return { name, on }
   }
@@ -127,7 +127,7 @@ describe.skipIf(skipOrFail())('snapshots of a three-server etcd cluster', () => 
     const before = (await snapshots()).filter(({ name }) => name.startsWith('manual-'))
     for (const name of NAMES) await host(name).must(`mount -t tmpfs -o size=20m tmpfs ${FOLDER}`)
     try {
-      const result = await site.drover(['snapshot', 'now', 'home'], LONG_TIMEOUT)
+      const result = await site.drover(['snapshot', 'create', 'home'], LONG_TIMEOUT)
       expect([result.code === 0, result.stdout + result.stderr]).toEqual([
         false,
         expect.stringContaining(`${FOLDER} has `),
@@ -141,7 +141,7 @@ describe.skipIf(skipOrFail())('snapshots of a three-server etcd cluster', () => 
       expect(hasValidChecksum(fileOf({ name: one.name, on: one.host ?? '' }))).toBe(true)
   })
 
-  test('`drover snapshot now` uses another server while one is powered off', async () => {
+  test('`drover snapshot create` uses another server while one is powered off', async () => {
     await host('two').powerCut()
     await until('two to be missed', async () =>
       (await site.must(['status', 'home'])).includes(' unreachable ') ? true : null,

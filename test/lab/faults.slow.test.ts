@@ -274,12 +274,12 @@ describe.skipIf(skipOrFail() || (process.env['K3S_BIN'] ?? '') !== '')('bad inpu
       expect((await describeHost(site, 'twin')).id).not.toBe((await describeHost(site, 'two')).id)
     })
 
-    test('`drover install-line --replace` refuses a host that is online or unknown', async () => {
-      expect(await site.drover(['install-line', '--replace', 'two'])).toMatchObject({
+    test('`drover join-command --replace` refuses a host that is online or unknown', async () => {
+      expect(await site.drover(['join-command', '--replace', 'two'])).toMatchObject({
         code: 3,
         stderr: expect.stringContaining("two is connected, so it hasn't been reinstalled") as string,
       })
-      expect(await site.drover(['install-line', '--replace', 'ghost'])).toMatchObject({
+      expect(await site.drover(['join-command', '--replace', 'ghost'])).toMatchObject({
         code: 1,
         stderr: expect.stringMatching(/there is no host called ghost.*\nHosts: .*\btwo\b/) as string,
       })

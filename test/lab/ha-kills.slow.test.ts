@@ -202,7 +202,7 @@ describe.skipIf(skipOrFail())(
       'a snapshot restore survives five kills and power cuts (when: %s)',
       async (_when, faultsFor) => {
         await site.must(apply(three), LONG_TIMEOUT)
-        await site.must(['snapshot', 'now', 'ha-three'], LONG_TIMEOUT)
+        await site.must(['snapshot', 'create', 'ha-three'], LONG_TIMEOUT)
         const parts = await rolesForRestore()
         await clearFakeK3sEventLogs(site)
         expect(

@@ -144,7 +144,7 @@ describe.skipIf(skipOrFail())('a three-server HA cluster', () => {
     await until('every host to be reachable again', async () =>
       (await site.must(['status', 'ha-three'])).includes(' unreachable ') ? null : true,
     )
-    await site.must(['snapshot', 'now', 'ha-three'], LONG_TIMEOUT)
+    await site.must(['snapshot', 'create', 'ha-three'], LONG_TIMEOUT)
     await kubectl('delete', 'configmap', 'after', '-n', 'default')
     await kubectl('create', 'configmap', 'later', '-n', 'default')
     await site.must(['restore', 'ha-three', '--latest', '--confirm', 'ha-three', '--wait'], LONG_TIMEOUT)

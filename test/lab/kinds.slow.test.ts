@@ -52,7 +52,7 @@ describe.skipIf(skipOrFail()).each(NAMES)('hosts of type %s', (kind) => {
     expect(await reachablePortsFrom(lab.stranger, one.address, [22, 6443, 10250])).toEqual([])
     expect(await site.must(['status', 'kind'])).toContain(`API up   https://${toUrlHost(one.address)}:6443`)
     expect(await site.must(['apply', '-f', file])).toContain('Nothing to do')
-    await site.must(['snapshot', 'now', 'kind', '--wait'])
+    await site.must(['snapshot', 'create', 'kind', '--wait'])
     if (!site.k3s.isReal) return
     const pod = await startTestPod({ on: two, server: one, isReal: true, index: 1, hostPorts: [] })
     await until('the pod to answer the other host', async () =>

@@ -39,7 +39,7 @@ describe.skipIf(skipOrFail())("rotating the coordinator's TLS key", () => {
 
     // Steps open their own connections to the coordinator, so test a backup upload and a k3s download on a
     // joining host.
-    await site.must(['snapshot', 'now', 'lasting', '--wait'], { timeoutMs: 120_000 })
+    await site.must(['snapshot', 'create', 'lasting', '--wait'], { timeoutMs: 120_000 })
     await until('the copy of the snapshot', async () =>
       /manual-\S+.*coordinator/.test(await site.must(['get', 'snapshots'])) ? true : null,
     )

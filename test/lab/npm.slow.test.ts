@@ -43,7 +43,7 @@ describe.skipIf(skipOrFail())('installing Drover with npm', () => {
     host: Host,
     drover: (...args: readonly string[]) => Promise<string>,
   ): Promise<void> => {
-    await host.must(await drover('install-line', '--quiet'), { timeoutMs: 5 * MINUTE_MS })
+    await host.must(await drover('join-command', '--quiet'), { timeoutMs: 5 * MINUTE_MS })
     await until(`${host.name} to be connected`, async () => {
       const hosts = z.array(HostResponseSchema).parse(JSON.parse(await drover('get', 'hosts', '-o', 'json')))
       return hosts.some(({ name, state, online }) => name === host.name && state === 'active' && online)

@@ -55,7 +55,7 @@ describe.skipIf(skipOrFail()).each([
     const unpinned = "journalctl -u k3s-agent | grep -q 'does not include a CA hash'"
     expect(await site.lab.host('worker').sh(unpinned)).toMatchObject({ code: 1 })
     await kubectl('create', 'configmap', 'before', '-n', 'default')
-    await site.must(['snapshot', 'now', 'moved', '--wait'])
+    await site.must(['snapshot', 'create', 'moved', '--wait'])
     await until('the copy', async () =>
       /manual-.*coordinator/.test(await site.must(['get', 'snapshots', 'moved'])) ? true : null,
     )

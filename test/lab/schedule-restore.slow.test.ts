@@ -39,7 +39,7 @@ describe.skipIf(skipOrFail())('a scheduled snapshot that comes due during a rest
   const snapshots = (): Promise<readonly SnapshotResponse[]> =>
     listResources(site, 'snapshots', SnapshotResponseSchema)
   const scheduledJobs = (): Promise<readonly ScheduledJobResponse[]> =>
-    listResources(site, 'firings', ScheduledJobResponseSchema)
+    listResources(site, 'jobs', ScheduledJobResponseSchema)
   const restoreOf = (since: number): StepJournal | undefined =>
     readStepJournals(one, since).find(({ kind }) => kind === 'k3s.restore')
   const incarnationOf = ({ records: [first] }: StepJournal): number =>
@@ -55,7 +55,8 @@ describe.skipIf(skipOrFail())('a scheduled snapshot that comes due during a rest
     writeFileSync(kubeconfig, await site.must(['kubeconfig', 'home', '--admin-kubeconfig']), { mode: 0o600 })
     await kubectl('create', 'configmap', 'dear', '--from-literal=a=b', '-n', 'default')
     manual =
-      /snapshot (manual-\S+) of/.exec(await site.must(['snapshot', 'now', 'home'], LONG_TIMEOUT))?.[1] ?? ''
+      /snapshot (manual-\S+) of/.exec(await site.must(['snapshot', 'create', 'home'], LONG_TIMEOUT))?.[1] ??
+      ''
     await kubectl('delete', 'configmap', 'dear', '-n', 'default')
     await one.must(`mkdir -p ${DROP_IN}`)
     await one.writeFile(`${DROP_IN}/slow.conf`, SLOW_STOP)

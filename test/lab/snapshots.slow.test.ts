@@ -74,7 +74,7 @@ describe.skipIf(skipOrFail())('snapshot and restore of a SQLite cluster', () => 
       for (let index = 0; index < 10; index += 1)
         await kubectl('create', 'configmap', `busy-${String(index)}`, '--from-literal=a=b', '-n', 'default')
     })()
-    const output = await site.must(['snapshot', 'now', 'home'], LONG_TIMEOUT)
+    const output = await site.must(['snapshot', 'create', 'home'], LONG_TIMEOUT)
     await writing
     expect(output).toMatch(
       /^took snapshot manual-[a-z2-7]{16} of home: .*, \d+ objects, consistent, on one\n$/,
@@ -180,7 +180,8 @@ describe.skipIf(skipOrFail())('snapshot and restore of a SQLite cluster', () => 
   test('`drover snapshot delete` deletes a snapshot after confirmation, but never the last good one', async () => {
     const [, before] = await snapshots()
     await site.must(['snapshot', 'delete', 'home', 'restored-2', '--confirm', 'restored-2'], LONG_TIMEOUT)
-    const [extra = ''] = /manual-\w+/.exec(await site.must(['snapshot', 'now', 'home'], LONG_TIMEOUT)) ?? []
+    const [extra = ''] =
+      /manual-\w+/.exec(await site.must(['snapshot', 'create', 'home'], LONG_TIMEOUT)) ?? []
     await site.must(['snapshot', 'delete', 'home', extra, '--confirm', extra, '--wait'], LONG_TIMEOUT)
     const left = await until('the list without it', async () => {
       const all = await snapshots()

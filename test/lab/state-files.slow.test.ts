@@ -41,7 +41,7 @@ describe.skipIf(skipOrFail())('recovery from damaged state files on systemd host
       `tar -xzf archive.tar.gz && ./drover-1.0.0-linux-${arch}/install-coordinator.sh && drover init --advertise https://${main.address}:8443`,
       { timeoutMs: 5 * MINUTE_MS },
     )
-    await one.must(await main.must('drover install-line --quiet'), { timeoutMs: 5 * MINUTE_MS })
+    await one.must(await main.must('drover join-command --quiet'), { timeoutMs: 5 * MINUTE_MS })
   })
   afterAll(async () => {
     await lab.close()
@@ -79,7 +79,7 @@ describe.skipIf(skipOrFail())('recovery from damaged state files on systemd host
     expect(await waitForAgentState('refused')).toContain(
       "agent.json: is empty. If you can't fix it, run a join command again",
     )
-    const output = await one.must(await main.must('drover install-line --quiet'), {
+    const output = await one.must(await main.must('drover join-command --quiet'), {
       timeoutMs: 5 * MINUTE_MS,
     })
     expect(output).toContain('It was already enrolled, so the join command has not been used up')
@@ -89,7 +89,7 @@ describe.skipIf(skipOrFail())('recovery from damaged state files on systemd host
   test('`drover-coordinator restore` restores a backup and restarts the service, and hosts reconnect', async () => {
     await waitForHostOnline()
     await main.must(`drover-coordinator backup ${BACKUP}`)
-    await main.must('drover install-line')
+    await main.must('drover join-command')
     const tokens = async (): Promise<number> =>
       (JSON.parse(await main.must('drover get tokens -o json')) as unknown[]).length
     const before = await pid()

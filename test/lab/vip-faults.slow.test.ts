@@ -98,7 +98,7 @@ describe.skipIf(skipOrFail())(`the virtual IP's holder (${VIP_PROVIDER}) loses p
   })
 
   test("a snapshot restore completes when the virtual IP's holder loses power", async () => {
-    await site.must(['snapshot', 'now', 'vip', '--wait'], { timeoutMs: 120_000 })
+    await site.must(['snapshot', 'create', 'vip', '--wait'], { timeoutMs: 120_000 })
     await kubectl('create', 'configmap', 'later')
     await cutHolderDuring(['restore', 'vip', '--latest', '--confirm', 'vip'], 'k3s.restore')
     expect(await kubectl('get', 'configmaps')).not.toContain('later')

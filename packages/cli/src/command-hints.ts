@@ -1,5 +1,4 @@
 // Names the right command for one that users guess from other tools.
-import { commandPositionsIn, commandsInGroup } from './command-aliases.ts'
 
 /** Each pattern matches the first two words of a command line that names no command. */
 const HINTS: readonly (readonly [RegExp, string])[] = [
@@ -28,6 +27,10 @@ const HINTS: readonly (readonly [RegExp, string])[] = [
     'To undo a change, apply the earlier spec: drover apply -f SPEC\nTo return to the last snapshot: drover restore CLUSTER --latest',
   ],
   [/^backup\b/, "To back up a cluster's objects and volumes now: drover backup create CLUSTER"],
+  [
+    /^(?:host|cluster|run|spec|alert|cache) /,
+    'Leave out that word, as in drover drain HOST, or drover get clusters for a list.\nAll commands: drover help --all',
+  ],
 ]
 
 export const RESTORE_TABLE = `What have you lost?
@@ -46,7 +49,9 @@ const RESTORE_GUESS =
   /^(?:recover |restore (?:(?:volume|backup|snapshot|host|node|cluster)s?|site|coordinator|etcd|pvc)?$|(?:(?:backup|snapshot|host|node|cluster)s?|site|etcd|recovery) (?:restore|recover)$|(?:volume|coordinator) recover$)/
 
 const commandWordsOf = (argv: readonly string[]): string => {
-  const [first = '', second = ''] = commandPositionsIn(argv).map((at) => argv[at])
+  const [first = '', second = ''] = argv.filter(
+    (word, at) => !/^(?:--context(?:=.*)?|--|help|__complete)$/.test(word) && argv[at - 1] !== '--context',
+  )
   return `${first} ${second}`
 }
 
@@ -60,16 +65,9 @@ export const isRestoreGuess = (argv: readonly string[]): boolean => {
   )
 }
 
-export const describeGroup = (group: string): string =>
-  `Related commands:\n${commandsInGroup(group)
-    .map((words) => `  ${['drover', words].join(' ')}\n`)
-    .join('')}`
-
 /** Returns the lines to print after "unknown command", or an empty string. */
 export const hintForUnknownCommand = (argv: readonly string[]): string => {
   const words = commandWordsOf(argv)
-  const [first = ''] = words.split(' ')
   const [, hint] = HINTS.find(([pattern]) => pattern.test(words)) ?? []
-  if (hint !== undefined) return `${hint}\n`
-  return commandsInGroup(first).length > 0 ? describeGroup(first) : ''
+  return hint === undefined ? '' : `${hint}\n`
 }

@@ -1,13 +1,6 @@
 import { type Command, Help } from 'commander'
-import { describeGroup } from './command-hints.ts'
-import { type CommandEntry, pathOf, subcommandsOf } from './command.ts'
-import {
-  COMMANDS,
-  EVERYDAY_COMMANDS,
-  FOOTER_COMMANDS,
-  HIDDEN_GROUPS,
-  INTERNAL_COMMANDS,
-} from './commands/index.ts'
+import { type CommandEntry, pathOf } from './command.ts'
+import { COMMANDS, EVERYDAY_COMMANDS, FOOTER_COMMANDS, INTERNAL_COMMANDS } from './commands/index.ts'
 import type { Io } from './io.ts'
 
 const SUMMARY = 'Turns bare Linux hosts into k3s clusters, and keeps them healthy.'
@@ -35,7 +28,7 @@ type Tree = {
 }
 
 const TOP_LEVEL_NAMES = new Set(
-  [...Object.values(COMMANDS), FOOTER_COMMANDS, INTERNAL_COMMANDS, HIDDEN_GROUPS].flatMap(Object.keys),
+  [...Object.values(COMMANDS), FOOTER_COMMANDS, INTERNAL_COMMANDS].flatMap(Object.keys),
 )
 
 /**
@@ -62,12 +55,6 @@ const defineEntry = async (tree: Tree, command: Command, entry: CommandEntry): P
   command
     .configureHelp({ subcommandTerm: (one) => one.name() })
     .addHelpText('after', `\nFor a command's options and an example: ${pathOf(command)} COMMAND --help`)
-}
-
-/** Commander would write an alias after the name, as in `delete|remove`. */
-const WITHOUT_ALIASES: Partial<Help> = {
-  commandUsage: (command) => `${pathOf(command)} ${command.usage()}`,
-  subcommandTerm: (command) => new Help().subcommandTerm(command).replace(/(?<=^\S+)\|\S+/, ''),
 }
 
 const termOf = (command: Command): string =>
@@ -99,21 +86,6 @@ const mainHelpFor = (argv: readonly string[] = []): Partial<Help> => ({
   formatHelp: argv.includes('--all') ? formatFullHelp : formatShortHelp,
 })
 
-/** Adds a hidden group only if the arguments name it, so that nothing completes or suggests it. */
-const addHiddenGroups = async (tree: Tree, program: Command, argv: readonly string[] = []): Promise<void> => {
-  for (const [name, load] of Object.entries(HIDDEN_GROUPS)) {
-    if (!argv.includes(name)) continue
-    const group = program.command(name, { hidden: true })
-    if (load === null)
-      group
-        .helpCommand(true)
-        .allowExcessArguments()
-        .action(() => group.help({ error: true }))
-    else await defineEntry(tree, group.command('list'), { summary: '', load })
-    group.configureHelp({ formatHelp: () => describeGroup(name) })
-  }
-}
-
 /** Adds all commands and the main help page. With `argv`, it loads only what those need. */
 export const addCommands = async (program: Command, io: Io, argv?: readonly string[]): Promise<void> => {
   const tree = { io, selected: argv === undefined ? null : selectCommand(argv) }
@@ -122,10 +94,7 @@ export const addCommands = async (program: Command, io: Io, argv?: readonly stri
       await defineEntry(tree, program.command(name).helpGroup(heading), entry)
   for (const [name, entry] of Object.entries(FOOTER_COMMANDS))
     await defineEntry(tree, program.command(name), entry)
-  await addHiddenGroups(tree, program, argv)
   for (const [name, load] of Object.entries(INTERNAL_COMMANDS))
     if (argv?.includes(name) ?? true) (await load())(program.command(name, { hidden: true }), io)
-  for (const command of subcommandsOf(program))
-    command.configureHelp({ ...WITHOUT_ALIASES, ...command.configureHelp() })
   program.description(DESCRIPTION).configureHelp(mainHelpFor(argv))
 }

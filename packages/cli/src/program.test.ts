@@ -6,7 +6,7 @@ import { SAMPLE_IDS } from '@drover/test/kit/cli/fixtures.ts'
 import { createFakeIo } from '@drover/test/kit/cli/fake-io.ts'
 import { runCliCommand } from '@drover/test/kit/cli/run-command.ts'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { buildProgram, runCli } from './program.ts'
+import { buildProgram } from './program.ts'
 
 // Not covered yet: coordinator keys and URLs as flags (partly), --debug, --timeout, and a clock that is a
 // year off. The shell's environment has no effect on these tests: no proxy, locale or file in the working
@@ -52,10 +52,10 @@ describe('an invalid command line exits with 2, prints to standard error and sen
       'remove token',
       'delete cluster',
       'approve host',
-      'snapshot now',
+      'snapshot create',
       'restore',
       'get snapshots',
-      'get firings',
+      'get jobs',
     ].flatMap((verb) => HOSTILE.map((name) => [...verb.split(' '), name])),
     ['remove', 'token', 'node-1'],
     ['approve', 'fc-1'],
@@ -66,7 +66,7 @@ describe('an invalid command line exits with 2, prints to standard error and sen
     ['retry', '../runs'],
     ['snapshot', 'home'],
     ['snapshot', 'delete'],
-    ['snapshot', 'now', 'home', 'name'],
+    ['snapshot', 'create', 'home', 'name'],
     ['snapshot', 'delete', 'home'],
     ['snapshot', 'delete', 'home', '../x'],
     ['restore', 'home'],
@@ -77,19 +77,19 @@ describe('an invalid command line exits with 2, prints to standard error and sen
     ['status', '-o', 'yaml'],
     ['plan', '-f', 'x', '-o', 'wide'],
     ...['0', '-1', '1e9', '5 minutes', 'NaN', '', '1.5', '1001'].map((count) => [
-      'install-line',
+      'join-command',
       '--count',
       count,
     ]),
     ...['0', '-1m', '1e9', '5 minutes', 'NaN', '31d', '2d', '30'].map((time) => [
-      'install-line',
+      'join-command',
       '--for',
       time,
     ]),
-    ['install-line', '--cidr', '10.0.0.0/33'],
-    ['install-line', '--label', 'nothing'],
-    ['install-line', '--label', 'a=b c'],
-    ['install-line', '--role', 'king'],
+    ['join-command', '--cidr', '10.0.0.0/33'],
+    ['join-command', '--label', 'nothing'],
+    ['join-command', '--label', 'a=b c'],
+    ['join-command', '--role', 'king'],
     ...['0', '-1', '1000', 'all', ''].map((lines) => ['logs', 'node-1', '-n', lines]),
     ...[
       '10.0.0.1:port',
@@ -147,32 +147,6 @@ describe('an invalid command line exits with 2, prints to standard error and sen
   it('the CLI suggests the closest command or option for a typo', async () => {
     expect((await runCliCommand(['gett'])).said.err).toContain('Did you mean get?')
     expect((await runCliCommand(['get', 'hosts', '--outptu', 'json'])).said.err).toContain('--output')
-  })
-})
-
-describe('aliases', () => {
-  it.each([
-    ['join-command --count 2', 'install-line --count 2'],
-    ['get jobs home', 'get firings home'],
-    ['get channels', 'get receivers'],
-    ['get ports home --from 10.0.0.9 --probe', 'get ports home --from 10.0.0.9 --dial'],
-    ['get hosts --probe', 'get hosts --dial'],
-    ['snapshot create home', 'snapshot now home'],
-    [
-      'notify add a --to https://example.com --format slack',
-      'notify add a --to https://example.com --form slack',
-    ],
-  ])('`drover %s` is an alias of `drover %s`', async (...lines) => {
-    const [name, alias] = await Promise.all(
-      lines.map(async (line) => {
-        const io = createFakeIo()
-        // The fake has no responses, so each command ends at its first request.
-        await runCli(line.split(' '), io).catch(() => null)
-        return { sent: io.sent, bodies: io.bodies, err: io.said.err }
-      }),
-    )
-    expect(name?.err).not.toContain('see --help')
-    expect(name).toEqual(alias)
   })
 })
 

@@ -2,7 +2,6 @@ import { Command, CommanderError, Option } from 'commander'
 import type { FieldError } from '@drover/protocol'
 import { asCliError, CliError, ExitStatus } from './cli-error.ts'
 import { CONTEXT_VARIABLE, parseContextName } from './client/profile.ts'
-import { expandCommandAlias } from './command-aliases.ts'
 import { hintForUnknownCommand, isRestoreGuess, RESTORE_TABLE } from './command-hints.ts'
 import type { Io } from './io.ts'
 import { createOutput } from './output.ts'
@@ -80,12 +79,6 @@ const takeContext = (command: Command | null): string | undefined => {
   return own ?? outer
 }
 
-/** Without `--to`, the `-o` of `drover bundle` names its folder, as it did in earlier releases. */
-const wantsJson = (command: Command): boolean =>
-  command.opts()['output'] === 'json' &&
-  (command.opts()['to'] !== undefined ||
-    command.options.some(({ long, argChoices }) => long === '--output' && argChoices !== undefined))
-
 /** Rejects an option that has an empty value or is given twice with different values. */
 const rejectAmbiguousOption = (command: Command, option: Option): void => {
   if (!option.required || option.variadic || Array.isArray(option.defaultValue))
@@ -108,7 +101,7 @@ const rejectEmptyOption = (command: Command, option: Option): void => {
 
 /** Runs the CLI and returns the exit code. `argv` excludes node and the script. All output goes through `io`. */
 export const runCli = async (typed: readonly string[], io: Io): Promise<number> => {
-  const argv = expandCommandAlias(typed)
+  const argv = typed.join(' ') === 'help --all' ? ['--help', '--all'] : typed
   const output = createOutput(io)
   try {
     rejectTokenArgument(argv)
@@ -122,7 +115,7 @@ export const runCli = async (typed: readonly string[], io: Io): Promise<number> 
           process.env[CONTEXT_VARIABLE] = context
           output.useContext(context)
         }
-        if (wantsJson(command)) output.useJson()
+        if (command.opts()['output'] === 'json') output.useJson()
         if (command.opts()['verbose'] === true) output.useVerbose()
       })
       .parseAsync([...argv], { from: 'user' })

@@ -2,14 +2,11 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { gunzipSync } from 'node:zlib'
 import { describe, expect, it } from 'vitest'
-import { COMMAND_ALIASES, expandCommandAlias } from '../../../packages/cli/src/command-aliases.ts'
-import { HIDDEN_GROUPS } from '../../../packages/cli/src/commands/index.ts'
 import { buildProgram } from '../../../packages/cli/src/program.ts'
 import { createFakeIo } from '../../kit/cli/fake-io.ts'
 import { RELEASED_FIXTURES_DIR } from './unpack.ts'
 
-// `help` loads all commands, and a hidden group exists only if the arguments name it.
-const program = await buildProgram(createFakeIo(), ['help', ...Object.keys(HIDDEN_GROUPS)])
+const program = await buildProgram(createFakeIo())
 type Command = typeof program
 type Input = Command['options'][number] | Command['registeredArguments'][number]
 
@@ -58,13 +55,9 @@ describe('the commands of release 0.37.0', () => {
   it.each(pages.filter(({ path }) => !path.startsWith('__') && !REMOVED.includes(path)))(
     'drover $path keeps its arguments, options and their choices',
     ({ path, help }) => {
-      const words = expandCommandAlias(path.split(' '))
-      // The alias `host label` brings the first argument of `label host` along.
-      const nouns = COMMAND_ALIASES.has(path) && findCommand(words) === undefined ? 1 : 0
-      const command = findCommand(words.slice(0, words.length - nouns))
+      const command = findCommand(path.split(' '))
       expect(command).toBeDefined()
-      const { options = [], registeredArguments = [] } = command ?? {}
-      const now = registeredArguments.slice(nouns)
+      const { options = [], registeredArguments: now = [] } = command ?? {}
       for (const { term, choices } of itemsUnder('Options', help).filter(
         (one) => one.term !== '-h, --help',
       )) {

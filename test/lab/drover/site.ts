@@ -88,7 +88,7 @@ const siteOf = (drover: DroverLab, k3s: K3sBinary, close: Site['close']): Site =
   k3s,
   close,
   join: async (host, ...args) => {
-    const line = await drover.must(['install-line', '--quiet', ...args])
+    const line = await drover.must(['join-command', '--quiet', ...args])
     const done = await drover.enrol(host, line.trim())
     if (done.code !== 0)
       throw new Error(`the join command failed on ${host.name}: ${done.stdout}${done.stderr}`)
@@ -119,6 +119,6 @@ export const describeHost = async (drover: DroverLab, name: string): Promise<Hos
 /** Returns the parsed output of `drover get WHAT -o json`. */
 export const listResources = async <T>(
   drover: DroverLab,
-  what: 'hosts' | 'clusters' | 'runs' | 'snapshots' | 'firings',
+  what: 'hosts' | 'clusters' | 'runs' | 'snapshots' | 'jobs',
   schema: z.ZodType<T>,
 ): Promise<T[]> => z.array(schema).parse(JSON.parse(await drover.must(['get', what, '-o', 'json'])))

@@ -39,7 +39,7 @@ describe.skipIf(skipOrFail())('backing up snapshots from a systemd host to the c
     return name === undefined ? 0 : statSync(join(folder(), name)).size
   }
   const take = async (): Promise<string> =>
-    /manual-[a-z2-7]{16}/.exec(await site.must(['snapshot', 'now', 'home'], LONG_TIMEOUT))?.[0] ?? ''
+    /manual-[a-z2-7]{16}/.exec(await site.must(['snapshot', 'create', 'home'], LONG_TIMEOUT))?.[0] ?? ''
   const waitForBackup = (name: string): Promise<SnapshotResponse> =>
     until(
       `the copy of ${name}`,

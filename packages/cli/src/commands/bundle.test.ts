@@ -81,7 +81,7 @@ afterEach(async () => {
 
 const at = (...path: readonly string[]): string => join(fixture.folder, ...path)
 const bundle = async (io = createFakeIo()): Promise<{ readonly code: number; readonly io: FakeIo }> => {
-  const args = ['bundle', '-f', at('small.yaml'), '-o', at('usb'), '--from', fixture.base]
+  const args = ['bundle', '-f', at('small.yaml'), '--to', at('usb'), '--from', fixture.base]
   return { code: await runCli(args, io), io }
 }
 
@@ -181,7 +181,7 @@ it("`drover artifacts import` rejects a folder that isn't a bundle, and a file c
   expect(io.said.err).toContain('was changed since it was packed')
 })
 
-it('`drover bundle --to` prints its result with -o json, and refuses a second folder', async () => {
+it('`drover bundle --to` prints its result with -o json, and refuses a folder as the format', async () => {
   const args = ['bundle', '-f', at('small.yaml'), '--to', at('usb'), '--from', fixture.base, '-o']
   const io = createFakeIo()
   expect(await runCli([...args, 'json'], io)).toBe(0)

@@ -19,21 +19,13 @@ import { readSpec } from '../input/read-spec.ts'
 import { parseSpecOffline } from '@drover/protocol/spec'
 import { resticReleaseFor } from '@drover/protocol/volumes'
 import { sanitizeLine } from '../sanitize-text.ts'
-import { CliError } from '../cli-error.ts'
 import { printResult } from '../output.ts'
 
 type Options = {
   readonly file: string
   readonly to?: string
-  readonly output?: string
   readonly arch: readonly Arch[]
   readonly from: string
-}
-
-const folderOf = ({ to, output }: Options): string | undefined => {
-  if (to === undefined) return output
-  if (output === undefined || output === 'text' || output === 'json') return to
-  throw new CliError(2, 'with --to, -o must be text or json', { remedy: 'Name the folder only once.' })
 }
 
 const MB = 1_000_000
@@ -80,7 +72,6 @@ export const bundle: CliCommand = (command, io) => {
     )
     .requiredOption('-f, --file <file>', 'the cluster spec; - reads standard input')
     .option('--to <folder>', 'the folder to write (default: CLUSTER-bundle)')
-    .option('-o, --output <format>', 'with --to: text or json. Without it, another spelling of --to')
     .addOption(
       new Option('--arch <arch...>', 'architectures of the hosts')
         .choices(['amd64', 'arm64'])
@@ -88,9 +79,7 @@ export const bundle: CliCommand = (command, io) => {
     )
     .option('--from <url>', 'base URL of the k3s releases', K3S_RELEASES_URL)
     .addHelpText('after', '\nExample: drover bundle -f home.yaml --to home-bundle')
-    .action(async (options: Options) => {
-      const { file, arch, from } = options
-      const givenFolder = folderOf(options)
+    .action(async ({ file, to, arch, from }: Options) => {
       const { text, cluster, folder: specFolder } = await readSpec(io, file)
       const release: ReleaseSource = {
         version: k3sVersionInSpec(text),
@@ -99,7 +88,7 @@ export const bundle: CliCommand = (command, io) => {
       }
       const archs = [...new Set(arch)]
       const k3sFiles = (await Promise.all(archs.map((one) => fetchReleaseFileList(release, one)))).flat()
-      const folder = givenFolder ?? `${cluster}-bundle`
+      const folder = to ?? `${cluster}-bundle`
       mkdirSync(folder, { recursive: true })
       for (const one of k3sFiles)
         await downloadReleaseFile(io, folder, { ...one, url: k3sReleaseUrl(from, release.version, one.name) })

@@ -166,7 +166,6 @@ export const get: CliCommand = (command, io) => {
       '--probe',
       'connect to each TCP port from this machine, whose address is --from; exit code 3 if one differs from the rules (ports)',
     )
-    .addOption(new Option('--dial').implies({ probe: true }).hideHelp())
     .option('--since <time>', 'how far back, such as 12h or 30d (events; audit, with a default of 7d)')
     .addHelpText('after', HELP)
     .hook('preAction', () => void queryOf(command))

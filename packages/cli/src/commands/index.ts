@@ -298,16 +298,3 @@ export const INTERNAL_COMMANDS: Readonly<Record<string, () => Promise<CliCommand
   __credential: async () => (await import('./kubectl-plugin.ts')).credential,
   __forward: async () => (await import('./kubectl-plugin.ts')).forward,
 }
-
-/**
- * The groups of earlier releases, each with its `list` command if it had one. That can't be an alias of
- * `drover get`, which takes other options.
- */
-export const HIDDEN_GROUPS: Readonly<Record<string, (() => Promise<CliCommand>) | null>> = {
-  spec: null,
-  alert: null,
-  host: list('hosts'),
-  cluster: list('clusters'),
-  run: list('runs'),
-  cache: list('artifacts'),
-}

@@ -63,12 +63,11 @@ export const kubeconfig: CliCommand = (command, io) => {
   addClusterArgument(command, io)
     .description('get, list or revoke kubeconfigs of a cluster')
     .addOption(
-      new Option('--everyday', 'like --merge, for admins only')
-        .hideHelp()
+      new Option('--everyday', 'like --merge, but fail unless you are an admin')
         .implies({ merge: true })
         .conflicts(['role', 'user', 'for']),
     )
-    .addOption(new Option('--no-everyday', 'like --admin-kubeconfig').hideHelp())
+    .option('--no-everyday', 'the same as --admin-kubeconfig')
     .option('--merge', 'add it to $KUBECONFIG or ~/.kube/config, and switch to its context')
     .addOption(
       new Option(

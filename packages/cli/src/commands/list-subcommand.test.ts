@@ -21,9 +21,6 @@ const VERBS = [
   'completion',
 ]
 
-/** These only group other commands: Drover keeps no list of specs or of sent alerts. */
-const HEADINGS = ['spec', 'alert']
-
 const wordsAfter = ({ commands, registeredArguments }: Command): readonly string[] => [
   ...commands.map((command) => command.name()),
   ...(registeredArguments[0]?.argChoices ?? []),
@@ -34,7 +31,7 @@ const hasJson = (command: Command): boolean =>
 
 it('every noun with subcommands has `list`, with -o json', async () => {
   const nouns = subcommandsOf(await buildProgram(createFakeIo())).filter(
-    (command) => wordsAfter(command).length > 0 && ![...VERBS, ...HEADINGS].includes(command.name()),
+    (command) => wordsAfter(command).length > 0 && !VERBS.includes(command.name()),
   )
   const lacking = nouns.filter(
     (noun) =>
@@ -50,11 +47,7 @@ it.each([
   ['rollout', 'rollouts'],
   ['notify', 'channels'],
   ['artifacts', 'artifacts'],
-  ['host', 'hosts'],
-  ['cluster', 'clusters'],
-  ['run', 'runs'],
   ['coordinator', 'coordinators'],
-  ['cache', 'artifacts'],
 ])('`drover %s list` prints what `drover get %s` does', async (noun, kind) => {
   const answers = new Proxy({}, { get: () => [] })
   for (const format of [[], ['-o', 'json']]) {
@@ -62,4 +55,11 @@ it.each([
     const get = await runCliCommand(['get', kind, ...format], { answers })
     expect([list.code, list.sent, list.said]).toEqual([0, get.sent, get.said])
   }
+})
+
+it("no command has both subcommands and arguments, so a cluster's name is never taken for a subcommand", async () => {
+  const mixed = subcommandsOf(await buildProgram(createFakeIo())).filter(
+    ({ commands, registeredArguments }) => commands.length > 0 && registeredArguments.length > 0,
+  )
+  expect(mixed.map((command) => command.name())).toEqual([])
 })

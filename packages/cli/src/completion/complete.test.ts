@@ -75,14 +75,13 @@ describe('completion', () => {
     expect(await words('__')).toEqual([])
   })
 
-  it('tab completion offers one form of each command, and completes the arguments of both', async () => {
+  it('tab completion offers commands, and completes their subcommands and arguments', async () => {
     expect(await words('')).toContain('drain')
     expect(await words('')).not.toContain('host')
-    expect(await words('cluster', 'etcd', 'd')).toEqual(['defrag'])
-    for (const line of ['drain', 'host drain', 'label host', 'host label', 'replace host', 'host replace'])
+    expect(await words('etcd', 'd')).toEqual(['defrag'])
+    for (const line of ['drain', 'label host', 'replace host'])
       expect([line, await words(...line.split(' '), 'n')]).toEqual([line, ['node-1']])
-    for (const line of ['release cluster', 'cluster release'])
-      expect([line, await words(...line.split(' '), '')]).toEqual([line, ['home']])
+    expect(await words('release', 'cluster', '')).toEqual(['home'])
   })
 
   it.each(HOSTILE)('tab completion never offers a name with shell metacharacters: %s', async (name) => {

@@ -7,12 +7,10 @@ export const didYouMean = (typed: string, known: readonly string[]): string => {
   return match === undefined ? '' : ` Did you mean ${match}?`
 }
 
-/** Other words that people use for a kind of resource, and those of earlier releases. */
+/** Other words that people use for a kind of resource. */
 const SYNONYMS: ReadonlyMap<string, string> = new Map([
   ['add-on', 'addon'],
   ['cert', 'certificate'],
-  ['firing', 'job'],
-  ['receiver', 'channel'],
   ['topologie', 'topology'],
 ])
 

@@ -43,7 +43,6 @@ const createBackup = async (io: Io, cluster: string): Promise<void> => {
 /** `drover backup create [CLUSTER]` */
 export const backupCreate: CliCommand = (command, io) => {
   addClusterArgument(command, io)
-    .alias('now')
     .description("back up a cluster's objects and volumes now, and wait for the result")
     .addOption(alwaysWaitsOption())
     .addHelpText('after', HELP)

@@ -57,8 +57,8 @@ const snapshotRequest = (state: string, message: string | null = null): unknown 
 })
 const APPROVE = `POST /api/v1/forecasts/${SAMPLE_IDS.forecast}/approve`
 
-describe('snapshot now', () => {
-  it('`drover snapshot now` waits for the snapshot and prints its size and object count', async () => {
+describe('snapshot create', () => {
+  it('`drover snapshot create` waits for the snapshot and prints its size and object count', async () => {
     const answers = {
       'POST /api/v1/clusters/home/snapshots': snapshotRequest('open'),
       [`GET /api/v1/requests/${REQUEST}`]: responsesInSequence(
@@ -67,19 +67,19 @@ describe('snapshot now', () => {
       ),
       'GET /api/v1/snapshots': responsesInSequence([], [SNAPSHOT]),
     }
-    const { code, said: message } = await run(['snapshot', 'now', 'home'], { answers })
+    const { code, said: message } = await run(['snapshot', 'create', 'home'], { answers })
     expect([code, message.out]).toEqual([
       0,
       `took snapshot ${NAME} of home: 5.1 MB, 357 objects, consistent, on node-1\n`,
     ])
   })
 
-  it("`drover snapshot now` exits with 1 and prints the server's reason when the server refuses", async () => {
+  it("`drover snapshot create` exits with 1 and prints the server's reason when the server refuses", async () => {
     const answers = {
       'POST /api/v1/clusters/home/snapshots': snapshotRequest('open'),
       [`GET /api/v1/requests/${REQUEST}`]: snapshotRequest('refused', '3 MB are free'),
     }
-    const { code, said: message } = await run(['snapshot', 'now', 'home'], { answers })
+    const { code, said: message } = await run(['snapshot', 'create', 'home'], { answers })
     expect([code, message.out, message.err]).toEqual([1, '', expect.stringContaining('3 MB are free')])
   })
 })

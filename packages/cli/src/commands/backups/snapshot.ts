@@ -1,4 +1,4 @@
-import { Argument, InvalidArgumentError } from 'commander'
+import { Argument } from 'commander'
 import { pluralize, formatSize } from '@drover/protocol/summary'
 import { approvePlan, printPlan } from '../../actions/execute-plan.ts'
 import { requestSnapshot } from '../../actions/request-snapshot.ts'
@@ -24,13 +24,6 @@ type Options = { readonly confirm?: string; readonly wait?: boolean; readonly to
 const SUBCOMMANDS = ['create', 'list', 'delete', 'download'] as const
 type Subcommand = (typeof SUBCOMMANDS)[number]
 
-/** `now` is the released word for `create`. */
-const parseSubcommand = (text: string): Subcommand => {
-  const found = text === 'now' ? 'create' : SUBCOMMANDS.find((word) => word === text)
-  if (found !== undefined) return found
-  throw new InvalidArgumentError(`Allowed choices are ${SUBCOMMANDS.join(', ')}.`)
-}
-
 const namesOnlySnapshot = ([what, ...names]: readonly string[]): boolean =>
   what === 'download' && names.length === 1
 
@@ -38,7 +31,7 @@ const namesOnlySnapshot = ([what, ...names]: readonly string[]): boolean =>
 export const snapshot: CliCommand = (command, io) => {
   command
     .description('take a snapshot of a cluster now, list the snapshots, delete one, or download its backup')
-    .addArgument(new Argument('<what>', 'what to do').choices(SUBCOMMANDS).argParser(parseSubcommand))
+    .addArgument(new Argument('<what>', 'what to do').choices(SUBCOMMANDS))
     .argument(
       '[cluster]',
       'name of the cluster; optional for list, and for create and download if there is only one',

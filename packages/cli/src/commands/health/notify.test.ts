@@ -21,7 +21,7 @@ const answers = {
 it.each([
   ['add hook --to -', 0, /sends alerts to hook.*\nwhsec_x/s],
   ['add hook --to ftp://x', 2, /--to must be an http/],
-  ['add hook --to - --form email', 2, /an e-mail address/],
+  ['add hook --to - --format email', 2, /an e-mail address/],
   ['add hook --to - --format email', 2, /an e-mail address/],
   ['add hook --to - --quiet nights', 2, /--quiet must be a span of hours/],
   ['test', 1, /hook \(example.com\): it answered 404/],

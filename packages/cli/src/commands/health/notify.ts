@@ -15,7 +15,7 @@ import { printResult } from '../../output.ts'
 import { LISTS } from '../../lists/index.ts'
 import { printNounList } from '../../lists/print-list.ts'
 
-type Options = Partial<Omit<NotificationChannelBody, 'name'>> & {
+type Options = Partial<Omit<NotificationChannelBody, 'name' | 'form'>> & {
   readonly format?: NotificationChannelBody['form']
 }
 
@@ -97,7 +97,6 @@ export const notify: CliCommand = (command, io) => {
         NOTIFICATION_FORMATS,
       ),
     )
-    .addOption(new Option('--form <format>').choices(NOTIFICATION_FORMATS).conflicts('format').hideHelp())
     .option('--cluster <name>', 'only alerts about this cluster', nameArgument)
     .option(
       '--from-hosts',

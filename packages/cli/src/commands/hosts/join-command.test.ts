@@ -2,7 +2,7 @@ import { FAKE_CLOCK_START } from '@drover/test/kit/cli/fake-io.ts'
 import { runCliCommand } from '@drover/test/kit/cli/run-command.ts'
 import { describe, expect, it } from 'vitest'
 
-describe('install-line', () => {
+describe('join-command', () => {
   it.each([
     [['--for', '3d'], '--for 3d: a join command for more than a day needs a limit. Add --approve manual'],
     [['--for', '3d', '--cidr', '0.0.0.0/0'], 'cover every address'],
@@ -11,7 +11,7 @@ describe('install-line', () => {
     [['--label', 'a b=c'], '--label a b: '],
     [['--count', '0'], '--count "0"'],
   ])('`drover join-command` names the invalid flag in the error for %j', async (flags, words) => {
-    expect((await runCliCommand(['install-line', ...flags])).said.err).toContain(words)
+    expect((await runCliCommand(['join-command', ...flags])).said.err).toContain(words)
   })
 
   it('`drover join-command` prints only the command on stdout, and how long it is valid on stderr', async () => {
@@ -28,7 +28,7 @@ describe('install-line', () => {
     }
     const made = { token, line: 'curl …', expiresAt: 1_780_001_800_000, uses: 2 }
     const { said: message, bodies } = await runCliCommand(
-      ['install-line', '--count', '2', '--for', '2h', '--label', 'site=a', '--label', 'role=worker'],
+      ['join-command', '--count', '2', '--for', '2h', '--label', 'site=a', '--label', 'role=worker'],
       { answers: { 'POST /api/v1/tokens': made } },
     )
     expect(message.out).toBe('curl …\n')

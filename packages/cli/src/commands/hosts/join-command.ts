@@ -93,7 +93,6 @@ Example: drover join-command --count 3 --label role=worker
 /** `drover join-command`: prints a join command, which enrols the host that it is run on. */
 export const joinCommand: CliCommand = (command, io) => {
   command
-    .alias('install-line')
     .description('print a command to run on a new machine, which enrols it as a host')
     .option('--count <n>', 'how many machines can use it', '1')
     .option(

@@ -111,7 +111,7 @@ it('`drover get ports --probe` exits with 3 when a port that should be closed is
     outcome: port < 1_000 && ip === '10.0.0.12' ? 'open' : 'timeout',
     connectUs: null,
   })
-  expect(await runCli(['get', 'ports', 'home', '--from', '192.0.2.9', '--dial'], { ...io, dial })).toBe(3)
+  expect(await runCli(['get', 'ports', 'home', '--from', '192.0.2.9', '--probe'], { ...io, dial })).toBe(3)
   expect(io.said.out.split('\n').map((line) => line.replaceAll(/ +/g, ' '))).toEqual([
     'HOST ADDRESS PORT FOR DECLARED MEASURED',
     'one 10.0.0.11 22/tcp closed silent',
