@@ -25,6 +25,9 @@ export class CliError extends Error {
   }
 }
 
+/** The request or its response didn't fit the route, as happens between different releases. */
+export class UnsupportedRequestError extends CliError {}
+
 /** Ends a command with the exit code of a program that it ran, which has printed its own errors. */
 export class ExitStatus extends Error {
   override readonly name = 'ExitStatus'
@@ -63,10 +66,7 @@ export const nullOnCliError = (error: unknown): null => {
   throw error
 }
 
-/**
- * A `.catch` handler that turns the API's "not found" error into null. That error means either that the
- * resource doesn't exist or that the coordinator is too old to have the route.
- */
+/** A `.catch` handler that turns the API's "not found" error into null. */
 export const nullIfNotFound = (error: unknown): null => {
   if (isNotFoundError(error)) return null
   throw error

@@ -26,7 +26,7 @@ type PodStates = {
   readonly groups: readonly { readonly claims: readonly string[]; readonly isUnused?: true | undefined }[]
 }
 
-/** Returns what the pods still lack, or null if the cluster or its coordinator is too old to report it. */
+/** Returns what the pods still lack, or null if the cluster doesn't report it. */
 const readPodStates = async (
   io: Io,
   name: string,

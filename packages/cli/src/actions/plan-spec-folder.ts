@@ -13,7 +13,6 @@ import { printResult } from '../output.ts'
 import { specErrorLine } from './validate-spec.ts'
 import { validateSpecFolder } from './validate-spec-folder.ts'
 import { sanitizeLines } from '../sanitize-text.ts'
-import { explainMissingRoute } from '../queries/resources.ts'
 
 export type FolderOptions = RolloutOptions & { readonly file: string; readonly upgrade?: true }
 
@@ -89,10 +88,7 @@ export const planSpecFolder = async (io: Io, options: FolderOptions): Promise<Ro
     upgrade: options.upgrade === true,
     strategy: strategyOf(options),
   }
-  const tooOld = new CliError(1, "this coordinator is older than 0.8.0, so it can't apply a folder", {
-    remedy: 'Upgrade the coordinator, or apply one file at a time with drover apply -f FILE',
-  })
-  const { id } = await client.call('rollout.create', { body }).catch(explainMissingRoute(io, tooOld))
+  const { id } = await client.call('rollout.create', { body })
   let done = 0
   showProgress(done)
   for (const batch of inBatches(specs)) {

@@ -7,7 +7,6 @@ import { readManifestFiles } from '../input/read-manifests.ts'
 import type { SpecFile } from '../input/read-spec.ts'
 import { strategyOf } from '../input/rollout-options.ts'
 import type { Io } from '../io.ts'
-import { explainMissingRoute } from '../queries/resources.ts'
 import { createProgress, type FolderOptions } from './plan-spec-folder.ts'
 import { sanitizeLine } from '../sanitize-text.ts'
 
@@ -37,12 +36,7 @@ export const planTemplate = async (io: Io, file: SpecFile, options: FolderOption
     upgrade: options.upgrade === true,
     strategy: strategyOf(options),
   }
-  const tooOld = new CliError(1, 'this coordinator is older than 0.22.0, so it has no templates', {
-    remedy: 'Upgrade it: drover upgrade coordinator',
-  })
-  let progress = await client
-    .call('template.plan', { params: { name }, body })
-    .catch(explainMissingRoute(io, tooOld))
+  let progress = await client.call('template.plan', { params: { name }, body })
   const { id, total } = progress
   const showProgress = createProgress(io, total)
   if (total > 0) showProgress(0)

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs'
 import type { AgentUpdateSettings } from '@drover/protocol/agent-update'
-import { asCliError, isNotFoundError, nullOnCliError } from '../cli-error.ts'
+import { nullOnCliError } from '../cli-error.ts'
 import type { Io } from '../io.ts'
 import { createReleaseKey, readReleaseKey, type ReleaseKey } from './release-key-file.ts'
 
@@ -43,23 +43,16 @@ const KEY_OPTION = / --release-key (drvr1_\w+)$/
  */
 export const createKeyPinner = (io: Io): ((line: string) => Promise<string>) => {
   const key = readReleaseKey()
-  let isSupported: Promise<boolean> | undefined
-  const checkSupport = async (own: ReleaseKey, registered: string | null): Promise<boolean> => {
-    if (registered === own.publicKey) return true
-    if (registered !== null && !isKeyAhead(own, registered)) {
-      io.err(otherKeyWarning(own, registered))
-      return true
-    }
-    // Only admins can register the key, so a refusal is ignored. But if the coordinator lacks this route, its
-    // installer has no --release-key option either.
-    return registerKey(io, own).then(
-      () => true,
-      (error: unknown) => !isNotFoundError(asCliError(error)),
-    )
+  let offered: Promise<void> | undefined
+  const offerKey = async (own: ReleaseKey, registered: string | null): Promise<void> => {
+    if (registered === own.publicKey) return
+    if (registered !== null && !isKeyAhead(own, registered)) return io.err(otherKeyWarning(own, registered))
+    // Only admins can register the key, so a refusal is ignored.
+    await registerKey(io, own).catch(nullOnCliError)
   }
   return async (line) => {
     if (key === null) return line
-    isSupported ??= checkSupport(key, KEY_OPTION.exec(line)?.[1] ?? null)
-    return (await isSupported) ? `${line.replace(KEY_OPTION, '')} --release-key ${key.publicKey}` : line
+    await (offered ??= offerKey(key, KEY_OPTION.exec(line)?.[1] ?? null))
+    return `${line.replace(KEY_OPTION, '')} --release-key ${key.publicKey}`
   }
 }

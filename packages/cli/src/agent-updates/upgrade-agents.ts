@@ -18,7 +18,6 @@ import { readReleaseKey, type ReleaseKey, releaseKeyPath } from './release-key-f
 import { isBlocked, questionFor, renderHosts, renderSignature, withNextStep } from './render-update.ts'
 import { didYouMean } from '../input/nouns.ts'
 import { isYes } from '../input/confirm.ts'
-import { explainMissingRoute } from '../queries/resources.ts'
 import { shouldFollow } from '../input/shared-options.ts'
 
 type HostSelection = {
@@ -65,13 +64,6 @@ export type UpgradeOptions = HostSelection &
     readonly yes?: boolean
     readonly wait?: boolean
   }
-
-export const readUpdateSettings = (io: Io): Promise<AgentUpdateSettings> => {
-  const tooOld = new CliError(1, "the coordinator is older than 0.8.0, and can't update Drover agents", {
-    remedy: 'Upgrade the coordinator first: run the installer of the new release on its host.',
-  })
-  return io.client().call('agent-update.read').catch(explainMissingRoute(io, tooOld))
-}
 
 const noKeyError = (registered: string | null): CliError =>
   new CliError(3, `there is no release key at ${releaseKeyPath()}, so nothing can be signed`, {
@@ -174,7 +166,7 @@ const isSignatureNeeded = (
 
 export const upgradeAgents = async (io: Io, options: UpgradeOptions): Promise<void> => {
   const key = readReleaseKey()
-  const settings = await readUpdateSettings(io)
+  const settings = await io.client().call('agent-update.read')
   const hosts = await showHosts(io, key, options)
   const isNeeded = isSignatureNeeded({ hosts, settings }, options)
   if (!isNeeded && !hosts.some(isBlocked)) return io.out('Nothing to do.\n')

@@ -8,6 +8,7 @@ import {
   type FileUploadRoute,
   type JsonRoute,
   NEXT_CURSOR_HEADER,
+  type Problem,
   ProblemSchema,
   type RouteResponse,
   type RouteInput,
@@ -18,12 +19,13 @@ import {
 import type { RelaySocket } from '@drover/protocol/relay'
 import type { RelayTarget } from '@drover/protocol/wire'
 import { sanitizeLine } from '../sanitize-text.ts'
-import { CliError } from '../cli-error.ts'
+import { CliError, UnsupportedRequestError } from '../cli-error.ts'
 import { unreachableError } from './connect.ts'
 import { createFailover, type Exchange, type Failover, type FailoverHooks } from './failover.ts'
 import { toLenientSchema } from './lenient-schema.ts'
 import type { Profile } from './profile.ts'
 import { tryParseJson } from '../input/try-parse-json.ts'
+import { withVersionCheck } from './check-version.ts'
 
 const MAX_RESPONSE_BYTES = 67_108_864
 const IDLE_TIMEOUT_MS = 30_000
@@ -81,8 +83,9 @@ export const createClient = (given: Profile, hooks: FailoverHooks): Client => {
     const rest = await call(name, { ...input, query: { ...(input as { query?: object }).query, cursor } })
     return [page, rest].flat() as RouteResponse<K>
   }
+  const readVersion = async (): Promise<string> => (await call('health.read', {})).version
   return {
-    call: (name, ...[input = {}]) => call(name, input),
+    call: (name, ...[input = {}]) => withVersionCheck(name, readVersion, () => call(name, input)),
     upload: async (name, input, file) => {
       // The file's stream can be read only once, so a health request finds the active coordinator first.
       if (coordinators.hasStandbys()) await exchange(buildRequest('health.read', []), readResponse)
@@ -236,7 +239,7 @@ const parseResponse = <K extends JsonRoute>(name: K, response: RawResponse): Rou
     jitless: true,
   })
   if (!parsed.success)
-    throw new CliError(
+    throw new UnsupportedRequestError(
       1,
       `the coordinator's response to ${ROUTES[name].method} ${ROUTES[name].path} doesn't have the expected form`,
       {
@@ -261,6 +264,12 @@ const REFUSAL_CODES = new Set([
   'run.not-open',
 ])
 
+/** A missing route has the same code as a missing resource. */
+const errorClassOf = ({ code, message }: Problem): typeof CliError =>
+  code === 'request.invalid' || code === 'request.method' || message === 'there is no such route'
+    ? UnsupportedRequestError
+    : CliError
+
 const toCliError = ({ status, retryAfter, text }: RawResponse): CliError => {
   const parsed = toLenientSchema(ProblemSchema).safeParse(tryParseJson(text))
   if (!parsed.success)
@@ -273,7 +282,7 @@ const toCliError = ({ status, retryAfter, text }: RawResponse): CliError => {
     )
   const { code, message, remedy, faults } = parsed.data
   const next = retryAfter === null ? remedy : `Try again in ${formatSeconds(retryAfter)}.`
-  return new CliError(REFUSAL_CODES.has(code) ? 3 : 1, `${message} (${code})`, {
+  return new (errorClassOf(parsed.data))(REFUSAL_CODES.has(code) ? 3 : 1, `${message} (${code})`, {
     remedy: next === '' && Object.hasOwn(ERRORS, code) ? ERRORS[code].remedy : next,
     faults,
     code,

@@ -11,7 +11,7 @@ import { renderConditionSection } from '../render/resources/conditions.ts'
 import { describeHost } from '../render/resources/describe-host.ts'
 import { renderEtcdSection } from '../render/resources/etcd.ts'
 import { yamlText } from '../render/text/list-output.ts'
-import { fetchCluster, fetchClusterRun, fetchHostChecks, fetchPlan, fetchRun } from '../queries/resources.ts'
+import { fetchCluster, fetchClusterRun, fetchPlan, fetchRun } from '../queries/resources.ts'
 import { describeRun } from '../render/runs/describe-run.ts'
 import { renderClusterStatus } from '../render/resources/status.ts'
 import { describeTemplate } from '../render/resources/templates.ts'
@@ -94,7 +94,7 @@ const hostText = async (io: Io, host: HostResponse): Promise<string> => {
   const report = host.cluster === null ? null : await fetchConditions(io, host.cluster)
   return describeHost(host, {
     now: view.now,
-    checks: await fetchHostChecks(io, host.name, {}),
+    checks: await io.client().call('host.checks', { params: { name: host.name }, query: {} }),
     conditions: renderConditionSection(report, view),
   })
 }

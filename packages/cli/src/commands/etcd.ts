@@ -18,7 +18,6 @@ import { sanitizeText } from '../sanitize-text.ts'
 import { LISTS } from '../lists/index.ts'
 import { listCommand } from '../lists/print-list.ts'
 import { isYes } from '../input/confirm.ts'
-import { explainMissingRoute } from '../queries/resources.ts'
 import { shouldFollow, WAIT_OPTION, YES_OPTION } from '../input/shared-options.ts'
 
 type DefragOptions = { readonly dryRun?: true; readonly yes?: true; readonly wait?: true }
@@ -33,15 +32,8 @@ const DEFRAG_HELP = `
 Members with nothing to gain are skipped. It also works while etcd is full and k3s keeps restarting.
 Example: drover etcd defrag home --dry-run`
 
-const fetchStatus = (io: Io, name: string): Promise<EtcdStatusResponse> => {
-  const tooOld = new CliError(1, 'the coordinator is too old for drover etcd', {
-    remedy: 'Upgrade it to Drover 0.8.0 or later.',
-  })
-  return io
-    .client()
-    .call('etcd.read', { params: { name } })
-    .catch(explainMissingRoute(io, tooOld, name))
-}
+const fetchStatus = (io: Io, name: string): Promise<EtcdStatusResponse> =>
+  io.client().call('etcd.read', { params: { name } })
 
 const pollDefrag = async (io: Io, name: string): Promise<EtcdDefrag> => {
   for (let failed = 0; ; failed += 1) {

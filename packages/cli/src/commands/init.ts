@@ -11,7 +11,7 @@ import type { Io } from '../io.ts'
 import { tryParseJson } from '../input/try-parse-json.ts'
 import { renewEverydayKubeconfigs } from '../direct/everyday-kubeconfig.ts'
 import { overrideIo } from '../override-io.ts'
-import { fetchCurrentTokenInfo, formatWhoAmI } from '../queries/current-token.ts'
+import { formatWhoAmI } from '../queries/current-token.ts'
 import { contextNotice, type Profile, profilePath, writeProfile } from '../client/profile.ts'
 import { printResult } from '../output.ts'
 import { readOptionFile } from '../input/read-text.ts'
@@ -149,10 +149,8 @@ const PASTE_PROMPT = 'To log in as someone else, paste the line that you were gi
 /** Prints the identity of the existing profile. Returns false if that profile doesn't work. */
 const printWhoAmI = async (io: Io): Promise<boolean> => {
   try {
-    const access = await fetchCurrentTokenInfo(io.client())
-    io.out(
-      `${access === null ? 'You are logged in' : formatWhoAmI(access, io.now())} at ${io.profile().url}.\n`,
-    )
+    const access = await io.client().call('access.own')
+    io.out(`${formatWhoAmI(access, io.now())} at ${io.profile().url}.\n`)
     return true
   } catch (error) {
     if (!(error instanceof CliError)) throw error
@@ -175,12 +173,12 @@ const saveProfile = async (
   }
   let profile: Profile = { ...given, epoch: await awaitHealth(io, given) }
   const client = createClient(profile, { ...io, onUrlsChange: (next) => void (profile = next) })
-  const access = await fetchCurrentTokenInfo(client)
+  const access = await client.call('access.own')
   writeProfile(profile)
   io.out(
-    `The coordinator at ${credentials.url} is up; its key is ${credentials.fingerprint}.\n${access === null ? '' : `${formatWhoAmI(access, io.now())}.\n`}Your profile is in ${profilePath()}.\n${contextNotice()}\n`,
+    `The coordinator at ${credentials.url} is up; its key is ${credentials.fingerprint}.\n${formatWhoAmI(access, io.now())}.\nYour profile is in ${profilePath()}.\n${contextNotice()}\n`,
   )
-  if (access?.role === 'admin')
+  if (access.role === 'admin')
     await renewEverydayKubeconfigs(overrideIo(io, { client: () => client, profile: () => profile }))
   printResult(io, {
     url: credentials.url,
@@ -196,8 +194,8 @@ const saveProfile = async (
  * Suggests adding hosts only if the token allows it. A new host belongs to no cluster, so viewers and
  * cluster-scoped tokens can't add one.
  */
-const nextStepHint = (access: ApiTokenResponse | null): string =>
-  access === null || (hasPermission(access.role, 'operate') && access.cluster === null)
+const nextStepHint = (access: ApiTokenResponse): string =>
+  hasPermission(access.role, 'operate') && access.cluster === null
     ? 'Next, create a join command and run it on each new machine:\n  drover join-command --count 2'
     : 'Next, check your clusters:\n  drover status'
 

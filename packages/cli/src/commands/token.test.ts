@@ -1,4 +1,4 @@
-import { responsesInSequence, FAKE_CLOCK_START, FAKE_ADMIN_TOKEN } from '@drover/test/kit/cli/fake-io.ts'
+import { FAKE_CLOCK_START, FAKE_ADMIN_TOKEN } from '@drover/test/kit/cli/fake-io.ts'
 import { runCliCommand } from '@drover/test/kit/cli/run-command.ts'
 import { describe, expect, it } from 'vitest'
 import { CliError } from '../cli-error.ts'
@@ -118,15 +118,5 @@ describe('drover status', () => {
       options(FAKE_CLOCK_START + DAY, { role: 'viewer', name: 'anna', cluster: 'home' }),
     )
     expect(viewer.said.err).toContain('drover token create --name anna --role viewer --cluster home')
-  })
-
-  it('`drover status` prints no token expiry warning when the coordinator is too old to report it', async () => {
-    const old = responsesInSequence(
-      new CliError(1, 'there is no such route (resource.unknown)', { code: 'resource.unknown' }),
-    )
-    const { code, said: message } = await runCliCommand(['status'], {
-      answers: { 'GET /api/v1/clusters': [], 'GET /api/v1/access/own': old },
-    })
-    expect([code, message.err]).toEqual([0, ''])
   })
 })

@@ -11,7 +11,7 @@ import type { CliCommand } from '../command.ts'
 import type { Io } from '../io.ts'
 import { LISTS } from '../lists/index.ts'
 import { printNounList } from '../lists/print-list.ts'
-import { fetchCurrentTokenInfo, formatTokenPermissions, formatWhoAmI } from '../queries/current-token.ts'
+import { formatTokenPermissions, formatWhoAmI } from '../queries/current-token.ts'
 import { nameArgument, parseDurationMinutes } from '../input/arguments.ts'
 import { printResult } from '../output.ts'
 
@@ -49,9 +49,7 @@ export const token: CliCommand = (command, io) => {
 }
 
 const printOwnToken = async (io: Io): Promise<void> => {
-  const access = await fetchCurrentTokenInfo(io.client())
-  if (access === null)
-    throw new CliError(1, "the coordinator is too old to report a token's owner: upgrade it")
+  const access = await io.client().call('access.own')
   printResult(io, access, `${formatWhoAmI(access, io.now())}.\n`)
 }
 

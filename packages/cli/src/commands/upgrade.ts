@@ -1,7 +1,7 @@
 import { Argument, type Command, Option } from 'commander'
 import type { AgentUpdateSettings } from '@drover/protocol/agent-update'
 import { formatDuration } from '@drover/protocol/summary'
-import { readUpdateSettings, upgradeAgents, type UpgradeOptions } from '../agent-updates/upgrade-agents.ts'
+import { upgradeAgents, type UpgradeOptions } from '../agent-updates/upgrade-agents.ts'
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
 import { addApprovalOptions } from '../actions/execute-plan.ts'
@@ -152,9 +152,9 @@ export const upgrade: CliCommand = (group, io) => {
     )
     .addHelpText('after', '\nExample: drover upgrade policy auto')
     .action(async (policy: AgentUpdateSettings['policy'] | undefined) => {
-      const before = await readUpdateSettings(io)
-      const settings =
-        policy === undefined ? before : await io.client().call('agent-update.policy', { body: { policy } })
+      const settings = await (policy === undefined
+        ? io.client().call('agent-update.read')
+        : io.client().call('agent-update.policy', { body: { policy } }))
       printResult(io, settings, sanitizeText(policyText(settings, io.now())))
     })
 }

@@ -4,9 +4,7 @@ import type { CliCommand } from '../command.ts'
 import type { Io } from '../io.ts'
 import { printResult } from '../output.ts'
 import { sanitizeLine } from '../sanitize-text.ts'
-
-/** The version of this build, injected by the bundler. */
-export const VERSION = process.env['DROVER_VERSION'] ?? '0.0.0-dev'
+import { VERSION } from '../version.ts'
 
 /** Returns null only if the user has never logged in. A profile that can't be used is an error. */
 const coordinatorUrl = (io: Io): string | null => {

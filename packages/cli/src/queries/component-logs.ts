@@ -1,7 +1,6 @@
 import type { ComponentLogs, RouteInput } from '@drover/protocol'
 import { CliError, nullIfNotFound } from '../cli-error.ts'
 import type { Io } from '../io.ts'
-import { fetchCluster } from './resources.ts'
 
 type Component = ComponentLogs['component']
 type Query = RouteInput<'cluster.component'>['query']
@@ -31,13 +30,6 @@ export const findLogSource = async (
   if (cluster !== null) return { response: cluster, source: { read: readCluster, readHost } }
   const host = await readNamedHost(query).catch(nullIfNotFound)
   if (host !== null) return { response: host, source: { read: readNamedHost, readHost } }
-  // Both log routes returned "not found". If a cluster or host has this name, the coordinator is too old to
-  // have those routes.
-  const existing =
-    (await fetchCluster(io, name).catch(nullIfNotFound)) ??
-    (await io.client().call('host.read', { params: { name } }).catch(nullIfNotFound))
-  if (existing !== null)
-    throw new CliError(1, 'the coordinator is too old to show logs by component: upgrade it')
   throw new CliError(1, `there is no cluster or host called ${name}`, {
     remedy: 'List them with drover get clusters and drover get hosts.',
   })

@@ -1,16 +1,9 @@
 import type { ApiTokenResponse } from '@drover/protocol'
 import { formatDuration } from '@drover/protocol/summary'
-import { nullOnCliError, nullIfNotFound } from '../cli-error.ts'
+import { nullOnCliError } from '../cli-error.ts'
 import type { Io } from '../io.ts'
 
 const WEEK_MS = 604_800_000
-
-/**
- * Fetches the permissions of the profile's token. Returns null if the coordinator is too old to have that
- * route.
- */
-export const fetchCurrentTokenInfo = (client: ReturnType<Io['client']>): Promise<ApiTokenResponse | null> =>
-  client.call('access.own').catch(nullIfNotFound)
 
 /** Formats a token's permissions, e.g. `role viewer, only for cluster home, for the next 30 d`. */
 export const formatTokenPermissions = (
@@ -32,7 +25,7 @@ export const formatWhoAmI = (access: ApiTokenResponse, now: number): string =>
  * `reportedIds` were already warned about and are skipped.
  */
 export const warnIfTokenExpiresSoon = async (io: Io, reportedIds: readonly unknown[] = []): Promise<void> => {
-  const access = await fetchCurrentTokenInfo(io.client()).catch(nullOnCliError)
+  const access = await io.client().call('access.own').catch(nullOnCliError)
   if (access === null || access.expiresAt - io.now() > WEEK_MS || reportedIds.includes(access.id)) return
   io.err(
     `Your token expires in ${formatDuration(access.expiresAt - io.now())}. ${renewalHint(access, io.profile().url)}\n`,

@@ -1,7 +1,6 @@
 import { SAMPLE_CLUSTER, SAMPLE_HOST } from '@drover/test/kit/cli/fixtures.ts'
 import { runCliCommand } from '@drover/test/kit/cli/run-command.ts'
 import { expect, it } from 'vitest'
-import { CliError } from '../cli-error.ts'
 
 const host = SAMPLE_HOST.name
 const cluster = SAMPLE_CLUSTER.name
@@ -10,7 +9,6 @@ const answers = {
   'GET /api/v1/clusters': [SAMPLE_CLUSTER],
   [`GET /api/v1/clusters/${cluster}`]: { ...SAMPLE_CLUSTER, run: null },
 }
-const tooOld = new CliError(1, 'there is no query parameter "name": this route has limit (request.invalid)')
 
 it.each([
   [`get host ${host}`, `hosts?name=${host}`],
@@ -23,17 +21,6 @@ it.each([
     0,
     [`GET /api/v1/${path}`],
   ])
-})
-
-it('with a coordinator that has no filters, the CLI filters by name, and refuses to filter by health', async () => {
-  const old = {
-    ...answers,
-    [`GET /api/v1/hosts?name=${host}`]: tooOld,
-    'GET /api/v1/clusters?health=healthy': tooOld,
-  }
-  expect((await runCliCommand(['get', 'host', host], { answers: old })).said.out).toContain(host)
-  const { code, said } = await runCliCommand(['get', 'clusters', '--health', 'healthy'], { answers: old })
-  expect([code, said.err]).toEqual([1, expect.stringContaining('too old to filter by health')])
 })
 
 it('`drover reboot` refuses a name that a host shares with another cluster', async () => {

@@ -8,17 +8,16 @@ import {
 } from '@drover/protocol/summary'
 import { nullOnCliError } from '../cli-error.ts'
 import type { Io } from '../io.ts'
-import { isUnknownParameter } from './fleet-lists.ts'
 
 /**
  * Fetches the live overview. It covers at least the given cluster and its hosts, or all clusters if none is
- * given. Returns null if the coordinator is unreachable or too old to provide an overview.
+ * given. Returns null if the coordinator doesn't provide it.
  */
 export const fetchOverview = (io: Io, cluster?: string): Promise<Overview | null> =>
   io
     .client()
     .call('live.read', { query: cluster === undefined ? {} : { cluster } })
-    .catch((error: unknown) => (isUnknownParameter(error) ? fetchOverview(io) : nullOnCliError(error)))
+    .catch(nullOnCliError)
 
 /** Returns the summaries of one cluster, or of all, as of `ageMs` after the overview was built. */
 export const summariesOf = (

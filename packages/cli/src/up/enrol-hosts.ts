@@ -19,7 +19,7 @@ import { readReleaseKey } from '../agent-updates/release-key-file.ts'
 
 /**
  * Returns the IDs of the hosts on which the join command would install a newer Drover agent, or pin this
- * machine's release key. It is empty for a coordinator that is too old to tell.
+ * machine's release key. It is empty if the token may not list them.
  */
 const findHostsToRejoin = async (io: Io): Promise<ReadonlySet<string>> => {
   const own = readReleaseKey()?.publicKey

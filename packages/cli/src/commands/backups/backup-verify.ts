@@ -7,7 +7,6 @@ import { addClusterArgument } from '../../input/cluster-argument.ts'
 import type { Io } from '../../io.ts'
 import { formatAge } from '../../render/text/units.ts'
 import { printResult } from '../../output.ts'
-import { explainMissingRoute } from '../../queries/resources.ts'
 import { sanitizeLines } from '../../sanitize-text.ts'
 import { alwaysWaitsOption } from '../../input/shared-options.ts'
 
@@ -20,16 +19,6 @@ Starts a second, isolated k3s on the backup, on one of the cluster's servers, an
 volume backups. The cluster isn't changed.
 Exits with 0 only if the backup was restored.
 Example: drover backup verify home --from coordinator`
-
-const start = (io: Io, name: string, body: DrillRequest): Promise<RunningDrill> => {
-  const tooOld = new CliError(1, 'the coordinator is too old to run restore drills', {
-    remedy: 'Upgrade it to Drover 0.5.0 or later.',
-  })
-  return io
-    .client()
-    .call('drill.start', { params: { name }, body })
-    .catch(explainMissingRoute(io, tooOld, name))
-}
 
 /**
  * Waits for the backup of a snapshot that was just taken. Otherwise a drill right after `drover snapshot
@@ -89,7 +78,7 @@ export const backupVerify: CliCommand = (command, io) => {
     .addHelpText('after', HELP)
     .action(async (name: string, { backup, from }: DrillRequest) => {
       if (from === undefined) await waitForPendingBackup(io, name)
-      const drill = await start(io, name, { backup, from })
+      const drill = await io.client().call('drill.start', { params: { name }, body: { backup, from } })
       const taken = formatAge(io.now(), drill.takenAt)
       io.err(`Testing backup ${drill.backup} of ${name} (snapshot ${drill.snapshot}, taken ${taken})\n`)
       const result = await waitForResult(io, name, drill)

@@ -3,7 +3,6 @@ import { SAMPLE_HOST } from '@drover/test/kit/cli/fixtures.ts'
 import { FAKE_CLOCK_START } from '@drover/test/kit/cli/fake-io.ts'
 import { runCliCommand } from '@drover/test/kit/cli/run-command.ts'
 import { expect, it } from 'vitest'
-import { CliError } from '../../cli-error.ts'
 
 const fine = { is: null, why: null, fix: null, step: null }
 const CHECKED: HostChecks = {
@@ -63,14 +62,4 @@ it("`drover describe host` includes the results of the host's k3s readiness chec
   expect((await runCliCommand(['describe', 'host', 'node-1'], { answers })).said.out).toContain(
     '\nChecks for k3s\n  ERROR  node-1 runs without',
   )
-})
-
-it('`drover check host` gives different errors for an unknown host and a coordinator that is too old', async () => {
-  const notFound = new CliError(1, 'not found', { code: 'resource.unknown' })
-  const errorWith = async (host: unknown): Promise<string> => {
-    const answers = { [`${path}?look=again`]: notFound, 'GET /api/v1/hosts/node-1': host }
-    return (await runCliCommand(['check', 'host', 'node-1'], { answers })).said.err
-  }
-  expect(await errorWith(SAMPLE_HOST)).toContain('too old')
-  expect(await errorWith(notFound)).toBe('drover: not found\n')
 })

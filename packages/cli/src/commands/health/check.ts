@@ -3,7 +3,6 @@ import { CliError } from '../../cli-error.ts'
 import { nounArgument } from '../../input/nouns.ts'
 import type { CliCommand } from '../../command.ts'
 import type { Io } from '../../io.ts'
-import { fetchHostChecks } from '../../queries/resources.ts'
 import { renderHostChecks, hasFatalCheck } from '../../render/resources/host-checks.ts'
 import { renderNetworkCheck } from '../../render/resources/network-check.ts'
 import { nameArgument } from '../../input/arguments.ts'
@@ -12,13 +11,8 @@ import { printResult } from '../../output.ts'
 type Options = { readonly role?: 'server' | 'agent'; readonly output: 'text' | 'wide' | 'json' }
 
 const checkHost = async (io: Io, name: string, { role }: Options): Promise<void> => {
-  const result = await fetchHostChecks(io, name, { look: 'again', ...(role === undefined ? {} : { role }) })
-  if (result === null) {
-    // "Not found" means either an unknown host or a coordinator too old for this route. Reading the host
-    // tells them apart: it throws if the host is unknown.
-    await io.client().call('host.read', { params: { name } })
-    throw new CliError(1, 'the coordinator is too old to check hosts: upgrade it')
-  }
+  const query = { look: 'again' as const, ...(role === undefined ? {} : { role }) }
+  const result = await io.client().call('host.checks', { params: { name }, query })
   if (result.seenAt === null)
     throw new CliError(1, `${name} hasn't sent a complete inventory yet`, {
       remedy: `Try again in a few seconds. If it stays like this: drover logs ${name}`,

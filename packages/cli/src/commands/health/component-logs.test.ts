@@ -2,7 +2,6 @@ import { describe, expect, it } from 'vitest'
 import { type ComponentLogs, createMessage } from '@drover/protocol'
 import { createFakeIo, responsesInSequence, FAKE_CLOCK_START } from '@drover/test/kit/cli/fake-io.ts'
 import { runCliCommand } from '@drover/test/kit/cli/run-command.ts'
-import { SAMPLE_CLUSTER } from '@drover/test/kit/cli/fixtures.ts'
 import { CliError } from '../../cli-error.ts'
 import { runCli } from '../../program.ts'
 
@@ -66,18 +65,15 @@ describe('logs --component', () => {
   })
 
   it.each([
-    ['neither', [unknown, unknown, unknown], [1, 'no cluster or host called home']],
-    ['an old coordinator', [unknown, unknown, SAMPLE_CLUSTER], [1, 'too old']],
+    ['neither', [unknown, unknown], [1, 'no cluster or host called home']],
     ['no lines', [logsResponse([])], [0, 'no lines from etcd']],
     ['no host', [logsResponse([], { missing: [unreachableHost] })], [1, 'no host has sent']],
   ])(
     '`drover logs --component` explains why there is no output (case: %s)',
-    async (_what, [cluster, host, existing], [exitCode, words]) => {
+    async (_what, [cluster, host], [exitCode, words]) => {
       const answers = {
         [`${PATH}?lines=200`]: cluster,
         'GET /api/v1/hosts/home/logs/etcd?lines=200': host,
-        'GET /api/v1/clusters/home': existing,
-        'GET /api/v1/hosts/home': unknown,
       }
       const { code, said: message } = await runCliCommand(['logs', 'home', '--component', 'etcd'], {
         answers,

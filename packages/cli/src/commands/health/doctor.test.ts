@@ -76,24 +76,6 @@ describe('drover doctor', () => {
     const { said } = await runCliCommand(['doctor'], { answers: answersWith(report) })
     expect(said.out).toContain('\n  evidence: a[2Jb home is healthy\n')
   })
-
-  it.each(['doctor home', 'get conditions home', 'unmute home K3sRunning'])(
-    '`drover %s` tells an older coordinator from an unknown cluster',
-    async (line) => {
-      const answers = {
-        [CHECK]: NOT_FOUND,
-        'DELETE /api/v1/clusters/home/conditions/K3sRunning/mute': NOT_FOUND,
-      }
-      const errorWith = async (cluster: unknown): Promise<string> =>
-        (
-          await runCliCommand(line.split(' '), {
-            answers: { ...answers, 'GET /api/v1/clusters/home': cluster },
-          })
-        ).said.err
-      expect(await errorWith(CLUSTER)).toMatch(/coordinator is too old.*\nUpgrade it/)
-      expect(await errorWith(NOT_FOUND)).toBe('drover: not found (resource.unknown)\n')
-    },
-  )
 })
 
 describe('conditions in other commands', () => {

@@ -5,14 +5,13 @@ import type { CliCommand } from '../../command.ts'
 import { nameArgument } from '../../input/arguments.ts'
 import type { Io } from '../../io.ts'
 import { fetchClusters } from '../../queries/resources.ts'
-import { explainNotFound } from '../../queries/conditions.ts'
 import { renderDiagnosis } from '../../render/resources/conditions.ts'
 import { NO_CLUSTERS_TEXT } from '../../render/resources/live-status.ts'
 import { requireNewFile, writeSupportBundle } from '../../support-bundle/write-bundle.ts'
 import { printResult } from '../../output.ts'
 import { requireFewClusters } from '../../queries/large-fleet.ts'
 import { sanitizeLines } from '../../sanitize-text.ts'
-import { VERSION } from '../version.ts'
+import { VERSION } from '../../version.ts'
 
 type Options = { readonly bundle?: string }
 
@@ -35,13 +34,7 @@ const runChecks = async (io: Io, cluster: string | undefined): Promise<CheckedCl
   if (clusters.length > 0)
     io.err(`Checking ${hosts} of ${formatNameList(clusters.map(({ name }) => name))}, for 20 s at most.\n`)
   const results = await Promise.all(
-    clusters.map(({ name }) =>
-      io
-        .client()
-        .call('condition.check', { params: { name } })
-        .catch((error: unknown) => explainNotFound(io, name, error))
-        .catch(asCliError),
-    ),
+    clusters.map(({ name }) => io.client().call('condition.check', { params: { name } }).catch(asCliError)),
   )
   return {
     clusters,
@@ -88,7 +81,7 @@ export const doctor: CliCommand = (command, io) => {
       if (path !== undefined) await requireNewFile(path)
       const checked = await runChecks(io, cluster)
       printReports(io, checked)
-      // A bundle is useful even if the coordinator is down or too old, but not for a mistyped name.
+      // A bundle is useful even if the coordinator is down, but not for a mistyped name.
       if (path !== undefined && checked.failure?.code !== 'resource.unknown')
         await writeSupportBundle(io, {
           ...checked,

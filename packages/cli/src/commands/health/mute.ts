@@ -4,7 +4,6 @@ import { utcTimeFormatter } from '@drover/protocol/summary'
 import { CliError } from '../../cli-error.ts'
 import type { CliCommand } from '../../command.ts'
 import { nameArgument, parseDurationMinutes } from '../../input/arguments.ts'
-import { explainNotFound } from '../../queries/conditions.ts'
 import { printResult } from '../../output.ts'
 
 type Type = Condition['type']
@@ -57,10 +56,7 @@ export const mute: CliCommand = (command, io) => {
       const { host, reason } = options
       const until = options.for === undefined ? null : io.now() + options.for * 60_000
       const body = { ...hostField(type, host), reason, until }
-      const report = await io
-        .client()
-        .call('condition.mute', { params: { name, type }, body })
-        .catch((error: unknown) => explainNotFound(io, name, error))
+      const report = await io.client().call('condition.mute', { params: { name, type }, body })
       const end = until === null ? '' : ` until ${utcTimeFormatter(io.now())(until)}`
       const undo = `drover unmute ${name} ${type}`
       printResult(
@@ -81,10 +77,7 @@ export const unmute: CliCommand = (command, io) => {
     .addHelpText('after', '\nExample: drover unmute home DiskAvailable --host node-2')
     .action(async (name: string, type: Type, { host }: Options) => {
       const query = hostField(type, host)
-      const report = await io
-        .client()
-        .call('condition.unmute', { params: { name, type }, query })
-        .catch((error: unknown) => explainNotFound(io, name, error))
+      const report = await io.client().call('condition.unmute', { params: { name, type }, query })
       printResult(io, report, `Unmuted ${type} on ${host ?? name}.\n`)
     })
 }

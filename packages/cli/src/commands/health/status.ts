@@ -96,8 +96,8 @@ const fetchClustersWithSummary = async (io: Io, name: string | undefined): Promi
 type Findings = RouteResponse<'finding.list'>
 
 /**
- * Fetches the errors and warnings (findings) that belong to no cluster. Returns none if the coordinator is
- * too old or the token is scoped to one cluster.
+ * Fetches the errors and warnings (findings) that belong to no cluster. Returns none if the token is scoped
+ * to one cluster.
  */
 const fetchCoordinatorFindings = async (io: Io): Promise<Findings> =>
   (await io.client().call('finding.list').catch(nullOnCliError)) ?? []

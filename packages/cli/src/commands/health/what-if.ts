@@ -4,7 +4,7 @@ import type { CliCommand } from '../../command.ts'
 import { nameArgument, outputOption } from '../../input/arguments.ts'
 import type { Io } from '../../io.ts'
 import { printResult } from '../../output.ts'
-import { explainMissingRoute, fetchClusters } from '../../queries/resources.ts'
+import { fetchClusters } from '../../queries/resources.ts'
 import { renderLines } from '../../render/text/wrap-line.ts'
 
 type WhatIfTarget = { readonly cluster: string; readonly host?: string }
@@ -66,11 +66,7 @@ export const whatIf: CliCommand = (command, io) => {
     .addHelpText('after', HELP)
     .action(async (name: string | undefined) => {
       const { cluster, ...query } = await (name === undefined ? onlyCluster(io) : resolveName(io, name))
-      const tooOld = new CliError(1, 'the coordinator is too old to simulate the loss of a host: upgrade it')
-      const report = await io
-        .client()
-        .call('what-if.read', { params: { name: cluster }, query })
-        .catch(explainMissingRoute(io, tooOld))
+      const report = await io.client().call('what-if.read', { params: { name: cluster }, query })
       printResult(io, report, renderWhatIf(io, report))
       if (report.error !== null)
         throw new CliError(1, `the workloads and volumes of ${cluster} can't be checked: ${report.error}`)

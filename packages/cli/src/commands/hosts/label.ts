@@ -6,7 +6,7 @@ import {
   type HostLabelsBody,
   type HostLabelsResponse,
 } from '@drover/protocol'
-import { CliError, nullIfNotFound } from '../../cli-error.ts'
+import { CliError } from '../../cli-error.ts'
 import type { CliCommand } from '../../command.ts'
 import { nameArgument } from '../../input/arguments.ts'
 import type { Io } from '../../io.ts'
@@ -73,14 +73,6 @@ const checkHosts = async (
   }
 }
 
-const updateLabels = async (io: Io, name: string, body: HostLabelsBody): Promise<HostLabelsResponse> => {
-  const result = await io.client().call('host-label.update', { params: { name }, body }).catch(nullIfNotFound)
-  if (result !== null) return result
-  throw new CliError(1, 'the coordinator is too old to change labels', {
-    remedy: 'Upgrade it to Drover 0.6.0 or later.',
-  })
-}
-
 const hostLine = ({ host, changed, ...fields }: HostLabelsResponse): string => {
   const all = Object.entries(allLabelsOf(fields)).map(
     ([key, value]) => `${key}=${value.includes(' ') ? JSON.stringify(value) : value}`,
@@ -140,7 +132,7 @@ export const label: CliCommand = (command, io) => {
       await checkHosts(io, names, body)
       const results: HostLabelsResponse[] = []
       for (const name of names) {
-        const result = await updateLabels(io, name, body)
+        const result = await io.client().call('host-label.update', { params: { name }, body })
         results.push(result)
         io.out(sanitizeText(hostLine(result)))
       }

@@ -90,7 +90,7 @@ export const failureOutputLines = (lines: readonly PlanStepGroup[]): readonly st
     .slice(-MAX_OUTPUT_LINES)
     .map((line) => `       | ${line}`)
 
-/** Returns what continues a stopped run. Older coordinators don't say. */
+/** Returns what continues a stopped run. The coordinator names it only for a cluster's latest run. */
 export const continueRunCommand = ({ continueWith, state, id }: RunResponse): string =>
   continueWith ?? `drover ${state === 'paused' ? 'resume' : 'retry'} ${id}`
 
