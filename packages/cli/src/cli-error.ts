@@ -25,6 +25,9 @@ export class CliError extends Error {
   }
 }
 
+/** The coordinator can't answer at the moment, as during a restart or a takeover. */
+export class OutageError extends CliError {}
+
 /** The request or its response didn't fit the route, as happens between different releases. */
 export class UnsupportedRequestError extends CliError {}
 

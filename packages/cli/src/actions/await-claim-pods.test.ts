@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { CliError } from '../cli-error.ts'
+import { OutageError } from '../cli-error.ts'
 import { awaitClaimPods } from './await-claim-pods.ts'
 
 const HOUR = 3_600_000
@@ -13,11 +13,11 @@ const ioAnswering = (call: () => Promise<unknown>) => {
     err: () => undefined,
   }
 }
-const unreachable = () => Promise.reject(new CliError(1, "the coordinator doesn't answer"))
+const unreachable = () => Promise.reject(new OutageError(1, "the coordinator doesn't answer"))
 
 it("fails if the pods' state can't be read until the time limit", async () => {
   await expect(awaitClaimPods(ioAnswering(unreachable), 'home', { claims: null })).rejects.toThrow(
-    "after 10 min the coordinator doesn't answer",
+    "after 10 min: the coordinator doesn't answer",
   )
 })
 

@@ -1,12 +1,12 @@
 // A restore or a move is done when the application runs again.
 import { formatNameList } from '@drover/protocol'
-import { asProblem, CliError, isNotFoundError, nullOnCliError } from '../cli-error.ts'
+import { CliError, nullOnCliError, nullIfNotFound } from '../cli-error.ts'
 import type { Io } from '../io.ts'
 import { sanitizeLines } from '../sanitize-text.ts'
+import { Pending, waitFor } from '../client/wait-for.ts'
 
 const POLL_INTERVAL_MS = 2000
 const PODS_TIMEOUT_MS = 600_000
-const MESSAGE_INTERVAL_MS = 30_000
 /** Without a readiness probe, a pod that crashes on its data is ready for a moment. */
 const STABLE_POLLS = 3
 
@@ -32,18 +32,15 @@ const readPodStates = async (
   name: string,
   { claims, unreadyBefore }: Awaited,
 ): Promise<PodStates | null> => {
-  try {
-    const { groups, unreadyWorkloads = [] } = await io.client().call('volume.pods', { params: { name } })
-    const own = groups?.filter((group) => claims?.some((claim) => group.claims.includes(claim)) ?? true)
-    if (!own?.length) return null
-    const pods = own.flatMap(({ unready }) => unready ?? [])
-    const others = unreadyWorkloads.filter((workload) => unreadyBefore?.includes(workload) === false)
-    return {
-      unready: pods.length > 0 ? pods : others.map((workload) => `${workload} isn't ready`),
-      groups: own,
-    }
-  } catch (error) {
-    return isNotFoundError(error) ? null : { unready: [asProblem(error).message], groups: [] }
+  const { groups, unreadyWorkloads = [] } =
+    (await io.client().call('volume.pods', { params: { name } }).catch(nullIfNotFound)) ?? {}
+  const own = groups?.filter((group) => claims?.some((claim) => group.claims.includes(claim)) ?? true)
+  if (!own?.length) return null
+  const pods = own.flatMap(({ unready }) => unready ?? [])
+  const others = unreadyWorkloads.filter((workload) => unreadyBefore?.includes(workload) === false)
+  return {
+    unready: pods.length > 0 ? pods : others.map((workload) => `${workload} isn't ready`),
+    groups: own,
   }
 }
 
@@ -56,43 +53,49 @@ const describeReady = ({ groups }: PodStates): readonly string[] => {
   ]
 }
 
-export const awaitClaimPods = async (io: Io, cluster: string, awaited: Awaited): Promise<void> => {
-  const deadline = io.now() + PODS_TIMEOUT_MS
+export const awaitClaimPods = (io: Io, cluster: string, awaited: Awaited): Promise<void> => {
   let readyPolls = 0
-  for (let printedAt = -Infinity; ; await io.sleep(POLL_INTERVAL_MS)) {
-    const states = await readPodStates(io, cluster, awaited)
-    if (states === null) return
-    const { unready } = states
-    readyPolls = unready.length === 0 ? readyPolls + 1 : 0
-    if (readyPolls === STABLE_POLLS) return io.out(sanitizeLines(describeReady(states)))
-    if (readyPolls > 0) continue
-    if (io.now() > deadline)
-      throw new CliError(1, `the data is in place, but after 10 min ${formatNameList(unready)}`, {
+  let lacking = "the pods aren't ready"
+  return waitFor(io, {
+    what: 'the pods of the volumes',
+    intervalMs: POLL_INTERVAL_MS,
+    poll: async () => {
+      const states = await readPodStates(io, cluster, awaited)
+      if (states === null) return undefined
+      readyPolls = states.unready.length === 0 ? readyPolls + 1 : 0
+      if (readyPolls === STABLE_POLLS) return io.out(sanitizeLines(describeReady(states)))
+      if (readyPolls > 0) return new Pending()
+      lacking = formatNameList(states.unready)
+      return new Pending(`Waiting: ${lacking} …`)
+    },
+    limitMs: PODS_TIMEOUT_MS,
+    onTimeout: () =>
+      new CliError(1, `the data is in place, but after 10 min ${lacking}`, {
         remedy: 'To find the cause: kubectl get events -A --field-selector type=Warning',
-      })
-    if (io.now() - printedAt < MESSAGE_INTERVAL_MS) continue
-    io.err(sanitizeLines([`Waiting: ${formatNameList(unready)} …`]))
-    printedAt = io.now()
-  }
+      }),
+  })
 }
 
 /** Kubernetes takes about a minute to replace the pods of a deleted Node. */
 const WORKLOADS_TIMEOUT_MS = 120_000
 
 /** Gives the cluster's workloads time to start, and then names each one that doesn't run, and why. */
-export const reportStoppedWorkloads = async (io: Io, name: string): Promise<void> => {
-  const deadline = io.now() + WORKLOADS_TIMEOUT_MS
-  for (let printedAt = -Infinity; ; await io.sleep(POLL_INTERVAL_MS)) {
-    const { unreadyWorkloads: stopped = [], problems = [] } =
-      (await io.client().call('volume.pods', { params: { name } }).catch(nullOnCliError)) ?? {}
-    if (stopped.length === 0) return
-    if (io.now() > deadline) {
+export const reportStoppedWorkloads = (io: Io, name: string): Promise<void> => {
+  let lines: readonly string[] = []
+  return waitFor(io, {
+    what: `the workloads of ${name}`,
+    intervalMs: POLL_INTERVAL_MS,
+    poll: async () => {
+      const { unreadyWorkloads: stopped = [], problems = [] } =
+        (await io.client().call('volume.pods', { params: { name } }).catch(nullIfNotFound)) ?? {}
+      if (stopped.length === 0) return undefined
       const causes = new Map(problems.map((one) => [one.name, one.problem]))
-      const lines = stopped.map((one) => `  ${one}: ${causes.get(one) ?? 'kubectl describe says why'}`)
-      return io.out(sanitizeLines(['', "These workloads don't run:", ...lines]))
-    }
-    if (io.now() - printedAt < MESSAGE_INTERVAL_MS) continue
-    io.err(sanitizeLines([`Waiting up to 2 min for ${formatNameList(stopped)} …`]))
-    printedAt = io.now()
-  }
+      lines = stopped.map((one) => `  ${one}: ${causes.get(one) ?? 'kubectl describe says why'}`)
+      return new Pending(`Waiting up to 2 min for ${formatNameList(stopped)} …`)
+    },
+    limitMs: WORKLOADS_TIMEOUT_MS,
+    onTimeout: () => {
+      if (lines.length > 0) io.out(sanitizeLines(['', "These workloads don't run:", ...lines]))
+    },
+  })
 }

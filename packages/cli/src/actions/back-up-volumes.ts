@@ -3,25 +3,22 @@ import type { Volume, VolumeSelection } from '@drover/protocol/volumes'
 import { CliError } from '../cli-error.ts'
 import type { Io } from '../io.ts'
 import { sanitizeLines } from '../sanitize-text.ts'
-
-const POLL_INTERVAL_MS = 1000
+import { Pending, waitFor } from '../client/wait-for.ts'
 
 /** Prints each change of progress, and returns the claims once none is queued or running. */
-const followBackups = async (io: Io, name: string, queued: readonly string[]): Promise<readonly Volume[]> => {
-  for (let shown = ''; ; await io.sleep(POLL_INTERVAL_MS)) {
-    const { volumes, error } = await io.client().call('volume.list', { params: { name }, query: {} })
-    const own = volumes.filter((one) => queued.includes(one.name))
-    if (own.every(({ progress }) => progress === null)) return own
-    const active = volumes.find(({ progress }) => progress?.startsWith('queued') === false)
-    const waiting = own.find(({ progress }) => progress !== null)?.progress ?? ''
-    const line =
-      active === undefined
-        ? `${waiting}${error === null ? '' : `: ${error}`}`
-        : `${active.name}: ${active.progress ?? ''}`
-    if (line !== shown) io.err(sanitizeLines([`  ${line}`]))
-    shown = line
-  }
-}
+const followBackups = (io: Io, name: string, queued: readonly string[]): Promise<readonly Volume[]> =>
+  waitFor(io, {
+    what: `the volume backups of ${name}`,
+    poll: async () => {
+      const { volumes, error } = await io.client().call('volume.list', { params: { name }, query: {} })
+      const own = volumes.filter((one) => queued.includes(one.name))
+      if (own.every(({ progress }) => progress === null)) return own
+      const active = volumes.find(({ progress }) => progress?.startsWith('queued') === false)
+      if (active !== undefined) return new Pending(`  ${active.name}: ${active.progress ?? ''}`)
+      const waiting = own.find(({ progress }) => progress !== null)?.progress ?? ''
+      return new Pending(`  ${waiting}${error === null ? '' : `: ${error}`}`)
+    },
+  })
 
 const describeResult = ({ name, state, reason, backups: [newest] }: Volume): string =>
   (state === 'saved' || state === 'shrunk') && newest !== undefined

@@ -3,7 +3,6 @@ import { shellQuote } from '@drover/protocol'
 import { type RolloutPlan, type RolloutSpec, SPEC_BATCH } from '@drover/protocol/rollouts'
 import { pluralize } from '@drover/protocol/summary'
 import { CliError } from '../cli-error.ts'
-import { retryThroughOutage } from '../client/retry-through-outage.ts'
 import { createLiveScreen } from '../follow/live-screen.ts'
 import { readManifestFiles } from '../input/read-manifests.ts'
 import { readSpec } from '../input/read-spec.ts'
@@ -13,6 +12,7 @@ import { printResult } from '../output.ts'
 import { specErrorLine } from './validate-spec.ts'
 import { validateSpecFolder } from './validate-spec-folder.ts'
 import { sanitizeLines } from '../sanitize-text.ts'
+import { waitFor } from '../client/wait-for.ts'
 
 export type FolderOptions = RolloutOptions & { readonly file: string; readonly upgrade?: true }
 
@@ -92,9 +92,15 @@ export const planSpecFolder = async (io: Io, options: FolderOptions): Promise<Ro
   let done = 0
   showProgress(done)
   for (const batch of inBatches(specs)) {
-    await retryThroughOutage(io, () => client.call('rollout.add', { params: { id }, body: { specs: batch } }))
+    await waitFor(io, {
+      what: `the plan of rollout ${id}`,
+      poll: () => client.call('rollout.add', { params: { id }, body: { specs: batch } }),
+    })
     done += batch.length
     showProgress(done)
   }
-  return retryThroughOutage(io, () => client.call('rollout.plan', { params: { id } }))
+  return waitFor(io, {
+    what: `the plan of rollout ${id}`,
+    poll: () => client.call('rollout.plan', { params: { id } }),
+  })
 }

@@ -2,13 +2,13 @@ import type { RolloutPlan } from '@drover/protocol/rollouts'
 import { pluralize } from '@drover/protocol/summary'
 import type { Template } from '@drover/protocol/templates'
 import { CliError } from '../cli-error.ts'
-import { retryThroughOutage } from '../client/retry-through-outage.ts'
 import { readManifestFiles } from '../input/read-manifests.ts'
 import type { SpecFile } from '../input/read-spec.ts'
 import { strategyOf } from '../input/rollout-options.ts'
 import type { Io } from '../io.ts'
 import { createProgress, type FolderOptions } from './plan-spec-folder.ts'
 import { sanitizeLine } from '../sanitize-text.ts'
+import { waitFor } from '../client/wait-for.ts'
 
 /** Parses a template with the files that it names. Throws with its errors if it is invalid. */
 export const requireTemplate = async (io: Io, { text, folder }: SpecFile): Promise<Template> => {
@@ -41,10 +41,14 @@ export const planTemplate = async (io: Io, file: SpecFile, options: FolderOption
   const showProgress = createProgress(io, total)
   if (total > 0) showProgress(0)
   while (progress.planned < total) {
-    progress = await retryThroughOutage(io, () =>
-      client.call('template.plan-clusters', { params: { name, id } }),
-    )
+    progress = await waitFor(io, {
+      what: `the plan of rollout ${id}`,
+      poll: () => client.call('template.plan-clusters', { params: { name, id } }),
+    })
     showProgress(progress.planned)
   }
-  return retryThroughOutage(io, () => client.call('rollout.plan', { params: { id } }))
+  return waitFor(io, {
+    what: `the plan of rollout ${id}`,
+    poll: () => client.call('rollout.plan', { params: { id } }),
+  })
 }

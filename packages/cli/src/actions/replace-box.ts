@@ -4,6 +4,7 @@ import { confirmByTypingName } from '../input/confirm.ts'
 import type { Io } from '../io.ts'
 import type { ApprovalOptions } from './execute-plan.ts'
 import { withFetchedBackup } from './wait-for-fetch.ts'
+import { Pending, waitFor } from '../client/wait-for.ts'
 
 export type BoxOptions = ApprovalOptions & {
   /** False starts with an empty cluster instead of the dead box's backup. */
@@ -19,18 +20,20 @@ const CONNECT_TIMEOUT_MS = 120_000
  * Waits until a host is online and has reported its firewall and network, which planning needs. A host that
  * was pending reports them only after it reconnects.
  */
-const waitForReports = async (io: Io, name: string): Promise<void> => {
-  const deadline = io.now() + CONNECT_TIMEOUT_MS
-  for (let polls = 0; io.now() < deadline; polls += 1) {
-    const { online, firewall, inventory } = await io.client().call('host.read', { params: { name } })
-    if (online && firewall !== null && inventory.network !== undefined) return
-    if (polls === 0) io.err(`Waiting for ${name} to connect …\n`)
-    await io.sleep(1000)
-  }
-  throw new CliError(1, `${name} isn't connected`, {
-    remedy: 'Check its power and network, then run the command again.',
+const waitForReports = (io: Io, name: string): Promise<void> =>
+  waitFor(io, {
+    what: name,
+    poll: async () => {
+      const { online, firewall, inventory } = await io.client().call('host.read', { params: { name } })
+      const isReported = online && firewall !== null && inventory.network !== undefined
+      return isReported ? undefined : new Pending(`Waiting for ${name} to connect …`)
+    },
+    limitMs: CONNECT_TIMEOUT_MS,
+    onTimeout: () =>
+      new CliError(1, `${name} isn't connected`, {
+        remedy: 'Check its power and network, then run the command again.',
+      }),
   })
-}
 
 /** Plans the move of a dead box's cluster to a new box, from its newest backup unless `restore` is false. */
 export const planBoxReplacement = async (

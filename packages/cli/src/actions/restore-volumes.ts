@@ -10,32 +10,31 @@ import { awaitClaimPods, readUnreadyWorkloads } from './await-claim-pods.ts'
 import { type ApprovalOptions, executePlan } from './execute-plan.ts'
 import { shouldFollow } from '../input/shared-options.ts'
 import { watchFailure } from './lasting-failure.ts'
-
-const POLL_INTERVAL_MS = 2000
-const POLLS_PER_MESSAGE = 15
+import { Pending, waitFor } from '../client/wait-for.ts'
 
 /**
  * Lists a cluster's volumes. If the coordinator was just recovered, waits until it has fetched the volume
  * backups.
  */
-export const listWhenRecovered = async (
+export const listWhenRecovered = (
   io: Io,
   name: string,
   query: { refresh?: 'true' } = {},
 ): Promise<ClusterVolumesResponse> => {
   const noteFailure = watchFailure(io, `See why with drover status ${name}. Then run this command again`)
-  for (let polls = 0; ; polls += 1) {
-    const response = await io
-      .client()
-      .call('volume.list', { params: { name }, query: polls === 0 ? query : {} })
-    if (!response.recovering) return response
-    noteFailure(response.fetchFailing && "the volume backups can't be fetched from their copies")
-    if (polls % POLLS_PER_MESSAGE === 0)
-      io.err(
-        `Fetching the volume backups from ${formatNameList(response.copies.map((copy) => copy.name)) || 'their copies'} …\n`,
-      )
-    await io.sleep(POLL_INTERVAL_MS)
-  }
+  let nextQuery = query
+  return waitFor(io, {
+    what: 'the volume backups',
+    intervalMs: 2000,
+    poll: async () => {
+      const response = await io.client().call('volume.list', { params: { name }, query: nextQuery })
+      if (!response.recovering) return response
+      nextQuery = {}
+      noteFailure(response.fetchFailing && "the volume backups can't be fetched from their copies")
+      const copies = formatNameList(response.copies.map((copy) => copy.name)) || 'their copies'
+      return new Pending(`Fetching the volume backups from ${copies} …`)
+    },
+  })
 }
 
 /** A script may run `volume restore --lost` after a recovery, which has done that already. */

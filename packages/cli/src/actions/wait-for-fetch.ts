@@ -2,9 +2,8 @@ import type { BackupFetchResponse } from '@drover/protocol/backups'
 import { formatSize } from '@drover/protocol/summary'
 import { CliError } from '../cli-error.ts'
 import type { Io } from '../io.ts'
-import { sanitizeLine } from '../sanitize-text.ts'
+import { Pending, waitFor } from '../client/wait-for.ts'
 
-const POLL_INTERVAL_MS = 500
 const PROGRESS_INTERVAL_MS = 5_000
 /** One restore needs more than one fetch only if the newer backups turn out to be unusable. */
 const MAX_FETCHES = 20
@@ -17,21 +16,25 @@ const describe = ({ snapshot, from, bytes, receivedBytes }: BackupFetchResponse)
     : `Fetching the backup ${snapshot} from ${from}: ${formatSize(receivedBytes)} of ${formatSize(bytes)}`
 
 /** Waits until the coordinator has fetched the backup named in the error's message. Throws if the fetch fails. */
-const waitForFetch = async (io: Io, cluster: string, { message }: CliError): Promise<void> => {
-  for (let printedAt = -Infinity; ; await io.sleep(POLL_INTERVAL_MS)) {
-    const named = (await io.client().call('retention.fetches')).filter(
-      (one) => one.cluster === cluster && message.includes(` ${one.snapshot} of `),
-    )
-    const fetch = named.find(isOpen) ?? named.at(-1)
-    if (fetch?.state === 'failed')
-      throw new CliError(1, `the backup ${fetch.snapshot} couldn't be fetched: ${fetch.error ?? ''}`, {
-        remedy: `Fix that and try again, or name another snapshot from drover get snapshots ${cluster}`,
-      })
-    if (fetch === undefined || !isOpen(fetch)) return
-    if (io.now() - printedAt < PROGRESS_INTERVAL_MS) continue
-    io.err(`${sanitizeLine(describe(fetch))}\n`)
-    printedAt = io.now()
-  }
+const waitForFetch = (io: Io, cluster: string, { message }: CliError): Promise<void> => {
+  let shown = { text: '', at: -Infinity }
+  return waitFor(io, {
+    what: `a backup of ${cluster}`,
+    intervalMs: 500,
+    poll: async () => {
+      const named = (await io.client().call('retention.fetches')).filter(
+        (one) => one.cluster === cluster && message.includes(` ${one.snapshot} of `),
+      )
+      const fetch = named.find(isOpen) ?? named.at(-1)
+      if (fetch?.state === 'failed')
+        throw new CliError(1, `the backup ${fetch.snapshot} couldn't be fetched: ${fetch.error ?? ''}`, {
+          remedy: `Fix that and try again, or name another snapshot from drover get snapshots ${cluster}`,
+        })
+      if (fetch === undefined || !isOpen(fetch)) return undefined
+      if (io.now() - shown.at >= PROGRESS_INTERVAL_MS) shown = { text: describe(fetch), at: io.now() }
+      return new Pending(shown.text)
+    },
+  })
 }
 
 /**

@@ -19,7 +19,7 @@ import {
 import type { RelaySocket } from '@drover/protocol/relay'
 import type { RelayTarget } from '@drover/protocol/wire'
 import { sanitizeLine } from '../sanitize-text.ts'
-import { CliError, UnsupportedRequestError } from '../cli-error.ts'
+import { CliError, UnsupportedRequestError, OutageError } from '../cli-error.ts'
 import { unreachableError } from './connect.ts'
 import { createFailover, type Exchange, type Failover, type FailoverHooks } from './failover.ts'
 import { toLenientSchema } from './lenient-schema.ts'
@@ -264,16 +264,22 @@ const REFUSAL_CODES = new Set([
   'run.not-open',
 ])
 
-/** A missing route has the same code as a missing resource. */
-const errorClassOf = ({ code, message }: Problem): typeof CliError =>
-  code === 'request.invalid' || code === 'request.method' || message === 'there is no such route'
+/** The errors of a coordinator that is stopping or busy, or has lost its database. */
+const OUTAGE_CODES = new Set(['coordinator.standby', 'internal', 'request.rate', 'storage.full'])
+
+const errorClassOf = ({ code, message }: Problem): typeof CliError => {
+  if (OUTAGE_CODES.has(code)) return OutageError
+  // A missing route has the same code as a missing resource.
+  return code === 'request.invalid' || code === 'request.method' || message === 'there is no such route'
     ? UnsupportedRequestError
     : CliError
+}
 
 const toCliError = ({ status, retryAfter, text }: RawResponse): CliError => {
   const parsed = toLenientSchema(ProblemSchema).safeParse(tryParseJson(text))
   if (!parsed.success)
-    return new CliError(
+    // A load balancer answers like this while no coordinator is behind it.
+    return new (status >= 500 ? OutageError : CliError)(
       1,
       `the coordinator answered ${String(status)} with something that didn't come from Drover`,
       {

@@ -10,7 +10,7 @@ import {
   TLS_PROXY_ADVICE,
   toVerifyKey,
 } from '@drover/protocol/node'
-import { CliError } from '../cli-error.ts'
+import { CliError, OutageError } from '../cli-error.ts'
 import { mayLackLocalNetwork, withLocalNetworkAdvice } from '../local-network.ts'
 import type { Profile } from './profile.ts'
 import { addressOf } from './urls.ts'
@@ -23,7 +23,7 @@ const TIMEOUT_MS = 30_000
 const TCP_TIMEOUT_MS = 10_000
 
 /** No coordinator has answered. */
-export class UnreachableError extends CliError {}
+export class UnreachableError extends OutageError {}
 
 /** Something other than the profile's coordinator has answered at its address. */
 export class WrongServerError extends CliError {}

@@ -2,7 +2,7 @@ import type { IncomingMessage } from 'node:http'
 import type { TLSSocket } from 'node:tls'
 import { isDeepStrictEqual } from 'node:util'
 import { COORDINATORS_HEADER, REPLACED_BY_HEADER, STANDBY_HEADER } from '@drover/protocol/wire'
-import { CliError } from '../cli-error.ts'
+import { CliError, OutageError } from '../cli-error.ts'
 import { LOCAL_NETWORK_ADVICE, withLocalNetworkAdvice } from '../local-network.ts'
 import { connectPinned, connectTls, UnreachableError } from './connect.ts'
 import { type Profile, ProfileSchema } from './profile.ts'
@@ -103,11 +103,11 @@ const standbyMiss = (session: Session, url: string, response: IncomingMessage): 
   const reason =
     response.headers[STANDBY_HEADER] === 'no-database' ? "can't reach PostgreSQL" : 'is a standby'
   const remedy = 'Run the command again.'
-  return { error: new CliError(1, `the coordinator at ${url} ${reason}`, { remedy }), isStandby: true }
+  return { error: new OutageError(1, `the coordinator at ${url} ${reason}`, { remedy }), isStandby: true }
 }
 
 const interruptedRequestError = ({ message }: CliError): CliError =>
-  new CliError(1, message, {
+  new OutageError(1, message, {
     remedy:
       'It may have received the request. A standby takes over within seconds: check with drover status, and run the command again if needed.',
   })
@@ -131,7 +131,9 @@ const leaveIfReplaced = async (
 }
 
 const replacedMiss = (url: string): FailedAttempt => ({
-  error: new CliError(1, `the coordinator at ${url} has been replaced`, { remedy: 'Run the command again.' }),
+  error: new OutageError(1, `the coordinator at ${url} has been replaced`, {
+    remedy: 'Run the command again.',
+  }),
   isStandby: true,
 })
 

@@ -12,7 +12,7 @@ import {
 } from '@drover/test/kit/cli/fixtures.ts'
 import { runCliCommand } from '@drover/test/kit/cli/run-command.ts'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { CliError } from '../cli-error.ts'
+import { CliError, OutageError } from '../cli-error.ts'
 
 const SPEC = 'cluster: home\n'
 const fixture = {} as { folder: string }
@@ -300,8 +300,8 @@ describe('following a run', () => {
     expect((await follow([{ ...SAMPLE_RUN, state: 'cancelled' }])).code).toBe(1)
   })
 
-  it('`drover apply --wait` survives a short coordinator outage, and gives up after two minutes', async () => {
-    const unreachable = new CliError(1, "can't reach the coordinator")
+  it('`drover apply --wait` survives a short coordinator outage, and gives up on a lasting one', async () => {
+    const unreachable = new OutageError(1, "can't reach the coordinator")
     const back = await follow([SAMPLE_RUN, unreachable, unreachable, FINISHED_RUN])
     expect([back.code, back.said.err]).toEqual([0, expect.stringContaining('the hosts continue')])
     expect(back.said.err.match(/the hosts continue/g)).toHaveLength(1)

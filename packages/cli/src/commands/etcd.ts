@@ -1,5 +1,4 @@
 import { type EtcdDefrag, type EtcdStatusResponse, MIN_DEFRAG_GAIN_MB } from '@drover/protocol/etcd'
-import { formatDuration } from '@drover/protocol/summary'
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
 import { nameArgument } from '../input/arguments.ts'
@@ -19,14 +18,11 @@ import { LISTS } from '../lists/index.ts'
 import { listCommand } from '../lists/print-list.ts'
 import { isYes } from '../input/confirm.ts'
 import { shouldFollow, WAIT_OPTION, YES_OPTION } from '../input/shared-options.ts'
+import { Pending, waitFor } from '../client/wait-for.ts'
 
 type DefragOptions = { readonly dryRun?: true; readonly yes?: true; readonly wait?: true }
 
-const POLL_INTERVAL_MS = 1000
-const REPEAT_PROGRESS_MS = 15_000
 const BETWEEN_STEPS = 'working'
-/** Failed polls are retried, because the coordinator continues the defragmentation after a restart. */
-const MAX_FAILED_POLLS = 60
 
 const DEFRAG_HELP = `
 Members with nothing to gain are skipped. It also works while etcd is full and k3s keeps restarting.
@@ -35,35 +31,20 @@ Example: drover etcd defrag home --dry-run`
 const fetchStatus = (io: Io, name: string): Promise<EtcdStatusResponse> =>
   io.client().call('etcd.read', { params: { name } })
 
-const pollDefrag = async (io: Io, name: string): Promise<EtcdDefrag> => {
-  for (let failed = 0; ; failed += 1) {
-    await io.sleep(POLL_INTERVAL_MS)
-    try {
-      return await io.client().call('etcd.read-defrag', { params: { name } })
-    } catch (error) {
-      if (!(error instanceof CliError) || error.code !== null || failed >= MAX_FAILED_POLLS) throw error
-      if (failed === 0) io.err("  the coordinator isn't responding; trying again\n")
-    }
-  }
-}
-
 /** Prints the progress and each member's sizes until the defragmentation ends. */
-const follow = async (io: Io, name: string, started: EtcdDefrag): Promise<EtcdDefrag> => {
+const follow = (io: Io, name: string): Promise<EtcdDefrag> => {
   let printed = 0
-  let shown = ''
-  let shownAt = io.now()
-  for (let defrag = started; ; defrag = await pollDefrag(io, name)) {
-    const finished = defrag.members.filter(({ state }) => state !== 'pending')
-    for (const member of finished.slice(printed)) io.out(sanitizeText(`${describeMemberResult(member)}\n`))
-    printed = finished.length
-    if (defrag.progress === null) return defrag
-    if ([shown, BETWEEN_STEPS].includes(defrag.progress) && io.now() - shownAt < REPEAT_PROGRESS_MS) continue
-    const elapsed =
-      defrag.progress === shown ? ` (${formatDuration(io.now() - defrag.startedAt)} in all)` : ''
-    io.err(sanitizeText(`  ${defrag.progress}${elapsed}\n`))
-    shown = defrag.progress
-    shownAt = io.now()
-  }
+  return waitFor(io, {
+    what: 'the defragmentation',
+    poll: async () => {
+      const defrag = await io.client().call('etcd.read-defrag', { params: { name } })
+      const finished = defrag.members.filter(({ state }) => state !== 'pending')
+      for (const member of finished.slice(printed)) io.out(sanitizeText(`${describeMemberResult(member)}\n`))
+      printed = finished.length
+      if (defrag.progress === null) return defrag
+      return new Pending(defrag.progress === BETWEEN_STEPS ? undefined : `  ${defrag.progress}`)
+    },
+  })
 }
 
 const confirm = async (io: Io, name: string): Promise<void> => {
@@ -123,7 +104,7 @@ const defragment = async (io: Io, name: string, options: DefragOptions): Promise
   if (!shouldFollow(io, options))
     return io.out(`It runs in the background; to see its result: drover etcd status ${name}\n`)
   io.out('\n')
-  const defrag = await follow(io, name, started)
+  const defrag = await follow(io, name)
   printResult(io, { before, defrag })
   if (defrag.failure !== null)
     throw new CliError(1, defrag.failure.message, { remedy: nextStepOf(defrag.failure) })

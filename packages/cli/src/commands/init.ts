@@ -15,6 +15,7 @@ import { formatWhoAmI } from '../queries/current-token.ts'
 import { contextNotice, type Profile, profilePath, writeProfile } from '../client/profile.ts'
 import { printResult } from '../output.ts'
 import { readOptionFile } from '../input/read-text.ts'
+import { waitFor } from '../client/wait-for.ts'
 
 const COORDINATOR_BINARIES = BIN_FOLDERS.map((folder) => `${folder}/drover-coordinator`)
 const COORDINATOR_UNIT_FILE = '/etc/systemd/system/drover-coordinator.service'
@@ -200,17 +201,15 @@ const nextStepHint = (access: ApiTokenResponse): string =>
     : 'Next, check your clusters:\n  drover status'
 
 /** Waits until the coordinator responds, and returns its start counter (epoch). */
-const awaitHealth = async (io: Io, profile: Profile): Promise<number> => {
-  const began = io.now()
-  for (;;) {
-    try {
-      return (await createClient(profile, io).call('health.read')).epoch
-    } catch (error) {
-      if (io.now() - began > STARTUP_TIMEOUT_MS) throw error
-      await io.sleep(250)
-    }
-  }
-}
+const awaitHealth = (io: Io, profile: Profile): Promise<number> =>
+  waitFor(io, {
+    what: `the coordinator at ${profile.url}`,
+    intervalMs: 250,
+    poll: async () => (await createClient(profile, io).call('health.read')).epoch,
+    limitMs: STARTUP_TIMEOUT_MS,
+    // It has usually just been started.
+    onOutage: () => undefined,
+  })
 
 /**
  * Reads the database URL. The URL is passed to the coordinator on standard input, because the coordinator's

@@ -1,15 +1,15 @@
 import { Argument } from 'commander'
-import type { CoordinatorRecovery } from '@drover/protocol'
+import { type CoordinatorRecovery, formatNameList } from '@drover/protocol'
 import { CliError } from '../cli-error.ts'
 import { createClient } from '../client/client.ts'
 import { type Profile, profilePath, ProfileSchema, writeProfile } from '../client/profile.ts'
 import type { CliCommand } from '../command.ts'
 import type { Io } from '../io.ts'
 import { renderRecoveryReport } from '../render/resources/recovery.ts'
-import { sanitizeText } from '../sanitize-text.ts'
 import { printResult } from '../output.ts'
 import { isYes } from '../input/confirm.ts'
 import { YES_OPTION } from '../input/shared-options.ts'
+import { Pending, waitFor } from '../client/wait-for.ts'
 
 type Options = { readonly yes?: boolean; readonly wait?: boolean }
 
@@ -47,18 +47,18 @@ const connect = async (io: Io, args: readonly string[]): Promise<void> => {
 /** A disconnected Drover agent searches for its coordinator every 10 to 20 seconds. */
 const HOSTS_TIMEOUT_MS = 30_000
 
-const awaitHosts = async (io: Io): Promise<void> => {
-  const client = io.client()
-  const began = io.now()
-  for (let shown = 0; io.now() - began < HOSTS_TIMEOUT_MS; await io.sleep(1000)) {
-    const { unreported } = await client.call('recovery.read')
-    if (unreported.length === 0) return
-    const names = `${unreported.slice(0, 5).join(', ')}${unreported.length > 5 ? ', …' : ''}`
-    const left = Math.ceil((HOSTS_TIMEOUT_MS - (io.now() - began)) / 1000)
-    if (unreported.length !== shown) io.err(sanitizeText(`Waiting up to ${String(left)} s for ${names}\n`))
-    shown = unreported.length
-  }
-}
+const awaitHosts = (io: Io): Promise<void> =>
+  waitFor(io, {
+    what: 'the hosts to reconnect',
+    poll: async () => {
+      const { unreported } = await io.client().call('recovery.read')
+      return unreported.length === 0
+        ? undefined
+        : new Pending(`Waiting up to 30 s for ${formatNameList(unreported)}`)
+    },
+    limitMs: HOSTS_TIMEOUT_MS,
+    onTimeout: () => undefined,
+  })
 
 const readReport = (
   io: Io,

@@ -7,6 +7,7 @@ import { tunnelLines } from '../up/report.ts'
 import type { Session } from '../up/session.ts'
 import type { RestoreOptions } from './restore-newest.ts'
 import { recoverCoordinator } from './restore.ts'
+import { Pending, waitFor } from '../client/wait-for.ts'
 
 const NOTICE_TIMEOUT_MS = 150_000
 const IF_INTERRUPTED = 'The coordinator is restored, and an approved recovery goes on by itself.'
@@ -14,19 +15,26 @@ const IF_INTERRUPTED = 'The coordinator is restored, and an approved recovery go
 const countServers = (hosts: readonly HostResponse[]): number =>
   hosts.filter(({ role }) => role === 'server').length
 
+const isLossNoticed = (hosts: readonly HostResponse[], names: readonly string[]): boolean => {
+  const lost = hosts.filter(({ name }) => names.includes(name))
+  if (lost.length < names.length || lost.some(({ online }) => online)) return true
+  const others = hosts.filter((host) => !lost.includes(host) && host.cluster === lost[0]?.cluster)
+  // Without a quorum, the Nodes aren't updated.
+  const hasQuorum = countServers(others) > countServers(lost)
+  const isNoticed = !hasQuorum || lost.every(({ node }) => ![null, 'ready'].includes(node))
+  return isNoticed && others.every(({ online }) => online)
+}
+
 /** Waits until the other hosts have found the restored coordinator, and their cluster has noticed the loss. */
-const awaitSurvivors = async ({ progress }: Session, io: Io, names: readonly string[]): Promise<void> => {
+const awaitSurvivors = ({ progress }: Session, io: Io, names: readonly string[]): Promise<void> => {
   progress.stage(`Waiting until the other hosts report the loss of ${formatNameList(names)}`)
-  for (const deadline = io.now() + NOTICE_TIMEOUT_MS; io.now() < deadline; await io.sleep(1000)) {
-    const hosts = await io.client().call('host.list')
-    const lost = hosts.filter(({ name }) => names.includes(name))
-    if (lost.length < names.length || lost.some(({ online }) => online)) return
-    const others = hosts.filter((host) => !lost.includes(host) && host.cluster === lost[0]?.cluster)
-    // Without a quorum, the Nodes aren't updated.
-    const hasQuorum = countServers(others) > countServers(lost)
-    const isNoticed = !hasQuorum || lost.every(({ node }) => ![null, 'ready'].includes(node))
-    if (isNoticed && others.every(({ online }) => online)) return
-  }
+  return waitFor(io, {
+    what: 'the other hosts',
+    hasDisplay: true,
+    poll: async () => (isLossNoticed(await io.client().call('host.list'), names) ? undefined : new Pending()),
+    limitMs: NOTICE_TIMEOUT_MS,
+    onTimeout: () => undefined,
+  })
 }
 
 type Options = Omit<ReplaceOptions, 'enrol'> & Omit<RestoreOptions, 'advertise'> & Pick<Io, 'json'>

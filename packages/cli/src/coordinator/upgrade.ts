@@ -16,6 +16,7 @@ import { type Session, throwProblems } from '../up/session.ts'
 import { describeDatabaseRollback } from './describe-rollback.ts'
 import { knownHostsOf, reachSurvivors } from './known-hosts.ts'
 import { installRelease, readReleases, rollBack, type Versions, versionOf } from './switch-release.ts'
+import { Pending, waitFor } from '../client/wait-for.ts'
 
 export type UpgradeCoordinatorOptions = SshOptions & { readonly yes?: boolean; readonly rollback?: boolean }
 
@@ -48,21 +49,22 @@ const findPlace = async (
 }
 
 const onlineHosts = async (io: Io): Promise<readonly string[]> =>
-  ((await io.client().call('host.list').catch(nullOnCliError)) ?? [])
-    .filter(({ online }) => online)
-    .map(({ name }) => name)
+  (await io.client().call('host.list')).filter(({ online }) => online).map(({ name }) => name)
 
 const awaitHosts = async ({ progress }: Session, io: Io, names: readonly string[]): Promise<void> => {
   let missing = names
   progress.stage('Waiting for the hosts to reconnect', () => formatNameList(missing))
-  for (
-    const deadline = io.now() + RECONNECT_MS;
-    missing.length > 0 && io.now() < deadline;
-    await io.sleep(1000)
-  ) {
-    const online = new Set(await onlineHosts(io))
-    missing = names.filter((name) => !online.has(name))
-  }
+  await waitFor(io, {
+    what: 'the hosts to reconnect',
+    hasDisplay: true,
+    poll: async () => {
+      const online = new Set(await onlineHosts(io))
+      missing = names.filter((name) => !online.has(name))
+      return missing.length === 0 ? undefined : new Pending()
+    },
+    limitMs: RECONNECT_MS,
+    onTimeout: () => undefined,
+  })
 }
 
 /**
@@ -136,9 +138,8 @@ export const upgradeCoordinator = async (
   const versions = await chooseVersions(place, isRollback)
   if (!isRollback) throwProblems(session, releaseProblems(findRelease(), place.host, []))
   // A rollback must also work on a coordinator that doesn't start.
-  const online = await onlineHosts(
-    isRollback ? progress.io : (await startAndReach(session, profile, place)).io,
-  )
+  const before = isRollback ? progress.io : (await startAndReach(session, profile, place)).io
+  const online = (await onlineHosts(before).catch(nullOnCliError)) ?? []
   const steps = (await describe(session, place, { ...versions, isRollback })).map((step) => `  - ${step}\n`)
   progress.io.out(sanitizeText(`\nk3s keeps running. Drover will:\n${steps.join('')}\n`))
   if (yes !== true) await confirm(session, 'Go ahead?', 'Nothing was changed.')
@@ -153,7 +154,7 @@ export const upgradeCoordinator = async (
     `The coordinator runs ${result.to}.${isRollback ? '' : ' To undo this: drover upgrade coordinator --rollback'}`,
   )
   session.ifInterrupted(`The coordinator runs ${result.to}.`)
-  await awaitHosts(session, io, online)
+  if (online.length > 0) await awaitHosts(session, io, online)
   progress.pause()
   await (isRollback
     ? downgradeAgents(session, io)

@@ -3,12 +3,11 @@ import { nextStepsOf, type RolloutItemResponse, type RolloutResponse } from '@dr
 import { formatDuration, formatNameList } from '@drover/protocol/summary'
 import { CliError } from '../cli-error.ts'
 import type { Io } from '../io.ts'
-import { retryThroughOutage } from '../client/retry-through-outage.ts'
 import { printResult } from '../output.ts'
 import { describeCounts } from '../render/resources/rollouts.ts'
 import { sanitizeLine } from '../sanitize-text.ts'
+import { Pending, waitFor } from '../client/wait-for.ts'
 
-const POLL_INTERVAL_MS = 1000
 /** After this long without news, the progress is printed again. */
 const HEARTBEAT_MS = 30_000
 
@@ -94,17 +93,19 @@ const resultOf = (rollout: RolloutResponse): string => {
  * Prints a rollout's progress until it ends, or until only postponed items are left. Throws if it stops, or
  * is paused or cancelled. With `-o json`, the result is `{ ...result, rollout }`.
  */
-export const followRollout = async (io: Io, id: string, result: object = {}): Promise<RolloutResponse> => {
+export const followRollout = (io: Io, id: string, result: object = {}): Promise<RolloutResponse> => {
   const newLinesOf = createNewsLines()
-  for (;;) {
-    const rollout = await retryThroughOutage(io, () => io.client().call('rollout.read', { params: { id } }))
-    printResult(io, { ...result, rollout })
-    for (const line of newLinesOf(rollout, io.now())) io.out(`${sanitizeLine(line)}\n`)
-    if (rollout.state !== 'running') {
+  return waitFor(io, {
+    what: `rollout ${id}`,
+    hasDisplay: true,
+    poll: async () => {
+      const rollout = await io.client().call('rollout.read', { params: { id } })
+      printResult(io, { ...result, rollout })
+      for (const line of newLinesOf(rollout, io.now())) io.out(`${sanitizeLine(line)}\n`)
+      if (rollout.state === 'running') return new Pending()
       throwIfHalted(rollout)
       io.out(resultOf(rollout))
       return rollout
-    }
-    await io.sleep(POLL_INTERVAL_MS)
-  }
+    },
+  })
 }

@@ -1,7 +1,6 @@
 import {
   formatMessage,
   formatNameList,
-  pacedMs,
   type PlanResponse,
   type PortProbeRequest,
   remedyFor,
@@ -9,7 +8,7 @@ import {
 } from '@drover/protocol'
 import { countDoneSteps, formatDuration, pluralize } from '@drover/protocol/summary'
 import { sanitizeLine, sanitizeText } from '../sanitize-text.ts'
-import { CliError } from '../cli-error.ts'
+import { CliError, OutageError } from '../cli-error.ts'
 import type { Io } from '../io.ts'
 import { createLiveScreen } from './live-screen.ts'
 import { fetchRun } from '../queries/resources.ts'
@@ -22,6 +21,7 @@ import {
 } from '../render/runs/run.ts'
 import { createProgressLines } from './progress-lines.ts'
 import { printResult } from '../output.ts'
+import { MAX_OUTAGE_MS, Pending, waitFor } from '../client/wait-for.ts'
 
 const isBringUp = ({ phases, diffs }: PlanResponse): boolean => diffs?.spec === null && phases.length > 0
 
@@ -74,10 +74,6 @@ export const createPortProber = (io: Io): ((run: RunResponse) => Promise<void>) 
   }
 }
 
-const POLL_INTERVAL_MS = 500
-/** The display must not stand still for long, however slow the coordinator is. */
-const MAX_PAUSE_MS = 3000
-
 /** The `--verbose` flag, shared by all commands that follow a run. */
 export const VERBOSE_OPTION = [
   '--verbose',
@@ -85,8 +81,10 @@ export const VERBOSE_OPTION = [
 ] as const
 
 /** How long to wait for a coordinator that doesn't respond. Its own host may be among those that reboot. */
-const maxOutageMinutes = ({ phases }: PlanResponse): number =>
-  phases.some(({ lines }) => lines.some(({ kind }) => kind === 'host.reboot')) ? 30 : 2
+const maxOutageMsOf = ({ phases }: PlanResponse): number =>
+  phases.some(({ lines }) => lines.some(({ kind }) => kind === 'host.reboot'))
+    ? 3 * MAX_OUTAGE_MS
+    : MAX_OUTAGE_MS
 
 /** A coordinator that powers off its own host can't report the end of the run, so its silence counts. */
 const isCoordinatorOff = (plan: PlanResponse, silentMs: number): boolean =>
@@ -112,43 +110,41 @@ const showRun = (
  * host, and a pipe one plain line per step. Both end with the result and the next command. `isEnough` can end
  * that while the run goes on.
  */
-export const followRunUntil = async (
+export const followRunUntil = (
   io: Io,
   { id, plan }: { readonly id: string; readonly plan: PlanResponse },
   isEnough: (run: RunResponse) => Promise<boolean>,
 ): Promise<RunResponse> => {
   const screen = createDisplay(io, plan)
   const runProbes = createPortProber(io)
-  const minutes = maxOutageMinutes(plan)
-  let lastResponseAt = io.now()
-  let last: RunResponse | null = null
-  for (;;) {
-    const askedAt = io.now()
-    const run = await fetchRun(io, id).catch((error: unknown) => {
-      if (!(error instanceof CliError) || io.now() - lastResponseAt > minutes * 60_000) throw error
-      screen.showError(
-        `${sanitizeLine(error.message)}; the hosts continue, and this command retries every second for ${String(minutes)} min\n`,
-      )
-      return null
-    })
-    const pauseMs = run === null ? POLL_INTERVAL_MS : pacedMs(POLL_INTERVAL_MS, io.now() - askedAt)
-    if (run !== null) {
-      lastResponseAt = io.now()
-      last = run
-      if (showRun(io, run, { plan, screen })) return throwUnlessDone(run)
-      if (await isEnough(run)) return run
-      await runProbes(run).catch((error: unknown) =>
-        screen.showError(
-          `couldn't report which ports this command reached: ${sanitizeLine(String(error))}\n`,
-        ),
-      )
-    }
-    if (last !== null && isCoordinatorOff(plan, io.now() - lastResponseAt)) {
-      io.out(`The last host of ${plan.cluster} is powering off. ${TURN_ON_ADVICE}\n`)
-      return last
-    }
-    await io.sleep(Math.min(pauseMs, MAX_PAUSE_MS))
+  const maxOutageMs = maxOutageMsOf(plan)
+  let last: { readonly run: RunResponse; readonly at: number } | undefined
+  const poll = async (): Promise<RunResponse | Pending> => {
+    const run = await fetchRun(io, id)
+    last = { run, at: io.now() }
+    if (showRun(io, run, { plan, screen })) return throwUnlessDone(run)
+    if (await isEnough(run)) return run
+    await runProbes(run).catch((error: unknown) =>
+      screen.showError(`couldn't report which ports this command reached: ${sanitizeLine(String(error))}\n`),
+    )
+    return new Pending()
   }
+  const endIfCoordinatorOff = (error: unknown): RunResponse => {
+    if (!(error instanceof OutageError && last && isCoordinatorOff(plan, io.now() - last.at))) throw error
+    io.out(`The last host of ${plan.cluster} is powering off. ${TURN_ON_ADVICE}\n`)
+    return last.run
+  }
+  return waitFor(io, {
+    what: `run ${id}`,
+    intervalMs: 500,
+    hasDisplay: true,
+    poll: () => poll().catch(endIfCoordinatorOff),
+    maxOutageMs,
+    onOutage: ({ message }) =>
+      screen.showError(
+        `${sanitizeLine(message)}; the hosts continue, and this command retries every second for ${formatDuration(maxOutageMs)}\n`,
+      ),
+  })
 }
 
 export const followRun = (io: Io, id: string, plan: PlanResponse): Promise<RunResponse> =>

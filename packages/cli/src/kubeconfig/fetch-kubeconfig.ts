@@ -10,14 +10,14 @@ import {
 } from '@drover/protocol/node'
 import { CliError } from '../cli-error.ts'
 import type { Io } from '../io.ts'
+import { Pending, waitFor } from '../client/wait-for.ts'
 
-const POLL_INTERVAL_MS = 250
 const PROGRESS_AFTER_MS = 3000
 const TIMEOUT_MS = TIME_LIMITS_MS.step
 
-type Pending = { readonly id: string; readonly cluster: string; readonly server?: string | undefined }
+type Request = { readonly id: string; readonly cluster: string; readonly server?: string | undefined }
 
-const timeoutError = ({ cluster, server }: Pending): CliError =>
+const timeoutError = ({ cluster, server }: Request): CliError =>
   server === undefined
     ? new CliError(1, `no server of ${cluster} has answered within ${formatDuration(TIMEOUT_MS)}`, {
         remedy: `See the cluster with drover status ${cluster}`,
@@ -27,25 +27,24 @@ const timeoutError = ({ cluster, server }: Pending): CliError =>
       })
 
 /** Waits until a server has answered a request, and returns the answer. */
-const waitForAnswer = async (io: Io, pending: Pending): Promise<string> => {
-  const { id, cluster, server } = pending
-  const client = io.client()
+const waitForAnswer = (io: Io, request: Request): Promise<string> => {
+  const { id, cluster, server = `a server of ${cluster}` } = request
   const began = io.now()
-  let hasReported = false
-  for (;;) {
-    const request = await client.call('request.read', { params: { id } })
-    if (request.state === 'refused' || request.state === 'withdrawn')
-      throw new CliError(1, `the server refused: ${request.message ?? ''}`, {
-        remedy: `See the cluster with drover status ${cluster}`,
-      })
-    if (request.answer !== null) return request.answer
-    if (io.now() - began > TIMEOUT_MS) throw timeoutError(pending)
-    if (!hasReported && io.now() - began > PROGRESS_AFTER_MS) {
-      io.err(`waiting for ${server ?? `a server of ${cluster}`} to answer\n`)
-      hasReported = true
-    }
-    await io.sleep(POLL_INTERVAL_MS)
-  }
+  return waitFor(io, {
+    what: server,
+    intervalMs: 250,
+    poll: async () => {
+      const { state, message, answer } = await io.client().call('request.read', { params: { id } })
+      if (state === 'refused' || state === 'withdrawn')
+        throw new CliError(1, `the server refused: ${message ?? ''}`, {
+          remedy: `See the cluster with drover status ${cluster}`,
+        })
+      const isSlow = io.now() - began > PROGRESS_AFTER_MS
+      return answer ?? new Pending(isSlow ? `waiting for ${server} to answer` : undefined)
+    },
+    limitMs: TIMEOUT_MS,
+    onTimeout: () => timeoutError(request),
+  })
 }
 
 /**

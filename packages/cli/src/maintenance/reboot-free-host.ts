@@ -1,34 +1,32 @@
 import { DEFAULT_REBOOT_TIMEOUT_MINUTES, type HostReboot } from '@drover/protocol/maintenance'
 import { formatDuration } from '@drover/protocol/summary'
 import { CliError } from '../cli-error.ts'
-import { retryThroughOutage } from '../client/retry-through-outage.ts'
 import type { Io } from '../io.ts'
 import { printResult } from '../output.ts'
 import { sanitizeLine } from '../sanitize-text.ts'
 import { confirmReboot, type MaintenanceFlags } from './run-plan.ts'
 import { shouldFollow } from '../input/shared-options.ts'
-
-const POLL_INTERVAL_MS = 1000
-const HEARTBEAT_MS = 30_000
+import { Pending, waitFor } from '../client/wait-for.ts'
 
 type Flags = MaintenanceFlags & { readonly ifNeeded?: boolean; readonly timeout?: number }
 
-const awaitReturn = async (io: Io, { id, host }: HostReboot, minutes: number): Promise<HostReboot> => {
-  const began = io.now()
-  for (let printedAt = began; ; await io.sleep(POLL_INTERVAL_MS)) {
-    const params = { name: host, id: id ?? '' }
-    const reboot = await retryThroughOutage(io, () => io.client().call('maintenance.read-reboot', { params }))
-    printResult(io, { reboot })
-    if (reboot.state !== 'rebooting') return reboot
-    const waited = formatDuration(io.now() - began)
-    if (io.now() - began > minutes * 60_000)
-      throw new CliError(1, `${host} hasn't returned from its reboot after ${waited}`, {
+const awaitReturn = (io: Io, { id, host }: HostReboot, minutes: number): Promise<HostReboot> => {
+  const limitMs = minutes * 60_000
+  return waitFor(io, {
+    what: host,
+    poll: async () => {
+      const reboot = await io
+        .client()
+        .call('maintenance.read-reboot', { params: { name: host, id: id ?? '' } })
+      printResult(io, { reboot })
+      return reboot.state === 'rebooting' ? new Pending() : reboot
+    },
+    limitMs,
+    onTimeout: () =>
+      new CliError(1, `${host} hasn't returned from its reboot after ${formatDuration(limitMs)}`, {
         remedy: `Check its console and power. To see whether it is back: drover describe host ${host}`,
-      })
-    if (io.now() - printedAt < HEARTBEAT_MS) continue
-    io.out(`still waiting for ${host} after ${waited}\n`)
-    printedAt = io.now()
-  }
+      }),
+  })
 }
 
 /** Reboots a host that is in no cluster. That needs no plan, because there is nothing to drain. */

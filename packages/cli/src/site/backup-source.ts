@@ -13,6 +13,7 @@ import type { ProcessResult } from '../ssh/spawn-process.ts'
 import type { SshHost } from '../up/check-hosts.ts'
 import { outputExcerpt, type Session } from '../up/session.ts'
 import type { SiteOptions } from './options.ts'
+import { Pending, waitFor } from '../client/wait-for.ts'
 
 export type BackupSource = Awaited<ReturnType<typeof newTargetOf>>
 
@@ -115,11 +116,12 @@ export const connectSource = async ({ progress }: Session, io: Io, source: Backu
   progress.stage(`Reading the backups in ${url}`)
   const known = await read()
   if (known === undefined) await io.client().call('target.add', { body: source })
-  for (let isUpdated = targetKindOf(url) !== 's3'; ; await io.sleep(500)) {
+  let isUpdated = targetKindOf(url) !== 's3'
+  const poll = async (): Promise<Pending | undefined> => {
     await readRecovery(io)
     const { name = '', checkedAt = null, error = null } = (await read()) ?? {}
-    if (checkedAt !== null) return
-    if (error === null) continue
+    if (checkedAt !== null) return undefined
+    if (error === null) return new Pending()
     if (isUpdated)
       throw new CliError(1, `the coordinator can't read ${url}: ${error}`, {
         remedy: 'Fix that, and run the command again.',
@@ -127,5 +129,7 @@ export const connectSource = async ({ progress }: Session, io: Io, source: Backu
     await io.client().call('target.update', { params: { name }, body: settings })
     isUpdated = true
     await io.sleep(RETRY_DELAY_MS)
+    return new Pending()
   }
+  await waitFor(io, { what: `the backups in ${url}`, intervalMs: 500, hasDisplay: true, poll })
 }

@@ -15,6 +15,7 @@ import type { SiteOptions } from './options.ts'
 import { rememberNewNames } from '../up/remember-new-names.ts'
 import { describeSpecChange } from '../up/spec-change.ts'
 import { finishLastRun } from '../actions/last-run.ts'
+import { Pending, waitFor } from '../client/wait-for.ts'
 
 /** A cluster as its coordinator's backup has it, and the new hosts that take it. */
 export type ClusterOnSite = {
@@ -44,7 +45,8 @@ export const chooseLostCluster = async (
 /** The coordinator fetches the cache's files from the target by itself, and gives up on a failing one. */
 const awaitCache = async ({ progress }: Session, io: Io): Promise<void> => {
   progress.stage('Fetching k3s and restic from the backups')
-  while ((await readRecovery(io)).fetchingArtifacts === true) await io.sleep(500)
+  const poll = async () => ((await readRecovery(io)).fetchingArtifacts === true ? new Pending() : undefined)
+  await waitFor(io, { what: 'k3s and restic', hasDisplay: true, poll })
 }
 
 /**

@@ -16,6 +16,7 @@ import { connectSecondsFor, firstPassing, ipOf, unreachableProblem } from './cho
 import { HOST_LOCK, outputExcerpt, type Session, throwProblems } from './session.ts'
 import { labelsOf } from './options.ts'
 import { readReleaseKey } from '../agent-updates/release-key-file.ts'
+import { Pending, waitFor } from '../client/wait-for.ts'
 
 /**
  * Returns the IDs of the hosts on which the join command would install a newer Drover agent, or pin this
@@ -67,7 +68,6 @@ const TOKEN_MINUTES = 60
  * can take a quarter of an hour.
  */
 const JOIN_TIMEOUT_S = 2400
-const POLL_INTERVAL_MS = 400
 /** Longer than a host's own time limit for its inventory, so that the host's error appears first. */
 const INVENTORY_TIMEOUT_MS = 2 * TIME_LIMITS_MS.program
 
@@ -191,20 +191,22 @@ const missingInventoryProblem = async (host: SshHost): Promise<CliError> => {
 
 /** Waits until the coordinator knows enough about each host to plan with it. */
 const awaitInventories = async (session: Session, io: Io, ids: ReadonlyMap<SshHost, string>) => {
-  const began = io.now()
+  const deadline = io.now() + INVENTORY_TIMEOUT_MS
   let missing: readonly SshHost[] = []
   session.progress.stage('Waiting for the hosts to report', () =>
     formatNameList(missing.map(({ label }) => label)),
   )
-  for (; ; await io.sleep(POLL_INTERVAL_MS)) {
+  const poll = async (): Promise<readonly HostResponse[] | Pending> => {
     const listed = await io.client().call('host.list')
-    const hostOf = (ssh: SshHost) => listed.find(({ id }) => id === ids.get(ssh))
-    missing = [...ids.keys()].filter((ssh) => !isReported(hostOf(ssh)))
+    missing = [...ids]
+      .filter(([, id]) => !isReported(listed.find((host) => host.id === id)))
+      .map(([ssh]) => ssh)
     if (missing.length === 0) return listed
-    if (io.now() - began < INVENTORY_TIMEOUT_MS) continue
+    if (io.now() < deadline) return new Pending()
     const problems = await pMap(missing, missingInventoryProblem, { concurrency: MAX_PARALLEL_INSTALLS })
-    throwProblems(session, problems, 'The hosts stay enrolled.')
+    return throwProblems<HostResponse>(session, problems, 'The hosts stay enrolled.')
   }
+  return waitFor(io, { what: "the hosts' inventories", intervalMs: 400, hasDisplay: true, poll })
 }
 
 const knownHostOf = ({ host, ssh: { label, args, hostname, facts } }: EnrolledHost): KnownHost => ({

@@ -9,8 +9,8 @@ import { formatAge } from '../../render/text/units.ts'
 import { printResult } from '../../output.ts'
 import { sanitizeLines } from '../../sanitize-text.ts'
 import { alwaysWaitsOption } from '../../input/shared-options.ts'
+import { Pending, waitFor } from '../../client/wait-for.ts'
 
-const POLL_INTERVAL_MS = 1000
 const NEW_SNAPSHOT_AGE_MS = 300_000
 const BACKUP_WAIT_MS = 60_000
 
@@ -33,18 +33,18 @@ const waitForPendingBackup = async (io: Io, name: string): Promise<void> => {
     await waitForSnapshotBackup(io, newest, BACKUP_WAIT_MS)
 }
 
-const waitForResult = async (io: Io, name: string, { id }: RunningDrill): Promise<DrillResult> => {
-  for (let shown = ''; ; await io.sleep(POLL_INTERVAL_MS)) {
-    const { running, last } = await io.client().call('drill.read', { params: { name } })
-    if (last?.id === id) return last
-    if (running?.id !== id)
+const waitForResult = (io: Io, name: string, { id }: RunningDrill): Promise<DrillResult> =>
+  waitFor(io, {
+    what: 'the drill',
+    poll: async () => {
+      const { running, last } = await io.client().call('drill.read', { params: { name } })
+      if (last?.id === id) return last
+      if (running?.id === id) return new Pending(`  ${running.progress}`)
       throw new CliError(1, 'the drill ended without a result, because the coordinator was restarted', {
         remedy: `Start it again: drover backup verify ${name}`,
       })
-    if (running.progress !== shown) io.err(`  ${running.progress}\n`)
-    shown = running.progress
-  }
-}
+    },
+  })
 
 const errorOf = (name: string, { outcome, backup, location, host, reason }: DrillResult): CliError => {
   const again = `drover backup verify ${name}`

@@ -14,8 +14,8 @@ import { fetchOnlyClusterName } from '../../input/cluster-argument.ts'
 import { printResult } from '../../output.ts'
 import { VERBOSE_OPTION } from '../../follow/follow-run.ts'
 import { WAIT_OPTION } from '../../input/shared-options.ts'
+import { Pending, waitFor } from '../../client/wait-for.ts'
 
-const POLL_INTERVAL_MS = 500
 /** How long to wait for a host to report a snapshot that it has just taken. */
 const LISTING_TIMEOUT_MS = 20_000
 
@@ -100,25 +100,21 @@ const takeSnapshot = async (io: Io, cluster: string, name: string | undefined): 
 }
 
 /** Waits for the host to report the new snapshot and describes it. On timeout, gives only its name. */
-const printNewSnapshot = async (io: Io, cluster: string, name: string): Promise<void> => {
-  const began = io.now()
-  for (;;) {
-    const all = await io.client().call('snapshot.list')
-    const found = all.find((one) => one.name === name && one.cluster === cluster)
-    if (found !== undefined)
-      return printResult(
-        io,
-        found,
-        `took snapshot ${name} of ${cluster}: ${formatSize(found.bytes)}, ${pluralize(found.objects, 'object')}, ${found.grade}, on ${found.host ?? 'the coordinator'}\n`,
-      )
-    if (io.now() - began > LISTING_TIMEOUT_MS)
-      return printResult(
-        io,
-        { name, cluster },
-        `took snapshot ${name} of ${cluster}; its server hasn't listed it yet\n`,
-      )
-    await io.sleep(POLL_INTERVAL_MS)
-  }
+const printNewSnapshot = (io: Io, cluster: string, name: string): Promise<void> => {
+  const took = `took snapshot ${name} of ${cluster}`
+  return waitFor(io, {
+    what: `snapshot ${name}`,
+    intervalMs: 500,
+    poll: async () => {
+      const all = await io.client().call('snapshot.list')
+      const found = all.find((one) => one.name === name && one.cluster === cluster)
+      if (found === undefined) return new Pending()
+      const details = `${formatSize(found.bytes)}, ${pluralize(found.objects, 'object')}, ${found.grade}`
+      return printResult(io, found, `${took}: ${details}, on ${found.host ?? 'the coordinator'}\n`)
+    },
+    limitMs: LISTING_TIMEOUT_MS,
+    onTimeout: () => printResult(io, { name, cluster }, `${took}; its server hasn't listed it yet\n`),
+  })
 }
 
 const deleteSnapshot = async (

@@ -1,7 +1,6 @@
 import { formatNameList } from '@drover/protocol'
 import type { OffDeclaration } from '@drover/protocol/maintenance'
 import { CliError } from '../../cli-error.ts'
-import { retryThroughOutage } from '../../client/retry-through-outage.ts'
 import type { CliCommand } from '../../command.ts'
 import { isYes } from '../../input/confirm.ts'
 import type { Io } from '../../io.ts'
@@ -10,10 +9,9 @@ import { printResult } from '../../output.ts'
 import { freedLines } from '../../render/resources/freed.ts'
 import { sanitizeLine, sanitizeLines } from '../../sanitize-text.ts'
 import { YES_OPTION } from '../../input/shared-options.ts'
+import { Pending, waitFor } from '../../client/wait-for.ts'
 
 type Flags = { readonly yes?: boolean; readonly dryRun?: boolean; readonly undo?: boolean }
-
-const POLL_INTERVAL_MS = 1000
 
 /**
  * Polls until the declaration has finished, and throws if it failed. No timeout is needed, because the
@@ -21,15 +19,14 @@ const POLL_INTERVAL_MS = 1000
  */
 const awaitOutcome = async (io: Io, started: OffDeclaration): Promise<OffDeclaration> => {
   const params = { name: started.host, id: started.id ?? '' }
-  let declaration = started
-  printResult(io, { declaration })
-  while (declaration.state === 'running') {
-    await io.sleep(POLL_INTERVAL_MS)
-    declaration = await retryThroughOutage(io, () =>
-      io.client().call('maintenance.read-declare-off', { params }),
-    )
-    printResult(io, { declaration })
+  const poll = async (): Promise<OffDeclaration | Pending> => {
+    const current = await io.client().call('maintenance.read-declare-off', { params })
+    printResult(io, { declaration: current })
+    return current.state === 'running' ? new Pending() : current
   }
+  printResult(io, { declaration: started })
+  const declaration =
+    started.state === 'running' ? await waitFor(io, { what: `the pods of ${started.host}`, poll }) : started
   const { state, message, remedy } = declaration
   if (state === 'failed') throw new CliError(1, sanitizeLine(message ?? ''), { remedy: remedy ?? '' })
   return declaration
