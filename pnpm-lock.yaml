@@ -78,9 +78,6 @@ catalogs:
     cidr-tools:
       specifier: 13.0.4
       version: 13.0.4
-    cli-truncate:
-      specifier: 6.2.2
-      version: 6.2.2
     commander:
       specifier: 15.1.0
       version: 15.1.0
@@ -259,9 +256,6 @@ importers:
       age-encryption:
         specifier: 'catalog:'
         version: 0.3.1
-      cli-truncate:
-        specifier: 'catalog:'
-        version: 6.2.2
       commander:
         specifier: 'catalog:'
         version: 15.1.0
@@ -1835,10 +1829,6 @@ packages:
     resolution: {integrity: sha512-2gZGh2NX9csasya2Wat+6gQbO4+lq9BUaY3V+Z0fZXZ6PtZX5mAYLTBk1/Cjp185+m2Te5aPEb+kvapRTGrWkw==}
     engines: {node: '>=22'}
 
-  cli-truncate@6.2.2:
-    resolution: {integrity: sha512-l8fEyr07yQs9At0oRJTFcUWfkxIJU3RonwLRPYiK3zZLIw1IexjHYy8plnvkajB+tMlc/0ZYYIT5vzkFCtHqBQ==}
-    engines: {node: '>=22'}
-
   cliui@9.0.1:
     resolution: {integrity: sha512-k7ndgKhwoQveBL+/1tqGJYNz097I7WOvwbmmU2AR5+magtbjPWQTS1C5vzGkBC8Ym8UWRzfKUzUUqFLypY4Q+w==}
     engines: {node: '>=20'}
@@ -2364,10 +2354,6 @@ packages:
 
   set-cookie-parser@3.2.3:
     resolution: {integrity: sha512-bDO7NdAkLprNt3BNl3LAh0oVnOS5+WspzxOxiboo7vRIyTqj2pvFmNWYEFynSGQgpJ+7yG/9nc/aSG20UDBUpg==}
-
-  slice-ansi@10.0.1:
-    resolution: {integrity: sha512-CJKEH3zwVX4bOnE+bFbmh+JK/YMT9VAazqBsVBTesnYKXlNtz6oVmrhNp1jHrxHzscuUkWiKZpzNzFraZcrorg==}
-    engines: {node: '>=22'}
 
   sonic-boom@4.2.1:
     resolution: {integrity: sha512-w6AxtubXa2wTXAUsZMMWERrsIRAdrK0Sc+FUytWvYAhBJLyuI4llrMIC1DtlNSdI99EI86KZum2MMq3EAZlF9Q==}
@@ -3542,12 +3528,6 @@ snapshots:
       cidr-regex: 7.1.2
       ip-bigint: 10.0.4
 
-  cli-truncate@6.2.2:
-    dependencies:
-      slice-ansi: 10.0.1
-      string-width: 8.3.0
-      strip-ansi: 7.2.0
-
   cliui@9.0.1:
     dependencies:
       string-width: 7.2.0
@@ -4095,11 +4075,6 @@ snapshots:
   semver@7.8.6: {}
 
   set-cookie-parser@3.2.3: {}
-
-  slice-ansi@10.0.1:
-    dependencies:
-      ansi-styles: 7.0.0
-      string-width: 8.3.0
 
   sonic-boom@4.2.1:
     dependencies:

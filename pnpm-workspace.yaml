@@ -39,7 +39,6 @@ catalog:
   axe-core: 4.14.2
   better-sqlite3: 13.3.0
   cidr-tools: 13.0.4
-  cli-truncate: 6.2.2
   commander: 15.1.0
   diff: 10.0.1
   esbuild: 0.28.2

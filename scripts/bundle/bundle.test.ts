@@ -115,13 +115,12 @@ test('the CLI bundle runs standalone', async () => {
      import { parse } from 'yaml'
      const main = async (): Promise<void> => {
        const { default: wrap } = await import('wrap-ansi')
-       const { default: truncate } = await import('cli-truncate')
        const { default: width } = await import('string-width')
-       console.log(JSON.stringify([new Command('drover').name(), parse('a: 1'), typeof wrap, typeof truncate, width('日本')]))
+       console.log(JSON.stringify([new Command('drover').name(), parse('a: 1'), typeof wrap, width('日本')]))
      }
      void main()`,
   )
   const { stdout } = await run(process.execPath, [file], { cwd: folder })
-  expect(JSON.parse(stdout)).toEqual(['drover', { a: 1 }, 'function', 'function', 4])
+  expect(JSON.parse(stdout)).toEqual(['drover', { a: 1 }, 'function', 4])
   expect(statSync(file).size).toBeLessThan(1_000_000)
 })

@@ -5,7 +5,6 @@ const STUBS: Readonly<Record<string, (real: string) => string>> = {
   'string-width': (real) =>
     `(text, options) => (/^[ -~]*$/.test(text) ? text.length : ${real}(text, options))`,
   'wrap-ansi': (real) => `(...args) => ${real}(...args)`,
-  'cli-truncate': (real) => `(...args) => ${real}(...args)`,
 }
 
 /**

@@ -1,4 +1,5 @@
-import cliTruncate from 'cli-truncate'
+import stringWidth from 'string-width'
+import wrapAnsi from 'wrap-ansi'
 import type { Io } from '../io.ts'
 
 const DEFAULT_SIZE = { columns: 80, rows: 24 } as const
@@ -13,6 +14,13 @@ const sizeOf = ({ columns, rows }: Pick<Io, 'columns' | 'rows'>): Size => ({
   rows: rows > 0 ? rows : DEFAULT_SIZE.rows,
 })
 
+const truncate = (row: string, width: number): string => {
+  if (stringWidth(row) <= width) return row
+  if (width < 2) return '…'.repeat(width)
+  const [start = ''] = wrapAnsi(row, width - 1, { hard: true, wordWrap: false, trim: false }).split('\n')
+  return `${start}…`
+}
+
 /** Truncates the rows to the terminal size, leaving one row and one column free. */
 const fitToTerminal = (rows: readonly string[], size: Size): readonly string[] => {
   const maxRows = Math.max(1, size.rows - 1)
@@ -23,7 +31,7 @@ const fitToTerminal = (rows: readonly string[], size: Size): readonly string[] =
           ...rows.slice(0, maxRows - 1),
           `… ${String(rows.length - maxRows + 1)} more lines: enlarge the window, or run drover status`,
         ]
-  return kept.map((row) => cliTruncate(row, size.columns - 1))
+  return kept.map((row) => truncate(row, size.columns - 1))
 }
 
 /**
