@@ -37,14 +37,14 @@ const parse = async (args: readonly string[]): Promise<string> => {
 }
 
 describe('every command', () => {
-  it('takes -o json; bundle checks the value itself, because it may be a folder', () => {
+  it('takes -o json', () => {
     const lacking = commands
       .filter((command) => command.commands.length === 0 || command.registeredArguments.length > 0)
       .filter(
         ({ options }) =>
           !options.some(({ short, argChoices }) => short === '-o' && argChoices?.includes('json')),
       )
-    expect(lacking.map(pathOf)).toEqual(['drover bundle'])
+    expect(lacking.map(pathOf)).toEqual([])
   })
 
   it('takes both -y and --wait, if it asks for confirmation or starts lasting work', () => {

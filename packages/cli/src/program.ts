@@ -8,7 +8,7 @@ import { createOutput } from './output.ts'
 import { withKnownNames } from './queries/unknown-name.ts'
 import { sanitizeLine, sanitizeText } from './sanitize-text.ts'
 import { subcommandsOf } from './command.ts'
-import { VERSION } from './version.ts'
+import { ownVersion } from './version.ts'
 import { addCommands } from './command-tree.ts'
 import { outputOption } from './input/arguments.ts'
 import { acceptYesAndWait } from './input/shared-options.ts'
@@ -22,7 +22,7 @@ const DEFAULT_HELP_COLUMNS = 100
 export const buildProgram = async (io: Io, argv?: readonly string[]): Promise<Command> => {
   const width = (): number => (io.columns > 0 ? io.columns : DEFAULT_HELP_COLUMNS)
   const program = new Command('drover')
-    .version(VERSION)
+    .version(ownVersion())
     .enablePositionalOptions()
     .showHelpAfterError('(see --help)')
     .exitOverride()

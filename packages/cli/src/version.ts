@@ -1,2 +1,2 @@
-/** The version of this build, injected by the bundler. */
-export const VERSION = process.env['DROVER_VERSION'] ?? '0.0.0-dev'
+/** The version of this build, which the bundler injects. */
+export const ownVersion = (): string => process.env['DROVER_VERSION'] ?? '0.0.0-dev'

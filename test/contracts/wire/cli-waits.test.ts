@@ -11,8 +11,6 @@ import { createFakeIo } from '../../kit/cli/fake-io.ts'
 import { createMemoryLog } from '../../kit/coordinator/memory-log.ts'
 import { freePort } from '../../kit/free-port.ts'
 
-vi.mock('../../../packages/cli/src/version.ts', () => ({ VERSION: '0.38.0' }))
-
 /** A coordinator that listens on a port, and the CLI's client for it. */
 const openCoordinator = async (version = '0.38.0') => {
   const root = mkdtempSync(join(tmpdir(), 'cli-waits-'))
@@ -66,6 +64,8 @@ it("a wait ends at the coordinator's first refusal, also after a restart", async
 })
 
 it('an older coordinator gets no spec, is named after a request that it refuses, and answers the rest', async () => {
+  vi.stubEnv('DROVER_VERSION', '0.38.0')
+  onTestFinished(() => void vi.unstubAllEnvs())
   const { client } = await openCoordinator('0.37.0')
   const tooOld = { remedy: expect.stringContaining('drover upgrade coordinator') as string }
   const spec = { params: { name: 'home' }, query: {}, body: { spec: 'cluster: home' } }

@@ -56,16 +56,15 @@ export const FAKE_ADMIN_TOKEN = {
   revokedAt: null,
 } satisfies ApiTokenResponse
 
-/**
- * Default responses that most tests don't care about: the caller's identity, and the routes that older
- * coordinators lack.
- */
+/** Default responses that most tests don't care about: the caller's identity, empty reports, and no overview. */
 const defaultResponse = (line: string): unknown => {
+  const [, name] = /\/([^/]+)\/(?:checks|conditions)$/.exec(line) ?? []
   if (line === 'GET /api/v1/access/own') return FAKE_ADMIN_TOKEN
-  if (line === 'GET /api/v1/findings' || line === 'GET /api/v1/forecasts') return []
-  return /\/(?:checks|live|conditions|coordinators)$/.test(line)
-    ? new CliError(1, 'there is no such route (resource.unknown)', { code: 'resource.unknown' })
-    : undefined
+  if (/^GET \/api\/v1\/(?:findings|forecasts|coordinators)$/.test(line)) return []
+  if (line.endsWith('/checks'))
+    return { host: name, role: 'server', cluster: null, started: false, seenAt: null, checks: [] }
+  if (line.endsWith('/conditions')) return { cluster: name, healthy: true, conditions: [], hosts: [] }
+  return line.endsWith('/live') ? new CliError(1, 'this test has no overview') : undefined
 }
 
 /** Without an answer of their own, these get the complete list, which the CLI filters too. */

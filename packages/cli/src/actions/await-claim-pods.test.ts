@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { OutageError } from '../cli-error.ts'
+import { OutageError, CliError } from '../cli-error.ts'
 import { awaitClaimPods } from './await-claim-pods.ts'
 
 const HOUR = 3_600_000
@@ -18,6 +18,14 @@ const unreachable = () => Promise.reject(new OutageError(1, "the coordinator doe
 it("fails if the pods' state can't be read until the time limit", async () => {
   await expect(awaitClaimPods(ioAnswering(unreachable), 'home', { claims: null })).rejects.toThrow(
     "after 10 min: the coordinator doesn't answer",
+  )
+})
+
+it('keeps waiting while no server can report the pods', async () => {
+  const noServer = () =>
+    Promise.reject(new CliError(3, 'no server is connected', { code: 'resource.conflict' }))
+  await expect(awaitClaimPods(ioAnswering(noServer), 'home', { claims: null })).rejects.toThrow(
+    'after 10 min no server is connected',
   )
 })
 

@@ -1,6 +1,6 @@
 // A restore or a move is done when the application runs again.
 import { formatNameList } from '@drover/protocol'
-import { CliError, nullOnCliError, nullIfNotFound } from '../cli-error.ts'
+import { CliError, nullOnCliError } from '../cli-error.ts'
 import type { Io } from '../io.ts'
 import { sanitizeLines } from '../sanitize-text.ts'
 import { Pending, waitFor } from '../client/wait-for.ts'
@@ -26,14 +26,25 @@ type PodStates = {
   readonly groups: readonly { readonly claims: readonly string[]; readonly isUnused?: true | undefined }[]
 }
 
+/** Returns the coordinator's reason if it can't read the pods at the moment, as while k3s restarts. */
+const readPods = (io: Io, name: string) =>
+  io
+    .client()
+    .call('volume.pods', { params: { name } })
+    .catch((error: unknown) => {
+      if (error instanceof CliError && error.code === 'resource.conflict') return error
+      throw error
+    })
+
 /** Returns what the pods still lack, or null if the cluster doesn't report it. */
 const readPodStates = async (
   io: Io,
   name: string,
   { claims, unreadyBefore }: Awaited,
 ): Promise<PodStates | null> => {
-  const { groups, unreadyWorkloads = [] } =
-    (await io.client().call('volume.pods', { params: { name } }).catch(nullIfNotFound)) ?? {}
+  const report = await readPods(io, name)
+  if (report instanceof CliError) return { unready: [report.message], groups: [] }
+  const { groups, unreadyWorkloads = [] } = report
   const own = groups?.filter((group) => claims?.some((claim) => group.claims.includes(claim)) ?? true)
   if (!own?.length) return null
   const pods = own.flatMap(({ unready }) => unready ?? [])
@@ -82,12 +93,13 @@ const WORKLOADS_TIMEOUT_MS = 120_000
 /** Gives the cluster's workloads time to start, and then names each one that doesn't run, and why. */
 export const reportStoppedWorkloads = (io: Io, name: string): Promise<void> => {
   let lines: readonly string[] = []
-  return waitFor(io, {
+  return waitFor<void>(io, {
     what: `the workloads of ${name}`,
     intervalMs: POLL_INTERVAL_MS,
     poll: async () => {
-      const { unreadyWorkloads: stopped = [], problems = [] } =
-        (await io.client().call('volume.pods', { params: { name } }).catch(nullIfNotFound)) ?? {}
+      const report = await readPods(io, name)
+      if (report instanceof CliError) return undefined
+      const { unreadyWorkloads: stopped = [], problems = [] } = report
       if (stopped.length === 0) return undefined
       const causes = new Map(problems.map((one) => [one.name, one.problem]))
       lines = stopped.map((one) => `  ${one}: ${causes.get(one) ?? 'kubectl describe says why'}`)

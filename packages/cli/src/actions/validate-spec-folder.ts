@@ -62,7 +62,7 @@ const createConflictCheck = (): ((file: string, text: string) => readonly FieldE
         ? []
         : [errorAt(host, `${owner} names the host ${host.name} too: a host can be in only one cluster`)]
     })
-    for (const host of hosts) owners.set(host.name, owners.get(host.name) ?? placeOf(host))
+    for (const host of hosts) owners.getOrInsert(host.name, placeOf(host))
     return errors
   }
 }

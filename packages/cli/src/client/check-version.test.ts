@@ -1,8 +1,9 @@
-import { expect, it, vi } from 'vitest'
+import { afterAll, beforeAll, expect, it, vi } from 'vitest'
 import { CliError, UnsupportedRequestError } from '../cli-error.ts'
 import { withVersionCheck } from './check-version.ts'
 
-vi.mock('../version.ts', () => ({ VERSION: '0.40.2' }))
+beforeAll(() => void vi.stubEnv('DROVER_VERSION', '0.40.2'))
+afterAll(() => void vi.unstubAllEnvs())
 
 const having = (version: string) => vi.fn<() => Promise<string>>().mockResolvedValue(version)
 

@@ -2,7 +2,7 @@
 // commands that upgrade, roll back, inspect or restore need no exception.
 import type { RouteName } from '@drover/protocol'
 import { CliError, nullOnCliError, UnsupportedRequestError } from '../cli-error.ts'
-import { VERSION } from '../version.ts'
+import { ownVersion } from '../version.ts'
 
 /** An older coordinator would accept these specs, but give them its own defaults, which protect less. */
 const SPEC_ROUTES: ReadonlySet<RouteName> = new Set(['cluster.forecast', 'rollout.create', 'template.plan'])
@@ -11,10 +11,10 @@ const SPEC_ROUTES: ReadonlySet<RouteName> = new Set(['cluster.forecast', 'rollou
 const minorOf = (version: string): string => version.split('.', 2).join('.')
 
 const isOlder = (version: string): boolean =>
-  minorOf(version).localeCompare(minorOf(VERSION), 'en', { numeric: true }) < 0
+  minorOf(version).localeCompare(minorOf(ownVersion()), 'en', { numeric: true }) < 0
 
 const describeAge = (version: string): string =>
-  `the coordinator has Drover ${version}, which is older than this drover command (${VERSION})`
+  `the coordinator has Drover ${version}, which is older than this drover command (${ownVersion()})`
 
 const UPGRADE_ADVICE = 'To upgrade it: drover upgrade coordinator'
 

@@ -72,7 +72,7 @@ export const connectTls = (profile: Profile, timeoutMs: number): Promise<TLSSock
   const tcpTimeoutMs = Math.min(timeoutMs, TCP_TIMEOUT_MS)
   return connectUnverified(url, { proxies, timeoutMs, tcpTimeoutMs }).catch((error: Error) => {
     if (!(error instanceof ProxyError)) throw unreachableError(profile, error)
-    throw new CliError(1, `can't reach the coordinator at ${profile.url}: ${error.message}`, {
+    throw new OutageError(1, `can't reach the coordinator at ${profile.url}: ${error.message}`, {
       remedy: `If this machine reaches it without a proxy, run: export NO_PROXY=${url.hostname}`,
     })
   })

@@ -6,16 +6,12 @@ import {
   SAMPLE_RUN,
 } from '@drover/test/kit/cli/fixtures.ts'
 import { runCliCommand } from '@drover/test/kit/cli/run-command.ts'
-import { CliError } from '../cli-error.ts'
 import { describe, expect, it } from 'vitest'
 
 describe('drover describe and drover status', () => {
   it('`drover describe host` prints how long ago each section was reported', async () => {
     const answers = {
       'GET /api/v1/hosts/node-1': SAMPLE_HOST,
-      'GET /api/v1/hosts/node-1/checks': new CliError(1, 'there is no such route (resource.unknown)', {
-        code: 'resource.unknown',
-      }),
     }
     expect((await runCliCommand(['describe', 'host', 'node-1'], { answers })).said.out)
       .toMatchInlineSnapshot(`

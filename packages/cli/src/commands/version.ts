@@ -4,7 +4,7 @@ import type { CliCommand } from '../command.ts'
 import type { Io } from '../io.ts'
 import { printResult } from '../output.ts'
 import { sanitizeLine } from '../sanitize-text.ts'
-import { VERSION } from '../version.ts'
+import { ownVersion } from '../version.ts'
 
 /** Returns null only if the user has never logged in. A profile that can't be used is an error. */
 const coordinatorUrl = (io: Io): string | null => {
@@ -23,7 +23,7 @@ export const version: CliCommand = (command, io) => {
     .option('--client', "don't contact the coordinator")
     .addHelpText('after', '\nFor the hosts and k3s: drover get versions\n\nExample: drover version')
     .action(async (options: { readonly client?: true }) => {
-      const client = { version: VERSION }
+      const client = { version: ownVersion() }
       printResult(io, { client, coordinator: null }, `Client: ${client.version}\n`)
       if (options.client === true) return
       const url = coordinatorUrl(io)

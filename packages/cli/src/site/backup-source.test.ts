@@ -8,6 +8,7 @@ it("doesn't wait for a source once the restored coordinator has found a newer on
     ['recovery.read', { superseded: { urls: [] } }],
   ])
   const io = {
+    now: () => 0,
     client: () => ({ call: async (route: string) => answers.get(route) }),
     sleep: () => Promise.reject(new Error('it waits')),
   }

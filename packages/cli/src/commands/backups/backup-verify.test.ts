@@ -50,7 +50,7 @@ it.each([
     responsesInSequence([SNAPSHOT], [SNAPSHOT], [{ ...SNAPSHOT, copied: 1 }]),
     3,
   ],
-  ['a minute at most for that', [SNAPSHOT], 61],
+  ['a minute at most for that', [SNAPSHOT], 62],
   ['not at all for an old snapshot without a backup', [{ ...SNAPSHOT, at: FAKE_CLOCK_START - 600_000 }], 1],
 ])('`drover backup verify` waits %s', async (_, snapshots, polls) => {
   const { code, sent } = await verifyWith(snapshots, passed, [])

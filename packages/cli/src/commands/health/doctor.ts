@@ -11,7 +11,7 @@ import { requireNewFile, writeSupportBundle } from '../../support-bundle/write-b
 import { printResult } from '../../output.ts'
 import { requireFewClusters } from '../../queries/large-fleet.ts'
 import { sanitizeLines } from '../../sanitize-text.ts'
-import { VERSION } from '../../version.ts'
+import { ownVersion } from '../../version.ts'
 
 type Options = { readonly bundle?: string }
 
@@ -87,7 +87,7 @@ export const doctor: CliCommand = (command, io) => {
           ...checked,
           path,
           isAll: cluster === undefined,
-          version: VERSION,
+          version: ownVersion(),
         })
       throwUnlessHealthy(checked)
     })

@@ -15,7 +15,7 @@ import { formatLatency } from '../text/units.ts'
 
 type HostDetails = {
   readonly now: number
-  readonly checks: HostChecks | null
+  readonly checks: HostChecks
   /** The rendered section with the host's conditions. */
   readonly conditions?: string
 }
@@ -41,7 +41,7 @@ export const describeHost = (host: HostResponse, { now, checks, conditions = '' 
       host.findings.length === 0
         ? ''
         : `\nFindings\n${host.findings.map((finding) => `  ${formatMessage(finding)}\n`).join('')}`,
-      checks === null ? '' : failedChecksText(checks),
+      failedChecksText(checks),
     ].join(''),
   )
 }
