@@ -37,7 +37,7 @@ const leavesOf = (schema: Schema, path = ''): readonly string[] => {
 
 /** Returns the field names in the first column of a page's tables. */
 const fieldsOf = (path: string): readonly string[] =>
-  [...readPage(path).text.matchAll(/^\| `([^`]+)` \|/gm)].map(([, field = '']) => field)
+  [...readPage(path).text.matchAll(/^\| `([^|]+)` \|/gm)].flatMap(([, cell = '']) => cell.split('`, `'))
 
 describe('reference docs', () => {
   it('the spec reference lists exactly the fields of the schema', () => {
