@@ -9,7 +9,7 @@ import { fillAdvice } from './remedy.ts'
 export const remedyFor = ({ code, args, nextStep }: Message): string | null => {
   const finding = FINDINGS.get(code)
   if (finding === undefined) return nextStep ?? null
-  // Some findings of older coordinators don't name their cluster or their hosts.
+  // Findings that older releases stored may not name their cluster or their hosts.
   return fillAdvice(finding.fix, finding, { cluster: 'CLUSTER', without: 'HOST', ...args })
 }
 

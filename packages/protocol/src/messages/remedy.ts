@@ -30,8 +30,6 @@ export const formatRemedies = (remedies: readonly Remedy[]): string =>
 export type RemedyTrial = {
   /** The commands that must run first. */
   readonly prerequisite?: string
-  /** The remedy's first words. Released clients put the prerequisite before them. */
-  readonly prerequisiteOf?: string
   /** The command that works in its place. */
   readonly remedy?: string
   /** What a person must do first. The remedy is then left out. */

@@ -28,7 +28,7 @@ export const HostLabelsSchema = z.record(
     .refine((text) => !/[{}\p{Cc}\p{Cs}\p{Zl}\p{Zp}]/u.test(text), 'must be one line of text without braces'),
 )
 
-/** Clients before 0.26.0 refuse a response whose `labels` aren't valid in Kubernetes. */
+/** A response's `labels` are all valid in Kubernetes, so the others have a field of their own. */
 export const LABEL_FIELDS = {
   labels: LabelsSchema,
   textLabels: z

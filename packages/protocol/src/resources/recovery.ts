@@ -11,7 +11,7 @@ const DifferenceSchema = z.strictObject({
 
 const command = z.string().describe('the complete command')
 
-/** What is left to do after a recovery. Coordinators before 0.5.0 don't report these. */
+/** What is left to do after a recovery. */
 const FOLLOW_UPS = {
   rehearsal: z.literal(true).optional().describe('this coordinator is a copy that runs beside the real one'),
   superseded: z

@@ -7,8 +7,8 @@ import { type RunningCoordinator, start } from '../start.ts'
 const MAX_WAITING = 1_024
 
 /**
- * Opens the port before the database. Connections that arrive early are held until the state is loaded,
- * because older clients would treat an error response as final.
+ * Opens the port before the database. Connections that arrive early are held until the state is loaded, so
+ * that clients wait through a restart instead of getting an error.
  */
 export const startListeningFirst = async (
   options: Parameters<typeof start>[0],

@@ -144,9 +144,6 @@ export const tryRemedy = (remedy: Remedy, work: ClusterWork): RemedyTrial => {
   const first = RULES[adapted.kind].after?.(work) ?? []
   return {
     ...(adapted !== remedy && { remedy: formatRemedies([adapted]) }),
-    ...(first.length > 0 && {
-      prerequisite: formatRemedies(first),
-      prerequisiteOf: `drover ${adapted.kind} `,
-    }),
+    ...(first.length > 0 && { prerequisite: formatRemedies(first) }),
   }
 }

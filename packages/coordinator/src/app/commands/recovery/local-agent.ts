@@ -53,5 +53,5 @@ export const openFirewallPort = (port: number): string => {
   const { status, stdout, stderr, error } = spawnSync(node, args, { encoding: 'utf8' })
   if (status === 0) return stdout
   return `Drover's firewall still blocks port ${String(port)}: ${error?.message ?? stderr.trim()}
-To open it, with a Drover agent of 0.5.0 or later: sudo ${node} ${args.join(' ')}\n`
+To open it: sudo ${node} ${args.join(' ')}\n`
 }
