@@ -5,7 +5,7 @@ import type { Schema } from './schema.ts'
 export type Db = Kysely<Schema>
 
 /** An open database of either kind. `backup` writes a complete, verified backup, which is a SQLite file. */
-export type OpenedDatabase = {
+export type OpenedDatabase = AsyncDisposable & {
   readonly db: Db
   readonly backup: (file: string) => Promise<void>
   readonly close: () => Promise<void>

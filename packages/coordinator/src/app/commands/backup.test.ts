@@ -104,7 +104,7 @@ describe('on a full disk', () => {
     'backup explains %s, and names the folder of the backup',
     async (code) => {
       const backup = () => Promise.reject(Object.assign(new Error('full'), { code }))
-      const open = async () => ({ backup, close: async () => undefined }) as never
+      const open = async () => ({ backup, [Symbol.asyncDispose]: async () => undefined }) as never
       await expect(runBackupCommand('/mnt/usb/b.db', {} as never, open)).rejects.toThrow(
         "can't write /mnt/usb/b.db: its disk is full or read-only.\nChoose a file on another disk, or free some space: df -h /mnt/usb",
       )

@@ -10,9 +10,9 @@ export const runBackupCommand = async (
   target: DatabaseCommandContext,
   open = openDatabase,
 ): Promise<string> => {
-  const { backup, close } = await open(target.dataDir, target)
+  await using opened = await open(target.dataDir, target)
   try {
-    await backup(file)
+    await opened.backup(file)
   } catch (error) {
     const isDenied = (error as NodeJS.ErrnoException).code === 'EACCES'
     if (!isDenied && !isDiskFault(error)) throw error
@@ -22,8 +22,6 @@ export const runBackupCommand = async (
         ? `this user can't write ${file}. Run it as root, or choose another folder.`
         : `can't write ${file}: its disk is full or read-only.\nChoose a file on another disk, or free some space: df -h ${folder}`,
     )
-  } finally {
-    await close()
   }
   return `wrote ${file}`
 }

@@ -26,36 +26,31 @@ const collectArchives = async (context: Context, work: string) => {
   const log = { warn: (_: object, text: string): void => out(`${text}\n`) }
   const settings = readSettings(dataDir)
   const keys = await readKeys(dataDir)
-  const { db, backup, close } = await openDatabase(dataDir, context)
-  try {
-    if ((await readRecipients(db)).length === 0)
-      refuseCommand(
-        'there is no recovery key that could open the backup. Create one: drover backup key create',
-      )
-    mkdirSync(work, { recursive: true, mode: 0o700 })
-    const database = join(work, 'drover.db')
-    await backup(database)
-    const epoch = (await readSetting(db, 'epoch')) ?? 0
-    const own = await writeCoordinatorArchive(
-      {
-        db,
-        keys,
-        epoch,
-        version,
-        settings,
-        log,
-        now: () => now,
-        dataDir: { ...dataDir, coordinatorBackups: work },
-      },
-      { database, stagedKey: readStagedSigningKey(dataDir) },
-    )
-    const clusters: LocalArchive[] = []
-    for (const { path } of await listBackupFolders(dataDir.snapshots))
-      clusters.push(...(await listArchives(path, { keys, log })))
-    return { own, clusters }
-  } finally {
-    await close()
-  }
+  await using opened = await openDatabase(dataDir, context)
+  const { db, backup } = opened
+  if ((await readRecipients(db)).length === 0)
+    refuseCommand('there is no recovery key that could open the backup. Create one: drover backup key create')
+  mkdirSync(work, { recursive: true, mode: 0o700 })
+  const database = join(work, 'drover.db')
+  await backup(database)
+  const epoch = (await readSetting(db, 'epoch')) ?? 0
+  const own = await writeCoordinatorArchive(
+    {
+      db,
+      keys,
+      epoch,
+      version,
+      settings,
+      log,
+      now: () => now,
+      dataDir: { ...dataDir, coordinatorBackups: work },
+    },
+    { database, stagedKey: readStagedSigningKey(dataDir) },
+  )
+  const clusters: LocalArchive[] = []
+  for (const { path } of await listBackupFolders(dataDir.snapshots))
+    clusters.push(...(await listArchives(path, { keys, log })))
+  return { own, clusters }
 }
 
 const cannotWrite = (folder: string) => (error: NodeJS.ErrnoException) => {

@@ -65,15 +65,12 @@ const initOnDatabase = async (target: Target, settings: Settings, given?: string
     refuseCommand(
       'this coordinator has a SQLite database. Nothing was changed. To move it to PostgreSQL: sudo drover-coordinator migrate',
     )
-  const { db, close } = await (given === undefined ? openDatabase(dataDir, target) : connectPostgres(url))
-  try {
-    await assertOwnDatabase(db, dataDir)
-    await initDataDir(dataDir, settings)
-    if (given !== undefined || !existsSync(databaseSettingsFileOf(dataDir))) writeDatabaseUrl(dataDir, url)
-    await syncSmallFiles(db, dataDir, 'active')
-  } finally {
-    await close()
-  }
+  await using opened = await (given === undefined ? openDatabase(dataDir, target) : connectPostgres(url))
+  const { db } = opened
+  await assertOwnDatabase(db, dataDir)
+  await initDataDir(dataDir, settings)
+  if (given !== undefined || !existsSync(databaseSettingsFileOf(dataDir))) writeDatabaseUrl(dataDir, url)
+  await syncSmallFiles(db, dataDir, 'active')
 }
 
 const TOKEN_LIFETIME_MS = 365 * DAY_MS
@@ -139,16 +136,13 @@ const ensureRecoveryKey = async (
   { file, owner, show }: NewKeyOptions,
 ): Promise<void> => {
   const { signing } = await readKeys(target.dataDir)
-  const { db, close } = await openDatabase(target.dataDir, target)
-  try {
-    if ((await readRecoveryKeys(db)).length > 0) return
-    const { recipient, text } = await generateRecoveryKey(signing.publicKey)
-    if (file !== undefined) writeKeyFile(file, text)
-    await writeSetting(db, { key: 'recovery-keys', value: [{ recipient, addedAt: target.now, by: owner }] })
-    show(formatNewRecoveryKey(file === undefined ? { text } : { file }))
-  } finally {
-    await close()
-  }
+  await using opened = await openDatabase(target.dataDir, target)
+  const { db } = opened
+  if ((await readRecoveryKeys(db)).length > 0) return
+  const { recipient, text } = await generateRecoveryKey(signing.publicKey)
+  if (file !== undefined) writeKeyFile(file, text)
+  await writeSetting(db, { key: 'recovery-keys', value: [{ recipient, addedAt: target.now, by: owner }] })
+  show(formatNewRecoveryKey(file === undefined ? { text } : { file }))
 }
 
 /** Listens on both IP families if any advertised address is IPv6. */

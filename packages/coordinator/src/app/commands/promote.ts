@@ -9,15 +9,12 @@ import type { DatabaseCommandContext } from './init.ts'
  * one takes over from it. Both take effect at the next startup. Returns the text to print.
  */
 export const runPromoteCommand = async (target: DatabaseCommandContext): Promise<string> => {
-  const { db, close } = await openDatabase(target.dataDir, target)
-  try {
-    if (await promoteOverLaterTerm(db, target.now))
-      return 'this coordinator takes over at its next start, and the other one then stops; restart the service now: systemctl restart drover-coordinator\nIts database may be out of date, so then check it: drover recovery'
-    const { epoch, seen } = await raiseEpochToHighestSeen(db)
-    if (seen <= epoch)
-      return 'nothing to do: no connected host has seen a newer coordinator. If hosts still refuse orders, restart the service: systemctl restart drover-coordinator'
-    return 'hosts will accept orders from this coordinator after its next start; restart the service now: systemctl restart drover-coordinator'
-  } finally {
-    await close()
-  }
+  await using opened = await openDatabase(target.dataDir, target)
+  const { db } = opened
+  if (await promoteOverLaterTerm(db, target.now))
+    return 'this coordinator takes over at its next start, and the other one then stops; restart the service now: systemctl restart drover-coordinator\nIts database may be out of date, so then check it: drover recovery'
+  const { epoch, seen } = await raiseEpochToHighestSeen(db)
+  if (seen <= epoch)
+    return 'nothing to do: no connected host has seen a newer coordinator. If hosts still refuse orders, restart the service: systemctl restart drover-coordinator'
+  return 'hosts will accept orders from this coordinator after its next start; restart the service now: systemctl restart drover-coordinator'
 }

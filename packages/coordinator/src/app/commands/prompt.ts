@@ -13,13 +13,9 @@ export type Terminal = {
 
 const ask: Terminal['ask'] = async (question) => {
   if (!process.stdin.isTTY) return null
-  const lines = createInterface({ input: process.stdin, output: process.stderr })
+  using lines = createInterface({ input: process.stdin, output: process.stderr })
   const closed = new Promise<null>((resolve) => void lines.once('close', () => resolve(null)))
-  try {
-    return await Promise.race([lines.question(question), closed])
-  } finally {
-    lines.close()
-  }
+  return await Promise.race([lines.question(question), closed])
 }
 
 const askSecret: Terminal['askSecret'] = async (question, last) => {

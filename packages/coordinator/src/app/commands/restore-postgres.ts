@@ -33,23 +33,16 @@ export const replacePostgresData = async (
   { url, rollbackCopy }: { readonly url: string; readonly rollbackCopy: string },
   { nativeBinding }: DatabaseCommandContext,
 ): Promise<Replaced> => {
-  const live = await openPostgres(url, { nativeBinding })
-  try {
-    const epoch = await readSetting(live.db, 'epoch')
-    const wasThere = epoch !== null || !(await isEmptyDatabase(live.db))
-    if (wasThere) await live.backup(rollbackCopy)
-    const { db, close } = openStagedBackup(staged, nativeBinding)
-    try {
-      await writeSetting(db, { key: 'is-backup', value: true })
-      // Hosts refuse a coordinator with a lower epoch than they have seen.
-      if (epoch !== null && epoch > ((await readSetting(db, 'epoch')) ?? 0))
-        await writeSetting(db, { key: 'epoch', value: epoch })
-      await copyDatabase(db, live.db, { replace: true })
-    } finally {
-      close()
-    }
-    return { wasThere, hasEpoch: epoch !== null }
-  } finally {
-    await live.close()
-  }
+  await using live = await openPostgres(url, { nativeBinding })
+  const epoch = await readSetting(live.db, 'epoch')
+  const wasThere = epoch !== null || !(await isEmptyDatabase(live.db))
+  if (wasThere) await live.backup(rollbackCopy)
+  using source = openStagedBackup(staged, nativeBinding)
+  const { db } = source
+  await writeSetting(db, { key: 'is-backup', value: true })
+  // Hosts refuse a coordinator with a lower epoch than they have seen.
+  if (epoch !== null && epoch > ((await readSetting(db, 'epoch')) ?? 0))
+    await writeSetting(db, { key: 'epoch', value: epoch })
+  await copyDatabase(db, live.db, { replace: true })
+  return { wasThere, hasEpoch: epoch !== null }
 }

@@ -40,18 +40,14 @@ export async function* encryptAge(
   const head = (await encrypter.encrypt('')).subarray(0, -TAG_BYTES)
   const key = payloadKeyOf(fileKey, head.subarray(-NONCE_BYTES))
   yield head
-  const reader = createByteReader(plain)
-  try {
-    for (let index = 0, isLast = false; !isLast; index += 1) {
-      const chunk = await reader.exactly(CHUNK_BYTES)
-      isLast = await reader.isAtEnd()
-      const cipher = createCipheriv(CIPHER, key, chunkNonce(index, isLast), { authTagLength: TAG_BYTES })
-      yield cipher.update(chunk)
-      cipher.final()
-      yield cipher.getAuthTag()
-    }
-  } finally {
-    await reader.close()
+  await using reader = createByteReader(plain)
+  for (let index = 0, isLast = false; !isLast; index += 1) {
+    const chunk = await reader.exactly(CHUNK_BYTES)
+    isLast = await reader.isAtEnd()
+    const cipher = createCipheriv(CIPHER, key, chunkNonce(index, isLast), { authTagLength: TAG_BYTES })
+    yield cipher.update(chunk)
+    cipher.final()
+    yield cipher.getAuthTag()
   }
 }
 
@@ -89,17 +85,13 @@ export async function* decryptAge(
   encrypted: AsyncIterable<Uint8Array>,
   identities: readonly string[],
 ): AsyncGenerator<Uint8Array> {
-  const reader = createByteReader(encrypted)
-  try {
-    const fileKey = await unwrapFileKey(await readHeader(reader), identities)
-    const key = payloadKeyOf(fileKey, await reader.exactly(NONCE_BYTES))
-    for (let index = 0, isLast = false; !isLast; index += 1) {
-      const chunk = await reader.exactly(CHUNK_BYTES + TAG_BYTES)
-      isLast = await reader.isAtEnd()
-      yield decryptChunk(chunk, key, chunkNonce(index, isLast))
-    }
-  } finally {
-    await reader.close()
+  await using reader = createByteReader(encrypted)
+  const fileKey = await unwrapFileKey(await readHeader(reader), identities)
+  const key = payloadKeyOf(fileKey, await reader.exactly(NONCE_BYTES))
+  for (let index = 0, isLast = false; !isLast; index += 1) {
+    const chunk = await reader.exactly(CHUNK_BYTES + TAG_BYTES)
+    isLast = await reader.isAtEnd()
+    yield decryptChunk(chunk, key, chunkNonce(index, isLast))
   }
 }
 

@@ -1,12 +1,10 @@
-/** Reads exact amounts from a stream whose chunks have any length. */
-export type ByteReader = {
+/** Reads exact amounts from a stream whose chunks have any length. Disposing of it releases the stream. */
+export type ByteReader = AsyncDisposable & {
   /** Returns up to `max` bytes without copying them, or none at the end of the stream. */
   readonly some: (max: number) => Promise<Uint8Array>
   /** Returns `length` bytes, or fewer if the stream ends first. */
   readonly exactly: (length: number) => Promise<Uint8Array>
   readonly isAtEnd: () => Promise<boolean>
-  /** Releases the source, also if it wasn't read to its end. */
-  readonly close: () => Promise<unknown>
 }
 
 /** The source must not reuse a buffer that it has yielded. */
@@ -37,5 +35,5 @@ export const createByteReader = (source: AsyncIterable<Uint8Array>): ByteReader 
     }
     return Buffer.concat(parts)
   }
-  return { some, exactly, isAtEnd, close: async () => chunks.return?.() }
+  return { some, exactly, isAtEnd, [Symbol.asyncDispose]: async () => void (await chunks.return?.()) }
 }

@@ -41,7 +41,7 @@ const notATar = (): DroverError => new DroverError('copy.damaged', "the backup d
  * is read to its end, so that its own checks run.
  */
 export async function* readTar(source: AsyncIterable<Uint8Array>): AsyncGenerator<ArchiveFile> {
-  const reader = createByteReader(source)
+  await using reader = createByteReader(source)
   let left = 0
   const next = async (): Promise<Uint8Array> => {
     const part = await reader.some(left)
@@ -52,21 +52,17 @@ export async function* readTar(source: AsyncIterable<Uint8Array>): AsyncGenerato
   const data = async function* (): AsyncGenerator<Uint8Array> {
     for (let more = left > 0; more; more = left > 0) yield await next()
   }
-  try {
-    for (;;) {
-      const header = await reader.exactly(TAR_BLOCK_BYTES)
-      if (header.length < TAR_BLOCK_BYTES) throw notATar()
-      const path = field(header, 0, 100)
-      const size = Number.parseInt(field(header, 124, 136), 8)
-      if (path === '') break
-      if (!SAFE_PATH.test(path) || !(size >= 0)) throw notATar()
-      left = size
-      yield { path, size, data: data() }
-      left += tarPadding(size).length
-      for (let more = left > 0; more; more = left > 0) await next()
-    }
-    while (!(await reader.isAtEnd())) await reader.some(Number.MAX_SAFE_INTEGER)
-  } finally {
-    await reader.close()
+  for (;;) {
+    const header = await reader.exactly(TAR_BLOCK_BYTES)
+    if (header.length < TAR_BLOCK_BYTES) throw notATar()
+    const path = field(header, 0, 100)
+    const size = Number.parseInt(field(header, 124, 136), 8)
+    if (path === '') break
+    if (!SAFE_PATH.test(path) || !(size >= 0)) throw notATar()
+    left = size
+    yield { path, size, data: data() }
+    left += tarPadding(size).length
+    for (let more = left > 0; more; more = left > 0) await next()
   }
+  while (!(await reader.isAtEnd())) await reader.some(Number.MAX_SAFE_INTEGER)
 }

@@ -22,29 +22,25 @@ async function* decryptBackupFrames(
   { bytes, data }: EncryptedBackup,
   keys: readonly Uint8Array[],
 ): AsyncGenerator<Uint8Array> {
-  const reader = createByteReader(data)
-  try {
-    const start = await readInto(reader, new Uint8Array(Math.min(MAX_BACKUP_HEADER_BYTES, bytes)))
-    const openers = keys.map((key) => createBackupDecryptor(start, key)).filter((opener) => opener !== null)
-    const [{ layout } = { layout: null }] = openers
-    if (layout === null) throw damagedError('it has no header')
-    if (bytes !== layout.total)
-      throw damagedError(`it has ${String(bytes)} bytes instead of ${String(layout.total)}`)
-    const sealed = new Uint8Array(BACKUP_FRAME_BYTES + BACKUP_TAG_BYTES)
-    // The bytes read past the header belong to the first frame.
-    let filled = start.length - layout.head
-    sealed.set(start.subarray(layout.head))
-    for (let index = 0; index < layout.frames; index += 1) {
-      const frame = sealed.subarray(0, backupFrameAt(layout, index).plain + BACKUP_TAG_BYTES)
-      await readInto(reader, frame.subarray(filled))
-      filled = 0
-      const plain = decryptFrame(openers, index, frame)
-      if (plain === null)
-        throw damagedError(`frame ${String(index)} was changed, or encrypted with another key`)
-      yield plain
-    }
-  } finally {
-    await reader.close()
+  await using reader = createByteReader(data)
+  const start = await readInto(reader, new Uint8Array(Math.min(MAX_BACKUP_HEADER_BYTES, bytes)))
+  const openers = keys.map((key) => createBackupDecryptor(start, key)).filter((opener) => opener !== null)
+  const [{ layout } = { layout: null }] = openers
+  if (layout === null) throw damagedError('it has no header')
+  if (bytes !== layout.total)
+    throw damagedError(`it has ${String(bytes)} bytes instead of ${String(layout.total)}`)
+  const sealed = new Uint8Array(BACKUP_FRAME_BYTES + BACKUP_TAG_BYTES)
+  // The bytes read past the header belong to the first frame.
+  let filled = start.length - layout.head
+  sealed.set(start.subarray(layout.head))
+  for (let index = 0; index < layout.frames; index += 1) {
+    const frame = sealed.subarray(0, backupFrameAt(layout, index).plain + BACKUP_TAG_BYTES)
+    await readInto(reader, frame.subarray(filled))
+    filled = 0
+    const plain = decryptFrame(openers, index, frame)
+    if (plain === null)
+      throw damagedError(`frame ${String(index)} was changed, or encrypted with another key`)
+    yield plain
   }
 }
 

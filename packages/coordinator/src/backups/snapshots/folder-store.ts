@@ -164,7 +164,7 @@ const removeIdleUploads = async (folders: readonly BackupFolder[], now: number):
 }
 
 const append = async (path: string, from: number, body: AsyncIterable<Uint8Array>): Promise<number> => {
-  const file = await open(path, from === 0 ? 'w' : 'r+', 0o600)
+  await using file = await open(path, from === 0 ? 'w' : 'r+', 0o600)
   try {
     const at = await writeAll(file, from, body)
     await file.sync()
@@ -177,8 +177,6 @@ const append = async (path: string, from: number, body: AsyncIterable<Uint8Array
     }
     await file.sync()
     throw error
-  } finally {
-    await file.close()
   }
 }
 

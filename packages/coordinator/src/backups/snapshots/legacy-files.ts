@@ -49,7 +49,7 @@ const readHeader = async (
 ): Promise<BackupFile | null> => {
   const found = await stat(path)
   if (!found.isFile()) return null
-  const file = await open(path, 'r')
+  await using file = await open(path, 'r')
   try {
     const { buffer, bytesRead } = await file.read(
       new Uint8Array(MAX_BACKUP_HEADER_BYTES),
@@ -64,8 +64,6 @@ const readHeader = async (
   } catch (error) {
     // Read errors don't include the path, so add it.
     throw Object.assign(error as Error, { path })
-  } finally {
-    await file.close()
   }
 }
 

@@ -28,21 +28,15 @@ export const uploadOfFile = (path: string, { bytes, sha256 }: Checksum): Upload 
     throw damagedUpload(`can't be read (${fileErrorText(error)})`)
   }
   const read = async function* (start: number, end: number): AsyncGenerator<Uint8Array> {
-    const file = await open(path).catch(unreadable)
+    await using file = await open(path).catch(unreadable)
     const buffer = spare.pop() ?? Buffer.allocUnsafe(CHUNK_BYTES)
-    try {
-      for (let at = start; at < end;) {
-        const { bytesRead } = await file
-          .read(buffer, 0, Math.min(CHUNK_BYTES, end - at), at)
-          .catch(unreadable)
-        if (bytesRead === 0) throw damagedUpload('is truncated')
-        at += bytesRead
-        yield buffer.subarray(0, bytesRead)
-      }
-      spare.push(buffer)
-    } finally {
-      await file.close()
+    for (let at = start; at < end;) {
+      const { bytesRead } = await file.read(buffer, 0, Math.min(CHUNK_BYTES, end - at), at).catch(unreadable)
+      if (bytesRead === 0) throw damagedUpload('is truncated')
+      at += bytesRead
+      yield buffer.subarray(0, bytesRead)
     }
+    spare.push(buffer)
   }
   return { bytes, sha256, read }
 }

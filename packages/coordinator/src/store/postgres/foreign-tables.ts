@@ -13,11 +13,7 @@ const FOREIGN_TABLES = `select relname::text as name from pg_class
  */
 export const readForeignTables = async (url: string): Promise<string[]> => {
   const target = parsePostgresUrl(url)
-  const session = await explaining(target, openSession(target))
-  try {
-    const { rows } = await explaining(target, session.query<{ name: string }>(FOREIGN_TABLES))
-    return rows.map(({ name }) => name)
-  } finally {
-    await session.close()
-  }
+  await using session = await explaining(target, openSession(target))
+  const { rows } = await explaining(target, session.query<{ name: string }>(FOREIGN_TABLES))
+  return rows.map(({ name }) => name)
 }

@@ -45,10 +45,6 @@ export const raiseLockEpoch = async (session: Session): Promise<number> => {
 
 /** Counts the coordinators that are active or standing by. */
 export const countCoordinators = async (target: PostgresTarget): Promise<number> => {
-  const session = await explaining(target, openSession(target))
-  try {
-    return (await session.query(`${LOCKS} select from alive`)).rowCount ?? 0
-  } finally {
-    await session.close()
-  }
+  await using session = await explaining(target, openSession(target))
+  return (await session.query(`${LOCKS} select from alive`)).rowCount ?? 0
 }

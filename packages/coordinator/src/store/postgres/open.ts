@@ -48,13 +48,9 @@ const writePostgresBackup = async (
   file: string,
   options: BackupOptions,
 ): Promise<void> => {
-  const session = await explaining(target, openSession(target))
-  try {
-    const version = await readSchemaVersion(session)
-    await writeCopiedBackup(file, (copy) => copyDatabase(postgresDb(session), copy), { ...options, version })
-  } finally {
-    await session.close()
-  }
+  await using session = await explaining(target, openSession(target))
+  const version = await readSchemaVersion(session)
+  await writeCopiedBackup(file, (copy) => copyDatabase(postgresDb(session), copy), { ...options, version })
 }
 
 /** Why a coordinator isn't active yet: another one holds the lock, or PostgreSQL can't be reached. */
@@ -181,7 +177,8 @@ export const openPostgres = async (url: string, options: PostgresOptions = {}): 
     const epoch = await explaining(target, raiseLockEpoch(session))
     session.lost.throwIfAborted()
     session.lost.addEventListener('abort', () => options.onLost?.(session.lost.reason as Error))
-    return { db: postgresDb(session, { epoch, onCommit: options.onCommit }), backup, close }
+    const db = postgresDb(session, { epoch, onCommit: options.onCommit })
+    return { db, backup, close, [Symbol.asyncDispose]: close }
   } catch (error) {
     await close()
     throw error
@@ -202,7 +199,12 @@ export const connectPostgres = async (
     if ((await explaining(target, readSchemaVersion(session))) < POSTGRES_SCHEMA_VERSION)
       await (await openPostgres(url, options)).close()
     const db = postgresDb(session, { onCommit: options.onCommit })
-    return { db, backup: backupOf(target, options), close: session.close }
+    return {
+      db,
+      backup: backupOf(target, options),
+      close: session.close,
+      [Symbol.asyncDispose]: session.close,
+    }
   } catch (error) {
     await session.close()
     if (!(error instanceof LockHeldError)) throw error

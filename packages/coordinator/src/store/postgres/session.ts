@@ -8,7 +8,7 @@ import type { PostgresTarget } from './parse-url.ts'
 import { encodeText } from './text-encoding.ts'
 
 /** One checked connection. It never reconnects: once it is lost or closed, every query fails. */
-export type Session = {
+export type Session = AsyncDisposable & {
   readonly target: PostgresTarget
   readonly client: Client
   /** Aborted with the error when the session is lost, but not when it is closed. */
@@ -63,6 +63,11 @@ const sessionOn = (client: Client, target: PostgresTarget): Session => {
     lost.abort(ended)
     return ended
   }
+  const close = async (): Promise<void> => {
+    if (ended !== null) return
+    ended = new Error('the database is closed')
+    await disconnect(client)
+  }
   client.on('error', (error) => void lose(detailOf(error)))
   return {
     target,
@@ -79,11 +84,8 @@ const sessionOn = (client: Client, target: PostgresTarget): Session => {
         throw toStoreError(error as Error)
       }
     },
-    close: async () => {
-      if (ended !== null) return
-      ended = new Error('the database is closed')
-      await disconnect(client)
-    },
+    close,
+    [Symbol.asyncDispose]: close,
   }
 }
 

@@ -63,7 +63,9 @@ export const openSqlite = async (file: string, options: OpenDatabaseOptions): Pr
   if (!fresh) assertIntact(raw, file)
   await migrateDatabase(source, { file, fresh, now: options.now })
   const db = sqliteDb(raw, options.onCommit)
-  return { db, backup: async (to) => writeSqliteBackup(source, to, markAsBackup), close: () => db.destroy() }
+  const backup = async (to: string): Promise<void> => writeSqliteBackup(source, to, markAsBackup)
+  const close = (): Promise<void> => db.destroy()
+  return { db, backup, close, [Symbol.asyncDispose]: close }
 }
 
 const assertDurable = (raw: Database.Database, file: string): void => {

@@ -94,10 +94,10 @@ const checkpointAndValidate = (raw: Database.Database): string | null => {
 export const openStagedBackup = (
   file: string,
   nativeBinding: string | undefined,
-): { readonly db: Db; readonly close: () => void } => {
+): Disposable & { readonly db: Db } => {
   withDatabase(file, nativeBinding, applyMigrations)
   const raw = new Database(file, nativeBindingOption(nativeBinding))
-  return { db: sqliteDb(raw), close: () => void raw.close() }
+  return { db: sqliteDb(raw), [Symbol.dispose]: () => void raw.close() }
 }
 
 const EPOCH_QUERY = "select value from setting where key = 'epoch'"

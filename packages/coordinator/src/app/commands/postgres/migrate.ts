@@ -59,7 +59,7 @@ const copyFiles = async ({ dataDir, out }: Deps, to: Db): Promise<void> => {
 }
 
 const copyEverything = async (deps: Deps, to: Db): Promise<void> => {
-  const from = await openSqliteDatabase(deps.dataDir, deps)
+  await using from = await openSqliteDatabase(deps.dataDir, deps)
   try {
     // An earlier attempt may have been interrupted.
     await deleteAllSharedFiles(to)
@@ -72,8 +72,6 @@ const copyEverything = async (deps: Deps, to: Db): Promise<void> => {
     await deleteAllSharedFiles(to).catch(() => undefined)
     deps.out('The move has failed. The coordinator still uses SQLite, and can be started as before.\n')
     throw error
-  } finally {
-    await from.close()
   }
 }
 
@@ -90,12 +88,8 @@ const switchDatabase = async (deps: Deps, url: string): Promise<void> => {
     if (existsSync(dataDir.database + suffix))
       renameSync(dataDir.database + suffix, retiredFileOf(dataDir) + suffix)
   await fsyncPath(dirname(dataDir.database))
-  const retired = await openSqlite(retiredFileOf(dataDir), deps)
-  try {
-    await writeSetting(retired.db, { key: 'is-backup', value: true })
-  } finally {
-    await retired.close()
-  }
+  await using retired = await openSqlite(retiredFileOf(dataDir), deps)
+  await writeSetting(retired.db, { key: 'is-backup', value: true })
 }
 
 const move = async (deps: Deps, url: string): Promise<void> => {
@@ -107,18 +101,15 @@ const move = async (deps: Deps, url: string): Promise<void> => {
   const [table] = await readForeignTables(url)
   if (table !== undefined) refuseUsed(`the table ${JSON.stringify(table)}`)
   const onWarning = (text: string): void => deps.out(`Warning: ${text}\n`)
-  const { db, close } = await openPostgres(url, { onWarning }).catch((error: unknown) =>
+  await using opened = await openPostgres(url, { onWarning }).catch((error: unknown) =>
     error instanceof LockHeldError ? refuseUsed() : Promise.reject(error as Error),
   )
-  try {
-    if (!(await isEmptyDatabase(db)) || (await checkKek(db, kek)) !== 'none') refuseUsed()
-    await copyEverything(deps, db)
-    await switchDatabase(deps, url)
-    // Store the keys last, so that no standby can join the database of an abandoned migration.
-    await syncSmallFiles(db, deps.dataDir, 'active')
-  } finally {
-    await close()
-  }
+  const { db } = opened
+  if (!(await isEmptyDatabase(db)) || (await checkKek(db, kek)) !== 'none') refuseUsed()
+  await copyEverything(deps, db)
+  await switchDatabase(deps, url)
+  // Store the keys last, so that no standby can join the database of an abandoned migration.
+  await syncSmallFiles(db, deps.dataDir, 'active')
 }
 
 /** `migrate`: moves a stopped installation from SQLite to an empty PostgreSQL database. */

@@ -57,23 +57,20 @@ const setUp = async (home: DataDir, standby: Standby): Promise<void> => {
     refuseCommand(
       'the installation has an older version of Drover. Nothing was changed. Install that version here, or upgrade it first.',
     )
-  const { db, close } = await connectPostgres(url, { beforeMigration })
-  try {
-    await checkDatabase(db, home, standby)
-    if (
-      existsSync(home.sharedRevisions) &&
-      existsSync(home.kek) &&
-      readFileSync(home.kek, 'utf8').trim() !== kek
-    )
-      refuseOtherInstallation(home)
-    mkdirSync(home.keys, { recursive: true, mode: 0o700 })
-    writeFileDurably(home.kek, kek)
-    writeDatabaseUrl(home, url)
-    await initDataDir(home, settings)
-    await syncSmallFiles(db, home, 'standby')
-  } finally {
-    await close()
-  }
+  await using opened = await connectPostgres(url, { beforeMigration })
+  const { db } = opened
+  await checkDatabase(db, home, standby)
+  if (
+    existsSync(home.sharedRevisions) &&
+    existsSync(home.kek) &&
+    readFileSync(home.kek, 'utf8').trim() !== kek
+  )
+    refuseOtherInstallation(home)
+  mkdirSync(home.keys, { recursive: true, mode: 0o700 })
+  writeFileDurably(home.kek, kek)
+  writeDatabaseUrl(home, url)
+  await initDataDir(home, settings)
+  await syncSmallFiles(db, home, 'standby')
 }
 
 const startService = ({ root }: DataDir): string => {
