@@ -41,8 +41,7 @@ const createTokenLifetimeGuard = ({
   })
   return ({ id, expires_at }, raw) => {
     if (raw.destroyed) return
-    const all = open.get(id) ?? new Set()
-    open.set(id, all.add(raw))
+    const all = open.getOrInsert(id, new Set()).add(raw)
     let timer: NodeJS.Timeout | undefined
     const arm = (): void => {
       const remainingMs = expires_at - wallTime()

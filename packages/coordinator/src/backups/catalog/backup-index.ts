@@ -86,10 +86,8 @@ const mergeCopies = (holdings: readonly LocationContents[], now: Time): readonly
   const backups = new Map<string, KnownBackup & { copies: BackupCopy[] }>()
   for (const holding of holdings)
     for (const { name, at, bytes, snapshot, isMisdated, copy } of entriesOf(holding, now)) {
-      const key = `${name} ${String(at)}`
-      const known = backups.get(key)
-      if (known === undefined) backups.set(key, { name, at, bytes, snapshot, isMisdated, copies: [copy] })
-      else known.copies.push(copy)
+      const first = { name, at, bytes, snapshot, isMisdated, copies: [] }
+      backups.getOrInsert(`${name} ${String(at)}`, first).copies.push(copy)
     }
   // Hosts store only some of the backups that were made at the same moment, and those count as the newer ones.
   return [...backups.values()].toSorted((a, b) => b.at - a.at || b.copies.length - a.copies.length)
@@ -105,7 +103,7 @@ const holdingsOf = (
     [COORDINATOR_SERIES, [{ location: null, archives: [...coordinatorArchivesOf(state).values()] }]],
   ])
   const add = (series: string, holding: LocationContents): void =>
-    void holdings.set(series, [...(holdings.get(series) ?? []), holding])
+    void holdings.getOrInsert(series, []).push(holding)
   const addLocal = (uid: string, all: readonly CachedBackup[]): void =>
     add(`clusters/${uid}`, { backups: all.filter(({ damage }) => damage === undefined) })
   for (const [name, all] of Map.groupBy(state.backups.values(), ({ snapshot }) => snapshot.cluster))

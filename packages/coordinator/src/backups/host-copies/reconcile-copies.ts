@@ -66,7 +66,7 @@ const readSurroundings = async (context: Deps, before: ReconcileInputs | null): 
 const dutiesOf = (placements: ReadonlyMap<string, SeriesPlacement>): CopyPass['duties'] => {
   const duties = new Map<HostId, string[]>()
   for (const [series, { holders }] of placements)
-    for (const host of holders) duties.set(host, [...(duties.get(host) ?? []), series])
+    for (const host of holders) duties.getOrInsert(host, []).push(series)
   return duties
 }
 

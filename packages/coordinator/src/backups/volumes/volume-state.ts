@@ -132,8 +132,8 @@ export type ClusterVolumes = {
 export const volumeStatesOf = defineFeatureState(() => new Map<string, ClusterVolumes>())
 
 /** Returns a cluster's entry, which is created on first use. */
-export const volumesOf = (state: FleetState, { uid }: { readonly uid: string }): ClusterVolumes => {
-  const entry = volumeStatesOf(state).get(uid) ?? {
+export const volumesOf = (state: FleetState, { uid }: { readonly uid: string }): ClusterVolumes =>
+  volumeStatesOf(state).getOrInsertComputed(uid, () => ({
     repository: null,
     backups: null,
     revision: 0,
@@ -170,13 +170,10 @@ export const volumesOf = (state: FleetState, { uid }: { readonly uid: string }):
     active: null,
     lastBackupAt: 0,
     crowdedOutAt: 0,
-  }
-  volumeStatesOf(state).set(uid, entry)
-  return entry
-}
+  }))
 
-export const repositoryCopyOf = ({ copies }: ClusterVolumes, key: string): RepositoryCopy => {
-  const copy = copies.get(key) ?? {
+export const repositoryCopyOf = ({ copies }: ClusterVolumes, key: string): RepositoryCopy =>
+  copies.getOrInsertComputed(key, () => ({
     contents: null,
     returned: null,
     synced: null,
@@ -184,10 +181,7 @@ export const repositoryCopyOf = ({ copies }: ClusterVolumes, key: string): Repos
     failure: undefined,
     isSyncing: false,
     startBytes: 0,
-  }
-  copies.set(key, copy)
-  return copy
-}
+  }))
 
 /**
  * Records damage in the repository. Every copy is then asked for the files that the coordinator lacks, and a
