@@ -1,7 +1,7 @@
 import { createMessage } from '@drover/protocol'
 import { useTestDatabase } from '@drover/test/kit/coordinator/use-store.ts'
 import { describe, expect, it } from 'vitest'
-import { appendEvent, readLastEventSeq, readEvents } from './events.ts'
+import { appendEvent, readEvents } from './events.ts'
 
 const fixture = useTestDatabase()
 
@@ -15,6 +15,5 @@ describe('events', () => {
       [3, 'c'],
     ])
     expect((await readEvents(db, 0, 1)).map(({ seq }) => seq)).toEqual([1])
-    expect(await readLastEventSeq(db)).toBe(3)
   })
 })

@@ -66,15 +66,6 @@ export const readEvents = async (db: Db, after: number, limit: number): Promise<
   return rows.map(fromRow)
 }
 
-/** Reads the newest event's sequence number, or 0 if there is none. */
-export const readLastEventSeq = async (db: Db): Promise<number> =>
-  (
-    await db
-      .selectFrom('event')
-      .select((by) => by.fn.max('seq').as('seq'))
-      .executeTakeFirst()
-  )?.seq ?? 0
-
 /**
  * Reads the events before a sequence number, newest first. A cluster filter also matches the events of the
  * hosts named in `members`.

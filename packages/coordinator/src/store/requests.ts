@@ -64,25 +64,6 @@ export const readExistingRequestIds = async (
   return rows.map(({ id }) => id as RequestId)
 }
 
-/** Reads a cluster's completed requests of one kind that were made after `since`. */
-export const readCompletedRequests = async (
-  db: Db,
-  { cluster, kind, since }: Pick<RequestRow, 'cluster' | 'kind'> & { readonly since: Time },
-): Promise<RequestRow[]> => {
-  const rows = await db
-    .selectFrom('request')
-    .selectAll()
-    .where('cluster', '=', cluster)
-    .where(belongsToLatestCluster('request'))
-    .where('kind', '=', kind)
-    .where('state', '=', 'done')
-    .where('asked_at', '>', since)
-    .orderBy('asked_at')
-    .orderBy(insertionOrder('request'))
-    .execute()
-  return rows.map(fromRow)
-}
-
 /** Reads a cluster's newest request of one kind, in this state or in any. */
 export const readNewestRequest = async <K extends Request['kind']>(
   db: Db,

@@ -194,7 +194,7 @@ export const RETENTION_RULES: readonly RetentionRule[] = [
 ]
 
 /** Returns the time before which a rule's rows are deleted. */
-export const retentionCutoffOf = ({ days }: RetentionRule, now: number): number => now - days * DAY_MS
+const retentionCutoffOf = ({ days }: RetentionRule, now: number): number => now - days * DAY_MS
 
 /** Deletes up to `max` of a rule's expired rows in one transaction, and returns their number. */
 export const pruneExpiredRowBatch = (

@@ -51,7 +51,7 @@ export type CopyWork = { readonly action: Action; readonly scope: ProblemScope }
 const COPY_REASON = createMessage('why.copies')
 
 /** A server with a wrong clock can date a snapshot later than the coordinator received it. */
-export const credibleTimeOf = (manifest: BackupManifest): Time =>
+const credibleTimeOf = (manifest: BackupManifest): Time =>
   Math.min(backupTimeOf(manifest), manifest.createdAt)
 
 const heldBySeries = ({ copies }: CopyHolder): ReadonlyMap<string, readonly HeldCopy[]> =>

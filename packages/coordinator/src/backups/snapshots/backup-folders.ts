@@ -38,7 +38,7 @@ export const backupFolderByUid = (root: string, uid: string): string => {
 const ownerFile = (root: string, cluster: string): string => `${backupFolderByName(root, cluster)}.owner`
 
 /** Returns the UID of the cluster that owns the folder with this name, or null if it is unclaimed. */
-export const readBackupFolderOwner = async (root: string, cluster: string): Promise<string | null> => {
+const readBackupFolderOwner = async (root: string, cluster: string): Promise<string | null> => {
   const uid = (await orIfMissing(readFile(ownerFile(root, cluster), 'utf8'), '')).trim()
   return UID.exec(uid)?.[1] === cluster ? uid : null
 }

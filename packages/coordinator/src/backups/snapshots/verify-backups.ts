@@ -30,11 +30,7 @@ export const damageReasonOf = (error: unknown): string | null => {
  * deleted for that reason alone: with a wrong key or an unmounted disk, every backup would fail although none
  * is lost.
  */
-export const recordBackupCheck = (
-  context: Deps,
-  backup: CachedBackup,
-  damage: string | null,
-): Promise<void> =>
+const recordBackupCheck = (context: Deps, backup: CachedBackup, damage: string | null): Promise<void> =>
   context.withLock(async () => {
     const current = currentBackupEntry(context.state, backup)
     // An archive that was written again meanwhile is another file.

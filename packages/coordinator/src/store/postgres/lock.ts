@@ -4,7 +4,7 @@ import type { PostgresTarget } from './parse-url.ts'
 import { openSession, type Session } from './session.ts'
 
 /** The first key of the active coordinator's advisory lock, which is per database. The second is 0. */
-export const ACTIVE_LOCK_CLASS = 0x44_52_56_41
+const ACTIVE_LOCK_CLASS = 0x44_52_56_41
 
 const LOCKS = `with locks as materialized (
   select pid, classid::bigint as class, objid::bigint as key from pg_locks

@@ -65,7 +65,7 @@ export const askDatabaseUrl = async (
       ))
     : readDatabaseUrlFile(file, sources)
 
-export const KEK_SOURCE = "the active coordinator's /var/lib/drover-coordinator/keys/kek"
+const KEK_SOURCE = "the active coordinator's /var/lib/drover-coordinator/keys/kek"
 
 /** Returns the key in hex, from the file or the terminal. */
 export const askKek = async (file: string | undefined, sources: SecretSources): Promise<string> => {
