@@ -80,8 +80,7 @@ export const createServerPool = (links: () => readonly ServerLink[]): ServerPool
   const connections = new Map<ServerLink, Set<Socket>>()
   let last: ServerLink | null = null
   const track = (link: ServerLink, client: Socket): void => {
-    const sockets = connections.get(link) ?? new Set()
-    connections.set(link, sockets.add(client))
+    const sockets = connections.getOrInsert(link, new Set()).add(client)
     client.once('close', () => sockets.delete(client) && sockets.size === 0 && connections.delete(link))
     if (sockets.size === 1) void watchServer(link, sockets, () => links().filter((one) => one !== link))
   }

@@ -1,8 +1,7 @@
 import type { ComponentLogs } from '@drover/protocol'
-import { sanitizeLine } from '../sanitize-text.ts'
-import { CliError } from '../cli-error.ts'
 import type { Io } from '../io.ts'
 import type { LogSource } from '../queries/component-logs.ts'
+import { pollForever } from './poll-forever.ts'
 
 /** Log lines, and the gaps where lines are missing. */
 type LogEntries = Pick<ComponentLogs, 'lines' | 'gaps'>
@@ -116,21 +115,21 @@ export const followLogs = async (io: Io, source: LogSource, start: FollowStart):
     unreachableSince = new Map([...missing].map((host) => [host, unreachableSince.get(host) ?? last]))
     last = now
   }
-  return pollForever(io, poll)
+  return pollLogs(io, poll)
 }
 
 /** Calls `poll` every two seconds. It reports each new error once, and keeps trying. */
-export const pollForever = async (io: Io, poll: (now: number) => Promise<void>): Promise<never> => {
+export const pollLogs = (io: Io, poll: (now: number) => Promise<void>): Promise<never> => {
   let lastError = ''
-  for (;;) {
-    await io.sleep(POLL_INTERVAL_MS)
-    try {
+  return pollForever(io, {
+    intervalMs: POLL_INTERVAL_MS,
+    update: async () => {
       await poll(io.now())
       lastError = ''
-    } catch (error) {
-      if (!(error instanceof CliError)) throw error
-      if (error.message !== lastError) io.err(`${sanitizeLine(error.message)}; retrying every 2 s\n`)
-      lastError = error.message
-    }
-  }
+    },
+    onError: (message) => {
+      if (message !== lastError) io.err(`${message}; retrying every 2 s\n`)
+      lastError = message
+    },
+  })
 }

@@ -38,6 +38,13 @@ const runWatch = async (
   return io.said
 }
 
+it('`status --watch` ends when its token is revoked', async () => {
+  const revoked = new CliError(1, 'the token is revoked', { code: 'auth.missing' })
+  const io = createFakeIo(answers([TWO, unreachable, revoked], [SAMPLE_RUN]))
+  expect(await runCli(['status', 'home', '--watch'], io)).toBe(1)
+  expect(io.said.err).toContain('drover: the token is revoked')
+})
+
 describe('status --watch in a pipe', () => {
   it('piped `status --watch` prints a timestamped line per change, and none when only time passes', async () => {
     const { out } = await runWatch(

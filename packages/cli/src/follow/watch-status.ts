@@ -1,5 +1,4 @@
 import { sanitizeLine } from '../sanitize-text.ts'
-import { CliError } from '../cli-error.ts'
 import type { Io } from '../io.ts'
 import { createLiveScreen } from './live-screen.ts'
 import { jsonLine } from '../render/text/json.ts'
@@ -15,6 +14,7 @@ import { healthSummaryOf, subscribeToOverview } from '../queries/overview.ts'
 import { headlineOf } from '../render/resources/status.ts'
 import { wrapLines } from '../render/text/wrap-line.ts'
 import { printFormatted } from '../output.ts'
+import { pollForever } from './poll-forever.ts'
 
 const POLL_INTERVAL_MS = 1000
 /** Clusters are refetched after this long even without a change, so that the displayed ages stay correct. */
@@ -158,7 +158,8 @@ export type WatchOptions = {
 /**
  * Shows cluster status every second until interrupted. A terminal is redrawn in place, and piped or JSON
  * output gets one line or document per change. Clusters are refetched when the coordinator's live overview
- * changes, or every second if that is unavailable. Only a failure of the first request is fatal.
+ * changes, or every second if that is unavailable. Only a refused token or a failure of the first request is
+ * fatal.
  */
 export const watchStatus = async (
   io: Io,
@@ -185,19 +186,15 @@ export const watchStatus = async (
     const seq = subscription.now()?.live.seq ?? NaN
     if (seq !== read.seq || io.now() - read.at >= MAX_STALENESS_MS)
       read = { statuses: await fetchStatuses(), at: io.now(), seq }
+    redraw()
   }
   redraw()
-  for (;;) {
-    await io.sleep(POLL_INTERVAL_MS)
-    try {
-      await refresh()
-      redraw()
-    } catch (error) {
+  return pollForever(io, {
+    intervalMs: POLL_INTERVAL_MS,
+    update: refresh,
+    onError: (message) => {
       subscription.end()
-      if (!(error instanceof CliError)) throw error
-      display.showError(
-        `${sanitizeLine(error.message)}. Retrying every second; k3s and the Drover agents keep running.`,
-      )
-    }
-  }
+      display.showError(`${message}. Retrying every second; k3s and the Drover agents keep running.`)
+    },
+  }).finally(() => subscription.end())
 }

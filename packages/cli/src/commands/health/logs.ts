@@ -8,7 +8,7 @@ import type { Io } from '../../io.ts'
 import { type LogOptions, printComponentLogs } from './print-component-logs.ts'
 import { nameArgument, outputOption } from '../../input/arguments.ts'
 import { printFormatted, printResult } from '../../output.ts'
-import { pollForever } from '../../follow/follow-logs.ts'
+import { pollLogs } from '../../follow/follow-logs.ts'
 import { fetchCluster } from '../../queries/resources.ts'
 
 /** Returns how many lines at the start of `current` repeat the end of `previous`. */
@@ -29,7 +29,7 @@ type UnitLog = {
 /** Polls the end of a unit's journal, and shows the lines that are new. */
 const followUnitLogs = (io: Io, { first, read, show }: UnitLog): Promise<never> => {
   let previous = first
-  return pollForever(io, async () => {
+  return pollLogs(io, async () => {
     const current = await read()
     const overlap = overlapOf(previous, current)
     if (overlap === 0 && previous.length > 0) io.err('-- lines may be missing here --\n')
