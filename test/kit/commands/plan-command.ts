@@ -1,4 +1,4 @@
-import { explainRound, formatExplanation } from '../../../packages/coordinator/src/core/planner/explain.ts'
+import { explainRound, formatExplanation } from './explain-round.ts'
 import { planRound } from '../../../packages/coordinator/src/core/planner/plan-round.ts'
 import { plannerInputOf } from '../planner-harness/observe.ts'
 import { clusterNamed } from '../planner-harness/harness.ts'

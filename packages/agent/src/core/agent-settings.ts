@@ -1,6 +1,5 @@
-import { type ProxySettings, K3S_RELEASES_URL } from '@drover/protocol'
+import { type ProxySettings, K3S_RELEASES_URL, tryParseJson } from '@drover/protocol'
 import * as z from 'zod'
-import { parseJson } from './json.ts'
 
 /**
  * The agent settings that steps use. `releaseBase` is the URL under which k3s releases are served as
@@ -28,7 +27,7 @@ const EnrolmentSchema = z.looseObject({ endpoints: z.array(httpUrl) })
 
 /** Parses the settings that steps use from /etc/drover/agent.json. Returns null if the file is invalid. */
 export const parseAgentSettings = (text: string): AgentSettings | null => {
-  const read = FileSchema.safeParse(parseJson(text))
+  const read = FileSchema.safeParse(tryParseJson(text))
   if (!read.success) return null
   const { releaseBase, urls, pin } = read.data
   return {
@@ -43,7 +42,7 @@ export const parseAgentSettings = (text: string): AgentSettings | null => {
  * there is no valid record.
  */
 export const parseCoordinatorEndpoints = (text: string): readonly string[] => {
-  const read = EnrolmentSchema.safeParse(parseJson(text))
+  const read = EnrolmentSchema.safeParse(tryParseJson(text))
   return read.success ? read.data.endpoints : []
 }
 
@@ -51,7 +50,7 @@ const LastUrlSchema = z.looseObject({ url: httpUrl })
 
 /** Parses the URL at which the agent last reached the coordinator. Returns an empty list if there is none. */
 export const parseLastCoordinatorUrl = (text: string): readonly string[] => {
-  const read = LastUrlSchema.safeParse(parseJson(text))
+  const read = LastUrlSchema.safeParse(tryParseJson(text))
   return read.success ? [read.data.url] : []
 }
 
@@ -62,6 +61,6 @@ const RotatedPinSchema = z.looseObject({ pin: z.string().startsWith('sha256//') 
  * has never changed.
  */
 export const parseRotatedPin = (text: string): string | null => {
-  const read = RotatedPinSchema.safeParse(parseJson(text))
+  const read = RotatedPinSchema.safeParse(tryParseJson(text))
   return read.success ? read.data.pin.replace(/^sha256\/\//, '') : null
 }

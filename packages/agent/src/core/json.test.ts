@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import * as z from 'zod'
-import { parseJsonAs, parseJson } from './json.ts'
+import { parseJsonAs } from './json.ts'
 
 const schema = z.object({ a: z.int() })
 
@@ -13,5 +13,4 @@ it('parseJsonAs returns the value for JSON that matches the schema, and null oth
     null,
     null,
   ])
-  expect([parseJson('[1]'), parseJson('{')]).toEqual([[1], null])
 })

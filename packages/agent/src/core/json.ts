@@ -1,16 +1,8 @@
 import type * as z from 'zod'
-
-/** Parses JSON, returning null instead of throwing. */
-export const parseJson = (text: string): unknown => {
-  try {
-    return JSON.parse(text)
-  } catch {
-    return null
-  }
-}
+import { tryParseJson } from '@drover/protocol'
 
 /** Parses JSON and validates it against a schema. Returns null if either fails. */
 export const parseJsonAs = <T>(schema: z.ZodType<T>, text: string): T | null => {
-  const read = schema.safeParse(parseJson(text))
+  const read = schema.safeParse(tryParseJson(text))
   return read.success ? read.data : null
 }

@@ -9,8 +9,8 @@ import {
   toAgentRelease,
 } from '@drover/protocol/agent-update'
 import * as z from 'zod'
+import { tryParseJson } from '@drover/protocol'
 import { CliError } from '../cli-error.ts'
-import { tryParseJson } from '../input/try-parse-json.ts'
 
 export type ReleaseOptions = { readonly release?: string; readonly trustCoordinator?: boolean }
 

@@ -15,6 +15,7 @@ import {
   type RouteName,
   ROUTES,
   routeUrl,
+  tryParseJson,
 } from '@drover/protocol'
 import type { RelaySocket } from '@drover/protocol/relay'
 import type { RelayTarget } from '@drover/protocol/wire'
@@ -24,7 +25,6 @@ import { unreachableError } from './connect.ts'
 import { createFailover, type Exchange, type Failover, type FailoverHooks } from './failover.ts'
 import { toLenientSchema } from './lenient-schema.ts'
 import type { Profile } from './profile.ts'
-import { tryParseJson } from '../input/try-parse-json.ts'
 import { withVersionCheck } from './check-version.ts'
 
 const MAX_RESPONSE_BYTES = 67_108_864

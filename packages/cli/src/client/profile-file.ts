@@ -1,8 +1,8 @@
 import { chmodSync, existsSync, mkdirSync, readFileSync, renameSync, statSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'
 import * as z from 'zod'
+import { tryParseJson } from '@drover/protocol'
 import { CliError } from '../cli-error.ts'
-import { tryParseJson } from '../input/try-parse-json.ts'
 import { readTextFile } from '../input/read-text.ts'
 
 /**

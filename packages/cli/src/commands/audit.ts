@@ -6,6 +6,7 @@ import {
   type AuditEntry,
   AuditEntrySchema,
   findAuditChainBreak,
+  tryParseJson,
 } from '@drover/protocol'
 import { CliError, fileErrorText } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
@@ -13,7 +14,6 @@ import type { Io } from '../io.ts'
 import { readAudit } from '../queries/audit.ts'
 import { jsonLine } from '../render/text/json.ts'
 import { outputOption, parseDurationMinutes } from '../input/arguments.ts'
-import { tryParseJson } from '../input/try-parse-json.ts'
 import { printFormatted, printResult } from '../output.ts'
 import { LISTS } from '../lists/index.ts'
 import { printNounList } from '../lists/print-list.ts'

@@ -1,11 +1,5 @@
 import { Argument, Option } from 'commander'
-import {
-  API_ROLES,
-  type ApiRole,
-  type ApiTokenBody,
-  ApiTokenBodySchema,
-  type LoginResponse,
-} from '@drover/protocol'
+import { API_ROLES, type ApiRole, type ApiTokenBody, ApiTokenBodySchema, loginLine } from '@drover/protocol'
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
 import type { Io } from '../io.ts'
@@ -81,10 +75,3 @@ const bodyOf = ({ role, name, cluster, ssh, ...requested }: TokenOptions): ApiTo
       : `--${String(issue?.path[0])} ${String(issue?.message)}`,
   )
 }
-
-/**
- * Builds the shell command that logs in with a new token. It pipes from `echo`, a shell builtin, so the token
- * doesn't appear in any process's arguments.
- */
-const loginLine = ({ access: _access, ...login }: LoginResponse): string =>
-  `echo '${JSON.stringify(login).replaceAll("'", String.raw`\u0027`)}' | drover login`

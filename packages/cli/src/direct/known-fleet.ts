@@ -3,14 +3,13 @@ import { createHash } from 'node:crypto'
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 import * as z from 'zod'
-import { API_PORT, type ClusterResponse } from '@drover/protocol'
+import { API_PORT, type ClusterResponse, tryParseJson } from '@drover/protocol'
 import { lanInterfaceOf, readLanAddresses } from '@drover/protocol/node'
 import type { Client } from '../client/client.ts'
 import { mainProfilePath } from '../client/contexts.ts'
 import type { Profile } from '../client/profile.ts'
 import { addressOf, urlOf } from '../client/urls.ts'
 import { withNewAddress } from '../ssh/destination.ts'
-import { tryParseJson } from '../input/try-parse-json.ts'
 
 /** A large fleet is monitored by other means, and saving it all would slow every list down. */
 const MAX_CLUSTERS = 20

@@ -1,9 +1,8 @@
 import { type Dirent, readdirSync, realpathSync, statSync } from 'node:fs'
 import { dirname, join, parse, resolve } from 'node:path'
-import { compareNames, normalizePastedYaml } from '@drover/protocol'
+import { compareNames, normalizePastedYaml, tryParseJson } from '@drover/protocol'
 import { isMap, parseDocument } from 'yaml'
 import { CliError, fileErrorText } from '../cli-error.ts'
-import { tryParseJson } from './try-parse-json.ts'
 import { filesNamedIn } from './read-manifests.ts'
 import { readTextFile } from './read-text.ts'
 

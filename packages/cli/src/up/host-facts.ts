@@ -1,5 +1,5 @@
 import * as z from 'zod'
-import type { HostTraits } from '@drover/protocol'
+import { type HostTraits, tryParseJson } from '@drover/protocol'
 import {
   KERNEL_CMDLINE_FILES,
   KERNEL_MODULES,
@@ -7,7 +7,6 @@ import {
   OTHER_KUBERNETES,
   REQUIRED_SYSCTLS,
 } from '@drover/protocol/systems'
-import { tryParseJson } from '../input/try-parse-json.ts'
 import type { RemoteShell } from '../ssh/remote-shell.ts'
 
 const CoordinatorConfigSchema = z.object({

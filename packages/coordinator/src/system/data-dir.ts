@@ -2,7 +2,7 @@ import { chmodSync, existsSync, mkdirSync, readFileSync, statSync } from 'node:f
 import { join } from 'node:path'
 import { createPrivateKey, randomBytes, X509Certificate } from 'node:crypto'
 import * as z from 'zod'
-import { DroverError } from '@drover/protocol'
+import { DroverError, tryParseJson } from '@drover/protocol'
 import {
   generateSigningPair,
   signingKeyFromSeed,
@@ -129,7 +129,7 @@ export const preservedSettings = (
 
 /** Parses the settings file, returning null if it isn't JSON. Throws if a newer version of Drover wrote it. */
 const readSettingsJson = ({ settings }: DataDir): unknown => {
-  const found = parseJsonOrNull(readFileSync(settings, 'utf8'))
+  const found = tryParseJson(readFileSync(settings, 'utf8'))
   const { version } = z
     .looseObject({ version: z.number().catch(0) })
     .catch({ version: 0 })
@@ -137,14 +137,6 @@ const readSettingsJson = ({ settings }: DataDir): unknown => {
   if (version > 1)
     throw dataFileError(settings, 'was written by a newer version of Drover', 'Install that version again.')
   return found
-}
-
-const parseJsonOrNull = (text: string): unknown => {
-  try {
-    return JSON.parse(text)
-  } catch {
-    return null
-  }
 }
 
 /** Creates a TLS certificate for the advertised addresses, with a new key unless one is given. */

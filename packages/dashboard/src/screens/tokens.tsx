@@ -1,5 +1,5 @@
 import { useState } from 'preact/hooks'
-import type { ApiTokenResponse, LoginResponse, TokenRevoked } from '@drover/protocol'
+import { type ApiTokenResponse, type LoginResponse, type TokenRevoked, loginLine } from '@drover/protocol'
 import { API_ROLES, type ApiRole, canGrantRole } from '@drover/protocol/routes'
 import { pluralize } from '@drover/protocol/summary'
 import { formatDateTime } from '../format.ts'
@@ -21,10 +21,6 @@ const LIFETIMES_BY_MINUTES = {
   129_600: '90 days',
   '': '30 days',
 } as const
-
-/** The same line as `drover token create` prints. */
-const loginLine = ({ access: _access, ...login }: LoginResponse): string =>
-  `echo '${JSON.stringify(login).replaceAll("'", String.raw`\u0027`)}' | drover login`
 
 const TokenForm = ({ onToken }: { readonly onToken: (login: LoginResponse) => void }) => {
   const { session } = usePage()

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { canonicalJson, type Json } from './json.ts'
+import { canonicalJson, type Json, tryParseJson } from './json.ts'
 
 describe('canonical JSON', () => {
   it.each<[Json, string]>([
@@ -18,3 +18,6 @@ describe('canonical JSON', () => {
     expect(canonicalJson({ a: 2, z: 1, gone: undefined } as unknown as Json)).toBe(canonicalJson(given))
   })
 })
+
+it('tryParseJson returns null for invalid JSON', () =>
+  expect([tryParseJson('[1]'), tryParseJson('{')]).toEqual([[1], null]))

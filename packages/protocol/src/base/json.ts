@@ -33,3 +33,12 @@ export type DeepReadonly<T> = T extends Primitive
   : T extends readonly (infer E)[]
     ? readonly DeepReadonly<E>[]
     : { readonly [K in keyof T]: DeepReadonly<T[K]> }
+
+/** Returns null for invalid JSON. */
+export const tryParseJson = (text: string): unknown => {
+  try {
+    return JSON.parse(text)
+  } catch {
+    return null
+  }
+}

@@ -1,7 +1,8 @@
 // With `workloadFailover`, the coordinator writes one manifest to each server. The Drover agents there read
 // their settings from that file, so they need no coordinator when a host dies.
 import * as z from 'zod'
-import { k3sAddonName, tryParseJson } from '../k3s/manifest.ts'
+import { tryParseJson } from '../base/json.ts'
+import { k3sAddonName } from '../k3s/manifest.ts'
 
 /**
  * The name of the manifest that holds the failover settings. Its ConfigMap has the same name as its k3s

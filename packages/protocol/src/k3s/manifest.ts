@@ -1,5 +1,5 @@
 import * as z from 'zod'
-import { canonicalJson } from '../base/json.ts'
+import { canonicalJson, tryParseJson } from '../base/json.ts'
 import { textDigest } from '../text/text-digest.ts'
 import { K3S_LAYOUT } from './paths.ts'
 
@@ -55,14 +55,6 @@ export const renderManifest = (watch: ManifestReadinessChecks, body: string): st
   }
   const head = { ...watched, sha256: digestOf(watched, rest) }
   return `${HEADER_PREFIX}${canonicalJson(head)}\n${rest}`
-}
-
-export const tryParseJson = (text: string): unknown => {
-  try {
-    return JSON.parse(text)
-  } catch {
-    return null
-  }
 }
 
 /**

@@ -18,6 +18,18 @@ const FirewallResponseSchema = z.strictObject({
   repairs: z.int().describe('how often the Drover agent has restored the rules'),
 })
 
+/** Why a host is expected to be offline. */
+export const POWER_FIELDS = {
+  rebooting: z
+    .literal(true)
+    .optional()
+    .describe('Drover is rebooting it or has powered it off, and expects it back'),
+  poweredOff: z
+    .literal(true)
+    .optional()
+    .describe('a shutdown has powered it off, and it is expected to be off'),
+}
+
 const timestamps = z.record(z.string(), TimeSchema)
 
 /**
@@ -30,14 +42,7 @@ export const HostResponseSchema = z
     name: NameSchema,
     state: z.enum(['pending', 'active', 'suspended', 'revoked']),
     online: z.boolean(),
-    rebooting: z
-      .literal(true)
-      .optional()
-      .describe('Drover is rebooting it or has powered it off, and expects it back'),
-    poweredOff: z
-      .literal(true)
-      .optional()
-      .describe('a shutdown has powered it off, and it is expected to be off'),
+    ...POWER_FIELDS,
     lastSeen: TimeSchema.nullable(),
     address: z.string().nullable().describe('the address it last connected from'),
     agentVersion: z.string().nullable(),

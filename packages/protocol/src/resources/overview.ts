@@ -1,4 +1,5 @@
 import * as z from 'zod'
+import { POWER_FIELDS } from './host.ts'
 import { TimeSchema } from '../base/ids.ts'
 import { MessageSchema } from '../message.ts'
 import { ConditionSchema } from './condition.ts'
@@ -102,14 +103,7 @@ const HostOverviewSchema = z
     k3s: z.string().nullable().describe('state of the service'),
     fatal: z.string().nullable().describe("its last fatal line, while it isn't running"),
     does: MessageSchema.nullable().describe('the step that it is working on'),
-    rebooting: z
-      .literal(true)
-      .optional()
-      .describe('Drover is rebooting it or has powered it off, and expects it back'),
-    poweredOff: z
-      .literal(true)
-      .optional()
-      .describe('a shutdown has powered it off, and it is expected to be off'),
+    ...POWER_FIELDS,
     findings: z.array(MessageSchema),
     ip: z.string(),
     via: z.string().nullable().describe('its default gateway'),

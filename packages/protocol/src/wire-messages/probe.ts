@@ -17,7 +17,6 @@ export const ProbeRequestSchema = z.lazy(() =>
     tries: z.int().min(1).max(10),
   }),
 )
-export type ProbeRequest = z.infer<typeof ProbeRequestSchema>
 
 /**
  * The results of testing ports by connecting to them. Both `open` and `refused` mean that the port was

@@ -1,6 +1,5 @@
-import { FIREWALL_LAYOUT, type Json } from '@drover/protocol'
+import { FIREWALL_LAYOUT, type Json, tryParseJson } from '@drover/protocol'
 import { jsonArray, jsonField, jsonString } from './normalize-rule.ts'
-import { parseJson } from '../json.ts'
 
 /** An nftables base chain that filters inbound traffic and doesn't belong to Drover. */
 export type ForeignChain = {
@@ -13,7 +12,8 @@ export type ForeignChain = {
 const FAMILIES: readonly unknown[] = ['ip', 'ip6', 'inet']
 const HOOKS: readonly unknown[] = ['input', 'prerouting']
 
-const objectsOf = (text: string): readonly Json[] => jsonArray(jsonField(parseJson(text) as Json, 'nftables'))
+const objectsOf = (text: string): readonly Json[] =>
+  jsonArray(jsonField(tryParseJson(text) as Json, 'nftables'))
 
 /** Parses the input and prerouting base chains from `nft -j list chains` output, excluding Drover's own. */
 export const parseForeignChains = (text: string): readonly ForeignChain[] =>

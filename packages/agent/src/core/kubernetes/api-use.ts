@@ -1,6 +1,6 @@
 // Finds the API versions that Helm's stored manifests and the API server's metrics name.
 import * as z from 'zod'
-import { parseJson } from '../json.ts'
+import { tryParseJson } from '@drover/protocol'
 
 export type ManifestObject = { readonly apiVersion: string; readonly kind: string; readonly name: string }
 
@@ -29,7 +29,7 @@ const JsonObjectSchema = z.lazy(() =>
 )
 
 const fromJson = (document: string): ManifestObject | null => {
-  const { data } = JsonObjectSchema.safeParse(parseJson(document.replaceAll(/^#.*/gm, '')))
+  const { data } = JsonObjectSchema.safeParse(tryParseJson(document.replaceAll(/^#.*/gm, '')))
   return data === undefined
     ? null
     : { apiVersion: data.apiVersion, kind: data.kind, name: data.metadata.name }

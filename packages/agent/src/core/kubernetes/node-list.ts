@@ -1,6 +1,6 @@
 import * as z from 'zod'
-import { NODE_LIST_LIMITS, type ObservedNode } from '@drover/protocol'
-import { parseJson, parseJsonAs } from '../json.ts'
+import { NODE_LIST_LIMITS, type ObservedNode, tryParseJson } from '@drover/protocol'
+import { parseJsonAs } from '../json.ts'
 import { truncateText } from '../text.ts'
 import { type KubeTableRow, parseKubeTableRows } from './table.ts'
 
@@ -26,7 +26,7 @@ const MAX_NAME_LENGTH = 253
  * other format. Names over the Kubernetes limit of 253 characters are dropped.
  */
 export const parseNodeList = (text: string): readonly ObservedNode[] | null => {
-  const value = parseJson(text)
+  const value = tryParseJson(text)
   const rows = parseKubeTableRows(value)
   if (rows !== null) return validSorted(rows.map(nodeFromRow))
   const list = ListSchema.safeParse(value)

@@ -1,5 +1,6 @@
 import * as z from 'zod'
-import { parseJson, parseJsonAs } from '../json.ts'
+import { tryParseJson } from '@drover/protocol'
+import { parseJsonAs } from '../json.ts'
 import { type KubeTableRow, parseKubeTableRows } from './table.ts'
 
 const MetadataSchema = z.lazy(() =>
@@ -38,7 +39,7 @@ const isPodReady = (pod: KubeTableRow): boolean => {
  * is invalid.
  */
 export const parsePodList = (text: string): readonly ListedPod[] | null => {
-  const value = parseJson(text)
+  const value = tryParseJson(text)
   const rows = parseKubeTableRows(value)
   const objects = MetadataSchema.safeParse(value).data?.rows
   if (rows === null || objects === undefined) return null

@@ -1,5 +1,4 @@
-import type { LogLine } from '@drover/protocol'
-import { parseJson } from '../json.ts'
+import { type LogLine, tryParseJson } from '@drover/protocol'
 
 /** The source of a line in k3s's systemd journal: a k3s server or agent, systemd, or journald itself. */
 export type JournalWriter = 'server' | 'agent' | 'systemd' | 'journal'
@@ -19,7 +18,7 @@ export const parseJournalEntry = (line: string): JournalEntry | null => {
 }
 
 const parseFields = (line: string): Readonly<Record<string, unknown>> => {
-  const value = parseJson(line)
+  const value = tryParseJson(line)
   return typeof value === 'object' && value !== null ? (value as Readonly<Record<string, unknown>>) : {}
 }
 

@@ -1,7 +1,7 @@
 // Reads lists in the resident process, which must stay small. An object with the exempting label is left out.
 import { IGNORE_HEALTH_LABEL } from '@drover/protocol/health'
 import type * as z from 'zod'
-import { parseJson } from '../../core/json.ts'
+import { tryParseJson } from '@drover/protocol'
 import { type KubeTableRow, parseKubeTableRows, TABLE_ACCEPT_HEADER } from '../../core/kubernetes/table.ts'
 import { apiError, getList } from '../../host/read/kube-objects.ts'
 import type { KubeApi } from '../kube-api.ts'
@@ -20,7 +20,7 @@ export const readRows = async (api: KubeApi, path: Path): Promise<readonly KubeT
   const response = await api.send(`${path}?includeObject=None&${NOT_IGNORED}`, options)
   if (response?.status === 404) return []
   if (response?.status !== 200) throw apiError(`GET ${path}`, response)
-  return parseKubeTableRows(parseJson(response.body))
+  return parseKubeTableRows(tryParseJson(response.body))
 }
 
 /** The schema should reduce each object to what is needed, because all results are held at once. */

@@ -12,10 +12,10 @@ import {
   DroverError,
   frameIndexAtOffset,
   ProblemSchema,
+  tryParseJson,
 } from '@drover/protocol'
 import { type BackupEncryptor, freeBytes } from '@drover/protocol/node'
 import type { UploadRequest, UploadTarget } from '../net.ts'
-import { parseJson } from '../../core/json.ts'
 import { connectPinned } from './pinned-tls.ts'
 
 /** The number of consecutive attempts allowed without any progress. */
@@ -72,7 +72,7 @@ const readResponse = async (target: UploadTarget, response: IncomingMessage): Pr
     if (size > MAX_RESPONSE_BYTES) throw unreachableError(target, 'its answer is larger than 64 KiB')
     chunks.push(chunk)
   }
-  const body = parseJson(Buffer.concat(chunks).toString('utf8'))
+  const body = tryParseJson(Buffer.concat(chunks).toString('utf8'))
   const status = BackupUploadStatusSchema.safeParse(body)
   if (response.statusCode === 200 && status.success) return status.data
   const problem = ProblemSchema.safeParse(body)

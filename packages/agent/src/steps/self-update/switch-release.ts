@@ -1,7 +1,6 @@
-import { DroverError } from '@drover/protocol'
+import { DroverError, tryParseJson } from '@drover/protocol'
 import { AGENT_LAYOUT } from '@drover/protocol/agent-update'
 import * as z from 'zod'
-import { parseJson } from '../../core/json.ts'
 import type { HostReader, HostWriter } from '../../host/host.ts'
 import { type AbsolutePath, absolutePath, joinPath } from '../../host/path.ts'
 import { CURRENT_RELEASE_LINK } from '../../host/read/agent-release.ts'
@@ -38,7 +37,7 @@ export const switchRelease = async (host: HostWriter, id: string): Promise<void>
 const StatusSchema = z.object({ state: z.string(), message: z.string() })
 
 const readStatus = async (host: HostReader): Promise<z.infer<typeof StatusSchema>> =>
-  StatusSchema.safeParse(parseJson((await host.files.text(STATUS)) ?? '')).data ?? {
+  StatusSchema.safeParse(tryParseJson((await host.files.text(STATUS)) ?? '')).data ?? {
     state: 'starting',
     message: 'it has reported nothing',
   }

@@ -1,4 +1,4 @@
-import { textDigest } from '@drover/protocol'
+import { textDigest, isObject } from '@drover/protocol'
 import { parse } from 'yaml'
 import type { Settings } from '../../core/templates/applied-changes.ts'
 import type { TemplateRevision } from '../../core/templates/template.ts'
@@ -9,10 +9,7 @@ type Entry = readonly [path: string, value: unknown]
 /** These say which boxes a template has, and not what they run. */
 const HEADER_FIELDS = ['template', 'select', 'cluster']
 
-const isRecord = (value: unknown): value is Readonly<Record<string, unknown>> =>
-  typeof value === 'object' && value !== null && !Array.isArray(value)
-
-const keyOfItem = (item: unknown): unknown => (isRecord(item) ? (item['name'] ?? item['path']) : undefined)
+const keyOfItem = (item: unknown): unknown => (isObject(item) ? (item['name'] ?? item['path']) : undefined)
 
 /** Splits a value into its leaves. A list is one leaf, unless its items have names, as add-ons and files do. */
 const leavesOf = (path: string, value: unknown): readonly Entry[] => {
@@ -20,7 +17,7 @@ const leavesOf = (path: string, value: unknown): readonly Entry[] => {
   const isNamedList = keys.every((key) => typeof key === 'string') && new Set(keys).size === keys.length
   const children = Array.isArray(value)
     ? keys.filter(() => isNamedList).map((key, at): Entry => [String(key), value[at]])
-    : Object.entries(isRecord(value) ? value : {})
+    : Object.entries(isObject(value) ? value : {})
   return children.length === 0
     ? [[path, value]]
     : children.flatMap(([key, child]) => leavesOf(`${path}.${key}`, child))
@@ -31,7 +28,7 @@ export const settingsOf = memoizeByIdentity(
   ({ text, files, version, secrets }: TemplateRevision): Settings => {
     const fields: unknown = parse(text, { schema: 'failsafe', logLevel: 'silent' })
     const entries: readonly Entry[] = [
-      ...Object.entries(isRecord(fields) ? fields : {})
+      ...Object.entries(isObject(fields) ? fields : {})
         .filter(([field]) => !HEADER_FIELDS.includes(field))
         .flatMap(([field, value]) => leavesOf(field, value)),
       ['k3s.version', version],

@@ -4,7 +4,7 @@ import { commit } from '../../fleet/commit.ts'
 import type { ChangeDeps, Context, PlanningDeps } from '../../fleet/context.ts'
 import { needsApproval } from '../../core/planner/requests.ts'
 import { becomesSpecRun, type RunKind, type RunOrigin } from '../../core/run/purpose.ts'
-import { compactRun, transitionRun } from '../../core/run/run.ts'
+import { compactRun, startRun, transitionRun } from '../../core/run/run.ts'
 import { mayDisplaceBackups } from '../../core/volumes/spec-changes.ts'
 import { startGracePeriods } from '../../backups/retention/grace-periods.ts'
 import { newClusterUid, newId } from '../../system/ids.ts'
@@ -180,11 +180,8 @@ const changesOf = async (context: Deps, options: ApprovedPlan): Promise<Approval
   const { cluster } = plan
   const now = context.now()
   const run: RunRow = {
-    id: newId('run'),
+    ...startRun(newId('run'), row.id),
     cluster,
-    planId: row.id,
-    state: { kind: 'running' },
-    attempts: {},
     kind,
     origin,
     approvedBy: by,

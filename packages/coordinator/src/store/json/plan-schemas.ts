@@ -10,12 +10,12 @@ import {
   REQUESTS,
   type RunState,
   type ResolvedConfig,
+  isObject,
 } from '@drover/protocol'
 import type { OrderState } from '../../core/run/order.ts'
 import {
   AnyObjectSchema,
   type JsonFields,
-  isObject,
   storedUnionSchema,
   storedMapSchema,
   StoredMessageSchema,

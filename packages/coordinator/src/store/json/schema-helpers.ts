@@ -1,5 +1,5 @@
 import * as z from 'zod'
-import type { Message } from '@drover/protocol'
+import { type Message, isObject } from '@drover/protocol'
 
 /**
  * Builds the schema of a stored object. The compiler requires every mandatory field of `T`, and unknown
@@ -24,10 +24,6 @@ export const storedMapSchema = <T>(value: z.ZodType<T>): z.ZodType<Record<string
 
 /** An object of stored JSON, before it is validated. */
 export type JsonFields = Readonly<Record<string, unknown>>
-
-/** True for an object that is not a list. */
-export const isObject = (value: unknown): value is JsonFields =>
-  typeof value === 'object' && value !== null && !Array.isArray(value)
 
 /** Accepts any object without copying it. Its reader checks the fields or passes them on unchanged. */
 export const AnyObjectSchema: z.ZodType = z.custom(isObject, 'expected an object')

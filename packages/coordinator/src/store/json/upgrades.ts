@@ -1,6 +1,6 @@
-import { ClusterSpecSchema } from '@drover/protocol'
+import { ClusterSpecSchema, isObject } from '@drover/protocol'
 import { lenientSchemaOf } from './lenient-schema.ts'
-import { type JsonFields, isObject } from './schema-helpers.ts'
+import { type JsonFields } from './schema-helpers.ts'
 
 /** The version of the JSON that this coordinator stores. Raise it with each new entry of {@link UPGRADES}. */
 export const JSON_VERSION = 3

@@ -1,4 +1,5 @@
-import { renderManifest, tryParseJson } from '../../k3s/manifest.ts'
+import { tryParseJson } from '../../base/json.ts'
+import { renderManifest } from '../../k3s/manifest.ts'
 import { textDigest } from '../../text/text-digest.ts'
 import { type KubeObject, type ParsedManifest, parseManifestObjects, fieldAt } from './manifest-objects.ts'
 import { type ManifestPort, manifestPorts } from './manifest-ports.ts'

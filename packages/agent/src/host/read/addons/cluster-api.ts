@@ -1,5 +1,6 @@
 import * as z from 'zod'
-import { parseJson, parseJsonAs } from '../../../core/json.ts'
+import { tryParseJson } from '@drover/protocol'
+import { parseJsonAs } from '../../../core/json.ts'
 import { type KubeTableRow, parseKubeTableRows } from '../../../core/kubernetes/table.ts'
 import { type Metadata, MetadataSchema } from '../../../core/kubernetes/workload.ts'
 import type { HostReader } from '../../host.ts'
@@ -45,6 +46,6 @@ export const createClusterApi = (host: HostReader): ClusterApi => {
     metadata: async (path) =>
       parseJsonAs(MetadataTableSchema, await get(path, true))?.rows.map(({ object }) => object.metadata) ??
       [],
-    rows: async (path) => parseKubeTableRows(parseJson(await get(path, true))) ?? [],
+    rows: async (path) => parseKubeTableRows(tryParseJson(await get(path, true))) ?? [],
   }
 }

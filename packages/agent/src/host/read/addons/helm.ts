@@ -1,5 +1,6 @@
 import { gunzipSync } from 'node:zlib'
 import * as z from 'zod'
+import { tryParseJson } from '@drover/protocol'
 import { parseHelmError } from '../../../core/kubernetes/addon-errors.ts'
 import {
   ConditionsSchema,
@@ -11,7 +12,7 @@ import { ApiUnavailableError } from '../../kube.ts'
 import { type ClusterApi, labelQuery } from './cluster-api.ts'
 import { describeUnreadyPod, isPodReady, listPodsOf, type Pod, podPathOf } from './pods.ts'
 import type { ObjectName } from './workloads.ts'
-import { parseJson, parseJsonAs } from '../../../core/json.ts'
+import { parseJsonAs } from '../../../core/json.ts'
 
 const text = z.string().default('')
 
@@ -158,7 +159,7 @@ export const readRevisionError = async (
   const secret = await api.object(`/api/v1/namespaces/${namespace}/secrets/${name}`, SecretSchema)
   const head = decodeRecord((secret?.data['release'] ?? '').slice(0, RECORD_HEAD_CHARS))
   const quoted = /"description":("(?:[^"\\]|\\.)*")/.exec(head)?.[1]
-  const description = parseJson(quoted ?? '')
+  const description = tryParseJson(quoted ?? '')
   return typeof description === 'string' ? description : `the release is ${labels['status'] ?? 'unknown'}`
 }
 

@@ -1,8 +1,8 @@
-import { buildHost } from '@drover/test/kit/builders/host.ts'
-import { buildPlannerInput } from '@drover/test/kit/builders/planner-input.ts'
+import { buildHost } from '../builders/host.ts'
+import { buildPlannerInput } from '../builders/planner-input.ts'
 import { describe, expect, it } from 'vitest'
-import { explainRound, formatExplanation } from './explain.ts'
-import { planRound } from './plan-round.ts'
+import { explainRound, formatExplanation } from './explain-round.ts'
+import { planRound } from '../../../packages/coordinator/src/core/planner/plan-round.ts'
 
 describe('explainRound', () => {
   it('returns a message code and a line of text for each action, wait and finding', () => {

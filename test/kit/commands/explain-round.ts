@@ -1,6 +1,6 @@
 import { type Finding, type Round, type PlannerInput, formatMessage, type Message } from '@drover/protocol'
-import { stepDefinitionOf } from './step-of.ts'
-import { hostNameOf } from './cluster-state/names.ts'
+import { stepDefinitionOf } from '../../../packages/coordinator/src/core/planner/step-of.ts'
+import { hostNameOf } from '../../../packages/coordinator/src/core/planner/cluster-state/names.ts'
 
 /** One line of a round's explanation: an action, wait or finding, with the host it concerns. */
 export type ExplanationLine = {
