@@ -2,7 +2,7 @@ import { DAY_MS, type HostOverview } from '@drover/protocol'
 import { formatDuration } from '@drover/protocol/summary'
 
 /** A group of hosts that differ from the majority in one respect. `key` identifies the group in URLs. */
-export type HostDifference = {
+type HostDifference = {
   readonly key: string
   readonly what: string
   readonly explanation: string
@@ -10,7 +10,7 @@ export type HostDifference = {
 }
 
 /** The most common host configuration, how many hosts have it, and how the others differ (most serious first). */
-export type HostComparison = {
+type HostComparison = {
   readonly usual: readonly string[]
   readonly alike: number
   readonly rest: readonly HostDifference[]

@@ -2,7 +2,7 @@ import type { RunResponse } from '@drover/protocol'
 import { isStepUnsuccessful, compareNames, formatMessage } from '@drover/protocol/summary'
 
 /** One bar on a host's timeline: a step that ran on the host, or a period of waiting. */
-export type TimelineBar = {
+type TimelineBar = {
   readonly id: string
   readonly text: string
   /** The label, split into segments. The bar shows as many segments as fit. */
@@ -13,7 +13,7 @@ export type TimelineBar = {
 }
 
 /** One row of the timeline: the steps that one host ran while a plan was executed. */
-export type TimelineLane = { readonly host: string; readonly bars: readonly TimelineBar[] }
+type TimelineLane = { readonly host: string; readonly bars: readonly TimelineBar[] }
 
 /**
  * The maximum number of hosts on the timeline. Busy hosts are chosen first, then the hosts that ran the most

@@ -9,7 +9,7 @@ export type UsageByHost = ReadonlyMap<string, ResourceUsage | null>
 export type Gauge = { readonly percent: number; readonly capacity: string }
 
 /** The CPU, memory and disk gauges of some hosts, and how many of the hosts they cover. */
-export type UsageTotal = { readonly gauges: readonly Gauge[]; readonly known: number }
+type UsageTotal = { readonly gauges: readonly Gauge[]; readonly known: number }
 
 /** Adds up the usage of the hosts that are connected and report it. CPU is weighted by the number of CPUs. */
 export const totalUsage = (hosts: readonly HostOverview[], usages: UsageByHost): UsageTotal => {

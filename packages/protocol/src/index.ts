@@ -307,7 +307,7 @@ export { SPEC_SCHEMA_COMMENT, SPEC_SCHEMA_FILE } from './resources/spec-schema-f
 export { type EtcdResponse, EtcdResponseSchema } from './resources/etcd.ts'
 export { ClusterResponseSchema, type ClusterResponse, type RequestResponse } from './resources/cluster.ts'
 export { type ComponentLogs } from './resources/component-logs.ts'
-export { EventSchema, type Event, EventSeqSchema } from './resources/event.ts'
+export { type Event, EventSeqSchema } from './resources/event.ts'
 export {
   type WaitResponse,
   FindingResponseSchema,

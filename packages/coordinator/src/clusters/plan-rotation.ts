@@ -11,7 +11,7 @@ import { planWhenIdle, storeAndPlanRequest } from './requests/plan-request.ts'
 import type { OperationDeps } from '../fleet/context.ts'
 
 /** What to rotate and who requests it. */
-export type RotationOptions = {
+type RotationOptions = {
   readonly what: RotatableCredential
   readonly by: string
 }

@@ -26,7 +26,7 @@ import { measureRoundTrips } from './plans/measure-round-trips.ts'
 import { confirmedNodeLookup, livenessSeenByCluster, newestServerReportAt } from './confirmed-node.ts'
 import { observedClusterOf } from '../fleet/state/observed-cluster.ts'
 
-export type ReplaceHostOptions = Omit<PlanRequest, 'spec'> & { readonly shrinks?: boolean }
+type ReplaceHostOptions = Omit<PlanRequest, 'spec'> & { readonly shrinks?: boolean }
 
 /** A lost member, and the name of its replacement. */
 export type Replacement = { readonly host: Pick<HostRow, 'id' | 'name'>; readonly other?: string | undefined }

@@ -2,7 +2,7 @@
 import { type ApiRole, canGrantRole, type Time } from '@drover/protocol'
 
 /** `createdWith` is null for a token from before 0.38.0, and `createdBy` for one that root has created. */
-export type CreatedToken = {
+type CreatedToken = {
   readonly id: string
   readonly createdBy: string | null
   readonly createdWith: string | null
@@ -11,7 +11,7 @@ export type CreatedToken = {
   readonly role: ApiRole
 }
 
-export type ApiToken = CreatedToken & {
+type ApiToken = CreatedToken & {
   readonly owner: string
   readonly rotatedFrom: string | null
   readonly expiresAt: Time

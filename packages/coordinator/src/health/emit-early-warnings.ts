@@ -13,7 +13,7 @@ import { readSetting } from '../store/settings.ts'
 type Deps = CommitDeps & Pick<Context, 'keys' | 'dataDir' | 'wallTime' | 'withLock'>
 
 /** Warnings about upcoming problems, keyed by cluster and message code. */
-export type EarlyWarnings = ReadonlyMap<string, NewEvent>
+type EarlyWarnings = ReadonlyMap<string, NewEvent>
 
 /** Other code emits the events for these. */
 const SKIPPED_CODES: readonly string[] = ['finding.no-snapshot', 'finding.repair-blocked']

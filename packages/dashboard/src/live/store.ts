@@ -4,7 +4,7 @@ import type { Overview, Session } from '@drover/protocol'
  * A point in time on both device clocks. The wall clock can be adjusted, and the monotonic clock can pause
  * during sleep.
  */
-export type ClockReading = { readonly wall: number; readonly steady: number }
+type ClockReading = { readonly wall: number; readonly steady: number }
 
 /** The state from which all screens are rendered. */
 export type AppState = {

@@ -10,7 +10,7 @@ export type StreamUpdate =
   | { readonly retryAt: number }
 
 /** Options for reading the overview stream. A `nudge` event on `nudges` triggers an immediate retry. */
-export type StreamOptions = {
+type StreamOptions = {
   readonly api: Api
   readonly seq: () => number | null
   readonly publish: (update: StreamUpdate) => void

@@ -14,7 +14,7 @@ import {
 import { tags } from '@lezer/highlight'
 
 /** An error at a position in the text. Lines and columns count from 1. */
-export type EditorError = { readonly line: number; readonly column: number; readonly message: string }
+type EditorError = { readonly line: number; readonly column: number; readonly message: string }
 
 export type CodeEditor = {
   readonly setText: (text: string) => void

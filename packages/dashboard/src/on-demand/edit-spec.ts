@@ -14,7 +14,7 @@ const parse = (text: string): Document | null => {
  * A spec whose k3s version was replaced. `isPinned` is true if the spec still has hashes that belong to the
  * previous release.
  */
-export type UpgradedSpec = { readonly text: string; readonly previous: string; readonly isPinned: boolean }
+type UpgradedSpec = { readonly text: string; readonly previous: string; readonly isPinned: boolean }
 
 /** Replaces `k3s.version` and no other character. Returns null if the text has no such field. */
 export const withK3sVersion = (text: string, version: string): UpgradedSpec | null => {

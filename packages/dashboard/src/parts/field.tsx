@@ -2,7 +2,7 @@ import { useState } from 'preact/hooks'
 import { usePage } from '../live/page-context.ts'
 
 /** The props of a controlled input. */
-export type FieldProps = {
+type FieldProps = {
   readonly value: string
   readonly onInput: (event: { readonly currentTarget: { readonly value: string } }) => void
 }

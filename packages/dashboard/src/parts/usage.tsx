@@ -30,7 +30,7 @@ const Meter = ({ percent, capacity }: Gauge) => (
  * Returns a meter for each of {@link RESOURCES}, showing the hosts' combined usage. The meters are empty while
  * the usage is loading.
  */
-export const usageMeters = (hosts: readonly HostOverview[], usages: UsageByHost) => {
+const usageMeters = (hosts: readonly HostOverview[], usages: UsageByHost) => {
   const { gauges } = totalUsage(hosts, usages)
   return RESOURCES.map((_, at) => {
     const gauge = gauges[at]

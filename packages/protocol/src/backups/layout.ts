@@ -30,7 +30,7 @@ export const backupLayout = (head: number, bytes: number): BackupLayout => {
 }
 
 /** A frame's offset in the encrypted backup (`at`) and in the plaintext (`from`), and its plaintext length. */
-export type BackupFrame = {
+type BackupFrame = {
   readonly index: number
   readonly at: number
   readonly from: number

@@ -89,7 +89,7 @@ type PlannerSnapshot = {
   readonly sqlite?: true
   readonly foreign?: true
 }
-export type SnapshotsByName = Readonly<Record<string, PlannerSnapshot>>
+type SnapshotsByName = Readonly<Record<string, PlannerSnapshot>>
 
 type IndexedSnapshot = Pick<SnapshotFact, 'name' | 'cluster' | 'incarnation' | 'datastore' | 'opens'>
 

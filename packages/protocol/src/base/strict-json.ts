@@ -1,5 +1,5 @@
 /** Size limits for strict JSON parsing. String lengths are in UTF-16 code units. */
-export type StrictJsonLimits = { depth: number; string: number; array: number; keys: number }
+type StrictJsonLimits = { depth: number; string: number; array: number; keys: number }
 
 export type StrictJsonReason =
   | 'syntax'
@@ -14,9 +14,7 @@ export type StrictJsonReason =
   | 'too-many-keys'
 
 /** The parsed value, or the rejection reason and its offset in UTF-16 code units. The input is never echoed. */
-export type StrictJsonResult =
-  | { ok: true; value: unknown }
-  | { ok: false; reason: StrictJsonReason; at: number }
+type StrictJsonResult = { ok: true; value: unknown } | { ok: false; reason: StrictJsonReason; at: number }
 
 /** The limits for all JSON sent over the network. */
 export const STRICT_JSON_LIMITS: StrictJsonLimits = { depth: 16, string: 65_536, array: 4_096, keys: 256 }

@@ -6,7 +6,7 @@ import type { DeepReadonly } from '../base/json.ts'
  * `bare` is the value on a fresh host, also used when an older agent doesn't report the fact. `view` reduces
  * the value to the part that the planner reads and predicts.
  */
-export type FactDefinition<T, V> = {
+type FactDefinition<T, V> = {
   readonly schema: z.ZodType<T>
   readonly bare: NoInfer<T>
   readonly view: (reported: DeepReadonly<T>) => V

@@ -75,7 +75,7 @@ export const splitFactsBySource = (
 }
 
 /** All of the cluster-wide state that the planner can predict changes to. */
-export type ClusterFacts = {
+type ClusterFacts = {
   /** `up` if a server's `/readyz` returns ok. */
   readonly api: 'down' | 'up'
   /** The ids of the requests that have been fulfilled, and the finished steps of a restore of volumes. */

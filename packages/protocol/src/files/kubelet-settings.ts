@@ -1,7 +1,7 @@
 // The kubelet settings that both Drover and a user may write. The Drover agent has no YAML parser.
 import { MEMORY_KUBELET_FILE, SHUTDOWN_KUBELET_FILE } from '../k3s/paths.ts'
 
-export const KUBELET_SETTINGS = [
+const KUBELET_SETTINGS = [
   'shutdownGracePeriod',
   'shutdownGracePeriodCriticalPods',
   'shutdownGracePeriodByPodPriority',

@@ -4,7 +4,7 @@ import { isInAny } from '../net/cidr.ts'
 import { includesPort } from './ports.ts'
 
 /** A new connection arriving on an interface that the firewall filters. */
-export type InboundConnection = {
+type InboundConnection = {
   readonly from: string
   readonly proto: 'tcp' | 'udp'
   readonly port: number

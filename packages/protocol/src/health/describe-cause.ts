@@ -19,7 +19,7 @@ const UNKNOWN_CAUSE: Cause = {
 }
 
 /** Where a cause was found. */
-export type CauseContext = {
+type CauseContext = {
   readonly cluster: string
   readonly host?: string | undefined
   /** The name of the host's Node, if it differs from the host's name. */

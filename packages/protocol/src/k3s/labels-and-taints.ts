@@ -22,7 +22,7 @@ export const MAX_LABELS_AND_TAINTS = 64
 export const LabelsAndTaintsSchema = z.array(LabelOrTaintSchema).max(MAX_LABELS_AND_TAINTS)
 
 /** A parsed label or taint. `effect` is null for a label. */
-export type LabelOrTaint = { readonly key: string; readonly value: string; readonly effect: string | null }
+type LabelOrTaint = { readonly key: string; readonly value: string; readonly effect: string | null }
 
 export const parseLabelOrTaint = (text: string): LabelOrTaint => {
   const [, key = '', value = '', effect = null] = /^([^=]*)=([^:]*)(?::(.*))?$/.exec(text) ?? []

@@ -31,7 +31,7 @@ export type FileOrder = DeepReadonly<z.infer<ReturnType<typeof fileOrdersSchema>
 
 export const writtenFilesSchema = () => z.record(path(), z.strictObject(version()))
 /** The files that Drover has written on a host, by path. */
-export type WrittenFiles = DeepReadonly<z.infer<ReturnType<typeof writtenFilesSchema>>>
+type WrittenFiles = DeepReadonly<z.infer<ReturnType<typeof writtenFilesSchema>>>
 
 export const foundFilesSchema = () =>
   z.strictObject({

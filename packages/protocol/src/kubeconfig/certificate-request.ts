@@ -71,7 +71,7 @@ export const readKubeconfigId = (request: string, user: string): string | null =
 }
 
 /** The part of WebCrypto that is needed: `crypto.subtle`, in Node and in browsers. */
-export type Subtle<Key> = {
+type Subtle<Key> = {
   generateKey(
     algorithm: typeof KEY_ALGORITHM,
     extractable: boolean,

@@ -46,7 +46,7 @@ const recoverTemplate = (all: readonly FormattedMessage[], names: readonly strin
 }
 
 /** A message and the hosts that it applies to. */
-export type MessageWithHosts = { readonly said: Message; readonly on: readonly string[] }
+type MessageWithHosts = { readonly said: Message; readonly on: readonly string[] }
 
 /** Message arguments that list hosts or addresses. They are combined when similar messages are merged. */
 const HOST_LIST_ARGS: readonly string[] = ['witnesses', 'hosts', 'others', 'ip']

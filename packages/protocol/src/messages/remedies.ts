@@ -20,7 +20,7 @@ export const isInformationalFinding = ({ code }: Message): boolean => FINDINGS.g
 export const isAdvice = ({ code }: Pick<Message, 'code'>): boolean => FINDINGS.get(code)?.isAdvice === true
 
 /** The explanation of a failed host check: the problem, why it matters, and the fix. */
-export type CheckExplanation = Pick<HostCheckText, 'is' | 'why' | 'fix'>
+type CheckExplanation = Pick<HostCheckText, 'is' | 'why' | 'fix'>
 
 /** Fills in a host check's texts with the arguments of its finding. */
 export const explainCheck = (code: HostCheckCode, args: Message['args']): CheckExplanation => {

@@ -19,10 +19,10 @@ import { sign, type SigningKey, verify, type VerifyKey } from './sign.ts'
 export type FrameContent = { kind: FrameKind; header: FrameHeader; body: Uint8Array }
 
 /** A frame's session and direction. The signature covers both. */
-export type FrameSession = { direction: FrameDirection; sessionId: Uint8Array }
+type FrameSession = { direction: FrameDirection; sessionId: Uint8Array }
 
 /** A verified and decoded frame, or a close code and a reason that doesn't quote the frame. */
-export type FrameResult = { ok: true; frame: FrameContent } | { ok: false; close: CloseCode; reason: string }
+type FrameResult = { ok: true; frame: FrameContent } | { ok: false; close: CloseCode; reason: string }
 
 /** Encodes and signs a frame. Throws RangeError if the header or body exceeds its limit. */
 export const encodeFrame = (

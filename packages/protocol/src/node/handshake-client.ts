@@ -39,7 +39,7 @@ export type ClientHandshakeOptions = {
  * The reason that a Drover agent aborts a handshake. A coordinator key mismatch is a security alarm: the
  * agent keeps its pinned key and doesn't fall back to another.
  */
-export type HandshakeFailureReason = 'malformed' | 'version' | 'coordinator-key-mismatch'
+type HandshakeFailureReason = 'malformed' | 'version' | 'coordinator-key-mismatch'
 
 /**
  * The client's next action after a handshake message: send bytes, use the open session, handle a signed

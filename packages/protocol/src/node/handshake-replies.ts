@@ -47,7 +47,7 @@ export const encodeRefuse = (refuse: RefuseMessage, transcript: Uint8Array, key:
   })
 
 /** The result of verifying and parsing the coordinator's reply to HELLO. */
-export type HandshakeReply =
+type HandshakeReply =
   | { kind: 'accept'; accept: AcceptMessage }
   | { kind: 'refuse'; refuse: RefuseMessage }
   | { kind: 'bad'; fault: 'malformed' | 'signature'; reason: string }

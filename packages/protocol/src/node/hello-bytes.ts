@@ -13,7 +13,7 @@ import { concatBytes, dataViewOf, utf8 } from './bytes.ts'
 import { HANDSHAKE_HASH_PREFIXES } from '../wire/domains.ts'
 
 /** The fixed-offset fields of the HELLO handshake message. `tokenId` is null when an enrolled host reconnects. */
-export type HelloFixedFields = {
+type HelloFixedFields = {
   mode: HelloMode
   nodePub: Uint8Array
   sealPub: Uint8Array

@@ -8,7 +8,6 @@ export {
   sign,
   bytesToSign,
   signingKeyFromSeed,
-  verify,
   toVerifyKey,
   type SigningKey,
   type VerifyKey,
@@ -67,7 +66,6 @@ export {
   countRotations,
   foreignSignerError,
   parseSelfSignedManifest,
-  type SelfSignedManifest,
   signManifest,
   verifyManifest,
 } from './signed-manifest.ts'

@@ -9,7 +9,7 @@ import { sign, verify, type SigningKey, type VerifyKey } from './sign.ts'
  * The result of verifying and parsing a signed step (order) from the coordinator. The host saves `bytes` and
  * `signature` in its journal.
  */
-export type VerifiedOrderResult<T> =
+type VerifiedOrderResult<T> =
   | { ok: true; order: T; bytes: Uint8Array; signature: Uint8Array }
   | { ok: false; reason: 'encoding' | 'signature' | 'content' }
 

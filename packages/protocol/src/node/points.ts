@@ -15,7 +15,7 @@ const CURVES = {
   x25519: { name: 'X25519', pkcs8: Uint8Array.fromHex('302e020100300506032b656e04220420') },
 } as const
 
-export type Curve = keyof typeof CURVES
+type Curve = keyof typeof CURVES
 
 /** Wraps a raw 32-byte public key in a KeyObject, without validating the point. JWK is read faster than DER. */
 export const publicKeyObject = (curve: Curve, raw: Uint8Array): KeyObject =>
@@ -60,7 +60,7 @@ export const SMALL_ORDER_ENCODINGS: readonly string[] = [
   `ee${'ff'.repeat(31)}`,
 ]
 
-export type InvalidKeyReason = 'length' | 'non-canonical' | 'small-order'
+type InvalidKeyReason = 'length' | 'non-canonical' | 'small-order'
 
 /**
  * Returns the problem with an Ed25519 public key, or null if it is valid: 32 bytes, y below 2^255-19, and not

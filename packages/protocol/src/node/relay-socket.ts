@@ -75,7 +75,7 @@ export const forwardMessages = (from: RelaySocket, to: RelaySocket): void => {
 }
 
 /** The local side of a stream: either one socket as both input and output, or standard input and output. */
-export type LocalEnd = { readonly input: Readable; readonly output: Writable }
+type LocalEnd = { readonly input: Readable; readonly output: Writable }
 
 /**
  * Copies bytes both ways until both directions have ended, or either side is gone. Resolves with false if the
@@ -113,7 +113,7 @@ export const bridge = (ws: RelaySocket, { input, output }: LocalEnd): Promise<bo
     ws.resume()
   })
 
-export type RelayAddress = { readonly url: string; readonly ticket: string }
+type RelayAddress = { readonly url: string; readonly ticket: string }
 
 /**
  * `ws` is null if the coordinator has refused the ticket. Otherwise the WebSocket is open, and stays paused

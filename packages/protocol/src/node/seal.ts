@@ -37,7 +37,7 @@ const payloadSchema = z.strictObject({
 })
 
 /** A decrypted secret, or the reason that decryption failed. */
-export type UnsealResult =
+type UnsealResult =
   | { ok: true; secret: Uint8Array }
   | { ok: false; reason: 'malformed' | 'not-for-this-key' | 'context' }
 

@@ -30,7 +30,7 @@ export const toVerifyKey = (raw: Uint8Array): VerifyKey | null =>
 export const sign = (domain: SignatureDomain, parts: readonly Uint8Array[], key: SigningKey): Uint8Array =>
   new Uint8Array(signNative(null, bytesToSign(domain, parts), key.key))
 
-export type SignatureWithKey = { signature: Uint8Array; key: VerifyKey | SigningKey }
+type SignatureWithKey = { signature: Uint8Array; key: VerifyKey | SigningKey }
 
 /**
  * Verifies a signature over the domain, a zero byte and the parts. Returns false if the signature has the

@@ -38,7 +38,7 @@ export const foreignSignerError = (signer: VerifyKey): DroverError =>
   signatureError(`was signed by another coordinator (${formatPublicKey(signer.publicKey)})`)
 
 /** A manifest that is signed by the key that it names. Whether that key is trusted is a separate question. */
-export type SelfSignedManifest = SignedManifest & {
+type SelfSignedManifest = SignedManifest & {
   readonly signer: VerifyKey
   readonly succession: readonly string[]
 }

@@ -7,7 +7,7 @@ import { type SigningKey, signingKeyFromSeed } from './sign.ts'
 const PREFIXES = { join: 'drvj1', api: 'drvp1' } as const
 
 /** Whether a token is a join token or an API token. The token's prefix encodes this, and parsing checks it. */
-export type TokenKind = keyof typeof PREFIXES
+type TokenKind = keyof typeof PREFIXES
 
 /** A parsed token: an id of ten base32 characters and a 32-byte secret. */
 export type TokenParts = { readonly kind: TokenKind; readonly id: string; readonly secret: Uint8Array }
@@ -25,7 +25,7 @@ export type TokenParseError =
   | 'bootstrap-token'
 
 /** The parsed token, or the reason that parsing failed. The input is never echoed. */
-export type TokenResult = { ok: true; token: TokenParts } | { ok: false; fault: TokenParseError }
+type TokenResult = { ok: true; token: TokenParts } | { ok: false; fault: TokenParseError }
 
 /** A fresh token of a kind, from the system's random source. */
 export const generateToken = (kind: TokenKind): TokenParts => ({

@@ -6,7 +6,7 @@ import { MessageSchema } from '../message.ts'
  * An entry in the event stream. It is sent as a server-sent event with `seq` as its id, so that a client can
  * resume after a disconnect.
  */
-export const EventSchema = z
+const EventSchema = z
   .strictObject({
     seq: z.int(),
     at: TimeSchema,

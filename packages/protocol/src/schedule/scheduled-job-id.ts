@@ -4,7 +4,7 @@ import { type OrderId, OrderIdSchema, type Time } from '../base/ids.ts'
  * The jobs that a host starts on its own: `sched` takes a scheduled snapshot, `prune` deletes one, and `tidy`
  * removes old snapshots and rollback copies from earlier cluster changes.
  */
-export type ScheduledJobKind = 'sched' | 'prune' | 'tidy'
+type ScheduledJobKind = 'sched' | 'prune' | 'tidy'
 /** Identifies one scheduled job. `at` is its planned time, in whole minutes. */
 export type ScheduledJob = { readonly what: ScheduledJobKind; readonly schedule: string; readonly at: Time }
 

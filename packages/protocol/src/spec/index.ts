@@ -26,7 +26,7 @@ export {
   parseSpecOffline,
   PLAN_ONLY_CHECKS,
 } from './check-offline.ts'
-export { fileDestinationError, filesNamedBy } from '../files/index.ts'
+export { filesNamedBy } from '../files/index.ts'
 export { addonFindingsIn, isLonghornBefore } from './checks/addon-findings.ts'
 export { NEVER_OPEN } from './checks/firewall.ts'
 export { checkEvenCount, checkPoolIsFree } from './checks/spec-findings.ts'

@@ -2,7 +2,7 @@ import type { AddonSpec } from '../resources/addon-spec.ts'
 import type { ClusterSpec } from '../resources/cluster-spec.ts'
 
 /** The metadata of a built-in add-on that is needed before its files are rendered. */
-export type KnownAddon = {
+type KnownAddon = {
   /** The spec fields that only this add-on accepts. */
   readonly fields: readonly (keyof AddonSpec)[]
   /** The k3s components that this add-on replaces. */

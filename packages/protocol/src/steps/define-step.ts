@@ -14,7 +14,7 @@ export type StepClass = 'observe' | 'prepare' | 'disrupt' | 'membership' | 'dest
  * The consent that a step needs on the host: none, confirmation by a local user, or a grant from the holder
  * of the operator key.
  */
-export type RequiredHostConsent = 'allow' | 'confirm' | 'grant'
+type RequiredHostConsent = 'allow' | 'confirm' | 'grant'
 /**
  * A host runs one order at a time from each queue. `main` is for cluster changes, `side` for long work such
  * as transfers and drills, and `volumes` for volume data, which can take hours. `downloads` prepares

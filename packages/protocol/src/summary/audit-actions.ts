@@ -14,7 +14,7 @@ type AuditedRoute = {
  * The audit log phrase for each route, with `#` standing for its target. Null means that the route is not
  * logged.
  */
-export const AUDIT_ACTIONS: Readonly<Record<AuditedRoute, string | null>> = {
+const AUDIT_ACTIONS: Readonly<Record<AuditedRoute, string | null>> = {
   'host.approve': 'approve the host #',
   'host.admit': 'approve several hosts',
   'host.remove': 'remove the host #',

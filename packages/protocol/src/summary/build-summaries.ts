@@ -63,7 +63,7 @@ const summarizeUnattendedReboots = (
 }
 
 /** `cluster` limits the summaries to one cluster, and `clock` formats times. */
-export type SummaryOptions = {
+type SummaryOptions = {
   readonly cluster?: string | undefined
   readonly clock: StatusCheckContext['clock']
   readonly remedy?: StatusCheckContext['remedy']

@@ -12,7 +12,7 @@ import { matchStepsToOrders, type StepState } from './step-states.ts'
 type PlanLine = PlanResponse['phases'][number]['lines'][number]
 
 /** The cluster's etcd membership after a step, and how many server failures it tolerated before. */
-export type QuorumAfterStep = Pick<PlanLine, 'members' | 'voters' | 'tolerates'> & {
+type QuorumAfterStep = Pick<PlanLine, 'members' | 'voters' | 'tolerates'> & {
   readonly toleratedBefore: number
 }
 

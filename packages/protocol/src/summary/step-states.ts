@@ -15,7 +15,7 @@ export type StepState = OrderResponse | 'skipped' | null
  * The state of each planned step, plus the unfinished steps that were sent to hosts although they were not in
  * the plan.
  */
-export type StepStates = { readonly of: readonly StepState[]; readonly others: readonly OrderResponse[] }
+type StepStates = { readonly of: readonly StepState[]; readonly others: readonly OrderResponse[] }
 
 /** True for a step that failed, was refused or was abandoned. */
 export const isStepUnsuccessful = ({ state }: Pick<OrderResponse, 'state'>): boolean =>

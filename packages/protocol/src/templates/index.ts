@@ -17,7 +17,7 @@ export {
   secretNamesIn,
   versionQueryOf,
 } from './references.ts'
-export { renderTemplate, type SpecSource } from './render.ts'
+export { renderTemplate } from './render.ts'
 export type {
   TemplateBody,
   TemplateBox,

@@ -30,7 +30,7 @@ export type Template = SpecSource & {
   readonly placeholders: readonly string[]
 }
 
-export type ParsedTemplate = {
+type ParsedTemplate = {
   readonly template: Template | null
   readonly errors: readonly FieldError[]
   readonly remarks: readonly SpecRemark[]

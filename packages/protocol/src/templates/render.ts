@@ -47,7 +47,7 @@ const doubleQuotedScalar = (text: string): Scalar =>
   Object.assign(new Scalar(text), { type: Scalar.QUOTE_DOUBLE })
 
 /** The values that Drover supplies when it renders a template. `version` replaces a channel such as `stable`. */
-export type RenderTarget = {
+type RenderTarget = {
   readonly host: TemplateHost
   readonly cluster: string
   readonly version?: string

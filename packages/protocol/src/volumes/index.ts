@@ -1,5 +1,4 @@
 export {
-  BACKUP_MODES,
   type Omissions,
   type BackupMode,
   type Claim,
@@ -8,20 +7,18 @@ export {
   discardedClaimSchema,
   type ClaimRef,
   type ClaimTemplate,
-  claimTemplateSchema,
   LOAD_LABEL,
   MAX_MANIFEST_CHARS,
   type MovePass,
   moveTagOf,
   partialClaimOf,
   type PodCommand,
-  podCommandSchema,
   restoredFolderOf,
   restoreProgressKeyOf,
   restoreProgressOf,
   type StepOfVolumes,
 } from './claim.ts'
-export { type ClaimOutcome, claimOutcomeSchema } from './claim-outcome.ts'
+export { type ClaimOutcome } from './claim-outcome.ts'
 export {
   contentsOfCopy,
   isRecordFile,
@@ -41,7 +38,6 @@ export {
   ClaimNameSchema,
   type ClusterVolumesResponse,
   type Volume,
-  VOLUME_STATES,
   type VolumeMove,
   type VolumeRestore,
   type VolumeSelection,

@@ -40,7 +40,7 @@ export type RepositoryListing = {
  * The files to transfer or remove to bring a copy up to date. `recover` lists the files that the coordinator
  * has lost. If the files are processed in the listed order, an interruption leaves no backup broken.
  */
-export type CopyPlan = Readonly<Record<'recover' | 'add' | 'remove', readonly string[]>>
+type CopyPlan = Readonly<Record<'recover' | 'add' | 'remove', readonly string[]>>
 
 export const isRecordFile = (file: string): boolean => file.startsWith('records/')
 

@@ -2,7 +2,7 @@ import * as z from 'zod'
 import { ClusterNameSchema, NameSchema, TimeSchema } from '../base/ids.ts'
 import { BACKUP_MODES, objectNameSchema } from './claim.ts'
 
-export const VOLUME_STATES = [
+const VOLUME_STATES = [
   'saved',
   'pending',
   'failed',

@@ -47,4 +47,4 @@ export {
 export { type SignedOrderText } from './signed-bytes.ts'
 export { createTokenBucket, type TokenBucketRate, type TokenBucket } from './token-bucket.ts'
 export { WATCHABLE, type Watchable } from './watchable.ts'
-export { RELAY_TARGETS, RELAY_WEBSOCKET_PATH, type RelayTarget } from './relay.ts'
+export { RELAY_WEBSOCKET_PATH, type RelayTarget } from './relay.ts'

@@ -17,7 +17,7 @@ export type ItemRequest = { readonly params?: Json } & (
   | { readonly name: string; readonly hosts: readonly HostId[] }
 )
 
-export type RolloutRequest = {
+type RolloutRequest = {
   readonly kind: RolloutKindName
   /** What it does, such as "update Drover agents to 0.8.1". Defaults to the kind. */
   readonly title?: string

@@ -31,7 +31,7 @@ export const requiredHostsOf = (
  * A cluster is postponed while any of its servers is offline, and a list of hosts while all of them are. A
  * host that has only just disconnected gets time to return.
  */
-export const offlineObstacleOf = (context: Deps, item: RolloutItem): Obstacle | null => {
+const offlineObstacleOf = (context: Deps, item: RolloutItem): Obstacle | null => {
   const { state, now } = context
   const required = requiredHostsOf(state, item)
   const offline = required.filter((id) => isOffline(state, id))

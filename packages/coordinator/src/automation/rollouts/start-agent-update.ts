@@ -170,7 +170,7 @@ export const policyHoldOf = async (
  * Starts a rollout of the signed release for the connected hosts that lack it, except hosts on which that
  * update has already failed.
  */
-export const applyUpdatePolicy = async (context: Context): Promise<void> => {
+const applyUpdatePolicy = async (context: Context): Promise<void> => {
   const { state } = context
   const settings = await readSettingOrDefault(context.db, 'agent-updates')
   if (settings.policy !== 'auto' || settings.signed === null) return

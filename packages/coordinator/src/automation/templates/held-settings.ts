@@ -66,7 +66,7 @@ export const readHeldSettings = async (context: Context, name: string): Promise<
 }
 
 /** `why` is null while it is too early to tell. */
-export type Hold = { readonly why: string | null }
+type Hold = { readonly why: string | null }
 
 /** Returns why a box mustn't get its target's revision now, or null. */
 export const findHold = (

@@ -18,7 +18,7 @@ import { planWhenIdle, storeAndPlanRequest } from '../requests/plan-request.ts'
 import type { OperationDeps } from '../../fleet/context.ts'
 
 /** Which updates to install on which hosts, by name. With `closesAt`, no host starts after that time. */
-export type OsUpdateOptions = {
+type OsUpdateOptions = {
   readonly install?: OsUpdateScope | undefined
   readonly hosts?: readonly string[] | undefined
   readonly closesAt?: Time

@@ -71,7 +71,7 @@ const requireRebootable = (state: FleetState, host: HostRow): string => {
 }
 
 /** Options for a reboot. If `boot` is set, the host is rebooted only while it still has that boot ID. */
-export type FreeHostRebootOptions = {
+type FreeHostRebootOptions = {
   readonly by: string
   readonly ifNeeded?: boolean | undefined
   readonly dryRun?: boolean | undefined

@@ -23,7 +23,7 @@ import { submitOrders } from '../../hosts/orders/submit-order.ts'
 type Deps = OrderDeps & Pick<Context, 'backups' | 'uploads' | 'hostWaitTimeoutMs' | 'withLock' | 'emitEvent'>
 
 /** The decisions of one planner pass (round) for a cluster, and the cluster's run as it was before that pass. */
-export type DecidedPlanningRound = {
+type DecidedPlanningRound = {
   readonly cluster: ClusterRow
   readonly run: RunRow | null
   readonly decision: RoundDecision

@@ -18,7 +18,7 @@ import {
  * Who requests a kubeconfig and the public key to seal it to. `server` names the server that it should point
  * at.
  */
-export type KubeconfigOptions = {
+type KubeconfigOptions = {
   readonly sealTo: string
   readonly by: string
   readonly server?: string | undefined
@@ -102,7 +102,7 @@ export const planClusterDeletion = (
  * Who requests the deletion, and the names of the hosts to skip. With `release`, Drover stops managing the
  * cluster but leaves it running.
  */
-export type ClusterDeletionOptions = {
+type ClusterDeletionOptions = {
   readonly by: string
   readonly without: readonly string[]
   readonly release?: boolean

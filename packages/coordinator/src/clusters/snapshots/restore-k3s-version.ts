@@ -13,7 +13,7 @@ import type { ClusterRow } from '../../store/clusters.ts'
 import { resolveSpec } from '../plans/resolve-spec.ts'
 
 /** A cluster's spec and resolved config for another k3s version. */
-export type K3sVersionChange = {
+type K3sVersionChange = {
   readonly spec: ClusterSpec
   readonly resolved: ResolvedConfig
   readonly findings: readonly Finding[]

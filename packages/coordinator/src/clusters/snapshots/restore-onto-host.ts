@@ -37,7 +37,7 @@ import { hasRunAsServer } from '../plans/restore-conflicts.ts'
 import { requireOfflineMemberId } from '../requests/plan-request.ts'
 
 /** The spec, config and request for restoring a cluster from a backup onto a host that wasn't a server. */
-export type PreparedRestoreOntoHost = {
+type PreparedRestoreOntoHost = {
   readonly chosen: ChosenSnapshot
   readonly params: RequestParams<'restore'>
   readonly spec: ClusterSpec

@@ -80,7 +80,7 @@ export const planSnapshotDeletion = (
  * The options of a restore and who requests it. `snapshot` is null for the newest good one, and `without`
  * names permanently lost hosts.
  */
-export type RestoreRequestOptions = RestoreOptions & Pick<PlanRequest, 'by' | 'from'>
+type RestoreRequestOptions = RestoreOptions & Pick<PlanRequest, 'by' | 'from'>
 
 /**
  * Stores a request to restore a snapshot and creates the plan for the operator to approve. The restore raises

@@ -19,7 +19,7 @@ import { hasK3sSnapshots, withoutSnapshotFlags } from './snapshot-settings.ts'
  */
 
 /** The k3s running on one host, and the config drop-in that the spec would give it. */
-export type SettingsComparisonInput = {
+type SettingsComparisonInput = {
   readonly existing: ExistingK3s
   readonly wanted: K3sConfig
   /** The interface of the default route, which flannel uses unless a flag names another. */

@@ -17,7 +17,7 @@ const DESCRIPTORS: ReadonlyMap<string, string> = new Map([
 ])
 
 /** The part of a spec's `snapshots` field that can be derived from k3s flags. */
-export type SnapshotFields = {
+type SnapshotFields = {
   readonly schedule?: string
   readonly timeZone?: string
   readonly keep?: number
@@ -47,7 +47,7 @@ export const snapshotSpecFromFlags = (flags: K3sFlagValues): SnapshotFields => {
 }
 
 /** The flags of k3s's own snapshots. */
-export const SNAPSHOT_FLAGS = /^etcd-(?:disable-snapshots|snapshot-.+|s3(?:-.+)?)$/
+const SNAPSHOT_FLAGS = /^etcd-(?:disable-snapshots|snapshot-.+|s3(?:-.+)?)$/
 
 /** True if a spec's `snapshots` can't do what these flags do, so that k3s's own snapshots have to go on. */
 export const needsK3sSnapshots = (flags: K3sFlagValues): boolean => {
@@ -67,7 +67,7 @@ export const withoutSnapshotFlags = (flags: K3sFlagValues): K3sFlagValues =>
   Object.fromEntries(Object.entries(flags).filter(([flag]) => !SNAPSHOT_FLAGS.test(flag)))
 
 /** The k3s snapshot behaviour that is lost when Drover's snapshots replace it. */
-export type LostSnapshotSettings = {
+type LostSnapshotSettings = {
   readonly uploadsToS3: boolean
   /** Snapshot flags that have no effect afterwards, as `name=value`. */
   readonly flags: readonly string[]

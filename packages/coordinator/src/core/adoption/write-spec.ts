@@ -138,7 +138,7 @@ const optOutsOf = (hosts: readonly AdoptableHost[]): readonly SpecField[] => [
 ]
 
 /** A generated spec, and the errors that keep Drover from accepting it. */
-export type AdoptedSpec = { readonly text: string; readonly faults: readonly FieldError[] }
+type AdoptedSpec = { readonly text: string; readonly faults: readonly FieldError[] }
 
 /**
  * Generates the spec of a running k3s cluster, which must have at least one server. It has every setting that

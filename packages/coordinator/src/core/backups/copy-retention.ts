@@ -9,7 +9,7 @@ import {
 import { type CopyStanding, mayDeleteCopy } from './deletion-rule.ts'
 import { applyRetention } from './retention.ts'
 
-export type CopyRetention = {
+type CopyRetention = {
   readonly policy: RetentionPolicy
   readonly recentDays: number
   readonly now: Time

@@ -22,7 +22,7 @@ export type PlacementHost = {
   readonly isOnline: boolean
 }
 
-export type PlacementCluster = {
+type PlacementCluster = {
   readonly series: string
   readonly roles: Readonly<Record<string, string>>
   readonly spread: string | undefined

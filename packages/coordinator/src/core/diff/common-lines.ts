@@ -1,7 +1,7 @@
 import { type ArrayChange, diffArrays } from 'diff'
 
 /** The index of a line in the old text, and the index of the same line in the new one. */
-export type LinePair = readonly [before: number, after: number]
+type LinePair = readonly [before: number, after: number]
 
 /** The search gives up after this many added and removed lines, which take some milliseconds. */
 const MAX_EDITS = 450

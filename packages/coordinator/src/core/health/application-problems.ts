@@ -37,11 +37,7 @@ const CODES = {
 const MAY_BE_EFFECT: readonly ProblemReason[] = ['CrashLoopBackOff', 'PodsNotReady']
 const NEEDS_HOST: readonly ProblemReason[] = ['Unschedulable', 'VolumeDegraded', 'VolumeFaulted']
 
-export const APPLICATION_CONDITIONS = [
-  'VolumesHealthy',
-  'WorkloadsAvailable',
-  'IngressCertificatesValid',
-] as const
+const APPLICATION_CONDITIONS = ['VolumesHealthy', 'WorkloadsAvailable', 'IngressCertificatesValid'] as const
 export type ApplicationCondition = (typeof APPLICATION_CONDITIONS)[number]
 
 export const isApplicationCondition = (type: string): type is ApplicationCondition =>

@@ -3,7 +3,7 @@
 import { Capability, DroverError } from '@drover/protocol'
 
 /** An online server of the host's cluster. */
-export type DeclaringServer = {
+type DeclaringServer = {
   readonly name: string
   readonly capability: number
   readonly isApiUp: boolean
@@ -38,7 +38,7 @@ export type HostProbe = {
   readonly outcome: 'open' | 'refused' | 'timeout' | 'unreachable'
 }
 
-export type HostSigns = {
+type HostSigns = {
   readonly isConnected: boolean
   readonly isEtcdMemberActive: boolean
   readonly isNodeReady: boolean

@@ -21,7 +21,7 @@ export type Absence = {
   readonly hasSnapshot: () => boolean
 }
 
-export type LossRemedy = { readonly hosts: readonly string[]; readonly remedy: Remedy }
+type LossRemedy = { readonly hosts: readonly string[]; readonly remedy: Remedy }
 
 /** More agents than this share a cause, such as a switch. */
 const MAX_AGENTS = 5

@@ -35,9 +35,9 @@ export type MemberList = {
  * - `silent`: neither the coordinator nor a voter hears from it, so it may be running.
  * - `old-data`: its data predates the cluster's last restore or move.
  */
-export type Standing = 'voting' | 'waiting' | 'down' | 'silent' | 'moved' | 'joining' | 'leaving' | 'old-data'
+type Standing = 'voting' | 'waiting' | 'down' | 'silent' | 'moved' | 'joining' | 'leaving' | 'old-data'
 
-export type Voter = { readonly host: HostId | undefined; readonly standing: Standing }
+type Voter = { readonly host: HostId | undefined; readonly standing: Standing }
 
 export type Quorum = {
   /** `unknown`: the silent voters could have a quorum among themselves, and no other server could tell. */

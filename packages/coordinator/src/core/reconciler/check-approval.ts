@@ -30,7 +30,7 @@ export type ApprovalContext = {
  * Whether an action may be sent. `yes`: it was approved. `retry`: it is within the approved retries.
  * `compensation`: it removes a stuck etcd learner that this plan added. `ask`: the operator must decide.
  */
-export type ApprovalVerdict = 'yes' | 'retry' | 'compensation' | 'ask'
+type ApprovalVerdict = 'yes' | 'retry' | 'compensation' | 'ask'
 
 /**
  * Returns the key that matches an action to the approved plan: the action's own key, unless its step defines

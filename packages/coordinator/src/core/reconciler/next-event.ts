@@ -26,7 +26,7 @@ import { mayBeSwitchedOff } from '../run/absence.ts'
  * The result of one reconciler pass: the current fault tolerance, how many actions were sent, and which ones
  * need the operator.
  */
-export type RoundOutcome = {
+type RoundOutcome = {
   readonly run: Run
   readonly plan: Plan
   readonly round: Round

@@ -3,9 +3,9 @@ import { isWaitingForTurn, type Rollout, type RolloutItem } from './rollout.ts'
 import { hasPassedHealthy } from './health-gate.ts'
 
 /** An item that could start now. */
-export type Candidate = { readonly item: RolloutItem; readonly isHealthy: boolean }
+type Candidate = { readonly item: RolloutItem; readonly isHealthy: boolean }
 
-export type Wave = { readonly items: readonly RolloutItem[]; readonly isCanary: boolean }
+type Wave = { readonly items: readonly RolloutItem[]; readonly isCanary: boolean }
 
 /**
  * The canary phase is over once any item has finished its change and the waiting time. A canary that waits

@@ -31,7 +31,7 @@ export const withItem = (rollout: Rollout, item: RolloutItem): Rollout => ({
   ),
 })
 
-export type PatchCandidate = {
+type PatchCandidate = {
   /** The version in the cluster's spec. */
   readonly have: string
   /** What the policy does next for the cluster, or null if it is off. */

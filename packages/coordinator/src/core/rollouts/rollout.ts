@@ -83,7 +83,7 @@ export type ItemProgress =
  */
 export type Obstacle = { readonly state: 'pending' | 'postponed' | 'skipped'; readonly message: Message }
 
-export type NewItem = Pick<RolloutItem, 'name' | 'cluster'> & Partial<RolloutItem>
+type NewItem = Pick<RolloutItem, 'name' | 'cluster'> & Partial<RolloutItem>
 
 export const newItem = (item: NewItem): RolloutItem => ({
   uid: null,

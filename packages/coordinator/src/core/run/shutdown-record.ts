@@ -2,7 +2,7 @@
 import type { HostId, Ms, Time } from '@drover/protocol'
 
 /** How long the other hosts may take to boot once the first has. */
-export const RETURN_LIMIT_MS: Ms = 1_800_000
+const RETURN_LIMIT_MS: Ms = 1_800_000
 
 export type HostShutdown = {
   /** The boot that is to end. */

@@ -23,7 +23,7 @@ export type BoxHost = TemplateHost & {
   } | null
 }
 
-export type AssignInput = {
+type AssignInput = {
   readonly template: Pick<Template, 'name' | 'select' | 'cluster' | 'placeholders'>
   readonly hosts: readonly BoxHost[]
   /** The selectors of all templates. */

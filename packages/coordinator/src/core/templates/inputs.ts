@@ -5,7 +5,7 @@ import { labelKeysIn, labelsFromValues, type Template } from '@drover/protocol/t
 import { adminOnlyFieldsOf } from '../planner/admin-only.ts'
 
 /** The names of the labels, and of the cluster's own secrets, whose last change wasn't an admin's. */
-export type OperatorInputs = { readonly labels: readonly string[]; readonly secrets: readonly string[] }
+type OperatorInputs = { readonly labels: readonly string[]; readonly secrets: readonly string[] }
 
 const isOwnSecret = ({ secrets, template }: ResolvedConfig, name: string): boolean =>
   secrets?.[name] !== template?.secrets[name]

@@ -55,7 +55,7 @@ export const withConsent = (one: ClaimOutcome, cluster: string, consent: Consent
 }
 
 /** What the cluster and the repository show of a claim, once the old Nodes are gone. */
-export type ClaimObservation = {
+type ClaimObservation = {
   readonly exists: boolean
   /** Whether it is bound to a folder that is gone. */
   readonly isLost: boolean
@@ -67,7 +67,7 @@ export type ClaimObservation = {
 }
 
 /** `begin`: it gets a volume now. `fetch`: it waits for the backups. Otherwise it has this result. */
-export type ClaimDecision = 'begin' | 'fetch' | ClaimOutcome
+type ClaimDecision = 'begin' | 'fetch' | ClaimOutcome
 
 const decideKept = (one: ClaimOutcome, { exists, canBindFolder }: ClaimObservation): ClaimDecision => {
   if (exists) return { ...one, result: 'done' }

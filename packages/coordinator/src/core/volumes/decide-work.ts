@@ -60,7 +60,7 @@ export type VolumeWork<B> =
   | { readonly kind: 'expire'; readonly backups: readonly B[] }
   | { readonly kind: 'check' | 'repair' | 'prune' }
 
-export type VolumeDecision<B, C> = {
+type VolumeDecision<B, C> = {
   readonly work: VolumeWork<B> | null
   readonly syncs: readonly { readonly copy: C; readonly action: CopyAction }[]
 }

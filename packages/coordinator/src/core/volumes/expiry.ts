@@ -17,7 +17,7 @@ const REQUESTED_MS = DAY_MS
 const EXTRA_COUNTS = { last: 4, hourly: 24 } as const
 const EXTRA_MS = DAY_MS
 
-export type ExpiryInput = {
+type ExpiryInput = {
   /** Null if the spec doesn't back the claim up. Nothing expires then. */
   readonly retention: RetentionPolicy | null
   readonly grace: GracePeriod | null

@@ -42,7 +42,7 @@ const referencesAfter = <B extends BackupRecord>(references: readonly B[], backu
   return [...larger.filter((one, at) => at === 0 || dayOf(one) !== dayOf(larger[at - 1] ?? one)), backup]
 }
 
-export type JudgedSizes<B> = {
+type JudgedSizes<B> = {
   /** Without the suspicious backups, which are far smaller than a reference and not accepted. Newest first. */
   readonly full: readonly B[]
   /** What the next backup is compared with, largest first. The last one is the last full backup. */

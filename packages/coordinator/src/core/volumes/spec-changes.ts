@@ -8,7 +8,7 @@ import { volumePolicyOf, volumeSettingsOf } from './policy.ts'
 export const BACKUP_KINDS = ['snapshots', 'volumes'] as const
 export type BackupKind = (typeof BACKUP_KINDS)[number]
 
-export type BackupSpec = Pick<ClusterSpec, 'snapshots' | 'volumeBackups'>
+type BackupSpec = Pick<ClusterSpec, 'snapshots' | 'volumeBackups'>
 
 export const countsOf = (kind: BackupKind, spec: BackupSpec): RetentionPolicy =>
   kind === 'snapshots' ? snapshotCountsOf(spec) : volumePolicyOf(spec).retention

@@ -1,7 +1,7 @@
 // Decides when a backup, copy, check or prune has hung, and when a stopped workload has been down too long.
 import { MINUTE_MS, type Ms, type Time } from '@drover/protocol'
 
-export const STALL_LIMIT_MS: Ms = 30 * MINUTE_MS
+const STALL_LIMIT_MS: Ms = 30 * MINUTE_MS
 /** The limit without progress while a workload is stopped. */
 const STOPPED_STALL_LIMIT_MS: Ms = 10 * MINUTE_MS
 export const DEFAULT_MAX_STOP_MINUTES = 30

@@ -27,7 +27,7 @@ import { type BackupFacts, summarizeBackupStatus } from './summary.ts'
 import { type HostCopyState, hostCopyStateOf } from '../../backups/catalog/host-copy-state.ts'
 import { drillStateOf } from '../../backups/drills/drill-state.ts'
 
-export type BackupStatusOptions = {
+type BackupStatusOptions = {
   readonly now: Time
   readonly recipients: readonly string[]
   /** Overrides the cached test for deleted snapshots, which may be a few seconds old. */

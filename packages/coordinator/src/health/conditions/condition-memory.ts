@@ -3,7 +3,7 @@ import { defineFeatureState, deleteKey } from '../../fleet/state/feature-state.t
 import type { Mute } from '../../store/setting-values.ts'
 
 /** What one evaluation of a cluster's conditions leaves for the next. */
-export type ConditionMemory = {
+type ConditionMemory = {
   readonly history: ConditionHistories
   /** The last run after which the cluster was found healthy. */
   readonly verifiedRun: string | null

@@ -2,10 +2,10 @@ import type { Ms, Time } from '@drover/protocol'
 import { defineFeatureState } from '../../fleet/state/feature-state.ts'
 
 /** Since when a piece of backup work has been outstanding. `progress` is how far the work had got by then. */
-export type BackupDelay = { readonly since: Time; readonly progress: Time | null }
+type BackupDelay = { readonly since: Time; readonly progress: Time | null }
 
 /** What is outstanding, by series and then by a name for the work. It starts empty. */
-export type BackupDelays = Map<string, Map<string, BackupDelay>>
+type BackupDelays = Map<string, Map<string, BackupDelay>>
 
 /** Returns for how long a piece of work has been outstanding without progress. */
 export type DelayTimer = (work: string, progress?: Time | null) => Ms

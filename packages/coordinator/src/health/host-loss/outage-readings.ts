@@ -3,7 +3,7 @@ import type { Outage } from '@drover/protocol/summary'
 import { defineFeatureState } from '../../fleet/state/feature-state.ts'
 
 /** What a server last reported about the workloads of a cluster's lost hosts. */
-export type OutageReading = {
+type OutageReading = {
   /** The suspected hosts and the states of their Nodes. When this changes, a new reading is due. */
   readonly subject: string
   readonly since: Time

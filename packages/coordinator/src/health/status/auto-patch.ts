@@ -33,7 +33,7 @@ type AutoPatchInput = { readonly state: FleetState; readonly cluster: ClusterRow
  * The state `due` also covers a release that the auto-patch policy has failed to start, because the policy
  * tries again.
  */
-export type PatchOutlook = {
+type PatchOutlook = {
   readonly state: AutoPatchStatus['state']
   readonly message: Message
   readonly release?: Pick<AutoPatchStatus, 'version' | 'since'>

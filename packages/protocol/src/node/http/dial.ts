@@ -10,7 +10,7 @@ export type DialResult = Pick<ProbeReport['results'][number], 'outcome' | 'conne
 export type Dial = (to: { readonly ip: string; readonly port: number }) => Promise<DialResult>
 
 /** The source address (null for any) and timeout of a connection attempt. */
-export type DialOptions = { readonly from: string | null; readonly withinMs: number }
+type DialOptions = { readonly from: string | null; readonly withinMs: number }
 
 const OUTCOME_BY_ERROR_CODE: Readonly<Record<string, DialResult['outcome']>> = {
   ECONNREFUSED: 'refused',

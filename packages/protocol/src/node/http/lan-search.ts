@@ -73,7 +73,7 @@ export const listNeighbours = (ownCidr: string): readonly string[] => {
     .map((value) => formatIpAddress(4, BigInt(value)))
 }
 
-export type LanSearch = {
+type LanSearch = {
   /** This machine's address on the network to search, with its prefix length. */
   readonly ownCidr: string
   /** The coordinator's last known URL, which gives the port. */

@@ -8,11 +8,11 @@ import { connectUnverified } from './connect-tls.ts'
  * A TLS connection whose certificate matches the pin, or the cause of the failure. No application data is
  * sent on a rejected connection.
  */
-export type PinnedSocketResult =
+type PinnedSocketResult =
   | { ok: true; socket: TLSSocket }
   | { ok: false; code: 'unreachable' | 'pin-mismatch' | 'timeout'; detail: string; isProxyError?: true }
 
-export type PinnedSocketOptions = {
+type PinnedSocketOptions = {
   url: URL
   pin: string
   timeoutMs: number

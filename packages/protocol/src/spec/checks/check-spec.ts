@@ -120,7 +120,7 @@ const checkTimeZones = ({ snapshots, volumeBackups, upgrade }: ClusterSpec): rea
     .map((issue) => ({ ...issue, reason: "isn't a time zone: use a name such as UTC or Europe/Berlin" }))
 
 /** A semantic check of a spec that already matches the schema. */
-export type SpecCheck = (spec: ClusterSpec) => readonly SpecIssue[]
+type SpecCheck = (spec: ClusterSpec) => readonly SpecIssue[]
 
 const CHECKS: readonly SpecCheck[] = [
   checkK3sVersion,

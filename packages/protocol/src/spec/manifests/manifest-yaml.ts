@@ -4,9 +4,7 @@ import { isIndentedTooDeeply, MAX_YAML_DEPTH } from '../parse/read-yaml.ts'
 import { type YamlProblem, explainSyntaxError } from '../errors/syntax-error.ts'
 
 /** The value of one YAML document, or its first error. */
-export type ParsedDocument =
-  | { readonly value: unknown }
-  | { readonly error: Pick<YamlProblem, 'at' | 'reason'> }
+type ParsedDocument = { readonly value: unknown } | { readonly error: Pick<YamlProblem, 'at' | 'reason'> }
 
 /** Parses one document of a manifest per call. */
 export type DocumentParser = (text: string) => ParsedDocument

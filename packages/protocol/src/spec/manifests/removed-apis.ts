@@ -103,7 +103,7 @@ export const findRemovedApi = (apiVersion: string, kind: string, k3sVersion: str
 }
 
 /** The objects of one removed API version that have the same successor. */
-export type RemovedObjects = RemovedApi & { readonly apiVersion: string; readonly objects: string }
+type RemovedObjects = RemovedApi & { readonly apiVersion: string; readonly objects: string }
 
 const MAX_NAMES = 5
 

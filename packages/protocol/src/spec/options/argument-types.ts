@@ -1,5 +1,5 @@
 /** The values that a component's flag can parse. */
-export type ArgumentType = { readonly valid: RegExp; readonly text: string; readonly example: string }
+type ArgumentType = { readonly valid: RegExp; readonly text: string; readonly example: string }
 
 export const INTEGER = { valid: /^-?\d+$/, text: 'a whole number', example: '100' }
 export const DURATION = { valid: /^(?:0|(?:[\d.]+(?:[nuµm]?s|m|h))+)$/, text: 'a duration', example: '30s' }

@@ -1,7 +1,7 @@
 import type { Role } from '../../base/ids.ts'
 
 /** A k3s option's value type. A `list` option may be repeated. */
-export type K3sOptionType = 'bool' | 'int' | 'string' | 'list'
+type K3sOptionType = 'bool' | 'int' | 'string' | 'list'
 
 /** A k3s option: the roles that accept it, its type and its valid values. */
 export type K3sOption = {

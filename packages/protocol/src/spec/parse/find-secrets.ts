@@ -66,7 +66,7 @@ const issueOf = ({ path, ...suspect }: LocatedSuspect): SpecIssue => ({
   reason: acceptsReferences(path) ? literalSecretReason(suspect) : misplacedSecretReason(suspect),
 })
 
-export type FoundSecrets = {
+type FoundSecrets = {
   /** Invalid references to named secrets, and values that are certainly secrets. */
   readonly errors: readonly FieldError[]
   /** Values that only look like secrets. These never make a spec invalid. */

@@ -14,7 +14,7 @@ import { MAX_SPEC_ERRORS, positionOf, type YamlSource } from '../errors/spec-err
 import { type YamlProblem, explainSyntaxError } from '../errors/syntax-error.ts'
 
 /** The maximum length of a spec. Real specs are only a few lines long. */
-export const MAX_SPEC_CHARS = 262_144
+const MAX_SPEC_CHARS = 262_144
 /** The maximum number of lines and values. A thousand servers and a thousand agents use half of it. */
 const MAX_VALUES = 4_000
 

@@ -62,7 +62,7 @@ export const cluesOf = ({ piece, key }: Suspect): readonly string[] => [
 export const NOT_A_SECRET = '# not a secret'
 
 /** Returns true if a piece of text is on a line with the `# not a secret` comment. */
-export type IsExempt = (piece: string) => boolean
+type IsExempt = (piece: string) => boolean
 
 export const exemptionsIn = (text: string): IsExempt => {
   const lines = text.includes(NOT_A_SECRET)

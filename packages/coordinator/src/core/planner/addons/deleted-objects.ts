@@ -7,7 +7,7 @@ import { handedOverAddonsOf, isFileOf } from './hand-over.ts'
 import { desiredManifests } from './index.ts'
 import { type OwnFactsLookup, unrecordedManifestsOf } from './unrecorded-manifests.ts'
 
-export type SpecChange = { readonly approved: ClusterSpec; readonly spec: ClusterSpec }
+type SpecChange = { readonly approved: ClusterSpec; readonly spec: ClusterSpec }
 
 type ObjectRef = Omit<ManifestObject, 'file'>
 

@@ -8,7 +8,7 @@ const EMPTY_DIGEST = textDigest(EMPTY_MANIFEST)
 
 export type OwnFactsLookup = (id: HostId) => HostView['own'] | undefined
 
-export type UnrecordedManifest = {
+type UnrecordedManifest = {
   readonly name: string
   /** The file's name, if the stored spec lacks its add-on. */
   readonly addon: string

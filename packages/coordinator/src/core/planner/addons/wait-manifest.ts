@@ -10,7 +10,7 @@ import { addonTimeoutMinutes } from '@drover/protocol/spec'
 import type { Member } from '../cluster-state/members.ts'
 
 /** A manifest file that isn't ready yet, with the reported reason. */
-export type PendingManifest = {
+type PendingManifest = {
   readonly name: string
   /** The add-on that it belongs to, unless it is being removed. */
   readonly addon?: string | undefined

@@ -30,7 +30,7 @@ export type Membership =
   | 'silent'
 
 /** The part of the planner input that determines a server's membership. */
-export type MembershipObservation = Pick<PlannerInput, 'now' | 'isPaced' | 'resolved' | 'view' | 'open'>
+type MembershipObservation = Pick<PlannerInput, 'now' | 'isPaced' | 'resolved' | 'view' | 'open'>
 
 /** How long a host may be offline before the planner stops waiting. It may only have lost its connection. */
 const OFFLINE_GRACE_MS = 60_000

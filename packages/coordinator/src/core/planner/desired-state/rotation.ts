@@ -48,7 +48,7 @@ const CREDENTIALS: { readonly [K in Exclude<keyof RotationCounts, 'certificates'
   encryption: { roles: ['server'], name: 'rotation.encryption-keys' },
 }
 
-export type CredentialKind = keyof typeof CREDENTIALS
+type CredentialKind = keyof typeof CREDENTIALS
 const CREDENTIAL_KINDS = Object.keys(CREDENTIALS) as readonly CredentialKind[]
 
 /**

@@ -11,7 +11,7 @@ const EVICTION_DELAY_SECONDS = 20
  * A silent host's Node is marked as not ready no sooner than etcd's election timeout. That timeout is derived
  * from the measured latency of the servers' links and disks.
  */
-export const failoverTimingOf = ({ etcd = K3S_ETCD_TIMING }: ResolvedConfig): FailoverTiming => {
+const failoverTimingOf = ({ etcd = K3S_ETCD_TIMING }: ResolvedConfig): FailoverTiming => {
   const notReadySeconds = Math.max(MIN_SILENCE_SECONDS, Math.ceil(etcd.electionMs / 1000))
   return { notReadySeconds, evictSeconds: notReadySeconds + EVICTION_DELAY_SECONDS }
 }

@@ -4,7 +4,7 @@ import { k3sOptionsFor, specFilesFor } from '@drover/protocol/spec'
 import { kubeletArgOf } from '@drover/protocol/systems'
 
 /** A kubelet setting of the user's, and the file or argument that has it. */
-export type UsersSetting = { readonly name: string; readonly source: string }
+type UsersSetting = { readonly name: string; readonly source: string }
 
 /** An argument replaces the whole setting, so `kube-reserved=cpu=1` also drops a file's memory. */
 const ARGUMENTS: readonly (readonly [string, KubeletSetting, RegExp])[] = [

@@ -16,7 +16,7 @@ import { quorumInView } from '../cluster-state/planned-quorum.ts'
 import { finding } from '../finding.ts'
 import { membersToMoveTogether, newestIncarnationOf, unrecordedServersOf } from './members-to-move.ts'
 
-export type ClusterMove = {
+type ClusterMove = {
   /** Null if too few servers can take part. */
   readonly fields: Pick<ResolvedConfig, 'seed' | 'incarnation' | 'move'> | null
   readonly findings: readonly Finding[]

@@ -34,7 +34,7 @@ const isSlower = (a: EtcdTiming, b: EtcdTiming): boolean =>
   a.heartbeatMs > b.heartbeatMs || a.electionMs > b.electionMs
 
 /** An etcd timing, with the reason it was chosen. */
-export type ChosenEtcdTiming = { readonly timing: EtcdTiming; readonly why: Message }
+type ChosenEtcdTiming = { readonly timing: EtcdTiming; readonly why: Message }
 
 const args = ({
   heartbeatMs,

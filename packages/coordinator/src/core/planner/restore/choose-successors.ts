@@ -4,7 +4,7 @@ import type { Role } from '@drover/protocol'
 type Machine = { readonly name: string; readonly hostname: string }
 
 /** `reinstalled` is the free host that is known to be this machine. */
-export type LostMember<H> = { readonly host: H; readonly role: Role; readonly reinstalled: H | undefined }
+type LostMember<H> = { readonly host: H; readonly role: Role; readonly reinstalled: H | undefined }
 
 /** A successor with the lost host's hostname takes over its name. */
 export type Succession<H> = {

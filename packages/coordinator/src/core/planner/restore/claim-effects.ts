@@ -4,7 +4,7 @@ import type { ClaimUse, HostTie } from '@drover/protocol/inspections'
 import { finding } from '../finding.ts'
 
 /** `missingPaths` are the hostPaths that the new host lacks, as far as it has said. */
-export type Target = { readonly host: string; readonly missingPaths: ReadonlySet<string> }
+type Target = { readonly host: string; readonly missingPaths: ReadonlySet<string> }
 
 const TIE_MESSAGES = {
   'host-path': 'finding.volume-host-path',

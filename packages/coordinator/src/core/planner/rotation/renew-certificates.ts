@@ -32,13 +32,13 @@ export const wantsCertificateRenewal = ({ upgrade }: PlannerInput['spec']): bool
 /** A host's last renewal. `failure` is null if it succeeded. */
 export type LastRenewal = { readonly at: Time; readonly failure: string | null }
 
-export type Renewals = {
+type Renewals = {
   /** The hosts whose certificates are due. */
   readonly due: ReadonlySet<HostId>
   readonly last: ReadonlyMap<HostId, LastRenewal>
 }
 
-export type RenewalDecision =
+type RenewalDecision =
   | { readonly kind: 'restart'; readonly action: Action }
   | { readonly kind: 'blocked'; readonly why: Message }
   | { readonly kind: 'wait' }

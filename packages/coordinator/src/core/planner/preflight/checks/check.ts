@@ -20,7 +20,7 @@ export type HostCheckInput = {
 }
 
 /** A problem that a host check found: its severity, and the message arguments other than the host's name. */
-export type HostCheckFault = readonly [level: Finding['level'], args?: Message['args']]
+type HostCheckFault = readonly [level: Finding['level'], args?: Message['args']]
 
 /**
  * Checks one requirement and returns its faults, if any. Returns null if the host hasn't reported the data,

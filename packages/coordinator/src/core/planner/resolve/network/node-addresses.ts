@@ -68,7 +68,7 @@ type Addresses = {
 type AddressResult = Partial<KeptNode>
 
 /** The cluster's hosts in the order of the resolved config, and those that are adopted or leaving. */
-export type NodeHosts = {
+type NodeHosts = {
   readonly ids: readonly HostId[]
   readonly adopts: ResolvedConfig['adopts']
   readonly leaving: ReadonlySet<HostId>
