@@ -37,7 +37,6 @@ const prefixedIdSchema = (prefix: string): z.ZodString =>
   z.string().regex(new RegExp(`^${prefix}-[a-z2-7]{16}$`))
 
 export const RunIdSchema = prefixedIdSchema('run').brand<'RunId'>()
-type RunId = z.infer<typeof RunIdSchema>
 /**
  * The id of one step execution on a host (an order): `ord-…` if the coordinator sent it, and
  * `sched-NAME-TIME`, `prune-…` or `tidy-…` for the host's own scheduled jobs.
