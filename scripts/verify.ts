@@ -29,13 +29,7 @@ const PASSES: Readonly<Record<string, readonly [string, ...string[]]>> = {
     'deploy/packages/drover-coordinator',
   ],
   'shell: ci': ['shellcheck', '.ci/run'],
-  'generated: openapi': [node, 'scripts/gen-openapi.ts', '--check'],
-  'generated: spec schema': [node, 'scripts/gen-spec-schema.ts', '--check'],
-  'generated: step pages': [node, 'scripts/gen-steps-md.ts', '--check'],
-  'generated: errors page': [node, 'scripts/gen-errors-md.ts', '--check'],
-  'generated: checks page': [node, 'scripts/gen-checks-md.ts', '--check'],
-  'generated: cli page': [node, 'scripts/gen-cli-md.ts', '--check'],
-  'generated: access page': [node, 'scripts/gen-access-md.ts', '--check'],
+  generated: [node, 'scripts/generate-all.ts', '--check'],
 }
 
 const env = {
