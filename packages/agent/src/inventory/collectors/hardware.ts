@@ -1,6 +1,7 @@
 import { cpus, hostname, release, totalmem } from 'node:os'
 import process from 'node:process'
 import type { HardwareSection } from '@drover/protocol'
+import type * as typed from 'systeminformation'
 import { bios, blockDevices, cpu, diskLayout, mem, osInfo, system } from 'systeminformation/linux'
 import { withTimeoutOrNull } from '../collector.ts'
 import { MIB } from '../../core/disk-space.ts'
@@ -8,7 +9,10 @@ import { MIB } from '../../core/disk-space.ts'
 type Disk = HardwareSection['disks'][number]
 type BlockDevice = Awaited<ReturnType<typeof blockDevices>>[number]
 type DiskLayout = Awaited<ReturnType<typeof diskLayout>>[number]
-type OsInfo = Awaited<ReturnType<typeof osInfo>>
+// The entry for Linux declares these three as `any`.
+type OsInfo = Awaited<ReturnType<typeof typed.osInfo>>
+type SystemInfo = Awaited<ReturnType<typeof typed.system>>
+type CpuInfo = Awaited<ReturnType<typeof typed.cpu>>
 
 const PSEUDO_DISK_PATTERN = /^(?:loop|ram|zram|fd|sr|nbd)\d/
 
@@ -54,9 +58,9 @@ const typeOf = (device: BlockDevice, layout: DiskLayout | undefined): string => 
  */
 const readSystemDetails = async (): Promise<Pick<HardwareSection, 'system' | 'bios' | 'os'>> => {
   const [board, firmware, os] = await Promise.all([
-    withTimeoutOrNull(system),
+    withTimeoutOrNull<SystemInfo>(system),
     withTimeoutOrNull(bios),
-    withTimeoutOrNull(osInfo),
+    withTimeoutOrNull<OsInfo>(osInfo),
   ])
   return {
     system: {
@@ -90,7 +94,7 @@ const cleanField = (text: string | undefined): string =>
 export const collectHardware = async (): Promise<HardwareSection> => {
   const [machine, processor, memory, disks] = await Promise.all([
     readSystemDetails(),
-    withTimeoutOrNull(cpu),
+    withTimeoutOrNull<CpuInfo>(cpu),
     withTimeoutOrNull(mem),
     readDisks(),
   ])
