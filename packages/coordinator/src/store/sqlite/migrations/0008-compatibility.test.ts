@@ -4,7 +4,6 @@ import { join } from 'node:path'
 import { API_LEVEL } from '@drover/protocol'
 import Database from 'better-sqlite3'
 import { expect, it, onTestFinished } from 'vitest'
-import { readDefaultApiLevel } from '../../settings.ts'
 import { openSqlite } from '../open.ts'
 import { MIGRATIONS } from './index.ts'
 
@@ -21,9 +20,9 @@ const databaseOf = (schema: number): string => {
 
 const levelAfterStart = async (file: string): Promise<number> => {
   const { db, close } = await openSqlite(file, { now: 2 })
-  const level = await readDefaultApiLevel(db)
+  const row = await db.selectFrom('setting').select('value').where('key', '=', 'api-level').executeTakeFirst()
   await close()
-  return level
+  return Number(row?.value)
 }
 
 it('a new installation stores the newest API level, so that a later release does not raise it', async () => {
