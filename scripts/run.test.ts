@@ -31,7 +31,7 @@ test.each(['run.mjs', 'prepare.mjs'])(
     expect(spawnSync(process.execPath, args, { env: { PATH: '/none' }, encoding: 'utf8' })).toMatchObject({
       status: 1,
       stdout: '',
-      stderr: expect.stringMatching(/^Drover needs Node.js 26 or newer, .*nodejs.org\n$/),
+      stderr: expect.stringMatching(/^Drover needs Node.js 26 or newer, .*nodejs.org\n$/) as string,
     })
   },
 )

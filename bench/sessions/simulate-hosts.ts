@@ -166,7 +166,9 @@ export const simulateHosts = async (
   const counts = { open: 0, lost: 0 }
   const stops: (() => Promise<void>)[] = []
   const restore = skipSignatureChecks()
-  const stop = async (): Promise<void> => void (await Promise.all(stops.map((one) => one())).finally(restore))
+  const stop = async (): Promise<void> => {
+    await Promise.all(stops.map((one) => one())).finally(restore)
+  }
   const deadline = performance.now() + MAX_FIRST_CONNECTION_MS
   for (const host of hosts) {
     while (stops.length - counts.open > Math.min(stops.length / 2, MAX_CONNECTING)) {

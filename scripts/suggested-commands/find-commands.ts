@@ -26,7 +26,9 @@ const concatenate = (parts: readonly (readonly string[])[]): readonly string[] =
 export const textsInSource = (path: string, source: string): readonly string[] => {
   const texts: string[] = []
   new Visitor({
-    Literal: ({ value }) => void (typeof value === 'string' && texts.push(value)),
+    Literal: ({ value }) => {
+      if (typeof value === 'string') texts.push(value)
+    },
     TemplateLiteral: (node) => void texts.push(...variantsOf(node)),
     JSXElement: ({ children }) => void texts.push(...concatenate(children.map(variantsOf))),
   }).visit(parseSync(path, source).program)

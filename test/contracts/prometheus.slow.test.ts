@@ -45,7 +45,10 @@ const startPrometheus = async (site: WebPageFixture) => {
     ],
     { stdio: 'ignore' },
   )
-  onTestFinished(async () => void (child.kill('SIGKILL'), await once(child, 'exit')))
+  onTestFinished(async () => {
+    child.kill('SIGKILL')
+    await once(child, 'exit')
+  })
   return async (query: string): Promise<readonly { metric: Record<string, string> }[]> => {
     const answer = await fetch(`http://${address}/api/v1/query?query=${encodeURIComponent(query)}`)
     if (!answer.ok) throw new Error(await answer.text())

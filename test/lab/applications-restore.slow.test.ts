@@ -45,10 +45,18 @@ test.skipIf(isSkipped)('moved claims lose no write, and Helm and kubectl still m
   const { site } = state
   state.snapshotBeforeMove = await createSnapshot(site)
   const move = `drover volume move home ${CLAIMS.join(' ')} --onto four --yes --wait`
-  expect(await site.judge(async () => void (await site.type(move)))).toEqual([])
+  expect(
+    await site.judge(async () => {
+      await site.type(move)
+    }),
+  ).toEqual([])
 })
 
 test.skipIf(isSkipped)('a snapshot from before the move loses no write since then', async () => {
   const { site, snapshotBeforeMove } = state
-  expect(await site.judge(async () => void (await restoreSnapshot(site, snapshotBeforeMove)))).toEqual([])
+  expect(
+    await site.judge(async () => {
+      await restoreSnapshot(site, snapshotBeforeMove)
+    }),
+  ).toEqual([])
 })

@@ -114,7 +114,10 @@ describe.skipIf(skipOrFail())(
     })
 
     test('on a real k3s, an NFS claim is backed up and restored, and cgroup v2 pauses a pod', async (context) => {
-      if (!isReal) return void (await context.annotate('not checked: the stand-in runs no pods'))
+      if (!isReal) {
+        await context.annotate('not checked: the stand-in runs no pods')
+        return
+      }
       const guest = tour.lab.host('confined')
       await guest.must(`mkdir -m 777 /srv/restored; echo '/srv/restored *(rw)' >>/etc/exports; exportfs -a`)
       const items = [

@@ -69,7 +69,9 @@ describe.skipIf(skipOrFail())('installing over a hardened sshd', () => {
     await configureSshd('MaxSessions 1')
     const rule = 'chain out { type filter hook output priority 0; tcp dport 8443 reject with tcp reset; }'
     await one.must(`nft 'table inet cut { ${rule}; }'`)
-    onTestFinished(async () => void (await one.must('nft delete table inet cut')))
+    onTestFinished(async () => {
+      await one.must('nft delete table inet cut')
+    })
     expect(await refusal(up())).toContain(`${LOGIN} can't reach ${LOGIN}`)
   })
 

@@ -319,7 +319,9 @@ describe.skipIf(isSkipped)("the CLI's archive, on a machine without a checkout",
     const needs = { node: !k3s.isReal, k3sReal: k3s.isReal }
     const hosts = ['one', 'two', 'three', 'desk'].map((name) => ({ name, ...needs }))
     const site = await openLab({ name: `archive-${String(process.pid)}`, hosts })
-    onTestFinished(async () => void (await site.close()))
+    onTestFinished(async () => {
+      await site.close()
+    })
     const desk = site.host('desk')
     await copyTo(desk, '1.0.0/drover-cli-*.tar.gz')
     await desk.writeFile('/root/k3s', readFileSync(k3s.path), 0o755)

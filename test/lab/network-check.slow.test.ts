@@ -30,10 +30,9 @@ describe.skipIf(skipOrFail())('network checks between hosts', () => {
   beforeAll(async () => {
     site = await openSite({ name: 'paths', hosts: { one: 'server', two: 'worker', three: 'worker' } })
   })
-  afterEach(
-    async () =>
-      void (await Promise.all(site.lab.hosts().map((host) => host.sh('nft delete table inet harm')))),
-  )
+  afterEach(async () => {
+    await Promise.all(site.lab.hosts().map((host) => host.sh('nft delete table inet harm')))
+  })
   afterAll(() => site.close())
 
   test('the plan reports whether a port rejects or drops packets, and fails if no node could join', async () => {

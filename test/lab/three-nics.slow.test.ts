@@ -15,7 +15,9 @@ const inNetwork = (n: number, { address }: Host): string => address.replace('10.
 
 const open = async (name: string): Promise<readonly [Site, Host, Host]> => {
   const site = await openSite({ name, hosts: { server: null, worker: null }, nics: 3 })
-  onTestFinished(async () => void (await site.close()))
+  onTestFinished(async () => {
+    await site.close()
+  })
   return [site, site.lab.host('server'), site.lab.host('worker')]
 }
 

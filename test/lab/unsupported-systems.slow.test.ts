@@ -62,7 +62,9 @@ describe.skipIf(skipOrFail())("systems that can't run Drover or k3s", () => {
   const during = async (changes: readonly Change[], host = 'board'): Promise<void> => {
     for (const [change, undo] of changes) {
       await lab.host(host).must(change)
-      onTestFinished(async () => void (await lab.host(host).must(undo)))
+      onTestFinished(async () => {
+        await lab.host(host).must(undo)
+      })
     }
   }
   const expectBare = async (...hosts: readonly string[]): Promise<void> => {

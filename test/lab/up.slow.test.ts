@@ -43,7 +43,9 @@ describe.skipIf(skipOrFail())('drover up and drover add host', () => {
   }
   const during = async (host: string, change: string, undo: string): Promise<void> => {
     await lab.host(host).must(change)
-    onTestFinished(async () => void (await lab.host(host).must(undo)))
+    onTestFinished(async () => {
+      await lab.host(host).must(undo)
+    })
   }
   const pretendMachine = (host: string, machine: string): Promise<void> =>
     during(

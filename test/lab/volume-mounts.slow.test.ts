@@ -81,7 +81,10 @@ describe.skipIf(skipOrFail() || skipWithoutPods())('claims on CSI and NFS storag
   beforeAll(async () => {
     site = await openRecoveryLab('volume-mounts', ['one'])
     one = site.lab.host('one')
-    await Promise.all([installDrover(site, one), preloadImages(one, await buildImages(site.work))])
+    await Promise.all([
+      installDrover(site, one),
+      buildImages(site.work).then((images) => preloadImages(one, images)),
+    ])
     await runOn(one, `drover init --advertise https://${one.address}:8443 --recovery-key-file recovery.key`)
     await Promise.all([importK3s(site, one), importRestic(one, restic ?? ''), enrolHosts(one, [one])])
     await apply('csi: false, shared: []')

@@ -16,7 +16,9 @@ describe.skipIf(skipOrFail() || process.env['K3S_BIN'] === undefined)(
       skip,
     }) => {
       const site = await openSite({ name: 'native', hosts: { server: 'server', worker: 'worker' } })
-      onTestFinished(async () => void (await site.close()))
+      onTestFinished(async () => {
+        await site.close()
+      })
       const server = site.lab.host('server')
       const worker = site.lab.host('worker')
       skip((await server.sh(HAS_WIREGUARD)).code !== 0, 'this kernel has no WireGuard')

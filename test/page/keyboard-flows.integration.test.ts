@@ -130,10 +130,9 @@ describe.skipIf(hasNoBrowser())('using the web page with only the keyboard', { t
     await site.enrol(7)
     await waitForText(page, /node-7/, 'main') // Once this update appears, the first tab is known to be the one that reads the event stream.
     const streams: string[] = []
-    site.coordinator.app.server.on(
-      'request',
-      ({ url = '' }) => void (url.includes('/live/changes') && streams.push(url)),
-    )
+    site.coordinator.app.server.on('request', ({ url = '' }) => {
+      if (url.includes('/live/changes')) streams.push(url)
+    })
     const second = await site.tab(profile, '/hosts')
     await site.enrol(8)
     await waitForText(second, /^8 hosts/)

@@ -56,7 +56,9 @@ describe.runIf(hasKubernetes('drains'))('node.drain', () => {
   const startDrain = (params: Partial<StepParams<'node.drain'>> = {}) => {
     const messages: string[] = []
     const end = cluster.hostOf('one').runStep('node.drain', params, {
-      progress: ({ detail }) => void (detail !== '' && messages.push(detail)),
+      progress: ({ detail }) => {
+        if (detail !== '') messages.push(detail)
+      },
     })
     return { end, untilWaiting: () => until('the drain says what it waits for', () => messages.at(-1)) }
   }

@@ -57,7 +57,9 @@ const filesOf = (): Readonly<Record<string, string>> =>
       ]),
   )
 
-beforeAll(async () => void (await coordinator(['init', '--advertise', 'https://127.0.0.1:8443'])))
+beforeAll(async () => {
+  await coordinator(['init', '--advertise', 'https://127.0.0.1:8443'])
+})
 
 type Case = { readonly program: keyof typeof PROGRAMS; readonly args: readonly string[] }
 const help = (program: Case['program'], words: readonly string[]): readonly Case[] =>

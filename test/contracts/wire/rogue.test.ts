@@ -252,8 +252,7 @@ describe('invalid frames from the coordinator', () => {
     [
       'a frame of its own, reflected',
       4401,
-      (socket, channel) => {
-        void channel
+      (socket) => {
         socket.once('message', (data: Buffer) => socket.send(data))
       },
     ],

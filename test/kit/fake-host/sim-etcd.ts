@@ -89,7 +89,9 @@ export const handleSimEtcdRequest = (root: string, request: LoopbackRequest): Lo
   )
   if (port !== String(ETCD_PORTS.gateway) || !hasFiles || request.body === undefined) return null
   if (pathname.endsWith('/member/list') && etcd.coming !== null)
-    updateHostState(root, (state) => void (state.etcd !== null && advanceJoin(state.etcd)))
+    updateHostState(root, (state) => {
+      if (state.etcd !== null) advanceJoin(state.etcd)
+    })
   return handleGatewayRequest(
     gatewayStateOf(readHostState(root).etcd ?? etcd, pathname),
     pathname,

@@ -100,8 +100,14 @@ const stop = (root: string, state: FakeHostState, name: string): void => {
 
 export const simSystemctl = (root: string, verb: UnitVerb, name: string): void =>
   updateHostState(root, (state) => {
-    if (name.endsWith('.timer')) return void delete state.timers[name]
-    if (isClusterResetUnit(name) || name === PACKAGES_UNIT) return void delete state.units[name]
+    if (name.endsWith('.timer')) {
+      delete state.timers[name]
+      return
+    }
+    if (isClusterResetUnit(name) || name === PACKAGES_UNIT) {
+      delete state.units[name]
+      return
+    }
     applyUnitVerb(ensureSimUnit(state, name), verb, {
       file: fileOf(root, name),
       start: () => begin(root, state, name),

@@ -74,7 +74,9 @@ const EFFECTS: Readonly<Record<string, Effect>> = {
     for (const [name, address] of k3s.members) if (address === ip) k3s.members.delete(name)
   },
   'k3s.restore': restore,
-  'k3s.uninstall': ({ k3s, losses }, { name }) => void (k3s.volume.node === name && losses.push('shop/data')),
+  'k3s.uninstall': ({ k3s, losses }, { name }) => {
+    if (k3s.volume.node === name) losses.push('shop/data')
+  },
   'packages.upgrade': (_site, machine) => {
     if (machine.hasNewKernel)
       machine.facts = { ...machine.facts, rebootPending: { reasons: ['a newer kernel'] } }

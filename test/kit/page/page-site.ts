@@ -188,15 +188,9 @@ export class WebPageFixture {
   async tab(browser: Pick<BrowserContext, 'newPage'>, path: string): Promise<Page> {
     const page = await browser.newPage()
     page.on('pageerror', (error) => void this.errors.push(String(error)))
-    page.on(
-      'console',
-      (line) =>
-        void (
-          line.type() === 'error' &&
-          !line.text().startsWith('Failed to load') &&
-          this.errors.push(line.text())
-        ),
-    )
+    page.on('console', (line) => {
+      if (line.type() === 'error' && !line.text().startsWith('Failed to load')) this.errors.push(line.text())
+    })
     await page.goto(this.url + path)
     await waitForText(page, /./)
     return page

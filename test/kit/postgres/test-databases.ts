@@ -29,8 +29,6 @@ export const startTestServer = async (): Promise<TestPostgres> => {
 export const createTestDatabase = (): Promise<string> =>
   createDatabaseBeside(templateUrl(), `template ${nameOf(templateUrl())}`)
 
-export const dropTestDatabase = async (url: string): Promise<void> =>
-  void (await queryAsAdmin(
-    url.replace(/\w+$/, 'postgres'),
-    `drop database if exists ${nameOf(url)} with (force)`,
-  ))
+export const dropTestDatabase = async (url: string): Promise<void> => {
+  await queryAsAdmin(url.replace(/\w+$/, 'postgres'), `drop database if exists ${nameOf(url)} with (force)`)
+}

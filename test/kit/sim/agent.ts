@@ -129,7 +129,9 @@ const startChild = (agent: SimAgent, id: AttemptId, limitMs: number): void => {
   sim.timeline.after(limitMs, gone)
   const timeout = (ms: number): AbortSignal => {
     const ends = new AbortController()
-    sim.timeline.after(ms, () => void (work.dead || ends.abort()))
+    sim.timeline.after(ms, () => {
+      if (!work.dead) ends.abort()
+    })
     return ends.signal
   }
   runJournaledOrder(id, {
@@ -186,7 +188,9 @@ export const startSimAgentProcess = (agent: SimAgent): void => {
   const outbox = createReportOutbox({
     orders: {
       pending: executor.pending,
-      acknowledge: (ended) => void (work.dead || executor.acknowledge(ended)),
+      acknowledge: (ended) => {
+        if (!work.dead) executor.acknowledge(ended)
+      },
     },
     send: (body, ack) =>
       agent.resident === null

@@ -246,8 +246,9 @@ const accept = async (inner: Inner, { agent, link, runIfAlive }: IncomingConnect
   const handlers = createMessageHandlers(context, new WeakMap())
   link.ends.coordinator = createLinkEndpoint(sim, {
     closed: () => shut(1006),
-    take: async (frame) =>
-      void (await runIfAlive(() => handleFrame({ state: sim, link, handlers, session }, frame))),
+    take: async (frame) => {
+      await runIfAlive(() => handleFrame({ state: sim, link, handlers, session }, frame))
+    },
   })
   sessions.set(machine.id, { session, link })
   events.onOpen?.(session)

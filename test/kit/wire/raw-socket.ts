@@ -60,7 +60,13 @@ export const openRawSocket = async (port: number, request = upgradeRequest()): P
   })
   const reading = readFrames(socket)
   socket.write(request)
-  return { socket, write: (bytes) => void (socket.writable && socket.write(bytes)), ...reading }
+  return {
+    socket,
+    write: (bytes) => {
+      if (socket.writable) socket.write(bytes)
+    },
+    ...reading,
+  }
 }
 
 type Waiting = { resolve: (message: Uint8Array) => void; reject: (error: Error) => void }

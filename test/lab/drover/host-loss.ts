@@ -40,11 +40,12 @@ export const waitUntilWorking = ({ type }: QuickStart): Promise<true> => {
 }
 
 /** Ends the laptop's forwarders, whose process IDs are in their leases. */
-export const stopForwarders = async ({ must }: Laptop): Promise<void> =>
-  void (await must(`for lease in .config/drover/known/*/clusters/*/*.lease; do
+export const stopForwarders = async ({ must }: Laptop): Promise<void> => {
+  await must(`for lease in .config/drover/known/*/clusters/*/*.lease; do
   read -r pid rest 2>/dev/null <"$lease" && kill "$pid" || continue
   while [ -e "$lease" ]; do sleep 0.1; done
-done`))
+done`)
+}
 
 /** Makes the forwarder use this server, by starting it while the others can't be reached directly. */
 export const moveForwarderTo = async (

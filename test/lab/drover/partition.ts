@@ -37,5 +37,7 @@ export const partitionHost = async (
       '',
     ].join('\n'),
   )
-  return async () => void (await nft(lab, `delete table bridge ${TABLE}\n`))
+  return async () => {
+    await nft(lab, `delete table bridge ${TABLE}\n`)
+  }
 }

@@ -76,13 +76,16 @@ export const watchUdp = async (
       (await on.exec(['nft', 'list', 'set', 'inet', 'lab-seen', 'from'])).stdout.match(
         /\d+\.\d+\.\d+\.\d+/g,
       ) ?? [],
-    end: async () => void (await on.exec(['nft', 'delete', 'table', 'inet', 'lab-seen'])),
+    end: async () => {
+      await on.exec(['nft', 'delete', 'table', 'inet', 'lab-seen'])
+    },
   }
 }
 
 /** Sends three UDP datagrams to a port. */
-export const sendUdp = async (from: CommandRunner, ip: string, port: number): Promise<void> =>
-  void (await from.exec(shell(`for n in 1 2 3; do echo x >/dev/udp/${ip}/${String(port)}; done`)))
+export const sendUdp = async (from: CommandRunner, ip: string, port: number): Promise<void> => {
+  await from.exec(shell(`for n in 1 2 3; do echo x >/dev/udp/${ip}/${String(port)}; done`))
+}
 
 /** Sends UDP from each sender to a host's port, and returns the source addresses that got through. */
 export const udpSourcesReaching = async (

@@ -88,5 +88,6 @@ export const hangUnderShop = async (tour: QuickStart, victim: Host) => {
 }
 
 /** Waits until the cluster is healthy again, which takes six minutes after a leak. */
-export const awaitRecovery = async (tour: QuickStart): Promise<void> =>
-  void (await awaitStatus(tour, /^home is healthy/))
+export const awaitRecovery = async (tour: QuickStart): Promise<void> => {
+  await awaitStatus(tour, /^home is healthy/)
+}

@@ -57,7 +57,10 @@ export const testWorkingCluster = (current: () => QuickStart): void => {
   test('a pod on the guest resolves a Service by name, and reaches its pod on another host', async (context) => {
     const tour = current()
     // The stand-in runs no pods, and the release gate takes a skipped test for a missing requirement.
-    if (!tour.k3s.isReal) return void (await context.annotate('not checked: the stand-in runs no pods'))
+    if (!tour.k3s.isReal) {
+      await context.annotate('not checked: the stand-in runs no pods')
+      return
+    }
     const [guest, other] = tour.lab.hosts() as [Host, Host]
     await Promise.all([guest, other].map((host) => startPod(tour, host)))
     // A static busybox's wget can crash.

@@ -26,7 +26,9 @@ export const testReleasedPrograms = (...commits: readonly string[]): void =>
       const k3s = await prepareK3sBinary(work)
       const hosts = ['one', 'two'].map((name) => ({ name, node: !k3s.isReal, k3sReal: k3s.isReal }))
       const lab = await openLab({ name: `released-${String(process.pid)}`, hosts })
-      onTestFinished(async () => void (await lab.close()))
+      onTestFinished(async () => {
+        await lab.close()
+      })
 
       const one = lab.host('one')
       const oldCli = (line: string) => one.must(`old/node old/drover.cjs ${line}`, { timeoutMs: 600_000 })

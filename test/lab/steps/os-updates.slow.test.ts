@@ -82,7 +82,9 @@ beforeAll(async () => {
   state.dnf = await prepareStepTestHost(state.lab.host('dnf'), site, runner)
 }, 900_000)
 
-afterAll(async () => void (isSkipped || (await state.lab.close())))
+afterAll(async () => {
+  if (!isSkipped) await state.lab.close()
+})
 
 const ASKS = `. /usr/share/debconf/confmodule
 db_fset asks/sure seen false; db_input critical asks/sure || true; db_go`

@@ -22,7 +22,9 @@ it('a DNS query tells an answer from an error and from a closed port, and is nev
   const probes = createRealProbes()
   const resolve = () => probes.resolve(address, 'kubernetes.default.svc.cluster.local')
   let isOpen = true
-  onTestFinished(() => void (isOpen && server.close()))
+  onTestFinished(() => {
+    if (isOpen) server.close()
+  })
   expect(await resolve()).toBe('resolved')
   code = 3
   expect(await resolve()).toBe('wrong')

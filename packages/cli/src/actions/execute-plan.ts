@@ -97,10 +97,9 @@ export const approvePlan = async (io: Io, plan: PlanResponse, options: ApprovalO
 }
 
 /** Follows a run to its end, and a recovery until each claim has its outcome. */
-export const followPlan = async (io: Io, run: string, plan: PlanResponse): Promise<void> =>
-  void (await (plan.recovery === undefined
-    ? followRun(io, run, plan)
-    : followRecovery(io, plan.cluster, run)))
+export const followPlan = async (io: Io, run: string, plan: PlanResponse): Promise<void> => {
+  await (plan.recovery === undefined ? followRun(io, run, plan) : followRecovery(io, plan.cluster, run))
+}
 
 /**
  * Discards a plan that the user didn't confirm, and returns true. Without an answer and without a terminal,

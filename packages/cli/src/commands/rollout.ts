@@ -38,7 +38,10 @@ const printStatus = async (
   options: WaitOption & { all?: true },
 ): Promise<void> => {
   const id = given ?? (await newestRolloutId(io))
-  if (options.wait === true) return void (await followRollout(io, id))
+  if (options.wait === true) {
+    await followRollout(io, id)
+    return
+  }
   const rollout = await io.client().call('rollout.read', { params: { id } })
   printResult(io, { rollout }, renderRollout(rollout, { now: io.now(), all: options.all === true }))
   throwIfHalted(rollout)

@@ -60,7 +60,10 @@ export const recoverCluster = async (session: Session, site: ClusterOnSite): Pro
   const earlier = isBegun ? await readClusterRecovery(io, name) : null
   if (!isBegun) await awaitCache(session, io)
   session.progress.pause()
-  if (isBegun && options.rehearse === true) return void (await finishLastRun(io, name))
+  if (isBegun && options.rehearse === true) {
+    await finishLastRun(io, name)
+    return
+  }
   if (earlier?.state === 'open') {
     await offerToEndHold(io, options)
     return continueRecovery(io, earlier)

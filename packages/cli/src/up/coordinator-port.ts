@@ -47,8 +47,9 @@ done`,
 const CLOSE_SCRIPT = `[ ! -f ${UNDO_FILE} ] || sh ${UNDO_FILE} >/dev/null 2>&1; rm -f ${UNDO_FILE}`
 
 /** Closes the port again if no coordinator was installed after all. */
-export const closeUnusedPort = async ({ root }: SshHost): Promise<void> =>
-  void (await root.run(`${HOST_LOCK}\n[ -d /opt/drover-coordinator ] || { ${CLOSE_SCRIPT}; }`))
+export const closeUnusedPort = async ({ root }: SshHost): Promise<void> => {
+  await root.run(`${HOST_LOCK}\n[ -d /opt/drover-coordinator ] || { ${CLOSE_SCRIPT}; }`)
+}
 
 /** Opens the coordinator's port in its host's own firewalls, until the coordinator is uninstalled. */
 export const openCoordinatorPort = async (

@@ -19,5 +19,6 @@ export const writeNamedSecret = async (db: Db, { name, value, kek, now }: NamedS
 export const readNamedSecret = async (db: Db, name: string, kek: Uint8Array): Promise<string> =>
   Buffer.from(await readSecret(db, idOf(name), kek)).toString()
 
-export const deleteNamedSecret = async (db: Db, name: string): Promise<void> =>
-  void (await db.deleteFrom('secret').where('id', '=', idOf(name)).execute())
+export const deleteNamedSecret = async (db: Db, name: string): Promise<void> => {
+  await db.deleteFrom('secret').where('id', '=', idOf(name)).execute()
+}

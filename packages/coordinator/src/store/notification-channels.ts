@@ -99,5 +99,6 @@ export const updateNotificationChannel = (
       .execute()
   })
 
-export const deleteNotificationChannel = async (db: Db, name: string): Promise<void> =>
-  void (await db.deleteFrom('receiver').where('name', '=', name).execute())
+export const deleteNotificationChannel = async (db: Db, name: string): Promise<void> => {
+  await db.deleteFrom('receiver').where('name', '=', name).execute()
+}

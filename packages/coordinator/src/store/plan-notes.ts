@@ -9,11 +9,12 @@ export type SubmittedSpec = Pick<SpecText, 'text' | 'files'>
 export type PlanMetadata = { readonly written: SubmittedSpec | null; readonly discardedBy: string | null }
 
 /** Stores a plan's spec as it was submitted, including comments. */
-export const writeSpecText = async (db: Db, id: string, written: SubmittedSpec): Promise<void> =>
-  void (await db
+export const writeSpecText = async (db: Db, id: string, written: SubmittedSpec): Promise<void> => {
+  await db
     .insertInto('forecast_note')
     .values({ id, spec: JSON.stringify(written), json_version: JSON_VERSION })
-    .execute())
+    .execute()
+}
 
 export type PlanDiscard = { readonly id: string; readonly by: string }
 

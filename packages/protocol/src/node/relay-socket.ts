@@ -93,7 +93,10 @@ export const bridge = (ws: RelaySocket, { input, output }: LocalEnd): Promise<bo
     }
     ws.on('message', (data: Buffer, isBinary) => {
       if (!output.writable) return
-      if (isBinary) return void (output.write(data) || ws.pause())
+      if (isBinary) {
+        if (!output.write(data)) ws.pause()
+        return
+      }
       output.end()
       closeIfBothEnded()
     })

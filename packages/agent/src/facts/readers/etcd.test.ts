@@ -11,13 +11,9 @@ const OWN = '11757004636526054976'
 const ONE = { id: OWN, name: 'one-56d8ffb8', peer: 'https://10.0.0.11:2380', learner: false }
 
 const setLearner = (root: string): void =>
-  updateHostState(
-    root,
-    ({ etcd }) =>
-      void (
-        etcd !== null && (etcd.members = etcd.members.map((one) => ({ ...one, learner: one.id === OWN })))
-      ),
-  )
+  updateHostState(root, ({ etcd }) => {
+    if (etcd !== null) etcd.members = etcd.members.map((one) => ({ ...one, learner: one.id === OWN }))
+  })
 
 it('reports an etcd voter with its member list', async () => {
   const root = await fresh('etcd.promote')

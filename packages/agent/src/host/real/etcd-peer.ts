@@ -28,7 +28,9 @@ const getFromPeer = async (peer: string, path: string, folder: string): Promise<
     )
     sent.on('socket', (socket) => {
       // On a busy host the timer may fire before the event loop has seen the connection.
-      const giveUp = (): void => void (socket.connecting && sent.destroy())
+      const giveUp = (): void => {
+        if (socket.connecting) sent.destroy()
+      }
       setTimeout(() => setImmediate(giveUp), CONNECT_TIMEOUT_MS).unref()
     })
     sent.on('error', () => resolve(null))

@@ -39,8 +39,10 @@ const handler: RequestListener = (request, response) => {
       response.end(`got ${chunk.toString()} of ${request.headers['content-length'] ?? '?'}`),
     )
   if (request.url === '/endless') {
-    const more = (): void =>
-      void (response.write('x'.repeat(65_536)) ? setImmediate(more) : response.once('drain', more))
+    const more = (): void => {
+      if (response.write('x'.repeat(65_536))) setImmediate(more)
+      else response.once('drain', more)
+    }
     more()
   } else response.writeHead(200).end('ok')
 }

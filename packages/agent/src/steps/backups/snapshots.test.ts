@@ -13,10 +13,9 @@ import type { LoopbackResponse } from '../../host/loopback.ts'
 const models = createPreparedHostFactory()
 const fresh = async (): Promise<string> => {
   const root = await models('snapshot.take on etcd')
-  updateHostState(
-    root,
-    ({ etcd }) => void (etcd !== null && (etcd.keys = ['/bootstrap/0123', '/registry/a', '/registry/b'])),
-  )
+  updateHostState(root, ({ etcd }) => {
+    if (etcd !== null) etcd.keys = ['/bootstrap/0123', '/registry/a', '/registry/b']
+  })
   return root
 }
 const order = orderForCase('snapshot.take on etcd')
@@ -25,7 +24,9 @@ const SNAPSHOTS = '/var/lib/drover/snapshots'
 const ETCD = '/var/lib/rancher/k3s/server/db/etcd'
 
 const setHealth = (root: string, healthy: boolean): void =>
-  updateHostState(root, ({ etcd }) => void (etcd !== null && (etcd.healthy = healthy)))
+  updateHostState(root, ({ etcd }) => {
+    if (etcd !== null) etcd.healthy = healthy
+  })
 /** A host whose etcd member responds differently once the copy has started. */
 const hostChangingDuringCopy = (
   root: string,
@@ -99,11 +100,9 @@ describe('snapshot.take on etcd', () => {
 
   it('refuses to snapshot a learner', async () => {
     const root = await fresh()
-    updateHostState(
-      root,
-      ({ etcd }) =>
-        void (etcd !== null && (etcd.members = etcd.members.map((one) => ({ ...one, learner: true })))),
-    )
+    updateHostState(root, ({ etcd }) => {
+      if (etcd !== null) etcd.members = etcd.members.map((one) => ({ ...one, learner: true }))
+    })
     const end = await executeStepOnFakeHost({ root, order })
     expect(end).toMatchObject({ type: 'FAILED', code: 'snapshot.none', undone: 'nothing-to-undo' })
     expect('message' in end && end.message).toContain('learner')

@@ -28,7 +28,9 @@ const order = (change: Partial<StepParams<'etcd.promote'>> = {}, place = 0): Typ
 const LEARNER = { ...JOINING_ETCD_MEMBER, learner: true }
 
 const changeEtcd = (root: string, change: (etcd: SimEtcd) => void): void =>
-  updateHostState(root, ({ etcd }) => void (etcd !== null && change(etcd)))
+  updateHostState(root, ({ etcd }) => {
+    if (etcd !== null) change(etcd)
+  })
 
 /** Runs apply with a fake clock that only advances on pauses. Returns the outcome and all progress messages. */
 const applyWith = async (host: HostWriter, params: Partial<StepParams<'etcd.promote'>> = {}) => {

@@ -21,7 +21,9 @@ const order = (change: Partial<StepParams<'etcd.remove'>> = {}, place = 0): Type
     params: { ...STEP_TEST_PARAMS['etcd.remove'], ...change },
   }) as TypedOrder<'etcd.remove'>
 const changeEtcd = (root: string, change: (etcd: SimEtcd) => void): void =>
-  updateHostState(root, ({ etcd }) => void (etcd !== null && change(etcd)))
+  updateHostState(root, ({ etcd }) => {
+    if (etcd !== null) change(etcd)
+  })
 const removals = (root: string): readonly string[] =>
   readK3sEventLog(root).filter((line) => line.startsWith('remove'))
 const asLearner = (etcd: SimEtcd): void =>

@@ -159,7 +159,9 @@ describe('k3s.adopt', () => {
     [
       'a service that does not run',
       (root) =>
-        updateHostState(root, ({ units }) => void (units['k3s'] && (units['k3s'].active = 'inactive'))),
+        updateHostState(root, ({ units }) => {
+          if (units['k3s']) units['k3s'].active = 'inactive'
+        }),
       {},
     ],
     [

@@ -334,7 +334,9 @@ describe('k3s.start', () => {
       type: 'DONE',
     })
     expect((await readEtcdMemberFact(fakeHostAt(root)))?.member).toBe('voter')
-    updateHostState(root, ({ etcd }) => void (etcd !== null && (etcd.healthy = false)))
+    updateHostState(root, ({ etcd }) => {
+      if (etcd !== null) etcd.healthy = false
+    })
     expect(await executeStepOnFakeHost({ root, order: order({ datastore: 'etcd' }, 2) })).toMatchObject({
       type: 'FAILED',
       message: expect.stringMatching(/^its etcd member reports that it's unhealthy/) as string,

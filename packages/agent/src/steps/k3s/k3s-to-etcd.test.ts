@@ -215,11 +215,9 @@ describe('k3s.to-etcd', () => {
     const root = await fresh('k3s.to-etcd')
     const before = captureState(root)
     const reload = async (): Promise<void> =>
-      updateHostState(
-        root,
-        ({ etcd }) =>
-          void (etcd !== null && (etcd.keys = etcd.keys.filter((key) => !key.includes('secrets')))),
-      )
+      updateHostState(root, ({ etcd }) => {
+        if (etcd !== null) etcd.keys = etcd.keys.filter((key) => !key.includes('secrets'))
+      })
     const host = withHostOverrides(fakeHostAt(root), { units: { reload } })
     expect(await executeStepOnFakeHost({ root, order: order(), host })).toMatchObject({
       type: 'FAILED',

@@ -64,8 +64,9 @@ export const findK3sPacketRules = async (host: HostReader): Promise<readonly str
   ...(await nftTables(host)).map((table) => `nftables table ${table}`),
 ]
 
-const dropTable = async (host: HostWriter, prefix: ToolPrefix, table: string): Promise<void> =>
-  void (await host.tools.change(`${prefix}nft`, ['delete', 'table', ...table.split(' ')]))
+const dropTable = async (host: HostWriter, prefix: ToolPrefix, table: string): Promise<void> => {
+  await host.tools.change(`${prefix}nft`, ['delete', 'table', ...table.split(' ')])
+}
 
 /**
  * Removes the given nftables tables if they no longer do anything. iptables creates such tables on demand, so

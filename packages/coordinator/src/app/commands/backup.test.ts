@@ -33,7 +33,9 @@ const run = async (
   })
   return { code, text: printed.join('') }
 }
-beforeAll(async () => void (await run(['init', '--advertise', 'https://127.0.0.1:8443'])))
+beforeAll(async () => {
+  await run(['init', '--advertise', 'https://127.0.0.1:8443'])
+})
 afterAll(() => rmSync(root, { recursive: true }))
 
 describe('backup FILE', () => {

@@ -30,7 +30,9 @@ const run = async (args: readonly string[], root = fixture.root) => {
 const at = (file: string): string => join(fixture.root, file)
 const ADVERTISE = ['init', '--advertise', 'https://127.0.0.1:8443']
 
-beforeAll(async () => void (await run(ADVERTISE, fixture.whole)))
+beforeAll(async () => {
+  await run(ADVERTISE, fixture.whole)
+})
 beforeEach(() => {
   rmSync(fixture.root, { recursive: true, force: true })
   cpSync(fixture.whole, fixture.root, { recursive: true })

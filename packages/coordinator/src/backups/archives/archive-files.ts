@@ -52,7 +52,7 @@ export const hasChecksum = async (
   expected: Checksum,
 ): Promise<boolean> => {
   try {
-    for await (const chunk of checkArchiveBytes(source, expected)) void chunk
+    for await (const _chunk of checkArchiveBytes(source, expected));
     return true
   } catch (error) {
     if (isDamage(error)) return false

@@ -35,5 +35,12 @@ export const createByteReader = (source: AsyncIterable<Uint8Array>): ByteReader 
     }
     return Buffer.concat(parts)
   }
-  return { some, exactly, isAtEnd, [Symbol.asyncDispose]: async () => void (await chunks.return?.()) }
+  return {
+    some,
+    exactly,
+    isAtEnd,
+    [Symbol.asyncDispose]: async () => {
+      await chunks.return?.()
+    },
+  }
 }

@@ -84,11 +84,8 @@ const download = async (
 ): Promise<void> => {
   for (const file of versions)
     try {
-      return void (await storeInCache(
-        context.dataDir,
-        withCipher(context, sha256, store.read(file, signal)),
-        sha256,
-      ))
+      await storeInCache(context.dataDir, withCipher(context, sha256, store.read(file, signal)), sha256)
+      return
     } catch (error) {
       if (!(error instanceof DroverError) || error.code !== 'binary.hash') throw error
     }

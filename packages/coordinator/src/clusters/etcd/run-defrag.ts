@@ -100,13 +100,14 @@ const send = async (
   context: OrderDeps,
   cluster: ClusterRow,
   { defrag, step }: { defrag: Defrag; step: DefragStep },
-): Promise<void> =>
-  void (await submitOrder(context, actionFor(cluster, defrag, step), {
+): Promise<void> => {
+  await submitOrder(context, actionFor(cluster, defrag, step), {
     cluster,
     by: defrag.requestedBy,
     save: (changes, order) =>
       save(context, cluster, { ...changes, defrag: { ...defrag, step: { ...step, order } } }),
-  }))
+  })
+}
 
 const withResult = (defrag: Defrag, { kind, host }: DefragStep, result: unknown): Defrag | undefined => {
   if (kind === 'etcd.disarm') return { ...defrag, isDisarmed: true }

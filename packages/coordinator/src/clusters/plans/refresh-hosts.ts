@@ -76,8 +76,8 @@ export const refreshHostsForSpec = async (
   context: Deps,
   spec: ClusterSpec,
   among?: HostScope,
-): Promise<void> =>
-  void (await Promise.all([
+): Promise<void> => {
+  await Promise.all([
     refreshInventories(context, [
       ...previewNewMembers(context, spec, among),
       ...membersToAskForFiles(context, spec),
@@ -90,7 +90,8 @@ export const refreshHostsForSpec = async (
       volumeReporters(context, spec, among),
     ),
     refreshMemberFacts(context, spec.cluster),
-  ]))
+  ])
+}
 
 /** Once a server has a new address, others that have only just connected may have yet to report theirs. */
 const serversThatMayHaveMoved = ({ state }: Deps, spec: ClusterSpec): readonly HostId[] => {

@@ -140,10 +140,11 @@ const refreshCluster = (context: Deps, name: string, watch: WorkloadWatch): read
 }
 
 /** Asks servers for the reports on workloads that runs are waiting for. */
-export const readWorkloads = async (context: Deps): Promise<void> =>
-  void (await Promise.all(
+export const readWorkloads = async (context: Deps): Promise<void> => {
+  await Promise.all(
     [...workloadWatchesOf(context.state)].flatMap(([name, watch]) => refreshCluster(context, name, watch)),
-  ))
+  )
+}
 
 export const READ_WORKLOADS_TASK: Task = {
   name: WORKLOADS_TASK,

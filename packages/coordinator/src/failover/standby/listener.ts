@@ -82,7 +82,9 @@ export const listenAsStandby = async (
     (request, response) => {
       // A client that is still sending would get a reset instead of the answer.
       let bytes = 0
-      const answer = (): void => void (response.headersSent || respond(status, request, response))
+      const answer = (): void => {
+        if (!response.headersSent) respond(status, request, response)
+      }
       request
         .on('data', ({ length }: Buffer) => (bytes += length) > MAX_BODY_BYTES && answer())
         .on('end', answer)

@@ -45,5 +45,6 @@ export const hasSeenLaterTerm = (context: Deps, { maxEpochSeen }: HelloBody): bo
  * Call it right before deleting something that a successor also uses. The query runs on the connection that
  * holds the lock, so it fails if this coordinator was frozen or cut off meanwhile.
  */
-export const confirmActive = async ({ db }: Pick<Context, 'db'>): Promise<void> =>
-  void (await readSetting(db, 'epoch'))
+export const confirmActive = async ({ db }: Pick<Context, 'db'>): Promise<void> => {
+  await readSetting(db, 'epoch')
+}

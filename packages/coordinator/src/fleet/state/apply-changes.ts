@@ -89,8 +89,10 @@ const APPLIERS: { readonly [N in keyof ChangeRows]: (state: MutableFleetState, r
     targets: ({ targets }, { cluster, target }) => void targets.set(cluster, target),
     waits: ({ waiting }, { cluster, since }) => void waiting.set(cluster, since),
     gracePeriods: ({ gracePeriods }, { uid, periods }) => void gracePeriods.set(uid, periods),
-    shutdowns: ({ shutdowns }, { uid, record }) =>
-      void (record === undefined ? shutdowns.delete(uid) : shutdowns.set(uid, record)),
+    shutdowns: ({ shutdowns }, { uid, record }) => {
+      if (record === undefined) shutdowns.delete(uid)
+      else shutdowns.set(uid, record)
+    },
     backups: ({ backups }, backup) =>
       void backups.set(backupKey(backup.snapshot.cluster, backup.snapshot.name), backup),
     deletedCopies: ({ backups }, { cluster, name }) => void backups.delete(backupKey(cluster, name)),

@@ -34,7 +34,9 @@ const reconnect = (host: TestHost, last: AdmissionDecision): Promise<AdmissionDe
   const claimed = { nodeId, serial, at, nodePub: toBase64Url(host.node.publicKey) }
   return fixture.coordinator.decide.resume({ ...buildAuthenticatedHello(host), claimed })
 }
-const backUpDatabase = async (): Promise<void> => void (await copyDatabaseManually(fixture))
+const backUpDatabase = async (): Promise<void> => {
+  await copyDatabaseManually(fixture)
+}
 const restoreDatabase = (): Promise<void> =>
   replaceDatabaseManually(fixture, join(fixture.coordinator.root, 'older.db'))
 

@@ -28,8 +28,10 @@ export const readSession = async (db: Db, cookie: string): Promise<WebSessionRow
   (await db.selectFrom('session').selectAll().where('cookie', '=', cookie).executeTakeFirst()) ?? null
 
 /** Records when the user last interacted with the web page. */
-export const recordSessionActivity = async (db: Db, cookie: string, at: Time): Promise<void> =>
-  void (await db.updateTable('session').set({ input_at: at }).where('cookie', '=', cookie).execute())
+export const recordSessionActivity = async (db: Db, cookie: string, at: Time): Promise<void> => {
+  await db.updateTable('session').set({ input_at: at }).where('cookie', '=', cookie).execute()
+}
 
-export const deleteSession = async (db: Db, cookie: string): Promise<void> =>
-  void (await db.deleteFrom('session').where('cookie', '=', cookie).execute())
+export const deleteSession = async (db: Db, cookie: string): Promise<void> => {
+  await db.deleteFrom('session').where('cookie', '=', cookie).execute()
+}

@@ -69,13 +69,16 @@ const commit = (session: Session): Promise<void> =>
   )
 
 /** Never throws, because a second error would hide the error that caused the rollback. */
-const rollBack = async (session: Session): Promise<void> =>
-  void (await session.query('rollback').catch((error: unknown) => session.lose(detailOf(error))))
+const rollBack = async (session: Session): Promise<void> => {
+  await session.query('rollback').catch((error: unknown) => session.lose(detailOf(error)))
+}
 
 const fencedDriver = (session: Session, epoch: number | undefined): Driver => {
   let isInTransaction = false
-  const begin = async (): Promise<void> =>
-    epoch === undefined ? void (await session.query('begin')) : beginFenced(session, epoch)
+  const begin = async (): Promise<void> => {
+    if (epoch === undefined) await session.query('begin')
+    else await beginFenced(session, epoch)
+  }
   const connection: DatabaseConnection = {
     executeQuery: async <R>(query: CompiledQuery): Promise<QueryResult<R>> => {
       const execute = async () => toResult<R>(await session.query(query.sql, query.parameters))

@@ -107,8 +107,9 @@ export const deleteSharedContent = async (db: Db, content: string): Promise<void
   while (Number((await batch.execute(db)).numAffectedRows) === DELETE_BATCH);
 }
 
-export const deleteAllSharedFiles = async (db: Db): Promise<void> =>
-  void (await sql`truncate shared_file, shared_chunk, coordinator`.execute(db))
+export const deleteAllSharedFiles = async (db: Db): Promise<void> => {
+  await sql`truncate shared_file, shared_chunk, coordinator`.execute(db)
+}
 
 /**
  * Removes the records of files that were deleted more than `maxAgeMs` ago. A standby that was offline for

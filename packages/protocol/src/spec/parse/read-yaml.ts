@@ -59,7 +59,11 @@ const duplicateKeys = ({ items }: YAMLMap): readonly YamlProblem[] => {
 const findAmbiguities = ({ doc }: YamlSource): readonly YamlProblem[] => {
   const found: YamlProblem[] = []
   const anchors = new Set<string>()
-  visit(doc, { Value: (_key, { anchor }) => void (anchor !== undefined && anchors.add(anchor)) })
+  visit(doc, {
+    Value: (_key, { anchor }) => {
+      if (anchor !== undefined) anchors.add(anchor)
+    },
+  })
   visit(doc, {
     Pair: (_key, { key }) => {
       if (!isScalar(key)) found.push({ at: 0, reason: 'a key must be a plain word', value: null })

@@ -106,6 +106,7 @@ export const firewalld: ReplaceableFrontEnd = {
     for (const policy of POLICY_NAMES)
       for (const suffix of ['', '.old']) await host.files.remove(fileOf(policy, suffix))
   },
-  turn: async (host, to) =>
-    void (await runUnconfined(host, ['systemctl', to === 'on' ? 'enable' : 'disable', '--now', 'firewalld'])),
+  turn: async (host, to) => {
+    await runUnconfined(host, ['systemctl', to === 'on' ? 'enable' : 'disable', '--now', 'firewalld'])
+  },
 }

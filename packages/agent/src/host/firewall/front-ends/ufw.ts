@@ -52,6 +52,7 @@ export const ufw: ReplaceableFrontEnd = {
     if ((await host.tools.which('ufw')) !== null)
       await change(host, 'delete', (await compare(host, [])).surplus)
   },
-  turn: async (host, to) =>
-    void (await runUnconfined(host, ['ufw', '--force', to === 'on' ? 'enable' : 'disable'])),
+  turn: async (host, to) => {
+    await runUnconfined(host, ['ufw', '--force', to === 'on' ? 'enable' : 'disable'])
+  },
 }
