@@ -62,7 +62,7 @@ describe.skipIf(!hasPostgres)(
       agents = [
         // Only its check of the standby lets this one leave a frozen coordinator.
         ...(await site.startAgents(1, { times: { ...TIMES, dead: 3_600_000 } })),
-        ...(await site.startAgents(1, { times: TIMES, isReleased: true })),
+        ...(await site.startAgents(1, { times: TIMES })),
       ]
       older = await importFile('v1.35.1+k3s1')
     }, 600_000)

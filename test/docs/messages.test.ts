@@ -23,9 +23,7 @@ const RETIRED = [
   'finding.shutdown.no-grace',
   'finding.ipv6-masq',
   'finding.cordoned',
-  'finding.rotate-old-agent',
   'why.firewall.released',
-  'finding.firewall-outside',
   'wait.shutdown.ends',
 ]
 

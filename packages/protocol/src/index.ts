@@ -21,10 +21,18 @@ export { once } from './base/once.ts'
 export {
   AGENT_CAPABILITY,
   Capability,
+  CAPABILITY_FLOOR,
+  isBelowFloor,
+  SELF_UPDATE_CAPABILITY,
   encodeCapabilityLevel,
   readCapabilityLevel,
 } from './base/capability.ts'
-export { paramsForAgent, requiredCapability, STEP_CAPABILITIES } from './steps/step-capabilities.ts'
+export {
+  isUpdateStep,
+  paramsForAgent,
+  requiredCapability,
+  STEP_CAPABILITIES,
+} from './steps/step-capabilities.ts'
 export { ClusterClaimSchema, type ClusterClaim } from './k3s/claim.ts'
 export { type Json, JsonSchema, canonicalJson, isObject, tryParseJson } from './base/json.ts'
 export { ERRORS, type ErrorCode, ErrorCodeSchema, DroverError } from './errors/index.ts'

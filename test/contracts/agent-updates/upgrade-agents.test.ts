@@ -1,7 +1,7 @@
 import { chmodSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { type Order, STEPS } from '@drover/protocol'
+import { type Order, STEPS, CAPABILITY_FLOOR, createMessage, encodeCapabilityLevel } from '@drover/protocol'
 import { formatReleaseKey, openSignedRelease } from '@drover/protocol/node'
 import { releaseIdOf } from '@drover/protocol/agent-update'
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
@@ -35,6 +35,10 @@ import {
   writeTestAssets,
 } from '../../kit/release/agent-release.ts'
 import { disconnectTimesOf } from '../../../packages/coordinator/src/hosts/sessions/flapping.ts'
+import { makeAction } from '../../../packages/coordinator/src/core/planner/actions/action.ts'
+import { submitOrder } from '../../../packages/coordinator/src/hosts/orders/submit-order.ts'
+import { readOrderOutcome } from '../../../packages/coordinator/src/hosts/orders/await-order.ts'
+import { buildAuthenticatedHello } from '../../kit/wire/greeting.ts'
 
 const OLD = buildTestRelease('0.8.0')
 const NEXT = buildTestRelease('0.8.1')
@@ -358,4 +362,55 @@ it('a postponed host belongs to the newest rollout only, and to none once the si
   await connectHost(lab.coordinator, away)
   await pass(3)
   expect([updatesOf(away), rolloutStates()]).toEqual([0, []])
+})
+
+/** Lets a host connect with this capability level. */
+const reconnectAs = async (host: ScriptedHost, capability: number): Promise<void> => {
+  await disconnectHost(lab.coordinator, host)
+  host.keys.facts.takes = [encodeCapabilityLevel(capability)]
+  await lab.coordinator.decide.resume({ ...buildAuthenticatedHello(host.keys), claimed: null })
+  await connectHost(lab.coordinator, host, lab.nodes)
+}
+
+it('a Drover agent below the floor is named once, and gets nothing but a new key and its update', async () => {
+  await createCluster()
+  const free = await addHost('free')
+  for (const host of lab.hosts) await reconnectAs(host, CAPABILITY_FLOOR - 1)
+  const before = lab.hosts.map(({ ledger }) => ledger.length)
+  lab.coordinator.hub.sent.clear()
+  expect((await drover('status', 'home')).out).toMatch(/drover\s+upgrade\s+agents/)
+  const cluster = await callApi(lab.coordinator, 'GET /api/v1/clusters/home', { token: lab.token })
+  expect(cluster.text.match(/finding\.old-agents/g)).toHaveLength(1)
+  expect((await drover('describe', 'host', free.name)).out).toContain('drover upgrade agents')
+  expect((await drover('logs', 'node-1')).err).toContain('drover upgrade agents')
+  const why = createMessage('why.kubeconfig', { who: 'anna' })
+  const { context } = lab.coordinator
+  const id = await context.withLock(() =>
+    submitOrder(context, makeAction(['host.reboot', free.id], { boot: 'any' }, why), {
+      cluster: null,
+      by: 'anna',
+    }),
+  )
+  expect(await readOrderOutcome(context, id)).toMatchObject({ kind: 'refused', code: 'host.old-agent' })
+  await drover('release-key', 'rotate')
+  await pass(3)
+  await upgrade('--yes')
+  await pass(90)
+  expect(lab.hosts.map(({ ledger }, at) => ledger.slice(before[at]).map(({ kind }) => kind))).toEqual(
+    lab.hosts.map(() => ['agent.rekey', 'agent.update']),
+  )
+  expect(new Set([...lab.coordinator.hub.sent.values()].flat().map(({ t }) => t))).toEqual(new Set(['order']))
+})
+
+it.each([
+  ['a run that waits for it', async () => void (await drover('reboot', 'node-2', '--yes'))],
+  ['an unreachable server', () => disconnectHost(lab.coordinator, lab.hosts[0])],
+])('the update of a Drover agent below the floor is not held up by %s', async (_, arrange) => {
+  await createCluster()
+  const [, old] = lab.hosts
+  await arrange()
+  await reconnectAs(old, CAPABILITY_FLOOR - 1)
+  await upgrade('--yes')
+  await pass(70)
+  expect(updatesOf(old)).toBe(1)
 })

@@ -32,7 +32,6 @@ export const PREREQUISITES: { readonly [K in StepKind]: readonly StepKind[] } = 
   'tokens.read': RUNNING,
   'k3s.uninstall': ['binary.install', 'sysctl.set', 'k3s.config', 'route.keep', 'vip.set', 'k3s.start'],
   'k3s.merge-settings': RUNNING,
-  'k3s.repair-settings': RUNNING,
   'k3s.release': [...RUNNING, 'sysctl.set', 'schedule.set', 'vip.set'],
   'snapshot.take': RUNNING,
   'snapshot.copy': [],

@@ -29,11 +29,7 @@ import { createFakeHost, fakeK3sBinary, type FakeHostOptions } from '../../kit/f
 import { setAvailableMemory } from '../../kit/fake-host/sim-drill.ts'
 import { installSimUfw } from '../../kit/fake-host/sim-ufw.ts'
 import { writeK3sTokenFiles } from '../../kit/fake-host/k3s-token-files.ts'
-import {
-  writeCorruptAdoptedConfig,
-  keepSetting,
-  makeK3sUnmanaged,
-} from '../../kit/fake-host/unmanaged-k3s.ts'
+import { keepSetting, makeK3sUnmanaged } from '../../kit/fake-host/unmanaged-k3s.ts'
 import { writeEtcdLog } from '../../kit/fake-host/etcd-log.ts'
 import { simulateEtcdJoin } from '../../kit/fake-host/sim-etcd.ts'
 import { updateHostState } from '../../kit/fake-host/host-state.ts'
@@ -151,7 +147,6 @@ export const STEP_TEST_PARAMS: { readonly [K in StepKind]: StepParams<K> } = {
   'tokens.read': { cluster: CLUSTER, incarnation: 1 },
   'k3s.uninstall': { role: 'server', cluster: CLUSTER, request: REQUEST },
   'k3s.merge-settings': STEPS['k3s.merge-settings'].example,
-  'k3s.repair-settings': { role: 'server', cluster: CLUSTER, keys: ['kubelet-arg', 'max-pods'] },
   'k3s.release': { role: 'server', cluster: CLUSTER, request: REQUEST },
   'snapshot.take': { name: 'first', cluster: CLUSTER, incarnation: 1, datastore: 'sqlite' },
   'snapshot.copy': { snapshot: OLDER_SNAPSHOT },
@@ -361,7 +356,6 @@ const EXTERNAL_SETUP: Partial<Record<StepKind, (root: string) => void>> = {
   ...MAINTENANCE_STEP_SETUP,
   'k3s.adopt': makeK3sUnmanaged,
   'k3s.merge-settings': keepSetting,
-  'k3s.repair-settings': writeCorruptAdoptedConfig,
   'firewall.replace': installSimUfw,
   'backup.drill': setAvailableMemory,
   'tokens.read': writeK3sTokenFiles,

@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, readdirSync, statSync, symlinkSync, writeFileSync } from 'node:fs'
 import { DatabaseSync } from 'node:sqlite'
 import type { HostWriter } from '@drover/agent'
-import { Capability, DAY_MS, DroverError, requiredCapability, type StepKind, STEPS } from '@drover/protocol'
+import { DAY_MS, DroverError, type StepKind, STEPS } from '@drover/protocol'
 import { describe, expect, it } from 'vitest'
 import { removeAbandonedStaging } from '../../../packages/agent/src/host/staging-folders.ts'
 import { readHostState, updateHostState } from '../../kit/fake-host/host-state.ts'
@@ -137,7 +137,6 @@ it('volume.restore without a backup creates an empty folder, and needs no restic
   expect([readdirSync(folder), statSync(folder).mode & 0o777]).toEqual([[], 0o777])
   expect(STEPS['volume.restore'].secrets(params)).toEqual([])
   expect(STEPS['volume.restore'].describe(params).code).toBe('step.volume.create')
-  expect(requiredCapability({ kind: 'volume.restore', params })).toBe(Capability.recoveries)
 })
 
 it('volume.restore leaves the SELinux labels to the host, which may refuse their removal', async () => {

@@ -1,7 +1,7 @@
 // A coordinator that has lost a repository gets it back from the copies.
 import { globSync, mkdirSync, readdirSync, rmSync } from 'node:fs'
 import { basename, join } from 'node:path'
-import { Capability, type Order } from '@drover/protocol'
+import type { Order } from '@drover/protocol'
 import { expect, it, onTestFinished } from 'vitest'
 import { drillVolumes } from '../../../packages/coordinator/src/backups/drills/drill-volumes.ts'
 import { fetchStateOf } from '../../../packages/coordinator/src/backups/volumes/volume-copies.ts'
@@ -151,12 +151,4 @@ it('counts a backup as incomplete once every copy has answered without it', asyn
   await runUntil(() => fetchState().isComplete)
   expect((await volume()).backups).toContainEqual(backups[1])
   expect((await volume()).backups).not.toContainEqual(backups[0])
-})
-
-it('gets everything at once from an older Drover agent', async () => {
-  const backups = await loseRepository()
-  for (const name of ['node-1', 'node-2']) site.setCapability(name, Capability.recoveries - 1)
-  const started = breakTransfers()
-  await runUntil(() => fetchState().isComplete)
-  expect([started.includes('records'), (await volume()).backups]).toEqual([false, backups])
 })

@@ -1,5 +1,5 @@
 import { mkdirSync, statfsSync, writeFileSync } from 'node:fs'
-import { Capability } from '@drover/protocol'
+import { Capability, CAPABILITY_FLOOR } from '@drover/protocol'
 import { expect, it } from 'vitest'
 import { runStateOf } from '../../kit/coordinator/drive.ts'
 import { buildClaim, useVolumeSite } from '../../kit/coordinator/volume-site.ts'
@@ -130,7 +130,7 @@ it('says why a mounted claim gets no backup', async () => {
   setMounted('idle', { pod: null })
   setMounted('stopped')
   setMounted('old', { pod: { ...POD, node: 'node-2' } })
-  site.setCapability('node-2', Capability.mountedVolumes - 1)
+  site.setCapability('node-2', CAPABILITY_FLOOR - 1)
   await apply('volumeBackups: { claims: [{ name: stopped, mode: stop }] }')
   await runUntil(async () => (await volume('old')).state === 'failed')
   expect(await Promise.all(['idle', 'stopped', 'old'].map(verdictOf))).toEqual([

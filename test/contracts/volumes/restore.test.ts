@@ -1,10 +1,11 @@
-import { Capability } from '@drover/protocol'
+import { CAPABILITY_FLOOR } from '@drover/protocol'
 import { beforeEach, expect, it } from 'vitest'
 import { callApi, type TestResponse } from '../../kit/coordinator/call-api.ts'
 import { runStateOf, SMALL_SPEC } from '../../kit/coordinator/drive.ts'
 import { restartAsTakeover } from '../../kit/coordinator/restore-backup.ts'
 import { planFindingsOf } from '../../kit/coordinator/use-backups.ts'
 import { buildClaim, useVolumeSite } from '../../kit/coordinator/volume-site.ts'
+import { volumeParamsFor } from '../../../packages/coordinator/src/backups/volumes/volume-items.ts'
 
 const site = useVolumeSite()
 const { fixture, api, runUntil } = site
@@ -51,15 +52,19 @@ it('after a failed load, only the claims that had lost their files have a new vo
   expect(paramsOf('volume.bind')).toMatchObject([{ claim: { name: 'files' } }])
 })
 
-it("an older Drover agent loads a dump in the claim's own pod, after a warning", async () => {
-  site.setCapability('node-1', Capability.upgradePreparation)
+it('a restore is refused while the server has an older Drover agent', async () => {
+  site.setCapability('node-1', CAPABILITY_FLOOR - 1)
   const plan = await api(RESTORE, { claims: ['shop/data'] })
-  expect(codesOf(plan)).toContain('finding.volume-old-agents')
-  await fixture.approve(plan)
-  await untilRun('done')
-  expect(steps()).toEqual(['node-1 volume.bind', 'node-1 volume.load', 'node-2 volume.restore'])
-  expect(paramsOf('volume.bind')).toMatchObject([{ empty: true }])
-  expect(paramsOf('volume.load')[0]).not.toHaveProperty('isolated')
+  expect(codesOf(plan)).toContain('finding.old-agents')
+  expect((await fixture.approve(plan)).json).toMatchObject({ code: 'forecast.fatal' })
+  expect(steps()).toEqual([])
+})
+
+it('asks for isolated loads also while no server is connected', async () => {
+  const { context, hub } = fixture.coordinator
+  for (const { nodeId } of hub.sessions()) hub.disconnect(nodeId)
+  const [cluster] = context.state.clusters.values()
+  expect(await volumeParamsFor(context, cluster, [])).toMatchObject({ isolatesLoads: true })
 })
 
 it('takes a snapshot once the claims have their new volumes', async () => {

@@ -1,4 +1,4 @@
-import { Capability, type StepParams } from '@drover/protocol'
+import type { StepParams } from '@drover/protocol'
 import { beforeEach, expect, it } from 'vitest'
 import { runStateOf } from '../../kit/coordinator/drive.ts'
 import { restartCoordinatorWith } from '../../kit/coordinator/restore-backup.ts'
@@ -86,9 +86,4 @@ it("the volume is known after the coordinator's restart, and a cancelled restore
   await readClaims()
   await restore('manual-before')
   expect(rebound()).toMatchObject([{ volume: 'pvc-moved' }])
-})
-
-it("the plan warns if the server's Drover agent can't keep the volume", async () => {
-  site.setCapability('node-1', Capability.upgradePreparation)
-  expect((await plan('manual-before')).text).toContain('shop/data may go back to an older volume')
 })

@@ -1,4 +1,3 @@
-import { readFileSync } from 'node:fs'
 import {
   AGENT_CAPABILITY,
   encodeCapabilityLevel,
@@ -6,11 +5,14 @@ import {
   STEP_CAPABILITIES,
   type StepKind,
   STEPS,
+  Capability,
+  CAPABILITY_FLOOR,
+  paramsForAgent,
+  requiredCapability,
 } from '@drover/protocol'
 import { expect, it } from 'vitest'
 import { createHelloFactsReader } from '../../../packages/agent/src/resident/reporting/hello-facts.ts'
 import { DEFAULT_HELLO_FACTS } from '../../kit/wire/identity.ts'
-import { parameterPaths } from '../../kit/wire/parameter-paths.ts'
 
 it.each([
   [undefined, 1],
@@ -35,29 +37,24 @@ it('the Drover agent reports its capability level using only handshake fields th
   expect(Object.keys(hello).toSorted()).toEqual([...Object.keys(DEFAULT_HELLO_FACTS), 'takes'].toSorted())
 })
 
-/** The capability level that STEP_CAPABILITIES requires for one parameter of a step. */
-const minimumOf = (kind: StepKind, path: string): number => {
-  const { min, required, optional } = STEP_CAPABILITIES[kind]
-  const own = Object.entries({ ...required, ...optional }).filter(([name]) =>
-    `${path.replace('=', '.')}.`.startsWith(`${name}.`),
+it('no feature, step or parameter names a level at or below the floor', () => {
+  const levels = Object.values(STEP_CAPABILITIES).flatMap(({ min, required = {}, optional = {} }) =>
+    [min ?? [], Object.values(required), Object.values(optional)].flat(),
   )
-  return Math.max(min, ...own.map(([, capability]) => capability))
-}
+  expect([...Object.values(Capability), ...levels].filter((level) => level <= CAPABILITY_FLOOR)).toEqual([])
+})
 
-// The fixtures list the steps and parameters that each released agent accepts.
-it.each([1, 2])(
-  'STEP_CAPABILITIES allows exactly the step parameters that a released agent of level %i accepts',
-  (level) => {
-    const file = new URL(`../../fixtures/released/steps-of-capability-${String(level)}.json`, import.meta.url)
-    const released = JSON.parse(readFileSync(file, 'utf8')) as Record<string, string>
-    const accepted = Object.entries(released).flatMap(([kind, paths]) =>
-      paths.split(' ').flatMap((path) => (path === '' ? [] : `${kind} ${path}`)),
-    )
-    const sent = (Object.keys(STEPS) as StepKind[]).flatMap((kind) =>
-      parameterPaths(STEPS[kind].params).flatMap((path) =>
-        minimumOf(kind, path) <= level ? `${kind} ${path}` : [],
-      ),
-    )
-    expect(sent.toSorted()).toEqual(accepted.toSorted())
-  },
-)
+it('only the steps that update a Drover agent need less than the floor', () => {
+  const kinds = Object.keys(STEPS) as StepKind[]
+  expect(
+    kinds.filter((kind) => requiredCapability({ kind, params: {} }) < CAPABILITY_FLOOR).toSorted(),
+  ).toEqual(['agent.rekey', 'agent.update'])
+})
+
+it('an optional parameter is left out for a Drover agent that predates it', () => {
+  const step = { kind: 'k3s.uninstall', params: { keptSnapshots: [] } } as const
+  expect([CAPABILITY_FLOOR, AGENT_CAPABILITY].map((level) => paramsForAgent(step, level))).toEqual([
+    {},
+    step.params,
+  ])
+})

@@ -112,8 +112,8 @@ describe('a host that reconnects to a restarted coordinator', () => {
     expect(offeredDigests()).toEqual([])
   })
 
-  it('a released agent, which would reject the field, is offered nothing', async () => {
-    await restart({ isReleased: true })
+  it('an agent below the floor, which may reject the field, is offered nothing', async () => {
+    await restart({ isOld: true })
     expect(offeredDigests()).toEqual([])
   })
 })

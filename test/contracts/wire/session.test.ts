@@ -1,3 +1,4 @@
+import { CAPABILITY_FLOOR, encodeCapabilityLevel } from '@drover/protocol'
 import { afterEach, describe, expect, it, vi } from 'vitest'
 import { DEFAULT_HUB_LIMITS } from '../../../packages/coordinator/src/fleet/hub/index.ts'
 import { eventually } from '../../kit/wire/eventually.ts'
@@ -29,6 +30,21 @@ describe('an agent session', () => {
     await coordinator.hub.session(nodeId)?.send('ping', { n: 7 })
     await eventually('acknowledged by the host', () => coordinator.acked.length === 1)
     expect(linked.messages).toMatchObject([{ t: 'ping', body: { n: 7 }, id: coordinator.acked[0] }])
+  })
+
+  it('a Drover agent below the floor connects, and is sent only the orders that update it', async () => {
+    const coordinator = await running.coordinator()
+    const host = createTestHost({ takes: [encodeCapabilityLevel(CAPABILITY_FLOOR - 1)] })
+    const linked = await running.openHost(coordinator, { host })
+    await linked.link.send('note', 'connected', { ack: true })
+    const steps = [undefined, 'k3s.start', 'agent.rekey', 'agent.update']
+    const session = coordinator.hub.session(host.nodeId)
+    const sent = await Promise.allSettled(
+      steps.map(async (step, n) => session?.send('ping', { n }, { ...(step && { step }) })),
+    )
+    expect(sent.map(({ status }) => status)).toEqual(['rejected', 'rejected', 'fulfilled', 'fulfilled'])
+    await eventually('acknowledged by the host', () => coordinator.acked.length === 2)
+    expect(linked.messages.map(({ body }) => body)).toEqual([{ n: 2 }, { n: 3 }])
   })
 
   it('the host acknowledges a message only after its handler has finished', async () => {

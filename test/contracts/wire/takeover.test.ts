@@ -104,7 +104,7 @@ const enrol = async (name: string, options: ResidentAgentOptions = {}): Promise<
   writeFileSync(join(folder, 'join-token'), /drvj1_\S+/.exec(line)?.[0] ?? '', { mode: 0o600 })
   const agent = await startAgent(name, options)
   await reaches(agent, 'old')
-  await eventually('a statement', () => options.isReleased === true || storedBy(name).includes('statement'))
+  await eventually('a statement', () => options.isOld === true || storedBy(name).includes('statement'))
   return agent
 }
 
@@ -156,24 +156,18 @@ afterEach(async () => {
 
 it('agents find a coordinator recovered on a holder, while the old address hangs and their backoff is long', async () => {
   const current = await enrol('current')
-  await (await enrol('released', { isReleased: true })).stop()
   await addHolder()
   await eventually('the holder is stored', () => storedBy('current').includes(urlOf('holder')))
   await current.stop()
   expect(JSON.parse(storedBy('current', 'enrolment.json'))).toMatchObject({ endpoints: [urlOf('old')] })
   await stopAt('old')
   await startAt('old')
-  const released = await startAgent('released', { isReleased: true, times: { connect: 300 } })
-  await eventually('the holder is in ACCEPT', () =>
-    storedBy('released', 'enrolment.json').includes(urlOf('holder')),
-  )
   await recoverAt('holder', [])
   await silenceOldAddress()
   await reaches(
     await startAgent('current', { times: { connect: 3_600_000, retry: () => 3_600_000 } }),
     'holder',
   )
-  await reaches(released, 'holder')
   expect(JSON.parse(storedBy('current'))).toMatchObject({ url: urlOf('holder') })
 })
 
@@ -247,13 +241,13 @@ it('a replaced coordinator names its successor, which the CLI uses only once it 
 it('with the hosts split, the old coordinator stops, sends its hosts over, and stays stopped for ten restarts', async () => {
   const moved = await enrol('moved')
   await (await enrol('current')).stop()
-  await (await enrol('released', { isReleased: true })).stop()
+  await (await enrol('released', { isOld: true })).stop()
   await recoverAt('own')
   await reaches(moved, 'own')
   await stopAt('own')
   await moved.stop()
   await startAt('old')
-  const stayed = [await startAgent('current'), await startAgent('released', { isReleased: true })]
+  const stayed = [await startAgent('current'), await startAgent('released', { isOld: true })]
   for (const agent of stayed) await reaches(agent, 'old')
 
   const { epoch } = (await startAt('own')).context

@@ -27,7 +27,13 @@ export const enableAuditHashStorage = (
   }
   Object.assign(session, {
     send,
-    hello: { ...hello, takes: Object.keys(TO_AGENT_SCHEMAS).filter((t) => t !== 'cluster.inspect') },
+    hello: {
+      ...hello,
+      takes: [
+        ...(hello.takes ?? []),
+        ...Object.keys(TO_AGENT_SCHEMAS).filter((t) => t !== 'cluster.inspect'),
+      ],
+    },
   })
   return { heads, told }
 }

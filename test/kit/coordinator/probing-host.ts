@@ -37,7 +37,13 @@ export const enablePathProbes = (
   }
   Object.assign(session, {
     send,
-    hello: { ...hello, takes: Object.keys(TO_AGENT_SCHEMAS).filter((t) => t !== 'cluster.inspect') },
+    hello: {
+      ...hello,
+      takes: [
+        ...(hello.takes ?? []),
+        ...Object.keys(TO_AGENT_SCHEMAS).filter((t) => t !== 'cluster.inspect'),
+      ],
+    },
   })
   return prober
 }

@@ -83,7 +83,10 @@ export const connectHost = async (
   host: ScriptedHost,
   nodes: ScriptedNodes = {},
 ): Promise<void> => {
-  const session = coordinator.hub.connect(host.id, host.bootId === undefined ? {} : { bootId: host.bootId })
+  const session = coordinator.hub.connect(host.id, {
+    takes: host.keys.facts.takes,
+    ...(host.bootId !== undefined && { bootId: host.bootId }),
+  })
   coordinator.events.onOpen?.(session)
   await coordinator.context.withLock(() => Promise.resolve())
   await reportInventory(coordinator, host, session)

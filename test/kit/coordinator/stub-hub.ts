@@ -1,6 +1,7 @@
+import { AGENT_CAPABILITY, encodeCapabilityLevel } from '@drover/protocol'
 import type { HostAdmissionState } from '@drover/protocol/wire'
 import { generateEncryptionKeyPair } from '@drover/protocol/node'
-import type { Hub, HubSession } from '../../../packages/coordinator/src/fleet/hub/index.ts'
+import { type Hub, type HubSession, mayReceive } from '../../../packages/coordinator/src/fleet/hub/index.ts'
 import { DEFAULT_HELLO_FACTS } from '../wire/identity.ts'
 
 /** One message that the coordinator sent to a host. */
@@ -13,7 +14,12 @@ export type StubHub = Hub & {
   readonly closed: Map<string, number[]>
   readonly connect: (
     nodeId: string,
-    more?: { readonly state?: HostAdmissionState; readonly bootId?: string; readonly maxEpochSeen?: number },
+    more?: {
+      readonly state?: HostAdmissionState
+      readonly bootId?: string
+      readonly maxEpochSeen?: number
+      readonly takes?: string[] | undefined
+    },
   ) => HubSession
   readonly disconnect: (nodeId: string) => HubSession | null
 }
@@ -36,7 +42,15 @@ export const createStubHub = (now: () => number): StubHub => {
       return sessions.delete(id)
     },
     stop: () => sessions.clear(),
-    connect: (nodeId, { state = 'active', bootId = DEFAULT_HELLO_FACTS.bootId, maxEpochSeen = 0 } = {}) => {
+    connect: (
+      nodeId,
+      {
+        state = 'active',
+        bootId = DEFAULT_HELLO_FACTS.bootId,
+        maxEpochSeen = 0,
+        takes = [encodeCapabilityLevel(AGENT_CAPABILITY)],
+      } = {},
+    ) => {
       const session: HubSession = {
         nodeId,
         state,
@@ -46,6 +60,7 @@ export const createStubHub = (now: () => number): StubHub => {
           ...DEFAULT_HELLO_FACTS,
           bootId,
           maxEpochSeen,
+          takes,
           versions: [1],
           minVersion: 1,
           coordinatorPinned: '',
@@ -55,7 +70,8 @@ export const createStubHub = (now: () => number): StubHub => {
         },
         droppedLogs: () => 0,
         idleMs: () => 0,
-        send: async (t, body) => {
+        send: async (t, body, options) => {
+          if (!mayReceive(session, options?.step)) throw new Error('the Drover agent is too old')
           if (sessions.get(nodeId) !== session) throw new Error('session is closed')
           append(sent, nodeId, { t, body })
           return Promise.resolve()

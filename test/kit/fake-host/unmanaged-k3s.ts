@@ -47,13 +47,6 @@ export const makeK3sUnmanaged = (root: string): void => {
   simDaemonReload(root)
 }
 
-/** Writes the files that Drover 0.1.0 produced when it adopted a k3s with `--kubelet-arg=--max-pods=77`. */
-export const writeCorruptAdoptedConfig = (root: string): void => {
-  mkdirSync(`${root}${K3S_LAYOUT.beforeDrover}`, { recursive: true })
-  writeFileSync(`${root}${K3S_LAYOUT.beforeDrover}/config.yaml`, 'kubelet-arg: ["--max-pods=77"]\n')
-  writeFileSync(`${root}${K3S_LAYOUT.adopted}`, 'kubelet-arg: "true"\nmax-pods: "77"\n', { mode: 0o600 })
-}
-
 /** Gives a host a setting that its adoption kept outside the spec. */
 export const keepSetting = (root: string): void =>
   writeFileSync(`${root}${K3S_LAYOUT.adopted}`, 'write-kubeconfig-mode: "644"\n', { mode: 0o600 })

@@ -26,10 +26,13 @@ export type ResidentAgent = {
   readonly stop: () => Promise<void>
 }
 
-/** `isReleased` leaves out what capability 5 added, and `claimedEpoch` makes the host lie. */
+/**
+ * `isOld` makes it a Drover agent below the floor that stores no takeover, and `claimedEpoch` makes the host
+ * lie.
+ */
 export type ResidentAgentOptions = {
   readonly times?: Partial<LinkTimeouts>
-  readonly isReleased?: boolean
+  readonly isOld?: boolean
   readonly claimedEpoch?: number
   readonly lan?: Readonly<Record<string, string>>
   /** What the host reports, instead of the defaults. */
@@ -56,7 +59,7 @@ const NO_LOGS = {
 /** Starts the real resident agent, without steps, on the `agent.json` and state files in a folder. */
 export const startResidentAgent = async (
   folder: string,
-  { times, isReleased = false, claimedEpoch = 0, lan = {}, host }: ResidentAgentOptions = {},
+  { times, isOld = false, claimedEpoch = 0, lan = {}, host }: ResidentAgentOptions = {},
 ): Promise<ResidentAgent> => {
   const { urls, pin, coordinator: key } = readAgentConfig(join(folder, 'agent.json'))
   const keys = openNodeKeys(join(folder, 'keys'))
@@ -66,7 +69,7 @@ export const startResidentAgent = async (
     coordinator: key,
   })
   const takeover = openTakeoverStore(join(folder, 'coordinator.json'), { epoch: store.epoch, log: ignore })
-  const takes = isReleased
+  const takes = isOld
     ? [encodeCapabilityLevel(4)]
     : [...Object.keys(TO_AGENT_SCHEMAS), encodeCapabilityLevel(AGENT_CAPABILITY)]
   const states: LinkState[] = []
@@ -74,7 +77,7 @@ export const startResidentAgent = async (
     link: {
       coordinator: { urls, pin, key, lanAddresses: () => lan },
       keys: { node: keys.node, sealPub: keys.seal.publicKey },
-      store: isReleased ? store : { ...store, takeover },
+      store: isOld ? store : { ...store, takeover },
       times: { retry: () => 50, search: 100, ...times },
     },
     hello: async () => ({

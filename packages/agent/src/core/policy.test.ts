@@ -25,6 +25,9 @@ describe('parseHostPolicy', () => {
       why: 'there is no step called k3s.strat',
     })
   })
+
+  it('a policy may still name a step that has been removed', () =>
+    expect(parseHostPolicy({ version: 1, deny_types: ['k3s.repair-settings'] }).is).toBe('policy'))
 })
 
 describe('evaluatePolicy', () => {

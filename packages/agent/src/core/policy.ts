@@ -28,11 +28,16 @@ export type PolicyFile =
   | { readonly is: 'policy'; readonly policy: HostPolicy }
   | { readonly is: 'broken'; readonly why: string }
 
+/** A policy that names a step which no longer exists must not block all others. */
+const RETIRED_STEPS: readonly string[] = ['k3s.repair-settings']
+
 const findUnknownName = (policy: HostPolicy): string | null => {
   const { allow_types = [], deny_types = [], classes = {} } = policy
   const option = policy.deny_options?.find((name) => !isDeniableName(name))
   if (option !== undefined) return `there is no k3s option called ${option} that a spec can set`
-  const kind = [...allow_types, ...deny_types].find((name) => !isStepKind(name))
+  const kind = [...allow_types, ...deny_types].find(
+    (name) => !isStepKind(name) && !RETIRED_STEPS.includes(name),
+  )
   if (kind !== undefined) return `there is no step called ${kind}`
   const unknownClass = Object.keys(classes).find((name) => !CLASSES.some((one) => one === name))
   return unknownClass === undefined ? null : `there is no class called ${unknownClass}`

@@ -35,7 +35,6 @@ const STEP_MODULES: { readonly [K in StepKind]: () => Promise<StepModule<K>> } =
   'k3s.uninstall': async () => (await import('./k3s/k3s-uninstall.ts')).k3sUninstallStep,
   'k3s.release': async () => (await import('./k3s/k3s-release.ts')).k3sReleaseStep,
   'k3s.merge-settings': async () => (await import('./k3s/k3s-merge-settings.ts')).k3sMergeSettingsStep,
-  'k3s.repair-settings': async () => (await import('./k3s/k3s-repair-settings.ts')).k3sRepairSettingsStep,
   'snapshot.take': async () => (await import('./backups/snapshot-take.ts')).snapshotTakeStep,
   'snapshot.copy': async () => (await import('./backups/snapshot-copy.ts')).snapshotCopyStep,
   'snapshot.delete': async () => (await import('./backups/snapshot-delete.ts')).snapshotDeleteStep,

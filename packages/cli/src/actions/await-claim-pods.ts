@@ -45,8 +45,8 @@ const readPodStates = async (
   const report = await readPods(io, name)
   if (report instanceof CliError) return { unready: [report.message], groups: [] }
   const { groups, unreadyWorkloads = [] } = report
-  const own = groups?.filter((group) => claims?.some((claim) => group.claims.includes(claim)) ?? true)
-  if (!own?.length) return null
+  const own = groups.filter((group) => claims?.some((claim) => group.claims.includes(claim)) ?? true)
+  if (own.length === 0) return null
   const pods = own.flatMap(({ unready }) => unready ?? [])
   const others = unreadyWorkloads.filter((workload) => unreadyBefore?.includes(workload) === false)
   return {

@@ -52,7 +52,7 @@ export const hasAdoptionObstacle = ({ findings }: PlanResponse): boolean =>
   findings.some(
     ({ level, said }) =>
       level === 'fatal' &&
-      /^finding\.(?:adopt\.|folder-moved|service-override|agent-too-old)/.test(said.code),
+      /^finding\.(?:adopt\.|folder-moved|service-override|agent-too-old|old-agents)/.test(said.code),
   )
 
 /** Writes the files that a spec names beside it. */

@@ -1,9 +1,9 @@
 import {
-  Capability,
   compareK3sVersions,
   DroverError,
   type HostId,
   type NetworkSection,
+  isBelowFloor,
 } from '@drover/protocol'
 import { OLDEST_ADOPTABLE_K3S } from '@drover/protocol/systems'
 import type { Context, PlanningDeps } from '../fleet/context.ts'
@@ -16,6 +16,7 @@ import type { FleetState } from '../fleet/state/fleet-state.ts'
 import { binaryHashFromChecksums, cachedHash } from '../hosts/releases/find-artifacts.ts'
 import { refreshInventories } from './plans/refresh-hosts.ts'
 import { requireHost } from '../fleet/state/host-name.ts'
+import { oldAgentError } from '../core/planner/agent-support.ts'
 
 type Deps = PlanningDeps & Pick<Context, 'hostWaitTimeoutMs' | 'hub'>
 
@@ -29,11 +30,7 @@ const requireAdoptableHost = (state: FleetState, name: string): HostRow => {
         ? `${name} is in cluster ${cluster} already: if its adoption is incomplete, apply its spec to continue; for the settings that it kept outside the spec, run drover plan -f SPEC`
         : `${name} is in cluster ${cluster}, which Drover set up but this coordinator's database doesn't have: apply its spec with drover apply -f SPEC, and it keeps its data and tokens`,
     )
-  if (host.capability < Capability.exactAdoption)
-    throw new DroverError(
-      'k3s.adopt',
-      `the Drover agent on ${name} is too old to read the settings of k3s correctly: run drover join-command, then run the command that it prints on ${name}`,
-    )
+  if (isBelowFloor(host)) throw oldAgentError(host)
   return host
 }
 

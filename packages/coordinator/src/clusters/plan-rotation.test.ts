@@ -94,7 +94,7 @@ describe('server token rotation', () => {
       claimed: null,
     })
     expect((await rotate('server-token')).json['findings']).toMatchObject([
-      { level: 'fatal', said: { code: 'finding.agent-too-old', args: { host: 'node-1' } } },
+      { level: 'fatal', said: { code: 'finding.old-agents', args: { hosts: 'node-1' } } },
     ])
   })
 })

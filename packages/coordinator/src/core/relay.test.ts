@@ -1,8 +1,7 @@
-import { Capability } from '@drover/protocol'
 import { expect, it } from 'vitest'
 import { type RelayInput, relayRefusalOf, STREAM_LIMITS, streamLimitRefusalOf } from './relay.ts'
 
-const HOST = { name: 'box-1', state: 'active', capability: Capability.relay, isCloned: false }
+const HOST = { name: 'box-1', state: 'active', isCloned: false }
 const CLUSTER = { name: 'shop-1', role: 'server', allowsRelay: true } as const
 
 it.each<[string, Partial<RelayInput>, string | undefined]>([
@@ -13,7 +12,6 @@ it.each<[string, Partial<RelayInput>, string | undefined]>([
   ['sshd without the spec', { target: 'ssh', cluster: { ...CLUSTER, allowsRelay: false } }, 'relay.off'],
   ['a pending host', { host: { ...HOST, state: 'pending' } }, 'resource.conflict'],
   ['a cloned host', { host: { ...HOST, isCloned: true } }, 'host.clone'],
-  ['an older Drover agent', { host: { ...HOST, capability: 17 } }, 'relay.old-agent'],
 ])('a stream to %s, with %j, gets the refusal %s', (_, input, code) => {
   expect(relayRefusalOf({ target: 'api', host: HOST, cluster: CLUSTER, isHeld: false, ...input })?.code).toBe(
     code,

@@ -1,4 +1,4 @@
-import { Capability, type ErrorCode, type Role } from '@drover/protocol'
+import type { ErrorCode, Role } from '@drover/protocol'
 import type { RelayTarget } from '@drover/protocol/wire'
 
 export type RelayRefusal = { readonly code: ErrorCode; readonly message: string }
@@ -9,7 +9,6 @@ export type RelayInput = {
   readonly host: {
     readonly name: string
     readonly state: string
-    readonly capability: number
     readonly isCloned: boolean
   }
   /** Null for a free host, on which Drover has no firewall to bypass. */
@@ -18,13 +17,10 @@ export type RelayInput = {
   readonly isHeld: boolean
 }
 
-const hostRefusalOf = ({ name, state, capability, isCloned }: RelayInput['host']): RelayRefusal | null => {
+const hostRefusalOf = ({ name, state, isCloned }: RelayInput['host']): RelayRefusal | null => {
   if (state !== 'active')
     return { code: 'resource.conflict', message: `${name} is ${state}: run drover approve host ${name}` }
-  if (isCloned) return { code: 'host.clone', message: `two machines have the key of ${name}` }
-  return capability < Capability.relay
-    ? { code: 'relay.old-agent', message: `the Drover agent on ${name} is too old for the relay` }
-    : null
+  return isCloned ? { code: 'host.clone', message: `two machines have the key of ${name}` } : null
 }
 
 /** Returns why a stream may not be opened or stay open, or null. */

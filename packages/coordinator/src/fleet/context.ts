@@ -90,7 +90,7 @@ export type CommitDeps = Pick<Context, 'db' | 'state' | 'removals' | 'now' | 'pu
 export type ChangeDeps = CommitDeps & Pick<Context, 'withLock' | 'wake'>
 
 /** The dependencies for signing, committing and sending orders while the caller holds the lock. */
-export type OrderDeps = CommitDeps & PlanningDeps & Pick<Context, 'epoch' | 'log' | 'hub'>
+export type OrderDeps = ChangeDeps & PlanningDeps & Pick<Context, 'epoch' | 'log' | 'hub'>
 
 /** The dependencies for resolving a spec and planning a cluster. */
 export type PlanningDeps = Pick<

@@ -293,19 +293,21 @@ describe('a cluster with one server on SQLite and an agent', () => {
     expect(await headline()).toMatch(/home can't accept writes.* run `drover restore home --latest`\.$/)
   })
 
-  it('old Drover agents cause one notice and no alert, and are sent no new message', async () => {
+  it('old Drover agents cause one finding and one alert, and none of their conditions passes', async () => {
     const { state } = fixture.coordinator.context
     applyChanges(state, { hosts: [...state.hosts.values()].map((row) => ({ ...row, capability: 3 })) })
-    fixture.coordinator.hub.sent.clear()
-    expect((await api('POST /api/v1/clusters/home/conditions/check')).json['healthy']).toBe(false)
     await pass(600)
+    const { json } = await api('GET /api/v1/clusters/home/conditions')
+    expect(json['healthy']).toBe(false)
+    expect(JSON.stringify(json['hosts'])).toContain('AgentTooOld')
+    expect(JSON.stringify(json['hosts'])).not.toContain('"True"')
     expect(await summaries()).toMatchObject([
-      { mark: 'next', sentence: expect.stringMatching(/too old.*node-2.*drover join-command/) as string },
+      {
+        mark: 'ask',
+        sentence: expect.stringMatching(/node-2.*older than 0.36.0/) as string,
+      },
     ])
-    expect([...fixture.coordinator.hub.sent.values()].flat()).toEqual([])
-    Object.assign(host('node-2').facts.k3s ?? {}, { state: 'stopped' })
-    await pass()
-    expect(await alerts()).toEqual(['failed'])
+    expect(await alerts()).toEqual(['finding'])
   })
 
   it('a check that gives no result is calm at first, and needs attention after three minutes', async () => {

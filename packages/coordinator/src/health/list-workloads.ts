@@ -1,9 +1,9 @@
-import { Capability, formatMessage, remedyFor, type Time } from '@drover/protocol'
+import { formatMessage, remedyFor, type Time } from '@drover/protocol'
 import type { ApplicationProblem, ClusterWorkloads } from '@drover/protocol/health'
 import { describeProblem, isExcluded, nameOfProblem } from '../core/health/application-problems.ts'
 import { defineFeatureState, deleteKey } from '../fleet/state/feature-state.ts'
 import type { Context } from '../fleet/context.ts'
-import { inspectAnyServer, type Inspected, inspectingServersOf } from '../hosts/queries/inspect-cluster.ts'
+import { type Inspected, inspectTwoServers } from '../hosts/queries/inspect-cluster.ts'
 import type { ClusterRow } from '../store/clusters.ts'
 import { reportedProblemsOf } from '../fleet/state/application-problems.ts'
 
@@ -17,20 +17,12 @@ const listingsOf = defineFeatureState(
   { onClusterDeleted: deleteKey },
 )
 
-const askServer = async (context: Context, cluster: ClusterRow): Promise<Inspected<'workloads'>> => {
-  const connected = inspectingServersOf(context, cluster)
-  const able = connected.filter(({ capability }) => capability >= Capability.applicationHealth)
-  return able.length === 0 && connected.length > 0
-    ? { report: null, error: "its servers' Drover agents are older than 0.36.0: run drover upgrade agents" }
-    : inspectAnyServer(context, able.slice(0, 2), { topic: 'workloads', params: {} })
-}
-
 const readListing = (context: Context, cluster: ClusterRow): Promise<Inspected<'workloads'>> => {
   const listings = listingsOf(context.state)
   for (const [name, { at }] of listings) if (context.now() - at >= CACHE_MS) listings.delete(name)
   const entry = listings.getOrInsertComputed(cluster.name, () => ({
     at: context.now(),
-    listing: askServer(context, cluster),
+    listing: inspectTwoServers(context, cluster, { topic: 'workloads', params: {} }),
   }))
   return entry.listing
 }

@@ -55,12 +55,6 @@ export const ACCESS_ERRORS = {
     cause: 'No server of the cluster could sign the certificate.',
     remedy: 'See the cluster with `drover status`, then try again.',
   },
-  'kubeconfig.old-agent': {
-    status: 409,
-    retryable: false,
-    cause: 'Personal kubeconfigs need version 0.6.0 or later of the Drover agent on a server.',
-    remedy: 'Run `drover join-command`, then run the command that it prints on a server; k3s keeps running.',
-  },
   'kubeconfig.denied': {
     status: 409,
     retryable: false,
@@ -87,12 +81,6 @@ export const ACCESS_ERRORS = {
     cause: "The host's local policy doesn't allow this stream.",
     remedy:
       'Ask whoever runs the host to change the file that the message names. For ssh, /etc/drover/policy.json needs {"version": 1, "relay": {"ssh": true}}.',
-  },
-  'relay.old-agent': {
-    status: 409,
-    retryable: false,
-    cause: 'The relay needs version 0.22.0 or later of the Drover agent.',
-    remedy: 'Run `drover upgrade agents`.',
   },
   'relay.limit': {
     status: 409,

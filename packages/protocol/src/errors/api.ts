@@ -135,6 +135,12 @@ export const API_ERRORS = {
     cause: "The host isn't connected.",
     remedy: 'Run `systemctl status drover-agent` on the host.',
   },
+  'host.old-agent': {
+    status: 409,
+    retryable: false,
+    cause: "The host's Drover agent is older than 0.36.0, so Drover can only update it.",
+    remedy: 'Update it with `drover upgrade agents`; k3s keeps running.',
+  },
   'host.clone': {
     status: 409,
     retryable: true,

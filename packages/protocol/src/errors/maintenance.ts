@@ -55,12 +55,6 @@ export const MAINTENANCE_ERRORS = {
     cause: 'No online server has a working Kubernetes API, for example because etcd has lost its quorum.',
     remedy: 'Bring back a majority of the servers; `drover status` says how. Then try again.',
   },
-  'declare-off.old-agent': {
-    status: 409,
-    retryable: false,
-    cause: "The servers' Drover agents are older than 0.18.0.",
-    remedy: 'Run `drover upgrade agents`, then try again.',
-  },
   'declare-off.foreign-taint': {
     status: 409,
     retryable: false,

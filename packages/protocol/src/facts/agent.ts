@@ -20,8 +20,8 @@ export const agentFact = defineFactWithView({
 })
 
 /**
- * Whether the Drover agent can change Node labels without restarting k3s. It is always reported as true,
- * because 0.1.0 coordinators read it. Later coordinators check `Capability.nodeLabels` instead.
+ * Whether the Drover agent can change Node labels without restarting k3s. It is always true, and stays
+ * because stored reports have it.
  */
 export const canRelabelNodeFact = defineFact({ schema: z.lazy(() => z.boolean()), bare: false })
 

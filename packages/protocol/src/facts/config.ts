@@ -25,12 +25,12 @@ export const k3sConfigFact = defineFact({
           .array(z.string())
           .readonly()
           .optional()
-          .describe('damaged keys of 60-adopted.yaml that can be restored from before-drover; absent: none'),
+          .describe('more damaged keys, which a Drover agent before 0.38.0 lists apart'),
         damaged: z
           .array(z.string())
           .readonly()
           .optional()
-          .describe('damaged keys that need a person; absent: none'),
+          .describe('damaged keys of 60-adopted.yaml; absent: none'),
         files: writtenFilesSchema()
           .optional()
           .describe("the spec's files that Drover has written; absent: none"),

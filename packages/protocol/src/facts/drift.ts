@@ -33,7 +33,7 @@ const DriftSchema = z.lazy(() =>
 /** How a host differs from what Drover set up there. */
 export type HostDrift = DeepReadonly<z.infer<typeof DriftSchema>>
 
-/** Empty on a host outside any cluster, and from a Drover agent without `Capability.driftRepair`. */
+/** Empty on a host outside any cluster. */
 export const driftFact = defineFact({ schema: DriftSchema, bare: {} })
 
 /**

@@ -63,8 +63,7 @@ const restartReasonIn = (results: readonly (HealthResult | undefined)[]): Restar
 
 /**
  * The latest result of each health check, by name. A check that hasn't finished once is left out. Null on a
- * host outside any cluster, and from a Drover agent without `Capability.healthChecks`. Planner rules see only
- * the most serious fault that a restart repairs.
+ * host outside any cluster. Planner rules see only the most serious fault that a restart repairs.
  */
 export const healthFact = defineFactWithView({
   schema: z.lazy(() => z.partialRecord(z.enum(HEALTH_CHECKS), HealthResultSchema).nullable()),

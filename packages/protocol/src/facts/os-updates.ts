@@ -64,7 +64,7 @@ export const RebootPendingSchema = z.lazy(() =>
   }),
 )
 
-/** Absent if no reboot is pending, and from a Drover agent without `Capability.osUpdates`. */
+/** Absent if no reboot is pending. */
 export const rebootPendingFact = defineFact({
   schema: z.lazy(() => RebootPendingSchema.optional()),
   bare: undefined,

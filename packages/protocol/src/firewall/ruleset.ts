@@ -46,7 +46,7 @@ const rules = () => ({
     .array(NicNameSchema)
     .min(1)
     .max(16)
-    .describe('interfaces to filter; from capability 20 on, so is any other that is not a bridge or tunnel'),
+    .describe('interfaces to filter; so is any other that is not a bridge or tunnel'),
   nodeInterface: NicNameSchema.exactOptional().describe(
     'the guarded interface with the node address, to which plannedNetworks applies; default: the first',
   ),

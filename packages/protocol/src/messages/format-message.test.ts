@@ -1,5 +1,6 @@
 import { fillTemplate } from './fill-template.ts'
 import { expect, it } from 'vitest'
+import { formatMessage } from './format-message.ts'
 
 it.each([
   ['{n|failure}', 1, '1 failure'],
@@ -14,3 +15,8 @@ it.each([
 ])('fillTemplate renders the template %s with the value %s as "%s"', (template, n, expected) =>
   expect(fillTemplate(template, { n })).toBe(expected),
 )
+
+it('a stored message whose code no longer exists prints its code and arguments', () =>
+  expect(formatMessage({ code: 'finding.traefik-crds', args: { hosts: 'one' } })).toBe(
+    'finding.traefik-crds (hosts: one)',
+  ))

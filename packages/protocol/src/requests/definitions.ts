@@ -253,7 +253,7 @@ export const restoreVolumesRequest = defineRequest({
       isolatesLoads: z
         .literal(true)
         .optional()
-        .describe('dumps are loaded in temporary pods, before their claims are bound'),
+        .describe('always set: without it, 0.37.0 would load a dump while clients can reach the database'),
       endsWithSnapshot: z.literal(true).optional().describe('a plan from before 0.32.0 has no such step'),
       maxStopMinutes: z.int().optional().describe('in a move: how long a workload may be stopped'),
     }),

@@ -23,7 +23,7 @@ export const KUBECONFIG_ROUTES = {
     body: PersonalKubeconfigBodySchema,
     response: IssuedKubeconfigSchema,
     returns: 'All of the kubeconfig except its private key',
-    errors: ['resource.conflict', 'kubeconfig.unavailable', 'kubeconfig.old-agent', 'kubeconfig.denied'],
+    errors: ['resource.conflict', 'kubeconfig.unavailable', 'host.old-agent', 'kubeconfig.denied'],
   },
   'kubeconfig.list': {
     method: 'GET',

@@ -31,7 +31,7 @@ const DECLARATION_ERRORS = [
   'declare-off.no-node',
   'declare-off.only-server',
   'declare-off.no-api',
-  'declare-off.old-agent',
+  'host.old-agent',
   'resource.conflict',
 ] as const
 

@@ -17,7 +17,7 @@ const OPEN_STREAM = {
   errors: [
     'relay.off',
     'relay.denied',
-    'relay.old-agent',
+    'host.old-agent',
     'relay.limit',
     'relay.unreachable',
     'host.offline',

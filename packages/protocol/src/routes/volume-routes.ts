@@ -43,16 +43,13 @@ export const VOLUME_ROUTES = {
     summary: 'Check whether the pods of restored and moved volumes are ready',
     params: { name: ClusterNameSchema },
     response: z.strictObject({
-      groups: z
-        .array(
-          z.strictObject({
-            claims: z.array(z.string()).readonly(),
-            unready: z.string().nullable().describe('null if every pod is ready'),
-            isUnused: z.literal(true).optional().describe('set if no pod uses the claims'),
-          }),
-        )
-        .nullable()
-        .describe("null if the servers' Drover agents are older than 0.27.0"),
+      groups: z.array(
+        z.strictObject({
+          claims: z.array(z.string()).readonly(),
+          unready: z.string().nullable().describe('null if every pod is ready'),
+          isUnused: z.literal(true).optional().describe('set if no pod uses the claims'),
+        }),
+      ),
       unreadyWorkloads: z
         .array(z.string())
         .optional()

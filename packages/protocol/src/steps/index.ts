@@ -24,7 +24,6 @@ import { k3sAdoptStep } from './k3s/k3s-adopt.ts'
 import { k3sConfigStep } from './k3s/k3s-config.ts'
 import { k3sReleaseStep } from './k3s/k3s-release.ts'
 import { k3sMergeSettingsStep } from './k3s/k3s-merge-settings.ts'
-import { k3sRepairSettingsStep } from './k3s/k3s-repair-settings.ts'
 import { k3sRestoreStep } from './k3s/k3s-restore.ts'
 import { k3sSetAsideStep } from './k3s/k3s-set-aside.ts'
 import { k3sRotateStep } from './k3s/k3s-rotate.ts'
@@ -103,7 +102,6 @@ export const STEPS = {
   'k3s.uninstall': k3sUninstallStep,
   'k3s.release': k3sReleaseStep,
   'k3s.merge-settings': k3sMergeSettingsStep,
-  'k3s.repair-settings': k3sRepairSettingsStep,
   'snapshot.take': snapshotTakeStep,
   'snapshot.copy': snapshotCopyStep,
   'snapshot.delete': snapshotDeleteStep,

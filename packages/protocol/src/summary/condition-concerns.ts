@@ -69,7 +69,6 @@ const kindAndMarkOf = (
 ): readonly [Summary['kind'], Summary['mark']] => {
   const { type, status, reason, fromFinding, lastTransitionTime } = condition
   if (reason === 'NoRestorePoint') return ['no-restore-point', 'lost']
-  if (reason === 'AgentTooOld') return ['finding', 'next']
   if (fromFinding === true) return ['finding', 'ask']
   if (status === 'False') return ['failed', type === 'K3sRunning' ? 'lost' : 'ask']
   return cluster.run !== null ||

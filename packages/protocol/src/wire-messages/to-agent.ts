@@ -18,30 +18,25 @@ export const TO_AGENT_SCHEMAS = {
   /** A step for the host to run (an order): its exact bytes, and the coordinator's signature over them. */
   order: z.strictObject({ order: base64url.max(62_000), signature: base64url.length(86) }),
   /**
-   * Tells the agent to report its facts now, and every `everyMs` for the next `forMs`. With `watch`, which
-   * needs `Capability.watch`, the agent polls only the listed facts at that interval and reports only
-   * changes. A request with `watch` replaces the previous request with `watch`, and likewise for requests
-   * without.
+   * Tells the agent to report its facts now, and every `everyMs` for the next `forMs`. With `watch`, the
+   * agent polls only the listed facts at that interval and reports only changes. A request with `watch`
+   * replaces the previous request with `watch`, and likewise for requests without.
    */
   observe: z.strictObject({
     everyMs: z.int().min(250).max(60_000),
     forMs: z.int().min(0).max(3_600_000),
     watch: z.array(z.enum(WATCHABLE)).max(WATCHABLE.length).optional(),
   }),
-  /**
-   * Tells an agent with `Capability.healthChecks` to run all health checks now. The agent replies with
-   * `facts`.
-   */
+  /** Tells the agent to run all health checks now. It replies with `facts`. */
   'check-health': z.strictObject({}),
   'inventory.refresh': z.strictObject({}),
   'logs.read': z.strictObject({
     id: z.string().max(64),
-    /** `kernel` and `previous` need `Capability.applicationHealth`. */
     unit: z.enum(['drover-agent', 'k3s', 'k3s-agent', 'kernel']),
     previous: z.literal(true).optional(),
     lines: z.int().min(1).max(1000),
   }),
-  /** Tells an agent with `Capability.coordinatorMove` what to store for a recovery of the coordinator. */
+  /** Tells the agent what to store for a recovery of the coordinator. */
   'takeover.keep': takeoverInfoSchema,
   probe: ProbeRequestSchema,
   'logs.search': LogSearchRequestSchema,
@@ -63,7 +58,7 @@ export const TO_AGENT_SCHEMAS = {
         .max(MAX_WATCHED_CHANNELS),
     }),
   ),
-  /** Tells an agent with `Capability.relay` to connect a target to the relay, with a single-use ticket. */
+  /** Tells the agent to connect a target to the relay, with a single-use ticket. */
   'relay.open': z.lazy(() =>
     z.strictObject({ id: z.string().max(64), target: z.enum(RELAY_TARGETS), ticket: base64url.max(64) }),
   ),

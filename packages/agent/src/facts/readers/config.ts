@@ -5,26 +5,23 @@ import { serviceOverrides } from '../../core/k3s/settings/service-changes.ts'
 import { isConfigDropIn, readK3sService } from '../../core/k3s/settings/startup.ts'
 import type { HostReader } from '../../host/host.ts'
 import { HOST_PATHS, readCredentialsMarker } from '../../host/read/k3s-markers.ts'
-import { fileSourceOf, readAdoptedConfigDamage } from '../../host/read/k3s-settings.ts'
+import { fileSourceOf } from '../../host/read/k3s-settings.ts'
 import { readFileRecord } from '../../host/read/spec-files.ts'
 import { readK3sRole } from './k3s.ts'
 import type { FactReader } from './reader.ts'
+import { findDamagedKeys } from '../../core/k3s/settings/adopted-config-damage.ts'
 
-type Faults = Pick<
-  NonNullable<ReportedFacts['config']>,
-  'serviceOverrides' | 'repairable' | 'damaged' | 'kept'
->
+type Faults = Pick<NonNullable<ReportedFacts['config']>, 'serviceOverrides' | 'damaged' | 'kept'>
 
 const readFaults = async (host: HostReader, role: Role): Promise<Faults> => {
   const overrides = serviceOverrides(await readK3sService(fileSourceOf(host), role))
-  const { fixes, manual } = await readAdoptedConfigDamage(host, role)
-  const repairable = Object.keys(fixes).toSorted()
-  const kept = parseKeptSettings(await fileSourceOf(host).text(K3S_LAYOUT.adopted))
+  const adopted = await fileSourceOf(host).text(K3S_LAYOUT.adopted)
+  const damaged = findDamagedKeys(adopted)
+  const kept = parseKeptSettings(adopted)
   return {
     ...(Object.keys(kept).length === 0 ? {} : { kept }),
     ...(Object.keys(overrides).length === 0 ? {} : { serviceOverrides: overrides }),
-    ...(repairable.length === 0 ? {} : { repairable }),
-    ...(manual.length === 0 ? {} : { damaged: manual }),
+    ...(damaged.length === 0 ? {} : { damaged }),
   }
 }
 

@@ -1,11 +1,6 @@
-import { K3S_LAYOUT, k3sUnitFileOf, type Role } from '@drover/protocol'
+import { K3S_LAYOUT, type Role } from '@drover/protocol'
 import { k3sFoldersOf } from '@drover/protocol/systems'
 import { type NodeSettings, parseNodeSettings } from '../../core/k3s/settings/node-settings.ts'
-import {
-  type AdoptedConfigDamage,
-  findAdoptedConfigDamage,
-  mayBeDamagedConfig,
-} from '../../core/k3s/settings/adopted-config-repair.ts'
 import { type K3sFlag, parseK3sCommand } from '../../core/k3s/settings/flags.ts'
 import {
   type FileSource,
@@ -47,44 +42,6 @@ export const readRunningK3sSettings = async (
   const response = await host.kube.get(await readKubeletIdentity(host, role), `/api/v1/nodes/${node}`)
   const { ignored } = parseK3sCommand(k3sArgumentsOf(await readK3sService(fileSourceOf(host), role)))
   return parseNodeSettings(response?.body ?? '', ignored)
-}
-
-/**
- * Returns a view of the k3s files as they were before Drover took over this k3s. Files that Drover replaced
- * are read from the `before-drover` folder.
- */
-const originalFiles = (files: FileSource, role: Role): FileSource => {
-  const replaced: readonly string[] = [
-    k3sUnitFileOf(role),
-    `${k3sUnitFileOf(role)}.env`,
-    K3S_LAYOUT.configFile,
-  ]
-  return {
-    text: (path) =>
-      replaced.includes(path) || path.startsWith(`${K3S_LAYOUT.dropIns}/`)
-        ? files.text(`${K3S_LAYOUT.beforeDrover}${path.slice(path.lastIndexOf('/'))}`)
-        : files.text(path),
-    list: async (folder) =>
-      folder === K3S_LAYOUT.dropIns
-        ? (await files.list(K3S_LAYOUT.beforeDrover)).filter((name) => name !== 'config.yaml')
-        : files.list(folder),
-  }
-}
-
-/** Finds the errors that an older Drover agent wrote to 60-adopted.yaml. */
-export const readAdoptedConfigDamage = async (
-  host: Pick<HostReader, 'files'>,
-  role: Role,
-): Promise<AdoptedConfigDamage> => {
-  const files = fileSourceOf(host)
-  const adopted = await files.text(K3S_LAYOUT.adopted)
-  if (!mayBeDamagedConfig(adopted)) return findAdoptedConfigDamage(adopted, [])
-  const original = originalFiles(files, role)
-  const { flags, unreadable } = await readK3sStartFlags(original, await readK3sService(original, role))
-  return findAdoptedConfigDamage(
-    adopted,
-    flags.filter(([name]) => !unreadable.includes(name)),
-  )
 }
 
 /** Reads the flags that a role's k3s service would start with. */

@@ -1,4 +1,4 @@
-import { Capability, type ExistingK3s, type Finding, remedyFor } from '@drover/protocol'
+import { type ExistingK3s, type Finding, remedyFor, CAPABILITY_FLOOR } from '@drover/protocol'
 import { fromUtf8 } from '@drover/protocol/node'
 import { unmanagedK3sAgent } from '@drover/test/kit/builders/existing-k3s.ts'
 import { callApi, type TestResponse } from '@drover/test/kit/coordinator/call-api.ts'
@@ -173,10 +173,10 @@ describe("adopting a k3s that Drover didn't install", () => {
     const { context } = fixture.coordinator
     const host = context.state.hosts.get(fixture.site.hosts[0].id)
     if (host === undefined) throw new Error('the host is not there')
-    await commit(context, { hosts: [{ ...host, capability: Capability.adoption }] })
-    expect((await specOf('node-1')).text).toContain('the Drover agent on node-1 is too old')
+    await commit(context, { hosts: [{ ...host, capability: CAPABILITY_FLOOR - 1 }] })
+    expect((await specOf('node-1')).text).toContain('the Drover agent on node-1 is older than 0.36.0')
     const plan = await planOf(json['spec'])
-    expect(plan.text).toContain('finding.agent-too-old')
+    expect(plan.text).toContain('finding.old-agents')
     expect((await fixture.approve(plan)).status).toBeGreaterThanOrEqual(400)
     expect(fixture.ledger()).toEqual([])
   })

@@ -37,11 +37,12 @@ it("a cluster's log query returns lines without waiting for outdated or offline 
   await fixture.until('done')
   const [one, two] = fixture.site.hosts
   const asked = stubLogSearch(one, { lines: [line(1), line(2)], end })
+  fixture.coordinator.hub.connect(two.id, { takes: ['logs.search'] })
   const old = await get('clusters/home/logs/kubelet?since=3600&lines=50')
   expect(old.json).toMatchObject({
     component: 'kubelet',
     lines: [{ at: 1, host: 'node-1', text: 'line 1', sure: true }, { at: 2 }],
-    missing: [{ host: 'node-2', said: { code: 'log.old' } }],
+    missing: [{ host: 'node-2', said: { code: 'finding.old-agents' } }],
   })
   expect(asked).toMatchObject([{ component: 'kubelet', sinceS: 3600, lines: 50 }])
   fixture.coordinator.hub.disconnect(two.id)

@@ -1,4 +1,4 @@
-import { Capability, type HostResponse, toLabelFields } from '@drover/protocol'
+import { type HostResponse, toLabelFields, isBelowFloor } from '@drover/protocol'
 import { keyFingerprint } from '@drover/protocol/node'
 import { replacedInOf } from '../../fleet/state/replaced-hosts.ts'
 import { currentHostFindings } from '../../hosts/enrolment/duplicate-machines.ts'
@@ -14,10 +14,10 @@ import { clusterOfHost } from '../../fleet/state/queries.ts'
 import type { FleetState, HostConnection } from '../../fleet/state/fleet-state.ts'
 import { poweredOffViewOf } from '../../fleet/state/host-power.ts'
 
-/** A host's pending reboot and last OS update. Empty if its Drover agent doesn't report them. */
-const osUpdatesView = ({ facts, capability }: HostRow): Pick<HostResponse, 'rebootPending' | 'osUpdates'> => {
-  if (facts === null || capability < Capability.osUpdates) return {}
-  const { rebootPending, osUpdates } = facts.value.facts
+/** A host's pending reboot and last OS update. Empty if its Drover agent is below the floor. */
+const osUpdatesView = (host: HostRow): Pick<HostResponse, 'rebootPending' | 'osUpdates'> => {
+  if (host.facts === null || isBelowFloor(host)) return {}
+  const { rebootPending, osUpdates } = host.facts.value.facts
   return rebootPending === undefined ? { osUpdates } : { rebootPending, osUpdates }
 }
 

@@ -1,4 +1,4 @@
-import { Capability, compareNames, type CoordinatorRecovery, quorumOf, remedyFor } from '@drover/protocol'
+import { compareNames, type CoordinatorRecovery, quorumOf, remedyFor, isBelowFloor } from '@drover/protocol'
 import { isFetchingArtifacts } from '../../backups/targets/sync-artifacts.ts'
 import type { Context } from '../../fleet/context.ts'
 import { suggestRestoreHost } from '../../backups/snapshots/restore-candidates.ts'
@@ -66,10 +66,9 @@ const missingHostsOf = ({ state, settings }: FollowUpDeps): FollowUps['missingHo
       (host) =>
         isMissing(state, host) && !state.recovery.removedMembers.has(host.id) && !isGivenUp(state, host),
     )
-    .map(({ name, capability }) => ({
-      host: name,
-      command:
-        capability >= Capability.coordinatorMove ? `${CONNECT_COMMAND} ${settings.advertise[0] ?? ''}` : null,
+    .map((host) => ({
+      host: host.name,
+      command: isBelowFloor(host) ? null : `${CONNECT_COMMAND} ${settings.advertise[0] ?? ''}`,
     }))
 
 const missingArtifactsOf = async ({

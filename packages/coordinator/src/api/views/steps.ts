@@ -8,8 +8,8 @@ import { type OrderSummary, readOrdersOfRuns } from '../../store/orders.ts'
 import type { RunRow } from '../../store/runs.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
-import { describeStep } from '../../clusters/plans/plan-view.ts'
 import { stepParamsOf } from '../../fleet/state/orders.ts'
+import { describeStep } from '../../core/planner/step-of.ts'
 
 type Steps = RunResponse['orders']
 

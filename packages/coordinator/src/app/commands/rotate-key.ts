@@ -1,4 +1,4 @@
-import { compareNames, Capability } from '@drover/protocol'
+import { compareNames, isBelowFloor } from '@drover/protocol'
 import { createTlsCertificate, readSettings, writeTlsFiles } from '../../system/data-dir.ts'
 import { localAddresses } from '../../system/local-addresses.ts'
 import { releaseStagedSigningKey, stageSigningKey } from '../../system/next-signing-key.ts'
@@ -10,15 +10,14 @@ import { readBackupTargets } from '../../store/backups/backup-targets.ts'
 import { ARGUMENT_PARSERS, refuseCommand } from './arguments.ts'
 import type { DatabaseCommandContext } from './init.ts'
 
-const isTooOld = ({ capability, state }: HostRow): boolean =>
-  state !== 'revoked' && capability < Capability.rotation
+const isTooOld = (host: HostRow): boolean => host.state !== 'revoked' && isBelowFloor(host)
 
-const canHoldCopies = ({ capability, state, address }: HostRow, own: readonly string[]): boolean =>
-  state === 'active' && capability >= Capability.backupCopies && !own.includes(unmapIpv4(address ?? ''))
+const canHoldCopies = (host: HostRow, own: readonly string[]): boolean =>
+  host.state === 'active' && !isBelowFloor(host) && !own.includes(unmapIpv4(host.address ?? ''))
 
 /**
- * The names of the hosts whose agent is too old to accept a new key, and whether a backup that a recovery key
- * opens can leave this machine.
+ * The names of the hosts whose agent is below the floor, and whether a backup that a recovery key opens can
+ * leave this machine.
  */
 type RotationImpact = { readonly lost: readonly string[]; readonly isRecoverable: boolean }
 
@@ -84,7 +83,7 @@ export const runRotateKeyCommand = async (
   const left = lost.filter((name) => !without.includes(name))
   if (left.length > 0)
     refuseCommand(
-      `these hosts have a Drover agent that is too old to accept a new key: ${left.join(', ')}. Nothing was changed. Run a new join command there (drover join-command), then run this again; leave out permanently lost hosts with --without HOST.`,
+      `these hosts have a Drover agent that may be too old to accept a new key: ${left.join(', ')}. Nothing was changed. Update them with drover upgrade agents, then run this again; leave out permanently lost hosts with --without HOST.`,
     )
   const { next, note } = await KEY_ROTATIONS[key](target, isRecoverable && !now)
   return `${next}

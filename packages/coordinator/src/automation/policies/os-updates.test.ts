@@ -1,12 +1,7 @@
 import { formatMessage } from '@drover/protocol'
 import { connectAllHosts, runStateOf, SMALL_SPEC } from '@drover/test/kit/coordinator/drive.ts'
 import { maintenanceSiteOf } from '@drover/test/kit/coordinator/maintenance-site.ts'
-import {
-  disconnectHost,
-  enrolHost,
-  makeScriptedHost,
-  unstartedOrdersOf,
-} from '@drover/test/kit/coordinator/scripted-host.ts'
+import { disconnectHost, unstartedOrdersOf } from '@drover/test/kit/coordinator/scripted-host.ts'
 import { failing, useHealth } from '@drover/test/kit/coordinator/use-health.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { describe, expect, it } from 'vitest'
@@ -149,16 +144,6 @@ describe('OS updates on request', () => {
     host('node-2').facts = { ...host('node-2').facts, osUpdates: { isUnsupported: true } }
     await connectAllHosts(fixture.coordinator, fixture.site)
     expect(await findings({ hosts: ['node-2'] })).toEqual(['fatal finding.os-updates-unsupported'])
-  })
-
-  it('an older Drover agent is a warning in the spec, and an error in the plan', async () => {
-    const facts = { takes: ['capability.7'] }
-    const old = makeScriptedHost({ name: 'old', ip: '10.0.0.13', labels: { role: 'worker' }, facts })
-    await enrolHost(fixture.coordinator, old)
-    fixture.site = { ...fixture.site, hosts: [...fixture.site.hosts, old] }
-    await createCluster()
-    expect((await api('GET /api/v1/clusters/home')).text).toContain('too old for OS updates')
-    expect((await fixture.approve(await planNow())).json['code']).toBe('forecast.fatal')
   })
 })
 

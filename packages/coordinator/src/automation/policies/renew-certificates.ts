@@ -9,7 +9,7 @@ import {
 } from '../../core/planner/rotation/renew-certificates.ts'
 import { isMaintenanceWindowOpen } from '../../core/planner/upgrade/maintenance-window.ts'
 import { commit } from '../../fleet/commit.ts'
-import type { Context, OrderDeps } from '../../fleet/context.ts'
+import type { OrderDeps } from '../../fleet/context.ts'
 import { mayGoAhead } from '../../fleet/state/activity.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
 import { hasNewNodeAddress } from '../../fleet/state/new-addresses.ts'
@@ -23,12 +23,10 @@ import type { ClusterRow } from '../../store/clusters.ts'
 import { readEndedStartsOutsideRuns } from '../../store/orders.ts'
 import { formatUtcDate } from '../../system/format-date.ts'
 
-type Deps = OrderDeps & Pick<Context, 'withLock'>
-
 const TASK = 'renew-certificates'
 
 /** Returns when the certificates expire that may be renewed now, by host and earliest first. */
-const dueExpiries = ({ state, now }: Deps, cluster: ClusterRow): ReadonlyMap<HostId, Time> => {
+const dueExpiries = ({ state, now }: OrderDeps, cluster: ClusterRow): ReadonlyMap<HostId, Time> => {
   const { name, spec, resolved } = cluster
   const { own } = certificatesNearExpiry(state, cluster, now())
   if (own.length === 0 || !wantsCertificateRenewal(spec) || !mayGoAhead(state, name, 'urgent-renewal'))
@@ -43,18 +41,21 @@ const dueExpiries = ({ state, now }: Deps, cluster: ClusterRow): ReadonlyMap<Hos
   return new Map(due.map(({ id, at }) => [id, at]))
 }
 
-export const isCertificateRenewalDue = (context: Deps, cluster: ClusterRow): boolean =>
+export const isCertificateRenewalDue = (context: OrderDeps, cluster: ClusterRow): boolean =>
   dueExpiries(context, cluster).size > 0 && defragOf(context.state, cluster)?.state !== 'running'
 
 /** Only a renewal starts k3s outside a run. */
-const readLastRenewals = async ({ db }: Deps, cluster: string): Promise<ReadonlyMap<HostId, LastRenewal>> => {
+const readLastRenewals = async (
+  { db }: OrderDeps,
+  cluster: string,
+): Promise<ReadonlyMap<HostId, LastRenewal>> => {
   const orders = await readEndedStartsOutsideRuns(db, cluster)
   return new Map(
     orders.map(({ host, endedAt, state }) => [host, { at: endedAt ?? 0, failure: orderFailureOf(state) }]),
   )
 }
 
-const renewNextHost = async (context: Deps, cluster: ClusterRow): Promise<void> => {
+const renewNextHost = async (context: OrderDeps, cluster: ClusterRow): Promise<void> => {
   const { state, now } = context
   const expiries = dueExpiries(context, cluster)
   const [earliest] = expiries.values()
@@ -88,7 +89,7 @@ const renewNextHost = async (context: Deps, cluster: ClusterRow): Promise<void> 
 }
 
 /** Restarts k3s on the next host whose certificates expire soon. Throws the reason if none can be restarted. */
-export const renewCertificates = (context: Deps, { name }: ClusterRow): Promise<void> =>
+export const renewCertificates = (context: OrderDeps, { name }: ClusterRow): Promise<void> =>
   context.withLock(async () => {
     const cluster = context.state.clusters.get(name)
     if (cluster !== undefined && !isDbRestoreUnconfirmed(context.state)) await renewNextHost(context, cluster)

@@ -1,4 +1,4 @@
-import { Capability, type Snapshot } from '@drover/protocol'
+import { type Snapshot, CAPABILITY_FLOOR } from '@drover/protocol'
 import { callApi } from '@drover/test/kit/coordinator/call-api.ts'
 import { advanceOneSecond, enrolServerAndWorker, SMALL_SPEC } from '@drover/test/kit/coordinator/drive.ts'
 import { maintenanceSiteOf } from '@drover/test/kit/coordinator/maintenance-site.ts'
@@ -110,7 +110,7 @@ describe('the hosts that a restore has replaced', () => {
   })
 
   it('a server with an old Drover agent is never stopped, and the status warns until a person has done it', async () => {
-    expect(await replaceAndReturn(Capability.workingRestores - 1)).toContain('finding.replaced-hosts-run')
+    expect(await replaceAndReturn(CAPABILITY_FLOOR - 1)).toContain('finding.replaced-hosts-run')
     await runTask()
     const text = await status()
     expect(text).toContain(`home needs attention: ${WARNING}`)

@@ -1,4 +1,4 @@
-import type { Action, HostId } from '@drover/protocol'
+import { type Action, type HostId, isBelowFloor } from '@drover/protocol'
 import { decideReplacedHostStop } from '../../core/planner/restore/replaced-hosts.ts'
 import type { Context } from '../../fleet/context.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
@@ -15,7 +15,13 @@ const TASK_NAME = 'stop-replaced-hosts'
 const stopsDueIn = (state: FleetState, cluster: ClusterRow): readonly Action[] =>
   (Object.keys(cluster.resolved.lost ?? {}) as HostId[])
     .flatMap((id) => state.hosts.get(id) ?? [])
-    .filter((host) => isHostOnline(state, host) && !isCloned(host) && clusterOfHost(state, host.id) === null)
+    .filter(
+      (host) =>
+        isHostOnline(state, host) &&
+        !isCloned(host) &&
+        !isBelowFloor(host) &&
+        clusterOfHost(state, host.id) === null,
+    )
     .flatMap((host) => decideReplacedHostStop(cluster, host, ownFactsIn(state)) ?? [])
 
 const submitStops = async (context: Context, name: string): Promise<readonly string[]> => {

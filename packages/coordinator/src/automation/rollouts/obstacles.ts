@@ -1,9 +1,9 @@
-import { createMessage, type HostId } from '@drover/protocol'
+import { createMessage, type HostId, isBelowFloor } from '@drover/protocol'
 import { formatNameList, UNREACHABLE_AFTER_MS } from '@drover/protocol/summary'
 import type { Context } from '../../fleet/context.ts'
-import type { Obstacle, RolloutItem } from '../../core/rollouts/rollout.ts'
+import type { Obstacle, RolloutItem, Rollout } from '../../core/rollouts/rollout.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
-import { isOffline, serverIdsIn } from '../../fleet/state/queries.ts'
+import { isOffline, serverIdsIn, isHostOnline } from '../../fleet/state/queries.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
 import { isFleetReconnecting } from '../../hosts/sessions/reconnecting.ts'
 import { mayGoAhead } from '../../fleet/state/activity.ts'
@@ -54,6 +54,21 @@ const runObstacleOf = (state: FleetState, cluster: string): Obstacle | null => {
     ? null
     : { state: 'pending', message: createMessage('rollout.item.busy', { run: run.id }) }
 }
+
+/**
+ * True for an update of a connected Drover agent below the floor. It can't wait for its cluster's run or for
+ * a lost server, because neither is dealt with until that agent is updated.
+ */
+export const updatesOldAgent = (
+  state: FleetState,
+  { kind }: Pick<Rollout, 'kind'>,
+  item: RolloutItem,
+): boolean =>
+  kind === 'agent-update' &&
+  item.hosts.some((id) => {
+    const host = state.hosts.get(id)
+    return host !== undefined && isBelowFloor(host) && isHostOnline(state, host)
+  })
 
 /** Returns why an item can't start now, whatever the rollout's kind. */
 export const commonObstacleOf = (context: Deps, item: RolloutItem): Obstacle | null => {

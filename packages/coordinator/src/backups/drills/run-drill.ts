@@ -10,7 +10,7 @@ import type { ActiveDrill } from './drill-state.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import { openBackup } from './open-backup.ts'
-import { canRunDrills, findDrillBinary, isEtcdFull, onlineServersOf } from './servers.ts'
+import { findDrillBinary, isEtcdFull, onlineServersOf } from './servers.ts'
 import { awaitOrder, orderFailureOf } from '../../hosts/orders/await-order.ts'
 import { submitUnlessOpen } from '../../hosts/orders/submit-order.ts'
 import { drillVolumes } from './drill-volumes.ts'
@@ -112,11 +112,8 @@ const open = async (
 
 /** Reads and checks a drill's backup, and has one of the cluster's servers restore it. */
 export const runDrill = async (context: Context, job: Job): Promise<DrillVerdict> => {
-  const online = onlineServersOf(context.state, job.cluster)
-  if (online.length === 0) return skippedVerdict('none of its servers is online')
-  const servers = online.filter(canRunDrills)
-  if (servers.length === 0)
-    return skippedVerdict('its servers need version 0.5.0 or later of the Drover agent')
+  const servers = onlineServersOf(context.state, job.cluster)
+  if (servers.length === 0) return skippedVerdict('none of its servers is online')
   const folder = join(drillFolderOf(context), job.drill.id)
   try {
     const verdict = (await open(context, job, folder)) ?? (await runOnAnyServer(context, job, servers))

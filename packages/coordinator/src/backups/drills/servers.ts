@@ -1,4 +1,4 @@
-import { Capability, type Snapshot, type StepParams } from '@drover/protocol'
+import type { Snapshot, StepParams } from '@drover/protocol'
 import type { Context } from '../../fleet/context.ts'
 import { findArtifacts } from '../../hosts/releases/find-artifacts.ts'
 import { memberHostsOf } from '../../fleet/state/queries.ts'
@@ -28,8 +28,6 @@ export const onlineServersOf = (state: FleetState, { resolved }: ClusterRow): re
     .filter(({ id }) => resolved.roles[id] === 'server' && resolved.leaving?.includes(id) !== true)
     .filter((host) => canTakeOrders(state, host))
     .toSorted((a, b) => leadsEtcd(a) - leadsEtcd(b) || memoryOf(b) - memoryOf(a))
-
-export const canRunDrills = ({ capability }: HostRow): boolean => capability >= Capability.restoreDrills
 
 /** Finds the k3s binary that wrote a snapshot, for a host. Returns null if its checksum is unknown. */
 export const findDrillBinary = async (

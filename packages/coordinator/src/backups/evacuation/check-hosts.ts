@@ -105,7 +105,7 @@ const findUnready = async (job: VolumeJob, run: RunRow, done: Evacuation): Promi
   const { awaitedClaims } = done
   const { discardedClaims = [] } = cluster.resolved
   const groups = await readClaimGroups(context, cluster, { claims: awaitedClaims, hosts: [] })
-  const pods = (groups ?? [])
+  const pods = groups
     .filter(({ claims }) => claims.some((claim) => awaitedClaims.includes(claim)))
     .filter(({ claims }) => !claims.some((claim) => discardedClaims.includes(claim)))
     .flatMap(({ unready }) => unready ?? [])

@@ -30,15 +30,12 @@ const NO_HOST = 'no other host of the cluster is connected'
 const NO_FIT =
   "its pods fit on no other host: check their node selectors, affinities, tolerations and requests, and that a Node is Ready and isn't cordoned"
 
-const readGroups = async (
+const readGroups = (
   { context, cluster }: VolumeJob,
   claims: readonly Movable[],
   { members }: Targets,
-): Promise<readonly ClaimGroup[]> => {
-  const names = claims.map(({ name }) => name)
-  const groups = await readClaimGroups(context, cluster, { claims: names, hosts: members })
-  return groups ?? [{ claims: names, host: undefined, unready: null }]
-}
+): Promise<readonly ClaimGroup[]> =>
+  readClaimGroups(context, cluster, { claims: claims.map(({ name }) => name), hosts: members })
 
 const findTie = async (
   { context }: VolumeJob,

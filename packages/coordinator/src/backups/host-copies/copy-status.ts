@@ -12,8 +12,9 @@ import {
 import { hostNameOf } from '../../fleet/state/host-name.ts'
 import { type BackupLocation, hostLocationKey } from '../../fleet/state/backup-location.ts'
 import type { CopyPass } from './next-order.ts'
-import { type CopyOrderDeps, readCopyFromHost } from './read-copy.ts'
+import { readCopyFromHost } from './read-copy.ts'
 import { isReachable } from './update-placement.ts'
+import type { OrderDeps } from '../../fleet/context.ts'
 
 const unreachableMessage = (state: FleetState, host: HostId): Message | null =>
   isReachable(state, host) ? null : createMessage('copies.unreachable', { host: hostNameOf(state, host) })
@@ -38,7 +39,7 @@ const errorOf = ({ state, duties }: CopyPass, host: HostId, { problems }: CopyHo
 }
 
 const locationOf = (
-  context: CopyOrderDeps,
+  context: OrderDeps,
   pass: CopyPass,
   {
     host,
@@ -64,11 +65,7 @@ const locationOf = (
 }
 
 /** Lists each host that has copies, or should have some, in `state.backupLocations`. */
-export const publishLocations = (
-  context: CopyOrderDeps,
-  pass: CopyPass,
-  local: ReadonlySet<HostId>,
-): void => {
+export const publishLocations = (context: OrderDeps, pass: CopyPass, local: ReadonlySet<HostId>): void => {
   const { backupLocations } = context.state
   const hostCopies = hostCopyStateOf(context.state)
   for (const [key, { kind }] of backupLocations) if (kind === 'host') backupLocations.delete(key)

@@ -4,7 +4,7 @@ import { PassThrough } from 'node:stream'
 import { createMessage, DroverError, type HostId } from '@drover/protocol'
 import { type BackupManifest, backupPathOf } from '@drover/protocol/backups'
 import { checkArchiveBytes, isDamage } from '../archives/archive-files.ts'
-import type { ChangeDeps, OrderDeps } from '../../fleet/context.ts'
+import type { OrderDeps } from '../../fleet/context.ts'
 import { makeAction } from '../../core/planner/actions/action.ts'
 import { type CopyReceiver, hostCopyStateOf } from '../catalog/host-copy-state.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
@@ -12,8 +12,6 @@ import { failureOf, recordFalseCopy } from './record-results.ts'
 import { isReachable } from './update-placement.ts'
 import { awaitOrder } from '../../hosts/orders/await-order.ts'
 import { submitOrder } from '../../hosts/orders/submit-order.ts'
-
-export type CopyOrderDeps = ChangeDeps & OrderDeps
 
 /** Feeds uploads into a stream. A step that was killed uploads again from the start, so repeats are skipped. */
 const createReceiver = (stream: PassThrough, total: number, over: AbortSignal): CopyReceiver => {
@@ -34,7 +32,7 @@ const createReceiver = (stream: PassThrough, total: number, over: AbortSignal): 
 
 /** Rejects when the order ends before the complete copy has arrived. */
 const watchOrder = async (
-  context: CopyOrderDeps,
+  context: OrderDeps,
   { id, host, stream }: { readonly id: string; readonly host: HostId; readonly stream: PassThrough },
   signal: AbortSignal,
 ): Promise<void> => {
@@ -50,7 +48,7 @@ const watchOrder = async (
 
 /** Orders a host to upload a copy, and streams it. Don't call it while holding the lock. */
 export async function* readCopyFromHost(
-  context: CopyOrderDeps,
+  context: OrderDeps,
   { host, backup }: { readonly host: HostId; readonly backup: BackupManifest },
   signal: AbortSignal,
 ): AsyncGenerator<Uint8Array> {

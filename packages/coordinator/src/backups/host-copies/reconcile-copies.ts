@@ -1,10 +1,10 @@
 import { join } from 'node:path'
-import { Capability, DAY_MS, type HostId, MINUTE_MS, type Time } from '@drover/protocol'
+import { DAY_MS, type HostId, MINUTE_MS, type Time } from '@drover/protocol'
 import { backupPathOf, backupSeriesOf } from '@drover/protocol/backups'
 import type { OrderRow } from '../../store/orders.ts'
 import { installationIdOf } from '../archives/archive-keys.ts'
 import { readIsDeleted } from '../snapshots/deleted-backups.ts'
-import type { Context } from '../../fleet/context.ts'
+import type { Context, OrderDeps } from '../../fleet/context.ts'
 import type { SeriesPlacement } from '../../core/backups/place-copies.ts'
 import { localArchives } from '../archives/local-archives.ts'
 import { isBackgroundOrder, isClusterOrder } from '../../fleet/state/orders.ts'
@@ -17,7 +17,6 @@ import { readMachineIdHash } from '../../system/machine-id.ts'
 import { isCopyable, publishLocations } from './copy-status.ts'
 import { type CopyPass, nextCopyWork } from './next-order.ts'
 import { type OwnRelease, readOwnRelease } from './own-release.ts'
-import type { CopyOrderDeps } from './read-copy.ts'
 import { recordOrderResult } from './record-results.ts'
 import { findLocalHosts, isReachable, seriesOfCluster, updatePlacement } from './update-placement.ts'
 import { type CacheEntry, validCacheEntry } from '../../system/cache-entry.ts'
@@ -28,7 +27,7 @@ import { checkChallengeAnswers } from './challenges.ts'
 import type { Task } from '../../fleet/task.ts'
 import { mayGoAhead } from '../../fleet/state/activity.ts'
 
-type Deps = CopyOrderDeps & Pick<Context, 'assets'>
+type Deps = OrderDeps & Pick<Context, 'assets'>
 
 /** Limits the load on the coordinator. An order stops counting after a while, so slow hosts hold up no others. */
 const TRANSFERS = { max: 16, countForMs: MINUTE_MS / 2 } as const
@@ -91,8 +90,8 @@ const newHolder = (hasCopies: boolean, now: Time): CopyHolder => ({
 const trackHolders = ({ state, duties, now }: CopyPass): void => {
   const { holders } = hostCopyStateOf(state)
   for (const id of holders.keys()) if (!state.hosts.has(id)) holders.delete(id)
-  for (const { id, facts, capability } of state.hosts.values()) {
-    if (holders.has(id) || capability < Capability.backupCopies) continue
+  for (const { id, facts } of state.hosts.values()) {
+    if (holders.has(id)) continue
     const hasCopies = facts !== null && facts.value.facts.backupCopies !== null
     if (hasCopies || duties.has(id)) holders.set(id, newHolder(hasCopies, now))
   }

@@ -1,4 +1,4 @@
-import { Capability, type HostId } from '@drover/protocol'
+import { type HostId, isBelowFloor } from '@drover/protocol'
 import { hasLabels } from '@drover/protocol/summary'
 import { commit } from '../../fleet/commit.ts'
 import type { ChangeDeps, Context } from '../../fleet/context.ts'
@@ -28,7 +28,7 @@ export const seriesOfCluster = ({ uid }: Pick<ClusterRow, 'uid'>): string => `cl
 /** Whether an order would reach the host now. */
 export const isReachable = ({ live, hosts }: FleetState, id: HostId): boolean => {
   const host = hosts.get(id)
-  return host?.state === 'active' && live.get(id)?.online === true && !isCloned(host)
+  return host?.state === 'active' && live.get(id)?.online === true && !isCloned(host) && !isBelowFloor(host)
 }
 
 /** Returns the ids of the hosts on the coordinator's machine. */
@@ -55,9 +55,10 @@ const placementHostsOf = (
   const exclude = new Set(settings.exclude)
   const at = now()
   const isExcluded = (id: HostId): boolean => exclude.has(id) || (only.size > 0 && !only.has(id))
-  const obstacleOf = ({ id, capability }: HostRow, isOnline: boolean): Obstacle | null => {
+  const obstacleOf = (host: HostRow, isOnline: boolean): Obstacle | null => {
+    const { id } = host
     if (isExcluded(id)) return 'excluded'
-    if (capability < Capability.backupCopies) return 'old-agent'
+    if (isBelowFloor(host)) return 'old-agent'
     return isOnline || at - (state.live.get(id)?.onlineAt ?? 0) < REPLACE_AFTER_MS ? null : 'unreachable'
   }
   return hosts.map((host) => {

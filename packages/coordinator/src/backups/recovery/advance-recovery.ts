@@ -2,7 +2,6 @@
 // planner sends their steps.
 import { isDeepStrictEqual } from 'node:util'
 import {
-  Capability,
   createMessage,
   errorMessageOf,
   formatNameList,
@@ -23,7 +22,7 @@ import { hostByName, openRequests } from '../../fleet/state/queries.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import type { RequestRow } from '../../store/requests.ts'
 import { volumeHostsOf } from '../volumes/claim-groups.ts'
-import { oldAgentError, readClaims } from '../volumes/read-claims.ts'
+import { readClaims } from '../volumes/read-claims.ts'
 import { volumeProgressOf } from '../volumes/run-progress.ts'
 import type { VolumeJob } from '../volumes/run-step.ts'
 import { fetchStateOf } from '../volumes/volume-copies.ts'
@@ -113,8 +112,6 @@ const beginOn = ({ cluster }: VolumeJob, source: BackedUpClaim, host: HostRow | 
     const reason = `no host has room for its ${formatSize(source.backup?.bytes ?? 0)}: free some space, or add a host`
     return { outcome: leaveClaim(outcome, cluster.name, reason) }
   }
-  if (source.backup === undefined && host.capability < Capability.recoveries)
-    return { outcome: leaveClaim(outcome, cluster.name, oldAgentError(host, '0.33.0').message) }
   return { outcome, item: { ...itemInPlace(cluster, { ...source, template }, host), isLost: true } }
 }
 

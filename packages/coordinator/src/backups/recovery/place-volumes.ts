@@ -1,5 +1,5 @@
 // Finds hosts for lost volumes, where both their pods and their bytes fit.
-import { Capability, type HostId } from '@drover/protocol'
+import type { HostId } from '@drover/protocol'
 import { roomForMove } from '../../core/volumes/moves.ts'
 import {
   guessGroups,
@@ -45,10 +45,7 @@ const readDisk = async (
   host: HostRow,
   { storage, isDefault }: { readonly storage: string; readonly isDefault: boolean },
 ): Promise<DiskSpace | null> => {
-  const { report = null } =
-    host.capability < Capability.recoveries
-      ? {}
-      : await inspectServer(context, host, { topic: 'volume-room', params: { storage } })
+  const { report } = await inspectServer(context, host, { topic: 'volume-room', params: { storage } })
   return report ?? (isDefault ? ((await readDiskSpace(context, [host]))[0] ?? null) : null)
 }
 

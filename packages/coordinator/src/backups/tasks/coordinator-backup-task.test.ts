@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync, utimesSync, writeFileSync 
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { afterEach, beforeEach, expect, it } from 'vitest'
-import { Capability } from '@drover/protocol'
+import { CAPABILITY_FLOOR } from '@drover/protocol'
 import { callApi } from '@drover/test/kit/coordinator/call-api.ts'
 import { startTestCoordinator, type TestCoordinator } from '@drover/test/kit/coordinator/coordinator.ts'
 import { enrolHost, makeScriptedHost } from '@drover/test/kit/coordinator/scripted-host.ts'
@@ -116,7 +116,7 @@ it('retention keeps the newest five and one for each of 24 hours', () => {
 const rotate = async (...flags: readonly string[]): Promise<string> => {
   await enrol(11)
   const hosts = [...context().state.hosts.values()]
-  await commit(context(), { hosts: hosts.map((host) => ({ ...host, capability: Capability.backupCopies })) })
+  await commit(context(), { hosts: hosts.map((host) => ({ ...host, capability: CAPABILITY_FLOOR })) })
   return runRotateKeyCommand(['signing', ...flags], { dataDir: context().dataDir, now: 1 })
 }
 const copyToHost = (copied: readonly LocalArchive[]): void => {

@@ -1,5 +1,4 @@
 import {
-  Capability,
   DroverError,
   errorMessageOf,
   type StepParams,
@@ -20,7 +19,7 @@ import { type ActiveBackup, type VolumeBackup, volumesOf } from './volume-state.
 import type { HostRow } from '../../store/hosts.ts'
 import { readClaimManifest, readOtherFiles } from './inspect-claim.ts'
 import { createRepository, openRepository, repositoryOf, requestPrune } from './open-repository.ts'
-import { inspectClaims, oldAgentError, requireServers } from './read-claims.ts'
+import { inspectClaims, requireServers } from './read-claims.ts'
 import { addRecord, allBackupsIn } from './records.ts'
 import { deleteFiles, listFiles, type Repository } from './repository-files.ts'
 import { requireRoom } from './require-room.ts'
@@ -108,8 +107,6 @@ const locate = async (job: VolumeJob, known: Claim): Promise<Pick<ClaimOnHost, '
   const host = hostWithFilesOf(job.context.state, job.cluster, claim)
   if (claim === undefined || host === undefined)
     throw new DroverError('volume.workload', 'no running pod on a host of the cluster has it mounted')
-  if (claim.volume?.mount !== undefined && host.capability < Capability.mountedVolumes)
-    throw oldAgentError(host, '0.35.0')
   return { claim, host }
 }
 
@@ -143,21 +140,15 @@ const readFilesBesideDatabase = async (
     ? readOtherFiles(job.context, host, folderOf(job, claim))
     : undefined
 
-/** An older Drover agent makes a live copy of all folders. */
-const optionsFor = ({ capability }: HostRow, { pause, omit }: ClaimPolicy) =>
-  capability < Capability.pausedBackups ? {} : { ...(pause && { pause }), ...(omit && { omit }) }
+const optionsOf = ({ pause, omit }: ClaimPolicy) => ({ ...(pause && { pause }), ...(omit && { omit }) })
 
 /** Returns the mode that a backup has really had. */
 const outcomeOf = (
   { mode, pause: wanted }: ClaimPolicy,
-  { pause, database }: StepResult<'volume.backup'>,
+  { pause }: StepResult<'volume.backup'>,
 ): Pick<VolumeBackup, 'mode' | 'pause'> => {
   if (wanted === undefined) return { mode, pause: undefined }
-  if (pause !== undefined) return { mode: 'obstacle' in pause ? 'live' : 'pause', pause }
-  return {
-    mode: 'live',
-    pause: wanted.onlyDatabase && database === null ? undefined : { obstacle: 'old-agent' },
-  }
+  return { mode: pause === undefined || 'obstacle' in pause ? 'live' : 'pause', pause }
 }
 
 const backUp = async (job: VolumeJob, subject: ClaimOnHost, active: ActiveBackup): Promise<void> => {
@@ -174,7 +165,7 @@ const backUp = async (job: VolumeJob, subject: ClaimOnHost, active: ActiveBackup
   const repository = await requireRepository(job)
   const historyOf = () => repository.volumes.backups?.get(claimNameOf(template)) ?? []
   const policy = claimPolicyOf(cluster.spec, claim, historyOf()[0])
-  const options = optionsFor(runner, policy)
+  const options = optionsOf(policy)
   const source = dump ?? filesOf(job, claim)
   active.roomBytes = await requireRoom(job, repository, { name: active.claim, host, source, ...options })
   const manifest = await readClaimManifest(context, cluster, ref)

@@ -1,4 +1,4 @@
-import { Capability, DroverError } from '@drover/protocol'
+import { DroverError } from '@drover/protocol'
 import { requireServers } from './read-claims.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { nodeNameOfHost } from '../../fleet/state/host-name.ts'
@@ -43,16 +43,13 @@ export const requireMember = (state: FleetState, cluster: ClusterRow, name: stri
   )
 }
 
-/** Asks a server about the pods of these claims. Returns null if no server's Drover agent can tell. */
+/** Asks a server about the pods of these claims. */
 export const readClaimGroups = async (
   context: InspectDeps,
   cluster: ClusterRow,
   { claims, hosts }: { readonly claims: readonly string[]; readonly hosts: readonly HostRow[] },
-): Promise<readonly ClaimGroup[] | null> => {
-  const server = requireServers(context, cluster).find(
-    ({ capability }) => capability >= Capability.volumeMoves,
-  )
-  if (server === undefined) return null
+): Promise<readonly ClaimGroup[]> => {
+  const [server] = requireServers(context, cluster)
   const nodes = hosts.map((host) => nodeNameOfHost(cluster.resolved, host))
   const params = { claims: [...claims], nodes }
   const { report, error } = await inspectServer(context, server, { topic: 'claim-pods', params })

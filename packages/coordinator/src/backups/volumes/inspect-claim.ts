@@ -1,5 +1,4 @@
-// What a restore needs to know about a claim besides its data. An older Drover agent doesn't report it.
-import { Capability } from '@drover/protocol'
+// What a restore needs to know about a claim besides its data.
 import type { InspectionParams, InspectionReport, OtherFiles } from '@drover/protocol/inspections'
 import type { ClaimRef } from '@drover/protocol/volumes'
 import { isHostOnline } from '../../fleet/state/queries.ts'
@@ -8,17 +7,12 @@ import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import type { VolumeBackup } from './volume-state.ts'
 
-const knowsClaims = ({ capability }: HostRow): boolean => capability >= Capability.workingRestores
-
-export const findCurrentServer = (context: InspectDeps, cluster: ClusterRow): HostRow | undefined =>
-  inspectingServersOf(context, cluster).find(knowsClaims)
-
 export const readClaimManifest = async (
   context: InspectDeps,
   cluster: ClusterRow,
   claim: ClaimRef,
 ): Promise<VolumeBackup['manifest']> => {
-  const server = findCurrentServer(context, cluster)
+  const [server] = inspectingServersOf(context, cluster)
   return (
     (server &&
       (await inspectServer(context, server, { topic: 'claim-manifest', params: { claim } })).report) ??
@@ -31,7 +25,7 @@ export const readOtherFiles = async (
   host: HostRow,
   params: InspectionParams<'other-files'>,
 ): Promise<OtherFiles | undefined> =>
-  knowsClaims(host) && isHostOnline(context.state, host)
+  isHostOnline(context.state, host)
     ? ((await inspectServer(context, host, { topic: 'other-files', params })).report ?? undefined)
     : undefined
 
@@ -39,8 +33,8 @@ export const readUnreadyWorkloads = async (
   context: InspectDeps,
   cluster: ClusterRow,
 ): Promise<InspectionReport<'unready-workloads'> | undefined> => {
-  const server = findCurrentServer(context, cluster)
+  const [server] = inspectingServersOf(context, cluster)
   if (server === undefined) return undefined
-  const params = server.capability < Capability.recoveries ? {} : ({ explains: true } as const)
+  const params = { explains: true } as const
   return (await inspectServer(context, server, { topic: 'unready-workloads', params })).report ?? undefined
 }

@@ -1,4 +1,4 @@
-import { Capability, DroverError, errorMessageOf } from '@drover/protocol'
+import { DroverError, errorMessageOf } from '@drover/protocol'
 import type { InspectionParams, InspectionReport } from '@drover/protocol/inspections'
 import { type Claim, claimNameOf } from '@drover/protocol/volumes'
 import { retiringHostsOf } from '../../core/planner/cluster-state/retiring-hosts.ts'
@@ -12,31 +12,22 @@ import {
   type InspectDeps,
   inspectingServersOf,
   inspectServer,
+  assertSomeServerAtFloor,
 } from '../../hosts/queries/inspect-cluster.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
 
 const MAX_CLAIMS = 10_000
 
-export const supportsVolumes = ({ capability }: HostRow): boolean => capability >= Capability.volumeBackups
-
-export const oldAgentError = ({ name }: HostRow, version = '0.14.0'): DroverError =>
-  new DroverError(
-    'resource.conflict',
-    `the Drover agent on ${name} is older than ${version}: update it with drover upgrade agents`,
-  )
-
 /** Returns the servers that can run the steps for volumes, those with a working API first. */
 export const requireServers = (
   context: InspectDeps,
   cluster: ClusterRow,
 ): readonly [HostRow, ...HostRow[]] => {
-  const all = inspectingServersOf(context, cluster)
-  const [first, ...others] = all.filter(supportsVolumes)
+  const [first, ...others] = inspectingServersOf(context, cluster)
   if (first !== undefined) return [first, ...others]
-  throw all[0] === undefined
-    ? new DroverError('resource.conflict', 'no server is connected')
-    : oldAgentError(all[0])
+  assertSomeServerAtFloor(context.state, cluster)
+  throw new DroverError('resource.conflict', 'no server is connected')
 }
 
 /** Asks one server after another. Throws if none answers. */
@@ -46,9 +37,7 @@ export const inspectClaims = async (
   params: InspectionParams<'claims'>,
 ): Promise<InspectionReport<'claims'>> => {
   const servers = requireServers(context, cluster)
-  // If only some servers reported mounts, a claim's backups would come and go.
-  const mounts = servers.every(({ capability }) => capability >= Capability.mountedVolumes)
-  const asked = { ...params, ...(mounts && { mounts }) }
+  const asked = { ...params, mounts: true } as const
   const { report, error } = await inspectAnyServer(context, servers, { topic: 'claims', params: asked })
   if (report === null) throw new DroverError('resource.conflict', error)
   return report
@@ -56,7 +45,7 @@ export const inspectClaims = async (
 
 /** Returns the indexes of the paths that a host lacks, or null if it can't tell. */
 export const readMissing = async (context: InspectDeps, host: HostRow | undefined, paths: string[]) => {
-  if (host === undefined || !supportsVolumes(host) || !canTakeOrders(context.state, host)) return null
+  if (host === undefined || !canTakeOrders(context.state, host)) return null
   const { report } = await inspectServer(context, host, { topic: 'volume-folders', params: { paths } })
   return report?.missing ?? null
 }

@@ -9,7 +9,6 @@ import { inspectServer } from '../../hosts/queries/inspect-cluster.ts'
 import { readUsage } from '../../hosts/queries/read-usage.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import { MIB } from '../../system/free-space.ts'
-import { oldAgentError } from './read-claims.ts'
 import { type Repository, requireSpace } from './repository-files.ts'
 import type { VolumeJob } from './run-step.ts'
 import { copyLocationsOf } from './volume-copies.ts'
@@ -32,13 +31,16 @@ export const measureVolume = async (
   { name, host, source, omit }: Subject,
 ): Promise<number | null> => {
   if (!('storage' in source)) return null
-  const canMeasure = host.capability >= ('mount' in source ? Capability.safeDefaults : Capability.volumeSizes)
+  const canMeasure = !('mount' in source) || host.capability >= Capability.safeDefaults
   const { report, error } = canMeasure
     ? await inspectServer(context, host, {
         topic: 'volume-size',
         params: { ...source, ...(omit && { omit }) },
       })
-    : { report: null, error: oldAgentError(host, '0.38.0').message }
+    : {
+        report: null,
+        error: `the Drover agent on ${host.name} is older than 0.38.0: update it with drover upgrade agents`,
+      }
   if (report !== null) return report.bytes
   if (needsKnownSize(cluster.spec, volumesOf(context.state, cluster).claims?.get(name)))
     throw new DroverError('volume.failed', `it is a shared volume, and its size can't be measured: ${error}`)

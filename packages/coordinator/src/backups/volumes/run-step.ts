@@ -5,6 +5,7 @@ import {
   type Json,
   type StepKind,
   type StepParams,
+  isBelowFloor,
 } from '@drover/protocol'
 import { makeAction } from '../../core/planner/actions/action.ts'
 import type { Context } from '../../fleet/context.ts'
@@ -17,8 +18,8 @@ import { submitUnlessOpen } from '../../hosts/orders/submit-order.ts'
 import { findRestic } from '../../hosts/releases/restic-artifact.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
-import { oldAgentError, supportsVolumes } from './read-claims.ts'
 import { isStall, type Watched, watchWork } from './watch-work.ts'
+import { oldAgentError } from '../../core/planner/agent-support.ts'
 
 /** Background work for one cluster's volumes. */
 export type VolumeJob = Watched & { readonly context: Context; readonly cluster: ClusterRow }
@@ -36,7 +37,7 @@ export const watchJob = <T>(
 
 /** Throws unless a host can run restic now. Returns the hash of its program. */
 export const requireRestic = ({ context }: VolumeJob, host: HostRow): Promise<string> => {
-  if (!supportsVolumes(host)) throw oldAgentError(host)
+  if (isBelowFloor(host)) throw oldAgentError(host)
   if (!canTakeOrders(context.state, host))
     throw new DroverError('host.offline', `${host.name} is unreachable`)
   return findRestic(context, archOf(host))

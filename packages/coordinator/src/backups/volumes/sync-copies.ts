@@ -1,11 +1,4 @@
-import {
-  Capability,
-  DroverError,
-  errorMessageOf,
-  type HostId,
-  type StepResult,
-  type Time,
-} from '@drover/protocol'
+import { DroverError, errorMessageOf, type HostId, type StepResult, type Time } from '@drover/protocol'
 import {
   contentsOfCopy,
   isRecordFile,
@@ -244,13 +237,11 @@ const setHolder = ({ context, cluster }: VolumeJob, host: HostId, holds: boolean
   })
 
 /** Starts a host's `volume.copy`, whose failure is recorded in the state. A target has its own replicator. */
-export const startHostSync = (job: VolumeJob, { host: id, copy }: CopyLocation, wanted: CopyAction): void => {
+export const startHostSync = (job: VolumeJob, { host: id, copy }: CopyLocation, action: CopyAction): void => {
   const { context, cluster } = job
   const host = id === null ? undefined : context.state.hosts.get(id)
   const repository = repositoryOf(context, cluster.uid)
   if (host === undefined || repository === null) return
-  // An older Drover agent sends the records last, with all other files.
-  const action = wanted === 'records' && host.capability < Capability.recoveries ? 'leave' : wanted
   track(context, { repository, copy, action, signal: job.signal }, async (onReturned, watched) => {
     const { budgetBytes } = await readSettingOrDefault(context.db, 'backup-hosts')
     const restic = await findCachedRestic(context, archOf(host))

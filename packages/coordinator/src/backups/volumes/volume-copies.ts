@@ -1,4 +1,4 @@
-import { Capability, type HostId, type Time } from '@drover/protocol'
+import type { HostId, Time } from '@drover/protocol'
 import { type FetchProgress, fetchProgressOf, type FetchSource } from '../../core/volumes/fetch.ts'
 import { defaultBackupOf } from '../../core/volumes/shrinking.ts'
 import { canTakeOrders } from '../../hosts/agent-updates/host-states.ts'
@@ -35,7 +35,7 @@ export const copyLocationsOf = (
   if (volumes.repository === null) return []
   const chosen = hostCopyStateOf(state).placements?.get(`clusters/${cluster.uid}`)?.holders ?? []
   const hosts = [...new Set([...chosen, ...volumes.repository.holders])]
-    .filter((id) => (state.hosts.get(id)?.capability ?? 0) >= Capability.volumeBackups)
+    .filter((id) => state.hosts.has(id))
     .map((host) => ({
       key: hostLocationKey(host),
       name: hostNameOf(state, host),

@@ -11,7 +11,6 @@ import { findRestic } from '../../hosts/releases/restic-artifact.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import { podCommandOf } from './back-up-claim.ts'
-import { findCurrentServer } from './inspect-claim.ts'
 import type { VolumeBackup } from './volume-state.ts'
 import type { VolumeStatus } from './volume-status.ts'
 
@@ -86,7 +85,7 @@ export const volumeParamsFor = async (
     storage: storageFolderOf(cluster.spec),
     restic,
     volumes: [...volumes],
-    ...(findCurrentServer(context, cluster) && { isolatesLoads: true }),
+    isolatesLoads: true,
     ...(volumes.length > 0 && { endsWithSnapshot: true }),
   }
 }

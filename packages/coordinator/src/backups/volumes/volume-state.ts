@@ -30,7 +30,7 @@ export type VolumeBackup = BackupRecord & {
   /** The command that reads a dump. */
   readonly load: PodCommand | null
   readonly addedBytes: number
-  /** Records from before 0.32.0 lack it, and so do those of an older Drover agent. */
+  /** Records from before 0.32.0 lack it. */
   readonly manifest?: NonNullable<InspectionReport<'claim-manifest'>> | undefined
 }
 

@@ -1,4 +1,4 @@
-import { Capability, type Order } from '@drover/protocol'
+import { type Order, CAPABILITY_FLOOR } from '@drover/protocol'
 import type { EtcdDefrag, EtcdStatusResponse } from '@drover/protocol/etcd'
 import { callApi } from '@drover/test/kit/coordinator/call-api.ts'
 import {
@@ -130,8 +130,8 @@ it('refuses while a member is unhealthy, stopped, too old or unreachable, and gi
   await fill(50, false)
   await api(`POST ${PATH}/defrag`)
   const row = context().state.hosts.get(host.id) as HostRow
-  applyChanges(context().state, { hosts: [{ ...row, capability: Capability.etcdMaintenance - 1 }] })
-  expect((await api(`GET ${PATH}/defrag`)).json['progress']).toContain('node-4 is too old')
+  applyChanges(context().state, { hosts: [{ ...row, capability: CAPABILITY_FLOOR - 1 }] })
+  expect((await api(`GET ${PATH}/defrag`)).json['progress']).toContain('node-4 is older than 0.36.0')
   await disconnectHost(fixture.coordinator, host)
   await runTask(context(), DEFRAG_TASK)
   fixture.coordinator.clock.advance(180_000)

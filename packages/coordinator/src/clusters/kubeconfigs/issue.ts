@@ -1,12 +1,4 @@
-import {
-  Capability,
-  createMessage,
-  DroverError,
-  MINUTE_MS,
-  STEPS,
-  type Time,
-  TIME_LIMITS_MS,
-} from '@drover/protocol'
+import { createMessage, DroverError, MINUTE_MS, STEPS, type Time, TIME_LIMITS_MS } from '@drover/protocol'
 import {
   type IssuedKubeconfig,
   KUBECONFIG_MINUTES,
@@ -110,13 +102,8 @@ const recordAfter = (
   return outcome.mayHaveRun ? [{ ...record, revokedAt: record.issuedAt, removedIn: null }] : []
 }
 
-const requireServers = (
-  { state }: Context,
-  cluster: ClusterRow,
-  { everyday, server }: Pick<KubeconfigBody, 'everyday' | 'server'>,
-): readonly HostRow[] => {
-  const minCapability = everyday === true ? Capability.everydayHosts : Capability.personalKubeconfigs
-  const servers = findServers(state, cluster, { only: server, minCapability })
+const requireServers = ({ state }: Context, cluster: ClusterRow, only?: string): readonly HostRow[] => {
+  const servers = findServers(state, cluster, only)
   if (servers instanceof DroverError) throw servers
   return servers
 }
@@ -159,7 +146,7 @@ export const bindAgain = async (
   { record, signal }: Required<Pick<Signing, 'record' | 'signal'>>,
 ): Promise<void> => {
   const { id, csr = '' } = record
-  const servers = requireServers(context, cluster, { everyday: true })
+  const servers = requireServers(context, cluster)
   const incarnation = servedIncarnationOf(context.state, cluster)
   const outcome = await signAndBind(context, cluster, { record, csr, servers, incarnation, signal })
   const isDenied = 'error' in outcome && outcome.error.code === 'kubeconfig.denied'
@@ -183,7 +170,7 @@ export const issueKubeconfig = async (
   const record = newRecord(body, principal, context.wallTime())
   const { apiEndpoint, node } = cluster.resolved
   const named = body.server === undefined ? undefined : node[requireServerId(context, cluster, body.server)]
-  const servers = requireServers(context, cluster, body)
+  const servers = requireServers(context, cluster, body.server)
   const { id } = record
   const incarnation = servedIncarnationOf(context.state, cluster)
   await addRecord(context, cluster, record)

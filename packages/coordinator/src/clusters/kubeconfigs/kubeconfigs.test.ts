@@ -124,19 +124,15 @@ it("a host's policy and an old Drover agent each give their own error, and no ku
   applyChanges(context().state, {
     hosts: [...context().state.hosts.values()].map((one) => ({ ...one, capability: 5 })),
   })
-  expect((await issue()).json).toMatchObject({ code: 'kubeconfig.old-agent' })
+  expect((await issue()).json).toMatchObject({ code: 'host.old-agent' })
   expect(await states()).toEqual([])
 })
 
-it('an everyday kubeconfig is for admins, lasts as long as their token, and needs a server that can sign it', async () => {
+it('an everyday kubeconfig is for admins, and lasts as long as their token', async () => {
   const expiresAt = fixture.coordinator.clock.now() + 100 * 86_400_000
   const everyday = (token: string) => issue({ everyday: true }, token)
   expect((await everyday(await tokenOf('operator'))).status).toBe(403)
   expect((await everyday(await tokenOf('admin', 'anna', { expiresAt }))).json).toMatchObject({ expiresAt })
-  applyChanges(context().state, {
-    hosts: [...context().state.hosts.values()].map((one) => ({ ...one, capability: 22 })),
-  })
-  expect((await everyday(fixture.admin)).json).toMatchObject({ code: 'kubeconfig.old-agent' })
 })
 
 /** Issues a kubeconfig for anna, and stores `count` of them with these changes. */

@@ -1,4 +1,4 @@
-import { type Action, Capability, DroverError, type Json } from '@drover/protocol'
+import { type Action, DroverError, type Json, isBelowFloor } from '@drover/protocol'
 import type { Context } from '../../fleet/context.ts'
 import type { OrderState } from '../../core/run/order.ts'
 import { onlineServersOf } from '../../backups/drills/servers.ts'
@@ -11,6 +11,8 @@ import type { HostRow } from '../../store/hosts.ts'
 import { servedIncarnationOf } from './records.ts'
 import { awaitOrder } from '../../hosts/orders/await-order.ts'
 import { submitOrder } from '../../hosts/orders/submit-order.ts'
+import { oldAgentError } from '../../core/planner/agent-support.ts'
+import { serversOf } from '../../hosts/queries/inspect-cluster.ts'
 
 /** Three times the usual wait for hosts still ends before a client's timeout of 30 s. */
 const WAIT_FACTOR = 3
@@ -19,13 +21,12 @@ const WAIT_FACTOR = 3
 export const findServers = (
   state: FleetState,
   cluster: ClusterRow,
-  {
-    only,
-    minCapability = Capability.personalKubeconfigs,
-  }: { readonly only?: string | undefined; readonly minCapability?: number } = {},
+  only?: string,
 ): readonly HostRow[] | DroverError => {
   if (isSuperseded(state))
     return new DroverError('kubeconfig.unavailable', 'another coordinator has taken over')
+  const all = serversOf({ state }, cluster).filter(({ name }) => (only ?? name) === name)
+  if (all.length > 0 && all.every(isBelowFloor)) return oldAgentError(...all)
   const incarnation = servedIncarnationOf(state, cluster)
   const running = onlineServersOf(state, cluster).filter(
     ({ id, name, facts }) =>
@@ -40,14 +41,7 @@ export const findServers = (
         ? `no server of ${cluster.name} is online with k3s running`
         : `${only} is unreachable, or k3s isn't running there`,
     )
-  const servers = running.filter(({ capability }) => capability >= minCapability)
-  const names = running.map(({ name }) => name).join(', ')
-  return servers.length > 0
-    ? servers
-    : new DroverError(
-        'kubeconfig.old-agent',
-        `the Drover agent on ${names} is too old for this kind of kubeconfig`,
-      )
+  return running
 }
 
 /** `mayHaveRun` is false if every server refused the step before starting it. */

@@ -1,10 +1,10 @@
-import { Capability, createMessage, DroverError, ERRORS, formatMessage, remedyFor } from '@drover/protocol'
+import { createMessage, DroverError, ERRORS, isBelowFloor } from '@drover/protocol'
 import type { HostReboot } from '@drover/protocol/maintenance'
 import { commit } from '../../fleet/commit.ts'
-import type { ChangeDeps, Context, OrderDeps } from '../../fleet/context.ts'
+import type { Context, OrderDeps } from '../../fleet/context.ts'
 import { requireHost } from '../../fleet/state/host-name.ts'
 import { makeAction } from '../../core/planner/actions/action.ts'
-import { agentTooOldFinding } from '../../core/planner/agent-support.ts'
+import { oldAgentError } from '../../core/planner/agent-support.ts'
 import { fillRemedy } from '../../core/run/fill-remedy.ts'
 import { clusterOfHost, isCloned, isHostOnline } from '../../fleet/state/queries.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
@@ -12,8 +12,6 @@ import type { HostRow } from '../../store/hosts.ts'
 import type { OrderRow } from '../../store/orders.ts'
 import { findOrder } from '../../hosts/orders/await-order.ts'
 import { submitOrder } from '../../hosts/orders/submit-order.ts'
-
-type Deps = ChangeDeps & OrderDeps
 
 const withoutOrder = ({ name }: HostRow, state: 'not-needed' | 'planned'): HostReboot => ({
   id: null,
@@ -65,9 +63,8 @@ const requireRebootable = (state: FleetState, host: HostRow): string => {
   const boot = state.live.get(id)?.boot
   if (boot === undefined || !isHostOnline(state, host))
     throw new DroverError('host.offline', `${name} isn't connected, so it can't be rebooted`)
-  if (host.capability >= Capability.reboot) return boot
-  const { said: message } = agentTooOldFinding(host, createMessage('agent-too-old.reboot'))
-  throw new DroverError('resource.conflict', `${formatMessage(message)}: ${String(remedyFor(message))}`)
+  if (isBelowFloor(host)) throw oldAgentError(host)
+  return boot
 }
 
 /** Options for a reboot. If `boot` is set, the host is rebooted only while it still has that boot ID. */
@@ -89,7 +86,7 @@ export const openRebootOf = ({ orders }: FleetState, { id }: HostRow): OrderRow 
 
 /** Reboots a host that is in no cluster. If it is rebooting already, returns that reboot. */
 export const rebootFreeHost = (
-  context: Deps,
+  context: OrderDeps,
   name: string,
   options: FreeHostRebootOptions,
 ): Promise<HostReboot> =>

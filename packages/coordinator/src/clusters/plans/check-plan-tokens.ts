@@ -12,7 +12,6 @@ import { withHostIncarnation } from '../../hosts/orders/host-incarnation.ts'
 import {
   hostsWithClusterTokens,
   type NamedClusterConfig,
-  serverNeedingAgentUpdate,
   type TokenHolder,
   withReportedRotations,
 } from '../../hosts/orders/token-holders.ts'
@@ -66,18 +65,13 @@ const replacesAllServers = (
 const tokenFinding = async (context: Deps, plan: Plan): Promise<Finding | null> => {
   const { cluster: name, resolved } = plan
   const { state } = context
-  const error = (named: NamedClusterConfig, host: string): Finding =>
-    finding('fatal', explainUnknownToken(context, named, host))
-  const members = membersOfUnknownCluster(context, { name, resolved })
-  const member = members[0]?.host.name
+  const member = membersOfUnknownCluster(context, { name, resolved })[0]?.host.name
   if (member !== undefined)
-    return serverNeedingAgentUpdate(members) === undefined
-      ? finding('note', createMessage('finding.tokens-kept', { cluster: name, host: member }))
-      : error({ name, resolved }, member)
+    return finding('note', createMessage('finding.tokens-kept', { cluster: name, host: member }))
   const cluster = state.clusters.get(name)
   if (cluster === undefined || isExempt(state, plan) || replacesAllServers(state, cluster, plan)) return null
   const host = await findHostWithUnknownToken(context, cluster)
-  return host === null ? null : error(cluster, host)
+  return host === null ? null : finding('fatal', explainUnknownToken(context, cluster, host))
 }
 
 /**

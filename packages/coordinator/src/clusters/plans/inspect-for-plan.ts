@@ -1,4 +1,4 @@
-import { Capability, createMessage, type Finding, formatNameList } from '@drover/protocol'
+import { createMessage } from '@drover/protocol'
 import type { InspectionTopic } from '@drover/protocol/inspections'
 import { LONGHORN_UPGRADE_CHECK } from '../../core/planner/addons/check-longhorn-risks.ts'
 import { finding } from '../../core/planner/finding.ts'
@@ -8,40 +8,19 @@ import { JOBS_CHECK } from '../../core/planner/maintenance/check-jobs.ts'
 import type { PlanCheck, PlanIntent, PlanReview } from '../../core/planner/plan-check.ts'
 import { API_CLIENTS_CHECK, HELM_RELEASES_CHECK } from '../../core/planner/upgrade/check-api-use.ts'
 import { buildPlannerView } from '../../fleet/state/planner-view.ts'
-import {
-  type InspectDeps,
-  inspectingServersOf,
-  inspectServer,
-  serversOf,
-} from '../../hosts/queries/inspect-cluster.ts'
+import { type InspectDeps, inspectingServersOf, inspectServer } from '../../hosts/queries/inspect-cluster.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 
 type Check = (context: InspectDeps, cluster: ClusterRow, intent: PlanIntent) => Promise<PlanReview>
-
-const noteOldAgents = (
-  context: InspectDeps,
-  cluster: ClusterRow,
-  {
-    what,
-    capability: needed = Capability.workloadChecks,
-    oldAgentMessage = 'finding.not-inspected.old-agent',
-  }: Pick<PlanCheck<InspectionTopic>, 'what' | 'capability' | 'oldAgentMessage'>,
-): readonly Finding[] => {
-  const old = serversOf(context, cluster).filter(({ capability }) => capability < needed)
-  const args = { what, cluster: cluster.name, hosts: formatNameList(old.map(({ name }) => name)) }
-  return old.length === 0 ? [] : [finding('note', createMessage(oldAgentMessage, args))]
-}
 
 /** Runs a check on the servers. A server that can't answer adds a note to the plan, but never blocks the plan. */
 const onServers =
   <T extends InspectionTopic>(check: PlanCheck<T>): Check =>
   async (context, cluster, intent) => {
-    const { topic, what, servers, findings, capability: needed = 0 } = check
+    const { topic, what, servers, findings } = check
     const params = check.params(intent)
     if (params === null) return () => []
-    const asked = inspectingServersOf(context, cluster)
-      .filter(({ capability }) => capability >= needed)
-      .slice(0, servers === 'one' ? 1 : Infinity)
+    const asked = inspectingServersOf(context, cluster).slice(0, servers === 'one' ? 1 : Infinity)
     const answers = await Promise.all(
       asked.map(async (host) => ({
         server: host.id,
@@ -49,14 +28,11 @@ const onServers =
       })),
     )
     const reports = answers.flatMap(({ server, report }) => (report === null ? [] : [{ server, report }]))
-    const notes = [
-      ...(servers === 'all' || asked.length === 0 ? noteOldAgents(context, cluster, check) : []),
-      ...answers
-        .flatMap(({ error }) => error ?? [])
-        .map((why) =>
-          finding('note', createMessage('finding.not-inspected', { what, cluster: cluster.name, why })),
-        ),
-    ]
+    const notes = answers
+      .flatMap(({ error }) => error ?? [])
+      .map((why) =>
+        finding('note', createMessage('finding.not-inspected', { what, cluster: cluster.name, why })),
+      )
     return (plan, input) => [...notes, ...(reports.length === 0 ? [] : findings(reports, { plan, input }))]
   }
 

@@ -1,4 +1,4 @@
-import { Capability, formatMessage, type Inventory, type Message, remedyFor } from '@drover/protocol'
+import { formatMessage, type Inventory, type Message, remedyFor } from '@drover/protocol'
 import { runCliAgainst } from '@drover/test/kit/cli/connected-io.ts'
 import type { TestResponse } from '@drover/test/kit/coordinator/call-api.ts'
 import { advanceOneSecond, SMALL_SPEC } from '@drover/test/kit/coordinator/drive.ts'
@@ -211,18 +211,19 @@ it.each([
   expect(await approvablePlan(context().state, { plan })).toMatch(new RegExp(`^${why}.*drover apply home$`))
 })
 
-it('a host keeps its rules until its Drover agent is updated and a person applies the spec', async () => {
-  const setCapability = (capability: number) =>
-    applyChanges(context().state, { hosts: [{ ...rowOf('node-2'), capability }] })
-  setCapability(Capability.unknownInterfaces - 1)
+it('a host keeps its rules in an older form until a person applies the spec', async () => {
   await apply(specWith(LAN))
-  expect(rulesOf('node-2')).not.toHaveProperty('nodeInterface')
-  setCapability(Capability.unknownInterfaces)
-  expect((await planUnasked()).plan.phases).toEqual([])
+  const cluster = context().state.clusters.get('home')
+  const { firewall } = cluster?.resolved ?? {}
+  if (cluster === undefined || firewall === undefined) throw new Error('the cluster has no firewall')
+  const { id } = rowOf('node-2')
+  const { localNames: _names, nodeInterface: _interface, ...older } = firewall.hosts[id]
+  const resolved = {
+    ...cluster.resolved,
+    firewall: { ...firewall, hosts: { ...firewall.hosts, [id]: older } },
+  }
+  applyChanges(context().state, { clusters: [{ ...cluster, resolved }] })
+  expect((await planUnasked()).plan.resolved.firewall?.hosts[id]).toEqual(older)
   await apply(specWith(LAN))
-  expect(rulesOf('node-2')).toMatchObject({ nodeInterface: 'eth0' })
-  setCapability(Capability.everydayHosts)
-  expect((await planUnasked()).plan.phases).toEqual([])
-  await apply(specWith(LAN))
-  expect(rulesOf('node-2')).toMatchObject({ localNames: true })
+  expect(rulesOf('node-2')).toMatchObject({ nodeInterface: 'eth0', localNames: true })
 })

@@ -8,8 +8,6 @@ import {
   type PlannedRecovery,
   type PlanResponse,
   type RequestParams,
-  type StepDefinition,
-  STEPS,
   type Wait,
   type WaitResponse,
 } from '@drover/protocol'
@@ -21,6 +19,7 @@ import { isNoOpPlan } from './no-op-plan.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
 import { describeClaimOutcomes } from '../../core/volumes/describe-outcomes.ts'
 import { withNamesTakenOver } from '../recovery/take-over-names.ts'
+import { describeStep } from '../../core/planner/step-of.ts'
 
 /** Converts a condition that a run is waiting for to its API response, replacing host IDs with names. */
 export const waitView = (
@@ -99,14 +98,6 @@ export const plannedRecoveryView = (
 ): PlannedRecovery => {
   const { hosts, claims, isListed } = recovery
   return { hosts, claims, isListed, text: describeClaimOutcomes(recovery, plannedAt) }
-}
-
-/** Returns the message that describes what a step with these params does. */
-export const describeStep = (kind: string, params: unknown): Message => {
-  const step = (STEPS as unknown as Record<string, StepDefinition<string, unknown, unknown> | undefined>)[
-    kind
-  ]
-  return step === undefined ? { code: 'order.sent', args: { kind, host: '' } } : step.describe(params)
 }
 
 const copyMessage = (message: Message): { code: Message['code']; args: Record<string, string | number> } => ({

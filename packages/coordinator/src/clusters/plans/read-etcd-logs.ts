@@ -1,4 +1,4 @@
-import { Capability, type ClusterSpec, type HostId, type RaftPosition } from '@drover/protocol'
+import type { ClusterSpec, HostId, RaftPosition } from '@drover/protocol'
 import { membersToMoveTogether } from '../../core/planner/membership/members-to-move.ts'
 import type { OperationDeps } from '../../fleet/context.ts'
 import { knownMemberListOf } from '../../fleet/state/quorum.ts'
@@ -8,11 +8,8 @@ import type { HostRow } from '../../store/hosts.ts'
 import { previewResolvedConfig } from './resolve-spec.ts'
 
 const readLog = async (context: OperationDeps, server: HostRow): Promise<RaftPosition | string> => {
-  const { name, capability } = server
-  if (capability < Capability.clusterMove)
-    return `the Drover agent of ${name} is too old (the command that drover join-command prints updates it)`
   const { report, error } = await inspectServer(context, server, { topic: 'etcd-log', params: {} })
-  return report ?? error ?? `${name} has no etcd log`
+  return report ?? error ?? `${server.name} has no etcd log`
 }
 
 /** Asks the servers where their etcd logs end, if the spec's plan has to move the whole cluster. */

@@ -20,7 +20,7 @@ import {
 import { WAIT_RENEWAL_MS } from '../../core/planner/waits/timers.ts'
 import { submitOrders } from '../../hosts/orders/submit-order.ts'
 
-type Deps = OrderDeps & Pick<Context, 'backups' | 'uploads' | 'hostWaitTimeoutMs' | 'withLock' | 'emitEvent'>
+type Deps = OrderDeps & Pick<Context, 'backups' | 'uploads' | 'hostWaitTimeoutMs' | 'emitEvent'>
 
 /** The decisions of one planner pass (round) for a cluster, and the cluster's run as it was before that pass. */
 type DecidedPlanningRound = {

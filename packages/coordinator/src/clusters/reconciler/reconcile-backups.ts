@@ -22,7 +22,7 @@ import { submitOrder } from '../../hosts/orders/submit-order.ts'
 import { countFailure, isRetryDue } from '../../core/backups/backoff.ts'
 import { uploadAttemptsOf, uploadRefusalsOf } from '../../hosts/orders/snapshot-uploads.ts'
 
-type Deps = OrderDeps & Pick<Context, 'backups' | 'uploads' | 'withLock'>
+type Deps = OrderDeps & Pick<Context, 'backups' | 'uploads'>
 
 /**
  * Whether a host can be asked to upload a backup. One that has refused uploads is skipped until its backoff

@@ -1,4 +1,4 @@
-import { Capability, type Finding, type Time } from '@drover/protocol'
+import type { Finding, Time } from '@drover/protocol'
 import { checkLonghornRestore } from '../../core/planner/addons/check-longhorn-risks.ts'
 import { knownLonghornVolumesOf } from '../../fleet/state/longhorn-volumes.ts'
 import {
@@ -15,9 +15,7 @@ export const findLonghornRisks = async (
   cluster: ClusterRow,
   snapshotAt: Time,
 ): Promise<readonly Finding[]> => {
-  const servers = inspectingServersOf(context, cluster)
-    .filter((server) => isApiReady(server) && server.capability >= Capability.applicationHealth)
-    .slice(0, 1)
+  const servers = inspectingServersOf(context, cluster).filter(isApiReady).slice(0, 1)
   const { report } = await inspectAnyServer(context, servers, {
     topic: 'longhorn-risks',
     params: { snapshotAt },

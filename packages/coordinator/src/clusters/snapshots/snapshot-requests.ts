@@ -103,7 +103,7 @@ export const planSnapshotRestore = async (
     target,
     await wasEncryptedAt(context, cluster, snapshot),
   )
-  const kept = await planBindings(context, cluster, { snapshotAt: snapshot.at, server: target.resolved.seed })
+  const kept = await planBindings(context, cluster, snapshot.at)
   const longhorn = await findLonghornRisks(context, cluster, snapshot.at)
   const recovery = await planLostVolumes(context, cluster, { ...options, target, asked, snapshot })
   return context.withLock(() => {

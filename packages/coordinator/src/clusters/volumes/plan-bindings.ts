@@ -1,11 +1,4 @@
-import {
-  Capability,
-  createMessage,
-  type Finding,
-  formatNameList,
-  type HostId,
-  type Time,
-} from '@drover/protocol'
+import { createMessage, type Finding, formatNameList, type Time } from '@drover/protocol'
 import { type ClaimBinding, claimNameOf } from '@drover/protocol/volumes'
 import { readClaims } from '../../backups/volumes/read-claims.ts'
 import { volumesOf } from '../../backups/volumes/volume-state.ts'
@@ -15,7 +8,6 @@ import type { OperationDeps } from '../../fleet/context.ts'
 import { inspectingServersOf, isApiReady } from '../../hosts/queries/inspect-cluster.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 
-type Restore = { readonly snapshotAt: Time; readonly server: HostId }
 type PlannedBindings = {
   readonly params: { bindings?: ClaimBinding[] }
   readonly findings: readonly Finding[]
@@ -25,21 +17,15 @@ type PlannedBindings = {
 export const planBindings = async (
   context: OperationDeps,
   cluster: ClusterRow,
-  { snapshotAt, server }: Restore,
+  snapshotAt: Time,
 ): Promise<PlannedBindings> => {
   if (inspectingServersOf(context, cluster).some(isApiReady)) await readClaims(context, cluster)
   const bindings = bindingsNewerThan(volumesOf(context.state, cluster).bindings, snapshotAt)
   if (bindings.length === 0) return { params: {}, findings: [] }
   const claims = formatNameList(bindings.map(({ claim }) => claimNameOf(claim)))
-  const host = context.state.hosts.get(server)
-  if (host === undefined || host.capability >= Capability.workingRestores)
-    return {
-      params: { bindings },
-      findings: [finding('note', createMessage('finding.volumes-rebound', { claims }))],
-    }
-  const effect = `${claims} may go back to an older volume, and lose the writes since`
+
   return {
-    params: {},
-    findings: [finding('asks', createMessage('finding.volume-old-agents', { hosts: host.name, effect }))],
+    params: { bindings },
+    findings: [finding('note', createMessage('finding.volumes-rebound', { claims }))],
   }
 }

@@ -67,8 +67,6 @@ const chooseMoves = async (job: VolumeJob, request: VolumeMove): Promise<readonl
       `${onto ?? 'each other host'} is unreachable or leaving: see drover get hosts ${cluster.name}`,
     )
   const groups = await readClaimGroups(context, cluster, { claims: selected.map(({ name }) => name), hosts })
-  if (groups === null)
-    throw refusal('a move needs Drover agents of 0.27.0: update them with drover upgrade agents')
   const all = volumeStatusesOf(context.state, cluster, context.now())
   return groups.flatMap(({ claims, host: target }, group) => {
     if (target === undefined)

@@ -1,4 +1,4 @@
-import { Capability, type Json } from '@drover/protocol'
+import { type Json, CAPABILITY_FLOOR } from '@drover/protocol'
 import type { InspectionParams, Interruption, RunningJob } from '@drover/protocol/inspections'
 import { beforeEach, describe, expect, it } from 'vitest'
 import {
@@ -250,7 +250,7 @@ describe('a server and three agents in one batch', () => {
     expect([site.log.length, runStateOf(fixture.coordinator)]).toEqual([3, 'done'])
   })
 
-  it("the plan lists the Jobs on its hosts, warns of those that won't be retried, and doesn't ask an older agent", async () => {
+  it("the plan lists the Jobs on its hosts, and warns of those that won't be retried", async () => {
     const job = { node: 'node-2', survivesEviction: true, survivesReboot: true }
     cluster.jobs = [
       { ...job, name: 'Job shop/report' },
@@ -269,19 +269,9 @@ describe('a server and three agents in one batch', () => {
     expect(await plan(' --no-drain')).toContain(
       'allow it: Job shop/import (on node-2), Job shop/train (on node-2)',
     )
-
-    const { state } = fixture.coordinator.context
-    applyChanges(state, {
-      hosts: [...state.hosts.values()].map((row) => ({ ...row, capability: Capability.hostLoss - 1 })),
-    })
-    const old = await plan()
-    expect(old).toContain(
-      "the running Jobs of home can't be checked, because the Drover agent on node-1 is too old",
-    )
-    expect(old).not.toContain('shop/import')
   })
 
-  it("the plan names what its hosts' drains or reboots interrupt, and says if the Drover agents can't wait", async () => {
+  it("the plan names what its hosts' drains or reboots interrupt, and is refused if the Drover agents can't wait", async () => {
     const item = { node: 'node-2', ready: 2, readyHere: 2, obstacle: null, budget: null, graceSeconds: null }
     cluster.items = [
       { ...item, name: WEB },
@@ -301,8 +291,8 @@ describe('a server and three agents in one batch', () => {
     await site.pass()
     const { state } = fixture.coordinator.context
     applyChanges(state, {
-      hosts: [...state.hosts.values()].map((row) => ({ ...row, capability: Capability.reboot })),
+      hosts: [...state.hosts.values()].map((row) => ({ ...row, capability: CAPABILITY_FLOOR - 1 })),
     })
-    expect(await plan()).toContain("Drover can't check or wait for the workloads of home")
+    expect(await plan()).toContain('is older than 0.36.0')
   })
 })

@@ -1,5 +1,6 @@
-import { Capability, createMessage, formatMessage, type HostId, remedyFor } from '@drover/protocol'
+import { createMessage, formatMessage, type HostId, remedyFor, isBelowFloor } from '@drover/protocol'
 import type { EtcdProblem, EtcdStatusResponse } from '@drover/protocol/etcd'
+import { oldAgentsMessage } from '../planner/agent-support.ts'
 
 /** What a server has reported about its etcd member. */
 export type EtcdServer = Omit<EtcdStatusResponse['members'][number], 'diskFreeMb'> & {
@@ -41,19 +42,16 @@ export const etcdProblem = (
   remedy: formatMessage(createMessage(PROBLEMS[name][1], args)),
 })
 
-const agentTooOld = (host: string): EtcdProblem => {
-  const what = formatMessage(createMessage('agent-too-old.defrag'))
-  const message = createMessage('finding.agent-too-old', { host, what })
+const oldAgentProblem = (name: string): EtcdProblem => {
+  const message = oldAgentsMessage([{ name }])
   return { message: formatMessage(message), remedy: remedyFor(message) ?? '' }
 }
 
 /** A full etcd makes k3s exit again and again, so its members count as up while systemd restarts them. */
-const serverProblem = (
-  { name: cluster, isFull }: EtcdCluster,
-  { host, state, capability }: EtcdServer,
-): EtcdProblem | null => {
+const serverProblem = ({ name: cluster, isFull }: EtcdCluster, server: EtcdServer): EtcdProblem | null => {
+  const { host, state } = server
   if (state === 'unreachable') return etcdProblem('unreachable', { cluster, host })
-  if (capability < Capability.etcdMaintenance) return agentTooOld(host)
+  if (isBelowFloor(server)) return oldAgentProblem(host)
   if (state === 'down') return etcdProblem('stopped', { cluster, host })
   const isUp = state === 'healthy' || (isFull && state !== 'learner')
   return isUp ? null : etcdProblem('unhealthy', { cluster, host })

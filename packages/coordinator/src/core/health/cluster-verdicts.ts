@@ -13,7 +13,6 @@ import { verdictOfCheck } from './host-verdicts.ts'
 import type { ConditionInput, EvaluatedMember } from './input.ts'
 import { ifServersUnobserved, namesOf, outageOf, quorumVerdict } from './quorum.ts'
 import {
-  AGENT_TOO_OLD,
   asEffectOf,
   CHECKING,
   type ClusterVerdicts,
@@ -73,11 +72,10 @@ const combineReports = (all: readonly Report[]): Verdict => {
  * Unknown.
  */
 const combineServers = (servers: readonly EvaluatedMember[], check: HealthCheck): Verdict => {
-  const capable = servers.filter(({ member }) => member.canCheck)
-  const reports = capable
+  const reports = servers
     .filter((server) => isUp(server) && !isFalse(server.verdicts.APIServerAvailable))
     .map(({ member }) => ({ name: member.name, verdict: verdictOfCheck(member, check) }))
-  return withoutServers(servers) ?? (capable.length === 0 ? AGENT_TOO_OLD : combineReports(reports))
+  return withoutServers(servers) ?? combineReports(reports)
 }
 
 const apiFaultOf = ({ verdicts }: EvaluatedMember): Verdict | undefined =>
@@ -136,11 +134,8 @@ const addonsVerdict = (
 
 /** One server that can read the applications is enough. */
 const applicationCheckOf = (servers: readonly EvaluatedMember[]): Verdict => {
-  const capable = servers.filter(({ member }) => member.canCheckApplications)
-  const checks = capable.filter(isUp).map(({ member }) => verdictOfCheck(member, 'applications'))
-  const fix = { advice: 'to update it, run `drover upgrade agents`' }
-  const unread = capable.length === 0 ? { ...AGENT_TOO_OLD, hosts: namesOf(servers), fix } : CHECKING
-  return withoutServers(servers) ?? checks.find(isTrue) ?? checks[0] ?? unread
+  const checks = servers.filter(isUp).map(({ member }) => verdictOfCheck(member, 'applications'))
+  return withoutServers(servers) ?? checks.find(isTrue) ?? checks[0] ?? CHECKING
 }
 
 const snapshotVerdict = ({

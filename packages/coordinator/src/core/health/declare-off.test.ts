@@ -16,11 +16,10 @@ it("a refused connection is an answer only at the host's own address, because a 
   expect(check('unreachable', true)).not.toThrow()
 })
 
-it('only servers with a working API and a recent Drover agent change the taint', () => {
+it('only servers with a working API change the taint', () => {
   const servers = [
-    { name: 'one', capability: 13, isApiUp: true },
-    { name: 'two', capability: 14, isApiUp: false },
-    { name: 'four', capability: 14, isApiUp: true },
+    { name: 'two', isApiUp: false },
+    { name: 'four', isApiUp: true },
   ]
-  expect(requireDeclaringServers('home', servers)).toEqual([servers[2]])
+  expect(requireDeclaringServers('home', servers)).toEqual([servers[1]])
 })

@@ -1,11 +1,10 @@
 // Decides whether a user may declare a host off. A lack of responses never proves that the host is off, so a
 // user has to declare it. Any sign that the host still runs forbids the declaration.
-import { Capability, DroverError } from '@drover/protocol'
+import { DroverError } from '@drover/protocol'
 
 /** An online server of the host's cluster. */
 type DeclaringServer = {
   readonly name: string
-  readonly capability: number
   readonly isApiUp: boolean
 }
 
@@ -14,19 +13,13 @@ export const requireDeclaringServers = <S extends DeclaringServer>(
   cluster: string,
   servers: readonly S[],
 ): readonly [S, ...S[]] => {
-  const working = servers.filter(({ isApiUp }) => isApiUp)
-  if (working.length === 0)
+  const [first, ...others] = servers.filter(({ isApiUp }) => isApiUp)
+  if (first === undefined)
     throw new DroverError(
       'declare-off.no-api',
       `no online server of ${cluster} has a working Kubernetes API, so nothing can move pods`,
     )
-  const [first, ...others] = working.filter(({ capability }) => capability >= Capability.outOfService)
-  if (first !== undefined) return [first, ...others]
-  const names = working.map(({ name }) => name).join(', ')
-  throw new DroverError(
-    'declare-off.old-agent',
-    `the Drover agent on ${names} is too old to declare a host off`,
-  )
+  return [first, ...others]
 }
 
 /** Another host's attempt to connect. `isOwnAddress` is false for the address of a NAT in front of the host. */

@@ -84,17 +84,13 @@ export const excuseSideEffects = <T extends string>(
     : verdicts
 
 const isK3sExcused = ({ reason }: Verdict, member: MemberInput, input: ConditionInput): boolean => {
-  // An old Drover agent can't tell a crash from a server that exits while its peer restarts.
-  const mayBeWaiting =
-    reason === 'WaitingForPeers' ||
-    reason === 'ServerUnreachable' ||
-    (reason === 'K3sExited' && !member.canCheck)
+  const mayBeWaiting = reason === 'WaitingForPeers' || reason === 'ServerUnreachable'
   return input.isChangingAllHosts || mayBeWaiting || (member.isChanging && DELIBERATE_REASONS.has(reason))
 }
 
 /** A k3s that starts keeps a slow disk busy with its images. */
 const isUnaffectedByRuns = ({ reason }: Verdict, type: HostConditionType): boolean =>
-  reason === 'AgentTooOld' || (OF_THE_MACHINE.has(type) && reason !== 'DiskSlow')
+  OF_THE_MACHINE.has(type) && reason !== 'DiskSlow'
 
 /** Changes a fault to Unknown if a run causes it on purpose on this host. A crash of k3s is never excused. */
 export const excuseOwnChange = (

@@ -239,11 +239,8 @@ export const explainAcrossHosts = (
     ...causes,
     dns: causes.stopped(({ service }) => service === 'dns') ?? dnsCauseOf(explained),
   }
-  const old = hosts.find(({ member }) => !member.canCheck)
   return {
-    cluster: mapVerdicts(explained, (verdict) =>
-      asEffectOf(verdict, old !== undefined && verdict.reason === 'AgentTooOld' ? verdict : undefined),
-    ),
+    cluster: explained,
     hosts: hosts.map(({ member, verdicts }) => ({
       member,
       verdicts: withDatastoreFix(explainFromElsewhere(verdicts, shared), cluster, input),

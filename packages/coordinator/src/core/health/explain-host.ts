@@ -31,7 +31,7 @@ const BEYOND_APPLY: ReadonlySet<string> = new Set([
 
 /** Returns the verdict about k3s if it means that k3s isn't up, and not just that it is unchecked. */
 export const ifK3sDown = (k3s: Verdict): Verdict | undefined =>
-  isTrue(k3s) || k3s.reason === 'AgentTooOld' || k3s.reason === 'Checking' ? undefined : k3s
+  isTrue(k3s) || k3s.reason === 'Checking' ? undefined : k3s
 
 const firstFault = (...verdicts: readonly Verdict[]): Verdict | undefined => verdicts.find(isFalse)
 

@@ -13,7 +13,6 @@ import { verdictsOfFindings } from './finding-verdicts.ts'
 import type { ConditionInput, MemberInput } from './input.ts'
 import { isOnlyKernelAnswering, occupantOf } from './outage.ts'
 import {
-  AGENT_TOO_OLD,
   CHECKING,
   failed,
   type HostVerdicts,
@@ -33,8 +32,7 @@ import {
 export const MAX_CLOCK_OFFSET_MS = 30_000
 
 /** Returns the verdict of one of a member's own checks. */
-export const verdictOfCheck = ({ canCheck, facts }: MemberInput, check: HealthCheck): Verdict => {
-  if (!canCheck) return AGENT_TOO_OLD
+export const verdictOfCheck = ({ facts }: MemberInput, check: HealthCheck): Verdict => {
   const result = facts.health?.[check]
   return result === undefined ? CHECKING : verdictOfResult(result)
 }
@@ -50,16 +48,14 @@ const clockVerdict = ({ clockOffsetMs }: MemberInput): Verdict => {
 /** Without a finding, the certificates count as valid only if the host has reported some. */
 const certificatesReported = (member: MemberInput, { isChanging }: ConditionInput): Verdict => {
   if (member.hasCertificates) return PASSED
-  if (!member.canCheck) return AGENT_TOO_OLD
   return isChanging || member.isChanging ? RUN_IN_PROGRESS : unknown('CertificatesNotReported')
 }
 
-/** The unit's state is known sooner than the diagnosis, and is all that an old Drover agent reports. */
-const unitVerdict = ({ facts: { k3s }, canCheck }: MemberInput): Verdict => {
+/** The unit's state is known sooner than the diagnosis. */
+const unitVerdict = ({ facts: { k3s } }: MemberInput): Verdict => {
   if (k3s === null) return failed('K3sNotInstalled')
-  if (k3s.state === 'active') return PASSED
+  if (k3s.state === 'active' || k3s.state === 'starting') return PASSED
   if (k3s.state === 'stopped') return failed('K3sStopped')
-  if (k3s.state === 'starting' && (canCheck || k3s.lastFatal === null)) return PASSED
   return failed('K3sExited', { evidence: k3s.lastFatal ?? undefined })
 }
 
@@ -83,15 +79,11 @@ const k3sVerdict = (member: MemberInput, input: ConditionInput): Verdict => {
   const hasOwnCause = isFalse(diagnosis) && !SYMPTOMS_OF_REMOVAL.has(diagnosis.reason)
   if (!hasOwnCause && isMemberRemoved(member, input)) return failed('MemberRemoved')
   if (isFalse(diagnosis) || diagnosis.reason === 'WaitingForPeers') return diagnosis
-  const isStarting = !member.canCheck && member.facts.k3s?.state === 'starting'
-  return worstOf(unitVerdict(member), isStarting ? unknown('K3sStarting') : diagnosis)
+  return worstOf(unitVerdict(member), diagnosis)
 }
 
-const apiVerdict = (member: MemberInput): Verdict => {
-  if (member.role === 'agent') return NOT_APPLICABLE
-  if (member.canCheck) return verdictOfCheck(member, 'api')
-  return member.observation?.ready === true ? PASSED : failed('APIServerNotAnswering')
-}
+const apiVerdict = (member: MemberInput): Verdict =>
+  member.role === 'agent' ? NOT_APPLICABLE : verdictOfCheck(member, 'api')
 
 const etcdVerdict = ({ role, facts: { etcd } }: MemberInput, input: ConditionInput): Verdict => {
   if (role === 'agent' || input.etcd === null) return NOT_APPLICABLE

@@ -23,8 +23,6 @@ export type MemberInput = {
   readonly ip?: string | undefined
   /** True only while its reports are fresh. Otherwise `facts` is its last state, which proves nothing. */
   readonly reachable: Verdict
-  readonly canCheck: boolean
-  readonly canCheckApplications: boolean
   readonly facts: ReportedFacts
   /** What a server sees through its own API server. Always null for an agent. */
   readonly observation: {

@@ -42,7 +42,8 @@ export const NOT_APPLICABLE: Verdict = { status: 'True', reason: 'NotApplicable'
 export const CHECKING = unknown('Checking')
 export const UNREACHABLE = failed('HostUnreachable')
 export const RECONNECTING = unknown('Reconnecting')
-export const AGENT_TOO_OLD = unknown('AgentTooOld')
+/** It counts as an effect, because a finding names the host. */
+export const AGENT_TOO_OLD = unknown('AgentTooOld', { causedBy: 'AgentTooOld' })
 export const RUN_IN_PROGRESS = unknown('RunInProgress')
 
 export const isTrue = ({ status }: Verdict): boolean => status === 'True'

@@ -1,50 +1,75 @@
 import {
   type Action,
-  Capability,
   createMessage,
   type Finding,
-  formatMessage,
   type HostId,
-  K3S_LAYOUT,
-  type K3sConfig,
   type Message,
   type PlannerInput,
   requiredCapability,
+  isBelowFloor,
+  DroverError,
+  formatNameList,
 } from '@drover/protocol'
-import { deniedOptionsIn, itemsOf, stepSettingsOf } from '@drover/protocol/options'
+import { deniedOptionsIn, stepSettingsOf } from '@drover/protocol/options'
 import { finding } from './finding.ts'
 
-/** Builds the finding that a host's Drover agent must be updated before it can do `what`. */
-export const agentTooOldFinding = (
-  host: { readonly id: HostId; readonly name: string },
-  what: Message,
-): Finding =>
-  finding('fatal', createMessage('finding.agent-too-old', { host: host.name, what: formatMessage(what) }), [
-    host.id,
-  ])
+type NamedHost = { readonly name: string }
 
-/** One finding for each action whose host has a Drover agent that would refuse it. */
-export const checkAgentCapabilities = (
-  { view }: PlannerInput,
-  actions: readonly Action[],
-): readonly Finding[] =>
-  actions.flatMap((action) => {
-    const host = view.hosts[action.host]
-    if (host === undefined || host.capability >= requiredCapability(action)) return []
-    const step = createMessage('agent-too-old.step', { step: action.kind })
-    return [agentTooOldFinding({ id: action.host, name: host.name }, step)]
-  })
+const namesOf = (hosts: readonly NamedHost[]): string =>
+  formatNameList(hosts.map(({ name }) => name).toSorted())
+
+/** The one message about Drover agents below the floor, with the command that updates them. */
+export const oldAgentsMessage = (hosts: readonly NamedHost[]): Message =>
+  createMessage('finding.old-agents', { hosts: namesOf(hosts) })
+
+export const oldAgentError = (...hosts: readonly NamedHost[]): DroverError =>
+  new DroverError(
+    'host.old-agent',
+    `the Drover agent on ${namesOf(hosts)} is older than 0.36.0: run drover upgrade agents`,
+  )
+
+/** Names those of the hosts whose Drover agent is below the floor. */
+export const findOldAgents = (
+  level: Finding['level'],
+  hosts: readonly (NamedHost & { readonly id: HostId; readonly capability: number })[],
+): readonly Finding[] => {
+  const old = hosts.filter(isBelowFloor)
+  return old.length === 0
+    ? []
+    : [
+        finding(
+          level,
+          oldAgentsMessage(old),
+          old.map(({ id }) => id),
+        ),
+      ]
+}
 
 /**
- * True for an option that older Drover agents can't handle. They accept any option name, but limit the size
- * of its value, and mishandle `etcd-s3` and `write-kubeconfig`.
+ * Refuses actions that their hosts' Drover agents don't support. Every action also needs the connected
+ * servers at the floor, because the planner takes what it knows about the cluster from their reports.
  */
-const needsNewerAgent = ([option, value]: readonly [string, K3sConfig[string]]): boolean =>
-  itemsOf(value).some((item) => item.length > 512) ||
-  (option === 'etcd-s3' && value === true) ||
-  (option === 'write-kubeconfig' && value !== K3S_LAYOUT.kubeconfig)
+export const checkAgentCapabilities = (
+  input: PlannerInput,
+  actions: readonly Action[],
+): readonly Finding[] => {
+  if (actions.length === 0) return []
+  const { view, resolved } = input
+  const targets = new Set<string>(actions.map(({ host }) => host))
+  const needed = Object.entries(view.hosts).flatMap(([id, host]) => {
+    const isNeeded = targets.has(id) || (resolved.roles[id as HostId] === 'server' && host.online.value)
+    return isNeeded ? [{ id: id as HostId, name: host.name, capability: host.capability }] : []
+  })
+  const unsupported = actions.flatMap((action) => {
+    const host = view.hosts[action.host]
+    if (host === undefined || isBelowFloor(host) || host.capability >= requiredCapability(action)) return []
+    const message = createMessage('finding.agent-too-old', { host: host.name, what: action.kind })
+    return [finding('fatal', message, [action.host])]
+  })
+  return [...findOldAgents('fatal', needed), ...unsupported]
+}
 
-/** One finding for each action with k3s settings that its host's policy or Drover agent would refuse. */
+/** One finding for each action with k3s settings that its host's policy would refuse. */
 export const checkRefusedSettings = (
   { view }: PlannerInput,
   actions: readonly Action[],
@@ -54,16 +79,7 @@ export const checkRefusedSettings = (
     const settings = stepSettingsOf(action)
     if (host === undefined || settings === null) return []
     const denied = deniedOptionsIn(host.own.deniedOptions, settings).join(', ')
-    if (denied !== '')
-      return [
-        finding('fatal', createMessage('finding.option.denied', { host: host.name, denied }), [action.host]),
-      ]
-    const tooNew =
-      host.capability < Capability.anyOption ? Object.entries(settings.config).filter(needsNewerAgent) : []
-    return tooNew.map(([option]) =>
-      agentTooOldFinding(
-        { id: action.host, name: host.name },
-        createMessage('agent-too-old.option', { option }),
-      ),
-    )
+    return denied === ''
+      ? []
+      : [finding('fatal', createMessage('finding.option.denied', { host: host.name, denied }), [action.host])]
   })

@@ -1,12 +1,4 @@
-import type {
-  ClusterSpec,
-  Finding,
-  HostId,
-  MessageCode,
-  Plan,
-  PlannerInput,
-  ResolvedConfig,
-} from '@drover/protocol'
+import type { ClusterSpec, Finding, HostId, Plan, PlannerInput, ResolvedConfig } from '@drover/protocol'
 import type { InspectionParams, InspectionReport, InspectionTopic } from '@drover/protocol/inspections'
 
 type Config = { readonly spec: ClusterSpec; readonly resolved: ResolvedConfig }
@@ -27,10 +19,6 @@ export type PlanCheck<T extends InspectionTopic> = {
   readonly topic: T
   /** Completes "… of home couldn't be checked". */
   readonly what: string
-  /** What a server's Drover agent needs to answer; default: `workloadChecks`. */
-  readonly capability?: number
-  /** Replaces the usual note about Drover agents that can't answer. */
-  readonly oldAgentMessage?: MessageCode
   /** `all` is for what differs between servers, such as their metrics. */
   readonly servers: 'one' | 'all'
   /** Returns null if the plan doesn't need the check. */

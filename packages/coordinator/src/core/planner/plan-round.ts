@@ -34,7 +34,6 @@ import {
   mergeKeptSettings,
   withKeptSettingsMerged,
 } from './adoption/merge-kept-settings.ts'
-import { repairAdoptedSettings } from './adoption/repair-settings.ts'
 import { replaceFirewallFrontEnd } from './firewall/replace-front-end.ts'
 import { restartOutdatedK3s } from './host-setup/restart-changed.ts'
 import { rotateDatastoreCredential } from './rotation/rotate-datastore.ts'
@@ -70,14 +69,13 @@ import { serversWipedBeyondRepair } from './drift/check-drift.ts'
 import { volumeRestoreRequestOf } from './restore/restore-volumes.ts'
 import { planShutdownRound, shutdownRequestOf } from './maintenance/shut-down.ts'
 import { recoverVolumes } from './restore/recover-volumes.ts'
+import { checkDamagedStarts } from './adoption/damaged-settings.ts'
 
 /**
  * The planner rules, in the order they run. A rule with unfinished work holds back the disruptive actions of
  * the rules below it, unless either rule is marked independent.
  */
 const RULES: readonly Rule[] = [
-  // First, so that k3s is never restarted with settings known to be damaged.
-  repairAdoptedSettings,
   // Delete or restore the cluster, and move aside data from before a restore.
   deleteClusterRule,
   restoreSnapshotRule,
@@ -144,8 +142,7 @@ const rulesFor = (input: PlannerInput): readonly Rule[] => {
   // Schedule snapshots even while other hosts remain to be adopted, because an offline host can delay that
   // for a long time.
   if (pending.length > 0) return [adoptExistingK3s, setSnapshotSchedule, takeSnapshots]
-  if (isRestoring(input) && !isSnapshotRestored(input))
-    return [repairAdoptedSettings, restoreSnapshotRule, moveCluster]
+  if (isRestoring(input) && !isSnapshotRestored(input)) return [restoreSnapshotRule, moveCluster]
   // The other rules would wait for the API, which can't come up until the etcd quota is raised.
   if (serversAwaitingQuota(input).length > 0) return [raiseEtcdQuota, takeSnapshots, serveKubeconfig]
   return hasSettingsToMerge(input) ? [mergeKeptSettings, takeSnapshots, serveKubeconfig] : RULES
@@ -181,6 +178,7 @@ export const planRound = (rawInput: PlannerInput): Round => {
       ...before,
       ...checkAgentCapabilities(input, actions),
       ...checkRefusedSettings(input, actions),
+      ...checkDamagedStarts(input, actions),
       ...checkInvariants(input, actions),
     ],
   }

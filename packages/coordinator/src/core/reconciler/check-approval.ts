@@ -6,6 +6,7 @@ import {
   type Json,
   type PlannerInput,
   type Run,
+  isStepKind,
 } from '@drover/protocol'
 import { isDisruptive } from '../planner/actions/action.ts'
 import { isRunActive } from '../run/run.ts'
@@ -37,7 +38,8 @@ type ApprovalVerdict = 'yes' | 'retry' | 'compensation' | 'ask'
  * `approvalIdentity`.
  */
 export const approvalKeyOf = ({ key, kind, host, params }: Action): string => {
-  const identity = stepDefinitionOf(kind).approvalIdentity?.(params, host)
+  // A stored plan may have a step that no longer exists.
+  const identity = isStepKind(kind) ? stepDefinitionOf(kind).approvalIdentity?.(params, host) : undefined
   return identity === undefined ? key : `${kind} ${canonicalJson(identity as Json)}`
 }
 

@@ -1,5 +1,5 @@
 // Decides what each host downloads ahead of an upgrade, and when it tries again.
-import { Capability, type HostId, type PlannerInput, type StepParams, type Time } from '@drover/protocol'
+import { type HostId, type PlannerInput, type StepParams, type Time, isBelowFloor } from '@drover/protocol'
 import { remainingMembersOf } from '../planner/cluster-state/members.ts'
 import { imagesToPull } from './component-images.ts'
 
@@ -12,10 +12,10 @@ export const downloadsByHost = (
 ): ReadonlyMap<HostId, HostDownloads> => {
   const { version, origin } = input.spec.k3s
   const entries = remainingMembersOf(input).flatMap((member): [HostId, HostDownloads][] => {
-    const { id, arch, capability, own } = member
+    const { id, arch, own } = member
     const files = input.resolved.artifacts[arch]
     const isUpgraded = (own.k3s?.runs ?? version) === version
-    if (files === undefined || isUpgraded || capability < Capability.upgradePreparation) return []
+    if (files === undefined || isUpgraded || isBelowFloor(member)) return []
     const pull = files.images.length > 0 ? [] : imagesToPull(input, member, newImages)
     return [[id, { version, origin, arch, sha256: files.binary, images: [...files.images], pull }]]
   })

@@ -9,7 +9,7 @@ import {
 import { haveSameRevisions } from '@drover/protocol/secrets'
 import { targetRolesOf } from '../planner/cluster-state/role-changes.ts'
 import { ROTATION_KINDS } from '../planner/rotation/index.ts'
-import { stepDefinitionOf } from '../planner/step-of.ts'
+import { describeStep } from '../planner/step-of.ts'
 import { approvalKeyOf } from '../reconciler/check-approval.ts'
 
 const REMOVING_STEPS: ReadonlySet<Action['kind']> = new Set([
@@ -27,7 +27,7 @@ export const isDestructive = (action: Action): boolean =>
   action.class === 'destroy' || REMOVING_STEPS.has(action.kind)
 
 export const describeAction = ({ kind, params }: Action, host: string): string =>
-  `${formatMessage(stepDefinitionOf(kind).describe(params))} (on ${host})`
+  `${formatMessage(describeStep(kind, params))} (on ${host})`
 
 export type PlanComparison = {
   /** The plan that the user saw. */

@@ -1,9 +1,7 @@
 // A recovered coordinator changes a cluster only once the old one can no longer reach a majority of its servers.
-import { Capability, createMessage, DroverError, type HostId, type Message } from '@drover/protocol'
+import { createMessage, DroverError, type HostId, type Message } from '@drover/protocol'
 import { commit } from '../../fleet/commit.ts'
 import type { CommitDeps, OrderDeps } from '../../fleet/context.ts'
-import { makeAction } from '../../core/planner/actions/action.ts'
-import { isOrderStarted } from '../../core/run/order.ts'
 import { isDeclaredLost } from '../../hosts/orders/expire-orders.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { hostByName } from '../../fleet/state/queries.ts'
@@ -11,8 +9,7 @@ import { hostNameOf } from '../../fleet/state/host-name.ts'
 import type { AwaitedServers, TakeoverRecord } from '../../store/setting-values.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { NewEvent } from '../../store/events.ts'
-import { readOrder } from '../../store/orders.ts'
-import { submitOrder } from '../../hosts/orders/submit-order.ts'
+import { mayReceive } from '../../fleet/hub/index.ts'
 
 export const awaitedServersOf = ({ recovery }: FleetState, cluster: string): AwaitedServers | undefined => {
   const awaited = recovery.takeover?.awaited ?? {}
@@ -44,36 +41,10 @@ const stopAwaiting = async (
   await saveTakeoverRecord(context, { ...takeover, awaited: Object.fromEntries(awaited) }, events)
 }
 
-/**
- * Older Drover agents refuse an earlier epoch only after they have accepted an order of a later epoch. This
- * sends a read-only order, once per connection, and returns whether the host accepted it.
- */
-const hasAcceptedOrder = async (context: OrderDeps, cluster: ClusterRow, host: HostId): Promise<boolean> => {
-  const { state } = context
-  const sent = await readOrder(context.db, state.recovery.epochOrders.get(host) ?? '')
-  if (sent !== null) {
-    if (isOrderStarted(sent.state) || ['done', 'failed'].includes(sent.state.kind)) return true
-    if (sent.endedAt === null || sent.endedAt >= (state.live.get(host)?.onlineAt ?? 0)) return false
-  }
-  const action = makeAction(
-    ['tokens.read', host],
-    { cluster: cluster.spec.cluster, incarnation: cluster.resolved.incarnation },
-    createMessage('why.takeover', { host: hostNameOf(state, host) }),
-  )
-  state.recovery.epochOrders.set(host, await submitOrder(context, action, { cluster, by: 'recovery' }))
-  return false
-}
-
-/**
- * A Drover agent stores the epoch before it opens its session. For the oldest Drover agents an open session
- * has to be enough, because they support no read-only step.
- */
-const hasAcceptedEpoch = async (context: OrderDeps, cluster: ClusterRow, id: HostId): Promise<boolean> => {
-  const session = context.hub().session(id)
-  if (session?.state !== 'active' || session.hello.maxEpochSeen > context.epoch) return false
-  const capability = context.state.hosts.get(id)?.capability ?? 0
-  const needsOrder = capability >= Capability.tokenRecovery && capability < Capability.coordinatorMove
-  return !needsOrder || hasAcceptedOrder(context, cluster, id)
+/** A Drover agent stores the epoch before it opens its session. One below the floor may not. */
+const hasAcceptedEpoch = ({ hub, epoch }: OrderDeps, id: HostId): boolean => {
+  const session = hub().session(id)
+  return session?.state === 'active' && session.hello.maxEpochSeen <= epoch && mayReceive(session)
 }
 
 /**
@@ -89,9 +60,9 @@ const isGivenUp = (state: FleetState, { name, resolved }: ClusterRow, id: HostId
  */
 export const awaitServers = async (context: OrderDeps, cluster: ClusterRow): Promise<Message | null> => {
   const { state } = context
-  const counted: HostId[] = []
-  for (const id of awaitedServersOf(state, cluster.name)?.servers ?? [])
-    if (isGivenUp(state, cluster, id) || (await hasAcceptedEpoch(context, cluster, id))) counted.push(id)
+  const counted = (awaitedServersOf(state, cluster.name)?.servers ?? []).filter(
+    (id) => isGivenUp(state, cluster, id) || hasAcceptedEpoch(context, id),
+  )
   if (counted.length > 0) await stopAwaiting(context, counted)
   const awaited = awaitedServersOf(state, cluster.name)
   if (awaited === undefined) return null

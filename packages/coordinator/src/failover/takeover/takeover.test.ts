@@ -1,4 +1,4 @@
-import { type CoordinatorRecovery } from '@drover/protocol'
+import { type CoordinatorRecovery, CAPABILITY_FLOOR, encodeCapabilityLevel } from '@drover/protocol'
 import { signEpochStatement } from '@drover/protocol/node'
 import { writeTestArchive } from '@drover/test/kit/coordinator/archives.ts'
 import { callApi } from '@drover/test/kit/coordinator/call-api.ts'
@@ -12,7 +12,6 @@ import { restartAsTakeover, restartCoordinatorWith } from '@drover/test/kit/coor
 import { connectHost } from '@drover/test/kit/coordinator/scripted-host.ts'
 import { type SiteFixture, useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { describe, expect, it, vi } from 'vitest'
-import { commit } from '../../fleet/commit.ts'
 import { writeArtifact } from '../../store/artifacts.ts'
 import { runTask } from '../../fleet/task-runner.ts'
 import { supersededAlertCauses } from '../../fleet/leadership/supersede.ts'
@@ -125,20 +124,19 @@ describe('a recovered coordinator and a cluster of one server', () => {
     )
   })
 
-  it('a server with a released agent counts only once it has accepted an order', async () => {
+  it('a server counts only once its Drover agent is at the floor', async () => {
     await create(SMALL_SPEC)
-    const { context } = fixture.coordinator
-    await commit(context, {
-      hosts: [...context.state.hosts.values()].map((host) => ({ ...host, capability: 4 })),
-    })
+    const { facts } = fixture.site.hosts[0].keys
+    const { takes } = facts
+    facts.takes = [encodeCapabilityLevel(CAPABILITY_FLOOR - 1)]
     await recover()
     await connect('node-1')
-    expect((await report()).waitingClusters).toHaveLength(1)
     await pass(2)
-    expect([
-      fixture.ledger().filter((line) => line === 'node-1 tokens.read').length,
-      (await report()).waitingClusters,
-    ]).toEqual([1, []])
+    expect((await report()).waitingClusters).toHaveLength(1)
+    facts.takes = takes
+    await connect('node-1')
+    await pass(2)
+    expect((await report()).waitingClusters).toEqual([])
   })
 })
 

@@ -1,6 +1,5 @@
 import type { IncomingMessage } from 'node:http'
 import type { Duplex } from 'node:stream'
-import { Capability, readCapabilityLevel } from '@drover/protocol'
 import {
   type AcceptMessage,
   AGENT_WEBSOCKET_PATH,
@@ -21,6 +20,7 @@ import { createSessionRegistry, type SessionRegistry } from './session-registry.
 import { type Batcher, createBatcher } from './batcher.ts'
 import { unmapIpv4 } from '../../system/unmap-ipv4.ts'
 import type { HubHandler, HubMessageSchemas, HubOptions, HubSession } from './types.ts'
+import { mayReceive } from './agent-floor.ts'
 
 /** The HTTP statuses with which a WebSocket upgrade can be refused. */
 type UpgradeRefusal = 400 | 403 | 405 | 426 | 429 | 431 | 503
@@ -202,9 +202,7 @@ const connectionContext = <M extends HubMessageSchemas>(
       ...options.handshake.offer(host),
       limits: {
         ...offeredLimits(policy, roster.size()),
-        ...(readCapabilityLevel(host?.hello ?? {}) >= Capability.confirmedFacts
-          ? { confirmsFacts: true as const }
-          : {}),
+        ...(host !== undefined && mayReceive(host) ? { confirmsFacts: true as const } : {}),
       },
     }),
     budget: () => admission.spendSignature(rateLimitKeyOfIp(origin.address), monotonic()),

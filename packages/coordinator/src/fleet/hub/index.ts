@@ -18,3 +18,4 @@ export type {
   HubSession,
   RejectedConnection,
 } from './types.ts'
+export { mayReceive, takesMessage } from './agent-floor.ts'

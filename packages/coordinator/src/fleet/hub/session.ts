@@ -20,6 +20,7 @@ import { createFrameWriter } from './outgoing.ts'
 import { bodyLimitOf, type HubLimits } from './policy.ts'
 import type { Batcher } from './batcher.ts'
 import type { HubDecoder, HubEvents, HubHandler, HubMessageSchemas, HubSession } from './types.ts'
+import { mayReceive } from './agent-floor.ts'
 
 /** The rate limits of one host's session. Times are in ms on a monotonic clock. */
 type HostRateLimits = {
@@ -180,6 +181,7 @@ export const createSession = (
   let lastSentAt = context.monotonic()
   let lastReceivedAt = lastSentAt
   const send: HubSession['send'] = (t, body, options) => {
+    if (!mayReceive(admitted, options?.step)) return Promise.reject(new Error('the Drover agent is too old'))
     lastSentAt = context.monotonic()
     rates.noteSent(t, lastSentAt)
     return outgoing.send(t, body, options)

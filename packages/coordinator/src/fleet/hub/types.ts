@@ -24,8 +24,15 @@ export type HubSession = {
   readonly droppedLogs: () => number
   /** The time since the host's last frame. A dead host's session stays open until it times out. */
   readonly idleMs: () => number
-  /** Sends a message and resolves once it is written. Rejects if the session is closed. */
-  readonly send: (t: string, body: unknown, options?: { id?: string; re?: string }) => Promise<void>
+  /**
+   * Sends a message and resolves once it is written. Rejects if the session is closed, or its Drover agent is
+   * below the floor and `step`, the kind of an order, doesn't update it.
+   */
+  readonly send: (
+    t: string,
+    body: unknown,
+    options?: { id?: string; re?: string; step?: string },
+  ) => Promise<void>
   /** Closes the session with the given code. */
   readonly close: (code: CloseCode | 1000 | 1001) => void
 }

@@ -8,7 +8,7 @@ const interruptsK3s = (kind: string): boolean =>
   kind === 'etcd.leave' ||
   kind === 'etcd.stop' ||
   kind === 'etcd.discard' ||
-  (kind.startsWith('k3s.') && !['k3s.config', 'k3s.merge-settings', 'k3s.repair-settings'].includes(kind))
+  (kind.startsWith('k3s.') && !['k3s.config', 'k3s.merge-settings'].includes(kind))
 
 /** Remembers an order that interrupts k3s, because it matters for longer than the order stays in memory. */
 export const recordK3sChange = (

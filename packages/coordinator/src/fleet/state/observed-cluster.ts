@@ -1,5 +1,4 @@
 import {
-  Capability,
   type Fact,
   type HostId,
   type HostView,
@@ -43,7 +42,7 @@ export const observeCluster = (
     const host = state.hosts.get(id)
     return host === undefined || host.facts === null
       ? []
-      : [{ ...host.facts, id, capability: host.capability, online: isHostOnline(state, host) }]
+      : [{ ...host.facts, id, online: isHostOnline(state, host) }]
   })
   const byAge = seen.toSorted((a, b) => b.seenAt - a.seenAt)
   const [newest] = byAge
@@ -60,16 +59,14 @@ export const observeCluster = (
   }
 }
 
-type ServerReport = { readonly id: string; readonly capability: number; readonly value: StoredFacts['value'] }
+type ServerReport = { readonly id: string; readonly value: StoredFacts['value'] }
 
 /**
- * Returns the Nodes as reported by the server that manages labels: the first server, or else another whose
- * Drover agent supports labels. The planner picks that server the same way.
+ * Returns the Nodes as reported by the server that manages labels: the first server, or else another. The
+ * planner picks that server the same way.
  */
-const nodesFromLabelServer = (reports: readonly ServerReport[], seed: HostId): Nodes | null => {
-  const capable = reports.filter(({ capability }) => capability >= Capability.nodeLabels)
-  return (capable.find(({ id }) => id === seed) ?? capable[0])?.value.cluster?.nodes ?? null
-}
+const nodesFromLabelServer = (reports: readonly ServerReport[], seed: HostId): Nodes | null =>
+  (reports.find(({ id }) => id === seed) ?? reports[0])?.value.cluster?.nodes ?? null
 
 /** Returns the reported Node with this name, or undefined if there is none or no report. */
 export const nodeIn = (nodes: Nodes | null | undefined, name: string): ObservedNode | undefined =>

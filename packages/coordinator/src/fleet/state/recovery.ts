@@ -26,8 +26,6 @@ export type RecoveryState = {
   isRehearsal: boolean
   /** The URLs at which a recovered coordinator would run on the hosts that hold the coordinator's backups. */
   holderUrls: readonly string[]
-  /** The ID of the last order that was sent to a server only to raise its epoch. */
-  readonly epochOrders: Map<HostId, string>
   /** When each host that belongs with another coordinator was last let in. */
   readonly redirects: Map<HostId, Time>
 }
@@ -40,7 +38,6 @@ export const emptyRecoveryState = (): RecoveryState => ({
   superseded: null,
   isRehearsal: false,
   holderUrls: [],
-  epochOrders: new Map(),
   redirects: new Map(),
 })
 

@@ -1,13 +1,12 @@
 import {
   type Action,
-  Capability,
   type ClusterResponse,
   DEFAULT_REPORTED_FACTS,
   STALE_AFTER_MS,
   TIME_LIMITS_MS,
+  isBelowFloor,
 } from '@drover/protocol'
 import { isApiEndpoint, UNREACHABLE_AFTER_MS } from '@drover/protocol/summary'
-import { describeStep } from '../../clusters/plans/plan-view.ts'
 import { hasRestorePoint } from '../../backups/snapshots/restore-candidates.ts'
 import type { Context } from '../../fleet/context.ts'
 import type { K3sChange } from '../../fleet/state/k3s-changes.ts'
@@ -33,6 +32,7 @@ import {
   unknown,
   UNREACHABLE,
   type Verdict,
+  AGENT_TOO_OLD,
 } from '../../core/health/verdict.ts'
 import { conditionMemoriesOf } from './condition-memory.ts'
 import { drillStateOf } from '../../backups/drills/drill-state.ts'
@@ -41,6 +41,7 @@ import { appliesSpec } from '../../core/run/purpose.ts'
 import { clusterActivityOf } from '../../fleet/state/activity.ts'
 import { isPoweredOff } from '../../fleet/state/host-power.ts'
 import { latenessOf } from '../../fleet/state/absences.ts'
+import { describeStep } from '../../core/planner/step-of.ts'
 
 /** How long after a restart of k3s its pods may take to return, and the checks to notice. */
 const SETTLE_MS = 120_000
@@ -69,6 +70,8 @@ const reachabilityOf = (state: FleetState, host: HostRow, now: number): Verdict 
   if (isPoweredOff(state, host.id, now)) return unknown('PoweredOff')
   if (!live.online)
     return isAbsenceExpected(state, host.id, now) ? unknown('Rebooting') : offlineVerdict(live, now)
+  // What it leaves out of its reports would read as fine.
+  if (isBelowFloor(host)) return AGENT_TOO_OLD
   const seenAt = host.facts?.seenAt ?? 0
   if (isHostOnline(state, host) && now - seenAt <= STALE_AFTER_MS.host) return PASSED
   // A slow host that is starting k3s can take minutes for one report.
@@ -197,8 +200,6 @@ export const readConditionInput = (
       ip: ipOf(id),
       ...report,
       reachable: reachabilityOf(state, host, now),
-      canCheck: host.capability >= Capability.healthChecks,
-      canCheckApplications: host.capability >= Capability.applicationHealth,
       clockOffsetMs: state.live.get(id)?.clockOffsetMs ?? null,
       hasCertificates: hasCertificates(host),
       nextStep: firstStepOf(steps.get(id)),

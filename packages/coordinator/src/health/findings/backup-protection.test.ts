@@ -76,14 +76,11 @@ it('a member that holds the copies and is unreachable causes one alert', async (
   ])
 })
 
-it('a single machine and an old Drover agent get only a note', async () => {
+it('a single machine gets only a note', async () => {
   for (const owner of ['home', null]) seed.backUp(owner)
   seed.place([])
   await after(1)
   expect(await after(30 * MINUTE)).toEqual(['backup-no-other-host', 'note coordinator-no-other-host'])
-  seed.place([], { host: seed.idOf('node-2'), obstacle: 'old-agent' })
-  await after(1)
-  expect(await after(30 * MINUTE)).toEqual(['backup-old-agent', 'note coordinator-old-agent'])
 })
 
 it('a target is behind only for its own clusters, and gets the time that its bandwidth needs', async () => {

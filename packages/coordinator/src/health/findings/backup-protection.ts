@@ -5,7 +5,6 @@ import { timeDelays, backupDelaysOf } from './backup-delays.ts'
 import { recentBackupIndex, type TargetLocation } from '../../backups/catalog/backup-index.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { FOREIGN_HOST } from '../foreign-hosts.ts'
-import { hostNameOf } from '../../fleet/state/host-name.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { findMissingCopies, type MissingCopies, type SingleLocation } from './missing-copies.ts'
 import { findDrillProblems } from './restore-drills.ts'
@@ -13,16 +12,12 @@ import { findDrillProblems } from './restore-drills.ts'
 // Cluster-scoped API tokens can read these findings, so the findings name no host outside the cluster and
 // quote no target's error.
 
-const singleLocationFinding = (state: FleetState, row: ClusterRow, single: SingleLocation): Finding => {
+const singleLocationFinding = (row: ClusterRow, single: SingleLocation): Finding => {
   const cluster = row.name
   if (single.kind === 'no-other-host')
     return finding('note', createMessage('finding.backup-no-other-host', { cluster }))
   const on = single.host !== undefined && Object.hasOwn(row.resolved.roles, single.host) ? [single.host] : []
   const [member] = on
-  if (single.kind === 'old-agent') {
-    const host = member === undefined ? FOREIGN_HOST : hostNameOf(state, member)
-    return finding('note', createMessage('finding.backup-old-agent', { cluster, host }), on)
-  }
   const reason =
     member === undefined
       ? `${FOREIGN_HOST} should store it and doesn't. To see why: drover backup hosts`
@@ -46,7 +41,7 @@ export const checkBackupProtection = (state: FleetState, cluster: ClusterRow, no
     const { single, behind } = findMissingCopies(state, { index, series, cluster: cluster.name, delayOf })
     const backups = index.backupsOf(series).flatMap(({ copies }) => copies[0]?.signed ?? [])
     const findings = [
-      ...(single === null ? [] : [singleLocationFinding(state, cluster, single)]),
+      ...(single === null ? [] : [singleLocationFinding(cluster, single)]),
       ...behind.map((target) => targetFinding(cluster.name, target)),
       ...findDrillProblems(state, cluster, { backups, delayOf, now }),
     ]

@@ -47,6 +47,8 @@ import { mayGoAhead } from '../../fleet/state/activity.ts'
 import { findReplacedHosts } from './replaced-hosts.ts'
 import { findHostsLeftOn, findLonghornShutdownOrder } from './shutdown.ts'
 import { findCancelledRestore, findInterruptedRequests } from './interrupted-requests.ts'
+import { findOldAgents } from '../../core/planner/agent-support.ts'
+import { memberHostsOf } from '../../fleet/state/queries.ts'
 
 type HealthInputs = Pick<ClusterResponse, 'schedules' | 'etcd'> & {
   readonly addons: NonNullable<ClusterResponse['addons']>
@@ -85,6 +87,7 @@ export const findClusterProblems = (
   const isRefused = lost.some(({ said }) => said.code === 'finding.move-refused')
   const moved = isRefused ? [] : findMovedCluster(state, cluster, quorum)
   return [
+    ...findOldAgents('asks', memberHostsOf(state, cluster.resolved.roles)),
     ...findHostsLeftOn(state, cluster),
     ...findRemovedMembers(state, cluster),
     ...(moved.length > 0 ? moved : findLostQuorum(state, cluster, quorum)),

@@ -7,7 +7,6 @@ import { type DelayTimer, timeDelays, backupDelaysOf } from './backup-delays.ts'
 import { type BackupIndex, newestBackupOf, recentBackupIndex } from '../../backups/catalog/backup-index.ts'
 import { clusterOfHost } from '../../fleet/state/queries.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
-import { hostNameOf } from '../../fleet/state/host-name.ts'
 import { COORDINATOR_BACKUP_TASK, MIN_REPORTED_FAILURE_MS } from '../../fleet/state/tasks.ts'
 import { checkBackupProtection } from './backup-protection.ts'
 import {
@@ -39,9 +38,7 @@ const findLateBackup = (state: FleetState, { index, delayOf, now }: Input): Find
 const singleLocationFinding = (state: FleetState, single: SingleLocation): Finding => {
   if (single.kind === 'no-other-host')
     return finding('note', createMessage('finding.coordinator-no-other-host'))
-  const { kind, host, reason } = single
-  if (kind === 'old-agent' && host !== undefined)
-    return finding('note', createMessage('finding.coordinator-old-agent', { host: hostNameOf(state, host) }))
+  const { host, reason } = single
   if (reason.code === 'copies.no-recovery-key')
     return finding('asks', createMessage('finding.coordinator-backup-locked'))
   // An unreachable member already causes an alert for its cluster.

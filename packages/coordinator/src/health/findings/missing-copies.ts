@@ -23,7 +23,7 @@ const MIN_BANDWIDTH = 1_000_000
 /** Why the newest backup has only one location. Only `lacking` is a fault. */
 export type SingleLocation =
   | { readonly kind: 'no-other-host' }
-  | { readonly kind: 'old-agent' | 'lacking'; readonly host: HostId | undefined; readonly reason: Message }
+  | { readonly kind: 'lacking'; readonly host: HostId | undefined; readonly reason: Message }
 
 export type MissingCopies = {
   readonly single: SingleLocation | null
@@ -54,7 +54,7 @@ const explainNoHostCopy = (state: FleetState, series: string, newest: KnownBacku
   if (!status.isPossible) return { kind: 'no-other-host' }
   const { holders, missing: reason } = status
   const [host = placement.blocked?.host] = placement.holders.filter((one) => !holders.includes(one))
-  return { kind: reason.code === 'copies.old-agent' ? 'old-agent' : 'lacking', host, reason }
+  return { kind: 'lacking', host, reason }
 }
 
 const findSingleLocation = (

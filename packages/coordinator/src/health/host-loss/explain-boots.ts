@@ -1,4 +1,4 @@
-import { Capability, type HostId } from '@drover/protocol'
+import type { HostId } from '@drover/protocol'
 import { describeLastBoot } from '../../core/health/describe-last-boot.ts'
 import { mayBeSwitchedOff } from '../../core/run/absence.ts'
 import type { Context } from '../../fleet/context.ts'
@@ -7,15 +7,14 @@ import type { Task } from '../../fleet/task.ts'
 import { inspectServer } from '../../hosts/queries/inspect-cluster.ts'
 import { unexplainedBootsOf } from '../../hosts/sessions/unplanned-boots.ts'
 import type { HostRow } from '../../store/hosts.ts'
+import { takesMessage } from '../../fleet/hub/index.ts'
 
 /** A host that is starting k3s may answer too late. */
 const MAX_ATTEMPTS = 3
 const MAX_CONCURRENT = 50
 
-const canAnswer = ({ hub }: Context, { id, state, capability }: HostRow): boolean =>
-  state === 'active' &&
-  capability >= Capability.applicationHealth &&
-  hub().session(id)?.hello.takes?.includes('cluster.inspect') === true
+const canAnswer = ({ hub }: Context, { id, state }: HostRow): boolean =>
+  state === 'active' && takesMessage(hub().session(id), 'cluster.inspect')
 
 const explainBoot = async (context: Context, id: HostId, attempts: number): Promise<void> => {
   const { state } = context

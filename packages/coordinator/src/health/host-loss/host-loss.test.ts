@@ -1,4 +1,4 @@
-import { Capability, ROUTES, type Json } from '@drover/protocol'
+import { ROUTES, type Json, CAPABILITY_FLOOR, encodeCapabilityLevel } from '@drover/protocol'
 import type { InspectionReport } from '@drover/protocol/inspections'
 import type { LostWorkload, WhatIf } from '@drover/protocol/summary'
 import { runCliAgainst } from '@drover/test/kit/cli/connected-io.ts'
@@ -81,10 +81,12 @@ const cutPower = async (name: string): Promise<void> => {
     Object.assign(facts, { peers: alive.map(({ ip }) => ip.replaceAll('.', '')) })
 }
 const makeAgentsOld = (): void => {
-  const { state } = fixture.coordinator.context
-  applyChanges(state, {
-    hosts: [...state.hosts.values()].map((row) => ({ ...row, capability: Capability.hostLoss - 1 })),
+  const { context, hub } = fixture.coordinator
+  const capability = CAPABILITY_FLOOR - 1
+  applyChanges(context.state, {
+    hosts: [...context.state.hosts.values()].map((row) => ({ ...row, capability })),
   })
+  for (const { hello } of hub.sessions()) hello.takes = [encodeCapabilityLevel(capability), 'cluster.inspect']
 }
 const headlineLines = async (): Promise<readonly string[]> => (await summaries())[0].lines
 

@@ -1,6 +1,6 @@
 // A dead coordinator can't send alerts, so two hosts hold some of the notification channels. These hosts send
 // an alert when the coordinator stops renewing the channels.
-import { Capability, type HostId, MAX_WATCHED_CHANNELS, type ToAgentBody } from '@drover/protocol'
+import { type HostId, MAX_WATCHED_CHANNELS, type ToAgentBody, isBelowFloor } from '@drover/protocol'
 import { watchedChannelSealContext } from '@drover/protocol/alerts'
 import { DEFAULT_REBOOT_TIMEOUT_MINUTES } from '@drover/protocol/maintenance'
 import { encodeJsonBytes, sealSecret, toBase64Url } from '@drover/protocol/node'
@@ -41,7 +41,7 @@ const chooseHosts = ({ state, now, startedAt }: Deps, local: ReadonlySet<HostId>
   }
   const isServer = ({ id }: HostRow): boolean => clusterOfHost(state, id)?.resolved.roles[id] === 'server'
   const candidates = [...state.hosts.values()]
-    .filter((host) => host.state === 'active' && host.capability >= Capability.coordinatorWatch)
+    .filter((host) => host.state === 'active' && !isBelowFloor(host))
     .filter((host) => !local.has(host.id) && !isCloned(host) && isAvailable(host))
     .toSorted((a, b) => a.enrolledAt - b.enrolledAt || a.name.localeCompare(b.name))
   return [...new Set([...candidates.filter(isServer), ...candidates])].slice(0, WATCHING_HOSTS)

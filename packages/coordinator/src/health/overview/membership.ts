@@ -1,6 +1,5 @@
 import { quorumOfCluster } from '../../fleet/state/quorum.ts'
 import type { ClusterOverview, ClusterResponse, HostId, Message } from '@drover/protocol'
-import { describeStep } from '../../clusters/plans/plan-view.ts'
 import { isOnlyKernelAnswering, occupantOf } from '../../core/health/outage.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { isClusterOrder, stepParamsOf } from '../../fleet/state/orders.ts'
@@ -12,6 +11,7 @@ import type { HostMembership } from './host-entry.ts'
 import { clusterActivityOf } from '../../fleet/state/activity.ts'
 import { isChangingHosts } from '../../core/run/activity.ts'
 import { poweredOffViewOf } from '../../fleet/state/host-power.ts'
+import { describeStep } from '../../core/planner/step-of.ts'
 
 type Member = ClusterResponse['members'][number]
 

@@ -158,6 +158,8 @@ export const clusterView = (
   const api = newestServerReportAt(state, cluster) === null ? undefined : observation.api
   const { schedules, etcd, addons, problems } = inspectCluster(state, cluster, now)
   const { advise } = createAdviser(state, cluster, now)
+  // `problems` names all old Drover agents, and the round only those that it needs.
+  const roundFindings = round?.findings.filter(({ said }) => said.code !== 'finding.old-agents') ?? []
   return {
     name: cluster.name as ClusterResponse['name'],
     spec: cluster.spec,
@@ -182,8 +184,8 @@ export const clusterView = (
     run: (state.runs.get(cluster.name)?.id ?? null) as ClusterResponse['run'],
     pending: pending as ClusterResponse['pending'],
     waits: currentWaitsView(state, cluster, now),
-    findings: [...(round?.findings ?? []), ...problems, ...findRefusedBackupUploads(state, cluster)].map(
-      (finding) => findingView(state, { ...finding, said: advise(finding.said) }),
+    findings: [...roundFindings, ...problems, ...findRefusedBackupUploads(state, cluster)].map((finding) =>
+      findingView(state, { ...finding, said: advise(finding.said) }),
     ),
     createdAt: cluster.createdAt,
   }

@@ -1,4 +1,4 @@
-import { Capability, type HostId } from '@drover/protocol'
+import { type HostId, isBelowFloor, SELF_UPDATE_CAPABILITY } from '@drover/protocol'
 import {
   compareVersions,
   type HostUpdate,
@@ -34,8 +34,12 @@ const archOf = (host: HostRow): string | null => host.inventory.sections.hardwar
 export const targetAgentOf = (host: HostRow, { agents }: UpdateTarget): OwnAgent | undefined =>
   agents.get(archOf(host) ?? '')
 
-export const canTakeOrders = (state: FleetState, host: HostRow): boolean =>
+/** Unlike other steps, an update also goes to a Drover agent below the floor. */
+export const canTakeUpdates = (state: FleetState, host: HostRow): boolean =>
   host.state === 'active' && isHostOnline(state, host) && !isCloned(host)
+
+export const canTakeOrders = (state: FleetState, host: HostRow): boolean =>
+  canTakeUpdates(state, host) && !isBelowFloor(host)
 
 const keyFault = (pinned: string | null, { key, rotations }: UpdateTarget): HostUpdateState | null => {
   if (pinned === null) return 'no-key'
@@ -44,7 +48,7 @@ const keyFault = (pinned: string | null, { key, rotations }: UpdateTarget): Host
 
 /** Returns why a host needs no update or can't have one, whether or not it is connected. */
 const lastingStateOf = (host: HostRow, target: UpdateTarget): HostUpdateState | null => {
-  if (host.capability < Capability.selfUpdate) return 'too-old'
+  if (host.capability < SELF_UPDATE_CAPABILITY) return 'too-old'
   const fact = agentFactOf(host)
   const agent = targetAgentOf(host, target)
   if (fact === null || archOf(host) === null) return 'offline'
@@ -56,7 +60,7 @@ const lastingStateOf = (host: HostRow, target: UpdateTarget): HostUpdateState | 
 
 /** Returns a host's update state from memory alone, ignoring the updates that it was sent. */
 export const plainStateOf = (state: FleetState, host: HostRow, target: UpdateTarget): HostUpdateState =>
-  lastingStateOf(host, target) ?? (canTakeOrders(state, host) ? 'ready' : 'offline')
+  lastingStateOf(host, target) ?? (canTakeUpdates(state, host) ? 'ready' : 'offline')
 
 const lastLineOf = (evidence: string): string =>
   evidence

@@ -1,7 +1,7 @@
 import { createMessage, type HostId, type Time } from '@drover/protocol'
 import type { Context } from '../../fleet/context.ts'
 import { makeAction } from '../../core/planner/actions/action.ts'
-import { agentFactOf, canTakeOrders, newestKeyOf } from './host-states.ts'
+import { agentFactOf, canTakeUpdates, newestKeyOf } from './host-states.ts'
 import { readSettingOrDefault } from '../../store/settings.ts'
 import { submitOrders } from '../orders/submit-order.ts'
 
@@ -22,7 +22,7 @@ export const createRekeyer = (): ((context: Context) => Promise<void>) => {
       const key = newestKeyOf(pinned, rotations)
       if (key === pinned) sent.delete(host.id)
       const isAsked = last?.key === key && now() - last.at < RETRY_MS
-      return key === pinned || isAsked || !canTakeOrders(state, host) ? [] : [{ host: host.id, key }]
+      return key === pinned || isAsked || !canTakeUpdates(state, host) ? [] : [{ host: host.id, key }]
     })
     if (due.length === 0) return
     const actions = due.slice(0, HOSTS_PER_PASS).map(({ host, key }) => {

@@ -1,7 +1,9 @@
-import { createMessage, type Message } from '@drover/protocol'
+import { createMessage, type Message, isBelowFloor } from '@drover/protocol'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { findReinstalled } from '../../fleet/state/reinstalled-hosts.ts'
 import type { HostRow } from '../../store/hosts.ts'
+import { oldAgentsMessage } from '../../core/planner/agent-support.ts'
+import { clusterOfHost } from '../../fleet/state/queries.ts'
 
 const isSameAndSet = (a: string | null, b: string | null): boolean => a !== null && a === b
 
@@ -35,7 +37,7 @@ const FROM_ENROLMENT: ReadonlySet<string> = new Set([
 ])
 
 /** Returns a host's stored findings. Those from its enrolment are checked again, so they end with their cause. */
-export const currentHostFindings = (state: FleetState, host: HostRow): Message[] => {
+const recheckedFindingsOf = (state: FleetState, host: HostRow): Message[] => {
   const lasting = host.findings.filter(({ code }) => !FROM_ENROLMENT.has(code))
   if (lasting.length === host.findings.length) return lasting
   const older = [...state.hosts.values()].filter(
@@ -48,4 +50,10 @@ export const currentHostFindings = (state: FleetState, host: HostRow): Message[]
   return replaced === undefined
     ? [...findDuplicateMachines(older, host), ...lasting]
     : [createMessage('host.replaces', { other: replaced.name, id: replaced.id }), ...lasting]
+}
+
+/** A member's old Drover agent is a finding of its cluster. */
+export const currentHostFindings = (state: FleetState, host: HostRow): Message[] => {
+  const isOld = host.state === 'active' && isBelowFloor(host) && clusterOfHost(state, host.id) === null
+  return [...recheckedFindingsOf(state, host), ...(isOld ? [oldAgentsMessage([host])] : [])]
 }

@@ -1,7 +1,7 @@
 import { createMessage } from '@drover/protocol'
 import { commit } from '../../fleet/commit.ts'
 import { isOrderStarted, transitionOrder } from '../../core/run/order.ts'
-import type { HubSession } from '../../fleet/hub/index.ts'
+import { type HubSession, mayReceive } from '../../fleet/hub/index.ts'
 import type { OrderRow } from '../../store/orders.ts'
 import { isClusterOrder } from '../../fleet/state/orders.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
@@ -11,6 +11,9 @@ import { isSuperseded } from '../../fleet/state/recovery.ts'
 import { encodeOrder } from './create-order.ts'
 import type { Context, OrderDeps } from '../../fleet/context.ts'
 import type { RunRow } from '../../store/runs.ts'
+import { oldAgentError } from '../../core/planner/agent-support.ts'
+import { commitOrderResult } from './handle-order-report.ts'
+import type { HostRow } from '../../store/hosts.ts'
 
 /**
  * Returns an unstarted order marked as superseded at `now`. `by` is the id of the run or order that replaces
@@ -33,6 +36,17 @@ export const supersedeQueuedOrders = (
     .map((order) => supersedeOrder(order, by, context.now()))
 
 /**
+ * Ends an order at once, so that nothing waits for it. One that was sent before the coordinator's upgrade may
+ * be running, so it stays open until its host reports it or is updated.
+ */
+const refuseForOldAgent = async (context: OrderDeps, order: OrderRow, host: HostRow): Promise<void> => {
+  if (order.state.kind !== 'queued') return
+  const at = context.now()
+  const { code, message } = oldAgentError(host)
+  await commitOrderResult(context, { ...order, state: { kind: 'refused', at, code, message }, endedAt: at })
+}
+
+/**
  * Sends a step order if its host is connected; otherwise it is sent when the host reconnects. It is stored as
  * sent before sending, so an order that is still queued has never left and is safe to withdraw. Nothing is
  * sent while two machines share the host's key, or after another coordinator has taken over.
@@ -45,13 +59,14 @@ export const sendOrder = async (context: OrderDeps, order: OrderRow): Promise<vo
   // Skip a session whose boot id hasn't been recorded yet, because it may come from a cloned machine. The
   // handler for new sessions checks that, then sends the orders.
   if (context.state.live.get(order.host)?.boot !== hostBootIdOf(session)) return
+  if (!mayReceive(session, order.kind)) return refuseForOldAgent(context, order, host)
   const sent: OrderRow = {
     ...order,
     state: transitionOrder(order.state, { kind: 'sent', at: context.now() }),
   }
   if (order.state.kind === 'queued') await commitOrderState(context, sent, 'order.sent')
   else applyChanges(context.state, { orders: [sent] })
-  session.send('order', encodeOrder(order)).catch((error: unknown) => {
+  session.send('order', encodeOrder(order), { step: order.kind }).catch((error: unknown) => {
     context.log.warn(
       { host: order.host, order: order.id, error },
       'order not sent: it goes out when the host reconnects',

@@ -14,8 +14,6 @@ import { sendOrder } from './dispatch.ts'
 import { connectedSinceOf } from '../../fleet/state/absences.ts'
 import { mayBeSwitchedOff } from '../../core/run/absence.ts'
 
-type Deps = ChangeDeps & OrderDeps
-
 /**
  * How long a backup upload or a non-disruptive step outside a run waits for an unreachable host. After that,
  * another server may take it over.
@@ -41,7 +39,7 @@ const canMove = (order: OrderRow): boolean =>
   (order.run === null || order.kind.startsWith('volume.')) && !isDisruptive(order.class)
 
 /** Returns why to stop waiting for the host of a step order, or null to keep waiting. */
-const hostAbandonReason = ({ state, now }: Deps, order: OrderRow): AbandonReason | null => {
+const hostAbandonReason = ({ state, now }: OrderDeps, order: OrderRow): AbandonReason | null => {
   if (!state.hosts.has(order.host)) return 'removed'
   const live = state.live.get(order.host)
   if (live === undefined || live.online) return null
@@ -51,11 +49,11 @@ const hostAbandonReason = ({ state, now }: Deps, order: OrderRow): AbandonReason
     : null
 }
 
-const isRunning = ({ state }: Deps, { host, state: { kind } }: OrderRow): boolean =>
+const isRunning = ({ state }: OrderDeps, { host, state: { kind } }: OrderRow): boolean =>
   !['queued', 'sent', 'received'].includes(kind) && state.live.get(host)?.online === true
 
 /** A box starts an interrupted step again when it boots, so the step gets its full time from then on. */
-const deadlineOf = (context: Deps, order: OrderRow): number => {
+const deadlineOf = (context: OrderDeps, order: OrderRow): number => {
   const cluster = context.state.clusters.get(order.cluster)
   const connectedAt = cluster && mayBeSwitchedOff(cluster) ? connectedSinceOf(context.state, cluster) : null
   return orderDeadline(
@@ -69,7 +67,7 @@ const deadlineOf = (context: Deps, order: OrderRow): number => {
  * missed its deadline may still be running, so its `endedAt` stays null. That blocks other changes in the
  * cluster until the host reports the result, is removed or is declared lost.
  */
-const abandonIfDue = (context: Deps, order: OrderRow): OrderRow[] => {
+const abandonIfDue = (context: OrderDeps, order: OrderRow): OrderRow[] => {
   const at = context.now()
   const isLate = order.state.kind !== 'abandoned' && at > deadlineOf(context, order)
   const reason = hostAbandonReason(context, order) ?? (isLate ? 'deadline' : null)
@@ -83,7 +81,7 @@ const unfinishedOrders = ({ orders }: FleetState): OrderRow[] =>
   [...orders.values()].filter(({ endedAt }) => endedAt === null)
 
 /** Abandons the step orders whose host is gone or whose deadline has passed, so that none is awaited forever. */
-export const expireOrders = async (context: Deps): Promise<void> => {
+export const expireOrders = async (context: OrderDeps): Promise<void> => {
   const { state: fleet } = context
   if (unfinishedOrders(fleet).length === 0) return
   await context.withLock(async () => {

@@ -1,4 +1,4 @@
-import { ClusterNameSchema, createMessage } from '@drover/protocol'
+import { ClusterNameSchema, createMessage, CAPABILITY_FLOOR } from '@drover/protocol'
 import { buildHost } from '@drover/test/kit/builders/host.ts'
 import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
 import { unstartedServerFacts, convergedPlannerInput, withFacts } from '@drover/test/kit/builders/member.ts'
@@ -11,6 +11,7 @@ import { firstServerOf } from '../../core/planner/cluster-state/members.ts'
 import { planRound } from '../../core/planner/plan-round.ts'
 import { buildOrderParams } from './create-order.ts'
 
+const CONTEXT = { resolved: null, ca: null, capability: CAPABILITY_FLOOR }
 const CA = 'a'.repeat(64)
 const NAMES = ['one', 'two']
 const hosts = NAMES.map((name, index) => buildHost({ name, ip: `10.0.0.${String(11 + index)}` }))
@@ -21,7 +22,9 @@ const resolved = convergedPlannerInput(bare)
 /** Lists the CA hash that each of the planner's next steps would be sent with. */
 const caPerOrder = (input: typeof bare, ca: string | null): readonly string[] =>
   planRound(input).actions.map((action) => {
-    const params = buildOrderParams(action, { resolved: null, ca, capability: 2 }) as { readonly ca?: string }
+    const params = buildOrderParams(action, { resolved: null, ca, capability: CAPABILITY_FLOOR }) as {
+      readonly ca?: string
+    }
     return `${action.kind} ${input.view.hosts[action.host]?.name ?? ''}: ${params.ca ?? '-'}`
   })
 
@@ -48,7 +51,7 @@ it('sends the CA to adopted hosts, except the server that reports the tokens', (
   const adopted = (tells: boolean): unknown => {
     const params = { role: tells ? 'server' : 'agent', claim, config: {}, kept: {}, ...runs, tells } as const
     const action = makeAction(['k3s.adopt', tells ? one : two], params, createMessage('why.adopt'))
-    return buildOrderParams(action, { resolved: null, ca: CA, capability: 2 })
+    return buildOrderParams(action, { resolved: null, ca: CA, capability: CAPABILITY_FLOOR })
   }
   expect(adopted(false)).toMatchObject({ ca: CA })
   expect(adopted(true)).not.toHaveProperty('ca')
@@ -60,32 +63,22 @@ it('k3s.start tells an agent node the revision of the server settings, if its Dr
   const input = k3s ? withFacts(changed, { [hostIdOf('two')]: { k3s: { ...k3s, shared: 1 } } }) : changed
   const [restart] = planRound(input).actions
   expect(restart?.kind).toBe('k3s.start')
-  const params = [2, 1].map((capability) =>
-    restart === undefined ? null : buildOrderParams(restart, { resolved: null, ca: null, capability }),
-  )
-  expect(params).toMatchObject([{ shared: 2 }, {}])
-  expect(params[1]).not.toHaveProperty('shared')
+  expect(buildOrderParams(restart, CONTEXT)).toMatchObject({ shared: 2 })
   expect(planRound(changed).actions).toEqual([])
 })
 
-it("k3s.start asks for new certificates only if the host's Drover agent can renew them", () => {
+it('k3s.start asks for new certificates after their rotation', () => {
   const rotated = { ...resolved, resolved: { ...resolved.resolved, rotated: { certificates: 1 } } }
   const seed = firstServerOf(rotated)
   if (seed === undefined) throw new Error('there is no server')
   const restart = startK3sAction(rotated, seed, true)
-  const context = { resolved: null, ca: null, capability: 1 }
-  expect(buildOrderParams(restart, { ...context, capability: 2 })).toMatchObject({ certificates: 1 })
-  expect(buildOrderParams(restart, context)).not.toHaveProperty('certificates')
+  expect(buildOrderParams(restart, CONTEXT)).toMatchObject({ certificates: 1 })
 })
 
-it("k3s.config includes token revision numbers only if the host's Drover agent supports them", () => {
+it('k3s.config includes token revision numbers', () => {
   const rotated = { ...resolved, resolved: { ...resolved.resolved, rotated: { 'agent-token': 2 } } }
   const bareHost = withFacts(rotated, { [hostIdOf('two')]: { config: null } })
   const [config] = planRound(bareHost).actions
   if (config?.kind !== 'k3s.config') throw new Error('no settings are written')
-  const params = [2, 1].map((capability) =>
-    buildOrderParams(config, { resolved: null, ca: null, capability }),
-  )
-  expect(params[0]).toMatchObject({ held: { 'agent-token': 2 } })
-  expect(params[1]).not.toHaveProperty('held')
+  expect(buildOrderParams(config, CONTEXT)).toMatchObject({ held: { 'agent-token': 2 } })
 })

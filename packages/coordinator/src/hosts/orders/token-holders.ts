@@ -1,9 +1,9 @@
 import {
-  Capability,
   type CredentialGenerations,
   type RotationCounts,
   type ResolvedConfig,
   type ReportedFacts,
+  isBelowFloor,
 } from '@drover/protocol'
 import {
   DATASTORE_CREDENTIAL_KINDS,
@@ -63,15 +63,9 @@ export const hostsWithClusterTokens = (
   return (hasServer ? servers : members).flatMap((host) => holderOf(state, host, cluster))
 }
 
-/** Whether a host is a connected server whose Drover agent supports the `tokens.read` step. */
+/** Whether a host is a connected server that can run the `tokens.read` step. */
 export const canReportTokens = (holder: TokenHolder): boolean =>
-  holder.role === 'server' && holder.isOnline && holder.host.capability >= Capability.tokenRecovery
-
-/** The name of a connected server whose Drover agent must be updated before the tokens can be read. */
-export const serverNeedingAgentUpdate = (holders: readonly TokenHolder[]): string | undefined =>
-  holders.some(canReportTokens)
-    ? undefined
-    : holders.find((holder) => holder.role === 'server' && holder.isOnline)?.host.name
+  holder.role === 'server' && holder.isOnline && !isBelowFloor(holder.host)
 
 /**
  * Raises the config's rotation counts to match the token and key revisions that the hosts report. No count is

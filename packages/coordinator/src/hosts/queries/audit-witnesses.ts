@@ -1,6 +1,6 @@
 import type { AuditCheckpoint, HostAuditCheckpoints } from '@drover/protocol'
 import type { Context, QueryDeps } from '../../fleet/context.ts'
-import type { HubSession } from '../../fleet/hub/index.ts'
+import { type HubSession, takesMessage } from '../../fleet/hub/index.ts'
 import { readAuditHead } from '../../store/auth/audit.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import { mapYielding } from '../../system/map-yielding.ts'
@@ -22,7 +22,7 @@ const auditCapableHosts = ({
 }: Deps): { readonly host: HostRow; readonly session: HubSession }[] =>
   [...state.hosts.values()].flatMap((host) => {
     const session = host.state === 'active' ? hub().session(host.id) : undefined
-    return session?.hello.takes?.includes('audit.keep') === true ? [{ host, session }] : []
+    return session !== undefined && takesMessage(session, 'audit.keep') ? [{ host, session }] : []
   })
 
 /**

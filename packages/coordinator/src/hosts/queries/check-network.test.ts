@@ -147,12 +147,12 @@ describe('network check between hosts', () => {
     },
   )
 
-  it('a network check skips a host whose Drover agent is too old, and reports that it did', async () => {
+  it('a network check skips a host whose Drover agent takes no probes, and reports that it did', async () => {
     await createCluster()
     enableProbes(HEALTHY)
     expect(await check()).toMatchObject({
       paths: [],
-      findings: [{ level: 'note', said: { code: 'finding.unprobed.old' }, on: ['node-2'] }],
+      findings: [{ level: 'note', said: { code: 'finding.unprobed.silent' }, on: ['node-2'] }],
     })
   })
 

@@ -7,7 +7,6 @@ import {
   firewallOf,
   type HostId,
   k3sUnitOf,
-  type Message,
   NO_FIREWALL,
   type ResolvedConfig,
 } from '@drover/protocol'
@@ -24,6 +23,7 @@ import { type NetworkCheckResult, networkChecksOf } from './network-checks.ts'
 import { type PathProbeOptions, type PathProbeResults, probeNetworkPaths } from './probe-paths.ts'
 import type { Context, QueryDeps } from '../../fleet/context.ts'
 import { mayGoAhead } from '../../fleet/state/activity.ts'
+import { takesMessage } from '../../fleet/hub/index.ts'
 
 /**
  * How long hosts may keep starting new probes. A check must finish within the client's 30 s timeout, and a
@@ -63,15 +63,10 @@ export const endpointsOf = (
 
 const canProbe = ({ hub }: QueryDeps, id: HostId): boolean => {
   const session = hub().session(id)
-  return session?.state === 'active' && session.hello.takes?.includes('paths.probe') === true
+  return session?.state === 'active' && takesMessage(session, 'paths.probe')
 }
 
 const factsOf = ({ state }: QueryDeps, id: HostId) => state.hosts.get(id)?.facts?.value.facts
-
-const unprobedReason = (context: QueryDeps, { id, name: host }: ProbeEndpoint): Message =>
-  context.hub().session(id)?.state === 'active' && !canProbe(context, id)
-    ? createMessage('finding.unprobed.old', { host })
-    : createMessage('finding.unprobed.silent', { host })
 
 const STARTING_REASONS: ReadonlySet<string | undefined> = new Set(['K3sNotUp', 'CheckPending', 'WarmingUp'])
 
@@ -88,7 +83,7 @@ const findingsOfHost = (
 ): readonly Finding[] => {
   const { id, name: host, role, iface, listening } = endpoint
   const report = listening.get(id)
-  if (report === undefined) return [finding('note', unprobedReason(context, endpoint), [id])]
+  if (report === undefined) return [finding('note', createMessage('finding.unprobed.silent', { host }), [id])]
   const isGone = !report.hasTunnel && podNetworkOf(spec).ports.length > 0 && isFlannelDue(context, id)
   return isGone
     ? [finding('fatal', createMessage('finding.tunnel-gone', { host, iface, unit: k3sUnitOf(role) }), [id])]

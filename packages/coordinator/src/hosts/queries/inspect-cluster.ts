@@ -1,4 +1,4 @@
-import { DroverError, type Json } from '@drover/protocol'
+import { DroverError, type Json, isBelowFloor } from '@drover/protocol'
 import {
   type InspectionParams,
   type InspectionReport,
@@ -11,6 +11,9 @@ import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import { queryHost } from './query-host.ts'
 import { tryEachServer } from './try-each-server.ts'
+import { takesMessage } from '../../fleet/hub/index.ts'
+import { oldAgentError } from '../../core/planner/agent-support.ts'
+import type { FleetState } from '../../fleet/state/fleet-state.ts'
 
 export type InspectDeps = QueryDeps & Pick<Context, 'hostWaitTimeoutMs'>
 
@@ -22,6 +25,12 @@ export type Inspected<T extends InspectionTopic> =
 export const serversOf = ({ state }: Pick<Context, 'state'>, { resolved }: ClusterRow): readonly HostRow[] =>
   serverIdsIn(resolved.roles).flatMap((id) => state.hosts.get(id) ?? [])
 
+/** Throws `host.old-agent` if every server's Drover agent is below the floor. */
+export const assertSomeServerAtFloor = (state: FleetState, cluster: ClusterRow): void => {
+  const servers = serversOf({ state }, cluster)
+  if (servers.length > 0 && servers.every(isBelowFloor)) throw oldAgentError(...servers)
+}
+
 export const isApiReady = ({ facts }: HostRow): boolean => facts?.value.cluster?.ready === true
 
 /** Returns the connected servers that can inspect their cluster, those with a working API first. */
@@ -31,8 +40,7 @@ export const inspectingServersOf = (
 ): readonly HostRow[] =>
   serversOf(context, cluster)
     .filter(
-      ({ id, state }) =>
-        state === 'active' && context.hub().session(id)?.hello.takes?.includes('cluster.inspect'),
+      ({ id, state }) => state === 'active' && takesMessage(context.hub().session(id), 'cluster.inspect'),
     )
     .toSorted((a, b) => Number(isApiReady(b)) - Number(isApiReady(a)))
 
@@ -76,4 +84,14 @@ export const inspectAnyServer = async <T extends InspectionTopic>(
   const results = await tryEachServer(servers, (server) => inspectServer(context, server, query), hasReport)
   const unasked = { report: null, error: 'no server that can report on them is connected' }
   return results.find(hasReport) ?? results[0] ?? unasked
+}
+
+/** Asks one server, and a second if that fails. If only old Drover agents are there, the error names one. */
+export const inspectTwoServers = <T extends InspectionTopic>(
+  context: InspectDeps,
+  cluster: ClusterRow,
+  query: { readonly topic: T; readonly params: InspectionParams<T> },
+): Promise<Inspected<T>> => {
+  const old = serversOf(context, cluster).filter(isBelowFloor)
+  return inspectAnyServer(context, [...inspectingServersOf(context, cluster), ...old].slice(0, 2), query)
 }

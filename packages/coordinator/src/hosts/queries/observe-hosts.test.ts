@@ -35,28 +35,16 @@ describe('on a running cluster', () => {
     expect(awaitedAfter(1000)).toBe(false)
   })
 
-  it.each([
-    [
-      16,
-      [
-        { everyMs: 250, forMs: 20_000, watch: ['etcd'] },
-        { everyMs: 250, forMs: 0, watch: [] },
-      ],
-    ],
-    [15, [{ everyMs: 1000, forMs: 20_000 }]],
-  ])(
-    'a watch is sent, renewed after 10 s and ended in the terms of capability %i',
-    (capability, [start, ...end]) => {
-      const { context, clock } = fixture.coordinator
-      applyChanges(context.state, { hosts: [{ ...rowOf(id), capability }] })
-      for (const ms of [0, 9000, 1000]) {
-        clock.advance(ms)
-        updateWatches(context, [id], { everyMs: 250, hosts: new Map([[id, ['etcd']]]) })
-      }
-      for (const _ of [1, 2]) updateWatches(context, [id], { everyMs: 250, hosts: new Map() })
-      expect(requestsTo(id)).toEqual([start, start, ...end])
-    },
-  )
+  it('a watch is sent, renewed after 10 s and ended', () => {
+    const { context, clock } = fixture.coordinator
+    for (const ms of [0, 9000, 1000]) {
+      clock.advance(ms)
+      updateWatches(context, [id], { everyMs: 250, hosts: new Map([[id, ['etcd']]]) })
+    }
+    for (const _ of [1, 2]) updateWatches(context, [id], { everyMs: 250, hosts: new Map() })
+    const start = { everyMs: 250, forMs: 20_000, watch: ['etcd'] }
+    expect(requestsTo(id)).toEqual([start, start, { everyMs: 250, forMs: 0, watch: [] }])
+  })
 })
 
 it('only the first report after a step wakes the planner, and one that is too early is asked for again', async () => {

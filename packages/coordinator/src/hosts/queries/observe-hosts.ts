@@ -1,24 +1,16 @@
 // Asks hosts for what a run needs sooner than their full readings bring it.
-import { Capability, etcdStaleAfterMs, type HostId, type ToAgentBody } from '@drover/protocol'
+import { etcdStaleAfterMs, type HostId, type ToAgentBody } from '@drover/protocol'
 import type { Watches } from '../../core/reconciler/choose-watches.ts'
 import type { Context } from '../../fleet/context.ts'
 import type { HostConnection } from '../../fleet/state/fleet-state.ts'
 import type { HostRow } from '../../store/hosts.ts'
+import { mayReceive } from '../../fleet/hub/index.ts'
 
 type StateAndClock = Pick<Context, 'state' | 'now'>
 type Deps = StateAndClock & Pick<Context, 'log' | 'hub'>
 
 /** A watch ends by itself if the coordinator dies. It is renewed halfway through. */
 const WATCH_MS = 20_000
-/**
- * An older Drover agent can't watch single facts, so it reads all of them at this pace. A faster pace would
- * take CPU from a starting k3s.
- */
-const FULL_READINGS = { everyMs: 1000, forMs: WATCH_MS } as const
-
-const canWatch = ({ state }: StateAndClock, host: HostId): boolean =>
-  (state.hosts.get(host)?.capability ?? 0) >= Capability.watch
-
 /** Sends the request and notes it with the host's connection, unless the host isn't connected. */
 const observe = (
   { state, log, hub }: Deps,
@@ -27,7 +19,7 @@ const observe = (
 ): void => {
   const session = hub().session(host)
   const live = state.live.get(host)
-  if (session?.state !== 'active' || live?.online !== true) return
+  if (session?.state !== 'active' || live?.online !== true || !mayReceive(session)) return
   state.live.set(host, { ...live, ...note })
   session
     .send('observe', body)
@@ -39,11 +31,11 @@ const updateWatch = (context: Deps, host: HostId, { everyMs, hosts }: Watches): 
   const current = context.state.live.get(host)?.watch
   const watch = [...(hosts.get(host) ?? [])]
   if (watch.length === 0) {
-    if (current !== undefined && canWatch(context, host))
+    if (current !== undefined)
       observe(context, host, { body: { everyMs, forMs: 0, watch }, note: { watch: undefined } })
     return
   }
-  const body = canWatch(context, host) ? { everyMs, forMs: WATCH_MS, watch } : FULL_READINGS
+  const body = { everyMs, forMs: WATCH_MS, watch }
   const request = JSON.stringify(body)
   if (current?.request !== request || Math.abs(now - current.at) >= WATCH_MS / 2)
     observe(context, host, { body, note: { watch: { request, at: now } } })
@@ -55,10 +47,7 @@ export const updateWatches = (context: Deps, members: readonly HostId[], watches
 }
 
 const requestReport = (context: Deps, host: HostId, note: Partial<HostConnection>): void =>
-  observe(context, host, {
-    body: canWatch(context, host) ? { ...FULL_READINGS, forMs: 0 } : FULL_READINGS,
-    note,
-  })
+  observe(context, host, { body: { everyMs: 1000, forMs: 0 }, note })
 
 /** Whether a k3s server's last report is too old to base an etcd membership change on. */
 export const hasStaleEtcdFacts = ({ state, now }: StateAndClock, host: HostId): boolean => {

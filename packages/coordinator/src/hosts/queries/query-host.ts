@@ -8,6 +8,8 @@ import {
   type HostQueryType,
 } from '../../fleet/pending-queries.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
+import { mayReceive } from '../../fleet/hub/index.ts'
+import { oldAgentError } from '../../core/planner/agent-support.ts'
 
 /** Default time that a host has to respond to a query. */
 export const QUERY_TIMEOUT_S = 10
@@ -34,6 +36,7 @@ export const queryHost = async <Q extends HostQueryType, Result>(
 ): Promise<Result> => {
   const session = context.hub().session(host.id)
   if (session === undefined) throw new DroverError('host.offline', `${host.name} isn't connected`)
+  if (!mayReceive(session)) throw oldAgentError(host)
   const id = randomUUID()
   const answered = Promise.withResolvers<Result>()
   const timeoutMessage = `${host.name} didn't answer within ${String(timeoutS)} s`

@@ -1,5 +1,4 @@
 import {
-  Capability,
   type ComponentLogs,
   createMessage,
   DroverError,
@@ -15,6 +14,7 @@ import type { HostRow } from '../../store/hosts.ts'
 import { memberHostsOf } from '../../fleet/state/queries.ts'
 import { QUERY_TIMEOUT_S, queryHost } from './query-host.ts'
 import type { QueryDeps } from '../../fleet/context.ts'
+import { oldAgentsMessage } from '../../core/planner/agent-support.ts'
 
 /**
  * Size limits for all hosts together and for each host, because the responses are held in memory until the
@@ -44,9 +44,6 @@ const searchHostLogs = async (
   host: HostRow,
   { component, lines: max, since, bytes }: LogsQuery & { readonly bytes: number },
 ): Promise<HostLogs> => {
-  const session = context.hub().session(host.id)
-  if (session !== undefined && session.hello.takes?.includes('logs.search') !== true)
-    return { host: host.name, missing: createMessage('log.old', { host: host.name }) }
   const lines: LogLine[] = []
   try {
     return await queryHost(context, host, {
@@ -58,13 +55,14 @@ const searchHostLogs = async (
       },
     })
   } catch (error) {
-    return { host: host.name, missing: missingLogsReason(error) }
+    return { host: host.name, missing: missingLogsReason(host, error) }
   }
 }
 
-const missingLogsReason = (error: unknown): Message => {
+const missingLogsReason = (host: HostRow, error: unknown): Message => {
   const code = error instanceof DroverError ? error.code : null
   if (code === 'host.offline') return createMessage('log.silent')
+  if (code === 'host.old-agent') return oldAgentsMessage([host])
   if (code === 'step.timeout') return createMessage('log.late', { seconds: QUERY_TIMEOUT_S })
   throw error
 }
@@ -102,11 +100,6 @@ export const readUnitLogs = async (
   context: QueryDeps,
   { host, ...body }: { readonly host: HostRow } & Omit<ToAgentBody<'logs.read'>, 'id'>,
 ): Promise<string[]> => {
-  if ((body.unit === 'kernel' || body.previous === true) && host.capability < Capability.applicationHealth)
-    throw new DroverError(
-      'resource.conflict',
-      `the Drover agent on ${host.name} is too old to read that log: run drover upgrade agents`,
-    )
   const lines: string[] = []
   return queryHost(context, host, {
     t: 'logs.read',

@@ -1,5 +1,5 @@
 import type { ResourceUsage } from '@drover/protocol'
-import type { HubSession } from '../../fleet/hub/index.ts'
+import { type HubSession, takesMessage } from '../../fleet/hub/index.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import { memoizeByIdentity } from '../../system/memoize.ts'
@@ -29,7 +29,7 @@ export const readUsage = (
   return Promise.all(
     hosts.map(async (host) => {
       const session = host.state === 'active' ? context.hub().session(host.id) : undefined
-      if (session?.hello.takes?.includes('usage.read') !== true) return null
+      if (session === undefined || !takesMessage(session, 'usage.read')) return null
       const last = readings.get(session)
       if (last !== undefined && now - last.at < maxAgeMs) return last.usage
       const usage = tryQueryHost(context, host, {

@@ -1,9 +1,10 @@
-import { Capability, type HostId, type ToAgentBody, type ToAgentName } from '@drover/protocol'
+import type { HostId, ToAgentBody, ToAgentName } from '@drover/protocol'
 import type { Context } from '../../fleet/context.ts'
 import { waitUntil } from '../../fleet/wait-until.ts'
 import { memberHostsOf } from '../../fleet/state/queries.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { defineFeatureState } from '../../fleet/state/feature-state.ts'
+import { mayReceive } from '../../fleet/hub/index.ts'
 
 type Deps = Pick<Context, 'state' | 'log' | 'hub'>
 
@@ -14,9 +15,9 @@ export const awaitedChecksOf = defineFeatureState(() => new Set<HostId>())
 
 /** Asks a cluster's connected members to run their health checks now, and returns those that were asked. */
 export const requestHealthChecks = ({ state, log, hub }: Deps, cluster: ClusterRow): readonly HostId[] =>
-  memberHostsOf(state, cluster.resolved.roles).flatMap(({ id, name, capability }) => {
+  memberHostsOf(state, cluster.resolved.roles).flatMap(({ id, name }) => {
     const session = hub().session(id)
-    if (session?.state !== 'active' || capability < Capability.healthChecks) return []
+    if (session?.state !== 'active' || !mayReceive(session)) return []
     awaitedChecksOf(state).add(id)
     session
       .send('check-health', {})

@@ -1,12 +1,12 @@
 // Tells hosts where the coordinator is, and where a recovered one may appear.
 import { isIPv6 } from 'node:net'
 import { isDeepStrictEqual } from 'node:util'
-import { Capability, type HostId, readCapabilityLevel } from '@drover/protocol'
+import type { HostId } from '@drover/protocol'
 import { signEpochStatement } from '@drover/protocol/node'
 import { coordinatorUrlSchema, type HelloBody, type SignedEpochStatement } from '@drover/protocol/wire'
 import { commit } from '../../fleet/commit.ts'
 import type { ChangeDeps, Context } from '../../fleet/context.ts'
-import type { HubSession } from '../../fleet/hub/index.ts'
+import { type HubSession, takesMessage } from '../../fleet/hub/index.ts'
 import { urlsOf, knownCoordinatorsOf } from '../../fleet/leadership/coordinators.ts'
 import { clusterOfHost } from '../../fleet/state/queries.ts'
 import { isSuperseded } from '../../fleet/state/recovery.ts'
@@ -19,8 +19,6 @@ type Deps = RedirectDeps & Pick<Context, 'keys' | 'settings'>
 
 const MAX_ENDPOINTS = 16
 const MAX_HOLDER_URLS = 8
-/** Older agents try one address after another with a growing delay, so they get only a few. */
-const MAX_HOLDER_URLS_IN_ACCEPT = 3
 /**
  * After the coordinator starts, the hosts that hold its backups (holders) get this long to confirm their
  * copies. Until then, no holder's URL is dropped.
@@ -36,17 +34,14 @@ export const epochStatementOf = memoizeByIdentity(
 const urlAt = ({ settings }: Deps, address: string): string =>
   `https://${isIPv6(address) ? `[${address}]` : address}:${String(settings.listen.port)}`
 
-const keepsTakeoverInfo = ({ takes }: HelloBody): boolean => takes?.includes('takeover.keep') === true
-
 /** Sends the addresses to search and the signed epoch. If that fails, the host gets them when it reconnects. */
 export const sendTakeoverInfo = (context: Deps, session: HubSession): void => {
-  if (!keepsTakeoverInfo(session.hello)) return
+  if (!takesMessage(session, 'takeover.keep')) return
   const holders = session.state === 'pending' ? [] : context.state.recovery.holderUrls
   const standbys = urlsOf([...knownCoordinatorsOf(context.state).values()].slice(1))
   const fallbacks = [...[...standbys, ...holders].slice(0, MAX_ENDPOINTS - 1), urlAt(context, '127.0.0.1')]
-  const checked = readCapabilityLevel(session.hello) >= Capability.standbyChecks ? { standbys } : {}
   session
-    .send('takeover.keep', { fallbacks, signed: epochStatementOf(context), ...checked })
+    .send('takeover.keep', { fallbacks, signed: epochStatementOf(context), standbys })
     .catch(() => undefined)
 }
 
@@ -98,31 +93,10 @@ export const isRedirectedRecently = (context: RedirectDeps, host: HostId, hello:
   return false
 }
 
-/**
- * Adds leading zeros to a URL's port, because older Drover agents skip repeated addresses. This makes them
- * retry the coordinator before each holder, so that they reconnect after an ordinary restart about as fast as
- * without holders.
- */
-const withZeroPaddedPort = (url: string, zeros: number): string => {
-  const { hostname = '', port = '' } = URL.parse(url) ?? {}
-  return `https://${hostname}:${'0'.repeat(zeros)}${port || '443'}`
-}
-
-const listEndpoints = ({ state, settings: { advertise } }: Deps, hello: HelloBody): readonly string[] => {
-  const { superseded, holderUrls } = state.recovery
-  const holders = keepsTakeoverInfo(hello) ? [] : holderUrls.filter((url) => !advertise.includes(url))
-  const few = holders.slice(0, MAX_HOLDER_URLS_IN_ACCEPT)
-  if (superseded !== null) return [...superseded.endpoints, ...few]
-  return [
-    ...advertise,
-    ...few.flatMap((url, index) => [withZeroPaddedPort(advertise[0] ?? '', index + 1), url]),
-  ]
-}
-
 /** Returns the `endpoints` of ACCEPT. With an empty list, the host keeps the addresses that it has. */
 export const endpointsFor = (context: Deps, hello: HelloBody): string[] =>
   hasSeenLaterTerm(context, hello)
     ? []
-    : listEndpoints(context, hello)
+    : (context.state.recovery.superseded?.endpoints ?? context.settings.advertise)
         .filter((url) => coordinatorUrlSchema.safeParse(url).success)
         .slice(0, MAX_ENDPOINTS)

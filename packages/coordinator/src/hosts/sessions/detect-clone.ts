@@ -1,14 +1,12 @@
 import { createMessage, DroverError, type HostId } from '@drover/protocol'
 import { commit, commitHostReport } from '../../fleet/commit.ts'
-import type { Context, OrderDeps } from '../../fleet/context.ts'
+import type { OrderDeps } from '../../fleet/context.ts'
 import { resendOpenOrders } from '../orders/dispatch.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import { readSetting } from '../../store/settings.ts'
 import { isCloned } from '../../fleet/state/queries.ts'
 import { findingsWithoutCondition } from '../../fleet/state/host-conditions.ts'
 import { recordIfUnplanned } from './unplanned-boots.ts'
-
-type Deps = OrderDeps & Pick<Context, 'wake'>
 
 const MAX_BOOTS = 8
 /**
@@ -24,7 +22,11 @@ const keyOf = (host: HostId): `boots/${string}` => `boots/${host}`
  * two machines share the host key and the host is flagged as cloned. The history survives coordinator
  * restarts.
  */
-export const recordBootAndDetectClone = async (context: Deps, host: HostRow, boot: string): Promise<void> => {
+export const recordBootAndDetectClone = async (
+  context: OrderDeps,
+  host: HostRow,
+  boot: string,
+): Promise<void> => {
   const before = await readSetting(context.db, keyOf(host.id))
   const seen = before?.seen ?? []
   if (seen.at(-1) === boot) return
@@ -48,7 +50,7 @@ export const recordBootAndDetectClone = async (context: Deps, host: HostRow, boo
  * orders. Throws `host.offline` if none is connected, and `host.clone` if another machine took over in the
  * last two minutes. The clone's boot ids stay recorded, so it gets no orders if it returns.
  */
-export const clearCloneFlag = async (context: Deps, host: HostRow, by: string): Promise<HostRow> => {
+export const clearCloneFlag = async (context: OrderDeps, host: HostRow, by: string): Promise<HostRow> => {
   if (!isCloned(host)) return host
   if (context.hub().session(host.id) === undefined)
     throw new DroverError(

@@ -1,10 +1,11 @@
 // Tells a reconnecting host which of its reports are stored, so that it sends only what has changed.
-import { Capability, type HostId, readCapabilityLevel } from '@drover/protocol'
+import type { HostId } from '@drover/protocol'
 import { factsDigest, reportDigest } from '@drover/protocol/node'
 import type { AcceptMessage, HelloBody } from '@drover/protocol/wire'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import type { StoredFacts } from '../../store/hosts.ts'
 import { hostBootIdOf } from '../orders/dispatch.ts'
+import { mayReceive } from '../../fleet/hub/index.ts'
 
 /**
  * The facts that a session's heartbeats confirm, keyed by the session's HELLO. These are the facts whose
@@ -22,8 +23,7 @@ export const offerDigests = (
   { nodeId, hello }: { readonly nodeId: string; readonly hello: HelloBody },
 ): Pick<AcceptMessage, 'digests'> => {
   const host = hosts.get(nodeId as HostId)
-  if (readCapabilityLevel(hello) < Capability.reportDigests || host?.facts?.boot !== hostBootIdOf({ hello }))
-    return {}
+  if (!mayReceive({ hello }) || host?.facts?.boot !== hostBootIdOf({ hello })) return {}
   confirmable.set(hello, host.facts.value)
   const sections = Object.entries(host.inventory.sections).map(
     ([name, section]) => [name, reportDigest(section)] as const,

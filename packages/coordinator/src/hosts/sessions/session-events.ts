@@ -2,7 +2,7 @@ import { AsyncLocalStorage } from 'node:async_hooks'
 import { type HostId, createMessage } from '@drover/protocol'
 import { CLOSE_CODES } from '@drover/protocol/wire'
 import { commitHostReport } from '../../fleet/commit.ts'
-import type { ChangeDeps, Context, OrderDeps } from '../../fleet/context.ts'
+import type { Context, OrderDeps } from '../../fleet/context.ts'
 import { recordNewerEpoch } from '../enrolment/detect-older-database.ts'
 import type { HubEvents, HubSession } from '../../fleet/hub/index.ts'
 import { hostBootIdOf, resendOpenOrders } from '../orders/dispatch.ts'
@@ -19,7 +19,7 @@ import type { Changes } from '../../store/changes.ts'
 import { applyChanges } from '../../fleet/state/apply-changes.ts'
 import { recordReturn } from '../../fleet/state/absences.ts'
 
-type Deps = ChangeDeps & OrderDeps & Pick<Context, 'wallTime' | 'settings' | 'startedAt'>
+type Deps = OrderDeps & Pick<Context, 'wallTime' | 'settings' | 'startedAt'>
 
 /** Applies a connect or disconnect to the state, and returns what remains to be stored. */
 type SessionEvent = () => Promise<Pick<Changes, 'hosts' | 'events'> | undefined>

@@ -181,7 +181,6 @@ export const ADDON_MESSAGES = {
     fix: 'use cert-manager instead of a resolver. With host ports, hostNetwork or anti-affinity, set updateStrategy.rollingUpdate.maxUnavailable to 1. To hide this notice, set deployment.replicas in its HelmChartConfig',
     isAdvice: true,
   },
-  'agent-too-old.chart': 'the chart of add-on {name}',
   'finding.chart-version': {
     text: 'add-on {name} changes from version {from} to {to}',
     fix: "read the chart's upgrade notes before you approve this plan",
@@ -257,10 +256,6 @@ export const ADDON_MESSAGES = {
   'finding.traefik-returns': {
     text: "k3s's own Traefik returns, and can't be installed while the CRDs of add-on traefik belong to no Helm release",
     fix: "before you approve this plan, hand them over: kubectl get crd -o name | grep 'traefik.io$' | xargs -I CRD sh -c 'kubectl label --overwrite CRD app.kubernetes.io/managed-by=Helm && kubectl annotate --overwrite CRD meta.helm.sh/release-name=traefik-crd meta.helm.sh/release-namespace=kube-system'",
-  },
-  'finding.traefik-crds': {
-    text: "disabling k3s's Traefik deletes its CRDs with all IngressRoutes and Middlewares, because the Drover agent on {hosts} is too old to keep them",
-    fix: 'run drover upgrade agents, then plan again',
   },
   'finding.addon-update': {
     text: 'this Drover release has an update for add-on {name} of cluster {cluster}',

@@ -55,8 +55,6 @@ export const ADDRESS_MESSAGES = {
   'address.paired': '{host} uses {ip} on {iface}, which goes with {other}',
   'address.peer': '{host} uses {ip} on {iface}, in the network that {peer} uses',
   'external.remote': "{host} joins through {url}, because it isn't in the servers' network",
-  'agent-too-old.dual-stack': 'dual stack',
-  'agent-too-old.node-name': 'Node names with dots',
   'finding.address-absent': {
     text: 'nodes.{host}.address is {ip}, but no interface of {host} has it; it has {has}',
     fix: 'correct it; an address that a NAT forwards to {host} belongs in nodes.{host}.options.node-external-ip',

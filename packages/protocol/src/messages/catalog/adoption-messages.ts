@@ -119,17 +119,9 @@ export const ADOPTION_MESSAGES = {
     text: 'on {host}, {file} sets {name} for k3s, which overrides the spec',
     fix: 'on {host}, move the settings that you need to a file in /etc/rancher/k3s/config.yaml.d, remove {name} from {file}, and run systemctl daemon-reload',
   },
-  'finding.settings-repairable': {
-    text: "k3s on {host} won't start correctly: an earlier version of Drover wrote wrong values for {options} when it adopted {cluster}",
-    fix: "don't restart k3s there; run drover apply {cluster}, and approve the repair",
-  },
   'finding.settings-damaged': {
-    text: "k3s on {host} won't start: an earlier version of Drover wrote wrong values for {options}, and before-drover doesn't have the right ones",
-    fix: `before k3s restarts, correct them in ${ADOPTED_CONFIG_PATH} on {host}; a dual-stack host needs both addresses in node-ip`,
-  },
-  'finding.settings-unchecked': {
-    text: 'the Drover agent that adopted k3s on {host} may have written settings that k3s fails to start with',
-    fix: 'before k3s restarts there, update the Drover agent, which checks them: run drover join-command, then run the command that it prints on {host}',
+    text: "k3s on {host} won't start: an earlier version of Drover wrote wrong values for {options} when it adopted the host",
+    fix: `before k3s restarts, correct them in ${ADOPTED_CONFIG_PATH} on {host}, from the originals in before-drover; a dual-stack host needs both addresses in node-ip`,
   },
   'finding.adopt.both-snapshots': {
     text: 'k3s on {host} goes on taking its own snapshots, and Drover takes its backups beside them',
@@ -157,14 +149,8 @@ export const ADOPTION_MESSAGES = {
     text: "{added} will run without these settings of {hosts}, which aren't in the spec: {options}",
     fix: `add them to the spec, or put those that a spec can't hold into ${ADOPTED_CONFIG_PATH} on {added} before you approve`,
   },
-  'finding.kept-unknown': {
-    text: '{added} may run with other settings than {hosts}, whose Drover agent is too old to report what its adoption kept outside the spec',
-    fix: `look at ${ADOPTED_CONFIG_PATH} on {hosts}, or update the Drover agent there: run drover join-command, then run the command that it prints`,
-  },
   'step.k3s.merge-settings': "move {options} from 60-adopted.yaml to Drover's k3s settings",
   'why.merge-settings': 'the spec now has what {host} kept outside it; this step restarts nothing',
-  'step.k3s.repair-settings': 'repair {options} in 60-adopted.yaml from before-drover',
-  'why.repair-settings': 'an earlier version of Drover wrote them wrongly on {host}; nothing restarts',
   'finding.firewall-stays': {
     text: "Drover's firewall stays in force on {hosts}, also after a reboot, and admits no new nodes",
     fix: `to change it later, adopt the cluster again with a firewall in its spec. To remove it, which opens every port, run as root on each host: ${REMOVE_FIREWALL}`,

@@ -3,7 +3,6 @@ import type { Catalog } from './definition.ts'
 
 const ADD_LOCATION =
   'to survive the loss of a machine, add a host with drover join-command, allow one with drover backup hosts, or run drover backup target add nas /mnt/nas/drover'
-const UPDATE_AGENT = 'run drover join-command, and paste its output on {host}'
 const FIX_UPLOADS =
   'fix that cause, and Drover tries again within an hour; drover get snapshots {cluster} shows what has arrived'
 
@@ -80,10 +79,6 @@ export const BACKUP_MESSAGES = {
     text: 'no other host or off-site target stores the backups of {cluster}',
     fix: ADD_LOCATION,
   },
-  'finding.backup-old-agent': {
-    text: "the backups of {cluster} aren't copied to another host, because the Drover agent on {host} is too old",
-    fix: UPDATE_AGENT,
-  },
   'finding.backup-target-behind': {
     text: "the newest backup of {cluster} isn't in target {target}: {reason}",
     fix: 'see why with drover backup target test {target}',
@@ -122,10 +117,6 @@ export const BACKUP_MESSAGES = {
     text: "no other host or off-site target stores the coordinator's backups",
     fix: ADD_LOCATION,
   },
-  'finding.coordinator-old-agent': {
-    text: "the coordinator's backups aren't copied to another host, because the Drover agent on {host} is too old",
-    fix: UPDATE_AGENT,
-  },
   'finding.target-failing': {
     text: 'the backup target {id} fails: {reason}',
     fix: 'fix that cause, then run drover backup target test {id}',
@@ -152,7 +143,7 @@ export const BACKUP_MESSAGES = {
   'copies.no-other-host': 'there is no other host. To add one: drover join-command',
   'copies.excluded': "{host} isn't allowed to store copies. To see the settings: drover backup hosts",
   'copies.old-agent':
-    'the Drover agent on {host} is too old to store copies. To update it: drover join-command',
+    'the Drover agent on {host} is too old to store copies. To update it: drover upgrade agents',
   'copies.unreachable':
     "{host} is unreachable, so its copies don't count. To check it: drover describe host {host}",
   'copies.pending': "the newest backup hasn't reached {host} yet",

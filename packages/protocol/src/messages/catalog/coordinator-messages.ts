@@ -79,10 +79,13 @@ export const COORDINATOR_MESSAGES = {
   // Older Drover agents and API clients.
   'finding.agent-too-old': {
     text: 'the Drover agent on {host} is too old for {what}',
-    fix: 'to update it, run drover join-command, then run the command that it prints on {host}; k3s keeps running',
+    fix: 'to update it, run drover upgrade agents; k3s keeps running',
   },
-  'agent-too-old.step': 'the step {step}',
-  'agent-too-old.rotation': 'replacing {what}',
+  'step.retired': 'the step {kind} of an earlier version',
+  'finding.old-agents': {
+    text: 'the Drover agent on {hosts} is older than 0.36.0, so Drover can only update it, and does no checks, backups or changes there',
+    fix: 'run drover upgrade agents; k3s keeps running',
+  },
   // Only stored events have these two.
   'api-level.set': '{who} set the default API level to {level}',
   'api-level.token': '{who} set the API level of token {id} to {level}',
@@ -112,7 +115,6 @@ export const COORDINATOR_MESSAGES = {
   'recovery.confirmed': '{who} confirmed the restore of the coordinator',
   'recovery.tokens-taken': 'the coordinator took the tokens of {cluster} from {host}',
   'recovery.servers-lost': '{who} declared {hosts} permanently lost',
-  'why.takeover': '{host} refuses the old coordinator once it has accepted an order from this one',
   'finding.superseded': {
     text: 'another coordinator has taken over at {address}, so this one has stopped changing clusters and backups',
     fix: 'stop this one with sudo systemctl disable --now drover-coordinator, or uninstall it. If it should be the coordinator instead, run sudo drover-coordinator promote && sudo systemctl restart drover-coordinator',
@@ -144,10 +146,6 @@ export const COORDINATOR_MESSAGES = {
   'finding.tokens-unreadable': {
     text: "{host} uses a token or key of {cluster} that the coordinator doesn't have, and reading the tokens from {server} failed: {message}",
     fix: 'fix that on {server}, and run sudo systemctl restart drover-agent there; Drover then tries again',
-  },
-  'finding.tokens-old-agent': {
-    text: "{host} uses a token or key of {cluster} that the coordinator doesn't have, and the Drover agent on {server} is too old to report it",
-    fix: 'update it: run drover join-command and paste its output on {server}. Drover then reads the tokens automatically',
   },
   'finding.restored-later': {
     text: "{host} has been through a snapshot restore of {cluster} that the coordinator's database doesn't know, and would refuse this plan",

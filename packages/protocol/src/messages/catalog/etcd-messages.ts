@@ -68,7 +68,6 @@ export const ETCD_MESSAGES = {
   'why.etcd.quota': 'etcd on {host} is full, so k3s restarts there with a quota of {quota} MB',
   'wait.etcd.quota': 'etcd on {host} is still starting with its larger quota',
   'wait.etcd.quota.ends': 'its database is below the quota that it runs with',
-  'agent-too-old.defrag': 'defragmenting etcd',
   'finding.etcd-fills': {
     text: 'etcd of cluster {cluster} uses {used} MB, {percent} % of its {quota} MB quota; once it is full, Kubernetes can no longer change anything',
     fix: 'run {remedy}; if that frees too little, delete what fills it, or set a larger etcd.quotaGb (at most 8) in the spec and apply it',

@@ -30,10 +30,6 @@ export const FIREWALL_MESSAGES = {
     text: "Drover can't use nftables on {host}",
     fix: 'install the nftables package on {host}, or set firewall: false in the spec',
   },
-  'finding.firewall-outside': {
-    text: 'the Drover agent on {host} is too old to tell outside interfaces from the one that nodes use',
-    fix: 'run drover join-command and paste its output on {host}, or remove network.external from the spec',
-  },
   'finding.firewall-other': {
     text: 'another firewall is in charge on {host}: {other}',
     fix: "turn that one off on {host}, or set firewall: false in the spec; ufw, firewalld or iptables-persistent may stay if it's the only one and the Drover agent there is up to date",

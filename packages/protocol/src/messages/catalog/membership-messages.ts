@@ -185,10 +185,6 @@ export const MEMBERSHIP_MESSAGES = {
     text: 'these local volumes stay on {host}, and their pods are down until it has joined again: {volumes}',
     fix: 'approve when those pods can be down for a few minutes',
   },
-  'finding.role-change.old-agent': {
-    text: "the Drover agent on {host} is too old to keep local volumes and container images during a role change, or to delete a server's snapshots",
-    fix: 'to update it, run drover join-command, then run the command that it prints on {host}; k3s keeps running',
-  },
   'finding.role-change.sqlite': {
     text: "{host} can't hand its data to another server while it is in SQLite",
     fix: 'set datastore to etcd in the spec',

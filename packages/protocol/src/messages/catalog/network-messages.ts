@@ -52,10 +52,6 @@ export const NETWORK_MESSAGES = {
     text: "{host} didn't answer in time, so paths from and to it weren't probed",
     fix: 'see whether it is connected: drover describe host {host}',
   },
-  'finding.unprobed.old': {
-    text: 'the Drover agent on {host} is too old to probe paths',
-    fix: 'run drover join-command and paste its output on {host}',
-  },
   'why.moved':
     "{host} has {ip} instead of {had} now, and an etcd member can't change its address: it leaves and joins again",
   'finding.address-gone': {

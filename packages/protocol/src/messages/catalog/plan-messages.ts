@@ -32,10 +32,6 @@ export const PLAN_MESSAGES = {
     text: "{what} of {cluster} couldn't be checked: {why}",
     fix: 'to check again, repeat this command; if it fails again, run drover doctor {cluster}',
   },
-  'finding.not-inspected.old-agent': {
-    text: "{what} of {cluster} can't be checked, because the Drover agent on {hosts} is too old",
-    fix: 'update it first with drover upgrade agents',
-  },
 
   // The k3s binary.
   'why.binary': '{host} has {have}; the spec wants {want}',

@@ -15,14 +15,6 @@ export const RESTORE_MESSAGES = {
     text: 'all pods restart, because a controller that kept running would miss the restore. Applications are down until their hosts have joined the restored cluster',
     fix: NO_ACTION,
   },
-  'finding.restore-old-agents': {
-    text: 'the Drover agent on {hosts} is too old to restart pods, so DNS, ingress and other controllers there may go on serving the state from before the restore. Once the restore is done, run sudo reboot on each of these hosts, one at a time',
-    fix: 'or update them first with drover upgrade agents, and plan the restore again',
-  },
-  'finding.restore-unchecked': {
-    text: "the restore won't wait for the workloads, because the Drover agent on {host} is too old",
-    fix: 'check them afterwards with kubectl get pods -A',
-  },
   'finding.restore-absent': {
     text: "can't reach {hosts}: {away} of the {members} etcd members, and a quorum of {quorum} could keep the old cluster running. The restore waits for them, so that you never have two clusters side by side",
     fix: 'turn them back on, or make sure they stay off permanently and name them after --without',

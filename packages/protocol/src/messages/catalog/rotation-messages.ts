@@ -40,10 +40,6 @@ export const ROTATION_MESSAGES = {
     text: "{what} of {cluster} can't be replaced: k3s would wait for servers whose Nodes it still has, but which belong to no host of the cluster: {nodes}",
     fix: 'if their machines are permanently lost, run kubectl delete node {nodes}, then try again',
   },
-  'finding.rotate-old-agent': {
-    text: "{what} of {cluster} can't be replaced: the Drover agent is too old for that on {hosts}",
-    fix: 'run drover join-command and paste its output there, then try again',
-  },
 
   // Why a host's certificates can't be renewed automatically.
   'renewal.failed': 'the restart of k3s on {host} failed: {message}',

@@ -111,6 +111,4 @@ export const RUN_MESSAGES = {
   'log.more': 'there are older lines on {host}, which are left out here',
   'log.silent': 'its Drover agent is unreachable',
   'log.late': "its Drover agent didn't answer within {seconds} s",
-  'log.old':
-    'its Drover agent is too old to tell the components apart. To upgrade it, run drover join-command and paste its output on {host}',
 } satisfies Catalog

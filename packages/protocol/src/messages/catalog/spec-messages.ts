@@ -89,7 +89,6 @@ export const SPEC_MESSAGES = {
     text: "k3s doesn't let a server join unless {option} is the same on all, but it is {value} on {host} and {otherValue} on {other}",
     fix: 'set {option} in the spec to the value that the running servers have in /etc/rancher/k3s/config.yaml.d/60-adopted.yaml',
   },
-  'agent-too-old.option': 'the k3s option {option}',
   'finding.encryption.on': {
     text: 'the encryption of Secrets is turned on for good, which restarts the server twice',
     fix: 'apply when the API may be away for a minute',

@@ -173,10 +173,6 @@ export const VOLUME_MESSAGES = {
     text: 'no workload in {cluster} uses {claim}, so there is no pod in which its dump could be loaded',
     fix: 'deploy its database first. To get the dump as a file: drover volume restore {cluster} {claim} --as restored',
   },
-  'finding.volume-old-agents': {
-    text: 'the Drover agents on {hosts} are older than 0.32.0, so {effect}',
-    fix: 'update them first with drover upgrade agents',
-  },
   'finding.volume-name-in-manifest': {
     text: 'the manifest of {claim} names its volume, and Kubernetes will refuse it from {manager} once the claim has the new volume {volume}',
     fix: 'afterwards, set volumeName: {volume} in that manifest, and remove the old PersistentVolume from your manifests. Until then, suspend any tool that applies them by itself, such as Flux or Argo CD',

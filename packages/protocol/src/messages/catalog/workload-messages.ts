@@ -29,10 +29,6 @@ export const WORKLOAD_MESSAGES = {
   },
 
   // What a plan will interrupt.
-  'finding.workloads.old-agent': {
-    text: "Drover can't check or wait for the workloads of {cluster}, because the Drover agent on {hosts} is too old; the next host may go before evicted pods are back",
-    fix: 'update it first with drover upgrade agents',
-  },
   'finding.workloads.no-wait': {
     text: "Drover doesn't wait for the workloads of {cluster} between hosts, so all replicas of one may be down at once",
     fix: 'to wait, remove upgrade.workloadTimeoutMinutes from the spec and apply it',

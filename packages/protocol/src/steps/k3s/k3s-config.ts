@@ -1,14 +1,7 @@
 import * as z from 'zod'
-import { Capability } from '../../base/capability.ts'
 import { type ClusterClaim, ClusterClaimSchema } from '../../k3s/claim.ts'
 import { Sha256Schema } from '../../base/ids.ts'
-import {
-  type K3sConfig,
-  K3sConfigSchema,
-  renderK3sConfig,
-  restartRelevantConfig,
-  withoutJoinSettings,
-} from '../../k3s/config.ts'
+import { type K3sConfig, K3sConfigSchema, renderK3sConfig, restartRelevantConfig } from '../../k3s/config.ts'
 import {
   DROVER_LAYOUT,
   K3S_LAYOUT,
@@ -69,12 +62,11 @@ const notStartedK3s = ({ role, claim: { incarnation } }: Params, host: HostView 
  * record, the `server` URL or the labels.
  */
 const k3sAfterConfigChange = (k3s: K3s, host: HostView, { claim, config, held, files }: Params): K3s => {
-  const { own, capability } = host
-  const relevantConfig = capability >= Capability.nodeLabels ? restartRelevantConfig : withoutJoinSettings
+  const { own } = host
   const isSame =
     own.drift.files === undefined &&
     !needsRestartForFiles(host, files) &&
-    relevantConfig(own.config?.text ?? '') === relevantConfig(renderK3sConfig(config))
+    restartRelevantConfig(own.config?.text ?? '') === restartRelevantConfig(renderK3sConfig(config))
   return {
     ...k3s,
     current: k3s.current && isSame && hasCredentialGenerations(held, own.config?.held),

@@ -23,11 +23,7 @@ export const kubeconfigIssueStep = defineStep({
       user: UserNameSchema,
       role: z.enum(KUBERNETES_ROLES),
       csr: z.string().max(1024).describe('the certificate request, as PEM'),
-      minutes: z
-        .int()
-        .min(KUBECONFIG_MINUTES.min)
-        .max(KUBECONFIG_MINUTES.everyday)
-        .describe('more than 7 days needs capability 23'),
+      minutes: z.int().min(KUBECONFIG_MINUTES.min).max(KUBECONFIG_MINUTES.everyday),
       expiresAt: TimeSchema.describe('when the binding may be removed'),
     }),
   result: () => z.strictObject({ certificate: certificates(), ca: certificates() }),

@@ -144,7 +144,7 @@ export const volumeHandlers: Handlers<'volume'> = {
       readUnreadyWorkloads(context, cluster),
     ])
     return {
-      groups: groups?.map(({ host: _host, ...group }) => group) ?? null,
+      groups: groups.map(({ host: _host, ...group }) => group),
       unreadyWorkloads: unready?.names,
       problems: unready?.problems,
     }

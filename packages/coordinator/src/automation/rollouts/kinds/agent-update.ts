@@ -1,5 +1,5 @@
 import * as z from 'zod'
-import { createMessage, formatNameList, type HostId, type Json } from '@drover/protocol'
+import { createMessage, formatNameList, type HostId, type Json, isBelowFloor } from '@drover/protocol'
 import { isUpdatable, keyRotationsSchema, signedReleaseSchema } from '@drover/protocol/agent-update'
 import { commit } from '../../../fleet/commit.ts'
 import type { Context } from '../../../fleet/context.ts'
@@ -10,7 +10,7 @@ import type { FleetState } from '../../../fleet/state/fleet-state.ts'
 import type { HostRow } from '../../../store/hosts.ts'
 import { memoizeByIdentity } from '../../../system/memoize.ts'
 import {
-  canTakeOrders,
+  canTakeUpdates,
   type HostUpdateStatus,
   plainStateOf,
   readHostUpdateStatuses,
@@ -24,6 +24,7 @@ import { submitOrders } from '../../../hosts/orders/submit-order.ts'
 import type { Changes } from '../../../store/changes.ts'
 import type { OrderRow } from '../../../store/orders.ts'
 import { mayGoAhead } from '../../../fleet/state/activity.ts'
+import { isOrderStarted } from '../../../core/run/order.ts'
 
 const ParamsSchema = z.object({ signed: signedReleaseSchema(), rotations: keyRotationsSchema() })
 /** What a rollout of the kind `agent-update` stores. */
@@ -65,12 +66,19 @@ const attemptKeyOf = ({ id }: Rollout, { attempt }: RolloutItem): string => `${i
 const namesOf = (hosts: readonly { readonly host: HostRow }[]): string =>
   formatNameList(hosts.map(({ host }) => host.name))
 
-/** Returns a test for the hosts that have a step, or whose cluster's run may send one at any moment. */
-const busyTestOf = (state: FleetState): ((host: HostId) => boolean) => {
-  const working = new Set(
-    [...state.orders.values()].flatMap(({ host, endedAt }) => (endedAt === null ? [host] : [])),
-  )
-  return (host) => !mayGoAhead(state, clusterOfHost(state, host)?.name ?? '', 'rollout') || working.has(host)
+/**
+ * Returns a test for the hosts that have a step, or whose cluster's run may send one at any moment. A Drover
+ * agent below the floor gets no more steps, and its run waits for this update, so only a running step
+ * counts.
+ */
+const busyTestOf = (state: FleetState): ((host: HostRow) => boolean) => {
+  const open = [...state.orders.values()].filter(({ endedAt }) => endedAt === null)
+  const working = new Set(open.map(({ host }) => host))
+  const running = new Set(open.filter((order) => isOrderStarted(order.state)).map(({ host }) => host))
+  return (host) =>
+    isBelowFloor(host)
+      ? running.has(host.id)
+      : working.has(host.id) || !mayGoAhead(state, clusterOfHost(state, host.id)?.name ?? '', 'rollout')
 }
 
 type UpdateBatch = { readonly hosts: readonly HostRow[]; readonly room: number; readonly attemptKey: string }
@@ -89,7 +97,7 @@ const sendUpdates = (
     const update = updateOf(rollout)
     const isBusy = busyTestOf(state)
     const target = targetOf(context, update)
-    const chosen = hosts.filter((host) => canTakeOrders(state, host) && !isBusy(host.id)).slice(0, room)
+    const chosen = hosts.filter((host) => canTakeUpdates(state, host) && !isBusy(host)).slice(0, room)
     const actions = chosen.map((host) => {
       const files = targetAgentOf(host, target)?.files ?? []
       const downloads = files.map(({ name, gzip: { bytes, sha256 } }) => ({ name, bytes, sha256 }))
@@ -140,7 +148,7 @@ const advanceItem = async (context: Context, rollout: Rollout, item: RolloutItem
     return { state: 'failed', message: createMessage('agent-update.failed', args) }
   }
   const due = all.filter(
-    ({ state, host }) => state === 'ready' || (state === 'failed' && canTakeOrders(context.state, host)),
+    ({ state, host }) => state === 'ready' || (state === 'failed' && canTakeUpdates(context.state, host)),
   )
   const isUpdating = all.some(({ state }) => state === 'updating')
   if (due.length === 0 && !isUpdating) return outcomeOf(all)

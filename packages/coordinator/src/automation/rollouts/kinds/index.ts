@@ -2,7 +2,7 @@ import { DroverError } from '@drover/protocol'
 import type { RolloutKindName } from '@drover/protocol/rollouts'
 import type { Context } from '../../../fleet/context.ts'
 import type { Obstacle, Rollout, RolloutItem } from '../../../core/rollouts/rollout.ts'
-import { commonObstacleOf } from '../obstacles.ts'
+import { commonObstacleOf, updatesOldAgent } from '../obstacles.ts'
 import { AGENT_UPDATE_KIND } from './agent-update.ts'
 import { APPLY_KIND } from './apply.ts'
 import { AUTO_PATCH_KIND } from './auto-patch.ts'
@@ -29,5 +29,6 @@ export const kindOf = (rollout: Rollout): RolloutKind => {
 export const obstacleOf = (context: Context, rollout: Rollout, item: RolloutItem): Obstacle | null => {
   const own = kindOf(rollout).obstacle?.(context, rollout, item) ?? null
   const common = commonObstacleOf(context, item)
+  if (common?.state !== 'skipped' && updatesOldAgent(context.state, rollout, item)) return own
   return own?.state === 'skipped' && common?.state !== 'skipped' ? own : (common ?? own)
 }

@@ -5,6 +5,7 @@ import {
   type HostId,
   type PlannerInput,
   rulesetAllows,
+  isBelowFloor,
 } from '@drover/protocol'
 import type { ChangeDeps, Context } from '../../../fleet/context.ts'
 import {
@@ -134,7 +135,12 @@ const nextRoutes = (
 const isAvailable = (context: Deps, prober: FirewallProber): boolean => {
   if (prober === 'coordinator' || prober === 'operator') return true
   const host = context.state.hosts.get(prober)
-  return context.hub().session(prober)?.state === 'active' && host?.state === 'active' && !isCloned(host)
+  return (
+    context.hub().session(prober)?.state === 'active' &&
+    host?.state === 'active' &&
+    !isCloned(host) &&
+    !isBelowFloor(host)
+  )
 }
 
 /**

@@ -1,7 +1,6 @@
 import {
   type Action,
   type ActionOfKind,
-  Capability,
   createMessage,
   isK3sRunning,
   type Message,
@@ -28,7 +27,7 @@ const isDown = ({ own }: Member): boolean => !isK3sRunning(own.k3s) || own.healt
  * changes at a time, so waiting for this server would block the other server's start.
  */
 const needsAnotherServer = (input: PlannerInput, member: Member): boolean => {
-  if (member.role === 'agent' || !isOnEtcd(input) || member.capability < Capability.driftRepair) return false
+  if (member.role === 'agent' || !isOnEtcd(input)) return false
   const members = quorumMembersOf(input).filter(({ membership }) => membership !== 'none')
   const others = members.filter(
     (other) => other.id !== member.id && isReachable(input, other) && !hasLostData(input, other),

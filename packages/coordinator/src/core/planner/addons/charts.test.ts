@@ -1,6 +1,5 @@
 import {
   type AddonSpec,
-  Capability,
   EMPTY_MANIFEST,
   formatMessage,
   type HostFacts,
@@ -230,17 +229,6 @@ it("Helm may take back edited fields from a chart's next change on, but doesn't 
   expect(forcesConflicts({ ...WEB, values: { replicas: 2 } })).toBe(true)
   expect(forcesConflicts({ ...WEB, version: '1.1.0' })).toBe(true)
   expect(forcesConflicts({ ...WEB, name: 'other' })).toBe(true)
-})
-
-it("warns that an old Drover agent loses Traefik's CRDs when the add-on replaces k3s's Traefik", () => {
-  const withAgent = (capability: number): string => {
-    const running = clusterWith(WEB)
-    const id = hostIdOf('one')
-    const view = { ...running.view, hosts: { [id]: { ...running.view.hosts[id], capability } } }
-    return findingsOf(changeOf({ ...running, view }, [WEB, { name: 'traefik' }]))
-  }
-  expect(withAgent(Capability.traefikCrds - 1)).toMatch(/^asks: .*deletes its CRDs.* on one is too old/)
-  expect(withAgent(Capability.traefikCrds)).toBe('')
 })
 
 describe('an add-on with managed: false', () => {

@@ -1,13 +1,10 @@
 import {
   type AddonSpec,
   canonicalJson,
-  Capability,
   type ClusterSpec,
   createMessage,
   type Finding,
   formatMessage,
-  formatNameList,
-  type HostId,
   type Json,
 } from '@drover/protocol'
 import {
@@ -90,19 +87,6 @@ const checkRemovedChart = ({ spec }: ResolveInput, addon: AddonSpec): readonly F
   ]
 }
 
-/** An older Drover agent lets k3s uninstall Traefik's CRDs together with its Traefik. */
-const checkTraefikCrds = (input: ResolveInput): readonly Finding[] => {
-  const { spec, approved, previous, view } = input
-  if (approved === undefined || previous === null) return []
-  if (disabledComponentsOf(approved).includes('traefik') || !disabledComponentsOf(spec).includes('traefik'))
-    return []
-  const old = (Object.keys(previous.roles) as HostId[])
-    .flatMap((id) => (previous.roles[id] === 'server' ? (view.hosts[id] ?? []) : []))
-    .filter(({ capability }) => capability < Capability.traefikCrds)
-  const hosts = formatNameList(old.map(({ name }) => name))
-  return old.length === 0 ? [] : [finding('asks', createMessage('finding.traefik-crds', { hosts }))]
-}
-
 /** The spec's diff shows nothing for an add-on that only the servers have, or have in another version. */
 const checkUnrecorded = ({ spec, approved, previous, view }: ResolveInput): readonly Finding[] => {
   if (approved === undefined || previous === null) return []
@@ -130,7 +114,6 @@ export const checkRemovedAddons = (input: ResolveInput): readonly Finding[] => {
     ...checkHandOvers(input),
     ...checkDataLoss(input),
     ...checkUnrecorded(input),
-    ...checkTraefikCrds(input),
     ...removed.flatMap((addon) => checkRemovedChart(input, addon)),
   ]
 }

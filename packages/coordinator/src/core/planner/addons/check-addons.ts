@@ -1,20 +1,6 @@
-import {
-  type AddonSpec,
-  Capability,
-  createMessage,
-  type Finding,
-  parseCidr,
-  type PlannerInput,
-} from '@drover/protocol'
-import {
-  type AddressPool,
-  checkPoolIsFree,
-  knownAddon,
-  parseAddressPool,
-  managedAddonsOf,
-} from '@drover/protocol/spec'
+import { type AddonSpec, createMessage, type Finding, parseCidr, type PlannerInput } from '@drover/protocol'
+import { type AddressPool, checkPoolIsFree, parseAddressPool, managedAddonsOf } from '@drover/protocol/spec'
 import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
-import { agentTooOldFinding } from '../agent-support.ts'
 import { finding } from '../finding.ts'
 import { checkLonghorn } from './check-longhorn.ts'
 import { desiredLabelsAndTaints } from '../desired-state/node-labels.ts'
@@ -77,23 +63,12 @@ const checkPool = (input: PlannerInput, text: string): readonly Finding[] => {
     : [finding('asks', createMessage('finding.pool-partly', args), on)]
 }
 
-/** Older Drover agents wait for every pod in a chart's namespace, which suits only the built-in add-ons. */
-const checkAgents = (input: PlannerInput, addon: AddonSpec): readonly Finding[] =>
-  addon.managed === false || addon.manifest !== undefined || knownAddon(addon) !== undefined
-    ? []
-    : remainingMembersOf(input, 'server')
-        .filter(({ id }) => (input.view.hosts[id]?.capability ?? Infinity) < Capability.anyChart)
-        .map((server) =>
-          agentTooOldFinding(server, createMessage('agent-too-old.chart', { name: addon.name })),
-        )
-
 /**
  * Checks that load balancer pools are unused and inside the hosts' network, and that hosts meet Longhorn's
  * requirements.
  */
 export const checkAddonRequirements = (input: PlannerInput): readonly Finding[] =>
   (input.spec.addons ?? []).flatMap((addon) => [
-    ...checkAgents(input, addon),
     ...(addon.pool ?? []).flatMap((text) => checkPool(input, text)),
     ...(addon.name === 'longhorn'
       ? remainingMembersOf(input).flatMap((member) => checkLonghorn(input, member))

@@ -1,4 +1,4 @@
-import { Capability, createMessage, type Finding, formatMessage, type Message } from '@drover/protocol'
+import { createMessage, type Finding, formatMessage, type Message } from '@drover/protocol'
 import type { InspectionReport } from '@drover/protocol/inspections'
 import { formatVolumes } from '../cluster-state/local-volumes.ts'
 import { finding } from '../finding.ts'
@@ -18,7 +18,6 @@ const versionOf = ({ spec, resolved }: PlanIntent['approved']): string | undefin
 export const LONGHORN_UPGRADE_CHECK: PlanCheck<'longhorn-risks'> = {
   topic: 'longhorn-risks',
   what: "Longhorn's volumes",
-  capability: Capability.applicationHealth,
   servers: 'one',
   params: (intent) => {
     const from = versionOf(intent.approved)

@@ -1,4 +1,4 @@
-import { Capability, createMessage, type Finding, type PlannerInput } from '@drover/protocol'
+import { createMessage, type Finding, type PlannerInput } from '@drover/protocol'
 import { ownedOptionReason } from '@drover/protocol/spec'
 import type { HostSettings } from '../../adoption/adoptable-host.ts'
 import { configToFlags, type K3sFlagValues } from '../../adoption/effective-settings.ts'
@@ -9,13 +9,15 @@ import { hostConfig } from '../desired-state/host-config.ts'
 import { finding } from '../finding.ts'
 import { isSameSetting } from './merge-kept-settings.ts'
 import { formatHostNames } from '../cluster-state/names.ts'
+import { hasWrongValues } from './damaged-settings.ts'
 
 /** Settings that a new host has its own value for. */
 const OF_ONE_HOST = /^(?:advertise-address|flannel-iface|node-ip|node-external-ip|node-name)$/
 
-const keptOn = (input: PlannerInput, { id, own: { config } }: Member): K3sFlagValues => {
-  if (config?.kept === undefined || config.repairable !== undefined) return {}
-  const wanted = hostConfig(input, id)
+const keptOn = (input: PlannerInput, member: Member): K3sFlagValues => {
+  const { config } = member.own
+  if (config?.kept === undefined || hasWrongValues(member)) return {}
+  const wanted = hostConfig(input, member.id)
   return Object.fromEntries(
     Object.entries(config.kept).filter(([key, values]) => !isSameSetting(key, wanted[key], values)),
   )
@@ -66,18 +68,8 @@ const warnOfNewHosts = (input: PlannerInput, role: Member['role']): readonly Fin
     Object.keys(keptOn(input, member)).filter((key) => !OF_ONE_HOST.test(key))
   const hosts = members.filter((member) => sharedOn(member).length > 0)
   const options = [...new Set(hosts.flatMap(sharedOn))].toSorted().join(', ')
-  const unknown = members.filter(
-    ({ id, own, capability }) =>
-      own.claim !== null && isAdopted(input, id) && capability < Capability.completeAdoption,
-  )
-  return [
-    ...(hosts.length === 0
-      ? []
-      : [createMessage('finding.kept-not-shared', { added, hosts: formatHostNames(hosts), options })]),
-    ...(unknown.length === 0
-      ? []
-      : [createMessage('finding.kept-unknown', { added, hosts: formatHostNames(unknown) })]),
-  ].map((message) => finding('asks', message))
+  const message = createMessage('finding.kept-not-shared', { added, hosts: formatHostNames(hosts), options })
+  return hosts.length === 0 ? [] : [finding('asks', message)]
 }
 
 /**

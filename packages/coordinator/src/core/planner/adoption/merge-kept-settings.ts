@@ -16,6 +16,7 @@ import { makeAction } from '../actions/action.ts'
 import { decideForEachMember } from '../actions/rule-results.ts'
 import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
 import { hostConfig } from '../desired-state/host-config.ts'
+import { hasWrongValues } from './damaged-settings.ts'
 
 type Merge = { readonly keys: string[]; readonly config: K3sConfig }
 
@@ -37,8 +38,10 @@ const parseDropIn = (text: string): K3sConfig | undefined => {
   return doc.errors.length > 0 ? undefined : K3sConfigSchema.safeParse(doc.toJS({ maxAliasCount: 0 })).data
 }
 
-const mergeOf = (input: PlannerInput, { id, own: { config, drift } }: Member): Merge | null => {
-  if (config?.kept === undefined || config.repairable !== undefined || drift.files !== undefined) return null
+const mergeOf = (input: PlannerInput, member: Member): Merge | null => {
+  const { id } = member
+  const { config, drift } = member.own
+  if (config?.kept === undefined || hasWrongValues(member) || drift.files !== undefined) return null
   const written = parseDropIn(config.text)
   if (written === undefined) return null
   const wanted = hostConfig(input, id)

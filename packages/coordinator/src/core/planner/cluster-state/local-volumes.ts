@@ -1,5 +1,4 @@
 import {
-  Capability,
   createMessage,
   formatMessage,
   type HostTraits,
@@ -35,13 +34,10 @@ export const volumesReportedSinceLoss = (
 
 /**
  * True if a host must not be wiped: it came back after being replaced automatically and may have local
- * volumes. Their data exists nowhere else, and no operator agreed to delete it. An old Drover agent can't
- * uninstall k3s without them.
+ * volumes. Their data exists nowhere else, and no operator agreed to delete it.
  */
 export const isKeptForLocalVolumes = (host: HostView | undefined, lost: LostHost | undefined): boolean =>
-  host?.online.value === true &&
-  (lost?.unasked === true || (lost?.keepsVolumes === true && host.capability < Capability.roleChange)) &&
-  volumesReportedSinceLoss(host, lost)?.count !== 0
+  host?.online.value === true && lost?.unasked === true && volumesReportedSinceLoss(host, lost)?.count !== 0
 
 /** True for a replaced host whose volumes outlast its k3s, until a person deletes them. */
 export const leavesVolumesBehind = (host: Pick<HostView, 'measured'>, lost: LostHost | undefined): boolean =>

@@ -1,10 +1,7 @@
-import { Capability, type PlannerInput } from '@drover/protocol'
+import type { PlannerInput } from '@drover/protocol'
 import { incarnationOf } from './host-state.ts'
 import { type Member, remainingMembersOf } from './members.ts'
 import { isBeingConfigured } from './orders-in-flight.ts'
-
-export const canStopPods = ({ capability }: Pick<Member, 'capability'>): boolean =>
-  capability >= Capability.workingRestores
 
 /**
  * True if the first server's data has been replaced since this host last recorded its cluster. A move keeps
@@ -16,11 +13,7 @@ export const mustStopPods = (input: PlannerInput, member: Member): boolean => {
     incarnationOf(input.view.hosts[seed]),
     move === undefined ? incarnation : incarnation - 1,
   )
-  return (
-    canStopPods(member) &&
-    member.own.claim?.cluster === input.spec.cluster &&
-    incarnationOf(member) < restored
-  )
+  return member.own.claim?.cluster === input.spec.cluster && incarnationOf(member) < restored
 }
 
 /** True for a k3s agent that has yet to stop what ran before a restore. */

@@ -1,5 +1,4 @@
 import {
-  Capability,
   type ClusterSpec,
   compareK3sVersions,
   createMessage,
@@ -8,7 +7,6 @@ import {
   type PlannerInput,
   type ResolvedConfig,
 } from '@drover/protocol'
-import { agentTooOldFinding } from '../agent-support.ts'
 import { isDropInChanged } from '../cluster-state/host-state.ts'
 import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
 import {
@@ -30,10 +28,8 @@ const firstCapableRelease = (version: string): string => {
 const checkServer = (input: PlannerInput, server: Member): readonly Finding[] => {
   const have = server.own.k3s?.runs ?? server.own.binary?.version ?? input.spec.k3s.version
   const from = firstCapableRelease(have)
-  if (compareK3sVersions(have, from) < 0)
-    return [finding('fatal', createMessage('finding.encryption.old-k3s', { have, from }))]
-  return server.capability < Capability.anyOption
-    ? [agentTooOldFinding(server, createMessage('agent-too-old.option', { option: 'secrets-encryption' }))]
+  return compareK3sVersions(have, from) < 0
+    ? [finding('fatal', createMessage('finding.encryption.old-k3s', { have, from }))]
     : []
 }
 

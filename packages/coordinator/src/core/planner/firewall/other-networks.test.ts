@@ -1,6 +1,5 @@
 import {
   type ClusterSpecSchema,
-  formatMessage,
   type HostId,
   type PlannerInput,
   type ResolvedConfig,
@@ -14,7 +13,6 @@ import { fatalFindings } from '@drover/test/kit/builders/round-summary.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { expect, it } from 'vitest'
 import type * as z from 'zod'
-import { buildPlan } from '../../reconciler/build-plan.ts'
 import { filteredInterfaces } from './resolve-firewall.ts'
 import { desiredFirewall } from './ruleset.ts'
 
@@ -64,16 +62,6 @@ it.each([
     [],
   ])
   expect([ruleset.routed, ruleset.protocols]).toEqual([['10.42.0.0/16'], protocols])
-})
-
-it('only rules for another CNI need a newer Drover agent', () => {
-  const withOldAgent = hosts.map((host) => (host.name === 'two' ? { ...host, capability: 6 } : host))
-  const errorsWith = (flannel: 'vxlan' | 'none'): readonly string[] =>
-    buildPlan(inputWith({ network: { flannel } }, withOldAgent))
-      .findings.filter(({ level }) => level === 'fatal')
-      .map(({ said }) => formatMessage(said))
-  expect(errorsWith('vxlan')).toEqual([])
-  expect(errorsWith('none')).toEqual([expect.stringContaining('firewall.stage')])
 })
 
 it("doesn't filter a CNI's tunnels", () => {

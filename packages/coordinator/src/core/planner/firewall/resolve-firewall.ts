@@ -1,6 +1,5 @@
 import {
   canonicalJson,
-  Capability,
   type ClusterSpec,
   createMessage,
   firewallOf,
@@ -17,6 +16,7 @@ import {
   type PlannerInput,
   type ResolvedConfig,
   type ResolvedFirewall,
+  isBelowFloor,
 } from '@drover/protocol'
 import { coversNetworks, isVirtualInterfaceName } from '@drover/protocol/net'
 import { ipFamiliesOf, k3sOptionsFor, podNetworkOf } from '@drover/protocol/spec'
@@ -76,6 +76,7 @@ const adminProbersOf = (input: ResolveInput, { roles }: ResolvedNodes): readonly
       host.online.value &&
       host.state === undefined &&
       host.clone !== true &&
+      !isBelowFloor(host) &&
       isAdmin(input, addressesOf(host)),
   )
   const { coordinator } = input
@@ -247,17 +248,11 @@ const hasSameRules = (
   canonicalJson([config, firewallOf(spec)] as Json) ===
   canonicalJson([before, firewallOf(approved) ?? null] as Json)
 
-/** Returns a host's config with each addition that its Drover agent supports, from the oldest form on. */
-const ruleFormsOf = (
-  config: HostFirewallConfig,
-  nodeInterface: string,
-  capability: number,
-): readonly HostFirewallConfig[] => [
+/** Returns a host's config in each form that an approved config may have, from the oldest on. */
+const ruleFormsOf = (config: HostFirewallConfig, nodeInterface: string): readonly HostFirewallConfig[] => [
   config,
-  ...(capability >= Capability.unknownInterfaces ? [{ ...config, nodeInterface }] : []),
-  ...(capability >= Capability.everydayHosts
-    ? [{ ...config, nodeInterface, localNames: true as const }]
-    : []),
+  { ...config, nodeInterface },
+  { ...config, nodeInterface, localNames: true },
 ]
 
 const hostOf = (
@@ -280,7 +275,7 @@ const hostOf = (
     ...flushedOf(input, host, before),
     ...plannedNetworksOf(input, host.measured.value, { id, ip: node.ip, guarded }),
   }
-  const forms = ruleFormsOf(config, node.iface, host.capability)
+  const forms = ruleFormsOf(config, node.iface)
   const mayRenew = nodes.mayRenewRules && host.online.value
   return forms.find((form) => !mayRenew && hasSameRules(input, form, before)) ?? forms.at(-1) ?? config
 }
@@ -300,7 +295,7 @@ export const resolveFirewall = (
   if (firewallOf(input.spec) === undefined) return null
   const hosts: Record<HostId, HostFirewallConfig> = {}
   const why: Message[] = []
-  // Rules that only an updated Drover agent would change are renewed when a person asks, and the test can run.
+  // Rules in an older form are renewed when a person asks, and the test can run.
   const mayRenewRules = input.unasked !== true && canBeProbed(input, nodes)
   for (const id of Object.keys(nodes.roles) as HostId[]) {
     const host = hostOf(input, id, { ...nodes, mayRenewRules })

@@ -1,5 +1,4 @@
 import {
-  Capability,
   createMessage,
   DROVER_LAYOUT,
   type Finding,
@@ -7,10 +6,10 @@ import {
   type PlannerInput,
   SYSCTL_NAMES,
 } from '@drover/protocol'
-import { isAdopted } from '../cluster-state/adoption-state.ts'
 import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
 import { finding } from '../finding.ts'
 import { desiredSysctls } from '../desired-state/host-status.ts'
+import { damagedSettingsMessages } from '../adoption/damaged-settings.ts'
 
 /** Returns one message for each setting of the k3s service that overrides Drover's config file. */
 export const serviceOverrideMessages = (
@@ -25,21 +24,11 @@ export const serviceOverrideMessages = (
  * Warns when k3s on a host won't start as the spec says, because its systemd unit overrides a setting or an
  * older Drover wrote wrong values when adopting it.
  */
-export const checkHostSettings = (input: PlannerInput, member: Member): readonly Finding[] => {
+export const checkHostSettings = (member: Member): readonly Finding[] => {
   const { id, name: host, own } = member
-  if (own.config === null) return []
-  const { serviceOverrides, repairable, damaged } = own.config
-  const { cluster } = input.spec
-  const isUnchecked = isAdopted(input, id) && member.capability < Capability.exactAdoption
   return [
-    ...(isUnchecked ? [createMessage('finding.settings-unchecked', { host })] : []),
-    ...serviceOverrideMessages(host, serviceOverrides),
-    ...(repairable === undefined
-      ? []
-      : [createMessage('finding.settings-repairable', { host, cluster, options: repairable.join(', ') })]),
-    ...(damaged === undefined
-      ? []
-      : [createMessage('finding.settings-damaged', { host, options: damaged.join(', ') })]),
+    ...serviceOverrideMessages(host, own.config?.serviceOverrides),
+    ...damagedSettingsMessages(member),
   ].map((message) => finding('asks', message, [id]))
 }
 

@@ -1,7 +1,7 @@
 import type { HostFacts, PlannerInput } from '@drover/protocol'
 import { buildHost } from '@drover/test/kit/builders/host.ts'
 import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
-import { convergedPlannerInput, withAgentCapability, withFacts } from '@drover/test/kit/builders/member.ts'
+import { convergedPlannerInput, withFacts } from '@drover/test/kit/builders/member.ts'
 import { buildPlannerInput } from '@drover/test/kit/builders/planner-input.ts'
 import { plannedActions, plannedWaits } from '@drover/test/kit/builders/round-summary.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
@@ -59,8 +59,7 @@ describe('labelNodes', () => {
     )
   })
 
-  it("labelling is skipped if the servers' Drover agents are too old or a Node needs over 64 labels", () => {
-    expect(labels(withAgentCapability(having(W1, { given: [] }), ONE, 1))).toEqual([])
+  it('labelling is skipped if a Node needs over 64 labels', () => {
     const many = Object.fromEntries(Array.from({ length: 65 }, (_, at) => [`l${String(at)}`, '']))
     expect(labels({ ...converged, spec: labelled(many) })).toEqual([])
   })

@@ -1,6 +1,5 @@
 import {
   type Action,
-  Capability,
   createMessage,
   MAX_LABELS_AND_TAINTS,
   type PlannerInput,
@@ -67,16 +66,13 @@ const labelAction = (input: PlannerInput, by: Member, member: Member): Action | 
   }
 }
 
-/** Picks the server that applies labels: the first server, or another one whose Drover agent supports it. */
+/** Picks the server that applies labels: the first server, or another one that runs. */
 const labellingServerOf = (input: PlannerInput): Member | undefined => {
-  const capable = startedServers(input).filter(
+  const running = startedServers(input).filter(
     (server) =>
-      server.capability >= Capability.nodeLabels &&
-      !isLeaving(input, server.id) &&
-      isReachable(input, server) &&
-      server.own.k3s?.state === 'active',
+      !isLeaving(input, server.id) && isReachable(input, server) && server.own.k3s?.state === 'active',
   )
-  return capable.find(({ id }) => id === input.resolved.seed) ?? capable[0]
+  return running.find(({ id }) => id === input.resolved.seed) ?? running[0]
 }
 
 /** True if the kubelet is up and its Node is about to register. */

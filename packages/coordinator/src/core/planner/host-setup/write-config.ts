@@ -1,6 +1,5 @@
 import {
   type Action,
-  Capability,
   createMessage,
   type K3sConfig,
   type Message,
@@ -85,9 +84,6 @@ const whySpecFiles = (input: PlannerInput, member: Member, config: K3sConfig): M
   return createMessage(code, { host, files })
 }
 
-const whyLabels = ({ name: host, capability }: Member): Message =>
-  createMessage(capability >= Capability.nodeLabels ? 'why.config.labels' : 'why.config', { host })
-
 const whyConfig = (input: PlannerInput, member: Member, config: K3sConfig): Message => {
   const { id, name: host, own } = member
   const has = own.config?.text ?? ''
@@ -96,7 +92,8 @@ const whyConfig = (input: PlannerInput, member: Member, config: K3sConfig): Mess
   const { incarnation, seed } = input.resolved
   if (restartRelevantConfig(has) !== restartRelevantConfig(wanted))
     return createMessage('why.config', { host })
-  if (withoutJoinSettings(has) !== withoutJoinSettings(wanted)) return whyLabels(member)
+  if (withoutJoinSettings(has) !== withoutJoinSettings(wanted))
+    return createMessage('why.config.labels', { host })
   if (!hasCurrentCredentials(input, member)) return createMessage('why.config.held', { host, cluster })
   if (has === wanted)
     return hasCurrentClaim(input, member)

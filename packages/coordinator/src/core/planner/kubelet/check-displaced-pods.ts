@@ -1,4 +1,4 @@
-import { Capability, createMessage, type HostId } from '@drover/protocol'
+import { createMessage, type HostId } from '@drover/protocol'
 import { k3sOptionsFor } from '@drover/protocol/spec'
 import { kubeletArgOf } from '@drover/protocol/systems'
 import { formatFirst, nodeNameOf } from '../cluster-state/names.ts'
@@ -30,7 +30,6 @@ const reservedMbOf = (
 export const DISPLACED_PODS_CHECK: PlanCheck<'displaced-pods'> = {
   topic: 'displaced-pods',
   what: "the pods' memory requests",
-  capability: Capability.sickHosts,
   servers: 'one',
   params: (intent) => {
     const { approved, view } = intent

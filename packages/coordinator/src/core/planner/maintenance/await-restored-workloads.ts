@@ -6,7 +6,6 @@ import { isReachable } from '../cluster-state/freshness.ts'
 import { describeLate, readingOf, waitForReading, workloadLimitsOf } from './workload-waits.ts'
 import { restoreRequestOf } from '../requests.ts'
 import { isSkippedAgentWait } from '../waits/wait-skipped-agent.ts'
-import { canStopPods } from '../cluster-state/old-pods.ts'
 
 type Draft = Omit<Round, 'findings'>
 
@@ -18,9 +17,7 @@ export const restoredWorkloadsParamsOf = (
   const { onto, without = [] } = restoreRequestOf(input)?.params ?? {}
   const absent = membersOf(input).filter((member) => !isReachable(input, member))
   return {
-    unrestarted: membersOf(input)
-      .filter((member) => !canStopPods(member))
-      .map(nodeOf),
+    unrestarted: [],
     absent: absent.map(nodeOf),
     lacksHosts: onto !== undefined || without.length > 0 || absent.length > 0,
   }
@@ -49,8 +46,7 @@ const waitsFor = (input: PlannerInput, firstServer: Member): readonly Wait[] => 
 /** Once a restore has nothing else left to do, waits for the workloads that were ready in its snapshot. */
 export const awaitRestoredWorkloads = (input: PlannerInput, draft: Draft): Draft => {
   const firstServer = firstServerOf(input)
-  if (restoreRequestOf(input) === undefined || firstServer === undefined || !canStopPods(firstServer))
-    return draft
+  if (restoreRequestOf(input) === undefined || firstServer === undefined) return draft
   // A rehearsal starts no pod.
   if (k3sOptionsFor(input.spec, 'server')['disable-scheduler'] === true) return draft
   const isBusy = draft.actions.length > 0 || !draft.waits.every(isSkippedAgentWait)

@@ -109,7 +109,6 @@ const drainsForUpgrade = ({ spec, view }: PlanIntent): boolean =>
 export const INTERRUPTIONS_CHECK: PlanCheck<'interruptions'> = {
   topic: 'interruptions',
   what: 'the workloads',
-  oldAgentMessage: 'finding.workloads.old-agent',
   servers: 'one',
   params: (intent) => {
     const { kind, hosts, resolved, approved, view } = intent

@@ -1,4 +1,4 @@
-import { Capability, createMessage, type Finding, type HostId, type PlannerInput } from '@drover/protocol'
+import { createMessage, type Finding, type HostId, type PlannerInput } from '@drover/protocol'
 import { formatFirst, hostNameOf } from '../cluster-state/names.ts'
 import { finding } from '../finding.ts'
 import type { PlanCheck } from '../plan-check.ts'
@@ -23,7 +23,6 @@ const findingsFor = (
 export const JOBS_CHECK: PlanCheck<'running-jobs'> = {
   topic: 'running-jobs',
   what: 'the running Jobs',
-  capability: Capability.hostLoss,
   servers: 'one',
   params: (intent) => {
     const params = INTERRUPTIONS_CHECK.params(intent)

@@ -1,5 +1,4 @@
 import {
-  Capability,
   createMessage,
   type Finding,
   type HostId,
@@ -9,7 +8,6 @@ import {
   type RequestParams,
 } from '@drover/protocol'
 import { DEFAULT_REBOOT_TIMEOUT_MINUTES, type RebootOptions } from '@drover/protocol/maintenance'
-import { agentTooOldFinding } from '../agent-support.ts'
 import { isApiUp, quorumMembersOf } from '../cluster-state/servers.ts'
 import { isReachable } from '../cluster-state/freshness.ts'
 import { type Member, membersOf } from '../cluster-state/members.ts'
@@ -106,18 +104,10 @@ const checkUnreachable = (input: PlannerInput, { hosts }: RebootSelection, membe
     member,
   )
 
-const checkSelection = (
-  input: PlannerInput,
-  selection: RebootSelection,
-  reachable: readonly Member[],
-): readonly Finding[] => [
-  ...(selection.inWindow === true && input.spec.upgrade?.window === undefined
+const checkSelection = (input: PlannerInput, selection: RebootSelection): readonly Finding[] =>
+  selection.inWindow === true && input.spec.upgrade?.window === undefined
     ? [finding('fatal', createMessage('finding.reboot.no-window', { cluster: input.spec.cluster }))]
-    : []),
-  ...reachable
-    .filter(({ capability }) => capability < Capability.reboot)
-    .map((member) => agentTooOldFinding(member, createMessage('agent-too-old.reboot'))),
-]
+    : []
 
 /** Decides which hosts a reboot concerns and which of them are drained, and explains what that means. */
 export const chooseReboots = (
@@ -143,7 +133,7 @@ export const chooseReboots = (
       ...(selection.inWindow === true ? { inWindow: true } : {}),
     },
     findings: [
-      ...checkSelection(input, selection, reachable),
+      ...checkSelection(input, selection),
       ...chosen
         .filter((one) => !isReachable(input, one))
         .map((one) => checkUnreachable(input, selection, one)),

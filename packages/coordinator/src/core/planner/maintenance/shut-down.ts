@@ -1,7 +1,6 @@
 // Powers a cluster off within a deadline. `core/run/shutdown-record.ts` remembers the hosts that are off.
 import {
   type Action,
-  Capability,
   createMessage,
   type Finding,
   formatMessage,
@@ -16,7 +15,7 @@ import {
 } from '@drover/protocol'
 import { UNREACHABLE_AFTER_MS } from '@drover/protocol/summary'
 import { makeAction } from '../actions/action.ts'
-import { agentTooOldFinding } from '../agent-support.ts'
+import { findOldAgents } from '../agent-support.ts'
 import { isReachable } from '../cluster-state/freshness.ts'
 import { type Member, membersOf } from '../cluster-state/members.ts'
 import { idsOf } from '../cluster-state/names.ts'
@@ -166,9 +165,8 @@ export const chooseShutdown = (
       ...members
         .filter((member) => !targets.includes(member))
         .map((member) => hostFinding(input, ['asks', 'finding.shutdown.unreachable'], member)),
-      ...targets
-        .filter(({ capability }) => capability < Capability.shutdown)
-        .map((member) => agentTooOldFinding(member, createMessage('agent-too-old.shutdown'))),
+      // One host that can't be powered off must not keep the others running.
+      ...findOldAgents('asks', targets),
       ...last.map((member) => hostFinding(input, ['note', 'finding.shutdown.coordinator'], member)),
     ],
   }

@@ -79,14 +79,12 @@ describe('before a promotion is approved', () => {
     ])
   })
 
-  it('the plan says that volumes stay, or that an old Drover agent deletes them', () => {
+  it('the plan says that volumes stay, also with an old Drover agent', () => {
     const before = smallCluster({ measured: { traits: { volumes: { count: 1, names: ['default/db'] } } } })
-    const aboutData = (input: PlannerInput) =>
-      findingsOf(input).filter((line) => /volumes|old-agent/.test(line))
+    const aboutData = (input: PlannerInput) => findingsOf(input).filter((line) => /volumes/.test(line))
     expect(aboutData(before)).toEqual(['asks finding.role-change.volumes'])
     expect(aboutData(withAgentCapability(before, hostIdOf('w2'), 3))).toEqual([
-      'asks finding.role-change.old-agent',
-      'asks finding.volumes-go',
+      'asks finding.role-change.volumes',
     ])
   })
 })

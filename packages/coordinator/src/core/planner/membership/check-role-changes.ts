@@ -1,5 +1,4 @@
 import {
-  Capability,
   createMessage,
   type Finding,
   formatNameList,
@@ -16,13 +15,7 @@ import { checkNewRequirements } from '../preflight/check-host.ts'
 import type { ResolveInput } from '../cluster-state/resolve-input.ts'
 import { afterHandover } from './advance-role-changes.ts'
 
-/** True if a host keeps its local volumes although k3s is uninstalled there. */
-export const keepsVolumes = ({ view }: ResolveInput, resolved: ResolvedConfig, id: HostId): boolean =>
-  nextRoleOf(resolved, id) !== undefined && (view.hosts[id]?.capability ?? 0) >= Capability.roleChange
-
-const checkKeptData = ({ id, name: host, capability, measured }: Member): readonly Finding[] => {
-  if (capability < Capability.roleChange)
-    return [finding('asks', createMessage('finding.role-change.old-agent', { host }), [id])]
+const checkKeptData = ({ id, name: host, measured }: Member): readonly Finding[] => {
   const volumes = measured?.value.traits?.volumes
   if (volumes === undefined || volumes.count === 0) return []
   const args = { host, volumes: formatVolumes(volumes) }

@@ -17,7 +17,7 @@ import { checkLastLonghornReplicas } from '../addons/check-longhorn.ts'
 import { isDeclaredLost } from '../cluster-state/role-candidate.ts'
 import type { ResolveInput } from '../cluster-state/resolve-input.ts'
 import { retiringHostsOf } from '../cluster-state/retiring-hosts.ts'
-import { keepsVolumes } from './check-role-changes.ts'
+import { nextRoleOf } from '../cluster-state/role-changes.ts'
 
 type Code = 'finding.volumes-go' | 'finding.volumes-lost'
 
@@ -53,10 +53,10 @@ const returnedHostsToClean = (
     )
   })
 
-const hostsLosingVolumes = (input: ResolveInput, resolved: ResolvedConfig): readonly HostId[] =>
+const hostsLosingVolumes = (resolved: ResolvedConfig): readonly HostId[] =>
   [
     ...new Set([...(resolved.leaving ?? []), ...(Object.keys(resolved.roleChanges ?? {}) as HostId[])]),
-  ].filter((id) => !keepsVolumes(input, resolved, id) && !retiringHostsOf(resolved).includes(id))
+  ].filter((id) => nextRoleOf(resolved, id) === undefined && !retiringHostsOf(resolved).includes(id))
 
 /**
  * Reports the volumes that are lost with a host's disk or its k3s. Those of a host that leaves in good health
@@ -64,7 +64,7 @@ const hostsLosingVolumes = (input: ResolveInput, resolved: ResolvedConfig): read
  */
 export const checkVolumeLoss = (input: ResolveInput, resolved: ResolvedConfig): readonly Finding[] => [
   ...checkLastLonghornReplicas(input, resolved),
-  ...hostsLosingVolumes(input, resolved).flatMap((id) => {
+  ...hostsLosingVolumes(resolved).flatMap((id) => {
     const volumes = input.view.hosts[id]?.measured?.value.traits?.volumes
     const code = isDeclaredLost(input, id) ? 'finding.volumes-lost' : 'finding.volumes-go'
     return volumes === undefined || volumes.count === 0 ? [] : [volumeFinding(input, [id, code], volumes)]

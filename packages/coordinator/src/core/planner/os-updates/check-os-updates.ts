@@ -1,5 +1,4 @@
 import {
-  Capability,
   createMessage,
   type Finding,
   type HostId,
@@ -7,16 +6,10 @@ import {
   type PlannerInput,
 } from '@drover/protocol'
 import { wantsOsMaintenance } from '@drover/protocol/maintenance'
-import { agentTooOldFinding } from '../agent-support.ts'
 import { isReachable } from '../cluster-state/freshness.ts'
 import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
 import { finding } from '../finding.ts'
 import { formatHostNames, idsOf } from '../cluster-state/names.ts'
-
-const findOldAgents = (members: readonly Member[]): readonly Finding[] =>
-  members
-    .filter(({ capability }) => capability < Capability.osUpdates)
-    .map((member) => agentTooOldFinding(member, createMessage('agent-too-old.os-updates')))
 
 const findingAbout = (
   { spec: { cluster } }: PlannerInput,
@@ -38,14 +31,11 @@ export const checkOsUpdatesSpec = (input: PlannerInput): readonly Finding[] => {
   if (!wantsOsMaintenance(input.spec)) return []
   const members = remainingMembersOf(input)
   const installs = (input.spec.osUpdates?.install ?? 'none') !== 'none'
-  return [
-    ...findOldAgents(members).map((found): Finding => ({ ...found, level: 'asks' })),
-    ...findingAbout(
-      input,
-      ['note', 'finding.os-updates-unsupported'],
-      installs ? members.filter(isUnsupported) : [],
-    ),
-  ]
+  return findingAbout(
+    input,
+    ['note', 'finding.os-updates-unsupported'],
+    installs ? members.filter(isUnsupported) : [],
+  )
 }
 
 /**
@@ -68,7 +58,6 @@ export const chooseHostsToUpdate = (
     hosts: idsOf(chosen),
     findings: [
       ...findingAbout(input, ['fatal', 'finding.os-updates-server'], downServers),
-      ...findOldAgents(chosen),
       ...findingAbout(input, [level, 'finding.os-updates-offline'], offline),
       ...findingAbout(input, [level, 'finding.os-updates-unsupported'], wanted.filter(isUnsupported)),
     ],

@@ -1,18 +1,15 @@
-import { Capability, formatMessage, type PlannerInput, renderK3sConfig } from '@drover/protocol'
+import { formatMessage, type PlannerInput, renderK3sConfig } from '@drover/protocol'
 import { buildHost } from '@drover/test/kit/builders/host.ts'
 import { buildPlannerInput } from '@drover/test/kit/builders/planner-input.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { expect, it } from 'vitest'
 import { buildPlan } from '../../reconciler/build-plan.ts'
 
-type Host = Parameters<typeof buildHost>[0] & { readonly capability: number }
+type Host = Parameters<typeof buildHost>[0]
 
 const inputOf = (spec: object, one: Partial<Host> = {}): PlannerInput =>
   buildPlannerInput({
-    hosts: [
-      { ...buildHost({ name: 'one', ...one }), capability: one.capability ?? Capability.anyOption },
-      buildHost({ name: 'two', ip: '10.0.0.12' }),
-    ],
+    hosts: [buildHost({ name: 'one', ...one }), buildHost({ name: 'two', ip: '10.0.0.12' })],
     spec: buildSpec({ servers: { names: ['one'] }, agents: { names: ['two'] }, ...spec }),
   }).input
 
@@ -41,14 +38,6 @@ it("a plan names the options that a host's policy denies", () => {
   expect(errorsOf(inputOf({ options: { debug: true } }, { facts }))).toEqual([])
   expect(errorsOf(inputOf({ options: { docker: true } }, { facts }))).toEqual([
     'the policy of one denies docker',
-  ])
-})
-
-it('an older Drover agent gets any option that it can handle', () => {
-  const capability = Capability.personalKubeconfigs
-  expect(errorsOf(inputOf({ options: { docker: true } }, { capability }))).toEqual([])
-  expect(errorsOf(inputOf({ options: { 'write-kubeconfig': '/srv/admin.yaml' } }, { capability }))).toEqual([
-    'the Drover agent on one is too old for the k3s option write-kubeconfig',
   ])
 })
 

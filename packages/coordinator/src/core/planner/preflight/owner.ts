@@ -30,7 +30,7 @@ export const checkOwnership = (input: PlannerInput, member: Member): readonly Fi
   return [
     ...blockers.flatMap((message) => (message === null ? [] : [finding('fatal', message, [id])])),
     ...overriddenKeyFindings(member),
-    ...checkHostSettings(input, member),
+    ...checkHostSettings(member),
   ]
 }
 

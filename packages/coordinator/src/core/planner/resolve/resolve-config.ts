@@ -158,7 +158,7 @@ export const resolveConfig = (rawInput: ResolveInput): ResolveResult => {
     ...resolveCharts(input),
     ...shared,
     ...resolveMemoryReserves(input, newRoles),
-    ...resolveShutdownOrder(input, newRoles),
+    ...resolveShutdownOrder(input),
     ...(Object.keys(gpus).length === 0 ? {} : { gpus }),
     ...(etcd === null ? {} : { etcd: etcd.timing }),
     ...(firewall === null ? {} : { firewall: firewall.firewall }),

@@ -11,11 +11,11 @@ import {
   type PlannerInput,
   type ResolvedConfig,
   type View,
+  isBelowFloor,
 } from '@drover/protocol'
 import { replaceHostInSpec } from '@drover/protocol/spec'
 import { subnetOf } from '../addresses/address-moves.ts'
 import { hostNameOf } from '../cluster-state/names.ts'
-import { canStopPods } from '../cluster-state/old-pods.ts'
 import { mayTakeRole } from '../cluster-state/role-candidate.ts'
 import { finding } from '../finding.ts'
 import { type RenumberedSpec, renumberSpec } from '../addresses/renumber-spec.ts'
@@ -165,19 +165,14 @@ const newestIncarnationFor = ({ resolved, view, onto }: OntoInput): number =>
     resolved.roles[onto] === 'server' ? (view.hosts[onto]?.own.claim?.incarnation ?? 0) : 0,
   )
 
-/** Sorts the lost hosts that have k3s by whether their Drover agent can stop its pods. */
-const replacedHostsOf = (input: OntoInput): Partial<Record<'stops' | 'runs', readonly HostId[]>> => {
-  const { hosts } = input.view
-  const installed = hostsLostByRestore(input).filter(
-    (id) => hosts[id]?.own.claim?.cluster === input.spec.cluster,
-  )
-  return Object.groupBy(installed, (id) => (canStopPods(hosts[id] ?? { capability: 0 }) ? 'stops' : 'runs'))
-}
+/** Returns the lost hosts that have k3s. */
+const replacedHostsOf = (input: OntoInput): readonly HostId[] =>
+  hostsLostByRestore(input).filter((id) => input.view.hosts[id]?.own.claim?.cluster === input.spec.cluster)
 
 const lostAfter = (input: OntoInput): Pick<ResolvedConfig, 'lost'> => {
   const { resolved, now: at } = input
   // A release that doesn't know `onlyStops` uninstalls k3s, and must at least keep the volumes.
-  const replaced = (replacedHostsOf(input).stops ?? []).map((id): [HostId, LostHost] => [
+  const replaced = replacedHostsOf(input).map((id): [HostId, LostHost] => [
     id,
     { role: resolved.roles[id] ?? 'agent', at, keepsVolumes: true, onlyStops: true },
   ])
@@ -186,7 +181,9 @@ const lostAfter = (input: OntoInput): Pick<ResolvedConfig, 'lost'> => {
 }
 
 const checkReplacedHosts = (input: OntoInput): readonly Finding[] => {
-  const { stops, runs } = replacedHostsOf(input)
+  const { stops, runs } = Object.groupBy(replacedHostsOf(input), (id) =>
+    isBelowFloor(input.view.hosts[id] ?? { capability: 0 }) ? 'runs' : 'stops',
+  )
   const argsOf = (ids: readonly HostId[]) => ({
     hosts: formatNameList(ids.map((id) => hostNameOf(input, id)).toSorted()),
   })

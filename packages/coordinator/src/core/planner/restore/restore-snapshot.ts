@@ -17,7 +17,6 @@ import { decideForEachMember, ruleResult } from '../actions/rule-results.ts'
 import { hasSnapshot, isSnapshotRestored, restoreRequestOf } from '../requests.ts'
 import { credentialGenerationsFor, desiredCredentialGeneration } from '../desired-state/rotation.ts'
 import { waitForPreRestoreMembers } from './unreachable-members.ts'
-import { canStopPods } from '../cluster-state/old-pods.ts'
 import { currentDatastoreOf } from '../cluster-state/datastore.ts'
 
 /**
@@ -96,7 +95,7 @@ const restore = (input: PlannerInput, firstServer: Member, request: RequestOfKin
     seed: firstServer.id,
     datastore: currentDatastoreOf(input),
     request: id,
-    ...(canStopPods(firstServer) ? { stopsPods: true as const } : {}),
+    stopsPods: true as const,
   }
   return makeAction(
     ['k3s.restore', firstServer.id],

@@ -1,6 +1,5 @@
 import {
   type Action,
-  Capability,
   createMessage,
   type HostId,
   type Message,
@@ -57,17 +56,15 @@ const startsEmpty = ({ snapshot, from }: Item): boolean => snapshot === undefine
 
 const hasDump = ({ load }: Item): boolean => load !== null
 
-const restoreStagesOf = (items: readonly Item[], isolatesLoads: boolean): readonly Stage[] => {
-  const load: Stage = { kind: 'volume.load', items: items.filter(hasDump) }
-  const bind: Stage = { kind: 'volume.bind', items: items.filter(({ mount }) => mount !== 'existing') }
+const restoreStagesOf = (items: readonly Item[]): readonly Stage[] => {
   const unfilled = items.filter(({ isPartial }) => !isPartial)
   const mounted = unfilled.filter(({ mount }) => mount !== undefined)
   return [
     { kind: 'volume.mount', items: mounted },
     { kind: 'volume.restore', items: unfilled },
     { kind: 'volume.unmount', items: mounted },
-    // A Drover agent before 0.32.0 loads a dump in the claim's own pod.
-    ...(isolatesLoads ? [load, bind] : [bind, load]),
+    { kind: 'volume.load', items: items.filter(hasDump) },
+    { kind: 'volume.bind', items: items.filter(({ mount }) => mount !== 'existing') },
   ]
 }
 
@@ -94,18 +91,16 @@ const pendingAt = ({ kind, pass, items }: Stage, done: Progress): readonly Item[
  */
 const sequencesOf = (params: VolumeRequest['params']): readonly (readonly Stage[])[] => {
   if (isVolumeMove(params)) return [moveStagesOf(params)]
-  const { volumes, isolatesLoads = false } = params
-  const lost = isolatesLoads ? volumes.filter(({ isLost }) => isLost) : []
-  return [...lost.map((item) => [item]), volumes.filter((item) => !lost.includes(item))].map((items) =>
-    restoreStagesOf(items, isolatesLoads),
-  )
+  const { volumes } = params
+  const lost = volumes.filter(({ isLost }) => isLost)
+  return [...lost.map((item) => [item]), volumes.filter((item) => !lost.includes(item))].map(restoreStagesOf)
 }
 
 const currentStagesOf = (params: VolumeRequest['params'], done: Progress): readonly Stage[] =>
   sequencesOf(params).flatMap((stages) => stages.find((one) => pendingAt(one, done).length > 0) ?? [])
 
 export const isVolumeDone = (item: Item, done: Progress): boolean =>
-  restoreStagesOf([item], true).every((stage) => pendingAt(stage, done).length === 0)
+  restoreStagesOf([item]).every((stage) => pendingAt(stage, done).length === 0)
 
 export const hasPendingStages = (params: VolumeRequest['params'], done: Progress): boolean =>
   currentStagesOf(params, done).length > 0
@@ -133,24 +128,23 @@ const paramsFor = ({ params }: VolumeWork, item: Item, [{ kind, pass }, host]: r
   const { volume, snapshot, node, replaces, load, from, storage = params.storage } = item
   const claim = { namespace: item.claim.namespace, name: item.claim.name }
   const data = { claim, volume, restic: params.restic[host.arch] ?? '', ...(pass ? { pass } : { snapshot }) }
-  const empty = hasDump(item)
   const provisioned = optionsOfMount(item)
-  const isolated = params.isolatesLoads && { isolated: { template: item.claim, storage, node } }
+  const isolated = { template: item.claim, storage, node }
   return {
     'volume.backup': { ...data, source: { storage: from?.storage, path: from?.path } },
     'volume.restore': startsEmpty(item)
       ? { claim, volume, storage, empty: true }
-      : { ...data, storage, empty, ...provisioned },
+      : { ...data, storage, empty: hasDump(item), ...provisioned },
     'volume.mount': { claim: item.claim, volume, node, exists: item.mount === 'existing' },
     'volume.unmount': { claim, volume },
-    'volume.load': { ...data, load, ...isolated, ...provisioned },
+    'volume.load': { ...data, load, isolated, ...provisioned },
     'volume.bind': {
       claim: item.claim,
       volume,
       storage,
       node,
       replaces,
-      empty: empty && isolated === undefined,
+      empty: false,
       ...optionsOfBind(item),
       ...provisioned,
     },
@@ -169,15 +163,10 @@ const SERVER_STEP = /^(?:volume\.(?:bind|load|mount|unmount)|workload\.)/
 
 const isServing = ({ own }: Member): boolean => own.k3s?.state === 'active'
 
-/**
- * An older Drover agent would lose a claim's field managers, and can't load a dump in a temporary pod. A
- * server keeps the steps while it runs one, so that no other repeats it.
- */
+/** A server keeps the steps while it runs one, so that no other repeats it. */
 const serverFor = (input: PlannerInput, firstServer: Member): Member => {
   const preferred = preferredServerOf(input, firstServer)
-  const able = [preferred, ...startedServers(input)].filter(
-    (server) => server.capability >= Capability.workingRestores && isReachable(input, server),
-  )
+  const able = [preferred, ...startedServers(input)].filter((server) => isReachable(input, server))
   const isBusy = ({ id }: Member): boolean =>
     input.open.some(({ host, kind }) => host === id && SERVER_STEP.test(kind))
   return able.find(isBusy) ?? able.find(isServing) ?? able[0] ?? preferred

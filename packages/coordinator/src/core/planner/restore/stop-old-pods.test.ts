@@ -1,4 +1,4 @@
-import { Capability, formatMessage, type HostFacts, type HostId, type PlannerInput } from '@drover/protocol'
+import { type HostFacts, type HostId, type PlannerInput, CAPABILITY_FLOOR } from '@drover/protocol'
 import { buildHost } from '@drover/test/kit/builders/host.ts'
 import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
 import { convergedPlannerInput, withFacts } from '@drover/test/kit/builders/member.ts'
@@ -50,16 +50,15 @@ it('an agent that fails to stop its pods no longer holds back the restored serve
   ).toEqual(['k3s.stop-pods two', 'k3s.start one'])
 })
 
-it('a restore with older Drover agents uses only steps that they know, and says what to restart', () => {
+it('a restore with older Drover agents is refused, instead of leaving their pods running', () => {
   const hosts = Object.entries(requested.view.hosts).map(
-    ([id, host]) => [id, { ...host, capability: Capability.workingRestores - 1 }] as const,
+    ([id, host]) => [id, { ...host, capability: CAPABILITY_FLOOR - 1 }] as const,
   )
   const old = { ...requested, view: { ...requested.view, hosts: Object.fromEntries(hosts) } }
-  expect(stepsOf(old)).toEqual(['k3s.restore one', 'k3s.config two', 'k3s.start one', 'snapshot.take one'])
-  expect(buildPlan(old).findings.map(({ level, said }) => `${level} ${formatMessage(said)}`)).toEqual([
-    expect.stringMatching(/^asks the Drover agent on one, two is too old to restart pods.*sudo reboot/),
-    expect.stringMatching(/^note the restore won't wait for the workloads/),
-  ])
+  expect(stepsOf(old)).toEqual(stepsOf(requested))
+  expect(buildPlan(old).findings).toContainEqual(
+    expect.objectContaining({ level: 'fatal', said: { code: 'finding.old-agents', args: { hosts: 'one' } } }),
+  )
 })
 
 it('nothing restarts in a cluster that was restored long ago', () =>

@@ -4,9 +4,8 @@
 import { type Action, createMessage, type Finding, type PlannerInput, type Rule } from '@drover/protocol'
 import { makeAction } from '../actions/action.ts'
 import { perMemberRule } from '../actions/rule-results.ts'
-import { firstServerOf, type Member, remainingMembersOf } from '../cluster-state/members.ts'
-import { formatFirst, idsOf } from '../cluster-state/names.ts'
-import { canStopPods, preRestoreAgentsOf } from '../cluster-state/old-pods.ts'
+import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
+import { preRestoreAgentsOf } from '../cluster-state/old-pods.ts'
 import { finding } from '../finding.ts'
 
 /** The step takes no vote from etcd, so it isn't a change that the planned fault tolerance could forbid. */
@@ -24,24 +23,8 @@ export const stopPreRestoreAgents: Rule = perMemberRule(preRestoreAgentsOf, (inp
   action: stopPodsAction(input, agent),
 }))
 
-/** Says what a restore restarts, and what the user has to restart on hosts with an older Drover agent. */
-export const checkRestarts = (input: PlannerInput): readonly Finding[] => {
-  const running = remainingMembersOf(input).filter(({ own }) => own.k3s?.wasActive === true)
-  const old = running.filter((member) => !canStopPods(member))
-  const hosts = formatFirst(
-    old.map(({ name }) => name),
-    old.length,
-  )
-  const firstServer = firstServerOf(input)
-  return [
-    ...(old.length > 0
-      ? [finding('asks', createMessage('finding.restore-old-agents', { hosts }), idsOf(old))]
-      : []),
-    ...(old.length === 0 && running.length > 0
-      ? [finding('note', createMessage('finding.restore-restarts'))]
-      : []),
-    ...(firstServer === undefined || canStopPods(firstServer)
-      ? []
-      : [finding('note', createMessage('finding.restore-unchecked', { host: firstServer.name }))]),
-  ]
-}
+/** Says what a restore restarts. */
+export const checkRestarts = (input: PlannerInput): readonly Finding[] =>
+  remainingMembersOf(input).some(({ own }) => own.k3s?.wasActive === true)
+    ? [finding('note', createMessage('finding.restore-restarts'))]
+    : []

@@ -47,7 +47,7 @@ describe('checkRotation', () => {
       // The leaving server is also the first server's join target, so that server's config changes too.
       ['finding.rotate-changing', 'one, two'],
     ],
-    ['a Drover agent is too old', withAgentCapability(converged, FOUR, 1), ['finding.agent-too-old', 'four']],
+    ['a Drover agent is too old', withAgentCapability(converged, FOUR, 1), ['finding.old-agents', 'four']],
   ])('rejects a rotation while %s', (_why, now, wanted) => expect(findingsOf(now)).toEqual([wanted]))
 
   it('rejects an encryption key rotation while a server Node matches no Drover host', () => {

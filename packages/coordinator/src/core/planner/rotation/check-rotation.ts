@@ -1,5 +1,4 @@
 import {
-  Capability,
   compareNames,
   createMessage,
   type Finding,
@@ -13,7 +12,7 @@ import { needsRestart } from '../actions/start-action.ts'
 import { ROTATION_KINDS } from './index.ts'
 import { isReachable } from '../cluster-state/freshness.ts'
 import { isLeaving, type Member, membersOf } from '../cluster-state/members.ts'
-import { agentTooOldFinding } from '../agent-support.ts'
+import { findOldAgents } from '../agent-support.ts'
 import { finding } from '../finding.ts'
 import { checkK3sFeature } from '../upgrade/check-old-release.ts'
 import { idsOf } from '../cluster-state/names.ts'
@@ -76,10 +75,9 @@ export const checkRotation = (
     ...checkK3sFeature(input.spec.k3s.version, [`rotate ${kind}`, `drover rotate ${kind}`]),
     ...findingsFor('finding.rotate-away', away),
     ...findingsFor('finding.rotate-changing', membersWithPendingChange(input)),
-    ...membersOf(input)
-      .filter(({ role, capability }) => roles.includes(role) && capability < Capability.rotation)
-      .map((member) =>
-        agentTooOldFinding(member, createMessage('agent-too-old.rotation', { what: blocking.what })),
-      ),
+    ...findOldAgents(
+      'fatal',
+      membersOf(input).filter(({ role }) => roles.includes(role)),
+    ),
   ]
 }

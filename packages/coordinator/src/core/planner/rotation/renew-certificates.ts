@@ -9,6 +9,7 @@ import {
   type Message,
   type PlannerInput,
   type Time,
+  isBelowFloor,
 } from '@drover/protocol'
 import { makeAction } from '../actions/action.ts'
 import { whyRenew } from '../actions/start-action.ts'
@@ -19,6 +20,7 @@ import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
 import { formatHostNames } from '../cluster-state/names.ts'
 import { serverBeingChanged } from '../cluster-state/orders-in-flight.ts'
 import { faultToleranceOf, isApiUp, otherNonVoters } from '../cluster-state/servers.ts'
+import { oldAgentsMessage } from '../agent-support.ts'
 
 /** With less than this left, certificates no longer wait for a maintenance window or for a stopped run. */
 export const RENEW_BEFORE_MS = 30 * DAY_MS
@@ -62,6 +64,7 @@ const hasOtherChange = (member: Member): boolean => {
 
 const findBlocker = (input: PlannerInput, member: Member): Message | null => {
   const args = { host: member.name, cluster: input.spec.cluster }
+  if (isBelowFloor(member)) return oldAgentsMessage([member])
   if (!isRunning(input, member)) return createMessage('renewal.not-running', args)
   if (hasOtherChange(member)) return createMessage('renewal.other-change', args)
   if (member.role === 'agent') return isApiUp(input) ? null : createMessage('renewal.no-api', args)

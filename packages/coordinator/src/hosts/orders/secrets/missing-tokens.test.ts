@@ -121,14 +121,13 @@ describe('with a database backup from before a token rotation', () => {
     expect((await fixture.approve(plan)).json).toMatchObject({ code: 'forecast.stale' })
   })
 
-  it('if a Drover agent is too old to report lost tokens, plans say to update it but deletion works', async () => {
+  it('if a Drover agent is too old to report lost tokens, plans say to update it', async () => {
     await create()
     await loseChangesByRestore(() => approveAndRun(rotation('server-token')))
     await greetAs(OLD_AGENT)
     await advanceOneSecond(fixture.coordinator, fixture.site)
-    expect((await fixture.forecast()).text).toContain('finding.tokens-old-agent')
+    expect((await fixture.forecast()).text).toContain('finding.old-agents')
     expect(fixture.ledger()).not.toContain('node-1 tokens.read')
-    await approveAndRun(api('POST /api/v1/clusters/home/deletion', { confirm: 'home', without: [] }))
   })
 })
 
@@ -144,7 +143,7 @@ describe('with a database backup from before the cluster was created', () => {
     )
     await greetAs(OLD_AGENT)
     const refused = await fixture.forecast(CHANGED)
-    expect(refused.text).toContain('finding.tokens-old-agent')
+    expect(refused.text).toContain('finding.old-agents')
     expect((await fixture.approve(refused)).json).toMatchObject({ code: 'forecast.fatal' })
     await greetAs({})
     const plan = await fixture.forecast(CHANGED)

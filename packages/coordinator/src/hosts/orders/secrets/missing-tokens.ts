@@ -5,7 +5,6 @@ import type { ClusterRow } from '../../../store/clusters.ts'
 import { hasSecret, secretId } from '../../../store/secrets.ts'
 import {
   type NamedClusterConfig,
-  serverNeedingAgentUpdate,
   type TokenHolder,
   hostsWithClusterTokens,
   withReportedRotations,
@@ -102,8 +101,6 @@ export const findHostWithUnknownToken = async (
  */
 export const explainUnknownToken = ({ state }: Deps, named: NamedClusterConfig, host: string): Message => {
   const args = { host, cluster: named.name }
-  const outdated = serverNeedingAgentUpdate(hostsWithClusterTokens(state, named))
-  if (outdated !== undefined) return createMessage('finding.tokens-old-agent', { ...args, server: outdated })
   const read = state.recovery.tokenReads.get(named.name)
   if (read === undefined || read.result === null || read.result === 'taken')
     return createMessage('finding.tokens-unknown', args)

@@ -1,4 +1,4 @@
-import { Capability, type ClusterSpec, compareK3sVersions, K3S_LAYOUT } from '@drover/protocol'
+import { type ClusterSpec, compareK3sVersions, K3S_LAYOUT } from '@drover/protocol'
 import { k3sOptionsFor } from '@drover/protocol/spec'
 import { CGROUP_V1_ARG, kubeletArgOf, mentionsCgroupV1Consent } from '@drover/protocol/systems'
 import type { HostCheck, HostCheckInput } from './check.ts'
@@ -40,9 +40,8 @@ const settingToAdd = (target: HostCheckInput): string => {
   return `${spec[section]['kubelet-arg'] === undefined ? 'options' : section}: ${list}`
 }
 
-/** An older Drover agent doesn't report the host's own settings, so its host may be fine. */
 export const checkCgroupVersion: HostCheck = (target) => {
-  const { measured, spec, host } = target
+  const { measured, spec } = target
   if (measured.cgroup === 'v2' || !refusesCgroupV1(spec.k3s.version) || isCgroupV1Allowed(target)) return []
-  return [[host.capability >= Capability.otherLayouts ? 'fatal' : 'note', { setting: settingToAdd(target) }]]
+  return [['fatal', { setting: settingToAdd(target) }]]
 }

@@ -1,4 +1,4 @@
-import { type ClusterSpec, type HostMeasurements, type HostView, type K3sConfig } from '@drover/protocol'
+import type { ClusterSpec, HostMeasurements, HostView, K3sConfig } from '@drover/protocol'
 import { buildHost, type TestHostSpec } from '@drover/test/kit/builders/host.ts'
 import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
 import { buildPlannerInput } from '@drover/test/kit/builders/planner-input.ts'
@@ -94,10 +94,6 @@ describe('dual stack', () => {
       })
     expect(resolve([one, slaac(1)], { network }).found).toContain('asks accept-ra')
     expect(resolve([one, slaac(2)], { network }).found).not.toContain('asks accept-ra')
-  })
-
-  it('refuses a Drover agent that is too old', () => {
-    expect(resolve([one, { ...two, capability: 6 }], { network }).found).toContain('fatal agent-too-old')
   })
 })
 
@@ -248,11 +244,10 @@ describe('Node names', () => {
     expect(removed.found).not.toContain('fatal node-renamed')
   })
 
-  it("refuses another host's name, and dots for a server whose Drover agent is too old", () => {
+  it("refuses another host's name", () => {
     expect(resolve([ONE, TWO], { nodes: { two: { nodeName: 'one' } } }).found).toEqual([
       'fatal same-node-name',
     ])
-    expect(resolve([{ ...ONE, capability: 6 }, TWO], { nodes }).found).toEqual(['fatal agent-too-old'])
   })
 })
 

@@ -1,5 +1,4 @@
 import {
-  Capability,
   createMessage,
   type Finding,
   type HostId,
@@ -8,7 +7,6 @@ import {
   type ResolvedConfig,
 } from '@drover/protocol'
 import { bootstrapAddonsOf, ipFamiliesOf } from '@drover/protocol/spec'
-import { agentTooOldFinding } from '../../agent-support.ts'
 import { hostNameOf } from '../../cluster-state/names.ts'
 import { serverUrlFor, specJoinUrlOf } from '../../cluster-state/addresses.ts'
 import type { ResolveInput } from '../../cluster-state/resolve-input.ts'
@@ -93,26 +91,5 @@ export const whyRemote = (
       return createMessage('external.remote', { host: hostNameOf(input, id), url })
     })
 
-/**
- * Reports Drover agents that are too old for dual-stack, or for Node names with dots. Dotted names concern
- * every server, because any server may run the steps that name a Node.
- */
-const checkAgentVersions = (
-  { spec, view }: ResolveInput,
-  { roles, node }: ResolvedConfig,
-): readonly Finding[] => {
-  const isDualStack = ipFamiliesOf(spec).length > 1
-  const hasDottedName = Object.values(node).some(({ name = '' }) => name.includes('.'))
-  return (Object.keys(roles) as HostId[]).flatMap((id) => {
-    const host = view.hosts[id]
-    if (host === undefined || host.capability >= Capability.cloudNetworks) return []
-    if (!isDualStack && !(hasDottedName && roles[id] === 'server')) return []
-    const what = createMessage(isDualStack ? 'agent-too-old.dual-stack' : 'agent-too-old.node-name')
-    return [agentTooOldFinding({ id, name: host.name }, what)]
-  })
-}
-
 export const checkNodes = (input: ResolveInput, resolved: ResolvedConfig): readonly Finding[] =>
-  [checkAgentVersions, checkNodeNames, checkSites, checkIpv6, checkCloudController].flatMap((check) =>
-    check(input, resolved),
-  )
+  [checkNodeNames, checkSites, checkIpv6, checkCloudController].flatMap((check) => check(input, resolved))
