@@ -72,7 +72,7 @@ const orderView = (fleet: FleetState, run: RunRow, order: OrderSummary): OrderRe
     id: order.id,
     kind: order.kind,
     host,
-    does: copyMessage(describeStep(order.kind, stepParamsOf(order))),
+    does: describeStep(order.kind, stepParamsOf(order)),
     attempt: order.attempt,
     state: state.kind,
     detail: detailOf(order),
@@ -83,8 +83,3 @@ const orderView = (fleet: FleetState, run: RunRow, order: OrderSummary): OrderRe
     endedAt: order.endedAt,
   }
 }
-
-const copyMessage = (message: ReturnType<typeof describeStep>): OrderResponse['does'] => ({
-  code: message.code,
-  args: { ...message.args },
-})

@@ -5,19 +5,13 @@ import { NameSchema } from '@drover/protocol'
 import { fsyncPath } from '@drover/protocol/node'
 import type { BackupManifest } from '@drover/protocol/backups'
 import type { DataDir } from '../../system/data-dir.ts'
+import { orIfMissing } from '../../system/or-if-missing.ts'
 
 /** A folder of backups and the cluster that it belongs to. Folders of older releases have no UID yet. */
 export type BackupFolder = { readonly path: string; readonly cluster: string; readonly uid?: string }
 
 /** A cluster's UID is its name, a dot and a suffix. */
 const UID = /^([a-z0-9][a-z0-9-]*)\.[a-z0-9-]+$/
-
-/** Resolves with the result, or with `fallback` if the path doesn't exist. Any other error is thrown. */
-export const orIfMissing = <T, A>(work: Promise<T>, fallback: A): Promise<T | A> =>
-  work.catch((error: NodeJS.ErrnoException) => {
-    if (error.code === 'ENOENT') return fallback
-    throw error
-  })
 
 /** Creates a folder that only the coordinator can read. */
 export const makePrivateFolder = (path: string): Promise<unknown> =>

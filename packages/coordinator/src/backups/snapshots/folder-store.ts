@@ -12,20 +12,14 @@ import {
 } from '../archives/archive-files.ts'
 import { PARTIAL_UPLOAD_SUFFIX } from '../../hosts/releases/artifact-cache.ts'
 import { describeSpaceShortage, RESERVED_DISK_BYTES } from '../../system/free-space.ts'
-import {
-  type BackupFolder,
-  backupFolderOf,
-  listBackupFolders,
-  makeBackupFolder,
-  makePrivateFolder,
-  orIfMissing,
-} from './backup-folders.ts'
+import { type BackupFolder, backupFolderOf, listBackupFolders, makeBackupFolder, makePrivateFolder } from './backup-folders.ts'
 import type { BackupRef, BackupStore } from '../../fleet/backup-store.ts'
 import { assignLegacyFiles, listLegacyFiles } from './legacy-files.ts'
 import { isDiskFullError, withStorageErrorHints } from './storage-errors.ts'
 import type { LocalArchive } from '../archives/local-archives.ts'
 import { type BackupFile, backupKey } from '../../store/backups/backups.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
+import { orIfMissing } from '../../system/or-if-missing.ts'
 
 /** `replaced` are the files that a later backup of the same name supersedes. A crash can leave them behind. */
 type Scan = { readonly backups: readonly BackupFile[]; readonly replaced: readonly BackupFile[] }

@@ -20,6 +20,7 @@ import type { StoredRepository } from '../../store/setting-values.ts'
 import { describeSpaceShortage, RESERVED_DISK_BYTES } from '../../system/free-space.ts'
 import { uploadOfFile } from '../targets/upload.ts'
 import type { Watched } from './watch-work.ts'
+import { orIfMissing } from '../../system/or-if-missing.ts'
 
 /** A cluster's restic repository on the coordinator's disk. */
 export type Repository = StoredRepository & {
@@ -38,15 +39,8 @@ const MAX_DELETED = 50_000
 export const pathIn = ({ folder }: Pick<Repository, 'folder'>, file: string): string =>
   join(folder, repositoryPathOf(file))
 
-const orEmpty =
-  <T>(empty: T) =>
-  (error: NodeJS.ErrnoException): T => {
-    if (error.code === 'ENOENT') return empty
-    throw error
-  }
-
 export const hasFile = async (repository: Repository, file: string): Promise<boolean> =>
-  (await stat(pathIn(repository, file)).catch(orEmpty(null))) !== null
+  (await orIfMissing(stat(pathIn(repository, file)), null)) !== null
 
 /** Returns the sizes of the files of some types. Those that refer to others are listed first. */
 export const listFiles = async (
@@ -55,16 +49,16 @@ export const listFiles = async (
 ): Promise<Record<string, number>> => {
   const sizes: Record<string, number> = {}
   for (const type of types.toReversed())
-    for (const name of await readdir(join(folder, type), { recursive: true }).catch(orEmpty([]))) {
+    for (const name of await orIfMissing(readdir(join(folder, type), { recursive: true }), [])) {
       const file = repositoryFileAt(`${type}/${name}`)
-      const found = file === null ? null : await stat(join(folder, type, name)).catch(orEmpty(null))
+      const found = file === null ? null : await orIfMissing(stat(join(folder, type, name)), null)
       if (file !== null && found !== null) sizes[file] = found.size
     }
   return sizes
 }
 
 export const readDeleted = async ({ folder }: Repository): Promise<readonly string[]> =>
-  (await readFile(join(folder, DELETED_LIST_FILE), 'utf8').catch(orEmpty('')))
+  (await orIfMissing(readFile(join(folder, DELETED_LIST_FILE), 'utf8'), ''))
     .split('\n')
     .filter((line) => line !== '')
 

@@ -4,7 +4,7 @@ import { readdir, rename, rm, stat, utimes } from 'node:fs/promises'
 import { basename, dirname, join } from 'node:path'
 import { pipeline } from 'node:stream/promises'
 import { fsyncPath } from '@drover/protocol/node'
-import { makePrivateFolder, orIfMissing } from '../../backups/snapshots/backup-folders.ts'
+import { makePrivateFolder } from '../../backups/snapshots/backup-folders.ts'
 import { PARTIAL_UPLOAD_SUFFIX } from '../../hosts/releases/artifact-cache.ts'
 import type { Db } from '../../store/db.ts'
 import {
@@ -17,6 +17,7 @@ import { isSameFile, isSharedPath, SHARED_FOLDERS } from './large-files.ts'
 import { mayDeleteCopy } from '../../core/backups/deletion-rule.ts'
 import { archivePathOf, inSafeOrder, lacksArchive } from '../../core/backups/file-pair.ts'
 import { type BackupFailure, countFailure, isRetryDue } from '../../core/backups/backoff.ts'
+import { orIfMissing } from '../../system/or-if-missing.ts'
 
 const PAGE_SIZE = 2_000
 

@@ -3,8 +3,8 @@
 import type { Stats } from 'node:fs'
 import { readdir, stat } from 'node:fs/promises'
 import { join } from 'node:path'
-import { orIfMissing } from '../../backups/snapshots/backup-folders.ts'
 import type { SharedFileRow } from '../../store/postgres/shared-file-rows.ts'
+import { orIfMissing } from '../../system/or-if-missing.ts'
 
 export const SHARED_FOLDERS = ['artifacts', 'snapshots', 'coordinator-backups'] as const
 

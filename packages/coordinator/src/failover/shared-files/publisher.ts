@@ -2,7 +2,6 @@ import { createHash, randomUUID } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import { type FileHandle, open } from 'node:fs/promises'
 import { dirname, join, relative } from 'node:path'
-import { orIfMissing } from '../../backups/snapshots/backup-folders.ts'
 import type { Db } from '../../store/db.ts'
 import {
   deleteSharedContent,
@@ -14,6 +13,7 @@ import {
 } from '../../store/postgres/shared-file-rows.ts'
 import { createFolderLister, isSameFile, isSharedPath } from './large-files.ts'
 import { inSafeOrder, lacksArchive } from '../../core/backups/file-pair.ts'
+import { orIfMissing } from '../../system/or-if-missing.ts'
 
 /** Each chunk is a statement of its own, so other queries wait for one chunk at most. */
 const CHUNK_BYTES = 262_144
