@@ -7,9 +7,10 @@ export type MessageCode = keyof typeof MESSAGES
 
 /** A structured message: a catalog code and its arguments. It is formatted as text only for display. */
 export const MessageSchema: z.ZodType<Message> = z.strictObject({
+  // Any code is valid, because stored plans and runs can have one that the catalog has since lost.
   code: z.lazy(
-    once(() => z.enum(Object.keys(MESSAGES) as [MessageCode, ...MessageCode[]]).meta({ id: 'MessageCode' })),
-  ),
+    once(() => z.string().meta({ id: 'MessageCode', 'x-extensible-enum': Object.keys(MESSAGES) })),
+  ) as z.ZodType as z.ZodType<MessageCode>,
   args: z.record(z.string(), z.union([z.string(), z.int()])),
   text: z.string().exactOptional().describe('the message for people; in every answer'),
   nextStep: z.string().exactOptional().describe('of a finding, what to do about it'),
