@@ -73,7 +73,7 @@ describe.each(RELEASED_VERSIONS)('data directory written by the coordinator of r
     const headers = { host: '10.0.0.2:8443' }
     for (const [path, expected] of Object.entries(answers)) {
       const { status, text } = await callApi(coordinator, `GET ${path}`, { token, headers })
-      expect.soft([path, status, withoutAdvice(text)]).toMatchObject([path, 200, corrected(path, expected)])
+      expect([path, status, withoutAdvice(text)]).toMatchObject([path, 200, corrected(path, expected)])
     }
     const stored = [...coordinator.context.state.hosts.values()].map(({ name, facts }) => [
       name,
