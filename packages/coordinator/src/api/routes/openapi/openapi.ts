@@ -98,7 +98,7 @@ export const useOpenApi = async (app: Api, urls: readonly string[]): Promise<voi
   })
 }
 
-/** Adds the discriminator property to discriminated unions. */
+/** Adds the discriminator property to discriminated unions, and declares the keys that a record requires. */
 const override = ({
   zodSchema,
   jsonSchema,
@@ -109,6 +109,9 @@ const override = ({
   const { def } = zodSchema._zod
   if (def.type === 'union' && 'discriminator' in def)
     Object.assign(jsonSchema, { discriminator: { propertyName: def.discriminator } })
+  const { required, additionalProperties = {} } = jsonSchema
+  if (def.type === 'record' && required !== undefined)
+    jsonSchema.properties = Object.fromEntries(required.map((key) => [key, additionalProperties]))
 }
 
 const config = { zodToJsonConfig: { override } }
