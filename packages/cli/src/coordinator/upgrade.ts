@@ -139,7 +139,7 @@ export const upgradeCoordinator = async (
   if (!isRollback) throwProblems(session, releaseProblems(findRelease(), place.host, []))
   // A rollback must also work on a coordinator that doesn't start.
   const before = isRollback ? progress.io : (await startAndReach(session, profile, place)).io
-  const online = (await onlineHosts(before).catch(nullOnCliError)) ?? []
+  const online = await onlineHosts(before).catch((error: unknown) => nullOnCliError(error) ?? [])
   const steps = (await describe(session, place, { ...versions, isRollback })).map((step) => `  - ${step}\n`)
   progress.io.out(sanitizeText(`\nk3s keeps running. Drover will:\n${steps.join('')}\n`))
   if (yes !== true) await confirm(session, 'Go ahead?', 'Nothing was changed.')
@@ -154,7 +154,7 @@ export const upgradeCoordinator = async (
     `The coordinator runs ${result.to}.${isRollback ? '' : ' To undo this: drover upgrade coordinator --rollback'}`,
   )
   session.ifInterrupted(`The coordinator runs ${result.to}.`)
-  if (online.length > 0) await awaitHosts(session, io, online)
+  await awaitHosts(session, io, online)
   progress.pause()
   await (isRollback
     ? downgradeAgents(session, io)

@@ -3,10 +3,8 @@ import { SAMPLE_CLUSTER, SAMPLE_HOST } from '@drover/test/kit/cli/fixtures.ts'
 import { runCliCommand } from '@drover/test/kit/cli/run-command.ts'
 import { type ClusterConditions, createMessage } from '@drover/protocol'
 import { describe, expect, it } from 'vitest'
-import { CliError } from '../../cli-error.ts'
 
 const CHECK = 'POST /api/v1/clusters/home/conditions/check'
-const NOT_FOUND = new CliError(1, 'not found (resource.unknown)', { code: 'resource.unknown' })
 const CLUSTER = { ...SAMPLE_CLUSTER, run: null }
 
 const answersWith = (report: ClusterConditions): Readonly<Record<string, unknown>> => ({
