@@ -15,6 +15,8 @@ export const SLOWEST_TEST_FILES = [
   'test/contracts/step/crash.integration.test.ts',
   'test/contracts/step/lifecycle.integration.test.ts',
   'test/kit/sim/sim.integration.test.ts',
+  'test/contracts/volumes/backups.integration.test.ts',
+  'test/contracts/templates/templates.integration.test.ts',
   'packages/coordinator/src/backups/targets/s3/s3-store.integration.test.ts',
 ] as const
 

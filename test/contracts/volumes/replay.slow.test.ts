@@ -125,7 +125,7 @@ const HANDLERS: Handlers = {
     const run = await fixture.approve(await fixture.forecast(SMALL_SPEC + settingsFor(counts)))
     if (isCancelled) await site.api(`POST /api/v1/runs/${String(run.json.id)}/cancel`)
   },
-  // The real coordinator's limits have tests of their own, in hangs.test.ts.
+  // The real coordinator's limits have tests of their own, in hangs.integration.test.ts.
   hang: () => undefined,
   'retry-run': () => site.api(`POST /api/v1/runs/${context().state.runs.get('home').id}/retry`, {}),
   accept: ({ claim }) => site.api(`POST /api/v1/clusters/home/volumes/shop/${claim}/accept`),

@@ -21,10 +21,12 @@ export const usePostgres = (): { server: TestPostgres } => {
   return fixture
 }
 
-/** Declares the tests of the coordinator's test files again. Each pattern is a glob without `.test.ts`. */
+/** Declares the tests of the coordinator's test files again. Each pattern is a glob without the suffix. */
 export const repeatTestFiles = (patterns: readonly string[]): void => {
   for (const pattern of patterns) {
-    const files = globSync(`${pattern}.test.ts`, { cwd: SOURCES }).filter((file) => !file.includes('.slow.'))
+    const files = globSync(`${pattern}{,.integration}.test.ts`, { cwd: SOURCES }).filter(
+      (file) => !file.includes('.slow.'),
+    )
     if (files.length === 0) throw new Error(`no test file matches ${pattern}`)
     for (const file of files.toSorted())
       describe(`${file}:`, async () => {
