@@ -51,7 +51,9 @@ const findPlace = async (
 const onlineHosts = async (io: Io): Promise<readonly string[]> =>
   (await io.client().call('host.list')).filter(({ online }) => online).map(({ name }) => name)
 
-const awaitHosts = async ({ progress }: Session, io: Io, names: readonly string[]): Promise<void> => {
+/** `names` is null if the coordinator didn't answer before, so that nobody knows which hosts to expect. */
+const awaitHosts = async ({ progress }: Session, io: Io, names: readonly string[] | null): Promise<void> => {
+  if (names === null) return
   let missing = names
   progress.stage('Waiting for the hosts to reconnect', () => formatNameList(missing))
   await waitFor(io, {
@@ -139,7 +141,7 @@ export const upgradeCoordinator = async (
   if (!isRollback) throwProblems(session, releaseProblems(findRelease(), place.host, []))
   // A rollback must also work on a coordinator that doesn't start.
   const before = isRollback ? progress.io : (await startAndReach(session, profile, place)).io
-  const online = await onlineHosts(before).catch((error: unknown) => nullOnCliError(error) ?? [])
+  const online = await onlineHosts(before).catch(nullOnCliError)
   const steps = (await describe(session, place, { ...versions, isRollback })).map((step) => `  - ${step}\n`)
   progress.io.out(sanitizeText(`\nk3s keeps running. Drover will:\n${steps.join('')}\n`))
   if (yes !== true) await confirm(session, 'Go ahead?', 'Nothing was changed.')
