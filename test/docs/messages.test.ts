@@ -28,6 +28,6 @@ const RETIRED = [
 ]
 
 it('every code in the message catalog is used in the source, except the retired ones', () => {
-  const all = sources.join('\n')
-  expect(Object.keys(MESSAGES).filter((code) => !all.includes(`'${code}'`))).toEqual(RETIRED)
+  const quoted = new Set(sources.flatMap((text) => text.match(/(?<=')[\w.-]+(?=')/g) ?? []))
+  expect(Object.keys(MESSAGES).filter((code) => !quoted.has(code))).toEqual(RETIRED)
 })

@@ -17,6 +17,12 @@ const sources = globRepoFiles('{packages,test,scripts,bench}/**/*.{ts,mjs}')
 const baseNames = new Set(
   [...sources, 'vitest.config.ts'].map((path) => path.slice(path.lastIndexOf('/') + 1)),
 )
+const VARIABLE = /(?:DROVER|K3S)_[A-Z0-9_]+/g
+const variablesInCode = new Set(
+  sources
+    .filter((path) => !path.startsWith('test/docs/'))
+    .flatMap((path) => readFileSync(REPO_ROOT + path, 'utf8').match(VARIABLE) ?? []),
+)
 const { scripts } = JSON.parse(readFileSync(`${REPO_ROOT}package.json`, 'utf8')) as {
   scripts: Record<string, string>
 }
@@ -48,12 +54,7 @@ describe.each(readPages().map((page) => [page.path, page] as const))(
     it('the doc page mentions only environment variables that the code reads', () => {
       const texts = [...codes, ...codeBlocksOf(page).flatMap((block) => block.body)]
       const names = new Set(texts.flatMap((text) => text.match(/\b(?:DROVER|K3S)_[A-Z0-9_]+\b/g) ?? []))
-      const read = [...names].filter((name) =>
-        sources.some(
-          (path) => !path.startsWith('test/docs/') && readFileSync(REPO_ROOT + path, 'utf8').includes(name),
-        ),
-      )
-      expect(read).toEqual([...names])
+      expect(names.difference(variablesInCode)).toEqual(new Set())
     })
   },
 )
