@@ -12,8 +12,8 @@ const sources = ['agent', 'cli', 'coordinator', 'protocol'].flatMap((name) =>
 )
 
 /**
- * Message codes that the source no longer uses. They stay in the catalog because plans stored by older
- * versions contain them and must stay readable.
+ * Message codes that the source no longer uses. They stay in the catalog because plans and events stored by
+ * older versions contain them and must stay readable.
  */
 const RETIRED = [
   'renewal.begun',
@@ -25,6 +25,8 @@ const RETIRED = [
   'finding.cordoned',
   'why.firewall.released',
   'wait.shutdown.ends',
+  'api-level.set',
+  'api-level.token',
 ]
 
 it('every code in the message catalog is used in the source, except the retired ones', () => {
