@@ -1,4 +1,4 @@
-import { type ClusterOverview, editDistance, type HostOverview } from '@drover/protocol'
+import type { ClusterOverview, HostOverview } from '@drover/protocol'
 import {
   pluralize,
   hasK3sFailed,
@@ -9,6 +9,7 @@ import {
   UNREACHABLE_AFTER_MS,
   withoutRunningStepWaits,
   formatWait,
+  editDistance,
 } from '@drover/protocol/summary'
 
 const padTwoDigits = (number: number): string => String(number).padStart(2, '0')

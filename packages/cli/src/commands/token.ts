@@ -1,5 +1,6 @@
 import { Argument, Option } from 'commander'
-import { API_ROLES, type ApiRole, type ApiTokenBody, ApiTokenBodySchema, loginLine } from '@drover/protocol'
+import { API_ROLES, type ApiRole, type ApiTokenBody, ApiTokenBodySchema } from '@drover/protocol'
+import { loginLine } from '@drover/protocol/summary'
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
 import type { Io } from '../io.ts'

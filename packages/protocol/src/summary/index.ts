@@ -46,3 +46,5 @@ export {
 } from './label-selector.ts'
 export { claimsStartingEmpty } from './claim-outcomes.ts'
 export { OCCUPIED_REASONS } from './condition-concerns.ts'
+export { loginLine } from './login-line.ts'
+export { editDistance } from '../text/closest-match.ts'

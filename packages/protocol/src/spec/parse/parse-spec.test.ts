@@ -18,11 +18,16 @@ describe('a valid spec', () => {
   })
 
   it.each([
-    ['spec.paste-kept', '“x”', '“x”', ''],
-    ['spec.paste-kept', 'x\u00A0', 'x\u00A0', ''],
-    ['spec.paste-repaired', '“x”', 'x', 'relay: yes\n'],
-    ['spec.paste-repaired', "'for *.example.org'", 'for "*.example.org"', 'relay: yes\n'],
-  ])('parseSpec notes %s where the value %j is read as %j', (code, typed, title, more) => {
+    { code: 'spec.paste-kept', typed: '“x”', title: '“x”', more: '' },
+    { code: 'spec.paste-kept', typed: 'x\u00A0', title: 'x\u00A0', more: '' },
+    { code: 'spec.paste-repaired', typed: '“x”', title: 'x', more: 'relay: yes\n' },
+    {
+      code: 'spec.paste-repaired',
+      typed: "'for *.example.org'",
+      title: 'for "*.example.org"',
+      more: 'relay: yes\n',
+    },
+  ])('parseSpec notes $code where the value $typed is read as $title', ({ code, typed, title, more }) => {
     const addon = `addons:\n  - name: a # “a”\n    chart: oci://example.org/a\n    version: 1.0.0\n    values:\n`
     const { spec, notes } = parseSpec(`${addon}      title: ${typed}\n${VALID_SPEC}${more}`) as ValidSpec
     expect(spec.addons?.[0]?.values).toEqual({ title })

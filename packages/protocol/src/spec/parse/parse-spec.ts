@@ -227,5 +227,7 @@ export const parseSpec = (
   const plain = normalizePastedYaml(text)
   const yaml = plain === text ? written : readYaml(plain)
   const repaired = read({ ...yaml, text: plain }, normalizeSpec, { release, files })
-  return withPasteNotes(repaired, 'spec.paste-repaired', findPastedLines(text))
+  // Repairing a line that wasn't YAML at all, such as a wildcard without quotes, changes no value.
+  const changed = findPastedLines(text).filter(({ line }) => !written.faults.some((one) => one.line === line))
+  return withPasteNotes(repaired, 'spec.paste-repaired', changed)
 }
