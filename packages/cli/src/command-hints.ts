@@ -65,6 +65,14 @@ export const isRestoreGuess = (argv: readonly string[]): boolean => {
   )
 }
 
+/** Rewrites the few other spellings of a command to the one that the help shows. */
+export const toShownSpelling = (argv: readonly string[]): readonly string[] => {
+  if (argv.join(' ') === 'help --all') return ['--help', '--all']
+  if (!['host drain', 'host uncordon'].includes(commandWordsOf(argv))) return argv
+  const at = argv.findIndex((word, index) => word === 'host' && argv[index - 1] !== '--context')
+  return argv.toSpliced(at, 1)
+}
+
 /** Returns the lines to print after "unknown command", or an empty string. */
 export const hintForUnknownCommand = (argv: readonly string[]): string => {
   const words = commandWordsOf(argv)

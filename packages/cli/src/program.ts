@@ -2,7 +2,7 @@ import { Command, CommanderError, Option } from 'commander'
 import type { FieldError } from '@drover/protocol'
 import { asCliError, CliError, ExitStatus } from './cli-error.ts'
 import { CONTEXT_VARIABLE, parseContextName } from './client/profile.ts'
-import { hintForUnknownCommand, isRestoreGuess, RESTORE_TABLE } from './command-hints.ts'
+import { hintForUnknownCommand, isRestoreGuess, RESTORE_TABLE, toShownSpelling } from './command-hints.ts'
 import type { Io } from './io.ts'
 import { createOutput } from './output.ts'
 import { withKnownNames } from './queries/unknown-name.ts'
@@ -101,12 +101,12 @@ const rejectEmptyOption = (command: Command, option: Option): void => {
 
 /** Runs the CLI and returns the exit code. `argv` excludes node and the script. All output goes through `io`. */
 export const runCli = async (typed: readonly string[], io: Io): Promise<number> => {
-  const argv = typed.join(' ') === 'help --all' ? ['--help', '--all'] : typed
+  const argv = toShownSpelling(typed)
   const output = createOutput(io)
   try {
     rejectTokenArgument(argv)
     if (isRestoreGuess(argv))
-      throw new CliError(2, 'there are several kinds of restore', { remedy: RESTORE_TABLE })
+      throw new CliError(2, 'there are several kinds of restore', { remedy: RESTORE_TABLE, toShownSpelling })
     const program = await buildProgram(output.io, argv)
     await program
       .hook('preAction', (_program, command) => {
