@@ -22,21 +22,18 @@ const canHoldCopies = (host: HostRow, own: readonly string[]): boolean =>
 type RotationImpact = { readonly lost: readonly string[]; readonly isRecoverable: boolean }
 
 const readRotationImpact = async (target: DatabaseCommandContext): Promise<RotationImpact> => {
-  const { db, close } = await openDatabase(target.dataDir, target)
-  try {
-    const hosts = await readHosts(db)
-    const own = ['127.0.0.1', '::1', ...localAddresses()]
-    const targets = await readBackupTargets(db)
-    const hasLocation = targets.length > 0 || hosts.some((host) => canHoldCopies(host, own))
-    return {
-      lost: hosts
-        .filter(isTooOld)
-        .map(({ name }) => name)
-        .toSorted(compareNames),
-      isRecoverable: hasLocation && (await readRecipients(db)).length > 0,
-    }
-  } finally {
-    await close()
+  await using opened = await openDatabase(target.dataDir, target)
+  const { db } = opened
+  const hosts = await readHosts(db)
+  const own = ['127.0.0.1', '::1', ...localAddresses()]
+  const targets = await readBackupTargets(db)
+  const hasLocation = targets.length > 0 || hosts.some((host) => canHoldCopies(host, own))
+  return {
+    lost: hosts
+      .filter(isTooOld)
+      .map(({ name }) => name)
+      .toSorted(compareNames),
+    isRecoverable: hasLocation && (await readRecipients(db)).length > 0,
   }
 }
 
