@@ -13,7 +13,8 @@ it('a stored plan is still served after the code of one of its findings has been
   const planned = await callApi(coordinator, 'POST /api/v1/clusters/home/forecast', { token, body })
   const { bytes } = await db.selectFrom('forecast').select('bytes').executeTakeFirstOrThrow()
   const said = { code: 'finding.removed', args: { host: 'one' } }
-  const plan = { ...JSON.parse(gunzipSync(bytes).toString()), findings: [{ level: 'note', said, on: [] }] }
+  const stored = JSON.parse(gunzipSync(bytes).toString()) as object
+  const plan = { ...stored, findings: [{ level: 'note', said, on: [] }] }
   await db
     .updateTable('forecast')
     .set({ bytes: Buffer.from(JSON.stringify(plan)) })
