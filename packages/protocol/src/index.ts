@@ -27,12 +27,7 @@ export {
   encodeCapabilityLevel,
   readCapabilityLevel,
 } from './base/capability.ts'
-export {
-  isUpdateStep,
-  paramsForAgent,
-  requiredCapability,
-  STEP_CAPABILITIES,
-} from './steps/step-capabilities.ts'
+export { isUpdateStep, paramsForAgent, requiredCapability } from './steps/step-capabilities.ts'
 export { ClusterClaimSchema, type ClusterClaim } from './k3s/claim.ts'
 export { type Json, JsonSchema, canonicalJson, isObject, tryParseJson } from './base/json.ts'
 export { ERRORS, type ErrorCode, ErrorCodeSchema, DroverError } from './errors/index.ts'
@@ -161,7 +156,6 @@ export {
   verifiedMemberList,
 } from './firewall/members-ref.ts'
 export type { FirewallProber, ResolvedFirewall } from './planner/resolved-firewall.ts'
-export { rulesetAllows } from './firewall/admits.ts'
 export { displayedK3sVersion, type HostDrift } from './facts/drift.ts'
 export { type EtcdFact, type EtcdMember, isVotingByOwnReport, isVotingMember } from './facts/etcd.ts'
 export {
@@ -364,12 +358,9 @@ export { API_ROLES, type ApiRole, hasPermission, canGrantRole, type Permission }
 export { type RateLimitClass, type Route, routeErrorCodes, type RouteSubject } from './routes/route.ts'
 export {
   type FileUploadRoute,
-  type JsonRoute,
   type ParsedRouteInput,
   ROUTE_NAMES,
-  type RouteInput,
   type RouteName,
-  type RouteResponse,
   ROUTES,
   routeUrl,
 } from './routes/table.ts'

@@ -2,7 +2,6 @@ import {
   AGENT_CAPABILITY,
   encodeCapabilityLevel,
   readCapabilityLevel,
-  STEP_CAPABILITIES,
   type StepKind,
   STEPS,
   Capability,
@@ -11,6 +10,7 @@ import {
   requiredCapability,
 } from '@drover/protocol'
 import { expect, it } from 'vitest'
+import { STEP_CAPABILITIES } from '../../../packages/protocol/src/steps/step-capabilities.ts'
 import { createHelloFactsReader } from '../../../packages/agent/src/resident/reporting/hello-facts.ts'
 import { DEFAULT_HELLO_FACTS } from '../../kit/wire/identity.ts'
 

@@ -1,15 +1,8 @@
 import type { IncomingMessage } from 'node:http'
 import { Readable } from 'node:stream'
 import { finished } from 'node:stream/promises'
-import {
-  type ApiTokenResponse,
-  type JsonRoute,
-  type RouteResponse,
-  type RouteInput,
-  type RouteName,
-  ROUTES,
-  routeUrl,
-} from '@drover/protocol'
+import { type ApiTokenResponse, type RouteName, ROUTES, routeUrl } from '@drover/protocol'
+import type { JsonRoute, RouteResponse, RouteInput } from '@drover/protocol/routes'
 import type { Client } from '../../../packages/cli/src/client/client.ts'
 import { CliError } from '../../../packages/cli/src/cli-error.ts'
 import type { Io } from '../../../packages/cli/src/io.ts'

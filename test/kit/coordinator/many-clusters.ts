@@ -1,6 +1,7 @@
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { type Problem, type RouteInput, type RouteName, ROUTES, routeUrl } from '@drover/protocol'
+import { type Problem, type RouteName, ROUTES, routeUrl } from '@drover/protocol'
+import type { RouteInput } from '@drover/protocol/routes'
 import { CliError } from '../../../packages/cli/src/cli-error.ts'
 import type { Client } from '../../../packages/cli/src/client/client.ts'
 import { runCli } from '../../../packages/cli/src/program.ts'

@@ -1,4 +1,4 @@
-import type { RouteInput } from '@drover/protocol'
+import type { RouteInput } from '@drover/protocol/routes'
 import { callApi, type TestRequest } from './call-api.ts'
 import type { TestCoordinator } from './coordinator.ts'
 

@@ -1,6 +1,7 @@
 // What must hold whatever happens to the machines. `promises.ts` has what must hold of people's decisions.
-import { formatMessage, rulesetAllows } from '@drover/protocol'
+import { formatMessage } from '@drover/protocol'
 import { buildSummaries, utcTimeFormatter } from '@drover/protocol/summary'
+import { rulesetAllows } from '@drover/protocol/firewall'
 import { volumeStatesOf } from '../../../packages/coordinator/src/backups/volumes/volume-state.ts'
 import { isSnapshotFutureDated } from '../../../packages/coordinator/src/core/backups/retention.ts'
 import { isDbRestoreUnconfirmed } from '../../../packages/coordinator/src/fleet/state/recovery.ts'

@@ -1,7 +1,8 @@
 // What the approval of a recovery can include besides its plan.
-import type { CoordinatorRecovery, PlannedRecovery, RouteInput } from '@drover/protocol'
+import type { CoordinatorRecovery, PlannedRecovery } from '@drover/protocol'
 import { claimsStartingEmpty, formatNameList } from '@drover/protocol/summary'
 import type { Command } from 'commander'
+import type { RouteInput } from '@drover/protocol/routes'
 import { nullOnCliError } from '../cli-error.ts'
 import { isYes } from '../input/confirm.ts'
 import type { Io } from '../io.ts'

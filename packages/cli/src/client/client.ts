@@ -6,12 +6,9 @@ import {
   API_LEVEL_HEADER,
   ERRORS,
   type FileUploadRoute,
-  type JsonRoute,
   NEXT_CURSOR_HEADER,
   type Problem,
   ProblemSchema,
-  type RouteResponse,
-  type RouteInput,
   type RouteName,
   ROUTES,
   routeUrl,
@@ -19,6 +16,7 @@ import {
 } from '@drover/protocol'
 import type { RelaySocket } from '@drover/protocol/relay'
 import type { RelayTarget } from '@drover/protocol/wire'
+import type { JsonRoute, RouteResponse, RouteInput } from '@drover/protocol/routes'
 import { sanitizeLine } from '../sanitize-text.ts'
 import { CliError, UnsupportedRequestError, OutageError } from '../cli-error.ts'
 import { unreachableError } from './connect.ts'

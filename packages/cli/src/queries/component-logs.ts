@@ -1,4 +1,5 @@
-import type { ComponentLogs, RouteInput } from '@drover/protocol'
+import type { ComponentLogs } from '@drover/protocol'
+import type { RouteInput } from '@drover/protocol/routes'
 import { CliError, nullIfNotFound } from '../cli-error.ts'
 import type { Io } from '../io.ts'
 

@@ -5,15 +5,14 @@ import type { FastifyBaseLogger, FastifyInstance, FastifyReply, FastifyRequest }
 import type { ZodTypeProvider } from 'fastify-type-provider-zod'
 import type {
   ErrorCode,
-  JsonRoute,
   PlanResponse,
   RateLimitClass,
   Route,
-  RouteResponse,
   ParsedRouteInput,
   RouteName,
   ROUTES,
 } from '@drover/protocol'
+import type { JsonRoute, RouteResponse } from '@drover/protocol/routes'
 import type { Context } from '../fleet/context.ts'
 import type { Principal } from '../store/auth/api-tokens.ts'
 

@@ -18,7 +18,7 @@ type ApiToken = CreatedToken & {
   readonly revokedAt: Time | null
 }
 
-export type Tokens = { readonly api: readonly ApiToken[]; readonly join: readonly CreatedToken[] }
+type Tokens = { readonly api: readonly ApiToken[]; readonly join: readonly CreatedToken[] }
 
 /** The tokens that may have created a token. There are several only if its creator wasn't recorded. */
 const creatorsOf = (api: readonly ApiToken[], token: CreatedToken): readonly string[] =>

@@ -1,5 +1,6 @@
-import type { CoordinatorRecovery, PlannedRecovery, RouteInput } from '@drover/protocol'
+import type { CoordinatorRecovery, PlannedRecovery } from '@drover/protocol'
 import { claimsStartingEmpty, formatNameList } from '@drover/protocol/summary'
+import type { RouteInput } from '@drover/protocol/routes'
 import { useQuery } from '../live/page-context.ts'
 import { useHasPermission } from '../parts/action-button.tsx'
 import { Checkbox } from '../parts/field.tsx'

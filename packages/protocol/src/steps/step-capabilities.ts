@@ -3,7 +3,7 @@ import type { Json } from '../base/json.ts'
 import type { StepKind } from './index.ts'
 
 /** The capability level that a Drover agent needs to run a step. Agents reject unknown steps and parameters. */
-export type StepCapability = {
+type StepCapability = {
   /** Set if the step itself was added above the floor. */
   readonly min?: number
   /**

@@ -1,11 +1,6 @@
-import {
-  rulesetAllows,
-  canonicalAddress,
-  type Ruleset,
-  type SshSession,
-  type StepParams,
-} from '@drover/protocol'
+import { canonicalAddress, type Ruleset, type SshSession, type StepParams } from '@drover/protocol'
 import { isVirtualInterfaceName, VIRTUAL_INTERFACE_KINDS } from '@drover/protocol/net'
+import { rulesetAllows } from '@drover/protocol/firewall'
 import { parseIpAddr } from '../../core/linux/ip.ts'
 import type { HostReader } from '../../host/host.ts'
 import { absolutePath } from '../../host/path.ts'

@@ -1,5 +1,6 @@
 import { Option } from 'commander'
-import { type ComponentLogs, LOG_COMPONENTS, type RouteInput } from '@drover/protocol'
+import { type ComponentLogs, LOG_COMPONENTS } from '@drover/protocol'
+import type { RouteInput } from '@drover/protocol/routes'
 import { joinLines, sanitizeText } from '../../sanitize-text.ts'
 import { CliError, isNotFoundError, nullIfNotFound } from '../../cli-error.ts'
 import type { CliCommand } from '../../command.ts'

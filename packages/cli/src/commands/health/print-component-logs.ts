@@ -1,4 +1,5 @@
-import { type ComponentLogs, formatMessage, MAX_LOG_LINES, type RouteInput } from '@drover/protocol'
+import { type ComponentLogs, formatMessage, MAX_LOG_LINES } from '@drover/protocol'
+import type { RouteInput } from '@drover/protocol/routes'
 import { CliError } from '../../cli-error.ts'
 import { followLogs, RECENT_LOGS_QUERY } from '../../follow/follow-logs.ts'
 import type { Io } from '../../io.ts'

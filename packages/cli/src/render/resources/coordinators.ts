@@ -1,5 +1,5 @@
-import type { RouteResponse } from '@drover/protocol'
 import { formatDuration, pluralize } from '@drover/protocol/summary'
+import type { RouteResponse } from '@drover/protocol/routes'
 import { sanitizeLine } from '../../sanitize-text.ts'
 import type { ResourceListing } from '../text/list-output.ts'
 

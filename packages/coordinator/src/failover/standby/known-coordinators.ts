@@ -1,8 +1,9 @@
 import { createHash, X509Certificate } from 'node:crypto'
 import { isIP } from 'node:net'
 import { hostname } from 'node:os'
-import { createMessage, DroverError, type RouteResponse } from '@drover/protocol'
+import { createMessage, DroverError } from '@drover/protocol'
 import { writeFileDurably } from '@drover/protocol/node'
+import type { RouteResponse } from '@drover/protocol/routes'
 import { commit } from '../../fleet/commit.ts'
 import type { CommitDeps, Context } from '../../fleet/context.ts'
 import {

@@ -12,8 +12,8 @@ import {
   parseCidr,
   type PortsResponse,
   type Role,
-  type RouteResponse,
 } from '@drover/protocol'
+import type { RouteResponse } from '@drover/protocol/routes'
 import { hostPortOpenings, type PortOpening, portOpeningsOf } from '../../core/planner/firewall/ports.ts'
 import { desiredFirewall, firewallMembersOf } from '../../core/planner/firewall/ruleset.ts'
 import type { ClusterRow } from '../../store/clusters.ts'

@@ -1,10 +1,5 @@
-import {
-  type ClusterSpec,
-  compareK3sVersions,
-  HOUR_MS,
-  parseK3sVersion,
-  type RouteResponse,
-} from '@drover/protocol'
+import { type ClusterSpec, compareK3sVersions, HOUR_MS, parseK3sVersion } from '@drover/protocol'
+import type { RouteResponse } from '@drover/protocol/routes'
 import type { Context } from '../../fleet/context.ts'
 import { minorVersionOf } from './patch-releases.ts'
 import { memoizeByIdentity } from '../../system/memoize.ts'

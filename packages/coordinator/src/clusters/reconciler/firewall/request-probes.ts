@@ -4,9 +4,9 @@ import {
   type FirewallProber,
   type HostId,
   type PlannerInput,
-  rulesetAllows,
   isBelowFloor,
 } from '@drover/protocol'
+import { rulesetAllows } from '@drover/protocol/firewall'
 import type { ChangeDeps, Context } from '../../../fleet/context.ts'
 import {
   isSshOpenToAll,

@@ -7,8 +7,8 @@ import {
   parseCidr,
   type ResolvedConfig,
   type Ruleset,
-  rulesetAllows,
 } from '@drover/protocol'
+import { rulesetAllows } from '@drover/protocol/firewall'
 import { finding } from '../finding.ts'
 import { desiredFirewall } from './ruleset.ts'
 import type { HostConnection, ResolveInput } from '../cluster-state/resolve-input.ts'

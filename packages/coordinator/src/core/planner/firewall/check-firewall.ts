@@ -6,10 +6,10 @@ import {
   type Message,
   type PlannerInput,
   type Ruleset,
-  rulesetAllows,
 } from '@drover/protocol'
 import { VIRTUAL_INTERFACE_KINDS } from '@drover/protocol/net'
 import { isPrivateAddress } from '@drover/protocol/summary'
+import { rulesetAllows } from '@drover/protocol/firewall'
 import { finding } from '../finding.ts'
 import { filteredInterfaces } from './resolve-firewall.ts'
 import { desiredFirewallOf, frontEndOf, isFirewallConfirmed } from './firewall-state.ts'

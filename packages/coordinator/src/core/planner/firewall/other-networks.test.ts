@@ -1,11 +1,4 @@
-import {
-  type ClusterSpecSchema,
-  type HostId,
-  type PlannerInput,
-  type ResolvedConfig,
-  rulesetAllows,
-  type Ruleset,
-} from '@drover/protocol'
+import type { ClusterSpecSchema, HostId, PlannerInput, ResolvedConfig, Ruleset } from '@drover/protocol'
 import { buildHost } from '@drover/test/kit/builders/host.ts'
 import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
 import { buildPlannerInput } from '@drover/test/kit/builders/planner-input.ts'
@@ -13,6 +6,7 @@ import { fatalFindings } from '@drover/test/kit/builders/round-summary.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { expect, it } from 'vitest'
 import type * as z from 'zod'
+import { rulesetAllows } from '@drover/protocol/firewall'
 import { filteredInterfaces } from './resolve-firewall.ts'
 import { desiredFirewall } from './ruleset.ts'
 

@@ -1,16 +1,11 @@
-import {
-  rulesetAllows,
-  type ClusterSpecSchema,
-  type PlannerInput,
-  type Ruleset,
-  rulesDigest,
-} from '@drover/protocol'
+import { type ClusterSpecSchema, type PlannerInput, type Ruleset, rulesDigest } from '@drover/protocol'
 import { buildHost } from '@drover/test/kit/builders/host.ts'
 import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
 import { buildPlannerInput } from '@drover/test/kit/builders/planner-input.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { describe, expect, it } from 'vitest'
 import type * as z from 'zod'
+import { rulesetAllows } from '@drover/protocol/firewall'
 import { desiredFirewall } from './ruleset.ts'
 
 type SpecPatch = Partial<z.input<typeof ClusterSpecSchema>>

@@ -18,7 +18,7 @@ import { type Choice, chosenMembers, hostFinding, votersOf } from './request.ts'
 import { formatHostNames } from '../cluster-state/names.ts'
 
 /** Which hosts to reboot, and how. Without `hosts`, all members. */
-export type RebootSelection = RebootOptions & {
+type RebootSelection = RebootOptions & {
   readonly hosts?: readonly HostId[] | undefined
   /** The members on which the coordinator runs. */
   readonly coordinatorHosts: readonly HostId[]

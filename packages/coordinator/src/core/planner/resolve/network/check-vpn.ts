@@ -6,9 +6,9 @@ import {
   isInAny,
   type Message,
   type ResolvedConfig,
-  rulesetAllows,
 } from '@drover/protocol'
 import { podNetworkOf } from '@drover/protocol/spec'
+import { rulesetAllows } from '@drover/protocol/firewall'
 import { finding } from '../../finding.ts'
 import { desiredFirewall } from '../../firewall/ruleset.ts'
 import type { ResolveInput } from '../../cluster-state/resolve-input.ts'
