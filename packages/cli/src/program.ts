@@ -106,7 +106,7 @@ export const runCli = async (typed: readonly string[], io: Io): Promise<number> 
   try {
     rejectTokenArgument(argv)
     if (isRestoreGuess(argv))
-      throw new CliError(2, 'there are several kinds of restore', { remedy: RESTORE_TABLE, toShownSpelling })
+      throw new CliError(2, 'there are several kinds of restore', { remedy: RESTORE_TABLE })
     const program = await buildProgram(output.io, argv)
     await program
       .hook('preAction', (_program, command) => {
