@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync, rmSync } from 'node:fs'
 import { extname, join } from 'node:path'
 import { afterEach, describe, expect, it, onTestFinished } from 'vitest'
-import type { Finding, HostId, HostResponse } from '@drover/protocol'
+import type { Finding, HostId, HostResponse, Message } from '@drover/protocol'
 import { isAdvice } from '@drover/protocol/summary'
 import { runRotateKeyCommand } from '../../../packages/coordinator/src/app/commands/rotate-key.ts'
 import { convertBackups } from '../../../packages/coordinator/src/backups/snapshots/convert-backups.ts'
@@ -51,10 +51,17 @@ const corrected = (path: string, recorded: unknown): unknown =>
       : value
   })
 
-/** Parses a response, and drops the standing advice, which those releases didn't give. */
+const isAdded = (message: Message): boolean => isAdvice(message) || message.code === 'finding.old-agents'
+
+/**
+ * Parses a response, and drops what those releases didn't give: standing advice, and the finding on their own
+ * agents.
+ */
 const withoutAdvice = (text: string): unknown =>
   JSON.parse(text, (key, value: unknown) =>
-    key === 'findings' ? (value as Finding[]).filter(({ said }) => !isAdvice(said)) : value,
+    key === 'findings'
+      ? (value as (Finding | Message)[]).filter((one) => !isAdded('said' in one ? one.said : one))
+      : value,
   )
 
 const BACKUPS: Readonly<Record<string, readonly string[]>> = {
@@ -147,7 +154,7 @@ describe('data directory of release 0d90f54 only', () => {
     expect(readFileSync(dataDir.tlsKey, 'utf8')).toBe(before)
   })
 
-  it('the coordinator finishes a plan that an older release began, without starting any step twice', async () => {
+  it('the coordinator finishes a plan that an older release began, once its agents are updated, without starting any step twice', async () => {
     const ledger = await runClusterLifecycle(unpackTemporarily(version, 'half-run.tar.gz'))
     expect(ledger).toEqual([
       ...['binary.install', 'k3s.config', 'k3s.start', 'kubeconfig.read', 'k3s.uninstall'].map(

@@ -130,8 +130,8 @@ it('says why a mounted claim gets no backup', async () => {
   setMounted('idle', { pod: null })
   setMounted('stopped')
   setMounted('old', { pod: { ...POD, node: 'node-2' } })
-  site.setCapability('node-2', CAPABILITY_FLOOR - 1)
   await apply('volumeBackups: { claims: [{ name: stopped, mode: stop }] }')
+  site.setCapability('node-2', CAPABILITY_FLOOR - 1)
   await runUntil(async () => (await volume('old')).state === 'failed')
   expect(await Promise.all(['idle', 'stopped', 'old'].map(verdictOf))).toEqual([
     'pending: no running pod has it mounted',

@@ -1,3 +1,4 @@
+import { isBelowFloor } from '@drover/protocol'
 import { join } from 'node:path'
 import { callApi } from './call-api.ts'
 import { createTestClock } from './clock.ts'
@@ -11,6 +12,7 @@ import {
   reportFacts,
   sendPendingStepResults,
 } from './scripted-host.ts'
+import { buildAuthenticatedHello } from '../wire/greeting.ts'
 
 const START = 1_780_000_000_000
 const RESTART_GAP_MS = 100_000
@@ -39,6 +41,7 @@ export const runClusterLifecycle = async (
     save: () => saveScriptedHosts(file, site, starts),
     admin: await coordinator.token('admin'),
   }
+  for (const host of site.hosts) await updateOldAgent(coordinator, host)
   for (const host of site.hosts)
     await (coordinator.context.state.hosts.has(host.id)
       ? connectHost(coordinator, host, site.nodes)
@@ -50,6 +53,16 @@ export const runClusterLifecycle = async (
   await deleteCluster(lifecycle)
   await coordinator.stop()
   return site.hosts.flatMap((host) => host.ledger.map((order) => `${host.name} ${order.kind}`))
+}
+
+/** An older release has stored its own Drover agents, which get no steps until they are updated. */
+const updateOldAgent = async (
+  { context, decide }: TestCoordinator,
+  { id, keys }: ScriptedFleet['hosts'][number],
+): Promise<void> => {
+  const row = context.state.hosts.get(id)
+  if (row !== undefined && isBelowFloor(row))
+    await decide.resume({ ...buildAuthenticatedHello(keys), claimed: null })
 }
 
 type Lifecycle = {

@@ -27,7 +27,7 @@ describe('drover describe and drover status', () => {
         on, rules ffffffffffff, restored 1 time
 
       OS updates (4 s ago)
-        not reported; that needs Drover agent 0.8.0
+        not reported; that needs Drover agent 0.36.0
 
       Hardware (60 s ago)
         QEMU Standard PC (virtual)   BIOS SeaBIOS 1

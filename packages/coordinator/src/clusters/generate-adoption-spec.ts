@@ -30,7 +30,7 @@ const requireAdoptableHost = (state: FleetState, name: string): HostRow => {
         ? `${name} is in cluster ${cluster} already: if its adoption is incomplete, apply its spec to continue; for the settings that it kept outside the spec, run drover plan -f SPEC`
         : `${name} is in cluster ${cluster}, which Drover set up but this coordinator's database doesn't have: apply its spec with drover apply -f SPEC, and it keeps its data and tokens`,
     )
-  if (isBelowFloor(host)) throw oldAgentError(host)
+  if (isBelowFloor(host)) throw new DroverError('k3s.adopt', oldAgentError(host).message)
   return host
 }
 

@@ -60,7 +60,7 @@ export type RestoredWorkloads = z.infer<typeof RestoredWorkloadsSchema>
  */
 export const RESTORED_WORKLOADS = {
   params: z.strictObject({
-    /** The Nodes of the members whose Drover agent is too old to restart pods. */
+    /** Always empty. A Drover agent of 0.37.0 requires it. */
     unrestarted: z.array(z.string().max(253)),
     /** The Nodes of the members that haven't joined the restored cluster. */
     absent: z.array(z.string().max(253)),

@@ -77,7 +77,7 @@ export const HostResponseSchema = z
       .nullable(),
     rebootPending: RebootPendingSchema.optional().describe('absent: no reboot is pending'),
     osUpdates: OsUpdateStatusSchema.optional().describe(
-      'absent: its Drover agent is older than 0.8.0, and reports no pending reboot either',
+      'absent: its Drover agent is older than 0.36.0, and reports no pending reboot either',
     ),
   })
   .meta({ id: 'Host' })

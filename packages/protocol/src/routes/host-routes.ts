@@ -121,7 +121,7 @@ export const HOST_ROUTES = {
     query: HostLogsQuerySchema,
     response: HostLogsSchema,
     returns: 'The lines, oldest first',
-    errors: ['host.offline', 'step.timeout', 'resource.conflict'],
+    errors: ['host.offline', 'step.timeout', 'host.old-agent'],
   },
   'host.component': {
     method: 'GET',

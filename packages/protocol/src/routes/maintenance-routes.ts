@@ -86,7 +86,7 @@ export const MAINTENANCE_ROUTES = {
     body: HostRebootBodySchema,
     response: HostRebootSchema,
     returns: 'The reboot; poll it by its `id` until it is done',
-    errors: ['reboot.in-cluster', 'host.offline', 'resource.conflict'],
+    errors: ['reboot.in-cluster', 'host.offline', 'host.old-agent', 'resource.conflict'],
   },
   'maintenance.read-reboot': {
     method: 'GET',

@@ -4,6 +4,7 @@ import {
   type HostChecks,
   type HostResponse,
   type Inventory,
+  remedyFor,
 } from '@drover/protocol'
 import { formatDuration, pluralize } from '@drover/protocol/summary'
 import { sanitizeText } from '../../sanitize-text.ts'
@@ -40,7 +41,7 @@ export const describeHost = (host: HostResponse, { now, checks, conditions = '' 
       `\nState (${age('state')})\n${state(host.inventory)}`,
       host.findings.length === 0
         ? ''
-        : `\nFindings\n${host.findings.map((finding) => `  ${formatMessage(finding)}\n`).join('')}`,
+        : `\nFindings\n${host.findings.map((finding) => `  ${[formatMessage(finding), remedyFor(finding)].filter(Boolean).join(': ')}\n`).join('')}`,
       failedChecksText(checks),
     ].join(''),
   )

@@ -21,7 +21,7 @@ export const toOsUpdateRow = ({
 })
 
 /**
- * The text of a host's REBOOT column. A Drover agent before 0.8.0 doesn't report it, and without apt or dnf
+ * The text of a host's REBOOT column. A Drover agent before 0.36.0 doesn't report it, and without apt or dnf
  * the lack of a marker proves nothing.
  */
 export const rebootLabel = ({ rebootPending, osUpdates }: OsUpdateRow): string => {
@@ -66,7 +66,7 @@ const describeLastUpdate = (host: OsUpdateRow, now: number): string => {
 
 /** Renders the section of `describe host` about OS updates and a pending reboot. */
 export const describeOsUpdates = (host: OsUpdateRow, now: number): string => {
-  if (host.osUpdates === undefined) return '  not reported; that needs Drover agent 0.8.0\n'
+  if (host.osUpdates === undefined) return '  not reported; that needs Drover agent 0.36.0\n'
   const command = host.cluster === null ? '' : `  to reboot it: drover reboot ${host.name}\n`
   const reboot =
     host.rebootPending === undefined

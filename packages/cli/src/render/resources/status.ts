@@ -69,8 +69,8 @@ const MAX_OTHER_PROBLEMS = 5
 const SHOWN_BELOW: readonly Summary['kind'][] = ['asks', 'plan', 'run', 'finding', 'well']
 
 /**
- * True if a cluster's section shows the summary in full. That excludes notices, such as a Drover agent being
- * too old to run the checks, because they have no finding in that section, and a shutdown that has ended.
+ * True if a cluster's section shows the summary in full. That excludes notices, because they have no finding
+ * in that section, and a shutdown that has ended.
  */
 const isShownBelow = ({ kind, mark }: Summary): boolean =>
   SHOWN_BELOW.includes(kind) &&

@@ -15,7 +15,6 @@ const stubLogSearch = (
   const { hub, handlers } = fixture.coordinator
   const session = hub.session(id)
   if (session === undefined) throw new Error("the host isn't connected")
-  session.hello.takes = ['logs.search']
   const asked: ToAgentBody<'logs.search'>[] = []
   const { send } = session
   Object.assign(session, {

@@ -12,7 +12,7 @@ import {
   type InspectDeps,
   inspectingServersOf,
   inspectServer,
-  assertSomeServerAtFloor,
+  oldServersErrorOf,
 } from '../../hosts/queries/inspect-cluster.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
@@ -26,8 +26,10 @@ export const requireServers = (
 ): readonly [HostRow, ...HostRow[]] => {
   const [first, ...others] = inspectingServersOf(context, cluster)
   if (first !== undefined) return [first, ...others]
-  assertSomeServerAtFloor(context.state, cluster)
-  throw new DroverError('resource.conflict', 'no server is connected')
+  throw new DroverError(
+    'resource.conflict',
+    oldServersErrorOf(context.state, cluster)?.message ?? 'no server is connected',
+  )
 }
 
 /** Asks one server after another. Throws if none answers. */

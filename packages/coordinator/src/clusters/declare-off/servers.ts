@@ -4,14 +4,15 @@ import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { reportedIncarnationOf } from '../../hosts/orders/host-incarnation.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { servedIncarnationOf } from '../kubeconfigs/records.ts'
-import { assertSomeServerAtFloor } from '../../hosts/queries/inspect-cluster.ts'
+import { oldServersErrorOf } from '../../hosts/queries/inspect-cluster.ts'
 
 /**
  * Returns the servers that can change a Node's taint, and the params that name their cluster. Throws if there
  * is none. A server that a restore has left behind doesn't count.
  */
 export const requireServers = (state: FleetState, cluster: ClusterRow) => {
-  assertSomeServerAtFloor(state, cluster)
+  const error = oldServersErrorOf(state, cluster)
+  if (error !== null) throw error
   const incarnation = servedIncarnationOf(state, cluster)
   const online = onlineServersOf(state, cluster).map(({ id, name, facts }) => ({
     id,

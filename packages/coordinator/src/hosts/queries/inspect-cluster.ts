@@ -25,10 +25,10 @@ export type Inspected<T extends InspectionTopic> =
 export const serversOf = ({ state }: Pick<Context, 'state'>, { resolved }: ClusterRow): readonly HostRow[] =>
   serverIdsIn(resolved.roles).flatMap((id) => state.hosts.get(id) ?? [])
 
-/** Throws `host.old-agent` if every server's Drover agent is below the floor. */
-export const assertSomeServerAtFloor = (state: FleetState, cluster: ClusterRow): void => {
+/** Returns an error if every server's Drover agent is below the floor. */
+export const oldServersErrorOf = (state: FleetState, cluster: ClusterRow): DroverError | null => {
   const servers = serversOf({ state }, cluster)
-  if (servers.length > 0 && servers.every(isBelowFloor)) throw oldAgentError(...servers)
+  return servers.length > 0 && servers.every(isBelowFloor) ? oldAgentError(...servers) : null
 }
 
 export const isApiReady = ({ facts }: HostRow): boolean => facts?.value.cluster?.ready === true

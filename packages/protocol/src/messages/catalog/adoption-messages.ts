@@ -131,10 +131,6 @@ export const ADOPTION_MESSAGES = {
     text: "k3s on {hosts} reads {path}, which isn't in the spec, so new hosts won't get it",
     fix: 'after the adoption, add it to the spec under files, or under registries if it is registries.yaml, and apply the spec. Write each password or key as a reference to a named secret, which you store with drover secret set NAME',
   },
-  'finding.adopt.files-unknown': {
-    text: "the Drover agent on {hosts} is too old to report registries.yaml and k3s's other files, so the spec may lack them",
-    fix: 'to have them in the spec, update the Drover agent first: run drover join-command, then run the command that it prints on {hosts}. Then delete the spec, and run drover adopt NAME --from HOSTS again',
-  },
   'finding.adopt.secrets': {
     text: 'the hosts send the values of these secrets to the coordinator, encrypted: {names}',
     fix: 'nothing to do; the spec refers to them by name',

@@ -76,7 +76,7 @@ export const COORDINATOR_MESSAGES = {
     fix: 'renew it in the same files, which the coordinator reloads; to see which file it is, run sudo drover-coordinator web-tls',
   },
 
-  // Older Drover agents and API clients.
+  // Older Drover agents.
   'finding.agent-too-old': {
     text: 'the Drover agent on {host} is too old for {what}',
     fix: 'to update it, run drover upgrade agents; k3s keeps running',

@@ -79,7 +79,6 @@ describe('checkAdoption', () => {
       'asks finding.adopt.file-missing hosts=one path=/etc/rancher/k3s/registries.yaml',
       { files: [{ path: '/etc/rancher/k3s/registries.yaml', option: 'registries' }] },
     ],
-    ['asks finding.adopt.files-unknown hosts=one', { files: undefined }],
     [
       'note finding.adopt.differs from=10.0.0.11, fd00::11 host=one option=node-ip to=10.0.0.11',
       { secondIp: 'fd00::11' },

@@ -45,9 +45,6 @@ const checkAdoptedFiles = (input: PlannerInput): readonly Finding[] => {
   const outside = members.flatMap((member) =>
     pathsOutsideSpec(input, member).map((path) => ({ path, member })),
   )
-  const silent = members.filter(
-    (member) => existingK3sOn(member) !== undefined && existingK3sOn(member)?.files === undefined,
-  )
   const names = [...new Set(members.flatMap((member) => reportedSecretsOf(input, member)))]
     .toSorted()
     .join(', ')
@@ -61,9 +58,6 @@ const checkAdoptedFiles = (input: PlannerInput): readonly Finding[] => {
         }),
       ),
     ),
-    ...(silent.length === 0
-      ? []
-      : [finding('asks', createMessage('finding.adopt.files-unknown', { hosts: formatHostNames(silent) }))]),
     ...(names === '' ? [] : [finding('note', createMessage('finding.adopt.secrets', { names }))]),
   ]
 }
