@@ -15,7 +15,12 @@ const isPlaceholder = (word: string): boolean => /[A-Z]{2}/.test(word)
 
 /** Runs the CLI's parser and its preAction checks, but no action. Placeholders pass as any value. */
 const parseCli = async (args: readonly string[]): Promise<void> => {
-  const program = await buildProgram(createFakeIo())
+  // Only some resource types of `drover get` take a cluster, so `get VALUE CLUSTER` is checked as `get ports
+  // CLUSTER`.
+  const words =
+    args[0] === 'get' && args.length > 2 && isPlaceholder(args[1] ?? '') ? args.with(1, 'ports') : args
+  const typed = args.join(' ') === 'help --all' ? ['--help'] : words
+  const program = await buildProgram(createFakeIo(), typed)
   for (const command of subcommandsOf(program)) {
     command.action(() => undefined)
     for (const input of [...command.options, ...command.registeredArguments]) {
@@ -26,11 +31,6 @@ const parseCli = async (args: readonly string[]): Promise<void> => {
         )
     }
   }
-  // Only some resource types of `drover get` take a cluster, so `get VALUE CLUSTER` is checked as `get ports
-  // CLUSTER`.
-  const words =
-    args[0] === 'get' && args.length > 2 && isPlaceholder(args[1] ?? '') ? args.with(1, 'ports') : args
-  const typed = args.join(' ') === 'help --all' ? ['--help'] : words
   await program.parseAsync([...typed], { from: 'user' }).catch((error: { readonly exitCode?: number }) => {
     // --help and --version end the parser with exit code 0.
     if (error.exitCode !== 0) throw error

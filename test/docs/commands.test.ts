@@ -41,7 +41,7 @@ const callsOf = (line: string): readonly (readonly string[])[] =>
 
 /** Returns the CLI's parse error for these arguments, or null if they are valid. */
 const parseErrorOf = async (args: readonly string[]): Promise<string | null> => {
-  const program = await buildProgram(noopIo)
+  const program = await buildProgram(noopIo, args)
   for (const command of subcommandsOf(program)) command.action(() => undefined)
   try {
     await program.parseAsync([...args], { from: 'user' })

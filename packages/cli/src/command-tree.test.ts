@@ -27,7 +27,7 @@ const examplesOf = (command: Command): readonly (readonly string[])[] => {
 
 /** Parses a command line without running it, and returns the command that it selects or the error. */
 const parse = async (args: readonly string[]): Promise<string> => {
-  const parser = await buildProgram(createFakeIo())
+  const parser = await buildProgram(createFakeIo(), args)
   let selected = ''
   for (const command of subcommandsOf(parser)) command.action(() => void (selected = pathOf(command)))
   return parser.parseAsync([...args], { from: 'user' }).then(
