@@ -403,7 +403,7 @@ it('a Drover agent below the floor is named once, and gets nothing but a new key
 })
 
 it.each([
-  ['a run that waits for it', async () => void (await drover('reboot', 'node-2', '--yes'))],
+  ['a run that waits for it', () => drover('reboot', 'node-2', '--yes')],
   ['an unreachable server', () => disconnectHost(lab.coordinator, lab.hosts[0])],
 ])('the update of a Drover agent below the floor is not held up by %s', async (_, arrange) => {
   await createCluster()

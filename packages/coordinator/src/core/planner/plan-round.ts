@@ -69,7 +69,7 @@ import { serversWipedBeyondRepair } from './drift/check-drift.ts'
 import { volumeRestoreRequestOf } from './restore/restore-volumes.ts'
 import { planShutdownRound, shutdownRequestOf } from './maintenance/shut-down.ts'
 import { recoverVolumes } from './restore/recover-volumes.ts'
-import { checkDamagedStarts } from './adoption/damaged-settings.ts'
+import { checkDamagedStarts } from './host-setup/damaged-settings.ts'
 
 /**
  * The planner rules, in the order they run. A rule with unfinished work holds back the disruptive actions of

@@ -65,17 +65,21 @@ const NEVER_CONNECTED: HostConnection = { online: false, onlineAt: 0, clockOffse
 const offlineVerdict = ({ onlineAt, lastMessageAt = onlineAt }: HostConnection, now: number): Verdict =>
   now - lastMessageAt >= UNREACHABLE_AFTER_MS ? UNREACHABLE : RECONNECTING
 
+const freshnessOf = (state: FleetState, host: HostRow, now: number): Verdict => {
+  const seenAt = host.facts?.seenAt ?? 0
+  if (isHostOnline(state, host) && now - seenAt <= STALE_AFTER_MS.host) return PASSED
+  const { onlineAt } = state.live.get(host.id) ?? NEVER_CONNECTED
+  // A slow host that is starting k3s can take minutes for one report.
+  return now - Math.max(onlineAt, seenAt) > TIME_LIMITS_MS.step ? failed('ReportsStale') : CHECKING
+}
+
 const reachabilityOf = (state: FleetState, host: HostRow, now: number): Verdict => {
   const live = state.live.get(host.id) ?? NEVER_CONNECTED
   if (isPoweredOff(state, host.id, now)) return unknown('PoweredOff')
   if (!live.online)
     return isAbsenceExpected(state, host.id, now) ? unknown('Rebooting') : offlineVerdict(live, now)
-  // What it leaves out of its reports would read as fine.
-  if (isBelowFloor(host)) return AGENT_TOO_OLD
-  const seenAt = host.facts?.seenAt ?? 0
-  if (isHostOnline(state, host) && now - seenAt <= STALE_AFTER_MS.host) return PASSED
-  // A slow host that is starting k3s can take minutes for one report.
-  return now - Math.max(live.onlineAt, seenAt) > TIME_LIMITS_MS.step ? failed('ReportsStale') : CHECKING
+  // What an old Drover agent leaves out of its reports would read as fine.
+  return isBelowFloor(host) ? AGENT_TOO_OLD : freshnessOf(state, host, now)
 }
 
 /** Steps that serve a request, take snapshots or need no approval aren't drift. */

@@ -29,6 +29,6 @@ export const kindOf = (rollout: Rollout): RolloutKind => {
 export const obstacleOf = (context: Context, rollout: Rollout, item: RolloutItem): Obstacle | null => {
   const own = kindOf(rollout).obstacle?.(context, rollout, item) ?? null
   const common = commonObstacleOf(context, item)
-  if (common?.state !== 'skipped' && updatesOldAgent(context.state, rollout, item)) return own
-  return own?.state === 'skipped' && common?.state !== 'skipped' ? own : (common ?? own)
+  if (common?.state === 'skipped') return common
+  return own?.state === 'skipped' || updatesOldAgent(context.state, rollout, item) ? own : (common ?? own)
 }

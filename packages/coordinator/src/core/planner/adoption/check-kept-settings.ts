@@ -9,7 +9,7 @@ import { hostConfig } from '../desired-state/host-config.ts'
 import { finding } from '../finding.ts'
 import { isSameSetting } from './merge-kept-settings.ts'
 import { formatHostNames } from '../cluster-state/names.ts'
-import { hasWrongValues } from './damaged-settings.ts'
+import { hasWrongValues } from '../host-setup/damaged-settings.ts'
 
 /** Settings that a new host has its own value for. */
 const OF_ONE_HOST = /^(?:advertise-address|flannel-iface|node-ip|node-external-ip|node-name)$/

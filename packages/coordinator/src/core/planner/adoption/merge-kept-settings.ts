@@ -16,7 +16,7 @@ import { makeAction } from '../actions/action.ts'
 import { decideForEachMember } from '../actions/rule-results.ts'
 import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
 import { hostConfig } from '../desired-state/host-config.ts'
-import { hasWrongValues } from './damaged-settings.ts'
+import { hasWrongValues } from '../host-setup/damaged-settings.ts'
 
 type Merge = { readonly keys: string[]; readonly config: K3sConfig }
 

@@ -9,7 +9,7 @@ import {
 import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
 import { finding } from '../finding.ts'
 import { desiredSysctls } from '../desired-state/host-status.ts'
-import { damagedSettingsMessages } from '../adoption/damaged-settings.ts'
+import { damagedSettingsMessages } from './damaged-settings.ts'
 
 /** Returns one message for each setting of the k3s service that overrides Drover's config file. */
 export const serviceOverrideMessages = (

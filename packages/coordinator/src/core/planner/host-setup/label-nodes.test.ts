@@ -13,7 +13,6 @@ const hosts = names.map((name, at) => buildHost({ name, ip: `10.0.0.${String(11 
 const labelled = (labels?: Record<string, string>): PlannerInput['spec'] =>
   buildSpec({ servers: { names: ['one'] }, agents: { names: ['w1', 'w2'], ...(labels ? { labels } : {}) } })
 const converged = convergedPlannerInput(buildPlannerInput({ hosts, spec: labelled({ tier: 'web' }) }).input)
-const ONE = hostIdOf('one')
 const W1 = hostIdOf('w1')
 
 const having = (id: typeof W1, facts: Partial<HostFacts>, input = converged): PlannerInput =>
