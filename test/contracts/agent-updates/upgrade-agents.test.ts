@@ -402,13 +402,24 @@ it('a Drover agent below the floor is named once, and gets nothing but a new key
   expect(new Set([...lab.coordinator.hub.sent.values()].flat().map(({ t }) => t))).toEqual(new Set(['order']))
 })
 
-it.each([
-  ['a run that waits for it', () => drover('reboot', 'node-2', '--yes')],
-  ['an unreachable server', () => disconnectHost(lab.coordinator, lab.hosts[0])],
-])('the update of a Drover agent below the floor is not held up by %s', async (_, arrange) => {
+it("the update of a Drover agent below the floor isn't held up by a run that waits for it", async () => {
   await createCluster()
   const [, old] = lab.hosts
-  await arrange()
+  expect(await drover('reboot', 'node-2', '--yes', '--no-drain')).toMatchObject({ code: 0 })
+  await reconnectAs(old, CAPABILITY_FLOOR - 1)
+  await upgrade('--yes')
+  const states: unknown[] = []
+  while (updatesOf(old) === 0 && states.length < 90) {
+    await pass(1)
+    states.push(runStateOf(lab.coordinator))
+  }
+  expect([updatesOf(old), new Set(states)]).toEqual([1, new Set(['waiting'])])
+})
+
+it("the update of a Drover agent below the floor isn't held up by an unreachable server", async () => {
+  await createCluster()
+  const [server, old] = lab.hosts
+  await disconnectHost(lab.coordinator, server)
   await reconnectAs(old, CAPABILITY_FLOOR - 1)
   await upgrade('--yes')
   await pass(70)
