@@ -1,3 +1,4 @@
+import { setTimeout as wait } from 'node:timers/promises'
 import { errorMessageOf } from '@drover/protocol'
 import { lanInterfaceOf, presentEpochStatement } from '@drover/protocol/node'
 import { isLaterTerm, SESSION_TIMEOUTS_MS } from '@drover/protocol/wire'
@@ -5,13 +6,7 @@ import { attemptConnection } from './connection-attempt.ts'
 import { type CoordinatorSearch, createCoordinatorSearch } from './coordinator-search.ts'
 import { type AgentSession, runSession } from './session.ts'
 import type { HandshakeResult } from './handshake.ts'
-import {
-  type Link,
-  LinkClosed,
-  type LinkMessageSchemas,
-  type LinkOptions,
-  type LinkTimeouts,
-} from './types.ts'
+import { type Link, LinkClosed, type LinkOptions, type LinkTimeouts } from './types.ts'
 import { type AttemptOutcome, createUrlRotation } from './url-rotation.ts'
 
 /** Estimates the coordinator's time without using the host's wall clock. */
@@ -39,7 +34,7 @@ export const createServerClock = (): ServerClock => {
 }
 
 /** The default timeouts and intervals, as defined by the protocol. */
-export const DEFAULT_LINK_TIMEOUTS: LinkTimeouts = {
+const DEFAULT_LINK_TIMEOUTS: LinkTimeouts = {
   connect: SESSION_TIMEOUTS_MS.connect,
   challenge: SESSION_TIMEOUTS_MS.challenge,
   accept: SESSION_TIMEOUTS_MS.accept,
@@ -51,8 +46,8 @@ export const DEFAULT_LINK_TIMEOUTS: LinkTimeouts = {
   retry: null,
 }
 
-type ConnectionLoop<M extends LinkMessageSchemas> = {
-  options: LinkOptions<M>
+type ConnectionLoop = {
+  options: LinkOptions
   times: LinkTimeouts
   clock: ServerClock
   stop: AbortController
@@ -65,9 +60,9 @@ type ConnectionLoop<M extends LinkMessageSchemas> = {
  * again and never reuses the join token. Only the TLS pin and key from the join command are trusted, or
  * replacements signed by that key.
  */
-export const connectToCoordinator = <M extends LinkMessageSchemas>(options: LinkOptions<M>): Link => {
+export const connectToCoordinator = (options: LinkOptions): Link => {
   const times: LinkTimeouts = { ...DEFAULT_LINK_TIMEOUTS, ...options.times }
-  const running: ConnectionLoop<M> = {
+  const running: ConnectionLoop = {
     options,
     times,
     clock: createServerClock(),
@@ -97,7 +92,7 @@ export const connectToCoordinator = <M extends LinkMessageSchemas>(options: Link
   }
 }
 
-const keepConnected = async <M extends LinkMessageSchemas>(running: ConnectionLoop<M>): Promise<void> => {
+const keepConnected = async (running: ConnectionLoop): Promise<void> => {
   const { options, times, search } = running
   const rotation = createUrlRotation(times.stable)
   while (!isStopped(running)) {
@@ -111,24 +106,21 @@ const keepConnected = async <M extends LinkMessageSchemas>(running: ConnectionLo
     const retryInMs = times.retry === null ? defaultDelayMs : times.retry(defaultDelayMs)
     search.noteFailure(url, outcome.cause, retryInMs)
     options.onState({ kind: 'waiting', cause: outcome.cause, retryInMs })
-    if (!isStopped(running)) await sleep(retryInMs, search.interrupted())
+    if (!isStopped(running))
+      await wait(retryInMs, undefined, { signal: search.interrupted() }).catch(() => undefined)
   }
 }
 
-const isStopped = <M extends LinkMessageSchemas>(running: ConnectionLoop<M>): boolean =>
-  running.stop.signal.aborted
+const isStopped = (running: ConnectionLoop): boolean => running.stop.signal.aborted
 
 /** The URL that worked last comes first, then those that the coordinator announced, then the join command's. */
-const knownUrls = async <M extends LinkMessageSchemas>(options: LinkOptions<M>): Promise<string[]> => {
+const knownUrls = async (options: LinkOptions): Promise<string[]> => {
   const last = options.store.takeover?.read().url
   const others = [...(await options.store.endpoints()), ...options.coordinator.urls]
   return [...new Set(last === undefined ? others : [last, ...others])]
 }
 
-const tryOnce = async <M extends LinkMessageSchemas>(
-  running: ConnectionLoop<M>,
-  url: string,
-): Promise<AttemptOutcome> => {
+const tryOnce = async (running: ConnectionLoop, url: string): Promise<AttemptOutcome> => {
   const { options, search, times } = running
   try {
     const result = await attemptConnection(options, { url, signal: search.interrupted(url) }, times)
@@ -146,8 +138,8 @@ const tryOnce = async <M extends LinkMessageSchemas>(
  * Disconnects from a coordinator that has been replaced, without accepting anything from it. Then sends it
  * the signed proof of the takeover, so that the old coordinator stops.
  */
-const leaveOldCoordinator = async <M extends LinkMessageSchemas>(
-  { options, times, search, stop }: ConnectionLoop<M>,
+const leaveOldCoordinator = async (
+  { options, times, search, stop }: ConnectionLoop,
   url: string,
   { socket }: HandshakeResult & { ok: true },
 ): Promise<AttemptOutcome> => {
@@ -166,8 +158,8 @@ const leaveOldCoordinator = async <M extends LinkMessageSchemas>(
  * Ends a session whose coordinator doesn't answer, if a standby has taken over. Otherwise the session stays
  * open until it times out, because reconnecting would add load to a slow coordinator or link.
  */
-const leaveForStandby = async <M extends LinkMessageSchemas>(
-  { options, times, search, stop }: ConnectionLoop<M>,
+const leaveForStandby = async (
+  { options, times, search, stop }: ConnectionLoop,
   current: string,
   { socket, accept }: HandshakeResult & { ok: true },
 ): Promise<void> => {
@@ -183,18 +175,19 @@ const leaveForStandby = async <M extends LinkMessageSchemas>(
   await Promise.all(standbys.filter((url) => url !== current).map(tryStandby))
 }
 
-const runUntilClosed = async <M extends LinkMessageSchemas>(
-  running: ConnectionLoop<M>,
+const runUntilClosed = async (
+  running: ConnectionLoop,
   url: string,
   result: HandshakeResult & { ok: true },
 ): Promise<AttemptOutcome> => {
   const { options, times, clock } = running
   const { nodeId, state, enrolment, endpoints, epoch, serverTime, digests } = result.accept
   clock.set(serverTime, result.acceptedAt)
-  const skewMs = Date.now() - (clock.at(performance.now()) ?? 0)
-  await persistOrDisconnect(result, async () =>
-    options.store.accepted({ nodeId, state, enrolment, endpoints, epoch }),
-  )
+  // Drop the connection if the enrolment record can't be saved. The next ACCEPT delivers the record again.
+  await options.store.accepted({ nodeId, state, enrolment, endpoints, epoch }).catch((error: unknown) => {
+    result.socket.terminate()
+    throw error
+  })
   running.search.stop()
   options.store.takeover?.update({
     url,
@@ -205,7 +198,7 @@ const runUntilClosed = async <M extends LinkMessageSchemas>(
     times,
     onOverdue: () => void leaveForStandby(running, url, result).catch(() => undefined),
   })
-  options.onState({ kind: 'open', url, nodeId, state, epoch, skewMs, digests })
+  options.onState({ kind: 'open', url, nodeId, state, epoch, digests })
   const close = await running.session.ended
   const hasTimedOut = running.session.hasTimedOut()
   running.session = null
@@ -215,30 +208,4 @@ const runUntilClosed = async <M extends LinkMessageSchemas>(
     retryAfterMs: 0,
     openMs: performance.now() - result.acceptedAt,
   }
-}
-
-/** Drops the connection if the enrolment record can't be saved. The next ACCEPT delivers the record again. */
-const persistOrDisconnect = async (
-  result: HandshakeResult & { ok: true },
-  write: () => Promise<void>,
-): Promise<void> => {
-  try {
-    await write()
-  } catch (error) {
-    result.socket.terminate()
-    throw error
-  }
-}
-
-const sleep = async (ms: number, signal: AbortSignal): Promise<void> => {
-  if (signal.aborted) return
-  await new Promise<void>((resolve) => {
-    const done = (): void => {
-      clearTimeout(timer)
-      signal.removeEventListener('abort', done)
-      resolve()
-    }
-    const timer = setTimeout(done, ms)
-    signal.addEventListener('abort', done, { once: true })
-  })
 }

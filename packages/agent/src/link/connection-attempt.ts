@@ -7,7 +7,7 @@ import {
   openPinnedSocket,
 } from '@drover/protocol/node'
 import { performHandshake, type HandshakeResult } from './handshake.ts'
-import type { LinkMessageSchemas, LinkOptions, LinkTimeouts } from './types.ts'
+import type { LinkOptions, LinkTimeouts } from './types.ts'
 
 type Target = { url: string; signal: AbortSignal }
 
@@ -21,8 +21,8 @@ const failedHandshake = (cause: (HandshakeResult & { ok: false })['cause']): Han
  * Makes one connection attempt to one URL, from TCP connect to ACCEPT. Retries once if the coordinator has
  * rotated its keys and proves that it is the same coordinator.
  */
-export const attemptConnection = async <M extends LinkMessageSchemas>(
-  options: LinkOptions<M>,
+export const attemptConnection = async (
+  options: LinkOptions,
   target: Target,
   times: LinkTimeouts,
 ): Promise<HandshakeResult> => {
@@ -32,8 +32,8 @@ export const attemptConnection = async <M extends LinkMessageSchemas>(
     : first
 }
 
-const tryOnce = async <M extends LinkMessageSchemas>(
-  options: LinkOptions<M>,
+const tryOnce = async (
+  options: LinkOptions,
   target: Target,
   times: LinkTimeouts,
 ): Promise<HandshakeResult> => {
@@ -88,10 +88,7 @@ const isIdentityMismatch = (result: HandshakeResult): boolean => {
  * Fetches the coordinator's signed list of key changes, in case it rotated its keys while this host was
  * offline. Returns true if the trusted keys changed.
  */
-const followKeyRotation = async <M extends LinkMessageSchemas>(
-  { coordinator, times }: LinkOptions<M>,
-  target: Target,
-): Promise<boolean> => {
+const followKeyRotation = async ({ coordinator, times }: LinkOptions, target: Target): Promise<boolean> => {
   const url = URL.parse(target.url)
   if (coordinator.applySuccession === undefined || url === null) return false
   const timeoutSignal = AbortSignal.timeout(times?.connect ?? SESSION_TIMEOUTS_MS.connect)

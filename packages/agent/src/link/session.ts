@@ -17,14 +17,7 @@ import {
 } from '@drover/protocol/node'
 import { WebSocket } from 'ws'
 import { type HandshakeResult, rawDataToBytes } from './handshake.ts'
-import {
-  LinkClosed,
-  type LinkMessage,
-  type LinkMessageSchemas,
-  type LinkOptions,
-  type LinkTimeouts,
-  type SendOptions,
-} from './types.ts'
+import { LinkClosed, type LinkOptions, type LinkTimeouts, type SendOptions } from './types.ts'
 
 /** Runs writes in order, within the coordinator's per-host rate limit. */
 type WriteLimiter = { add: (write: () => void, dropped: () => void) => void; stop: () => void }
@@ -87,10 +80,10 @@ export type AgentSession = {
 }
 
 type Pending = { resolve: () => void; reject: (error: Error) => void }
-type SessionState<M extends LinkMessageSchemas> = {
+type SessionState = {
   socket: WebSocket
   channel: FrameChannel
-  options: LinkOptions<M>
+  options: LinkOptions
   limiter: WriteLimiter
   /** Sent messages awaiting acknowledgement, by message id. */
   unacknowledged: Map<string, Pending[]>
@@ -103,11 +96,7 @@ type SessionState<M extends LinkMessageSchemas> = {
  */
 const HEARTBEAT_SLACK = 1.05
 
-const createHeartbeats = <M extends LinkMessageSchemas>(
-  running: SessionState<M>,
-  times: LinkTimeouts,
-  onOverdue: () => void,
-) => {
+const createHeartbeats = (running: SessionState, times: LinkTimeouts, onOverdue: () => void) => {
   let overdue: NodeJS.Timeout | undefined
   const onAnswer = (): void => {
     clearTimeout(overdue)
@@ -134,8 +123,8 @@ const createHeartbeats = <M extends LinkMessageSchemas>(
  * Runs an accepted session. The first heartbeat is sent immediately, and the coordinator treats it as the
  * start of the session.
  */
-export const runSession = <M extends LinkMessageSchemas>(
-  options: LinkOptions<M>,
+export const runSession = (
+  options: LinkOptions,
   from: HandshakeResult & { ok: true },
   { times: defaults, onOverdue }: { readonly times: LinkTimeouts; readonly onOverdue: () => void },
 ): AgentSession => {
@@ -144,7 +133,7 @@ export const runSession = <M extends LinkMessageSchemas>(
   const { keys, coordinator } = options
   const channel = createFrameChannel({ sends: 'a2c', sessionId, key: keys.node, peer: coordinator.key })
   const limiter = createWriteLimiter(() => performance.now())
-  const running: SessionState<M> = {
+  const running: SessionState = {
     socket,
     channel,
     options,
@@ -187,9 +176,7 @@ export const runSession = <M extends LinkMessageSchemas>(
     confirmEveryMs: from.accept.limits.confirmsFacts === true ? times.heartbeat : null,
     heartbeat: heartbeats.send,
     send: async (t, body, sendOptions = {}) => send(running, { t, body, options: sendOptions }),
-    bye: async () => {
-      await sendBye(running)
-    },
+    bye: () => sendBye(running),
     ended,
     hasTimedOut: () => hasTimedOut,
   }
@@ -197,10 +184,7 @@ export const runSession = <M extends LinkMessageSchemas>(
 
 type OutgoingMessage = { t: string; body: unknown; options: SendOptions }
 
-const send = async <M extends LinkMessageSchemas>(
-  running: SessionState<M>,
-  outgoing: OutgoingMessage,
-): Promise<void> => {
+const send = async (running: SessionState, outgoing: OutgoingMessage): Promise<void> => {
   const { id = randomUUID(), re, ack = false } = outgoing.options
   const header = re === undefined ? { t: outgoing.t, id } : { t: outgoing.t, id, re }
   const frame: FrameContent = { kind: 'data', header, body: encodeJsonBytes(outgoing.body) }
@@ -215,10 +199,7 @@ const send = async <M extends LinkMessageSchemas>(
  * Signs each frame only when it is written, because the signing assigns its sequence number and those must
  * arrive in order.
  */
-const write = async <M extends LinkMessageSchemas>(
-  running: SessionState<M>,
-  frame: FrameContent,
-): Promise<void> => {
+const write = async (running: SessionState, frame: FrameContent): Promise<void> => {
   const { socket, channel, limiter } = running
   await new Promise<void>((resolve, reject) => {
     const dropped = (): void => reject(new LinkClosed('no session'))
@@ -234,10 +215,7 @@ const write = async <M extends LinkMessageSchemas>(
 }
 
 /** Handles one verified frame. Returns a WebSocket close code if the session must end, otherwise null. */
-const handleFrame = <M extends LinkMessageSchemas>(
-  running: SessionState<M>,
-  frame: FrameContent,
-): number | null => {
+const handleFrame = (running: SessionState, frame: FrameContent): number | null => {
   if (frame.kind === 'data') return handleDataFrame(running, frame)
   if (frame.kind === 'bye')
     return parseJsonBytesAs(byeBodySchema, frame.body).ok ? 1000 : CLOSE_CODES.malformed
@@ -250,20 +228,17 @@ const handleFrame = <M extends LinkMessageSchemas>(
   return null
 }
 
-const handleDataFrame = <M extends LinkMessageSchemas>(
-  running: SessionState<M>,
-  frame: FrameContent,
-): number | null => {
+const handleDataFrame = (running: SessionState, frame: FrameContent): number | null => {
   const { options, socket } = running
   const { t, id, re } = frame.header
   const schema = Object.hasOwn(options.messages, t) ? options.messages[t] : undefined
   if (schema === undefined) return CLOSE_CODES.malformed
   const body = parseJsonBytesAs(schema, frame.body)
   if (!body.ok) return CLOSE_CODES.malformed
-  const message = { t, id, re, body: body.value } as LinkMessage<M>
+
   running.inbox = running.inbox
     .then(async () => {
-      await options.onMessage(message)
+      await options.onMessage({ t, id, re, body: body.value })
       await acknowledge(running, id)
     })
     .catch(() => {
@@ -272,10 +247,7 @@ const handleDataFrame = <M extends LinkMessageSchemas>(
   return null
 }
 
-const acknowledge = async <M extends LinkMessageSchemas>(
-  running: SessionState<M>,
-  id: string,
-): Promise<void> => {
+const acknowledge = async (running: SessionState, id: string): Promise<void> => {
   if (running.socket.readyState !== WebSocket.OPEN) return
   // A failed write is ignored, because the coordinator resends the message and it is acknowledged then.
   await write(running, {
@@ -285,7 +257,7 @@ const acknowledge = async <M extends LinkMessageSchemas>(
   }).catch(() => undefined)
 }
 
-const sendBye = async <M extends LinkMessageSchemas>(running: SessionState<M>): Promise<void> => {
+const sendBye = async (running: SessionState): Promise<void> => {
   const frame: FrameContent = {
     kind: 'bye',
     header: { t: 'bye', id: randomUUID() },

@@ -87,9 +87,7 @@ export type LinkReportSources = {
 export type LinkMessageSchemas = Readonly<Record<string, z.ZodType>>
 
 /** A verified and validated message; `re` is the id of the message that it answers. */
-export type LinkMessage<M extends LinkMessageSchemas> = {
-  [T in keyof M & string]: { t: T; id: string; re: string | undefined; body: z.infer<M[T]> }
-}[keyof M & string]
+export type LinkMessage = { t: string; id: string; re: string | undefined; body: unknown }
 
 /** Why the agent isn't connected. Only `refused` comes from a message signed by the coordinator. */
 export type DisconnectCause =
@@ -108,7 +106,7 @@ export type DisconnectCause =
     }
   | { code: 'ended'; close: number; detail: string }
 
-/** The state of the connection; `skewMs` is this host's wall clock minus the coordinator's. */
+/** The state of the connection. */
 export type LinkState =
   | { kind: 'connecting'; url: string }
   | {
@@ -117,7 +115,6 @@ export type LinkState =
       nodeId: string
       state: HostAdmissionState
       epoch: number
-      skewMs: number
       digests?: AcceptMessage['digests']
     }
   | { kind: 'waiting'; cause: DisconnectCause; retryInMs: number }
@@ -140,17 +137,17 @@ export type LinkTimeouts = {
   retry: ((usualMs: number) => number) | null
 }
 
-export type LinkOptions<M extends LinkMessageSchemas> = {
+export type LinkOptions = {
   coordinator: LinkCoordinator
   keys: LinkKeys
   store: LinkStore
   reports: LinkReportSources
-  messages: M
+  messages: LinkMessageSchemas
   /**
    * Handles a message. Must resolve only once the message is safely handled (journaled), because it is then
    * acknowledged.
    */
-  onMessage: (message: LinkMessage<M>) => Promise<void>
+  onMessage: (message: LinkMessage) => Promise<void>
   onState: (state: LinkState) => void
   times?: Partial<LinkTimeouts>
 }

@@ -27,8 +27,7 @@ import { startInventoryReporter } from './reporting/inventory-reporter.ts'
 import { createInventoryTriggers } from './reporting/inventory-triggers.ts'
 import { createReportOutbox } from './reporting/report-outbox.ts'
 
-type Messages = typeof TO_AGENT_SCHEMAS
-type AgentLink = Pick<LinkOptions<Messages>, 'coordinator' | 'keys' | 'store' | 'times'>
+type AgentLink = Pick<LinkOptions, 'coordinator' | 'keys' | 'store' | 'times'>
 
 export type AgentDaemonOptions = {
   readonly link: AgentLink
@@ -183,7 +182,7 @@ const linkPartsOf = ({
   orders,
   handlers,
   opened: onSessionOpen,
-}: LinkWiring): Pick<LinkOptions<Messages>, 'messages' | 'reports' | 'onMessage' | 'onState'> => ({
+}: LinkWiring): Pick<LinkOptions, 'messages' | 'reports' | 'onMessage' | 'onState'> => ({
   messages: TO_AGENT_SCHEMAS,
   reports: {
     hello: options.hello,
@@ -193,7 +192,7 @@ const linkPartsOf = ({
     }),
   },
   onMessage: async ({ t, body }) => {
-    const handle = handlers[t] as (body: unknown) => Promise<void>
+    const handle = handlers[t as keyof MessageHandlers] as (body: unknown) => Promise<void>
     try {
       await handle(body)
     } catch (error) {

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest'
 import type { LinkState } from '../../link/index.ts'
 import { toAgentStatus } from './status-file.ts'
 
-const open = { kind: 'open', url: 'https://c', nodeId: 'h-a', epoch: 1, skewMs: 0 } as const
+const open = { kind: 'open', url: 'https://c', nodeId: 'h-a', epoch: 1 } as const
 const none = () => ({ http: '', https: '', except: '' })
 const waiting = (cause: Extract<LinkState, { kind: 'waiting' }>['cause']): LinkState => ({
   kind: 'waiting',
@@ -11,7 +11,7 @@ const waiting = (cause: Extract<LinkState, { kind: 'waiting' }>['cause']): LinkS
 })
 
 it('uses the host id, not its name, in the approval command', () => {
-  expect(toAgentStatus({ ...open, state: 'pending', skewMs: 0 }, none)).toMatchObject({
+  expect(toAgentStatus({ ...open, state: 'pending' }, none)).toMatchObject({
     id: 'h-a',
     message: expect.stringMatching(/drover approve host h-a$/) as string,
   })
