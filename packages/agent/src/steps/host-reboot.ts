@@ -117,7 +117,6 @@ const apply = async (host: HostWriter, context: Context): Promise<null> => {
 
 /** Reboots the host. The order names the boot to end, so repeating it can't cause a second reboot. */
 export const hostRebootStep: StepModule<'host.reboot'> = {
-  kind: 'host.reboot',
   check,
   apply,
   verify: async (host, context) => {

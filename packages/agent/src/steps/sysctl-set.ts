@@ -55,7 +55,6 @@ const verify: StepModule<'sysctl.set'>['verify'] = async (host, context, receipt
 
 /** Sets sysctls now and at every boot, and records their original values. */
 export const sysctlSetStep: StepModule<'sysctl.set'> = {
-  kind: 'sysctl.set',
   check,
   note: async (host, context) => ({
     files: await saveFiles(host, context.order, [ORIGINAL_VALUES_FILE, SYSCTL_FILE]),

@@ -13,7 +13,6 @@ const hasFailedJob = async (host: HostReader, { name, job }: StepParams<'chart.r
 
 /** k3s creates a chart's Helm job again as soon as it is deleted. */
 export const chartRestartStep: StepModule<'chart.restart'> = {
-  kind: 'chart.restart',
   check: async (host, { params }) =>
     (await checkClusterClaim(host, params.cluster)) ??
     ((await hasFailedJob(host, params))

@@ -15,7 +15,6 @@ const hasBadManifest = async (
 
 /** k3s upgrades the release to the restored manifest, which Helm records as a new revision. */
 export const chartRollbackStep: StepModule<'chart.rollback'> = {
-  kind: 'chart.rollback',
   check: async (host, { params }) =>
     (await checkClusterClaim(host, params.cluster)) ??
     ((await hasBadManifest(host, params))

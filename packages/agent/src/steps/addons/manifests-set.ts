@@ -148,7 +148,6 @@ const apply = async (host: HostWriter, context: Context): Promise<{ changed: str
 
 /** Syncs Drover's manifests on a server. k3s polls for changes every 15 s. */
 export const manifestsSetStep: StepModule<'manifests.set'> = {
-  kind: 'manifests.set',
   check,
   note,
   apply,

@@ -5,7 +5,6 @@ import { sendTicketRequest } from './ticket-requests.ts'
 
 /** Uploads a backup that this host stores, unchanged. The coordinator checks it against its manifest. */
 export const archiveReadStep: StepModule<'archive.read'> = {
-  kind: 'archive.read',
   check: async (host, { params: { path, bytes } }) =>
     (await host.files.stat(archiveFileOf(path)))?.bytes === bytes
       ? { is: 'needed', message: 'the coordinator asks for it' }

@@ -126,7 +126,6 @@ const apply = async (host: HostWriter, context: Context): Promise<{ objects: num
 
 /** Starts a second, isolated k3s on a backup. An interrupted drill is removed and starts again. */
 export const backupDrillStep: StepModule<'backup.drill'> = {
-  kind: 'backup.drill',
   check,
   note: async () => ({}),
   apply,

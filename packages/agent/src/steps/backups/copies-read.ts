@@ -22,7 +22,6 @@ const readManifests = async (
 }
 
 export const copiesReadStep: StepModule<'copies.read'> = {
-  kind: 'copies.read',
   check: () => Promise.resolve({ is: 'needed', message: 'the coordinator asks for the list' }),
   apply: () => Promise.resolve(null),
   verify: async (host, { params: { installation, manifests, challenges } }) => {

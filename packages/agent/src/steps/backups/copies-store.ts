@@ -69,7 +69,6 @@ const check = async (host: HostReader, { params: { add, drop } }: Context): Prom
 }
 
 export const copiesStoreStep: StepModule<'copies.store'> = {
-  kind: 'copies.store',
   check,
   apply: async (host, context) => {
     const { add, drop } = context.params

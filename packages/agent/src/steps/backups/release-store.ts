@@ -95,7 +95,6 @@ const removeRelease = async (host: HostWriter): Promise<void> => {
 }
 
 export const releaseStoreStep: StepModule<'release.store'> = {
-  kind: 'release.store',
   check,
   apply: async (host, context) => {
     const id = idOf(context.params.files)

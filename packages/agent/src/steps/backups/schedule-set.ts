@@ -68,7 +68,6 @@ const apply = async (host: HostWriter, { params: { cluster, schedules }, order }
 
 /** Replaces the host's snapshot schedules. The running agent picks up the new file. */
 export const scheduleSetStep: StepModule<'schedule.set'> = {
-  kind: 'schedule.set',
   check,
   note: (host, context) => saveFiles(host, context.order, [SCHEDULES_FILE, LAST_RUN_FILE]),
   apply,

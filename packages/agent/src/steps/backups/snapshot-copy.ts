@@ -66,7 +66,6 @@ const verify: StepModule<'snapshot.copy'>['verify'] = async (host, context, rece
 
 /** Uploads an encrypted backup of a snapshot to the coordinator. The host is unchanged. */
 export const snapshotCopyStep: StepModule<'snapshot.copy'> = {
-  kind: 'snapshot.copy',
   check,
   apply,
   verify,

@@ -39,7 +39,6 @@ const apply = async (host: HostWriter, { params }: Context): Promise<{ bytes: nu
 
 /** Deletes one snapshot, never the last good one of its cluster. */
 export const snapshotDeleteStep: StepModule<'snapshot.delete'> = {
-  kind: 'snapshot.delete',
   check,
   apply,
   verify: async (host, { params }, receipt) => {

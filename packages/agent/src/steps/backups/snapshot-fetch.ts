@@ -100,7 +100,6 @@ const NotesSchema = z.strictObject({ root: z.boolean() })
  * a meta.json.
  */
 export const snapshotFetchStep: StepModule<'snapshot.fetch'> = {
-  kind: 'snapshot.fetch',
   check,
   note: async (host) => ({ root: await host.files.has(HOST_PATHS.snapshots) }),
   apply,

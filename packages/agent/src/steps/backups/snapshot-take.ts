@@ -151,7 +151,6 @@ const NotesSchema = z.strictObject({ folder: z.boolean() })
  * which is written last.
  */
 export const snapshotTakeStep: StepModule<'snapshot.take'> = {
-  kind: 'snapshot.take',
   check,
   note: async (host) => ({ folder: await host.files.has(HOST_PATHS.snapshots) }),
   apply,

@@ -106,7 +106,6 @@ const apply = async (host: HostWriter, _context: Context, notes: unknown): Promi
  * removes the last good snapshot.
  */
 export const snapshotTidyStep: StepModule<'snapshot.tidy'> = {
-  kind: 'snapshot.tidy',
   check,
   note,
   apply,

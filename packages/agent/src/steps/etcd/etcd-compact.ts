@@ -23,7 +23,6 @@ const compactTo = async (
 
 /** Compacts the history of all members to the current revision, and reports how much data is left. */
 export const etcdCompactStep: StepModule<'etcd.compact'> = {
-  kind: 'etcd.compact',
   check: async (host, { params }) =>
     (await checkExpectedClaim(host, params)) ?? { is: 'needed', message: 'there may be history to discard' },
   apply: (host, context) =>

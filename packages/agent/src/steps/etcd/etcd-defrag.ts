@@ -79,7 +79,6 @@ const verify: StepModule<'etcd.defrag'>['verify'] = (host, context, receipt) =>
 
 /** Defragments this host's etcd member, if that gains enough and the other members are up. */
 export const etcdDefragStep: StepModule<'etcd.defrag'> = {
-  kind: 'etcd.defrag',
   check,
   apply,
   verify,

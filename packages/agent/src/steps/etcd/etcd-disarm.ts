@@ -21,7 +21,6 @@ const disarm = async (host: HostWriter, status: EtcdStatus, revision: number): P
 
 /** Clears the NOSPACE alarms of all members. The coordinator has checked that each of them has room. */
 export const etcdDisarmStep: StepModule<'etcd.disarm'> = {
-  kind: 'etcd.disarm',
   check: async (host, { params }) =>
     (await checkExpectedClaim(host, params)) ?? { is: 'needed', message: 'etcd may be refusing writes' },
   apply: (host, context) =>

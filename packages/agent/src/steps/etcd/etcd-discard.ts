@@ -26,7 +26,6 @@ const check = async (host: HostReader, { params }: StepContext<'etcd.discard'>):
  * removed but before its Node is deleted. Deleting the Node would then remove the new member too.
  */
 export const etcdDiscardStep: StepModule<'etcd.discard'> = {
-  kind: 'etcd.discard',
   check,
   apply: async (host, { order, reportProgress }) => {
     reportProgress('stopping k3s')

@@ -38,7 +38,6 @@ const check = async (host: HostReader, { params }: StepContext<'etcd.leave'>): P
  * address.
  */
 export const etcdLeaveStep: StepModule<'etcd.leave'> = {
-  kind: 'etcd.leave',
   check,
   note: readServerUndoState,
   apply: async (host, { reportProgress }) => {

@@ -131,7 +131,6 @@ const verify: StepModule<'etcd.promote'>['verify'] = async (host, { params }) =>
 
 /** Promotes the etcd learner of one joining server as soon as etcd allows it. A promotion can't be undone. */
 export const etcdPromoteStep: StepModule<'etcd.promote'> = {
-  kind: 'etcd.promote',
   check,
   apply,
   verify,

@@ -107,7 +107,6 @@ const verify: StepModule<'etcd.remove'>['verify'] = async (host, context) => {
  * connected.
  */
 export const etcdRemoveStep: StepModule<'etcd.remove'> = {
-  kind: 'etcd.remove',
   check,
   apply,
   verify,

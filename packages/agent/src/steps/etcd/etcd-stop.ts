@@ -42,7 +42,6 @@ const apply = async (host: HostWriter, context: Context): Promise<null> => {
 
 /** Stops a server so that its cluster can be moved, without losing a write that only this server has. */
 export const etcdStopStep: StepModule<'etcd.stop'> = {
-  kind: 'etcd.stop',
   check,
   note: readServerUndoState,
   apply,

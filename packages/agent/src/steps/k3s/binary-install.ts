@@ -277,7 +277,6 @@ const verify: StepModule<'binary.install'>['verify'] = async (host, context, rec
 
 /** Installs the k3s binary and air-gap images, verified by hash. Starts nothing. */
 export const binaryInstallStep: StepModule<'binary.install'> = {
-  kind: 'binary.install',
   check,
   note,
   apply,

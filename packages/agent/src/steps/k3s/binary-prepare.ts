@@ -104,7 +104,6 @@ const apply = async (host: HostWriter, context: Context): Promise<null> => {
 }
 
 export const binaryPrepareStep: StepModule<'binary.prepare'> = {
-  kind: 'binary.prepare',
   check,
   apply,
   verify: async (host, context) => {

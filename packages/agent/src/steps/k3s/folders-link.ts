@@ -67,7 +67,6 @@ const apply = async (host: HostWriter, context: Context): Promise<null> => {
 
 /** Prepares the host for another `data-dir` or kubelet `root-dir`. Moves no data. */
 export const foldersLinkStep: StepModule<'folders.link'> = {
-  kind: 'folders.link',
   check,
   note,
   apply,

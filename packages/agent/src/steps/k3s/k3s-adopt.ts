@@ -273,7 +273,6 @@ const verify: StepModule<'k3s.adopt'>['verify'] = async (host, context, receipt)
 
 /** Adopts a running k3s by moving its settings into Drover's files, without restarting it. */
 export const k3sAdoptStep: StepModule<'k3s.adopt'> = {
-  kind: 'k3s.adopt',
   check,
   note: async (host, context) => saveFiles(host, context.order, await pathsOf(host, context)),
   apply,

@@ -202,7 +202,6 @@ const verify: StepModule<'k3s.config'>['verify'] = async (host, context, receipt
  * membership record (claim). Starts nothing.
  */
 export const k3sConfigStep: StepModule<'k3s.config'> = {
-  kind: 'k3s.config',
   check,
   note: async (host, context) =>
     saveFiles(host, context.order, [

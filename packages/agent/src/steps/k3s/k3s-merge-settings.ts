@@ -82,7 +82,6 @@ const apply = async (host: HostWriter, context: Context): Promise<null> => {
 
 /** Moves settings from 60-adopted.yaml into Drover's drop-in. k3s reads the same settings afterwards. */
 export const k3sMergeSettingsStep: StepModule<'k3s.merge-settings'> = {
-  kind: 'k3s.merge-settings',
   check,
   note: async (host, { order }) =>
     saveFiles(host, order, [HOST_PATHS.started, FILE_HASHES_PATH, HOST_PATHS.dropIn, HOST_PATHS.adopted]),

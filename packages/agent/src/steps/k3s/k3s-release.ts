@@ -104,7 +104,6 @@ const verify: StepModule<'k3s.release'>['verify'] = async (host, { params }, rec
 
 /** Releases k3s from Drover's management. It keeps running, with its settings in standard k3s files. */
 export const k3sReleaseStep: StepModule<'k3s.release'> = {
-  kind: 'k3s.release',
   check,
   note: async (host, { order, params }) => saveFiles(host, order, await pathsOf(host, params.role)),
   apply,

@@ -199,7 +199,6 @@ const rollBackData = async (host: HostWriter, context: Context, hadData: boolean
  * it.
  */
 export const k3sRestoreStep: StepModule<'k3s.restore'> = {
-  kind: 'k3s.restore',
   check,
   note: readServerUndoState,
   apply,

@@ -152,7 +152,6 @@ const replaceToken = async (host: HostWriter, context: Context): Promise<readonl
  * start.
  */
 export const k3sRotateStep: StepModule<'k3s.rotate'> = {
-  kind: 'k3s.rotate',
   check,
   apply: async (host, context) => {
     const { what, to } = context.params

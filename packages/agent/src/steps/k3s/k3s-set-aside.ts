@@ -80,7 +80,6 @@ const rollBackData = async (host: HostWriter, context: Context): Promise<void> =
  * step.
  */
 export const k3sSetAsideStep: StepModule<'k3s.set-aside'> = {
-  kind: 'k3s.set-aside',
   check,
   note: readServerUndoState,
   apply,

@@ -106,7 +106,6 @@ const verify: StepModule<'k3s.start'>['verify'] = async (host, context, receipt)
 
 /** Starts k3s, or restarts it if it runs with outdated settings, and waits until it is up. */
 export const k3sStartStep: StepModule<'k3s.start'> = {
-  kind: 'k3s.start',
   check: checkK3sStart,
   note: noteK3sStart,
   apply,

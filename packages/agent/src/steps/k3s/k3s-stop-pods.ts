@@ -56,7 +56,6 @@ const undo: StepModule<'k3s.stop-pods'>['undo'] = async (host, _context, notes) 
 
 /** After a restore, stops a k3s agent and its containers. They stay stopped until a later step starts k3s. */
 export const k3sStopPodsStep: StepModule<'k3s.stop-pods'> = {
-  kind: 'k3s.stop-pods',
   check,
   note: async (host) => {
     const unit = await host.units.state(UNIT)

@@ -254,7 +254,6 @@ const rollBack = async (host: HostWriter, context: Context, before: Notes): Prom
  * back to it if it doesn't come up.
  */
 export const k3sToEtcdStep: StepModule<'k3s.to-etcd'> = {
-  kind: 'k3s.to-etcd',
   check,
   note: async (host, context) => {
     const unit = await host.units.state(UNIT)

@@ -239,7 +239,6 @@ const verify: StepModule<'k3s.uninstall'>['verify'] = async (host, context, rece
  * is removed last, so that an interrupted uninstall can resume.
  */
 export const k3sUninstallStep: StepModule<'k3s.uninstall'> = {
-  kind: 'k3s.uninstall',
   check,
   apply,
   verify,

@@ -29,7 +29,6 @@ const workingTokens = async (host: HostReader): Promise<{ server: string; agent:
 
 /** Returns the tokens that this k3s server runs with, encrypted with the public key that the coordinator sent. */
 export const tokensReadStep: StepModule<'tokens.read'> = {
-  kind: 'tokens.read',
   check: async (host, { params }) => {
     const mismatch = await checkExpectedClaim(host, params)
     if (mismatch !== null) return mismatch

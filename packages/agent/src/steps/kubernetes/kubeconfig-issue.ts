@@ -102,7 +102,6 @@ const verify: Step['verify'] = async (host, { params }) => {
 
 /** The signing request stays, so that the step can be repeated. Kubernetes deletes it after an hour. */
 export const kubeconfigIssueStep: Step = {
-  kind: 'kubeconfig.issue',
   check,
   apply,
   verify,

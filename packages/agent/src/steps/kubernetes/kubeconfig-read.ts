@@ -38,7 +38,6 @@ const recipientKey = ({ order }: Context): Uint8Array => recipientKeyOf(order, '
  * requester's public key.
  */
 export const kubeconfigReadStep: StepModule<'kubeconfig.read'> = {
-  kind: 'kubeconfig.read',
   check: async (host, context) => {
     await readAdminKubeconfig(host)
     recipientKey(context)

@@ -36,7 +36,6 @@ const endedOf = (
 ): readonly Binding[] => bindings.filter(({ id, expiresAt }) => remove.includes(id) || expiresAt <= expiredAt)
 
 export const kubeconfigRevokeStep: StepModule<'kubeconfig.revoke'> = {
-  kind: 'kubeconfig.revoke',
   check: async (host, { params }) => {
     const mismatch = await checkExpectedClaim(host, params)
     if (mismatch !== null) return mismatch

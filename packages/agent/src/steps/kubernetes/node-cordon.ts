@@ -10,7 +10,6 @@ const staysCordoned = async (host: HostReader, { params }: StepContext<'node.cor
 
 /** Cordons a Node without Drover's drain label, so that no run uncordons it. */
 export const nodeCordonStep: StepModule<'node.cordon'> = {
-  kind: 'node.cordon',
   check: async (host, context) => {
     const found = await checkNodeStepTarget(host, context.params)
     return found.is === 'needed' && (await staysCordoned(host, context))

@@ -16,12 +16,12 @@ import {
   type ServiceNode,
 } from '../../core/kubernetes/out-of-service.ts'
 import type { HostReader, HostWriter } from '../../host/host.ts'
-import { ApiUnavailableError } from '../../host/kube.ts'
 import { poll } from '../../host/poll.ts'
 import { createClusterApi } from '../../host/read/addons/cluster-api.ts'
 import { checkNodeStepTarget } from './nodes.ts'
 import { patchServiceNode, readServiceNode, watchLease } from './service-node.ts'
 import type { StepCheckResult, StepContext, StepModule } from '../shared/step.ts'
+import { nullIfUnavailable } from '../../host/read/kube-objects.ts'
 
 type Context = StepContext<'node.declare-off'>
 
@@ -74,10 +74,7 @@ const awaitFreed = async (
 ): Promise<NodeContents> => {
   let contents = before
   await poll(host, { ...FREED_PODS_POLLING, signal: context.signal }, async () => {
-    contents = await readContents(host, context.params.node).catch((error: unknown) => {
-      if (error instanceof ApiUnavailableError) return contents
-      throw error
-    })
+    contents = (await readContents(host, context.params.node).catch(nullIfUnavailable)) ?? contents
     return countPending(contents) === 0
   })
   return contents
@@ -101,7 +98,6 @@ const apply = async (host: HostWriter, context: Context): Promise<Freed> => {
 
 /** Marks a Node as out of service, unless its kubelet shows any sign of life up to the moment of the patch. */
 export const nodeDeclareOffStep: StepModule<'node.declare-off'> = {
-  kind: 'node.declare-off',
   check,
   apply,
   verify: async (host, { params }, receipt) => {

@@ -156,7 +156,6 @@ const verify: StepModule<'node.delete'>['verify'] = async (host, { params }, rec
 
 /** Deletes the Node of a host that has left. If it was alive just now, this checks that it doesn't come back. */
 export const nodeDeleteStep: StepModule<'node.delete'> = {
-  kind: 'node.delete',
   check,
   apply,
   verify,

@@ -164,7 +164,6 @@ const uncordon = async (host: HostWriter, { params }: Context, notes: unknown): 
 
 /** Cordons a Node and evicts its pods. If some can't be evicted, they are reported and the Node is uncordoned. */
 export const nodeDrainStep: StepModule<'node.drain'> = {
-  kind: 'node.drain',
   check: (host, { params }) => checkNodeStepTarget(host, params),
   note: async (host, { params }) => ({ cordoned: (await host.kube.node(params.node))?.is === 'cordoned' }),
   apply,

@@ -60,7 +60,6 @@ const verify: StepModule<'node.label'>['verify'] = async (host, { params }) => {
 
 /** Applies the spec's labels and taints to a Node and removes those that Drover set earlier, in one patch. */
 export const nodeLabelStep: StepModule<'node.label'> = {
-  kind: 'node.label',
   check,
   apply,
   verify,

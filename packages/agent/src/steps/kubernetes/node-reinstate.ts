@@ -33,7 +33,6 @@ const apply = async (host: HostWriter, { params }: StepContext<'node.reinstate'>
 
 /** Removes the out-of-service taint that Drover gave a Node. */
 export const nodeReinstateStep: StepModule<'node.reinstate'> = {
-  kind: 'node.reinstate',
   check: async (host, { params }) => {
     const found = await checkNodeStepTarget(host, params)
     return found.is === 'needed' && !(await isStillOff(host, params.node))

@@ -26,7 +26,6 @@ const verify: StepModule<'node.uncordon'>['verify'] = async (host, { params }) =
 
 /** Uncordons a Node that Drover drained. Any other cordon stays, unless `always` is set. */
 export const nodeUncordonStep: StepModule<'node.uncordon'> = {
-  kind: 'node.uncordon',
   check,
   apply: async (host, { params }) => {
     await uncordonAndUnlabel(host, params.node)

@@ -40,7 +40,6 @@ const start = async (host: HostWriter, workload: ClaimWorkload): Promise<void> =
 }
 
 export const workloadStartStep: StepModule<'workload.start'> = {
-  kind: 'workload.start',
   check: async (host) =>
     (await listStopped(host)).length === 0
       ? { is: 'satisfied', message: 'no workload is stopped' }

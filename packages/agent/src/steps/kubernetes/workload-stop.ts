@@ -70,7 +70,6 @@ const scalingUndone = (workload: ClaimWorkload): DroverError => {
 }
 
 export const workloadStopStep: StepModule<'workload.stop'> = {
-  kind: 'workload.stop',
   check: async (host, context) => {
     const { params, order } = context
     const move = moveOf(params)

@@ -71,7 +71,6 @@ const verify: StepModule<'firewall.commit'>['verify'] = async (host, context) =>
 
 /** Makes the staged firewall rules permanent. They are restored at every boot, before k3s starts. */
 export const firewallCommitStep: StepModule<'firewall.commit'> = {
-  kind: 'firewall.commit',
   check,
   note: (host, context) => saveFirewallBootState(host, context.order),
   apply,

@@ -32,7 +32,6 @@ const check = async (host: HostReader, { params }: Context): Promise<StepCheckRe
  * sets. The rules don't change.
  */
 export const firewallMembersStep: StepModule<'firewall.members'> = {
-  kind: 'firewall.members',
   check,
   note: (host, context) => saveFiles(host, context.order, [FIREWALL_PATHS.active]),
   apply: async (host, { params, reportProgress }) => {

@@ -25,7 +25,6 @@ const findLeftovers = async (host: HostReader): Promise<readonly string[]> => {
 
 /** Removes Drover's firewall from the host completely. */
 export const firewallRemoveStep: StepModule<'firewall.remove'> = {
-  kind: 'firewall.remove',
   check: async (host) => {
     const found = await findLeftovers(host)
     return found.length === 0

@@ -24,7 +24,6 @@ const check = async (
 
 /** Turns ufw or firewalld off once Drover's rules are permanent, or turns it back on. */
 export const firewallReplaceStep: StepModule<'firewall.replace'> = {
-  kind: 'firewall.replace',
   check,
   note: async () => ({}),
   apply: async (host, { params, reportProgress }) => {

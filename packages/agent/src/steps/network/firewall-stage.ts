@@ -50,7 +50,6 @@ const uptimeMs = async (host: HostReader): Promise<number> => {
 
 /** Applies firewall rules as a trial. Unless they are committed in time, the host rolls back automatically. */
 export const firewallStageStep: StepModule<'firewall.stage'> = {
-  kind: 'firewall.stage',
   check,
   note: async (host) => ({ active: (await host.firewall.state()).active?.digests ?? null }),
   apply: async (host, { params, reportProgress }) => {

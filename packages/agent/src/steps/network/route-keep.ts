@@ -106,7 +106,6 @@ const undo = async (host: HostWriter, _context: Context, notes: unknown): Promis
 
 /** Adds a default route to a host that has none, and installs a systemd unit that recreates it at each boot. */
 export const routeKeepStep: StepModule<'route.keep'> = {
-  kind: 'route.keep',
   check,
   note,
   apply,

@@ -115,4 +115,4 @@ const undo = async (host: HostWriter, _context: Context, notes: unknown): Promis
 }
 
 /** Configures keepalived to share the virtual IP with the other servers, or removes this host from the group. */
-export const vipSetStep: StepModule<'vip.set'> = { kind: 'vip.set', check, note, apply, verify, undo }
+export const vipSetStep: StepModule<'vip.set'> = { check, note, apply, verify, undo }

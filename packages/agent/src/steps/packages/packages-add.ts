@@ -32,7 +32,6 @@ const apply = async (host: HostWriter, context: Context): Promise<null> => {
 }
 
 export const packagesAddStep: StepModule<'packages.add'> = {
-  kind: 'packages.add',
   check: async (host, context) =>
     (await isInstalled(host, context))
       ? { is: 'satisfied', message: 'the packages are installed' }

@@ -65,7 +65,6 @@ const apply = async (host: HostWriter, context: Context): Promise<null> => {
  * failure here.
  */
 export const packagesInstallStep: StepModule<'packages.install'> = {
-  kind: 'packages.install',
   check: async (host, { params: { addon } }) =>
     (await isPreparedForAddon(host, addon))
       ? { is: 'satisfied', message: `it has what ${addon} needs` }

@@ -76,7 +76,6 @@ const apply = async (host: HostWriter, context: Context): Promise<null> => {
 
 /** Installs OS updates, once for each request. */
 export const packagesUpgradeStep: StepModule<'packages.upgrade'> = {
-  kind: 'packages.upgrade',
   check: async (host, { params: { request } }) => {
     if ((await readLastOsUpdate(host))?.request === request)
       return { is: 'satisfied', message: 'the updates are installed' }

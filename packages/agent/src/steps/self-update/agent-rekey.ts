@@ -4,7 +4,6 @@ import { readReleaseKey, RELEASE_KEY_PATH } from '../../host/read/agent-release.
 import { blocked, type StepModule } from '../shared/step.ts'
 
 export const agentRekeyStep: StepModule<'agent.rekey'> = {
-  kind: 'agent.rekey',
   check: async (host, { params: { key, rotations } }) => {
     const pinned = await readReleaseKey(host)
     if (pinned === key) return { is: 'satisfied', message: 'the key is pinned' }

@@ -86,7 +86,6 @@ const apply = async (host: HostWriter, context: Context, notes: Json): Promise<J
 }
 
 export const agentUpdateStep: StepModule<'agent.update'> = {
-  kind: 'agent.update',
   check,
   note: async (host) => ({ from: await readCurrentRelease(host) }),
   apply,

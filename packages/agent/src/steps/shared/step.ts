@@ -34,7 +34,6 @@ export type StepContext<K extends StepKind> = {
 
 /** The phases of a step. `apply` and `undo` must be idempotent, because they run again after a crash. */
 export type StepModule<K extends StepKind> = {
-  readonly kind: K
   /** Determines whether there is anything to do, without changing the host. */
   readonly check: (host: HostReader, context: StepContext<K>) => Promise<StepCheckResult>
   /**

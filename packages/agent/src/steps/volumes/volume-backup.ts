@@ -72,7 +72,6 @@ const sourceOf = async (host: HostWriter, context: StepContext<'volume.backup'>)
 }
 
 export const volumeBackupStep: StepModule<'volume.backup'> = {
-  kind: 'volume.backup',
   check: async () => ({ is: 'needed', message: 'every order makes a backup' }),
   apply: async (host, context) => {
     const { pass } = context.params

@@ -47,7 +47,6 @@ const requireUnused = async (host: HostWriter, { order, params }: Context): Prom
 }
 
 export const volumeBindStep: StepModule<'volume.bind'> = {
-  kind: 'volume.bind',
   check: async (host, context) => {
     const params = await bindingOf(host, context)
     const claim = claimNameOf(params.claim)

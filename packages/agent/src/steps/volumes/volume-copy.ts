@@ -6,7 +6,6 @@ import type { StepModule } from '../shared/step.ts'
 import { accessOf, installRestic } from './restic.ts'
 
 export const volumeCopyStep: StepModule<'volume.copy'> = {
-  kind: 'volume.copy',
   check: async () => ({ is: 'needed', message: 'only the coordinator knows which files there are' }),
   apply: async (host, context) => {
     const { repository, copy, budgetBytes, restic } = context.params

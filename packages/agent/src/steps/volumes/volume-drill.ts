@@ -31,7 +31,6 @@ const chooseSample = async (host: HostWriter, context: StepContext<'volume.drill
 }
 
 export const volumeDrillStep: StepModule<'volume.drill'> = {
-  kind: 'volume.drill',
   check: async () => ({ is: 'needed', message: 'every order runs a drill' }),
   note: async () => ({}),
   apply: async (host, context) => {

@@ -131,7 +131,6 @@ const loadOnce = async (host: HostWriter, context: Context): Promise<void> => {
 }
 
 export const volumeLoadStep: StepModule<'volume.load'> = {
-  kind: 'volume.load',
   check: async (host, context) =>
     (await readProgress(host, context)) === 'complete' && !(await hasLoadObjects(host, context))
       ? { is: 'satisfied', message: 'the dump is loaded' }

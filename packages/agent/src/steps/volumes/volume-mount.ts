@@ -92,7 +92,6 @@ const hasProvisioner = async (host: HostReader, storageClass: string): Promise<b
 }
 
 export const volumeMountStep: StepModule<'volume.mount'> = {
-  kind: 'volume.mount',
   check: async (host, context) => {
     const { claim, exists } = context.params
     if (await isDone(host, context)) return { is: 'satisfied', message: 'the volume is mounted' }
@@ -137,7 +136,6 @@ const isGone = async (host: HostReader, restore: Restore): Promise<boolean> =>
   (await readObject(host, podPathOf(restore), PodSchema)) === null
 
 export const volumeUnmountStep: StepModule<'volume.unmount'> = {
-  kind: 'volume.unmount',
   check: async (host, { params }) =>
     (await isGone(host, params))
       ? { is: 'satisfied', message: 'the temporary pod is gone' }

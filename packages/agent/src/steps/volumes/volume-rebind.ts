@@ -42,7 +42,6 @@ const rebind = async (host: HostWriter, context: Context, wanted: ClaimBinding):
 }
 
 export const volumeRebindStep: StepModule<'volume.rebind'> = {
-  kind: 'volume.rebind',
   check: async (host, context) =>
     (await isApiReady(host)) && (await findOutdated(host, context)).length === 0
       ? { is: 'satisfied', message: 'no claim has an older volume' }

@@ -113,7 +113,6 @@ const canContinueAfter = ({ params }: Context, error: unknown): boolean =>
   params.pass === undefined && !(error instanceof DroverError && DISCARDING_ERRORS.includes(error.code))
 
 export const volumeRestoreStep: StepModule<'volume.restore'> = {
-  kind: 'volume.restore',
   check: async (host, context) =>
     (await host.files.has(folderOf(context))) && !(await hasStaging(host, stagingOf(context)))
       ? { is: 'satisfied', message: 'the folder is restored' }
