@@ -1,5 +1,6 @@
 import { type ProxySettings, K3S_RELEASES_URL, tryParseJson } from '@drover/protocol'
 import * as z from 'zod'
+import { parseJsonAs } from './json.ts'
 
 /**
  * The agent settings that steps use. `releaseBase` is the URL under which k3s releases are served as
@@ -41,10 +42,8 @@ export const parseAgentSettings = (text: string): AgentSettings | null => {
  * Parses the coordinator's most recently announced URLs from the enrolment record. Returns an empty list if
  * there is no valid record.
  */
-export const parseCoordinatorEndpoints = (text: string): readonly string[] => {
-  const read = EnrolmentSchema.safeParse(tryParseJson(text))
-  return read.success ? read.data.endpoints : []
-}
+export const parseCoordinatorEndpoints = (text: string): readonly string[] =>
+  parseJsonAs(EnrolmentSchema, text)?.endpoints ?? []
 
 const LastUrlSchema = z.looseObject({ url: httpUrl })
 
@@ -60,7 +59,5 @@ const RotatedPinSchema = z.looseObject({ pin: z.string().startsWith('sha256//') 
  * Parses the coordinator's most recently announced TLS pin from the enrolment record. Returns null if the pin
  * has never changed.
  */
-export const parseRotatedPin = (text: string): string | null => {
-  const read = RotatedPinSchema.safeParse(tryParseJson(text))
-  return read.success ? read.data.pin.replace(/^sha256\/\//, '') : null
-}
+export const parseRotatedPin = (text: string): string | null =>
+  parseJsonAs(RotatedPinSchema, text)?.pin.replace(/^sha256\/\//, '') ?? null

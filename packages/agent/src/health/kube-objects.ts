@@ -1,18 +1,7 @@
 import * as z from 'zod'
+import { ConditionsSchema } from '../core/kubernetes/workload.ts'
 
 // These schemas have only the fields that the health checks read.
-
-const conditions = () =>
-  z
-    .array(
-      z.object({
-        type: z.string(),
-        status: z.string(),
-        reason: z.string().default(''),
-        message: z.string().default(''),
-      }),
-    )
-    .default([])
 
 const strings = () => z.record(z.string(), z.string()).default({})
 
@@ -38,7 +27,7 @@ export const NodeSchema = z.lazy(() =>
       .prefault({}),
     status: z
       .object({
-        conditions: conditions(),
+        conditions: ConditionsSchema,
         addresses: z.array(z.object({ type: z.string(), address: z.string() })).default([]),
         nodeInfo: z.object({ kubeletVersion: z.string().default('') }).prefault({}),
       })
@@ -70,7 +59,7 @@ export const WorkloadSchema = z.lazy(() =>
       .object({
         availableReplicas: z.number().default(0),
         numberAvailable: z.number().default(0),
-        conditions: conditions(),
+        conditions: ConditionsSchema,
       })
       .prefault({}),
   }),
@@ -96,7 +85,7 @@ export const ApiServiceListSchema = listOf(
   z.lazy(() =>
     z.object({
       metadata: z.object({ name: z.string() }),
-      status: z.object({ conditions: conditions() }).prefault({}),
+      status: z.object({ conditions: ConditionsSchema }).prefault({}),
     }),
   ),
 )
@@ -121,5 +110,3 @@ export const EndpointsSchema = z.lazy(() =>
     subsets: z.array(z.object({ addresses: z.array(z.object({ ip: z.string() })).default([]) })).default([]),
   }),
 )
-
-export const StatusSchema = z.lazy(() => z.object({ message: z.string() }))

@@ -1,4 +1,5 @@
 import * as z from 'zod'
+import type { DeepReadonly } from '../base/json.ts'
 
 /**
  * The sysctls that the kubelet requires under protect-kernel-defaults, limited to those that differ from the
@@ -34,12 +35,7 @@ export const SysctlsSchema = z.lazy(() =>
       .describe("the last file that is read after Drover's and sets it too"),
   }),
 )
-export type Sysctls = {
-  readonly now: SysctlValues
-  readonly kept: SysctlValues
-  readonly before: SysctlValues
-  readonly later: Readonly<Partial<Record<SysctlName, { readonly file: string; readonly value: string }>>>
-}
+export type Sysctls = DeepReadonly<z.infer<typeof SysctlsSchema>>
 
 /** The sysctl state of a host for which nothing is known. */
 export const EMPTY_SYSCTL_STATE: Sysctls = { now: {}, kept: {}, before: {}, later: {} }

@@ -2,6 +2,7 @@
 import { type ApplicationProblem, PROBLEM_REASONS } from '@drover/protocol/health'
 import * as z from 'zod'
 import type { PodStart } from '../kubernetes/pod-start.ts'
+import { ClaimVolumesSchema } from '../kubernetes/workload-pods.ts'
 
 const text = () => z.string().default('')
 
@@ -26,9 +27,7 @@ export const DiagnosedPodSchema = z.lazy(() =>
     metadata: z.object({ name: z.string(), uid: text(), deletionTimestamp: z.string().optional() }),
     spec: z.object({
       nodeName: z.string().optional(),
-      volumes: z
-        .array(z.object({ persistentVolumeClaim: z.object({ claimName: text() }).optional() }))
-        .default([]),
+      volumes: ClaimVolumesSchema,
     }),
     status: z
       .object({

@@ -1,24 +1,13 @@
 import { type Freed, MAX_FREED_NAMES } from '@drover/protocol/maintenance'
 import * as z from 'zod'
 import { OUT_OF_SERVICE_TAINT } from './out-of-service.ts'
-import { controllerOf, podNameOf, WorkloadPodSchema } from './workload-pods.ts'
-
-const text = z.string().default('')
-
-const TolerationSchema = z.object({
-  key: text,
-  operator: text,
-  value: text,
-  effect: text,
-  tolerationSeconds: z.number().optional(),
-})
+import { claimsOf, ClaimVolumesSchema, controllerOf, podNameOf, WorkloadPodSchema } from './workload-pods.ts'
+import { PlacedPodSchema } from './placement.ts'
 
 export const StrandedPodSchema = WorkloadPodSchema.extend({
   spec: WorkloadPodSchema.shape.spec.extend({
-    tolerations: z.array(TolerationSchema).default([]),
-    volumes: z
-      .array(z.object({ persistentVolumeClaim: z.object({ claimName: text }).optional() }))
-      .default([]),
+    tolerations: PlacedPodSchema.shape.spec.shape.tolerations,
+    volumes: ClaimVolumesSchema,
   }),
 })
 type StrandedPod = z.infer<typeof StrandedPodSchema>
@@ -37,11 +26,6 @@ export const BoundVolumeSchema = z.object({
 
 /** A Node's pods, and the names of the PersistentVolumes that are attached to it. */
 export type NodeContents = { readonly pods: readonly StrandedPod[]; readonly volumes: readonly string[] }
-
-const claimsOf = ({ metadata, spec }: StrandedPod): readonly string[] =>
-  spec.volumes.flatMap(({ persistentVolumeClaim: claim }) =>
-    claim === undefined ? [] : [`${metadata.namespace}/${claim.claimName}`],
-  )
 
 /**
  * True for a pod that belongs to a StatefulSet or has a volume claim. Kubernetes replaces any other pod

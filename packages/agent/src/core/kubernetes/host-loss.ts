@@ -9,8 +9,16 @@ import { type Job, jobNameOf, jobOf, type JobPod } from './jobs.ts'
 import type { LonghornVolume } from './longhorn.ts'
 import { evictionSecondsOf, type LostPods, outcomeOf, type Remainder } from './loss-outcome.ts'
 import { PlacementNodeSchema, selectsNode } from './placement.ts'
-import { type BoundVolume, claimsOf, findExclusiveClaims, findVolumeHomes } from './volume-homes.ts'
-import { controllerOf, isLive, isServing, isUnschedulable, podNameOf, workloadOf } from './workload-pods.ts'
+import { type BoundVolume, findExclusiveClaims, findVolumeHomes } from './volume-homes.ts'
+import {
+  claimsOf,
+  controllerOf,
+  isLive,
+  isServing,
+  isUnschedulable,
+  podNameOf,
+  workloadOf,
+} from './workload-pods.ts'
 
 export const LossNodeSchema = PlacementNodeSchema.extend({
   status: PlacementNodeSchema.shape.status

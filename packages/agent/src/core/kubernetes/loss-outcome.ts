@@ -2,8 +2,7 @@
 import type { LossOutcome } from '@drover/protocol/inspections'
 import { type Job, type JobPod, survivesEviction } from './jobs.ts'
 import { type Candidate, fitsOnAny } from './placement.ts'
-import { claimsOf } from './volume-homes.ts'
-import { controllerOf, isLive, isUnschedulable } from './workload-pods.ts'
+import { claimsOf, controllerOf, isLive, isUnschedulable } from './workload-pods.ts'
 
 export type LostPods = {
   /** The workload's pods that depend on the Node. */

@@ -2,6 +2,7 @@ import * as z from 'zod'
 import { tryParseJson } from '@drover/protocol'
 import { parseJsonAs } from '../json.ts'
 import { type KubeTableRow, parseKubeTableRows } from './table.ts'
+import { ConditionsSchema } from './workload.ts'
 
 const MetadataSchema = z.lazy(() =>
   z.object({
@@ -69,9 +70,7 @@ const PodSchema = z.object({
   status: z.object({
     reason: z.string().default(''),
     message: z.string().default(''),
-    conditions: z
-      .array(z.object({ type: z.string(), status: z.string(), message: z.string().default('') }))
-      .default([]),
+    conditions: ConditionsSchema,
     initContainerStatuses: z.array(ContainerSchema).default([]),
     containerStatuses: z.array(ContainerSchema).default([]),
   }),

@@ -1,15 +1,21 @@
 // Decides which pods of a restored cluster are back, and which can't come back by themselves.
 import * as z from 'zod'
-import { isDaemonSet, isLive, isServing, isUnschedulable, WorkloadPodSchema } from './workload-pods.ts'
+import {
+  claimsOf,
+  ClaimVolumesSchema,
+  isDaemonSet,
+  isLive,
+  isServing,
+  isUnschedulable,
+  WorkloadPodSchema,
+} from './workload-pods.ts'
 
 const { metadata, spec } = WorkloadPodSchema.shape
 
 export const RestoredPodSchema = WorkloadPodSchema.extend({
   metadata: metadata.extend({ resourceVersion: z.string().default('') }),
   spec: spec.extend({
-    volumes: z
-      .array(z.object({ persistentVolumeClaim: z.object({ claimName: z.string().default('') }).optional() }))
-      .default([]),
+    volumes: ClaimVolumesSchema,
   }),
 })
 export type RestoredPod = z.infer<typeof RestoredPodSchema>
@@ -31,11 +37,6 @@ export const isBack = (pod: RestoredPod, { revision, unrestarted, absent }: Rest
   const isCurrent = Number(pod.metadata.resourceVersion) > revision || unrestarted.includes(node)
   return isServing(pod) && isCurrent && !absent.includes(node)
 }
-
-const claimsOf = ({ metadata, spec: { volumes } }: RestoredPod): readonly string[] =>
-  volumes.flatMap(({ persistentVolumeClaim: claim }) =>
-    claim ? `${metadata.namespace}/${claim.claimName}` : [],
-  )
 
 /**
  * Without some hosts, any pod with a claim that hasn't started, or is still that of the snapshot, may have

@@ -2,6 +2,7 @@
 import * as z from 'zod'
 import type { LonghornVolume } from './longhorn.ts'
 import { matchesTerms, type PlacedPod, type PlacementNode, TermSchema } from './placement.ts'
+import { claimsOf } from './workload-pods.ts'
 
 export const BoundVolumeSchema = z.object({
   metadata: z.object({ name: z.string() }),
@@ -30,11 +31,6 @@ type Objects = {
   readonly volumes: readonly BoundVolume[]
   readonly longhorn: readonly LonghornVolume[]
 }
-
-export const claimsOf = ({ metadata, spec }: PlacedPod): readonly string[] =>
-  spec.volumes.flatMap(({ persistentVolumeClaim: claim }) =>
-    claim === undefined ? [] : `${metadata.namespace}/${claim.claimName}`,
-  )
 
 /**
  * Names a bound volume after its claim. A released volume keeps its own name, because a new claim may have

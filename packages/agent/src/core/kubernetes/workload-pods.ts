@@ -33,6 +33,21 @@ export type WorkloadPod = z.infer<typeof WorkloadPodSchema>
 
 export const podNameOf = ({ metadata }: WorkloadPod): string => `${metadata.namespace}/${metadata.name}`
 
+/** A pod's `spec.volumes`, with only the claim that each one uses. */
+export const ClaimVolumesSchema = z.lazy(() =>
+  z
+    .array(z.object({ persistentVolumeClaim: z.object({ claimName: z.string().default('') }).optional() }))
+    .default([]),
+)
+
+/** Lists the claims that a pod uses, each as `namespace/name`. */
+export const claimsOf = (
+  pod: WorkloadPod & { spec: { volumes: z.infer<typeof ClaimVolumesSchema> } },
+): readonly string[] =>
+  pod.spec.volumes.flatMap(({ persistentVolumeClaim: claim }) =>
+    claim === undefined ? [] : `${pod.metadata.namespace}/${claim.claimName}`,
+  )
+
 /** False for a pod that has ended or is being deleted. */
 export const isLive = ({ metadata, status: { phase } }: WorkloadPod): boolean =>
   metadata.deletionTimestamp === undefined && phase !== 'Succeeded' && phase !== 'Failed'

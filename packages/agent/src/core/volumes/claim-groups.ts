@@ -8,8 +8,7 @@ import {
   type PlacedPod,
   type PlacementNode,
 } from '../kubernetes/placement.ts'
-import { claimsOf } from '../kubernetes/volume-homes.ts'
-import { isLive, isServing, isUnschedulable, podNameOf } from '../kubernetes/workload-pods.ts'
+import { claimsOf, isLive, isServing, isUnschedulable, podNameOf } from '../kubernetes/workload-pods.ts'
 import {
   type ClaimWorkload,
   createsPodFor,

@@ -2,7 +2,12 @@ import type { Claim, ClaimRef } from '@drover/protocol/volumes'
 import * as z from 'zod'
 import { matchesTerms, type PlacementNode, TermSchema } from '../kubernetes/placement.ts'
 import { MetadataSchema } from '../kubernetes/workload.ts'
-import { controllerOf, isServing, WorkloadPodSchema } from '../kubernetes/workload-pods.ts'
+import {
+  ClaimVolumesSchema,
+  controllerOf,
+  isServing,
+  WorkloadPodSchema,
+} from '../kubernetes/workload-pods.ts'
 
 export const PROVISIONER = { 'pv.kubernetes.io/provisioned-by': 'rancher.io/local-path' } as const
 export const HOSTNAME_LABEL = 'kubernetes.io/hostname'
@@ -52,9 +57,7 @@ export type Pv = z.infer<typeof PvSchema>
 export const ClaimPodSchema = WorkloadPodSchema.extend({
   metadata: WorkloadPodSchema.shape.metadata.extend({ uid: z.string().optional() }),
   spec: WorkloadPodSchema.shape.spec.extend({
-    volumes: z
-      .array(z.object({ persistentVolumeClaim: z.object({ claimName: z.string() }).optional() }))
-      .default([]),
+    volumes: ClaimVolumesSchema,
   }),
 })
 export type ClaimPod = z.infer<typeof ClaimPodSchema>

@@ -3,8 +3,9 @@ import { parseJsonAs } from '../../core/json.ts'
 import { type CheckResult, failed, type K3sCheck, type K3sContext, PASSED } from '../check.ts'
 import { ApiUnavailableError } from '../../host/kube.ts'
 import { describeResponse } from '../kube-api.ts'
-import { type KubeNode, NodeListSchema, StatusSchema } from '../kube-objects.ts'
+import { type KubeNode, NodeListSchema } from '../kube-objects.ts'
 import { readOwnNode } from './node.ts'
+import { StatusSchema } from '../../host/read/kube-objects.ts'
 
 /** A cluster with more Nodes passes without being checked, so that the cost doesn't grow with cluster size. */
 const MAX_NODES = 6

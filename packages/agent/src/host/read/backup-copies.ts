@@ -1,4 +1,4 @@
-import { createHash } from 'node:crypto'
+import { hash } from 'node:crypto'
 import { HOST_COPY_LAYOUT } from '@drover/protocol'
 import { inBinFolder } from '@drover/protocol/systems'
 import type { HostReader } from '../host.ts'
@@ -46,8 +46,5 @@ export const readCopiesFingerprint = async (host: HostReader): Promise<string | 
   const files = await listFilesBelow(host, COPY_PATHS.copies)
   const release = await readStoredReleaseId(host)
   if (files.length === 0 && release === null) return null
-  return createHash('sha256')
-    .update(JSON.stringify([files, release]))
-    .digest('hex')
-    .slice(0, 16)
+  return hash('sha256', JSON.stringify([files, release])).slice(0, 16)
 }

@@ -1,4 +1,4 @@
-import { createHash } from 'node:crypto'
+import { hash } from 'node:crypto'
 import { DROVER_LAYOUT, k3sUnitFileOf, type Role } from '@drover/protocol'
 import type { DesiredFile } from '../../core/k3s/install/config-files.ts'
 import {
@@ -31,9 +31,7 @@ export const readFileHashes = async (host: HostReader): Promise<FileHashes> =>
 
 /** Hashes a k3s file without the parts that other steps change: a token's CA prefix and the etcd settings. */
 export const hashOfK3sFile = (path: string, text: string): string =>
-  createHash('sha256')
-    .update(path === HOST_PATHS.dropIn ? withoutEtcdKeys(text) : toShortToken(text))
-    .digest('hex')
+  hash('sha256', path === HOST_PATHS.dropIn ? withoutEtcdKeys(text) : toShortToken(text))
 
 const isRecorded = ({ path }: DesiredFile): boolean =>
   path === HOST_PATHS.dropIn || TOKEN_PATHS.includes(path) || path.endsWith('.env')

@@ -15,7 +15,7 @@ export type KubeGet = (path: Path) => Promise<LoopbackResponse | null>
 /** Small enough that a page of pods or Nodes fits within the size limit of a response. */
 export const PAGE_SIZE = 50
 
-const StatusSchema = z.lazy(() => z.object({ message: z.string() }))
+export const StatusSchema = z.lazy(() => z.object({ message: z.string() }))
 const PageSchema = z.lazy(() =>
   z.object({
     metadata: z.object({ continue: z.string().default('') }).prefault({}),

@@ -34,10 +34,8 @@ export const readUpdatingManager = async (host: HostReader): Promise<UpdatingMan
 }
 
 /** Reads the result of the last OS update that Drover completed. Null if there is none, or it is damaged. */
-export const readLastOsUpdate = async ({ files }: HostReader): Promise<OsUpdateResult | null> => {
-  const text = await files.text(LAST_OS_UPDATE)
-  return text === null ? null : parseJsonAs(OsUpdateResultSchema, text)
-}
+export const readLastOsUpdate = async ({ files }: HostReader): Promise<OsUpdateResult | null> =>
+  parseJsonAs(OsUpdateResultSchema, (await files.text(LAST_OS_UPDATE)) ?? '')
 
 export const hasAddonPrograms = async ({ tools }: HostReader, set: AddonWithPackages): Promise<boolean> =>
   !(await Promise.all(ADDON_OS_PACKAGES[set].programs.map((name) => tools.which(name)))).includes(null)
@@ -57,7 +55,5 @@ export const readInstallablePackages = async (host: HostReader): Promise<readonl
   return sets.filter((_, at) => prepared[at] === false)
 }
 
-export const readSpecPackages = async ({ files }: HostReader): Promise<readonly string[] | undefined> => {
-  const text = await files.text(absolutePath(SPEC_PACKAGES_FILE))
-  return text === null ? undefined : (parseJsonAs(PackageNamesSchema, text) ?? undefined)
-}
+export const readSpecPackages = async ({ files }: HostReader): Promise<readonly string[] | undefined> =>
+  parseJsonAs(PackageNamesSchema, (await files.text(absolutePath(SPEC_PACKAGES_FILE))) ?? '') ?? undefined

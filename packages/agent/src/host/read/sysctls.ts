@@ -15,6 +15,7 @@ import {
 } from '../../core/linux/sysctl.ts'
 import type { HostReader } from '../host.ts'
 import { absolutePath } from '../path.ts'
+import { parseJsonAs } from '../../core/json.ts'
 
 /**
  * Reads a file, treating an unreadable one as empty. In sysctl.d, that may be a folder, or a symlink to
@@ -41,13 +42,8 @@ export const readCurrentSysctls = async (host: HostReader): Promise<SysctlValues
     ),
   )
 
-const readOriginalValues = async (host: HostReader): Promise<SysctlValues> => {
-  try {
-    return SysctlValuesSchema.parse(JSON.parse(await textOf(host, DROVER_LAYOUT.sysctlBefore)))
-  } catch {
-    return {}
-  }
-}
+const readOriginalValues = async (host: HostReader): Promise<SysctlValues> =>
+  parseJsonAs(SysctlValuesSchema, await textOf(host, DROVER_LAYOUT.sysctlBefore)) ?? {}
 
 const readOverrides = async (host: HostReader): Promise<Sysctls['later']> => {
   const names = await Promise.all(

@@ -43,10 +43,7 @@ export const probeEtcdPeer = async (peer: string, folder: string = K3S_LAYOUT.et
   (await getFromPeer(peer, '/raft/probing', folder))?.status === 200
 
 /** Returns the member list that an etcd member gives to its peers, or null if it doesn't respond. */
-export const listMembersOfPeer = async (
-  peer: string,
-  folder: string = K3S_LAYOUT.etcdTls,
-): Promise<readonly EtcdPeer[] | null> => {
-  const response = await getFromPeer(peer, '/members', folder)
+export const listMembersOfPeer = async (peer: string): Promise<readonly EtcdPeer[] | null> => {
+  const response = await getFromPeer(peer, '/members', K3S_LAYOUT.etcdTls)
   return response?.status === 200 ? parseEtcdPeers(response.body) : null
 }

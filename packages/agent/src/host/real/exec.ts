@@ -7,6 +7,7 @@ import {
   type RunResult,
   TOOL_FOLDERS,
 } from '../tools.ts'
+import { killProcess } from './kernel.ts'
 
 const MAX_OUTPUT_BYTES = 262_144
 /** How long to wait for a killed program to exit. */
@@ -92,7 +93,7 @@ export const runProgram = (run: ProgramInvocation): Promise<RunResult> =>
     })
     const kill = (): void => {
       timedOut = true
-      if (child.pid !== undefined) killGroup(child.pid)
+      if (child.pid !== undefined) void killProcess(-child.pid) // A negative id names the process group.
       setTimeout(() => end(null), GIVE_UP_MS).unref() // A process stuck in the kernel can't be killed.
     }
     const timer = setTimeout(kill, run.timeoutMs)
@@ -115,14 +116,6 @@ export const runProgram = (run: ProgramInvocation): Promise<RunResult> =>
     child.stdin.on('error', () => undefined)
     child.stdin.end(run.stdin ?? '')
   })
-
-const killGroup = (pid: number): void => {
-  try {
-    process.kill(-pid, 'SIGKILL')
-  } catch {
-    // The process has already exited.
-  }
-}
 
 /** Callbacks for a long-running program's output and exit. */
 type ToolOutputCallbacks = { readonly onOutput: () => void; readonly onEnd: () => void }

@@ -6,13 +6,7 @@ import type { HostProcess } from '../kernel.ts'
 import { unescapeOctal } from '../../core/linux/proc.ts'
 import { sysctlPath } from '../../core/linux/sysctl.ts'
 
-const orEmpty = async (promise: Promise<string>): Promise<string> => {
-  try {
-    return await promise
-  } catch {
-    return ''
-  }
-}
+const orEmpty = (promise: Promise<string>): Promise<string> => promise.catch(() => '')
 
 /** Returns a process's PID namespace ID, or '' if it can't be read. */
 const pidNamespaceOf = (pid: string): Promise<string> => orEmpty(readlink(`/proc/${pid}/ns/pid`))

@@ -1,4 +1,4 @@
-import { createHash } from 'node:crypto'
+import { hash } from 'node:crypto'
 import { DROVER_LAYOUT, k3sUnitOf, nodeIpFromConfig, type Role } from '@drover/protocol'
 import * as z from 'zod'
 import { hasDroverHeader } from '../../core/k3s/install/unit.ts'
@@ -52,9 +52,7 @@ export const readK3sIdentity = async (host: HostReader, role: Role): Promise<K3s
     incarnation: (await readClaim(host))?.incarnation ?? 0,
     address: nodeIpFromConfig((await host.files.text(HOST_PATHS.dropIn)) ?? ''),
     etcd: (await readDatastoresOnDisk(host)).etcd,
-    credentials: createHash('sha256')
-      .update(JSON.stringify([tokens, held]))
-      .digest('hex'),
+    credentials: hash('sha256', JSON.stringify([tokens, held])),
   }
 }
 

@@ -1,7 +1,6 @@
 import { EMPTY_MANIFEST, k3sAddonName, manifestPath, STATIC_CHARTS_DIR, textDigest } from '@drover/protocol'
 import type { HostReader, HostWriter } from '../../host/host.ts'
 import { type AbsolutePath, absolutePath, joinPath } from '../../host/path.ts'
-import { ApiUnavailableError } from '../../host/kube.ts'
 import { createClusterApi } from '../../host/read/addons/cluster-api.ts'
 import { isChartManifest, readManifestStatus } from '../../host/read/addons/manifest-status.ts'
 import {
@@ -14,6 +13,7 @@ import { type ManifestFile, readManifestFiles } from '../../host/read/manifests.
 import { readHelmChart, releaseOf, revisionsPath } from '../../host/read/addons/helm.ts'
 import { helmChartNameOf } from '../../host/read/addons/removal.ts'
 import { changeObject } from './admin-api.ts'
+import { nullIfUnavailable } from '../../host/read/kube-objects.ts'
 
 const copyCharts = async (
   host: HostWriter,
@@ -31,13 +31,8 @@ const copyCharts = async (
  * on every server.
  */
 const isWorking = async (host: HostReader, file: ManifestFile): Promise<boolean> => {
-  try {
-    const { applied, why } = await readManifestStatus(createClusterApi(host), file)
-    return !applied || why === null
-  } catch (error) {
-    if (error instanceof ApiUnavailableError) return false
-    throw error
-  }
+  const status = await readManifestStatus(createClusterApi(host), file).catch(nullIfUnavailable)
+  return status !== null && (!status.applied || status.why === null)
 }
 
 /**

@@ -8,11 +8,11 @@ import {
   MetadataSchema,
   SelectorSchema,
 } from '../../../core/kubernetes/workload.ts'
-import { ApiUnavailableError } from '../../kube.ts'
 import { type ClusterApi, labelQuery } from './cluster-api.ts'
 import { describeUnreadyPod, isPodReady, listPodsOf, type Pod, podPathOf } from './pods.ts'
 import type { ObjectName } from './workloads.ts'
 import { parseJsonAs } from '../../../core/json.ts'
+import { nullIfUnavailable } from '../kube-objects.ts'
 
 const text = z.string().default('')
 
@@ -92,11 +92,8 @@ export const readCurrentHelmJob = async (api: ClusterApi, chart: HelmChart): Pro
 }
 
 /** The log comes from the pod's kubelet, which may be down while the API works. */
-const readLog = (api: ClusterApi, pod: Pod, query = ''): Promise<string> =>
-  api.text(`${podPathOf(pod)}/log?tailLines=40${query}`).catch((error: unknown) => {
-    if (error instanceof ApiUnavailableError) return ''
-    throw error
-  })
+const readLog = async (api: ClusterApi, pod: Pod, query = ''): Promise<string> =>
+  (await api.text(`${podPathOf(pod)}/log?tailLines=40${query}`).catch(nullIfUnavailable)) ?? ''
 
 /** Returns Helm's error from the log of a job's pod, else why that pod doesn't run. Null if it runs. */
 export const readJobTrouble = async (
