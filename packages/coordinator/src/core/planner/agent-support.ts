@@ -12,6 +12,7 @@ import {
 } from '@drover/protocol'
 import { deniedOptionsIn, stepSettingsOf } from '@drover/protocol/options'
 import { finding } from './finding.ts'
+import { idsOf } from './cluster-state/names.ts'
 
 type NamedHost = { readonly name: string }
 
@@ -34,15 +35,7 @@ export const findOldAgents = (
   hosts: readonly (NamedHost & { readonly id: HostId; readonly capability: number })[],
 ): readonly Finding[] => {
   const old = hosts.filter(isBelowFloor)
-  return old.length === 0
-    ? []
-    : [
-        finding(
-          level,
-          oldAgentsMessage(old),
-          old.map(({ id }) => id),
-        ),
-      ]
+  return old.length === 0 ? [] : [finding(level, oldAgentsMessage(old), idsOf(old))]
 }
 
 /**

@@ -12,32 +12,32 @@ import { type ClaimBinding, restoreProgressKeyOf } from '@drover/protocol/volume
 import { hasDroverFirewall, hasClusterFiles } from './cluster-state/host-state.ts'
 import { membersOf, type Member, firstServerOf } from './cluster-state/members.ts'
 import { hostsSkippedByRestore } from './cluster-state/old-members.ts'
+import { firstFreeName } from './cluster-state/names.ts'
 
-export const isRequestOfKind =
+const isRequestOfKind =
   <K extends RequestKind>(kind: K) =>
   (request: Request): request is Extract<Request, RequestOfKind<K>> =>
     request.kind === kind
+
+type Requests = Pick<PlannerInput, 'requests'>
+
+export const openRequestsOf = <K extends RequestKind>({ requests }: Requests, kind: K) =>
+  requests.filter(isRequestOfKind(kind)).filter(({ state }) => state === 'open')
 
 /**
  * Returns the open or completed request to delete the cluster. Once one exists, the planner plans nothing but
  * the deletion.
  */
-export const deletionRequestOf = ({
-  requests,
-}: Pick<PlannerInput, 'requests'>): RequestOfKind<'delete-cluster'> | undefined =>
+export const deletionRequestOf = ({ requests }: Requests): RequestOfKind<'delete-cluster'> | undefined =>
   requests.filter(isRequestOfKind('delete-cluster')).find(({ state }) => state === 'open' || state === 'done')
 
 /** Returns the open request to restore a snapshot, if any. */
-export const restoreRequestOf = ({
-  requests,
-}: Pick<PlannerInput, 'requests'>): RequestOfKind<'restore'> | undefined =>
-  requests.filter(isRequestOfKind('restore')).find(({ state }) => state === 'open')
+export const restoreRequestOf = (input: Requests): RequestOfKind<'restore'> | undefined =>
+  openRequestsOf(input, 'restore')[0]
 
 /** Returns the approved recovery that isn't done yet, if any. */
-export const recoveryRequestOf = ({
-  requests,
-}: Pick<PlannerInput, 'requests'>): RequestOfKind<'recover'> | undefined =>
-  requests.filter(isRequestOfKind('recover')).find(({ state }) => state === 'open')
+export const recoveryRequestOf = (input: Requests): RequestOfKind<'recover'> | undefined =>
+  openRequestsOf(input, 'recover')[0]
 
 /** Returns the bindings that a snapshot's restore has yet to apply. */
 export const pendingBindingsOf = (input: PlannerInput): readonly ClaimBinding[] => {
@@ -139,13 +139,10 @@ export const hasSnapshot = (input: PlannerInput, { own }: Member, name: string):
  * Returns `name`, with a numeric suffix if a server still has a snapshot of that name from an earlier
  * cluster, which this cluster's token can't decrypt.
  */
-export const unusedSnapshotName = (input: PlannerInput, name: string): string => {
-  const isTaken = (one: string): boolean =>
-    membersOf(input, 'server').some(({ own }) => own.snapshots[one]?.foreign === true)
-  let free = name
-  for (let suffix = 2; isTaken(free); suffix += 1) free = `${name}-${String(suffix)}`
-  return free
-}
+export const unusedSnapshotName = (input: PlannerInput, name: string): string =>
+  firstFreeName(name, (one) =>
+    membersOf(input, 'server').some(({ own }) => own.snapshots[one]?.foreign === true),
+  )
 
 /**
  * True once the snapshot has been restored on the first server, which then reports the cluster's new restore

@@ -1,19 +1,25 @@
 import type { Action, Plan, PlannerInput, ResolvedConfig, Round, Run, Wait } from '@drover/protocol'
-import { awaitMissingVotes } from './await-missing-votes.ts'
-import { type ApprovalContext, checkApprovals } from './check-approval.ts'
+import {
+  type ApprovalContext,
+  checkApprovals,
+  isBelowPlannedTolerance,
+  plannedToleranceBefore,
+  type RunContext,
+} from './check-approval.ts'
 import { planRound } from '../planner/plan-round.ts'
-import { faultToleranceOf, nonVotersOf } from '../planner/cluster-state/servers.ts'
+import { faultToleranceOf, nonVotersOf, quorumMembersOf } from '../planner/cluster-state/servers.ts'
 import { withoutOrdersOfOldMembers } from '../planner/cluster-state/old-members.ts'
 import { withLostHosts } from '../planner/membership/replace-host-lost-hosts.ts'
 import { isWindowWait, waitedForWindow } from '../planner/upgrade/maintenance-window.ts'
-import { isWaitRenewed } from '../planner/waits/timers.ts'
-import { withFindingWaits } from '../planner/waits/wait.ts'
+import { isWaitRenewed, expiredWaits } from '../planner/waits/timers.ts'
+import { withFindingWaits, WAIT_LIMITS_MS, waitEtcdVote } from '../planner/waits/wait.ts'
 import { isRunActive, transitionRun } from '../run/run.ts'
 import { nextRunEvent } from './next-event.ts'
 import { resolvedAfterConfirmedRemovals, resolvedAfterRemovals } from './record-removals.ts'
 import { recoveryRequestOf } from '../planner/requests.ts'
 import { hasPendingClaims, isRecoveryDone } from '../planner/restore/recover-volumes.ts'
 import { withoutRemovedHosts } from '../planner/cluster-state/without-removed-hosts.ts'
+import { isOfflinePastGrace } from '../planner/cluster-state/membership.ts'
 
 /** The result of a finished run: the requests it served, and the resolved config without the hosts that left. */
 export type RunCompletion = {
@@ -101,6 +107,29 @@ const completionOfRound = (rawInput: PlannerInput, round: Round, done: Plan | nu
   if (done === null && !isRecoveryDone(withoutRemovedHosts(withLostHosts(rawInput)), request, round))
     return end
   return { resolved: rawInput.resolved, ...end, served: [...(end?.served ?? []), request.id] }
+}
+
+/**
+ * Returns the waits of a run that holds an action back for lack of fault tolerance, because an election or a
+ * reboot takes votes away only briefly. Returns none once the operator has to decide.
+ */
+const awaitMissingVotes = (
+  input: PlannerInput,
+  context: RunContext,
+  held: readonly Action[],
+): readonly Wait[] => {
+  const lacksTolerance = held.some((action) =>
+    isBelowPlannedTolerance(context, action, plannedToleranceBefore(action, context) ?? 0),
+  )
+  if (!lacksTolerance) return []
+  const missing = quorumMembersOf(input).filter(({ membership }) => membership !== 'voter')
+  if (missing.some((server) => isOfflinePastGrace(input, server))) return []
+  const waits = missing.map((server) => ({
+    ...waitEtcdVote(server),
+    key: `tolerance@${server.id}`,
+    limit: WAIT_LIMITS_MS.tolerance,
+  }))
+  return expiredWaits(waits, input.waiting, input.now).length > 0 ? [] : waits
 }
 
 /**

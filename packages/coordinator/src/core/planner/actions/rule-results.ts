@@ -21,13 +21,15 @@ export const withWaits = (result: RuleResult, waits: readonly Wait[]): RuleResul
   ruleResult(actionsIn(result), [...waitsIn(result), ...waits])
 
 /** A rule's decision for one host: an action, a wait or nothing. */
-export type HostDecision = { readonly action: Action } | { readonly wait: Wait } | null
+export type HostDecision = Action | Wait | null
 
-export const collectDecisions = (decisions: readonly HostDecision[]): RuleResult =>
-  ruleResult(
-    decisions.flatMap((decision) => (decision !== null && 'action' in decision ? [decision.action] : [])),
-    decisions.flatMap((decision) => (decision !== null && 'wait' in decision ? [decision.wait] : [])),
-  )
+export const isAction = (decision: Action | Wait): decision is Action => 'params' in decision
+
+export const collectDecisions = (decisions: readonly HostDecision[]): RuleResult => {
+  const made = decisions.filter((decision) => decision !== null)
+  const waits = made.filter((decision): decision is Wait => !isAction(decision))
+  return ruleResult(made.filter(isAction), waits)
+}
 
 /**
  * Collects the decisions of `decideHost` for all members. An unreachable host that needs something gets a
@@ -37,19 +39,17 @@ export const decideForEachMember = (
   input: PlannerInput,
   members: readonly Member[],
   decideHost: (member: Member) => HostDecision,
-): RuleResult => {
-  const actions: Action[] = []
-  const waits: Wait[] = []
-  for (const member of members) {
-    const decision = decideHost(member)
-    if (decision === null) continue
-    const reachWait = waitIfUnreachable(input, member)
-    if (reachWait !== null) waits.push(reachWait)
-    else if ('action' in decision) actions.push(decision.action)
-    else waits.push(decision.wait)
-  }
-  return ruleResult(actions, waits)
-}
+): RuleResult =>
+  collectDecisions(
+    members.map((member) => {
+      const decision = decideHost(member)
+      return decision === null ? null : (waitIfUnreachable(input, member) ?? decision)
+    }),
+  )
+
+/** Like `decideForEachMember`, for one member. */
+export const decideForMember = (input: PlannerInput, member: Member, decision: HostDecision): RuleResult =>
+  decideForEachMember(input, [member], () => decision)
 
 /** Builds an independent rule that decides separately for each member that `select` returns. */
 export const perMemberRule = (

@@ -1,4 +1,4 @@
-import { createMessage, type Finding } from '@drover/protocol'
+import { createMessage, type Finding, type MessageCode } from '@drover/protocol'
 import { managedAddonsOf } from '@drover/protocol/spec'
 import { parse, parseAllDocuments } from 'yaml'
 import { finding } from '../finding.ts'
@@ -46,23 +46,13 @@ const findingsOf = (
     (path) => old.has(path) && next.has(path) && typeof old.get(path) !== typeof next.get(path),
   )
   const others = changed.filter((path) => !retyped.includes(path))
+  const describe = (level: Finding['level'], code: MessageCode, paths: readonly string[]) =>
+    paths.length === 0
+      ? []
+      : [finding(level, createMessage(code, { name, paths: formatFirst(paths, MAX_PATHS) }))]
   return [
-    ...(retyped.length === 0
-      ? []
-      : [
-          finding(
-            'asks',
-            createMessage('finding.addon-retyped', { name, paths: formatFirst(retyped, MAX_PATHS) }),
-          ),
-        ]),
-    ...(others.length === 0
-      ? []
-      : [
-          finding(
-            'note',
-            createMessage('finding.addon-values', { name, paths: formatFirst(others, MAX_PATHS) }),
-          ),
-        ]),
+    ...describe('asks', 'finding.addon-retyped', retyped),
+    ...describe('note', 'finding.addon-values', others),
   ]
 }
 

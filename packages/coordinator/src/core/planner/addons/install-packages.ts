@@ -52,7 +52,7 @@ const decideHost = (input: PlannerInput, member: Member): HostDecision => {
   const action = nextInstallation(input, member)
   if (action === null || !hasDesiredBinary(input, member)) return null
   // A host runs one step at a time, so a firewall trial could expire while packages are being installed.
-  return isFirewallConfirmed(input, member) || isFirewallUnreadable(member) ? { action } : null
+  return isFirewallConfirmed(input, member) || isFirewallUnreadable(member) ? action : null
 }
 
 /**

@@ -137,9 +137,7 @@ const setFiles = (
   const args = { host: server.name, names: files.map(({ name }) => name).join(', ') }
   const isChanged = files.some(({ name }) => server.own.manifests[name]?.changed === true)
   const why = isChanged ? createMessage('why.manifests.changed', args) : of.why(args)
-  return {
-    action: makeAction(['manifests.set', server.id], { cluster: input.spec.cluster, files, ...secrets }, why),
-  }
+  return makeAction(['manifests.set', server.id], { cluster: input.spec.cluster, files, ...secrets }, why)
 }
 
 const whyWanted: ReasonBuilder = (args) => createMessage('why.manifests', args)

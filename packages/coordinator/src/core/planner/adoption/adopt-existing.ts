@@ -45,9 +45,7 @@ const adopt = (input: PlannerInput, member: Member, existing: ExistingK3s): Acti
 const decideHost = (input: PlannerInput, member: Member): HostDecision => {
   const existing = existingK3sOn(member)
   // If no k3s is running, the preflight reports that and nothing is sent.
-  return existing === undefined
-    ? null
-    : { action: linkFoldersAction(input, member) ?? adopt(input, member, existing) }
+  return existing === undefined ? null : (linkFoldersAction(input, member) ?? adopt(input, member, existing))
 }
 
 /**

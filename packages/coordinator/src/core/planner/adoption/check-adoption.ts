@@ -97,8 +97,6 @@ const unsupportedFlagsIn = ({ flags }: ExistingK3s): readonly string[] =>
     (flag) => flags[flag] !== undefined && ![ALLOWED_DEFAULTS[flag], 'false'].includes(flags[flag][0]),
   )
 
-const joinWithCommas = (items: readonly string[]): string => items.join(', ')
-
 /** Returns the reasons why a host's k3s can't be adopted as it is. */
 const adoptionBlockers = (input: PlannerInput, member: Member, existing: ExistingK3s): readonly Message[] => {
   const { name: host, role } = member
@@ -115,7 +113,7 @@ const adoptionBlockers = (input: PlannerInput, member: Member, existing: Existin
       : createMessage('finding.adopt.version', { host, have: existing.version, want }),
     unsupported.length === 0
       ? null
-      : createMessage('finding.adopt.unfit', { host, options: joinWithCommas(unsupported) }),
+      : createMessage('finding.adopt.unfit', { host, options: unsupported.join(', ') }),
     ...existing.managers.map((what) => createMessage('finding.adopt.manager', { host, what })),
   ]
   return message.filter((one) => one !== null)
@@ -126,7 +124,7 @@ const checkAdoptedHost = (input: PlannerInput, member: Member): readonly Finding
   const { id, name: host } = member
   if (existing === undefined) return [finding('fatal', createMessage('finding.adopt.none', { host }), [id])]
   const { exposed = [] } = existing
-  const files = joinWithCommas(exposed)
+  const files = exposed.join(', ')
   return [
     ...adoptionBlockers(input, member, existing).map((message) => finding('fatal', message, [id])),
     ...(existing.role === member.role ? checkAdoptionChanges(input, member, existing) : []),
@@ -177,10 +175,10 @@ const checkClusterConsistency = (input: PlannerInput, found: readonly RunningHos
     ),
     ...(left.length === 0
       ? []
-      : [finding('fatal', createMessage('finding.adopt.left-out', { nodes: joinWithCommas(left) }))]),
+      : [finding('fatal', createMessage('finding.adopt.left-out', { nodes: left.join(', ') }))]),
     ...(mismatched.length === 0
       ? []
-      : [finding('fatal', createMessage('finding.adopt.unlike', { options: joinWithCommas(mismatched) }))]),
+      : [finding('fatal', createMessage('finding.adopt.unlike', { options: mismatched.join(', ') }))]),
   ]
 }
 

@@ -5,6 +5,7 @@ import {
   type Message,
   createMessage,
   k3sUnitOf,
+  type MessageCode,
 } from '@drover/protocol'
 import type { SettingChange } from '../../adoption/running-settings.ts'
 import { s3TargetFromFlags } from '../../adoption/s3-target.ts'
@@ -23,33 +24,20 @@ const text = (values: readonly string[]): string => (values.length === 0 ? 'not 
 const entryIfAny = (names: readonly string[], entry: (list: string) => Entry): readonly Entry[] =>
   names.length === 0 ? [] : [entry(names.join(', '))]
 
-const s3Entry = (host: string, cluster: string, { flags }: ExistingK3s): Entry => {
-  const target = s3TargetFromFlags(flags)
-  return [
-    'asks',
-    target === null
-      ? createMessage('finding.adopt.s3', { host })
-      : createMessage('finding.adopt.s3-target', { host, cluster, target }),
-  ]
-}
-
-const ongoingSnapshotsEntry = (host: string, cluster: string, { flags }: ExistingK3s): Entry => {
-  const target = s3TargetFromFlags(flags)
-  return [
-    'note',
-    target === null
-      ? createMessage('finding.adopt.both-snapshots', { host })
-      : createMessage('finding.adopt.s3-continues', { host, cluster, target }),
-  ]
-}
-
 const snapshotEntries = (
   input: PlannerInput,
   { id, name: host }: Member,
   existing: ExistingK3s,
 ): readonly Entry[] => {
   const { snapshots, cluster } = input.spec
-  if (hasK3sSnapshots(hostConfig(input, id))) return [ongoingSnapshotsEntry(host, cluster, existing)]
+  const aboutS3 = (withTarget: MessageCode, withoutTarget: MessageCode): Message => {
+    const target = s3TargetFromFlags(existing.flags)
+    return target === null
+      ? createMessage(withoutTarget, { host })
+      : createMessage(withTarget, { host, cluster, target })
+  }
+  if (hasK3sSnapshots(hostConfig(input, id)))
+    return [['note', aboutS3('finding.adopt.s3-continues', 'finding.adopt.both-snapshots')]]
   const losses = existing.datastore === 'etcd' ? findLostSnapshotSettings(existing.flags, snapshots) : null
   if (losses === null) return []
   const ours =
@@ -57,7 +45,9 @@ const snapshotEntries = (
       ? { schedule: 'none', keep: 0 }
       : { schedule: `${snapshots.schedule} (${snapshots.timeZone})`, keep: snapshots.keep }
   return [
-    ...(losses.uploadsToS3 ? [s3Entry(host, cluster, existing)] : []),
+    ...(losses.uploadsToS3
+      ? [['asks', aboutS3('finding.adopt.s3-target', 'finding.adopt.s3')] as const]
+      : []),
     ...entryIfAny(losses.flags, (options) => [
       'asks',
       createMessage('finding.adopt.snapshots-differ', { host, options }),

@@ -91,6 +91,6 @@ export const mergeKeptSettings: Rule = {
       if (merge === null) return null
       const params = { role: member.role, cluster: input.spec.cluster, ...merge }
       const why = createMessage('why.merge-settings', { host: member.name })
-      return { action: makeAction(['k3s.merge-settings', member.id], params, why) }
+      return makeAction(['k3s.merge-settings', member.id], params, why)
     }),
 }

@@ -12,9 +12,19 @@ export const nodeNameOf = (
 
 export const idsOf = (hosts: readonly { readonly id: HostId }[]): HostId[] => hosts.map(({ id }) => id)
 
+export const namesOf = (items: readonly { readonly name: string }[]): string[] =>
+  items.map(({ name }) => name)
+
+/** Returns `name`, with a numeric suffix if it is taken. */
+export const firstFreeName = (name: string, isTaken: (name: string) => boolean): string => {
+  let free = name
+  for (let suffix = 2; isTaken(free); suffix += 1) free = `${name}-${String(suffix)}`
+  return free
+}
+
 /** Lists hosts by name, for a message. */
 export const formatHostNames = (hosts: readonly { readonly name: string }[]): string =>
-  formatNameList(hosts.map(({ name }) => name))
+  formatNameList(namesOf(hosts))
 
 /** Lists the first `max` items, and counts the others. */
 export const formatFirst = (items: readonly string[], max: number, separator = ', '): string =>

@@ -8,6 +8,13 @@ import type { ResolveInput } from './resolve-input.ts'
 export const startedServers = (input: PlannerInput): readonly Member[] =>
   membersOf(input, 'server').filter(({ membership }) => membership !== 'none')
 
+/** Returns the servers that stay, are reachable and run k3s. */
+export const availableServersOf = (input: PlannerInput): readonly Member[] =>
+  startedServers(input).filter(
+    (server) =>
+      !isLeaving(input, server.id) && isReachable(input, server) && server.own.k3s?.state === 'active',
+  )
+
 /** Returns the started servers, other than this one, that aren't voting. */
 export const otherNonVoters = (input: PlannerInput, id: HostId): readonly Member[] =>
   startedServers(input).filter((server) => server.id !== id && server.membership !== 'voter')

@@ -26,18 +26,17 @@ const CACHE = new WeakMap<ResolvedConfig, Map<string, ResolvedConfig>>()
 
 type RemovedHosts = { readonly gone: readonly HostId[]; readonly cleaned: readonly HostId[] }
 
+export const withoutHosts = <T>(of: Readonly<Record<HostId, T>>, ids: readonly HostId[]): Record<HostId, T> =>
+  Object.fromEntries(Object.entries(of).filter(([id]) => !ids.includes(id as HostId)))
+
 const dropHosts = (resolved: ResolvedConfig, { gone, cleaned }: RemovedHosts): ResolvedConfig => {
   const { leaving = [], lost = {}, roles, node, ...rest } = resolved
-  const without = <T>(of: Readonly<Record<HostId, T>>): Readonly<Record<HostId, T>> =>
-    Object.fromEntries(Object.entries(of).filter(([id]) => !gone.includes(id as HostId))) as Readonly<
-      Record<HostId, T>
-    >
   const left = leaving.filter((id) => !gone.includes(id))
   const stillLost = Object.entries(lost).filter(([id]) => !cleaned.includes(id as HostId))
   return {
     ...rest,
-    roles: without(roles),
-    node: without(node),
+    roles: withoutHosts(roles, gone),
+    node: withoutHosts(node, gone),
     ...(left.length === 0 ? {} : { leaving: left }),
     ...(stillLost.length === 0 ? {} : { lost: Object.fromEntries(stillLost) }),
   }

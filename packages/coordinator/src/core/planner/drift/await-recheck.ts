@@ -1,5 +1,5 @@
 import { createMessage, type Rule, type Wait } from '@drover/protocol'
-import { ruleResult } from '../actions/rule-results.ts'
+import { collectDecisions } from '../actions/rule-results.ts'
 import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
 import { type RepairableFault, reportedFaultOf } from '../cluster-state/restart-reason.ts'
 import { WAIT_LIMITS_MS } from '../waits/wait.ts'
@@ -29,11 +29,10 @@ const waitForRecheck = ({ id, own, external }: Member, reason: RepairableFault):
 export const awaitRecheck: Rule = {
   independent: true,
   decide: (input) =>
-    ruleResult(
-      [],
-      remainingMembersOf(input).flatMap((member) => {
+    collectDecisions(
+      remainingMembersOf(input).map((member) => {
         const fault = member.own.drift.start === 'recent' ? reportedFaultOf(input, member) : null
-        return fault === null ? [] : [waitForRecheck(member, fault)]
+        return fault === null ? null : waitForRecheck(member, fault)
       }),
     ),
 }

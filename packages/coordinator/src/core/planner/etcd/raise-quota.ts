@@ -54,11 +54,9 @@ const decideServer = (input: PlannerInput, server: Member): HostDecision => {
   const why = createMessage('why.etcd.quota', { host: server.name, quota: desiredQuotaMb(input, server) })
   const { incarnation, seed } = input.resolved
   if (!hasDesiredConfig(input, server))
-    return { action: writeK3sConfigAction(input, server, { incarnation, seed, why: () => why }) }
+    return writeK3sConfigAction(input, server, { incarnation, seed, why: () => why })
   const { k3s } = server.own
-  return k3s?.current === true && isK3sRunning(k3s)
-    ? { wait: waitForQuota(server) }
-    : { action: restartAction(input, server, why) }
+  return k3s?.current === true && isK3sRunning(k3s) ? waitForQuota(server) : restartAction(input, server, why)
 }
 
 /**

@@ -7,12 +7,13 @@ import {
   parseCidr,
   type ResolvedConfig,
   type Ruleset,
+  type MessageCode,
 } from '@drover/protocol'
 import { rulesetAllows } from '@drover/protocol/firewall'
 import { finding } from '../finding.ts'
 import { desiredFirewall } from './ruleset.ts'
 import type { HostConnection, ResolveInput } from '../cluster-state/resolve-input.ts'
-import { hostNameOf } from '../cluster-state/names.ts'
+import { hostNameOf, idsOf } from '../cluster-state/names.ts'
 
 /** How many hosts a finding lists by name. */
 const MAX_LISTED = 8
@@ -57,30 +58,15 @@ const checkHost = (input: ResolveInput, coordinatorHost: CoordinatorHost): reado
   )
     return []
   const callers = blockedCallers(input, coordinatorHost)
-  const of = (online: boolean): readonly HostConnection[] =>
-    callers.filter((caller) => caller.online === online)
   const host = hostNameOf(input, id)
-  const connected = of(true)
-  const offline = of(false)
+  const findCutOff = (online: boolean, level: Finding['level'], code: MessageCode): readonly Finding[] => {
+    const own = callers.filter((caller) => caller.online === online)
+    const message = createMessage(code, { host, port, hosts: formatCallers(own) })
+    return own.length === 0 ? [] : [finding(level, message, idsOf(own))]
+  }
   return [
-    ...(connected.length === 0
-      ? []
-      : [
-          finding(
-            'fatal',
-            createMessage('finding.cut-off', { host, port, hosts: formatCallers(connected) }),
-            connected.map((caller) => caller.id),
-          ),
-        ]),
-    ...(offline.length === 0
-      ? []
-      : [
-          finding(
-            'asks',
-            createMessage('finding.cut-off-later', { host, port, hosts: formatCallers(offline) }),
-            offline.map((caller) => caller.id),
-          ),
-        ]),
+    ...findCutOff(true, 'fatal', 'finding.cut-off'),
+    ...findCutOff(false, 'asks', 'finding.cut-off-later'),
     finding('note', createMessage('finding.coordinator-port', { host, port }), [id]),
   ]
 }

@@ -8,15 +8,13 @@ import { failedProbeWait, waitFirewallProbe } from './trial.ts'
 const decideHost = (input: PlannerInput, member: Member): HostDecision => {
   const wanted = desiredFirewallOf(input, member)
   if (wanted === null || !isFirewallOnTrial(input, member)) return null
-  if (member.doubt !== undefined) return { wait: failedProbeWait(member, member.doubt) }
-  if (member.external.witnessed !== wanted.rules) return { wait: waitFirewallProbe(input, member, wanted) }
-  return {
-    action: makeAction(
-      ['firewall.commit', member.id],
-      { rules: wanted.rules },
-      createMessage('why.firewall.commit', { host: member.name }),
-    ),
-  }
+  if (member.doubt !== undefined) return failedProbeWait(member, member.doubt)
+  if (member.external.witnessed !== wanted.rules) return waitFirewallProbe(input, member, wanted)
+  return makeAction(
+    ['firewall.commit', member.id],
+    { rules: wanted.rules },
+    createMessage('why.firewall.commit', { host: member.name }),
+  )
 }
 
 /** Makes a host's new firewall rules permanent once another machine has connected through them. */

@@ -12,7 +12,7 @@ const decideHost = (input: PlannerInput, member: Member): HostDecision => {
   const why = isReplacing
     ? createMessage('why.firewall.replace', { host })
     : createMessage('why.firewall.merge')
-  return { action: makeAction(['firewall.replace', id], { frontEnd, turn: isReplacing ? 'off' : 'on' }, why) }
+  return makeAction(['firewall.replace', id], { frontEnd, turn: isReplacing ? 'off' : 'on' }, why)
 }
 
 /**

@@ -57,17 +57,14 @@ const addressesOf = (resolved: ResolvedConfig, only?: Role): string[] =>
 const MEMBERS_CACHE = new WeakMap<ResolvedConfig, MemberAddresses>()
 
 /** Returns a cluster's member addresses and their digest, cached per resolved config. */
-export const firewallMembersOf = (resolved: ResolvedConfig): MemberAddresses => {
-  const cached = MEMBERS_CACHE.get(resolved)
-  if (cached !== undefined) return cached
-  const list = normalizeMemberAddresses({
-    nodes: addressesOf(resolved),
-    servers: addressesOf(resolved, 'server'),
+export const firewallMembersOf = (resolved: ResolvedConfig): MemberAddresses =>
+  MEMBERS_CACHE.getOrInsertComputed(resolved, () => {
+    const list = normalizeMemberAddresses({
+      nodes: addressesOf(resolved),
+      servers: addressesOf(resolved, 'server'),
+    })
+    return { list, ref: toMemberListDigest(list) }
   })
-  const made = { list, ref: toMemberListDigest(list) }
-  MEMBERS_CACHE.set(resolved, made)
-  return made
-}
 
 /** Whether another CNI uses a tunnel depends on settings that Drover can't see, so both ways are allowed. */
 const podTrafficOf = (spec: ClusterSpec): Pick<Ruleset, 'routed' | 'protocols'> => {
@@ -146,9 +143,6 @@ export const desiredFirewall = (
     cached = { spec: input.spec, sources: firewallMembersOf(input.resolved), hosts: new Map() }
     FIREWALL_CACHE.set(input.resolved, cached)
   }
-  const found = cached.hosts.get(id)
-  if (found !== undefined) return found
-  const made = buildDesiredFirewall(input, cached.sources, id)
-  cached.hosts.set(id, made)
-  return made
+  const { hosts, sources } = cached
+  return hosts.getOrInsertComputed(id, () => buildDesiredFirewall(input, sources, id))
 }

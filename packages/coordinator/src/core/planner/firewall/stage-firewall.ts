@@ -50,10 +50,9 @@ const stage = (input: PlannerInput, { id, name, own }: Member, wanted: DesiredFi
 const decideHost = (input: PlannerInput, member: Member): HostDecision => {
   const wanted = desiredFirewallOf(input, member)
   if (wanted === null) return null
-  if (isFirewallUnreadable(member)) return { wait: waitFirewallReadable(member) }
-  if (member.doubt !== undefined) return { wait: failedProbeWait(member, member.doubt) }
-  const wait = waitForTrialHosts(input, member)
-  return wait === null ? { action: stage(input, member, wanted) } : { wait }
+  if (isFirewallUnreadable(member)) return waitFirewallReadable(member)
+  if (member.doubt !== undefined) return failedProbeWait(member, member.doubt)
+  return waitForTrialHosts(input, member) ?? stage(input, member, wanted)
 }
 
 /**

@@ -8,13 +8,11 @@ const decideHost = (input: PlannerInput, member: Member): HostDecision => {
   const wanted = desiredFirewallOf(input, member)
   if (wanted === null || !isFirewallConfirmed(input, member) || hasCurrentFirewallMembers(input, member))
     return null
-  return {
-    action: makeAction(
-      ['firewall.members', member.id],
-      { rules: wanted.rules, members: wanted.ref },
-      createMessage('why.firewall.members', { host: member.name }),
-    ),
-  }
+  return makeAction(
+    ['firewall.members', member.id],
+    { rules: wanted.rules, members: wanted.ref },
+    createMessage('why.firewall.members', { host: member.name }),
+  )
 }
 
 /** Updates the member addresses in firewalls whose rules are already current. */

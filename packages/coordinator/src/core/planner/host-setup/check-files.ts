@@ -22,7 +22,7 @@ import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
 import { hasDesiredConfig, isRunningCurrentConfig, optionsOfHost } from '../desired-state/host-status.ts'
 import { fileOrdersFor, hostFiles } from '../desired-state/spec-files.ts'
 import { finding } from '../finding.ts'
-import { formatFirst, idsOf } from '../cluster-state/names.ts'
+import { formatFirst, idsOf, namesOf } from '../cluster-state/names.ts'
 
 /** A finding about one host. Equal findings are merged into one, whose `hosts` argument lists their hosts. */
 type HostIssue = {
@@ -105,11 +105,7 @@ const deliveryIssues = (input: PlannerInput, member: Member): readonly HostIssue
 
 const MAX_NAMES = 5
 
-const namesOf = (members: readonly Member[]): string =>
-  formatFirst(
-    members.map(({ name }) => name),
-    MAX_NAMES,
-  )
+const formatMembers = (members: readonly Member[]): string => formatFirst(namesOf(members), MAX_NAMES)
 
 /** A `registries.yaml` that was written by hand doesn't reach new hosts. */
 const checkHandWrittenRegistries = (input: PlannerInput, members: readonly Member[]): readonly Finding[] => {
@@ -123,7 +119,7 @@ const checkHandWrittenRegistries = (input: PlannerInput, members: readonly Membe
   const having = candidates.filter((member) => foundOn(member)?.files[path] !== undefined)
   const lacking = candidates.filter((member) => isReportedMissing(member, path))
   if (having.length === 0 || lacking.length === 0) return []
-  const args = { path, hosts: namesOf(having), without: namesOf(lacking) }
+  const args = { path, hosts: formatMembers(having), without: formatMembers(lacking) }
   return [finding('asks', createMessage('finding.registries-unlisted', args), idsOf(lacking))]
 }
 
@@ -148,7 +144,7 @@ export const checkFiles = (input: PlannerInput): readonly Finding[] => {
     return group
       .slice(0, 1)
       .map(({ issue: { level, code, args } }) =>
-        finding(level, createMessage(code, { ...args, hosts: namesOf(hosts) }), idsOf(hosts)),
+        finding(level, createMessage(code, { ...args, hosts: formatMembers(hosts) }), idsOf(hosts)),
       )
   })
   return [...merged, ...checkHostNames(input, members), ...checkHandWrittenRegistries(input, members)]

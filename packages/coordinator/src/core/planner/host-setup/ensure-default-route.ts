@@ -12,10 +12,10 @@ const decideHost = (input: PlannerInput, member: Member): HostDecision => {
   const params = { services, iface: node.iface }
   if (input.resolved.standalone === true) {
     const why = createMessage('why.route.standalone', { host: member.name })
-    return { action: makeAction(['route.keep', member.id], { ...params, always: true }, why) }
+    return makeAction(['route.keep', member.id], { ...params, always: true }, why)
   }
   const why = createMessage('why.route', { host: member.name, services })
-  return { action: makeAction(['route.keep', member.id], params, why) }
+  return makeAction(['route.keep', member.id], params, why)
 }
 
 /**

@@ -8,7 +8,7 @@ import {
 } from '@drover/protocol'
 import { makeAction } from '../actions/action.ts'
 import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
-import { type HostDecision, decideForEachMember } from '../actions/rule-results.ts'
+import { decideForEachMember } from '../actions/rule-results.ts'
 import { k3sArtifactsOf, hasDesiredBinary } from '../desired-state/host-status.ts'
 import { linkFoldersAction } from './link-folders.ts'
 
@@ -32,18 +32,13 @@ export const installBinaryAction = (input: PlannerInput, member: Member): Action
   return makeAction(['binary.install', member.id], params, why)
 }
 
-const decideHost = (input: PlannerInput, member: Member): HostDecision => {
-  const action = installBinaryAction(input, member)
-  return action === null ? null : { action }
-}
-
 /**
  * In a new HA cluster the servers go first. The agents have time while the servers join, and would only take
  * bandwidth from them. An upgrade installs everywhere at once, so that it fails before anything restarts.
  */
 const decide = (input: PlannerInput): RuleResult => {
   const install = (members: readonly Member[]): RuleResult =>
-    decideForEachMember(input, members, (member) => decideHost(input, member))
+    decideForEachMember(input, members, (member) => installBinaryAction(input, member))
   const servers = remainingMembersOf(input, 'server')
   const isNewHaCluster = servers.length > 1 && servers.every(({ own }) => own.k3s?.wasActive !== true)
   const first = isNewHaCluster ? install(servers) : null

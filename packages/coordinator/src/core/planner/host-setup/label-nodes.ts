@@ -7,9 +7,9 @@ import {
 } from '@drover/protocol'
 import { makeAction } from '../actions/action.ts'
 import { desiredLabelsAndTaints } from '../desired-state/node-labels.ts'
-import { isApiUp, preferredServerOf, startedServers } from '../cluster-state/servers.ts'
+import { isApiUp, preferredServerOf, availableServersOf } from '../cluster-state/servers.ts'
 import { isReachable } from '../cluster-state/freshness.ts'
-import { firstServerOf, isLeaving, type Member, remainingMembersOf } from '../cluster-state/members.ts'
+import { firstServerOf, type Member, remainingMembersOf } from '../cluster-state/members.ts'
 import { waitForApi, waitNodeRegistered } from '../waits/wait.ts'
 import { ruleResult } from '../actions/rule-results.ts'
 import { nodeParamsOf } from '../actions/node-actions.ts'
@@ -68,10 +68,7 @@ const labelAction = (input: PlannerInput, by: Member, member: Member): Action | 
 
 /** Picks the server that applies labels: the first server, or another one that runs. */
 const labellingServerOf = (input: PlannerInput): Member | undefined => {
-  const running = startedServers(input).filter(
-    (server) =>
-      !isLeaving(input, server.id) && isReachable(input, server) && server.own.k3s?.state === 'active',
-  )
+  const running = availableServersOf(input)
   return running.find(({ id }) => id === input.resolved.seed) ?? running[0]
 }
 

@@ -19,13 +19,13 @@ import { waitForApi, waitForMatchingCa, waitForOtherVoters, waitForServerRestart
 
 const restart = (input: PlannerInput, member: Member): HostDecision => {
   const server = member.role === 'agent' ? serverToRestartFirst(input, member) : undefined
-  if (server !== undefined) return { wait: waitForServerRestart(member, server) }
+  if (server !== undefined) return waitForServerRestart(member, server)
   const caWait = member.role === 'agent' ? waitForMatchingCa(input) : null
-  if (caWait !== null) return { wait: caWait }
+  if (caWait !== null) return caWait
   const nonVoters = isOnEtcd(input) && member.membership === 'voter' ? otherNonVoters(input, member.id) : []
   return nonVoters.length > 0
-    ? { wait: waitForOtherVoters(input, member, { nonVoters, code: 'wait.quorum' }) }
-    : { action: drainBeforeUpgradeAction(input, member) ?? startK3sAction(input, member, true) }
+    ? waitForOtherVoters(input, member, { nonVoters, code: 'wait.quorum' })
+    : (drainBeforeUpgradeAction(input, member) ?? startK3sAction(input, member, true))
 }
 
 /**

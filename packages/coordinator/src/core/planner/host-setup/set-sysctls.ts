@@ -14,7 +14,7 @@ const decideHost = (input: PlannerInput, member: Member): HostDecision => {
     have.length === 0
       ? createMessage('why.sysctls-kept', { host })
       : createMessage('why.sysctls', { host, have: have.join(', ') })
-  return { action: makeAction(['sysctl.set', member.id], { values }, why) }
+  return makeAction(['sysctl.set', member.id], { values }, why)
 }
 
 /**

@@ -66,7 +66,7 @@ const decideHost = (input: PlannerInput, member: Member): HostDecision => {
   const why = (config: K3sConfig): Message =>
     whyChangedFiles(member) ?? whySpecFiles(input, member, config) ?? whyConfig(input, member, config)
   const action = writeK3sConfigAction(input, member, { incarnation, seed, why })
-  return { action: isCurrent ? { ...action, authority: CA_CHANGE_AUTHORIZATION } : action }
+  return isCurrent ? { ...action, authority: CA_CHANGE_AUTHORIZATION } : action
 }
 
 const whyChangedFiles = ({ name: host, own: { drift } }: Member): Message | null =>

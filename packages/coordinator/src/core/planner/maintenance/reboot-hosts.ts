@@ -1,6 +1,6 @@
 import { createMessage, type PlannerInput, type RequestParams, type RuleResult } from '@drover/protocol'
 import { makeAction } from '../actions/action.ts'
-import { mergeResults, ruleResult } from '../actions/rule-results.ts'
+import { mergeResults, ruleResult, collectDecisions } from '../actions/rule-results.ts'
 import { type Member, membersOf } from '../cluster-state/members.ts'
 import { restartPriorityOf } from '../host-setup/restart-order.ts'
 import { batchSizeOf } from '../upgrade/batch.ts'
@@ -100,10 +100,7 @@ export const rebootHosts = (input: PlannerInput, params: Params): RuleResult => 
   if (isClosed && isIdle && pending.length > 0) return ruleResult([], [waitForRebootWindow(input, pending)])
   const next = nextTargets(input, isClosed ? { ...stages, pending: [] } : stages)
   return mergeResults([
-    ruleResult(
-      [],
-      rebooting.map((target) => waitForReboot(input, target, limit)),
-    ),
+    collectDecisions(rebooting.map((target) => waitForReboot(input, target, limit))),
     ...returning.map((target) => finish(input, target, limit)),
     ...withOneDrain(input, next).map((target) => advance(input, params, target)),
   ])

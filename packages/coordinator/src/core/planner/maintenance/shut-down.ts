@@ -20,7 +20,7 @@ import { isReachable } from '../cluster-state/freshness.ts'
 import { type Member, membersOf } from '../cluster-state/members.ts'
 import { idsOf } from '../cluster-state/names.ts'
 import { finding } from '../finding.ts'
-import { isRequestOfKind } from '../requests.ts'
+import { openRequestsOf } from '../requests.ts'
 import { missingSnapshot, snapshotCapableServers, takeSnapshotAction } from '../snapshots/snapshot-actions.ts'
 import { type Choice, hostFinding } from './request.ts'
 
@@ -30,8 +30,8 @@ const DEFAULT_DEADLINE_MINUTES = 5
 /** The wait with this key lasts as long as the run, so its age is the time since the shutdown began. */
 const WAIT_KEY = 'shutdown'
 
-export const shutdownRequestOf = ({ requests }: Pick<PlannerInput, 'requests'>): Request | undefined =>
-  requests.filter(isRequestOfKind('shutdown')).find(({ state }) => state === 'open')
+export const shutdownRequestOf = (input: Pick<PlannerInput, 'requests'>): Request | undefined =>
+  openRequestsOf(input, 'shutdown')[0]
 
 /** A host that is too busy to report in time needs its poweroff all the more. */
 const isConnected = ({ online, clone }: Member): boolean => online.value && clone !== true

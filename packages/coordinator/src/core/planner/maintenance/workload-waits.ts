@@ -59,6 +59,8 @@ const argsOf = (input: PlannerInput, id: HostId) => ({
   run: input.workloads?.run ?? '',
 })
 
+const formatProblems = (problems: readonly string[]): string => formatFirst(problems, 3, '; ')
+
 /**
  * Waits for a server's report on the workloads. The wait can't time out before a server has been queried,
  * which could otherwise happen after a long outage of the coordinator.
@@ -90,11 +92,7 @@ export const waitForRebuild = (input: PlannerInput, id: HostId): Wait | null => 
   if (names.length === 0 || limit === 0) return null
   const args = {
     ...argsOf(input, id),
-    what: formatFirst(
-      names.map((name) => `${name} is rebuilding`),
-      3,
-      '; ',
-    ),
+    what: formatProblems(names.map((name) => `${name} is rebuilding`)),
   }
   const ends = createMessage('wait.volumes.ends', { run: args.run })
   return buildWait({ kind: 'volumes-before', limit, id }, createMessage('wait.volumes', args), ends)
@@ -105,11 +103,7 @@ export const waitsForNewlyDown = ({ workloads, spec, resolved }: PlannerInput): 
   const { newlyDown = [], run = '' } = workloads ?? {}
   const limit = workloadLimitsOf(spec).workloads
   if (newlyDown.length === 0 || limit === 0) return []
-  const what = formatFirst(
-    newlyDown.map((name) => `${name} has no ready pod`),
-    3,
-    '; ',
-  )
+  const what = formatProblems(newlyDown.map((name) => `${name} has no ready pod`))
   const reason = createMessage('wait.workloads.elsewhere', { host: spec.cluster, run, what })
   const ends = createMessage('wait.workloads.ends', { run })
   return [buildWait({ kind: 'workloads-elsewhere', limit, id: resolved.seed }, reason, ends)]
@@ -117,11 +111,7 @@ export const waitsForNewlyDown = ({ workloads, spec, resolved }: PlannerInput): 
 
 /** Names the first few of a report's workloads or volumes, with their problems. */
 export const describeLate = (late: LateWorkloads['workloads']): string =>
-  formatFirst(
-    late.map(({ name, problem }) => `${name} ${problem}`),
-    3,
-    '; ',
-  )
+  formatProblems(late.map(({ name, problem }) => `${name} ${problem}`))
 
 /** Waits for the workloads and the volumes of a host whose maintenance has finished. */
 export const waitsForRecovery = (input: PlannerInput, id: HostId): readonly Wait[] => {

@@ -7,7 +7,13 @@ import {
   type RuleResult,
   type Wait,
 } from '@drover/protocol'
-import { decideForEachMember, type HostDecision, ruleResult } from '../actions/rule-results.ts'
+import {
+  decideForEachMember,
+  type HostDecision,
+  ruleResult,
+  isAction,
+  collectDecisions,
+} from '../actions/rule-results.ts'
 import { isOnEtcd } from '../cluster-state/datastore.ts'
 import { isReachable } from '../cluster-state/freshness.ts'
 import { otherNonVoters, pickEtcdChangeServer } from '../cluster-state/servers.ts'
@@ -62,7 +68,7 @@ const awaitRestOfCluster = (input: PlannerInput, next: Member, pending: readonly
   const nonVoters = isOnEtcd(input) ? otherNonVoters(input, next.id) : []
   const unreachable = [...pending, ...others].filter((member) => !isReachable(input, member))
   const awaited = [...new Set([...unreachable, ...nonVoters])]
-  if (awaited.length > 0) return decideForEachMember(input, awaited, (one) => ({ wait: waitEtcdVote(one) }))
+  if (awaited.length > 0) return decideForEachMember(input, awaited, waitEtcdVote)
   const down = others.find((member) => !isUp(member))
   return ruleResult([], down === undefined ? [] : [waitForOtherNode(next, down)])
 }
@@ -74,7 +80,7 @@ const decideSnapshot = (input: PlannerInput, member: Member): HostDecision => {
   const { at = 0 } = input.resolved.roleChanges?.[member.id] ?? {}
   const name = `before-demotion-${formatCompactTime(at)}`
   const snapshot = missingSnapshot(input, name, createMessage('why.snapshot.loss'))
-  return snapshot === null ? null : { action: takeSnapshotAction(input, by, snapshot) }
+  return snapshot === null ? null : takeSnapshotAction(input, by, snapshot)
 }
 
 const withReason = (input: PlannerInput, { id, name: host }: Member, action: Action): Action =>
@@ -94,9 +100,7 @@ const decide = (input: PlannerInput): RuleResult => {
   if (awaited.kind !== 'done' || !isLeaving(input, next.id)) return awaited
   const decision = decideSnapshot(input, next) ?? decideRemoval(input, next)
   if (decision === null) return { kind: 'done' }
-  return 'wait' in decision
-    ? ruleResult([], [decision.wait])
-    : ruleResult([withReason(input, next, decision.action)], [])
+  return collectDecisions([isAction(decision) ? withReason(input, next, decision) : decision])
 }
 
 /**

@@ -50,25 +50,13 @@ const checkRemainingServers = (input: ResolveInput, resolved: ResolvedConfig): r
   const servers = (resolved.leaving ?? []).filter((id) => resolved.roles[id] === 'server')
   if (previous === null || servers.length === 0 || !hasClusterEverStarted(input, previous)) return []
   const { stay, voting } = remainingServersOf(input, resolved)
+  const hosts = servers.map((id) => hostNameOf(input, id)).join(', ')
   const cannot = (code: 'finding.last-server' | 'finding.last-data'): Finding =>
-    finding(
-      'fatal',
-      createMessage(code, {
-        host: servers.map((id) => hostNameOf(input, id)).join(', '),
-        cluster: spec.cluster,
-      }),
-      servers,
-    )
+    finding('fatal', createMessage(code, { host: hosts, cluster: spec.cluster }), servers)
   if (previous.etcd === undefined) return servers.includes(previous.seed) ? [cannot('finding.last-data')] : []
   if (stay.length === 0) return [cannot('finding.last-server')]
   const quorum = quorumOf(stay.length)
-  const args = {
-    cluster: spec.cluster,
-    hosts: servers.map((id) => hostNameOf(input, id)).join(', '),
-    left: voting.length,
-    voters: stay.length,
-    quorum,
-  }
+  const args = { cluster: spec.cluster, hosts, left: voting.length, voters: stay.length, quorum }
   const rejoining = stay.filter((id) => willRejoin(input, resolved, id))
   return voting.length + rejoining.length >= quorum || needNoVote(input, resolved, servers)
     ? []

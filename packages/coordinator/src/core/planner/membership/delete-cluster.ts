@@ -47,7 +47,7 @@ export const deleteClusterRule: Rule = {
       (member) =>
         firewallOnly.includes(member)
           ? decideFirewallRemoval(member, 'why.firewall.gone')
-          : { action: removalAction(input, member, request) },
+          : removalAction(input, member, request),
     )
     return result.kind === 'done' ? result : { ...result, waits: result.waits.map(asClusterDeletionWait) }
   },

@@ -19,7 +19,7 @@ import {
   startedServers,
 } from '../cluster-state/servers.ts'
 import { isOnEtcd } from '../cluster-state/datastore.ts'
-import { membersOf, firstServerOf, isLeaving, type Member } from '../cluster-state/members.ts'
+import { firstServerOf, isLeaving, type Member, remainingMembersOf } from '../cluster-state/members.ts'
 import { hostsSkippedByRestore } from '../cluster-state/old-members.ts'
 import { missingPrerequisites } from '../host-setup/start-prerequisites.ts'
 import { waitEtcdVote, waitForApi, waitForMatchingCa, waitForPrerequisites } from '../waits/wait.ts'
@@ -30,6 +30,7 @@ import {
   ruleResult,
   waitsIn,
   withWaits,
+  decideForMember,
 } from '../actions/rule-results.ts'
 import { isReachable } from '../cluster-state/freshness.ts'
 import { restartPhaseOf } from '../host-setup/restart-order.ts'
@@ -51,9 +52,6 @@ const promoteEtcdLearnerAction = (input: PlannerInput, promoter: Member, joiner:
   }
 }
 
-const remainingServers = (input: PlannerInput): readonly Member[] =>
-  membersOf(input, 'server').filter(({ id }) => !isLeaving(input, id))
-
 /** Has a voting server remove a stuck etcd learner that will never be promoted. */
 const removeStuckLearner = (input: PlannerInput, learner: Member): readonly Action[] => {
   const by = pickEtcdChangeServer(input, learner.id)
@@ -66,8 +64,8 @@ const removeStuckLearner = (input: PlannerInput, learner: Member): readonly Acti
 const start = (input: PlannerInput, server: Member): HostDecision => {
   const missing = missingPrerequisites(input, server)
   return missing === null
-    ? { action: startK3sAction(input, server, false) }
-    : { wait: waitForPrerequisites(input, server, missing) }
+    ? startK3sAction(input, server, false)
+    : waitForPrerequisites(input, server, missing)
 }
 
 /** Promotes a learner once all other members vote. */
@@ -82,7 +80,7 @@ const promote = (input: PlannerInput, learner: Member): readonly Action[] => {
 const join = (input: PlannerInput, joiner: Member): RuleResult => {
   const caWait = waitForMatchingCa(input)
   if (caWait !== null) return ruleResult([], [caWait])
-  const started = decideForEachMember(input, [joiner], () => start(input, joiner))
+  const started = decideForMember(input, joiner, start(input, joiner))
   return started.kind === 'act'
     ? { ...started, actions: [...started.actions, ...promote(input, joiner)] }
     : started
@@ -93,7 +91,7 @@ const join = (input: PlannerInput, joiner: Member): RuleResult => {
  * exist. Reachable servers come before offline ones, and permanently lost ones are skipped.
  */
 const nextJoiner = (input: PlannerInput): Member | undefined => {
-  const newcomers = remainingServers(input).filter(
+  const newcomers = remainingMembersOf(input, 'server').filter(
     (server) =>
       server.membership === 'none' || (server.membership === 'joining' && !isK3sRunning(server.own.k3s)),
   )
@@ -122,7 +120,7 @@ const serversAwaitingVote = (input: PlannerInput, joiner: Member | undefined): r
   })
 
 const awaitVotes = (input: PlannerInput, servers: readonly Member[]): RuleResult => {
-  const result = decideForEachMember(input, servers, (server) => ({ wait: waitEtcdVote(server) }))
+  const result = decideForEachMember(input, servers, waitEtcdVote)
   const learners = servers.filter(
     ({ membership, own, external }) =>
       membership === 'joining' && (own.etcd === 'learner' || external.listed === 'learner'),
@@ -148,14 +146,14 @@ const promoteOrJoin = (input: PlannerInput, firstServer: Member): RuleResult => 
  * wiped one, promote, or join.
  */
 const nextStep = (input: PlannerInput, firstServer: Member): RuleResult => {
-  const lost = remainingServers(input).find(({ membership }) => membership === 'lost')
+  const lost = remainingMembersOf(input, 'server').find(({ membership }) => membership === 'lost')
   const removal = lost === undefined || !isApiUp(input) ? [] : removeStuckLearner(input, lost)
   if (removal.length > 0) return ruleResult(removal, [])
-  const stopped = remainingServers(input).find(
+  const stopped = remainingMembersOf(input, 'server').find(
     (server) =>
       server.membership === 'stopped' && !needsRestart(input, server) && !hasLostData(input, server),
   )
-  if (stopped !== undefined) return decideForEachMember(input, [stopped], () => start(input, stopped))
+  if (stopped !== undefined) return decideForMember(input, stopped, start(input, stopped))
   return removeWipedMembers(input) ?? promoteOrJoin(input, firstServer)
 }
 
@@ -169,15 +167,15 @@ const isUp = ({ own: { k3s }, external: { node } }: Member): boolean =>
  */
 const waitUp = (input: PlannerInput, firstServer: Member): readonly Wait[] => {
   if (!isApiUp(input)) return [waitForApi(preferredServerOf(input, firstServer))]
-  const late = remainingServers(input).filter(
+  const late = remainingMembersOf(input, 'server').filter(
     (server) =>
       server.membership !== 'none' && server.online.value && !isUp(server) && server.own.etcd === 'voter',
   )
-  return waitsIn(decideForEachMember(input, late, (server) => ({ wait: waitNodeReadyOrCni(input, server) })))
+  return waitsIn(decideForEachMember(input, late, (server) => waitNodeReadyOrCni(input, server)))
 }
 
 const decide = (input: PlannerInput, firstServer: Member): RuleResult => {
-  if (remainingServers(input).some((server) => restartPhaseOf(input, server) === 'before-joins'))
+  if (remainingMembersOf(input, 'server').some((server) => restartPhaseOf(input, server) === 'before-joins'))
     return { kind: 'done' }
   return withWaits(nextStep(input, firstServer), waitUp(input, firstServer))
 }

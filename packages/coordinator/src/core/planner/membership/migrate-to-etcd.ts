@@ -1,10 +1,10 @@
-import { type PlannerInput, type Rule, type RuleResult, createMessage } from '@drover/protocol'
+import { type PlannerInput, type Rule, createMessage } from '@drover/protocol'
 import { makeAction } from '../actions/action.ts'
 import { isApiUp } from '../cluster-state/servers.ts'
 import { needsEtcdMigration } from '../cluster-state/datastore.ts'
 import { configAfterEtcdMigration } from '../desired-state/host-config.ts'
 import { type Member, firstServerOf } from '../cluster-state/members.ts'
-import { decideForEachMember, type HostDecision } from '../actions/rule-results.ts'
+import { type HostDecision, decideForMember } from '../actions/rule-results.ts'
 import { missingPrerequisites } from '../host-setup/start-prerequisites.ts'
 import { unusedSnapshotName, hasSnapshot } from '../requests.ts'
 import { needsRestart } from '../actions/start-action.ts'
@@ -16,26 +16,19 @@ const preMigrationSnapshotName = (incarnation: number): string => `before-etcd-$
 
 const decideHost = (input: PlannerInput, firstServer: Member): HostDecision => {
   const missing = missingPrerequisites(input, firstServer)
-  if (missing !== null) return { wait: waitForPrerequisites(input, firstServer, missing) }
-  if (!isApiUp(input)) return { wait: waitForApi(firstServer) }
+  if (missing !== null) return waitForPrerequisites(input, firstServer, missing)
+  if (!isApiUp(input)) return waitForApi(firstServer)
   const { incarnation } = input.resolved
   const name = unusedSnapshotName(input, preMigrationSnapshotName(incarnation))
   if (!hasSnapshot(input, firstServer, name))
-    return {
-      action: takeSnapshotAction(input, firstServer, { name, why: createMessage('why.snapshot.to-etcd') }),
-    }
+    return takeSnapshotAction(input, firstServer, { name, why: createMessage('why.snapshot.to-etcd') })
   const params = { cluster: input.spec.cluster, incarnation, config: configAfterEtcdMigration(input) }
-  return {
-    action: makeAction(
-      ['k3s.to-etcd', firstServer.id],
-      params,
-      createMessage('why.to-etcd', { host: firstServer.name }),
-    ),
-  }
+  return makeAction(
+    ['k3s.to-etcd', firstServer.id],
+    params,
+    createMessage('why.to-etcd', { host: firstServer.name }),
+  )
 }
-
-const decide = (input: PlannerInput, firstServer: Member): RuleResult =>
-  decideForEachMember(input, [firstServer], () => decideHost(input, firstServer))
 
 /**
  * Migrates the first server from SQLite to etcd when the spec asks for it, after taking a snapshot. Any
@@ -47,6 +40,6 @@ export const migrateToEtcd: Rule = {
     const firstServer = firstServerOf(input)
     return firstServer === undefined || !needsEtcdMigration(input) || needsRestart(input, firstServer)
       ? { kind: 'done' }
-      : decide(input, firstServer)
+      : decideForMember(input, firstServer, decideHost(input, firstServer))
   },
 }

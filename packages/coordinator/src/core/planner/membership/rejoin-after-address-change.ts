@@ -6,7 +6,7 @@ import { otherNonVoters, pickEtcdChangeServer } from '../cluster-state/servers.t
 import { isLeaving, type Member, membersOf } from '../cluster-state/members.ts'
 import { previousEtcdAddressOf } from '../cluster-state/host-state.ts'
 import { waitEtcdVote } from '../waits/wait.ts'
-import { decideForEachMember } from '../actions/rule-results.ts'
+import { decideForEachMember, decideForMember } from '../actions/rule-results.ts'
 
 /** A report from the middle of `etcd.leave` can show no data, but still that k3s was active. */
 const hasLeftEtcd = ({ own: { k3s } }: Member): boolean =>
@@ -18,7 +18,7 @@ const decide = (input: PlannerInput, movedServer: Member, had: string): RuleResu
     (server) => previousEtcdAddressOf(input, server) === null,
   )
   if (by === undefined || nonVoter !== undefined)
-    return decideForEachMember(input, [nonVoter ?? movedServer], (server) => ({ wait: waitEtcdVote(server) }))
+    return decideForEachMember(input, [nonVoter ?? movedServer], waitEtcdVote)
   const { spec, resolved } = input
   const why = createMessage('why.moved', {
     host: movedServer.name,
@@ -27,16 +27,11 @@ const decide = (input: PlannerInput, movedServer: Member, had: string): RuleResu
   })
   const name = `before-move-${had.replaceAll(/[.:]+/g, '-')}-${String(resolved.incarnation)}`
   const snapshot = missingSnapshot(input, name, why)
-  if (snapshot !== null)
-    return decideForEachMember(input, [by], () => ({ action: takeSnapshotAction(input, by, snapshot) }))
+  if (snapshot !== null) return decideForMember(input, by, takeSnapshotAction(input, by, snapshot))
   if (hasLeftEtcd(movedServer))
-    return decideForEachMember(input, [by], () => ({
-      action: removeEtcdMemberAction({ input, leaver: movedServer, by }, 'any', why),
-    }))
+    return decideForMember(input, by, removeEtcdMemberAction({ input, leaver: movedServer, by }, 'any', why))
   const params = { cluster: spec.cluster, incarnation: resolved.incarnation, ip: had }
-  return decideForEachMember(input, [movedServer], () => ({
-    action: makeAction(['etcd.leave', movedServer.id], params, why),
-  }))
+  return decideForMember(input, movedServer, makeAction(['etcd.leave', movedServer.id], params, why))
 }
 
 /**

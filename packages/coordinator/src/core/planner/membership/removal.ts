@@ -85,11 +85,8 @@ export const removeEtcdMemberAction = (
 export const isListedInEtcd = ({ external: { listed = 'none' } }: Member): boolean => listed !== 'none'
 
 /** Returns the decision if the server that executes it is reachable and the API is up, otherwise a wait. */
-export const whenServerAvailable = ({ input, by }: MemberRemoval, decision: HostDecision): HostDecision => {
-  const reachWait = waitIfUnreachable(input, by)
-  if (reachWait !== null) return { wait: reachWait }
-  return isApiUp(input) ? decision : { wait: waitForApi(by) }
-}
+export const whenServerAvailable = ({ input, by }: MemberRemoval, decision: HostDecision): HostDecision =>
+  waitIfUnreachable(input, by) ?? (isApiUp(input) ? decision : waitForApi(by))
 
 /**
  * Waits for the API to show whether a leaving host has a Node. When previewing a plan, the Node is assumed
@@ -113,13 +110,13 @@ export const waitNodeStatus = ({ by, leaver }: MemberRemoval): Wait => {
 export const cleanUpRemovedHost = (removal: MemberRemoval): HostDecision => {
   const { input, leaver } = removal
   const { name, external } = leaver
-  if (external.node === undefined) return whenServerAvailable(removal, { wait: waitNodeStatus(removal) })
-  if (external.node !== 'absent') return whenServerAvailable(removal, { action: deleteNodeAction(removal) })
+  if (external.node === undefined) return whenServerAvailable(removal, waitNodeStatus(removal))
+  if (external.node !== 'absent') return whenServerAvailable(removal, deleteNodeAction(removal))
   if (isListedInEtcd(leaver))
-    return whenServerAvailable(removal, {
-      action: removeEtcdMemberAction(removal, 'any', createMessage('why.etcd.remove', { host: name })),
-    })
+    return whenServerAvailable(
+      removal,
+      removeEtcdMemberAction(removal, 'any', createMessage('why.etcd.remove', { host: name })),
+    )
   if (!hasDroverFirewall(leaver) || nextRoleOf(input.resolved, leaver.id) !== undefined) return null
-  const reachWait = waitIfUnreachable(input, leaver)
-  return reachWait === null ? decideFirewallRemoval(leaver, 'why.firewall.gone') : { wait: reachWait }
+  return waitIfUnreachable(input, leaver) ?? decideFirewallRemoval(leaver, 'why.firewall.gone')
 }

@@ -60,21 +60,21 @@ const missingVotes = (input: PlannerInput, { id, role, external }: Member): read
 const decideWhileInstalled = (removal: MemberRemoval): HostDecision => {
   const { input, leaver } = removal
   const reachWait = waitIfUnreachable(input, leaver)
-  if (reachWait !== null) return { wait: asHostRemovalWait(reachWait) }
+  if (reachWait !== null) return asHostRemovalWait(reachWait)
   const nonVoters = missingVotes(input, leaver)
-  if (nonVoters.length > 0)
-    return { wait: waitForOtherVoters(input, leaver, { nonVoters, code: 'wait.quorum.leave' }) }
+  if (nonVoters.length > 0) return waitForOtherVoters(input, leaver, { nonVoters, code: 'wait.quorum.leave' })
   if (leaver.external.node === undefined && leaver.own.k3s?.wasActive === true)
-    return whenServerAvailable(removal, { wait: waitNodeStatus(removal) })
-  if (needsDrain(input, leaver)) return whenServerAvailable(removal, { action: drainAction(removal) })
-  if (!mustLeaveEtcdFirst(input, leaver)) return { action: uninstallAction(removal) }
-  return whenServerAvailable(removal, {
-    action: removeEtcdMemberAction(
+    return whenServerAvailable(removal, waitNodeStatus(removal))
+  if (needsDrain(input, leaver)) return whenServerAvailable(removal, drainAction(removal))
+  if (!mustLeaveEtcdFirst(input, leaver)) return uninstallAction(removal)
+  return whenServerAvailable(
+    removal,
+    removeEtcdMemberAction(
       removal,
       'any',
       createMessage('why.etcd.remove.first', { host: leaver.name, voters: countVoters(input) }),
     ),
-  })
+  )
 }
 
 /** Decides the next step that takes a host out of the cluster. Null once it is out. */
@@ -82,7 +82,7 @@ export const decideRemoval = (input: PlannerInput, leaver: Member): HostDecision
   const firstServer = firstServerOf(input)
   if (firstServer === undefined) return null
   const by = isOnEtcd(input) ? pickEtcdChangeServer(input, leaver.id) : firstServer
-  if (by === undefined) return { wait: waitEtcdVote(firstServer) }
+  if (by === undefined) return waitEtcdVote(firstServer)
   return hasClusterFiles(leaver, input.spec.cluster)
     ? decideWhileInstalled({ input, leaver, by })
     : cleanUpRemovedHost({ input, leaver, by })

@@ -21,9 +21,7 @@ export const removeUnstartedHosts: Rule = {
         member.own.k3s?.wasActive !== true &&
         hasClusterFiles(member, input.spec.cluster),
     )
-    const result = decideForEachMember(input, leaving, (leaver) => ({
-      action: uninstallAction({ input, leaver }),
-    }))
+    const result = decideForEachMember(input, leaving, (leaver) => uninstallAction({ input, leaver }))
     return result.kind === 'done' ? result : { ...result, waits: result.waits.map(asHostRemovalWait) }
   },
 }

@@ -1,10 +1,9 @@
 import { createMessage, isK3sRunning, type PlannerInput, type RuleResult } from '@drover/protocol'
-import { membersOf } from '../cluster-state/members.ts'
+import { membersOf, type Member } from '../cluster-state/members.ts'
 import { makeAction } from '../actions/action.ts'
-import { decideForEachMember, ruleResult } from '../actions/rule-results.ts'
+import { decideForEachMember, ruleResult, decideForMember } from '../actions/rule-results.ts'
 import { isApiUp, otherNonVoters, pickEtcdChangeServer } from '../cluster-state/servers.ts'
 import { hasLostData } from '../cluster-state/host-state.ts'
-import type { Member } from '../cluster-state/members.ts'
 import { hasStartOrder } from '../cluster-state/orders-in-flight.ts'
 import { waitEtcdVote, waitForApi, waitIfUnreachable } from '../waits/wait.ts'
 import { deleteNodeAction, removeEtcdMemberAction } from './removal.ts'
@@ -32,10 +31,9 @@ const removeWiped = (input: PlannerInput, wiped: Member, by: Member): RuleResult
     const params = { cluster: input.spec.cluster, incarnation: input.resolved.incarnation }
     return ruleResult([makeAction(['etcd.discard', wiped.id], params, why)], [])
   }
-  return decideForEachMember(input, [by], () => {
-    if (wiped.external.listed !== 'none') return { action: removeEtcdMemberAction(removal, 'any', why) }
-    return isApiUp(input) ? { action: { ...deleteNodeAction(removal), why } } : { wait: waitForApi(by) }
-  })
+  if (wiped.external.listed !== 'none')
+    return decideForMember(input, by, removeEtcdMemberAction(removal, 'any', why))
+  return decideForMember(input, by, isApiUp(input) ? { ...deleteNodeAction(removal), why } : waitForApi(by))
 }
 
 /**
@@ -50,7 +48,5 @@ export const removeWipedMembers = (input: PlannerInput): RuleResult | null => {
   const by = pickEtcdChangeServer(input, wiped.id)
   const nonVoters = otherNonVoters(input, wiped.id).filter((server) => !hasLostData(input, server))
   if (by !== undefined && nonVoters.length === 0) return removeWiped(input, wiped, by)
-  return decideForEachMember(input, nonVoters.length === 0 ? [wiped] : nonVoters, (server) => ({
-    wait: waitEtcdVote(server),
-  }))
+  return decideForEachMember(input, nonVoters.length === 0 ? [wiped] : nonVoters, waitEtcdVote)
 }

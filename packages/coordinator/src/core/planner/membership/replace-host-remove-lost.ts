@@ -4,7 +4,7 @@ import { isOnEtcd } from '../cluster-state/datastore.ts'
 import { pickEtcdChangeServer } from '../cluster-state/servers.ts'
 import { firstServerOf, isLeaving, type Member, membersOf } from '../cluster-state/members.ts'
 import { waitEtcdVote } from '../waits/wait.ts'
-import { collectDecisions, type HostDecision } from '../actions/rule-results.ts'
+import { collectDecisions, type HostDecision, isAction } from '../actions/rule-results.ts'
 import { cleanUpRemovedHost, isListedInEtcd } from './removal.ts'
 
 const isLost = ({ resolved: { lost = {} } }: PlannerInput, { id, online }: Member): boolean =>
@@ -15,7 +15,7 @@ const decideSnapshot = (input: PlannerInput, by: Member, id: HostId): HostDecisi
   const { at } = input.resolved.lost?.[id] ?? { at: 0 }
   const name = `before-loss-${formatCompactTime(at)}`
   const snapshot = missingSnapshot(input, name, createMessage('why.snapshot.loss'))
-  return snapshot === null ? null : { action: takeSnapshotAction(input, by, snapshot) }
+  return snapshot === null ? null : takeSnapshotAction(input, by, snapshot)
 }
 
 /** A wait for a vote would hold back the later rules that start such a server. */
@@ -26,12 +26,12 @@ const decideHost = (input: PlannerInput, leaver: Member): HostDecision => {
   const firstServer = firstServerOf(input)
   const by = isOnEtcd(input) ? pickEtcdChangeServer(input, leaver.id) : firstServer
   if (firstServer === undefined) return null
-  if (by === undefined) return hasStoppedServer(input) ? null : { wait: waitEtcdVote(firstServer) }
+  if (by === undefined) return hasStoppedServer(input) ? null : waitEtcdVote(firstServer)
   const snapshot = isOnEtcd(input) && isListedInEtcd(leaver) ? decideSnapshot(input, by, leaver.id) : null
   if (snapshot !== null) return snapshot
   const step = cleanUpRemovedHost({ input, leaver, by })
-  return step !== null && 'action' in step
-    ? { action: { ...step.action, why: createMessage('why.lost', { host: leaver.name }) } }
+  return step !== null && isAction(step)
+    ? { ...step, why: createMessage('why.lost', { host: leaver.name }) }
     : step
 }
 

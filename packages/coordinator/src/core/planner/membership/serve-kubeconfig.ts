@@ -10,9 +10,9 @@ import { makeAction } from '../actions/action.ts'
 import { isApiUp, preferredServerOf } from '../cluster-state/servers.ts'
 import { apiUrl } from '../../api-url.ts'
 import { firstServerOf, type Member, membersOf } from '../cluster-state/members.ts'
-import { isKubeconfigRead, isRequestOfKind } from '../requests.ts'
-import { mergeResults, ruleResult } from '../actions/rule-results.ts'
-import { waitForApi, waitIfUnreachable } from '../waits/wait.ts'
+import { isKubeconfigRead, openRequestsOf } from '../requests.ts'
+import { mergeResults, decideForMember } from '../actions/rule-results.ts'
+import { waitForApi } from '../waits/wait.ts'
 
 type KubeconfigRequest = RequestOfKind<'kubeconfig'>
 
@@ -42,20 +42,14 @@ const serve = (input: PlannerInput, firstServer: Member, request: KubeconfigRequ
       ? preferredServerOf(input, firstServer)
       : membersOf(input, 'server').find(({ id }) => id === wanted)
   if (server === undefined) return { kind: 'done' }
-  const reachWait = waitIfUnreachable(input, server)
-  if (reachWait !== null) return ruleResult([], [reachWait])
-  return isApiUp(input)
-    ? ruleResult([read(input, server, request)], [])
-    : ruleResult([], [waitForApi(server)])
+  return decideForMember(input, server, isApiUp(input) ? read(input, server, request) : waitForApi(server))
 }
 
 /** Reads the kubeconfig for each open request, once the API answers. */
 export const serveKubeconfig: Rule = {
   independent: true,
   decide: (input) => {
-    const wanted = input.requests
-      .filter(isRequestOfKind('kubeconfig'))
-      .filter((request) => request.state === 'open' && !isKubeconfigRead(input, request))
+    const wanted = openRequestsOf(input, 'kubeconfig').filter((one) => !isKubeconfigRead(input, one))
     const firstServer = firstServerOf(input)
     if (wanted.length === 0 || firstServer === undefined) return { kind: 'done' }
     return mergeResults(wanted.map((request) => serve(input, firstServer, request)))

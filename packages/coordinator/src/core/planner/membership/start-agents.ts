@@ -36,20 +36,18 @@ const isOnlyOffline = (input: PlannerInput, agent: Member): boolean =>
 const decideHost = (input: PlannerInput, agent: Member): HostDecision => {
   if (isUp(agent) || restartPhaseOf(input, agent) === 'rolling') return null
   if (isRunningCurrentConfig(agent))
-    return isOnlyOffline(input, agent) ? null : { wait: waitNodeReadyOrCni(input, agent) }
+    return isOnlyOffline(input, agent) ? null : waitNodeReadyOrCni(input, agent)
   // The steps that delete the old Node keep the run going.
   return awaitsPredecessor(input, agent) ? null : decideStart(input, agent)
 }
 
 const decideStart = (input: PlannerInput, agent: Member): HostDecision => {
   const caWait = agent.own.k3s?.wasActive === true ? null : waitForMatchingCa(input)
-  if (caWait !== null) return { wait: caWait }
+  if (caWait !== null) return caWait
   const server = serverToRestartFirst(input, agent)
-  if (server !== undefined) return { wait: waitForServerRestart(agent, server) }
+  if (server !== undefined) return waitForServerRestart(agent, server)
   const missing = missingPrerequisites(input, agent)
-  return missing === null
-    ? { action: startK3sAction(input, agent, false) }
-    : { wait: waitForPrerequisites(input, agent, missing) }
+  return missing === null ? startK3sAction(input, agent, false) : waitForPrerequisites(input, agent, missing)
 }
 
 /**

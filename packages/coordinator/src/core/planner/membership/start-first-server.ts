@@ -24,11 +24,9 @@ import { isRestoring } from '../requests.ts'
  */
 const waitClaims = (input: PlannerInput, firstServer: Member): readonly Wait[] =>
   (firstServer.membership !== 'none' ? [firstServer] : remainingMembersOf(input, 'server')).flatMap(
-    (server) => {
-      const reachWait = waitIfUnreachable(input, server)
-      if (reachWait !== null) return [reachWait]
-      return hasCurrentClaim(input, server) ? [] : [waitForMembershipRecord(input, server)]
-    },
+    (server) =>
+      waitIfUnreachable(input, server) ??
+      (hasCurrentClaim(input, server) ? [] : waitForMembershipRecord(input, server)),
   )
 
 const waitUp = (input: PlannerInput, firstServer: Member): readonly Wait[] => {

@@ -7,9 +7,9 @@ import {
   type Wait,
 } from '@drover/protocol'
 import { makeAction } from '../actions/action.ts'
-import { ruleResult } from '../actions/rule-results.ts'
+import { ruleResult, collectDecisions } from '../actions/rule-results.ts'
 import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
-import { isRequestOfKind } from '../requests.ts'
+import { openRequestsOf } from '../requests.ts'
 import { batchSizeOf } from '../upgrade/batch.ts'
 import { waitEtcdVote, waitIfUnreachable, waitNodeReady } from '../waits/wait.ts'
 
@@ -64,10 +64,7 @@ const decide = (input: PlannerInput, request: OsUpdate): RuleResult => {
   if (waits.length > 0) return ruleResult([], waits)
   const params = { request: request.id, install, ...(closesAt === undefined ? {} : { closesAt }) }
   const why = createMessage('why.packages.upgrade', { who: request.askedBy })
-  return ruleResult(
-    next.map(({ id }) => makeAction(['packages.upgrade', id], params, why)),
-    [],
-  )
+  return collectDecisions(next.map(({ id }) => makeAction(['packages.upgrade', id], params, why)))
 }
 
 /**
@@ -78,7 +75,7 @@ const decide = (input: PlannerInput, request: OsUpdate): RuleResult => {
 export const updateOs: Rule = {
   independent: false,
   decide: (input) => {
-    const request = input.requests.filter(isRequestOfKind('os-update')).find(({ state }) => state === 'open')
+    const [request] = openRequestsOf(input, 'os-update')
     return request === undefined ? { kind: 'done' } : decide(input, request)
   },
 }

@@ -36,10 +36,7 @@ const isSlower = (a: EtcdTiming, b: EtcdTiming): boolean =>
 /** An etcd timing, with the reason it was chosen. */
 type ChosenEtcdTiming = { readonly timing: EtcdTiming; readonly why: Message }
 
-const args = ({
-  heartbeatMs,
-  electionMs,
-}: EtcdTiming): { readonly heartbeat: number; readonly election: number } => ({
+const args = ({ heartbeatMs, electionMs }: EtcdTiming): Message['args'] => ({
   heartbeat: heartbeatMs,
   election: electionMs,
 })

@@ -6,7 +6,7 @@ import { firstServerOf, type Member, membersOf } from '../cluster-state/members.
 import { nodeNameOf } from '../cluster-state/names.ts'
 import { hasStartOrder } from '../cluster-state/orders-in-flight.ts'
 import { waitForApi } from '../waits/wait.ts'
-import { ruleResult } from '../actions/rule-results.ts'
+import { ruleResult, collectDecisions } from '../actions/rule-results.ts'
 import { recoveryRequestOf, restoreRequestOf } from '../requests.ts'
 
 type OldNode = NonNullable<PlannerInput['staleNodes']>[number]
@@ -77,9 +77,6 @@ export const deleteStaleNodes: Rule = {
     )
     if (!isApiUp(input) || !isReachable(input, seed) || !areReported)
       return ruleResult([], [waitForApi(seed)])
-    return ruleResult(
-      nodes.map((node) => deleteNode(input, node)),
-      [],
-    )
+    return collectDecisions(nodes.map((node) => deleteNode(input, node)))
   },
 }

@@ -8,7 +8,7 @@ import {
 } from '@drover/protocol'
 import { makeAction } from '../actions/action.ts'
 import { writeK3sConfigAction } from '../actions/config-action.ts'
-import { decideForEachMember } from '../actions/rule-results.ts'
+import { decideForEachMember, decideForMember } from '../actions/rule-results.ts'
 import { isFirstServerBehindMove, previousEtcdAddressOf } from '../cluster-state/host-state.ts'
 import { firstServerOf, type Member, membersOf } from '../cluster-state/members.ts'
 import { isSnapshotRestored } from '../requests.ts'
@@ -47,8 +47,8 @@ const decide = (input: PlannerInput, firstServer: Member, move: Move): RuleResul
     ({ id, own }) => move.servers.includes(id) && own.etcdStopped !== input.resolved.incarnation,
   )
   return running.length > 0
-    ? decideForEachMember(input, running, (server) => ({ action: stop(input, server, move) }))
-    : decideForEachMember(input, [firstServer], () => ({ action: restore(input, firstServer) }))
+    ? decideForEachMember(input, running, (server) => stop(input, server, move))
+    : decideForMember(input, firstServer, restore(input, firstServer))
 }
 
 /**

@@ -19,6 +19,7 @@ import { hostNameOf } from '../cluster-state/names.ts'
 import { mayTakeRole } from '../cluster-state/role-candidate.ts'
 import { finding } from '../finding.ts'
 import { type RenumberedSpec, renumberSpec } from '../addresses/renumber-spec.ts'
+import { withoutHosts } from '../cluster-state/without-removed-hosts.ts'
 
 /** A cluster that has lost its servers, the host to restore it onto, and the agents that were declared lost. */
 export type OntoInput = Pick<PlannerInput, 'spec' | 'resolved' | 'view' | 'now'> & {
@@ -74,9 +75,6 @@ const specOnto = (input: OntoInput, lost: readonly HostId[]): ClusterSpec => {
   return datastoreOf(spec) === input.datastore ? spec : { ...spec, datastore: input.datastore }
 }
 
-const omit = <T>(of: Readonly<Record<HostId, T>>, ids: readonly HostId[]): Record<HostId, T> =>
-  Object.fromEntries(Object.entries(of).filter(([id]) => !ids.includes(id as HostId)))
-
 /**
  * If no member is left, and the new host is in another network, the site has moved. The spec's addresses then
  * change as if the first server had got that host's address.
@@ -115,10 +113,10 @@ export const startRestoreOnto = (input: OntoInput): RenumberedSpec => {
   const previous: ResolvedConfig = {
     ...rest,
     ...(resolved.roles[onto] === 'server' ? { seed: onto } : {}),
-    roles: { ...omit(resolved.roles, lost), ...(isMember ? { [onto]: 'server' } : {}) },
-    node: omit(resolved.node, lost),
+    roles: { ...withoutHosts(resolved.roles, lost), ...(isMember ? { [onto]: 'server' } : {}) },
+    node: withoutHosts(resolved.node, lost),
     // The host may now run the coordinator, and its k3s restarts in any case.
-    ...(resolved.memoryReserves && { memoryReserves: omit(resolved.memoryReserves, [onto]) }),
+    ...(resolved.memoryReserves && { memoryReserves: withoutHosts(resolved.memoryReserves, [onto]) }),
     leaving: leaving.filter((id) => id !== onto && !lost.includes(id)),
     adopts: adopts.filter((id) => id !== onto),
     lost: { ...resolved.lost, ...Object.fromEntries(lost.map((id) => [id, { role: 'agent', at: now }])) },

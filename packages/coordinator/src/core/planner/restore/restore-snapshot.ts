@@ -13,7 +13,7 @@ import { previousEtcdAddressOf } from '../cluster-state/host-state.ts'
 import { firstServerOf, type Member } from '../cluster-state/members.ts'
 import { unreachableOldMembersOf } from '../cluster-state/old-members.ts'
 import { installBinaryAction } from '../host-setup/install-binary.ts'
-import { decideForEachMember, ruleResult } from '../actions/rule-results.ts'
+import { ruleResult, decideForMember } from '../actions/rule-results.ts'
 import { hasSnapshot, isSnapshotRestored, restoreRequestOf } from '../requests.ts'
 import { credentialGenerationsFor, desiredCredentialGeneration } from '../desired-state/rotation.ts'
 import { waitForPreRestoreMembers } from './unreachable-members.ts'
@@ -128,8 +128,7 @@ export const restoreSnapshotRule: Rule = {
       return { kind: 'done' }
     const absent = waitForPreRestoreMembers(unreachableOldMembersOf(input, request))
     if (absent.length > 0) return ruleResult([], absent)
-    return decideForEachMember(input, [firstServer], () =>
-      isBeingUninstalled(input, firstServer) ? null : { action: nextAction(input, firstServer, request) },
-    )
+    if (isBeingUninstalled(input, firstServer)) return { kind: 'done' }
+    return decideForMember(input, firstServer, nextAction(input, firstServer, request))
   },
 }

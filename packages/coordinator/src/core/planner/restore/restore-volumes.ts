@@ -11,11 +11,11 @@ import {
 } from '@drover/protocol'
 import { type MovePass, restoreProgressKeyOf } from '@drover/protocol/volumes'
 import { makeAction } from '../actions/action.ts'
-import { decideForEachMember, mergeResults, withWaits } from '../actions/rule-results.ts'
+import { decideForEachMember, mergeResults, withWaits, decideForMember } from '../actions/rule-results.ts'
 import { firstServerOf, isLeaving, type Member, membersOf } from '../cluster-state/members.ts'
 import { isReachable } from '../cluster-state/freshness.ts'
 import { isApiUp, preferredServerOf, startedServers } from '../cluster-state/servers.ts'
-import { isRequestOfKind } from '../requests.ts'
+import { openRequestsOf } from '../requests.ts'
 import { missingSnapshot, snapshotCapableServers, takeSnapshotAction } from '../snapshots/snapshot-actions.ts'
 import { waitForApi } from '../waits/wait.ts'
 
@@ -25,10 +25,8 @@ type Item = VolumeRequest['params']['volumes'][number]
 /** Volumes to restore or move, the reason for their steps, and the name of the snapshot that follows. */
 export type VolumeWork = Pick<VolumeRequest, 'params'> & { readonly why: Message; readonly snapshot: string }
 
-export const volumeRestoreRequestOf = ({
-  requests,
-}: Pick<PlannerInput, 'requests'>): VolumeRequest | undefined =>
-  requests.filter(isRequestOfKind('restore-volumes')).find(({ state }) => state === 'open')
+export const volumeRestoreRequestOf = (input: Pick<PlannerInput, 'requests'>): VolumeRequest | undefined =>
+  openRequestsOf(input, 'restore-volumes')[0]
 
 export const isVolumeMove = ({ volumes }: VolumeRequest['params']): boolean =>
   volumes.some(({ from }) => from !== undefined)
@@ -184,7 +182,7 @@ export const snapshotNewBindings = (
   const server =
     snapshotCapableServers(input).find((one) => isReachable(input, one) && !isLeaving(input, one.id)) ??
     firstServer
-  return decideForEachMember(input, [server], () => ({ action: takeSnapshotAction(input, server, snapshot) }))
+  return decideForMember(input, server, takeSnapshotAction(input, server, snapshot))
 }
 
 type DueStep = { readonly stage: Stage; readonly item: Item }
@@ -210,7 +208,7 @@ const sendOneAtATime = (input: PlannerInput, work: VolumeWork, steps: readonly D
       )
       const action = actions.find(isInFlight) ?? actions[0]
       // These steps disrupt a workload, and not the host that runs them.
-      return action === undefined ? null : { action: { ...action, change: null } }
+      return action === undefined ? null : { ...action, change: null }
     })
   })
   return withWaits(mergeResults(results), possible.length < steps.length ? [waitForApi(server)] : [])

@@ -7,7 +7,7 @@ import {
   preRestoreMembersOf,
 } from '../cluster-state/old-members.ts'
 import { isSnapshotRestored, restoreRequestOf } from '../requests.ts'
-import { ruleResult } from '../actions/rule-results.ts'
+import { ruleResult, collectDecisions } from '../actions/rule-results.ts'
 import { waitForPreRestoreMembers } from './unreachable-members.ts'
 import { pickEtcdChangeServer } from '../cluster-state/servers.ts'
 import { nodeParamsOf } from '../actions/node-actions.ts'
@@ -63,10 +63,7 @@ const agentStops = (input: PlannerInput): readonly Action[] =>
 const decide = (input: PlannerInput): RuleResult => {
   const reachable = preRestoreMembersOf(input).filter((server) => isReachable(input, server))
   if (hasRestoredClusterStarted(input))
-    return ruleResult(
-      reachable.slice(0, 1).map((server) => clearLateServer(input, server)),
-      [],
-    )
+    return collectDecisions(reachable.slice(0, 1).map((server) => clearLateServer(input, server)))
   const request = restoreRequestOf(input)
   return ruleResult(
     [...reachable.map((server) => setAside(input, server)), ...agentStops(input)],

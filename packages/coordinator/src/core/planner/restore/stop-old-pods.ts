@@ -19,9 +19,7 @@ export const stopPodsAction = ({ spec, resolved }: PlannerInput, { id, name }: M
 })
 
 /** Stops k3s and its pods on the agents after a restore, also on those that return later. */
-export const stopPreRestoreAgents: Rule = perMemberRule(preRestoreAgentsOf, (input, agent) => ({
-  action: stopPodsAction(input, agent),
-}))
+export const stopPreRestoreAgents: Rule = perMemberRule(preRestoreAgentsOf, stopPodsAction)
 
 /** Says what a restore restarts. */
 export const checkRestarts = (input: PlannerInput): readonly Finding[] =>

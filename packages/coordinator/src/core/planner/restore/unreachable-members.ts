@@ -4,26 +4,15 @@ import {
   type PlannerInput,
   type RequestOfKind,
   type Wait,
+  type Message,
 } from '@drover/protocol'
 import { finding } from '../finding.ts'
-import type { Member } from '../cluster-state/members.ts'
 import { type UnreachableOldMembers, unreachableOldMembersOf } from '../cluster-state/old-members.ts'
-import { idsOf } from '../cluster-state/names.ts'
+import { idsOf, namesOf } from '../cluster-state/names.ts'
 import { WAIT_LIMITS_MS } from '../waits/wait.ts'
 
-const namesOf = (away: readonly Member[]): string => away.map(({ name }) => name).join(', ')
-
-const argsOf = ({
-  away,
-  members,
-  quorum,
-}: UnreachableOldMembers): {
-  readonly hosts: string
-  readonly away: number
-  readonly members: number
-  readonly quorum: number
-} => ({
-  hosts: namesOf(away),
+const argsOf = ({ away, members, quorum }: UnreachableOldMembers): Message['args'] => ({
+  hosts: namesOf(away).join(', '),
   away: away.length,
   members,
   quorum,

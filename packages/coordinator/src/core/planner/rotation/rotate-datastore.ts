@@ -16,10 +16,9 @@ import { waitForApi, waitForOtherVoters } from '../waits/wait.ts'
 import { decideForEachMember, type HostDecision } from '../actions/rule-results.ts'
 
 const rotate = (input: PlannerInput, server: Member, what: DatastoreCredentialKind): HostDecision => {
-  if (!isApiUp(input)) return { wait: waitForApi(server) }
+  if (!isApiUp(input)) return waitForApi(server)
   const nonVoters = isOnEtcd(input) ? otherNonVoters(input, server.id) : []
-  if (nonVoters.length > 0)
-    return { wait: waitForOtherVoters(input, server, { nonVoters, code: 'wait.quorum' }) }
+  if (nonVoters.length > 0) return waitForOtherVoters(input, server, { nonVoters, code: 'wait.quorum' })
   const { spec, resolved } = input
   const params = {
     cluster: spec.cluster,
@@ -27,7 +26,7 @@ const rotate = (input: PlannerInput, server: Member, what: DatastoreCredentialKi
     what,
     to: nextCredentialGeneration(input, what),
   }
-  return { action: makeAction(['k3s.rotate', server.id], params, DATASTORE_CREDENTIALS[what].why) }
+  return makeAction(['k3s.rotate', server.id], params, DATASTORE_CREDENTIALS[what].why)
 }
 
 /**

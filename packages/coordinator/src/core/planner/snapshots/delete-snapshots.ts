@@ -2,7 +2,7 @@ import { createMessage, type PlannerInput, type RequestOfKind, type Rule } from 
 import { makeAction } from '../actions/action.ts'
 import { type Member, membersOf } from '../cluster-state/members.ts'
 import { type HostDecision, perMemberRule } from '../actions/rule-results.ts'
-import { hasSnapshot, isRequestOfKind } from '../requests.ts'
+import { hasSnapshot, openRequestsOf } from '../requests.ts'
 
 type Deletion = RequestOfKind<'delete-snapshot'>
 
@@ -20,18 +20,16 @@ const isDeleted = (input: PlannerInput, { params: { snapshot, host } }: Deletion
 
 /** Deletes one snapshot per host at a time, because each deletion must check whether it is the last good one. */
 const decideHost = (input: PlannerInput, member: Member): HostDecision => {
-  const request = input.requests
-    .filter(isRequestOfKind('delete-snapshot'))
-    .find((one) => one.state === 'open' && !isDeleted(input, one) && appliesTo(input, member, one))
+  const request = openRequestsOf(input, 'delete-snapshot').find(
+    (one) => !isDeleted(input, one) && appliesTo(input, member, one),
+  )
   if (request === undefined) return null
   const params = { name: request.params.snapshot, cluster: input.spec.cluster }
-  return {
-    action: makeAction(
-      ['snapshot.delete', member.id],
-      params,
-      createMessage('why.snapshot.delete', { who: request.askedBy }),
-    ),
-  }
+  return makeAction(
+    ['snapshot.delete', member.id],
+    params,
+    createMessage('why.snapshot.delete', { who: request.askedBy }),
+  )
 }
 
 /** Serves user requests to delete snapshots. */

@@ -72,7 +72,7 @@ const decideHost = (input: PlannerInput, server: Member): HostDecision => {
     schedules.length === 0
       ? createMessage('why.schedule.none', { host: name })
       : createMessage('why.schedule', { host: name })
-  return { action: makeAction(['schedule.set', server.id], { cluster: input.spec.cluster, schedules }, why) }
+  return makeAction(['schedule.set', server.id], { cluster: input.spec.cluster, schedules }, why)
 }
 
 /**

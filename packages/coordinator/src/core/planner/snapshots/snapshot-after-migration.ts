@@ -1,11 +1,12 @@
 import { createMessage, type PlannerInput, type Rule } from '@drover/protocol'
-import { decideForEachMember } from '../actions/rule-results.ts'
+import { decideForMember } from '../actions/rule-results.ts'
 import { isOnEtcd } from '../cluster-state/datastore.ts'
 import { isReachable } from '../cluster-state/freshness.ts'
 import { isLeaving, type Member, membersOf } from '../cluster-state/members.ts'
 import { nextRoleOf } from '../cluster-state/role-changes.ts'
 import { isRestoring } from '../requests.ts'
 import { snapshotCapableServers, takeSnapshotAction } from './snapshot-actions.ts'
+import { firstFreeName } from '../cluster-state/names.ts'
 
 const stays = (input: PlannerInput, { id }: Member): boolean =>
   !isLeaving(input, id) && nextRoleOf(input.resolved, id) === undefined
@@ -19,9 +20,7 @@ const hasSnapshotOf = (input: PlannerInput, { own }: Member, datastore: 'sqlite'
 const unusedName = (input: PlannerInput): string => {
   const name = `after-etcd-${String(input.resolved.incarnation)}`
   const taken = new Set(membersOf(input, 'server').flatMap(({ own }) => Object.keys(own.snapshots)))
-  let free = name
-  for (let suffix = 2; taken.has(free); suffix += 1) free = `${name}-${String(suffix)}`
-  return free
+  return firstFreeName(name, (one) => taken.has(one))
 }
 
 /**
@@ -42,11 +41,9 @@ export const snapshotAfterMigration: Rule = {
       : undefined
     if (source === undefined) return { kind: 'done' }
     const snapshot = { name: unusedName(input), why: createMessage('why.snapshot.on-etcd') }
-    return decideForEachMember(input, [source], () => ({
-      action: {
-        ...takeSnapshotAction(input, source, snapshot),
-        authority: { kind: 'follow-up', after: [{ kind: 'k3s.to-etcd' }] },
-      },
-    }))
+    return decideForMember(input, source, {
+      ...takeSnapshotAction(input, source, snapshot),
+      authority: { kind: 'follow-up', after: [{ kind: 'k3s.to-etcd' }] },
+    })
   },
 }

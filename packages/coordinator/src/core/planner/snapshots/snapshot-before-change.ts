@@ -8,11 +8,11 @@ import {
 } from '@drover/protocol'
 import { isOnEtcd } from '../cluster-state/datastore.ts'
 import { type Member, membersOf } from '../cluster-state/members.ts'
-import { decideForEachMember } from '../actions/rule-results.ts'
+import { decideForMember } from '../actions/rule-results.ts'
 import { isEncryptionPending } from '../desired-state/secrets-encryption.ts'
 import { PRE_ENCRYPTION_SNAPSHOT } from '../encryption/change-encryption.ts'
 import { missingPrerequisites } from '../host-setup/start-prerequisites.ts'
-import { isRequestOfKind, isRestoring } from '../requests.ts'
+import { isRestoring, openRequestsOf } from '../requests.ts'
 import { ROTATION_KINDS } from '../rotation/index.ts'
 import {
   missingSnapshot,
@@ -30,7 +30,7 @@ import { membersWaitingForWindow } from '../upgrade/maintenance-window.ts'
  * server restarts, even though the new tokens are on its disk before that.
  */
 const pendingRotationOf = (input: PlannerInput, server: Member): RotatableCredential | undefined => {
-  const request = input.requests.filter(isRequestOfKind('rotate')).find(({ state }) => state === 'open')
+  const [request] = openRequestsOf(input, 'rotate')
   return request !== undefined && needsRestart(input, server)
     ? request.params.what
     : ROTATABLE_CREDENTIALS.find((one) => ROTATION_KINDS[one].isBehind(input, server))
@@ -107,8 +107,6 @@ export const snapshotBeforeChange: Rule = {
       return snapshot === null || source === undefined ? [] : [{ snapshot, source }]
     })
     if (first === undefined) return { kind: 'done' }
-    return decideForEachMember(input, [first.source], () => ({
-      action: takeSnapshotAction(input, first.source, first.snapshot),
-    }))
+    return decideForMember(input, first.source, takeSnapshotAction(input, first.source, first.snapshot))
   },
 }

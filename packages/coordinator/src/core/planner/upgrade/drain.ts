@@ -1,7 +1,6 @@
 import type { Action, PlannerInput } from '@drover/protocol'
-import { startedServers } from '../cluster-state/servers.ts'
-import { isReachable } from '../cluster-state/freshness.ts'
-import { isLeaving, type Member, remainingMembersOf } from '../cluster-state/members.ts'
+import { availableServersOf } from '../cluster-state/servers.ts'
+import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
 import { hasPendingVersionChange } from '../cluster-state/host-state.ts'
 import { drainOrderOf } from '../cluster-state/orders-in-flight.ts'
 import { takesPodsOf } from './takes-pods.ts'
@@ -12,10 +11,7 @@ import { temporaryDrainAction, undoDrainAction } from '../actions/node-actions.t
  * resort.
  */
 export const kubectlServerFor = (input: PlannerInput, member: Member): Member | undefined => {
-  const available = startedServers(input).filter(
-    (server) =>
-      !isLeaving(input, server.id) && isReachable(input, server) && server.own.k3s?.state === 'active',
-  )
+  const available = availableServersOf(input)
   const others = available.filter(({ id }) => id !== member.id)
   return others.find(({ id }) => id === input.resolved.seed) ?? others[0] ?? available[0]
 }

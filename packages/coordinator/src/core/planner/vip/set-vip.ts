@@ -33,7 +33,7 @@ const decideHost = (input: PlannerInput, member: Member): HostDecision => {
   if (!isClaimed || isSet(input, member) || isUnknownToPeers(input, member)) return null
   const vip = desiredVip(input, member)
   const { cluster } = input.spec
-  return { action: makeAction(['vip.set', member.id], { cluster, vip }, whyVip(member, vip)) }
+  return makeAction(['vip.set', member.id], { cluster, vip }, whyVip(member, vip))
 }
 
 /**

@@ -1,7 +1,7 @@
 import { createMessage, type HostId, type PlannerInput, type Wait } from '@drover/protocol'
 import { hasMoved } from '../addresses/address-moves.ts'
 import { isSkippableOfflineAgent, type Member, membersOf } from '../cluster-state/members.ts'
-import { isRequestOfKind } from '../requests.ts'
+import { openRequestsOf } from '../requests.ts'
 
 /** True for the wait for an absent agent, which doesn't keep a run from continuing or finishing. */
 export const isSkippedAgentWait = ({ kind }: Wait): boolean =>
@@ -41,13 +41,10 @@ export const skippedAgentWait = (input: PlannerInput, member: Member): Wait =>
 const isOfflineWait = ({ kind }: Wait): boolean => kind === 'offline' || kind === 'order-offline'
 
 /** No agent catches up on the move or restore of a volume, so its run must not end without that agent. */
-const hasVolumeWork = ({ requests }: PlannerInput, id: HostId): boolean =>
-  requests
-    .filter(isRequestOfKind('restore-volumes'))
-    .some(
-      ({ state, params }) =>
-        state === 'open' && params.volumes.some(({ host, from }) => host === id || from?.host === id),
-    )
+const hasVolumeWork = (input: PlannerInput, id: HostId): boolean =>
+  openRequestsOf(input, 'restore-volumes').some(({ params }) =>
+    params.volumes.some(({ host, from }) => host === id || from?.host === id),
+  )
 
 /** Replaces the waits for skippable offline agents with non-blocking ones. */
 export const withSkippedAgentWaits = (input: PlannerInput, waits: readonly Wait[]): readonly Wait[] => {

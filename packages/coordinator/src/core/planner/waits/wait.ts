@@ -78,33 +78,27 @@ const waitForCloneResolution = ({ id, name, own, external }: Member): Wait => ({
   assume: assumeHost(id, { ...own, ...external }),
 })
 
-/**
- * Shortens the wait for an offline host during a cluster deletion. The operator who approved it is present,
- * and can bring the host back or keep the cluster.
- */
-export const asClusterDeletionWait = (wait: Wait): Wait =>
+const asRemovalWait = (wait: Wait, code: 'wait.offline.deletion' | 'wait.leave.offline'): Wait =>
   wait.kind === 'offline'
     ? {
         ...wait,
         kind: 'removal-offline',
-        reason: createMessage('wait.offline.deletion', wait.reason.args),
+        reason: createMessage(code, wait.reason.args),
         limit: WAIT_LIMITS_MS.offlineDeletion,
       }
     : wait
 
 /**
+ * Shortens the wait for an offline host during a cluster deletion. The operator who approved it is present,
+ * and can bring the host back or keep the cluster.
+ */
+export const asClusterDeletionWait = (wait: Wait): Wait => asRemovalWait(wait, 'wait.offline.deletion')
+
+/**
  * Gives the wait for an offline, leaving host a short limit and its own message. The host must be waited for,
  * because nothing else can stop its k3s.
  */
-export const asHostRemovalWait = (wait: Wait): Wait =>
-  wait.kind === 'offline'
-    ? {
-        ...wait,
-        kind: 'removal-offline',
-        reason: createMessage('wait.leave.offline', wait.reason.args),
-        limit: WAIT_LIMITS_MS.offlineDeletion,
-      }
-    : wait
+export const asHostRemovalWait = (wait: Wait): Wait => asRemovalWait(wait, 'wait.leave.offline')
 
 /** Waits for fresh facts from an online host. */
 export const waitForFreshFacts = ({ id, name, online, own, seenAt, external }: Member, now: Time): Wait => ({
