@@ -3,7 +3,7 @@ import type { ClusterRow } from '../store/clusters.ts'
 import type { HostRow } from '../store/hosts.ts'
 import { etcdReportsOf, isReachableByEtcdPeers } from '../fleet/state/etcd-reports.ts'
 import type { FleetState } from '../fleet/state/fleet-state.ts'
-import { isHostOnline, memberHostsOf } from '../fleet/state/queries.ts'
+import { isHostOnline, serverHostsOf } from '../fleet/state/queries.ts'
 import { type ObservedCluster, observedClusterOf } from '../fleet/state/observed-cluster.ts'
 
 /**
@@ -20,8 +20,8 @@ export const newestServerReportAt = (
   state: FleetState,
   { resolved: { roles } }: ClusterRow,
 ): number | null => {
-  const times = memberHostsOf(state, roles)
-    .filter((host) => roles[host.id] === 'server' && isHostOnline(state, host))
+  const times = serverHostsOf(state, roles)
+    .filter((host) => isHostOnline(state, host))
     .flatMap(({ facts }) => facts?.seenAt ?? [])
   return times.length === 0 ? null : Math.max(...times)
 }

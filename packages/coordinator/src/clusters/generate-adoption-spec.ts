@@ -17,6 +17,7 @@ import { binaryHashFromChecksums, cachedHash } from '../hosts/releases/find-arti
 import { refreshInventories } from './plans/refresh-hosts.ts'
 import { requireHost } from '../fleet/state/host-name.ts'
 import { oldAgentError } from '../core/planner/agent-support.ts'
+import { idsOf } from '../core/planner/cluster-state/names.ts'
 
 type Deps = PlanningDeps & Pick<Context, 'hostWaitTimeoutMs' | 'hub'>
 
@@ -68,10 +69,7 @@ export const generateAdoptionSpec = async (
 ): Promise<string> => {
   const { state } = context
   const hosts = [...new Set(names)].map((name) => requireAdoptableHost(state, name))
-  await refreshInventories(
-    context,
-    hosts.map(({ id }) => id),
-  )
+  await refreshInventories(context, idsOf(hosts))
   const found = hosts.map(({ id }) => existingK3sOn(state, id))
   const hostsWithoutK3s = found.filter((one) => typeof one === 'string')
   if (hostsWithoutK3s.length > 0)

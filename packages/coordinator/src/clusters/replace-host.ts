@@ -15,7 +15,7 @@ import type { Context, OperationDeps } from '../fleet/context.ts'
 import { finding } from '../core/planner/finding.ts'
 import type { ClusterRow } from '../store/clusters.ts'
 import type { HostRow } from '../store/hosts.ts'
-import { clusterOfHost, isHostOnline, memberHostsOf, serverIdsIn } from '../fleet/state/queries.ts'
+import { clusterOfHost, isHostOnline, serverIdsIn, serverHostsOf } from '../fleet/state/queries.ts'
 import { assertNoActiveRun, waitForLeftoverOrders } from './requests/plan-request.ts'
 import { refreshHostsForSpec } from './plans/refresh-hosts.ts'
 import { createPlan, type StoredPlan } from './plans/create-plan.ts'
@@ -25,6 +25,7 @@ import { hasNewNodeAddress } from '../fleet/state/new-addresses.ts'
 import { measureRoundTrips } from './plans/measure-round-trips.ts'
 import { confirmedNodeLookup, livenessSeenByCluster, newestServerReportAt } from './confirmed-node.ts'
 import { observedClusterOf } from '../fleet/state/observed-cluster.ts'
+import { idsOf } from '../core/planner/cluster-state/names.ts'
 
 type ReplaceHostOptions = Omit<PlanRequest, 'spec'> & { readonly shrinks?: boolean }
 
@@ -68,13 +69,7 @@ const specWithout = (
     })
     return {
       spec: dropped.reduce((rest, { name }) => withoutServer(rest, name), spec),
-      notes: [
-        finding(
-          'asks',
-          message,
-          dropped.map(({ id }) => id),
-        ),
-      ],
+      notes: [finding('asks', message, idsOf(dropped))],
     }
   }
   const notes = replacements
@@ -171,9 +166,8 @@ const moveOptionsOf = async (
   options: ReplaceHostOptions,
 ): Promise<Pick<PlanRequest, 'followsAddresses' | 'etcdLogs'>> => {
   const { state } = context
-  const hasMovedServer = memberHostsOf(state, resolved.roles).some(
-    (host) =>
-      resolved.roles[host.id] === 'server' && isHostOnline(state, host) && hasNewNodeAddress(resolved, host),
+  const hasMovedServer = serverHostsOf(state, resolved.roles).some(
+    (host) => isHostOnline(state, host) && hasNewNodeAddress(resolved, host),
   )
   if (!hasMovedServer) return {}
   const renumbered = withNewAddresses(context, { ...options, spec, followsAddresses: true })

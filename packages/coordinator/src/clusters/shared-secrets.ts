@@ -48,6 +48,5 @@ export const isDeletedOverride = (
 
 export const readUndeletedSecrets = async (
   context: Pick<Context, 'db' | 'state' | 'removals'>,
-  cluster?: string,
 ): Promise<readonly StoredSecret[]> =>
-  (await readClusterSecrets(context.db, cluster)).filter((secret) => !isDeletedOverride(context, secret))
+  (await readClusterSecrets(context.db)).filter((secret) => !isDeletedOverride(context, secret))

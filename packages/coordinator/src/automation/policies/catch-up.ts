@@ -10,6 +10,7 @@ import { createRequestPlan, type StoredPlan } from '../../clusters/plans/create-
 import { hasNewNodeAddress } from '../../fleet/state/new-addresses.ts'
 import { isOffline } from '../../fleet/state/queries.ts'
 import { mayGoAhead } from '../../fleet/state/activity.ts'
+import { actionsOf } from '../../core/rollouts/compare-plans.ts'
 
 /**
  * The approver recorded when hosts that were offline during a run are updated later. No person has to approve
@@ -39,10 +40,8 @@ const hasNoActions = ({ phases }: Plan): boolean => phases.every(({ lines }) => 
  */
 const checkOnlySkippedHosts =
   (left: readonly HostId[]) =>
-  ({ phases }: Plan): string | null => {
-    const others = phases
-      .flatMap(({ lines }) => lines)
-      .some(({ action: { change, host } }) => !left.includes(change ?? host))
+  (plan: Plan): string | null => {
+    const others = actionsOf(plan).some(({ change, host }) => !left.includes(change ?? host))
     return others ? 'other hosts need changes too: apply the spec again' : null
   }
 

@@ -9,6 +9,7 @@ import { currentHealth } from '../../health/cluster-health.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { readRollout, readRolloutHeader } from '../../store/rollouts.ts'
 import { conditionFaultsOf } from '../rollouts/observe-health.ts'
+import { namesOf } from '../../core/planner/cluster-state/names.ts'
 
 const hasSettledOn = ({ state, now }: Context, cluster: ClusterRow, revision: number): boolean => {
   const { template } = cluster.resolved
@@ -35,10 +36,7 @@ const isProven = async (context: Context, { current, rollout: id }: TemplateReco
   // Without any box, the first ones have to try the revision.
   if (clusters.length === 0) return rollout.items.every(({ run }) => run === null)
   const settled = clusters.filter((cluster) => hasSettledOn(context, cluster, current.revision))
-  const health = await currentHealth(
-    context,
-    settled.map(({ name }) => name),
-  )
+  const health = await currentHealth(context, namesOf(settled))
   return health.some((one) => conditionFaultsOf(context, one).length === 0)
 }
 

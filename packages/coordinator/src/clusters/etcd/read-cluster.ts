@@ -12,7 +12,7 @@ import type { EtcdCluster, EtcdServer } from '../../core/etcd/servers.ts'
 import { isDisruptive } from '../../core/planner/actions/action.ts'
 import { hasRunStopped } from '../../core/run/run.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
-import { isCloned, isHostOnline, memberHostsOf } from '../../fleet/state/queries.ts'
+import { isCloned, isHostOnline, serverHostsOf } from '../../fleet/state/queries.ts'
 import { isFullByReport } from '../../fleet/state/etcd-reports.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
@@ -72,8 +72,8 @@ const isChanging = (state: FleetState, { name }: ClusterRow): boolean => {
 /** Collects the servers' etcd reports. A server that is in the spec but has never run etcd is left out. */
 export const readEtcdCluster = (state: FleetState, cluster: ClusterRow, now: Time): EtcdCluster => {
   const { roles } = cluster.resolved
-  const hosts = memberHostsOf(state, roles)
-    .filter((host) => roles[host.id] === 'server' && factsOf(host).k3s?.datastore === 'etcd')
+  const hosts = serverHostsOf(state, roles)
+    .filter((host) => factsOf(host).k3s?.datastore === 'etcd')
     .toSorted((a, b) => compareNames(a.name, b.name))
   const fresh = hosts.filter(
     (host) =>

@@ -20,7 +20,6 @@ import { clearFirewallTrials } from '../../fleet/state/firewall-trial.ts'
 import { openRequests, openRunOf } from '../../fleet/state/queries.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { assertNotSuperseded } from '../../fleet/leadership/supersede.ts'
-import { boxSuccessionOf } from './box-succession.ts'
 import { tokensToGenerate } from './check-plan-tokens.ts'
 import { hostsInPlan } from './create-plan.ts'
 import { supersedeQueuedOrders } from '../../hosts/orders/dispatch.ts'
@@ -35,10 +34,11 @@ import {
 import type { ClusterTarget } from '../../core/templates/target.ts'
 import type { TargetChange } from '../../store/templates.ts'
 import { handedOverAddonsOf } from '../../core/planner/addons/hand-over.ts'
-import type { Consent } from '../../core/volumes/claim-outcomes.ts'
-import { recoveryChangesOf } from '../recovery/start-recovery.ts'
-import { withNamesTakenOver } from '../recovery/take-over-names.ts'
+import { type Consent, withConsent } from '../../core/volumes/claim-outcomes.ts'
+import { withNamesTakenOver, nameChangesOf } from '../recovery/take-over-names.ts'
 import { settleOtherRequests } from '../requests/other-requests.ts'
+import { inheritedOperatorLabels } from '../../store/operator-inputs.ts'
+import { newRequest } from '../requests/plan-request.ts'
 
 type Deps = ChangeDeps & PlanningDeps & Pick<Context, 'log' | 'epoch'>
 
@@ -173,6 +173,41 @@ const gracePeriodsFor = (context: Deps, { cluster, spec }: Plan): readonly Grace
   return before === undefined
     ? []
     : startGracePeriods(context, before, (kind) => mayDisplaceBackups(kind, before.spec, spec))
+}
+
+type Succession = Required<Pick<Changes, 'hosts' | 'settings'>>
+
+/** If a plan puts a template's cluster on a new box, that box gets the labels of the old one. */
+const boxSuccessionOf = async (
+  { db, state }: Pick<Context, 'db' | 'state'>,
+  { cluster, resolved }: Plan,
+): Promise<Succession> => {
+  const before = state.clusters.get(cluster)?.resolved
+  const dead = before?.template && state.hosts.get(before.seed)
+  const successor = state.hosts.get(resolved.seed)
+  if (dead === undefined || successor === undefined || Object.hasOwn(resolved.roles, dead.id))
+    return { hosts: [], settings: [] }
+  return {
+    hosts: [{ ...successor, labels: { ...successor.labels, ...dead.labels }, admittedBy: undefined }],
+    settings: await inheritedOperatorLabels(db, successor.id, { from: [successor.id, dead.id] }),
+  }
+}
+
+/** Returns what the approval of a recovery stores besides its run. */
+const recoveryChangesOf = async (
+  context: Pick<Context, 'db' | 'state'>,
+  { recovery, cluster }: Plan,
+  { run, consent }: { readonly run: RunRow; readonly consent: Consent },
+): Promise<Required<Pick<Changes, 'hosts' | 'settings' | 'requests'>>> => {
+  if (recovery === undefined) return { hosts: [], settings: [], requests: [] }
+  const params = {
+    ...recovery,
+    claims: recovery.claims.map((one) => withConsent(one, cluster, consent)),
+    // Only an admin's approval covers the claims that the plan couldn't list.
+    isListed: recovery.isListed || !consent.isAdmin,
+  }
+  const request = newRequest('recover', { name: cluster }, { params, by: run.approvedBy, now: run.startedAt })
+  return { ...(await nameChangesOf(context, recovery.reinstalled)), requests: [request] }
 }
 
 const changesOf = async (context: Deps, options: ApprovedPlan): Promise<ApprovalResult> => {

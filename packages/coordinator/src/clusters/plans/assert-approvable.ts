@@ -15,6 +15,7 @@ import { withRemovalFacts } from '../maintenance/maintenance-facts.ts'
 import { buildPlannerInput } from '../planner-input.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
 import { mayGoAhead } from '../../fleet/state/activity.ts'
+import { actionsOf } from '../../core/rollouts/compare-plans.ts'
 
 type Deps = ChangeDeps & PlanningDeps
 
@@ -126,8 +127,4 @@ const assertSameActions = (context: Deps, plan: Plan): void => {
     throw new DroverError('forecast.stale', 'the hosts have changed since this plan was made')
 }
 
-const actionKeysOf = (plan: Plan): string =>
-  plan.phases
-    .flatMap((phase) => phase.lines.map((line) => approvalKeyOf(line.action)))
-    .toSorted()
-    .join('\n')
+const actionKeysOf = (plan: Plan): string => actionsOf(plan).map(approvalKeyOf).toSorted().join('\n')

@@ -7,7 +7,7 @@ import { previewNewMembers, previewResolvedConfig } from './resolve-spec.ts'
 import type { HostScope } from '../../fleet/state/planner-view.ts'
 import { waitUntil } from '../../fleet/wait-until.ts'
 import { hasNewNodeAddress } from '../../fleet/state/new-addresses.ts'
-import { memberHostsOf, memberIdsIn, serverIdsIn } from '../../fleet/state/queries.ts'
+import { memberIdsIn, serverIdsIn, serverHostsOf } from '../../fleet/state/queries.ts'
 import { requestFacts, requestInventoryRefresh } from '../../hosts/queries/request-reports.ts'
 import { hasStaleEtcdFacts } from '../../hosts/queries/observe-hosts.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
@@ -97,7 +97,7 @@ export const refreshHostsForSpec = async (
 const serversThatMayHaveMoved = ({ state }: Deps, spec: ClusterSpec): readonly HostId[] => {
   const resolved = state.clusters.get(spec.cluster)?.resolved
   if (resolved === undefined) return []
-  const servers = memberHostsOf(state, resolved.roles).filter(({ id }) => resolved.roles[id] === 'server')
+  const servers = serverHostsOf(state, resolved.roles)
   const staying = servers.filter((host) => !hasNewNodeAddress(resolved, host))
   return staying.length === servers.length ? [] : staying.map(({ id }) => id)
 }

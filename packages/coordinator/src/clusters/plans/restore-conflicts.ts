@@ -3,7 +3,7 @@ import { createMessage, type Finding, type Plan } from '@drover/protocol'
 import { backupsOfCluster } from '../../backups/catalog/cluster-backups.ts'
 import { finding } from '../../core/planner/finding.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
-import { memberHostsOf } from '../../fleet/state/queries.ts'
+import { serverHostsOf } from '../../fleet/state/queries.ts'
 import { reportedIncarnationOf } from '../../hosts/orders/host-incarnation.ts'
 import type { HostRow } from '../../store/hosts.ts'
 
@@ -20,7 +20,7 @@ const findUnfinishedRestore = (state: FleetState, plan: PlannedConfig): readonly
   const cluster = state.clusters.get(plan.cluster)
   if (cluster === undefined || plan.requests.length > 0) return []
   const { roles, incarnation, seed } = cluster.resolved
-  const servers = memberHostsOf(state, roles).filter(({ id }) => roles[id] === 'server')
+  const servers = serverHostsOf(state, roles)
   const server = servers.find(({ id }) => id === seed)
   if (server === undefined || server.facts === null) return []
   const backups = backupsOfCluster(state, cluster)
@@ -44,11 +44,9 @@ const findRestoredLater = (state: FleetState, plan: PlannedConfig): readonly Fin
   const { cluster, resolved, requests } = plan
   const stored = (requests.length > 0 ? state.clusters.get(cluster)?.resolved : null) ?? resolved
   const incarnation = Math.max(stored.incarnation, resolved.incarnation - 1)
-  const host = memberHostsOf(state, resolved.roles).find(
+  const host = serverHostsOf(state, resolved.roles).find(
     ({ id }) =>
-      resolved.roles[id] === 'server' &&
-      state.live.get(id)?.online === true &&
-      reportedIncarnationOf(state, cluster, id) > incarnation,
+      state.live.get(id)?.online === true && reportedIncarnationOf(state, cluster, id) > incarnation,
   )
   return host === undefined
     ? []

@@ -9,6 +9,8 @@ import {
 import { finding } from '../../core/planner/finding.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { keptSnapshotsOf } from '../../hosts/orders/kept-snapshots.ts'
+import { namesOf } from '../../core/planner/cluster-state/names.ts'
+import { actionsOf } from '../../core/rollouts/compare-plans.ts'
 
 const describeSnapshots = (state: FleetState, plan: Plan, action: Action): readonly Finding[] => {
   const host = state.hosts.get(action.host)
@@ -25,11 +27,7 @@ const describeSnapshots = (state: FleetState, plan: Plan, action: Action): reado
     return names.length === 0 ? [] : [finding('asks', message, [host.id])]
   }
   const isOld = host.capability < Capability.safeDefaults
-  if (isOld && !('rejoins' in action.params))
-    return stay(
-      'finding.snapshots-stay.old-agent',
-      all.map(({ name }) => name),
-    )
+  if (isOld && !('rejoins' in action.params)) return stay('finding.snapshots-stay.old-agent', namesOf(all))
   const kept = isOld ? [] : onlyCopies
   const count = all.length - kept.length
   return [
@@ -42,7 +40,6 @@ const describeSnapshots = (state: FleetState, plan: Plan, action: Action): reado
 
 /** Says which snapshots go with each server that a plan uninstalls, and which stay there. */
 export const withSnapshotFindings = (state: FleetState, plan: Plan): Plan => {
-  const actions = plan.phases.flatMap(({ lines }) => lines.map(({ action }) => action))
-  const added = actions.flatMap((action) => describeSnapshots(state, plan, action))
+  const added = actionsOf(plan).flatMap((action) => describeSnapshots(state, plan, action))
   return added.length === 0 ? plan : { ...plan, findings: [...plan.findings, ...added] }
 }

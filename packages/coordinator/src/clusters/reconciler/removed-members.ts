@@ -4,6 +4,7 @@ import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { serverIdsIn } from '../../fleet/state/queries.ts'
+import { idsOf } from '../../core/planner/cluster-state/names.ts'
 
 /** Returns a cluster's members that were removed after the backup that the database is from. */
 export const removedMembersOf = (
@@ -28,6 +29,5 @@ export const findRemovedMembers = (state: FleetState, cluster: ClusterRow): read
       finding('asks', createMessage('finding.member-removed', { host, cluster: cluster.name }), [id]),
     )
   const args = { cluster: cluster.name, names: removed.map(({ name }) => name).join(' ') }
-  const ids = removed.map(({ id }) => id)
-  return [finding('asks', createMessage('finding.servers-removed', args), ids)]
+  return [finding('asks', createMessage('finding.servers-removed', args), idsOf(removed))]
 }

@@ -8,7 +8,7 @@ import type { OperationDeps } from '../../fleet/context.ts'
 import { canRegainQuorum } from '../../core/quorum/judge-quorum.ts'
 import { quorumOfCluster } from '../../fleet/state/quorum.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
-import { isHostOnline, memberHostsOf } from '../../fleet/state/queries.ts'
+import { isHostOnline, memberHostsOf, serverHostsOf } from '../../fleet/state/queries.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import type { StoredPlan } from '../plans/create-plan.ts'
@@ -16,13 +16,11 @@ import { refreshInventories } from '../plans/refresh-hosts.ts'
 import { withReplacementsInSpec } from '../replace-host.ts'
 import { planSnapshotRestore } from '../snapshots/snapshot-requests.ts'
 import { afterRenaming, describeNewNames, type Recovery, replacementsOf } from './successors.ts'
+import { idsOf } from '../../core/planner/cluster-state/names.ts'
 
 const survivingServersOf = ({ state }: OperationDeps, { resolved }: ClusterRow, { successions }: Recovery) =>
-  memberHostsOf(state, resolved.roles).filter(
-    ({ id }) =>
-      resolved.roles[id] === 'server' &&
-      resolved.lost?.[id] === undefined &&
-      successions.every(({ host }) => host.id !== id),
+  serverHostsOf(state, resolved.roles).filter(
+    ({ id }) => resolved.lost?.[id] === undefined && successions.every(({ host }) => host.id !== id),
   )
 
 /** Connected servers count even while their k3s is down, because a plan can start it. */
@@ -97,10 +95,7 @@ export const planWithoutQuorum = async (
   recovery: Recovery,
 ): Promise<StoredPlan> => {
   const { by, from, successions, reinstalled, hosts } = recovery
-  await refreshInventories(
-    context,
-    newcomersOf(recovery).map(({ id }) => id),
-  )
+  await refreshInventories(context, idsOf(newcomersOf(recovery)))
   const [renamed, current] = afterRenaming(context, cluster, recovery)
   const { onto, others } = await chooseMembers(renamed, current, recovery)
   // With fewer hosts than before, a lost host's taints could keep all pods off its successor.

@@ -9,16 +9,13 @@ import type { Changes } from '../../store/changes.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import { inheritedOperatorLabels } from '../../store/operator-inputs.ts'
+import { firstFreeName } from '../../core/planner/cluster-state/names.ts'
 
 export type Reinstalled = RequestParams<'recover'>['reinstalled']
 
 /** The old record stays, so that the old disk is noticed if it ever boots again. */
-export const retiredNameOf = (state: FleetState, { name }: HostRow): string => {
-  const base = `${name.slice(0, 50)}-old`
-  let free = base
-  for (let number = 2; hostByName(state, free) !== null; number += 1) free = `${base}-${String(number)}`
-  return free
-}
+export const retiredNameOf = (state: FleetState, { name }: HostRow): string =>
+  firstFreeName(`${name.slice(0, 50)}-old`, (one) => hostByName(state, one) !== null)
 
 /** The old host comes first, because names are unique. */
 const renamedHostsOf = (state: FleetState, reinstalled: Reinstalled): readonly HostRow[] =>

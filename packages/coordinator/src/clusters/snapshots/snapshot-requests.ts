@@ -5,6 +5,8 @@ import {
   type HostId,
   type Plan,
   type Snapshot,
+  type Time,
+  formatNameList,
 } from '@drover/protocol'
 import type { Context, OperationDeps } from '../../fleet/context.ts'
 import type { HostSnapshot } from '../../core/backups/choose-backups.ts'
@@ -36,13 +38,23 @@ import { wantsEncryption } from '../../core/planner/desired-state/secrets-encryp
 import { parsePlanRow, readPlanIds, readPlanRow } from '../../store/plans.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
 import { memberIdsIn } from '../../fleet/state/queries.ts'
-import { findLonghornRisks } from './longhorn-risks.ts'
 import { noteVolumesOfRestore } from '../volumes/backup-notes.ts'
-import { planBindings } from '../volumes/plan-bindings.ts'
 import { planClaims } from '../../backups/recovery/plan-claims.ts'
 import { isRehearsal } from '../../fleet/state/recovery.ts'
 import { noteInterruption } from '../requests/other-requests.ts'
 import { reportedIncarnationOf } from '../../hosts/orders/host-incarnation.ts'
+import { checkLonghornRestore } from '../../core/planner/addons/check-longhorn-risks.ts'
+import { knownLonghornVolumesOf } from '../../fleet/state/longhorn-volumes.ts'
+import {
+  inspectAnyServer,
+  type InspectDeps,
+  inspectingServersOf,
+  isApiReady,
+} from '../../hosts/queries/inspect-cluster.ts'
+import { type ClaimBinding, claimNameOf } from '@drover/protocol/volumes'
+import { readClaims } from '../../backups/volumes/read-claims.ts'
+import { volumesOf } from '../../backups/volumes/volume-state.ts'
+import { bindingsNewerThan } from '../../core/volumes/bindings.ts'
 
 /**
  * True if a snapshot has encrypted Secrets, by the spec that was approved when it was taken. If that plan is
@@ -75,6 +87,42 @@ export const planSnapshotDeletion = (
     const params = { snapshot: options.snapshot, ...(others.length === 0 ? { host: found.host } : {}) }
     return storeAndPlanRequest(context, cluster, { kind: 'delete-snapshot', params, by: options.by })
   })
+
+/** Returns what a restore's plan says about Longhorn. Call it without the global lock. */
+const findLonghornRisks = async (
+  context: InspectDeps,
+  cluster: ClusterRow,
+  snapshotAt: Time,
+): Promise<readonly Finding[]> => {
+  const servers = inspectingServersOf(context, cluster).filter(isApiReady).slice(0, 1)
+  const { report } = await inspectAnyServer(context, servers, {
+    topic: 'longhorn-risks',
+    params: { snapshotAt },
+  })
+  return checkLonghornRestore(report, knownLonghornVolumesOf(context.state, cluster))
+}
+
+type PlannedBindings = {
+  readonly params: { bindings?: ClaimBinding[] }
+  readonly findings: readonly Finding[]
+}
+
+/** Returns the claims that keep their volumes in a snapshot's restore. Call it without the global lock. */
+const planBindings = async (
+  context: OperationDeps,
+  cluster: ClusterRow,
+  snapshotAt: Time,
+): Promise<PlannedBindings> => {
+  if (inspectingServersOf(context, cluster).some(isApiReady)) await readClaims(context, cluster)
+  const bindings = bindingsNewerThan(volumesOf(context.state, cluster).bindings, snapshotAt)
+  if (bindings.length === 0) return { params: {}, findings: [] }
+  const claims = formatNameList(bindings.map(({ claim }) => claimNameOf(claim)))
+
+  return {
+    params: { bindings },
+    findings: [finding('note', createMessage('finding.volumes-rebound', { claims }))],
+  }
+}
 
 /**
  * The options of a restore and who requests it. `snapshot` is null for the newest good one, and `without`

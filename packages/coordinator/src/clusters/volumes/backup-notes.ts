@@ -16,6 +16,7 @@ import type { ClusterRow } from '../../store/clusters.ts'
 import { formatUtcDate } from '../../system/format-date.ts'
 import { isRecoveringVolumes } from '../../backups/volumes/volume-copies.ts'
 import { volumeStatesOf } from '../../backups/volumes/volume-state.ts'
+import { namesOf } from '../../core/planner/cluster-state/names.ts'
 
 const MAX_LISTED = 20
 
@@ -65,10 +66,7 @@ export const noteEndingBackups = (
     claim === undefined || mode === null ? null : (exclusionOf(spec, claim) ?? whyNotCovered(spec, claim))
   const statuses = cluster === undefined ? [] : volumeStatusesOf(state, cluster, now())
   return [...Map.groupBy(statuses, reasonOf)].flatMap(([reason, own]) => {
-    const claims = formatNameList(
-      own.map(({ name }) => name),
-      MAX_LISTED,
-    )
+    const claims = formatNameList(namesOf(own), MAX_LISTED)
     return reason === null
       ? []
       : [finding('note', createMessage('finding.volume-backups-end', { claims, reason }))]
@@ -95,10 +93,7 @@ export const noteNewDumps = (
       ? []
       : createMessage('finding.volume-dump-omits', { cluster: cluster.name, claim, files })
   })
-  const claims = formatNameList(
-    dumped.map(({ name }) => name),
-    MAX_LISTED,
-  )
+  const claims = formatNameList(namesOf(dumped), MAX_LISTED)
   return [
     ...(dumped.length === 0
       ? []

@@ -63,6 +63,9 @@ export const memberHostsOf = (state: FleetState, roles: ResolvedConfig['roles'])
   return ids.map((id) => hosts.get(id)).filter((host) => host !== undefined)
 }
 
+export const serverHostsOf = (state: FleetState, roles: ResolvedConfig['roles']): readonly HostRow[] =>
+  memberHostsOf(state, roles).filter(({ id }) => roles[id] === 'server')
+
 /** Whether two machines share this host's key and the operator hasn't yet confirmed which one is real. */
 export const isCloned = (host: HostRow): boolean => hasCondition(host, 'cloned')
 

@@ -19,6 +19,9 @@ import { nextSnapshotAfter } from './snapshots.ts'
 import { uploadErrorsOf, uploadRefusalsOf } from '../../hosts/orders/snapshot-uploads.ts'
 import { MAX_CLOCK_OFFSET_MS } from '../../core/health/host-verdicts.ts'
 import { latenessOf } from '../../fleet/state/absences.ts'
+import { BACKUP_NOUNS, countExpiringBackups } from '../../backups/retention/expiring-backups.ts'
+import { BACKUP_KINDS } from '../../core/volumes/spec-changes.ts'
+import { formatUtcDate } from '../../system/format-date.ts'
 
 /**
  * How long a backup may be overdue before it is reported. This allows for an upload's first retries, and for
@@ -126,3 +129,20 @@ export const blockingUploadRefusal = (
     return null
   return { hosts: servers.map((id) => hostNameOf(state, id)), message: first.message }
 }
+
+/** Says how many backups stay only for their grace period, and until when. */
+export const findExpiringBackups = (state: FleetState, cluster: ClusterRow, now: Time): readonly Finding[] =>
+  BACKUP_KINDS.flatMap((kind) => {
+    const grace = state.gracePeriods.get(cluster.uid)?.[kind] ?? null
+    const count = grace === null ? 0 : countExpiringBackups(state, cluster, { kind, spec: cluster.spec, now })
+    if (grace === null || count === 0) return []
+    const args = { cluster: cluster.name, count: pluralize(count, BACKUP_NOUNS[kind]) }
+    const message =
+      grace.earlierCounts === null
+        ? createMessage('finding.backups-expiring', {
+            ...args,
+            day: formatUtcDate(grace.countedAt + grace.remainingMs),
+          })
+        : createMessage('finding.backups-expiring.unapplied', args)
+    return [finding('note', message)]
+  })

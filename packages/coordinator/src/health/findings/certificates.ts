@@ -9,6 +9,7 @@ import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { memberHostsOf } from '../../fleet/state/queries.ts'
 import { formatUtcDate } from '../../system/format-date.ts'
 import { mayGoAhead } from '../../fleet/state/activity.ts'
+import { idsOf } from '../../core/planner/cluster-state/names.ts'
 
 /** The renewal gets half a day, because it takes hours in a large cluster. */
 const URGENT_LEAF_MS = RENEW_BEFORE_MS - DAY_MS / 2
@@ -88,6 +89,5 @@ export const findOldCaCertificates = (
   if (outdated.length === 0) return []
   const hosts = outdated.map((host) => host.name).toSorted(compareNames)
   const message = createMessage('finding.old-issuer', { cluster: name, hosts: hosts.join(', ') })
-  const ids = outdated.map(({ id }) => id)
-  return [finding('asks', message, ids)]
+  return [finding('asks', message, idsOf(outdated))]
 }

@@ -5,18 +5,18 @@ import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { findRemovedMembers } from '../../clusters/reconciler/removed-members.ts'
 import { findAddonProblems, findStuckCharts } from './addons.ts'
 import { findLeakedTokens } from './adopted-tokens.ts'
-import { findApplicationProblems } from './applications.ts'
 import { checkBackupProtection } from './backup-protection.ts'
-import { findBackupProblems } from './backups.ts'
+import { findBackupProblems, findExpiringBackups } from './backups.ts'
 import {
   findBlockedNetworkPaths,
   findDeadNodes,
   findFlappingHosts,
   findRepeatedErrors,
   findReturnedHostsWithVolumes,
+  findExcessiveReserves,
+  findDeclaredOffHosts,
 } from './hosts.ts'
 import { findExposedHosts, findPendingDefaults } from './defaults.ts'
-import { findExcessiveReserves } from './memory-reserve.ts'
 import { findMissingNodeAddresses } from './node-addresses.ts'
 import {
   findBlockedRepairs,
@@ -27,8 +27,8 @@ import {
 } from './servers.ts'
 import { findExpiringCertificates, findOldCaCertificates } from './certificates.ts'
 import { findSnapshotProblems } from './snapshots.ts'
-import { findUpgradePreparation } from './upgrade-preparation.ts'
 import {
+  findUpgradePreparation,
   findBlockedOsUpdates,
   findK3sEndOfLife,
   findPendingReboots,
@@ -37,8 +37,6 @@ import {
   findUnscheduledUpgrade,
 } from './upgrades.ts'
 import { findAutoPatchNews } from '../status/auto-patch.ts'
-import { findDeclaredOffHosts } from './declared-off.ts'
-import { findExpiringBackups } from './grace-periods.ts'
 import { findLowEtcdSpace } from './etcd-space.ts'
 import { findFillingDisks, findLowRunTmpfsSpace } from './disk-space.ts'
 import { findVolumeProblems } from './volumes.ts'
@@ -49,6 +47,9 @@ import { findHostsLeftOn, findLonghornShutdownOrder } from './shutdown.ts'
 import { findCancelledRestore, findInterruptedRequests } from './interrupted-requests.ts'
 import { findOldAgents } from '../../core/planner/agent-support.ts'
 import { memberHostsOf } from '../../fleet/state/queries.ts'
+import { applicationFindingsOf } from '../../core/health/application-problems.ts'
+import { reportedProblemsOf } from '../../fleet/state/application-problems.ts'
+import { outageReadingsOf } from '../host-loss/outage-readings.ts'
 
 type HealthInputs = Pick<ClusterResponse, 'schedules' | 'etcd'> & {
   readonly addons: NonNullable<ClusterResponse['addons']>
@@ -68,6 +69,16 @@ const findLateBackups = (
         ...findVolumeProblems(state, cluster, now),
       ]
     : []
+
+const findApplicationProblems = (
+  state: FleetState,
+  cluster: ClusterRow,
+  addons: ClusterResponse['addons'],
+): readonly Finding[] =>
+  applicationFindingsOf(cluster, reportedProblemsOf(state, cluster), {
+    addons,
+    outage: outageReadingsOf(state).get(cluster.name)?.outage,
+  })
 
 /**
  * Runs the health checks of a cluster as of `now` (ms), and returns its current and upcoming problems. When a

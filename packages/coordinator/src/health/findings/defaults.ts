@@ -1,5 +1,5 @@
 // The protections that an existing cluster doesn't get by itself.
-import { createMessage, type Finding, formatNameList } from '@drover/protocol'
+import { createMessage, type Finding } from '@drover/protocol'
 import { hasPublicAddress } from '@drover/protocol/net'
 import { namedBackendOf } from '@drover/protocol/spec'
 import { hasPublicPodTraffic } from '../../core/planner/defaults/public-pod-traffic.ts'
@@ -8,6 +8,7 @@ import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { memberHostsOf } from '../../fleet/state/queries.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
+import { idsOf, formatHostNames } from '../../core/planner/cluster-state/names.ts'
 
 const addressesOf = ({ inventory }: HostRow) =>
   inventory.sections.network?.nics.flatMap(({ addresses }) => addresses)
@@ -27,17 +28,8 @@ export const findExposedHosts = (state: FleetState, cluster: ClusterRow): readon
     ],
   ] as const
   return exposed.flatMap(([code, hosts]) => {
-    const message = createMessage(code, {
-      cluster: name,
-      hosts: formatNameList(hosts.map((host) => host.name)),
-    })
-    return hosts.length === 0
-      ? []
-      : finding(
-          'asks',
-          message,
-          hosts.map(({ id }) => id),
-        )
+    const message = createMessage(code, { cluster: name, hosts: formatHostNames(hosts) })
+    return hosts.length === 0 ? [] : finding('asks', message, idsOf(hosts))
   })
 }
 

@@ -4,7 +4,7 @@ import { describeQuotaChange, overfullMemberOf } from '../../core/etcd/defrag.ts
 import type { ClusterRow } from '../../store/clusters.ts'
 import { defragOf } from '../../clusters/etcd/defrag-state.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
-import { isHostOnline, memberHostsOf } from '../../fleet/state/queries.ts'
+import { isHostOnline, serverHostsOf } from '../../fleet/state/queries.ts'
 
 /** The used fractions of etcd's quota that trigger an informational finding and a warning. */
 const NOTICE_SHARE = 0.6
@@ -23,8 +23,8 @@ const spacesOf = (
   { spec, resolved: { roles } }: ClusterRow,
   now: number,
 ): readonly EtcdSpaceUsage[] =>
-  memberHostsOf(state, roles).flatMap((host): EtcdSpaceUsage[] => {
-    if (roles[host.id] !== 'server' || host.facts === null) return []
+  serverHostsOf(state, roles).flatMap((host): EtcdSpaceUsage[] => {
+    if (host.facts === null) return []
     if (!isHostOnline(state, host) || now - host.facts.seenAt > STALE_AFTER_MS.host) return []
     const { etcd, etcdFull } = host.facts.value.facts
     if (etcdFull !== null)

@@ -1,5 +1,4 @@
 import { createMessage, type Finding, type HostId, type Time } from '@drover/protocol'
-import { formatNameList } from '@drover/protocol/summary'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { flappingDisconnectTimes, disconnectTimesOf } from '../../hosts/sessions/flapping.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
@@ -14,6 +13,10 @@ import { buildPlannerView } from '../../fleet/state/planner-view.ts'
 import { nodesWithoutHost } from '../../clusters/hostless-nodes.ts'
 import { finding } from '../../core/planner/finding.ts'
 import { networkChecksOf } from '../../hosts/queries/network-checks.ts'
+import { declaredOffNodesOf } from '../../fleet/state/declared-off.ts'
+import { nodeNameOfHost } from '../../fleet/state/host-name.ts'
+import { withheldMbOf } from '../../core/planner/kubelet/memory-reserve.ts'
+import { idsOf, formatHostNames } from '../../core/planner/cluster-state/names.ts'
 
 const minuteOf = (at: Time): string => new Date(at).toISOString().slice(11, 16)
 
@@ -47,13 +50,9 @@ export const findRepeatedErrors = (state: FleetState, { resolved }: ClusterRow):
   const [first] = affected
   if (first === undefined) return []
   const error = first.facts?.value.facts.health?.k3s?.evidence ?? ''
-  const others =
-    affected.length === 1
-      ? ''
-      : ` (and errors on ${formatNameList(affected.slice(1).map(({ name }) => name))})`
+  const others = affected.length === 1 ? '' : ` (and errors on ${formatHostNames(affected.slice(1))})`
   const args = { host: first.name, others, error }
-  const ids = affected.map(({ id }) => id)
-  return [finding('note', createMessage('finding.repeated-error', args), ids)]
+  return [finding('note', createMessage('finding.repeated-error', args), idsOf(affected))]
 }
 
 /**
@@ -107,3 +106,25 @@ export const findBlockedNetworkPaths = (
     ? []
     : findings.filter(({ level }) => level !== 'note').map((found) => ({ ...found, level: 'asks' }))
 }
+
+/** Reports each host that is declared off. It is information, because the host's loss has its own alert. */
+export const findDeclaredOffHosts = (state: FleetState, cluster: ClusterRow): readonly Finding[] =>
+  declaredOffNodesOf(state, cluster).flatMap(({ name, ready }) => {
+    const { resolved } = cluster
+    const host = memberHostsOf(state, resolved.roles).find((one) => nodeNameOfHost(resolved, one) === name)
+    if (host === undefined) return []
+    const code = ready ? 'finding.declared-off.returned' : 'finding.declared-off'
+    return [finding('note', createMessage(code, { host: host.name }), [host.id])]
+  })
+
+/** Reports each host that has lost so much memory that its kubelet refuses Drover's reserve. */
+export const findExcessiveReserves = (
+  state: FleetState,
+  { name, resolved }: ClusterRow,
+): readonly Finding[] =>
+  memberHostsOf(state, resolved.roles).flatMap(({ id, name: host, inventory }) => {
+    const reserved = withheldMbOf(resolved, id)
+    const memory = inventory.sections.hardware?.memoryMb ?? 0
+    const message = createMessage('finding.reserve-exceeds-memory', { cluster: name, host, reserved, memory })
+    return memory > 0 && reserved >= memory ? finding('asks', message, [id]) : []
+  })

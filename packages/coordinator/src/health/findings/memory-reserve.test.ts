@@ -1,7 +1,7 @@
 import { formatMessage, remedyFor } from '@drover/protocol'
 import { expect, it } from 'vitest'
 import { emptyFleetState } from '../../fleet/state/fleet-state.ts'
-import { findExcessiveReserves } from './memory-reserve.ts'
+import { findExcessiveReserves } from './hosts.ts'
 
 const findingsWith = (memoryMb: number) => {
   const state = emptyFleetState()

@@ -13,7 +13,7 @@ import { formatAddresses } from '../../core/planner/addresses/choose-address.ts'
 import { isChangingHosts } from '../../core/run/activity.ts'
 import { clusterActivityOf } from '../../fleet/state/activity.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
-import { isHostOnline, memberHostsOf } from '../../fleet/state/queries.ts'
+import { isHostOnline, memberHostsOf, serverHostsOf } from '../../fleet/state/queries.ts'
 import { quorumOfCluster } from '../../fleet/state/quorum.ts'
 import { policyFailure } from '../../fleet/state/tasks.ts'
 import { isUnreachable } from '../../hosts/sessions/reconnecting.ts'
@@ -93,11 +93,8 @@ const findReconnectingServers = (
   { name, resolved: { roles } }: ClusterRow,
   now: Time,
 ): Message | undefined => {
-  const names = memberHostsOf(state, roles)
-    .filter(
-      (host) =>
-        roles[host.id] === 'server' && !isHostOnline(state, host) && !isUnreachable(state, host.id, now),
-    )
+  const names = serverHostsOf(state, roles)
+    .filter((host) => !isHostOnline(state, host) && !isUnreachable(state, host.id, now))
     .map((host) => host.name)
   return names.length === 0
     ? undefined

@@ -10,7 +10,7 @@ import { isOnlyKernelAnswering, occupantOf } from '../../core/health/outage.ts'
 import { finding } from '../../core/planner/finding.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
-import { hostByName, isHostOnline, memberHostsOf } from '../../fleet/state/queries.ts'
+import { hostByName, isHostOnline, serverHostsOf } from '../../fleet/state/queries.ts'
 import { policyFailure } from '../../fleet/state/tasks.ts'
 import { isQuorumMoving, type Quorum } from '../../core/quorum/judge-quorum.ts'
 import { nodeNameOfMember } from '../../fleet/state/etcd-member-list.ts'
@@ -91,8 +91,8 @@ export const findBlockedRepairs = (state: FleetState, cluster: ClusterRow): read
   const why = policyFailure(state, 'repair', cluster.name)
   if (why === undefined) return []
   const { roles } = cluster.resolved
-  return memberHostsOf(state, roles)
-    .filter(({ id }) => roles[id] === 'server' && state.live.get(id)?.online !== true)
+  return serverHostsOf(state, roles)
+    .filter(({ id }) => state.live.get(id)?.online !== true)
     .map(({ id, name }) =>
       finding('asks', createMessage('finding.repair-blocked', { host: name, why }), [id]),
     )
@@ -134,8 +134,8 @@ export const findMovedCluster = (
   const { name, resolved } = cluster
   if (resolved.etcd === undefined || quorum.state !== 'lost' || !isQuorumMoving(quorum)) return []
   if (!mayGoAhead(state, name, 'moved-cluster-finding')) return []
-  const online = memberHostsOf(state, resolved.roles)
-    .filter((host) => resolved.roles[host.id] === 'server' && isHostOnline(state, host))
+  const online = serverHostsOf(state, resolved.roles)
+    .filter((host) => isHostOnline(state, host))
     .toSorted((a, b) => compareNames(a.name, b.name))
     .map((host) => ({
       host,

@@ -20,6 +20,9 @@ import { plannerFactsOf } from '../../fleet/state/planner-view.ts'
 import type { FleetState, HostConnection } from '../../fleet/state/fleet-state.ts'
 import { isOffline, memberHostsOf } from '../../fleet/state/queries.ts'
 import { formatUtcDate } from '../../system/format-date.ts'
+import { hostNameOf } from '../../fleet/state/host-name.ts'
+import { preparationsOf } from '../../hosts/releases/preparations.ts'
+import { idsOf } from '../../core/planner/cluster-state/names.ts'
 
 /** Returns the hosts that were skipped by the last run that applied a cluster's spec. */
 export const hostsSkippedByLastRun = (
@@ -145,8 +148,7 @@ export const findPendingReboots = (state: FleetState, { name, spec, resolved }: 
     spec.osUpdates?.reboot === 'if-needed' && window !== undefined
       ? createMessage('finding.reboot-planned', { hosts, window, timeZone })
       : createMessage('finding.reboot-pending', { cluster: name, hosts })
-  const ids = pending.map(({ id }) => id)
-  return [finding('note', message, ids)]
+  return [finding('note', message, idsOf(pending))]
 }
 
 /** Reports why the spec's OS updates can't start in the open window. It becomes a warning if that lasts. */
@@ -155,4 +157,27 @@ export const findBlockedOsUpdates = ({ tasks }: FleetState, { name }: ClusterRow
   if (failure === undefined) return []
   const message = createMessage('finding.os-updates-blocked', { cluster: name, why: failure.message })
   return [finding(now - failure.since < MIN_REPORTED_FAILURE_MS ? 'note' : 'asks', message)]
+}
+
+/**
+ * Reports how far the next upgrade is downloaded. A failure becomes a warning once it has been repeated. It
+ * belongs to no condition, so it never keeps the upgrade from starting.
+ */
+export const findUpgradePreparation = (state: FleetState, { name }: ClusterRow): readonly Finding[] => {
+  const preparation = preparationsOf(state).get(name)
+  if (preparation === undefined || preparation.downloads.size === 0) return []
+  const { version, downloads } = preparation
+  const results = [...preparation.results].filter(([host]) => downloads.has(host))
+  const failures = results.flatMap(([host, result]) =>
+    result.state === 'failed' ? [{ host, ...result }] : [],
+  )
+  const problems = [...Map.groupBy(failures, ({ why }) => why)].map(([why, alike]) => {
+    const ids = alike.map(({ host }) => host)
+    const hosts = formatNameList(ids.map((id) => hostNameOf(state, id)))
+    const level = alike.some(({ at, since }) => at > since) ? 'asks' : 'note'
+    return finding(level, createMessage('finding.preparation-failed', { version, hosts, why }), ids)
+  })
+  const prepared = results.filter(([, result]) => result.state === 'prepared').length
+  const progress = createMessage('finding.upgrade-prepared', { version, prepared, total: downloads.size })
+  return [...problems, finding('note', progress)]
 }

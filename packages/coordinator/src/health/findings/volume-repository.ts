@@ -11,6 +11,7 @@ import type { ClusterVolumes, WorkFailure } from '../../backups/volumes/volume-s
 import type { ClusterRow } from '../../store/clusters.ts'
 import { FOREIGN_HOST } from '../foreign-hosts.ts'
 import { COPY_GRACE_MS } from './missing-copies.ts'
+import { namesOf } from '../../core/planner/cluster-state/names.ts'
 
 export type VolumeFindingInput = {
   readonly state: FleetState
@@ -120,7 +121,4 @@ export const findRepositoryProblems = (input: Input): readonly Finding[] =>
 export const MAX_NAMED_CLAIMS = 50
 
 export const claimNamesOf = (volumes: readonly VolumeStatus[]): string =>
-  formatNameList(
-    volumes.map(({ name }) => name),
-    MAX_NAMED_CLAIMS,
-  )
+  formatNameList(namesOf(volumes), MAX_NAMED_CLAIMS)

@@ -3,13 +3,13 @@ import { formatNameList } from '@drover/protocol/summary'
 import { finding } from '../../core/planner/finding.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { nodeNameOfHost } from '../../fleet/state/host-name.ts'
-import { isHostOnline, memberHostsOf } from '../../fleet/state/queries.ts'
+import { isHostOnline, serverHostsOf } from '../../fleet/state/queries.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 
 /** Reports where `workloadFailover` won't help. A Node counts as watched if at least one server can reach it. */
 export const findFailoverGaps = (state: FleetState, { resolved }: ClusterRow): readonly Finding[] => {
-  const servers = memberHostsOf(state, resolved.roles)
-    .filter((host) => resolved.roles[host.id] === 'server' && isHostOnline(state, host))
+  const servers = serverHostsOf(state, resolved.roles)
+    .filter((host) => isHostOnline(state, host))
     .map((host) => ({ node: nodeNameOfHost(resolved, host), gaps: host.facts?.value.facts.failoverGaps }))
   const unwatched = [...new Set(servers.flatMap(({ gaps }) => gaps?.unwatched ?? []))].filter((name) =>
     servers.every(({ node, gaps }) => node === name || gaps?.unwatched.includes(name)),

@@ -14,8 +14,8 @@ import { isReconnecting } from '../../hosts/sessions/reconnecting.ts'
 import type { Task } from '../../fleet/task.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import { overviewFeedOf } from '../overview/feed.ts'
-import { inspectHostLoss } from './inspect-host-loss.ts'
 import { outageReadingsOf } from './outage-readings.ts'
+import { inspectTwoServers } from '../../hosts/queries/inspect-cluster.ts'
 
 /** Limits the clusters that are asked in one round. The others follow in the next. */
 const MAX_CONCURRENT = 100
@@ -88,7 +88,11 @@ const readOutage = async (
       .map(suspectOf),
   )
   const nodes = hosts.map(({ node }) => node)
-  const outage = outageFrom(hosts, await inspectHostLoss(context, cluster, { nodes, together: true }))
+  const inspected = await inspectTwoServers(context, cluster, {
+    topic: 'host-loss',
+    params: { nodes, together: true },
+  })
+  const outage = outageFrom(hosts, inspected)
   const before = outageReadingsOf(state).get(name)
   const subject = subjectOf(suspects)
   outageReadingsOf(state).set(name, {

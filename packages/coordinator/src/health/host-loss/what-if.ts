@@ -15,8 +15,8 @@ import type { ClusterRow } from '../../store/clusters.ts'
 import { readMachineIdHash } from '../../system/machine-id.ts'
 import { cachedClusterView } from '../status/cached-clusters.ts'
 import { pendingPlansOf } from '../../fleet/state/pending-plans.ts'
-import { inspectHostLoss } from './inspect-host-loss.ts'
 import { knownCoordinatorsOf } from '../../fleet/leadership/coordinators.ts'
+import { inspectTwoServers } from '../../hosts/queries/inspect-cluster.ts'
 
 type Member = ClusterResponse['members'][number]
 
@@ -76,7 +76,7 @@ export const simulateHostLoss = async (
     throw new DroverError('resource.unknown', `${cluster.name} has no host called ${only}`)
   const nodes = only === undefined ? null : members.map(nodeOf)
   const [{ report, error }] = await Promise.all([
-    inspectHostLoss(context, cluster, { nodes, together: false }),
+    inspectTwoServers(context, cluster, { topic: 'host-loss', params: { nodes, together: false } }),
     readClaims(context, cluster, context.now() - LOSS_CLAIMS_MAX_AGE_MS),
   ])
   const { workloads = [], volumes = [] } = report ?? {}

@@ -6,10 +6,9 @@ import { isRootFault } from '../../core/health/verdict.ts'
 import { conditionEntriesOf } from '../conditions/responses.ts'
 import { listRestoreCandidates } from '../../backups/snapshots/restore-candidates.ts'
 import { clusterCertificates, coordinatorCertificate } from '../status/certificates.ts'
-import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import type { TaskStatus } from '../../fleet/state/tasks.ts'
-import { memberHostsOf } from '../../fleet/state/queries.ts'
+import { memberHostsOf, serverHostsOf } from '../../fleet/state/queries.ts'
 import {
   type Gauges,
   type Labels,
@@ -35,12 +34,11 @@ const scaleOrNull = (value: number | null | undefined, by: number): number | nul
 const perEntry = (measure: (entry: MeasuredCluster['entry']) => Values): Measure =>
   perCluster(({ entry }) => measure(entry))
 
-const serversOf = ({ context: { state } }: Source, { resolved: { roles } }: ClusterRow): readonly HostRow[] =>
-  memberHostsOf(state, roles).filter(({ id }) => roles[id] === 'server')
-
 const perServer = (measure: (host: HostRow) => Values): Measure =>
   perCluster(({ row }, source) =>
-    serversOf(source, row).flatMap((host) => withLabels({ host: host.name }, measure(host))),
+    serverHostsOf(source.context.state, row.resolved.roles).flatMap((host) =>
+      withLabels({ host: host.name }, measure(host)),
+    ),
   )
 
 /**
@@ -77,7 +75,7 @@ const certificates = perOwner(({ context: { state, keys }, cluster }) => {
 })
 
 const roundTrips = perCluster(({ row }, source) => {
-  const servers = new Set(serversOf(source, row).map((host) => host.name))
+  const servers = new Set(serverHostsOf(source.context.state, row.resolved.roles).map((host) => host.name))
   return (networkChecksOf(source.context.state).get(row.name)?.paths ?? [])
     .filter(
       ({ from, to, secondFamily }) => servers.has(from) && servers.has(to) && secondFamily === undefined,

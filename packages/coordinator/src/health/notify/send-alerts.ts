@@ -10,6 +10,7 @@ import {
   type Overview,
   remedyFor,
   wallClockOf,
+  type Time,
 } from '@drover/protocol'
 import {
   buildSummaries,
@@ -47,7 +48,9 @@ import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { COPY_GRACE_MS } from '../findings/missing-copies.ts'
 import { isFleetReconnecting } from '../../hosts/sessions/reconnecting.ts'
 import { findTemplateProblems } from '../findings/templates.ts'
-import { trackUnplannedRestarts } from './restart-alerts.ts'
+import { isStartUnderWay, unplannedRestartAlertOf } from '../../core/notify/unplanned-restart.ts'
+import { serverIdsIn } from '../../fleet/state/queries.ts'
+import { unplannedBootsOf } from '../../hosts/sessions/unplanned-boots.ts'
 
 /**
  * Turns the coordinator's own warnings into causes of alerts. Warnings with the same subject count as one
@@ -148,6 +151,28 @@ const alertOf = ({ settings, wallTime }: Context, { id, isTold, cause }: Tracked
     lines,
     url,
   }
+}
+
+/**
+ * Returns an alert for each cluster that is still starting after a power cut, and forgets the boots of the
+ * others.
+ */
+const trackUnplannedRestarts = (state: FleetState, overview: Overview, now: Time): readonly Summary[] => {
+  const all = unplannedBootsOf(state)
+  if (all.size === 0) return []
+  const summaries = Map.groupBy(
+    buildSummaries(overview, { clock: utcTimeFormatter(now) }, now),
+    ({ cluster }) => cluster,
+  )
+  return [...all].flatMap(([cluster, boots]) => {
+    const own = summaries.get(cluster) ?? []
+    const waiting = own.find(({ kind }) => kind === 'reconnecting')
+    for (const [id, boot] of boots) if (!isStartUnderWay(boot, own, now)) boots.delete(id)
+    if (boots.size === 0) all.delete(cluster)
+    if (waiting === undefined) return []
+    const servers = serverIdsIn(state.clusters.get(cluster)?.resolved.roles ?? {}).length
+    return unplannedRestartAlertOf({ servers, boots: [...boots.values()], waiting }, now) ?? []
+  })
 }
 
 type Problems = {
