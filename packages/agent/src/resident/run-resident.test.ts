@@ -8,6 +8,8 @@ import {
   type OrderReport,
   type ReportedFacts,
   type InventorySectionName,
+  AGENT_CAPABILITY,
+  encodeCapabilityLevel,
 } from '@drover/protocol'
 import { hostIdOf, formatToken } from '@drover/protocol/node'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
@@ -64,6 +66,7 @@ describe('the agent daemon against a minimal coordinator', () => {
   let states: LinkState[]
   let collectRequests: { sections: readonly InventorySectionName[]; fresh: boolean }[]
   let executor: ReturnType<typeof makeOrders>
+  let facts: ReportedFacts
 
   const start = async (https = ''): Promise<AgentDaemon> => {
     const config = readAgentConfig(join(folder, 'agent.json'))
@@ -87,6 +90,7 @@ describe('the agent daemon against a minimal coordinator', () => {
       },
       hello: async () => ({
         ...DEFAULT_HELLO_FACTS,
+        takes: [encodeCapabilityLevel(AGENT_CAPABILITY)],
         journalHead: { count: executor.kept.submitted.length, hash: null },
       }),
       queries: {
@@ -105,7 +109,7 @@ describe('the agent daemon against a minimal coordinator', () => {
       },
       orders: executor.make,
       facts: () => ({
-        read: async () => ({ facts: DEFAULT_REPORTED_FACTS, cluster: null }),
+        read: async () => ({ facts, cluster: null }),
         stop: () => undefined,
       }),
       health: () => {
@@ -134,6 +138,7 @@ describe('the agent daemon against a minimal coordinator', () => {
     )
 
   beforeEach(async () => {
+    facts = DEFAULT_REPORTED_FACTS
     folder = mkdtempSync(join(tmpdir(), 'drover-resident-'))
     residents = []
     states = []
@@ -259,6 +264,7 @@ describe('the agent daemon against a minimal coordinator', () => {
     const answer = await eventually('the answer', () => reports().find(({ checkedNow }) => checkedNow))
     expect(answer.facts.health).toEqual({ disk: { status: 'passed' } })
     const from = coordinator.received.length
+    facts = { ...facts, rebootPending: { reasons: ['glibc was updated'] } }
     await coordinator.send('observe', { everyMs: 250, forMs: 60_000 })
     expect((await waitForMessage('facts', from)).body.checkedNow).toBeUndefined()
   })
@@ -269,8 +275,11 @@ describe('the agent daemon against a minimal coordinator', () => {
     const from = coordinator.received.length
     await coordinator.send('observe', { everyMs: 250, forMs: 60_000 })
     await eventually(
-      'three facts',
-      () => coordinator.received.slice(from).filter((one) => one.t === 'facts').length >= 3,
+      'three confirmations of the unchanged facts',
+      () =>
+        coordinator.received
+          .slice(from)
+          .filter((one) => one.t === 'heartbeat' && one.body.factsAgeMs !== undefined).length >= 3,
     )
     await coordinator.send('inventory.refresh', {})
     await eventually('a fresh inventory', () =>
