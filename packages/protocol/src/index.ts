@@ -18,6 +18,7 @@ export {
 export { API_LEVEL, API_LEVEL_HEADER } from './api/level.ts'
 export { type TaskResponse } from './resources/coordinator.ts'
 export { once } from './base/once.ts'
+export { tryOr } from './base/try-or.ts'
 export {
   AGENT_CAPABILITY,
   Capability,

@@ -1,6 +1,6 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
-import { type PlanResponse, SPEC_SCHEMA_FILE } from '@drover/protocol'
+import { type PlanResponse, SPEC_SCHEMA_FILE, tryOr } from '@drover/protocol'
 import { isMap, isScalar, isSeq, parseDocument } from 'yaml'
 import { CliError, fileErrorText } from '../cli-error.ts'
 import type { Io } from '../io.ts'
@@ -8,13 +8,8 @@ import type { Io } from '../io.ts'
 /** A generated spec that refers to its files with `from`, and the files' contents keyed by the `from` path. */
 export type SplitSpec = { readonly text: string; readonly files: Readonly<Record<string, string>> }
 
-const isFree = (path: string, content: string): boolean => {
-  try {
-    return !existsSync(path) || readFileSync(path, 'utf8') === content
-  } catch {
-    return false
-  }
-}
+const isFree = (path: string, content: string): boolean =>
+  tryOr(() => !existsSync(path) || readFileSync(path, 'utf8') === content, false)
 
 /**
  * Moves the inline content of a generated spec's files into the folder `NAME-files` beside the spec. A file

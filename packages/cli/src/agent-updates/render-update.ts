@@ -6,11 +6,10 @@ import {
   releaseDigestOf,
   releaseIdOf,
 } from '@drover/protocol/agent-update'
-import { pluralize } from '@drover/protocol/summary'
+import { formatUtcMinute, pluralize } from '@drover/protocol/summary'
 import { renderTable } from '../render/text/columns.ts'
 import { sanitizeLine } from '../sanitize-text.ts'
 import type { ChosenReleases } from './choose-releases.ts'
-import { formatUtcMinute } from '../render/text/units.ts'
 
 const MAX_ADDRESSES = 8
 

@@ -1,7 +1,7 @@
 import { chmodSync, existsSync, mkdirSync, readFileSync, renameSync, statSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'
 import * as z from 'zod'
-import { tryParseJson } from '@drover/protocol'
+import { tryOr, tryParseJson } from '@drover/protocol'
 import { CliError } from '../cli-error.ts'
 import { readTextFile } from '../input/read-text.ts'
 
@@ -92,10 +92,5 @@ export const writeProfileFile = ({ epoch, urls, ...profile }: Profile, path: str
 const CoordinatorSchema = z.object({ url: z.string(), key: z.string() })
 
 /** Tells which coordinator a file is for, even if it isn't usable as a profile. */
-export const peekProfile = (path: string): Pick<Profile, 'url' | 'key'> | null => {
-  try {
-    return CoordinatorSchema.parse(tryParseJson(readTextFile(path)))
-  } catch {
-    return null
-  }
-}
+export const peekProfile = (path: string): Pick<Profile, 'url' | 'key'> | null =>
+  tryOr(() => CoordinatorSchema.parse(tryParseJson(readTextFile(path))), null)

@@ -1,10 +1,10 @@
-import { type Stats, statSync } from 'node:fs'
+import { statSync } from 'node:fs'
 import { join } from 'node:path'
 import { Argument, Option } from 'commander'
 import { type Artifact, K3sVersionSchema } from '@drover/protocol'
 import type { ArtifactFile } from '../input/validate-artifact.ts'
 import { bundleSpecFileName, readBundle } from '../bundle/bundle-index.ts'
-import { CliError, fileErrorText } from '../cli-error.ts'
+import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
 import { importArtifact } from '../actions/import-artifact.ts'
 import type { Io } from '../io.ts'
@@ -12,6 +12,7 @@ import { printResult } from '../output.ts'
 import { LISTS } from '../lists/index.ts'
 import { printNounList } from '../lists/print-list.ts'
 import { RESTIC_VERSION } from '@drover/protocol/volumes'
+import { withReadErrors } from '../input/read-text.ts'
 
 type Options = { readonly version?: string } & Pick<ArtifactFile, 'arch' | 'kind'>
 
@@ -35,7 +36,7 @@ export const artifacts: CliCommand = (command, io) => {
     })
     .action(async (_verb: string, file: string | undefined, { version, arch, kind }: Options) => {
       if (file === undefined) return printNounList(io, LISTS.artifacts)
-      if (statOrThrow(file).isDirectory()) return importBundle(io, file)
+      if (withReadErrors(file, () => statSync(file)).isDirectory()) return importBundle(io, file)
       if (kind === 'restic')
         return printResult(io, {
           imported: [await importArtifact(io, file, { arch, kind, version: version ?? RESTIC_VERSION })],
@@ -49,14 +50,6 @@ export const artifacts: CliCommand = (command, io) => {
       if (!read.success) throw new CliError(2, `--version ${read.error.issues[0]?.message ?? ''}`)
       printResult(io, { imported: [await importArtifact(io, file, { arch, kind, version: read.data })] })
     })
-}
-
-const statOrThrow = (file: string): Stats => {
-  try {
-    return statSync(file)
-  } catch (error) {
-    throw new CliError(2, `can't read ${file}: ${fileErrorText(error)}`)
-  }
 }
 
 /** Imports the files of a bundle, skipping those that are already in the cache. */

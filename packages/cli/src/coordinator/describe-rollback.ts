@@ -1,8 +1,8 @@
 // Finds out what a rollback does to the coordinator's database, before the user is asked.
 import { shellQuote } from '@drover/protocol'
+import { formatUtcMinute } from '@drover/protocol/summary'
 import { CliError, nullOnCliError } from '../cli-error.ts'
 import type { Io } from '../io.ts'
-import { formatUtcMinute } from '../render/text/units.ts'
 import type { SshHost } from '../up/check-hosts.ts'
 import type { Session } from '../up/session.ts'
 import { queryHost } from './read-from-host.ts'

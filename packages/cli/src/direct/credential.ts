@@ -2,11 +2,11 @@ import { spawn } from 'node:child_process'
 import { basename } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import { shellLine } from '@drover/protocol'
+import { formatUtcMinute } from '@drover/protocol/summary'
 import { CliError } from '../cli-error.ts'
 import { addressOf, urlOf } from '../client/urls.ts'
 import type { Io } from '../io.ts'
 import { LOCAL_NETWORK_ADVICE, needsLocalNetwork } from '../local-network.ts'
-import { formatUtcMinute } from '../render/text/units.ts'
 import { readKnownServers } from './known-fleet.ts'
 import {
   execCredentialOf,

@@ -2,7 +2,7 @@
 import { resolve } from 'node:path'
 import { shellLine } from '@drover/protocol'
 import { CLUSTER_ROLES, type KubernetesRole } from '@drover/protocol/kubeconfig'
-import { formatDuration, isApiEndpoint } from '@drover/protocol/summary'
+import { formatDuration, formatUtcDate, isApiEndpoint } from '@drover/protocol/summary'
 import { CliError, nullOnCliError } from '../cli-error.ts'
 import type { KnownServer } from './known-fleet.ts'
 import { describeCheck, localNetworkLines } from './server-link.ts'
@@ -21,7 +21,6 @@ import { fetchPersonalKubeconfig } from '../kubeconfig/personal-kubeconfig.ts'
 import { checkSaveTarget, saveKubeconfig } from '../kubeconfig/save-kubeconfig.ts'
 import { sanitizeText } from '../sanitize-text.ts'
 import { printResult } from '../output.ts'
-import { formatUtcDate } from '../render/text/units.ts'
 import { fetchCluster } from '../queries/resources.ts'
 
 /** The options that choose the kubeconfig's certificate. */

@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto'
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 import * as z from 'zod'
-import { API_PORT, type ClusterResponse, tryParseJson } from '@drover/protocol'
+import { API_PORT, type ClusterResponse, tryOr, tryParseJson } from '@drover/protocol'
 import { lanInterfaceOf, readLanAddresses } from '@drover/protocol/node'
 import type { Client } from '../client/client.ts'
 import { mainProfilePath } from '../client/contexts.ts'
@@ -59,13 +59,8 @@ export const listFolder = (folder: string): readonly string[] =>
   existsSync(folder) ? readdirSync(folder) : []
 
 /** Returns null for a file that is missing or damaged, because the next command saves it again. */
-export const readSaved = <T>(path: string, schema: z.ZodType<T>): T | null => {
-  try {
-    return schema.safeParse(tryParseJson(readFileSync(path, 'utf8'))).data ?? null
-  } catch {
-    return null
-  }
-}
+export const readSaved = <T>(path: string, schema: z.ZodType<T>): T | null =>
+  tryOr(() => schema.safeParse(tryParseJson(readFileSync(path, 'utf8'))).data ?? null, null)
 
 /** Replaces a file atomically, unless it has that text already. */
 export const saveIfChanged = (path: string, text: string, mode = 0o600): void => {

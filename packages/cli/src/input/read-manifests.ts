@@ -4,8 +4,8 @@ import { MANIFEST_TOO_LONG, MAX_MANIFEST_CHARS, MAX_SPEC_REQUEST_BYTES } from '@
 import { MAX_FILE_CHARS } from '@drover/protocol/files'
 import { CHART_FILE_NAMES } from '@drover/protocol/spec'
 import { type Document, isMap, isSeq, parseDocument, Scalar, type YAMLMap } from 'yaml'
-import { CliError, fileErrorText } from '../cli-error.ts'
-import { decodeInput } from './read-text.ts'
+import { CliError } from '../cli-error.ts'
+import { decodeInput, withReadErrors } from './read-text.ts'
 
 const FILE_NAMES = {
   ...CHART_FILE_NAMES,
@@ -97,17 +97,14 @@ export const readNamedFile = (folder: string, { name, field }: NamedSpecFile): s
   const { as, max, tooLong } = FILE_KINDS[field]
   const path = resolve(folder, name)
   const subject = `${name}, which the spec names ${as}`
-  try {
+  return withReadErrors(subject, () => {
     const stats = statSync(path)
     if (!stats.isFile()) throw new CliError(2, `${subject}, isn't a file`)
     if (field === 'from') assertNearSpec(folder, path, subject)
     const text = stats.size > MAX_BYTES ? null : decodeInput(readFileSync(path), `${subject},`)
     if (text !== null && text.length <= max) return text
     throw new CliError(2, `${name} (${String(Math.ceil(stats.size / 1024))} KiB) ${tooLong}`)
-  } catch (error) {
-    if (error instanceof CliError) throw error
-    throw new CliError(2, `can't read ${subject}: ${fileErrorText(error)}`)
-  }
+  })
 }
 
 /** Returns the body of a request for a plan. */

@@ -1,8 +1,8 @@
 import { closeSync, openSync, readSync } from 'node:fs'
 import { MAX_SECRET_BYTES } from '@drover/protocol/secrets'
-import { CliError, fileErrorText } from '../cli-error.ts'
+import { CliError } from '../cli-error.ts'
 import type { Io } from '../io.ts'
-import { decodeInput } from './read-text.ts'
+import { decodeInput, withReadErrors } from './read-text.ts'
 
 /** Enough to tell that a value is too large, whatever follows its last line. */
 const MAX_READ_BYTES = 2 * MAX_SECRET_BYTES
@@ -24,15 +24,12 @@ const readStart = (path: string): Buffer => {
   }
 }
 
-const readFile = (path: string): Uint8Array => {
-  try {
-    return readStart(path)
-  } catch (error) {
-    throw new CliError(2, `can't read ${path}: ${fileErrorText(error)}`, {
-      remedy: 'Check the path and its permissions, then run the command again.',
-    })
-  }
-}
+const readFile = (path: string): Uint8Array =>
+  withReadErrors(
+    path,
+    () => readStart(path),
+    'Check the path and its permissions, then run the command again.',
+  )
 
 /** `echo` and editors end a password with line breaks. A text of several lines, such as a key, stays as it is. */
 const withoutLineEnd = (text: string): string => /^([^\r\n]*)(?:[\r\n]\s*)?$/.exec(text)?.[1] ?? text

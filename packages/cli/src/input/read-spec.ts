@@ -2,9 +2,9 @@ import { statSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { ClusterNameSchema, normalizePastedYaml } from '@drover/protocol'
 import { isMap, isScalar, parseDocument } from 'yaml'
-import { CliError, fileErrorText } from '../cli-error.ts'
+import { CliError } from '../cli-error.ts'
 import type { Io } from '../io.ts'
-import { readTextFile } from './read-text.ts'
+import { readTextFile, withReadErrors } from './read-text.ts'
 
 const MAX_SPEC_CHARS = 262_144
 
@@ -60,8 +60,8 @@ const clusterNameIn = (text: string): string | undefined => {
  */
 const isOpenPipe = (file: string): boolean => file.startsWith('/dev/fd/') || file.startsWith('/proc/self/fd/')
 
-const readFile = (file: string): string => {
-  try {
+const readFile = (file: string): string =>
+  withReadErrors(file, () => {
     const stats = statSync(file)
     if (!stats.isFile() && !(stats.isFIFO() && isOpenPipe(file)))
       throw new CliError(2, `${file} isn't a file`)
@@ -71,8 +71,4 @@ const readFile = (file: string): string => {
       if (text.length <= MAX_SPEC_CHARS) return text
     }
     throw new CliError(2, `${file} has ${String(stats.size)} bytes; a spec can have 256 KiB at most`)
-  } catch (error) {
-    if (error instanceof CliError) throw error
-    throw new CliError(2, `can't read ${file}: ${fileErrorText(error)}`)
-  }
-}
+  })

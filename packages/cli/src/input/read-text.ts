@@ -14,14 +14,16 @@ export const decodeInput = (bytes: Uint8Array, source: string): string => {
 
 export const readTextFile = (path: string): string => decodeInput(readFileSync(path), path)
 
-/** Reads the file that an option names. A file that can't be read is a usage error. */
-export const readOptionFile = (path: string): string => {
+/** Reads a file or folder that the user has named. A failure is a usage error about `subject`. */
+export const withReadErrors = <T>(subject: string, read: () => T, remedy = ''): T => {
   try {
-    return readTextFile(path)
+    return read()
   } catch (error) {
     if (error instanceof CliError) throw error
-    throw new CliError(2, `can't read ${path}: ${fileErrorText(error)}`, {
-      remedy: 'Check the path, then run this again.',
-    })
+    throw new CliError(2, `can't read ${subject}: ${fileErrorText(error)}`, { remedy })
   }
 }
+
+/** Reads the file that an option names. A file that can't be read is a usage error. */
+export const readOptionFile = (path: string): string =>
+  withReadErrors(path, () => readTextFile(path), 'Check the path, then run this again.')

@@ -1,10 +1,10 @@
 import { type Dirent, readdirSync, realpathSync, statSync } from 'node:fs'
 import { dirname, join, parse, resolve } from 'node:path'
-import { compareNames, normalizePastedYaml, tryParseJson } from '@drover/protocol'
+import { compareNames, normalizePastedYaml, tryOr, tryParseJson } from '@drover/protocol'
 import { isMap, parseDocument } from 'yaml'
-import { CliError, fileErrorText } from '../cli-error.ts'
+import { CliError } from '../cli-error.ts'
 import { filesNamedIn } from './read-manifests.ts'
-import { readTextFile } from './read-text.ts'
+import { readTextFile, withReadErrors } from './read-text.ts'
 
 /**
  * `ignored` are the YAML files that are neither specs nor manifests, and that no spec names. `links` are the
@@ -21,23 +21,15 @@ const MAX_READ_BYTES = 1_048_576
 /** Guards against a mistake such as naming the home folder. */
 const MAX_ENTRIES = 50_000
 
-export const isFolder = (path: string): boolean => {
-  try {
-    return path !== '-' && statSync(path).isDirectory()
-  } catch {
-    return false
-  }
-}
+export const isFolder = (path: string): boolean =>
+  path !== '-' && tryOr(() => statSync(path).isDirectory(), false)
 
-const readFolder = (folder: string): readonly Dirent[] => {
-  try {
-    return readdirSync(folder, { withFileTypes: true })
-  } catch (error) {
-    throw new CliError(2, `can't read the folder ${folder}: ${fileErrorText(error)}`, {
-      remedy: 'Check its permissions, then run the command again.',
-    })
-  }
-}
+const readFolder = (folder: string): readonly Dirent[] =>
+  withReadErrors(
+    `the folder ${folder}`,
+    () => readdirSync(folder, { withFileTypes: true }),
+    'Check its permissions, then run the command again.',
+  )
 
 const tooLargeError = (folder: string): CliError =>
   new CliError(2, `${folder} has too many files to be a folder of specs`, {
@@ -66,29 +58,12 @@ const listFiles = (top: string): { readonly files: readonly string[]; readonly l
   return { files, links: links.filter((link) => !searched.has(realPathOf(link))) }
 }
 
-const realPathOf = (path: string): string => {
-  try {
-    return realpathSync(path)
-  } catch {
-    return resolve(path)
-  }
-}
+const realPathOf = (path: string): string => tryOr(() => realpathSync(path), null) ?? resolve(path)
 
-const readText = (path: string): string | null => {
-  try {
-    return statSync(path).isFile() && !isLarge(path) ? readTextFile(path) : null
-  } catch {
-    return null
-  }
-}
+const readText = (path: string): string | null =>
+  tryOr(() => (statSync(path).isFile() && !isLarge(path) ? readTextFile(path) : null), null)
 
-const isLarge = (path: string): boolean => {
-  try {
-    return statSync(path).size > MAX_READ_BYTES
-  } catch {
-    return false
-  }
-}
+const isLarge = (path: string): boolean => tryOr(() => statSync(path).size > MAX_READ_BYTES, false)
 
 const isManifest = (text: string): boolean => /^apiVersion\s*:/m.test(text) && !/^cluster\s*:/m.test(text)
 

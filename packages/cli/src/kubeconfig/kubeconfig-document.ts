@@ -1,5 +1,6 @@
 import { type Document, isMap, isSeq, parse, parseDocument, Scalar, visit, YAMLSeq } from 'yaml'
 import * as z from 'zod'
+import { tryOr, tryParseJson } from '@drover/protocol'
 
 /** The three lists of a kubeconfig, each with the key under which an entry has its settings. */
 export const SECTIONS = { clusters: 'cluster', users: 'user', contexts: 'context' } as const
@@ -37,13 +38,8 @@ const KNOWN_KEYS = new Set([
   'extensions',
 ])
 
-const contentOf = (yaml: Document): unknown => {
-  try {
-    return yaml.toJS() || {}
-  } catch {
-    return null // An alias without an anchor.
-  }
-}
+/** Null if an alias has no anchor. */
+const contentOf = (yaml: Document): unknown => tryOr((): unknown => yaml.toJS() || {}, null)
 
 /** Parses a kubeconfig, or says why the text isn't one. An empty text is an empty kubeconfig, as for kubectl. */
 export const parseKubeconfig = (text: string): KubeconfigDocument | { readonly problem: string } => {
@@ -124,13 +120,7 @@ export const setEntry = (document: KubeconfigDocument, section: Section, entry: 
     if (value !== old[key]) settings.set(key, createNode(yaml, value))
 }
 
-const isJson = (text: string): boolean => {
-  try {
-    return Object.keys(JSON.parse(text) as object).length > 0
-  } catch {
-    return false
-  }
-}
+const isJson = (text: string): boolean => Object.keys(tryParseJson(text) ?? {}).length > 0
 
 /** Renders an edited kubeconfig in the style of the original: JSON or YAML, its list indent and line ends. */
 export const renderDocument = ({ text, yaml }: KubeconfigDocument): string => {

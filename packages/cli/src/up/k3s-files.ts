@@ -3,12 +3,13 @@ import { basename } from 'node:path'
 import { K3sVersionSchema } from '@drover/protocol'
 import { importArtifact, readFileHead } from '../actions/import-artifact.ts'
 import { sha256OfFile } from '../bundle/download-file.ts'
-import { CliError, fileErrorText } from '../cli-error.ts'
+import { CliError } from '../cli-error.ts'
 import { type ArtifactFile, artifactFileError } from '../input/validate-artifact.ts'
 import type { Io } from '../io.ts'
 import { overrideIo } from '../override-io.ts'
 import type { SshHost } from './check-hosts.ts'
 import type { UpOptions } from './options.ts'
+import { withReadErrors } from '../input/read-text.ts'
 
 /** A k3s binary or image archive on this machine, for hosts that can't download it. */
 export type K3sFile = Pick<ArtifactFile, 'arch' | 'name'> & {
@@ -18,17 +19,16 @@ export type K3sFile = Pick<ArtifactFile, 'arch' | 'name'> & {
   readonly sha256: string
 }
 
-const readHead = (path: string): Pick<ArtifactFile, 'head' | 'size'> => {
-  try {
-    const stats = statSync(path)
-    if (!stats.isFile()) throw new Error("it isn't a file")
-    return { head: readFileHead(path), size: stats.size }
-  } catch (error) {
-    throw new CliError(2, `can't read ${path}: ${fileErrorText(error)}`, {
-      remedy: 'Name a file from the k3s release page.',
-    })
-  }
-}
+const readHead = (path: string): Pick<ArtifactFile, 'head' | 'size'> =>
+  withReadErrors(
+    path,
+    () => {
+      const stats = statSync(path)
+      if (!stats.isFile()) throw new Error("it isn't a file")
+      return { head: readFileHead(path), size: stats.size }
+    },
+    'Name a file from the k3s release page.',
+  )
 
 /** A binary's header names its architecture. For an archive only the name does. */
 const readK3sFile = async (path: string, kind: K3sFile['kind'], version: string): Promise<K3sFile> => {

@@ -1,6 +1,6 @@
 import { existsSync, statSync } from 'node:fs'
 import { join } from 'node:path'
-import { DroverError, ERRORS } from '@drover/protocol'
+import { DroverError, ERRORS, tryOr } from '@drover/protocol'
 import { ARGUMENT_PARSERS } from './commands/arguments.ts'
 import { runBackupCommand } from './commands/backup.ts'
 import { runExportCommand } from './commands/export.ts'
@@ -175,13 +175,7 @@ const systemErrorText = (error: Error, root: string): string => {
 }
 
 /** Returns the uid of a path's owner, or null if it can't be read. */
-const ownerOf = (path: string): number | null => {
-  try {
-    return statSync(path).uid
-  } catch {
-    return null
-  }
-}
+const ownerOf = (path: string): number | null => tryOr(() => statSync(path).uid, null)
 
 /** Executes one command line and returns the exit code: 1 on failure, 2 for an unknown command. */
 export const runProgram = async (

@@ -37,3 +37,10 @@ export const formatSize = (bytes: number): string => {
     ? `${(bytes / 1_000_000).toFixed(1)} MB`
     : `${(bytes / 1_000_000_000).toFixed(1)} GB`
 }
+
+/** Formats a time as a UTC date, e.g. `2027-03-01`. */
+export const formatUtcDate = (at: number): string => new Date(at).toISOString().slice(0, 10)
+
+/** Formats a time in UTC, e.g. `2027-03-01 14:05`. */
+export const formatUtcMinute = (at: number): string =>
+  new Date(at).toISOString().slice(0, 16).replace('T', ' ')

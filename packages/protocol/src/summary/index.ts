@@ -8,6 +8,8 @@ export {
   formatPackageList,
   formatDuration,
   formatSize,
+  formatUtcDate,
+  formatUtcMinute,
 } from '../messages/format-text.ts'
 export { buildSummaries, utcTimeFormatter } from './build-summaries.ts'
 export { applyOverviewChange, parseOverviewChanges } from './apply-overview-change.ts'

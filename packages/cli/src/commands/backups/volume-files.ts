@@ -1,5 +1,5 @@
 import { posix } from 'node:path'
-import { formatSize } from '@drover/protocol/summary'
+import { formatSize, formatUtcMinute } from '@drover/protocol/summary'
 import type { BackupFile } from '@drover/protocol/volumes'
 import { refuseExistingFile, saveDownload } from '../../actions/save-download.ts'
 import type { CliCommand } from '../../command.ts'
@@ -7,7 +7,6 @@ import { claimArgument } from '../../input/arguments.ts'
 import { addClusterArgument } from '../../input/cluster-argument.ts'
 import { printResult } from '../../output.ts'
 import { renderList, type ResourceListing } from '../../render/text/list-output.ts'
-import { formatUtcMinute } from '../../render/text/units.ts'
 import { sanitizeLine, sanitizeLines } from '../../sanitize-text.ts'
 
 type Options = { readonly backup?: string; readonly to?: string }

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util'
 import { Option } from 'commander'
-import { type ClusterResponse, formatNameList } from '@drover/protocol'
+import { type ClusterResponse, formatNameList, tryOr } from '@drover/protocol'
 import type { Summary } from '@drover/protocol/summary'
 import type { RouteResponse } from '@drover/protocol/routes'
 import { sanitizeText } from '../../sanitize-text.ts'
@@ -28,13 +28,8 @@ import { clustersToShow, isLargeFleet, unhealthyClustersIn } from '../../queries
 import { usesFailover } from '../../direct/kubectl-access.ts'
 
 /** A kubeconfig that can't be read mustn't hide the status. */
-const hasFailover = (io: Io, cluster: string): boolean => {
-  try {
-    return usesFailover(io.profile(), cluster, undefined)
-  } catch {
-    return false
-  }
-}
+const hasFailover = (io: Io, cluster: string): boolean =>
+  tryOr(() => usesFailover(io.profile(), cluster, undefined), false)
 
 const withRuns = (io: Io, clusters: readonly ClusterResponse[]): Promise<readonly ClusterStatus[]> =>
   Promise.all(clusters.map(async (cluster) => ({ cluster, run: await fetchClusterRun(io, cluster) })))

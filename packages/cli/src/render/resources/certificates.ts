@@ -1,7 +1,6 @@
 import type { CertificatesResponse } from '@drover/protocol'
-import { formatDuration } from '@drover/protocol/summary'
+import { formatDuration, formatUtcDate } from '@drover/protocol/summary'
 import type { OutputFormat, ResourceListing } from '../text/list-output.ts'
-import { formatUtcDate } from '../text/units.ts'
 
 /** The table label for each component that uses certificates. */
 const USE_LABELS: Readonly<Record<CertificatesResponse['use'], string>> = {

@@ -1,7 +1,7 @@
 import { type CoordinatorRecovery, formatMessage, remedyFor } from '@drover/protocol'
+import { formatUtcMinute } from '@drover/protocol/summary'
 import { sanitizeText } from '../../sanitize-text.ts'
 import { renderTable } from '../text/columns.ts'
-import { formatUtcMinute } from '../text/units.ts'
 
 const timeText = (at: number): string => `${formatUtcMinute(at)} UTC`
 

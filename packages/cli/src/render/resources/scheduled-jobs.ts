@@ -1,7 +1,7 @@
 import type { ScheduledJobResponse } from '@drover/protocol'
-import { formatDuration } from '@drover/protocol/summary'
+import { formatDuration, formatUtcMinute } from '@drover/protocol/summary'
 import type { ResourceListing } from '../text/list-output.ts'
-import { formatAge, formatUtcMinute } from '../text/units.ts'
+import { formatAge } from '../text/units.ts'
 
 const relativeTime = ({ state, planned, endedAt }: ScheduledJobResponse, now: number): string => {
   if (state === 'due') return `in ${formatDuration(planned - now)}`

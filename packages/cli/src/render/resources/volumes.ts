@@ -1,8 +1,8 @@
-import { formatList, formatSize } from '@drover/protocol/summary'
+import { formatList, formatSize, formatUtcMinute } from '@drover/protocol/summary'
 import type { ClusterVolumesResponse, Volume } from '@drover/protocol/volumes'
 import { sanitizeLines } from '../../sanitize-text.ts'
 import { type OutputFormat, renderList, type ResourceListing } from '../text/list-output.ts'
-import { formatAge, formatUtcMinute } from '../text/units.ts'
+import { formatAge } from '../text/units.ts'
 
 const volumeListing = (now: number): ResourceListing<Volume> => ({
   name: ({ name }) => name,

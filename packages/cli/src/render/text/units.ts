@@ -4,13 +4,6 @@ import { formatDuration } from '@drover/protocol/summary'
 export const formatAge = (now: number, at: number | null): string =>
   at === null ? 'never' : `${formatDuration(now - at)} ago`
 
-/** Formats a time as a UTC date, e.g. `2027-03-01`. */
-export const formatUtcDate = (at: number): string => new Date(at).toISOString().slice(0, 10)
-
-/** Formats a time in UTC, e.g. `2027-03-01 14:05`. */
-export const formatUtcMinute = (at: number): string =>
-  new Date(at).toISOString().slice(0, 16).replace('T', ' ')
-
 /** Formats a time in UTC, e.g. `2027-03-01T14:05:09Z`. */
 export const formatUtcSecond = (at: number): string => `${new Date(at).toISOString().slice(0, 19)}Z`
 

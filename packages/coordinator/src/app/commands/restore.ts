@@ -1,6 +1,7 @@
 import { closeSync, existsSync, fstatSync, openSync, readSync, rmSync, writeSync } from 'node:fs'
 import { DroverError } from '@drover/protocol'
 import { decryptAtRest } from '@drover/protocol/node'
+import { formatUtcMinute } from '@drover/protocol/summary'
 import { describeSpaceShortage, freeDiskBytes } from '../../system/free-space.ts'
 import { readKeyEncryptionKey } from '../../system/data-dir.ts'
 import { readDatabaseUrl } from '../../store/database-url.ts'
@@ -123,15 +124,13 @@ const validateBackup = async (
   return contents
 }
 
-const timeText = (at: number): string => new Date(at).toISOString().slice(0, 16).replace('T', ' ')
-
 const summary = (
   file: string,
   { hosts, clusters, newest, openRuns, openRollouts }: DatabaseBackupSummary,
 ): string =>
   [
     `${file} is a complete backup of this coordinator's database.`,
-    `  last event  ${newest === null ? 'none' : `${timeText(newest)} UTC`}`,
+    `  last event  ${newest === null ? 'none' : `${formatUtcMinute(newest)} UTC`}`,
     `  hosts       ${String(hosts)}`,
     `  clusters    ${clusters.length === 0 ? 'none' : clusters.join(', ')}`,
     ...openRuns.map(

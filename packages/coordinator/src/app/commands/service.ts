@@ -1,6 +1,7 @@
 import { spawnSync } from 'node:child_process'
 import { readdirSync, readlinkSync, statSync } from 'node:fs'
 import { basename } from 'node:path'
+import { tryOr } from '@drover/protocol'
 import { refuseCommand } from './arguments.ts'
 
 const UNIT = 'drover-coordinator.service'
@@ -43,19 +44,11 @@ export const findProcessUsing = (file: string): number | null => {
     return dev === wanted.dev && ino === wanted.ino
   }
   const processes = readdirSync('/proc').filter((name) => /^\d+$/.test(name) && Number(name) !== process.pid)
+  // Errors are ignored, because processes can exit and files can close during the scan.
   const found = processes.find((pid) =>
     tryOr(() => readdirSync(`/proc/${pid}/fd`), []).some((fd) =>
       tryOr(() => isWantedFile(`/proc/${pid}/fd/${fd}`), false),
     ),
   )
   return found === undefined ? null : Number(found)
-}
-
-/** Ignores errors, because processes can exit and files can close during the scan. */
-const tryOr = <T>(read: () => T, fallback: T): T => {
-  try {
-    return read()
-  } catch {
-    return fallback
-  }
 }

@@ -1,4 +1,5 @@
 import { createMessage, formatMessage, type HostId, type Time } from '@drover/protocol'
+import { formatUtcDate } from '@drover/protocol/summary'
 import { defragOf } from '../../clusters/etcd/defrag-state.ts'
 import { buildPlannerInput } from '../../clusters/planner-input.ts'
 import {
@@ -21,7 +22,6 @@ import { orderFailureOf } from '../../hosts/orders/await-order.ts'
 import { submitOrder } from '../../hosts/orders/submit-order.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { readEndedStartsOutsideRuns } from '../../store/orders.ts'
-import { formatUtcDate } from '../../system/format-date.ts'
 
 const TASK = 'renew-certificates'
 

@@ -7,6 +7,7 @@ import {
   STEPS,
   textDigest,
   type Time,
+  tryOr,
 } from '@drover/protocol'
 import { backupPathOf, type SignedManifest } from '@drover/protocol/backups'
 import { verifyOwnManifest } from '../archives/signed-manifest.ts'
@@ -77,12 +78,8 @@ const recordList = (
 
 /** Returns a manifest if this coordinator signed it for the path under which the host has it. */
 const verifiedManifest = ({ keys }: Deps, path: string, text: string): SignedManifest | null => {
-  try {
-    const signed = verifyOwnManifest(text, keys)
-    return backupPathOf(signed.manifest) === path ? signed : null
-  } catch {
-    return null
-  }
+  const signed = tryOr(() => verifyOwnManifest(text, keys), null)
+  return signed !== null && backupPathOf(signed.manifest) === path ? signed : null
 }
 
 const recordRead = (context: Deps, ended: EndedOrder, result: unknown): boolean => {

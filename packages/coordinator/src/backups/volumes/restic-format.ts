@@ -4,7 +4,7 @@ import { createCipheriv, createDecipheriv, scrypt, timingSafeEqual } from 'node:
 import { zstdDecompressSync } from 'node:zlib'
 import nacl from 'tweetnacl'
 import * as z from 'zod'
-import { Sha256Schema } from '@drover/protocol'
+import { Sha256Schema, tryOr } from '@drover/protocol'
 import { parseJsonBytesAs } from '@drover/protocol/node'
 
 /** `encrypt` is for AES-256-CTR, and `k` and `r` are for Poly1305-AES. */
@@ -36,13 +36,8 @@ const decrypt = (key: ResticKey, sealed: Buffer): Buffer | null => {
   return createDecipheriv('aes-256-ctr', key.encrypt, nonce).update(ciphertext)
 }
 
-const decompress = (plain: Buffer): Buffer | null => {
-  try {
-    return zstdDecompressSync(plain.subarray(1), { maxOutputLength: MAX_METADATA_BYTES })
-  } catch {
-    return null
-  }
-}
+const decompress = (plain: Buffer): Buffer | null =>
+  tryOr(() => zstdDecompressSync(plain.subarray(1), { maxOutputLength: MAX_METADATA_BYTES }), null)
 
 const openAs = <T>(schema: z.ZodType<T>, key: ResticKey, sealed: Buffer): T | null => {
   const plain = decrypt(key, sealed)

@@ -1,5 +1,5 @@
 import { type Finding, isRestorableSnapshot, createMessage, type Time, type HostId } from '@drover/protocol'
-import { pluralize, formatDuration } from '@drover/protocol/summary'
+import { pluralize, formatDuration, formatUtcDate } from '@drover/protocol/summary'
 import { finding } from '../../core/planner/finding.ts'
 import { serverIdsOf } from '../../backups/snapshots/restore-candidates.ts'
 import { isSnapshotFutureDated } from '../../core/backups/retention.ts'
@@ -21,7 +21,6 @@ import { MAX_CLOCK_OFFSET_MS } from '../../core/health/host-verdicts.ts'
 import { latenessOf } from '../../fleet/state/absences.ts'
 import { BACKUP_NOUNS, countExpiringBackups } from '../../backups/retention/expiring-backups.ts'
 import { BACKUP_KINDS } from '../../core/volumes/spec-changes.ts'
-import { formatUtcDate } from '../../system/format-date.ts'
 
 /**
  * How long a backup may be overdue before it is reported. This allows for an upload's first retries, and for

@@ -1,4 +1,5 @@
 import { compareNames, createMessage, DAY_MS, type Finding, type Message } from '@drover/protocol'
+import { formatUtcDate } from '@drover/protocol/summary'
 import { finding } from '../../core/planner/finding.ts'
 import { RENEW_BEFORE_MS, wantsCertificateRenewal } from '../../core/planner/rotation/renew-certificates.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
@@ -7,7 +8,6 @@ import { hostNameOf } from '../../fleet/state/host-name.ts'
 import { policyFailure } from '../../fleet/state/tasks.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { memberHostsOf } from '../../fleet/state/queries.ts'
-import { formatUtcDate } from '../../system/format-date.ts'
 import { mayGoAhead } from '../../fleet/state/activity.ts'
 import { idsOf } from '../../core/planner/cluster-state/names.ts'
 

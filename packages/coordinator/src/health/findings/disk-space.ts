@@ -8,12 +8,12 @@ import {
   type Message,
   type Time,
 } from '@drover/protocol'
+import { formatUtcDate } from '@drover/protocol/summary'
 import { finding } from '../../core/planner/finding.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { FreeSpaceSample } from '../../store/setting-values.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { memberHostsOf } from '../../fleet/state/queries.ts'
-import { formatUtcDate } from '../../system/format-date.ts'
 import { freeSpaceSamplesOf } from '../free-space-samples.ts'
 
 /** Obsolete data on a disk: its description, its size in MB, and the command that deletes it. */

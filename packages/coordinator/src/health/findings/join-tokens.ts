@@ -1,5 +1,5 @@
 import { createMessage, DAY_MS, type Finding, type Time } from '@drover/protocol'
-import { pluralize } from '@drover/protocol/summary'
+import { formatUtcDate, pluralize } from '@drover/protocol/summary'
 import { finding } from '../../core/planner/finding.ts'
 import type { Context } from '../../fleet/context.ts'
 import { readJoinRightExpiry } from '../../store/auth/api-tokens.ts'
@@ -9,7 +9,6 @@ import {
   readJoinTokenPin,
   readOpenJoinTokens,
 } from '../../store/auth/join-tokens.ts'
-import { formatUtcDate } from '../../system/format-date.ts'
 
 type Deps = Pick<Context, 'db' | 'keys' | 'wallTime'>
 

@@ -7,7 +7,7 @@ import {
   LATE_DEPLOYMENT_PREFIX,
   type Time,
 } from '@drover/protocol'
-import { formatNameList } from '@drover/protocol/summary'
+import { formatNameList, formatUtcDate } from '@drover/protocol/summary'
 import { SETTLING_MS } from '../../core/run/absence.ts'
 import { mayGoAhead } from '../../fleet/state/activity.ts'
 import { hasNewNodeAddress } from '../../fleet/state/new-addresses.ts'
@@ -19,7 +19,6 @@ import { MIN_REPORTED_FAILURE_MS, policyFailure } from '../../fleet/state/tasks.
 import { plannerFactsOf } from '../../fleet/state/planner-view.ts'
 import type { FleetState, HostConnection } from '../../fleet/state/fleet-state.ts'
 import { isOffline, memberHostsOf } from '../../fleet/state/queries.ts'
-import { formatUtcDate } from '../../system/format-date.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
 import { preparationsOf } from '../../hosts/releases/preparations.ts'
 import { idsOf } from '../../core/planner/cluster-state/names.ts'

@@ -9,6 +9,7 @@ import {
   type Time,
 } from '@drover/protocol'
 import { generateToken, type TokenParts, formatToken } from '@drover/protocol/node'
+import { formatUtcMinute } from '@drover/protocol/summary'
 import { commit } from '../../../fleet/commit.ts'
 import type { CommitDeps, Context } from '../../../fleet/context.ts'
 import { loginDetailsOf } from '../../../system/login-details.ts'
@@ -143,10 +144,9 @@ const validatedExpiry = (
   if (forMinutes === undefined) return Math.min(now + DEFAULT_LIFETIME_MS, last)
   const expiresAt = now + forMinutes * 60_000
   if (expiresAt <= last) return expiresAt
-  const until = new Date(last).toISOString().slice(0, 16).replace('T', ' ')
   throw new DroverError(
     'auth.forbidden',
-    `your own token expires on ${until} UTC, and a token that you create can't outlast it`,
+    `your own token expires on ${formatUtcMinute(last)} UTC, and a token that you create can't outlast it`,
   )
 }
 

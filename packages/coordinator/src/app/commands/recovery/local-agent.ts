@@ -3,6 +3,7 @@ import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import * as z from 'zod'
 import { parseJsonBytesAs } from '@drover/protocol/node'
+import { tryOr } from '@drover/protocol'
 
 /** What the Drover agent on this machine, if there is one, knows about its coordinator. */
 export type LocalAgent = {
@@ -15,12 +16,8 @@ const RELEASE = '/opt/drover/current'
 const FIREWALL = '/etc/drover/firewall/active.json'
 
 const readJson = <T>(path: string, schema: z.ZodType<T>): T | null => {
-  try {
-    const read = parseJsonBytesAs(schema, readFileSync(path))
-    return read.ok ? read.value : null
-  } catch {
-    return null
-  }
+  const read = tryOr(() => parseJsonBytesAs(schema, readFileSync(path)), null)
+  return read?.ok === true ? read.value : null
 }
 
 /** `root` is the root of the file system. A file that is missing or damaged is ignored. */

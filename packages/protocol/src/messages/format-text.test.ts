@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { formatUtcDate } from './format-date.ts'
+import { formatUtcDate } from './format-text.ts'
 
 it('formats a time as its UTC date', () => {
   expect(formatUtcDate(Date.parse('2026-12-31T23:59:59Z'))).toBe('2026-12-31')
