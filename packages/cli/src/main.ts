@@ -14,16 +14,12 @@ const MAX_STDIN_BYTES = 1_048_576
 
 /** Returns the user's answer, or null after Ctrl-C or Ctrl-D. */
 const promptOnTerminal = async (question: string): Promise<string | null> => {
-  const lines = createInterface({ input: process.stdin, output: process.stderr })
+  using lines = createInterface({ input: process.stdin, output: process.stderr })
   const interrupted = new Promise<null>((resolve) => {
     lines.on('SIGINT', () => resolve(null))
     lines.on('close', () => resolve(null))
   })
-  try {
-    return await Promise.race([lines.question(question), interrupted])
-  } finally {
-    lines.close()
-  }
+  return await Promise.race([lines.question(question), interrupted])
 }
 
 const readStandardInput = async (): Promise<Buffer> => {

@@ -42,6 +42,7 @@ export const buildProgram = async (io: Io, argv?: readonly string[]): Promise<Co
   for (const command of [program, ...subcommandsOf(program)])
     for (const option of command.options) {
       rejectAmbiguousOption(command, option)
+      rejectEmptyOption(command, option)
       if (Array.isArray(option.defaultValue))
         option.default(option.defaultValue, option.defaultValue.join(', ') || 'none')
     }
@@ -81,15 +82,13 @@ const takeContext = (command: Command | null): string | undefined => {
 
 /** Rejects an option that has an empty value or is given twice with different values. */
 const rejectAmbiguousOption = (command: Command, option: Option): void => {
-  if (!option.required || option.variadic || Array.isArray(option.defaultValue))
-    return rejectEmptyOption(command, option)
+  if (!option.required || option.variadic || Array.isArray(option.defaultValue)) return
   const seen: string[] = []
   command.on(`option:${option.name()}`, (value: string) => {
     seen.push(value)
     if (seen.some((other) => other !== value))
       command.error(`error: option '${option.flags}' was given twice, with different values`)
   })
-  rejectEmptyOption(command, option)
 }
 
 const rejectEmptyOption = (command: Command, option: Option): void => {

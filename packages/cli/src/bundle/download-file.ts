@@ -23,20 +23,16 @@ export const sha256OfFile = async (path: string): Promise<string> => {
 }
 
 const appendRest = async (url: string, part: string, options: DownloadOptions): Promise<void> => {
-  const file = await open(part, 'a', 0o644)
-  try {
-    const content = streamDownload(new URL(url), {
-      proxies: options.proxies,
-      progress: options,
-      headers: { 'user-agent': 'drover' },
-      signal: new AbortController().signal,
-      from: (await file.stat()).size,
-    })
-    for await (const chunk of content) await file.writeFile(chunk)
-    await file.sync()
-  } finally {
-    await file.close()
-  }
+  await using file = await open(part, 'a', 0o644)
+  const content = streamDownload(new URL(url), {
+    proxies: options.proxies,
+    progress: options,
+    headers: { 'user-agent': 'drover' },
+    signal: new AbortController().signal,
+    from: (await file.stat()).size,
+  })
+  for await (const chunk of content) await file.writeFile(chunk)
+  await file.sync()
 }
 
 /**

@@ -1,4 +1,4 @@
-import { mkdtemp, readdir, rename, rm, writeFile } from 'node:fs/promises'
+import { mkdtempDisposable, readdir, rename, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { type AddonSpec, builtInAddonChart, k3sAddonName } from '@drover/protocol'
 import { chartNamespaceOf, type ChartSource } from '@drover/protocol/spec'
@@ -68,35 +68,25 @@ export const pullChart = async (
   source: RemoteChartSource,
   to: { readonly path: string; readonly k3s: string },
 ): Promise<readonly string[]> => {
-  const tempDir = await mkdtemp(`${to.path}.part-`)
-  try {
-    const ca = addon.ca === undefined ? [] : await fileOption('--ca-file', join(tempDir, 'ca.pem'), addon.ca)
-    await runTool('helm', [
-      'pull',
-      ...(await sourceArguments(addon, source)),
-      ...ca,
-      '--destination',
-      tempDir,
-    ])
-    for (const file of await readdir(tempDir))
-      if (file !== 'ca.pem') await rename(join(tempDir, file), to.path)
-    const cluster = [
-      '--namespace',
-      chartNamespaceOf(addon),
-      '--kube-version',
-      to.k3s,
-      '--api-versions',
-      'monitoring.coreos.com/v1',
-    ]
-    const args = [
-      k3sAddonName(addon.name),
-      to.path,
-      ...cluster,
-      '--skip-tests',
-      ...(await valuesArguments(addon, tempDir)),
-    ]
-    return findImages(await runTool('helm', ['template', ...args]), 'chart')
-  } finally {
-    await rm(tempDir, { recursive: true, force: true })
-  }
+  await using temporary = await mkdtempDisposable(`${to.path}.part-`)
+  const tempDir = temporary.path
+  const ca = addon.ca === undefined ? [] : await fileOption('--ca-file', join(tempDir, 'ca.pem'), addon.ca)
+  await runTool('helm', ['pull', ...(await sourceArguments(addon, source)), ...ca, '--destination', tempDir])
+  for (const file of await readdir(tempDir)) if (file !== 'ca.pem') await rename(join(tempDir, file), to.path)
+  const cluster = [
+    '--namespace',
+    chartNamespaceOf(addon),
+    '--kube-version',
+    to.k3s,
+    '--api-versions',
+    'monitoring.coreos.com/v1',
+  ]
+  const args = [
+    k3sAddonName(addon.name),
+    to.path,
+    ...cluster,
+    '--skip-tests',
+    ...(await valuesArguments(addon, tempDir)),
+  ]
+  return findImages(await runTool('helm', ['template', ...args]), 'chart')
 }

@@ -1,17 +1,13 @@
 import { type ProxySettings, k3sBinaryAssetName, k3sReleaseUrl } from '@drover/protocol'
 import { httpGetWithRetry, isInsecureUrl } from '@drover/protocol/node'
 import { CliError } from '../cli-error.ts'
+import type { Bundle } from './bundle-index.ts'
 
 /** A CPU architecture, by k3s's name for it. */
 export type Arch = 'amd64' | 'arm64'
 
 /** A k3s release file or add-on file that hosts of one architecture need. */
-export type ReleaseFile = {
-  readonly name: string
-  readonly kind: 'k3s' | 'images' | 'chart' | 'restic'
-  readonly arch: Arch
-  readonly sha256: string
-}
+export type ReleaseFile = Readonly<Bundle['files'][number]>
 
 /** A k3s release to download: its version, the base URL of releases, and the proxies to use. */
 export type ReleaseSource = {

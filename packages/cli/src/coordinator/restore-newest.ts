@@ -74,9 +74,7 @@ const pinnedKeysOf = ({ profile, isHostChosen }: Search, key: RecoveryKey): Pinn
 }
 
 const chooseHost = async (session: Session, backup: FetchedBackup): Promise<RestoreHost> => {
-  const ownRelease = await Promise.resolve()
-    .then(() => findRelease())
-    .catch(nullOnCliError)
+  const ownRelease = await Promise.try(findRelease).catch(nullOnCliError)
   return chooseRestoreHost(backup, ownRelease, session.commandLine)
 }
 

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util'
 import stringWidth from 'string-width'
 import wrapAnsi from 'wrap-ansi'
 import type { Io } from '../io.ts'
@@ -43,9 +44,6 @@ const redrawSequence = (before: readonly string[], after: readonly string[]): st
   return `${before.length === 0 ? '' : `\r\u001b[${String(before.length)}A`}${lines.join('')}${after.length < before.length ? '\u001b[J' : ''}`
 }
 
-const isSame = (a: readonly string[], b: readonly string[]): boolean =>
-  a.length === b.length && a.every((row, at) => row === b[at])
-
 /**
  * Creates a screen that rewrites only changed rows, in a single write. The cursor stays visible below the
  * output, so nothing needs restoring if the command is interrupted. A resize rewraps the lines unpredictably,
@@ -60,7 +58,7 @@ export const createLiveScreen = (io: Pick<Io, 'out' | 'columns' | 'rows'>): Live
       const wanted = fitToTerminal(rows, size)
       const isResized = last !== null && (last.columns !== size.columns || last.rows !== size.rows)
       last = size
-      if (!isResized && isSame(shown, wanted)) return
+      if (!isResized && isDeepStrictEqual(shown, wanted)) return
       io.out(isResized ? `\u001b[H\u001b[2J${redrawSequence([], wanted)}` : redrawSequence(shown, wanted))
       shown = wanted
     },

@@ -1,3 +1,4 @@
+import { once } from 'node:events'
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { type AddressInfo, createServer } from 'node:net'
 import { tmpdir } from 'node:os'
@@ -98,14 +99,11 @@ const logOf = (socket: string): string => `${socket}.log`
 const readLog = (socket: string): string =>
   existsSync(logOf(socket)) ? readFileSync(logOf(socket), 'utf8') : ''
 
-const freePort = (): Promise<number> =>
-  new Promise((resolve, reject) => {
-    const server = createServer().once('error', reject)
-    server.listen(0, '127.0.0.1', () => {
-      const { port } = server.address() as AddressInfo
-      server.close(() => resolve(port))
-    })
-  })
+const freePort = async (): Promise<number> => {
+  await using server = createServer().listen(0, '127.0.0.1')
+  await once(server, 'listening')
+  return (server.address() as AddressInfo).port
+}
 
 type Login = Pick<SshConnection, 'label' | 'loginLine'> & { readonly socket: string }
 

@@ -14,9 +14,9 @@ import type { Io } from '../io.ts'
 import { rootCommandLine, type SshHost } from './check-hosts.ts'
 import { connectSecondsFor, firstPassing, ipOf, unreachableProblem } from './choose-addresses.ts'
 import { HOST_LOCK, outputExcerpt, type Session, throwProblems } from './session.ts'
-import { labelsOf } from './options.ts'
 import { readReleaseKey } from '../agent-updates/release-key-file.ts'
 import { Pending, waitFor } from '../client/wait-for.ts'
+import { parseLabels } from '../input/labels.ts'
 
 /**
  * Returns the IDs of the hosts on which the join command would install a newer Drover agent, or pin this
@@ -127,7 +127,7 @@ export const withEnrolment = async <T>(
     session,
     hosts.map((host) => membershipProblem(host, known.get(host))),
   )
-  const body = JoinTokenBodySchema.parse({ count: 1, forMinutes: TOKEN_MINUTES, labels: labelsOf(label) })
+  const body = JoinTokenBodySchema.parse({ count: 1, forMinutes: TOKEN_MINUTES, labels: parseLabels(label) })
   const joins: Join[] = []
   const pinKey = createKeyPinner(io)
   const outdated = known.size === 0 ? new Set<string>() : await findHostsToRejoin(io)

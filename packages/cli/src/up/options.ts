@@ -6,6 +6,7 @@ import { CliError } from '../cli-error.ts'
 import { CONTEXT_VARIABLE } from '../client/profile.ts'
 import { parseDestination } from '../ssh/destination.ts'
 import { YES_OPTION } from '../input/shared-options.ts'
+import { parseLabels } from '../input/labels.ts'
 
 export type SshOptions = { readonly identity?: string; readonly sshConfig?: string }
 
@@ -49,11 +50,8 @@ export const listOption = (flags: string, description: string, parse = (text: st
     .argParser((text, before: readonly string[]) => [...before, parse(text)])
     .default([])
 
-export const labelsOf = (pairs: readonly string[]): Record<string, string> =>
-  Object.fromEntries(pairs.map((pair) => [pair.split('=')[0] ?? '', pair.slice(pair.indexOf('=') + 1)]))
-
 const checkLabel = (pair: string): string => {
-  if (/^[a-z0-9].*=/i.test(pair) && JoinTokenBodySchema.safeParse({ labels: labelsOf([pair]) }).success)
+  if (/^[a-z0-9].*=/i.test(pair) && JoinTokenBodySchema.safeParse({ labels: parseLabels([pair]) }).success)
     return pair
   throw new CliError(2, `--label ${JSON.stringify(pair.slice(0, 100))} isn't a label`, {
     remedy: 'Use key=value, each with at most 63 letters, digits, dots, dashes and underscores.',

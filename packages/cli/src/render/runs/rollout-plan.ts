@@ -1,9 +1,8 @@
 import { formatMessage } from '@drover/protocol'
 import type { ChangeGroup, RolloutPlan } from '@drover/protocol/rollouts'
-import { formatNameList, pluralize } from '@drover/protocol/summary'
-import { sanitizeLine } from '../../sanitize-text.ts'
+import { formatLabels, formatNameList, pluralize } from '@drover/protocol/summary'
 import { describeStrategy } from '../resources/rollouts.ts'
-import { wrapLines } from '../text/wrap-line.ts'
+import { renderLines } from '../text/wrap-line.ts'
 import { diffLines } from './plan-notes.ts'
 
 type Remark = RolloutPlan['postponed'][number]
@@ -81,9 +80,8 @@ const errorLines = ({ errors }: RolloutPlan): readonly string[] =>
 
 const templateLines = ({ template }: RolloutPlan): readonly string[] => {
   if (template === undefined) return []
-  const selector = Object.entries(template.select).map(([key, value]) => `${key}=${value}`)
   return [
-    `Template ${template.name}, revision ${String(template.revision)}. Each host with ${selector.join(',')} that is admitted later gets its own cluster, without another approval.`,
+    `Template ${template.name}, revision ${String(template.revision)}. Each host with ${formatLabels(template.select)} that is admitted later gets its own cluster, without another approval.`,
   ]
 }
 
@@ -129,11 +127,5 @@ export const renderRolloutPlan = (plan: RolloutPlan, columns: number): string =>
 const renderParts = (parts: readonly (readonly string[])[], columns: number): string =>
   parts
     .filter((lines) => lines.length > 0)
-    .map(
-      (lines) =>
-        `${wrapLines(
-          lines.map((line) => sanitizeLine(line)),
-          columns,
-        ).join('\n')}\n`,
-    )
+    .map((lines) => renderLines(lines, columns))
     .join('\n')
