@@ -8,7 +8,7 @@ import { dirname, join } from 'node:path'
 import { type ClusterClaim, K3S_LAYOUT } from '@drover/protocol'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { desiredK3sFiles } from '../../../packages/agent/src/core/k3s/install/config-files.ts'
-import { makeCertificate } from '../../../packages/coordinator/src/fleet/hub/index.ts'
+import { makeCertificate } from '../../../packages/coordinator/src/system/tls-certificate.ts'
 import { buildFakeK3s } from '../../kit/k3s-double/build.ts'
 
 const SECRETS = { 'server-token': 'the-server-token', 'agent-token': 'the-agent-token' }

@@ -17,7 +17,7 @@ import {
   toBase64Url,
   transcriptHash,
 } from '@drover/protocol/node'
-import { makeCertificate } from '../../../packages/coordinator/src/fleet/hub/index.ts'
+import { makeCertificate } from '../../../packages/coordinator/src/system/tls-certificate.ts'
 import type { LinkState } from '../../../packages/agent/src/link/index.ts'
 import { eventually } from '../../kit/wire/eventually.ts'
 import { createTestHost, verifyKeyOf } from '../../kit/wire/identity.ts'

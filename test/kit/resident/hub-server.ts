@@ -16,11 +16,13 @@ import {
 import {
   createHub,
   HTTP_SERVER_LIMITS,
-  makeCertificate,
-  type Certificate,
   type Hub,
   type HubSession,
 } from '../../../packages/coordinator/src/fleet/hub/index.ts'
+import {
+  makeCertificate,
+  type Certificate,
+} from '../../../packages/coordinator/src/system/tls-certificate.ts'
 import { createTestRegistry, type TestRegistry } from '../wire/registry.ts'
 
 /** One message that an agent sent. */

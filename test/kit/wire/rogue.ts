@@ -2,7 +2,7 @@ import { createServer as createHttpsServer } from 'node:https'
 import type { AddressInfo, Server } from 'node:net'
 import { createServer as createTlsServer, type SecureVersion } from 'node:tls'
 import { WebSocketServer, type WebSocket } from 'ws'
-import type { Certificate } from '../../../packages/coordinator/src/fleet/hub/index.ts'
+import type { Certificate } from '../../../packages/coordinator/src/system/tls-certificate.ts'
 
 /** A loopback server that impersonates a coordinator. */
 export type RogueServer = { url: string; stop: () => Promise<void> }

@@ -5,14 +5,16 @@ import { generateSigningPair, signingKeyFromSeed, type SigningKey } from '@drove
 import {
   createHub,
   HTTP_SERVER_LIMITS,
-  makeCertificate,
-  type Certificate,
   type DuplicateSession,
   type Hub,
   type HubLimits,
   type HubSession,
   type RejectedConnection,
 } from '../../../packages/coordinator/src/fleet/hub/index.ts'
+import {
+  makeCertificate,
+  type Certificate,
+} from '../../../packages/coordinator/src/system/tls-certificate.ts'
 import { createTestRegistry, type TestRegistry } from './registry.ts'
 
 /** The message schemas that the wire test coordinator accepts: a heartbeat, a free-form note, and logs. */

@@ -15,8 +15,6 @@ export type CopiedTable = { readonly table: string; readonly rows: number }
 export type CopyOptions = {
   /** Deletes the target's data first. Without this option, a target that already has data is refused. */
   readonly replace?: boolean
-  /** Called when a table has been copied and verified. Nothing is committed until all tables are done. */
-  readonly onTable?: (copied: CopiedTable) => void
 }
 
 /** Batches are small, because a single row can be a megabyte in size. */
@@ -98,7 +96,7 @@ const reserveEventNumbers = async (db: Db): Promise<void> => {
   await db.deleteFrom('event').execute()
 }
 
-const copyTables = async (from: Db, to: Db, { replace = false, onTable }: CopyOptions) => {
+const copyTables = async (from: Db, to: Db, { replace = false }: CopyOptions) => {
   const tables = await readTableNames(to)
   const source = await readTableNames(from)
   if (tables.toSorted().join() !== source.toSorted().join())
@@ -114,11 +112,8 @@ const copyTables = async (from: Db, to: Db, { replace = false, onTable }: CopyOp
   // Empty the tables in reverse order of creation, because a table refers only to tables created before it.
   for (const table of tables.toReversed()) await to.deleteFrom(table).execute()
   const copied: CopiedTable[] = []
-  for (const table of [...tables.filter((name) => !LAST_TABLES.includes(name)), ...LAST_TABLES]) {
-    const result = await copyTable(from, to, table)
-    copied.push(result)
-    onTable?.(result)
-  }
+  for (const table of [...tables.filter((name) => !LAST_TABLES.includes(name)), ...LAST_TABLES])
+    copied.push(await copyTable(from, to, table))
   await reserveEventNumbers(to)
   return copied
 }

@@ -7,17 +7,14 @@ import type {
   InventorySectionName,
   Time,
 } from '@drover/protocol'
+import type { HelloBody } from '@drover/protocol/wire'
 import type { Db } from './db.ts'
 import { insertionOrder } from './insertion-order.ts'
 import { JSON_DOCUMENTS, JSON_VERSION, parseStoredJson, type StoredJsonRowRef } from './json/index.ts'
 import type { Schema } from './schema.ts'
 
 /** Hashed hardware identifiers that distinguish one machine from another. */
-export type MachineHashes = {
-  readonly machineId: string | null
-  readonly productUuid: string | null
-  readonly macs: string | null
-}
+export type MachineHashes = HelloBody['machine']
 
 export type HostRow = {
   readonly id: HostId

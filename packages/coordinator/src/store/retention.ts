@@ -193,12 +193,9 @@ export const RETENTION_RULES: readonly RetentionRule[] = [
   { what: 'responses to an Idempotency-Key', days: 1, stays: '–', forget: pruneIdempotentResponses },
 ]
 
-/** Returns the time before which a rule's rows are deleted. */
-const retentionCutoffOf = ({ days }: RetentionRule, now: number): number => now - days * DAY_MS
-
 /** Deletes up to `max` of a rule's expired rows in one transaction, and returns their number. */
 export const pruneExpiredRowBatch = (
   db: Db,
   rule: RetentionRule,
   { now, max }: { readonly now: number; readonly max: number },
-): Promise<number> => transact(db, (trx) => rule.forget(trx, retentionCutoffOf(rule, now), max))
+): Promise<number> => transact(db, (trx) => rule.forget(trx, now - rule.days * DAY_MS, max))

@@ -1,5 +1,4 @@
-import { createHash, randomBytes } from 'node:crypto'
-import type { HostId } from '@drover/protocol'
+import { randomBytes } from 'node:crypto'
 import { toBase32 } from '@drover/protocol/node'
 
 /** A fresh id: `<prefix>-` and 16 base32 characters (80 random bits). */
@@ -8,7 +7,3 @@ export const newId = (prefix: 'run' | 'ord' | 'req' | 'fc' | 'ro'): string =>
 
 /** The UID of a new cluster. It begins with the name, because it may become the name of its backup folder. */
 export const newClusterUid = (name: string): string => `${name}.${toBase32(randomBytes(10))}`
-
-/** The identity of a host: `h-` and 16 base32 characters of the SHA-256 of its raw public key. */
-export const hostIdOf = (publicKey: Uint8Array): HostId =>
-  `h-${toBase32(createHash('sha256').update(publicKey).digest().subarray(0, 10))}` as HostId

@@ -36,7 +36,7 @@ export const useBodyTimeout = (app: Api, bodyTimeoutMs = BODY_TIMEOUT_MS): void 
       reply.raw.writeHead(408, { connection: 'close', 'content-length': 0 })
       reply.raw.end(() => raw.destroy())
     }, bodyTimeoutMs)
-    onBodyEnd(raw, () => clearTimeout(timer))
+    for (const event of ['end', 'close']) raw.once(event, () => clearTimeout(timer))
   })
 }
 
@@ -52,9 +52,4 @@ const destroyIfIncomplete = (raw: IncomingMessage, ms: number): void => {
     if (!raw.complete) raw.destroy()
   }, ms)
   raw.socket.once('close', () => clearTimeout(timer))
-}
-
-const onBodyEnd = (raw: IncomingMessage, done: () => void): void => {
-  raw.once('end', done)
-  raw.once('close', done)
 }

@@ -1,4 +1,4 @@
-import { createHash } from 'node:crypto'
+import { hash } from 'node:crypto'
 import type { FastifyInstance, FastifyRequest } from 'fastify'
 import { canonicalJson, DroverError, type Json } from '@drover/protocol'
 import type { Context } from '../../fleet/context.ts'
@@ -63,6 +63,4 @@ const isReplayable = ({ method, is404, routeOptions: { config } }: FastifyReques
   method === 'POST' && !is404 && config.route?.right !== 'public' && config.route?.returnsSecret !== true
 
 const digestOf = (url: string, body: unknown): string =>
-  createHash('sha256')
-    .update(`${url}\n${canonicalJson((body ?? null) as Json)}`)
-    .digest('hex')
+  hash('sha256', `${url}\n${canonicalJson((body ?? null) as Json)}`)

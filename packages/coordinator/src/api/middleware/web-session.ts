@@ -1,4 +1,4 @@
-import { createHash } from 'node:crypto'
+import { hash } from 'node:crypto'
 import type { IncomingHttpHeaders } from 'node:http'
 import { DroverError, type Route, type Time } from '@drover/protocol'
 import type { Context } from '../../fleet/context.ts'
@@ -12,8 +12,7 @@ export const SESSION_COOKIE = '__Host-drover'
 const IDLE_TIMEOUT_MS = 30 * 60_000
 
 /** Hashes a session cookie, key or sign-in link. Only this digest is stored. */
-export const sessionSecretDigest = (secret: string): string =>
-  createHash('sha256').update(secret).digest('hex')
+export const sessionSecretDigest = (secret: string): string => hash('sha256', secret)
 
 /**
  * True for a wall display, and for a session that was opened for a fixed time. Such a session stores its end

@@ -1,5 +1,4 @@
 import { DroverError, hasPermission } from '@drover/protocol'
-import type { ChangeDeps, Context, PlanningDeps } from '../../fleet/context.ts'
 import { prefetchForPlan } from '../../hosts/releases/share-releases.ts'
 import { mapYielding } from '../../system/map-yielding.ts'
 import { checkNetwork } from '../../hosts/queries/check-network.ts'
@@ -21,7 +20,6 @@ import { topologyView } from '../../health/status/topology.ts'
 import { clusterView } from '../../health/status/cluster.ts'
 import { cachedClusterView, withReportTimes } from '../../health/status/cached-clusters.ts'
 import { findingView } from '../../clusters/plans/plan-view.ts'
-import type { ClusterRow } from '../../store/clusters.ts'
 import { readPendingPlans } from '../../store/plans.ts'
 import { specToPlan } from './helpers/spec-to-plan.ts'
 import { requireCluster, newPlanResponse } from './helpers/lookups.ts'
@@ -36,10 +34,6 @@ import { pendingPlansOf } from '../../fleet/state/pending-plans.ts'
 import { findValidKubeconfigs } from '../../clusters/kubeconfigs/records.ts'
 import { planRecovery } from '../../clusters/recovery/plan-recovery.ts'
 import { clusterRecoveryView } from '../views/cluster-recovery.ts'
-
-type Deps = ChangeDeps &
-  PlanningDeps &
-  Pick<Context, 'pendingQueries' | 'backups' | 'channels' | 'log' | 'hostWaitTimeoutMs' | 'hub'>
 
 /** Handlers for clusters, and for their versions, certificates and requests. */
 export const clusterHandlers: Handlers<'cluster' | 'version' | 'certificate' | 'request'> = {
@@ -65,8 +59,11 @@ export const clusterHandlers: Handlers<'cluster' | 'version' | 'certificate' | '
     })
   },
 
-  'cluster.read': async (context, { params }) =>
-    loadClusterResponse(context, requireCluster(context, params.name)),
+  'cluster.read': async (context, { params }) => {
+    const cluster = requireCluster(context, params.name)
+    const pending = (await readPendingPlans(context.db, cluster.name)).get(cluster.name) ?? null
+    return clusterView(context.state, cluster, { now: context.now(), pending })
+  },
 
   'cluster.members': async (context, { params }) => {
     const cluster = requireCluster(context, params.name)
@@ -190,15 +187,4 @@ export const clusterHandlers: Handlers<'cluster' | 'version' | 'certificate' | '
     if (row === null) throw new DroverError('resource.unknown', `there is no request ${params.id}`)
     return toRequestResponse(row)
   },
-}
-
-const loadClusterResponse = async (
-  context: Deps,
-  cluster: ClusterRow,
-): Promise<ReturnType<typeof clusterView>> => {
-  const pending = await readPendingPlans(context.db, cluster.name)
-  return clusterView(context.state, cluster, {
-    now: context.now(),
-    pending: pending.get(cluster.name) ?? null,
-  })
 }

@@ -9,7 +9,7 @@ import {
 } from 'node:fs'
 import { join } from 'node:path'
 import { randomBytes } from 'node:crypto'
-import { type ApiRole, completeHttpsUrl, DAY_MS } from '@drover/protocol'
+import { type ApiRole, completeHttpsUrl, DAY_MS, type LoginResponse } from '@drover/protocol'
 import { formatNewRecoveryKey } from '@drover/protocol/backups'
 import { formatToken, generateToken } from '@drover/protocol/node'
 import { tokenDigest } from '../../api/middleware/authenticate.ts'
@@ -36,8 +36,6 @@ import { databaseSettingsFileOf, readDatabaseUrl, writeDatabaseUrl } from '../..
 import type { Db } from '../../store/db.ts'
 import { connectPostgres } from '../../store/postgres/open.ts'
 
-type Target = { readonly dataDir: DataDir; readonly nativeBinding?: string; readonly now: number }
-
 const assertOwnDatabase = async (db: Db, home: DataDir): Promise<void> => {
   const hasKek = existsSync(home.kek)
   const verdict = await checkKek(db, hasKek ? readKeyEncryptionKey(home) : randomBytes(32))
@@ -57,7 +55,11 @@ const assertOwnDatabase = async (db: Db, home: DataDir): Promise<void> => {
  * Sets up the data directory for `init`, on the database that `given` or the settings select. On PostgreSQL
  * it checks the database first, and then stores the keys there.
  */
-const initOnDatabase = async (target: Target, settings: Settings, given?: string): Promise<void> => {
+const initOnDatabase = async (
+  target: DatabaseCommandContext,
+  settings: Settings,
+  given?: string,
+): Promise<void> => {
   const { dataDir } = target
   const url = given ?? readDatabaseUrl(dataDir)
   if (url === undefined) return initDataDir(dataDir, settings)
@@ -76,13 +78,7 @@ const initOnDatabase = async (target: Target, settings: Settings, given?: string
 const TOKEN_LIFETIME_MS = 365 * DAY_MS
 
 /** The JSON line that `init` prints, with everything a CLI profile needs. The token is shown only once. */
-export type InitOutput = {
-  readonly url: string
-  readonly pin: string
-  readonly key: string
-  readonly fingerprint: string
-  readonly token: string
-}
+export type InitOutput = Omit<LoginResponse, 'access'>
 
 /** The data directory, SQLite binding and current time, for commands that open the database. */
 export type DatabaseCommandContext = {

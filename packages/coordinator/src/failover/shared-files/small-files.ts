@@ -1,6 +1,6 @@
 // The keys, the `removed` list and the shared settings are stored in PostgreSQL under the key-encryption key.
 // Commands and admins change them on any coordinator's disk, so they are synchronised in both directions.
-import { createHash, randomUUID } from 'node:crypto'
+import { hash, randomUUID } from 'node:crypto'
 import { existsSync, readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import * as z from 'zod'
@@ -79,8 +79,7 @@ const saveRevisions = (home: DataDir, changed: Revisions): void => {
     writeFileDurably(home.sharedRevisions, `${JSON.stringify({ ...readRevisions(home), ...changed })}\n`)
 }
 
-const hashOf = (text: string | null): string =>
-  text === null ? '' : createHash('sha256').update(text).digest('hex')
+const hashOf = (text: string | null): string => (text === null ? '' : hash('sha256', text))
 
 export class WrongKekError extends DroverError {
   constructor(file: string) {

@@ -1,4 +1,4 @@
-import type { RawData, WebSocket } from 'ws'
+import type { WebSocket } from 'ws'
 import { CLOSE_CODES } from '@drover/protocol/wire'
 import type { AdmittedHost } from '@drover/protocol/node'
 import { startHandshake, type HandshakeContext } from './handshake.ts'
@@ -40,7 +40,8 @@ export const serveConnection = (socket: WebSocket, context: ConnectionContext): 
   socket.on('error', () => undefined)
   socket.on('message', (data, isBinary) => {
     if (socket.readyState !== socket.OPEN) return
-    if (isBinary) (open ?? greeting).receive(asBuffer(data))
+    // With the default `binaryType`, a message is always a single Buffer.
+    if (isBinary) (open ?? greeting).receive(data as Buffer)
     else socket.close(CLOSE_CODES.malformed)
   })
   socket.on('ping', () => {
@@ -55,9 +56,4 @@ export const serveConnection = (socket: WebSocket, context: ConnectionContext): 
     open.finish()
     context.onClosed(open, code)
   })
-}
-
-const asBuffer = (data: RawData): Buffer => {
-  if (Buffer.isBuffer(data)) return data
-  return Array.isArray(data) ? Buffer.concat(data) : Buffer.from(data)
 }

@@ -1,4 +1,4 @@
-import type { IncomingMessage } from 'node:http'
+import { type IncomingMessage, STATUS_CODES } from 'node:http'
 import type { Duplex } from 'node:stream'
 import {
   type AcceptMessage,
@@ -40,20 +40,10 @@ const validateUpgrade = (request: IncomingMessage, head: Uint8Array): UpgradeRef
   return hasBody || head.length > 0 ? 400 : null
 }
 
-const REASONS: Readonly<Record<UpgradeRefusal, string>> = {
-  400: 'Bad Request',
-  403: 'Forbidden',
-  405: 'Method Not Allowed',
-  426: 'Upgrade Required',
-  429: 'Too Many Requests',
-  431: 'Request Header Fields Too Large',
-  503: 'Service Unavailable',
-}
-
 /** Builds the raw HTTP response for a refused upgrade. It echoes nothing from the request. */
 const upgradeRefusalResponse = (status: UpgradeRefusal): string => {
   const extra = status === 426 ? 'Sec-WebSocket-Version: 13\r\nUpgrade: websocket\r\n' : ''
-  return `HTTP/1.1 ${String(status)} ${REASONS[status]}\r\n${extra}Connection: close\r\nContent-Length: 0\r\n\r\n`
+  return `HTTP/1.1 ${String(status)} ${STATUS_CODES[status] ?? ''}\r\n${extra}Connection: close\r\nContent-Length: 0\r\n\r\n`
 }
 
 /**

@@ -1,9 +1,3 @@
-export {
-  makeCertificate,
-  publicKeyPinOf,
-  type Certificate,
-  type CertificateRequest,
-} from '../../system/tls-certificate.ts'
 export { createHub, type Hub } from './hub.ts'
 export { HTTP_SERVER_LIMITS, DEFAULT_HUB_LIMITS, MAX_HEADERS, type HubLimits } from './policy.ts'
 export type {

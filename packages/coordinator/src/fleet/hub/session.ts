@@ -261,9 +261,12 @@ const dispatchData = (current: SessionState, frame: FrameContent, at: number): C
   if (rate === 'drop') acks.add(id)
   else
     inbox.add(async () => {
-      await handle(current, t, async () =>
-        handler(session, body.value as never, { id, waitedMs: context.monotonic() - at }),
-      )
+      try {
+        await handler(session, body.value as never, { id, waitedMs: context.monotonic() - at })
+      } catch (error) {
+        context.events.onHandlerError?.(session, t, error)
+        throw error
+      }
       acknowledge(current, t, id)
     })
   return null
@@ -279,13 +282,4 @@ const acknowledge = ({ socket, context, acks }: SessionState, t: string, id: str
   if (socket.readyState !== WebSocket.OPEN) return
   if (context.policy.lazyAckTypes.has(t)) acks.addLazily(id)
   else acks.add(id)
-}
-
-const handle = async (current: SessionState, t: string, work: () => Promise<void>): Promise<void> => {
-  try {
-    await work()
-  } catch (error) {
-    current.context.events.onHandlerError?.(current.session, t, error)
-    throw error
-  }
 }

@@ -1,18 +1,18 @@
 import { isDeepStrictEqual } from 'node:util'
 import { createMessage, DroverError, type Message } from '@drover/protocol'
 import type { HelloBody } from '@drover/protocol/wire'
-import type {
-  AdmissionDecision,
-  AdmissionPolicy,
-  AuthenticatedHello,
-  EnrolHello,
-  ResumeHello,
+import {
+  type AdmissionDecision,
+  type AdmissionPolicy,
+  type AuthenticatedHello,
+  type EnrolHello,
+  hostIdOf,
+  type ResumeHello,
 } from '@drover/protocol/node'
 import { commit, commitHostReport } from '../../fleet/commit.ts'
 import type { ChangeDeps, Context } from '../../fleet/context.ts'
 import { applyChanges } from '../../fleet/state/apply-changes.ts'
 import { inheritedOperatorLabels } from '../../store/operator-inputs.ts'
-import { hostIdOf } from '../../system/ids.ts'
 import { readJoinRightExpiry } from '../../store/auth/api-tokens.ts'
 import type { Changes } from '../../store/changes.ts'
 import { type HostRow, readHostByKey } from '../../store/hosts.ts'

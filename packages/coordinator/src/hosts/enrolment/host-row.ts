@@ -7,9 +7,8 @@ import {
   readCapabilityLevel,
   type Time,
 } from '@drover/protocol'
-import type { AuthenticatedHello, EnrolHello, ResumeHello } from '@drover/protocol/node'
+import { type AuthenticatedHello, type EnrolHello, hostIdOf, type ResumeHello } from '@drover/protocol/node'
 import type { Context } from '../../fleet/context.ts'
-import { hostIdOf } from '../../system/ids.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import type { JoinTokenRow } from '../../store/auth/join-tokens.ts'
 import { hostByName } from '../../fleet/state/queries.ts'

@@ -144,19 +144,15 @@ export const openCachedRelease = async (
   if (progress?.state !== 'running' || !(await awaitBytes(context, progress, progress.bytes)))
     return openStoredFile(cachedReleasePath(context, sha256))
   const read = async function* (start: number): AsyncGenerator<Uint8Array> {
-    const file = await open(partialPath(context, sha256)).catch(() =>
+    await using file = await open(partialPath(context, sha256)).catch(() =>
       open(cachedReleasePath(context, sha256)),
     )
-    try {
-      for (let position = start; await awaitBytes(context, progress, position);) {
-        const { buffer, bytesRead } = await file.read({ buffer: Buffer.alloc(READ_CHUNK_BYTES), position })
-        position += bytesRead
-        yield buffer.subarray(0, bytesRead)
-      }
-      if (progress.state !== 'done') throw new Error("the coordinator's download has broken off")
-    } finally {
-      await file.close()
+    for (let position = start; await awaitBytes(context, progress, position);) {
+      const { buffer, bytesRead } = await file.read({ buffer: Buffer.alloc(READ_CHUNK_BYTES), position })
+      position += bytesRead
+      yield buffer.subarray(0, bytesRead)
     }
+    if (progress.state !== 'done') throw new Error("the coordinator's download has broken off")
   }
   return { size: progress.total, read: (start) => Readable.from(read(start), { objectMode: false }) }
 }

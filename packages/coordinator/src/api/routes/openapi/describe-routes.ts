@@ -43,14 +43,9 @@ const errorResponseOf = (status: string, codes: readonly ErrorCode[]): Json => (
   content: PROBLEM,
 })
 
-const byStatus = (codes: readonly ErrorCode[]): Readonly<Record<string, readonly ErrorCode[]>> =>
-  Object.fromEntries(
-    [...Map.groupBy(codes, (code) => String(ERRORS[code].status))].toSorted(([a], [b]) => (a < b ? -1 : 1)),
-  )
-
 const errorResponsesOf = (route: Route): Json =>
   Object.fromEntries(
-    Object.entries(byStatus(routeErrorCodes(route))).map(([status, codes]) => [
+    [...Map.groupBy(routeErrorCodes(route), (code) => String(ERRORS[code].status))].map(([status, codes]) => [
       status,
       errorResponseOf(status, codes),
     ]),

@@ -26,15 +26,13 @@ const defaultRouteAddress = async (): Promise<string | null> => {
 
 /** Connecting a UDP socket chooses a route and sends nothing. */
 const routeSource = async (address: string): Promise<string | null> => {
-  const socket = createSocket(isIPv6(address) ? 'udp6' : 'udp4')
+  await using socket = createSocket(isIPv6(address) ? 'udp6' : 'udp4')
   try {
     socket.connect(9, address)
     await once(socket, 'connect')
     return socket.address().address
   } catch {
     return null
-  } finally {
-    socket.close()
   }
 }
 
