@@ -57,16 +57,15 @@ describe.skipIf(skipOrFail())('upgrading the previous release, on hosts without 
     await expectEverythingRuns(current)
     expect((await onEachHost('ldconfig -p')).join('')).not.toContain('libatomic')
     await laptop.must(`${current}/drover backup create home --wait`)
-    await expect
-      .poll(() => laptop.sh(`${current}/drover status`), POLL)
-      .toMatchObject({
-        stdout: expect.stringContaining('home is healthy'),
-      })
+    const readStatus = async () => (await laptop.sh(`${current}/drover status`)).stdout
+    await expect.poll(readStatus, POLL).toContain('home is healthy')
     expect(await readK3sStarts()).toEqual(k3sStarts)
   })
 
   test('the rollback returns them all to the previous release, and k3s keeps running', async () => {
-    await laptop.must(`${current}/drover upgrade coordinator --rollback -y`)
+    expect(await laptop.must(`${current}/drover upgrade coordinator --rollback -y`)).toContain(
+      'The database is the one from before',
+    )
     await expectEverythingRuns(previous)
   })
 })
