@@ -12,7 +12,13 @@ import {
 } from '../archives/archive-files.ts'
 import { PARTIAL_UPLOAD_SUFFIX } from '../../hosts/releases/artifact-cache.ts'
 import { describeSpaceShortage, RESERVED_DISK_BYTES } from '../../system/free-space.ts'
-import { type BackupFolder, backupFolderOf, listBackupFolders, makeBackupFolder, makePrivateFolder } from './backup-folders.ts'
+import {
+  type BackupFolder,
+  backupFolderOf,
+  listBackupFolders,
+  makeBackupFolder,
+  makePrivateFolder,
+} from './backup-folders.ts'
 import type { BackupRef, BackupStore } from '../../fleet/backup-store.ts'
 import { assignLegacyFiles, listLegacyFiles } from './legacy-files.ts'
 import { isDiskFullError, withStorageErrorHints } from './storage-errors.ts'

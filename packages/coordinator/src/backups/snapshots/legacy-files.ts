@@ -4,7 +4,14 @@ import { dirname, join } from 'node:path'
 import { MAX_BACKUP_HEADER_BYTES, type Snapshot, SnapshotNameSchema } from '@drover/protocol'
 import { fsyncPath, parseBackupHeader } from '@drover/protocol/node'
 import type { BackupFile } from '../../store/backups/backups.ts'
-import { type BackupFolder, backupFolderByName, backupFolderByUid, backupFolderOf, claimBackupFolder, makePrivateFolder } from './backup-folders.ts'
+import {
+  type BackupFolder,
+  backupFolderByName,
+  backupFolderByUid,
+  backupFolderOf,
+  claimBackupFolder,
+  makePrivateFolder,
+} from './backup-folders.ts'
 import type { BackupStore } from '../../fleet/backup-store.ts'
 import { orIfMissing } from '../../system/or-if-missing.ts'
 
