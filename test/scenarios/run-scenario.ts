@@ -50,7 +50,7 @@ export const runScenario = (text: string): string => {
     if (part.kind === 'text') return part.line
     const printed = runCall(harness, part.line, part.body).trimEnd()
     const head = [part.line, ...part.body].join('\n')
-    return printed === '' && part.body.length === 0 ? head : `${head}\n${SEPARATOR}\n${printed}`
+    return printed === '' && part.body.length === 0 ? head : `${head}\n${SEPARATOR}\n${printed}`.trimEnd()
   })
   return out.join('\n')
 }
