@@ -66,7 +66,8 @@ const outcome = (root: string): string => {
 
 /**
  * Builds a V8 startup snapshot of the child program before a file's tests, and cleans up after them. Hundreds
- * of children are started, and each would otherwise spend most of its time building the zod schemas.
+ * of children are started, and each would otherwise spend most of its time building the zod schemas. V8's
+ * newest features, such as `toHex`, are missing during that build, so no module may use them while it loads.
  */
 export const createStepCrashHarness = (): StepCrashHarness => {
   const folder = mkdtempSync(join(tmpdir(), 'drover-crash-'))

@@ -1,4 +1,5 @@
 import { sha256 } from '@noble/hashes/sha2.js'
+import { bytesToHex } from '@noble/hashes/utils.js'
 import * as z from 'zod'
 import { type Hash, Sha256Schema } from '../base/ids.ts'
 import { canonicalJson } from '../base/json.ts'
@@ -181,7 +182,7 @@ export const canonicalRuleset = (ruleset: Ruleset): Ruleset => ({
  */
 const digestOf = (value: Parameters<typeof canonicalJson>[0]): Hash => {
   const text = canonicalJson(value)
-  return sha256(Uint8Array.from(text, (letter) => letter.charCodeAt(0))).toHex()
+  return bytesToHex(sha256(Uint8Array.from(text, (letter) => letter.charCodeAt(0))))
 }
 
 /** The SHA-256 of a ruleset without its members. `firewall.commit` identifies rules by this digest. */

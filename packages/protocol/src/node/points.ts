@@ -11,8 +11,8 @@ import { once } from '../base/once.ts'
 
 /** Each curve's name in a JWK, and the PKCS#8 prefix of a raw private key (RFC 8410). */
 const CURVES = {
-  ed25519: { name: 'Ed25519', pkcs8: Uint8Array.fromHex('302e020100300506032b657004220420') },
-  x25519: { name: 'X25519', pkcs8: Uint8Array.fromHex('302e020100300506032b656e04220420') },
+  ed25519: { name: 'Ed25519', pkcs8: Buffer.from('302e020100300506032b657004220420', 'hex') },
+  x25519: { name: 'X25519', pkcs8: Buffer.from('302e020100300506032b656e04220420', 'hex') },
 } as const
 
 type Curve = keyof typeof CURVES
