@@ -32,7 +32,7 @@ test.skipIf(skipOrFail())(
     const version = await one.readFile('/root/new/VERSION')
     for (const host of lab.hosts()) expect(await host.readFile('/opt/drover/current/VERSION')).toBe(version)
     await expect.poll(updateStates, POLL).toEqual(['current', 'current'])
-    expect(await outputOf('status home')).not.toContain('older than')
+    await expect.poll(() => outputOf('status home'), POLL).not.toContain('older than')
     expect(await drover('snapshot create home --wait')).toMatchObject({ code: 0 })
     expect(await readK3sPid()).toBe(k3sPid)
   },
