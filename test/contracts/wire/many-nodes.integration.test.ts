@@ -3,7 +3,13 @@ import { createServer, type Server } from 'node:https'
 import type { AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { DEFAULT_REPORTED_FACTS, type HostId, type NodeListReport } from '@drover/protocol'
+import {
+  AGENT_CAPABILITY,
+  DEFAULT_REPORTED_FACTS,
+  encodeCapabilityLevel,
+  type HostId,
+  type NodeListReport,
+} from '@drover/protocol'
 import { hostIdOf, formatToken } from '@drover/protocol/node'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { readAgentConfig } from '../../../packages/agent/src/config.ts'
@@ -121,7 +127,7 @@ describe('a server that reports 1,200 nodes with maximum-length names', () => {
           }),
           times: { retry: () => 20 },
         },
-        hello: async () => DEFAULT_HELLO_FACTS,
+        hello: async () => ({ ...DEFAULT_HELLO_FACTS, takes: [encodeCapabilityLevel(AGENT_CAPABILITY)] }),
         queries: {
           usage: async () => null,
           inspect: async () => ({ report: null, error: 'there is no cluster' }),
@@ -249,7 +255,9 @@ describe('a server that reports 1,200 nodes with maximum-length names', () => {
     await waitForCounts({ ready: NODE_COUNT })
     await half.send('observe', { everyMs: 250, forMs: 60_000 })
     const receivedOfType = (t: string): ReceivedMessage[] => half.received.filter((one) => one.t === t)
-    await eventually('eight facts', () => receivedOfType('facts').length >= 8)
+    const confirmations = () =>
+      receivedOfType('heartbeat').filter(({ body }) => body.factsAgeMs !== undefined)
+    await eventually('eight confirmations of the unchanged facts', () => confirmations().length >= 8)
     const parts = receivedOfType('nodes').map(({ body }) => (body as NodeListReport).parts)
     expect(parts.length).toBeLessThanOrEqual(2 * (parts[0] ?? 0))
   })
