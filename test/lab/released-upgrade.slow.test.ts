@@ -58,7 +58,7 @@ describe.skipIf(skipOrFail())('upgrading the previous release, on hosts without 
     expect((await onEachHost('ldconfig -p')).join('')).not.toContain('libatomic')
     await laptop.must(`${current}/drover backup create home --wait`)
     const readStatus = async () => (await laptop.sh(`${current}/drover status`)).stdout
-    await expect.poll(readStatus, POLL).toContain('home is healthy')
+    await expect.poll(readStatus, POLL).toMatch(/(?:connected +active +ready[^]*){3}/)
     expect(await readK3sStarts()).toEqual(k3sStarts)
   })
 

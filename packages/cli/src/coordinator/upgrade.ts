@@ -70,22 +70,35 @@ const awaitHosts = async ({ progress }: Session, io: Io, names: readonly string[
 }
 
 /**
+ * Goes by the version in each host's handshake, because a restored database has older facts until the host's
+ * next report. The hosts in `known` count even if they haven't reconnected.
+ */
+const hostsNewerThan = async (
+  io: Io,
+  version: string,
+  known: readonly string[] = [],
+): Promise<readonly string[]> =>
+  ((await io.client().call('host.list').catch(nullOnCliError)) ?? [])
+    .filter(({ state }) => state === 'active')
+    .filter(
+      ({ name, agentVersion }) => known.includes(name) || compareVersions(agentVersion ?? '', version) > 0,
+    )
+    .map(({ name }) => name)
+
+/**
  * Downgrades Drover agents by running the join command again, because a host refuses a signed update to a
  * lower version.
  */
-const downgradeAgents = async (session: Session, io: Io): Promise<void> => {
-  const listNewer = async (): Promise<readonly string[]> =>
-    ((await io.client().call('agent-update.list', { query: {} }).catch(nullOnCliError)) ?? [])
-      .filter(({ state }) => state === 'newer')
-      .map(({ name }) => name)
-  const newer = await listNewer()
-  const logins = knownHostsOf(io.profile()).flatMap(({ name, ssh }) => (newer.includes(name) ? [ssh] : []))
+const downgradeAgents = async (session: Session, io: Io, newer: readonly string[]): Promise<void> => {
+  const known = knownHostsOf(io.profile()).filter(({ name }) => newer.includes(name))
+  const logins = known.map(({ ssh }) => ssh)
   const hosts = logins.length === 0 ? [] : await reachSurvivors(session, logins)
   if (hosts.length > 0)
     await withEnrolment(session, { io, hosts, label: [], rejoinsAll: true }, (one) =>
       enrolHosts(session, io, one),
     )
-  const left = await listNewer()
+  const reached = known.filter(({ ssh }) => hosts.some(({ label }) => label === ssh.text))
+  const left = newer.filter((host) => !reached.some(({ name }) => name === host))
   if (left.length > 0)
     session.progress.print(
       `These hosts keep the newer Drover agent until you run the output of drover join-command there: ${formatNameList(left)}`,
@@ -142,6 +155,7 @@ export const upgradeCoordinator = async (
   // A rollback must also work on a coordinator that doesn't start.
   const before = isRollback ? progress.io : (await startAndReach(session, profile, place)).io
   const online = await onlineHosts(before).catch(nullOnCliError)
+  const updated = await hostsNewerThan(before, versionOf(versions.to))
   const steps = (await describe(session, place, { ...versions, isRollback })).map((step) => `  - ${step}\n`)
   progress.io.out(sanitizeText(`\nk3s keeps running. Drover will:\n${steps.join('')}\n`))
   if (yes !== true) await confirm(session, 'Go ahead?', 'Nothing was changed.')
@@ -159,7 +173,7 @@ export const upgradeCoordinator = async (
   await awaitHosts(session, io, online)
   progress.pause()
   await (isRollback
-    ? downgradeAgents(session, io)
+    ? downgradeAgents(session, io, await hostsNewerThan(io, result.to, updated))
     : upgradeAgents(io, { cluster: [], host: [], validFor: SIGNATURE_MINUTES, yes: true, wait: true }))
   return result
 }
