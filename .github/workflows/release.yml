@@ -37,7 +37,7 @@ jobs:
     outputs:
       passes: ${{ steps.gate.outputs.passes }}
     timeout-minutes: 360
-    # The same container as in test.yml, for the same reasons.
+    # The options and the volume are those of test.yml, for the same reasons.
     container:
       image: node:26-bookworm-slim
       options: --privileged --cgroupns=host --init

@@ -111,6 +111,7 @@ export const RELEASE_GATE: readonly TestStage[] = [
     'test/lab/upgrade-ha',
     'test/lab/ha-lifecycle',
     'test/lab/ha-restore',
+    'test/lab/released-upgrade',
     'test/lab/released-newest',
     'test/lab/steps/firewall-lockouts',
     'test/lab/steps/etcd',

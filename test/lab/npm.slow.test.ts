@@ -6,6 +6,8 @@ import { HostResponseSchema } from '@drover/protocol'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import * as z from 'zod'
 import { stdoutOrThrow, runOrThrow } from './command.ts'
+import { prepareK3sBinary } from './drover/k3s-binary.ts'
+import { createLaptop } from './drover/laptop.ts'
 import type { Host } from './host.ts'
 import { openLab, type Lab } from './lab.ts'
 import { skipOrFail } from './skip-or-fail.ts'
@@ -107,5 +109,18 @@ describe.skipIf(skipOrFail())('installing Drover with npm', () => {
     expect(await host.must('ls /opt /usr/local/bin; drover --version')).toMatch(
       /^\/opt:\ndrover\n\n\/usr\/local\/bin:\ndrover\ndrover-coordinator\n\d/,
     )
+  })
+
+  test.each([
+    ['git', () => fromGit],
+    ['packed', () => join(lab.host('one').root, 'usr/local')],
+  ])('the command of the %s installation creates a cluster over ssh', async (name, prefixOf) => {
+    const k3s = await prepareK3sBinary(work)
+    const host = await lab.addHost({ name, node: !k3s.isReal, k3sReal: k3s.isReal })
+    const laptop = createLaptop(lab, { home: join(work, `laptop-${name}`), k3s })
+    await laptop.trust(host)
+    await laptop.must(`${prefixOf()}/bin/drover up root@${host.address} -y ${laptop.k3sOptions}`)
+    expect(await laptop.must('kubectl get nodes')).toMatch(new RegExp(`^${name} +Ready`, 'm'))
+    await lab.removeHost(name)
   })
 })
