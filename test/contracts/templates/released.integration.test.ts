@@ -1,10 +1,12 @@
 import { rmSync } from 'node:fs'
 import { join } from 'node:path'
+import { AGENT_CAPABILITY } from '@drover/protocol'
 import { expect, it, onTestFinished } from 'vitest'
 import { advanceRollouts } from '../../../packages/coordinator/src/automation/rollouts/advance-rollouts.ts'
 import { TEMPLATE_TASK } from '../../../packages/coordinator/src/automation/templates/reconcile-targets.ts'
 import { templateView } from '../../../packages/coordinator/src/automation/templates/template-view.ts'
 import { reconcileCluster } from '../../../packages/coordinator/src/clusters/reconciler/reconcile-cluster.ts'
+import { commit } from '../../../packages/coordinator/src/fleet/commit.ts'
 import { requireHost } from '../../../packages/coordinator/src/fleet/state/host-name.ts'
 import { plannerFactsOf } from '../../../packages/coordinator/src/fleet/state/planner-view.ts'
 import { runTask } from '../../../packages/coordinator/src/fleet/task-runner.ts'
@@ -13,7 +15,7 @@ import { startTestCoordinator } from '../../kit/coordinator/coordinator.ts'
 import { connectHost, makeScriptedHost, processOrders } from '../../kit/coordinator/scripted-host.ts'
 import { unpackReleaseFixture } from '../released/unpack.ts'
 
-it('the box that a rollout of 0.23.1 has postponed catches up', async () => {
+it('the box that a rollout of 0.23.1 has postponed catches up, once its Drover agent is updated', async () => {
   const home = unpackReleaseFixture('.', 'coordinator-home-a269406f.tar.gz')
   onTestFinished(() => rmSync(home, { recursive: true, force: true }))
   const clock = createTestClock(Date.UTC(2027, 0, 15))
@@ -25,6 +27,7 @@ it('the box that a rollout of 0.23.1 has postponed catches up', async () => {
   expect(await readBox()).toMatchObject({ state: 'behind', revision: 1 })
 
   const row = requireHost(context.state, 'box-3')
+  await context.withLock(() => commit(context, { hosts: [{ ...row, capability: AGENT_CAPABILITY }] }))
   const ip = row.inventory.sections.network?.defaultRoute?.source ?? ''
   const box = {
     ...makeScriptedHost({ name: row.name, ip }),
