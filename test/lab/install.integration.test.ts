@@ -414,7 +414,7 @@ describe.skipIf(skipOrFail())('install.sh on systemd hosts', () => {
     const node = Buffer.from(
       `#!/bin/sh\ncase $1 in -e) exit ;; esac\nword=refused; grep -q pending /var/lib/drover/join-token && word=pending\necho "{\\"state\\": \\"$word\\", \\"message\\": \\"the token was used up\\", \\"name\\": \\"edge-01\\"}" >/run/drover/agent-state.json\nexec sleep 100000\n`,
     )
-    await site.offer(stub('3.0.0', { node }))
+    await site.offer(stub('3.0.0', { runtime: { node } }))
     for (const on of [host, bare]) expect((await script(on, '--uninstall')).code).toBe(0)
     expect(await runJoinCommand(host, { word: 'pending' })).toMatchObject({
       code: 0,
