@@ -131,14 +131,10 @@ export const groupSimilar = <T>(
   items: readonly T[],
   messageOf: (item: T) => MessageWithHosts & { readonly apart?: string },
 ): readonly MessageGroup<T>[] => {
-  const groups = new Map<string, [T, ...T[]]>()
-  for (const item of items) {
+  const groups = Map.groupBy(items, (item) => {
     const { said: message, apart = '' } = messageOf(item)
-    const key = `${apart} ${similarityKey(message)}`
-    const group = groups.get(key)
-    if (group === undefined) groups.set(key, [item])
-    else group.push(item)
-  }
+    return `${apart} ${similarityKey(message)}`
+  }) as Map<string, [T, ...T[]]>
   const splitByAddress = (all: [T, ...T[]]): [T, ...T[]][] =>
     all.length > MAX_SEPARATE_ADDRESSES
       ? [all]

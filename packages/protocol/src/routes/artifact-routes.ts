@@ -2,7 +2,7 @@ import * as z from 'zod'
 import { Sha256Schema } from '../base/ids.ts'
 import { ArtifactQuerySchema, ArtifactRemovedSchema, ArtifactSchema } from '../resources/artifact.ts'
 import { ListQuerySchema } from '../resources/list-query.ts'
-import type { Routes } from './route.ts'
+import { RETURNS_FILE, type Routes } from './route.ts'
 
 export const ARTIFACT_ROUTES = {
   'artifact.list': {
@@ -42,15 +42,13 @@ export const ARTIFACT_ROUTES = {
     errors: ['artifact.unknown', 'resource.conflict'],
   },
   'artifact.download': {
+    ...RETURNS_FILE,
     method: 'GET',
     path: '/artifacts/sha256/:sha256',
     right: 'public',
     summary: 'Download a file by its hash',
-    rate: 'download',
-    gives: 'file',
     params: { sha256: Sha256Schema },
     returns: 'The file',
-    media: 'application/octet-stream',
     errors: ['artifact.unknown'],
   },
   'installer.download': {

@@ -3,7 +3,7 @@ import { AgeRecipientSchema, BackupIdSchema, RecoveryKeyResponseSchema } from '.
 import { ClusterNameSchema, Sha256Schema } from '../base/ids.ts'
 import { ListQuerySchema } from '../resources/list-query.ts'
 import { SnapshotNameSchema } from '../backups/snapshot.ts'
-import type { Routes } from './route.ts'
+import { OPERATES_CLUSTER, READS_CLUSTER, RETURNS_FILE, type Routes } from './route.ts'
 import { BackupStatusSchema } from '../backups/status.ts'
 import { BackupUploadStatusSchema } from '../backups/layout.ts'
 import { HOST_COPY_FILES_PATH } from '../backups/host-copies.ts'
@@ -77,16 +77,14 @@ export const ARCHIVE_ROUTES = {
     errors: ['copy.unknown', 'copy.damaged', 'copy.fetching', 'resource.conflict'],
   },
   'archive.download': {
+    ...RETURNS_FILE,
     method: 'GET',
     path: '/api/v1/clusters/:name/snapshots/:snapshot/archive',
     right: 'secret',
     about: 'cluster',
     summary: 'Download a backup as an age-encrypted tar',
-    rate: 'download',
-    gives: 'file',
     params: { name: ClusterNameSchema, snapshot: SnapshotNameSchema },
     returns: 'The archive',
-    media: 'application/octet-stream',
     errors: ['copy.unknown', 'copy.damaged', 'copy.fetching', 'resource.conflict'],
   },
 } as const satisfies Routes
@@ -132,16 +130,14 @@ export const BACKUP_HOST_ROUTES = {
     errors: ['resource.unknown'],
   },
   'backup-host.fetch': {
+    ...RETURNS_FILE,
     method: 'GET',
     path: `${HOST_COPY_FILES_PATH}/:sha256`,
     right: 'ticket',
     summary:
       "Download an encrypted backup or a file of the coordinator's release; for the host that stores it",
-    rate: 'download',
-    gives: 'file',
     params: { sha256: Sha256Schema },
     returns: 'The file',
-    media: 'application/octet-stream',
     errors: ['copy.unknown'],
   },
   'backup-host.return': {
@@ -161,24 +157,18 @@ export const BACKUP_HOST_ROUTES = {
 
 export const DRILL_ROUTES = {
   'drill.read': {
-    method: 'GET',
+    ...READS_CLUSTER,
     path: '/api/v1/clusters/:name/drills',
-    right: 'read',
-    about: 'cluster',
     summary: "Get the state of a cluster's restore drills",
     allowsWebSession: true,
-    params: { name: ClusterNameSchema },
     response: ClusterDrillsSchema,
     returns: 'The running drill, the last result and the last proved restore',
   },
   'drill.start': {
-    method: 'POST',
+    ...OPERATES_CLUSTER,
     path: '/api/v1/clusters/:name/drills',
-    right: 'operate',
-    about: 'cluster',
     summary: "Start a restore drill; doesn't change the cluster",
     status: 202,
-    params: { name: ClusterNameSchema },
     body: DrillRequestSchema,
     response: RunningDrillSchema,
     returns: 'The drill, which may be one that was already running for the same backup',

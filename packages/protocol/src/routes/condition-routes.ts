@@ -5,19 +5,16 @@ import {
   MuteBodySchema,
   UnmuteQuerySchema,
 } from '../resources/condition.ts'
-import type { Routes } from './route.ts'
+import { READS_CLUSTER, type Routes } from './route.ts'
 
 const ALL_CONDITIONS = 'The conditions of the cluster and of each member'
 
 export const CONDITION_ROUTES = {
   'condition.list': {
-    method: 'GET',
+    ...READS_CLUSTER,
     path: '/api/v1/clusters/:name/conditions',
-    right: 'read',
-    about: 'cluster',
     summary: 'Get the health conditions of a cluster and its hosts',
     allowsWebSession: true,
-    params: { name: ClusterNameSchema },
     response: ClusterConditionsSchema,
     returns: ALL_CONDITIONS,
   },

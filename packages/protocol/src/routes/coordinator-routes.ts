@@ -14,7 +14,7 @@ import {
 import { SPEC_SCHEMA_FILE } from '../resources/spec-schema-file.ts'
 import { KeyRotationRecordsSchema } from '../wire/handshake.ts'
 import { EPOCH_STATEMENT_PATH, SignedEpochStatementSchema } from '../wire/takeover.ts'
-import type { Routes } from './route.ts'
+import { RETURNS_FILE, type Routes } from './route.ts'
 
 export const COORDINATOR_ROUTES = {
   'api.start': {
@@ -45,15 +45,13 @@ export const COORDINATOR_ROUTES = {
     media: 'application/json',
   },
   'api.page': {
+    ...RETURNS_FILE,
     method: 'GET',
     path: '/page/:file',
     right: 'public',
     summary: 'Get an asset of the web page',
-    gives: 'file',
-    rate: 'download',
     params: { file: z.string().max(64) },
     returns: 'The file',
-    media: 'application/octet-stream',
     errors: ['resource.unknown'],
   },
   'health.read': {

@@ -14,9 +14,8 @@ import {
   ReplacementBodySchema,
 } from '../resources/host.ts'
 import { HostsQuerySchema } from '../resources/list-query.ts'
-import { PlanSchema } from '../resources/plan.ts'
 import { HostFirewallRulesSchema } from '../resources/network.ts'
-import { NEW_PLAN_DESCRIPTION, type Routes } from './route.ts'
+import { OPERATES_HOST, READS_HOST, RETURNS_PLAN, type Routes } from './route.ts'
 
 export const HOST_ROUTES = {
   'host.list': {
@@ -31,24 +30,18 @@ export const HOST_ROUTES = {
     returns: 'The hosts',
   },
   'host.read': {
-    method: 'GET',
+    ...READS_HOST,
     path: '/api/v1/hosts/:name',
-    right: 'read',
-    about: 'host',
     summary: 'Get one host',
     allowsWebSession: true,
-    params: { name: NameSchema },
     response: HostResponseSchema,
     returns: 'The host',
   },
   'host.approve': {
-    method: 'POST',
+    ...OPERATES_HOST,
     path: '/api/v1/hosts/:name/approve',
-    right: 'operate',
-    about: 'host',
     summary: 'Approve a pending host, or release one that was cloned or rolled back',
     allowsWebSession: true,
-    params: { name: NameSchema },
     response: HostResponseSchema,
     returns: 'The updated host',
     errors: ['resource.conflict', 'host.offline', 'host.clone'],
@@ -85,39 +78,27 @@ export const HOST_ROUTES = {
     errors: ['host.in-cluster'],
   },
   'host.replace': {
-    method: 'POST',
+    ...OPERATES_HOST,
+    ...RETURNS_PLAN,
     path: '/api/v1/hosts/:name/replacement',
-    right: 'operate',
-    about: 'host',
     summary: 'Plan the replacement of a permanently lost host',
-    status: 201,
-    rate: 'plan',
     allowsWebSession: true,
-    params: { name: NameSchema },
     body: ReplacementBodySchema,
-    response: PlanSchema,
-    returns: NEW_PLAN_DESCRIPTION,
     errors: ['resource.conflict'],
   },
   'host.checks': {
-    method: 'GET',
+    ...READS_HOST,
     path: '/api/v1/hosts/:name/checks',
-    right: 'read',
-    about: 'host',
     summary: 'Check whether a host meets the requirements of k3s',
-    params: { name: NameSchema },
     query: HostChecksQuerySchema,
     response: HostChecksSchema,
     returns: 'The checks and their results',
   },
   'host.logs': {
-    method: 'GET',
+    ...READS_HOST,
     path: '/api/v1/hosts/:name/logs',
-    right: 'read',
-    about: 'host',
     summary: 'Get the last log lines of a service or the kernel on a host',
     allowsWebSession: true,
-    params: { name: NameSchema },
     query: HostLogsQuerySchema,
     response: HostLogsSchema,
     returns: 'The lines, oldest first',
@@ -135,13 +116,10 @@ export const HOST_ROUTES = {
     returns: 'The lines, oldest first, and any gaps',
   },
   'host.rules': {
-    method: 'GET',
+    ...READS_HOST,
     path: '/api/v1/hosts/:name/rules',
-    right: 'read',
-    about: 'host',
     summary: 'Get the firewall rules of a host',
     allowsWebSession: true,
-    params: { name: NameSchema },
     response: HostFirewallRulesSchema,
     returns: 'The rules',
   },
@@ -149,12 +127,9 @@ export const HOST_ROUTES = {
 
 export const HOST_LABEL_ROUTES = {
   'host-label.update': {
-    method: 'POST',
+    ...OPERATES_HOST,
     path: '/api/v1/hosts/:name/labels',
-    right: 'operate',
-    about: 'host',
     summary: "Set or remove a host's labels; changes no cluster until its spec is applied",
-    params: { name: NameSchema },
     body: HostLabelsBodySchema,
     response: HostLabelsResponseSchema,
     returns: 'The labels, and the clusters that now plan differently',

@@ -6,7 +6,7 @@ import {
   PersonalKubeconfigBodySchema,
   PersonalKubeconfigSchema,
 } from '../resources/kubeconfig.ts'
-import type { Routes } from './route.ts'
+import { READS_CLUSTER, type Routes } from './route.ts'
 
 export const KUBECONFIG_ROUTES = {
   'kubeconfig.issue': {
@@ -26,13 +26,10 @@ export const KUBECONFIG_ROUTES = {
     errors: ['resource.conflict', 'kubeconfig.unavailable', 'host.old-agent', 'kubeconfig.denied'],
   },
   'kubeconfig.list': {
-    method: 'GET',
+    ...READS_CLUSTER,
     path: '/api/v1/clusters/:name/kubeconfigs',
-    right: 'read',
-    about: 'cluster',
     summary: "List a cluster's personal kubeconfigs, until they expire",
     allowsWebSession: true,
-    params: { name: ClusterNameSchema },
     response: z.array(PersonalKubeconfigSchema),
     returns: 'The kubeconfigs, oldest first',
   },

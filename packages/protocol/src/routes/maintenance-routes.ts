@@ -1,5 +1,5 @@
 import * as z from 'zod'
-import { ClusterNameSchema, NameSchema, OrderIdSchema } from '../base/ids.ts'
+import { NameSchema, OrderIdSchema } from '../base/ids.ts'
 import {
   HostRebootBodySchema,
   HostRebootSchema,
@@ -9,21 +9,14 @@ import {
   ShutdownBodySchema,
 } from '../maintenance/bodies.ts'
 import { DeclareOffBodySchema, OffDeclarationSchema } from '../maintenance/declare-off.ts'
-import { PlanSchema } from '../resources/plan.ts'
 import { RolloutSchema } from '../rollouts/rollout.ts'
-import { NEW_PLAN_DESCRIPTION, type Routes } from './route.ts'
+import { OPERATES_CLUSTER, OPERATES_HOST, RETURNS_PLAN, type Routes } from './route.ts'
 import { OsUpdateScopeSchema } from '../facts/os-updates.ts'
 
 const PLANS_FOR_CLUSTER = {
-  method: 'POST',
-  right: 'operate',
-  about: 'cluster',
-  status: 201,
-  rate: 'plan',
+  ...OPERATES_CLUSTER,
+  ...RETURNS_PLAN,
   allowsWebSession: true,
-  params: { name: ClusterNameSchema },
-  response: PlanSchema,
-  returns: NEW_PLAN_DESCRIPTION,
   errors: ['resource.conflict'],
 } as const
 
@@ -75,14 +68,11 @@ export const MAINTENANCE_ROUTES = {
     errors: ['resource.unknown', 'reboot.in-cluster'],
   },
   'maintenance.reboot-host': {
-    method: 'POST',
+    ...OPERATES_HOST,
     path: '/api/v1/hosts/:name/reboot',
-    right: 'operate',
-    about: 'host',
     summary: 'Reboot a host that is in no cluster, at once',
     status: 202,
     allowsWebSession: true,
-    params: { name: NameSchema },
     body: HostRebootBodySchema,
     response: HostRebootSchema,
     returns: 'The reboot; poll it by its `id` until it is done',
@@ -100,27 +90,21 @@ export const MAINTENANCE_ROUTES = {
     returns: 'The reboot',
   },
   'maintenance.declare-off': {
-    method: 'POST',
+    ...OPERATES_HOST,
     path: '/api/v1/hosts/:name/declare-off',
-    right: 'operate',
-    about: 'host',
     summary: 'Declare that a host is off, so that Kubernetes frees its StatefulSet pods and volumes',
     status: 202,
     rate: 'plan',
-    params: { name: NameSchema },
     body: DeclareOffBodySchema,
     response: OffDeclarationSchema,
     returns: 'The declaration; poll it by its `id` while it is running',
     errors: [...DECLARATION_ERRORS, 'declare-off.answers', 'declare-off.unchecked'],
   },
   'maintenance.undo-declare-off': {
-    method: 'POST',
+    ...OPERATES_HOST,
     path: '/api/v1/hosts/:name/declare-off/undo',
-    right: 'operate',
-    about: 'host',
     summary: 'Withdraw the declaration that a host is off, without waiting for its return',
     status: 202,
-    params: { name: NameSchema },
     response: OffDeclarationSchema,
     returns: 'The withdrawal; poll it by its `id` while it is running',
     errors: DECLARATION_ERRORS,
@@ -146,18 +130,10 @@ const OsUpdateBodySchema = z.strictObject({
 
 export const OS_UPDATE_ROUTES = {
   'os-update.plan': {
-    method: 'POST',
+    ...PLANS_FOR_CLUSTER,
     path: '/api/v1/clusters/:name/os-updates',
-    right: 'operate',
-    about: 'cluster',
     summary: "Plan OS updates on a cluster's hosts, regardless of its window; the plan must be approved",
-    status: 201,
-    rate: 'plan',
-    allowsWebSession: true,
-    params: { name: ClusterNameSchema },
     body: OsUpdateBodySchema,
-    response: PlanSchema,
     returns: 'The new plan',
-    errors: ['resource.conflict'],
   },
 } as const satisfies Routes

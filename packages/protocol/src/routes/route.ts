@@ -1,6 +1,8 @@
 import type * as z from 'zod'
 import type { ErrorCode } from '../errors/index.ts'
 import type { Permission } from '../api/roles.ts'
+import { ClusterNameSchema, NameSchema } from '../base/ids.ts'
+import { PlanSchema } from '../resources/plan.ts'
 
 /**
  * The kind of resource that a route acts on. A token scoped to one cluster sees only that cluster's
@@ -90,8 +92,48 @@ export type Route = AccessRule & {
 
 export type Routes = Readonly<Record<string, Route>>
 
-/** The `returns` text of the routes that create a plan. */
-export const NEW_PLAN_DESCRIPTION = 'The plan; nothing changes until you approve it'
+// The fields that many routes share.
+
+export const READS_CLUSTER = {
+  method: 'GET',
+  right: 'read',
+  about: 'cluster',
+  params: { name: ClusterNameSchema },
+} as const
+
+export const OPERATES_CLUSTER = {
+  method: 'POST',
+  right: 'operate',
+  about: 'cluster',
+  params: { name: ClusterNameSchema },
+} as const
+
+export const READS_HOST = {
+  method: 'GET',
+  right: 'read',
+  about: 'host',
+  params: { name: NameSchema },
+} as const
+
+export const OPERATES_HOST = {
+  method: 'POST',
+  right: 'operate',
+  about: 'host',
+  params: { name: NameSchema },
+} as const
+
+export const RETURNS_PLAN = {
+  status: 201,
+  rate: 'plan',
+  response: PlanSchema,
+  returns: 'The plan; nothing changes until you approve it',
+} as const
+
+export const RETURNS_FILE = {
+  rate: 'download',
+  gives: 'file',
+  media: 'application/octet-stream',
+} as const
 
 /** The errors that any route can return. */
 const COMMON_ERRORS = [

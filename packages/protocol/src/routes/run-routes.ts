@@ -5,6 +5,15 @@ import { RetryQuerySchema, RunResponseSchema } from '../resources/run.ts'
 import { ProbeReportSchema } from '../wire-messages/probe.ts'
 import type { Routes } from './route.ts'
 
+const CONTROLS_RUN = {
+  method: 'POST',
+  right: 'operate',
+  about: 'run',
+  params: { id: RunIdSchema },
+  response: RunResponseSchema,
+  returns: 'The updated run',
+} as const
+
 export const RUN_ROUTES = {
   'run.list': {
     method: 'GET',
@@ -28,66 +37,41 @@ export const RUN_ROUTES = {
     returns: 'The run',
   },
   'run.cancel': {
-    method: 'POST',
+    ...CONTROLS_RUN,
     path: '/api/v1/runs/:id/cancel',
-    right: 'operate',
-    about: 'run',
     summary: 'Cancel a run after its current steps',
     allowsWebSession: true,
-    params: { id: RunIdSchema },
-    response: RunResponseSchema,
-    returns: 'The updated run',
     errors: ['run.not-open'],
   },
   'run.pause': {
-    method: 'POST',
+    ...CONTROLS_RUN,
     path: '/api/v1/runs/:id/pause',
-    right: 'operate',
-    about: 'run',
     summary: 'Pause a run after its current steps',
     allowsWebSession: true,
-    params: { id: RunIdSchema },
-    response: RunResponseSchema,
-    returns: 'The updated run',
     errors: ['run.not-open'],
   },
   'run.resume': {
-    method: 'POST',
+    ...CONTROLS_RUN,
     path: '/api/v1/runs/:id/resume',
-    right: 'operate',
-    about: 'run',
     summary: 'Resume a paused run; needs the same role as its approval',
     rate: 'apply',
     allowsWebSession: true,
-    params: { id: RunIdSchema },
-    response: RunResponseSchema,
-    returns: 'The updated run',
     errors: ['run.not-open'],
   },
   'run.dialled': {
-    method: 'POST',
+    ...CONTROLS_RUN,
     path: '/api/v1/runs/:id/dialled',
-    right: 'operate',
-    about: 'run',
     summary: 'Report which of the requested ports the drover command could reach',
-    params: { id: RunIdSchema },
     body: ProbeReportSchema,
-    response: RunResponseSchema,
-    returns: 'The updated run',
   },
   'run.retry': {
-    method: 'POST',
+    ...CONTROLS_RUN,
     path: '/api/v1/runs/:id/retry',
-    right: 'operate',
-    about: 'run',
     summary:
       'Retry a run that needs attention, has failed or was cancelled; needs the same role as its approval',
     rate: 'apply',
     allowsWebSession: true,
-    params: { id: RunIdSchema },
     query: RetryQuerySchema,
-    response: RunResponseSchema,
-    returns: 'The updated run',
     errors: ['resource.conflict', 'run.not-open'],
   },
 } as const satisfies Routes

@@ -3,7 +3,6 @@ import { BackupUploadStatusSchema } from '../backups/layout.ts'
 import { ClusterNameSchema } from '../base/ids.ts'
 import { RequestResponseSchema } from '../resources/cluster.ts'
 import { ListQuerySchema } from '../resources/list-query.ts'
-import { PlanSchema } from '../resources/plan.ts'
 import {
   BackupDeletedSchema,
   RestoreBodySchema,
@@ -12,7 +11,7 @@ import {
 } from '../resources/snapshot.ts'
 import { ScheduledJobResponseSchema } from '../resources/scheduled-job.ts'
 import { SnapshotNameSchema } from '../backups/snapshot.ts'
-import { NEW_PLAN_DESCRIPTION, type Routes } from './route.ts'
+import { OPERATES_CLUSTER, READS_CLUSTER, RETURNS_FILE, RETURNS_PLAN, type Routes } from './route.ts'
 
 export const SNAPSHOT_ROUTES = {
   'snapshot.list': {
@@ -26,45 +25,36 @@ export const SNAPSHOT_ROUTES = {
     returns: 'The snapshots',
   },
   'snapshot.take': {
-    method: 'POST',
+    ...OPERATES_CLUSTER,
     path: '/api/v1/clusters/:name/snapshots',
-    right: 'operate',
-    about: 'cluster',
     summary: 'Take a snapshot now',
     status: 202,
     rate: 'apply',
     allowsWebSession: true,
-    params: { name: ClusterNameSchema },
     response: RequestResponseSchema,
     returns: 'The request; poll it by its `id` until it is done',
   },
   'snapshot.delete': {
+    ...RETURNS_PLAN,
     method: 'POST',
     path: '/api/v1/clusters/:name/snapshots/:snapshot/deletion',
     right: 'admin',
     about: 'cluster',
     summary: 'Plan the deletion of a snapshot; the plan must be approved',
-    status: 201,
-    rate: 'plan',
     allowsWebSession: true,
     params: { name: ClusterNameSchema, snapshot: SnapshotNameSchema },
-    response: PlanSchema,
-    returns: NEW_PLAN_DESCRIPTION,
     errors: ['snapshot.unknown', 'resource.conflict'],
   },
   'snapshot.restore': {
+    ...RETURNS_PLAN,
     method: 'POST',
     path: '/api/v1/clusters/:name/restoration',
     right: 'admin',
     about: 'cluster',
     summary: 'Plan a restore from a snapshot; the plan must be approved',
-    status: 201,
-    rate: 'plan',
     allowsWebSession: true,
     params: { name: ClusterNameSchema },
     body: RestoreBodySchema,
-    response: PlanSchema,
-    returns: NEW_PLAN_DESCRIPTION,
     errors: [
       'snapshot.unknown',
       'snapshot.cluster',
@@ -79,13 +69,10 @@ export const SNAPSHOT_ROUTES = {
     ],
   },
   'snapshot.points': {
-    method: 'GET',
+    ...READS_CLUSTER,
     path: '/api/v1/clusters/:name/restore-points',
-    right: 'read',
-    about: 'cluster',
     summary: "List a cluster's snapshots, and whether each can be restored",
     allowsWebSession: true,
-    params: { name: ClusterNameSchema },
     query: ListQuerySchema,
     response: z.array(RestorePointSchema),
     returns: 'The snapshots, newest first',
@@ -127,16 +114,14 @@ export const SNAPSHOT_ROUTES = {
     errors: ['copy.range', 'copy.cut', 'copy.space', 'copy.damaged', 'step.secret'],
   },
   'copy.download': {
+    ...RETURNS_FILE,
     method: 'GET',
     path: '/api/v1/clusters/:name/snapshots/:snapshot/copy',
     right: 'secret',
     about: 'cluster',
     summary: 'Download the datastore in a backup: an SQLite file with all secrets of the cluster',
-    rate: 'download',
-    gives: 'file',
     params: { name: ClusterNameSchema, snapshot: SnapshotNameSchema },
     returns: 'The datastore',
-    media: 'application/octet-stream',
     errors: ['copy.unknown', 'copy.damaged', 'step.secret'],
   },
   'copy.delete': {

@@ -1,6 +1,5 @@
 import * as z from 'zod'
 import { NameSchema } from '../base/ids.ts'
-import { PlanSchema } from '../resources/plan.ts'
 import { SPEC_BATCH } from '../rollouts/rollout-plan.ts'
 import { RolloutIdSchema } from '../rollouts/rollout.ts'
 import { SecretNameSchema } from '../secrets/references.ts'
@@ -15,7 +14,7 @@ import {
   TemplateResponseSchema,
   TemplateSummarySchema,
 } from '../templates/resources.ts'
-import { NEW_PLAN_DESCRIPTION, type Routes } from './route.ts'
+import { RETURNS_PLAN, type Routes } from './route.ts'
 import { SNAPSHOT_ROUTES } from './snapshot-routes.ts'
 
 export const TEMPLATE_ROUTES = {
@@ -112,21 +111,18 @@ export const TEMPLATE_ROUTES = {
     errors: ['resource.unknown', 'resource.conflict'],
   },
   'template.replace-box': {
+    ...RETURNS_PLAN,
     method: 'POST',
     path: '/api/v1/hosts/:name/box-replacement',
     right: 'admin',
     about: 'site',
     summary:
       "Plan the move of a dead box's cluster to a free host. A pending host is activated, and must reconnect first",
-    status: 201,
-    rate: 'plan',
     params: { name: NameSchema },
     body: z.strictObject({
       with: NameSchema.describe('the free host'),
       restore: z.boolean().describe('false: the cluster starts empty, instead of from its newest backup'),
     }),
-    response: PlanSchema,
-    returns: NEW_PLAN_DESCRIPTION,
     errors: SNAPSHOT_ROUTES['snapshot.restore'].errors,
   },
 } as const satisfies Routes

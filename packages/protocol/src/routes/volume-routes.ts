@@ -1,6 +1,5 @@
 import * as z from 'zod'
 import { ClusterNameSchema } from '../base/ids.ts'
-import { PlanSchema } from '../resources/plan.ts'
 import { objectNameSchema } from '../volumes/claim.ts'
 import { REPOSITORY_FILE_PATTERN, REPOSITORY_FILE_TYPES, REPOSITORY_PATH } from '../volumes/repository.ts'
 import {
@@ -11,7 +10,7 @@ import {
   VolumeRestoreSchema,
   VolumeSelectionSchema,
 } from '../volumes/resources.ts'
-import { NEW_PLAN_DESCRIPTION, type Routes } from './route.ts'
+import { OPERATES_CLUSTER, READS_CLUSTER, RETURNS_FILE, RETURNS_PLAN, type Routes } from './route.ts'
 
 const FileSchema = z.string().regex(REPOSITORY_FILE_PATTERN)
 
@@ -19,13 +18,10 @@ const READ_ERRORS = ['volume.busy', 'volume.failed', 'artifact.unknown'] as cons
 
 export const VOLUME_ROUTES = {
   'volume.list': {
-    method: 'GET',
+    ...READS_CLUSTER,
     path: '/api/v1/clusters/:name/volumes',
-    right: 'read',
-    about: 'cluster',
     summary: "List a cluster's PersistentVolumeClaims with their backups",
     allowsWebSession: true,
-    params: { name: ClusterNameSchema },
     query: z.strictObject({
       refresh: z
         .literal('true')
@@ -36,12 +32,9 @@ export const VOLUME_ROUTES = {
     returns: 'The claims, and the deleted ones that have backups',
   },
   'volume.pods': {
-    method: 'GET',
+    ...READS_CLUSTER,
     path: '/api/v1/clusters/:name/volumes/pods',
-    right: 'read',
-    about: 'cluster',
     summary: 'Check whether the pods of restored and moved volumes are ready',
-    params: { name: ClusterNameSchema },
     response: z.strictObject({
       groups: z.array(
         z.strictObject({
@@ -65,45 +58,36 @@ export const VOLUME_ROUTES = {
     errors: ['resource.conflict'],
   },
   'volume.backup': {
-    method: 'POST',
+    ...OPERATES_CLUSTER,
     path: '/api/v1/clusters/:name/volumes/backup',
-    right: 'operate',
-    about: 'cluster',
     summary: 'Back up volumes now',
     status: 202,
-    params: { name: ClusterNameSchema },
     body: VolumeSelectionSchema,
     response: z.strictObject({ queued: z.array(z.string()) }),
     returns: 'The claims whose backups are queued',
     errors: ['resource.conflict'],
   },
   'volume.restore': {
+    ...RETURNS_PLAN,
     method: 'POST',
     path: '/api/v1/clusters/:name/volumes/restore',
     right: 'admin',
     about: 'cluster',
     summary: 'Plan the restore of volumes from their backups',
-    status: 201,
-    rate: 'plan',
     allowsWebSession: true,
     params: { name: ClusterNameSchema },
     body: VolumeRestoreSchema,
-    response: PlanSchema,
-    returns: NEW_PLAN_DESCRIPTION,
     errors: ['resource.conflict', 'volume.busy', 'artifact.unknown'],
   },
   'volume.move': {
+    ...RETURNS_PLAN,
     method: 'POST',
     path: '/api/v1/clusters/:name/volumes/move',
     right: 'admin',
     about: 'cluster',
     summary: 'Plan the move of volumes to other hosts',
-    status: 201,
-    rate: 'plan',
     params: { name: ClusterNameSchema },
     body: VolumeMoveSchema,
-    response: PlanSchema,
-    returns: NEW_PLAN_DESCRIPTION,
     errors: ['resource.conflict', 'host.offline', 'copy.space', 'volume.busy', 'artifact.unknown'],
   },
   'volume.files': {
@@ -160,27 +144,23 @@ export const VOLUME_ROUTES = {
     errors: ['resource.conflict'],
   },
   'repository.list': {
+    ...RETURNS_FILE,
     method: 'GET',
     path: `${REPOSITORY_PATH}/lists/:type`,
     right: 'ticket',
     summary: "List the files of a cluster's volume backups; for a host with an order that needs them",
-    rate: 'download',
-    gives: 'file',
     params: { type: z.enum([...REPOSITORY_FILE_TYPES, 'all']) },
     returns: 'The size of each file, and the deleted files',
-    media: 'application/octet-stream',
     errors: ['volume.busy'],
   },
   'repository.read': {
+    ...RETURNS_FILE,
     method: 'GET',
     path: `${REPOSITORY_PATH}/files/:file`,
     right: 'ticket',
     summary: 'Download one of these files, or a range of it',
-    rate: 'download',
-    gives: 'file',
     params: { file: FileSchema },
     returns: 'The file',
-    media: 'application/octet-stream',
     errors: ['volume.busy', 'volume.damaged'],
   },
   'repository.write': {

@@ -1,8 +1,7 @@
 import * as z from 'zod'
-import { ClusterNameSchema } from '../base/ids.ts'
 import { SpecCheckBodySchema, SpecCheckSchema, UpgradeChoicesSchema } from '../resources/spec-editing.ts'
 import { HostUsageSchema, UsageQuerySchema } from '../resources/usage.ts'
-import type { Routes } from './route.ts'
+import { READS_CLUSTER, type Routes } from './route.ts'
 
 export const WEB_PAGE_ROUTES = {
   'usage.list': {
@@ -29,13 +28,10 @@ export const WEB_PAGE_ROUTES = {
     returns: 'The errors in the spec',
   },
   'spec.upgrades': {
-    method: 'GET',
+    ...READS_CLUSTER,
     path: '/api/v1/clusters/:name/upgrades',
-    right: 'read',
-    about: 'cluster',
     summary: 'List the k3s releases that a cluster can be upgraded to',
     allowsWebSession: true,
-    params: { name: ClusterNameSchema },
     response: UpgradeChoicesSchema,
     returns: 'The releases',
   },

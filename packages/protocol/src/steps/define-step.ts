@@ -1,4 +1,4 @@
-import type * as z from 'zod'
+import * as z from 'zod'
 import type { HostId, Ms } from '../base/ids.ts'
 import { once } from '../base/once.ts'
 import type { Message } from '../message.ts'
@@ -77,7 +77,7 @@ export type StepDefinition<K extends string, P, R> = {
 /** A step definition whose schemas are built on first use, to save memory. */
 type LazyStepDefinition<K extends string, P, R> = Omit<
   StepDefinition<K, P, R>,
-  'params' | 'result' | 'timeout' | 'consent' | 'secrets'
+  'params' | 'result' | 'timeout' | 'consent' | 'secrets' | 'effect'
 > & {
   readonly timeout?: Ms
   /** Default: `allow`. */
@@ -85,19 +85,23 @@ type LazyStepDefinition<K extends string, P, R> = Omit<
   /** Default: none. */
   readonly secrets?: (params: P) => readonly string[]
   readonly params: () => z.ZodType<P>
-  readonly result: () => z.ZodType<R>
+  /** Default: an empty object. */
+  readonly result?: () => z.ZodType<R>
+  /** Default: no change that the planner can see. */
+  readonly effect?: StepDefinition<K, P, R>['effect']
 }
 
 /** Defines a step, keeping its literal kind and inferring the params and result types from the schemas. */
-export const defineStep = <const K extends string, P, R>(
+export const defineStep = <const K extends string, P, R = Record<string, never>>(
   definition: LazyStepDefinition<K, P, R>,
-): StepDefinition<K, P, R> => {
+): StepDefinition<K, P, NoInfer<R>> => {
   const params = once(definition.params)
-  const result = once(definition.result)
+  const result = once(definition.result ?? (() => z.strictObject({}) as z.ZodType<R>))
   return Object.freeze({
     timeout: TIME_LIMITS_MS.step,
     consent: 'allow',
     secrets: () => [],
+    effect: () => ({}),
     ...definition,
     get params() {
       return params()

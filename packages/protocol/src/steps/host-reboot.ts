@@ -18,7 +18,6 @@ export const hostRebootStep = defineStep({
       boot: z.string().min(1).max(100).describe("the boot to end: the kernel's boot ID and the boot count"),
       powerOff: z.literal(true).optional().describe('power the host off instead, whatever etcd needs'),
     }),
-  result: () => z.strictObject({}),
   class: () => 'disrupt',
   anyHost: true,
   describe: ({ powerOff }) => createMessage(powerOff === true ? 'step.host.power-off' : 'step.host.reboot'),

@@ -14,7 +14,6 @@ export const chartRestartStep = defineStep({
       name: NameSchema.describe('the add-on'),
       job: z.string().max(64).describe('the UID of the job; a newer job is left alone'),
     }),
-  result: () => z.strictObject({}),
   class: () => 'prepare',
   describe: ({ name }) => createMessage('step.chart.restart', { name }),
   touches: () => [],

@@ -16,7 +16,6 @@ export const chartRollbackStep = defineStep({
       sha256: Sha256Schema.describe('the manifest to replace; any other is left alone'),
       why: z.string().max(400).describe('what was wrong with it, which the server reports from then on'),
     }),
-  result: () => z.strictObject({}),
   class: () => 'prepare',
   describe: ({ name }) => createMessage('step.chart.rollback', { name }),
   touches: ({ name }) => [{ what: 'file', name: manifestPath(name), how: 'changed' }],

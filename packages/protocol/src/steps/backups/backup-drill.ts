@@ -28,7 +28,6 @@ export const backupDrillStep = defineStep({
   describe: ({ snapshot }) =>
     createMessage('step.backup.drill', { name: snapshot.name, cluster: snapshot.cluster }),
   touches: () => [],
-  effect: () => ({}),
   secrets: () => ['backup-token', 'ticket'],
   timeout: 3_600_000,
   undo: 'undoes',

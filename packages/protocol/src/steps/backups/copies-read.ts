@@ -34,7 +34,6 @@ export const copiesReadStep = defineStep({
   anyHost: true,
   describe: () => createMessage('step.copies.read'),
   touches: () => [],
-  effect: () => ({}),
   timeout: 900_000,
   undo: { irreversible: createMessage('step.copies.read.irreversible') },
   example: { installation: '0123456789abcdef', manifests: [], challenges: [] },

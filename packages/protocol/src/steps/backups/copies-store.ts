@@ -36,7 +36,6 @@ export const copiesStoreStep = defineStep({
   anyHost: true,
   describe: () => createMessage('step.copies.store'),
   touches: () => [{ what: 'file', name: HOST_COPY_LAYOUT.copies, how: 'changed' }],
-  effect: () => ({}),
   secrets: () => ['ticket'],
   timeout: 3_600_000,
   undo: { irreversible: createMessage('step.copies.store.irreversible') },

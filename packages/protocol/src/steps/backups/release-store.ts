@@ -40,7 +40,6 @@ export const releaseStoreStep = defineStep({
       name,
       how: files.length > 0 ? 'made' : 'removed',
     })),
-  effect: () => ({}),
   secrets: () => ['ticket'],
   timeout: 3_600_000,
   undo: { irreversible: createMessage('step.release.store.irreversible') },

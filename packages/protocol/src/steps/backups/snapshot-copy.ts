@@ -16,7 +16,6 @@ export const snapshotCopyStep = defineStep({
   describe: ({ snapshot }) =>
     createMessage('step.snapshot.copy', { name: snapshot.name, cluster: snapshot.cluster }),
   touches: () => [],
-  effect: () => ({}),
   secrets: () => ['snapshot-key', 'ticket'],
   timeout: 3_600_000,
   undo: { irreversible: createMessage('step.snapshot.copy.irreversible') },

@@ -36,7 +36,6 @@ export const snapshotTidyStep = defineStep({
     { what: 'file', name: `${DROVER_LAYOUT.snapshots}/restored-…`, how: 'removed' },
     { what: 'file', name: `${K3S_LAYOUT.data}/server/db.before-…`, how: 'removed' },
   ],
-  effect: () => ({}),
   undo: { irreversible: createMessage('step.snapshot.tidy.irreversible') },
   example: { cluster: EXAMPLE_CLUSTER, keep: 3, days: 7 },
 })

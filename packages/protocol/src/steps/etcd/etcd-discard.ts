@@ -11,7 +11,6 @@ export const etcdDiscardStep = defineStep({
   summary:
     'Stops and disables k3s on a server whose etcd data is gone, and moves what is left of that data to a rollback copy; pods and volumes stay. Refuses while the host has a datastore.',
   params: () => z.strictObject({ cluster: ClusterNameSchema, incarnation: z.int().min(1) }),
-  result: () => z.strictObject({}),
   class: () => 'membership',
   describe: () => createMessage('step.etcd.discard'),
   touches: () => [

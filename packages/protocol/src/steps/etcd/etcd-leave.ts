@@ -17,7 +17,6 @@ export const etcdLeaveStep = defineStep({
       incarnation: z.int().min(1),
       ip: z.union([z.ipv4(), z.ipv6()]).describe('the address that it had'),
     }),
-  result: () => z.strictObject({}),
   class: () => 'membership',
   describe: ({ ip }) => createMessage('step.etcd.leave', { ip }),
   touches: () => [

@@ -21,7 +21,6 @@ export const etcdStopStep = defineStep({
       seed: HostIdSchema.describe('the host whose log the cluster continues from'),
       log: RaftPositionSchema.describe("the end of that host's log when the move was planned"),
     }),
-  result: () => z.strictObject({}),
   class: () => 'disrupt',
   describe: () => createMessage('step.etcd.stop'),
   touches: () => [

@@ -23,7 +23,6 @@ const commonStepFields = {
   touches: () => [
     { what: 'file', name: `${K3S_LAYOUT.data}/server/db/etcd/member/snap/db`, how: 'changed' } as const,
   ],
-  effect: () => ({}),
   timeout: 900_000,
   undo: { irreversible: createMessage('step.etcd.compact.irreversible') },
 } as const
@@ -74,7 +73,6 @@ export const etcdDisarmStep = defineStep({
       ...commonParams(),
       revision: z.int().min(0).describe("the compacted revision, which a full etcd couldn't record"),
     }),
-  result: () => z.strictObject({}),
   class: () => 'prepare',
   describe: () => createMessage('step.etcd.disarm'),
   example: { ...EXAMPLE, full: true, revision: 7 },

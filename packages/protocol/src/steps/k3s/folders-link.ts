@@ -14,7 +14,6 @@ export const foldersLinkStep = defineStep({
       ...k3sFoldersShape(),
       adopts: z.literal(true).optional().describe('a k3s that is to be adopted already uses the folders'),
     }),
-  result: () => z.strictObject({}),
   class: () => 'prepare',
   describe: ({ data = K3S_LAYOUT.data, kubelet = KUBELET_FOLDER }) =>
     createMessage('step.folders.link', { data, kubelet }),

@@ -21,7 +21,6 @@ export const k3sMergeSettingsStep = defineStep({
       keys: z.array(z.string().max(64)).describe('the keys to remove from 60-adopted.yaml'),
       config: K3sConfigSchema.describe("Drover's drop-in with those keys"),
     }),
-  result: () => z.strictObject({}),
   class: () => 'prepare',
   describe: ({ keys }) => createMessage('step.k3s.merge-settings', { options: keys.join(', ') }),
   touches: () => [

@@ -41,7 +41,6 @@ export const k3sRotateStep = defineStep({
         .min(0)
         .describe('which of those that the cluster has had; 0: the first; of keys: which change of them'),
     }),
-  result: () => z.strictObject({}),
   class: () => 'disrupt',
   describe: ({ cluster, what, to }) =>
     createMessage(STAGES[what][(to - 1) % STAGES[what].length] ?? STAGES[what][0], { cluster }),

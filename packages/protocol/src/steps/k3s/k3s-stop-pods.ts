@@ -19,7 +19,6 @@ export const k3sStopPodsStep = defineStep({
       incarnation: z.int().min(2).describe('the new one'),
       seed: HostIdSchema.describe('the first server'),
     }),
-  result: () => z.strictObject({}),
   class: () => 'disrupt',
   describe: () => createMessage('step.k3s.stop-pods'),
   touches: () => [

@@ -22,7 +22,6 @@ export const tokensReadStep = defineStep({
   class: () => 'observe',
   describe: ({ cluster }) => createMessage('step.tokens.read', { cluster }),
   touches: () => [],
-  effect: () => ({}),
   undo: 'undoes',
   example: { cluster: EXAMPLE_CLUSTER, incarnation: 1 },
 })

@@ -31,7 +31,6 @@ export const kubeconfigIssueStep = defineStep({
   background: true,
   describe: ({ user, role }) => createMessage('step.kubeconfig.issue', { user, role }),
   touches: () => [],
-  effect: () => ({}),
   undo: 'undoes',
   example: {
     cluster: EXAMPLE_CLUSTER,

@@ -23,7 +23,6 @@ export const kubeconfigRevokeStep = defineStep({
   background: true,
   describe: () => createMessage('step.kubeconfig.revoke'),
   touches: () => [],
-  effect: () => ({}),
   undo: 'undoes',
   example: {
     cluster: EXAMPLE_CLUSTER,

@@ -16,7 +16,6 @@ export const nodeCordonStep = defineStep({
       member: HostIdSchema.describe('the host that accepts no pods'),
       node: NodeNameSchema.describe('its Node'),
     }),
-  result: () => z.strictObject({}),
   class: () => 'prepare',
   approvalIdentity: (params) => [params],
   describe: ({ node }) => createMessage('step.node.cordon', { host: node }),

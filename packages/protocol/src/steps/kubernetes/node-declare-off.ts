@@ -18,7 +18,6 @@ export const nodeDeclareOffStep = defineStep({
   background: true,
   describe: ({ node }) => createMessage('step.node.declare-off', { host: node }),
   touches: ({ node }) => [{ what: 'node', name: node, how: 'changed' }],
-  effect: () => ({}),
   undo: { irreversible: createMessage('step.node.declare-off.irreversible') },
   example: { cluster: EXAMPLE_CLUSTER, incarnation: 1, node: 'two' },
 })

@@ -26,7 +26,6 @@ export const nodeLabelStep = defineStep({
         "those that an earlier spec gave it; one that a user has changed since isn't removed",
       ),
     }),
-  result: () => z.strictObject({}),
   class: () => 'prepare',
   // Only the params must match the approved plan, not the executing host, because any server may label the
   // Node.

@@ -25,7 +25,6 @@ export const nodeReinstateStep = defineStep({
   background: true,
   describe: ({ node }) => createMessage('step.node.reinstate', { host: node }),
   touches: ({ node }) => [{ what: 'node', name: node, how: 'changed' }],
-  effect: () => ({}),
   undo: { irreversible: createMessage('step.node.reinstate.irreversible') },
   example: { cluster: EXAMPLE_CLUSTER, incarnation: 1, node: 'two', always: true },
 })

@@ -19,7 +19,6 @@ export const nodeUncordonStep = defineStep({
       node: NodeNameSchema.describe('its Node'),
       always: z.literal(true).exactOptional().describe('also if someone else has cordoned it'),
     }),
-  result: () => z.strictObject({}),
   class: () => 'prepare',
   approvalIdentity: (params, host) => (params.always === true ? [params] : [host, params]),
   describe: (params) => createMessage('step.node.uncordon', { host: params.node }),

@@ -10,7 +10,6 @@ export const firewallReplaceStep = defineStep({
   summary:
     "Turns ufw or firewalld off, also for the next boot, on a host that keeps Drover's rules; or turns on again what Drover has turned off. Its own rules stay as they are.",
   params: () => z.strictObject({ frontEnd: z.enum(DISTRO_FIREWALLS), turn: z.enum(['off', 'on']) }),
-  result: () => z.strictObject({}),
   class: () => 'prepare',
   describe: ({ frontEnd, turn }) =>
     createMessage(turn === 'on' ? 'step.firewall.replace.on' : 'step.firewall.replace.off', { frontEnd }),

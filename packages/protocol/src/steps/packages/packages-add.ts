@@ -7,7 +7,6 @@ export const packagesAddStep = defineStep({
   kind: 'packages.add',
   summary: "Installs the spec's `packages` with apt, dnf or zypper, from the host's own sources.",
   params: () => z.strictObject({ names: PackageNamesSchema }),
-  result: () => z.strictObject({}),
   class: () => 'prepare',
   describe: ({ names }) => createMessage('step.packages.add', { names: names.join(', ') }),
   touches: () => [{ what: 'file', name: SPEC_PACKAGES_FILE, how: 'made' }],

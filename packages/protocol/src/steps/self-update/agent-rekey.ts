@@ -8,13 +8,11 @@ export const agentRekeyStep = defineStep({
   kind: 'agent.rekey',
   summary: 'Replaces the pinned release key with a successor that the pinned key has signed.',
   params: () => z.strictObject({ key: releaseKeySchema(), rotations: keyRotationsSchema() }),
-  result: () => z.strictObject({}),
   class: () => 'prepare',
   background: true,
   anyHost: true,
   describe: () => createMessage('step.agent.rekey'),
   touches: () => [{ what: 'file', name: AGENT_LAYOUT.releaseKey, how: 'changed' }],
-  effect: () => ({}),
   undo: { irreversible: createMessage('step.agent.rekey.irreversible') },
   example: {
     key: `drvr1_${'b'.repeat(56)}`,

@@ -30,7 +30,6 @@ export const agentUpdateStep = defineStep({
     { what: 'link', name: AGENT_LAYOUT.current, how: 'changed' },
     { what: 'unit', name: `${AGENT_LAYOUT.unit}.service`, how: 'changed' },
   ],
-  effect: () => ({}),
   timeout: 1_800_000,
   undo: 'undoes',
   example: {

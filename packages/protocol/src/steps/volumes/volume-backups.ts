@@ -107,7 +107,6 @@ export const volumeDrillStep = defineStep({
   background: true,
   describe: ({ claim }) => createMessage('step.volume.drill', { claim: claimNameOf(claim) }),
   touches: () => [],
-  effect: () => ({}),
   undo: 'undoes',
   example: { claim: EXAMPLE_CLAIM, restic: 'a'.repeat(64), snapshot: 'b'.repeat(64) },
 })
@@ -138,14 +137,12 @@ export const volumeCopyStep = defineStep({
   anyHost: true,
   describe: () => createMessage('step.volume.copy'),
   touches: () => [{ what: 'file', name: REPOSITORY_COPIES_FOLDER, how: 'changed' }],
-  effect: () => ({}),
   undo: { irreversible: createMessage('step.copies.store.irreversible') },
   example: { repository: 'home-aaaaaaaa', copy: 'update', budgetBytes: null },
 })
 
 /** A workload that is down must not wait behind a long step. */
 const WORKLOAD_STEP = {
-  result: () => z.strictObject({}),
   class: () => 'prepare' as const,
   queue: () => 'urgent' as const,
   background: true as const,

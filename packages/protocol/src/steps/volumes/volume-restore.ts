@@ -66,7 +66,6 @@ export const volumeRestoreStep = defineStep({
         ),
       provisioned: provisionedSchema(),
     }),
-  result: () => z.strictObject({}),
   ...RESTIC_STEP,
   secrets: ({ restic }) => (restic === undefined ? [] : RESTIC_STEP.secrets()),
   describe: ({ claim: ref, snapshot, pass, empty }) => {
@@ -99,7 +98,6 @@ export const volumeMountStep = defineStep({
       node: objectNameSchema(),
       exists: z.boolean().describe('mount the claim itself, instead of a temporary one of its class'),
     }),
-  result: () => z.strictObject({}),
   class: () => 'prepare',
   approvalIdentity: (params) => [params],
   describe: ({ claim, node, exists }) =>
@@ -126,7 +124,6 @@ export const volumeUnmountStep = defineStep({
   kind: 'volume.unmount',
   summary: 'Deletes the temporary pod of `volume.mount`, and waits for it to end.',
   params: () => z.strictObject({ claim: claimRefSchema(), volume: volumeSchema() }),
-  result: () => z.strictObject({}),
   class: () => 'prepare',
   approvalIdentity: (params) => [params],
   describe: ({ claim }) => createMessage('step.volume.unmount', { claim: claimNameOf(claim) }),
@@ -156,7 +153,6 @@ export const volumeBindStep = defineStep({
         .describe("fail if the claim's pods may have run since `workload.stop`"),
       provisioned: provisionedSchema(),
     }),
-  result: () => z.strictObject({}),
   class: ({ replaces }) => (replaces ? 'disrupt' : 'prepare'),
   approvalIdentity: (params) => [params],
   describe: ({ claim, node, replaces, moves, provisioned }) =>
@@ -198,7 +194,6 @@ export const volumeLoadStep = defineStep({
         .describe("without it, the claim is bound already, and the dump is loaded in the claim's own pod"),
       provisioned: provisionedSchema(),
     }),
-  result: () => z.strictObject({}),
   ...RESTIC_STEP,
   approvalIdentity: ({ restic: _restic, ...params }) => [params],
   describe: ({ claim, load, isolated }) =>
@@ -217,7 +212,6 @@ export const volumeRebindStep = defineStep({
   summary:
     "After a snapshot's restore, binds each of these claims to the folder that it used before, if the snapshot has it with another volume. That volume is retained.",
   params: () => z.strictObject({ bindings: z.array(claimBindingSchema()).min(1) }),
-  result: () => z.strictObject({}),
   class: () => 'prepare',
   // Until it has run, a pod can start on the older folder.
   queue: () => 'urgent',
