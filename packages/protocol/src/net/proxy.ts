@@ -1,3 +1,4 @@
+import { tryOr } from '../base/try-or.ts'
 import { cidrContains, parseAddress, parseCidr } from './cidr.ts'
 
 /**
@@ -53,15 +54,7 @@ export const parseProxy = (text: string): ProxyServer | null => {
     secure,
     host: host.replace(/^\[|\]$/g, ''),
     port: port === undefined ? DEFAULT_PROXY_PORTS[secure ? 'https' : 'http'] : Number(port),
-    login: login === undefined ? null : safeDecode(login),
-  }
-}
-
-const safeDecode = (text: string): string => {
-  try {
-    return decodeURIComponent(text)
-  } catch {
-    return text
+    login: login === undefined ? null : tryOr(() => decodeURIComponent(login), login),
   }
 }
 

@@ -56,10 +56,7 @@ const summarizeUnattendedReboots = (
         rebooting && !poweredOff && clusters.find(({ name }) => name === cluster)?.run === null,
     )
     .map(({ name }) => name)
-  const sentence = `${subjectOf(names)} rebooting.`
-  return names.length === 0
-    ? []
-    : [{ kind: 'reconnecting', mark: 'wait', cluster: null, about: [], sentence, lines: [], to: null }]
+  return names.length === 0 ? [] : [simpleSummary('reconnecting', 'wait', [`${subjectOf(names)} rebooting.`])]
 }
 
 /** `cluster` limits the summaries to one cluster, and `clock` formats times. */
@@ -162,7 +159,7 @@ const simpleSummary = (
 
 const summarizePendingHosts = (hosts: readonly HostOverview[]): readonly Summary[] => {
   const about = hosts.filter(({ state }) => state === 'pending').map(({ name }) => name)
-  const sentence = `${formatNameList(about)} ${about.length === 1 ? 'is' : 'are'} waiting for approval.`
+  const sentence = `${subjectOf(about)} waiting for approval.`
   const to = {
     path: about.length === 1 ? `/h/${about.join()}` : '/hosts?differs=pending',
     text: 'Check the fingerprint',
