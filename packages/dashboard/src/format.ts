@@ -114,3 +114,9 @@ export const hostStatusLabel = (
 /** Returns the name closest to the typed one, for a "did you mean" hint. */
 export const closestName = (typed: string, names: readonly string[]): string | undefined =>
   names.map((name) => [editDistance(typed, name), name] as const).toSorted(([a], [b]) => a - b)[0]?.[1]
+
+/** Formats the counts that aren't zero, as `2 done, 1 waiting`. */
+export const formatCounts = (counts: Readonly<Record<string, number>>): string =>
+  Object.entries(counts)
+    .flatMap(([state, count]) => (count === 0 ? [] : `${String(count)} ${state}`))
+    .join(', ')

@@ -83,12 +83,12 @@ export const useQuery = <K extends CallableRoute>(
   return loaded.key === key ? { ...loaded, again } : { value: null, refusal: null, again }
 }
 
-/** A `cause` for `useQuery` that changes every few seconds, for what isn't in the live overview. */
-export const usePollingRound = (): number => Math.floor(usePage().now / 3000)
+/** A `cause` for `useQuery` that changes at this interval, for what isn't in the live overview. */
+export const usePollingRound = (everyMs = 3_000): number => Math.floor(usePage().now / everyMs)
 
 /**
  * A `cause` for `useQuery` that changes when a cluster's run starts or ends. It also changes every ten
  * seconds, because a short run may never appear in the overview.
  */
 export const useRunChanges = (run: ClusterOverview['run']): string =>
-  JSON.stringify([run?.id, run?.state, Math.floor(usePage().now / 10_000)])
+  JSON.stringify([run?.id, run?.state, usePollingRound(10_000)])

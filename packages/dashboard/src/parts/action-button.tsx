@@ -100,20 +100,17 @@ export const ActionButton = <K extends CallableRoute>({
   )
 }
 
-type ConfirmProps = { readonly label: string; readonly children: ComponentChildren }
+type ConfirmProps<K extends CallableRoute> = Props<K> & { readonly label: string }
 
-/**
- * A confirmation step for an action that has no plan to review. The first press reveals the action's own
- * button, which is passed as `children`.
- */
-export const ConfirmButton = ({ label, children }: ConfirmProps) => {
+/** An action that has no plan to review. The first press, on `label`, reveals the action's own button. */
+export const ConfirmButton = <K extends CallableRoute>({ label, ...action }: ConfirmProps<K>) => {
   const [isOpen, setOpen] = useState(false)
   return (
     <>
       <button aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>
         {isOpen ? 'Cancel' : label}
       </button>
-      {isOpen && children}
+      {isOpen && <ActionButton {...action} />}
     </>
   )
 }

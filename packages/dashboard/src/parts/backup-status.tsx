@@ -1,5 +1,5 @@
 import type { BackupStatus } from '@drover/protocol/backups'
-import { useQuery, usePage } from '../live/page-context.ts'
+import { useQuery, usePollingRound } from '../live/page-context.ts'
 import { DefinitionList, Section } from './section.tsx'
 import { FormattedText } from './text.tsx'
 
@@ -7,11 +7,8 @@ type Query = { readonly cluster: string } | { readonly only: 'coordinator' }
 
 /** Loads the backup status of a cluster or of the coordinator, and again when `cause` changes. */
 export const useBackupStatus = (query: Query | null, cause?: unknown): BackupStatus | undefined =>
-  useQuery(
-    'backup-status.list',
-    query && { query },
-    `${String(cause)} ${String(Math.floor(usePage().now / 10_000))}`,
-  ).value?.[0]
+  useQuery('backup-status.list', query && { query }, `${String(cause)} ${String(usePollingRound(10_000))}`)
+    .value?.[0]
 
 export const BackupSection = ({
   title,

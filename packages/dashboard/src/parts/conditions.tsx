@@ -7,7 +7,7 @@ import { MuteForm } from './mute-form.tsx'
 import { Section } from './section.tsx'
 import { StatusIcon } from './status-icon.tsx'
 import { Table } from './table.tsx'
-import { FormattedText, Time } from './text.tsx'
+import { FormattedText, Time, BoldText } from './text.tsx'
 
 type Props = { readonly cluster: ClusterOverview; readonly host?: string | undefined }
 
@@ -117,9 +117,7 @@ export const Conditions = ({ cluster, host, faults = [], onMute }: ConditionsPro
             <li>
               <p>
                 <StatusIcon is={condition.status === 'False' ? 'lost' : 'silent'} />
-                <b>
-                  <FormattedText>{condition.message}</FormattedText>
-                </b>{' '}
+                <BoldText>{condition.message}</BoldText>{' '}
                 <FormattedText>{explainCondition(condition, now).join(' ')}</FormattedText>
               </p>
               <Evidence text={condition.evidence} />

@@ -1,3 +1,4 @@
+import type { InputHTMLAttributes } from 'preact'
 import { useState } from 'preact/hooks'
 import { usePage } from '../live/page-context.ts'
 
@@ -11,6 +12,14 @@ export const useField = (initial = ''): FieldProps => {
   const [value, setValue] = useState(initial)
   return { value, onInput: ({ currentTarget }) => setValue(currentTarget.value) }
 }
+
+type TextFieldProps = InputHTMLAttributes & { readonly label: string; readonly isWide?: boolean }
+
+export const TextField = ({ label, isWide = false, ...input }: TextFieldProps) => (
+  <label class={isWide ? 'wide' : undefined}>
+    {label} <input {...input} />
+  </label>
+)
 
 /** A labelled drop-down whose options are given as a map from value to label. */
 export const Select = ({

@@ -7,6 +7,7 @@ import {
 } from '@drover/protocol/summary'
 import { StatusIcon } from './status-icon.tsx'
 import { FormattedText } from './text.tsx'
+import { Section } from './section.tsx'
 
 type FindingList = ClusterOverview['findings']
 
@@ -43,3 +44,11 @@ export const Findings = ({ findings }: { readonly findings: FindingList }) => (
     )}
   </ul>
 )
+
+/** Renders nothing if there are no findings. */
+export const FindingSection = ({ title, of }: { readonly title: string; readonly of: FindingList }) =>
+  of.length > 0 && (
+    <Section title={title}>
+      <Findings findings={of} />
+    </Section>
+  )

@@ -6,7 +6,7 @@ import { capitalize, formatDateTime } from '../format.ts'
 import { FixButton } from './fix-button.tsx'
 import { StatusIcon } from './status-icon.tsx'
 import { Section } from './section.tsx'
-import { FormattedText } from './text.tsx'
+import { FormattedText, Paragraphs, BoldText } from './text.tsx'
 
 type Props = {
   readonly mark?: StatusIconKind | null
@@ -23,11 +23,7 @@ export const Headline = ({ mark = null, sentence, lines = [], children }: Props)
         <StatusIcon is={mark} />
         <FormattedText>{sentence}</FormattedText>
       </h1>
-      {lines.map((line) => (
-        <p>
-          <FormattedText>{line}</FormattedText>
-        </p>
-      ))}
+      <Paragraphs lines={lines} />
       {children}
     </div>
   </section>
@@ -42,9 +38,7 @@ export const StatusHeadline = (props: Props) => {
   return isStale ? (
     <Section title={`As of ${formatDateTime(live.at, live.at, true)}`}>
       <p>
-        <b>
-          <FormattedText>{props.sentence}</FormattedText>
-        </b>
+        <BoldText>{props.sentence}</BoldText>
       </p>
       {props.children}
     </Section>
@@ -101,10 +95,8 @@ export const SummaryList = ({
         <li key={`${one.kind} ${String(one.cluster)} ${String(one.about[0])}`}>
           <p>
             <StatusIcon is={one.mark} />
-            <b>
-              <FormattedText>{one.sentence}</FormattedText>
-            </b>{' '}
-            <FormattedText>{one.lines.join(' ')}</FormattedText> <SummaryLink to={one.to} />
+            <BoldText>{one.sentence}</BoldText> <FormattedText>{one.lines.join(' ')}</FormattedText>{' '}
+            <SummaryLink to={one.to} />
           </p>
           <p class="does">
             <SummaryFix of={one} />

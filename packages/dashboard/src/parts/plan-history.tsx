@@ -1,8 +1,10 @@
-import type { PlanOutline } from '@drover/protocol'
+import type { ClusterOverview, PlanOutline } from '@drover/protocol'
 import { pluralize, formatList, formatMessage, formatDuration } from '@drover/protocol/summary'
-import { Section } from './section.tsx'
-import { Table } from './table.tsx'
+import { useQuery, useRunChanges } from '../live/page-context.ts'
+import { TableSection } from './table.tsx'
 import { Time } from './text.tsx'
+
+const COLUMNS = [['When'], ['What', 3], ['Who'], ['Duration']] as const
 
 /** Lists a plan's actions as a phrase that can follow "This plan". */
 export const describePlanActions = ({ does }: PlanOutline): string => formatList(does.map(formatMessage))
@@ -10,30 +12,20 @@ export const describePlanActions = ({ does }: PlanOutline): string => formatList
 const formatRunOutcome = ({ run }: PlanOutline): string =>
   run?.state === 'done' ? formatDuration((run.endedAt ?? 0) - run.startedAt) : String(run?.state)
 
-/** Lists approved plans, newest first. Renders nothing if there are none. */
-export const PlanHistory = ({
-  title,
-  plans,
-}: {
-  readonly title: string
-  readonly plans: readonly PlanOutline[] | null
-}) =>
-  plans !== null &&
-  plans.length > 0 && (
-    <Section title={title}>
-      <Table
-        kind="log"
-        isHeadHidden
-        columns={[['When'], ['What', 3], ['Who'], ['Duration']]}
-        rows={plans.map((plan) => ({
-          key: plan.id,
-          cells: () => [
-            <Time at={plan.run?.startedAt ?? plan.createdAt} />,
-            <a href={`/c/${plan.cluster}/plan/${plan.id}`}>{describePlanActions(plan)}</a>,
-            plan.run?.approvedBy,
-            `${pluralize(plan.steps, 'step')}, ${formatRunOutcome(plan)}`,
-          ],
-        }))}
-      />
-    </Section>
-  )
+type Props = { readonly title: string; readonly cluster: ClusterOverview; readonly limit: number }
+
+/** Lists a cluster's approved plans, newest first. Renders nothing if there are none. */
+export const PlanHistory = ({ title, cluster: { name, run }, limit }: Props) => {
+  const query = { cluster: name, approved: 'yes', limit: String(limit) } as const
+  const plans = useQuery('forecast.list', { query }, useRunChanges(run)).value ?? []
+  const rows = plans.map((plan) => ({
+    key: plan.id,
+    cells: () => [
+      <Time at={plan.run?.startedAt ?? plan.createdAt} />,
+      <a href={`/c/${plan.cluster}/plan/${plan.id}`}>{describePlanActions(plan)}</a>,
+      plan.run?.approvedBy,
+      `${pluralize(plan.steps, 'step')}, ${formatRunOutcome(plan)}`,
+    ],
+  }))
+  return <TableSection title={title} kind="log" isHeadHidden columns={COLUMNS} rows={rows} />
+}

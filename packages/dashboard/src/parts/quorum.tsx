@@ -8,10 +8,9 @@ import {
   clusterFaultTolerance,
 } from '@drover/protocol/summary'
 import { useLayoutEffect, useRef } from 'preact/hooks'
-import { usePage } from '../live/page-context.ts'
+import { usePage, useQuery } from '../live/page-context.ts'
 import { withQuery } from '../page-location.ts'
-import { FormattedText } from './text.tsx'
-import { WhatIfLines } from './what-if.tsx'
+import { Paragraphs, Paragraph } from './text.tsx'
 
 const SLIDE_DURATION_MS = 120
 
@@ -85,6 +84,12 @@ const Brackets = ({ cluster, spare }: { readonly cluster: ClusterOverview; reado
   )
 }
 
+/** Shows what a host's loss would do to the coordinator, the workloads and their data. */
+const WhatIfLines = ({ cluster, host }: { readonly cluster: string; readonly host: string }) => {
+  const { value, refusal } = useQuery('what-if.read', { params: { name: cluster }, query: { host } })
+  return <Paragraphs lines={value?.hosts[0]?.lines ?? [refusal?.message ?? 'Loading…']} />
+}
+
 /** Shows the cluster's etcd members. Pressing a server explains what would happen if it failed. */
 export const QuorumDiagram = ({ cluster, servers, details }: Props) => {
   const { place, url, go } = usePage()
@@ -130,13 +135,11 @@ export const QuorumDiagram = ({ cluster, servers, details }: Props) => {
       )}
       <Brackets cluster={cluster} spare={clusterFaultTolerance(cluster) - (pressed === undefined ? 0 : 1)} />
       <div class={pressed === undefined ? 'then soft' : 'then'} aria-live="polite">
-        <p>
-          <FormattedText>
-            {details && pressed
-              ? `If ${pressed.host} died, ${describeFailureImpact(details, pressed)}.`
-              : 'Press a server to simulate losing it.'}
-          </FormattedText>
-        </p>
+        <Paragraph>
+          {details && pressed
+            ? `If ${pressed.host} died, ${describeFailureImpact(details, pressed)}.`
+            : 'Press a server to simulate losing it.'}
+        </Paragraph>
         {pressed && <WhatIfLines cluster={cluster.name} host={pressed.host} />}
       </div>
     </div>

@@ -1,5 +1,6 @@
 import type { ComponentChildren, VNode } from 'preact'
 import { useRef } from 'preact/hooks'
+import { Section } from './section.tsx'
 
 /** A table row. If `from` is given, `cells` is called again only when one of those dependencies changes. */
 export type TableRow = {
@@ -87,3 +88,11 @@ export const Table = ({ columns, rows, isHeadHidden = false, kind }: Props) => {
     </table>
   )
 }
+
+/** A section that consists of a table. Renders nothing if there are no rows. */
+export const TableSection = ({ title, ...table }: Props & { readonly title: string }) =>
+  table.rows.length > 0 && (
+    <Section title={title}>
+      <Table {...table} />
+    </Section>
+  )

@@ -14,6 +14,21 @@ export const FormattedText = ({ children }: { readonly children: string }) => (
   <>{children.split(/(`[^`]+`|(?<![\w-])\w{1,12}-\w{1,8}(?![\w-]))/).map(renderSegment)}</>
 )
 
+export const Paragraph = ({ children }: { readonly children: string }) => (
+  <p>
+    <FormattedText>{children}</FormattedText>
+  </p>
+)
+
+export const Paragraphs = ({ lines }: { readonly lines: readonly string[] }) =>
+  lines.map((line) => <Paragraph>{line}</Paragraph>)
+
+export const BoldText = ({ children }: { readonly children: string }) => (
+  <b>
+    <FormattedText>{children}</FormattedText>
+  </b>
+)
+
 /** Shows a timestamp as a clock time or as "… ago". */
 export const Time = ({
   at,

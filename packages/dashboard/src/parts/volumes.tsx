@@ -1,11 +1,10 @@
 import { useState } from 'preact/hooks'
 import type { Volume } from '@drover/protocol/volumes'
-import { usePage, useQuery } from '../live/page-context.ts'
+import { useQuery, usePollingRound } from '../live/page-context.ts'
 import { ActionButton, useHasPermission } from './action-button.tsx'
 import { BackupFiles } from './backup-files.tsx'
-import { Section } from './section.tsx'
 import { StatusIcon } from './status-icon.tsx'
-import { Table, type TableRow } from './table.tsx'
+import { type TableRow, TableSection } from './table.tsx'
 import { Time } from './text.tsx'
 
 const COLUMNS = [['Claim'], ['State', 2], ['Last backup'], ['Size'], ['Restore']] as const
@@ -41,23 +40,18 @@ const rowOf = (
 /** A cluster's PersistentVolumeClaims, each with its newest backup. */
 export const VolumeSection = ({ cluster }: { readonly cluster: string }) => {
   const request = { params: { name: cluster }, query: {} }
-  const volumes = useQuery('volume.list', request, Math.floor(usePage().now / 10_000)).value?.volumes ?? []
+  const volumes = useQuery('volume.list', request, usePollingRound(10_000)).value?.volumes ?? []
   const [browsed, setBrowsed] = useState('')
   const mayBrowse = useHasPermission('admin')
   const open = volumes.find(({ name }) => name === browsed)
   return (
-    volumes.length > 0 && (
-      <>
-        <Section title="Volumes">
-          <Table
-            columns={COLUMNS}
-            rows={volumes.map((volume) =>
-              rowOf(cluster, volume, mayBrowse && (() => setBrowsed(volume.name))),
-            )}
-          />
-        </Section>
-        {open && <BackupFiles key={browsed} cluster={cluster} volume={open} />}
-      </>
-    )
+    <>
+      <TableSection
+        title="Volumes"
+        columns={COLUMNS}
+        rows={volumes.map((volume) => rowOf(cluster, volume, mayBrowse && (() => setBrowsed(volume.name))))}
+      />
+      {open && <BackupFiles key={browsed} cluster={cluster} volume={open} />}
+    </>
   )
 }

@@ -5,10 +5,10 @@ import { usePage, useQuery } from '../live/page-context.ts'
 import { ActionButton, useHasPermission } from '../parts/action-button.tsx'
 import { StatusHeadline } from '../parts/headline.tsx'
 import { CopyableCommand, Time } from '../parts/text.tsx'
-import { Select, useField } from '../parts/field.tsx'
+import { Select, useField, TextField } from '../parts/field.tsx'
 import { StatusIcon } from '../parts/status-icon.tsx'
 import { Section } from '../parts/section.tsx'
-import { Table } from '../parts/table.tsx'
+import { TableSection } from '../parts/table.tsx'
 import { formatDateTime, formatHardware } from '../format.ts'
 
 const Fingerprint = ({ name }: { readonly name: string }) => (
@@ -18,26 +18,25 @@ const Fingerprint = ({ name }: { readonly name: string }) => (
 const MAX_FINGERPRINTS = 20
 
 const EnrolledHosts = ({ hosts }: { readonly hosts: readonly HostOverview[] }) => (
-  <Section title="Enrolled">
-    <Table
-      columns={[['Host'], ['Address'], ['Machine', 2], ['Fingerprint'], ['Enrolled']]}
-      rows={hosts
-        .toSorted((a, b) => a.enrolledAt - b.enrolledAt)
-        .map((host, at) => ({
-          key: host.name,
-          cells: () => [
-            [
-              <StatusIcon is={host.cpus === 0 ? 'work' : 'well'} />,
-              <a href={`/h/${host.name}`}>{host.name}</a>,
-            ],
-            host.ip || host.from,
-            [formatHardware(host), host.os].filter(Boolean).join(', '),
-            at < MAX_FINGERPRINTS && <Fingerprint name={host.name} />,
-            <Time at={host.enrolledAt} as="ago" />,
+  <TableSection
+    title="Enrolled"
+    columns={[['Host'], ['Address'], ['Machine', 2], ['Fingerprint'], ['Enrolled']]}
+    rows={hosts
+      .toSorted((a, b) => a.enrolledAt - b.enrolledAt)
+      .map((host, at) => ({
+        key: host.name,
+        cells: () => [
+          [
+            <StatusIcon is={host.cpus === 0 ? 'work' : 'well'} />,
+            <a href={`/h/${host.name}`}>{host.name}</a>,
           ],
-        }))}
-    />
-  </Section>
+          host.ip || host.from,
+          [formatHardware(host), host.os].filter(Boolean).join(', '),
+          at < MAX_FINGERPRINTS && <Fingerprint name={host.name} />,
+          <Time at={host.enrolledAt} as="ago" />,
+        ],
+      }))}
+  />
 )
 
 const JoinCommandForm = ({
@@ -66,18 +65,14 @@ const JoinCommandForm = ({
   return (
     <Section title="New join command">
       <div class="fields">
-        <label>
-          Machines <input inputMode="numeric" {...machines} />
-        </label>
+        <TextField label="Machines" inputMode="numeric" {...machines} />
         <Select label="Valid for" field={minutes} options={{ 30: '30 min', 120: '2 h', 1440: '1 d' }} />
         <Select
           label="Allowed role"
           field={role}
           options={{ any: 'any', server: 'server', agent: 'agent' }}
         />
-        <label class="wide">
-          Labels <input placeholder="role=worker, site=hall-4" {...labels} />
-        </label>
+        <TextField label="Labels" isWide placeholder="role=worker, site=hall-4" {...labels} />
         <div>
           <ActionButton
             first={first}
@@ -118,7 +113,7 @@ export const AddHostsScreen = () => {
           <CopyableCommand text={line.line} />
         </StatusHeadline>
       )}
-      {arrived.length > 0 && <EnrolledHosts hosts={arrived} />}
+      <EnrolledHosts hosts={arrived} />
       <JoinCommandForm onLine={setLine} first={line === null} />
     </>
   )

@@ -2,13 +2,13 @@ import { useState } from 'preact/hooks'
 import type { NotificationChannelResponse, NotificationFormat } from '@drover/protocol'
 import type { RouteResponse } from '@drover/protocol/routes'
 import { formatList } from '@drover/protocol/summary'
-import { usePage, useQuery } from '../live/page-context.ts'
+import { useQuery, usePollingRound } from '../live/page-context.ts'
 import { ActionButton, ConfirmButton, useHasPermission } from '../parts/action-button.tsx'
 import { CopyableCommand, Time } from '../parts/text.tsx'
-import { ClusterSelect, Select, useField } from '../parts/field.tsx'
+import { ClusterSelect, Select, useField, TextField } from '../parts/field.tsx'
 import { LoadingOrError, StatusHeadline } from '../parts/headline.tsx'
 import { Section } from '../parts/section.tsx'
-import { Table, type TableRow } from '../parts/table.tsx'
+import { type TableRow, TableSection } from '../parts/table.tsx'
 
 type AddedChannel = RouteResponse<'receiver.add'>
 
@@ -37,21 +37,15 @@ const ChannelForm = ({ onAdded }: { readonly onAdded: (added: AddedChannel) => v
       timeZone: new Intl.DateTimeFormat().resolvedOptions().timeZone,
     }),
   }
+  const toLabel = body.form === 'email' ? 'E-mail address' : 'URL'
   return (
     <Section title="New channel">
       <div class="fields">
-        <label>
-          Name <input autocapitalize="off" {...name} />
-        </label>
+        <TextField label="Name" autocapitalize="off" {...name} />
         <Select label="Format" field={form} options={FORMAT_LABELS} />
-        <label class="wide">
-          {body.form === 'email' ? 'E-mail address' : 'URL'}{' '}
-          <input autocapitalize="off" autocomplete="off" {...to} />
-        </label>
+        <TextField label={toLabel} isWide autocapitalize="off" autocomplete="off" {...to} />
         <ClusterSelect field={cluster} />
-        <label>
-          Quiet hours <input placeholder="22:00-07:00" {...quiet} />
-        </label>
+        <TextField label="Quiet hours" placeholder="22:00-07:00" {...quiet} />
         <div>
           <ActionButton
             first
@@ -102,10 +96,8 @@ const rowOf = (channel: NotificationChannelResponse, again: () => void, mayChang
           <ActionButton route="receiver.test" request={request} onDone={again}>
             Send a test
           </ActionButton>
-          <ConfirmButton label="Remove…">
-            <ActionButton route="receiver.remove" request={request} onDone={again}>
-              Remove {name}
-            </ActionButton>
+          <ConfirmButton label="Remove…" route="receiver.remove" request={request} onDone={again}>
+            Remove {name}
           </ConfirmButton>
         </span>
       ),
@@ -124,14 +116,13 @@ const alertsHeadline = (channels: readonly NotificationChannelResponse[]) => {
 
 /** The screen that lists, adds, tests and removes notification channels. */
 export const AlertsScreen = () => {
-  const { now } = usePage()
   const mayChange = useHasPermission('admin')
   const [added, setAdded] = useState<AddedChannel | null>(null)
   const {
     value: channels,
     refusal,
     again,
-  } = useQuery('receiver.list', { query: {} }, Math.floor(now / 15_000))
+  } = useQuery('receiver.list', { query: {} }, usePollingRound(15_000))
   if (channels === null) return <LoadingOrError refusal={refusal} />
   const signed = channels.find(({ name, form }) => name === added?.receiver.name && form === 'webhook')
   return (
@@ -149,14 +140,11 @@ export const AlertsScreen = () => {
           </>
         )}
       </StatusHeadline>
-      {channels.length > 0 && (
-        <Section title="Channels">
-          <Table
-            columns={[['Name'], ['Destination', 2], ['Last alert'], ['Actions', 2]]}
-            rows={channels.map((channel) => rowOf(channel, again, mayChange))}
-          />
-        </Section>
-      )}
+      <TableSection
+        title="Channels"
+        columns={[['Name'], ['Destination', 2], ['Last alert'], ['Actions', 2]]}
+        rows={channels.map((channel) => rowOf(channel, again, mayChange))}
+      />
       {mayChange && <ChannelForm key={added?.secret} onAdded={(one) => (setAdded(one), again())} />}
     </>
   )

@@ -1,16 +1,16 @@
 import type { ClusterResponse as Details, ClusterOverview, HostOverview } from '@drover/protocol'
 import { isHostUnreachable, pluralize } from '@drover/protocol/summary'
-import { useQuery, usePage, useRunChanges } from '../live/page-context.ts'
+import { useQuery, usePage } from '../live/page-context.ts'
 import { useHasPermission } from '../parts/action-button.tsx'
 import { SummaryList, useSummaries } from '../parts/headline.tsx'
 import { PlanHistory } from '../parts/plan-history.tsx'
 import { Conditions } from '../parts/conditions.tsx'
-import { Findings } from '../parts/findings.tsx'
+import { FindingSection } from '../parts/findings.tsx'
 import { HostTable } from '../parts/host-table.tsx'
 import { DefinitionList, Section } from '../parts/section.tsx'
 import { QuorumDiagram } from '../parts/quorum.tsx'
-import { Table } from '../parts/table.tsx'
-import { FormattedText, Time } from '../parts/text.tsx'
+import { TableSection } from '../parts/table.tsx'
+import { Time, Paragraph } from '../parts/text.tsx'
 import { usageFacts, useUsage } from '../parts/usage.tsx'
 import { Workloads } from '../parts/workloads.tsx'
 import { formatDateTime, formatReadyCount } from '../format.ts'
@@ -32,38 +32,23 @@ const EventsSince = ({ cluster, since }: { readonly cluster: ClusterOverview; re
       ],
     }))
   return (
-    rows.length > 0 && (
-      <Section title="Since then">
-        <Table kind="log" isHeadHidden columns={[['When'], ['What', 5]]} rows={rows} />
-      </Section>
-    )
+    <TableSection title="Since then" kind="log" isHeadHidden columns={[['When'], ['What', 5]]} rows={rows} />
   )
 }
 
-const ScheduleAndHistory = ({
-  cluster: { name, nextSnapshots, run },
-}: {
-  readonly cluster: ClusterOverview
-}) => {
+const ScheduleAndHistory = ({ cluster }: { readonly cluster: ClusterOverview }) => {
   const { now } = usePage()
-  const plans = useQuery(
-    'forecast.list',
-    { query: { cluster: name, approved: 'yes', limit: '5' } },
-    useRunChanges(run),
-  )
-  const next = nextSnapshots
+  const next = cluster.nextSnapshots
     .toSorted((a, b) => a.at - b.at)
     .map(({ host, at }) => `${formatDateTime(at, now)} on ${host}`)
   return (
     <>
       {next.length > 0 && (
         <Section title="Scheduled">
-          <p>
-            <FormattedText>{`Next snapshots: ${next.join('; ')}.`}</FormattedText>
-          </p>
+          <Paragraph>{`Next snapshots: ${next.join('; ')}.`}</Paragraph>
         </Section>
       )}
-      <PlanHistory title="Changes" plans={plans.value} />
+      <PlanHistory title="Changes" cluster={cluster} limit={5} />
     </>
   )
 }
@@ -145,11 +130,7 @@ export const ClusterScreen = ({ cluster }: { readonly cluster: ClusterOverview }
       <ClusterMaintenance name={cluster.name} hosts={hosts} />
       <Conditions cluster={cluster} />
       <Addons details={details} />
-      {notes.length > 0 && (
-        <Section title="Notes">
-          <Findings findings={notes} />
-        </Section>
-      )}
+      <FindingSection title="Notes" of={notes} />
       {down === undefined ? (
         <ScheduleAndHistory cluster={cluster} />
       ) : (

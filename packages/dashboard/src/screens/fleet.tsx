@@ -10,11 +10,11 @@ import {
   clusterFaultTolerance,
 } from '@drover/protocol/summary'
 import { compareHosts } from '../host-differences.ts'
-import { type PageContextValue, useQuery, usePage } from '../live/page-context.ts'
+import { type PageContextValue, useQuery, usePage, usePollingRound } from '../live/page-context.ts'
 import { useHasPermission } from '../parts/action-button.tsx'
 import { BackupSection, useBackupStatus } from '../parts/backup-status.tsx'
 import { SummaryList, useSummaries } from '../parts/headline.tsx'
-import { Findings } from '../parts/findings.tsx'
+import { FindingSection } from '../parts/findings.tsx'
 import { HostTable } from '../parts/host-table.tsx'
 import { Section } from '../parts/section.tsx'
 import { QuorumBars } from '../parts/quorum.tsx'
@@ -144,24 +144,17 @@ const FirstSteps = () => (
 )
 
 const FleetDetails = ({ summaries }: { readonly summaries: readonly Summary[] }) => {
-  const {
-    live: { clusters, hosts },
-    session,
-    now,
-  } = usePage()
+  const { live, session } = usePage()
+  const { clusters, hosts } = live
   const own =
-    useQuery('finding.list', session.cluster === null ? { query: {} } : null, Math.floor(now / 15_000))
+    useQuery('finding.list', session.cluster === null ? { query: {} } : null, usePollingRound(15_000))
       .value ?? []
   const backups = useBackupStatus(
     session.cluster === null && hosts.length > 0 ? { only: 'coordinator' } : null,
   )
   return (
     <>
-      {own.length > 0 && (
-        <Section title="Coordinator">
-          <Findings findings={own} />
-        </Section>
-      )}
+      <FindingSection title="Coordinator" of={own} />
       {clusters.length > 0 && <Clusters summaries={summaries} />}
       {hosts.length === 0 ? (
         <FirstSteps />

@@ -12,7 +12,7 @@ import {
   type StatusIconKind,
   formatMessage,
 } from '@drover/protocol/summary'
-import { type PageContextValue, useQuery, usePage } from '../live/page-context.ts'
+import { type PageContextValue, useQuery, usePage, usePollingRound } from '../live/page-context.ts'
 import { StatusHeadline } from '../parts/headline.tsx'
 import { Conditions, Evidence, explainCondition, problemsOf, useHostFaults } from '../parts/conditions.tsx'
 import { FixButton } from '../parts/fix-button.tsx'
@@ -120,7 +120,7 @@ export const HostScreen = ({ host }: { readonly host: HostOverview }) => {
   const details = useQuery(
     'host.read',
     { params: { name: host.name } },
-    `${JSON.stringify(host)}${String(Math.floor(page.now / 30_000))}`,
+    `${JSON.stringify(host)}${String(usePollingRound(30_000))}`,
   ).value
   const cluster = useQuery('cluster.read', own ? { params: { name: own.name } } : null, own).value
   const found = [

@@ -7,7 +7,7 @@ import type {
   PersonalKubeconfig,
 } from '@drover/protocol/kubeconfig'
 import { formatDateTime } from '../format.ts'
-import { usePage, useQuery } from '../live/page-context.ts'
+import { usePage, useQuery, usePollingRound } from '../live/page-context.ts'
 import type * as Kubeconfig from '../on-demand/kubeconfig.ts'
 import { useModule } from '../on-demand/use-module.ts'
 import { ActionButton, ConfirmButton } from '../parts/action-button.tsx'
@@ -15,7 +15,7 @@ import { CopyableCommand, Time } from '../parts/text.tsx'
 import { Select, useField } from '../parts/field.tsx'
 import { InternalError, StatusHeadline } from '../parts/headline.tsx'
 import { Section } from '../parts/section.tsx'
-import { Table } from '../parts/table.tsx'
+import { TableSection } from '../parts/table.tsx'
 import { saveFile } from '../save-file.ts'
 
 const ROLE_DESCRIPTIONS: Readonly<Record<KubernetesRole, string>> = {
@@ -109,14 +109,13 @@ const IssuedList = ({ all, again }: ListProps) => {
       state === 'active' && !session.wall && (session.role === 'admin' || user === session.who) ? (
         <span class="links">
           {state}
-          <ConfirmButton label="Revoke…">
-            <ActionButton
-              route="kubeconfig.revoke"
-              request={{ params: { name: cluster, target: id } }}
-              onDone={again}
-            >
-              Revoke {id}
-            </ActionButton>
+          <ConfirmButton
+            label="Revoke…"
+            route="kubeconfig.revoke"
+            request={{ params: { name: cluster, target: id } }}
+            onDone={again}
+          >
+            Revoke {id}
           </ConfirmButton>
         </span>
       ) : (
@@ -125,9 +124,11 @@ const IssuedList = ({ all, again }: ListProps) => {
     ],
   }))
   return (
-    <Section title="Issued">
-      <Table columns={[['User'], ['Role'], ['ID'], ['Expires'], ['State', 2]]} rows={rows} />
-    </Section>
+    <TableSection
+      title="Issued"
+      columns={[['User'], ['Role'], ['ID'], ['Expires'], ['State', 2]]}
+      rows={rows}
+    />
   )
 }
 
@@ -151,10 +152,10 @@ export const KubeconfigScreen = ({
 }: {
   readonly cluster: ClusterOverview
 }) => {
-  const { session, now } = usePage()
+  const { session } = usePage()
   const [saved, setSaved] = useState<PersonalKubeconfig | null>(null)
   const tools = useModule(() => import('../on-demand/kubeconfig.ts'))
-  const { value, again } = useQuery('kubeconfig.list', { params: { name } }, Math.floor(now / 15_000))
+  const { value, again } = useQuery('kubeconfig.list', { params: { name } }, usePollingRound(15_000))
   if (tools === null) return <InternalError id="the kubeconfig module didn't load" />
   return (
     <>
@@ -171,7 +172,7 @@ export const KubeconfigScreen = ({
       {tools && !session.wall && (
         <DownloadForm cluster={name} tools={tools} onSaved={(one) => (setSaved(one), again())} />
       )}
-      {value !== null && value.length > 0 && <IssuedList all={value} again={again} />}
+      {value !== null && <IssuedList all={value} again={again} />}
     </>
   )
 }

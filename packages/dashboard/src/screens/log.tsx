@@ -5,8 +5,7 @@ import { useQuery, usePage } from '../live/page-context.ts'
 import { ActionButton } from '../parts/action-button.tsx'
 import { StatusHeadline, LoadingOrError } from '../parts/headline.tsx'
 import { StatusIcon } from '../parts/status-icon.tsx'
-import { Section } from '../parts/section.tsx'
-import { type TableRow, Table } from '../parts/table.tsx'
+import { type TableRow, TableSection } from '../parts/table.tsx'
 import { withQuery } from '../page-location.ts'
 import { formatDay, formatTimeOfDay, isSameDay } from '../format.ts'
 
@@ -81,14 +80,14 @@ const Entries = ({ by }: { readonly by: (typeof TABS)[number][0] }) => {
         </p>
       </StatusHeadline>
       {[...Map.groupBy(read.entries, ({ at }) => formatDay(at, now))].map(([day, entries], at) => (
-        <Section key={day} title={day}>
-          <Table
-            kind="log"
-            isHeadHidden={at > 0}
-            columns={[['When'], ['Who'], ['What', 2], ['Where'], ['From']]}
-            rows={entries.map(rowOf)}
-          />
-        </Section>
+        <TableSection
+          key={day}
+          title={day}
+          kind="log"
+          isHeadHidden={at > 0}
+          columns={[['When'], ['Who'], ['What', 2], ['Where'], ['From']]}
+          rows={entries.map(rowOf)}
+        />
       ))}
       {read.earlier !== null && (
         <section>

@@ -2,13 +2,11 @@ import { useState } from 'preact/hooks'
 import type { HostOverview } from '@drover/protocol'
 import type { RouteResponse } from '@drover/protocol/routes'
 import { ensureFullStop, pluralize } from '@drover/protocol/summary'
-import { usePage, useQuery } from '../live/page-context.ts'
+import { useQuery, usePollingRound } from '../live/page-context.ts'
 import { ActionButton, ConfirmButton, useHasPermission } from '../parts/action-button.tsx'
 import { Section } from '../parts/section.tsx'
 import { FormattedText } from '../parts/text.tsx'
 import { capitalize } from '../format.ts'
-
-const POLL_MS = 3_000
 
 const RebootOutcome = ({ state, message, remedy }: RouteResponse<'maintenance.read-reboot'>) =>
   state === 'done' ? (
@@ -24,23 +22,21 @@ const RebootOutcome = ({ state, message, remedy }: RouteResponse<'maintenance.re
  * and shows the progress itself.
  */
 const RebootFreeHost = ({ host: { name, silentSince } }: { readonly host: HostOverview }) => {
-  const { now } = usePage()
   const [id, setId] = useState<string | null>(null)
   const request = id === null ? null : { params: { name, id } }
-  const reboot = useQuery('maintenance.read-reboot', request, Math.floor(now / POLL_MS)).value
+  const reboot = useQuery('maintenance.read-reboot', request, usePollingRound()).value
   const hasEnded = reboot?.state === 'done' || reboot?.state === 'failed'
   if (id !== null && !hasEnded) return <span role="status">Rebooting…</span>
   return (
     <>
       {silentSince === null && (
-        <ConfirmButton label="Reboot…">
-          <ActionButton
-            route="maintenance.reboot-host"
-            request={{ params: { name }, body: {} }}
-            onDone={(started) => setId(started.id)}
-          >
-            Reboot {name} now
-          </ActionButton>
+        <ConfirmButton
+          label="Reboot…"
+          route="maintenance.reboot-host"
+          request={{ params: { name }, body: {} }}
+          onDone={(started) => setId(started.id)}
+        >
+          Reboot {name} now
         </ConfirmButton>
       )}
       {hasEnded && <RebootOutcome {...reboot} />}

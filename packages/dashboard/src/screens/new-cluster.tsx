@@ -4,7 +4,7 @@ import { clusterNameConflictMessage, clusterNameFromSpec, suggestClusterName } f
 import { usePage, useQuery } from '../live/page-context.ts'
 import { ActionButton } from '../parts/action-button.tsx'
 import { LoadingOrError, StatusHeadline } from '../parts/headline.tsx'
-import { useField } from '../parts/field.tsx'
+import { useField, TextField } from '../parts/field.tsx'
 import { Section } from '../parts/section.tsx'
 import { SpecEditor } from '../parts/spec-editor.tsx'
 import { isAvailable } from '../format.ts'
@@ -20,12 +20,8 @@ const AdoptionForm = ({ taken, onSpec }: AdoptProps) => {
     <Section title="Adopt">
       <p>If k3s runs on some hosts already, Drover can write the spec from what is there.</p>
       <div class="fields">
-        <label>
-          Cluster <input {...name} />
-        </label>
-        <label class="wide">
-          Its hosts <input {...hosts} />
-        </label>
+        <TextField label="Cluster" {...name} />
+        <TextField label="Its hosts" isWide {...hosts} />
         <div class="wide">
           <ActionButton
             route="cluster.adopt"

@@ -3,12 +3,12 @@ import type { ClusterShape, PlanOutline } from '@drover/protocol'
 import { pluralize, formatNameList, buildPlanStepGroups } from '@drover/protocol/summary'
 import { useQuery, usePage, usePollingRound, useRunChanges } from '../live/page-context.ts'
 import { LoadingOrError } from '../parts/headline.tsx'
-import { Findings } from '../parts/findings.tsx'
+import { FindingSection } from '../parts/findings.tsx'
 import { RunTimeline } from '../parts/run-timeline.tsx'
 import { Section } from '../parts/section.tsx'
 import { StepTable } from '../parts/step-table.tsx'
-import { Table } from '../parts/table.tsx'
-import { FormattedText } from '../parts/text.tsx'
+import { TableSection } from '../parts/table.tsx'
+import { FormattedText, BoldText } from '../parts/text.tsx'
 import { PlanApproval, type ApprovalProps } from './approval.tsx'
 import { RunProgress } from './progress.tsx'
 
@@ -26,30 +26,15 @@ const COMPARISON_ROWS: readonly (readonly [string, (shape: ClusterShape) => stri
 const BeforeAndAfter = ({ outline: { before, after } }: { readonly outline: PlanOutline }) => {
   const rows = COMPARISON_ROWS.flatMap(([key, of]) => {
     const [now = '', then = ''] = [before, after].map((shape) => (shape && of(shape)) || 'none')
-    return now === then
-      ? []
-      : [
-          {
-            key,
-            cells: () => [
-              key,
-              <FormattedText>{now}</FormattedText>,
-              [
-                <span class="narrow">after: </span>,
-                <b>
-                  <FormattedText>{then}</FormattedText>
-                </b>,
-              ],
-            ],
-          },
-        ]
+    const cells = () => [
+      key,
+      <FormattedText>{now}</FormattedText>,
+      [<span class="narrow">after: </span>, <BoldText>{then}</BoldText>],
+    ]
+    return now === then ? [] : { key, cells }
   })
   return (
-    rows.length > 0 && (
-      <Section title="Changes">
-        <Table kind="steps" columns={[['What'], ['Now', 2], ['After', 3]]} rows={rows} />
-      </Section>
-    )
+    <TableSection title="Changes" kind="steps" columns={[['What'], ['Now', 2], ['After', 3]]} rows={rows} />
   )
 }
 
@@ -93,11 +78,7 @@ const UnapprovedPlan = (props: Omit<ApprovalProps, 'lines'>) => {
           </p>
         </Section>
       )}
-      {notes.length > 0 && (
-        <Section title="Notes">
-          <Findings findings={notes} />
-        </Section>
-      )}
+      <FindingSection title="Notes" of={notes} />
     </>
   )
 }

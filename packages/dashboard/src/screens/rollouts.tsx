@@ -1,11 +1,11 @@
-import type { RolloutResponse, RolloutState, RolloutSummary } from '@drover/protocol/rollouts'
+import type { RolloutResponse, RolloutState } from '@drover/protocol/rollouts'
 import type { StatusIconKind } from '@drover/protocol/summary'
-import { capitalize } from '../format.ts'
+import { capitalize, formatCounts } from '../format.ts'
 import { usePage, usePollingRound, useQuery } from '../live/page-context.ts'
 import { ActionButton, ConfirmButton, useHasPermission } from '../parts/action-button.tsx'
 import { LoadingOrError, StatusHeadline } from '../parts/headline.tsx'
 import { Section } from '../parts/section.tsx'
-import { Table } from '../parts/table.tsx'
+import { Table, TableSection } from '../parts/table.tsx'
 import { Time } from '../parts/text.tsx'
 
 const STATE_ICONS: Partial<Record<RolloutState, StatusIconKind>> = {
@@ -13,11 +13,6 @@ const STATE_ICONS: Partial<Record<RolloutState, StatusIconKind>> = {
   stopped: 'ask',
   done: 'done',
 }
-
-const progressOf = ({ counts }: RolloutSummary): string =>
-  Object.entries(counts)
-    .flatMap(([state, count]) => (count === 0 ? [] : `${String(count)} ${state}`))
-    .join(', ')
 
 /** The screen that lists rollouts, newest first. */
 export const RolloutListScreen = () => {
@@ -28,7 +23,7 @@ export const RolloutListScreen = () => {
     cells: () => [
       <a href={`/rollouts/${rollout.id}`}>{rollout.title}</a>,
       rollout.state,
-      progressOf(rollout),
+      formatCounts(rollout.counts),
       <Time at={rollout.createdAt} />,
     ],
   }))
@@ -38,11 +33,11 @@ export const RolloutListScreen = () => {
         sentence={rows.length === 0 ? 'There are no rollouts.' : 'Rollouts'}
         lines={['A rollout changes many clusters in waves. To start one: `drover apply -f FOLDER`']}
       />
-      {rows.length > 0 && (
-        <Section title="Newest first">
-          <Table columns={[['Change', 2], ['State'], ['Clusters', 2], ['Created']]} rows={rows} />
-        </Section>
-      )}
+      <TableSection
+        title="Newest first"
+        columns={[['Change', 2], ['State'], ['Clusters', 2], ['Created']]}
+        rows={rows}
+      />
     </>
   )
 }
@@ -69,10 +64,8 @@ const Controls = ({ rollout: { id, state }, onDone }: ControlProps) => {
           Resume
         </ActionButton>
       )}
-      <ConfirmButton label="Cancel…">
-        <ActionButton route="rollout.cancel" request={request} onDone={onDone}>
-          Cancel the rollout; begun changes finish
-        </ActionButton>
+      <ConfirmButton label="Cancel…" route="rollout.cancel" request={request} onDone={onDone}>
+        Cancel the rollout; begun changes finish
       </ConfirmButton>
     </div>
   )
@@ -97,7 +90,10 @@ export const RolloutScreen = () => {
       <StatusHeadline
         mark={STATE_ICONS[value.state] ?? 'wait'}
         sentence={`${capitalize(value.title)}: ${value.state}.`}
-        lines={[progressOf(value), ...(value.message?.text === undefined ? [] : [value.message.text])]}
+        lines={[
+          formatCounts(value.counts),
+          ...(value.message?.text === undefined ? [] : [value.message.text]),
+        ]}
       >
         <Controls rollout={value} onDone={again} />
       </StatusHeadline>

@@ -8,14 +8,14 @@ import {
   formatNameList,
   formatDuration,
 } from '@drover/protocol/summary'
-import { type PageContextValue, useQuery, usePage } from '../live/page-context.ts'
+import { type PageContextValue, useQuery, usePage, usePollingRound } from '../live/page-context.ts'
 import { ActionButton, useHasPermission } from '../parts/action-button.tsx'
 import { BackupSection, useBackupStatus } from '../parts/backup-status.tsx'
 import { StatusHeadline } from '../parts/headline.tsx'
 import { Select, Checkbox, useField } from '../parts/field.tsx'
 import { StatusIcon } from '../parts/status-icon.tsx'
 import { Section } from '../parts/section.tsx'
-import { type TableRow, Table } from '../parts/table.tsx'
+import { type TableRow, TableSection } from '../parts/table.tsx'
 import { FormattedText, Time } from '../parts/text.tsx'
 import { formatDay, formatDateTime } from '../format.ts'
 import { VolumeSection } from '../parts/volumes.tsx'
@@ -182,7 +182,7 @@ export const SnapshotsScreen = ({ cluster }: Props) => {
   const { value, again } = useQuery(
     'snapshot.points',
     { params: { name: cluster.name }, query: {} },
-    `${String(cluster.restorePoint)} ${String(Math.floor(page.now / 10_000))}`,
+    `${String(cluster.restorePoint)} ${String(usePollingRound(10_000))}`,
   )
   const backups = useBackupStatus({ cluster: cluster.name }, cluster.backupAt)
   const points = (value ?? []).map((point) => withCopies(point, backups))
@@ -197,13 +197,13 @@ export const SnapshotsScreen = ({ cluster }: Props) => {
       <VolumeSection cluster={cluster.name} />
       {fields.length > 0 && <Section title="Restore options">{fields}</Section>}
       {[...days].map(([day, all], at) => (
-        <Section key={day} title={day}>
-          <Table
-            columns={COLUMNS}
-            isHeadHidden={at > 0}
-            rows={all.map((point) => rowOf(cluster.name, point, how))}
-          />
-        </Section>
+        <TableSection
+          key={day}
+          title={day}
+          columns={COLUMNS}
+          isHeadHidden={at > 0}
+          rows={all.map((point) => rowOf(cluster.name, point, how))}
+        />
       ))}
     </>
   )

@@ -1,6 +1,6 @@
 import type { ClusterOverview, RotatableCredential } from '@drover/protocol'
 import { isHostUnreachable, formatNameList } from '@drover/protocol/summary'
-import { useQuery, usePage, useRunChanges } from '../live/page-context.ts'
+import { useQuery, usePage } from '../live/page-context.ts'
 import { ActionButton, useHasPermission } from '../parts/action-button.tsx'
 import { StatusHeadline, LoadingOrError } from '../parts/headline.tsx'
 import { PlanHistory } from '../parts/plan-history.tsx'
@@ -71,14 +71,9 @@ const specHeadline = ({ name, run, differs, waits }: ClusterOverview) => {
 
 /** The screen for viewing and editing a cluster's spec. */
 export const SpecScreen = ({ cluster }: Props) => {
-  const { name, run } = cluster
+  const { name } = cluster
   const spec = useQuery('cluster.spec', { params: { name } })
   const mayPlan = useHasPermission('operate')
-  const plans = useQuery(
-    'forecast.list',
-    { query: { cluster: name, approved: 'yes', limit: '20' } },
-    useRunChanges(run),
-  ).value
   if (spec.value === null) return <LoadingOrError refusal={spec.refusal} />
   return (
     <>
@@ -90,7 +85,7 @@ export const SpecScreen = ({ cluster }: Props) => {
         <SpecEditor spec={spec.value} cluster={name} />
       </Section>
       {mayPlan && <MaintenanceActions cluster={cluster} />}
-      <PlanHistory title="History" plans={plans} />
+      <PlanHistory title="History" cluster={cluster} limit={20} />
     </>
   )
 }

@@ -1,14 +1,12 @@
 import { formatLabels } from '@drover/protocol/summary'
 import type { TemplateBox, TemplateSummary } from '@drover/protocol/templates'
+import { formatCounts } from '../format.ts'
 import { usePage, usePollingRound, useQuery } from '../live/page-context.ts'
 import { LoadingOrError, StatusHeadline } from '../parts/headline.tsx'
 import { Section } from '../parts/section.tsx'
-import { Table } from '../parts/table.tsx'
+import { Table, TableSection } from '../parts/table.tsx'
 
-const countsOf = ({ counts }: TemplateSummary): string =>
-  Object.entries(counts)
-    .flatMap(([state, count]) => (count === 0 ? [] : `${String(count)} ${state}`))
-    .join(', ') || 'no hosts yet'
+const countsOf = ({ counts }: TemplateSummary): string => formatCounts(counts) || 'no hosts yet'
 
 /** The screen that lists templates. */
 export const TemplateListScreen = () => {
@@ -31,11 +29,11 @@ export const TemplateListScreen = () => {
           'A template gives each admitted host its own cluster. To add or change one: `drover apply -f FILE`',
         ]}
       />
-      {rows.length > 0 && (
-        <Section title="By name">
-          <Table columns={[['Template'], ['Revision'], ['Selects', 2], ['Clusters', 2]]} rows={rows} />
-        </Section>
-      )}
+      <TableSection
+        title="By name"
+        columns={[['Template'], ['Revision'], ['Selects', 2], ['Clusters', 2]]}
+        rows={rows}
+      />
     </>
   )
 }

@@ -6,7 +6,7 @@ import { formatDateTime } from '../format.ts'
 import { usePage, useQuery } from '../live/page-context.ts'
 import { ActionButton, ConfirmButton, useHasPermission } from '../parts/action-button.tsx'
 import { CopyableCommand, Time } from '../parts/text.tsx'
-import { ClusterSelect, Select, useField } from '../parts/field.tsx'
+import { ClusterSelect, Select, useField, TextField } from '../parts/field.tsx'
 import { LoadingOrError, StatusHeadline } from '../parts/headline.tsx'
 import { Section } from '../parts/section.tsx'
 import { Table } from '../parts/table.tsx'
@@ -40,9 +40,7 @@ const TokenForm = ({ onToken }: { readonly onToken: (login: LoginResponse) => vo
   return (
     <Section title="New token">
       <div class="fields">
-        <label>
-          Owner <input placeholder={session.who} autocapitalize="off" {...name} />
-        </label>
+        <TextField label="Owner" placeholder={session.who} autocapitalize="off" {...name} />
         <Select label="Role" field={role} options={Object.fromEntries(roles)} />
         {session.cluster === null && <ClusterSelect field={cluster} />}
         <Select label="Valid for" field={minutes} options={LIFETIMES_BY_MINUTES} />
@@ -78,10 +76,8 @@ const TokenTable = ({ tokens, onRevoked }: TableProps) => {
       [<span class="narrow">expires </span>, <Time at={expiresAt} />],
       mayRevoke && (session.role === 'admin' || [name, createdBy].includes(session.who)) && (
         <span class="links">
-          <ConfirmButton label="Revoke…">
-            <ActionButton route="token.revoke" request={{ params: { id } }} onDone={onRevoked}>
-              {id === session.token ? 'Revoke your own token and sign out' : `Revoke ${id}`}
-            </ActionButton>
+          <ConfirmButton label="Revoke…" route="token.revoke" request={{ params: { id } }} onDone={onRevoked}>
+            {id === session.token ? 'Revoke your own token and sign out' : `Revoke ${id}`}
           </ConfirmButton>
           {id === session.token && <span class="soft">this session</span>}
         </span>

@@ -3,11 +3,11 @@ import type { RouteResponse } from '@drover/protocol/routes'
 import { useQuery } from '../live/page-context.ts'
 import { useModule } from '../on-demand/use-module.ts'
 import { ActionButton, useHasPermission } from '../parts/action-button.tsx'
-import { useField } from '../parts/field.tsx'
+import { useField, TextField } from '../parts/field.tsx'
 import { LoadingOrError, StatusHeadline } from '../parts/headline.tsx'
 import { Section } from '../parts/section.tsx'
 import { SpecEditor } from '../parts/spec-editor.tsx'
-import { FormattedText } from '../parts/text.tsx'
+import { Paragraph } from '../parts/text.tsx'
 
 type Choices = RouteResponse<'spec.upgrades'>
 type PlanProps = { readonly cluster: string; readonly spec: SpecText; readonly version: string }
@@ -35,21 +35,17 @@ const PlanUpgrade = ({ cluster, spec, version }: PlanProps) => {
   if (!edited || edited.isPinned)
     return (
       <>
-        <p>
-          <FormattedText>
-            {edited
-              ? `The hashes in \`k3s.sha256\` and \`k3s.images\` belong to one release. Replace them with those of ${version}.`
-              : `Set \`k3s.version\` to ${version}.`}
-          </FormattedText>
-        </p>
+        <Paragraph>
+          {edited
+            ? `The hashes in \`k3s.sha256\` and \`k3s.images\` belong to one release. Replace them with those of ${version}.`
+            : `Set \`k3s.version\` to ${version}.`}
+        </Paragraph>
         <SpecEditor key={version} cluster={cluster} spec={{ ...spec, text: edited?.text ?? spec.text }} />
       </>
     )
   return (
     <>
-      <p>
-        <FormattedText>{`In the spec, only \`k3s.version\` changes, from \`${edited.previous}\` to \`${version}\`. If you keep the spec in a file, change it there too.`}</FormattedText>
-      </p>
+      <Paragraph>{`In the spec, only \`k3s.version\` changes, from \`${edited.previous}\` to \`${version}\`. If you keep the spec in a file, change it there too.`}</Paragraph>
       <p class="does">
         <ActionButton
           first
@@ -85,9 +81,7 @@ const VersionForm = ({ choices, ...props }: Omit<PlanProps, 'version'> & { reado
           ))}
         </div>
       )}
-      <label>
-        Version <input placeholder={EXAMPLE} spellcheck={false} autocapitalize="off" {...field} />
-      </label>
+      <TextField label="Version" placeholder={EXAMPLE} spellcheck={false} autocapitalize="off" {...field} />
       <PlanUpgrade {...props} version={version} />
     </Section>
   )
