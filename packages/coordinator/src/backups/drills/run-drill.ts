@@ -16,6 +16,7 @@ import { submitUnlessOpen } from '../../hosts/orders/submit-order.ts'
 import { drillVolumes } from './drill-volumes.ts'
 import { drillTokensOf } from '../../hosts/orders/secrets/drill-tokens.ts'
 import { mayGoAhead } from '../../fleet/state/activity.ts'
+import { isDiskFullError } from '../snapshots/storage-errors.ts'
 
 export type DrillVerdict = Pick<DrillResult, 'outcome' | 'reason' | 'host' | 'objects' | 'volume'>
 
@@ -82,9 +83,6 @@ const runOnAnyServer = async (
   return verdicts.find(hasRun) ?? skippedVerdict(`no server could run it (${reasons.join('; ')})`)
 }
 
-const isDiskFull = (error: unknown): boolean =>
-  error instanceof Error && 'code' in error && (error.code === 'ENOSPC' || error.code === 'EDQUOT')
-
 const NO_SPACE = "the coordinator's disk has no room to download the backup"
 
 /** Opens the drill's backup. Returns null if that worked, and otherwise the drill's verdict. */
@@ -102,7 +100,7 @@ const open = async (
     drillTokensOf(context.state).set(cluster.uid, token)
     return null
   } catch (error) {
-    if (isDiskFull(error)) return skippedVerdict(NO_SPACE)
+    if (isDiskFullError(error)) return skippedVerdict(NO_SPACE)
     const reason = errorMessageOf(error)
     // A host that went offline may still have an intact copy.
     if (error instanceof DroverError && error.code === 'host.offline') return skippedVerdict(reason)

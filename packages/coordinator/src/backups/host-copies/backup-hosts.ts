@@ -14,9 +14,8 @@ import { localArchives } from '../archives/local-archives.ts'
 import { hostLocationKey } from '../../fleet/state/backup-location.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { hostByName } from '../../fleet/state/queries.ts'
-import { HOST_COPIES_TASK } from '../../fleet/state/tasks.ts'
+import { HOST_COPIES_TASK, wakeTask } from '../../fleet/state/tasks.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
-import { wakeTask } from '../../fleet/state/tasks.ts'
 import { hostCopyStatusOf } from './copy-status.ts'
 import { seriesOfCluster } from './update-placement.ts'
 import { readSettingOrDefault } from '../../store/settings.ts'
@@ -27,16 +26,15 @@ const namesOf = (state: FleetState, hosts: readonly HostId[]): readonly string[]
   hosts.map((id) => hostNameOf(state, id))
 
 const idsOf = (state: FleetState, names: readonly string[] | undefined): readonly HostId[] | undefined =>
-  names === undefined
-    ? undefined
-    : [...new Set(names)].map((name) => {
-        const host = hostByName(state, name)
-        if (host !== null) return host.id
-        throw new DroverError(
-          'resource.unknown',
-          `there is no host called ${name}; list them with drover get hosts`,
-        )
-      })
+  names &&
+  [...new Set(names)].map((name) => {
+    const host = hostByName(state, name)
+    if (host !== null) return host.id
+    throw new DroverError(
+      'resource.unknown',
+      `there is no host called ${name}; list them with drover get hosts`,
+    )
+  })
 
 const changeMessage = (
   state: FleetState,

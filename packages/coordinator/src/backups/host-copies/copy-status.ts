@@ -11,7 +11,7 @@ import {
 } from '../catalog/host-copy-state.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
 import { type BackupLocation, hostLocationKey } from '../../fleet/state/backup-location.ts'
-import type { CopyPass } from './next-order.ts'
+import type { CopyPass, Target } from './next-order.ts'
 import { readCopyFromHost } from './read-copy.ts'
 import { isReachable } from './update-placement.ts'
 import type { OrderDeps } from '../../fleet/context.ts'
@@ -38,16 +38,9 @@ const errorOf = ({ state, duties }: CopyPass, host: HostId, { problems }: CopyHo
   return message === undefined ? null : formatMessage(message)
 }
 
-const locationOf = (
-  context: OrderDeps,
-  pass: CopyPass,
-  {
-    host,
-    holder,
-    isLocal,
-  }: { readonly host: HostId; readonly holder: CopyHolder; readonly isLocal: boolean },
-): BackupLocation => {
+const locationOf = (context: OrderDeps, pass: CopyPass, { host, holder }: Target): BackupLocation => {
   const { state, local, now } = pass
+  const isLocal = hostCopyStateOf(state).localHosts.has(host)
   const counted = (isReachable(state, host) && holder.listedAt !== null ? [...holder.copies] : [])
     .filter(([, copy]) => standingOf(holder, copy, now) === 'proved')
     // A recovered coordinator may run on a host that holds copies. A copy there doesn't count as a second
@@ -65,17 +58,14 @@ const locationOf = (
 }
 
 /** Lists each host that has copies, or should have some, in `state.backupLocations`. */
-export const publishLocations = (context: OrderDeps, pass: CopyPass, local: ReadonlySet<HostId>): void => {
+export const publishLocations = (context: OrderDeps, pass: CopyPass): void => {
   const { backupLocations } = context.state
   const hostCopies = hostCopyStateOf(context.state)
   for (const [key, { kind }] of backupLocations) if (kind === 'host') backupLocations.delete(key)
   for (const [host, holder] of hostCopies.holders) {
     const isUsed = pass.duties.get(host)?.some((series) => pass.copyable.has(series)) === true
     if (isUsed || holder.copies.size > 0)
-      backupLocations.set(
-        hostLocationKey(host),
-        locationOf(context, pass, { host, holder, isLocal: local.has(host) }),
-      )
+      backupLocations.set(hostLocationKey(host), locationOf(context, pass, { host, holder }))
   }
 }
 

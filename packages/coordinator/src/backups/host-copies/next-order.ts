@@ -43,7 +43,7 @@ export type CopyPass = {
   readonly isDeleted: (copy: BackupManifest) => boolean
 }
 
-type Target = { readonly host: HostId; readonly holder: CopyHolder }
+export type Target = { readonly host: HostId; readonly holder: CopyHolder }
 
 /** An order to send, and what its failure is recorded under. */
 export type CopyWork = { readonly action: Action; readonly scope: ProblemScope }

@@ -189,7 +189,7 @@ export const createCopyReconciler = (): ((context: Deps) => Promise<void>) => {
     }
     hostCopyStateOf(state).isDeleted = pass.isDeleted
     trackHolders(pass)
-    publishLocations(context, pass, hostCopyStateOf(state).localHosts)
+    publishLocations(context, pass)
     await sendOrders(context, pass)
   }
 }

@@ -8,6 +8,7 @@ import {
   type RestoreCandidate,
   restoreCandidatesForBackup,
   restoreHostsOf,
+  type RestoreScope,
   serverIdsOf,
   type SnapshotFlaw,
 } from './restore-candidates.ts'
@@ -60,7 +61,7 @@ const requireFetched = async (
 const listUnreadableBackups = async (
   context: Deps,
   { cluster, candidates, chosen }: Omit<Choice, 'name'>,
-): Promise<readonly (RestoreCandidate & { readonly flaw: SnapshotFlaw })[]> => {
+): Promise<readonly SkippedSnapshot[]> => {
   const { state } = context
   const onHosts = [...hostCopyStateOf(state).holders.values()].flatMap(({ copies }) =>
     [...copies.values()].map(({ manifest }) => manifest),
@@ -149,19 +150,12 @@ export type SnapshotSelector = {
   readonly earlier?: EarlierClusterBackup | undefined
 }
 
-const chooseEarlier = (
-  context: Deps,
-  cluster: ClusterRow,
-  {
-    earlier,
-    restoreHosts,
-  }: { readonly earlier: EarlierClusterBackup; readonly restoreHosts: readonly HostId[] },
-): ChosenSnapshot => {
-  const [found] = restoreCandidatesForBackup(context, { cluster, restoreHosts }, earlier)
+const chooseEarlier = (context: Deps, scope: RestoreScope, earlier: EarlierClusterBackup): ChosenSnapshot => {
+  const [found] = restoreCandidatesForBackup(context, scope, earlier)
   if (found === undefined)
     throw new DroverError(
       'resource.conflict',
-      `the servers of ${cluster.name} have another snapshot called ${earlier.snapshot.name}: delete that one first`,
+      `the servers of ${scope.cluster.name} have another snapshot called ${earlier.snapshot.name}: delete that one first`,
     )
   requireRestorable(found)
   return { ...found, passedOver: [] }
@@ -178,7 +172,7 @@ export const chooseSnapshot = async (
   { name, onto, earlier }: SnapshotSelector,
 ): Promise<ChosenSnapshot> => {
   const restoreHosts = onto === undefined ? restoreHostsOf(context, cluster) : [onto]
-  if (earlier !== undefined) return chooseEarlier(context, cluster, { earlier, restoreHosts })
+  if (earlier !== undefined) return chooseEarlier(context, { cluster, restoreHosts }, earlier)
   const point = name === null ? await restorePointOf(context, cluster, restoreHosts) : null
   const all = listRestoreCandidates(context, cluster, restoreHosts)
   const choice = { cluster, candidates: all, name, chosen: point }

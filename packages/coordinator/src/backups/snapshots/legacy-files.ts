@@ -51,12 +51,7 @@ const readHeader = async (
   if (!found.isFile()) return null
   await using file = await open(path, 'r')
   try {
-    const { buffer, bytesRead } = await file.read(
-      new Uint8Array(MAX_BACKUP_HEADER_BYTES),
-      0,
-      MAX_BACKUP_HEADER_BYTES,
-      0,
-    )
+    const { buffer, bytesRead } = await file.read(new Uint8Array(MAX_BACKUP_HEADER_BYTES))
     const snapshot = parseBackupHeader(buffer.subarray(0, bytesRead))?.snapshot
     if (snapshot?.cluster !== cluster || fileIn(folder, snapshot) !== path) return null
     const since = Math.floor(found.mtimeMs)

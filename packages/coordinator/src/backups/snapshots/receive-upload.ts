@@ -56,14 +56,10 @@ export const finalizeBackupUpload = async (
 export const encryptedSizeOf = (snapshot: Snapshot): number =>
   backupLayout(encodeBackupHeader(snapshot).length, snapshot.bytes).total
 
-/** Whether a complete backup of exactly this snapshot is stored and not known to be damaged. */
-const hasCompleteBackup = ({ state }: Deps, snapshot: Snapshot): boolean =>
-  intactBackupOf(state, snapshot) !== null
-
 /** Returns how much of a backup has been uploaded. Throws `copy.space` unless the rest and its archive fit. */
 export const uploadProgressOf = async (context: Deps, snapshot: Snapshot): Promise<BackupUploadStatus> => {
   const total = encryptedSizeOf(snapshot)
-  if (hasCompleteBackup(context, snapshot)) return { bytes: total, total, whole: true }
+  if (intactBackupOf(context.state, snapshot) !== null) return { bytes: total, total, whole: true }
   // If all bytes arrived but the coordinator stopped before verifying them, request the last byte again.
   const bytes = Math.min(total - 1, await context.backups.uploadedBytes(snapshot))
   await context.backups.requireSpace(total - bytes + snapshot.bytes)

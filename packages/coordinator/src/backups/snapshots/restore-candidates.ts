@@ -110,11 +110,11 @@ const softFlawOf = ({ state, now }: Deps, { snapshot }: Source): SnapshotFlaw | 
 const reachableRestoreHosts = (context: Deps, cluster: ClusterRow): readonly HostId[] =>
   restoreHostsOf(context, cluster).filter((host) => !isUnreachable(context.state, host, context.now()))
 
-type Scope = { readonly cluster: ClusterRow; readonly restoreHosts: readonly HostId[] }
+export type RestoreScope = { readonly cluster: ClusterRow; readonly restoreHosts: readonly HostId[] }
 
 const candidatesOnHost = (
   context: Deps,
-  { cluster, restoreHosts }: Scope,
+  { cluster, restoreHosts }: RestoreScope,
   host: HostId,
 ): readonly RestoreCandidate[] => {
   const row = context.state.hosts.get(host)
@@ -141,7 +141,7 @@ const candidatesOnHost = (
  */
 export const restoreCandidatesForBackup = (
   context: Deps,
-  { cluster, restoreHosts }: Scope,
+  { cluster, restoreHosts }: RestoreScope,
   { snapshot, damage }: CachedBackup,
 ): readonly RestoreCandidate[] => {
   const sameNameOn = (host: HostId): SnapshotFact | undefined =>

@@ -175,7 +175,7 @@ export const addTarget = async (
   context: Deps,
   { name, url, ...change }: TargetChange & Pick<BackupTarget, 'name' | 'url'>,
 ): Promise<TestedTarget> => {
-  const unset = {
+  const defaults = {
     endpoint: null,
     region: null,
     addressing: null,
@@ -183,9 +183,6 @@ export const addTarget = async (
     bandwidth: null,
     lock: null,
     clusters: null,
-  }
-  const defaults = {
-    ...unset,
     name,
     url: url.replace(/\/$/, ''),
     retention: DEFAULT_TARGET_RETENTION,

@@ -1,3 +1,4 @@
+import { tryOr } from '@drover/protocol'
 import { type BackupManifest, backupPathOf, type SignedManifest } from '@drover/protocol/backups'
 import { toVerifyKey } from '@drover/protocol/node'
 import { hasChecksum, isDamage, streamFile } from '../archives/archive-files.ts'
@@ -36,13 +37,7 @@ const identityOf = ({ path, version, bytes, modifiedAt, etag }: StoredFile): str
 /** Also accepts a later key, which a coordinator that has taken over may have rotated to. */
 const verifiedOrNull = (text: string, keys: ManifestKeys): SignedManifest | null => {
   const current = [toVerifyKey(keys.signing.publicKey)].filter((key) => key !== null)
-  for (const verify of [() => verifyOwnManifest(text, keys), () => verifyManifest(text, current)])
-    try {
-      return verify()
-    } catch {
-      continue
-    }
-  return null
+  return tryOr(() => verifyOwnManifest(text, keys), null) ?? tryOr(() => verifyManifest(text, current), null)
 }
 
 const archivesOf = async (

@@ -13,11 +13,9 @@ export const readClaimManifest = async (
   claim: ClaimRef,
 ): Promise<VolumeBackup['manifest']> => {
   const [server] = inspectingServersOf(context, cluster)
-  return (
-    (server &&
-      (await inspectServer(context, server, { topic: 'claim-manifest', params: { claim } })).report) ??
-    undefined
-  )
+  if (server === undefined) return undefined
+  const params = { claim }
+  return (await inspectServer(context, server, { topic: 'claim-manifest', params })).report ?? undefined
 }
 
 export const readOtherFiles = async (
