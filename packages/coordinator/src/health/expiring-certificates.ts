@@ -11,15 +11,13 @@ const LEAF_WARNING_MS = 90 * DAY_MS
 /** Warn early, because new CAs need a separate plan and restarts of everything. */
 const CA_WARNING_MS = 2 * 365 * DAY_MS
 
-const earliestExpiry = (expiries: readonly number[]): number => Math.min(Infinity, ...expiries)
-
 /**
  * Returns the earliest expiry among the certificates that k3s renews itself, and among the CAs, which it
  * doesn't.
  */
 const earliestExpiries = memoizeByIdentity(({ leaves, authorities, served }: HostCertificates) => ({
-  own: earliestExpiry([...Object.values(leaves), ...(served === null ? [] : [served])]),
-  authority: earliestExpiry(Object.values(authorities)),
+  own: Math.min(...Object.values(leaves), served ?? Infinity),
+  authority: Math.min(...Object.values(authorities)),
 }))
 
 /** A host and the earliest expiry of its certificates, in milliseconds. */

@@ -38,11 +38,10 @@ const createDiffList = (): DiffList => {
   }
   const add: DiffList['add'] = (change, sources) => {
     const key = JSON.stringify([change.path, change.before?.version, change.after.version])
-    if (!byChange.has(key)) {
+    return byChange.getOrInsertComputed(key, () => {
       const diff = diffFile(change, sources)
-      byChange.set(key, diff === null ? null : indexOf(diff))
-    }
-    return byChange.get(key) ?? null
+      return diff === null ? null : indexOf(diff)
+    })
   }
   return { add, all }
 }

@@ -1,6 +1,5 @@
-import { OCCUPIED_REASONS } from '@drover/protocol/summary'
-import type { HostConditionType } from '@drover/protocol'
-import type { LostWorkload } from '@drover/protocol/summary'
+import type { CauseFix, HostConditionType } from '@drover/protocol'
+import { type LostWorkload, OCCUPIED_REASONS } from '@drover/protocol/summary'
 import { hostThatStopped } from './outage.ts'
 import type { ConditionInput, EvaluatedMember } from './input.ts'
 import { damagedDatastoreFix, outageOf } from './quorum.ts'
@@ -203,16 +202,8 @@ const dnsCauseOf = ({ ComponentsAvailable: components }: ClusterVerdicts): Verdi
     ? components
     : undefined
 
-const withDatastoreFix = (
-  host: HostVerdicts,
-  cluster: ClusterVerdicts,
-  input: ConditionInput,
-): HostVerdicts =>
-  mapVerdicts(host, (verdict) =>
-    LOST_DATA.has(verdict.reason)
-      ? { ...verdict, fix: damagedDatastoreFix(cluster.EtcdQuorum, input) }
-      : verdict,
-  )
+const withDatastoreFix = (host: HostVerdicts, fix: CauseFix): HostVerdicts =>
+  mapVerdicts(host, (verdict) => (LOST_DATA.has(verdict.reason) ? { ...verdict, fix } : verdict))
 
 /**
  * Marks the verdicts that follow from a fault of the cluster or of another host. `isRecent` says whether a
@@ -239,11 +230,12 @@ export const explainAcrossHosts = (
     ...causes,
     dns: causes.stopped(({ service }) => service === 'dns') ?? dnsCauseOf(explained),
   }
+  const datastoreFix = damagedDatastoreFix(cluster.EtcdQuorum, input)
   return {
     cluster: explained,
     hosts: hosts.map(({ member, verdicts }) => ({
       member,
-      verdicts: withDatastoreFix(explainFromElsewhere(verdicts, shared), cluster, input),
+      verdicts: withDatastoreFix(explainFromElsewhere(verdicts, shared), datastoreFix),
     })),
   }
 }

@@ -4,7 +4,6 @@ import {
   type Finding,
   formatMessage,
   formatNameList,
-  type Message,
   type NetworkPath,
   type ToCoordinatorBody,
 } from '@drover/protocol'
@@ -18,12 +17,6 @@ export type ProbedPath = {
   readonly to: ProbeEndpoint
   readonly path: NetworkPath
 }
-
-/**
- * A problem on one network path. The message's `others` argument is filled in once all affected source hosts
- * are known.
- */
-type PathProblem = { readonly level: Finding['level']; readonly said: Message }
 
 /** No host can join the cluster without these ports. */
 const JOIN_PORT_PURPOSES: ReadonlySet<string> = new Set([
@@ -41,67 +34,47 @@ const labelOf = ({ name, secondFamily }: ProbeEndpoint): string =>
 const overFamily = (port: string, { secondFamily }: ProbeEndpoint): string =>
   secondFamily === undefined ? port : `${port} over ${secondFamily}`
 
-const portProblems = ({ to, path }: ProbedPath): readonly PathProblem[] =>
-  path.ports.flatMap(({ proto, port, state, for: what }) =>
-    state === 'closed' || state === 'silent'
-      ? [
-          {
-            level: JOIN_PORT_PURPOSES.has(what) && to.role === 'server' ? 'fatal' : 'asks',
-            said: createMessage(state === 'closed' ? 'finding.port-closed' : 'finding.port-silent', {
-              host: to.name,
-              port: overFamily(`${String(port)}/${proto}`, to),
-              what,
-              others: '',
-            }),
-          },
-        ]
-      : [],
-  )
+const portProblems = ({ to, path }: ProbedPath): readonly Finding[] =>
+  path.ports.flatMap(({ proto, port, state, for: what }) => {
+    if (state !== 'closed' && state !== 'silent') return []
+    const level = JOIN_PORT_PURPOSES.has(what) && to.role === 'server' ? 'fatal' : 'asks'
+    const code = state === 'closed' ? 'finding.port-closed' : 'finding.port-silent'
+    const args = { host: to.name, port: overFamily(`${String(port)}/${proto}`, to), what }
+    return finding(level, createMessage(code, args))
+  })
 
 /** A single lost datagram isn't reported. */
-const lossProblems = ({ to, path }: ProbedPath): readonly PathProblem[] => {
+const lossProblems = ({ to, path }: ProbedPath): readonly Finding[] => {
   const { sent = 0, lost = 0 } = path.underlay ?? path.overlay ?? {}
-  const message = createMessage('finding.path-loss', {
-    host: labelOf(to),
-    percent: Math.round((100 * lost) / sent),
-    others: '',
-  })
-  return lost > 1 && lost < sent ? [{ level: 'asks', said: message }] : []
+  const args = { host: labelOf(to), percent: Math.round((100 * lost) / sent) }
+  return lost > 1 && lost < sent ? [finding('asks', createMessage('finding.path-loss', args))] : []
 }
 
-const underlayProblems = (
-  spec: ClusterSpec,
-  { to, path: { underlay } }: ProbedPath,
-): readonly PathProblem[] => {
+const underlayProblems = (spec: ClusterSpec, { to, path: { underlay } }: ProbedPath): readonly Finding[] => {
   if (underlay === null || underlay.pathMtu === 0 || underlay.pathMtu >= underlay.mtu) return []
   const { overhead } = podNetworkOf(spec)
   const { mtu, pathMtu } = underlay
-  const args = { host: labelOf(to), mtu, pathMtu, podMtu: mtu - overhead, overhead, others: '' }
-  return [{ level: 'asks', said: createMessage('finding.path-mtu', args) }]
+  const args = { host: labelOf(to), mtu, pathMtu, podMtu: mtu - overhead, overhead }
+  return [finding('asks', createMessage('finding.path-mtu', args))]
 }
 
 const overlayProblems = (
   spec: ClusterSpec,
   { to, path: { overlay, pod } }: ProbedPath,
-): readonly PathProblem[] => {
+): readonly Finding[] => {
   if (overlay === null) return []
   const { overhead, ports } = podNetworkOf(spec)
-  const args = { host: labelOf(to), others: '' }
+  const host = labelOf(to)
   const { mtu, pathMtu } = overlay
   if (pathMtu === 0) {
-    const port = ports.length === 0 ? spec.network.pods : `${ports.join(', ')}/udp`
-    return [
-      {
-        level: 'fatal',
-        said: createMessage('finding.overlay-cut', { ...args, host: to.name, port: overFamily(port, to) }),
-      },
-    ]
+    const port = overFamily(ports.length === 0 ? spec.network.pods : `${ports.join(', ')}/udp`, to)
+    return [finding('fatal', createMessage('finding.overlay-cut', { host: to.name, port }))]
   }
   const sizes = { podMtu: mtu, podPathMtu: pathMtu, pathMtu: pathMtu + overhead }
   return [
-    ...(pathMtu < mtu ? [createMessage('finding.overlay-mtu', { ...args, ...sizes })] : []),
-    ...(pod === false ? [createMessage('finding.pod-unreached', args)] : []),
-  ].map((message) => ({ level: 'fatal', said: message }))
+    ...(pathMtu < mtu ? [createMessage('finding.overlay-mtu', { host, ...sizes })] : []),
+    ...(pod === false ? [createMessage('finding.pod-unreached', { host })] : []),
+  ].map((message) => finding('fatal', message))
 }
 
 const isCut = ({ path }: ProbedPath): boolean => path.overlay?.pathMtu === 0
@@ -119,20 +92,17 @@ const orientTowardsCause = (all: readonly ProbedPath[]): ((one: ProbedPath) => P
 
 /**
  * Turns probe results into findings. Each problem is reported once for the target host, and lists all source
- * hosts that hit it.
+ * hosts that hit it in its argument `others`.
  */
 export const findNetworkPathProblems = (
   spec: ClusterSpec,
   all: readonly ProbedPath[],
 ): readonly Finding[] => {
-  const problemsByKey = new Map<
-    string,
-    { readonly fault: PathProblem; readonly to: ProbeEndpoint; readonly from: string[] }
-  >()
-  const record = ({ from, to }: ProbedPath, faults: readonly PathProblem[]): void => {
+  const problemsByKey = new Map<string, Finding & { readonly from: string[] }>()
+  const record = ({ from, to }: ProbedPath, faults: readonly Finding[]): void => {
     for (const fault of faults) {
       const key = JSON.stringify(fault.said)
-      problemsByKey.getOrInsert(key, { fault, to, from: [] }).from.push(from.name)
+      problemsByKey.getOrInsert(key, { ...fault, on: [to.id], from: [] }).from.push(from.name)
     }
   }
   const orient = orientTowardsCause(all)
@@ -140,8 +110,8 @@ export const findNetworkPathProblems = (
     record(one, [...portProblems(one), ...lossProblems(one), ...underlayProblems(spec, one)])
     record(orient(one), overlayProblems(spec, orient(one)))
   }
-  return [...problemsByKey.values()].map(({ fault: { level, said: message }, to, from }) =>
-    finding(level, { ...message, args: { ...message.args, others: formatNameList(from) } }, [to.id]),
+  return [...problemsByKey.values()].map(({ level, said: message, on, from }) =>
+    finding(level, { ...message, args: { ...message.args, others: formatNameList(from) } }, on),
   )
 }
 

@@ -1,21 +1,16 @@
-import { type Finding, isRestorableSnapshot, createMessage, type Time, type HostId } from '@drover/protocol'
+import { type Finding, createMessage, type Time, type HostId } from '@drover/protocol'
 import { pluralize, formatDuration, formatUtcDate } from '@drover/protocol/summary'
 import { finding } from '../../core/planner/finding.ts'
 import { serverIdsOf } from '../../backups/snapshots/restore-candidates.ts'
 import { isSnapshotFutureDated } from '../../core/backups/retention.ts'
 import type { UploadRefusal } from '../../core/health/input.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
-import {
-  backupsOfCluster,
-  hasWrongDate,
-  isFromBeforeEtcd,
-  newestBackupAt,
-} from '../../backups/catalog/cluster-backups.ts'
+import { backupsOfCluster, newestBackupAt } from '../../backups/catalog/cluster-backups.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
 import { reportedSnapshotsOf } from '../../backups/snapshots/reported-snapshots.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { memberHostsOf } from '../../fleet/state/queries.ts'
-import { nextSnapshotAfter } from './snapshots.ts'
+import { goodSnapshotsOf, nextSnapshotAfter } from './snapshots.ts'
 import { uploadErrorsOf, uploadRefusalsOf } from '../../hosts/orders/snapshot-uploads.ts'
 import { MAX_CLOCK_OFFSET_MS } from '../../core/health/host-verdicts.ts'
 import { latenessOf } from '../../fleet/state/absences.ts'
@@ -37,13 +32,8 @@ const backupDueSince = (state: FleetState, cluster: ClusterRow, now: Time): Time
   const newest = newestBackupAt(state, cluster, now) ?? cluster.createdAt
   const intact = backupsOfCluster(state, cluster).filter(({ damage }) => damage === undefined)
   const copied = new Set(intact.map(({ snapshot }) => snapshot.name))
-  const pending = reportedSnapshotsOf(state, cluster)
-    .filter(
-      ({ host, snapshot }) =>
-        !uploadRefusalsOf(state).has(host) && isRestorableSnapshot(snapshot, cluster.name),
-    )
-    .filter(({ snapshot }) => !copied.has(snapshot.name) && !hasWrongDate(state, snapshot, now))
-    .filter(({ snapshot }) => !isFromBeforeEtcd(state, cluster, snapshot))
+  const pending = goodSnapshotsOf(state, cluster, now)
+    .filter(({ host, snapshot }) => !uploadRefusalsOf(state).has(host) && !copied.has(snapshot.name))
     .map(({ snapshot }) => snapshot.at)
     .filter((at) => at > newest)
   if (pending.length === 0) return null

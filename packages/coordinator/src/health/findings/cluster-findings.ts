@@ -51,34 +51,20 @@ import { applicationFindingsOf } from '../../core/health/application-problems.ts
 import { reportedProblemsOf } from '../../fleet/state/application-problems.ts'
 import { outageReadingsOf } from '../host-loss/outage-readings.ts'
 
-type HealthInputs = Pick<ClusterResponse, 'schedules' | 'etcd'> & {
+export type InspectedStatus = Pick<ClusterResponse, 'schedules' | 'etcd'> & {
   readonly addons: NonNullable<ClusterResponse['addons']>
-  readonly now: number
 }
+type HealthInputs = InspectedStatus & { readonly now: number }
 
-const findLateBackups = (
-  state: FleetState,
-  cluster: ClusterRow,
-  { schedules, now }: Pick<HealthInputs, 'schedules' | 'now'>,
-): readonly Finding[] =>
+const findLateBackups = (state: FleetState, cluster: ClusterRow, inputs: HealthInputs): readonly Finding[] =>
   mayGoAhead(state, cluster.name, 'backup-findings')
     ? [
-        ...findSnapshotProblems(state, cluster, { schedules, now }),
-        ...findBackupProblems(state, cluster, now),
-        ...checkBackupProtection(state, cluster, now).findings,
-        ...findVolumeProblems(state, cluster, now),
+        ...findSnapshotProblems(state, cluster, inputs),
+        ...findBackupProblems(state, cluster, inputs.now),
+        ...checkBackupProtection(state, cluster, inputs.now).findings,
+        ...findVolumeProblems(state, cluster, inputs.now),
       ]
     : []
-
-const findApplicationProblems = (
-  state: FleetState,
-  cluster: ClusterRow,
-  addons: ClusterResponse['addons'],
-): readonly Finding[] =>
-  applicationFindingsOf(cluster, reportedProblemsOf(state, cluster), {
-    addons,
-    outage: outageReadingsOf(state).get(cluster.name)?.outage,
-  })
 
 /**
  * Runs the health checks of a cluster as of `now` (ms), and returns its current and upcoming problems. When a
@@ -88,8 +74,10 @@ const findApplicationProblems = (
 export const findClusterProblems = (
   state: FleetState,
   cluster: ClusterRow,
-  { schedules, etcd, addons, now }: HealthInputs,
+  inputs: HealthInputs,
 ): Finding[] => {
+  const { etcd, addons, now } = inputs
+  const outage = outageReadingsOf(state).get(cluster.name)?.outage
   const quorum = quorumOfCluster(state, cluster, now)
   // Without a quorum, that is why nothing runs automatically.
   const isDown = quorum.state !== 'held' && quorum.voters.length > 0
@@ -114,7 +102,7 @@ export const findClusterProblems = (
     ...findBlockedNetworkPaths(state, cluster),
     ...findUnrecoveredPods(state, cluster, now),
     ...findFlappingHosts(state, cluster, now),
-    ...findLateBackups(state, cluster, { schedules, now }),
+    ...findLateBackups(state, cluster, inputs),
     ...findExpiringBackups(state, cluster, now),
     ...(blocked.length === 0 ? findMissingServers(state, cluster, { quorum, etcd }) : []),
     ...findStrayMembers(state, cluster, { quorum, etcd }),
@@ -123,7 +111,7 @@ export const findClusterProblems = (
     ...findLowEtcdSpace(state, cluster, now),
     ...findStuckCharts(state, cluster),
     ...findAddonProblems(state, cluster, addons),
-    ...findApplicationProblems(state, cluster, addons),
+    ...applicationFindingsOf(cluster, reportedProblemsOf(state, cluster), { addons, outage }),
     ...findFillingDisks(state, cluster, now),
     ...findLowRunTmpfsSpace(state, cluster),
     ...findLeakedTokens(state, cluster),

@@ -43,18 +43,14 @@ const isExpiring = ({ validFrom, expiresAt }: ServedWebTls, now: Time): boolean 
   now < expiresAt && expiresAt - now < Math.min(MAX_WARNING_MS, (expiresAt - validFrom) / 6)
 
 /** Reports the operator's certificate for browsers if it can't be loaded or will soon expire. */
-const findWebCertificateProblems = ({ served, problem }: WebTlsState, now: Time): Finding[] =>
-  [
-    ...(problem === null ? [] : [createMessage('finding.web-certificate-unusable', { ...problem })]),
-    ...(served !== null && isExpiring(served, now)
-      ? [
-          createMessage('finding.web-certificate-ends', {
-            url: served.url,
-            date: formatUtcDate(served.expiresAt),
-          }),
-        ]
-      : []),
-  ].map((message) => finding('asks', message))
+const findWebCertificateProblems = ({ served, problem }: WebTlsState, now: Time): Finding[] => {
+  const messages = problem === null ? [] : [createMessage('finding.web-certificate-unusable', { ...problem })]
+  if (served !== null && isExpiring(served, now)) {
+    const args = { url: served.url, date: formatUtcDate(served.expiresAt) }
+    messages.push(createMessage('finding.web-certificate-ends', args))
+  }
+  return messages.map((message) => finding('asks', message))
+}
 
 type Deps = Pick<Context, 'db' | 'state' | 'keys' | 'dataDir' | 'now' | 'wallTime'>
 

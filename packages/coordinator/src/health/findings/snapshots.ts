@@ -25,16 +25,13 @@ import { latenessOf } from '../../fleet/state/absences.ts'
  */
 const GRACE_MS = 2 * 3_600_000
 
-/** Returns when the newest good snapshot on the servers was taken, ignoring those with an implausible date. */
-const newestSnapshotAt = (state: FleetState, cluster: ClusterRow, now: number): number | null => {
-  const all = reportedSnapshotsOf(state, cluster)
+/** Returns the servers' snapshots that a restore could use, without those that have an implausible date. */
+export const goodSnapshotsOf = (state: FleetState, cluster: ClusterRow, now: number) =>
+  reportedSnapshotsOf(state, cluster)
     .filter(
       ({ snapshot }) => isRestorableSnapshot(snapshot, cluster.name) && !hasWrongDate(state, snapshot, now),
     )
     .filter(({ snapshot }) => !isFromBeforeEtcd(state, cluster, snapshot))
-    .map(({ snapshot }) => snapshot.at)
-  return all.length === 0 ? null : Math.max(...all)
-}
 
 /** Caches a spec's next scheduled snapshot time, because the time zone conversion is slow to set up. */
 const nextTimeCacheOf = memoizeByIdentity((_spec: ClusterRow['spec']) => new Map<number, number | null>())
@@ -65,7 +62,8 @@ const minuteOf = (at: number): string => `${new Date(at).toISOString().slice(0, 
  * are ignored, because it may have changed the schedule.
  */
 const findOverdueSnapshot = (state: FleetState, cluster: ClusterRow, now: number): Finding[] => {
-  const newest = newestSnapshotAt(state, cluster, now)
+  const times = goodSnapshotsOf(state, cluster, now).map(({ snapshot }) => snapshot.at)
+  const newest = times.length === 0 ? null : Math.max(...times)
   const run = state.runs.get(cluster.name)
   const planned = nextSnapshotAfter(
     cluster.spec,

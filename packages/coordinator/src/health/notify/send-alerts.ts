@@ -52,6 +52,17 @@ import { isStartUnderWay, unplannedRestartAlertOf } from '../../core/notify/unpl
 import { serverIdsIn } from '../../fleet/state/queries.ts'
 import { unplannedBootsOf } from '../../hosts/sessions/unplanned-boots.ts'
 
+const attentionAlertOf = (
+  message: Message,
+  details: Pick<Summary, 'cluster' | 'about' | 'lines'>,
+): Summary => ({
+  kind: 'finding',
+  mark: 'ask',
+  ...details,
+  sentence: ensureFullStop(`Drover needs attention: ${formatMessage(message)}`),
+  to: null,
+})
+
 /**
  * Turns the coordinator's own warnings into causes of alerts. Warnings with the same subject count as one
  * problem, which keeps its alert.
@@ -62,15 +73,10 @@ const coordinatorAlertsOf = (
 ): readonly Summary[] =>
   findings
     .filter(({ level }) => level !== 'note')
-    .map(({ said }) => ({
-      kind: 'finding',
-      mark: 'ask',
-      cluster: null,
-      about: [subjectOf(said)],
-      sentence: ensureFullStop(`Drover needs attention: ${formatMessage(said)}`),
-      lines: [ensureFullStop(`Next: ${remedyFor(said) ?? ''}`)],
-      to: null,
-    }))
+    .map(({ said }) => {
+      const lines = [ensureFullStop(`Next: ${remedyFor(said) ?? ''}`)]
+      return attentionAlertOf(said, { cluster: null, about: [subjectOf(said)], lines })
+    })
 
 const TARGET_BEHIND: MessageCode = 'finding.backup-target-behind'
 /** The findings whose grace period starts again when the coordinator restarts. */
@@ -113,17 +119,8 @@ export const rolloutAlertsOf = ({ rollouts }: FleetState, cluster: string | null
     if (state !== 'stopped' || message === null || (cluster !== null && message.args['name'] !== cluster))
       return []
     const visible = items.filter(({ name }) => cluster === null || name === cluster)
-    return {
-      kind: 'finding',
-      mark: 'ask',
-      cluster,
-      about: [`rollout ${id}`],
-      sentence: ensureFullStop(`Drover needs attention: ${formatMessage(message)}`),
-      lines: [
-        ...nextStepsOf({ id, message, items: visible, strategy: visibleStrategyOf(strategy, cluster) }),
-      ],
-      to: null,
-    }
+    const steps = nextStepsOf({ id, message, items: visible, strategy: visibleStrategyOf(strategy, cluster) })
+    return attentionAlertOf(message, { cluster, about: [`rollout ${id}`], lines: [...steps] })
   })
 
 /**

@@ -64,14 +64,15 @@ const createOverview = (
   // With a lock for each scope, a reader doesn't wait for a full refresh.
   const locks = { all: createLock(), changed: createLock() }
   let last: OverviewEntries = { clusters: [], hosts: [] }
-  let overview: Overview = {
-    seq: (context.epoch % SEQ_RANGES) * SEQS_PER_EPOCH,
-    at: 0,
+  const overviewOf = ({ clusters, hosts }: OverviewEntries, at: number, seq: number): Overview => ({
+    seq,
+    at,
     startedAt,
     version,
-    clusters: [],
-    hosts: [],
-  }
+    clusters: [...clusters],
+    hosts: [...hosts],
+  })
+  let overview = overviewOf(last, 0, (context.epoch % SEQ_RANGES) * SEQS_PER_EPOCH)
   const refresh = async (scope: RefreshScope): Promise<Overview> => {
     const entries = await cache.refresh(scope)
     const diff = diffOverview(last, entries)
@@ -80,13 +81,7 @@ const createOverview = (
     const left = diff === null ? new Set<string>() : clustersLosingHosts(last, diff)
     last = entries
     if (diff === null && at - overview.at < MAX_UNCHANGED_AGE_MS) return overview
-    overview = {
-      ...overview,
-      seq: after + (diff === null ? 0 : 1),
-      at,
-      clusters: [...entries.clusters],
-      hosts: [...entries.hosts],
-    }
+    overview = overviewOf(entries, at, after + (diff === null ? 0 : 1))
     if (diff !== null) publish({ after, seq: overview.seq, at, ...diff }, overview, left)
     return overview
   }
@@ -107,10 +102,8 @@ const createOverview = (
     current,
     latest: () => (isLarge() && now() - full.beganAt < MAX_LATEST_AGE_MS ? refreshChanged() : current()),
     healthOf: cache.healthOf,
-    ofCluster: async (name: string): Promise<Overview> => {
-      const { clusters, hosts } = await readClusterEntries(context, name)
-      return { ...overview, at: context.now(), clusters: [...clusters], hosts: [...hosts] }
-    },
+    ofCluster: async (name: string) =>
+      overviewOf(await readClusterEntries(context, name), now(), overview.seq),
     refresh: (scope: RefreshScope) => locks[scope](() => refresh(scope)),
     markChanged: cache.markChanged,
     seq: () => overview.seq,

@@ -38,22 +38,14 @@ const machineOf = memoizeByIdentity((inventory: Inventory) => {
   return { ...hardwareOf(inventory), via, ip: source ?? '', freeMb, fsyncUs: fsyncP99Us }
 })
 
-const k3sOf = ({ facts }: HostRow): Pick<HostOverview, 'k3s' | 'fatal' | 'version'> => {
+/** The last state of a disconnected host proves nothing. */
+const k3sOf = ({ facts }: HostRow, isOnline: boolean): Pick<HostOverview, 'k3s' | 'fatal' | 'version'> => {
   if (facts === null) return { k3s: null, fatal: null, version: null }
   const { k3s } = facts.value.facts
   const version = displayedK3sVersion(facts.value.facts)
-  return {
-    k3s: k3s && k3s.state,
-    fatal: k3s === null || k3s.state === 'active' ? null : k3s.lastFatal,
-    version,
-  }
+  if (k3s === null || !isOnline) return { k3s: k3s && 'unknown', fatal: null, version }
+  return { k3s: k3s.state, fatal: k3s.state === 'active' ? null : k3s.lastFatal, version }
 }
-
-const withoutLastState = ({ k3s, version }: ReturnType<typeof k3sOf>): ReturnType<typeof k3sOf> => ({
-  k3s: k3s && 'unknown',
-  fatal: null,
-  version,
-})
 
 /**
  * Every heartbeat remeasures the clock offset. Small offsets are ignored and the rest rounded, so that jitter
@@ -121,7 +113,7 @@ export const buildHostEntry = (
     agent: row.agentVersion,
     clockMs: roundedClockOffset(clockOffsetMs),
     ...pendingRebootOf(row),
-    ...(online ? k3sOf(row) : withoutLastState(k3sOf(row))),
+    ...k3sOf(row, online),
     ...machineOf(row.inventory.sections),
     ...membership,
   }

@@ -81,34 +81,30 @@ export const hostMembershipsOf = (observed: ObservedCluster): ReadonlyMap<HostId
     const reached = (online && hasActiveRun(observed)) || (own.healthy ?? (hasPeerReports ? false : null))
     return { member: own.member, leads: own.leader, reached }
   }
+  const membershipOf = (id: HostId, member: Member): HostMembership => {
+    const { reached, ...etcd } = inEtcd(member)
+    const occupant = occupantOf(view.outage, member.host)
+    return {
+      cluster: row.name,
+      role: member.role,
+      ip: member.ip,
+      ...etcd,
+      others: {
+        node: hasFreshServerReport ? nodeOf(member) : null,
+        reached,
+        ...(isOnlyKernelAnswering(view.outage, member.host) ? { answers: true } : {}),
+        ...(occupant && { occupant }),
+      },
+      does: steps.get(id) ?? null,
+      ...(isAbsenceExpected(state, id, now) ? { rebooting: true } : {}),
+      ...poweredOffViewOf(state, id, now),
+      ...(member.node === 'cordoned' ? { cordoned: true } : {}),
+    }
+  }
   return new Map(
     view.members.flatMap((member) => {
       const id = ids.get(member.host)
-      if (id === undefined) return []
-      const { reached, ...etcd } = inEtcd(member)
-      const occupant = occupantOf(view.outage, member.host)
-      const others = {
-        node: hasFreshServerReport ? nodeOf(member) : null,
-        reached,
-        ...(isOnlyKernelAnswering(view.outage, member.host) ? { answers: true as const } : {}),
-        ...(occupant && { occupant }),
-      }
-      return [
-        [
-          id,
-          {
-            cluster: row.name,
-            role: member.role,
-            ip: member.ip,
-            ...etcd,
-            others,
-            does: steps.get(id) ?? null,
-            ...(isAbsenceExpected(state, id, now) ? { rebooting: true } : {}),
-            ...poweredOffViewOf(state, id, now),
-            ...(member.node === 'cordoned' ? { cordoned: true } : {}),
-          },
-        ],
-      ]
+      return id === undefined ? [] : [[id, membershipOf(id, member)]]
     }),
   )
 }

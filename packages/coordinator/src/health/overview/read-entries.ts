@@ -39,7 +39,7 @@ export const createHostEntryCache = (state: FleetState): HostEntries => {
     const sources = hostEntrySourcesOf(state, row, membership)
     if (cached !== undefined && isSameSources(cached.sources, sources)) return false
     const fresh = buildHostEntry(state, row, membership)
-    const entry = cached !== undefined && isDeepStrictEqual(cached.entry, fresh) ? cached.entry : fresh
+    const entry = reuse(cached?.entry, fresh)
     cache.set(id, { sources, entry })
     return entry === fresh
   }

@@ -1,7 +1,8 @@
-import type { AddonSpec, ClusterResponse, HostId, ReportedFacts, Time } from '@drover/protocol'
+import type { AddonSpec, ClusterResponse, ReportedFacts, Time } from '@drover/protocol'
 import { type AddonManifest, addonsWithPendingUpdate } from '../../core/planner/addons/index.ts'
 import { resolvedChartOf } from '../../core/planner/addons/resolve-charts.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
+import { serverIdsIn } from '../../fleet/state/queries.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { plannedManifests } from '../../clusters/plans/planned-manifests.ts'
@@ -12,12 +13,10 @@ type AddonFiles = readonly [AddonSpec, readonly AddonManifest[]]
 type Server = { readonly host: string; readonly manifests: ReportedFacts['manifests'] }
 
 const serversOf = (state: FleetState, { resolved: { roles } }: ClusterRow): readonly Server[] =>
-  (Object.keys(roles) as HostId[])
-    .filter((id) => roles[id] === 'server')
-    .map((id) => ({
-      host: hostNameOf(state, id),
-      manifests: state.hosts.get(id)?.facts?.value.facts.manifests ?? {},
-    }))
+  serverIdsIn(roles).map((id) => ({
+    host: hostNameOf(state, id),
+    manifests: state.hosts.get(id)?.facts?.value.facts.manifests ?? {},
+  }))
 
 const reportsOn = (servers: readonly Server[], { name }: AddonManifest): readonly ManifestReport[] =>
   servers.flatMap(({ manifests }) => manifests[name] ?? [])
@@ -40,15 +39,9 @@ const rollbackOf = (servers: readonly Server[], files: readonly AddonManifest[])
       report.chart?.rolledBack?.sha256 === file.sha256 ? [report.chart] : [],
     ),
   )
-  return chart?.rolledBack === undefined
-    ? {}
-    : {
-        version: chart.version ?? null,
-        applied: false,
-        ready: false,
-        said: chart.rolledBack.said,
-        rolledBack: true,
-      }
+  if (chart?.rolledBack === undefined) return {}
+  const { said } = chart.rolledBack
+  return { version: chart.version ?? null, applied: false, ready: false, said, rolledBack: true }
 }
 
 /**

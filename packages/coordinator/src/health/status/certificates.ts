@@ -2,6 +2,7 @@ import { X509Certificate } from 'node:crypto'
 import type { CertificatesResponse, HostCertificates, HostId } from '@drover/protocol'
 import { memoizeByIdentity } from '../../system/memoize.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
+import { memberIdsIn, serverIdsIn } from '../../fleet/state/queries.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 
@@ -50,14 +51,8 @@ const hostCertificates = (
 }
 
 /** Returns the cluster's CAs from the first server that reports any, because all servers have the same ones. */
-const clusterAuthorities = (
-  state: FleetState,
-  { name, resolved }: ClusterRow,
-  ids: readonly HostId[],
-): CertificatesResponse => {
-  const reported = ids
-    .filter((id) => resolved.roles[id] === 'server')
-    .map((id) => reportedCertificates(state, id))
+const clusterAuthorities = (state: FleetState, { name, resolved }: ClusterRow): CertificatesResponse => {
+  const reported = serverIdsIn(resolved.roles).map((id) => reportedCertificates(state, id))
   const first = reported.find((one) => Object.keys(one?.authorities ?? {}).length > 0)
   const isOld = reported.length > 0 && reported.every((one) => one === undefined)
   return {
@@ -79,13 +74,10 @@ export const coordinatorCertificate = (own: string): CertificatesResponse => ({
 export const clusterCertificates = (
   state: FleetState,
   cluster: ClusterRow,
-): readonly CertificatesResponse[] => {
-  const ids = Object.keys(cluster.resolved.roles) as HostId[]
-  return [
-    clusterAuthorities(state, cluster, ids),
-    ...ids.flatMap((id) => hostCertificates(state, cluster, id)),
-  ]
-}
+): readonly CertificatesResponse[] => [
+  clusterAuthorities(state, cluster),
+  ...memberIdsIn(cluster.resolved.roles).flatMap((id) => hostCertificates(state, cluster, id)),
+]
 
 /** Lists the certificates of all clusters and the coordinator, earliest expiry first. */
 export const certificatesView = (state: FleetState, own: string): CertificatesResponse[] =>

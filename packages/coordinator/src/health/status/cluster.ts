@@ -14,7 +14,7 @@ import { confirmedNodeLookup, newestServerReportAt, type NodeLookup } from '../.
 import { plannerFactsOf } from '../../fleet/state/planner-view.ts'
 import { type ObservedCluster, observedClusterOf } from '../../fleet/state/observed-cluster.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
-import { isHostOnline } from '../../fleet/state/queries.ts'
+import { isHostOnline, memberIdsIn } from '../../fleet/state/queries.ts'
 import { createAdviser } from '../advice.ts'
 import { addonsView } from './addons.ts'
 import { autoPatchView } from './auto-patch.ts'
@@ -22,7 +22,7 @@ import { etcdView } from './etcd.ts'
 import { findRefusedBackupUploads } from '../findings/backups.ts'
 import { schedulesView } from './schedules.ts'
 import { findingView, waitView, serversFirst } from '../../clusters/plans/plan-view.ts'
-import { findClusterProblems } from '../findings/cluster-findings.ts'
+import { findClusterProblems, type InspectedStatus } from '../findings/cluster-findings.ts'
 import { hasFreshReport } from '../../core/planner/cluster-state/freshness.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
 import { firewallView } from './ports.ts'
@@ -30,24 +30,10 @@ import { outageReadingsOf } from '../host-loss/outage-readings.ts'
 import { poweredOffViewOf } from '../../fleet/state/host-power.ts'
 
 type Member = ClusterResponse['members'][number]
-type ViewInputs = {
-  readonly state: FleetState
-  readonly cluster: ClusterRow
-  readonly nodeOf: NodeLookup
-  readonly now: number
-}
+type ViewInputs = { readonly cluster: ClusterRow; readonly nodeOf: NodeLookup; readonly now: number }
 
-/** Builds the API view of a cluster's hosts as of `now` (ms), servers first. */
-const clusterMembersView = (inputs: ViewInputs): Member[] =>
-  Object.entries(inputs.cluster.resolved.roles)
-    .map(([id, role]) => memberView(inputs, id as HostId, role))
-    .toSorted(serversFirst)
-
-const memberView = (
-  { state, cluster, nodeOf, now }: ViewInputs,
-  id: HostId,
-  role: Member['role'],
-): Member => {
+const memberView = (state: FleetState, id: HostId, { cluster, nodeOf, now }: ViewInputs): Member => {
+  const role = cluster.resolved.roles[id] ?? 'agent'
   const host = state.hosts.get(id)
   const { ip = '', name: nodeName, externalIps } = cluster.resolved.node[id] ?? {}
   if (host === undefined) return { host: hostNameOf(state, id), role, ip, ...UNKNOWN_MEMBER }
@@ -93,7 +79,7 @@ export const vipView = (
   now: number,
 ): Pick<ClusterResponse, 'vip'> => {
   if (spec.vip === undefined) return {}
-  const hosts = (Object.keys(resolved.roles) as HostId[]).flatMap((id) => {
+  const hosts = memberIdsIn(resolved.roles).flatMap((id) => {
     const host = state.hosts.get(id)
     if (host === undefined || !isHostOnline(state, host)) return []
     const { own, seenAt } = plannerFactsOf(host)
@@ -109,15 +95,7 @@ const reasonsView = memoizeByIdentity((why: ResolvedConfig['why']): ClusterRespo
 const apiStateOf = (api: ObservedCluster['api'], now: number): ClusterResponse['api'] =>
   api !== undefined && now - api.seenAt <= STALE_AFTER_MS.host ? api.value : 'unknown'
 
-const outageView = (state: FleetState, { name }: ClusterRow): Pick<ClusterResponse, 'outage'> => {
-  const reading = outageReadingsOf(state).get(name)
-  return reading === undefined ? {} : { outage: reading.outage }
-}
-
-type Inspection = Pick<ClusterResponse, 'schedules' | 'etcd'> & {
-  readonly addons: NonNullable<ClusterResponse['addons']>
-  readonly problems: readonly Finding[]
-}
+type Inspection = InspectedStatus & { readonly problems: readonly Finding[] }
 
 /** Returns the status of a cluster's schedules, etcd and add-ons as of `now` (ms), and its problems. */
 export const inspectCluster = (state: FleetState, cluster: ClusterRow, now: number): Inspection => {
@@ -154,6 +132,8 @@ export const clusterView = (
 ): ClusterResponse => {
   const { now, pending } = options
   const observation = observedClusterOf(state, cluster)
+  const nodeOf = confirmedNodeLookup(state, cluster, observation)
+  const reading = outageReadingsOf(state).get(cluster.name)
   const round = state.plans.get(cluster.name)
   const api = newestServerReportAt(state, cluster) === null ? undefined : observation.api
   const { schedules, etcd, addons, problems } = inspectCluster(state, cluster, now)
@@ -169,17 +149,14 @@ export const clusterView = (
     apiEndpoint: apiUrl(cluster.resolved.apiEndpoint),
     api: apiStateOf(api, now),
     ...vipView(state, cluster, now),
-    members: clusterMembersView({
-      state,
-      cluster,
-      nodeOf: confirmedNodeLookup(state, cluster, observation),
-      now,
-    }),
+    members: memberIdsIn(cluster.resolved.roles)
+      .map((id) => memberView(state, id, { cluster, nodeOf, now }))
+      .toSorted(serversFirst),
     etcd,
     schedules,
     ...(cluster.spec.addons === undefined ? {} : { addons }),
     ...autoPatchView(state, cluster, now),
-    ...outageView(state, cluster),
+    ...(reading && { outage: reading.outage }),
     why: reasonsView(cluster.resolved.why),
     run: (state.runs.get(cluster.name)?.id ?? null) as ClusterResponse['run'],
     pending: pending as ClusterResponse['pending'],

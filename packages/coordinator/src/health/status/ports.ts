@@ -58,12 +58,11 @@ type OfRole = Exclude<OpeningResponse['on'], 'one'>
 const byRole = (cluster: ClusterRow): readonly (readonly [OfRole, PortOpening])[] => {
   const servers = portOpeningsOf(cluster.spec, 'server')
   const agents = idsOf(cluster, 'agent').length > 0 ? portOpeningsOf(cluster.spec, 'agent') : servers
-  const [onServers, onAgents] = [servers, agents].map((all) => new Set(all.map(openingKey)))
+  const isIn = (all: readonly PortOpening[], one: PortOpening): boolean =>
+    all.map(openingKey).includes(openingKey(one))
   return [
-    ...servers.map((one) => [onAgents?.has(openingKey(one)) === true ? 'all' : 'servers', one] as const),
-    ...agents
-      .filter((one) => onServers?.has(openingKey(one)) !== true)
-      .map((one) => ['agents', one] as const),
+    ...servers.map((one) => [isIn(agents, one) ? 'all' : 'servers', one] as const),
+    ...agents.filter((one) => !isIn(servers, one)).map((one) => ['agents', one] as const),
   ]
 }
 

@@ -8,6 +8,7 @@ import {
 import type { ClusterRow } from '../../store/clusters.ts'
 import { type ScheduledJob, isJobOfCluster, scheduledJobIdOf } from '../../store/backups/scheduled-job.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
+import { memberIdsIn } from '../../fleet/state/queries.ts'
 import { schedulesView } from './schedules.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
 
@@ -21,19 +22,11 @@ export const scheduledJobsView = (state: FleetState, now: number): ScheduledJobR
     .toSorted((a, b) => b.planned - a.planned)
 
 const upcomingJobs = (state: FleetState, cluster: ClusterRow, now: number): readonly ScheduledJobResponse[] =>
-  schedulesView(state, cluster, now).flatMap(({ host, name, nextAt }) =>
-    nextAt === null
-      ? []
-      : [
-          {
-            ...identify(cluster, { host, schedule: name, planned: nextAt }),
-            state: 'due' as const,
-            attempts: 0,
-            endedAt: null,
-            message: null,
-          },
-        ],
-  )
+  schedulesView(state, cluster, now).flatMap(({ host, name, nextAt }) => {
+    if (nextAt === null) return []
+    const job = identify(cluster, { host, schedule: name, planned: nextAt })
+    return { ...job, state: 'due', attempts: 0, endedAt: null, message: null }
+  })
 
 type JobKey = Pick<ScheduledJobResponse, 'host' | 'schedule' | 'planned'>
 
@@ -45,9 +38,6 @@ const identify = (
   cluster: ClusterNameSchema.parse(cluster.name),
   snapshot: `${named.schedule}-${formatCompactTime(named.planned)}`,
 })
-
-const finishedJobs = (state: FleetState, cluster: ClusterRow): readonly ScheduledJobResponse[] =>
-  Object.keys(cluster.resolved.roles).flatMap((id) => finishedJobsOn(state, cluster, id as HostId))
 
 /**
  * Returns the last attempt of each scheduled job, newest first. The last attempt determines the job's
@@ -62,28 +52,17 @@ const lastAttemptsOn = (state: FleetState, cluster: ClusterRow, id: HostId): rea
   return [...last.values()]
 }
 
-const finishedJobsOn = (
-  state: FleetState,
-  cluster: ClusterRow,
-  id: HostId,
-): readonly ScheduledJobResponse[] =>
-  lastAttemptsOn(state, cluster, id).flatMap((row) => finishedJobView(state, cluster, { id, row }) ?? [])
-
-type FinishedJob = { readonly id: HostId; readonly row: ScheduledJob }
-
-const finishedJobView = (
-  state: FleetState,
-  cluster: ClusterRow,
-  { id, row }: FinishedJob,
-): ScheduledJobResponse | null => {
-  const job = parseScheduledJobId(scheduledJobIdOf(row))
-  return job === null
-    ? null
-    : {
+const finishedJobs = (state: FleetState, cluster: ClusterRow): readonly ScheduledJobResponse[] =>
+  memberIdsIn(cluster.resolved.roles).flatMap((id) =>
+    lastAttemptsOn(state, cluster, id).flatMap((row) => {
+      const job = parseScheduledJobId(scheduledJobIdOf(row))
+      if (job === null) return []
+      return {
         ...identify(cluster, { host: hostNameOf(state, id), schedule: job.schedule, planned: job.at }),
         state: row.state,
         attempts: row.attempt,
         endedAt: row.endedAt,
         message: row.message,
       }
-}
+    }),
+  )

@@ -1,6 +1,5 @@
 import {
   type ClusterResponse,
-  type HostId,
   parseCron,
   parseStrictJson,
   nextCronTime,
@@ -10,6 +9,7 @@ import {
 } from '@drover/protocol'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
+import { memberIdsIn } from '../../fleet/state/queries.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
 
 /**
@@ -21,8 +21,7 @@ export const schedulesView = (
   cluster: ClusterRow,
   now: number,
 ): ClusterResponse['schedules'] =>
-  Object.keys(cluster.resolved.roles).flatMap((key) => {
-    const id = key as HostId
+  memberIdsIn(cluster.resolved.roles).flatMap((id) => {
     const fact = state.hosts.get(id)?.facts?.value.facts.schedule ?? null
     if (fact === null) return []
     const host = hostNameOf(state, id)
