@@ -1,7 +1,7 @@
-import { type ClusterResponse, createMessage, type Finding, k3sAddonName } from '@drover/protocol'
+import { type ClusterResponse, type Finding, k3sAddonName } from '@drover/protocol'
 import { unrecordedAddonsOf } from '../../core/planner/addons/unrecorded-manifests.ts'
 import { ownFactsIn } from '../../fleet/state/own-facts.ts'
-import { finding } from '../../core/planner/finding.ts'
+import { notice, warning } from './levels.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { memberHostsOf } from '../../fleet/state/queries.ts'
@@ -29,20 +29,14 @@ export const findAddonProblems = (
     .flatMap(({ name, ready, said: message, changedOn, rolledBack, hasUpdate }): readonly Finding[] => {
       const args = { cluster: cluster.name, name }
       if (changedOn.length > 0)
-        return [
-          finding('asks', createMessage('finding.addon-changed', { ...args, hosts: changedOn.join(', ') })),
-        ]
-      if (rolledBack)
-        return [finding('asks', createMessage('finding.addon-rolled-back', { ...args, why: message ?? '' }))]
-      if (ready) return hasUpdate ? [finding('note', createMessage('finding.addon-update', args))] : []
-      const why =
-        message === null
-          ? createMessage('finding.addon-late', args)
-          : createMessage('finding.addon-late.why', { ...args, why: message })
-      return [finding('asks', why)]
+        return [warning('finding.addon-changed', { ...args, hosts: changedOn.join(', ') })]
+      if (rolledBack) return [warning('finding.addon-rolled-back', { ...args, why: message ?? '' })]
+      if (ready) return hasUpdate ? [notice('finding.addon-update', args)] : []
+      return message === null
+        ? [warning('finding.addon-late', args)]
+        : [warning('finding.addon-late.why', { ...args, why: message })]
     })
-  const warn = (name: string): Finding =>
-    finding('asks', createMessage('finding.addon-unrecorded', { cluster: cluster.name, name }))
+  const warn = (name: string): Finding => warning('finding.addon-unrecorded', { cluster: cluster.name, name })
   return [...unrecorded.map(warn), ...problems]
 }
 
@@ -58,7 +52,5 @@ export const findStuckCharts = (
   const [newest] = reports.toSorted((a, b) => b.at - a.at)
   // Skip the charts of Drover's add-ons, because `findAddonProblems` reports those with a reason.
   const others = (newest?.charts ?? []).filter((chart) => !chart.startsWith(k3sAddonName('')))
-  return others.map((chart) =>
-    finding('asks', createMessage('finding.chart-stuck', { cluster: name, chart })),
-  )
+  return others.map((chart) => warning('finding.chart-stuck', { cluster: name, chart }))
 }

@@ -1,5 +1,5 @@
-import { createMessage, type Finding } from '@drover/protocol'
-import { finding } from '../../core/planner/finding.ts'
+import type { Finding } from '@drover/protocol'
+import { warning } from './levels.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { sharedTokensOf } from '../../hosts/orders/secrets/shared-token.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
@@ -10,11 +10,10 @@ export const findLeakedTokens = (state: FleetState, { name, resolved }: ClusterR
   const exposed = (['server-token', 'agent-token'] as const).find(
     (token) => exposedTokens !== undefined && (rotated[token] ?? 0) <= exposedTokens[token],
   )
-  if (exposed !== undefined)
-    return [finding('asks', createMessage('finding.token-exposed', { cluster: name, token: exposed }))]
+  if (exposed !== undefined) return [warning('finding.token-exposed', { cluster: name, token: exposed })]
   const isShared =
     sharedTokensOf(state).get(name) === true &&
     (rotated['server-token'] ?? 0) === 0 &&
     Object.values(roles).includes('agent')
-  return isShared ? [finding('asks', createMessage('finding.token-shared', { cluster: name }))] : []
+  return isShared ? [warning('finding.token-shared', { cluster: name })] : []
 }

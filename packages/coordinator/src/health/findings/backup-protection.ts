@@ -1,5 +1,5 @@
-import { createMessage, type Finding, formatMessage, type Time } from '@drover/protocol'
-import { finding } from '../../core/planner/finding.ts'
+import { type Finding, formatMessage, type Time } from '@drover/protocol'
+import { notice, warning } from './levels.ts'
 import { seriesOfCluster } from '../../backups/host-copies/update-placement.ts'
 import { timeDelays, backupDelaysOf } from './backup-delays.ts'
 import { recentBackupIndex, type TargetLocation } from '../../backups/catalog/backup-index.ts'
@@ -14,21 +14,19 @@ import { findDrillProblems } from './restore-drills.ts'
 
 const singleLocationFinding = (row: ClusterRow, single: SingleLocation): Finding => {
   const cluster = row.name
-  if (single.kind === 'no-other-host')
-    return finding('note', createMessage('finding.backup-no-other-host', { cluster }))
+  if (single.kind === 'no-other-host') return notice('finding.backup-no-other-host', { cluster })
   const on = single.host !== undefined && Object.hasOwn(row.resolved.roles, single.host) ? [single.host] : []
   const [member] = on
   const reason =
     member === undefined
       ? `${FOREIGN_HOST} should store it and doesn't. To see why: drover backup hosts`
       : formatMessage(single.reason)
-  return finding('asks', createMessage('finding.backup-one-location', { cluster, reason }), on)
+  return warning('finding.backup-one-location', { cluster, reason }, on)
 }
 
 const targetFinding = (cluster: string, { name: target, error }: TargetLocation): Finding => {
   const reason = error === null ? "its upload hasn't finished" : 'the target fails'
-  const message = createMessage('finding.backup-target-behind', { cluster, target, reason })
-  return finding('asks', message)
+  return warning('finding.backup-target-behind', { cluster, target, reason })
 }
 
 type Protection = Pick<MissingCopies, 'behind'> & { readonly findings: readonly Finding[] }

@@ -1,6 +1,7 @@
 import { type Finding, createMessage, type Time, type HostId } from '@drover/protocol'
 import { pluralize, formatDuration, formatUtcDate } from '@drover/protocol/summary'
 import { finding } from '../../core/planner/finding.ts'
+import { notice, warning } from './levels.ts'
 import { serverIdsOf } from '../../backups/snapshots/restore-candidates.ts'
 import { isSnapshotFutureDated } from '../../core/backups/retention.ts'
 import type { UploadRefusal } from '../../core/health/input.ts'
@@ -46,11 +47,9 @@ const findLateBackup = (state: FleetState, cluster: ClusterRow, now: Time): read
   const newest = newestBackupAt(state, cluster, now)
   const reason = uploadErrorsOf(state).get(cluster.name) ?? 'no upload has finished'
   const args = { cluster: cluster.name, reason }
-  const message =
-    newest === null
-      ? createMessage('finding.backup-missing', args)
-      : createMessage('finding.backup-late', { ...args, age: formatDuration(now - newest) })
-  return [finding('asks', message)]
+  return newest === null
+    ? [warning('finding.backup-missing', args)]
+    : [warning('finding.backup-late', { ...args, age: formatDuration(now - newest) })]
 }
 
 /** A damaged backup needs attention unless a newer one is intact. */
@@ -99,8 +98,7 @@ export const findRefusedBackupUploads = (state: FleetState, { resolved: { roles 
   memberHostsOf(state, roles).flatMap(({ id, name }) => {
     const refusal = uploadRefusalsOf(state).get(id)
     if (refusal === undefined || roles[id] !== 'server') return []
-    const message = createMessage('finding.copies-refused', { host: name, message: refusal.message })
-    return [finding('note', message, [id])]
+    return [notice('finding.copies-refused', { host: name, message: refusal.message }, [id])]
   })
 
 /** Returns the refusal if every server refuses uploads and the newest backup is missing or overdue. */
@@ -126,12 +124,7 @@ export const findExpiringBackups = (state: FleetState, cluster: ClusterRow, now:
     const count = grace === null ? 0 : countExpiringBackups(state, cluster, { kind, spec: cluster.spec, now })
     if (grace === null || count === 0) return []
     const args = { cluster: cluster.name, count: pluralize(count, BACKUP_NOUNS[kind]) }
-    const message =
-      grace.earlierCounts === null
-        ? createMessage('finding.backups-expiring', {
-            ...args,
-            day: formatUtcDate(grace.countedAt + grace.remainingMs),
-          })
-        : createMessage('finding.backups-expiring.unapplied', args)
-    return [finding('note', message)]
+    if (grace.earlierCounts !== null) return [notice('finding.backups-expiring.unapplied', args)]
+    const day = formatUtcDate(grace.countedAt + grace.remainingMs)
+    return [notice('finding.backups-expiring', { ...args, day })]
   })

@@ -1,6 +1,7 @@
 import { compareNames, createMessage, DAY_MS, type Finding, type Message } from '@drover/protocol'
 import { formatUtcDate } from '@drover/protocol/summary'
 import { finding } from '../../core/planner/finding.ts'
+import { warning } from './levels.ts'
 import { RENEW_BEFORE_MS, wantsCertificateRenewal } from '../../core/planner/rotation/renew-certificates.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { type CertificateExpiry, certificatesNearExpiry } from '../expiring-certificates.ts'
@@ -88,6 +89,5 @@ export const findOldCaCertificates = (
   )
   if (outdated.length === 0) return []
   const hosts = outdated.map((host) => host.name).toSorted(compareNames)
-  const message = createMessage('finding.old-issuer', { cluster: name, hosts: hosts.join(', ') })
-  return [finding('asks', message, idsOf(outdated))]
+  return [warning('finding.old-issuer', { cluster: name, hosts: hosts.join(', ') }, idsOf(outdated))]
 }

@@ -2,6 +2,7 @@ import { createMessage, type Finding, formatMessage, type Time } from '@drover/p
 import { COORDINATOR_SERIES } from '@drover/protocol/backups'
 import { formatNameList } from '@drover/protocol/summary'
 import { finding } from '../../core/planner/finding.ts'
+import { notice, warning } from './levels.ts'
 import { isCopyable } from '../../backups/host-copies/copy-status.ts'
 import { type DelayTimer, timeDelays, backupDelaysOf } from './backup-delays.ts'
 import { type BackupIndex, newestBackupOf, recentBackupIndex } from '../../backups/catalog/backup-index.ts'
@@ -24,9 +25,7 @@ type Input = { readonly index: BackupIndex; readonly delayOf: DelayTimer; readon
 const findLateBackup = (state: FleetState, { index, delayOf, now }: Input): Finding[] => {
   const task = state.tasks.get(COORDINATOR_BACKUP_TASK)
   if (task === undefined || task.state === 'held') return []
-  const late = (reason: string): Finding[] => [
-    finding('asks', createMessage('finding.coordinator-backup-late', { reason })),
-  ]
+  const late = (reason: string): Finding[] => [warning('finding.coordinator-backup-late', { reason })]
   const failure = task.failures.get(null)
   if (failure !== undefined && now - failure.since >= MIN_REPORTED_FAILURE_MS) return late(failure.message)
   const { at = -Infinity } = newestBackupOf(index.backupsOf(COORDINATOR_SERIES)) ?? {}
@@ -36,11 +35,9 @@ const findLateBackup = (state: FleetState, { index, delayOf, now }: Input): Find
 }
 
 const singleLocationFinding = (state: FleetState, single: SingleLocation): Finding => {
-  if (single.kind === 'no-other-host')
-    return finding('note', createMessage('finding.coordinator-no-other-host'))
+  if (single.kind === 'no-other-host') return notice('finding.coordinator-no-other-host')
   const { host, reason } = single
-  if (reason.code === 'copies.no-recovery-key')
-    return finding('asks', createMessage('finding.coordinator-backup-locked'))
+  if (reason.code === 'copies.no-recovery-key') return warning('finding.coordinator-backup-locked')
   // An unreachable member already causes an alert for its cluster.
   const hasAlert =
     reason.code === 'copies.unreachable' && host !== undefined && clusterOfHost(state, host) !== null
@@ -52,9 +49,7 @@ const singleLocationFinding = (state: FleetState, single: SingleLocation): Findi
 const findLockedBackup = ({ index, delayOf }: Input): Finding[] => {
   const copies = newestBackupOf(index.backupsOf(COORDINATOR_SERIES))?.copies ?? []
   const isLocked = copies.some(({ location, signed }) => location !== null && signed && !isCopyable(signed))
-  return isLocked && delayOf('key') >= COPY_GRACE_MS
-    ? [finding('asks', createMessage('finding.coordinator-backup-locked'))]
-    : []
+  return isLocked && delayOf('key') >= COPY_GRACE_MS ? [warning('finding.coordinator-backup-locked')] : []
 }
 
 /** Reports each failing or lagging target once, however many clusters are affected. */
@@ -67,10 +62,10 @@ const findTargetProblems = (state: FleetState, input: Input, own: MissingCopies)
     const { name: id, error: reason } = target
     const lacking = owners.filter(({ behind }) => behind.includes(target)).map(({ name }) => name)
     const isFailing = reason !== null && (delayOf(`error/${id}`) >= COPY_GRACE_MS || lacking.length > 0)
-    if (isFailing) return [finding('asks', createMessage('finding.target-failing', { id, reason }))]
+    if (isFailing) return [warning('finding.target-failing', { id, reason })]
     return lacking.length === 0
       ? []
-      : [finding('asks', createMessage('finding.target-behind', { id, owners: formatNameList(lacking) }))]
+      : [warning('finding.target-behind', { id, owners: formatNameList(lacking) })]
   })
 }
 

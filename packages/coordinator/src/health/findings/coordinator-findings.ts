@@ -3,6 +3,7 @@ import { existsSync } from 'node:fs'
 import { createMessage, DAY_MS, type Finding, type Message, type Time } from '@drover/protocol'
 import { formatUtcDate } from '@drover/protocol/summary'
 import { finding } from '../../core/planner/finding.ts'
+import { notice, warning } from './levels.ts'
 import type { Context } from '../../fleet/context.ts'
 import { type ApiTokenRow, readApiTokens } from '../../store/auth/api-tokens.ts'
 import { findSuperseded, findUnconfirmedDbRestore } from '../../fleet/state/recovery.ts'
@@ -44,12 +45,10 @@ const isExpiring = ({ validFrom, expiresAt }: ServedWebTls, now: Time): boolean 
 
 /** Reports the operator's certificate for browsers if it can't be loaded or will soon expire. */
 const findWebCertificateProblems = ({ served, problem }: WebTlsState, now: Time): Finding[] => {
-  const messages = problem === null ? [] : [createMessage('finding.web-certificate-unusable', { ...problem })]
-  if (served !== null && isExpiring(served, now)) {
-    const args = { url: served.url, date: formatUtcDate(served.expiresAt) }
-    messages.push(createMessage('finding.web-certificate-ends', args))
-  }
-  return messages.map((message) => finding('asks', message))
+  const unusable = problem === null ? [] : [warning('finding.web-certificate-unusable', { ...problem })]
+  if (served === null || !isExpiring(served, now)) return unusable
+  const args = { url: served.url, date: formatUtcDate(served.expiresAt) }
+  return [...unusable, warning('finding.web-certificate-ends', args)]
 }
 
 type Deps = Pick<Context, 'db' | 'state' | 'keys' | 'dataDir' | 'now' | 'wallTime'>
@@ -94,15 +93,15 @@ const findExpiringTokens = async ({ db, wallTime }: Deps): Promise<Finding[]> =>
 const findExpiringCertificate = ({ keys, wallTime }: Deps): Finding[] => {
   const at = new X509Certificate(keys.tlsCertificate).validToDate.getTime()
   if (at > wallTime() + CERTIFICATE_WARNING_MS) return []
-  return [finding('asks', createMessage('finding.own-certificate-ends', { date: formatUtcDate(at) }))]
+  return [warning('finding.own-certificate-ends', { date: formatUtcDate(at) })]
 }
 
 const findMissingRecoveryKey = async ({ db }: Deps): Promise<Finding[]> =>
-  (await readRecipients(db)).length > 0 ? [] : [finding('asks', createMessage('finding.no-recovery-key'))]
+  (await readRecipients(db)).length > 0 ? [] : [warning('finding.no-recovery-key')]
 
 const findUnusedSigningKey = ({ dataDir }: Deps): Finding[] => {
-  if (existsSync(dataDir.stagedSigning)) return [finding('note', createMessage('finding.signing-key-staged'))]
-  return existsSync(dataDir.nextSigning) ? [finding('asks', createMessage('finding.signing-key-ready'))] : []
+  if (existsSync(dataDir.stagedSigning)) return [notice('finding.signing-key-staged')]
+  return existsSync(dataDir.nextSigning) ? [warning('finding.signing-key-ready')] : []
 }
 
 /**
@@ -136,14 +135,12 @@ const findFailingTasks = (state: FleetState, now: Time): Finding[] =>
         [...failures].find(([, { since }]) => now - since >= MIN_REPORTED_FAILURE_MS) ?? []
       if (failure === undefined) return []
       const message = cluster === null ? failure.message : `${cluster}: ${failure.message}`
-      return [finding('asks', createMessage('finding.task-failing', { id: name, message }))]
+      return [warning('finding.task-failing', { id: name, message })]
     })
 
 /** Reports each rollout that is stopped or held. Its clusters may all be healthy, and still lack the change. */
 export const findStoppedRollouts = ({ rollouts }: FleetState): Finding[] =>
   [...rollouts.values()].flatMap(({ id, state, message }) => {
-    if (state === 'stopped') return finding('asks', createMessage('finding.rollout-stopped', { id }))
-    return state === 'running' && message !== null
-      ? finding('note', createMessage('finding.rollout-held', { id }))
-      : []
+    if (state === 'stopped') return warning('finding.rollout-stopped', { id })
+    return state === 'running' && message !== null ? notice('finding.rollout-held', { id }) : []
   })

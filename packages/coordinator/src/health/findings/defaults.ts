@@ -4,6 +4,7 @@ import { hasPublicAddress } from '@drover/protocol/net'
 import { namedBackendOf } from '@drover/protocol/spec'
 import { hasPublicPodTraffic } from '../../core/planner/defaults/public-pod-traffic.ts'
 import { finding } from '../../core/planner/finding.ts'
+import { notice } from './levels.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { memberHostsOf } from '../../fleet/state/queries.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
@@ -36,5 +37,5 @@ export const findExposedHosts = (state: FleetState, cluster: ClusterRow): readon
 /** Every spec that has got its defaults has `followAddresses`. A template's boxes get theirs with a revision. */
 export const findPendingDefaults = ({ name, spec, resolved }: ClusterRow): readonly Finding[] =>
   spec.network.followAddresses === undefined && resolved.template === undefined
-    ? [finding('note', createMessage('finding.defaults-pending', { cluster: name }))]
+    ? [notice('finding.defaults-pending', { cluster: name })]
     : []

@@ -12,6 +12,7 @@ import {
 import { buildPlannerView } from '../../fleet/state/planner-view.ts'
 import { nodesWithoutHost } from '../../clusters/hostless-nodes.ts'
 import { finding } from '../../core/planner/finding.ts'
+import { notice, warning } from './levels.ts'
 import { networkChecksOf } from '../../hosts/queries/network-checks.ts'
 import { declaredOffNodesOf } from '../../fleet/state/declared-off.ts'
 import { nodeNameOfHost } from '../../fleet/state/host-name.ts'
@@ -31,12 +32,8 @@ export const findFlappingHosts = (
     : memberHostsOf(state, roles).flatMap(({ id, name }) => {
         const times = flappingDisconnectTimes(state, id, now)
         if (times.length === 0) return []
-        const message = createMessage('finding.flapping', {
-          host: name,
-          count: times.length,
-          times: times.slice(-5).map(minuteOf).join(', '),
-        })
-        return [finding('asks', message, [id])]
+        const args = { host: name, count: times.length, times: times.slice(-5).map(minuteOf).join(', ') }
+        return [warning('finding.flapping', args, [id])]
       })
 
 /**
@@ -52,7 +49,7 @@ export const findRepeatedErrors = (state: FleetState, { resolved }: ClusterRow):
   const error = first.facts?.value.facts.health?.k3s?.evidence ?? ''
   const others = affected.length === 1 ? '' : ` (and errors on ${formatHostNames(affected.slice(1))})`
   const args = { host: first.name, others, error }
-  return [finding('note', createMessage('finding.repeated-error', args), idsOf(affected))]
+  return [notice('finding.repeated-error', args, idsOf(affected))]
 }
 
 /**
@@ -70,13 +67,13 @@ export const findReturnedHostsWithVolumes = (
     const host = hosts[id]
     const one = lost[id]
     if (host === undefined || one === undefined || !isKeptForLocalVolumes(host, one)) return []
-    const message = createMessage('finding.spared', {
+    const args = {
       host: host.name,
       cluster: name,
       volumes: formatVolumes(volumesReportedSinceLoss(host, one)),
       folder: LOCAL_VOLUMES_DIR,
-    })
-    return [finding('asks', message, [id])]
+    }
+    return [warning('finding.spared', args, [id])]
   })
 }
 
@@ -91,9 +88,7 @@ export const findDeadNodes = (state: FleetState, cluster: ClusterRow): readonly 
   const dead = nodesWithoutHost(state, cluster).filter(({ ready }) => !ready)
   if (dead.length === 0) return []
   const nodes = dead.slice(0, MAX_LISTED_NODES).map(({ name }) => name)
-  return [
-    finding('note', createMessage('finding.dead-nodes', { cluster: cluster.name, nodes: nodes.join(' ') })),
-  ]
+  return [notice('finding.dead-nodes', { cluster: cluster.name, nodes: nodes.join(' ') })]
 }
 
 /** Returns the problems from the last network check as warnings, because none of them blocks Drover. */
@@ -114,7 +109,7 @@ export const findDeclaredOffHosts = (state: FleetState, cluster: ClusterRow): re
     const host = memberHostsOf(state, resolved.roles).find((one) => nodeNameOfHost(resolved, one) === name)
     if (host === undefined) return []
     const code = ready ? 'finding.declared-off.returned' : 'finding.declared-off'
-    return [finding('note', createMessage(code, { host: host.name }), [host.id])]
+    return [notice(code, { host: host.name }, [host.id])]
   })
 
 /** Reports each host that has lost so much memory that its kubelet refuses Drover's reserve. */

@@ -1,5 +1,5 @@
-import { createMessage, type Finding } from '@drover/protocol'
-import { finding } from '../../core/planner/finding.ts'
+import type { Finding } from '@drover/protocol'
+import { notice, warning } from './levels.ts'
 import { interruptedRunOf } from '../../core/run/interruptions.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { openRequests } from '../../fleet/state/queries.ts'
@@ -13,8 +13,8 @@ export const findInterruptedRequests = (state: FleetState, { name }: ClusterRow)
     const args = { kind: request.kind, run }
     const why = policyFailure(state, 'continue-requests', name)
     return why === undefined
-      ? finding('note', createMessage('finding.request-waits', args))
-      : finding('asks', createMessage('finding.request-blocked', { ...args, why }))
+      ? notice('finding.request-waits', args)
+      : warning('finding.request-blocked', { ...args, why })
   })
 
 /** Some hosts may still run pods from before the restore, and claims may have the snapshot's older volumes. */
@@ -24,5 +24,5 @@ export const findCancelledRestore = (state: FleetState, { name }: ClusterRow): r
   const hasRestored = Object.entries(run.attempts).some(
     ([key, { done }]) => key.startsWith('k3s.restore@') && done > 0,
   )
-  return hasRestored ? [finding('asks', createMessage('finding.restore-cancelled', { run: run.id }))] : []
+  return hasRestored ? [warning('finding.restore-cancelled', { run: run.id })] : []
 }

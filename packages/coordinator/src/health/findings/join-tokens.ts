@@ -1,6 +1,7 @@
 import { createMessage, DAY_MS, type Finding, type Time } from '@drover/protocol'
 import { formatUtcDate, pluralize } from '@drover/protocol/summary'
 import { finding } from '../../core/planner/finding.ts'
+import { warning } from './levels.ts'
 import type { Context } from '../../fleet/context.ts'
 import { readJoinRightExpiry } from '../../store/auth/api-tokens.ts'
 import {
@@ -38,12 +39,11 @@ const findProblem = async (context: Deps, row: JoinTokenRow): Promise<Finding | 
   const { id, createdBy: name, creatorRole: role = 'operator' } = row
   const command = replacementCommand(row)
   const pin = await readJoinTokenPin(context.db, id)
-  if (pin !== null && pin !== context.keys.pin)
-    return finding('asks', createMessage('finding.join-token-old-pin', { id, command }))
+  if (pin !== null && pin !== context.keys.pin) return warning('finding.join-token-old-pin', { id, command })
   const until = await joinTokenUsableUntil(context, row)
   const leftMs = until - context.wallTime()
   if (leftMs > NOTICE_MS) return null
-  if (leftMs <= 0) return finding('asks', createMessage('finding.join-token-no-creator', { id, name, role }))
+  if (leftMs <= 0) return warning('finding.join-token-no-creator', { id, name, role })
   const date = formatUtcDate(until)
   // A token for a few days would otherwise cause an alert as soon as it is created.
   const level = leftMs <= Math.min(ALERT_MS, (row.expiresAt - row.createdAt) / 2) ? 'asks' : 'note'

@@ -1,13 +1,6 @@
-import {
-  createMessage,
-  type Finding,
-  isK3sRunning,
-  K3S_LAYOUT,
-  k3sUnitOf,
-  uninstallScriptOf,
-} from '@drover/protocol'
+import { type Finding, isK3sRunning, K3S_LAYOUT, k3sUnitOf, uninstallScriptOf } from '@drover/protocol'
 import { inBinFolder } from '@drover/protocol/systems'
-import { finding } from '../../core/planner/finding.ts'
+import { notice, warning } from './levels.ts'
 import { hasSupersededK3s } from '../../core/planner/restore/replaced-hosts.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { ownFactsIn } from '../../fleet/state/own-facts.ts'
@@ -34,11 +27,11 @@ const checkHost = (state: FleetState, cluster: ClusterRow, host: HostRow): reado
       unit: k3sUnitOf(k3s.role),
       killall: scriptOn(host, K3S_LAYOUT.killall),
     }
-    return isSuperseded ? [finding('asks', createMessage('finding.replaced-host-runs', args), [id])] : []
+    return isSuperseded ? [warning('finding.replaced-host-runs', args, [id])] : []
   }
   const args = { host: name, role: k3s.role, uninstall: scriptOn(host, uninstallScriptOf(k3s.role)) }
   return isSuperseded || cluster.resolved.lost?.[id]?.onlyStops === true
-    ? [finding('note', createMessage('finding.replaced-host-stopped', args), [id])]
+    ? [notice('finding.replaced-host-stopped', args, [id])]
     : []
 }
 

@@ -1,6 +1,6 @@
-import { createMessage, DAY_MS, type Finding, type Time } from '@drover/protocol'
+import { DAY_MS, type Finding, type Time } from '@drover/protocol'
 import type { SignedManifest } from '@drover/protocol/backups'
-import { finding } from '../../core/planner/finding.ts'
+import { notice, warning } from './levels.ts'
 import { drillDueAt, drillPeriodOf } from '../../backups/drills/schedule.ts'
 import type { DelayTimer } from './backup-delays.ts'
 import type { DrillRecord } from '../../store/setting-values.ts'
@@ -28,8 +28,8 @@ const findSkippedDrill = (cluster: ClusterRow, record: DrillRecord | undefined, 
   if (period === null || record?.last.outcome !== 'skipped') return []
   const args = { cluster: cluster.name, reason: record.last.reason ?? '' }
   return now - (record.lastProved?.at ?? now) > period + MAX_SKIPPED_MS
-    ? [finding('asks', createMessage('finding.drill-overdue', args))]
-    : [finding('note', createMessage('finding.drill-skipped', args))]
+    ? [warning('finding.drill-overdue', args)]
+    : [notice('finding.drill-skipped', args)]
 }
 
 /** A coordinator that was off gets some time to start the drill. */
@@ -51,10 +51,9 @@ export const findDrillProblems = (state: FleetState, cluster: ClusterRow, input:
   if (record?.unresolved !== undefined) {
     const { backup, location, reason } = withoutForeignHost(state, cluster, record.unresolved)
     const args = { cluster: cluster.name, backup, location, reason: reason ?? '' }
-    return [finding('asks', createMessage('finding.drill-failed', args))]
+    return [warning('finding.drill-failed', args)]
   }
   if (!hasNotStarted(state, cluster, input)) return findSkippedDrill(cluster, record, input.now)
   const reason = 'it has waited for more than a day for a server to be online, or for other work to end'
-  const message = createMessage('finding.drill-overdue', { cluster: cluster.name, reason })
-  return [finding('asks', message)]
+  return [warning('finding.drill-overdue', { cluster: cluster.name, reason })]
 }

@@ -8,6 +8,7 @@ import {
 } from '@drover/protocol'
 import { isOnlyKernelAnswering, occupantOf } from '../../core/health/outage.ts'
 import { finding } from '../../core/planner/finding.ts'
+import { warning } from './levels.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { hostByName, isHostOnline, serverHostsOf } from '../../fleet/state/queries.ts'
@@ -83,7 +84,7 @@ export const findStrayMembers = (
     )
     .map(({ name, healthy }) => ({ node: nodeNameOfMember(name), healthy }))
     .filter(({ node, healthy }) => healthy !== true || hostByName(state, node) !== null)
-    .map(({ node }) => finding('asks', createMessage('finding.stray-member', { cluster, node })))
+    .map(({ node }) => warning('finding.stray-member', { cluster, node }))
 }
 
 /** Reports each offline server that automatic repair failed to replace, so that the operator can do it. */
@@ -93,9 +94,7 @@ export const findBlockedRepairs = (state: FleetState, cluster: ClusterRow): read
   const { roles } = cluster.resolved
   return serverHostsOf(state, roles)
     .filter(({ id }) => state.live.get(id)?.online !== true)
-    .map(({ id, name }) =>
-      finding('asks', createMessage('finding.repair-blocked', { host: name, why }), [id]),
-    )
+    .map(({ id, name }) => warning('finding.repair-blocked', { host: name, why }, [id]))
 }
 
 /**
@@ -114,15 +113,15 @@ export const findLostQuorum = (
     standing === 'voting' || standing === 'waiting' ? [] : (host ?? []),
   )
   const names = missing.map((id) => hostNameOf(state, id)).toSorted(compareNames)
-  const message = createMessage('finding.no-quorum', {
+  const args = {
     cluster: name,
     left,
     servers: voters.length,
     quorum: needed,
     hosts: names.join(', '),
     without: names.join(' '),
-  })
-  return [finding('asks', message, missing)]
+  }
+  return [warning('finding.no-quorum', args, missing)]
 }
 
 /** Reports an etcd cluster in which too few servers still have their address for a quorum. */

@@ -1,5 +1,5 @@
-import { createMessage, type Finding, shutdownGraceOf } from '@drover/protocol'
-import { finding } from '../../core/planner/finding.ts'
+import { type Finding, shutdownGraceOf } from '@drover/protocol'
+import { notice, warning } from './levels.ts'
 import { hasStayedOn } from '../../core/run/shutdown-record.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
@@ -16,11 +16,9 @@ export const findHostsLeftOn = (state: FleetState, cluster: ClusterRow): readonl
     .map(({ id }) => {
       const why = record.hosts[id]?.error
       const args = { cluster: cluster.name, host: hostNameOf(state, id) }
-      const message =
-        why === undefined
-          ? createMessage('finding.shutdown.stayed-on', args)
-          : createMessage('finding.shutdown.failed', { ...args, why })
-      return finding('asks', message, [id])
+      return why === undefined
+        ? warning('finding.shutdown.stayed-on', args, [id])
+        : warning('finding.shutdown.failed', { ...args, why }, [id])
     })
 }
 
@@ -28,5 +26,5 @@ export const findLonghornShutdownOrder = (state: FleetState, cluster: ClusterRow
   shutdownGraceOf(cluster.spec) !== undefined &&
   cluster.resolved.storageStopsLast !== true &&
   knownLonghornVolumesOf(state, cluster).count > 0
-    ? [finding('note', createMessage('finding.longhorn-shutdown-order', { cluster: cluster.name }))]
+    ? [notice('finding.longhorn-shutdown-order', { cluster: cluster.name })]
     : []

@@ -1,6 +1,5 @@
 import {
   type ClusterResponse,
-  createMessage,
   type Finding,
   type HostId,
   isRestorableSnapshot,
@@ -9,7 +8,7 @@ import {
   parseScheduledJobId,
   wallClockOf,
 } from '@drover/protocol'
-import { finding } from '../../core/planner/finding.ts'
+import { notice, warning } from './levels.ts'
 import { memoizeByIdentity } from '../../system/memoize.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { hasWrongDate, isFromBeforeEtcd } from '../../backups/catalog/cluster-backups.ts'
@@ -71,12 +70,7 @@ const findOverdueSnapshot = (state: FleetState, cluster: ClusterRow, now: number
   )
   if (planned === null || latenessOf(state, cluster, { dueAt: planned, now }) < GRACE_MS) return []
   const since = minuteOf(newest ?? cluster.createdAt)
-  const message = createMessage('finding.snapshot-late', {
-    cluster: cluster.name,
-    since,
-    planned: minuteOf(planned),
-  })
-  return [finding('asks', message)]
+  return [warning('finding.snapshot-late', { cluster: cluster.name, since, planned: minuteOf(planned) })]
 }
 
 /** The length of the timestamp in a scheduled job's ID, such as `20261121t1800z`. */
@@ -132,7 +126,7 @@ export const findFailedScheduledJobs = (
       tries: last.attempt,
       message: last.message ?? '',
     }
-    return [finding('note', createMessage('finding.no-snapshot', args))]
+    return [notice('finding.no-snapshot', args)]
   })
 }
 

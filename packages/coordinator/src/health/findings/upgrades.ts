@@ -12,6 +12,7 @@ import { SETTLING_MS } from '../../core/run/absence.ts'
 import { mayGoAhead } from '../../fleet/state/activity.ts'
 import { hasNewNodeAddress } from '../../fleet/state/new-addresses.ts'
 import { finding } from '../../core/planner/finding.ts'
+import { notice, warning } from './levels.ts'
 import { agentsSkippedBy } from '../../core/run/run.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
@@ -45,11 +46,7 @@ export const findSkippedHosts = (
   const hosts = hostsSkippedByLastRun(state, name).filter((host) => !hasNewNodeAddress(resolved, host))
   return hosts.map((host): Finding => {
     if (blocked !== undefined && state.live.get(host.id)?.online === true)
-      return finding(
-        'asks',
-        createMessage('finding.catch-up-blocked', { host: host.name, cluster: name, why: blocked }),
-        [host.id],
-      )
+      return warning('finding.catch-up-blocked', { host: host.name, cluster: name, why: blocked }, [host.id])
     const { k3s, binary } = plannerFactsOf(host).own
     const args = {
       host: host.name,
@@ -57,7 +54,7 @@ export const findSkippedHosts = (
       have: k3s?.runs ?? binary?.version ?? '?',
       want: spec.k3s.version,
     }
-    return finding('note', createMessage('finding.missed-turn', args), [host.id])
+    return notice('finding.missed-turn', args, [host.id])
   })
 }
 
@@ -82,8 +79,7 @@ export const findUnscheduledUpgrade = (state: FleetState, cluster: ClusterRow): 
   if (run === undefined || runs.get(name)?.state.kind !== 'done' || agentsSkippedBy(run).length > 0) return []
   const behind = hostsAwaitingUpgrade(state, cluster)
   if (behind.length === 0) return []
-  const message = createMessage('finding.upgrade-unscheduled', { cluster: name, version: spec.k3s.version })
-  return [finding('asks', message, behind)]
+  return [warning('finding.upgrade-unscheduled', { cluster: name, version: spec.k3s.version }, behind)]
 }
 
 /** Returns the connections of the members that went away or came back after the cluster's last change. */
@@ -143,11 +139,9 @@ export const findPendingReboots = (state: FleetState, { name, spec, resolved }: 
   if (pending.length === 0) return []
   const hosts = formatNameList(pending.map((host) => host.name))
   const { window, timeZone = 'UTC' } = spec.upgrade ?? {}
-  const message =
-    spec.osUpdates?.reboot === 'if-needed' && window !== undefined
-      ? createMessage('finding.reboot-planned', { hosts, window, timeZone })
-      : createMessage('finding.reboot-pending', { cluster: name, hosts })
-  return [finding('note', message, idsOf(pending))]
+  return spec.osUpdates?.reboot === 'if-needed' && window !== undefined
+    ? [notice('finding.reboot-planned', { hosts, window, timeZone }, idsOf(pending))]
+    : [notice('finding.reboot-pending', { cluster: name, hosts }, idsOf(pending))]
 }
 
 /** Reports why the spec's OS updates can't start in the open window. It becomes a warning if that lasts. */

@@ -1,8 +1,8 @@
 // Notices about backups that cost more writes or room than a user would expect.
-import { createMessage, DAY_MS, type Finding } from '@drover/protocol'
+import { DAY_MS, type Finding } from '@drover/protocol'
 import { formatSize } from '@drover/protocol/summary'
 import type { VolumeStatus } from '../../backups/volumes/volume-status.ts'
-import { finding } from '../../core/planner/finding.ts'
+import { notice } from './levels.ts'
 import { claimNamesOf, type VolumeFindingInput as Input } from './volume-repository.ts'
 
 /** A claim that was deleted by mistake is usually missed sooner. */
@@ -12,7 +12,7 @@ export const findExceededBudgets = ({ all }: Input): readonly Finding[] =>
   [...Map.groupBy(all, ({ exceededBudgetBytes }) => exceededBudgetBytes)].flatMap(([bytes, own]) => {
     if (bytes === undefined) return []
     const args = { claims: claimNamesOf(own), budget: formatSize(bytes) }
-    return [finding('note', createMessage('finding.volume-over-budget', args))]
+    return [notice('finding.volume-over-budget', args)]
   })
 
 export const findPeaks = ({ cluster: { name: cluster }, all }: Input): readonly Finding[] =>
@@ -22,7 +22,7 @@ export const findPeaks = ({ cluster: { name: cluster }, all }: Input): readonly 
     if (mode === null || newest === undefined || peak === undefined || peak.bytes <= newest.bytes) return []
     const sizes = { size: formatSize(newest.bytes), peak: formatSize(peak.bytes) }
     const args = { cluster, claim, ...sizes, backup: peak.snapshot.slice(0, 8) }
-    return [finding('note', createMessage('finding.volume-after-peak', args))]
+    return [notice('finding.volume-after-peak', args)]
   })
 
 /** The backups share most of their data, so the largest stands for all. */
@@ -34,5 +34,5 @@ export const findDeletedClaims = ({ cluster, all, now }: Input): readonly Findin
   )
   const size = formatSize(old.reduce((sum, one) => sum + sizeOf(one), 0))
   const args = { cluster: cluster.name, claims: claimNamesOf(old), size }
-  return old.length === 0 ? [] : [finding('note', createMessage('finding.volumes-deleted', args))]
+  return old.length === 0 ? [] : [notice('finding.volumes-deleted', args)]
 }

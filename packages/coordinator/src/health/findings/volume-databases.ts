@@ -2,6 +2,7 @@ import { createMessage, type Finding, type Message } from '@drover/protocol'
 import { formatDuration } from '@drover/protocol/summary'
 import type { VolumeStatus } from '../../backups/volumes/volume-status.ts'
 import { finding } from '../../core/planner/finding.ts'
+import { notice } from './levels.ts'
 import {
   consistentBackupBefore,
   describeOtherFiles,
@@ -69,15 +70,11 @@ export const findFailedPauses = ({ all, now }: Input): readonly Finding[] =>
       last === undefined
         ? 'It has no consistent backup'
         : `Its last consistent one is ${formatDuration(now - last.at)} old, and is kept`
-    return [
-      finding('note', createMessage('finding.volume-pause-failed', { claim, ...explanation, consistent })),
-    ]
+    return [notice('finding.volume-pause-failed', { claim, ...explanation, consistent })]
   })
 
 export const findOmittedFiles = ({ cluster: { name: cluster }, all }: Input): readonly Finding[] =>
   all.flatMap(({ name: claim, mode, backups: [newest] }) => {
     const files = mode === 'dump' ? filesOmittedBy(newest) : null
-    return files === null
-      ? []
-      : [finding('note', createMessage('finding.volume-dump-omits', { cluster, claim, files }))]
+    return files === null ? [] : [notice('finding.volume-dump-omits', { cluster, claim, files })]
   })

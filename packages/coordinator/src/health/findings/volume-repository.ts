@@ -2,6 +2,7 @@ import { createMessage, type Finding, type Time } from '@drover/protocol'
 import { formatNameList, pluralize } from '@drover/protocol/summary'
 import { LOW_DISK_SHARE } from '../../core/volumes/room.ts'
 import { finding } from '../../core/planner/finding.ts'
+import { notice, warning } from './levels.ts'
 import { hasReturnedAll, isCopyCurrent } from '../../core/volumes/copies.ts'
 import { volumeSettingsOf } from '../../core/volumes/policy.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
@@ -55,28 +56,26 @@ const findMissingCopies = (input: Input): readonly Finding[] =>
       const { message = '', isUrgent = false } = location.copy.failure ?? {}
       const reason = isMember(cluster, location) || isUrgent ? message : 'it fails'
       const args = { cluster: cluster.name, location: visibleNameOf(cluster, location), reason }
-      return finding('asks', createMessage('finding.volume-copy-behind', args))
+      return warning('finding.volume-copy-behind', args)
     })
 
 const findLowDisk = ({ cluster, volumes: { freeShare } }: Input): readonly Finding[] => {
   if (freeShare >= LOW_DISK_SHARE || volumeSettingsOf(cluster.spec) === null) return []
   const args = { cluster: cluster.name, free: Math.floor(freeShare * 100) }
-  return [finding('asks', createMessage('finding.volume-disk', args))]
+  return [warning('finding.volume-disk', args)]
 }
 
 const findFailedMaintenance = ({ cluster, volumes: { maintenanceFailure } }: Input): readonly Finding[] => {
   if (!needsAlert(maintenanceFailure)) return []
   const args = { cluster: cluster.name, reason: maintenanceFailure.message }
-  return [finding('asks', createMessage('finding.volume-prune-failed', args))]
+  return [warning('finding.volume-prune-failed', args)]
 }
 
 /** A call on a dead disk or mount can't be ended, so such work never records its failure. */
 const findStuckWork = ({ cluster, volumes, now }: Input): readonly Finding[] =>
   [...volumes.watches]
     .filter(({ abort, age }) => abort.signal.aborted && now - (age.exceededAt ?? now) > ENDING_MS)
-    .map(({ name }) =>
-      finding('asks', createMessage('finding.volume-work-stuck', { cluster: cluster.name, work: name })),
-    )
+    .map(({ name }) => warning('finding.volume-work-stuck', { cluster: cluster.name, work: name }))
 
 const findHeldPrune = ({ state, cluster, volumes, now }: Input): readonly Finding[] => {
   const isOverdue = now - (volumes.repository?.prunedAt ?? now) > PRUNE_OVERDUE_MS
@@ -87,7 +86,7 @@ const findHeldPrune = ({ state, cluster, volumes, now }: Input): readonly Findin
   )
   if (awaited.length === 0 || !(isOverdue || volumes.freeShare < LOW_DISK_SHARE)) return []
   const locations = formatNameList(awaited.map((location) => visibleNameOf(cluster, location)))
-  return [finding('note', createMessage('finding.volume-prune-held', { cluster: cluster.name, locations }))]
+  return [notice('finding.volume-prune-held', { cluster: cluster.name, locations })]
 }
 
 const findIncomplete = ({ cluster, all }: Input): readonly Finding[] =>
@@ -96,13 +95,12 @@ const findIncomplete = ({ cluster, all }: Input): readonly Finding[] =>
     .map(({ name, history, backups }) => {
       const count = pluralize(history.length - backups.length, 'backup')
       const args = { cluster: cluster.name, claim: name, count, left: backups.length }
-      return finding('asks', createMessage('finding.volume-backups-incomplete', args))
+      return warning('finding.volume-backups-incomplete', args)
     })
 
 const findFetch = ({ state, cluster, now }: Input): readonly Finding[] => {
   const obstacle = fetchOf(state, cluster, now)?.obstacle ?? null
-  if (obstacle === null)
-    return [finding('note', createMessage('finding.volume-fetching', { cluster: cluster.name }))]
+  if (obstacle === null) return [notice('finding.volume-fetching', { cluster: cluster.name })]
   const { location, reach } = obstacle
   const { failure } = location.copy
   const isOwnError = reach === 'reachable' ? failure?.isUrgent === true : location.host !== null

@@ -3,6 +3,7 @@ import { formatDuration } from '@drover/protocol/summary'
 import { claimNameOf } from '@drover/protocol/volumes'
 import { exclusionOf, volumeSettingsOf } from '../../core/volumes/policy.ts'
 import { finding } from '../../core/planner/finding.ts'
+import { notice, warning } from './levels.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { memberHostsOf, openRequests } from '../../fleet/state/queries.ts'
 import {
@@ -84,7 +85,7 @@ const findClaimsToStartEmpty = ({ state, cluster, all, now }: Input): readonly F
   if (lost.length === 0 || !fetchStateOf(state, cluster, now).areRecordsKnown) return []
   const names = lost.map(({ name }) => name).join(' ')
   const args = { cluster: cluster.name, claims: claimNamesOf(lost), names, reason: lost[0]?.loss ?? '' }
-  return [finding('asks', createMessage('finding.volumes-to-start-empty', args))]
+  return [warning('finding.volumes-to-start-empty', args)]
 }
 
 const findLostData = (input: Input): readonly Finding[] => {
@@ -96,11 +97,11 @@ const findLostData = (input: Input): readonly Finding[] => {
     const earlier = one.claim === undefined ? undefined : earlierBackupOf(one)
     if (earlier === undefined || now - earlier.at > RECREATED_NOTICE_MS) return []
     const args = { cluster, claim: one.name, backup: earlier.snapshot.slice(0, 8) }
-    return [finding('note', createMessage('finding.volume-recreated', args))]
+    return [notice('finding.volume-recreated', args)]
   })
   const args = { cluster, claims: claimNamesOf(lost), reason: lost[0]?.reason ?? '' }
   return [
-    ...(lost.length === 0 ? [] : [finding('asks', createMessage('finding.volumes-to-restore', args))]),
+    ...(lost.length === 0 ? [] : [warning('finding.volumes-to-restore', args)]),
     ...findClaimsToStartEmpty(input),
     ...recreated.slice(0, 3),
   ]
@@ -138,13 +139,10 @@ const findClaimsWithoutBackup = (input: Input): readonly Finding[] => {
   const faults = groupByReason(uncovered).map(([reason, own]) => {
     const names = own.slice(0, MAX_NAMED_CLAIMS).map(({ name }) => name)
     const args = { cluster, claims: claimNamesOf(own), reason, names: names.join(', ') }
-    return finding('asks', createMessage('finding.volumes-not-covered', args))
+    return warning('finding.volumes-not-covered', args)
   })
   const notices = groupByReason(waiting).map(([reason, own]) =>
-    finding(
-      'note',
-      createMessage('finding.volumes-not-backed-up', { cluster, claims: claimNamesOf(own), reason }),
-    ),
+    notice('finding.volumes-not-backed-up', { cluster, claims: claimNamesOf(own), reason }),
   )
   return [...faults, ...notices]
 }
@@ -153,7 +151,7 @@ const findShrunk = ({ cluster: { name: cluster }, all }: Input): readonly Findin
   all
     .filter(({ mode, lastFull }) => mode !== null && lastFull !== undefined)
     .map((one) => ({ cluster, claim: one.name, change: describeShrinking(one) }))
-    .map((args) => finding('asks', createMessage('finding.volume-shrunk', args)))
+    .map((args) => warning('finding.volume-shrunk', args))
 
 const findOldFolders = ({ volumes }: Input): readonly Finding[] =>
   volumes.oldFolders
@@ -163,7 +161,7 @@ const findOldFolders = ({ volumes }: Input): readonly Finding[] =>
       path,
       volume,
     }))
-    .map((args) => finding('note', createMessage('finding.volume-old-folder', args)))
+    .map((args) => notice('finding.volume-old-folder', args))
 
 const CHECKS = [
   findStoppedWorkloads,

@@ -30,10 +30,14 @@ import { outageReadingsOf } from '../host-loss/outage-readings.ts'
 import { poweredOffViewOf } from '../../fleet/state/host-power.ts'
 
 type Member = ClusterResponse['members'][number]
+type MemberRole = [HostId, Member['role']]
 type ViewInputs = { readonly cluster: ClusterRow; readonly nodeOf: NodeLookup; readonly now: number }
 
-const memberView = (state: FleetState, id: HostId, { cluster, nodeOf, now }: ViewInputs): Member => {
-  const role = cluster.resolved.roles[id] ?? 'agent'
+const memberView = (
+  state: FleetState,
+  [id, role]: MemberRole,
+  { cluster, nodeOf, now }: ViewInputs,
+): Member => {
   const host = state.hosts.get(id)
   const { ip = '', name: nodeName, externalIps } = cluster.resolved.node[id] ?? {}
   if (host === undefined) return { host: hostNameOf(state, id), role, ip, ...UNKNOWN_MEMBER }
@@ -149,8 +153,8 @@ export const clusterView = (
     apiEndpoint: apiUrl(cluster.resolved.apiEndpoint),
     api: apiStateOf(api, now),
     ...vipView(state, cluster, now),
-    members: memberIdsIn(cluster.resolved.roles)
-      .map((id) => memberView(state, id, { cluster, nodeOf, now }))
+    members: (Object.entries(cluster.resolved.roles) as MemberRole[])
+      .map((member) => memberView(state, member, { cluster, nodeOf, now }))
       .toSorted(serversFirst),
     etcd,
     schedules,
