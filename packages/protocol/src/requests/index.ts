@@ -243,8 +243,8 @@ export const REQUESTS = {
   }),
   'restore-volumes': restoreVolumesRequest,
   /**
-   * What is left of a recovery besides the spec. It is stored when its plan is approved, and every later run of
-   * the spec serves it until it is done or cancelled.
+   * What is left of a recovery besides the spec. It is stored when its plan is approved, and every later run
+   * of the spec serves it until it is done or cancelled.
    */
   recover: defineRequest({
     needsApproval: true,
