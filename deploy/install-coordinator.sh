@@ -55,6 +55,8 @@ main() {
   done
   if [ "$PURGE" = yes ] && [ "$MODE" = install ]; then die 2 '--purge only works with --uninstall'; fi
   SOURCE=$(CDPATH='' cd -- "$(dirname -- "$0")" && pwd)
+  # In a chroot without /proc, Node finds its libatomic only with this.
+  export LD_ORIGIN_PATH="$SOURCE"
   if [ "$(id -u)" -ne 0 ]; then
     command -v sudo >/dev/null 2>&1 || die 1 'this needs root, and sudo is not installed: become root (su -) and run it again'
     exec sudo -- sh "$SOURCE/install-coordinator.sh" "$@"
@@ -327,7 +329,7 @@ coordinator_wrapper() {
   cat <<END
 #!/bin/sh
 umask 077
-export DROVER_HOME=$DATA
+export DROVER_HOME=$DATA LD_ORIGIN_PATH=$CURRENT
 case \${1:-} in install | restore | export | migrate | standby) ROOT=stays ;; *) ROOT=no ;; esac
 if [ "\$(id -u)" -eq 0 ] && [ \$ROOT = no ]; then exec runuser -u drover -- $CURRENT/node $CURRENT/coordinator.mjs "\$@"; fi
 exec $CURRENT/node $CURRENT/coordinator.mjs "\$@"

@@ -111,6 +111,8 @@ use_compile_cache() {
 }
 
 find_folder
+# In a chroot without /proc, Node finds its libatomic only with this.
+export LD_ORIGIN_PATH="$FOLDER"
 [ -f "$FOLDER/drover.cjs" ] ||
   fail "$FOLDER/drover.cjs is missing. Keep this file in its unpacked archive, and put a symlink to it on your PATH."
 if [ "${1:-}" = --bundled-node ]; then
