@@ -222,7 +222,8 @@ describe.skipIf(!hasPostgres)(
         'the new key',
         () => read(first, 'keys/coordinator.key') === read(second, 'keys/coordinator.key'),
       )
-      expect([has(first, 'keys/next.key'), await first.stop('SIGTERM')]).toEqual([false, 0])
+      await holds('the removal of the prepared key', () => !has(first, 'keys/next.key'))
+      expect(await first.stop('SIGTERM')).toBe(0)
     })
   },
 )

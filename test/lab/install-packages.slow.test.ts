@@ -107,7 +107,7 @@ describe.skipIf(isSkipped)('the deb from the apt repository, over an installatio
     await host.must(`mkdir old ${DATA}; tar -xzf old.tar.gz -C old --strip-components=1
       tar -xozf data.tar.gz -C ${DATA} --strip-components=1
       old/install-coordinator.sh && ${initCommand(host)}`)
-    await host.must(await host.must('drover join-command --quiet'))
+    await host.must(await host.must('drover install-line --quiet'))
     await awaitOwnAgent()
     keys = await keysOf(host)
   })
