@@ -182,7 +182,7 @@ preflight() {
   for tool in sha256sum cp df useradd runuser getent; do
     command -v "$tool" >/dev/null 2>&1 || fault "$tool is missing"
   done
-  for file in node drover coordinator.mjs drover.cjs assets/install.sh assets/agent-bundles.json drover-coordinator.service VERSION; do
+  for file in node coordinator.mjs drover.cjs assets/install.sh assets/agent-bundles.json drover-coordinator.service VERSION drover; do
     [ -f "$SOURCE/$file" ] || fault "$SOURCE/$file is missing: unpack the whole archive and run the script from there"
   done
   "$SOURCE/node" --version >/dev/null 2>&1 || fault "$SOURCE/node does not start here: $(why_node_fails)"
