@@ -76,6 +76,14 @@ export type Evacuation = {
   readonly unreadyBefore?: readonly string[]
 }
 
+/** An address move or a replacement that goes before the unfinished part of the spec. */
+export type Upkeep = {
+  /** The hosts on which it may change or start k3s. */
+  readonly hosts: readonly HostId[]
+  /** Set if its run ends with it, and leaves the rest of the spec to another run. */
+  readonly isAlone?: true
+}
+
 /** All choices that Drover derived from host measurements. They are frozen when the plan is approved. */
 export type ResolvedConfig = {
   readonly incarnation: number
@@ -110,6 +118,8 @@ export type ResolvedConfig = {
   readonly forced?: readonly HostId[]
   /** Omitted if no volume has to move, and once the run is done. */
   readonly evacuation?: Evacuation
+  /** Omitted once the upkeep is done. */
+  readonly upkeep?: Upkeep
   /** The claims whose data the operator has given up with this plan. Omitted when empty. */
   readonly discardedClaims?: readonly string[]
   /**

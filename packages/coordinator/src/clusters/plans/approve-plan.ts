@@ -116,9 +116,9 @@ const withHandOversArrived = (
   ]
 }
 
-const runKindOf = ({ state }: Deps, { cluster, requests }: Plan): RunKind =>
+const runKindOf = ({ state }: Deps, { cluster, requests, resolved }: Plan): RunKind =>
   openRequests(state, cluster).find((request) => needsApproval(request) && requests.includes(request.id))
-    ?.kind ?? 'spec'
+    ?.kind ?? (resolved.upkeep?.isAlone === true ? 'upkeep' : 'spec')
 
 type ApprovedPlan = Pick<RunRow, 'kind' | 'origin'> & {
   readonly row: PlanRow

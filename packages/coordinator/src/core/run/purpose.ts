@@ -1,7 +1,7 @@
 import { formatMessage, type RequestKind, type Run } from '@drover/protocol'
 
-/** What a run is for: the request that it serves, or else the spec. */
-export type RunKind = 'spec' | RequestKind
+/** What a run is for: the request that it serves, upkeep beside an unfinished spec, or else the spec. */
+export type RunKind = 'spec' | 'upkeep' | RequestKind
 
 /** The tasks that approve plans automatically. Their failures are shown as findings of the cluster. */
 export const POLICY_TASKS = [
@@ -23,11 +23,11 @@ export const isAutoPatchRun = ({ origin }: { readonly origin: RunOrigin }): bool
   origin === 'auto-patch' || origin.startsWith('auto-patch/')
 
 /**
- * A drain, uncordon, reboot, shutdown or restore of volumes skips the spec's rules. Every other run also
- * applies whatever the spec still needs.
+ * Upkeep, a drain, uncordon, reboot, shutdown or restore of volumes leaves the spec unfinished. Every other
+ * run also applies whatever the spec still needs.
  */
 export const appliesSpec = (kind: RunKind): boolean =>
-  !['drain', 'uncordon', 'reboot', 'shutdown', 'restore-volumes'].includes(kind)
+  !['upkeep', 'drain', 'uncordon', 'reboot', 'shutdown', 'restore-volumes'].includes(kind)
 
 /**
  * A recovery interrupts any other run. A restore or a deletion mustn't be left halfway unless a person says
