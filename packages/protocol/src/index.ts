@@ -84,6 +84,7 @@ export {
 } from './planner/plan.ts'
 export type {
   Evacuation,
+  Upkeep,
   K3sArtifactHashes,
   LostHost,
   ResolvedChart,

@@ -3,7 +3,7 @@ import {
   decideRound,
   type RunCompletion,
 } from '../../../packages/coordinator/src/core/reconciler/decide-round.ts'
-import { advanceRoleChanges } from '../../../packages/coordinator/src/core/planner/membership/advance-role-changes.ts'
+import { advanceConfig } from '../../../packages/coordinator/src/core/reconciler/advance-config.ts'
 import { isMaintenanceRequest } from '../../../packages/coordinator/src/core/planner/maintenance/request.ts'
 import { isRunActive } from '../../../packages/coordinator/src/core/run/run.ts'
 import { findHostById } from './membership.ts'
@@ -53,7 +53,7 @@ const logRunState = (harness: PlannerHarness, cluster: HarnessCluster, before: R
 export const reconcileHarnessCluster = (harness: PlannerHarness, cluster: HarnessCluster): boolean => {
   if (cluster.resolved === null) return false
   if (cluster.resolved.roleChanges !== undefined)
-    cluster.resolved = advanceRoleChanges(plannerInputOf(harness, cluster, cluster.resolved))
+    cluster.resolved = advanceConfig(plannerInputOf(harness, cluster, cluster.resolved), true)
   const before = cluster.run
   const isIdle = before === null || !isRunActive(before) ? ({ isIdle: true } as const) : {}
   const observed = plannerInputOf(harness, cluster, cluster.resolved)

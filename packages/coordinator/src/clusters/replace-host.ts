@@ -126,6 +126,7 @@ export const planReplacements = (
       spec,
       notes: [...notes, ...(options.notes ?? [])],
       base: cluster,
+      isUpkeep: true,
       versionWord: resolved.versionWord,
     },
     lost.length === 0 ? resolved : { ...resolved, lost: { ...resolved.lost, ...Object.fromEntries(lost) } },

@@ -195,6 +195,8 @@ export type PlannerInput = {
    * status then counts as stale sooner.
    */
   readonly isPaced?: true
+  /** Set while upkeep is planned against the record. k3s is changed only on these hosts. */
+  readonly upkeepHosts?: ReadonlySet<HostId>
   /** Set only during a run. */
   readonly workloads?: RunWorkloads
   /** Set only during a run that removes hosts. */

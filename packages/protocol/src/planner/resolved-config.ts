@@ -5,6 +5,7 @@ import type { EtcdTiming } from '../k3s/etcd.ts'
 import type { RotationCounts } from '../k3s/rotation.ts'
 import type { Message } from '../message.ts'
 import type { RequestParams } from '../requests/index.ts'
+import type { ClusterSpec } from '../resources/cluster-spec.ts'
 import type { ResolvedFirewall } from './resolved-firewall.ts'
 import type { TemplateRef } from './template-ref.ts'
 
@@ -80,8 +81,22 @@ export type Evacuation = {
 export type Upkeep = {
   /** The hosts on which it may change or start k3s. */
   readonly hosts: readonly HostId[]
+  /** The hosts that leave with it, besides the lost ones. */
+  readonly leaving: readonly HostId[]
   /** Set if its run ends with it, and leaves the rest of the spec to another run. */
   readonly isAlone?: true
+  /** This and the next fields are set where the hosts have something else than the goal wants. */
+  readonly release?: { readonly k3s: ClusterSpec['k3s']; readonly artifacts: ResolvedConfig['artifacts'] }
+  readonly settings?: {
+    readonly common: Pick<ClusterSpec, 'options' | 'serverOptions' | 'agentOptions' | 'files' | 'registries'>
+    /** Each host's own options, by its name. */
+    readonly nodes: Readonly<Record<string, NonNullable<ClusterSpec['options']>>>
+  }
+  readonly firewall?: {
+    readonly spec: NonNullable<ClusterSpec['firewall']>
+    readonly resolved?: ResolvedFirewall
+  }
+  readonly shared?: number
 }
 
 /** All choices that Drover derived from host measurements. They are frozen when the plan is approved. */

@@ -11,6 +11,7 @@ import {
 import { openAgentFile } from '../../hosts/agent-updates/releases.ts'
 import { isInCache, storeInCache } from '../../hosts/releases/artifact-cache.ts'
 import { desiredManifests } from '../../core/planner/addons/index.ts'
+import { configInForce } from '../../core/planner/cluster-state/record.ts'
 import { findSpecFile } from '../../core/planner/desired-state/spec-files.ts'
 import { openReleaseFile } from '../../hosts/releases/share-releases.ts'
 import { describeSpaceShortage, RESERVED_DISK_BYTES } from '../../system/free-space.ts'
@@ -119,7 +120,10 @@ const findManifest = (state: FleetState, sha256: string, now: Time): string | un
   if (sha256 === textDigest(EMPTY_MANIFEST)) return EMPTY_MANIFEST
   for (const cluster of state.clusters.values()) {
     const manifests = [...plannedManifests(state, cluster, now), ...desiredManifests(cluster)]
-    const found = manifests.find((one) => one.sha256 === sha256)?.text ?? findSpecFile(cluster, sha256)
+    const found =
+      manifests.find((one) => one.sha256 === sha256)?.text ??
+      findSpecFile(cluster, sha256) ??
+      findSpecFile(configInForce(cluster), sha256)
     if (found !== undefined) return found
   }
   return undefined

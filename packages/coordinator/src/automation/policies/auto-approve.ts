@@ -13,10 +13,11 @@ import { isTrue } from '../../core/health/verdict.ts'
 import { findLostAccess } from '../../core/planner/firewall/check-admin-access.ts'
 import { currentHealth } from '../../health/cluster-health.ts'
 import type { Context, OperationDeps } from '../../fleet/context.ts'
-import { appliesSpec, type PolicyTask, type RunKind, specHoldOf } from '../../core/run/purpose.ts'
+import { appliesSpec, type PolicyTask, type RunKind, runKindOf, specHoldOf } from '../../core/run/purpose.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { isDbRestoreUnconfirmed } from '../../fleet/state/recovery.ts'
+import { openRequests } from '../../fleet/state/queries.ts'
 import { policyFailure } from '../../fleet/state/tasks.ts'
 import { approvePlan } from '../../clusters/plans/approve-plan.ts'
 import type { StoredPlan } from '../../clusters/plans/create-plan.ts'
@@ -52,7 +53,7 @@ export type PolicyDeps = OperationDeps & Pick<Context, 'emitEvent' | 'epoch'>
 /** A change that a policy plans and approves without the operator. */
 export type AutomaticChange = {
   readonly task: PolicyTask
-  /** The kind of run that its plan starts. */
+  /** The kind of run that its plan starts. Upkeep starts a run of the spec if that is fully applied. */
   readonly kind: RunKind
   /** Recorded as the approver. */
   readonly by: string
@@ -166,9 +167,12 @@ export const planAndAutoApprove = async (
   change: AutomaticChange,
 ): Promise<void> => {
   const subject = { cluster: name, ...(change.host === undefined ? {} : { host: change.host }) }
-  const findHold = (): string | null =>
-    appliesSpec(change.kind) ? specHoldOf(context.state.specRuns.get(name)) : null
-  const result = findHold() ?? (await planAutomaticChange(context, name, change))
+  const findHold = (plan?: Plan): string | null =>
+    appliesSpec(plan === undefined ? change.kind : runKindOf(plan, openRequests(context.state, name)))
+      ? specHoldOf(context.state.specRuns.get(name))
+      : null
+  const planned = findHold() ?? (await planAutomaticChange(context, name, change))
+  const result = typeof planned === 'string' ? planned : (findHold(planned.plan) ?? planned)
   if (typeof result === 'string') {
     if (change.blockedMessage !== undefined && result !== policyFailure(context.state, change.task, name))
       await context.emitEvent({ ...subject, at: context.now(), said: change.blockedMessage(result) })
@@ -176,7 +180,7 @@ export const planAndAutoApprove = async (
   }
   const check = (): void => {
     // Check again, because the run may have been stopped or a database restore detected during the planning.
-    const hold = findHold()
+    const hold = findHold(result.plan)
     if (hold !== null) throw new Error(hold)
     if (isDbRestoreUnconfirmed(context.state))
       throw new Error(

@@ -82,7 +82,7 @@ export const repairCluster = async (context: PolicyDeps, cluster: ClusterRow): P
   const args = { host: dead.host.name, minutes: dead.minutes }
   await planAndAutoApprove(context, cluster, {
     task: 'repair',
-    kind: 'spec',
+    kind: 'upkeep',
     by: APPROVER,
     host: args.host,
     startedMessage: createMessage('repair.begun', { ...args, cluster: cluster.name }),

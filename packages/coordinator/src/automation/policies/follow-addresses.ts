@@ -74,6 +74,7 @@ const planMove = async (context: PolicyDeps, cluster: ClusterRow): Promise<Store
     base: cluster,
     among: 'members',
     followsAddresses: true,
+    isUpkeep: true,
     unasked: true,
     artifacts: resolved.artifacts,
     versionWord: resolved.versionWord,
@@ -98,7 +99,7 @@ export const followAddresses = async (context: PolicyDeps, cluster: ClusterRow):
   const hosts = formatNameList(moved)
   await planAndAutoApprove(context, cluster, {
     task: 'follow-addresses',
-    kind: 'spec',
+    kind: 'upkeep',
     by: APPROVER,
     startedMessage: createMessage('address-move.begun', { hosts, cluster: cluster.name }),
     blockedMessage: (why) => createMessage('address-move.blocked', { hosts, why }),

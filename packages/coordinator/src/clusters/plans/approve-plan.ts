@@ -2,8 +2,7 @@ import { isDeepStrictEqual } from 'node:util'
 import { createMessage, DroverError, type Plan } from '@drover/protocol'
 import { commit } from '../../fleet/commit.ts'
 import type { ChangeDeps, Context, PlanningDeps } from '../../fleet/context.ts'
-import { needsApproval } from '../../core/planner/requests.ts'
-import { becomesSpecRun, type RunKind, type RunOrigin } from '../../core/run/purpose.ts'
+import { becomesSpecRun, runKindOf, type RunOrigin } from '../../core/run/purpose.ts'
 import { compactRun, startRun, transitionRun } from '../../core/run/run.ts'
 import { mayDisplaceBackups } from '../../core/volumes/spec-changes.ts'
 import { startGracePeriods } from '../../backups/retention/grace-periods.ts'
@@ -67,7 +66,7 @@ export const approvePlan = (context: Deps, options: Approval): Promise<RunRow> =
     options.check?.()
     await assertUndecided(context, row.id)
     const plan = parsePlanRow(row)
-    const kind = runKindOf(context, plan)
+    const kind = runKindOf(plan, openRequests(context.state, plan.cluster))
     if (kind !== 'shutdown') assertNotShuttingDown(context, plan)
     assertNoFatalFindings(plan)
     assertCurrent(context, row)
@@ -115,10 +114,6 @@ const withHandOversArrived = (
     { cluster, target: { ...target, handOvers: target.handOvers.filter((name) => !arrived.has(name)) } },
   ]
 }
-
-const runKindOf = ({ state }: Deps, { cluster, requests, resolved }: Plan): RunKind =>
-  openRequests(state, cluster).find((request) => needsApproval(request) && requests.includes(request.id))
-    ?.kind ?? (resolved.upkeep?.isAlone === true ? 'upkeep' : 'spec')
 
 type ApprovedPlan = Pick<RunRow, 'kind' | 'origin'> & {
   readonly row: PlanRow

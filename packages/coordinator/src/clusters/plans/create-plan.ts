@@ -99,7 +99,7 @@ const planWithDiffs = (
  * Options for planning one-time operations such as a restore. `cluster` has the spec and resolved config that
  * apply while they run.
  */
-export type RequestPlanOptions = Pick<PlanRequest, 'by' | 'review' | 'isDryRun'> & {
+export type RequestPlanOptions = Pick<PlanRequest, 'by' | 'review' | 'isDryRun' | 'isUpkeep'> & {
   readonly cluster: ClusterRow
   readonly requests: readonly Request[]
   readonly findings?: readonly Finding[]
@@ -110,6 +110,13 @@ export type RequestPlanOptions = Pick<PlanRequest, 'by' | 'review' | 'isDryRun'>
   readonly recovery?: Plan['recovery']
 }
 
+/** Upkeep that its own run has left unfinished goes first in any other. */
+const withUpkeepAlone = (resolved: ResolvedConfig, isAlone: true | undefined): ResolvedConfig => {
+  if (resolved.upkeep === undefined) return resolved
+  const { isAlone: _before, ...upkeep } = resolved.upkeep
+  return { ...resolved, upkeep: { ...upkeep, ...(isAlone && { isAlone }) } }
+}
+
 /** Creates and stores the plan for requests such as deleting or restoring a cluster. */
 export const createRequestPlan = async (
   context: PlanningDeps,
@@ -118,7 +125,8 @@ export const createRequestPlan = async (
   const { cluster, requests, by, hosts = 'members', findings = [], isDryRun = false, recovery } = options
   const approved = buildPlannerInput(context, cluster.name, { ...cluster, hosts, requests })
   const view = candidateViewOf(context, cluster.name, 'all')
-  const input = { ...approved, resolved: withCoordinatorLocation({ ...approved, view }, context.location) }
+  const resolved = withCoordinatorLocation({ ...approved, view }, context.location)
+  const input = { ...approved, resolved: withUpkeepAlone(resolved, options.isUpkeep) }
   const plan = planWithDiffs(context, input, { runnersUp: [], findings, adminOnly: options.adminOnly ?? [] })
   return storePlan(context, withReview({ ...plan, ...(recovery && { recovery }) }, input, options.review), {
     by,

@@ -27,6 +27,7 @@ import { openOrders } from '../open-orders.ts'
 import { unmapIpv4 } from '../../system/unmap-ipv4.ts'
 import { buildPlannerView, type HostScope } from '../../fleet/state/planner-view.ts'
 import { withHostReportedCounters } from './check-plan-tokens.ts'
+import { readGoal } from './read-goal.ts'
 import { withSecretRevisions } from './plan-secrets.ts'
 import { checkLostFiles } from '../../core/planner/upgrade/check-lost-files.ts'
 import { findArtifacts } from '../../hosts/releases/find-artifacts.ts'
@@ -52,6 +53,8 @@ export type PlanRequest = Pick<ResolveInput, 'etcdLogs' | 'isRestore'> & {
    * follow. Set when the operator applies the spec or replaces a host, and for `network.followAddresses`.
    */
   readonly followsAddresses?: true
+  /** Set if the plan only moves or replaces hosts. It then leaves an unfinished spec to that spec's own run. */
+  readonly isUpkeep?: true
   /** Set for an automatic repair or move, whose plan no operator reviews. */
   readonly unasked?: true | undefined
   /** Set if the spec was approved before. An existing cluster then gets no default that it doesn't have yet. */
@@ -85,7 +88,12 @@ export const resolveSpec = async (
   previous?: ResolvedConfig,
 ): Promise<ResolveResult & { readonly input: Omit<PlannerInput, 'resolved'> }> => {
   const cluster = context.state.clusters.get(options.spec.cluster)
-  const { input: requested, unread } = await inputFor(context, options)
+  const goal = await readGoal(context, options.spec.cluster, options)
+  const { input: requested, unread } = await inputFor(
+    context,
+    options,
+    goal.isUpkeepAlone ? cluster : undefined,
+  )
   const renumbered = withNewAddresses(context, options, previous)
   const input = {
     ...requested,
@@ -101,6 +109,7 @@ export const resolveSpec = async (
       ? {}
       : { approved: cluster.spec, memberList: knownMemberListOf(context.state, cluster, context.now()) }),
     ...(options.isAdoption === true ? { isAdoption: true } : {}),
+    goal: options.isRestore === true ? undefined : goal,
     followsAddresses: options.followsAddresses,
     unasked: options.unasked,
     etcdLogs: options.etcdLogs,
@@ -226,12 +235,16 @@ export const previewNewMembers = (
 
 type UnresolvedInput = Omit<PlannerInput, 'resolved'> & { readonly artifacts: ResolvedConfig['artifacts'] }
 
+/** `pinned` is a cluster whose hashes serve if they are enough, because its release may be out of reach. */
 const inputFor = async (
   context: PlanningDeps,
-  { spec, among: scope = 'all', artifacts: known }: PlanRequest,
+  { spec, among: scope = 'all', artifacts: given }: PlanRequest,
+  pinned: ClusterRow | undefined,
 ): Promise<{ readonly input: UnresolvedInput; readonly unread: readonly Finding[] }> => {
   const { hosts } = candidateViewOf(context, spec.cluster, scope)
   const needed = new Set(Object.values(hosts).map((host) => host.arch))
+  const kept = pinned?.resolved.artifacts
+  const known = given ?? (kept && [...needed].every((arch) => arch in kept) ? kept : undefined)
   const { artifacts, findings, lost } =
     known === undefined
       ? await findArtifacts(context, spec, needed)

@@ -25,12 +25,14 @@ import { findSuperseded, isSuperseded } from '../../fleet/state/recovery.ts'
 import { awaitedServersOf } from '../../failover/takeover/await-servers.ts'
 import type { OrderRow } from '../../store/orders.ts'
 import { commit } from '../../fleet/commit.ts'
-import { advanceRoleChanges } from '../../core/planner/membership/advance-role-changes.ts'
+import { advanceConfig } from '../../core/reconciler/advance-config.ts'
+import { withUpkeepFirst } from '../../core/planner/cluster-state/record.ts'
 import { withdrawRequest } from '../../store/requests.ts'
 import { type HostRow, readHosts } from '../../store/hosts.ts'
 import { nodesWithoutHost } from '../hostless-nodes.ts'
 import { removedHostName } from '../../fleet/state/host-name.ts'
 import { mayGoAhead, reconciledAtOf } from '../../fleet/state/activity.ts'
+import { appliesSpec } from '../../core/run/purpose.ts'
 import { isRunActive } from '../../core/run/run.ts'
 import { awaitsEvacuationCheck, evacuationInputOf } from '../../backups/evacuation/check-hosts.ts'
 import { VOLUMES_TASK } from '../../backups/volumes/volume-state.ts'
@@ -103,14 +105,19 @@ const withdrawUnansweredRequests = async (context: CommitDeps, cluster: string):
   await commit(context, { requests: unanswered.map((row) => withdrawRequest(row, message)) })
 }
 
-/** Stores the new role of each host that has left its old one, and returns the cluster as it is now. */
-const storeRoleChanges = async (
+/** Stores the progress of role changes and upkeep, and returns the cluster as it is now. */
+const storeProgress = async (
   context: CommitDeps & PlanningDeps,
   name: string,
 ): Promise<ClusterRow | undefined> => {
   const cluster = context.state.clusters.get(name)
-  if (cluster?.resolved.roleChanges === undefined) return cluster
-  const advanced = advanceRoleChanges(buildPlannerInput(context, name, cluster))
+  if (cluster === undefined || (cluster.resolved.roleChanges ?? cluster.resolved.upkeep) === undefined)
+    return cluster
+  const run = activeRunOf(context.state, name)
+  const advanced = advanceConfig(
+    buildPlannerInput(context, name, cluster),
+    run !== null && appliesSpec(run.kind),
+  )
   if (advanced !== cluster.resolved) await commit(context, { clusters: [{ ...cluster, resolved: advanced }] })
   return context.state.clusters.get(name)
 }
@@ -147,7 +154,7 @@ const activeRunOf = (state: FleetState, cluster: string): RunRow | null => {
 }
 
 const planAndExecute = async (context: Deps, name: string): Promise<void> => {
-  const cluster = await storeRoleChanges(context, name)
+  const cluster = await storeProgress(context, name)
   if (cluster === undefined) return
   await withdrawUnansweredRequests(context, name)
   reconciledAtOf(context.state).set(name, context.now())
@@ -177,7 +184,7 @@ const planAndExecute = async (context: Deps, name: string): Promise<void> => {
   // What follows the end of a shutdown must not wait for the next poll.
   if (run?.kind === 'shutdown') await trackShutdown(context, cluster)
   if (mayUploadBackups(context, name)) await reconcileBackups(context, cluster)
-  if (run !== null) await requestFirewallProbes(context, input)
+  if (run !== null) await requestFirewallProbes(context, withUpkeepFirst(input))
 }
 
 /**

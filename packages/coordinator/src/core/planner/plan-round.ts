@@ -2,150 +2,49 @@ import type { PlannerInput, Round, Rule } from '@drover/protocol'
 import { checkAgentCapabilities, checkRefusedSettings } from './agent-support.ts'
 import { runPreflight } from './preflight/preflight.ts'
 import { checkInvariants } from './invariants/check-invariants.ts'
-import { deletionRequestOf, isRestoring, isSnapshotRestored } from './requests.ts'
 import { awaitNodeAddresses } from './waits/await-node-addresses.ts'
 import { withMovedMembersSkipped } from './addresses/skip-moved-members.ts'
-import { adoptExistingK3s } from './adoption/adopt-existing.ts'
 import { applyPlannerRules } from './apply-rules.ts'
-import { awaitLateReports, awaitQuorum } from './membership/await-quorum.ts'
-import { removeUnstartedHosts } from './membership/remove-unstarted-hosts.ts'
+import { awaitLateReports } from './membership/await-quorum.ts'
 import { evacuateHosts } from './maintenance/evacuate-hosts.ts'
-import { changeRoles } from './membership/change-roles.ts'
 import { withoutWaitsBehindCni } from './cni/other-cni.ts'
-import { raiseEtcdQuota, serversAwaitingQuota } from './etcd/raise-quota.ts'
-import { commitFirewall } from './firewall/commit-firewall.ts'
-import { deleteSnapshots } from './snapshots/delete-snapshots.ts'
-import { deleteStaleNodes } from './restore/delete-stale-nodes.ts'
 import { planMaintenanceRound } from './maintenance/plan-maintenance-round.ts'
 import { awaitWorkloads } from './maintenance/await-workloads.ts'
 import { maintenanceRequestOf } from './maintenance/request.ts'
-import { migrateToEtcd } from './membership/migrate-to-etcd.ts'
-import { installBinary } from './host-setup/install-binary.ts'
-import { installPackages } from './addons/install-packages.ts'
-import { joinServers } from './membership/join-servers.ts'
-import { ensureDefaultRoute } from './host-setup/ensure-default-route.ts'
-import { labelNodes } from './host-setup/label-nodes.ts'
-import { rejoinAfterAddressChange } from './membership/rejoin-after-address-change.ts'
-import { removeFirewall } from './firewall/remove-firewall.ts'
-import { removeLostHosts } from './membership/replace-host-remove-lost.ts'
-import { cleanUpReturnedAgents, cleanUpReturnedServer, removeMembers } from './membership/remove-members.ts'
-import {
-  hasSettingsToMerge,
-  mergeKeptSettings,
-  withKeptSettingsMerged,
-} from './adoption/merge-kept-settings.ts'
-import { replaceFirewallFrontEnd } from './firewall/replace-front-end.ts'
-import { restartOutdatedK3s } from './host-setup/restart-changed.ts'
-import { rotateDatastoreCredential } from './rotation/rotate-datastore.ts'
-import { deleteClusterRule } from './membership/delete-cluster.ts'
-import { serveKubeconfig } from './membership/serve-kubeconfig.ts'
-import { moveCluster } from './restore/move-cluster.ts'
-import { rebindClaims } from './restore/rebind-claims.ts'
-import { restoreSnapshotRule } from './restore/restore-snapshot.ts'
-import { stopPreRestoreMembers } from './restore/set-aside-old-members.ts'
-import { stopPreRestoreAgents } from './restore/stop-old-pods.ts'
+import { withKeptSettingsMerged } from './adoption/merge-kept-settings.ts'
 import { awaitRestoredWorkloads } from './maintenance/await-restored-workloads.ts'
-import { setEarlyManifests, setManifests } from './addons/set-manifests.ts'
-import { setSnapshotSchedule } from './snapshots/set-schedule.ts'
-import { setSysctls } from './host-setup/set-sysctls.ts'
-import { setVip } from './vip/set-vip.ts'
-import { snapshotAfterMigration } from './snapshots/snapshot-after-migration.ts'
-import { snapshotBeforeChange } from './snapshots/snapshot-before-change.ts'
-import { stageFirewall } from './firewall/stage-firewall.ts'
-import { startAgents } from './membership/start-agents.ts'
-import { startFirstServer } from './membership/start-first-server.ts'
-import { takeSnapshots } from './snapshots/take-snapshots.ts'
-import { uncordonUpgraded } from './upgrade/uncordon-upgraded.ts'
-import { updateOs } from './os-updates/update-os.ts'
-import { updateFirewallMembers } from './firewall/update-firewall-members.ts'
 import { planWithDeferredConfig } from './host-setup/defer-config.ts'
-import { writeConfig } from './host-setup/write-config.ts'
-import { isAwaitingAdoptedTokens, membersToAdopt } from './cluster-state/adoption-state.ts'
 import { withoutRemovedHosts } from './cluster-state/without-removed-hosts.ts'
 import { withCleanupAuthority } from './membership/replace-host-lost-hosts.ts'
 import { explainCloudController } from './waits/wait-node.ts'
-import { awaitRecheck } from './drift/await-recheck.ts'
-import { serversWipedBeyondRepair } from './drift/check-drift.ts'
 import { volumeRestoreRequestOf } from './restore/restore-volumes.ts'
 import { planShutdownRound, shutdownRequestOf } from './maintenance/shut-down.ts'
 import { recoverVolumes } from './restore/recover-volumes.ts'
 import { checkDamagedStarts } from './host-setup/damaged-settings.ts'
+import { withUpkeepFirst } from './cluster-state/record.ts'
+import { exclusiveRulesFor, usualRulesFor } from './rules.ts'
 
-/**
- * The planner rules, in the order they run. A rule with unfinished work holds back the disruptive actions of
- * the rules below it, unless either rule is marked independent.
- */
-const RULES: readonly Rule[] = [
-  // Delete or restore the cluster, and move aside data from before a restore.
-  deleteClusterRule,
-  restoreSnapshotRule,
-  stopPreRestoreMembers,
-  stopPreRestoreAgents,
-  // Prepare each host and set up its firewall.
-  installBinary,
-  setSysctls,
-  writeConfig,
-  setEarlyManifests,
-  ensureDefaultRoute,
-  setVip,
-  stageFirewall,
-  commitFirewall,
-  updateFirewallMembers,
-  replaceFirewallFrontEnd,
-  removeFirewall,
-  // Start k3s, provided etcd has quorum: the first server, the other servers one by one, then the agents.
-  awaitQuorum,
-  removeLostHosts,
-  rejoinAfterAddressChange,
-  removeUnstartedHosts,
-  startFirstServer,
-  rebindClaims,
-  deleteStaleNodes,
-  migrateToEtcd,
-  snapshotAfterMigration,
-  joinServers,
-  startAgents,
-  // Update running hosts, and remove the hosts that are no longer in the spec.
-  uncordonUpgraded,
-  labelNodes,
-  snapshotBeforeChange,
-  rotateDatastoreCredential,
-  restartOutdatedK3s,
-  awaitRecheck,
-  changeRoles,
-  cleanUpReturnedServer,
-  cleanUpReturnedAgents,
-  removeMembers,
-  // Install add-ons, one at a time.
-  installPackages,
-  setManifests,
-  // Install OS updates, once everything above is done.
-  updateOs,
-  // Snapshots and user requests.
-  setSnapshotSchedule,
-  takeSnapshots,
-  deleteSnapshots,
-  serveKubeconfig,
+type Draft = Omit<Round, 'findings'>
+type Stage = (input: PlannerInput, draft: Draft) => Draft
+
+/** Each stage holds back some of the actions that the rules want, or adds work that runs beside them. */
+const USUAL_STAGES: readonly Stage[] = [
+  awaitNodeAddresses,
+  awaitLateReports,
+  evacuateHosts,
+  awaitWorkloads,
+  recoverVolumes,
+  awaitRestoredWorkloads,
 ]
+const EXCLUSIVE_STAGES = USUAL_STAGES.filter((stage) => stage !== evacuateHosts && stage !== recoverVolumes)
 
-/**
- * Returns the planner rules that apply now. During a deletion, an adoption or the snapshot phase of a
- * restore, only that operation's rules run. No rule runs until an adopted cluster's tokens are stored.
- */
-const rulesFor = (input: PlannerInput): readonly Rule[] => {
-  if (deletionRequestOf(input) !== undefined) return [deleteClusterRule]
-  if (isAwaitingAdoptedTokens(input)) return []
-  // Nothing is installed or started for a cluster that needs a restore, so that k3s can't create an empty one.
-  if (serversWipedBeyondRepair(input).length > 0) return [takeSnapshots, deleteSnapshots, serveKubeconfig]
-  const pending = membersToAdopt(input)
-  if (pending.some(({ id }) => id === input.resolved.seed)) return [adoptExistingK3s]
-  // Schedule snapshots even while other hosts remain to be adopted, because an offline host can delay that
-  // for a long time.
-  if (pending.length > 0) return [adoptExistingK3s, setSnapshotSchedule, takeSnapshots]
-  if (isRestoring(input) && !isSnapshotRestored(input)) return [restoreSnapshotRule, moveCluster]
-  // The other rules would wait for the API, which can't come up until the etcd quota is raised.
-  if (serversAwaitingQuota(input).length > 0) return [raiseEtcdQuota, takeSnapshots, serveKubeconfig]
-  return hasSettingsToMerge(input) ? [mergeKeptSettings, takeSnapshots, serveKubeconfig] : RULES
+const draftRound = (input: PlannerInput, exclusive: readonly Rule[] | null): Draft => {
+  const wanted =
+    exclusive === null
+      ? planWithDeferredConfig(input, (assumed) => applyPlannerRules(assumed, usualRulesFor(input)))
+      : applyPlannerRules(input, exclusive)
+  const stages = exclusive === null ? USUAL_STAGES : EXCLUSIVE_STAGES
+  return stages.reduce((draft, stage) => stage(input, draft), wanted)
 }
 
 /**
@@ -154,28 +53,24 @@ const rulesFor = (input: PlannerInput): readonly Rule[] => {
  * actions may be sent.
  */
 export const planRound = (rawInput: PlannerInput): Round => {
-  const observed = withoutRemovedHosts(rawInput)
-  const shutdown = shutdownRequestOf(observed)
-  if (shutdown !== undefined) return planShutdownRound(observed, shutdown)
-  const rules = rulesFor(observed)
-  const maintenance = maintenanceRequestOf(observed) ?? volumeRestoreRequestOf(observed)
-  if (maintenance !== undefined) return planMaintenanceRound(observed, maintenance, rules)
-  const input = rules === RULES ? withMovedMembersSkipped(observed) : observed
-  const draft = rules.includes(writeConfig)
-    ? planWithDeferredConfig(input, (assumed) => applyPlannerRules(assumed, rules))
-    : applyPlannerRules(input, rules)
-  const admitted = awaitLateReports(input, awaitNodeAddresses(input, draft))
-  const paced = awaitWorkloads(input, rules === RULES ? evacuateHosts(input, admitted) : admitted)
-  const { actions, waits } = awaitRestoredWorkloads(
-    input,
-    rules === RULES ? recoverVolumes(input, paced) : paced,
-  )
-  const before = input.isPredicted === true ? [] : runPreflight(withKeptSettingsMerged(input))
+  const goal = withoutRemovedHosts(rawInput)
+  const shutdown = shutdownRequestOf(goal)
+  if (shutdown !== undefined) return planShutdownRound(goal, shutdown)
+  const maintenance = maintenanceRequestOf(goal) ?? volumeRestoreRequestOf(goal)
+  if (maintenance !== undefined)
+    return planMaintenanceRound(goal, maintenance, exclusiveRulesFor(goal) ?? usualRulesFor(goal))
+
+  const due = withUpkeepFirst(goal)
+  const exclusive = exclusiveRulesFor(due)
+  const input = exclusive === null ? withMovedMembersSkipped(due) : due
+  const { actions, waits } = draftRound(input, exclusive)
+
+  const checked = due === goal || goal.resolved.upkeep?.isAlone === true ? input : goal
   return {
     actions: actions.map((action) => withCleanupAuthority(rawInput.resolved, action)),
     waits: withoutWaitsBehindCni(input, waits).map((wait) => explainCloudController(input, wait)),
     findings: [
-      ...before,
+      ...(input.isPredicted === true ? [] : runPreflight(withKeptSettingsMerged(checked))),
       ...checkAgentCapabilities(input, actions),
       ...checkRefusedSettings(input, actions),
       ...checkDamagedStarts(input, actions),

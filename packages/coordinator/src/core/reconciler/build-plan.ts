@@ -17,7 +17,7 @@ import { checkOverwrittenManifests } from '../planner/preflight/cluster-changes.
 import { MAX_STEP_RETRIES } from './check-approval.ts'
 import { decideRound } from './decide-round.ts'
 import { stepDefinitionOf } from '../planner/step-of.ts'
-import { advanceRoleChanges } from '../planner/membership/advance-role-changes.ts'
+import { advanceConfig } from './advance-config.ts'
 import { withLostHosts } from '../planner/membership/replace-host-lost-hosts.ts'
 import { faultToleranceOf } from '../planner/cluster-state/servers.ts'
 import { isMovedMemberWait } from '../planner/waits/wait-skipped-agent.ts'
@@ -82,7 +82,7 @@ const predict = (input: PlannerInput, rounds: number): Prediction => {
   const plans: Round[] = []
   let { view, resolved } = input
   for (let index = 0; index < rounds; index += 1) {
-    resolved = advanceRoleChanges({ ...input, view, resolved })
+    resolved = advanceConfig({ ...input, view, resolved }, resolved.upkeep?.isAlone !== true)
     const now: PlannerInput =
       index === 0 ? { ...input, resolved } : { ...input, view, resolved, isPredicted: true }
     const { round } = decideRound(now, null, null)
@@ -119,10 +119,11 @@ const distinct = (findings: readonly Finding[]): readonly Finding[] => [
  * restored volume, plus a fixed number for the cluster.
  */
 export const maxRoundsOf = ({
-  resolved: { roles, roleChanges = {}, evacuation },
+  resolved: { roles, roleChanges = {}, evacuation, upkeep },
   requests,
 }: PlannerInput): number =>
   5 * Object.keys(roles).length +
+  10 * (upkeep?.hosts.length ?? 0) +
   20 * Object.keys(roleChanges).length +
   7 * ((volumeRestoreRequestOf({ requests })?.params ?? evacuation?.moves)?.volumes.length ?? 0) +
   50

@@ -14,6 +14,7 @@ import { isWindowWait, waitedForWindow } from '../planner/upgrade/maintenance-wi
 import { isWaitRenewed, expiredWaits } from '../planner/waits/timers.ts'
 import { withFindingWaits, WAIT_LIMITS_MS, waitEtcdVote } from '../planner/waits/wait.ts'
 import { isRunActive, transitionRun } from '../run/run.ts'
+import { appliesSpec, type RunKind, runKindOf } from '../run/purpose.ts'
 import { nextRunEvent } from './next-event.ts'
 import { resolvedAfterConfirmedRemovals, resolvedAfterRemovals } from './record-removals.ts'
 import { recoveryRequestOf } from '../planner/requests.ts'
@@ -84,10 +85,14 @@ const decideWithoutRun = (rawInput: PlannerInput, run: Run | null): RoundDecisio
   }
 }
 
-/** Drops the choices that apply only to the plan that they were approved with. */
-const withoutChoicesOfPlan = (resolved: ResolvedConfig): ResolvedConfig => {
-  const { forced, evacuation, discardedClaims, ...rest } = resolved
-  return (forced ?? evacuation ?? discardedClaims) === undefined ? resolved : rest
+/** Drops the choices that were approved with a finished run. Those of other goals stay. */
+const withoutChoicesOf = (resolved: ResolvedConfig, kind: RunKind): ResolvedConfig => {
+  const { upkeep, ...afterUpkeep } = resolved
+  const { forced, ...afterMaintenance } = resolved
+  const { evacuation, discardedClaims, upkeep: _upkeep, ...afterSpec } = afterMaintenance
+  if ((upkeep ?? forced ?? evacuation ?? discardedClaims) === undefined) return resolved
+  if (kind === 'upkeep') return afterUpkeep
+  return appliesSpec(kind) ? afterSpec : afterMaintenance
 }
 
 const completionOf = (input: PlannerInput, plan: Plan): RunCompletion => {
@@ -95,7 +100,7 @@ const completionOf = (input: PlannerInput, plan: Plan): RunCompletion => {
   const isDeleted = served.some(({ kind }) => kind === 'delete-cluster')
   return {
     served: served.map(({ id }) => id),
-    resolved: isDeleted ? null : withoutChoicesOfPlan(resolvedAfterRemovals(input)),
+    resolved: isDeleted ? null : withoutChoicesOf(resolvedAfterRemovals(input), runKindOf(plan, served)),
   }
 }
 

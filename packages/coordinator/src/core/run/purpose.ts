@@ -1,7 +1,12 @@
-import { formatMessage, type RequestKind, type Run } from '@drover/protocol'
+import { formatMessage, type Plan, type Request, type RequestKind, type Run } from '@drover/protocol'
+import { needsApproval } from '../planner/requests.ts'
 
 /** What a run is for: the request that it serves, upkeep beside an unfinished spec, or else the spec. */
 export type RunKind = 'spec' | 'upkeep' | RequestKind
+
+export const runKindOf = ({ requests, resolved }: Plan, open: readonly Request[]): RunKind =>
+  open.find((request) => needsApproval(request) && requests.includes(request.id))?.kind ??
+  (resolved.upkeep?.isAlone === true ? 'upkeep' : 'spec')
 
 /** The tasks that approve plans automatically. Their failures are shown as findings of the cluster. */
 export const POLICY_TASKS = [

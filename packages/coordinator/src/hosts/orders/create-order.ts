@@ -13,6 +13,7 @@ import type { Context, PlanningDeps } from '../../fleet/context.ts'
 import { stepDefinitionOf } from '../../core/planner/step-of.ts'
 import { withLostHosts } from '../../core/planner/membership/replace-host-lost-hosts.ts'
 import { resolvedWithoutRemovedHosts } from '../../core/planner/cluster-state/without-removed-hosts.ts'
+import { configInForce } from '../../core/planner/cluster-state/record.ts'
 import { orderLifetime } from '../../core/run/order.ts'
 import { newId } from '../../system/ids.ts'
 import type { HostRow } from '../../store/hosts.ts'
@@ -166,7 +167,7 @@ export const createOrder = async (context: Deps, source: OrderInput): Promise<Or
 const currentConfig = (context: Deps, name: string): ResolvedConfig | null => {
   const cluster = context.state.clusters.get(name)
   if (cluster === undefined) return null
-  const { spec, resolved } = cluster
+  const { spec, resolved } = configInForce(cluster)
   if (resolved.leaving === undefined && resolved.lost === undefined) return resolved
   const now = context.now()
   const view = buildPlannerView(context.state, { cluster: name, hosts: 'members', now })

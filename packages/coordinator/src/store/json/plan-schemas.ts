@@ -54,6 +54,7 @@ export const STORED_RESOLVED_CONFIG: z.ZodType<ResolvedConfig> = storedObjectSch
       unreadyBefore: StringListSchema.optional(),
     })
     .optional(),
+  upkeep: z.looseObject({ hosts: StringListSchema, leaving: StringListSchema }).optional(),
   discardedClaims: StringListSchema.optional(),
   keptManifests: StringListSchema.optional(),
   move: z

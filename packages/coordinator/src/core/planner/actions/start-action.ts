@@ -16,6 +16,7 @@ import { quorumMembersOf, startedServers } from '../cluster-state/servers.ts'
 import { joinUrl } from '../desired-state/host-config.ts'
 import { hasLostData, hasPendingUpgrade } from '../cluster-state/host-state.ts'
 import { needsRepair, restartReasonOf } from '../cluster-state/restart-reason.ts'
+import { isBystander } from '../cluster-state/record.ts'
 import { isReachable } from '../cluster-state/freshness.ts'
 
 type RepairParams = Pick<StepParams<'k3s.start'>, 'restartFor' | 'noWait'>
@@ -162,6 +163,7 @@ const awaitsTurnWhileStarting = (input: PlannerInput, member: Member): boolean =
  */
 export const needsRestart = (input: PlannerInput, member: Member): boolean => {
   const { k3s } = member.own
+  if (isBystander(input, member.id)) return false
   if (k3s?.wasActive !== true || k3s.incarnation !== input.resolved.incarnation || hasLostData(input, member))
     return false
   return (

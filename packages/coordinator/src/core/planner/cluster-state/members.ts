@@ -8,6 +8,7 @@ import {
 } from '@drover/protocol'
 import { isOfflinePastGrace, type Membership, membershipOf } from './membership.ts'
 import { isReachable } from './freshness.ts'
+import { isBystander } from './record.ts'
 import { hasStartOrder } from './orders-in-flight.ts'
 
 /** A cluster's host, with its role and etcd membership. */
@@ -46,10 +47,16 @@ export const isLeaving = ({ resolved }: Pick<PlannerInput, 'resolved'>, id: Host
   resolved.leaving?.includes(id) === true
 
 /** Returns the members that aren't leaving, optionally for one role. */
-export const remainingMembersOf = (input: PlannerInput, only?: Role): readonly Member[] =>
+export const stayingMembersOf = (input: PlannerInput, only?: Role): readonly Member[] =>
   input.resolved.leaving === undefined
     ? membersOf(input, only)
     : membersOf(input, only).filter(({ id }) => !isLeaving(input, id))
+
+/** Returns the members that the rules set up: those that stay, and during upkeep only its hosts. */
+export const remainingMembersOf = (input: PlannerInput, only?: Role): readonly Member[] =>
+  input.upkeepHosts === undefined
+    ? stayingMembersOf(input, only)
+    : stayingMembersOf(input, only).filter(({ id }) => !isBystander(input, id))
 
 const readMembers = (input: PlannerInput): readonly Member[] => {
   const members = Object.entries(input.resolved.roles).flatMap(([key, role]) => {

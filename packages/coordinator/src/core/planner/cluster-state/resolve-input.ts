@@ -14,6 +14,15 @@ export type HostConnection = {
   readonly online: boolean
 }
 
+/** How far the approved spec is applied. */
+export type Goal = {
+  readonly isUnfinished: boolean
+  /** Whether the plan is only for upkeep, and leaves the unfinished part to another run. */
+  readonly isUpkeepAlone: boolean
+  /** What was approved before, newest first, back to the last spec that was fully applied. */
+  readonly earlier: readonly Pick<PlannerInput, 'spec' | 'resolved'>[]
+}
+
 /**
  * The input for choosing roles, addresses and the first server. The view holds all of the coordinator's
  * hosts, including those of other clusters.
@@ -25,6 +34,8 @@ export type ResolveInput = Omit<PlannerInput, 'resolved'> & {
   readonly previous: ResolvedConfig | null
   /** The previously approved spec, if any. */
   readonly approved?: ClusterSpec
+  /** Omitted in a preview, which needs no upkeep. */
+  readonly goal?: Goal | undefined
   /** Set if the operator asked to adopt the k3s running on the spec's hosts. */
   readonly isAdoption?: true
   /**

@@ -34,8 +34,13 @@ export const hasDesiredFolders = (input: PlannerInput, member: Member): boolean 
 export const k3sArtifactsOf = (input: PlannerInput, member: Member): K3sArtifactHashes | undefined =>
   input.resolved.artifacts[member.arch]
 
+/** Upkeep downloads nothing for a host that has been set up already. */
+export const keepsBinary = ({ upkeepHosts }: PlannerInput, { own }: Member): boolean =>
+  upkeepHosts !== undefined && own.claim !== null && own.binary !== null && own.drift.binary === undefined
+
 /** True if the host has the binary and images of the resolved config, in the folders of the spec. */
 export const hasDesiredBinary = (input: PlannerInput, member: Member): boolean => {
+  if (keepsBinary(input, member)) return true
   const wanted = k3sArtifactsOf(input, member)
   const { binary, images, drift } = member.own
   return (

@@ -9,7 +9,7 @@ import {
   type Role,
   type RotationCounts,
 } from '@drover/protocol'
-import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
+import { type Member, stayingMembersOf } from '../cluster-state/members.ts'
 
 /**
  * Describes one kind of credential rotation. The usual config and restart logic then brings each host up to
@@ -83,7 +83,7 @@ export const desiredCredentialGeneration = (
 export const currentCredentialGeneration = (input: PlannerInput, kind: CredentialKind): number => {
   const wanted = desiredCredentialGeneration(input, kind)
   if (!isInDatastore(kind)) return wanted
-  const reported = remainingMembersOf(input, 'server').flatMap(({ own: { k3s, config } }) =>
+  const reported = stayingMembersOf(input, 'server').flatMap(({ own: { k3s, config } }) =>
     k3s?.wasActive === true && k3s.incarnation === input.resolved.incarnation && config?.held !== undefined
       ? [config.held[kind] ?? 0]
       : [],

@@ -11,6 +11,7 @@ import { isFirewallReady } from '../firewall/firewall-state.ts'
 import { desiredManifests } from '../addons/index.ts'
 import { isLeaving, type Member } from '../cluster-state/members.ts'
 import { joinServerOf, joinVipOf } from '../cluster-state/join-server.ts'
+import { isBystander } from '../cluster-state/record.ts'
 import { vipHolders } from '../vip/desired-vip.ts'
 import {
   hasDesiredBinary,
@@ -37,7 +38,10 @@ const contactedServers = (input: PlannerInput, { id, role }: Member): readonly H
 const isAllowedByServerFirewalls = (input: PlannerInput, member: Member): boolean =>
   contactedServers(input, member).every((server) => {
     const wanted = desiredFirewall(input, server)
-    return wanted === null || input.view.hosts[server]?.own.firewall.active?.members === wanted.members
+    const active = input.view.hosts[server]?.own.firewall.active
+    return (
+      wanted === null || active?.members === wanted.members || (active === null && isBystander(input, server))
+    )
   })
 
 /** True if a server has the manifests that k3s needs at its very first start. */

@@ -12,7 +12,7 @@ import {
 } from '@drover/protocol'
 import { changedFilePaths, needsRestartForFiles } from '@drover/protocol/files'
 import { writeK3sConfigAction } from '../actions/config-action.ts'
-import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
+import { type Member, stayingMembersOf } from '../cluster-state/members.ts'
 import { previousEtcdAddressOf } from '../cluster-state/host-state.ts'
 import { isPreRestoreMember, preRestoreMembersOf } from '../cluster-state/old-members.ts'
 import { type HostDecision, perMemberRule } from '../actions/rule-results.ts'
@@ -22,6 +22,8 @@ import {
   hasDesiredConfig,
   isTokenPinnedToCa,
 } from '../desired-state/host-status.ts'
+import { isBystander } from '../cluster-state/record.ts'
+import { hostConfig } from '../desired-state/host-config.ts'
 import { fileOrdersFor } from '../desired-state/spec-files.ts'
 import { isSnapshotRestored } from '../requests.ts'
 import { isPreRestoreAgent } from '../cluster-state/old-pods.ts'
@@ -53,8 +55,21 @@ export const CA_CHANGE_AUTHORIZATION: NonNullable<Action['authority']> = {
   after: [{ kind: 'k3s.restore' }, { kind: 'k3s.rotate', params: { what: 'ca' } }],
 }
 
+/** That restarts nothing, so upkeep writes it on any host that would otherwise keep a server's old address. */
+const lacksOnlyJoinUrl = (input: PlannerInput, member: Member): boolean => {
+  const { config } = member.own
+  if (config === null) return false
+  const wanted = renderK3sConfig(hostConfig(input, member.id))
+  return (
+    config.text !== wanted &&
+    withoutJoinSettings(config.text) === withoutJoinSettings(wanted) &&
+    hasDesiredConfig(input, { ...member, own: { ...member.own, config: { ...config, text: wanted } } })
+  )
+}
+
 const decideHost = (input: PlannerInput, member: Member): HostDecision => {
   if (
+    (isBystander(input, member.id) && !lacksOnlyJoinUrl(input, member)) ||
     !hasDesiredBinary(input, member) ||
     isTooEarly(input, member) ||
     previousEtcdAddressOf(input, member) !== null
@@ -111,4 +126,4 @@ const whyConfig = (input: PlannerInput, member: Member, config: K3sConfig): Mess
  * It starts nothing, and runs after the binary install so that a bad download leaves the host unchanged. For
  * a running k3s, defer-config.ts holds changed settings back until its restart is due.
  */
-export const writeConfig: Rule = perMemberRule(remainingMembersOf, decideHost)
+export const writeConfig: Rule = perMemberRule(stayingMembersOf, decideHost)

@@ -34,6 +34,7 @@ import {
 } from '../actions/rule-results.ts'
 import { isReachable } from '../cluster-state/freshness.ts'
 import { restartPhaseOf } from '../host-setup/restart-order.ts'
+import { isBystander } from '../cluster-state/record.ts'
 import { hasLostData } from '../cluster-state/host-state.ts'
 import { removeWipedMembers } from './remove-wiped-members.ts'
 import { makeAction } from '../actions/action.ts'
@@ -115,7 +116,7 @@ const serversAwaitingVote = (input: PlannerInput, joiner: Member | undefined): r
     // non-voting server (e.g. an offline one) while a join is pending.
     if (needsRestart(input, server) && (joiner === undefined || server.membership === 'voter')) return false
     return joiner === undefined
-      ? !isLeaving(input, server.id) && !isVotingMember(server.own.etcd)
+      ? !isLeaving(input, server.id) && !isBystander(input, server.id) && !isVotingMember(server.own.etcd)
       : server.membership !== 'voter' || server.own.etcd === 'full'
   })
 

@@ -16,6 +16,7 @@ import {
 import { waitNodeReadyOrCni } from '../waits/wait-node.ts'
 import { hasLostData } from '../cluster-state/host-state.ts'
 import { needsRepair } from '../cluster-state/restart-reason.ts'
+import { isBystander } from '../cluster-state/record.ts'
 import { isRestoring } from '../requests.ts'
 
 /**
@@ -66,7 +67,7 @@ export const startFirstServer: Rule = {
   decide: (input) => {
     const firstServer = firstServerOf(input)
     // If the first server needs a repair, waiting for its API would hold back the restart that repairs it.
-    return firstServer === undefined || needsRepair(input, firstServer)
+    return firstServer === undefined || isBystander(input, firstServer.id) || needsRepair(input, firstServer)
       ? { kind: 'done' }
       : decide(input, firstServer)
   },

@@ -9,7 +9,7 @@ import {
   type Role,
 } from '@drover/protocol'
 import { isAdopted } from '../cluster-state/adoption-state.ts'
-import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
+import { type Member, stayingMembersOf } from '../cluster-state/members.ts'
 import type { HostCheckInput } from './checks/check.ts'
 import { GPU_CHECKS, labelledGpuOf } from './checks/gpus.ts'
 import { HOST_CHECK_EVALUATORS } from './checks/index.ts'
@@ -66,7 +66,7 @@ export const checkHostRequirements = (input: PlannerInput, member: Member): read
     measured,
     role: member.role,
     spec: input.spec,
-    servers: remainingMembersOf(input, 'server'),
+    servers: stayingMembersOf(input, 'server'),
   })
     .filter(({ code }) => (isRunning ? code in GPU_CHECKS : isShownInPlan(code)))
     .flatMap(({ faults }) => faults ?? [])

@@ -25,9 +25,23 @@ import { checkUpgrade } from '../upgrade/check-upgrade.ts'
 import { checkOldRelease } from '../upgrade/check-old-release.ts'
 import { checkFolderChange } from '../host-setup/link-folders.ts'
 import { checkVersionChange } from '../upgrade/check-version-change.ts'
-import { firstServerOf, remainingMembersOf } from '../cluster-state/members.ts'
+import { keepsBinary } from '../desired-state/host-status.ts'
+import { firstServerOf, type Member, remainingMembersOf } from '../cluster-state/members.ts'
 import { deletionRequestOf, isSnapshotRestored, restoreRequestOf } from '../requests.ts'
 import { checkLostData, checkNodePassword } from '../drift/check-drift.ts'
+
+const checkHost = (input: PlannerInput, member: Member): readonly Finding[] => [
+  ...checkOwnership(input, member),
+  ...checkClonedHost(member),
+  ...checkHostRequirements(input, member),
+  ...checkFrontEnd(input, member),
+  ...checkKernelDefaults(input, member),
+  ...(keepsBinary(input, member) ? [] : checkVersionChange(input, member)),
+  ...checkCgroupsForUpgrade(input, member),
+  ...checkFolderChange(input, member),
+  ...checkImageArchives(input, member),
+  ...checkNodePassword(input, member),
+]
 
 /**
  * Checks the resolved cluster before anything changes: hosts owned by another cluster, machines that can't
@@ -41,18 +55,10 @@ export const runPreflight = (input: PlannerInput): readonly Finding[] => {
       ? checkClusterRelease(input)
       : checkDeletionSkippedHosts(input, deletion)
   const restore = isSnapshotRestored(input) ? undefined : restoreRequestOf(input)
-  const hostFindings = remainingMembersOf(input).flatMap((member) => [
-    ...checkOwnership(input, member),
-    ...checkClonedHost(member),
-    ...checkHostRequirements(input, member),
-    ...checkFrontEnd(input, member),
-    ...checkKernelDefaults(input, member),
-    ...checkVersionChange(input, member),
-    ...checkCgroupsForUpgrade(input, member),
-    ...checkFolderChange(input, member),
-    ...checkImageArchives(input, member),
-    ...checkNodePassword(input, member),
-  ])
+  const hostFindings = remainingMembersOf(input).flatMap((member) => checkHost(input, member))
+  // The rest was checked when the goal was approved, and mustn't keep a host from its new address.
+  if (input.upkeepHosts !== undefined)
+    return [...checkLostData(input), ...checkFirewallRequirements(input), ...hostFindings]
   return [
     ...checkLostData(input),
     ...checkAdoption(input),

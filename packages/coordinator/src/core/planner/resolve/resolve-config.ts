@@ -23,6 +23,8 @@ import { k3sToAdoptOn, resolveAdoptedHosts } from '../adoption/resolve-adoption.
 import { checkPublicPorts } from '../firewall/check-ports.ts'
 import { checkCoordinatorAccess } from '../firewall/check-coordinator-access.ts'
 import { resolveCharts } from '../addons/resolve-charts.ts'
+import { configInForce } from '../cluster-state/record.ts'
+import { withUpkeep } from './resolve-upkeep.ts'
 import { resolveGpus } from './resolve-gpus.ts'
 import { assignRoles, type RoleAssignment } from './roles/assign.ts'
 import { keepsRoleAndAddress } from '../cluster-state/role-candidate.ts'
@@ -115,6 +117,27 @@ const carriedOverFields = (input: ResolveInput): Pick<ResolvedConfig, 'lost' | '
   ...resolveRotationCounts(input),
 })
 
+type ChoiceFindings = Readonly<Record<'first' | 'roles' | 'addresses', readonly Finding[]>>
+
+/** What only the unfinished goal would do is no obstacle to upkeep. */
+const checkResolved = (
+  input: ResolveInput,
+  goal: ResolvedConfig,
+  choices: ChoiceFindings,
+): readonly Finding[] => {
+  const isAlone = goal.upkeep?.isAlone === true
+  const { resolved } = isAlone ? configInForce({ spec: input.spec, resolved: goal }) : { resolved: goal }
+  return [
+    ...choices.first,
+    ...checkAgainstCluster(input, resolved),
+    ...(isAlone && resolved.leaving === undefined ? [] : choices.roles),
+    ...choices.addresses,
+    ...checkNodes(input, goal),
+    ...checkCoordinatorAccess(input, goal),
+    ...checkPublicPorts(input, goal),
+  ]
+}
+
 /**
  * Makes every choice that depends on measurements once, before planning: roles, addresses, the first server
  * and the API endpoint. Existing members keep their address, whatever they measure now.
@@ -137,14 +160,12 @@ export const resolveConfig = (rawInput: ResolveInput): ResolveResult => {
   const apiEndpoint = chooseEndpoint(input, assigned, { ...firstServer.fields, node })
   const etcd = resolveEtcdTiming(input, newRoles, k3sToAdoptOn(input, adopted.adopts, seed))
   const standalone = resolveStandalone(input, ids)
-  const shared = sharedSettingsGeneration(
-    input,
-    moved.includes(seed) || standalone.isEnding || hasExternalAddressMoved(input, { node, seed }),
-  )
+  const isJoinUrlGone =
+    moved.includes(seed) || standalone.isEnding || hasExternalAddressMoved(input, { node, seed })
   const { gpus, why: whyGpus } = resolveGpus(input, newRoles)
   const external = resolveExternalAddresses(input, { roles, node })
   const firewall = resolveFirewall(input, { roles, node, external: external.external })
-  const resolved: ResolvedConfig = {
+  const goal: ResolvedConfig = {
     ...firstServer.fields,
     roles,
     ...carriedOverFields(input),
@@ -156,7 +177,7 @@ export const resolveConfig = (rawInput: ResolveInput): ResolveResult => {
     apiEndpoint,
     artifacts: input.artifacts,
     ...resolveCharts(input),
-    ...shared,
+    ...sharedSettingsGeneration(input, isJoinUrlGone),
     ...resolveMemoryReserves(input, newRoles),
     ...resolveShutdownOrder(input),
     ...(Object.keys(gpus).length === 0 ? {} : { gpus }),
@@ -175,16 +196,12 @@ export const resolveConfig = (rawInput: ResolveInput): ResolveResult => {
       ...(firewall?.why ?? []),
     ]),
   }
-  const findings = [
-    ...firstServer.findings,
-    ...checkAgainstCluster(input, resolved),
-    ...assigned.findings,
-    ...addresses.findings,
-    ...external.findings,
-    ...checkNodes(input, resolved),
-    ...checkCoordinatorAccess(input, resolved),
-    ...checkPublicPorts(input, resolved),
-  ]
+  const resolved = withUpkeep(input, goal, isJoinUrlGone)
+  const findings = checkResolved(input, resolved, {
+    first: firstServer.findings,
+    roles: assigned.findings,
+    addresses: [...addresses.findings, ...external.findings],
+  })
   return { resolved, runnersUp: assigned.runnersUp, findings }
 }
 

@@ -97,6 +97,7 @@ const awaitServers = (input: PlannerInput): readonly Wait[] =>
  * elsewhere.
  */
 export const upgradeHealthWaits = (input: PlannerInput, isLast: boolean): readonly Wait[] => {
+  if (input.upkeepHosts !== undefined) return []
   const firstServer = firstServerOf(input)
   // A server that has left etcd or missed a move joins only after the others' restarts, so they can't wait
   // for it.

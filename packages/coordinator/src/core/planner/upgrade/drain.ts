@@ -1,6 +1,6 @@
 import type { Action, PlannerInput } from '@drover/protocol'
 import { availableServersOf } from '../cluster-state/servers.ts'
-import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
+import { type Member, stayingMembersOf } from '../cluster-state/members.ts'
 import { hasPendingVersionChange } from '../cluster-state/host-state.ts'
 import { drainOrderOf } from '../cluster-state/orders-in-flight.ts'
 import { takesPodsOf } from './takes-pods.ts'
@@ -18,13 +18,14 @@ export const kubectlServerFor = (input: PlannerInput, member: Member): Member | 
 
 /** Evicted pods need another Node that is Ready and not cordoned. */
 const hasOtherReadyNode = (input: PlannerInput, member: Member): boolean =>
-  remainingMembersOf(input).some(
+  stayingMembersOf(input).some(
     (other) => other.external.node === 'ready' && takesPodsOf(input, member, other),
   )
 
 /** A cordoned Node is skipped, because it is already drained or a user has dealt with it. */
 const needsDrain = (input: PlannerInput, member: Member): boolean =>
   input.spec.upgrade?.drain === true &&
+  input.upkeepHosts === undefined &&
   hasPendingVersionChange(member) &&
   member.own.k3s?.state === 'active' &&
   member.external.node === 'ready' &&

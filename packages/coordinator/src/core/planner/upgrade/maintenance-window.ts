@@ -61,6 +61,7 @@ const isRenewal = (input: PlannerInput, member: Member): boolean =>
  * or moving to a new address restarts immediately.
  */
 const mayWait = (input: PlannerInput, member: Member): boolean =>
+  input.upkeepHosts === undefined &&
   member.own.k3s?.state === 'active' &&
   !isRestartRepair(input, member) &&
   member.external.drained !== true &&

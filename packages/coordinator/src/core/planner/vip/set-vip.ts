@@ -8,7 +8,7 @@ import {
 import { makeAction } from '../actions/action.ts'
 import { hasCurrentClaim } from '../desired-state/host-status.ts'
 import { desiredVip } from './desired-vip.ts'
-import { isLeaving, type Member, membersOf, remainingMembersOf } from '../cluster-state/members.ts'
+import { isLeaving, type Member, membersOf, stayingMembersOf } from '../cluster-state/members.ts'
 import { type HostDecision, perMemberRule } from '../actions/rule-results.ts'
 import { nextRoleOf } from '../cluster-state/role-changes.ts'
 
@@ -21,7 +21,7 @@ const isSet = (input: PlannerInput, member: Member): boolean =>
  */
 const isUnknownToPeers = (input: PlannerInput, { own }: Member): boolean =>
   own.vip.text === null &&
-  remainingMembersOf(input, 'server').some((other) => other.own.vip.text !== null && !isSet(input, other))
+  stayingMembersOf(input, 'server').some((other) => other.own.vip.text !== null && !isSet(input, other))
 
 const whyVip = ({ name: host, own }: Member, wanted: VipConfig | null) => {
   if (wanted === null) return createMessage('why.vip.none', { host })

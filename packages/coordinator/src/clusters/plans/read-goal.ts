@@ -1,0 +1,45 @@
+import type { Plan } from '@drover/protocol'
+import type { Goal } from '../../core/planner/cluster-state/resolve-input.ts'
+import { appliesSpec } from '../../core/run/purpose.ts'
+import type { PlanningDeps } from '../../fleet/context.ts'
+import { parsePlanRow, readPlanRow } from '../../store/plans.ts'
+import { readRuns, type RunRow } from '../../store/runs.ts'
+
+type Deps = Pick<PlanningDeps, 'db' | 'state'>
+
+const MAX_RUNS = 50
+
+const readPlanOf = async ({ db }: Deps, { planId }: RunRow): Promise<readonly Plan[]> => {
+  const row = await readPlanRow(db, planId)
+  return row === null ? [] : [parsePlanRow(row)]
+}
+
+/**
+ * A person's plan finishes an earlier move or replacement along with its own, unless that was stopped by
+ * hand.
+ */
+const isOnlyUpkeep = ({ origin, state }: RunRow, plan: Plan | undefined): boolean =>
+  (origin === 'follow-addresses' || origin === 'repair' || plan?.recovery !== undefined) &&
+  state.kind !== 'paused' &&
+  state.kind !== 'cancelled'
+
+type Purpose = { readonly isUpkeep?: true; readonly unasked?: true | undefined }
+
+/** Reads how far a cluster's spec is applied. */
+export const readGoal = async (
+  context: Deps,
+  cluster: string,
+  { isUpkeep, unasked }: Purpose,
+): Promise<Goal> => {
+  const reached = { isUnfinished: false, isUpkeepAlone: false, earlier: [] }
+  const run = context.state.specRuns.get(cluster)
+  if (run === undefined || run.state.kind === 'done') return reached
+  const [plan] = await readPlanOf(context, run)
+  if (unasked !== true && isOnlyUpkeep(run, plan)) return reached
+  const runs = (await readRuns(context.db, { cluster, limit: MAX_RUNS })).filter(({ kind }) =>
+    appliesSpec(kind),
+  )
+  const applied = runs.findIndex(({ state }) => state.kind === 'done')
+  const earlier = await Array.fromAsync(runs.slice(1, applied + 1), (one) => readPlanOf(context, one))
+  return { isUnfinished: true, isUpkeepAlone: isUpkeep === true, earlier: earlier.flat() }
+}
