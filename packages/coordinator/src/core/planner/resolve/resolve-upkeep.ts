@@ -115,10 +115,10 @@ const keptFirewall = (input: ResolveInput, change: Change): Pick<Upkeep, 'firewa
     ),
   )
   if (isSame(had.firewall, before.spec.firewall)) return {}
-  const hasSameAdmins = isSame(firewallOf(had)?.admins, firewallOf(before.spec)?.admins)
-  const renumbered = firewallOf(had) &&
-    hasSameAdmins && { ...firewallOf(had), admins: firewallOf(after.spec)?.admins }
-  const spec = { ...after.spec, firewall: renumbered || (had.firewall ?? false) }
+  const rules = firewallOf(had)
+  const isRenumbered = after.resolved.renumbered?.some(({ path }) => path[0] === 'firewall') === true
+  const admins = (isRenumbered ? firewallOf(after.spec) : rules)?.admins
+  const spec = { ...after.spec, firewall: rules === undefined ? (false as const) : { ...rules, admins } }
   const resolved = resolveFirewall({ ...input, spec }, { external: {}, ...after.resolved })?.firewall
   return { firewall: { spec: spec.firewall, ...(resolved && { resolved }) } }
 }
