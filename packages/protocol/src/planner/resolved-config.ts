@@ -86,6 +86,7 @@ export type Upkeep = {
   /** Set if its run ends with it, and leaves the rest of the spec to another run. */
   readonly isAlone?: true
   /** This and the next fields are set where the hosts have something else than the goal wants. */
+  readonly seed?: HostId
   readonly release?: { readonly k3s: ClusterSpec['k3s']; readonly artifacts: ResolvedConfig['artifacts'] }
   readonly settings?: {
     readonly common: Pick<ClusterSpec, 'options' | 'serverOptions' | 'agentOptions' | 'files' | 'registries'>

@@ -45,6 +45,7 @@ const buildRecord = ({ spec, resolved }: Config, upkeep: Upkeep): Config => {
     },
     resolved: {
       ...rest,
+      seed: upkeep.seed ?? rest.seed,
       artifacts: upkeep.release?.artifacts ?? rest.artifacts,
       ...(upkeep.shared !== undefined && { shared: upkeep.shared }),
       ...(hostsFirewall && { firewall: hostsFirewall }),

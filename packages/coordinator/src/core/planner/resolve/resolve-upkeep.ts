@@ -45,6 +45,9 @@ const isMoving = ({ before, after }: Change, member: Member): boolean => {
   )
 }
 
+const isClusterMoving = ({ before, after }: Change): boolean =>
+  after.resolved.move !== undefined && after.resolved.incarnation > before.resolved.incarnation
+
 /** A server that etcd has let go, or that is wiped already, would keep another from joining. */
 const leavesFirst = ({ before, after, goal }: Change, member: Member): boolean => {
   const { id, role } = member
@@ -61,15 +64,13 @@ const leavesFirst = ({ before, after, goal }: Change, member: Member): boolean =
 /** `isJoinUrlGone`: the agents have lost the address of their server. */
 const hostsOf = (change: Change, isJoinUrlGone: boolean): readonly Member[] => {
   const { before, after, goal } = change
-  const isClusterMoving =
-    after.resolved.move !== undefined && after.resolved.incarnation > before.resolved.incarnation
   const hosts = membersOf(after).filter(
     (member) =>
       isMoving(change, member) ||
       before.resolved.upkeep?.hosts.includes(member.id) === true ||
       (goal.isUpkeepAlone &&
         (!Object.hasOwn(before.resolved.roles, member.id) || leavesFirst(change, member))) ||
-      (member.own.claim !== null && (isClusterMoving || (isJoinUrlGone && member.role === 'agent'))),
+      (member.own.claim !== null && (isClusterMoving(change) || (isJoinUrlGone && member.role === 'agent'))),
   )
   if (hosts.every(({ role }) => role === 'agent')) return hosts
   // etcd takes a new member only while all others vote.
@@ -133,6 +134,21 @@ const keptRelease = (change: Change): Pick<Upkeep, 'release'> => {
   return { release: { k3s: spec.k3s, artifacts: resolved.artifacts } }
 }
 
+/** The only server that the goal keeps can rejoin only through one that is to leave. */
+const keptFirstServer = (change: Change, hosts: readonly HostId[]): Pick<Upkeep, 'seed'> => {
+  const { seed } = change.after.resolved
+  const voters = membersOf(change.before, 'server').filter(
+    (server) => server.membership === 'voter' && !isMoving(change, server) && !leavesFirst(change, server),
+  )
+  const [other] = voters
+  return other === undefined ||
+    !hosts.includes(seed) ||
+    voters.some(({ id }) => id === seed) ||
+    isClusterMoving(change)
+    ? {}
+    : { seed: other.id }
+}
+
 /** Agents that restart now must do so again once the servers have the settings that they inherit. */
 const awaitsSharedSettings = ({ before, goal }: Change): boolean =>
   (before.resolved.shared ?? 0) > ((goal.earlier.at(-1) ?? before).resolved.shared ?? 0) &&
@@ -181,6 +197,7 @@ export const withUpkeep = (
       leaving: membersOf(change.after).flatMap((member) => (leavesFirst(change, member) ? [member.id] : [])),
       ...(goal.isUpkeepAlone && { isAlone: true }),
       ...(isSharedPending && { shared }),
+      ...keptFirstServer(change, hosts),
       ...keptSettings(change, hosts),
       ...keptFirewall(input, change),
       ...keptRelease(change),
