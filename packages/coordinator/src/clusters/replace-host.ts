@@ -16,7 +16,7 @@ import { finding } from '../core/planner/finding.ts'
 import type { ClusterRow } from '../store/clusters.ts'
 import type { HostRow } from '../store/hosts.ts'
 import { clusterOfHost, isHostOnline, serverIdsIn, serverHostsOf } from '../fleet/state/queries.ts'
-import { assertNoActiveRun, waitForLeftoverOrders } from './requests/plan-request.ts'
+import { waitForLeftoverOrders } from './requests/plan-request.ts'
 import { refreshHostsForSpec } from './plans/refresh-hosts.ts'
 import { createPlan, type StoredPlan } from './plans/create-plan.ts'
 import { type PlanRequest, withNewAddresses } from './plans/resolve-spec.ts'
@@ -152,7 +152,6 @@ export const planHostReplacement = async (
   options: ReplaceHostOptions,
 ): Promise<StoredPlan> => {
   const cluster = requireClusterOf(context, host)
-  assertNoActiveRun(context, cluster)
   const request = { ...options, replacements: [{ host }] }
   return planReplacements(context, cluster, {
     ...request,

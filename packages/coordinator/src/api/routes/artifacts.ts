@@ -65,7 +65,7 @@ export const artifactHandlers: Handlers<'artifact' | 'installer'> = {
 
   'artifact.remove': async (context, { params: { sha256 } }) => {
     const users = clustersUsing(context.state, sha256)
-    const user = users.find(({ name }) => !mayGoAhead(context.state, name, 'input-deletion'))
+    const user = users.find(({ name }) => !mayGoAhead(context.state, name, 'needs-no-goal'))
     const run = context.state.runs.get(user?.name ?? '')
     if (run !== undefined)
       throw new DroverError(

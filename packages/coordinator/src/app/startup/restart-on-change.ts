@@ -15,7 +15,7 @@ type ClockContext = Pick<Context, 'now' | 'wallTime' | 'state'>
 const needsNewClock = ({ now, wallTime, state }: ClockContext): boolean =>
   Math.abs(wallTime() - now()) > MAX_CLOCK_SKEW_MS &&
   [...state.orders.values()].every(({ endedAt, state }) => endedAt !== null || state.kind === 'abandoned') &&
-  [...state.clusters.keys()].every((name) => mayGoAhead(state, name, 'coordinator-restart'))
+  [...state.clusters.keys()].every((name) => mayGoAhead(state, name, 'housekeeping'))
 
 type RestartOptions<R> = {
   readonly begin: () => Promise<R>

@@ -66,7 +66,7 @@ export const isCatchUpDue = (context: PolicyDeps, { name }: ClusterRow): boolean
   const run = context.state.specRuns.get(name)
   return (
     run !== undefined &&
-    mayGoAhead(context.state, name, 'routine-change') &&
+    mayGoAhead(context.state, name, 'needs-no-goal') &&
     returnedHosts(context, run).length > 0
   )
 }

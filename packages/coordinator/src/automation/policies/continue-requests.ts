@@ -36,7 +36,7 @@ const unservedRecoveryOf = (state: FleetState, cluster: string) => {
 
 export const isContinuationDue = ({ state }: PolicyDeps, { name }: ClusterRow): boolean =>
   (unservedRecoveryOf(state, name) ?? interruptedRequestOf(state, name)) !== undefined &&
-  mayGoAhead(state, name, 'continuation')
+  mayGoAhead(state, name, 'needs-no-goal')
 
 /** A host that has booted since the request has had its reboot. */
 const remainingHostsOf = (

@@ -52,7 +52,7 @@ const hostsToMove = (context: PolicyDeps, cluster: ClusterRow): readonly string[
     members,
     isOnEtcd ? quorumOfCluster(context.state, cluster, context.now()) : null,
   )
-  return mayGoAhead(context.state, cluster.name, 'address-move') ? hosts : []
+  return mayGoAhead(context.state, cluster.name, 'upkeep') ? hosts : []
 }
 
 export const isAddressMoveDue = (context: PolicyDeps, cluster: ClusterRow): boolean =>

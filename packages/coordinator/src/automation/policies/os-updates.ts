@@ -64,7 +64,7 @@ const nextStage = (context: PolicyDeps, cluster: ClusterRow, runs: readonly RunR
  * window, until the operator retries or cancels it.
  */
 export const isOsMaintenanceDue = (context: PolicyDeps, cluster: ClusterRow): boolean => {
-  if (!wantsOsMaintenance(cluster.spec) || !mayGoAhead(context.state, cluster.name, 'routine-change'))
+  if (!wantsOsMaintenance(cluster.spec) || !mayGoAhead(context.state, cluster.name, 'needs-no-goal'))
     return false
   const last = context.state.runs.get(cluster.name)
   return nextStage(context, cluster, last === undefined ? [] : [last]) !== null

@@ -11,7 +11,7 @@ import {
 import { isMaintenanceWindowOpen } from '../../core/planner/upgrade/maintenance-window.ts'
 import { commit } from '../../fleet/commit.ts'
 import type { OrderDeps } from '../../fleet/context.ts'
-import { mayGoAhead } from '../../fleet/state/activity.ts'
+import { clusterActivityOf, mayGoAhead } from '../../fleet/state/activity.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
 import { hasNewNodeAddress } from '../../fleet/state/new-addresses.ts'
 import { isHostOnline } from '../../fleet/state/queries.ts'
@@ -29,9 +29,13 @@ const TASK = 'renew-certificates'
 const dueExpiries = ({ state, now }: OrderDeps, cluster: ClusterRow): ReadonlyMap<HostId, Time> => {
   const { name, spec, resolved } = cluster
   const { own } = certificatesNearExpiry(state, cluster, now())
-  if (own.length === 0 || !wantsCertificateRenewal(spec) || !mayGoAhead(state, name, 'urgent-renewal'))
+  if (own.length === 0 || !wantsCertificateRenewal(spec) || !mayGoAhead(state, name, 'needs-rest'))
     return new Map()
-  const isInWindow = isMaintenanceWindowOpen(spec, now()) && mayGoAhead(state, name, 'routine-change')
+  // A scheduled run goes first, in the same window.
+  const isInWindow =
+    isMaintenanceWindowOpen(spec, now()) &&
+    mayGoAhead(state, name, 'upkeep') &&
+    clusterActivityOf(state, name) !== 'scheduled'
   // k3s can't start with an address that its host has lost.
   const canRestart = (id: HostId): boolean => {
     const host = state.hosts.get(id)

@@ -90,7 +90,7 @@ const mayOrder = ({ state }: Context, cluster: string, host: HostId): boolean =>
       (order) => order.kind === 'binary.prepare' && order.endedAt === null && !isOffline(state, order.host),
     )
   return (
-    mayGoAhead(state, cluster, 'upgrade-preparation') &&
+    mayGoAhead(state, cluster, 'needs-rest') &&
     state.hosts.get(host)?.facts?.value.facts.k3s?.state === 'active' &&
     !isOffline(state, host) &&
     busy.length < MAX_PARALLEL_HOSTS &&

@@ -7,7 +7,7 @@ import type { Context } from '../../fleet/context.ts'
 import { connectedSinceOf, silentSinceOf } from '../../fleet/state/absences.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { isReconnectingAfterStart } from './obstacles.ts'
-import { isRebootExpected } from '../../hosts/sessions/expected-absence.ts'
+import { isRebootExpected } from '../../fleet/state/activity.ts'
 
 type Deps = Pick<Context, 'state' | 'now' | 'startedAt'>
 

@@ -88,7 +88,7 @@ export const requestDrill = (
     const same = `backup verify ${cluster.name} --backup ${backup} --from ${location}`
     throw conflict(`another restore drill of ${cluster.name} is running`, same)
   }
-  if (!mayGoAhead(state, cluster.name, 'drill'))
+  if (!mayGoAhead(state, cluster.name, 'needs-rest'))
     throw new DroverError('resource.conflict', describeActivity(state, cluster.name))
   if (state.tasks.get(TASK_NAME)?.state === 'held')
     throw conflict('the coordinator is holding back its work on backups', 'status')
@@ -101,7 +101,8 @@ const enqueueDueDrills = ({ state, now }: Context): void => {
   const byCluster = backupsByCluster(state)
   const due = [...state.clusters.values()]
     .filter(
-      (cluster) => !drillStateOf(state).active.has(cluster.uid) && mayGoAhead(state, cluster.name, 'drill'),
+      (cluster) =>
+        !drillStateOf(state).active.has(cluster.uid) && mayGoAhead(state, cluster.name, 'needs-rest'),
     )
     .map((cluster) => {
       const backups = byCluster.get(cluster.uid) ?? []

@@ -62,7 +62,11 @@ const runOnServer = async (context: Context, job: Job, host: HostRow): Promise<D
   const action = makeAction(['backup.drill', host.id], { snapshot, k3s }, createMessage('why.backup.drill'))
   const order = await context.withLock(async () => {
     const current = context.state.clusters.get(cluster.name)
-    if (signal.aborted || current?.uid !== cluster.uid || !mayGoAhead(context.state, cluster.name, 'drill'))
+    if (
+      signal.aborted ||
+      current?.uid !== cluster.uid ||
+      !mayGoAhead(context.state, cluster.name, 'needs-rest')
+    )
       return null
     drill.order = await submitUnlessOpen(context, action, { cluster: current, by: drill.requestedBy })
     return drill.order

@@ -107,7 +107,7 @@ const busyHosts = (state: FleetState, now: Time): ReadonlySet<string> => {
     (order) => order.endedAt === null && (isTransfer(order) || !isBackgroundOrder(order)),
   )
   const changing = [...runs.values()].filter(
-    (run) => now - run.startedAt < YIELD_TO_RUN_MS && !mayGoAhead(state, run.cluster, 'host-copy'),
+    (run) => now - run.startedAt < YIELD_TO_RUN_MS && !mayGoAhead(state, run.cluster, 'side-work'),
   )
   return new Set([
     ...working.map(({ host }) => host),

@@ -29,7 +29,7 @@ const requireHistory = (context: Context, cluster: ClusterRow, claim: string) =>
     )
   const needed = snapshotsBeingRestored(context.state, cluster)
   if (
-    !mayGoAhead(context.state, cluster.name, 'input-deletion') &&
+    !mayGoAhead(context.state, cluster.name, 'needs-no-goal') &&
     history.some(({ snapshot }) => needed.has(snapshot))
   )
     throw new DroverError(

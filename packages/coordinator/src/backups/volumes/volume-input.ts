@@ -63,7 +63,7 @@ export const areAllSlotsTaken = ({ state, now }: Pick<Deps, 'state' | 'now'>): b
 
 /** Returns what must end before the cluster's next backup can begin, or null. */
 export const backupHoldOf = ({ state, now }: Deps, cluster: ClusterRow): string | null => {
-  if (!mayGoAhead(state, cluster.name, 'volume-backup')) return "the cluster's run has ended"
+  if (!mayGoAhead(state, cluster.name, 'needs-rest')) return "the cluster's run has ended"
   if (fetchOf(state, cluster, now()) !== null) return 'the earlier backups are fetched from their copies'
   if (volumesOf(state, cluster).needsRepair) return 'the damaged backups are repaired'
   if (hasOpenBackup(state, cluster)) return 'an earlier backup has ended'
@@ -125,7 +125,7 @@ export const volumeInputOf = (
     now: context.now(),
     repository: volumes,
     copies: hostCopyStateOf(state).placements === null ? null : copiesOf(state, cluster),
-    mayDelete: !isDbRestoreUnconfirmed(state) && mayGoAhead(state, cluster.name, 'backup-expiry'),
+    mayDelete: !isDbRestoreUnconfirmed(state) && mayGoAhead(state, cluster.name, 'housekeeping'),
     claims: statuses.map((status) => claimStateOf(state, cluster, status)),
     grace: gracePeriodOf(context, cluster, 'volumes'),
     needed: snapshotsBeingRestored(state, cluster),

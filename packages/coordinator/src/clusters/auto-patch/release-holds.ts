@@ -27,7 +27,7 @@ const findRunHold = (state: FleetState, name: string): string | null => {
   const specRun = state.specRuns.get(name)
   const hold = specHoldOf(specRun)
   if (hold !== null) return hold
-  if (!mayGoAhead(state, name, 'routine-change')) return `a run hasn't finished: see drover get runs ${name}`
+  if (!mayGoAhead(state, name, 'needs-no-goal')) return `a run hasn't finished: see drover get runs ${name}`
   return specRun !== undefined && agentsSkippedBy(specRun).length > 0
     ? 'a host has yet to catch up with the spec'
     : null

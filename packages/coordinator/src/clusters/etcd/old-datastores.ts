@@ -38,7 +38,7 @@ const dueServersOf = ({ state, now }: Context, { name, resolved }: ClusterRow): 
     .flatMap((id) => state.hosts.get(id) ?? [])
     .filter((host) => oldDatastoresOn(host).length > 0 && !wasAsked(host))
     .filter((host) => isHostOnline(state, host) && isWorkingMember(host, resolved.incarnation))
-  if (servers.length === 0 || !mayGoAhead(state, name, 'input-deletion')) return []
+  if (servers.length === 0 || !mayGoAhead(state, name, 'needs-no-goal')) return []
   const isBackedUp = provedSnapshotsOf(state, name).some(
     ({ datastore, incarnation }) => datastore === 'etcd' && incarnation === resolved.incarnation,
   )

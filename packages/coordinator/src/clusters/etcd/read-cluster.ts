@@ -61,7 +61,7 @@ const serverOf = (host: HostRow, isFresh: boolean): EtcdServer => {
 
 /** A run that was stopped may have left a step running. */
 const isChanging = (state: FleetState, { name }: ClusterRow): boolean => {
-  if (!mayGoAhead(state, name, 'defragmentation')) return true
+  if (!mayGoAhead(state, name, 'side-work')) return true
   const run = state.runs.get(name)
   if (run === undefined || !hasRunStopped(run)) return false
   return [...state.orders.values()].some(

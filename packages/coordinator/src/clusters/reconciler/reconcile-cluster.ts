@@ -197,7 +197,7 @@ const recordRound = ({ state: { plans } }: Deps, name: string, { run, round }: R
 
 /** A run stands still while a recovered coordinator awaits the servers. */
 const mayUploadBackups = ({ state }: Deps, name: string): boolean =>
-  mayGoAhead(state, name, 'snapshot-upload') || awaitedServersOf(state, name) !== undefined
+  mayGoAhead(state, name, 'side-work') || awaitedServersOf(state, name) !== undefined
 
 /** Asks for fresh health checks when a run ends, so that the status doesn't wait for their next turn. */
 const checkHealthAfterRun = (context: Deps, name: string, { end, run }: RoundDecision): void => {

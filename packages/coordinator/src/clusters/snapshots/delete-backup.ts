@@ -39,7 +39,7 @@ const assertNotBeingRestored = (
   const isNamed = openRequests(state, row.name).some(
     (one) => one.kind === 'restore' && one.params.snapshot === name,
   )
-  if (isNamed && !mayGoAhead(state, row.name, 'input-deletion'))
+  if (isNamed && !mayGoAhead(state, row.name, 'needs-no-goal'))
     throw new DroverError(
       'resource.conflict',
       `a restore of ${row.name} needs snapshot ${name}: delete it afterwards`,

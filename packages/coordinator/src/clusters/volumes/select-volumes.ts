@@ -37,7 +37,7 @@ export const requestVolumeBackups = async (
   selection: VolumeSelection,
 ): Promise<readonly string[]> => {
   const conflict = (message: string): DroverError => new DroverError('resource.conflict', message)
-  if (!mayGoAhead(context.state, cluster.name, 'volume-backup'))
+  if (!mayGoAhead(context.state, cluster.name, 'needs-rest'))
     throw conflict(describeActivity(context.state, cluster.name))
   const selected = await selectVolumes(context, cluster, selection)
   const isNamed = selection.claims !== undefined

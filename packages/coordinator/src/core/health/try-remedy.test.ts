@@ -13,7 +13,7 @@ const activityOf = (state: string, flags: readonly Flag[]): Activity => {
   if (state !== 'running' && state !== 'waiting')
     return ['none', 'done', 'cancelled'].includes(state) ? 'idle' : 'stopped'
   if (flags.includes('window')) return 'scheduled'
-  return flags.includes('stalled') ? 'stalled' : 'working'
+  return flags.includes('stalled') ? 'stopped' : 'working'
 }
 
 /** Takes the states of the servers a, b, c and so on. There is also a lost agent. */

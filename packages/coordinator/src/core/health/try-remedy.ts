@@ -8,13 +8,7 @@ import {
   type RemedyTrial,
 } from '@drover/protocol/health'
 import { canRegainQuorum } from '../quorum/judge-quorum.ts'
-import {
-  type Activity,
-  isChangingHosts,
-  isPoweredDown,
-  mayGoAheadDuring,
-  type Work,
-} from '../run/activity.ts'
+import { type Activity, isChangingHosts, isInMotion, isRunInProgress } from '../run/activity.ts'
 import { appliesSpec, goesBeforeRecovery, type RunKind } from '../run/purpose.ts'
 import { canRetryRun, hasRunStopped } from '../run/run.ts'
 import { type Absence, namesWhere, remedyForLoss, remedyWithoutQuorum } from './loss-remedy.ts'
@@ -41,15 +35,15 @@ type Rule = {
 
 /** A run that only waits may be waiting for the very hosts that are lost, and would never end. */
 const afterRunThatHolds =
-  (kind: Work) =>
-  ({ run, activity }: ClusterWork): readonly Remedy[] => {
-    if (run === undefined || mayGoAheadDuring(kind, activity) || isPoweredDown(activity)) return []
-    const isStuck = activity === 'waiting' || activity === 'stalled'
+  (holds: (activity: Activity, work: ClusterWork) => boolean) =>
+  (work: ClusterWork): readonly Remedy[] => {
+    const { run, activity } = work
+    if (run === undefined || !holds(activity, work)) return []
     // Resuming a run that is in progress changes nothing.
-    return [isStuck ? createRemedy('cancel', run.id) : createRemedy('resume', run.id, '--wait')]
+    return [isInMotion(activity) ? createRemedy('resume', run.id, '--wait') : createRemedy('cancel', run.id)]
   }
 
-const afterRun = afterRunThatHolds('operation')
+const afterRun = afterRunThatHolds(isRunInProgress)
 
 /** Without a quorum, no run gets any further. */
 const insteadOfRun = (work: ClusterWork): readonly Remedy[] =>
@@ -120,9 +114,9 @@ const adaptApply = (remedy: Remedy, work: ClusterWork): Remedy | string => {
 
 const RULES: Readonly<Record<RemedyKind, Rule>> = {
   apply: { adapt: adaptApply },
-  'backup verify': { adapt: needsServer, after: afterRunThatHolds('drill') },
+  'backup verify': { adapt: needsServer, after: afterRunThatHolds(isChangingHosts) },
   cancel: {},
-  'etcd defrag': { after: (work) => (work.isDefragHeld() ? afterRunThatHolds('defragmentation')(work) : []) },
+  'etcd defrag': { after: (work) => (work.isDefragHeld() ? afterRunThatHolds(isInMotion)(work) : []) },
   reboot: { adapt: needsAllServers, after: afterRestore },
   'replace host': {
     adapt: adaptReplacement,
@@ -133,7 +127,7 @@ const RULES: Readonly<Record<RemedyKind, Rule>> = {
   retry: {},
   rotate: { adapt: needsAllServers, after: afterSpec },
   'snapshot create': { adapt: needsApi },
-  'volume backup': { adapt: needsApi, after: afterRunThatHolds('volume-backup') },
+  'volume backup': { adapt: needsApi, after: afterRunThatHolds(isChangingHosts) },
   'volume move': { adapt: needsApi },
   'volume restore': { adapt: needsApi, after: afterRestore },
 }

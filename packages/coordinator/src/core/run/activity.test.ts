@@ -1,13 +1,6 @@
-import { createMessage, type HostId, type RunState, type Wait } from '@drover/protocol'
+import { createMessage, type HostId, type RunState, type StepClass, type Wait } from '@drover/protocol'
 import { describe, expect, it } from 'vitest'
-import {
-  ACTIVITIES,
-  type Activity,
-  type ActivityInput,
-  activityOf,
-  mayGoAheadDuring,
-  type Work,
-} from './activity.ts'
+import { type Activity, type ActivityInput, activityOf, mayGoAheadDuring, type Work } from './activity.ts'
 import type { RunKind } from './purpose.ts'
 
 const ABSENT = 'absent' as HostId
@@ -23,97 +16,139 @@ const waiting = (kind: Wait['kind'], host: HostId, seconds: number): Partial<Act
   waits: () => [{ kind, on: [host], since: NOW - seconds * 1000 }],
 })
 
+const step = (kind: string, stepClass: StepClass, more = {}): Partial<ActivityInput> => ({
+  steps: () => [{ kind, class: stepClass, isRunning: true, at: NOW - 61_000, ...more }],
+})
+const inputOf = (input: Partial<ActivityInput>): ActivityInput => ({
+  run: undefined,
+  specRun: undefined,
+  power: 'on',
+  isExclusive: () => false,
+  waits: () => [],
+  steps: () => [],
+  isAbsent: (host) => host === ABSENT,
+  wasRestarted: () => false,
+  isRebootAwaited: () => false,
+  hasMemberLostAddress: () => false,
+  now: NOW,
+  ...input,
+})
+
+const LONG_STEP = waiting('order', PRESENT, 61)
+const LONG_ABSENCE = waiting('offline', ABSENT, 61)
+const RESTARTED = { wasRestarted: () => true }
+const EXCLUSIVE = { isExclusive: () => true }
+
 describe("a cluster's activity", () => {
-  it.each<[string, Activity, Partial<ActivityInput>]>([
-    ['it has had no run', 'idle', {}],
-    ['its run was cancelled', 'idle', { run: run('spec', 'cancelled') }],
-    ['its shutdown has failed', 'idle', { run: run('shutdown', 'failed') }],
-    ['its run waits for the window', 'scheduled', waiting('window', PRESENT, 0)],
-    ['its run sends steps', 'working', { run: run('spec', 'running') }],
-    ['its run has just begun to wait for an absent host', 'working', waiting('offline', ABSENT, 59)],
+  it.each<[string, Activity, 'goes ahead' | 'waits', Partial<ActivityInput>]>([
+    ['it has had no run', 'idle', 'goes ahead', {}],
+    ['its run was cancelled', 'idle', 'goes ahead', { run: run('spec', 'cancelled') }],
     [
-      'a step runs beside a long wait',
-      'working',
-      { ...waiting('offline', ABSENT, 61), hasRunningStep: () => true },
+      'a restart has outlasted its run',
+      'idle',
+      'waits',
+      { run: run('spec', 'cancelled'), ...step('k3s.start', 'membership') },
     ],
-    ['its run has long waited for a host that is there', 'waiting', waiting('workloads', PRESENT, 61)],
+    ['its shutdown has failed', 'idle', 'goes ahead', { run: run('shutdown', 'failed') }],
+    ['its run waits for the window', 'scheduled', 'goes ahead', waiting('window', PRESENT, 0)],
+    ['its run sends steps', 'working', 'waits', { run: run('spec', 'running') }],
+    ['its run has just begun to wait for an absent host', 'working', 'waits', waiting('offline', ABSENT, 59)],
+    [
+      'a step has just ended beside a long wait',
+      'working',
+      'waits',
+      { ...LONG_ABSENCE, ...step('sysctl.set', 'prepare', { isRunning: false, at: NOW - 59_000 }) },
+    ],
+    ['a restart takes long', 'working', 'waits', { ...LONG_STEP, ...step('k3s.start', 'disrupt') }],
+    ['a download hangs', 'waiting', 'goes ahead', { ...LONG_ABSENCE, ...step('binary.install', 'prepare') }],
+    ['a drain is refused', 'waiting', 'goes ahead', { ...LONG_STEP, ...step('node.drain', 'disrupt') }],
+    [
+      'a reboot takes long',
+      'waiting',
+      'waits',
+      { ...waiting('reboot', PRESENT, 61), isRebootAwaited: () => true },
+    ],
+    ['a server is joining etcd', 'working', 'waits', { ...waiting('etcd-vote', PRESENT, 61), ...RESTARTED }],
+    [
+      'a joining server is absent',
+      'stopped',
+      'goes ahead',
+      { ...waiting('etcd-vote', ABSENT, 61), ...RESTARTED },
+    ],
+    [
+      'a server that the run left alone has no vote',
+      'waiting',
+      'goes ahead',
+      waiting('etcd-vote', PRESENT, 61),
+    ],
+    ['its run has long waited for workloads', 'waiting', 'goes ahead', waiting('workloads', PRESENT, 61)],
     [
       'its run waits for workloads, and another host has a new address',
-      'stalled',
+      'stopped',
+      'goes ahead',
       { ...waiting('workloads', PRESENT, 61), hasMemberLostAddress: () => true },
     ],
-    [
-      'its run waits for something else, and another host has a new address',
-      'waiting',
-      { ...waiting('offline', PRESENT, 61), hasMemberLostAddress: () => true },
-    ],
-    [
-      'its run waits for volumes, and another host has a new address',
-      'stalled',
-      { ...waiting('volumes', PRESENT, 61), hasMemberLostAddress: () => true },
-    ],
-    ['its run has long waited for an absent host', 'stalled', waiting('offline', ABSENT, 61)],
-    [
-      'a restore has long waited for one',
-      'waiting',
-      { ...waiting('offline', ABSENT, 61), run: run('restore', 'waiting') },
-    ],
-    ['its run is paused', 'stopped', { run: run('spec', 'paused') }],
-    ['its run needs attention', 'stopped', { run: run('reboot', 'asking') }],
+    ['its run has long waited for an absent host', 'stopped', 'goes ahead', LONG_ABSENCE],
+    ['a restore has long waited for one', 'waiting', 'waits', { ...LONG_ABSENCE, ...EXCLUSIVE }],
+    ['a restore needs attention', 'stopped', 'waits', { run: run('restore', 'asking'), ...EXCLUSIVE }],
+    ['its run is paused', 'stopped', 'goes ahead', { run: run('spec', 'paused') }],
+    ['its run needs attention', 'stopped', 'goes ahead', { run: run('reboot', 'asking') }],
     [
       'a drain has followed a failed run of the spec',
-      'failed',
+      'stopped',
+      'goes ahead',
       { run: run('drain', 'done'), specRun: run('spec', 'failed') },
     ],
     [
       'its first hosts are off during a shutdown',
       'shutting-down',
+      'waits',
       { run: run('shutdown', 'running'), power: 'off' },
     ],
-    ['it was shut down during a run', 'off', { run: run('spec', 'paused'), power: 'off' }],
-    ['its first host has booted again', 'starting', { run: run('shutdown', 'done'), power: 'starting' }],
-  ])('when %s, it is %s', (_, expected, input) => {
-    const activity = activityOf({
-      run: undefined,
-      specRun: undefined,
-      power: 'on',
-      waits: () => [],
-      hasRunningStep: () => false,
-      isAbsent: (host) => host === ABSENT,
-      hasMemberLostAddress: () => false,
-      now: NOW,
-      ...input,
-    })
-    expect(activity).toBe(expected)
+    ['it was shut down during a run', 'off', 'waits', { run: run('spec', 'paused'), power: 'off' }],
+    [
+      'its first host has booted again',
+      'starting',
+      'waits',
+      { run: run('shutdown', 'done'), power: 'starting' },
+    ],
+  ])('when %s, it is %s and upkeep %s', (_, activity, upkeep, input) => {
+    expect(activityOf(inputOf(input))).toBe(activity)
+    expect(mayGoAheadDuring('upkeep', inputOf(input))).toBe(upkeep === 'goes ahead')
   })
 })
 
 describe('what may go ahead', () => {
-  // The columns are idle, scheduled, working, waiting, stalled, stopped, failed, shutting-down, off and starting.
+  const COLUMNS: readonly Partial<ActivityInput>[] = [
+    {},
+    waiting('window', PRESENT, 0),
+    { run: run('spec', 'running') },
+    waiting('workloads', PRESENT, 61),
+    LONG_ABSENCE,
+    { run: run('spec', 'asking') },
+    { run: run('spec', 'failed') },
+    { run: run('shutdown', 'running') },
+    { power: 'off' },
+    { power: 'starting' },
+  ]
   const EXPECTED: Readonly<Record<Work, string>> = {
-    'snapshot-upload': 'yy-yyyy-yy',
-    defragmentation: 'yy-yyyy-yy',
-    'host-copy': 'yy-yyyy-yy',
-    'volume-backup': 'yy--yyy---',
-    drill: 'yy--yyy---',
-    'backup-expiry': 'yy--yyy-yy',
-    'input-deletion': 'y---------',
+    upkeep: 'yy-yyyy---',
+    'side-work': 'yy-yyyy-yy',
+    housekeeping: 'yy--yyy-yy',
+    'needs-rest': 'yy--yyy---',
     findings: 'yy--yyy---',
     'moved-cluster-finding': 'yy--yyy--y',
     'backup-findings': 'yyyyyyy---',
     'network-check': 'yy--------',
-    'address-move': 'yy--y-----',
-    repair: 'yy----y---',
-    'routine-change': 'y---------',
+    'needs-no-goal': 'y---------',
     rollout: 'yy---yy---',
     operation: 'yy---yy-yy',
     approval: 'yyyyyyy-yy',
-    'coordinator-restart': 'yy--yyy-yy',
   }
 
   it.each(Object.entries(EXPECTED))('%s: %s', (work, row) => {
     expect(
-      ACTIVITIES.map((activity) => (mayGoAheadDuring(work as Work, activity) ? 'y' : '-')).join(''),
+      COLUMNS.map((input) => (mayGoAheadDuring(work as Work, inputOf(input)) ? 'y' : '-')).join(''),
     ).toBe(row)
   })
 })

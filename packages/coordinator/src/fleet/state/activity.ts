@@ -1,12 +1,24 @@
 // Reads the input of `core/run/activity.ts` from the fleet's state.
 import type { HostId, Time } from '@drover/protocol'
-import { type Activity, activityOf, mayGoAheadDuring, type Work } from '../../core/run/activity.ts'
+import { DEFAULT_REBOOT_TIMEOUT_MINUTES } from '@drover/protocol/maintenance'
+import { isDisruptive } from '../../core/planner/actions/action.ts'
+import {
+  type Activity,
+  type ActivityInput,
+  activityOf,
+  awaitsPerson,
+  mayGoAheadDuring,
+  type Work,
+} from '../../core/run/activity.ts'
+import { unansweredChangesOf } from '../../core/run/half-changed.ts'
 import { type ClusterPower, clusterPowerOf } from '../../core/run/shutdown-record.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
+import type { RunRow } from '../../store/runs.ts'
 import { defineFeatureState, deleteKey } from './feature-state.ts'
 import type { FleetState } from './fleet-state.ts'
+import { hostNameOf } from './host-name.ts'
 import { memberPowerOf } from './host-power.ts'
-import { memberIdsIn } from './queries.ts'
+import { clusterOfHost, isOffline, memberIdsIn, openRequests, openRunOf } from './queries.ts'
 
 /**
  * When each cluster was last reconciled. Its activity is judged as of then, so that it changes only together
@@ -20,6 +32,18 @@ export const reconciledAtOf = defineFeatureState(() => new Map<string, Time>(), 
 export const hasOpenReboot = ({ k3sChanges }: FleetState, id: HostId): boolean => {
   const change = k3sChanges.get(id)
   return change?.kind === 'host.reboot' && change.endedAt === null
+}
+
+/**
+ * A reboot is expected until its run gives up waiting. Without a run that waits, as after a cancellation, it
+ * ends after the default time limit.
+ */
+export const isRebootExpected = (state: FleetState, id: HostId, now: Time): boolean => {
+  const change = state.k3sChanges.get(id)
+  if (change === undefined || !hasOpenReboot(state, id)) return false
+  const run = openRunOf(state, clusterOfHost(state, id)?.name ?? '')
+  if (run?.id === change.run && run.state.kind !== 'paused') return run.state.kind !== 'asking'
+  return now - change.createdAt < DEFAULT_REBOOT_TIMEOUT_MINUTES * 60_000
 }
 
 const isAbsent = (state: FleetState, id: HostId, nodeIp: string | undefined): boolean => {
@@ -42,36 +66,72 @@ export const powerOfCluster = (state: FleetState, cluster: ClusterRow): ClusterP
   return record === undefined ? 'on' : clusterPowerOf(record, memberPowerOf(state, cluster), now)
 }
 
-export const clusterActivityOf = (state: FleetState, name: string): Activity => {
+/** Returns a cluster's runs that are in progress, or that a person can continue. */
+const goalsOf = ({ runs, specRuns }: FleetState, name: string): readonly RunRow[] =>
+  [...new Set([runs.get(name), specRuns.get(name)])]
+    .filter((run) => run !== undefined)
+    .filter((run) => run.endedAt === null || awaitsPerson(run))
+
+const isExclusive = (state: FleetState, { kind, cluster }: RunRow): boolean =>
+  kind === 'rotate'
+    ? openRequests(state, cluster).some((one) => one.kind === 'rotate' && one.params.what === 'ca')
+    : kind === 'restore' || kind === 'delete-cluster'
+
+const activityInputOf = (state: FleetState, name: string): ActivityInput => {
   const cluster = state.clusters.get(name)
+  const run = state.runs.get(name)
   const now = reconciledAtOf(state).get(name) ?? 0
   const since = state.waiting.get(name)
-  return activityOf({
-    run: state.runs.get(name),
+  const isOnline = (id: HostId): boolean => state.live.get(id)?.online === true
+  return {
+    run,
     specRun: state.specRuns.get(name),
     power: cluster === undefined ? 'on' : powerOfCluster(state, cluster),
+    isExclusive: () => goalsOf(state, name).some((goal) => isExclusive(state, goal)),
     waits: () =>
       (state.plans.get(name)?.waits ?? []).map(({ kind, on, key }) => ({
         kind,
         on,
         since: since?.get(key) ?? now,
       })),
-    hasRunningStep: () =>
+    steps: () =>
       state.orders
         .where('cluster', name)
-        .some(
-          ({ run, endedAt, host }) =>
-            run !== null && endedAt === null && state.live.get(host)?.online === true,
-        ),
+        .filter((order) => order.run === run?.id || (order.endedAt === null && isDisruptive(order.class)))
+        .map((order) => ({
+          kind: order.kind,
+          class: order.class,
+          isRunning: order.endedAt === null && isOnline(order.host),
+          at: order.endedAt ?? order.createdAt,
+        })),
     isAbsent: (id) => isAbsent(state, id, cluster?.resolved.node[id]?.ip),
+    wasRestarted: (id) => state.k3sChanges.get(id)?.run === run?.id,
+    isRebootAwaited: () =>
+      memberIdsIn(cluster?.resolved.roles ?? {}).some((id) => isRebootExpected(state, id, now)),
     hasMemberLostAddress: () => cluster !== undefined && hasMemberLostAddress(state, cluster),
     now,
-  })
+  }
 }
+
+export const clusterActivityOf = (state: FleetState, name: string): Activity =>
+  activityOf(activityInputOf(state, name))
 
 /** Whether some work may go ahead in a cluster now. */
 export const mayGoAhead = (state: FleetState, cluster: string, work: Work): boolean =>
-  mayGoAheadDuring(work, clusterActivityOf(state, cluster))
+  mayGoAheadDuring(work, activityInputOf(state, cluster))
+
+/** Returns the hosts that open goals have left half changed, each with the reason and what frees it. */
+export const hostsHeldByGoals = (state: FleetState, cluster: string): ReadonlyMap<HostId, string> =>
+  new Map(
+    goalsOf(state, cluster).flatMap((run) =>
+      [...unansweredChangesOf(run)]
+        .filter(([id]) => isOffline(state, id))
+        .map(([id, change]): [HostId, string] => [
+          id,
+          `${hostNameOf(state, id)} hasn't returned from its ${change} in run ${run.id}: bring it back, or end that run with drover cancel ${run.id}`,
+        ]),
+    ),
+  )
 
 const DESCRIPTIONS: Partial<Readonly<Record<Activity, string>>> = {
   off: 'is shut down: turn its hosts on',

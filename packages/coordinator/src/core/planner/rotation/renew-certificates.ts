@@ -22,7 +22,7 @@ import { serverBeingChanged } from '../cluster-state/orders-in-flight.ts'
 import { faultToleranceOf, isApiUp, otherNonVoters } from '../cluster-state/servers.ts'
 import { oldAgentsMessage } from '../agent-support.ts'
 
-/** With less than this left, certificates no longer wait for a maintenance window or for a stopped run. */
+/** With less than this left, certificates no longer wait for a maintenance window. */
 export const RENEW_BEFORE_MS = 30 * DAY_MS
 
 /** A host reports its new certificates late, and a restart that renews nothing must not repeat in a loop. */

@@ -28,8 +28,8 @@ const waitForNodeAddress = ({ spec: { cluster }, resolved }: PlannerInput, id: H
 })
 
 /**
- * Holds back the steps that can only fail because a host has lost its node address. The run then stalls, so
- * that an address move may replace it. A plan's preview assumes that the address returns.
+ * Holds back the steps that can only fail because a host has lost its node address. The run then only waits,
+ * so that an address move may go ahead. A plan's preview assumes that the address returns.
  */
 export const awaitNodeAddresses = (
   input: PlannerInput,
