@@ -5,6 +5,7 @@ import {
   type ScriptedFleet,
   SMALL_SPEC,
   advanceOneSecond,
+  advanceSecondsUntil,
 } from '@drover/test/kit/coordinator/drive.ts'
 import {
   connectHost,
@@ -17,7 +18,6 @@ import type { TestCoordinator } from '@drover/test/kit/coordinator/coordinator.t
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { describe, expect, it } from 'vitest'
 import { readEvents } from '../../store/events.ts'
-import { applyChanges } from '../../fleet/state/apply-changes.ts'
 import { REPAIR_TASK } from './tasks.ts'
 import { runTask } from '../../fleet/task-runner.ts'
 import { planView } from '../../clusters/plans/plan-view.ts'
@@ -191,7 +191,7 @@ describe('automatic repair of a dead server', () => {
     expect(servers().filter(({ id }) => context.state.live.get(id)?.watch !== undefined)).toEqual([])
   })
 
-  it("doesn't replace a server when that would continue a cancelled run", async () => {
+  it('replaces a server without continuing a cancelled run, and with the settings that the others have', async () => {
     await fixture.approve(await fixture.forecast(SPEC))
     await fixture.until('done')
     const { json } = await fixture.approve(
@@ -203,11 +203,14 @@ describe('automatic repair of a dead server', () => {
     await lose(servers()[2])
     await advanceMinutes(16)
     await runTask(fixture.coordinator.context, REPAIR_TASK)
-    expect(lastApprover()).toBe('admin-person')
-    expect((await eventTexts()).at(-1)).toContain('which was cancelled')
+    expect(lastApprover()).toBe('repair in the spec')
+    const spare = fixture.site.hosts.at(-1)
+    const hasStarted = () => spare?.ledger.some(({ kind }) => kind === 'k3s.start') === true
+    await advanceSecondsUntil(fixture.coordinator, fixture.site, { until: hasStarted })
+    expect(fixture.site.hosts.filter(({ facts }) => facts.config?.text.includes('max-pods=99'))).toEqual([])
   })
 
-  it("a replacement omits the dead server, isn't announced unless approved, and repeats no rolled-back change", async () => {
+  it("a replacement omits the dead server, and isn't announced unless approved", async () => {
     await fixture.approve(await fixture.forecast(SPEC))
     await fixture.until('done')
     const { context } = fixture.coordinator
@@ -215,9 +218,8 @@ describe('automatic repair of a dead server', () => {
     await lose(third)
     await advanceMinutes(16)
     const cluster = context.state.clusters.get('home')
-    const run = context.state.runs.get('home')
     const dead = third && context.state.hosts.get(third.id)
-    if (!cluster || !run || !dead) throw new Error('no cluster')
+    if (!cluster || !dead) throw new Error('no cluster')
 
     const planned = await planHostReplacement(context, dead, { by: 'anna', unasked: true })
     if (typeof planned === 'string') throw new Error(planned)
@@ -229,14 +231,6 @@ describe('automatic repair of a dead server', () => {
     const change = { task: 'repair', by: 'repair', startedMessage, plan: async () => planned } as const
     await expect(planAndAutoApprove(context, cluster, change)).rejects.toThrow('discarded')
     expect(await eventTexts()).not.toContain(formatMessage(startedMessage))
-
-    const said = createMessage('order.failed', { kind: 'k3s.start', host: 'node-2', message: 'rolled back' })
-    applyChanges(context.state, { runs: [{ ...run, state: { kind: 'failed', said } }] })
-    await runTask(context, REPAIR_TASK)
-    expect([lastApprover(), (await eventTexts()).at(-1)]).toEqual([
-      'admin-person',
-      expect.stringContaining(`that would repeat the change of run ${run.id}`),
-    ])
   })
 
   it("doesn't replace a flapping server until it has been offline for an hour", async () => {

@@ -131,16 +131,18 @@ describe('hosts with new addresses', () => {
     )
   })
 
-  it('a cancelled move is not repeated', async () => {
+  it('a cancelled move is not repeated, but the next address is followed', async () => {
     await create()
     await move(AGENT, '10.0.0.54')
     await pass(120)
     const id = state().runs.get('home')?.id ?? ''
     await callApi(fixture.coordinator, `POST /api/v1/runs/${id}/cancel`, { token: fixture.admin })
+    await pass(600)
+    expect(state().runs.get('home')?.id).toBe(id)
     await move(AGENT, '10.0.0.64')
     await pass(120)
-    expect(state().runs.get('home')?.id).toBe(id)
-    expect(await lastEvent()).toContain('which was cancelled')
+    await fixture.until('done')
+    expect(hostAt(AGENT).facts.config?.text).toContain('node-ip: "10.0.0.64"')
   })
 
   it('an address outside network.node, and a fourth move in a day, are left to the operator', async () => {

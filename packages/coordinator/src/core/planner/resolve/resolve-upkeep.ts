@@ -17,6 +17,7 @@ import { isSamePlace } from '../addresses/address-moves.ts'
 import { internalAddressOf } from '../cluster-state/addresses.ts'
 import { hasClusterFiles, isDropInChanged } from '../cluster-state/host-state.ts'
 import { isLeaving, type Member, membersOf } from '../cluster-state/members.ts'
+import { idsOf } from '../cluster-state/names.ts'
 import { settingsOf, withSettings } from '../cluster-state/record.ts'
 import type { Goal, ResolveInput } from '../cluster-state/resolve-input.ts'
 import { isOutOfEtcd, nextRoleOf } from '../cluster-state/role-changes.ts'
@@ -155,11 +156,15 @@ const awaitsSharedSettings = ({ before, goal }: Change): boolean =>
   !runningServersOf(before).every((server) => hasSettings(before, server))
 
 /** A move that a person applies goes first only if something else could hold it up. */
-const mustGoFirst = ({ before, after, goal }: Change, hosts: readonly Member[]): boolean =>
-  hosts.some(({ id }) => !isLeaving(after, id)) &&
-  (goal.isUnfinished ||
-    before.spec.k3s.version !== after.spec.k3s.version ||
-    (after.resolved.leaving ?? []).some((id) => !Object.hasOwn(after.resolved.lost ?? {}, id)))
+const mustGoFirst = (change: Change, hosts: readonly HostId[]): boolean => {
+  const { before, after, goal } = change
+  return (
+    hosts.some((id) => !isLeaving(after, id)) &&
+    (goal.isUnfinished ||
+      before.spec.k3s.version !== after.spec.k3s.version ||
+      keptFirstServer(change, hosts).seed !== undefined)
+  )
+}
 
 /** These were approved with the goal, which continues afterwards. */
 const choicesOfGoal = ({ evacuation, forced, discardedClaims, keptManifests }: ResolvedConfig) => ({
@@ -183,9 +188,8 @@ export const withUpkeep = (
     goal,
   }
   if (!membersOf(change.before).some(hasRun)) return resolved
-  const members = hostsOf(change, isJoinUrlGone)
-  if (!goal.isUpkeepAlone && !mustGoFirst(change, members)) return resolved
-  const hosts = members.map(({ id }) => id)
+  const hosts = idsOf(hostsOf(change, isJoinUrlGone))
+  if (!goal.isUpkeepAlone && !mustGoFirst(change, hosts)) return resolved
   const { shared = 0 } = resolved
   const isSharedPending = awaitsSharedSettings(change)
   return {
