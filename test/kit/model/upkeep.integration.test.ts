@@ -1,0 +1,153 @@
+import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { works } from './k3s-cluster.ts'
+import type { Machine } from './machine.ts'
+import { ModelSite } from './site.ts'
+import { type ClusterName, FIRST_CHANGE, FIRST_VERSION, HOUR, nextPatchOf } from './specs.ts'
+import { planAndApprove } from './turn.ts'
+
+const NEXT_VERSION = nextPatchOf(FIRST_VERSION)
+
+describe('upkeep beside an unfinished goal', () => {
+  let template: ModelSite
+  let site: ModelSite
+  beforeAll(async () => {
+    template = await ModelSite.createTemplate()
+  }, 120_000)
+  afterAll(() => template.removeTemplate())
+
+  const machine = (name: string) => site.world.machines.find((one) => one.name === name) as Machine
+  const isWorking = (name: string) => works(site.siteOf(machine(name).site as ClusterName), machine(name))
+  const versionsOf = (cluster: ClusterName) => site.membersOf(cluster).map(({ facts }) => facts.k3s?.runs)
+  const move = (name: string) => void (machine(name).ip = machine(name).ip.replace(/\d+$/, '1$&'))
+
+  /** Records the steps that reach the machines from now on, and fails those that match. */
+  const watchSteps = (failing?: RegExp) => {
+    const steps = { sent: [] as string[], failing }
+    for (const one of site.world.machines) {
+      const set = one.running.set.bind(one.running)
+      one.running.set = (id, step) => {
+        const { kind, attempt } = step.order
+        steps.sent.push(`${one.name} ${kind}`)
+        if (steps.failing?.test(`${one.name} ${kind}`) !== true) return set(id, step)
+        const failure = {
+          code: 'step.tool',
+          message: "it didn't work",
+          evidence: '',
+          undone: 'undone',
+        } as const
+        one.results.set(id, { order: id, attempt, elapsedMs: 5, state: 'failed', ...failure })
+        return one.running
+      }
+    }
+    return steps
+  }
+  const approve = async (cluster: ClusterName, choices: object, edit = (spec: string) => spec) => {
+    const spec = edit(site.specOf(cluster, { change: FIRST_CHANGE, ...choices }))
+    expect(await planAndApprove(site, `clusters/${cluster}/forecast`, { spec })).not.toBeNull()
+    const id = site.state.runs.get(cluster)?.id ?? ''
+    await site.pass(HOUR)
+    return id
+  }
+  const test = (name: string, run: () => Promise<void>) =>
+    it(name, async ({ onTestFinished }) => {
+      site = await template.copy()
+      onTestFinished(() => site.remove())
+      await run()
+    })
+
+  test('a server rejoins with its old k3s while a download fails, and the same run finishes later', async () => {
+    const steps = watchSteps(/binary\./)
+    const run = await approve('home', { version: NEXT_VERSION }, (spec) =>
+      spec.replace(/^(?:upgrade|osUpdates):.*/gm, ''),
+    )
+    move('home-2')
+    await site.pass(HOUR)
+    expect([isWorking('home-2'), versionsOf('home')]).toEqual([true, Array(3).fill(FIRST_VERSION)])
+    steps.failing = undefined
+    await site.must('retry', run, '--wait')
+    expect(versionsOf('home')).toEqual(Array(3).fill(NEXT_VERSION))
+  })
+
+  test('no other server restarts with the k3s that awaits its window', async () => {
+    await approve('home', { version: NEXT_VERSION })
+    const steps = watchSteps()
+    move('home-1')
+    await site.pass(HOUR)
+    expect(isWorking('home-1')).toBe(true)
+    expect(steps.sent.filter((step) => step.endsWith('k3s.start'))).toEqual(['home-1 k3s.start'])
+  })
+
+  test("a server doesn't rejoin with an option that no server has taken", async () => {
+    const steps = watchSteps(/k3s\.config/)
+    await approve('home', { change: 222 })
+    steps.failing = undefined
+    move('home-2')
+    await site.pass(HOUR)
+    expect(isWorking('home-2')).toBe(true)
+    expect(site.membersOf('home').filter(({ facts }) => facts.config?.text.includes('max-pods=222'))).toEqual(
+      [],
+    )
+  })
+
+  test('a server rejoins with the options that it has, although the rest of their goal has failed', async () => {
+    watchSteps(/packages\.install/)
+    await approve('home', { change: 222 }, (spec) => `${spec}packages: [curl]\n`)
+    move('home-2')
+    await site.pass(HOUR)
+    expect([isWorking('home-2'), machine('home-2').facts.config?.text]).toEqual([
+      true,
+      expect.stringContaining('max-pods=222'),
+    ])
+  })
+
+  test('a server rejoins behind the firewall that the hosts have', async () => {
+    const steps = watchSteps(/firewall\.stage/)
+    await approve('home', {}, (spec) => spec.replace('ports: [6443]', 'ports: [6443, 8443]'))
+    steps.failing = undefined
+    steps.sent.length = 0
+    move('home-2')
+    await site.pass(HOUR)
+    expect([isWorking('home-2'), steps.sent.filter((step) => step.endsWith('firewall.stage'))]).toEqual([
+      true,
+      [],
+    ])
+  })
+
+  test("a dead server's successor gets the k3s that the others run", async () => {
+    const steps = watchSteps(/binary\./)
+    await approve('home', { version: NEXT_VERSION })
+    steps.failing = /home-[123] binary\./
+    machine('home-3').power = 'lost'
+    await site.pass(3 * HOUR)
+    expect([isWorking('home-4'), machine('home-4').facts.k3s?.runs]).toEqual([true, FIRST_VERSION])
+  })
+
+  test('the only staying server rejoins while the others refuse their drain, and those stay', async () => {
+    const steps = watchSteps(/node\.drain/)
+    const run = await approve('home', { servers: 1 })
+    move('home-1')
+    await site.pass(HOUR)
+    expect(['home-1', 'home-2', 'home-3'].map(isWorking)).toEqual([true, true, true])
+    steps.failing = undefined
+    await site.must('retry', run, '--wait')
+    expect([...site.siteOf('home').k3s.members.keys()]).toEqual(['home-1'])
+  })
+
+  test('an agent follows its only server while their upgrade has no download', async () => {
+    watchSteps(/binary\./)
+    await approve('edge', { version: NEXT_VERSION })
+    move('edge-1')
+    await site.pass(HOUR)
+    expect(['edge-1', 'edge-2'].map(isWorking)).toEqual([true, true])
+  })
+
+  test('drover apply moves a whole cluster before it stops at a download', async () => {
+    watchSteps(/binary\./)
+    await approve('home', { version: NEXT_VERSION })
+    for (const { name } of site.membersOf('home')) move(name)
+    await site.pass(HOUR)
+    await site.must('apply', 'home', '--yes')
+    await site.pass(HOUR)
+    expect([['home-1', 'home-2', 'home-3'].map(isWorking), site.losses]).toEqual([[true, true, true], []])
+  })
+})
