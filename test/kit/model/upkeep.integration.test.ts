@@ -118,7 +118,8 @@ describe('upkeep beside an unfinished goal', () => {
     await approve('home', { version: NEXT_VERSION })
     steps.failing = /home-[123] binary\./
     machine('home-3').power = 'lost'
-    await site.pass(3 * HOUR)
+    await site.pass(2 * HOUR)
+    await site.pass(HOUR)
     expect([isWorking('home-4'), machine('home-4').facts.k3s?.runs]).toEqual([true, FIRST_VERSION])
   })
 
