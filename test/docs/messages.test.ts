@@ -25,6 +25,11 @@ const RETIRED = [
   'finding.cordoned',
   'why.firewall.released',
   'wait.shutdown.ends',
+  'finding.maintenance.replaces-waiting',
+  'run.continues-request',
+  'run.continues-recovery',
+  'finding.request-waits',
+  'finding.request-blocked',
   'api-level.set',
   'api-level.token',
 ]

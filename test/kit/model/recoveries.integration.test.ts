@@ -119,7 +119,9 @@ describe('a recovery', () => {
       while (members.every(({ power }) => power === 'on')) await site.tick()
       const victim = members.find(({ power }) => power !== 'on')
       await lose(site, victim.name)
-      expect((await type(site, `replace host ${victim.name} --yes`)).out).toContain('interrupts the reboot')
+      expect((await type(site, `replace host ${victim.name} --yes`)).out).toContain(
+        '(reboot), which continues',
+      )
       await site.pass(2 * HOUR)
       expect(members.filter((one) => one !== victim).map(({ boots }) => boots)).toEqual([1, 1])
     }))

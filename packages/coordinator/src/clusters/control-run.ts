@@ -1,4 +1,4 @@
-import { DroverError, formatNameList, type Message, createMessage, type Time } from '@drover/protocol'
+import { DroverError, formatNameList, type Message, createMessage } from '@drover/protocol'
 import { commit } from '../fleet/commit.ts'
 import type { ChangeDeps, Context, PlanningDeps } from '../fleet/context.ts'
 import { canRetryRun, isRunActive, isRunOver, transitionRun } from '../core/run/run.ts'
@@ -6,12 +6,19 @@ import type { Changes } from '../store/changes.ts'
 import type { ClusterRow } from '../store/clusters.ts'
 import type { RunRow } from '../store/runs.ts'
 import { clearFirewallTrials } from '../fleet/state/firewall-trial.ts'
-import { hostByName, memberIdsIn, openRequests } from '../fleet/state/queries.ts'
+import {
+  hostByName,
+  isRecentRun,
+  memberIdsIn,
+  openRunOf,
+  openRunsOf,
+  recentRunsOf,
+} from '../fleet/state/queries.ts'
 import { requestInventoryRefresh } from '../hosts/queries/request-reports.ts'
 import { supersedeQueuedOrders } from '../hosts/orders/dispatch.ts'
 import { skipWorkloadWaits } from './workloads/watch.ts'
-import { interruptedRunOf } from '../core/run/interruptions.ts'
-import { withdrawRequest } from '../store/requests.ts'
+import { yieldTo } from '../core/run/open-runs.ts'
+import { changesBeneath } from './plans/other-runs.ts'
 
 type Deps = ChangeDeps & PlanningDeps & Pick<Context, 'hostWaitTimeoutMs' | 'hub'>
 
@@ -20,28 +27,23 @@ export const cancelRun = (context: Deps, found: RunRow, by: string): Promise<Run
   context.withLock(async () => {
     const run = currentRun(context, found)
     if (run.state.kind === 'cancelled') return run
-    const waiting = openRequests(context.state, run.cluster).filter((one) => interruptedRunOf(one) === run.id)
-    if (waiting.length > 0) {
-      const requests = waiting.map((request) => withdrawRequest(request, `${by} has cancelled it`))
-      const cancelled: RunRow = { ...run, state: { kind: 'cancelled', by } }
-      return commitRun(context, cancelled, { requests, message: createMessage('run.cancelled', { who: by }) })
-    }
     if (isRunOver(run)) throw new DroverError('run.not-open', `run ${run.id} is ${run.state.kind}`)
     const cancelled: RunRow = {
       ...run,
       ...transitionRun(run, { kind: 'cancelled', by }),
       endedAt: context.now(),
     }
-    const superseded = supersedeQueuedOrders(context, run, run.id)
     return commitRun(context, cancelled, {
-      orders: superseded,
+      ...changesBeneath(context, cancelled),
+      orders: supersedeQueuedOrders(context, run, run.id),
+      clusters: withoutForcedDrain(context, run),
       message: createMessage('run.cancelled', { who: by }),
     })
   })
 
 /**
  * Pauses a run. Steps already running on hosts finish, and nothing new is sent until the operator resumes it.
- * It remains the cluster's open run, even across a coordinator restart.
+ * It stays open, even across a coordinator restart.
  */
 export const pauseRun = (context: Deps, found: RunRow, by: string): Promise<RunRow> =>
   context.withLock(async () => {
@@ -72,21 +74,27 @@ export const retryRun = (context: Deps, found: RunRow, force: string | null = nu
   context.withLock(async () => {
     const run = currentRun(context, found)
     if (isRunActive(run) && force === null) return run
-    const newest = context.state.runs.get(run.cluster)
     const cluster = context.state.clusters.get(run.cluster)
-    if (!canRetryRun(run) || newest?.id !== run.id || cluster === undefined)
+    if (!canRetryRun(run) || !isRecentRun(context.state, run) || cluster === undefined)
       throw new DroverError(
         'run.not-open',
         `run ${run.id} is ${run.state.kind}${isRunActive(run) ? ': a drain can be forced once the run needs attention' : ''}`,
       )
     const resumed: RunRow = { ...run, ...transitionRun(run, { kind: 'retried' }), endedAt: null }
+    const open = recentRunsOf(context.state, run.cluster).filter((one) => one === run || one.endedAt === null)
+    const front = open.at(-1) ?? run
+    const message =
+      force === null ? createMessage('run.resumed', {}) : createMessage('run.resumed.force', { host: force })
+    if (front !== run && force !== null) throw beneathError(run, front)
+    if (front !== run) return commitRun(context, yieldTo(resumed, front.kind), { message })
+    // A run that had ended goes before those that have continued since.
+    const overtaken = run.endedAt === null ? [] : open.slice(0, -1)
     const updated = await commitRun(context, resumed, {
-      waits: [{ cluster: run.cluster, since: new Map<string, Time>() }],
+      runs: overtaken.map((one) => yieldTo(one, run.kind)),
+      orders: overtaken.flatMap((one) => supersedeQueuedOrders(context, one, run.id)),
+      waits: [{ cluster: run.cluster, since: new Map() }],
       clusters: force === null ? [] : [withForcedDrain(context, cluster, force)],
-      message:
-        force === null
-          ? createMessage('run.resumed', {})
-          : createMessage('run.resumed.force', { host: force }),
+      message,
     })
     clearFirewallTrials(context.state.trials, run.cluster)
     // The operator may have just fixed the cause, so refresh the hosts' inventories.
@@ -101,8 +109,10 @@ export const retryRun = (context: Deps, found: RunRow, force: string | null = nu
 export const skipRunWait = (context: Deps, found: RunRow): Promise<void> =>
   context.withLock(async () => {
     const run = currentRun(context, found)
-    if (isRunOver(run) || context.state.runs.get(run.cluster)?.id !== run.id)
+    if (isRunOver(run) || !isRecentRun(context.state, run))
       throw new DroverError('run.not-open', `run ${run.id} is ${run.state.kind}`)
+    const front = openRunOf(context.state, run.cluster) ?? run
+    if (front.id !== run.id) throw beneathError(run, front)
     const hosts = await skipWorkloadWaits(context, run)
     if (hosts.length > 0)
       await commitRun(context, run, {
@@ -115,6 +125,20 @@ export const skipRunWait = (context: Deps, found: RunRow): Promise<void> =>
       )
   })
 
+const beneathError = (run: RunRow, front: RunRow): DroverError =>
+  new DroverError(
+    'resource.conflict',
+    `run ${front.id} goes before run ${run.id}: try again once that has ended, or stop it with drover cancel ${front.id}`,
+  )
+
+/** A drain that was forced for a cancelled run isn't forced for the run that continues in its place. */
+const withoutForcedDrain = ({ state }: Deps, run: RunRow): readonly ClusterRow[] => {
+  const cluster = state.clusters.get(run.cluster)
+  if (cluster?.resolved.forced === undefined || openRunsOf(state, run.cluster).indexOf(run) < 1) return []
+  const { forced: _forced, ...resolved } = cluster.resolved
+  return [{ ...cluster, resolved }]
+}
+
 /** Returns the cluster with a forced drain set for the named host. Throws if the host isn't a member. */
 const withForcedDrain = ({ state }: Deps, cluster: ClusterRow, name: string): ClusterRow => {
   const { roles, forced = [] } = cluster.resolved
@@ -125,20 +149,18 @@ const withForcedDrain = ({ state }: Deps, cluster: ClusterRow, name: string): Cl
 }
 
 /** Returns the run's current row, because the caller looked it up before acquiring the lock. */
-const currentRun = (context: Deps, found: RunRow): RunRow => {
-  const latest = context.state.runs.get(found.cluster)
-  return latest?.id === found.id ? latest : found
-}
+const currentRun = (context: Deps, found: RunRow): RunRow =>
+  recentRunsOf(context.state, found.cluster).find(({ id }) => id === found.id) ?? found
 
-type RunChanges = Pick<Changes, 'orders' | 'waits' | 'clusters' | 'requests'> & { readonly message: Message }
+type RunChanges = Changes & { readonly message: Message }
 
 const commitRun = async (
   context: Deps,
   run: RunRow,
-  { message, ...changes }: RunChanges,
+  { message, runs = [], events = [], ...changes }: RunChanges,
 ): Promise<RunRow> => {
-  const events = [{ at: context.now(), cluster: run.cluster, run: run.id, said: message }]
-  await commit(context, { ...changes, runs: [run], events })
+  const event = { at: context.now(), cluster: run.cluster, run: run.id, said: message }
+  await commit(context, { ...changes, runs: [run, ...runs], events: [event, ...events] })
   context.wake(run.cluster)
   return run
 }

@@ -22,11 +22,14 @@ const toOpenOrder = (order: OrderRow): InFlightOrder =>
   }) as InFlightOrder
 
 /**
- * True for a reboot order whose host hasn't come back, once another run has replaced the order's run. The
- * host then counts as offline like any other host.
+ * True for a reboot order whose host hasn't come back, once another run has gone first or has replaced the
+ * host. It then counts as offline like any other host.
  */
-const isUnawaitedReboot = ({ runs, live }: FleetState, { kind, run, cluster, host }: OrderRow): boolean =>
-  kind === 'host.reboot' && run !== runs.get(cluster)?.id && live.get(host)?.online !== true
+const isUnawaitedReboot = (fleet: FleetState, order: OrderRow): boolean =>
+  order.kind === 'host.reboot' &&
+  fleet.live.get(order.host)?.online !== true &&
+  (order.run !== fleet.runs.get(order.cluster)?.id ||
+    fleet.clusters.get(order.cluster)?.resolved.roles[order.host] === undefined)
 
 /**
  * Whether an order's host is offline and lost, declared off or no longer a member. Such a host won't report

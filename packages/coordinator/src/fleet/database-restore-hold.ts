@@ -50,7 +50,7 @@ const isExpiredChange = (order: OrderRow, now: number): boolean =>
  */
 const stopOpenWork = ({ state, now }: HoldContext): Required<Pick<Changes, PausedChanges | 'events'>> => {
   const at = now()
-  const runs = [...state.runs.values()].filter(({ endedAt }) => endedAt === null)
+  const runs = [...state.recentRuns.values()].flat().filter(({ endedAt }) => endedAt === null)
   const orders = [...state.orders.values()].filter(
     (order) =>
       order.endedAt === null && state.live.get(order.host)?.online !== true && !isExpiredChange(order, at),

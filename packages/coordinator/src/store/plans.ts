@@ -88,6 +88,13 @@ export const insertPlan = async (db: Db, row: PlanRow): Promise<void> => {
 export const readPlanRow = async (db: Db, id: string): Promise<PlanRow | null> =>
   unpack(await db.selectFrom('forecast').selectAll().where('id', '=', id).executeTakeFirst())
 
+/** Reads a run's plan, which is stored for as long as the run. */
+export const readPlan = async (db: Db, id: string): Promise<Plan> => {
+  const row = await readPlanRow(db, id)
+  if (row === null) throw new Error(`plan ${id} is gone`)
+  return parsePlanRow(row)
+}
+
 /** Reads the hash of a plan's bytes, or null if there is no such plan. */
 export const readPlanHash = async (db: Db, id: string): Promise<string | null> =>
   (await db.selectFrom('forecast').select('hash').where('id', '=', id).executeTakeFirst())?.hash ?? null
@@ -136,9 +143,12 @@ export const readPendingPlans = async (db: Db, only?: string): Promise<ReadonlyM
   )
 }
 
-/** Reads the id of the run that an approved plan started, or null. */
-export const readRunIdOfPlan = async (db: Db, id: string): Promise<string | null> =>
-  (await db.selectFrom('run').select('id').where('forecast_id', '=', id).executeTakeFirst())?.id ?? null
+/** Reads the id of the run that a plan has started or that continues with it, or null. */
+export const readRunIdOfPlan = async (db: Db, id: string): Promise<string | null> => {
+  const runs = db.selectFrom('run').select('id')
+  const own = runs.where((by) => by('forecast_id', '=', id).or('new_forecast_id', '=', id))
+  return (await own.executeTakeFirst())?.id ?? null
+}
 
 export type PlanApproval = { readonly id: string; readonly by: string; readonly at: number }
 

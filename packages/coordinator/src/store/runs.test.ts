@@ -76,13 +76,10 @@ describe('plans and runs', () => {
     expect(stored.bytes.length).toBeLessThan(bytes.length / 4)
   })
 
-  it('reads runs back as stored, and allows only one open run per cluster', async () => {
+  it('reads runs back as stored, and their plans must exist', async () => {
     const { db } = fixture.opened
     await insertPlan(db, PLAN)
     await writeRun(db, RUN)
-    await expect(writeRun(db, { ...RUN, id: 'run-b' })).rejects.toThrow(
-      /UNIQUE constraint failed: run.cluster|unique constraint "one_open_run"/,
-    )
     await writeRun(db, { ...RUN, state: { kind: 'waiting' } as RunRow['state'] })
     await writeRun(db, { ...RUN, state: { kind: 'done' }, endedAt: 9 })
     await writeRun(db, { ...RUN, id: 'run-b', startedAt: 10 })

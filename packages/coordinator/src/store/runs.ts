@@ -1,4 +1,6 @@
-import type { Run, Time } from '@drover/protocol'
+import type { Time } from '@drover/protocol'
+import { sql } from 'kysely'
+import type { YieldingRun } from '../core/run/open-runs.ts'
 import type { RunKind, RunOrigin } from '../core/run/purpose.ts'
 import { belongsToLatestCluster } from './cluster-identities.ts'
 import type { Db } from './db.ts'
@@ -7,7 +9,9 @@ import { JSON_DOCUMENTS, JSON_VERSION, parseStoredJson, type StoredJsonRowRef } 
 import type { Schema } from './schema.ts'
 
 /** A stored run, with its cluster, its approver, and its start and end times. */
-export type RunRow = Run & {
+export type RunRow = YieldingRun & {
+  /** The plan that was approved, if the run was planned again since. */
+  readonly approvedPlanId?: string
   readonly cluster: string
   readonly kind: RunKind
   readonly origin: RunOrigin
@@ -19,35 +23,30 @@ export type RunRow = Run & {
   readonly planned?: number
 }
 
-/**
- * Inserts a run, or updates the state of an existing one. A unique index rejects a second open run for the
- * same cluster.
- */
+/** Inserts a run, or updates the progress of an existing one. */
 export const writeRun = async (db: Db, row: RunRow): Promise<void> => {
+  const mutable = {
+    new_forecast_id: row.approvedPlanId === undefined ? null : row.planId,
+    changed_hosts: row.changedHosts === undefined ? null : JSON.stringify(row.changedHosts),
+    state: JSON.stringify(row.state),
+    spent: JSON.stringify(row.attempts),
+    ended_at: row.endedAt,
+    json_version: JSON_VERSION,
+  }
   await db
     .insertInto('run')
     .values({
       id: row.id,
       cluster: row.cluster,
-      forecast_id: row.planId,
-      state: JSON.stringify(row.state),
-      spent: JSON.stringify(row.attempts),
+      forecast_id: row.approvedPlanId ?? row.planId,
       kind: row.kind,
       origin: row.origin,
       approved_by: row.approvedBy,
       started_at: row.startedAt,
-      ended_at: row.endedAt,
       planned: row.planned ?? null,
-      json_version: JSON_VERSION,
+      ...mutable,
     })
-    .onConflict((on) =>
-      on.column('id').doUpdateSet({
-        state: JSON.stringify(row.state),
-        spent: JSON.stringify(row.attempts),
-        ended_at: row.endedAt,
-        json_version: JSON_VERSION,
-      }),
-    )
+    .onConflict((on) => on.column('id').doUpdateSet(mutable))
     .execute()
 }
 
@@ -77,7 +76,7 @@ export const readRuns = async (
   return (await newest.limit(Math.min(limit, MAX_PAGE_SIZE)).execute()).map(fromRow)
 }
 
-/** Reads each cluster's open run or, without one, its last finished run, however old. */
+/** Reads each cluster's newest open run or, without one, its last finished run, however old. */
 export const readLastRuns = async (db: Db): Promise<RunRow[]> => {
   const placed = db
     .selectFrom('run')
@@ -97,6 +96,24 @@ export const readLastRuns = async (db: Db): Promise<RunRow[]> => {
   return (
     await db.selectFrom(placed.as('placed')).selectAll().where('place', '=', 1).orderBy('cluster').execute()
   ).map(fromRow)
+}
+
+/** Reads the runs of existing clusters that `FleetState.recentRuns` describes, oldest first. */
+export const readRecentRuns = async (db: Db): Promise<RunRow[]> => {
+  const rows = await db
+    .selectFrom('run as newest')
+    .innerJoin('cluster', 'cluster.name', 'newest.cluster')
+    .innerJoin('run', 'run.cluster', 'cluster.name')
+    .selectAll('run')
+    .where(sql<boolean>`newest.rowid IN (SELECT max(rowid) FROM run GROUP BY cluster)`)
+    .where(belongsToLatestCluster('run'))
+    .where(
+      sql<boolean>`(run.ended_at IS NULL OR run.ended_at > newest.started_at OR run.id = newest.id
+        OR (run.id = cluster.spec_run AND run.kind = 'spec'))`,
+    )
+    .orderBy(insertionOrder('run'))
+    .execute()
+  return rows.map(fromRow)
 }
 
 /** Reads, for each cluster, the last run that applied its spec. */
@@ -119,7 +136,11 @@ const refOf = ({ id, json_version }: Schema['run']): StoredJsonRowRef => ({
 const fromRow = (row: Schema['run']): RunRow => ({
   id: row.id,
   cluster: row.cluster,
-  planId: row.forecast_id,
+  planId: row.new_forecast_id ?? row.forecast_id,
+  ...(row.new_forecast_id !== null && { approvedPlanId: row.forecast_id }),
+  ...(row.changed_hosts !== null && {
+    changedHosts: parseStoredJson(JSON_DOCUMENTS.changedHosts, row.changed_hosts, refOf(row)),
+  }),
   state: parseStoredJson(JSON_DOCUMENTS.runState, row.state, refOf(row)),
   attempts: parseStoredJson(JSON_DOCUMENTS.attempts, row.spent, refOf(row)),
   kind: row.kind,

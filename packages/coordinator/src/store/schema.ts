@@ -141,6 +141,8 @@ export type Schema = {
       id: string
       cluster: string
       forecast_id: string
+      new_forecast_id: string | null
+      changed_hosts: Json | null
       state: Json
       spent: Json
       approved_by: string

@@ -17,8 +17,11 @@ export type RunState =
    * reconnect. Omitted when empty.
    */
   | { readonly kind: 'done'; readonly left?: readonly HostId[] }
-  /** `cause` is set if a cluster that may be switched off had no server online. */
-  | { readonly kind: 'asking'; readonly said: Message; readonly cause?: 'offline' }
+  /**
+   * `offline`: a cluster that may be switched off had no server online. `wait`: a wait has timed out, or
+   * votes were missing.
+   */
+  | { readonly kind: 'asking'; readonly said: Message; readonly cause?: 'offline' | 'wait' }
   | { readonly kind: 'failed'; readonly said: Message }
   /** `cause` is omitted if a user paused the run. */
   | { readonly kind: 'paused'; readonly said: Message; readonly cause?: 'database-restore' | 'shutdown' }

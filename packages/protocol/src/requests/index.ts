@@ -45,9 +45,6 @@ const defineRequest = <P>(
 const votersSchema = () =>
   z.array(HostIdSchema).describe('the servers that were up when it was planned, and must be for each step')
 
-const interruptedRunSchema = () =>
-  z.string().optional().describe('the run that served it until another went first; it continues afterwards')
-
 const evictsSchema = () => z.boolean().describe('whether its pods are evicted')
 
 const volumeItemSchema = () =>
@@ -164,7 +161,6 @@ export const REQUESTS = {
           .strictObject({ last: z.array(HostIdSchema).describe("the coordinator's hosts") })
           .optional()
           .describe('only in requests from before 0.25.0, where it meant a shutdown'),
-        interruptedRun: interruptedRunSchema(),
       }),
   }),
   /** A request to power a cluster off. */
@@ -184,7 +180,6 @@ export const REQUESTS = {
       z.strictObject({
         hosts: z.array(z.strictObject({ id: HostIdSchema, evicts: evictsSchema() })),
         voters: votersSchema(),
-        interruptedRun: interruptedRunSchema(),
       }),
   }),
   /** A request to uncordon hosts' Nodes, whoever cordoned them. */
@@ -193,7 +188,6 @@ export const REQUESTS = {
     params: () =>
       z.strictObject({
         hosts: z.array(z.strictObject({ id: HostIdSchema })),
-        interruptedRun: interruptedRunSchema(),
       }),
   }),
   /** A request to install OS updates on some of a cluster's hosts. */
@@ -204,7 +198,6 @@ export const REQUESTS = {
         install: OsUpdateScopeSchema,
         hosts: z.array(HostIdSchema).describe('in the order of their updates, within each role'),
         closesAt: TimeSchema.optional().describe('no host starts after this; absent: no limit'),
-        interruptedRun: interruptedRunSchema(),
       }),
   }),
   /**

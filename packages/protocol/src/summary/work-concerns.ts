@@ -113,6 +113,11 @@ export const summarizeFindings: ClusterStatusCheck = ({ cluster, remedy }) =>
     kind: 'finding',
     mark: 'ask',
     about: group.on.length === 0 ? [group.said.code] : group.on.map((host) => `${group.said.code} ${host}`),
+    // The run keeps the alert that it had in front.
+    ...(group.said.code === 'finding.run-stopped' && {
+      kind: 'asks',
+      about: group.all.map(({ said }) => String(said.args['run'])),
+    }),
     sentence: ensureFullStop(`${cluster.name} needs attention: ${formatMessageGroup(group)}`),
     lines: remedyLines(groupRemedy(group, remedy)),
     to: { path: `/c/${cluster.name}`, text: `See ${cluster.name}` },

@@ -150,6 +150,11 @@ export const clusterListing = (now: number): ResourceListing<ClusterResponse> =>
   ],
 })
 
+const runStateWithFront = (run: RunResponse): string => {
+  const wait = run.waits.find(({ reason }) => reason.code === 'wait.run')
+  return wait === undefined ? runStateLabel(run) : `waiting: ${formatMessage(wait.reason)}`
+}
+
 /** Columns of `get runs`. */
 export const runListing = (now: number): ResourceListing<RunResponse> => ({
   name: (run) => run.id,
@@ -157,7 +162,7 @@ export const runListing = (now: number): ResourceListing<RunResponse> => ({
   columns: [
     ['ID', (run) => run.id],
     ['CLUSTER', (run) => run.cluster],
-    ['STATE', runStateLabel],
+    ['STATE', runStateWithFront],
     ['STEPS', (run) => `${String(countDoneSteps(run))}/${String(countTotalSteps(run))}`],
     ['STARTED', (run) => formatAge(now, run.startedAt)],
     ['TOOK', (run) => formatDuration((run.endedAt ?? now) - run.startedAt)],

@@ -57,7 +57,7 @@ const requireRun = async (context: Deps, id: string): Promise<RunRow> => {
 /** Continuing a run executes its plan, so it requires the same role as approving that plan. */
 const requireContinuableRun = async (context: Deps, id: string, principal: Principal): Promise<RunRow> => {
   const run = await requireRun(context, id)
-  const plan = await readPlanRow(context.db, run.planId)
+  const plan = await readPlanRow(context.db, run.approvedPlanId ?? run.planId)
   if (plan === null) throw new DroverError('run.not-open', `the plan of run ${id} is no longer stored`)
   await requireApprovalRole(context, parsePlanRow(plan), principal)
   return run

@@ -1,6 +1,7 @@
 import { type ClusterRecovery, DroverError } from '@drover/protocol'
 import { plannedRecoveryView } from '../../clusters/plans/plan-view.ts'
 import type { Context } from '../../fleet/context.ts'
+import { recoveryRunOf } from '../../fleet/state/queries.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { readNewestRequest } from '../../store/requests.ts'
 
@@ -9,7 +10,7 @@ export const clusterRecoveryView = async (
   { name: cluster }: ClusterRow,
 ): Promise<ClusterRecovery> => {
   const request = await readNewestRequest(db, { cluster, kind: 'recover' })
-  const run = state.runs.get(cluster)
+  const run = recoveryRunOf(state, cluster) ?? state.runs.get(cluster)
   if (request === null || run === undefined)
     throw new DroverError('resource.unknown', `${cluster} has had no recovery`)
   const isOpen = request.state === 'open' && run.state.kind !== 'cancelled'

@@ -90,7 +90,8 @@ export const recoveryView = async (
     since,
     detectedBy,
     confirmed,
-    pausedRuns: [...state.runs.values()]
+    pausedRuns: [...state.recentRuns.values()]
+      .flat()
       .filter(({ state }) => state.kind === 'paused' && state.cause === 'database-restore')
       .map(({ id, cluster }) => ({ id, cluster })),
     pausedRollouts: [...state.rollouts.values()]

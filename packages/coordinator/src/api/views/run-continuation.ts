@@ -5,7 +5,7 @@ import { continuationOf } from '../../core/run/continuation.ts'
 import type { Context } from '../../fleet/context.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
-import { openRequests } from '../../fleet/state/queries.ts'
+import { isRecentRun, openRequests } from '../../fleet/state/queries.ts'
 import { createAdviser } from '../../health/advice.ts'
 import type { RunRow } from '../../store/runs.ts'
 
@@ -19,14 +19,14 @@ const outdatedMoveOf = (state: FleetState, { cluster, orders }: RunResponse) => 
   )
 }
 
-/** Says how a cluster's last run continues, if it has stopped. */
+/** Says how a run continues, if it has stopped and still can. */
 export const continuationView = (
   { state, now }: Pick<Context, 'state' | 'now'>,
   run: RunRow,
   view: RunResponse,
 ): Pick<RunResponse, 'continueWith'> => {
   const cluster = state.clusters.get(run.cluster)
-  if (view.said === null || cluster === undefined || state.runs.get(run.cluster)?.id !== run.id) return {}
+  if (view.said === null || cluster === undefined || !isRecentRun(state, run)) return {}
   const waits = view.waits.map(({ reason }) => reason.code)
   const remedy = continuationOf(run, { waits, outdatedMove: outdatedMoveOf(state, view) })
   return { continueWith: createAdviser(state, cluster, now()).format(remedy) }

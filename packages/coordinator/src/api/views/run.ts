@@ -3,6 +3,7 @@ import {
   compareK3sVersions,
   createMessage,
   datastoreOf,
+  DAY_MS,
   type HostId,
   type Message,
   type PortProbeRequest,
@@ -12,7 +13,7 @@ import { wantsAutoPatch } from '@drover/protocol/maintenance'
 import type { Context } from '../../fleet/context.ts'
 import { mapYielding } from '../../system/map-yielding.ts'
 import { countPlanSteps, parsePlanRow, readPlanRow } from '../../store/plans.ts'
-import { agentsSkippedBy, canRetryRun } from '../../core/run/run.ts'
+import { agentsSkippedBy, canRetryRun, isRunActive } from '../../core/run/run.ts'
 import type { RunRow } from '../../store/runs.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
@@ -103,6 +104,16 @@ const VIEW_CACHE = new WeakMap<RunResponse['orders'], RunResponse>()
 const cachedView = (context: Deps, run: RunWithStepCount, orders: RunResponse['orders']): RunResponse =>
   VIEW_CACHE.getOrInsertComputed(orders, () => buildView(context, run, orders))
 
+const waitsForFront = (state: FleetState, run: RunRow): RunResponse['waits'] => {
+  const front = openRunOf(state, run.cluster)
+  if (front === null || !isRunActive(run)) return []
+  const reason = createMessage('wait.run', { run: front.id })
+  const endsWhen = createMessage('wait.run.ends')
+  return [
+    { key: 'run', reason, on: [], endsWhen, limitMs: 365 * DAY_MS, atLimit: 'ask', since: front.startedAt },
+  ]
+}
+
 const buildView = (
   { state, now }: Deps,
   run: RunWithStepCount,
@@ -126,7 +137,7 @@ const buildView = (
     endedAt: run.endedAt,
     planned: run.planned,
     orders,
-    waits: cluster === undefined ? [] : currentWaitsView(state, cluster, now()),
+    waits: cluster === undefined ? waitsForFront(state, run) : currentWaitsView(state, cluster, now()),
     dials: isOpen ? pendingProbesOf(state, run.cluster) : [],
   }
 }

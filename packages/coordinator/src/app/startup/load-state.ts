@@ -6,7 +6,7 @@ import { type HostRow, readHosts } from '../../store/hosts.ts'
 import { type OrderRow, readRecentOrders } from '../../store/orders.ts'
 import { readOpenRequests } from '../../store/requests.ts'
 import { readOpenRollouts } from '../../store/rollouts.ts'
-import { readLastRuns, readSpecRuns } from '../../store/runs.ts'
+import { readLastRuns, readRecentRuns, readSpecRuns } from '../../store/runs.ts'
 import { readTargets, readTemplates } from '../../store/templates.ts'
 import { readWaits } from '../../store/waits.ts'
 import { recordK3sChange } from '../../fleet/state/k3s-changes.ts'
@@ -130,6 +130,8 @@ export const loadFleetState = async (db: Db, now: Time, copies: BackupLister): P
   const reportedAt = await loadHosts(db, state, now)
   for (const cluster of await readClusters(db)) state.clusters.set(cluster.name, cluster)
   for (const run of await readLastRuns(db)) state.runs.set(run.cluster, run)
+  for (const [name, runs] of Map.groupBy(await readRecentRuns(db), ({ cluster }) => cluster))
+    state.recentRuns.set(name, runs)
   for (const run of await readSpecRuns(db)) state.specRuns.set(run.cluster, run)
   for (const order of await readRecentOrders(db, now - RECENT_ORDERS_MS))
     state.orders.set(order.id, { ...order, endedAt: clampEndTime(order, reportedAt, now) })

@@ -126,9 +126,7 @@ describe('hosts with new addresses', () => {
     expect(approver()).toBe(POLICY)
     await site.untilRun('done')
     expect(site.cordoned()).toEqual([])
-    expect(await events()).toContain(
-      `this interrupts the reboot of run ${reboot}, which continues afterwards`,
-    )
+    expect(await events()).toContain(`this interrupts run ${reboot} (reboot), which continues afterwards`)
   })
 
   it('a cancelled move is not repeated, but the next address is followed', async () => {

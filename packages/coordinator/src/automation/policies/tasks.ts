@@ -1,6 +1,5 @@
 import { joinPatchRollout, needsPatchRollout } from './auto-patch.ts'
 import { catchUpSkippedHosts, isCatchUpDue } from './catch-up.ts'
-import { continueRequests, isContinuationDue } from './continue-requests.ts'
 import { isCertificateRenewalDue, renewCertificates } from './renew-certificates.ts'
 import { followAddresses, isAddressMoveDue } from './follow-addresses.ts'
 import { isOsMaintenanceDue, maintainOs } from './os-updates.ts'
@@ -24,12 +23,6 @@ export const FOLLOW_ADDRESSES_TASK = policy('follow-addresses', {
   summary: 'Moves a host to its new address, where the spec has network.followAddresses',
   isDue: isAddressMoveDue,
   perCluster: followAddresses,
-})
-
-const CONTINUE_REQUESTS_TASK = policy('continue-requests', {
-  summary: 'Continues a reboot, a drain or a recovery that another run has interrupted',
-  isDue: isContinuationDue,
-  perCluster: continueRequests,
 })
 
 /** Finishes runs on hosts that were offline. */
@@ -65,7 +58,6 @@ export const AUTO_PATCH_TASK = policy('auto-patch', {
 export const AUTO_APPROVING_TASKS: readonly Task[] = [
   REPAIR_TASK,
   FOLLOW_ADDRESSES_TASK,
-  CONTINUE_REQUESTS_TASK,
   CATCH_UP_TASK,
   AUTO_PATCH_TASK,
   OS_UPDATES_TASK,

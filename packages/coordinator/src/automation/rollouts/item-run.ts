@@ -7,6 +7,7 @@ import { canRetryRun } from '../../core/run/run.ts'
 import { retryRun } from '../../clusters/control-run.ts'
 import { approvePlan } from '../../clusters/plans/approve-plan.ts'
 import type { StoredPlan } from '../../clusters/plans/create-plan.ts'
+import { isRecentRun } from '../../fleet/state/queries.ts'
 import { isDbRestoreUnconfirmed } from '../../fleet/state/recovery.ts'
 import { readRuns, type RunRow } from '../../store/runs.ts'
 import { commonObstacleOf } from './obstacles.ts'
@@ -63,7 +64,7 @@ const continueRun = async (
   run: RunRow,
 ): Promise<ItemProgress | null> => {
   if (item.attempt > 1 && run.state.kind !== 'done') {
-    if (context.state.runs.get(run.cluster)?.id !== run.id) return null
+    if (!isRecentRun(context.state, run)) return null
     if (canRetryRun(run)) await retryRun(context, run)
   }
   return { state: 'running', run: run.id }
@@ -71,8 +72,8 @@ const continueRun = async (
 
 /**
  * Implements `start` for a rollout kind that starts runs; `plan` returns either the plan to approve or the
- * item's outcome. On a later attempt, a stopped run is retried. The item is planned again if the cluster has
- * had another run since, or if the item's run is done and `hasMoreWork` is set.
+ * item's outcome. On a later attempt, a stopped run is retried. The item is planned again if another run has
+ * replaced that, or if the item's run is done and `hasMoreWork` is set.
  */
 export const startItemRun = async (
   context: Context,

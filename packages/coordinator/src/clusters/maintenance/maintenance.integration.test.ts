@@ -12,6 +12,7 @@ import { useHealth } from '../../../../../test/kit/coordinator/use-health.ts'
 import { useSite } from '../../../../../test/kit/coordinator/use-site.ts'
 import { advanceRollouts } from '../../automation/rollouts/advance-rollouts.ts'
 import { isRepairDue } from '../../automation/policies/auto-repair.ts'
+import { applyChanges } from '../../fleet/state/apply-changes.ts'
 import { requireRollout } from '../../automation/rollouts/save-rollout.ts'
 
 const SPEC_WITH_REPAIR = `${SMALL_SPEC.replace('server } }', 'server }, count: 3 }')}repair: { after: 15m }\n`
@@ -232,7 +233,7 @@ describe('one server, an agent and two hosts in no cluster', () => {
     expect(site.log).toEqual(cycleOf('node-2'))
   })
 
-  it('after a drain has replaced an upgrade that waited for its window, the status says so', async () => {
+  it('the status names an upgrade whose run an earlier release has replaced', async () => {
     const hour = new Date(fixture.coordinator.clock.now() + 7_200_000).toISOString().slice(11, 13)
     const withWindow = `${spec}upgrade: { window: '${hour}:00-${hour}:59' }\n`
     await bringUp(withWindow)
@@ -243,7 +244,12 @@ describe('one server, an agent and two hosts in no cluster', () => {
     await fixture.approve(await fixture.forecast(newer))
     await site.untilRun('waiting')
     expect((await site.drover('status home')).out).not.toContain("isn't scheduled")
+    const { state } = fixture.coordinator.context
+    const upgrade = state.runs.get('home') ?? expect.unreachable()
     await site.drover('drain node-2 --yes')
+    applyChanges(state, {
+      runs: [{ ...upgrade, state: { kind: 'superseded', by: site.runId() }, endedAt: 1 }],
+    })
     await site.untilRun('done')
     await site.pass()
     expect(flat((await site.drover('status home')).out)).toContain(

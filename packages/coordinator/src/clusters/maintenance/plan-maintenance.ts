@@ -14,7 +14,7 @@ import { isCoordinatorHost } from '../../core/planner/firewall/resolve-firewall.
 import type { Choice, MaintenanceRequest } from '../../core/planner/maintenance/request.ts'
 import { chooseDrains, chooseUncordons } from '../../core/planner/maintenance/choose-drains.ts'
 import { chooseReboots } from '../../core/planner/maintenance/choose-reboots.ts'
-import { openRequests } from '../../fleet/state/queries.ts'
+import { recentRunsOf } from '../../fleet/state/queries.ts'
 import { withMaintenanceFacts } from './maintenance-facts.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { StoredPlan } from '../plans/create-plan.ts'
@@ -22,7 +22,9 @@ import { inspectForPlan } from '../plans/inspect-for-plan.ts'
 import { refreshNodes } from '../plans/refresh-hosts.ts'
 import { planWhenIdle, storeAndPlanRequest } from '../requests/plan-request.ts'
 import type { OperationDeps } from '../../fleet/context.ts'
-import { clusterActivityOf } from '../../fleet/state/activity.ts'
+import { replacesCluster } from '../../core/run/open-runs.ts'
+import type { RunKind } from '../../core/run/purpose.ts'
+import { divideOpenRuns, noteInterruptions } from '../plans/other-runs.ts'
 import { awaitsPerson } from '../../core/run/activity.ts'
 
 /**
@@ -36,26 +38,27 @@ export type MaintenanceOptions = {
 }
 
 /**
- * Warns that the approval would replace an unfinished run. Throws if that is a restore or a deletion, because
- * the cluster would be left halfway.
+ * Says what the approval would do with unfinished runs. Throws if one is a restore or a deletion, because the
+ * cluster would be left halfway.
  */
-export const checkUnfinishedRun = (
+export const checkUnfinishedRuns = (
   { state }: OperationDeps,
   { name: cluster }: ClusterRow,
+  kind: RunKind,
 ): readonly Finding[] => {
-  const run = state.runs.get(cluster)
-  const isScheduled = clusterActivityOf(state, cluster) === 'scheduled'
-  if (run === undefined || !(isScheduled || awaitsPerson(run))) return []
-  const isFinal = openRequests(state, cluster).some(
-    ({ kind, askedAt }) => (kind === 'restore' || kind === 'delete-cluster') && askedAt <= run.startedAt,
-  )
-  if (isFinal)
+  const final = recentRunsOf(state, cluster).find((run) => replacesCluster(run) && awaitsPerson(run))
+  if (final !== undefined)
     throw new DroverError(
       'resource.conflict',
-      `run ${run.id} hasn't finished restoring or deleting ${cluster}: continue it with drover retry ${run.id}, or stop it with drover cancel ${run.id}`,
+      `run ${final.id} hasn't finished restoring or deleting ${cluster}: continue it with drover retry ${final.id}, or stop it with drover cancel ${final.id}`,
     )
-  const code = isScheduled ? 'finding.maintenance.replaces-waiting' : 'finding.maintenance.replaces-run'
-  return [finding('asks', createMessage(code, { cluster, run: run.id }))]
+  const next = { kind, origin: 'user', isRecovery: false } as const
+  return [
+    ...noteInterruptions(state, cluster, next),
+    ...divideOpenRuns(state, cluster, next).replaced.map(({ id }) =>
+      finding('asks', createMessage('finding.maintenance.replaces-run', { cluster, run: id })),
+    ),
+  ]
 }
 
 type Maintenance<K extends MaintenanceRequest['kind']> = MaintenanceOptions & {
@@ -81,7 +84,10 @@ const planMaintenance = async <K extends MaintenanceRequest['kind']>(
     const { forced: _forced, ...resolved } = cluster.resolved
     const input = buildPlannerInput(context, cluster.name, { spec: cluster.spec, resolved })
     const { params, findings } = choose(withMaintenanceFacts(context.state, input, context.now()))
-    const all = [...findings, ...(params.hosts.length === 0 ? [] : checkUnfinishedRun(context, cluster))]
+    const all = [
+      ...findings,
+      ...(params.hosts.length === 0 ? [] : checkUnfinishedRuns(context, cluster, kind)),
+    ]
     return storeAndPlanRequest(
       context,
       { ...cluster, resolved },

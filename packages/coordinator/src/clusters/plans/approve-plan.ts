@@ -3,7 +3,7 @@ import { createMessage, DroverError, type Plan } from '@drover/protocol'
 import { commit } from '../../fleet/commit.ts'
 import type { ChangeDeps, Context, PlanningDeps } from '../../fleet/context.ts'
 import { becomesSpecRun, runKindOf, type RunOrigin } from '../../core/run/purpose.ts'
-import { compactRun, startRun, transitionRun } from '../../core/run/run.ts'
+import { startRun } from '../../core/run/run.ts'
 import { mayDisplaceBackups } from '../../core/volumes/spec-changes.ts'
 import { startGracePeriods } from '../../backups/retention/grace-periods.ts'
 import { newClusterUid, newId } from '../../system/ids.ts'
@@ -21,7 +21,6 @@ import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { assertNotSuperseded } from '../../fleet/leadership/supersede.ts'
 import { tokensToGenerate } from './check-plan-tokens.ts'
 import { hostsInPlan } from './create-plan.ts'
-import { supersedeQueuedOrders } from '../../hosts/orders/dispatch.ts'
 import { generateSecret } from '../../hosts/orders/secrets/order-secret.ts'
 import {
   assertCurrent,
@@ -35,7 +34,7 @@ import type { TargetChange } from '../../store/templates.ts'
 import { handedOverAddonsOf } from '../../core/planner/addons/hand-over.ts'
 import { type Consent, withConsent } from '../../core/volumes/claim-outcomes.ts'
 import { withNamesTakenOver, nameChangesOf } from '../recovery/take-over-names.ts'
-import { settleOtherRequests } from '../requests/other-requests.ts'
+import { makeWayFor } from './other-runs.ts'
 import { inheritedOperatorLabels } from '../../store/operator-inputs.ts'
 import { newRequest } from '../requests/plan-request.ts'
 
@@ -71,7 +70,7 @@ export const approvePlan = (context: Deps, options: Approval): Promise<RunRow> =
     assertNoFatalFindings(plan)
     assertCurrent(context, row)
     await assertStillValid(withNamesTakenOver(context, plan.cluster, plan.recovery), row, plan)
-    const { run, replaced, changes } = await changesOf(context, {
+    const { run, changes } = await changesOf(context, {
       row,
       content: plan,
       by,
@@ -81,8 +80,6 @@ export const approvePlan = (context: Deps, options: Approval): Promise<RunRow> =
     })
     const target = options.target?.() ?? context.state.targets.get(plan.cluster)
     await commit(context, { ...changes, targets: withHandOversArrived(target, plan) })
-    if (replaced !== null)
-      context.log.info({ run: replaced.id, cluster: run.cluster }, 'run replaced by a newer approval')
     clearFirewallTrials(context.state.trials, run.cluster)
     context.wake(run.cluster)
     return run
@@ -122,8 +119,8 @@ type ApprovedPlan = Pick<RunRow, 'kind' | 'origin'> & {
   readonly consent: Consent
 }
 
-/** Everything that an approval changes. `replaced` is the previously open run, if any. */
-type ApprovalResult = { readonly run: RunRow; readonly replaced: RunRow | null; readonly changes: Changes }
+/** Everything that an approval changes. */
+type ApprovalResult = { readonly run: RunRow; readonly changes: Changes }
 
 const approvedCluster = ({ state, now }: Deps, plan: Plan): ClusterRow => {
   const before = state.clusters.get(plan.cluster)
@@ -141,16 +138,6 @@ const approvedCluster = ({ state, now }: Deps, plan: Plan): ClusterRow => {
   const keepsSpec = plan.requests.length > 0 && isDeepStrictEqual(before.spec, spec)
   const revision = before.revision + (keepsSpec ? 0 : 1)
   return { ...before, revision, generation: before.generation + 1, spec, resolved }
-}
-
-/** Ends the open run. A shutdown only interrupts it, and `track-shutdown.ts` opens it again. */
-const makeWayFor = (run: RunRow, open: RunRow): RunRow => {
-  const isInterrupted = run.kind === 'shutdown' && open.kind !== 'shutdown'
-  const next = transitionRun(
-    open,
-    isInterrupted ? { kind: 'interrupted' } : { kind: 'superseded', by: run.id },
-  )
-  return compactRun({ ...open, ...next, endedAt: run.startedAt })
 }
 
 /**
@@ -219,15 +206,12 @@ const changesOf = async (context: Deps, options: ApprovedPlan): Promise<Approval
     endedAt: null,
     planned: countPlanSteps(plan),
   }
-  const last = context.state.runs.get(cluster)
-  const open = openRunOf(context.state, cluster)
-  const replaced = open && makeWayFor(run, open)
   const specRun = becomesSpecRun(kind, context.state.specRuns.get(cluster)) ? { specRun: run.id } : {}
   const tokens = await tokensToGenerate(context, plan)
   const secrets = tokens.map((name) => generateSecret(context, secretId(cluster, name)))
   const succession = await boxSuccessionOf(context, plan)
   const recovery = await recoveryChangesOf(context, plan, { run, consent })
-  const others = await settleOtherRequests(context, plan, { run, replaced })
+  const others = await makeWayFor(context, run, plan)
   const changes: Changes = {
     approvals: [{ id: row.id, by, at: now }],
     secrets: await Promise.all(secrets),
@@ -235,8 +219,8 @@ const changesOf = async (context: Deps, options: ApprovedPlan): Promise<Approval
     settings: [...succession.settings, ...recovery.settings],
     clusters: [{ ...approvedCluster(context, plan), ...specRun }],
     gracePeriods: gracePeriodsFor(context, plan),
-    runs: [...(replaced === null ? [] : [replaced]), run],
-    orders: last === undefined ? [] : supersedeQueuedOrders(context, last, run.id),
+    runs: [...others.runs, run],
+    orders: others.orders,
     requests: [...others.requests, ...recovery.requests],
     // The time limits of the run's waits begin now, however long the cluster has been waiting already.
     waits: [{ cluster, since: new Map() }],
@@ -247,5 +231,5 @@ const changesOf = async (context: Deps, options: ApprovedPlan): Promise<Approval
       said,
     })),
   }
-  return { run, replaced, changes }
+  return { run, changes }
 }

@@ -33,7 +33,7 @@ import {
 } from '../volumes/backup-notes.ts'
 import { noteMissingRestic } from '../volumes/missing-restic.ts'
 import { type PlanRequest, resolveSpec, candidateViewOf } from './resolve-spec.ts'
-import { noteInterruption } from '../requests/other-requests.ts'
+import { noteInterruptions } from './other-runs.ts'
 
 /** A plan's database row and its parsed content. */
 export type StoredPlan = { readonly row: PlanRow; readonly plan: Plan }
@@ -65,7 +65,10 @@ export const createPlan = async (
     ...unlisted.map(unlistedBinaryFinding),
     ...findRenderingChanges(config, base),
     ...(recovery === undefined ? noteBackupAges(context, base, resolved) : []),
-    ...noteInterruption(context.state, input.spec.cluster, recovery !== undefined),
+    ...noteInterruptions(context.state, input.spec.cluster, {
+      kind: resolved.upkeep?.isAlone === true ? 'upkeep' : 'spec',
+      isRecovery: recovery !== undefined,
+    }),
     ...noteEndingBackups(context, base, input.spec),
     ...noteNewDumps(context, base, input.spec),
     ...noteExpiringBackups(context, base, input.spec),

@@ -81,7 +81,7 @@ export const planOutlineView = async (context: Deps, row: PlanRow): Promise<Plan
     cluster: row.cluster,
     createdAt: row.created_at,
     createdBy: row.created_by,
-    state: await stateOf(context, row, discardedBy !== null),
+    state: run === null ? await stateOf(context, row, discardedBy !== null) : 'approved',
     ...(row.quiet === DRY_RUN ? { dryRun: true } : {}),
     ...change,
     hasSpec: written !== null,

@@ -18,9 +18,10 @@ import {
   requestsClosedByRun,
 } from './finish-requests.ts'
 import { WAIT_RENEWAL_MS } from '../../core/planner/waits/timers.ts'
+import { changesBeneath } from '../plans/other-runs.ts'
 import { submitOrders } from '../../hosts/orders/submit-order.ts'
 
-type Deps = OrderDeps & Pick<Context, 'backups' | 'uploads' | 'hostWaitTimeoutMs' | 'emitEvent'>
+type Deps = OrderDeps & Pick<Context, 'backups' | 'uploads' | 'hostWaitTimeoutMs' | 'emitEvent' | 'wake'>
 
 /** The decisions of one planner pass (round) for a cluster, and the cluster's run as it was before that pass. */
 type DecidedPlanningRound = {
@@ -37,6 +38,7 @@ export const executePlanningRound = async (context: Deps, decided: DecidedPlanni
   const { cluster, run: before, decision } = decided
   const run = before === null ? null : updatedRun(before, decision, context.now())
   const served = decision.end === null ? [] : requestsClosedByRun(context, cluster.name, decision.end)
+  const beneath = run === null || run.endedAt === null ? null : changesBeneath(context, run)
   await submitOrders(context, decision.send, {
     cluster,
     run,
@@ -44,7 +46,7 @@ export const executePlanningRound = async (context: Deps, decided: DecidedPlanni
     save: async (changes) =>
       commit(context, {
         ...changes,
-        runs: run === null ? [] : [compactRun(run)],
+        runs: run === null ? [] : [compactRun(run), ...(beneath?.runs ?? [])],
         requests: served,
         waits: changedWaits(context, cluster.name, decision),
         ...(await queueBackupsOfDeletedSnapshots(context, cluster.name, served)),
@@ -52,6 +54,8 @@ export const executePlanningRound = async (context: Deps, decided: DecidedPlanni
       }),
   })
   if (run !== null && run.state.kind !== before?.state.kind) await emitRunEvents(context, run, served)
+  for (const event of beneath?.events ?? []) await context.emitEvent(event)
+  if (beneath !== null) context.wake(cluster.name)
 }
 
 /**
@@ -89,7 +93,10 @@ const clusterAfter = async (context: Deps, cluster: ClusterRow, { end }: RoundDe
     .map(asRemovedHost)
   return end.resolved === null
     ? { hosts, deletedClusters: [cluster.name], ...(await revokeClusterApiTokens(context, cluster.name)) }
-    : { hosts, clusters: [{ ...cluster, resolved: end.resolved }] }
+    : {
+        hosts,
+        clusters: [{ ...cluster, resolved: end.resolved }],
+      }
 }
 
 const emitRunEvents = async (context: Deps, run: RunRow, served: readonly ClosedRequest[]): Promise<void> => {

@@ -9,7 +9,7 @@ import {
   restoreRequestOf,
 } from '../../core/planner/requests.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
-import { parsePlanRow, readPlanRow } from '../../store/plans.ts'
+import { readPlan } from '../../store/plans.ts'
 import type { RunRow } from '../../store/runs.ts'
 import { openRequests, openRunOf } from '../../fleet/state/queries.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
@@ -37,6 +37,7 @@ import { isRunActive } from '../../core/run/run.ts'
 import { awaitsEvacuationCheck, evacuationInputOf } from '../../backups/evacuation/check-hosts.ts'
 import { VOLUMES_TASK } from '../../backups/volumes/volume-state.ts'
 import { wakeTask } from '../../fleet/state/tasks.ts'
+import { planAgain } from './plan-again.ts'
 import { trackShutdown } from './track-shutdown.ts'
 import { continueAfterAbsence } from './continue-after-absence.ts'
 
@@ -153,13 +154,21 @@ const activeRunOf = (state: FleetState, cluster: string): RunRow | null => {
   return run !== null && isRunActive(run) ? run : null
 }
 
-const planAndExecute = async (context: Deps, name: string): Promise<void> => {
+/** Brings a cluster and its run in front up to date, and returns the cluster. */
+const prepareRound = async (context: Deps, name: string): Promise<ClusterRow | undefined> => {
   const cluster = await storeProgress(context, name)
-  if (cluster === undefined) return
+  if (cluster === undefined) return undefined
   await withdrawUnansweredRequests(context, name)
   reconciledAtOf(context.state).set(name, context.now())
   await trackShutdown(context, cluster)
   await continueAfterAbsence(context, cluster)
+  await planAgain(context, name)
+  return context.state.clusters.get(name)
+}
+
+const planAndExecute = async (context: Deps, name: string): Promise<void> => {
+  const cluster = await prepareRound(context, name)
+  if (cluster === undefined) return
   const run = activeRunOf(context.state, name)
   if (run === null) context.state.cache.approved.delete(name)
   const plan = run === null ? null : await approvedPlanOf(context, run)
@@ -206,13 +215,11 @@ const checkHealthAfterRun = (context: Deps, name: string, { end, run }: RoundDec
     requestHealthChecks(context, cluster)
 }
 
-/** Returns a run's approved plan. It is cached for the whole run, because it may be large and never changes. */
+/** Returns a run's plan. It is cached, because it may be large and never changes. */
 const approvedPlanOf = async ({ db, state: { cache } }: Deps, run: RunRow): Promise<Plan> => {
   const cached = cache.approved.get(run.cluster)
   if (cached?.id === run.planId) return cached.content
-  const row = await readPlanRow(db, run.planId)
-  if (row === null) throw new Error(`plan ${run.planId} is gone`)
-  const content = parsePlanRow(row)
+  const content = await readPlan(db, run.planId)
   cache.approved.set(run.cluster, { id: run.planId, content })
   return content
 }

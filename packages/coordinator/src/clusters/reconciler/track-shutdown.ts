@@ -2,7 +2,7 @@
 import { isDeepStrictEqual } from 'node:util'
 import { createMessage, type StepParams } from '@drover/protocol'
 import { isOrderStarted, transitionOrder } from '../../core/run/order.ts'
-import { isRunActive, isRunInterrupted, transitionRun, PAUSED_BY_RESTORE } from '../../core/run/run.ts'
+import { isRunActive, isRunInterrupted, transitionRun } from '../../core/run/run.ts'
 import {
   advanceShutdownRecord,
   type HostShutdown,
@@ -14,12 +14,11 @@ import { clusterActivityOf } from '../../fleet/state/activity.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { hostPowerOf, isPoweredOff, memberPowerOf } from '../../fleet/state/host-power.ts'
 import { stepParamsOf } from '../../fleet/state/orders.ts'
+import { recentRunsOf } from '../../fleet/state/queries.ts'
 import { orderFailureOf } from '../../hosts/orders/await-order.ts'
 import { commitOrderResult } from '../../hosts/orders/handle-order-report.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { OrderRow } from '../../store/orders.ts'
-import { readRuns, type RunRow } from '../../store/runs.ts'
-import { memoizeByIdentity } from '../../system/memoize.ts'
 
 type Deps = ChangeDeps & Pick<Context, 'keys' | 'log'>
 
@@ -38,7 +37,7 @@ const progressOf = (order: OrderRow): HostShutdown => {
 }
 
 const shutdownInputOf = ({ state, now }: Deps, cluster: ClusterRow): ShutdownInput => {
-  const run = state.runs.get(cluster.name)
+  const run = recentRunsOf(state, cluster.name).at(-1)
   const ended = run?.kind === 'shutdown' && run.state.kind === 'cancelled' ? 'cancelled' : 'ended'
   const orders = powerOffOrdersOf(state, cluster.name).filter(
     (order) => order.endedAt === null || order.run === run?.id,
@@ -72,29 +71,6 @@ const endPowerOffOrders = async (context: Deps, { name }: ClusterRow): Promise<v
   }
 }
 
-/** Spares an idle cluster a query in each round after its shutdown. */
-const searchOf = memoizeByIdentity((_shutdown: RunRow) => ({ isDone: false }))
-
-const findInterruptedRun = async ({ db }: Deps, cluster: string): Promise<RunRow | undefined> => {
-  const run = (await readRuns(db, { cluster, limit: 50 })).find(({ kind }) => kind !== 'shutdown')
-  return run?.state.kind === 'paused' || run?.state.kind === 'asking' ? run : undefined
-}
-
-/** Makes the run that a shutdown has interrupted the cluster's open run again. It stays stopped. */
-const reopenInterruptedRun = async (context: Deps, cluster: string): Promise<void> => {
-  const { runs, recovery } = context.state
-  const shutdown = runs.get(cluster)
-  if (shutdown?.kind !== 'shutdown' || shutdown.endedAt === null || searchOf(shutdown).isDone) return
-  const run = await findInterruptedRun(context, cluster)
-  // A restored database doesn't know whether a person has cancelled the run since.
-  const isRestored = (recovery.restore?.since ?? 0) > shutdown.startedAt
-  if (run !== undefined)
-    await commit(context, {
-      runs: [{ ...run, state: isRestored ? PAUSED_BY_RESTORE : run.state, endedAt: null }],
-    })
-  searchOf(shutdown).isDone = true
-}
-
 const resumeInterruptedRun = async (context: Deps, { name: cluster, uid }: ClusterRow): Promise<void> => {
   const run = context.state.runs.get(cluster)
   if (run === undefined || !isRunInterrupted(run) || context.state.shutdowns.has(uid)) return
@@ -116,6 +92,5 @@ export const trackShutdown = async (context: Deps, cluster: ClusterRow): Promise
     if (!isDeepStrictEqual(record, before)) await commit(context, { shutdowns: [{ uid, record }] })
     await endPowerOffOrders(context, cluster)
   }
-  await reopenInterruptedRun(context, name)
   await resumeInterruptedRun(context, cluster)
 }

@@ -41,7 +41,6 @@ import { memberIdsIn } from '../../fleet/state/queries.ts'
 import { noteVolumesOfRestore } from '../volumes/backup-notes.ts'
 import { planClaims } from '../../backups/recovery/plan-claims.ts'
 import { isRehearsal } from '../../fleet/state/recovery.ts'
-import { noteInterruption } from '../requests/other-requests.ts'
 import { reportedIncarnationOf } from '../../hosts/orders/host-incarnation.ts'
 import { checkLonghornRestore } from '../../core/planner/addons/check-longhorn-risks.ts'
 import { knownLonghornVolumesOf } from '../../fleet/state/longhorn-volumes.ts'
@@ -160,9 +159,7 @@ export const planSnapshotRestore = async (
     const all = [
       ...(asked.findings ?? []),
       ...findings,
-      ...(recovery === undefined
-        ? noteVolumesOfRestore(context, cluster)
-        : noteInterruption(context.state, cluster.name, true)),
+      ...(recovery === undefined ? noteVolumesOfRestore(context, cluster) : []),
       ...kept.findings,
       ...longhorn,
     ]

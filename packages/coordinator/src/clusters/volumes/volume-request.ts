@@ -6,7 +6,7 @@ import { finding } from '../../core/planner/finding.ts'
 import { describeOwnerPod, findNamedVolume } from '../../core/planner/restore/claim-effects.ts'
 import type { Context } from '../../fleet/context.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
-import { checkUnfinishedRun } from '../maintenance/plan-maintenance.ts'
+import { checkUnfinishedRuns } from '../maintenance/plan-maintenance.ts'
 import type { StoredPlan } from '../plans/create-plan.ts'
 import { planWhenIdle, storeAndPlanRequest } from '../requests/plan-request.ts'
 import { type Item, volumeParamsFor } from '../../backups/volumes/volume-items.ts'
@@ -64,7 +64,10 @@ export const planVolumeRequest = async (
       kind: 'restore-volumes',
       params: { ...common, ...params },
       by,
-      findings: [...findings, ...(volumes.length === 0 ? [] : checkUnfinishedRun(context, cluster))],
+      findings: [
+        ...findings,
+        ...(volumes.length === 0 ? [] : checkUnfinishedRuns(context, cluster, 'restore-volumes')),
+      ],
     }),
   )
 }

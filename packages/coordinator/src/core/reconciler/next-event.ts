@@ -68,14 +68,20 @@ const reducedToleranceMessage = (
       })
 }
 
+const lacksVotes = (outcome: RoundOutcome, action: Action): boolean =>
+  outcome.run.attempts[action.key]?.error === undefined &&
+  isBelowPlannedTolerance(outcome, action, plannedToleranceBefore(action, outcome) ?? -Infinity)
+
 /** Explains why an action needs the operator, including the host's last error if there is one. */
 const attentionReason = (input: PlannerInput, outcome: RoundOutcome, action: Action): Message => {
   const { run, tolerates } = outcome
   const { error } = run.attempts[action.key] ?? {}
   if (error !== undefined) return error
-  const before = plannedToleranceBefore(action, outcome)
-  if (before !== null && isBelowPlannedTolerance(outcome, action, before))
-    return reducedToleranceMessage(input, { now: tolerates, forecast: before })
+  if (lacksVotes(outcome, action))
+    return reducedToleranceMessage(input, {
+      now: tolerates,
+      forecast: plannedToleranceBefore(action, outcome) ?? 0,
+    })
   const msg = approvalNeededMessage(run, action, hostNameOf(input, action.host))
   const message = input.tried?.[action.key]?.said ?? null
   return message === null ? msg : { ...msg, args: { ...msg.args, message } }
@@ -97,9 +103,10 @@ const nextShutdownEvent = ({ round: { waits, findings }, sent }: RoundOutcome): 
     ? { kind: 'planned', actions: sent, waits: waits.length, open: 0 }
     : { kind: 'fatal', said: findings[0].said }
 
-const stopEvent = (input: PlannerInput, said: Message): RunEvent => {
+const stopEvent = (input: PlannerInput, said: Message, isWait: boolean): RunEvent => {
   const isAway = serverIdsOf(input.resolved.roles).every((id) => input.view.hosts[id]?.online.value === false)
-  return { kind: 'asks', said, ...(isAway && mayBeSwitchedOff(input) && { cause: 'offline' }) }
+  if (isAway && mayBeSwitchedOff(input)) return { kind: 'asks', said, cause: 'offline' }
+  return { kind: 'asks', said, ...(isWait && { cause: 'wait' }) }
 }
 
 /** Converts the result of a reconciler pass into the next event for the run's state machine. */
@@ -112,11 +119,11 @@ export const nextRunEvent = (input: PlannerInput, outcome: RoundOutcome): RunEve
   if (expired !== undefined) {
     const of = { cluster: input.spec.cluster, run: outcome.run.id }
     const specific = rebootTimeoutMessage(expired, of) ?? workloadTimeoutMessage(expired, of.cluster)
-    return stopEvent(input, specific ?? timeoutMessage(input, expired))
+    return stopEvent(input, specific ?? timeoutMessage(input, expired), true)
   }
   const [first] = asks
   if (first !== undefined && sent === 0 && !hasOrdersInProgress(input))
-    return stopEvent(input, attentionReason(input, outcome, first))
+    return stopEvent(input, attentionReason(input, outcome, first), lacksVotes(outcome, first))
   const open = input.open.filter(({ host }) => !left.includes(host))
   return { kind: 'planned', actions: sent, waits: waits.length, open: open.length, left }
 }

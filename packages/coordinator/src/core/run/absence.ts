@@ -20,9 +20,10 @@ export type Absence = { readonly from: Time; readonly to: Time }
 export const timeOutside = (absences: readonly Absence[], since: Time, now: Time): Ms =>
   absences.reduce((left, { from, to }) => left - Math.max(0, to - Math.max(from, since)), now - since)
 
-/** A box that was only cut off has gone on working, so these runs would destroy more than was approved. */
-const DESTROYS_DATA: readonly RunKind[] = ['restore', 'restore-volumes', 'delete-cluster']
+/** These runs never continue by themselves once they have stopped, because their data may have changed since. */
+export const destroysData = (kind: RunKind): boolean =>
+  kind === 'restore' || kind === 'restore-volumes' || kind === 'delete-cluster'
 
 /** True for a run that has stopped only because its box was away, and that continues when the box is back. */
 export const awaitsReturn = ({ state, kind }: Pick<Run, 'state'> & { readonly kind: RunKind }): boolean =>
-  state.kind === 'asking' && state.cause === 'offline' && !DESTROYS_DATA.includes(kind)
+  state.kind === 'asking' && state.cause === 'offline' && !destroysData(kind)

@@ -17,6 +17,7 @@ const OF_LOST_ADDRESS: readonly MessageCode[] = ['wait.node-address', 'wait.move
 const OF_OUTDATED_PLAN: readonly MessageCode[] = [
   ...OF_LOST_ADDRESS,
   'run.asks.new',
+  'run.asks.new-plan',
   'run.asks.tolerance',
   'run.asks.move-pause',
 ]
@@ -27,6 +28,7 @@ const OF_OUTDATED_PLAN: readonly MessageCode[] = [
  */
 const CONTINUED_BY_APPLY: Partial<Record<RunKind, readonly MessageCode[]>> = {
   spec: OF_OUTDATED_PLAN,
+  upkeep: OF_OUTDATED_PLAN,
   recover: OF_OUTDATED_PLAN,
   rotate: OF_OUTDATED_PLAN,
   'os-update': OF_OUTDATED_PLAN,

@@ -16,7 +16,6 @@ export const POLICY_TASKS = [
   'renew-certificates',
   'auto-patch',
   'follow-addresses',
-  'continue-requests',
 ] as const
 export type PolicyTask = (typeof POLICY_TASKS)[number]
 
@@ -33,6 +32,9 @@ export const isAutoPatchRun = ({ origin }: { readonly origin: RunOrigin }): bool
  */
 export const appliesSpec = (kind: RunKind): boolean =>
   !['upkeep', 'drain', 'uncordon', 'reboot', 'shutdown', 'restore-volumes'].includes(kind)
+
+/** Whether a run brings hosts to the resolved config, in all or in part. Such a run also serves a recovery. */
+export const configuresHosts = (kind: RunKind): boolean => kind === 'upkeep' || appliesSpec(kind)
 
 /**
  * A recovery interrupts any other run. A restore or a deletion mustn't be left halfway unless a person says

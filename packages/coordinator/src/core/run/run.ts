@@ -36,7 +36,7 @@ export type RunEvent =
       readonly code: ErrorCode
       readonly said: Message
     }
-  | { readonly kind: 'asks'; readonly said: Message; readonly cause?: 'offline' }
+  | { readonly kind: 'asks'; readonly said: Message; readonly cause?: 'offline' | 'wait' }
   | { readonly kind: 'fatal'; readonly said: Message }
   | { readonly kind: 'paused'; readonly by: string }
   /** A shutdown has taken the run's place, until the hosts are on again. */
@@ -57,6 +57,12 @@ export const PAUSED_BY_RESTORE: RunState = {
   kind: 'paused',
   said: createMessage('run.paused.restore'),
   cause: 'database-restore',
+}
+
+export const PAUSED_BY_SHUTDOWN: RunState = {
+  kind: 'paused',
+  said: createMessage('run.paused.shutdown'),
+  cause: 'shutdown',
 }
 
 /** True while the run (the execution of an approved plan) may send steps to hosts. */
@@ -154,8 +160,7 @@ const HANDLERS: Handlers = {
     isRunActive(run) || isRunInterrupted(run)
       ? withState(run, { kind: 'paused', said: createMessage('run.paused', { who: by }) })
       : run,
-  interrupted: (run) =>
-    stopIfActive(run, { kind: 'paused', said: createMessage('run.paused.shutdown'), cause: 'shutdown' }),
+  interrupted: (run) => stopIfActive(run, PAUSED_BY_SHUTDOWN),
   cancelled: endRun,
   superseded: endRun,
   retried: (run) => (canRetryRun(run) ? onRetry(run) : run),

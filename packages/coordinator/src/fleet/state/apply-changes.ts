@@ -4,6 +4,7 @@ import { scheduledJobOf } from '../../store/backups/scheduled-job.ts'
 import { MAX_CACHED_JOBS } from '../../store/backups/scheduled-jobs.ts'
 import type { Changes, ChangeRows } from '../../store/changes.ts'
 import type { OrderRow } from '../../store/orders.ts'
+import type { RunRow } from '../../store/runs.ts'
 import { recordK3sChange } from './k3s-changes.ts'
 import type { MutableFleetState, FleetState } from './fleet-state.ts'
 import { forgetPendingPlans } from './pending-plans.ts'
@@ -27,6 +28,23 @@ const transferClusterName = (
       backups.delete(key)
       earlierBackups.set(backupKey(uid, backup.snapshot.name), { ...backup, uid })
     }
+}
+
+/** A host's late report can still update a run that is no longer recent. */
+const applyRun = ({ runs, recentRuns, specRuns, clusters }: MutableFleetState, run: RunRow): void => {
+  const { specRun } = clusters.get(run.cluster) ?? {}
+  if (specRun === run.id) specRuns.set(run.cluster, run)
+  const before = recentRuns.get(run.cluster) ?? []
+  const isNew = run.endedAt === null && before.every(({ id }) => id !== run.id)
+  const recent = isNew
+    ? [
+        ...before.filter(({ id, kind, endedAt }) => endedAt === null || (id === specRun && kind === 'spec')),
+        run,
+      ]
+    : before.map((one) => (one.id === run.id ? run : one))
+  recentRuns.set(run.cluster, recent)
+  const front = recent.findLast(({ endedAt }) => endedAt === null) ?? runs.get(run.cluster) ?? run
+  runs.set(run.cluster, front.id === run.id ? run : front)
 }
 
 /** How each kind of change is applied to the in-memory state. */
@@ -55,13 +73,7 @@ const APPLIERS: { readonly [N in keyof ChangeRows]: (state: MutableFleetState, r
       transferClusterName(state, cluster)
       forgetPendingPlans(state)
     },
-    runs: ({ runs, specRuns, clusters }, run) => {
-      if (clusters.get(run.cluster)?.specRun === run.id) specRuns.set(run.cluster, run)
-      // Don't let a superseded run replace the cluster's newest one. It can still be updated by a host's late
-      // report.
-      const isNewest = run.endedAt === null || (runs.get(run.cluster)?.id ?? run.id) === run.id
-      if (isNewest) runs.set(run.cluster, run)
-    },
+    runs: applyRun,
     orders: ({ orders, k3sChanges }, order) => {
       orders.set(order.id, order)
       recordK3sChange(k3sChanges, order)
@@ -102,6 +114,7 @@ const APPLIERS: { readonly [N in keyof ChangeRows]: (state: MutableFleetState, r
       const { plans, waiting, orders, recovery, tasks, features, cache } = state
       state.clusters.delete(name)
       state.specRuns.delete(name)
+      state.recentRuns.delete(name)
       state.targets.delete(name)
       for (const feature of features.values()) feature.onClusterDeleted(name)
       plans.delete(name)

@@ -63,8 +63,13 @@ export type FleetState = {
   readonly hosts: ReadonlyIndexedMap<HostId, HostRow, 'name' | 'claim'>
   readonly live: Map<HostId, HostConnection>
   readonly clusters: ReadonlyIndexedMap<string, ClusterRow, 'host'>
-  /** The open run of a cluster, or its last one. */
+  /** The run in front: a cluster's newest open run, or else the last one that was in front. */
   readonly runs: ReadonlyMap<string, RunRow>
+  /**
+   * Each cluster's open runs, and those that no approval has made obsolete since they ended, oldest first.
+   * Only these can be retried.
+   */
+  readonly recentRuns: ReadonlyMap<string, readonly RunRow[]>
   /** The run that each cluster names as its `specRun`. */
   readonly specRuns: ReadonlyMap<string, RunRow>
   /** By cluster UID, as they were last stored. */
@@ -168,6 +173,7 @@ export const emptyFleetState = (): MutableFleetState => ({
     host: ({ resolved }) => Object.keys(resolved.roles),
   }),
   runs: new Map(),
+  recentRuns: new Map(),
   specRuns: new Map(),
   gracePeriods: new Map(),
   shutdowns: new Map(),

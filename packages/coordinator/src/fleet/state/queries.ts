@@ -1,4 +1,5 @@
 import type { HostId, ResolvedConfig } from '@drover/protocol'
+import { configuresHosts } from '../../core/run/purpose.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import type { RequestRow } from '../../store/requests.ts'
@@ -31,12 +32,29 @@ export const serverIdsIn = (roles: ResolvedConfig['roles']): HostId[] =>
   memberIdsIn(roles).filter((id) => roles[id] === 'server')
 
 /**
- * Returns a cluster's run unless it has ended. This is for the code that starts, steers and stops runs. Other
- * work asks `mayGoAhead`.
+ * Returns the run in front unless it has ended. This is for the code that starts, steers and stops runs.
+ * Other work asks `mayGoAhead`.
  */
 export const openRunOf = ({ runs }: Pick<FleetState, 'runs'>, cluster: string): RunRow | null => {
   const run = runs.get(cluster)
   return run?.endedAt === null ? run : null
+}
+
+export const recentRunsOf = ({ recentRuns }: FleetState, cluster: string): readonly RunRow[] =>
+  recentRuns.get(cluster) ?? []
+
+/** Returns all open runs of a cluster. The last one is in front. */
+export const openRunsOf = (state: FleetState, cluster: string): readonly RunRow[] =>
+  recentRunsOf(state, cluster).filter(({ endedAt }) => endedAt === null)
+
+/** Whether a run is open, or could be opened again. */
+export const isRecentRun = (state: FleetState, { id, cluster }: RunRow): boolean =>
+  recentRunsOf(state, cluster).some((run) => run.id === id)
+
+/** Returns the run that serves the cluster's recovery, if it has one. */
+export const recoveryRunOf = (state: FleetState, cluster: string): RunRow | undefined => {
+  const own = recentRunsOf(state, cluster).filter(({ kind }) => configuresHosts(kind))
+  return own.findLast(({ state: { kind } }) => kind !== 'done') ?? own.at(-1)
 }
 
 const inHostOrder = (

@@ -44,7 +44,7 @@ import { findFailoverGaps } from './workload-failover.ts'
 import { mayGoAhead } from '../../fleet/state/activity.ts'
 import { findReplacedHosts } from './replaced-hosts.ts'
 import { findHostsLeftOn, findLonghornShutdownOrder } from './shutdown.ts'
-import { findCancelledRestore, findInterruptedRequests } from './interrupted-requests.ts'
+import { findCancelledRestore, findRunsBeneath } from './unfinished-runs.ts'
 import { findOldAgents } from '../../core/planner/agent-support.ts'
 import { memberHostsOf } from '../../fleet/state/queries.ts'
 import { applicationFindingsOf } from '../../core/health/application-problems.ts'
@@ -94,7 +94,7 @@ export const findClusterProblems = (
     ...findReturnedHostsWithVolumes(state, cluster, now),
     ...findReplacedHosts(state, cluster),
     ...findSkippedHosts(state, cluster),
-    ...findInterruptedRequests(state, cluster),
+    ...findRunsBeneath(state, cluster),
     ...(isDown ? [] : findCancelledRestore(state, cluster)),
     ...findUnscheduledUpgrade(state, cluster),
     ...findRepeatedErrors(state, cluster),

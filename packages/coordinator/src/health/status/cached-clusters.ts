@@ -10,7 +10,7 @@ import { backupsOfCluster } from '../../backups/catalog/cluster-backups.ts'
 import { validCacheEntry } from '../../system/cache-entry.ts'
 import { MAX_RECHECK_INTERVAL_MS, recheckIntervalOf } from '../../fleet/state/recheck-interval.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
-import { isHostOnline, memberHostsOf, openRequests } from '../../fleet/state/queries.ts'
+import { isHostOnline, memberHostsOf } from '../../fleet/state/queries.ts'
 import { clusterView } from './cluster.ts'
 import type { HostRow, StoredFacts } from '../../store/hosts.ts'
 import { memoizeByIdentity } from '../../system/memoize.ts'
@@ -25,7 +25,6 @@ import { drillStateOf } from '../../backups/drills/drill-state.ts'
 import { volumeStatesOf } from '../../backups/volumes/volume-state.ts'
 import { etcdDefragsOf } from '../../clusters/etcd/defrag-state.ts'
 import { clusterActivityOf } from '../../fleet/state/activity.ts'
-import { interruptedRunOf } from '../../core/run/interruptions.ts'
 
 // A cluster is steady while no run has touched it lately and all its hosts report on time. Its view and
 // conditions then depend on what the hosts report, and not on when.
@@ -124,7 +123,7 @@ const sourcesOf = (
     etcdDefragsOf(state).get(cluster.name),
     patchReleasesOf(state).checkedAt.has(offerKey) && patchReleasesOf(state).offers.get(offerKey),
     patchRollout && `${patchRollout.id} ${patchRollout.state}`,
-    ...openRequests(state, cluster.name).map(interruptedRunOf),
+    state.recentRuns.get(cluster.name),
     ...POLICY_TASKS.map((task) => policyFailure(state, task, cluster.name)),
     ...rowsOf(state, [...Object.keys(lost ?? {}), ...formerMembersOf(state, cluster).map(({ id }) => id)]),
   ]

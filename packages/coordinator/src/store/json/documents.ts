@@ -1,6 +1,7 @@
 import * as z from 'zod'
 import {
   HostFactsMessageSchema,
+  HostIdSchema,
   InventorySchema,
   type NotificationChannelResponse,
   ObservedNodeSchema,
@@ -96,6 +97,7 @@ export const JSON_DOCUMENTS = {
   rollout: document('rollout', STORED_ROLLOUT),
   rolloutItem: document('rollout item', STORED_ROLLOUT_ITEM),
   attempts: document('attempts', STORED_ATTEMPTS),
+  changedHosts: document('changed hosts', z.array(HostIdSchema)),
   orderState: document('order state', STORED_ORDER_STATE),
   message: document('message', StoredMessageSchema),
   findings: document('findings', z.array(StoredMessageSchema)),

@@ -170,7 +170,7 @@ export const STORED_RUN_STATE: z.ZodType<RunState> = storedUnionSchema<RunState>
   running: {},
   waiting: {},
   done: { left: StringListSchema.optional() },
-  asking: { said: StoredMessageSchema, cause: z.literal('offline').exactOptional() },
+  asking: { said: StoredMessageSchema, cause: z.enum(['offline', 'wait']).exactOptional() },
   failed: { said: StoredMessageSchema },
   paused: { said: StoredMessageSchema, cause: z.enum(['database-restore', 'shutdown']).exactOptional() },
   cancelled: { by: text },

@@ -45,11 +45,11 @@ export const RECOVERY_MESSAGES = {
     },
   },
 
-  'run.interrupts-request': 'this interrupts the {kind} of run {run}, which continues afterwards',
+  'run.interrupts-request': 'this interrupts run {run} ({kind}), which continues afterwards',
   'run.continues-request': 'continuing the {kind} that run {run} had begun',
   'run.continues-recovery': 'continuing the recovery from the loss of {hosts}',
   'finding.interrupts-request': {
-    text: 'this interrupts the {kind} of run {run}, which continues afterwards',
+    text: 'this interrupts run {run} ({kind}), which continues afterwards',
     fix: 'nothing to do; to end it instead: drover cancel {run}',
   },
   'finding.restore-cancelled': {
@@ -57,12 +57,17 @@ export const RECOVERY_MESSAGES = {
     fix: 'finish it with {remedy}',
     remedy: createRemedy('retry', '{run}'),
   },
-  'finding.request-waits': {
-    text: "the {kind} of run {run} was interrupted, and continues when the cluster's other work is done",
-    fix: 'nothing to do; to end it instead: drover cancel {run}',
-  },
+  'finding.request-waits': { text: 'the {kind} of run {run} was interrupted', fix: NO_ACTION },
   'finding.request-blocked': {
     text: "the interrupted {kind} of run {run} can't continue: {why}",
-    fix: 'fix that, and it continues by itself; or end it with drover cancel {run}',
+    fix: NO_ACTION,
+  },
+  'finding.run-waits': {
+    text: 'run {run} ({kind}) waits for run {front}, which goes first',
+    fix: 'nothing to do; to end it instead: drover cancel {run}',
+  },
+  'finding.run-stopped': {
+    text: 'run {run} ({kind}) has stopped: {why}',
+    fix: 'continue it with {command}, or end it with drover cancel {run}',
   },
 } satisfies Catalog

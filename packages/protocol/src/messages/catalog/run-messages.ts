@@ -19,6 +19,12 @@ export const RUN_MESSAGES = {
   'run.replaces-request':
     'this replaces the unfinished {kind} of run {run}. Start that again afterwards, if it is still needed',
   'run.asks.new': "{kind} on {host} isn't in the approved plan",
+  'run.asks.new-plan': 'another run has changed the cluster, and the new plan needs a review: {why}',
+  'run.asks.after-failed': 'run {run}, which went first, has failed',
+  'run.asks.after-cancelled': 'run {run}, which went first, was cancelled',
+  'run.planned-again': 'the run continues with plan {forecast}, because another run went first',
+  'wait.run': 'run {run} goes first',
+  'wait.run.ends': 'that run has ended',
   'run.limit': 'that is the approved limit',
   'run.asks.again': '{kind} failed on {host} (attempts: {failed}): {message}',
   'run.asks.undone': "{kind} was done on {host} but didn't last (attempts: {done})",

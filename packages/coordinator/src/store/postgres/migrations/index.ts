@@ -1,4 +1,5 @@
 import { oldestReaderSql } from '../../oldest-reader.ts'
+import { openRunsSql } from '../../open-runs-sql.ts'
 import { runPurposeSql } from '../../run-purpose-sql.ts'
 import { templatesSql } from '../../templates-sql.ts'
 import { tokenCreatorSql } from '../../token-creator-sql.ts'
@@ -16,6 +17,7 @@ export const POSTGRES_MIGRATIONS: readonly { readonly version: number; readonly 
   { version: 12, sql: oldestReaderSql('0.37.0') },
   { version: 13, sql: oldestReaderSql('0.38.0') },
   { version: 14, sql: tokenCreatorSql('text COLLATE "C"') },
+  { version: 15, sql: openRunsSql('text COLLATE "C"') },
 ]
 
 export const POSTGRES_SCHEMA_VERSION = Math.max(...POSTGRES_MIGRATIONS.map(({ version }) => version))

@@ -1,4 +1,5 @@
 import { oldestReaderSql } from '../../oldest-reader.ts'
+import { openRunsSql } from '../../open-runs-sql.ts'
 import { runPurposeSql } from '../../run-purpose-sql.ts'
 import { templatesSql } from '../../templates-sql.ts'
 import { tokenCreatorSql } from '../../token-creator-sql.ts'
@@ -28,4 +29,5 @@ export const MIGRATIONS: readonly string[] = [
   oldestReaderSql('0.37.0'),
   oldestReaderSql('0.38.0'),
   tokenCreatorSql('TEXT'),
+  openRunsSql('TEXT'),
 ]

@@ -1,0 +1,76 @@
+// A run's plan is out of date once another run has gone first.
+import { createMessage, type Plan, type ResolvedConfig } from '@drover/protocol'
+import { reviewNewPlan } from '../../core/reconciler/review-new-plan.ts'
+import { appliesSpec } from '../../core/run/purpose.ts'
+import { isRunActive, transitionRun } from '../../core/run/run.ts'
+import { commit } from '../../fleet/commit.ts'
+import type { CommitDeps, PlanningDeps } from '../../fleet/context.ts'
+import { clearFirewallTrials } from '../../fleet/state/firewall-trial.ts'
+import type { FleetState } from '../../fleet/state/fleet-state.ts'
+import { hostNameOf } from '../../fleet/state/host-name.ts'
+import { ownFactsIn } from '../../fleet/state/own-facts.ts'
+import { memberIdsIn, openRequests, openRunOf, recoveryRunOf } from '../../fleet/state/queries.ts'
+import type { ClusterRow } from '../../store/clusters.ts'
+import { readPlan } from '../../store/plans.ts'
+import { type RequestRow, withdrawRequest } from '../../store/requests.ts'
+import type { RunRow } from '../../store/runs.ts'
+import { createRequestPlan } from '../plans/create-plan.ts'
+
+/** A run that applies the spec also does what an upkeep has left, and doesn't end with that. */
+const resolvedFor = ({ kind }: RunRow, resolved: ResolvedConfig): ResolvedConfig => {
+  if (resolved.upkeep === undefined || !appliesSpec(kind)) return resolved
+  const { isAlone: _isAlone, ...upkeep } = resolved.upkeep
+  return { ...resolved, upkeep }
+}
+
+/** The run would otherwise serve a recovery that a person has cancelled. */
+const withdrawCancelledRecovery = (state: FleetState, { cluster, kind }: RunRow): readonly RequestRow[] =>
+  appliesSpec(kind) && recoveryRunOf(state, cluster)?.state.kind === 'cancelled'
+    ? openRequests(state, cluster)
+        .filter((request) => request.kind === 'recover')
+        .map((request) => withdrawRequest(request, 'its run was cancelled'))
+    : []
+
+const findObjection = (
+  state: FleetState,
+  { run, cluster }: { readonly run: RunRow; readonly cluster: ClusterRow },
+  plans: { readonly plan: Plan; readonly approved: readonly Plan[] },
+): string | null =>
+  reviewNewPlan(
+    { ...plans, stored: cluster, factsOf: ownFactsIn(state), nameOf: (id) => hostNameOf(state, id) },
+    // Every step of any other run follows from its request.
+    appliesSpec(run.kind) ? (run.changedHosts ?? []) : memberIdsIn(cluster.resolved.roles),
+  )
+
+/** Gives the run in front a current plan, or stops it if its approval doesn't cover that. */
+export const planAgain = async (context: CommitDeps & PlanningDeps, name: string): Promise<void> => {
+  const { db, state } = context
+  const run = openRunOf(state, name)
+  const stored = state.clusters.get(name)
+  if (run?.changedHosts === undefined || !isRunActive(run) || stored === undefined) return
+  const { planId, approvedPlanId = planId } = run
+  const first = await readPlan(db, approvedPlanId)
+  const cluster = { ...stored, resolved: resolvedFor(run, stored.resolved) }
+  const requests = openRequests(state, name).filter(({ id }) => first.requests.includes(id))
+  const { row, plan } = await createRequestPlan(context, {
+    cluster,
+    requests,
+    by: run.approvedBy,
+    isDryRun: true,
+  })
+  const why = findObjection(state, { run, cluster }, { plan, approved: [first, await readPlan(db, planId)] })
+  const event = { at: context.now(), cluster: name, run: run.id }
+  if (why !== null) {
+    const said = createMessage('run.asks.new-plan', { why })
+    const runs = [{ ...run, ...transitionRun(run, { kind: 'asks', said }) }]
+    return commit(context, { runs, events: [{ ...event, said }] })
+  }
+  await commit(context, {
+    runs: [{ ...run, planId: row.id, approvedPlanId, changedHosts: undefined }],
+    clusters: [{ ...cluster, resolved: plan.resolved }],
+    requests: withdrawCancelledRecovery(state, run),
+    waits: [{ cluster: name, since: new Map() }],
+    events: [{ ...event, said: createMessage('run.planned-again', { forecast: row.id }) }],
+  })
+  clearFirewallTrials(state.trials, name)
+}

@@ -1,0 +1,33 @@
+import { type Finding, formatMessage } from '@drover/protocol'
+import { formatRemedies } from '@drover/protocol/health'
+import { notice, warning } from './levels.ts'
+import { awaitsPerson } from '../../core/run/activity.ts'
+import { continuationOf } from '../../core/run/continuation.ts'
+import { isRunActive, isRunInterrupted } from '../../core/run/run.ts'
+import type { FleetState } from '../../fleet/state/fleet-state.ts'
+import { recentRunsOf } from '../../fleet/state/queries.ts'
+import type { ClusterRow } from '../../store/clusters.ts'
+
+/** Reports the unfinished runs besides the one in front, which the status shows by itself. */
+export const findRunsBeneath = (state: FleetState, { name }: ClusterRow): readonly Finding[] => {
+  const front = state.runs.get(name)?.id ?? ''
+  return recentRunsOf(state, name).flatMap((run) => {
+    if (run.id === front) return []
+    const args = { kind: run.kind, run: run.id }
+    if (isRunActive(run) || isRunInterrupted(run)) return notice('finding.run-waits', { ...args, front })
+    if (!awaitsPerson(run) || !('said' in run.state)) return []
+    const command = formatRemedies([continuationOf(run, { waits: [] })])
+    const level = run.state.kind === 'paused' ? notice : warning
+    return level('finding.run-stopped', { ...args, why: formatMessage(run.state.said), command })
+  })
+}
+
+/** Some hosts may still run pods from before the restore, and claims may have the snapshot's older volumes. */
+export const findCancelledRestore = (state: FleetState, { name }: ClusterRow): readonly Finding[] => {
+  const run = state.runs.get(name)
+  if (run?.kind !== 'restore' || run.state.kind !== 'cancelled') return []
+  const hasRestored = Object.entries(run.attempts).some(
+    ([key, { done }]) => key.startsWith('k3s.restore@') && done > 0,
+  )
+  return hasRestored ? [warning('finding.restore-cancelled', { run: run.id })] : []
+}
