@@ -30,7 +30,7 @@ import {
 import { chooseSnapshot } from '../../backups/snapshots/choose-snapshot.ts'
 import { withSnapshotToken } from '../../hosts/orders/secrets/cluster-tokens.ts'
 import type { StoredPlan } from '../plans/create-plan.ts'
-import type { PlanRequest } from '../plans/resolve-spec.ts'
+import { candidateViewOf, type PlanRequest } from '../plans/resolve-spec.ts'
 import { prepareRestoreOntoHost } from './restore-onto-host.ts'
 import { findLostServers, restoreFindings, type RestoreOptions } from './restore-findings.ts'
 import { withSnapshotK3sVersion } from './restore-k3s-version.ts'
@@ -41,7 +41,7 @@ import { memberIdsIn } from '../../fleet/state/queries.ts'
 import { noteVolumesOfRestore } from '../volumes/backup-notes.ts'
 import { planClaims } from '../../backups/recovery/plan-claims.ts'
 import { isRehearsal } from '../../fleet/state/recovery.ts'
-import { reportedIncarnationOf } from '../../hosts/orders/host-incarnation.ts'
+import { nextIncarnationOf } from '../../core/planner/cluster-state/host-state.ts'
 import { checkLonghornRestore } from '../../core/planner/addons/check-longhorn-risks.ts'
 import { knownLonghornVolumesOf } from '../../fleet/state/longhorn-volumes.ts'
 import {
@@ -228,9 +228,11 @@ const restoreInPlace = async (
   const leaving = wereLeaving.filter((id) => id !== seed)
   const kept = { ...others, ...(leaving.length > 0 && { leaving }) }
   // Without the lost servers, no apply can bring a restored database up to date first.
-  const reported = without.length === 0 ? 0 : reportedIncarnationOf(context.state, cluster.name, seed)
+  const view = candidateViewOf(context, cluster.name, 'members')
+  const incarnation =
+    without.length === 0 ? cluster.resolved.incarnation + 1 : nextIncarnationOf({ ...cluster, view })
   const resolved = await withSnapshotToken(context, cluster.name, {
-    resolved: { ...kept, incarnation: Math.max(cluster.resolved.incarnation, reported) + 1, seed },
+    resolved: { ...kept, incarnation, seed },
     fingerprint: snapshot.token,
   })
   const findings = [

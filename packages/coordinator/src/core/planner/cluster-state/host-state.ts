@@ -44,6 +44,20 @@ export const isNodeWorking = ({ online, own, external: { node, healthy } }: Host
 /** Returns the incarnation of the cluster whose data a host has, or 0. */
 export const incarnationOf = (host: HostView | undefined): number => host?.own.claim?.incarnation ?? 0
 
+/** No cluster is restored this often after a backup. The limit keeps a host from using up the numbers. */
+const MAX_MISSED_INCARNATIONS = 1000
+
+/**
+ * Returns the incarnation for a restore. A restored database may predate a member's, and a member with that
+ * number or a higher one would skip the restore or refuse it.
+ */
+export const nextIncarnationOf = ({ resolved, view }: Pick<PlannerInput, 'resolved' | 'view'>): number => {
+  const reported = (Object.keys(resolved.roles) as HostId[])
+    .map((id) => incarnationOf(view.hosts[id]))
+    .filter((one) => one <= resolved.incarnation + MAX_MISSED_INCARNATIONS)
+  return Math.max(resolved.incarnation, ...reported) + 1
+}
+
 /**
  * True if the first server has data from before a move of the whole cluster that another server has
  * completed, as after its disk was reverted. Only a move's own config has `move`; later, the old address

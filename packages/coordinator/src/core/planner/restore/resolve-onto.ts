@@ -15,6 +15,7 @@ import {
 } from '@drover/protocol'
 import { replaceHostInSpec } from '@drover/protocol/spec'
 import { subnetOf } from '../addresses/address-moves.ts'
+import { nextIncarnationOf } from '../cluster-state/host-state.ts'
 import { hostNameOf } from '../cluster-state/names.ts'
 import { mayTakeRole } from '../cluster-state/role-candidate.ts'
 import { finding } from '../finding.ts'
@@ -156,13 +157,6 @@ const checkFormerAgent = ({ view, onto }: OntoInput): readonly Finding[] => {
   ]
 }
 
-/** A restored database may predate a move that the host has been through. */
-const newestIncarnationFor = ({ resolved, view, onto }: OntoInput): number =>
-  Math.max(
-    resolved.incarnation,
-    resolved.roles[onto] === 'server' ? (view.hosts[onto]?.own.claim?.incarnation ?? 0) : 0,
-  )
-
 /** Returns the lost hosts that have k3s. */
 const replacedHostsOf = (input: OntoInput): readonly HostId[] =>
   hostsLostByRestore(input).filter((id) => input.view.hosts[id]?.own.claim?.cluster === input.spec.cluster)
@@ -210,8 +204,7 @@ export const finishRestoreOnto = (
     resolved: {
       ...resolved,
       ...lostAfter(input),
-      // A server that already had this number would count as restored.
-      incarnation: Math.max(resolved.incarnation, newestIncarnationFor(input) + 1),
+      incarnation: Math.max(resolved.incarnation, nextIncarnationOf(input)),
       shared: (before.shared ?? 0) + 1,
     },
     findings: [
