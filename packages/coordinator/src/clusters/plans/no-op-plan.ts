@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from 'node:util'
 import { canonicalJson, type Json, type Plan, type ResolvedConfig } from '@drover/protocol'
 import { haveSameRevisions } from '@drover/protocol/secrets'
 import { awaitsPerson } from '../../core/run/activity.ts'
+import { appliesSpec, runKindOf } from '../../core/run/purpose.ts'
 import { hasRunStopped } from '../../core/run/run.ts'
 import { openRequests } from '../../fleet/state/queries.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
@@ -11,9 +12,11 @@ import { isClaimPending } from '../../core/planner/restore/recover-volumes.ts'
  * Only a completed run lets policies change the cluster again. A new plan is also the advice for an OS update
  * whose own plan is out of date.
  */
-const endsStoppedRun = ({ runs, specRuns }: FleetState, cluster: string): boolean => {
-  const last = runs.get(cluster)
-  return hasRunStopped(specRuns.get(cluster)) || (last?.kind === 'os-update' && awaitsPerson(last))
+const endsStoppedRun = (state: FleetState, plan: Plan): boolean => {
+  const { cluster } = plan
+  if (!appliesSpec(runKindOf(plan, openRequests(state, cluster)))) return false
+  const last = state.runs.get(cluster)
+  return hasRunStopped(state.specRuns.get(cluster)) || (last?.kind === 'os-update' && awaitsPerson(last))
 }
 
 /** A restored database may predate a replacement, which then needs no step, but has to be recorded again. */
@@ -34,7 +37,7 @@ export const isNoOpPlan = (state: FleetState, plan: Plan): boolean => {
   if (hasWork(plan)) return false
   const cluster = state.clusters.get(plan.cluster)
   if (cluster === undefined) return true
-  if (endsStoppedRun(state, cluster.name) || recordsNewHost(cluster.resolved, plan.resolved)) return false
+  if (endsStoppedRun(state, plan) || recordsNewHost(cluster.resolved, plan.resolved)) return false
   // Both executing a deletion and withdrawing a pending one need approval.
   if (openRequests(state, cluster.name).some(({ kind }) => kind === 'delete-cluster')) return false
   if (!haveSameRevisions(cluster.resolved.secrets, plan.resolved.secrets)) return false
