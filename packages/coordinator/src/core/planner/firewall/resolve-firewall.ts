@@ -202,7 +202,7 @@ const flannelAddressesOf = (
  * count as admins. Otherwise the firewall would block SSH, and a coordinator on that host.
  */
 const plannedNetworksOf = (
-  { spec, previous }: ResolveInput,
+  { spec, previous, view }: ResolveInput,
   { addresses }: HostMeasurements,
   { id, ip, guarded }: { readonly id: HostId; readonly ip: string; readonly guarded: readonly string[] },
 ): Pick<HostFirewallConfig, 'plannedNetworks'> => {
@@ -215,9 +215,10 @@ const plannedNetworksOf = (
     .filter((one) => guarded.includes(one.iface) && !one.ip.includes(':'))
     .map((one) => `${one.ip}/${String(one.prefix)}`)
   const lan = own.filter((cidr) => cidr.startsWith(`${ip}/`) && !cidr.endsWith('/32'))
-  return lan.length > 0 && areAdmins(lan) && !areAdmins(LAN_NETWORKS)
-    ? { plannedNetworks: mergeCidrs(own) }
-    : {}
+  if (lan.length === 0 || areAdmins(LAN_NETWORKS)) return {}
+  if (areAdmins(lan)) return { plannedNetworks: mergeCidrs(own) }
+  // The admins may name the network to which an unreachable host has moved since its last inventory.
+  return view.hosts[id]?.online.value === false ? plannedNetworksIn(previous, id) : {}
 }
 
 const plannedNetworksIn = (resolved: ResolvedConfig | null, id: HostId) => {

@@ -119,7 +119,9 @@ const keptFirewall = (input: ResolveInput, change: Change): Pick<Upkeep, 'firewa
   if (isSame(had.firewall, before.spec.firewall)) return {}
   const rules = firewallOf(had)
   const isRenumbered = after.resolved.renumbered?.some(({ path }) => path[0] === 'firewall') === true
-  const admins = (isRenumbered ? firewallOf(after.spec) : rules)?.admins
+  // A person may have written the new network into the spec before the hosts were moved.
+  const isMoved = isRenumbered || membersOf(after).some((member) => isMoving(change, member))
+  const admins = ((isMoved ? firewallOf(after.spec) : undefined) ?? rules)?.admins
   const spec = { ...after.spec, firewall: rules === undefined ? (false as const) : { ...rules, admins } }
   const resolved = resolveFirewall({ ...input, spec }, { external: {}, ...after.resolved })?.firewall
   return { firewall: { spec: spec.firewall, ...(resolved && { resolved }) } }
