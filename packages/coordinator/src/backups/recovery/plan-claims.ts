@@ -9,6 +9,7 @@ import { observedClusterOf } from '../../fleet/state/observed-cluster.ts'
 import { memberIdsIn } from '../../fleet/state/queries.ts'
 import { type InspectDeps, inspectingServersOf, isApiReady } from '../../hosts/queries/inspect-cluster.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
+import type { HostRow } from '../../store/hosts.ts'
 import { volumeHostsOf } from '../volumes/claim-groups.ts'
 import { readClaims } from '../volumes/read-claims.ts'
 import { volumesOf } from '../volumes/volume-state.ts'
@@ -49,8 +50,12 @@ const planLostClaims = async (
   const { state } = context
   const { nodeOf } = observedClusterOf(state, cluster)
   const isMember = (id: HostId): boolean => loss.snapshotAt === undefined && id in cluster.resolved.roles
+  const { upkeep } = loss.target.resolved
+  // A member whose join is left to an unfinished goal gets no Node in this run.
+  const staysOut = (host: HostRow): boolean =>
+    upkeep?.isAlone === true && !upkeep.hosts.includes(host.id) && nodeOf(host) === 'absent'
   const hosts = volumeHostsOf(state, loss.target).filter(
-    (host) => !isMember(host.id) || nodeOf(host) !== 'notReady',
+    (host) => !isMember(host.id) || (nodeOf(host) !== 'notReady' && !staysOut(host)),
   )
   const placements = await placeVolumes(context, cluster, {
     volumes: lost.map((one) => ({
