@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { hostSeedOf, isFleetSeed, type Step } from './draw.ts'
 import { OPEN_SEEDS } from './open-seeds.ts'
+import { OUTDATED_SEQUENCES } from './outdated-sequences.ts'
 import { RARE_SEQUENCES } from './rare-sequences.ts'
 import { checkSeed, runSequence } from './sequences.ts'
 import { ModelSite } from './site.ts'
@@ -16,7 +17,7 @@ describe.each([...Map.groupBy(SEEDS, hostSeedOf)])(
     beforeAll(async () => void (template = await ModelSite.createTemplate(hostSeed)))
     afterAll(() => template.removeTemplate())
 
-    it.each(Object.entries(RARE_SEQUENCES))('%s', async (_, steps) => {
+    it.each(Object.entries({ ...RARE_SEQUENCES, ...OUTDATED_SEQUENCES }))('%s', async (_, steps) => {
       expect(await runSequence(template, steps)).toBeNull()
     })
 

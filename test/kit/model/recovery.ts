@@ -55,7 +55,8 @@ const readAdvice = (status: string, machines: readonly Machine[]): Advice | null
       paragraph.includes(name) || NAMES_ALL_HOSTS.test(paragraph)
     const turnOn = machines.filter((machine) => machine.power === 'off' && isNamed(machine))
     if (turnOn.length > 0 && NAMES_POWER.test(paragraph)) return { turnOn }
-    const [command] = findPrintedCommands(paragraph)
+    // `drover recovery` only shows the differences, and the same advice goes on to the confirmation.
+    const command = findPrintedCommands(paragraph).find((one) => one !== 'drover recovery')
     if (command !== undefined) return { command }
     const remove = /kubectl delete node ([\w-]+)/.exec(paragraph)?.[1]
     if (remove !== undefined) return { remove }
