@@ -150,3 +150,15 @@ it('no backup starts during a drain, and discarding claims names the age of thei
   const refused = await api('POST /api/v1/clusters/home/volumes/backup', {})
   expect([refused.status, refused.text]).toEqual([409, expect.stringContaining('a run is changing home')])
 })
+
+it("a long restore holds the backups of its own claim and its host's, and no others", async () => {
+  await site.apply('volumeBackups: { claims: [{ name: data, mode: dump, dump: dump, restore: load }] }')
+  site.hanging = { kind: 'volume.restore', detail: () => 'restoring' }
+  const run = await start({ claims: ['shop/files'] })
+  const volumeOf = async (claim: string) => (await site.list()).volumes.find(({ name }) => name === claim)
+  const before = (await volumeOf('shop/data'))?.backups[0]?.id
+  expect((await api('POST /api/v1/clusters/home/volumes/backup', {})).status).toBeLessThan(300)
+  await runUntil(async () => (await volumeOf('shop/data'))?.backups[0]?.id !== before)
+  expect(runStateOf(fixture.coordinator)).toBe('running')
+  expect((await volumeOf('shop/files'))?.progress).toBe(`queued until run ${run} has moved or restored it`)
+})

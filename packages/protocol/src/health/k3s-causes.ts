@@ -109,7 +109,7 @@ export const K3S_CAUSES = {
   NodeAddressMissing: {
     message: "k3s can't start on {host}: the host no longer has its node IP",
     advice:
-      'wait two minutes if the spec has network.followAddresses. Otherwise give {host} its previous address or keep the new one',
+      'with network.followAddresses, Drover moves it in about two minutes, or says here what holds that. Otherwise give {host} its previous address or keep the new one',
     remedy: APPLY,
   },
   CgroupsUnusable: {

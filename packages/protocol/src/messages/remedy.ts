@@ -13,6 +13,7 @@ export type RemedyKind =
   | 'retry'
   | 'rotate'
   | 'snapshot create'
+  | 'upgrade os'
   | 'volume backup'
   | 'volume move'
   | 'volume restore'

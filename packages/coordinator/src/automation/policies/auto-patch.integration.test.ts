@@ -180,7 +180,7 @@ it('nothing starts during a rollout or a reboot, on an unhealthy cluster, or wit
 
   await drover('reboot edge-1 --yes')
   await drover(`pause ${runId()}`)
-  await expectBlocked(5, "a run hasn't finished")
+  await expectBlocked(5, `run ${runId()} has stopped: continue it with drover resume ${runId()}`)
 })
 
 it('a cluster on the cache asks no channel, and takes only a binary that the checksums confirm', async () => {

@@ -8,7 +8,7 @@ import { livenessSeenByCluster } from '../../clusters/confirmed-node.ts'
 import { planAndAutoApprove, type PolicyDeps } from './auto-approve.ts'
 import { planHostReplacement } from '../../clusters/replace-host.ts'
 import { serverIdsIn } from '../../fleet/state/queries.ts'
-import { hostsHeldByGoals, mayGoAhead } from '../../fleet/state/activity.ts'
+import { hostsHeldByGoals } from '../../fleet/state/holds.ts'
 
 /** The approver recorded for repairs, which the spec's `repair` policy authorizes. */
 const APPROVER = 'repair in the spec'
@@ -52,7 +52,7 @@ const onlyOfflineServer = ({ state, now }: PolicyDeps, cluster: ClusterRow): Hos
 const findDeadServer = (context: PolicyDeps, cluster: ClusterRow): DeadServer | null => {
   const { state, now } = context
   const { repair: policy } = cluster.spec
-  if (policy === undefined || !mayGoAhead(state, cluster.name, 'upkeep')) return null
+  if (policy === undefined) return null
   const host = onlyOfflineServer(context, cluster)
   // A flapping server may be back in a minute, so it is shown in the status but not replaced.
   if (

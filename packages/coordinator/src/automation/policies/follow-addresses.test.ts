@@ -129,6 +129,19 @@ describe('hosts with new addresses', () => {
     expect(await events()).toContain(`this interrupts run ${reboot} (reboot), which continues afterwards`)
   })
 
+  it('a paused rotation of the CAs holds a move, and the status names the command that frees it', async () => {
+    await create()
+    const site = maintenanceSiteOf(fixture)
+    await site.drover('rotate ca home --yes')
+    await site.drover(`pause ${site.runId()}`)
+    await move(AGENT, '10.0.0.54')
+    await pass(120)
+    expect(approver()).not.toBe(POLICY)
+    expect((await site.drover('status home')).out.replaceAll(/\s+/g, ' ')).toContain(
+      `can't follow it automatically: run ${site.runId()} has stopped: continue it with drover resume`,
+    )
+  })
+
   it('a cancelled move is not repeated, but the next address is followed', async () => {
     await create()
     await move(AGENT, '10.0.0.54')

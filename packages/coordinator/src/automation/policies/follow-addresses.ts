@@ -10,7 +10,6 @@ import type { ClusterRow } from '../../store/clusters.ts'
 import { readRuns } from '../../store/runs.ts'
 import { planAndAutoApprove, type PolicyDeps } from './auto-approve.ts'
 import { defineFeatureState } from '../../fleet/state/feature-state.ts'
-import { mayGoAhead } from '../../fleet/state/activity.ts'
 
 const APPROVER = 'network.followAddresses in the spec'
 /**
@@ -48,11 +47,7 @@ const hostsToMove = (context: PolicyDeps, cluster: ClusterRow): readonly string[
   const members = observeMembers(context, cluster)
   if (members.every(({ movedForMs }) => movedForMs === null)) return []
   const isOnEtcd = cluster.resolved.etcd !== undefined
-  const hosts = decideAddressMove(
-    members,
-    isOnEtcd ? quorumOfCluster(context.state, cluster, context.now()) : null,
-  )
-  return mayGoAhead(context.state, cluster.name, 'upkeep') ? hosts : []
+  return decideAddressMove(members, isOnEtcd ? quorumOfCluster(context.state, cluster, context.now()) : null)
 }
 
 export const isAddressMoveDue = (context: PolicyDeps, cluster: ClusterRow): boolean =>

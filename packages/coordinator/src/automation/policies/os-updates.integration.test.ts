@@ -75,7 +75,10 @@ describe("the spec's osUpdates", () => {
     expect(await events()).toContain('closed before the OS updates of node-2')
   })
 
-  it('a failure stops the other hosts, the reboots and later windows, until the run is cancelled', async () => {
+  const status = async (): Promise<string> =>
+    (await maintenanceSiteOf(fixture).drover('status home')).out.replaceAll(/\s+/g, ' ')
+
+  it('a failure stops the other hosts and the reboots, ends with its window, and is reported until an update works', async () => {
     await createCluster()
     needReboot('node-2')
     host('node-1').script = () => ({
@@ -85,12 +88,49 @@ describe("the spec's osUpdates", () => {
     await runPolicyAfter(HOUR_S)
     await fixture.until('asking')
     await runPolicyAfter(5)
-    await runPolicyAfter(24 * HOUR_S)
     expect([updated(), runStateOf(fixture.coordinator)]).toEqual([['node-1'], 'asking'])
-    expect(await events()).toContain('process 7 (apt) still holds the lock')
-    await api(`POST /api/v1/runs/${String(fixture.coordinator.context.state.runs.get('home')?.id)}/cancel`)
+    await runPolicyAfter(HOUR_S)
+    expect(runStateOf(fixture.coordinator)).toBe('failed')
+    const finding = /OS updates of home failed .* still holds the lock.* drover upgrade os home/
+    await maintenanceSiteOf(fixture).restartCoordinator()
+    await connectAllHosts(fixture.coordinator, fixture.site)
+    await runPolicyAfter(HOUR_S)
+    expect(await status()).toMatch(finding)
+    host('node-1').script = () => null
+    await runPolicyAfter(22 * HOUR_S)
+    await fixture.until('done')
     await runPolicyAfter(5)
-    expect(runStateOf(fixture.coordinator)).toBe('running')
+    expect(updated()).toEqual(['node-1', 'node-1', 'node-2'])
+    expect(await status()).not.toMatch(finding)
+  })
+
+  it("a host that hasn't returned from its reboot keeps the next window from taking out another", async () => {
+    await createCluster('{ install: none, reboot: if-needed }')
+    needReboot('node-2')
+    await runPolicyAfter(HOUR_S)
+    const { until, log } = maintenanceSiteOf(fixture)
+    await until(() => log.includes('reboot node-2'))
+    await disconnectHost(fixture.coordinator, host('node-2'))
+    needReboot('node-1')
+    await runPolicyAfter(HOUR_S)
+    await runPolicyAfter(5)
+    expect(runStateOf(fixture.coordinator)).toBe('failed')
+    await runPolicyAfter(23 * HOUR_S)
+    expect(runStateOf(fixture.coordinator)).toBe('failed')
+    expect(await status()).toMatch(/can't start: the cluster isn't healthy.*reboots of home failed/)
+  })
+
+  it('a run that a person has paused outlasts its window, and the status says that it holds the next', async () => {
+    await createCluster()
+    await runPolicyAfter(HOUR_S)
+    const id = String(fixture.coordinator.context.state.runs.get('home')?.id)
+    await api(`POST /api/v1/runs/${id}/pause`)
+    await runPolicyAfter(24 * HOUR_S)
+    await runPolicyAfter(5)
+    expect(runStateOf(fixture.coordinator)).toBe('paused')
+    expect(await status()).toContain(
+      `can't start: run ${id} has stopped: continue it with drover resume ${id}`,
+    )
   })
 
   it("nothing starts while the cluster isn't healthy, and the status says why", async () => {

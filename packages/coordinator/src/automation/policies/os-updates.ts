@@ -1,7 +1,8 @@
 import { createMessage, type Message, type Time, wallClockOf } from '@drover/protocol'
 import { type OpenWindow, openWindowAt, wantsOsMaintenance } from '@drover/protocol/maintenance'
 import { formatNameList } from '@drover/protocol/summary'
-import { memberHostsOf } from '../../fleet/state/queries.ts'
+import { commit } from '../../fleet/commit.ts'
+import { hostsAwaitingReboot, osRunsOf } from '../../health/findings/os-updates.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { readRuns, type RunRow } from '../../store/runs.ts'
 import { planReboot } from '../../clusters/maintenance/plan-maintenance.ts'
@@ -27,9 +28,7 @@ const windowOf = ({ spec: { upgrade } }: ClusterRow, now: Time): OpenWindow | nu
 }
 
 const rebootStage = (context: PolicyDeps, cluster: ClusterRow): Stage | null => {
-  const hosts = memberHostsOf(context.state, cluster.resolved.roles)
-    .filter(({ facts }) => facts?.value.facts.rebootPending !== undefined)
-    .map(({ name }) => name)
+  const hosts = hostsAwaitingReboot(context.state, cluster).map(({ name }) => name)
   if (cluster.spec.osUpdates?.reboot !== 'if-needed' || hosts.length === 0) return null
   const args = { cluster: cluster.name, hosts: formatNameList(hosts) }
   return {
@@ -40,10 +39,11 @@ const rebootStage = (context: PolicyDeps, cluster: ClusterRow): Stage | null => 
   }
 }
 
-/** Returns what is left to do in the open window, judging by these runs: the updates, then the reboots. */
-const nextStage = (context: PolicyDeps, cluster: ClusterRow, runs: readonly RunRow[]): Stage | null => {
+/** Returns what is left to do in the open window: the updates, then the reboots. */
+const nextStage = (context: PolicyDeps, cluster: ClusterRow): Stage | null => {
   const window = windowOf(cluster, context.now())
-  if (window === null) return null
+  if (window === null || !wantsOsMaintenance(cluster.spec)) return null
+  const runs = osRunsOf(context.state).get(cluster.name)?.runs ?? []
   const runOf = (kind: RunRow['kind']): RunRow | undefined =>
     runs.find((run) => run.origin === 'os-updates' && run.kind === kind && run.startedAt >= window.openedAt)
   const install = cluster.spec.osUpdates?.install ?? 'none'
@@ -59,21 +59,59 @@ const nextStage = (context: PolicyDeps, cluster: ClusterRow, runs: readonly RunR
   }
 }
 
-/**
- * Whether the cluster's window is open and may have work left. A run that has failed holds back every later
- * window, until the operator retries or cancels it.
- */
-export const isOsMaintenanceDue = (context: PolicyDeps, cluster: ClusterRow): boolean => {
-  if (!wantsOsMaintenance(cluster.spec) || !mayGoAhead(context.state, cluster.name, 'needs-no-goal'))
-    return false
-  const last = context.state.runs.get(cluster.name)
-  return nextStage(context, cluster, last === undefined ? [] : [last]) !== null
+/** Returns the policy's run as it ends, if it needs attention and its window has closed. A paused one stays. */
+const endedWithWindow = ({ state, now }: PolicyDeps, cluster: ClusterRow): RunRow | null => {
+  const run = state.runs.get(cluster.name)
+  if (run?.origin !== 'os-updates' || run.state.kind !== 'asking') return null
+  if ((windowOf(cluster, now())?.openedAt ?? Infinity) <= run.startedAt) return null
+  return { ...run, state: { kind: 'failed', said: run.state.said }, endedAt: now() }
 }
 
-/** Installs OS updates and then reboots hosts, each once per window, as the spec's `osUpdates` says. */
+const endWithWindow = (context: PolicyDeps, cluster: ClusterRow): Promise<void> =>
+  context.withLock(async () => {
+    const run = endedWithWindow(context, cluster)
+    if (run === null) return
+    const said = createMessage('os-updates.ended', { cluster: cluster.name })
+    await commit(context, {
+      runs: [run],
+      events: [{ at: context.now(), cluster: cluster.name, run: run.id, said }],
+    })
+    context.wake(cluster.name)
+  })
+
+const MAX_READ_RUNS = 50
+
+const readOsRuns = async ({ db, state }: PolicyDeps, { name }: ClusterRow): Promise<void> => {
+  const asOf = state.runs.get(name)
+  const runs = await readRuns(db, { cluster: name, limit: MAX_READ_RUNS })
+  osRunsOf(state).set(name, {
+    asOf,
+    runs: runs.filter(({ kind }) => kind === 'os-update' || kind === 'reboot'),
+  })
+}
+
+/** A run's row is replaced with each step, but only its state matters here. */
+const hasRunsToReview = (context: PolicyDeps, cluster: ClusterRow): boolean => {
+  const known = osRunsOf(context.state).get(cluster.name)?.asOf
+  const run = context.state.runs.get(cluster.name)
+  const isOutdated = known?.id !== run?.id || known?.state.kind !== run?.state.kind
+  return (isOutdated && wantsOsMaintenance(cluster.spec)) || endedWithWindow(context, cluster) !== null
+}
+
+export const isOsMaintenanceDue = (context: PolicyDeps, cluster: ClusterRow): boolean =>
+  hasRunsToReview(context, cluster) || nextStage(context, cluster) !== null
+
+export const mayMaintainOs = (context: PolicyDeps, cluster: ClusterRow): boolean =>
+  hasRunsToReview(context, cluster) || mayGoAhead(context.state, cluster.name, 'needs-no-goal')
+
+/**
+ * Installs OS updates and then reboots hosts, each once per window, as the spec's `osUpdates` says. A host
+ * that an earlier window has left down makes the cluster unhealthy, so no second one is taken out.
+ */
 export const maintainOs = async (context: PolicyDeps, cluster: ClusterRow): Promise<void> => {
-  const runs = await readRuns(context.db, { cluster: cluster.name, origin: 'os-updates', limit: 2 })
-  const stage = nextStage(context, cluster, runs)
+  await endWithWindow(context, cluster)
+  await readOsRuns(context, cluster)
+  const stage = mayGoAhead(context.state, cluster.name, 'needs-no-goal') ? nextStage(context, cluster) : null
   if (stage === null) return
   const unhealthy = await findUnhealthy(context, cluster)
   if (unhealthy !== null && hasRunJustEnded(context, cluster)) return

@@ -29,13 +29,9 @@ const TASK = 'renew-certificates'
 const dueExpiries = ({ state, now }: OrderDeps, cluster: ClusterRow): ReadonlyMap<HostId, Time> => {
   const { name, spec, resolved } = cluster
   const { own } = certificatesNearExpiry(state, cluster, now())
-  if (own.length === 0 || !wantsCertificateRenewal(spec) || !mayGoAhead(state, name, 'needs-rest'))
-    return new Map()
+  if (own.length === 0 || !wantsCertificateRenewal(spec)) return new Map()
   // A scheduled run goes first, in the same window.
-  const isInWindow =
-    isMaintenanceWindowOpen(spec, now()) &&
-    mayGoAhead(state, name, 'upkeep') &&
-    clusterActivityOf(state, name) !== 'scheduled'
+  const isInWindow = isMaintenanceWindowOpen(spec, now()) && clusterActivityOf(state, name) !== 'scheduled'
   // k3s can't start with an address that its host has lost.
   const canRestart = (id: HostId): boolean => {
     const host = state.hosts.get(id)
@@ -47,6 +43,16 @@ const dueExpiries = ({ state, now }: OrderDeps, cluster: ClusterRow): ReadonlyMa
 
 export const isCertificateRenewalDue = (context: OrderDeps, cluster: ClusterRow): boolean =>
   dueExpiries(context, cluster).size > 0 && defragOf(context.state, cluster)?.state !== 'running'
+
+/** Certificates that are about to expire don't wait for an exclusive run that has stopped. */
+export const mayRenew = (context: OrderDeps, cluster: ClusterRow): boolean => {
+  const { state, now } = context
+  const [earliest = Infinity] = dueExpiries(context, cluster).values()
+  const isUrgent = earliest < now() + RENEW_BEFORE_MS
+  return (
+    mayGoAhead(state, cluster.name, 'needs-rest') && (isUrgent || mayGoAhead(state, cluster.name, 'upkeep'))
+  )
+}
 
 /** Only a renewal starts k3s outside a run. */
 const readLastRenewals = async (
@@ -63,7 +69,7 @@ const renewNextHost = async (context: OrderDeps, cluster: ClusterRow): Promise<v
   const { state, now } = context
   const expiries = dueExpiries(context, cluster)
   const [earliest] = expiries.values()
-  if (earliest === undefined) return
+  if (earliest === undefined || !mayRenew(context, cluster)) return
   const decision = decideRenewal(buildPlannerInput(context, cluster.name, cluster), {
     due: new Set(expiries.keys()),
     last: await readLastRenewals(context, cluster.name),

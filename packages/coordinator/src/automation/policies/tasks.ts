@@ -1,27 +1,50 @@
 import { joinPatchRollout, needsPatchRollout } from './auto-patch.ts'
 import { catchUpSkippedHosts, isCatchUpDue } from './catch-up.ts'
-import { isCertificateRenewalDue, renewCertificates } from './renew-certificates.ts'
+import { isCertificateRenewalDue, mayRenew, renewCertificates } from './renew-certificates.ts'
 import { followAddresses, isAddressMoveDue } from './follow-addresses.ts'
-import { isOsMaintenanceDue, maintainOs } from './os-updates.ts'
+import { isOsMaintenanceDue, maintainOs, mayMaintainOs } from './os-updates.ts'
 import { isRepairDue, repairCluster } from './auto-repair.ts'
 import type { PolicyTask } from '../../core/run/purpose.ts'
-import type { Task } from '../../fleet/task.ts'
+import { mayGoAhead } from '../../fleet/state/activity.ts'
+import { describeHold, policyHoldsOf } from '../../fleet/state/holds.ts'
+import type { PerClusterWork, Task } from '../../fleet/task.ts'
 
-const policy = (
-  name: PolicyTask,
-  work: Pick<Extract<Task, { perCluster: unknown }>, 'summary' | 'isDue' | 'perCluster'>,
-): Task => ({ name, everyMs: 5_000, heldAfterRestore: true, ...work })
+type Policy = Required<Pick<PerClusterWork, 'isDue' | 'perCluster'>> & {
+  readonly summary: string
+  /** Work that is due waits while this is false, and the status says why. */
+  readonly mayStart?: PerClusterWork['isDue']
+}
+
+const policy = (name: PolicyTask, { isDue, mayStart, ...work }: Policy): Task => ({
+  name,
+  everyMs: 5_000,
+  heldAfterRestore: true,
+  ...work,
+  isDue: (context, cluster) => {
+    const { state } = context
+    const hasWork = isDue(context, cluster)
+    const isHeld = hasWork && mayStart?.(context, cluster) === false
+    policyHoldsOf(state).getOrInsert(cluster.name, {})[name] = isHeld
+      ? describeHold(state, cluster.name)
+      : undefined
+    return hasWork && !isHeld
+  },
+})
+
+const mayDoUpkeep: Policy['mayStart'] = ({ state }, { name }) => mayGoAhead(state, name, 'upkeep')
 
 /** Replaces dead servers. */
 export const REPAIR_TASK = policy('repair', {
   summary: 'Replaces a dead server, where the spec has repair',
   isDue: isRepairDue,
+  mayStart: mayDoUpkeep,
   perCluster: repairCluster,
 })
 
 export const FOLLOW_ADDRESSES_TASK = policy('follow-addresses', {
   summary: 'Moves a host to its new address, where the spec has network.followAddresses',
   isDue: isAddressMoveDue,
+  mayStart: mayDoUpkeep,
   perCluster: followAddresses,
 })
 
@@ -36,6 +59,7 @@ export const CATCH_UP_TASK = policy('catch-up', {
 export const RENEW_CERTIFICATES_TASK = policy('renew-certificates', {
   summary: 'Restarts k3s on one host at a time before its certificates expire',
   isDue: isCertificateRenewalDue,
+  mayStart: mayRenew,
   perCluster: renewCertificates,
 })
 
@@ -43,6 +67,7 @@ export const RENEW_CERTIFICATES_TASK = policy('renew-certificates', {
 export const OS_UPDATES_TASK = policy('os-updates', {
   summary: 'Installs OS updates and reboots hosts in the upgrade window, where the spec has osUpdates',
   isDue: isOsMaintenanceDue,
+  mayStart: mayMaintainOs,
   perCluster: maintainOs,
 })
 

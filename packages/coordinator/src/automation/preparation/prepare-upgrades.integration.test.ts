@@ -24,7 +24,7 @@ import {
   writeSpecs,
 } from '@drover/test/kit/coordinator/patch-fleet.ts'
 import { applyTemplate } from '@drover/test/kit/coordinator/template-fleet.ts'
-import { expect, it } from 'vitest'
+import { describe, expect, it } from 'vitest'
 import { clusterActivityOf } from '../../fleet/state/activity.ts'
 import { runTask } from '../../fleet/task-runner.ts'
 import { PREPARE_UPGRADES_TASK } from './prepare-upgrades.ts'
@@ -144,4 +144,53 @@ k3s: { version: ${version} }\nsnapshots: false\nupgrade: { window: '${dailyWindo
   await prepare(5 * MINUTE)
   const order = { sha256: hashOf(NEW), unpack: true, pull: [DNS, TRAEFIK, HELM] }
   expect([runs(), ordered(), ordered('edge-2')]).toMatchObject([OLD, [order], [order]])
+})
+
+describe('a run that has stopped for a download', () => {
+  const run = () => context().state.runs.get('edge-1') ?? expect.unreachable()
+  const failDownloads = (kinds = /^binary\./) => {
+    hostOf().script = ({ kind }) => (kinds.test(kind) ? { code: 'binary.origin' } : null)
+  }
+  const stop = async () => {
+    await create(1, { autoPatch: 'false' })
+    failDownloads()
+    await apply({ version: NEW, autoPatch: 'false' })
+    for (let round = 0; round < 8; round += 1) await prepare()
+    expect(run().state.kind).toBe('asking')
+  }
+
+  it('stays as it is while its host tries again, and then continues and waits for its window', async () => {
+    await stop()
+    const stopped = run()
+    await prepare(HOUR)
+    const tries = ordered().length
+    await prepare(8 * MINUTE)
+    await prepare(3 * MINUTE)
+    await prepare()
+    expect([ordered().length, run()]).toEqual([tries + 1, stopped])
+    expect(await drover('status edge-1')).toContain('continues by itself')
+    hostOf().script = () => null
+    for (const ms of [10 * MINUTE, 0, 0, 0]) await prepare(ms)
+    expect([run().id, run().state.kind, runs()]).toEqual([stopped.id, 'waiting', OLD])
+    await tickInWindow(1)
+    await settle()
+    expect(runs()).toBe(NEW)
+  })
+
+  it('continues only once if it fails with the files on its host', async () => {
+    await stop()
+    failDownloads(/^binary\.install/)
+    for (let round = 0; round < 12; round += 1) await prepare(5 * MINUTE)
+    expect(
+      hostOf().ledger.filter(({ kind, params }) => kind === 'binary.install' && params.version === NEW),
+    ).toHaveLength(8)
+  })
+
+  it("doesn't continue after it was cancelled", async () => {
+    await stop()
+    hostOf().script = () => null
+    await drover(`cancel ${run().id}`)
+    for (const ms of [10 * MINUTE, 0, 0]) await prepare(ms)
+    expect(run().state.kind).toBe('cancelled')
+  })
 })

@@ -1,4 +1,5 @@
-// Has the hosts download a cluster's next upgrade before its window. It opens no run, so it blocks no other work.
+// Has the hosts download a cluster's next upgrade before its window, and what a stopped run has failed to
+// download. It opens no run, so it blocks no other work.
 import { createMessage, type HostId, NO_CLUSTER, type PlannerInput, type Time } from '@drover/protocol'
 import { buildPlannerInput } from '../../clusters/planner-input.ts'
 import { makeAction } from '../../core/planner/actions/action.ts'
@@ -46,7 +47,7 @@ const readNewImages = async (context: Context, { spec, view }: PlannerInput): Pr
 const planPreparation = async (
   context: Context,
   { name }: ClusterRow,
-  { key, resolve }: UpcomingUpgrade,
+  { key, resolve, downloads, stoppedRun }: UpcomingUpgrade,
 ): Promise<Preparation> => {
   const preparations = preparationsOf(context.state)
   if (preparations.get(name)?.key !== key) preparations.delete(name)
@@ -62,7 +63,8 @@ const planPreparation = async (
     key,
     version: config.spec.k3s.version,
     plannedAt: context.now(),
-    downloads: downloadsByHost(input, await readNewImages(context, input)),
+    stoppedRun,
+    downloads: downloads ?? downloadsByHost(input, await readNewImages(context, input)),
   }
   preparations.set(name, preparation)
   return preparation
@@ -91,7 +93,6 @@ const mayOrder = ({ state }: Context, cluster: string, host: HostId): boolean =>
     )
   return (
     mayGoAhead(state, cluster, 'needs-rest') &&
-    state.hosts.get(host)?.facts?.value.facts.k3s?.state === 'active' &&
     !isOffline(state, host) &&
     busy.length < MAX_PARALLEL_HOSTS &&
     busy.every((order) => order.host !== host)
@@ -104,14 +105,17 @@ const prepareUpgrade = async (context: Context, cluster: ClusterRow): Promise<vo
   const preparation = await planPreparation(context, cluster, upgrade)
   await collectResults(context, preparation)
   const { downloads, results, openOrders } = preparation
+  const isAwaited = upgrade.stoppedRun !== undefined
+  if (isAwaited && results.values().some(({ state }) => state === 'prepared')) context.wake(cluster.name)
   const due = [...downloads].filter(
-    ([host]) => !openOrders.has(host) && isPreparationDue(results.get(host), context.now()),
+    ([host]) => !openOrders.has(host) && isPreparationDue(results.get(host), context.now(), isAwaited),
   )
   // Inside the window, the run's own download is about to start.
   if (due.length === 0 || upgrade.isWindowOpen()) return
   await context.withLock(async () => {
     for (const [host, files] of due) {
-      if (!mayOrder(context, cluster.name, host)) continue
+      const isRunning = context.state.hosts.get(host)?.facts?.value.facts.k3s?.state === 'active'
+      if (!(isRunning || isAwaited) || !mayOrder(context, cluster.name, host)) continue
       const params = { ...files, unpack: upgrade.mayUnpack }
       const action = makeAction(['binary.prepare', host], params, createMessage('why.binary.prepare'))
       openOrders.set(host, await submitOrder(context, action, { cluster: null, by: TASK_NAME }))

@@ -1,4 +1,4 @@
-// Finds the k3s upgrade that a cluster will get in one of its next maintenance windows.
+// Finds the k3s upgrade that a cluster will get in one of its next maintenance windows, or once it can be downloaded.
 import type { PlannerInput } from '@drover/protocol'
 import { autoPatchDelayMs } from '@drover/protocol/maintenance'
 import { findClusterItem } from '../../clusters/auto-patch/release-rollouts.ts'
@@ -10,8 +10,9 @@ import type { ClusterRow } from '../../store/clusters.ts'
 import { resolvePatch } from '../policies/plan-patch.ts'
 import { readApprovedPlan, windowObstacleOf } from '../rollouts/kinds/apply.ts'
 import { openSpecRollouts, specParamsOf } from '../rollouts/specs/params.ts'
+import { type StoppedDownload, stoppedDownloadOf } from '../../hosts/releases/preparations.ts'
 
-export type UpcomingUpgrade = {
+export type UpcomingUpgrade = Partial<StoppedDownload> & {
   readonly key: string
   readonly isWindowOpen: () => boolean
   /** A patch release's binary isn't run before the spec's delay has passed. */
@@ -20,15 +21,13 @@ export type UpcomingUpgrade = {
   readonly resolve: () => Promise<Pick<PlannerInput, 'spec' | 'resolved'> | string>
 }
 
-const findScheduledRun = ({ state }: Context, cluster: ClusterRow): UpcomingUpgrade | null =>
-  clusterActivityOf(state, cluster.name) === 'scheduled'
-    ? {
-        key: `run ${cluster.spec.k3s.version}`,
-        isWindowOpen: () => false,
-        mayUnpack: false,
-        resolve: async () => cluster,
-      }
-    : null
+const findWaitingRun = ({ state }: Context, cluster: ClusterRow): UpcomingUpgrade | null => {
+  const run =
+    clusterActivityOf(state, cluster.name) === 'scheduled'
+      ? { key: `run ${cluster.spec.k3s.version}` }
+      : stoppedDownloadOf(state, cluster)
+  return run && { ...run, isWindowOpen: () => false, mayUnpack: false, resolve: async () => cluster }
+}
 
 const findRolloutTurn = (context: Context, { name }: ClusterRow): UpcomingUpgrade | null => {
   const item = openSpecRollouts(context.state)
@@ -58,5 +57,8 @@ const findPatch = (context: Context, cluster: ClusterRow): UpcomingUpgrade | nul
   }
 }
 
-export const findUpcomingUpgrade = (context: Context, cluster: ClusterRow): UpcomingUpgrade | null =>
-  findRolloutTurn(context, cluster) ?? findScheduledRun(context, cluster) ?? findPatch(context, cluster)
+export const findUpcomingUpgrade = (context: Context, cluster: ClusterRow): UpcomingUpgrade | null => {
+  const waiting = findWaitingRun(context, cluster)
+  if (waiting?.stoppedRun !== undefined) return waiting
+  return findRolloutTurn(context, cluster) ?? waiting ?? findPatch(context, cluster)
+}

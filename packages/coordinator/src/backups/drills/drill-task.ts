@@ -16,7 +16,8 @@ import { isEtcdFull, onlineServersOf } from './servers.ts'
 import { backupsByCluster, findDrillSource, locationNameOf, requireDrillSource } from './sources.ts'
 import { commit } from '../../fleet/commit.ts'
 import { isDiskFault } from '../../store/is-disk-fault.ts'
-import { describeActivity, mayGoAhead } from '../../fleet/state/activity.ts'
+import { mayGoAhead } from '../../fleet/state/activity.ts'
+import { describeHold } from '../../fleet/state/holds.ts'
 
 const messageOf = (cluster: string, result: DrillResult): Message => {
   const { outcome, backup, location } = result
@@ -89,7 +90,7 @@ export const requestDrill = (
     throw conflict(`another restore drill of ${cluster.name} is running`, same)
   }
   if (!mayGoAhead(state, cluster.name, 'needs-rest'))
-    throw new DroverError('resource.conflict', describeActivity(state, cluster.name))
+    throw new DroverError('resource.conflict', describeHold(state, cluster.name))
   if (state.tasks.get(TASK_NAME)?.state === 'held')
     throw conflict('the coordinator is holding back its work on backups', 'status')
   wakeTask(state, TASK_NAME)

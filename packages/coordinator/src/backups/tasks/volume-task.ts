@@ -35,7 +35,7 @@ import { startHostSync } from '../volumes/sync-copies.ts'
 import { fetchOf } from '../volumes/volume-copies.ts'
 import {
   areAllSlotsTaken,
-  hasOpenBackup,
+  openBackupOrdersOf,
   repositoryOrdersOf,
   volumeInputOf,
 } from '../volumes/volume-input.ts'
@@ -85,7 +85,8 @@ const isMoving = (job: VolumeJob): boolean => {
 /** After a failure, the next attempt follows the next reading of the claims. */
 const isStartDue = ({ context: { state }, cluster }: VolumeJob): boolean => {
   const { hasStoppedWorkloads, read, startFailure } = volumesOf(state, cluster)
-  if (!hasStoppedWorkloads || read?.error !== null || hasOpenBackup(state, cluster)) return false
+  if (!hasStoppedWorkloads || read?.error !== null || openBackupOrdersOf(state, cluster).length > 0)
+    return false
   return (startFailure?.at ?? -Infinity) < read.at
 }
 

@@ -25,6 +25,7 @@ import { deleteFiles, listFiles, type Repository } from './repository-files.ts'
 import { requireRoom } from './require-room.ts'
 import { requireRestic, runStep, type VolumeJob, watchJob } from './run-step.ts'
 import { isStall } from './watch-work.ts'
+import { volumesInTransitOf } from './claim-holds.ts'
 
 export const podCommandOf = (rule: ClaimRule | undefined, field: 'dump' | 'restore'): PodCommand | null => {
   const command = rule?.[field]
@@ -158,7 +159,9 @@ const backUp = async (job: VolumeJob, subject: ClaimOnHost, active: ActiveBackup
   const rule = claimRuleOf(cluster.spec, template)
   const dump = podCommandOf(rule, 'dump')
   const ref = { namespace: template.namespace, name: template.name }
-  const [server] = requireServers(context, cluster)
+  const servers = requireServers(context, cluster)
+  const busy = volumesInTransitOf(context.state, cluster).hosts
+  const server = servers.find(({ id }) => !busy.includes(id)) ?? servers[0]
   const runner = dump === null ? host : server
   // Whatever can fail early comes before the workload is stopped.
   const restic = await requireRestic(job, runner)

@@ -47,10 +47,11 @@ export const snapshotsBeingRestored = (state: FleetState, { name }: ClusterRow):
     ),
   )
 
-export const hasOpenBackup = (state: FleetState, { name }: ClusterRow): boolean =>
+/** Includes the steps with which a move copies a volume. */
+export const openBackupOrdersOf = (state: FleetState, { name }: ClusterRow): readonly OrderRow[] =>
   state.orders
     .where('cluster', name)
-    .some(({ kind, endedAt }) => endedAt === null && /^(?:volume\.backup|workload\.)/.test(kind))
+    .filter(({ kind, endedAt }) => endedAt === null && /^(?:volume\.backup|workload\.)/.test(kind))
 
 /** A host runs one of these steps at a time, whichever cluster it is for. */
 export const isQueueBusy = ({ orders }: FleetState, host: HostId): boolean =>
@@ -63,10 +64,10 @@ export const areAllSlotsTaken = ({ state, now }: Pick<Deps, 'state' | 'now'>): b
 
 /** Returns what must end before the cluster's next backup can begin, or null. */
 export const backupHoldOf = ({ state, now }: Deps, cluster: ClusterRow): string | null => {
-  if (!mayGoAhead(state, cluster.name, 'needs-rest')) return "the cluster's run has ended"
+  if (!mayGoAhead(state, cluster.name, 'volume-backup')) return "the cluster's run has ended"
   if (fetchOf(state, cluster, now()) !== null) return 'the earlier backups are fetched from their copies'
   if (volumesOf(state, cluster).needsRepair) return 'the damaged backups are repaired'
-  if (hasOpenBackup(state, cluster)) return 'an earlier backup has ended'
+  if (openBackupOrdersOf(state, cluster).some(({ run }) => run === null)) return 'an earlier backup has ended'
   return areAllSlotsTaken({ state, now }) ? 'a backup of another cluster has ended' : null
 }
 
@@ -85,7 +86,7 @@ const copiesOf = (state: FleetState, cluster: ClusterRow): readonly LocatedCopy[
 const claimStateOf = (
   state: FleetState,
   cluster: ClusterRow,
-  { name, claim, host, history, dueAt }: VolumeStatus,
+  { name, claim, host, history, dueAt, hold }: VolumeStatus,
 ): ClaimState<VolumeBackup> => {
   const { requested, failures } = volumesOf(state, cluster)
   const isCopying = (id: HostId): boolean =>
@@ -100,6 +101,7 @@ const claimStateOf = (
     retention: claimRetentionOf(cluster.spec, claim, history[0]?.claim),
     dueAt,
     isRequested: requested.has(name),
+    isHeld: hold !== undefined,
     failure: failure && {
       ...failure,
       notBefore: failure.revision === cluster.revision ? failure.notBefore : 0,

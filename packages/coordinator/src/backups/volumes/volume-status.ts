@@ -15,6 +15,7 @@ import { memberHostsOf } from '../../fleet/state/queries.ts'
 import { nodeNameOfHost } from '../../fleet/state/host-name.ts'
 import { type ClusterVolumes, type VolumeBackup, volumeStatesOf } from './volume-state.ts'
 import { latenessOf } from '../../fleet/state/absences.ts'
+import { createClaimHolds } from './claim-holds.ts'
 
 /** A claim that exists or has backups. `host` is the member that has its folder. */
 export type VolumeStatus = Pick<Volume, 'name' | 'state' | 'reason' | 'mode'> & {
@@ -29,6 +30,8 @@ export type VolumeStatus = Pick<Volume, 'name' | 'state' | 'reason' | 'mode'> & 
   readonly loss: string | null
   /** When its next backup is due, or null if it gets none. */
   readonly dueAt: Time | null
+  /** What must end before its next backup. */
+  readonly hold?: string
   /** Its backup is so late that it should alert. */
   readonly isOverdue?: boolean
   /** Its daily budget, if that delays its next backup. */
@@ -151,15 +154,18 @@ export const describeShrinking = ({
   return `${now}, and had ${formatSize(lastFull?.bytes ?? 0)} in backup ${lastFull?.snapshot.slice(0, 8) ?? ''}`
 }
 
-const verdictOf = ({ failures }: ClusterVolumes, subject: ClaimHistory, isOverdue: boolean): Verdict => {
+const verdictOf = ({ failures }: ClusterVolumes, subject: ClaimHistory, delay: string | null): Verdict => {
   const failure = failures.get(subject.name)
   if (failure !== undefined) return { state: 'failed', reason: failure.message }
-  if (isOverdue) return { state: 'failed', reason: 'its scheduled backup is overdue' }
+  if (delay !== null) return { state: 'failed', reason: delay }
   if (subject.lastFull !== undefined) return { state: 'shrunk', reason: describeShrinking(subject) }
   return isSaved(subject)
     ? { state: 'saved', reason: null }
     : { state: 'pending', reason: 'it awaits its first backup' }
 }
+
+const describeDelay = (hold: string | null): string =>
+  `its scheduled backup is overdue${hold === null ? '' : `, and waits until ${hold}`}`
 
 /** Lists a cluster's claims, and the deleted ones that have backups, by name. */
 export const volumeStatusesOf = (
@@ -169,6 +175,7 @@ export const volumeStatusesOf = (
 ): readonly VolumeStatus[] => {
   const volumes = volumeStatesOf(state).get(cluster.uid)
   if (volumes === undefined) return []
+  const holdOf = createClaimHolds(state, cluster)
   const statusOf = (name: string): VolumeStatus => {
     const claim = volumes.claims?.get(name)
     const { backups, history, lastFull } = backupsOf(volumes, name)
@@ -190,14 +197,16 @@ export const volumeStatusesOf = (
     // In a fleet that is too large for all frequent backups, only the schedule of all volumes must be met.
     const excusedUntil = Math.min(volumes.crowdedOutAt, nextRegularTimeOf(history, claimSchedule))
     const lateSince = Math.max(dueAt ?? now, excusedUntil)
+    const hold = holdOf({ name, mode, host: hostWithFilesOf(state, cluster, claim)?.id })
     const isOverdue = latenessOf(state, cluster, { dueAt: lateSince, now }) > overdueMsOf(policy)
     return {
       ...common,
       mode,
       dueAt,
       isOverdue,
+      ...(hold !== null && { hold }),
       ...(next.isOverBudget && { exceededBudgetBytes: policy.dailyBudgetBytes }),
-      ...verdictOf(volumes, subject, isOverdue),
+      ...verdictOf(volumes, subject, isOverdue ? describeDelay(hold) : null),
     }
   }
   return [...new Set([...(volumes.claims?.keys() ?? []), ...(volumes.backups?.keys() ?? [])])]

@@ -6,6 +6,7 @@ import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { findClusterItem, findPatchRollout } from './release-rollouts.ts'
 import { isDbRestoreUnconfirmed, isSuperseded } from '../../fleet/state/recovery.ts'
 import { mayGoAhead } from '../../fleet/state/activity.ts'
+import { describeHold } from '../../fleet/state/holds.ts'
 
 /**
  * Returns a reason to wait if the cluster is in another rollout, or null. That rollout would mistake a new
@@ -25,9 +26,9 @@ const findRolloutHold = (state: FleetState, name: string, version: string): stri
 
 const findRunHold = (state: FleetState, name: string): string | null => {
   const specRun = state.specRuns.get(name)
+  if (!mayGoAhead(state, name, 'needs-no-goal')) return describeHold(state, name)
   const hold = specHoldOf(specRun)
   if (hold !== null) return hold
-  if (!mayGoAhead(state, name, 'needs-no-goal')) return `a run hasn't finished: see drover get runs ${name}`
   return specRun !== undefined && agentsSkippedBy(specRun).length > 0
     ? 'a host has yet to catch up with the spec'
     : null

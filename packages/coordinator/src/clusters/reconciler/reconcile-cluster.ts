@@ -39,7 +39,7 @@ import { VOLUMES_TASK } from '../../backups/volumes/volume-state.ts'
 import { wakeTask } from '../../fleet/state/tasks.ts'
 import { planAgain } from './plan-again.ts'
 import { trackShutdown } from './track-shutdown.ts'
-import { continueAfterAbsence } from './continue-after-absence.ts'
+import { continueStoppedRun } from './continue-stopped-run.ts'
 
 /**
  * A host with a k3s that Drover didn't install may have been joined by hand, so Drover must not delete its
@@ -161,7 +161,7 @@ const prepareRound = async (context: Deps, name: string): Promise<ClusterRow | u
   await withdrawUnansweredRequests(context, name)
   reconciledAtOf(context.state).set(name, context.now())
   await trackShutdown(context, cluster)
-  await continueAfterAbsence(context, cluster)
+  await continueStoppedRun(context, cluster)
   await planAgain(context, name)
   return context.state.clusters.get(name)
 }

@@ -6,7 +6,8 @@ import { wakeTask } from '../../fleet/state/tasks.ts'
 import { type VolumeStatus, volumeStatusesOf } from '../../backups/volumes/volume-status.ts'
 import { VOLUMES_TASK, volumesOf } from '../../backups/volumes/volume-state.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
-import { describeActivity, mayGoAhead } from '../../fleet/state/activity.ts'
+import { mayGoAhead } from '../../fleet/state/activity.ts'
+import { describeHold } from '../../fleet/state/holds.ts'
 
 /** Reads the cluster's claims now, and returns those that a user has named. Throws if one doesn't exist. */
 export const selectVolumes = async (
@@ -37,8 +38,8 @@ export const requestVolumeBackups = async (
   selection: VolumeSelection,
 ): Promise<readonly string[]> => {
   const conflict = (message: string): DroverError => new DroverError('resource.conflict', message)
-  if (!mayGoAhead(context.state, cluster.name, 'needs-rest'))
-    throw conflict(describeActivity(context.state, cluster.name))
+  if (!mayGoAhead(context.state, cluster.name, 'volume-backup'))
+    throw conflict(describeHold(context.state, cluster.name))
   const selected = await selectVolumes(context, cluster, selection)
   const isNamed = selection.claims !== undefined
   const volumes = volumesOf(context.state, cluster)

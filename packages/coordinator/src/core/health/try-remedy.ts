@@ -127,6 +127,7 @@ const RULES: Readonly<Record<RemedyKind, Rule>> = {
   retry: {},
   rotate: { adapt: needsAllServers, after: afterSpec },
   'snapshot create': { adapt: needsApi },
+  'upgrade os': { adapt: needsAllServers, after: afterSpec },
   'volume backup': { adapt: needsApi, after: afterRunThatHolds(isChangingHosts) },
   'volume move': { adapt: needsApi },
   'volume restore': { adapt: needsApi, after: afterRestore },

@@ -27,14 +27,19 @@ export type PreparationResult =
   | { readonly state: 'prepared' | 'denied'; readonly at: Time }
   | { readonly state: 'failed'; readonly at: Time; readonly since: Time; readonly why: string }
 
-const RETRY_MS = { min: 300_000, max: 3_600_000 } as const
+const RETRY_MS = { min: 300_000, max: 3_600_000, maxIfAwaited: 600_000 } as const
 /** A disk may fill up after the download. */
 const RECHECK_MS = 6 * 3_600_000
 
-export const isPreparationDue = (last: PreparationResult | undefined, now: Time): boolean => {
+export const isPreparationDue = (
+  last: PreparationResult | undefined,
+  now: Time,
+  isAwaited: boolean,
+): boolean => {
   if (last === undefined) return true
   if (last.state !== 'failed') return now - last.at >= RECHECK_MS
-  return now - last.at >= Math.min(RETRY_MS.max, Math.max(RETRY_MS.min, last.at - last.since))
+  const max = isAwaited ? RETRY_MS.maxIfAwaited : RETRY_MS.max
+  return now - last.at >= Math.min(max, Math.max(RETRY_MS.min, last.at - last.since))
 }
 
 export const failedAfter = (

@@ -27,3 +27,10 @@ export const destroysData = (kind: RunKind): boolean =>
 /** True for a run that has stopped only because its box was away, and that continues when the box is back. */
 export const awaitsReturn = ({ state, kind }: Pick<Run, 'state'> & { readonly kind: RunKind }): boolean =>
   state.kind === 'asking' && state.cause === 'offline' && !destroysData(kind)
+
+/** True for a run that has stopped only because its attempts to download k3s are used up. */
+export const awaitsDownload = ({ state, kind }: Pick<Run, 'state'> & { readonly kind: RunKind }): boolean =>
+  state.kind === 'asking' &&
+  state.said.code === 'run.asks.again' &&
+  state.said.args['kind'] === 'binary.install' &&
+  !destroysData(kind)

@@ -135,6 +135,7 @@ describe('what may go ahead', () => {
     upkeep: 'yy-yyyy---',
     'side-work': 'yy-yyyy-yy',
     housekeeping: 'yy--yyy-yy',
+    'volume-backup': 'yy-yyyy---',
     'needs-rest': 'yy--yyy---',
     findings: 'yy--yyy---',
     'moved-cluster-finding': 'yy--yyy--y',

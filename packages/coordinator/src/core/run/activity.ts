@@ -2,7 +2,7 @@
 // is open.
 import type { HostId, Run, StepClass, Time, Wait } from '@drover/protocol'
 import { isDisruptive } from '../planner/actions/action.ts'
-import type { RunKind } from './purpose.ts'
+import type { RunKind, RunOrigin } from './purpose.ts'
 import { isRunActive } from './run.ts'
 import type { ClusterPower } from './shutdown-record.ts'
 
@@ -25,7 +25,7 @@ export type Activity =
   | 'shutting-down'
   | Exclude<ClusterPower, 'on'>
 
-type RunSummary = Pick<Run, 'state'> & { readonly kind: RunKind }
+type RunSummary = Pick<Run, 'state'> & { readonly kind: RunKind; readonly origin?: RunOrigin }
 
 type StepSummary = {
   readonly kind: string
@@ -82,10 +82,10 @@ const activityOfActiveRun = (run: RunSummary, input: ActivityInput): Activity =>
     : 'waiting'
 }
 
-/** A shutdown that has failed holds nothing back, because the hosts that stayed on have a finding. */
+/** A failed shutdown or run of `osUpdates` holds nothing back, because it has left a finding. */
 export const awaitsPerson = (run: RunSummary | undefined): boolean =>
   run?.state.kind === 'failed'
-    ? run.kind !== 'shutdown'
+    ? run.kind !== 'shutdown' && run.origin !== 'os-updates'
     : run?.state.kind === 'paused' || run?.state.kind === 'asking'
 
 export const activityOf = (input: ActivityInput): Activity => {
@@ -126,6 +126,11 @@ const MAY_GO_AHEAD = {
   'side-work': (activity) => !isInMotion(activity),
   /** The expiry of backups, or the coordinator's restart. */
   housekeeping: (activity) => !isChangingHosts(activity),
+  /** A backup needs the API and the pods. A move or a restore of volumes holds only single claims. */
+  'volume-backup': (activity, input) =>
+    isAtRest(activity) ||
+    (isChangingHosts(activity) && input.run?.kind === 'restore-volumes') ||
+    (isUndisturbed(activity, input) && !input.isExclusive()),
   /** A drill or an early download needs the API, the pods or the line, which a run may interrupt. */
   'needs-rest': isAtRest,
   /** Findings about servers, certificates and add-ons. A run or a shutdown causes such faults on purpose. */

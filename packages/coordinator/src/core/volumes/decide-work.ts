@@ -28,6 +28,8 @@ export type ClaimState<B extends BackupRecord = BackupRecord> = {
   /** Null if it gets no scheduled backups. */
   readonly dueAt: Time | null
   readonly isRequested: boolean
+  /** Its backups wait for a move or a restore of volumes. */
+  readonly isHeld?: boolean
   /** The claim's failed attempts. Only a request starts another one before `notBefore`. */
   readonly failure: (BackupAttempts & { readonly notBefore: Time }) | undefined
   /** The host that has the claim's folder, and whether a copy or a drill occupies that host's queue. */
@@ -79,7 +81,7 @@ const waitingClaimsOf = ({ claims, may, now, repository }: Input): readonly Clai
   return [
     ...claims.filter(({ isRequested }) => isRequested),
     ...due.toSorted((a, b) => (a.dueAt ?? 0) - (b.dueAt ?? 0)),
-  ]
+  ].filter(({ isHeld }) => isHeld !== true)
 }
 
 const isIdle = ({ copies, maintenance }: Input): boolean =>

@@ -10,15 +10,13 @@ import {
   mayGoAheadDuring,
   type Work,
 } from '../../core/run/activity.ts'
-import { unansweredChangesOf } from '../../core/run/half-changed.ts'
 import { type ClusterPower, clusterPowerOf } from '../../core/run/shutdown-record.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { RunRow } from '../../store/runs.ts'
 import { defineFeatureState, deleteKey } from './feature-state.ts'
 import type { FleetState } from './fleet-state.ts'
-import { hostNameOf } from './host-name.ts'
 import { memberPowerOf } from './host-power.ts'
-import { clusterOfHost, isOffline, memberIdsIn, openRequests, openRunOf } from './queries.ts'
+import { clusterOfHost, memberIdsIn, openRequests, openRunOf, recentRunsOf } from './queries.ts'
 
 /**
  * When each cluster was last reconciled. Its activity is judged as of then, so that it changes only together
@@ -67,10 +65,8 @@ export const powerOfCluster = (state: FleetState, cluster: ClusterRow): ClusterP
 }
 
 /** Returns a cluster's runs that are in progress, or that a person can continue. */
-const goalsOf = ({ runs, specRuns }: FleetState, name: string): readonly RunRow[] =>
-  [...new Set([runs.get(name), specRuns.get(name)])]
-    .filter((run) => run !== undefined)
-    .filter((run) => run.endedAt === null || awaitsPerson(run))
+export const goalsOf = (state: FleetState, name: string): readonly RunRow[] =>
+  recentRunsOf(state, name).filter((run) => run.endedAt === null || awaitsPerson(run))
 
 const isExclusive = (state: FleetState, { kind, cluster }: RunRow): boolean =>
   kind === 'rotate'
@@ -119,29 +115,3 @@ export const clusterActivityOf = (state: FleetState, name: string): Activity =>
 /** Whether some work may go ahead in a cluster now. */
 export const mayGoAhead = (state: FleetState, cluster: string, work: Work): boolean =>
   mayGoAheadDuring(work, activityInputOf(state, cluster))
-
-/** Returns the hosts that open goals have left half changed, each with the reason and what frees it. */
-export const hostsHeldByGoals = (state: FleetState, cluster: string): ReadonlyMap<HostId, string> =>
-  new Map(
-    goalsOf(state, cluster).flatMap((run) =>
-      [...unansweredChangesOf(run)]
-        .filter(([id]) => isOffline(state, id))
-        .map(([id, change]): [HostId, string] => [
-          id,
-          `${hostNameOf(state, id)} hasn't returned from its ${change} in run ${run.id}: bring it back, or end that run with drover cancel ${run.id}`,
-        ]),
-    ),
-  )
-
-const DESCRIPTIONS: Partial<Readonly<Record<Activity, string>>> = {
-  off: 'is shut down: turn its hosts on',
-  starting: 'is starting: try again once all its hosts are on',
-}
-
-/** Says why work must wait, and until when. */
-export const describeActivity = (state: FleetState, cluster: string): string => {
-  const description = DESCRIPTIONS[clusterActivityOf(state, cluster)]
-  return description === undefined
-    ? `a run is changing ${cluster}: try again once that has ended (drover status ${cluster})`
-    : `${cluster} ${description} (drover status ${cluster})`
-}

@@ -11,6 +11,7 @@ import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { memberHostsOf } from '../../fleet/state/queries.ts'
 import { mayGoAhead } from '../../fleet/state/activity.ts'
 import { idsOf } from '../../core/planner/cluster-state/names.ts'
+import { policyHold } from '../../fleet/state/holds.ts'
 
 /** The renewal gets half a day, because it takes hours in a large cluster. */
 const URGENT_LEAF_MS = RENEW_BEFORE_MS - DAY_MS / 2
@@ -31,6 +32,9 @@ const leafFinding = (
   // The reason may advise an apply, which needs the quorum.
   if (why !== undefined && !isDown)
     return { level: 'asks', said: createMessage('finding.renewal-blocked', { ...named, why }) }
+  const hold = policyHold(state, 'renew-certificates', name)
+  if (hold !== undefined && !hasExpired)
+    return { level, said: createMessage('finding.renewal-blocked', { ...named, why: hold }) }
   if (hasExpired) return { level, said: createMessage('finding.certificates-expired', named) }
   if (!wantsCertificateRenewal(spec) || level === 'asks')
     return { level, said: createMessage('finding.certificates-end', named) }

@@ -29,9 +29,7 @@ import { findExpiringCertificates, findOldCaCertificates } from './certificates.
 import { findSnapshotProblems } from './snapshots.ts'
 import {
   findUpgradePreparation,
-  findBlockedOsUpdates,
   findK3sEndOfLife,
-  findPendingReboots,
   findSkippedHosts,
   findUnrecoveredPods,
   findUnscheduledUpgrade,
@@ -50,6 +48,7 @@ import { memberHostsOf } from '../../fleet/state/queries.ts'
 import { applicationFindingsOf } from '../../core/health/application-problems.ts'
 import { reportedProblemsOf } from '../../fleet/state/application-problems.ts'
 import { outageReadingsOf } from '../host-loss/outage-readings.ts'
+import { findBlockedOsUpdates, findFailedOsUpdates, findPendingReboots } from './os-updates.ts'
 
 export type InspectedStatus = Pick<ClusterResponse, 'schedules' | 'etcd'> & {
   readonly addons: NonNullable<ClusterResponse['addons']>
@@ -117,7 +116,7 @@ export const findClusterProblems = (
     ...findLeakedTokens(state, cluster),
     ...findOldCaCertificates(state, cluster),
     ...findExpiringCertificates(state, cluster, { now, isDown }),
-    ...(isDown ? [] : findBlockedOsUpdates(state, cluster, now)),
+    ...(isDown ? [] : [...findBlockedOsUpdates(state, cluster, now), ...findFailedOsUpdates(state, cluster)]),
     ...findAutoPatchNews(state, cluster, now),
     ...findUpgradePreparation(state, cluster),
     ...findPendingReboots(state, cluster),

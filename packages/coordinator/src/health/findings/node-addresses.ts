@@ -21,6 +21,7 @@ import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import { createAdviser } from '../advice.ts'
 import { tryApply } from '../try-apply.ts'
+import { policyHold } from '../../fleet/state/holds.ts'
 
 type LostAddress = { readonly row: HostRow; readonly args: Message['args'] }
 
@@ -84,7 +85,7 @@ const whyNotFollowed = (state: FleetState, cluster: ClusterRow, now: Time) => {
   if (spec.network.followAddresses !== true) return undefined
   return resolved.etcd !== undefined && quorumOfCluster(state, cluster, now).state !== 'held'
     ? "too few servers are connected at their old addresses for etcd's quorum"
-    : policyFailure(state, 'follow-addresses', name)
+    : (policyFailure(state, 'follow-addresses', name) ?? policyHold(state, 'follow-addresses', name))
 }
 
 /** The remedy for missing servers is a restore, which isn't offered while they may only be reconnecting. */

@@ -19,6 +19,7 @@ import { hostNameOf } from '../../fleet/state/host-name.ts'
 import { newNodeAddressesOf } from '../../fleet/state/new-addresses.ts'
 import { mayGoAhead } from '../../fleet/state/activity.ts'
 import { outageReadingsOf } from '../host-loss/outage-readings.ts'
+import { policyHold } from '../../fleet/state/holds.ts'
 
 type Voting = { readonly quorum: Quorum; readonly etcd: EtcdResponse | null }
 
@@ -89,7 +90,7 @@ export const findStrayMembers = (
 
 /** Reports each offline server that automatic repair failed to replace, so that the operator can do it. */
 export const findBlockedRepairs = (state: FleetState, cluster: ClusterRow): readonly Finding[] => {
-  const why = policyFailure(state, 'repair', cluster.name)
+  const why = policyFailure(state, 'repair', cluster.name) ?? policyHold(state, 'repair', cluster.name)
   if (why === undefined) return []
   const { roles } = cluster.resolved
   return serverHostsOf(state, roles)

@@ -16,13 +16,12 @@ import { notice, warning } from './levels.ts'
 import { agentsSkippedBy } from '../../core/run/run.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
-import { MIN_REPORTED_FAILURE_MS, policyFailure } from '../../fleet/state/tasks.ts'
+import { policyFailure } from '../../fleet/state/tasks.ts'
 import { plannerFactsOf } from '../../fleet/state/planner-view.ts'
 import type { FleetState, HostConnection } from '../../fleet/state/fleet-state.ts'
 import { isOffline, memberHostsOf } from '../../fleet/state/queries.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
 import { preparationsOf } from '../../hosts/releases/preparations.ts'
-import { idsOf } from '../../core/planner/cluster-state/names.ts'
 
 /** Returns the hosts that were skipped by the last run that applied a cluster's spec. */
 export const hostsSkippedByLastRun = (
@@ -131,27 +130,6 @@ export const findK3sEndOfLife = ({ name, spec }: ClusterRow, now: Time): readonl
   return [finding(at < now + URGENT_MS ? 'asks' : 'note', message)]
 }
 
-/** Reports the hosts that need a reboot. That is information, not a fault. */
-export const findPendingReboots = (state: FleetState, { name, spec, resolved }: ClusterRow): Finding[] => {
-  const pending = memberHostsOf(state, resolved.roles).filter(
-    ({ facts }) => facts?.value.facts.rebootPending !== undefined,
-  )
-  if (pending.length === 0) return []
-  const hosts = formatNameList(pending.map((host) => host.name))
-  const { window, timeZone = 'UTC' } = spec.upgrade ?? {}
-  return spec.osUpdates?.reboot === 'if-needed' && window !== undefined
-    ? [notice('finding.reboot-planned', { hosts, window, timeZone }, idsOf(pending))]
-    : [notice('finding.reboot-pending', { cluster: name, hosts }, idsOf(pending))]
-}
-
-/** Reports why the spec's OS updates can't start in the open window. It becomes a warning if that lasts. */
-export const findBlockedOsUpdates = ({ tasks }: FleetState, { name }: ClusterRow, now: number): Finding[] => {
-  const failure = tasks.get('os-updates')?.failures.get(name)
-  if (failure === undefined) return []
-  const message = createMessage('finding.os-updates-blocked', { cluster: name, why: failure.message })
-  return [finding(now - failure.since < MIN_REPORTED_FAILURE_MS ? 'note' : 'asks', message)]
-}
-
 /**
  * Reports how far the next upgrade is downloaded. A failure becomes a warning once it has been repeated. It
  * belongs to no condition, so it never keeps the upgrade from starting.
@@ -159,7 +137,9 @@ export const findBlockedOsUpdates = ({ tasks }: FleetState, { name }: ClusterRow
 export const findUpgradePreparation = (state: FleetState, { name }: ClusterRow): readonly Finding[] => {
   const preparation = preparationsOf(state).get(name)
   if (preparation === undefined || preparation.downloads.size === 0) return []
-  const { version, downloads } = preparation
+  const { version, downloads, stoppedRun: run } = preparation
+  const isDenied = preparation.results.values().some((result) => result.state === 'denied')
+  if (run !== undefined) return isDenied ? [] : [notice('finding.download-repeated', { version, run })]
   const results = [...preparation.results].filter(([host]) => downloads.has(host))
   const failures = results.flatMap(([host, result]) =>
     result.state === 'failed' ? [{ host, ...result }] : [],

@@ -29,6 +29,8 @@ import { clusterActivityOf } from '../../fleet/state/activity.ts'
 // A cluster is steady while no run has touched it lately and all its hosts report on time. Its view and
 // conditions then depend on what the hosts report, and not on when.
 import { formerMembersOf } from '../../fleet/state/replaced-hosts.ts'
+import { policyHold } from '../../fleet/state/holds.ts'
+import { osRunsOf } from '../findings/os-updates.ts'
 
 /** A run excuses faults for up to two minutes after its end. This adds a minute as a margin. */
 const AFTER_RUN_MS = 180_000
@@ -124,7 +126,10 @@ const sourcesOf = (
     patchReleasesOf(state).checkedAt.has(offerKey) && patchReleasesOf(state).offers.get(offerKey),
     patchRollout && `${patchRollout.id} ${patchRollout.state}`,
     state.recentRuns.get(cluster.name),
-    ...POLICY_TASKS.map((task) => policyFailure(state, task, cluster.name)),
+    ...POLICY_TASKS.map(
+      (task) => policyFailure(state, task, cluster.name) ?? policyHold(state, task, cluster.name),
+    ),
+    osRunsOf(state).get(cluster.name),
     ...rowsOf(state, [...Object.keys(lost ?? {}), ...formerMembersOf(state, cluster).map(({ id }) => id)]),
   ]
   for (const id of members)

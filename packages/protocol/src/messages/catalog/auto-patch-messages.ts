@@ -62,7 +62,7 @@ export const AUTO_PATCH_MESSAGES = {
     fix: NO_ACTION,
   },
   'finding.patch-stopped': {
-    text: "the automatic upgrade of {cluster} to k3s {version} has stopped (run {run}), and Drover won't continue it by itself",
+    text: 'the automatic upgrade of {cluster} to k3s {version} has stopped (run {run})',
     fix: 'to finish it, run {remedy}; to give it up, set k3s.version to the earlier release and upgrade.autoPatch to false, and apply the spec',
     remedy: APPLY,
   },

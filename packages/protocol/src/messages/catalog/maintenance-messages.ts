@@ -215,6 +215,18 @@ export const MAINTENANCE_MESSAGES = {
     text: "the window of {cluster} is open, but OS updates and reboots can't start: {why}",
     fix: 'Drover tries again until the window closes; to see what is wrong: drover doctor {cluster}',
   },
+  'os-updates.ended':
+    'the window of {cluster} has closed, so its stopped run has ended; the next window tries again',
+  'finding.os-update-failed': {
+    text: 'the OS updates of {cluster} failed in run {run}: {why}',
+    fix: 'remove that cause. Drover tries again in the next window, or now with {remedy}',
+    remedy: createRemedy('upgrade os', '{cluster}'),
+  },
+  'finding.reboot-failed': {
+    text: 'the reboots of {cluster} failed in run {run}: {why}',
+    fix: 'remove that cause. Drover tries again in the next window, or now with {remedy}',
+    remedy: createRemedy('reboot', '{cluster}', '--if-needed'),
+  },
   'finding.os-updates-offline': {
     text: "the OS updates of {cluster} leave out {hosts}, which Drover can't reach",
     fix: 'when it is back, run: drover upgrade os {cluster}',

@@ -12,6 +12,10 @@ export const UPGRADE_MESSAGES = {
     text: 'the hosts download k3s {version} before the window (hosts ready: {prepared}/{total})',
     fix: NO_ACTION,
   },
+  'finding.download-repeated': {
+    text: 'run {run} continues by itself once its hosts can download k3s {version}; they try every 10 minutes',
+    fix: NO_ACTION,
+  },
   'finding.preparation-failed': {
     text: "the upgrade to k3s {version} can't be prepared on {hosts}: {why}",
     fix: 'remove that cause before the window opens; Drover tries again within an hour, and the upgrade starts in any case',

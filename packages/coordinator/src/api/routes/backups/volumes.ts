@@ -36,8 +36,9 @@ import { newPlanResponse, requireCluster } from '../helpers/lookups.ts'
 
 const MAX_AGE_MS = 60_000
 
-const describeQueued = (context: Context, cluster: ClusterRow, { mode, host }: VolumeStatus): string => {
-  const hold = backupHoldOf(context, cluster)
+const describeQueued = (context: Context, cluster: ClusterRow, status: VolumeStatus): string => {
+  const { mode, host } = status
+  const hold = backupHoldOf(context, cluster) ?? status.hold ?? null
   if (hold !== null) return `queued until ${hold}`
   const kind = volumesOf(context.state, cluster).work?.kind
   if (kind === 'check' || kind === 'prune') return `queued until restic ${kind} has ended on the coordinator`
@@ -70,6 +71,7 @@ const noteOf = (status: VolumeStatus): string | null => {
     status.state === 'pending'
   )
     return 'the claim was created again, and its backups are of the earlier one'
+  if (status.reason === null && status.hold !== undefined) return `its backups wait until ${status.hold}`
   return status.reason ?? describeWeakness(status.backups[0])
 }
 

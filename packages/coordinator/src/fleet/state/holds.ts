@@ -1,0 +1,59 @@
+// Says what holds a cluster's other work, and what frees it.
+import type { HostId } from '@drover/protocol'
+import { formatRemedies } from '@drover/protocol/health'
+import { awaitsPerson, isChangingHosts } from '../../core/run/activity.ts'
+import { continuationOf } from '../../core/run/continuation.ts'
+import { unansweredChangesOf } from '../../core/run/half-changed.ts'
+import type { PolicyTask } from '../../core/run/purpose.ts'
+import type { RunRow } from '../../store/runs.ts'
+import { clusterActivityOf, goalsOf } from './activity.ts'
+import { defineFeatureState, deleteKey } from './feature-state.ts'
+import type { FleetState } from './fleet-state.ts'
+import { hostNameOf } from './host-name.ts'
+import { isOffline } from './queries.ts'
+
+/** Cancelling the spec's run frees nothing, because its change stays in the spec. */
+const describeStoppedGoal = (state: FleetState, run: RunRow): string => {
+  const { id, cluster } = run
+  const orEnd = state.specRuns.get(cluster)?.id === id ? '' : `, or end the run with drover cancel ${id}`
+  if (!awaitsPerson(run)) return `run ${id} waits for a host that is away: bring that back${orEnd}`
+  const waits = (state.plans.get(cluster)?.waits ?? []).map(({ reason }) => reason.code)
+  return `run ${id} has stopped: continue it with ${formatRemedies([continuationOf(run, { waits })])}${orEnd}`
+}
+
+/** Says why work that may not go ahead must wait, and what frees it. */
+export const describeHold = (state: FleetState, cluster: string): string => {
+  const activity = clusterActivityOf(state, cluster)
+  const status = `(drover status ${cluster})`
+  if (activity === 'off') return `${cluster} is shut down: turn its hosts on ${status}`
+  if (activity === 'starting') return `${cluster} is starting: wait until all its hosts are on ${status}`
+  if (isChangingHosts(activity)) return `a run is changing ${cluster}: wait until that has ended ${status}`
+  const goal = goalsOf(state, cluster).at(-1)
+  if (goal === undefined) return `a host of ${cluster} is restarting: wait until it is back ${status}`
+  return activity === 'scheduled'
+    ? `run ${goal.id} waits for the window, and goes first`
+    : describeStoppedGoal(state, goal)
+}
+
+/** Returns the hosts that open goals have left half changed, each with the reason and what frees it. */
+export const hostsHeldByGoals = (state: FleetState, cluster: string): ReadonlyMap<HostId, string> =>
+  new Map(
+    goalsOf(state, cluster).flatMap((run) =>
+      [...unansweredChangesOf(run)]
+        .filter(([id]) => isOffline(state, id))
+        .map(([id, change]): [HostId, string] => [
+          id,
+          `${hostNameOf(state, id)} hasn't returned from its ${change} in run ${run.id}: bring it back, or end that run with drover cancel ${run.id}`,
+        ]),
+    ),
+  )
+
+/** What holds each policy whose work is due, by cluster name. */
+export const policyHoldsOf = defineFeatureState(
+  () => new Map<string, Partial<Record<PolicyTask, string | undefined>>>(),
+  { onClusterDeleted: deleteKey },
+)
+
+/** Unlike a policy's failure, a hold needs no attention by itself, and delays nothing once it is over. */
+export const policyHold = (state: FleetState, task: PolicyTask, cluster: string): string | undefined =>
+  policyHoldsOf(state).get(cluster)?.[task]
