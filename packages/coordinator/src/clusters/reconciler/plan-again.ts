@@ -1,5 +1,5 @@
 // A run's plan is out of date once another run has gone first.
-import { createMessage, type Plan, type ResolvedConfig } from '@drover/protocol'
+import { createMessage, type Plan } from '@drover/protocol'
 import { reviewNewPlan } from '../../core/reconciler/review-new-plan.ts'
 import { appliesSpec } from '../../core/run/purpose.ts'
 import { isRunActive, transitionRun } from '../../core/run/run.ts'
@@ -15,13 +15,6 @@ import { readPlan } from '../../store/plans.ts'
 import { type RequestRow, withdrawRequest } from '../../store/requests.ts'
 import type { RunRow } from '../../store/runs.ts'
 import { createRequestPlan } from '../plans/create-plan.ts'
-
-/** A run that applies the spec also does what an upkeep has left, and doesn't end with that. */
-const resolvedFor = ({ kind }: RunRow, resolved: ResolvedConfig): ResolvedConfig => {
-  if (resolved.upkeep === undefined || !appliesSpec(kind)) return resolved
-  const { isAlone: _isAlone, ...upkeep } = resolved.upkeep
-  return { ...resolved, upkeep }
-}
 
 /** The run would otherwise serve a recovery that a person has cancelled. */
 const withdrawCancelledRecovery = (state: FleetState, { cluster, kind }: RunRow): readonly RequestRow[] =>
@@ -46,17 +39,17 @@ const findObjection = (
 export const planAgain = async (context: CommitDeps & PlanningDeps, name: string): Promise<void> => {
   const { db, state } = context
   const run = openRunOf(state, name)
-  const stored = state.clusters.get(name)
-  if (run?.changedHosts === undefined || !isRunActive(run) || stored === undefined) return
+  const cluster = state.clusters.get(name)
+  if (run?.changedHosts === undefined || !isRunActive(run) || cluster === undefined) return
   const { planId, approvedPlanId = planId } = run
   const first = await readPlan(db, approvedPlanId)
-  const cluster = { ...stored, resolved: resolvedFor(run, stored.resolved) }
   const requests = openRequests(state, name).filter(({ id }) => first.requests.includes(id))
   const { row, plan } = await createRequestPlan(context, {
     cluster,
     requests,
     by: run.approvedBy,
     isDryRun: true,
+    ...(run.kind === 'upkeep' && { isUpkeep: true }),
   })
   const why = findObjection(state, { run, cluster }, { plan, approved: [first, await readPlan(db, planId)] })
   const event = { at: context.now(), cluster: name, run: run.id }
