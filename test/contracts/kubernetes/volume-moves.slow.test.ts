@@ -14,6 +14,9 @@ import {
   useKubernetesVolumeSite,
 } from './volume-site.ts'
 
+/** A scheduled backup would count among the steps of a move. */
+const UNSCHEDULED = 'volumeBackups: false\n'
+
 describe.runIf(canRunVolumeSite('moves'))('a move', () => {
   const world = useKubernetesVolumeSite()
   const { site, run, deploy, placeOf } = world
@@ -36,7 +39,7 @@ describe.runIf(canRunVolumeSite('moves'))('a move', () => {
       { ...workload, metadata: { name: 'metrics', ownerReferences } },
       ...application('wiki'),
     ])
-    await site.apply('')
+    await site.apply(UNSCHEDULED)
     const text = await run('volume move home --from node-2 --yes --wait', 1)
     expect(volumeSteps()).toEqual([])
     expect(text).toContain(
@@ -58,7 +61,7 @@ describe.runIf(canRunVolumeSite('moves'))('a move', () => {
       { name: 'recordings', hostPath: { path: '/srv/recordings', type: 'DirectoryOrCreate' } },
     ]
     await deploy(application('house', { volumes }))
-    await site.apply('')
+    await site.apply(UNSCHEDULED)
     const loss = await run('what-if node-2')
     expect([
       loss.includes('hostPath /srv/recordings of Deployment default/house'),
@@ -77,7 +80,7 @@ describe.runIf(canRunVolumeSite('moves'))('a move', () => {
     const term = { labelSelector: { matchLabels: { app: 'cache' } }, topologyKey: 'kubernetes.io/hostname' }
     const affinity = { podAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [term] } }
     await deploy([...application('cache'), ...application('web', { affinity })])
-    await site.apply('')
+    await site.apply(UNSCHEDULED)
     expect(await run('volume move home default/web --yes', 1)).toContain("wouldn't fit")
     await world.cluster.apply(application('cache', { nodeName: 'node-2' }))
     expect(await run('volume move home default/cache --yes', 3)).toContain('has nodeName: node-2')
@@ -95,7 +98,7 @@ describe.runIf(canRunVolumeSite('moves'))('a move', () => {
       await world.cluster.apply([...application('wiki'), claimOf('exports'), cronJobWith({})])
       await world.cluster.kubectl('create job now --from=cronjob/export')
     })
-    await site.apply('')
+    await site.apply(UNSCHEDULED)
     const isSuspended = async () =>
       (await world.cluster.kubectl('get cronjob export -o jsonpath={.spec.suspend}')) === 'true'
     const finishJob = async () => {
@@ -120,7 +123,7 @@ describe.runIf(canRunVolumeSite('moves'))('a move', () => {
 
   it('keeps hard links and holes of the files that change between its two copies', async () => {
     await deploy(application('images'))
-    await site.apply('')
+    await site.apply(UNSCHEDULED)
     const sh = (cwd: string, script: string) => execFileSync('sh', ['-ec', script], { cwd, encoding: 'utf8' })
     const old = (await placeOf('images')).folder
     sh(
@@ -138,7 +141,7 @@ describe.runIf(canRunVolumeSite('moves'))('a move', () => {
 
   it("fails if a client that was ready doesn't come back", async () => {
     await deploy([...application('wiki'), deploymentOf('client', podSpecOf('client', []))])
-    await site.apply('')
+    await site.apply(UNSCHEDULED)
     site.before = async ({ kind }) => {
       const pods =
         kind === 'workload.stop' ? await world.cluster.list<Pod>(`${PODS}?labelSelector=app%3Dclient`) : []
