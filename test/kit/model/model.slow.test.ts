@@ -5,6 +5,7 @@ import { OUTDATED_SEQUENCES } from './outdated-sequences.ts'
 import { RARE_SEQUENCES } from './rare-sequences.ts'
 import { checkSeed, runSequence } from './sequences.ts'
 import { ModelSite } from './site.ts'
+import { UNFINISHED_SEQUENCES } from './unfinished-sequences.ts'
 
 const COUNT = Number(process.env['DROVER_MODEL_SEQUENCES'] ?? 500)
 
@@ -17,9 +18,12 @@ describe.each([...Map.groupBy(SEEDS, hostSeedOf)])(
     beforeAll(async () => void (template = await ModelSite.createTemplate(hostSeed)))
     afterAll(() => template.removeTemplate())
 
-    it.each(Object.entries({ ...RARE_SEQUENCES, ...OUTDATED_SEQUENCES }))('%s', async (_, steps) => {
-      expect(await runSequence(template, steps)).toBeNull()
-    })
+    it.each(Object.entries({ ...RARE_SEQUENCES, ...OUTDATED_SEQUENCES, ...UNFINISHED_SEQUENCES }))(
+      '%s',
+      async (_, steps) => {
+        expect(await runSequence(template, steps)).toBeNull()
+      },
+    )
 
     it("a drill is skipped if the host with the backup's copy goes off", async () => {
       const broken = await runSequence(

@@ -7,7 +7,7 @@ import { resolveConfig } from '../core/planner/resolve/resolve-config.ts'
 import type { FleetState } from '../fleet/state/fleet-state.ts'
 import { buildPlannerView, type HostScope } from '../fleet/state/planner-view.ts'
 import { isHostOnline, memberHostsOf, serverIdsIn } from '../fleet/state/queries.ts'
-import { knownMemberListOf } from '../fleet/state/quorum.ts'
+import { quorumOfCluster } from '../fleet/state/quorum.ts'
 import { withHostIncarnation } from '../hosts/orders/host-incarnation.ts'
 import type { ClusterRow } from '../store/clusters.ts'
 
@@ -33,7 +33,7 @@ export const tryApply = (
     incarnation: before.incarnation,
     artifacts: before.artifacts,
     followsAddresses: true,
-    memberList: knownMemberListOf(state, cluster, at),
+    quorum: quorumOfCluster(state, cluster, at),
     // Where a log ends only decides which server goes first.
     etcdLogs: Object.fromEntries(reporting.map((id) => [id, { term: 0, index: 0 }])),
   })

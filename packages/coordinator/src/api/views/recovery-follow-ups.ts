@@ -1,4 +1,4 @@
-import { compareNames, type CoordinatorRecovery, quorumOf, remedyFor, isBelowFloor } from '@drover/protocol'
+import { compareNames, type CoordinatorRecovery, remedyFor, isBelowFloor } from '@drover/protocol'
 import { isFetchingArtifacts } from '../../backups/targets/sync-artifacts.ts'
 import type { Context } from '../../fleet/context.ts'
 import { suggestRestoreHost } from '../../backups/snapshots/restore-candidates.ts'
@@ -6,13 +6,15 @@ import { missingArtifactMessage } from '../../core/planner/upgrade/check-lost-fi
 import { isInCache } from '../../hosts/releases/artifact-cache.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { memberHostsOf } from '../../fleet/state/queries.ts'
+import { quorumOfCluster } from '../../fleet/state/quorum.ts'
+import { canRegainQuorum } from '../../core/quorum/judge-quorum.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
 import { isDbRestoreUnconfirmed, isRehearsal } from '../../fleet/state/recovery.ts'
 import { readArtifacts } from '../../store/artifacts.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import { isGivenUp } from '../../fleet/state/replaced-hosts.ts'
 
-export type FollowUpDeps = Pick<Context, 'state' | 'db' | 'dataDir' | 'settings'>
+export type FollowUpDeps = Pick<Context, 'state' | 'db' | 'dataDir' | 'settings' | 'now'>
 
 type FollowUps = Pick<
   CoordinatorRecovery,
@@ -38,7 +40,7 @@ const sortedHosts = ({ hosts }: FleetState): readonly HostRow[] =>
     .filter(({ state }) => state === 'active')
     .toSorted((a, b) => compareNames(a.name, b.name))
 
-const lostClustersOf = (state: FleetState): FollowUps['lostClusters'] => {
+const lostClustersOf = ({ state, now }: FollowUpDeps): FollowUps['lostClusters'] => {
   const taken = new Set<string>()
   return [...state.clusters.values()].flatMap((row): NonNullable<FollowUps['lostClusters']> => {
     const {
@@ -50,7 +52,7 @@ const lostClustersOf = (state: FleetState): FollowUps['lostClusters'] => {
       .filter((host) => isMissing(state, host))
       .map(({ name }) => name)
       .toSorted(compareNames)
-    if (servers.length === 0 || all.length - servers.length >= quorumOf(all.length)) return []
+    if (servers.length === 0 || canRegainQuorum(quorumOfCluster(state, row, now()))) return []
     const restore = `drover restore ${cluster} --latest`
     if (servers.length < all.length)
       return [{ cluster, servers, command: `${restore} --without ${servers.join(' ')}` }]
@@ -97,7 +99,7 @@ export const recoveryFollowUps = async (context: FollowUpDeps): Promise<FollowUp
       servers: servers.map((id) => hostNameOf(state, id)).toSorted(compareNames),
       needed,
     })),
-    lostClusters: lostClustersOf(state),
+    lostClusters: lostClustersOf(context),
     missingHosts: missingHostsOf(context),
     missingArtifacts: await missingArtifactsOf(context),
   }

@@ -1,4 +1,4 @@
-import { type HostId, createMessage } from '@drover/protocol'
+import { createMessage } from '@drover/protocol'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import { readRuns } from '../../store/runs.ts'
@@ -7,6 +7,8 @@ import { flappingDisconnectTimes } from '../../hosts/sessions/flapping.ts'
 import { livenessSeenByCluster } from '../../clusters/confirmed-node.ts'
 import { planAndAutoApprove, type PolicyDeps } from './auto-approve.ts'
 import { planHostReplacement } from '../../clusters/replace-host.ts'
+import { canRegainQuorum, hasVote } from '../../core/quorum/judge-quorum.ts'
+import { quorumOfCluster } from '../../fleet/state/quorum.ts'
 import { serverIdsIn } from '../../fleet/state/queries.ts'
 import { hostsHeldByGoals } from '../../fleet/state/holds.ts'
 
@@ -26,20 +28,21 @@ const parseDurationMs = (after: string): number =>
 /** A server and how many minutes it has been unreachable. */
 type DeadServer = { readonly host: HostRow; readonly minutes: number }
 
-/** Returns the cluster's servers, except those that are leaving. */
-const activeServersOf = ({ resolved: { roles, leaving = [] } }: ClusterRow): readonly HostId[] =>
-  serverIdsIn(roles).filter((id) => !leaving.includes(id))
-
 /**
  * Returns the offline server only if all others are connected. Otherwise the fault could be in the network
  * path to them. A server that Drover is rebooting or has powered off is expected to be offline.
  */
 const onlyOfflineServer = ({ state, now }: PolicyDeps, cluster: ClusterRow): HostRow | null => {
-  const servers = activeServersOf(cluster)
-  const [offline, ...more] = servers.filter((id) => state.live.get(id)?.online !== true)
+  const { roles, leaving = [], lost = {} } = cluster.resolved
+  const absent = serverIdsIn(roles).filter(
+    (id) => state.live.get(id)?.online !== true && lost[id] === undefined,
+  )
+  if (absent.length === 0) return null
+  const quorum = quorumOfCluster(state, cluster, now())
+  const [offline, ...more] = absent.filter((id) => hasVote(quorum, id) || !leaving.includes(id))
   return offline === undefined ||
     more.length > 0 ||
-    servers.length < 3 ||
+    !canRegainQuorum(quorum) ||
     isAbsenceExpected(state, offline, now())
     ? null
     : (state.hosts.get(offline) ?? null)

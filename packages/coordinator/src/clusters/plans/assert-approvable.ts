@@ -12,6 +12,8 @@ import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { assertSecretsStored } from './plan-secrets.ts'
 import { hostsInPlan } from './create-plan.ts'
 import { withRemovalFacts } from '../maintenance/maintenance-facts.ts'
+import { reportedIncarnationOf } from '../../hosts/orders/host-incarnation.ts'
+import { openOrders } from '../open-orders.ts'
 import { buildPlannerInput } from '../planner-input.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
 import { mayGoAhead } from '../../fleet/state/activity.ts'
@@ -84,12 +86,24 @@ export const assertStillValid = async (context: Deps, { id }: PlanRow, plan: Pla
   try {
     await assertSecretsStored(context, plan)
     assertHostsAvailable(context, plan)
+    assertRestoreNotBegun(context, plan)
     assertSameActions(context, plan)
   } catch (error) {
     if (error instanceof DroverError && error.code === 'forecast.stale')
       await commit(context, { stalePlans: [id] })
     throw error
   }
+}
+
+/** A plan that abandons a restore has the incarnation from before it. */
+const assertRestoreNotBegun = ({ state }: Deps, { cluster, resolved }: Plan): void => {
+  const stored = state.clusters.get(cluster)?.resolved
+  if (stored === undefined || stored.incarnation <= resolved.incarnation) return
+  if (
+    reportedIncarnationOf(state, cluster, stored.seed) > resolved.incarnation ||
+    openOrders(state, cluster).some(({ kind }) => kind === 'k3s.restore')
+  )
+    throw new DroverError('forecast.stale', `the restore of ${cluster} has begun since this plan was made`)
 }
 
 const assertHostsAvailable = (context: Deps, plan: Plan): void => {

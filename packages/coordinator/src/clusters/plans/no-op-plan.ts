@@ -38,6 +38,8 @@ export const isNoOpPlan = (state: FleetState, plan: Plan): boolean => {
   const cluster = state.clusters.get(plan.cluster)
   if (cluster === undefined) return true
   if (endsStoppedRun(state, plan) || recordsNewHost(cluster.resolved, plan.resolved)) return false
+  // The plan abandons a restore.
+  if (plan.resolved.incarnation < cluster.resolved.incarnation) return false
   // Both executing a deletion and withdrawing a pending one need approval.
   if (openRequests(state, cluster.name).some(({ kind }) => kind === 'delete-cluster')) return false
   if (!haveSameRevisions(cluster.resolved.secrets, plan.resolved.secrets)) return false

@@ -1,7 +1,7 @@
 import type { ClusterSpec, HostId, RaftPosition } from '@drover/protocol'
-import { membersToMoveTogether } from '../../core/planner/membership/members-to-move.ts'
+import { mustClusterMove } from '../../core/planner/membership/must-cluster-move.ts'
 import type { OperationDeps } from '../../fleet/context.ts'
-import { knownMemberListOf } from '../../fleet/state/quorum.ts'
+import { quorumOfCluster } from '../../fleet/state/quorum.ts'
 import { buildPlannerView } from '../../fleet/state/planner-view.ts'
 import { inspectingServersOf, inspectServer } from '../../hosts/queries/inspect-cluster.ts'
 import type { HostRow } from '../../store/hosts.ts'
@@ -22,9 +22,8 @@ export const readEtcdLogs = async (
   if (cluster?.resolved.etcd === undefined) return undefined
   const now = context.now()
   const view = buildPlannerView(state, { cluster: cluster.name, hosts: 'members', now })
-  const input = { previous: cluster.resolved, view, memberList: knownMemberListOf(state, cluster, now) }
-  if (membersToMoveTogether(input, previewResolvedConfig(context, spec, 'members').node) === null)
-    return undefined
+  const input = { previous: cluster.resolved, view, quorum: quorumOfCluster(state, cluster, now) }
+  if (!mustClusterMove(input, previewResolvedConfig(context, spec, 'members').node)) return undefined
   const asked = inspectingServersOf(context, cluster).map(
     async (server) => [server.id, await readLog(context, server)] as const,
   )

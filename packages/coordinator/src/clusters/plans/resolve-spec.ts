@@ -31,7 +31,7 @@ import { readGoal } from './read-goal.ts'
 import { withSecretRevisions } from './plan-secrets.ts'
 import { checkLostFiles } from '../../core/planner/upgrade/check-lost-files.ts'
 import { findArtifacts } from '../../hosts/releases/find-artifacts.ts'
-import { knownMemberListOf } from '../../fleet/state/quorum.ts'
+import { quorumOfCluster } from '../../fleet/state/quorum.ts'
 
 /** The spec to plan, who requested the plan and from which address, and which hosts it may use. */
 export type PlanRequest = Pick<ResolveInput, 'etcdLogs' | 'isRestore'> & {
@@ -107,7 +107,7 @@ export const resolveSpec = async (
     ...startingPoint(context, cluster, renumbered.previous),
     ...(cluster === undefined
       ? {}
-      : { approved: cluster.spec, memberList: knownMemberListOf(context.state, cluster, context.now()) }),
+      : { approved: cluster.spec, quorum: quorumOfCluster(context.state, cluster, context.now()) }),
     ...(options.isAdoption === true ? { isAdoption: true } : {}),
     goal: options.isRestore === true ? undefined : goal,
     followsAddresses: options.followsAddresses,

@@ -36,8 +36,8 @@ import { findLostServers, restoreFindings, type RestoreOptions } from './restore
 import { withSnapshotK3sVersion } from './restore-k3s-version.ts'
 import { wantsEncryption } from '../../core/planner/desired-state/secrets-encryption.ts'
 import { parsePlanRow, readPlanIds, readPlanRow } from '../../store/plans.ts'
-import { hostNameOf } from '../../fleet/state/host-name.ts'
-import { memberIdsIn } from '../../fleet/state/queries.ts'
+import { hostNameOf, nodeNameOfHost } from '../../fleet/state/host-name.ts'
+import { isHostOnline, memberIdsIn, serverHostsOf } from '../../fleet/state/queries.ts'
 import { noteVolumesOfRestore } from '../volumes/backup-notes.ts'
 import { planClaims } from '../../backups/recovery/plan-claims.ts'
 import { isRehearsal } from '../../fleet/state/recovery.ts'
@@ -201,6 +201,25 @@ type PreparedRestore = {
   readonly snapshot: Snapshot
 }
 
+/**
+ * A restore in place keeps the lost servers as members, and removing one would remove the Node of its
+ * successor.
+ */
+const assertNoPredecessor = ({ state }: OperationDeps, { resolved }: ClusterRow, seed: HostId): void => {
+  const { roles, node, lost = {} } = resolved
+  const absent = serverHostsOf(state, roles).filter((host) => !isHostOnline(state, host))
+  const old = absent.find(
+    (host) =>
+      Object.hasOwn(lost, host.id) &&
+      (node[host.id]?.ip === node[seed]?.ip || nodeNameOfHost(resolved, host) === hostNameOf(state, seed)),
+  )
+  if (old !== undefined)
+    throw new DroverError(
+      'resource.conflict',
+      `${hostNameOf(state, seed)} has yet to take the place of ${old.name}: to restore the cluster there, run drover replace host ${absent.map(({ name }) => name).join(' ')}`,
+    )
+}
+
 const restoreInPlace = async (
   context: OperationDeps,
   cluster: ClusterRow,
@@ -208,6 +227,7 @@ const restoreInPlace = async (
 ): Promise<PreparedRestore> => {
   const chosen = await chooseSnapshot(context, cluster, { name: options.snapshot, earlier: options.earlier })
   const { snapshot, seed } = chosen
+  assertNoPredecessor(context, cluster, seed)
   const fetch = chosen.fetch ?? intactBackupOf(context.state, snapshot)
   const ifConnected = 'it is stopped and joins again like the others'
   const without = (options.without ?? [])

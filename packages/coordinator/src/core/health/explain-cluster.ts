@@ -2,7 +2,7 @@ import type { CauseFix, HostConditionType } from '@drover/protocol'
 import { type LostWorkload, OCCUPIED_REASONS } from '@drover/protocol/summary'
 import { hostThatStopped } from './outage.ts'
 import type { ConditionInput, EvaluatedMember } from './input.ts'
-import { damagedDatastoreFix, outageOf } from './quorum.ts'
+import { damagedDatastoreFix, LOST_DATA, outageOf } from './quorum.ts'
 import {
   asEffectOf,
   type ClusterVerdicts,
@@ -61,7 +61,6 @@ const DISCONNECTED: ReadonlySet<string> = new Set([
   'HostNotResponding',
   ...OCCUPIED_REASONS,
 ])
-const LOST_DATA: ReadonlySet<string> = new Set(['DatastoreDamaged', 'EtcdDataDamaged', 'DatastoreLost'])
 /** The DNS check finds these, but they are faults of the host's own network. */
 const NO_SERVICES: ReadonlySet<string> = new Set(['ServiceRulesMissing', 'ServiceRouteMissing'])
 

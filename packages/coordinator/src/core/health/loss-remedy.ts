@@ -1,7 +1,7 @@
 // Chooses the one command for a cluster whose unreachable hosts never return.
 import type { HostId, Role } from '@drover/protocol'
 import { createRemedy, type Remedy } from '@drover/protocol/health'
-import { canRegainQuorum, countVoters, type Quorum } from '../quorum/judge-quorum.ts'
+import { canRegainQuorum, countVoters, hasVote, type Quorum } from '../quorum/judge-quorum.ts'
 
 export type Absence = {
   readonly cluster: string
@@ -51,11 +51,10 @@ const restoreWithout = ({ cluster, members, quorum }: Absence, hosts: readonly s
     hosts,
     remedy: createRemedy('restore', cluster, '--latest', ...options),
   })
-  if (servers.some(({ id, hasMoved }) => !hasMoved && quorum.voters.some(({ host }) => host === id)))
+  if (servers.some(({ id, hasMoved }) => !hasMoved && hasVote(quorum, id)))
     return restore('--without', ...hosts)
   const moved = servers.find(({ hasMoved }) => hasMoved)
-  if (moved !== undefined) return restore('--onto', moved.name)
-  return servers.length === 0 ? replace(hosts) : restore('--without', ...hosts)
+  return moved === undefined ? replace(hosts) : restore('--onto', moved.name)
 }
 
 /** Returns the command that gives the lost servers up, together with the writes since the last snapshot. */

@@ -1,7 +1,7 @@
 import type { CauseFix } from '@drover/protocol'
 import { APPLY, RESTORE_LATEST } from '@drover/protocol/health'
 import { formatNameList, utcTimeFormatter } from '@drover/protocol/summary'
-import { countVoters, type Quorum } from '../quorum/judge-quorum.ts'
+import { canRegainQuorum, countVoters, hasVote, type Quorum } from '../quorum/judge-quorum.ts'
 import { verdictOfFindings } from './finding-verdicts.ts'
 import type { ConditionInput, EvaluatedMember } from './input.ts'
 import {
@@ -21,6 +21,12 @@ export const SYMPTOMS_OF_LOST_QUORUM: ReadonlySet<string> = new Set([
   'StartStalled',
   'CrashLoop',
   'K3sExited',
+])
+
+export const LOST_DATA: ReadonlySet<string> = new Set([
+  'DatastoreDamaged',
+  'EtcdDataDamaged',
+  'DatastoreLost',
 ])
 
 export const namesOf = (hosts: readonly EvaluatedMember[]): readonly string[] =>
@@ -44,7 +50,7 @@ type Absentee = EvaluatedMember & { readonly isVoter: boolean; readonly cause: V
 
 const absenteesOf = (servers: readonly EvaluatedMember[], quorum: Quorum): readonly Absentee[] =>
   servers.flatMap(({ member, verdicts }) => {
-    const isVoter = quorum.voters.some(({ host }) => host === member.id)
+    const isVoter = hasVote(quorum, member.id)
     const isExpected = isVoter || member.facts.k3s?.wasActive === true
     const cause = outageOf(verdicts) ?? [verdicts.EtcdMemberHealthy].find(isFalse)
     return isExpected && quorum.standings.get(member.id) !== 'voting'
@@ -52,10 +58,11 @@ const absenteesOf = (servers: readonly EvaluatedMember[], quorum: Quorum): reado
       : []
   })
 
-const lostQuorumFix = (gone: readonly Absentee[], { hasRestorePoint }: ConditionInput): CauseFix => {
+const lostQuorumFix = (gone: readonly Absentee[], { hasRestorePoint, quorum }: ConditionInput): CauseFix => {
   if (gone.length === 0)
     return { advice: 'let the servers reach each other; `drover check network {cluster}` tests the paths' }
   const names = formatNameList(namesOf(gone))
+  if (canRegainQuorum(quorum)) return { advice: `bring ${names} back, and no write is lost` }
   if (!hasRestorePoint) return { advice: `bring ${names} back, because there is no snapshot to restore` }
   return {
     advice: `bring ${names} back. If that is impossible, make sure that k3s stays off there`,
@@ -114,13 +121,19 @@ export const quorumVerdict = (servers: readonly EvaluatedMember[], input: Condit
 }
 
 /** Returns the remedy for a server whose datastore is damaged, which depends on who else has the data. */
-export const damagedDatastoreFix = (quorum: Verdict, { hasRestorePoint, etcd }: ConditionInput): CauseFix => {
-  if (etcd !== null && etcd.voters > 1 && quorum.reason !== 'QuorumLost')
+export const damagedDatastoreFix = (
+  verdict: Verdict,
+  { hasRestorePoint, etcd, quorum }: ConditionInput,
+): CauseFix => {
+  if (etcd !== null && etcd.voters > 1 && verdict.reason !== 'QuorumLost')
     return {
       advice:
         'copy what you need from its local volumes and run `sudo k3s-uninstall.sh` on {host}, which lets it rejoin with the data of the other servers',
       remedy: APPLY,
     }
+  const unfit = countVoters(quorum, 'unfit')
+  if (unfit > 0 && quorum.voters.length - unfit >= quorum.needed)
+    return { advice: 'first bring the other servers back, because they have every write' }
   return hasRestorePoint
     ? { remedy: RESTORE_LATEST }
     : {

@@ -1,6 +1,6 @@
 // After a short power cut, no host is away for long enough to alert, and k3s gets minutes to start. The
 // applications are down meanwhile, so such a start has an alert of its own.
-import { MINUTE_MS, quorumOf, type Time } from '@drover/protocol'
+import { MINUTE_MS, type Time } from '@drover/protocol'
 import { formatNameList, type Summary, utcTimeFormatter } from '@drover/protocol/summary'
 
 /** With the alert's own delay, a cluster has a minute to start. */
@@ -21,7 +21,8 @@ export const isStartUnderWay = ({ at }: UnplannedBoot, summaries: readonly Summa
 }
 
 type Start = {
-  readonly servers: number
+  /** How many voters etcd can do without. */
+  readonly spare: number
   readonly boots: readonly UnplannedBoot[]
   /** The cluster's summary that says which check it is waiting for. */
   readonly waiting: Summary
@@ -31,9 +32,9 @@ type Start = {
  * Returns the alert for a cluster that is still starting, if so many servers have booted that its API was
  * down.
  */
-export const unplannedRestartAlertOf = ({ servers, boots, waiting }: Start, now: Time): Summary | null => {
+export const unplannedRestartAlertOf = ({ spare, boots, waiting }: Start, now: Time): Summary | null => {
   const since = Math.min(...boots.map(({ at }) => at))
-  if (servers - boots.length >= quorumOf(servers) || now - since < START_GRACE_MS) return null
+  if (boots.length <= spare || now - since < START_GRACE_MS) return null
   const about = boots.map(({ host }) => host)
   const cluster = String(waiting.cluster)
   return {

@@ -2,19 +2,19 @@ import { expect, it } from 'vitest'
 import { canRegainQuorum, isQuorumMoving, judgeQuorum } from './judge-quorum.ts'
 
 /**
- * Takes the servers a, b, c and so on. A suffix says that one has `moved`, is `joining`, has `old` data or is
- * declared `lost`.
+ * Takes the servers a, b, c and so on. A suffix says that one has `moved`, is `joining`, has `old` data, was
+ * `removed` or is declared `lost`.
  */
 const serversOf = (states: string) =>
   states.split(' ').map((state, at) => {
     const [k3s, suffix] = state.split('+')
-    const change = suffix === 'joining' ? suffix : null
     return {
       id: 'abcde'[at],
       k3s,
       incarnation: suffix === 'old' ? 1 : 2,
       hasMoved: suffix === 'moved',
-      change,
+      isJoining: suffix === 'joining',
+      isListed: suffix === 'removed' ? false : null,
       isGivenUp: suffix === 'lost',
     }
   })
@@ -65,9 +65,18 @@ it('without a list of this incarnation, the servers that have its data are the v
   expect([...quorum.standings.values()]).toEqual(['waiting', 'old-data', 'old-data'])
 })
 
+it('without a list, a server that etcd has removed is no voter', () => {
+  expect(judgeQuorum(serversOf('starting unfit+removed'), null)).toMatchObject({
+    voters: [{ host: 'a' }],
+    needed: 1,
+  })
+})
+
 it.each([
   ['down down offline', true],
   ['starting offline offline', false],
+  ['starting unfit offline', false],
+  ['starting unfit down', true],
 ])('the connected ones of the servers %s can regain a quorum: %s', (states, expected) => {
   expect(canRegainQuorum(judgeQuorum(serversOf(states), listOf('abc')))).toBe(expected)
 })
@@ -85,6 +94,7 @@ it.each([
   ['down+moved starting starting', 'abc', false],
   ['down+moved starting offline', 'abc', true],
   ['down+moved down+moved starting', 'abc', true],
+  ['down+moved starting unfit', 'abc', true],
   ['down offline offline', 'abc', false],
 ])('with the servers %s and the list %s, the whole cluster has to move: %s', (states, list, expected) => {
   expect(isQuorumMoving(judgeQuorum(serversOf(states), listOf(list)))).toBe(expected)

@@ -1,19 +1,23 @@
-// Judges a cluster's quorum, for everything that describes it or chooses a remedy. The planner's invariants and
-// the Drover agent count for themselves, so that a mistake here can't make a step unsafe.
+// Counts etcd's members and votes for plans, advice and alerts, from what hosts and etcd have confirmed. The
+// planner's invariants and the Drover agent count for themselves, so that a mistake here can't make a step unsafe.
 import { type HostId, quorumOf, type Time } from '@drover/protocol'
 
 export type ServerReport = {
   readonly id: HostId
   /**
    * `offline`: it has no fresh report. `down`: its k3s is stopped, or fails for a reason of its own.
-   * `starting`: its k3s runs and doesn't vote, or exits because it finds no quorum.
+   * `starting`: its k3s runs and doesn't vote, or exits because it finds no quorum. `unfit`: its data is gone
+   * or damaged, or etcd has removed it, so it can only join anew.
    */
-  readonly k3s: 'offline' | 'down' | 'starting' | 'voting'
+  readonly k3s: 'offline' | 'unfit' | 'down' | 'starting' | 'voting'
   /** The incarnation of its data, or null if it has none. */
   readonly incarnation: number | null
   readonly hasMoved: boolean
-  readonly change: 'joining' | 'leaving' | null
-  /** An approved plan has declared it lost, and may have removed its etcd member. */
+  /** Its k3s has yet to come up with that data. */
+  readonly isJoining: boolean
+  /** Whether etcd has it as a voter, if that is known without the whole list. */
+  readonly isListed: boolean | null
+  /** It was declared permanently lost, and its etcd member may have been removed since. */
   readonly isGivenUp: boolean
 }
 
@@ -35,7 +39,7 @@ export type MemberList = {
  * - `silent`: neither the coordinator nor a voter hears from it, so it may be running.
  * - `old-data`: its data predates the cluster's last restore or move.
  */
-type Standing = 'voting' | 'waiting' | 'down' | 'silent' | 'moved' | 'joining' | 'leaving' | 'old-data'
+type Standing = 'voting' | 'waiting' | 'down' | 'silent' | 'moved' | 'joining' | 'unfit' | 'old-data'
 
 type Voter = { readonly host: HostId | undefined; readonly standing: Standing }
 
@@ -57,17 +61,21 @@ export type Quorum = {
 const standingOf = (server: ServerReport, listed: MemberList['members'][number] | undefined): Standing => {
   if (server.k3s === 'voting') return 'voting'
   if (server.k3s === 'offline') return listed?.isReached === true ? 'voting' : 'silent'
+  if (server.k3s === 'unfit') return 'unfit'
   if (server.hasMoved) return 'moved'
   // Only the list can say whether such a server has a vote.
-  if (server.change !== null && listed?.isLearner !== false) return server.change
+  if (server.isJoining && listed?.isLearner !== false) return 'joining'
   return server.k3s === 'down' ? 'down' : 'waiting'
 }
 
 /** Without a list, a server counts once it has run. The stored report of an offline one may predate that. */
-const mayHaveVote = ({ k3s, incarnation, change }: ServerReport, current: number): boolean =>
-  incarnation === null
-    ? k3s === 'offline' && current > 0
-    : incarnation === current && (change !== 'joining' || k3s === 'voting')
+const mayHaveVote = ({ k3s, incarnation, isJoining, isListed }: ServerReport, current: number): boolean => {
+  if (k3s === 'voting' && incarnation === current) return true
+  return (
+    isListed ??
+    (incarnation === null ? k3s === 'offline' && current > 0 : incarnation === current && !isJoining)
+  )
+}
 
 /** A successor joins only after the lost server's member is removed, so the two never both have a vote. */
 const assumedVotersOf = (servers: readonly ServerReport[], current: number): readonly ServerReport[] => {
@@ -79,11 +87,14 @@ const assumedVotersOf = (servers: readonly ServerReport[], current: number): rea
 export const countVoters = ({ voters }: Pick<Quorum, 'voters'>, ...standings: readonly Standing[]): number =>
   voters.filter(({ standing }) => standings.includes(standing)).length
 
+export const hasVote = ({ voters }: Pick<Quorum, 'voters'>, id: HostId): boolean =>
+  voters.some(({ host }) => host === id)
+
 const stateOf = (voters: readonly Voter[], hasLeader: boolean): Quorum['state'] => {
   const needed = quorumOf(voters.length)
   const count = (...standings: readonly Standing[]): number => countVoters({ voters }, ...standings)
   // A voter's report may be a few seconds older than another server's news that it is down.
-  if (hasLeader && voters.length - count('down', 'moved') >= needed) return 'held'
+  if (hasLeader && voters.length - count('down', 'unfit', 'moved') >= needed) return 'held'
   return count('silent') >= needed && count('waiting') === 0 ? 'unknown' : 'lost'
 }
 
@@ -124,11 +135,11 @@ export const judgeQuorum = (servers: readonly ServerReport[], known: MemberList 
 }
 
 /**
- * Whether a quorum is possible without the silent servers. Otherwise only they, or a snapshot, can bring it
- * back.
+ * Whether the connected voters have every acknowledged write. Otherwise only the silent ones, or a snapshot,
+ * can bring the cluster back.
  */
 export const canRegainQuorum = (quorum: Quorum): boolean =>
-  quorum.state === 'held' || quorum.voters.length - countVoters(quorum, 'silent') >= quorum.needed
+  quorum.state === 'held' || quorum.voters.length - countVoters(quorum, 'silent', 'unfit') >= quorum.needed
 
 /**
  * Whether too few voters are known to keep their address for a quorum. While there is one, a silent voter
@@ -138,7 +149,7 @@ export const isQuorumMoving = (
   { state, voters, needed }: Quorum,
   isMoving: (voter: Voter) => boolean = ({ standing }) => standing === 'moved',
 ): boolean => {
-  const doubtful: readonly Standing[] = state === 'held' ? [] : ['silent', 'joining', 'leaving']
+  const doubtful: readonly Standing[] = state === 'held' ? [] : ['silent', 'joining', 'unfit']
   const staying = voters.filter((voter) => !isMoving(voter) && !doubtful.includes(voter.standing))
   return voters.some(isMoving) && staying.length < needed
 }

@@ -14,7 +14,7 @@ import {
   type Quorum,
   type ServerReport,
 } from '../../core/quorum/judge-quorum.ts'
-import { SYMPTOMS_OF_LOST_QUORUM } from '../../core/health/quorum.ts'
+import { LOST_DATA, SYMPTOMS_OF_LOST_QUORUM } from '../../core/health/quorum.ts'
 import { hasFreshReport } from '../../core/planner/cluster-state/freshness.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
@@ -23,7 +23,7 @@ import { type EtcdReport, etcdReportsOf, isCurrentVoter, isReachableByEtcdPeers 
 import { defineFeatureState, deleteKey } from './feature-state.ts'
 import type { FleetState } from './fleet-state.ts'
 import { hasNewNodeAddress } from './new-addresses.ts'
-import { isHostOnline, serverIdsIn } from './queries.ts'
+import { isHostOnline, serverHostsOf, serverIdsIn } from './queries.ts'
 
 type ReportedMember = NonNullable<EtcdFact['members']>[number]
 type ReportedList = Omit<MemberList, 'members'> & { readonly members: readonly ReportedMember[] }
@@ -78,12 +78,20 @@ export const knownMemberListOf = (
   return { ...list, members }
 }
 
-const k3sStateOf = ({ k3s, etcd, health }: ReportedFacts): ServerReport['k3s'] => {
+const isRemoved = ({ health }: ReportedFacts): boolean => health?.k3s?.reason === 'MemberRemoved'
+
+const isUnfit = (facts: ReportedFacts): boolean =>
+  isRemoved(facts) || facts.drift.datastore !== undefined || LOST_DATA.has(facts.health?.k3s?.reason ?? '')
+
+const k3sStateOf = (facts: ReportedFacts): ServerReport['k3s'] => {
+  const { k3s, etcd, health } = facts
   const { status, reason = '' } = health?.k3s ?? {}
+  const isVoting = k3s?.datastore === 'sqlite' ? k3s.state === 'active' : isVotingByOwnReport(etcd)
   // A k3s that keeps exiting may vote for a moment after each start.
-  if (status === 'failed') return SYMPTOMS_OF_LOST_QUORUM.has(reason) ? 'starting' : 'down'
-  if (k3s?.datastore === 'sqlite' ? k3s.state === 'active' : isVotingByOwnReport(etcd)) return 'voting'
-  return isK3sRunning(k3s) ? 'starting' : 'down'
+  if (isVoting && status !== 'failed') return 'voting'
+  if (isUnfit(facts)) return 'unfit'
+  const isStarting = status === 'failed' ? SYMPTOMS_OF_LOST_QUORUM.has(reason) : isK3sRunning(k3s)
+  return isStarting ? 'starting' : 'down'
 }
 
 const incarnationOf = ({ k3s, claim }: ReportedFacts): number | null =>
@@ -91,27 +99,38 @@ const incarnationOf = ({ k3s, claim }: ReportedFacts): number | null =>
 
 const reportOf = (host: HostRow, resolved: ClusterRow['resolved'], isFresh: boolean): ServerReport => {
   const facts = host.facts?.value.facts ?? DEFAULT_REPORTED_FACTS
-  const change = facts.k3s?.wasActive === true ? null : 'joining'
   return {
     id: host.id,
     k3s: isFresh ? k3sStateOf(facts) : 'offline',
     incarnation: incarnationOf(facts),
     hasMoved: hasNewNodeAddress(resolved, host),
-    change: (resolved.leaving ?? []).includes(host.id) ? 'leaving' : change,
+    isJoining: facts.k3s?.wasActive !== true,
+    isListed: isRemoved(facts) ? false : null,
     isGivenUp: resolved.lost?.[host.id] !== undefined,
   }
 }
 
+/** Returns the servers that have joined since a move or restore that a restored database predates. */
+const unrecordedServersOf = ({ hosts }: FleetState, { name, resolved }: ClusterRow): readonly HostRow[] =>
+  [...hosts.values()].filter(({ id, facts }) => {
+    const { claim, k3s } = facts?.value.facts ?? DEFAULT_REPORTED_FACTS
+    const isNewer = claim?.cluster === name && claim.incarnation > resolved.incarnation
+    return isNewer && k3s?.datastore === 'etcd' && resolved.roles[id] !== 'server'
+  })
+
 export const quorumOfCluster = (state: FleetState, cluster: ClusterRow, now: Time): Quorum => {
   const { resolved } = cluster
-  const isFresh = (host: HostRow): boolean =>
-    host.facts !== null && isHostOnline(state, host) && hasFreshReport(host.facts, now)
-  const servers = serverIdsIn(resolved.roles).flatMap((id) => state.hosts.get(id) ?? [])
-  const reports = servers.map((host) => reportOf(host, resolved, isFresh(host)))
+  const report = (host: HostRow): ServerReport =>
+    reportOf(
+      host,
+      resolved,
+      host.facts !== null && isHostOnline(state, host) && hasFreshReport(host.facts, now),
+    )
+  const reports = serverHostsOf(state, resolved.roles).map(report)
+  const list = knownMemberListOf(state, cluster, now)
+  if (reports.every(({ incarnation }) => (incarnation ?? 0) <= resolved.incarnation))
+    return judgeQuorum(reports, list)
   // If the database has missed a restore or a move, so have the reports that it has of offline servers.
-  const isBehind = reports.some(({ incarnation }) => (incarnation ?? 0) > resolved.incarnation)
-  return judgeQuorum(
-    reports.map((one) => (isBehind && one.k3s === 'offline' ? { ...one, incarnation: null } : one)),
-    knownMemberListOf(state, cluster, now),
-  )
+  const recorded = reports.map((one) => (one.k3s === 'offline' ? { ...one, incarnation: null } : one))
+  return judgeQuorum([...recorded, ...unrecordedServersOf(state, cluster).map(report)], list)
 }

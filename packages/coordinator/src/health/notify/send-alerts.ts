@@ -49,7 +49,7 @@ import { COPY_GRACE_MS } from '../findings/missing-copies.ts'
 import { isFleetReconnecting } from '../../hosts/sessions/reconnecting.ts'
 import { findTemplateProblems } from '../findings/templates.ts'
 import { isStartUnderWay, unplannedRestartAlertOf } from '../../core/notify/unplanned-restart.ts'
-import { serverIdsIn } from '../../fleet/state/queries.ts'
+import { quorumOfCluster } from '../../fleet/state/quorum.ts'
 import { unplannedBootsOf } from '../../hosts/sessions/unplanned-boots.ts'
 
 const attentionAlertOf = (
@@ -166,9 +166,13 @@ const trackUnplannedRestarts = (state: FleetState, overview: Overview, now: Time
     const waiting = own.find(({ kind }) => kind === 'reconnecting')
     for (const [id, boot] of boots) if (!isStartUnderWay(boot, own, now)) boots.delete(id)
     if (boots.size === 0) all.delete(cluster)
-    if (waiting === undefined) return []
-    const servers = serverIdsIn(state.clusters.get(cluster)?.resolved.roles ?? {}).length
-    return unplannedRestartAlertOf({ servers, boots: [...boots.values()], waiting }, now) ?? []
+    const row = state.clusters.get(cluster)
+    if (waiting === undefined || row === undefined) return []
+    const { voters, needed } = quorumOfCluster(state, row, now)
+    return (
+      unplannedRestartAlertOf({ spare: voters.length - needed, boots: [...boots.values()], waiting }, now) ??
+      []
+    )
   })
 }
 

@@ -123,6 +123,10 @@ export const NETWORK_MESSAGES = {
     text: '{host} is off, so it stays out of the cluster until it is back; its old data is then moved to a rollback copy',
     fix: 'turn it on whenever you like',
   },
+  'finding.stays-for-data': {
+    text: '{host} was to leave {cluster}, and stays, because the cluster continues from its data',
+    fix: "if the spec doesn't select it, remove it afterwards with drover apply {cluster}",
+  },
   'finding.move-minority': {
     text: 'only {have} of the {servers|server} of {cluster} can take part in a move to the new addresses, and it takes {quorum} to keep every acknowledged write: {why}',
     fix: 'bring the others back, and plan again',

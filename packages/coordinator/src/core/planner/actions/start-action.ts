@@ -5,14 +5,13 @@ import {
   isK3sRunning,
   type Message,
   type PlannerInput,
-  quorumOf,
   type StepParams,
 } from '@drover/protocol'
 import { makeAction } from './action.ts'
 import { currentDatastoreOf, isOnEtcd } from '../cluster-state/datastore.ts'
 import { isSkippableOfflineAgent, type Member } from '../cluster-state/members.ts'
 import { certificateRotation, desiredCertificateGeneration } from '../desired-state/rotation.ts'
-import { quorumMembersOf, startedServers } from '../cluster-state/servers.ts'
+import { quorumMembersOf, startedServers, votesOf } from '../cluster-state/servers.ts'
 import { joinUrl } from '../desired-state/host-config.ts'
 import { hasLostData, hasPendingUpgrade } from '../cluster-state/host-state.ts'
 import { needsRepair, restartReasonOf } from '../cluster-state/restart-reason.ts'
@@ -29,12 +28,11 @@ const isDown = ({ own }: Member): boolean => !isK3sRunning(own.k3s) || own.healt
  */
 const needsAnotherServer = (input: PlannerInput, member: Member): boolean => {
   if (member.role === 'agent' || !isOnEtcd(input)) return false
-  const members = quorumMembersOf(input).filter(({ membership }) => membership !== 'none')
-  const others = members.filter(
+  const others = quorumMembersOf(input).filter(
     (other) => other.id !== member.id && isReachable(input, other) && !hasLostData(input, other),
   )
   const running = others.filter((other) => !isDown(other)).length
-  return member.membership !== 'none' && running < others.length && running + 1 < quorumOf(members.length)
+  return member.membership !== 'none' && running < others.length && running + 1 < votesOf(input).quorum
 }
 
 const toParams = ({ restartFor, noWait }: RepairParams): RepairParams => ({

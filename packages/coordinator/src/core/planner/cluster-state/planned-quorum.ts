@@ -1,49 +1,37 @@
-import {
-  type HostId,
-  type HostView,
-  isK3sRunning,
-  isVotingMember,
-  type ResolvedConfig,
-} from '@drover/protocol'
-import { judgeQuorum, type MemberList, type Quorum, type ServerReport } from '../../quorum/judge-quorum.ts'
-import { hasLostData } from './host-state.ts'
-import { serverIdsOf } from './members.ts'
-import type { ResolveInput } from './resolve-input.ts'
+import { isK3sRunning, type PlannerInput } from '@drover/protocol'
+import { judgeQuorum, type Quorum, type ServerReport } from '../../quorum/judge-quorum.ts'
+import { hasLostData, incarnationOf } from './host-state.ts'
+import { type Member, membersOf } from './members.ts'
 
-const k3sStateOf = ({ online, own }: HostView): ServerReport['k3s'] => {
-  if (!online.value) return 'offline'
-  if (!isK3sRunning(own.k3s)) return 'down'
-  return isVotingMember(own.etcd) ? 'voting' : 'starting'
+const k3sStateOf = (input: PlannerInput, server: Member): ServerReport['k3s'] => {
+  if (server.membership === 'voter') return 'voting'
+  if (!server.online.value || server.membership === 'late') return 'offline'
+  if (hasLostData(input, server)) return 'unfit'
+  return isK3sRunning(server.own.k3s) ? 'starting' : 'down'
 }
 
-const incarnationOf = (resolved: ResolvedConfig, host: HostView): number | null => {
-  const hasData = host.own.k3s?.datastore === 'etcd' || !host.online.value || hasLostData({ resolved }, host)
-  return hasData ? (host.own.claim?.incarnation ?? null) : null
-}
-
-const reportOf = (resolved: ResolvedConfig, id: HostId, host: HostView): ServerReport => {
-  const change = host.own.k3s?.wasActive === false ? 'joining' : null
-  return {
-    id,
-    k3s: k3sStateOf(host),
-    incarnation: incarnationOf(resolved, host),
-    // The plan decides which servers move.
-    hasMoved: false,
-    change: resolved.leaving?.includes(id) === true ? 'leaving' : change,
-    isGivenUp: resolved.lost?.[id] !== undefined,
+const judge = (input: PlannerInput): Quorum => {
+  const servers = membersOf(input, 'server')
+  const newest = Math.max(0, ...servers.map(incarnationOf))
+  const reportOf = (server: Member): ServerReport => {
+    const { id, membership, own, external } = server
+    const hasRun = own.k3s?.role === 'server' && own.k3s.wasActive
+    return {
+      id,
+      k3s: k3sStateOf(input, server),
+      // Only a server of the current incarnation has this membership.
+      incarnation: membership === 'voter' ? newest : (own.claim?.incarnation ?? newest),
+      // The plan decides which servers move.
+      hasMoved: false,
+      isJoining: !hasRun && membership !== 'late' && !hasLostData(input, server),
+      isListed: external.listed === undefined ? null : external.listed === 'voter',
+      isGivenUp: false,
+    }
   }
+  return judgeQuorum(servers.map(reportOf), null)
 }
 
-/** Judges the quorum of an etcd cluster from the planner's view of its servers. */
-export const quorumInView = (
-  resolved: ResolvedConfig,
-  view: ResolveInput['view'],
-  list: MemberList | null,
-): Quorum =>
-  judgeQuorum(
-    serverIdsOf(resolved.roles).flatMap((id) => {
-      const host = view.hosts[id]
-      return host === undefined ? [] : reportOf(resolved, id, host)
-    }),
-    list,
-  )
+const CACHE = new WeakMap<PlannerInput, Quorum>()
+
+/** Judges the quorum from the planner's view of the servers, which in a preview has the predicted facts. */
+export const quorumInView = (input: PlannerInput): Quorum => CACHE.getOrInsertComputed(input, judge)

@@ -1,4 +1,4 @@
-import type { MemberList } from '../../quorum/judge-quorum.ts'
+import type { Quorum } from '../../quorum/judge-quorum.ts'
 import type { ClusterSpec, HostId, PlannerInput, RaftPosition, ResolvedConfig } from '@drover/protocol'
 
 /** The addresses of the coordinator's machine, and the port that hosts connect to. */
@@ -48,8 +48,10 @@ export type ResolveInput = Omit<PlannerInput, 'resolved'> & {
    * the whole cluster only if this field is set.
    */
   readonly etcdLogs?: Readonly<Record<HostId, RaftPosition | string>> | undefined
-  /** The newest list of etcd's members that is known. */
-  readonly memberList?: MemberList | null
+  /** The quorum as the status has it. Unlike the view, it has etcd's last member list while etcd is down. */
+  readonly quorum?: Quorum
+  /** A server that was to leave, and stays because the cluster continues from its data. */
+  readonly kept?: HostId
   /** Set if the cluster is restored onto its only server. */
   readonly isRestore?: true | undefined
   /**

@@ -1,7 +1,9 @@
-import { type HostId, type PlannerInput, quorumOf, type ResolvedConfig } from '@drover/protocol'
+import { type HostId, type PlannerInput, type ResolvedConfig } from '@drover/protocol'
+import { countVoters, hasVote } from '../../quorum/judge-quorum.ts'
 import { isLeaving, type Member, membersOf, serverIdsOf } from './members.ts'
 import { isFactFresh, isReachable } from './freshness.ts'
-import { type Membership, membershipOf } from './membership.ts'
+import { membershipOf } from './membership.ts'
+import { quorumInView } from './planned-quorum.ts'
 import type { ResolveInput } from './resolve-input.ts'
 
 /** Returns the servers that hold cluster data or are joining. */
@@ -45,33 +47,30 @@ export const preferredServerOf = (input: PlannerInput, firstServer: Member): Mem
 /** How many servers run, how many vote, and how many may fail before the API goes down. */
 type FaultTolerance = { readonly members: number; readonly voters: number; readonly tolerates: number }
 
-/** A server that holds data counts towards quorum even while it is down, as long as etcd lists it. */
-const HOLDS_DATA: readonly Membership[] = ['voter', 'late', 'silent', 'stopped']
-
 /** Returns the servers that count towards etcd's quorum, whether or not they are voting now. */
 export const quorumMembersOf = (input: PlannerInput): readonly Member[] =>
-  membersOf(input, 'server').filter(
-    ({ membership, external }) => HOLDS_DATA.includes(membership) || external.listed === 'voter',
-  )
+  membersOf(input, 'server').filter(({ id }) => hasVote(quorumInView(input), id))
+
+/** Returns how many servers vote now, how many have a vote, and how many votes it takes. */
+export const votesOf = (input: PlannerInput) => {
+  const quorum = quorumInView(input)
+  return { voting: countVoters(quorum, 'voting'), voters: quorum.voters.length, quorum: quorum.needed }
+}
 
 /** The cluster tolerates as many failures as it has voters beyond quorum. A single server tolerates none. */
 export const faultToleranceOf = (input: PlannerInput): FaultTolerance => {
-  const servers = membersOf(input, 'server')
-  const holders = quorumMembersOf(input).length
-  const voters = servers.filter(({ membership }) => membership === 'voter').length
-  return {
-    members: servers.filter(({ own }) => own.k3s?.state === 'active' && own.k3s.role === 'server').length,
-    voters,
-    tolerates: Math.max(0, voters - quorumOf(holders)),
-  }
+  const { voting, quorum } = votesOf(input)
+  const running = membersOf(input, 'server').filter(
+    ({ own: { k3s } }) => k3s?.state === 'active' && k3s.role === 'server',
+  )
+  return { members: running.length, voters: voting, tolerates: Math.max(0, voting - quorum) }
 }
 
-/** Returns the servers that hold data but aren't reported as voting. Empty if etcd has lost quorum. */
+/** Returns the servers that have a vote but aren't reported as voting. Empty if etcd has lost quorum. */
 export const nonVotersOf = (input: PlannerInput): ReadonlySet<HostId> => {
-  const holders = quorumMembersOf(input)
-  const nonVoters = holders.filter(({ membership }) => membership !== 'voter')
-  const hasQuorum = holders.length - nonVoters.length >= quorumOf(holders.length)
-  return new Set(hasQuorum ? nonVoters.map(({ id }) => id) : [])
+  const { voting, quorum } = votesOf(input)
+  const nonVoters = quorumMembersOf(input).filter(({ membership }) => membership !== 'voter')
+  return new Set(voting >= quorum ? nonVoters.map(({ id }) => id) : [])
 }
 
 /** The existing servers that stay, and those of them that vote now. */

@@ -1,7 +1,7 @@
-import { createMessage, type Finding, type PlannerInput, quorumOf } from '@drover/protocol'
+import { createMessage, type Finding, type PlannerInput } from '@drover/protocol'
 import { hasLostData } from '../cluster-state/host-state.ts'
 import { type Member, membersOf } from '../cluster-state/members.ts'
-import { quorumMembersOf } from '../cluster-state/servers.ts'
+import { quorumMembersOf, votesOf } from '../cluster-state/servers.ts'
 import { finding } from '../finding.ts'
 import { formatHostNames, idsOf, nodeNameOf } from '../cluster-state/names.ts'
 import { isNodePasswordUnknown } from '../cluster-state/restart-reason.ts'
@@ -13,9 +13,8 @@ import { isNodePasswordUnknown } from '../cluster-state/restart-reason.ts'
 export const serversWipedBeyondRepair = (input: PlannerInput): readonly Member[] => {
   const wiped = membersOf(input, 'server').filter((server) => hasLostData(input, server))
   if (wiped.length === 0) return []
-  const members = quorumMembersOf(input)
-  const intact = members.filter((server) => !wiped.includes(server))
-  return intact.length < quorumOf(members.length) ? wiped : []
+  const intact = quorumMembersOf(input).filter((server) => !wiped.includes(server))
+  return intact.length < votesOf(input).quorum ? wiped : []
 }
 
 export const checkLostData = (input: PlannerInput): readonly Finding[] => {

@@ -4,11 +4,10 @@ import {
   type HostId,
   type MessageCode,
   type PlannerInput,
-  quorumOf,
   type RequestParams,
 } from '@drover/protocol'
 import { DEFAULT_REBOOT_TIMEOUT_MINUTES, type RebootOptions } from '@drover/protocol/maintenance'
-import { isApiUp, quorumMembersOf } from '../cluster-state/servers.ts'
+import { isApiUp, quorumMembersOf, votesOf } from '../cluster-state/servers.ts'
 import { isReachable } from '../cluster-state/freshness.ts'
 import { type Member, membersOf } from '../cluster-state/members.ts'
 import { finding } from '../finding.ts'
@@ -87,7 +86,7 @@ const checkServers = (input: PlannerInput, targets: readonly Member[]): readonly
   }
   const down = servers.filter((server) => server.membership !== 'voter' && !targets.includes(server))
   const left = servers.length - down.length - 1
-  const quorum = quorumOf(servers.length)
+  const { quorum } = votesOf(input)
   const others = formatHostNames(down)
   const args = { cluster, host: first.name, left, voters: servers.length, quorum, others }
   return left >= quorum ? [] : [finding('fatal', createMessage('finding.reboot.quorum', args), [first.id])]

@@ -1,14 +1,7 @@
-import {
-  createMessage,
-  type PlannerInput,
-  quorumOf,
-  type Round,
-  type Rule,
-  type Wait,
-} from '@drover/protocol'
+import { createMessage, type PlannerInput, type Round, type Rule, type Wait } from '@drover/protocol'
 import { isOnEtcd } from '../cluster-state/datastore.ts'
 import { isReachable } from '../cluster-state/freshness.ts'
-import { quorumMembersOf } from '../cluster-state/servers.ts'
+import { quorumMembersOf, votesOf } from '../cluster-state/servers.ts'
 import { WAIT_LIMITS_MS, waitForFreshFacts } from '../waits/wait.ts'
 import { ruleResult } from '../actions/rule-results.ts'
 import { idsOf } from '../cluster-state/names.ts'
@@ -19,11 +12,8 @@ import { membersOf } from '../cluster-state/members.ts'
  * are reachable.
  */
 const lostQuorumWait = (input: PlannerInput): Wait | null => {
-  const holders = quorumMembersOf(input)
-  const unreachable = holders.filter((server) => !isReachable(input, server))
-  const voters = holders.length
-  const quorum = quorumOf(holders.length)
-  const voting = holders.filter(({ membership }) => membership === 'voter').length
+  const unreachable = quorumMembersOf(input).filter((server) => !isReachable(input, server))
+  const { voting, voters, quorum } = votesOf(input)
   if (unreachable.length === 0 || voting >= quorum) return null
   const { cluster } = input.spec
   return {

@@ -1,12 +1,11 @@
 import {
   type Finding,
   type HostId,
-  quorumOf,
   createMessage,
   type ResolvedConfig,
   formatNameList,
 } from '@drover/protocol'
-import { membersToMoveTogether } from './members-to-move.ts'
+import { mustClusterMove, withQuorum } from './must-cluster-move.ts'
 import { checkCidrOverlap } from '../preflight/checks/network.ts'
 import { isSamePlace } from '../addresses/address-moves.ts'
 import { finding } from '../finding.ts'
@@ -27,17 +26,18 @@ export const serversWithNewAddress = (
 /** Only an operator's apply moves a whole cluster. A restore onto a host replaces its data anyway. */
 const checkQuorumStays = (input: ResolveInput, { node }: ResolvedConfig): readonly Finding[] => {
   const { previous, view, spec } = input
-  const members = previous === null ? null : membersToMoveTogether({ ...input, previous }, node)
+  if (previous === null || input.etcdLogs !== undefined || input.isRestore === true) return []
+  const judged = withQuorum(input, previous)
+  if (!mustClusterMove(judged, node)) return []
+  const { voters, needed } = judged.quorum
   const moved = serversWithNewAddress(input, node)
-  if (members === null || moved.length === 0 || input.etcdLogs !== undefined || input.isRestore === true)
-    return []
   const message = createMessage('finding.moved-quorum', {
     cluster: spec.cluster,
     hosts: formatNameList(moved.map((id) => view.hosts[id]?.name ?? id)),
     had: moved.map((id) => previous?.node[id]?.ip).join(', '),
-    left: members.filter((id) => !moved.includes(id)).length,
-    voters: members.length,
-    quorum: quorumOf(members.length),
+    left: voters.filter(({ host }) => moved.every((id) => id !== host)).length,
+    voters: voters.length,
+    quorum: needed,
   })
   return [finding('fatal', message, moved)]
 }

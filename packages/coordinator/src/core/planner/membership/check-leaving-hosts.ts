@@ -6,6 +6,7 @@ import {
   nonVotersOf,
   quorumMembersOf,
   remainingServersOf,
+  votesOf,
 } from '../cluster-state/servers.ts'
 import type { ResolveInput } from '../cluster-state/resolve-input.ts'
 import { checkVolumeLoss } from './check-volume-loss.ts'
@@ -71,11 +72,10 @@ const checkQuorumWithoutLost = (input: ResolveInput, resolved: ResolvedConfig): 
   )
   if (previous?.etcd === undefined || lost.length === 0 || needNoVote(input, resolved, lost)) return []
   const observation = { ...input, resolved: previous }
-  const voters = quorumMembersOf(observation)
-  const voting = voters.filter(({ membership }) => membership === 'voter').length
-  const quorum = quorumOf(voters.length)
-  const without = voters.flatMap(({ name, online }) => (online.value ? [] : name)).join(' ') || 'HOST'
-  const args = { cluster: spec.cluster, voting, voters: voters.length, quorum, without }
+  const { voting, voters, quorum } = votesOf(observation)
+  const offline = quorumMembersOf(observation).filter(({ online }) => !online.value)
+  const without = offline.map(({ name }) => name).join(' ') || 'HOST'
+  const args = { cluster: spec.cluster, voting, voters, quorum, without }
   return voting >= quorum ? [] : [finding('fatal', createMessage('finding.lost-quorum', args), lost)]
 }
 

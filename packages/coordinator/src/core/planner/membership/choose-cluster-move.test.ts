@@ -6,6 +6,7 @@ import { buildPlannerInput } from '@drover/test/kit/builders/planner-input.ts'
 import { seededRandom } from '@drover/test/kit/builders/random.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { expect, it } from 'vitest'
+import { judgeQuorum } from '../../quorum/judge-quorum.ts'
 import { chooseClusterMove } from './choose-cluster-move.ts'
 
 const NOW = 1_000_000
@@ -46,7 +47,7 @@ it.each([1, 2, 3, 4, 5])(
     const healthy = clusterOf(NAMES.slice(0, size))
     const { resolved: previous, ...rest } = withFacts(
       healthy,
-      Object.fromEntries(ids.map((id) => [id, { etcd: 'none', listed: 'none' }])),
+      Object.fromEntries(ids.map((id) => [id, { etcd: 'none', listed: undefined }])),
     )
     const outcomes = new Set<string>()
     for (let seed = 1; seed <= 500; seed += 1) {
@@ -56,6 +57,7 @@ it.each([1, 2, 3, 4, 5])(
       const on = ids.filter((id) => !off.includes(id))
       const readable = on.filter(() => random() < 0.9)
       const moved = on.filter(() => random() < 0.6)
+      const leaving = new Set(ids.filter(() => random() < 0.4))
       const choice = chooseClusterMove(
         {
           ...withHostsOffline({ ...rest, resolved: previous }, ...off),
@@ -72,7 +74,7 @@ it.each([1, 2, 3, 4, 5])(
             { ...previous.node[id], ip: `10.0.0.${(moved.includes(id) ? 51 : 11) + at}` },
           ]),
         ),
-        new Set(),
+        leaving,
       )
       const isNeeded = moved.length > 0 && on.length - moved.length <= size / 2
       const expected = isNeeded ? (readable.length > size / 2 ? 'moves' : 'refused') : 'stays'
@@ -81,7 +83,13 @@ it.each([1, 2, 3, 4, 5])(
       expect(outcome, `seed ${seed}`).toBe(expected)
       if (!choice?.fields) continue
       const kept = logs[ids.indexOf(choice.fields.seed)].slice(0, acknowledged.length)
-      expect([kept, choice.fields.move?.servers], `seed ${seed}`).toEqual([acknowledged, readable])
+      const stopped = choice.fields.move?.servers ?? []
+      expect(kept, `seed ${seed}`).toEqual(acknowledged)
+      expect(stopped.length, `seed ${seed}`).toBeGreaterThan(size / 2)
+      expect(
+        stopped.filter((id) => !leaving.has(id)),
+        `seed ${seed}`,
+      ).toEqual(readable.filter((id) => !leaving.has(id)))
     }
     expect(outcomes.size).toBe(3)
   },
@@ -99,10 +107,19 @@ const chooseAfterDatabaseRestore = (moved: readonly string[], renumbered = NAMES
   const newNodes = renumbered.map(
     (name, at) => [hostIdOf(name), { ip: `10.0.7.${11 + at}`, iface: 'eth0' }] as const,
   )
-  const members = Array.from({ length: listedMembers }, () => ({ isLearner: false, isReached: true }))
-  const memberList = listedMembers === 0 ? null : { seenAt: NOW, incarnation: 2, members }
+  const members = Array.from({ length: listedMembers }, (_, at) => ({
+    host: at < 3 ? hostIdOf(NAMES[at]) : undefined,
+    isLearner: false,
+    isReached: true,
+  }))
+  const reports = [...new Set(['a', 'b', 'c', ...moved])].map((name) => ({
+    id: hostIdOf(name),
+    k3s: 'voting',
+    incarnation: moved.includes(name) ? 2 : 1,
+  }))
+  const quorum = judgeQuorum(reports, listedMembers === 0 ? null : { seenAt: NOW, incarnation: 2, members })
   return chooseClusterMove(
-    { ...input, previous, incarnation: 1, artifacts: previous.artifacts, etcdLogs, memberList },
+    { ...input, previous, incarnation: 1, artifacts: previous.artifacts, etcdLogs, quorum },
     { ...previous.node, ...Object.fromEntries(newNodes) },
     new Set(),
   )
@@ -136,21 +153,29 @@ it("a move isn't repeated if servers that only etcd lists could keep a quorum", 
 it.each([
   { third: 'a member', wasActive: true, leaving: [], moves: false },
   { third: 'joining', wasActive: false, leaving: [], moves: true },
-  { third: 'leaving', wasActive: true, leaving: [hostIdOf('c')], moves: true },
-])('etcd is down, one server has a new address, and another is $third', ({ wasActive, leaving, moves }) => {
-  const a = hostIdOf('a')
-  const b = hostIdOf('b')
-  const c = hostIdOf('c')
-  const healthy = clusterOf(['a', 'b', 'c'])
-  const k3s = { ...healthy.view.hosts[a].own.k3s, state: 'starting' }
-  const down = { etcd: 'none', listed: 'none', k3s }
-  const input = withFacts(healthy, { [a]: down, [b]: down, [c]: { ...down, k3s: { ...k3s, wasActive } } })
-  const previous = { ...input.resolved, leaving }
-  const etcdLogs = Object.fromEntries([a, b, c].map((id) => [id, { term: 2, index: 9 }]))
-  const choice = chooseClusterMove(
-    { ...input, previous, incarnation: 1, artifacts: previous.artifacts, etcdLogs },
-    { ...previous.node, [b]: { ...previous.node[b], ip: '10.0.0.52' } },
-    new Set(leaving),
-  )
-  expect(choice?.fields?.seed).toBe(moves ? a : undefined)
-})
+  { third: 'leaving', wasActive: true, leaving: [hostIdOf('c')], moves: false },
+  { third: 'removed', wasActive: true, leaving: [hostIdOf('c')], listed: 'none', moves: true },
+])(
+  'etcd is down, one server has a new address, and another is $third',
+  ({ wasActive, leaving, listed, moves }) => {
+    const a = hostIdOf('a')
+    const b = hostIdOf('b')
+    const c = hostIdOf('c')
+    const healthy = clusterOf(['a', 'b', 'c'])
+    const k3s = { ...healthy.view.hosts[a].own.k3s, state: 'starting' }
+    const down = { etcd: 'none', listed: undefined, k3s }
+    const input = withFacts(healthy, {
+      [a]: down,
+      [b]: down,
+      [c]: { ...down, listed, k3s: { ...k3s, wasActive } },
+    })
+    const previous = { ...input.resolved, leaving }
+    const etcdLogs = Object.fromEntries([a, b, c].map((id) => [id, { term: 2, index: 9 }]))
+    const choice = chooseClusterMove(
+      { ...input, previous, incarnation: 1, artifacts: previous.artifacts, etcdLogs },
+      { ...previous.node, [b]: { ...previous.node[b], ip: '10.0.0.52' } },
+      new Set(leaving),
+    )
+    expect(choice?.fields?.seed).toBe(moves ? a : undefined)
+  },
+)

@@ -6,15 +6,16 @@ import {
   formatNameList,
   type HostId,
   K3S_LAYOUT,
-  quorumOf,
+  type RaftPosition,
   type ResolvedConfig,
 } from '@drover/protocol'
+import { hasVote, type Quorum } from '../../quorum/judge-quorum.ts'
 import { serverIdsOf } from '../cluster-state/members.ts'
 import { hostNameOf } from '../cluster-state/names.ts'
 import type { ResolveInput } from '../cluster-state/resolve-input.ts'
-import { quorumInView } from '../cluster-state/planned-quorum.ts'
+import { isDeclaredLost } from '../cluster-state/role-candidate.ts'
 import { finding } from '../finding.ts'
-import { membersToMoveTogether, newestIncarnationOf, unrecordedServersOf } from './members-to-move.ts'
+import { mustClusterMove, withQuorum } from './must-cluster-move.ts'
 
 type ClusterMove = {
   /** Null if too few servers can take part. */
@@ -22,39 +23,40 @@ type ClusterMove = {
   readonly findings: readonly Finding[]
 }
 
-/** etcd may list servers that a restored database lacks, and that aren't in the plan's view either. */
-const countMembers = (
-  { previous, view, memberList = null }: ResolveInput,
-  members: readonly HostId[],
-): number =>
-  Math.max(members.length, previous === null ? 0 : quorumInView(previous, view, memberList).voters.length)
+type Input = ReturnType<typeof withQuorum>
+type ServerLog = { readonly id: HostId; readonly log: RaftPosition }
 
-const refuseMinority = (
-  input: ResolveInput,
-  members: readonly HostId[],
-  known: readonly HostId[],
-): ClusterMove => {
-  const missing = members.filter((id) => !known.includes(id))
-  const reasons = missing.map((id) => {
-    const reason = input.etcdLogs?.[id]
-    if (typeof reason === 'string') return reason
-    if (input.previous?.roles[id] !== 'server')
-      return `${hostNameOf(input, id)} is no server in the coordinator's database`
-    return `${hostNameOf(input, id)} is ${reason === undefined ? 'unreachable' : 'leaving the cluster'}`
+/** A log from before the last restore or move can't be compared with the others. */
+const currentLogsOf = ({ previous, view, quorum, etcdLogs }: Input): readonly ServerLog[] =>
+  serverIdsOf(previous.roles).flatMap((id) => {
+    const log = etcdLogs?.[id]
+    const isCurrent = view.hosts[id]?.own.k3s?.datastore === 'etcd' && quorum.standings.get(id) !== 'old-data'
+    return isCurrent && typeof log === 'object' ? [{ id, log }] : []
   })
-  const total = countMembers(input, members)
-  if (total > members.length) reasons.push("etcd lists servers that aren't in the coordinator's database")
-  const servers = serverIdsOf(input.previous?.roles ?? {})
-  const onto = known[0] ?? servers.find((id) => input.view.hosts[id]?.online.value === true)
+
+const whyLeftOut = (input: Input, { host }: Quorum['voters'][number]): string => {
+  if (host === undefined) return "etcd lists servers that aren't in the coordinator's database"
+  const name = hostNameOf(input, host)
+  const log = input.etcdLogs?.[host]
+  if (input.previous.roles[host] !== 'server') return `${name} is no server in the coordinator's database`
+  if (log === undefined) return `${name} is unreachable`
+  return typeof log === 'string' ? log : `${name} no longer has the cluster's data`
+}
+
+const refuseMinority = (input: Input, logs: readonly ServerLog[]): ClusterMove => {
+  const { previous, view, quorum } = input
+  const missing = quorum.voters.filter(({ host }) => logs.every(({ id }) => id !== host))
+  const servers = serverIdsOf(previous.roles)
+  const onto = logs[0]?.id ?? servers.find((id) => view.hosts[id]?.online.value === true)
   const message = createMessage('finding.move-minority', {
     cluster: input.spec.cluster,
-    have: known.length,
-    servers: total,
-    quorum: quorumOf(total),
-    why: reasons.toSorted().join('; '),
+    have: quorum.voters.length - missing.length,
+    servers: quorum.voters.length,
+    quorum: quorum.needed,
+    why: [...new Set(missing.map((voter) => whyLeftOut(input, voter)))].toSorted().join('; '),
     onto: onto === undefined ? 'HOST' : hostNameOf(input, onto),
   })
-  return { fields: null, findings: [finding('fatal', message, missing)] }
+  return { fields: null, findings: [finding('fatal', message, servers)] }
 }
 
 /** `etcd.stop` refuses a log that has grown since the plan, except on the server that the move continues from. */
@@ -67,42 +69,45 @@ const warnIfStillWriting = (
     : []
 
 /**
- * Chooses the server that the moved cluster continues from: the one with the newest etcd log among a majority
- * of the members. The first server wins a tie. A leaving server is never chosen, so it counts towards that
- * majority only if its log is no newer. Returns null if the cluster needn't move.
+ * Chooses the server that the moved cluster continues from. Its etcd log is at least as new as those of a
+ * majority of the voters, so it has every acknowledged write. A server that stays is preferred, then the
+ * newer log, and then the first server. Returns null if the cluster needn't move.
  */
 export const chooseClusterMove = (
-  input: ResolveInput,
+  resolveInput: ResolveInput,
   node: ResolvedConfig['node'],
   leaving: ReadonlySet<HostId>,
 ): ClusterMove | null => {
-  const { previous, etcdLogs } = input
-  if (previous === null || etcdLogs === undefined) return null
-  const recorded = membersToMoveTogether({ ...input, previous }, node)
-  if (recorded === null) return null
-  const members = [...recorded, ...unrecordedServersOf({ ...input, previous })]
-  const logs = members.flatMap((id) => (typeof etcdLogs[id] === 'object' ? [{ id, log: etcdLogs[id] }] : []))
-  const [newest] = logs
-    .filter(({ id }) => !leaving.has(id))
+  if (resolveInput.previous === null || resolveInput.etcdLogs === undefined) return null
+  const input = withQuorum(resolveInput, resolveInput.previous)
+  if (!mustClusterMove(input, node)) return null
+  const { previous, quorum } = input
+  const logs = currentLogsOf(input)
+  const coveredBy = (source: ServerLog): HostId[] =>
+    logs.filter(({ log }) => compareRaftPositions(log, source.log) <= 0).map(({ id }) => id)
+  const newest = logs
     .toSorted(
       (a, b) =>
-        compareRaftPositions(b.log, a.log) || Number(b.id === previous.seed) - Number(a.id === previous.seed),
+        Number(leaving.has(a.id)) - Number(leaving.has(b.id)) ||
+        compareRaftPositions(b.log, a.log) ||
+        Number(b.id === previous.seed) - Number(a.id === previous.seed),
     )
-  const servers = logs
-    .filter(({ log }) => newest !== undefined && compareRaftPositions(log, newest.log) <= 0)
-    .map(({ id }) => id)
-  if (newest === undefined || servers.length < quorumOf(countMembers(input, members)))
-    return refuseMinority(input, members, servers)
+    .find((source) => coveredBy(source).filter((id) => hasVote(quorum, id)).length >= quorum.needed)
+  if (newest === undefined) return refuseMinority(input, logs)
+  const servers = coveredBy(newest)
   // A server that already had this number would count as moved.
-  const incarnation = Math.max(input.incarnation, newestIncarnationOf({ ...input, previous })) + 1
+  const incarnation = Math.max(input.incarnation, quorum.incarnation) + 1
   const summary = createMessage('finding.move', {
     cluster: input.spec.cluster,
     hosts: formatNameList(servers.map((id) => hostNameOf(input, id))),
     seed: hostNameOf(input, newest.id),
     folder: `${K3S_LAYOUT.data}/server/db.before-${String(incarnation)}`,
   })
-  const late = members
-    .filter((id) => input.view.hosts[id]?.online.value !== true)
+  const late = serverIdsOf(previous.roles)
+    .filter(
+      (id) =>
+        hasVote(quorum, id) && !isDeclaredLost(input, id) && input.view.hosts[id]?.online.value !== true,
+    )
     .map((id) => finding('note', createMessage('finding.move-late', { host: hostNameOf(input, id) }), [id]))
   return {
     fields: { seed: newest.id, incarnation, move: { servers, log: newest.log } },

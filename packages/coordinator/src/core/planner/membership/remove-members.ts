@@ -1,6 +1,6 @@
-import { createMessage, type PlannerInput, quorumOf, type Rule } from '@drover/protocol'
+import { createMessage, type PlannerInput, type Rule } from '@drover/protocol'
 import { isOnEtcd } from '../cluster-state/datastore.ts'
-import { isApiUp, otherNonVoters, pickEtcdChangeServer } from '../cluster-state/servers.ts'
+import { isApiUp, otherNonVoters, pickEtcdChangeServer, votesOf } from '../cluster-state/servers.ts'
 import {
   cleanUpRemovedHost,
   drainAction,
@@ -24,20 +24,14 @@ import { asHostRemovalWait, waitEtcdVote, waitForOtherVoters, waitIfUnreachable 
 import { isReachable } from '../cluster-state/freshness.ts'
 import { nextRoleOf } from '../cluster-state/role-changes.ts'
 
-/** Counts the voting members, including the leaving one. */
-const countVoters = (input: PlannerInput): number =>
-  membersOf(input, 'server').filter(
-    ({ membership, external }) => external.listed === 'voter' || membership === 'voter',
-  ).length
-
 /**
  * True if the member must be removed from etcd before its k3s stops. A stopped member still counts towards
  * quorum, so stopping first would lose quorum or leave no room for another failure.
  */
 const mustLeaveEtcdFirst = (input: PlannerInput, leaver: Member): boolean => {
   if (!isOnEtcd(input) || !isListedInEtcd(leaver) || leaver.membership !== 'voter') return false
-  const voting = membersOf(input, 'server').filter((server) => server.membership === 'voter').length
-  return voting - 1 <= quorumOf(countVoters(input))
+  const { voting, quorum } = votesOf(input)
+  return voting - 1 <= quorum
 }
 
 /**
@@ -72,7 +66,7 @@ const decideWhileInstalled = (removal: MemberRemoval): HostDecision => {
     removeEtcdMemberAction(
       removal,
       'any',
-      createMessage('why.etcd.remove.first', { host: leaver.name, voters: countVoters(input) }),
+      createMessage('why.etcd.remove.first', { host: leaver.name, voters: votesOf(input).voters }),
     ),
   )
 }

@@ -1,5 +1,4 @@
 import { createMessage, datastoreOf, type Finding, type HostId, type ResolvedConfig } from '@drover/protocol'
-import { checkEvenCount } from '@drover/protocol/spec'
 import { reportedDatastoreOf } from '../cluster-state/datastore.ts'
 import { finding } from '../finding.ts'
 import { hasClusterEverStarted } from '../cluster-state/servers.ts'
@@ -106,11 +105,10 @@ const checkSingleEndpoint = (
   ]
 }
 
-/** Checks the servers as a group: their number, the latency between them, and a change of datastore. */
+/** Checks the servers as a group: the latency between them, and a change of datastore. */
 export const checkServerSet = (input: ResolveInput, resolved: ResolvedConfig): readonly Finding[] => {
   const servers = serverIdsOf(resolved.roles)
   return [
-    ...checkEvenCount(input.spec, servers.length),
     ...checkDatastoreChange(input),
     ...serverPairsOf(servers).flatMap((pair) => checkLatency(input, pair)),
     ...checkEtcdTiming(input, resolved, servers),

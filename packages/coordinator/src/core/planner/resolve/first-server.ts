@@ -1,15 +1,44 @@
-import type { Finding, HostId, ResolvedConfig } from '@drover/protocol'
-import { byJoinOrder } from '../cluster-state/members.ts'
+import {
+  createMessage,
+  type Finding,
+  type HostId,
+  type HostView,
+  type ResolvedConfig,
+} from '@drover/protocol'
+import { finding } from '../finding.ts'
+import { byJoinOrder, serverIdsOf } from '../cluster-state/members.ts'
 import { serversWithNewAddress } from '../membership/check-address-changes.ts'
 import { chooseClusterMove } from '../membership/choose-cluster-move.ts'
 import { hasClusterEverStarted, remainingServersOf } from '../cluster-state/servers.ts'
-import type { RoleAssignment } from './roles/assign.ts'
-import { hasFirstServerLeft } from '../cluster-state/role-candidate.ts'
+import { assignRoles, type RoleAssignment } from './roles/assign.ts'
+import { hasFirstServerLeft, isDeclaredLost } from '../cluster-state/role-candidate.ts'
 import type { ResolveInput } from '../cluster-state/resolve-input.ts'
 import { incarnationOf, isFirstServerBehindMove } from '../cluster-state/host-state.ts'
+import { withoutHosts } from '../cluster-state/without-removed-hosts.ts'
 import { hostNameOf } from '../cluster-state/names.ts'
 
 type FirstServerChoice = Pick<ResolvedConfig, 'seed' | 'incarnation'>
+
+const isConnectedServer = (host: HostView | undefined): boolean =>
+  host?.online.value === true &&
+  host.own.claim !== null &&
+  host.own.k3s?.role === 'server' &&
+  host.own.k3s.wasActive
+
+/**
+ * Goes back to the servers' incarnation if a restore was approved and never happened. Only the first server,
+ * where it would have, can confirm that.
+ */
+export const withoutAbandonedRestore = (input: ResolveInput): ResolveInput => {
+  const { previous, view, open, isRestore } = input
+  if (previous === null || previous.move !== undefined || isRestore === true) return input
+  const incarnation = Math.max(...serverIdsOf(previous.roles).map((id) => incarnationOf(view.hosts[id])))
+  const isAbandoned =
+    incarnation < previous.incarnation &&
+    isConnectedServer(view.hosts[previous.seed]) &&
+    open.every(({ kind }) => kind !== 'k3s.restore')
+  return isAbandoned ? { ...input, incarnation, previous: { ...previous, incarnation } } : input
+}
 
 /**
  * Picks the server that takes over as first server: the first remaining voter in join order. It has the data,
@@ -83,11 +112,16 @@ export const chooseDataSource = (
   }
 }
 
+const withoutLeaving = (assigned: RoleAssignment, id: HostId): RoleAssignment => ({
+  ...assigned,
+  leaving: assigned.leaving.difference(new Set([id])),
+})
+
 /**
  * If the first server is demoted and no server with the data stays, it doesn't leave yet. It first has to
  * bring in the server that takes over from it.
  */
-export const withDeferredHandover = (input: ResolveInput, assigned: RoleAssignment): RoleAssignment => {
+const withDeferredHandover = (input: ResolveInput, assigned: RoleAssignment): RoleAssignment => {
   const { previous, view } = input
   if (previous === null || assigned.nextRoles.get(previous.seed) !== 'agent') return assigned
   const hasSuccessor = [...assigned.roles].some(
@@ -96,5 +130,43 @@ export const withDeferredHandover = (input: ResolveInput, assigned: RoleAssignme
   )
   return hasSuccessor || !hasClusterEverStarted(input, previous)
     ? assigned
-    : { ...assigned, leaving: new Set([...assigned.leaving].filter((id) => id !== previous.seed)) }
+    : withoutLeaving(assigned, previous.seed)
+}
+
+/** Returns the leaving server that the cluster has to continue from, after a move or the first server's loss. */
+export const neededLeaverOf = (
+  input: ResolveInput,
+  { roles, leaving }: RoleAssignment,
+  { seed, move }: Pick<ResolvedConfig, 'seed' | 'move'>,
+): HostId | undefined => {
+  if (!leaving.has(seed)) return undefined
+  if (move !== undefined) return seed
+  if (!isDeclaredLost(input, seed)) return undefined
+  const { voting } = remainingServersOf(input, { roles: Object.fromEntries(roles) })
+  return voting.find((id) => leaving.has(id) && !isDeclaredLost(input, id))
+}
+
+/** Makes that server stay, even if it was declared lost and is back. */
+export const withServerKept = (input: ResolveInput, kept: HostId): ResolveInput => {
+  const { previous } = input
+  const lost = previous?.lost && { lost: withoutHosts(previous.lost, [kept]) }
+  return { ...input, kept, previous: previous && { ...previous, ...lost } }
+}
+
+/**
+ * Assigns the roles. A kept server counts as the first, so that a surplus of servers is taken from the
+ * others.
+ */
+export const chooseRoles = (input: ResolveInput): RoleAssignment => {
+  const { previous, kept, spec } = input
+  if (previous === null || kept === undefined) return withDeferredHandover(input, assignRoles(input))
+  const assigned = assignRoles({ ...input, previous: { ...previous, seed: kept } })
+  const message = createMessage('finding.stays-for-data', {
+    host: hostNameOf(input, kept),
+    cluster: spec.cluster,
+  })
+  return {
+    ...withoutLeaving(assigned, kept),
+    findings: [...assigned.findings, finding('asks', message, [kept])],
+  }
 }

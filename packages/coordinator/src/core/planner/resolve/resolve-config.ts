@@ -7,12 +7,18 @@ import {
   type ResolvedConfig,
   type View,
 } from '@drover/protocol'
-import { haveSameInheritedOptions } from '@drover/protocol/spec'
+import { checkEvenCount, haveSameInheritedOptions } from '@drover/protocol/spec'
 import { resolveRotationCounts } from '../encryption/change-encryption.ts'
 import { resolveShutdownOrder } from '../kubelet/shutdown-order.ts'
 import { resolveMemoryReserves } from '../kubelet/memory-reserve.ts'
 import { checkAgainstCluster } from './check-against-cluster.ts'
-import { chooseDataSource, withDeferredHandover } from './first-server.ts'
+import {
+  chooseDataSource,
+  chooseRoles,
+  neededLeaverOf,
+  withoutAbandonedRestore,
+  withServerKept,
+} from './first-server.ts'
 import { chooseEndpoint, whyEndpoint } from './network/api-endpoint.ts'
 import { resolveNodeAddresses } from './network/node-addresses.ts'
 import { checkNodes, completeNodes, whyRemote } from './network/resolve-nodes.ts'
@@ -23,10 +29,12 @@ import { k3sToAdoptOn, resolveAdoptedHosts } from '../adoption/resolve-adoption.
 import { checkPublicPorts } from '../firewall/check-ports.ts'
 import { checkCoordinatorAccess } from '../firewall/check-coordinator-access.ts'
 import { resolveCharts } from '../addons/resolve-charts.ts'
+import { serverIdsOf } from '../cluster-state/members.ts'
+import { targetRolesOf } from '../cluster-state/role-changes.ts'
 import { configInForce } from '../cluster-state/record.ts'
 import { withUpkeep } from './resolve-upkeep.ts'
 import { resolveGpus } from './resolve-gpus.ts'
-import { assignRoles, type RoleAssignment } from './roles/assign.ts'
+import type { RoleAssignment } from './roles/assign.ts'
 import { keepsRoleAndAddress } from '../cluster-state/role-candidate.ts'
 import { resolveEtcdTiming } from './etcd-timing.ts'
 import { resolveExternalAddresses } from './network/external-addresses.ts'
@@ -129,6 +137,7 @@ const checkResolved = (
   const { resolved } = isAlone ? configInForce({ spec: input.spec, resolved: goal }) : { resolved: goal }
   return [
     ...choices.first,
+    ...checkEvenCount(input.spec, serverIdsOf(targetRolesOf(goal)).filter((id) => id !== input.kept).length),
     ...checkAgainstCluster(input, resolved),
     ...(isAlone && resolved.leaving === undefined ? [] : choices.roles),
     ...choices.addresses,
@@ -143,8 +152,8 @@ const checkResolved = (
  * and the API endpoint. Existing members keep their address, whatever they measure now.
  */
 export const resolveConfig = (rawInput: ResolveInput): ResolveResult => {
-  const input = withoutVipAddress(rawInput)
-  const assigned = withDeferredHandover(input, assignRoles(input))
+  const input = withoutAbandonedRestore(withoutVipAddress(rawInput))
+  const assigned = chooseRoles(input)
   const roles = inOrder(assigned.roles)
   const newRoles = { ...roles, ...Object.fromEntries(assigned.nextRoles) }
   const ids = Object.keys(roles) as HostId[]
@@ -155,6 +164,8 @@ export const resolveConfig = (rawInput: ResolveInput): ResolveResult => {
   const addresses = resolveNodeAddresses(input, { ids, adopts: adopted.adopts, leaving: assigned.leaving })
   const moved = serversWithNewAddress(input, addresses.node)
   const firstServer = chooseDataSource(input, assigned, addresses.node)
+  const needed = neededLeaverOf(input, assigned, firstServer.fields)
+  if (needed !== undefined && input.kept === undefined) return resolveConfig(withServerKept(rawInput, needed))
   const { seed } = firstServer.fields
   const node = completeNodes(input, { ...adopted, roles, seed, node: addresses.node })
   const apiEndpoint = chooseEndpoint(input, assigned, { ...firstServer.fields, node })
