@@ -8,7 +8,7 @@ import type { RunRow } from '../store/runs.ts'
 import { clearFirewallTrials } from '../fleet/state/firewall-trial.ts'
 import {
   hostByName,
-  isRecentRun,
+  mayContinue,
   memberIdsIn,
   openRunOf,
   openRunsOf,
@@ -75,7 +75,7 @@ export const retryRun = (context: Deps, found: RunRow, force: string | null = nu
     const run = currentRun(context, found)
     if (isRunActive(run) && force === null) return run
     const cluster = context.state.clusters.get(run.cluster)
-    if (!canRetryRun(run) || !isRecentRun(context.state, run) || cluster === undefined)
+    if (!canRetryRun(run) || !mayContinue(context.state, run) || cluster === undefined)
       throw new DroverError(
         'run.not-open',
         `run ${run.id} is ${run.state.kind}${isRunActive(run) ? ': a drain can be forced once the run needs attention' : ''}`,
@@ -109,7 +109,7 @@ export const retryRun = (context: Deps, found: RunRow, force: string | null = nu
 export const skipRunWait = (context: Deps, found: RunRow): Promise<void> =>
   context.withLock(async () => {
     const run = currentRun(context, found)
-    if (isRunOver(run) || !isRecentRun(context.state, run))
+    if (!mayContinue(context.state, run))
       throw new DroverError('run.not-open', `run ${run.id} is ${run.state.kind}`)
     const front = openRunOf(context.state, run.cluster) ?? run
     if (front.id !== run.id) throw beneathError(run, front)

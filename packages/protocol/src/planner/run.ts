@@ -18,8 +18,8 @@ export type RunState =
    */
   | { readonly kind: 'done'; readonly left?: readonly HostId[] }
   /**
-   * `offline`: a cluster that may be switched off had no server online. `wait`: a wait has timed out, or
-   * votes were missing.
+   * `offline`: a cluster that may be switched off had no server online. `wait`: a wait has timed out, votes
+   * were missing, or a new plan wasn't usable.
    */
   | { readonly kind: 'asking'; readonly said: Message; readonly cause?: 'offline' | 'wait' }
   | { readonly kind: 'failed'; readonly said: Message }

@@ -5,7 +5,7 @@ import { continuationOf } from '../../core/run/continuation.ts'
 import type { Context } from '../../fleet/context.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
-import { isRecentRun, openRequests } from '../../fleet/state/queries.ts'
+import { mayContinue, openRequests } from '../../fleet/state/queries.ts'
 import { createAdviser } from '../../health/advice.ts'
 import type { RunRow } from '../../store/runs.ts'
 
@@ -26,7 +26,7 @@ export const continuationView = (
   view: RunResponse,
 ): Pick<RunResponse, 'continueWith'> => {
   const cluster = state.clusters.get(run.cluster)
-  if (view.said === null || cluster === undefined || !isRecentRun(state, run)) return {}
+  if (view.said === null || cluster === undefined || !mayContinue(state, run)) return {}
   const waits = view.waits.map(({ reason }) => reason.code)
   const remedy = continuationOf(run, { waits, outdatedMove: outdatedMoveOf(state, view) })
   return { continueWith: createAdviser(state, cluster, now()).format(remedy) }

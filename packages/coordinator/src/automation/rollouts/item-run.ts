@@ -7,7 +7,7 @@ import { canRetryRun } from '../../core/run/run.ts'
 import { retryRun } from '../../clusters/control-run.ts'
 import { approvePlan } from '../../clusters/plans/approve-plan.ts'
 import type { StoredPlan } from '../../clusters/plans/create-plan.ts'
-import { isRecentRun } from '../../fleet/state/queries.ts'
+import { mayContinue } from '../../fleet/state/queries.ts'
 import { isDbRestoreUnconfirmed } from '../../fleet/state/recovery.ts'
 import { readRuns, type RunRow } from '../../store/runs.ts'
 import { commonObstacleOf } from './obstacles.ts'
@@ -64,7 +64,7 @@ const continueRun = async (
   run: RunRow,
 ): Promise<ItemProgress | null> => {
   if (item.attempt > 1 && run.state.kind !== 'done') {
-    if (!isRecentRun(context.state, run)) return null
+    if (!mayContinue(context.state, run)) return null
     if (canRetryRun(run)) await retryRun(context, run)
   }
   return { state: 'running', run: run.id }

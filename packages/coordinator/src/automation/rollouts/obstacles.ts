@@ -3,7 +3,7 @@ import { formatNameList, UNREACHABLE_AFTER_MS } from '@drover/protocol/summary'
 import type { Context } from '../../fleet/context.ts'
 import type { Obstacle, RolloutItem, Rollout } from '../../core/rollouts/rollout.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
-import { isOffline, serverIdsIn, isHostOnline } from '../../fleet/state/queries.ts'
+import { isOffline, serverIdsIn, isHostOnline, openRunsOf } from '../../fleet/state/queries.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
 import { isFleetReconnecting } from '../../hosts/sessions/reconnecting.ts'
 import { mayGoAhead } from '../../fleet/state/activity.ts'
@@ -46,7 +46,7 @@ const offlineObstacleOf = (context: Deps, item: RolloutItem): Obstacle | null =>
 
 /** A rollout never replaces a run that is at work, or that a user has paused. */
 const runObstacleOf = (state: FleetState, cluster: string): Obstacle | null => {
-  const run = state.runs.get(cluster)
+  const run = openRunsOf(state, cluster).find((one) => one.state.kind === 'paused') ?? state.runs.get(cluster)
   if (run === undefined) return null
   if (run.state.kind === 'paused')
     return { state: 'postponed', message: createMessage('rollout.item.run-paused', { run: run.id }) }

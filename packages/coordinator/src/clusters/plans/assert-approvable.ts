@@ -7,7 +7,7 @@ import { buildPlan } from '../../core/reconciler/build-plan.ts'
 import { planBaseVersionOf } from '../../store/clusters.ts'
 import { readPlanMetadata } from '../../store/plan-notes.ts'
 import { type PlanRow, readRunIdOfPlan } from '../../store/plans.ts'
-import { clusterOfHost, openRequests } from '../../fleet/state/queries.ts'
+import { clusterOfHost, openRequests, recentRunsOf } from '../../fleet/state/queries.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { assertSecretsStored } from './plan-secrets.ts'
 import { hostsInPlan } from './create-plan.ts'
@@ -72,7 +72,7 @@ export const assertNoFatalFindings = (plan: Plan): void => {
  */
 export const assertCurrent = ({ state }: Deps, row: PlanRow): void => {
   if (!isPlanOutOfDate(state, row)) return
-  const run = state.runs.get(row.cluster)
+  const run = recentRunsOf(state, row.cluster).at(-1) ?? state.runs.get(row.cluster)
   throw new DroverError(
     'forecast.stale',
     run === undefined

@@ -21,7 +21,7 @@ import { WAIT_RENEWAL_MS } from '../../core/planner/waits/timers.ts'
 import { changesBeneath } from '../plans/other-runs.ts'
 import { submitOrders } from '../../hosts/orders/submit-order.ts'
 
-type Deps = OrderDeps & Pick<Context, 'backups' | 'uploads' | 'hostWaitTimeoutMs' | 'emitEvent' | 'wake'>
+type Deps = OrderDeps & Pick<Context, 'backups' | 'uploads' | 'hostWaitTimeoutMs' | 'emitEvent'>
 
 /** The decisions of one planner pass (round) for a cluster, and the cluster's run as it was before that pass. */
 type DecidedPlanningRound = {
@@ -55,7 +55,6 @@ export const executePlanningRound = async (context: Deps, decided: DecidedPlanni
   })
   if (run !== null && run.state.kind !== before?.state.kind) await emitRunEvents(context, run, served)
   for (const event of beneath?.events ?? []) await context.emitEvent(event)
-  if (beneath !== null) context.wake(cluster.name)
 }
 
 /**

@@ -1,9 +1,11 @@
+import { DAY_MS } from '@drover/protocol'
 import { enrolThreeServersAndWorker, LARGE_SPEC } from '@drover/test/kit/coordinator/drive.ts'
 import { maintenanceSiteOf } from '@drover/test/kit/coordinator/maintenance-site.ts'
 import { useHealth } from '@drover/test/kit/coordinator/use-health.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { beforeEach, describe, expect, it } from 'vitest'
 import { pauseAfterDatabaseRestore } from '../../fleet/database-restore-hold.ts'
+import { deleteExpiredRows } from '../prune-history.ts'
 
 const flat = (text: string): string => text.replaceAll(/\s+/g, ' ')
 
@@ -46,6 +48,11 @@ describe('an upgrade and a drain', () => {
     expect([await stateOf(drain), after['state'], site.cordoned()]).toEqual(['done', 'waiting', ['node-2']])
     expect(after['forecast']).not.toBe(forecast)
     expect(JSON.stringify(after['waits'])).toContain('wait.window')
+    await site.drover('reboot node-2 --dry-run')
+    await deleteExpiredRows({
+      ...fixture.coordinator.context,
+      now: () => fixture.coordinator.clock.now() + 60 * DAY_MS,
+    })
     for (const plan of [forecast, after['forecast']])
       expect((await api(`GET /api/v1/forecasts/${String(plan)}`)).json).toMatchObject({ run: upgrade })
   })
@@ -68,6 +75,23 @@ describe('an upgrade and a drain', () => {
     await site.drover(`retry ${upgrade}`)
     await site.pass()
     expect([site.runId(), await stateOf(upgrade)]).toEqual([upgrade, 'waiting'])
+  })
+
+  it("the upgrade isn't planned again before the hosts have reconnected", async () => {
+    const { forecast } = await read(upgrade)
+    const drain = await startDrain()
+    await site.restartCoordinator()
+    await site.drover(`cancel ${drain}`)
+    await fixture.coordinator.plan()
+    expect(await read(upgrade)).toMatchObject({ state: 'waiting', forecast })
+    await site.pass()
+    expect((await read(upgrade))['forecast']).not.toBe(forecast)
+  })
+
+  it('another command is accepted as soon as the drain is done', async () => {
+    await startDrain()
+    await site.until(() => site.runId() === upgrade)
+    expect(await site.drover('uncordon node-2 --yes')).toMatchObject({ code: 0 })
   })
 
   it('a cancelled drain gives way to the upgrade, and goes first again when it is retried', async () => {

@@ -1,5 +1,5 @@
 // A run's plan is out of date once another run has gone first.
-import { createMessage, type Plan } from '@drover/protocol'
+import { createMessage, type HostId, type Plan } from '@drover/protocol'
 import { reviewNewPlan } from '../../core/reconciler/review-new-plan.ts'
 import { appliesSpec } from '../../core/run/purpose.ts'
 import { isRunActive, transitionRun } from '../../core/run/run.ts'
@@ -10,6 +10,7 @@ import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
 import { ownFactsIn } from '../../fleet/state/own-facts.ts'
 import { memberIdsIn, openRequests, openRunOf, recoveryRunOf } from '../../fleet/state/queries.ts'
+import { isUnreachable } from '../../hosts/sessions/reconnecting.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { readPlan } from '../../store/plans.ts'
 import { type RequestRow, withdrawRequest } from '../../store/requests.ts'
@@ -23,6 +24,10 @@ const withdrawCancelledRecovery = (state: FleetState, { cluster, kind }: RunRow)
         .filter((request) => request.kind === 'recover')
         .map((request) => withdrawRequest(request, 'its run was cancelled'))
     : []
+
+/** As after the coordinator's start. A plan would take such a host for offline. */
+const isReturning = ({ state, now }: PlanningDeps, id: HostId): boolean =>
+  state.live.get(id)?.online === false && !isUnreachable(state, id, now())
 
 const findObjection = (
   state: FleetState,
@@ -41,6 +46,7 @@ export const planAgain = async (context: CommitDeps & PlanningDeps, name: string
   const run = openRunOf(state, name)
   const cluster = state.clusters.get(name)
   if (run?.changedHosts === undefined || !isRunActive(run) || cluster === undefined) return
+  if (memberIdsIn(cluster.resolved.roles).some((id) => isReturning(context, id))) return
   const { planId, approvedPlanId = planId } = run
   const first = await readPlan(db, approvedPlanId)
   const requests = openRequests(state, name).filter(({ id }) => first.requests.includes(id))
@@ -55,7 +61,8 @@ export const planAgain = async (context: CommitDeps & PlanningDeps, name: string
   const event = { at: context.now(), cluster: name, run: run.id }
   if (why !== null) {
     const said = createMessage('run.asks.new-plan', { why })
-    const runs = [{ ...run, ...transitionRun(run, { kind: 'asks', said }) }]
+    // A later upkeep may remove the error.
+    const runs = [{ ...run, ...transitionRun(run, { kind: 'asks', said, cause: 'wait' }) }]
     return commit(context, { runs, events: [{ ...event, said }] })
   }
   await commit(context, {

@@ -11,7 +11,7 @@ import {
 import type { ClusterRow } from '../../store/clusters.ts'
 import { readPlan } from '../../store/plans.ts'
 import type { RunRow } from '../../store/runs.ts'
-import { openRequests, openRunOf } from '../../fleet/state/queries.ts'
+import { openRequests, openRunOf, openRunsOf } from '../../fleet/state/queries.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { requestHealthChecks } from '../../hosts/queries/request-reports.ts'
 import { requestFirewallProbes } from './firewall/request-probes.ts'
@@ -145,13 +145,19 @@ type Deps = ChangeDeps &
  * the hosts.
  */
 export const reconcileCluster = async (context: Deps, name: string): Promise<void> => {
-  if (!isSuperseded(context.state)) return planAndExecute(context, name)
-  context.state.plans.set(name, { actions: [], waits: [], findings: findSuperseded(context.state) })
+  const { state } = context
+  if (isSuperseded(state))
+    return void state.plans.set(name, { actions: [], waits: [], findings: findSuperseded(state) })
+  const open = openRunsOf(state, name).length
+  await planAndExecute(context, name)
+  // A run that has returned to the front counts as at work until its first round, and would refuse a command.
+  if (open > 1 && openRunsOf(state, name).length < open) await planAndExecute(context, name)
 }
 
+/** A run sends no step while its plan is out of date. */
 const activeRunOf = (state: FleetState, cluster: string): RunRow | null => {
   const run = openRunOf(state, cluster)
-  return run !== null && isRunActive(run) ? run : null
+  return run !== null && isRunActive(run) && run.changedHosts === undefined ? run : null
 }
 
 /** Brings a cluster and its run in front up to date, and returns the cluster. */

@@ -61,7 +61,7 @@ const afterSpec = (work: ClusterWork): readonly Remedy[] => {
   return [createRemedy('resume', run.id, '--wait'), ...(appliesSpec(run.kind) ? [] : [apply])]
 }
 
-/** Maintenance replaces a stopped run, except a restore or a deletion that nobody has cancelled. */
+/** Maintenance goes before a stopped run, except a restore or a deletion that nobody has cancelled. */
 const afterRestore = (work: ClusterWork): readonly Remedy[] => {
   const { run } = work
   if (run === undefined || !canRetryRun(run) || run.state.kind === 'cancelled') return afterRun(work)

@@ -1,5 +1,6 @@
 import type { HostId, ResolvedConfig } from '@drover/protocol'
 import { configuresHosts } from '../../core/run/purpose.ts'
+import { isRunOver } from '../../core/run/run.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import type { RequestRow } from '../../store/requests.ts'
@@ -48,14 +49,12 @@ export const openRunsOf = (state: FleetState, cluster: string): readonly RunRow[
   recentRunsOf(state, cluster).filter(({ endedAt }) => endedAt === null)
 
 /** Whether a run is open, or could be opened again. */
-export const isRecentRun = (state: FleetState, { id, cluster }: RunRow): boolean =>
-  recentRunsOf(state, cluster).some((run) => run.id === id)
+export const mayContinue = (state: FleetState, { id, cluster }: RunRow): boolean =>
+  recentRunsOf(state, cluster).some((run) => run.id === id && !isRunOver(run))
 
 /** Returns the run that serves the cluster's recovery, if it has one. */
-export const recoveryRunOf = (state: FleetState, cluster: string): RunRow | undefined => {
-  const own = recentRunsOf(state, cluster).filter(({ kind }) => configuresHosts(kind))
-  return own.findLast(({ state: { kind } }) => kind !== 'done') ?? own.at(-1)
-}
+export const recoveryRunOf = (state: FleetState, cluster: string): RunRow | undefined =>
+  recentRunsOf(state, cluster).findLast(({ kind }) => configuresHosts(kind))
 
 const inHostOrder = (
   { hosts, cache: { hostPositions } }: FleetState,

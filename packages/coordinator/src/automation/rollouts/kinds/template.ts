@@ -2,7 +2,7 @@
 import { createMessage, type Message } from '@drover/protocol'
 import { hasLabels } from '@drover/protocol/summary'
 import { labelsFromValues } from '@drover/protocol/templates'
-import { isRecentRun } from '../../../fleet/state/queries.ts'
+import { mayContinue } from '../../../fleet/state/queries.ts'
 import { retryRun } from '../../../clusters/control-run.ts'
 import { type TemplateDraft, templateDraftOf } from '../../../clusters/templates.ts'
 import type { ItemProgress, Obstacle, Rollout, RolloutItem } from '../../../core/rollouts/rollout.ts'
@@ -139,7 +139,7 @@ export const TEMPLATE_KIND: RolloutKind = {
     const message = skipReasonOf(state, rollout, item)
     if (message !== null) return { state: 'skipped', message }
     const run = targetOf(state, rollout, item)?.isApplied === true ? state.specRuns.get(item.name) : undefined
-    if (run !== undefined && canRetryRun(run) && isRecentRun(state, run)) await retryRun(context, run)
+    if (run !== undefined && canRetryRun(run) && mayContinue(state, run)) await retryRun(context, run)
     else if (run === undefined || hasRunStopped(run)) await raiseTarget(context, rollout, item)
     return { state: 'running' }
   },
