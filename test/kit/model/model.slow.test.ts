@@ -44,10 +44,14 @@ describe.each([...Map.groupBy(SEEDS, hostSeedOf)])(
       expect(broken).toBeNull()
     })
 
-    it('an upgrade that a drain has replaced still alerts while its window is open', async () => {
+    it('an upgrade that a drain has interrupted runs in its window', async () => {
       const steps: Step[] = ['upgrade home', 'drain home', 'hour home', 'window-opens home', 'wait home']
       const broken = await runSequence(template, steps, async (site) => {
-        expect(JSON.stringify(await site.openAlerts())).toContain("isn't scheduled")
+        await site.pass(3_600_000)
+        expect(site.state.specRuns.get('home')).toMatchObject({
+          approvedPlanId: expect.any(String),
+          state: { kind: 'done' },
+        })
       })
       expect(broken).toBeNull()
     })

@@ -1,4 +1,8 @@
-import { type Action, ClusterSpecSchema, type HostId, type Plan } from '@drover/protocol'
+import type { Action, HostId, Plan } from '@drover/protocol'
+import { buildHost } from '@drover/test/kit/builders/host.ts'
+import { convergedPlannerInput } from '@drover/test/kit/builders/member.ts'
+import { buildPlannerInput } from '@drover/test/kit/builders/planner-input.ts'
+import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { expect, it } from 'vitest'
 import { reviewNewPlan } from './review-new-plan.ts'
 
@@ -8,15 +12,12 @@ const reboot = (host: HostId, boot = 'a') =>
   ({ key: boot, kind: 'host.reboot', class: 'disrupt', host, change: host, params: { boot } }) as Action
 const cordon = { ...reboot(TWO), kind: 'node.cordon', class: 'prepare' } as Action
 
+const spec = { ...buildSpec(), servers: { names: ['one'], count: 1 } }
+const stored = convergedPlannerInput(buildPlannerInput({ spec, hosts: [buildHost({ name: 'one' })] }).input)
+
 const planOf = (actions: readonly Action[], more: Partial<Plan> = {}) =>
   ({
     cluster: 'home',
-    spec: ClusterSpecSchema.parse({
-      cluster: 'home',
-      k3s: { version: 'v1.36.2+k3s1' },
-      servers: { hosts: ['one'] },
-    }),
-    resolved: { roles: {} },
     findings: [],
     phases: [{ lines: actions.map((action) => ({ action })) }],
     ...more,
@@ -24,7 +25,7 @@ const planOf = (actions: readonly Action[], more: Partial<Plan> = {}) =>
 
 const review = (plan: Plan, freeHosts: readonly HostId[] = []) =>
   reviewNewPlan(
-    { plan, stored: plan, approved: [planOf([reboot(ONE)])], factsOf: () => undefined, nameOf: (id) => id },
+    { plan, stored, approved: [planOf([reboot(ONE)])], factsOf: () => undefined, nameOf: (id) => id },
     freeHosts,
   )
 
