@@ -102,7 +102,7 @@ describe('upkeep beside an unfinished goal', () => {
 
   test('a server rejoins behind the firewall that the hosts have', async () => {
     const steps = watchSteps(/firewall\.stage/)
-    await approve('home', {}, (spec) => spec.replace('ports: [6443]', 'ports: [6443, 8443]'))
+    await approve('home', {}, (spec) => spec.replace(/admins: \[.*?\]/, 'admins: [10.0.0.0/16]'))
     steps.failing = undefined
     steps.sent.length = 0
     move('home-2')

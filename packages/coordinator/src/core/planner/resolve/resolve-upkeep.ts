@@ -4,6 +4,7 @@ import {
   compareK3sVersions,
   firewallOf,
   type HostId,
+  isInAny,
   type Json,
   nodeIpFromConfig,
   type PlannerInput,
@@ -13,7 +14,7 @@ import {
   type Upkeep,
 } from '@drover/protocol'
 import { changedFilePaths } from '@drover/protocol/files'
-import { isSamePlace } from '../addresses/address-moves.ts'
+import { isSamePlace, subnetOf } from '../addresses/address-moves.ts'
 import { internalAddressOf } from '../cluster-state/addresses.ts'
 import { hasClusterFiles, isDropInChanged } from '../cluster-state/host-state.ts'
 import { isLeaving, type Member, membersOf } from '../cluster-state/members.ts'
@@ -108,20 +109,22 @@ const keptSettings = (change: Change, hosts: readonly HostId[]): Pick<Upkeep, 's
   return isSame(settingsOf(spec), settingsOf(before.spec)) ? {} : { settings: settingsOf(spec) }
 }
 
+const hasLeftNetwork = ({ measured }: Member, ip: string | undefined): boolean =>
+  ip !== undefined && measured !== undefined && !isInAny(measured.value.addresses.map(subnetOf), ip)
+
 const keptFirewall = (input: ResolveInput, change: Change): Pick<Upkeep, 'firewall'> => {
   const { before, after, goal } = change
   if (!goal.isUpkeepAlone && !isSame(before.spec.firewall, after.spec.firewall)) return {}
-  const { spec: had } = confirmed(change, (config) =>
+  const { spec: had, resolved: earlier } = confirmed(change, (config) =>
     runningServersOf(before).every(
       ({ id, own }) => desiredFirewall(config, id)?.rules === own.firewall.active?.rules,
     ),
   )
   if (isSame(had.firewall, before.spec.firewall)) return {}
   const rules = firewallOf(had)
-  const isRenumbered = after.resolved.renumbered?.some(({ path }) => path[0] === 'firewall') === true
-  // A person may have written the new network into the spec before the hosts were moved.
-  const isMoved = isRenumbered || membersOf(after).some((member) => isMoving(change, member))
-  const admins = ((isMoved ? firewallOf(after.spec) : undefined) ?? rules)?.admins
+  // The admins of the old network would be locked out.
+  const hasNewNetwork = membersOf(after).some((member) => hasLeftNetwork(member, earlier.node[member.id]?.ip))
+  const admins = ((hasNewNetwork ? firewallOf(after.spec) : undefined) ?? rules)?.admins
   const spec = { ...after.spec, firewall: rules === undefined ? (false as const) : { ...rules, admins } }
   const resolved = resolveFirewall({ ...input, spec }, { external: {}, ...after.resolved })?.firewall
   return { firewall: { spec: spec.firewall, ...(resolved && { resolved }) } }
