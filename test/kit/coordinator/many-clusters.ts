@@ -37,7 +37,7 @@ ${more}`
 const STEP_MS = 15_000
 
 /** The coordinator's refusals, for which the real client exits with 3. */
-const REFUSALS = /^(?:forecast\.|auth\.forbidden|resource\.conflict)/
+const REFUSALS = /^(?:forecast\.|auth\.forbidden|resource\.conflict|spec\.stale)/
 
 /**
  * A test coordinator with one scripted host for each of the clusters `edge-1`, `edge-2` and so on, and a

@@ -23,6 +23,8 @@ type SpecSource = {
   readonly text: string
   readonly files: Readonly<Record<string, string>>
   readonly file: string | null
+  /** Set if the text is the approved spec. */
+  readonly revision?: string | undefined
 }
 
 const findVersion = (text: string): Scalar<string> => {
@@ -58,21 +60,21 @@ const readNamedFile = async (io: Io, cluster: string, file: string): Promise<Spe
 /** A file that the user didn't name is only used while it is the approved spec, so no other edit is applied. */
 const readSource = async (io: Io, cluster: string, named: string | undefined): Promise<SpecSource> => {
   if (named !== undefined) return readNamedFile(io, cluster, named)
-  const { text, files } = await io.client().call('cluster.spec', { params: { name: cluster } })
+  const { text, files, revision } = await io.client().call('cluster.spec', { params: { name: cluster } })
   const file = `${cluster}.yaml`
   const local = existsSync(file) ? await readSpec(io, file).catch(() => null) : null
-  return { cluster, text, files, file: local?.text === text ? file : null }
+  return { cluster, text, files, revision, file: local?.text === text ? file : null }
 }
 
 const requestPlan = (
   io: Io,
-  { cluster, text, files }: SpecSource,
+  { cluster, text, files, revision }: SpecSource,
   isDryRun: boolean,
 ): Promise<PlanResponse> =>
   io.client().call('cluster.forecast', {
     params: { name: cluster },
     body: specBodyOf(text, files),
-    query: { upgrade: 'yes', ...(isDryRun && { dryRun: 'yes' }) },
+    query: { base: revision, upgrade: 'yes', ...(isDryRun && { dryRun: 'yes' }) },
   })
 
 /** A channel stays as it is, and a release becomes the newest patch release of its minor version. */

@@ -260,6 +260,7 @@ const REFUSAL_CODES = new Set([
   'host.clone',
   'resource.conflict',
   'run.not-open',
+  'spec.stale',
 ])
 
 /** The errors of a coordinator that is stopping or busy, or has lost its database. */

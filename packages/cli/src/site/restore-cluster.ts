@@ -92,13 +92,13 @@ export const changeSpec = async (
   { io, cluster: { name } }: ClusterOnSite,
   edit: (doc: Document) => void,
 ): Promise<void> => {
-  const { text, files } = await io.client().call('cluster.spec', { params: { name } })
+  const { text, files, revision } = await io.client().call('cluster.spec', { params: { name } })
   const doc = parseDocument(text)
   edit(doc)
   const body = specBodyOf(editedText(doc, text), files)
   io.out('\n')
-  await executePlan(io, await io.client().call('cluster.forecast', { params: { name }, query: {}, body }), {
-    yes: true,
-    wait: true,
-  })
+  const plan = await io
+    .client()
+    .call('cluster.forecast', { params: { name }, query: { base: revision }, body })
+  await executePlan(io, plan, { yes: true, wait: true })
 }

@@ -142,8 +142,11 @@ const enrolAndApply = async (
   await followOpenRun(session, io, target)
   session.progress.stage('Planning')
   const hasMoved = await hasMovedHost(io, target, hosts)
+  // Drover may have changed the spec since the overview, because hosts have connected with new addresses.
+  const approved =
+    target.approved && (await io.client().call('cluster.spec', { params: { name: target.name } }))
   const inputs: ClusterInputs = {
-    target,
+    target: { ...target, approved },
     hosts,
     files,
     options,

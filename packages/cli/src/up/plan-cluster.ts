@@ -124,9 +124,10 @@ const requestPlan = (
   const files =
     written === null ? (draft.files ?? approved?.files ?? {}) : readManifestFiles(draft.text, dirname(file))
   const isAdoption = options.adopt === true && approved === null
+  const base = written === null ? approved?.revision : undefined
   return io.client().call('cluster.forecast', {
     params: { name },
-    query: { ...(isAdoption ? { adopt: 'yes' } : {}), ...(draft.isDryRun ? { dryRun: 'yes' } : {}) },
+    query: { base, ...(isAdoption && { adopt: 'yes' }), ...(draft.isDryRun && { dryRun: 'yes' }) },
     body: specBodyOf(draft.text, files),
   })
 }

@@ -9,7 +9,7 @@ import { HostPicker } from './host-picker.tsx'
 import { SpecField } from './spec-field.tsx'
 
 type Props = {
-  readonly spec: Pick<SpecText, 'text' | 'files'>
+  readonly spec: Pick<SpecText, 'text' | 'files' | 'revision'>
   /** Omitted for a new cluster. */
   readonly cluster?: string
   readonly adopts?: boolean
@@ -42,10 +42,12 @@ const useSpecFaults = (text: string, files: SpecText['files'], isEnabled: boolea
 /** An editor from which a spec can be planned. */
 export const SpecEditor = ({ spec, cluster, adopts, taken }: Props) => {
   const [text, setText] = useState(spec.text)
+  // The spec is read again after an outage, but the text still comes from the first one.
+  const [{ files, revision: base }] = useState(spec)
   const mayEdit = useHasPermission('operate')
-  const { onRefused, ...found } = useSpecFaults(text, spec.files, mayEdit)
+  const { onRefused, ...found } = useSpecFaults(text, files, mayEdit)
   const [upgrades, setUpgrades] = useState(false)
-  const query = { adopt: adopts === true ? 'yes' : 'no', upgrade: upgrades ? 'yes' : 'no' } as const
+  const query = { base, adopt: adopts === true ? 'yes' : 'no', upgrade: upgrades ? 'yes' : 'no' } as const
   const name = cluster ?? clusterNameFromSpec(text)
   return (
     <div class="question">
@@ -60,7 +62,7 @@ export const SpecEditor = ({ spec, cluster, adopts, taken }: Props) => {
         <ActionButton
           first
           route="cluster.forecast"
-          request={{ params: { name }, query, body: { spec: text, files: spec.files } }}
+          request={{ params: { name }, query, body: { spec: text, files } }}
           onRefused={onRefused}
           disabledReason={clusterNameConflictMessage(name, taken)}
         >

@@ -49,7 +49,11 @@ const PlanAgain = ({ outline: { id, cluster, hasSpec } }: Pick<ApprovalProps, 'o
         <ActionButton
           first
           route="cluster.forecast"
-          request={{ params: { name: cluster }, query: {}, body: { spec: spec.text, files: spec.files } }}
+          request={{
+            params: { name: cluster },
+            query: { base: spec.revision },
+            body: { spec: spec.text, files: spec.files },
+          }}
         >
           Plan again
         </ActionButton>

@@ -50,7 +50,11 @@ const PlanUpgrade = ({ cluster, spec, version }: PlanProps) => {
         <ActionButton
           first
           route="cluster.forecast"
-          request={{ params: { name: cluster }, query: {}, body: { spec: edited.text, files: spec.files } }}
+          request={{
+            params: { name: cluster },
+            query: { base: spec.revision },
+            body: { spec: edited.text, files: spec.files },
+          }}
         >
           Plan the upgrade
         </ActionButton>

@@ -99,6 +99,13 @@ export const API_ERRORS = {
     cause: 'The cluster spec has errors, so nothing was planned.',
     remedy: 'Correct the lines that have errors.',
   },
+  'spec.stale': {
+    status: 409,
+    retryable: false,
+    cause: "The cluster's spec has changed since it was read, so this plan would undo that change.",
+    remedy:
+      'Nothing was planned. Make your change again on the current spec: repeat the command, or copy your text and reload the page.',
+  },
   'forecast.fatal': {
     status: 422,
     retryable: false,

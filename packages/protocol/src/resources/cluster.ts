@@ -130,6 +130,11 @@ export const PlanBodySchema = z.strictObject({
 })
 /** Query of POST …/forecast. */
 export const PlanQuerySchema = z.strictObject({
+  base: z
+    .string()
+    .regex(/^[\da-f]{16}$/, 'must be the revision that was returned with the spec')
+    .optional()
+    .describe('the `revision` of the spec that this one started from; refused unless it is still current'),
   upgrade: z
     .enum(['yes', 'no'])
     .default('no')

@@ -64,6 +64,12 @@ export const SpecTextSchema = z
     isOriginal: z
       .boolean()
       .describe('false: Drover generated the text from the stored spec, without comments'),
+    revision: z
+      .string()
+      .optional()
+      .describe(
+        "an opaque value to send as `base` when you plan a change of this text. An unapproved plan's spec has the revision that it started from",
+      ),
   })
   .meta({ id: 'SpecText' })
 export type SpecText = z.infer<typeof SpecTextSchema>

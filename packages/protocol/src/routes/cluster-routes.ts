@@ -106,7 +106,7 @@ export const CLUSTER_ROUTES = {
     params: { name: ClusterNameSchema },
     query: PlanQuerySchema,
     body: PlanBodySchema,
-    errors: ['spec.invalid'],
+    errors: ['spec.invalid', 'spec.stale'],
   },
   'cluster.adopt': {
     method: 'POST',
@@ -162,7 +162,7 @@ export const CLUSTER_ROUTES = {
     summary: "Get a cluster's approved spec as text",
     allowsWebSession: true,
     response: SpecTextSchema,
-    returns: 'The spec',
+    returns: 'The spec, and its revision',
   },
   'request.read': {
     method: 'GET',

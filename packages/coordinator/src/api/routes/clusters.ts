@@ -98,7 +98,7 @@ export const clusterHandlers: Handlers<'cluster' | 'version' | 'certificate' | '
 
   'cluster.forecast': async (context, { params, query, body, principal, ip }) => {
     const call = { ...body, name: params.name, upgrade: query.upgrade === 'yes' }
-    const { spec, notes, versionWord, written } = await specToPlan(context, call)
+    const { spec, notes, versionWord, written, revision } = await specToPlan(context, call)
     const isAdoption = query.adopt === 'yes'
     if (spec.cluster !== params.name)
       throw new DroverError(
@@ -118,6 +118,7 @@ export const clusterHandlers: Handlers<'cluster' | 'version' | 'certificate' | '
         checkCompleted: (completed) => findPendingSpecs(context.state, completed),
         versionWord,
         isAdoption,
+        baseRevision: query.base ?? revision,
         discardClaims: body.discardClaims,
         isDryRun: query.dryRun === 'yes',
       },

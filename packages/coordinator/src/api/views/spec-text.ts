@@ -3,6 +3,7 @@ import { type ClusterSpec, compareK3sVersions, type SpecText } from '@drover/pro
 import { wantsAutoPatch } from '@drover/protocol/maintenance'
 import { HELM_YAML_OPTIONS } from '@drover/protocol/spec'
 import { stringify } from 'yaml'
+import { readBaseRevision, specRevisionOf } from '../../clusters/plans/spec-revision.ts'
 import type { Context } from '../../fleet/context.ts'
 import { parsePlanRow, type PlanRow, readPlanRow, readPlanIds } from '../../store/plans.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
@@ -25,7 +26,8 @@ const generateSpecText = (spec: ClusterSpec): SpecText => ({
 /** Returns a plan's spec as the user wrote it, or else generated from the stored spec. */
 export const plannedSpecView = async ({ db }: Deps, row: PlanRow): Promise<SpecText> => {
   const { written } = await readPlanMetadata(db, row.id)
-  return written === null ? generateSpecText(parsePlanRow(row).spec) : { ...written, isOriginal: true }
+  const text = written === null ? generateSpecText(parsePlanRow(row).spec) : { ...written, isOriginal: true }
+  return { ...text, revision: await readBaseRevision({ db }, row) }
 }
 
 /**
@@ -39,13 +41,14 @@ const stillDescribes = (written: ClusterSpec, spec: ClusterSpec): boolean => {
 }
 
 /** Returns a cluster's last approved spec text, or a generated one if Drover has changed the spec since. */
-export const approvedSpecView = async ({ db }: Deps, { name, spec }: ClusterRow): Promise<SpecText> => {
+export const approvedSpecView = async ({ db }: Deps, { name, uid, spec }: ClusterRow): Promise<SpecText> => {
+  const revision = specRevisionOf({ uid, spec })
   for (const id of await readPlanIds(db, { cluster: name, isApproved: true, limit: MAX_PLANS_SEARCHED })) {
     const { written } = await readPlanMetadata(db, id)
     const row = written === null ? null : await readPlanRow(db, id)
     if (written === null || row === null) continue
-    if (stillDescribes(parsePlanRow(row).spec, spec)) return { ...written, isOriginal: true }
+    if (stillDescribes(parsePlanRow(row).spec, spec)) return { ...written, isOriginal: true, revision }
     break
   }
-  return generateSpecText(spec)
+  return { ...generateSpecText(spec), revision }
 }

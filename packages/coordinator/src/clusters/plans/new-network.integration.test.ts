@@ -96,6 +96,15 @@ it("an automatic move gives the admins the new network, and the old spec file do
   )
 })
 
+it('an automatic move is a newer revision for an editor that has read the spec before', async () => {
+  await apply(specWith(LAN))
+  const base = String((await api('GET /api/v1/clusters/home/spec')).json['revision'])
+  await changeRouter()
+  await follow()
+  const { json } = await api(`POST /api/v1/clusters/home/forecast?base=${base}`, { spec: specWith(LAN) })
+  expect(json['message']).toContain('has changed since you read it, last by network.followAddresses')
+})
+
 it("a spec without admins in the hosts' network gets a warning while the hosts are off too", async () => {
   await apply(specWith(LAN))
   for (const name of ['node-1', 'node-2']) await disconnectHost(fixture.coordinator, host(name))

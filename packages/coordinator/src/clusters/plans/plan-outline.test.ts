@@ -62,6 +62,7 @@ it('GET /clusters/:name/spec returns the approved spec text, or generates it whe
     text: FIRST,
     files: {},
     isOriginal: true,
+    revision: expect.any(String) as string,
   })
   await fixture.coordinator.context.db.deleteFrom('forecast_note').execute()
   const { text, isOriginal } = (await request('GET /api/v1/clusters/home/spec')).json

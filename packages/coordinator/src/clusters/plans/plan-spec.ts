@@ -23,6 +23,7 @@ import { readEtcdLogs } from './read-etcd-logs.ts'
 import { inspectForPlan } from './inspect-for-plan.ts'
 import { measureRoundTrips } from './measure-round-trips.ts'
 import { refreshHostsForSpec } from './refresh-hosts.ts'
+import { checkBaseRevision } from './spec-revision.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { protectData } from './protect-data.ts'
 import type { Context, OperationDeps } from '../../fleet/context.ts'
@@ -82,13 +83,16 @@ const editedTemplateOf = (
     : { ...template, isEdited: true }
 }
 
+type SpecRequest = PlanRequest & {
+  readonly discardClaims?: readonly string[] | undefined
+  /** The revision that the spec started from. */
+  readonly baseRevision?: string | undefined
+}
+
 /** Plans a spec that a user applies, after asking its hosts for fresh reports. `written` is the user's text. */
 export const planSpec = async (
   context: Context,
-  {
-    discardClaims = [],
-    ...request
-  }: PlanRequest & { readonly discardClaims?: readonly string[] | undefined },
+  { discardClaims = [], baseRevision, ...request }: SpecRequest,
   written: SubmittedSpec | null,
 ): Promise<StoredPlan> => {
   const { among, isAdoption, notes = [] } = request
@@ -109,11 +113,13 @@ export const planSpec = async (
   // The hosts' addresses, and the cluster, may have changed while the hosts reported.
   const defaults = await chooseDefaults()
   const completed = withChoices(submitted, defaults)
+  const checked = await checkBaseRevision(context, spec.cluster, baseRevision)
   const start = startingPointOf(context, request.spec)
   const stored = await createPlan(
     context,
     {
       ...request,
+      ...checked,
       spec: completed,
       notes: [
         ...notes,

@@ -22,16 +22,18 @@ type SpecToPlan = {
   readonly notes: readonly Finding[]
   readonly versionWord: string | null | undefined
   readonly written: SubmittedSpec | null
+  /** Set for the approved spec, which may be replaced while it is planned. */
+  readonly revision?: string | undefined
 }
 
 const approvedSpec = async (context: Deps, call: PlanCall): Promise<SpecToPlan> => {
   if (call.upgrade || call.files !== undefined)
     throw new DroverError('request.invalid', 'upgrade and files need a spec in the body')
   const cluster = requireCluster(context, call.name)
-  const { isOriginal, text, files } = await approvedSpecView(context, cluster)
+  const { isOriginal, text, files, revision } = await approvedSpecView(context, cluster)
   const written = isOriginal ? { text, files } : null
   const kept = keepPatchRelease(context.state, { spec: cluster.spec, notes: [] })
-  return { ...kept, versionWord: cluster.resolved.versionWord, written }
+  return { ...kept, versionWord: cluster.resolved.versionWord, written, revision }
 }
 
 /** Returns the spec in the request, or else the cluster's approved one with its manifests and k3s release. */

@@ -1,0 +1,113 @@
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
+import { callApi } from '../kit/coordinator/call-api.ts'
+import { A_CHANGE, edgeSpecOf, ManyClusters } from '../kit/coordinator/many-clusters.ts'
+import { reportFacts } from '../kit/coordinator/scripted-host.ts'
+
+const NEWER = edgeSpecOf('edge-1', A_CHANGE)
+const STALE = edgeSpecOf('edge-1', 'options: { kubelet-arg: [max-pods=150] }\n')
+
+describe('a plan that names the revision which its spec started from', () => {
+  let fleet: ManyClusters
+  beforeEach(async () => void (fleet = await ManyClusters.create(1)))
+  afterEach(() => fleet.coordinator.remove())
+
+  const call = (line: Parameters<typeof callApi>[1], body?: unknown, token = fleet.admin) =>
+    callApi(fleet.coordinator, line, { token, body })
+  const revisionAt = async (path = 'clusters/edge-1') =>
+    (await call(`GET /api/v1/${path}/spec`)).json['revision']
+  const plan = (spec: string | undefined, base?: unknown) =>
+    call(`POST /api/v1/clusters/edge-1/forecast${typeof base === 'string' ? `?base=${base}` : ''}`, { spec })
+  /** Has an operator approve a spec, and returns the plan's ID. */
+  const change = async (spec = NEWER): Promise<string> => {
+    const { id, hash } = (await plan(spec)).json
+    fleet.coordinator.clock.advance(1)
+    const operator = await fleet.coordinator.token('operator')
+    expect((await call(`POST /api/v1/forecasts/${String(id)}/approve`, { hash }, operator)).status).toBe(201)
+    return String(id)
+  }
+  const finishRun = async (): Promise<void> => {
+    while (fleet.coordinator.context.state.runs.get('edge-1')?.endedAt === null) await fleet.step()
+  }
+
+  it('is refused after a change, with its author and a command that shows it', async () => {
+    const base = await revisionAt()
+    expect((await plan(STALE, base)).status).toBe(201)
+    const id = await change()
+    await finishRun()
+    expect((await fleet.cli(['drain', 'edge-1-host', '--yes'])).code).toBe(0)
+    const plans = (await call('GET /api/v1/forecasts')).text
+    expect(await plan(STALE, base)).toMatchObject({
+      status: 409,
+      json: {
+        code: 'spec.stale',
+        message: `the spec of edge-1 has changed since you read it, last by operator-person. To see that change, run \`drover describe plan ${id}\``,
+      },
+    })
+    expect((await call('GET /api/v1/forecasts')).text).toBe(plans)
+    expect((await fleet.cli(['describe', 'plan', id])).out).toMatch(/\+.*max-pods=200/)
+    expect((await plan(STALE, await revisionAt())).status).toBe(201)
+    expect((await plan(STALE)).status).toBe(201)
+  })
+
+  it('is accepted after an approval that left the spec as it was', async () => {
+    await change()
+    const base = await revisionAt()
+    await change()
+    expect((await plan(STALE, base)).status).toBe(201)
+  })
+
+  it('is refused once the cluster is deleted, also if a new one has the same name and spec', async () => {
+    const base = await revisionAt()
+    await fleet.cli(['delete', 'cluster', 'edge-1', '--confirm', 'edge-1', '--wait'])
+    expect((await plan(STALE, base)).json['message']).toBe(
+      'cluster edge-1 has been deleted since you read its spec',
+    )
+    expect(await revisionAt(`forecasts/${String((await plan(STALE)).json['id'])}`)).toBeUndefined()
+    const id = await change(edgeSpecOf('edge-1'))
+    expect((await plan(STALE, base)).json['message']).toContain(`drover describe plan ${id}`)
+  })
+
+  it.each(['', '1', 'none'])('is invalid if that is %j', async (base) => {
+    expect((await plan(STALE, base)).json['code']).toBe('request.invalid')
+  })
+
+  it("can get it from an unapproved plan's spec, to plan that again", async () => {
+    const base = await revisionAt()
+    const { id } = (await plan(STALE)).json
+    const approved = await change()
+    expect(await revisionAt(`forecasts/${String(id)}`)).toBe(base)
+    expect(await revisionAt(`forecasts/${approved}`)).toBeUndefined()
+  })
+
+  it('is implied by `drover apply CLUSTER`, if a change is approved while the hosts report', async () => {
+    const { hub, context, clock } = fleet.coordinator
+    const { host, nodes } = fleet.site('edge-1')
+    Object.assign(host.facts.k3s, { state: 'failed' })
+    await reportFacts(fleet.coordinator, host, nodes)
+    const { id, hash } = (await plan(NEWER)).json
+    clock.advance(1000)
+    hub.sent.clear()
+    Object.assign(context, { hostWaitTimeoutMs: 60_000 })
+    const applied = fleet.cli(['apply', 'edge-1', '--yes'])
+    await expect.poll(() => hub.sent.get(host.id)?.some(({ t }) => t === 'observe')).toBe(true)
+    expect((await call(`POST /api/v1/forecasts/${String(id)}/approve`, { hash })).status).toBe(201)
+    await reportFacts(fleet.coordinator, host, nodes)
+    expect(await applied).toMatchObject({
+      code: 3,
+      err: expect.stringContaining('has changed since') as string,
+    })
+  })
+
+  it('keeps `drover upgrade k3s` from undoing a change that is approved after it has read the spec', async () => {
+    const { specThread } = fleet.coordinator.context
+    vi.spyOn(specThread, 'parse').mockImplementationOnce(async (...args) => {
+      await change()
+      return specThread.parse(...args)
+    })
+    expect(await fleet.cli(['upgrade', 'k3s', 'edge-1', '--to', '1.36.9+k3s1', '--yes'])).toMatchObject({
+      code: 3,
+      err: expect.stringContaining('last by operator-person') as string,
+    })
+    expect((await fleet.cli(['get', 'spec'])).out).toBe(NEWER)
+  })
+})
