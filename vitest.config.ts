@@ -15,6 +15,8 @@ const onLabHosts = {
   globalSetup: ['test/lab/run-folder.ts'],
   setupFiles: ['test/lab/skip-after-failure.ts'],
 }
+// These only compute, in simulated time, so they can share the machine with the lab.
+const simulations = 'test/kit/{model,sim,volume-model}/**/*.integration.test.ts'
 const slow = { testTimeout: 1_800_000, hookTimeout: 600_000 }
 
 // vitest requires a default export. This is the only one in the repository.
@@ -56,9 +58,10 @@ export default defineConfig({
         test: {
           name: 'integration',
           include: ['**/*.integration.test.ts'],
-          exclude: [...built, 'test/lab/**'],
+          exclude: [...built, 'test/lab/**', simulations],
         },
       },
+      { extends: true, test: { name: 'integration-simulation', include: [simulations], exclude: built } },
       {
         extends: true,
         test: {
