@@ -1,4 +1,5 @@
 import type { PlannerInput, ResolvedConfig } from '@drover/protocol'
+import { withoutOrdersOfOldMembers } from '../planner/cluster-state/old-members.ts'
 import { advanceRoleChanges } from '../planner/membership/advance-role-changes.ts'
 import { withLostHosts } from '../planner/membership/replace-host-lost-hosts.ts'
 import { planRound } from '../planner/plan-round.ts'
@@ -13,6 +14,8 @@ export const advanceConfig = (input: PlannerInput, servesSpec: boolean): Resolve
   const resolved = advanceRoleChanges(input)
   const { upkeep, ...rest } = resolved
   if (upkeep === undefined || !servesSpec) return resolved
-  const { actions, waits } = planRound(withLostHosts({ ...input, resolved, isPredicted: true }))
+  const { actions, waits } = planRound(
+    withoutOrdersOfOldMembers(withLostHosts({ ...input, resolved, isPredicted: true })),
+  )
   return actions.length === 0 && waits.every(isSkippedAgentWait) ? rest : resolved
 }
