@@ -2,6 +2,30 @@ import type { Step } from './draw.ts'
 
 /** Short sequences that once broke a promise, because the coordinator's knowledge of its hosts was outdated. */
 export const OUTDATED_SEQUENCES: Readonly<Record<string, readonly Step[]>> = {
+  'a server is lost after a move and a repair that the database has missed': [
+    'hang home 1',
+    'early-move home 5',
+    'hour home',
+    'backup home',
+    'apply home',
+    'wait home',
+    'restore home',
+    'repair home',
+  ],
+  'a server is replaced although the database has missed a shrinking and a reinstall': [
+    'backup home',
+    'shrink home 2',
+    'reinstall home 1',
+    'wait home',
+    'restore home',
+  ],
+  'a cluster moves with a replacement that the database has missed': [
+    'backup home',
+    'repair home',
+    'restore home',
+    'power-cut home',
+    'router home',
+  ],
   'a server is replaced although the database has missed two restores that its agent has had': [
     'backup edge',
     'reinstall edge 2',

@@ -76,7 +76,6 @@ const readWork = (state: FleetState, cluster: ClusterRow, now: Time): ClusterWor
     quorum,
     members,
     isBox: cluster.resolved.template !== undefined && members.length === 1,
-    isDatabaseBehind: quorum.incarnation > cluster.resolved.incarnation,
     run: state.runs.get(cluster.name),
     activity: clusterActivityOf(state, cluster.name),
     hasSnapshot: once(

@@ -6,9 +6,8 @@ import { planRound } from '../core/planner/plan-round.ts'
 import { resolveConfig } from '../core/planner/resolve/resolve-config.ts'
 import type { FleetState } from '../fleet/state/fleet-state.ts'
 import { buildPlannerView, type HostScope } from '../fleet/state/planner-view.ts'
-import { isHostOnline, memberHostsOf, serverIdsIn } from '../fleet/state/queries.ts'
+import { isHostOnline, memberHostsOf } from '../fleet/state/queries.ts'
 import { quorumOfCluster } from '../fleet/state/quorum.ts'
-import { withHostIncarnation } from '../hosts/orders/host-incarnation.ts'
 import type { ClusterRow } from '../store/clusters.ts'
 
 /** Resolves the approved spec as `drover apply` would, but from the hosts' last reports. */
@@ -17,14 +16,13 @@ export const tryApply = (
   cluster: ClusterRow,
   { at, hosts }: { readonly at: Time; readonly hosts: HostScope },
 ) => {
-  const { name, spec: approved } = cluster
-  const before = withHostIncarnation(state, cluster)
+  const { name, spec: approved, resolved: before } = cluster
   const online = memberHostsOf(state, before.roles).filter((host) => isHostOnline(state, host))
   // A real plan asks for new inventories, so their age is no obstacle.
   const now = Math.min(at, ...online.flatMap(({ inventory }) => Object.values(inventory.seenAt)))
   const view = buildPlannerView(state, { cluster: name, hosts, now })
   const renumbered = renumberSpec({ spec: approved, approved, previous: before, view, now })
-  const reporting = serverIdsIn(before.roles).filter((id) => view.hosts[id]?.online.value === true)
+  const reporting = Object.entries(view.hosts).flatMap(([id, host]) => (host.online.value ? [id] : []))
   const input = { spec: renumbered.spec, view, now, requests: [], open: [], waiting: {} }
   const { resolved, findings } = resolveConfig({
     ...renumbered,

@@ -4,11 +4,12 @@ import {
   type Finding,
   formatMessage,
   type Plan,
+  type PlannerInput,
   type ResolvedConfig,
   type RotatableCredential,
 } from '@drover/protocol'
 import type { Context } from '../../fleet/context.ts'
-import { withHostIncarnation } from '../../hosts/orders/host-incarnation.ts'
+import { withConfirmedIncarnation } from '../../core/planner/cluster-state/confirmed-servers.ts'
 import {
   hostsWithClusterTokens,
   type NamedClusterConfig,
@@ -38,11 +39,12 @@ const membersOfUnknownCluster = ({ state }: Deps, plan: NamedClusterConfig): rea
  */
 export const withHostReportedCounters = (
   context: Deps,
-  name: string,
+  input: Pick<PlannerInput, 'spec' | 'view'>,
   chosen: ResolvedConfig,
 ): ResolvedConfig => {
+  const name = input.spec.cluster
   if (context.state.clusters.has(name)) return chosen
-  const resolved = withHostIncarnation(context.state, { name, resolved: chosen })
+  const resolved = withConfirmedIncarnation(input, chosen)
   return withReportedRotations(
     resolved,
     membersOfUnknownCluster(context, { name, resolved }).map(({ held }) => held),

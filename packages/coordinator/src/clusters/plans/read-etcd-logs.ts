@@ -1,11 +1,12 @@
 import type { ClusterSpec, HostId, RaftPosition } from '@drover/protocol'
 import { mustClusterMove } from '../../core/planner/membership/must-cluster-move.ts'
+import { withConfirmedServers } from '../../core/planner/cluster-state/confirmed-servers.ts'
+import { resolveConfig } from '../../core/planner/resolve/resolve-config.ts'
 import type { OperationDeps } from '../../fleet/context.ts'
 import { quorumOfCluster } from '../../fleet/state/quorum.ts'
-import { buildPlannerView } from '../../fleet/state/planner-view.ts'
 import { inspectingServersOf, inspectServer } from '../../hosts/queries/inspect-cluster.ts'
 import type { HostRow } from '../../store/hosts.ts'
-import { previewResolvedConfig } from './resolve-spec.ts'
+import { previewInputOf } from './resolve-spec.ts'
 
 const readLog = async (context: OperationDeps, server: HostRow): Promise<RaftPosition | string> => {
   const { report, error } = await inspectServer(context, server, { topic: 'etcd-log', params: {} })
@@ -20,11 +21,12 @@ export const readEtcdLogs = async (
   const { state } = context
   const cluster = state.clusters.get(spec.cluster)
   if (cluster?.resolved.etcd === undefined) return undefined
-  const now = context.now()
-  const view = buildPlannerView(state, { cluster: cluster.name, hosts: 'members', now })
-  const input = { previous: cluster.resolved, view, quorum: quorumOfCluster(state, cluster, now) }
-  if (!mustClusterMove(input, previewResolvedConfig(context, spec, 'members').node)) return undefined
-  const asked = inspectingServersOf(context, cluster).map(
+  const quorum = quorumOfCluster(state, cluster, context.now())
+  const voters = quorum.voters.flatMap(({ host }) => host ?? [])
+  const input = withConfirmedServers(previewInputOf(context, spec, voters))
+  const previous = input.previous ?? cluster.resolved
+  if (!mustClusterMove({ ...input, previous, quorum }, resolveConfig(input).resolved.node)) return undefined
+  const asked = inspectingServersOf(context, { ...cluster, resolved: previous }).map(
     async (server) => [server.id, await readLog(context, server)] as const,
   )
   return Object.fromEntries(await Promise.all(asked))

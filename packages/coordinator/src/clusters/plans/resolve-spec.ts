@@ -20,7 +20,6 @@ import {
 import { type RenumberedSpec, renumberSpec } from '../../core/planner/addresses/renumber-spec.ts'
 import type { HostConnection, ResolveInput } from '../../core/planner/cluster-state/resolve-input.ts'
 import type { PlanReview } from '../../core/planner/plan-check.ts'
-import { withHostIncarnation } from '../../hosts/orders/host-incarnation.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { memberIdsIn } from '../../fleet/state/queries.ts'
 import { openOrders } from '../open-orders.ts'
@@ -105,9 +104,6 @@ export const resolveSpec = async (
     callers: firewallOf(options.spec) === undefined ? [] : callersOf(context),
     ...(options.from === undefined ? {} : { operator: unmapIpv4(options.from) }),
     ...startingPoint(context, cluster, renumbered.previous),
-    ...(cluster === undefined
-      ? {}
-      : { approved: cluster.spec, quorum: quorumOfCluster(context.state, cluster, context.now()) }),
     ...(options.isAdoption === true ? { isAdoption: true } : {}),
     goal: options.isRestore === true ? undefined : goal,
     followsAddresses: options.followsAddresses,
@@ -121,10 +117,7 @@ export const resolveSpec = async (
   })
   return {
     ...result,
-    resolved: withVersionAlias(
-      withHostReportedCounters(context, options.spec.cluster, resolved),
-      options.versionWord,
-    ),
+    resolved: withVersionAlias(withHostReportedCounters(context, input, resolved), options.versionWord),
     input,
     findings: [
       ...renumbered.findings,
@@ -164,19 +157,15 @@ const withTemplate = (
   return template === undefined ? resolved : { ...resolved, template }
 }
 
-/**
- * Returns the resolved config that a plan starts from, with the restore counter (incarnation) that the
- * cluster's servers report.
- */
 const startingPoint = (
-  { state }: PlanningDeps,
+  { state, now }: PlanningDeps,
   cluster: ClusterRow | undefined,
-  previous: ResolvedConfig | undefined,
-): { readonly incarnation: number; readonly previous: ResolvedConfig | null } => {
-  if (cluster === undefined) return { incarnation: 1, previous: null }
-  const { incarnation } = withHostIncarnation(state, { ...cluster, resolved: previous ?? cluster.resolved })
-  return { incarnation, previous: { ...(previous ?? cluster.resolved), incarnation } }
-}
+  previous = cluster?.resolved,
+): Pick<ResolveInput, 'incarnation' | 'previous' | 'approved' | 'quorum'> => ({
+  incarnation: previous?.incarnation ?? 1,
+  previous: previous ?? null,
+  ...(cluster && { approved: cluster.spec, quorum: quorumOfCluster(state, cluster, now()) }),
+})
 
 /** Warns about an agent selector that matches no host, because it may be misspelt. */
 const findNoAgents = ({ agents }: ClusterSpec, { roles, roleChanges }: ResolvedConfig): readonly Finding[] =>
@@ -200,17 +189,12 @@ export const previewInputOf = (
   context: PlanningDeps,
   spec: ClusterSpec,
   scope: HostScope = 'all',
-): ResolveInput => {
-  const cluster = context.state.clusters.get(spec.cluster)
-  return {
-    ...unresolvedInput(context, { spec, among: scope, artifacts: {} }),
-    coordinator: context.location,
-    followsAddresses: true,
-    incarnation: cluster?.resolved.incarnation ?? 1,
-    previous: cluster?.resolved ?? null,
-    ...(cluster === undefined ? {} : { approved: cluster.spec }),
-  }
-}
+): ResolveInput => ({
+  ...unresolvedInput(context, { spec, among: scope, artifacts: {} }),
+  ...startingPoint(context, context.state.clusters.get(spec.cluster)),
+  coordinator: context.location,
+  followsAddresses: true,
+})
 
 /** Resolves a spec against the current state without storing anything. */
 export const previewResolvedConfig = (

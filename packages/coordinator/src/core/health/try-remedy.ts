@@ -17,8 +17,6 @@ import { type Absence, namesWhere, remedyForLoss, remedyWithoutQuorum } from './
 export type ClusterWork = Absence & {
   readonly run: (Pick<Run, 'id' | 'state'> & { readonly kind: RunKind }) | undefined
   readonly activity: Activity
-  /** The database has missed a restore or a move. It catches up only if all servers agree, or by a new move. */
-  readonly isDatabaseBehind: boolean
   /** Whether hosts still lack a part of the spec, which keeps a rotation from starting. */
   readonly hasPendingChange: () => boolean
   readonly isDefragHeld: () => boolean
@@ -106,8 +104,7 @@ const adaptRestore = (remedy: Remedy, work: ClusterWork): Remedy | string => {
 
 const adaptApply = (remedy: Remedy, work: ClusterWork): Remedy | string => {
   const lost = namesWhere(work, 'server', 'lost')
-  const needsAll = work.isDatabaseBehind && !work.members.some(({ hasMoved }) => hasMoved)
-  if (lost.length > 0 && (needsAll || !canRegainQuorum(work.quorum))) return bringBack(lost)
+  if (lost.length > 0 && !canRegainQuorum(work.quorum)) return bringBack(lost)
   // What would stop a plan in the middle of a run is gone when the run ends.
   return (isChangingHosts(work.activity) ? undefined : work.findSpecObstacle()) ?? remedy
 }

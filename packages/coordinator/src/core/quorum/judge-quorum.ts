@@ -26,7 +26,7 @@ export type MemberList = {
   readonly seenAt: Time
   readonly incarnation: number
   readonly members: readonly {
-    /** Undefined if it is none of the cluster's servers, as after the restore of an older database. */
+    /** Undefined if no host is known to have it. A restored database may lack the host's role. */
     readonly host: HostId | undefined
     readonly isLearner: boolean
     /** A server that votes now has a connection to it. */

@@ -5,6 +5,7 @@ import {
   type HostId,
   isK3sRunning,
   isVotingByOwnReport,
+  nodeIpFromConfig,
   type ReportedFacts,
   type Time,
 } from '@drover/protocol'
@@ -51,6 +52,16 @@ const newestListOf = (state: FleetState, { name }: ClusterRow, reports: readonly
   return newest
 }
 
+/** Returns the hosts that report an etcd of the cluster, although a restored database doesn't have them. */
+const unrecordedServersOf = ({ hosts }: FleetState, { name, resolved }: ClusterRow): readonly HostRow[] =>
+  [...hosts.values()].filter(({ id, facts }) => {
+    const { claim, k3s } = facts?.value.facts ?? DEFAULT_REPORTED_FACTS
+    return claim?.cluster === name && k3s?.datastore === 'etcd' && resolved.roles[id] !== 'server'
+  })
+
+const configuredIpOf = ({ facts }: HostRow): string | undefined =>
+  nodeIpFromConfig(facts?.value.facts.config?.text ?? '') ?? undefined
+
 /** Returns the newest member list that a server has reported, or null. */
 export const knownMemberListOf = (
   state: FleetState,
@@ -64,7 +75,8 @@ export const knownMemberListOf = (
     const owner = reports.find(({ etcd }) => etcd.id === id)?.host.id
     const server =
       serverNamedLike(state, resolved, name) ??
-      serverIdsIn(resolved.roles).find((one) => isPeerAt(peer, resolved.node[one]?.ip))
+      serverIdsIn(resolved.roles).find((one) => isPeerAt(peer, resolved.node[one]?.ip)) ??
+      unrecordedServersOf(state, cluster).find((host) => isPeerAt(peer, configuredIpOf(host)))?.id
     // A server that reports another ID has joined again, so the member is no longer its own.
     return owner ?? (reports.some(({ host }) => host.id === server) ? undefined : server)
   }
@@ -110,14 +122,6 @@ const reportOf = (host: HostRow, resolved: ClusterRow['resolved'], isFresh: bool
   }
 }
 
-/** Returns the servers that have joined since a move or restore that a restored database predates. */
-const unrecordedServersOf = ({ hosts }: FleetState, { name, resolved }: ClusterRow): readonly HostRow[] =>
-  [...hosts.values()].filter(({ id, facts }) => {
-    const { claim, k3s } = facts?.value.facts ?? DEFAULT_REPORTED_FACTS
-    const isNewer = claim?.cluster === name && claim.incarnation > resolved.incarnation
-    return isNewer && k3s?.datastore === 'etcd' && resolved.roles[id] !== 'server'
-  })
-
 export const quorumOfCluster = (state: FleetState, cluster: ClusterRow, now: Time): Quorum => {
   const { resolved } = cluster
   const report = (host: HostRow): ServerReport =>
@@ -132,5 +136,8 @@ export const quorumOfCluster = (state: FleetState, cluster: ClusterRow, now: Tim
     return judgeQuorum(reports, list)
   // If the database has missed a restore or a move, so have the reports that it has of offline servers.
   const recorded = reports.map((one) => (one.k3s === 'offline' ? { ...one, incarnation: null } : one))
-  return judgeQuorum([...recorded, ...unrecordedServersOf(state, cluster).map(report)], list)
+  const joined = unrecordedServersOf(state, cluster)
+    .map(report)
+    .filter(({ incarnation }) => (incarnation ?? 0) > resolved.incarnation)
+  return judgeQuorum([...recorded, ...joined], list)
 }

@@ -1,7 +1,7 @@
-import type { Action, HostId, ResolvedConfig } from '@drover/protocol'
+import type { Action, HostId } from '@drover/protocol'
 import { deletionRequestOf } from '../../core/planner/requests.ts'
 import type { NamedClusterConfig } from './token-holders.ts'
-import { approvedRequestsOf, serverIdsIn } from '../../fleet/state/queries.ts'
+import { approvedRequestsOf } from '../../fleet/state/queries.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 
 /**
@@ -11,20 +11,6 @@ import type { FleetState } from '../../fleet/state/fleet-state.ts'
 export const reportedIncarnationOf = ({ hosts }: FleetState, cluster: string, host: HostId): number => {
   const claim = hosts.get(host)?.facts?.value.facts.claim
   return claim?.cluster === cluster ? claim.incarnation : 0
-}
-
-/**
- * Raises the config's restore counter (incarnation) to the one that the servers report. It is raised only if
- * they all agree, because a server with a lower counter would lose its data. Servers that are declared lost
- * don't count.
- */
-export const withHostIncarnation = (
-  state: FleetState,
-  { name, resolved }: NamedClusterConfig,
-): ResolvedConfig => {
-  const servers = serverIdsIn(resolved.roles).filter((id) => resolved.lost?.[id] === undefined)
-  const [incarnation = 0, ...others] = new Set(servers.map((id) => reportedIncarnationOf(state, name, id)))
-  return others.length === 0 && incarnation > resolved.incarnation ? { ...resolved, incarnation } : resolved
 }
 
 /**

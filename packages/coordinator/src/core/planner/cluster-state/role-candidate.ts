@@ -114,3 +114,8 @@ export const isSelectedAsAgent = (input: ResolveInput, { host }: RoleCandidate):
     (agents?.select !== undefined && matchesSelector(host, agents.select))
   )
 }
+
+export const isSelectedAsServer = ({ spec }: ResolveInput, { host }: RoleCandidate): boolean => {
+  const { names, select } = spec.servers
+  return names?.includes(host.name) ?? (select === undefined || matchesSelector(host, select))
+}

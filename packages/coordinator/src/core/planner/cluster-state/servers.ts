@@ -1,6 +1,7 @@
 import { type HostId, type PlannerInput, type ResolvedConfig } from '@drover/protocol'
 import { countVoters, hasVote } from '../../quorum/judge-quorum.ts'
 import { isLeaving, type Member, membersOf, serverIdsOf } from './members.ts'
+import { isUnlisted } from './confirmed-servers.ts'
 import { isFactFresh, isReachable } from './freshness.ts'
 import { membershipOf } from './membership.ts'
 import { quorumInView } from './planned-quorum.ts'
@@ -86,7 +87,7 @@ export const remainingServersOf = (
     (id) =>
       !leaving.includes(id) &&
       previous?.roles[id] === 'server' &&
-      view.hosts[id]?.own.k3s?.wasActive !== false,
+      (view.hosts[id]?.own.k3s?.wasActive ?? !isUnlisted(input, id)),
   )
   const observation = previous === null ? null : { ...input, resolved: previous }
   return {

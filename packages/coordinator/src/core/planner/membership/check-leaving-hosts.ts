@@ -13,7 +13,6 @@ import { checkVolumeLoss } from './check-volume-loss.ts'
 import { incarnationOf, previousEtcdAddressOf } from '../cluster-state/host-state.ts'
 import { hostNameOf } from '../cluster-state/names.ts'
 import { nextRoleOf } from '../cluster-state/role-changes.ts'
-import { hasBeenRemoved, unrecordedReplacementsOf } from '../cluster-state/unrecorded-replacements.ts'
 import { afterHandover } from './advance-role-changes.ts'
 import { checkRoleChanges } from './check-role-changes.ts'
 
@@ -79,16 +78,6 @@ const checkQuorumWithoutLost = (input: ResolveInput, resolved: ResolvedConfig): 
   return voting >= quorum ? [] : [finding('fatal', createMessage('finding.lost-quorum', args), lost)]
 }
 
-/** A replacement that the plan records has its vote already, and the server that it replaced has none. */
-const withPresentVoters = (input: ResolveInput, resolved: ResolvedConfig): ResolveInput => {
-  const { previous, view } = input
-  const joined = unrecordedReplacementsOf(input).filter(({ id }) => resolved.roles[id] === 'server')
-  if (previous === null || joined.length === 0) return input
-  const kept = Object.entries(previous.roles).filter(([id]) => !hasBeenRemoved(view.hosts[id as HostId]))
-  const roles = Object.fromEntries([...kept, ...joined.map(({ id }) => [id, 'server'] as const)])
-  return { ...input, previous: { ...previous, roles } }
-}
-
 /** If the first server leaves, reports its successor and the new API endpoint for kubeconfigs. */
 const checkFirstServerChange = (
   input: ResolveInput,
@@ -125,7 +114,6 @@ const checkFirstServerChange = (
 /** Reports the hosts that leave the cluster, and anything that prevents their removal. */
 export const checkLeavingHosts = (input: ResolveInput, resolved: ResolvedConfig): readonly Finding[] => {
   const leaving = resolved.leaving ?? []
-  const present = withPresentVoters(input, resolved)
   return [
     ...leaving
       .filter((id) => nextRoleOf(resolved, id) === undefined)
@@ -141,8 +129,8 @@ export const checkLeavingHosts = (input: ResolveInput, resolved: ResolvedConfig)
       ),
     ...checkRoleChanges(input, resolved),
     ...checkVolumeLoss(input, resolved),
-    ...checkQuorumWithoutLost(present, resolved),
-    ...checkRemainingServers(present, resolved),
+    ...checkQuorumWithoutLost(input, resolved),
+    ...checkRemainingServers(input, resolved),
     ...checkFirstServerChange(input, afterHandover({ ...input, resolved }) ?? resolved),
   ]
 }

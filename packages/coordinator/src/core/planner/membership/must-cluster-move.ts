@@ -57,7 +57,7 @@ const getsNewAddress = ({ previous, view }: Input, node: ResolvedConfig['node'],
 export const mustClusterMove = (input: Input, node: ResolvedConfig['node']): boolean => {
   if (input.previous.etcd === undefined) return false
   if (isMoveUnfinished(input)) return true
-  // An incarnation that only some servers report is never adopted, so the move is repeated.
+  // An incarnation that etcd's members don't all confirm is never adopted, so the move is repeated.
   if (isIncarnationDisputed(input)) return mayRepeatMove(input, node)
   return isQuorumMoving(input.quorum, ({ host }) => host !== undefined && getsNewAddress(input, node, host))
 }

@@ -41,6 +41,7 @@ import { resolveExternalAddresses } from './network/external-addresses.ts'
 import { resolveFirewall } from '../firewall/resolve-firewall.ts'
 import type { ResolveInput } from '../cluster-state/resolve-input.ts'
 import { withoutVipAddress } from '../vip/desired-vip.ts'
+import { withConfirmedServers } from '../cluster-state/confirmed-servers.ts'
 import { reportedDatastoreOf } from '../cluster-state/datastore.ts'
 
 /**
@@ -152,7 +153,7 @@ const checkResolved = (
  * and the API endpoint. Existing members keep their address, whatever they measure now.
  */
 export const resolveConfig = (rawInput: ResolveInput): ResolveResult => {
-  const input = withoutAbandonedRestore(withoutVipAddress(rawInput))
+  const input = withoutAbandonedRestore(withConfirmedServers(withoutVipAddress(rawInput)))
   const assigned = chooseRoles(input)
   const roles = inOrder(assigned.roles)
   const newRoles = { ...roles, ...Object.fromEntries(assigned.nextRoles) }

@@ -4,21 +4,18 @@ import type { ResolveInput } from '../../cluster-state/resolve-input.ts'
 import {
   isDeclaredLost,
   isSelectedAsAgent,
+  isSelectedAsServer,
   keepsRoleAndAddress,
-  matchesSelector,
   type RoleCandidate,
 } from '../../cluster-state/role-candidate.ts'
 import { isBeingChanged, isOutOfEtcd } from '../../cluster-state/role-changes.ts'
-import { hasBeenRemoved, unrecordedReplacementsOf } from '../../cluster-state/unrecorded-replacements.ts'
+import { isUnlisted } from '../../cluster-state/confirmed-servers.ts'
 import { compareHostScores, scoreHost } from './score-host.ts'
 
 type Members = { readonly roles: Map<HostId, Role>; readonly leaving: Set<HostId> }
 
-const isStillInSpec = (input: ResolveInput, one: RoleCandidate, role: Role): boolean => {
-  if (role === 'agent') return isSelectedAsAgent(input, one)
-  const { names, select } = input.spec.servers
-  return names?.includes(one.host.name) ?? (select === undefined || matchesSelector(one.host, select))
-}
+const isStillInSpec = (input: ResolveInput, one: RoleCandidate, role: Role): boolean =>
+  role === 'agent' ? isSelectedAsAgent(input, one) : isSelectedAsServer(input, one)
 
 /**
  * Picks the servers to remove when there are more than the spec's count: those that etcd has removed, those
@@ -37,7 +34,7 @@ const surplusServers = (
   const isNotVoting = ({ host }: RoleCandidate): boolean =>
     !host.online.value || (input.previous?.etcd !== undefined && !isVotingMember(host.own.etcd))
   const rank = (one: RoleCandidate): number =>
-    (hasBeenRemoved(one.host) ? 0 : 16) +
+    (isUnlisted(input, one.id) ? 0 : 16) +
     (one.id === input.previous?.seed ? 8 : 0) +
     (input.previous?.roleChanges?.[one.id] === undefined ? 4 : 0) +
     (isNotVoting(one) ? 0 : 2) +
@@ -93,8 +90,6 @@ export const keepMembers = (input: ResolveInput, all: readonly RoleCandidate[]):
     members.roles.set(id, role)
     if (!stays) members.leaving.add(id)
   }
-  for (const one of unrecordedReplacementsOf(input))
-    if (isStillInSpec(input, one, 'server')) members.roles.set(one.id, 'server')
   for (const id of surplusServers(input, members, known)) members.leaving.add(id)
   return members
 }
