@@ -58,9 +58,12 @@ export type Quorum = {
   readonly listedAt: Time | null
 }
 
+const standingOfAbsent = (listed: { readonly isReached: boolean } | undefined): Standing =>
+  listed?.isReached === true ? 'voting' : 'silent'
+
 const standingOf = (server: ServerReport, listed: MemberList['members'][number] | undefined): Standing => {
   if (server.k3s === 'voting') return 'voting'
-  if (server.k3s === 'offline') return listed?.isReached === true ? 'voting' : 'silent'
+  if (server.k3s === 'offline') return standingOfAbsent(listed)
   if (server.k3s === 'unfit') return 'unfit'
   if (server.hasMoved) return 'moved'
   // Only the list can say whether such a server has a vote.
@@ -114,9 +117,9 @@ export const judgeQuorum = (servers: readonly ServerReport[], known: MemberList 
   const members =
     list?.members.filter(({ isLearner }) => !isLearner) ??
     assumedVotersOf(servers, incarnation).map(({ id }) => ({ host: id, isReached: false }))
-  const voters = members.map(({ host, isReached }): Voter => ({
+  const voters = members.map(({ host, ...listed }): Voter => ({
     host,
-    standing: (host && standings.get(host)) ?? (isReached ? 'voting' : 'silent'),
+    standing: (host && standings.get(host)) ?? standingOfAbsent(listed),
   }))
   const state = stateOf(voters, countVoters({ voters }, 'voting') > 0)
   const needed = quorumOf(voters.length)

@@ -50,6 +50,11 @@ describe('a recovered coordinator and a cluster of three servers', () => {
     await connect('node-1', 'node-2')
     await restartCoordinatorWith(fixture)
     await connect('node-1')
+    // While node-1 votes, a majority is running.
+    expect(await report()).toMatchObject({ lostClusters: [] })
+    const [first] = fixture.site.hosts
+    first.facts = { ...first.facts, etcd: 'unhealthy' }
+    await connect('node-1')
     expect(await report()).toMatchObject({
       waitingClusters: [{ cluster: 'home', servers: ['node-3', 'node-4'], needed: 1 }],
       lostClusters: [{ command: 'drover restore home --latest --without node-3 node-4' }],

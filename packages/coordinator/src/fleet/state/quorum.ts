@@ -95,14 +95,15 @@ const isRemoved = ({ health }: ReportedFacts): boolean => health?.k3s?.reason ==
 const isUnfit = (facts: ReportedFacts): boolean =>
   isRemoved(facts) || facts.drift.datastore !== undefined || LOST_DATA.has(facts.health?.k3s?.reason ?? '')
 
+const isVoting = ({ k3s, etcd }: ReportedFacts): boolean =>
+  k3s?.datastore === 'sqlite' ? k3s.state === 'active' : isVotingByOwnReport(etcd)
+
 const k3sStateOf = (facts: ReportedFacts): ServerReport['k3s'] => {
-  const { k3s, etcd, health } = facts
-  const { status, reason = '' } = health?.k3s ?? {}
-  const isVoting = k3s?.datastore === 'sqlite' ? k3s.state === 'active' : isVotingByOwnReport(etcd)
+  const { status, reason = '' } = facts.health?.k3s ?? {}
   // A k3s that keeps exiting may vote for a moment after each start.
-  if (isVoting && status !== 'failed') return 'voting'
+  if (isVoting(facts) && status !== 'failed') return 'voting'
   if (isUnfit(facts)) return 'unfit'
-  const isStarting = status === 'failed' ? SYMPTOMS_OF_LOST_QUORUM.has(reason) : isK3sRunning(k3s)
+  const isStarting = status === 'failed' ? SYMPTOMS_OF_LOST_QUORUM.has(reason) : isK3sRunning(facts.k3s)
   return isStarting ? 'starting' : 'down'
 }
 

@@ -34,7 +34,7 @@ const checkQuorumStays = (input: ResolveInput, { node }: ResolvedConfig): readon
   const message = createMessage('finding.moved-quorum', {
     cluster: spec.cluster,
     hosts: formatNameList(moved.map((id) => view.hosts[id]?.name ?? id)),
-    had: moved.map((id) => previous?.node[id]?.ip).join(', '),
+    had: moved.map((id) => previous.node[id]?.ip).join(', '),
     left: voters.filter(({ host }) => moved.every((id) => id !== host)).length,
     voters: voters.length,
     quorum: needed,

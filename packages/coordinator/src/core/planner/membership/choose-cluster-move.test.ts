@@ -83,7 +83,7 @@ it.each([1, 2, 3, 4, 5])(
       expect(outcome, `seed ${seed}`).toBe(expected)
       if (!choice?.fields) continue
       const kept = logs[ids.indexOf(choice.fields.seed)].slice(0, acknowledged.length)
-      const stopped = choice.fields.move?.servers ?? []
+      const stopped = choice.fields.move.servers
       expect(kept, `seed ${seed}`).toEqual(acknowledged)
       expect(stopped.length, `seed ${seed}`).toBeGreaterThan(size / 2)
       expect(

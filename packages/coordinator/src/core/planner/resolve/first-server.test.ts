@@ -42,7 +42,11 @@ describe('a cluster that shrinks to a has to move', () => {
     resolve(
       { ...healthy, spec: specOf(servers) },
       { ...unfinished, ...previous },
-      { etcdLogs: Object.fromEntries(indexes.map((index, at) => [[a, b, c][at], { term: 2, index }])) },
+      {
+        etcdLogs: Object.fromEntries(
+          indexes.map((index, at) => [hostIdOf(NAMES[at]), { term: 2, index }] as const),
+        ),
+      },
     )
 
   it('a stays if a majority has no newer log', () => {

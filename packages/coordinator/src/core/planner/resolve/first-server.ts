@@ -139,7 +139,7 @@ export const neededLeaverOf = (
   { roles, leaving }: RoleAssignment,
   { seed, move }: Pick<ResolvedConfig, 'seed' | 'move'>,
 ): HostId | undefined => {
-  if (!leaving.has(seed)) return undefined
+  if (!leaving.has(seed) || input.kept !== undefined) return undefined
   if (move !== undefined) return seed
   if (!isDeclaredLost(input, seed)) return undefined
   const { voting } = remainingServersOf(input, { roles: Object.fromEntries(roles) })

@@ -126,6 +126,9 @@ const carriedOverFields = (input: ResolveInput): Pick<ResolvedConfig, 'lost' | '
   ...resolveRotationCounts(input),
 })
 
+const hasFirstServerMoved = (input: ResolveInput, after: Pick<ResolvedConfig, 'node' | 'seed'>): boolean =>
+  serversWithNewAddress(input, after.node).includes(after.seed) || hasExternalAddressMoved(input, after)
+
 type ChoiceFindings = Readonly<Record<'first' | 'roles' | 'addresses', readonly Finding[]>>
 
 /** What only the unfinished goal would do is no obstacle to upkeep. */
@@ -163,17 +166,15 @@ export const resolveConfig = (rawInput: ResolveInput): ResolveResult => {
     leaving: new Set([...assigned.leaving, ...assigned.nextRoles.keys()]),
   })
   const addresses = resolveNodeAddresses(input, { ids, adopts: adopted.adopts, leaving: assigned.leaving })
-  const moved = serversWithNewAddress(input, addresses.node)
   const firstServer = chooseDataSource(input, assigned, addresses.node)
   const needed = neededLeaverOf(input, assigned, firstServer.fields)
-  if (needed !== undefined && input.kept === undefined) return resolveConfig(withServerKept(rawInput, needed))
+  if (needed !== undefined) return resolveConfig(withServerKept(rawInput, needed))
   const { seed } = firstServer.fields
   const node = completeNodes(input, { ...adopted, roles, seed, node: addresses.node })
   const apiEndpoint = chooseEndpoint(input, assigned, { ...firstServer.fields, node })
   const etcd = resolveEtcdTiming(input, newRoles, k3sToAdoptOn(input, adopted.adopts, seed))
   const standalone = resolveStandalone(input, ids)
-  const isJoinUrlGone =
-    moved.includes(seed) || standalone.isEnding || hasExternalAddressMoved(input, { node, seed })
+  const isJoinUrlGone = standalone.isEnding || hasFirstServerMoved(input, { node, seed })
   const { gpus, why: whyGpus } = resolveGpus(input, newRoles)
   const external = resolveExternalAddresses(input, { roles, node })
   const firewall = resolveFirewall(input, { roles, node, external: external.external })
