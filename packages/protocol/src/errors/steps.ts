@@ -274,7 +274,7 @@ export const STEP_ERRORS = {
     retryable: false,
     cause: "Some pods on a host that is being drained can't be evicted; the host accepts pods again.",
     remedy:
-      'The message names them, and what holds each. Remove that cause, then run `drover retry RUN`. To delete these pods anyway, run `drover retry RUN --force-drain HOST`.',
+      'The message names them, and what holds each. Remove that cause, then run `drover retry RUN`. To delete these pods anyway, add `--force-drain` with the name of their host.',
   },
   'node.last-replica': {
     status: 409,

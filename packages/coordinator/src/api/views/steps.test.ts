@@ -61,7 +61,7 @@ describe('a failed step', () => {
     ['order.veto', '`drover retry RUN`'],
     ['etcd.remove', '`drover get members home`'],
     ['k3s.objects', '`drover logs NAME`'],
-    ['node.drain', '--force-drain HOST`'],
+    ['node.drain', '`drover retry RUN`. To delete these pods anyway, add `--force-drain` with'],
   ] as const)(
     'the remedy of a step that failed with %s has the names that its order knows',
     async (code, command) => {

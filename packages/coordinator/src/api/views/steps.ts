@@ -54,14 +54,12 @@ const detailOf = ({ state, endedAt }: OrderSummary): string => {
   return 'detail' in state ? state.detail : 'message' in state ? state.message : ''
 }
 
-/** A server reports these about another host, so their remedy's HOST isn't the order's. */
-const ABOUT_ANOTHER_HOST: ReadonlySet<ErrorCode> = new Set(['node.drain', 'etcd.promote'])
-
+/** A server reports `etcd.promote` about another host, so its remedy's HOST isn't the order's. */
 const remedyOf = (code: ErrorCode, { id, cluster }: RunRow, host: string): string =>
   fillRemedy(ERRORS[code].remedy, {
     RUN: id,
     CLUSTER: cluster,
-    ...(ABOUT_ANOTHER_HOST.has(code) ? {} : { HOST: host }),
+    ...(code === 'etcd.promote' ? {} : { HOST: host }),
   })
 
 const orderView = (fleet: FleetState, run: RunRow, order: OrderSummary): OrderResponse => {
