@@ -1,6 +1,7 @@
 import { appliesSpec } from '../../../packages/coordinator/src/core/run/purpose.ts'
 import { readRecipients } from '../../../packages/coordinator/src/store/backups/recovery-keys.ts'
 import { restartCoordinatorWith } from '../coordinator/restore-backup.ts'
+import type { Machine } from './machine.ts'
 import { changeIn } from './promises.ts'
 import { CLUSTERS, HOUR, MINUTE, nextPatchOf, type SpecChoices } from './specs.ts'
 import { type Action, all, machineOf, runForAWhile, type Turn } from './turn.ts'
@@ -144,6 +145,48 @@ const moveEarly = all(
   LIFE_EVENTS['links-up'],
 )
 
+/** `edge` gets the machines for it first. */
+const planThreeServers: Action = async (turn) => {
+  const { site, cluster } = turn
+  const isFit = ({ id, power }: Machine): boolean =>
+    power !== 'lost' && site.state.hosts.get(id)?.labels['role'] === 'server'
+  for (let count = site.siteOf(cluster).machines.filter(isFit).length; count < 3; count += 1)
+    await addMachine(site, cluster, 'server')
+  await planWith(turn, { servers: 3 })
+}
+
+const planBadOption: Action = async (turn) => {
+  await plan(turn)
+  turn.site.world.k3s[turn.cluster].badChanges.add(turn.memory.counter)
+}
+
+const wait: Action = ({ site }) => site.pass(17 * MINUTE)
+const upgrade = all(planUpgrade, approve, ({ site }) => site.settle())
+const beginUpgrade = all(
+  upgrade,
+  ({ site }) => site.pass((site.windowOpensAt ?? site.now) - site.now),
+  runForAWhile,
+)
+const beginChange = all(plan, approve, runForAWhile)
+
+/** Each leaves a run that nobody continues. */
+const STOPPED_RUNS = {
+  'stuck-upgrade': all(
+    (turn) => LIFE_EVENTS[turn.member % 3 === 0 ? 'downloads-fail' : 'new-releases-fail'](turn),
+    upgrade,
+    wait,
+  ),
+  'stuck-growth': all(LIFE_EVENTS['downloads-fail'], planThreeServers, approve, wait),
+  'stuck-shrinking': all(LIFE_EVENTS['drains-fail'], planShrinking, approve, wait),
+  'stuck-reboot': all(LIFE_EVENTS['drains-fail'], maintain('reboot'), wait),
+  'stuck-os-update': all(LIFE_EVENTS['os-updates-fail'], LIFE_EVENTS.window),
+  'bad-option': all(planBadOption, approve, wait),
+  'paused-upgrade': all(beginUpgrade, control('pause')),
+  'cancelled-upgrade': all(beginUpgrade, control('cancel')),
+  'paused-change': all(beginChange, control('pause')),
+  'cancelled-change': all(beginChange, control('cancel')),
+}
+
 /** What can happen. An action that the coordinator refuses does nothing. */
 export const ACTIONS = {
   plan,
@@ -157,8 +200,8 @@ export const ACTIONS = {
   reboot: maintain('reboot'),
   tick: ({ site }) => site.tick(),
   // Longer than a rollout waits between its waves.
-  wait: ({ site }) => site.pass(17 * MINUTE),
-  upgrade: all(planUpgrade, approve, ({ site }) => site.settle()),
+  wait,
+  upgrade,
   renewal: all(LIFE_EVENTS['certificates-expire'], LIFE_EVENTS.window),
   'early-move': moveEarly,
   grow: all(planGrowth, approve, runForAWhile),
@@ -180,6 +223,7 @@ export const ACTIONS = {
   },
   // A standby starts in the same way, on the same data.
   takeover: ({ site }) => site.restartWith(restartCoordinatorWith),
+  ...STOPPED_RUNS,
   ...LIFE_EVENTS,
   ...RECOVERY_EVENTS,
   ...REQUEST_EVENTS,

@@ -83,6 +83,27 @@ const LOSS_PHASES: Phases = [
   ['links-up', 'end-hold', 'wait', 'hour'],
 ]
 
+/** A run stays stopped, the cluster needs upkeep, and nobody types anything. */
+const STOPPED_PHASES: Phases = [
+  [
+    'stuck-upgrade',
+    'stuck-upgrade',
+    'stuck-growth',
+    'stuck-shrinking',
+    'stuck-reboot',
+    'stuck-os-update',
+    'bad-option',
+    'paused-upgrade',
+    'cancelled-upgrade',
+    'paused-change',
+    'cancelled-change',
+  ],
+  ['lease', 'lease', 'repair', 'certificates-expire-soon', 'window', 'takeover'],
+  ['hour', 'hour', 'backup-day'],
+  ['lease', 'repair', 'renewal', 'router', 'off', 'patch-release'],
+  ['hour', 'hour', 'days'],
+]
+
 /** Some shops are closed, the template changes, and something interrupts its rollout. */
 const FLEET_PHASES: Phases = [
   ['close', 'close', 'close-others', 'line-down', 'admit'],
@@ -108,7 +129,7 @@ export const SHOPS = ['shop-1', 'shop-2', 'shop-3', 'shop-4', 'shop-5', 'shop-6'
 
 const OF_CLUSTERS = {
   clusters: CLUSTERS,
-  rounds: [CHANGE_PHASES, OUTAGE_PHASES, OUTAGE_PHASES, LOSS_PHASES],
+  rounds: [CHANGE_PHASES, OUTAGE_PHASES, OUTAGE_PHASES, LOSS_PHASES, STOPPED_PHASES],
   events: Object.keys(ACTIONS) as readonly EventName[],
 }
 const OF_FLEET = {

@@ -1,6 +1,5 @@
 // A person who knows only what Drover prints, and which machines don't come on.
-import { quorumOf } from '@drover/protocol'
-import { hasClusterData, isServer } from './k3s-cluster.ts'
+import { hasCurrentData, isRestoreUnfinished, LOSES_WRITES, wouldLoseNeedlessly } from './needless-loss.ts'
 import { changeIn, STORED_SECRET } from './promises.ts'
 import { addMachine, reinstallMachine } from './recovery-events.ts'
 import type { ModelSite } from './site.ts'
@@ -11,7 +10,7 @@ export type Advised = Pick<Turn, 'site' | 'decisions' | 'memory' | 'cluster'>
 
 /** What a command must have said before it destroys these data. */
 const WARNINGS: Readonly<Record<string, RegExp>> = {
-  'the writes since a snapshot': /the cluster loses all later writes/,
+  'the writes since a snapshot': LOSES_WRITES,
   'shop/data': /shop\/data/,
 }
 
@@ -88,18 +87,18 @@ const runOnTerminal = async (advised: Advised, command: string, agrees: boolean)
   return { code, shown: `$ ${command}\n${out}${err}` }
 }
 
-/** Tries each command that asks first, and declines. Returns what the first one that is refused has shown. */
-export const findRefusedCommand = async (
-  advised: Advised,
-  lines: readonly string[],
-): Promise<string | null> => {
+/** Tries each command that asks first, and declines. Returns what is wrong with one, and what it has shown. */
+export const findBadAdvice = async (advised: Advised, lines: readonly string[]): Promise<string | null> => {
   const unfilled = lines.find((line) => /\b(?:(?<!--with )HOST|CLUSTER|NAME|RUN)\b|[{?]/.test(line))
-  if (unfilled !== undefined) return `$ ${unfilled}\nit has a placeholder\n`
+  if (unfilled !== undefined) return `has advice that is refused\n$ ${unfilled}\nit has a placeholder\n`
   for (const line of new Set(
     lines.filter((one) => ASKS_FIRST.test(one) && !HAS_LOGIN.test(one) && !one.includes(' && ')),
   )) {
     const { code, shown } = await runOnTerminal(advised, line, false)
-    if (code !== 0 && (!DECLINED.test(shown) || shown.includes('\nERROR '))) return shown
+    if (code !== 0 && (!DECLINED.test(shown) || shown.includes('\nERROR ')))
+      return `has advice that is refused\n${shown}`
+    if (LOSES_WRITES.test(shown) && wouldLoseNeedlessly(advised.site, advised.cluster))
+      return `is advised a restore although a running majority has all writes\n${shown}`
   }
   return null
 }
@@ -116,24 +115,6 @@ const recordApproval = ({ site, decisions, memory }: Advised, line: string): voi
   for (const [cluster, { run }] of memory.shutdowns) if (line.includes(run)) memory.shutdowns.delete(cluster)
 }
 
-/**
- * While a majority of the servers has the cluster's data, no write needs to be lost. A restored cluster may
- * have none yet.
- */
-const hasCurrentData = ({ site, cluster }: Advised): boolean => {
-  const { k3s, machines } = site.siteOf(cluster)
-  const holders = machines.filter(
-    (one) =>
-      one.power !== 'lost' &&
-      site.state.hosts.has(one.id) &&
-      isServer(one) &&
-      one.lastWrite > 0 &&
-      hasClusterData(k3s, one),
-  )
-  const members = holders.filter(({ name }) => k3s.members.size === 0 || k3s.members.has(name))
-  return k3s.writes !== k3s.restoredAt && members.length >= quorumOf(Math.max(1, k3s.members.size))
-}
-
 /** Does what the advice on an etcd member that Drover doesn't know says. */
 export const removeByHand = ({ site, cluster }: Advised, node: string): void => {
   const { k3s, machines } = site.siteOf(cluster)
@@ -145,9 +126,12 @@ export const removeByHand = ({ site, cluster }: Advised, node: string): void => 
 
 /** Types a command line as it is printed, and returns what a terminal would show. */
 export const typeLine = async (advised: Advised, line: string) => {
-  const { site, memory } = advised
-  // A run that goes on has had its own approval.
-  const isNeedless = hasCurrentData(advised) && /drover (?:restore|replace) /.test(line)
+  const { site, memory, cluster } = advised
+  // The advice could have been to turn a machine on. A run that goes on has had its own approval.
+  const isNeedless =
+    hasCurrentData(site, cluster, ({ power }) => power !== 'lost') &&
+    (/drover (?:restore|replace) /.test(line) || !isRestoreUnfinished(site, cluster))
+  const { restoredAt } = site.world.k3s[cluster]
   recordApproval(advised, line)
   let all = ''
   memory.isTyping = true
@@ -158,5 +142,6 @@ export const typeLine = async (advised: Advised, line: string) => {
   }
   for (const [data, warning] of Object.entries(WARNINGS)) if (warning.test(all)) site.namedLosses.add(data)
   memory.isTyping = false
-  return { shown: all, losesNeedlessly: isNeedless && WARNINGS['the writes since a snapshot'].test(all) }
+  const losesWrites = LOSES_WRITES.test(all) || site.world.k3s[cluster].restoredAt !== restoredAt
+  return { shown: all, losesNeedlessly: isNeedless && losesWrites }
 }

@@ -23,6 +23,8 @@ const failedChecksOf = (site: K3sSite, machine: Machine): ReportedFacts['health'
   if (!isK3sUnitRunning(machine) || works(site, machine)) return {}
   if (isActive(site, machine)) return { endpoint: { status: 'failed', reason: 'ServersUnreachable' } }
   if (hasLostAddress(machine)) return { k3s: { status: 'failed', reason: 'NodeAddressMissing' } }
+  if (site.k3s.badChanges.has(machine.startedChange))
+    return { k3s: { status: 'failed', reason: 'InvalidConfig' } }
   if (!isServer(machine)) return { k3s: { status: 'failed', reason: 'ServerUnreachable' } }
   return isApiUp(site) && !isCutOff(site.k3s, machine)
     ? { k3s: { status: 'failed', reason: 'MemberRemoved' } }
@@ -65,6 +67,7 @@ export const siteSignatureOf = (site: K3sSite): string =>
   JSON.stringify([
     site.k3s.nodes,
     [...site.k3s.members],
+    site.k3s.badChanges.size,
     site.machines.map((machine) => [
       works(site, machine),
       machine.hasComeUp,

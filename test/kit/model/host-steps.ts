@@ -6,6 +6,7 @@ import { sealTokens } from '../coordinator/seal-tokens.ts'
 import { dateNewSnapshots, TRANSFERS } from './host-backups.ts'
 import { joinEtcd, type K3sSite, works } from './k3s-cluster.ts'
 import { bootIdOf, CERTIFICATE_LIFETIME_MS, type Machine, startK3s } from './machine.ts'
+import { findObstacle, undoStart } from './obstacles.ts'
 import { applyVolumeStep, restoreBinding } from './volume.ts'
 
 /** `losses` collects the data that steps have destroyed. */
@@ -74,6 +75,10 @@ const EFFECTS: Readonly<Record<string, Effect>> = {
     for (const [name, address] of k3s.members) if (address === ip) k3s.members.delete(name)
   },
   'k3s.restore': restore,
+  'k3s.to-etcd': ({ k3s, now }, machine) => {
+    startK3s(machine, now)
+    k3s.members.set(machine.name, machine.ip)
+  },
   'k3s.uninstall': ({ k3s, losses }, { name }) => {
     if (k3s.volume.node === name) losses.push('shop/data')
   },
@@ -131,7 +136,10 @@ const start = (site: StepSite, machine: Machine, step: Step): Outcome => {
   const isUp = works(site, machine)
   const { k3s } = machine.facts
   machine.facts = { ...machine.facts, k3s: k3s && { ...k3s, wasActive: wasActive || isUp } }
-  return isUp || noWait === true ? { result: {} } : giveUpLater(site, step, 'k3s.start')
+  if (isUp || noWait === true) return { result: {} }
+  return site.k3s.badChanges.has(machine.startedChange)
+    ? { code: undoStart(machine, site.now) }
+    : giveUpLater(site, step, 'k3s.start')
 }
 
 const apply = async (site: StepSite, machine: Machine, order: Order): Promise<Outcome> => {
@@ -145,7 +153,10 @@ const apply = async (site: StepSite, machine: Machine, order: Order): Promise<Ou
   const transfer = TRANSFERS[order.kind]
   if (transfer !== undefined)
     return transfer(site.coordinator, machine, order).then(
-      (result) => ({ result }),
+      (result) => {
+        site.k3s.backedUpAt[order.kind] = site.now
+        return { result }
+      },
       () => ({ code: 'copy.unreached' }),
     )
   const predicted = applyPrediction(machine, order)
@@ -162,9 +173,10 @@ const stopEtcd = async (site: StepSite, machine: Machine, order: Order): Promise
 }
 
 /** A step that fails has changed nothing. */
-const isFailing = (machine: Machine, { order, hasApplied }: Step): boolean => {
+const isFailing = ({ now }: StepSite, machine: Machine, { order, hasApplied }: Step): boolean => {
   if (machine.failingSteps === 0 || order.run === null || hasApplied) return false
   machine.failingSteps -= 1
+  machine.failedAt = now
   return true
 }
 
@@ -185,7 +197,10 @@ const advance = async (site: StepSite, machine: Machine, step: Step): Promise<Ou
   const { kind, params } = step.order as { readonly kind: string; readonly params: Params }
   if (params['powerOff'] !== true && site.now < machine.slowUntil) return null
   if (kind === 'host.reboot') return reboot(machine, step)
-  return isFailing(machine, step) ? { code: 'step.tool' } : run(site, machine, step)
+  if (isFailing(site, machine, step)) return { code: 'step.tool' }
+  const code = findObstacle(site, machine, step.order)
+  if (code === null) return run(site, machine, step)
+  return kind === 'node.drain' ? giveUpLater(site, step, code) : { code }
 }
 
 const refusalOf = ({ facts: { claim } }: Machine, order: Order, now: number) => {
@@ -217,7 +232,14 @@ export const runSteps = async (site: StepSite, machine: Machine): Promise<readon
     const report: OrderReport =
       'result' in outcome
         ? { ...about, ...outcome, state: 'done', recovered: false }
-        : { ...about, message: "it didn't work", ...outcome, state: 'failed', evidence: '', undone: 'undone' }
+        : {
+            ...about,
+            message: "it didn't work",
+            ...outcome,
+            state: 'failed',
+            evidence: '',
+            undone: outcome.code === 'k3s.no-rollback' ? 'irreversible' : 'undone',
+          }
     machine.running.delete(id)
     machine.results.set(id, report)
     machine.outbox.set(id, report)

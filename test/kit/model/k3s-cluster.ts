@@ -13,6 +13,12 @@ export type K3sCluster = {
   /** That count at the last restore of a snapshot. */
   restoredAt?: number
   readonly volume: ModelVolume
+  /** When a host last finished each kind of transfer. */
+  readonly backedUpAt: Record<string, number>
+  /** What fails on all its machines. `new-releases` are the downloads of a k3s that none of them runs. */
+  readonly obstacles: Set<'downloads' | 'new-releases' | 'drains'>
+  /** The changes with which k3s doesn't come up. */
+  readonly badChanges: Set<number>
 }
 
 export const emptyK3sCluster = (): K3sCluster => ({
@@ -21,6 +27,9 @@ export const emptyK3sCluster = (): K3sCluster => ({
   incarnation: 1,
   writes: 0,
   volume: newVolume(),
+  backedUpAt: {},
+  obstacles: new Set(),
+  badChanges: new Set(),
 })
 
 /** A cluster with the machines of its site. */
@@ -42,6 +51,7 @@ export const hasClusterData = (k3s: K3sCluster, { facts }: Machine): boolean =>
 const canTakePart = ({ k3s }: K3sSite, machine: Machine): boolean =>
   isK3sUnitRunning(machine) &&
   !hasLostAddress(machine) &&
+  !k3s.badChanges.has(machine.startedChange) &&
   hasClusterData(k3s, machine) &&
   !isCutOff(k3s, machine)
 
@@ -96,5 +106,7 @@ export const advanceK3s = (site: K3sSite): void => {
       }
     machine.hasComeUp = true
     machine.lastWrite = k3s.writes
+    machine.lastWorkingIp = ip
+    if (facts.k3s?.current === true) machine.lastWorking = facts
   }
 }

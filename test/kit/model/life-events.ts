@@ -1,5 +1,6 @@
 // What happens to a cluster over the years, apart from changes of its spec.
 import { restartCoordinatorWith } from '../coordinator/restore-backup.ts'
+import type { K3sCluster } from './k3s-cluster.ts'
 import { boot, type Machine } from './machine.ts'
 import { DAY, HOUR, MINUTE, nextPatchOf } from './specs.ts'
 import { type Action, all, machineOf, planAndApprove, runForAWhile, type Turn } from './turn.ts'
@@ -26,6 +27,11 @@ const cutPower: Change = (machine) => {
   if (machine.power !== 'lost') Object.assign(machine, { power: 'off', isHung: false })
 }
 const turnOn: Change = (machine, { site }) => boot(machine, site.now)
+
+const obstruct =
+  (obstacle: Parameters<K3sCluster['obstacles']['add']>[0]): Action =>
+  async ({ site, cluster }) =>
+    site.world.k3s[cluster].obstacles.add(obstacle)
 
 const replaceRouter: Action = async ({ site, memory, cluster }) => {
   const lan = `192.168.${String((memory.counter += 1))}`
@@ -128,12 +134,17 @@ export const LIFE_EVENTS = {
   'patch-release': async ({ site: { world } }) =>
     (world.upstream.newest = nextPatchOf(world.upstream.newest)),
   'pulls-fail': onAllMachines((machine) => (machine.failsPulls = true)),
+  'downloads-fail': obstruct('downloads'),
+  'new-releases-fail': obstruct('new-releases'),
+  'drains-fail': obstruct('drains'),
+  'os-updates-fail': onMachine((machine) => (machine.failsOsUpdates = true)),
   'new-kernel': onAllMachines((machine) => (machine.hasNewKernel = true)),
   // The OS updates, automatic patches, renewals and approved upgrades begin then.
   'window-opens': ({ site }) => site.pass((site.windowOpensAt ?? site.now) - site.now + 15_000),
   window: ({ site }) => site.pass((site.windowOpensAt ?? site.now) - site.now + HOUR),
   hour: pass(HOUR),
   days: pass(4 * DAY),
+  'backup-day': ({ site }) => site.pass(site.nextBackupAt - site.now + 2 * HOUR),
   snapshot: request('snapshots'),
   drill: request('drills'),
   'volume-backup': request('volumes/backup'),
@@ -143,6 +154,9 @@ export const LIFE_EVENTS = {
   'scale-up': async ({ site }) => scale(site.world.k3s.edge.volume, false),
   'certificates-expire': onAllMachines(
     (machine, { site }) => (machine.certificatesEndAt = site.now + 60 * DAY),
+  ),
+  'certificates-expire-soon': onAllMachines(
+    (machine, { site }) => (machine.certificatesEndAt = site.now + 21 * DAY),
   ),
   'clock-ahead': onMachine((machine) => (machine.clockOffsetMs = 2 * DAY)),
   'clock-behind': onMachine((machine) => (machine.clockOffsetMs = -2 * DAY)),

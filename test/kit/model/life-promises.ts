@@ -4,18 +4,15 @@ import { buildSummaries, utcTimeFormatter } from '@drover/protocol/summary'
 import { rulesetAllows } from '@drover/protocol/firewall'
 import { volumeStatesOf } from '../../../packages/coordinator/src/backups/volumes/volume-state.ts'
 import { isSnapshotFutureDated } from '../../../packages/coordinator/src/core/backups/retention.ts'
-import { isDbRestoreUnconfirmed } from '../../../packages/coordinator/src/fleet/state/recovery.ts'
-import { policyFailure } from '../../../packages/coordinator/src/fleet/state/tasks.ts'
 import { overviewFeedOf } from '../../../packages/coordinator/src/health/overview/feed.ts'
-import { hasLostAddress, isOnEtcd, works } from './k3s-cluster.ts'
-import type { Machine } from './machine.ts'
+import { isConnected, type Machine } from './machine.ts'
+import { createAdviceCheck } from './needless-loss.ts'
 import type { ModelSite } from './site.ts'
 import { CLUSTERS, type ClusterName, DAY, MINUTE } from './specs.ts'
 import type { Memory, Shutdown } from './turn.ts'
+import { createUpkeepChecks } from './upkeep-promises.ts'
 
 type Check = () => Promise<string | null> | string | null
-
-const isConnected = ({ power, isLinkDown }: Machine): boolean => power === 'on' && !isLinkDown
 
 /** Reports a fault only once it has lasted for this long while the coordinator ran, and for some ticks. */
 const lasting = (site: ModelSite, ms: number, check: Check): Check => {
@@ -100,49 +97,6 @@ const createBackupCheck = (site: ModelSite): Check => {
   }
 }
 
-/** A person may have cancelled or paused the spec's run, or have yet to end the restore hold. */
-const isHeldByPerson = ({ state }: ModelSite, name: ClusterName): boolean =>
-  [state.runs.get(name), state.specRuns.get(name)].some((run) =>
-    ['cancelled', 'paused'].includes(run?.state.kind ?? ''),
-  ) || isDbRestoreUnconfirmed(state)
-
-/** To a database from before a move, the whole cluster has new addresses. */
-const hasStoppedByItself = ({ state, world }: ModelSite, name: ClusterName): boolean =>
-  policyFailure(state, 'follow-addresses', name) !== undefined ||
-  ['asking', 'failed'].includes(state.runs.get(name)?.state.kind ?? '') ||
-  (state.clusters.get(name)?.resolved.incarnation ?? 0) < world.k3s[name].incarnation
-
-const asksPerson = async (site: ModelSite, { site: name, name: host }: Machine): Promise<boolean> =>
-  hasStoppedByItself(site, name) &&
-  (await site.openAlerts()).some(
-    ({ cluster, kind, sentence }) => cluster === name && (kind === 'asks' || sentence.includes(host)),
-  )
-
-const isBeingMoved = ({ state }: ModelSite, name: ClusterName): boolean => {
-  const run = state.runs.get(name)
-  return run?.origin === 'follow-addresses' && run.state.kind === 'running'
-}
-
-/** A move waits for the end of a run's step, which a long tick delays beyond its time limit. */
-const hasRunningStep = (site: ModelSite, name: ClusterName): boolean =>
-  site.membersOf(name).some(({ running }) => [...running.keys()].some((id) => site.state.orders.get(id)?.run))
-
-/** The only etcd member is a whole cluster, whose move needs a person. */
-const mustBeMoved = ({ world }: ModelSite, name: ClusterName, machine: Machine): boolean =>
-  hasLostAddress(machine) && !(isOnEtcd(machine) && world.k3s[name].members.size === 1)
-
-/** Finds a host that `followAddresses` must move: it alone is broken, unless an alert asks a person. */
-const findUnmovedHost = async (site: ModelSite, name: ClusterName): Promise<string | null> => {
-  if ([isBeingMoved, hasRunningStep, isHeldByPerson].some((isSo) => isSo(site, name))) return null
-  const roles = site.state.clusters.get(name)?.resolved.roles ?? {}
-  const members = site.world.machines.filter(({ id }) => Object.hasOwn(roles, id))
-  const [moved, ...others] = members.filter((machine) => !works(site.siteOf(name), machine))
-  if (moved === undefined || others.length > 0 || !members.every(isConnected)) return null
-  return mustBeMoved(site, name, moved) && !(await asksPerson(site, moved))
-    ? `${moved.name} isn't moved to its new address`
-    : null
-}
-
 const isStoppedByPerson = ({ state }: ModelSite, name: ClusterName, id: string): boolean => {
   const run = state.runs.get(name)
   return run?.id === id && (run.state.kind === 'cancelled' || run.state.kind === 'paused')
@@ -199,8 +153,9 @@ export const createLifeCheck = (site: ModelSite, memory: Memory): (() => Promise
     () => checkAdminAccess(site),
     () => checkMessages(site),
     createBackupCheck(site),
-    ...CLUSTERS.flatMap((name) => [
-      lasting(site, 10 * MINUTE, () => findUnmovedHost(site, name)),
+    ...CLUSTERS.filter((name) => name in site.world.k3s).flatMap((name) => [
+      ...createUpkeepChecks(site, name),
+      createAdviceCheck(site, name),
       ...createShutdownChecks(site, memory, name),
     ]),
   ]

@@ -18,12 +18,15 @@ type MachineState = {
   isPartitioned: boolean
   /** This many of its next steps fail. */
   failingSteps: number
+  /** When the last of those has failed. */
+  failedAt: number
   /** It is `off` only in that no program runs. Its kernel answers until the next boot. */
   isHung: boolean
   /** It accepts a poweroff, and stays on. */
   ignoresPowerOff: boolean
   /** Its registry refuses the images of an upgrade's preparation. */
   failsPulls: boolean
+  failsOsUpdates: boolean
   /** No step but a poweroff ends before this time. */
   slowUntil: number
   clockOffsetMs: number
@@ -33,6 +36,9 @@ type MachineState = {
   startedIp: string | null
   /** The number of the change with which its k3s was last started. */
   startedChange: number
+  /** Its facts when its k3s last ran with the settings and the binary on disk. */
+  lastWorking: ScriptedHost['facts'] | null
+  lastWorkingIp: string | null
   /** The boot in which k3s first started with that change. */
   changedInBoot: number
   /** A workload on it is down for a reason of its own. */
@@ -42,6 +48,7 @@ type MachineState = {
   /** The last of its cluster's writes that its datastore has. */
   lastWrite: number
   certificatesEndAt: number
+  renewedAt: number
   /** The steps that have begun and not ended. Like a journal, they survive a power cut. */
   readonly running: Map<string, { readonly order: Order; since: number; hasApplied: boolean }>
   readonly results: Map<string, OrderReport>
@@ -82,19 +89,24 @@ export const makeMachine = ({ name, ip, site, role }: Place, now: number, hostSe
   isLinkDown: false,
   isPartitioned: false,
   failingSteps: 0,
+  failedAt: 0,
   isHung: false,
   ignoresPowerOff: false,
   failsPulls: false,
+  failsOsUpdates: false,
   slowUntil: 0,
   clockOffsetMs: 0,
   hasNewKernel: false,
   startedIp: null,
   startedChange: 0,
+  lastWorking: null,
+  lastWorkingIp: null,
   changedInBoot: 0,
   hasBrokenWorkload: false,
   hasComeUp: false,
   lastWrite: 0,
   certificatesEndAt: now + CERTIFICATE_LIFETIME_MS,
+  renewedAt: 0,
   running: new Map(),
   results: new Map(),
   snapshots: new Map(),
@@ -117,6 +129,8 @@ export const bootIdOf = ({ boots }: Machine): string => `b007-${String(boots)}`
 export const configuredIpOf = ({ facts }: Machine): string | null =>
   /node-ip: "([^"]+)"/.exec(facts.config?.text ?? '')?.[1] ?? null
 
+export const isConnected = ({ power, isLinkDown }: Machine): boolean => power === 'on' && !isLinkDown
+
 export const isK3sUnitRunning = ({ power, facts }: Machine): boolean =>
   power === 'on' && (facts.k3s?.state === 'active' || facts.k3s?.state === 'starting')
 
@@ -128,7 +142,8 @@ export const startK3s = (machine: Machine, now: number): void => {
   if (change !== machine.startedChange) machine.changedInBoot = machine.boots
   machine.startedChange = change
   machine.hasComeUp = false
-  if (machine.certificatesEndAt - now < RENEWAL_MS) machine.certificatesEndAt = now + CERTIFICATE_LIFETIME_MS
+  if (machine.certificatesEndAt - now < RENEWAL_MS)
+    Object.assign(machine, { certificatesEndAt: now + CERTIFICATE_LIFETIME_MS, renewedAt: now })
 }
 
 export const rollBackStagedRules = (machine: Machine): void => {

@@ -1,6 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { hostSeedOf, isFleetSeed, type Step } from './draw.ts'
-import { OPEN_SEEDS } from './open-seeds.ts'
 import { OUTDATED_SEQUENCES } from './outdated-sequences.ts'
 import { RARE_SEQUENCES } from './rare-sequences.ts'
 import { checkSeed, runSequence } from './sequences.ts'
@@ -87,11 +86,8 @@ describe.each([...Map.groupBy(SEEDS, hostSeedOf)])(
       expect(broken).toBeNull()
     })
 
-    it.each(seeds.filter((seed) => !OPEN_SEEDS.includes(seed)))(
-      'the sequence of seed %i breaks no promise',
-      async (seed) => {
-        expect(await checkSeed(template, seed)).toBeNull()
-      },
-    )
+    it.each(seeds)('the sequence of seed %i breaks no promise', async (seed) => {
+      expect(await checkSeed(template, seed)).toBeNull()
+    })
   },
 )

@@ -5,6 +5,7 @@ import {
 import { agentsSkippedBy } from '../../../packages/coordinator/src/core/run/run.ts'
 import { readRecipients } from '../../../packages/coordinator/src/store/backups/recovery-keys.ts'
 import { readSecret } from '../../../packages/coordinator/src/store/secrets.ts'
+import { isServer, works } from './k3s-cluster.ts'
 import type { ModelSite } from './site.ts'
 import { CLUSTERS, type ClusterName, FIRST_CHANGE } from './specs.ts'
 import type { Order } from '@drover/protocol'
@@ -47,13 +48,43 @@ const storedValuesOf = async (
   return values
 }
 
+/** The change that each host had on disk at the last check, by its ID. A new host has none. */
+type ChangesOnDisk = ReadonlyMap<string, string>
+
+const readChangesOnDisk = ({ world }: ModelSite): ChangesOnDisk =>
+  new Map(
+    world.machines.flatMap(({ id, site, facts: { config } }) =>
+      config ? [[id, changeIn(site, config)]] : [],
+    ),
+  )
+
+/** Upkeep leaves a host the settings that it has, and gives a new one those that all working servers run. */
+const keepsSettings = (
+  site: ModelSite,
+  before: ChangesOnDisk,
+  [host, order]: [ScriptedHost, Order],
+): boolean => {
+  const { runs, specRuns } = site.state
+  if (order.run !== null && order.run === specRuns.get(order.cluster)?.id) return false
+  if (order.run !== null && !['upkeep', 'recover'].includes(runs.get(order.cluster)?.kind ?? '')) return false
+  const world = site.siteOf(order.cluster as ClusterName)
+  const others = world.machines.filter((one) => one.id !== host.id && isServer(one) && works(world, one))
+  const change = changeOfOrder(host, order)
+  return before.has(host.id)
+    ? before.get(host.id) === change
+    : others.every(({ facts }) => changeIn(order.cluster, facts.config) === change)
+}
+
+const changeOfOrder = (host: ScriptedHost, order: Order): string =>
+  changeIn(order.cluster, order.kind === 'k3s.config' ? order.params : host.facts.config)
+
 const checkOrder = async (
   site: ModelSite,
-  { approved, stopped }: Decisions,
+  { approved, stopped, before }: Decisions & { readonly before: ChangesOnDisk },
   [host, order]: [ScriptedHost, Order],
 ): Promise<string | null> => {
-  const change = changeIn(order.cluster, order.kind === 'k3s.config' ? order.params : host.facts.config)
-  if (order.createdAt > (stopped.get(change) ?? Infinity))
+  const change = changeOfOrder(host, order)
+  if (order.createdAt > (stopped.get(change) ?? Infinity) && !keepsSettings(site, before, [host, order]))
     return `${host.name} got ${order.kind} for the stopped change ${change}`
   if (!approved.has(change)) return `${host.name} got ${order.kind} for the unapproved change ${change}`
   const revision = /"key":(\d+)/.exec(JSON.stringify(order.params))?.[1]
@@ -66,7 +97,7 @@ const checkOrder = async (
 /** Checks the orders that configure or start k3s, and that aren't in `checked` yet. */
 const checkOrders = async (
   site: ModelSite,
-  decisions: Decisions,
+  decisions: Parameters<typeof checkOrder>[1],
   checked: Set<string>,
 ): Promise<string | null> => {
   for (const host of site.world.machines)
@@ -135,8 +166,10 @@ export const createPromiseCheck = (
 ): (() => Promise<string | null>) => {
   const checked = new Set<string>()
   const seen = new Set<string>()
-  return async () =>
-    (await checkOrders(site, decisions, checked)) ??
-    (await checkRemovals(site, decisions)) ??
-    checkCanaries(site, changes, seen)
+  let before = readChangesOnDisk(site)
+  return async () => {
+    const broken = await checkOrders(site, { ...decisions, before }, checked)
+    before = readChangesOnDisk(site)
+    return broken ?? (await checkRemovals(site, decisions)) ?? checkCanaries(site, changes, seen)
+  }
 }

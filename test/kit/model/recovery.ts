@@ -1,7 +1,7 @@
 // The end of a sequence: the faults stop, and a person does what the status says, and nothing else.
 import type { Summary } from '@drover/protocol/summary'
 import { findPrintedCommands, splitAdvice } from '../printed-commands.ts'
-import { type Advised, findRefusedCommand, removeByHand, typeLine } from './follow-advice.ts'
+import { type Advised, findBadAdvice, removeByHand, typeLine } from './follow-advice.ts'
 import { boot, type Machine } from './machine.ts'
 import type { ModelSite } from './site.ts'
 import { CLUSTERS, type ClusterName, HOUR, MINUTE } from './specs.ts'
@@ -28,9 +28,14 @@ const stopFaults = (site: ModelSite): void => {
       failingSteps: 0,
       ignoresPowerOff: false,
       failsPulls: false,
+      failsOsUpdates: false,
       slowUntil: 0,
       clockOffsetMs: 0,
     })
+  for (const { obstacles, badChanges } of Object.values(world.k3s)) {
+    obstacles.clear()
+    badChanges.clear()
+  }
   clock.set(clock.now() - clock.wallTime())
 }
 
@@ -116,8 +121,7 @@ const findStatusFault = async (advised: Advised, status: string): Promise<string
     !/^(?:A plan|Drover is changing)/.test(status)
   )
     return "passes --check although it isn't healthy"
-  const refused = await findRefusedCommand(advised, commandsIn(status))
-  return refused === null ? null : `has advice that is refused\n${refused}`
+  return findBadAdvice(advised, commandsIn(status))
 }
 
 const findHiddenFault = async (advised: Advised): Promise<string | undefined> => {

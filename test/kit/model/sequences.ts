@@ -11,11 +11,14 @@ import { emptyMemory, type Turn } from './turn.ts'
 import { FLEET_EVENTS, fleetLayout } from './fleet-events.ts'
 import { createFleetCheck, recoverFleet } from './fleet-promises.ts'
 
+type Scope = Pick<Turn, 'site' | 'decisions' | 'memory'>
+
 const ONLY_TIME_PASSES: readonly EventName[] = [
   'tick',
   'wait',
   'hour',
   'days',
+  'backup-day',
   'window',
   'window-opens',
   'takeover',
@@ -38,7 +41,7 @@ const markOf = ({ changes, world: { machines, upstream, k3s }, coordinator: { cl
     [
       changes,
       upstream.newest,
-      Object.values(k3s).map(({ volume }) => volume.generation),
+      Object.values(k3s).map(({ volume, obstacles }) => [volume.generation, obstacles.size]),
       clock.wallTime() - clock.now(),
     ],
     machines.map((one) => [
@@ -52,6 +55,7 @@ const markOf = ({ changes, world: { machines, upstream, k3s }, coordinator: { cl
     machines.map((one) => [
       one.ignoresPowerOff,
       one.failsPulls,
+      one.failsOsUpdates,
       one.clockOffsetMs,
       one.hasNewKernel,
       one.certificatesEndAt,
@@ -59,7 +63,7 @@ const markOf = ({ changes, world: { machines, upstream, k3s }, coordinator: { cl
   ])
 
 /** Returns whether the step has had an effect. */
-const playStep = async (scope: Pick<Turn, 'site' | 'decisions' | 'memory'>, step: Step): Promise<boolean> => {
+const playStep = async (scope: Scope, step: Step): Promise<boolean> => {
   const [action, cluster, member = -1] = step.split(' ') as [EventName, ClusterName, string?]
   const isOnlyTime = ONLY_TIME_PASSES.includes(action)
   for (const shutdown of isOnlyTime ? [] : scope.memory.shutdowns.values()) shutdown.isUndisturbed = false
@@ -95,7 +99,7 @@ const withStatus = async (site: ModelSite, broken: string): Promise<string> => {
 export const runSequence = async (
   template: ModelSite,
   steps: readonly Step[],
-  inspect?: (site: ModelSite, effective: readonly Step[]) => Promise<unknown>,
+  inspect?: (site: ModelSite, effective: readonly Step[], scope: Scope) => Promise<unknown>,
 ): Promise<string | null> => {
   const site = await template.copy()
   const scope = { site, decisions: noDecisions(), memory: emptyMemory() }
@@ -117,7 +121,7 @@ export const runSequence = async (
       if (await playStep(scope, step)) effective.push(step)
       await site.afterTick()
     }
-    await inspect?.(site, effective)
+    await inspect?.(site, effective, scope)
     const unhealthy = await end(scope)
     return unhealthy === null ? null : await withStatus(site, unhealthy)
   } catch (error) {

@@ -243,6 +243,11 @@ export class ModelSite {
     return result
   }
 
+  /** Returns the output of a command that only reads. The ticks stay as they are, so a promise may call this. */
+  async peek(...argv: string[]): Promise<string> {
+    return (await runCliAgainst({ coordinator: this.coordinator, token: this.token }, argv)).out
+  }
+
   async must(...argv: string[]): Promise<string> {
     const { code, out, err } = await this.cli(...argv)
     if (code !== 0) throw new Error(`drover ${argv.join(' ')}: ${out}${err}`)
@@ -330,6 +335,11 @@ export class ModelSite {
 
   get nextBackupAt(): number {
     return (Math.floor(this.now / SNAPSHOTS.everyMs) + 1) * SNAPSHOTS.everyMs
+  }
+
+  /** Whether nothing has happened for three minutes, and no step is on its way. */
+  get isQuiet(): boolean {
+    return this.#quietTicks > 3 && !this.#hasOrders
   }
 
   get #tickMs(): number {
