@@ -48,7 +48,7 @@ describe.each([...Map.groupBy(SEEDS, hostSeedOf)])(
       const broken = await runSequence(template, steps, async (site) => {
         await site.pass(3_600_000)
         expect(site.state.specRuns.get('home')).toMatchObject({
-          approvedPlanId: expect.any(String),
+          approvedPlanId: expect.any(String) as string,
           state: { kind: 'done' },
         })
       })

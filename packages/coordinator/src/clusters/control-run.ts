@@ -76,17 +76,11 @@ export const retryRun = (context: Deps, found: RunRow, force: string | null = nu
     if (isRunActive(run) && force === null) return run
     const cluster = context.state.clusters.get(run.cluster)
     if (!canRetryRun(run) || !mayContinue(context.state, run) || cluster === undefined)
-      throw new DroverError(
-        'run.not-open',
-        `run ${run.id} is ${run.state.kind}${isRunActive(run) ? ': a drain can be forced once the run needs attention' : ''}`,
-      )
+      throw notRetriableError(run)
     const resumed: RunRow = { ...run, ...transitionRun(run, { kind: 'retried' }), endedAt: null }
     const open = recentRunsOf(context.state, run.cluster).filter((one) => one === run || one.endedAt === null)
-    const front = open.at(-1) ?? run
-    const message =
-      force === null ? createMessage('run.resumed', {}) : createMessage('run.resumed.force', { host: force })
-    if (front !== run && force !== null) throw beneathError(run, front)
-    if (front !== run) return commitRun(context, yieldTo(resumed, front.kind), { message })
+    const front = open.at(-1) as RunRow
+    if (front !== run) return retryBeneath(context, resumed, { front, force })
     // A run that had ended goes before those that have continued since.
     const overtaken = run.endedAt === null ? [] : open.slice(0, -1)
     const updated = await commitRun(context, resumed, {
@@ -94,7 +88,10 @@ export const retryRun = (context: Deps, found: RunRow, force: string | null = nu
       orders: overtaken.flatMap((one) => supersedeQueuedOrders(context, one, run.id)),
       waits: [{ cluster: run.cluster, since: new Map() }],
       clusters: force === null ? [] : [withForcedDrain(context, cluster, force)],
-      message,
+      message:
+        force === null
+          ? createMessage('run.resumed', {})
+          : createMessage('run.resumed.force', { host: force }),
     })
     clearFirewallTrials(context.state.trials, run.cluster)
     // The operator may have just fixed the cause, so refresh the hosts' inventories.
@@ -124,6 +121,22 @@ export const skipRunWait = (context: Deps, found: RunRow): Promise<void> =>
         `run ${run.id} isn't waiting for workloads or volumes: see drover status ${run.cluster}`,
       )
   })
+
+const notRetriableError = (run: RunRow): DroverError =>
+  new DroverError(
+    'run.not-open',
+    `run ${run.id} is ${run.state.kind}${isRunActive(run) ? ': a drain can be forced once the run needs attention' : ''}`,
+  )
+
+/** A forced drain is part of the cluster's config, so it would apply to the run in front. */
+const retryBeneath = (
+  context: Deps,
+  run: RunRow,
+  { front, force }: { readonly front: RunRow; readonly force: string | null },
+): Promise<RunRow> => {
+  if (force !== null) throw beneathError(run, front)
+  return commitRun(context, yieldTo(run, front.kind), { message: createMessage('run.resumed', {}) })
+}
 
 const beneathError = (run: RunRow, front: RunRow): DroverError =>
   new DroverError(

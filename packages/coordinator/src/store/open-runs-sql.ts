@@ -28,6 +28,7 @@ const AFTER_FAILURE = literalOf({
 export const openRunsSql = (text: string): string => `
 DROP INDEX one_open_run;
 ALTER TABLE run ADD COLUMN new_forecast_id ${text};
+CREATE INDEX runs_by_new_plan ON run(new_forecast_id);
 ALTER TABLE run ADD COLUMN changed_hosts ${text};
 UPDATE run SET changed_hosts = '[]', state = CASE
     WHEN EXISTS (SELECT 1 ${FAILED_SPEC_RUN}) THEN replace(${AFTER_FAILURE}, '@', (SELECT spec.id ${FAILED_SPEC_RUN}))

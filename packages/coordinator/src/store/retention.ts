@@ -62,10 +62,10 @@ const prunePlans: RetentionRule['forget'] = async (db, before, max) => {
     .select('id')
     .where('approved_at', 'is', null)
     .where('created_at', '<', before)
-    .where(
-      'id',
-      'not in',
-      db.selectFrom('run').select('new_forecast_id').where('new_forecast_id', 'is not', null),
+    .where((by) =>
+      by.not(
+        by.exists(by.selectFrom('run').select('run.id').whereRef('run.new_forecast_id', '=', 'forecast.id')),
+      ),
     )
     .where((by) =>
       by.not(

@@ -13,7 +13,7 @@ import { wantsAutoPatch } from '@drover/protocol/maintenance'
 import type { Context } from '../../fleet/context.ts'
 import { mapYielding } from '../../system/map-yielding.ts'
 import { countPlanSteps, parsePlanRow, readPlanRow } from '../../store/plans.ts'
-import { agentsSkippedBy, canRetryRun, isRunActive } from '../../core/run/run.ts'
+import { agentsSkippedBy, canRetryRun } from '../../core/run/run.ts'
 import type { RunRow } from '../../store/runs.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
@@ -106,7 +106,7 @@ const cachedView = (context: Deps, run: RunWithStepCount, orders: RunResponse['o
 
 const waitsForFront = (state: FleetState, run: RunRow): RunResponse['waits'] => {
   const front = openRunOf(state, run.cluster)
-  if (front === null || !isRunActive(run)) return []
+  if (front === null || run.state.kind !== 'waiting') return []
   const reason = createMessage('wait.run', { run: front.id })
   const endsWhen = createMessage('wait.run.ends')
   return [

@@ -13,6 +13,7 @@ import { useSite } from '../../../../../test/kit/coordinator/use-site.ts'
 import { advanceRollouts } from '../../automation/rollouts/advance-rollouts.ts'
 import { isRepairDue } from '../../automation/policies/auto-repair.ts'
 import { applyChanges } from '../../fleet/state/apply-changes.ts'
+import type { RunRow } from '../../store/runs.ts'
 import { requireRollout } from '../../automation/rollouts/save-rollout.ts'
 
 const SPEC_WITH_REPAIR = `${SMALL_SPEC.replace('server } }', 'server }, count: 3 }')}repair: { after: 15m }\n`
@@ -245,7 +246,7 @@ describe('one server, an agent and two hosts in no cluster', () => {
     await site.untilRun('waiting')
     expect((await site.drover('status home')).out).not.toContain("isn't scheduled")
     const { state } = fixture.coordinator.context
-    const upgrade = state.runs.get('home') ?? expect.unreachable()
+    const upgrade = state.runs.get('home') as RunRow
     await site.drover('drain node-2 --yes')
     applyChanges(state, {
       runs: [{ ...upgrade, state: { kind: 'superseded', by: site.runId() }, endedAt: 1 }],

@@ -4,7 +4,7 @@ import { claimNameOf } from '@drover/protocol/volumes'
 import { finding } from '../../core/planner/finding.ts'
 import { needsApproval } from '../../core/planner/requests.ts'
 import { isClaimPending } from '../../core/planner/restore/recover-volumes.ts'
-import { hostsDisruptedBy } from '../../core/reconciler/review-new-plan.ts'
+import { hostsDisruptedBy } from '../../core/review-new-plan.ts'
 import {
   afterRunInFront,
   continuesAfter,
@@ -113,11 +113,12 @@ export const makeWayFor = async (context: Deps, run: RunRow, plan: Plan) => {
   }
 }
 
-/** Returns what the end of a run changes in the open runs beneath it. */
+/** Returns what changes in the open runs beneath a run, if that has ended. */
 export const changesBeneath = (
   { state, now }: Deps,
-  ended: RunRow,
+  ended: RunRow | null,
 ): Required<Pick<Changes, 'runs' | 'events'>> => {
+  if (ended === null || ended.endedAt === null) return { runs: [], events: [] }
   const open = openRunsOf(state, ended.cluster)
   const beneath = open.filter((_, at) => at < open.findIndex(({ id }) => id === ended.id))
   const runs = beneath.flatMap((run) => {

@@ -38,7 +38,7 @@ export const executePlanningRound = async (context: Deps, decided: DecidedPlanni
   const { cluster, run: before, decision } = decided
   const run = before === null ? null : updatedRun(before, decision, context.now())
   const served = decision.end === null ? [] : requestsClosedByRun(context, cluster.name, decision.end)
-  const beneath = run === null || run.endedAt === null ? null : changesBeneath(context, run)
+  const beneath = changesBeneath(context, run)
   await submitOrders(context, decision.send, {
     cluster,
     run,
@@ -46,7 +46,7 @@ export const executePlanningRound = async (context: Deps, decided: DecidedPlanni
     save: async (changes) =>
       commit(context, {
         ...changes,
-        runs: run === null ? [] : [compactRun(run), ...(beneath?.runs ?? [])],
+        runs: run === null ? [] : [compactRun(run), ...beneath.runs],
         requests: served,
         waits: changedWaits(context, cluster.name, decision),
         ...(await queueBackupsOfDeletedSnapshots(context, cluster.name, served)),
@@ -54,7 +54,7 @@ export const executePlanningRound = async (context: Deps, decided: DecidedPlanni
       }),
   })
   if (run !== null && run.state.kind !== before?.state.kind) await emitRunEvents(context, run, served)
-  for (const event of beneath?.events ?? []) await context.emitEvent(event)
+  for (const event of beneath.events) await context.emitEvent(event)
 }
 
 /**

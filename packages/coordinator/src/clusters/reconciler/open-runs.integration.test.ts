@@ -111,7 +111,6 @@ describe('an upgrade and a drain', () => {
     await site.untilRun('asking')
     expect(await read(upgrade)).toMatchObject({
       said: { code: 'run.asks.new-plan' },
-      continueWith: expect.any(String),
     })
     const alerted = async () => (await summaries()).find(({ kind }) => kind === 'asks')?.about
     expect(await alerted()).toEqual([upgrade])

@@ -1,6 +1,6 @@
 // A run's plan is out of date once another run has gone first.
 import { createMessage, type HostId, type Plan } from '@drover/protocol'
-import { reviewNewPlan } from '../../core/reconciler/review-new-plan.ts'
+import { reviewNewPlan } from '../../core/review-new-plan.ts'
 import { appliesSpec } from '../../core/run/purpose.ts'
 import { isRunActive, transitionRun } from '../../core/run/run.ts'
 import { commit } from '../../fleet/commit.ts'

@@ -69,8 +69,8 @@ it.each([
 })
 
 it.each([
-  ['timed-out spec', 'done upkeep', 'running'],
-  ['timed-out reboot', 'done spec', 'running'],
+  ['timed-out spec', 'done upkeep', 'waiting'],
+  ['timed-out reboot', 'done spec', 'waiting'],
   ['timed-out spec', 'done reboot', 'asking'],
   ['timed-out spec', 'cancelled upkeep', 'asking'],
   ['timed-out restore-volumes', 'done upkeep', 'asking'],

@@ -9,23 +9,26 @@ export type NewRun = Purpose & { readonly isRecovery: boolean }
 type OpenRun = Purpose & Pick<Run, 'state'> & { readonly isSpecRun: boolean }
 
 /** No other run does the work of these. A rotation is part of the resolved config, so a run of the spec does. */
-const MAINTENANCE: readonly RunKind[] = ['reboot', 'drain', 'uncordon', 'os-update']
+const HAS_OWN_WORK: readonly RunKind[] = ['reboot', 'drain', 'uncordon', 'os-update', 'restore-volumes']
 
 const isByPolicy = ({ origin }: Purpose): boolean => POLICY_TASKS.some((task) => task === origin)
 
 /** These runs leave nothing for an earlier one to continue on. */
 export const replacesCluster = ({ kind }: Purpose): boolean => kind === 'restore' || kind === 'delete-cluster'
 
+const isUpkeep = (run: NewRun): boolean => run.kind === 'upkeep' || run.isRecovery || isByPolicy(run)
+
+/** A policy starts its own work again when that is due. A person's new plan ends what has stopped. */
+const keepsRequest = (open: OpenRun, next: NewRun): boolean =>
+  HAS_OWN_WORK.includes(open.kind) &&
+  !isByPolicy(open) &&
+  (isUpkeep(next) || (isRunActive(open) && !destroysData(open.kind)))
+
 /** Whether an open run stays open beneath a newly approved one. Otherwise the new run supersedes it. */
 export const staysBeneath = (open: OpenRun, next: NewRun): boolean => {
   if (open.kind === next.kind || open.kind === 'shutdown' || replacesCluster(next)) return false
-  if (next.kind === 'shutdown') return true
-  if (!appliesSpec(next.kind) && (open.isSpecRun || open.kind === 'upkeep')) return true
-  const isOwnWork = MAINTENANCE.includes(open.kind) || open.kind === 'restore-volumes'
-  // A policy starts its own work again when that is due.
-  if (!isOwnWork || isByPolicy(open)) return false
-  const isUpkeep = next.kind === 'upkeep' || next.isRecovery || isByPolicy(next)
-  return isUpkeep || (isRunActive(open) && !destroysData(open.kind))
+  const isLeftUndone = !appliesSpec(next.kind) && (open.isSpecRun || open.kind === 'upkeep')
+  return next.kind === 'shutdown' || isLeftUndone || keepsRequest(open, next)
 }
 
 /** A restored database doesn't know whether a person has cancelled the run since. */
@@ -68,5 +71,6 @@ export const afterRunInFront = (run: KindOfRun, { id, kind, state }: KindOfRun):
   const code = state.kind === 'failed' ? 'run.asks.after-failed' : 'run.asks.after-cancelled'
   if (state.kind === 'failed' || (state.kind === 'cancelled' && configuresHosts(kind)))
     return transitionRun(run, { kind: 'asks', said: createMessage(code, { run: id }) })
-  return state.kind === 'done' && continuesAfter(run, kind) ? transitionRun(run, { kind: 'retried' }) : run
+  if (state.kind !== 'done' || isRunActive(run) || !continuesAfter(run, kind)) return run
+  return { ...transitionRun(run, { kind: 'retried' }), state: { kind: 'waiting' } }
 }

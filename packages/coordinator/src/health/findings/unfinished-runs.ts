@@ -3,7 +3,7 @@ import { formatRemedies } from '@drover/protocol/health'
 import { notice, warning } from './levels.ts'
 import { awaitsPerson } from '../../core/run/activity.ts'
 import { continuationOf } from '../../core/run/continuation.ts'
-import { isRunActive, isRunInterrupted } from '../../core/run/run.ts'
+import { isRunInterrupted } from '../../core/run/run.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { recentRunsOf } from '../../fleet/state/queries.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
@@ -14,7 +14,8 @@ export const findRunsBeneath = (state: FleetState, { name }: ClusterRow): readon
   return recentRunsOf(state, name).flatMap((run) => {
     if (run.id === front) return []
     const args = { kind: run.kind, run: run.id }
-    if (isRunActive(run) || isRunInterrupted(run)) return notice('finding.run-waits', { ...args, front })
+    if (run.state.kind === 'waiting' || isRunInterrupted(run))
+      return notice('finding.run-waits', { ...args, front })
     if (!awaitsPerson(run) || !('said' in run.state)) return []
     const command = formatRemedies([continuationOf(run, { waits: [] })])
     const level = run.state.kind === 'paused' ? notice : warning

@@ -1,7 +1,7 @@
 import { type Action, formatMessage, type HostId, type Plan } from '@drover/protocol'
-import { isDisruptive } from '../planner/actions/action.ts'
-import { actionsOf, describeAction } from '../rollouts/compare-plans.ts'
-import { type DeletionReview, findUnapprovedDeletion } from '../unapproved-deletions.ts'
+import { isDisruptive } from './planner/actions/action.ts'
+import { actionsOf, describeAction } from './rollouts/compare-plans.ts'
+import { type DeletionReview, findUnapprovedDeletion } from './unapproved-deletions.ts'
 
 /** Any server can run a step for another host's Node or etcd member. */
 const subjectOf = ({ change, host }: Action): HostId => change ?? host
