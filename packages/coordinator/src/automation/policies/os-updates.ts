@@ -2,7 +2,7 @@ import { createMessage, type Message, type Time, wallClockOf } from '@drover/pro
 import { type OpenWindow, openWindowAt, wantsOsMaintenance } from '@drover/protocol/maintenance'
 import { formatNameList } from '@drover/protocol/summary'
 import { commit } from '../../fleet/commit.ts'
-import { hostsAwaitingReboot, osRunsOf } from '../../health/findings/os-updates.ts'
+import { hostsAwaitingReboot, latestOsRunsOf, osRunsOf } from '../../health/findings/os-updates.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { readRuns, type RunRow } from '../../store/runs.ts'
 import { planReboot } from '../../clusters/maintenance/plan-maintenance.ts'
@@ -43,7 +43,7 @@ const rebootStage = (context: PolicyDeps, cluster: ClusterRow): Stage | null => 
 const nextStage = (context: PolicyDeps, cluster: ClusterRow): Stage | null => {
   const window = windowOf(cluster, context.now())
   if (window === null || !wantsOsMaintenance(cluster.spec)) return null
-  const runs = osRunsOf(context.state).get(cluster.name)?.runs ?? []
+  const runs = latestOsRunsOf(context.state, cluster)
   const runOf = (kind: RunRow['kind']): RunRow | undefined =>
     runs.find((run) => run.origin === 'os-updates' && run.kind === kind && run.startedAt >= window.openedAt)
   const install = cluster.spec.osUpdates?.install ?? 'none'
@@ -91,10 +91,11 @@ const readOsRuns = async ({ db, state }: PolicyDeps, { name }: ClusterRow): Prom
 }
 
 /** A run's row is replaced with each step, but only its state matters here. */
+const versionOf = (run: RunRow | undefined): string | undefined => run && `${run.id} ${run.state.kind}`
+
 const hasRunsToReview = (context: PolicyDeps, cluster: ClusterRow): boolean => {
   const known = osRunsOf(context.state).get(cluster.name)?.asOf
-  const run = context.state.runs.get(cluster.name)
-  const isOutdated = known?.id !== run?.id || known?.state.kind !== run?.state.kind
+  const isOutdated = versionOf(known) !== versionOf(context.state.runs.get(cluster.name))
   return (isOutdated && wantsOsMaintenance(cluster.spec)) || endedWithWindow(context, cluster) !== null
 }
 

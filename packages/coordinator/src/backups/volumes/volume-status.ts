@@ -31,7 +31,7 @@ export type VolumeStatus = Pick<Volume, 'name' | 'state' | 'reason' | 'mode'> & 
   /** When its next backup is due, or null if it gets none. */
   readonly dueAt: Time | null
   /** What must end before its next backup. */
-  readonly hold?: string
+  readonly hold?: string | undefined
   /** Its backup is so late that it should alert. */
   readonly isOverdue?: boolean
   /** Its daily budget, if that delays its next backup. */
@@ -154,18 +154,20 @@ export const describeShrinking = ({
   return `${now}, and had ${formatSize(lastFull?.bytes ?? 0)} in backup ${lastFull?.snapshot.slice(0, 8) ?? ''}`
 }
 
-const verdictOf = ({ failures }: ClusterVolumes, subject: ClaimHistory, delay: string | null): Verdict => {
+const verdictOf = (
+  { failures }: ClusterVolumes,
+  subject: ClaimHistory,
+  { isOverdue, hold }: Pick<VolumeStatus, 'isOverdue' | 'hold'>,
+): Verdict => {
   const failure = failures.get(subject.name)
   if (failure !== undefined) return { state: 'failed', reason: failure.message }
-  if (delay !== null) return { state: 'failed', reason: delay }
+  const cause = hold === undefined ? '' : `, and waits until ${hold}`
+  if (isOverdue === true) return { state: 'failed', reason: `its scheduled backup is overdue${cause}` }
   if (subject.lastFull !== undefined) return { state: 'shrunk', reason: describeShrinking(subject) }
   return isSaved(subject)
     ? { state: 'saved', reason: null }
     : { state: 'pending', reason: 'it awaits its first backup' }
 }
-
-const describeDelay = (hold: string | null): string =>
-  `its scheduled backup is overdue${hold === null ? '' : `, and waits until ${hold}`}`
 
 /** Lists a cluster's claims, and the deleted ones that have backups, by name. */
 export const volumeStatusesOf = (
@@ -197,16 +199,16 @@ export const volumeStatusesOf = (
     // In a fleet that is too large for all frequent backups, only the schedule of all volumes must be met.
     const excusedUntil = Math.min(volumes.crowdedOutAt, nextRegularTimeOf(history, claimSchedule))
     const lateSince = Math.max(dueAt ?? now, excusedUntil)
-    const hold = holdOf({ name, mode, host: hostWithFilesOf(state, cluster, claim)?.id })
+    const hold = holdOf({ name, mode, host: hostWithFilesOf(state, cluster, claim) })
     const isOverdue = latenessOf(state, cluster, { dueAt: lateSince, now }) > overdueMsOf(policy)
     return {
       ...common,
       mode,
       dueAt,
       isOverdue,
-      ...(hold !== null && { hold }),
+      hold,
       ...(next.isOverBudget && { exceededBudgetBytes: policy.dailyBudgetBytes }),
-      ...verdictOf(volumes, subject, isOverdue ? describeDelay(hold) : null),
+      ...verdictOf(volumes, subject, { isOverdue, hold }),
     }
   }
   return [...new Set([...(volumes.claims?.keys() ?? []), ...(volumes.backups?.keys() ?? [])])]

@@ -112,7 +112,7 @@ describe("a cluster's activity", () => {
       'waits',
       { run: run('shutdown', 'done'), power: 'starting' },
     ],
-  ])('when %s, it is %s and upkeep %s', (_, activity, upkeep, input) => {
+  ])('when %s, it is %s and upkeep %s', (...[, activity, upkeep, input]) => {
     expect(activityOf(inputOf(input))).toBe(activity)
     expect(mayGoAheadDuring('upkeep', inputOf(input))).toBe(upkeep === 'goes ahead')
   })

@@ -64,6 +64,10 @@ const STANDSTILL_MS = 60_000
 const isDisrupting = (step: StepSummary): boolean =>
   step.isRunning && isDisruptive(step.class) && step.kind !== 'node.drain'
 
+/** A missing replica may belong on any member, and one with a new address returns only once it is moved. */
+const isHeldUpByHost = (waits: readonly Pick<Wait, 'on'>[], input: ActivityInput): boolean =>
+  waits.some(({ on }) => on.some(input.isAbsent)) || input.hasMemberLostAddress()
+
 const activityOfActiveRun = (run: RunSummary, input: ActivityInput): Activity => {
   const waits = input.waits()
   const has = (kind: Wait['kind']): boolean => waits.some((wait) => wait.kind === kind)
@@ -76,10 +80,7 @@ const activityOfActiveRun = (run: RunSummary, input: ActivityInput): Activity =>
   const isEtcdChanging = waits.some(({ kind, on }) => kind === 'etcd-vote' && on.some(isJoining))
   if (isEtcdChanging || steps.some((step) => isRecent(step.at) || isDisrupting(step))) return 'working'
   if (steps.some(({ isRunning }) => isRunning) || input.isExclusive()) return 'waiting'
-  // A missing replica may belong on any member, and one with a new address returns only once it is moved.
-  return long.some(({ on }) => on.some(input.isAbsent)) || input.hasMemberLostAddress()
-    ? 'stopped'
-    : 'waiting'
+  return isHeldUpByHost(long, input) ? 'stopped' : 'waiting'
 }
 
 /** A failed shutdown or run of `osUpdates` holds nothing back, because it has left a finding. */

@@ -16,7 +16,7 @@ import type { RunRow } from '../../store/runs.ts'
 import { defineFeatureState, deleteKey } from './feature-state.ts'
 import type { FleetState } from './fleet-state.ts'
 import { memberPowerOf } from './host-power.ts'
-import { clusterOfHost, memberIdsIn, openRequests, openRunOf, recentRunsOf } from './queries.ts'
+import { clusterOfHost, memberIdsIn, openRequests, openRunOf, openRunsOf, recentRunsOf } from './queries.ts'
 
 /**
  * When each cluster was last reconciled. Its activity is judged as of then, so that it changes only together
@@ -65,8 +65,10 @@ export const powerOfCluster = (state: FleetState, cluster: ClusterRow): ClusterP
 }
 
 /** Returns a cluster's runs that are in progress, or that a person can continue. */
-export const goalsOf = (state: FleetState, name: string): readonly RunRow[] =>
-  recentRunsOf(state, name).filter((run) => run.endedAt === null || awaitsPerson(run))
+export const goalsOf = (state: FleetState, name: string): readonly RunRow[] => {
+  const open = openRunsOf(state, name)
+  return recentRunsOf(state, name).filter((run) => open.includes(run) || awaitsPerson(run))
+}
 
 const isExclusive = (state: FleetState, { kind, cluster }: RunRow): boolean =>
   kind === 'rotate'

@@ -28,13 +28,14 @@ const leafFinding = (
   { name, spec }: ClusterRow,
   { level, hasExpired, named, isDown }: LeafCertificateExpiry & { readonly isDown: boolean },
 ): Omit<Finding, 'on'> => {
-  const why = policyFailure(state, 'renew-certificates', name)
+  const failure = policyFailure(state, 'renew-certificates', name)
+  const why = failure ?? policyHold(state, 'renew-certificates', name)
   // The reason may advise an apply, which needs the quorum.
   if (why !== undefined && !isDown)
-    return { level: 'asks', said: createMessage('finding.renewal-blocked', { ...named, why }) }
-  const hold = policyHold(state, 'renew-certificates', name)
-  if (hold !== undefined && !hasExpired)
-    return { level, said: createMessage('finding.renewal-blocked', { ...named, why: hold }) }
+    return {
+      level: failure === undefined ? level : 'asks',
+      said: createMessage('finding.renewal-blocked', { ...named, why }),
+    }
   if (hasExpired) return { level, said: createMessage('finding.certificates-expired', named) }
   if (!wantsCertificateRenewal(spec) || level === 'asks')
     return { level, said: createMessage('finding.certificates-end', named) }

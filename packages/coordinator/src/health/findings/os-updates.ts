@@ -19,6 +19,9 @@ export const osRunsOf = defineFeatureState(
   { onClusterDeleted: deleteKey },
 )
 
+export const latestOsRunsOf = (state: FleetState, { name }: ClusterRow): readonly RunRow[] =>
+  osRunsOf(state).get(name)?.runs ?? []
+
 export const hostsAwaitingReboot = (state: FleetState, { resolved }: ClusterRow): readonly HostRow[] =>
   memberHostsOf(state, resolved.roles).filter(({ facts }) => facts?.value.facts.rebootPending !== undefined)
 
@@ -46,7 +49,7 @@ export const findBlockedOsUpdates = (state: FleetState, { name }: ClusterRow, no
 /** Reports the policy's last update and reboot if they have failed, until a later one is done. */
 export const findFailedOsUpdates = (state: FleetState, cluster: ClusterRow): Finding[] => {
   if (!wantsOsMaintenance(cluster.spec)) return []
-  const runs = osRunsOf(state).get(cluster.name)?.runs ?? []
+  const runs = latestOsRunsOf(state, cluster)
   const kinds =
     hostsAwaitingReboot(state, cluster).length > 0
       ? (['os-update', 'reboot'] as const)
