@@ -142,6 +142,15 @@ describe('upkeep beside an unfinished goal', () => {
     expect(['edge-1', 'edge-2'].map(isWorking)).toEqual([true, true])
   })
 
+  test('the only server is moved on SQLite while its migration to etcd is paused', async () => {
+    const spec = site.specOf('edge', { change: FIRST_CHANGE })
+    await planAndApprove(site, 'clusters/edge/forecast', { spec: `${spec}datastore: etcd\n` })
+    await site.must('pause', site.state.runs.get('edge')?.id ?? '')
+    move('edge-1')
+    await site.pass(HOUR)
+    expect([isWorking('edge-1'), machine('edge-1').facts.k3s?.datastore]).toEqual([true, 'sqlite'])
+  })
+
   test('drover apply moves a whole cluster before it stops at a download', async () => {
     watchSteps(/binary\./)
     await approve('home', { version: NEXT_VERSION })

@@ -1,7 +1,7 @@
 import type { RunResponse } from '@drover/protocol'
 import { claimNameOf } from '@drover/protocol/volumes'
 import { volumeRestoreRequestOf } from '../../core/planner/restore/restore-volumes.ts'
-import { continuationOf } from '../../core/run/continuation.ts'
+import { continuationNow } from '../../fleet/state/holds.ts'
 import type { Context } from '../../fleet/context.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
@@ -27,7 +27,6 @@ export const continuationView = (
 ): Pick<RunResponse, 'continueWith'> => {
   const cluster = state.clusters.get(run.cluster)
   if (view.said === null || cluster === undefined || !mayContinue(state, run)) return {}
-  const waits = view.waits.map(({ reason }) => reason.code)
-  const remedy = continuationOf(run, { waits, outdatedMove: outdatedMoveOf(state, view) })
+  const remedy = continuationNow(state, run, outdatedMoveOf(state, view))
   return { continueWith: createAdviser(state, cluster, now()).format(remedy) }
 }

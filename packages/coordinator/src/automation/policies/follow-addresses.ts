@@ -3,7 +3,7 @@ import { createPlan, type StoredPlan } from '../../clusters/plans/create-plan.ts
 import { waitForLeftoverOrders } from '../../clusters/requests/plan-request.ts'
 import { decideAddressMove, type MoveCandidate } from '../../core/planner/membership/decide-address-move.ts'
 import { isSamePlace } from '../../core/planner/addresses/address-moves.ts'
-import { quorumOfCluster } from '../../fleet/state/quorum.ts'
+import { quorumOfCluster, runsOnEtcd } from '../../fleet/state/quorum.ts'
 import { newNodeAddressesOf, newNodeInterfaceOf } from '../../fleet/state/new-addresses.ts'
 import { isHostOnline, memberHostsOf } from '../../fleet/state/queries.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
@@ -46,8 +46,10 @@ const hostsToMove = (context: PolicyDeps, cluster: ClusterRow): readonly string[
   if (cluster.spec.network.followAddresses !== true) return []
   const members = observeMembers(context, cluster)
   if (members.every(({ movedForMs }) => movedForMs === null)) return []
-  const isOnEtcd = cluster.resolved.etcd !== undefined
-  return decideAddressMove(members, isOnEtcd ? quorumOfCluster(context.state, cluster, context.now()) : null)
+  return decideAddressMove(
+    members,
+    runsOnEtcd(context.state, cluster) ? quorumOfCluster(context.state, cluster, context.now()) : null,
+  )
 }
 
 export const isAddressMoveDue = (context: PolicyDeps, cluster: ClusterRow): boolean =>

@@ -4,9 +4,11 @@ import type { RunKind } from './purpose.ts'
 
 type StoppedRun = Pick<Run, 'id' | 'state'> & { readonly cluster: string; readonly kind: RunKind }
 
-type Circumstances = {
+export type Circumstances = {
   /** The reasons for which the run's last round waited. */
   readonly waits: readonly MessageCode[]
+  /** A run that has begun k3s's start there only sees that it doesn't come up. */
+  readonly hasMovedServer?: boolean
   /** The claims and the host of a move whose copy is out of date, which no retry can finish. */
   readonly outdatedMove?: { readonly claims: readonly string[]; readonly host: string } | undefined
 }
@@ -38,10 +40,10 @@ const CONTINUED_BY_APPLY: Partial<Record<RunKind, readonly MessageCode[]>> = {
 /** Returns the command that continues a stopped run. */
 export const continuationOf = (
   { id, state, cluster, kind }: StoppedRun,
-  { waits, outdatedMove }: Circumstances,
+  { waits, hasMovedServer = false, outdatedMove }: Circumstances,
 ): Remedy => {
   const reasons = 'said' in state ? [state.said.code, ...waits] : waits
-  if (CONTINUED_BY_APPLY[kind]?.some((code) => reasons.includes(code)) === true)
+  if (CONTINUED_BY_APPLY[kind]?.some((code) => hasMovedServer || reasons.includes(code)) === true)
     return createRemedy('apply', cluster)
   if (outdatedMove !== undefined)
     return kind === 'restore-volumes'

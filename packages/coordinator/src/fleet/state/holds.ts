@@ -1,8 +1,8 @@
 // Says what holds a cluster's other work, and what frees it.
 import type { HostId } from '@drover/protocol'
-import { formatRemedies } from '@drover/protocol/health'
+import { formatRemedies, type Remedy } from '@drover/protocol/health'
 import { awaitsPerson, isChangingHosts } from '../../core/run/activity.ts'
-import { continuationOf } from '../../core/run/continuation.ts'
+import { type Circumstances, continuationOf } from '../../core/run/continuation.ts'
 import { unansweredChangesOf } from '../../core/run/half-changed.ts'
 import type { PolicyTask } from '../../core/run/purpose.ts'
 import type { RunRow } from '../../store/runs.ts'
@@ -10,15 +10,35 @@ import { clusterActivityOf, goalsOf } from './activity.ts'
 import { defineFeatureState, deleteKey } from './feature-state.ts'
 import type { FleetState } from './fleet-state.ts'
 import { hostNameOf } from './host-name.ts'
-import { isOffline } from './queries.ts'
+import { hasNewNodeAddress } from './new-addresses.ts'
+import { isHostOnline, isOffline, serverHostsOf } from './queries.ts'
+
+/** Returns the command that continues a stopped run. */
+export const continuationNow = (
+  state: FleetState,
+  run: RunRow,
+  outdatedMove?: Circumstances['outdatedMove'],
+): Remedy => {
+  const resolved = state.clusters.get(run.cluster)?.resolved
+  const isInFront = state.runs.get(run.cluster)?.id === run.id
+  const waits = isInFront ? (state.plans.get(run.cluster)?.waits ?? []) : []
+  return continuationOf(run, {
+    waits: waits.map(({ reason }) => reason.code),
+    hasMovedServer:
+      resolved !== undefined &&
+      serverHostsOf(state, resolved.roles).some(
+        (host) => isHostOnline(state, host) && hasNewNodeAddress(resolved, host),
+      ),
+    outdatedMove,
+  })
+}
 
 /** Cancelling the spec's run frees nothing, because its change stays in the spec. */
 const describeStoppedGoal = (state: FleetState, run: RunRow): string => {
   const { id, cluster } = run
   const orEnd = state.specRuns.get(cluster)?.id === id ? '' : `, or end the run with drover cancel ${id}`
   if (!awaitsPerson(run)) return `run ${id} waits for a host that is away: bring that back${orEnd}`
-  const waits = (state.plans.get(cluster)?.waits ?? []).map(({ reason }) => reason.code)
-  return `run ${id} has stopped: continue it with ${formatRemedies([continuationOf(run, { waits })])}${orEnd}`
+  return `run ${id} has stopped: continue it with ${formatRemedies([continuationNow(state, run)])}${orEnd}`
 }
 
 /** Says why work that may not go ahead must wait, and what frees it. */

@@ -22,6 +22,7 @@ import type { HostRow } from '../../store/hosts.ts'
 import { isPeerAt, serverNamedLike } from './etcd-member-list.ts'
 import { type EtcdReport, etcdReportsOf, isCurrentVoter, isReachableByEtcdPeers } from './etcd-reports.ts'
 import { defineFeatureState, deleteKey } from './feature-state.ts'
+import { isDataInEtcd } from '../../core/planner/cluster-state/datastore.ts'
 import type { FleetState } from './fleet-state.ts'
 import { hasNewNodeAddress } from './new-addresses.ts'
 import { isHostOnline, serverHostsOf, serverIdsIn } from './queries.ts'
@@ -142,3 +143,6 @@ export const quorumOfCluster = (state: FleetState, cluster: ClusterRow, now: Tim
     .filter(({ incarnation }) => (incarnation ?? 0) > resolved.incarnation)
   return judgeQuorum([...recorded, ...joined], list)
 }
+
+export const runsOnEtcd = ({ hosts }: FleetState, { resolved }: ClusterRow): boolean =>
+  isDataInEtcd(resolved, hosts.get(resolved.seed)?.facts?.value.facts.k3s?.datastore)

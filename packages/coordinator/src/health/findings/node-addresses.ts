@@ -14,7 +14,7 @@ import { isChangingHosts } from '../../core/run/activity.ts'
 import { clusterActivityOf } from '../../fleet/state/activity.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { isHostOnline, memberHostsOf, serverHostsOf } from '../../fleet/state/queries.ts'
-import { quorumOfCluster } from '../../fleet/state/quorum.ts'
+import { quorumOfCluster, runsOnEtcd } from '../../fleet/state/quorum.ts'
 import { policyFailure } from '../../fleet/state/tasks.ts'
 import { isUnreachable } from '../../hosts/sessions/reconnecting.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
@@ -81,9 +81,9 @@ const NO_ADDRESS_CODES: readonly string[] = [
 
 /** Returns why `network.followAddresses` doesn't move these hosts, if that is known. */
 const whyNotFollowed = (state: FleetState, cluster: ClusterRow, now: Time) => {
-  const { name, spec, resolved } = cluster
+  const { name, spec } = cluster
   if (spec.network.followAddresses !== true) return undefined
-  return resolved.etcd !== undefined && quorumOfCluster(state, cluster, now).state !== 'held'
+  return runsOnEtcd(state, cluster) && quorumOfCluster(state, cluster, now).state !== 'held'
     ? "too few servers are connected at their old addresses for etcd's quorum"
     : (policyFailure(state, 'follow-addresses', name) ?? policyHold(state, 'follow-addresses', name))
 }

@@ -10,6 +10,7 @@ import { isOnlyKernelAnswering, occupantOf } from '../../core/health/outage.ts'
 import { finding } from '../../core/planner/finding.ts'
 import { warning } from './levels.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
+import { runsOnEtcd } from '../../fleet/state/quorum.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { hostByName, isHostOnline, serverHostsOf } from '../../fleet/state/queries.ts'
 import { policyFailure } from '../../fleet/state/tasks.ts'
@@ -132,7 +133,7 @@ export const findMovedCluster = (
   quorum: Quorum,
 ): readonly Finding[] => {
   const { name, resolved } = cluster
-  if (resolved.etcd === undefined || quorum.state !== 'lost' || !isQuorumMoving(quorum)) return []
+  if (!runsOnEtcd(state, cluster) || quorum.state !== 'lost' || !isQuorumMoving(quorum)) return []
   if (!mayGoAhead(state, name, 'moved-cluster-finding')) return []
   const online = serverHostsOf(state, resolved.roles)
     .filter((host) => isHostOnline(state, host))

@@ -11,7 +11,7 @@ import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { type Adviser, createAdviser } from '../advice.ts'
 import { type ObservedCluster, votingStatusOf } from './membership.ts'
 import { drillStateOf } from '../../backups/drills/drill-state.ts'
-import { continuationOf } from '../../core/run/continuation.ts'
+import { continuationNow } from '../../fleet/state/holds.ts'
 import type { RunRow } from '../../store/runs.ts'
 import { awaitsPerson } from '../../core/run/activity.ts'
 import { powerOfCluster } from '../../fleet/state/activity.ts'
@@ -32,14 +32,13 @@ const runEntryOf = (
   const run = fleet.runs.get(cluster)
   if (run === undefined || (openRunOf(fleet, cluster) === null && !awaitsPerson(run))) return null
   const { id, planId, state, startedAt, planned = 0 } = run
-  const waits = view.waits.map(({ reason }) => reason.code)
   const done = Object.values(run.attempts).reduce((sum, attempts) => sum + attempts.done, 0)
   return {
     id,
     forecast: planId,
     state: state.kind,
     said: 'said' in state ? advise(state.said) : null,
-    ...('said' in state && hasContinuation(run) && { continueWith: format(continuationOf(run, { waits })) }),
+    ...('said' in state && hasContinuation(run) && { continueWith: format(continuationNow(fleet, run)) }),
     done,
     planned,
     startedAt,

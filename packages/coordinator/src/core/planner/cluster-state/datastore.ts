@@ -1,4 +1,11 @@
-import { type Datastore, datastoreOf, type HostId, type PlannerInput, type View } from '@drover/protocol'
+import {
+  type Datastore,
+  datastoreOf,
+  type HostId,
+  type PlannerInput,
+  type ResolvedConfig,
+  type View,
+} from '@drover/protocol'
 
 /**
  * Returns the datastore on a server's disk as last reported. Undefined if there is none yet or the agent
@@ -6,6 +13,13 @@ import { type Datastore, datastoreOf, type HostId, type PlannerInput, type View 
  */
 export const reportedDatastoreOf = ({ hosts }: View, id: HostId): 'sqlite' | 'etcd' | undefined =>
   hosts[id]?.own.k3s?.datastore
+
+/** A goal that migrates to etcd has its timing long before the first server reports that datastore. */
+export const isDataInEtcd = ({ etcd }: ResolvedConfig, reported: Datastore | undefined): boolean =>
+  etcd !== undefined && reported !== 'sqlite'
+
+export const hasEtcdData = (resolved: ResolvedConfig, view: View): boolean =>
+  isDataInEtcd(resolved, reportedDatastoreOf(view, resolved.seed))
 
 /**
  * True if the spec asks for etcd but the data is still in SQLite. The cluster is treated as a SQLite cluster

@@ -9,6 +9,7 @@ import {
   votesOf,
 } from '../cluster-state/servers.ts'
 import type { ResolveInput } from '../cluster-state/resolve-input.ts'
+import { hasEtcdData } from '../cluster-state/datastore.ts'
 import { checkVolumeLoss } from './check-volume-loss.ts'
 import { incarnationOf, previousEtcdAddressOf } from '../cluster-state/host-state.ts'
 import { hostNameOf } from '../cluster-state/names.ts'
@@ -53,7 +54,8 @@ const checkRemainingServers = (input: ResolveInput, resolved: ResolvedConfig): r
   const hosts = servers.map((id) => hostNameOf(input, id)).join(', ')
   const cannot = (code: 'finding.last-server' | 'finding.last-data'): Finding =>
     finding('fatal', createMessage(code, { host: hosts, cluster: spec.cluster }), servers)
-  if (previous.etcd === undefined) return servers.includes(previous.seed) ? [cannot('finding.last-data')] : []
+  if (!hasEtcdData(previous, input.view))
+    return servers.includes(previous.seed) ? [cannot('finding.last-data')] : []
   if (stay.length === 0) return [cannot('finding.last-server')]
   const quorum = quorumOf(stay.length)
   const args = { cluster: spec.cluster, hosts, left: voting.length, voters: stay.length, quorum }
@@ -69,7 +71,13 @@ const checkQuorumWithoutLost = (input: ResolveInput, resolved: ResolvedConfig): 
   const lost = (resolved.leaving ?? []).filter(
     (id) => isDeclaredLost(input, id) && resolved.roles[id] === 'server',
   )
-  if (previous?.etcd === undefined || lost.length === 0 || needNoVote(input, resolved, lost)) return []
+  if (
+    previous === null ||
+    !hasEtcdData(previous, input.view) ||
+    lost.length === 0 ||
+    needNoVote(input, resolved, lost)
+  )
+    return []
   const observation = { ...input, resolved: previous }
   const { voting, voters, quorum } = votesOf(observation)
   const offline = quorumMembersOf(observation).filter(({ online }) => !online.value)

@@ -1,6 +1,7 @@
 // Decides whether new addresses make a whole etcd cluster move.
 import { type HostId, type HostView, nodeIpFromConfig, quorumOf, type ResolvedConfig } from '@drover/protocol'
 import { incarnationOf, isDropInChanged, isFirstServerBehindMove } from '../cluster-state/host-state.ts'
+import { hasEtcdData } from '../cluster-state/datastore.ts'
 import { serverIdsOf } from '../cluster-state/members.ts'
 import { quorumInView } from '../cluster-state/planned-quorum.ts'
 import type { ResolveInput } from '../cluster-state/resolve-input.ts'
@@ -55,7 +56,7 @@ const getsNewAddress = ({ previous, view }: Input, node: ResolvedConfig['node'],
 
 /** True if the members that keep their address have no quorum. */
 export const mustClusterMove = (input: Input, node: ResolvedConfig['node']): boolean => {
-  if (input.previous.etcd === undefined) return false
+  if (!hasEtcdData(input.previous, input.view)) return false
   if (isMoveUnfinished(input)) return true
   // An incarnation that etcd's members don't all confirm is never adopted, so the move is repeated.
   if (isIncarnationDisputed(input)) return mayRepeatMove(input, node)
