@@ -1,3 +1,4 @@
+import type { HostView } from '@drover/protocol'
 import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
 import { buildHost } from '@drover/test/kit/builders/host.ts'
 import { convergedPlannerInput } from '@drover/test/kit/builders/member.ts'
@@ -16,7 +17,7 @@ const clusterOf = (names: readonly string[]) =>
     }).input,
   )
 const { resolved: recorded, ...converged } = clusterOf(NAMES)
-const hosts = {
+const hosts: Readonly<Record<string, HostView>> = {
   ...converged.view.hosts,
   [hostIdOf('spare')]: { ...clusterOf(['spare']).view.hosts[hostIdOf('spare')], cluster: null },
 }
@@ -32,7 +33,7 @@ type Situation = {
 
 /** The database has the servers one, two and three. The spare has an etcd of the cluster too. */
 const afterRestore = ({ listed, restored = [], lost = [], changes = {}, ...options }: Situation) => {
-  const reports = Object.entries(hosts).map(([id, host]) => {
+  const reports = Object.entries(hosts).map(([id, host]): [string, object] => {
     const claim = { ...host.own.claim, incarnation: restored.includes(host.name) ? 2 : 1 }
     return [id, { ...host, own: { ...host.own, claim }, ...changes[host.name] }]
   })
