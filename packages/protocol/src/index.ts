@@ -82,7 +82,13 @@ export {
   type PlanPhase,
   type Plan,
 } from './planner/plan.ts'
-export type * from './planner/resolved-config.ts'
+export type {
+  Evacuation,
+  K3sArtifactHashes,
+  LostHost,
+  ResolvedChart,
+  ResolvedConfig,
+} from './planner/resolved-config.ts'
 export type { AttemptCounts, Run, RunState } from './planner/run.ts'
 export type { InterruptedHost, RunWorkloads, WorkloadReading } from './planner/workloads.ts'
 export {

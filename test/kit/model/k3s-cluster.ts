@@ -82,6 +82,13 @@ export const joinEtcd = (site: K3sSite, machine: Machine): void => {
   if (members.size === 0 || isApiUp(site)) members.set(machine.name, machine.ip)
 }
 
+const recordWork = (machine: Machine, writes: number): void => {
+  machine.hasComeUp = true
+  machine.lastWrite = writes
+  machine.lastWorkingIp = machine.ip
+  if (machine.facts.k3s?.current === true) machine.lastWorking = machine.facts
+}
+
 /** Lets the cluster accept a write, and the kubelets report. Nothing changes while the API is down. */
 export const advanceK3s = (site: K3sSite): void => {
   if (!isApiUp(site)) return
@@ -104,9 +111,6 @@ export const advanceK3s = (site: K3sSite): void => {
         version: facts.k3s?.runs ?? '',
         ip,
       }
-    machine.hasComeUp = true
-    machine.lastWrite = k3s.writes
-    machine.lastWorkingIp = ip
-    if (facts.k3s?.current === true) machine.lastWorking = facts
+    recordWork(machine, k3s.writes)
   }
 }

@@ -1,6 +1,6 @@
 // Finds the upkeep that a cluster's machines need. Only what is certain counts: one fault, and otherwise
 // machines that are on and connected.
-import { desiredServerCount, quorumOf } from '@drover/protocol'
+import { type ClusterSpec, desiredServerCount, quorumOf } from '@drover/protocol'
 import { hasLostAddress, isOnEtcd, isServer, works } from './k3s-cluster.ts'
 import { isConnected, type Machine } from './machine.ts'
 import type { ModelSite } from './site.ts'
@@ -48,6 +48,9 @@ const findAddressMove: FindDue = (site, cluster) => {
   }
 }
 
+const wantsRepair = (spec?: ClusterSpec): boolean =>
+  spec?.repair !== undefined && desiredServerCount(spec) === 3
+
 /** A repair has ended only once a third server works, and by then the dead one has long left etcd. */
 const createRepairFinder = (): FindDue => {
   let dead: Machine | undefined
@@ -60,8 +63,7 @@ const createRepairFinder = (): FindDue => {
       dead = servers.find(
         (one) => !well.includes(one) && (one === dead || resolved?.leaving?.includes(one.id) !== true),
       )
-    const isWanted = spec?.repair !== undefined && desiredServerCount(spec) === 3
-    if (!isWanted || well.length !== 2 || dead?.power === 'on') dead = undefined
+    if (!wantsRepair(spec) || well.length !== 2 || dead?.power === 'on') dead = undefined
     if (dead === undefined) return null
     return {
       kind: 'repair',
@@ -97,7 +99,7 @@ const findRenewal: FindDue = (site, cluster) => {
 const USUAL_BACKUP_MS = HOUR
 
 const findSnapshotBackup: FindDue = (site, cluster) => {
-  const { incarnation, backedUpAt } = site.world.k3s[cluster]
+  const { incarnation, backedUpAt } = site.siteOf(cluster).k3s
   const scheduledAt = site.nextBackupAt - SNAPSHOTS.everyMs
   if ((backedUpAt['snapshot.copy'] ?? 0) >= scheduledAt || !areAllWell(site, cluster)) return null
   const server = joinedMachinesOf(site, cluster).find(({ facts, snapshots }) =>
@@ -111,7 +113,7 @@ const findSnapshotBackup: FindDue = (site, cluster) => {
 }
 
 const findClaimBackup: FindDue = (site, cluster) => {
-  const { volume, backedUpAt } = site.world.k3s[cluster]
+  const { volume, backedUpAt } = site.siteOf(cluster).k3s
   if ((backedUpAt['volume.backup'] ?? Infinity) >= site.nextBackupAt - SNAPSHOTS.everyMs) return null
   const host = joinedMachinesOf(site, cluster).find(({ name }) => name === volume.node)
   if (host === undefined || !areAllWell(site, cluster)) return null

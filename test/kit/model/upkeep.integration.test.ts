@@ -1,8 +1,8 @@
-import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest'
 import { works } from './k3s-cluster.ts'
 import type { Machine } from './machine.ts'
 import { ModelSite } from './site.ts'
-import { type ClusterName, FIRST_CHANGE, FIRST_VERSION, HOUR, nextPatchOf } from './specs.ts'
+import { type ClusterName, DAY, FIRST_CHANGE, FIRST_VERSION, HOUR, nextPatchOf } from './specs.ts'
 import { planAndApprove } from './turn.ts'
 
 const NEXT_VERSION = nextPatchOf(FIRST_VERSION)
@@ -13,6 +13,10 @@ describe('upkeep beside an unfinished goal', () => {
   beforeAll(async () => {
     template = await ModelSite.createTemplate()
   }, 120_000)
+  beforeEach(async () => {
+    site = await template.copy()
+    return () => site.remove()
+  })
   afterAll(() => template.removeTemplate())
 
   const machine = (name: string) => site.world.machines.find((one) => one.name === name) as Machine
@@ -48,14 +52,8 @@ describe('upkeep beside an unfinished goal', () => {
     await site.pass(HOUR)
     return id
   }
-  const test = (name: string, run: () => Promise<void>) =>
-    it(name, async ({ onTestFinished }) => {
-      site = await template.copy()
-      onTestFinished(() => site.remove())
-      await run()
-    })
 
-  test('a server rejoins with its old k3s while a download fails, and the same run finishes later', async () => {
+  it('a server rejoins with its old k3s while a download fails, and the same run finishes later', async () => {
     const steps = watchSteps(/binary\./)
     const run = await approve('home', { version: NEXT_VERSION }, (spec) =>
       spec.replace(/^(?:upgrade|osUpdates):.*/gm, ''),
@@ -68,7 +66,7 @@ describe('upkeep beside an unfinished goal', () => {
     expect(versionsOf('home')).toEqual(Array(3).fill(NEXT_VERSION))
   })
 
-  test('no other server restarts with the k3s that awaits its window', async () => {
+  it('no other server restarts with the k3s that awaits its window', async () => {
     await approve('home', { version: NEXT_VERSION })
     const steps = watchSteps()
     move('home-1')
@@ -77,7 +75,7 @@ describe('upkeep beside an unfinished goal', () => {
     expect(steps.sent.filter((step) => step.endsWith('k3s.start'))).toEqual(['home-1 k3s.start'])
   })
 
-  test("a server doesn't rejoin with an option that no server has taken", async () => {
+  it("a server doesn't rejoin with an option that no server has taken", async () => {
     const steps = watchSteps(/k3s\.config/)
     await approve('home', { change: 222 })
     steps.failing = undefined
@@ -89,7 +87,7 @@ describe('upkeep beside an unfinished goal', () => {
     )
   })
 
-  test('a server rejoins with the options that it has, although the rest of their goal has failed', async () => {
+  it('a server rejoins with the options that it has, although the rest of their goal has failed', async () => {
     watchSteps(/packages\.install/)
     await approve('home', { change: 222 }, (spec) => `${spec}packages: [curl]\n`)
     move('home-2')
@@ -100,7 +98,7 @@ describe('upkeep beside an unfinished goal', () => {
     ])
   })
 
-  test('a server rejoins behind the firewall that the hosts have', async () => {
+  it('a server rejoins behind the firewall that the hosts have', async () => {
     const steps = watchSteps(/firewall\.stage/)
     await approve('home', {}, (spec) => spec.replace(/admins: \[.*?\]/, 'admins: [10.0.0.0/16]'))
     steps.failing = undefined
@@ -113,7 +111,7 @@ describe('upkeep beside an unfinished goal', () => {
     ])
   })
 
-  test("a dead server's successor gets the k3s that the others run", async () => {
+  it("a dead server's successor gets the k3s that the others run", async () => {
     const steps = watchSteps(/binary\./)
     await approve('home', { version: NEXT_VERSION })
     steps.failing = /home-[123] binary\./
@@ -123,7 +121,7 @@ describe('upkeep beside an unfinished goal', () => {
     expect([isWorking('home-4'), machine('home-4').facts.k3s?.runs]).toEqual([true, FIRST_VERSION])
   })
 
-  test('the only staying server rejoins while the others refuse their drain, and those stay', async () => {
+  it('the only staying server rejoins while the others refuse their drain, and those stay', async () => {
     const steps = watchSteps(/node\.drain/)
     const run = await approve('home', { servers: 1 })
     move('home-1')
@@ -134,7 +132,20 @@ describe('upkeep beside an unfinished goal', () => {
     expect([...site.siteOf('home').k3s.members.keys()]).toEqual(['home-1'])
   })
 
-  test('an agent follows its only server while their upgrade has no download', async () => {
+  it('servers that refuse their drain get new certificates', async () => {
+    watchSteps(/node\.drain/)
+    await approve('home', { servers: 1 })
+    const soon = site.now + 20 * DAY
+    for (const one of site.membersOf('home')) one.certificatesEndAt = soon
+    for (const time of [DAY, HOUR, HOUR]) await site.pass(time)
+    expect(site.membersOf('home').map(({ certificatesEndAt }) => certificatesEndAt > soon)).toEqual([
+      true,
+      true,
+      true,
+    ])
+  })
+
+  it('an agent follows its only server while their upgrade has no download', async () => {
     watchSteps(/binary\./)
     await approve('edge', { version: NEXT_VERSION })
     move('edge-1')
@@ -142,7 +153,7 @@ describe('upkeep beside an unfinished goal', () => {
     expect(['edge-1', 'edge-2'].map(isWorking)).toEqual([true, true])
   })
 
-  test('the only server is moved on SQLite while its migration to etcd is paused', async () => {
+  it('the only server is moved on SQLite while its migration to etcd is paused', async () => {
     const spec = site.specOf('edge', { change: FIRST_CHANGE })
     await planAndApprove(site, 'clusters/edge/forecast', { spec: `${spec}datastore: etcd\n` })
     await site.must('pause', site.state.runs.get('edge')?.id ?? '')
@@ -151,7 +162,7 @@ describe('upkeep beside an unfinished goal', () => {
     expect([isWorking('edge-1'), machine('edge-1').facts.k3s?.datastore]).toEqual([true, 'sqlite'])
   })
 
-  test('drover apply moves a whole cluster before it stops at a download', async () => {
+  it('drover apply moves a whole cluster before it stops at a download', async () => {
     watchSteps(/binary\./)
     await approve('home', { version: NEXT_VERSION })
     for (const { name } of site.membersOf('home')) move(name)

@@ -78,7 +78,7 @@ export type Evacuation = {
 }
 
 /** An address move or a replacement that goes before the unfinished part of the spec. */
-export type Upkeep = {
+type Upkeep = {
   /** The hosts on which it may change or start k3s. */
   readonly hosts: readonly HostId[]
   /** The hosts that leave with it, besides the lost ones. */

@@ -1,6 +1,7 @@
 // Gives upkeep the cluster as its hosts have confirmed it, without what an unfinished goal has yet to change.
-import type { ClusterSpec, HostId, PlannerInput, ResolvedConfig, Upkeep } from '@drover/protocol'
+import type { ClusterSpec, HostId, PlannerInput, ResolvedConfig } from '@drover/protocol'
 
+export type Upkeep = NonNullable<ResolvedConfig['upkeep']>
 type Config = Pick<PlannerInput, 'spec' | 'resolved'>
 
 /** The options and files with which k3s may fail to start. */
@@ -22,36 +23,48 @@ export const withSettings = (
   spec: ClusterSpec,
   { common, nodes }: NonNullable<Upkeep['settings']>,
 ): ClusterSpec => {
+  // Stored JSON lacks the fields that are undefined, and those must replace the spec's too.
   const { options, serverOptions, agentOptions, files, registries } = common
   const names = Object.keys({ ...spec.nodes, ...nodes })
   return {
     ...spec,
-    ...{ options, serverOptions, agentOptions, files, registries },
+    options,
+    serverOptions,
+    agentOptions,
+    files,
+    registries,
     nodes: Object.fromEntries(names.map((name) => [name, { ...spec.nodes?.[name], options: nodes[name] }])),
   }
 }
 
-const buildRecord = ({ spec, resolved }: Config, upkeep: Upkeep): Config => {
-  const { leaving = [], roleChanges = {}, evacuation: _evacuation, firewall, ...rest } = resolved
+const specOnRecord = (spec: ClusterSpec, { settings, firewall, release }: Upkeep): ClusterSpec => ({
+  ...(settings === undefined ? spec : withSettings(spec, settings)),
+  ...(firewall && { firewall: firewall.spec }),
+  k3s: release?.k3s ?? spec.k3s,
+})
+
+/** A host whose turn to leave hasn't come is a member like any other. */
+const withoutLaterRemovals = (resolved: ResolvedConfig, upkeep: Upkeep): ResolvedConfig => {
+  const { leaving = [], roleChanges = {}, evacuation: _evacuation, ...rest } = resolved
   const leaves = (id: string): boolean =>
     upkeep.leaving.includes(id as HostId) || Object.hasOwn(resolved.lost ?? {}, id)
   const changes = Object.entries(roleChanges).filter(([id]) => leaves(id))
-  const hostsFirewall = upkeep.firewall === undefined ? firewall : upkeep.firewall.resolved
   return {
-    spec: {
-      ...(upkeep.settings === undefined ? spec : withSettings(spec, upkeep.settings)),
-      ...(upkeep.firewall && { firewall: upkeep.firewall.spec }),
-      k3s: upkeep.release?.k3s ?? spec.k3s,
-    },
-    resolved: {
-      ...rest,
-      seed: upkeep.seed ?? rest.seed,
-      artifacts: upkeep.release?.artifacts ?? rest.artifacts,
-      ...(upkeep.shared !== undefined && { shared: upkeep.shared }),
-      ...(hostsFirewall && { firewall: hostsFirewall }),
-      ...(leaving.some(leaves) && { leaving: leaving.filter(leaves) }),
-      ...(changes.length > 0 && { roleChanges: Object.fromEntries(changes) }),
-    },
+    ...rest,
+    ...(leaving.some(leaves) && { leaving: leaving.filter(leaves) }),
+    ...(changes.length > 0 && { roleChanges: Object.fromEntries(changes) }),
+  }
+}
+
+const resolvedOnRecord = (goal: ResolvedConfig, upkeep: Upkeep): ResolvedConfig => {
+  const { firewall: wanted, ...rest } = withoutLaterRemovals(goal, upkeep)
+  const firewall = upkeep.firewall === undefined ? wanted : upkeep.firewall.resolved
+  return {
+    ...rest,
+    seed: upkeep.seed ?? rest.seed,
+    artifacts: upkeep.release?.artifacts ?? rest.artifacts,
+    ...(upkeep.shared !== undefined && { shared: upkeep.shared }),
+    ...(firewall && { firewall }),
   }
 }
 
@@ -62,7 +75,10 @@ const CACHE = new WeakMap<ResolvedConfig, Config>()
 export const configInForce = ({ spec, resolved }: Config): Config => {
   const { upkeep } = resolved
   if (upkeep === undefined) return { spec, resolved }
-  return CACHE.getOrInsertComputed(resolved, () => buildRecord({ spec, resolved }, upkeep))
+  return CACHE.getOrInsertComputed(resolved, () => ({
+    spec: specOnRecord(spec, upkeep),
+    resolved: resolvedOnRecord(resolved, upkeep),
+  }))
 }
 
 /** Returns the planner's input for upkeep, if that is due. A restore replaces what it would have kept. */

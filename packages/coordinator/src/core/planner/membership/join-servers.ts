@@ -19,7 +19,7 @@ import {
   startedServers,
 } from '../cluster-state/servers.ts'
 import { isOnEtcd } from '../cluster-state/datastore.ts'
-import { firstServerOf, isLeaving, type Member, remainingMembersOf } from '../cluster-state/members.ts'
+import { firstServerOf, type Member, remainingMembersOf } from '../cluster-state/members.ts'
 import { hostsSkippedByRestore } from '../cluster-state/old-members.ts'
 import { missingPrerequisites } from '../host-setup/start-prerequisites.ts'
 import { waitEtcdVote, waitForApi, waitForMatchingCa, waitForPrerequisites } from '../waits/wait.ts'
@@ -34,7 +34,6 @@ import {
 } from '../actions/rule-results.ts'
 import { isReachable } from '../cluster-state/freshness.ts'
 import { restartPhaseOf } from '../host-setup/restart-order.ts'
-import { isBystander } from '../cluster-state/record.ts'
 import { hasLostData } from '../cluster-state/host-state.ts'
 import { removeWipedMembers } from './remove-wiped-members.ts'
 import { makeAction } from '../actions/action.ts'
@@ -116,7 +115,7 @@ const serversAwaitingVote = (input: PlannerInput, joiner: Member | undefined): r
     // non-voting server (e.g. an offline one) while a join is pending.
     if (needsRestart(input, server) && (joiner === undefined || server.membership === 'voter')) return false
     return joiner === undefined
-      ? !isLeaving(input, server.id) && !isBystander(input, server.id) && !isVotingMember(server.own.etcd)
+      ? remainingMembersOf(input).includes(server) && !isVotingMember(server.own.etcd)
       : server.membership !== 'voter' || server.own.etcd === 'full'
   })
 

@@ -11,7 +11,6 @@ import {
   renderK3sConfig,
   type ResolvedConfig,
   restartRelevantConfig,
-  type Upkeep,
 } from '@drover/protocol'
 import { changedFilePaths } from '@drover/protocol/files'
 import { isSamePlace, subnetOf } from '../addresses/address-moves.ts'
@@ -19,7 +18,7 @@ import { internalAddressOf } from '../cluster-state/addresses.ts'
 import { hasClusterFiles, isDropInChanged } from '../cluster-state/host-state.ts'
 import { isLeaving, type Member, membersOf } from '../cluster-state/members.ts'
 import { idsOf } from '../cluster-state/names.ts'
-import { settingsOf, withSettings } from '../cluster-state/record.ts'
+import { settingsOf, type Upkeep, withSettings } from '../cluster-state/record.ts'
 import type { Goal, ResolveInput } from '../cluster-state/resolve-input.ts'
 import { isOutOfEtcd, nextRoleOf } from '../cluster-state/role-changes.ts'
 import type { ApprovedConfig } from '../desired-state/addon-file.ts'
@@ -50,17 +49,20 @@ const isMoving = ({ before, after }: Change, member: Member): boolean => {
 const isClusterMoving = ({ before, after }: Change): boolean =>
   after.resolved.move !== undefined && after.resolved.incarnation > before.resolved.incarnation
 
+const hasBegunToLeave = ({ spec }: PlannerInput, member: Member): boolean =>
+  isOutOfEtcd(member) || !hasClusterFiles(member, spec.cluster)
+
 /** A server that etcd has let go, or that is wiped already, would keep another from joining. */
 const leavesFirst = ({ before, after, goal }: Change, member: Member): boolean => {
   const { id, role } = member
   if (!isLeaving(after, id)) return false
   const isNew = !isLeaving(before, id) || nextRoleOf(before.resolved, id) !== nextRoleOf(after.resolved, id)
-  const hasBegun = isOutOfEtcd(member) || !hasClusterFiles(member, after.spec.cluster)
-  return (
-    (isNew && goal.isUpkeepAlone) ||
-    before.resolved.upkeep?.leaving.includes(id) === true ||
-    (role === 'server' && hasBegun && before.resolved.upkeep?.hosts.includes(id) !== true)
-  )
+  if (isNew && goal.isUpkeepAlone) return true
+  const { upkeep } = before.resolved
+  // A server that earlier upkeep has taken out of etcd is to rejoin.
+  return upkeep?.hosts.includes(id) === true
+    ? upkeep.leaving.includes(id)
+    : role === 'server' && hasBegunToLeave(after, member)
 }
 
 /** `isJoinUrlGone`: the agents have lost the address of their server. */
@@ -179,6 +181,31 @@ const choicesOfGoal = ({ evacuation, forced, discardedClaims, keptManifests }: R
   ...(keptManifests && { keptManifests }),
 })
 
+const withUpkeepOf = (input: ResolveInput, change: Change, hosts: readonly HostId[]): ResolvedConfig => {
+  const {
+    before,
+    after: { resolved },
+    goal,
+  } = change
+  const { shared = 0 } = resolved
+  const isSharedPending = awaitsSharedSettings(change)
+  return {
+    ...resolved,
+    ...(goal.isUpkeepAlone && choicesOfGoal(before.resolved)),
+    ...(isSharedPending && { shared: shared + 1 }),
+    upkeep: {
+      hosts,
+      leaving: membersOf(change.after).flatMap((member) => (leavesFirst(change, member) ? [member.id] : [])),
+      ...(goal.isUpkeepAlone && { isAlone: true }),
+      ...(isSharedPending && { shared }),
+      ...keptFirstServer(change, hosts),
+      ...keptSettings(change, hosts),
+      ...keptFirewall(input, change),
+      ...keptRelease(change),
+    },
+  }
+}
+
 /** Adds the upkeep that goes before the rest of the spec, if there is any. */
 export const withUpkeep = (
   input: ResolveInput,
@@ -194,22 +221,5 @@ export const withUpkeep = (
   }
   if (!membersOf(change.before).some(hasRun)) return resolved
   const hosts = idsOf(hostsOf(change, isJoinUrlGone))
-  if (!goal.isUpkeepAlone && !mustGoFirst(change, hosts)) return resolved
-  const { shared = 0 } = resolved
-  const isSharedPending = awaitsSharedSettings(change)
-  return {
-    ...resolved,
-    ...(goal.isUpkeepAlone && choicesOfGoal(previous)),
-    ...(isSharedPending && { shared: shared + 1 }),
-    upkeep: {
-      hosts,
-      leaving: membersOf(change.after).flatMap((member) => (leavesFirst(change, member) ? [member.id] : [])),
-      ...(goal.isUpkeepAlone && { isAlone: true }),
-      ...(isSharedPending && { shared }),
-      ...keptFirstServer(change, hosts),
-      ...keptSettings(change, hosts),
-      ...keptFirewall(input, change),
-      ...keptRelease(change),
-    },
-  }
+  return goal.isUpkeepAlone || mustGoFirst(change, hosts) ? withUpkeepOf(input, change, hosts) : resolved
 }

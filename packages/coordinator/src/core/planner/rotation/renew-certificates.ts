@@ -16,9 +16,10 @@ import { whyRenew } from '../actions/start-action.ts'
 import { currentDatastoreOf } from '../cluster-state/datastore.ts'
 import { isReachable } from '../cluster-state/freshness.ts'
 import { hasPendingVersionChange } from '../cluster-state/host-state.ts'
-import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
+import { isLeaving, type Member, membersOf } from '../cluster-state/members.ts'
 import { formatHostNames } from '../cluster-state/names.ts'
 import { serverBeingChanged } from '../cluster-state/orders-in-flight.ts'
+import { isOutOfEtcd } from '../cluster-state/role-changes.ts'
 import { faultToleranceOf, isApiUp, otherNonVoters } from '../cluster-state/servers.ts'
 import { oldAgentsMessage } from '../agent-support.ts'
 
@@ -97,9 +98,17 @@ const decideHost = (input: PlannerInput, member: Member, last: LastRenewal | und
   return why === null ? { kind: 'restart', action: restartAction(input, member) } : blocked(why)
 }
 
+/** A host may wait for its turn to leave for longer than its certificates last. */
+const membersToRenew = (input: PlannerInput): readonly Member[] =>
+  membersOf(input).filter(
+    (member) =>
+      !isLeaving(input, member.id) ||
+      (isRunning(input, member) && !isOutOfEtcd(member) && input.resolved.lost?.[member.id] === undefined),
+  )
+
 /** Whatever has kept k3s from coming up on one host may do the same on the next. */
 const findLeftDown = (input: PlannerInput, { last }: Renewals): RenewalDecision | undefined =>
-  remainingMembersOf(input).flatMap((member) => {
+  membersToRenew(input).flatMap((member) => {
     const failure = last.get(member.id)?.failure ?? null
     const isUp = isReachable(input, member) && isRunning(input, member)
     return failure === null || isUp ? [] : [failed(member, failure)]
@@ -112,7 +121,7 @@ const isStepInFlight = (input: PlannerInput): boolean =>
 /** Picks one host at a time, servers first. A host that can't be restarted doesn't hold up the others. */
 export const decideRenewal = (input: PlannerInput, renewals: Renewals): RenewalDecision => {
   if (isStepInFlight(input)) return WAIT
-  const decisions = remainingMembersOf(input)
+  const decisions = membersToRenew(input)
     .filter((member) => renewals.due.has(member.id) && isReachable(input, member))
     .map((member) => decideHost(input, member, renewals.last.get(member.id)))
   return (
