@@ -145,13 +145,16 @@ describe('upkeep beside an unfinished goal', () => {
     ])
   })
 
-  it('an agent follows its only server while their upgrade has no download', async () => {
-    watchSteps(/binary\./)
-    await approve('edge', { version: NEXT_VERSION })
-    move('edge-1')
-    await site.pass(HOUR)
-    expect(['edge-1', 'edge-2'].map(isWorking)).toEqual([true, true])
-  })
+  it.each([/binary\./, /edge-1 binary\./])(
+    'an agent follows its only server while %s fails',
+    async (failing) => {
+      watchSteps(failing)
+      await approve('edge', { version: NEXT_VERSION })
+      move('edge-1')
+      await site.pass(HOUR)
+      expect(['edge-1', 'edge-2'].map(isWorking)).toEqual([true, true])
+    },
+  )
 
   it('the only server is moved on SQLite while its migration to etcd is paused', async () => {
     const spec = site.specOf('edge', { change: FIRST_CHANGE })

@@ -4,6 +4,7 @@ import {
   type HostView,
   K3S_LAYOUT,
   nodeIpFromConfig,
+  parseK3sVersion,
   type PlannerInput,
 } from '@drover/protocol'
 
@@ -114,6 +115,8 @@ export const previousEtcdAddressOf = (
   const configuredIp = nodeIpFromConfig(own.config?.text ?? '')
   return mayBeMember(input, host) && configuredIp !== resolved.node[id]?.ip ? configuredIp : null
 }
+
+export const minorOf = (version: string): number => parseK3sVersion(version)[1]
 
 /** True if the host's next k3s start will use a different version than it last ran. */
 export const hasPendingVersionChange = ({ own: { k3s, binary } }: Pick<HostView, 'own'>): boolean =>

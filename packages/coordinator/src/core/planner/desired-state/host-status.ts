@@ -13,6 +13,7 @@ import { type K3sFolders, k3sFoldersOf } from '@drover/protocol/systems'
 import { hasCurrentCredentials } from './rotation.ts'
 import { hostConfig, joinUrl } from './host-config.ts'
 import { fileOrdersFor } from './spec-files.ts'
+import { minorOf } from '../cluster-state/host-state.ts'
 import type { Member } from '../cluster-state/members.ts'
 
 /** Returns the spec's k3s options for one host. */
@@ -34,9 +35,16 @@ export const hasDesiredFolders = (input: PlannerInput, member: Member): boolean 
 export const k3sArtifactsOf = (input: PlannerInput, member: Member): K3sArtifactHashes | undefined =>
   input.resolved.artifacts[member.arch]
 
-/** Upkeep downloads nothing for a host that has been set up already. */
-export const keepsBinary = ({ upkeepHosts }: PlannerInput, { own }: Member): boolean =>
-  upkeepHosts !== undefined && own.claim !== null && own.binary !== null && own.drift.binary === undefined
+/**
+ * Upkeep downloads nothing for a host that has been set up already. Only an agent that would start with a
+ * newer minor version than its servers goes back to theirs.
+ */
+export const keepsBinary = ({ upkeepHosts, spec }: PlannerInput, { role, own }: Member): boolean =>
+  upkeepHosts !== undefined &&
+  own.claim !== null &&
+  own.binary !== null &&
+  own.drift.binary === undefined &&
+  (role === 'server' || minorOf(own.binary.version) <= minorOf(spec.k3s.version))
 
 /** True if the host has the binary and images of the resolved config, in the folders of the spec. */
 export const hasDesiredBinary = (input: PlannerInput, member: Member): boolean => {

@@ -67,7 +67,7 @@ const serverToUpdateFirst = (input: PlannerInput, agent: Member): Member | undef
   return currentServersOf(input)
     .filter(({ own }) => own.k3s?.wasActive === true)
     .filter((server) => !(isOutOfService(input, agent) && acceptsNewerAgent(input, server)))
-    .find((server) => isOlder(server, agent) || isLagging(input, server))
+    .find((server) => (input.upkeepHosts === undefined && isOlder(server, agent)) || isLagging(input, server))
 }
 
 const runsCompatibleVersion = (input: PlannerInput, { own: { k3s } }: Member): boolean =>

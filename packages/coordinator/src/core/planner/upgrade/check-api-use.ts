@@ -1,12 +1,11 @@
 // Before a minor upgrade, finds who still uses the APIs that the new version no longer serves.
-import { createMessage, type Finding, formatNameList, type HostId, parseK3sVersion } from '@drover/protocol'
+import { createMessage, type Finding, formatNameList, type HostId } from '@drover/protocol'
 import { apisRemovedBy, findRemovedApi, findRemovedObjects, type RemovedApi } from '@drover/protocol/spec'
 import { hostNameOf } from '../cluster-state/names.ts'
+import { minorOf } from '../cluster-state/host-state.ts'
 import { finding } from '../finding.ts'
 import type { PlanCheck, PlanIntent } from '../plan-check.ts'
 import { runningVersionOf } from './check-upgrade.ts'
-
-const minorOf = (version: string): number => parseK3sVersion(version)[1]
 
 /**
  * Compares the spec with the versions that the servers run. The approved spec can't be used, because a

@@ -12,6 +12,7 @@ import {
 import { restoreRequestOf } from '../requests.ts'
 import { isOnEtcd } from '../cluster-state/datastore.ts'
 import type { Member } from '../cluster-state/members.ts'
+import { minorOf } from '../cluster-state/host-state.ts'
 import { finding } from '../finding.ts'
 import { runningVersionOf } from './check-upgrade.ts'
 
@@ -34,7 +35,6 @@ const nextMinor = (version: string): string => {
 
 /** Returns the release that an etcd server must run first, or null if it can upgrade directly. */
 const requiredIntermediateVersion = (have: string, want: string): string | null => {
-  const minorOf = (version: string): number => parseK3sVersion(version)[1]
   const hasFix =
     compareK3sVersions(
       have,
