@@ -154,7 +154,13 @@ const apply = async (site: StepSite, machine: Machine, order: Order): Promise<Ou
   if (transfer !== undefined)
     return transfer(site.coordinator, machine, order).then(
       (result) => {
-        site.k3s.backedUpAt[order.kind] = site.now
+        const { snapshot } = order.params as Partial<StepParams<'snapshot.copy'>>
+        // A snapshot from a clock that was ahead stands for the time that it names.
+        site.k3s.backedUpAt[order.kind] = Math.max(
+          site.k3s.backedUpAt[order.kind] ?? 0,
+          site.now,
+          snapshot?.at ?? 0,
+        )
         return { result }
       },
       () => ({ code: 'copy.unreached' }),

@@ -102,11 +102,14 @@ const findSnapshotBackup: FindDue = (site, cluster) => {
   const { incarnation, backedUpAt } = site.siteOf(cluster).k3s
   const scheduledAt = site.nextBackupAt - SNAPSHOTS.everyMs
   if ((backedUpAt['snapshot.copy'] ?? 0) >= scheduledAt || !areAllWell(site, cluster)) return null
-  const server = joinedMachinesOf(site, cluster).find(({ facts, snapshots }) =>
-    Object.entries(facts.snapshots).some(
-      ([name, own]) => own.incarnation === incarnation && snapshots.get(name)?.at === scheduledAt,
-    ),
-  )
+  const isSinceSchedule = (at: number): boolean => at >= scheduledAt && at <= site.now
+  const server = joinedMachinesOf(site, cluster)
+    .filter(isServer)
+    .find(({ facts, snapshots }) =>
+      Object.entries(facts.snapshots).some(
+        ([name, own]) => own.incarnation === incarnation && isSinceSchedule(snapshots.get(name)?.at ?? 0),
+      ),
+    )
   if (server === undefined) return null
   const fault = `the snapshot of ${cluster} isn't backed up`
   return { kind: 'snapshot-backup', machines: [server], usualMs: USUAL_BACKUP_MS, fault }
