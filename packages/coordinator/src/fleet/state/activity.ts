@@ -12,6 +12,7 @@ import {
 } from '../../core/run/activity.ts'
 import { type ClusterPower, clusterPowerOf } from '../../core/run/shutdown-record.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
+import type { OrderRow } from '../../store/orders.ts'
 import type { RunRow } from '../../store/runs.ts'
 import { defineFeatureState, deleteKey } from './feature-state.ts'
 import type { FleetState } from './fleet-state.ts'
@@ -75,6 +76,10 @@ const isExclusive = (state: FleetState, { kind, cluster }: RunRow): boolean =>
     ? openRequests(state, cluster).some((one) => one.kind === 'rotate' && one.params.what === 'ca')
     : kind === 'restore' || kind === 'delete-cluster'
 
+/** A run's round also sends what people have asked for meanwhile, which is no progress of that run. */
+const isSentBesideRun = ({ kind, request }: OrderRow): boolean =>
+  request !== null && (kind === 'snapshot.take' || kind === 'kubeconfig.read')
+
 const activityInputOf = (state: FleetState, name: string): ActivityInput => {
   const cluster = state.clusters.get(name)
   const run = state.runs.get(name)
@@ -96,6 +101,7 @@ const activityInputOf = (state: FleetState, name: string): ActivityInput => {
       state.orders
         .where('cluster', name)
         .filter((order) => order.run === run?.id || (order.endedAt === null && isDisruptive(order.class)))
+        .filter((order) => !isSentBesideRun(order))
         .map((order) => ({
           kind: order.kind,
           class: order.class,
