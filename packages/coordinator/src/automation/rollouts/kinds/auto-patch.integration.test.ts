@@ -99,9 +99,9 @@ it.each([
   ['paused', () => drover(`pause ${runId()}`), 'running'],
   ['cancelled', () => drover(`cancel ${runId()}`), 'stopped'],
   [
-    'replaced by a drain',
+    'paused beneath a drain',
     () => drover(`pause ${runId()}`).then(() => drover('drain edge-1-host --yes')),
-    'stopped',
+    'running',
   ],
   ['unhealthy', () => settle().then(() => breakK3s('edge-1')), 'stopped'],
   ['rolled back', () => settle().then(() => apply({ autoPatch: 'off' })), 'stopped'],
