@@ -5,14 +5,14 @@ import { pathWithSlowLaneTools } from '../../../scripts/test/slow-lane-tools.ts'
 import { hasPostgres } from '../../kit/postgres/server.ts'
 import { findRestic } from '../../kit/restic.ts'
 
-const ARCHIVES = [
+const IMAGES = [
   'coredns',
   'klipper-helm',
   'klipper-lb',
   'local-path-provisioner',
   'metrics-server',
   'traefik',
-].map((name) => `${name}.tar`)
+]
 
 const hasImageArchive = (name: string): boolean => existsSync(join(process.env['K3S_IMAGES'] ?? '', name))
 
@@ -25,11 +25,15 @@ export const findHelm = (): string | null =>
     .find((path) => spawnSync(path, ['version', '--short'], { encoding: 'utf8' }).stdout.startsWith('v4')) ??
   null
 
-/** Says what this machine lacks to run and back up the applications, or returns null. */
-export const missingForApplications = (): string | null => {
+/**
+ * Says what this machine lacks to run and back up the applications, or returns null. `disabled` names the
+ * components of k3s that the test turns off.
+ */
+export const missingForApplications = (disabled: readonly string[] = []): string | null => {
+  const archives = IMAGES.filter((name) => !disabled.includes(name)).map((name) => `${name}.tar`)
   const missing = [
     ...((process.env['K3S_BIN'] ?? '') === '' ? ['K3S_BIN'] : []),
-    ...ARCHIVES.filter((name) => !hasImageArchive(name)).map((name) => `${name} in K3S_IMAGES`),
+    ...archives.filter((name) => !hasImageArchive(name)).map((name) => `${name} in K3S_IMAGES`),
     ...(hasPostgres ? [] : ["Debian's postgresql"]),
     ...(findHelm() === null ? ['Helm 4'] : []),
     ...(findRestic() === null ? ['restic'] : []),
@@ -38,8 +42,8 @@ export const missingForApplications = (): string | null => {
 }
 
 /** For `skipIf`: prints what is missing. */
-export const skipWithoutApplications = (scenario: string): boolean => {
-  const missing = missingForApplications()
+export const skipWithoutApplications = (scenario: string, disabled?: readonly string[]): boolean => {
+  const missing = missingForApplications(disabled)
   if (missing !== null) process.stdout.write(`${scenario}: skipped, because it ${missing}\n`)
   return missing !== null
 }

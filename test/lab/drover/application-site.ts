@@ -67,6 +67,12 @@ const setUp = async (tour: QuickStart, spec: string | undefined) => {
 
 export type ApplicationSite = Awaited<ReturnType<typeof setUp>>
 
+type SiteSpec = Pick<LabSpec, 'bridges'> & {
+  readonly spec?: string
+  /** Runs on the bare hosts, and may return the tour with other commands. */
+  readonly prepare?: (tour: QuickStart) => Promise<QuickStart>
+}
+
 /**
  * `drover up` makes the first three hosts servers, or only the first if there are two. The volumes are on
  * `two`. With `spec`, it gets that file, with the lab's k3s version.
@@ -74,12 +80,14 @@ export type ApplicationSite = Awaited<ReturnType<typeof setUp>>
 export const openApplicationSite = async (
   name: string,
   hosts: readonly string[],
-  { spec, ...lab }: Pick<LabSpec, 'bridges'> & { readonly spec?: string } = {},
+  { spec, prepare = async (tour) => tour, ...lab }: SiteSpec = {},
 ): Promise<ApplicationSite> => {
   const tour = await openQuickStart({ ...lab, name, hosts: hosts.map((host) => ({ name: host })) })
-  return setUp(tour, spec).catch(async (error: unknown) => {
-    process.stdout.write((await tour.laptop.sh('kubectl get pods,pvc -A -o wide')).stdout)
-    await tour.close()
-    throw error
-  })
+  return prepare(tour)
+    .then((prepared) => setUp(prepared, spec))
+    .catch(async (error: unknown) => {
+      process.stdout.write((await tour.laptop.sh('kubectl get pods,pvc -A -o wide')).stdout)
+      await tour.close()
+      throw error
+    })
 }

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto'
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { K3S_RELEASES_URL, k3sBinaryAssetName, k3sReleaseUrl } from '@drover/protocol'
 import { nativeArch } from '../../../scripts/package/arches.ts'
@@ -11,11 +11,14 @@ const write = (file: string, data: string | Uint8Array): void => {
   writeFileSync(file, data)
 }
 
-/** Serves the data at a URL, whose host must be a name of the outside machine. */
-export const publishFile = ({ folder }: LabInternet, url: string, data: string | Uint8Array): void => {
+const fileFor = ({ folder }: LabInternet, url: string): string => {
   const { host, pathname } = new URL(url)
-  write(join(folder, 'www', host, decodeURIComponent(pathname)), data)
+  return join(folder, 'www', host, decodeURIComponent(pathname))
 }
+
+/** Serves the data at a URL, whose host must be a name of the outside machine. */
+export const publishFile = (internet: LabInternet, url: string, data: string | Uint8Array): void =>
+  write(fileFor(internet, url), data)
 
 /** Makes a k3s channel name a version, which needn't be published. */
 export const setChannel = ({ folder }: LabInternet, channel: string, version: string): void =>
@@ -50,6 +53,10 @@ export const publishK3s = (internet: LabInternet, { path, version }: K3sBinary):
   for (const channel of ['stable', 'latest', version.split('.', 2).join('.')])
     setChannel(internet, channel, version)
 }
+
+/** Removes the binary of a published release. Its checksum stays, so an upgrade to it can still be planned. */
+export const withdrawK3sBinary = (internet: LabInternet, { version }: K3sBinary): void =>
+  rmSync(fileFor(internet, k3sReleaseUrl(K3S_RELEASES_URL, version, k3sBinaryAssetName(nativeArch()))))
 
 /** Counts the requests for a k3s binary and for parts of images in `LabInternet.requests`. */
 export const countDownloads = (requests: string): { readonly k3s: number; readonly blobs: number } => ({
