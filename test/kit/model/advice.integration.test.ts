@@ -65,7 +65,7 @@ describe('the status of a cluster in trouble', { timeout: 120_000 }, () => {
     ))
 
   it('fails --check for a warning that has no condition', () =>
-    after(['upgrade home', 'drain home', 'uncordon home', 'wait home'], async (site) => {
+    after(['upgrade home', 'cancel home', 'drain home', 'uncordon home', 'wait home'], async (site) => {
       const { json } = await site.api('GET /api/v1/clusters/home/conditions')
       const { code, out } = await site.cli('status', 'home', '--check')
       expect([json['healthy'], code, out]).toEqual([true, 3, expect.stringMatching(/^home needs attention/)])

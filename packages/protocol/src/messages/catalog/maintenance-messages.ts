@@ -182,7 +182,7 @@ export const MAINTENANCE_MESSAGES = {
     fix: 'afterwards, repeat the command that started it, such as drover apply {cluster}',
   },
   'finding.upgrade-unscheduled': {
-    text: "the upgrade of {cluster} to k3s {version} isn't scheduled, because another run replaced the one that waited for the window",
+    text: "the upgrade of {cluster} to k3s {version} isn't scheduled, because its run was cancelled or replaced",
     fix: 'schedule it again with {remedy}',
     remedy: APPLY,
   },
