@@ -27,7 +27,8 @@ const SPEC = `cluster: home
 k3s: { version: v1.36 }
 servers: { names: [one, two, three] }
 options: { disable: [${DISABLED.join(', ')}] }`
-const WAIT = { limitMs: 900_000, everyMs: 5000 }
+/** Hosts repeat a failed download only every 10 minutes. */
+const WAIT = { limitMs: 1_500_000, everyMs: 5000 }
 
 const lacksTools = !hasDnsmasq() || (process.env['K3S_NEXT_BIN'] ?? '') === ''
 if (lacksTools)
