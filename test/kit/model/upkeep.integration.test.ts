@@ -113,12 +113,15 @@ describe('upkeep beside an unfinished goal', () => {
 
   it("a dead server's successor gets the k3s that the others run", async () => {
     const steps = watchSteps(/binary\./)
-    await approve('home', { version: NEXT_VERSION })
+    const run = await approve('home', { version: NEXT_VERSION })
     steps.failing = /home-[123] binary\./
     machine('home-3').power = 'lost'
     await site.pass(2 * HOUR)
     await site.pass(HOUR)
     expect([isWorking('home-4'), machine('home-4').facts.k3s?.runs]).toEqual([true, FIRST_VERSION])
+    await site.must('cancel', run)
+    await site.pass(HOUR)
+    expect((await site.cli('doctor', 'home')).out).not.toContain('replaced or removed')
   })
 
   it('the only staying server rejoins while the others refuse their drain, and those stay', async () => {

@@ -53,6 +53,7 @@ const ONLY_IN_FIX: Readonly<Record<string, string>> = {
   'finding.downgrade': 'cluster',
   'finding.cni-needed': 'cluster',
   'finding.cni-guess': 'cluster',
+  'finding.run-stopped': 'command',
   'finding.endpoint-moves': 'cluster',
   'finding.leaves-quorum': 'cluster',
   'finding.front-end.left': 'cluster',

@@ -110,18 +110,26 @@ const fileDriftReason = (files: string): string => {
   return files.includes('.service') ? 'UnitChanged' : 'ConfigChanged'
 }
 
-const driftReasonOf = ({ kind, why }: Pick<Action, 'kind' | 'why'>): string => {
+const driftReasonOf = (
+  { kind, why }: Pick<Action, 'kind' | 'why'>,
+  { drift }: MemberInput['facts'],
+): string => {
   const code: string = why.code
-  if (kind === 'binary.install') return 'BinaryReplaced'
+  // An untouched binary of another version only awaits its upgrade.
+  if (kind === 'binary.install' && (code !== 'why.binary' || drift.binary !== undefined))
+    return 'BinaryReplaced'
   if (kind === 'k3s.config') return fileDriftReason(String(why.args['files'] ?? ''))
   if (code === 'why.drift.password') return 'NodePasswordMissing'
   return kind === 'k3s.start' ? 'RestartPending' : 'SpecNotApplied'
 }
 
-const stepsVerdict = ({ nextStep: step }: MemberInput, { isPlanned }: ConditionInput): Verdict => {
+const stepsVerdict = ({ nextStep: step, facts }: MemberInput, { isPlanned }: ConditionInput): Verdict => {
   if (!isPlanned) return CHECKING
   if (step === null) return PASSED
-  return failed(driftReasonOf(step), { subject: formatMessage(step.does), evidence: formatMessage(step.why) })
+  return failed(driftReasonOf(step, facts), {
+    subject: formatMessage(step.does),
+    evidence: formatMessage(step.why),
+  })
 }
 
 const podNetworkVerdict = (member: MemberInput, { members }: ConditionInput): Verdict => {

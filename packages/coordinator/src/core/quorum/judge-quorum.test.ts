@@ -99,3 +99,8 @@ it.each([
 ])('with the servers %s and the list %s, the whole cluster has to move: %s', (states, list, expected) => {
   expect(isQuorumMoving(judgeQuorum(serversOf(states), listOf(list)))).toBe(expected)
 })
+
+it('counts an offline server whose last report predates the data that only joiners name', () => {
+  const quorum = judgeQuorum(serversOf('offline+old down+joining down+joining'), null)
+  expect([quorum.state, quorum.voters.map(({ host }) => host)]).toEqual(['lost', ['a']])
+})

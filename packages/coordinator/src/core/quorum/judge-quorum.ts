@@ -83,6 +83,8 @@ const mayHaveVote = ({ k3s, incarnation, isJoining, isListed }: ServerReport, cu
 /** A successor joins only after the lost server's member is removed, so the two never both have a vote. */
 const assumedVotersOf = (servers: readonly ServerReport[], current: number): readonly ServerReport[] => {
   const voters = servers.filter((server) => mayHaveVote(server, current))
+  // Only joiners report the newest data, so it is on a server whose last report predates that.
+  if (voters.length === 0 && current > 0) return servers.filter(({ k3s }) => k3s === 'offline')
   const staying = servers.filter(({ isGivenUp }) => !isGivenUp)
   return voters.length > staying.length ? voters.filter(({ isGivenUp }) => !isGivenUp) : voters
 }

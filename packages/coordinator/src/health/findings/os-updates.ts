@@ -58,6 +58,6 @@ export const findFailedOsUpdates = (state: FleetState, cluster: ClusterRow): Fin
     const last = runs.find((run) => run.kind === kind && ['done', 'failed'].includes(run.state.kind))
     if (last?.origin !== 'os-updates' || last.state.kind !== 'failed') return []
     const args = { cluster: cluster.name, run: last.id, why: formatMessage(last.state.said) }
-    return warning(`finding.${kind}-failed`, args)
+    return warning(kind === 'reboot' ? 'finding.reboot-failed' : 'finding.os-update-failed', args)
   })
 }
