@@ -68,8 +68,8 @@ const hostsAwaitingUpgrade = (state: FleetState, { name, resolved, spec }: Clust
 }
 
 /**
- * Reports an upgrade that waits for its window but has no run, because that was cancelled or
- * replaced. Agents that a run skipped aren't reported, because they get a run of their own.
+ * Reports an upgrade that waits for its window but has no run, because that was cancelled or replaced. Agents
+ * that a run skipped aren't reported, because they get a run of their own.
  */
 export const findUnscheduledUpgrade = (state: FleetState, cluster: ClusterRow): Finding[] => {
   const { runs, specRuns } = state
