@@ -1,4 +1,4 @@
-import { createMessage } from '@drover/protocol'
+import { createMessage, formatNameList } from '@drover/protocol'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import { readRuns } from '../../store/runs.ts'
@@ -28,24 +28,26 @@ const parseDurationMs = (after: string): number =>
 /** A server and how many minutes it has been unreachable. */
 type DeadServer = { readonly host: HostRow; readonly minutes: number }
 
-/**
- * Returns the offline server only if all others are connected. Otherwise the fault could be in the network
- * path to them. A server that Drover is rebooting or has powered off is expected to be offline.
- */
-const onlyOfflineServer = ({ state, now }: PolicyDeps, cluster: ClusterRow): HostRow | null => {
+/** Returns the offline servers that the cluster counts on, those with a vote first. None without a quorum. */
+const offlineServersOf = ({ state, now }: PolicyDeps, cluster: ClusterRow): readonly HostRow[] => {
   const { roles, leaving = [], lost = {} } = cluster.resolved
   const absent = serverIdsIn(roles).filter(
     (id) => state.live.get(id)?.online !== true && lost[id] === undefined,
   )
-  if (absent.length === 0) return null
+  if (absent.length === 0) return []
   const quorum = quorumOfCluster(state, cluster, now())
-  const [offline, ...more] = absent.filter((id) => hasVote(quorum, id) || !leaving.includes(id))
-  return offline === undefined ||
-    more.length > 0 ||
-    !canRegainQuorum(quorum) ||
-    isAbsenceExpected(state, offline, now())
-    ? null
-    : (state.hosts.get(offline) ?? null)
+  if (!canRegainQuorum(quorum)) return []
+  const voters = absent.filter((id) => hasVote(quorum, id))
+  const others = absent.filter((id) => !voters.includes(id) && !leaving.includes(id))
+  return [...voters, ...others].flatMap((id) => state.hosts.get(id) ?? [])
+}
+
+/** A second unreachable server holds a repair, because the fault could then be in the network path to them. */
+export const findRepairHold = (context: PolicyDeps, cluster: ClusterRow): string | undefined => {
+  const names = offlineServersOf(context, cluster).map(({ name }) => name)
+  return names.length > 1
+    ? `${formatNameList(names)} are unreachable, which may be the network's fault`
+    : undefined
 }
 
 /**
@@ -56,10 +58,11 @@ const findDeadServer = (context: PolicyDeps, cluster: ClusterRow): DeadServer | 
   const { state, now } = context
   const { repair: policy } = cluster.spec
   if (policy === undefined) return null
-  const host = onlyOfflineServer(context, cluster)
+  const [host] = offlineServersOf(context, cluster)
   // A flapping server may be back in a minute, so it is shown in the status but not replaced.
   if (
-    host === null ||
+    host === undefined ||
+    isAbsenceExpected(state, host.id, now()) ||
     flappingDisconnectTimes(state, host.id, now()).length > 0 ||
     livenessSeenByCluster(state, { cluster, host }, now()) !== null
   )
@@ -81,7 +84,7 @@ export const isRepairDue = (context: PolicyDeps, cluster: ClusterRow): boolean =
 /** Replaces a cluster's dead server. Throws the reason if the operator has to do it. */
 export const repairCluster = async (context: PolicyDeps, cluster: ClusterRow): Promise<void> => {
   const dead = findDeadServer(context, cluster)
-  if (dead === null) return
+  if (dead === null || findRepairHold(context, cluster) !== undefined) return
   const args = { host: dead.host.name, minutes: dead.minutes }
   await planAndAutoApprove(context, cluster, {
     task: 'repair',

@@ -3,7 +3,7 @@ import { catchUpSkippedHosts, isCatchUpDue } from './catch-up.ts'
 import { isCertificateRenewalDue, mayRenew, renewCertificates } from './renew-certificates.ts'
 import { followAddresses, isAddressMoveDue } from './follow-addresses.ts'
 import { isOsMaintenanceDue, maintainOs, mayMaintainOs } from './os-updates.ts'
-import { isRepairDue, repairCluster } from './auto-repair.ts'
+import { findRepairHold, isRepairDue, repairCluster } from './auto-repair.ts'
 import type { PolicyTask } from '../../core/run/purpose.ts'
 import { mayGoAhead } from '../../fleet/state/activity.ts'
 import { describeHold, policyHoldsOf } from '../../fleet/state/holds.ts'
@@ -13,9 +13,11 @@ type Policy = Required<Pick<PerClusterWork, 'isDue' | 'perCluster'>> & {
   readonly summary: string
   /** Work that is due waits while this is false, and the status says why. */
   readonly mayStart?: PerClusterWork['isDue']
+  /** Returns a reason of its own for which it waits. */
+  readonly findHold?: typeof findRepairHold
 }
 
-const policy = (name: PolicyTask, { isDue, mayStart, ...work }: Policy): Task => ({
+const policy = (name: PolicyTask, { isDue, mayStart, findHold, ...work }: Policy): Task => ({
   name,
   everyMs: 5_000,
   heldAfterRestore: true,
@@ -24,10 +26,10 @@ const policy = (name: PolicyTask, { isDue, mayStart, ...work }: Policy): Task =>
     const { state } = context
     const hasWork = isDue(context, cluster)
     const isHeld = hasWork && mayStart?.(context, cluster) === false
-    policyHoldsOf(state).getOrInsert(cluster.name, {})[name] = isHeld
-      ? describeHold(state, cluster.name)
-      : undefined
-    return hasWork && !isHeld
+    const own = hasWork ? findHold?.(context, cluster) : undefined
+    const hold = isHeld ? describeHold(state, cluster.name) : own
+    policyHoldsOf(state).getOrInsert(cluster.name, {})[name] = hold
+    return hasWork && hold === undefined
   },
 })
 
@@ -37,6 +39,7 @@ const mayDoUpkeep: Policy['mayStart'] = ({ state }, { name }) => mayGoAhead(stat
 export const REPAIR_TASK = policy('repair', {
   summary: 'Replaces a dead server, where the spec has repair',
   isDue: isRepairDue,
+  findHold: findRepairHold,
   mayStart: mayDoUpkeep,
   perCluster: repairCluster,
 })
