@@ -29,9 +29,17 @@ const isExclusive = ({ state }: ModelSite, { kind, cluster, endedAt }: RunRow): 
       )
     : kind === 'restore' || (kind === 'shutdown' && endedAt === null)
 
+/** A server gets the cluster's tokens, so only a person's plan records one that a restored database lacks. */
+const hasUnrecordedMember = (site: ModelSite, cluster: ClusterName): boolean => {
+  const { k3s, machines } = site.siteOf(cluster)
+  const { roles = {} } = site.state.clusters.get(cluster)?.resolved ?? {}
+  return machines.some(({ id, name, power }) => power === 'on' && k3s.members.has(name) && !(id in roles))
+}
+
 const OF_ALL: Holds = {
   'a restored database': ({ site, cluster }) =>
     isDbRestoreUnconfirmed(site.state) ||
+    hasUnrecordedMember(site, cluster) ||
     (site.state.clusters.get(cluster)?.resolved.incarnation ?? 0) < site.world.k3s[cluster].incarnation ||
     site
       .siteOf(cluster)
@@ -91,6 +99,21 @@ const HOLDS: Readonly<Record<Due['kind'], Holds>> = {
       runs.some((run) => isUnfinished(run) && hasUnansweredStep(run, machines[0])),
     'the lack of a spare': ({ site, cluster, due }) =>
       !site.siteOf(cluster).machines.some((one) => isSpareFor(site, due.machines[0], one)),
+    'a second unreachable server': ({ site, cluster }) => {
+      const { roles = {}, lost = {} } = site.state.clusters.get(cluster)?.resolved ?? {}
+      const servers = site
+        .siteOf(cluster)
+        .machines.filter(({ id }) => roles[id] === 'server' && !(id in lost))
+      return servers.filter((one) => !isConnected(one)).length > 1
+    },
+    // Only a person lets it join again, because its member may have been removed on purpose.
+    'a running server that etcd has removed': ({ site, cluster }) => {
+      const { k3s, machines } = site.siteOf(cluster)
+      const { roles = {}, lost = {} } = site.state.clusters.get(cluster)?.resolved ?? {}
+      return machines
+        .filter(({ id }) => roles[id] === 'server' && !(id in lost))
+        .some((one) => isConnected(one) && one.facts.k3s?.datastore === 'etcd' && !k3s.members.has(one.name))
+    },
     "the spare's download": ({ site, cluster }) => site.world.k3s[cluster].obstacles.has('downloads'),
     'a repair within the last day': ({ site, runs, since }) =>
       countWithinDay(
@@ -115,6 +138,8 @@ const HOLDS: Readonly<Record<Due['kind'], Holds>> = {
 export const POLICY_LIMITS = [
   'three moves within a day',
   'the lack of a spare',
+  'a second unreachable server',
+  'a running server that etcd has removed',
   'a repair within the last day',
 ]
 
