@@ -1,4 +1,5 @@
 import {
+  createMessage,
   DroverError,
   errorMessageOf,
   type StepParams,
@@ -234,13 +235,15 @@ export const backUpClaim = async (job: VolumeJob, { name, claim, dueAt }: Volume
   volumes.active = active
   volumes.lastBackupAt = context.now()
   // A request that arrives during this backup wants a later one.
-  volumes.requested.delete(name)
+  const wasAskedFor = volumes.requested.delete(name)
   const isRequested = isAheadOfSchedule(dueAt, context.now())
   try {
     await watchJob(job, `its backup on ${host}`, async (watched) =>
       backUp(watched, { ...(await locate(watched, claim)), isRequested }, active),
     )
     volumes.failures.delete(name)
+    const said = createMessage('volumes.backed-up', { claim: name })
+    if (wasAskedFor) await context.emitEvent({ at: context.now(), cluster: cluster.name, said })
   } catch (error) {
     if (!signal.aborted) recordFailure(job, name, { error, notBefore: retryTimeOf(job, error, active) })
   } finally {

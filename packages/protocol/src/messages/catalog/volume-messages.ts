@@ -41,6 +41,7 @@ export const VOLUME_MESSAGES = {
   'volumes.moved': 'moved {claims} in cluster {cluster}',
   'outline.restore-volumes': 'restores {count|volume}',
   'volumes.restored': 'restored {claims} in cluster {cluster}',
+  'volumes.backed-up': 'backed up {claim} on request',
   'volumes.accepted': '{who} accepted the loss of data in {claim} or its backups',
   'volumes.deleted': '{who} deleted the backups of {claim}',
 
