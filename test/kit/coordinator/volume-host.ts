@@ -22,8 +22,16 @@ import { sealForRestic } from './fake-restic.ts'
 
 type ResticCommand = Parameters<HostWriter['restic']['run']>[0]
 
-/** The coordinator's restic in tests without a real one. It can only create a repository. */
+/**
+ * The coordinator's restic in tests without a real one. It creates a repository, and a prune makes a pack of
+ * the file `repacked`, if there is one.
+ */
 const FAKE_RESTIC = `#!/bin/sh
+if [ "$3" = prune ] && [ -f ../repacked ]; then
+  id=$(sha256sum <../repacked | cut -c-64)
+  folder=../data/$(echo $id | cut -c-2)
+  mkdir -p $folder && mv ../repacked $folder/$id
+fi
 [ "$3" = init ] || exit 0
 cd "$RESTIC_REPOSITORY" && exec '${process.execPath}' '${join(import.meta.dirname, 'fake-restic.ts')}'`
 
@@ -41,7 +49,10 @@ const sizeOf = (folder: string | undefined): number =>
     : readdirSync(folder).reduce((sum, name) => sum + statSync(join(folder, name)).size, 0)
 
 /** Uploads a random pack and a snapshot for a backup, and restores an empty folder. */
-const runFakeRestic = async (root: string, { access, args, folder, to }: ResticCommand): Promise<void> => {
+const runFakeRestic = async (
+  { root, addedBytes }: Pick<VolumeHost, 'root' | 'addedBytes'>,
+  { access, args, folder, to }: ResticCommand,
+): Promise<void> => {
   if (args[0] === 'restore') mkdirSync(`${root}${folder?.path ?? ''}/volume`, { recursive: true })
   if (args[0] !== 'backup' || typeof to !== 'function') return
   const client = createRepositoryClient(access, root)
@@ -54,7 +65,8 @@ const runFakeRestic = async (root: string, { access, args, folder, to }: ResticC
     client.close()
   }
   const bytes = sizeOf(folder && root + folder.path)
-  to(JSON.stringify({ message_type: 'summary', snapshot_id: id, total_bytes_processed: bytes }))
+  const sizes = { total_bytes_processed: bytes, data_added_packed: addedBytes }
+  to(JSON.stringify({ message_type: 'summary', snapshot_id: id, ...sizes }))
 }
 
 /** Gives the hosts a real API server, on which all steps for volumes and all inspections really run. */
@@ -72,6 +84,8 @@ export type VolumeHost = {
   readonly kubectlFilter: string
   /** Of a disk of 1 GB. Default: this machine's free space. */
   readonly hostFreeBytes?: number
+  /** What the fake restic reports as a backup's new data. */
+  readonly addedBytes?: number
   /** Called before each file of a copy, which it can interrupt by throwing. */
   readonly beforeCopiedFile?: () => void
   readonly signal: AbortSignal
@@ -101,6 +115,7 @@ const hostFor = ({
   restic,
   kubectlFilter,
   hostFreeBytes,
+  addedBytes,
   beforeCopiedFile,
   signal,
   kubernetes,
@@ -130,7 +145,7 @@ const hostFor = ({
     restic: {
       run: (command) =>
         restic === null
-          ? runFakeRestic(root, served(command))
+          ? runFakeRestic({ root, addedBytes }, served(command))
           : runRestic(
               { root, kubectl: kubernetes?.kubectl ?? kubectlWith(kubectlFilter), signal, orderCheckMs: 500 },
               served(command),

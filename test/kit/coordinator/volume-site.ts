@@ -52,6 +52,7 @@ const initialState = () => ({
   hasStopped: false,
   kubectlFilter: '',
   hostFreeBytes: undefined as number | undefined,
+  addedBytes: 0,
   beforeCopiedFile: undefined as (() => void) | undefined,
   /** Steps of this kind report their progress, and never end. */
   hanging: null as { readonly kind: string; readonly detail: () => string } | null,

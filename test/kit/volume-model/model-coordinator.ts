@@ -2,6 +2,7 @@
 import { isRecordFile, planRepositoryCopy } from '@drover/protocol/volumes'
 import { type BackupAttempts, countFailure } from '../../../packages/coordinator/src/core/backups/backoff.ts'
 import { type CopyAction, heldAfterUpdate } from '../../../packages/coordinator/src/core/volumes/copies.ts'
+import { spendBudgets } from '../../../packages/coordinator/src/core/volumes/disk-budget.ts'
 import type { CopyContents } from '../../../packages/coordinator/src/core/volumes/fetch.ts'
 import { newestFirst } from '../../../packages/coordinator/src/core/volumes/history.ts'
 import type { ClaimName, HostName } from './events.ts'
@@ -56,6 +57,7 @@ export class ModelCoordinator {
   readonly copies: Record<HostName, ModelCopy> = { 'node-1': newCopy(), 'node-2': newCopy() }
   readonly requested = new Set<ClaimName>()
   readonly failures = new Map<ClaimName, BackupAttempts & { notBefore: number }>()
+  readonly spent = new Map<string, number>()
   maintenanceFailure: BackupAttempts | undefined
   backups: readonly ModelBackup[] = []
   readonly disk: Disk
@@ -67,6 +69,15 @@ export class ModelCoordinator {
     this.disk = disk
     this.repository.isFetching = disk.isFetching
     this.loadRecords()
+    this.spent.set('disk', Math.max(0, ...this.backups.map(({ budget }) => budget.spentUntil.disk)))
+  }
+
+  /** All claims write to one disk. `share` is of its daily budget. */
+  spend(share: number, now: number): ModelBackup['budget'] {
+    const writes = [{ disk: 'disk', diskBytes: 0, bytes: share }]
+    const stamp = spendBudgets(this.spent, writes, { now, dailyBytes: 1 })
+    this.spent.set('disk', stamp.spentUntil.disk)
+    return stamp
   }
 
   unfetched(): Set<string> {

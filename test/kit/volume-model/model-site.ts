@@ -39,7 +39,6 @@ const CLAIMS: readonly ClaimName[] = ['data', 'logs']
 const HOSTS: readonly HostName[] = ['node-1', 'node-2']
 const MODES = { data: 'live', logs: 'stop' } as const
 const MAX_STEPS = 200
-const BUDGET_BYTES = 1000
 /** How many intervals of an own schedule pass one by one in each wait. */
 const SHORT_WAITS = 6
 
@@ -94,7 +93,6 @@ class ModelSite {
     return {
       cost: own?.cost ?? 0,
       schedule: own === null ? undefined : 'own',
-      dailyBudgetBytes: BUDGET_BYTES,
       nextTimeAfter: ({ at }: { at: number }, schedule?: string) =>
         at + (schedule === undefined ? 6 * HOUR_MS : own.intervalMs),
     }
@@ -102,11 +100,12 @@ class ModelSite {
 
   private dueTimeOf(claim: ClaimName): number | null {
     if (this.spec.isOff) return null
+    const totals = { spent: this.coordinator.spent, claims: CLAIMS.length }
     return dueTimeOf(this.coordinator.historyOf(claim), {
       mode: MODES[claim],
       volume: this.volumes[claim].name,
       now: this.now,
-      nextTimeAfter: () => nextBackupOf(this.coordinator.historyOf(claim), this.scheduleOf(claim)).at,
+      nextTimeAfter: () => nextBackupOf(this.coordinator.historyOf(claim), this.scheduleOf(claim), totals).at,
       incomplete: this.coordinator.repository.incomplete,
     })
   }
@@ -198,7 +197,7 @@ class ModelSite {
     const backup = { ...subject, chunks, claimUid: volume, at: now, mode: MODES[claim], isRequested }
     const history = coordinator.historyOf(claim)
     const { cost, ...schedule } = this.scheduleOf(claim)
-    const stamp = scheduleStampFor({ ...backup, addedBytes: cost * BUDGET_BYTES }, history, schedule)
+    const stamp = { ...scheduleStampFor(backup, history, schedule), budget: coordinator.spend(cost, now) }
     const isExtra = stamp.isExtra === true
     if (isExtra) this.count('extra')
     coordinator.record({ ...backup, ...stampFor(backup, history, this.epoch), ...stamp })

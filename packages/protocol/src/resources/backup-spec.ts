@@ -62,7 +62,9 @@ const CLAIM_SETTINGS = {
     .min(0.1)
     .max(100_000)
     .optional()
-    .describe('what the backups of each may write and upload in a day, before they get rarer; default: 5'),
+    .describe(
+      'what all backups may write to one disk in a day, before the frequent ones get rarer; default: a tenth of the disk, and at least 5',
+    ),
 }
 
 const VolumeSettingsSchema = z.strictObject({

@@ -18,6 +18,7 @@ import { DEFAULT_MAX_STOP_MINUTES } from '../../core/volumes/work-age.ts'
 import { claimScheduleOf, hostWithFilesOf, nextBackupTimeOf, type VolumeStatus } from './volume-status.ts'
 import { type ActiveBackup, type VolumeBackup, volumesOf } from './volume-state.ts'
 import type { HostRow } from '../../store/hosts.ts'
+import { spendOnBackup } from './disk-budgets.ts'
 import { readClaimManifest, readOtherFiles } from './inspect-claim.ts'
 import { createRepository, openRepository, repositoryOf, requestPrune } from './open-repository.ts'
 import { inspectClaims, requireServers } from './read-claims.ts'
@@ -191,6 +192,7 @@ const backUp = async (job: VolumeJob, subject: ClaimOnHost, active: ActiveBackup
     ...backup,
     ...stampFor(backup, historyOf(), context.epoch),
     ...scheduleStampFor(backup, historyOf(), claimScheduleOf(cluster.spec, policy)),
+    budget: await spendOnBackup(job, repository, backup),
   })
 }
 

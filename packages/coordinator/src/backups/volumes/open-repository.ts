@@ -7,6 +7,7 @@ import type { ChangeDeps, Context } from '../../fleet/context.ts'
 import { volumesOf, volumeStatesOf } from './volume-state.ts'
 import type { ResticDeps } from '../../hosts/releases/restic-artifact.ts'
 import type { StoredRepository } from '../../store/setting-values.ts'
+import { loadSpentBudgets } from './disk-budgets.ts'
 import { runOwnRestic } from './own-restic.ts'
 import { loadRecords } from './records.ts'
 import { hasFile, pathIn, type Repository } from './repository-files.ts'
@@ -68,7 +69,7 @@ export const writeOwnFiles = async ({
 
 /** Removes what a crash has left, and reads the list of backups. A repository that is gone will be fetched. */
 export const openRepository = async (
-  context: Pick<Context, 'keys'>,
+  context: Pick<Context, 'keys' | 'state'>,
   repository: Repository,
 ): Promise<void> => {
   await rm(join(repository.folder, 'tmp'), { recursive: true, force: true })
@@ -79,6 +80,7 @@ export const openRepository = async (
   repository.volumes.isFetching = await hasFile(repository, FETCHING_FILE)
   await writeOwnFiles(repository)
   await loadRecords(context, repository)
+  loadSpentBudgets(context.state, repository)
 }
 
 /** The backups that no copy has delivered count as incomplete from now on. */

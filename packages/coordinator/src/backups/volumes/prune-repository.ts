@@ -1,5 +1,6 @@
 import { REPOSITORY_FILE_TYPES } from '@drover/protocol/volumes'
 import { RESERVED_DISK_BYTES } from '../../system/free-space.ts'
+import { spendOnPrune } from './disk-budgets.ts'
 import { updateRepository } from './open-repository.ts'
 import { runOwnRestic } from './own-restic.ts'
 import { allBackupsIn } from './records.ts'
@@ -9,7 +10,7 @@ import type { VolumeJob } from './run-step.ts'
 /** Frees the data that no backup needs, including what failed backups have left. */
 export const pruneRepository = async (job: VolumeJob, repository: Repository): Promise<void> => {
   const { context } = job
-  await rewriteRepository(repository, REPOSITORY_FILE_TYPES, async () => {
+  const writtenBytes = await rewriteRepository(repository, REPOSITORY_FILE_TYPES, async () => {
     const recorded = new Set(allBackupsIn(repository).map(({ snapshot }) => `snapshots/${snapshot}`))
     const snapshots = Object.keys(await listFiles(repository, ['snapshots']))
     await deleteFiles(
@@ -21,6 +22,7 @@ export const pruneRepository = async (job: VolumeJob, repository: Repository): P
     repository.volumes.additions += 1
     await runOwnRestic(job, repository, { args: ['prune', '--max-repack-size', String(room)] })
   })
+  await spendOnPrune(job, repository, writtenBytes)
   await updateRepository(
     context,
     repository.uid,

@@ -85,27 +85,29 @@ export const deleteFiles = async (repository: Repository, files: readonly string
 
 /**
  * Runs restic commands that replace files. Files of the given types that are gone afterwards are recorded as
- * deleted.
+ * deleted. Returns the bytes of the new ones.
  */
 export const rewriteRepository = async (
   repository: Repository,
   types: readonly string[],
   rewrite: () => Promise<void>,
-): Promise<void> => {
+): Promise<number> => {
   const before = await listFiles(repository, types)
+  let after: Record<string, number>
   try {
     // Only the coordinator takes locks here, so any lock is from a command that was killed.
     for (const name of ['locks', 'tmp'])
       await rm(join(repository.folder, name), { recursive: true, force: true })
     await rewrite()
   } finally {
-    const after = await listFiles(repository, types)
+    after = await listFiles(repository, types)
     await deleteFiles(
       repository,
       Object.keys(before).filter((file) => !(file in after)),
     )
     repository.volumes.revision += 1
   }
+  return Object.entries(after).reduce((sum, [file, bytes]) => (file in before ? sum : sum + bytes), 0)
 }
 
 /** Throws `copy.space` unless the coordinator's disk has room for this many bytes beside its reserve. */

@@ -131,6 +131,9 @@ export type ClusterVolumes = {
 /** By cluster UID. */
 export const volumeStatesOf = defineFeatureState(() => new Map<string, ClusterVolumes>())
 
+/** The `SpentBudgets` of all clusters, by host or `COORDINATOR_MACHINE`. */
+export const spentBudgetsOf = defineFeatureState(() => new Map<string, Time>())
+
 /** Returns a cluster's entry, which is created on first use. */
 export const volumesOf = (state: FleetState, { uid }: { readonly uid: string }): ClusterVolumes =>
   volumeStatesOf(state).getOrInsertComputed(uid, () => ({

@@ -13,7 +13,7 @@ import { memoizeByIdentity } from '../../system/memoize.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { memberHostsOf } from '../../fleet/state/queries.ts'
 import { nodeNameOfHost } from '../../fleet/state/host-name.ts'
-import { type ClusterVolumes, type VolumeBackup, volumeStatesOf } from './volume-state.ts'
+import { type ClusterVolumes, spentBudgetsOf, type VolumeBackup, volumeStatesOf } from './volume-state.ts'
 import { latenessOf } from '../../fleet/state/absences.ts'
 import { createClaimHolds } from './claim-holds.ts'
 
@@ -34,8 +34,8 @@ export type VolumeStatus = Pick<Volume, 'name' | 'state' | 'reason' | 'mode'> & 
   readonly hold?: string | undefined
   /** Its backup is so late that it should alert. */
   readonly isOverdue?: boolean
-  /** Its daily budget, if that delays its next backup. */
-  readonly exceededBudgetBytes?: number
+  /** The disk whose daily budget delays its next backup. */
+  readonly spentDisk?: string | null
 }
 
 /**
@@ -178,6 +178,7 @@ export const volumeStatusesOf = (
   const volumes = volumeStatesOf(state).get(cluster.uid)
   if (volumes === undefined) return []
   const holdOf = createClaimHolds(state, cluster)
+  const totals = { spent: spentBudgetsOf(state), claims: volumes.backups?.size ?? 1 }
   const statusOf = (name: string): VolumeStatus => {
     const claim = volumes.claims?.get(name)
     const { backups, history, lastFull } = backupsOf(volumes, name)
@@ -193,7 +194,7 @@ export const volumeStatusesOf = (
     const policy = claimPolicyOf(cluster.spec, claim, history[0])
     const { mode } = policy
     const claimSchedule = claimScheduleOf(cluster.spec, policy)
-    const next = nextBackupOf(history, claimSchedule)
+    const next = nextBackupOf(history, claimSchedule, totals)
     const schedule = { mode, now, volume: claim.volume?.name ?? '', incomplete: volumes.incomplete }
     const dueAt = dueTimeOf(history, { ...schedule, nextTimeAfter: () => next.at })
     // In a fleet that is too large for all frequent backups, only the schedule of all volumes must be met.
@@ -207,7 +208,7 @@ export const volumeStatusesOf = (
       dueAt,
       isOverdue,
       hold,
-      ...(next.isOverBudget && { exceededBudgetBytes: policy.dailyBudgetBytes }),
+      spentDisk: next.spentDisk,
       ...verdictOf(volumes, subject, { isOverdue, hold }),
     }
   }

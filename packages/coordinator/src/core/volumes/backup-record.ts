@@ -27,6 +27,13 @@ export type HistoryStamp = SizeStamp & {
   readonly elapsedMs?: Ms
 }
 
+/** What a backup's record says about the budgets of the disks that it has written to. */
+export type BudgetStamp = {
+  /** The largest share of a day that it has spent on one disk. */
+  readonly costMs: Ms
+  readonly spentUntil: Readonly<Record<string, Time>>
+}
+
 /** One backup of a claim. */
 export type BackupRecord = HistoryStamp & {
   readonly snapshot: string
@@ -46,7 +53,7 @@ export type BackupRecord = HistoryStamp & {
   readonly isExtra?: boolean
   /** Set if its pods were to be paused. With an obstacle, its mode is `live`. */
   readonly pause?: PauseResult | undefined
-  /** How much of the claim's daily budget was used once it was made. */
-  readonly budgetUsedBytes?: number
+  /** Records from before 0.39.0 lack it. */
+  readonly budget?: BudgetStamp
   readonly omit?: Omissions | undefined
 }

@@ -5,8 +5,6 @@ import type { BackupRecord } from './backup-record.ts'
 import { type ClaimRule, claimRuleOf, volumeSettingsOf } from './policy.ts'
 
 const DEFAULT_MAX_PAUSE_SECONDS = 1
-/** An SD card of 32 GB bears about 10 TB of writes, which this spreads over five years. */
-const DEFAULT_DAILY_BUDGET_GB = 5
 /** A new claim's first backup may come before its database has created any file. */
 const NEW_CLAIM_MS = HOUR_MS
 
@@ -16,7 +14,6 @@ export type ClaimPolicy = {
   readonly pause: StepParams<'volume.backup'>['pause']
   /** Replaces the schedule of all volumes. */
   readonly schedule: string | undefined
-  readonly dailyBudgetBytes: number
   readonly omit: Omissions | undefined
 }
 
@@ -50,13 +47,12 @@ export const claimPolicyOf = (
   const { databases, excludeCaches } = volumeSettingsOf(spec) ?? {}
   const rule = claimRuleOf(spec, template) ?? {}
   const merged = { ...databases, ...rule }
-  const { schedule, dailyBudgetGb = DEFAULT_DAILY_BUDGET_GB } = countsAsDatabase(rule, newest) ? merged : rule
+  const { schedule } = countsAsDatabase(rule, newest) ? merged : rule
   // Pausing the pods of one host doesn't stop a shared volume's other writers.
   const canPause = volume?.mount?.isShared !== true || merged.mode !== 'pause'
   return {
     ...modeOf(canPause ? merged : {}, rule.mode === undefined, newest),
     schedule,
-    dailyBudgetBytes: dailyBudgetGb * 1e9,
     omit: rule.mode === 'dump' ? undefined : omissionsOf(rule.excludeFolders, excludeCaches),
   }
 }

@@ -1,7 +1,8 @@
 import { DAY_MS, HOUR_MS } from '@drover/protocol'
 import { describe, expect, it } from 'vitest'
 import type { BackupRecord } from './backup-record.ts'
-import { nextBackupOf, scheduleStampFor } from './claim-schedule.ts'
+import { isFullCopy, nextBackupOf, scheduleStampFor } from './claim-schedule.ts'
+import { spendBudgets } from './disk-budget.ts'
 import { expiredBackupsOf } from './expiry.ts'
 import { stampFor } from './history.ts'
 import { backupBeforeLoss } from './shrinking.ts'
@@ -13,19 +14,28 @@ const nextTimeAfter = ({ at }: BackupRecord, own?: string) => {
   return (Math.floor(at / interval) + 1) * interval
 }
 
+const write = (spent: Map<string, number>, bytes: number, now: number, diskBytes = 32_000 * MB) => {
+  const stamp = spendBudgets(spent, [{ disk: 'card', diskBytes, bytes }], { now, dailyBytes: undefined })
+  spent.set('card', stamp.spentUntil.card)
+  return stamp
+}
+
 type Options = { schedule?: string; days: number; change?: (at: number) => object }
 
 /** Makes each backup when it is due, and expires the others. */
 const simulate = ({ schedule, days, change }: Options) => {
-  const policy = { schedule, dailyBudgetBytes: 5000 * MB, nextTimeAfter }
+  const policy = { schedule, nextTimeAfter }
   const retention = { last: 8, daily: 5 }
   let history: BackupRecord[] = []
   let made = 0
-  for (let at = 0; at <= days * DAY_MS; at = nextBackupOf(history, policy).at) {
+  const totals = { spent: new Map<string, number>(), claims: 1 }
+  for (let at = 0; at <= days * DAY_MS; at = nextBackupOf(history, policy, totals).at) {
     const common = { claimUid: '1', volume: 'pv', mode: 'pause' as const, pause: { ms: 5 } }
     const backup = { ...common, snapshot: String(at), at, bytes: 100 * MB, addedBytes: MB, ...change?.(at) }
+    const bytes = isFullCopy(backup, history[0]) ? 0 : MB + (backup.writtenBytes ?? 0)
     history.unshift({
       ...backup,
+      budget: write(totals.spent, bytes, at),
       ...stampFor(backup, history, 1),
       ...scheduleStampFor(backup, history, policy),
     })
@@ -33,7 +43,7 @@ const simulate = ({ schedule, days, change }: Options) => {
     history = history.filter((one) => !expired.includes(one))
     made += 1
   }
-  return { history, made, times: history.map(({ at }) => at), ...nextBackupOf(history, policy) }
+  return { history, made, times: history.map(({ at }) => at), ...nextBackupOf(history, policy, totals) }
 }
 
 describe("a claim's own schedule", () => {
@@ -43,7 +53,7 @@ describe("a claim's own schedule", () => {
     const extra = own.times.filter((at) => !general.times.includes(at))
     expect(own.times).toEqual(expect.arrayContaining(general.times))
     expect(own.times.slice(0, 5)).toEqual([0, 1, 2, 3, 4].map((back) => 7 * DAY_MS - back * QUARTER_MS))
-    expect([own.made, own.isOverBudget, extra.length]).toEqual([7 * 96 + 1, false, 27])
+    expect([own.made, own.spentDisk, extra.length]).toEqual([7 * 96 + 1, null, 27])
     expect(Math.min(...extra)).toBeGreaterThan(6 * DAY_MS)
   })
 
@@ -53,7 +63,7 @@ describe("a claim's own schedule", () => {
       const { history } = simulate({ days: 3, change: () => ({ mode: 'live', pause: undefined }) })
       const at = history[0].at + HOUR_MS
       const paused = { ...history[0], snapshot: 'paused', at, mode: 'pause' as const, pause: { ms: 5 } }
-      const policy = { schedule, dailyBudgetBytes: 5000 * MB, nextTimeAfter }
+      const policy = { schedule, nextTimeAfter }
       const stamp = scheduleStampFor({ ...paused, addedBytes: MB }, history, policy)
       const input = { retention: { last: 8, daily: 5 }, grace: null, now: at, incomplete: new Set<string>() }
       expect(expiredBackupsOf([{ ...paused, ...stamp }, ...history], input)).toEqual([])
@@ -61,12 +71,12 @@ describe("a claim's own schedule", () => {
   )
 
   it('slows down to the daily budget', () => {
-    const { made, isOverBudget } = simulate({
+    const { made, spentDisk } = simulate({
       schedule: 'own',
       days: 10,
       change: () => ({ writtenBytes: 249 * MB }),
     })
-    expect([Math.round(made / 10), isOverBudget]).toEqual([21, true])
+    expect([Math.round(made / 10), spentDisk]).toEqual([21, 'card'])
   })
 
   it('never gets rarer than the general schedule', () => {
@@ -77,6 +87,47 @@ describe("a claim's own schedule", () => {
   it("doesn't count the first full copy", () => {
     const change = (at: number) => (at === 0 ? { writtenBytes: 50_000 * MB } : {})
     expect(simulate({ schedule: 'own', days: 1, change }).made).toBe(97)
+  })
+})
+
+describe('claims that share a disk', () => {
+  const DAYS = 20
+  /** Each claim writes its size with each backup. Returns the daily GB, and each claim's daily backups. */
+  const share = (sizes: readonly number[], { pruneBytes = 0, diskBytes = 32_000 * MB } = {}) => {
+    const totals = { spent: new Map<string, number>(), claims: sizes.length }
+    const policy = { schedule: 'own', nextTimeAfter }
+    const claims = sizes.map((bytes) => ({ bytes, made: 0, history: [] as BackupRecord[] }))
+    for (let at = 0; at < DAYS * DAY_MS; at += QUARTER_MS / 3) {
+      if (at % DAY_MS === 0) write(totals.spent, pruneBytes, at, diskBytes)
+      for (const claim of claims) {
+        if (nextBackupOf(claim.history, policy, totals).at > at) continue
+        const backup = { snapshot: '', claimUid: '1', volume: 'pv', mode: 'live' as const, bytes: 0, at }
+        const budget = write(totals.spent, claim.bytes, at, diskBytes)
+        const regular = claim.history.find(({ isExtra }) => isExtra !== true)
+        const newest = { ...backup, ...scheduleStampFor(backup, claim.history, policy), budget }
+        claim.history = regular === undefined ? [newest] : [newest, regular]
+        claim.made += 1
+      }
+    }
+    const bytes = claims.reduce((sum, one) => sum + one.bytes * one.made, DAYS * pruneBytes)
+    return { gb: bytes / DAYS / 1e9, made: claims.map(({ made }) => Math.round(made / DAYS)) }
+  }
+  const thirty = (bytes: number) => Array<number>(30).fill(bytes)
+
+  it.each([0, 2000 * MB])('thirty write 5 GB a day together, with prunes of %i bytes', (pruneBytes) => {
+    const { gb, made } = share(thirty(10 * MB), { pruneBytes })
+    expect(gb).toBeGreaterThan(4.5)
+    expect(gb).toBeLessThan(5.2)
+    expect(Math.min(...made)).toBeGreaterThan(6)
+  })
+
+  it('one that writes much gets what the others leave, and delays none of them', () => {
+    const { gb, made } = share([200 * MB, ...thirty(MB / 2)])
+    expect([Math.round(gb), new Set(made.slice(1))]).toEqual([5, new Set([96])])
+  })
+
+  it('a disk of 500 GB bears all their backups', () => {
+    expect(share(thirty(10 * MB), { diskBytes: 500_000 * MB }).made).toEqual(thirty(96))
   })
 })
 

@@ -1,13 +1,11 @@
 // A claim's own schedule may call for extra backups, between those that the schedule of all volumes would make.
-// A daily budget for writes and uploads limits only the extra ones.
-import { DAY_MS, type Time } from '@drover/protocol'
+// The disks' daily budgets limit only the extra ones.
+import type { Time } from '@drover/protocol'
 import type { BackupRecord } from './backup-record.ts'
 import { type ClaimPolicy, intendedModeOf } from './claim-policy.ts'
+import { allowedTimeOf, type BudgetTotals } from './disk-budget.ts'
 
-/** This share of the budget may be used at once. The whole budget is refilled evenly within a day. */
-const BURST_SHARE = 0.25
-
-export type ClaimSchedule<B> = Pick<ClaimPolicy, 'schedule' | 'dailyBudgetBytes'> & {
+export type ClaimSchedule<B> = Pick<ClaimPolicy, 'schedule'> & {
   /** Without a schedule, it takes that of all volumes. */
   readonly nextTimeAfter: (backup: B, schedule?: string) => Time | null
 }
@@ -25,38 +23,35 @@ export const nextRegularTimeOf = <B extends BackupRecord>(
   return last === undefined ? 0 : (nextTimeAfter(last) ?? Infinity)
 }
 
-/** Returns what a new backup's record says about the schedule. The first full copy is free. */
+/** Whether a backup is the first of its volume or its mode, and so copies everything. */
+export const isFullCopy = (backup: BackupRecord, before: BackupRecord | undefined): boolean =>
+  before?.volume !== backup.volume || intendedModeOf(before) !== intendedModeOf(backup)
+
+/** Returns what a new backup's record says about the schedule. */
 export const scheduleStampFor = <B extends BackupRecord>(
-  backup: BackupRecord & { readonly addedBytes: number; readonly writtenBytes?: number | undefined },
+  backup: BackupRecord,
   history: readonly B[],
   schedule: ClaimSchedule<B>,
-): Pick<BackupRecord, 'isExtra' | 'budgetUsedBytes'> => {
+): Pick<BackupRecord, 'isExtra'> => {
   const [before] = history
   if (before?.volume !== backup.volume) return {}
   const isExtra =
     backup.isRequested !== true && before.at <= backup.at && backup.at < nextRegularTimeOf(history, schedule)
-  if (isFirstPause(before, backup)) return { isExtra }
-  if (schedule.schedule === undefined || intendedModeOf(before) !== intendedModeOf(backup)) return {}
-  const { dailyBudgetBytes } = schedule
-  const refilled = (dailyBudgetBytes * Math.max(0, backup.at - before.at)) / DAY_MS
-  const used =
-    Math.max(0, (before.budgetUsedBytes ?? 0) - refilled) + backup.addedBytes + (backup.writtenBytes ?? 0)
-  return {
-    isExtra,
-    budgetUsedBytes: Math.round(Math.min(dailyBudgetBytes, used)),
-  }
+  const isOnOwnSchedule = schedule.schedule !== undefined && !isFullCopy(backup, before)
+  return isOnOwnSchedule || isFirstPause(before, backup) ? { isExtra } : {}
 }
 
-/** Returns when the backup after a history's newest is due, and whether the budget has delayed it. */
+/** Returns when the backup after a history's newest is due, and the disk whose budget has delayed it. */
 export const nextBackupOf = <B extends BackupRecord>(
   history: readonly B[],
   schedule: ClaimSchedule<B>,
-): { readonly at: Time | null; readonly isOverBudget: boolean } => {
+  totals: BudgetTotals,
+): { readonly at: Time | null; readonly spentDisk: string | null } => {
   const [newest] = history
   const own = newest === undefined ? null : schedule.nextTimeAfter(newest, schedule.schedule)
   if (newest === undefined || own === null || schedule.schedule === undefined)
-    return { at: own, isOverBudget: false }
-  const excess = (newest.budgetUsedBytes ?? 0) / schedule.dailyBudgetBytes - BURST_SHARE
-  const allowed = Math.min(newest.at + Math.ceil(excess * DAY_MS), nextRegularTimeOf(history, schedule))
-  return { at: Math.max(own, allowed), isOverBudget: allowed > own }
+    return { at: own, spentDisk: null }
+  const { at, disk } = allowedTimeOf(newest, totals)
+  const allowed = Math.min(at, nextRegularTimeOf(history, schedule))
+  return { at: Math.max(own, allowed), spentDisk: allowed > own ? disk : null }
 }

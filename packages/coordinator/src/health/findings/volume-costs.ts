@@ -1,19 +1,23 @@
 // Notices about backups that cost more writes or room than a user would expect.
-import { DAY_MS, type Finding } from '@drover/protocol'
+import { DAY_MS, type Finding, type HostId } from '@drover/protocol'
 import { formatSize } from '@drover/protocol/summary'
 import type { VolumeStatus } from '../../backups/volumes/volume-status.ts'
+import { COORDINATOR_MACHINE } from '../../core/loss/cost-of-loss.ts'
+import { hostNameOf } from '../../fleet/state/host-name.ts'
 import { notice } from './levels.ts'
 import { claimNamesOf, type VolumeFindingInput as Input } from './volume-repository.ts'
 
 /** A claim that was deleted by mistake is usually missed sooner. */
 const DELETED_NOTICE_MS = 7 * DAY_MS
 
-export const findExceededBudgets = ({ all }: Input): readonly Finding[] =>
-  [...Map.groupBy(all, ({ exceededBudgetBytes }) => exceededBudgetBytes)].flatMap(([bytes, own]) => {
-    if (bytes === undefined) return []
-    const args = { claims: claimNamesOf(own), budget: formatSize(bytes) }
-    return [notice('finding.volume-over-budget', args)]
+/** A backup that is due by now waits for something else. */
+export const findExceededBudgets = ({ state, all, now }: Input): readonly Finding[] => {
+  const delayed = all.filter(({ spentDisk, dueAt }) => typeof spentDisk === 'string' && (dueAt ?? 0) > now)
+  return [...Map.groupBy(delayed, ({ spentDisk }) => spentDisk)].map(([disk, own]) => {
+    const machine = disk === COORDINATOR_MACHINE ? 'the coordinator' : hostNameOf(state, disk as HostId)
+    return notice('finding.volume-over-budget', { claims: claimNamesOf(own), machine })
   })
+}
 
 export const findPeaks = ({ cluster: { name: cluster }, all }: Input): readonly Finding[] =>
   all.flatMap(({ name: claim, mode, backups }) => {

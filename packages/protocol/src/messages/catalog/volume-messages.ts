@@ -119,8 +119,8 @@ export const VOLUME_MESSAGES = {
     fix: '{fix}',
   },
   'finding.volume-over-budget': {
-    text: '{claims} is backed up less often than its schedule says, because its backups would write and upload more than {budget} a day',
-    fix: "if the host's disk can bear more, raise volumeBackups.databases.dailyBudgetGb, or the same field in the claim's entry",
+    text: '{claims} is backed up less often than its schedule says, because backups have used the daily budget for writes to the disk of {machine}',
+    fix: "if that disk can bear more, raise volumeBackups.databases.dailyBudgetGb, or the same field in the claim's entry",
   },
   'finding.volume-after-peak': {
     text: '{claim} is back at its usual size of {size}, from {peak}. Backup {backup} has that peak, and stays for seven days',
