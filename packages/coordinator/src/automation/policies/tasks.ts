@@ -8,46 +8,49 @@ import type { PolicyTask } from '../../core/run/purpose.ts'
 import { mayGoAhead } from '../../fleet/state/activity.ts'
 import { describeHold, policyHoldsOf } from '../../fleet/state/holds.ts'
 import type { PerClusterWork, Task } from '../../fleet/task.ts'
+import type { Context } from '../../fleet/context.ts'
+import type { ClusterRow } from '../../store/clusters.ts'
+
+type FindHold = (context: Context, cluster: ClusterRow) => string | undefined
 
 type Policy = Required<Pick<PerClusterWork, 'isDue' | 'perCluster'>> & {
   readonly summary: string
-  /** Work that is due waits while this is false, and the status says why. */
-  readonly mayStart?: PerClusterWork['isDue']
-  /** Returns a reason of its own for which it waits. */
-  readonly findHold?: typeof findRepairHold
+  /** Returns why work that is due must wait. The status shows that. */
+  readonly findHold?: FindHold
 }
 
-const policy = (name: PolicyTask, { isDue, mayStart, findHold, ...work }: Policy): Task => ({
+const policy = (name: PolicyTask, { isDue, findHold, ...work }: Policy): Task => ({
   name,
   everyMs: 5_000,
   heldAfterRestore: true,
   ...work,
   isDue: (context, cluster) => {
-    const { state } = context
     const hasWork = isDue(context, cluster)
-    const isHeld = hasWork && mayStart?.(context, cluster) === false
-    const own = hasWork ? findHold?.(context, cluster) : undefined
-    const hold = isHeld ? describeHold(state, cluster.name) : own
-    policyHoldsOf(state).getOrInsert(cluster.name, {})[name] = hold
+    const hold = hasWork ? findHold?.(context, cluster) : undefined
+    policyHoldsOf(context.state).getOrInsert(cluster.name, {})[name] = hold
     return hasWork && hold === undefined
   },
 })
 
-const mayDoUpkeep: Policy['mayStart'] = ({ state }, { name }) => mayGoAhead(state, name, 'upkeep')
+const holdUnless =
+  (mayStart: Policy['isDue']): FindHold =>
+  (context, cluster) =>
+    mayStart(context, cluster) ? undefined : describeHold(context.state, cluster.name)
+
+const findUpkeepHold = holdUnless(({ state }, { name }) => mayGoAhead(state, name, 'upkeep'))
 
 /** Replaces dead servers. */
 export const REPAIR_TASK = policy('repair', {
   summary: 'Replaces a dead server, where the spec has repair',
   isDue: isRepairDue,
-  findHold: findRepairHold,
-  mayStart: mayDoUpkeep,
+  findHold: (context, cluster) => findUpkeepHold(context, cluster) ?? findRepairHold(context, cluster),
   perCluster: repairCluster,
 })
 
 export const FOLLOW_ADDRESSES_TASK = policy('follow-addresses', {
   summary: 'Moves a host to its new address, where the spec has network.followAddresses',
   isDue: isAddressMoveDue,
-  mayStart: mayDoUpkeep,
+  findHold: findUpkeepHold,
   perCluster: followAddresses,
 })
 
@@ -62,7 +65,7 @@ export const CATCH_UP_TASK = policy('catch-up', {
 export const RENEW_CERTIFICATES_TASK = policy('renew-certificates', {
   summary: 'Restarts k3s on one host at a time before its certificates expire',
   isDue: isCertificateRenewalDue,
-  mayStart: mayRenew,
+  findHold: holdUnless(mayRenew),
   perCluster: renewCertificates,
 })
 
@@ -70,7 +73,7 @@ export const RENEW_CERTIFICATES_TASK = policy('renew-certificates', {
 export const OS_UPDATES_TASK = policy('os-updates', {
   summary: 'Installs OS updates and reboots hosts in the upgrade window, where the spec has osUpdates',
   isDue: isOsMaintenanceDue,
-  mayStart: mayMaintainOs,
+  findHold: holdUnless(mayMaintainOs),
   perCluster: maintainOs,
 })
 

@@ -15,7 +15,7 @@ import { defineFeatureState, deleteKey } from '../../fleet/state/feature-state.t
 const hasSettled = ({ state, now }: Context, cluster: ClusterRow): boolean =>
   mayBeSwitchedOff(cluster) &&
   now() - (connectedSinceOf(state, cluster) ?? Infinity) >= SETTLING_MS &&
-  mayGoAhead(state, cluster.name, 'findings')
+  mayGoAhead(state, cluster.name, 'needs-rest')
 
 const lastSeenFaultsOf = defineFeatureState(() => new Map<string, readonly string[]>(), {
   onClusterDeleted: deleteKey,

@@ -137,7 +137,6 @@ describe('what may go ahead', () => {
     housekeeping: 'yy--yyy-yy',
     'volume-backup': 'yy-yyyy---',
     'needs-rest': 'yy--yyy---',
-    findings: 'yy--yyy---',
     'moved-cluster-finding': 'yy--yyy--y',
     'backup-findings': 'yyyyyyy---',
     'network-check': 'yy--------',

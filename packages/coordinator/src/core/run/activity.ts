@@ -132,10 +132,12 @@ const MAY_GO_AHEAD = {
     isAtRest(activity) ||
     (isChangingHosts(activity) && input.run?.kind === 'restore-volumes') ||
     (isUndisturbed(activity, input) && !input.isExclusive()),
-  /** A drill or an early download needs the API, the pods or the line, which a run may interrupt. */
+  /**
+   * A drill or an early download needs the API, the pods or the line, which a run may interrupt. Findings
+   * about servers, certificates and add-ons wait too, because a run or a shutdown causes such faults on
+   * purpose.
+   */
   'needs-rest': isAtRest,
-  /** Findings about servers, certificates and add-ons. A run or a shutdown causes such faults on purpose. */
-  findings: isAtRest,
   /** Hosts that boot behind a new router can't wait for the others: they need a command. */
   'moved-cluster-finding': (activity) => isAtRest(activity) || activity === 'starting',
   /** Findings about snapshots and backups that are late. None can be made while the hosts are off. */

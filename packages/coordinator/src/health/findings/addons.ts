@@ -22,7 +22,7 @@ export const findAddonProblems = (
   cluster: ClusterRow,
   addons: NonNullable<ClusterResponse['addons']>,
 ): readonly Finding[] => {
-  if (!mayGoAhead(state, cluster.name, 'findings')) return []
+  if (!mayGoAhead(state, cluster.name, 'needs-rest')) return []
   const unrecorded = unrecordedAddonsIn(state, cluster)
   const problems = addons
     .filter(({ name }) => !unrecorded.includes(name))

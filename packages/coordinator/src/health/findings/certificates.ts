@@ -85,7 +85,7 @@ export const findOldCaCertificates = (
   state: FleetState,
   { name, resolved: { roles } }: Pick<ClusterRow, 'name' | 'resolved'>,
 ): readonly Finding[] => {
-  if (!mayGoAhead(state, name, 'findings')) return []
+  if (!mayGoAhead(state, name, 'needs-rest')) return []
   const run = state.runs.get(name)
   const since = run?.endedAt ?? run?.startedAt ?? 0
   const outdated = memberHostsOf(state, roles).filter(

@@ -53,7 +53,7 @@ export const findMissingServers = (
 ): Finding[] => {
   const want = desiredServerCount(spec)
   const { voting: have, needed } = quorum
-  if (quorum.state !== 'held' || have >= want || !mayGoAhead(state, name, 'findings')) return []
+  if (quorum.state !== 'held' || have >= want || !mayGoAhead(state, name, 'needs-rest')) return []
   // Old Drover agents don't report which peers they reach, so a silent server may be running.
   if (etcd === null || etcd.members.every(({ apart }) => apart === null)) return []
   const messages = missingServerMessages(state, quorum, {
@@ -82,7 +82,7 @@ export const findStrayMembers = (
   if (etcd === null || [...quorum.standings.values()].some((standing) => standing !== 'voting')) return []
   return etcd.members
     .filter(
-      ({ host, member }) => host === null && member === 'voter' && mayGoAhead(state, cluster, 'findings'),
+      ({ host, member }) => host === null && member === 'voter' && mayGoAhead(state, cluster, 'needs-rest'),
     )
     .map(({ name, healthy }) => ({ node: nodeNameOfMember(name), healthy }))
     .filter(({ node, healthy }) => healthy !== true || hostByName(state, node) !== null)
@@ -109,7 +109,7 @@ export const findLostQuorum = (
   quorum: Quorum,
 ): readonly Finding[] => {
   const { left, needed, voters } = quorum
-  if (quorum.state !== 'lost' || left === 0 || left >= needed || !mayGoAhead(state, name, 'findings'))
+  if (quorum.state !== 'lost' || left === 0 || left >= needed || !mayGoAhead(state, name, 'needs-rest'))
     return []
   const missing = voters.flatMap(({ host, standing }) =>
     standing === 'voting' || standing === 'waiting' ? [] : (host ?? []),

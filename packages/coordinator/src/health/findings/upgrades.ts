@@ -97,7 +97,7 @@ export const findUnrecoveredPods = (
   now: Time,
 ): readonly Finding[] => {
   // A reboot, drain or power cut soon after the upgrade stops pods too.
-  if (!mayGoAhead(state, cluster.name, 'findings')) return []
+  if (!mayGoAhead(state, cluster.name, 'needs-rest')) return []
   const outages = outagesSinceChange(state, cluster)
   if (outages.some(({ onlineAt }) => now - onlineAt < SETTLING_MS)) return []
   const isMemberOff = outages.some(({ online }) => !online)

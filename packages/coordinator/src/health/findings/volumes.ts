@@ -56,7 +56,7 @@ const findUnreadable = ({ state, cluster, volumes: { claims, read }, now }: Inpu
   const reason = read?.error ?? null
   if (claims !== null || reason === null || volumeSettingsOf(cluster.spec) === null) return []
   // A new cluster has no API until its first run has started one.
-  if (!mayGoAhead(state, cluster.name, 'findings')) return []
+  if (!mayGoAhead(state, cluster.name, 'needs-rest')) return []
   const since = Math.max(
     ...memberHostsOf(state, cluster.resolved.roles).map(({ id }) => state.live.get(id)?.onlineAt ?? 0),
   )
@@ -73,7 +73,7 @@ const findStoppedWorkloads = ({ cluster, volumes: { startFailure } }: Input): re
 }
 
 const isRestoring = (state: FleetState, cluster: string): boolean =>
-  !mayGoAhead(state, cluster, 'findings') &&
+  !mayGoAhead(state, cluster, 'needs-rest') &&
   openRequests(state, cluster).some(({ kind }) => kind === 'restore-volumes' || kind === 'recover')
 
 const isLostForGood = ({ loss, history, claim }: VolumeStatus): boolean =>
