@@ -1,6 +1,6 @@
 import { createMessage } from '@drover/protocol'
 import { awaitsReturn, mayBeSwitchedOff } from '../../core/run/absence.ts'
-import { transitionRun } from '../../core/run/run.ts'
+import { isRunInterrupted, transitionRun } from '../../core/run/run.ts'
 import { commit } from '../../fleet/commit.ts'
 import type { CommitDeps } from '../../fleet/context.ts'
 import { connectedSinceOf } from '../../fleet/state/absences.ts'
@@ -9,6 +9,7 @@ import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { isOffline, openRunOf, serverIdsIn } from '../../fleet/state/queries.ts'
 import { continuedDownloadsOf, preparationsOf, stoppedDownloadOf } from '../../hosts/releases/preparations.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
+import type { RunRow } from '../../store/runs.ts'
 
 /** Once a box is back, starts the time limits of its waits again. */
 const restartWaits = async (context: CommitDeps, row: ClusterRow): Promise<void> => {
@@ -29,21 +30,26 @@ const finishedDownloadOf = (state: FleetState, cluster: ClusterRow): string | nu
   return hosts.length > 0 && isPrepared ? preparation.key : null
 }
 
-/** Continues a run that has stopped only for its box's absence or for a download, once that is over. */
+const areHostsBack = (state: FleetState, { uid, resolved }: ClusterRow, run: RunRow): boolean => {
+  if (isRunInterrupted(run)) return !state.shutdowns.has(uid)
+  // For the planner, a host is back only once it has reported.
+  return awaitsReturn(run) && serverIdsIn(resolved.roles).some((id) => !isOffline(state, id))
+}
+
+/** Continues a run that has stopped only for a shutdown, its box's absence or a download, once that is over. */
 export const continueStoppedRun = async (context: CommitDeps, row: ClusterRow): Promise<void> => {
   const { state } = context
   const cluster = row.name
   const run = openRunOf(state, cluster)
   if (run === null || run.kind === 'shutdown') return
   if (mayBeSwitchedOff(row)) await restartWaits(context, row)
-  // For the planner, a host is back only once it has reported.
-  const isBack = awaitsReturn(run) && serverIdsIn(row.resolved.roles).some((id) => !isOffline(state, id))
   const download = finishedDownloadOf(state, row)
-  if (!isBack && download === null) return
+  if (download === null && !areHostsBack(state, row, run)) return
+  const said = createMessage(isRunInterrupted(run) ? 'run.resumed.after-shutdown' : 'run.resumed')
   await commit(context, {
     runs: [{ ...run, ...transitionRun(run, { kind: 'retried' }) }],
     waits: [{ cluster, since: new Map() }],
-    events: [{ at: context.now(), cluster, run: run.id, said: createMessage('run.resumed', {}) }],
+    events: [{ at: context.now(), cluster, run: run.id, said }],
   })
   if (download !== null) continuedDownloadsOf(state).set(cluster, download)
   clearFirewallTrials(state.trials, cluster)

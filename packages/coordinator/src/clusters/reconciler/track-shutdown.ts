@@ -1,8 +1,8 @@
-// Follows a cluster through a shutdown and back: which hosts are off, and the run that was interrupted.
+// Follows a cluster through a shutdown and back, and records which hosts are off.
 import { isDeepStrictEqual } from 'node:util'
-import { createMessage, type StepParams } from '@drover/protocol'
+import type { StepParams } from '@drover/protocol'
 import { isOrderStarted, transitionOrder } from '../../core/run/order.ts'
-import { isRunActive, isRunInterrupted, transitionRun } from '../../core/run/run.ts'
+import { isRunActive } from '../../core/run/run.ts'
 import {
   advanceShutdownRecord,
   type HostShutdown,
@@ -71,26 +71,14 @@ const endPowerOffOrders = async (context: Deps, { name }: ClusterRow): Promise<v
   }
 }
 
-const resumeInterruptedRun = async (context: Deps, { name: cluster, uid }: ClusterRow): Promise<void> => {
-  const run = context.state.runs.get(cluster)
-  if (run === undefined || !isRunInterrupted(run) || context.state.shutdowns.has(uid)) return
-  await commit(context, {
-    runs: [{ ...run, ...transitionRun(run, { kind: 'retried' }) }],
-    waits: [{ cluster, since: new Map() }],
-    events: [{ at: context.now(), cluster, run: run.id, said: createMessage('run.resumed.after-shutdown') }],
-  })
-}
-
 /** Brings the state of a cluster's shutdown up to date. Call it under the lock, before a round is planned. */
 export const trackShutdown = async (context: Deps, cluster: ClusterRow): Promise<void> => {
   const { state } = context
   const { name, uid } = cluster
   const before = state.shutdowns.get(uid)
   const run = state.runs.get(name)
-  if (before !== undefined || (run?.kind === 'shutdown' && isRunActive(run))) {
-    const record = advanceShutdownRecord(before, shutdownInputOf(context, cluster))
-    if (!isDeepStrictEqual(record, before)) await commit(context, { shutdowns: [{ uid, record }] })
-    await endPowerOffOrders(context, cluster)
-  }
-  await resumeInterruptedRun(context, cluster)
+  if (before === undefined && !(run?.kind === 'shutdown' && isRunActive(run))) return
+  const record = advanceShutdownRecord(before, shutdownInputOf(context, cluster))
+  if (!isDeepStrictEqual(record, before)) await commit(context, { shutdowns: [{ uid, record }] })
+  await endPowerOffOrders(context, cluster)
 }
