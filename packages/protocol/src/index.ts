@@ -30,7 +30,7 @@ export {
 } from './base/capability.ts'
 export { isUpdateStep, paramsForAgent, requiredCapability } from './steps/step-capabilities.ts'
 export { ClusterClaimSchema, type ClusterClaim } from './k3s/claim.ts'
-export { type Json, JsonSchema, canonicalJson, isObject, tryParseJson } from './base/json.ts'
+export { type Json, JsonSchema, canonicalJson, isObject, isSameJson, tryParseJson } from './base/json.ts'
 export { ERRORS, type ErrorCode, ErrorCodeSchema, DroverError } from './errors/index.ts'
 export { isWebPage, parseRetryAfter, PORTAL_HINT } from './net/http-responses.ts'
 export { errorMessageOf } from './errors/error-message.ts'

@@ -27,7 +27,7 @@ export const cancelRun = (context: Deps, found: RunRow, by: string): Promise<Run
   context.withLock(async () => {
     const run = currentRun(context, found)
     if (run.state.kind === 'cancelled') return run
-    if (isRunOver(run)) throw new DroverError('run.not-open', `run ${run.id} is ${run.state.kind}`)
+    if (isRunOver(run)) throw notOpenError(run)
     const cancelled: RunRow = {
       ...run,
       ...transitionRun(run, { kind: 'cancelled', by }),
@@ -49,8 +49,7 @@ export const pauseRun = (context: Deps, found: RunRow, by: string): Promise<RunR
   context.withLock(async () => {
     const run = currentRun(context, found)
     const paused: RunRow = { ...run, ...transitionRun(run, { kind: 'paused', by }) }
-    if (paused.state.kind !== 'paused')
-      throw new DroverError('run.not-open', `run ${run.id} is ${run.state.kind}`)
+    if (paused.state.kind !== 'paused') throw notOpenError(run)
     if (paused.state === run.state) return run
     const superseded = supersedeQueuedOrders(context, run, run.id)
     return commitRun(context, paused, {
@@ -106,8 +105,7 @@ export const retryRun = (context: Deps, found: RunRow, force: string | null = nu
 export const skipRunWait = (context: Deps, found: RunRow): Promise<void> =>
   context.withLock(async () => {
     const run = currentRun(context, found)
-    if (!mayContinue(context.state, run))
-      throw new DroverError('run.not-open', `run ${run.id} is ${run.state.kind}`)
+    if (!mayContinue(context.state, run)) throw notOpenError(run)
     const front = openRunOf(context.state, run.cluster) ?? run
     if (front.id !== run.id) throw beneathError(run, front)
     const hosts = await skipWorkloadWaits(context, run)
@@ -122,11 +120,11 @@ export const skipRunWait = (context: Deps, found: RunRow): Promise<void> =>
       )
   })
 
+const notOpenError = (run: RunRow, hint = ''): DroverError =>
+  new DroverError('run.not-open', `run ${run.id} is ${run.state.kind}${hint}`)
+
 const notRetriableError = (run: RunRow): DroverError =>
-  new DroverError(
-    'run.not-open',
-    `run ${run.id} is ${run.state.kind}${isRunActive(run) ? ': a drain can be forced once the run needs attention' : ''}`,
-  )
+  notOpenError(run, isRunActive(run) ? ': a drain can be forced once the run needs attention' : '')
 
 /** A forced drain is part of the cluster's config, so it would apply to the run in front. */
 const retryBeneath = (

@@ -15,13 +15,13 @@ import type { Context, OperationDeps } from '../fleet/context.ts'
 import { finding } from '../core/planner/finding.ts'
 import type { ClusterRow } from '../store/clusters.ts'
 import type { HostRow } from '../store/hosts.ts'
-import { clusterOfHost, isHostOnline, serverIdsIn, serverHostsOf } from '../fleet/state/queries.ts'
+import { clusterOfHost, serverIdsIn } from '../fleet/state/queries.ts'
 import { waitForLeftoverOrders } from './requests/plan-request.ts'
 import { refreshHostsForSpec } from './plans/refresh-hosts.ts'
 import { createPlan, type StoredPlan } from './plans/create-plan.ts'
 import { type PlanRequest, withNewAddresses } from './plans/resolve-spec.ts'
 import { readEtcdLogs } from './plans/read-etcd-logs.ts'
-import { hasNewNodeAddress } from '../fleet/state/new-addresses.ts'
+import { hasMovedServer } from '../fleet/state/new-addresses.ts'
 import { measureRoundTrips } from './plans/measure-round-trips.ts'
 import { confirmedNodeLookup, livenessSeenByCluster, newestServerReportAt } from './confirmed-node.ts'
 import { observedClusterOf } from '../fleet/state/observed-cluster.ts'
@@ -165,11 +165,7 @@ const moveOptionsOf = async (
   { spec, resolved }: ClusterRow,
   options: ReplaceHostOptions,
 ): Promise<Pick<PlanRequest, 'followsAddresses' | 'etcdLogs'>> => {
-  const { state } = context
-  const hasMovedServer = serverHostsOf(state, resolved.roles).some(
-    (host) => isHostOnline(state, host) && hasNewNodeAddress(resolved, host),
-  )
-  if (!hasMovedServer) return {}
+  if (!hasMovedServer(context.state, resolved)) return {}
   const renumbered = withNewAddresses(context, { ...options, spec, followsAddresses: true })
   return { followsAddresses: true, etcdLogs: await readEtcdLogs(context, renumbered.spec) }
 }

@@ -88,11 +88,17 @@ export const insertPlan = async (db: Db, row: PlanRow): Promise<void> => {
 export const readPlanRow = async (db: Db, id: string): Promise<PlanRow | null> =>
   unpack(await db.selectFrom('forecast').selectAll().where('id', '=', id).executeTakeFirst())
 
+/** Reads a plan, or null if it isn't stored. */
+export const findPlan = async (db: Db, id: string): Promise<Plan | null> => {
+  const row = await readPlanRow(db, id)
+  return row && parsePlanRow(row)
+}
+
 /** Reads a run's plan, which is stored for as long as the run. */
 export const readPlan = async (db: Db, id: string): Promise<Plan> => {
-  const row = await readPlanRow(db, id)
-  if (row === null) throw new Error(`plan ${id} is gone`)
-  return parsePlanRow(row)
+  const plan = await findPlan(db, id)
+  if (plan === null) throw new Error(`plan ${id} is gone`)
+  return plan
 }
 
 /** Reads the hash of a plan's bytes, or null if there is no such plan. */

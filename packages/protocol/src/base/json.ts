@@ -21,6 +21,10 @@ export const canonicalJson = (value: Json): string => {
   return `{${text}}`
 }
 
+/** Compares two values as JSON, in which the order of keys doesn't count. Undefined equals null. */
+export const isSameJson = (a: unknown, b: unknown): boolean =>
+  canonicalJson((a ?? null) as Json) === canonicalJson((b ?? null) as Json)
+
 /** True for a JSON object, as opposed to a list or a scalar. */
 export const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
   typeof value === 'object' && value !== null && !Array.isArray(value)

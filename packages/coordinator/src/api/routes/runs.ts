@@ -1,7 +1,7 @@
 import { DroverError } from '@drover/protocol'
 import type { ChangeDeps, Context, PlanningDeps } from '../../fleet/context.ts'
 import type { Principal } from '../../store/auth/api-tokens.ts'
-import { parsePlanRow, readPlanRow } from '../../store/plans.ts'
+import { findPlan } from '../../store/plans.ts'
 import { handleFirewallProbeResult } from '../../clusters/reconciler/firewall/handle-probe-result.ts'
 import { cancelRun, pauseRun, resumeRun, retryRun, skipRunWait } from '../../clusters/control-run.ts'
 import { runView, runsView } from '../views/run.ts'
@@ -57,8 +57,8 @@ const requireRun = async (context: Deps, id: string): Promise<RunRow> => {
 /** Continuing a run executes its plan, so it requires the same role as approving that plan. */
 const requireContinuableRun = async (context: Deps, id: string, principal: Principal): Promise<RunRow> => {
   const run = await requireRun(context, id)
-  const plan = await readPlanRow(context.db, run.approvedPlanId ?? run.planId)
+  const plan = await findPlan(context.db, run.approvedPlanId ?? run.planId)
   if (plan === null) throw new DroverError('run.not-open', `the plan of run ${id} is no longer stored`)
-  await requireApprovalRole(context, parsePlanRow(plan), principal)
+  await requireApprovalRole(context, plan, principal)
   return run
 }

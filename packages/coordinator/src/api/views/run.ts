@@ -12,7 +12,7 @@ import {
 import { wantsAutoPatch } from '@drover/protocol/maintenance'
 import type { Context } from '../../fleet/context.ts'
 import { mapYielding } from '../../system/map-yielding.ts'
-import { countPlanSteps, parsePlanRow, readPlanRow } from '../../store/plans.ts'
+import { countPlanSteps, findPlan } from '../../store/plans.ts'
 import { agentsSkippedBy, canRetryRun } from '../../core/run/run.ts'
 import type { RunRow } from '../../store/runs.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
@@ -91,8 +91,8 @@ type RunWithStepCount = RunRow & { readonly planned: number }
 /** Adds the plan's step count to a run, because older versions didn't store it. */
 const withStepCount = async ({ db }: Deps, run: RunRow): Promise<RunWithStepCount> => {
   if (run.planned !== undefined) return { ...run, planned: run.planned }
-  const row = await readPlanRow(db, run.planId)
-  return { ...run, planned: row === null ? 0 : countPlanSteps(parsePlanRow(row)) }
+  const plan = await findPlan(db, run.planId)
+  return { ...run, planned: plan === null ? 0 : countPlanSteps(plan) }
 }
 
 /**

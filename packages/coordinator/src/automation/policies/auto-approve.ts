@@ -1,12 +1,4 @@
-import {
-  type Action,
-  formatMessage,
-  type Message,
-  type Plan,
-  REMEDIES,
-  remedyFor,
-  type ReportedFacts,
-} from '@drover/protocol'
+import { type Action, formatMessage, type Message, type Plan, REMEDIES, remedyFor } from '@drover/protocol'
 import { wantsAutoPatch } from '@drover/protocol/maintenance'
 import { isApplicationCondition } from '../../core/health/application-problems.ts'
 import { isTrue } from '../../core/health/verdict.ts'
@@ -22,9 +14,7 @@ import { policyFailure } from '../../fleet/state/tasks.ts'
 import { approvePlan } from '../../clusters/plans/approve-plan.ts'
 import type { StoredPlan } from '../../clusters/plans/create-plan.ts'
 import { checkDeletions, readUnfinishedPlans, spareAddons } from './review-deletions.ts'
-
-const hasManualChanges = ({ drift, k3s }: ReportedFacts): boolean =>
-  [drift.binary, drift.files, drift.datastore, k3s?.disabled].some((change) => change !== undefined)
+import { hasManualChanges } from '../../core/planner/cluster-state/host-state.ts'
 
 const bringsBackNode = ({ kind, params }: Action): boolean =>
   kind === 'k3s.start' && (params.restartFor === 'NodeMissing' || params.restartFor === 'MemberRemoved')

@@ -1,4 +1,4 @@
-import { createMessage, formatNameList } from '@drover/protocol'
+import { createMessage, formatNameList, MINUTE_MS } from '@drover/protocol'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import { readRuns } from '../../store/runs.ts'
@@ -11,6 +11,7 @@ import { canRegainQuorum, hasVote } from '../../core/quorum/judge-quorum.ts'
 import { quorumOfCluster } from '../../fleet/state/quorum.ts'
 import { serverIdsIn } from '../../fleet/state/queries.ts'
 import { hostsHeldByGoals } from '../../fleet/state/holds.ts'
+import { parseDurationMs } from '../../core/run/absence.ts'
 
 /** The approver recorded for repairs, which the spec's `repair` policy authorizes. */
 const APPROVER = 'repair in the spec'
@@ -19,11 +20,6 @@ const APPROVER = 'repair in the spec'
  * dead server.
  */
 const MIN_REPAIR_INTERVAL_MS = 86_400_000
-
-const UNIT_MS = { m: 60_000, h: 3_600_000 } as const
-
-const parseDurationMs = (after: string): number =>
-  Number.parseInt(after, 10) * (after.endsWith('h') ? UNIT_MS.h : UNIT_MS.m)
 
 /** A server and how many minutes it has been unreachable. */
 type DeadServer = { readonly host: HostRow; readonly minutes: number }
@@ -69,7 +65,7 @@ const findDeadServer = (context: PolicyDeps, cluster: ClusterRow): DeadServer | 
     return null
   const { onlineAt = now(), lastMessageAt = onlineAt } = state.live.get(host.id) ?? {}
   const dead = now() - lastMessageAt
-  return dead < parseDurationMs(policy.after) ? null : { host, minutes: Math.floor(dead / UNIT_MS.m) }
+  return dead < parseDurationMs(policy.after) ? null : { host, minutes: Math.floor(dead / MINUTE_MS) }
 }
 
 const hasRepairedRecently = async ({ db, now }: PolicyDeps, { name }: ClusterRow): Promise<boolean> => {

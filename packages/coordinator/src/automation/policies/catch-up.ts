@@ -6,7 +6,7 @@ import type { RunRow } from '../../store/runs.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
 import { waitForLeftoverOrders } from '../../clusters/requests/plan-request.ts'
 import { planAndAutoApprove, type PolicyDeps } from './auto-approve.ts'
-import { createRequestPlan, type StoredPlan } from '../../clusters/plans/create-plan.ts'
+import { createRequestPlan } from '../../clusters/plans/create-plan.ts'
 import { hasNewNodeAddress } from '../../fleet/state/new-addresses.ts'
 import { isOffline } from '../../fleet/state/queries.ts'
 import { mayGoAhead } from '../../fleet/state/activity.ts'
@@ -19,20 +19,13 @@ import { actionsOf } from '../../core/rollouts/compare-plans.ts'
 const APPROVER = 'catch-up'
 
 /**
- * Whether a host's node address has changed. The approved settings still name the old address, so the host
- * has to be moved to its new address instead of being caught up.
+ * Returns the hosts that a run skipped and that have since come back online or been removed. A host with a
+ * new address has to be moved instead, because the approved settings still name the old one.
  */
-const hasMoved = ({ clusters, hosts }: PolicyDeps['state'], cluster: string, id: HostId): boolean => {
-  const resolved = clusters.get(cluster)?.resolved
-  const host = hosts.get(id)
-  return resolved !== undefined && host !== undefined && hasNewNodeAddress(resolved, host)
-}
-
-/** Returns the hosts that a run skipped and that have since come back online or been removed. */
-const returnedHosts = ({ state }: PolicyDeps, run: RunRow): readonly HostId[] =>
-  agentsSkippedBy(run).filter((id) => !isOffline(state, id) && !hasMoved(state, run.cluster, id))
-
-const hasNoActions = ({ phases }: Plan): boolean => phases.every(({ lines }) => lines.length === 0)
+const returnedHosts = ({ state }: PolicyDeps, { resolved }: ClusterRow, run: RunRow): readonly HostId[] =>
+  agentsSkippedBy(run).filter(
+    (id) => !isOffline(state, id) && !hasNewNodeAddress(resolved, state.hosts.get(id)),
+  )
 
 /**
  * Only the changes that the skipped hosts missed were approved. Changes to any other host need the operator's
@@ -56,18 +49,13 @@ const markCaughtUp = (context: PolicyDeps, run: RunRow, back: readonly HostId[])
     context.state.cache.steps.delete(run.id)
   })
 
-const planCatchUp = async (context: PolicyDeps, cluster: ClusterRow): Promise<StoredPlan> => {
-  await waitForLeftoverOrders(context, cluster.name)
-  return createRequestPlan(context, { cluster, requests: [], by: APPROVER })
-}
-
 /** Whether a host that the cluster's spec run skipped is back online or was removed. */
-export const isCatchUpDue = (context: PolicyDeps, { name }: ClusterRow): boolean => {
-  const run = context.state.specRuns.get(name)
+export const isCatchUpDue = (context: PolicyDeps, cluster: ClusterRow): boolean => {
+  const run = context.state.specRuns.get(cluster.name)
   return (
     run !== undefined &&
-    mayGoAhead(context.state, name, 'needs-no-goal') &&
-    returnedHosts(context, run).length > 0
+    mayGoAhead(context.state, cluster.name, 'needs-no-goal') &&
+    returnedHosts(context, cluster, run).length > 0
   )
 }
 
@@ -78,11 +66,12 @@ export const isCatchUpDue = (context: PolicyDeps, { name }: ClusterRow): boolean
 export const catchUpSkippedHosts = async (context: PolicyDeps, cluster: ClusterRow): Promise<void> => {
   const run = context.state.specRuns.get(cluster.name)
   if (run === undefined) return
-  const back = returnedHosts(context, run)
-  const stored = await planCatchUp(context, cluster)
+  const back = returnedHosts(context, cluster, run)
+  await waitForLeftoverOrders(context, cluster.name)
+  const stored = await createRequestPlan(context, { cluster, requests: [], by: APPROVER })
   // A returning host may have reported in the meantime that it rolled the change back.
   if (context.state.specRuns.get(cluster.name)?.state.kind !== 'done') return
-  if (hasNoActions(stored.plan)) return markCaughtUp(context, run, back)
+  if (actionsOf(stored.plan).length === 0) return markCaughtUp(context, run, back)
   const hosts = back.map((id) => hostNameOf(context.state, id)).join(', ')
   await planAndAutoApprove(context, cluster, {
     task: 'catch-up',

@@ -10,7 +10,7 @@ import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
 import { ownFactsIn } from '../../fleet/state/own-facts.ts'
 import { openRequests } from '../../fleet/state/queries.ts'
-import { parsePlanRow, readPlanRow } from '../../store/plans.ts'
+import { findPlan } from '../../store/plans.ts'
 
 /** Returns the plan of the cluster's spec run if that hasn't finished, because any later run continues it. */
 export const readUnfinishedPlans = async (
@@ -18,8 +18,8 @@ export const readUnfinishedPlans = async (
   cluster: string,
 ): Promise<readonly Plan[]> => {
   const run = state.specRuns.get(cluster)
-  const row = run === undefined || run.state.kind === 'done' ? null : await readPlanRow(db, run.planId)
-  return row === null ? [] : [parsePlanRow(row)]
+  const plan = run === undefined || run.state.kind === 'done' ? null : await findPlan(db, run.planId)
+  return plan === null ? [] : [plan]
 }
 
 const reviewOf = (state: FleetState, plan: Plan, approved: readonly Plan[]): DeletionReview => ({

@@ -17,6 +17,7 @@ import type { Principal } from '../../store/auth/api-tokens.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { isRevoked, kubeconfigView, recordsOf, servedIncarnationOf, updateRecords } from './records.ts'
 import { findServers, runOnAnyServer, type StepOutcome } from './run-on-server.ts'
+import { formatUtcMinute } from '@drover/protocol/summary'
 
 const minutesOf = (
   { forMinutes: wanted, everyday }: KubeconfigBody,
@@ -26,10 +27,9 @@ const minutesOf = (
   const left = Math.floor((tokenEndsAt - now) / MINUTE_MS)
   const usual = KUBECONFIG_MINUTES[everyday === true ? 'everyday' : 'default']
   if (left >= (wanted ?? KUBECONFIG_MINUTES.min)) return wanted ?? Math.min(usual, left)
-  const until = new Date(tokenEndsAt).toISOString().slice(0, 16).replace('T', ' ')
   throw new DroverError(
     'auth.forbidden',
-    `your token expires on ${until} UTC, and a kubeconfig can't outlast it`,
+    `your token expires on ${formatUtcMinute(tokenEndsAt)} UTC, and a kubeconfig can't outlast it`,
   )
 }
 

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util'
-import { canonicalJson, type Json, type Plan, type ResolvedConfig } from '@drover/protocol'
+import { isSameJson, type Plan, type ResolvedConfig } from '@drover/protocol'
 import { haveSameRevisions } from '@drover/protocol/secrets'
 import { awaitsPerson } from '../../core/run/activity.ts'
 import { appliesSpec, runKindOf } from '../../core/run/purpose.ts'
@@ -46,9 +46,5 @@ export const isNoOpPlan = (state: FleetState, plan: Plan): boolean => {
   if (!isDeepStrictEqual(cluster.resolved.template, plan.resolved.template)) return false
   // A changed version alias needs approval even for the same release, because an approved alias keeps that
   // release pinned.
-  return (
-    cluster.resolved.versionWord === plan.resolved.versionWord && textOf(cluster.spec) === textOf(plan.spec)
-  )
+  return cluster.resolved.versionWord === plan.resolved.versionWord && isSameJson(cluster.spec, plan.spec)
 }
-
-const textOf = (spec: Plan['spec']): string => canonicalJson(spec as unknown as Json)

@@ -1,11 +1,10 @@
 import {
-  canonicalJson,
   type ClusterSpec,
   createMessage,
   DroverError,
   type Finding,
   formatNameList,
-  type Json,
+  isSameJson,
   type Message,
   type Plan,
   type ResolvedConfig,
@@ -55,14 +54,12 @@ export const withSecretRevisions = async (
   return entries.length === 0 ? resolved : { ...resolved, secrets: Object.fromEntries(entries) }
 }
 
-const textOf = (addons: ClusterSpec['addons'] = []): string => canonicalJson(addons as unknown as Json)
-
 /**
  * Whether the plan's add-ons are the same as the approved add-ons. A Drover release without named secrets may
  * have approved them, in which case an apparent secret reference is plain text.
  */
 const hasApprovedAddons = ({ state }: Deps, { cluster, spec }: Plan): boolean =>
-  textOf(state.clusters.get(cluster)?.spec.addons) === textOf(spec.addons)
+  isSameJson(state.clusters.get(cluster)?.spec.addons ?? [], spec.addons ?? [])
 
 const missingSecretMessage = (
   { cluster, resolved: { template } }: Plan,

@@ -2,23 +2,18 @@ import type { Plan } from '@drover/protocol'
 import type { Goal } from '../../core/planner/cluster-state/resolve-input.ts'
 import { appliesSpec } from '../../core/run/purpose.ts'
 import type { PlanningDeps } from '../../fleet/context.ts'
-import { parsePlanRow, readPlanRow } from '../../store/plans.ts'
+import { findPlan } from '../../store/plans.ts'
 import { readRuns, type RunRow } from '../../store/runs.ts'
 
 type Deps = Pick<PlanningDeps, 'db' | 'state'>
 
 const MAX_RUNS = 50
 
-const readPlanOf = async ({ db }: Deps, { planId }: RunRow): Promise<readonly Plan[]> => {
-  const row = await readPlanRow(db, planId)
-  return row === null ? [] : [parsePlanRow(row)]
-}
-
 /**
  * A person's plan finishes an earlier move or replacement along with its own, unless that was stopped by
  * hand.
  */
-const isOnlyUpkeep = ({ origin, state }: RunRow, plan: Plan | undefined): boolean =>
+const isOnlyUpkeep = ({ origin, state }: RunRow, plan: Plan | null): boolean =>
   (origin === 'follow-addresses' || origin === 'repair' || plan?.recovery !== undefined) &&
   state.kind !== 'paused' &&
   state.kind !== 'cancelled'
@@ -27,19 +22,20 @@ type Purpose = { readonly isUpkeep?: true; readonly unasked?: true | undefined }
 
 /** Reads how far a cluster's spec is applied. */
 export const readGoal = async (
-  context: Deps,
+  { db, state }: Deps,
   cluster: string,
   { isUpkeep, unasked }: Purpose,
 ): Promise<Goal> => {
   const reached = { isUnfinished: false, isUpkeepAlone: false, earlier: [] }
-  const run = context.state.specRuns.get(cluster)
+  const run = state.specRuns.get(cluster)
   if (run === undefined || run.state.kind === 'done') return reached
-  const [plan] = await readPlanOf(context, run)
-  if (unasked !== true && isOnlyUpkeep(run, plan)) return reached
-  const runs = (await readRuns(context.db, { cluster, limit: MAX_RUNS })).filter(({ kind }) =>
-    appliesSpec(kind),
-  )
+  if (unasked !== true && isOnlyUpkeep(run, await findPlan(db, run.planId))) return reached
+  const runs = (await readRuns(db, { cluster, limit: MAX_RUNS })).filter(({ kind }) => appliesSpec(kind))
   const applied = runs.findIndex(({ state }) => state.kind === 'done')
-  const earlier = await Array.fromAsync(runs.slice(1, applied + 1), (one) => readPlanOf(context, one))
-  return { isUnfinished: true, isUpkeepAlone: isUpkeep === true, earlier: earlier.flat() }
+  const earlier = await Array.fromAsync(runs.slice(1, applied + 1), (one) => findPlan(db, one.planId))
+  return {
+    isUnfinished: true,
+    isUpkeepAlone: isUpkeep === true,
+    earlier: earlier.filter((plan) => plan !== null),
+  }
 }

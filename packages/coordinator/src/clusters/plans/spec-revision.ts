@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto'
 import { canonicalJson, DroverError, type Json } from '@drover/protocol'
 import type { Context } from '../../fleet/context.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
-import { parsePlanRow, type PlanRow, readPlanIds, readPlanRow } from '../../store/plans.ts'
+import { findPlan, parsePlanRow, type PlanRow, readPlanIds, readPlanRow } from '../../store/plans.ts'
 
 type Deps = Pick<Context, 'db' | 'state'>
 
@@ -28,8 +28,8 @@ export const readBaseRevision = async (
   const { cluster, cluster_uid: uid = null, approved_at: approvedAt, created_at: createdAt } = row
   if (uid === null || approvedAt !== null) return undefined
   const [id = ''] = await readPlanIds(db, { cluster, uid, isApproved: true, before: createdAt + 1, limit: 1 })
-  const last = await readPlanRow(db, id)
-  return last === null ? undefined : specRevisionOf({ uid, spec: parsePlanRow(last).spec })
+  const last = await findPlan(db, id)
+  return last === null ? undefined : specRevisionOf({ uid, spec: last.spec })
 }
 
 /** Finds the approved plan that gave a cluster its present spec. */

@@ -1,11 +1,4 @@
-import {
-  canonicalJson,
-  DroverError,
-  type HostId,
-  type Json,
-  type RequestKind,
-  type RequestParams,
-} from '@drover/protocol'
+import { DroverError, type HostId, isSameJson, type RequestKind, type RequestParams } from '@drover/protocol'
 import { commit } from '../../fleet/commit.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { RequestRow } from '../../store/requests.ts'
@@ -74,9 +67,6 @@ export const newRequest = <K extends RequestKind>(
     answer: null,
   }) as RequestRow
 
-export const hasParams = (row: RequestRow, params: unknown): boolean =>
-  canonicalJson(row.params as Json) === canonicalJson(params as Json)
-
 /** Stores a request and creates its plan. An identical open request is reused. */
 export const storeAndPlanRequest = async <K extends RequestKind>(
   context: OperationDeps,
@@ -84,8 +74,9 @@ export const storeAndPlanRequest = async <K extends RequestKind>(
   { kind, params, ...options }: RequestToPlan<K>,
 ): Promise<StoredPlan> => {
   const row =
-    openRequests(context.state, cluster.name).find((open) => open.kind === kind && hasParams(open, params)) ??
-    newRequest(kind, cluster, { params, by: options.by, now: context.now() })
+    openRequests(context.state, cluster.name).find(
+      (open) => open.kind === kind && isSameJson(open.params, params),
+    ) ?? newRequest(kind, cluster, { params, by: options.by, now: context.now() })
   if (!context.state.requests.has(row.id)) await commit(context, { requests: [row] })
   return createRequestPlan(context, { ...options, cluster, requests: [row] })
 }

@@ -1,4 +1,11 @@
-import { DroverError, type Finding, type HostId, type RequestResponse, createMessage } from '@drover/protocol'
+import {
+  DroverError,
+  type Finding,
+  type HostId,
+  isSameJson,
+  type RequestResponse,
+  createMessage,
+} from '@drover/protocol'
 import { commit } from '../../fleet/commit.ts'
 import type { Context, OperationDeps } from '../../fleet/context.ts'
 import { finding } from '../../core/planner/finding.ts'
@@ -6,13 +13,7 @@ import type { ClusterRow } from '../../store/clusters.ts'
 import { type RequestRow, withdrawRequest } from '../../store/requests.ts'
 import { hostByName, openRequests } from '../../fleet/state/queries.ts'
 import { createRequestPlan, type StoredPlan } from '../plans/create-plan.ts'
-import {
-  hasParams,
-  newRequest,
-  planWhenIdle,
-  type RequestToPlan,
-  requireOfflineMemberId,
-} from './plan-request.ts'
+import { newRequest, planWhenIdle, type RequestToPlan, requireOfflineMemberId } from './plan-request.ts'
 
 /**
  * Who requests a kubeconfig and the public key to seal it to. `server` names the server that it should point
@@ -89,7 +90,7 @@ export const planClusterDeletion = (
     const openDeletions = (): RequestRow[] =>
       openRequests(context.state, cluster.name).filter(({ kind }) => kind === 'delete-cluster')
     const [open] = openDeletions()
-    if (open === undefined || !hasParams(open, params)) {
+    if (open === undefined || !isSameJson(open.params, params)) {
       const before = open === undefined ? [] : [withdrawRequest(open, 'replaced by a newer request')]
       const row = newRequest('delete-cluster', cluster, { params, by, now: context.now() })
       await commit(context, { requests: [...before, row] })

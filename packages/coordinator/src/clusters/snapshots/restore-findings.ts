@@ -1,5 +1,5 @@
-import { type Finding, createMessage, type RequestParams, type Time } from '@drover/protocol'
-import { formatDuration } from '@drover/protocol/summary'
+import { type Finding, createMessage, type RequestParams } from '@drover/protocol'
+import { formatDuration, formatUtcMinute } from '@drover/protocol/summary'
 import type { Context } from '../../fleet/context.ts'
 import { finding } from '../../core/planner/finding.ts'
 import type { EarlierClusterBackup } from '../../store/backups/backups.ts'
@@ -26,9 +26,6 @@ export type RestoreOptions = {
     Pick<OntoInput, 'others'> & { readonly notes: readonly Finding[] }
 }
 
-const formatUtcMinute = (at: Time): string =>
-  `${new Date(at).toISOString().slice(0, 16).replace('T', ' ')} UTC`
-
 /**
  * Builds the `drover restore` command that uses a skipped snapshot with the operator's other options
  * unchanged.
@@ -47,7 +44,7 @@ const skippedSnapshotFinding = (
   options: RestoreOptions,
 ): Finding => {
   const { snapshot, flaw } = skipped
-  const args = { snapshot: snapshot.name, taken: formatUtcMinute(snapshot.at), reason: flaw.reason }
+  const args = { snapshot: snapshot.name, taken: `${formatUtcMinute(snapshot.at)} UTC`, reason: flaw.reason }
   if (flaw.kind === 'refused') return finding('asks', createMessage('finding.restore-newer-unusable', args))
   if (flaw.kind !== 'unavailable')
     return finding(
@@ -78,7 +75,7 @@ export const restoreFindings = (
   options: RestoreOptions,
 ): readonly Finding[] => {
   const { snapshot, flaw, passedOver } = chosen
-  const args = { snapshot: snapshot.name, taken: formatUtcMinute(snapshot.at) }
+  const args = { snapshot: snapshot.name, taken: `${formatUtcMinute(snapshot.at)} UTC` }
   return [
     flaw?.kind === 'misdated'
       ? finding('asks', createMessage('finding.restore-age-unknown', args))

@@ -68,10 +68,7 @@ const requireTarget = (context: PlanningDeps, cluster: ClusterRow, name: string)
  */
 const requireServersLost = (context: PlanningDeps, cluster: ClusterRow, target: HostRow): void => {
   const hasData = hasRunAsServer(target)
-  const hasMoved = (id: HostId): boolean => {
-    const host = context.state.hosts.get(id)
-    return host !== undefined && hasNewNodeAddress(cluster.resolved, host)
-  }
+  const hasMoved = (id: HostId): boolean => hasNewNodeAddress(cluster.resolved, context.state.hosts.get(id))
   const { voters } = quorumOfCluster(context.state, cluster, context.now())
   const isAlternative = (id: HostId): boolean =>
     id === target.id ? hasData : voters.some(({ host }) => host === id) || !hasMoved(target.id)

@@ -35,7 +35,7 @@ import { prepareRestoreOntoHost } from './restore-onto-host.ts'
 import { findLostServers, restoreFindings, type RestoreOptions } from './restore-findings.ts'
 import { withSnapshotK3sVersion } from './restore-k3s-version.ts'
 import { wantsEncryption } from '../../core/planner/desired-state/secrets-encryption.ts'
-import { parsePlanRow, readPlanIds, readPlanRow } from '../../store/plans.ts'
+import { findPlan, readPlanIds } from '../../store/plans.ts'
 import { hostNameOf, nodeNameOfHost } from '../../fleet/state/host-name.ts'
 import { isHostOnline, memberIdsIn, serverHostsOf } from '../../fleet/state/queries.ts'
 import { noteVolumesOfRestore } from '../volumes/backup-notes.ts'
@@ -66,8 +66,7 @@ const wasEncryptedAt = async (
 ): Promise<boolean> => {
   if (snapshot.name.startsWith(PRE_ENCRYPTION_SNAPSHOT)) return false
   const [id = ''] = await readPlanIds(db, { cluster, uid, isApproved: true, before: snapshot.at, limit: 1 })
-  const row = await readPlanRow(db, id)
-  return wantsEncryption(row === null ? spec : parsePlanRow(row).spec)
+  return wantsEncryption((await findPlan(db, id))?.spec ?? spec)
 }
 
 /** Stores a request to delete a snapshot and creates the plan that must be approved to execute it. */

@@ -2,6 +2,7 @@ import {
   canonicalJson,
   type ClusterSpec,
   createMessage,
+  isSameJson,
   type Json,
   type Plan,
   type Request,
@@ -67,8 +68,6 @@ const changedOptionsOf = (spec: ClusterSpec, approved: ClusterSpec | undefined):
   ...new Set(targetsOf(spec, approved).flatMap((target) => changedFor(spec, approved, target))),
 ]
 
-const textOf = (value: unknown): string => canonicalJson((value ?? null) as Json)
-
 const changesRegistries = (spec: ClusterSpec, approved: ClusterSpec | undefined): boolean => {
   const filesOf = (of: ClusterSpec | undefined): string =>
     of?.registries === undefined
@@ -76,7 +75,7 @@ const changesRegistries = (spec: ClusterSpec, approved: ClusterSpec | undefined)
       : targetsOf(spec, approved)
           .map((target) => registriesPathOf(k3sOptionsFor(of, ...target)))
           .join('\n')
-  return textOf(spec.registries) !== textOf(approved?.registries) || filesOf(spec) !== filesOf(approved)
+  return !isSameJson(spec.registries, approved?.registries) || filesOf(spec) !== filesOf(approved)
 }
 
 const addsPackage = (spec: ClusterSpec, approved: ClusterSpec | undefined): boolean =>
@@ -127,7 +126,7 @@ const RULES: readonly AdminOnlyRule[] = [
   {
     field: 'files',
     name: 'files',
-    applies: (spec, approved) => textOf(spec.files) !== textOf(approved?.files),
+    applies: (spec, approved) => !isSameJson(spec.files, approved?.files),
   },
   { field: 'registries', name: 'registries', applies: changesRegistries },
   { field: 'packages', name: 'packages', applies: addsPackage },

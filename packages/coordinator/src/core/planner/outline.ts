@@ -1,9 +1,8 @@
 import {
-  canonicalJson,
   type ClusterShape,
   createMessage,
   formatMessage,
-  type Json,
+  isSameJson,
   type Message,
   type Plan,
   type PlanOutline,
@@ -120,11 +119,8 @@ const describeFieldChanges = (
   after: ApprovedConfig['spec'],
   isReshaped: boolean,
 ): readonly Message[] => {
-  const textOf = (spec: object, field: string): string =>
-    canonicalJson((spec as Record<string, Json>)[field] ?? null)
-  const fields = Object.keys({ ...before, ...after }).filter(
-    (field) =>
-      textOf(before, field) !== textOf(after, field) && !(isReshaped && SHAPE_FIELDS.includes(field)),
+  const fields = (Object.keys({ ...before, ...after }) as (keyof typeof after)[]).filter(
+    (field) => !isSameJson(before[field], after[field]) && !(isReshaped && SHAPE_FIELDS.includes(field)),
   )
   return fields.length === 0 ? [] : [createMessage('outline.spec', { fields: fields.toSorted().join(', ') })]
 }

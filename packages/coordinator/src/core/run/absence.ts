@@ -9,8 +9,11 @@ export const mayBeSwitchedOff = ({ spec, resolved }: Cluster): boolean =>
 
 const UNIT_MS: Readonly<Record<string, number>> = { m: 60_000, h: 3_600_000, d: 86_400_000 }
 
-export const offlineAllowanceOf = ({ offlineAlertAfter: time }: ClusterSpec): Ms =>
-  time === undefined ? 0 : Number.parseInt(time) * (UNIT_MS[time.slice(-1)] ?? 0)
+/** Parses a duration of the spec, such as `30m`. */
+export const parseDurationMs = (time: string): Ms => Number.parseInt(time) * (UNIT_MS[time.slice(-1)] ?? 0)
+
+export const offlineAllowanceOf = ({ offlineAlertAfter = '0m' }: ClusterSpec): Ms =>
+  parseDurationMs(offlineAlertAfter)
 
 /** How long k3s and its pods may take to come up after a box has connected. */
 export const SETTLING_MS = 300_000

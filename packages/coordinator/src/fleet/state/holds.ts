@@ -10,8 +10,8 @@ import { clusterActivityOf, goalsOf } from './activity.ts'
 import { defineFeatureState, deleteKey } from './feature-state.ts'
 import type { FleetState } from './fleet-state.ts'
 import { hostNameOf } from './host-name.ts'
-import { hasNewNodeAddress } from './new-addresses.ts'
-import { isHostOnline, isOffline, serverHostsOf } from './queries.ts'
+import { hasMovedServer } from './new-addresses.ts'
+import { isOffline } from './queries.ts'
 
 /** Returns the command that continues a stopped run. */
 export const continuationNow = (
@@ -24,11 +24,7 @@ export const continuationNow = (
   const waits = isInFront ? (state.plans.get(run.cluster)?.waits ?? []) : []
   return continuationOf(run, {
     waits: waits.map(({ reason }) => reason.code),
-    hasMovedServer:
-      resolved !== undefined &&
-      serverHostsOf(state, resolved.roles).some(
-        (host) => isHostOnline(state, host) && hasNewNodeAddress(resolved, host),
-      ),
+    hasMovedServer: resolved !== undefined && hasMovedServer(state, resolved),
     outdatedMove,
   })
 }

@@ -2,6 +2,8 @@ import type { Address, ResolvedConfig } from '@drover/protocol'
 import { addressesReplacing } from '../../core/planner/addresses/address-moves.ts'
 import { interfacesOf } from './measured.ts'
 import type { HostRow } from '../../store/hosts.ts'
+import { isHostOnline, serverHostsOf } from './queries.ts'
+import type { FleetState } from './fleet-state.ts'
 
 const replacementsOf = (resolved: ResolvedConfig, { id, inventory }: HostRow): readonly Address[] => {
   const { network } = inventory.sections
@@ -17,8 +19,14 @@ export const newNodeAddressesOf = (resolved: ResolvedConfig, host: HostRow): rea
     .map(({ ip }) => ip)
     .filter((ip) => ip !== resolved.node[host.id]?.ip)
 
-export const hasNewNodeAddress = (resolved: ResolvedConfig, host: HostRow): boolean =>
-  newNodeAddressesOf(resolved, host).length > 0
+export const hasNewNodeAddress = (resolved: ResolvedConfig, host: HostRow | undefined): boolean =>
+  host !== undefined && newNodeAddressesOf(resolved, host).length > 0
+
+/** Whether a connected server has a new address. */
+export const hasMovedServer = (state: FleetState, resolved: ResolvedConfig): boolean =>
+  serverHostsOf(state, resolved.roles).some(
+    (host) => isHostOnline(state, host) && hasNewNodeAddress(resolved, host),
+  )
 
 /** Returns the interface that has a host's unchanged node address instead of its node interface, if any. */
 export const newNodeInterfaceOf = (resolved: ResolvedConfig, host: HostRow): string | undefined =>

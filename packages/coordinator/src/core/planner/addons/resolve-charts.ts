@@ -1,8 +1,7 @@
 import {
   type AddonSpec,
   builtInAddonChart,
-  canonicalJson,
-  type Json,
+  isSameJson,
   type ResolvedChart,
   type ResolvedConfig,
 } from '@drover/protocol'
@@ -50,7 +49,7 @@ const resolveChart = (input: ResolveInput, addon: AddonSpec): ResolvedChart => {
   const approved = approvedChartAddon(input, addon.name)
   if (approved === undefined || input.previous === null) return changed
   const before = resolvedChartOf(input.previous, approved)
-  const isSame = canonicalJson(addon as Json) === canonicalJson(approved as Json)
+  const isSame = isSameJson(addon, approved)
   // A new Drover release changes an unchanged add-on only when a user applies the spec.
   if (isSame && (input.followsAddresses !== true || input.unasked === true)) return before
   if (before.version !== version) return { ...changed, isUpgraded: true }

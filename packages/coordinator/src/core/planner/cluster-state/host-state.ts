@@ -23,6 +23,10 @@ export const hasLostData = ({ resolved }: Pick<PlannerInput, 'resolved'>, { own 
 export const isDropInChanged = ({ own }: HostView): boolean =>
   own.drift.files?.includes(K3S_LAYOUT.dropIn) === true
 
+/** True if the host's binary, files, datastore or unit was changed outside Drover. */
+export const hasManualChanges = ({ drift, k3s }: Pick<HostView['own'], 'drift' | 'k3s'>): boolean =>
+  [drift.binary, drift.files, drift.datastore, k3s?.disabled].some((change) => change !== undefined)
+
 /** True if the host still has anything of this cluster, or a k3s binary that Drover installed. */
 export const hasClusterFiles = ({ own }: HostView, cluster: string): boolean =>
   own.claim === null || own.claim.cluster === cluster

@@ -1,5 +1,4 @@
 import {
-  canonicalJson,
   type ClusterSpec,
   createMessage,
   firewallOf,
@@ -9,7 +8,7 @@ import {
   type HostView,
   includesPort,
   isInAny,
-  type Json,
+  isSameJson,
   LAN_NETWORKS,
   mergeCidrs,
   type Message,
@@ -245,9 +244,7 @@ const hasSameRules = (
   { spec, approved }: ResolveInput,
   config: HostFirewallConfig,
   before: HostFirewallConfig | null,
-): boolean =>
-  canonicalJson([config, firewallOf(spec)] as Json) ===
-  canonicalJson([before, firewallOf(approved) ?? null] as Json)
+): boolean => isSameJson(config, before) && isSameJson(firewallOf(spec), firewallOf(approved))
 
 /** Returns a host's config in each form that an approved config may have, from the oldest on. */
 const ruleFormsOf = (config: HostFirewallConfig, nodeInterface: string): readonly HostFirewallConfig[] => [

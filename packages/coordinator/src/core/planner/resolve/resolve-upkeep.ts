@@ -1,11 +1,10 @@
 // Decides which hosts an address move or a replacement changes before the rest of the spec, and with what.
 import {
-  canonicalJson,
   compareK3sVersions,
   firewallOf,
   type HostId,
   isInAny,
-  type Json,
+  isSameJson,
   nodeIpFromConfig,
   type PlannerInput,
   renderK3sConfig,
@@ -29,9 +28,6 @@ import { desiredFirewall } from '../firewall/ruleset.ts'
 
 /** The cluster as it was approved before this plan, and as this plan resolves it. */
 type Change = { readonly before: PlannerInput; readonly after: PlannerInput; readonly goal: Goal }
-
-const isSame = (a: unknown, b: unknown): boolean =>
-  canonicalJson((a ?? null) as Json) === canonicalJson((b ?? null) as Json)
 
 const hasRun = ({ own }: Member): boolean => own.k3s?.wasActive === true
 
@@ -99,7 +95,7 @@ const runningServersOf = (input: PlannerInput): readonly Member[] =>
 /** What a person changes together with a move may be what the move needs. */
 const keptSettings = (change: Change, hosts: readonly HostId[]): Pick<Upkeep, 'settings'> => {
   const { before, after, goal } = change
-  if (!goal.isUpkeepAlone && !isSame(settingsOf(before.spec), settingsOf(after.spec))) return {}
+  if (!goal.isUpkeepAlone && !isSameJson(settingsOf(before.spec), settingsOf(after.spec))) return {}
   const own = membersOf(before).filter(
     (member) => hosts.includes(member.id) && hasRun(member) && member.online.value,
   )
@@ -108,7 +104,7 @@ const keptSettings = (change: Change, hosts: readonly HostId[]): Pick<Upkeep, 's
     const input = { ...before, spec: withSettings(before.spec, settingsOf(config.spec)) }
     return witnesses.every((member) => hasSettings(input, member))
   })
-  return isSame(settingsOf(spec), settingsOf(before.spec)) ? {} : { settings: settingsOf(spec) }
+  return isSameJson(settingsOf(spec), settingsOf(before.spec)) ? {} : { settings: settingsOf(spec) }
 }
 
 const hasLeftNetwork = ({ measured }: Member, ip: string | undefined): boolean =>
@@ -116,13 +112,13 @@ const hasLeftNetwork = ({ measured }: Member, ip: string | undefined): boolean =
 
 const keptFirewall = (input: ResolveInput, change: Change): Pick<Upkeep, 'firewall'> => {
   const { before, after, goal } = change
-  if (!goal.isUpkeepAlone && !isSame(before.spec.firewall, after.spec.firewall)) return {}
+  if (!goal.isUpkeepAlone && !isSameJson(before.spec.firewall, after.spec.firewall)) return {}
   const { spec: had, resolved: earlier } = confirmed(change, (config) =>
     runningServersOf(before).every(
       ({ id, own }) => desiredFirewall(config, id)?.rules === own.firewall.active?.rules,
     ),
   )
-  if (isSame(had.firewall, before.spec.firewall)) return {}
+  if (isSameJson(had.firewall, before.spec.firewall)) return {}
   const rules = firewallOf(had)
   // The admins of the old network would be locked out.
   const hasNewNetwork = membersOf(after).some((member) => hasLeftNetwork(member, earlier.node[member.id]?.ip))

@@ -15,7 +15,7 @@ import { makeAction } from '../actions/action.ts'
 import { whyRenew } from '../actions/start-action.ts'
 import { currentDatastoreOf } from '../cluster-state/datastore.ts'
 import { isReachable } from '../cluster-state/freshness.ts'
-import { hasPendingVersionChange } from '../cluster-state/host-state.ts'
+import { hasManualChanges, hasPendingVersionChange } from '../cluster-state/host-state.ts'
 import { isLeaving, type Member, membersOf } from '../cluster-state/members.ts'
 import { formatHostNames } from '../cluster-state/names.ts'
 import { serverBeingChanged } from '../cluster-state/orders-in-flight.ts'
@@ -57,9 +57,8 @@ const isRunning = ({ resolved }: PlannerInput, { role, own: { k3s } }: Member): 
 
 /** True if a start would do more than restart k3s. A staged binary stays staged, if the agent can do that. */
 const hasOtherChange = (member: Member): boolean => {
-  const { k3s, drift } = member.own
-  if ([drift.binary, drift.files, drift.datastore, k3s?.disabled].some((change) => change !== undefined))
-    return true
+  const { k3s } = member.own
+  if (hasManualChanges(member.own)) return true
   return hasPendingVersionChange(member) ? member.capability < Capability.safeDefaults : k3s?.current !== true
 }
 
