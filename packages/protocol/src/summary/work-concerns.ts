@@ -38,18 +38,20 @@ export const summarizeShutdown: ClusterStatusCheck = ({ cluster: { name, shutdow
 
 /** Reports a run that is paused or needs the operator's attention. */
 export const summarizeBlockedRun: ClusterStatusCheck = (context) => {
-  const { name, run, shutdown } = context.cluster
+  const { name, run, shutdown, findings } = context.cluster
   if (run === null || run.said === null) return []
   // No run can continue while the hosts are off.
   if (shutdown !== undefined) return []
   const what = run.state === 'paused' ? 'is waiting to be resumed' : 'needs attention'
+  const download = findings.find(({ said }) => said.code === 'finding.download-repeated')
+  const next = download === undefined ? context.remedy(run.said) : formatMessage(download.said)
   return [
     {
       kind: 'asks',
       mark: run.state === 'paused' ? 'wait' : 'ask',
       about: [run.id],
       sentence: ensureFullStop(`The run on ${name} ${what}: ${formatMessage(run.said)}`),
-      lines: remedyLines(context.remedy(run.said) ?? run.continueWith ?? null),
+      lines: remedyLines(next ?? run.continueWith ?? null),
       to: { path: planPath(context, run.forecast), text: 'See the run' },
     },
   ]

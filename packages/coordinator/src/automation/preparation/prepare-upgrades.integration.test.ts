@@ -151,6 +151,7 @@ describe('a run that has stopped for a download', () => {
   const failDownloads = (kinds = /^binary\./) => {
     hostOf().script = ({ kind }) => (kinds.test(kind) ? { code: 'binary.origin' } : null)
   }
+  const headline = async () => (await drover('status edge-1')).split('\n\n')[0]?.replaceAll(/\s+/g, ' ')
   const stop = async () => {
     await create(1, { autoPatch: 'false' })
     failDownloads()
@@ -177,6 +178,23 @@ describe('a run that has stopped for a download', () => {
     expect(runs()).toBe(NEW)
   })
 
+  it('says so in the headline, even before its host has tried again', async () => {
+    await create(1, { autoPatch: 'false' })
+    failDownloads()
+    await apply({ version: NEW, autoPatch: 'false' })
+    for (let round = 0; round < 16; round += 1) await tick(10_000)
+    expect(await headline()).toContain(
+      `Next: run ${run().id} continues by itself once its hosts can download`,
+    )
+  })
+
+  it("advises a retry if its host's policy forbids the early download", async () => {
+    await stop()
+    hostOf().script = () => ({ code: 'order.policy' })
+    for (const ms of [10 * MINUTE, 0, 0]) await prepare(ms)
+    expect(await headline()).toContain(`Next: drover retry ${run().id}`)
+  })
+
   it('continues only once if it fails with the files on its host', async () => {
     await stop()
     failDownloads(/^binary\.install/)
@@ -184,6 +202,7 @@ describe('a run that has stopped for a download', () => {
     expect(
       hostOf().ledger.filter(({ kind, params }) => kind === 'binary.install' && params.version === NEW),
     ).toHaveLength(8)
+    expect(await headline()).toContain(`Next: drover retry ${run().id}`)
   })
 
   it("doesn't continue after it was cancelled", async () => {

@@ -28,6 +28,7 @@ import {
 import { findExpiringCertificates, findOldCaCertificates } from './certificates.ts'
 import { findSnapshotProblems } from './snapshots.ts'
 import {
+  findRepeatedDownload,
   findUpgradePreparation,
   findK3sEndOfLife,
   findSkippedHosts,
@@ -119,6 +120,7 @@ export const findClusterProblems = (
     ...(isDown ? [] : [...findBlockedOsUpdates(state, cluster, now), ...findFailedOsUpdates(state, cluster)]),
     ...findAutoPatchNews(state, cluster, now),
     ...findUpgradePreparation(state, cluster),
+    ...findRepeatedDownload(state, cluster),
     ...findPendingReboots(state, cluster),
     ...findK3sEndOfLife(cluster, now),
     ...findExposedHosts(state, cluster),

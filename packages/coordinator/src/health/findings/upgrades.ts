@@ -21,7 +21,8 @@ import { plannerFactsOf } from '../../fleet/state/planner-view.ts'
 import type { FleetState, HostConnection } from '../../fleet/state/fleet-state.ts'
 import { isOffline, memberHostsOf } from '../../fleet/state/queries.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
-import { preparationsOf } from '../../hosts/releases/preparations.ts'
+import { preparationsOf, stoppedDownloadOf } from '../../hosts/releases/preparations.ts'
+import { isDbRestoreUnconfirmed } from '../../fleet/state/recovery.ts'
 
 /** Returns the hosts that were skipped by the last run that applied a cluster's spec. */
 export const hostsSkippedByLastRun = (
@@ -130,16 +131,24 @@ export const findK3sEndOfLife = ({ name, spec }: ClusterRow, now: Time): readonl
   return [finding(at < now + URGENT_MS ? 'asks' : 'note', message)]
 }
 
+/** It follows from the run itself, so that the run's first alert has it. */
+export const findRepeatedDownload = (state: FleetState, cluster: ClusterRow): readonly Finding[] => {
+  const stopped = stoppedDownloadOf(state, cluster)
+  if (stopped === null || stopped.downloads.size === 0 || isDbRestoreUnconfirmed(state)) return []
+  const results = preparationsOf(state).get(cluster.name)?.results.values() ?? []
+  if ([...results].some((result) => result.state === 'denied')) return []
+  return [notice('finding.download-repeated', { version: cluster.spec.k3s.version, run: stopped.stoppedRun })]
+}
+
 /**
  * Reports how far the next upgrade is downloaded. A failure becomes a warning once it has been repeated. It
  * belongs to no condition, so it never keeps the upgrade from starting.
  */
 export const findUpgradePreparation = (state: FleetState, { name }: ClusterRow): readonly Finding[] => {
   const preparation = preparationsOf(state).get(name)
-  if (preparation === undefined || preparation.downloads.size === 0) return []
-  const { version, downloads, stoppedRun: run } = preparation
-  const isDenied = preparation.results.values().some((result) => result.state === 'denied')
-  if (run !== undefined) return isDenied ? [] : [notice('finding.download-repeated', { version, run })]
+  if (preparation === undefined || preparation.downloads.size === 0 || preparation.stoppedRun !== undefined)
+    return []
+  const { version, downloads } = preparation
   const results = [...preparation.results].filter(([host]) => downloads.has(host))
   const failures = results.flatMap(([host, result]) =>
     result.state === 'failed' ? [{ host, ...result }] : [],

@@ -32,7 +32,7 @@ export const continuedDownloadsOf = defineFeatureState(() => new Map<string, str
   onClusterDeleted: deleteKey,
 })
 
-export type StoppedDownload = Pick<Preparation, 'key' | 'downloads' | 'stoppedRun'>
+export type StoppedDownload = Pick<Preparation, 'key' | 'downloads'> & { readonly stoppedRun: string }
 
 /** A restored database doesn't know whether a person has cancelled its run since. */
 export const stoppedDownloadOf = (
