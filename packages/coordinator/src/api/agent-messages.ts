@@ -9,6 +9,7 @@ import {
   type TO_COORDINATOR_SCHEMAS,
   type ToCoordinatorName,
 } from '@drover/protocol'
+import { isRoutineSuccess } from '../core/run/routine.ts'
 import type { ChangeDeps, Context, PlanningDeps } from '../fleet/context.ts'
 import type { MessageArrival, HubHandlers, HubSession } from '../fleet/hub/index.ts'
 import { hostBootIdOf } from '../hosts/orders/dispatch.ts'
@@ -185,12 +186,16 @@ const isSame = (a: StoredFacts['value'], b: StoredFacts['value']): boolean => {
   )
 }
 
+/** Memory has the only record of a routine order's result, so the task that polls for it gets this long. */
+const ROUTINE_RESULT_MS = 60_000
+
 /** Drops a host's finished step orders from memory once it has reported newer facts and their run is over. */
 const evictEndedOrders = (context: Deps, host: HostRow): void => {
   const { state } = context
   const seenAt = host.facts?.seenAt ?? 0
   const ended = state.orders.where('host', host.id).filter((order) => {
     if (order.endedAt === null || order.endedAt >= seenAt) return false
+    if (isRoutineSuccess(order)) return context.now() - order.endedAt > ROUTINE_RESULT_MS
     return openRunOf(state, order.cluster)?.id !== order.run
   })
   evictOrders(state, ended)

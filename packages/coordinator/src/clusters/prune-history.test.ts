@@ -131,6 +131,13 @@ describe('history pruning', () => {
     expect(await ids(db, 'request')).toEqual(['req-kept', 'req-open'])
   })
 
+  it('deletes all expired events, although their sequence numbers have gaps', async () => {
+    const { db } = fixture.opened
+    const rows = [1, 100, 200].map((seq) => ({ seq, at: 1, said: '{}', json_version: 1 }))
+    await db.insertInto('event').values(rows).execute()
+    expect(await prune(db)).toBe(3)
+  })
+
   it('deletes no more rows per batch than the given limit', async () => {
     const { db } = fixture.opened
     for (let at = 0; at < 45; at += 1)

@@ -1,5 +1,6 @@
 import type { HostId, StepClass, Time } from '@drover/protocol'
 import type { OrderState } from '../core/run/order.ts'
+import { isRoutineSuccess } from '../core/run/routine.ts'
 import { belongsToLatestCluster } from './cluster-identities.ts'
 import type { Db } from './db.ts'
 import { JSON_DOCUMENTS, JSON_VERSION, parseStoredJson } from './json/index.ts'
@@ -24,8 +25,16 @@ export type OrderRow = {
   readonly endedAt: Time | null
 }
 
-/** Inserts an order, or updates the state of an existing one. */
+const deleteOrder = async (db: Db, id: string): Promise<void> => {
+  await db.deleteFrom('orders').where('id', '=', id).execute()
+}
+
+/**
+ * Inserts an order, or updates the state of an existing one. A routine order is stored only until it
+ * succeeds.
+ */
 export const writeOrder = async (db: Db, row: OrderRow): Promise<void> => {
+  if (isRoutineSuccess(row)) return deleteOrder(db, row.id)
   await db
     .insertInto('orders')
     .values({

@@ -139,9 +139,10 @@ const pruneRequests: RetentionRule['forget'] = async (db, before, max) => {
 }
 
 const pruneEvents: RetentionRule['forget'] = async (db, before, max) => {
-  const first = await db.selectFrom('event').select('seq').orderBy('seq').limit(1).executeTakeFirst()
-  const oldest = db.deleteFrom('event').where('seq', '<', (first?.seq ?? 0) + max)
-  return countOf(await oldest.where('at', '<', before).executeTakeFirst())
+  const oldest = db.selectFrom('event').select('seq').orderBy('seq').limit(max)
+  return countOf(
+    await db.deleteFrom('event').where('seq', 'in', oldest).where('at', '<', before).executeTakeFirst(),
+  )
 }
 
 const pruneIdempotentResponses: RetentionRule['forget'] = async (db, before, max) => {
@@ -169,7 +170,7 @@ export const RETENTION_RULES: readonly RetentionRule[] = [
     forget: pruneRunOrders,
   },
   {
-    what: 'steps outside runs: manual snapshots, backups, kubeconfigs',
+    what: 'steps outside runs: manual snapshots, kubeconfigs, failed backups',
     days: 14,
     stays: 'steps that have not ended',
     forget: pruneStandaloneOrders,

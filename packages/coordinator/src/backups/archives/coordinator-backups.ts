@@ -42,6 +42,9 @@ const remove = async ({ state }: Deps, archive: LocalArchive): Promise<void> => 
 
 const isComplete = ({ path, manifest }: LocalArchive): Promise<boolean> => hasSize(path, manifest.bytes)
 
+export const isArchiveIntact = ({ path, manifest }: LocalArchive): Promise<boolean> =>
+  hasChecksum(streamFile(path), manifest).catch(() => false)
+
 /** Finds the coordinator's own backups at startup. */
 export const loadCoordinatorBackups = async (
   context: Deps & Pick<Context, 'keys' | 'log'>,
@@ -60,11 +63,11 @@ export const loadCoordinatorBackups = async (
  */
 const mayDeleteOlder = async (context: Deps): Promise<boolean> => {
   const standings: CopyStanding[] = []
-  for (const { path, manifest } of newestFirst(context)) {
-    const isIntact = await hasChecksum(streamFile(path), manifest).catch(() => false)
+  for (const archive of newestFirst(context)) {
+    const isIntact = await isArchiveIntact(archive)
     standings.push(isIntact ? 'proved' : 'damaged')
     if (isIntact) break
-    coordinatorArchivesOf(context.state).delete(manifest.id)
+    coordinatorArchivesOf(context.state).delete(archive.manifest.id)
   }
   return mayDeleteCopy([standings])
 }

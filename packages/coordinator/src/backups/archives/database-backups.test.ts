@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { useTestDatabase } from '@drover/test/kit/coordinator/use-store.ts'
 import { dataDirAt } from '../../system/data-dir.ts'
-import { backUpDatabase, isDatabaseBackupDue } from './database-backups.ts'
+import { backUpDatabase, readDatabaseBackupAge } from './database-backups.ts'
 
 const store = useTestDatabase()
 const fixture = { root: '', hour: 0, disk: 0 }
@@ -43,7 +43,7 @@ describe('hourly database backups', () => {
         wallTime: now,
         freeBytes: async () => fixture.disk,
       }
-      if (await isDatabaseBackupDue(context))
+      if ((await readDatabaseBackupAge(context)) >= 3_600_000)
         await backUpDatabase(context, async (file) => writeFileSync(file, ''))
     }
     const counts = []

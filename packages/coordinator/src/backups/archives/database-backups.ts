@@ -1,6 +1,6 @@
 import { readdir, rm, stat } from 'node:fs/promises'
 import { join } from 'node:path'
-import { DroverError, HOUR_MS } from '@drover/protocol'
+import { DroverError, HOUR_MS, type Ms } from '@drover/protocol'
 import type { Context } from '../../fleet/context.ts'
 import { describeSpaceShortage } from '../../system/free-space.ts'
 import { readDatabaseBytes } from '../../store/catalog.ts'
@@ -55,14 +55,14 @@ const nextBackupFileName = (newest: string | undefined, now: number): string => 
 }
 
 /**
- * Whether the newest database backup is an hour old. Going by the file's age means that frequent restarts
- * neither prevent backups nor push the older ones out.
+ * Reads the age of the newest database backup. Going by the file's age means that frequent restarts neither
+ * prevent backups nor push the older ones out.
  */
-export const isDatabaseBackupDue = async ({
+export const readDatabaseBackupAge = async ({
   dataDir,
   wallTime,
-}: Pick<Context, 'dataDir' | 'wallTime'>): Promise<boolean> => {
+}: Pick<Context, 'dataDir' | 'wallTime'>): Promise<Ms> => {
   const newest = (await listBackups(dataDir)).at(-1)
   const writtenAt = newest === undefined ? 0 : (await stat(join(dataDir.backups, newest))).mtimeMs
-  return Math.abs(wallTime() - writtenAt) >= HOUR_MS
+  return Math.abs(wallTime() - writtenAt)
 }

@@ -1,4 +1,4 @@
-import type { Snapshot } from '@drover/protocol'
+import type { Snapshot, Time } from '@drover/protocol'
 import {
   type BackupFetchResponse,
   backupTimeOf,
@@ -15,6 +15,15 @@ export type LocalArchive = SignedManifest & { readonly path: string }
 
 /** The intact backups of the coordinator's own state that are on its disk, by id. */
 export const coordinatorArchivesOf = defineFeatureState(() => new Map<string, LocalArchive>())
+
+/** When the coordinator last found that nothing important had changed since its backup of `backupAt`. */
+export const unchangedBackupOf = defineFeatureState(() => ({ backupAt: Infinity, checkedAt: 0 }))
+
+/** Returns until when the coordinator's own backup of this time is known to have had everything important. */
+export const currentUntilOf = (state: FleetState, at: Time): Time => {
+  const { backupAt, checkedAt } = unchangedBackupOf(state)
+  return at >= backupAt ? Math.max(at, checkedAt) : at
+}
 
 /** The last day's transfers from other locations to this disk, by `fetchKeyOf`. */
 export const backupFetchesOf = defineFeatureState(() => new Map<string, BackupFetch>())

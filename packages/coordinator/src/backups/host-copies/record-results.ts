@@ -162,8 +162,9 @@ export const recordOrderResult = async (
   if (holder.openOrder === null) return
   const { id, scope } = holder.openOrder
   const order = await findOrder(context, id)
-  if (order === null || order.endedAt === null) return
+  if (order?.endedAt === null) return
   holder.openOrder = null
+  if (order === null) return
   const ended = { holder, order, local }
   if (order.state.kind !== 'done' || RECORDERS[order.kind]?.(context, ended, order.state.result) !== true)
     return recordFailure(context, ended, scope)

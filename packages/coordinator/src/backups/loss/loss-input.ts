@@ -10,6 +10,7 @@ import {
 } from '../../core/loss/cost-of-loss.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
+import { currentUntilOf } from '../archives/local-archives.ts'
 import type { BackupCopy, BackupIndex } from '../catalog/backup-index.ts'
 import { seriesOfCluster } from '../host-copies/update-placement.ts'
 import { hasWrongDate } from '../catalog/cluster-backups.ts'
@@ -75,7 +76,10 @@ const clusterInput = (
 
 /** Returns a function that reads the input for a cluster, or for the coordinator's own state if given null. */
 export const createLossInputReader = (source: LossSource): ((cluster: ClusterRow | null) => LossInput) => {
-  const coordinatorBackups = storedCopiesOf(source, COORDINATOR_SERIES)
+  const coordinatorBackups = storedCopiesOf(source, COORDINATOR_SERIES).map((copy) => ({
+    ...copy,
+    at: currentUntilOf(source.state, copy.at),
+  }))
   const own = {
     servers: [{ machine: COORDINATOR_MACHINE, isUp: true }],
     stored: coordinatorBackups,

@@ -21,7 +21,7 @@ type Installation = {
    * Runs under the global lock.
    */
   readonly entryOf: (current: CachedBackup | undefined) => Promise<CachedBackup | null> | CachedBackup | null
-  readonly event?: Message
+  readonly event?: Message | undefined
 }
 
 /** Returns the files of `before` that `after` doesn't use. */

@@ -89,8 +89,5 @@ export const pruneBackups = async (context: Deps, cluster: ClusterRow): Promise<
     )
   }
   for (const backup of prunableBackups(context, cluster))
-    await removeBackup(context, backup, {
-      why: 'newer backups replace it',
-      mayDrop: () => isPrunable(backup),
-    })
+    await removeBackup(context, backup, { mayDrop: () => isPrunable(backup) })
 }

@@ -40,9 +40,10 @@ export const finalizeBackupUpload = async (
       throw error
     },
   )
+  const isScheduled = name.startsWith('snapshot-')
   await installBackup(context, {
     archive: written.archive,
-    event: createMessage('snapshot.copied', { cluster, name, bytes }),
+    event: isScheduled ? undefined : createMessage('snapshot.copied', { cluster, name, bytes }),
     entryOf: async () => {
       const now = context.now()
       const word = await snapshotProvenanceOf(context, snapshot)

@@ -11,9 +11,10 @@ type Deps = CommitDeps & Pick<Context, 'backups' | 'uploads' | 'withLock'>
 
 /**
  * `mayDrop` can cancel the removal by returning false or throwing. It is called under the global lock, just
- * before the backup is removed from the in-memory state.
+ * before the backup is removed from the in-memory state. `why` is for the event, which routine pruning
+ * doesn't get.
  */
-type RemoveOptions = { readonly why: string; readonly mayDrop?: () => boolean }
+type RemoveOptions = { readonly why?: string; readonly mayDrop?: () => boolean }
 
 /**
  * Removes a backup; call it without holding the global lock. The backup leaves the state first, so that
@@ -42,10 +43,9 @@ export const removeBackup = (
       await context.withLock(async () => applyChanges(state, { backups: [withdrawn] }))
       throw error
     }
-    const message = createMessage('snapshot.copy-dropped', { cluster, name, why })
-    await context.withLock(() =>
-      commitHostReport(context, { deletedCopies, events: [{ at: context.now(), cluster, said: message }] }),
-    )
+    const said = why === undefined ? null : createMessage('snapshot.copy-dropped', { cluster, name, why })
+    const events = said === null ? [] : [{ at: context.now(), cluster, said }]
+    await context.withLock(() => commitHostReport(context, { deletedCopies, events }))
   })
 
 /**

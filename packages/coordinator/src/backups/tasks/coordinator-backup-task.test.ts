@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync, utimesSync, writeFileSync 
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { afterEach, beforeEach, expect, it } from 'vitest'
-import { CAPABILITY_FLOOR } from '@drover/protocol'
+import { CAPABILITY_FLOOR, createMessage, HOUR_MS } from '@drover/protocol'
 import { callApi } from '@drover/test/kit/coordinator/call-api.ts'
 import { startTestCoordinator, type TestCoordinator } from '@drover/test/kit/coordinator/coordinator.ts'
 import { enrolHost, makeScriptedHost } from '@drover/test/kit/coordinator/scripted-host.ts'
@@ -13,6 +13,7 @@ import { commit } from '../../fleet/commit.ts'
 import { openDatabase } from '../../app/startup/open-database.ts'
 import { type LocalArchive, localArchives, coordinatorArchivesOf } from '../archives/local-archives.ts'
 import type { BackupLocation } from '../../fleet/state/backup-location.ts'
+import { findCoordinatorBackupProblems } from '../../health/findings/coordinator-backups.ts'
 import { createCoordinatorBackupTask } from './coordinator-backup-task.ts'
 import { runTask } from '../../fleet/task-runner.ts'
 import type { Task } from '../../fleet/task.ts'
@@ -59,14 +60,48 @@ beforeEach(async () => {
 })
 afterEach(() => fixture.coordinator.remove())
 
-it('an idle coordinator is archived at each start and hourly, from one database copy each time', async () => {
+it('an idle coordinator is archived at each start and every six hours, from one database copy each time', async () => {
   await poll(10)
-  await poll(1, 3_600_000)
+  await poll(6, HOUR_MS)
   await restart()
   await poll(1)
   const { backups, coordinatorBackups } = context().dataDir
   expect([archives().length, fixture.copies]).toEqual([3, 3])
   expect([readdirSync(backups).length, readdirSync(coordinatorBackups).length]).toEqual([2, 6])
+})
+
+it.each([
+  ['an event', () => context().emitEvent({ at: 1, said: createMessage('run.superseded') })],
+  ['a setting', () => commit(context(), { settings: [{ key: 'holder-urls', value: ['https://10.0.0.9'] }] })],
+  [
+    "a host's new key",
+    () =>
+      commit(context(), {
+        hosts: [...context().state.hosts.values()].map((host) => ({ ...host, sealKey: new Uint8Array(32) })),
+      }),
+  ],
+  ['damage to the last backup', async () => writeFileSync(archives()[0].path, 'junk', { flag: 'r+' })],
+])('%s brings back the hourly backup, once', async (_what, change) => {
+  await enrol(11)
+  await poll(2, HOUR_MS)
+  expect(fixture.copies).toBe(1)
+  await change()
+  await poll(1, HOUR_MS)
+  expect(fixture.copies).toBe(2)
+  await poll(2, HOUR_MS)
+  expect(fixture.copies).toBe(2)
+})
+
+it("a backup isn't late while nothing has changed, but it is once the task stops checking that", async () => {
+  const isLateAfter = (ms: number): boolean =>
+    findCoordinatorBackupProblems(context().state, context().now() + ms).some(
+      ({ said }) => said.code === 'finding.coordinator-backup-late',
+    )
+  for (let hour = 0; hour < 6; hour += 1) {
+    await poll(1, HOUR_MS)
+    expect(isLateAfter(0)).toBe(false)
+  }
+  expect([fixture.copies, isLateAfter(2 * HOUR_MS), isLateAfter(3 * HOUR_MS)]).toEqual([1, false, true])
 })
 
 it('a burst of enrolments makes one backup, and a new recovery key another', async () => {
@@ -83,7 +118,7 @@ it('a burst of enrolments makes one backup, and a new recovery key another', asy
 })
 
 it('on a full disk, the task fails with the reason and keeps the newest backup', async () => {
-  await poll(2, 3_600_000)
+  await poll(2, 6 * HOUR_MS)
   const [newest] = archives()
   fixture.free = 0
   await enrol(11)
@@ -93,7 +128,7 @@ it('on a full disk, the task fails with the reason and keeps the newest backup',
 })
 
 it('on a full disk, a damaged backup is no reason to delete the intact one before it', async () => {
-  await poll(2, 3_600_000)
+  await poll(2, 6 * HOUR_MS)
   const [newest, intact] = archives()
   writeFileSync(newest.path, 'junk', { flag: 'r+' })
   fixture.free = 0

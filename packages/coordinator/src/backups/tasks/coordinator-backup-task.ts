@@ -1,18 +1,28 @@
 import { statSync } from 'node:fs'
 import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
-import { DroverError, type Time } from '@drover/protocol'
+import { DroverError, HOUR_MS, type Time } from '@drover/protocol'
 import { COORDINATOR_SMALL_FILES, writeCoordinatorArchive } from '../archives/coordinator-archive.ts'
-import { makeRoomForCoordinatorBackup, pruneCoordinatorBackups } from '../archives/coordinator-backups.ts'
+import {
+  isArchiveIntact,
+  makeRoomForCoordinatorBackup,
+  pruneCoordinatorBackups,
+} from '../archives/coordinator-backups.ts'
 import type { Context } from '../../fleet/context.ts'
-import { locationsOfBackup, coordinatorArchivesOf } from '../archives/local-archives.ts'
+import {
+  coordinatorArchivesOf,
+  type LocalArchive,
+  locationsOfBackup,
+  unchangedBackupOf,
+} from '../archives/local-archives.ts'
 import { COORDINATOR_BACKUP_TASK } from '../../fleet/state/tasks.ts'
 import { readDatabaseBytes } from '../../store/catalog.ts'
-import { readRecoveryMarks } from '../../store/recovery-marks.ts'
+import { readDatabaseDigest, readRecoveryMarks } from '../../store/recovery-marks.ts'
+import { clearOldRequestAnswers } from '../../store/requests.ts'
 import { readStagedSigningKey, releaseStagedSigningKey } from '../../system/next-signing-key.ts'
 import {
   backUpDatabase,
-  isDatabaseBackupDue,
+  readDatabaseBackupAge,
   type WriteDatabaseBackup,
 } from '../archives/database-backups.ts'
 import type { Task } from '../../fleet/task.ts'
@@ -22,6 +32,8 @@ import { volumeStatesOf } from '../volumes/volume-state.ts'
 const MAX_DEBOUNCE_MS = 60_000
 /** The time between two backups is at least this, plus a second for each MB of the database. */
 const MIN_GAP_MS = 10_000
+/** The time between two backups while only routine work happens. */
+const MAX_IDLE_MS = 6 * HOUR_MS
 
 /**
  * Returns a text that changes when something has changed that a recovery needs. Polling it also notices what
@@ -49,8 +61,24 @@ type Progress = {
   saved: { readonly revision: string; readonly at: Time } | null
   /** The last poll's revision, and since when it has differed from the saved one. */
   unsaved: { readonly revision: string; readonly since: Time } | null
+  /** The last hourly backup, and the database's digest just before it. */
+  hourly: { readonly archive: LocalArchive; readonly digest: string } | null
   /** The staged signing key in each backup that a recovery key opens, by the backup's id. */
   readonly stagedKeys: Map<string, string>
+}
+
+/** Returns the database's digest if the hourly backup is due. It is skipped if the last one is as good. */
+const checkHourlyBackup = async (context: Context, { hourly }: Progress): Promise<string | null> => {
+  const now = context.now()
+  const unchanged = unchangedBackupOf(context.state)
+  const age = await readDatabaseBackupAge(context)
+  if (age < HOUR_MS || Math.abs(now - unchanged.checkedAt) < HOUR_MS) return null
+  const digest = await readDatabaseDigest(context.db)
+  if (age >= MAX_IDLE_MS || hourly?.digest !== digest || !(await isArchiveIntact(hourly.archive)))
+    return digest
+  await clearOldRequestAnswers(context.db, now - HOUR_MS)
+  Object.assign(unchanged, { backupAt: hourly.archive.manifest.createdAt, checkedAt: now })
+  return null
 }
 
 const isDue = async (context: Context, progress: Progress, revision: string): Promise<boolean> => {
@@ -84,11 +112,12 @@ const releaseBackedUpKey = ({ state, dataDir, log }: Context, { stagedKeys }: Pr
  * soon after a change.
  */
 export const createCoordinatorBackupTask = (backup: WriteDatabaseBackup): Task => {
-  const progress: Progress = { saved: null, unsaved: null, stagedKeys: new Map() }
+  const progress: Progress = { saved: null, unsaved: null, hourly: null, stagedKeys: new Map() }
   const run = async (context: Context): Promise<void> => {
     releaseBackedUpKey(context, progress)
     const revision = await readRevision(context)
-    const isHourly = await isDatabaseBackupDue(context)
+    const digest = await checkHourlyBackup(context, progress)
+    const isHourly = digest !== null
     if (isHourly) progress.saved = null
     if (!(await isDue(context, progress, revision))) return
     const temporary = join(context.dataDir.coordinatorBackups, 'drover.db')
@@ -104,6 +133,7 @@ export const createCoordinatorBackupTask = (backup: WriteDatabaseBackup): Task =
       const archive = await writeCoordinatorArchive(context, { database, stagedKey })
       const { id, recipients } = archive.manifest
       coordinatorArchivesOf(context.state).set(id, archive)
+      if (isHourly) progress.hourly = { archive, digest }
       if (stagedKey !== null && recipients.length > 0) progress.stagedKeys.set(id, stagedKey)
     } finally {
       await rm(temporary, { force: true })
@@ -113,7 +143,8 @@ export const createCoordinatorBackupTask = (backup: WriteDatabaseBackup): Task =
   }
   return {
     name: COORDINATOR_BACKUP_TASK,
-    summary: "Backs up the coordinator's database and keys: at start, hourly, and soon after a change",
+    summary:
+      "Backs up the coordinator's database and keys: at start, soon after a change, and at least every six hours",
     everyMs: 3_000,
     atStart: true,
     heldWhenSuperseded: true,

@@ -217,9 +217,10 @@ describe('snapshot backups', () => {
       'snapshot-20260102t0000z',
       'snapshot-20260103t0000z',
     ])
-    expect(
-      (await readEvents(fixture.coordinator.context.db, 0, 500)).map(({ said: message }) => message.code),
-    ).toContain('snapshot.copy-dropped')
+    const events = (await readEvents(context.db, 0, 500)).map(({ said }) => said)
+    expect(events.filter((said) => JSON.stringify(said).includes('snapshot.cop'))).toMatchObject([
+      { code: 'snapshot.copied', args: { name: 'manual-aaaaaaaaaaaaaaaa' } },
+    ])
   })
 })
 

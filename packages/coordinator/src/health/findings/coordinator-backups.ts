@@ -3,6 +3,7 @@ import { COORDINATOR_SERIES } from '@drover/protocol/backups'
 import { formatNameList } from '@drover/protocol/summary'
 import { finding } from '../../core/planner/finding.ts'
 import { notice, warning } from './levels.ts'
+import { currentUntilOf } from '../../backups/archives/local-archives.ts'
 import { isCopyable } from '../../backups/host-copies/copy-status.ts'
 import { type DelayTimer, timeDelays, backupDelaysOf } from './backup-delays.ts'
 import { type BackupIndex, newestBackupOf, recentBackupIndex } from '../../backups/catalog/backup-index.ts'
@@ -17,7 +18,7 @@ import {
   type SingleLocation,
 } from './missing-copies.ts'
 
-/** The coordinator backs itself up every hour. */
+/** The coordinator backs itself up every hour, or finds that nothing has changed. */
 const MAX_BACKUP_AGE_MS = 2 * 3_600_000
 
 type Input = { readonly index: BackupIndex; readonly delayOf: DelayTimer; readonly now: Time }
@@ -29,7 +30,7 @@ const findLateBackup = (state: FleetState, { index, delayOf, now }: Input): Find
   const failure = task.failures.get(null)
   if (failure !== undefined && now - failure.since >= MIN_REPORTED_FAILURE_MS) return late(failure.message)
   const { at = -Infinity } = newestBackupOf(index.backupsOf(COORDINATOR_SERIES)) ?? {}
-  return now - at >= MAX_BACKUP_AGE_MS && delayOf('backup') >= COPY_GRACE_MS
+  return now - currentUntilOf(state, at) >= MAX_BACKUP_AGE_MS && delayOf('backup') >= COPY_GRACE_MS
     ? late('no backup has finished for more than two hours')
     : []
 }

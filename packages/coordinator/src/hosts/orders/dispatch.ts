@@ -1,6 +1,7 @@
 import { createMessage } from '@drover/protocol'
 import { commit } from '../../fleet/commit.ts'
 import { isOrderStarted, transitionOrder } from '../../core/run/order.ts'
+import { isRoutineOrder } from '../../core/run/routine.ts'
 import { type HubSession, mayReceive } from '../../fleet/hub/index.ts'
 import type { OrderRow } from '../../store/orders.ts'
 import { isClusterOrder } from '../../fleet/state/orders.ts'
@@ -81,7 +82,7 @@ export const sendOrder = async (context: OrderDeps, order: OrderRow): Promise<vo
 export const hostBootIdOf = ({ hello }: Pick<HubSession, 'hello'>): string =>
   `${hello.bootId} ${String(hello.bootCount)}`
 
-/** Commits an order's state, together with an event if it concerns a cluster. */
+/** Commits an order's state, together with an event if it concerns a cluster and isn't routine. */
 const commitOrderState = (
   context: OrderDeps,
   order: OrderRow,
@@ -90,7 +91,10 @@ const commitOrderState = (
   const { kind, cluster, run } = order
   const host = hostNameOf(context.state, order.host)
   const events = [{ at: context.now(), cluster, host, run, said: createMessage(code, { kind, host }) }]
-  return commit(context, { orders: [order], events: isClusterOrder(order) ? events : [] })
+  return commit(context, {
+    orders: [order],
+    events: isClusterOrder(order) && !isRoutineOrder(order) ? events : [],
+  })
 }
 
 /**

@@ -11,6 +11,7 @@ import { commit } from '../../fleet/commit.ts'
 import type { ChangeDeps, Context } from '../../fleet/context.ts'
 import { needsApproval } from '../../core/planner/requests.ts'
 import { isOrderEnded, transitionOrder } from '../../core/run/order.ts'
+import { isRoutineSuccess } from '../../core/run/routine.ts'
 import { transitionRun } from '../../core/run/run.ts'
 import { adoptedNamedSecrets } from './secrets/adopted-secrets.ts'
 import { adoptedTokenSecrets } from './secrets/adopted-tokens.ts'
@@ -58,7 +59,7 @@ type Deps = ChangeDeps & Pick<Context, 'keys' | 'log'>
 /**
  * Applies an agent's report on an order. It returns only after a final result is committed, because the agent
  * forgets the report once it is acknowledged. Duplicates are harmless, and reports on unknown orders (after a
- * database restore) are acknowledged and dropped.
+ * database restore, or a routine order's success) are acknowledged and dropped.
  */
 export const handleOrderReport = (context: Deps, host: HostId, report: OrderReport): Promise<void> =>
   context.withLock(async () => {
@@ -98,13 +99,15 @@ export const commitOrderResult = async (context: Deps, order: OrderRow): Promise
     orders: [order],
     runs: updatedRun === null ? [] : [updatedRun],
     requests: [retry, answered].filter((request) => request !== null),
-    events: [message, ...named.messages].map((one) => ({
-      at: context.now(),
-      cluster: order.cluster,
-      host,
-      run: order.run,
-      said: one,
-    })),
+    events: [message, ...named.messages]
+      .filter(() => !isRoutineSuccess(order))
+      .map((one) => ({
+        at: context.now(),
+        cluster: order.cluster,
+        host,
+        run: order.run,
+        said: one,
+      })),
   })
   if (order.run !== null) context.state.cache.steps.delete(order.run) // Even a finished run can get a late result.
   await storeReportedTokens(context, order)

@@ -80,18 +80,16 @@ const bringUp = async (): Promise<void> => {
 }
 
 describe("results of a host's scheduled jobs", () => {
-  it("a host's scheduled snapshot result is stored once and emits one event, even if reported twice", async () => {
+  it("a host's scheduled snapshot result is stored once and emits no event, even if reported twice", async () => {
     await bringUp()
     await sendReport({ order: ORDER, attempt: 1, state: 'received' })
     expect(await eventTexts()).toEqual([])
     await sendReport(done)
     await sendReport(done)
     await sendReport({ ...done, order: OrderIdSchema.parse('prune-snapshot-20261120t0000z') })
-    expect(await eventTexts()).toEqual([
-      'home: on node-1, schedule snapshot took the snapshot planned for 2026-11-21T18:00Z',
-      'home: on node-1, schedule snapshot removed its snapshot of 2026-11-20T00:00Z: there are newer good ones',
-    ])
+    expect(await eventTexts()).toEqual([])
     const { coordinator, site } = fixture()
+    expect(coordinator.context.state.scheduledJobs.get(site.hosts[0].id)).toHaveLength(1)
     expect(await readOrder(coordinator.context.db, `${site.hosts[0].id}/${ORDER}/1`)).toMatchObject({
       cluster: 'home',
       kind: 'snapshot.take',

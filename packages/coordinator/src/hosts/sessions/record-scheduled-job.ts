@@ -60,16 +60,18 @@ export const recordScheduledJob = async (
   }
   const name = hostNameOf(context.state, host)
   const message = jobResultMessage(job, name, state)
+  // Snapshots come and go all day, but a cleanup is rare and removes what no backup has.
+  const isRoutine = state.kind === 'done' && job.what !== 'tidy'
   await commit(context, {
     scheduledJobs: [row],
-    events: [{ at: context.now(), cluster: cluster.name, host: name, said: message }],
+    events: isRoutine ? [] : [{ at: context.now(), cluster: cluster.name, host: name, said: message }],
   })
 }
 
-const MESSAGE_CODES = {
-  sched: { done: 'schedule.done', failed: 'schedule.failed' },
-  prune: { done: 'schedule.pruned', failed: 'schedule.prune-failed' },
-  tidy: { done: 'schedule.tidied', failed: 'schedule.tidy-failed' },
+const FAILURE_CODES = {
+  sched: 'schedule.failed',
+  prune: 'schedule.prune-failed',
+  tidy: 'schedule.tidy-failed',
 } as const
 
 /** Lists the snapshots and folders that a cleanup job removed. Empty if the result names none. */
@@ -81,7 +83,7 @@ const removedNamesOf = (state: OrderRow['state']): string => {
 const jobResultMessage = (job: ScheduledJob, host: string, state: OrderRow['state']): Message => {
   const planned = new Date(job.at).toISOString().replace(':00.000Z', 'Z')
   const message = 'message' in state ? state.message : state.kind
-  return createMessage(MESSAGE_CODES[job.what][state.kind === 'done' ? 'done' : 'failed'], {
+  return createMessage(state.kind === 'done' ? 'schedule.tidied' : FAILURE_CODES[job.what], {
     host,
     schedule: job.schedule,
     planned,

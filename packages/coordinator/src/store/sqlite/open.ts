@@ -3,12 +3,24 @@ import { dirname, join } from 'node:path'
 import Database from 'better-sqlite3'
 import { DroverError } from '@drover/protocol'
 import type { OpenedDatabase } from '../db.ts'
+import { isDiskFault } from '../is-disk-fault.ts'
 import { describeNewerDatabase, OLDEST_READER_QUERY } from '../oldest-reader.ts'
 import type { OnCommit } from '../one-connection-driver.ts'
 import { markAsBackup, nativeBindingOption, type SqliteSource, writeSqliteBackup } from './backup.ts'
 import { sqliteDb } from './dialect.ts'
 import { applyMigrations } from './apply-migrations.ts'
 import { MIGRATIONS } from './migrations/index.ts'
+
+/** Shrinks a file that is mostly free pages, because each backup would copy them too. */
+const shrinkIfSparse = (raw: Database.Database): void => {
+  const pagesOf = (pragma: string): number => raw.pragma(pragma, { simple: true }) as number
+  if (pagesOf('freelist_count') <= pagesOf('page_count') / 2) return
+  try {
+    raw.exec('VACUUM; PRAGMA wal_checkpoint(TRUNCATE)')
+  } catch (error) {
+    if (!isDiskFault(error)) throw error
+  }
+}
 
 /** Applies the pending migrations. An existing database is backed up first. */
 const migrateDatabase = async (
@@ -28,6 +40,7 @@ const migrateDatabase = async (
       `${options.file}.before-${String(MIGRATIONS.length)}-${String(options.now)}`,
     )
   applyMigrations(raw)
+  shrinkIfSparse(raw)
 }
 
 export type { OpenedDatabase }

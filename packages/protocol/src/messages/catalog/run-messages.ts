@@ -94,11 +94,12 @@ export const RUN_MESSAGES = {
   'order.abandoned': '{kind} on {host} was abandoned: {why}',
   'order.overtaken':
     '{kind} withdrawn before {host} started it: another membership change has to finish first',
+  // Only earlier releases have stored these two.
   'schedule.done': 'on {host}, schedule {schedule} took the snapshot planned for {planned}',
-  'schedule.failed':
-    "on {host}, schedule {schedule} didn't take the snapshot planned for {planned}: {message}",
   'schedule.pruned':
     'on {host}, schedule {schedule} removed its snapshot of {planned}: there are newer good ones',
+  'schedule.failed':
+    "on {host}, schedule {schedule} didn't take the snapshot planned for {planned}: {message}",
   'schedule.prune-failed':
     "on {host}, schedule {schedule} couldn't remove its snapshot of {planned}: {message}",
   'schedule.tidied': 'on {host}, removed old data that Drover had kept from earlier changes: {names}',

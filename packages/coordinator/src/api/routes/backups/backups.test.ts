@@ -168,6 +168,8 @@ describe('backup upload', () => {
     await put()
     expect((await api('DELETE')).json).toEqual({ deleted: SNAPSHOT.name })
     expect(files()).toEqual([])
+    const events = await readEvents(fixture.coordinator.context.db, 0, 200)
+    expect(events.at(-1)?.said.code).toBe('snapshot.copy-dropped')
     expect((await api('DELETE')).json).toMatchObject({ code: 'copy.unknown' })
   })
 

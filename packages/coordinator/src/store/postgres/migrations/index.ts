@@ -1,5 +1,6 @@
 import { oldestReaderSql } from '../../oldest-reader.ts'
 import { openRunsSql } from '../../open-runs-sql.ts'
+import { ROUTINE_HISTORY_SQL } from '../../routine-history-sql.ts'
 import { runPurposeSql } from '../../run-purpose-sql.ts'
 import { templatesSql } from '../../templates-sql.ts'
 import { tokenCreatorSql } from '../../token-creator-sql.ts'
@@ -18,6 +19,7 @@ export const POSTGRES_MIGRATIONS: readonly { readonly version: number; readonly 
   { version: 13, sql: oldestReaderSql('0.38.0') },
   { version: 14, sql: tokenCreatorSql('text COLLATE "C"') },
   { version: 15, sql: openRunsSql('text COLLATE "C"') },
+  { version: 16, sql: ROUTINE_HISTORY_SQL },
 ]
 
 export const POSTGRES_SCHEMA_VERSION = Math.max(...POSTGRES_MIGRATIONS.map(({ version }) => version))

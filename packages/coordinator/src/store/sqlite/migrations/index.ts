@@ -1,5 +1,6 @@
 import { oldestReaderSql } from '../../oldest-reader.ts'
 import { openRunsSql } from '../../open-runs-sql.ts'
+import { ROUTINE_HISTORY_SQL } from '../../routine-history-sql.ts'
 import { runPurposeSql } from '../../run-purpose-sql.ts'
 import { templatesSql } from '../../templates-sql.ts'
 import { tokenCreatorSql } from '../../token-creator-sql.ts'
@@ -30,4 +31,5 @@ export const MIGRATIONS: readonly string[] = [
   oldestReaderSql('0.38.0'),
   tokenCreatorSql('TEXT'),
   openRunsSql('TEXT'),
+  ROUTINE_HISTORY_SQL,
 ]
