@@ -29,7 +29,7 @@ const GUEST_PACKAGES = 'qemu-system-x86 qemu-system-arm qemu-user-static e2fspro
  * router and a Mac.
  */
 const SLOW_PACKAGES =
-  'pebble docker-registry skopeo vde-switch vde-wirefilter bzip2 libarchive-tools busybox dnsmasq-base mariadb-server-core mariadb-client strace'
+  'pebble docker-registry skopeo vde-switch vde-wirefilter bzip2 libarchive-tools busybox dnsmasq-base mariadb-server-core mariadb-client redis-tools strace'
 
 /** Each option limits the set-up to what one command needs. */
 const SUBSETS = {

@@ -3,7 +3,7 @@ import { globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync }
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { requireRepository } from '../../packages/coordinator/src/backups/volumes/back-up-claim.ts'
+import { requireRepository } from '../../packages/coordinator/src/backups/volumes/back-up-set.ts'
 import { volumesOf } from '../../packages/coordinator/src/backups/volumes/volume-state.ts'
 import { enableInspections } from '../kit/coordinator/inspecting-host.ts'
 import { cacheRestic, passwordOfHome } from '../kit/coordinator/volume-host.ts'

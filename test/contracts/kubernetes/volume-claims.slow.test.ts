@@ -2,6 +2,7 @@
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { setTimeout as delay } from 'node:timers/promises'
 import type { HostWriter } from '@drover/agent'
 import { STEPS } from '@drover/protocol'
 import { describe, expect, it, onTestFinished } from 'vitest'
@@ -61,6 +62,25 @@ describe.runIf(canRunVolumeSite('claims'))('a claim that gets another volume', (
       return world.cluster.helm(['upgrade', '--install', 'notes', folder, ...options])
     }
   }
+
+  it('starts no pod on one restored claim and one that is not, however slow each step is', async () => {
+    const claims = ['index', 'pages']
+    await deploy([...claims.map((name) => claimOf(name)), deploymentOf('wiki', podSpecOf('wiki', claims))])
+    const writeBoth = async (text: string) => {
+      for (const claim of claims) writeFileSync(`${(await placeOf(claim)).folder}/edition`, text)
+    }
+    await writeBoth('monday')
+    await site.apply('volumeBackups: true')
+    await run('volume backup home')
+    await writeBoth('friday')
+    const starts: string[] = []
+    world.cluster.hooks.start = (_pod, folders) =>
+      void starts.push(claims.map((claim) => readFileSync(`${folders[claim]}/edition`, 'utf8')).join(' '))
+    onTestFinished(() => void Object.assign(world.cluster.hooks, { start: undefined }))
+    site.before = ({ kind }) => kind === 'volume.bind' && delay(5000)
+    await run('volume restore home --namespace default --yes --wait')
+    expect([...new Set(starts)]).toEqual(['monday monday'])
+  })
 
   it('is upgraded by Helm after a move, a restore, and the restore of the deleted claim', async () => {
     const upgradeTo = createChart()

@@ -1,4 +1,4 @@
-import { existsSync, rmSync, statfsSync, writeFileSync } from 'node:fs'
+import { appendFileSync, existsSync, rmSync, writeFileSync } from 'node:fs'
 import type { Message } from '@drover/protocol'
 import { expect, it } from 'vitest'
 import { volumesOf, volumeStatesOf } from '../../../packages/coordinator/src/backups/volumes/volume-state.ts'
@@ -10,7 +10,7 @@ import { buildClaim, useVolumeSite } from '../../kit/coordinator/volume-site.ts'
 import { STORAGE } from '../step/volume-cases.ts'
 
 const site = useVolumeSite()
-const { fixture, api, apply, runUntil, volume, findings } = site
+const { fixture, api, apply, runUntil, volume, findings, leaveRoom } = site
 
 const context = () => fixture.coordinator.context
 const volumes = () => [...volumeStatesOf(context().state).values()][0]
@@ -18,11 +18,6 @@ const fileIn = (claim: string, name: string) => `${site.roots['node-2']}${STORAG
 const untilState = (state: string, name = 'data') =>
   runUntil(async () => (await volume(name)).state === state)
 const steps = (kind: string) => fixture.ledger().filter((line) => line.endsWith(kind)).length
-/** Leaves the coordinator's disk this much room above its reserve. */
-const leaveRoom = (bytes: number) => {
-  const { blocks, bsize } = statfsSync(context().dataDir.root)
-  Object.assign(context(), { freeBytes: async () => Math.max(2 ** 28, 0.1 * blocks * bsize) + bytes })
-}
 
 it('a cluster without claims needs no restic, and has no finding about volumes', async () => {
   site.claims.clear()
@@ -104,8 +99,9 @@ it.each([
   async (file, database) => {
     writeFileSync(fileIn('data', file), '17')
     site.hostFreeBytes = 0
+    site.whileReading = () => appendFileSync(fileIn('data', file), '.')
     await apply('')
-    await untilState('saved')
+    await untilState('unreliable')
     expect(await volume()).toMatchObject({
       reason: expect.stringMatching(/^a live copy, because /) as string,
       backups: [{ liveDatabase: database }],

@@ -4,7 +4,7 @@ import { buildClaim, useVolumeSite } from '../../kit/coordinator/volume-site.ts'
 import { STORAGE } from '../step/volume-cases.ts'
 
 const site = useVolumeSite()
-const { fixture, api, apply, runUntil, volume, findings } = site
+const { fixture, apply, runUntil, volume, findings } = site
 
 const storage = () => `${site.roots['node-2']}${STORAGE}`
 const write = (path: string, text: string) => writeFileSync(`${storage()}/${path}`, text)
@@ -61,20 +61,18 @@ it('the mode live removes the shadow copy', async () => {
   expect([shadowCopies(), await findings()]).toEqual([[], []])
 })
 
-it('without room for the copy, the backup is live, says why, and a restore offers the consistent one', async () => {
+it('without room, the shadow copy goes, and the live copy of an idle database is consistent', async () => {
   write('data/PG_VERSION', '17')
   await apply('')
   await untilSaved()
-  const [{ id }] = (await volume()).backups
   site.hostFreeBytes = 149_000_000
   await pass(15)
   await site.awaitIdle()
-  expect([await modesOf(), shadowCopies()]).toEqual([['live', 'pause'], []])
-  expect((await volume()).reason).toContain("less than 15% of its host's disk free")
-  expect(await findings()).toContain('note finding.volume-pause-failed')
-  const plan = await api('POST /api/v1/clusters/home/volumes/restore', { claims: ['shop/data'] })
-  expect(plan.text).toContain('is of one instant')
-  expect(plan.text).toContain(`drover volume restore home shop/data --backup ${String(id)}`)
+  expect([await modesOf(), shadowCopies(), await findings()]).toEqual([['live', 'pause'], [], []])
+  expect((await volume()).backups[0]).toMatchObject({
+    consistent: true,
+    whyLive: expect.stringContaining("less than 15% of its host's disk free") as string,
+  })
 })
 
 it("a deleted claim's backups are reported after a week, and the printed command deletes only the old ones", async () => {

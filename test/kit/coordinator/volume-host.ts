@@ -4,6 +4,7 @@ import { createReadStream, mkdirSync, readdirSync, readFileSync, statSync, write
 import type { AddressInfo } from 'node:net'
 import { dirname, join } from 'node:path'
 import { Readable } from 'node:stream'
+import { setTimeout as delay } from 'node:timers/promises'
 import type { HostWriter } from '@drover/agent'
 import type { Order, OrderReport, TypedOrder } from '@drover/protocol'
 import { copyRepository } from '../../../packages/agent/src/host/real/restic/copy-repository.ts'
@@ -88,6 +89,8 @@ export type VolumeHost = {
   readonly addedBytes?: number
   /** Called before each file of a copy, which it can interrupt by throwing. */
   readonly beforeCopiedFile?: () => void
+  /** Called before each run of restic, as if a pod were writing meanwhile. */
+  readonly whileReading?: () => void
   readonly signal: AbortSignal
   readonly kubernetes?: RealKubernetes | undefined
 }
@@ -117,6 +120,7 @@ const hostFor = ({
   hostFreeBytes,
   addedBytes,
   beforeCopiedFile,
+  whileReading,
   signal,
   kubernetes,
 }: VolumeHost): HostWriter => {
@@ -143,13 +147,16 @@ const hostFor = ({
       },
     },
     restic: {
-      run: (command) =>
-        restic === null
+      run: async (command) => {
+        // File times are coarse.
+        if (whileReading !== undefined) await delay(20).then(whileReading)
+        return restic === null
           ? runFakeRestic({ root, addedBytes }, served(command))
           : runRestic(
               { root, kubectl: kubernetes?.kubectl ?? kubectlWith(kubectlFilter), signal, orderCheckMs: 500 },
               served(command),
-            ),
+            )
+      },
       copy: (copy) =>
         copyRepository(root, { ...served(copy), onProgress: beforeCopiedFile ?? copy.onProgress }, signal),
     },

@@ -1,4 +1,4 @@
-import { mkdirSync, readdirSync } from 'node:fs'
+import { mkdirSync, readdirSync, statfsSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Order } from '@drover/protocol'
@@ -54,6 +54,7 @@ const initialState = () => ({
   hostFreeBytes: undefined as number | undefined,
   addedBytes: 0,
   beforeCopiedFile: undefined as (() => void) | undefined,
+  whileReading: undefined as (() => void) | undefined,
   /** Steps of this kind report their progress, and never end. */
   hanging: null as { readonly kind: string; readonly detail: () => string } | null,
   /** Called before a host runs a step. */
@@ -159,6 +160,12 @@ const actionsOf = (site: Site) => {
     volume,
     runUntil: (condition: () => unknown) => runUntil(site, condition),
     setClaim: (claim: Claim) => setClaim(site, claim),
+    /** Leaves the coordinator's disk this much room above its reserve. */
+    leaveRoom: (bytes: number): void => {
+      const { context } = fixture.coordinator
+      const { blocks, bsize } = statfsSync(context.dataDir.root)
+      Object.assign(context, { freeBytes: async () => Math.max(2 ** 28, 0.1 * blocks * bsize) + bytes })
+    },
     /** Makes a host's Drover agent count as that of an earlier release. */
     setCapability: (name: string, capability: number): void => {
       const { hosts } = fixture.coordinator.context.state

@@ -32,6 +32,8 @@ export type OwnSchedule = { readonly intervalMs: number; readonly cost: number }
 
 export type VolumeSequence = Counts & {
   readonly ownSchedule: OwnSchedule | null
+  /** One pod writes both claims. */
+  readonly isSet: boolean
   readonly seed: number
   readonly events: readonly VolumeEvent[]
 }
@@ -73,6 +75,7 @@ export const drawSequence = (seed: number, length = 16): VolumeSequence => {
     )
   return {
     seed,
+    isSet: seed % 4 === 2,
     ...counts(),
     events: Array.from({ length }, () => pick(wait, wait, change, change, fault, fault, use)()),
     ownSchedule: seed % 3 === 0 ? { intervalMs: pick(5, 15, 60) * 60_000, cost: pick(0, 0.01, 0.2) } : null,

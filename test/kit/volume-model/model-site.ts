@@ -37,7 +37,6 @@ import { Witness } from './witness.ts'
 
 const CLAIMS: readonly ClaimName[] = ['data', 'logs']
 const HOSTS: readonly HostName[] = ['node-1', 'node-2']
-const MODES = { data: 'live', logs: 'stop' } as const
 const MAX_STEPS = 200
 /** How many intervals of an own schedule pass one by one in each wait. */
 const SHORT_WAITS = 6
@@ -58,6 +57,7 @@ class ModelSite {
   private readonly witness: Witness
   private readonly spec: ModelSpec
   private readonly ownSchedule: OwnSchedule | null
+  private readonly isSet: boolean
   private readonly random: () => number
   private coordinator: ModelCoordinator
   /** The coordinator's host, which isn't chosen for a copy. */
@@ -71,6 +71,7 @@ class ModelSite {
   constructor(sequence: VolumeSequence) {
     const { keep, keepDaily } = sequence
     this.ownSchedule = sequence.ownSchedule
+    this.isSet = sequence.isSet
     this.spec = new ModelSpec({ keep, keepDaily })
     this.witness = new Witness(this.catalog, this.stores, { keep, keepDaily })
     this.random = seededRandom(sequence.seed + 1)
@@ -88,8 +89,16 @@ class ModelSite {
     return this.witness.realNow + this.clockError
   }
 
+  private modeOf(claim: ClaimName): 'live' | 'stop' {
+    return claim === 'logs' && !this.isSet ? 'stop' : 'live'
+  }
+
+  private setOf(claim: ClaimName): readonly ClaimName[] {
+    return this.isSet ? CLAIMS : [claim]
+  }
+
   private scheduleOf(claim: ClaimName) {
-    const own = claim === 'data' ? this.ownSchedule : null
+    const own = this.setOf(claim).includes('data') ? this.ownSchedule : null
     return {
       cost: own?.cost ?? 0,
       schedule: own === null ? undefined : 'own',
@@ -102,7 +111,7 @@ class ModelSite {
     if (this.spec.isOff) return null
     const totals = { spent: this.coordinator.spent, claims: CLAIMS.length }
     return dueTimeOf(this.coordinator.historyOf(claim), {
-      mode: MODES[claim],
+      mode: this.modeOf(claim),
       volume: this.volumes[claim].name,
       now: this.now,
       nextTimeAfter: () => nextBackupOf(this.coordinator.historyOf(claim), this.scheduleOf(claim), totals).at,
@@ -124,7 +133,7 @@ class ModelSite {
     const claims = CLAIMS.map((name) => ({
       name,
       history: coordinator.historyOf(name),
-      mode: MODES[name],
+      mode: this.modeOf(name),
       retention: this.spec.retention,
       dueAt: this.dueTimeOf(name),
       isRequested: coordinator.requested.has(name) && !this.spec.isOff,
@@ -163,7 +172,7 @@ class ModelSite {
   private hang(work: VolumeWork<ModelBackup>): void {
     const { coordinator } = this
     const claim = work.kind === 'backup' ? (work.claim as ClaimName) : null
-    const isStopped = claim !== null && MODES[claim] === 'stop'
+    const isStopped = claim !== null && this.modeOf(claim) === 'stop'
     this.advance(hangUntilEnded(this.now, isStopped))
     this.count('hang')
     if (claim === null)
@@ -176,14 +185,27 @@ class ModelSite {
   }
 
   private backUp(claim: ClaimName): void {
-    const { coordinator, catalog, now } = this
-    if (MODES[claim] === 'stop' && coordinator.copies['node-2'].running !== null)
+    const { coordinator, now } = this
+    if (this.modeOf(claim) === 'stop' && coordinator.copies['node-2'].running !== null)
       throw new BrokenPromise('a stopped workload waits behind a copy')
-    coordinator.requested.delete(claim)
-    if (this.limits.disk <= 0 || this.offline.has('node-2')) return this.failBackup(claim, 0)
-    coordinator.failures.delete(claim)
+    const claims = this.setOf(claim)
+    for (const one of claims) coordinator.requested.delete(one)
+    if (this.limits.disk <= 0 || this.offline.has('node-2')) {
+      for (const one of claims) this.failBackup(one, 0)
+      return
+    }
     this.unasked[claim] += 1
     if (this.unasked[claim] > 2) throw new BrokenPromise(`${claim} is backed up again and again`)
+    const set = this.isSet ? { id: this.catalog.name('set'), claims } : undefined
+    const isRequested = claims.every((one) => isAheadOfSchedule(this.dueTimeOf(one), now))
+    const budget = coordinator.spend(this.scheduleOf(claim).cost, now)
+    for (const one of claims) this.store(one, { set, isRequested, budget })
+  }
+
+  private store(claim: ClaimName, { set, isRequested, budget }: Partial<ModelBackup>): void {
+    const { coordinator, catalog, now } = this
+    coordinator.failures.delete(claim)
+    if (set !== undefined) this.count('set')
     const { store } = coordinator.disk
     const { name: volume, chunks, bytes } = this.volumes[claim]
     const known = catalog.chunksIn(catalog.indexedPacks(store))
@@ -191,17 +213,15 @@ class ModelSite {
     if (added.length > 0) catalog.addIndex(store, [catalog.addPack(store, added)])
     const snapshot = catalog.name('snapshots')
     store.add(snapshot)
-    const dueAt = this.dueTimeOf(claim)
-    const isRequested = isAheadOfSchedule(dueAt, now)
-    const subject = { snapshot, claim, volume, bytes }
-    const backup = { ...subject, chunks, claimUid: volume, at: now, mode: MODES[claim], isRequested }
+    const subject = { snapshot, claim, volume, bytes, set, isRequested }
+    const backup = { ...subject, chunks, claimUid: volume, at: now, mode: this.modeOf(claim) }
     const history = coordinator.historyOf(claim)
     const { cost, ...schedule } = this.scheduleOf(claim)
-    const stamp = { ...scheduleStampFor(backup, history, schedule), budget: coordinator.spend(cost, now) }
+    const stamp = { ...scheduleStampFor(backup, history, schedule), budget }
     const isExtra = stamp.isExtra === true
     if (isExtra) this.count('extra')
     coordinator.record({ ...backup, ...stampFor(backup, history, this.epoch), ...stamp })
-    this.witness.seeBackup(coordinator, { ...subject, isRequested: dueAt > now, isExtra, cost })
+    this.witness.seeBackup(coordinator, { ...subject, isExtra, cost })
   }
 
   private carryOut(work: VolumeWork<ModelBackup>): void {

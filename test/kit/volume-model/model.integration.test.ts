@@ -18,6 +18,7 @@ it('300 sequences of faults lose no volume backup, and include every kind of wor
     'records',
     'remove',
     'repair',
+    'set',
     'update',
   ])
 })

@@ -12,6 +12,7 @@ export type MadeBackup = RealTime & {
   readonly claim: ClaimName
   readonly volume: string
   readonly bytes: number
+  readonly set: { readonly id: string } | undefined
   /** None was due. */
   readonly isRequested: boolean
   /** Only the claim's own schedule has called for it. */

@@ -1,4 +1,5 @@
 // Records what really happens to a model site, and checks the promises against it.
+import { defaultBackupsOf } from '../../../packages/coordinator/src/core/volumes/default-backups.ts'
 import { backupBeforeLoss } from '../../../packages/coordinator/src/core/volumes/shrinking.ts'
 import { type ClaimName, type Counts, DAY_MS, type HostName } from './events.ts'
 import type { ModelCoordinator } from './model-coordinator.ts'
@@ -15,7 +16,7 @@ import {
 
 type NewBackup = Pick<
   MadeBackup,
-  'snapshot' | 'claim' | 'volume' | 'bytes' | 'isRequested' | 'isExtra' | 'cost'
+  'snapshot' | 'claim' | 'volume' | 'bytes' | 'set' | 'isRequested' | 'isExtra' | 'cost'
 >
 
 export class Witness {
@@ -116,9 +117,23 @@ export class Witness {
     }
   }
 
+  /** Unless a disk has lost files, a set is deleted as a whole, and a restore takes a whole one. */
+  private checkSets(coordinator: ModelCoordinator): void {
+    if (this.losses > 0) return
+    for (const [id, own] of Map.groupBy(coordinator.backups, ({ set }) => set?.id))
+      if (id !== undefined && own.length < 2) throw new BrokenPromise(`only ${own[0].claim} is left of ${id}`)
+    const chosen = defaultBackupsOf(
+      Map.groupBy(coordinator.backups, ({ claim }) => claim),
+      new Set(),
+    )
+    if (chosen.get('data')?.set?.id !== chosen.get('logs')?.set?.id)
+      throw new BrokenPromise('a restore mixes two sets')
+  }
+
   checkPromises(coordinator: ModelCoordinator): void {
     const existing = this.existing(coordinator)
     this.checkListed(coordinator, existing)
+    this.checkSets(coordinator)
     for (const made of Object.values(this.made)) {
       const gone = made.filter((one) => !one.isDestroyed && !one.isExpired && !existing.has(one.snapshot))
       if (gone.length === 0) continue

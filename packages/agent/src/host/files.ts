@@ -21,9 +21,14 @@ export type FoundFile = {
   readonly bytes: number
   /** Without its holes, and divided among its hard links. */
   readonly storedBytes: number
+  /** When its content or its attributes last changed, which no program can set back. */
+  readonly changedMs: number
   /** Reads the first bytes as Latin-1. Returns '' once the search has read its maximum of files. */
   readonly readStart: (bytes: number) => string
 }
+
+/** `extended`: a file has grown, or its holes were filled, and it still has all the data that it had. */
+export type DataChange = 'extended' | 'overwritten' | 'removed'
 
 export type FilesReader = {
   /**
@@ -40,13 +45,18 @@ export type FilesReader = {
   readonly list: (path: AbsolutePath) => Promise<readonly string[] | null>
   /**
    * Returns the first result of `identify` for the regular files below a folder that an untrusted process may
-   * be changing. It follows no symlink, opens no special file, skips what it can't read, and gives up on a
-   * huge tree. The path must have no symlink in it.
+   * be changing. It follows no symlink, opens no special file, and skips what it can't read or what is over
+   * 200 folders deep. The path must have no symlink in it.
    */
   readonly search: (
     folder: AbsolutePath,
     identify: (file: FoundFile) => string | null,
   ) => Promise<string | null>
+  /**
+   * Reads a file that `search` has found, as carefully. The returned function says what has happened to the
+   * file's data since, or returns null if nothing has.
+   */
+  readonly watchData: (folder: AbsolutePath, path: string) => Promise<() => Promise<DataChange | null>>
   readonly readLink: (path: AbsolutePath) => Promise<string | null>
   /** Resolves all symlinks in a path. Returns null if it doesn't exist. */
   readonly realPath: (path: AbsolutePath) => Promise<AbsolutePath | null>

@@ -76,13 +76,20 @@ export type RepositoryCopy = {
 
 export type CopyContents = ReturnType<typeof contentsOfCopy>
 
-/** A copy of a volume as of one instant, for restic to read. */
-export type ShadowCopy = {
+export type ShadowFolder = {
   readonly volume: AbsolutePath
   /** Its parent folder belongs to this copy alone, and only root may enter it. */
   readonly copy: AbsolutePath
   /** The subfolders that stay empty in the copy. */
   readonly skipped: readonly string[]
+}
+
+/** A copy of a volume as of one instant, for restic to read. */
+export type ShadowCopy = ShadowFolder & {
+  /** The volumes that are copied at the same instant. */
+  readonly others?: readonly ShadowFolder[]
+  /** The UIDs of the pods to pause, besides those for which the kubelet has mounted a volume. */
+  readonly pods?: readonly string[]
   /** The longest pause. */
   readonly limitMs: number
   readonly reserveBytes: number

@@ -20,8 +20,10 @@ const followBackups = (io: Io, name: string, queued: readonly string[]): Promise
     },
   })
 
+const BACKED_UP: readonly Volume['state'][] = ['saved', 'shrunk', 'unreliable']
+
 const describeResult = ({ name, state, reason, backups: [newest] }: Volume): string =>
-  (state === 'saved' || state === 'shrunk') && newest !== undefined
+  BACKED_UP.includes(state) && newest !== undefined
     ? `backed up ${name} as ${newest.id}: ${formatSize(newest.bytes)}, of which ${formatSize(newest.addedBytes)} were sent${reason === null ? '' : `; ${reason}`}`
     : `${name} wasn't backed up: ${reason ?? state}`
 
@@ -47,9 +49,14 @@ export const describeVolumeBackups = (volumes: readonly Volume[]): string =>
   sanitizeLines(volumes.length === 0 ? ['There is no claim to back up.'] : volumes.map(describeResult))
 
 export const throwOnUnsavedVolumes = (name: string, volumes: readonly Volume[]): void => {
-  if (volumes.some(({ state }) => state !== 'saved' && state !== 'shrunk'))
+  if (volumes.some(({ state }) => !BACKED_UP.includes(state)))
     throw new CliError(1, 'not every volume was backed up', {
       remedy: 'Fix the cause, then run this command again.',
+    })
+  const unreliable = volumes.find(({ state }) => state === 'unreliable')
+  if (unreliable !== undefined)
+    throw new CliError(1, `the application of ${unreliable.name} may not restore from this backup`, {
+      remedy: `See what to do with drover status ${name}`,
     })
   const shrunk = volumes.find(({ state }) => state === 'shrunk')
   if (shrunk !== undefined)

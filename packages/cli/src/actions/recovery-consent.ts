@@ -4,6 +4,7 @@ import { claimsStartingEmpty, formatNameList } from '@drover/protocol/summary'
 import type { Command } from 'commander'
 import type { RouteInput } from '@drover/protocol/routes'
 import { nullOnCliError } from '../cli-error.ts'
+import { claimArgument } from '../input/arguments.ts'
 import { isYes } from '../input/confirm.ts'
 import type { Io } from '../io.ts'
 import { renderRecoveryReport } from '../render/resources/recovery.ts'
@@ -11,6 +12,7 @@ import { renderRecoveryReport } from '../render/resources/recovery.ts'
 export type ConsentOptions = {
   readonly yes?: boolean
   readonly startEmpty?: boolean
+  readonly withoutBackup?: string[]
   readonly endHold?: boolean
 }
 
@@ -21,6 +23,11 @@ export const addConsentOptions = (command: Command): Command =>
     .option(
       '--start-empty',
       "in a recovery, give the claims without a backup empty volumes; --yes alone doesn't",
+    )
+    .option(
+      '--without-backup <claim>',
+      'in a recovery, give this claim an empty volume instead of its backup, as for a replica; repeatable',
+      (text: string, before: readonly string[] | undefined) => [...(before ?? []), claimArgument(text)],
     )
     .option(
       '--end-hold',
@@ -74,10 +81,15 @@ export const askForConsent = async (
   { cluster, recovery }: { readonly cluster: string; readonly recovery: PlannedRecovery },
   options: ConsentOptions,
 ): Promise<Consent> => {
-  const empty = claimsStartingEmpty(recovery)
+  const { withoutBackup: emptyClaims } = options
+  const empty = claimsStartingEmpty(recovery).filter((claim) => emptyClaims?.includes(claim) !== true)
   const question = `Start ${formatNameList(empty, 20)} with no data?`
   const startEmpty =
     empty.length > 0 && (await agrees(io, question, { ...options, given: options.startEmpty }))
   const endHold = await askToEndHold(io, options, { cluster, hosts: recovery.hosts })
-  return { ...(startEmpty && { startEmpty }), ...(endHold !== undefined && { endHold }) }
+  return {
+    ...(startEmpty && { startEmpty }),
+    ...(emptyClaims && { emptyClaims }),
+    ...(endHold !== undefined && { endHold }),
+  }
 }

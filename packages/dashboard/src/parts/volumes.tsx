@@ -18,7 +18,7 @@ const rowOf = (
   cells: () => [
     name,
     [
-      ['failed', 'shrunk', 'lost'].includes(state) && <StatusIcon is="lost" />,
+      ['failed', 'shrunk', 'unreliable', 'lost'].includes(state) && <StatusIcon is="lost" />,
       reason === null ? state : `${state}: ${reason}`,
     ],
     newest === undefined ? 'none' : <Time at={newest.at} />,

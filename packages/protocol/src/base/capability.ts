@@ -17,6 +17,8 @@ export const SELF_UPDATE_CAPABILITY = 8
 export const Capability = {
   /** From level 30 (0.38.0), it reports the ports that a new firewall has to keep open. */
   safeDefaults: 30,
+  /** From level 31 (0.40.0), it backs up and binds the claims of a pod together, and watches their files. */
+  backupSets: 31,
 } as const
 
 /** The capability level of this build's Drover agent. */

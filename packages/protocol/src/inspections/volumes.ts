@@ -7,6 +7,7 @@ export const CLAIMS = {
     after: z.string().max(400),
     only: claimRefSchema().nullable(),
     mounts: z.literal(true).optional(),
+    writers: z.literal(true).optional(),
   }),
   report: z.strictObject({
     claims: z.array(claimSchema()),

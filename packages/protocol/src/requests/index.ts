@@ -72,6 +72,7 @@ const volumeItemSchema = () =>
       .enum(['new', 'existing'])
       .optional()
       .describe("instead of a folder, `host` fills a new volume of the claim's class, or the claim's own"),
+    set: z.string().optional().describe('the claims with the same value are bound in one step'),
     isLost: z.literal(true).optional().describe('the claim has no data that a failure could keep'),
     isPartial: z.literal(true).optional().describe('`volume` exists, and has a partly loaded dump'),
   })

@@ -100,7 +100,10 @@ const VolumeSettingsSchema = z.strictObject({
     .describe('leave out the contents of folders that have a CACHEDIR.TAG'),
   databases: z
     .strictObject({
-      mode: z.enum(['pause', 'live']).default('pause').describe('as for a claim'),
+      mode: z
+        .enum(['pause', 'live'])
+        .default('pause')
+        .describe('as for a claim; it also applies to any claim whose files are changing'),
       ...CLAIM_SETTINGS,
       schedule: ClaimScheduleSchema.describe(
         `when they are backed up; default: volumeBackups.schedule, or else ${DATABASE_SCHEDULE}`,

@@ -182,6 +182,11 @@ export const ApproveBodySchema = z.strictObject({
     .literal(true)
     .optional()
     .describe('in a recovery, for an admin: the claims with the outcome `empty` get empty volumes'),
+  emptyClaims: z
+    .array(z.string().max(317))
+    .max(1000)
+    .optional()
+    .describe('in a recovery, for an admin: lost claims that get empty volumes instead of their backups'),
   endHold: z
     .string()
     .regex(/^[0-9a-f]{64}$/)

@@ -23,6 +23,8 @@ export const STEP_CAPABILITIES: Readonly<Partial<Record<StepKind, StepCapability
   'k3s.start': { required: { keepsBinary: Capability.safeDefaults } },
   'k3s.uninstall': { optional: { keptSnapshots: Capability.safeDefaults } },
   'snapshot.tidy': { required: { oldDatastores: Capability.safeDefaults } },
+  'volume.backup': { optional: { set: Capability.backupSets } },
+  'volume.bind': { optional: { others: Capability.backupSets } },
 }
 
 /** True for the only steps that a Drover agent below the floor gets. */

@@ -17,9 +17,10 @@ export const claimOutcomeSchema = () =>
         consistent: z
           .strictObject({ id: z.string(), at: TimeSchema })
           .optional()
-          .describe('if it is a live copy because its pause failed: the newest consistent backup'),
+          .describe('if it is inconsistent: the newest consistent backup'),
       })
       .optional(),
+    skipsBackup: z.literal(true).optional().describe('the approval has chosen that it starts empty'),
     reason: z.string().optional().describe("why the outcome is unknown, or why it hasn't happened"),
     result: z
       .enum(['done', 'left'])

@@ -66,6 +66,8 @@ export const claimSchema = () =>
      */
     pods: z.int().min(0),
     barePod: z.string().max(253).nullable(),
+    /** The UIDs of those pods that may write to it, if the inspection has asked for them. */
+    writers: z.array(z.string().max(64)).optional(),
   })
 export type Claim = z.infer<ReturnType<typeof claimSchema>>
 

@@ -9,7 +9,7 @@ export const pauseResultSchema = () =>
         .array(z.string().max(400))
         .max(5)
         .exactOptional()
-        .describe('the largest of the folders that were read after the pause'),
+        .describe('before 0.40.0: the largest of the folders that were read after the pause'),
     }),
     z.strictObject({
       obstacle: z.enum(['too-long', 'no-room', 'other-writer', 'failed', 'old-agent']),

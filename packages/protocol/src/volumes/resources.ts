@@ -7,6 +7,7 @@ const VOLUME_STATES = [
   'pending',
   'failed',
   'shrunk',
+  'unreliable',
   'lost',
   'deleted',
   'excluded',
@@ -27,6 +28,11 @@ const VolumeBackupSchema = z.strictObject({
     .nullable()
     .optional()
     .describe('the database whose files were copied while it ran; such a copy may not restore'),
+  consistent: z
+    .boolean()
+    .optional()
+    .describe("false: files were rewritten while it read them; absent: they weren't watched"),
+  together: z.array(z.string()).readonly().optional().describe('the claims of its set, if it has several'),
   pauseMs: z.int().min(0).optional().describe('for the mode pause: how long the pods were paused'),
   whyLive: z.string().optional().describe("why it is a live copy, although the spec's mode was pause"),
 })
@@ -37,19 +43,14 @@ const VolumeSchema = z
     state: z
       .enum(VOLUME_STATES)
       .describe(
-        "pending: it awaits its first backup; shrunk: its newest backup is far smaller than the last full one; lost: the claim exists, and its data doesn't; deleted: only backups are left",
+        "pending: it awaits its first backup; shrunk: its newest backup is far smaller than the last full one; unreliable: its application may not restore from its newest backup; lost: the claim exists, and its data doesn't; deleted: only backups are left",
       ),
     reason: z.string().nullable(),
     host: z.string().nullable(),
     mode: z.enum(BACKUP_MODES).nullable(),
     progress: z.string().nullable().describe('set while its backup is queued or running'),
     backups: z.array(VolumeBackupSchema).readonly().describe('newest first'),
-    defaultBackup: z
-      .string()
-      .optional()
-      .describe(
-        'the ID of the backup that a restore takes: the newest, or the last full one if it has shrunk',
-      ),
+    defaultBackup: z.string().optional().describe('the ID of the backup that a restore takes'),
   })
   .meta({ id: 'Volume' })
 export type Volume = z.infer<typeof VolumeSchema>
@@ -118,7 +119,7 @@ export type BackupFiles = z.infer<typeof BackupFilesSchema>
 export const VolumeRestoreSchema = VolumeSelectionSchema.extend({
   lost: z.literal(true).optional().describe('only the claims whose data is lost'),
   backup: BackupIdSchema.optional().describe(
-    'for one claim; default: the newest, or the last full one if the claim has shrunk',
+    "of one of the claims; the others get theirs of the same set. Default: each claim's defaultBackup",
   ),
   as: objectNameSchema().optional().describe('for one claim: a new claim beside it gets the data'),
   into: objectNameSchema()

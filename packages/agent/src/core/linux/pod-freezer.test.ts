@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { guardScriptsOf, podFreezerOf } from './pod-freezer.ts'
-import { hasMountedFolder } from './proc.ts'
+import { findMountsOfFolder } from './proc.ts'
 
 const UID = '0b1c2d3e-1111-2222-3333-444455556666'
 const SLICE = `/kubepods.slice/kubepods-burstable.slice/kubepods-burstable-pod${UID.replaceAll('-', '_')}.slice`
@@ -16,7 +16,7 @@ it.each([
   [`0::/$(reboot)/pod${UID}/1f\n`, undefined],
   ['', undefined],
 ])('a process in %j is paused through %s', (cgroups, control) => {
-  expect(podFreezerOf(cgroups)?.control).toBe(control)
+  expect([podFreezerOf(cgroups)?.control, podFreezerOf(cgroups)?.pod]).toEqual([control, control && UID])
 })
 
 it('a guard thaws what it has frozen when the time is up', () => {
@@ -40,9 +40,9 @@ it.each([
   ['8:1', '/my\\040db', '/my db', true],
   ['8:3', '/', '/mnt/whole', true],
 ])('a mount of %s %s is in the volume %s: %s', (...[device, root, folder, expected]) => {
-  expect(hasMountedFolder(mount(device, root, '/data'), HOST, folder)).toBe(expected)
+  expect(findMountsOfFolder(mount(device, root, '/data'), HOST, folder)).toEqual(expected ? ['/data'] : [])
 })
 
 it("no container has a folder that the host's mounts don't explain", () => {
-  expect(hasMountedFolder(mount('8:1', '/', '/'), '', '/db')).toBe(false)
+  expect(findMountsOfFolder(mount('8:1', '/', '/'), '', '/db')).toEqual([])
 })

@@ -6,6 +6,8 @@
  */
 export type Freezer = {
   readonly version: 1 | 2
+  /** The pod's UID. */
+  readonly pod: string
   readonly control: string
   readonly freeze: string
   readonly thaw: string
@@ -14,20 +16,30 @@ export type Freezer = {
 }
 
 /** Both cgroup drivers name a pod's cgroup after its UID. A pod that runs pods itself has more below. */
-const POD_CGROUP = /^(?:\/[\w.-]+)*?\/(?:[\w-]+-)?pod[\da-f_-]{32,36}(?:\.slice)?(?=\/|$)/
+const POD_CGROUP = /^(?:\/[\w.-]+)*?\/(?:[\w-]+-)?pod([\da-f_-]{32,36})(?:\.slice)?(?=\/|$)/
 
 /** Takes a process's /proc/PID/cgroup. Returns null unless the process is in a pod. */
 export const podFreezerOf = (cgroups: string): Freezer | null => {
   const v1 = /^\d+:freezer:(.*)$/m.exec(cgroups)?.[1]
-  const [pod] = POD_CGROUP.exec(v1 ?? /^0::(.*)$/m.exec(cgroups)?.[1] ?? '') ?? []
-  if (pod === undefined) return null
+  const [group, uid = ''] = POD_CGROUP.exec(v1 ?? /^0::(.*)$/m.exec(cgroups)?.[1] ?? '') ?? []
+  if (group === undefined) return null
+  const pod = uid.replaceAll('_', '-')
   if (v1 !== undefined) {
-    const state = `/sys/fs/cgroup/freezer${pod}/freezer.state`
-    return { version: 1, control: state, freeze: 'FROZEN', thaw: 'THAWED', status: state, frozen: 'FROZEN' }
+    const state = `/sys/fs/cgroup/freezer${group}/freezer.state`
+    return {
+      version: 1,
+      pod,
+      control: state,
+      freeze: 'FROZEN',
+      thaw: 'THAWED',
+      status: state,
+      frozen: 'FROZEN',
+    }
   }
-  const folder = `/sys/fs/cgroup${pod}`
+  const folder = `/sys/fs/cgroup${group}`
   return {
     version: 2,
+    pod,
     control: `${folder}/cgroup.freeze`,
     freeze: '1',
     thaw: '0',

@@ -84,16 +84,16 @@ export const findMountOfPath = (mountinfo: string, path: string): Mount | null =
   return containing.findLast((mount) => mount.point.length === longest) ?? null
 }
 
-/** Whether a container has mounted one of the host's folders, or a part of it. Takes both mountinfo files. */
-export const hasMountedFolder = (container: string, host: string, folder: string): boolean => {
+/** Returns where a process has one of the host's folders mounted, or a part of it. Takes both mountinfo files. */
+export const findMountsOfFolder = (process: string, host: string, folder: string): readonly string[] => {
   const own = findMountOfPath(host, folder)
-  if (own === null) return false
+  if (own === null) return []
   const inFilesystem = `${own.root}/${folder.slice(own.point.length)}`
     .replaceAll(/\/+/g, '/')
     .replace(/(?<=.)\/$/, '')
-  return parseMounts(container).some(
-    ({ device, root }) => device === own.device && containsPath(inFilesystem, root),
-  )
+  return parseMounts(process)
+    .filter(({ device, root }) => device === own.device && containsPath(inFilesystem, root))
+    .map(({ point }) => point)
 }
 
 const containsPath = (point: string, path: string): boolean =>

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { ClaimPodSchema, describeClaim, PvcSchema, PvSchema } from './claims.ts'
+import { describeClaim, PvcSchema, PvSchema, WritingPodSchema } from './claims.ts'
 
 const nodes = ['one', 'two'].map((name) => ({
   name,
@@ -7,7 +7,7 @@ const nodes = ['one', 'two'].map((name) => ({
 }))
 const pvc = PvcSchema.parse({ metadata: { namespace: 'shop', name: 'data' }, spec: {} })
 const podOn = (nodeName: string) =>
-  ClaimPodSchema.parse({
+  WritingPodSchema.parse({
     metadata: { namespace: 'shop', name: nodeName },
     spec: { nodeName, volumes: [{ name: 'data', persistentVolumeClaim: { claimName: 'data' } }] },
   })
@@ -45,4 +45,17 @@ it.each([
   const pv = PvSchema.parse({ metadata: { name: 'pv' }, spec })
   const mountOf = (mounts?: true) => describeClaim(pvc, pv, { nodes, pods: [], mounts }).volume?.mount
   expect([mountOf(true)?.isShared, mountOf()]).toEqual([isShared, undefined])
+})
+
+it("a claim's writers are the pods that mount it writable", () => {
+  const podOf = (uid: string, mount: object, source: object = {}) =>
+    WritingPodSchema.parse({
+      metadata: { namespace: 'shop', name: uid, uid },
+      spec: {
+        containers: [{ volumeMounts: [{ name: 'own', ...mount }] }],
+        volumes: [{ name: 'own', persistentVolumeClaim: { claimName: 'data', ...source } }],
+      },
+    })
+  const pods = [podOf('a', {}), podOf('b', { readOnly: true }), podOf('c', {}, { readOnly: true })]
+  expect(describeClaim(pvc, undefined, { nodes, pods, writers: true }).writers).toEqual(['a'])
 })

@@ -62,6 +62,40 @@ export const ClaimPodSchema = WorkloadPodSchema.extend({
 })
 export type ClaimPod = z.infer<typeof ClaimPodSchema>
 
+const ContainersSchema = z
+  .array(
+    z.object({
+      volumeMounts: z.array(z.object({ name: z.string(), readOnly: z.boolean().optional() })).default([]),
+    }),
+  )
+  .default([])
+
+/** A pod, with what says which of its claims it may write to. */
+export const WritingPodSchema = ClaimPodSchema.extend({
+  spec: ClaimPodSchema.shape.spec.extend({
+    containers: ContainersSchema,
+    initContainers: ContainersSchema,
+    volumes: z
+      .array(
+        z.object({
+          name: z.string().default(''),
+          persistentVolumeClaim: z
+            .object({ claimName: z.string().default(''), readOnly: z.boolean().optional() })
+            .optional(),
+        }),
+      )
+      .default([]),
+  }),
+})
+type WritingPod = z.infer<typeof WritingPodSchema>
+
+const mayWriteTo = ({ spec }: WritingPod, claim: string): boolean =>
+  [...spec.containers, ...spec.initContainers]
+    .flatMap(({ volumeMounts }) => volumeMounts)
+    .filter(({ readOnly }) => readOnly !== true)
+    .map(({ name }) => spec.volumes.find((volume) => volume.name === name)?.persistentVolumeClaim)
+    .some((source) => source?.claimName === claim && source.readOnly !== true)
+
 export const usesClaim = ({ metadata, spec }: ClaimPod, { namespace, name }: ClaimRef): boolean =>
   metadata.namespace === namespace &&
   spec.volumes.some((one) => one.persistentVolumeClaim?.claimName === name)
@@ -70,10 +104,12 @@ export const hasEnded = ({ status: { phase } }: ClaimPod): boolean =>
   phase === 'Succeeded' || phase === 'Failed'
 
 type PodsAndNodes = {
-  readonly pods: readonly ClaimPod[]
+  readonly pods: readonly WritingPod[]
   readonly nodes: readonly PlacementNode['metadata'][]
   /** A coordinator before 0.35.0 refuses a report with mounts. */
   readonly mounts?: true | undefined
+  /** And one before 0.40.0 refuses a report with writers. */
+  readonly writers?: true | undefined
 }
 
 const onlyOf = (names: readonly string[]): string | undefined =>
@@ -138,6 +174,8 @@ const volumeOf = (pv: Pv, surroundings: PodsAndNodes): Claim['volume'] => {
 }
 
 const MAX_METADATA_CHARS = 4_000
+/** A host runs at most 110 pods by default. Only a shared volume has more, and it belongs to no set. */
+const MAX_WRITERS = 110
 
 /** Keeps the shortest entries that fit, so that no claim can make a report too large. */
 const entriesWithinSizeLimit = (entries: readonly (readonly [string, string])[]): Record<string, string> => {
@@ -158,6 +196,9 @@ export const describeClaim = (
   { pods, ...others }: PodsAndNodes,
 ): Claim => {
   const users = pods.filter((pod) => usesClaim(pod, metadata) && !hasEnded(pod))
+  const writers = users
+    .filter((pod) => mayWriteTo(pod, metadata.name))
+    .flatMap((pod) => pod.metadata.uid ?? [])
   return {
     template: {
       namespace: metadata.namespace,
@@ -176,5 +217,6 @@ export const describeClaim = (
     volume: pv === undefined ? null : volumeOf(pv, { ...others, pods: users }),
     pods: users.length,
     barePod: users.find((pod) => controllerOf(pod) === undefined)?.metadata.name ?? null,
+    ...(others.writers && { writers: writers.slice(0, MAX_WRITERS) }),
   }
 }

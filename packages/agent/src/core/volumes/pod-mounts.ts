@@ -18,6 +18,10 @@ const podMountsIn = (points: readonly string[]): readonly PodMount[] =>
     return isVolume ? [{ path, pod, name, isMarker: kind === 'empty-dir' }] : []
   })
 
+/** Returns the UIDs of the pods for which the kubelet has made these mounts. */
+export const podsOfMounts = (points: readonly string[]): readonly string[] =>
+  points.flatMap((path) => POD_MOUNT.exec(path)?.[1] ?? [])
+
 /** Returns where a pod has a PersistentVolume. */
 export const findPodMount = (
   points: readonly string[],

@@ -1,22 +1,23 @@
 import { expect, it } from 'vitest'
-import { createShadowPlanner } from './shadow-plan.ts'
+import { planShadow } from './shadow-plan.ts'
+import { addToSurvey, findChangedPaths, startSurvey } from './survey.ts'
 
 const MB = 2 ** 20
 const DATABASES: Record<string, string> = { PG_VERSION: 'PostgreSQL', 'app.db': 'SQLite' }
 
-/** Takes the size of each file in MB. */
-const planOf = (files: Record<string, number>, omitted: string[] = []) => {
-  const planner = createShadowPlanner(omitted)
-  for (const [path, size] of Object.entries(files)) {
+/** Takes a number for each file, which is both its size in MB and its time. From 1000 on, it is recent. */
+const surveyOf = (files: Record<string, number>) => {
+  const survey = startSurvey(1000)
+  for (const [path, number] of Object.entries(files)) {
     const name = path.split('/').at(-1) ?? ''
-    planner.add({
-      path,
-      bytes: size * MB,
-      database: DATABASES[name] ?? null,
-      marksCache: name === 'CACHEDIR.TAG',
-    })
+    const kind = { database: DATABASES[name] ?? null, marksCache: name === 'CACHEDIR.TAG' }
+    addToSurvey(survey, { path, bytes: number * MB, changedMs: number, ...kind })
   }
-  const { liveFolders, bytes, totalBytes } = planner.finish()
+  return survey
+}
+
+const planOf = (files: Record<string, number>, rewritten: string[] | 'all' = []) => {
+  const { liveFolders, bytes, totalBytes } = planShadow(surveyOf(files), rewritten)
   return [liveFolders, bytes / MB, totalBytes / MB]
 }
 
@@ -34,7 +35,12 @@ it.each([
     { 'pg/PG_VERSION': 0, 'wal/000000010000000000000001': 900 },
     [[], 900, 900],
   ],
-  ['without a known database, everything is copied', { 'chunks/000001': 900 }, [[], 900, 900]],
+  [
+    'without a database too, a large folder is read live',
+    { state: 1, 'media/film': 900 },
+    [['media'], 1, 901],
+  ],
+  ['a volume of many large parts is read live as a whole', { 'a/film': 200, 'b/film': 200 }, [[''], 0, 400]],
   ['a cache counts for nothing', { 'app.db': 5, 'cache/CACHEDIR.TAG': 0, 'cache/x/y': 9 }, [['cache'], 5, 5]],
   [
     'a cache in a large folder counts once',
@@ -45,6 +51,22 @@ it.each([
   expect(planOf(files)).toEqual(expected)
 })
 
-it('an excluded folder counts for nothing, unlike one with a longer name', () => {
-  expect(planOf({ 'app.db': 5, 'tmp/a': 900, 'tmp2/a': 1 }, ['tmp'])).toEqual([[], 6, 6])
+it.each([
+  ['a folder that is being rewritten is copied', ['chunks/a'], [['media'], 900, 1800]],
+  ['a pause that the spec wants for an unknown program copies everything', 'all' as const, [[], 1800, 1800]],
+])('%s', (_title, rewritten, expected) => {
+  expect(planOf({ 'chunks/a/1': 900, 'media/film': 900 }, rewritten)).toEqual(expected)
+})
+
+it.each([
+  ['a new file', { new: 2000, 'a/new': 2000 }, []],
+  ['a changed old file', { 'a/old': 2000 }, ['a/']],
+  ['a removed old file', { old: undefined }, ['/']],
+  ['a changed recent file', { 'a/recent': 2000 }, ['a/recent']],
+  ['a removed recent file', { 'a/recent': undefined }, ['a/recent']],
+  ['a change by a file server whose clock is behind', { 'a/old': 7 }, ['a/']],
+])('after %s, the changed paths are known', (_title, change, expected) => {
+  const before = { old: 5, 'a/old': 6, 'a/recent': 1500 }
+  const after = Object.entries({ ...before, ...change }).filter(([, time]) => time !== undefined)
+  expect(findChangedPaths(surveyOf(before), surveyOf(Object.fromEntries(after)))).toEqual(expected)
 })

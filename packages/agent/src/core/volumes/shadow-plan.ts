@@ -1,11 +1,12 @@
 // Decides which parts of a volume are copied as of one instant, and which are read while the pod runs.
 import { MIB } from '../disk-space.ts'
-import type { VolumeFile } from './other-files.ts'
+import { emptyFolder, type Folder, isBelowAny, type Survey } from './survey.ts'
 
 export type ShadowPlan = {
-  readonly database: string | null
-  /** Large folders without a database, such as uploads, and the caches that restic leaves out. Largest first. */
+  /** Large folders that nothing rewrites, such as uploads, and the caches. [''] stands for the whole volume. */
   readonly liveFolders: readonly string[]
+  /** The folders that restic leaves out. */
+  readonly caches: readonly string[]
   /** The size of everything else that is backed up. */
   readonly bytes: number
   /** The size of the backup. */
@@ -15,73 +16,59 @@ export type ShadowPlan = {
 /** Copying a larger folder would cost too much room, or make the pause too long. */
 const LARGE = { bytes: 256 * MIB, files: 2000 } as const
 const MAX_LIVE_FOLDERS = 64
-/** Logs and tables, which a database may keep outside its data folder. */
-const DATABASE_PART =
-  /(?:^|\/)(?:[\dA-F]{24}|ib_logfile\d+|#ib_redo\d+|undo_?\d+|WiredTigerLog\.\d+|[^/]+\.ibd)$/
 
-type Folder = { bytes: number; files: number; hasDatabase: boolean; isDataFolder: boolean; isCache: boolean }
+type Size = Pick<Folder, 'bytes' | 'files'>
 type Entry = readonly [path: string, Folder]
 
-/** Returns the folders that contain a path, from the volume's own, which is '', down to its parent. */
-const foldersAbove = (path: string): readonly string[] =>
-  path.split('/').map((_, depth, names) => names.slice(0, depth).join('/'))
+const isLarge = ({ bytes, files }: Size): boolean => bytes > LARGE.bytes || files > LARGE.files
 
-/** Takes a volume's files one at a time, and keeps only the totals of each folder. */
-export const createShadowPlanner = (omittedFolders: readonly string[]) => {
-  const folders = new Map<string, Folder>()
-  let found: string | null = null
-  const folderAt = (path: string): Folder => {
-    const folder = folders.get(path) ?? {
-      bytes: 0,
-      files: 0,
-      hasDatabase: false,
-      isDataFolder: false,
-      isCache: false,
+/** Returns the folders that contain a folder, from the volume's own down to its parent. */
+const foldersAbove = (path: string): readonly string[] =>
+  path === '' ? [] : path.split('/').map((_, depth, names) => names.slice(0, depth).join('/'))
+
+/** Adds each folder's subfolders to it. A folder that is being rewritten counts as a database's. */
+const totalsOf = ({ folders }: Survey, rewritten: readonly string[]): ReadonlyMap<string, Folder> => {
+  const totals = new Map<string, Folder>()
+  for (const [path, own] of folders)
+    for (const name of [...foldersAbove(path), path]) {
+      const total = totals.get(name) ?? { ...(folders.get(name) ?? emptyFolder()), bytes: 0, files: 0 }
+      totals.set(name, total)
+      total.bytes += own.bytes
+      total.files += own.files
+      total.hasDatabase ||= own.hasDatabase || rewritten.includes(path)
     }
-    folders.set(path, folder)
-    return folder
-  }
-  const add = ({
-    path,
-    bytes,
-    database,
-    marksCache,
-  }: VolumeFile & { readonly marksCache: boolean }): void => {
-    if (omittedFolders.some((folder) => path.startsWith(`${folder}/`))) return
-    found ??= database
-    const hasDatabase = database !== null || DATABASE_PART.test(path)
-    for (const folder of foldersAbove(path).map(folderAt)) {
-      folder.bytes += bytes
-      folder.files += 1
-      folder.hasDatabase ||= hasDatabase
-    }
-    const parent = folderAt(path.replace(/\/?[^/]*$/, ''))
-    // An SQLite database has nothing in the folders beside it.
-    if (database !== null && database !== 'SQLite') parent.isDataFolder = true
-    if (marksCache) parent.isCache = true
-  }
+  return totals
+}
+
+/** `rewritten` are the folders that must be copied whatever their size. */
+export const planShadow = (survey: Survey, rewritten: readonly string[] | 'all'): ShadowPlan => {
+  const totals = totalsOf(survey, rewritten === 'all' ? [] : rewritten)
+  const root = totals.get('') ?? emptyFolder()
+  const subfolders = [...totals].filter(([path]) => path !== '')
   const above = (path: string): readonly Folder[] =>
-    foldersAbove(path).flatMap((name) => folders.get(name) ?? [])
-  const isOutermostCache = ([path, { isCache }]: Entry): boolean =>
-    isCache && path !== '' && above(path).every((folder) => !folder.isCache)
-  // Without a known database, any folder may be part of an unknown one.
-  const isLargeAndSeparate = ([path, { bytes, files, hasDatabase, isCache }]: Entry): boolean =>
-    !hasDatabase &&
-    !isCache &&
-    (bytes > LARGE.bytes || files > LARGE.files) &&
-    found !== null &&
-    above(path).every((folder) => folder.hasDatabase && !folder.isDataFolder && !folder.isCache)
-  const finish = (): ShadowPlan => {
-    const caches = [...folders].filter(isOutermostCache)
-    const large = [...folders].filter(isLargeAndSeparate)
-    const isInLarge = ([path]: Entry): boolean => large.some(([outer]) => path.startsWith(`${outer}/`))
-    const live = [...large, ...caches.filter((cache) => !isInLarge(cache))]
-      .toSorted(([, a], [, b]) => b.bytes - a.bytes)
-      .slice(0, MAX_LIVE_FOLDERS)
-    const sizeWithout = (some: readonly Entry[]): number =>
-      some.reduce((rest, [, { bytes }]) => rest - bytes, folders.get('')?.bytes ?? 0)
-    const liveFolders = live.map(([path]) => path)
-    return { database: found, liveFolders, bytes: sizeWithout(live), totalBytes: sizeWithout(caches) }
+    foldersAbove(path).flatMap((name) => totals.get(name) ?? [])
+  const isSplit = (folder: Folder): boolean =>
+    (folder.hasDatabase || folder === root) && !folder.isDataFolder && !folder.isCache
+  const isSeparate = ([path, folder]: Entry): boolean =>
+    !folder.hasDatabase && !folder.isCache && isLarge(folder) && above(path).every(isSplit)
+  const caches = subfolders.filter(
+    ([path, { isCache }]) => isCache && above(path).every((one) => !one.isCache),
+  )
+  const large = rewritten === 'all' ? [] : subfolders.filter(isSeparate)
+  const pathsOf = (some: readonly Entry[]): readonly string[] => some.map(([path]) => path)
+  const live = [...large, ...caches.filter(([path]) => !isBelowAny(pathsOf(large), path))]
+    .toSorted(([, a], [, b]) => b.bytes - a.bytes)
+    .slice(0, MAX_LIVE_FOLDERS)
+  const without = (some: readonly Entry[]): Size =>
+    some.reduce<Size>(
+      (rest, [, { bytes, files }]) => ({ bytes: rest.bytes - bytes, files: rest.files - files }),
+      root,
+    )
+  const isAllLive = rewritten !== 'all' && !root.hasDatabase && isLarge(without(live))
+  return {
+    liveFolders: isAllLive ? [''] : pathsOf(live),
+    caches: pathsOf(caches),
+    bytes: isAllLive ? 0 : without(live).bytes,
+    totalBytes: without(caches).bytes,
   }
-  return { add, finish }
 }

@@ -1,5 +1,5 @@
 import type { Omissions } from '@drover/protocol/volumes'
-import { createShadowPlanner, type ShadowPlan } from '../../core/volumes/shadow-plan.ts'
+import { addToSurvey, startSurvey, type Survey } from '../../core/volumes/survey.ts'
 import type { FoundFile } from '../files.ts'
 import type { HostReader } from '../host.ts'
 import type { AbsolutePath } from '../path.ts'
@@ -15,21 +15,24 @@ export type SurveyOptions = {
   readonly omit: Omissions | undefined
   /** By `performance.now`. The result then covers only a part of the volume. */
   readonly deadline?: number
+  /** The files that have changed since this time are listed one by one. */
+  readonly since?: number
 }
 
 /** Reads a volume's sizes and finds its database, without the folders that its backup leaves out. */
 export const surveyVolume = async (
   host: Pick<HostReader, 'files'>,
   folder: AbsolutePath,
-  { omit, deadline = Infinity }: SurveyOptions,
-): Promise<ShadowPlan> => {
-  const planner = createShadowPlanner(
-    (omit?.folders ?? []).map((path) => Buffer.from(path).toString('latin1')),
-  )
+  { omit, deadline = Infinity, since = Infinity }: SurveyOptions,
+): Promise<Survey> => {
+  const omitted = (omit?.folders ?? []).map((path) => Buffer.from(`${path}/`).toString('latin1'))
+  const survey = startSurvey(since)
   await host.files.search(folder, (file) => {
+    const { path, storedBytes: bytes, changedMs } = file
+    if (omitted.some((start) => path.startsWith(start))) return null
     const marksCache = omit?.caches === true && isCacheTag(file)
-    planner.add({ path: file.path, bytes: file.storedBytes, database: databaseOf(file), marksCache })
+    addToSurvey(survey, { path, bytes, changedMs, database: databaseOf(file), marksCache })
     return performance.now() < deadline ? null : 'out of time'
   })
-  return planner.finish()
+  return survey
 }

@@ -173,6 +173,7 @@ const hashOf = async (path: string, size: number, prefix = ''): Promise<string> 
 /** Creates a file reader. `root` is prefixed to every path: empty on a real host, and a folder in tests. */
 export const createFileReader = (root: string): FilesReader => {
   const at = (path: AbsolutePath): string => `${root}${path}`
+  const realAt = async (path: AbsolutePath): Promise<string> => `${root && (await realpath(root))}${path}`
   const stat = async (path: AbsolutePath): Promise<FileStat | null> => {
     const stats = await nullIfMissing(callsFor(at(path)).lstat(at(path)))
     return stats ? toFileStat(stats) : null
@@ -197,7 +198,9 @@ export const createFileReader = (root: string): FilesReader => {
     has: async (path) => (await stat(path)) !== null,
     list: async (path) => (await nullIfMissing(callsFor(at(path)).readdir(at(path))))?.toSorted() ?? null,
     search: async (folder, identify) =>
-      (await import('./search-files.ts')).searchFiles(`${root && (await realpath(root))}${folder}`, identify),
+      (await import('./search-files.ts')).searchFiles(await realAt(folder), identify),
+    watchData: async (folder, path) =>
+      (await import('./watch-data.ts')).watchData(await realAt(folder), path),
     readLink: async (path) =>
       (await stat(path))?.kind === 'link' ? callsFor(at(path)).readlink(at(path)) : null,
     realPath: async (path) => {

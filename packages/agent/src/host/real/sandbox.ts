@@ -26,7 +26,7 @@ done
 while [ "$1" != -- ]; do
   for folder in "$jail$2" "$1"; do
     cd -P "$folder"
-    [ "$(pwd -P)" = "$folder" ] || { echo "$folder was moved" >&2; exit 1; }
+    [ "$PWD" = "$folder" ] || { echo "$folder was moved" >&2; exit 1; }
   done
   mount --no-canonicalize --rbind . "$jail$2"
   mount -o "remount,bind,$3" "$jail$2"

@@ -67,11 +67,10 @@ it("folders that become links during the search don't lead out of the volume", a
 
 it.each([
   [{}, 'file'],
-  [{ entries: 3 }, null],
   [{ reads: 1 }, null],
   [{ depth: 1 }, null],
 ])('with the limits %j, the search returns %j', async (lower, found) => {
   write('first', 'other')
   write('a/b/file', 'wanted')
-  expect(await searchFiles(root, wanted, { entries: 4, reads: 2, depth: 2, ...lower })).toBe(found)
+  expect(await searchFiles(root, wanted, { reads: 2, depth: 2, ...lower })).toBe(found)
 })

@@ -3,8 +3,8 @@ import { opendir } from 'node:fs/promises'
 import type { FoundFile } from '../files.ts'
 import { openFolder, openRegularFile, pathIn, pathOf } from './untrusted-paths.ts'
 
-type Limits = { entries: number; reads: number; depth: number }
-const LIMITS: Readonly<Limits> = { entries: 300_000, reads: 20_000, depth: 200 }
+type Limits = { reads: number; depth: number }
+const LIMITS: Readonly<Limits> = { reads: 20_000, depth: 200 }
 
 type Search = { readonly identify: (file: FoundFile) => string | null; readonly left: Limits }
 
@@ -25,12 +25,13 @@ type Folder = { readonly descriptor: number; readonly names: readonly string[] }
 const identifyFile = ({ identify, left }: Search, folder: Folder, name: string): string | null => {
   const path = pathIn(folder.descriptor, name)
   try {
-    const { size, blocks, nlink } = lstatSync(path)
+    const { size, blocks, nlink, ctimeMs } = lstatSync(path)
     return identify({
       name,
       path: [...folder.names, name].join('/'),
       bytes: size,
       storedBytes: Math.min(size, blocks * 512) / Math.max(1, nlink),
+      changedMs: ctimeMs,
       readStart: (bytes) => ((left.reads -= 1) < 0 ? '' : readStart(path, bytes)),
     })
   } catch {
@@ -59,8 +60,6 @@ const searchFolder = async (search: Search, folder: Folder): Promise<string | nu
   const { descriptor, names } = folder
   const subfolders: string[] = []
   for await (const entry of await opendir(pathOf(descriptor), { encoding: 'latin1', bufferSize: 256 })) {
-    left.entries -= 1
-    if (left.entries < 0) return null
     const found = entry.isFile() ? identifyFile(search, folder, entry.name) : null
     if (found !== null) return found
     if (entry.isDirectory() && names.length < left.depth) subfolders.push(entry.name)
@@ -69,7 +68,7 @@ const searchFolder = async (search: Search, folder: Folder): Promise<string | nu
     const found = await inFolder(pathIn(descriptor, name), (inner) =>
       searchFolder(search, { descriptor: inner, names: [...names, name] }),
     )
-    if (found !== null || left.entries < 0) return found
+    if (found !== null) return found
   }
   return null
 }

@@ -5,15 +5,16 @@ import { PlacedPodSchema, PlacementNodeSchema } from '../../core/kubernetes/plac
 import { BoundVolumeSchema, findVolumeHomes } from '../../core/kubernetes/volume-homes.ts'
 import { placeClaimGroups } from '../../core/volumes/claim-groups.ts'
 import {
-  ClaimPodSchema,
   describeClaim,
   PvcSchema,
   PvSchema,
   STOPPED_QUERY,
   VOLUMES_PATH,
+  WritingPodSchema,
 } from '../../core/volumes/claims.ts'
 import { findOtherFiles, type VolumeFile } from '../../core/volumes/other-files.ts'
 import { findPodMount } from '../../core/volumes/pod-mounts.ts'
+import { planShadow } from '../../core/volumes/shadow-plan.ts'
 import type { HostReader } from '../../host/host.ts'
 import { absolutePath } from '../../host/path.ts'
 import { createClusterApi } from '../../host/read/addons/cluster-api.ts'
@@ -26,7 +27,7 @@ import { runningPodsQuery } from '../../host/read/workload-pods.ts'
 
 export const inspectClaims = async (
   host: HostReader,
-  { after, only, mounts }: InspectionParams<'claims'>,
+  { after, only, mounts, writers }: InspectionParams<'claims'>,
 ): Promise<InspectionReport<'claims'>> => {
   const api = createClusterApi(host)
   const scope = only === null ? '/api/v1' : (`/api/v1/namespaces/${only.namespace}` as const)
@@ -34,7 +35,7 @@ export const inspectClaims = async (
   const [pvcs, pvs, pods, nodes, stopped] = await Promise.all([
     api.list(`${scope}/persistentvolumeclaims?${query}`, PvcSchema),
     api.list(`${VOLUMES_PATH}`, PvSchema),
-    api.list(`${scope}/pods`, ClaimPodSchema),
+    api.list(`${scope}/pods`, WritingPodSchema),
     api.metadata('/api/v1/nodes'),
     listWorkloads(host, { query: STOPPED_QUERY }),
   ])
@@ -47,6 +48,7 @@ export const inspectClaims = async (
         pods,
         nodes,
         mounts,
+        writers,
       }),
     )
   let bytes = 100
@@ -94,6 +96,7 @@ export const inspectVolumeRoom = async (
 
 /** The coordinator waits only so long for an inspection. */
 const MEASURE_LIMIT_MS = 15_000
+const MAX_LISTED_FILES = 300_000
 
 export const inspectVolumeSize = async (
   host: HostReader,
@@ -104,7 +107,8 @@ export const inspectVolumeSize = async (
     'mount' in volume
       ? await resolveMount(host, (points) => findPodMount(points, volume.mount))
       : await resolveVolumeFolder(host, volume)
-  return { bytes: Math.floor((await surveyVolume(host, path, { omit: volume.omit, deadline })).totalBytes) }
+  const survey = await surveyVolume(host, path, { omit: volume.omit, deadline })
+  return { bytes: Math.floor(planShadow(survey, []).totalBytes) }
 }
 
 export const inspectOtherFiles = async (
@@ -116,7 +120,7 @@ export const inspectOtherFiles = async (
   await host.files.search(await resolveVolumeFolder(host, folder), (file) => {
     const path = Buffer.from(file.path, 'latin1').toString()
     files.push({ path, bytes: file.bytes, database: databaseOf(file) })
-    return performance.now() < deadline ? null : 'out of time'
+    return performance.now() < deadline && files.length < MAX_LISTED_FILES ? null : 'enough'
   })
   return findOtherFiles(files)
 }

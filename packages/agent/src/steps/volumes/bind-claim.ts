@@ -81,11 +81,8 @@ const deletePod = async (host: HostWriter, { metadata, spec }: FullPod, isForced
   await changeObject(host, { method: 'DELETE', path })
 }
 
-/**
- * Deletes a claim and its pods, because Kubernetes removes a claim only after its pods are gone. The
- * replacement pods stay Pending until the new claim exists.
- */
-const removeClaim = async (host: HostWriter, { metadata, spec }: Pvc, isForced: boolean): Promise<void> => {
+/** Running pods keep the claim, but no other pod starts until the new claim exists. */
+const deleteClaim = async (host: HostWriter, { metadata, spec }: Pvc): Promise<void> => {
   if (spec.volumeName !== '' && (await readVolume(host, spec.volumeName)) !== null)
     await patchVolume(host, spec.volumeName, { spec: RETAIN })
   const path = claimPathOf(metadata)
@@ -94,7 +91,12 @@ const removeClaim = async (host: HostWriter, { metadata, spec }: Pvc, isForced: 
     await changeObject(host, { method: 'PATCH', path, body: { metadata: { finalizers: [PROTECTION] } } })
     await changeObject(host, { method: 'DELETE', path })
   }
-  for (const pod of await listClaimPods(host, metadata))
+}
+
+/** Deletes a claim and its pods, because Kubernetes removes a claim only after its pods are gone. */
+const removeClaim = async (host: HostWriter, pvc: Pvc, isForced: boolean): Promise<void> => {
+  await deleteClaim(host, pvc)
+  for (const pod of await listClaimPods(host, pvc.metadata))
     if (pod.spec.nodeName !== undefined) await deletePod(host, pod, isForced)
 }
 
@@ -203,7 +205,7 @@ const rescheduleMisplacedPods = async (host: HostWriter, { claim, volume, node }
 }
 
 /** Binds the claim to the volume that `reserveVolume` has prepared. */
-export const bindClaim = async (
+const bindClaim = async (
   host: HostWriter,
   context: Context,
   { manifest, ...binding }: Binding & { readonly manifest: ClaimManifest },
@@ -228,6 +230,21 @@ export const bindClaim = async (
     metadata: { annotations: { [MANIFEST_ANNOTATION]: null } },
     spec: { persistentVolumeReclaimPolicy: reclaimPolicy },
   })
+}
+
+/** Binds claims at the same time, because they may wait for the same pods. */
+export const bindClaims = async (
+  host: HostWriter,
+  context: Context,
+  bindings: readonly (Binding & { readonly manifest: ClaimManifest })[],
+): Promise<void> => {
+  // All claims go before any pod, so that none starts on one new volume and one old.
+  for (const binding of bindings.length > 1 ? bindings : []) {
+    const pvc = await readClaim(host, binding.claim)
+    if (binding.replaces && isOfOtherVolume(pvc, binding)) await deleteClaim(host, pvc)
+  }
+  const results = await Promise.allSettled(bindings.map((binding) => bindClaim(host, context, binding)))
+  for (const result of results) if (result.status === 'rejected') throw result.reason
 }
 
 export const notBound = ({ claim, volume }: Target): DroverError =>

@@ -1,30 +1,26 @@
 // The mode `pause`: restic reads a copy that is of one instant, instead of the volume.
-import { type StepParams, textDigest } from '@drover/protocol'
+import { textDigest } from '@drover/protocol'
 import type { HostReader, HostWriter } from '../../host/host.ts'
 import { type AbsolutePath, absolutePath, joinPath } from '../../host/path.ts'
-import { surveyVolume } from '../../host/read/survey-volume.ts'
-import type { ResticCommand, ShadowCopy, ShadowOutcome } from '../../host/restic.ts'
+import type { ResticCommand, ShadowCopy, ShadowFolder, ShadowOutcome } from '../../host/restic.ts'
 import { hasStaging, openStaging, removeStaging } from '../../host/staging-folders.ts'
 import { runAsUnit } from '../../host/transient-units.ts'
-import type { StepContext } from '../shared/step.ts'
+import type { BackupJob, SourceVolume } from './backup-source.ts'
+import type { Watch } from './watch-volume.ts'
 
 const FREE_SHARE_OF_DISK = 0.15
 /** After this time beyond the limit, systemd ends a guard that hangs. */
 const GUARD_GRACE_SECONDS = 2
 
-type Pause = NonNullable<StepParams<'volume.backup'>['pause']>
-/** Unlike the path of a mount, `id` stays the same when the pod is replaced. */
-export type VolumeFolder = { readonly storage: string; readonly path: AbsolutePath; readonly id: string }
-
 /** The copy is beside the volumes, because Drover's own folder may be on a smaller disk. */
-const stagingOf = async (host: HostReader, { storage, id }: VolumeFolder): Promise<AbsolutePath> =>
+const stagingOf = async (host: HostReader, { storage, id }: SourceVolume): Promise<AbsolutePath> =>
   joinPath(
     (await host.files.realPath(absolutePath(storage))) ?? absolutePath(storage),
     `.shadow-${textDigest(id)}`,
   )
 
 /** A copy that can't be removed, as on a full disk, mustn't cost the backup. The next one tries again. */
-export const removeShadowCopy = async (host: HostWriter, volume: VolumeFolder): Promise<void> => {
+export const removeShadowCopy = async (host: HostWriter, volume: SourceVolume): Promise<void> => {
   const staging = await stagingOf(host, volume)
   if (await hasStaging(host, staging)) await removeStaging(host, staging).catch(() => undefined)
 }
@@ -39,7 +35,7 @@ const sizeOf = async (host: HostReader, folder: AbsolutePath): Promise<number> =
 }
 
 /** The guard has its own unit, because systemd kills a step together with its children. */
-const guardOf = (host: HostWriter, { limitMs }: Pause): ShadowCopy['guard'] => ({
+const guardOf = (host: HostWriter, limitMs: number): ShadowCopy['guard'] => ({
   start: ({ pause, thaw }) =>
     runAsUnit(host.tools, {
       unit: 'drover-pause',
@@ -59,43 +55,64 @@ const guardOf = (host: HostWriter, { limitMs }: Pause): ShadowCopy['guard'] => (
 const decodeNames = (paths: readonly string[]): readonly string[] =>
   paths.map((path) => Buffer.from(path, 'latin1').toString()).filter((path) => !path.includes('\uFFFD'))
 
-export type PausedSource = Partial<ShadowOutcome> & {
-  readonly database: string | null
-  readonly folder: NonNullable<ResticCommand['folder']>
+const isAllLive = ({ plan }: Watch): boolean => plan.liveFolders[0] === ''
+
+const copyOf = async (host: HostReader, { volume }: Watch): Promise<AbsolutePath> =>
+  joinPath(await stagingOf(host, volume), 'volume')
+
+/** Returns what restic reads after a pause, or undefined for the volume itself. */
+export const shadowFolderOf = async ({ host }: BackupJob, watch: Watch): Promise<ResticCommand['folder']> => {
+  if (isAllLive(watch)) return undefined
+  const overlays = decodeNames(watch.plan.liveFolders).map((to) => ({
+    path: joinPath(watch.volume.path, to),
+    to,
+  }))
+  return { path: await copyOf(host, watch), isReadOnly: true, overlays }
 }
 
-/** Returns what restic should read: a shadow copy, or the volume itself with the obstacle to that. */
-export const preparePausedSource = async (
-  host: HostWriter,
-  { reportProgress, params: { omit } }: StepContext<'volume.backup'>,
-  { volume, pause }: { readonly volume: VolumeFolder; readonly pause: Pause },
-): Promise<PausedSource> => {
-  const { database, liveFolders, bytes } = await surveyVolume(host, volume.path, { omit })
-  const live = { database, folder: { path: volume.path, isReadOnly: true } }
-  if (database === null && pause.onlyDatabase) return live
-  const staging = await stagingOf(host, volume)
-  const copy = joinPath(staging, 'volume')
-  const reserveBytes = FREE_SHARE_OF_DISK * (await host.files.diskBytes(copy))
-  const growth = Math.max(0, bytes - (await sizeOf(host, copy)))
-  if ((await host.files.freeBytes(copy)) - growth < reserveBytes)
-    return { ...live, pause: { obstacle: 'no-room' }, writtenBytes: 0 }
-  await openStaging(host, staging)
-  const separate = decodeNames(liveFolders)
-  const outcome = await host.restic.shadow({
+const reserveOf = async (host: HostReader, copy: AbsolutePath): Promise<number> =>
+  FREE_SHARE_OF_DISK * (await host.files.diskBytes(copy))
+
+/** Returns null if the copy doesn't fit. */
+const openCopy = async (host: HostWriter, watch: Watch): Promise<ShadowFolder | null> => {
+  const { volume, plan } = watch
+  const copy = await copyOf(host, watch)
+  const growth = Math.max(0, plan.bytes - (await sizeOf(host, copy)))
+  if ((await host.files.freeBytes(copy)) - growth < (await reserveOf(host, copy))) return null
+  await openStaging(host, await stagingOf(host, volume))
+  return {
     volume: volume.path,
     copy,
-    skipped: [...separate, ...(omit?.folders ?? [])],
-    limitMs: pause.limitMs,
-    reserveBytes,
-    guard: guardOf(host, pause),
-    onProgress: reportProgress,
-  })
-  if ('obstacle' in outcome.pause) return { ...live, ...outcome }
-  const overlays = separate.map((to) => ({ path: joinPath(volume.path, to), to }))
-  return {
-    database,
-    writtenBytes: outcome.writtenBytes,
-    pause: { ...outcome.pause, liveFolders: separate.slice(0, 5).map((path) => path.slice(0, 400)) },
-    folder: { path: copy, isReadOnly: true, overlays },
+    skipped: [...decodeNames(plan.liveFolders), ...(volume.omit?.folders ?? [])],
   }
+}
+
+const copyAll = async ({ host, context }: BackupJob, watches: readonly Watch[]): Promise<ShadowOutcome> => {
+  const folders: (ShadowFolder | null)[] = []
+  for (const watch of watches) folders.push(await openCopy(host, watch))
+  const [first, ...others] = folders.filter((folder) => folder !== null)
+  if (first === undefined || folders.includes(null))
+    return { pause: { obstacle: 'no-room' }, writtenBytes: 0 }
+  const limitMs = Math.max(...watches.map(({ volume }) => volume.pause?.limitMs ?? 0))
+  return host.restic.shadow({
+    ...first,
+    others,
+    pods: context.params.set?.pods ?? [],
+    limitMs,
+    reserveBytes: await reserveOf(host, first.copy),
+    guard: guardOf(host, limitMs),
+    onProgress: context.reportProgress,
+  })
+}
+
+/** Brings the shadow copies of a set up to date, in one pause. Returns undefined if there is nothing to copy. */
+export const takePausedCopy = async (
+  job: BackupJob,
+  watches: readonly Watch[],
+): Promise<ShadowOutcome | undefined> => {
+  const copied = watches.filter((watch) => !isAllLive(watch))
+  const outcome = copied.length === 0 ? undefined : await copyAll(job, copied)
+  if (outcome !== undefined && 'obstacle' in outcome.pause && outcome.pause.obstacle === 'no-room')
+    for (const { volume } of watches) await removeShadowCopy(job.host, volume)
+  return outcome
 }

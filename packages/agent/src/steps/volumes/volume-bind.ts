@@ -8,7 +8,7 @@ import type { HostReader, HostWriter } from '../../host/host.ts'
 import { changeObject } from '../kubernetes/admin-api.ts'
 import { blocked, type StepContext, type StepModule } from '../shared/step.ts'
 import {
-  bindClaim,
+  bindClaims,
   type Binding,
   isBindingDone,
   isOfOtherVolume,
@@ -22,7 +22,9 @@ import { confirmStop } from './stop-record.ts'
 
 type Context = StepContext<'volume.bind'>
 
-const bindingOf = async (host: HostReader, { params }: Context): Promise<Binding> => ({
+type Params = Omit<Context['params'], 'others'>
+
+const bindingOf = async (host: HostReader, params: Params): Promise<Binding & Params> => ({
   ...params,
   volume: await newVolumeNameOf(host, params),
   path: restoredFolderOf(params),
@@ -30,6 +32,12 @@ const bindingOf = async (host: HostReader, { params }: Context): Promise<Binding
   restore: params.empty ? 'empty' : 'complete',
   isForced: false,
 })
+
+const bindingsOf = (host: HostReader, { params }: Context) =>
+  Promise.all([params, ...(params.others ?? [])].map((one) => bindingOf(host, one)))
+
+const unfinishedOf = async <B extends Binding>(host: HostReader, all: readonly B[]): Promise<readonly B[]> =>
+  (await Promise.all(all.map(async (one) => ((await isBindingDone(host, one)) ? [] : [one])))).flat()
 
 /** Ends a move whose copy may lack writes. A claim that is being deleted has passed this check already. */
 const requireUnused = async (host: HostWriter, { order, params }: Context): Promise<void> => {
@@ -46,38 +54,47 @@ const requireUnused = async (host: HostWriter, { order, params }: Context): Prom
   )
 }
 
+const findObstacle = async (host: HostReader, context: Context, binding: Binding) => {
+  const claim = claimNameOf(binding.claim)
+  const pvc = await readClaim(host, binding.claim)
+  if (!isOfOtherVolume(pvc, binding)) return undefined
+  if (!binding.replaces) return blocked('volume.workload', `the claim ${claim} exists now`)
+  // The new claim would inherit a Pod as its owner, and be garbage-collected when that pod restarts.
+  const pod = ownerPodOf(pvc.metadata)
+  return pod === undefined
+    ? undefined
+    : blocked(
+        'volume.owner',
+        `${claim} belongs to Pod ${pod}, and is deleted with it. ${restoreBeside(context, binding.claim)}`,
+      )
+}
+
 export const volumeBindStep: StepModule<'volume.bind'> = {
   check: async (host, context) => {
-    const params = await bindingOf(host, context)
-    const claim = claimNameOf(params.claim)
-    const pvc = await readClaim(host, params.claim)
-    if (!params.replaces && isOfOtherVolume(pvc, params))
-      return blocked('volume.workload', `the claim ${claim} exists now`)
-    // The new claim would inherit a Pod as its owner, and be garbage-collected when that pod restarts.
-    const pod = isOfOtherVolume(pvc, params) ? ownerPodOf(pvc.metadata) : undefined
-    if (pod !== undefined)
-      return blocked(
-        'volume.owner',
-        `${claim} belongs to Pod ${pod}, and is deleted with it. ${restoreBeside(context, params.claim)}`,
-      )
-    return (await isBindingDone(host, params))
+    const bindings = await bindingsOf(host, context)
+    for (const binding of bindings) {
+      const obstacle = await findObstacle(host, context, binding)
+      if (obstacle !== undefined) return obstacle
+    }
+    return (await unfinishedOf(host, bindings)).length === 0
       ? { is: 'satisfied', message: 'the claim is bound to the restored volume' }
       : { is: 'needed', message: "the claim isn't bound to the restored volume" }
   },
   apply: async (host, context) => {
-    const { params } = context
-    const binding = await bindingOf(host, context)
-    const fallback =
-      parseJsonAs(ClaimManifestSchema, params.manifest ?? '') ?? manifestFromTemplate(params.claim)
-    const manifest = await reserveVolume(host, context, { ...binding, fallback })
-    if (params.moves === true) await requireUnused(host, context)
-    await bindClaim(host, context, { ...binding, manifest })
+    const reserved = []
+    for (const binding of await unfinishedOf(host, await bindingsOf(host, context))) {
+      const fallback =
+        parseJsonAs(ClaimManifestSchema, binding.manifest ?? '') ?? manifestFromTemplate(binding.claim)
+      reserved.push({ ...binding, manifest: await reserveVolume(host, context, { ...binding, fallback }) })
+    }
+    if (context.params.moves === true) await requireUnused(host, context)
+    await bindClaims(host, context, reserved)
     return null
   },
   verify: async (host, context) => {
-    const binding = await bindingOf(host, context)
-    if (await isBindingDone(host, binding)) return {}
-    throw notBound(binding)
+    const [left] = await unfinishedOf(host, await bindingsOf(host, context))
+    if (left === undefined) return {}
+    throw notBound(left)
   },
   undo: 'irreversible',
 }

@@ -4,9 +4,10 @@ import * as z from 'zod'
 import { ConditionsSchema } from '../../core/kubernetes/workload.ts'
 import { temporaryManifestOf } from '../../core/volumes/claim-manifest.ts'
 import { claimPathOf, RESTORE_ANNOTATION } from '../../core/volumes/claims.ts'
-import { buildMountPod, mountPodOf } from '../../core/volumes/mount-pod.ts'
+import { buildMountPod, mountPodOf, pauseImageIn } from '../../core/volumes/mount-pod.ts'
 import type { HostReader, HostWriter } from '../../host/host.ts'
 import { poll } from '../../host/poll.ts'
+import { CONTAINERD_CONFIG } from '../../host/read/flannel.ts'
 import { listObjects, readObject } from '../../host/read/kube-objects.ts'
 import { changeObject } from '../kubernetes/admin-api.ts'
 import { blocked, type StepContext, type StepModule } from '../shared/step.ts'
@@ -75,10 +76,11 @@ const giveUp = async (host: HostWriter, context: Context): Promise<never> => {
 
 const startPod = async (host: HostWriter, context: Context): Promise<void> => {
   const { params } = context
+  const image = pauseImageIn(await host.files.text(CONTAINERD_CONFIG))
   const change = {
     method: 'POST',
     path: podsPathOf(params),
-    body: buildMountPod(params, mountedClaimOf(context).name),
+    body: buildMountPod({ ...params, image }, mountedClaimOf(context).name),
   } as const
   const isCreated = async (): Promise<boolean> => (await host.kube.change(change))?.status !== 403
   await poll(host, { intervalMs: 1000, retries: MAX_POD_ATTEMPTS }, isCreated)

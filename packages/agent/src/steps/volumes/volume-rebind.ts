@@ -5,7 +5,7 @@ import { poll } from '../../host/poll.ts'
 import { isApiReady } from '../../host/read/kube-objects.ts'
 import type { StepContext, StepModule } from '../shared/step.ts'
 import {
-  bindClaim,
+  bindClaims,
   isBindingUnderWay,
   isOfOtherVolume,
   notBound,
@@ -30,15 +30,14 @@ const findOutdated = async (host: HostReader, { params }: Context): Promise<read
   (await Promise.all(params.bindings.map(async (one) => ((await isOutdated(host, one)) ? [one] : [])))).flat()
 
 /** The pods in a snapshot have no containers any more, and their kubelets may not have started yet. */
-const rebind = async (host: HostWriter, context: Context, wanted: ClaimBinding): Promise<void> => {
+const reserve = async (host: HostWriter, context: Context, wanted: ClaimBinding) => {
   const binding = {
     ...wanted,
     restore: wanted.isRestored ? 'complete' : null,
     replaces: true,
     isForced: true,
   }
-  const manifest = await reserveVolume(host, context, { ...binding, fallback: null })
-  await bindClaim(host, context, { ...binding, manifest })
+  return { ...binding, manifest: await reserveVolume(host, context, { ...binding, fallback: null }) }
 }
 
 export const volumeRebindStep: StepModule<'volume.rebind'> = {
@@ -50,8 +49,13 @@ export const volumeRebindStep: StepModule<'volume.rebind'> = {
     await poll(host, { ...API_WAIT, signal: context.signal }, () => isApiReady(host))
     // All at once, so that no pod has time to start on an older folder.
     const outdated = await findOutdated(host, context)
-    const results = await Promise.allSettled(outdated.map((binding) => rebind(host, context, binding)))
-    for (const result of results) if (result.status === 'rejected') throw result.reason
+    const reserved = await Promise.allSettled(outdated.map((binding) => reserve(host, context, binding)))
+    await bindClaims(
+      host,
+      context,
+      reserved.flatMap((result) => (result.status === 'fulfilled' ? result.value : [])),
+    )
+    for (const result of reserved) if (result.status === 'rejected') throw result.reason
     return null
   },
   verify: async (host, context) => {

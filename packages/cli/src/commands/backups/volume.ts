@@ -54,7 +54,7 @@ const restore: CliCommand = (command, io) => {
     .option('--all', 'every claim that has a backup, also deleted ones')
     .option(
       '--backup <id>',
-      "one claim's backup, from drover get volumes -o wide (default: the newest full one)",
+      "one claim's backup, from drover get volumes -o wide; the others get theirs of its set (default: the newest good one)",
     )
     .option('--as <name>', 'restore one claim under this name, beside the original')
     .option('--into <claim>', "restore one claim's files into this empty CSI or NFS claim in its namespace")

@@ -20,6 +20,11 @@ const volumeListing = (now: number): ResourceListing<Volume> => ({
 
 type Backup = Volume['backups'][number] & { readonly claim: string }
 
+const describeMode = ({ mode, liveDatabase, consistent }: Backup): string => {
+  const remark = consistent === false ? 'inconsistent' : liveDatabase
+  return remark ? `${mode} (${remark})` : mode
+}
+
 const BACKUP_LISTING: ResourceListing<Backup> = {
   name: ({ id }) => id,
   none: 'No backups yet.',
@@ -27,7 +32,7 @@ const BACKUP_LISTING: ResourceListing<Backup> = {
     ['CLAIM', ({ claim }) => claim],
     ['BACKUP', ({ id }) => id],
     ['TAKEN (UTC)', ({ at }) => formatUtcMinute(at)],
-    ['MODE', ({ mode, liveDatabase = null }) => (liveDatabase === null ? mode : `${mode} (${liveDatabase})`)],
+    ['MODE', describeMode],
     ['TRIGGER', ({ requested }) => (requested === true ? 'request' : 'schedule')],
     ['SIZE', ({ bytes }) => formatSize(bytes)],
     ['ADDED', ({ addedBytes }) => formatSize(addedBytes)],

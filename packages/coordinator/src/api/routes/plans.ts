@@ -9,6 +9,8 @@ import { runView } from '../views/run.ts'
 import { plannedSpecView } from '../views/spec-text.ts'
 import { clusterOfHost } from '../../fleet/state/queries.ts'
 import { requireApprovalRole } from './helpers/approval-role.ts'
+import type { RouteInput } from '@drover/protocol/routes'
+import type { Consent } from '../../core/volumes/claim-outcomes.ts'
 import type { Handlers } from '../types.ts'
 import { freezeHostReports } from '../../fleet/database-restore-hold.ts'
 import { endHold, requireEndOfHold } from './helpers/end-hold.ts'
@@ -53,9 +55,7 @@ export const planHandlers: Handlers<'forecast'> = {
     const content = parsePlanRow(row)
     await requireApprovalRole(context, content, principal)
     if (principal.cluster !== null) rejectUnassignedHosts(context, content)
-    const consent = { isAdmin: hasPermission(principal.role, 'admin'), startsEmpty: body.startEmpty === true }
-    if (consent.startsEmpty && !consent.isAdmin)
-      throw new DroverError('auth.forbidden', 'only the role admin can start a claim empty')
+    const consent = consentOf(content, body, hasPermission(principal.role, 'admin'))
     if (body.endHold !== undefined) await requireEndOfHold(context, body.endHold, principal)
     const run = await approvePlan(context, { row, hash: body.hash, by: principal.name, consent })
     if (body.endHold !== undefined) await context.withLock(() => endHold(context, principal.name))
@@ -63,6 +63,22 @@ export const planHandlers: Handlers<'forecast'> = {
       await context.withLock(() => freezeHostReports(context, hostsInPlan(content)))
     return runView(context, run)
   },
+}
+
+const consentOf = (
+  { recovery }: Plan,
+  { startEmpty, emptyClaims }: RouteInput<'forecast.approve'>['body'],
+  isAdmin: boolean,
+): Consent => {
+  if ((startEmpty ?? emptyClaims) !== undefined && !isAdmin)
+    throw new DroverError('auth.forbidden', 'only the role admin can start a claim empty')
+  const lost = (recovery?.claims ?? []).filter(({ outcome }) => outcome !== 'kept').map(({ claim }) => claim)
+  const unknown = emptyClaims?.find((claim) => !lost.includes(claim))
+  if (unknown === undefined) return { isAdmin, startsEmpty: startEmpty === true, emptyClaims }
+  throw new DroverError(
+    'request.invalid',
+    `${unknown} isn't a lost claim of this plan, so it can't start empty`,
+  )
 }
 
 /**

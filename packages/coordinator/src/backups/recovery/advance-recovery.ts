@@ -43,8 +43,14 @@ const readAtOf = defineFeatureState(() => new Map<string, Time>(), { onClusterDe
 const itemOf = (items: readonly Item[], { claim }: ClaimOutcome): Item | undefined =>
   items.find((item) => claimNameOf(item.claim) === claim)
 
-const claimsOf = ({ context: { state, now }, cluster }: VolumeJob) =>
-  backedUpClaimsOf({ state, now: now() }, cluster)
+/** A claim that is to start empty counts as having no backup. */
+const claimsOf = ({ context: { state, now }, cluster }: VolumeJob, { claims }: Recovery) => {
+  const all = new Map(backedUpClaimsOf({ state, now: now() }, cluster))
+  for (const [name, one] of all)
+    if (claims.some(({ claim, skipsBackup }) => claim === name && skipsBackup))
+      all.set(name, { ...one, backup: undefined })
+  return all
+}
 
 /** Records the volumes whose steps are done. One whose host has left the cluster needs another. */
 const withProgress = ({ context: { state }, cluster }: VolumeJob, recovery: Recovery): Recovery => {
@@ -68,7 +74,7 @@ const unbegunClaimsOf = ({ claims, work }: Recovery): readonly ClaimOutcome[] =>
 const withFoundClaims = (job: VolumeJob, recovery: Recovery): Recovery => {
   if (recovery.isListed) return recovery
   const { state, now } = job.context
-  const found = [...claimsOf(job).values()]
+  const found = [...claimsOf(job, recovery).values()]
     .filter(({ name, loss }) => loss !== null && recovery.claims.every(({ claim }) => claim !== name))
     .filter(({ host }) => host === undefined || recovery.successors.includes(host.id))
     .map(({ name }): ClaimOutcome => ({ claim: name, outcome: 'unknown' }))
@@ -122,7 +128,7 @@ const begin = async (
   due: readonly ClaimOutcome[],
 ): Promise<Advanced[]> => {
   const { context, cluster } = job
-  const all = claimsOf(job)
+  const all = claimsOf(job, recovery)
   const sources = due.flatMap((one) => {
     const source = all.get(one.claim)
     return source === undefined
@@ -154,7 +160,7 @@ const begin = async (
 }
 
 const advanceClaims = async (job: VolumeJob, recovery: Recovery): Promise<readonly Advanced[]> => {
-  const all = claimsOf(job)
+  const all = claimsOf(job, recovery)
   const due: ClaimOutcome[] = []
   const advanced: Advanced[] = []
   for (const one of unbegunClaimsOf(recovery)) {

@@ -1,9 +1,9 @@
 // Lists a cluster's claims for the plan of a recovery, also if the API is gone.
 import type { HostId, Time } from '@drover/protocol'
 import { claimNameOf } from '@drover/protocol/volumes'
-import { consistentBackupBefore } from '../../core/volumes/databases.ts'
+import { consistentBackupBefore } from '../../core/volumes/consistency.ts'
 import type { LostClaim, Uncertainty } from '../../core/volumes/claim-outcomes.ts'
-import { defaultBackupOf } from '../../core/volumes/shrinking.ts'
+import { defaultBackupsOf } from '../../core/volumes/default-backups.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { nodeNameOfHost } from '../../fleet/state/host-name.ts'
 import { memberHostsOf } from '../../fleet/state/queries.ts'
@@ -40,13 +40,15 @@ export const uncertaintyOf = ({ state, now }: Source, cluster: ClusterRow): Unce
 export const backedUpClaimsOf = (
   { state, now }: Source,
   cluster: ClusterRow,
-): ReadonlyMap<string, BackedUpClaim & Pick<VolumeStatus, 'host'>> =>
-  new Map(
-    volumeStatusesOf(state, cluster, now).map(({ name, claim, host, loss, history, backups }) => {
-      const backup = defaultBackupOf(history, volumesOf(state, cluster).incomplete)
+): ReadonlyMap<string, BackedUpClaim & Pick<VolumeStatus, 'host'>> => {
+  const { backups: histories, incomplete } = volumesOf(state, cluster)
+  const defaults = defaultBackupsOf(histories ?? new Map<string, never>(), incomplete)
+  return new Map(
+    volumeStatusesOf(state, cluster, now).map(({ name, claim, host, loss, lastFull, backups }) => {
+      const backup = defaults.get(name)
       const chosen = {
         backup,
-        isLastFull: backup !== backups[0],
+        isLastFull: lastFull !== undefined && backup !== backups[0],
         consistent: consistentBackupBefore(backup, backups),
       }
       // A lost host keeps its role until its run ends.
@@ -55,6 +57,7 @@ export const backedUpClaimsOf = (
         : [name, { name, claim, host: undefined, loss: `${host.name} is lost`, ...chosen }]
     }),
   )
+}
 
 /**
  * A recovered coordinator has only its record of the bindings, which is as old as its database. A backup

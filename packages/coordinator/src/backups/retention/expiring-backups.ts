@@ -1,5 +1,6 @@
 import type { ClusterSpec } from '@drover/protocol'
 import { retainedBackups } from '../../core/backups/choose-backups.ts'
+import { withoutKeptSets } from '../../core/volumes/backup-sets.ts'
 import { expiredBackupsOf } from '../../core/volumes/expiry.ts'
 import { claimRetentionOf } from '../../core/volumes/policy.ts'
 import { type BackupKind, isTurnedOff } from '../../core/volumes/spec-changes.ts'
@@ -18,10 +19,11 @@ const countSnapshots = (state: FleetState, cluster: ClusterRow, { spec, now }: Q
 
 const countVolumeBackups = (state: FleetState, { uid }: ClusterRow, { spec, now }: Question): number => {
   const { backups, claims, incomplete = new Set<string>() } = volumeStatesOf(state).get(uid) ?? {}
-  return [...(backups ?? [])].flatMap(([name, history]) => {
+  const expired = [...(backups ?? [])].flatMap(([name, history]) => {
     const retention = claimRetentionOf(spec, claims?.get(name), history[0]?.claim)
     return expiredBackupsOf(history, { retention, grace: null, now, incomplete })
-  }).length
+  })
+  return withoutKeptSets(expired, [...(backups?.values() ?? [])].flat()).length
 }
 
 /** Counts the existing backups that a spec doesn't keep, and that go when its grace period ends. */

@@ -22,7 +22,7 @@ import { abandonOrder } from '../../hosts/orders/expire-orders.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { evacuationWork, unfinishedEvacuationOf } from '../evacuation/check-hosts.ts'
 import { recoveryWork } from '../recovery/advance-recovery.ts'
-import { backUpClaim, startWorkloads } from '../volumes/back-up-claim.ts'
+import { backUpSet, startWorkloads } from '../volumes/back-up-set.ts'
 import { checkRepository, repairRepository } from '../volumes/check-repository.ts'
 import { limitMovePause } from '../volumes/limit-move.ts'
 import { endFetch, openRepository, repositoryOf } from '../volumes/open-repository.ts'
@@ -195,8 +195,7 @@ const carryOut = (
   if (work.kind !== 'backup') return repository && (() => maintain(job, repository, work))
   const readAt = volumesOf(context.state, cluster).read?.at ?? 0
   if (context.now() - readAt > READ_INTERVALS_MS.beforeBackup) return () => readClaims(context, cluster)
-  const status = statuses.find(({ name }) => name === work.claim)
-  return status === undefined ? null : () => backUpClaim(job, status)
+  return () => backUpSet(job, work.claim, statuses)
 }
 
 /** Drops the requests and failures of claims that no longer get backups. */

@@ -3,11 +3,11 @@ import { posix } from 'node:path'
 import { PassThrough } from 'node:stream'
 import { DroverError } from '@drover/protocol'
 import type { BackupFile, BackupFiles, BackupPath } from '@drover/protocol/volumes'
-import { defaultBackupOf } from '../../core/volumes/shrinking.ts'
 import type { ReadableFile } from '../../system/readable-file.ts'
 import { repositoryOf } from './open-repository.ts'
 import { runOwnRestic } from './own-restic.ts'
 import type { Repository } from './repository-files.ts'
+import { chooseDefaultBackups } from './choose-backups.ts'
 import type { VolumeJob } from './run-step.ts'
 import type { VolumeBackup } from './volume-state.ts'
 
@@ -28,21 +28,25 @@ type ResticNode = {
   readonly mtime: string
 }
 
-const findBackup = ({ volumes }: Repository, { claim, backup: id }: Selection): VolumeBackup | undefined => {
+const findBackup = (
+  { context, cluster }: VolumeJob,
+  { volumes }: Repository,
+  { claim, backup: id }: Selection,
+): VolumeBackup | undefined => {
   if (volumes.isPruning) throw new DroverError('volume.busy', 'the coordinator is pruning the volume backups')
-  const history = volumes.backups?.get(claim) ?? []
   return id === undefined
-    ? defaultBackupOf(history, volumes.incomplete)
-    : history.find(({ snapshot }) => snapshot.startsWith(id))
+    ? chooseDefaultBackups(context, cluster).get(claim)
+    : volumes.backups?.get(claim)?.find(({ snapshot }) => snapshot.startsWith(id))
 }
 
 const requireBackup = (
-  { context, cluster }: VolumeJob,
+  job: VolumeJob,
   selection: Selection,
 ): { readonly repository: Repository; readonly backup: VolumeBackup } => {
+  const { context, cluster } = job
   const { claim, backup: id } = selection
   const repository = repositoryOf(context, cluster.uid)
-  const backup = repository === null ? undefined : findBackup(repository, selection)
+  const backup = repository === null ? undefined : findBackup(job, repository, selection)
   if (repository === null || backup === undefined)
     throw new DroverError(
       'resource.unknown',

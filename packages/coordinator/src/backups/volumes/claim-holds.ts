@@ -30,22 +30,22 @@ export const volumesInTransitOf = (state: FleetState, { name, resolved }: Cluste
 }
 
 type Subject = {
-  readonly name: string
-  readonly mode: BackupMode
+  readonly claims: readonly string[]
+  readonly mode: BackupMode | undefined
   readonly host: { readonly id: HostId } | undefined
 }
 
 /**
- * Returns what must end before a claim is backed up, if anything. A host runs restic once at a time, so a
- * backup there would prolong a move's downtime. Starting a workload after its backup would start the moved
- * one too.
+ * Returns what must end before a set of claims is backed up, if anything. A host runs restic once at a time,
+ * so a backup there would prolong a move's downtime. Starting a workload after its backup would start the
+ * moved one too.
  */
 export const createClaimHolds = (state: FleetState, cluster: ClusterRow) => {
   const { claims, hosts } = volumesInTransitOf(state, cluster)
   const run = `run ${state.runs.get(cluster.name)?.id ?? ''}`
-  return ({ name, mode, host }: Subject): string | undefined => {
+  return ({ claims: set, mode, host }: Subject): string | undefined => {
     if (claims.length === 0) return undefined
-    if (claims.includes(name)) return `${run} has moved or restored it`
+    if (set.some((name) => claims.includes(name))) return `${run} has moved or restored it`
     if (mode === 'stop') return `${run} has ended, which stops and starts workloads too`
     const runners =
       mode === 'dump' ? serverIdsIn(cluster.resolved.roles).filter((id) => !isOffline(state, id)) : [host?.id]

@@ -47,27 +47,40 @@ const spend = ({ context }: VolumeJob, writes: readonly DiskWrite[], dailyGb?: n
   return stamp
 }
 
-/** Counts a backup that is about to be recorded, and returns its `budget`. A first full copy is free. */
-export const spendOnBackup = async (
+const largestBudgetOf = (rules: readonly ({ readonly dailyBudgetGb?: number | undefined } | undefined)[]) => {
+  const budgets = rules.flatMap((rule) => rule?.dailyBudgetGb ?? [])
+  return budgets.length === 0 ? undefined : Math.max(...budgets)
+}
+
+/**
+ * Counts the backups of a set that is about to be recorded, and returns their `budget`. A first full copy is
+ * free.
+ */
+export const spendOnSet = async (
   job: VolumeJob,
   repository: Repository,
-  backup: Omit<VolumeBackup, 'file'> & { readonly writtenBytes?: number | undefined },
+  backups: readonly (Omit<VolumeBackup, 'file'> & { readonly writtenBytes?: number | undefined })[],
 ): Promise<BudgetStamp> => {
-  const { claim, host, addedBytes, writtenBytes = 0 } = backup
   const { spec } = job.cluster
-  const isFree = isFullCopy(backup, repository.volumes.backups?.get(claimNameOf(claim))?.[0])
-  const stored = await repositoryWritesOf(job, repository, isFree ? 0 : addedBytes + OVERHEAD_BYTES)
-  const shadow = { ...diskOfHost(job.context.state, host), bytes: isFree ? 0 : writtenBytes }
-  const { dailyBudgetGb } = { ...volumeSettingsOf(spec)?.databases, ...claimRuleOf(spec, claim) }
-  return spend(job, writtenBytes === 0 ? stored : [...stored, shadow], dailyBudgetGb)
+  const writes: DiskWrite[] = []
+  for (const backup of backups) {
+    const { claim, host, addedBytes, writtenBytes = 0 } = backup
+    const isFree = isFullCopy(backup, repository.volumes.backups?.get(claimNameOf(claim))?.[0])
+    writes.push(...(await repositoryWritesOf(job, repository, isFree ? 0 : addedBytes + OVERHEAD_BYTES)))
+    if (writtenBytes > 0)
+      writes.push({ ...diskOfHost(job.context.state, host), bytes: isFree ? 0 : writtenBytes })
+  }
+  const rules = backups.map(({ claim }) => ({
+    ...volumeSettingsOf(spec)?.databases,
+    ...claimRuleOf(spec, claim),
+  }))
+  return spend(job, writes, largestBudgetOf(rules))
 }
 
 /** A prune rewrites the data of all claims, so the largest budget in the spec applies. */
 export const spendOnPrune = async (job: VolumeJob, repository: Repository, bytes: number): Promise<void> => {
   const { databases, claims = [] } = volumeSettingsOf(job.cluster.spec) ?? {}
-  const budgets = [databases, ...claims].flatMap((rule) => rule?.dailyBudgetGb ?? [])
-  const largest = budgets.length === 0 ? undefined : Math.max(...budgets)
-  spend(job, await repositoryWritesOf(job, repository, bytes), largest)
+  spend(job, await repositoryWritesOf(job, repository, bytes), largestBudgetOf([databases, ...claims]))
 }
 
 /** After a start, continues from what the newest records say. */

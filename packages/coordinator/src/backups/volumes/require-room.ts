@@ -110,6 +110,6 @@ export const spendRoom = ({ volumes: { active } }: Repository, bytes: number, fo
   if (active.roomBytes < 0)
     throw new DroverError(
       'copy.space',
-      `it needs more room than the coordinator's disk has. ${waysOutOf({ name: active.claim }, folder)}`,
+      `it needs more room than the coordinator's disk has. ${waysOutOf({ name: active.claims.join(' or ') }, folder)}`,
     )
 }

@@ -1,6 +1,6 @@
 import type { HostId, Time } from '@drover/protocol'
 import { type FetchProgress, fetchProgressOf, type FetchSource } from '../../core/volumes/fetch.ts'
-import { defaultBackupOf } from '../../core/volumes/shrinking.ts'
+import { defaultBackupOf } from '../../core/volumes/default-backups.ts'
 import { canTakeOrders } from '../../hosts/agent-updates/host-states.ts'
 import { isDeclaredLost } from '../../hosts/orders/expire-orders.ts'
 import type { ClusterRow } from '../../store/clusters.ts'

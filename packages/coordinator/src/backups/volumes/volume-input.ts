@@ -1,7 +1,7 @@
 // Reads the input of `decideVolumeWork` from the fleet's state.
 import { type HostId, NO_CLUSTER, type StepParams, type Time } from '@drover/protocol'
 import type { ClaimState, HostedCopy, VolumeInput } from '../../core/volumes/decide-work.ts'
-import { claimRetentionOf, claimRuleOf } from '../../core/volumes/policy.ts'
+import { claimRetentionOf } from '../../core/volumes/policy.ts'
 import { LOW_DISK_SHARE } from '../../core/volumes/room.ts'
 import type { Context } from '../../fleet/context.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
@@ -86,12 +86,12 @@ const copiesOf = (state: FleetState, cluster: ClusterRow): readonly LocatedCopy[
 const claimStateOf = (
   state: FleetState,
   cluster: ClusterRow,
-  { name, claim, host, history, dueAt, hold }: VolumeStatus,
+  { name, claim, host, history, dueAt, hold, ...status }: VolumeStatus,
 ): ClaimState<VolumeBackup> => {
   const { requested, failures } = volumesOf(state, cluster)
   const isCopying = (id: HostId): boolean =>
     copyLocationsOf(state, cluster).some((location) => location.host === id && location.copy.isSyncing)
-  const mode = (claim && claimRuleOf(cluster.spec, claim.template)?.mode) ?? 'live'
+  const mode = status.mode ?? status.rule?.mode ?? 'live'
   const isBusy = (id: HostId): boolean => mode === 'stop' && (isQueueBusy(state, id) || isCopying(id))
   const failure = failures.get(name)
   return {

@@ -10,7 +10,7 @@ import { archOf, memberHostsOf, serverIdsIn } from '../../fleet/state/queries.ts
 import { findRestic } from '../../hosts/releases/restic-artifact.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
-import { podCommandOf } from './back-up-claim.ts'
+import { podCommandOf } from './claim-source.ts'
 import type { VolumeBackup } from './volume-state.ts'
 import type { VolumeStatus } from './volume-status.ts'
 

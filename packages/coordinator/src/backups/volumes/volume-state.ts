@@ -42,7 +42,7 @@ export type ClaimFailure = WorkFailure & { readonly notBefore: Time; readonly re
 
 /** The backup that is running, and its current order. */
 export type ActiveBackup = {
-  readonly claim: string
+  readonly claims: readonly string[]
   /** For the mode `stop`, its host. */
   readonly reserved: HostId | undefined
   order: string | null

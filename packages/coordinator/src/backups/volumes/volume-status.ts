@@ -1,11 +1,27 @@
-import { type ClusterSpec, HOUR_MS, nextCronTime, parseCron, type Time, wallClockOf } from '@drover/protocol'
+import {
+  Capability,
+  type ClusterSpec,
+  HOUR_MS,
+  nextCronTime,
+  parseCron,
+  type Time,
+  wallClockOf,
+} from '@drover/protocol'
 import { formatSize } from '@drover/protocol/summary'
 import type { Claim, Volume } from '@drover/protocol/volumes'
+import { groupIntoSets, type SetMembership } from '../../core/volumes/backup-sets.ts'
+import { findWeakness, type Weakness } from '../../core/volumes/consistency.ts'
 import { dueTimeOf } from '../../core/volumes/history.ts'
 import { backupBeforeLoss } from '../../core/volumes/shrinking.ts'
 import { type ClaimPolicy, claimPolicyOf } from '../../core/volumes/claim-policy.ts'
 import { type ClaimSchedule, nextBackupOf, nextRegularTimeOf } from '../../core/volumes/claim-schedule.ts'
-import { exclusionOf, volumePolicyOf, whyNotCovered } from '../../core/volumes/policy.ts'
+import {
+  type ClaimRule,
+  claimRuleOf,
+  exclusionOf,
+  volumePolicyOf,
+  whyNotCovered,
+} from '../../core/volumes/policy.ts'
 import { isDeclaredOff } from '../../fleet/state/declared-off.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
@@ -30,6 +46,12 @@ export type VolumeStatus = Pick<Volume, 'name' | 'state' | 'reason' | 'mode'> & 
   readonly loss: string | null
   /** When its next backup is due, or null if it gets none. */
   readonly dueAt: Time | null
+  /** The claims that are backed up with it, itself included. Absent if it gets no scheduled backups. */
+  readonly set?: readonly string[]
+  /** Its entry in the spec, with what it takes over from its set. */
+  readonly rule?: ClaimRule | undefined
+  /** Why its application may not restore from its newest backup. */
+  readonly weakness?: Weakness | null
   /** What must end before its next backup. */
   readonly hold?: string | undefined
   /** Its backup is so late that it should alert. */
@@ -57,8 +79,11 @@ const knownTimesOf = memoizeByIdentity((_spec: ClusterSpec) =>
   memoizeByIdentity((_backup: VolumeBackup) => new Map<string | undefined, Time | null>()),
 )
 
-export const claimScheduleOf = (spec: ClusterSpec, policy: ClaimPolicy): ClaimSchedule<VolumeBackup> => ({
-  ...policy,
+export const claimScheduleOf = (
+  spec: ClusterSpec,
+  { schedule }: Pick<ClaimPolicy, 'schedule'>,
+): ClaimSchedule<VolumeBackup> => ({
+  schedule,
   nextTimeAfter: (backup, own) => {
     const known = knownTimesOf(spec)(backup)
     return known.getOrInsertComputed(own, () => nextBackupTimeOf(spec, backup.at, own))
@@ -157,16 +182,71 @@ export const describeShrinking = ({
 const verdictOf = (
   { failures }: ClusterVolumes,
   subject: ClaimHistory,
-  { isOverdue, hold }: Pick<VolumeStatus, 'isOverdue' | 'hold'>,
+  { isOverdue, hold, weakness }: Pick<VolumeStatus, 'isOverdue' | 'hold' | 'weakness'>,
 ): Verdict => {
   const failure = failures.get(subject.name)
   if (failure !== undefined) return { state: 'failed', reason: failure.message }
   const cause = hold === undefined ? '' : `, and waits until ${hold}`
   if (isOverdue === true) return { state: 'failed', reason: `its scheduled backup is overdue${cause}` }
   if (subject.lastFull !== undefined) return { state: 'shrunk', reason: describeShrinking(subject) }
-  return isSaved(subject)
-    ? { state: 'saved', reason: null }
-    : { state: 'pending', reason: 'it awaits its first backup' }
+  if (!isSaved(subject)) return { state: 'pending', reason: 'it awaits its first backup' }
+  return weakness ? { state: 'unreliable', reason: weakness.why } : { state: 'saved', reason: null }
+}
+
+type Reading = {
+  readonly state: FleetState
+  readonly cluster: ClusterRow
+  readonly volumes: ClusterVolumes
+  readonly now: Time
+}
+
+type Scheduled = ClaimHistory & { readonly state?: never; readonly filesHost: HostRow | undefined }
+
+/** Returns the whole status of a claim that gets no scheduled backups. */
+const classify = ({ state, cluster, volumes }: Reading, name: string): VolumeStatus | Scheduled => {
+  const claim = volumes.claims?.get(name)
+  const host = hostOfClaim(state, cluster, claim)
+  const known = { name, claim, host, ...backupsOf(volumes, name) }
+  const common = { ...known, mode: null, dueAt: null, loss: null }
+  if (volumes.claims === null)
+    return { ...common, state: 'pending', reason: "the cluster hasn't reported its claims" }
+  if (claim === undefined) return { ...common, state: 'deleted', reason: 'the claim no longer exists' }
+  const subject = { ...known, claim, isHostOff: isDeclaredOff(state, cluster, host) }
+  const loss = lossOf(volumes, subject)
+  const unscheduled = whyUnscheduled(cluster, subject, loss)
+  return unscheduled === null
+    ? { ...subject, filesHost: hostWithFilesOf(state, cluster, claim) }
+    : { ...common, ...unscheduled, loss, rule: claimRuleOf(cluster.spec, claim.template) }
+}
+
+const weaknessOf = ({ claim, backups: [newest] }: ClaimHistory, { mode }: ClaimRule): Weakness | null =>
+  newest === undefined || newest.volume !== claim.volume?.name
+    ? null
+    : findWeakness(newest, {
+        isShared: claim.volume.mount?.isShared === true,
+        hasOwnMode: mode !== undefined,
+      })
+
+const scheduledStatusOf = (
+  { state, cluster, volumes, now }: Reading,
+  subject: Scheduled,
+  { claims: set, rule, hold }: SetMembership & Pick<VolumeStatus, 'hold'>,
+): VolumeStatus => {
+  const { claim, history } = subject
+  const policy = claimPolicyOf(cluster.spec, { ...claim, rule }, history[0])
+  const { mode } = policy
+  const claimSchedule = claimScheduleOf(cluster.spec, policy)
+  const totals = { spent: spentBudgetsOf(state), claims: volumes.backups?.size ?? 1 }
+  const { at, spentDisk } = nextBackupOf(history, claimSchedule, totals)
+  const schedule = { mode, now, volume: claim.volume?.name ?? '', incomplete: volumes.incomplete }
+  const dueAt = dueTimeOf(history, { ...schedule, nextTimeAfter: () => at })
+  // In a fleet that is too large for all frequent backups, only the schedule of all volumes must be met.
+  const excusedUntil = Math.min(volumes.crowdedOutAt, nextRegularTimeOf(history, claimSchedule))
+  const lateSince = Math.max(dueAt ?? now, excusedUntil)
+  const isOverdue = latenessOf(state, cluster, { dueAt: lateSince, now }) > overdueMsOf(policy)
+  const seen = { isOverdue, hold, weakness: policy.isWatched ? weaknessOf(subject, rule) : null }
+  const verdict = verdictOf(volumes, subject, seen)
+  return { ...subject, ...seen, ...verdict, loss: null, set, rule, mode, dueAt, spentDisk }
 }
 
 /** Lists a cluster's claims, and the deleted ones that have backups, by name. */
@@ -177,44 +257,23 @@ export const volumeStatusesOf = (
 ): readonly VolumeStatus[] => {
   const volumes = volumeStatesOf(state).get(cluster.uid)
   if (volumes === undefined) return []
+  const reading = { state, cluster, volumes, now }
+  const names = new Set([...(volumes.claims?.keys() ?? []), ...(volumes.backups?.keys() ?? [])])
+  const all = [...names].toSorted().map((name) => classify(reading, name))
+  const scheduled = all.filter((one): one is Scheduled => one.state === undefined)
+  const sets = groupIntoSets(
+    cluster.spec,
+    scheduled.map(({ name, claim, history: [newest], filesHost: host }) => {
+      return { name, claim, newest, host: host && host.capability >= Capability.backupSets ? host.id : null }
+    }),
+  )
   const holdOf = createClaimHolds(state, cluster)
-  const totals = { spent: spentBudgetsOf(state), claims: volumes.backups?.size ?? 1 }
-  const statusOf = (name: string): VolumeStatus => {
-    const claim = volumes.claims?.get(name)
-    const { backups, history, lastFull } = backupsOf(volumes, name)
-    const host = hostOfClaim(state, cluster, claim)
-    const common = { name, claim, host, backups, history, lastFull, mode: null, dueAt: null, loss: null }
-    if (volumes.claims === null)
-      return { ...common, state: 'pending', reason: "the cluster hasn't reported its claims" }
-    if (claim === undefined) return { ...common, state: 'deleted', reason: 'the claim no longer exists' }
-    const subject = { ...common, claim, isHostOff: isDeclaredOff(state, cluster, host) }
-    const loss = lossOf(volumes, subject)
-    const unscheduled = whyUnscheduled(cluster, subject, loss)
-    if (unscheduled !== null) return { ...common, ...unscheduled, loss }
-    const policy = claimPolicyOf(cluster.spec, claim, history[0])
-    const { mode } = policy
-    const claimSchedule = claimScheduleOf(cluster.spec, policy)
-    const next = nextBackupOf(history, claimSchedule, totals)
-    const schedule = { mode, now, volume: claim.volume?.name ?? '', incomplete: volumes.incomplete }
-    const dueAt = dueTimeOf(history, { ...schedule, nextTimeAfter: () => next.at })
-    // In a fleet that is too large for all frequent backups, only the schedule of all volumes must be met.
-    const excusedUntil = Math.min(volumes.crowdedOutAt, nextRegularTimeOf(history, claimSchedule))
-    const lateSince = Math.max(dueAt ?? now, excusedUntil)
-    const hold = holdOf({ name, mode, host: hostWithFilesOf(state, cluster, claim) })
-    const isOverdue = latenessOf(state, cluster, { dueAt: lateSince, now }) > overdueMsOf(policy)
-    return {
-      ...common,
-      mode,
-      dueAt,
-      isOverdue,
-      hold,
-      spentDisk: next.spentDisk,
-      ...verdictOf(volumes, subject, { isOverdue, hold }),
-    }
-  }
-  return [...new Set([...(volumes.claims?.keys() ?? []), ...(volumes.backups?.keys() ?? [])])]
-    .toSorted()
-    .map(statusOf)
+  return all.map((one) => {
+    if (one.state !== undefined) return one
+    const { claims, rule } = sets.get(one.name) ?? { claims: [one.name], rule: {} }
+    const hold = holdOf({ claims, mode: rule.mode, host: one.filesHost })
+    return scheduledStatusOf(reading, one, { claims, rule, hold })
+  })
 }
 
 /**

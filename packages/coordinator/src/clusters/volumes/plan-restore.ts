@@ -5,12 +5,12 @@ import { type Placement, placementOf, placeVolumes } from '../../backups/recover
 import { asLostVolume, type Item, itemInPlace, templateOf } from '../../backups/volumes/volume-items.ts'
 import { requireMember, volumeHostsOf } from '../../backups/volumes/claim-groups.ts'
 import { totalBytesOf } from '../../core/volumes/placement.ts'
-import { defaultBackupOf } from '../../core/volumes/shrinking.ts'
+import { chooseDefaultBackups } from '../../backups/volumes/choose-backups.ts'
 import { finding } from '../../core/planner/finding.ts'
 import { isDeclaredOff } from '../../fleet/state/declared-off.ts'
 import { isHostOnline } from '../../fleet/state/queries.ts'
 import { hostWithFilesOf, type VolumeStatus } from '../../backups/volumes/volume-status.ts'
-import { volumesOf } from '../../backups/volumes/volume-state.ts'
+import { type VolumeBackup, volumesOf } from '../../backups/volumes/volume-state.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import type { StoredPlan } from '../plans/create-plan.ts'
@@ -18,7 +18,7 @@ import { readClaimUses } from '../../backups/volumes/claim-uses.ts'
 import { isRestoredAlready } from './earlier-restore.ts'
 import { isProvisioned, itemInto } from './mounted-claims.ts'
 import { planPartialRestore } from './plan-partial.ts'
-import { checkRestore, type Restore, type VolumeToRestore } from './restore-findings.ts'
+import { checkRestore, findSplitSets, type Restore, type VolumeToRestore } from './restore-findings.ts'
 import { selectVolumes } from './select-volumes.ts'
 import { planVolumeRequest, stillFetchingError } from './volume-request.ts'
 import { isRecoveringVolumes } from '../../backups/volumes/volume-copies.ts'
@@ -57,19 +57,27 @@ const chooseEmptyStarts = async (restore: Restore): Promise<readonly VolumeToRes
   )
 }
 
+/** Returns the backup with this ID, and for the other claims the backups that were made with it. */
+const backupsOfSet = (
+  selected: readonly VolumeStatus[],
+  id: string,
+): ReadonlyMap<string, VolumeBackup | undefined> => {
+  const named = selected.flatMap(({ backups }) => backups).find(({ snapshot }) => snapshot.startsWith(id))
+  const isOfSet = (one: VolumeBackup): boolean => one === named || (one.set?.id ?? '') === named?.set?.id
+  return new Map(selected.map(({ name, backups }) => [name, backups.find(isOfSet)]))
+}
+
 const chooseBackups = async (restore: Restore): Promise<readonly VolumeToRestore[]> => {
   const { context, cluster, claims, lost, backup: id = '' } = restore
-  if ((restore.as ?? restore.into ?? restore.backup) !== undefined && claims?.length !== 1)
-    throw new DroverError('request.invalid', 'a new name or a backup can be given for one claim only')
+  if ((restore.as ?? restore.into) !== undefined && claims?.length !== 1)
+    throw new DroverError('request.invalid', 'a new name can be given for one claim only')
   const selected = await selectVolumes(context, cluster, restore)
-  const { incomplete, unfetched } = volumesOf(context.state, cluster)
+  const { unfetched } = volumesOf(context.state, cluster)
+  const backups = id === '' ? chooseDefaultBackups(context, cluster) : backupsOfSet(selected, id)
   const chosen = selected
     .filter(({ state }) => lost === undefined || state === 'lost')
     .flatMap((status) => {
-      const backup =
-        id === ''
-          ? defaultBackupOf(status.history, incomplete)
-          : status.backups.find(({ snapshot }) => snapshot.startsWith(id))
+      const backup = backups.get(status.name)
       if (backup === undefined && claims !== undefined)
         throw notFoundError(`${status.name} has no backup ${id}`.trim(), cluster)
       if (unfetched.has(backup?.snapshot ?? '')) throw stillFetchingError()
@@ -151,6 +159,19 @@ const itemOf = (restore: Restore, chosen: VolumeToRestore, host: HostRow): Item 
   return { ...rest, claim, replaces: false, load: null }
 }
 
+/** The claims of one pod are bound together, also if their backups weren't made together. */
+const setNameOf = ({ set = [], backup }: VolumeToRestore): string | undefined =>
+  backup?.set?.claims.toSorted()[0] ?? set[0]
+
+/** A set that still has some of its data waits for the other claims, like any claim that isn't lost. */
+const withSet = (item: Item, own: VolumeToRestore, chosen: readonly VolumeToRestore[]): Item => {
+  const set = setNameOf(own)
+  const members = chosen.filter((one) => setNameOf(one) === set)
+  if (set === undefined || members.length < 2) return item
+  const { isLost, ...rest } = item
+  return { ...rest, set, ...(isLost && members.every(({ loss }) => loss !== null) && { isLost }) }
+}
+
 export const planVolumeRestore = async (restore: Restore, by: string): Promise<StoredPlan> => {
   const { context, cluster, partial } = restore
   if (isRecoveringVolumes(context.state, cluster, context.now())) throw stillFetchingError()
@@ -159,7 +180,7 @@ export const planVolumeRestore = async (restore: Restore, by: string): Promise<S
   const placements = await placeHomeless(restore, chosen)
   const placed = chosen.map((one) => {
     const target = chooseHost(restore, one, placements)
-    return { ...one, target, item: itemOf(restore, one, target) }
+    return { ...one, target, item: withSet(itemOf(restore, one, target), one, chosen) }
   })
   const volumes = placed.map(({ item }) => item)
   const uses = await readClaimUses(
@@ -169,6 +190,6 @@ export const planVolumeRestore = async (restore: Restore, by: string): Promise<S
   )
   const findings: Finding[] = []
   for (const one of placed) findings.push(...(await checkRestore(restore, one, uses.byClaim.get(one.name))))
-  findings.push(...placements.flatMap(checkPlacement), ...uses.findings)
+  findings.push(...findSplitSets(restore, placed), ...placements.flatMap(checkPlacement), ...uses.findings)
   return planVolumeRequest(context, cluster, { volumes, findings, by })
 }

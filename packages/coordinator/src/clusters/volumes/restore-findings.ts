@@ -1,14 +1,14 @@
 // What the plan of a restore says about each volume.
-import { createMessage, type Finding, type Message } from '@drover/protocol'
+import { createMessage, type Finding, formatNameList, type Message } from '@drover/protocol'
 import type { ClaimUse } from '@drover/protocol/inspections'
 import { formatDuration } from '@drover/protocol/summary'
 import type { VolumeRestore } from '@drover/protocol/volumes'
-import { folderOf } from '../../backups/volumes/back-up-claim.ts'
+import { folderOf } from '../../backups/volumes/claim-source.ts'
 import { readOtherFiles } from '../../backups/volumes/inspect-claim.ts'
-import type { VolumeBackup } from '../../backups/volumes/volume-state.ts'
 import { earlierBackupOf, type VolumeStatus } from '../../backups/volumes/volume-status.ts'
 import { finding } from '../../core/planner/finding.ts'
 import { findNamedVolume } from '../../core/planner/restore/claim-effects.ts'
+import { isInconsistent } from '../../core/volumes/consistency.ts'
 import { describeOtherFiles, liveDatabaseOf } from '../../core/volumes/databases.ts'
 import type { Context } from '../../fleet/context.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
@@ -16,6 +16,7 @@ import type { HostRow } from '../../store/hosts.ts'
 import { findBackupLimits } from '../../core/planner/restore/backup-limits.ts'
 import { checkHostTies } from '../../backups/volumes/claim-uses.ts'
 import { checkProvisioning } from './mounted-claims.ts'
+import { type VolumeBackup, volumesOf } from '../../backups/volumes/volume-state.ts'
 import { findInPlaceEffects } from './volume-request.ts'
 import type { Item } from '../../backups/volumes/volume-items.ts'
 
@@ -24,6 +25,22 @@ export type Restore = VolumeRestore & { readonly context: Context; readonly clus
 export type VolumeToRestore = VolumeStatus & { readonly backup: VolumeBackup | undefined }
 type Placed = VolumeToRestore & { readonly target: HostRow; readonly item: Item }
 
+/** Says why a backup other than the newest is the default, or that an earlier claim's may be wanted. */
+const explainDefault = (cluster: string, chosen: Placed, backup: VolumeBackup): readonly Finding[] => {
+  const { name: claim, lastFull, backups } = chosen
+  const [newest = backup] = backups
+  const earlier = earlierBackupOf(chosen)
+  const naming = ({ snapshot }: VolumeBackup) => ({ cluster, claim, backup: snapshot.slice(0, 8) })
+  if (earlier !== undefined && backups.indexOf(backup) < backups.indexOf(earlier))
+    return [finding('asks', createMessage('finding.volume-recreated', naming(earlier)))]
+  if (backup === newest) return []
+  if (backup === lastFull)
+    return [finding('note', createMessage('finding.volume-restore-last-full', { claim }))]
+  const why = isInconsistent(newest) ? 'is inconsistent' : 'lacks a good one of another claim in its set'
+  const reason = earlier === undefined ? why : 'is of the claim that was created again'
+  return [finding('asks', createMessage('finding.volume-restore-older', { ...naming(newest), reason }))]
+}
+
 const describeBackup = (
   { context, cluster: { name: cluster }, backup: id }: Restore,
   chosen: Placed,
@@ -31,34 +48,39 @@ const describeBackup = (
   const { name: claim, backup, target } = chosen
   if (backup === undefined)
     return [finding('asks', createMessage('finding.volume-starts-empty', { claim, host: target.name }))]
-  const earlier = earlierBackupOf(chosen) ?? backup
   const age = formatDuration(context.now() - backup.at)
-  const database = liveDatabaseOf(backup)
+  const database = liveDatabaseOf(backup) ?? (backup.rewritten && `it rewrote ${backup.rewritten}`)
   return [
     finding(
       'note',
       createMessage('finding.volume-restore', { claim, age, backup: backup.snapshot.slice(0, 8) }),
     ),
-    ...(database === null
-      ? []
-      : [finding('note', createMessage('finding.volume-restore-database', { claim, database }))]),
+    ...(database
+      ? [finding('note', createMessage('finding.volume-restore-database', { claim, database }))]
+      : []),
     ...findBackupLimits({ cluster, claim, backup, backups: chosen.backups }, context.now()),
-    ...(id === undefined && backup === chosen.lastFull
-      ? [finding('note', createMessage('finding.volume-restore-last-full', { claim }))]
-      : []),
-    ...(id === undefined && earlier !== backup
-      ? [
-          finding(
-            'asks',
-            createMessage('finding.volume-recreated', {
-              cluster,
-              claim,
-              backup: earlier.snapshot.slice(0, 8),
-            }),
-          ),
-        ]
-      : []),
+    ...(id === undefined ? explainDefault(cluster, chosen, backup) : []),
   ]
+}
+
+/** Warns of each set of which only a part is restored in place. */
+export const findSplitSets = (
+  { context, cluster }: Restore,
+  placed: readonly Placed[],
+): readonly Finding[] => {
+  const { backups } = volumesOf(context.state, cluster)
+  const inPlace = placed.filter(({ item }) => item.replaces)
+  return [...Map.groupBy(inPlace, ({ backup }) => backup?.set?.id).values()].flatMap((own) => {
+    const { set, snapshot = '' } = own[0]?.backup ?? {}
+    const names = own.map(({ name }) => name)
+    const others = (set?.claims ?? []).filter(
+      (name) => !names.includes(name) && backups?.get(name)?.some((one) => one.set?.id === set?.id) === true,
+    )
+    if (others.length === 0) return []
+    const args = { cluster: cluster.name, claims: formatNameList(names), others: formatNameList(others) }
+    const whole = { names: [...names, ...others].join(' '), backup: snapshot.slice(0, 8) }
+    return [finding('asks', createMessage('finding.volume-restore-split', { ...args, ...whole }))]
+  })
 }
 
 const describeOmitted = ({ context, cluster }: Restore, placed: Placed, files: string): Message => {

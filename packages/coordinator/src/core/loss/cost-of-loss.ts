@@ -4,7 +4,7 @@ import { quorumOf, type Time } from '@drover/protocol'
 import type { DataLoss, VolumeLoss } from '@drover/protocol/backups'
 import type { BackupRecord } from '../volumes/backup-record.ts'
 import { liveDatabaseOf } from '../volumes/databases.ts'
-import { defaultBackupOf } from '../volumes/shrinking.ts'
+import { defaultBackupOf } from '../volumes/default-backups.ts'
 
 /** Stands for the coordinator's machine, including any host on it. Other machines go by their host's id. */
 export const COORDINATOR_MACHINE = 'coordinator'

@@ -25,6 +25,8 @@ export type HistoryStamp = SizeStamp & {
   readonly counter?: number
   /** The age of the history. A jump of the clock adds at most a day. */
   readonly elapsedMs?: Ms
+  /** Counts the inconsistent backups in a row, up to this one. */
+  readonly inconsistentCount?: number
 }
 
 /** What a backup's record says about the budgets of the disks that it has written to. */
@@ -53,7 +55,12 @@ export type BackupRecord = HistoryStamp & {
   readonly isExtra?: boolean
   /** Set if its pods were to be paused. With an obstacle, its mode is `live`. */
   readonly pause?: PauseResult | undefined
-  /** Records from before 0.39.0 lack it. */
+  /** Records from before 0.40.0 lack it. */
   readonly budget?: BudgetStamp
   readonly omit?: Omissions | undefined
+  /** Set if other claims were backed up with it. `claims` has them all. */
+  readonly set?: { readonly id: string; readonly claims: readonly string[] } | undefined
+  /** What was rewritten while its set was read, or null. Absent if the files weren't watched. */
+  readonly rewritten?: string | null | undefined
+  readonly outsideDatabase?: { readonly database: string; readonly folder: string } | undefined
 }

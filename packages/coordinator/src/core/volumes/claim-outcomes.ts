@@ -45,12 +45,19 @@ export const leaveClaim = (one: ClaimOutcome, cluster: string, reason: string): 
 const NEEDS_CONSENT =
   "it has no backup, and the approval didn't include deleting the claim and starting it empty"
 
-export type Consent = { readonly isAdmin: boolean; readonly startsEmpty: boolean }
+export type Consent = {
+  readonly isAdmin: boolean
+  readonly startsEmpty: boolean
+  /** The claims that start empty although they may have a backup. */
+  readonly emptyClaims?: readonly string[] | undefined
+}
 
 /** Only an admin may change a volume, and an empty one needs a consent of its own. */
 export const withConsent = (one: ClaimOutcome, cluster: string, consent: Consent): ClaimOutcome => {
   if (one.outcome === 'kept') return one
   if (!consent.isAdmin) return leaveClaim(one, cluster, 'its volume waits for an admin')
+  if (consent.emptyClaims?.includes(one.claim) === true)
+    return { claim: one.claim, outcome: 'empty', host: one.host, skipsBackup: true }
   return one.outcome === 'empty' && !consent.startsEmpty ? leaveClaim(one, cluster, NEEDS_CONSENT) : one
 }
 

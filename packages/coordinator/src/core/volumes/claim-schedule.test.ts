@@ -20,7 +20,11 @@ const write = (spent: Map<string, number>, bytes: number, now: number, diskBytes
   return stamp
 }
 
-type Options = { schedule?: string; days: number; change?: (at: number) => object }
+type Options = {
+  schedule?: string
+  days: number
+  change?: (at: number) => object & { writtenBytes?: number }
+}
 
 /** Makes each backup when it is due, and expires the others. */
 const simulate = ({ schedule, days, change }: Options) => {
@@ -131,10 +135,12 @@ describe('claims that share a disk', () => {
   })
 })
 
-it('the newest consistent backup stays while the pauses fail', () => {
+it('the newest consistent backups stay while the pauses fail', () => {
   const change = (at: number) => (at > HOUR_MS ? { mode: 'live', pause: { obstacle: 'too-long' } } : {})
   const { history } = simulate({ schedule: 'own', days: 10, change })
-  expect(history.filter(({ mode }) => mode === 'pause').map(({ at }) => at)).toEqual([HOUR_MS])
+  expect(history.filter(({ mode }) => mode === 'pause').map(({ at }) => at / HOUR_MS)).toEqual([
+    1, 0.75, 0.5, 0.25, 0,
+  ])
 })
 
 describe('after a peak', () => {

@@ -16,6 +16,7 @@ import {
 } from './copies.ts'
 import { expiredBackupsOf } from './expiry.ts'
 import type { BackupRecord } from './backup-record.ts'
+import { withoutKeptSets } from './backup-sets.ts'
 
 /** A claim that exists or has backups. */
 export type ClaimState<B extends BackupRecord = BackupRecord> = {
@@ -142,11 +143,15 @@ const maintenanceOf = <B>(input: Input, expired: readonly B[]): VolumeWork<B> | 
 
 const expiredOf = <B extends BackupRecord>(input: VolumeInput<B, HostedCopy>): readonly B[] => {
   const { claims, grace, now, repository, needed, mayDelete } = input
-  return (mayDelete ? claims : [])
+  const expired = (mayDelete ? claims : [])
     .flatMap(({ history, retention }) =>
       expiredBackupsOf(history, { retention, grace, now, incomplete: repository.incomplete }),
     )
     .filter(({ snapshot }) => !needed.has(snapshot))
+  return withoutKeptSets(
+    expired,
+    claims.flatMap(({ history }) => history),
+  )
 }
 
 const workOf = <B extends BackupRecord>(

@@ -5,7 +5,7 @@ import type { ClaimOutcome } from '@drover/protocol/volumes'
 const offerConsistent = ({ backup }: Pick<ClaimOutcome, 'backup'>, now: number): string =>
   backup?.consistent === undefined
     ? ''
-    : ` That backup is a live copy. If its database is damaged, restore the consistent backup ${backup.consistent.id} of ${formatDuration(Math.max(0, now - backup.consistent.at))} ago afterwards.`
+    : ` That backup is inconsistent. If its data is damaged, restore the consistent backup ${backup.consistent.id} of ${formatDuration(Math.max(0, now - backup.consistent.at))} ago afterwards.`
 
 const describeRestore = ({ claim, host = '', backup }: ClaimOutcome, now: number): string => {
   const at = backup?.at ?? now

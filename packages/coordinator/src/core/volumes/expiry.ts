@@ -3,7 +3,7 @@ import type { RetentionPolicy } from '@drover/protocol/backups'
 import { countsDuring, type GracePeriod, isInGracePeriod } from '../backups/grace-period.ts'
 import { selectByCounts } from '../backups/retention.ts'
 import type { BackupRecord } from './backup-record.ts'
-import { consistentBackupBefore } from './databases.ts'
+import { isInconsistent } from './consistency.ts'
 import { judgeSizes, referencesToKeep } from './shrinking.ts'
 
 /**
@@ -57,15 +57,14 @@ const selectBackups = <B extends BackupRecord>(
     ...selectByCounts(scheduled, counts),
     ...selectByCounts(requested, { last: counts.last }),
     ...selectByCounts(extra, EXTRA_COUNTS).filter(([{ backup }]) => isRecent(backup)),
-  ]
-    .map(([{ backup }]) => backup)
-    .concat(consistentBackupBefore(backups[0], backups) ?? [])
+  ].map(([{ backup }]) => backup)
 }
 
 /**
  * Returns the backups of one claim that retention doesn't keep. The counts apply to the claim and to each of
- * its recent volumes, and again without the suspicious or incomplete backups, so that those never displace a
- * good backup. An incomplete backup still counts for retention, because a copy may yet send its data back.
+ * its recent volumes, and again without the suspicious, incomplete or inconsistent backups, so that those
+ * never displace a good backup. An incomplete backup still counts for retention, because a copy may yet send
+ * its data back.
  */
 export const expiredBackupsOf = <B extends BackupRecord>(
   history: readonly B[],
@@ -77,6 +76,7 @@ export const expiredBackupsOf = <B extends BackupRecord>(
   const selected = [history, ...recentVolumesOf(history, now)]
     .flatMap(alsoOnly((backup) => isFull.has(backup)))
     .flatMap(alsoOnly(({ snapshot }) => !incomplete.has(snapshot)))
+    .flatMap(alsoOnly((backup) => !isInconsistent(backup)))
     .flatMap((backups) => selectBackups(backups, countsDuring(grace, retention)))
   const peaks = history.filter(({ snapshot }) => snapshot === full[0]?.peak?.snapshot)
   const kept = new Set([...selected, ...referencesToKeep(references), ...peaks])

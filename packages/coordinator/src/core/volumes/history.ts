@@ -3,9 +3,11 @@ import { HOUR_MS, type Time } from '@drover/protocol'
 import type { BackupMode } from '@drover/protocol/volumes'
 import type { BackupRecord, HistoryStamp } from './backup-record.ts'
 import { intendedModeOf } from './claim-policy.ts'
+import { INCONSISTENT_BEFORE_ALERT, isInconsistent } from './consistency.ts'
 import { judgeSizes, sizeStampFor } from './shrinking.ts'
 
 const MAX_GAP_MS = 24 * HOUR_MS
+const INCONSISTENT_RETRY_MS = HOUR_MS / 4
 
 export const newestFirst = <B extends BackupRecord>(backups: readonly B[]): readonly B[] =>
   backups.toSorted(
@@ -26,6 +28,7 @@ export const stampFor = (
     epoch: Math.max(epoch, highest('epoch')),
     counter: highest('counter') + 1,
     elapsedMs,
+    ...(isInconsistent(backup) && { inconsistentCount: (history[0]?.inconsistentCount ?? 0) + 1 }),
     ...sizeStampFor({ ...backup, elapsedMs }, history),
   }
 }
@@ -40,10 +43,14 @@ type Schedule<B> = {
   readonly incomplete: ReadonlySet<string>
 }
 
+const retryMsAfter = (backup: BackupRecord, incomplete: ReadonlySet<string>): number | null => {
+  if ((backup.inconsistentCount ?? Infinity) < INCONSISTENT_BEFORE_ALERT) return INCONSISTENT_RETRY_MS
+  return incomplete.has(backup.snapshot) ? HOUR_MS : null
+}
+
 /**
  * Returns when a claim's next backup is due, or null if its schedule has no further time. If the newest
- * backup is dated in the future, a new backup is due now and becomes the newest. If the newest backup is
- * incomplete, the next is due within an hour.
+ * backup is dated in the future, a new backup is due now and becomes the newest.
  */
 export const dueTimeOf = <B extends BackupRecord>(
   history: readonly B[],
@@ -54,7 +61,8 @@ export const dueTimeOf = <B extends BackupRecord>(
   // A restore has replaced the volume that shrank. Back up the new volume now, because that ends the alert.
   if (newest.volume !== volume && judgeSizes(history).full[0] !== newest) return now
   const next = nextTimeAfter(newest)
-  return incomplete.has(newest.snapshot) ? Math.min(next ?? Infinity, newest.at + HOUR_MS) : next
+  const retryMs = retryMsAfter(newest, incomplete)
+  return retryMs === null ? next : Math.min(next ?? Infinity, newest.at + retryMs)
 }
 
 /**

@@ -124,12 +124,3 @@ export const withSizeAccepted = <B extends BackupRecord>(history: readonly B[]):
   if (newest === undefined || lastFull === undefined || newest === lastFull) return null
   return { ...newest, lineage: lineageOf(lastFull), isAccepted: true }
 }
-
-/** Returns the backup that a restore takes unless another is named. */
-export const defaultBackupOf = <B extends BackupRecord>(
-  history: readonly B[],
-  incomplete: ReadonlySet<string>,
-): B | undefined =>
-  [backupBeforeLoss(history, incomplete), ...history].find(
-    (one) => one !== undefined && !incomplete.has(one.snapshot),
-  )

@@ -1,16 +1,20 @@
-import { createMessage, type Finding, type Message } from '@drover/protocol'
+import { createMessage, type Finding, type Message, type Time } from '@drover/protocol'
 import { formatDuration } from '@drover/protocol/summary'
+import type { VolumeBackup } from '../../backups/volumes/volume-state.ts'
 import type { VolumeStatus } from '../../backups/volumes/volume-status.ts'
 import { finding } from '../../core/planner/finding.ts'
 import { notice } from './levels.ts'
 import {
-  consistentBackupBefore,
   describeOtherFiles,
   dumpEntriesFor,
-  explainLiveCopy,
   filesOmittedBy,
   liveDatabaseOf,
 } from '../../core/volumes/databases.ts'
+import {
+  consistentBackupBefore,
+  INCONSISTENT_BEFORE_ALERT,
+  isInconsistent,
+} from '../../core/volumes/consistency.ts'
 import { claimRuleOf, volumeSettingsOf } from '../../core/volumes/policy.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { claimNamesOf, type VolumeFindingInput as Input } from './volume-repository.ts'
@@ -61,17 +65,27 @@ export const findDatabases = ({ cluster, all }: Input): readonly Finding[] => {
   return notices.map((message) => finding('note', message))
 }
 
-export const findFailedPauses = ({ all, now }: Input): readonly Finding[] =>
-  all.flatMap(({ name: claim, mode, backups }) => {
-    const explanation = mode === 'pause' ? explainLiveCopy(backups[0]) : null
-    if (explanation === null) return []
-    const last = consistentBackupBefore(backups[0], backups)
-    const consistent =
-      last === undefined
-        ? 'It has no consistent backup'
-        : `Its last consistent one is ${formatDuration(now - last.at)} old, and is kept`
-    return [notice('finding.volume-pause-failed', { claim, ...explanation, consistent })]
+const describeLastConsistent = (newest: VolumeBackup, last: VolumeBackup | undefined, now: Time): string => {
+  if (!isInconsistent(newest)) return ''
+  return last === undefined
+    ? '. It has no consistent backup'
+    : `. Its last consistent backup is ${formatDuration(now - last.at)} old, and is kept`
+}
+
+/** One inconsistent backup after good ones is only a notice, because the next follows within minutes. */
+export const findUnreliableBackups = ({ cluster, all, now }: Input): readonly Finding[] => {
+  const unreliable = all.filter(({ state }) => state === 'unreliable')
+  return [...Map.groupBy(unreliable, ({ set }) => set?.[0]).values()].flatMap((own) => {
+    const { weakness, backups = [] } = own[0] ?? {}
+    const [newest] = backups
+    if (!weakness || newest === undefined) return []
+    const last = consistentBackupBefore(newest, backups)
+    const consistent = describeLastConsistent(newest, last, now)
+    const args = { cluster: cluster.name, claims: claimNamesOf(own), ...weakness, consistent }
+    const isBrief = last !== undefined && (newest.inconsistentCount ?? Infinity) < INCONSISTENT_BEFORE_ALERT
+    return [finding(isBrief ? 'note' : 'asks', createMessage('finding.volume-unreliable', args))]
   })
+}
 
 export const findOmittedFiles = ({ cluster: { name: cluster }, all }: Input): readonly Finding[] =>
   all.flatMap(({ name: claim, mode, backups: [newest] }) => {

@@ -8,15 +8,15 @@ import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { memberHostsOf, openRequests } from '../../fleet/state/queries.ts'
 import {
   describeShrinking,
-  earlierBackupOf,
   isSaved,
   type VolumeStatus,
   volumeStatusesOf,
 } from '../../backups/volumes/volume-status.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
+import { backupBeforeRecreation } from '../../backups/volumes/choose-backups.ts'
 import { COPY_GRACE_MS } from './missing-copies.ts'
 import { findDeletedClaims, findExceededBudgets, findPeaks } from './volume-costs.ts'
-import { findDatabases, findFailedPauses, findOmittedFiles } from './volume-databases.ts'
+import { findDatabases, findOmittedFiles, findUnreliableBackups } from './volume-databases.ts'
 import {
   claimNamesOf,
   FAILURES_BEFORE_ALERT,
@@ -30,14 +30,13 @@ import { latenessOf } from '../../fleet/state/absences.ts'
 import { mayGoAhead } from '../../fleet/state/activity.ts'
 import { fetchStateOf } from '../../backups/volumes/volume-copies.ts'
 
-const RECREATED_NOTICE_MS = 7 * 86_400_000
 /** How long a new CSI or NFS volume may wait for its first pod. */
 const FIRST_MOUNT_MS = HOUR_MS
 
 const findFailures = ({ cluster, volumes, all, now }: Input): readonly Finding[] => {
   const failed = volumes.isFetching ? [] : all.filter(({ state }) => state === 'failed')
   const isUrgent = ({ name, isOverdue = false }: VolumeStatus): boolean =>
-    needsAlert(volumes.failures.get(name)) || (isOverdue && volumes.active?.claim !== name)
+    needsAlert(volumes.failures.get(name)) || (isOverdue && volumes.active?.claims.includes(name) !== true)
   const first = failed.find(isUrgent) ?? failed[0]
   if (first === undefined) return []
   const [newest] = first.backups
@@ -94,8 +93,8 @@ const findLostData = (input: Input): readonly Finding[] => {
   if (isRestoring(fleet, cluster)) return []
   const lost = all.filter(({ state, backups }) => state === 'lost' && backups.length > 0)
   const recreated = all.flatMap((one) => {
-    const earlier = one.claim === undefined ? undefined : earlierBackupOf(one)
-    if (earlier === undefined || now - earlier.at > RECREATED_NOTICE_MS) return []
+    const earlier = backupBeforeRecreation(one, now)
+    if (earlier === undefined) return []
     const args = { cluster, claim: one.name, backup: earlier.snapshot.slice(0, 8) }
     return [notice('finding.volume-recreated', args)]
   })
@@ -169,9 +168,9 @@ const CHECKS = [
   findUnreadable,
   findFailures,
   findShrunk,
+  findUnreliableBackups,
   findRepositoryProblems,
   findClaimsWithoutBackup,
-  findFailedPauses,
   findDatabases,
   findOmittedFiles,
   findExceededBudgets,

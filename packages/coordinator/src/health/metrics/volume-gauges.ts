@@ -13,7 +13,7 @@ const perClaim = (measure: (volume: VolumeStatus) => readonly Sample[]): Measure
 
 export const VOLUME_GAUGES: Gauges = {
   drover_volume_state: [
-    "1 for a claim's state: saved, pending, failed, shrunk, lost, deleted, excluded, not-covered.",
+    "1 for a claim's state: saved, pending, failed, shrunk, unreliable, lost, deleted, excluded, not-covered.",
     perClaim(({ state }) => [[{ state }, 1]]),
   ],
   drover_volume_backup_timestamp_seconds: [

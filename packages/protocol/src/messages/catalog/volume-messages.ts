@@ -114,9 +114,10 @@ export const VOLUME_MESSAGES = {
     fix: 'to get that data back, run {remedy}',
     remedy: createRemedy('volume restore', '{cluster}', '{claim}', '--backup', '{backup}'),
   },
-  'finding.volume-pause-failed': {
-    text: 'the newest backup of {claim} is a live copy, because {why}. {consistent}',
-    fix: '{fix}',
+  'finding.volume-unreliable': {
+    text: 'the application of {claims} in {cluster} may not restore from its newest backup: {why}{consistent}',
+    fix: '{fix}. To accept such backups, give the claim the mode live in volumeBackups.claims',
+    condition: { type: 'BackupRestorable', reason: 'VolumeUnreliable' },
   },
   'finding.volume-over-budget': {
     text: '{claims} is backed up less often than its schedule says, because backups have used the daily budget for writes to the disk of {machine}',
@@ -211,8 +212,16 @@ export const VOLUME_MESSAGES = {
     fix: NO_ACTION,
   },
   'finding.volume-restore-database': {
-    text: 'the backup of {claim} has the files of a running database ({database}), which may not start from them',
-    fix: 'check the database afterwards. If it is damaged, choose another backup with --backup',
+    text: 'the backup of {claim} has the files of a running application ({database}), which may not start from them',
+    fix: 'check the data afterwards. If it is damaged, choose another backup with --backup',
+  },
+  'finding.volume-restore-older': {
+    text: '{claim} gets an older backup, because the newest {reason}',
+    fix: 'to restore the newest, run drover volume restore {cluster} {claim} --backup {backup}',
+  },
+  'finding.volume-restore-split': {
+    text: "{claims} was backed up together with {others}, which this plan doesn't restore from that backup. An application that uses both, such as a database with its log, may not start or may have wrong data",
+    fix: 'to restore them as one, run drover volume restore {cluster} {names} --backup {backup}',
   },
   'finding.volume-restore-consistent': {
     text: 'the older backup {backup} of {claim} is of one instant, and is {age} old',

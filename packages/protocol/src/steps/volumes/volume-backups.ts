@@ -49,38 +49,67 @@ export const markDone =
 
 const SEND_MESSAGES = { first: 'step.volume.send.first', final: 'step.volume.send.final' } as const
 
+const backupSubjectSchema = () =>
+  z.strictObject({
+    claim: claimRefSchema(),
+    source: z.union([
+      z.strictObject({ storage: storageSchema(), path: z.string().max(4096) }),
+      podCommandSchema(),
+      z.strictObject({
+        storage: storageSchema(),
+        mount: z.strictObject({ pod: z.string().max(64).describe('its UID'), volume: objectNameSchema() }),
+      }),
+    ]),
+    pause: z
+      .strictObject({
+        limitMs: z.int().min(1).max(60_000),
+        onlyDatabase: z.boolean().describe('only for a known database, or for files that are changing'),
+      })
+      .optional()
+      .describe("restic reads a copy, for whose last changes the volume's pods are paused"),
+    omit: omissionsSchema().optional().describe('the subfolders whose contents are left out'),
+  })
+
+const storedBackupSchema = () =>
+  z.strictObject({
+    snapshot: Sha256Schema,
+    bytes: z.int().min(0),
+    addedBytes: z.int().min(0),
+    database: z.string().max(64).nullable().describe('the database whose files the folder seems to hold'),
+  })
+
 export const volumeBackupStep = defineStep({
   kind: 'volume.backup',
   summary:
-    "Runs restic at low priority on a volume's folder or mount, which is all that it can see, or on the output of a command in the claim's pod.",
+    "Runs restic at low priority on a volume's folder or mount, which is all that it can see, or on the output of a command in the claim's pod. The volumes of a set share one pause.",
   params: () =>
-    z.strictObject({
-      claim: claimRefSchema(),
+    backupSubjectSchema().extend({
       restic: resticHashSchema(),
-      source: z.union([
-        z.strictObject({ storage: storageSchema(), path: z.string().max(4096) }),
-        podCommandSchema(),
-        z.strictObject({
-          storage: storageSchema(),
-          mount: z.strictObject({ pod: z.string().max(64).describe('its UID'), volume: objectNameSchema() }),
-        }),
-      ]),
       volume: movedVolumeSchema(),
       pass: movePassSchema().optional().describe('in a move, which reads every file again'),
-      pause: z
-        .strictObject({ limitMs: z.int().min(1).max(60_000), onlyDatabase: z.boolean() })
-        .optional()
-        .describe("restic reads a copy, for whose last changes the volume's pods are paused"),
-      omit: omissionsSchema().optional().describe('the subfolders whose contents are left out'),
+      set: z
+        .strictObject({
+          others: z.array(backupSubjectSchema()).describe('the other volumes that its pods write'),
+          pods: z.array(z.string().max(64)).describe('the UIDs of those pods'),
+          watches: z.boolean().describe('report whether files change while they are read'),
+        })
+        .optional(),
     }),
   result: () =>
-    z.strictObject({
-      snapshot: Sha256Schema,
-      bytes: z.int().min(0),
-      addedBytes: z.int().min(0),
-      database: z.string().max(64).nullable().describe('the database whose files the folder seems to hold'),
+    storedBackupSchema().extend({
       pause: pauseResultSchema().optional(),
-      writtenBytes: z.int().min(0).optional().describe('to the copy for the pause'),
+      writtenBytes: z.int().min(0).optional().describe('to the copies for the pause'),
+      others: z.array(storedBackupSchema()).optional().describe('in the order of the parameters'),
+      rewritten: z
+        .string()
+        .max(800)
+        .nullable()
+        .optional()
+        .describe('a file or folder that was rewritten while the set was read; null if none was'),
+      outsideDatabase: z
+        .strictObject({ database: z.string().max(64), folder: z.string().max(400) })
+        .optional()
+        .describe('a database that a pod has open in a folder that ends with the pod'),
     }),
   ...RESTIC_STEP,
   background: true,

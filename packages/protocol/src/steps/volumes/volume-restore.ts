@@ -134,24 +134,29 @@ export const volumeUnmountStep = defineStep({
   example: { claim: EXAMPLE_CLAIM, volume: 'pvc-2' },
 })
 
+const bindingSchema = () =>
+  z.strictObject({
+    claim: claimTemplateSchema(),
+    volume: volumeSchema(),
+    storage: storageSchema(),
+    node: objectNameSchema().describe('the Node that has the folder'),
+    replaces: z.boolean().describe('false: fail if the claim exists'),
+    manifest: claimManifestSchema().optional().describe('from the backup, for a claim that was deleted'),
+    empty: z.boolean().describe('its dump is loaded afterwards'),
+    moves: z.literal(true).optional().describe("fail if the claim's pods may have run since `workload.stop`"),
+    provisioned: provisionedSchema(),
+  })
+
 export const volumeBindStep = defineStep({
   kind: 'volume.bind',
   summary:
     'Creates a PersistentVolume for a restored folder, and the claim for it. An existing claim is created again with its fields and their managers: its volume is retained, and its pods are restarted.',
   params: () =>
-    z.strictObject({
-      claim: claimTemplateSchema(),
-      volume: volumeSchema(),
-      storage: storageSchema(),
-      node: objectNameSchema().describe('the Node that has the folder'),
-      replaces: z.boolean().describe('false: fail if the claim exists'),
-      manifest: claimManifestSchema().optional().describe('from the backup, for a claim that was deleted'),
-      empty: z.boolean().describe('its dump is loaded afterwards'),
-      moves: z
-        .literal(true)
+    bindingSchema().extend({
+      others: z
+        .array(bindingSchema())
         .optional()
-        .describe("fail if the claim's pods may have run since `workload.stop`"),
-      provisioned: provisionedSchema(),
+        .describe('the other claims of its pods, which are bound with it'),
     }),
   class: ({ replaces }) => (replaces ? 'disrupt' : 'prepare'),
   approvalIdentity: (params) => [params],

@@ -1,7 +1,8 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { setTimeout as wait } from 'node:timers/promises'
 import { type Freezer, guardScriptsOf, podFreezerOf } from '../../../core/linux/pod-freezer.ts'
-import { hasMountedFolder } from '../../../core/linux/proc.ts'
+import { findMountsOfFolder } from '../../../core/linux/proc.ts'
+import { podsOfMounts } from '../../../core/volumes/pod-mounts.ts'
 import type { ShadowCopy } from '../../restic.ts'
 
 /** A process or a pod may end at any moment. */
@@ -13,16 +14,19 @@ const readText = (path: string): string => {
   }
 }
 
-/** Returns the freezers of the pods that have mounted a folder, or a part of it. */
-export const findFreezers = (folder: string): readonly Freezer[] => {
+/**
+ * Returns the freezers of the pods for which the kubelet has mounted these folders, and of the named pods,
+ * because it doesn't mount a `hostPath` volume. A pod's own mounts say nothing: a storage driver inherits
+ * all.
+ */
+export const findFreezers = (folders: readonly string[], named: readonly string[]): readonly Freezer[] => {
   const own = readText('/proc/self/mountinfo')
-  const found = new Map<string, Freezer>()
-  for (const pid of readdirSync('/proc').filter((name) => /^\d+$/.test(name))) {
-    const freezer = podFreezerOf(readText(`/proc/${pid}/cgroup`))
-    if (freezer === null || found.has(freezer.control)) continue
-    if (hasMountedFolder(readText(`/proc/${pid}/mountinfo`), own, folder)) found.set(freezer.control, freezer)
-  }
-  return [...found.values()]
+  const pods = [...named, ...podsOfMounts(folders.flatMap((folder) => findMountsOfFolder(own, own, folder)))]
+  const freezers = readdirSync('/proc')
+    .filter((name) => /^\d+$/.test(name))
+    .flatMap((pid) => podFreezerOf(readText(`/proc/${pid}/cgroup`)) ?? [])
+    .filter(({ pod }) => pods.includes(pod))
+  return [...new Map(freezers.map((freezer) => [freezer.control, freezer])).values()]
 }
 
 const thawNow = ({ control, thaw }: Freezer): void => {

@@ -29,7 +29,7 @@ export type ShadowTree = {
 }
 
 /** The first pass also checks the copy itself. The paused one flushes nothing, and so settles nothing. */
-type PassKind = 'first' | 'next' | 'paused'
+export type PassKind = 'first' | 'next' | 'paused'
 
 type Pass = {
   readonly tree: ShadowTree

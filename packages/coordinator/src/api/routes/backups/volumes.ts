@@ -12,13 +12,9 @@ import { planVolumeMove } from '../../../clusters/volumes/plan-move.ts'
 import { planVolumeRestore } from '../../../clusters/volumes/plan-restore.ts'
 import { requestVolumeBackups } from '../../../clusters/volumes/select-volumes.ts'
 import { isCopyCurrent } from '../../../core/volumes/copies.ts'
-import {
-  describeLiveCopy,
-  explainLiveCopy,
-  filesOmittedBy,
-  liveDatabaseOf,
-} from '../../../core/volumes/databases.ts'
-import { defaultBackupOf } from '../../../core/volumes/shrinking.ts'
+import { describeLiveCopy, filesOmittedBy, liveDatabaseOf } from '../../../core/volumes/databases.ts'
+import { explainLiveCopy } from '../../../core/volumes/consistency.ts'
+import { chooseDefaultBackups } from '../../../backups/volumes/choose-backups.ts'
 import type { Context } from '../../../fleet/context.ts'
 import { copyLocationsOf, fetchStateOf } from '../../../backups/volumes/volume-copies.ts'
 import {
@@ -48,7 +44,7 @@ const describeQueued = (context: Context, cluster: ClusterRow, status: VolumeSta
 
 const progressOf = (context: Context, cluster: ClusterRow, status: VolumeStatus): string | null => {
   const { active, requested } = volumesOf(context.state, cluster)
-  if (active?.claim !== status.name)
+  if (active?.claims.includes(status.name) !== true)
     return requested.has(status.name) ? describeQueued(context, cluster, status) : null
   const order = context.state.orders.get(active.order ?? '')?.state
   return order !== undefined && 'detail' in order && order.detail !== '' ? order.detail : 'working'
@@ -57,8 +53,6 @@ const progressOf = (context: Context, cluster: ClusterRow, status: VolumeStatus)
 const describeWeakness = (backup: VolumeStatus['backups'][number] | undefined): string | null => {
   const omitted = filesOmittedBy(backup)
   if (omitted !== null) return `the dump leaves out ${omitted}`
-  const why = explainLiveCopy(backup)?.why
-  if (why !== undefined) return `a live copy, because ${why}`
   const database = liveDatabaseOf(backup)
   return database === null ? null : describeLiveCopy(database)
 }
@@ -92,13 +86,11 @@ const volumeView = (context: Context, cluster: ClusterRow, status: VolumeStatus)
     earlierClaim: backup.claimUid !== (status.claim?.uid ?? status.backups[0]?.claimUid),
     requested: backup.isRequested === true,
     liveDatabase: liveDatabaseOf(backup),
+    consistent: backup.rewritten === undefined ? undefined : backup.rewritten === null,
+    together: backup.set?.claims,
     pauseMs: backup.pause !== undefined && 'ms' in backup.pause ? backup.pause.ms : undefined,
     whyLive: explainLiveCopy(backup)?.why,
   })),
-  defaultBackup: defaultBackupOf(
-    status.history,
-    volumesOf(context.state, cluster).incomplete,
-  )?.snapshot.slice(0, 8),
 })
 
 /** Its work ends when the client goes away. */
@@ -115,12 +107,16 @@ export const volumeHandlers: Handlers<'volume'> = {
     await readClaims(context, cluster, now() - (query.refresh === undefined ? MAX_AGE_MS : 0))
     const volumes = volumesOf(state, cluster)
     const { isComplete, failure } = fetchStateOf(state, cluster, now())
+    const defaults = chooseDefaultBackups(context, cluster)
     return {
       cluster: cluster.name as ClusterName,
       error: volumes.read?.error ?? null,
       recovering: !isComplete,
       ...(failure !== null && { fetchFailing: true as const }),
-      volumes: volumeStatusesOf(state, cluster, now()).map((one) => volumeView(context, cluster, one)),
+      volumes: volumeStatusesOf(state, cluster, now()).map((one) => ({
+        ...volumeView(context, cluster, one),
+        defaultBackup: defaults.get(one.name)?.snapshot.slice(0, 8),
+      })),
       copies: copyLocationsOf(state, cluster)
         .filter(({ isChosen }) => isChosen)
         .map(({ name, host, copy }) => ({

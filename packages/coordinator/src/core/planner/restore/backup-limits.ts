@@ -2,7 +2,7 @@ import { createMessage, type Finding, type Time } from '@drover/protocol'
 import { formatDuration } from '@drover/protocol/summary'
 import { finding } from '../finding.ts'
 import type { BackupRecord } from '../../volumes/backup-record.ts'
-import { consistentBackupBefore } from '../../volumes/databases.ts'
+import { consistentBackupBefore } from '../../volumes/consistency.ts'
 
 type Restored = {
   readonly cluster: string
@@ -12,7 +12,7 @@ type Restored = {
   readonly backups: readonly BackupRecord[]
 }
 
-/** Offers the consistent backup before a live copy, and names the folders that a backup lacks. */
+/** Offers the consistent backup before an inconsistent one, and names the folders that a backup lacks. */
 export const findBackupLimits = (
   { cluster, claim, backup, backups }: Restored,
   now: Time,

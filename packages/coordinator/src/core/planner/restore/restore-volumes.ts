@@ -85,13 +85,14 @@ const pendingAt = ({ kind, pass, items }: Stage, done: Progress): readonly Item[
 
 /**
  * No claim loses its volume until all folders are verified and all dumps are loaded. A claim that has lost
- * its data has nothing to keep, so it goes through the stages alone.
+ * its data has nothing to keep, so it goes through the stages alone, or with its set.
  */
 const sequencesOf = (params: VolumeRequest['params']): readonly (readonly Stage[])[] => {
   if (isVolumeMove(params)) return [moveStagesOf(params)]
   const { volumes } = params
   const lost = volumes.filter(({ isLost }) => isLost)
-  return [...lost.map((item) => [item]), volumes.filter((item) => !lost.includes(item))].map(restoreStagesOf)
+  const alone = Map.groupBy(lost, ({ set, volume }) => set ?? volume).values()
+  return [...alone, volumes.filter((item) => !lost.includes(item))].map(restoreStagesOf)
 }
 
 const currentStagesOf = (params: VolumeRequest['params'], done: Progress): readonly Stage[] =>
@@ -115,15 +116,24 @@ export const pausedItemsOf = (params: VolumeRequest['params'], done: Progress): 
 /** The key in a run's progress that marks a step which won't be sent again until the run is retried. */
 export const givenUpKeyOf = (progressKey: string): string => `given up ${progressKey}`
 
-const optionsOfBind = ({ manifest, from }: Item) => ({
-  ...(manifest && { manifest }),
-  ...(from && { moves: true }),
-})
-
 const optionsOfMount = ({ mount }: Item) => mount && { provisioned: true }
 
-const paramsFor = ({ params }: VolumeWork, item: Item, [{ kind, pass }, host]: readonly [Stage, Member]) => {
-  const { volume, snapshot, node, replaces, load, from, storage = params.storage } = item
+const bindingOf = ({ params }: VolumeWork, item: Item) => {
+  const { claim, volume, node, replaces, manifest, from, storage = params.storage } = item
+  const options = { ...(manifest && { manifest }), ...(from && { moves: true }), ...optionsOfMount(item) }
+  return { claim, volume, storage, node, replaces, empty: false, ...options }
+}
+
+/** The first step of a set binds all its claims, and the others find their work done. */
+const bindParamsOf = (work: VolumeWork, item: Item) => {
+  if (item.set === undefined) return bindingOf(work, item)
+  const others = work.params.volumes.filter(({ set, volume }) => set === item.set && volume !== item.volume)
+  return { ...bindingOf(work, item), others: others.map((one) => bindingOf(work, one)) }
+}
+
+const paramsFor = (work: VolumeWork, item: Item, [{ kind, pass }, host]: readonly [Stage, Member]) => {
+  const { params } = work
+  const { volume, snapshot, node, load, from, storage = params.storage } = item
   const claim = { namespace: item.claim.namespace, name: item.claim.name }
   const data = { claim, volume, restic: params.restic[host.arch] ?? '', ...(pass ? { pass } : { snapshot }) }
   const provisioned = optionsOfMount(item)
@@ -136,16 +146,7 @@ const paramsFor = ({ params }: VolumeWork, item: Item, [{ kind, pass }, host]: r
     'volume.mount': { claim: item.claim, volume, node, exists: item.mount === 'existing' },
     'volume.unmount': { claim, volume },
     'volume.load': { ...data, load, isolated, ...provisioned },
-    'volume.bind': {
-      claim: item.claim,
-      volume,
-      storage,
-      node,
-      replaces,
-      empty: false,
-      ...optionsOfBind(item),
-      ...provisioned,
-    },
+    'volume.bind': bindParamsOf(work, item),
     'workload.stop': { claim, volume, from: from?.volume },
     'workload.start': { volume },
   }[kind] as StepParams<Stage['kind']>
