@@ -17,6 +17,7 @@ import { measureGrowToHa } from './grow-to-ha.ts'
 import { measureKubectlFailover } from './kubectl-failover.ts'
 import { measureMaintenance } from './maintenance.ts'
 import { measureSickness } from './sickness.ts'
+import { measureSetRestores } from './set-restores.ts'
 import { measureVolumeBackups } from './volumes.ts'
 import { measureApplications } from './application-health.ts'
 import { measurePauses } from './pauses.ts'
@@ -71,6 +72,7 @@ const BENCHES = [
   },
   { name: 'vip', takes: '12 min', measure: measureVipFailover },
   { name: 'losses', takes: '25 min', measure: measureLosses },
+  { name: 'set-restores', takes: '30 min', measure: measureSetRestores },
   { name: 'volumes', takes: '9 min', measure: measureVolumeBackups },
 ] as const satisfies readonly {
   readonly name: string

@@ -9,6 +9,7 @@ import type { Host } from '../host.ts'
 
 export const POSTGRES_IMAGE = 'docker.io/library/postgres:lab'
 export const MARIADB_IMAGE = 'docker.io/library/mariadb:lab'
+export const REDIS_IMAGE = 'docker.io/library/redis:lab'
 export const PROGRAMS_IMAGE = 'example.test/applications:lab'
 
 /** Image archives, by their file names. */
@@ -74,6 +75,14 @@ export const buildMariadbImage = async (folder: string): Promise<Buffer> => {
   return readFileSync(
     await packImageArchive(folder, [MARIADB_IMAGE], { Env: ['PATH=/usr/sbin:/usr/bin:/bin'] }),
   )
+}
+
+/** Debian's server is the program that checks its files, under another name. */
+export const buildRedisImage = async (folder: string): Promise<Buffer> => {
+  mkdirSync(join(folder, 'root/usr/bin'), { recursive: true })
+  copyFileSync('/usr/bin/redis-check-rdb', join(folder, 'root/usr/bin/redis-server'))
+  await packLayer(folder, '/usr/bin/redis-cli /usr/bin/redis-check-rdb')
+  return readFileSync(await packImageArchive(folder, [REDIS_IMAGE], { Env: ['PATH=/usr/bin:/bin'] }))
 }
 
 /** Copies a package and its dependencies into a flat `node_modules`. */
