@@ -9,6 +9,7 @@ import { measureLosses } from './losses.ts'
 import { measureNewRouter } from './new-router.ts'
 import { measureApplication } from './application.ts'
 import { measureBackupUpload } from './backup-upload.ts'
+import { measureBookkeeping } from './bookkeeping.ts'
 import { measureFailover } from './failover.ts'
 import { measureFaults } from './faults.ts'
 import { measureFirewall } from './firewall.ts'
@@ -44,6 +45,7 @@ const BENCHES = [
   { name: 'new-router', takes: '12 min', measure: measureNewRouter },
   { name: 'application', takes: '30 min', measure: measureApplication },
   { name: 'sickness', takes: '30 min', measure: measureSickness },
+  { name: 'bookkeeping', takes: '2 min', measure: measureBookkeeping },
   { name: 'copy', takes: '1 min', measure: measureBackupUpload },
   { name: 'failover', takes: '2 min', measure: measureFailover },
   { name: 'faults', takes: 'up to 2 hours', measure: measureFaults },
