@@ -69,6 +69,15 @@ it('--start-empty gives the claim without a backup an empty volume', async () =>
   expect(text).toMatch(/shop\/cache has started empty on node-1[^]*shop\/data is restored on node-1/)
 })
 
+it('--without-backup starts a replica empty, although it has a backup', async () => {
+  await loseAgent('true')
+  const replace = (claim: string) => drover(`replace host node-2 --without-backup ${claim} --yes --wait`)
+  expect((await replace('shop/cahce')).text).toContain("shop/cahce isn't a lost claim of this plan")
+  const { code, text } = await replace('shop/cache')
+  expect([code, nodeOf('data'), nodeOf('cache')]).toEqual([0, 'node-1', 'node-1'])
+  expect(text).toMatch(/shop\/cache has started empty on node-1[^]*shop\/data is restored on node-1/)
+})
+
 it("one claim's failure doesn't hold up the other, and the same command continues", async () => {
   await loseAgent('true')
   const [server] = fixture.site.hosts

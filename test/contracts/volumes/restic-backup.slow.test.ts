@@ -92,6 +92,13 @@ describe.skipIf(restic === null || process.getuid() !== 0)('a backup with a real
     })
   })
 
+  it('reads an overlay whose name ends in a newline', async () => {
+    for (const folder of ['live', 'data/films\n']) mkdirSync(join(root, folder))
+    writeFileSync(join(root, 'live/film'), 'large')
+    await backUp(undefined, 'films\n')
+    expect(run('dump', 'latest', '/volume/films\n/film')).toBe('large')
+  })
+
   it('fails with the error of an unreadable file, although thousands vanish after it', async () => {
     fillBusyFolder()
     execFileSync('mkdir', ['-p', `${'a'.repeat(250)}/`.repeat(17)], { cwd: at('') })

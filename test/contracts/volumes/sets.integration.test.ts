@@ -77,6 +77,14 @@ it('if one claim has shrunk, all go back to the same set', async () => {
   expect((await planRestore({ namespace: 'shop' })).backups).toEqual(first)
 })
 
+it("a database's log may shrink", async () => {
+  write('wal/000000010000000000000001', 'long'.repeat(100))
+  await start()
+  write('wal/000000010000000000000001', '-')
+  const { defaultBackup, backups } = await site.backUp()
+  expect([(await volume('wal')).state, defaultBackup]).toEqual(['saved', backups[0].id])
+})
+
 it('claims that were created again get the backups of the earlier ones for a week', async () => {
   await start()
   const first = [(await volume()).backups[0].id, (await volume('wal')).backups[0].id]

@@ -76,6 +76,9 @@ export const podCommandSchema = () =>
   z.strictObject({ command: z.string().min(1).max(2000), container: objectNameSchema().nullable() })
 export type PodCommand = z.infer<ReturnType<typeof podCommandSchema>>
 
+/** Takes the place of a database's name for a volume that has only its log. */
+export const DATABASE_LOG = "a database's log"
+
 export const BACKUP_MODES = ['live', 'dump', 'stop', 'pause'] as const
 export type BackupMode = (typeof BACKUP_MODES)[number]
 

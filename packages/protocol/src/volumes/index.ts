@@ -4,6 +4,7 @@ export {
   type Claim,
   type ClaimBinding,
   claimNameOf,
+  DATABASE_LOG,
   discardedClaimSchema,
   type ClaimRef,
   type ClaimTemplate,

@@ -1,9 +1,8 @@
 // What a volume holds, in little memory: totals for each folder, and only the recently changed files by name.
 import type { VolumeFile } from './other-files.ts'
 
-/** Logs and tables, which a database may keep outside its data folder. */
-const DATABASE_PART =
-  /(?:^|\/)(?:[\dA-F]{24}|ib_logfile\d+|#ib_redo\d+|undo_?\d+|WiredTigerLog\.\d+|[^/]+\.ibd)$/
+/** A database may keep its log, and MySQL its tables, outside the data folder. */
+const LOG_FILE = /(?:^|\/)(?:0000[\dA-F]{20}|ib_logfile\d+|#ib_redo\d+|undo_?\d+|WiredTigerLog\.\d+)$/
 /** These have nothing in the folders beside their files. */
 const WITHOUT_DATA_FOLDER: ReadonlySet<string | null> = new Set([null, 'SQLite', 'Redis'])
 /** Keeps a sum of times exact. */
@@ -16,6 +15,7 @@ export type Folder = Record<'bytes' | 'files' | 'stamp', number> &
 export type Survey = {
   readonly since: number
   database: string | null
+  hasLog: boolean
   /** By their paths. The volume's own is ''. */
   readonly folders: Map<string, Folder>
   /** The time of each file that has changed since `since`. */
@@ -39,6 +39,7 @@ export const isBelowAny = (folders: readonly string[], path: string): boolean =>
 export const startSurvey = (since: number): Survey => ({
   since,
   database: null,
+  hasLog: false,
   folders: new Map(),
   recent: new Map(),
 })
@@ -50,10 +51,12 @@ export const addToSurvey = (
   const { path, bytes, database, changedMs, marksCache } = file
   const folder = survey.folders.get(folderOfPath(path)) ?? emptyFolder()
   survey.folders.set(folderOfPath(path), folder)
+  const isLog = LOG_FILE.test(path)
   survey.database ??= database
+  survey.hasLog ||= isLog
   folder.bytes += bytes
   folder.files += 1
-  folder.hasDatabase ||= database !== null || DATABASE_PART.test(path)
+  folder.hasDatabase ||= database !== null || isLog || path.endsWith('.ibd')
   folder.isDataFolder ||= !WITHOUT_DATA_FOLDER.has(database)
   folder.isCache ||= marksCache
   if (changedMs >= survey.since) survey.recent.set(path, changedMs)

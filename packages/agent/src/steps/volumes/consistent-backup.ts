@@ -1,5 +1,5 @@
 // Backs up the volumes of a set as of one instant: with a pause, or by seeing that nothing was rewritten.
-import { claimNameOf, type PauseResult } from '@drover/protocol/volumes'
+import { claimNameOf, DATABASE_LOG, type PauseResult } from '@drover/protocol/volumes'
 import { type BackupJob, type SourceVolume, type StoredBackup, storeFiles } from './backup-source.ts'
 import { shadowFolderOf, takePausedCopy } from './shadow-copy.ts'
 import {
@@ -54,7 +54,8 @@ const storeAll = async (job: Job, watches: readonly Watch[], isPaused: boolean):
     const folder = isPaused ? await shadowFolderOf(job, watch) : undefined
     const backup = await storeFiles(job, watch.volume, folder)
     job.addedBytes[at] = (job.addedBytes[at] ?? 0) + backup.addedBytes
-    stored.push({ ...backup, addedBytes: job.addedBytes[at], database: watch.survey.database })
+    const database = watch.survey.database ?? (watch.survey.hasLog ? DATABASE_LOG : null)
+    stored.push({ ...backup, addedBytes: job.addedBytes[at], database })
   }
   return stored
 }

@@ -1,6 +1,7 @@
 // Notices that a volume has lost most of its data, at once or over some days. A backup is `full` unless it is
 // far smaller than one of the references: the last full backup, and the largest of each of the days before.
 import { DAY_MS } from '@drover/protocol'
+import { DATABASE_LOG } from '@drover/protocol/volumes'
 import type { BackupRecord, SizeStamp } from './backup-record.ts'
 
 const REFERENCE_DAYS = 7
@@ -20,6 +21,8 @@ const isComparable = (a: BackupRecord, b: BackupRecord): boolean =>
 
 const isFarSmaller = (backup: BackupRecord, before: BackupRecord): boolean => {
   const { bytes } = backup
+  // Its size follows the load, and its whole set would go back with it.
+  if (backup.database === DATABASE_LOG) return false
   if (!isComparable(backup, before)) return bytes === 0 && before.bytes > 0
   return bytes < before.bytes / 10 || (bytes < before.bytes / 2 && before.bytes - bytes >= MIN_LOSS_BYTES)
 }
