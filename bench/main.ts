@@ -19,6 +19,7 @@ import { measureKubectlFailover } from './kubectl-failover.ts'
 import { measureMaintenance } from './maintenance.ts'
 import { measureSickness } from './sickness.ts'
 import { measureSetRestores } from './set-restores.ts'
+import { measureVolumeCopies } from './volume-copies.ts'
 import { measureVolumeBackups } from './volumes.ts'
 import { measureApplications } from './application-health.ts'
 import { measurePauses } from './pauses.ts'
@@ -75,6 +76,7 @@ const BENCHES = [
   { name: 'vip', takes: '12 min', measure: measureVipFailover },
   { name: 'losses', takes: '25 min', measure: measureLosses },
   { name: 'set-restores', takes: '30 min', measure: measureSetRestores },
+  { name: 'volume-copies', takes: '1 min', measure: measureVolumeCopies },
   { name: 'volumes', takes: '9 min', measure: measureVolumeBackups },
 ] as const satisfies readonly {
   readonly name: string

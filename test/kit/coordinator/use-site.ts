@@ -24,12 +24,16 @@ export type SiteFixture = {
   readonly ledger: () => string[]
 }
 
+/** A program that is no test passes its own, and runs them. */
+export type Hooks = Readonly<Record<'beforeEach' | 'afterEach', (hook: () => unknown) => void>>
+
 /**
  * Starts a test coordinator with fake hosts before each test of the calling file, and removes it afterwards.
  * `enrol` adds the hosts.
  */
 export const useSite = (
   enrol: (coordinator: TestCoordinator) => Promise<ScriptedFleet> = enrolServerAndWorker,
+  hooks: Hooks = { beforeEach, afterEach },
 ): SiteFixture => {
   const fixture = {
     forecast: (spec = SMALL_SPEC, cluster = 'home') =>
@@ -54,11 +58,11 @@ export const useSite = (
     ledger: () =>
       fixture.site.hosts.flatMap((host) => host.ledger.map((order) => `${host.name} ${order.kind}`)),
   } as SiteFixture
-  beforeEach(async () => {
+  hooks.beforeEach(async () => {
     fixture.coordinator = await startTestCoordinator()
     fixture.site = await enrol(fixture.coordinator)
     fixture.admin = await fixture.coordinator.token('admin')
   })
-  afterEach(() => fixture.coordinator.remove())
+  hooks.afterEach(() => fixture.coordinator.remove())
   return fixture
 }

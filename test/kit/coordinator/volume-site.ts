@@ -20,7 +20,7 @@ import { enableInspections } from './inspecting-host.ts'
 import { processOrders, unstartedOrdersOf } from './scripted-host.ts'
 import type { ScriptedHost } from './scripted-host-types.ts'
 import { useBackups } from './use-backups.ts'
-import { type SiteFixture, useSite } from './use-site.ts'
+import { type Hooks, type SiteFixture, useSite } from './use-site.ts'
 import { cacheRestic, executeVolumeOrder, REAL_STEPS, type RealKubernetes } from './volume-host.ts'
 import { createUploadTask } from '../../../packages/coordinator/src/backups/tasks/replicator.ts'
 
@@ -231,16 +231,16 @@ const actionsOf = (site: Site) => {
  * Starts a listening coordinator before each test. The claims of its cluster `home` exist only in `claims`,
  * and their folders are on node-2. With `restic`, that program runs on both sides, which needs root.
  */
-export const useVolumeSite = (restic: string | null = null) => {
-  const site: Site = { ...initialState(), fixture: useSite(), restic }
-  beforeEach(async () => {
+export const useVolumeSite = (restic: string | null = null, hooks: Hooks = { beforeEach, afterEach }) => {
+  const site: Site = { ...initialState(), fixture: useSite(undefined, hooks), restic }
+  hooks.beforeEach(async () => {
     Object.assign(site, initialState())
     await cacheRestic(site.fixture.coordinator, restic)
     for (const { name } of site.fixture.site.hosts) site.roots[name] = createFakeHostDir()
     setClaim(site, buildClaim('data'))
     await listen(site)
   })
-  afterEach(() => {
+  hooks.afterEach(() => {
     site.stop.abort()
     for (const root of Object.values(site.roots)) removeFakeHostDir(root)
   })

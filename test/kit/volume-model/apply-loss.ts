@@ -39,7 +39,7 @@ const inputOf = ({ coordinator, holder, volumes, now }: Site, machine: string): 
 
 const recoverFrom = ({ catalog, holder, store, now }: Site): ModelCoordinator => {
   const disk = { store: new Set<string>(), deleted: [], holders: new Set<HostName>(), prunedAt: now }
-  const recovered = new ModelCoordinator(catalog, disk)
+  const recovered = new ModelCoordinator(catalog, { ...disk, remembered: new Set() })
   recovered.startSync(holder, 'leave')
   recovered.finishSync(holder, new Set(store), { limits: { copy: Infinity, disk: Infinity }, at: now })
   recovered.repair(now)

@@ -7,6 +7,7 @@ import type { CopyContents } from '../../../packages/coordinator/src/core/volume
 import { newestFirst } from '../../../packages/coordinator/src/core/volumes/history.ts'
 import type { ClaimName, HostName } from './events.ts'
 import type { Catalog, ModelBackup, Store } from './model-repository.ts'
+import { BrokenPromise } from './promises.ts'
 
 export type ModelCopy = {
   contents: CopyContents | null
@@ -14,6 +15,7 @@ export type ModelCopy = {
   synced: { revision: number; at: number } | null
   failure: BackupAttempts | undefined
   held: ReadonlySet<ModelBackup>
+  files: ReadonlySet<string> | null
   /** The sync that is under way. */
   running: {
     readonly action: CopyAction
@@ -25,7 +27,9 @@ export type ModelCopy = {
 /** What survives a restart. A recovery keeps only `holders` and `prunedAt`, which are in the database. */
 export type Disk = {
   store: Store
+  /** All that it has ever deleted, and those that the coordinator still remembers. */
   deleted: string[]
+  remembered: ReadonlySet<string>
   holders: Set<HostName>
   prunedAt: number
   isFetching: boolean
@@ -40,6 +44,7 @@ const newCopy = (): ModelCopy => ({
   synced: null,
   failure: undefined,
   held: new Set(),
+  files: null,
   running: null,
 })
 
@@ -111,6 +116,7 @@ export class ModelCoordinator {
 
   delete(files: readonly string[]): void {
     this.disk.deleted.push(...files)
+    this.disk.remembered = this.disk.remembered.union(new Set(files))
     for (const file of files) this.disk.store.delete(file)
     this.repository.revision += 1
   }
@@ -164,6 +170,7 @@ export class ModelCoordinator {
 
   /** Takes a file that a copy returns, unless it is junk or an index of missing packs. */
   private receive(file: string, from: Store): void {
+    if (this.disk.deleted.includes(file)) throw new BrokenPromise(`${file} was deleted, and has returned`)
     if (file.endsWith('junk') && !file.startsWith('data/')) return void from.delete(file)
     if (this.catalog.indexes.get(file)?.every((pack) => this.disk.store.has(pack)) !== false) {
       this.disk.store.add(file)
@@ -180,7 +187,7 @@ export class ModelCoordinator {
   private transfer(store: Store, action: CopyAction, limits: Limits): boolean {
     const listing = {
       files: Object.fromEntries([...this.disk.store].map((file) => [file, 1])),
-      deleted: this.disk.deleted,
+      deleted: [...this.disk.remembered],
     }
     const { recover, add, remove } = planRepositoryCopy(listing, new Map([...store].map((file) => [file, 1])))
     const each = (files: readonly string[], work: (file: string) => unknown, limit: keyof Limits): boolean =>
@@ -194,7 +201,10 @@ export class ModelCoordinator {
     if (!each(returned, (file) => this.receive(file, store), 'disk')) return false
     if (action === 'remove') store.clear()
     if (action !== 'update') return true
-    return each(add, (file) => store.add(file), 'copy') && each(remove, (file) => store.delete(file), 'copy')
+    return (
+      each(Object.keys(add), (file) => store.add(file), 'copy') &&
+      each(remove, (file) => store.delete(file), 'copy')
+    )
   }
 
   startSync(host: HostName, action: CopyAction): void {
@@ -210,6 +220,7 @@ export class ModelCoordinator {
     const { running } = copy
     if (running === null) return
     copy.running = null
+    if (store !== null) copy.files = store.union(this.disk.store)
     const isDone = store !== null && this.transfer(store, running.action, limits)
     if (limits.copy <= 0) limits.copy = Infinity
     this.loadRecords()

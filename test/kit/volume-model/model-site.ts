@@ -4,7 +4,11 @@ import {
   nextBackupOf,
   scheduleStampFor,
 } from '../../../packages/coordinator/src/core/volumes/claim-schedule.ts'
-import { isChecked, isCopyCurrent } from '../../../packages/coordinator/src/core/volumes/copies.ts'
+import {
+  deletedFilesToKeep,
+  isChecked,
+  isCopyCurrent,
+} from '../../../packages/coordinator/src/core/volumes/copies.ts'
 import {
   decideVolumeWork,
   type VolumeWork,
@@ -78,6 +82,7 @@ class ModelSite {
     const disk = {
       store: new Set<string>(),
       deleted: [],
+      remembered: new Set<string>(),
       holders: new Set<HostName>(),
       prunedAt: this.now,
       isFetching: false,
@@ -145,6 +150,7 @@ class ModelSite {
     )
     if (repository.isFetching && fetchProgressOf(sources, coordinator.unfetched()).isOver)
       coordinator.endFetch()
+    disk.remembered = deletedFilesToKeep({ now, repository, copies, mayDelete: true }, disk.remembered)
     return decideVolumeWork({
       now,
       repository,
@@ -347,7 +353,7 @@ class ModelSite {
       this.local = event.host
       this.offline.delete(event.host)
       this.limits.disk = event.files ?? Infinity
-      this.restart({ ...disk, store: new Set(), deleted: [], isFetching: true })
+      this.restart({ ...disk, store: new Set(), deleted: [], remembered: new Set(), isFetching: true })
     }
     this.witness.seeLoss(this.coordinator)
   }

@@ -1,5 +1,5 @@
 import * as z from 'zod'
-import { ClusterNameSchema } from '../base/ids.ts'
+import { ClusterNameSchema, Sha256Schema } from '../base/ids.ts'
 import { objectNameSchema } from '../volumes/claim.ts'
 import { REPOSITORY_FILE_PATTERN, REPOSITORY_FILE_TYPES, REPOSITORY_PATH } from '../volumes/repository.ts'
 import {
@@ -151,6 +151,18 @@ export const VOLUME_ROUTES = {
     summary: "List the files of a cluster's volume backups; for a host with an order that needs them",
     params: { type: z.enum([...REPOSITORY_FILE_TYPES, 'all']) },
     returns: 'The size of each file, and the deleted files',
+    errors: ['volume.busy'],
+  },
+  'repository.plan': {
+    ...RETURNS_FILE,
+    method: 'PUT',
+    path: `${REPOSITORY_PATH}/plans/:position`,
+    right: 'ticket',
+    summary: "Compare a host's copy with these files, by the hash of its list of files, or else by that list",
+    takes: 'file',
+    bodyLimit: 67_108_864,
+    params: { position: Sha256Schema },
+    returns: 'The files to return, add and remove; null if the position is unknown and the body is null',
     errors: ['volume.busy'],
   },
   'repository.read': {

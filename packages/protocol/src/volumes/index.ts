@@ -22,9 +22,12 @@ export {
 export { type ClaimOutcome } from './claim-outcome.ts'
 export {
   contentsOfCopy,
+  type CopyPlan,
+  formatCopyFiles,
   isRecordFile,
   planRepositoryCopy,
   REPOSITORY_COPIES_FOLDER,
+  REPOSITORY_FILE_PATTERN,
   REPOSITORY_FILE_TYPES,
   REPOSITORY_PATH,
   repositoryFileAt,

@@ -28,7 +28,7 @@ export const repositoryFileAt = (path: string): string | null => {
 export const repositoryHashOf = (file: string): string | null => file.split('/')[1] ?? null
 
 /**
- * The size of each intact file on the coordinator, and the files that the coordinator has deleted, in order
+ * The size of each intact file on the coordinator, and the deleted files that a copy may still have, in order
  * of deletion.
  */
 export type RepositoryListing = {
@@ -37,10 +37,22 @@ export type RepositoryListing = {
 }
 
 /**
- * The files to transfer or remove to bring a copy up to date. `recover` lists the files that the coordinator
- * has lost. If the files are processed in the listed order, an interruption leaves no backup broken.
+ * The files to transfer or remove to bring a copy up to date. If they are processed in the listed order, an
+ * interruption leaves no backup broken.
  */
-type CopyPlan = Readonly<Record<'recover' | 'add' | 'remove', readonly string[]>>
+export type CopyPlan = {
+  /** The files that the coordinator has lost. */
+  readonly recover: readonly string[]
+  /** With their sizes. */
+  readonly add: Readonly<Record<string, number>>
+  readonly remove: readonly string[]
+  /** The size of the complete copy. */
+  readonly totalBytes: number
+}
+
+/** Returns the JSON in which a copy reports its files' sizes. The SHA-256 of that is the copy's position. */
+export const formatCopyFiles = (sizes: Iterable<readonly [string, number]>): string =>
+  JSON.stringify([...sizes].toSorted(([a], [b]) => (a < b ? -1 : 1)))
 
 export const isRecordFile = (file: string): boolean => file.startsWith('records/')
 
@@ -63,9 +75,11 @@ export const planRepositoryCopy = (
   copy: ReadonlyMap<string, number>,
 ): CopyPlan => {
   const removed = new Set(deleted.filter((file) => copy.has(file) && !(file in files)))
+  const lacking = referencedFirst(Object.keys(files).filter((file) => copy.get(file) !== files[file]))
   return {
     recover: referencedFirst([...copy.keys()].filter((file) => !(file in files) && !removed.has(file))),
-    add: referencedFirst(Object.keys(files).filter((file) => copy.get(file) !== files[file])),
+    add: Object.fromEntries(lacking.map((file) => [file, files[file] ?? 0])),
     remove: [...removed],
+    totalBytes: Object.values(files).reduce((total, size) => total + size, 0),
   }
 }

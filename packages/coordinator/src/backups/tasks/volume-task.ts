@@ -29,7 +29,7 @@ import { endFetch, openRepository, repositoryOf } from '../volumes/open-reposito
 import { pruneRepository } from '../volumes/prune-repository.ts'
 import { readClaims } from '../volumes/read-claims.ts'
 import { forgetBackups } from '../volumes/records.ts'
-import { type Repository, requireSpace, scrubRepository } from '../volumes/repository-files.ts'
+import { type Repository, requireSpace, scrubRepository, trimDeleted } from '../volumes/repository-files.ts'
 import { type VolumeJob, watchJob } from '../volumes/run-step.ts'
 import { startHostSync } from '../volumes/sync-copies.ts'
 import { fetchOf } from '../volumes/volume-copies.ts'
@@ -219,11 +219,14 @@ const endFinishedFetch = async (
 const startDecidedWork = (job: VolumeJob, start: (kind: WorkKind, work: Work) => void): void => {
   const { context, cluster } = job
   const statuses = volumeStatusesOf(context.state, cluster, context.now())
+  const repository = repositoryOf(context, cluster.uid)
   forgetUnscheduled(job, statuses)
   // The decision looks at all clusters, which is too slow for a large fleet without claims.
-  if (repositoryOf(context, cluster.uid) === null && statuses.every(({ mode }) => mode === null)) return
+  if (repository === null && statuses.every(({ mode }) => mode === null)) return
   if (areAllSlotsTaken(context)) volumesOf(context.state, cluster).crowdedOutAt = context.now()
-  const { work, syncs } = decideVolumeWork(volumeInputOf(context, cluster, statuses))
+  const input = volumeInputOf(context, cluster, statuses)
+  if (repository !== null) trimDeleted(repository, input)
+  const { work, syncs } = decideVolumeWork(input)
   if (work !== null) start(work.kind, carryOut(job, work, statuses))
   for (const { copy, action } of syncs) startHostSync(job, copy.location, action)
 }

@@ -16,7 +16,6 @@ import {
   listFiles,
   type NewFile,
   pathIn,
-  readDeleted,
   type Repository,
 } from './repository-files.ts'
 import { isResticSnapshot, MAX_METADATA_BYTES, openResticKey, packsInIndex } from './restic-format.ts'
@@ -59,7 +58,7 @@ export const receiveFile = async (
   const isWanted = async (path: string): Promise<boolean> => {
     const needed = await authenticate(context, repository, { file, content: await readFile(path) })
     if (needed === null) throw notAuthentic(file)
-    if ((await readDeleted(repository)).includes(file)) return false
+    if (repository.volumes.deleted.has(file)) return false
     const present = await Promise.all(needed.map((pack) => hasFile(repository, pack)))
     if (present.includes(false)) markDamaged(repository.volumes, file)
     return !present.includes(false)

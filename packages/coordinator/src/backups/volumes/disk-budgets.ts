@@ -1,12 +1,13 @@
 // Counts what backups and prunes write to each disk. A machine counts as one disk.
 import { statfs } from 'node:fs/promises'
-import type { HostId, Time } from '@drover/protocol'
+import type { HostId } from '@drover/protocol'
 import { claimNameOf } from '@drover/protocol/volumes'
 import { COORDINATOR_MACHINE } from '../../core/loss/cost-of-loss.ts'
 import type { BudgetStamp } from '../../core/volumes/backup-record.ts'
 import { isFullCopy } from '../../core/volumes/claim-schedule.ts'
 import { type DiskWrite, spendBudgets } from '../../core/volumes/disk-budget.ts'
 import { claimRuleOf, volumeSettingsOf } from '../../core/volumes/policy.ts'
+import type { Context } from '../../fleet/context.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { MIB } from '../../system/free-space.ts'
 import { hostCopyStateOf } from '../catalog/host-copy-state.ts'
@@ -83,10 +84,14 @@ export const spendOnPrune = async (job: VolumeJob, repository: Repository, bytes
   spend(job, await repositoryWritesOf(job, repository, bytes), largestBudgetOf([databases, ...claims]))
 }
 
-/** After a start, continues from what the newest records say. */
-export const loadSpentBudgets = (state: FleetState, { volumes }: Repository): void => {
+/** After a start, continues from what the newest records say, unless a wrong clock has dated them. */
+export const loadSpentBudgets = (
+  { state, now }: Pick<Context, 'state' | 'now'>,
+  { volumes }: Repository,
+): void => {
   const spent = spentBudgetsOf(state)
-  for (const [newest] of volumes.backups?.values() ?? [])
-    for (const [disk, until] of Object.entries<Time>(newest?.budget?.spentUntil ?? {}))
+  const newest = [...(volumes.backups?.values() ?? [])].flatMap((history) => history.slice(0, 1))
+  for (const { budget } of newest.filter(({ at }) => at <= now()))
+    for (const [disk, until] of Object.entries(budget?.spentUntil ?? {}))
       spent.set(disk, Math.max(until, spent.get(disk) ?? 0))
 }

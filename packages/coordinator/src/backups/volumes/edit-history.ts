@@ -7,7 +7,7 @@ import { VOLUMES_TASK } from './volume-state.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { assertMayPrune } from '../targets/prune-targets.ts'
 import { repositoryOf, requestPrune } from './open-repository.ts'
-import { addRecord, forgetBackups } from './records.ts'
+import { addRecord, forgetBackups, forgetClaim } from './records.ts'
 import { snapshotsBeingRestored } from './volume-input.ts'
 import { mayGoAhead } from '../../fleet/state/activity.ts'
 
@@ -46,7 +46,7 @@ export const deleteClaimBackups = async (
   { claim, by }: Edit,
 ): Promise<number> => {
   const { repository, history } = requireHistory(context, cluster, claim)
-  await forgetBackups(repository, history)
+  await forgetClaim(context, repository, claim)
   await requestPrune(context, cluster.uid)
   const said = createMessage('volumes.deleted', { who: by, claim })
   await context.emitEvent({ at: context.now(), cluster: cluster.name, said })

@@ -10,7 +10,7 @@ import type { StoredRepository } from '../../store/setting-values.ts'
 import { loadSpentBudgets } from './disk-budgets.ts'
 import { runOwnRestic } from './own-restic.ts'
 import { loadRecords } from './records.ts'
-import { hasFile, pathIn, type Repository } from './repository-files.ts'
+import { hasFile, loadDeleted, pathIn, type Repository } from './repository-files.ts'
 import type { Watched } from './watch-work.ts'
 
 type Deps = ChangeDeps & ResticDeps & Pick<Context, 'keys'>
@@ -69,7 +69,7 @@ export const writeOwnFiles = async ({
 
 /** Removes what a crash has left, and reads the list of backups. A repository that is gone will be fetched. */
 export const openRepository = async (
-  context: Pick<Context, 'keys' | 'state'>,
+  context: Pick<Context, 'keys' | 'state' | 'now'>,
   repository: Repository,
 ): Promise<void> => {
   await rm(join(repository.folder, 'tmp'), { recursive: true, force: true })
@@ -79,8 +79,9 @@ export const openRepository = async (
   }
   repository.volumes.isFetching = await hasFile(repository, FETCHING_FILE)
   await writeOwnFiles(repository)
+  await loadDeleted(repository)
   await loadRecords(context, repository)
-  loadSpentBudgets(context.state, repository)
+  loadSpentBudgets(context, repository)
 }
 
 /** The backups that no copy has delivered count as incomplete from now on. */

@@ -3,19 +3,22 @@ import { createWriteStream } from 'node:fs'
 import { appendFile, mkdir, readdir, readFile, rename, rm, stat, statfs } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { pipeline } from 'node:stream/promises'
-import { DroverError } from '@drover/protocol'
+import { DroverError, tryOr } from '@drover/protocol'
 import { fsyncPath, writeFileDurably } from '@drover/protocol/node'
 import {
+  type CopyPlan,
   isRecordFile,
+  planRepositoryCopy,
   REPOSITORY_FILE_TYPES,
   repositoryFileAt,
   repositoryHashOf,
   type RepositoryListing,
   repositoryPathOf,
 } from '@drover/protocol/volumes'
+import { type CopiesInput, deletedFilesToKeep } from '../../core/volumes/copies.ts'
 import { type DiskSpace, RESERVED_SHARE } from '../../core/volumes/room.ts'
 import type { Context } from '../../fleet/context.ts'
-import { type ClusterVolumes, markDamaged } from './volume-state.ts'
+import { type ClusterVolumes, markDamaged, type RepositoryCopy } from './volume-state.ts'
 import type { StoredRepository } from '../../store/setting-values.ts'
 import { describeSpaceShortage, RESERVED_DISK_BYTES } from '../../system/free-space.ts'
 import { uploadOfFile } from '../targets/upload.ts'
@@ -29,12 +32,8 @@ export type Repository = StoredRepository & {
   readonly volumes: ClusterVolumes
 }
 
-/**
- * This file lists the files that were deleted on purpose, oldest first, so that they are also deleted from
- * the repository's copies.
- */
-const DELETED_LIST_FILE = 'deleted'
-const MAX_DELETED = 50_000
+/** This file has the repository's `deleted`, one name a line. */
+const DELETED_LOG_FILE = 'deleted'
 
 export const pathIn = ({ folder }: Pick<Repository, 'folder'>, file: string): string =>
   join(folder, repositoryPathOf(file))
@@ -57,24 +56,44 @@ export const listFiles = async (
   return sizes
 }
 
-export const readDeleted = async ({ folder }: Repository): Promise<readonly string[]> =>
-  (await orIfMissing(readFile(join(folder, DELETED_LIST_FILE), 'utf8'), ''))
-    .split('\n')
-    .filter((line) => line !== '')
+export const loadDeleted = async ({ folder, volumes }: Repository): Promise<void> => {
+  const log = await orIfMissing(readFile(join(folder, DELETED_LOG_FILE), 'utf8'), '')
+  volumes.deleted = new Set(log.split('\n').filter((line) => line !== ''))
+}
+
+/** Forgets the deletions that all copies have followed, once that at least halves the log. */
+export const trimDeleted = ({ folder, volumes }: Repository, input: CopiesInput): void => {
+  const kept = deletedFilesToKeep(input, volumes.deleted)
+  if (volumes.deleted.size === 0 || 2 * kept.size > volumes.deleted.size) return
+  // A full disk must not hold up the prune that frees it.
+  tryOr(() => {
+    writeFileDurably(join(folder, DELETED_LOG_FILE), [...kept].join('\n'))
+    volumes.deleted = new Set(kept)
+  }, undefined)
+}
 
 /** Lists the repository's files. Damaged files are left out, so that the copies send them again. */
 export const listRepository = async (repository: Repository): Promise<RepositoryListing> => {
   const all = { ...(await listFiles(repository)), config: Buffer.from(repository.config, 'base64').length }
   const intact = Object.entries(all).filter(([file]) => !repository.volumes.damaged.has(file))
-  return { files: Object.fromEntries(intact), deleted: await readDeleted(repository) }
+  return { files: Object.fromEntries(intact), deleted: [...repository.volumes.deleted] }
+}
+
+/** Compares a copy's files with a listing, and notes what the copy may have from now on. */
+export const planCopy = (
+  copy: RepositoryCopy,
+  listing: RepositoryListing,
+  sizes: ReadonlyMap<string, number>,
+): CopyPlan => {
+  copy.files = new Set([...sizes.keys(), ...Object.keys(listing.files)])
+  return planRepositoryCopy(listing, sizes)
 }
 
 /** Records the deletion first, so that an interruption can't bring the files back from a copy. */
 export const deleteFiles = async (repository: Repository, files: readonly string[]): Promise<void> => {
   if (files.length === 0) return
-  const path = join(repository.folder, DELETED_LIST_FILE)
-  const before = await readDeleted(repository)
-  if (before.length > 2 * MAX_DELETED) writeFileDurably(path, before.slice(-MAX_DELETED).join('\n'))
+  const path = join(repository.folder, DELETED_LOG_FILE)
+  for (const file of files) repository.volumes.deleted.add(file)
   await appendFile(path, `\n${files.join('\n')}\n`, { mode: 0o600, flush: true })
   for (const file of files) {
     await rm(pathIn(repository, file), { force: true })
@@ -145,8 +164,8 @@ export const addFile = async (
   repository: Repository,
   { file, bytes, content, isReturned, isWanted }: NewFile,
 ): Promise<void> => {
-  // The records are small, and without them nobody can say which backups a full disk is keeping out.
-  if (isReturned !== true || !isRecordFile(file)) await requireSpace(context, repository, bytes)
+  // The records are small, and a full disk mustn't keep anyone from listing or deleting backups.
+  if (!isRecordFile(file)) await requireSpace(context, repository, bytes)
   const partial = join(repository.folder, 'tmp', randomUUID())
   const path = pathIn(repository, file)
   const hash = createHash('sha256')

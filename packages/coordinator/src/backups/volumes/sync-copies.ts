@@ -1,15 +1,20 @@
 import { DroverError, errorMessageOf, type HostId, type StepResult, type Time } from '@drover/protocol'
 import {
   contentsOfCopy,
+  type CopyPlan,
   isRecordFile,
-  planRepositoryCopy,
   repositoryFileAt,
   repositoryHashOf,
-  type RepositoryListing,
   repositoryPathOf,
 } from '@drover/protocol/volumes'
 import { countFailure } from '../../core/backups/backoff.ts'
-import { type CopyAction, heldAfterUpdate, isUpdateDue } from '../../core/volumes/copies.ts'
+import {
+  type CopyAction,
+  hasReturnedAll,
+  heldAfterUpdate,
+  isUpdateDue,
+  RESYNC_MS,
+} from '../../core/volumes/copies.ts'
 import { type CopyContents, fetchActionOf } from '../../core/volumes/fetch.ts'
 import type { Context } from '../../fleet/context.ts'
 import { archOf } from '../../fleet/state/queries.ts'
@@ -17,7 +22,7 @@ import { isRehearsal } from '../../fleet/state/recovery.ts'
 import { wakeTask } from '../../fleet/state/tasks.ts'
 import { findCachedRestic } from '../../hosts/releases/restic-artifact.ts'
 import { type CopyLocation, copyLocationsOf } from './volume-copies.ts'
-import { markDamaged, type RepositoryCopy, VOLUMES_TASK } from './volume-state.ts'
+import { markDamaged, type RepositoryCopy, type TargetVersions, VOLUMES_TASK } from './volume-state.ts'
 import { readSettingOrDefault } from '../../store/settings.ts'
 import { isDamage } from '../archives/archive-files.ts'
 import type { StoredFile, TargetAccess, TargetJob } from '../targets/target-store.ts'
@@ -25,7 +30,14 @@ import { type Upload, uploadOfBytes, uploadOfFile } from '../targets/upload.ts'
 import { receiveFile } from './authenticate-files.ts'
 import { repositoryOf, updateRepository } from './open-repository.ts'
 import { allBackupsIn, loadRecords } from './records.ts'
-import { listFiles, listRepository, pathIn, type Repository, requireSpace } from './repository-files.ts'
+import {
+  listFiles,
+  listRepository,
+  pathIn,
+  planCopy,
+  type Repository,
+  requireSpace,
+} from './repository-files.ts'
 import { runStep, type VolumeJob } from './run-step.ts'
 import { isStall, type Watched, watchWork } from './watch-work.ts'
 
@@ -105,6 +117,7 @@ const track = async (
 type TargetSync = Watched &
   TargetAccess & {
     readonly repository: Repository
+    readonly copy: RepositoryCopy
     readonly action: CopyAction
     readonly onReturned: () => Promise<void>
   }
@@ -141,61 +154,83 @@ const withProgress = (upload: Upload, { progress }: Watched): Upload => ({
   },
 })
 
-const syncTarget = async (context: SyncDeps, sync: TargetSync): Promise<CopyContents | null> => {
-  const { repository, action, store, signal, progress } = sync
-  progress?.follow(() => String(repository.volumes.receivedBytes))
-  const prefix = `volumes/${repository.name}/`
-  const listing = await listRepository(repository)
-  const versions = Map.groupBy(
-    await store.list(prefix, signal),
-    ({ path }) => repositoryFileAt(path.slice(prefix.length)) ?? '',
-  )
+const prefixOf = ({ name }: Repository): string => `volumes/${name}/`
+
+const listTarget = async ({ repository, store, signal }: TargetSync): Promise<TargetVersions> => {
+  const prefix = prefixOf(repository)
+  const files = await store.list(prefix, signal)
+  const versions = Map.groupBy(files, ({ path }) => repositoryFileAt(path.slice(prefix.length)) ?? '')
   versions.delete('')
+  return versions
+}
+
+/**
+ * A target is listed only hourly, after a failure and after damage. In between, only the coordinator changes
+ * it.
+ */
+const recentListingOf = ({ repository, copy, store }: TargetSync, now: Time): RepositoryCopy['listed'] => {
+  const { listed, failure } = copy
+  const isRecent = listed?.store === store && Math.abs(now - listed.at) < RESYNC_MS
+  return isRecent && failure === undefined && hasReturnedAll(repository.volumes, copy) ? listed : null
+}
+
+const syncTarget = async (context: SyncDeps, sync: TargetSync): Promise<CopyContents | null> => {
+  const { repository, copy, action, store, progress } = sync
+  progress?.follow(() => String(repository.volumes.receivedBytes))
+  const recent = recentListingOf(sync, context.now())
+  copy.listed = recent ?? { at: context.now(), store, versions: await listTarget(sync) }
+  const { versions } = copy.listed
+  const listing = await listRepository(repository)
   const sizeOf = (file: string, all: readonly StoredFile[]): number =>
     all.find(({ bytes }) => bytes === listing.files[file])?.bytes ?? -1
-  const { recover, add, remove } = planRepositoryCopy(
-    listing,
-    new Map([...versions].map(([file, all]) => [file, sizeOf(file, all)])),
-  )
-  for (const file of action === 'records' ? recover.filter(isRecordFile) : recover)
+  const plan = planCopy(copy, listing, new Map([...versions].map(([file, all]) => [file, sizeOf(file, all)])))
+  for (const file of action === 'records' ? plan.recover.filter(isRecordFile) : plan.recover)
     await recoverFile(context, sync, [file, versions.get(file) ?? []])
   if (action === 'records')
     return contentsOfCopy(new Map([...versions].map(([file, [newest]]) => [file, newest?.bytes ?? 0])))
   await sync.onReturned()
-  if (action === 'update' && !isRehearsal(context.state))
-    await updateTarget(sync, { prefix, listing, add, remove })
+  if (action === 'update' && !isRehearsal(context.state)) {
+    await addToTarget(sync, versions, plan)
+    await removeFromTarget(sync, versions, { remove: plan.remove, isListed: recent === null })
+  }
   return null
 }
 
-type Update = Pick<ReturnType<typeof planRepositoryCopy>, 'add' | 'remove'> & {
-  readonly prefix: string
-  readonly listing: RepositoryListing
-}
-
-const updateTarget = async (sync: TargetSync, { prefix, listing, add, remove }: Update): Promise<void> => {
-  const { repository, store, signal, progress } = sync
-  const pathOf = (file: string): string => prefix + repositoryPathOf(file)
-  for (const file of add) {
+const addToTarget = async (sync: TargetSync, versions: TargetVersions, { add }: CopyPlan): Promise<void> => {
+  const { repository, store, signal } = sync
+  for (const [file, bytes] of Object.entries(add)) {
     const sha256 = repositoryHashOf(file)
-    const bytes = listing.files[file] ?? 0
     const upload =
       sha256 === null
         ? uploadOfBytes(Buffer.from(repository.config, 'base64'))
         : uploadOfFile(pathIn(repository, file), { bytes, sha256 })
-    await store.write(pathOf(file), withProgress(upload, sync), signal).catch(async (error: unknown) => {
-      if (isDamage(error) && file in (await listRepository(repository)).files)
-        markDamaged(repository.volumes, file)
-      throw error
-    })
+    const path = prefixOf(repository) + repositoryPathOf(file)
+    const stored = await store
+      .write(path, withProgress(upload, sync), signal)
+      .catch(async (error: unknown) => {
+        if (isDamage(error) && file in (await listRepository(repository)).files)
+          markDamaged(repository.volumes, file)
+        throw error
+      })
+    versions.set(file, [stored])
   }
-  if (!(await sync.mayDelete(signal))) return
+}
+
+/** The search for interrupted writes lists the target too, so it follows only a new listing. */
+const removeFromTarget = async (
+  { repository, store, signal, progress, mayDelete }: TargetSync,
+  versions: TargetVersions,
+  { remove, isListed }: Pick<CopyPlan, 'remove'> & { readonly isListed: boolean },
+): Promise<void> => {
+  if ((!isListed && remove.length === 0) || !(await mayDelete(signal))) return
   // Stop at the first refusal, because object lock may protect an index for longer than the data that it
   // lists.
   for (const file of remove) {
-    if (!(await store.remove([pathOf(file)], signal))) break
+    if (!(await store.remove([prefixOf(repository) + repositoryPathOf(file)], signal))) break
+    versions.delete(file)
     progress?.advance()
   }
-  await store.discardPartial(prefix, new Set(), signal)
+  if (isListed) await store.discardPartial(prefixOf(repository), new Set(), signal)
 }
 
 const targetActionOf = ({ volumes }: Repository, copy: RepositoryCopy, now: Time): CopyAction | null => {
@@ -219,7 +254,7 @@ export const dueTargetSyncs = (
     const run = async (signal: AbortSignal): Promise<void> => {
       try {
         await track(context, { repository, copy, action, signal }, (onReturned, watched) =>
-          syncTarget(context, { ...watched, ...access, repository, action, onReturned }),
+          syncTarget(context, { ...watched, ...access, repository, copy, action, onReturned }),
         )
       } catch (error) {
         // A fetch is retried sooner than a failing target, and must not pause the target's other jobs.
@@ -258,6 +293,7 @@ export const startHostSync = (job: VolumeJob, { host: id, copy }: CopyLocation, 
         await onReturned()
       throw error
     })
+    if (action === 'update' && copy.planned !== null) copy.files ??= new Set(Object.keys(copy.planned))
     if (action === 'remove') await setHolder(job, host.id, false)
     return (result as StepResult<'volume.copy'> | null)?.contents ?? null
   }).catch(() => undefined)

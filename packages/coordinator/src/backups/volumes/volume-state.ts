@@ -4,9 +4,11 @@ import type { Claim, ClaimTemplate, PodCommand } from '@drover/protocol/volumes'
 import type { BackupFailure } from '../../core/backups/backoff.ts'
 import type { BackupRecord } from '../../core/volumes/backup-record.ts'
 import type { KnownBinding } from '../../core/volumes/bindings.ts'
+import type { ClaimDeletion } from '../../core/volumes/claim-deletion.ts'
 import type { CopyContents } from '../../core/volumes/fetch.ts'
 import type { WorkAge } from '../../core/volumes/work-age.ts'
 import type { VolumeWork } from '../../core/volumes/decide-work.ts'
+import type { StoredFile, TargetStore } from '../targets/target-store.ts'
 import type { Watch } from './watch-work.ts'
 import type { StoredRepository } from '../../store/setting-values.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
@@ -50,6 +52,8 @@ export type ActiveBackup = {
   roomBytes: number
 }
 
+export type TargetVersions = Map<string, readonly StoredFile[]>
+
 /** A host's or a target's copy of a repository. `CopyState` explains the fields. */
 export type RepositoryCopy = {
   contents: CopyContents | null
@@ -61,6 +65,12 @@ export type RepositoryCopy = {
   isSyncing: boolean
   /** The repository's `receivedBytes` when its last attempt began. */
   startBytes: number
+  /** Includes every file that it may have. Null while that isn't known. */
+  files: ReadonlySet<string> | null
+  /** For a host: the sizes of the files that it has once it has followed its last plan. */
+  planned: Readonly<Record<string, number>> | null
+  /** For a target: the versions of each file as it was listed then, with the coordinator's changes since. */
+  listed: { readonly at: Time; readonly store: TargetStore; readonly versions: TargetVersions } | null
 }
 
 /**
@@ -81,6 +91,10 @@ export type ClusterVolumes = {
   isFetching: boolean
   /** During a fetch, the snapshots of the listed backups whose data hasn't arrived. */
   unfetched: ReadonlySet<string>
+  /** The files that were deleted on purpose and that a copy may still have, oldest first. */
+  deleted: Set<string>
+  /** By their file among the records. */
+  readonly claimDeletions: Map<string, ClaimDeletion>
   /** By the key of the location. */
   readonly copies: Map<string, RepositoryCopy>
   /** The files that don't have their checksum, and the indexes that refer to missing packs. */
@@ -145,6 +159,8 @@ export const volumesOf = (state: FleetState, { uid }: { readonly uid: string }):
     damageRevision: 0,
     needsRepair: false,
     incomplete: new Set(),
+    deleted: new Set(),
+    claimDeletions: new Map(),
     copies: new Map(),
     damaged: new Set(),
     storedFiles: 0,
@@ -184,6 +200,9 @@ export const repositoryCopyOf = ({ copies }: ClusterVolumes, key: string): Repos
     failure: undefined,
     isSyncing: false,
     startBytes: 0,
+    files: null,
+    planned: null,
+    listed: null,
   }))
 
 /**

@@ -14,7 +14,7 @@ const nextTimeAfter = ({ at }: BackupRecord, own?: string) => {
   return (Math.floor(at / interval) + 1) * interval
 }
 
-const write = (spent: Map<string, number>, bytes: number, now: number, diskBytes = 32_000 * MB) => {
+const write = (spent: Map<string, number>, bytes: number, { now = 0, diskBytes = 32_000 * MB }) => {
   const stamp = spendBudgets(spent, [{ disk: 'card', diskBytes, bytes }], { now, dailyBytes: undefined })
   spent.set('card', stamp.spentUntil.card)
   return stamp
@@ -35,11 +35,11 @@ const simulate = ({ schedule, days, change }: Options) => {
   const totals = { spent: new Map<string, number>(), claims: 1 }
   for (let at = 0; at <= days * DAY_MS; at = nextBackupOf(history, policy, totals).at) {
     const common = { claimUid: '1', volume: 'pv', mode: 'pause' as const, pause: { ms: 5 } }
-    const backup = { ...common, snapshot: String(at), at, bytes: 100 * MB, addedBytes: MB, ...change?.(at) }
-    const bytes = isFullCopy(backup, history[0]) ? 0 : MB + (backup.writtenBytes ?? 0)
+    const backup = { ...common, snapshot: String(at), at, bytes: 100 * MB, writtenBytes: 0, ...change?.(at) }
+    const bytes = isFullCopy(backup, history[0]) ? 0 : MB + backup.writtenBytes
     history.unshift({
       ...backup,
-      budget: write(totals.spent, bytes, at),
+      budget: write(totals.spent, bytes, { now: at }),
       ...stampFor(backup, history, 1),
       ...scheduleStampFor(backup, history, policy),
     })
@@ -68,7 +68,7 @@ describe("a claim's own schedule", () => {
       const at = history[0].at + HOUR_MS
       const paused = { ...history[0], snapshot: 'paused', at, mode: 'pause' as const, pause: { ms: 5 } }
       const policy = { schedule, nextTimeAfter }
-      const stamp = scheduleStampFor({ ...paused, addedBytes: MB }, history, policy)
+      const stamp = scheduleStampFor(paused, history, policy)
       const input = { retention: { last: 8, daily: 5 }, grace: null, now: at, incomplete: new Set<string>() }
       expect(expiredBackupsOf([{ ...paused, ...stamp }, ...history], input)).toEqual([])
     },
@@ -102,11 +102,11 @@ describe('claims that share a disk', () => {
     const policy = { schedule: 'own', nextTimeAfter }
     const claims = sizes.map((bytes) => ({ bytes, made: 0, history: [] as BackupRecord[] }))
     for (let at = 0; at < DAYS * DAY_MS; at += QUARTER_MS / 3) {
-      if (at % DAY_MS === 0) write(totals.spent, pruneBytes, at, diskBytes)
+      if (at % DAY_MS === 0) write(totals.spent, pruneBytes, { now: at, diskBytes })
       for (const claim of claims) {
         if (nextBackupOf(claim.history, policy, totals).at > at) continue
         const backup = { snapshot: '', claimUid: '1', volume: 'pv', mode: 'live' as const, bytes: 0, at }
-        const budget = write(totals.spent, claim.bytes, at, diskBytes)
+        const budget = write(totals.spent, claim.bytes, { now: at, diskBytes })
         const regular = claim.history.find(({ isExtra }) => isExtra !== true)
         const newest = { ...backup, ...scheduleStampFor(backup, claim.history, policy), budget }
         claim.history = regular === undefined ? [newest] : [newest, regular]

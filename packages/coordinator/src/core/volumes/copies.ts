@@ -36,6 +36,8 @@ export type CopyState = Pick<FetchedCopy, 'contents'> & {
   readonly synced: { readonly revision: number; readonly at: Time } | null
   readonly failure: BackupAttempts | undefined
   readonly isSyncing: boolean
+  /** Includes every file that it may have. Null while that isn't known. */
+  readonly files: ReadonlySet<string> | null
 }
 
 /**
@@ -53,7 +55,7 @@ export type CopiesInput<C extends CopyState = CopyState> = {
   readonly mayDelete: boolean
 }
 
-const RESYNC_MS = 3_600_000
+export const RESYNC_MS = 3_600_000
 /** A disk can lose files at any time, so an older check proves nothing. */
 const MAX_CHECK_AGE_MS = 900_000
 
@@ -111,6 +113,19 @@ export const copyActionOf = (input: CopiesInput, copy: CopyState): CopyAction | 
   if (copy.isChosen) return isUpdateDue(input, copy) ? 'update' : null
   if (!hasReturnedAll(input.repository, copy)) return 'leave'
   return isRemovalDue(input, copy) && mayDeleteCopy([[ownStandingOf(input)]]) ? 'remove' : null
+}
+
+/**
+ * Returns the deleted files that must still be remembered, because a copy may have them and would return them
+ * as lost. Just after a start, a recovery or a restore, some copies may not be known yet.
+ */
+export const deletedFilesToKeep = (
+  { copies, repository, mayDelete }: CopiesInput,
+  deleted: ReadonlySet<string>,
+): ReadonlySet<string> => {
+  if (copies === null || repository.checked === null || !mayDelete) return deleted
+  if (copies.some(({ files }) => files === null)) return deleted
+  return new Set(deleted.values().filter((file) => copies.some(({ files }) => files?.has(file) === true)))
 }
 
 /**

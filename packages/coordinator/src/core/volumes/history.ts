@@ -9,10 +9,12 @@ import { judgeSizes, sizeStampFor } from './shrinking.ts'
 const MAX_GAP_MS = 24 * HOUR_MS
 const INCONSISTENT_RETRY_MS = HOUR_MS / 4
 
+/** Is negative if `a` comes earlier in a history. */
+export const compareOrder = (a: HistoryStamp, b: HistoryStamp): number =>
+  (a.epoch ?? -1) - (b.epoch ?? -1) || (a.counter ?? 0) - (b.counter ?? 0)
+
 export const newestFirst = <B extends BackupRecord>(backups: readonly B[]): readonly B[] =>
-  backups.toSorted(
-    (a, b) => (b.epoch ?? -1) - (a.epoch ?? -1) || (b.counter ?? 0) - (a.counter ?? 0) || b.at - a.at,
-  )
+  backups.toSorted((a, b) => compareOrder(b, a) || b.at - a.at)
 
 /** Returns the stamp that makes a backup the newest of a history. */
 export const stampFor = (

@@ -7,6 +7,8 @@ import { DroverError } from '@drover/protocol'
 import { fsyncPath } from '@drover/protocol/node'
 import {
   contentsOfCopy,
+  type CopyPlan,
+  formatCopyFiles,
   isRecordFile,
   planRepositoryCopy,
   repositoryFileAt,
@@ -38,6 +40,17 @@ const download = async (client: RepositoryClient, folder: string, file: string):
   await fsyncPath(dirname(path))
 }
 
+/** A coordinator that was rolled back to 0.37.0 has only the complete listing. */
+const requestPlan = async (client: RepositoryClient, own: ReadonlyMap<string, number>): Promise<CopyPlan> => {
+  const files = formatCopyFiles(own)
+  const position = createHash('sha256').update(files).digest('hex')
+  const plan = await client
+    .plan(position)
+    .then((known) => known ?? client.plan(position, files))
+    .catch(() => null)
+  return plan ?? planRepositoryCopy(await client.list('all'), own)
+}
+
 const sum = (sizes: readonly number[]): number => sizes.reduce((total, size) => total + size, 0)
 
 /** Implements `restic.copy`. */
@@ -57,9 +70,8 @@ export const copyRepository = async (
     }
   }
   try {
-    const listing = await client.list('all')
     const own = await listFiles(folder)
-    const { recover, add, remove } = planRepositoryCopy(listing, own)
+    const { recover, add: sizes, remove, totalBytes: total } = await requestPlan(client, own)
     await forEach('returning', copy.action === 'records' ? recover.filter(isRecordFile) : recover, (file) =>
       client.write(file, createReadStream(pathOf(file)), own.get(file) ?? 0).catch((error: unknown) => {
         if (error instanceof DroverError && error.code === 'copy.damaged') return rm(pathOf(file))
@@ -67,8 +79,8 @@ export const copyRepository = async (
       }),
     )
     if (copy.action !== 'update') return contentsOfCopy(own)
-    const total = sum(Object.values(listing.files))
-    const growth = sum(add.map((file) => listing.files[file] ?? 0))
+    const add = Object.keys(sizes)
+    const growth = sum(Object.values(sizes))
     const freed = sum(remove.map((file) => own.get(file) ?? 0))
     // Old files are removed last, because backups need them until their replacements have been downloaded.
     // The extra disk use is therefore only temporary.
@@ -76,7 +88,7 @@ export const copyRepository = async (
     if (add.length > 0) await copy.checkSpace({ total, growth: growth - freed, isBrief: growth <= freed })
     if (add.length > 0 && isBrief) await copy.checkSpace({ total, growth, isBrief })
     await forEach('fetching', add, async (file) => {
-      await copy.checkSpace({ total, growth: listing.files[file] ?? 0, isBrief })
+      await copy.checkSpace({ total, growth: sizes[file] ?? 0, isBrief })
       await download(client, folder, file)
     })
     await forEach('removing', remove, (file) => rm(pathOf(file), { force: true }))

@@ -1,9 +1,9 @@
 import { Agent, type IncomingMessage, type OutgoingHttpHeaders, request } from 'node:http'
-import type { Duplex, Readable } from 'node:stream'
+import { type Duplex, Readable } from 'node:stream'
 import { json, text } from 'node:stream/consumers'
 import { callbackify } from 'node:util'
 import { DroverError, errorMessageOf, ProblemSchema } from '@drover/protocol'
-import { REPOSITORY_PATH, type RepositoryListing } from '@drover/protocol/volumes'
+import { type CopyPlan, REPOSITORY_PATH, type RepositoryListing } from '@drover/protocol/volumes'
 import { parseJsonAs } from '../../../core/json.ts'
 import type { RepositoryAccess } from '../../restic.ts'
 import { connectPinned } from '../pinned-tls.ts'
@@ -11,6 +11,8 @@ import { connectPinned } from '../pinned-tls.ts'
 /** Sends requests for a repository's files. Each throws the coordinator's error, or `copy.unreached`. */
 export type RepositoryClient = {
   readonly list: (type: string) => Promise<RepositoryListing>
+  /** Returns null if the coordinator needs the list of files, because it doesn't know the position. */
+  readonly plan: (position: string, files?: string) => Promise<CopyPlan | null>
   readonly read: (file: string, range?: string) => Promise<IncomingMessage>
   readonly write: (file: string, content: Readable, bytes: number) => Promise<void>
   readonly close: () => void
@@ -60,12 +62,15 @@ export const createRepositoryClient = (access: RepositoryAccess, root: string): 
       else body.on('error', (error) => sent.destroy(error)).pipe(sent)
     })
   const pathOf = (file: string): string => `files/${encodeURIComponent(file)}`
+  const put = (path: string, content: Readable, bytes: number): Promise<IncomingMessage> =>
+    send(path, { 'content-type': 'application/octet-stream', 'content-length': bytes }, content)
   return {
     list: async (type) => (await json(await send(`lists/${type}`, {}))) as RepositoryListing,
+    plan: async (position, files = 'null') =>
+      (await json(await put(`plans/${position}`, Readable.from(files), files.length))) as CopyPlan | null,
     read: (file, range) => send(pathOf(file), range === undefined ? {} : { range }),
     write: async (file, content, bytes) => {
-      const headers = { 'content-type': 'application/octet-stream', 'content-length': bytes }
-      await text(await send(pathOf(file), headers, content))
+      await text(await put(pathOf(file), content, bytes))
     },
     close: () => agent.destroy(),
   }

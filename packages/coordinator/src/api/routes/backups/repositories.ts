@@ -1,20 +1,30 @@
+import { hash } from 'node:crypto'
 import { open } from 'node:fs/promises'
-import { DroverError, type StepKind, type StepParams } from '@drover/protocol'
+import { json } from 'node:stream/consumers'
+import { DroverError, ROUTES, type StepKind, type StepParams } from '@drover/protocol'
+import { formatCopyFiles, REPOSITORY_FILE_PATTERN } from '@drover/protocol/volumes'
+import * as z from 'zod'
 import { receiveFile } from '../../../backups/volumes/authenticate-files.ts'
 import { repositoryOf } from '../../../backups/volumes/open-repository.ts'
 import {
   listFiles,
   listRepository,
   pathIn,
+  planCopy,
   type Repository,
 } from '../../../backups/volumes/repository-files.ts'
 import { spendRoom } from '../../../backups/volumes/require-room.ts'
 import type { Context } from '../../../fleet/context.ts'
+import { hostLocationKey } from '../../../fleet/state/backup-location.ts'
 import { stepParamsOf } from '../../../fleet/state/orders.ts'
 import { verifyOrderTicket } from '../../../hosts/orders/secrets/transfer-ticket.ts'
 import type { OrderRow } from '../../../store/orders.ts'
 import type { Handlers } from '../../types.ts'
-import { volumeStatesOf } from '../../../backups/volumes/volume-state.ts'
+import {
+  type RepositoryCopy,
+  repositoryCopyOf,
+  volumeStatesOf,
+} from '../../../backups/volumes/volume-state.ts'
 
 /** The types of files that each step may add. No route deletes or changes a file. */
 const WRITABLE_FOLDERS_BY_STEP: Readonly<Partial<Record<StepKind, readonly string[]>>> = {
@@ -40,7 +50,7 @@ const uidOf = ({ state }: Context, order: OrderRow): string | undefined => {
 const authorize = (
   context: Context,
   header: string | undefined,
-): Repository & { readonly kind: string; readonly writable: readonly string[] } => {
+): Repository & Pick<OrderRow, 'kind' | 'host'> & { readonly writable: readonly string[] } => {
   const order = verifyOrderTicket(context, header)
   const writable = WRITABLE_FOLDERS_BY_STEP[order.kind as StepKind]
   const repository = repositoryOf(context, uidOf(context, order) ?? '')
@@ -52,7 +62,30 @@ const authorize = (
       'volume.busy',
       'the coordinator is still fetching the volume backups from their copies',
     )
-  return { ...repository, kind: order.kind, writable }
+  return { ...repository, kind: order.kind, host: order.host, writable }
+}
+
+const copyOf = ({ kind, host, volumes }: ReturnType<typeof authorize>): RepositoryCopy => {
+  if (kind !== 'volume.copy') throw wrongTicket()
+  return repositoryCopyOf(volumes, hostLocationKey(host))
+}
+
+const CopyFilesSchema = z
+  .array(z.tuple([z.string().regex(REPOSITORY_FILE_PATTERN), z.int().min(0)]))
+  .nullable()
+
+const readCopyFiles = async (body: AsyncIterable<Uint8Array>, bytes: number) => {
+  const content = bytes <= ROUTES['repository.plan'].bodyLimit ? await json(body).catch(() => '') : ''
+  const { data } = CopyFilesSchema.safeParse(content)
+  if (data === undefined)
+    throw new DroverError('request.invalid', "the body isn't a list of files, or is too large")
+  return data
+}
+
+/** Returns the files of a copy that has followed its last plan, and lost nothing since. */
+const filesAt = ({ planned }: RepositoryCopy, position: string) => {
+  const files = Object.entries(planned ?? {})
+  return hash('sha256', formatCopyFiles(files)) === position ? files : null
 }
 
 const RANGE = /^bytes=(\d{1,15})-(\d{0,15})$/
@@ -65,7 +98,20 @@ export const repositoryHandlers: Handlers<'repository'> = {
       type === 'all'
         ? await listRepository(repository)
         : { files: await listFiles(repository, [type]), deleted: [] }
+    // A Drover agent of 0.37.0 plans by itself, and doesn't say which files it has.
+    if (type === 'all') Object.assign(copyOf(repository), { files: null, planned: listing.files })
     return reply.type('application/octet-stream').send(Buffer.from(JSON.stringify(listing)))
+  },
+
+  'repository.plan': async (context, { headers, params: { position }, body }, reply) => {
+    const repository = authorize(context, headers.authorization)
+    const copy = copyOf(repository)
+    const files = (await readCopyFiles(body, Number(headers['content-length']))) ?? filesAt(copy, position)
+    reply.type('application/octet-stream')
+    if (files === null) return reply.send(Buffer.from('null'))
+    const listing = await listRepository(repository)
+    copy.planned = listing.files
+    return reply.send(Buffer.from(JSON.stringify(planCopy(copy, listing, new Map(files)))))
   },
 
   'repository.read': async (context, { headers, params: { file } }, reply) => {
