@@ -3,7 +3,7 @@ import { canRegainQuorum, isQuorumMoving, judgeQuorum } from './judge-quorum.ts'
 
 /**
  * Takes the servers a, b, c and so on. A suffix says that one has `moved`, is `joining`, has `old` data, was
- * `removed` or is declared `lost`.
+ * `wiped` or `removed`, or is declared `lost`.
  */
 const serversOf = (states: string) =>
   states.split(' ').map((state, at) => {
@@ -11,7 +11,7 @@ const serversOf = (states: string) =>
     return {
       id: 'abcde'[at],
       k3s,
-      incarnation: suffix === 'old' ? 1 : 2,
+      incarnation: suffix === 'wiped' ? null : 2 - Number(suffix === 'old'),
       hasMoved: suffix === 'moved',
       isJoining: suffix === 'joining',
       isListed: suffix === 'removed' ? false : null,
@@ -77,12 +77,14 @@ it.each([
   ['starting offline offline', false],
   ['starting unfit offline', false],
   ['starting unfit down', true],
+  ['starting down+wiped offline', false],
 ])('the connected ones of the servers %s can regain a quorum: %s', (states, expected) => {
   expect(canRegainQuorum(judgeQuorum(serversOf(states), listOf('abc')))).toBe(expected)
 })
 
 it.each([
   ['offline+lost offline down down', true],
+  ['offline+old down+joining down+joining', false],
   ['offline+lost offline down down+joining', false],
 ])('without a list, the connected ones of the servers %s can regain a quorum: %s', (states, expected) => {
   expect(canRegainQuorum(judgeQuorum(serversOf(states), null))).toBe(expected)
@@ -102,5 +104,5 @@ it.each([
 
 it('counts an offline server whose last report predates the data that only joiners name', () => {
   const quorum = judgeQuorum(serversOf('offline+old down+joining down+joining'), null)
-  expect([quorum.state, quorum.voters.map(({ host }) => host)]).toEqual(['lost', ['a']])
+  expect([quorum.state, quorum.voters.map(({ host }) => host)]).toEqual(['unknown', ['a']])
 })

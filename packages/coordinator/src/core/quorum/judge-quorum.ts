@@ -61,10 +61,14 @@ export type Quorum = {
 const standingOfAbsent = (listed: { readonly isReached: boolean } | undefined): Standing =>
   listed?.isReached === true ? 'voting' : 'silent'
 
+/** A list may predate the removal of a server whose k3s has been uninstalled since. */
+const isUnfit = ({ k3s, incarnation }: ServerReport, isListed: boolean): boolean =>
+  k3s === 'unfit' || (incarnation === null && isListed)
+
 const standingOf = (server: ServerReport, listed: MemberList['members'][number] | undefined): Standing => {
   if (server.k3s === 'voting') return 'voting'
   if (server.k3s === 'offline') return standingOfAbsent(listed)
-  if (server.k3s === 'unfit') return 'unfit'
+  if (isUnfit(server, listed !== undefined)) return 'unfit'
   if (server.hasMoved) return 'moved'
   // Only the list can say whether such a server has a vote.
   if (server.isJoining && listed?.isLearner !== false) return 'joining'
@@ -107,18 +111,18 @@ const stateOf = (voters: readonly Voter[], hasLeader: boolean): Quorum['state'] 
 export const judgeQuorum = (servers: readonly ServerReport[], known: MemberList | null): Quorum => {
   const incarnation = Math.max(0, ...servers.map((server) => server.incarnation ?? 0))
   const list = known !== null && known.incarnation >= incarnation ? known : null
-  const standings = new Map(
-    servers.map((server): [HostId, Standing] => {
-      const listed = list?.members.find(({ host }) => host === server.id)
-      return [
-        server.id,
-        (server.incarnation ?? incarnation) < incarnation ? 'old-data' : standingOf(server, listed),
-      ]
-    }),
-  )
   const members =
     list?.members.filter(({ isLearner }) => !isLearner) ??
     assumedVotersOf(servers, incarnation).map(({ id }) => ({ host: id, isReached: false }))
+  const standings = new Map(
+    servers.map((server): [HostId, Standing] => {
+      const listed = list?.members.find(({ host }) => host === server.id)
+      // An offline voter's last report may predate its data.
+      const isUnheard = server.k3s === 'offline' && members.some(({ host }) => host === server.id)
+      const isOld = (server.incarnation ?? incarnation) < incarnation && !isUnheard
+      return [server.id, isOld ? 'old-data' : standingOf(server, listed)]
+    }),
+  )
   const voters = members.map(({ host, ...listed }): Voter => ({
     host,
     standing: (host && standings.get(host)) ?? standingOfAbsent(listed),
