@@ -76,6 +76,16 @@ const isKnownToCluster = (host: HostView | undefined): boolean => {
   return node !== 'absent' || listed !== 'none'
 }
 
+/**
+ * A host without k3s is chosen again like a free one, unless it leaves a Node or an etcd member behind. An
+ * automatic move changes no role, so a host that has gone before it could join doesn't stop it.
+ */
+const isChosenAgain = (
+  { view, unasked, followsAddresses }: ResolveInput,
+  id: HostId,
+  stays: boolean,
+): boolean => (stays ? !(unasked === true && followsAddresses === true) : !isKnownToCluster(view.hosts[id]))
+
 /** Existing members keep their roles. Those no longer in the spec are marked as leaving. */
 export const keepMembers = (input: ResolveInput, all: readonly RoleCandidate[]): Members => {
   const { previous, view } = input
@@ -85,8 +95,7 @@ export const keepMembers = (input: ResolveInput, all: readonly RoleCandidate[]):
   for (const [key, role] of Object.entries(previous.roles)) {
     const id = key as HostId
     const stays = keepsRole(input, known.get(id), role)
-    // A wiped host is chosen again like a free one, unless it leaves a Node or an etcd member behind.
-    if (!keepsRoleAndAddress(view, previous, id) && (stays || !isKnownToCluster(view.hosts[id]))) continue
+    if (!keepsRoleAndAddress(view, previous, id) && isChosenAgain(input, id, stays)) continue
     members.roles.set(id, role)
     if (!stays) members.leaving.add(id)
   }
