@@ -1,9 +1,11 @@
 import {
   createMessage,
+  FALLBACK_ROUTE,
   type Finding,
   formatMessage,
   type HostId,
   type Message,
+  nodeIpFromConfig,
   remedyFor,
   type Time,
 } from '@drover/protocol'
@@ -23,7 +25,18 @@ import { createAdviser } from '../advice.ts'
 import { tryApply } from '../try-apply.ts'
 import { policyHold } from '../../fleet/state/holds.ts'
 
-type LostAddress = { readonly row: HostRow; readonly args: Message['args'] }
+type LostAddress = { readonly row: HostRow; readonly args: Message['args']; readonly why?: string }
+
+/** An approval stores the new address, so no policy moves the host once a person has cancelled that run. */
+const cancelledMoveOf = (state: FleetState, { facts }: HostRow, cluster: string) => {
+  const run = [state.runs.get(cluster), state.specRuns.get(cluster)].find(
+    (one) => one?.state.kind === 'cancelled',
+  )
+  const ip = run && nodeIpFromConfig(facts?.value.facts.config?.text ?? '')
+  return run && ip && ip !== FALLBACK_ROUTE.ip
+    ? { ip, why: `run ${run.id} was cancelled before it had moved the host` }
+    : undefined
+}
 
 const lostAddressesOf = (
   state: FleetState,
@@ -35,11 +48,15 @@ const lostAddressesOf = (
     if (expected === undefined || nics === undefined) return []
     const addresses = nics.flatMap((nic) => nic.addresses)
     const { iface, secondIp } = expected
-    const hasFirst = addresses.some((one) => one.ip === expected.ip && one.iface === iface)
-    const ip = hasFirst ? secondIp : expected.ip
-    if (ip === undefined || (hasFirst && addresses.some((one) => one.ip === ip))) return []
-    const has = formatAddresses({ addresses, defaultInterface: null })
-    return [{ row, args: { cluster, host: row.name, ip, iface, has } }]
+    const lost = (ip: string): LostAddress => {
+      const has = formatAddresses({ addresses, defaultInterface: null })
+      return { row, args: { cluster, host: row.name, ip, iface, has } }
+    }
+    const lacks = (ip: string): boolean => addresses.every((one) => one.ip !== ip)
+    if (!addresses.some((one) => one.ip === expected.ip && one.iface === iface)) return lost(expected.ip)
+    if (secondIp !== undefined && lacks(secondIp)) return lost(secondIp)
+    const move = cancelledMoveOf(state, row, cluster)
+    return move !== undefined && lacks(move.ip) ? { ...lost(move.ip), why: move.why } : []
   })
 
 /** Returns for each host why `drover apply` wouldn't move it. */
@@ -115,8 +132,8 @@ export const findMissingNodeAddresses = (
   const online = lost.filter(({ row }) => isHostOnline(state, row))
   const obstacleOf = isChanging || online.length === 0 ? () => undefined : findObstacles(state, cluster, now)
   const { advise } = createAdviser(state, cluster, now)
-  const why = whyNotFollowed(state, cluster, now)
-  const messageOf = ({ row, args }: LostAddress): Message => {
+  const hold = whyNotFollowed(state, cluster, now)
+  const messageOf = ({ row, args, why = hold }: LostAddress): Message => {
     const found = obstacleOf(row.id)
     const obstacle =
       found?.code === 'finding.move-minority'
