@@ -109,6 +109,12 @@ const adaptApply = (remedy: Remedy, work: ClusterWork): Remedy | string => {
   return (isChangingHosts(work.activity) ? undefined : work.findSpecObstacle()) ?? remedy
 }
 
+/** They would have to wait for the run, and Drover itself tries them in that window. */
+const adaptOsUpdates = (remedy: Remedy, work: ClusterWork): Remedy | string =>
+  work.activity === 'scheduled' && work.hasPendingChange()
+    ? `wait for the window of ${work.cluster}`
+    : needsAllServers(remedy, work)
+
 const RULES: Readonly<Record<RemedyKind, Rule>> = {
   apply: { adapt: adaptApply },
   'backup verify': { adapt: needsServer, after: afterRunThatHolds(isChangingHosts) },
@@ -124,7 +130,7 @@ const RULES: Readonly<Record<RemedyKind, Rule>> = {
   retry: {},
   rotate: { adapt: needsAllServers, after: afterSpec },
   'snapshot create': { adapt: needsApi },
-  'upgrade os': { adapt: needsAllServers, after: afterSpec },
+  'upgrade os': { adapt: adaptOsUpdates, after: afterSpec },
   'volume backup': { adapt: needsApi, after: afterRunThatHolds(isChangingHosts) },
   'volume move': { adapt: needsApi },
   'volume restore': { adapt: needsApi, after: afterRestore },

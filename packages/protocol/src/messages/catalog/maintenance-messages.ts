@@ -219,12 +219,14 @@ export const MAINTENANCE_MESSAGES = {
     'the window of {cluster} has closed, so its stopped run has ended; the next window tries again',
   'finding.os-update-failed': {
     text: 'the OS updates of {cluster} failed in run {run}: {why}',
-    fix: 'remove that cause. Drover tries again in the next window, or now with {remedy}',
+    fix: 'remove that cause. Drover tries again in the next window',
+    orElse: ', or now with {remedy}',
     remedy: createRemedy('upgrade os', '{cluster}'),
   },
   'finding.reboot-failed': {
     text: 'the reboots of {cluster} failed in run {run}: {why}',
-    fix: 'remove that cause. Drover tries again in the next window, or now with {remedy}',
+    fix: 'remove that cause. Drover tries again in the next window',
+    orElse: ', or now with {remedy}',
     remedy: createRemedy('reboot', '{cluster}', '--if-needed'),
   },
   'finding.os-updates-offline': {
