@@ -1,10 +1,11 @@
 import { isDeepStrictEqual } from 'node:util'
 import { isSameJson, type Plan, type ResolvedConfig } from '@drover/protocol'
 import { haveSameRevisions } from '@drover/protocol/secrets'
+import { isSamePlace } from '../../core/planner/addresses/address-moves.ts'
 import { awaitsPerson } from '../../core/run/activity.ts'
 import { appliesSpec, runKindOf } from '../../core/run/purpose.ts'
 import { hasRunStopped } from '../../core/run/run.ts'
-import { openRequests } from '../../fleet/state/queries.ts'
+import { memberIdsIn, openRequests } from '../../fleet/state/queries.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { isClaimPending } from '../../core/planner/restore/recover-volumes.ts'
 
@@ -19,14 +20,18 @@ const endsStoppedRun = (state: FleetState, plan: Plan): boolean => {
   return hasRunStopped(state.specRuns.get(cluster)) || (last?.kind === 'os-update' && awaitsPerson(last))
 }
 
-/** A restored database may predate a replacement, which then needs no step, but has to be recorded again. */
-const recordsNewHost = (stored: ResolvedConfig, planned: ResolvedConfig): boolean =>
-  (['roles', 'lost'] as const).some((field) =>
-    Object.keys(planned[field] ?? {}).some((id) => !Object.hasOwn(stored[field] ?? {}, id)),
-  )
+/**
+ * A restored database may predate a replacement, a move or a snapshot's restore, and a restore may never have
+ * begun. The hosts then need no step, but what they have must be recorded.
+ */
+const correctsRecord = (stored: ResolvedConfig, planned: ResolvedConfig): boolean =>
+  planned.incarnation !== stored.incarnation ||
+  Object.keys(planned.lost ?? {}).some((id) => !Object.hasOwn(stored.lost ?? {}, id)) ||
+  memberIdsIn(planned.roles).some((id) => !isSamePlace(stored.node[id], planned.node[id]))
 
 const hasWork = ({ phases, recovery }: Plan): boolean =>
-  phases.some(({ lines }) => lines.length > 0) || recovery?.claims.some(isClaimPending) === true
+  phases.some(({ lines }) => lines.length > 0) ||
+  (recovery !== undefined && (recovery.reinstalled.length > 0 || recovery.claims.some(isClaimPending)))
 
 /**
  * Whether approving a plan would change nothing: it has no steps, the cluster already has its spec, and no
@@ -37,9 +42,7 @@ export const isNoOpPlan = (state: FleetState, plan: Plan): boolean => {
   if (hasWork(plan)) return false
   const cluster = state.clusters.get(plan.cluster)
   if (cluster === undefined) return true
-  if (endsStoppedRun(state, plan) || recordsNewHost(cluster.resolved, plan.resolved)) return false
-  // The plan abandons a restore.
-  if (plan.resolved.incarnation < cluster.resolved.incarnation) return false
+  if (endsStoppedRun(state, plan) || correctsRecord(cluster.resolved, plan.resolved)) return false
   // Both executing a deletion and withdrawing a pending one need approval.
   if (openRequests(state, cluster.name).some(({ kind }) => kind === 'delete-cluster')) return false
   if (!haveSameRevisions(cluster.resolved.secrets, plan.resolved.secrets)) return false
