@@ -24,6 +24,7 @@ import { hasNewNodeAddress } from '../fleet/state/new-addresses.ts'
 import { observedClusterOf } from '../fleet/state/observed-cluster.ts'
 import { isHostOnline, memberHostsOf } from '../fleet/state/queries.ts'
 import { quorumOfCluster } from '../fleet/state/quorum.ts'
+import { findJoinedSuccessor } from '../fleet/state/reinstalled-hosts.ts'
 import { isAbsenceExpected } from '../hosts/sessions/expected-absence.ts'
 import { isUnreachable } from '../hosts/sessions/reconnecting.ts'
 import type { ClusterRow } from '../store/clusters.ts'
@@ -43,7 +44,7 @@ const membersOf = (
     isUnreachable(state, host.id, now) && !isAbsenceExpected(state, host.id, now) && !isRunning(host)
   const presenceOf = (host: HostRow) => {
     if (isHostOnline(state, host)) return 'connected'
-    return isLost(host) ? 'lost' : 'away'
+    return isLost(host) || findJoinedSuccessor(state, host) !== undefined ? 'lost' : 'away'
   }
   return memberHostsOf(state, roles)
     .map(

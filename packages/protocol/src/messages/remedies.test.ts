@@ -51,6 +51,7 @@ const ONLY_IN_FIX: Readonly<Record<string, string>> = {
   'finding.volumes-to-start-empty': 'names',
   'finding.replaced-host-runs': 'unit killall',
   'finding.replaced-host-stopped': 'role uninstall',
+  'finding.unrecorded-agent.labels': 'labels',
   'finding.certificates-end': 'cluster',
   'finding.downgrade': 'cluster',
   'finding.cni-needed': 'cluster',

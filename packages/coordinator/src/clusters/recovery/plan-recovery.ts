@@ -44,14 +44,17 @@ export const planRecovery = async (
 ): Promise<StoredPlan> => {
   const recovery = await withSuccessors(context, cluster, options)
   assertMayRecover(context, cluster)
-  if (options.restores === 'never' || !hasLostQuorum(context, cluster, recovery)) {
+  if (
+    options.restores === 'never' ||
+    !hasLostQuorum(...afterRenaming(context, cluster, recovery), recovery)
+  ) {
     if (recovery.spare.length === 0) return planWithQuorum(context, cluster, recovery)
     throw new DroverError(
       'request.invalid',
       `no lost host is left for ${formatNameList(recovery.spare.map(({ name }) => name))} to replace: add further hosts to the spec afterwards`,
     )
   }
-  assertMayRestore(context, cluster, recovery)
+  assertMayRestore(...afterRenaming(context, cluster, recovery), recovery)
   const unreplaced = recovery.successions.filter(
     ({ role, successor }) => role === 'server' && successor === undefined,
   )

@@ -3,9 +3,9 @@ import { createMessage, DroverError, type Finding } from '@drover/protocol'
 import { finding } from '../../core/planner/finding.ts'
 import { pairSuccessors, type Succession } from '../../core/planner/restore/choose-successors.ts'
 import type { OperationDeps } from '../../fleet/context.ts'
-import { requireHost } from '../../fleet/state/host-name.ts'
+import { hostNameOf, requireHost } from '../../fleet/state/host-name.ts'
 import { clusterOfHost, hostByName, isHostOnline } from '../../fleet/state/queries.ts'
-import { findReinstalled } from '../../fleet/state/reinstalled-hosts.ts'
+import { findReinstalled, hasJoinedAs } from '../../fleet/state/reinstalled-hosts.ts'
 import { replacedInOf } from '../../fleet/state/replaced-hosts.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
@@ -24,6 +24,7 @@ export type RecoveryOptions = Pick<PlanRequest, 'by' | 'from' | 'among'> & {
 }
 
 export type Recovery = RecoveryOptions & {
+  /** Without the successors that have joined already, which only take over their names and records. */
   readonly successions: readonly Succession<HostRow>[]
   readonly spare: readonly HostRow[]
   readonly reinstalled: Reinstalled
@@ -49,7 +50,6 @@ const requireLostMembers = async (
       return []
     if (requireClusterOf(context, host) !== cluster)
       throw new DroverError('resource.unknown', `${name} isn't a host in cluster ${cluster.name}`)
-    throwIfHostAlive(context, host)
     return [host]
   })
 }
@@ -88,7 +88,11 @@ export const withSuccessors = async (
   const reinstalled = successions.flatMap(({ host, successor, takesName }) =>
     takesName && successor !== undefined ? [{ id: successor.id, was: host.id }] : [],
   )
-  return { ...options, successions, spare: paired.spare, reinstalled }
+  const pending = successions.filter(
+    ({ host, successor, takesName }) => !(takesName && successor && hasJoinedAs(state, successor, host)),
+  )
+  for (const { host } of pending) throwIfHostAlive(context, host)
+  return { ...options, successions: pending, spare: paired.spare, reinstalled }
 }
 
 export const replacementsOf = ({ successions }: Recovery): readonly Replacement[] =>
@@ -97,14 +101,10 @@ export const replacementsOf = ({ successions }: Recovery): readonly Replacement[
     other: takesName ? host.name : successor?.name,
   }))
 
-export const describeNewNames = ({ state }: OperationDeps, { successions }: Recovery): readonly Finding[] =>
-  successions
-    .filter(({ takesName }) => takesName)
-    .map(({ host, successor }) => ({
-      host: host.name,
-      successor: successor?.name ?? '',
-      renamed: retiredNameOf(state, host),
-    }))
+export const describeNewNames = ({ state }: OperationDeps, { reinstalled }: Recovery): readonly Finding[] =>
+  reinstalled
+    .map(({ id, was }) => ({ host: hostNameOf(state, was), successor: hostNameOf(state, id) }))
+    .map((names) => ({ ...names, renamed: retiredNameOf(state, names.host) }))
     .map((args) => finding('note', createMessage('finding.takes-name', args)))
 
 /** Returns the context and the cluster as they are once the reinstalled hosts have their names. */

@@ -1,7 +1,11 @@
+import { DEFAULT_REPORTED_FACTS } from '@drover/protocol'
 import type { HostRow } from '../../store/hosts.ts'
 import { unmapIpv4 } from '../../system/unmap-ipv4.ts'
 import type { FleetState } from './fleet-state.ts'
+import { nodeNameOfHost } from './host-name.ts'
+import { nodeIn, observedClusterOf } from './observed-cluster.ts'
 import { clusterOfHost, isHostOnline } from './queries.ts'
+import { formerMembersOf, replacedInOf } from './replaced-hosts.ts'
 
 /** Returns a member's node address while it is disconnected. */
 const vacantAddressOf = (state: FleetState, member: HostRow): string | undefined =>
@@ -24,10 +28,32 @@ const replacedIdOf = ({ findings }: HostRow): string | undefined =>
 export const isFreeHost = (state: FleetState, host: HostRow): boolean =>
   host.state === 'active' && isHostOnline(state, host) && clusterOfHost(state, host.id) === null
 
+const configuredNodeNameOf = ({ facts }: HostRow): string | undefined =>
+  /^node-name: "(.+)"$/m.exec(facts?.value.facts.config?.text ?? '')?.[1]
+
+/** True for a host whose k3s has run as a member's Node. A restored database may lack that replacement. */
+export const hasJoinedAs = (state: FleetState, host: HostRow, member: HostRow): boolean => {
+  const cluster = clusterOfHost(state, member.id)
+  const { claim, k3s } = host.facts?.value.facts ?? DEFAULT_REPORTED_FACTS
+  if (cluster === null || claim?.cluster !== cluster.name || k3s?.wasActive !== true) return false
+  return (
+    k3s.role === cluster.resolved.roles[member.id] &&
+    configuredNodeNameOf(host) === nodeNameOfHost(cluster.resolved, member) &&
+    replacedInOf(state, host) === undefined
+  )
+}
+
+/** The servers report it, so it doesn't rest on a host's own word. */
+const addressOfNode = (state: FleetState, member: HostRow): string | null | undefined => {
+  const cluster = clusterOfHost(state, member.id)
+  if (cluster === null) return undefined
+  return nodeIn(observedClusterOf(state, cluster).nodes, nodeNameOfHost(cluster.resolved, member))?.ip
+}
+
 /**
  * Returns the free host that an unreachable member has become by a reinstall, if any: the one whose join
- * token says so, or else one that looks like it. Neither the hostname nor the address proves that alone,
- * because machines share default hostnames, and leases are given out again.
+ * token says so, one that is its Node now, or else one that looks like it. Neither the hostname nor the
+ * address proves that alone, because machines share default hostnames, and leases are given out again.
  */
 export const findReinstalled = (state: FleetState, member: HostRow): HostRow | undefined => {
   const ip = vacantAddressOf(state, member)
@@ -40,7 +66,22 @@ export const findReinstalled = (state: FleetState, member: HostRow): HostRow | u
     replacedIdOf(host) === undefined &&
     host.hostname === member.hostname &&
     (hasAddressOf(host, member, ip) || hasSameHardware(host, member))
-  return newer.findLast((host) => replacedIdOf(host) === member.id) ?? newer.findLast(looksAlike)
+  const isItsNode = (host: HostRow): boolean =>
+    hasJoinedAs(state, host, member) && hasAddressOf(host, member, addressOfNode(state, member) ?? ip)
+  return (
+    newer.findLast((host) => replacedIdOf(host) === member.id) ??
+    newer.findLast(isItsNode) ??
+    newer.findLast(looksAlike)
+  )
+}
+
+/** Returns the reinstalled host that already runs in an unreachable member's place, if any. */
+export const findJoinedSuccessor = (state: FleetState, member: HostRow): HostRow | undefined => {
+  const cluster = clusterOfHost(state, member.id)
+  const joined = cluster
+    ? formerMembersOf(state, cluster).filter((one) => hasJoinedAs(state, one, member))
+    : []
+  return joined.find((host) => host === findReinstalled(state, member))
 }
 
 /** Returns the connected host that has an unreachable member's node address, if any. */

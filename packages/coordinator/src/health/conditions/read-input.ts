@@ -13,6 +13,7 @@ import type { K3sChange } from '../../fleet/state/k3s-changes.ts'
 import { isAbsenceExpected } from '../../hosts/sessions/expected-absence.ts'
 import type { FleetState, HostConnection } from '../../fleet/state/fleet-state.ts'
 import { isHostOnline, memberHostsOf, openRunOf } from '../../fleet/state/queries.ts'
+import { findJoinedSuccessor } from '../../fleet/state/reinstalled-hosts.ts'
 import { nodeNameOfHost } from '../../fleet/state/host-name.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { Quorum } from '../../core/quorum/judge-quorum.ts'
@@ -76,6 +77,8 @@ const freshnessOf = (state: FleetState, host: HostRow, now: number): Verdict => 
 const reachabilityOf = (state: FleetState, host: HostRow, now: number): Verdict => {
   const live = state.live.get(host.id) ?? NEVER_CONNECTED
   if (isPoweredOff(state, host.id, now)) return unknown('PoweredOff')
+  const successor = live.online ? undefined : findJoinedSuccessor(state, host)
+  if (successor !== undefined) return failed('HostReinstalled', { subject: successor.name })
   if (!live.online)
     return isAbsenceExpected(state, host.id, now) ? unknown('Rebooting') : offlineVerdict(live, now)
   // What an old Drover agent leaves out of its reports would read as fine.

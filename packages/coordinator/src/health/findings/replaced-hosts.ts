@@ -1,11 +1,13 @@
 import { type Finding, isK3sRunning, K3S_LAYOUT, k3sUnitOf, uninstallScriptOf } from '@drover/protocol'
+import { formatLabels } from '@drover/protocol/summary'
 import { inBinFolder } from '@drover/protocol/systems'
 import { notice, warning } from './levels.ts'
 import { hasSupersededK3s } from '../../core/planner/restore/replaced-hosts.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { ownFactsIn } from '../../fleet/state/own-facts.ts'
-import { isHostOnline } from '../../fleet/state/queries.ts'
-import { formerMembersOf } from '../../fleet/state/replaced-hosts.ts'
+import { isHostOnline, memberHostsOf } from '../../fleet/state/queries.ts'
+import { hasJoinedAs } from '../../fleet/state/reinstalled-hosts.ts'
+import { formerMembersOf, replacedInOf } from '../../fleet/state/replaced-hosts.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
 
@@ -18,7 +20,7 @@ const checkHost = (state: FleetState, cluster: ClusterRow, host: HostRow): reado
   const { id, name } = host
   const factsOf = ownFactsIn(state)
   const k3s = factsOf(id)?.k3s
-  if (!k3s || !isHostOnline(state, host)) return []
+  if (!k3s) return []
   const isSuperseded = hasSupersededK3s(cluster, id, factsOf)
   if (isK3sRunning(k3s)) {
     const args = {
@@ -35,6 +37,21 @@ const checkHost = (state: FleetState, cluster: ClusterRow, host: HostRow): reado
     : []
 }
 
-/** Reports the connected hosts that a restore has replaced, whether or not Drover may stop them. */
+/** An agent that a restored database lacks has lost its labels, so the next plan would shut it out. */
+const checkUnrecordedAgent = (state: FleetState, cluster: ClusterRow, host: HostRow): readonly Finding[] => {
+  const { name, spec, resolved } = cluster
+  const k3s = ownFactsIn(state)(host.id)?.k3s
+  if (k3s?.role !== 'agent' || !isK3sRunning(k3s) || replacedInOf(state, host) !== undefined) return []
+  if (memberHostsOf(state, resolved.roles).some((member) => hasJoinedAs(state, host, member))) return []
+  const labels = formatLabels(spec.agents?.select ?? {}).replaceAll(',', ' ')
+  const args = { host: host.name, cluster: name, labels }
+  return [
+    warning(labels === '' ? 'finding.unrecorded-agent' : 'finding.unrecorded-agent.labels', args, [host.id]),
+  ]
+}
+
+/** Reports the hosts outside a cluster that have its k3s, such as those that a restore has replaced. */
 export const findReplacedHosts = (state: FleetState, cluster: ClusterRow): readonly Finding[] =>
-  formerMembersOf(state, cluster).flatMap((host) => checkHost(state, cluster, host))
+  formerMembersOf(state, cluster)
+    .filter((host) => isHostOnline(state, host))
+    .flatMap((host) => [...checkHost(state, cluster, host), ...checkUnrecordedAgent(state, cluster, host)])
