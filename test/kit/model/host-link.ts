@@ -1,16 +1,19 @@
 // The connection between a machine's Drover agent and the coordinator.
 import type { Order, ToAgentBody, ToAgentName } from '@drover/protocol'
+import { toBase64Url } from '@drover/protocol/node'
 import type { HubSession } from '../../../packages/coordinator/src/fleet/hub/index.ts'
+import { recordSerialOf } from '../../../packages/coordinator/src/hosts/enrolment/host-row.ts'
 import { awaitedChecksOf } from '../../../packages/coordinator/src/hosts/queries/request-reports.ts'
 import { outsideLock } from '../../../packages/coordinator/src/system/lock.ts'
 import { answerPortProbes } from '../coordinator/answer-probes.ts'
 import type { TestCoordinator } from '../coordinator/coordinator.ts'
 import { enableInspections } from '../coordinator/inspecting-host.ts'
 import { disconnectHost, sendPendingStepResults, unstartedOrdersOf } from '../coordinator/scripted-host.ts'
+import { buildAuthenticatedHello } from '../wire/greeting.ts'
 import { factsOf, inspect, inventoryOf, siteSignatureOf } from './host-reports.ts'
 import type { StepSite } from './host-steps.ts'
 import { isServer, works } from './k3s-cluster.ts'
-import { bootIdOf, type Machine } from './machine.ts'
+import { bootIdOf, isConnected, type Machine } from './machine.ts'
 
 type Link = { readonly coordinator: TestCoordinator; readonly site: StepSite; readonly machine: Machine }
 
@@ -40,13 +43,26 @@ const answerProbesAtOnce = ({ coordinator, site, machine }: Link, session: HubSe
   })
 }
 
+/** A database that was restored from an older backup admits a machine again by its enrolment record. */
+const isAdmitted = async ({ coordinator, machine }: Link): Promise<boolean> => {
+  const { context, decide, clock } = coordinator
+  const { id, ip, keys, enrolment } = machine
+  if (enrolment !== null && !context.state.hosts.has(id))
+    await decide.resume({
+      ...buildAuthenticatedHello(keys, { from: ip, wallTime: clock.now() }),
+      claimed: { ...enrolment, nodeId: id, nodePub: toBase64Url(keys.node.publicKey) },
+    })
+  const host = context.state.hosts.get(id)
+  if (host !== undefined) machine.enrolment = { serial: recordSerialOf(host), at: host.enrolledAt }
+  return host !== undefined
+}
+
 /** Opens or closes a machine's session, as its power and its link allow. Returns true if that changed. */
 export const updateSession = async (link: Link): Promise<boolean> => {
   const { coordinator, site, machine } = link
   const { hub, events, context } = coordinator
   const current = hub.session(machine.id)
-  // A restored database may not know the machine.
-  const isReachable = machine.power === 'on' && !machine.isLinkDown && context.state.hosts.has(machine.id)
+  const isReachable = isConnected(machine) && (await isAdmitted(link))
   const isCurrent =
     current?.hello.bootId === bootIdOf(machine) && reported.get(current)?.['ip'] === machine.ip
   if (isReachable ? isCurrent : current === undefined) return false

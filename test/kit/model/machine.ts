@@ -10,6 +10,8 @@ type MachineState = {
   /** A `rebooting` machine turns itself on again, and a `lost` one can never be turned on. */
   power: 'on' | 'off' | 'rebooting' | 'lost'
   boots: number
+  /** What the coordinator has signed when the machine last connected. */
+  enrolment: { readonly serial: number; readonly at: number } | null
   /** Counts the starts of its k3s. */
   starts: number
   /** Its Drover agent can't reach the coordinator. k3s isn't affected. */
@@ -85,6 +87,7 @@ export const makeMachine = ({ name, ip, site, role }: Place, now: number, hostSe
   site,
   power: 'on',
   boots: 0,
+  enrolment: null,
   starts: 0,
   isLinkDown: false,
   isPartitioned: false,

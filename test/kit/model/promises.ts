@@ -4,6 +4,7 @@ import {
 } from '../../../packages/coordinator/src/store/cluster-secrets.ts'
 import { agentsSkippedBy } from '../../../packages/coordinator/src/core/run/run.ts'
 import { readRecipients } from '../../../packages/coordinator/src/store/backups/recovery-keys.ts'
+import { readRuns } from '../../../packages/coordinator/src/store/runs.ts'
 import { readSecret } from '../../../packages/coordinator/src/store/secrets.ts'
 import { isServer, works } from './k3s-cluster.ts'
 import type { ModelSite } from './site.ts'
@@ -48,32 +49,50 @@ const storedValuesOf = async (
   return values
 }
 
-/** The change that each host had on disk at the last check, by its ID. A new host has none. */
+/**
+ * By a host's ID, the change that it had on disk at the last check. A new host has none. By a cluster's name,
+ * the last change that all its members had.
+ */
 type ChangesOnDisk = ReadonlyMap<string, string>
 
-const readChangesOnDisk = ({ world }: ModelSite): ChangesOnDisk =>
-  new Map(
-    world.machines.flatMap(({ id, site, facts: { config } }) =>
-      config ? [[id, changeIn(site, config)]] : [],
+const readChangesOnDisk = (site: ModelSite, last?: ChangesOnDisk): ChangesOnDisk => {
+  const ofHosts = new Map<string, string>(
+    site.world.machines.flatMap(({ id, site: cluster, facts: { config } }) =>
+      config ? [[id, changeIn(cluster, config)]] : [],
     ),
   )
+  const ofClusters = CLUSTERS.map((cluster): [string, string] => {
+    const [change = '', ...others] = new Set(site.membersOf(cluster).map(({ id }) => ofHosts.get(id)))
+    return [cluster, change !== '' && others.length === 0 ? change : (last?.get(cluster) ?? '')]
+  })
+  return new Map([...ofHosts, ...ofClusters])
+}
 
-/** Upkeep leaves a host the settings that it has, and gives a new one those that all working servers run. */
+/**
+ * Upkeep leaves a host the settings that it has, and gives a new one those that all working servers run.
+ * Hosts that differ get those that all have had.
+ */
 const keepsSettings = (
   site: ModelSite,
   before: ChangesOnDisk,
   [host, order]: [ScriptedHost, Order],
 ): boolean => {
-  const { runs, specRuns } = site.state
-  if (order.run !== null && order.run === specRuns.get(order.cluster)?.id) return false
-  if (order.run !== null && !['upkeep', 'recover'].includes(runs.get(order.cluster)?.kind ?? '')) return false
   const world = site.siteOf(order.cluster as ClusterName)
   const others = world.machines.filter((one) => one.id !== host.id && isServer(one) && works(world, one))
   const change = changeOfOrder(host, order)
+  if (before.get(order.cluster) === change) return true
   return before.has(host.id)
     ? before.get(host.id) === change
     : others.every(({ facts }) => changeIn(order.cluster, facts.config) === change)
 }
+
+/** The run may have ended in the same tick as its last order. */
+const isUpkeep = async ({ coordinator, state }: ModelSite, { run, cluster }: Order): Promise<boolean> =>
+  run === null ||
+  (await readRuns(coordinator.context.db, { cluster })).some(
+    ({ id, kind }) =>
+      id === run && id !== state.specRuns.get(cluster)?.id && (kind === 'upkeep' || kind === 'recover'),
+  )
 
 const changeOfOrder = (host: ScriptedHost, order: Order): string =>
   changeIn(order.cluster, order.kind === 'k3s.config' ? order.params : host.facts.config)
@@ -84,7 +103,8 @@ const checkOrder = async (
   [host, order]: [ScriptedHost, Order],
 ): Promise<string | null> => {
   const change = changeOfOrder(host, order)
-  if (order.createdAt > (stopped.get(change) ?? Infinity) && !keepsSettings(site, before, [host, order]))
+  const isStopped = order.createdAt > (stopped.get(change) ?? Infinity)
+  if (isStopped && !(keepsSettings(site, before, [host, order]) && (await isUpkeep(site, order))))
     return `${host.name} got ${order.kind} for the stopped change ${change}`
   if (!approved.has(change)) return `${host.name} got ${order.kind} for the unapproved change ${change}`
   const revision = /"key":(\d+)/.exec(JSON.stringify(order.params))?.[1]
@@ -169,7 +189,7 @@ export const createPromiseCheck = (
   let before = readChangesOnDisk(site)
   return async () => {
     const broken = await checkOrders(site, { ...decisions, before }, checked)
-    before = readChangesOnDisk(site)
+    before = readChangesOnDisk(site, before)
     return broken ?? (await checkRemovals(site, decisions)) ?? checkCanaries(site, changes, seen)
   }
 }

@@ -405,4 +405,10 @@ export const RARE_SEQUENCES: Readonly<Record<string, readonly Step[]>> = {
     'restore-snapshot edge 5',
     'upgrade edge 1',
   ],
+  'OS updates have failed, and an upgrade waits for the next window': [
+    'stuck-os-update home 1',
+    'window home',
+    'days home',
+    'upgrade home',
+  ],
 }

@@ -45,6 +45,7 @@ const NAMES_ALL_HOSTS = /\b(?:all|the|other|\d+) hosts\b/i
 const ON_PURPOSE = /is shut down|is starting after its shutdown|is waiting to be resumed/
 /** Failed background work is tried again, and a host stops counting as flapping. */
 const ENDS_WITHIN_AN_HOUR = /Drover tries again|disconnected \d+ times within an hour/
+const ENDS_IN_THE_WINDOW = /Drover tries again in the next window$/m
 
 const commandsIn = (status: string): readonly string[] => splitAdvice(status).flatMap(findPrintedCommands)
 
@@ -86,9 +87,10 @@ const isHealthy = (status: string): boolean => /^\S+ is healthy/.test(status)
 /** Returns how long a cluster gets to become healthy, or to alert, before its status counts. */
 const timeToSettle = async (site: ModelSite, cluster: ClusterName, status: string): Promise<number> => {
   if (isHealthy(status) || ON_PURPOSE.test(status)) return 0
+  const afterWindow = (site.windowOpensAt ?? site.now) - site.now + 2 * HOUR
+  if (ENDS_IN_THE_WINDOW.test(status) && site.isWaitingForWindow(cluster)) return afterWindow
   if (await hasAlerted(site, cluster)) return ENDS_WITHIN_AN_HOUR.test(status) ? HOUR : 0
-  const untilWindow = (site.windowOpensAt ?? site.now) - site.now
-  return site.isWaitingForWindow(cluster) ? untilWindow + 2 * HOUR : 5 * MINUTE
+  return site.isWaitingForWindow(cluster) ? afterWindow : 5 * MINUTE
 }
 
 /** One wait may end in another, as when a retry starts a run that waits for its window. */

@@ -1,4 +1,5 @@
 // The only reasons for which upkeep may wait. A goal that has stopped is none of them.
+import { compareK3sVersions } from '@drover/protocol'
 import { isDbRestoreUnconfirmed } from '../../../packages/coordinator/src/fleet/state/recovery.ts'
 import { readRuns, type RunRow } from '../../../packages/coordinator/src/store/runs.ts'
 import { isConnected, type Machine } from './machine.ts'
@@ -85,6 +86,9 @@ const isOffOnPurpose = ({ ledger, running }: Machine): boolean =>
 
 const HOLDS: Readonly<Record<Due['kind'], Holds>> = {
   'address-move': {
+    'its own approved move, which a person has cancelled': ({ site, cluster, due, runs }) =>
+      runs[0]?.state.kind === 'cancelled' &&
+      due.machines.every(({ id, ip }) => site.state.clusters.get(cluster)?.resolved.node[id]?.ip === ip),
     ...OF_RUNS,
     'a new network': ({ due }) =>
       due.machines.some(({ ip, lastWorkingIp }) => networkOf(ip) !== networkOf(lastWorkingIp)),
@@ -93,6 +97,16 @@ const HOLDS: Readonly<Record<Due['kind'], Holds>> = {
       due.machines.some(({ startedChange }) => site.world.k3s[cluster].badChanges.has(startedChange)),
   },
   repair: {
+    'a restored database that lacks the dead server': ({ site, cluster, due: { machines } }) =>
+      site.world.k3s[cluster].members.has(machines[0].name) &&
+      site.state.clusters.get(cluster)?.resolved.roles[machines[0].id] === undefined,
+    // The spare would need a k3s that no approval in this database names.
+    'a restored database that lacks an upgrade': ({ site, cluster }) => {
+      const approved = site.state.clusters.get(cluster)?.spec.k3s.version ?? ''
+      const isAhead = ({ facts: { k3s } }: Machine): boolean =>
+        k3s?.role === 'server' && compareK3sVersions(k3s.runs ?? approved, approved) > 0
+      return site.state.specRuns.get(cluster)?.state.kind === 'done' && site.membersOf(cluster).some(isAhead)
+    },
     ...OF_RUNS,
     "its own host's unfinished step": ({ runs, due: { machines } }) =>
       isOffOnPurpose(machines[0]) ||
@@ -105,14 +119,6 @@ const HOLDS: Readonly<Record<Due['kind'], Holds>> = {
         .siteOf(cluster)
         .machines.filter(({ id }) => roles[id] === 'server' && !(id in lost))
       return servers.filter((one) => !isConnected(one)).length > 1
-    },
-    // Only a person lets it join again, because its member may have been removed on purpose.
-    'a running server that etcd has removed': ({ site, cluster }) => {
-      const { k3s, machines } = site.siteOf(cluster)
-      const { roles = {}, lost = {} } = site.state.clusters.get(cluster)?.resolved ?? {}
-      return machines
-        .filter(({ id }) => roles[id] === 'server' && !(id in lost))
-        .some((one) => isConnected(one) && one.facts.k3s?.datastore === 'etcd' && !k3s.members.has(one.name))
     },
     "the spare's download": ({ site, cluster }) => site.world.k3s[cluster].obstacles.has('downloads'),
     'a repair within the last day': ({ site, runs, since }) =>
@@ -136,10 +142,11 @@ const HOLDS: Readonly<Record<Due['kind'], Holds>> = {
 
 /** The status must give these as the reason, unless a run has begun the upkeep and has stopped. */
 export const POLICY_LIMITS = [
+  'its own approved move, which a person has cancelled',
   'three moves within a day',
+  'a restored database that lacks an upgrade',
   'the lack of a spare',
   'a second unreachable server',
-  'a running server that etcd has removed',
   'a repair within the last day',
 ]
 

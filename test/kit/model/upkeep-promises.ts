@@ -22,7 +22,7 @@ const isDisturbed = (site: ModelSite, cluster: ClusterName): boolean =>
 
 const SUBJECTS: Readonly<Record<Due['kind'], RegExp>> = {
   'address-move': /address|no longer has/,
-  repair: /replace|unreachable|down|off\b/,
+  repair: /replace|unreachable|down|off\b|etcd member of \S+ has been removed/,
   renewal: /certificate/,
   'snapshot-backup': /backup|backed up/,
   'claim-backup': /backup|backed up/,
