@@ -135,6 +135,8 @@ describe('certificate rotation', () => {
     expect(plan.json['findings']).toMatchObject([
       { level: 'fatal', said: { code: 'finding.rotate-away', args: { hosts: 'node-1' } } },
     ])
+    // A server that has only just gone away can't be replaced yet.
+    expect(plan.json['findings']).toMatchObject([{ said: { nextStep: 'bring it back first' } }])
     expect(await approve(plan)).toMatchObject({ json: { code: 'forecast.fatal' } })
     expect(ledger()).toEqual([[], []])
     expect(await rotate('everything')).toMatchObject({ status: 400 })

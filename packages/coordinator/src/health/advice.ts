@@ -20,9 +20,10 @@ import { type ClusterWork, tryRemedy } from '../core/health/try-remedy.ts'
 import { membersWithPendingChange } from '../core/planner/rotation/check-rotation.ts'
 import { clusterActivityOf } from '../fleet/state/activity.ts'
 import type { FleetState } from '../fleet/state/fleet-state.ts'
+import { continuationNow } from '../fleet/state/holds.ts'
 import { hasNewNodeAddress } from '../fleet/state/new-addresses.ts'
 import { observedClusterOf } from '../fleet/state/observed-cluster.ts'
-import { isHostOnline, memberHostsOf } from '../fleet/state/queries.ts'
+import { isHostOnline, memberHostsOf, recentRunsOf } from '../fleet/state/queries.ts'
 import { quorumOfCluster } from '../fleet/state/quorum.ts'
 import { findJoinedSuccessor } from '../fleet/state/reinstalled-hosts.ts'
 import { isAbsenceExpected } from '../hosts/sessions/expected-absence.ts'
@@ -84,6 +85,10 @@ const readWork = (state: FleetState, cluster: ClusterRow, now: Time): ClusterWor
     ),
     hasPendingChange: () =>
       membersWithPendingChange(buildPlannerInput(context, cluster.name, cluster)).length > 0,
+    continuationOf: (id) => {
+      const run = recentRunsOf(state, cluster.name).find((one) => one.id === id)
+      return run && continuationNow(state, run)
+    },
     isDefragHeld: () => {
       const { isChanging, isFull } = readEtcdCluster(state, cluster, now)
       return isChanging && !isFull

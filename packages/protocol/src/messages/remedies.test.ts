@@ -56,11 +56,24 @@ const ONLY_IN_FIX: Readonly<Record<string, string>> = {
   'finding.downgrade': 'cluster',
   'finding.cni-needed': 'cluster',
   'finding.cni-guess': 'cluster',
-  'finding.run-stopped': 'command',
   'finding.endpoint-moves': 'cluster',
   'finding.leaves-quorum': 'cluster',
   'finding.front-end.left': 'cluster',
 }
+
+/** A command of a `RemedyKind`, unless the user has to fill in one of its words. */
+const TRIABLE_COMMAND =
+  /drover (?:apply|backup verify|cancel|etcd defrag|reboot|replace host|restore|resume|retry|rotate|snapshot create|upgrade os|volume (?:backup|move|restore))\b(?![^,;.]*[A-Z]{4})/
+/** These advise a command for after their plan has run, so trying it beforehand would mislead. */
+const FOR_AFTER_THE_PLAN = [
+  'finding.adopt.exposed',
+  'finding.maintenance.replaces-waiting',
+  'finding.no-way-back',
+  'finding.restore-onto.away',
+  'finding.stays-for-data',
+]
+/** Only the user can choose between its commands. */
+const WITH_CHOICE = 'finding.lost-named'
 
 describe('finding remedies', () => {
   // Host checks are skipped here, because their own tests verify that their texts use only available
@@ -81,6 +94,11 @@ describe('finding remedies', () => {
       )
     },
   )
+
+  it('a finding that advises a command that can be tried has a typed remedy', () => {
+    const untyped = [...FINDINGS].filter(([, { fix, remedy }]) => !remedy && TRIABLE_COMMAND.test(fix))
+    expect(new Set(untyped.map(([code]) => code))).toEqual(new Set([...FOR_AFTER_THE_PLAN, WITH_CHOICE]))
+  })
 
   it("no suggested fix leaves it to the user to fill in the cluster's name", () =>
     expect([...FINDINGS].filter(([, { fix }]) => /\bCLUSTER\b/.test(fix))).toEqual([]))

@@ -1,6 +1,6 @@
 import { fillTemplate, type TemplateArgs } from './fill-template.ts'
 
-/** The commands that the status advises, by their words after `drover`. */
+/** The commands that Drover advises, by their words after `drover`. */
 export type RemedyKind =
   | 'apply'
   | 'backup verify'
@@ -37,10 +37,9 @@ export type RemedyTrial = {
   readonly obstacle?: string
 }
 
-export const fillRemedy = ({ kind, args: words }: Remedy, args: TemplateArgs): Remedy => ({
-  kind,
-  args: words.map((word) => fillTemplate(word, args)),
-})
+/** One argument may hold several words, such as a list of hosts. */
+export const fillRemedy = ({ kind, args: words }: Remedy, args: TemplateArgs): Remedy =>
+  createRemedy(kind, ...fillTemplate(words.join(' '), args).split(' '))
 
 /** The remedy of a message. */
 export type Advice = {
@@ -62,11 +61,10 @@ export const fillAdvice = (template: string, advice: Advice | undefined, args: T
   })
 }
 
-export const APPLY: Remedy = { kind: 'apply', args: ['{cluster}'] }
-export const RESTORE_LATEST: Remedy = { kind: 'restore', args: ['{cluster}', '--latest'] }
-export const RESTORE_WITHOUT: Remedy = {
-  kind: 'restore',
-  args: ['{cluster}', '--latest', '--without', '{without}'],
-}
-export const TAKE_SNAPSHOT: Remedy = { kind: 'snapshot create', args: ['{cluster}'] }
-export const REPLACE_HOST: Remedy = { kind: 'replace host', args: ['{host}'] }
+export const APPLY = createRemedy('apply', '{cluster}')
+export const RETRY = createRemedy('retry', '{run}')
+export const CANCEL = createRemedy('cancel', '{run}')
+export const RESTORE_LATEST = createRemedy('restore', '{cluster}', '--latest')
+export const RESTORE_WITHOUT = createRemedy('restore', '{cluster}', '--latest', '--without', '{without}')
+export const TAKE_SNAPSHOT = createRemedy('snapshot create', '{cluster}')
+export const REPLACE_HOST = createRemedy('replace host', '{host}')

@@ -22,7 +22,7 @@ import { cachedClusterView, withReportTimes } from '../../health/status/cached-c
 import { findingView } from '../../clusters/plans/plan-view.ts'
 import { readPendingPlans } from '../../store/plans.ts'
 import { specToPlan } from './helpers/spec-to-plan.ts'
-import { requireCluster, newPlanResponse } from './helpers/lookups.ts'
+import { requireCluster, planResponse } from './helpers/lookups.ts'
 import { namesIn, selectPage } from '../responses/list-page.ts'
 import { healthLookupFor } from './helpers/select-hosts.ts'
 import type { Handlers } from '../types.ts'
@@ -125,7 +125,7 @@ export const clusterHandlers: Handlers<'cluster' | 'version' | 'certificate' | '
       written,
     )
     await prefetchForPlan(context, stored.row.id, stored.plan)
-    return newPlanResponse(context, stored)
+    return planResponse(context, stored)
   },
 
   'cluster.spec': async (context, { params }) =>
@@ -141,7 +141,7 @@ export const clusterHandlers: Handlers<'cluster' | 'version' | 'certificate' | '
       throw new DroverError('request.invalid', `confirm must be the cluster's name, ${cluster.name}`)
     const { without, release } = body
     const findings = release === true ? findValidKubeconfigs(context, cluster) : []
-    return newPlanResponse(
+    return planResponse(
       context,
       await planClusterDeletion(context, cluster, { by: principal.name, without, release, findings }),
     )
@@ -156,10 +156,7 @@ export const clusterHandlers: Handlers<'cluster' | 'version' | 'certificate' | '
       from: ip,
       among: principal.cluster === null ? 'all' : 'members',
     } as const
-    return newPlanResponse(
-      context,
-      await planRecovery(context, requireCluster(context, params.name), options),
-    )
+    return planResponse(context, await planRecovery(context, requireCluster(context, params.name), options))
   },
 
   'cluster.recovery': (context, { params }) =>
@@ -167,7 +164,7 @@ export const clusterHandlers: Handlers<'cluster' | 'version' | 'certificate' | '
 
   'cluster.rotate': async (context, { params, body, principal }) => {
     const cluster = requireCluster(context, params.name)
-    return newPlanResponse(context, await planRotation(context, cluster, { ...body, by: principal.name }))
+    return planResponse(context, await planRotation(context, cluster, { ...body, by: principal.name }))
   },
 
   'cluster.kubeconfig': async (context, { params, body, principal }) => {

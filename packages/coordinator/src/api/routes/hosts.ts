@@ -14,7 +14,7 @@ import { hostChecksView } from '../views/host-checks.ts'
 import { firewallRulesView } from '../../health/status/ports.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import { clusterOfHost } from '../../fleet/state/queries.ts'
-import { newPlanResponse } from './helpers/lookups.ts'
+import { planResponse } from './helpers/lookups.ts'
 import { createHostHealthTest, filterHosts, healthLookupFor } from './helpers/select-hosts.ts'
 import { selectPage } from '../responses/list-page.ts'
 import type { Handlers } from '../types.ts'
@@ -74,7 +74,7 @@ export const hostHandlers: Handlers<'host'> = {
     } as const
     const cluster = requireClusterOf(context, host)
     throwIfHostAlive(context, host)
-    return newPlanResponse(context, await planRecovery(context, cluster, options))
+    return planResponse(context, await planRecovery(context, cluster, options))
   },
 
   'host.checks': async (context, { params, query: { role, look } }) => {

@@ -10,7 +10,7 @@ import { memberHostsOf } from '../../fleet/state/queries.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { rolloutView } from '../../automation/rollouts/rollout-view.ts'
 import type { Handlers } from '../types.ts'
-import { newPlanResponse, requireCluster } from './helpers/lookups.ts'
+import { planResponse, requireCluster } from './helpers/lookups.ts'
 import { planShutdown } from '../../clusters/maintenance/plan-shutdown.ts'
 
 /** A host of another cluster gets the same answer as one that doesn't exist. */
@@ -33,26 +33,23 @@ export const maintenanceHandlers: Handlers<'maintenance'> = {
   'maintenance.drain': async (context, { params, body, principal: { name: by } }) => {
     const cluster = requireCluster(context, params.name)
     const hosts = requireMembers(context, cluster, body.hosts)
-    return newPlanResponse(context, await planDrain(context, cluster, { ...body, hosts, by }))
+    return planResponse(context, await planDrain(context, cluster, { ...body, hosts, by }))
   },
 
   'maintenance.uncordon': async (context, { params, body, principal: { name: by } }) => {
     const cluster = requireCluster(context, params.name)
     const hosts = requireMembers(context, cluster, body.hosts)
-    return newPlanResponse(context, await planUncordon(context, cluster, { ...body, hosts, by }))
+    return planResponse(context, await planUncordon(context, cluster, { ...body, hosts, by }))
   },
 
   'maintenance.reboot': async (context, { params, body, principal: { name: by } }) => {
     const cluster = requireCluster(context, params.name)
     const hosts = requireMembers(context, cluster, body.hosts)
-    return newPlanResponse(context, await planReboot(context, cluster, { ...body, hosts, by }))
+    return planResponse(context, await planReboot(context, cluster, { ...body, hosts, by }))
   },
 
   'maintenance.shutdown': async (context, { params, body, principal: { name: by } }) =>
-    newPlanResponse(
-      context,
-      await planShutdown(context, requireCluster(context, params.name), { ...body, by }),
-    ),
+    planResponse(context, await planShutdown(context, requireCluster(context, params.name), { ...body, by })),
 
   'maintenance.reboot-many': async (context, { body, principal }) => {
     const { clusters, freeHosts, strategy, ...options } = body

@@ -1,10 +1,10 @@
 import { planOsUpdate } from '../../clusters/maintenance/plan-os-update.ts'
 import type { Handlers } from '../types.ts'
-import { newPlanResponse, requireCluster } from './helpers/lookups.ts'
+import { planResponse, requireCluster } from './helpers/lookups.ts'
 
 export const osUpdateHandlers: Handlers<'os-update'> = {
   'os-update.plan': async (context, { params, body, principal }) => {
     const cluster = requireCluster(context, params.name)
-    return newPlanResponse(context, await planOsUpdate(context, cluster, { ...body, by: principal.name }))
+    return planResponse(context, await planOsUpdate(context, cluster, { ...body, by: principal.name }))
   },
 }

@@ -3,7 +3,6 @@ import type { ChangeDeps, Context, PlanningDeps } from '../../fleet/context.ts'
 import { approvePlan, discardPlan } from '../../clusters/plans/approve-plan.ts'
 import { hostsInPlan } from '../../clusters/plans/create-plan.ts'
 import { parsePlanRow, type PlanRow, readPlanRow, readPlanIds, readRunIdOfPlan } from '../../store/plans.ts'
-import { planView } from '../../clusters/plans/plan-view.ts'
 import { planOutlineView } from '../../clusters/plans/plan-outline.ts'
 import { runView } from '../views/run.ts'
 import { plannedSpecView } from '../views/spec-text.ts'
@@ -13,6 +12,7 @@ import type { RouteInput } from '@drover/protocol/routes'
 import type { Consent } from '../../core/volumes/claim-outcomes.ts'
 import type { Handlers } from '../types.ts'
 import { freezeHostReports } from '../../fleet/database-restore-hold.ts'
+import { planResponse } from './helpers/lookups.ts'
 import { endHold, requireEndOfHold } from './helpers/end-hold.ts'
 
 type Deps = ChangeDeps & PlanningDeps & Pick<Context, 'log'>
@@ -24,7 +24,7 @@ export const planHandlers: Handlers<'forecast'> = {
   'forecast.read': async (context, { params }) => {
     const row = await requirePlan(context, params.id)
     const run = await readRunIdOfPlan(context.db, row.id)
-    return planView(context.state, row, { content: parsePlanRow(row), run })
+    return planResponse(context, { row, plan: parsePlanRow(row) }, run)
   },
 
   'forecast.list': async (context, { query, principal }) => {

@@ -11,7 +11,7 @@ import { templateDraftOf } from '../../clusters/templates.ts'
 import { sharedSecretOwner } from '../../store/cluster-secrets.ts'
 import { SpecValidationError } from '../middleware/error-handler.ts'
 import type { Handlers } from '../types.ts'
-import { newPlanResponse } from './helpers/lookups.ts'
+import { planResponse } from './helpers/lookups.ts'
 
 export const templateHandlers: Handlers<'template'> = {
   'template.list': (context) =>
@@ -72,6 +72,6 @@ export const templateHandlers: Handlers<'template'> = {
       by: principal.name,
       from: ip,
     }
-    return newPlanResponse(context, await planBoxReplacement(context, request))
+    return planResponse(context, await planBoxReplacement(context, request))
   },
 }

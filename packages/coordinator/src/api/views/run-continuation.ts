@@ -24,9 +24,10 @@ export const continuationView = (
   { state, now }: Pick<Context, 'state' | 'now'>,
   run: RunRow,
   view: RunResponse,
-): Pick<RunResponse, 'continueWith'> => {
+): Partial<Pick<RunResponse, 'said' | 'continueWith'>> => {
   const cluster = state.clusters.get(run.cluster)
   if (view.said === null || cluster === undefined || !mayContinue(state, run)) return {}
   const remedy = continuationNow(state, run, outdatedMoveOf(state, view))
-  return { continueWith: createAdviser(state, cluster, now()).format(remedy) }
+  const { advise, format } = createAdviser(state, cluster, now())
+  return { said: advise(view.said), continueWith: format(remedy) }
 }

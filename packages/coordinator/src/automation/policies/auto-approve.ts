@@ -103,9 +103,10 @@ const findNetworkRisk = ({ clusters }: FleetState, plan: Plan): string | null =>
 const findRiskToHosts = (state: FleetState, plan: Plan): string | null =>
   findNetworkRisk(state, plan) ?? findUndoneManualChange(state, plan)
 
-/** The status shows this reason for hours, so it leaves out a command that may be refused by then. */
+/** The status shows this reason for hours, so it leaves out a command that depends on which hosts are lost. */
 const describeError = (message: Message): string => {
-  const fix = REMEDIES.get(message.code)?.remedy === undefined ? remedyFor(message) : null
+  const kind = REMEDIES.get(message.code)?.remedy?.kind
+  const fix = kind === 'replace host' || kind === 'restore' ? null : remedyFor(message)
   return fix === null ? formatMessage(message) : `${formatMessage(message)}: ${fix}`
 }
 

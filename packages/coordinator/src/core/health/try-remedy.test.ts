@@ -1,5 +1,5 @@
 import type { RunState } from '@drover/protocol'
-import { createRemedy, type RemedyKind } from '@drover/protocol/health'
+import { createRemedy, fillRemedy, type RemedyKind } from '@drover/protocol/health'
 import { expect, it } from 'vitest'
 import type { Activity } from '../run/activity.ts'
 import type { RunKind } from '../run/purpose.ts'
@@ -56,6 +56,7 @@ const workOf = (run: `${RunState['kind']} ${RunKind}` | 'none', flags: readonly 
     run: run === 'none' ? undefined : { id: 'R', state: { kind: state } as RunState, kind: kind as RunKind },
     activity: activityOf(state ?? '', flags),
     hasPendingChange: () => flags.includes('pending'),
+    continuationOf: () => undefined,
     isDefragHeld: () => flags.includes('defrag'),
   }
 }
@@ -119,6 +120,21 @@ it.each([
 it("an apply that the planner would refuse gives way to that error's fix", () => {
   const work = { ...workOf('none', []), findSpecObstacle: () => 'add a host' }
   expect(tryRemedy(remedyOf('apply home'), work)).toEqual({ obstacle: 'add a host' })
+})
+
+it.each([
+  ['resume R', 'voting voting voting', { remedy: 'drover resume R' }],
+  ['apply home', 'voting voting voting', { remedy: 'drover apply home' }],
+  ['apply home', 'down lost lost', { obstacle: 'bring b, c back' }],
+])('a retry of a run that drover %s continues, when the servers are %s, gives %j', (next, states, trial) => {
+  const continuationOf = (id: string) => (id === 'R' ? remedyOf(next) : undefined)
+  const work = { ...workOf('none', []), ...absenceOf(states), continuationOf }
+  expect(tryRemedy(remedyOf('retry R'), work)).toEqual(trial)
+})
+
+it('a remedy that names several hosts in one argument is tried for those hosts', () => {
+  const remedy = fillRemedy(remedyOf('replace host {without}'), { without: 'b c' })
+  expect(tryRemedy(remedy, { ...workOf('none', []), ...absenceOf('starting lost lost') })).toEqual(RESTORE)
 })
 
 it('no command gives up a majority of the servers without a snapshot, and a box needs its successor named', () => {

@@ -20,6 +20,8 @@ export type ClusterWork = Absence & {
   /** Whether hosts still lack a part of the spec, which keeps a rotation from starting. */
   readonly hasPendingChange: () => boolean
   readonly isDefragHeld: () => boolean
+  /** The command that continues a recent run. */
+  readonly continuationOf: (run: string) => Remedy | undefined
   /** The fix of the error for which the planner would refuse the approved spec. */
   readonly findSpecObstacle: () => string | undefined
 }
@@ -115,6 +117,12 @@ const adaptOsUpdates = (remedy: Remedy, work: ClusterWork): Remedy | string =>
     ? `wait for the window of ${work.cluster}`
     : needsAllServers(remedy, work)
 
+/** A paused run is resumed, and one whose plan is out of date needs a new plan. */
+const adaptRetry = (remedy: Remedy, work: ClusterWork): Remedy | string => {
+  const next = work.continuationOf(remedy.args.join()) ?? remedy
+  return next.kind === 'apply' ? adaptApply(next, work) : next
+}
+
 const RULES: Readonly<Record<RemedyKind, Rule>> = {
   apply: { adapt: adaptApply },
   'backup verify': { adapt: needsServer, after: afterRunThatHolds(isChangingHosts) },
@@ -127,7 +135,7 @@ const RULES: Readonly<Record<RemedyKind, Rule>> = {
   },
   restore: { adapt: adaptRestore, after: insteadOfRun },
   resume: {},
-  retry: {},
+  retry: { adapt: adaptRetry },
   rotate: { adapt: needsAllServers, after: afterSpec },
   'snapshot create': { adapt: needsApi },
   'upgrade os': { adapt: adaptOsUpdates, after: afterSpec },

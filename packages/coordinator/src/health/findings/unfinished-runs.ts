@@ -1,8 +1,6 @@
 import { type Finding, formatMessage } from '@drover/protocol'
-import { formatRemedies } from '@drover/protocol/health'
 import { notice, warning } from './levels.ts'
 import { awaitsPerson } from '../../core/run/activity.ts'
-import { continuationNow } from '../../fleet/state/holds.ts'
 import { isRunInterrupted } from '../../core/run/run.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { recentRunsOf } from '../../fleet/state/queries.ts'
@@ -17,9 +15,8 @@ export const findRunsBeneath = (state: FleetState, { name }: ClusterRow): readon
     if (run.state.kind === 'waiting' || isRunInterrupted(run))
       return notice('finding.run-waits', { ...args, front })
     if (!awaitsPerson(run) || !('said' in run.state)) return []
-    const command = formatRemedies([continuationNow(state, run)])
     const level = run.state.kind === 'paused' ? notice : warning
-    return level('finding.run-stopped', { ...args, why: formatMessage(run.state.said), command })
+    return level('finding.run-stopped', { ...args, why: formatMessage(run.state.said) })
   })
 }
 

@@ -114,7 +114,8 @@ export const ADDON_MESSAGES = {
   },
   'finding.longhorn-shutdown-order': {
     text: 'a poweroff stops Longhorn together with the pods that use its volumes, which can damage their data',
-    fix: 'update the Drover agents with drover upgrade agents, then run drover apply {cluster}, which restarts k3s',
+    fix: 'update the Drover agents with drover upgrade agents, then run {remedy}, which restarts k3s',
+    remedy: APPLY,
     isAdvice: true,
   },
   'finding.longhorn-restore': {

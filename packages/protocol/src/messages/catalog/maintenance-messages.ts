@@ -1,4 +1,4 @@
-import { APPLY, createRemedy } from '../remedy.ts'
+import { APPLY, CANCEL, createRemedy, RETRY } from '../remedy.ts'
 import { type Catalog, IF_HOST_IS_LOST, NO_ACTION } from './definition.ts'
 
 /** Messages about the maintenance of hosts. */
@@ -46,7 +46,8 @@ export const MAINTENANCE_MESSAGES = {
   },
   'finding.shutdown.interrupts': {
     text: 'run {run} is interrupted. If it is at work, it continues once the hosts are on again',
-    fix: "if it shouldn't, run drover cancel {run} first",
+    fix: "if it shouldn't, run {remedy} first",
+    remedy: CANCEL,
   },
   'shutdown.host.failed': "{host} wasn't powered off: {why}",
   'shutdown.host.on': '{host} was still on at the deadline',
@@ -99,19 +100,23 @@ export const MAINTENANCE_MESSAGES = {
   },
   'finding.reboot.unhealthy': {
     text: "{host} isn't healthy {seconds/duration} after its reboot ({what}), so run {run} reboots no further host of {cluster}",
-    fix: 'find the cause with drover doctor {cluster}, fix it, then run drover retry {run}',
+    fix: 'find the cause with drover doctor {cluster}, fix it, then run {remedy}',
+    remedy: RETRY,
   },
   'finding.reboot.unreachable': {
     text: "run {run} can't reboot {host}, because its Drover agent has been unreachable for {seconds/duration}",
-    fix: 'check its power and network, and once it is back, run drover retry {run}; to end the run without it, run drover cancel {run}',
+    fix: 'check its power and network, and once it is back, run {remedy}; to end the run without it, run drover cancel {run}',
+    remedy: RETRY,
   },
   'finding.reboot.new-version': {
     text: 'rebooting {host} would switch it from k3s {runs} to {installed} without a rollback, because its binary was replaced outside the spec of {cluster}',
-    fix: 'first run drover apply {cluster}',
+    fix: 'first run {remedy}',
+    remedy: APPLY,
   },
   'finding.reboot.new-settings': {
     text: "{host} has settings of {cluster} that k3s hasn't started with yet; the reboot applies them, and can't roll them back",
-    fix: 'to restart k3s with them first, run drover apply {cluster}',
+    fix: 'to restart k3s with them first, run {remedy}',
+    remedy: APPLY,
   },
   'finding.reboot.quorum': {
     text: 'rebooting {host} would leave {left} of {voters} etcd voters in {cluster}, and quorum needs {quorum}; not voting: {others}',
@@ -123,7 +128,8 @@ export const MAINTENANCE_MESSAGES = {
   },
   'finding.reboot.skipped': {
     text: "{host} isn't rebooted, because its Drover agent is unreachable",
-    fix: 'when it is back, run drover reboot {host}',
+    fix: 'when it is back, run {remedy}',
+    remedy: createRemedy('reboot', '{host}'),
   },
   'finding.reboot.outage.one': {
     text: '{cluster} has one server, so its API is unavailable while {hosts} reboots; pods on other hosts keep running',
@@ -151,7 +157,8 @@ export const MAINTENANCE_MESSAGES = {
   },
   'finding.reboot.k3s-disabled': {
     text: "{host} wouldn't rejoin {cluster} after a reboot, because its k3s unit is disabled",
-    fix: 'enable it again with drover apply {cluster}',
+    fix: 'enable it again with {remedy}',
+    remedy: APPLY,
   },
   'finding.reboot.no-window': {
     text: 'the spec of {cluster} has no upgrade.window to wait for',
@@ -175,7 +182,8 @@ export const MAINTENANCE_MESSAGES = {
   },
   'finding.maintenance.replaces-run': {
     text: "this replaces run {run}, which hasn't finished",
-    fix: 'to finish that run first, run drover retry {run}; otherwise repeat the command that started it afterwards',
+    fix: 'to finish that run first, run {remedy}; otherwise repeat the command that started it afterwards',
+    remedy: RETRY,
   },
   'finding.maintenance.replaces-waiting': {
     text: 'this replaces run {run}, which is waiting for the upgrade window of {cluster}',
@@ -231,7 +239,8 @@ export const MAINTENANCE_MESSAGES = {
   },
   'finding.os-updates-offline': {
     text: "the OS updates of {cluster} leave out {hosts}, which Drover can't reach",
-    fix: 'when it is back, run: drover upgrade os {cluster}',
+    fix: 'when it is back, run: {remedy}',
+    remedy: createRemedy('upgrade os', '{cluster}'),
   },
   'finding.os-updates-server': {
     text: "OS updates can't start in {cluster} while {hosts} is unreachable or not running",

@@ -116,7 +116,8 @@ export const MEMBERSHIP_MESSAGES = {
   },
   'finding.lost-quorum': {
     text: 'only {voting} of the {voters|server} of {cluster} can vote, and it takes {quorum} to remove one',
-    fix: 'bring one of the others back; if they are permanently lost too, run {remedy}',
+    fix: 'bring one of the others back',
+    orElse: '; if they are permanently lost too, run {remedy}',
     remedy: createRemedy('replace host', '{without}'),
   },
   'finding.shrinks': {

@@ -99,7 +99,8 @@ export const NETWORK_MESSAGES = {
   },
   'finding.moved-quorum': {
     text: 'the etcd of {cluster} knows {hosts} at {had}, and changes its members only with {quorum} of {voters} votes; servers that still have their address: {left}',
-    fix: 'to move the whole cluster, run drover apply {cluster}',
+    fix: 'to move the whole cluster, run {remedy}',
+    remedy: APPLY,
   },
   'finding.cluster-moved': {
     text: 'cluster {cluster} is down, because its servers have new addresses: {moves}',
@@ -117,7 +118,9 @@ export const NETWORK_MESSAGES = {
   },
   'finding.move-running': {
     text: '{cluster} still accepts writes, so the run may stop halfway to avoid losing one; the API is then down until you apply again',
-    fix: 'watch the run. If it needs attention, run drover apply {cluster}, which reads the etcd logs again',
+    fix: 'watch the run',
+    orElse: '. If it needs attention, run {remedy}, which reads the etcd logs again',
+    remedy: APPLY,
   },
   'finding.move-late': {
     text: '{host} is off, so it stays out of the cluster until it is back; its old data is then moved to a rollback copy',

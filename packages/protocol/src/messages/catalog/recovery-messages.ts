@@ -1,4 +1,4 @@
-import { createRemedy, REPLACE_HOST } from '../remedy.ts'
+import { CANCEL, createRemedy, REPLACE_HOST, RETRY } from '../remedy.ts'
 import { type Catalog, NO_ACTION } from './definition.ts'
 
 /** Messages about the recovery from a loss of hosts, and about the requests that it interrupts. */
@@ -50,12 +50,13 @@ export const RECOVERY_MESSAGES = {
   'run.continues-recovery': 'continuing the recovery from the loss of {hosts}',
   'finding.interrupts-request': {
     text: 'this interrupts run {run} ({kind}), which continues afterwards',
-    fix: 'nothing to do; to end it instead: drover cancel {run}',
+    fix: 'nothing to do; to end it instead: {remedy}',
+    remedy: CANCEL,
   },
   'finding.restore-cancelled': {
     text: 'run {run} was cancelled after it had restored its snapshot, so pods and volumes may not match the restored objects',
     fix: 'finish it with {remedy}',
-    remedy: createRemedy('retry', '{run}'),
+    remedy: RETRY,
   },
   'finding.request-waits': { text: 'the {kind} of run {run} was interrupted', fix: NO_ACTION },
   'finding.request-blocked': {
@@ -64,10 +65,12 @@ export const RECOVERY_MESSAGES = {
   },
   'finding.run-waits': {
     text: 'run {run} ({kind}) waits for run {front}, which goes first',
-    fix: 'nothing to do; to end it instead: drover cancel {run}',
+    fix: 'nothing to do; to end it instead: {remedy}',
+    remedy: CANCEL,
   },
   'finding.run-stopped': {
     text: 'run {run} ({kind}) has stopped: {why}',
-    fix: 'continue it with {command}, or end it with drover cancel {run}',
+    fix: 'continue it with {remedy}, or end it with drover cancel {run}',
+    remedy: RETRY,
   },
 } satisfies Catalog

@@ -29,12 +29,14 @@ export const ROTATION_MESSAGES = {
   },
   'finding.rotate-away': {
     text: "{what} of {cluster} can't be replaced while a server isn't up and connected: {hosts}",
-    fix: "bring it back first; if it's permanently lost, run {remedy}",
+    fix: 'bring it back first',
+    orElse: "; if it's permanently lost, run {remedy}",
     remedy: createRemedy('replace host', '{without}'),
   },
   'finding.rotate-changing': {
     text: "{what} of {cluster} can't be replaced while something else is changing on its hosts: {hosts}",
-    fix: 'finish that with drover apply {cluster} --wait, then try again',
+    fix: 'finish that with {remedy}, then try again',
+    remedy: createRemedy('apply', '{cluster}', '--wait'),
   },
   'finding.rotate-hostless': {
     text: "{what} of {cluster} can't be replaced: k3s would wait for servers whose Nodes it still has, but which belong to no host of the cluster: {nodes}",

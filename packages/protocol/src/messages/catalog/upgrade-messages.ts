@@ -1,4 +1,4 @@
-import { APPLY } from '../remedy.ts'
+import { APPLY, RETRY } from '../remedy.ts'
 import { type Catalog, IF_HOST_IS_LOST, NO_ACTION } from './definition.ts'
 
 /** Messages about k3s upgrades, and about hosts that missed a run. */
@@ -22,7 +22,8 @@ export const UPGRADE_MESSAGES = {
   },
   'finding.drain-held': {
     text: "{host} can't be drained in run {run}, and accepts pods again: {message}",
-    fix: 'remove the cause, then run drover retry {run}; or have its pods deleted anyway: drover retry {run} --force-drain {host}',
+    fix: 'remove the cause, then run {remedy}; or have its pods deleted anyway: drover retry {run} --force-drain {host}',
+    remedy: RETRY,
   },
   'finding.late-pods': {
     text: "pods that were ready on {host} before its k3s was upgraded aren't now: {pods}",

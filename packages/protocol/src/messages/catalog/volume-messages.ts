@@ -1,6 +1,9 @@
 import { createRemedy } from '../remedy.ts'
 import { type Catalog, NO_ACTION } from './definition.ts'
 
+const restore = (args: string) => createRemedy('volume restore', '{cluster}', args)
+const RESTORE_BACKUP = restore('{claim} --backup {backup}')
+
 /** Messages about backups and restores of volumes. */
 export const VOLUME_MESSAGES = {
   'why.volume.backup': 'a backup of the volume is due',
@@ -68,7 +71,7 @@ export const VOLUME_MESSAGES = {
   'finding.volumes-to-restore': {
     text: 'the data of {claims} in {cluster} is lost, and has a backup: {reason}',
     fix: 'run {remedy}',
-    remedy: createRemedy('volume restore', '{cluster}', '--lost'),
+    remedy: restore('--lost'),
     condition: {
       type: 'BackupRecent',
       reason: 'VolumeLost',
@@ -78,7 +81,7 @@ export const VOLUME_MESSAGES = {
   'finding.volume-shrunk': {
     text: '{claim} in {cluster} has shrunk: {change}. Its full backups are kept',
     fix: 'if its disk is missing, mount it and run drover volume backup {cluster} {claim}. To get the data back: {remedy}. If the change is intended: drover volume accept {cluster} {claim}',
-    remedy: createRemedy('volume restore', '{cluster}', '{claim}'),
+    remedy: restore('{claim}'),
     condition: { type: 'BackupRecent', reason: 'VolumeShrunk' },
   },
   'finding.volume-backups-incomplete': {
@@ -112,7 +115,7 @@ export const VOLUME_MESSAGES = {
   'finding.volume-recreated': {
     text: 'the claim {claim} in {cluster} was created again; backup {backup} is the newest of the earlier one',
     fix: 'to get that data back, run {remedy}',
-    remedy: createRemedy('volume restore', '{cluster}', '{claim}', '--backup', '{backup}'),
+    remedy: RESTORE_BACKUP,
   },
   'finding.volume-unreliable': {
     text: 'the application of {claims} in {cluster} may not restore from its newest backup: {why}{consistent}',
@@ -125,7 +128,8 @@ export const VOLUME_MESSAGES = {
   },
   'finding.volume-after-peak': {
     text: '{claim} is back at its usual size of {size}, from {peak}. Backup {backup} has that peak, and stays for seven days',
-    fix: 'if data is missing, run drover volume restore {cluster} {claim} --backup {backup}',
+    fix: 'if data is missing, run {remedy}',
+    remedy: RESTORE_BACKUP,
   },
   'finding.volumes-deleted': {
     text: '{claims} no longer exists, and its backups stay until you delete them (about {size})',
@@ -161,7 +165,8 @@ export const VOLUME_MESSAGES = {
   },
   'finding.volume-restore-omits.earlier': {
     text: 'the backup of {claim} in {cluster} is a dump, so the new volume will lack {files}. Backup {backup} of {age} ago has the files of that time',
-    fix: 'to get them in a claim of their own: drover volume restore {cluster} {claim} --backup {backup} --as restored',
+    fix: 'to get them in a claim of their own: {remedy}',
+    remedy: restore('{claim} --backup {backup} --as restored'),
   },
   'finding.volume-restore-omits.lost': {
     text: 'the backup of {claim} is a dump, so the new volume will lack {files}, which no backup has',
@@ -173,7 +178,8 @@ export const VOLUME_MESSAGES = {
   },
   'finding.volume-load-no-pod': {
     text: 'no workload in {cluster} uses {claim}, so there is no pod in which its dump could be loaded',
-    fix: 'deploy its database first. To get the dump as a file: drover volume restore {cluster} {claim} --as restored',
+    fix: 'deploy its database first. To get the dump as a file: {remedy}',
+    remedy: restore('{claim} --as restored'),
   },
   'finding.volume-name-in-manifest': {
     text: 'the manifest of {claim} names its volume, and Kubernetes will refuse it from {manager} once the claim has the new volume {volume}',
@@ -217,15 +223,18 @@ export const VOLUME_MESSAGES = {
   },
   'finding.volume-restore-older': {
     text: '{claim} gets an older backup, because the newest {reason}',
-    fix: 'to restore the newest, run drover volume restore {cluster} {claim} --backup {backup}',
+    fix: 'to restore the newest, run {remedy}',
+    remedy: RESTORE_BACKUP,
   },
   'finding.volume-restore-split': {
     text: "{claims} was backed up together with {others}, which this plan doesn't restore from that backup. An application that uses both, such as a database with its log, may not start or may have wrong data",
-    fix: 'to restore them as one, run drover volume restore {cluster} {names} --backup {backup}',
+    fix: 'to restore them as one, run {remedy}',
+    remedy: restore('{names} --backup {backup}'),
   },
   'finding.volume-restore-consistent': {
     text: 'the older backup {backup} of {claim} is of one instant, and is {age} old',
-    fix: 'to restore that one, run drover volume restore {cluster} {claim} --backup {backup}',
+    fix: 'to restore that one, run {remedy}',
+    remedy: RESTORE_BACKUP,
   },
   'finding.volume-restore-without': {
     text: 'the backup of {claim} leaves out the contents of {folders}, so they start empty',
@@ -291,11 +300,13 @@ export const VOLUME_MESSAGES = {
   },
   'finding.volume-not-restorable': {
     text: "{claim} in {cluster} can't be restored in place: {reason}",
-    fix: 'change that, or restore it beside the original with drover volume restore {cluster} {claim} --as restored',
+    fix: 'change that, or restore it beside the original with {remedy}',
+    remedy: restore('{claim} --as restored'),
   },
   'finding.volume-needs-claim': {
     text: "{claim} in {cluster} can't get a new volume, because {reason}",
-    fix: 'create an empty claim in its namespace, and restore into that: drover volume restore {cluster} {claim} --into restored',
+    fix: 'create an empty claim in its namespace, and restore into that: {remedy}',
+    remedy: restore('{claim} --into restored'),
   },
   'finding.volumes-not-in-snapshot': {
     text: 'a snapshot has no data of volumes, so those that still exist keep their current data. If others are still lost afterwards, restore them with: drover volume restore {cluster} --lost',

@@ -4,7 +4,7 @@ import { withoutQueuedBackups } from '../../../backups/snapshots/deletion-queue.
 import { restorePointsView } from '../../views/restore-points.ts'
 import { snapshotsView } from '../../views/snapshots.ts'
 import { findEarlierClusterBackup } from '../../../backups/snapshots/find-backup.ts'
-import { requireCluster, newPlanResponse } from '../helpers/lookups.ts'
+import { requireCluster, planResponse } from '../helpers/lookups.ts'
 import type { Handlers } from '../../types.ts'
 import { rejectScopedRestoreOnto } from '../../middleware/cluster-scope.ts'
 import { scheduledJobsView } from '../../../health/status/scheduled-jobs.ts'
@@ -21,10 +21,7 @@ export const snapshotHandlers: Handlers<'snapshot' | 'firing'> = {
 
   'snapshot.delete': async (context, { params: { name, snapshot }, principal }) => {
     const options = { snapshot, by: principal.name }
-    return newPlanResponse(
-      context,
-      await planSnapshotDeletion(context, requireCluster(context, name), options),
-    )
+    return planResponse(context, await planSnapshotDeletion(context, requireCluster(context, name), options))
   },
 
   'snapshot.restore': async (context, { params, body, principal, ip }) => {
@@ -34,7 +31,7 @@ export const snapshotHandlers: Handlers<'snapshot' | 'firing'> = {
       name: body.snapshot,
     })
     const options = { ...body, earlier, by: principal.name, from: ip }
-    return newPlanResponse(
+    return planResponse(
       context,
       await planSnapshotRestore(context, requireCluster(context, params.name), options),
     )

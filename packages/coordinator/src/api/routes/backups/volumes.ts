@@ -28,7 +28,7 @@ import { FOREIGN_HOST } from '../../../health/foreign-hosts.ts'
 import type { ClusterRow } from '../../../store/clusters.ts'
 import { sendFile } from '../../responses/send-file.ts'
 import type { Handlers } from '../../types.ts'
-import { newPlanResponse, requireCluster } from '../helpers/lookups.ts'
+import { planResponse, requireCluster } from '../helpers/lookups.ts'
 
 const MAX_AGE_MS = 60_000
 
@@ -154,12 +154,12 @@ export const volumeHandlers: Handlers<'volume'> = {
 
   'volume.restore': async (context, { params, body, principal }) => {
     const cluster = requireCluster(context, params.name)
-    return newPlanResponse(context, await planVolumeRestore({ ...body, context, cluster }, principal.name))
+    return planResponse(context, await planVolumeRestore({ ...body, context, cluster }, principal.name))
   },
 
   'volume.move': async (context, { params, body, principal }) => {
     const cluster = requireCluster(context, params.name)
-    return newPlanResponse(context, await planVolumeMove(context, cluster, { ...body, by: principal.name }))
+    return planResponse(context, await planVolumeMove(context, cluster, { ...body, by: principal.name }))
   },
 
   'volume.files': (context, { params: { name, namespace, claim }, query }, reply) =>

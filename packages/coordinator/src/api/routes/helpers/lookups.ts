@@ -3,6 +3,7 @@ import type { ApiTokenRow, Principal } from '../../../store/auth/api-tokens.ts'
 import type { Context } from '../../../fleet/context.ts'
 import type { StoredPlan } from '../../../clusters/plans/create-plan.ts'
 import { planView } from '../../../clusters/plans/plan-view.ts'
+import { createAdviser } from '../../../health/advice.ts'
 import type { ClusterRow } from '../../../store/clusters.ts'
 
 type Deps = Pick<Context, 'state'>
@@ -14,9 +15,17 @@ export const requireCluster = (context: Deps, name: string): ClusterRow => {
   return cluster
 }
 
-/** Builds the API response for a plan that was just created. */
-export const newPlanResponse = (context: Deps, stored: StoredPlan): PlanResponse =>
-  planView(context.state, stored.row, { content: stored.plan, run: null })
+/** Builds the API response for a plan, and tries the remedies of its findings. */
+export const planResponse = (
+  { state, now }: Pick<Context, 'state' | 'now'>,
+  { row, plan }: StoredPlan,
+  run: string | null = null,
+): PlanResponse => {
+  const cluster = state.clusters.get(row.cluster)
+  const adviser = cluster && createAdviser(state, cluster, now())
+  const findings = plan.findings.map((one) => ({ ...one, said: adviser?.advise(one.said) ?? one.said }))
+  return planView(state, row, { content: { ...plan, findings }, run })
+}
 
 export const ownToken = ({ token }: Principal): ApiTokenRow => {
   if (token === null) throw new DroverError('auth.missing', 'this needs an API token')
