@@ -5,7 +5,7 @@ import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { expect, it } from 'vitest'
 import { findUnhealthy } from '../automation/policies/auto-approve.ts'
 import { applicationFindingsOf } from '../core/health/application-problems.ts'
-import { needsAlert } from '../core/notify/alerts.ts'
+import { needsAlert, updateAlerts } from '../core/notify/alerts.ts'
 
 const fixture = useSite(enrolThreeServersAndWorker)
 const { api, list, pass, summaries } = useHealth(fixture)
@@ -58,6 +58,18 @@ it('a plan that waits for approval is the headline only until an application bre
     'Deployment shop/web',
     'A plan for home has',
   ])
+})
+
+it('a broken application has a kind of its own, and keeps an alert that was stored as a finding', async () => {
+  await bringUp('')
+  await report(crashing('shop/web'))
+  const [cause] = await summaries()
+  const options = { now: 0, newId: () => 'old' }
+  const stored = updateAlerts([], [{ ...cause, kind: 'finding' }], options).map((one) => ({
+    ...one,
+    isTold: true,
+  }))
+  expect([cause.kind, updateAlerts(stored, [cause], options)]).toEqual(['application', stored])
 })
 
 it("a workload whose volume is faulted stays under that volume's alert", async () => {

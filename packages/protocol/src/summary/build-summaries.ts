@@ -249,18 +249,9 @@ const healthySummary = (
   ])
 }
 
-const hasBrokenApplication = ({ findings }: ClusterOverview): boolean =>
-  findings.some(({ said }) => 'incident' in said.args)
-
-/**
- * Muted summaries and mere notices rank last, so that they never hide another summary. A waiting plan doesn't
- * hide a broken application either.
- */
-const rankOf = ({ kind, mark, isMuted }: Summary, isAnyApplicationBroken: boolean): number => {
-  const isDeferred = kind === 'plan' && isAnyApplicationBroken
-  const position = isDeferred ? SUMMARY_KINDS.indexOf('finding') + 0.5 : SUMMARY_KINDS.indexOf(kind)
-  return position + (isMuted === true ? 20 : 0) + (mark === 'next' ? 40 : 0)
-}
+/** Muted summaries and mere notices rank last, so that they never hide another summary. */
+const rankOf = ({ kind, mark, isMuted }: Summary): number =>
+  SUMMARY_KINDS.indexOf(kind) + (isMuted === true ? 20 : 0) + (mark === 'next' ? 40 : 0)
 
 /** Builds the status summaries for an overview, most serious first. The first one is the headline. */
 export const buildSummaries = (
@@ -272,7 +263,6 @@ export const buildSummaries = (
   const clusters = live.clusters.filter(({ name }) => only === undefined || name === only)
   const members = Map.groupBy(live.hosts, ({ cluster }) => cluster)
   const shown = only === undefined ? live.hosts : (members.get(only) ?? [])
-  const isBroken = clusters.some(hasBrokenApplication)
   const [first = healthySummary(live, clusters, { clock, now }), ...rest] = [
     ...clusters.flatMap((cluster) => {
       const hosts = members.get(cluster.name) ?? []
@@ -282,9 +272,7 @@ export const buildSummaries = (
     ...summarizePendingHosts(shown),
     ...summarizeUnattendedReboots(clusters, shown),
     ...summarizeReconnectingHosts(live, shown, now),
-  ].toSorted(
-    (a, b) => rankOf(a, isBroken) - rankOf(b, isBroken) || compareNames(a.cluster ?? '', b.cluster ?? ''),
-  )
+  ].toSorted((a, b) => rankOf(a) - rankOf(b) || compareNames(a.cluster ?? '', b.cluster ?? ''))
   return [first, ...rest]
 }
 

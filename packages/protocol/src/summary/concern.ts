@@ -14,6 +14,7 @@ export const SUMMARY_KINDS = [
   'failed',
   'no-restore-point',
   'asks',
+  'application',
   'plan',
   'run',
   'finding',

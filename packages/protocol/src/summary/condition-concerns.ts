@@ -129,7 +129,10 @@ const splitByIncident = (
     const [message = '', ...others] = own.map((one) => ensureFullStop(formatMessage(one)))
     const next = `Next: ${ensureFullStop(remedy(own[0] as Message) ?? '')}`
     const about = own.map(({ args }) => [args['kind'], args['namespace'], args['name']].join())
-    return [{ ...condition, message, remedy: next, evidence: others.join(' ') }, { about }]
+    return [
+      { ...condition, message, remedy: next, evidence: others.join(' ') },
+      { kind: 'application', about },
+    ]
   })
 }
 

@@ -17,7 +17,6 @@ export {
   type Summary,
   formatFaultTolerance,
   formatServerCount,
-  SUMMARY_KINDS,
   type StatusIconKind,
   clusterFaultTolerance,
 } from './concern.ts'

@@ -66,7 +66,7 @@ export const renderClusterStatus = (
 const MAX_OTHER_PROBLEMS = 5
 
 /** The kinds of summary that each cluster's own section shows in full. */
-const SHOWN_BELOW: readonly Summary['kind'][] = ['asks', 'plan', 'run', 'finding', 'well']
+const SHOWN_BELOW: readonly Summary['kind'][] = ['asks', 'application', 'plan', 'run', 'finding', 'well']
 
 /**
  * True if a cluster's section shows the summary in full. That excludes notices, because they have no finding

@@ -1,5 +1,5 @@
 import { isUrgent } from '@drover/protocol/alerts'
-import { type Summary, SUMMARY_KINDS } from '@drover/protocol/summary'
+import type { Summary } from '@drover/protocol/summary'
 
 /** One problem, and the state of its delivery to a notification channel. */
 export type TrackedAlert = {
@@ -22,6 +22,7 @@ export type TrackedAlert = {
 const DEBOUNCE_MS = { begun: 30_000, plan: 15 * 60_000, over: 60_000 } as const
 const RETRY_DELAY_MS = { first: 10_000, longest: 3_600_000 } as const
 
+/** The worst comes first. */
 const HOST_FAILURE_KINDS: readonly Summary['kind'][] = [
   'no-writes',
   'all-silent',
@@ -29,14 +30,17 @@ const HOST_FAILURE_KINDS: readonly Summary['kind'][] = [
   'silent',
   'failed',
 ]
-const familyOf = ({ kind, cluster }: Summary): string =>
-  `${String(cluster)} ${HOST_FAILURE_KINDS.includes(kind) ? 'hosts' : kind}`
+/** Up to 0.37.0, an application's alert was stored as a finding. */
+const familyOf = ({ kind }: Summary): string =>
+  HOST_FAILURE_KINDS.includes(kind) ? 'hosts' : kind === 'application' ? 'finding' : kind
 
 const overlaps = (one: Summary, other: Summary): boolean =>
-  familyOf(one) === familyOf(other) && one.about.some((name) => other.about.includes(name))
+  one.cluster === other.cluster &&
+  familyOf(one) === familyOf(other) &&
+  one.about.some((name) => other.about.includes(name))
 
 const isWorse = (now: Summary, previous: Summary): boolean =>
-  SUMMARY_KINDS.indexOf(now.kind) < SUMMARY_KINDS.indexOf(previous.kind)
+  HOST_FAILURE_KINDS.indexOf(now.kind) < HOST_FAILURE_KINDS.indexOf(previous.kind)
 
 /** True if a summary describes a problem that needs the operator. */
 export const needsAlert = ({ mark }: Summary): boolean =>
