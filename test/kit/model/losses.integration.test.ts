@@ -86,12 +86,12 @@ describe('a volume and its host', () => {
   it("a reboot soon after an upgrade isn't reported as pods that the upgrade broke", () =>
     after([], async (site) => {
       const [, host] = site.siteOf('home').machines
-      host.facts = { ...host.facts, latePods: ['Deployment kube-system/coredns (2/3 available)'] }
+      host.facts = { ...host.facts, latePods: ['shop/web (Error)'] }
       await site.pass(6 * 60_000)
-      expect((await type(site, 'status home')).out).toContain('2/3 available')
+      expect((await type(site, 'status home')).out).toContain('shop/web')
       await site.must('reboot', 'home-3', '--yes')
       await site.tick()
-      expect((await type(site, 'status home')).out).not.toContain('2/3 available')
+      expect((await type(site, 'status home')).out).not.toContain('shop/web')
       host.facts = { ...host.facts, latePods: [] }
     }))
 
@@ -106,7 +106,7 @@ describe('a volume and its host', () => {
       await site.pass(2 * 60_000)
       expect((await type(site, 'status home')).out).toMatch(/aren't now: shop\/web/)
       await site.pass(4 * 60_000)
-      expect((await type(site, 'status home')).out).toContain('2/3 available')
+      expect((await type(site, 'status home')).out).not.toContain('2/3 available')
       host.facts = { ...host.facts, latePods: [] }
     }))
 
@@ -117,13 +117,12 @@ describe('a volume and its host', () => {
         await site.pass(minutes * 60_000)
         return (await type(site, 'status home')).out
       }
-      host.facts = { ...host.facts, latePods: ['Deployment kube-system/coredns (2/3 available)'] }
-      expect(await statusAfter(2)).not.toContain('2/3 available')
-      host.facts = { ...host.facts, latePods: [...host.facts.latePods, 'shop/web (CrashLoopBackOff)'] }
+      host.facts = { ...host.facts, latePods: ['shop/web (CrashLoopBackOff)'] }
+      expect(await statusAfter(2)).not.toContain('shop/web')
       expect(await statusAfter(6)).toMatch(/aren't now: shop\/web/)
       boot(victim, site.now)
-      expect(await statusAfter(2)).not.toContain('2/3 available')
-      expect(await statusAfter(6)).toContain('2/3 available')
+      expect(await statusAfter(2)).not.toContain('shop/web')
+      expect(await statusAfter(6)).toContain('shop/web')
       host.facts = { ...host.facts, latePods: [] }
     }))
 

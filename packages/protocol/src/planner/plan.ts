@@ -197,6 +197,8 @@ export type PlannerInput = {
   readonly isPaced?: true
   /** Set while upkeep is planned against the record. k3s is changed only on these hosts. */
   readonly upkeepHosts?: ReadonlySet<HostId>
+  /** The actions that the run has sent. Set only during a run. */
+  readonly runActions?: readonly ActionKey[]
   /** Set only during a run. */
   readonly workloads?: RunWorkloads
   /** Set only during a run that removes hosts. */

@@ -145,7 +145,7 @@ const awaitMissingVotes = (
 export const decideRound = (rawInput: PlannerInput, run: Run | null, plan: Plan | null): RoundDecision => {
   if (run === null || plan === null || !isRunActive(run)) return decideWithoutRun(rawInput, run)
   const input = withoutOrdersOfOldMembers(withLostHosts(rawInput))
-  const planned = withFindingWaits(planRound(input))
+  const planned = withFindingWaits(planRound({ ...input, runActions: Object.keys(run.attempts) }))
   const { tolerates } = faultToleranceOf(input)
   const voteless = nonVotersOf(input)
   const approval = { run, plan, tolerates, voteless, tried: input.tried ?? {} }

@@ -18,7 +18,7 @@ import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import { policyFailure } from '../../fleet/state/tasks.ts'
 import { plannerFactsOf } from '../../fleet/state/planner-view.ts'
-import type { FleetState, HostConnection } from '../../fleet/state/fleet-state.ts'
+import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { isOffline, memberHostsOf } from '../../fleet/state/queries.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
 import { preparationsOf, stoppedDownloadOf } from '../../hosts/releases/preparations.ts'
@@ -82,15 +82,15 @@ export const findUnscheduledUpgrade = (state: FleetState, cluster: ClusterRow): 
   return [warning('finding.upgrade-unscheduled', { cluster: name, version: spec.k3s.version }, behind)]
 }
 
-/** Returns the connections of the members that went away or came back after the cluster's last change. */
-const outagesSinceChange = ({ live, specRuns }: FleetState, cluster: ClusterRow): readonly HostConnection[] =>
-  (Object.keys(cluster.resolved.roles) as HostId[])
-    .flatMap((id) => live.get(id) ?? [])
-    .filter(({ onlineAt }) => onlineAt > (specRuns.get(cluster.name)?.endedAt ?? Infinity))
+/** Whether a member has gone away or come back a moment ago, and after the cluster's last change. */
+const hasRecentOutage = ({ live, specRuns }: FleetState, cluster: ClusterRow, now: Time): boolean => {
+  const since = Math.max(specRuns.get(cluster.name)?.endedAt ?? Infinity, now - SETTLING_MS)
+  return Object.keys(cluster.resolved.roles).some((id) => (live.get(id as HostId)?.onlineAt ?? 0) > since)
+}
 
 /**
- * Reports each host whose pods haven't recovered after its upgrade. This is needed because an upgrade ends
- * without waiting for the last host's pods.
+ * Reports each host whose pods haven't recovered after its upgrade, which ends without waiting for the last
+ * host's pods. It does wait for the packaged Deployments, so those aren't reported.
  */
 export const findUnrecoveredPods = (
   state: FleetState,
@@ -98,19 +98,11 @@ export const findUnrecoveredPods = (
   now: Time,
 ): readonly Finding[] => {
   // A reboot, drain or power cut soon after the upgrade stops pods too.
-  if (!mayGoAhead(state, cluster.name, 'needs-rest')) return []
-  const outages = outagesSinceChange(state, cluster)
-  if (outages.some(({ onlineAt }) => now - onlineAt < SETTLING_MS)) return []
-  const isMemberOff = outages.some(({ online }) => !online)
-  // An upgrade waits for the packaged Deployments. A later change, such as a replacement, ends while they start.
-  const isSettling = now - (state.specRuns.get(cluster.name)?.endedAt ?? -Infinity) < SETTLING_MS
+  if (!mayGoAhead(state, cluster.name, 'needs-rest') || hasRecentOutage(state, cluster, now)) return []
   return memberHostsOf(state, cluster.resolved.roles).flatMap(({ id, name, facts }): Finding[] => {
-    // A host that stays off explains its own pods and a Deployment's missing replica, but no other host's pod.
-    const isExplained = (pod: string): boolean =>
-      pod.startsWith(LATE_DEPLOYMENT_PREFIX) ? isMemberOff || isSettling : isMemberOff && isOffline(state, id)
-    const pods = (facts?.value.facts.latePods ?? []).filter((pod) => !isExplained(pod))
+    const pods = (facts?.value.facts.latePods ?? []).filter((pod) => !pod.startsWith(LATE_DEPLOYMENT_PREFIX))
     const message = createMessage('finding.late-pods', { host: name, pods: pods.join(', ') })
-    return pods.length === 0 ? [] : [finding('asks', message, [id])]
+    return pods.length === 0 || isOffline(state, id) ? [] : [finding('asks', message, [id])]
   })
 }
 

@@ -18,6 +18,9 @@ import { buildPlan } from '../../reconciler/build-plan.ts'
 import { hostNameOf } from '../cluster-state/names.ts'
 import { planRound } from '../plan-round.ts'
 import { restartOutdatedK3s } from './restart-changed.ts'
+import { decideRound } from '../../reconciler/decide-round.ts'
+import { startRun, transitionRun } from '../../run/run.ts'
+import { actionKey } from '../actions/action.ts'
 
 const OLD = 'v1.36.1+k3s1'
 const NEW = 'v1.36.2+k3s1'
@@ -125,18 +128,18 @@ describe('k3s upgrade', () => {
     },
   )
 
-  it("an upgrade doesn't end while a packaged Deployment is unavailable", () => {
-    const late = { [hostIdOf('one')]: { latePods: ['Deployment kube-system/coredns (0/1 available)'] } }
-    expect(plannedWaits(withFacts(upgrading({}, [...SERVERS, ...AGENTS]), late))).toEqual(['pods one'])
-  })
-
-  it("a replacement soon after an upgrade doesn't blame that upgrade for the lost host's replica", () => {
+  it('only the run that restarted a server waits for the packaged Deployment that it reports as late', () => {
     const input = withFacts(upgrading({}, [...SERVERS, ...AGENTS]), {
       [hostIdOf('one')]: { latePods: ['Deployment kube-system/coredns (2/3 available)'] },
     })
-    const joining = withFacts(input, { [hostIdOf('w10')]: { k3s: null } })
-    const leaving = { ...input, resolved: { ...input.resolved, leaving: [hostIdOf('w10')] } }
-    for (const changing of [joining, leaving]) expect(plannedWaits(changing)).not.toContain('pods one')
+    const plan = buildPlan(input)
+    const waitsAfterStarting = (name: string) => {
+      const key = actionKey('k3s.start', hostIdOf(name), {})
+      const run = transitionRun(startRun('R', 'P'), { kind: 'sent', key })
+      return decideRound(input, run, plan).round.waits.map(({ kind }) => kind)
+    }
+    expect([waitsAfterStarting('one'), waitsAfterStarting('w10')]).toEqual([['pods'], []])
+    expect(plannedWaits(input)).toEqual([])
   })
 
   it('an upgrade waits for a non-voting server, but not for one whose etcd is merely out of space', () => {

@@ -2,10 +2,8 @@ import { createMessage, LATE_DEPLOYMENT_PREFIX, type PlannerInput, type Wait } f
 import { isApiUp, preferredServerOf } from '../cluster-state/servers.ts'
 import {
   firstServerOf,
-  isLeaving,
   isSkippableOfflineAgent,
   type Member,
-  membersOf,
   remainingMembersOf,
 } from '../cluster-state/members.ts'
 import { WAIT_LIMITS_MS, waitForApi, waitForStepInFlight } from '../waits/wait.ts'
@@ -64,10 +62,10 @@ const waitPods = ({ id, own: { latePods } }: Member): readonly Wait[] =>
         },
       ]
 
-/** While a host joins or leaves, a missing replica isn't the upgrade's fault. */
-const hasLateDeployment = (input: PlannerInput, { own: { latePods } }: Member): boolean =>
+/** A late Deployment belongs to the run that restarted the server. After that run, it has other causes. */
+const hasLateDeployment = ({ runActions = [] }: PlannerInput, { id, own: { latePods } }: Member): boolean =>
   latePods?.some((entry) => entry.startsWith(LATE_DEPLOYMENT_PREFIX)) === true &&
-  membersOf(input).every(({ id, own }) => own.k3s?.wasActive === true && !isLeaving(input, id))
+  runActions.some((key) => key.startsWith(`k3s.start@${id}#`))
 
 /**
  * Returns the agents that went offline after their upgrade and can be ignored. If they outnumber the healthy
