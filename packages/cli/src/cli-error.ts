@@ -5,6 +5,7 @@ type ErrorDetails = {
   readonly remedy?: string
   readonly faults?: readonly FieldError[]
   readonly code?: ErrorCode
+  readonly subject?: string | undefined
 }
 
 /** An error that ends a command. Exit codes: 1 failed, 2 usage error, 3 waiting for approval or refused. */
@@ -15,6 +16,7 @@ export class CliError extends Error {
   readonly faults: readonly FieldError[]
   /** The coordinator's error code, or null if the error arose in the CLI. */
   readonly code: ErrorCode | null
+  readonly subject: string | undefined
   /** `remedy` tells the user what to do next. */
   constructor(exitCode: 1 | 2 | 3, message: string, details: ErrorDetails = {}) {
     super(message)
@@ -22,6 +24,7 @@ export class CliError extends Error {
     this.remedy = details.remedy ?? ''
     this.faults = details.faults ?? []
     this.code = details.code ?? null
+    this.subject = details.subject
   }
 }
 

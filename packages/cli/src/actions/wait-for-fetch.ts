@@ -15,15 +15,17 @@ const describe = ({ snapshot, from, bytes, receivedBytes }: BackupFetchResponse)
     ? `Fetching the backup ${snapshot} (${formatSize(bytes)}) to the coordinator …`
     : `Fetching the backup ${snapshot} from ${from}: ${formatSize(receivedBytes)} of ${formatSize(bytes)}`
 
-/** Waits until the coordinator has fetched the backup named in the error's message. Throws if the fetch fails. */
-const waitForFetch = (io: Io, cluster: string, { message }: CliError): Promise<void> => {
+/** Waits until the coordinator has fetched the backup that the error is about. Throws if the fetch fails. */
+const waitForFetch = (io: Io, cluster: string, { subject }: CliError): Promise<void> => {
   let shown = { text: '', at: -Infinity }
   return waitFor(io, {
     what: `a backup of ${cluster}`,
     intervalMs: 500,
     poll: async () => {
-      const named = (await io.client().call('retention.fetches')).filter(
-        (one) => one.cluster === cluster && message.includes(` ${one.snapshot} of `),
+      const fetches = await io.client().call('retention.fetches')
+      // A coordinator of 0.37.0 sends no subject.
+      const named = fetches.filter(
+        (one) => one.cluster === cluster && one.snapshot === (subject ?? one.snapshot),
       )
       const fetch = named.find(isOpen) ?? named.at(-1)
       if (fetch?.state === 'failed')

@@ -285,12 +285,13 @@ const toCliError = ({ status, retryAfter, text }: RawResponse): CliError => {
         remedy: 'Check that the URL in your profile is that of a Drover coordinator.',
       },
     )
-  const { code, message, remedy, faults } = parsed.data
+  const { code, message, remedy, faults, subject } = parsed.data
   const next = retryAfter === null ? remedy : `Try again in ${formatSeconds(retryAfter)}.`
   return new (errorClassOf(parsed.data))(REFUSAL_CODES.has(code) ? 3 : 1, `${message} (${code})`, {
     remedy: next === '' && Object.hasOwn(ERRORS, code) ? ERRORS[code].remedy : next,
     faults,
     code,
+    subject,
   })
 }
 

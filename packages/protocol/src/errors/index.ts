@@ -33,14 +33,17 @@ export class DroverError extends Error {
   override readonly name = 'DroverError'
   readonly code: ErrorCode
   readonly evidence: string
+  /** What the error is about, for a client that acts on it. */
+  readonly subject: string | undefined
   /** `message` describes this particular failure. The general cause and remedy come from {@link ERRORS}. */
   constructor(
     code: ErrorCode,
     message: string,
-    options: { readonly evidence?: string; readonly cause?: unknown } = {},
+    options: { readonly evidence?: string; readonly subject?: string; readonly cause?: unknown } = {},
   ) {
     super(message, options.cause === undefined ? undefined : { cause: options.cause })
     this.code = code
     this.evidence = options.evidence ?? ''
+    this.subject = options.subject
   }
 }

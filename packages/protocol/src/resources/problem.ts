@@ -19,6 +19,7 @@ export const ProblemSchema = z
     message: z.string(),
     remedy: z.string(),
     requestId: z.string(),
+    subject: z.string().exactOptional().describe('with copy.fetching, the name of the snapshot'),
     faults: z.array(FieldErrorSchema),
   })
   .meta({ id: 'Problem' })

@@ -33,6 +33,8 @@ export type Summary = {
   readonly sentence: string
   /** Detail lines that give the cause, the impact and the next step. */
   readonly lines: readonly string[]
+  /** The one of `lines` that says what to do. */
+  readonly next?: string
   /** A link to the relevant screen of the web page. */
   readonly to: { readonly path: string; readonly text: string } | null
   /** Set if an operator has muted its alert. */

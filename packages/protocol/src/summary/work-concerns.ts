@@ -1,6 +1,6 @@
 import { groupRemedy, groupSimilar, formatMessageGroup } from '../messages/group-similar.ts'
 import { ensureFullStop, formatList } from '../messages/format-text.ts'
-import type { ClusterStatusCheck, StatusCheckContext } from './concern.ts'
+import type { ClusterStatusCheck, StatusCheckContext, Summary } from './concern.ts'
 import { formatNameList } from '../messages/host-names.ts'
 import { formatMessage } from '../messages/format-message.ts'
 import { withoutRunningStepWaits, formatWait } from '../messages/format-wait.ts'
@@ -8,8 +8,11 @@ import { withoutRunningStepWaits, formatWait } from '../messages/format-wait.ts'
 const planPath = ({ cluster }: StatusCheckContext, planId: string): string =>
   `/c/${cluster.name}/plan/${planId}`
 
-const remedyLines = (next: string | null): readonly string[] =>
-  next === null ? [] : [`Next: ${ensureFullStop(next)}`]
+const remedyLines = (remedy: string | null, ...more: readonly string[]): Pick<Summary, 'lines' | 'next'> => {
+  if (remedy === null) return { lines: more }
+  const next = `Next: ${ensureFullStop(remedy)}`
+  return { lines: [next, ...more], next }
+}
 
 /** Reports a cluster whose hosts are expected to be off. That needs no alert. */
 export const summarizeShutdown: ClusterStatusCheck = ({ cluster: { name, shutdown }, hosts, clock }) => {
@@ -30,7 +33,7 @@ export const summarizeShutdown: ClusterStatusCheck = ({ cluster: { name, shutdow
       mark: 'wait',
       about,
       sentence,
-      lines: [...remedyLines(next), "If one doesn't start, run `drover replace host HOST`."],
+      ...remedyLines(next, "If one doesn't start, run `drover replace host HOST`."),
       to: { path: `/c/${name}`, text: `See ${name}` },
     },
   ]
@@ -51,7 +54,7 @@ export const summarizeBlockedRun: ClusterStatusCheck = (context) => {
       mark: run.state === 'paused' ? 'wait' : 'ask',
       about: [run.id],
       sentence: ensureFullStop(`The run on ${name} ${what}: ${formatMessage(run.said)}`),
-      lines: remedyLines(next ?? run.continueWith ?? null),
+      ...remedyLines(next ?? run.continueWith ?? null),
       to: { path: planPath(context, run.forecast), text: 'See the run' },
     },
   ]
@@ -121,6 +124,6 @@ export const summarizeFindings: ClusterStatusCheck = ({ cluster, remedy }) =>
       about: group.all.map(({ said }) => String(said.args['run'])),
     }),
     sentence: ensureFullStop(`${cluster.name} needs attention: ${formatMessageGroup(group)}`),
-    lines: remedyLines(groupRemedy(group, remedy)),
+    ...remedyLines(groupRemedy(group, remedy)),
     to: { path: `/c/${cluster.name}`, text: `See ${cluster.name}` },
   }))

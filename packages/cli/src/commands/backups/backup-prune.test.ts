@@ -47,9 +47,9 @@ it('`drover restore` shows the progress of a fetch, then asks again or gives the
     error: null,
   }
   const restoreUntil = (end: object) => {
-    const polls = [[running], [{ ...running, ...end }]]
+    const polls = [running, { ...running, ...end }].map((own) => [{ ...running, snapshot: 'other' }, own])
     const errors = [
-      new CliError(1, 'the backup of snapshot a of home is being fetched', { code: 'copy.fetching' }),
+      new CliError(1, 'a backup is being fetched', { code: 'copy.fetching', subject: 'a' }),
       new CliError(1, 'the second request'),
     ]
     const answers = {

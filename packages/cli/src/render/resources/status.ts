@@ -77,17 +77,14 @@ const isShownBelow = ({ kind, mark }: Summary): boolean =>
   !(kind === 'finding' && mark === 'next') &&
   !(kind === 'run' && mark === 'wait')
 
-const isNextStep = (line: string): boolean => line.startsWith('Next: ')
-
 /** Returns a summary as one line that holds the cause and what to do. */
-export const headlineOf = ({ sentence, lines }: Summary): string =>
-  [sentence, ...lines.filter(isNextStep)].join(' ')
+export const headlineOf = ({ sentence, next }: Summary): string => [sentence, next ?? []].flat().join(' ')
 
 const linesOf = (summary: Summary): readonly string[] => [
   headlineOf(summary),
   ...(isShownBelow(summary)
     ? []
-    : summary.lines.filter((line) => !isNextStep(line)).map((line) => `  ${line}`)),
+    : summary.lines.filter((line) => line !== summary.next).map((line) => `  ${line}`)),
 ]
 
 /** Builds the top of `drover status`: the headline and its evidence, then the other problems. */

@@ -42,6 +42,7 @@ const sendProblem = (request: FastifyRequest, reply: FastifyReply, error: Drover
     message: error.message,
     remedy: remedyFor(request, error.code),
     requestId: request.id,
+    ...(error.subject !== undefined && { subject: error.subject }),
     faults: error instanceof SpecValidationError ? [...error.faults] : [],
   }
   if (error instanceof RateLimitError) reply.header('retry-after', String(error.retryAfter))

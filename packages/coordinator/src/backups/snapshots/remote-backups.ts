@@ -99,5 +99,6 @@ export const requestFetch = (context: Deps, backup: RemoteBackup): DroverError =
   return new DroverError(
     'copy.fetching',
     `the backup of snapshot ${name} of ${cluster} isn't on the coordinator's disk, and is being fetched${fetch.progress.error === null ? '' : ' again after a failure'}`,
+    { subject: name },
   )
 }

@@ -335,7 +335,7 @@ describe('fetching', () => {
   it('an old backup is fetched by name, and is safe from pruning for a day', async () => {
     await backUp(['d'], 40 * DAY_MS)
     await pruneDisk()
-    expect((await restore('a')).json['code']).toBe('copy.fetching')
+    expect((await restore('a')).json).toMatchObject({ code: 'copy.fetching', subject: 'a' })
     await fetch()
     await pruneDisk()
     expect((await api('GET /api/v1/clusters/home/snapshots/a/manifest')).status).toBe(200)
