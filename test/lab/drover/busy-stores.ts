@@ -20,12 +20,12 @@ const PSQL = 'psql -U postgres -h 127.0.0.1 -At'
 
 /** Frequent checkpoints make its two claims depend on each other within seconds. */
 const POSTGRES = `run() { setpriv --reuid 999 --regid 999 --clear-groups "$@"; }
-  [ -f /data/ready ] || { rm -rf /data/pg /wal/pg; run initdb -A trust --wal-segsize 2 -D /data/pg --waldir /wal/pg; }
+  [ -f /data/ready ] || { rm -rf /data/pg /wal/pg; run initdb --no-locale -A trust --wal-segsize 2 -D /data/pg --waldir /wal/pg; }
   rm -f /data/pg/postmaster.pid
-  run pg_ctl -D /data/pg -o '-c max_wal_size=32MB -c min_wal_size=32MB' -w start
-  [ -f /data/ready ] || { pgbench -U postgres -h 127.0.0.1 -i && touch /data/ready; }
+  run pg_ctl -D /data/pg -o '-h 127.0.0.1 -c jit=off -c max_wal_size=32MB -c min_wal_size=32MB' -w start
+  [ -f /data/ready ] || { pgbench -U postgres -h 127.0.0.1 -i postgres && touch /data/ready; }
   while ${PSQL} -c checkpoint; do sleep 3; done &
-  exec pgbench -U postgres -h 127.0.0.1 -n -R 50 -T 86400`
+  exec pgbench -U postgres -h 127.0.0.1 -n -R 50 -T 86400 postgres`
 
 const TRANSFER = `redis.call('hincrby', 'accounts', math.random(1000), 7)
   redis.call('hincrby', 'accounts', math.random(1000), -7) return redis.call('incr', 'count')`

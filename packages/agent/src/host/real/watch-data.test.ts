@@ -27,7 +27,7 @@ it.each([
     },
     'removed',
   ],
-])('after %s, a watched file is %s', async (_title, change, expected) => {
+])('a watched file after %s', async (_title, change, expected) => {
   const root = fs.realpathSync(fs.mkdtempSync(join(tmpdir(), 'drover-watch-')))
   onTestFinished(() => fs.rmSync(root, { recursive: true }))
   fs.mkdirSync(`${root}/a`)
