@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto'
-import { type Order, orderSecretSealContext } from '@drover/protocol'
+import { type Finding, type Order, orderSecretSealContext, remedyFor } from '@drover/protocol'
 import { fromBase64Url, fromUtf8, unsealSecret } from '@drover/protocol/node'
 import { callApi, type TestResponse } from '@drover/test/kit/coordinator/call-api.ts'
 import { startTestCoordinator, type TestCoordinator } from '@drover/test/kit/coordinator/coordinator.ts'
@@ -136,7 +136,7 @@ describe('certificate rotation', () => {
       { level: 'fatal', said: { code: 'finding.rotate-away', args: { hosts: 'node-1' } } },
     ])
     // A server that has only just gone away can't be replaced yet.
-    expect(plan.json['findings']).toMatchObject([{ said: { nextStep: 'bring it back first' } }])
+    expect(remedyFor((plan.json['findings'] as Finding[])[0].said)).toBe('bring it back first')
     expect(await approve(plan)).toMatchObject({ json: { code: 'forecast.fatal' } })
     expect(ledger()).toEqual([[], []])
     expect(await rotate('everything')).toMatchObject({ status: 400 })
