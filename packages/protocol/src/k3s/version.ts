@@ -35,8 +35,8 @@ export const NEWEST_KNOWN_K3S_MINOR = 'v1.37'
 export const isNewerThanKnown = (version: string): boolean =>
   parseK3sVersion(version)[1] > parseK3sVersion(`${NEWEST_KNOWN_K3S_MINOR}.0+k3s0`)[1]
 
-/** The last k3s release before those that may ship etcd 3.6, whose data an older etcd can't use. */
-export const LAST_K3S_WITH_ETCD_3_5 = 'v1.33.7+k3s3'
+/** The last k3s release before those with etcd 3.6, whose data an older etcd can't use. */
+export const LAST_K3S_WITH_ETCD_3_5 = 'v1.33.10+k3s1'
 
 const hasEtcd36 = (version: string): boolean => compareK3sVersions(version, LAST_K3S_WITH_ETCD_3_5) > 0
 

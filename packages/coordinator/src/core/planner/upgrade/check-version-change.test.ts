@@ -27,7 +27,7 @@ const findingsFor = (
 it.each([
   ['v1.33.5+k3s1', 'v1.34.1+k3s1', 'v1.33.7+k3s3'],
   ['v1.33.7+k3s2', 'v1.34.1+k3s1', 'v1.33.7+k3s3'],
-  ['v1.32.9+k3s1', 'v1.33.8+k3s1', 'v1.33.7+k3s3'],
+  ['v1.32.9+k3s1', 'v1.33.11+k3s1', 'v1.33.7+k3s3'],
 ])('requires an etcd upgrade from %s to %s to go through %s', (have, want, first) => {
   expect(findingsFor(have, want)).toEqual([
     `etcd in k3s ${want} can bring back members that were removed under ${have}, and the cluster would lose its quorum; ${first} cleans them up first`,
@@ -37,7 +37,8 @@ it.each([
 it.each([
   ['v1.33.5+k3s1', 'v1.33.7+k3s3'],
   ['v1.33.7+k3s3', 'v1.34.1+k3s1'],
-  ['v1.32.11+k3s3', 'v1.33.8+k3s1'],
+  ['v1.32.9+k3s1', 'v1.33.10+k3s1'],
+  ['v1.32.11+k3s3', 'v1.33.11+k3s1'],
   ['v1.34.1+k3s1', 'v1.35.0+k3s1'],
 ])('allows a direct upgrade from %s to %s', (have, want) => expect(findingsFor(have, want)).toEqual([]))
 
@@ -49,9 +50,10 @@ it("allows a downgrade within a minor version, unless etcd can't be downgraded",
   expect(findingsFor('v1.34.3+k3s1', 'v1.34.1+k3s1')).toEqual([
     'k3s on one is rolled back from v1.34.3+k3s1 to v1.34.1+k3s1',
   ])
-  const refused = "k3s can't be downgraded from v1.33.9+k3s1 to v1.33.7+k3s3"
-  expect(findingsFor('v1.33.9+k3s1', 'v1.33.7+k3s3')).toEqual([refused])
-  expect(findingsFor('v1.33.9+k3s1', 'v1.33.7+k3s3', 'sqlite')).not.toEqual([refused])
+  expect(findingsFor('v1.33.10+k3s1', 'v1.33.7+k3s3')).toEqual([expect.stringContaining('is rolled back')])
+  const refused = "k3s can't be downgraded from v1.33.11+k3s1 to v1.33.10+k3s1"
+  expect(findingsFor('v1.33.11+k3s1', 'v1.33.10+k3s1')).toEqual([refused])
+  expect(findingsFor('v1.33.11+k3s1', 'v1.33.10+k3s1', 'sqlite')).not.toEqual([refused])
 })
 
 it('an upgrade to the etcd 3.7 of k3s v1.37 needs the etcd of v1.36.2 first', () => {

@@ -20,7 +20,7 @@ import { runningVersionOf } from './check-upgrade.ts'
  * For each minor version, the first k3s release whose etcd (3.5.26) repairs its stored member list. etcd 3.6
  * trusts that list, so skipping this release would bring back long-removed members and lose quorum.
  */
-const MEMBER_LIST_FIX_VERSIONS = ['v1.32.11+k3s3', LAST_K3S_WITH_ETCD_3_5] as const
+const MEMBER_LIST_FIX_VERSIONS = ['v1.32.11+k3s3', 'v1.33.7+k3s3'] as const
 const [OLDEST, LAST] = MEMBER_LIST_FIX_VERSIONS
 
 /** The first k3s with etcd 3.6.11 or later, which a rolling upgrade to the etcd 3.7 of k3s v1.37 needs. */
@@ -40,7 +40,7 @@ const requiredIntermediateVersion = (have: string, want: string): string | null 
       have,
       MEMBER_LIST_FIX_VERSIONS.find((one) => minorOf(one) === minorOf(have)) ?? OLDEST,
     ) >= 0
-  return hasFix || compareK3sVersions(want, LAST) <= 0 ? null : LAST
+  return hasFix || compareK3sVersions(want, LAST_K3S_WITH_ETCD_3_5) <= 0 ? null : LAST
 }
 
 /** Returns why a host can't go directly from one release to another, or null if it can. */
