@@ -61,6 +61,7 @@ export {
   haveSameInheritedOptions,
   appliesToRole,
   disabledComponentsOf,
+  packagedChartsOf,
   findOption,
   k3sOptionsFor,
   optionTable,

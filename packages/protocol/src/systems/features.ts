@@ -12,7 +12,6 @@ export const OLDEST_ADOPTABLE_K3S = 'v1.28.0+k3s1'
 const RELEASES = {
   october2023: ['1.28.3'],
   november2023: ['1.28.4'],
-  december2023: ['1.28.5'],
   january2024: ['1.28.6', '1.29.1'],
   april2024: ['1.28.9', '1.29.4'],
   june2024: ['1.28.11', '1.29.6', '1.30.2'],
@@ -20,7 +19,7 @@ const RELEASES = {
   august2024: ['1.28.13', '1.29.8', '1.30.4'],
   october2024: ['1.28.15', '1.29.10', '1.30.6', '1.31.2'],
   november2024: ['1.29.11', '1.30.7', '1.31.3'],
-  january2025: ['1.29.13', '1.30.9', '1.31.5', '1.32.1'],
+  december2024: ['1.29.12', '1.30.8', '1.31.4'],
   march2025: ['1.29.15', '1.30.11', '1.31.7', '1.32.3'],
   april2025: ['1.30.12', '1.31.8', '1.32.4'],
 } as const
@@ -42,32 +41,42 @@ const FEATURES = {
   K3S_DATA_DIR: RELEASES.august2024,
   // The field valuesSecrets of a HelmChart. An earlier release would install the chart without its values.
   'secret chart values': RELEASES.april2025,
+  'chart gateway-api-crd': ['1.37.0'],
   'kubelet drop-ins': ['1.32.0'],
   'kubelet-arg fail-cgroupv1': ['1.31.0'],
   'option image-service-endpoint': RELEASES.october2023,
-  'option disable-apiserver-lb': RELEASES.december2023,
-  'option default-runtime': RELEASES.december2023,
+  'option disable-apiserver-lb': RELEASES.november2023,
+  'option default-runtime': ['1.28.5'],
   'option embedded-registry': RELEASES.january2024,
   'option disable-default-registry-endpoint': RELEASES.january2024,
   'option supervisor-metrics': RELEASES.june2024,
   'option write-kubeconfig-group': RELEASES.june2024,
   'option etcd-s3-proxy': RELEASES.july2024,
   'option etcd-s3-config-secret': RELEASES.july2024,
-  'option node-internal-dns': RELEASES.october2024,
-  'option node-external-dns': RELEASES.october2024,
+  'option node-internal-dns': RELEASES.december2024,
+  'option node-external-dns': RELEASES.december2024,
   'option nonroot-devices': RELEASES.november2024,
-  'option apiserver-bind-address': RELEASES.january2025,
+  'option apiserver-bind-address': RELEASES.december2024,
+  'option apiserver-port': RELEASES.december2024,
+  'option supervisor-port': RELEASES.december2024,
+  'option etcd-s3-session-token': ['1.29.14', '1.30.10', '1.31.6', '1.32.2'],
   'option etcd-snapshot-reconcile-interval': RELEASES.march2025,
   'option secrets-encryption-provider': RELEASES.april2025,
+  'option etcd-s3-bucket-lookup-type': ['1.30.13', '1.31.9', '1.32.5', '1.33.1'],
+  'option etcd-s3-retention': ['1.31.12', '1.32.8', '1.33.4'],
+  'option helm-controller-arg': ['1.33.13+k3s2', '1.34.10', '1.35.7', '1.36.3'],
+  'option write-kubeconfig-name': ['1.37.0'],
+  'option etcd-snapshot-restrictions': ['1.34.13', '1.35.10', '1.36.6', '1.37.2'],
+  'option apiserver-lb-policy': ['1.35.12', '1.36.8', '1.37.4'],
 } as const
 
-export type K3sFeature = keyof typeof FEATURES | `${'option' | 'rotate'} ${string}`
+export type K3sFeature = keyof typeof FEATURES | `${'chart' | 'option' | 'rotate'} ${string}`
 
 /** Returns the release to upgrade to for a feature, or null if this release has it. */
 export const firstReleaseWith = (feature: K3sFeature, version: string): string | null => {
   const features: Readonly<Record<string, readonly string[] | undefined>> = FEATURES
   const first = features[feature]
-    ?.map((number) => `v${number}+k3s1`)
+    ?.map((number) => `v${number}${number.includes('+') ? '' : '+k3s1'}`)
     .find((tag) => parseK3sVersion(tag)[1] >= parseK3sVersion(version)[1])
   return first !== undefined && compareK3sVersions(version, first) < 0 ? first : null
 }

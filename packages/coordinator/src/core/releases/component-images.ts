@@ -1,6 +1,6 @@
 // Chooses the images of k3s's packaged components that a host pulls ahead of an upgrade.
-import { type ClusterSpec, parseK3sVersion, type PlannerInput } from '@drover/protocol'
-import { disabledComponentsOf, k3sOptionsFor } from '@drover/protocol/spec'
+import type { PlannerInput } from '@drover/protocol'
+import { disabledComponentsOf, k3sOptionsFor, packagedChartsOf } from '@drover/protocol/spec'
 import type { Member } from '../planner/cluster-state/members.ts'
 import { optionsOfHost } from '../planner/desired-state/host-status.ts'
 import { blockingTaintsOn } from '../planner/upgrade/takes-pods.ts'
@@ -19,21 +19,15 @@ const COMPONENTS: ReadonlyMap<string, string> = new Map([
 
 const TOLERATED_TAINT = /^(?:CriticalAddonsOnly|node-role\.kubernetes\.io\/control-plane)(?:=|$)/
 
-/** From v1.37 on, k3s installs the Gateway API's CRDs with a chart, also without Traefik. */
-const installsCharts = ({ k3s, addons }: ClusterSpec, disabled: readonly string[]): boolean => {
-  const [, minor] = parseK3sVersion(k3s.version)
-  const packaged = minor >= 37 ? ['traefik', 'gateway-api-crd'] : ['traefik']
-  return addons !== undefined || packaged.some((chart) => !disabled.includes(chart))
-}
-
 const canRun = (input: PlannerInput, member: Member, component: string): boolean => {
   const { spec } = input
   const disabled = disabledComponentsOf(spec).flatMap((item) => item.split(','))
   const hasHelm = k3sOptionsFor(spec, 'server')['disable-helm-controller'] !== true
   const hasTraefik = hasHelm && !disabled.includes('traefik')
+  const hasCharts = spec.addons !== undefined || packagedChartsOf(spec).length > 0
   const taints = blockingTaintsOn(input, member)
   if (component === 'pause') return optionsOfHost(input, member)['pause-image'] === undefined
-  if (component === 'helm') return taints.length === 0 && hasHelm && installsCharts(spec, disabled)
+  if (component === 'helm') return taints.length === 0 && hasHelm && hasCharts
   const isEnabled = component === 'traefik' ? hasTraefik : !disabled.includes(component)
   return isEnabled && taints.every((taint) => TOLERATED_TAINT.test(taint))
 }

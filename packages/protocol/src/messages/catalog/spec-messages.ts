@@ -69,6 +69,14 @@ export const SPEC_MESSAGES = {
     text: "the {what} {name} in {field} is new in Kubernetes {since}, and a k3s that lacks it doesn't start",
     fix: 'remove {name} there until the cluster runs {since}',
   },
+  'finding.option.k3s-lacks': {
+    text: '{field} has the option {name}, which this k3s release lacks and would skip',
+    fix: 'remove {name} there, or set k3s.version to {first} or later',
+  },
+  'finding.chart-without-helm': {
+    text: 'with disable-helm-controller, k3s keeps logging an error about its chart gateway-api-crd, which hides other errors',
+    fix: 'add gateway-api-crd to disable in serverOptions',
+  },
   'finding.option.k3s-removed': {
     text: "k3s {since} removed the option {name}, which {field} has: a server skips it, and an agent doesn't start with it{hint}",
     fix: 'remove {name} there',

@@ -140,3 +140,28 @@ it.each([
 it('a kind that is still served in an API version that lost others gets no warning', () => {
   expect(check(36, addon('networking.k8s.io/v1beta1', 'ServiceCIDR'))).toEqual([])
 })
+
+it.each([
+  ['nonroot-devices: true', 'v1.28.2+k3s1', 'v1.29.11+k3s1'],
+  ['node-internal-dns: [a.internal]', 'v1.31.3+k3s1', 'v1.31.4+k3s1'],
+  ['supervisor-port: 6443', 'v1.30.7+k3s1', 'v1.30.8+k3s1'],
+  ['etcd-s3-bucket-lookup-type: path', 'v1.33.0+k3s1', 'v1.33.1+k3s1'],
+  ['etcd-s3-retention: 5', 'v1.32.7+k3s1', 'v1.32.8+k3s1'],
+  ['helm-controller-arg: [threads=4]', 'v1.33.13+k3s1', 'v1.33.13+k3s2'],
+  ['write-kubeconfig-name: home', 'v1.36.8+k3s1', 'v1.37.0+k3s1'],
+])('%s is refused for %s, and accepted from %s on', (option, lacking, first) => {
+  const errorsFor = (version: string) =>
+    check(version, `serverOptions: { ${option} }`).filter((line) => line.startsWith('error'))
+  expect(errorsFor(lacking)).toEqual([expect.stringContaining(`set k3s.version to ${first} or later`)])
+  expect(errorsFor(first)).toEqual([])
+})
+
+it("from v1.37 on, a spec without the Helm controller is told to disable k3s's Gateway API chart", () => {
+  const withoutHelm = (disabled: string) =>
+    `serverOptions: { disable-helm-controller: true, disable: [${disabled}] }`
+  expect(check(36, withoutHelm('traefik'))).toEqual([])
+  expect(check(37, withoutHelm('traefik'))).toEqual([
+    expect.stringMatching(/^warning: .*add gateway-api-crd/),
+  ])
+  expect(check(37, withoutHelm('traefik, gateway-api-crd'))).toEqual([])
+})

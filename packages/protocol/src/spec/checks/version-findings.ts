@@ -7,6 +7,7 @@ import { parseK3sVersion } from '../../k3s/version.ts'
 import { createMessage } from '../../messages/format-message.ts'
 import type { Finding } from '../../planner/plan.ts'
 import type { ClusterSpec } from '../../resources/cluster-spec.ts'
+import { firstReleaseWith } from '../../systems/features.ts'
 import type { SpecPath } from '../errors/spec-error.ts'
 import { fieldAt } from '../manifests/manifest-objects.ts'
 import { summarizeApprovedManifest } from '../manifests/manifest-summary.ts'
@@ -27,7 +28,13 @@ import {
   parseSetting,
   settingsIn,
 } from '../options/option-names.ts'
-import { findOption, k3sOptionsFor, type OptionSection, optionSectionsOf } from '../options/options.ts'
+import {
+  findOption,
+  k3sOptionsFor,
+  type OptionSection,
+  optionSectionsOf,
+  packagedChartsOf,
+} from '../options/options.ts'
 
 type LocatedFinding = readonly [SpecPath, Finding]
 
@@ -159,15 +166,16 @@ const findingsInOption = (
 ): readonly LocatedFinding[] => {
   const name = optionNameOf(key)
   const path = [...section.path, key]
+  const field = section.path.join('.')
+  const first = firstReleaseWith(`option ${name}`, spec.k3s.version)
+  if (first !== null) {
+    const said = createMessage('finding.option.k3s-lacks', { name, field, first })
+    return [[path, { level: 'fatal', said, on: [] }]]
+  }
   const removed = REMOVED_K3S_OPTIONS.get(name)?.removed
   if (removed === undefined) return findingsInArguments(spec, section, key)
   if (removed > parseK3sVersion(spec.k3s.version)[1]) return []
-  const args = {
-    name,
-    field: section.path.join('.'),
-    since: minorName(removed),
-    hint: REPLACEMENTS[name] ?? '',
-  }
+  const args = { name, field, since: minorName(removed), hint: REPLACEMENTS[name] ?? '' }
   const level = section.role === 'agent' && spec.agents !== undefined ? 'fatal' : 'asks'
   return [[path, { level, said: createMessage('finding.option.k3s-removed', args), on: [] }]]
 }
@@ -202,18 +210,26 @@ const findingsInManifests = ({ addons = [], k3s }: ClusterSpec): readonly Locate
     })
   })
 
+const findingsInCharts = (spec: ClusterSpec): readonly LocatedFinding[] =>
+  k3sOptionsFor(spec, 'server')['disable-helm-controller'] === true &&
+  packagedChartsOf(spec).includes('gateway-api-crd')
+    ? [[['serverOptions'], { level: 'asks', said: createMessage('finding.chart-without-helm'), on: [] }]]
+    : []
+
 /** Limits the number of findings, so that the plan stays readable for any spec. */
 const MAX_FINDINGS = 50
 
 /**
  * Returns a finding, with its place in the spec, for each thing that the spec's k3s version doesn't support.
- * A finding is fatal only if the problem would stop k3s.
+ * A finding is fatal only if the problem would stop k3s, or k3s would skip an option that it doesn't have
+ * yet.
  */
 export const versionFindingsIn = (spec: ClusterSpec): readonly LocatedFinding[] =>
   [
     ...optionSectionsOf(spec).flatMap((section) =>
       Object.keys(section.options).flatMap((key) => findingsInOption(spec, section, key)),
     ),
+    ...findingsInCharts(spec),
     ...findingsInFiles(spec),
     ...findingsInManifests(spec),
   ]

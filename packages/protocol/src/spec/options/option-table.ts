@@ -32,8 +32,8 @@ const argsOf = (component: string) => ({ type: 'list', component }) as const
 
 /**
  * The `k3s server` and `k3s agent` options that a spec may use. Names, types and roles come from v1.37's
- * source, and are checked against the binary in `K3S_BIN` if set. v1.32.4 lacks only some of `etcd-s3-*`,
- * `helm-controller-arg` and `write-kubeconfig-name`.
+ * source, and are checked against the binary in `K3S_BIN` if set. systems/features.ts has those that earlier
+ * releases lack.
  */
 export const K3S_OPTIONS: K3sOptionTable = {
   'advertise-address': { ...server, ...text('203.0.113.11'), form: ADDRESS },

@@ -1,4 +1,5 @@
 import type { ConfigValue, K3sConfig } from '../../k3s/config.ts'
+import { firstReleaseWith } from '../../systems/features.ts'
 import type { ClusterSpec } from '../../resources/cluster-spec.ts'
 import type { Role } from '../../base/ids.ts'
 import type { K3sOption, K3sOptionTable } from './option.ts'
@@ -111,6 +112,14 @@ export const k3sOptionsFor = (spec: ClusterSpec, role: Role, hostName?: string):
 /** Returns the bundled k3s components that a cluster disables. */
 export const disabledComponentsOf = (spec: ClusterSpec): readonly string[] =>
   itemsOf(k3sOptionsFor(spec, 'server')['disable'])
+
+/** Returns the Helm charts that the spec's k3s brings, without those in `disable`. */
+export const packagedChartsOf = (spec: ClusterSpec): readonly string[] => {
+  const disabled = disabledComponentsOf(spec).flatMap((item) => item.split(','))
+  return ['traefik', 'gateway-api-crd'].filter(
+    (chart) => !disabled.includes(chart) && firstReleaseWith(`chart ${chart}`, spec.k3s.version) === null,
+  )
+}
 
 /** Server options that k3s agents fetch from a server, only at startup. */
 const INHERITED_OPTIONS = [

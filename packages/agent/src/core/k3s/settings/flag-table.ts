@@ -12,22 +12,23 @@ const FLAG_NAMES_BY_KIND: Readonly<Record<FlagKind, string>> = {
     etcd-s3-skip-ssl-verify etcd-snapshot-compress flannel-external-ip flannel-ipv6-masq kine-tls
     nonroot-devices prefer-bundled-bin protect-kernel-defaults rootless secrets-encryption selinux
     supervisor-metrics tls-san-security with-node-id`,
-  list: `airgap-extra-registry cluster-cidr cluster-dns disable etcd-arg helm-controller-arg kube-apiserver-arg
-    kube-cloud-controller-arg kube-cloud-controller-manager-arg kube-controller-arg
-    kube-controller-manager-arg kube-proxy-arg kube-scheduler-arg kubelet-arg node-external-dns
-    node-external-ip node-internal-dns node-ip node-label node-taint service-cidr tls-san`,
-  value: `advertise-address advertise-port agent-token agent-token-file apiserver-bind-address apiserver-port
-    bind-address cluster-domain cluster-reset-restore-path config container-runtime-endpoint data-dir
-    datastore-cafile datastore-certfile datastore-endpoint datastore-keyfile default-local-storage-path
-    default-runtime egress-selector-mode etcd-s3-access-key etcd-s3-bucket etcd-s3-bucket-lookup-type
-    etcd-s3-config-secret etcd-s3-endpoint etcd-s3-endpoint-ca etcd-s3-folder etcd-s3-proxy etcd-s3-region
-    etcd-s3-retention etcd-s3-secret-key etcd-s3-session-token etcd-s3-timeout etcd-snapshot-dir
-    etcd-snapshot-name etcd-snapshot-reconcile-interval etcd-snapshot-retention etcd-snapshot-schedule-cron
-    flannel-backend flannel-cni-conf flannel-conf flannel-iface helm-job-image https-listen-port
-    image-credential-provider-bin-dir image-credential-provider-config image-service-endpoint lb-server-port
-    log node-name pause-image private-registry resolv-conf secrets-encryption-provider server
-    service-node-port-range servicelb-namespace snapshotter supervisor-port system-default-registry token
-    token-file v vmodule vpn-auth vpn-auth-file write-kubeconfig write-kubeconfig-group write-kubeconfig-mode
+  list: `airgap-extra-registry cluster-cidr cluster-dns disable etcd-arg etcd-snapshot-restrictions
+    helm-controller-arg kube-apiserver-arg kube-cloud-controller-arg kube-cloud-controller-manager-arg
+    kube-controller-arg kube-controller-manager-arg kube-proxy-arg kube-scheduler-arg kubelet-arg
+    node-external-dns node-external-ip node-internal-dns node-ip node-label node-taint service-cidr tls-san`,
+  value: `advertise-address advertise-port agent-token agent-token-file apiserver-bind-address
+    apiserver-lb-policy apiserver-port bind-address cluster-domain cluster-reset-restore-path config
+    container-runtime-endpoint data-dir datastore-cafile datastore-certfile datastore-endpoint
+    datastore-keyfile default-local-storage-path default-runtime egress-selector-mode etcd-s3-access-key
+    etcd-s3-bucket etcd-s3-bucket-lookup-type etcd-s3-config-secret etcd-s3-endpoint etcd-s3-endpoint-ca
+    etcd-s3-folder etcd-s3-proxy etcd-s3-region etcd-s3-retention etcd-s3-secret-key etcd-s3-session-token
+    etcd-s3-timeout etcd-snapshot-dir etcd-snapshot-name etcd-snapshot-reconcile-interval
+    etcd-snapshot-retention etcd-snapshot-schedule-cron flannel-backend flannel-cni-conf flannel-conf
+    flannel-iface helm-job-image https-listen-port image-credential-provider-bin-dir
+    image-credential-provider-config image-service-endpoint lb-server-port log node-name pause-image
+    private-registry resolv-conf secrets-encryption-provider server service-node-port-range
+    servicelb-namespace snapshotter supervisor-port system-default-registry token token-file v vmodule
+    vpn-auth vpn-auth-file write-kubeconfig write-kubeconfig-group write-kubeconfig-mode
     write-kubeconfig-name`,
 }
 

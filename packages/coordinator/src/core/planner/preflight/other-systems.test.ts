@@ -90,11 +90,8 @@ describe('old releases', () => {
     expect(errorsOf(changed(at('v1.32.3'), at('v1.32.3')))).toEqual([])
   })
 
-  it('names the first release with an option or a rotation', () => {
+  it('names the first release with a rotation', () => {
     const old = at('v1.28.2')
-    expect(errorsOf(changed(old, { ...old, options: { 'nonroot-devices': true } }))).toEqual([
-      expect.stringContaining("doesn't support the option nonroot-devices; v1.29.11+k3s1 does"),
-    ])
     expect(checkRotation(changed(old, old), 'server-token').map(({ said }) => formatMessage(said))).toEqual([
       "k3s v1.28.2+k3s1 doesn't support drover rotate server-token; v1.28.3+k3s1 does",
     ])

@@ -7,7 +7,7 @@ import {
 } from '@drover/protocol'
 import { findSecretReferences } from '@drover/protocol/secrets'
 import { firstReleaseWith, type K3sFeature, kubeletArgOf, OLDEST_NEW_K3S } from '@drover/protocol/systems'
-import { existingK3sOn, membersToAdopt } from '../cluster-state/adoption-state.ts'
+import { membersToAdopt } from '../cluster-state/adoption-state.ts'
 import { remainingMembersOf } from '../cluster-state/members.ts'
 import { optionsOfHost } from '../desired-state/host-status.ts'
 import { finding } from '../finding.ts'
@@ -24,20 +24,9 @@ export const checkK3sFeature = (version: string, [feature, what]: FeatureUse): r
     : [finding('fatal', createMessage('finding.k3s-lacks', { version, what, first }))]
 }
 
-/**
- * Lists the features in the spec that the k3s release must support. Options that a host's k3s already has are
- * left out, because k3s ignores options that it doesn't know.
- */
+/** Lists the features in the spec that the k3s release must support. `checkVersionSupport` has its options. */
 const featuresInSpec = (input: PlannerInput): readonly FeatureUse[] => {
-  const members = remainingMembersOf(input)
-  const names = members.flatMap((member) =>
-    Object.keys(optionsOfHost(input, member)).filter(
-      (name) =>
-        existingK3sOn(member)?.flags[name] === undefined &&
-        member.own.config?.text.includes(`\n${name}:`) !== true,
-    ),
-  )
-  const hasCgroupArg = members.some(
+  const hasCgroupArg = remainingMembersOf(input).some(
     (member) => kubeletArgOf(optionsOfHost(input, member)['kubelet-arg'], 'fail-cgroupv1') !== undefined,
   )
   const dropIns = (input.spec.files ?? []).filter(({ path }) => path.includes('/kubelet.conf.d/'))
@@ -49,7 +38,6 @@ const featuresInSpec = (input: PlannerInput): readonly FeatureUse[] => {
       'secret chart values',
       `named secrets in the values of add-on ${name}`,
     ]),
-    ...[...new Set(names)].map((name): FeatureUse => [`option ${name}`, `the option ${name}`]),
     ...(hasCgroupArg ? [['kubelet-arg fail-cgroupv1', 'the kubelet argument fail-cgroupv1'] as const] : []),
     ...(input.spec.reserveMemory === true
       ? [['kubelet drop-ins', 'the kubelet drop-in of reserveMemory'] as const]

@@ -42,3 +42,14 @@ it('a removed gate that an adoption kept on a member refuses the upgrade, and na
     `fatal ${REMOVED} in kubelet-arg in /etc/rancher/k3s/config.yaml.d/60-adopted.yaml on one`,
   ])
 })
+
+it.each<[string, string, Omit<Change, 'spec'>]>([
+  ['a new cluster', 'fatal', {}],
+  ['a change that adds it', 'fatal', { approved: specOf('v1.33.3', {}) }],
+  ['a minor upgrade', 'asks', { approved: specOf('v1.32.5', { 'etcd-s3-retention': 5 }) }],
+  ['a recovery', 'asks', { isRestore: true }],
+])('an option that the release lacks in %s has the level %s', (_title, level, before) => {
+  expect(check({ ...before, spec: specOf('v1.33.3', { 'etcd-s3-retention': 5 }) })).toEqual([
+    `${level} options has the option etcd-s3-retention, which this k3s release lacks and would skip`,
+  ])
+})
