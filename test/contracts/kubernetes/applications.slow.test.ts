@@ -109,6 +109,34 @@ describe.runIf(hasKubernetes('applications'))('applications on a real API server
     })
   })
 
+  it("a CRD's objects are counted, except those of k3s's Traefik", async () => {
+    const name = 'middlewares.traefik.containo.us'
+    await cluster.change('POST', '/apis/apiextensions.k8s.io/v1/customresourcedefinitions', {
+      metadata: { name, annotations: { 'meta.helm.sh/release-name': 'traefik-crd' } },
+      spec: {
+        group: 'traefik.containo.us',
+        scope: 'Namespaced',
+        names: { plural: 'middlewares', kind: 'Middleware' },
+        versions: [
+          { name: 'v1alpha1', served: true, storage: true, schema: { openAPIV3Schema: { type: 'object' } } },
+        ],
+      },
+    })
+    const path = '/apis/traefik.containo.us/v1alpha1/namespaces/default/middlewares'
+    const { host } = cluster.hostOf('one')
+    await until('the CRD', async () => (await host.kube.get(ADMIN_IDENTITY, path))?.status === 200)
+    const own = { name: 'a-dashboard', labels: { 'app.kubernetes.io/instance': 'traefik-kube-system' } }
+    for (const metadata of [own, { name: 'auth' }])
+      await cluster.change('POST', path, {
+        apiVersion: 'traefik.containo.us/v1alpha1',
+        kind: 'Middleware',
+        metadata,
+      })
+    expect(await inspect('crd-use', { names: ['tlsstores.traefik.containo.us', name] })).toEqual({
+      crds: [{ name, release: 'traefik-crd', isKept: false, count: 1, first: 'default/auth' }],
+    })
+  })
+
   it("an Ingress's overdue certificate is reported without its key, and an unused one isn't", async () => {
     const { root } = cluster.hostOf('one')
     const issue = `openssl req -new -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout $0.key -subj /CN=a -addext subjectAltName=DNS:$0.example.org -out request.csr

@@ -125,6 +125,7 @@ const NONE = { count: 0, names: [] }
 /** The cluster runs no workloads, so most inspections find nothing. */
 const EMPTY_REPORTS: Readonly<Record<string, Json>> = {
   'claim-holders': { claims: [] },
+  'crd-use': { crds: [] },
   'deprecated-requests': { requests: [] },
   'helm-objects': { objects: [], omitted: 0, unread: [] },
   interruptions: { items: [], omitted: 0 },

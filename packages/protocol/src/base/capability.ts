@@ -19,6 +19,8 @@ export const Capability = {
   safeDefaults: 30,
   /** From level 31 (0.40.0), it backs up and binds the claims of a pod together, and watches their files. */
   backupSets: 31,
+  /** From level 31 (0.40.0), it reports who has installed a CRD, and its objects. */
+  crdUse: 31,
 } as const
 
 /** The capability level of this build's Drover agent. */

@@ -49,3 +49,25 @@ export const DEPRECATED_REQUESTS = {
       .max(MAX_API_USES),
   }),
 } as const
+
+/** Of each of these CRDs that exists, who has installed it, and its objects. */
+export const CRD_USE = {
+  params: z.strictObject({ names: z.array(z.string().regex(/^[a-z][a-z\d.-]{0,119}$/)).max(MAX_API_USES) }),
+  report: z.strictObject({
+    crds: z
+      .array(
+        z.strictObject({
+          name: NameSchema,
+          /** The Helm release that owns it, or empty. */
+          release: NameSchema,
+          /** True if Helm leaves it in place when its chart drops it. */
+          isKept: z.boolean(),
+          /** Leaves out the objects of k3s's own Traefik. */
+          count: z.int().min(0),
+          /** The first object as NAMESPACE/NAME, or empty. */
+          first: NameSchema,
+        }),
+      )
+      .max(MAX_API_USES),
+  }),
+} as const

@@ -1,7 +1,7 @@
 // An inspection is a read-only question that the coordinator asks a server about its cluster.
 import * as z from 'zod'
 import { RaftPositionSchema } from '../base/raft-position.ts'
-import { DEPRECATED_REQUESTS, HELM_OBJECTS } from './api-use.ts'
+import { CRD_USE, DEPRECATED_REQUESTS, HELM_OBJECTS } from './api-use.ts'
 import { DISPLACED_PODS } from './displaced-pods.ts'
 import { HOST_LOSS } from './host-loss.ts'
 import { RUNNING_JOBS } from './jobs.ts'
@@ -30,6 +30,7 @@ import {
 
 /** The params and the report of each topic. Released topics never change, and numbers are integers. */
 export const INSPECTIONS = {
+  'crd-use': CRD_USE,
   'deprecated-requests': DEPRECATED_REQUESTS,
   'helm-objects': HELM_OBJECTS,
   interruptions: INTERRUPTIONS,

@@ -41,6 +41,10 @@ const FEATURES = {
   K3S_DATA_DIR: RELEASES.august2024,
   // The field valuesSecrets of a HelmChart. An earlier release would install the chart without its values.
   'secret chart values': RELEASES.april2025,
+  'chart traefik-crd 34': ['1.32.2'],
+  'chart traefik-crd 37': ['1.32.10', '1.33.6', '1.34.2'],
+  'chart traefik-crd 38': ['1.32.11+k3s3', '1.33.7+k3s3', '1.34.3+k3s3', '1.35.0+k3s3'],
+  'chart traefik-crd 40': ['1.33.13', '1.34.9', '1.35.6', '1.36.2'],
   'chart gateway-api-crd': ['1.37.0'],
   'kubelet drop-ins': ['1.32.0'],
   'kubelet-arg fail-cgroupv1': ['1.31.0'],

@@ -115,7 +115,28 @@ ${metric}{group="networking.k8s.io",removed_release="1.37",resource="servicecidr
   })
 })
 
+it("a CRD is reported with its Helm release, and its objects that aren't from k3s's Traefik", async () => {
+  const annotations = { 'meta.helm.sh/release-name': 'envoy', 'helm.sh/resource-policy': 'keep' }
+  const versions = [
+    { name: 'v1alpha1', served: false },
+    { name: 'v1', served: true },
+  ]
+  const host = hostAnswering((url) => {
+    if (url.endsWith('/customresourcedefinitions/routes.example.org')) {
+      const spec = { group: 'example.org', names: { plural: 'routes' }, versions }
+      return JSON.stringify({ metadata: { name: 'routes.example.org', annotations }, spec })
+    }
+    const items = ['web', 'api'].map((name) => ({ metadata: { name, namespace: 'shop' } }))
+    const list = '/apis/example.org/v1/routes?labelSelector=app.kubernetes.io/instance!=traefik-kube-system'
+    return url.includes(list) ? JSON.stringify({ items }) : undefined
+  })
+  expect(await inspectCluster(host, 'crd-use', { names: ['routes.example.org'] })).toEqual({
+    crds: [{ name: 'routes.example.org', release: 'envoy', isKept: true, count: 2, first: 'shop/web' }],
+  })
+})
+
 it.each([
+  ['crd-use', { names: ['routes.example.org'] }],
   ['deprecated-requests', {}],
   ['helm-objects', { apis: [] }],
 ])("%s fails if the API doesn't answer, and isn't reported as empty", async (topic, params) => {

@@ -1,3 +1,4 @@
+import * as z from 'zod'
 import {
   type InspectionParams,
   type InspectionReport,
@@ -6,10 +7,12 @@ import {
   MAX_UNREAD_RELEASES,
 } from '@drover/protocol/inspections'
 import { deprecatedRequestsIn, objectsInManifest } from '../../core/kubernetes/api-use.ts'
+import { MetadataSchema } from '../../core/kubernetes/workload.ts'
 import type { HostReader } from '../../host/host.ts'
 import { ApiUnavailableError } from '../../host/kube.ts'
-import { createClusterApi } from '../../host/read/addons/cluster-api.ts'
+import { createClusterApi, labelQuery } from '../../host/read/addons/cluster-api.ts'
 import { listDeployedRevisions, readRevisionManifest } from '../../host/read/addons/helm.ts'
+import { listObjects, readObject } from '../../host/read/kube-objects.ts'
 
 const shorten = (name: string): string => name.replaceAll(/[^ -~]|["\\]/g, '?').slice(0, MAX_API_NAME_LENGTH)
 
@@ -66,4 +69,48 @@ export const inspectDeprecatedRequests = async (
     .slice(0, MAX_API_USES)
     .map((one) => ({ ...one, apiVersion: shorten(one.apiVersion), resource: shorten(one.resource) }))
   return { requests }
+}
+
+const ObjectSchema = z.lazy(() => z.object({ metadata: MetadataSchema }))
+const CrdSchema = z.lazy(() =>
+  z.object({
+    metadata: MetadataSchema,
+    spec: z.object({
+      group: z.string(),
+      names: z.object({ plural: z.string() }),
+      versions: z.array(z.object({ name: z.string(), served: z.boolean() })),
+    }),
+  }),
+)
+
+/** Traefik's chart creates its own objects again, such as the route to its dashboard. */
+const NOT_FROM_TRAEFIK = 'app.kubernetes.io/instance!=traefik-kube-system'
+
+export const inspectCrdUse = async (
+  host: HostReader,
+  { names }: InspectionParams<'crd-use'>,
+): Promise<InspectionReport<'crd-use'>> => {
+  const crds: InspectionReport<'crd-use'>['crds'] = []
+  for (const name of names) {
+    const crd = await readObject(
+      host,
+      `/apis/apiextensions.k8s.io/v1/customresourcedefinitions/${name}`,
+      CrdSchema,
+    )
+    const version = crd?.spec.versions.find(({ served }) => served)?.name
+    if (crd === null || version === undefined) continue
+    const { metadata, spec } = crd
+    const path =
+      `/apis/${spec.group}/${version}/${spec.names.plural}?${labelQuery(NOT_FROM_TRAEFIK)}` as const
+    const objects = await listObjects(host, path, ObjectSchema)
+    const first = objects[0]?.metadata
+    crds.push({
+      name,
+      release: shorten(metadata.annotations['meta.helm.sh/release-name'] ?? ''),
+      isKept: metadata.annotations['helm.sh/resource-policy'] === 'keep',
+      count: objects.length,
+      first: shorten([first?.namespace, first?.name].filter(Boolean).join('/')),
+    })
+  }
+  return { crds }
 }

@@ -20,7 +20,7 @@ import { inspectInterruptions } from './interruptions.ts'
 import { inspectRunningJobs } from './jobs.ts'
 import { inspectLateWorkloads, inspectNodeWorkloads } from './node-workloads.ts'
 import { inspectRestoredWorkloads } from './restored-workloads.ts'
-import { inspectDeprecatedRequests, inspectHelmObjects } from './api-use.ts'
+import { inspectCrdUse, inspectDeprecatedRequests, inspectHelmObjects } from './api-use.ts'
 import { inspectClaimHolders } from './claim-holders.ts'
 import { inspectClaimManifest, inspectClaimUsers } from './claim-users.ts'
 import { inspectUnreadyWorkloads } from './unready-workloads.ts'
@@ -44,6 +44,7 @@ const INSPECTORS: {
   interruptions: inspectInterruptions,
   'host-loss': inspectHostLoss,
   'running-jobs': inspectRunningJobs,
+  'crd-use': inspectCrdUse,
   'deprecated-requests': inspectDeprecatedRequests,
   'helm-objects': inspectHelmObjects,
   'displaced-pods': inspectDisplacedPods,

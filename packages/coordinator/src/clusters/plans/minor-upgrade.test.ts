@@ -36,6 +36,7 @@ describe('a cluster with three servers', () => {
       enableInspections(fixture.coordinator, id, (topic) => {
         asked.push(topic)
         if (topic === 'helm-objects') return RELEASES
+        if (topic === 'crd-use') return { crds: [] }
         return topic === 'deprecated-requests' ? requests[name] : new Error('not scripted')
       })
 
@@ -55,6 +56,30 @@ describe('a cluster with three servers', () => {
     expect(text).toContain("the API clients of home couldn't be checked: on node-4, the API is down")
     expect(text).not.toMatch(/endpoints|a\.k8s\.io/)
     expect(await fixture.approve(plan)).toMatchObject({ status: 201 })
+  })
+
+  it("an upgrade to v1.37 is refused while Gateway API's CRDs are the user's, or can't be read", async () => {
+    await fixture.approve(await fixture.forecast(LARGE_SPEC))
+    await fixture.until('done')
+    const name = 'tcproutes.gateway.networking.k8s.io'
+    let answer: Json | Error = { crds: [{ name, release: '', isKept: false, count: 1, first: 'shop/db' }] }
+    for (const { id } of fixture.site.hosts)
+      enableInspections(fixture.coordinator, id, (topic) =>
+        topic === 'crd-use' ? answer : new Error('not scripted'),
+      )
+    const warningsOf = async (more = ''): Promise<readonly string[]> => {
+      const plan = await fixture.forecast(`${atVersion(LARGE_SPEC, 'v1.37.2')}${more}`)
+      return (plan.json['findings'] as Finding[])
+        .filter(({ said }) => formatMessage(said).includes('Gateway API'))
+        .map(({ level, said }) => `${level} ${said.code}`)
+    }
+    expect(await warningsOf()).toEqual(['fatal finding.crds.taken'])
+    expect(await warningsOf('\nserverOptions: { disable: [gateway-api-crd] }\n')).toEqual([])
+    answer = new Error('the API is down')
+    expect(await warningsOf()).toEqual(['fatal finding.not-inspected'])
+    for (const host of fixture.coordinator.context.state.hosts.values())
+      Object.assign(host, { capability: 29 })
+    expect(await warningsOf()).toEqual(['asks finding.not-inspected'])
   })
 })
 

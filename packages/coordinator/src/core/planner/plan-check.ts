@@ -21,6 +21,11 @@ export type PlanCheck<T extends InspectionTopic> = {
   readonly what: string
   /** `all` is for what differs between servers, such as their metrics. */
   readonly servers: 'one' | 'all'
+  /**
+   * Set if the check prevents a loss. No answer then refuses the plan, or is a warning if the server's Drover
+   * agent is below this capability.
+   */
+  readonly requiredFrom?: number
   /** Returns null if the plan doesn't need the check. */
   readonly params: (intent: PlanIntent) => InspectionParams<T> | null
   /** Gets the reports of the servers that have answered, and isn't called if none has. */

@@ -92,6 +92,22 @@ export const UPGRADE_MESSAGES = {
     text: "add-on {addon} has {objects} in {apiVersion}, which Kubernetes {since} removed ({instead}), so k3s can't apply its manifest",
     fix: "change the manifest of {addon}; a newer API version's fields may differ",
   },
+  'finding.crds.old-traefik': {
+    text: 'k3s {version} has Traefik 3, and would delete the API group traefik.containo.us with its objects: {objects}',
+    fix: 'create them again with apiVersion traefik.io/v1alpha1, then delete the old ones; to list them, run kubectl get {crds} -A',
+  },
+  'finding.crds.deleted': {
+    text: 'the Traefik chart of k3s {version} lacks CRDs that are in use, so Helm would delete their objects: {objects}',
+    fix: 'choose a k3s release whose chart has these CRDs, or save and delete the objects; to save them, run kubectl get {crds} -A -o yaml',
+  },
+  'finding.crds.taken': {
+    text: 'k3s {version} would replace the Gateway API CRDs that you have installed with its own, which lack the experimental fields and the alpha versions. They are in use: {objects}',
+    fix: 'add gateway-api-crd to disable in serverOptions; or, to hand them over to k3s, run kubectl annotate crd {crds} meta.helm.sh/release-name=gateway-api-crd --overwrite',
+  },
+  'finding.crds.unused-taken': {
+    text: 'k3s {version} replaces the Gateway API CRDs that you have installed with its own; they have no objects',
+    fix: 'to keep yours, add gateway-api-crd to disable in serverOptions',
+  },
   'finding.removed-api.helm': {
     text: "Helm release {release} has {objects} in {apiVersion}, which Kubernetes {since} removed ({instead}), so Helm can't upgrade the release on that version",
     fix: "first upgrade it to a chart that doesn't use {apiVersion}; once that API is gone, repair the release with the Helm plugin mapkubeapis",

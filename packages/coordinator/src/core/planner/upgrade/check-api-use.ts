@@ -7,16 +7,15 @@ import { finding } from '../finding.ts'
 import type { PlanCheck, PlanIntent } from '../plan-check.ts'
 import { runningVersionOf } from './check-upgrade.ts'
 
-/**
- * Compares the spec with the versions that the servers run. The approved spec can't be used, because a
- * cancelled upgrade has already changed its version.
- */
-const isMinorUpgrade = ({ kind, spec, approved, view }: PlanIntent): boolean =>
-  kind === 'spec' &&
-  Object.entries(view.hosts).some(([id, host]) => {
-    const running = approved.resolved.roles[id as HostId] === 'server' ? runningVersionOf(host) : undefined
-    return running !== undefined && minorOf(running) < minorOf(spec.k3s.version)
-  })
+/** The approved spec can't tell what the servers run, because a cancelled upgrade has changed its version. */
+export const serverVersionsOf = ({ approved, view }: PlanIntent): readonly string[] =>
+  Object.entries(view.hosts).flatMap(([id, host]) =>
+    approved.resolved.roles[id as HostId] === 'server' ? (runningVersionOf(host) ?? []) : [],
+  )
+
+const isMinorUpgrade = (intent: PlanIntent): boolean =>
+  intent.kind === 'spec' &&
+  serverVersionsOf(intent).some((running) => minorOf(running) < minorOf(intent.spec.k3s.version))
 
 export const HELM_RELEASES_CHECK: PlanCheck<'helm-objects'> = {
   topic: 'helm-objects',
