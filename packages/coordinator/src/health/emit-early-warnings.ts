@@ -2,15 +2,15 @@ import type { Finding } from '@drover/protocol'
 import { isAdvice } from '@drover/protocol/summary'
 import { findCoordinatorFindings } from './findings/coordinator-findings.ts'
 import { commit } from '../fleet/commit.ts'
-import type { CommitDeps, Context } from '../fleet/context.ts'
+import type { CommitDeps, Context, QueryDeps } from '../fleet/context.ts'
 import { mapYielding } from '../system/map-yielding.ts'
-import { recordHostFreeSpace } from './record-free-space.ts'
+import { readDueSamples, recordHostFreeSpace } from './record-free-space.ts'
 import { inspectCluster } from './status/cluster.ts'
 import type { ClusterRow } from '../store/clusters.ts'
 import type { NewEvent } from '../store/events.ts'
 import { readSetting } from '../store/settings.ts'
 
-type Deps = CommitDeps & Pick<Context, 'keys' | 'dataDir' | 'wallTime' | 'withLock'>
+type Deps = CommitDeps & QueryDeps & Pick<Context, 'keys' | 'dataDir' | 'wallTime' | 'withLock'>
 
 /** Warnings about upcoming problems, keyed by cluster and message code. */
 type EarlyWarnings = ReadonlyMap<string, NewEvent>
@@ -53,6 +53,7 @@ export const emitEarlyWarnings = async (context: Deps, before: EarlyWarnings): P
     ...(await mapYielding(clusters, (cluster) => clusterWarnings(context, cluster))).flat(),
     ...(await coordinatorWarnings(context)),
   ])
+  await readDueSamples(context)
   await context.withLock(async () => {
     await recordHostFreeSpace(context)
     const emitted = (await readSetting(context.db, 'foretold')) ?? []

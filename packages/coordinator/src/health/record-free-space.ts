@@ -1,32 +1,40 @@
-import { DAY_MS, type HostId, type Time } from '@drover/protocol'
+import { DAY_MS, type HostId } from '@drover/protocol'
 import { commit } from '../fleet/commit.ts'
-import type { Context } from '../fleet/context.ts'
+import type { CommitDeps, QueryDeps } from '../fleet/context.ts'
+import { readUsage } from '../hosts/queries/read-usage.ts'
 import type { FreeSpaceSample } from '../store/setting-values.ts'
-import type { FleetState } from '../fleet/state/fleet-state.ts'
 import { freeSpaceSamplesOf } from './free-space-samples.ts'
-
-type Deps = Pick<Context, 'db' | 'state' | 'removals' | 'now' | 'publishEvent'>
 
 /** Eight daily samples are enough to see the trend. */
 const MAX_SAMPLES = 8
 
-/** Returns a new free-space sample for an online host, or null if the last one is less than a day old. */
-const nextSample = (state: FleetState, id: HostId, now: Time): FreeSpaceSample | null => {
-  const free = state.hosts.get(id)?.inventory.sections.state?.data.freeMb
-  const last = freeSpaceSamplesOf(state).get(id)?.at(-1)?.[0]
-  const isDue = last === undefined || now - last >= DAY_MS
-  return free === undefined || !isDue || state.live.get(id)?.online !== true ? null : [now, free]
+/** Returns a new sample for each online host whose last one is a day old. */
+export const readDueSamples = async (
+  context: QueryDeps,
+): Promise<readonly (readonly [HostId, FreeSpaceSample])[]> => {
+  const { state } = context
+  const now = context.now()
+  const due = [...state.hosts.values()].filter(({ id }) => {
+    const [last = -Infinity] = freeSpaceSamplesOf(state).get(id)?.at(-1) ?? []
+    return now - last >= DAY_MS && state.live.get(id)?.online === true
+  })
+  const usages = await readUsage(context, due)
+  return due.flatMap(({ id, inventory }, index) => {
+    const free = inventory.sections.state?.data.freeMb
+    const size = usages[index]?.diskMb ?? freeSpaceSamplesOf(state).get(id)?.at(-1)?.[2]
+    return free === undefined ? [] : [[id, size === undefined ? [now, free] : [now, free, size]] as const]
+  })
 }
 
-/** Stores one free disk space sample per day for each connected host. Call it while holding the lock. */
-export const recordHostFreeSpace = async (context: Deps): Promise<void> => {
-  const { hosts } = context.state
+/**
+ * Stores one free disk space sample per day for each connected host. Call it while holding the lock, and
+ * {@link readDueSamples} just before taking that, so that the hosts' answers are cached.
+ */
+export const recordHostFreeSpace = async (context: CommitDeps & QueryDeps): Promise<void> => {
   const freeSpace = freeSpaceSamplesOf(context.state)
-  const now = context.now()
-  const updates = [...hosts.keys()].flatMap((id) => {
-    const next = nextSample(context.state, id, now)
-    return next === null ? [] : [[id, [...(freeSpace.get(id) ?? []), next].slice(-MAX_SAMPLES)] as const]
-  })
+  const updates = (await readDueSamples(context)).map(
+    ([id, next]) => [id, [...(freeSpace.get(id) ?? []), next].slice(-MAX_SAMPLES)] as const,
+  )
   if (updates.length === 0) return
   await commit(context, {
     settings: [{ key: 'free-space', value: Object.fromEntries(new Map([...freeSpace, ...updates])) }],

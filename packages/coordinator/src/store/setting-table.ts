@@ -265,7 +265,10 @@ export const SETTINGS = {
   /** The early warnings for which an event has already been emitted. */
   foretold: defineSetting('keep', listOf(text)),
   /** Samples of free disk space, by host. One setting holds all samples, because they change only once a day. */
-  'free-space': defineSetting('keep', storedMapSchema(listOf<FreeSpaceSample>(z.tuple([number, number])))),
+  'free-space': defineSetting(
+    'keep',
+    storedMapSchema(listOf<FreeSpaceSample>(z.tuple([number, number, number.optional()]))),
+  ),
   'holder-urls': defineSetting('keep', listOf(text)),
   'join-token-pin': defineSetting('keep', text),
   /**

@@ -53,7 +53,7 @@ export type DrillRecord = {
 }
 
 /** A sample's time in milliseconds, and the free space on k3s's data disk in MB. */
-export type FreeSpaceSample = readonly [at: Time, freeMb: number]
+export type FreeSpaceSample = readonly [at: Time, freeMb: number, sizeMb?: number | undefined]
 
 /**
  * The record of a personal kubeconfig. It exists from the request until the kubeconfig has expired and its

@@ -30,6 +30,7 @@ export { filesNamedBy } from '../files/index.ts'
 export { addonFindingsIn, isLonghornBefore } from './checks/addon-findings.ts'
 export { NEVER_OPEN } from './checks/firewall.ts'
 export { checkEvenCount, checkPoolIsFree } from './checks/spec-findings.ts'
+export { parseFileData } from './checks/file-data.ts'
 export { findingsInSettings, versionFindingsIn } from './checks/version-findings.ts'
 export {
   addressesIn,

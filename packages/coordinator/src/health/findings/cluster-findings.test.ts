@@ -27,6 +27,7 @@ type Scenario = {
   readonly version?: string
   /** The k3s agent's free disk space on each of the last days, in MB. */
   readonly free?: readonly number[]
+  readonly sizeMb?: number
   /** The state of k3s that both hosts report while connected. */
   readonly k3s?: 'stopped' | 'active'
 }
@@ -39,12 +40,12 @@ const certificates = (left: number, authority: number): HostCertificates => ({
 
 const stateWith = (
   cluster: ClusterRow,
-  { taken = [1], left = {}, authority = 3600, run, free = [], k3s }: Scenario,
+  { taken = [1], left = {}, authority = 3600, run, free = [], sizeMb, k3s }: Scenario,
 ): FleetState => {
   const state = emptyFleetState()
   freeSpaceSamplesOf(state).set(
     TWO,
-    free.map((mb, index) => [NOON - (free.length - 1 - index) * DAY, mb]),
+    free.map((mb, index) => [NOON - (free.length - 1 - index) * DAY, mb, sizeMb]),
   )
   state.clusters.set('home', cluster)
   if (run !== undefined) state.runs.set('home', run as RunRow)
@@ -87,6 +88,7 @@ const findingsFor = (scenario: Scenario): readonly (readonly [string, object])[]
       network: { followAddresses: true },
       options: {},
       serverOptions: {},
+      agentOptions: {},
       ...scenario.spec,
       k3s: { version: scenario.version ?? 'v1.36.2+k3s1' },
     },
@@ -154,6 +156,15 @@ it('a filling disk is reported with its host and the date on which it will be fu
     ],
   ])
   expect(findingsFor({ free: [50_000, 49_000, 48_000, 47_000] })).toEqual([])
+})
+
+it("a large disk is reported for the date on which it reaches the kubelet's threshold", () => {
+  const disk = { free: [56_000, 55_000, 54_000, 53_000], sizeMb: 1_000_000 }
+  expect(findingsFor(disk)).toEqual([
+    ['asks finding.disk-fills', expect.objectContaining({ date: '2026-11-24' })],
+  ])
+  const options = { 'kubelet-arg': ['eviction-hard=nodefs.available<1%'] }
+  expect(findingsFor({ ...disk, spec: { options } })).toEqual([])
 })
 
 describe('snapshots', () => {

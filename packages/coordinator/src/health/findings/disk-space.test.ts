@@ -14,5 +14,5 @@ it.each([
   ['is known for too short', days(900, 100, 50), null],
   ['is not known', [], null],
 ])('predictDiskFullAt returns the expected date, or null, for a disk that %s', (_what, known, wanted) =>
-  expect(predictDiskFullAt(known)).toBe(wanted === null ? null : wanted * DAY),
+  expect(predictDiskFullAt(known, 0)).toBe(wanted === null ? null : wanted * DAY),
 )

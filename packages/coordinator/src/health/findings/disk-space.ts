@@ -11,7 +11,9 @@ import {
 } from '@drover/protocol'
 import { formatUtcDate } from '@drover/protocol/summary'
 import { finding } from '../../core/planner/finding.ts'
+import { evictionThresholdMbOf } from '../../core/planner/kubelet/disk-threshold.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
+import type { HostRow } from '../../store/hosts.ts'
 import type { FreeSpaceSample } from '../../store/setting-values.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { memberHostsOf } from '../../fleet/state/queries.ts'
@@ -52,10 +54,10 @@ const medianOf = (values: readonly number[]): number =>
   values.toSorted((a, b) => a - b)[Math.floor(values.length / 2)] ?? 0
 
 /**
- * Predicts when a disk will be full from its median daily change, so that a single large image doesn't count
- * as a trend. Returns null if it isn't filling up or there are too few samples.
+ * Predicts when a disk will have only `minFreeMb` left, from its median daily change, so that a single large
+ * image doesn't count as a trend. Returns null if it isn't filling up or there are too few samples.
  */
-export const predictDiskFullAt = (samples: readonly FreeSpaceSample[]): Time | null => {
+export const predictDiskFullAt = (samples: readonly FreeSpaceSample[], minFreeMb: number): Time | null => {
   const last = samples.at(-1)
   if (last === undefined || samples.length < MIN_SAMPLES) return null
   const perMs = samples.slice(1).map(([at, free], index) => {
@@ -63,19 +65,31 @@ export const predictDiskFullAt = (samples: readonly FreeSpaceSample[]): Time | n
     return (free - was) / Math.max(1, at - before)
   })
   const change = medianOf(perMs)
-  return change >= 0 ? null : Math.round(last[0] + last[1] / -change)
+  return change >= 0 ? null : Math.round(last[0] + (last[1] - minFreeMb) / -change)
 }
 
-/** Reports each host of a cluster whose disk will be full within 30 days of `now` (ms). */
-export const findFillingDisks = (
-  state: FleetState,
-  { resolved: { roles } }: ClusterRow,
-  now: Time,
-): readonly Finding[] =>
+const predictEvictionAt = (
+  samples: readonly FreeSpaceSample[],
+  { id, name, facts }: HostRow,
+  { spec, resolved }: ClusterRow,
+): Time | null => {
+  if (predictDiskFullAt(samples, 0) === null) return null
+  const sizeMb = samples.at(-1)?.[2] ?? 0
+  const keptArgs = facts?.value.facts.config?.kept?.['kubelet-arg']
+  const role = resolved.roles[id] ?? 'agent'
+  return predictDiskFullAt(samples, evictionThresholdMbOf(spec, { name, role, sizeMb, keptArgs }))
+}
+
+/**
+ * Reports each host of a cluster whose kubelet will evict pods for lack of disk space within 30 days of `now`
+ * (ms).
+ */
+export const findFillingDisks = (state: FleetState, cluster: ClusterRow, now: Time): readonly Finding[] =>
   freeSpaceSamplesOf(state).size === 0
     ? []
-    : memberHostsOf(state, roles).flatMap(({ id, name, inventory }) => {
-        const at = predictDiskFullAt(freeSpaceSamplesOf(state).get(id) ?? [])
+    : memberHostsOf(state, cluster.resolved.roles).flatMap((host) => {
+        const { id, name, inventory } = host
+        const at = predictEvictionAt(freeSpaceSamplesOf(state).get(id) ?? [], host, cluster)
         const { data } = inventory.sections.state ?? {}
         if (at === null || at > now + NOTICE_MS || data === undefined) return []
         const args = {

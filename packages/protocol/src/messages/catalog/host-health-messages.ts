@@ -9,12 +9,12 @@ export const HOST_HEALTH_MESSAGES = {
     fix: 'read the log: drover logs {host}',
   },
   'finding.disk-fills': {
-    text: 'the disk with {path} on {host} has {free} MB left and will be full on {date} at the current rate',
+    text: "the disk with {path} on {host} has {free} MB left, and at the current rate reaches the kubelet's eviction threshold on {date}",
     fix: 'run sudo k3s crictl rmi --prune on {host}, which removes images that nothing uses; if that is not enough, make the disk larger',
     condition: { type: 'DiskAvailable' },
   },
   'finding.disk-fills-old': {
-    text: 'the disk with {path} on {host} has {free} MB left and will be full on {date} at the current rate; {size} MB of it are {what}, which {command} deletes',
+    text: "the disk with {path} on {host} has {free} MB left, and at the current rate reaches the kubelet's eviction threshold on {date}; {size} MB of it are {what}, which {command} deletes",
     fix: 'if you no longer need them, run this command on {host}; to remove unused images, run sudo k3s crictl rmi --prune',
     condition: { type: 'DiskAvailable' },
   },

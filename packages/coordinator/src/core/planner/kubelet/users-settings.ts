@@ -16,7 +16,7 @@ const ARGUMENTS: readonly (readonly [string, KubeletSetting, RegExp])[] = [
 ]
 
 /** k3s copies the files that `config=` and `config-dir=` name into its drop-ins. */
-const isReadByKubelet = (path: string, args: unknown): boolean => {
+export const isReadByKubelet = (path: string, args: unknown): boolean => {
   const folder = kubeletArgOf(args, 'config-dir')
   return (
     isUsersKubeletDropIn(path) ||
