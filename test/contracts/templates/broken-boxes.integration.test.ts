@@ -1,3 +1,4 @@
+import type { TemplateResponse } from '@drover/protocol/templates'
 import { expect, it } from 'vitest'
 import type { ManyClusters } from '../../kit/coordinator/many-clusters.ts'
 import {
@@ -95,4 +96,23 @@ it("a workload that was broken before doesn't excuse another that the change bre
   const { code, out, err } = await applyTemplate(fleet, withPods(50), '--wait')
   expect([code, out + err]).toEqual([1, expect.stringContaining('shop/till')])
   expect(await revisionsOf(fleet)).toEqual([2, 1])
+})
+
+it('a setting after which its canary went silent reaches no other box until that is back', LONG, async () => {
+  const fleet = await createShops(3, { text: WATCHED })
+  await applyTemplate(fleet, withPods(50))
+  while (!(await revisionsOf(fleet)).includes(2)) await fleet.step(1_000)
+  await fleet.disconnect('edge-1')
+  await settle(fleet)
+  await applyTemplate(fleet, withPods(50, 'drills: false\n'))
+  await settle(fleet)
+  expect(await revisionsOf(fleet)).toEqual([2, 1, 1])
+  const { out } = await must(fleet, 'describe', 'template', 'shops', '-o', 'json')
+  const { conditions } = JSON.parse(out) as TemplateResponse
+  expect(conditions).toContainEqual(expect.objectContaining({ type: 'ClustersCurrent', status: 'False' }))
+  expect(JSON.stringify(conditions)).toContain('on edge-1: no contact since then')
+  await fleet.connect('edge-1')
+  await settle(fleet)
+  await settle(fleet)
+  expect(await revisionsOf(fleet)).toEqual([3, 3, 3])
 })

@@ -12,7 +12,7 @@ import { isRebootExpected } from '../../fleet/state/activity.ts'
 type Deps = Pick<Context, 'state' | 'now' | 'startedAt'>
 
 /** A box isn't silent while Drover is rebooting it, or while it may be finding a restarted coordinator. */
-const silenceOf = (context: Deps, cluster: ClusterRow): Silence | null => {
+export const silenceOf = (context: Deps, cluster: ClusterRow): Silence | null => {
   const { state, now, startedAt } = context
   const since = silentSinceOf(state, cluster)
   if (since === null || now() - since < UNREACHABLE_AFTER_MS) return null

@@ -5,6 +5,7 @@ import { templateDraftOf } from '../../clusters/templates.ts'
 import { isFalse } from '../../core/health/verdict.ts'
 import { baselineOf, isApplicationFault, isUndecidedWorkload } from '../../core/rollouts/health-gate.ts'
 import type { Rollout } from '../../core/rollouts/rollout.ts'
+import { SUSPECT_WITHIN_MS } from '../../core/rollouts/silence.ts'
 import { SETTLING_MS } from '../../core/run/absence.ts'
 import {
   type AppliedChange,
@@ -18,11 +19,13 @@ import {
 import { type ClusterTarget, findRevision, type TargetOfCluster } from '../../core/templates/target.ts'
 import { commit } from '../../fleet/commit.ts'
 import type { Context } from '../../fleet/context.ts'
-import { connectedSinceOf } from '../../fleet/state/absences.ts'
+import { connectedSinceOf, silentSinceOf } from '../../fleet/state/absences.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { type ClusterHealth, currentHealth } from '../../health/cluster-health.ts'
 import { settledHealthOf } from '../../health/conditions/condition-memory.ts'
+import type { ClusterRow } from '../../store/clusters.ts'
 import { conditionFaultsOf, unwatchedBaselineOf } from '../rollouts/observe-health.ts'
+import { silenceOf } from '../rollouts/observe-silences.ts'
 import { targetFailuresOf } from '../rollouts/specs/target-failures.ts'
 import { settingsOf } from './revision-settings.ts'
 
@@ -40,6 +43,13 @@ const changesOf = (state: FleetState, cluster: string): readonly AppliedChange[]
   )
 }
 
+const silenceAfterChangeOf = (context: Context, row: ClusterRow): Witness['silence'] => {
+  const since = silentSinceOf(context.state, row)
+  const run = context.state.specRuns.get(row.name)
+  if (since === null || run === undefined || since - (run.endedAt ?? since) >= SUSPECT_WITHIN_MS) return null
+  return silenceOf(context, row) === null ? 'brief' : 'lasting'
+}
+
 /** A box that is off or still booting is judged by its health from when it had last settled. */
 const witnessOf = (context: Context, current: ClusterHealth): Witness => {
   const { state, now } = context
@@ -55,6 +65,7 @@ const witnessOf = (context: Context, current: ClusterHealth): Witness => {
       ...(hasSettled ? baselineOf(broken) : (settledHealthOf(state).get(row.uid) ?? [])),
     ],
     undecided: baselineOf(present.filter(isUndecidedWorkload)),
+    silence: silenceAfterChangeOf(context, row),
   }
 }
 
@@ -62,7 +73,9 @@ export const readHeldSettings = async (context: Context, name: string): Promise<
   const boxes = [...context.state.clusters.values()]
     .filter(({ resolved: { template } }) => template?.name === name && template.isEdited !== true)
     .map((row) => row.name)
-  return findHeldSettings((await currentHealth(context, boxes)).map((current) => witnessOf(context, current)))
+  const witnesses = (await currentHealth(context, boxes)).map((current) => witnessOf(context, current))
+  const proven = context.state.templates.get(name)?.proven
+  return findHeldSettings(witnesses, proven ? settingsOf(proven) : {})
 }
 
 /** `why` is null while it is too early to tell. */

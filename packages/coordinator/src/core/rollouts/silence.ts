@@ -13,7 +13,7 @@ export type Silence = { readonly since: Time; readonly allowanceMs: Ms }
 export type Silences = ReadonlyMap<string, Silence>
 
 /** A box that was still in contact this long after its change wasn't cut off by it. */
-const SUSPECT_WITHIN_MS = 3_600_000
+export const SUSPECT_WITHIN_MS = 3_600_000
 const TOLERATED_SHARE = 0.1
 /** A postponed box isn't held by this few that passed their waves before it, and then closed. */
 const MAX_EARLIER_SUSPECTS = 2

@@ -1,5 +1,5 @@
 // Each box records which change gave it each setting, and how healthy it was before. A setting that has broken
-// boxes, however long afterwards, then reaches no further one.
+// boxes, however long afterwards, or after which they went silent, then reaches no further one.
 import { brokenPartOf } from '../rollouts/health-gate.ts'
 
 /** A digest of each setting of a revision, by its path. */
@@ -49,6 +49,8 @@ export type Witness = {
   readonly changes: readonly AppliedChange[]
   readonly faults: readonly string[]
   readonly undecided: readonly string[]
+  /** Set if it has been out of contact since its last change. It may still be reconnecting from a `brief` gap. */
+  readonly silence: 'brief' | 'lasting' | null
 }
 
 /** Returns the faults that began after this change, and before the next one. */
@@ -69,27 +71,59 @@ export type HeldSetting = {
   readonly broken: readonly { readonly cluster: string; readonly revision: number; readonly part: string }[]
 }
 
-export const findHeldSettings = (witnesses: readonly Witness[]): readonly HeldSetting[] => {
-  const uses = witnesses.flatMap((witness) =>
-    witness.changes
-      .filter(({ baseline }) => baseline !== null)
-      .flatMap((change) => {
-        const [part] = faultsAfter(witness, change, witness.faults)
-        const fault =
-          part === undefined ? [] : [{ cluster: witness.cluster, revision: change.revision, part }]
-        const isSuspect = part !== undefined || faultsAfter(witness, change, witness.undecided).length > 0
-        return Object.entries(change.settings).map(([path, digest]) => ({ path, digest, fault, isSuspect }))
+/** A box that has a setting from a change, and what has followed that change. */
+type Use = Omit<HeldSetting['broken'][number], 'part'> & {
+  readonly path: string
+  readonly digest: string
+  readonly part: string | undefined
+  readonly isSuspect: boolean
+  readonly silence: Witness['silence']
+}
+
+const usesOf = (witness: Witness): readonly Use[] =>
+  witness.changes
+    .filter(({ baseline }) => baseline !== null)
+    .flatMap((change) => {
+      const [part] = faultsAfter(witness, change, witness.faults)
+      const isSuspect = part !== undefined || faultsAfter(witness, change, witness.undecided).length > 0
+      const silence = change === witness.changes.at(-1) ? witness.silence : null
+      const use = { cluster: witness.cluster, revision: change.revision, part, isSuspect, silence }
+      return Object.entries(change.settings).map(([path, digest]) => ({ ...use, path, digest }))
+    })
+
+/**
+ * A silent box may only be switched off. As in a rollout, one is tolerated once another box has the setting,
+ * and two once the setting is proven.
+ */
+const toleratedSilencesOf = (uses: number, isProven: boolean): number =>
+  Math.max(uses * MIN_BROKEN_SHARE, isProven ? 2 : Math.min(1, uses - 1))
+
+/** Returns the boxes that hold a setting back, or null if it may go on. */
+const judgeSetting = (uses: readonly Use[], isProven: boolean): HeldSetting['broken'] | null => {
+  const limit = uses.length * MIN_BROKEN_SHARE
+  const tolerated = toleratedSilencesOf(uses.length, isProven)
+  const broken = uses.flatMap(({ cluster, revision, part }) =>
+    part === undefined ? [] : { cluster, revision, part },
+  )
+  if (broken.length >= limit) return broken
+  const silent = uses.filter(({ silence }) => silence === 'lasting')
+  if (silent.length > tolerated)
+    return silent.map(({ cluster, revision }) => ({ cluster, revision, part: 'no contact since then' }))
+  const isUndecided =
+    uses.filter(({ isSuspect }) => isSuspect).length >= limit ||
+    uses.filter(({ silence }) => silence !== null).length > tolerated
+  return isUndecided ? [] : null
+}
+
+/** `proven` has the settings of the template's proven revision. */
+export const findHeldSettings = (witnesses: readonly Witness[], proven: Settings): readonly HeldSetting[] =>
+  [...Map.groupBy(witnesses.flatMap(usesOf), ({ path, digest }) => `${digest} ${path}`).values()].flatMap(
+    (same) =>
+      same.slice(0, 1).flatMap(({ path, digest }) => {
+        const broken = judgeSetting(same, (proven[path] ?? '') === digest)
+        return broken === null ? [] : { path, digest, broken }
       }),
   )
-  return [...Map.groupBy(uses, ({ path, digest }) => `${digest} ${path}`).values()].flatMap((same) => {
-    const limit = same.length * MIN_BROKEN_SHARE
-    const suspects = same.filter(({ isSuspect }) => isSuspect)
-    const broken = same.flatMap(({ fault }) => fault)
-    return suspects
-      .slice(0, suspects.length < limit ? 0 : 1)
-      .map(({ path, digest }) => ({ path, digest, broken: broken.length < limit ? [] : broken }))
-  })
-}
 
 /** Returns the held settings that a revision would newly give a box. `changes` is null for a new box. */
 export const heldSettingsFor = (
