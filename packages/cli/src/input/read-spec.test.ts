@@ -21,6 +21,14 @@ describe('readSpec', () => {
     expect((await readSpec(createFakeIo(), file)).cluster).toBe('home')
   })
 
+  it('readSpec refuses nested brackets before any command parses them', async () => {
+    writeFileSync(file, `cluster: home\nk3s: ${'['.repeat(100_000)}${']'.repeat(100_000)}\n`)
+    await expect(readSpec(createFakeIo(), file)).rejects.toMatchObject({
+      exitCode: 1,
+      message: 'the spec has more than 4000 lines and values',
+    })
+  })
+
   it("readSpec refuses a file with a byte that isn't UTF-8 as a usage error, and names it", async () => {
     writeFileSync(file, Buffer.concat([Buffer.from('cluster: home # Zürich'), Buffer.of(0x92)]))
     await expect(readSpec(createFakeIo(), file)).rejects.toMatchObject({

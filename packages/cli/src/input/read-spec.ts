@@ -1,6 +1,7 @@
 import { statSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { ClusterNameSchema, normalizePastedYaml } from '@drover/protocol'
+import { sizeLimitError } from '@drover/protocol/spec'
 import { isMap, isScalar, parseDocument } from 'yaml'
 import { CliError } from '../cli-error.ts'
 import type { Io } from '../io.ts'
@@ -34,6 +35,9 @@ export const readSpec = async (io: Io, file: string): Promise<SpecFile> => {
   if (text.trim() === '') throw new CliError(2, `${file === '-' ? 'standard input' : file} is empty`)
   if (text.length > MAX_SPEC_CHARS)
     throw new CliError(2, 'standard input is too long: a spec can have 256 KiB at most')
+  // The commands look into the text themselves, and parsing one that is over the limits can take 400 MB.
+  const reason = sizeLimitError(text) ?? sizeLimitError(normalizePastedYaml(text))
+  if (reason !== null) throw new CliError(1, reason)
   const folder = file === '-' ? '.' : dirname(file)
   return {
     text,

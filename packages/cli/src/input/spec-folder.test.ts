@@ -96,3 +96,18 @@ it('a link to another folder is named as ignored', async () => {
     'Ignored, because it is a link to another folder: west',
   )
 })
+
+it('a file that is too costly to parse is a spec only if it has the keys of one', async () => {
+  const brackets = `${'['.repeat(50_000)}${']'.repeat(50_000)}`
+  const files = {
+    'a.yaml': `cluster: ${brackets}`,
+    'b.json': `{"k3s":${brackets}}`,
+    'c.yaml': `c: [${brackets}`,
+  }
+  const { text } = await run('validate', folderWith(files))
+  expect(text.split('\n').filter((line) => /^Ignored|: error/.test(line))).toEqual([
+    'a.yaml: error: the spec has more than 4000 lines and values',
+    'b.json: error: the spec has more than 4000 lines and values',
+    "Ignored, because they aren't specs: c.yaml",
+  ])
+})

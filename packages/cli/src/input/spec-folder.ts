@@ -1,6 +1,7 @@
 import { type Dirent, readdirSync, realpathSync, statSync } from 'node:fs'
 import { dirname, join, parse, resolve } from 'node:path'
-import { compareNames, normalizePastedYaml, tryOr, tryParseJson } from '@drover/protocol'
+import { compareNames, isObject, normalizePastedYaml, tryOr, tryParseJson } from '@drover/protocol'
+import { sizeLimitError } from '@drover/protocol/spec'
 import { isMap, parseDocument } from 'yaml'
 import { CliError } from '../cli-error.ts'
 import { filesNamedIn } from './read-manifests.ts'
@@ -71,17 +72,26 @@ const isBrokenJsonSpec = (text: string): boolean => /"cluster"\s*:/.test(text) &
 
 type Kind = 'spec' | 'manifest' | 'other'
 
+/** Returns a file's outermost keys. One that is too costly to parse is only searched for them. */
+const outlineOf = (text: string): { readonly keys: readonly string[]; readonly isBroken: boolean } => {
+  if (sizeLimitError(text) !== null) {
+    const json = tryParseJson(text)
+    return { keys: isObject(json) ? Object.keys(json) : (text.match(/^\w+(?= *:)/gm) ?? []), isBroken: false }
+  }
+  const { contents, errors } = parseDocument(text, { uniqueKeys: false, logLevel: 'silent' })
+  return {
+    keys: isMap(contents) ? contents.items.map(({ key }) => String(key)) : [],
+    isBroken: errors.length > 0,
+  }
+}
+
 /** A YAML file that is empty or doesn't parse counts as a spec, so that its error is reported. */
 const kindOfText = (path: string, text: string): Kind => {
-  const { contents, errors } = parseDocument(normalizePastedYaml(text), {
-    uniqueKeys: false,
-    logLevel: 'silent',
-  })
-  const keys = isMap(contents) ? contents.items.map(({ key }) => String(key).toLowerCase()) : []
-  if (['cluster', 'k3s', 'servers'].some((key) => keys.includes(key))) return 'spec'
+  const { keys, isBroken } = outlineOf(normalizePastedYaml(text))
+  if (keys.some((key) => /^(?:cluster|k3s|servers)$/i.test(key))) return 'spec'
   if (/\.json$/i.test(path)) return isBrokenJsonSpec(text) ? 'spec' : 'manifest'
   if (isManifest(text)) return 'manifest'
-  return errors.length > 0 || text.trim() === '' || /^cluster\b/m.test(text) ? 'spec' : 'other'
+  return isBroken || text.trim() === '' || /^cluster\b/m.test(text) ? 'spec' : 'other'
 }
 
 /** A file that can't be read counts as a spec too. */
@@ -99,7 +109,7 @@ export const findSpecs = (folder: string): SpecFolder => {
   })
   const named = new Set(
     files.flatMap(({ path, real, text, kind }) =>
-      filesNamedIn(kind === 'spec' ? (text ?? '') : '')
+      filesNamedIn(kind === 'spec' && text !== null && sizeLimitError(text) === null ? text : '')
         .map(({ name }) => realPathOf(resolve(dirname(path), name)))
         .filter((other) => other !== real),
     ),

@@ -31,6 +31,7 @@ export { addonFindingsIn, isLonghornBefore } from './checks/addon-findings.ts'
 export { NEVER_OPEN } from './checks/firewall.ts'
 export { checkEvenCount, checkPoolIsFree } from './checks/spec-findings.ts'
 export { parseFileData } from './checks/file-data.ts'
+export { sizeLimitError } from './parse/read-yaml.ts'
 export { findingsInSettings, versionFindingsIn } from './checks/version-findings.ts'
 export {
   addressesIn,

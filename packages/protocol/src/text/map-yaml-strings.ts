@@ -1,4 +1,4 @@
-import { isCollection, isMap, isPair, isScalar, parseDocument, type Range, visit } from 'yaml'
+import { isCollection, isMap, isPair, isScalar, Lexer, parseDocument, type Range, visit } from 'yaml'
 
 /** Where a string is in its YAML document. `isPlain` means that it has no quotes. */
 export type StringPlace = { readonly keys: readonly string[]; readonly isPlain: boolean }
@@ -52,8 +52,22 @@ const replaceString = (
   return nested ?? mapper.replace(text, { keys, isPlain })
 }
 
+const MAX_BRACKET_DEPTH = 100
+
+/** The parser needs about a kilobyte for each bracket that is open, or that closes nothing. */
+const hasDeepBrackets = (text: string): boolean => {
+  let depth = 0
+  for (const token of new Lexer().lex(text)) {
+    if (token === '[' || token === '{') depth += 1
+    if (token === ']' || token === '}') depth -= 1
+    if (Math.abs(depth) > MAX_BRACKET_DEPTH) return true
+  }
+  return false
+}
+
 /** Returns null unless the text is one map or list. */
 const editsOf = (text: string, mapper: StringMapper): readonly Edit[] | null => {
+  if (hasDeepBrackets(text)) return null
   const document = parseDocument(text, { schema: 'failsafe', uniqueKeys: false, logLevel: 'silent' })
   if (document.errors.length > 0) return null
   if (!isCollection(document.contents)) return document.contents === null ? [] : null

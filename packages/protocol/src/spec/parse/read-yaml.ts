@@ -131,7 +131,8 @@ const hasTooManyTokens = (text: string): boolean => {
   return false
 }
 
-const sizeLimitError = (text: string): string | null => {
+/** Returns why a text is too costly to parse as a spec, or null. */
+export const sizeLimitError = (text: string): string | null => {
   if (text.length > MAX_SPEC_CHARS) return `the spec is longer than ${MAX_SPEC_CHARS} characters`
   if (sizeOf(text) > MAX_VALUES || hasTooManyTokens(text))
     return `the spec has more than ${MAX_VALUES} lines and values`
