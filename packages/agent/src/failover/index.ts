@@ -4,6 +4,7 @@ import { errorMessageOf, k3sAddonName, type ReportedFacts } from '@drover/protoc
 import { FAILOVER_MANIFEST, MAX_UNWATCHED_NODES } from '@drover/protocol/failover'
 import * as z from 'zod'
 import type { HostReader } from '../host/host.ts'
+import { withTimeout } from '../host/poll.ts'
 import { readFailoverTiming } from '../host/read/failover-timing.ts'
 import { readObject } from '../host/read/kube-objects.ts'
 import type { createNodeWatcher, NodeWatchTools } from './watch-nodes.ts'
@@ -94,6 +95,8 @@ const repeat = (round: FailoverRound, retryMs: number, { monotonic, log }: NodeW
 export type WorkloadFailover = {
   /** Returns the fact `failoverGaps`. */
   readonly readGaps: () => Promise<ReportedFacts['failoverGaps']>
+  /** Makes the next changes to CoreDNS and Traefik now. It never throws. */
+  readonly spreadNow: () => Promise<unknown>
   readonly stop: () => void
 }
 
@@ -107,9 +110,11 @@ export const startWorkloadFailover = (watchTools: NodeWatchTools): WorkloadFailo
     },
   }
   const stopWatching = repeat(createWatchRound(tools), WATCH_INTERVAL_MS, tools)
-  const stopSpreading = repeat(createSpreadRound(tools), SPREAD_INTERVAL_MS, tools)
+  const spread = createSpreadRound(tools)
+  const stopSpreading = repeat(spread, SPREAD_INTERVAL_MS, tools)
   return {
     readGaps: async () => (gaps.unwatched.length + gaps.singleReplica.length > 0 ? gaps : undefined),
+    spreadNow: () => withTimeout('spreading', WATCH_INTERVAL_MS, spread).catch(() => undefined),
     stop: () => {
       stopWatching()
       stopSpreading()

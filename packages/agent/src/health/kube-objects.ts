@@ -49,6 +49,7 @@ export const LeaseListSchema = listOf(LeaseSchema)
 /** A Deployment or DaemonSet. */
 export const WorkloadSchema = z.lazy(() =>
   z.object({
+    metadata: z.object({ generation: z.number().default(0) }).prefault({}),
     spec: z
       .object({
         replicas: z.number().optional(),
@@ -57,6 +58,9 @@ export const WorkloadSchema = z.lazy(() =>
       .prefault({}),
     status: z
       .object({
+        observedGeneration: z.number().optional(),
+        replicas: z.number().default(0),
+        updatedReplicas: z.number().default(0),
         availableReplicas: z.number().default(0),
         numberAvailable: z.number().default(0),
         conditions: ConditionsSchema,
@@ -68,6 +72,7 @@ export type Workload = z.infer<typeof WorkloadSchema>
 
 export const PodRestartsSchema = z.lazy(() =>
   z.object({
+    metadata: z.object({ deletionTimestamp: z.string().optional() }).prefault({}),
     status: z.object({
       containerStatuses: z.array(
         z.object({

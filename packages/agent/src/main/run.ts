@@ -218,8 +218,16 @@ const factSourcesOf = (
       stop,
     }
   },
-  health: (callbacks) =>
-    startHealthMonitor({ ...callbacks, host, probes: createRealProbes(), diagnoseK3s: createK3sDiagnosis() }),
+  health: (callbacks) => {
+    const monitor = startHealthMonitor({
+      ...callbacks,
+      host,
+      probes: createRealProbes(),
+      diagnoseK3s: createK3sDiagnosis(),
+    })
+    // Otherwise a command that waits for the components would end just before failover rolls them.
+    return { ...monitor, checkNow: () => failover.spreadNow().then(monitor.checkNow) }
+  },
 })
 
 const log = (line: string): void => {

@@ -134,13 +134,22 @@ export const CHECK_CAUSES = {
     message: '{subject} is unavailable: it has no ready pod',
     advice: 'find the cause with `kubectl -n kube-system describe pods {subject}`',
   },
+  ComponentDegraded: {
+    message: "a pod of {subject} doesn't become ready",
+    advice: 'find the cause with `kubectl -n kube-system describe pods {subject}`',
+  },
+  PodSandboxFailing: {
+    message: "a pod of {subject} can't start, because its sandbox can't be created (FailedCreatePodSandBox)",
+    advice:
+      'repair the container runtime or the CNI, or provide the pause image; `kubectl -n kube-system get events -o wide --field-selector reason=FailedCreatePodSandBox` shows the host and the error',
+  },
   ImagePullFailing: {
-    message: "{subject} is unavailable, because its image can't be pulled",
+    message: "a pod of {subject} can't start, because its image can't be pulled",
     advice: "check the image's name, and that the hosts can reach its registry or have its archive",
   },
   ImagePullRateLimited: {
     message:
-      '{subject} is unavailable, because the registry limits pulls of its image (429 Too Many Requests)',
+      "a pod of {subject} can't start, because the registry limits pulls of its image (429 Too Many Requests)",
     advice: 'wait, as the kubelet keeps trying, or add a login or a mirror under `registries` in the spec',
   },
   LeaderMissing: {

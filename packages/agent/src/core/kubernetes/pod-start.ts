@@ -46,17 +46,19 @@ const describeWarning = ({ reason, message }: PodEvent): string =>
 
 /**
  * What the kubelet is doing for a pending pod. `warning` is from the pod's latest event, if that is a
- * warning.
+ * warning. `sandbox` means that the container runtime has failed to create the pod's sandbox.
  */
 export type PodStart =
   | { readonly kind: 'pulling'; readonly image: string }
-  | { readonly kind: 'creating'; readonly warning: string | null }
+  | { readonly kind: 'creating' | 'sandbox'; readonly warning: string | null }
 
 /**
  * Works out from a pending pod's events what the kubelet is doing. The pod's status isn't enough: it doesn't
  * show a pull, and it keeps the previous attempt's error during the next attempt.
  */
-export const podStartOf = (events: readonly PodEvent[]): PodStart => {
+export const podStartOf = (all: readonly PodEvent[]): PodStart => {
+  // This only announces the next attempt, and would hide the last one's error.
+  const events = all.filter(({ reason }) => reason !== 'SandboxChanged')
   const latest =
     events
       .map(({ lastTimestamp }) => lastTimestamp ?? '')
@@ -68,5 +70,7 @@ export const podStartOf = (events: readonly PodEvent[]): PodStart => {
   if (pull !== undefined && !last.some(({ reason }) => PULL_OUTCOMES.includes(reason)))
     return { kind: 'pulling', image: /"([^"]+)"/.exec(pull.message)?.[1] ?? 'its image' }
   const warning = last.find(({ type }) => type === 'Warning')
-  return { kind: 'creating', warning: warning === undefined ? null : describeWarning(warning) }
+  if (warning === undefined) return { kind: 'creating', warning: null }
+  const kind = warning.reason === 'FailedCreatePodSandBox' ? 'sandbox' : 'creating'
+  return { kind, warning: describeWarning(warning) }
 }

@@ -150,11 +150,22 @@ describe('components', () => {
 
   it.each([
     ['ComponentScaledToZero', undefined, 0, {}],
-    ['ImagePullFailing', 'ImagePullBackOff: dns:1', 1, waiting('ErrImagePull', 'failed to pull "dns:1": no')],
+    [
+      'ImagePullFailing',
+      'ImagePullBackOff: dns:1: no',
+      1,
+      waiting('ErrImagePull', 'failed to pull "dns:1": no'),
+    ],
+    [
+      'ImagePullFailing',
+      'ImagePullBackOff: dns:1: no',
+      1,
+      waiting('ImagePullBackOff', 'Back-off "dns:1": ErrImagePull: failed to pull "dns:1": no'),
+    ],
     ['ImagePullFailing', 'ImagePullBackOff: dns:1', 1, waiting('ImagePullBackOff', 'Back-off "dns:1"')],
     [
       'ImagePullRateLimited',
-      'ImagePullBackOff: dns:1',
+      'ImagePullBackOff: dns:1: unexpected status: 429 Too Many Requests',
       1,
       waiting('ErrImagePull', 'failed to pull "dns:1": unexpected status: 429 Too Many Requests'),
     ],

@@ -68,7 +68,7 @@ it("a pod that can't be created fails after three minutes, with the kubelet's wa
   const { show, at } = setUp()
   show([CREATING], [warning('1', 'FailedMount')])
   expect([await at(0), await at(4)]).toEqual([
-    'ComponentStarting: creating its pod',
+    'ComponentStarting: creating its pod: FailedMount: why',
     'ComponentUnavailable: FailedMount: why',
   ])
 })
@@ -100,4 +100,62 @@ it("each stage of Traefik's installation has its own time", async () => {
   serve(TRAEFIK, { status: {} })
   show([CREATING])
   expect(await at(30)).toBe('ComponentStarting: creating its pod')
+})
+
+it("a sandbox that can't be created is named at once, and fails after 90 s", async () => {
+  const { show, at } = setUp()
+  show([CREATING], [warning('1', 'FailedCreatePodSandBox'), { ...pulling('2'), reason: 'SandboxChanged' }])
+  expect([await at(0), await at(1.5)]).toEqual([
+    'ComponentStarting: creating its pod: FailedCreatePodSandBox: why',
+    'PodSandboxFailing: FailedCreatePodSandBox: why',
+  ])
+})
+
+it('a running pod gets time to become ready', async () => {
+  const { show, at } = setUp()
+  show([podWith('Running', '')])
+  expect([await at(0), await at(2)]).toEqual([
+    'ComponentStarting: waiting for its pod to become ready',
+    'ComponentUnavailable: none of its pods is ready',
+  ])
+})
+
+const withOneReadyPod = (status: object) => ({
+  metadata: { generation: 2 },
+  spec: { replicas: 2 },
+  status: { observedGeneration: 2, replicas: 2, updatedReplicas: 2, availableReplicas: 1, ...status },
+})
+const CRASHING = podWith('Running', 'CrashLoopBackOff')
+const CRASH = 'ComponentStarting: waiting for its pod to become ready: CrashLoopBackOff'
+const ROLLING = 'ComponentStarting: rolling out its pods'
+const IMAGE_FAULT = 'ImagePullFailing: ImagePullBackOff: proxy:1'
+const HAS_OLD_POD = { updatedReplicas: 1 }
+
+it.each([
+  ["a new pod's image is missing", HAS_OLD_POD, [BACKING_OFF], [IMAGE_FAULT, IMAGE_FAULT]],
+  ['a new pod crashes', HAS_OLD_POD, [CRASHING], [CRASH, 'ComponentDegraded: CrashLoopBackOff']],
+  ['a new pod pulls slowly', HAS_OLD_POD, [CREATING], [PULLING, PULLING]],
+  ['an old pod is left', { replicas: 3, availableReplicas: 3 }, [], [ROLLING, 'passed: ']],
+  ['a change is still unseen', { observedGeneration: 1, availableReplicas: 2 }, [], [ROLLING, 'passed: ']],
+  ['a replica has no Node', {}, [{ status: { phase: 'Pending' } }], ['passed: ', 'passed: ']],
+])('a component with a ready pod is judged now and 20 minutes later, when %s', async (...row) => {
+  const [, status, pods, expected] = row
+  const { serve, context } = createHealthHost()
+  const check = createComponentCheck(PACKAGED_COMPONENTS[0])
+  serve(TRAEFIK.replace('traefik', 'coredns'), withOneReadyPod(status))
+  serve('/api/v1/namespaces/kube-system/pods', { items: pods })
+  if (pods[0] === CREATING) serve('/api/v1/namespaces/kube-system/events', { items: [pulling('1')] })
+  const results = [await check(await context()), await check(await context({ now: 20 * MINUTE }))]
+  expect(results.map(({ reason = 'passed', evidence = '' }) => `${reason}: ${evidence}`)).toEqual(expected)
+})
+
+it("an available Traefik is still starting while its Helm job runs, or ServiceLB's pod is pending", async () => {
+  const { serve, show, at } = setUp()
+  serve(TRAEFIK, withOneReadyPod({ availableReplicas: 2 }))
+  const seen = []
+  for (const pods of [[podWith('Running', '')], [CREATING], []]) {
+    show(pods, [pulling('1')])
+    seen.push(await at(0))
+  }
+  expect(seen).toEqual(['ComponentStarting: installing its Helm chart', PULLING, 'passed: '])
 })
