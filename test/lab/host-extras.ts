@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import type { LabHostState, PluggedNic } from './lab-state.ts'
 import { stripPrefixLength, withLastAddressPart } from './network.ts'
@@ -55,6 +56,23 @@ export const K3S_PRELOAD_FOLDER = '/usr/lib/drover-lab/k3s'
 const startUnit = `[Service]
 ExecStartPre=/bin/sh -c 'mkdir -p /var/lib/rancher/k3s && cp -rn ${K3S_PRELOAD_FOLDER}/. /var/lib/rancher/k3s'
 `
+
+/** k3s's packaged manifests, by the archive that their pods need. */
+const MANIFESTS_BY_ARCHIVE = {
+  'coredns.tar': ['coredns'],
+  'local-path-provisioner.tar': ['local-storage'],
+  'metrics-server.tar': ['metrics-server/metrics-server-deployment', 'metrics-server/metrics-apiservice'],
+  'traefik.tar': ['traefik'],
+}
+
+const skipManifestsUnit = (): string => {
+  const folder = '/var/lib/rancher/k3s/server/manifests'
+  const lines = Object.entries(MANIFESTS_BY_ARCHIVE)
+    .filter(([archive]) => !existsSync(join(process.env['K3S_IMAGES'] ?? '', archive)))
+    .flatMap(([, manifests]) => manifests)
+    .map((name) => `ExecStartPre=-/usr/bin/install -D -m 600 /dev/null ${folder}/${name}.yaml.skip\n`)
+  return `[Service]\n${lines.join('')}`
+}
 
 const kubeletDropIns = '/var/lib/rancher/k3s/agent/etc/kubelet.conf.d'
 
@@ -196,6 +214,14 @@ export const hostExtras: readonly HostExtra[] = [
     why: 'most labs have no registry, and without the pause image no pod starts',
     when: 'images',
     copies: [{ folderNamedBy: 'K3S_IMAGES', to: `${K3S_PRELOAD_FOLDER}/agent/images` }],
+  },
+  {
+    what: "a .skip file for each of k3s's components whose archive K3S_IMAGES lacks",
+    why: "Drover's commands fail while a component can't pull its image",
+    when: 'images',
+    files: () => [
+      { path: '/usr/lib/systemd/system/k3s.service.d/55-lab-skip.conf', text: skipManifestsUnit() },
+    ],
   },
 ]
 

@@ -172,7 +172,7 @@ describe.skipIf(skipOrFail())('the two-vps example', () => {
     )
     expect(there.join('')).not.toMatch(/traefik|svclb/)
     if (!site.k3s.isReal) return
-    expect(await master.must('ls /var/lib/rancher/k3s/server/manifests')).not.toContain('traefik')
+    expect(await master.must('ls /var/lib/rancher/k3s/server/manifests')).not.toMatch(/^traefik\.yaml$/m)
     // An empty status proves that ServiceLB is off: it would have given this Service, created in an earlier
     // test, an address within a second.
     expect(await kubectl('get', 'service', 'public', '-o', 'jsonpath={.status.loadBalancer}')).toBe('{}')

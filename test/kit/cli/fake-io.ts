@@ -57,6 +57,7 @@ const defaultResponse = (line: string): unknown => {
   if (line.endsWith('/checks'))
     return { host: name, role: 'server', cluster: null, started: false, seenAt: null, checks: [] }
   if (line.endsWith('/conditions')) return { cluster: name, healthy: true, conditions: [], hosts: [] }
+  if (line.endsWith('/readiness')) return { obstacle: null }
   return line.endsWith('/live') ? new CliError(1, 'this test has no overview') : undefined
 }
 

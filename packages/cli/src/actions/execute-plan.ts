@@ -46,7 +46,12 @@ export const printPlan = (io: Io, plan: PlanResponse, detail: PlanDetailOptions 
  * terminal.
  */
 export type ApprovalOptions = PlanDetailOptions &
-  ConsentOptions & { readonly wait?: boolean; readonly onApproved?: () => Promise<void> }
+  ConsentOptions & {
+    readonly wait?: boolean
+    readonly onApproved?: () => Promise<void>
+    /** For a command that has more to do, which a component that doesn't start mustn't hold up. */
+    readonly skipsReadiness?: true
+  }
 
 /** Adds the flags of `ApprovalOptions`, and `--verbose`. */
 export const addApprovalOptions = (command: Command): Command =>
@@ -93,12 +98,24 @@ export const approvePlan = async (io: Io, plan: PlanResponse, options: ApprovalO
   io.out(`Approved. Run ${run.id} has started; follow it with: drover status ${cluster} --watch\n`)
   printResult(io, { plan, run })
   await options.onApproved?.()
-  if (shouldFollow(io, options)) await followPlan(io, run.id, plan)
+  if (shouldFollow(io, options)) await followPlan(io, { id: run.id, plan }, options)
 }
 
-/** Follows a run to its end, and a recovery until each claim has its outcome. */
-export const followPlan = async (io: Io, run: string, plan: PlanResponse): Promise<void> => {
-  await (plan.recovery === undefined ? followRun(io, run, plan) : followRecovery(io, plan.cluster, run))
+/** These steps start Nodes, or may roll k3s's packaged components. */
+const STARTS_PODS: readonly string[] = ['k3s.start', 'manifests.set']
+
+/**
+ * Follows a run until the user can go on: one that starts pods until the cluster is ready, and a recovery
+ * until each claim has its outcome.
+ */
+export const followPlan = async (
+  io: Io,
+  { id, plan }: { readonly id: string; readonly plan: PlanResponse },
+  { skipsReadiness }: Pick<ApprovalOptions, 'skipsReadiness'> = {},
+): Promise<void> => {
+  if (plan.recovery !== undefined) return followRecovery(io, plan.cluster, id)
+  const startsPods = plan.phases.some(({ lines }) => lines.some(({ kind }) => STARTS_PODS.includes(kind)))
+  await followRun(io, { id, plan, awaitsReadiness: startsPods && skipsReadiness !== true })
 }
 
 /**

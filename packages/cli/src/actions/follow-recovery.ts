@@ -3,7 +3,7 @@ import type { ClusterRecovery, RunResponse } from '@drover/protocol'
 import { formatNameList } from '@drover/protocol/summary'
 import type { ClaimOutcome } from '@drover/protocol/volumes'
 import { CliError, nullIfNotFound, nullOnCliError } from '../cli-error.ts'
-import { followRunUntil } from '../follow/follow-run.ts'
+import { followRun } from '../follow/follow-run.ts'
 import type { Io } from '../io.ts'
 import { fetchPlan, fetchRun } from '../queries/resources.ts'
 import { isRunActive } from '../render/runs/run.ts'
@@ -53,7 +53,7 @@ const followRuns = async (io: Io, cluster: string, id: string): Promise<ClusterR
   }
   try {
     const plan = await fetchPlan(io, (await fetchRun(io, id)).forecast)
-    const run = await followRunUntil(io, { id, plan }, isDone)
+    const run = await followRun(io, { id, plan, isEnough: isDone })
     if (isRunActive(run))
       io.out(`The recovery is done. Run ${id} goes on with other work: drover status ${cluster}\n`)
     return await readClusterRecovery(io, cluster)

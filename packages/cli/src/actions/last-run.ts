@@ -9,7 +9,7 @@ export const followLastRun = async (io: Io, cluster: string): Promise<RunRespons
   const [run] = await io.client().call('run.list', { query: { cluster, limit: '1' } })
   if (run === undefined || !isRunActive(run)) return run
   io.out(`Run ${run.id} is still going.\n`)
-  return followRun(io, run.id, await fetchPlan(io, run.forecast))
+  return followRun(io, { id: run.id, plan: await fetchPlan(io, run.forecast) })
 }
 
 /** Also tries the last run again if it has stopped, as after a host's power cut. A paused one is left alone. */

@@ -38,7 +38,7 @@ export const withVersionCheck = async <T>(
     if (!(error instanceof UnsupportedRequestError)) throw error
     const version = await readVersion().catch(nullOnCliError)
     if (version === null || !isOlder(version)) throw error
-    throw new CliError(error.exitCode, `${error.message}; ${describeAge(version)}`, {
+    throw new UnsupportedRequestError(error.exitCode, `${error.message}; ${describeAge(version)}`, {
       remedy: UPGRADE_ADVICE,
       faults: error.faults,
     })

@@ -49,7 +49,7 @@ const reportAndFollow = async (
 ): Promise<void> => {
   printResult(io, { run }, `Run ${run.id} is now ${run.state}.\n`)
   if (!shouldFollow(io, { wait })) return
-  await followPlan(io, run.id, await fetchPlan(io, run.forecast))
+  await followPlan(io, { id: run.id, plan: await fetchPlan(io, run.forecast) })
 }
 
 /** `drover resume RUN` */

@@ -15,6 +15,7 @@ import { reportCluster } from '../up/report.ts'
 import { withSession } from '../up/session.ts'
 import { addAlertOptions, checkAlertOptions, setUpAlerts } from '../up/set-up-alerts.ts'
 import { checkKubeconfig, setUpKubectl } from '../up/set-up-kubectl.ts'
+import { awaitReadiness } from '../follow/await-readiness.ts'
 import { VERBOSE_OPTION } from '../follow/follow-run.ts'
 
 const parseName = (text: string): string => {
@@ -61,7 +62,12 @@ const run = async (io: Io, command: Command, names: readonly string[]): Promise<
       isAdmin: options.adminKubeconfig,
     })
     await takeFirstSnapshot(session, result)
-    const { lines, json } = await reportCluster(result, kubectl, await setUpAlerts(coordinator.io, options))
+    const alerts = await setUpAlerts(coordinator.io, options)
+    // This comes last, because the pods start meanwhile, and a user needs kubectl to see why one doesn't.
+    session.ifInterrupted(`${target.name} is still starting. To watch it: drover status ${target.name}`)
+    session.progress.stage("Waiting for DNS and k3s's components")
+    await awaitReadiness(coordinator.io, target.name, { hasDisplay: true })
+    const { lines, json } = await reportCluster(result, kubectl, alerts)
     for (const line of lines) session.progress.print(line)
     printResult(io, json)
   })

@@ -10,6 +10,7 @@ import { countDoneSteps, formatDuration, pluralize } from '@drover/protocol/summ
 import { sanitizeLine, sanitizeText } from '../sanitize-text.ts'
 import { CliError, OutageError } from '../cli-error.ts'
 import type { Io } from '../io.ts'
+import { awaitReadiness } from './await-readiness.ts'
 import { createLiveScreen } from './live-screen.ts'
 import { fetchRun } from '../queries/resources.ts'
 import {
@@ -38,11 +39,11 @@ const nextCommand = (plan: PlanResponse): string => {
 const TURN_ON_ADVICE = 'Turn the hosts on in any order, and the cluster returns by itself.'
 
 /** Renders the result of a run that is done, and the command that usually follows it. */
-export const runResultLines = (run: RunResponse, plan: PlanResponse): readonly string[] => {
+export const runResultLines = (run: RunResponse, plan: PlanResponse, isReady = false): readonly string[] => {
   const took = formatDuration((run.endedAt ?? run.startedAt) - run.startedAt)
   const left = run.left ?? []
   return [
-    `Done: ${pluralize(countDoneSteps(run), 'step')} in ${took}.${isBringUp(plan) ? ` ${plan.cluster} is ready.` : ''}`,
+    `Done: ${pluralize(countDoneSteps(run), 'step')} in ${took}.${isReady && isBringUp(plan) ? ` ${plan.cluster} is ready.` : ''}`,
     ...(left.length === 0
       ? []
       : [`Unreachable, and will catch up when they reconnect: ${formatNameList(left)}`]),
@@ -93,27 +94,22 @@ const isCoordinatorOff = (plan: PlanResponse, silentMs: number): boolean =>
 
 const SHUTDOWN_SILENCE_MS = 10_000
 
-/** Shows a run's state. Returns true once it has ended. */
-const showRun = (
-  io: Io,
-  run: RunResponse,
-  { plan, screen }: { readonly plan: PlanResponse; readonly screen: RunDisplay },
-): boolean => {
-  screen.show(run)
-  printResult(io, { plan, run })
-  if (run.state === 'done') io.out(sanitizeText(`${runResultLines(run, plan).join('\n')}\n`))
-  return !isRunActive(run)
+type Following = {
+  readonly id: string
+  readonly plan: PlanResponse
+  /** Can end the following while the run goes on. */
+  readonly isEnough?: (run: RunResponse) => Promise<boolean>
+  /** Holds the result back until the cluster is ready. */
+  readonly awaitsReadiness?: boolean
 }
 
 /**
  * Shows a run's progress, and what it is waiting for, until it ends. A terminal gets one updating line per
- * host, and a pipe one plain line per step. Both end with the result and the next command. `isEnough` can end
- * that while the run goes on.
+ * host, and a pipe one plain line per step. Both end with the result and the next command.
  */
-export const followRunUntil = (
+export const followRun = async (
   io: Io,
-  { id, plan }: { readonly id: string; readonly plan: PlanResponse },
-  isEnough: (run: RunResponse) => Promise<boolean>,
+  { id, plan, isEnough, awaitsReadiness = false }: Following,
 ): Promise<RunResponse> => {
   const screen = createDisplay(io, plan)
   const runProbes = createPortProber(io)
@@ -122,8 +118,10 @@ export const followRunUntil = (
   const poll = async (): Promise<RunResponse | Pending> => {
     const run = await fetchRun(io, id)
     last = { run, at: io.now() }
-    if (showRun(io, run, { plan, screen })) return throwUnlessDone(run)
-    if (await isEnough(run)) return run
+    screen.show(run)
+    printResult(io, { plan, run })
+    if (!isRunActive(run)) return throwUnlessDone(run)
+    if ((await isEnough?.(run)) === true) return run
     await runProbes(run).catch((error: unknown) =>
       screen.showError(`couldn't report which ports this command reached: ${sanitizeLine(String(error))}\n`),
     )
@@ -134,7 +132,7 @@ export const followRunUntil = (
     io.out(`The last host of ${plan.cluster} is powering off. ${TURN_ON_ADVICE}\n`)
     return last.run
   }
-  return waitFor(io, {
+  const run = await waitFor(io, {
     what: `run ${id}`,
     intervalMs: 500,
     hasDisplay: true,
@@ -145,10 +143,11 @@ export const followRunUntil = (
         `${sanitizeLine(message)}; the hosts continue, and this command retries every second for ${formatDuration(maxOutageMs)}\n`,
       ),
   })
+  if (run.state !== 'done') return run
+  const isReady = awaitsReadiness && (await awaitReadiness(io, plan.cluster))
+  io.out(sanitizeText(`${runResultLines(run, plan, isReady).join('\n')}\n`))
+  return run
 }
-
-export const followRun = (io: Io, id: string, plan: PlanResponse): Promise<RunResponse> =>
-  followRunUntil(io, { id, plan }, async () => false)
 
 /** Displays a run's progress. `showError` prints why the display couldn't be updated. */
 type RunDisplay = { readonly show: (run: RunResponse) => void; readonly showError: (why: string) => void }

@@ -39,7 +39,7 @@ test('followRun keeps showing progress when reporting port probe results fails',
   const io = createFakeIo({
     answers: { [REPORT_ROUTE]: new Error('away'), [read]: responsesInSequence(runWithProbes, FINISHED_RUN) },
   })
-  expect(await followRun(io, SAMPLE_RUN.id, SAMPLE_PLAN)).toMatchObject({ state: 'done' })
+  expect(await followRun(io, { id: SAMPLE_RUN.id, plan: SAMPLE_PLAN })).toMatchObject({ state: 'done' })
   expect(io.sent).toEqual([read, REPORT_ROUTE, read])
   expect(io.said.err).toContain("couldn't report")
 })

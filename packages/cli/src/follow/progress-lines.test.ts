@@ -47,6 +47,8 @@ it('the next command after a run fits what the plan did', () => {
     'Next: drover get hosts',
     'Next: drover status',
   ])
-  const firstLines = patches.map((patch) => runResultLines(FINISHED_RUN, { ...SAMPLE_PLAN, ...patch })[0])
+  const firstLines = patches.map(
+    (patch) => runResultLines(FINISHED_RUN, { ...SAMPLE_PLAN, ...patch }, true)[0],
+  )
   expect(firstLines.map((line) => line?.endsWith('. home is ready.'))).toEqual([false, true, false, false])
 })

@@ -100,5 +100,5 @@ export const changeSpec = async (
   const plan = await io
     .client()
     .call('cluster.forecast', { params: { name }, query: { base: revision }, body })
-  await executePlan(io, plan, { yes: true, wait: true })
+  await executePlan(io, plan, { yes: true, wait: true, skipsReadiness: true })
 }

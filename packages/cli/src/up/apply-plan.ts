@@ -39,7 +39,7 @@ export const followOpenRun = async (session: Session, io: Io, { name, written, a
   if (run === undefined || !isRunActive(run)) return
   const plan = await fetchPlan(io, run.forecast)
   session.progress.print(`Run ${run.id} is still going.`)
-  await followRun(forRun(session, io, name), run.id, plan)
+  await followRun(forRun(session, io, name), { id: run.id, plan })
 }
 
 type Approval = {
@@ -98,5 +98,5 @@ export const applyPlan = async (session: Session, io: Io, approval: Approval): P
         throw error
       },
     )
-  await approvePlan(forRun(session, io, plan.cluster), plan, { wait: true })
+  await approvePlan(forRun(session, io, plan.cluster), plan, { wait: true, skipsReadiness: true })
 }

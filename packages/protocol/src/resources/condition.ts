@@ -104,6 +104,15 @@ export const ClusterConditionsSchema = z
   .meta({ id: 'ClusterConditions' })
 export type ClusterConditions = z.infer<typeof ClusterConditionsSchema>
 
+/** Whether a cluster can be used: its Nodes are Ready, its packaged components run, and DNS answers. */
+export const ClusterReadinessSchema = z
+  .strictObject({
+    obstacle: ConditionSchema.nullable().describe(
+      'the root cause of what is still missing, which no finished run excuses; null: the cluster is ready',
+    ),
+  })
+  .meta({ id: 'ClusterReadiness' })
+
 /** Body of PUT …/conditions/:type/mute. */
 export const MuteBodySchema = z.strictObject({
   host: NameSchema.optional().describe('mutes a host condition on this member alone; absent: on all'),

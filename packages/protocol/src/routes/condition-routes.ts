@@ -1,6 +1,7 @@
 import { ClusterNameSchema } from '../base/ids.ts'
 import {
   ClusterConditionsSchema,
+  ClusterReadinessSchema,
   ConditionTypeSchema,
   MuteBodySchema,
   UnmuteQuerySchema,
@@ -17,6 +18,13 @@ export const CONDITION_ROUTES = {
     allowsWebSession: true,
     response: ClusterConditionsSchema,
     returns: ALL_CONDITIONS,
+  },
+  'condition.readiness': {
+    ...READS_CLUSTER,
+    path: '/api/v1/clusters/:name/readiness',
+    summary: "Check whether a cluster's Nodes, packaged components and DNS work",
+    response: ClusterReadinessSchema,
+    returns: 'What the cluster still lacks, within 20 s',
   },
   'condition.check': {
     method: 'POST',

@@ -9,7 +9,7 @@ type ClusterSummary = Omit<Summary, 'cluster'>
 /** A condition that stays Unknown for this long needs attention. */
 const UNKNOWN_TOO_LONG_MS = 180_000
 /** These Unknown reasons have time limits of their own. */
-const ENDS_BY_ITSELF = ['RunInProgress', 'WarmingUp', 'ComponentStarting', 'WorkloadsStarting']
+export const ENDS_BY_ITSELF = ['RunInProgress', 'WarmingUp', 'ComponentStarting', 'WorkloadsStarting']
 
 /** Conditions with these reasons have their own summaries, which group hosts and show times. */
 const REACHABILITY = ['HostUnreachable', 'HostNotResponding', 'Reconnecting', 'Rebooting', 'PoweredOff']

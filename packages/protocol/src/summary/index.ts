@@ -46,6 +46,6 @@ export {
   parseLabelSelector,
 } from './label-selector.ts'
 export { claimsStartingEmpty } from './claim-outcomes.ts'
-export { OCCUPIED_REASONS } from './condition-concerns.ts'
+export { ENDS_BY_ITSELF, OCCUPIED_REASONS } from './condition-concerns.ts'
 export { loginLine } from './login-line.ts'
 export { editDistance } from '../text/closest-match.ts'

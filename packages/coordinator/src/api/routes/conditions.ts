@@ -1,5 +1,7 @@
 import { type ClusterConditions, DroverError } from '@drover/protocol'
 import type { Context } from '../../fleet/context.ts'
+import { memberHostsOf } from '../../fleet/state/queries.ts'
+import { checkReadiness } from '../../health/check-readiness.ts'
 import { currentHealth } from '../../health/cluster-health.ts'
 import { muteCondition, unmuteCondition } from '../../health/conditions/mute-condition.ts'
 import { runHealthChecks } from '../../hosts/queries/request-reports.ts'
@@ -21,9 +23,14 @@ export const conditionHandlers: Handlers<'condition'> = {
   'condition.list': (context, { params }) => respond(context, params.name),
 
   'condition.check': async (context, { params }) => {
-    await runHealthChecks(context, requireCluster(context, params.name))
+    const { roles } = requireCluster(context, params.name).resolved
+    await runHealthChecks(context, memberHostsOf(context.state, roles))
     return respond(context, params.name)
   },
+
+  'condition.readiness': async (context, { params }) => ({
+    obstacle: await checkReadiness(context, () => requireCluster(context, params.name)),
+  }),
 
   'condition.mute': async (context, { params: { name, type }, body, principal }) => {
     const mute = { ...body, type, by: principal.name, until: body.until ?? null }

@@ -11,7 +11,7 @@ import {
 import type { ClusterRow } from '../../store/clusters.ts'
 import { readPlan } from '../../store/plans.ts'
 import type { RunRow } from '../../store/runs.ts'
-import { openRequests, openRunOf, openRunsOf } from '../../fleet/state/queries.ts'
+import { memberHostsOf, openRequests, openRunOf, openRunsOf } from '../../fleet/state/queries.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { requestHealthChecks } from '../../hosts/queries/request-reports.ts'
 import { requestFirewallProbes } from './firewall/request-probes.ts'
@@ -218,7 +218,7 @@ const mayUploadBackups = ({ state }: Deps, name: string): boolean =>
 const checkHealthAfterRun = (context: Deps, name: string, { end, run }: RoundDecision): void => {
   const cluster = context.state.clusters.get(name)
   if (cluster !== undefined && end !== null && run?.state.kind === 'done')
-    requestHealthChecks(context, cluster)
+    requestHealthChecks(context, memberHostsOf(context.state, cluster.resolved.roles))
 }
 
 /** Returns a run's plan. It is cached, because it may be large and never changes. */

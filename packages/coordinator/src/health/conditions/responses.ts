@@ -105,7 +105,7 @@ const linksOf = ({ type, verdict }: ConditionEntry, { view }: ClusterHealth): Pa
 const sinceOf = ({ type, member }: ConditionEntry, { history, at }: ClusterHealth): number =>
   (member === null ? history.cluster : history.hosts.get(member.id))?.[type]?.since ?? at
 
-const conditionView = (entry: ConditionEntry, current: ClusterHealth): Condition => {
+export const conditionView = (entry: ConditionEntry, current: ClusterHealth): Condition => {
   const { type, verdict, member, mute } = entry
   const { message, ...remedy } = textOf(entry, current.row.name, current.adviser)
   return {

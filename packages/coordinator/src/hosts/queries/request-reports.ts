@@ -1,8 +1,7 @@
 import type { HostId, ToAgentBody, ToAgentName } from '@drover/protocol'
 import type { Context } from '../../fleet/context.ts'
 import { waitUntil } from '../../fleet/wait-until.ts'
-import { memberHostsOf } from '../../fleet/state/queries.ts'
-import type { ClusterRow } from '../../store/clusters.ts'
+import type { HostRow } from '../../store/hosts.ts'
 import { defineFeatureState } from '../../fleet/state/feature-state.ts'
 import { mayReceive } from '../../fleet/hub/index.ts'
 
@@ -13,9 +12,12 @@ const MAX_WAIT_MS = 20_000
 /** Hosts that were asked to run their health checks and haven't answered yet. */
 export const awaitedChecksOf = defineFeatureState(() => new Set<HostId>())
 
-/** Asks a cluster's connected members to run their health checks now, and returns those that were asked. */
-export const requestHealthChecks = ({ state, log, hub }: Deps, cluster: ClusterRow): readonly HostId[] =>
-  memberHostsOf(state, cluster.resolved.roles).flatMap(({ id, name }) => {
+/** Asks those of the hosts that are connected to run their health checks now, and returns them. */
+export const requestHealthChecks = (
+  { state, log, hub }: Deps,
+  hosts: readonly Pick<HostRow, 'id' | 'name'>[],
+): readonly HostId[] =>
+  hosts.flatMap(({ id, name }) => {
     const session = hub().session(id)
     if (session?.state !== 'active' || !mayReceive(session)) return []
     awaitedChecksOf(state).add(id)
@@ -25,14 +27,14 @@ export const requestHealthChecks = ({ state, log, hub }: Deps, cluster: ClusterR
     return [id]
   })
 
-/** Runs the members' health checks, and waits up to 20 s for their results. */
+/** Runs the hosts' health checks, and waits up to 20 s for their results. */
 export const runHealthChecks = async (
   context: Deps & Pick<Context, 'hostWaitTimeoutMs'>,
-  cluster: ClusterRow,
+  hosts: readonly Pick<HostRow, 'id' | 'name'>[],
 ): Promise<void> => {
   const { live } = context.state
   const awaitedChecks = awaitedChecksOf(context.state)
-  const asked = requestHealthChecks(context, cluster)
+  const asked = requestHealthChecks(context, hosts)
   // Checks wait for their own timeouts, so they get longer than other queries to hosts.
   await waitUntil({ hostWaitTimeoutMs: Math.min(MAX_WAIT_MS, 4 * context.hostWaitTimeoutMs) }, () =>
     asked.every((id) => !awaitedChecks.has(id) || live.get(id)?.online !== true),
