@@ -105,4 +105,24 @@ export const UNFINISHED_SEQUENCES: Readonly<Record<string, readonly Step[]>> = {
     'apply edge 5',
     'wait edge 2',
   ],
+  'an agent is replaced while a restore that never began needs attention': [
+    'lose edge 1',
+    'hour edge',
+    'off edge 0',
+    'restore-snapshot edge 2',
+    'hour edge',
+  ],
+  'a bad option rolls a server back to a cancelled change': [
+    'cancelled-change edge 1',
+    'hour edge',
+    'bad-option edge',
+  ],
+  'a server is lost after a shrinking that the database has missed': [
+    'backup home 5',
+    'shrink home 2',
+    'shrink home 4',
+    'new-disk home 3',
+    'wait home 3',
+    'restore-and-hold edge 4',
+  ],
 }

@@ -37,7 +37,13 @@ export const withoutAbandonedRestore = (input: ResolveInput): ResolveInput => {
     incarnation < previous.incarnation &&
     isConnectedServer(view.hosts[previous.seed]) &&
     open.every(({ kind }) => kind !== 'k3s.restore')
-  return isAbandoned ? { ...input, incarnation, previous: { ...previous, incarnation } } : input
+  if (!isAbandoned) return input
+  // A person's plan must then replace the restore's run, which would otherwise count as done when retried.
+  const goal = input.goal && {
+    ...input.goal,
+    isUpkeepAlone: input.unasked === true && input.goal.isUpkeepAlone,
+  }
+  return { ...input, goal, incarnation, previous: { ...previous, incarnation } }
 }
 
 /**
