@@ -10,7 +10,7 @@ import { isServer, works } from './k3s-cluster.ts'
 import type { ModelSite } from './site.ts'
 import { CLUSTERS, type ClusterName, FIRST_CHANGE } from './specs.ts'
 import type { Order } from '@drover/protocol'
-import type { ScriptedHost } from '../coordinator/scripted-host-types.ts'
+import type { Machine } from './machine.ts'
 
 /** What people have decided. It is kept apart from the coordinator, so no restore changes it. */
 export type Decisions = {
@@ -72,14 +72,10 @@ const readChangesOnDisk = (site: ModelSite, last?: ChangesOnDisk): ChangesOnDisk
  * Upkeep leaves a host the settings that it has, and gives a new one those that all working servers run.
  * Hosts that differ get those that all have had.
  */
-const keepsSettings = (
-  site: ModelSite,
-  before: ChangesOnDisk,
-  [host, order]: [ScriptedHost, Order],
-): boolean => {
+const keepsSettings = (site: ModelSite, before: ChangesOnDisk, [host, order]: [Machine, Order]): boolean => {
   const world = site.siteOf(order.cluster as ClusterName)
   const others = world.machines.filter((one) => one.id !== host.id && isServer(one) && works(world, one))
-  const change = changeOfOrder(host, order)
+  const change = changeOfOrder(before, [host, order])
   if (before.get(order.cluster) === change) return true
   return before.has(host.id)
     ? before.get(host.id) === change
@@ -94,15 +90,19 @@ const isUpkeep = async ({ coordinator, state }: ModelSite, { run, cluster }: Ord
       id === run && id !== state.specRuns.get(cluster)?.id && (kind === 'upkeep' || kind === 'recover'),
   )
 
-const changeOfOrder = (host: ScriptedHost, order: Order): string =>
-  changeIn(order.cluster, order.kind === 'k3s.config' ? order.params : host.facts.config)
+/** A start that has failed may have rolled its settings back already. */
+const changeOfOrder = (before: ChangesOnDisk, [host, order]: [Machine, Order]): string => {
+  if (order.kind === 'k3s.config') return changeIn(order.cluster, order.params)
+  const hasFailed = host.results.get(order.id)?.state === 'failed'
+  return (hasFailed ? before.get(host.id) : undefined) ?? changeIn(order.cluster, host.facts.config)
+}
 
 const checkOrder = async (
   site: ModelSite,
   { approved, stopped, before }: Decisions & { readonly before: ChangesOnDisk },
-  [host, order]: [ScriptedHost, Order],
+  [host, order]: [Machine, Order],
 ): Promise<string | null> => {
-  const change = changeOfOrder(host, order)
+  const change = changeOfOrder(before, [host, order])
   const isStopped = order.createdAt > (stopped.get(change) ?? Infinity)
   if (isStopped && !(keepsSettings(site, before, [host, order]) && (await isUpkeep(site, order))))
     return `${host.name} got ${order.kind} for the stopped change ${change}`
