@@ -1,5 +1,5 @@
 import { APPLY } from '../remedy.ts'
-import type { Catalog } from './definition.ts'
+import { type Catalog, fix } from './definition.ts'
 
 const RENAME_INITIATOR =
   'run this on {host} while it has no iSCSI volume attached: echo "InitiatorName=$(sudo iscsi-iname)" | sudo tee /etc/iscsi/initiatorname.iscsi && sudo systemctl restart iscsid'
@@ -51,20 +51,17 @@ export const ADDON_MESSAGES = {
   },
   'finding.addon-late': {
     text: "add-on {name} of cluster {cluster} isn't ready",
-    fix: 'run {remedy}, and watch the run',
-    remedy: APPLY,
+    ...fix`run ${APPLY}, and watch the run`,
     condition: { type: 'AddonsAvailable', reason: 'AddonUnavailable' },
   },
   'finding.addon-late.why': {
     text: "add-on {name} of cluster {cluster} isn't ready: {why}",
-    fix: 'look at it with kubectl describe pod and kubectl logs; then run {remedy}, which also restarts a failed Helm job',
-    remedy: APPLY,
+    ...fix`look at it with kubectl describe pod and kubectl logs; then run ${APPLY}, which also restarts a failed Helm job`,
     condition: { type: 'AddonsAvailable', reason: 'AddonUnavailable' },
   },
   'finding.addon-changed': {
     text: 'someone has changed the manifests of add-on {name} on {hosts}',
-    fix: 'to undo the change, run {remedy}; to keep the change, put it into the spec first',
-    remedy: APPLY,
+    ...fix`to undo the change, run ${APPLY}; to keep the change, put it into the spec first`,
     condition: { type: 'MatchesSpec', reason: 'AddonChanged', hasCommand: true },
   },
   'finding.addon-unrecorded': {
@@ -114,8 +111,7 @@ export const ADDON_MESSAGES = {
   },
   'finding.longhorn-shutdown-order': {
     text: 'a poweroff stops Longhorn together with the pods that use its volumes, which can damage their data',
-    fix: 'update the Drover agents with drover upgrade agents, then run {remedy}, which restarts k3s',
-    remedy: APPLY,
+    ...fix`update the Drover agents with drover upgrade agents, then run ${APPLY}, which restarts k3s`,
     isAdvice: true,
   },
   'finding.longhorn-restore': {
@@ -260,8 +256,7 @@ export const ADDON_MESSAGES = {
   },
   'finding.addon-update': {
     text: 'this Drover release has an update for add-on {name} of cluster {cluster}',
-    fix: 'to see and approve it, run {remedy}',
-    remedy: APPLY,
+    ...fix`to see and approve it, run ${APPLY}`,
   },
   'finding.addon-rolled-back': {
     text: "add-on {name} of cluster {cluster} was rolled back and differs from the spec, whose change didn't become ready: {why}",

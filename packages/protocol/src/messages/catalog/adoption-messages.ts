@@ -1,5 +1,5 @@
 import { createRemedy } from '../remedy.ts'
-import type { Catalog } from './definition.ts'
+import { type Catalog, fix } from './definition.ts'
 
 const ADOPTED_CONFIG_PATH = '/etc/rancher/k3s/config.yaml.d/60-adopted.yaml'
 /** The files go before the table, or the Drover agent would restore it from them. */
@@ -65,13 +65,11 @@ export const ADOPTION_MESSAGES = {
   },
   'finding.token-exposed': {
     text: 'before {cluster} was adopted, every user of one of its hosts could read a token, which may be its {token}',
-    fix: 'run {remedy}; pods keep running',
-    remedy: createRemedy('rotate', '{token}', '{cluster}'),
+    ...fix`run ${createRemedy('rotate', '{token}', '{cluster}')}; pods keep running`,
   },
   'finding.token-shared': {
     text: 'the agents of {cluster} have its server token, so each of them could join as a server and read all Secrets',
-    fix: 'run {remedy}; pods keep running',
-    remedy: createRemedy('rotate', 'server-token', '{cluster}'),
+    ...fix`run ${createRemedy('rotate', 'server-token', '{cluster}')}; pods keep running`,
   },
   'finding.adopt.left-out': {
     text: "these Nodes belong to the cluster, but their hosts aren't in the spec: {nodes}",

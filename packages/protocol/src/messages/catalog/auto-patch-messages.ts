@@ -1,5 +1,5 @@
 import { APPLY } from '../remedy.ts'
-import { type Catalog, NO_ACTION } from './definition.ts'
+import { type Catalog, fix, NO_ACTION } from './definition.ts'
 
 const PIN = 'set k3s.version to {have} and upgrade.autoPatch to false, and apply the spec'
 
@@ -63,8 +63,7 @@ export const AUTO_PATCH_MESSAGES = {
   },
   'finding.patch-stopped': {
     text: 'the automatic upgrade of {cluster} to k3s {version} has stopped (run {run})',
-    fix: 'to finish it, run {remedy}; to give it up, set k3s.version to the earlier release and upgrade.autoPatch to false, and apply the spec',
-    remedy: APPLY,
+    ...fix`to finish it, run ${APPLY}; to give it up, set k3s.version to the earlier release and upgrade.autoPatch to false, and apply the spec`,
   },
   'finding.patch-skipped': {
     text: "k3s {version} isn't installed automatically, because it was rolled back, its run has stopped, or its rollout was cancelled or skipped this cluster; later releases are",

@@ -1,5 +1,5 @@
 import { createRemedy, TAKE_SNAPSHOT } from '../remedy.ts'
-import type { Catalog } from './definition.ts'
+import { type Catalog, fix } from './definition.ts'
 
 const ADD_LOCATION =
   'to survive the loss of a machine, add a host with drover join-command, allow one with drover backup hosts, or run drover backup target add nas /mnt/nas/drover'
@@ -28,14 +28,12 @@ export const BACKUP_MESSAGES = {
   },
   'finding.no-snapshot': {
     text: "{host} didn't take the snapshot of {cluster} planned for {planned} (tries: {tries}): {message}",
-    fix: 'fix that on {host}; Drover retries automatically, or take one now with {remedy}',
-    remedy: TAKE_SNAPSHOT,
+    ...fix`fix that on {host}; Drover retries automatically, or take one now with ${TAKE_SNAPSHOT}`,
     condition: { type: 'SnapshotRecent', reason: 'SnapshotFailed' },
   },
   'finding.snapshot-late': {
     text: 'there is no new snapshot of cluster {cluster} since {since}, although its schedule planned one for {planned}',
-    fix: 'check with drover get hosts that a server is connected, then run {remedy}',
-    remedy: TAKE_SNAPSHOT,
+    ...fix`check with drover get hosts that a server is connected, then run ${TAKE_SNAPSHOT}`,
     condition: {
       type: 'SnapshotRecent',
       reason: 'SnapshotOverdue',
@@ -60,8 +58,7 @@ export const BACKUP_MESSAGES = {
   },
   'finding.backup-damaged': {
     text: 'the backup of snapshot {snapshot} of {cluster} is damaged: {reason}',
-    fix: "check the coordinator's disk and keys. If a server still has the snapshot, Drover backs it up again; otherwise run {remedy}",
-    remedy: TAKE_SNAPSHOT,
+    ...fix`check the coordinator's disk and keys. If a server still has the snapshot, Drover backs it up again; otherwise run ${TAKE_SNAPSHOT}`,
     condition: { type: 'BackupRecent', reason: 'BackupDamaged' },
   },
   'finding.snapshot-future': {
@@ -86,20 +83,17 @@ export const BACKUP_MESSAGES = {
   },
   'finding.drill-failed': {
     text: 'the last restore drill of {cluster} failed for backup {backup} from {location}: {reason}',
-    fix: 'take a new snapshot and test it: drover snapshot create {cluster} --wait && {remedy}',
-    remedy: createRemedy('backup verify', '{cluster}'),
+    ...fix`take a new snapshot and test it: drover snapshot create {cluster} --wait && ${createRemedy('backup verify', '{cluster}')}`,
     condition: { type: 'BackupRestorable', reason: 'DrillFailed' },
   },
   'finding.drill-overdue': {
     text: 'the restore drill of {cluster} is overdue: {reason}',
-    fix: 'fix that cause, then run {remedy}',
-    remedy: createRemedy('backup verify', '{cluster}'),
+    ...fix`fix that cause, then run ${createRemedy('backup verify', '{cluster}')}`,
     condition: { type: 'BackupRestorable', reason: 'DrillOverdue' },
   },
   'finding.drill-skipped': {
     text: 'the last restore drill of {cluster} was skipped: {reason}',
-    fix: 'fix that cause, then run {remedy}',
-    remedy: createRemedy('backup verify', '{cluster}'),
+    ...fix`fix that cause, then run ${createRemedy('backup verify', '{cluster}')}`,
   },
   'finding.coordinator-backup-late': {
     text: "the coordinator isn't backing up its own state: {reason}",

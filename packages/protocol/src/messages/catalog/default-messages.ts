@@ -1,6 +1,6 @@
 // What the planner has chosen for the protections that a spec omits.
 import { APPLY } from '../remedy.ts'
-import { type Catalog, NO_ACTION } from './definition.ts'
+import { type Catalog, fix, NO_ACTION } from './definition.ts'
 
 export const DEFAULT_MESSAGES = {
   'default.follow-addresses':
@@ -38,14 +38,12 @@ export const DEFAULT_MESSAGES = {
   },
   'finding.defaults-pending': {
     text: 'the protections that restart k3s or close ports, such as the memory reserve, come with the next apply',
-    fix: 'review them with {remedy}',
-    remedy: APPLY,
+    ...fix`review them with ${APPLY}`,
     isAdvice: true,
   },
   'finding.unprotected.ports': {
     text: 'anyone can reach the kubelet and the pod network on the public addresses of {hosts}, which have no firewall',
-    fix: 'review the default firewall, which keeps your Services and Ingresses open, with {remedy}. If one in front of the hosts does that job, set firewall: false in the spec',
-    remedy: APPLY,
+    ...fix`review the default firewall, which keeps your Services and Ingresses open, with ${APPLY}. If one in front of the hosts does that job, set firewall: false in the spec`,
     condition: { type: 'NetworkProtected', reason: 'NoFirewall' },
   },
   'finding.unprotected.traffic': {

@@ -1,5 +1,5 @@
 import type { Condition } from '../../resources/condition.ts'
-import { type Advice, REPLACE_HOST } from '../remedy.ts'
+import { type Advice, type Remedy, REPLACE_HOST } from '../remedy.ts'
 
 /** The health condition that a finding belongs to. */
 export type FindingCondition = {
@@ -35,8 +35,14 @@ export type Catalog = {
 /** The fix of a finding that is purely informational. */
 export const NO_ACTION = 'nothing to do'
 
+/** A template tag for a finding's `fix` that has a remedy in it. */
+export const fix = (text: TemplateStringsArray, remedy: Remedy) => ({ fix: text.join('{remedy}'), remedy })
+
+/** The same for its `orElse`. */
+export const orElse = (text: TemplateStringsArray, remedy: Remedy) => ({
+  orElse: text.join('{remedy}'),
+  remedy,
+})
+
 /** The end of a fix that asks for a host to be brought back. */
-export const IF_HOST_IS_LOST = {
-  orElse: '; if {host} is permanently lost, run {remedy}',
-  remedy: REPLACE_HOST,
-}
+export const IF_HOST_IS_LOST = orElse`; if {host} is permanently lost, run ${REPLACE_HOST}`

@@ -1,5 +1,5 @@
 import { createRemedy, RESTORE_LATEST } from '../remedy.ts'
-import { type Catalog, NO_ACTION } from './definition.ts'
+import { type Catalog, fix, NO_ACTION } from './definition.ts'
 
 const RUN_DEFRAG_AGAIN = 'then run drover etcd defrag {cluster}'
 const RAISE_QUOTA = 'in the spec of {cluster}, {change} and apply it, which also clears the alarm'
@@ -70,14 +70,12 @@ export const ETCD_MESSAGES = {
   'wait.etcd.quota.ends': 'its database is below the quota that it runs with',
   'finding.etcd-fills': {
     text: 'etcd of cluster {cluster} uses {used} MB, {percent} % of its {quota} MB quota; once it is full, Kubernetes can no longer change anything',
-    fix: 'run {remedy}; if that frees too little, delete what fills it, or set a larger etcd.quotaGb (at most 8) in the spec and apply it',
-    remedy: createRemedy('etcd defrag', '{cluster}'),
+    ...fix`run ${createRemedy('etcd defrag', '{cluster}')}; if that frees too little, delete what fills it, or set a larger etcd.quotaGb (at most 8) in the spec and apply it`,
     condition: { type: 'EtcdSpaceAvailable', reason: 'EtcdNearlyFull' },
   },
   'finding.etcd-full': {
     text: "etcd of cluster {cluster} is full ({used} MB of data, quota {quota} MB): pods keep running, but Kubernetes can't change anything until there is room",
-    fix: 'run {remedy}',
-    remedy: createRemedy('etcd defrag', '{cluster}'),
+    ...fix`run ${createRemedy('etcd defrag', '{cluster}')}`,
     condition: { type: 'EtcdAlarmsClear', reason: 'EtcdFull', hasCommand: true },
   },
   'finding.etcd-data': {

@@ -1,5 +1,5 @@
 import { APPLY, RESTORE_LATEST, RESTORE_WITHOUT } from '../remedy.ts'
-import { type Catalog, IF_HOST_IS_LOST } from './definition.ts'
+import { type Catalog, fix, IF_HOST_IS_LOST, orElse } from './definition.ts'
 
 /** Messages about faults of running hosts. */
 export const HOST_HEALTH_MESSAGES = {
@@ -39,8 +39,7 @@ export const HOST_HEALTH_MESSAGES = {
   // Missing servers.
   'finding.fewer-servers': {
     text: 'only {have} of the {want} servers of cluster {cluster} are working; it tolerates {tolerates|more server failure}',
-    fix: 'add a server with {remedy}',
-    remedy: APPLY,
+    ...fix`add a server with ${APPLY}`,
     condition: { type: 'EtcdQuorum', reason: 'ServersMissing' },
   },
   'finding.stray-member': {
@@ -51,8 +50,7 @@ export const HOST_HEALTH_MESSAGES = {
   'finding.no-quorum': {
     text: 'cluster {cluster} has lost its quorum and accepts no writes: {left} of {servers} servers are left, and it takes {quorum}; missing: {hosts}',
     fix: 'bring them back, and the cluster recovers automatically. Drover resets nothing',
-    orElse: "; if they're permanently lost, run {remedy}",
-    remedy: RESTORE_WITHOUT,
+    ...orElse`; if they're permanently lost, run ${RESTORE_WITHOUT}`,
     condition: { type: 'EtcdQuorum' },
   },
 
@@ -70,8 +68,7 @@ export const HOST_HEALTH_MESSAGES = {
   'wait.recheck.ends': 'that clears, or k3s has run for a minute',
   'finding.server-stopped': {
     text: 'k3s is stopped on {host}: {have} of the {want} servers of cluster {cluster} are working, and it tolerates {tolerates|more server failure}',
-    fix: 'start it with {remedy}',
-    remedy: APPLY,
+    ...fix`start it with ${APPLY}`,
     condition: { type: 'EtcdQuorum', reason: 'ServersMissing', hasCommand: true },
   },
   'finding.server-down': {
@@ -82,14 +79,12 @@ export const HOST_HEALTH_MESSAGES = {
   },
   'finding.data-lost': {
     text: "the datastore of {cluster} is gone from {hosts}, and the cluster can't recover from its other servers",
-    fix: "if a disk isn't mounted, mount it; otherwise restore a snapshot with {remedy}",
-    remedy: RESTORE_LATEST,
+    ...fix`if a disk isn't mounted, mount it; otherwise restore a snapshot with ${RESTORE_LATEST}`,
     condition: { type: 'MatchesSpec', reason: 'DatastoreLost' },
   },
   'finding.reserve-exceeds-memory': {
     text: "{host} now has only {memory} MB of memory, so its kubelet refuses Drover's reserve of {reserved} MB",
-    fix: 'to choose a smaller reserve, run {remedy}',
-    remedy: APPLY,
+    ...fix`to choose a smaller reserve, run ${APPLY}`,
     condition: { type: 'MatchesSpec', reason: 'ReserveExceedsMemory', hasCommand: true },
   },
   'finding.ran-newer': {

@@ -1,5 +1,5 @@
 import { APPLY, CANCEL, createRemedy, RETRY } from '../remedy.ts'
-import { type Catalog, IF_HOST_IS_LOST, NO_ACTION } from './definition.ts'
+import { type Catalog, fix, IF_HOST_IS_LOST, NO_ACTION, orElse } from './definition.ts'
 
 /** Messages about the maintenance of hosts. */
 export const MAINTENANCE_MESSAGES = {
@@ -46,8 +46,7 @@ export const MAINTENANCE_MESSAGES = {
   },
   'finding.shutdown.interrupts': {
     text: 'run {run} is interrupted. If it is at work, it continues once the hosts are on again',
-    fix: "if it shouldn't, run {remedy} first",
-    remedy: CANCEL,
+    ...fix`if it shouldn't, run ${CANCEL} first`,
   },
   'shutdown.host.failed': "{host} wasn't powered off: {why}",
   'shutdown.host.on': '{host} was still on at the deadline',
@@ -100,23 +99,19 @@ export const MAINTENANCE_MESSAGES = {
   },
   'finding.reboot.unhealthy': {
     text: "{host} isn't healthy {seconds/duration} after its reboot ({what}), so run {run} reboots no further host of {cluster}",
-    fix: 'find the cause with drover doctor {cluster}, fix it, then run {remedy}',
-    remedy: RETRY,
+    ...fix`find the cause with drover doctor {cluster}, fix it, then run ${RETRY}`,
   },
   'finding.reboot.unreachable': {
     text: "run {run} can't reboot {host}, because its Drover agent has been unreachable for {seconds/duration}",
-    fix: 'check its power and network, and once it is back, run {remedy}; to end the run without it, run drover cancel {run}',
-    remedy: RETRY,
+    ...fix`check its power and network, and once it is back, run ${RETRY}; to end the run without it, run drover cancel {run}`,
   },
   'finding.reboot.new-version': {
     text: 'rebooting {host} would switch it from k3s {runs} to {installed} without a rollback, because its binary was replaced outside the spec of {cluster}',
-    fix: 'first run {remedy}',
-    remedy: APPLY,
+    ...fix`first run ${APPLY}`,
   },
   'finding.reboot.new-settings': {
     text: "{host} has settings of {cluster} that k3s hasn't started with yet; the reboot applies them, and can't roll them back",
-    fix: 'to restart k3s with them first, run {remedy}',
-    remedy: APPLY,
+    ...fix`to restart k3s with them first, run ${APPLY}`,
   },
   'finding.reboot.quorum': {
     text: 'rebooting {host} would leave {left} of {voters} etcd voters in {cluster}, and quorum needs {quorum}; not voting: {others}',
@@ -128,8 +123,7 @@ export const MAINTENANCE_MESSAGES = {
   },
   'finding.reboot.skipped': {
     text: "{host} isn't rebooted, because its Drover agent is unreachable",
-    fix: 'when it is back, run {remedy}',
-    remedy: createRemedy('reboot', '{host}'),
+    ...fix`when it is back, run ${createRemedy('reboot', '{host}')}`,
   },
   'finding.reboot.outage.one': {
     text: '{cluster} has one server, so its API is unavailable while {hosts} reboots; pods on other hosts keep running',
@@ -157,8 +151,7 @@ export const MAINTENANCE_MESSAGES = {
   },
   'finding.reboot.k3s-disabled': {
     text: "{host} wouldn't rejoin {cluster} after a reboot, because its k3s unit is disabled",
-    fix: 'enable it again with {remedy}',
-    remedy: APPLY,
+    ...fix`enable it again with ${APPLY}`,
   },
   'finding.reboot.no-window': {
     text: 'the spec of {cluster} has no upgrade.window to wait for',
@@ -182,8 +175,7 @@ export const MAINTENANCE_MESSAGES = {
   },
   'finding.maintenance.replaces-run': {
     text: "this replaces run {run}, which hasn't finished",
-    fix: 'to finish that run first, run {remedy}; otherwise repeat the command that started it afterwards',
-    remedy: RETRY,
+    ...fix`to finish that run first, run ${RETRY}; otherwise repeat the command that started it afterwards`,
   },
   'finding.maintenance.replaces-waiting': {
     text: 'this replaces run {run}, which is waiting for the upgrade window of {cluster}',
@@ -191,8 +183,7 @@ export const MAINTENANCE_MESSAGES = {
   },
   'finding.upgrade-unscheduled': {
     text: "the upgrade of {cluster} to k3s {version} isn't scheduled, because its run was cancelled or replaced",
-    fix: 'schedule it again with {remedy}',
-    remedy: APPLY,
+    ...fix`schedule it again with ${APPLY}`,
   },
 
   // OS updates and pending reboots.
@@ -212,8 +203,7 @@ export const MAINTENANCE_MESSAGES = {
     'the window of {cluster} closed before the OS updates of {hosts}; they follow in the next window, or now with: drover upgrade os {cluster}',
   'finding.reboot-pending': {
     text: '{cluster} has a pending reboot on {hosts}',
-    fix: 'when it suits you, run {remedy}',
-    remedy: createRemedy('reboot', '{cluster}', '--if-needed'),
+    ...fix`when it suits you, run ${createRemedy('reboot', '{cluster}', '--if-needed')}`,
   },
   'finding.reboot-planned': {
     text: 'a reboot is pending on {hosts}; it is due in the window {window} ({timeZone})',
@@ -228,19 +218,16 @@ export const MAINTENANCE_MESSAGES = {
   'finding.os-update-failed': {
     text: 'the OS updates of {cluster} failed in run {run}: {why}',
     fix: 'remove that cause. Drover tries again in the next window',
-    orElse: ', or now with {remedy}',
-    remedy: createRemedy('upgrade os', '{cluster}'),
+    ...orElse`, or now with ${createRemedy('upgrade os', '{cluster}')}`,
   },
   'finding.reboot-failed': {
     text: 'the reboots of {cluster} failed in run {run}: {why}',
     fix: 'remove that cause. Drover tries again in the next window',
-    orElse: ', or now with {remedy}',
-    remedy: createRemedy('reboot', '{cluster}', '--if-needed'),
+    ...orElse`, or now with ${createRemedy('reboot', '{cluster}', '--if-needed')}`,
   },
   'finding.os-updates-offline': {
     text: "the OS updates of {cluster} leave out {hosts}, which Drover can't reach",
-    fix: 'when it is back, run: {remedy}',
-    remedy: createRemedy('upgrade os', '{cluster}'),
+    ...fix`when it is back, run: ${createRemedy('upgrade os', '{cluster}')}`,
   },
   'finding.os-updates-server': {
     text: "OS updates can't start in {cluster} while {hosts} is unreachable or not running",

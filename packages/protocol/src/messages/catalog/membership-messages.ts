@@ -1,5 +1,5 @@
 import { APPLY, createRemedy, REPLACE_HOST } from '../remedy.ts'
-import { type Catalog, NO_ACTION } from './definition.ts'
+import { type Catalog, fix, NO_ACTION, orElse } from './definition.ts'
 
 /** Messages about which hosts belong to a cluster, and in which role. */
 export const MEMBERSHIP_MESSAGES = {
@@ -111,14 +111,12 @@ export const MEMBERSHIP_MESSAGES = {
   },
   'finding.spared': {
     text: '{host} is back after Drover automatically replaced it in cluster {cluster}. k3s stays there, though unused, and so do its volumes in {folder}: {volumes}',
-    fix: 'run {remedy}, and approve the plan, which uninstalls k3s on {host} and leaves {folder} to you',
-    remedy: APPLY,
+    ...fix`run ${APPLY}, and approve the plan, which uninstalls k3s on {host} and leaves {folder} to you`,
   },
   'finding.lost-quorum': {
     text: 'only {voting} of the {voters|server} of {cluster} can vote, and it takes {quorum} to remove one',
     fix: 'bring one of the others back',
-    orElse: '; if they are permanently lost too, run {remedy}',
-    remedy: createRemedy('replace host', '{without}'),
+    ...orElse`; if they are permanently lost too, run ${createRemedy('replace host', '{without}')}`,
   },
   'finding.shrinks': {
     text: 'no host takes the place of {host}, so {cluster} goes on with {count|server} and tolerates {tolerates|failure}',
@@ -131,8 +129,7 @@ export const MEMBERSHIP_MESSAGES = {
   'finding.repair-blocked': {
     text: "{host} is gone, and Drover can't replace it automatically: {why}",
     fix: 'fix that, and Drover tries again automatically',
-    orElse: '; or replace it yourself: {remedy}',
-    remedy: REPLACE_HOST,
+    ...orElse`; or replace it yourself: ${REPLACE_HOST}`,
   },
   'finding.lost-named': {
     text: 'the spec still names {host}, which is permanently lost',

@@ -1,5 +1,5 @@
 import { APPLY, createRemedy } from '../remedy.ts'
-import { type Catalog, IF_HOST_IS_LOST, NO_ACTION } from './definition.ts'
+import { type Catalog, fix, IF_HOST_IS_LOST, NO_ACTION, orElse } from './definition.ts'
 
 const CHECK_AGAIN = 'then check again'
 
@@ -56,14 +56,12 @@ export const NETWORK_MESSAGES = {
     "{host} has {ip} instead of {had} now, and an etcd member can't change its address: it leaves and joins again",
   'finding.address-gone': {
     text: '{host} no longer has {ip} on {iface}, where the other nodes look for it; it has {has}',
-    fix: 'give {host} that address back, or move it to its new one with {remedy}',
-    remedy: APPLY,
+    ...fix`give {host} that address back, or move it to its new one with ${APPLY}`,
     condition: { type: 'MatchesSpec', reason: 'NodeAddressMissing' },
   },
   'finding.move-waits': {
     text: "{host} no longer has {ip} on {iface}, and Drover can't follow it automatically: {why}",
-    fix: 'give {host} that address back, or move it to its new one with {remedy}',
-    remedy: APPLY,
+    ...fix`give {host} that address back, or move it to its new one with ${APPLY}`,
     condition: { type: 'MatchesSpec', reason: 'NodeAddressMissing' },
   },
   'finding.move-refused': {
@@ -99,13 +97,11 @@ export const NETWORK_MESSAGES = {
   },
   'finding.moved-quorum': {
     text: 'the etcd of {cluster} knows {hosts} at {had}, and changes its members only with {quorum} of {voters} votes; servers that still have their address: {left}',
-    fix: 'to move the whole cluster, run {remedy}',
-    remedy: APPLY,
+    ...fix`to move the whole cluster, run ${APPLY}`,
   },
   'finding.cluster-moved': {
     text: 'cluster {cluster} is down, because its servers have new addresses: {moves}',
-    fix: 'to move it there with all its data, run {remedy}; or, to update your spec file too, drover up {addresses}',
-    remedy: APPLY,
+    ...fix`to move it there with all its data, run ${APPLY}; or, to update your spec file too, drover up {addresses}`,
     condition: { type: 'MatchesSpec', reason: 'NodeAddressMissing' },
   },
   'finding.move': {
@@ -119,8 +115,7 @@ export const NETWORK_MESSAGES = {
   'finding.move-running': {
     text: '{cluster} still accepts writes, so the run may stop halfway to avoid losing one; the API is then down until you apply again',
     fix: 'watch the run',
-    orElse: '. If it needs attention, run {remedy}, which reads the etcd logs again',
-    remedy: APPLY,
+    ...orElse`. If it needs attention, run ${APPLY}, which reads the etcd logs again`,
   },
   'finding.move-late': {
     text: '{host} is off, so it stays out of the cluster until it is back; its old data is then moved to a rollback copy',
@@ -133,8 +128,7 @@ export const NETWORK_MESSAGES = {
   'finding.move-minority': {
     text: 'only {have} of the {servers|server} of {cluster} can take part in a move to the new addresses, and it takes {quorum} to keep every acknowledged write: {why}',
     fix: 'bring the others back, and plan again',
-    orElse: ". If they're permanently lost, this shows what a restore loses before it asks: {remedy}",
-    remedy: createRemedy('restore', '{cluster}', '--latest', '--onto', '{onto}'),
+    ...orElse`. If they're permanently lost, this shows what a restore loses before it asks: ${createRemedy('restore', '{cluster}', '--latest', '--onto', '{onto}')}`,
   },
   'firewall.follows':
     'if a new router puts {host} into another private network, private addresses count as admins there until the next apply',

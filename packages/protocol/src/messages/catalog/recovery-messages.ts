@@ -1,5 +1,5 @@
 import { CANCEL, createRemedy, REPLACE_HOST, RETRY } from '../remedy.ts'
-import { type Catalog, NO_ACTION } from './definition.ts'
+import { type Catalog, fix, NO_ACTION, orElse } from './definition.ts'
 
 /** Messages about the recovery from a loss of hosts, and about the requests that it interrupts. */
 export const RECOVERY_MESSAGES = {
@@ -14,8 +14,7 @@ export const RECOVERY_MESSAGES = {
   'finding.has-members-address': {
     text: "{other} has the address of {host}, which is unreachable, so {other} isn't in this plan",
     fix: 'give {other} another address',
-    orElse: '; if it is {host} after a reinstall, run {remedy}',
-    remedy: REPLACE_HOST,
+    ...orElse`; if it is {host} after a reinstall, run ${REPLACE_HOST}`,
   },
   'finding.takes-name': {
     text: '{successor} is {host} after a reinstall, and takes over its name, its labels and the name of its Node. The old record of the host becomes {renamed}',
@@ -36,8 +35,7 @@ export const RECOVERY_MESSAGES = {
   },
   'finding.volumes-to-start-empty': {
     text: "the data of {claims} in {cluster} is lost, and has no backup, so its pods can't start: {reason}",
-    fix: "if the data won't come back, delete the claim and start it empty with {remedy}",
-    remedy: createRemedy('volume restore', '{cluster}', '{names}', '--empty'),
+    ...fix`if the data won't come back, delete the claim and start it empty with ${createRemedy('volume restore', '{cluster}', '{names}', '--empty')}`,
     condition: {
       type: 'BackupRecent',
       reason: 'VolumeLost',
@@ -50,13 +48,11 @@ export const RECOVERY_MESSAGES = {
   'run.continues-recovery': 'continuing the recovery from the loss of {hosts}',
   'finding.interrupts-request': {
     text: 'this interrupts run {run} ({kind}), which continues afterwards',
-    fix: 'nothing to do; to end it instead: {remedy}',
-    remedy: CANCEL,
+    ...fix`nothing to do; to end it instead: ${CANCEL}`,
   },
   'finding.restore-cancelled': {
     text: 'run {run} was cancelled after it had restored its snapshot, so pods and volumes may not match the restored objects',
-    fix: 'finish it with {remedy}',
-    remedy: RETRY,
+    ...fix`finish it with ${RETRY}`,
   },
   'finding.request-waits': { text: 'the {kind} of run {run} was interrupted', fix: NO_ACTION },
   'finding.request-blocked': {
@@ -65,12 +61,10 @@ export const RECOVERY_MESSAGES = {
   },
   'finding.run-waits': {
     text: 'run {run} ({kind}) waits for run {front}, which goes first',
-    fix: 'nothing to do; to end it instead: {remedy}',
-    remedy: CANCEL,
+    ...fix`nothing to do; to end it instead: ${CANCEL}`,
   },
   'finding.run-stopped': {
     text: 'run {run} ({kind}) has stopped: {why}',
-    fix: 'continue it with {remedy}, or end it with drover cancel {run}',
-    remedy: RETRY,
+    ...fix`continue it with ${RETRY}, or end it with drover cancel {run}`,
   },
 } satisfies Catalog

@@ -1,5 +1,5 @@
 import { createRemedy, RETRY } from '../remedy.ts'
-import { type Catalog, NO_ACTION } from './definition.ts'
+import { type Catalog, fix, NO_ACTION } from './definition.ts'
 
 const APPROVE_IF = 'approve this plan only if you want the older snapshot'
 
@@ -72,8 +72,7 @@ export const RESTORE_MESSAGES = {
     'they have as many ready pods as in the snapshot (to skip this: drover retry {run} --skip-wait)',
   'finding.restored-workloads-late': {
     text: "{cluster} is restored, but these workloads aren't back after {seconds/duration}, so run {run} has stopped: {what}",
-    fix: 'fix that, then run {remedy}; or finish without them: drover retry {run} --skip-wait',
-    remedy: RETRY,
+    ...fix`fix that, then run ${RETRY}; or finish without them: drover retry {run} --skip-wait`,
   },
   'restore.workloads-left': "the restore hasn't waited for these workloads, which aren't back yet: {what}",
   'restore.workloads-unknown':
@@ -133,8 +132,7 @@ export const RESTORE_MESSAGES = {
   },
   'finding.restore-onto.unfinished': {
     text: "the restore of {cluster} onto {host} isn't finished, so this plan would start an empty cluster",
-    fix: 'run it again: {remedy}',
-    remedy: createRemedy('restore', '{cluster}', '--latest', '--onto', '{host}'),
+    ...fix`run it again: ${createRemedy('restore', '{cluster}', '--latest', '--onto', '{host}')}`,
   },
   'finding.restore-no-server': {
     text: 'no server of {cluster} is reachable, so this restore waits for {server}. If all servers are permanently lost, run this instead: {command}',

@@ -1,5 +1,5 @@
 import { createRemedy } from '../remedy.ts'
-import { type Catalog, NO_ACTION } from './definition.ts'
+import { type Catalog, fix, NO_ACTION, orElse } from './definition.ts'
 
 /** Messages about replacing certificates, tokens and keys. */
 export const ROTATION_MESSAGES = {
@@ -30,13 +30,11 @@ export const ROTATION_MESSAGES = {
   'finding.rotate-away': {
     text: "{what} of {cluster} can't be replaced while a server isn't up and connected: {hosts}",
     fix: 'bring it back first',
-    orElse: "; if it's permanently lost, run {remedy}",
-    remedy: createRemedy('replace host', '{without}'),
+    ...orElse`; if it's permanently lost, run ${createRemedy('replace host', '{without}')}`,
   },
   'finding.rotate-changing': {
     text: "{what} of {cluster} can't be replaced while something else is changing on its hosts: {hosts}",
-    fix: 'finish that with {remedy}, then try again',
-    remedy: createRemedy('apply', '{cluster}', '--wait'),
+    ...fix`finish that with ${createRemedy('apply', '{cluster}', '--wait')}, then try again`,
   },
   'finding.rotate-hostless': {
     text: "{what} of {cluster} can't be replaced: k3s would wait for servers whose Nodes it still has, but which belong to no host of the cluster: {nodes}",
@@ -54,8 +52,7 @@ export const ROTATION_MESSAGES = {
   // Certificates that expire or are outdated.
   'finding.old-issuer': {
     text: "port 6443 still shows a certificate that the current CA of cluster {cluster} hasn't signed, on {hosts}",
-    fix: 'run {remedy}',
-    remedy: createRemedy('rotate', 'certificates', '{cluster}'),
+    ...fix`run ${createRemedy('rotate', 'certificates', '{cluster}')}`,
     condition: {
       type: 'CertificatesValid',
       reason: 'CertificateOfOldCA',
@@ -64,8 +61,7 @@ export const ROTATION_MESSAGES = {
   },
   'finding.certificates-end': {
     text: 'certificates of k3s on {host} expire on {date} (hosts with less than 90 days left: {count}); k3s renews them only when it restarts',
-    fix: 'run {remedy}; drover get certificates shows which hosts need it',
-    remedy: createRemedy('rotate', 'certificates', '{cluster}'),
+    ...fix`run ${createRemedy('rotate', 'certificates', '{cluster}')}; drover get certificates shows which hosts need it`,
     condition: {
       type: 'CertificatesValid',
       reason: 'CertificateExpiring',
@@ -74,8 +70,7 @@ export const ROTATION_MESSAGES = {
   },
   'finding.certificates-expired': {
     text: 'a certificate of k3s on {host} in {cluster} expired on {date}; k3s renews it only when it restarts',
-    fix: 'run {remedy}',
-    remedy: createRemedy('rotate', 'certificates', '{cluster}'),
+    ...fix`run ${createRemedy('rotate', 'certificates', '{cluster}')}`,
     condition: {
       type: 'CertificatesValid',
       reason: 'CertificateExpired',
@@ -92,14 +87,12 @@ export const ROTATION_MESSAGES = {
   },
   'finding.renewal-blocked': {
     text: "certificates of k3s on {host} expire on {date} (hosts with less than 90 days left: {count}), and Drover can't renew those of cluster {cluster} automatically: {why}",
-    fix: 'fix that, and Drover tries again; or renew them now: {remedy}',
-    remedy: createRemedy('rotate', 'certificates', '{cluster}'),
+    ...fix`fix that, and Drover tries again; or renew them now: ${createRemedy('rotate', 'certificates', '{cluster}')}`,
     condition: { type: 'CertificatesValid', reason: 'CertificateExpiring' },
   },
   'finding.ca-ends': {
     text: "a CA of cluster {cluster} expires on {date}; k3s doesn't renew it, and without it no host can connect",
-    fix: 'run {remedy}',
-    remedy: createRemedy('rotate', 'ca', '{cluster}'),
+    ...fix`run ${createRemedy('rotate', 'ca', '{cluster}')}`,
     condition: { type: 'CertificatesValid', reason: 'CAExpiring', hasCommand: true },
   },
 } satisfies Catalog

@@ -1,5 +1,5 @@
 import { APPLY, RETRY } from '../remedy.ts'
-import { type Catalog, IF_HOST_IS_LOST, NO_ACTION } from './definition.ts'
+import { type Catalog, fix, IF_HOST_IS_LOST, NO_ACTION } from './definition.ts'
 
 /** Messages about k3s upgrades, and about hosts that missed a run. */
 export const UPGRADE_MESSAGES = {
@@ -22,8 +22,7 @@ export const UPGRADE_MESSAGES = {
   },
   'finding.drain-held': {
     text: "{host} can't be drained in run {run}, and accepts pods again: {message}",
-    fix: 'remove the cause, then run {remedy}; or have its pods deleted anyway: drover retry {run} --force-drain {host}',
-    remedy: RETRY,
+    ...fix`remove the cause, then run ${RETRY}; or have its pods deleted anyway: drover retry {run} --force-drain {host}`,
   },
   'finding.late-pods': {
     text: "pods that were ready on {host} before its k3s was upgraded aren't now: {pods}",
@@ -72,8 +71,7 @@ export const UPGRADE_MESSAGES = {
   },
   'finding.catch-up-blocked': {
     text: "{host} is back, but Drover can't automatically apply the changes that it missed in cluster {cluster}: {why}",
-    fix: 'run {remedy}, and approve the plan',
-    remedy: APPLY,
+    ...fix`run ${APPLY}, and approve the plan`,
     condition: { type: 'MatchesSpec', reason: 'CatchUpBlocked', hasCommand: true },
   },
   'finding.etcd-first': {

@@ -1,5 +1,5 @@
 import { createRemedy } from '../remedy.ts'
-import { type Catalog, NO_ACTION } from './definition.ts'
+import { type Catalog, fix, NO_ACTION } from './definition.ts'
 
 const restore = (args: string) => createRemedy('volume restore', '{cluster}', args)
 const RESTORE_BACKUP = restore('{claim} --backup {backup}')
@@ -64,14 +64,12 @@ export const VOLUME_MESSAGES = {
   },
   'finding.volume-backup-failed': {
     text: "{claims} in {cluster} can't be backed up ({last}): {reason}",
-    fix: 'fix that cause, then run {remedy}. To do without a backup, list the claim in volumeBackups.exclude',
-    remedy: createRemedy('volume backup', '{cluster}'),
+    ...fix`fix that cause, then run ${createRemedy('volume backup', '{cluster}')}. To do without a backup, list the claim in volumeBackups.exclude`,
     condition: { type: 'BackupRecent', reason: 'VolumeBackupFailed' },
   },
   'finding.volumes-to-restore': {
     text: 'the data of {claims} in {cluster} is lost, and has a backup: {reason}',
-    fix: 'run {remedy}',
-    remedy: restore('--lost'),
+    ...fix`run ${restore('--lost')}`,
     condition: {
       type: 'BackupRecent',
       reason: 'VolumeLost',
@@ -80,8 +78,7 @@ export const VOLUME_MESSAGES = {
   },
   'finding.volume-shrunk': {
     text: '{claim} in {cluster} has shrunk: {change}. Its full backups are kept',
-    fix: 'if its disk is missing, mount it and run drover volume backup {cluster} {claim}. To get the data back: {remedy}. If the change is intended: drover volume accept {cluster} {claim}',
-    remedy: restore('{claim}'),
+    ...fix`if its disk is missing, mount it and run drover volume backup {cluster} {claim}. To get the data back: ${restore('{claim}')}. If the change is intended: drover volume accept {cluster} {claim}`,
     condition: { type: 'BackupRecent', reason: 'VolumeShrunk' },
   },
   'finding.volume-backups-incomplete': {
@@ -91,8 +88,7 @@ export const VOLUME_MESSAGES = {
   },
   'finding.volumes-not-backed-up': {
     text: 'no backup has the current data of {claims} in {cluster}: {reason}',
-    fix: 'a first backup begins by itself, or now with {remedy}. Change any other cause, or list the claim in volumeBackups.exclude; drover get volumes {cluster} shows each claim',
-    remedy: createRemedy('volume backup', '{cluster}'),
+    ...fix`a first backup begins by itself, or now with ${createRemedy('volume backup', '{cluster}')}. Change any other cause, or list the claim in volumeBackups.exclude; drover get volumes {cluster} shows each claim`,
     condition: { type: 'BackupRecent', reason: 'VolumeBackupFailed' },
   },
   'finding.volumes-not-covered': {
@@ -114,8 +110,7 @@ export const VOLUME_MESSAGES = {
   },
   'finding.volume-recreated': {
     text: 'the claim {claim} in {cluster} was created again; backup {backup} is the newest of the earlier one',
-    fix: 'to get that data back, run {remedy}',
-    remedy: RESTORE_BACKUP,
+    ...fix`to get that data back, run ${RESTORE_BACKUP}`,
   },
   'finding.volume-unreliable': {
     text: 'the application of {claims} in {cluster} may not restore from its newest backup: {why}{consistent}',
@@ -128,8 +123,7 @@ export const VOLUME_MESSAGES = {
   },
   'finding.volume-after-peak': {
     text: '{claim} is back at its usual size of {size}, from {peak}. Backup {backup} has that peak, and stays for seven days',
-    fix: 'if data is missing, run {remedy}',
-    remedy: RESTORE_BACKUP,
+    ...fix`if data is missing, run ${RESTORE_BACKUP}`,
   },
   'finding.volumes-deleted': {
     text: '{claims} no longer exists, and its backups stay until you delete them (about {size})',
@@ -165,8 +159,7 @@ export const VOLUME_MESSAGES = {
   },
   'finding.volume-restore-omits.earlier': {
     text: 'the backup of {claim} in {cluster} is a dump, so the new volume will lack {files}. Backup {backup} of {age} ago has the files of that time',
-    fix: 'to get them in a claim of their own: {remedy}',
-    remedy: restore('{claim} --backup {backup} --as restored'),
+    ...fix`to get them in a claim of their own: ${restore('{claim} --backup {backup} --as restored')}`,
   },
   'finding.volume-restore-omits.lost': {
     text: 'the backup of {claim} is a dump, so the new volume will lack {files}, which no backup has',
@@ -178,8 +171,7 @@ export const VOLUME_MESSAGES = {
   },
   'finding.volume-load-no-pod': {
     text: 'no workload in {cluster} uses {claim}, so there is no pod in which its dump could be loaded',
-    fix: 'deploy its database first. To get the dump as a file: {remedy}',
-    remedy: restore('{claim} --as restored'),
+    ...fix`deploy its database first. To get the dump as a file: ${restore('{claim} --as restored')}`,
   },
   'finding.volume-name-in-manifest': {
     text: 'the manifest of {claim} names its volume, and Kubernetes will refuse it from {manager} once the claim has the new volume {volume}',
@@ -223,18 +215,15 @@ export const VOLUME_MESSAGES = {
   },
   'finding.volume-restore-older': {
     text: '{claim} gets an older backup, because the newest {reason}',
-    fix: 'to restore the newest, run {remedy}',
-    remedy: RESTORE_BACKUP,
+    ...fix`to restore the newest, run ${RESTORE_BACKUP}`,
   },
   'finding.volume-restore-split': {
     text: "{claims} was backed up together with {others}, which this plan doesn't restore from that backup. An application that uses both, such as a database with its log, may not start or may have wrong data",
-    fix: 'to restore them as one, run {remedy}',
-    remedy: restore('{names} --backup {backup}'),
+    ...fix`to restore them as one, run ${restore('{names} --backup {backup}')}`,
   },
   'finding.volume-restore-consistent': {
     text: 'the older backup {backup} of {claim} is of one instant, and is {age} old',
-    fix: 'to restore that one, run {remedy}',
-    remedy: RESTORE_BACKUP,
+    ...fix`to restore that one, run ${RESTORE_BACKUP}`,
   },
   'finding.volume-restore-without': {
     text: 'the backup of {claim} leaves out the contents of {folders}, so they start empty',
@@ -261,8 +250,7 @@ export const VOLUME_MESSAGES = {
   },
   'finding.volume-prune-failed': {
     text: "the volume backups of {cluster} can't be checked, pruned or repaired: {reason}",
-    fix: 'fix that cause, then run {remedy}',
-    remedy: createRemedy('backup verify', '{cluster}'),
+    ...fix`fix that cause, then run ${createRemedy('backup verify', '{cluster}')}`,
     condition: { type: 'BackupRestorable', reason: 'VolumePruneFailed' },
   },
   'finding.volume-work-stuck': {
@@ -300,13 +288,11 @@ export const VOLUME_MESSAGES = {
   },
   'finding.volume-not-restorable': {
     text: "{claim} in {cluster} can't be restored in place: {reason}",
-    fix: 'change that, or restore it beside the original with {remedy}',
-    remedy: restore('{claim} --as restored'),
+    ...fix`change that, or restore it beside the original with ${restore('{claim} --as restored')}`,
   },
   'finding.volume-needs-claim': {
     text: "{claim} in {cluster} can't get a new volume, because {reason}",
-    fix: 'create an empty claim in its namespace, and restore into that: {remedy}',
-    remedy: restore('{claim} --into restored'),
+    ...fix`create an empty claim in its namespace, and restore into that: ${restore('{claim} --into restored')}`,
   },
   'finding.volumes-not-in-snapshot': {
     text: 'a snapshot has no data of volumes, so those that still exist keep their current data. If others are still lost afterwards, restore them with: drover volume restore {cluster} --lost',

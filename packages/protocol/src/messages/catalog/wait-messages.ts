@@ -1,5 +1,5 @@
 import { APPLY, RESTORE_WITHOUT } from '../remedy.ts'
-import { type Catalog, IF_HOST_IS_LOST } from './definition.ts'
+import { type Catalog, IF_HOST_IS_LOST, orElse } from './definition.ts'
 
 /** Messages about what a run is waiting for, and what ends each wait (`*.ends`). */
 export const WAIT_MESSAGES = {
@@ -22,8 +22,7 @@ export const WAIT_MESSAGES = {
   'wait.node-address': 'it no longer has its node address {ip}',
   'wait.node-address.ends': {
     text: 'it has that address again',
-    orElse: ', or you move it to its new one with {remedy}',
-    remedy: APPLY,
+    ...orElse`, or you move it to its new one with ${APPLY}`,
   },
   'wait.offline.ends': 'its Drover agent reconnects',
   'wait.clone': 'two machines are using its key, so neither gets any steps',
@@ -75,8 +74,7 @@ export const WAIT_MESSAGES = {
   'wait.lost-quorum': "too few servers report a vote for etcd's quorum",
   'wait.lost-quorum.ends': {
     text: 'enough of these hosts are back',
-    orElse: '. If they are permanently lost, restore the cluster: {remedy}',
-    remedy: RESTORE_WITHOUT,
+    ...orElse`. If they are permanently lost, restore the cluster: ${RESTORE_WITHOUT}`,
   },
   'wait.quorum.ends': 'all other etcd members are voting',
   'wait.finding.ends': "that's fixed: {step}",

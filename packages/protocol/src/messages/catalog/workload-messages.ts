@@ -1,5 +1,5 @@
 import { RETRY } from '../remedy.ts'
-import type { Catalog } from './definition.ts'
+import { type Catalog, fix } from './definition.ts'
 
 /** Messages about what maintenance does to workloads. */
 export const WORKLOAD_MESSAGES = {
@@ -18,18 +18,15 @@ export const WORKLOAD_MESSAGES = {
   'run.skipped-wait': 'the run no longer waits for what depends on {hosts}',
   'finding.workloads-late': {
     text: "the workloads of {host} aren't back after {seconds/duration}, so run {run} has stopped: {what}",
-    fix: 'fix that, then run {remedy}; or go on without them, which may take them down: drover retry {run} --skip-wait',
-    remedy: RETRY,
+    ...fix`fix that, then run ${RETRY}; or go on without them, which may take them down: drover retry {run} --skip-wait`,
   },
   'finding.volumes-late': {
     text: "the Longhorn volumes of {host} aren't healthy after {seconds/duration}, so run {run} has stopped: {what}",
-    fix: 'see the rebuild with kubectl get replicas.longhorn.io -A, then run {remedy}; or go on with fewer copies of their data: drover retry {run} --skip-wait',
-    remedy: RETRY,
+    ...fix`see the rebuild with kubectl get replicas.longhorn.io -A, then run ${RETRY}; or go on with fewer copies of their data: drover retry {run} --skip-wait`,
   },
   'finding.workloads-unreadable': {
     text: "run {run} has stopped, because the workloads of {host} in {cluster} can't be checked: {what}",
-    fix: 'find the cause with drover doctor {cluster}, then run {remedy}; or go on unchecked: drover retry {run} --skip-wait',
-    remedy: RETRY,
+    ...fix`find the cause with drover doctor {cluster}, then run ${RETRY}; or go on unchecked: drover retry {run} --skip-wait`,
   },
 
   // What a plan will interrupt.
