@@ -1,11 +1,13 @@
 import { globSync, readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
+import { REMEDIES } from '@drover/protocol'
+import { formatRemedies } from '@drover/protocol/health'
 import { createFakeIo } from '@drover/test/kit/cli/fake-io.ts'
 import { describe, expect, it } from 'vitest'
 import { subcommandsOf } from '../../packages/cli/src/command.ts'
 import { buildProgram } from '../../packages/cli/src/program.ts'
 import { ARGUMENT_PARSERS } from '../../packages/coordinator/src/app/commands/arguments.ts'
-import { findCommands, textsInScript, textsInSource } from './find-commands.ts'
+import { findCommands, PLACEHOLDER, textsInScript, textsInSource } from './find-commands.ts'
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url))
 const read = (path: string): string => readFileSync(`${ROOT}${path}`, 'utf8')
@@ -79,6 +81,10 @@ describe('commands that Drover suggests', () => {
   const found = [
     ...commandsIn('packages/*/src/**/*.{ts,tsx}', textsInSource),
     ...commandsIn('deploy/**/*.{sh,yaml}', (_path, source) => textsInScript(source)),
+    ...[...REMEDIES].map(([path, { remedy }]) => ({
+      path,
+      line: formatRemedies([remedy]).replaceAll(/\{\w+\}/g, PLACEHOLDER),
+    })),
   ]
 
   it('every command that Drover suggests in its messages is accepted by the command-line parser', async () => {

@@ -64,13 +64,14 @@ const ONLY_IN_FIX: Readonly<Record<string, string>> = {
 /** A command of a `RemedyKind`, unless the user has to fill in one of its words. */
 const TRIABLE_COMMAND =
   /drover (?:apply|backup verify|cancel|etcd defrag|reboot|replace host|restore|resume|retry|rotate|snapshot create|upgrade os|volume (?:backup|move|restore))\b(?![^,;.]*[A-Z]{4})/
-/** These advise a command for after their plan has run, so trying it beforehand would mislead. */
-const FOR_AFTER_THE_PLAN = [
+/** These advise a command for after a plan or another command has run, so trying it beforehand would mislead. */
+const FOR_LATER = [
   'finding.adopt.exposed',
   'finding.maintenance.replaces-waiting',
   'finding.no-way-back',
   'finding.restore-onto.away',
   'finding.stays-for-data',
+  'finding.unrecorded-agent.labels',
 ]
 /** Only the user can choose between its commands. */
 const WITH_CHOICE = 'finding.lost-named'
@@ -97,7 +98,7 @@ describe('finding remedies', () => {
 
   it('a finding that advises a command that can be tried has a typed remedy', () => {
     const untyped = [...FINDINGS].filter(([, { fix, remedy }]) => !remedy && TRIABLE_COMMAND.test(fix))
-    expect(new Set(untyped.map(([code]) => code))).toEqual(new Set([...FOR_AFTER_THE_PLAN, WITH_CHOICE]))
+    expect(new Set(untyped.map(([code]) => code))).toEqual(new Set([...FOR_LATER, WITH_CHOICE]))
   })
 
   it("no suggested fix leaves it to the user to fill in the cluster's name", () =>
