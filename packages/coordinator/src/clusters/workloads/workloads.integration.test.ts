@@ -41,6 +41,8 @@ describe('a server and three agents in one batch', () => {
     error?: Error
   }
 
+  let lastAsked: Json
+
   const answer = (topic: string, params: Json): Json | Error => {
     const { node, before } = params as InspectionParams<'late-workloads'>
     if (cluster.error) return cluster.error
@@ -55,6 +57,7 @@ describe('a server and three agents in one batch', () => {
         containers: [],
         ...(cluster.rebuilding && { rebuilding: cluster.rebuilding }),
       }
+    lastAsked = params
     return {
       workloads: before.workloads.flatMap(({ name }) =>
         cluster.late.includes(node) ? [{ name, problem: 'has 1 of 2' }] : [],
@@ -110,6 +113,20 @@ describe('a server and three agents in one batch', () => {
     cluster.late = []
     await pass(2)
     expect(runStateOf(fixture.coordinator)).toBe('done')
+  })
+
+  it("a change of role waits for the host's workloads once it has joined again, also for those that can run only there", async () => {
+    cluster.late = ['node-2']
+    const spec = specWith('node-4').replace('names: [node-1]', 'names: [node-1, node-2, node-3]')
+    await fixture.approve(await fixture.forecast(spec))
+    const roles = () => fixture.site.hosts.map(({ facts }) => facts.k3s?.role).slice(1, 3)
+    const isAwaiting = async () => (await status()).includes(`its workloads are not back yet: ${WEB}`)
+    for (let round = 0; round < 60 && !(await isAwaiting()); round += 1) await pass(1)
+    expect([await isAwaiting(), roles()]).toEqual([true, ['server', 'agent']])
+    expect(lastAsked).toMatchObject({ node: 'node-2', returns: true })
+    cluster.late = []
+    await pass(30)
+    expect([roles(), runStateOf(fixture.coordinator)]).toEqual([['server', 'server'], 'done'])
   })
 
   const cycleOf = (node: string): string[] => ['drain', 'reboot', 'uncordon'].map((step) => `${step} ${node}`)

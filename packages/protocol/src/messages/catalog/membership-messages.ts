@@ -176,7 +176,7 @@ export const MEMBERSHIP_MESSAGES = {
   'outline.promote': 'promotes {hosts} to {servers}',
   'outline.demote': 'demotes {hosts} to {agents}',
   'finding.role-change': {
-    text: '{host} is drained, leaves the cluster and joins again with the role {role}; labels, taints and annotations added to its Node outside the spec are lost',
+    text: "{host} is drained, leaves the cluster and joins again with the role {role}; until then its Services' ports, such as 80 and 443, are closed, and labels, taints and annotations added to its Node outside the spec are lost",
     fix: 'to keep labels and taints, set them under nodes in the spec',
   },
   'finding.role-change.volumes': {

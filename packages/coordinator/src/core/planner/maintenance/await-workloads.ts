@@ -13,6 +13,7 @@ import type {
 } from '@drover/protocol'
 import type { NodeWorkloads } from '@drover/protocol/inspections'
 import { actionKey } from '../actions/action.ts'
+import { nextRoleOf } from '../cluster-state/role-changes.ts'
 import { isApiUp } from '../cluster-state/servers.ts'
 import { maintenanceRequestOf } from './request.ts'
 import {
@@ -44,19 +45,24 @@ const hostMaintainedBy = (step: Step): HostId | undefined =>
 const interruptedOf = ({ workloads }: PlannerInput) =>
   Object.entries(workloads?.interrupted ?? {}) as [HostId, InterruptedHost][]
 
+/** A host that changes its role leaves the cluster, and its pods return only when it has joined again. */
+const isRejoining = ({ resolved, view }: PlannerInput, id: HostId): boolean =>
+  nextRoleOf(resolved, id) !== undefined || view.hosts[id]?.own.k3s?.wasActive !== true
+
 /**
  * True while a host's maintenance is in progress. Pods that can run only on that host can't come back until
  * the maintenance ends.
  */
 const isAway = (input: PlannerInput, draft: Draft, [id, { returns }]: [HostId, InterruptedHost]): boolean =>
   [...input.open, ...draft.actions].some((step) => hostMaintainedBy(step) === id) ||
-  (returns && input.view.hosts[id]?.external.drained === true) ||
+  (returns && (input.view.hosts[id]?.external.drained === true || isRejoining(input, id))) ||
   draft.waits.some(({ kind, on }) => (kind === 'reboot' || kind === 'rebooted') && on.includes(id))
 
 const isDraining = ({ open }: PlannerInput, id?: HostId): boolean =>
   open.some((order) => order.kind === 'node.drain' && (id === undefined || order.params.member === id))
 
 const returnsToService = (input: PlannerInput, action: Action, id: HostId): boolean => {
+  if (nextRoleOf(input.resolved, id) !== undefined) return true
   const { node, drained } = input.view.hosts[id]?.external ?? {}
   if (action.kind === 'node.drain' && action.params.returns !== true) return false
   return maintenanceRequestOf(input)?.kind !== 'drain' && (node !== 'cordoned' || drained === true)
