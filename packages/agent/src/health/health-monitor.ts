@@ -34,8 +34,8 @@ import { readServiceFlags } from '../host/read/k3s-settings.ts'
 import { WHILE_UP } from '../core/k3s/repeated-errors.ts'
 import { createRepeatedErrorTracker } from '../host/read/repeated-errors.ts'
 
-/** Each read starts journalctl, so reads are rare. */
-const READ_INTERVAL_MS = 300_000
+/** Each read starts journalctl, so reads are rare, except to see that a reported error has stopped. */
+const READ_INTERVAL_MS = { usual: 300_000, whileReported: 100_000 }
 
 /** Returns the errors that k3s keeps logging. */
 type RepeatedErrorReader = (context: HostContext) => Promise<readonly string[]>
@@ -43,16 +43,19 @@ type RepeatedErrorReader = (context: HostContext) => Promise<readonly string[]>
 const createRepeatedErrorReader = (monotonic: () => number): RepeatedErrorReader => {
   let cursor = ''
   let readAt = monotonic()
+  let intervalMs = READ_INTERVAL_MS.usual
   const track = createRepeatedErrorTracker(WHILE_UP)
   const read: RepeatedErrorReader = async ({ host, role }) => {
     const log = await host.units.log(k3sUnitOf(role), cursor).catch(() => ({ cursor, lines: [] }))
     cursor = log.cursor
-    return track(host, { lines: log.lines, now: readAt })
+    const found = await track(host, { lines: log.lines, now: readAt })
+    intervalMs = READ_INTERVAL_MS[found.length === 0 ? 'usual' : 'whileReported']
+    return found
   }
   // Two checks ask in the same round, and both must wait for its read.
   let errors: Promise<readonly string[]> = Promise.resolve([])
   return (context) => {
-    if (monotonic() - readAt >= READ_INTERVAL_MS) {
+    if (monotonic() - readAt >= intervalMs) {
       readAt = monotonic()
       errors = read(context).catch(() => [])
     }

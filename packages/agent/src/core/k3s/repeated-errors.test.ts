@@ -27,7 +27,7 @@ const repeatedAfter = (
   let history: ErrorHistory = new Map()
   for (const [index, lines] of reads.entries())
     history = withErrorsIn(history, { lines, now: index * everyS * 1_000 }, rule)
-  return repeatedErrorsOf(history, rule)
+  return repeatedErrorsOf(history, rule, (reads.length - 1) * everyS * 1_000)
 }
 const times = (count: number, ...lines: string[]): string[][] => Array.from({ length: count }, () => lines)
 
@@ -67,4 +67,12 @@ it("an error of several lines is quoted with its first one, and isn't taken for 
   ])
   const different = ['one', 'other', 'third'].map((detail) => [header, detail])
   expect(repeatedAfter(WHILE_UP, 300, different)).toEqual([])
+})
+
+it('a frequent error is over after one quiet read, and one that comes every five minutes is not', () => {
+  const line = k3sLogLine('info', WAITING)
+  const frequent = times(7, ...Array.from({ length: 20 }, () => line))
+  expect(repeatedAfter(WHILE_UP, 100, frequent)).toEqual([WAITING])
+  expect(repeatedAfter(WHILE_UP, 100, [...frequent, []])).toEqual([])
+  expect(repeatedAfter(WHILE_UP, 300, [...times(3, line), []])).toEqual([WAITING])
 })

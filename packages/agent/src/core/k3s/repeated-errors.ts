@@ -6,6 +6,7 @@ type LoggedError = {
   /** True if this error is known to block k3s's startup. */
   readonly isBlocking: boolean
   readonly reads: number
+  readonly lines: number
   readonly firstAt: number
   readonly lastAt: number
 }
@@ -35,7 +36,7 @@ const ERROR_KEYWORDS =
  */
 export const WHILE_UP: RepeatRule = {
   isError: (line) => ERROR_LEVEL.test(line) || (LOGRUS_LINE.test(line) && ERROR_KEYWORDS.test(line)),
-  minSpanMs: 0,
+  minSpanMs: 540_000,
   quietMs: 660_000,
 }
 
@@ -50,6 +51,8 @@ export const WHILE_STARTING: RepeatRule = {
 }
 
 const MIN_READS = 3
+/** An error has stopped once it has missed this many of its usual intervals, and the shortest quiet time. */
+const STOPPED = { intervals: 6, minMs: 90_000 }
 const MAX_ERRORS = 100
 const MAX_MESSAGE_LENGTH = 2_000
 
@@ -72,7 +75,7 @@ export const withErrorsIn = (
     const message = messageOf(line).slice(0, MAX_MESSAGE_LENGTH)
     const id = message.slice(0, 600).replaceAll(/[\da-f]*\d[\da-f.]*\w?/g, '')
     const earlier = history.get(id) ?? { message, isBlocking: isRetryLine(line), reads: 0, firstAt: now }
-    next.set(id, { ...earlier, reads: earlier.reads + 1, lastAt: now })
+    next.set(id, { ...earlier, reads: earlier.reads + 1, lines: (next.get(id)?.lines ?? 0) + 1, lastAt: now })
   }
   const recent = [...next].filter(([, { lastAt }]) => now - lastAt < rule.quietMs)
   // Rank by count and then by recency, so that one-off errors can't crowd out a new recurring error.
@@ -80,10 +83,18 @@ export const withErrorsIn = (
   return new Map(ranked.slice(0, MAX_ERRORS))
 }
 
+const hasStopped = ({ lines, firstAt, lastAt }: LoggedError, now: number): boolean =>
+  now - lastAt >= Math.max(STOPPED.minMs, (STOPPED.intervals * (lastAt - firstAt)) / lines)
+
 /** Returns the errors that k3s keeps logging: first those that block its start, then the oldest. */
-export const repeatedErrorsOf = (history: ErrorHistory, { minSpanMs }: RepeatRule): readonly string[] =>
+export const repeatedErrorsOf = (
+  history: ErrorHistory,
+  { minSpanMs }: RepeatRule,
+  now: number,
+): readonly string[] =>
   [...history.values()]
     .filter(({ reads, firstAt, lastAt }) => reads >= MIN_READS && lastAt - firstAt >= minSpanMs)
+    .filter((error) => !hasStopped(error, now))
     .toSorted(
       (a, b) =>
         Number(b.isBlocking) - Number(a.isBlocking) ||

@@ -32,7 +32,7 @@ export const createRepeatedErrorTracker = (rule: RepeatRule): RepeatedErrorTrack
   let history: ErrorHistory = new Map()
   return async (host, read) => {
     history = withErrorsIn(history, read, rule)
-    const errors = repeatedErrorsOf(history, rule)
+    const errors = repeatedErrorsOf(history, rule, read.now)
     return errors.length === 0 ? errors : maskSecrets(host, errors)
   }
 }
