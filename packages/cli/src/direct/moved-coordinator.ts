@@ -34,7 +34,9 @@ const findOnLan = async (
   const iface = readLanInterface(fleetFolderOf(profile)) ?? ''
   const ownCidr = addresses[iface]
   if (ownCidr === undefined) return null
-  io.err(`The coordinator isn't at ${profile.url}. Searching the network of ${iface} for its key …\n`)
+  io.err(
+    `The coordinator isn't at ${profile.url}. Looking for its new address on the local network (${iface}) …\n`,
+  )
   return searchLan({ ...profile, ownCidr, signal: new AbortController().signal })
 }
 

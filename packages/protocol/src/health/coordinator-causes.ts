@@ -13,7 +13,7 @@ const CHECK_POWER = {
 export const COORDINATOR_CAUSES = {
   NotApplicable: { message: "This doesn't apply here" },
   Checking: { message: "A health check in {cluster} hasn't reported yet" },
-  Recovering: { message: '{cluster} is recovering from a fault, and {subject} is expected to follow' },
+  Recovering: { message: '{cluster} is recovering from a fault, whose effects may last another minute' },
   RunInProgress: { message: 'A run is changing {cluster}, or has only just ended' },
   WorkloadsStarting: { message: "{subject} in {cluster} isn't ready yet" },
   ApplicationAffected: {

@@ -34,7 +34,7 @@ const checkRepairs = async (host: HostReader, context: Context): Promise<StepChe
       (await checkEtcdSpaceForRestart(host)) ??
       (await checkQuorumForRestart(host)) ?? {
         is: 'needed',
-        message: `it needs a restart (${context.params.restartFor ?? ''})`,
+        message: 'it needs a restart',
       }
     )
   return (await isPasswordLost(host, context)) ? { is: 'needed', message: 'its node password is lost' } : null

@@ -29,7 +29,7 @@ describe('plan summary', () => {
        5  node-2                  start the k3s server of cluster home
        6  node-1                  promote node-2 to etcd voter
        7  node-4 to node-10       start the k3s agent of cluster home
-       8  node-1                  let it rejoin through another server
+       8  node-1                  point its k3s settings at another server
        9  node-3                  start the k3s server of cluster home
       10  node-1                  promote node-3 to etcd voter (tolerates 1 failure)
       11  node-1, node-2, node-3  set its schedules: snapshot (0 */6 * * *, UTC)

@@ -118,6 +118,6 @@ export const excuseRecovery = <T extends string>(
     isRootFault(verdict) &&
     SHARED_CONDITIONS.has(type) &&
     now - (history?.[type]?.effectAt ?? -Infinity) < RECOVERY_MS
-      ? unknown('Recovering', { subject: type, evidence: verdict.evidence })
+      ? unknown('Recovering', { evidence: verdict.evidence })
       : verdict,
   )

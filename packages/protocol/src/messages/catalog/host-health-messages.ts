@@ -64,8 +64,8 @@ export const HOST_HEALTH_MESSAGES = {
   'why.drift.disabled': "k3s on {host} wouldn't start at boot; nothing restarts",
   'why.drift.password': 'the node password on {host} is missing; nothing restarts',
   'why.drift.data': '{host} has lost its etcd data, so it joins again as a new member',
-  'wait.recheck': 'k3s has just started, and {reason} is still reported',
-  'wait.recheck.ends': 'that clears, or k3s has run for a minute',
+  'wait.recheck': "k3s has just started, and its health checks don't pass yet",
+  'wait.recheck.ends': 'they pass, or k3s has run for a minute',
   'finding.server-stopped': {
     text: 'k3s is stopped on {host}: {have} of the {want} servers of cluster {cluster} are working, and it tolerates {tolerates|more server failure}',
     ...fix`start it with ${APPLY}`,

@@ -6,7 +6,7 @@ export const STEP_MESSAGES = {
   'step.sysctl.set': 'set {values}, now and at every boot',
   'step.k3s.adopt': 'adopt the k3s {role} for cluster {cluster}; it keeps running',
   'step.k3s.config': 'write the k3s {role} settings for cluster {cluster}',
-  'step.k3s.config.peer': 'let it rejoin through another server',
+  'step.k3s.config.peer': 'point its k3s settings at another server',
   'step.packages.install': "install the distribution's packages for {programs}, and enable {unit}",
   'step.packages.add': "install {names} from the host's package sources",
   'step.packages.install.irreversible': 'the packages stay on the host, since others may come to use them',

@@ -14,7 +14,7 @@ import { certificateRotation, desiredCertificateGeneration } from '../desired-st
 import { quorumMembersOf, startedServers, votesOf } from '../cluster-state/servers.ts'
 import { joinUrl } from '../desired-state/host-config.ts'
 import { hasLostData, hasPendingUpgrade } from '../cluster-state/host-state.ts'
-import { needsRepair, restartReasonOf } from '../cluster-state/restart-reason.ts'
+import { needsRepair, type RepairableFault, restartReasonOf } from '../cluster-state/restart-reason.ts'
 import { isBystander } from '../cluster-state/record.ts'
 import { isReachable } from '../cluster-state/freshness.ts'
 
@@ -97,13 +97,32 @@ const isOutdated = (input: PlannerInput, member: Member): boolean =>
   hasOutdatedSharedSettings(input, member) ||
   certificateRotation.isBehind(input, member)
 
+const FAULT_TEXTS: Readonly<Record<RepairableFault, string>> = {
+  K3sFrozen: 'it is frozen',
+  NodePasswordRejected: 'its node password is rejected',
+  TokenRejected: 'its token is rejected',
+  CertificateExpired: 'a certificate has expired',
+  BinaryReplaced: 'its binary was replaced',
+  NodeMissing: 'its Node was deleted',
+  KubeletNotResponding: "its kubelet doesn't respond",
+  ContainerRuntimeDown: "containerd doesn't respond",
+  IPForwardingDisabled: 'IP forwarding is off',
+  BridgeNetfilterDisabled: 'bridge netfilter is off',
+  FlannelInterfaceMissing: "flannel's interface or routes are missing",
+  ServiceRulesMissing: "kube-proxy's rules are missing",
+  MemberRemoved: 'its etcd member was removed',
+}
+
 /** Explains a start that repairs something. Null for any other start. */
 const whyRepair = (input: PlannerInput, member: Member): Message | null => {
   const { name: host, role, own } = member
   const reason = restartReasonOf(input, member)
   const isOnlyServer = role === 'server' && isSingleServer(input)
   if (reason !== null)
-    return createMessage(isOnlyServer ? 'why.restart.fault.server' : 'why.restart.fault', { host, reason })
+    return createMessage(isOnlyServer ? 'why.restart.fault.server' : 'why.restart.fault', {
+      host,
+      reason: FAULT_TEXTS[reason],
+    })
   if (hasLostData(input, member)) return createMessage('why.drift.data', { host })
   if (isOutdated(input, member) || !needsRepair(input, member)) return null
   return createMessage(own.k3s?.disabled === true ? 'why.drift.disabled' : 'why.drift.password', { host })

@@ -1,14 +1,14 @@
 import { createMessage, type Rule, type Wait } from '@drover/protocol'
 import { collectDecisions } from '../actions/rule-results.ts'
 import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
-import { type RepairableFault, reportedFaultOf } from '../cluster-state/restart-reason.ts'
+import { reportedFaultOf } from '../cluster-state/restart-reason.ts'
 import { WAIT_LIMITS_MS } from '../waits/wait.ts'
 
 /** When previewing a plan, the fault is assumed to persist, so that the plan includes the restart. */
-const waitForRecheck = ({ id, own, external }: Member, reason: RepairableFault): Wait => ({
+const waitForRecheck = ({ id, own, external }: Member): Wait => ({
   kind: 'recheck',
   key: `recheck@${id}`,
-  reason: createMessage('wait.recheck', { reason }),
+  reason: createMessage('wait.recheck'),
   on: [id],
   endsWhen: createMessage('wait.recheck.ends'),
   limit: WAIT_LIMITS_MS.node,
@@ -32,7 +32,7 @@ export const awaitRecheck: Rule = {
     collectDecisions(
       remainingMembersOf(input).map((member) => {
         const fault = member.own.drift.start === 'recent' ? reportedFaultOf(input, member) : null
-        return fault === null ? null : waitForRecheck(member, fault)
+        return fault === null ? null : waitForRecheck(member)
       }),
     ),
 }
