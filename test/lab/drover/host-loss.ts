@@ -25,12 +25,12 @@ export const startRequestRecorder = (lab: Lab, onRequest?: (line: string) => voi
   }
 }
 
-/** Waits until every condition is True, except that of k3s's Traefik, whose images the lab can't pull. */
+/** Waits until every condition is True. */
 export const waitUntilWorking = ({ type }: QuickStart): Promise<true> => {
   const faults = async (): Promise<string> =>
     (await type('drover get conditions'))
       .split('\n')
-      .filter((line) => / (?:False|Unknown) /.test(line) && !line.includes('ComponentsAvailable'))
+      .filter((line) => / (?:False|Unknown) /.test(line))
       .join('\n')
   return until('a healthy cluster', async () => (await faults()) === '' || null, {
     limitMs: 300_000,

@@ -5,6 +5,7 @@ import type { Fault } from './fault.ts'
 import { HOST_FAULTS } from './host-faults.ts'
 import { KUBERNETES_FAULTS } from './kubernetes-faults.ts'
 import { NETWORK_FAULTS } from './network-faults.ts'
+import { RUNTIME_FAULTS } from './runtime-faults.ts'
 import { START_FAULTS } from './start-faults.ts'
 
 /** The most ordinary faults run first, so that a run that is cut short has covered them. */
@@ -31,6 +32,7 @@ export const FAULTS: readonly Fault[] = [
   ...DRIFT_FAULTS,
   ...NETWORK_FAULTS,
   ...KUBERNETES_FAULTS,
+  ...RUNTIME_FAULTS,
   ...APPLICATION_FAULTS,
   ...HOST_FAULTS,
   ...ETCD_FAULTS,
