@@ -12,6 +12,11 @@ export type Io = {
     | undefined
   /** Set with `--verbose`: a run is followed with each change of a step, and each wait. */
   readonly isVerbose?: boolean
+  /**
+   * Set by a command that goes on after a run, so that the run's end awaits no pods and names no next
+   * command.
+   */
+  readonly hasMoreToDo?: boolean
   readonly err: (text: string) => void
   readonly isTerminal: boolean
   /** The terminal's current width, or 0 without a terminal. */

@@ -46,12 +46,7 @@ export const printPlan = (io: Io, plan: PlanResponse, detail: PlanDetailOptions 
  * terminal.
  */
 export type ApprovalOptions = PlanDetailOptions &
-  ConsentOptions & {
-    readonly wait?: boolean
-    readonly onApproved?: () => Promise<void>
-    /** For a command that has more to do, which a component that doesn't start mustn't hold up. */
-    readonly skipsReadiness?: true
-  }
+  ConsentOptions & { readonly wait?: boolean; readonly onApproved?: () => Promise<void> }
 
 /** Adds the flags of `ApprovalOptions`, and `--verbose`. */
 export const addApprovalOptions = (command: Command): Command =>
@@ -98,7 +93,7 @@ export const approvePlan = async (io: Io, plan: PlanResponse, options: ApprovalO
   io.out(`Approved. Run ${run.id} has started; follow it with: drover status ${cluster} --watch\n`)
   printResult(io, { plan, run })
   await options.onApproved?.()
-  if (shouldFollow(io, options)) await followPlan(io, { id: run.id, plan }, options)
+  if (shouldFollow(io, options)) await followPlan(io, { id: run.id, plan })
 }
 
 /** These steps start Nodes, or may roll k3s's packaged components. */
@@ -111,11 +106,10 @@ const STARTS_PODS: readonly string[] = ['k3s.start', 'manifests.set']
 export const followPlan = async (
   io: Io,
   { id, plan }: { readonly id: string; readonly plan: PlanResponse },
-  { skipsReadiness }: Pick<ApprovalOptions, 'skipsReadiness'> = {},
 ): Promise<void> => {
   if (plan.recovery !== undefined) return followRecovery(io, plan.cluster, id)
   const startsPods = plan.phases.some(({ lines }) => lines.some(({ kind }) => STARTS_PODS.includes(kind)))
-  await followRun(io, { id, plan, awaitsReadiness: startsPods && skipsReadiness !== true })
+  await followRun(io, { id, plan, awaitsReadiness: startsPods && io.hasMoreToDo !== true })
 }
 
 /**

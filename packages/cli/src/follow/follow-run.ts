@@ -145,7 +145,8 @@ export const followRun = async (
   })
   if (run.state !== 'done') return run
   const isReady = awaitsReadiness && (await awaitReadiness(io, plan.cluster))
-  io.out(sanitizeText(`${runResultLines(run, plan, isReady).join('\n')}\n`))
+  const lines = runResultLines(run, plan, isReady)
+  io.out(sanitizeText(`${(io.hasMoreToDo === true ? lines.slice(0, -1) : lines).join('\n')}\n`))
   return run
 }
 

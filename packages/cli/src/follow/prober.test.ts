@@ -43,3 +43,13 @@ test('followRun keeps showing progress when reporting port probe results fails',
   expect(io.sent).toEqual([read, REPORT_ROUTE, read])
   expect(io.said.err).toContain("couldn't report")
 })
+
+test("a run's end names the next command, unless the command that follows it has more to do", async () => {
+  const outputOf = async (hasMoreToDo: boolean) => {
+    const io = createFakeIo({ answers: { [`GET /api/v1/runs/${SAMPLE_RUN.id}`]: FINISHED_RUN } })
+    await followRun({ ...io, hasMoreToDo }, { id: SAMPLE_RUN.id, plan: SAMPLE_PLAN })
+    return io.said.out
+  }
+  expect(await outputOf(false)).toMatch(/Done: .*\nNext: drover .*\n$/)
+  expect(await outputOf(true)).toMatch(/Done: .*\n$/)
+})

@@ -7,6 +7,7 @@ import { withFetchedBackup } from '../actions/wait-for-fetch.ts'
 import { CliError } from '../cli-error.ts'
 import { specBodyOf } from '../input/read-manifests.ts'
 import type { Io } from '../io.ts'
+import { overrideIo } from '../override-io.ts'
 import { fetchCluster } from '../queries/resources.ts'
 import type { Session } from '../up/session.ts'
 import { editedText } from '../up/spec-text.ts'
@@ -100,5 +101,5 @@ export const changeSpec = async (
   const plan = await io
     .client()
     .call('cluster.forecast', { params: { name }, query: { base: revision }, body })
-  await executePlan(io, plan, { yes: true, wait: true, skipsReadiness: true })
+  await executePlan(overrideIo(io, { hasMoreToDo: true }), plan, { yes: true, wait: true })
 }

@@ -23,13 +23,13 @@ export const confirm = async ({ progress, commandLine }: Session, question: stri
   })
 }
 
-/** Prepares the output for following a run. The run's own last line is dropped: `drover up` isn't done yet. */
+/** Prepares the output for following a run. */
 const forRun = ({ progress, ifInterrupted }: Session, io: Io, cluster: string): Io => {
   ifInterrupted(`The coordinator continues the run by itself. To watch it: drover status ${cluster}`)
   progress.stage(`Applying the plan for ${cluster}`)
   // Following the run has its own progress lines.
   progress.pause()
-  return overrideIo(io, { out: (text) => io.out(text.replace(/^Next: .*\n/m, '')) })
+  return overrideIo(io, { hasMoreToDo: true })
 }
 
 /** Follows the run that an interrupted command started, if it is still going and the spec is unchanged. */
@@ -98,5 +98,5 @@ export const applyPlan = async (session: Session, io: Io, approval: Approval): P
         throw error
       },
     )
-  await approvePlan(forRun(session, io, plan.cluster), plan, { wait: true, skipsReadiness: true })
+  await approvePlan(forRun(session, io, plan.cluster), plan, { wait: true })
 }
