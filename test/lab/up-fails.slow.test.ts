@@ -26,13 +26,13 @@ describe.skipIf(skipOrFail() || lacksK3s)('drover up while no pod can start', { 
     tour.type(`code=0; ${line} 2>&1 || code=$?; echo "exit code $code"`)
   const up = (): Promise<string> => typeForCode(`${tour.blocks.up.trim()} --yes`)
 
-  const expectFailure = async (cause: RegExp): Promise<void> => {
+  /** Returns the error of a failed `drover up`, and what the status and the doctor say afterwards. */
+  const explainFailure = async (): Promise<readonly string[]> => {
     const output = await up()
-    expect(/^drover: home isn't ready\. .*/m.exec(output)?.[0] ?? output).toMatch(cause)
-    expect(output).toContain('exit code 3')
+    expect(output).toMatch(/^drover: home isn't ready\. [^]*exit code 3/m)
     expect(output).not.toMatch(/home is (?:up|ready)/)
-    expect(await typeForCode('drover status home')).toMatch(cause)
-    expect(await typeForCode('drover doctor home')).toMatch(cause)
+    const error = output.slice(output.indexOf("drover: home isn't ready"))
+    return [error, await typeForCode('drover status home'), await typeForCode('drover doctor home')]
   }
 
   beforeAll(async () => {
@@ -46,14 +46,18 @@ describe.skipIf(skipOrFail() || lacksK3s)('drover up while no pod can start', { 
   afterAll(() => tour.close())
 
   test("a runtime that can't start sandboxes fails it with the kubelet's event, and kubectl works", async () => {
-    await expectFailure(/coredns can't start, because its sandbox[^]*FailedCreatePodSandBox: .*broken-runc/)
+    for (const text of await explainFailure())
+      expect(text).toMatch(
+        /coredns can't start, because its sandbox[^]*FailedCreatePodSandBox: .*broken-runc/,
+      )
     expect(await tour.type('kubectl get nodes')).toMatch(/^one +Ready/m)
   })
 
   test("a registry that refuses fails it with the registry's answer", async () => {
     await onHost(`rm ${K3S_PRELOAD_FOLDER}/${BROKEN_RUNTIME_CONFIG} ${K3S_LAYOUT.data}/${BROKEN_RUNTIME_CONFIG}
       systemctl restart k3s`)
-    await expectFailure(/coredns can't start, because its image[^]*ImagePullBackOff: .*403 Forbidden/)
+    for (const text of await explainFailure())
+      expect(text).toMatch(/coredns can't start, because its image[^]*ImagePullBackOff: .*403 Forbidden/)
   })
 
   test('with the image, the same command succeeds once CoreDNS is ready', async () => {
