@@ -76,7 +76,9 @@ export const HOST_FAULTS: readonly Fault[] = [
   {
     name: 'memory-pressure',
     ...ON_AGENT,
-    inject: `kubelet_config 'evictionHard: { memory.available: 99.9% }'; restart`,
+    // With the default reserve, the kubelet wouldn't start with such a hard threshold.
+    inject: `kubelet_config 'evictionSoft: { memory.available: 99.9% }
+evictionSoftGracePeriod: { memory.available: 1h }'; restart`,
     cause: /memory/i,
     reasons: ['MemoryPressure'],
     manual: 'rm $own_kubelet_config; restart',
