@@ -248,7 +248,7 @@ export {
 export { type HardwareSection } from './inventory/hardware.ts'
 export { type HostStateSection, type HostCertificates } from './inventory/host-state.ts'
 export { type HostMeasurements } from './inventory/measured.ts'
-export { GPU_VENDORS, type GpuVendor, type HostTraits } from './inventory/traits.ts'
+export { GPU_VENDORS, type GpuVendor, type HostTraits, MAX_LONGHORN_GROUPS } from './inventory/traits.ts'
 export { type ExistingK3s, ExistingK3sSchema } from './inventory/existing-k3s.ts'
 export { type Address, NetworkSectionSchema, type NetworkSection } from './inventory/network.ts'
 export {

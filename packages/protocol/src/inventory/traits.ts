@@ -1,6 +1,9 @@
 import * as z from 'zod'
 import { foundFilesSchema } from '../k3s/spec-files.ts'
 
+/** A server reports this many sets of hosts that hold a Longhorn volume's replicas, the smallest first. */
+export const MAX_LONGHORN_GROUPS = 64
+
 const shortText = z.string().max(200)
 
 /** The vendors whose GPUs pods can use, most widely supported first. */
@@ -192,7 +195,7 @@ export const HostTraitsSchema = z.strictObject({
         names: z.array(shortText).max(5),
       }),
     )
-    .max(64)
+    .max(MAX_LONGHORN_GROUPS)
     .describe(
       "Longhorn's volumes by the Nodes that have their healthy replicas, as a server of the cluster sees them",
     )

@@ -1,14 +1,19 @@
 import { DRAINED_LABEL } from '@drover/protocol'
+import * as z from 'zod'
 import { parseJsonAs } from '../../core/json.ts'
 import { type CheckResult, failed, type K3sCheck, type K3sContext, PASSED } from '../check.ts'
 import { ApiUnavailableError } from '../../host/kube.ts'
 import { describeResponse } from '../kube-api.ts'
-import { type KubeNode, NodeListSchema } from '../kube-objects.ts'
+import { type KubeNode, NodeSchema } from '../kube-objects.ts'
 import { readOwnNode } from './node.ts'
 import { StatusSchema } from '../../host/read/kube-objects.ts'
 
-/** A cluster with more Nodes passes without being checked, so that the cost doesn't grow with cluster size. */
-const MAX_NODES = 6
+const NodePageSchema = z.lazy(() =>
+  z.object({
+    metadata: z.object({ continue: z.string().default('') }).prefault({}),
+    items: z.array(NodeSchema),
+  }),
+)
 
 /** Long enough to cordon one Node before uncordoning another. */
 const GRACE_MS = 30_000
@@ -18,6 +23,16 @@ const USUAL_TAINT = /^CriticalAddonsOnly$|(?:^|\.)kubernetes\.io\//
 
 const blockingTaintsOf = ({ spec }: KubeNode): readonly string[] =>
   spec.taints.filter(({ effect }) => effect !== 'PreferNoSchedule').map(({ key }) => key)
+
+/** Stops at the first open Node, so that the usual cost doesn't grow with the cluster. */
+const areAllNodes = async ({ api }: K3sContext, isClosed: (node: KubeNode) => boolean): Promise<boolean> => {
+  for (let next = ''; ;) {
+    const page = await api.get(`/api/v1/nodes?limit=7${next}`, NodePageSchema)
+    if (page?.items.every(isClosed) !== true) return false
+    if (page.metadata.continue === '') return true
+    next = `&continue=${encodeURIComponent(page.metadata.continue)}`
+  }
+}
 
 /**
  * Checks that at least one Node accepts new pods. It lists the Nodes only if this host's Node was cordoned or
@@ -30,9 +45,7 @@ const checkSchedulable = async (context: K3sContext): Promise<CheckResult> => {
   const taint = blockingTaintsOf(own).find((key) => !USUAL_TAINT.test(key) && !configured.includes(key))
   const isClosed = (node: KubeNode): boolean =>
     node.spec.unschedulable || blockingTaintsOf(node).some((key) => key === taint)
-  if (!isClosed(own)) return PASSED
-  const list = await context.api.get(`/api/v1/nodes?limit=${String(MAX_NODES + 1)}`, NodeListSchema)
-  if (list === null || list.items.length > MAX_NODES || !list.items.every(isClosed)) return PASSED
+  if (!isClosed(own) || !(await areAllNodes(context, isClosed))) return PASSED
   return taint === undefined
     ? failed('AllNodesCordoned', { subject: own.metadata.name, graceMs: GRACE_MS })
     : failed('AllNodesTainted', { subject: taint, graceMs: GRACE_MS })

@@ -119,7 +119,7 @@ describe('schedulable Nodes', () => {
     ['the taint is from the spec', [tainted('spec')], undefined],
     ['the taint is from Kubernetes', [tainted('node.kubernetes.io/not-ready')], undefined],
     ['the taint is a preference', [tainted('mine', 'PreferNoSchedule')], undefined],
-    ['the list may be incomplete', Array.from({ length: 7 }, () => cordoned), undefined],
+    ['all of a larger cluster are cordoned', Array.from({ length: 7 }, () => cordoned), 'AllNodesCordoned'],
   ])('when %s', async (_title, items, reason) => {
     const { serve, context } = createHealthHost()
     serve('/api/v1/nodes/node-1', items[0])

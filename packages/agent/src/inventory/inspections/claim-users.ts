@@ -40,7 +40,9 @@ const describeUse = async (
   const target = await api.object(`/api/v1/nodes/${node}`, TargetNodeSchema)
   return {
     claim: claimNameOf(claim),
+    // A plan warns of the users that a tool would start again.
     users: users
+      .toSorted((a, b) => Number(b.gitOpsTool !== null) - Number(a.gitOpsTool !== null))
       .slice(0, MAX_LISTED)
       .map(({ name, gitOpsTool }) => ({ name, gitOpsTool: gitOpsTool?.slice(0, 400) ?? null })),
     // The stop waits for Jobs.

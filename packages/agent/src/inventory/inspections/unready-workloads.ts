@@ -6,11 +6,11 @@ import type { HostReader } from '../../host/host.ts'
 import { createClusterApi } from '../../host/read/addons/cluster-api.ts'
 import { listWorkloads } from '../../host/read/scalable-workloads.ts'
 import { explainMissingPods, runningPodsQuery } from '../../host/read/workload-pods.ts'
-import { takeFitting } from './report-budget.ts'
 
 /** Each explanation is a request to the API. */
 const MAX_EXPLAINED = 30
 
+/** The names aren't cut, because a missing one would pass for ready. Too many make the inspection fail. */
 export const inspectUnreadyWorkloads = async (
   host: HostReader,
   { explains }: InspectionParams<'unready-workloads'>,
@@ -18,7 +18,7 @@ export const inspectUnreadyWorkloads = async (
   const names = (await listWorkloads(host))
     .filter(({ spec, status }) => status.availableReplicas < spec.replicas)
     .map(workloadNameOf)
-  if (explains !== true || names.length === 0) return { names: takeFitting(names) }
+  if (explains !== true || names.length === 0) return { names }
   const api = createClusterApi(host)
   const pods = Map.groupBy(
     await api.list(`/api/v1/pods?${runningPodsQuery()}`, WorkloadPodSchema),
@@ -30,5 +30,5 @@ export const inspectUnreadyWorkloads = async (
       problem: truncateText(await explainMissingPods(api, name, pods.get(name) ?? []), 400),
     })),
   )
-  return { names: takeFitting(names, Buffer.byteLength(JSON.stringify(problems))), problems }
+  return { names, problems }
 }

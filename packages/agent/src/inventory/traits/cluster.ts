@@ -1,5 +1,5 @@
 import * as z from 'zod'
-import { type HostTraits, k3sAddonName } from '@drover/protocol'
+import { type HostTraits, k3sAddonName, MAX_LONGHORN_GROUPS } from '@drover/protocol'
 import { nullIfUnavailable, readObject } from '../../host/read/kube-objects.ts'
 import type { CollectorContext } from '../collector.ts'
 import { longhornVolumes } from '../../core/kubernetes/longhorn.ts'
@@ -54,7 +54,7 @@ export const readForeignIngressClass = async ({ host }: CollectorContext): Promi
   return OWN_RELEASES.has(found.metadata.annotations['meta.helm.sh/release-name'] ?? '') ? null : true
 }
 
-const MAX_LONGHORN = { groups: 64, nodes: 8, names: 5 }
+const MAX_LONGHORN = { groups: MAX_LONGHORN_GROUPS, nodes: 8, names: 5 }
 
 /**
  * Reads Longhorn's volumes, grouped by the Nodes that hold their data, least replicated first. Returns null

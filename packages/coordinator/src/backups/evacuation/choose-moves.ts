@@ -122,7 +122,8 @@ const readinessOf = async (
   const awaitedClaims = placed.filter(({ isReady }) => isReady).map(({ name }) => name)
   if (cluster.resolved.discardedClaims !== undefined) return { awaitedClaims }
   const unready = await readUnreadyWorkloads(context, cluster)
-  return { awaitedClaims, ...(unready && { unreadyBefore: unready.names }) }
+  // A list that can't be read excuses no workload.
+  return { awaitedClaims, unreadyBefore: unready?.names ?? [] }
 }
 
 const evacuationOf = async (job: VolumeJob, placed: readonly PlacedClaim[]): Promise<Evacuation> => {

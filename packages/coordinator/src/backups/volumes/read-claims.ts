@@ -103,7 +103,10 @@ const read = async (context: InspectDeps & ChangeDeps, cluster: ClusterRow): Pro
       const before = claims.size
       for (const claim of page.claims) claims.set(claimNameOf(claim.template), claim)
       volumes.hasStoppedWorkloads = page.hasStopped
-      hasMore = page.hasMore && claims.size > before && claims.size < MAX_CLAIMS
+      hasMore = page.hasMore
+      // A claim that is left out would pass for deleted, so a list that is cut counts as unread.
+      if (hasMore && (claims.size === before || claims.size >= MAX_CLAIMS))
+        throw new Error(`only the first ${String(claims.size)} claims can be listed`)
     }
     if (!volumes.hasStoppedWorkloads) volumes.startFailure = undefined
     const missingFolders = await findMissingFolders(context, cluster, [...claims.values()])

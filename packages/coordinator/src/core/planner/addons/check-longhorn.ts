@@ -3,6 +3,7 @@ import {
   type Finding,
   type HostId,
   type HostTraits,
+  MAX_LONGHORN_GROUPS,
   type Message,
   type PlannerInput,
   type ResolvedConfig,
@@ -132,7 +133,8 @@ export const checkLastLonghornReplicas = (
   const ids = new Map(
     leaving.map((id) => [nodeNameOf({ ...input, resolved: { node: resolvedNodes } }, id), id]),
   )
-  return reportedVolumes(input).flatMap(({ nodes, ...volumes }) => {
+  const groups = reportedVolumes(input)
+  const found = groups.flatMap(({ nodes, ...volumes }) => {
     const on = nodes.flatMap((node) => ids.get(node) ?? [])
     if (on.length < nodes.length) return []
     const args = { hosts: nodes.join(', '), volumes: formatVolumes(volumes) }
@@ -141,4 +143,12 @@ export const checkLastLonghornReplicas = (
     const isAvoidable = on.some((id) => canBeDrainedLater(input, id))
     return [finding(isAvoidable ? 'fatal' : 'asks', createMessage('finding.longhorn-loses', args), on)]
   })
+  // A full report leaves out the volumes with the most replicas.
+  if ((groups[MAX_LONGHORN_GROUPS - 1]?.nodes.length ?? Infinity) > leaving.length) return found
+  const what = "the replicas of all Longhorn's volumes"
+  const why = 'they are spread over more sets of hosts than a server reports'
+  return [
+    ...found,
+    finding('asks', createMessage('finding.not-inspected', { what, cluster: input.spec.cluster, why })),
+  ]
 }
