@@ -4,6 +4,7 @@ import type { HealthMonitor } from '../../../packages/agent/src/health/health-mo
 export const NO_HEALTH_CHECKS: HealthMonitor = {
   read: async () => null,
   readApplications: () => undefined,
+  setApplicationScope: () => undefined,
   checkNow: async () => undefined,
   onStepEnd: () => undefined,
   stop: () => undefined,

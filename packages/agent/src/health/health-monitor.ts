@@ -1,4 +1,6 @@
 import { HEALTH_CHECKS, type HealthCheck, k3sUnitOf, type ReportedFacts, type Role } from '@drover/protocol'
+import { REPORT_INCOMPLETE } from '@drover/protocol/health'
+import type { ReportScope } from '../core/applications/fit-report.ts'
 import { normalizeK3sFlags } from '../core/k3s/settings/flags.ts'
 import { readK3sRole } from '../facts/readers/k3s.ts'
 import type { HostReader } from '../host/host.ts'
@@ -113,6 +115,7 @@ export type HealthMonitor = {
   /** Returns the `health` fact, without waiting for any check. */
   readonly read: () => Promise<ReportedFacts['health']>
   readonly readApplications: () => ReportedFacts['applications']
+  readonly setApplicationScope: (scope: ReportScope) => void
   /** Runs every check now. Resolves when they have finished, or after 16 s. */
   readonly checkNow: () => Promise<void>
   /**
@@ -209,10 +212,13 @@ const runRound = async (state: State, isRequested: boolean): Promise<void> => {
   ])
 }
 
-const resultsOf = ({ role, runners }: State): ReportedFacts['health'] => {
+const resultsOf = ({ role, runners }: State, isReportComplete: boolean): ReportedFacts['health'] => {
   if (role === null) return null
   const results = HEALTH_CHECKS.map((name) => [name, runners[name].result()] as const)
-  return Object.fromEntries(results.filter(([, result]) => result !== undefined))
+  const health = Object.fromEntries(results.filter(([, result]) => result !== undefined))
+  return health['applications']?.status === 'passed' && !isReportComplete
+    ? { ...health, applications: unknown(REPORT_INCOMPLETE) }
+    : health
 }
 
 const createRunners = (
@@ -282,10 +288,11 @@ export const startHealthMonitor = (options: HealthMonitorOptions): HealthMonitor
   return {
     read: async () => {
       await startTime
-      return resultsOf(state)
+      return resultsOf(state, applications.isComplete())
     },
     readApplications: () =>
       runners.applications.result()?.status === 'passed' ? applications.read() : undefined,
+    setApplicationScope: applications.setScope,
     checkNow: () => withTimeout('health checks', TIMING.request, () => round(true)).catch(() => undefined),
     onStepEnd: () => {
       startTime = dropIfRestarted(startTime)

@@ -97,6 +97,7 @@ export const createMessageHandlers = ({
     'logs.search': (body) => respond('logs.found', searchLogs(logs, body, Date.now())),
     'takeover.keep': async (info) => takeover?.update(info),
     'coordinator.watch': async (body) => watch.renew(body),
+    'applications.watch': async (body) => health.setApplicationScope(body),
     probe: (body) => respond('probed', asSingleChunk(probeTcpTargets(body))),
     'paths.listen': (body) =>
       respond('paths.listening', asSingleChunk(paths.listen(body, orders.open() === 0))),

@@ -20,6 +20,7 @@ import { evictOrders, notifyHostWatchers, applyChanges } from '../fleet/state/ap
 import { clusterOfHost, isHostOnline, openRunOf } from '../fleet/state/queries.ts'
 import { noteFactsReport } from '../hosts/queries/observe-hosts.ts'
 import { handleQueryResponse } from '../hosts/queries/query-host.ts'
+import { createScopeSender } from '../hosts/sessions/application-scope.ts'
 import { createNodeListAssembler, type NodeListAssembler } from '../hosts/sessions/node-list-assembler.ts'
 import { handleOrderReport } from '../hosts/orders/handle-order-report.ts'
 import { isSameFacts } from '../hosts/sessions/facts-decoder.ts'
@@ -44,8 +45,11 @@ export const createMessageHandlers = (
   confirmable: ConfirmableFacts,
 ): HubHandlers<typeof TO_COORDINATOR_SCHEMAS> => {
   const nodeLists: NodeListsBySession = new WeakMap()
-  const takeFacts = (session: HubSession, report: FactsReport): Promise<void> =>
-    context.withLock(() => handleFacts(context, session, report))
+  const sendScope = createScopeSender()
+  const takeFacts = (session: HubSession, report: FactsReport): Promise<void> => {
+    sendScope(context.state, session)
+    return context.withLock(() => handleFacts(context, session, report))
+  }
   const responseHandler =
     <T extends QueryResponseType>(t: T) =>
     async (session: HubSession, part: ToCoordinatorBody<T>): Promise<void> =>

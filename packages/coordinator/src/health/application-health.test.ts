@@ -3,9 +3,15 @@ import { enrolThreeServersAndWorker, SMALL_SPEC } from '@drover/test/kit/coordin
 import { crashing, failing, useHealth } from '@drover/test/kit/coordinator/use-health.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { expect, it } from 'vitest'
+import { conditionFaultsOf } from '../automation/rollouts/observe-health.ts'
+import { baselineOf } from '../core/rollouts/health-gate.ts'
+import { currentHealth } from './cluster-health.ts'
 import { findUnhealthy } from '../automation/policies/auto-approve.ts'
 import { applicationFindingsOf } from '../core/health/application-problems.ts'
 import { needsAlert, updateAlerts } from '../core/notify/alerts.ts'
+import { applicationCoverageOf } from '../fleet/state/application-problems.ts'
+import { applyChanges } from '../fleet/state/apply-changes.ts'
+import { createScopeSender } from '../hosts/sessions/application-scope.ts'
 
 const fixture = useSite(enrolThreeServersAndWorker)
 const { api, list, pass, summaries } = useHealth(fixture)
@@ -107,4 +113,61 @@ it("a lost host's workloads and what depends on them stay under that host, but n
     outage,
   })
   expect(found.map(({ said }) => said.args['incident'])).toEqual(['Deployment blog/web'])
+})
+
+it('the workloads of one owner share an alert that names it, and its name excludes them', async () => {
+  await bringUp('applicationHealth: { exclude: [shop/old] }')
+  const ownedBy = (kind: string, namespace: string, name: string) => ({ owner: { kind, namespace, name } })
+  await report(
+    crashing('shop/queue-a', ownedBy('Queue', 'shop', 'queue')),
+    crashing('shop/queue-b', { ...ownedBy('Queue', 'shop', 'queue'), since: 3_600_000 }),
+    crashing('shop/old-a', { ...ownedBy('Queue', 'shop', 'old'), since: 7_200_000 }),
+    crashing('kube-system/svclb-front-1', {
+      ...ownedBy('Service', 'bakery', 'front'),
+      reason: 'HostPortTaken',
+    }),
+  )
+  expect(await alerts()).toEqual(['Service bakery/front', 'Queue shop/queue (its Deployment queue-a)'])
+})
+
+it('a report that is cut is Unknown, and no baseline excuses that', async () => {
+  await bringUp('')
+  for (const host of fixture.site.hosts)
+    host.health = { applications: { status: 'unknown', reason: 'ReportIncomplete' } }
+  await report()
+  expect(await workloads()).toMatchObject({ status: 'Unknown', reason: 'ReportIncomplete' })
+  await report(crashing('shop/web'))
+  const { context } = fixture.coordinator
+  const faults = (await currentHealth(context, ['home'])).flatMap((one) => conditionFaultsOf(context, one))
+  expect(faults.at(-1)).toMatchObject({ type: 'WorkloadsAvailable', reason: 'ReportIncomplete' })
+  expect(baselineOf(faults)).toEqual(['Deployment shop/web: ApplicationDown'])
+})
+
+it("an older Drover agent's full list counts as cut, even if all of it is excluded", async () => {
+  await bringUp('applicationHealth: { exclude: [preview] }')
+  await report(...Array.from({ length: 40 }, (_, at) => crashing(`preview/branch-${String(at)}`)))
+  const { state } = fixture.coordinator.context
+  const cluster = state.clusters.get('home') as never
+  expect(applicationCoverageOf(state, cluster)).toBe('complete')
+  applyChanges(state, { hosts: [...state.hosts.values()].map((host) => ({ ...host, capability: 29 })) })
+  expect(applicationCoverageOf(state, cluster)).toBe('cut')
+})
+
+it('a server is told the exclusions once, and again when they change', async () => {
+  await bringUp('')
+  const { context } = fixture.coordinator
+  const sent: unknown[] = []
+  const sendScope = createScopeSender()
+  const sessions = fixture.site.hosts.map(({ id }) => ({
+    nodeId: id,
+    state: 'active',
+    hello: { takes: ['applications.watch', 'capability.31'] },
+    send: async (_: string, body: unknown) => sent.push(body),
+  }))
+  const sendAll = () => sessions.forEach((session) => sendScope(context.state, session as never))
+  sendAll()
+  sendAll()
+  await bringUp('applicationHealth: { exclude: [preview] }')
+  sendAll()
+  expect(sent).toEqual([{ exclude: [] }, { exclude: ['preview'] }])
 })

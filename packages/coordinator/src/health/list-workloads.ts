@@ -1,6 +1,6 @@
 import { formatMessage, remedyFor, type Time } from '@drover/protocol'
-import type { ApplicationProblem, ClusterWorkloads } from '@drover/protocol/health'
-import { describeProblem, isExcluded, nameOfProblem } from '../core/health/application-problems.ts'
+import { type ApplicationProblem, type ClusterWorkloads, nameOfProblem } from '@drover/protocol/health'
+import { describeProblem, isExcluded } from '../core/health/application-problems.ts'
 import { defineFeatureState, deleteKey } from '../fleet/state/feature-state.ts'
 import type { Context } from '../fleet/context.ts'
 import { type Inspected, inspectTwoServers } from '../hosts/queries/inspect-cluster.ts'

@@ -21,6 +21,8 @@ export const Capability = {
   backupSets: 31,
   /** From level 31 (0.40.0), it reports who has installed a CRD, and its objects. */
   crdUse: 31,
+  /** From level 31 (0.40.0), it watches pods of any owner, and says when it has cut its list of problems. */
+  podHealth: 31,
 } as const
 
 /** The capability level of this build's Drover agent. */

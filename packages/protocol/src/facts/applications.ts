@@ -3,36 +3,65 @@ import { TimeSchema } from '../base/ids.ts'
 import type { DeepReadonly } from '../base/json.ts'
 import { defineFactWithView } from './define-fact.ts'
 
-/** A workload, Ingress or Longhorn volume whose label has the value `true` isn't checked. */
+/** An object whose label has the value `true` isn't checked, and neither is what it owns. */
 export const IGNORE_HEALTH_LABEL = 'drover.io/ignore-health'
 export const MAX_APPLICATION_PROBLEMS = 40
+/** The fact must fit into one message with all others. */
+export const MAX_PROBLEM_BYTES = 16_000
 export const MAX_PROBLEM_EVIDENCE = 300
-
-const APPLICATION_KINDS = ['Deployment', 'StatefulSet', 'DaemonSet', 'Volume', 'Ingress'] as const
+/** The reason of the check `applications` while the fact leaves out a problem that the spec doesn't exclude. */
+export const REPORT_INCOMPLETE = 'ReportIncomplete'
 
 /** A cause comes before its likely effects. */
 export const PROBLEM_REASONS = [
   'VolumeFaulted',
   'VolumeMountFailing',
   'Unschedulable',
+  'HostPortTaken',
   'ImagePullFailing',
   'PodsNotCreated',
   'ContainerNotCreated',
   'OOMKilled',
   'CrashLoopBackOff',
   'PodsNotReady',
+  'ContainerKilled',
+  'CronJobFailing',
   'VolumeDegraded',
   'CertificateNotRenewed',
 ] as const
 export type ProblemReason = (typeof PROBLEM_REASONS)[number]
 
-const objectNameSchema = () => z.string().regex(/^[\w.-]{1,253}$/)
+const OBJECT_NAME = /^[\w.-]{1,253}$/
+const objectNameSchema = () => z.string().regex(OBJECT_NAME)
+
+export type ProblemSubject = Readonly<Record<'kind' | 'namespace' | 'name', string>>
+
+/** Kubernetes doesn't check what an owner reference or a label names, but the fact does. */
+export const isReportable = ({ kind, namespace, name }: ProblemSubject): boolean =>
+  [kind, namespace, name].every((part) => OBJECT_NAME.test(part))
+
+/** Such as `Deployment shop/web`. */
+export const nameOfProblem = ({ kind, namespace, name }: ProblemSubject): string =>
+  `${kind} ${namespace}/${name}`
+
+/** True if an entry of the spec's `applicationHealth.exclude` matches the object or its top owner. */
+export const isExcludedBy = (
+  exclude: readonly string[],
+  subject: ProblemSubject & { readonly owner?: ProblemSubject | undefined },
+): boolean =>
+  [subject, subject.owner ?? subject].some(
+    ({ namespace, name }) => exclude.includes(namespace) || exclude.includes(`${namespace}/${name}`),
+  )
 
 const ApplicationProblemSchema = z.lazy(() =>
   z.strictObject({
-    kind: z.enum(APPLICATION_KINDS),
+    kind: objectNameSchema(),
     namespace: objectNameSchema(),
     name: objectNameSchema().describe("for a volume, its claim's name if it has one"),
+    owner: z
+      .strictObject({ kind: objectNameSchema(), namespace: objectNameSchema(), name: objectNameSchema() })
+      .optional()
+      .describe('the top owner of a workload that was generated'),
     reason: z.enum(PROBLEM_REASONS),
     since: TimeSchema.describe('when this server first saw it'),
     isLasting: z.boolean().describe('false: a workload has no ready pod, but may only be starting'),
@@ -54,7 +83,10 @@ export const applicationsFact = defineFactWithView({
 /** A workload or claim, as a server lists it. */
 export const listedWorkloadSchema = () =>
   z.strictObject({
-    kind: z.enum(APPLICATION_KINDS),
+    kind: z
+      .string()
+      .max(253)
+      .describe("such as `Deployment`, `Volume`, or the kind of an operator's resource"),
     namespace: z.string().max(253),
     name: z.string().max(253),
     state: z

@@ -4,7 +4,7 @@ import { defineFactWithView } from './define-fact.ts'
 
 /**
  * The health checks that a Drover agent runs on its own host. Only servers run `api`, `writes`, `admission`,
- * `components` and `applications`, which passes while the fact of that name is current.
+ * `components` and `applications`, which passes while the fact of that name is current and complete.
  */
 export const HEALTH_CHECKS = [
   'k3s',

@@ -15,6 +15,10 @@ export const CHECK_CAUSES = {
   APIUnavailable: { message: "this can't be checked while {host} can't use the Kubernetes API" },
   CheckPending: { message: '{host} is still checking this' },
   WarmingUp: { message: 'k3s took long to start on {host}, and its Node and pods are still starting' },
+  ReportIncomplete: {
+    message: '{cluster} has problems with its applications that its servers leave out of their reports',
+    advice: 'repair or exclude some of them; to list them, run `drover get workloads {cluster}`',
+  },
   CheckTimedOut: {
     message: "a health check on {host} doesn't finish",
     advice: 'look for a hanging disk or a high load on {host}',

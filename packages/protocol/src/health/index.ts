@@ -14,9 +14,15 @@ export {
 export {
   type ApplicationProblem,
   IGNORE_HEALTH_LABEL,
+  isExcludedBy,
+  isReportable,
   MAX_APPLICATION_PROBLEMS,
+  MAX_PROBLEM_BYTES,
   MAX_PROBLEM_EVIDENCE,
+  nameOfProblem,
   PROBLEM_REASONS,
   type ProblemReason,
+  type ProblemSubject,
+  REPORT_INCOMPLETE,
 } from '../facts/applications.ts'
 export type { ClusterWorkloads } from '../resources/workloads.ts'

@@ -284,7 +284,7 @@ export const ClusterSpecSchema = z
             )
             .max(100)
             .optional()
-            .describe('the namespaces, or the workloads, claims and Ingresses, to leave out'),
+            .describe('the namespaces, or the workloads, their owners, claims and Ingresses, to leave out'),
         }),
       ])
       .prefault({})

@@ -40,8 +40,9 @@ const CLUSTER_CONDITION_MEANINGS = {
   DNSAvailable: 'Cluster DNS answers on every host.',
   AddonsAvailable: 'All add-ons are ready.',
   VolumesHealthy: 'No Longhorn volume is faulted or stays degraded.',
-  WorkloadsAvailable: 'No Deployment, StatefulSet or DaemonSet stays without a ready pod.',
-  IngressCertificatesValid: "No Ingress's certificate is overdue for renewal.",
+  WorkloadsAvailable:
+    'No workload stays without a ready pod or keeps being killed, and no CronJob keeps failing.',
+  IngressCertificatesValid: 'No certificate of the ingress is overdue for renewal.',
   NetworkProtected: 'Public addresses have a firewall and encrypted pod traffic, unless the spec opts out.',
   SnapshotRecent: 'No snapshot is overdue.',
   BackupRecent: 'No backup is overdue.',

@@ -10,7 +10,11 @@ const WorkloadSchema = listedWorkloadSchema().extend({
 export const ClusterWorkloadsSchema = z
   .strictObject({
     cluster: z.string(),
-    items: z.array(WorkloadSchema).describe('problems first; an Ingress is listed only if it has one'),
+    items: z
+      .array(WorkloadSchema)
+      .describe(
+        'problems first; other kinds than Deployments, StatefulSets, DaemonSets and claims are listed only if they have one',
+      ),
     omitted: z.int().min(0),
     error: z.string().nullable().describe('why only the last known problems are listed'),
   })

@@ -58,6 +58,8 @@ export const TO_AGENT_SCHEMAS = {
         .max(MAX_WATCHED_CHANNELS),
     }),
   ),
+  /** Tells a server what its cluster's spec excludes, and that this session takes problems of any kind. */
+  'applications.watch': z.lazy(() => z.strictObject({ exclude: z.array(z.string().max(320)).max(100) })),
   /** Tells the agent to connect a target to the relay, with a single-use ticket. */
   'relay.open': z.lazy(() =>
     z.strictObject({ id: z.string().max(64), target: z.enum(RELAY_TARGETS), ticket: base64url.max(64) }),

@@ -1,23 +1,26 @@
 // Follows the workloads that have no ready pod, and decides when that has lasted long enough to be a problem.
-import type { ApplicationProblem } from '@drover/protocol/health'
+import { type ApplicationProblem, nameOfProblem } from '@drover/protocol/health'
 import { isCrash, type PodCause } from './pod-cause.ts'
-import type { DownWorkload } from './workloads.ts'
+import { identityOf, type Workload } from './workloads.ts'
 
 const WINDOW_MS = 300_000
 /** A sample may come this much before the window is full. */
 const SAMPLE_JITTER_MS = 15_000
+/** How long a workload gets to come up. */
+export const SETTLE_MS = WINDOW_MS - SAMPLE_JITTER_MS
 /** Nothing is known about the time between two samples that are further apart. */
 const MAX_GAP_MS = 90_000
 /** A container that waits for its database often crashes a few times. */
 const CRASH_LOOP_MS = 75_000
-/** A container without a readiness probe is ready between its crashes. */
+/** A flapping or crashing pod is ready now and then, so an outage ends only after this much readiness. */
 const RECOVERY_MS = 90_000
 const DIAGNOSIS_INTERVAL_MS = { starting: 20_000, lasting: 120_000 }
 
-export type Diagnosis = {
-  readonly cause: PodCause
+export type DownWorkload = Workload & {
+  /** All its pods are in a crash loop. */
   readonly isBackingOff: boolean
-  readonly hasLeftCrashLoop: boolean
+  /** The time that a pod's probes declare for its start, while that time isn't over. Otherwise 0. */
+  readonly startMs: number
 }
 
 /** All times except `since` are on a monotonic clock. */
@@ -29,7 +32,7 @@ export type Outage = {
   readonly spans: readonly { readonly from: number; readonly to: number }[]
   readonly isDown: boolean
   readonly isLasting: boolean
-  readonly diagnosis?: Diagnosis & { readonly at: number; readonly causeSeenAt: number }
+  readonly diagnosis?: { readonly cause: PodCause; readonly at: number; readonly causeSeenAt: number }
 }
 
 export type SampleTime = { readonly now: number; readonly wallTime: number }
@@ -38,11 +41,6 @@ const lastDownAt = ({ spans }: Outage): number => spans.at(-1)?.to ?? -Infinity
 
 const downMsOf = ({ spans }: Outage, now: number): number =>
   spans.reduce((sum, { from, to }) => sum + Math.max(0, to - Math.max(from, now - WINDOW_MS)), 0)
-
-const isBetweenCrashes = (outage: Outage, now: number): boolean =>
-  isCrash(outage.diagnosis?.cause) &&
-  outage.diagnosis?.hasLeftCrashLoop === false &&
-  now - lastDownAt(outage) < RECOVERY_MS
 
 const continued = (before: Outage, workload: DownWorkload, now: number): Outage => {
   const last = before.spans.at(-1)
@@ -59,10 +57,10 @@ export const recordSample = (
   down: readonly DownWorkload[],
   { now, wallTime }: SampleTime,
 ): readonly Outage[] => {
-  const known = new Map(before.map((outage) => [outage.workload.uid, outage]))
+  const known = new Map(before.map((outage) => [nameOfProblem(outage.workload), outage]))
   const current = down.map((workload): Outage => {
-    const outage = known.get(workload.uid)
-    known.delete(workload.uid)
+    const outage = known.get(nameOfProblem(workload))
+    known.delete(nameOfProblem(workload))
     if (outage !== undefined) return continued(outage, workload, now)
     const spans = [{ from: now, to: now }]
     return { workload, since: wallTime, firstSeenAt: now, spans, isDown: true, isLasting: false }
@@ -81,52 +79,47 @@ export const outagesToDiagnose = (
   outages
     .filter((outage) => {
       const interval = DIAGNOSIS_INTERVAL_MS[outage.isLasting ? 'lasting' : 'starting']
-      return outage.isDown
-        ? isRequested || now - diagnosedAt(outage) >= interval
-        : isBetweenCrashes(outage, now)
+      return outage.isDown && (isRequested || now - diagnosedAt(outage) >= interval)
     })
     .toSorted((a, b) => Math.sign(diagnosedAt(a) - diagnosedAt(b)) || 0)
 
 /** A pod that runs between two crashes may show no cause, so the earlier one stays. */
-export const withDiagnosis = (outage: Outage, diagnosis: Diagnosis, now: number): Outage => {
+export const withCause = (outage: Outage, cause: PodCause, now: number): Outage => {
   const earlier = outage.diagnosis
   const keepsCause =
     earlier !== undefined &&
     isCrash(earlier.cause) &&
-    !diagnosis.hasLeftCrashLoop &&
-    diagnosis.cause.reason === 'PodsNotReady' &&
+    earlier.cause.object === cause.object &&
+    cause.reason === 'PodsNotReady' &&
     now - earlier.causeSeenAt < WINDOW_MS
-  const { cause, causeSeenAt } = keepsCause ? earlier : { cause: diagnosis.cause, causeSeenAt: now }
-  return { ...outage, diagnosis: { ...diagnosis, cause, causeSeenAt, at: now } }
+  return { ...outage, diagnosis: { ...(keepsCause ? earlier : { cause, causeSeenAt: now }), at: now } }
 }
 
 /** A crash loop counts sooner, unless a neighbour that it may be waiting for is still starting. */
 const hasLasted = (outage: Outage, all: readonly Outage[], now: number): boolean => {
   const downMs = downMsOf(outage, now)
-  if (now - outage.firstSeenAt >= WINDOW_MS - SAMPLE_JITTER_MS && downMs > WINDOW_MS / 2) return true
+  const { startMs, isBackingOff } = outage.workload
+  if (now - outage.firstSeenAt >= SETTLE_MS + startMs && downMs > WINDOW_MS / 2) return true
   const isStartingNeighbour = ({ workload, isDown, isLasting, diagnosis }: Outage): boolean =>
     workload.namespace === outage.workload.namespace && isDown && !isLasting && !isCrash(diagnosis?.cause)
-  return outage.diagnosis?.isBackingOff === true && downMs >= CRASH_LOOP_MS && !all.some(isStartingNeighbour)
+  return isBackingOff && downMs >= CRASH_LOOP_MS && !all.some(isStartingNeighbour)
 }
 
 /** Decides which outages are lasting. One that has lasted is forgotten once it is over. */
 export const judgeOutages = (outages: readonly Outage[], now: number): readonly Outage[] =>
   outages.flatMap((outage) => {
     if (outage.isDown) return { ...outage, isLasting: outage.isLasting || hasLasted(outage, outages, now) }
-    return outage.isLasting && !isBetweenCrashes(outage, now) ? [] : outage
+    return outage.isLasting && now - lastDownAt(outage) >= RECOVERY_MS ? [] : outage
   })
 
 /** An outage that isn't lasting has no cause, so that an ordinary start changes the report only twice. */
-export const workloadProblemsOf = (outages: readonly Outage[], now: number): readonly ApplicationProblem[] =>
+export const workloadProblemsOf = (outages: readonly Outage[]): readonly ApplicationProblem[] =>
   outages
-    .filter((outage) => outage.isDown || isBetweenCrashes(outage, now))
-    .map(({ workload: { kind, namespace, name, addon }, since, isLasting, diagnosis }) => ({
-      kind,
-      namespace,
-      name,
+    .filter(({ isDown, isLasting }) => isDown || isLasting)
+    .map(({ workload, since, isLasting, diagnosis }) => ({
+      ...identityOf(workload),
       reason: 'PodsNotReady',
       since,
       isLasting,
       ...(isLasting && diagnosis?.cause),
-      ...(addon === undefined ? {} : { addon }),
     }))

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { DiagnosedPodSchema, eventCauseOf, findStatusCause } from './pod-cause.ts'
+import { DiagnosedPodSchema, eventCauseOf, statusCauseOf } from './pod-cause.ts'
 
 const NOW = Date.parse('2026-05-04T10:00:00Z')
 
@@ -35,7 +35,7 @@ it.each([
   ],
   ['a full cluster', unscheduled('0/1 nodes are available: 1 Insufficient memory.'), 'Unschedulable'],
 ])('%s has the cause %#', (_, pod, reason) => {
-  const cause = findStatusCause([pod], NOW)
+  const cause = statusCauseOf(pod, NOW)
   expect(cause?.reason).toBe(reason)
   expect(JSON.stringify(cause ?? null)).not.toContain('hunter2')
 })

@@ -1,37 +1,69 @@
 // Finds Kubernetes's reason why a pod isn't ready. It quotes no output of a container, which may have secrets.
-import { type ApplicationProblem, PROBLEM_REASONS } from '@drover/protocol/health'
+import type { ApplicationProblem } from '@drover/protocol/health'
 import * as z from 'zod'
 import type { PodStart } from '../kubernetes/pod-start.ts'
 import { ClaimVolumesSchema } from '../kubernetes/workload-pods.ts'
+import { ControlledMetadataSchema } from './workloads.ts'
 
 const text = () => z.string().default('')
 
 const containersSchema = () => {
   const exit = z.object({ reason: text(), exitCode: z.number().default(0), finishedAt: z.string().nullish() })
   const waiting = z.object({ reason: text(), message: text() })
+  const running = z.object({ startedAt: z.string().nullish() })
   return z
     .array(
       z.object({
         name: z.string(),
         ready: z.boolean().default(false),
         restartCount: z.number().default(0),
-        state: z.object({ waiting: waiting.optional(), terminated: exit.optional() }).prefault({}),
+        state: z.object({ waiting, running, terminated: exit }).partial().prefault({}),
         lastState: z.object({ terminated: exit.optional() }).prefault({}),
       }),
     )
     .default([])
 }
 
+const containerSpecsSchema = () => {
+  const probe = z.object({
+    initialDelaySeconds: z.number().default(0),
+    periodSeconds: z.number().default(10),
+    failureThreshold: z.number().default(3),
+  })
+  const ports = z.array(z.object({ hostPort: z.number().optional() })).optional()
+  return z
+    .array(
+      z.object({ name: z.string(), ports, startupProbe: probe.optional(), readinessProbe: probe.optional() }),
+    )
+    .default([])
+}
+
 export const DiagnosedPodSchema = z.lazy(() =>
   z.object({
-    metadata: z.object({ name: z.string(), uid: text(), deletionTimestamp: z.string().optional() }),
-    spec: z.object({
-      nodeName: z.string().optional(),
-      volumes: ClaimVolumesSchema,
-    }),
+    metadata: ControlledMetadataSchema.unwrap()
+      .omit({ annotations: true })
+      .extend({ resourceVersion: text() }),
+    spec: z
+      .object({
+        nodeName: z.string().optional(),
+        restartPolicy: z.string().default('Always'),
+        volumes: ClaimVolumesSchema,
+        initContainers: containerSpecsSchema(),
+        containers: containerSpecsSchema(),
+      })
+      .prefault({}),
     status: z
       .object({
-        conditions: z.array(z.object({ type: z.string(), status: z.string(), message: text() })).default([]),
+        conditions: z
+          .array(
+            z.object({
+              type: z.string(),
+              status: z.string(),
+              message: text(),
+              lastTransitionTime: z.string().nullish(),
+            }),
+          )
+          .default([]),
         initContainerStatuses: containersSchema(),
         containerStatuses: containersSchema(),
       })
@@ -50,12 +82,12 @@ const MOUNT_ERROR = /^Failed(?:Mount|AttachVolume|MapVolume):/
 /** A container that runs again hasn't recovered from a crash this recent, unless it is ready. */
 const RECENT_CRASH_MS = 300_000
 
-const containersOf = ({ status }: DiagnosedPod): readonly Container[] => [
+export const containersOf = ({ status }: DiagnosedPod): readonly Container[] => [
   ...status.initContainerStatuses,
   ...status.containerStatuses,
 ]
 
-const isWaitingToRestart = ({ ready, state }: Container): boolean =>
+export const isWaitingToRestart = ({ ready, state }: Container): boolean =>
   !ready && (state.waiting?.reason === 'CrashLoopBackOff' || state.terminated !== undefined)
 
 /** The kubelet gives the reason `Unknown` to a container that a reboot has ended. */
@@ -93,6 +125,11 @@ const schedulingCauseOf = ({ spec, status }: DiagnosedPod): PodCause => {
   const claims = spec.volumes.flatMap(({ persistentVolumeClaim }) => persistentVolumeClaim?.claimName ?? [])
   if (message === '' && claims.length > 0)
     return { reason: 'VolumeMountFailing', evidence: `it waits for a volume for ${claims.join(', ')}` }
+  const ports = spec.containers.flatMap(({ ports: own = [] }) =>
+    own.flatMap(({ hostPort }) => hostPort ?? []),
+  )
+  if (ports.length > 0 && message.includes('free ports'))
+    return { reason: 'HostPortTaken', evidence: `port ${[...new Set(ports)].join(' or ')}` }
   const evidence = message.replace(/\.? (?:no new claims to deallocate, )?preemption: .*/s, '')
   return {
     reason: CLAIM_ERROR.test(message) ? 'VolumeMountFailing' : 'Unschedulable',
@@ -100,20 +137,15 @@ const schedulingCauseOf = ({ spec, status }: DiagnosedPod): PodCause => {
   }
 }
 
-/** Returns null if only the pod's events can tell. */
-const statusCauseOf = (pod: DiagnosedPod, now: number): PodCause | null =>
-  pod.spec.nodeName === undefined
-    ? schedulingCauseOf(pod)
-    : (containersOf(pod).flatMap((container) => containerCauseOf(container, now) ?? [])[0] ?? null)
-
-/** Returns the most specific cause that the status of one of these pods shows. */
-export const findStatusCause = (pods: readonly DiagnosedPod[], now: number): PodCause | undefined =>
-  pods
-    .flatMap((pod) => {
-      const cause = statusCauseOf(pod, now)
-      return cause === null ? [] : [{ ...cause, object: pod.metadata.name }]
-    })
-    .toSorted((a, b) => PROBLEM_REASONS.indexOf(a.reason) - PROBLEM_REASONS.indexOf(b.reason))[0]
+/** Returns undefined if only the pod's events can tell. */
+export const statusCauseOf = (pod: DiagnosedPod, now: number): PodCause | undefined => {
+  if (pod.metadata.deletionTimestamp !== undefined) return undefined
+  const cause =
+    pod.spec.nodeName === undefined
+      ? schedulingCauseOf(pod)
+      : containersOf(pod).flatMap((container) => containerCauseOf(container, now) ?? [])[0]
+  return cause && { ...cause, object: pod.metadata.name }
+}
 
 export const eventCauseOf = ({ metadata }: DiagnosedPod, start: PodStart): PodCause => {
   const object = metadata.name
@@ -134,11 +166,3 @@ export const eventCauseOf = ({ metadata }: DiagnosedPod, start: PodStart): PodCa
 
 export const isCrash = (cause: PodCause | undefined): boolean =>
   cause?.reason === 'CrashLoopBackOff' || cause?.reason === 'OOMKilled'
-
-export const areAllBackingOff = (pods: readonly DiagnosedPod[]): boolean =>
-  pods.length > 0 &&
-  pods.every((pod) => containersOf(pod).some((one) => isWaitingToRestart(one) && one.restartCount >= 2))
-
-/** True if these pods can't be in a crash loop: there are none, or one has never restarted. */
-export const hasLeftCrashLoop = (pods: readonly DiagnosedPod[]): boolean =>
-  pods.length === 0 || pods.some((pod) => containersOf(pod).every(({ restartCount }) => restartCount === 0))

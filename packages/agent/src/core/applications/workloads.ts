@@ -1,19 +1,40 @@
+// A workload is what keeps a set of equal pods running: a Deployment, an operator's resource, or a bare pod.
 import { k3sAddonName } from '@drover/protocol'
+import { IGNORE_HEALTH_LABEL, isReportable, type ProblemSubject } from '@drover/protocol/health'
 import * as z from 'zod'
-import { LabelSelectorSchema } from '../kubernetes/label-selector.ts'
 import type { KubeTableRow } from '../kubernetes/table.ts'
 import { ConditionsSchema, MetadataSchema, type WORKLOAD_KINDS } from '../kubernetes/workload.ts'
 
-export type WorkloadKind = (typeof WORKLOAD_KINDS)[number]
+export type ObjectRef = ProblemSubject & { readonly apiVersion: string }
 
-export const workloadsPathOf = (kind: WorkloadKind) => `/apis/apps/v1/${kind.toLowerCase()}s` as const
+/** A kind that says how many pods it wants, and so can be down without having any. */
+export type ScaledKind = (typeof WORKLOAD_KINDS)[number]
+
+export const workloadsPathOf = (kind: ScaledKind) => `/apis/apps/v1/${kind.toLowerCase()}s` as const
 
 const count = () => z.number().default(0)
 
-export const WatchedWorkloadSchema = z.lazy(() =>
+export const ControlledMetadataSchema = z.lazy(() =>
+  MetadataSchema.unwrap().extend({
+    name: z.string().default(''),
+    ownerReferences: z
+      .array(
+        z.object({
+          apiVersion: z.string().default(''),
+          kind: z.string(),
+          name: z.string(),
+          controller: z.boolean().default(false),
+        }),
+      )
+      .default([]),
+  }),
+)
+type Metadata = z.infer<typeof ControlledMetadataSchema>
+
+export const ScaledWorkloadSchema = z.lazy(() =>
   z.object({
-    metadata: MetadataSchema,
-    spec: z.object({ replicas: z.number().default(1), selector: LabelSelectorSchema.prefault({}) }),
+    metadata: ControlledMetadataSchema,
+    spec: z.object({ replicas: z.number().default(1) }),
     status: z
       .object({
         readyReplicas: count(),
@@ -24,9 +45,8 @@ export const WatchedWorkloadSchema = z.lazy(() =>
       .prefault({}),
   }),
 )
-type WorkloadObject = z.infer<typeof WatchedWorkloadSchema>
 
-export const podCountsOf = (kind: WorkloadKind, { spec, status }: WorkloadObject) =>
+export const podCountsOf = (kind: ScaledKind, { spec, status }: z.infer<typeof ScaledWorkloadSchema>) =>
   kind === 'DaemonSet'
     ? { ready: status.numberReady, wanted: status.desiredNumberScheduled }
     : { ready: status.readyReplicas, wanted: spec.replicas }
@@ -35,34 +55,24 @@ export const podCountsOf = (kind: WorkloadKind, { spec, status }: WorkloadObject
 export const isRowDown = (row: KubeTableRow): boolean =>
   /^0\/[1-9]/.test(row('Ready')) || (row('Ready') === '0' && row('Desired') !== '0')
 
-/** What is kept of a workload that has no ready pod. */
-export type DownWorkload = {
-  readonly kind: WorkloadKind
-  readonly namespace: string
-  readonly name: string
-  readonly uid: string
-  readonly selector: string
-  /** Why its ReplicaSet can't create pods. */
-  readonly refusal: string | undefined
-  readonly addon: string | undefined
+/** A static pod's Node doesn't count, because the user wrote the pod. */
+export const controllerRefOf = ({
+  namespace,
+  ownerReferences,
+}: Pick<Metadata, 'namespace' | 'ownerReferences'>): ObjectRef | undefined =>
+  ownerReferences
+    .filter(({ controller, kind }) => controller && kind !== 'Node')
+    .map(({ apiVersion, kind, name }) => ({ apiVersion, kind, namespace, name }))
+    .find(isReportable)
+
+/** k3s makes a DaemonSet in its own namespace for each LoadBalancer Service, so labels name that owner. */
+const serviceRefOf = ({ labels }: Metadata): ObjectRef | undefined => {
+  const namespace = labels['svccontroller.k3s.cattle.io/svcnamespace'] ?? ''
+  const name = labels['svccontroller.k3s.cattle.io/svcname'] ?? ''
+  return [{ apiVersion: 'v1', kind: 'Service', namespace, name }].find(isReportable)
 }
 
-const EXPRESSIONS: Readonly<Record<string, (key: string, values: string) => string>> = {
-  In: (key, values) => `${key} in (${values})`,
-  NotIn: (key, values) => `${key} notin (${values})`,
-  Exists: (key) => key,
-  DoesNotExist: (key) => `!${key}`,
-}
-
-const selectorOf = ({ spec: { selector } }: WorkloadObject): string =>
-  [
-    ...Object.entries(selector.matchLabels).map(([key, value]) => `${key}=${value}`),
-    ...selector.matchExpressions.flatMap(
-      ({ key, operator, values }) => EXPRESSIONS[operator]?.(key, values.join()) ?? [],
-    ),
-  ].join()
-
-const addonOf = ({ metadata: { annotations } }: WorkloadObject): string | undefined => {
+const addonOf = ({ annotations }: Metadata): string | undefined => {
   const owner = annotations['meta.helm.sh/release-name'] ?? annotations['objectset.rio.cattle.io/owner-name']
   const prefix = k3sAddonName('')
   return /^[\w.-]{1,200}$/.test(owner ?? '') && owner?.startsWith(prefix) === true
@@ -70,11 +80,45 @@ const addonOf = ({ metadata: { annotations } }: WorkloadObject): string | undefi
     : undefined
 }
 
-/** Returns null for a workload that has a ready pod, is scaled to zero, or is being deleted. */
-export const toDownWorkload = (kind: WorkloadKind, workload: WorkloadObject): DownWorkload | null => {
-  const { ready, wanted } = podCountsOf(kind, workload)
-  const { namespace, name, uid, deletionTimestamp } = workload.metadata
-  if (ready > 0 || wanted === 0 || deletionTimestamp !== undefined) return null
-  const refusal = workload.status.conditions.find(({ type }) => type === 'ReplicaFailure')?.message
-  return { kind, namespace, name, uid, selector: selectorOf(workload), refusal, addon: addonOf(workload) }
+/** What is kept of a workload, or of one of its owners. */
+export type Controller = {
+  readonly uid: string
+  /** It is labelled, scaled to zero, or being deleted. */
+  readonly isExempt: boolean
+  readonly parent?: ObjectRef | undefined
+  readonly addon?: string | undefined
+  /** Why its ReplicaSet can't create pods. */
+  readonly refusal?: string | undefined
 }
+
+export const toController = (metadata: Metadata, replicas?: unknown): Controller => ({
+  uid: metadata.uid,
+  isExempt:
+    metadata.labels[IGNORE_HEALTH_LABEL] === 'true' ||
+    replicas === 0 ||
+    metadata.deletionTimestamp !== undefined,
+  parent: controllerRefOf(metadata) ?? serviceRefOf(metadata),
+  addon: addonOf(metadata),
+})
+
+/** Reads an object of any kind. */
+export const ControllerSchema = z.lazy(() =>
+  z
+    .object({
+      metadata: ControlledMetadataSchema,
+      spec: z.object({ replicas: z.unknown() }).partial().catch({}),
+    })
+    .transform(({ metadata, spec }) => toController(metadata, spec.replicas)),
+)
+
+export type Workload = ObjectRef &
+  Pick<Controller, 'uid' | 'addon' | 'refusal'> & { readonly owner?: ProblemSubject | undefined }
+
+/** Returns the fields that name a workload in a problem. */
+export const identityOf = ({ kind, namespace, name, owner, addon }: Workload) => ({
+  kind,
+  namespace,
+  name,
+  ...(owner && { owner: { kind: owner.kind, namespace: owner.namespace, name: owner.name } }),
+  ...(addon === undefined ? {} : { addon }),
+})

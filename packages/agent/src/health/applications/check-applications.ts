@@ -1,10 +1,7 @@
 import { isDeepStrictEqual } from 'node:util'
 import { redactSecrets } from '@drover/protocol'
-import {
-  type ApplicationProblem,
-  MAX_APPLICATION_PROBLEMS,
-  MAX_PROBLEM_EVIDENCE,
-} from '@drover/protocol/health'
+import { type ApplicationProblem, MAX_PROBLEM_EVIDENCE } from '@drover/protocol/health'
+import { type ApplicationReport, fitReport, type ReportScope } from '../../core/applications/fit-report.ts'
 import { truncateText } from '../../core/text.ts'
 import { readSecretMask } from '../../host/read/secret-mask.ts'
 import { type CheckResult, type K3sContext, PASSED } from '../check.ts'
@@ -15,8 +12,6 @@ import type { Watcher } from './watcher.ts'
 
 /** Rounds are about 15 s apart, so these are every second, fourth and twelfth round. */
 const INTERVALS_MS = { short: 25_000, medium: 55_000, long: 175_000 }
-/** The fact must fit into one message with all others. */
-const MAX_FACT_BYTES = 16_000
 
 /** Calls a watcher at the first interval while all is well, and at the second while it finds problems. */
 const throttled = (watcher: Watcher, quietMs: number, busyMs: number): Watcher => {
@@ -30,23 +25,13 @@ const throttled = (watcher: Watcher, quietMs: number, busyMs: number): Watcher =
   }
 }
 
-/** Prefers lasting problems, and among those the newest, which an unattended change may have caused. */
-const toFact = async (
-  { host }: K3sContext,
-  problems: readonly ApplicationProblem[],
-): Promise<readonly ApplicationProblem[] | undefined> => {
-  if (problems.length === 0) return undefined
-  const mask = await readSecretMask(host)
-  const clean = (evidence: string): string =>
-    truncateText(redactSecrets(mask(evidence.slice(0, 4096)), []), MAX_PROBLEM_EVIDENCE)
-  let bytes = 0
-  return problems
-    .toSorted((a, b) => Number(b.isLasting) - Number(a.isLasting) || b.since - a.since)
-    .slice(0, MAX_APPLICATION_PROBLEMS)
-    .map((problem) =>
-      problem.evidence === undefined ? problem : { ...problem, evidence: clean(problem.evidence) },
-    )
-    .filter((problem) => (bytes += Buffer.byteLength(JSON.stringify(problem))) <= MAX_FACT_BYTES)
+const withCleanEvidence = (
+  problem: ApplicationProblem,
+  mask: (text: string) => string,
+): ApplicationProblem => {
+  if (problem.evidence === undefined) return problem
+  const evidence = redactSecrets(mask(problem.evidence.slice(0, 4096)), [])
+  return { ...problem, evidence: truncateText(evidence, MAX_PROBLEM_EVIDENCE) }
 }
 
 /** The check `applications`, which passes if it could update the fact of that name. */
@@ -57,15 +42,26 @@ export const createApplicationCheck = (onChange: () => void) => {
     throttled(createVolumeWatcher(), short, short),
     throttled(createCertificateWatcher(), long, medium),
   ]
-  let fact: readonly ApplicationProblem[] | undefined
+  let found = { problems: [] as readonly ApplicationProblem[], mask: (text: string) => text }
+  let scope: ReportScope = { exclude: [] }
+  let report: ApplicationReport = { problems: [], isComplete: true }
+  const update = (): void => {
+    const before = report
+    report = fitReport(found.problems, scope, (problem) => withCleanEvidence(problem, found.mask))
+    if (!isDeepStrictEqual(report, before)) onChange()
+  }
   return {
-    read: () => fact,
+    read: () => (report.problems.length === 0 ? undefined : report.problems),
+    isComplete: () => report.isComplete,
+    setScope: (next: ReportScope): void => {
+      scope = next
+      update()
+    },
     check: async (context: K3sContext, isRequested: boolean): Promise<CheckResult> => {
       const problems: ApplicationProblem[] = []
       for (const watch of watchers) problems.push(...(await watch(context, isRequested)))
-      const before = fact
-      fact = await toFact(context, problems)
-      if (!isDeepStrictEqual(fact, before)) onChange()
+      found = { problems, mask: problems.length === 0 ? found.mask : await readSecretMask(context.host) }
+      update()
       return PASSED
     },
   }

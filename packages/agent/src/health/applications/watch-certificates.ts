@@ -10,21 +10,26 @@ import { createFirstSightings, type Watcher } from './watcher.ts'
 
 type Certificate = Validity & { readonly names: readonly string[]; readonly manager: string | undefined }
 
-/** An Ingress may also name a Secret of another type. Each of those takes a request. */
-const MAX_SINGLE_READS = 10
+/** An Ingress names its certificates. Traefik serves those of a TLSStore wherever no route names one. */
+const SOURCES = [
+  { kind: 'Ingress', path: '/apis/networking.k8s.io/v1/ingresses' },
+  { kind: 'TLSStore', path: '/apis/traefik.io/v1alpha1/tlsstores' },
+  { kind: 'TLSStore', path: '/apis/traefik.containo.us/v1alpha1/tlsstores' },
+] as const
 
-const IngressSchema = z.lazy(() =>
-  z
-    .object({
-      metadata: MetadataSchema,
-      spec: z.object({ tls: z.array(z.object({ secretName: z.string().optional() })).default([]) }),
-    })
+const SourceSchema = z.lazy(() => {
+  const use = z.object({ secretName: z.string().optional() })
+  const uses = z.array(use).default([])
+  const specSchema = z.object({ tls: uses, certificates: uses, defaultCertificate: use.default({}) })
+  return z
+    .object({ metadata: MetadataSchema, spec: specSchema.prefault({}) })
     .transform(({ metadata: { namespace, name }, spec }) =>
-      spec.tls.flatMap(({ secretName: secret = '' }) =>
+      [...spec.tls, ...spec.certificates, spec.defaultCertificate].flatMap(({ secretName: secret = '' }) =>
         /^[\w.-]{1,253}$/.test(secret) ? { namespace, name, secret, key: `${namespace}/${secret}` } : [],
       ),
-    ),
-)
+    )
+})
+type Use = z.infer<typeof SourceSchema>[number] & { readonly kind: string }
 
 const SecretSchema = z.lazy(() =>
   z
@@ -79,21 +84,23 @@ const explainOverdue = async (
   return `${describeExpiry(names, certificate, now)}${issuing ? `; cert-manager says: ${issuing}` : ''}`
 }
 
-/** Watches the certificates that Ingresses name. A Secret that several of them share is reported once. */
+/** Watches the certificates that the ingress serves. A Secret that several objects share is reported once. */
 export const createCertificateWatcher = (): Watcher => {
   const sight = createFirstSightings()
   return async ({ api, now }): Promise<readonly ApplicationProblem[]> => {
-    const uses = (await readItems(api, '/apis/networking.k8s.io/v1/ingresses', IngressSchema)).flat()
+    const uses: Use[] = []
+    for (const { kind, path: source } of SOURCES)
+      for (const use of (await readItems(api, source, SourceSchema)).flat()) uses.push({ ...use, kind })
     const path = '/api/v1/secrets?fieldSelector=type%3Dkubernetes.io%2Ftls'
     const secrets = uses.length === 0 ? [] : await readItems(api, path, SecretSchema)
     const byKey = new Map(secrets.map((secret) => [secret.key, secret]))
     const unique = [...new Map(uses.toReversed().map((use) => [use.key, use])).values()]
-    const unlisted = unique.filter(({ key }) => !byKey.has(key)).slice(0, MAX_SINGLE_READS)
-    for (const { namespace, secret } of unlisted) {
+    // A Secret of another type works too.
+    for (const { namespace, secret } of unique.filter(({ key }) => !byKey.has(key))) {
       const found = await api.get(`/api/v1/namespaces/${namespace}/secrets/${secret}`, SecretSchema)
       if (found !== null) byKey.set(found.key, found)
     }
-    const overdue: ((typeof unique)[number] & { readonly evidence: string })[] = []
+    const overdue: (Use & { readonly evidence: string })[] = []
     for (const use of unique) {
       const secret = byKey.get(use.key)
       const certificate = secret && parseCertificate(secret)
@@ -104,8 +111,8 @@ export const createCertificateWatcher = (): Watcher => {
       overdue.map(({ key }) => key),
       now,
     )
-    return overdue.map(({ namespace, name, secret, key, evidence }) => ({
-      kind: 'Ingress',
+    return overdue.map(({ kind, namespace, name, secret, key, evidence }) => ({
+      kind,
       namespace,
       name,
       object: secret,

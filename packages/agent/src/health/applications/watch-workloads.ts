@@ -1,126 +1,165 @@
-import type { ApplicationProblem } from '@drover/protocol/health'
+// One rule for every kind of workload: it is down while none of its pods stays ready.
+import { type ApplicationProblem, nameOfProblem } from '@drover/protocol/health'
 import {
-  type Diagnosis,
+  type DownWorkload,
   judgeOutages,
   type Outage,
   outagesToDiagnose,
   recordSample,
-  withDiagnosis,
+  withCause,
   workloadProblemsOf,
 } from '../../core/applications/outages.ts'
+import { isFlapping, keepsBeingKilled, type PodSummary } from '../../core/applications/pod-summary.ts'
 import {
-  areAllBackingOff,
-  type DiagnosedPod,
-  DiagnosedPodSchema,
-  eventCauseOf,
-  findStatusCause,
-  hasLeftCrashLoop,
-  type PodCause,
-} from '../../core/applications/pod-cause.ts'
-import {
-  type DownWorkload,
+  type Controller,
+  identityOf,
   isRowDown,
-  toDownWorkload,
-  WatchedWorkloadSchema,
-  type WorkloadKind,
+  type ObjectRef,
+  podCountsOf,
+  type ScaledKind,
+  ScaledWorkloadSchema,
+  toController,
+  type Workload,
   workloadsPathOf,
 } from '../../core/applications/workloads.ts'
-import { PodEventSchema, type PodStart, podStartOf } from '../../core/kubernetes/pod-start.ts'
 import { WORKLOAD_KINDS } from '../../core/kubernetes/workload.ts'
-import { labelQuery } from '../../host/read/addons/cluster-api.ts'
-import { runningPodsQuery } from '../../host/read/workload-pods.ts'
 import type { K3sContext } from '../check.ts'
 import { isComponentEnabled, PACKAGED_COMPONENTS } from '../checks/packaged-components.ts'
-import type { KubeApi } from '../kube-api.ts'
-import { listOf } from '../kube-objects.ts'
 import { runMinorGc } from '../minor-gc.ts'
 import { readItems, readRows } from './lists.ts'
+import { createPodCache } from './pod-cache.ts'
+import { readCause } from './read-cause.ts'
+import { createWorkloadReader, type Round, UNREAD } from './read-workload.ts'
+import { createCronJobWatcher } from './watch-cron-jobs.ts'
 import type { Watcher } from './watcher.ts'
 
-/** These limit a round's work in a cluster where everything is down. */
+/** This limits a round's work in a cluster where everything is down. The others wait for their causes. */
 const MAX_DIAGNOSES = 8
-const MAX_PODS = 5
 const RELIST_MS = 600_000
 
-const PodListSchema = listOf(DiagnosedPodSchema)
-const EventListSchema = listOf(PodEventSchema)
+type Candidate = { readonly ref: ObjectRef; readonly controller?: Controller }
 
-/** A table is a fraction of the objects' size, but lacks namespaces. The objects are read when it changes. */
-const createDownLister = (kind: WorkloadKind) => {
+/**
+ * Lists the workloads that want pods and have no ready one, because pods can't show that there are none. A
+ * table is a fraction of the objects' size, but lacks namespaces, so the objects are read when it changes.
+ */
+const createUnmetLister = (kind: ScaledKind) => {
   const path = workloadsPathOf(kind)
-  const schema = WatchedWorkloadSchema.transform((workload) => toDownWorkload(kind, workload))
-  let last: { readonly rows: string; readonly at: number; readonly down: readonly DownWorkload[] } | null =
-    null
-  return async ({ api, now }: K3sContext): Promise<readonly DownWorkload[]> => {
+  const schema = ScaledWorkloadSchema.transform((workload): readonly Candidate[] => {
+    const { ready, wanted } = podCountsOf(kind, workload)
+    if (ready > 0 || wanted === 0) return []
+    const { metadata, status } = workload
+    const refusal = status.conditions.find(({ type }) => type === 'ReplicaFailure')?.message
+    const ref = { apiVersion: 'apps/v1', kind, namespace: metadata.namespace, name: metadata.name }
+    return [{ ref, controller: { ...toController(metadata), refusal } }]
+  })
+  let last: { readonly rows: string; readonly at: number; readonly down: readonly Candidate[] } | null = null
+  return async ({ api, now }: K3sContext): Promise<readonly Candidate[]> => {
     const down = (await readRows(api, path))?.flatMap((row, at) =>
       isRowDown(row) ? `${String(at)} ${row('Name')}` : [],
     )
     if (last !== null && last.rows === down?.join() && now - last.at < RELIST_MS) return last.down
-    const listed = down?.length === 0 ? [] : (await readItems(api, path, schema)).flatMap((one) => one ?? [])
+    const listed = down?.length === 0 ? [] : (await readItems(api, path, schema)).flat()
     last = listed.length === down?.length ? { rows: down.join(), at: now, down: listed } : null
     return listed
   }
 }
 
-const readLatestEvent = async (api: KubeApi, namespace: string, uid: string): Promise<PodStart> => {
-  const path = `/api/v1/namespaces/${namespace}/events?fieldSelector=involvedObject.uid%3D${uid}&limit=50`
-  return podStartOf((await api.get(path, EventListSchema))?.items ?? [])
-}
-
-const readCause = async (
-  api: KubeApi,
-  { namespace, uid, refusal }: DownWorkload,
-  pods: readonly DiagnosedPod[],
-): Promise<PodCause> => {
-  const live = pods.filter(({ metadata }) => metadata.deletionTimestamp === undefined)
-  const cause = findStatusCause(live, Date.now())
-  if (cause !== undefined) return cause
-  const pod = live[0] ?? pods[0]
-  const event = await readLatestEvent(api, namespace, pod?.metadata.uid ?? uid)
-  if (pod !== undefined) return eventCauseOf(pod, event)
-  const warning = event.kind === 'creating' ? event.warning : null
-  return { reason: 'PodsNotCreated', evidence: refusal ?? warning ?? 'its controller has created none' }
-}
-
-const diagnose = async (api: KubeApi, workload: DownWorkload): Promise<Diagnosis> => {
-  const query = `${labelQuery(workload.selector)}&${runningPodsQuery()}&limit=${String(MAX_PODS)}`
-  const pods =
-    (await api.get(`/api/v1/namespaces/${workload.namespace}/pods?${query}`, PodListSchema))?.items ?? []
-  return {
-    cause: await readCause(api, workload, pods),
-    isBackingOff: areAllBackingOff(pods),
-    hasLeftCrashLoop: hasLeftCrashLoop(pods),
-  }
-}
-
 /** k3s's packaged components have a check of their own. */
-const isPackaged = async (context: K3sContext, { namespace, name }: DownWorkload): Promise<boolean> => {
+const isPackaged = async (context: K3sContext, { namespace, name }: ObjectRef): Promise<boolean> => {
   const component = PACKAGED_COMPONENTS.find((one) => namespace === 'kube-system' && one.name === name)
   return component !== undefined && isComponentEnabled(context, component)
 }
 
-/** Watches the Deployments, StatefulSets and DaemonSets. */
+const isWatched = ({ isTask, isExempt }: PodSummary): boolean => !isTask && !isExempt
+
+/** Returns null for a workload that is gone or isn't checked. A bare pod's summary saves a request. */
+const resolve = async ({ context, groups, read }: Round, { ref, controller }: Candidate) => {
+  if (await isPackaged(context, ref)) return null
+  if (ref.kind !== 'Pod') return read(context, ref, controller)
+  const [pod] = groups.get(nameOfProblem(ref)) ?? []
+  return pod?.isTerminating === false && isWatched(pod) ? read(context, ref, UNREAD) : null
+}
+
+const withPodStates = (workload: Workload, pods: readonly PodSummary[], now: number): DownWorkload => {
+  const live = pods.filter(({ isTerminating }) => !isTerminating)
+  return {
+    ...workload,
+    isBackingOff: live.length > 0 && live.every(({ isBackingOff }) => isBackingOff),
+    startMs: live.reduce((ms, { start }) => (start && now < start.endsAt ? Math.max(ms, start.ms) : ms), 0),
+  }
+}
+
+const findDown = async (round: Round, unmet: readonly Candidate[]): Promise<readonly DownWorkload[]> => {
+  const now = Date.now()
+  const candidates = new Map(unmet.map((one) => [nameOfProblem(one.ref), one]))
+  for (const [name, pods] of round.groups) {
+    const pod = pods.some((one) => one.isReady && !isFlapping(one, now)) ? undefined : pods.find(isWatched)
+    if (pod !== undefined) candidates.getOrInsert(name, { ref: pod.workload })
+  }
+  const down: DownWorkload[] = []
+  for (const [name, candidate] of candidates) {
+    const workload = await resolve(round, candidate)
+    if (workload !== null) down.push(withPodStates(workload, round.groups.get(name) ?? [], now))
+  }
+  return down
+}
+
+const findKilled = async (round: Round): Promise<readonly ApplicationProblem[]> => {
+  const now = Date.now()
+  const problems: ApplicationProblem[] = []
+  for (const pods of round.groups.values()) {
+    const pod = pods.find((one) => keepsBeingKilled(one, now) && isWatched(one))
+    const workload = pod && (await resolve(round, { ref: pod.workload }))
+    if (!workload || pod.kills === undefined) continue
+    const { container, firstAt: since, isOutOfMemory } = pod.kills
+    const evidence = isOutOfMemory
+      ? 'it runs out of memory (OOMKilled)'
+      : 'a signal ends it, as after a failed liveness probe'
+    const cause = { reason: 'ContainerKilled', object: pod.name, container, evidence } as const
+    problems.push({ ...identityOf(workload), ...cause, since, isLasting: true })
+  }
+  return problems
+}
+
+/** A workload that is deleted or exempted needn't prove that it has recovered. */
+const withoutGone = async (round: Round, outages: readonly Outage[]): Promise<readonly Outage[]> => {
+  const kept: Outage[] = []
+  for (const outage of outages)
+    if (outage.isDown || !outage.isLasting || (await resolve(round, { ref: outage.workload })))
+      kept.push(outage)
+  return kept
+}
+
 export const createWorkloadWatcher = (): Watcher => {
-  const listers = WORKLOAD_KINDS.map(createDownLister)
+  const listers = WORKLOAD_KINDS.map(createUnmetLister)
+  const readPods = createPodCache()
+  const read = createWorkloadReader()
+  const watchCronJobs = createCronJobWatcher()
   let outages: readonly Outage[] = []
   return async (context, isRequested): Promise<readonly ApplicationProblem[]> => {
     const { api, now, upSince } = context
-    const down: DownWorkload[] = []
-    for (const list of listers)
-      for (const workload of await list(context))
-        if (!(await isPackaged(context, workload))) down.push(workload)
+    const groups = await readPods(context, isRequested)
+    const round = { context, groups, read }
+    const unmet: Candidate[] = []
+    for (const list of listers) unmet.push(...(await list(context)))
     // After a start of k3s, each workload gets the whole time to come up.
     const known = outages.filter(({ isLasting, firstSeenAt }) => isLasting || firstSeenAt >= upSince)
-    const sampled = recordSample(known, down, { now, wallTime: Date.now() })
+    const down = await findDown(round, unmet)
+    const sampled = await withoutGone(round, recordSample(known, down, { now, wallTime: Date.now() }))
     const diagnosed = new Map<Outage, Outage>()
     for (const outage of outagesToDiagnose(sampled, { now, isRequested }).slice(0, MAX_DIAGNOSES)) {
-      diagnosed.set(outage, withDiagnosis(outage, await diagnose(api, outage.workload), now))
+      const cause = await readCause(api, outage.workload, groups.get(nameOfProblem(outage.workload)) ?? [])
+      diagnosed.set(outage, withCause(outage, cause, now))
       runMinorGc()
     }
     outages = judgeOutages(
       sampled.map((outage) => diagnosed.get(outage) ?? outage),
       now,
     )
-    return workloadProblemsOf(outages, now)
+    const problems = workloadProblemsOf(outages)
+    const lasting = new Set(problems.filter(({ isLasting }) => isLasting).map(nameOfProblem))
+    const killed = (await findKilled(round)).filter((problem) => !lasting.has(nameOfProblem(problem)))
+    return [...problems, ...killed, ...(await watchCronJobs(round, isRequested))]
   }
 }

@@ -13,7 +13,7 @@ type Path = `/${string}`
 
 /** Returns where an API version keeps an object, or null if it doesn't have that kind. */
 export const findObjectPath = async (
-  api: ClusterApi,
+  api: Pick<ClusterApi, 'object'>,
   version: string,
   { kind, namespace, name }: Readonly<Record<'kind' | 'namespace' | 'name', string>>,
 ): Promise<Path | null> => {

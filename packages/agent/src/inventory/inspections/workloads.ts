@@ -1,7 +1,7 @@
 import { IGNORE_HEALTH_LABEL } from '@drover/protocol/health'
 import type { InspectionReport } from '@drover/protocol/inspections'
 import * as z from 'zod'
-import { podCountsOf, WatchedWorkloadSchema, workloadsPathOf } from '../../core/applications/workloads.ts'
+import { podCountsOf, ScaledWorkloadSchema, workloadsPathOf } from '../../core/applications/workloads.ts'
 import { LonghornVolumeSchema } from '../../core/kubernetes/longhorn.ts'
 import { type Metadata, MetadataSchema, WORKLOAD_KINDS } from '../../core/kubernetes/workload.ts'
 import type { HostReader } from '../../host/host.ts'
@@ -39,7 +39,7 @@ export const inspectWorkloads = async (host: HostReader): Promise<InspectionRepo
   const api = createClusterApi(host)
   const all: Item[] = []
   for (const kind of WORKLOAD_KINDS)
-    for (const workload of await api.list(workloadsPathOf(kind), WatchedWorkloadSchema)) {
+    for (const workload of await api.list(workloadsPathOf(kind), ScaledWorkloadSchema)) {
       const { ready, wanted } = podCountsOf(kind, workload)
       const state = `${String(ready)}/${String(wanted)} ready`
       all.push({ ...identityOf(workload.metadata), kind, state, isComplete: ready >= wanted })

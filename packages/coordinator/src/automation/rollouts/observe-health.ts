@@ -1,5 +1,5 @@
 import { type Condition, formatMessage } from '@drover/protocol'
-import type { ApplicationProblem } from '@drover/protocol/health'
+import { type ApplicationProblem, REPORT_INCOMPLETE } from '@drover/protocol/health'
 import { UNREACHABLE_AFTER_MS } from '@drover/protocol/summary'
 import { type ClusterHealth, currentHealth } from '../../health/cluster-health.ts'
 import {
@@ -8,7 +8,14 @@ import {
   conditionMessageOf,
 } from '../../health/conditions/responses.ts'
 import type { Context } from '../../fleet/context.ts'
-import { isFalse, isTrue, RECONNECTING, RUN_IN_PROGRESS, UNREACHABLE } from '../../core/health/verdict.ts'
+import {
+  isFalse,
+  isTrue,
+  RECONNECTING,
+  RUN_IN_PROGRESS,
+  UNREACHABLE,
+  unknown,
+} from '../../core/health/verdict.ts'
 import type { ItemHealth } from '../../core/rollouts/decide.ts'
 import { baselineOf, type Fault, faultOfProblem } from '../../core/rollouts/health-gate.ts'
 import {
@@ -19,7 +26,7 @@ import {
   isExcluded,
   wantsApplicationHealth,
 } from '../../core/health/application-problems.ts'
-import { reportedProblemsOf } from '../../fleet/state/application-problems.ts'
+import { applicationCoverageOf, reportedProblemsOf } from '../../fleet/state/application-problems.ts'
 import type { RolloutItem } from '../../core/rollouts/rollout.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
 import { mapYielding } from '../../system/map-yielding.ts'
@@ -54,7 +61,7 @@ const applicationProblemsOf = (
   { row, view }: ClusterHealth,
 ): readonly ApplicationProblem[] => {
   const all = reportedProblemsOf(state, { ...row, spec: { applicationHealth: {} } })
-  return all.filter((one) => one.kind !== 'Ingress' && !isCausedByLostHost(one, all, view))
+  return all.filter((one) => one.reason !== 'CertificateNotRenewed' && !isCausedByLostHost(one, all, view))
 }
 
 const isWatched = ({ row: { spec } }: ClusterHealth, problem: ApplicationProblem): boolean =>
@@ -71,15 +78,26 @@ export const unwatchedBaselineOf = (context: Deps, current: ClusterHealth): read
       .map((problem) => toFault(current, problem)),
   )
 
+const CUT_REPORT = {
+  ...unknown(REPORT_INCOMPLETE),
+  type: 'WorkloadsAvailable',
+  host: null,
+  text: 'it has more broken applications than its servers can report',
+} as const satisfies Fault
+
 const applicationFaultsOf = (context: Deps, current: ClusterHealth): readonly Fault[] => {
   const problems = applicationProblemsOf(context, current).filter((problem) => isWatched(current, problem))
   if (problems.length === 0) return []
   const muted = conditionEntriesOf(context, current, () => true).flatMap(({ type, mute }) =>
     mute ? type : [],
   )
-  return problems
+  const faults = problems
     .filter((problem) => !muted.includes(conditionOfProblem(problem)))
     .map((problem) => toFault(current, problem))
+  // A condition that is False for the listed problems doesn't show that others are left out.
+  const isCut =
+    applicationCoverageOf(context.state, current.row) === 'cut' && !muted.includes(CUT_REPORT.type)
+  return isCut ? [...faults, CUT_REPORT] : faults
 }
 
 /** An application's condition counts only while nothing is known about the workloads. */

@@ -6,6 +6,7 @@ import {
   type PlannerInput,
   type RunWorkloads,
 } from '@drover/protocol'
+import { nameOfProblem } from '@drover/protocol/health'
 import {
   baselineFor,
   hostInterruptedBy,
@@ -21,22 +22,19 @@ import { inspectingServersOf } from '../../hosts/queries/inspect-cluster.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { RunRow } from '../../store/runs.ts'
 import { readSetting } from '../../store/settings.ts'
-import {
-  conditionOfProblem,
-  nameOfProblem,
-  wantsApplicationHealth,
-} from '../../core/health/application-problems.ts'
+import { lacksReadyPod, wantsApplicationHealth } from '../../core/health/application-problems.ts'
 import { isAutoPatchRun } from '../../core/run/purpose.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
-import { reportedProblemsOf } from '../../fleet/state/application-problems.ts'
+import { applicationCoverageOf, reportedProblemsOf } from '../../fleet/state/application-problems.ts'
+
+/** It may be another one after each host, so only a person's skip excuses it. */
+const UNLISTED = "a workload that the servers' reports leave out"
 
 const downWorkloadsOf = ({ state }: CommitDeps, name: string): readonly string[] => {
   const cluster = state.clusters.get(name)
-  return cluster === undefined || !wantsApplicationHealth(cluster.spec)
-    ? []
-    : reportedProblemsOf(state, cluster)
-        .filter((problem) => conditionOfProblem(problem) === 'WorkloadsAvailable')
-        .map(nameOfProblem)
+  if (cluster === undefined || !wantsApplicationHealth(cluster.spec)) return []
+  const names = reportedProblemsOf(state, cluster).filter(lacksReadyPod).map(nameOfProblem)
+  return applicationCoverageOf(state, cluster) === 'cut' ? [...names, UNLISTED] : names
 }
 
 /** A host's maintenance can also break a workload elsewhere, which no person would see in an unattended run. */
@@ -74,7 +72,7 @@ export const saveInterrupted = async (
 ): Promise<void> => {
   const watch = workloadWatchesOf(context.state).get(cluster)
   if (watch === undefined) return
-  const downBefore = watch.downBefore ?? downWorkloadsOf(context, cluster)
+  const downBefore = watch.downBefore ?? downWorkloadsOf(context, cluster).filter((name) => name !== UNLISTED)
   await commit(context, {
     settings: [{ key: `workload-waits/${cluster}`, value: { run: watch.run, interrupted, downBefore } }],
   })

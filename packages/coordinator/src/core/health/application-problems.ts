@@ -8,11 +8,17 @@ import {
   type Message,
   type MessageCode,
 } from '@drover/protocol'
-import { type ApplicationProblem, PROBLEM_REASONS, type ProblemReason } from '@drover/protocol/health'
+import {
+  type ApplicationProblem,
+  isExcludedBy,
+  nameOfProblem,
+  PROBLEM_REASONS,
+  type ProblemReason,
+  type ProblemSubject,
+} from '@drover/protocol/health'
 import { finding } from '../planner/finding.ts'
 import { hostThatStopped } from './outage.ts'
 
-type Subject = Pick<ApplicationProblem, 'kind' | 'namespace' | 'name'>
 type Spec = Pick<ClusterSpec, 'applicationHealth'>
 
 /** Workloads of one namespace that go down within this time are taken to have one cause. */
@@ -23,19 +29,28 @@ const CODES = {
   VolumeFaulted: 'finding.volume-faulted',
   VolumeMountFailing: 'finding.workload-volume',
   Unschedulable: 'finding.workload-unschedulable',
+  HostPortTaken: 'finding.workload-port',
   ImagePullFailing: 'finding.workload-image',
   PodsNotCreated: 'finding.workload-no-pods',
   ContainerNotCreated: 'finding.workload-container',
   OOMKilled: 'finding.workload-out-of-memory',
   CrashLoopBackOff: 'finding.workload-crashes',
   PodsNotReady: 'finding.workload-not-ready',
+  ContainerKilled: 'finding.container-killed',
+  CronJobFailing: 'finding.cronjob-failing',
   VolumeDegraded: 'finding.volume-degraded',
   CertificateNotRenewed: 'finding.ingress-certificate',
 } as const satisfies Record<ProblemReason, MessageCode>
 
 /** A workload fails in these ways if something that it depends on is down. */
 const MAY_BE_EFFECT: readonly ProblemReason[] = ['CrashLoopBackOff', 'PodsNotReady']
-const NEEDS_HOST: readonly ProblemReason[] = ['Unschedulable', 'VolumeDegraded', 'VolumeFaulted']
+const NEEDS_HOST: readonly ProblemReason[] = [
+  'Unschedulable',
+  'HostPortTaken',
+  'CronJobFailing',
+  'VolumeDegraded',
+  'VolumeFaulted',
+]
 
 const APPLICATION_CONDITIONS = ['VolumesHealthy', 'WorkloadsAvailable', 'IngressCertificatesValid'] as const
 export type ApplicationCondition = (typeof APPLICATION_CONDITIONS)[number]
@@ -43,19 +58,22 @@ export type ApplicationCondition = (typeof APPLICATION_CONDITIONS)[number]
 export const isApplicationCondition = (type: string): type is ApplicationCondition =>
   APPLICATION_CONDITIONS.some((one) => one === type)
 
-export const conditionOfProblem = ({ kind }: Subject): ApplicationCondition => {
-  if (kind === 'Ingress') return 'IngressCertificatesValid'
-  return kind === 'Volume' ? 'VolumesHealthy' : 'WorkloadsAvailable'
+export const conditionOfProblem = ({ reason }: ApplicationProblem): ApplicationCondition => {
+  if (reason === 'CertificateNotRenewed') return 'IngressCertificatesValid'
+  return reason === 'VolumeFaulted' || reason === 'VolumeDegraded' ? 'VolumesHealthy' : 'WorkloadsAvailable'
 }
 
-/** Such as `Deployment shop/web`. */
-export const nameOfProblem = ({ kind, namespace, name }: Subject): string => `${kind} ${namespace}/${name}`
+export const lacksReadyPod = (problem: ApplicationProblem): boolean =>
+  conditionOfProblem(problem) === 'WorkloadsAvailable' &&
+  !['ContainerKilled', 'CronJobFailing'].includes(problem.reason)
 
 export const wantsApplicationHealth = ({ applicationHealth }: Spec): boolean => applicationHealth !== false
 
-export const isExcluded = ({ applicationHealth }: Spec, { namespace, name }: Subject): boolean =>
-  typeof applicationHealth === 'object' &&
-  applicationHealth.exclude?.some((one) => one === namespace || one === `${namespace}/${name}`) === true
+export const exclusionsOf = ({ applicationHealth }: Spec): readonly string[] =>
+  (typeof applicationHealth === 'object' ? applicationHealth.exclude : undefined) ?? []
+
+export const isExcluded = (spec: Spec, subject: ProblemSubject): boolean =>
+  isExcludedBy(exclusionsOf(spec), subject)
 
 const rankOf = ({ reason }: ApplicationProblem): number => PROBLEM_REASONS.indexOf(reason)
 
@@ -76,10 +94,27 @@ export const mergeProblems = (
     .toSorted((a, b) => rankOf(a) - rankOf(b))
 }
 
+/** Names what the user wrote. An operator's resource may have several workloads, but a Service has one. */
+const subjectOf = (problem: ApplicationProblem): string => {
+  const { kind, name, owner } = problem
+  if (owner === undefined) return nameOfProblem(problem)
+  return owner.kind === 'Service' ? nameOfProblem(owner) : `${nameOfProblem(owner)} (its ${kind} ${name})`
+}
+
 export const describeProblem = (cluster: string, problem: ApplicationProblem): Message => {
   const { kind, namespace, name, reason, object = name, container = name } = problem
   const { evidence = "its cause hasn't been read yet" } = problem
-  return createMessage(CODES[reason], { cluster, kind, namespace, name, object, container, evidence })
+  const subject = subjectOf(problem)
+  return createMessage(CODES[reason], {
+    cluster,
+    subject,
+    kind,
+    namespace,
+    name,
+    object,
+    container,
+    evidence,
+  })
 }
 
 type Surroundings = Pick<ClusterResponse, 'outage' | 'addons'>
@@ -90,7 +125,7 @@ export const isCausedByLostHost = (
   { outage }: Surroundings,
 ): boolean => {
   if (outage?.hosts.some(({ confirmed }) => confirmed) !== true) return false
-  const isStopped = (one: Subject): boolean =>
+  const isStopped = (one: ProblemSubject): boolean =>
     hostThatStopped(outage, ({ name }) => name === nameOfProblem(one)) !== undefined
   const hasStoppedNeighbour = all.some((one) => one.namespace === problem.namespace && isStopped(one))
   return (
@@ -111,17 +146,21 @@ const isEffect = (
   (problem.reason === 'VolumeMountFailing' &&
     all.some(({ reason, namespace }) => reason === 'VolumeFaulted' && namespace === problem.namespace))
 
+const topOwnerOf = (problem: ApplicationProblem): string => nameOfProblem(problem.owner ?? problem)
+
 /** Names the first problem that is likely to have the same cause, which may be this one. */
-const incidentOf = (problem: ApplicationProblem, all: readonly ApplicationProblem[]): string =>
-  nameOfProblem(
+const incidentOf = (problem: ApplicationProblem, all: readonly ApplicationProblem[]): string => {
+  const first = all.find((other) => topOwnerOf(other) === topOwnerOf(problem)) ?? problem
+  return topOwnerOf(
     all.find(
       (other) =>
-        Math.abs(other.since - problem.since) <= INCIDENT_MS &&
-        (MAY_BE_EFFECT.includes(problem.reason)
-          ? other.namespace === problem.namespace && conditionOfProblem(other) === 'WorkloadsAvailable'
-          : other.reason === problem.reason),
-    ) ?? problem,
+        Math.abs(other.since - first.since) <= INCIDENT_MS &&
+        (MAY_BE_EFFECT.includes(first.reason)
+          ? other.namespace === first.namespace && lacksReadyPod(other)
+          : other.reason === first.reason),
+    ) ?? first,
   )
+}
 
 /** Returns a notice about the workloads whose problems are too young for a condition or an alert. */
 const recentProblemFindingsOf = (
@@ -129,9 +168,9 @@ const recentProblemFindingsOf = (
   surroundings: Surroundings,
 ): readonly Finding[] => {
   const names = problems
-    .filter((one) => !one.isLasting && conditionOfProblem(one) === 'WorkloadsAvailable')
+    .filter((one) => !one.isLasting && lacksReadyPod(one))
     .filter((one) => !isEffect(one, problems, surroundings))
-    .map(nameOfProblem)
+    .map(subjectOf)
   const message = createMessage('finding.workloads-unready', { workloads: formatNameList(names) })
   return names.length === 0 ? [] : [finding('note', message)]
 }

@@ -1,8 +1,8 @@
+import { nameOfProblem, REPORT_INCOMPLETE } from '@drover/protocol/health'
 import { formatNameList } from '@drover/protocol/summary'
 import {
   type ApplicationCondition,
   conditionOfProblem,
-  nameOfProblem,
   wantsApplicationHealth,
 } from './application-problems.ts'
 import { verdictOfFindings } from './finding-verdicts.ts'
@@ -16,6 +16,10 @@ type Sources = {
   readonly before: ConditionHistory
 }
 
+/** A report that is cut needs one alert, and not one for each condition. */
+const cutVerdictOf = (type: ApplicationCondition): Verdict =>
+  unknown(REPORT_INCOMPLETE, type === 'WorkloadsAvailable' ? {} : { causedBy: REPORT_INCOMPLETE })
+
 const verdictOf = (
   type: ApplicationCondition,
   input: ConditionInput,
@@ -24,6 +28,7 @@ const verdictOf = (
   if (!wantsApplicationHealth(input.spec)) return NOT_APPLICABLE
   const found = verdictOfFindings(input.findings, type)
   if (!isTrue(found)) return found
+  if (input.areApplicationsCut === true) return cutVerdictOf(type)
   if (!isTrue(check)) return check
   const problems = input.applications.filter((problem) => conditionOfProblem(problem) === type)
   const lasting = problems.filter(({ isLasting }) => isLasting)

@@ -56,6 +56,8 @@ export type ConditionInput = {
   readonly outage?: ClusterResponse['outage']
   readonly addons: readonly { readonly ready: boolean }[]
   readonly applications: readonly ApplicationProblem[]
+  /** The servers' reports leave out some problems of applications. */
+  readonly areApplicationsCut?: boolean
   /** The server whose address kubeconfigs have, unless only its Drover agent is offline. */
   readonly endpointServer: string | undefined
   /** False before the planner's first round. */

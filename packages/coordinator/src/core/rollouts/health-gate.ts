@@ -1,6 +1,5 @@
 import { createMessage, type Time } from '@drover/protocol'
-import type { ApplicationProblem } from '@drover/protocol/health'
-import { nameOfProblem } from '../health/application-problems.ts'
+import { type ApplicationProblem, nameOfProblem, REPORT_INCOMPLETE } from '@drover/protocol/health'
 import { isFalse, isRootFault, type Verdict } from '../health/verdict.ts'
 import type { Rollout, RolloutItem } from './rollout.ts'
 
@@ -11,10 +10,15 @@ export type Fault = Verdict & { readonly type: string; readonly host: string | n
 export const UNKNOWN_LIMIT_MS = 600_000
 
 /**
- * Faults with these reasons clear on their own. Having such a fault before the change therefore doesn't
- * excuse a fault after it.
+ * Faults with these reasons clear on their own, or may hide new ones. Having such a fault before the change
+ * therefore doesn't excuse a fault after it.
  */
-const TRANSIENT_REASONS: ReadonlySet<string> = new Set(['RunInProgress', 'Recovering', 'Reconnecting'])
+const TRANSIENT_REASONS: ReadonlySet<string> = new Set([
+  'RunInProgress',
+  'Recovering',
+  'Reconnecting',
+  REPORT_INCOMPLETE,
+])
 
 const conditionNameOf = ({ type, host }: Fault): string => (host === null ? type : `${type} on ${host}`)
 

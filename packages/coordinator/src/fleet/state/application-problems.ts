@@ -1,21 +1,50 @@
-import type { ClusterSpec } from '@drover/protocol'
-import type { ApplicationProblem } from '@drover/protocol/health'
+import { Capability, type ClusterSpec } from '@drover/protocol'
+import {
+  type ApplicationProblem,
+  MAX_APPLICATION_PROBLEMS,
+  MAX_PROBLEM_BYTES,
+  REPORT_INCOMPLETE,
+} from '@drover/protocol/health'
 import { mergeProblems } from '../../core/health/application-problems.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
+import type { HostRow } from '../../store/hosts.ts'
 import type { FleetState } from './fleet-state.ts'
 import { isHostOnline, memberHostsOf } from './queries.ts'
+
+type Cluster = Pick<ClusterRow, 'resolved'>
+
+const onlineServersOf = (state: FleetState, { resolved: { roles } }: Cluster): readonly HostRow[] =>
+  memberHostsOf(state, roles).filter((host) => roles[host.id] === 'server' && isHostOnline(state, host))
 
 /** Returns what the connected servers report about the applications that the spec doesn't exclude. */
 export const reportedProblemsOf = (
   state: FleetState,
-  {
-    spec,
-    resolved: { roles },
-  }: Pick<ClusterRow, 'resolved'> & { readonly spec: Pick<ClusterSpec, 'applicationHealth'> },
+  cluster: Cluster & { readonly spec: Pick<ClusterSpec, 'applicationHealth'> },
 ): readonly ApplicationProblem[] =>
   mergeProblems(
-    spec,
-    memberHostsOf(state, roles)
-      .filter((host) => roles[host.id] === 'server' && isHostOnline(state, host))
-      .map(({ facts }) => facts?.value.facts.applications ?? []),
+    cluster.spec,
+    onlineServersOf(state, cluster).map(({ facts }) => facts?.value.facts.applications ?? []),
   )
+
+/** No problem is larger than this. */
+const PROBLEM_BYTES = 2_000
+
+/** An older Drover agent cuts its list without saying so. */
+const mayBeCut = (problems: readonly ApplicationProblem[] = []): boolean =>
+  problems.length >= MAX_APPLICATION_PROBLEMS ||
+  Buffer.byteLength(JSON.stringify(problems)) > MAX_PROBLEM_BYTES - PROBLEM_BYTES
+
+type Coverage = 'complete' | 'cut' | 'unread'
+
+const coverageOf = ({ facts, capability }: HostRow): Coverage => {
+  const { health, applications } = facts?.value.facts ?? {}
+  const { status, reason } = health?.applications ?? {}
+  if (status !== 'passed') return reason === REPORT_INCOMPLETE ? 'cut' : 'unread'
+  return capability < Capability.podHealth && mayBeCut(applications) ? 'cut' : 'complete'
+}
+
+/** Only a complete report shows that an application without a problem is fine. One server's is enough. */
+export const applicationCoverageOf = (state: FleetState, cluster: Cluster): Coverage => {
+  const all = onlineServersOf(state, cluster).map(coverageOf)
+  return (['complete', 'cut'] as const).find((one) => all.includes(one)) ?? 'unread'
+}

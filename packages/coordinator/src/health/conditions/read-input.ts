@@ -20,7 +20,7 @@ import type { Quorum } from '../../core/quorum/judge-quorum.ts'
 import { quorumOfCluster } from '../../fleet/state/quorum.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import type { RunRow } from '../../store/runs.ts'
-import { reportedProblemsOf } from '../../fleet/state/application-problems.ts'
+import { applicationCoverageOf, reportedProblemsOf } from '../../fleet/state/application-problems.ts'
 import { blockingUploadRefusal } from '../findings/backups.ts'
 import { newestBackupAt } from '../../backups/catalog/cluster-backups.ts'
 import { firstSnapshotDueAt } from '../findings/snapshots.ts'
@@ -225,6 +225,7 @@ export const readConditionInput = (
     outage: view.outage,
     addons: view.addons ?? [],
     applications: reportedProblemsOf(state, cluster),
+    areApplicationsCut: applicationCoverageOf(state, cluster) === 'cut',
     endpointServer: endpointServerOf(view),
     isPlanned: round !== undefined,
     hasRestorePoint: hasRestorePoint(context, cluster),

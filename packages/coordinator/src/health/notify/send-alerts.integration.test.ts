@@ -8,6 +8,7 @@ import { backupSeederOf } from '@drover/test/kit/coordinator/backup-locations.ts
 import { startTestCoordinator } from '@drover/test/kit/coordinator/coordinator.ts'
 import { connectAllHosts, advanceOneSecond, SMALL_SPEC } from '@drover/test/kit/coordinator/drive.ts'
 import { connectHost, disconnectHost } from '@drover/test/kit/coordinator/scripted-host.ts'
+import { crashing, failing } from '@drover/test/kit/coordinator/use-health.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { sendDueAlerts } from './send-alerts.ts'
@@ -222,4 +223,24 @@ it.each([
   ['the start of a box that may be switched off', { spec: 'offlineAlertAfter: 16h' }],
 ])('%s causes no alert', async (_, options) => {
   expect(await alertsAfterRestart(options)).toEqual([])
+})
+
+it.each([
+  ["an application's", { applications: [crashing('shop/web')] }, 'applications'],
+  ["a check's", { health: { inodes: failing('InodesExhausted', '/var') } }, 'inodes'],
+] as const)("%s alert isn't resolved while its state is Unknown", async (_, fault, check) => {
+  const { got, to } = await listen([])
+  await fixture.startRun()
+  await fixture.until('done')
+  await request('POST /api/v1/receivers', { name: 'hook', to })
+  const report = async (facts: object): Promise<unknown[]> => {
+    for (const host of fixture.site.hosts)
+      Object.assign(host, { applications: undefined, health: null }, facts)
+    await pass(180)
+    return got.map(({ body }) => (JSON.parse(body) as { type: string }).type)
+  }
+  const sent = await report(fault)
+  expect(sent).toContain('begun')
+  expect(await report({ health: { [check]: { status: 'unknown', reason: 'CheckError' } } })).toEqual(sent)
+  expect(await report({})).toContain('over')
 })

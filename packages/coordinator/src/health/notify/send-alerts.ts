@@ -44,6 +44,7 @@ import { findStandbyProblems } from '../findings/coordinator-findings.ts'
 import { withoutUpdateAlerts } from '../../hosts/agent-updates/update-progress.ts'
 import { supersededAlertCauses } from '../../fleet/leadership/supersede.ts'
 import { deliverAlert } from './deliver.ts'
+import { unprovenAlertCauses } from './unproven-alerts.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { COPY_GRACE_MS } from '../findings/missing-copies.ts'
 import { isFleetReconnecting } from '../../hosts/sessions/reconnecting.ts'
@@ -197,6 +198,7 @@ const causesFor = (
     ...restarts.filter((alert) => cluster === null || alert.cluster === cluster),
     ...rolloutAlertsOf(state, cluster),
     ...alertsAwaitingGrace(notices, { startedAt, now }),
+    ...unprovenAlertCauses(state, notices, overview),
   ]
 }
 

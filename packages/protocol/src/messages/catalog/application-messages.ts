@@ -4,7 +4,7 @@ const DESCRIBE_POD = 'kubectl -n {namespace} describe pod {object}'
 const LONGHORN_VOLUME = 'kubectl get replicas.longhorn.io -A -l longhornvolume={object}'
 
 const workloadDown = (reason: string, why: string, fix: string): FindingDefinition => ({
-  text: `{kind} {namespace}/{name} in {cluster} is down${why}`,
+  text: `{subject} in {cluster} is down${why}`,
   fix,
   condition: { type: 'WorkloadsAvailable', reason },
 })
@@ -31,6 +31,11 @@ export const APPLICATION_MESSAGES = {
     ', because no Node fits its pod: {evidence}',
     `change its requests, selectors or tolerations, or add a Node; to see them, run ${DESCRIBE_POD}`,
   ),
+  'finding.workload-port': workloadDown(
+    'HostPortTaken',
+    ', because another pod has its {evidence} on each Node that fits',
+    'choose another port, or use an Ingress; a LoadBalancer Service takes its ports on every Node, so to find it, run kubectl get services -A',
+  ),
   'finding.workload-volume': workloadDown(
     'VolumeMountFailing',
     ", because a volume won't mount: {evidence}",
@@ -51,6 +56,16 @@ export const APPLICATION_MESSAGES = {
     ', because none of its pods is ready: {evidence}',
     'see why with kubectl -n {namespace} events --types Warning',
   ),
+  'finding.container-killed': {
+    text: 'the container {container} of {subject} in {cluster} keeps being killed: {evidence}',
+    fix: `raise its memory limit, or correct its liveness probe; to see both, run ${DESCRIBE_POD}`,
+    condition: { type: 'WorkloadsAvailable', reason: 'ContainerKilled' },
+  },
+  'finding.cronjob-failing': {
+    text: '{subject} in {cluster} has stopped succeeding: {evidence}',
+    fix: 'correct it and delete any stuck Job, and its next success ends this; to see its Jobs, run kubectl -n {namespace} describe cronjob {name}',
+    condition: { type: 'WorkloadsAvailable', reason: 'CronJobFailing' },
+  },
   'finding.volume-faulted': {
     text: 'the Longhorn volume {namespace}/{name} in {cluster} is faulted: none of its replicas is healthy',
     fix: `bring back a host that has a replica, or restore its backup; to list its replicas, run ${LONGHORN_VOLUME}`,
@@ -62,12 +77,12 @@ export const APPLICATION_MESSAGES = {
     condition: { type: 'VolumesHealthy', reason: 'VolumeDegraded' },
   },
   'finding.ingress-certificate': {
-    text: 'the certificate of Ingress {namespace}/{name} in {cluster} should have been renewed: {evidence}',
+    text: 'the certificate of {subject} in {cluster} should have been renewed: {evidence}',
     fix: 'renew it, or repair what renews it; to see what manages it, run kubectl -n {namespace} describe secret {object}',
     condition: { type: 'IngressCertificatesValid', reason: 'CertificateNotRenewed' },
   },
   'finding.workloads-unready': {
-    text: 'no pod is ready in {workloads}; if that lasts five minutes, it counts as a fault',
+    text: 'no pod is ready in {workloads}; if that outlasts five minutes and the start time that its probes declare, it counts as a fault',
     fix: 'unless a rollout is under way, find the cause with kubectl get pods -A',
     isAdvice: true,
   },

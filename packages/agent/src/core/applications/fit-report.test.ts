@@ -1,0 +1,33 @@
+import { crashing } from '@drover/test/kit/coordinator/use-health.ts'
+import { expect, it } from 'vitest'
+import { fitReport, type ReportScope } from './fit-report.ts'
+
+const previews = (more = {}) =>
+  Array.from({ length: 45 }, (_, at) => crashing(`preview/branch-${String(at)}`, { since: 5, ...more }))
+const fit = (all: Parameters<typeof fitReport>[0], scope: ReportScope) => fitReport(all, scope, (one) => one)
+
+it('excluded problems never push out one that counts', () => {
+  const { problems, isComplete } = fit([...previews(), crashing('shop/web', { since: 9 })], {
+    exclude: ['preview'],
+  })
+  expect([problems[0]?.name, problems.length, isComplete]).toEqual(['web', 40, true])
+})
+
+it('a list that is cut keeps the oldest problems, and is incomplete', () => {
+  const { problems, isComplete } = fit([...previews(), crashing('shop/web')], { exclude: [] })
+  expect([problems[0]?.name, isComplete]).toEqual(['web', false])
+  expect(fit(previews({ evidence: 'ü'.repeat(300) }).slice(0, 30), { exclude: [] }).isComplete).toBe(false)
+})
+
+it('a coordinator of 0.37.0 gets only what it can read, and learns if that is not all', () => {
+  const owner = { kind: 'Service', namespace: 'shop', name: 'web' }
+  expect(fit([crashing('kube-system/svclb', { owner, reason: 'HostPortTaken' })], null)).toStrictEqual({
+    problems: [crashing('kube-system/svclb', { reason: 'Unschedulable' })],
+    isComplete: true,
+  })
+  const newer = [
+    crashing('shop/db', { kind: 'Database' }),
+    crashing('shop/web', { reason: 'ContainerKilled' }),
+  ]
+  expect(fit(newer, null)).toEqual({ problems: [], isComplete: false })
+})
