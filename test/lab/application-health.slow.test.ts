@@ -56,7 +56,7 @@ describe.skipIf(skipOrFail() || skipWithoutWorkloads('application-health'))(
     }, 900_000)
     afterAll(() => site.close())
 
-    test('six faults at once get their causes and one alert each, and each printed command works', async () => {
+    test('nine faults at once get their causes and one alert each, and each printed command works', async () => {
       for (const fault of APPLICATION_FAULTS)
         await runFaultAction(site, { ...fault, host: 'one' }, fault.inject)
       const missing = () => APPLICATION_FAULTS.filter(({ cause }) => !alerts().some((one) => cause.test(one)))
@@ -66,7 +66,7 @@ describe.skipIf(skipOrFail() || skipWithoutWorkloads('application-health'))(
         await one.must(`k3s ${/kubectl .*(?=\.$)/.exec(sentence)?.[0] ?? 'none'}`)
       expect((await site.drover(['status', 'home', '--check'])).code).not.toBe(0)
       process.stdout.write(`${await output('status home')}${await output('get workloads')}`)
-      expect(await output('get workloads')).toMatch(/^KIND.*\n(?:.* [A-Z]\w+\n){6}.*coredns +1\/1 ready +-\n/)
+      expect(await output('get workloads')).toMatch(/^KIND.*\n(?:.* [A-Z]\w+\n){9}.*coredns +1\/1 ready +-\n/)
     })
 
     test('a label or a scale to zero exempts a workload, and the others recover', async () => {
@@ -77,19 +77,22 @@ describe.skipIf(skipOrFail() || skipWithoutWorkloads('application-health'))(
       await waitUntilHealthy(site)
       expect(await output('get workloads')).toMatch(/crashes\/web .* exempt/)
       await one.must(
-        'k3s kubectl delete namespace crashes image-missing out-of-memory too-large volume-missing',
+        'k3s kubectl delete namespace crashes image-missing out-of-memory too-large volume-missing flapping operator stuck-run',
       )
     })
 
-    test('20 deployments, a stop backup, an upgrade and a rolling reboot raise no alert', async () => {
+    test('20 deployments, a slow starter, a stop backup, an upgrade and a rolling reboot raise no alert', async () => {
       received = ''
       await applyObjects(one, filesWorkload('default', 'files', 'two'))
       const readinessProbe = { exec: { command: ['true'] }, initialDelaySeconds: 4 }
+      const slow = { readinessProbe: { ...readinessProbe, initialDelaySeconds: 400 } }
+      await applyObjects(one, [deploymentOf('slow', slow)])
       for (let release = 0; release < 20; release += 1) {
         const env = [{ name: 'RELEASE', value: String(release) }]
         await applyObjects(one, [deploymentOf('web', { env, readinessProbe })])
         await one.must('k3s kubectl rollout status deploy/web', LONG)
       }
+      await one.must('k3s kubectl rollout status deploy/slow && k3s kubectl delete deploy/slow', LONG)
       await drover('volume backup home')
       const next = await nextK3sBinary(site.adminDir, site.k3s)
       await drover(`artifacts import ${next.path} --version ${next.version}`)
