@@ -17,6 +17,8 @@ const sources = ['agent', 'cli', 'coordinator', 'protocol'].flatMap((name) =>
  */
 const RETIRED = [
   'renewal.begun',
+  'schedule.done',
+  'schedule.pruned',
   'finding.volumes-unprotected',
   'finding.volumes-on-other-storage',
   'finding.volume-pause-off',
