@@ -77,13 +77,21 @@ it('if one claim has shrunk, all go back to the same set', async () => {
   expect((await planRestore({ namespace: 'shop' })).backups).toEqual(first)
 })
 
-it("a database's log may shrink", async () => {
-  write('wal/000000010000000000000001', 'long'.repeat(100))
-  await start()
-  write('wal/000000010000000000000001', '-')
-  const { defaultBackup, backups } = await site.backUp()
-  expect([(await volume('wal')).state, defaultBackup]).toEqual(['saved', backups[0].id])
-})
+it.each(['000000010000000000000001', 'appendonly.aof'])(
+  'the log %s may shrink, but not to nothing',
+  async (log) => {
+    write(`wal/${log}`, 'long'.repeat(10_000))
+    await start()
+    write(`wal/${log}`, 'long'.repeat(500))
+    const { defaultBackup, backups } = await site.backUp()
+    expect([(await volume('wal')).state, defaultBackup]).toEqual(['saved', backups[0].id])
+    write(`wal/${log}`, '')
+    expect([(await site.backUp()).defaultBackup, (await volume('wal')).state]).toEqual([
+      defaultBackup,
+      'shrunk',
+    ])
+  },
+)
 
 it('claims that were created again get the backups of the earlier ones for a week', async () => {
   await start()

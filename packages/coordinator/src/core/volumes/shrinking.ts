@@ -7,6 +7,9 @@ import type { BackupRecord, SizeStamp } from './backup-record.ts'
 const REFERENCE_DAYS = 7
 /** Small volumes often halve, as when a log is rotated. */
 const MIN_LOSS_BYTES = 1_048_576
+/** A log grows with the load, and shrinks whenever it is recycled or rewritten. Only an empty one is a loss. */
+const MOSTLY_LOGS: ReadonlySet<unknown> = new Set([DATABASE_LOG, 'Redis'])
+const MIN_LOG_BYTES = 1000
 const UNSTAMPED_LINEAGE = 'unstamped'
 
 /** A size is usual if this many recent backups were within a fifth of it. */
@@ -21,8 +24,7 @@ const isComparable = (a: BackupRecord, b: BackupRecord): boolean =>
 
 const isFarSmaller = (backup: BackupRecord, before: BackupRecord): boolean => {
   const { bytes } = backup
-  // Its size follows the load, and its whole set would go back with it.
-  if (backup.database === DATABASE_LOG) return false
+  if (MOSTLY_LOGS.has(backup.database) && bytes >= MIN_LOG_BYTES) return false
   if (!isComparable(backup, before)) return bytes === 0 && before.bytes > 0
   return bytes < before.bytes / 10 || (bytes < before.bytes / 2 && before.bytes - bytes >= MIN_LOSS_BYTES)
 }
