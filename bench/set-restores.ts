@@ -16,13 +16,13 @@ type Round = { readonly store: Store; readonly isGood: boolean; readonly pauseMs
 /** Backs up all three, restores them in place, and asks each application itself. */
 const restoreOnce = async (one: Host): Promise<readonly Round[]> => {
   const before = await Promise.all(STORES.map((store) => checkStore(one, store)))
-  await one.sh('drover volume backup home')
+  await runOn(one, 'drover volume backup home')
   const volumes = await listVolumes(one)
   await runOn(one, `drover volume restore home --namespace stores --yes --wait\n${DELETE_OLD_VOLUMES}`)
   const rounds = STORES.map(async (store, at) => {
-    const { isBalanced, count } = await checkStore(one, store)
+    const { isBalanced, atStart } = await checkStore(one, store)
     const { pauseMs } = volumes[`stores/${store}-data`]?.backups[0] ?? {}
-    return { store, isGood: isBalanced && count >= (before[at]?.count ?? 0), pauseMs }
+    return { store, isGood: isBalanced && atStart >= (before[at]?.count ?? 0), pauseMs }
   })
   return Promise.all(rounds)
 }

@@ -76,7 +76,7 @@ describe.skipIf(skipOrFail() || skipWithoutApplications('volume-sets', UNUSED))(
       await awaitOutput(one, 'drover get hosts', /two .*(?:offline|unreachable)/i)
       await runOn(one, 'drover replace host two --with three --yes --wait')
       const after = await checkAll()
-      expect(after.map(({ isBalanced, count }, at) => [isBalanced, count >= before[at].count])).toEqual(
+      expect(after.map(({ isBalanced, atStart }, at) => [isBalanced, atStart >= before[at].count])).toEqual(
         STORES.map(() => [true, true]),
       )
       expect(Math.min(...before.map(({ count }) => count))).toBeGreaterThan(500)

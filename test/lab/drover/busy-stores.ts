@@ -33,6 +33,7 @@ const TRANSFER = `redis.call('hincrby', 'accounts', math.random(1000), 7)
 const REDIS = `redis-server --dir /data --appendonly yes --appendfsync always --save '' --daemonize yes
   until redis-cli ping | grep PONG; do sleep 0.2; done
   [ "$(redis-cli exists filler)" = 1 ] || head -c 5M /dev/urandom | redis-cli -x set filler
+  redis-cli set started "$(redis-cli incrby count 0)"
   redis-cli -r -1 -i 0.5 bgrewriteaof >/dev/null &
   exec redis-cli -r -1 -i 0.02 eval "${TRANSFER}" 0 >/dev/null`
 
@@ -48,6 +49,7 @@ const UNKNOWN = `const fs = require('node:fs')
   const write = (file, at, values) => { fs.writeSync(file, new Float64Array(values), 0, 8 * values.length, at); fs.fdatasyncSync(file) }
   const apply = ([, ...entries]) => sides.forEach((file, side) => write(file, entries[2 * side] * PAGE, [entries[2 * side + 1]]))
   let last = read(journal, 0, 5)
+  const [started] = last
   apply(last)
   setInterval(() => {
     const entries = sides.flatMap((file) => { const page = Math.floor(Math.random() * PAGES); return [page, read(file, page * PAGE, 1)[0] + 1] })
@@ -55,15 +57,16 @@ const UNKNOWN = `const fs = require('node:fs')
     apply(last)
   }, 20)
   const sumOf = (file) => Array.from({ length: PAGES }, (_, page) => read(file, page * PAGE, 1)[0]).reduce((a, b) => a + b)
-  require('node:http').createServer((_, response) => response.end(sides.every((file) => sumOf(file) === last[0]) + ' ' + last[0])).listen(8080)`
+  require('node:http').createServer((_, response) => response.end(sides.every((file) => sumOf(file) === last[0]) + ' ' + last[0] + ' ' + started)).listen(8080)`
 
-/** Each prints whether the accounts balance, and the number of transfers. */
+/** Each prints whether the accounts balance, the number of transfers, and how many it had at its start. */
 const CHECKS: Record<Store, string> = {
-  postgres: `test -f /data/ready; ${PSQL} -F ' ' -c "select (count(distinct total) = 1)::text, (select count(*) from pgbench_history) from (
+  postgres: `test -f /data/ready; ${PSQL} -F ' ' -c "select (count(distinct total) = 1)::text, (select count(*) from pgbench_history),
+    (select count(*) from pgbench_history where mtime < pg_postmaster_start_time()) from (
     select sum(abalance) total from pgbench_accounts union all select sum(tbalance) from pgbench_tellers union all
     select sum(bbalance) from pgbench_branches union all select coalesce(sum(delta), 0) from pgbench_history) sums"`,
-  redis: `redis-cli -e eval "local sum = 0 for _, value in ipairs(redis.call('hvals', 'accounts')) do sum = sum + value end
-    return tostring(sum == 0) .. ' ' .. redis.call('get', 'count')" 0`,
+  redis: `grep -q ^redis-cli /proc/1/comm; redis-cli -e eval "local sum = 0 for _, value in ipairs(redis.call('hvals', 'accounts')) do sum = sum + value end
+    return tostring(sum == 0) .. ' ' .. redis.call('get', 'count') .. ' ' .. redis.call('get', 'started')" 0`,
   unknown: `${process.execPath} -e "fetch('http://127.0.0.1:8080').then((answer) => answer.text()).then(console.log)"`,
 }
 
@@ -109,8 +112,10 @@ const bystander = () => {
 
 /** Throws if the application doesn't answer within five minutes. */
 export const checkStore = async (server: Host, store: Store) => {
-  const [isBalanced, count] = (await inPod(server, `stores/deploy/${store}`, CHECKS[store])).trim().split(' ')
-  return { isBalanced: isBalanced === 'true', count: Number(count) }
+  const [isBalanced, count, atStart] = (await inPod(server, `stores/deploy/${store}`, CHECKS[store]))
+    .trim()
+    .split(' ')
+  return { isBalanced: isBalanced === 'true', count: Number(count), atStart: Number(atStart) }
 }
 
 /** Creates the cluster `home` with the default backups, and starts the load on its agent `two`. */
