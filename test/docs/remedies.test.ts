@@ -20,6 +20,7 @@ const ADVICE: readonly string[] = [
  * protocol and a file.
  */
 const NON_SPEC_FIELDS = [
+  'apiVersion',
   'releaseBase',
   'channelBase',
   'defaultSettings.taintToleration',
