@@ -2,7 +2,9 @@ import { type Condition, FINDINGS, type Overview } from '@drover/protocol'
 import { isExcludedBy } from '@drover/protocol/health'
 import type { Summary } from '@drover/protocol/summary'
 import { exclusionsOf, wantsApplicationHealth } from '../../core/health/application-problems.ts'
+import { RUN_IN_PROGRESS } from '../../core/health/verdict.ts'
 import type { TrackedAlert } from '../../core/notify/alerts.ts'
+import { mayGoAhead } from '../../fleet/state/activity.ts'
 import { applicationCoverageOf, reportedProblemsOf } from '../../fleet/state/application-problems.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
@@ -40,6 +42,10 @@ export const unprovenAlertCauses = (
     .filter(({ cluster: name, about }) => {
       const cluster = state.clusters.get(name ?? '')
       if (cluster === undefined) return false
-      const conditions = overview.clusters.find((one) => one.name === name)?.conditions ?? []
+      // A run may wait for days, and hides no finding meanwhile.
+      const isAtRest = mayGoAhead(state, cluster.name, 'needs-rest')
+      const conditions = (overview.clusters.find((one) => one.name === name)?.conditions ?? []).filter(
+        ({ reason }) => !(isAtRest && reason === RUN_IN_PROGRESS.reason),
+      )
       return about.some((subject) => isUnknown(conditions, subject) || mayBeBroken(state, cluster, subject))
     })
