@@ -1,4 +1,4 @@
-import { type HostTraits, STEPS } from '@drover/protocol'
+import { type HostTraits, MAX_LONGHORN_GROUPS, STEPS } from '@drover/protocol'
 import { SMALL_SPEC, advanceOneSecond } from '@drover/test/kit/coordinator/drive.ts'
 import { callApi } from '@drover/test/kit/coordinator/call-api.ts'
 import { maintenanceSiteOf } from '@drover/test/kit/coordinator/maintenance-site.ts'
@@ -8,22 +8,26 @@ import { beforeEach, expect, it } from 'vitest'
 
 const fixture = useSite()
 const WITHOUT_AGENTS = SMALL_SPEC.replace('agents: { select: { role: worker } }\n', '')
-const longhornVolumes: HostTraits['longhornVolumes'] = [
+const longhornVolumes = [
   { nodes: ['node-2'], count: 2, names: ['shop/db', 'shop/files'] },
   { nodes: ['node-1', 'node-2'], count: 1, names: ['shop/safe'] },
 ]
 
-beforeEach(async () => {
-  await fixture.startRun()
-  await fixture.until('done')
+const reportVolumes = async (groups: NonNullable<HostTraits['longhornVolumes']>): Promise<void> => {
   const { hub, handlers } = fixture.coordinator
   const [server] = fixture.site.hosts
   const session = hub.session(server.id)
   const { state } = scriptedInventoryOf(server)
   if (session === undefined || state === undefined) throw new Error('the server is not connected')
-  const sections = { state: { ...state, traits: { longhornVolumes } } }
+  const sections = { state: { ...state, traits: { longhornVolumes: groups } } }
   await handlers.inventory(session, { ageMs: { state: 0 }, sections }, { id: 'i', waitedMs: 0 })
   await advanceOneSecond(fixture.coordinator, fixture.site)
+}
+
+beforeEach(async () => {
+  await fixture.startRun()
+  await fixture.until('done')
+  await reportVolumes(longhornVolumes)
 })
 
 const refreshes = (host: 0 | 1 = 0): number =>
@@ -39,6 +43,19 @@ it('a plan names the Longhorn volumes whose last healthy replica is on a host th
   expect(text).toMatch(/finding\.longhorn-evicts[^}]*shop\/db, shop\/files/)
   expect(text).not.toContain('shop/safe')
   expect(refreshes(), 'the server is asked where the replicas are now').toBe(before + 1)
+})
+
+it('a plan says when a full report may have left out the last replicas of a host that leaves', async () => {
+  const unchecked = "the replicas of all Longhorn's volumes"
+  expect((await fixture.forecast(WITHOUT_AGENTS)).text).not.toContain(unchecked)
+  await reportVolumes(
+    Array.from({ length: MAX_LONGHORN_GROUPS }, (_, at) => ({
+      nodes: [`other-${String(at)}`],
+      count: 1,
+      names: [],
+    })),
+  )
+  expect((await fixture.forecast(WITHOUT_AGENTS)).text).toContain(unchecked)
 })
 
 it.each([{ cordoned: true }, { ready: false }])(
