@@ -135,11 +135,11 @@ export const filterToClusterScope = async (
   response: unknown,
 ): Promise<unknown> => {
   const { cluster } = request.principal
-  const subject = subjectOf(request)
-  const isStream = request.routeOptions.config.route?.gives !== undefined
+  // A public route has no subject, although signing in gives its request a principal.
+  const { about: subject = 'caller', gives } = request.routeOptions.config.route ?? {}
   if (
     cluster === null ||
-    isStream ||
+    gives !== undefined ||
     ['caller', 'rollout'].includes(subject) ||
     resourceIdOf(request) !== undefined
   )
