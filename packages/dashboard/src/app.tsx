@@ -1,8 +1,8 @@
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks'
-import { type PageContextValue, PageContext } from './live/page-context.ts'
+import { type PageContextValue, PageContext, type Read } from './live/page-context.ts'
 import type { Connection } from './live/session.ts'
 import { elapsedMs, STALE_AFTER_MS, type AppState, type Store } from './live/store.ts'
-import { LoadingOrError, StaleNotice } from './parts/headline.tsx'
+import { FailedReadNotice, StaleNotice } from './parts/headline.tsx'
 import { NavBar } from './parts/nav-bar.tsx'
 import { parsePageUrl } from './page-location.ts'
 import { CurrentScreen } from './screens/screen.tsx'
@@ -38,7 +38,13 @@ const SignedOutLayout = ({ session, linkError = '', retryAt }: AppState) => (
       <p class="brand">Drover</p>
     </header>
     <main id="main">
-      {session === null ? <SignInScreen fault={linkError} /> : <LoadingOrError refusal={null} />}
+      {session === null ? (
+        <SignInScreen fault={linkError} />
+      ) : (
+        <p class="late" role="status">
+          Contacting the coordinator…
+        </p>
+      )}
       {session !== null && retryAt !== null && (
         <p class="late">
           It isn't responding. Check its machine: <code>systemctl status drover-coordinator</code>
@@ -54,6 +60,7 @@ export const App = ({ store, connection, go }: Props) => {
   const ageMs = elapsedMs(lastUpdate)
   const isStale = live !== null && (ageMs > STALE_AFTER_MS || retryAt !== null || !navigator.onLine)
   useEffect(() => void document.body.classList.toggle('old', isStale), [isStale])
+  const [failedReads, setFailedReads] = useState<readonly Read[]>([])
   const renderCount = useRef(0)
   if (!session || live === null) return <SignedOutLayout {...state} />
   const page = {
@@ -64,6 +71,8 @@ export const App = ({ store, connection, go }: Props) => {
     live,
     now: live.at + (isStale ? 0 : ageMs),
     isStale,
+    failedReads,
+    setFailedReads,
     isFirst: (renderCount.current += 1) === 1,
     go,
   }
@@ -75,7 +84,7 @@ export const App = ({ store, connection, go }: Props) => {
       <NavBar />
       <main id="main" tabIndex={-1}>
         <UpdateNotice version={live.version} />
-        {isStale && <StaleNotice ageMs={ageMs} retryAt={retryAt} />}
+        {isStale ? <StaleNotice ageMs={ageMs} retryAt={retryAt} /> : <FailedReadNotice />}
         <CurrentScreen key={url.split('?')[0]} />
       </main>
     </PageContext.Provider>

@@ -1,5 +1,6 @@
 import type { ClusterOverview, HostOverview } from '@drover/protocol'
 import {
+  ensureFullStop,
   pluralize,
   hasK3sFailed,
   describeUnreachableHost,
@@ -11,6 +12,7 @@ import {
   formatWait,
   editDistance,
 } from '@drover/protocol/summary'
+import type { RequestError } from './live/api.ts'
 
 const padTwoDigits = (number: number): string => String(number).padStart(2, '0')
 const MONTHS = 'JanFebMarAprMayJunJulAugSepOctNovDec'
@@ -55,6 +57,10 @@ export const formatHardware = ({ cpus, memoryMb }: HostOverview): string =>
   cpus === 0 ? 'being inspected' : `${pluralize(cpus, 'CPU')}, ${formatMegabytes(memoryMb)}`
 
 export const capitalize = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1)
+
+/** Formats a failed request's message with its remedy. */
+export const formatRequestError = ({ message, problem: { remedy = '' } }: RequestError): string =>
+  `${ensureFullStop(capitalize(message))} ${remedy}`
 
 /** A host's status icon and short status text. The icon is null when there is nothing to report. */
 export type HostStatusLabel = readonly [StatusIconKind | null, string]

@@ -1,5 +1,5 @@
 import { createContext } from 'preact'
-import { useContext, useEffect, useRef, useState } from 'preact/hooks'
+import { useContext, useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks'
 import type { ClusterOverview, Overview, Session } from '@drover/protocol'
 import type { RouteResponse, RouteInput } from '@drover/protocol/routes'
 import type { PageLocation } from '../page-location.ts'
@@ -17,6 +17,9 @@ export type PageContextValue = Connection & {
   readonly live: Overview
   readonly now: number
   readonly isStale: boolean
+  /** The failed queries of the current screen that no section shows. */
+  readonly failedReads: readonly Read[]
+  readonly setFailedReads: (change: (reads: readonly Read[]) => readonly Read[]) => void
   /** True during the first render after the page loads. */
   readonly isFirst: boolean
   /**
@@ -30,33 +33,39 @@ export const PageContext = createContext(null as unknown as PageContextValue)
 
 export const usePage = (): PageContextValue => useContext(PageContext)
 
-/** The result of an API query: the response, the error if there is one, and a function to refetch. */
-export type QueryResult<T> = {
-  readonly value: T | null
+/** How an API query's last request went, and a function to refetch. */
+export type Read = {
   readonly refusal: RequestError | null
+  /** When the last successful response arrived. */
+  readonly at: number | null
   readonly again: () => void
 }
+
+export type QueryResult<T> = Read & { readonly value: T | null }
+
+const NOT_LOADED = { value: null, refusal: null, at: null }
 
 const MIN_REFETCH_INTERVAL_MS = 1_000
 
 /**
  * Calls an API route, unless the request is null. Refetches when the `cause` dependency changes, at most once
- * a second. The last successful response is kept while later requests fail.
+ * a second. The last successful response is kept while later requests fail. The caller must show a failure,
+ * by passing the result to a section's `read` or to `ReadError`.
  */
-export const useQuery = <K extends CallableRoute>(
+export const useSectionQuery = <K extends CallableRoute>(
   name: K,
   request: RouteInput<K> | null,
   cause: unknown = null,
 ): QueryResult<RouteResponse<K>> => {
-  const { api, isStale } = usePage()
+  const { api, isStale, now } = usePage()
   const key = JSON.stringify(request)
-  const [loaded, setLoaded] = useState({
+  const [loaded, setLoaded] = useState<Omit<QueryResult<RouteResponse<K>>, 'again'> & { key: string }>({
+    ...NOT_LOADED,
     key,
-    value: null as RouteResponse<K> | null,
-    refusal: null as RequestError | null,
   })
   const [round, setRound] = useState(0)
-  const last = useRef({ key: '', at: 0, requested: 0, applied: 0 }).current
+  const last = useRef({ key: '', at: 0, requested: 0, applied: 0, now }).current
+  last.now = now
   useEffect(() => {
     if (request === null || isStale) return
     const load = async (): Promise<void> => {
@@ -65,8 +74,9 @@ export const useQuery = <K extends CallableRoute>(
       const response = await api.call(name, request).catch((error: unknown) => error as RequestError)
       if (requestNumber < last.applied) return
       last.applied = requestNumber
-      if (!(response instanceof RequestError)) return setLoaded({ key, value: response, refusal: null })
-      setLoaded((before) => ({ key, value: before.key === key ? before.value : null, refusal: response }))
+      if (!(response instanceof RequestError))
+        return setLoaded({ key, value: response, refusal: null, at: last.now })
+      setLoaded((before) => ({ ...(before.key === key ? before : NOT_LOADED), key, refusal: response }))
       if (response.status === 0 || response.status === 429)
         setTimeout(() => setRound((count) => count + 1), 3 * MIN_REFETCH_INTERVAL_MS)
     }
@@ -80,7 +90,19 @@ export const useQuery = <K extends CallableRoute>(
     last.at = -MIN_REFETCH_INTERVAL_MS
     setRound((count) => count + 1)
   }
-  return loaded.key === key ? { ...loaded, again } : { value: null, refusal: null, again }
+  return { ...(loaded.key === key ? loaded : NOT_LOADED), again }
+}
+
+/** Like {@link useSectionQuery}, but the page shows a failure above the screen, and marks the screen as old. */
+export const useQuery: typeof useSectionQuery = (name, request, cause) => {
+  const { setFailedReads } = usePage()
+  const query = useSectionQuery(name, request, cause)
+  useLayoutEffect(() => {
+    if (query.refusal === null) return
+    setFailedReads((reads) => [...reads, query])
+    return () => setFailedReads((reads) => reads.filter((read) => read !== query))
+  }, [query.refusal])
+  return query
 }
 
 /** A `cause` for `useQuery` that changes at this interval, for what isn't in the live overview. */

@@ -4,7 +4,7 @@ import { hasPermission, type Permission, type RouteInput, type RouteResponse } f
 import { ensureFullStop } from '@drover/protocol/summary'
 import { API_ROUTES, type CallableRoute, type RequestError } from '../live/api.ts'
 import { usePage } from '../live/page-context.ts'
-import { capitalize } from '../format.ts'
+import { formatRequestError } from '../format.ts'
 import { FormattedText } from './text.tsx'
 
 type Props<K extends CallableRoute> = {
@@ -31,11 +31,12 @@ export const useHasPermission = (right: Permission): boolean => hasPermission(us
 const NO_RESPONSE_TEXT =
   "No answer came, so it may or may not have been done. Press again to find out: it won't be done twice."
 
-const errorText = ({ status, message, problem: { remedy = '', faults = [] } }: RequestError): string => {
-  if (status === 0) return NO_RESPONSE_TEXT
+const errorText = (error: RequestError): string => {
+  const { faults = [] } = error.problem
+  if (error.status === 0) return NO_RESPONSE_TEXT
   return faults.length > 0
     ? faults.map(({ path, reason }) => ensureFullStop(`${path && `\`${path}\`: `}${reason}`)).join(' ')
-    : `${ensureFullStop(capitalize(message))} ${remedy}`
+    : formatRequestError(error)
 }
 
 /**
@@ -108,7 +109,7 @@ export const ConfirmButton = <K extends CallableRoute>({ label, ...action }: Con
   return (
     <>
       <button aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>
-        {isOpen ? 'Cancel' : label}
+        {isOpen ? 'Never mind' : label}
       </button>
       {isOpen && <ActionButton {...action} />}
     </>

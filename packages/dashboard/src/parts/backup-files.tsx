@@ -2,7 +2,7 @@ import { useState } from 'preact/hooks'
 import { formatSize } from '@drover/protocol/summary'
 import type { BackupFile, Volume } from '@drover/protocol/volumes'
 import { formatDateTime } from '../format.ts'
-import { usePage, useQuery } from '../live/page-context.ts'
+import { usePage, useSectionQuery } from '../live/page-context.ts'
 import { saveFile } from '../save-file.ts'
 import { Select, useField } from './field.tsx'
 import { Section } from './section.tsx'
@@ -24,7 +24,7 @@ export const BackupFiles = ({ cluster, volume }: { readonly cluster: string; rea
     params: { name: cluster, namespace, claim },
     query: { backup: backup.value, path },
   })
-  const { value, refusal } = useQuery('volume.files', requestFor(folder))
+  const read = useSectionQuery('volume.files', requestFor(folder))
   const download = ({ path, type }: BackupFile): void => {
     const name = type === 'folder' ? `${nameOf(path)}.tar` : nameOf(path)
     setNote(`Downloading ${name}…`)
@@ -33,7 +33,7 @@ export const BackupFiles = ({ cluster, volume }: { readonly cluster: string; rea
       ({ message }: Error) => setNote(`${name} wasn't downloaded: ${message}.`),
     )
   }
-  const { files, hasMore } = value ?? { files: [], hasMore: false }
+  const { files, hasMore } = read.value ?? { files: [], hasMore: false }
   const rows = files.map((file) => ({
     key: file.path,
     cells: () => [
@@ -49,14 +49,14 @@ export const BackupFiles = ({ cluster, volume }: { readonly cluster: string; rea
   }))
   const times = Object.fromEntries(volume.backups.map(({ id, at }) => [id, formatDateTime(at, now)]))
   return (
-    <Section title={`Files of ${volume.name}: /${folder}`}>
+    <Section title={`Files of ${volume.name}: /${folder}`} read={read}>
       <p class="does">
         <Select label="Backup" field={backup} options={times} />
         {folder !== '' && (
           <button onClick={() => setFolder(folder.replace(/\/?[^/]*$/, ''))}>Parent folder</button>
         )}
         <span class="soft" role="status">
-          {refusal?.message ?? (value === null ? 'Reading the backup…' : note)}
+          {(read.value ?? read.refusal) === null ? 'Reading the backup…' : note}
         </span>
       </p>
       <Table key={folder} columns={COLUMNS} rows={rows} />

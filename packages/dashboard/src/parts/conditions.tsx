@@ -1,6 +1,6 @@
 import { useState } from 'preact/hooks'
 import type { ClusterConditions, ClusterOverview, Condition } from '@drover/protocol'
-import { type QueryResult, useQuery, usePage } from '../live/page-context.ts'
+import { type QueryResult, useQuery, usePage, useSectionQuery } from '../live/page-context.ts'
 import { formatDateTime } from '../format.ts'
 import { FixButton } from './fix-button.tsx'
 import { MuteForm } from './mute-form.tsx'
@@ -53,7 +53,7 @@ const AllConditions = ({
   query: { value, refusal, again },
 }: Props & { readonly query: QueryResult<ClusterConditions> }) => {
   const { now } = usePage()
-  if (value === null) return <p>{refusal?.message ?? 'Loading…'}</p>
+  if (value === null) return refusal === null && <p>Loading…</p>
   const ofHost = hostConditionsOf(value, host)
   const shown = host === undefined ? value.conditions : ofHost
   const rows = shown.map((one) => ({
@@ -103,14 +103,14 @@ export const Conditions = ({ cluster, host, faults = [], onMute }: ConditionsPro
   const [isOpen, setOpen] = useState(false)
   const { name } = cluster
   const { now } = usePage()
-  const query = useQuery(
+  const query = useSectionQuery(
     'condition.list',
     isOpen ? { params: { name } } : null,
     JSON.stringify(problemsOf({ cluster, host })),
   )
   const again = (): void => (query.again(), onMute?.())
   return (
-    <Section title="Conditions">
+    <Section title="Conditions" read={query}>
       {faults.length > 0 && (
         <ul class="items">
           {faults.map((condition) => (

@@ -5,6 +5,7 @@ import {
   formatMessageGroup,
   isInformationalFinding,
 } from '@drover/protocol/summary'
+import type { Read } from '../live/page-context.ts'
 import { StatusIcon } from './status-icon.tsx'
 import { FormattedText } from './text.tsx'
 import { Section } from './section.tsx'
@@ -45,10 +46,18 @@ export const Findings = ({ findings }: { readonly findings: FindingList }) => (
   </ul>
 )
 
-/** Renders nothing if there are no findings. */
-export const FindingSection = ({ title, of }: { readonly title: string; readonly of: FindingList }) =>
-  of.length > 0 && (
-    <Section title={title}>
+/** Renders nothing if there are no findings, unless `read` has failed. */
+export const FindingSection = ({
+  title,
+  of,
+  read,
+}: {
+  readonly title: string
+  readonly of: FindingList
+  readonly read?: Read
+}) =>
+  (of.length > 0 || Boolean(read?.refusal)) && (
+    <Section title={title} read={read}>
       <Findings findings={of} />
     </Section>
   )

@@ -1,9 +1,9 @@
 import type { ComponentChildren } from 'preact'
 import { type Summary, buildSummaries, type StatusIconKind, formatDuration } from '@drover/protocol/summary'
-import type { RequestError } from '../live/api.ts'
 import { usePage } from '../live/page-context.ts'
 import { capitalize, formatDateTime } from '../format.ts'
 import { FixButton } from './fix-button.tsx'
+import { ReadError } from './read-error.tsx'
 import { StatusIcon } from './status-icon.tsx'
 import { Section } from './section.tsx'
 import { FormattedText, Paragraphs, BoldText } from './text.tsx'
@@ -15,36 +15,47 @@ type Props = {
   readonly children?: ComponentChildren
 }
 
-/** A screen's one-sentence headline, with its detail lines and actions. */
-export const Headline = ({ mark = null, sentence, lines = [], children }: Props) => (
+/**
+ * A screen's one-sentence headline, with its detail lines and actions. With `asOf`, it is an ordinary section
+ * with that title. Both forms have the same structure, so that the actions keep their state.
+ */
+export const Headline = ({
+  mark = null,
+  sentence,
+  lines = [],
+  asOf,
+  children,
+}: Props & { readonly asOf?: string | undefined }) => (
   <section class="answer">
+    {asOf !== undefined && <h2>As of {asOf}</h2>}
     <div>
-      <h1 tabIndex={-1}>
-        <StatusIcon is={mark} />
-        <FormattedText>{sentence}</FormattedText>
-      </h1>
+      {asOf === undefined ? (
+        <h1 tabIndex={-1}>
+          <StatusIcon is={mark} />
+          <FormattedText>{sentence}</FormattedText>
+        </h1>
+      ) : (
+        <p>
+          <BoldText>{sentence}</BoldText>
+        </p>
+      )}
       <Paragraphs lines={lines} />
       {children}
     </div>
   </section>
 )
 
-/**
- * A headline for the current status. While the page's data is stale, it appears as a section titled "As of
- * <time>" instead.
- */
+/** False while the overview is stale, or one of the screen's queries fails. */
+export const useIsCurrent = (): boolean => {
+  const { isStale, failedReads } = usePage()
+  return !isStale && failedReads.length === 0
+}
+
+/** A headline for the current status. It gives way to the notice of a stale overview or a failed query. */
 export const StatusHeadline = (props: Props) => {
-  const { isStale, live } = usePage()
-  return isStale ? (
-    <Section title={`As of ${formatDateTime(live.at, live.at, true)}`}>
-      <p>
-        <BoldText>{props.sentence}</BoldText>
-      </p>
-      {props.children}
-    </Section>
-  ) : (
-    <Headline {...props} />
-  )
+  const { live, now, failedReads } = usePage()
+  const oldest = Math.min(live.at, ...failedReads.flatMap(({ at }) => at ?? []))
+  return <Headline {...props} asOf={useIsCurrent() ? undefined : formatDateTime(oldest, now, true)} />
 }
 
 /** Returns the status summaries of one cluster, or of all clusters. */
@@ -129,23 +140,38 @@ export const SummaryList = ({
   )
 }
 
-/** A placeholder for a screen whose data is still loading or failed to load. */
-export const LoadingOrError = ({ refusal }: { readonly refusal: RequestError | null }) => {
-  if (refusal === null || refusal.status === 0)
+/** A placeholder for a screen without its data. The page shows why a query has failed. */
+export const Loading = () =>
+  useIsCurrent() && (
+    <p class="late" role="status">
+      Contacting the coordinator…
+    </p>
+  )
+
+/** Says that a query of the screen has failed. If what it asks for doesn't exist, that is the headline. */
+export const FailedReadNotice = () => {
+  const { failedReads: reads } = usePage()
+  if (reads[0] === undefined) return null
+  const { refusal, at } = reads[0]
+  if (refusal?.status === 404)
     return (
-      <p class="late" role="status">
-        Contacting the coordinator…
-      </p>
+      <Headline
+        mark="lost"
+        sentence={`${capitalize(refusal.message)}.`}
+        lines={[refusal.problem.remedy ?? '']}
+      />
     )
-  const { remedy = '', requestId = '' } = refusal.problem
-  return refusal.status >= 500 ? (
-    <InternalError id={requestId} />
-  ) : (
-    <Headline mark="lost" sentence={`${capitalize(refusal.message)}.`} lines={[remedy]} />
+  return (
+    <Headline
+      mark="ask"
+      sentence={at === null ? 'This screen is incomplete.' : 'This screen is out of date.'}
+    >
+      <ReadError of={{ refusal, at, again: () => reads.forEach(({ again }) => again()) }} />
+    </Headline>
   )
 }
 
-/** Shown after an internal error in the coordinator or the page. */
+/** Shown after an internal error in the page. */
 export const InternalError = ({ id }: { readonly id: string }) => (
   <Headline mark="lost" sentence="Something went wrong on this page." lines={[`For a report: \`${id}\``]}>
     <p class="does">

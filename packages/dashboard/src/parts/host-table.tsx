@@ -65,13 +65,13 @@ export const HostTable = ({
     ({ rank, host }) => isOpen || hosts.length <= COLLAPSE_THRESHOLD || rank !== 1 || host.cordoned,
   )
   const sorted = listed.toSorted((a, b) => a.rank - b.rank || compareNames(a.name, b.name))
-  const { shown, usages, pager } = usePagedRows(sorted, known)
+  const { shown, usages, footer } = usePagedRows(sorted, known)
   const rows = shown.map(({ host, status }) => rowOf(host, status, { isOfOne: place.cluster !== '', usages }))
   const folded = hosts.length - listed.length
   return (
     <>
       <Table kind="hosts" columns={COLUMNS} rows={rows} />
-      {pager}
+      {footer}
       {!isExpanded && hosts.length > COLLAPSE_THRESHOLD && (isOpen || folded > 0) && (
         <p>
           <button aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>

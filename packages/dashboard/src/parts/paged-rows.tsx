@@ -2,6 +2,7 @@ import type { ComponentChildren } from 'preact'
 import { useState } from 'preact/hooks'
 import { usePage } from '../live/page-context.ts'
 import type { UsageByHost } from '../usage.ts'
+import { ReadError } from './read-error.tsx'
 import { useUsage } from './usage.tsx'
 
 /** Up to this many hosts, tables aren't paged, so that the browser's search finds every row. */
@@ -12,7 +13,8 @@ const PAGE_SIZE = 50
 type PagedRows<T> = {
   readonly shown: readonly T[]
   readonly usages: UsageByHost
-  readonly pager: ComponentChildren
+  /** The page buttons, and why the usage couldn't be loaded. */
+  readonly footer: ComponentChildren
 }
 
 /**
@@ -36,7 +38,7 @@ export const usePagedRows = <T extends { readonly name: string }>(
           .join(),
       }
     : {}
-  const usages = useUsage(known === undefined && shown.length > 0 ? filter : null)
+  const { usages, read } = useUsage(known === undefined && shown.length > 0 ? filter : null)
   const pager = last > 0 && (
     <p>
       <button disabled={page === 0} onClick={() => setPage(page - 1)}>
@@ -48,5 +50,5 @@ export const usePagedRows = <T extends { readonly name: string }>(
       </button>
     </p>
   )
-  return { shown, usages: known ?? usages, pager }
+  return { shown, usages: known ?? usages, footer: [<ReadError of={read} />, pager] }
 }

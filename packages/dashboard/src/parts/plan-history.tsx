@@ -1,6 +1,6 @@
 import type { ClusterOverview, PlanOutline } from '@drover/protocol'
 import { pluralize, formatList, formatMessage, formatDuration } from '@drover/protocol/summary'
-import { useQuery, useRunChanges } from '../live/page-context.ts'
+import { useSectionQuery, useRunChanges } from '../live/page-context.ts'
 import { TableSection } from './table.tsx'
 import { Time } from './text.tsx'
 
@@ -17,8 +17,8 @@ type Props = { readonly title: string; readonly cluster: ClusterOverview; readon
 /** Lists a cluster's approved plans, newest first. Renders nothing if there are none. */
 export const PlanHistory = ({ title, cluster: { name, run }, limit }: Props) => {
   const query = { cluster: name, approved: 'yes', limit: String(limit) } as const
-  const plans = useQuery('forecast.list', { query }, useRunChanges(run)).value ?? []
-  const rows = plans.map((plan) => ({
+  const read = useSectionQuery('forecast.list', { query }, useRunChanges(run))
+  const rows = (read.value ?? []).map((plan) => ({
     key: plan.id,
     cells: () => [
       <Time at={plan.run?.startedAt ?? plan.createdAt} />,
@@ -27,5 +27,5 @@ export const PlanHistory = ({ title, cluster: { name, run }, limit }: Props) => 
       `${pluralize(plan.steps, 'step')}, ${formatRunOutcome(plan)}`,
     ],
   }))
-  return <TableSection title={title} kind="log" isHeadHidden columns={COLUMNS} rows={rows} />
+  return <TableSection title={title} read={read} kind="log" isHeadHidden columns={COLUMNS} rows={rows} />
 }

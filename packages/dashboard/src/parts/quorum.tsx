@@ -8,8 +8,9 @@ import {
   clusterFaultTolerance,
 } from '@drover/protocol/summary'
 import { useLayoutEffect, useRef } from 'preact/hooks'
-import { usePage, useQuery } from '../live/page-context.ts'
+import { usePage, useSectionQuery } from '../live/page-context.ts'
 import { withQuery } from '../page-location.ts'
+import { ReadError } from './read-error.tsx'
 import { Paragraphs, Paragraph } from './text.tsx'
 
 const SLIDE_DURATION_MS = 120
@@ -86,8 +87,12 @@ const Brackets = ({ cluster, spare }: { readonly cluster: ClusterOverview; reado
 
 /** Shows what a host's loss would do to the coordinator, the workloads and their data. */
 const WhatIfLines = ({ cluster, host }: { readonly cluster: string; readonly host: string }) => {
-  const { value, refusal } = useQuery('what-if.read', { params: { name: cluster }, query: { host } })
-  return <Paragraphs lines={value?.hosts[0]?.lines ?? [refusal?.message ?? 'Loading…']} />
+  const read = useSectionQuery('what-if.read', { params: { name: cluster }, query: { host } })
+  return read.refusal === null ? (
+    <Paragraphs lines={read.value?.hosts[0]?.lines ?? ['Loading…']} />
+  ) : (
+    <ReadError of={read} />
+  )
 }
 
 /** Shows the cluster's etcd members. Pressing a server explains what would happen if it failed. */

@@ -1,14 +1,18 @@
 import type { ComponentChildren } from 'preact'
+import type { Read } from '../live/page-context.ts'
+import { ReadError } from './read-error.tsx'
 import { Time } from './text.tsx'
 
 type Props = {
   readonly title: string
   readonly age?: number | undefined
+  /** The query that the section's content comes from. */
+  readonly read?: Read | undefined
   readonly children: ComponentChildren
 }
 
 /** A page section, with the title and the age of the data on the left and the content on the right. */
-export const Section = ({ title, age, children }: Props) => (
+export const Section = ({ title, age, read, children }: Props) => (
   <section>
     <h2>
       {title}{' '}
@@ -18,6 +22,7 @@ export const Section = ({ title, age, children }: Props) => (
         </small>
       )}
     </h2>
+    {read && <ReadError of={read} />}
     {children}
   </section>
 )

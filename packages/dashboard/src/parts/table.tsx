@@ -1,5 +1,6 @@
 import type { ComponentChildren, VNode } from 'preact'
 import { useRef } from 'preact/hooks'
+import type { Read } from '../live/page-context.ts'
 import { Section } from './section.tsx'
 
 /** A table row. If `from` is given, `cells` is called again only when one of those dependencies changes. */
@@ -89,10 +90,14 @@ export const Table = ({ columns, rows, isHeadHidden = false, kind }: Props) => {
   )
 }
 
-/** A section that consists of a table. Renders nothing if there are no rows. */
-export const TableSection = ({ title, ...table }: Props & { readonly title: string }) =>
-  table.rows.length > 0 && (
-    <Section title={title}>
-      <Table {...table} />
+/** A section that consists of a table. Renders nothing if there are no rows, unless `read` has failed. */
+export const TableSection = ({
+  title,
+  read,
+  ...table
+}: Props & { readonly title: string; readonly read?: Read }) =>
+  (table.rows.length > 0 || Boolean(read?.refusal)) && (
+    <Section title={title} read={read}>
+      {table.rows.length > 0 && <Table {...table} />}
     </Section>
   )

@@ -1,6 +1,6 @@
 import { useMemo, useRef } from 'preact/hooks'
 import type { HostOverview } from '@drover/protocol'
-import { useQuery, usePage } from '../live/page-context.ts'
+import { type Read, usePage, useSectionQuery } from '../live/page-context.ts'
 import { type Gauge, totalUsage, type UsageByHost } from '../usage.ts'
 
 export const RESOURCES = ['CPU', 'Memory', 'Disk'] as const
@@ -12,12 +12,13 @@ const HIGH_PERCENT = 90
 /** Loads the usage of the hosts that match, unless the query is null. It isn't refreshed in a hidden tab. */
 export const useUsage = (
   query: Readonly<Partial<Record<'cluster' | 'host' | 'name', string>>> | null,
-): UsageByHost => {
+): { readonly usages: UsageByHost; readonly read: Read } => {
   const { now } = usePage()
   const tick = useRef(0)
   if (!document.hidden) tick.current = Math.floor(now / REFRESH_MS)
-  const { value } = useQuery('usage.list', query && { query }, tick.current)
-  return useMemo(() => new Map(value?.map(({ host, usage }) => [host, usage])), [value])
+  const read = useSectionQuery('usage.list', query && { query }, tick.current)
+  const { value } = read
+  return { usages: useMemo(() => new Map(value?.map(({ host, usage }) => [host, usage])), [value]), read }
 }
 
 const Meter = ({ percent, capacity }: Gauge) => (

@@ -1,6 +1,7 @@
 import { useState } from 'preact/hooks'
+import { formatSize } from '@drover/protocol/summary'
 import type { Volume } from '@drover/protocol/volumes'
-import { useQuery, usePollingRound } from '../live/page-context.ts'
+import { useSectionQuery, usePollingRound } from '../live/page-context.ts'
 import { ActionButton, useHasPermission } from './action-button.tsx'
 import { BackupFiles } from './backup-files.tsx'
 import { StatusIcon } from './status-icon.tsx'
@@ -22,7 +23,7 @@ const rowOf = (
       reason === null ? state : `${state}: ${reason}`,
     ],
     newest === undefined ? 'none' : <Time at={newest.at} />,
-    newest && `${(newest.bytes / 1_000_000).toFixed(1)} MB`,
+    newest && formatSize(newest.bytes),
     newest && (
       <span class="links">
         <ActionButton
@@ -40,7 +41,8 @@ const rowOf = (
 /** A cluster's PersistentVolumeClaims, each with its newest backup. */
 export const VolumeSection = ({ cluster }: { readonly cluster: string }) => {
   const request = { params: { name: cluster }, query: {} }
-  const volumes = useQuery('volume.list', request, usePollingRound(10_000)).value?.volumes ?? []
+  const read = useSectionQuery('volume.list', request, usePollingRound(10_000))
+  const volumes = read.value?.volumes ?? []
   const [browsed, setBrowsed] = useState('')
   const mayBrowse = useHasPermission('admin')
   const open = volumes.find(({ name }) => name === browsed)
@@ -48,6 +50,7 @@ export const VolumeSection = ({ cluster }: { readonly cluster: string }) => {
     <>
       <TableSection
         title="Volumes"
+        read={read}
         columns={COLUMNS}
         rows={volumes.map((volume) => rowOf(cluster, volume, mayBrowse && (() => setBrowsed(volume.name))))}
       />

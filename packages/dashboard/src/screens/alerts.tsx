@@ -6,7 +6,7 @@ import { useQuery, usePollingRound } from '../live/page-context.ts'
 import { ActionButton, ConfirmButton, useHasPermission } from '../parts/action-button.tsx'
 import { CopyableCommand, Time } from '../parts/text.tsx'
 import { ClusterSelect, Select, useField, TextField } from '../parts/field.tsx'
-import { LoadingOrError, StatusHeadline } from '../parts/headline.tsx'
+import { Loading, StatusHeadline } from '../parts/headline.tsx'
 import { Section } from '../parts/section.tsx'
 import { type TableRow, TableSection } from '../parts/table.tsx'
 
@@ -118,12 +118,8 @@ const alertsHeadline = (channels: readonly NotificationChannelResponse[]) => {
 export const AlertsScreen = () => {
   const mayChange = useHasPermission('admin')
   const [added, setAdded] = useState<AddedChannel | null>(null)
-  const {
-    value: channels,
-    refusal,
-    again,
-  } = useQuery('receiver.list', { query: {} }, usePollingRound(15_000))
-  if (channels === null) return <LoadingOrError refusal={refusal} />
+  const { value: channels, again } = useQuery('receiver.list', { query: {} }, usePollingRound(15_000))
+  if (channels === null) return <Loading />
   const signed = channels.find(({ name, form }) => name === added?.receiver.name && form === 'webhook')
   return (
     <>

@@ -1,6 +1,6 @@
 import type { ClusterResponse as Details, ClusterOverview, HostOverview } from '@drover/protocol'
 import { isHostUnreachable, pluralize } from '@drover/protocol/summary'
-import { useQuery, usePage } from '../live/page-context.ts'
+import { type Read, useQuery, usePage, useSectionQuery } from '../live/page-context.ts'
 import { useHasPermission } from '../parts/action-button.tsx'
 import { SummaryList, useSummaries } from '../parts/headline.tsx'
 import { PlanHistory } from '../parts/plan-history.tsx'
@@ -9,6 +9,7 @@ import { FindingSection } from '../parts/findings.tsx'
 import { HostTable } from '../parts/host-table.tsx'
 import { DefinitionList, Section } from '../parts/section.tsx'
 import { QuorumDiagram } from '../parts/quorum.tsx'
+import { ReadError } from '../parts/read-error.tsx'
 import { TableSection } from '../parts/table.tsx'
 import { Time, Paragraph } from '../parts/text.tsx'
 import { usageFacts, useUsage } from '../parts/usage.tsx'
@@ -19,8 +20,8 @@ import { ReplaceHostButton } from './host-actions.tsx'
 import { ClusterMaintenance } from './maintenance.tsx'
 
 const EventsSince = ({ cluster, since }: { readonly cluster: ClusterOverview; readonly since: number }) => {
-  const entries = useQuery('audit.log', { query: { cluster: cluster.name } }, cluster).value?.entries ?? []
-  const rows = entries
+  const read = useSectionQuery('audit.log', { query: { cluster: cluster.name } }, cluster)
+  const rows = (read.value?.entries ?? [])
     .filter(({ at }) => at >= since)
     .slice(0, 12)
     .toReversed()
@@ -32,7 +33,14 @@ const EventsSince = ({ cluster, since }: { readonly cluster: ClusterOverview; re
       ],
     }))
   return (
-    <TableSection title="Since then" kind="log" isHeadHidden columns={[['When'], ['What', 5]]} rows={rows} />
+    <TableSection
+      title="Since then"
+      read={read}
+      kind="log"
+      isHeadHidden
+      columns={[['When'], ['What', 5]]}
+      rows={rows}
+    />
   )
 }
 
@@ -71,9 +79,10 @@ type OverviewProps = {
   readonly cluster: ClusterOverview
   readonly hosts: readonly HostOverview[]
   readonly usages: UsageByHost
+  readonly read: Read
 }
 
-const Overview = ({ cluster: { name, version, apiEndpoint }, hosts, usages }: OverviewProps) => {
+const Overview = ({ cluster: { name, version, apiEndpoint }, hosts, usages, read }: OverviewProps) => {
   const behind = hosts.filter((host) => host.version !== null && host.version !== version).length
   const { known } = totalUsage(hosts, usages)
   const k3s = [
@@ -92,6 +101,7 @@ const Overview = ({ cluster: { name, version, apiEndpoint }, hosts, usages }: Ov
         />
         <DefinitionList facts={usageFacts(hosts, usages)} />
       </div>
+      <ReadError of={read} />
       {known > 0 && known < hosts.length && (
         <p class="soft">
           Usage is known for {known} of {hosts.length} hosts.
@@ -107,7 +117,7 @@ export const ClusterScreen = ({ cluster }: { readonly cluster: ClusterOverview }
   const hosts = page.live.hosts.filter((host) => host.cluster === cluster.name)
   const servers = hosts.filter(({ role }) => role === 'server')
   const details = useQuery('cluster.read', { params: { name: cluster.name } }, cluster).value
-  const usages = useUsage({ cluster: cluster.name })
+  const { usages, read } = useUsage({ cluster: cluster.name })
   const isDown = (host: HostOverview): boolean =>
     isHostUnreachable(host, page.live, page.now) && host.others.reached === false
   const [down] = servers.filter(isDown)
@@ -117,7 +127,7 @@ export const ClusterScreen = ({ cluster }: { readonly cluster: ClusterOverview }
       <SummaryList all={useSummaries(cluster.name)}>
         {down !== undefined && cluster.run === null && <ReplaceHostButton host={down} />}
       </SummaryList>
-      <Overview cluster={cluster} hosts={hosts} usages={usages} />
+      <Overview cluster={cluster} hosts={hosts} usages={usages} read={read} />
       {cluster.votes.of > 0 && (
         <Section title={cluster.datastore === 'etcd' ? 'etcd' : 'SQLite'}>
           <QuorumDiagram cluster={cluster} servers={servers} details={details} />

@@ -10,7 +10,7 @@ import {
   clusterFaultTolerance,
 } from '@drover/protocol/summary'
 import { compareHosts } from '../host-differences.ts'
-import { type PageContextValue, useQuery, usePage, usePollingRound } from '../live/page-context.ts'
+import { type PageContextValue, useSectionQuery, usePage, usePollingRound } from '../live/page-context.ts'
 import { useHasPermission } from '../parts/action-button.tsx'
 import { BackupSection, useBackupStatus } from '../parts/backup-status.tsx'
 import { SummaryList, useSummaries } from '../parts/headline.tsx'
@@ -85,14 +85,14 @@ const Clusters = ({ summaries }: { readonly summaries: readonly Summary[] }) => 
     ({ name }) => isOpen || clusters.length <= DISPLAY_LIMITS.clusters || ranks.has(name),
   )
   const sorted = listed.toSorted((a, b) => rankOf(a) - rankOf(b) || compareNames(a.name, b.name))
-  const { shown, usages, pager } = usePagedRows(sorted)
+  const { shown, usages, footer } = usePagedRows(sorted)
   const rows = shown.map((cluster) =>
     clusterRow(page, cluster, { hosts: members.get(cluster.name) ?? [], usages }),
   )
   return (
     <Section title="Clusters">
       {rows.length > 0 && <Table kind="clusters" columns={CLUSTER_COLUMNS} rows={rows} />}
-      {pager}
+      {footer}
       {clusters.length > DISPLAY_LIMITS.clusters && (
         <p>
           <button aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>
@@ -146,15 +146,17 @@ const FirstSteps = () => (
 const FleetDetails = ({ summaries }: { readonly summaries: readonly Summary[] }) => {
   const { live, session } = usePage()
   const { clusters, hosts } = live
-  const own =
-    useQuery('finding.list', session.cluster === null ? { query: {} } : null, usePollingRound(15_000))
-      .value ?? []
+  const own = useSectionQuery(
+    'finding.list',
+    session.cluster === null ? { query: {} } : null,
+    usePollingRound(15_000),
+  )
   const backups = useBackupStatus(
     session.cluster === null && hosts.length > 0 ? { only: 'coordinator' } : null,
   )
   return (
     <>
-      <FindingSection title="Coordinator" of={own} />
+      <FindingSection title="Coordinator" of={own.value ?? []} read={own} />
       {clusters.length > 0 && <Clusters summaries={summaries} />}
       {hosts.length === 0 ? (
         <FirstSteps />
@@ -163,7 +165,7 @@ const FleetDetails = ({ summaries }: { readonly summaries: readonly Summary[] })
           {hosts.length > DISPLAY_LIMITS.hosts ? <Differences /> : <HostTable hosts={hosts} />}
         </Section>
       )}
-      <BackupSection title="Coordinator backups" of={backups} />
+      <BackupSection title="Coordinator backups" read={backups} />
     </>
   )
 }

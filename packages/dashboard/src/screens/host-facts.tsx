@@ -114,9 +114,9 @@ const Network = ({
 }
 
 const Usage = ({ host }: Pick<Props, 'host'>) => {
-  const usages = useUsage({ host: host.name })
+  const { usages, read } = useUsage({ host: host.name })
   return (
-    <Section title="Usage">
+    <Section title="Usage" read={read}>
       <DefinitionList facts={usageFacts([host], usages)} />
       {usages.get(host.name) === null && host.silentSince === null && host.state === 'active' && (
         <p class="soft">

@@ -17,42 +17,10 @@ import { StatusHeadline } from '../parts/headline.tsx'
 import { Conditions, Evidence, explainCondition, problemsOf, useHostFaults } from '../parts/conditions.tsx'
 import { FixButton } from '../parts/fix-button.tsx'
 import { findingTexts } from '../parts/findings.tsx'
-import { Section } from '../parts/section.tsx'
-import { withQuery } from '../page-location.ts'
 import { hostStatusLabel } from '../format.ts'
 import { HostActions } from './host-actions.tsx'
 import { HostDetails } from './host-facts.tsx'
-
-const Logs = ({ host: { name, role, silentSince } }: { readonly host: HostOverview }) => {
-  const { place, url } = usePage()
-  const units = [
-    ...(role === null ? [] : ([role === 'server' ? 'k3s' : 'k3s-agent'] as const)),
-    'drover-agent',
-  ] as const
-  const unit = units.find((one) => one === place.query.get('log'))
-  const { value, refusal, again } = useQuery(
-    'host.logs',
-    unit ? { params: { name }, query: { unit, lines: '100' } } : null,
-  )
-  return (
-    silentSince === null && (
-      <Section title="Service logs">
-        <p class="tabs">
-          {units.map((one) => (
-            <a href={withQuery(url, 'log', one)} aria-current={one === unit || undefined} onClick={again}>
-              {one}
-            </a>
-          ))}
-        </p>
-        {unit && (
-          <pre tabIndex={0} role="region" aria-label={`Latest log lines from ${unit}`}>
-            {refusal?.message ?? value?.lines.join('\n') ?? 'Loading…'}
-          </pre>
-        )}
-      </Section>
-    )
-  )
-}
+import { HostLogs } from './host-logs.tsx'
 
 /** The headline of a host that is online and runs no step. */
 const idleHeadline = (
@@ -158,7 +126,7 @@ export const HostScreen = ({ host }: { readonly host: HostOverview }) => {
         />
       )}
       {details && <HostDetails host={host} details={details} />}
-      <Logs host={host} />
+      <HostLogs host={host} />
     </>
   )
 }

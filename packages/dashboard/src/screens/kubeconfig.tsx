@@ -7,7 +7,7 @@ import type {
   PersonalKubeconfig,
 } from '@drover/protocol/kubeconfig'
 import { formatDateTime } from '../format.ts'
-import { usePage, useQuery, usePollingRound } from '../live/page-context.ts'
+import { type QueryResult, usePage, useSectionQuery, usePollingRound } from '../live/page-context.ts'
 import type * as Kubeconfig from '../on-demand/kubeconfig.ts'
 import { useModule } from '../on-demand/use-module.ts'
 import { ActionButton, ConfirmButton } from '../parts/action-button.tsx'
@@ -95,11 +95,9 @@ const DownloadForm = ({ cluster, tools, onSaved }: FormProps) => {
   )
 }
 
-type ListProps = { readonly all: readonly PersonalKubeconfig[]; readonly again: () => void }
-
-const IssuedList = ({ all, again }: ListProps) => {
+const IssuedList = ({ read }: { readonly read: QueryResult<readonly PersonalKubeconfig[]> }) => {
   const { session } = usePage()
-  const rows = all.toReversed().map(({ id, cluster, user, role, state, expiresAt }) => ({
+  const rows = (read.value ?? []).toReversed().map(({ id, cluster, user, role, state, expiresAt }) => ({
     key: id,
     cells: () => [
       user,
@@ -113,7 +111,7 @@ const IssuedList = ({ all, again }: ListProps) => {
             label="Revoke…"
             route="kubeconfig.revoke"
             request={{ params: { name: cluster, target: id } }}
-            onDone={again}
+            onDone={read.again}
           >
             Revoke {id}
           </ConfirmButton>
@@ -126,6 +124,7 @@ const IssuedList = ({ all, again }: ListProps) => {
   return (
     <TableSection
       title="Issued"
+      read={read}
       columns={[['User'], ['Role'], ['ID'], ['Expires'], ['State', 2]]}
       rows={rows}
     />
@@ -155,7 +154,7 @@ export const KubeconfigScreen = ({
   const { session } = usePage()
   const [saved, setSaved] = useState<PersonalKubeconfig | null>(null)
   const tools = useModule(() => import('../on-demand/kubeconfig.ts'))
-  const { value, again } = useQuery('kubeconfig.list', { params: { name } }, usePollingRound(15_000))
+  const read = useSectionQuery('kubeconfig.list', { params: { name } }, usePollingRound(15_000))
   if (tools === null) return <InternalError id="the kubeconfig module didn't load" />
   return (
     <>
@@ -170,9 +169,9 @@ export const KubeconfigScreen = ({
         <SavedHeadline saved={saved} />
       )}
       {tools && !session.wall && (
-        <DownloadForm cluster={name} tools={tools} onSaved={(one) => (setSaved(one), again())} />
+        <DownloadForm cluster={name} tools={tools} onSaved={(one) => (setSaved(one), read.again())} />
       )}
-      {value !== null && <IssuedList all={value} again={again} />}
+      <IssuedList read={read} />
     </>
   )
 }

@@ -3,7 +3,7 @@ import type { ActivityLogEntry } from '@drover/protocol'
 import { pluralize } from '@drover/protocol/summary'
 import { useQuery, usePage } from '../live/page-context.ts'
 import { ActionButton } from '../parts/action-button.tsx'
-import { StatusHeadline, LoadingOrError } from '../parts/headline.tsx'
+import { StatusHeadline, Loading } from '../parts/headline.tsx'
 import { StatusIcon } from '../parts/status-icon.tsx'
 import { type TableRow, TableSection } from '../parts/table.tsx'
 import { withQuery } from '../page-location.ts'
@@ -67,7 +67,7 @@ const Entries = ({ by }: { readonly by: (typeof TABS)[number][0] }) => {
   const [longer, setLonger] = useState<LogPage | null>(null)
   const newest = useQuery('audit.log', { query }, longer === null && Math.floor(now / 5_000))
   const read = longer ?? newest.value
-  if (read === null) return <LoadingOrError refusal={newest.refusal} />
+  if (read === null) return <Loading />
   return (
     <>
       <StatusHeadline sentence={logHeadline(read, now, by)}>

@@ -3,7 +3,7 @@ import { compareNames } from '@drover/protocol/summary'
 import { clusterNameConflictMessage, clusterNameFromSpec, suggestClusterName } from '../cluster-names.ts'
 import { usePage, useQuery } from '../live/page-context.ts'
 import { ActionButton } from '../parts/action-button.tsx'
-import { LoadingOrError, StatusHeadline } from '../parts/headline.tsx'
+import { Loading, StatusHeadline } from '../parts/headline.tsx'
 import { useField, TextField } from '../parts/field.tsx'
 import { Section } from '../parts/section.tsx'
 import { SpecEditor } from '../parts/spec-editor.tsx'
@@ -52,7 +52,7 @@ export const NewClusterScreen = () => {
     .filter(isAvailable)
     .map(({ name }) => name)
     .toSorted(compareNames)
-  if (id !== null && earlier.value === null) return <LoadingOrError refusal={earlier.refusal} />
+  if (id !== null && earlier.value === null) return <Loading />
   // An earlier plan may already have created its cluster. When editing that plan's spec, don't count its name
   // as taken.
   const own = earlier.value === null ? null : clusterNameFromSpec(earlier.value.text)

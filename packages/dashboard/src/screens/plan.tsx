@@ -2,7 +2,7 @@ import { useMemo, useRef } from 'preact/hooks'
 import type { ClusterShape, PlanOutline } from '@drover/protocol'
 import { pluralize, formatNameList, buildPlanStepGroups } from '@drover/protocol/summary'
 import { useQuery, usePage, usePollingRound, useRunChanges } from '../live/page-context.ts'
-import { LoadingOrError } from '../parts/headline.tsx'
+import { Loading } from '../parts/headline.tsx'
 import { FindingSection } from '../parts/findings.tsx'
 import { RunTimeline } from '../parts/run-timeline.tsx'
 import { Section } from '../parts/section.tsx'
@@ -96,14 +96,14 @@ const Running = ({
   const round = usePollingRound()
   const isDone = useRef(false)
   const isOpen = live.clusters.some(({ run }) => run?.id === id)
-  const {
-    value: run,
-    refusal,
-    again,
-  } = useQuery('run.read', { params: { id } }, isDone.current || JSON.stringify([round, isOpen && live.seq]))
+  const { value: run, again } = useQuery(
+    'run.read',
+    { params: { id } },
+    isDone.current || JSON.stringify([round, isOpen && live.seq]),
+  )
   isDone.current = run?.state === 'done'
   const lines = useMemo(() => buildPlanStepGroups(plan, run), [plan, run])
-  if (run === null) return <LoadingOrError refusal={refusal} />
+  if (run === null) return <Loading />
   return (
     <>
       <RunProgress run={run} outline={outline} again={again} />
@@ -122,13 +122,13 @@ export const PlanScreen = () => {
   const { place, live } = usePage()
   const params = { id: place.name }
   const { pending, run } = live.clusters.find(({ name }) => name === place.cluster) ?? {}
-  const { value: plan, refusal } = useQuery('forecast.read', { params })
+  const { value: plan } = useQuery('forecast.read', { params })
   const { value: outline, ...outlineQuery } = useQuery(
     'forecast.outline',
     { params },
     JSON.stringify([pending, useRunChanges(run ?? null)]),
   )
-  if (plan === null || outline === null) return <LoadingOrError refusal={refusal ?? outlineQuery.refusal} />
+  if (plan === null || outline === null) return <Loading />
   return outline.run === null ? (
     <UnapprovedPlan plan={plan} outline={outline} again={outlineQuery.again} />
   ) : (

@@ -4,7 +4,7 @@ import { compareNames, pluralize } from '@drover/protocol/summary'
 import { useQuery, usePage } from '../live/page-context.ts'
 import { useModule } from '../on-demand/use-module.ts'
 import { ActionButton, useHasPermission } from '../parts/action-button.tsx'
-import { StatusHeadline, LoadingOrError } from '../parts/headline.tsx'
+import { StatusHeadline, Loading } from '../parts/headline.tsx'
 import { useField } from '../parts/field.tsx'
 import { Findings } from '../parts/findings.tsx'
 import { StatusIcon } from '../parts/status-icon.tsx'
@@ -124,12 +124,8 @@ const NetworkProbe = ({ ports: { cluster } }: Props) => {
 
 /** The screen that shows which sources can reach which ports of a cluster. */
 export const PortsScreen = ({ cluster }: { readonly cluster: ClusterOverview }) => {
-  const { value: ports, refusal } = useQuery(
-    'cluster.ports',
-    { params: { name: cluster.name }, query: {} },
-    cluster,
-  )
-  if (ports === null) return <LoadingOrError refusal={refusal} />
+  const { value: ports } = useQuery('cluster.ports', { params: { name: cluster.name }, query: {} }, cluster)
+  if (ports === null) return <Loading />
   const isInForce = ports.openings.every(({ inForce, hosts }) => inForce === hosts)
   const forceMark = isInForce ? 'well' : 'ask'
   const force = isInForce

@@ -16,7 +16,7 @@ import {
 } from '@drover/protocol/summary'
 import { usePage } from '../live/page-context.ts'
 import { ActionButton } from '../parts/action-button.tsx'
-import { StatusHeadline } from '../parts/headline.tsx'
+import { StatusHeadline, useIsCurrent } from '../parts/headline.tsx'
 import { describePlanActions } from '../parts/plan-history.tsx'
 import { formatDateTime } from '../format.ts'
 
@@ -129,6 +129,7 @@ const Buttons = ({ run: { id, state, said: message }, again }: Props) => {
 /** Shows a run's progress, with buttons to pause, resume, retry or stop it. */
 export const RunProgress = (props: Props) => {
   const { now } = usePage()
+  const isCurrent = useIsCurrent()
   const { run } = props
   const isActive = run.state === 'running' || run.state === 'waiting'
   const [mark, sentence, ...lines] = isActive
@@ -150,7 +151,7 @@ export const RunProgress = (props: Props) => {
         <SkipWaitButton {...props} />
         <span class="soft">
           Approved by {run.approvedBy} at {formatDateTime(run.startedAt, now)}.
-          {isActive && run.dials.length === 0 && ' Nothing for you to do.'}
+          {isCurrent && isActive && run.dials.length === 0 && ' Nothing for you to do.'}
         </span>
       </p>
     </StatusHeadline>

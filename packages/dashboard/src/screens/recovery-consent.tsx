@@ -1,7 +1,7 @@
 import type { CoordinatorRecovery, PlannedRecovery } from '@drover/protocol'
 import { claimsStartingEmpty, formatNameList } from '@drover/protocol/summary'
 import type { RouteInput } from '@drover/protocol/routes'
-import { useQuery } from '../live/page-context.ts'
+import { usePage, useQuery } from '../live/page-context.ts'
 import { useHasPermission } from '../parts/action-button.tsx'
 import { Checkbox } from '../parts/field.tsx'
 
@@ -21,7 +21,8 @@ const describeHold = ({ differences }: CoordinatorRecovery): string => {
 /** Offers what the approval of a recovery doesn't include unless an admin ticks it. */
 export const RecoveryConsent = ({ recovery, consent, set }: Props) => {
   const isAdmin = useHasPermission('admin')
-  const hold = useQuery('recovery.read', isAdmin ? {} : null).value
+  const { session } = usePage()
+  const hold = useQuery('recovery.read', isAdmin && session.cluster === null ? {} : null).value
   const empty = claimsStartingEmpty(recovery)
   if (!isAdmin)
     return (

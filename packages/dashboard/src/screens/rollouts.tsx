@@ -3,7 +3,7 @@ import type { StatusIconKind } from '@drover/protocol/summary'
 import { capitalize, formatCounts } from '../format.ts'
 import { usePage, usePollingRound, useQuery } from '../live/page-context.ts'
 import { ActionButton, ConfirmButton, useHasPermission } from '../parts/action-button.tsx'
-import { LoadingOrError, StatusHeadline } from '../parts/headline.tsx'
+import { Loading, StatusHeadline } from '../parts/headline.tsx'
 import { Section } from '../parts/section.tsx'
 import { Table, TableSection } from '../parts/table.tsx'
 import { Time } from '../parts/text.tsx'
@@ -16,8 +16,8 @@ const STATE_ICONS: Partial<Record<RolloutState, StatusIconKind>> = {
 
 /** The screen that lists rollouts, newest first. */
 export const RolloutListScreen = () => {
-  const { value, refusal } = useQuery('rollout.list', {}, usePollingRound())
-  if (value === null) return <LoadingOrError refusal={refusal} />
+  const { value } = useQuery('rollout.list', {}, usePollingRound())
+  if (value === null) return <Loading />
   const rows = value.map((rollout) => ({
     key: rollout.id,
     cells: () => [
@@ -74,8 +74,8 @@ const Controls = ({ rollout: { id, state }, onDone }: ControlProps) => {
 /** The screen of one rollout, with each cluster's state. */
 export const RolloutScreen = () => {
   const params = { id: usePage().place.name }
-  const { value, refusal, again } = useQuery('rollout.read', { params }, usePollingRound())
-  if (value === null) return <LoadingOrError refusal={refusal} />
+  const { value, again } = useQuery('rollout.read', { params }, usePollingRound())
+  if (value === null) return <Loading />
   const rows = value.items.map(({ name, cluster, state, wave, isCanary, message }) => ({
     key: name,
     cells: () => [

@@ -185,7 +185,7 @@ export const SnapshotsScreen = ({ cluster }: Props) => {
     `${String(cluster.restorePoint)} ${String(usePollingRound(10_000))}`,
   )
   const backups = useBackupStatus({ cluster: cluster.name }, cluster.backupAt)
-  const points = (value ?? []).map((point) => withCopies(point, backups))
+  const points = (value ?? []).map((point) => withCopies(point, backups.value?.[0]))
   const { how, fields } = useRestoreOptions(cluster, points)
   const days = Map.groupBy(points, ({ at }) => formatDay(at, page.now, 'Earlier'))
   return (
@@ -193,7 +193,7 @@ export const SnapshotsScreen = ({ cluster }: Props) => {
       <StatusHeadline {...snapshotsHeadline(page, cluster, points)}>
         <TakeSnapshotButton cluster={cluster} onTaken={again} />
       </StatusHeadline>
-      <BackupSection title="Backups" of={backups} />
+      <BackupSection title="Backups" read={backups} />
       <VolumeSection cluster={cluster.name} />
       {fields.length > 0 && <Section title="Restore options">{fields}</Section>}
       {[...days].map(([day, all], at) => (

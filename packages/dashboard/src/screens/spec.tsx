@@ -2,7 +2,7 @@ import type { ClusterOverview, RotatableCredential } from '@drover/protocol'
 import { isHostUnreachable, formatNameList } from '@drover/protocol/summary'
 import { useQuery, usePage } from '../live/page-context.ts'
 import { ActionButton, useHasPermission } from '../parts/action-button.tsx'
-import { StatusHeadline, LoadingOrError } from '../parts/headline.tsx'
+import { StatusHeadline, Loading } from '../parts/headline.tsx'
 import { PlanHistory } from '../parts/plan-history.tsx'
 import { Select, useField } from '../parts/field.tsx'
 import { Section } from '../parts/section.tsx'
@@ -74,7 +74,7 @@ export const SpecScreen = ({ cluster }: Props) => {
   const { name } = cluster
   const spec = useQuery('cluster.spec', { params: { name } })
   const mayPlan = useHasPermission('operate')
-  if (spec.value === null) return <LoadingOrError refusal={spec.refusal} />
+  if (spec.value === null) return <Loading />
   return (
     <>
       <StatusHeadline

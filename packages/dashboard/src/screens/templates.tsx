@@ -2,7 +2,7 @@ import { formatLabels } from '@drover/protocol/summary'
 import type { TemplateBox, TemplateSummary } from '@drover/protocol/templates'
 import { formatCounts } from '../format.ts'
 import { usePage, usePollingRound, useQuery } from '../live/page-context.ts'
-import { LoadingOrError, StatusHeadline } from '../parts/headline.tsx'
+import { Loading, StatusHeadline } from '../parts/headline.tsx'
 import { Section } from '../parts/section.tsx'
 import { Table, TableSection } from '../parts/table.tsx'
 
@@ -10,8 +10,8 @@ const countsOf = ({ counts }: TemplateSummary): string => formatCounts(counts) |
 
 /** The screen that lists templates. */
 export const TemplateListScreen = () => {
-  const { value, refusal } = useQuery('template.list', {}, usePollingRound())
-  if (value === null) return <LoadingOrError refusal={refusal} />
+  const { value } = useQuery('template.list', {}, usePollingRound())
+  if (value === null) return <Loading />
   const rows = value.map((template) => ({
     key: template.name,
     cells: () => [
@@ -52,8 +52,8 @@ const boxRowOf = ({ host, cluster, state, revision, health, reason }: TemplateBo
 /** The screen of one template. The clusters that are behind or unhealthy come first. */
 export const TemplateScreen = () => {
   const params = { name: usePage().place.name }
-  const { value, refusal } = useQuery('template.read', { params }, usePollingRound())
-  if (value === null) return <LoadingOrError refusal={refusal} />
+  const { value } = useQuery('template.read', { params }, usePollingRound())
+  if (value === null) return <Loading />
   const { name, revision, revisionForNewHosts, boxes, counts, conditions = [] } = value
   const mark = counts.behind + counts.waiting + counts.unhealthy === 0 ? 'well' : 'wait'
   const isFine = ({ state, health }: TemplateBox): number =>

@@ -7,7 +7,7 @@ import { usePage, useQuery } from '../live/page-context.ts'
 import { ActionButton, ConfirmButton, useHasPermission } from '../parts/action-button.tsx'
 import { CopyableCommand, Time } from '../parts/text.tsx'
 import { ClusterSelect, Select, useField, TextField } from '../parts/field.tsx'
-import { LoadingOrError, StatusHeadline } from '../parts/headline.tsx'
+import { Loading, StatusHeadline } from '../parts/headline.tsx'
 import { Section } from '../parts/section.tsx'
 import { Table } from '../parts/table.tsx'
 
@@ -91,10 +91,10 @@ const TokenTable = ({ tokens, onRevoked }: TableProps) => {
 export const TokensScreen = () => {
   const { now } = usePage()
   const mayCreate = useHasPermission('operate')
-  const { value, refusal, again } = useQuery('access.list', { query: {} })
+  const { value, again } = useQuery('access.list', { query: {} })
   const [created, setCreated] = useState<LoginResponse | null>(null)
   const [note, setNote] = useState('')
-  if (value === null) return <LoadingOrError refusal={refusal} />
+  if (value === null) return <Loading />
   const valid = value.filter(({ revokedAt, expiresAt }) => revokedAt === null && expiresAt > now)
   const onRevoked = ({ revoked, twins = [], created: made = [], related = [] }: TokenRevoked): void => {
     const ids = [revoked, ...twins, ...made]

@@ -4,7 +4,7 @@ import { useQuery } from '../live/page-context.ts'
 import { useModule } from '../on-demand/use-module.ts'
 import { ActionButton, useHasPermission } from '../parts/action-button.tsx'
 import { useField, TextField } from '../parts/field.tsx'
-import { LoadingOrError, StatusHeadline } from '../parts/headline.tsx'
+import { Loading, StatusHeadline } from '../parts/headline.tsx'
 import { Section } from '../parts/section.tsx'
 import { SpecEditor } from '../parts/spec-editor.tsx'
 import { Paragraph } from '../parts/text.tsx'
@@ -96,8 +96,7 @@ export const UpgradeScreen = ({ cluster: { name, version } }: { readonly cluster
   const spec = useQuery('cluster.spec', { params: { name } }, version)
   const choices = useQuery('spec.upgrades', { params: { name } }, version)
   const mayPlan = useHasPermission('operate')
-  if (spec.value === null || choices.value === null)
-    return <LoadingOrError refusal={spec.refusal ?? choices.refusal} />
+  if (spec.value === null || choices.value === null) return <Loading />
   const [newer] = choices.value.versions
   return (
     <>
