@@ -97,7 +97,10 @@ export const APPLICATION_FAULTS: readonly Fault[] = [
     reason: 'ImagePullFailing',
   }),
   brokenWorkload('out-of-memory', {
-    container: { command: ['tail', '/dev/zero'], resources: { limits: { memory: '24Mi' } } },
+    container: {
+      command: ['dd', 'if=/dev/zero', 'of=/dev/null', 'bs=200M'],
+      resources: { limits: { memory: '24Mi' } },
+    },
     cause: 'out of memory',
     reason: 'OOMKilled',
   }),
