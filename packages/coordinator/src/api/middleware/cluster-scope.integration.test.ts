@@ -3,12 +3,15 @@ import { API_ROLES, type ApiRole, hasPermission, type Route, ROUTES, type RouteN
 import { callApi, type TestResponse } from '@drover/test/kit/coordinator/call-api.ts'
 import { startTestCoordinator, type TestCoordinator } from '@drover/test/kit/coordinator/coordinator.ts'
 import { enrolThreeServersAndWorker, SMALL_SPEC } from '@drover/test/kit/coordinator/drive.ts'
+import { disconnectHost } from '@drover/test/kit/coordinator/scripted-host.ts'
+import { createSignInLink, signIn } from '@drover/test/kit/coordinator/sign-in.ts'
 
 /** The names and IDs of a cluster's resources, as used in paths. */
 type ResourceIds = Readonly<Record<string, string>>
 const fixture = {} as {
   coordinator: TestCoordinator
   admin: string
+  site: Awaited<ReturnType<typeof enrolThreeServersAndWorker>>
   home: ResourceIds
   other: ResourceIds
 }
@@ -47,7 +50,7 @@ const createCluster = async (cluster: string, host: string): Promise<ResourceIds
 
 beforeAll(async () => {
   fixture.coordinator = await startTestCoordinator()
-  await enrolThreeServersAndWorker(fixture.coordinator)
+  fixture.site = await enrolThreeServersAndWorker(fixture.coordinator)
   fixture.admin = await fixture.coordinator.token('admin')
   fixture.home = await createCluster('home', 'node-1')
   fixture.other = await createCluster('other', 'node-3')
@@ -159,4 +162,78 @@ describe('a cluster-scoped token', () => {
     expect([approved.status, approved.json['code']]).toEqual([403, 'auth.forbidden'])
     expect(approved.json['message']).toContain('someone with a token for all clusters')
   })
+})
+
+/** Valid values for the usual path parameters and required fields, so that requests reach their handlers. */
+const PARAMS = {
+  component: 'etcd',
+  type: 'Reachable',
+  secret: 's',
+  namespace: 'shop',
+  claim: 'data',
+  target: 'anna',
+}
+const FIELDS = {
+  hosts: ['node-1'],
+  clusters: ['home'],
+  names: ['home'],
+  confirm: 'home',
+  what: 'ca',
+  reason: 'known',
+}
+
+const bodyOf = (name: RouteName, { body }: Route): unknown =>
+  body &&
+  (bodies[name] ??
+    Object.fromEntries(
+      Object.entries(FIELDS).filter(([key]) => key in ((body as { shape?: object }).shape ?? {})),
+    ))
+
+// These requests change the clusters, so they come last.
+describe.each([null, 'home'])('every route, public ones included, with the scope %s', (cluster) => {
+  // Otherwise, a route that asks a host waits for its answer.
+  beforeAll(async () => {
+    for (const host of fixture.site.hosts) await disconnectHost(fixture.coordinator, host)
+  })
+
+  it.each(API_ROLES)(
+    '%s can sign in, and gets no internal error with a token or a session',
+    async (role) => {
+      const { coordinator } = fixture
+      const createCaller = async () => {
+        const token = await coordinator.token(role, cluster === null ? {} : { cluster })
+        return {
+          token,
+          session: await signIn(coordinator, token),
+        }
+      }
+      // A route that wants a ticket counts the token as a failed one, and twenty of those block an address.
+      const from = `10.9.${String(Number(cluster === null))}.${String(API_ROLES.indexOf(role))}`
+      const usual = await createCaller()
+      const statuses = new Map<string, number>()
+      for (const [name, route] of Object.entries(ROUTES) as [RouteName, Route][]) {
+        if (route.gives === 'events') continue
+        // These may end the caller's token or session.
+        const { token, session } = /^(?:access|session)\./.test(name) ? await createCaller() : usual
+        const body =
+          name === 'session.begin'
+            ? { link: await createSignInLink(coordinator, token) }
+            : bodyOf(name, route)
+        const line = Object.entries(PARAMS).reduce(
+          (text, [key, value]) => text.replace(`:${key}`, value),
+          lineOf(route, fixture.home),
+        ) as 'GET /'
+        if (route.allowsWebSession === true)
+          statuses.set(
+            `${name} in a session`,
+            (await callApi(coordinator, line, { ...session, body })).status,
+          )
+        statuses.set(name, (await callApi(coordinator, line, { token, body, from })).status)
+      }
+      expect([...statuses].filter(([, status]) => status === 500 || status === 429)).toEqual([])
+      expect([statuses.get('session.begin'), statuses.get('live.read in a session')]).toEqual([201, 200])
+      expect((await apiRequest('GET /api/v1/clusters/home', usual.token)).status).toBe(200)
+    },
+    30_000,
+  )
 })
