@@ -6,7 +6,7 @@ export const API_ERRORS = {
     status: 400,
     retryable: false,
     cause: "The request doesn't have the form that this route expects.",
-    remedy: 'Correct the field named in `path`; the reference lists every field.',
+    remedy: 'Correct the field that the message names; the reference lists every field.',
   },
   'request.json': {
     status: 400,

@@ -1,6 +1,11 @@
 import * as z from 'zod'
 import { TimeSchema } from '../base/ids.ts'
 
+export const QuorumUnknownSchema = z
+  .literal(true)
+  .optional()
+  .describe('too few servers have reported recently to tell whether there is a quorum')
+
 const member = z.strictObject({
   id: z.string().describe('as decimal text, because it can be as large as 2^64'),
   name: z.string().describe('its name in etcd; empty until it has started'),
@@ -35,6 +40,7 @@ export const EtcdResponseSchema = z
     healthy: z.int().describe('voters that are healthy and know a leader'),
     quorum: z.int().describe('how many must agree on every write'),
     tolerates: z.int().describe('how many more can be lost while the cluster still accepts writes'),
+    unknown: QuorumUnknownSchema,
     heartbeatMs: z.int(),
     electionMs: z.int(),
   })

@@ -42,7 +42,7 @@ export const NotificationChannelBodySchema = z
   )
   .refine(({ form, to }) => (form === 'email' ? z.email() : WebAddress).safeParse(to).success, {
     path: ['to'],
-    message: 'must be an http:// or https:// URL, or for the form email an e-mail address',
+    message: 'must be an http:// or https:// URL, or an e-mail address for an e-mail channel',
   })
 export type NotificationChannelBody = z.infer<typeof NotificationChannelBodySchema>
 

@@ -3,6 +3,7 @@ import { POWER_FIELDS } from './host.ts'
 import { TimeSchema } from '../base/ids.ts'
 import { MessageSchema } from '../message.ts'
 import { ConditionSchema } from './condition.ts'
+import { QuorumUnknownSchema } from './etcd.ts'
 import { EventSeqSchema } from './event.ts'
 import { OccupantSchema, OutageSchema } from './host-loss.ts'
 import { FindingResponseSchema, WaitResponseSchema } from './plan.ts'
@@ -21,7 +22,7 @@ const ClusterOverviewSchema = z
       .describe('how long all its hosts may be offline without an alert'),
     settlesAt: TimeSchema.optional().describe('after such an absence, no alert is sent before this time'),
     votes: z
-      .strictObject({ of: z.int(), up: z.int(), needed: z.int() })
+      .strictObject({ of: z.int(), up: z.int(), needed: z.int(), unknown: QuorumUnknownSchema })
       .describe('a server that a run is working on counts as up; of 0: none has started yet'),
     restorePoint: TimeSchema.nullable().describe(
       'when the snapshot was taken that `restore --latest` would choose',

@@ -62,6 +62,10 @@ export const RestorePointSchema = z
     version: z.string(),
     degraded: z.boolean().describe('it can be restored only by name'),
     refused: z.string().nullable().describe("why a restore wouldn't accept it"),
+    passedOver: z
+      .string()
+      .optional()
+      .describe("why `restore --latest` doesn't choose it, other than its age"),
   })
   .meta({ id: 'RestorePoint' })
 export type RestorePoint = z.infer<typeof RestorePointSchema>

@@ -35,6 +35,8 @@ export type Summary = {
   readonly lines: readonly string[]
   /** The one of `lines` that says what to do. */
   readonly next?: string
+  /** The command of the remedy that `sentence` ends with. */
+  readonly command?: string
   /** A link to the relevant screen of the web page. */
   readonly to: { readonly path: string; readonly text: string } | null
   /** Set if an operator has muted its alert. */

@@ -55,11 +55,12 @@ export const causeOfServerLoss = (context: StatusCheckContext): Condition | unde
 
 /** The first line for a condition: what is wrong, its impact, and what to do. */
 export const describeCondition = (
-  { message, remedy, evidence, muted }: Condition,
+  { message, remedy, command, evidence, muted }: Condition,
   impact?: string,
-): Pick<Summary, 'sentence' | 'lines' | 'isMuted'> => ({
+): Pick<Summary, 'sentence' | 'lines' | 'command' | 'isMuted'> => ({
   sentence: [message, impact, remedy].filter(Boolean).join(' '),
   lines: [evidence ?? '', muted === null ? '' : `Muted by ${muted.by}: ${muted.reason}`].filter(Boolean),
+  ...(command === null ? {} : { command }),
   ...(muted === null ? {} : { isMuted: true }),
 })
 
@@ -128,9 +129,10 @@ const splitByIncident = (
     const own = messages.filter(({ args }) => args['incident'] === incident)
     const [message = '', ...others] = own.map((one) => ensureFullStop(formatMessage(one)))
     const next = `Next: ${ensureFullStop(remedy(own[0] as Message) ?? '')}`
+    const command = next === condition.remedy ? condition.command : null
     const about = own.map(({ args }) => [args['kind'], args['namespace'], args['name']].join())
     return [
-      { ...condition, message, remedy: next, evidence: others.join(' ') },
+      { ...condition, message, remedy: next, command, evidence: others.join(' ') },
       { kind: 'application', about },
     ]
   })

@@ -31,6 +31,7 @@ const describeQuorumImpact = (etcd: EtcdResponse, host: string): string => {
   const own = etcd.members.find((member) => member.host === host)
   if (own === undefined) return describeUnlistedServer(etcd)
   if (own.member === 'learner') return "its etcd member isn't a voter yet: etcd would lose only that copy"
+  if (etcd.unknown) return 'the effect would be unknown, because too few servers have reported recently'
   const left = own.healthy === true ? healthy - 1 : healthy
   const sum = `${String(left)} of ${String(voters)} voters would be left, and ${String(quorum)} must agree`
   return left < quorum

@@ -36,6 +36,9 @@ describe('drover get members', () => {
     expect(await last({ voters: 2, healthy: 2, quorum: 2, tolerates: 0 })).toBe(
       '2 of 2 voters are healthy, and 2 must agree: the cluster tolerates 0 server failures.',
     )
+    expect(await last({ voters: 3, healthy: 0, quorum: 2, tolerates: 0, unknown: true })).toBe(
+      'The quorum is unknown: too few servers have reported recently.',
+    )
   })
 
   it('`drover get members` supports the json, name and wide output formats', async () => {

@@ -34,7 +34,14 @@ const memberListing = (now: number): ResourceListing<Member> => ({
 })
 
 /** Explains how many servers etcd can lose, with the voter and quorum counts. */
-export const renderFaultTolerance = ({ voters, healthy, quorum, tolerates }: EtcdResponse): string => {
+export const renderFaultTolerance = ({
+  voters,
+  healthy,
+  quorum,
+  tolerates,
+  unknown,
+}: EtcdResponse): string => {
+  if (unknown) return 'The quorum is unknown: too few servers have reported recently.\n'
   const has = `${String(healthy)} of ${pluralize(voters, 'voter')} ${voters === 1 ? 'is' : 'are'} healthy, and ${String(quorum)} must agree`
   if (voters === 0 || healthy < quorum) return `${has}: the cluster can't accept writes.\n`
   return `${has}: the cluster tolerates ${pluralize(tolerates, 'server failure')}.\n`

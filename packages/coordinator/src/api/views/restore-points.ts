@@ -1,5 +1,6 @@
 import type { RestorePoint } from '@drover/protocol'
 import type { Context } from '../../fleet/context.ts'
+import { restorePointOf } from '../../backups/snapshots/choose-snapshot.ts'
 import { listRestoreCandidates } from '../../backups/snapshots/restore-candidates.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { readRequest } from '../../store/requests.ts'
@@ -16,10 +17,12 @@ const requesterOf = async ({ db }: Deps, name: string): Promise<string | null> =
 export const restorePointsView = async (context: Deps, cluster: ClusterRow): Promise<RestorePoint[]> => {
   const own = snapshotsView(context.state).filter((one) => one.cluster === cluster.name)
   const locations = Map.groupBy(own, ({ name }) => name)
+  const { passedOver = [] } = (await restorePointOf(context, cluster)) ?? {}
   return Promise.all(
     listRestoreCandidates(context, cluster).map(
       async ({ snapshot: { name, at, objects, bytes, version, grade }, flaw }) => {
         const all = locations.get(name) ?? []
+        const obstacle = flaw ?? passedOver.find(({ snapshot }) => snapshot.name === name)?.flaw
         return {
           name,
           at,
@@ -31,6 +34,7 @@ export const restorePointsView = async (context: Deps, cluster: ClusterRow): Pro
           version,
           degraded: grade === 'degraded',
           refused: flaw?.kind === 'refused' || flaw?.kind === 'unavailable' ? flaw.reason : null,
+          ...(obstacle && { passedOver: obstacle.reason }),
         }
       },
     ),

@@ -251,7 +251,7 @@ describe('automatic repair of a dead server', () => {
         args: {
           host: third.name,
           count: 3,
-          times: expect.stringMatching(/^\d\d:\d\d, \d\d:\d\d, \d\d:\d\d$/) as string,
+          times: expect.stringMatching(/^\d\d:\d\d UTC, \d\d:\d\d UTC, \d\d:\d\d UTC$/) as string,
         },
       },
       on: [third.name],

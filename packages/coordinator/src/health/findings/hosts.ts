@@ -19,7 +19,7 @@ import { nodeNameOfHost } from '../../fleet/state/host-name.ts'
 import { withheldMbOf } from '../../core/planner/kubelet/memory-reserve.ts'
 import { idsOf, formatHostNames } from '../../core/planner/cluster-state/names.ts'
 
-const minuteOf = (at: Time): string => new Date(at).toISOString().slice(11, 16)
+const minuteOf = (at: Time): string => `${new Date(at).toISOString().slice(11, 16)} UTC`
 
 /** Reports each host of a cluster that keeps disconnecting and reconnecting, as of `now` (ms). */
 export const findFlappingHosts = (

@@ -43,13 +43,18 @@ const runningStepsByHost = ({ orders }: FleetState, cluster: string): ReadonlyMa
  */
 export const votingStatusOf = (observed: ObservedCluster): ClusterOverview['votes'] => {
   const { state, row, view, now } = observed
-  const { voters, voting, needed } = quorumOfCluster(state, row, now)
+  const { voters, voting, needed, state: verdict } = quorumOfCluster(state, row, now)
   const isExcused = (host: HostId): boolean =>
     state.live.get(host)?.online === true
       ? hasActiveRun(observed) || isAbsenceExpected(state, host, now)
       : view.etcd === null || isAbsenceExpected(state, host, now)
   const up = voters.filter(({ host, standing }) => standing === 'voting' || (host && isExcused(host)))
-  return { of: voters.length, up: Math.max(voting, up.length), needed: Math.min(voters.length, needed) }
+  return {
+    of: voters.length,
+    up: Math.max(voting, up.length),
+    needed: Math.min(voters.length, needed),
+    ...(verdict === 'unknown' && { unknown: true }),
+  }
 }
 
 const NODES = {

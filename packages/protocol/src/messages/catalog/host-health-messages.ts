@@ -32,7 +32,7 @@ export const HOST_HEALTH_MESSAGES = {
     condition: { type: 'DiskAvailable', reason: 'RunDirectoryFull' },
   },
   'finding.flapping': {
-    text: "{host} has disconnected {count} times within an hour (UTC: {times}); Drover doesn't replace it while that goes on",
+    text: "{host} has disconnected {count} times within an hour ({times}); Drover doesn't replace it while that goes on",
     fix: 'look at its power, memory and network; drover logs {host} says why its Drover agent lost the connection, drover check host {host} tests the rest',
   },
 
