@@ -4,6 +4,7 @@ import type { Connection } from './live/session.ts'
 import { elapsedMs, STALE_AFTER_MS, type AppState, type Store } from './live/store.ts'
 import { FailedReadNotice, StaleNotice } from './parts/headline.tsx'
 import { NavBar } from './parts/nav-bar.tsx'
+import { FormattedText } from './parts/text.tsx'
 import { parsePageUrl } from './page-location.ts'
 import { CurrentScreen } from './screens/screen.tsx'
 import { SignInScreen } from './screens/sign-in.tsx'
@@ -32,17 +33,26 @@ const UpdateNotice = ({ version }: { readonly version: string }) =>
     </section>
   )
 
-const SignedOutLayout = ({ session, linkError = '', retryAt }: AppState) => (
+const FailedLinkNotice = ({ session, sessionError = '' }: AppState) =>
+  sessionError !== '' && (
+    <section>
+      <p role="alert">
+        <b>You are still signed in as {session?.who}.</b> <FormattedText>{sessionError}</FormattedText>
+      </p>
+    </section>
+  )
+
+const SignedOutLayout = ({ session, sessionError = '', retryAt }: AppState) => (
   <>
     <header class="bar">
       <p class="brand">Drover</p>
     </header>
     <main id="main">
       {session === null ? (
-        <SignInScreen fault={linkError} />
+        <SignInScreen fault={sessionError} />
       ) : (
         <p class="late" role="status">
-          Contacting the coordinator…
+          Contacting the coordinator… {sessionError}
         </p>
       )}
       {session !== null && retryAt !== null && (
@@ -59,10 +69,12 @@ export const App = ({ store, connection, go }: Props) => {
   const { session, live, url, retryAt, lastUpdate } = state
   const ageMs = elapsedMs(lastUpdate)
   const isStale = live !== null && (ageMs > STALE_AFTER_MS || retryAt !== null || !navigator.onLine)
-  useEffect(() => void document.body.classList.toggle('old', isStale), [isStale])
   const [failedReads, setFailedReads] = useState<readonly Read[]>([])
+  const isOld = isStale || failedReads.some(({ at }) => at !== null)
+  useEffect(() => void document.body.classList.toggle('old', isOld), [isOld])
   const renderCount = useRef(0)
   if (!session || live === null) return <SignedOutLayout {...state} />
+  const [path] = url.split('?')
   const page = {
     ...connection,
     url,
@@ -74,7 +86,10 @@ export const App = ({ store, connection, go }: Props) => {
     failedReads,
     setFailedReads,
     isFirst: (renderCount.current += 1) === 1,
-    go,
+    // The answer to a slow request doesn't take the user away from a screen that they have opened since.
+    go: (to: string, isSame?: boolean) => {
+      if (location.pathname === path) go(to, isSame)
+    },
   }
   return (
     <PageContext.Provider value={page}>
@@ -84,8 +99,9 @@ export const App = ({ store, connection, go }: Props) => {
       <NavBar />
       <main id="main" tabIndex={-1}>
         <UpdateNotice version={live.version} />
+        <FailedLinkNotice {...state} />
         {isStale ? <StaleNotice ageMs={ageMs} retryAt={retryAt} /> : <FailedReadNotice />}
-        <CurrentScreen key={url.split('?')[0]} />
+        <CurrentScreen key={path} />
       </main>
     </PageContext.Provider>
   )

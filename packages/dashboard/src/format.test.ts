@@ -1,7 +1,7 @@
 import { createMessage } from '@drover/protocol'
 import { buildOverviewHost } from '@drover/test/kit/builders/overview.ts'
 import { expect, it } from 'vitest'
-import { formatDateTime, closestName, hostStatusLabel } from './format.ts'
+import { formatDateTime, closestName, hostStatusLabel, splitHeadline } from './format.ts'
 
 const NOW = new Date(2026, 11, 14, 7, 12).getTime()
 
@@ -54,3 +54,14 @@ it("a waiting host's status shows how long it has waited, what ends the wait and
 
 it('closestName returns the known name that is most similar to a mistyped one', () =>
   expect(closestName('node-9', ['spare-9', 'node-3', 'n'])).toBe('node-3'))
+
+const LONG = 'and so on '.repeat(20).trim()
+
+it.each([
+  ['node-2 is down. To fix it: turn it on.', ''],
+  ['node-2 is down. So is node-3.', LONG],
+  ['home needs attention:', `shop/web: ${LONG}`],
+  ['To fix it,', `run \`drover apply: ${LONG}\``],
+])('splitHeadline ends a headline after "%s"', (head, rest) => {
+  expect(splitHeadline(`${head} ${rest}`.trim())).toEqual([head, rest])
+})

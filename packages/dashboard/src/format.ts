@@ -58,9 +58,34 @@ export const formatHardware = ({ cpus, memoryMb }: HostOverview): string =>
 
 export const capitalize = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1)
 
-/** Formats a failed request's message with its remedy. */
-export const formatRequestError = ({ message, problem: { remedy = '' } }: RequestError): string =>
-  `${ensureFullStop(capitalize(message))} ${remedy}`
+/** The labels of a form's fields, by their keys in the request's body. */
+export type FieldLabels = Readonly<Record<string, string>>
+
+/** Formats a failed request for a person. The remedies of `request.*` are for those who write the request. */
+export const formatRequestError = ({ message, problem }: RequestError, labels: FieldLabels = {}): string => {
+  const { code = '', remedy = '', requestId = '' } = problem
+  const text = message
+    .replace(/^\/(\w+)[^:]*/, (_, field: string) => labels[field] ?? field)
+    .replace(/^([\w -]+): Invalid (?:input|key|option|string)\b.*/, "$1: this isn't valid")
+  const next = code.startsWith('request.') ? '' : remedy
+  return `${ensureFullStop(capitalize(text))} ${next}${code === 'internal' ? ` \`${requestId}\`` : ''}`.trim()
+}
+
+/** Where a long headline ends, in order of preference: after sentences, before a detail, or between words. */
+const HEADLINE_ENDS = [
+  /^.{1,120}$/,
+  /^.{1,119}\.(?=\s)/,
+  /^.{12,119}?[:;](?=\s)/,
+  /^.{1,119},(?=\s)/,
+  /^.{1,120}(?=\s)/,
+]
+
+/** Splits a text into a short headline and the rest, which may be empty. A command is never split. */
+export const splitHeadline = (text: string): readonly [string, string] => {
+  const masked = text.replaceAll(/`[^`]+`/g, (command) => '_'.repeat(command.length))
+  const [head = text] = HEADLINE_ENDS.flatMap((end) => end.exec(masked) ?? [])
+  return [text.slice(0, head.length), text.slice(head.length + 1)]
+}
 
 /** A host's status icon and short status text. The icon is null when there is nothing to report. */
 export type HostStatusLabel = readonly [StatusIconKind | null, string]

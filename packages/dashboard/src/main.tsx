@@ -17,7 +17,7 @@ const onNewScreen = announceHeadline(root, liveRegion)
 
 const syncUrl = (): void => {
   if (store.get().url.split('?')[0] !== location.pathname) onNewScreen()
-  store.set({ url: currentUrl() })
+  store.set({ url: currentUrl(), sessionError: '' })
 }
 
 const navigateTo = (url: string, isSame = false): void => {

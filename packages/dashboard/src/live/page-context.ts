@@ -105,6 +105,16 @@ export const useQuery: typeof useSectionQuery = (name, request, cause) => {
   return query
 }
 
+/** Counts it as a failure if the coordinator answers with what it last knew, because no server has reported. */
+export const withReportedError = <T extends { readonly error?: string | null | undefined }>(
+  query: QueryResult<T>,
+): QueryResult<T> => {
+  const message = query.value?.error ?? null
+  return message === null || query.refusal !== null
+    ? query
+    : { ...query, at: null, refusal: new RequestError(502, { message }) }
+}
+
 /** A `cause` for `useQuery` that changes at this interval, for what isn't in the live overview. */
 export const usePollingRound = (everyMs = 3_000): number => Math.floor(usePage().now / everyMs)
 

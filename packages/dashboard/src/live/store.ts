@@ -11,8 +11,8 @@ export type AppState = {
   readonly url: string
   /** Undefined until known, and null when signed out. */
   readonly session?: Session | null
-  /** The error from a failed sign-in link. */
-  readonly linkError?: string
+  /** Why signing in or out has failed. */
+  readonly sessionError?: string
   readonly live: Overview | null
   /** When the last update from the coordinator arrived. */
   readonly lastUpdate: ClockReading

@@ -4,7 +4,7 @@ import { hasPermission, type Permission, type RouteInput, type RouteResponse } f
 import { ensureFullStop } from '@drover/protocol/summary'
 import { API_ROUTES, type CallableRoute, type RequestError } from '../live/api.ts'
 import { usePage } from '../live/page-context.ts'
-import { formatRequestError } from '../format.ts'
+import { type FieldLabels, formatRequestError } from '../format.ts'
 import { FormattedText } from './text.tsx'
 
 type Props<K extends CallableRoute> = {
@@ -24,6 +24,7 @@ type Props<K extends CallableRoute> = {
   /** The reason that the button is disabled, or false if it is enabled. */
   readonly disabledReason?: string | false
   readonly first?: boolean
+  readonly labels?: FieldLabels
 }
 
 export const useHasPermission = (right: Permission): boolean => hasPermission(usePage().session.role, right)
@@ -31,12 +32,12 @@ export const useHasPermission = (right: Permission): boolean => hasPermission(us
 const NO_RESPONSE_TEXT =
   "No answer came, so it may or may not have been done. Press again to find out: it won't be done twice."
 
-const errorText = (error: RequestError): string => {
+const errorText = (error: RequestError, labels?: FieldLabels): string => {
   const { faults = [] } = error.problem
   if (error.status === 0) return NO_RESPONSE_TEXT
   return faults.length > 0
     ? faults.map(({ path, reason }) => ensureFullStop(`${path && `\`${path}\`: `}${reason}`)).join(' ')
-    : formatRequestError(error)
+    : formatRequestError(error, labels)
 }
 
 /**
@@ -51,6 +52,7 @@ export const ActionButton = <K extends CallableRoute>({
   onRefused,
   disabledReason = false,
   first,
+  labels,
 }: Props<K>) => {
   const { api, go, isStale } = usePage()
   const [[isBusy, message], setState] = useState<readonly [boolean, string]>([false, ''])
@@ -76,7 +78,7 @@ export const ActionButton = <K extends CallableRoute>({
     } catch (error) {
       const refusal = error as RequestError
       if (refusal.status !== 0) unanswered.current.request = ''
-      setState([false, onRefused?.(refusal) === true ? '' : errorText(refusal)])
+      setState([false, onRefused?.(refusal) === true ? '' : errorText(refusal, labels)])
     }
   }
   return (

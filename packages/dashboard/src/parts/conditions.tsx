@@ -3,11 +3,12 @@ import type { ClusterConditions, ClusterOverview, Condition } from '@drover/prot
 import { type QueryResult, useQuery, usePage, useSectionQuery } from '../live/page-context.ts'
 import { formatDateTime } from '../format.ts'
 import { FixButton } from './fix-button.tsx'
+import { ListedHeadline } from './headline.tsx'
 import { MuteForm } from './mute-form.tsx'
 import { Section } from './section.tsx'
 import { StatusIcon } from './status-icon.tsx'
 import { Table } from './table.tsx'
-import { FormattedText, Time, BoldText } from './text.tsx'
+import { FormattedText, Time } from './text.tsx'
 
 type Props = { readonly cluster: ClusterOverview; readonly host?: string | undefined }
 
@@ -117,8 +118,7 @@ export const Conditions = ({ cluster, host, faults = [], onMute }: ConditionsPro
             <li>
               <p>
                 <StatusIcon is={condition.status === 'False' ? 'lost' : 'silent'} />
-                <BoldText>{condition.message}</BoldText>{' '}
-                <FormattedText>{explainCondition(condition, now).join(' ')}</FormattedText>
+                <ListedHeadline sentence={condition.message} lines={explainCondition(condition, now)} />
               </p>
               <Evidence text={condition.evidence} />
               <p class="does">

@@ -1,6 +1,7 @@
 import type { InputHTMLAttributes } from 'preact'
 import { useState } from 'preact/hooks'
 import { usePage } from '../live/page-context.ts'
+import { FormattedText } from './text.tsx'
 
 /** The props of a controlled input. */
 type FieldProps = {
@@ -58,6 +59,8 @@ export const Checkbox = ({
 }) => (
   <label class="tick">
     <input type="checkbox" checked={is} onChange={({ currentTarget }) => set(currentTarget.checked)} />{' '}
-    <span>{children}</span>
+    <span>
+      <FormattedText>{children}</FormattedText>
+    </span>
   </label>
 )

@@ -3,7 +3,7 @@ import { ActionButton, useHasPermission } from './action-button.tsx'
 
 type Props = {
   readonly cluster: string
-  readonly condition: Condition | undefined
+  readonly condition: Partial<Pick<Condition, 'command'>> | undefined
   readonly first?: boolean
 }
 

@@ -1,7 +1,7 @@
 import type { ComponentChildren } from 'preact'
 import { type Summary, buildSummaries, type StatusIconKind, formatDuration } from '@drover/protocol/summary'
 import { usePage } from '../live/page-context.ts'
-import { capitalize, formatDateTime } from '../format.ts'
+import { capitalize, formatDateTime, splitHeadline } from '../format.ts'
 import { FixButton } from './fix-button.tsx'
 import { ReadError } from './read-error.tsx'
 import { StatusIcon } from './status-icon.tsx'
@@ -25,25 +25,28 @@ export const Headline = ({
   lines = [],
   asOf,
   children,
-}: Props & { readonly asOf?: string | undefined }) => (
-  <section class="answer">
-    {asOf !== undefined && <h2>As of {asOf}</h2>}
-    <div>
-      {asOf === undefined ? (
-        <h1 tabIndex={-1}>
-          <StatusIcon is={mark} />
-          <FormattedText>{sentence}</FormattedText>
-        </h1>
-      ) : (
-        <p>
-          <BoldText>{sentence}</BoldText>
-        </p>
-      )}
-      <Paragraphs lines={lines} />
-      {children}
-    </div>
-  </section>
-)
+}: Props & { readonly asOf?: string | undefined }) => {
+  const [head, rest] = splitHeadline(sentence)
+  return (
+    <section class="answer">
+      {asOf !== undefined && <h2>As of {asOf}</h2>}
+      <div>
+        {asOf === undefined ? (
+          <h1 tabIndex={-1}>
+            <StatusIcon is={mark} />
+            <FormattedText>{head}</FormattedText>
+          </h1>
+        ) : (
+          <p>
+            <BoldText>{head}</BoldText>
+          </p>
+        )}
+        <Paragraphs lines={[rest, ...lines].filter(Boolean)} />
+        {children}
+      </div>
+    </section>
+  )
+}
 
 /** False while the overview is stale, or one of the screen's queries fails. */
 export const useIsCurrent = (): boolean => {
@@ -76,18 +79,14 @@ const SummaryLink = ({ to, as }: Pick<Summary, 'to'> & { readonly as?: string })
     </a>
   )
 
-/** Finds the condition whose remedy ends the summary's sentence, and renders that condition's fix button. */
-const SummaryFix = ({
-  of: { cluster, sentence },
-  first = false,
-}: {
-  readonly of: Summary
-  readonly first?: boolean
-}) => {
-  const condition = usePage()
-    .live.clusters.find(({ name }) => name === cluster)
-    ?.conditions?.find(({ remedy }) => remedy !== null && sentence.endsWith(remedy))
-  return <FixButton cluster={cluster ?? ''} condition={condition} first={first} />
+/** A headline and its details as running text, for an item of a list. */
+export const ListedHeadline = ({ sentence, lines = [] }: Props) => {
+  const [head, rest] = splitHeadline(sentence)
+  return (
+    <>
+      <BoldText>{head}</BoldText> <FormattedText>{[rest, ...lines].join(' ').trim()}</FormattedText>
+    </>
+  )
 }
 
 const MAX_VISIBLE_SUMMARIES = 8
@@ -106,11 +105,10 @@ export const SummaryList = ({
         <li key={`${one.kind} ${String(one.cluster)} ${String(one.about[0])}`}>
           <p>
             <StatusIcon is={one.mark} />
-            <BoldText>{one.sentence}</BoldText> <FormattedText>{one.lines.join(' ')}</FormattedText>{' '}
-            <SummaryLink to={one.to} />
+            <ListedHeadline sentence={one.sentence} lines={one.lines} /> <SummaryLink to={one.to} />
           </p>
           <p class="does">
-            <SummaryFix of={one} />
+            <FixButton cluster={one.cluster ?? ''} condition={one} />
           </p>
         </li>
       ))}
@@ -120,7 +118,7 @@ export const SummaryList = ({
     <>
       <StatusHeadline {...first}>
         <p class="does">
-          <SummaryFix of={first} first />
+          <FixButton cluster={first.cluster ?? ''} condition={first} first />
           <SummaryLink to={first.to} as="button" />
           {children}
         </p>
@@ -148,12 +146,15 @@ export const Loading = () =>
     </p>
   )
 
-/** Says that a query of the screen has failed. If what it asks for doesn't exist, that is the headline. */
+/**
+ * Says that a query of the screen has failed. If what it asks for doesn't exist or is forbidden, that is the
+ * headline.
+ */
 export const FailedReadNotice = () => {
   const { failedReads: reads } = usePage()
   if (reads[0] === undefined) return null
   const { refusal, at } = reads[0]
-  if (refusal?.status === 404)
+  if (refusal?.status === 404 || refusal?.status === 403)
     return (
       <Headline
         mark="lost"

@@ -6,7 +6,7 @@ import { type HostStatusLabel, hostStatusLabel, maintenanceMarks, nodeStatus } f
 import type { UsageByHost } from '../usage.ts'
 import { StatusIcon } from './status-icon.tsx'
 import { type TableRow, Table } from './table.tsx'
-import { RESOURCES, usageCells } from './usage.tsx'
+import { RESOURCES, usageMeters } from './usage.tsx'
 import { usePagedRows } from './paged-rows.tsx'
 
 /** Idle agents that aren't cordoned are collapsed when the table has more rows than this. */
@@ -34,7 +34,7 @@ const rowOf = (
     host.cluster && (
       <span class={host.others.node === 'notReady' ? 'lost' : undefined}>{nodeStatus(host)}</span>
     ),
-    ...usageCells([host], usages),
+    ...usageMeters([host], usages),
     [...(mark === null ? [] : [status]), ...maintenanceMarks(host)].join('; '),
   ],
 })

@@ -12,7 +12,7 @@ export const ReadError = ({ of: { refusal, at, again } }: { readonly of: Read })
       <p class="read-error">
         <span role="alert">
           <StatusIcon is="silent" />
-          {at === null ? "Couldn't be loaded. " : `Not updated since ${formatDateTime(at, now, true)}. `}
+          {at === null ? "Couldn't be read. " : `Not updated since ${formatDateTime(at, now, true)}. `}
           <FormattedText>{formatRequestError(refusal)}</FormattedText>
         </span>{' '}
         <button class="link" onClick={again}>

@@ -22,7 +22,7 @@ type Props = {
 
 type RenderedRow = { readonly row: TableRow; readonly node: VNode }
 
-const renderRow = (row: TableRow, isGone = false): RenderedRow => {
+const renderRow = (row: TableRow, columns: Props['columns'], isGone = false): RenderedRow => {
   const [first, ...rest] = row.cells()
   const node = (
     <tr
@@ -34,8 +34,10 @@ const renderRow = (row: TableRow, isGone = false): RenderedRow => {
       <th scope="row" role="rowheader">
         {first}
       </th>
-      {rest.map((cell) => (
-        <td role="cell">{cell}</td>
+      {rest.map((cell, at) => (
+        <td role="cell" data-label={columns[at + 1]?.[0]}>
+          {cell}
+        </td>
       ))}
     </tr>
   )
@@ -48,26 +50,27 @@ const isSame = ({ from }: TableRow, before: RenderedRow | undefined): before is 
 const keepFocused = (
   rendered: RenderedRow[],
   before: ReadonlyMap<string, RenderedRow>,
-  body: Element | null,
+  { body, columns }: Pick<Props, 'columns'> & { readonly body: Element | null },
 ): void => {
   const focused = body?.querySelector<HTMLTableRowElement>('tr:focus-within')
   const held = focused && before.get(focused.dataset['key'] ?? '')
   if (held && !rendered.some(({ row }) => row.key === held.row.key))
-    rendered.splice(focused.sectionRowIndex, 0, renderRow({ ...held.row, from: [] }, true))
+    rendered.splice(focused.sectionRowIndex, 0, renderRow({ ...held.row, from: [] }, columns, true))
 }
 
 /**
- * A table with explicit ARIA roles, because the narrow-screen layout removes the implicit ones. A row that is
- * removed while focused stays visible, struck through.
+ * A table with explicit ARIA roles, because the narrow-screen layout removes the implicit ones. That layout
+ * labels each cell with its column's heading. A row that is removed while focused stays visible, struck
+ * through.
  */
 export const Table = ({ columns, rows, isHeadHidden = false, kind }: Props) => {
   const body = useRef<HTMLTableSectionElement>(null)
   const cache = useRef(new Map<string, RenderedRow>())
   const rendered = rows.map((row) => {
     const before = cache.current.get(row.key)
-    return isSame(row, before) ? before : renderRow(row)
+    return isSame(row, before) ? before : renderRow(row, columns)
   })
-  keepFocused(rendered, cache.current, body.current)
+  keepFocused(rendered, cache.current, { body: body.current, columns })
   cache.current = new Map(rendered.map((one) => [one.row.key, one]))
   return (
     <table role="table" class={`${kind ?? ''}${rows.length > 200 ? ' long' : ''}`}>

@@ -1,17 +1,33 @@
 import type { ComponentChildren } from 'preact'
-import { compareNames, formatDuration } from '@drover/protocol/summary'
+import { compareNames, formatDuration, formatUtcDate } from '@drover/protocol/summary'
 import { useState } from 'preact/hooks'
 import { usePage } from '../live/page-context.ts'
 import { formatDateTime } from '../format.ts'
 
-const renderSegment = (text: string, at: number): ComponentChildren => {
-  if (at % 2 === 0) return text
-  return text.startsWith('`') ? <code>{text.slice(1, -1)}</code> : <span class="n">{text}</span>
+/** The coordinator writes times as `2027-03-01 14:05 UTC` or `2027-03-01T14:05Z`, and today's as `14:05 UTC`. */
+const LocalTime = ({ utc }: { readonly utc: string }) => {
+  const today = formatUtcDate(usePage().now)
+  const at = Date.parse(
+    `${utc.includes('-') ? '' : `${today}T`}${utc.replace(' UTC', 'Z').replace(' ', 'T')}`,
+  )
+  return Number.isNaN(at) ? utc : <Time at={at} as={/:.*:/.test(utc) ? 'seconds' : 'clock'} />
 }
 
-/** Renders backquoted commands as code, and stops short names from wrapping at their hyphens. */
+const COMMAND_TIME_OR_NAME =
+  /(`[^`]+`|(?<![\w:.-])(?:\d{4}-\d\d-\d\d[ T])?\d\d:\d\d(?:(?::\d\d)? UTC|Z)|(?<![\w-])\w{1,12}-\w{1,8}(?![\w-]))/
+
+const renderSegment = (text: string, at: number): ComponentChildren => {
+  if (at % 2 === 0) return text
+  if (text.startsWith('`')) return <code>{text.slice(1, -1)}</code>
+  return text.includes(':') ? <LocalTime utc={text} /> : <span class="n">{text}</span>
+}
+
+/**
+ * Renders backquoted commands as code and times in the viewer's time zone, and stops short names from
+ * wrapping at their hyphens.
+ */
 export const FormattedText = ({ children }: { readonly children: string }) => (
-  <>{children.split(/(`[^`]+`|(?<![\w-])\w{1,12}-\w{1,8}(?![\w-]))/).map(renderSegment)}</>
+  <>{children.split(COMMAND_TIME_OR_NAME).map(renderSegment)}</>
 )
 
 export const Paragraph = ({ children }: { readonly children: string }) => (

@@ -31,7 +31,7 @@ const Meter = ({ percent, capacity }: Gauge) => (
  * Returns a meter for each of {@link RESOURCES}, showing the hosts' combined usage. The meters are empty while
  * the usage is loading.
  */
-const usageMeters = (hosts: readonly HostOverview[], usages: UsageByHost) => {
+export const usageMeters = (hosts: readonly HostOverview[], usages: UsageByHost) => {
   const { gauges } = totalUsage(hosts, usages)
   return RESOURCES.map((_, at) => {
     const gauge = gauges[at]
@@ -42,18 +42,6 @@ const usageMeters = (hosts: readonly HostOverview[], usages: UsageByHost) => {
     )
   })
 }
-
-/** The meters as table cells, which name their resource on a narrow screen. */
-export const usageCells = (hosts: readonly HostOverview[], usages: UsageByHost) =>
-  usageMeters(hosts, usages).map(
-    (meter, at) =>
-      meter && (
-        <span class="n">
-          <span class="narrow">{RESOURCES[at]} </span>
-          {meter}
-        </span>
-      ),
-  )
 
 /** The meters as entries of a definition list. */
 export const usageFacts = (hosts: readonly HostOverview[], usages: UsageByHost) => {

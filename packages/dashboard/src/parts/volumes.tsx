@@ -1,7 +1,7 @@
 import { useState } from 'preact/hooks'
 import { formatSize } from '@drover/protocol/summary'
 import type { Volume } from '@drover/protocol/volumes'
-import { useSectionQuery, usePollingRound } from '../live/page-context.ts'
+import { useSectionQuery, usePollingRound, withReportedError } from '../live/page-context.ts'
 import { ActionButton, useHasPermission } from './action-button.tsx'
 import { BackupFiles } from './backup-files.tsx'
 import { StatusIcon } from './status-icon.tsx'
@@ -41,7 +41,7 @@ const rowOf = (
 /** A cluster's PersistentVolumeClaims, each with its newest backup. */
 export const VolumeSection = ({ cluster }: { readonly cluster: string }) => {
   const request = { params: { name: cluster }, query: {} }
-  const read = useSectionQuery('volume.list', request, usePollingRound(10_000))
+  const read = withReportedError(useSectionQuery('volume.list', request, usePollingRound(10_000)))
   const volumes = read.value?.volumes ?? []
   const [browsed, setBrowsed] = useState('')
   const mayBrowse = useHasPermission('admin')

@@ -61,7 +61,8 @@ const JoinCommandForm = ({
     labels: Object.fromEntries(pairs) as Record<string, string>,
   }
   const disabledReason =
-    pairs.some(({ length }) => length !== 2) && 'Write labels as key=value, with commas between them.'
+    (!/^(?:[1-9]\d{0,2}|1000)$/.test(machines.value.trim()) && 'Give a number of machines from 1 to 1000.') ||
+    (pairs.some(({ length }) => length !== 2) && 'Write labels as key=value, with commas between them.')
   return (
     <Section title="New join command">
       <div class="fields">

@@ -51,6 +51,7 @@ const ChannelForm = ({ onAdded }: { readonly onAdded: (added: AddedChannel) => v
             first
             route="receiver.add"
             request={{ body }}
+            labels={{ form: 'Format', to: toLabel, quiet: 'Quiet hours' }}
             onDone={onAdded}
             disabledReason={(body.name === '' || body.to === '') && 'Give a name and an address first.'}
           >

@@ -11,7 +11,7 @@ import { DefinitionList, Section } from '../parts/section.tsx'
 import { QuorumDiagram } from '../parts/quorum.tsx'
 import { ReadError } from '../parts/read-error.tsx'
 import { TableSection } from '../parts/table.tsx'
-import { Time, Paragraph } from '../parts/text.tsx'
+import { FormattedText, Time, Paragraph } from '../parts/text.tsx'
 import { usageFacts, useUsage } from '../parts/usage.tsx'
 import { Workloads } from '../parts/workloads.tsx'
 import { formatDateTime, formatReadyCount } from '../format.ts'
@@ -29,7 +29,9 @@ const EventsSince = ({ cluster, since }: { readonly cluster: ClusterOverview; re
       key: id,
       cells: () => [
         <Time at={at} as="seconds" />,
-        who === null ? text : `${who}: ${text}${does === undefined ? '' : `, which ${does}`}`,
+        <FormattedText>
+          {who === null ? text : `${who}: ${text}${does === undefined ? '' : `, which ${does}`}`}
+        </FormattedText>,
       ],
     }))
   return (
@@ -130,7 +132,11 @@ export const ClusterScreen = ({ cluster }: { readonly cluster: ClusterOverview }
       <Overview cluster={cluster} hosts={hosts} usages={usages} read={read} />
       {cluster.votes.of > 0 && (
         <Section title={cluster.datastore === 'etcd' ? 'etcd' : 'SQLite'}>
-          <QuorumDiagram cluster={cluster} servers={servers} details={details} />
+          {cluster.votes.unknown ? (
+            <p>Its state is unknown: too few servers have reported recently.</p>
+          ) : (
+            <QuorumDiagram cluster={cluster} servers={servers} details={details} />
+          )}
         </Section>
       )}
       <Section title="Hosts">

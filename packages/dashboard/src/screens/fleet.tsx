@@ -20,7 +20,7 @@ import { Section } from '../parts/section.tsx'
 import { QuorumBars } from '../parts/quorum.tsx'
 import { type TableRow, Table } from '../parts/table.tsx'
 import { HostLinks, FormattedText } from '../parts/text.tsx'
-import { RESOURCES, usageCells } from '../parts/usage.tsx'
+import { RESOURCES, usageMeters } from '../parts/usage.tsx'
 import { formatDateTime, formatReadyCount } from '../format.ts'
 import type { UsageByHost } from '../usage.ts'
 import { usePagedRows } from '../parts/paged-rows.tsx'
@@ -32,12 +32,19 @@ const statusOf = ({ run, pending }: ClusterOverview): string => {
   return pending === null ? '' : 'waiting for approval'
 }
 
+const toleranceOf = ({ votes }: ClusterOverview) => {
+  if (votes.of === 0) return 'none yet'
+  if (votes.unknown) return 'unknown'
+  const spare = clusterFaultTolerance({ votes })
+  return [<QuorumBars {...votes} />, spare < 0 ? "can't accept writes" : formatFaultTolerance(spare)]
+}
+
 const clusterRow = (
   { live, now }: PageContextValue,
   cluster: ClusterOverview,
   { hosts, usages }: { readonly hosts: readonly HostOverview[]; readonly usages: UsageByHost },
 ): TableRow => {
-  const { name, votes, restorePoint, version, apiEndpoint } = cluster
+  const { name, restorePoint, version, apiEndpoint } = cluster
   const offline = hosts.filter((host) => isHostUnreachable(host, live, now))
   const status = statusOf(cluster)
   const down = offline.filter(isHostDown).length
@@ -46,22 +53,16 @@ const clusterRow = (
     offline.length > down && `${String(offline.length - down)} unreachable`,
   ]
   const counted = [formatReadyCount(hosts), ...some].filter(Boolean).join(', ')
-  const tolerance =
-    offline.length === hosts.length
-      ? 'unknown'
-      : clusterFaultTolerance(cluster) < 0
-        ? "can't accept writes"
-        : formatFaultTolerance(clusterFaultTolerance(cluster))
   const point = restorePoint === null ? 'none' : formatDateTime(restorePoint, now)
   return {
     key: name,
     from: [cluster, counted, point, usages],
     cells: () => [
       <a href={`/c/${name}`}>{name}</a>,
-      [<QuorumBars {...votes} />, votes.of === 0 ? 'none yet' : tolerance],
+      toleranceOf(cluster),
       counted,
-      ...usageCells(hosts, usages),
-      [<span class="narrow">restore point </span>, point],
+      ...usageMeters(hosts, usages),
+      point,
       [
         <span class="soft">{[`k3s ${String(version)}`, apiEndpoint].filter(Boolean).join(' · ')}</span>,
         status && [' · ', <b>{status}</b>],

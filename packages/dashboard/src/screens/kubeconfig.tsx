@@ -23,16 +23,9 @@ const ROLE_DESCRIPTIONS: Readonly<Record<KubernetesRole, string>> = {
   edit: 'The role edit changes workloads and reads Secrets, in all namespaces.',
   admin: 'The role admin is cluster-admin: it can do anything.',
 }
-/**
- * The lifetimes to choose from. If the user's token expires sooner, the coordinator shortens the default
- * lifetime (the empty value) but refuses any other choice.
- */
-const LIFETIMES = [
-  ['60', '1 hour'],
-  ['', '8 hours'],
-  ['1440', '1 day'],
-  ['10080', '7 days'],
-] as const
+const LIFETIMES_BY_MINUTES = { 60: '1 hour', 480: '8 hours', 1440: '1 day', 10_080: '7 days' }
+/** It isn't sent. If the user's token expires sooner, the coordinator shortens only the default lifetime. */
+const DEFAULT_MINUTES = '480'
 
 const fileNameOf = ({ cluster, id }: PersonalKubeconfig): string => `${cluster}-${id.slice(3, 9)}.kubeconfig`
 
@@ -45,7 +38,7 @@ type FormProps = {
 const DownloadForm = ({ cluster, tools, onSaved }: FormProps) => {
   const { session } = usePage()
   const role = useField('view')
-  const minutes = useField()
+  const minutes = useField(DEFAULT_MINUTES)
   // Each key can be signed only once, so a new key is generated after every response.
   const [key, setKey] = useState<KubeconfigKey | null>(null)
   useEffect(() => {
@@ -54,7 +47,7 @@ const DownloadForm = ({ cluster, tools, onSaved }: FormProps) => {
   const body = {
     request: key?.request ?? '',
     role: role.value as KubernetesRole,
-    ...(minutes.value !== '' && { forMinutes: Number(minutes.value) }),
+    ...(minutes.value !== DEFAULT_MINUTES && { forMinutes: Number(minutes.value) }),
   }
   const save = (issued: IssuedKubeconfig): void => {
     if (key !== null) saveFile(fileNameOf(issued), tools.assembleKubeconfig(issued, key))
@@ -69,14 +62,7 @@ const DownloadForm = ({ cluster, tools, onSaved }: FormProps) => {
           field={role}
           options={Object.fromEntries(tools.kubernetesRolesOf(session.role).map((one) => [one, one]))}
         />
-        <label>
-          Valid for{' '}
-          <select {...minutes}>
-            {LIFETIMES.map(([value, text]) => (
-              <option value={value}>{text}</option>
-            ))}
-          </select>
-        </label>
+        <Select label="Valid for" field={minutes} options={LIFETIMES_BY_MINUTES} />
         <div class="wide">
           <ActionButton
             first
@@ -103,7 +89,7 @@ const IssuedList = ({ read }: { readonly read: QueryResult<readonly PersonalKube
       user,
       role,
       <code>{id}</code>,
-      [<span class="narrow">expires </span>, <Time at={expiresAt} />],
+      <Time at={expiresAt} />,
       state === 'active' && !session.wall && (session.role === 'admin' || user === session.who) ? (
         <span class="links">
           {state}

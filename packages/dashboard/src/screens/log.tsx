@@ -6,6 +6,7 @@ import { ActionButton } from '../parts/action-button.tsx'
 import { StatusHeadline, Loading } from '../parts/headline.tsx'
 import { StatusIcon } from '../parts/status-icon.tsx'
 import { type TableRow, TableSection } from '../parts/table.tsx'
+import { FormattedText } from '../parts/text.tsx'
 import { withQuery } from '../page-location.ts'
 import { formatDay, formatTimeOfDay, isSameDay } from '../format.ts'
 
@@ -35,14 +36,14 @@ const rowOf = ({
     who ?? 'Drover',
     refused === null ? (
       plan === null || cluster === null ? (
-        text
+        <FormattedText>{text}</FormattedText>
       ) : (
         <a href={`/c/${cluster}/plan/${plan}`}>
           {does === undefined ? text : `approved the plan that ${does}`}
         </a>
       )
     ) : (
-      [<StatusIcon is="lost" />, `${text}; refused: ${refused}`]
+      [<StatusIcon is="lost" />, <FormattedText>{`${text}; refused: ${refused}`}</FormattedText>]
     ),
     cluster,
     from,

@@ -26,11 +26,7 @@ const COMPARISON_ROWS: readonly (readonly [string, (shape: ClusterShape) => stri
 const BeforeAndAfter = ({ outline: { before, after } }: { readonly outline: PlanOutline }) => {
   const rows = COMPARISON_ROWS.flatMap(([key, of]) => {
     const [now = '', then = ''] = [before, after].map((shape) => (shape && of(shape)) || 'none')
-    const cells = () => [
-      key,
-      <FormattedText>{now}</FormattedText>,
-      [<span class="narrow">after: </span>, <BoldText>{then}</BoldText>],
-    ]
+    const cells = () => [key, <FormattedText>{now}</FormattedText>, <BoldText>{then}</BoldText>]
     return now === then ? [] : { key, cells }
   })
   return (

@@ -25,6 +25,7 @@ const ReachabilityResult = ({ from, port, host }: Readonly<Record<'from' | 'port
   const rules = useQuery('host.rules', { params: { name: host } }).value
   const firewall = useModule(() => import('../on-demand/firewall.ts'))
   const found = rules?.ruleset && firewall?.checkReachability(rules.ruleset, from, port)
+  if (firewall === null) return <output>This check didn't load. Reload the page.</output>
   if (!found) return <output>Type an address, and a port such as 443 or 8472/udp.</output>
   const isOpen = found.source !== undefined
   return (
@@ -79,10 +80,7 @@ const AccessTable = ({ ports: { cluster, openings, admins, closed } }: Props) =>
         </span>
       </span>
     ))
-    return [
-      hasAgents && <span class="narrow">{role}: </span>,
-      open.length > 0 ? lines : <span class="soft">nothing</span>,
-    ]
+    return open.length > 0 ? lines : <span class="soft">nothing</span>
   }
   const rows = Object.entries(PORT_SOURCE_LABELS)
     .filter(([key]) => openings.some(({ from }) => from === key))

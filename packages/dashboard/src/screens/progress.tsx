@@ -126,10 +126,11 @@ const Buttons = ({ run: { id, state, said: message }, again }: Props) => {
   )
 }
 
+const NothingToDo = ({ run }: Props) => useIsCurrent() && run.dials.length === 0 && ' Nothing for you to do.'
+
 /** Shows a run's progress, with buttons to pause, resume, retry or stop it. */
 export const RunProgress = (props: Props) => {
   const { now } = usePage()
-  const isCurrent = useIsCurrent()
   const { run } = props
   const isActive = run.state === 'running' || run.state === 'waiting'
   const [mark, sentence, ...lines] = isActive
@@ -151,7 +152,7 @@ export const RunProgress = (props: Props) => {
         <SkipWaitButton {...props} />
         <span class="soft">
           Approved by {run.approvedBy} at {formatDateTime(run.startedAt, now)}.
-          {isCurrent && isActive && run.dials.length === 0 && ' Nothing for you to do.'}
+          {isActive && <NothingToDo {...props} />}
         </span>
       </p>
     </StatusHeadline>

@@ -1,13 +1,9 @@
 import { Headline } from '../parts/headline.tsx'
 import { CopyableCommand } from '../parts/text.tsx'
-import { capitalize } from '../format.ts'
 
 /** Explains how to sign in with `drover open`. */
 export const SignInScreen = ({ fault }: { readonly fault: string }) => (
-  <Headline
-    mark={fault === '' ? null : 'lost'}
-    sentence={fault === '' ? 'Sign in from a terminal.' : `${capitalize(fault)}. Run drover open again.`}
-  >
+  <Headline mark={fault === '' ? null : 'lost'} sentence={fault || 'Sign in from a terminal.'}>
     <CopyableCommand text="drover open" />
     <p>
       It prints a link that works once, within five minutes. If your browser warned of the certificate, open

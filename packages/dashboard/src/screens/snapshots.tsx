@@ -124,13 +124,20 @@ const snapshotsHeadline = (
     nextSnapshots.length === 0
       ? 'None is scheduled.'
       : `The next one is due at ${formatDateTime(Math.min(...nextSnapshots.map(({ at }) => at)), now)}.`
+  const skipped = points
+    .filter(({ at, passedOver }) => passedOver !== undefined && at > (restorePoint ?? 0))
+    .slice(0, 1)
+    .map(
+      ({ at, passedOver }) =>
+        `The snapshot of ${formatDateTime(at, now)} doesn't count, because it ${String(passedOver)}.`,
+    )
   if (restorePoint === null)
-    return { mark: 'ask', sentence: `${name} has no restore point.`, lines: [next] } as const
+    return { mark: 'ask', sentence: `${name} has no restore point.`, lines: [...skipped, next] } as const
   const stored = newest ? `That snapshot is stored on ${formatList(storageLocations(newest))}. ` : ''
   return {
     mark: 'well',
     sentence: `${name} can be restored to ${formatDateTime(restorePoint, now)}, losing the last ${formatDuration(now - restorePoint)}.`,
-    lines: [stored + next],
+    lines: [stored + next, ...skipped],
   } as const
 }
 

@@ -11,22 +11,15 @@ import { Loading, StatusHeadline } from '../parts/headline.tsx'
 import { Section } from '../parts/section.tsx'
 import { Table } from '../parts/table.tsx'
 
-/**
- * The lifetimes to choose from. If the user's own token expires sooner, the coordinator shortens the default
- * lifetime (the empty value) but refuses any other choice.
- */
-const LIFETIMES_BY_MINUTES = {
-  1440: '1 day',
-  10_080: '7 days',
-  129_600: '90 days',
-  '': '30 days',
-} as const
+const LIFETIMES_BY_MINUTES = { 1440: '1 day', 10_080: '7 days', 43_200: '30 days', 129_600: '90 days' }
+/** It isn't sent. If the user's own token expires sooner, the coordinator shortens only the default lifetime. */
+const DEFAULT_MINUTES = '43200'
 
 const TokenForm = ({ onToken }: { readonly onToken: (login: LoginResponse) => void }) => {
   const { session } = usePage()
   const name = useField()
   const role = useField('viewer')
-  const minutes = useField()
+  const minutes = useField(DEFAULT_MINUTES)
   const cluster = useField()
   const roles = API_ROLES.filter((one) => one !== 'admin' && canGrantRole(session.role, one)).map(
     (one) => [one, one] as const,
@@ -34,7 +27,7 @@ const TokenForm = ({ onToken }: { readonly onToken: (login: LoginResponse) => vo
   const body = {
     name: name.value.trim() || session.who,
     role: role.value as ApiRole,
-    ...(minutes.value !== '' && { forMinutes: Number(minutes.value) }),
+    ...(minutes.value !== DEFAULT_MINUTES && { forMinutes: Number(minutes.value) }),
     ...(cluster.value !== '' && { cluster: cluster.value }),
   }
   return (
@@ -45,7 +38,13 @@ const TokenForm = ({ onToken }: { readonly onToken: (login: LoginResponse) => vo
         {session.cluster === null && <ClusterSelect field={cluster} />}
         <Select label="Valid for" field={minutes} options={LIFETIMES_BY_MINUTES} />
         <div>
-          <ActionButton first route="access.make" request={{ body }} onDone={onToken}>
+          <ActionButton
+            first
+            route="access.make"
+            request={{ body }}
+            labels={{ name: 'Owner' }}
+            onDone={onToken}
+          >
             Create token
           </ActionButton>
         </div>
@@ -73,7 +72,7 @@ const TokenTable = ({ tokens, onRevoked }: TableProps) => {
       name,
       `${role}${cluster === null ? '' : ` of ${cluster}`}`,
       <code>{id}</code>,
-      [<span class="narrow">expires </span>, <Time at={expiresAt} />],
+      <Time at={expiresAt} />,
       mayRevoke && (session.role === 'admin' || [name, createdBy].includes(session.who)) && (
         <span class="links">
           <ConfirmButton label="Revoke…" route="token.revoke" request={{ params: { id } }} onDone={onRevoked}>
