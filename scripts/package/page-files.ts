@@ -51,11 +51,6 @@ export const FINDINGS = new Map('${names.join(' ')}'.split(' ').map((name) => ['
   },
 }
 
-const ON_DEMAND_PREFIX = 'on-demand-'
-
-/** True for a file that only some screens load, such as the spec editor. It isn't part of the size budget. */
-export const isLoadedOnDemand = (name: string): boolean => name.startsWith(ON_DEMAND_PREFIX)
-
 /** Builds the web page's files by name: index.html, and its assets with content hashes in their names. */
 export const buildPage = async () => {
   const { outputFiles, metafile } = await build({
@@ -64,7 +59,7 @@ export const buildPage = async () => {
     loader: { '.svg': 'copy' },
     entryNames: '[name]',
     splitting: true,
-    chunkNames: `${ON_DEMAND_PREFIX}[name]-[hash]`,
+    chunkNames: '[name]-[hash]',
     outdir: 'page',
     // As a string, because the bundler would put an object into a chunk that every other file imports.
     define: { PAGE_CALLS: JSON.stringify(CALLS.join('\n')) },
@@ -81,14 +76,23 @@ export const buildPage = async () => {
     legalComments: 'none',
     logLevel: 'error',
   })
+  const template = readFileSync(join(SOURCES, 'index.html'), 'utf8')
+  // What the script shares with those that are loaded on demand is fetched beside it, not after it.
+  const preloads = (metafile.outputs['page/main.js']?.imports ?? [])
+    .filter(({ kind }) => kind === 'import-statement')
+    .map(({ path }) => `<link rel="modulepreload" href="/${path}" />`)
   const loaded = outputFiles.map(({ path, contents }) => {
     const name = basename(path)
     const hash = createHash('sha256').update(contents).digest('hex').slice(0, 12)
-    return { name, hashed: isLoadedOnDemand(name) ? name : name.replace('.', `-${hash}.`), contents }
+    return {
+      name,
+      hashed: template.includes(`/page/${name}`) ? name.replace('.', `-${hash}.`) : name,
+      contents,
+    }
   })
   const document = loaded.reduce(
     (text, { name, hashed }) => text.replace(`/page/${name}`, `/page/${hashed}`),
-    readFileSync(join(SOURCES, 'index.html'), 'utf8'),
+    template.replace('</head>', `${preloads.join('')}</head>`),
   )
   const files = new Map<string, Uint8Array>([
     ['index.html', Buffer.from(document)],

@@ -114,7 +114,7 @@ describe.skipIf(hasNoBrowser())('using the web page with only the keyboard', { t
     await page.setRequestInterception(true)
     page.on(
       'request',
-      (request) => void (request.url().includes('on-demand') ? request.abort() : request.continue()),
+      (request) => void (/code-editor|edit-spec/.test(request.url()) ? request.abort() : request.continue()),
     )
     await visit('/new', /Adopt/) // Without the editor's files, the text area remains.
     await page.focus('textarea')

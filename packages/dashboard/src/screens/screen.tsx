@@ -1,50 +1,47 @@
+import type { FunctionComponent } from 'preact'
 import { useErrorBoundary } from 'preact/hooks'
+import type { ClusterOverview } from '@drover/protocol'
 import { usePage } from '../live/page-context.ts'
-import { StatusHeadline, InternalError } from '../parts/headline.tsx'
+import { useModule } from '../on-demand/use-module.ts'
+import type { PageLocation } from '../page-location.ts'
+import { StatusHeadline, InternalError, Loading } from '../parts/headline.tsx'
 import { closestName } from '../format.ts'
 import { AddHostsScreen } from './add-hosts.tsx'
-import { AlertsScreen } from './alerts.tsx'
 import { ClusterScreen } from './cluster.tsx'
 import { FleetScreen } from './fleet.tsx'
 import { HostScreen } from './host.tsx'
 import { HostListScreen } from './hosts.tsx'
-import { KubeconfigScreen } from './kubeconfig.tsx'
-import { AuditLogScreen } from './log.tsx'
 import { NewClusterScreen } from './new-cluster.tsx'
-import { PhoneScreen } from './phone.tsx'
 import { PlanScreen } from './plan.tsx'
-import { PortsScreen } from './ports.tsx'
-import { RolloutListScreen, RolloutScreen } from './rollouts.tsx'
 import { SnapshotsScreen } from './snapshots.tsx'
 import { SpecScreen } from './spec.tsx'
-import { TemplateListScreen, TemplateScreen } from './templates.tsx'
-import { TokensScreen } from './tokens.tsx'
 import { UpgradeScreen } from './upgrade.tsx'
 
-const GLOBAL_SCREENS = {
+const MAIN_SCREENS = {
   fleet: FleetScreen,
   'sign-in': FleetScreen,
   hosts: HostListScreen,
-  log: AuditLogScreen,
   add: AddHostsScreen,
   new: NewClusterScreen,
   plan: PlanScreen,
-  rollouts: RolloutListScreen,
-  rollout: RolloutScreen,
-  templates: TemplateListScreen,
-  template: TemplateScreen,
-  tokens: TokensScreen,
-  alerts: AlertsScreen,
-  phone: PhoneScreen,
-} as const
-const CLUSTER_SCREENS = {
   cluster: ClusterScreen,
   snapshots: SnapshotsScreen,
-  ports: PortsScreen,
   spec: SpecScreen,
-  kubeconfig: KubeconfigScreen,
   upgrade: UpgradeScreen,
 } as const
+
+/** Only the screens of a cluster read their prop, and they are rendered only if the cluster exists. */
+type Screens = Partial<
+  Record<PageLocation['screen'], FunctionComponent<{ readonly cluster: ClusterOverview }>>
+>
+
+const OccasionalScreen = ({ cluster }: { readonly cluster: ClusterOverview }) => {
+  const { screen } = usePage().place
+  const module = useModule(() => import('./occasional-screens.ts'))
+  if (module === null) return <InternalError id="this screen didn't load" />
+  const Screen = (module?.OCCASIONAL_SCREENS as Screens | undefined)?.[screen] ?? Loading
+  return <Screen cluster={cluster} />
+}
 
 const NotFound = ({
   what,
@@ -80,13 +77,12 @@ const RoutedScreen = () => {
     const host = hosts.find((one) => one.name === name)
     return host ? <HostScreen host={host} /> : <NotFound what="host" name={name} all={hosts} />
   }
-  if (screen in GLOBAL_SCREENS) {
-    const GlobalScreen = GLOBAL_SCREENS[screen as keyof typeof GLOBAL_SCREENS]
-    return <GlobalScreen />
-  }
-  const Own = CLUSTER_SCREENS[screen as keyof typeof CLUSTER_SCREENS]
   const own = clusters.find((one) => one.name === cluster)
-  return own ? <Own cluster={own} /> : <NotFound what="cluster" name={cluster} all={clusters} />
+  // A plan may create its cluster, or have deleted it.
+  if (own === undefined && cluster !== '' && screen !== 'plan')
+    return <NotFound what="cluster" name={cluster} all={clusters} />
+  const Screen = (MAIN_SCREENS as Screens)[screen] ?? OccasionalScreen
+  return <Screen cluster={own as ClusterOverview} />
 }
 
 /**
