@@ -3,6 +3,7 @@ import { backupKey } from '../../store/backups/backups.ts'
 import { isFromBeforeEtcd } from '../../backups/catalog/cluster-backups.ts'
 import { listedBackupName } from '../../backups/snapshots/find-backup.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
+import { isGivenUp } from '../../fleet/state/replaced-hosts.ts'
 
 /** Lists the snapshots that hosts have reported and the backups on the coordinator, newest first. */
 export const snapshotsView = (state: FleetState): SnapshotResponse[] => {
@@ -53,7 +54,7 @@ const snapshotKey = ({
 
 const snapshotsOnHosts = (state: FleetState): readonly SnapshotResponse[] =>
   [...state.hosts.values()]
-    .filter(({ state }) => state !== 'revoked')
+    .filter((host) => host.state !== 'revoked' && !isGivenUp(state, host))
     .flatMap(({ name, facts }) =>
       (facts?.value.facts.snapshots ?? []).map((snapshot) => ({
         ...snapshot,
