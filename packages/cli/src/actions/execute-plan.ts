@@ -4,13 +4,14 @@ import { CliError } from '../cli-error.ts'
 import { followRun, VERBOSE_OPTION } from '../follow/follow-run.ts'
 import type { Io } from '../io.ts'
 import { printResult } from '../output.ts'
-import { isYes } from '../input/confirm.ts'
+import { confirmByTypingName, isYes, type NameConfirmation } from '../input/confirm.ts'
 import { type GivenBinary, hasFatalFinding } from '../render/runs/plan-notes.ts'
 import { renderPlanDetails } from '../render/runs/plan-details.ts'
 import { renderPlanSummary } from '../render/runs/plan-summary.ts'
+import { describePendingPlan } from '../render/runs/run.ts'
 import { shouldFollow, WAIT_OPTION, YES_OPTION } from '../input/shared-options.ts'
 import { sanitizeLines } from '../sanitize-text.ts'
-import { followRecovery } from './follow-recovery.ts'
+import { followRecovery, renderClaimResults } from './follow-recovery.ts'
 import { askForConsent, type ConsentOptions } from './recovery-consent.ts'
 
 /** Controls how much of a plan or run is printed. `steps` lists each step of each host separately. */
@@ -26,7 +27,8 @@ export const STEPS_OPTION = [
   'show each step of each host, with every reason, file, diff, unit, rule and wait',
 ] as const
 
-const renderClaimOutcomes = ({ recovery, quiet }: PlanResponse): string => {
+const renderClaimOutcomes = ({ recovery, claimResults, quiet }: PlanResponse): string => {
+  if (claimResults !== undefined) return renderClaimResults(claimResults)
   const lines = recovery === undefined || quiet ? [] : recovery.text
   return lines.length === 0 ? '' : sanitizeLines(['', 'Volumes:', ...lines.map((line) => `  ${line}`)])
 }
@@ -116,15 +118,18 @@ export const followPlan = async (
  * Discards a plan that the user didn't confirm, and returns true. Without an answer and without a terminal,
  * returns false and keeps the plan, so that someone can approve it by its ID.
  */
-export const discardIfDeclined = async (
-  io: Io,
-  { id }: PlanResponse,
-  answer: string | null,
-): Promise<boolean> => {
+const discardIfDeclined = async (io: Io, { id }: PlanResponse, answer: string | null): Promise<boolean> => {
   if (answer === null && !io.isTerminal) return false
   await io.client().call('forecast.discard', { params: { id } })
   return true
 }
+
+/** Throws unless the user confirms a plan by typing a name. */
+export const confirmPlanByName = (io: Io, plan: PlanResponse, name: NameConfirmation): Promise<string> =>
+  confirmByTypingName(io, name).catch(async (error: unknown) => {
+    if (!(await discardIfDeclined(io, plan, name.given ?? null))) io.err(`${describePendingPlan(plan.id)}\n`)
+    throw error
+  })
 
 /** Throws unless the user approves. */
 const confirmPlan = async (io: Io, plan: PlanResponse): Promise<void> => {

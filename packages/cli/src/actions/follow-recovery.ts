@@ -1,6 +1,6 @@
 // The coordinator runs a recovery by itself. This only shows its progress, and how it has ended.
 import type { ClusterRecovery, RunResponse } from '@drover/protocol'
-import { formatNameList } from '@drover/protocol/summary'
+import { affectedClaims, describeClaimResult, formatNameList } from '@drover/protocol/summary'
 import type { ClaimOutcome } from '@drover/protocol/volumes'
 import { CliError, nullIfNotFound, nullOnCliError } from '../cli-error.ts'
 import { followRun } from '../follow/follow-run.ts'
@@ -14,29 +14,12 @@ import { watchFailure } from './lasting-failure.ts'
 export const readClusterRecovery = (io: Io, name: string): Promise<ClusterRecovery | null> =>
   io.client().call('cluster.recovery', { params: { name } }).catch(nullIfNotFound)
 
-const describeResult = ({
-  claim,
-  outcome,
-  result,
-  host = '',
-  reason,
-  command,
-}: ClaimOutcome): readonly string[] => {
-  if (result === undefined) return [`  ${claim} isn't restored yet.`]
-  if (result === 'left')
-    return [
-      `  ${claim} has no volume: ${reason ?? ''}.`,
-      ...(command === undefined ? [] : [`    next: ${command}`]),
-    ]
-  if (reason !== undefined || host === '') return [`  ${claim} needs no volume any more.`]
-  return [`  ${claim} ${outcome === 'empty' ? 'has started empty' : 'is restored'} on ${host}.`]
-}
-
-const printResults = (io: Io, { claims }: ClusterRecovery): void => {
-  const lines = claims
-    .filter(({ outcome, result }) => outcome !== 'kept' || result !== 'done')
-    .flatMap(describeResult)
-  if (lines.length > 0) io.out(sanitizeLines(['', 'Volumes:', ...lines]))
+export const renderClaimResults = (claims: readonly ClaimOutcome[]): string => {
+  const lines = affectedClaims(claims).flatMap((one) => [
+    `  ${describeClaimResult(one)}`,
+    ...(one.command === undefined ? [] : [`    next: ${one.command}`]),
+  ])
+  return lines.length === 0 ? '' : sanitizeLines(['', 'Volumes:', ...lines])
 }
 
 /** Another run may take over, as when a host gets a new address. */
@@ -60,7 +43,7 @@ const followRuns = async (io: Io, cluster: string, id: string): Promise<ClusterR
   } catch (error) {
     const recovery = error instanceof CliError ? await read() : null
     if (recovery?.state === 'open' && recovery.run !== id) return followRuns(io, cluster, recovery.run)
-    if (recovery !== null) printResults(io, recovery)
+    if (recovery !== null) io.out(renderClaimResults(recovery.claims))
     throw error
   }
 }
@@ -69,10 +52,9 @@ const followRuns = async (io: Io, cluster: string, id: string): Promise<ClusterR
 export const followRecovery = async (io: Io, cluster: string, run: string): Promise<void> => {
   const recovery = await followRuns(io, cluster, run)
   if (recovery === null) return
-  printResults(io, recovery)
-  const { missing = [], restored = [] } = Object.groupBy(
-    recovery.claims.filter(({ outcome, result }) => outcome !== 'kept' || result !== 'done'),
-    ({ result }) => (result === 'done' ? 'restored' : 'missing'),
+  io.out(renderClaimResults(recovery.claims))
+  const { missing = [], restored = [] } = Object.groupBy(affectedClaims(recovery.claims), ({ result }) =>
+    result === 'done' ? 'restored' : 'missing',
   )
   try {
     // A pod that also uses a missing volume would never be ready.

@@ -1,5 +1,6 @@
 import { isIP } from 'node:net'
 import { type ClusterResponse, formatNameList, type HostResponse, type PlanResponse } from '@drover/protocol'
+import { lacksSuccessor } from '@drover/protocol/summary'
 import { executePlan } from '../actions/execute-plan.ts'
 import { continueRecovery, readClusterRecovery } from '../actions/follow-recovery.ts'
 import { offerToEndHold } from '../actions/recovery-consent.ts'
@@ -51,12 +52,6 @@ const askForReplacement = async (io: Io, name: string): Promise<string> => {
   return answer?.trim() ?? ''
 }
 
-const NEEDS_SUCCESSOR: readonly string[] = [
-  'finding.lost-named',
-  'finding.no-server',
-  'finding.needs-successor',
-]
-
 type Loss = { readonly names: readonly string[]; readonly cluster: ClusterResponse }
 
 /** Returns the hosts that take the lost ones' places. With too few, the cluster goes on without the others. */
@@ -105,8 +100,7 @@ const planRecovery = async (io: Io, loss: Loss, options: ReplaceOptions): Promis
   // Planning comes before enrolling, so that a host that isn't lost is refused without any change.
   const first = await planWith(options.with.filter((one) => !isLogin(one)))
   const plan = options.with.some(isLogin) && !first.quiet ? await planWith(options.with) : first
-  const lacksSuccessor = plan.findings.some(({ said }) => NEEDS_SUCCESSOR.includes(said.code))
-  if (!lacksSuccessor || options.with.length >= loss.names.length) return plan
+  if (!lacksSuccessor(plan) || options.with.length >= loss.names.length) return plan
   return planWith(options.shrink === true ? options.with : await askForSuccessors(io, loss, options), true)
 }
 

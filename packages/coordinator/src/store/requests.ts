@@ -64,22 +64,23 @@ export const readExistingRequestIds = async (
   return rows.map(({ id }) => id as RequestId)
 }
 
-/** Reads a cluster's newest request of one kind, in this state or in any. */
+/** Reads a cluster's newest request of one kind. `state` and `askedAt` narrow the search. */
 export const readNewestRequest = async <K extends Request['kind']>(
   db: Db,
   {
     cluster,
     kind,
     state,
-  }: { readonly cluster: string; readonly kind: K; readonly state?: RequestRow['state'] },
+    askedAt,
+  }: { readonly cluster: string; readonly kind: K } & Partial<Pick<RequestRow, 'state' | 'askedAt'>>,
 ): Promise<(RequestRow & RequestOfKind<K>) | null> => {
-  const all = db
+  const row = await db
     .selectFrom('request')
     .selectAll()
     .where('cluster', '=', cluster)
     .where(belongsToLatestCluster('request'))
     .where('kind', '=', kind as Request['kind'])
-  const row = await (state === undefined ? all : all.where('state', '=', state))
+    .where((by) => by.and({ ...(state && { state }), ...(askedAt !== undefined && { asked_at: askedAt }) }))
     .orderBy(insertionOrder('request'), 'desc')
     .limit(1)
     .executeTakeFirst()

@@ -107,6 +107,9 @@ export const PlanSchema = z
     recovery: PlannedRecoverySchema.optional().describe(
       'in the plan of a recovery: what happens to each claim',
     ),
+    claimResults: PlannedRecoverySchema.shape.claims
+      .optional()
+      .describe('in the approved plan of a recovery: what has happened to each claim so far'),
   })
   .meta({ id: 'Forecast' })
 export type PlanResponse = z.infer<typeof PlanSchema>

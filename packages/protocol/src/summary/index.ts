@@ -45,7 +45,7 @@ export {
   type LabelSelector,
   parseLabelSelector,
 } from './label-selector.ts'
-export { claimsStartingEmpty } from './claim-outcomes.ts'
+export { affectedClaims, claimsStartingEmpty, describeClaimResult, lacksSuccessor } from './claim-outcomes.ts'
 export { ENDS_BY_ITSELF, OCCUPIED_REASONS } from './condition-concerns.ts'
 export { loginLine } from './login-line.ts'
 export { editDistance } from '../text/closest-match.ts'

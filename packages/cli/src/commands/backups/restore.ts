@@ -1,14 +1,12 @@
-import { approvePlan, discardIfDeclined, showPlan } from '../../actions/execute-plan.ts'
+import { approvePlan, confirmPlanByName, showPlan } from '../../actions/execute-plan.ts'
 import { withFetchedBackup } from '../../actions/wait-for-fetch.ts'
 import { CliError } from '../../cli-error.ts'
 import { RESTORE_TABLE } from '../../command-hints.ts'
 import type { CliCommand } from '../../command.ts'
-import { confirmByTypingName } from '../../input/confirm.ts'
 import { nameArgument, snapshotArgument } from '../../input/arguments.ts'
 import { VERBOSE_OPTION } from '../../follow/follow-run.ts'
 import { offerVolumeRestore } from '../../actions/restore-volumes.ts'
 import { WAIT_OPTION } from '../../input/shared-options.ts'
-import { describePendingPlan } from '../../render/runs/run.ts'
 import { addConsentOptions, type ConsentOptions } from '../../actions/recovery-consent.ts'
 
 type Options = ConsentOptions & {
@@ -68,13 +66,7 @@ export const restore: CliCommand = (command, io) => {
         }),
       )
       showPlan(io, plan)
-      await confirmByTypingName(io, { name, warning: WARNING, given: options.confirm }).catch(
-        async (error: unknown) => {
-          if (!(await discardIfDeclined(io, plan, options.confirm ?? null)))
-            io.err(`${describePendingPlan(plan.id)}\n`)
-          throw error
-        },
-      )
+      await confirmPlanByName(io, plan, { name, warning: WARNING, given: options.confirm })
       await approvePlan(io, plan, options)
       await offerVolumeRestore(io, plan, options)
     })

@@ -4,6 +4,7 @@ import { approvePlan, discardPlan } from '../../clusters/plans/approve-plan.ts'
 import { hostsInPlan } from '../../clusters/plans/create-plan.ts'
 import { parsePlanRow, type PlanRow, readPlanRow, readPlanIds, readRunIdOfPlan } from '../../store/plans.ts'
 import { planOutlineView } from '../../clusters/plans/plan-outline.ts'
+import { readClaimResults } from '../views/cluster-recovery.ts'
 import { runView } from '../views/run.ts'
 import { plannedSpecView } from '../views/spec-text.ts'
 import { clusterOfHost } from '../../fleet/state/queries.ts'
@@ -24,7 +25,9 @@ export const planHandlers: Handlers<'forecast'> = {
   'forecast.read': async (context, { params }) => {
     const row = await requirePlan(context, params.id)
     const run = await readRunIdOfPlan(context.db, row.id)
-    return planResponse(context, { row, plan: parsePlanRow(row) }, run)
+    const plan = parsePlanRow(row)
+    const claimResults = plan.recovery && (await readClaimResults(context, row))
+    return { ...planResponse(context, { row, plan }, run), ...(claimResults && { claimResults }) }
   },
 
   'forecast.list': async (context, { query, principal }) => {

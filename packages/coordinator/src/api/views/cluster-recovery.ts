@@ -3,7 +3,17 @@ import { plannedRecoveryView } from '../../clusters/plans/plan-view.ts'
 import type { Context } from '../../fleet/context.ts'
 import { recoveryRunOf } from '../../fleet/state/queries.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
+import type { PlanRow } from '../../store/plans.ts'
 import { readNewestRequest } from '../../store/requests.ts'
+
+/** The approval of a recovery's plan has stored its request, so both have the same time. */
+export const readClaimResults = async (
+  { db }: Pick<Context, 'db'>,
+  { cluster, approved_at: askedAt }: PlanRow,
+): Promise<ClusterRecovery['claims'] | undefined> =>
+  askedAt === null
+    ? undefined
+    : (await readNewestRequest(db, { cluster, kind: 'recover', askedAt }))?.params.claims
 
 export const clusterRecoveryView = async (
   { db, state }: Pick<Context, 'db' | 'state'>,
