@@ -67,11 +67,11 @@ describe.skipIf(hasNoBrowser())('maintenance on the web page', { timeout: 120_00
 
   it("a cluster's buttons each open a plan, and nothing happens before its approval", async () => {
     for (const [button, headline] of [
-      [/^Reboot where needed…/, /^This plan reboots 1 host/],
-      [/^Reboot all hosts…/, /^This plan reboots 3 hosts/],
-      [/^Drain all hosts…/, /^This plan drains 3 hosts/],
-      [/^Uncordon 1 host…/, /^This plan uncordons 1 host/],
-      [/^Install OS updates…/, /^This plan installs all OS updates on 3 hosts/],
+      [/^Reboot where needed…/, /^This plan reboots node-4/],
+      [/^Reboot all hosts…/, /^This plan reboots node-1, node-4, node-5/],
+      [/^Drain all hosts…/, /^This plan drains node-1, node-4, node-5/],
+      [/^Uncordon 1 host…/, /^This plan uncordons node-5/],
+      [/^Install OS updates…/, /^This plan installs all OS updates on node-1, node-4, node-5/],
     ] as const) {
       await visit('/c/home', /Drain all hosts/)
       await plan(button, headline)
@@ -82,15 +82,15 @@ describe.skipIf(hasNoBrowser())('maintenance on the web page', { timeout: 120_00
 
   it("a host's buttons uncordon, update and drain only that host", async () => {
     await visit('/h/node-5', /It is cordoned/)
-    await plan(/^Uncordon…/, /^This plan uncordons 1 host/)
+    await plan(/^Uncordon…/, /^This plan uncordons node-5/)
     await approve()
     await visit('/h/node-5', /^(?!.*cordoned)(?!.*Uncordon).*Install OS updates/)
-    await plan(/^Install OS updates…/, /^This plan installs all OS updates on 1 host/)
+    await plan(/^Install OS updates…/, /^This plan installs all OS updates on node-5/)
     await approve()
     await visit('/h/node-5', /Last update.*\(all\): curl, libc6/)
-    await plan(/^Reboot…/, /^This plan reboots 1 host/)
+    await plan(/^Reboot…/, /^This plan reboots node-5/)
     await visit('/h/node-5', /Drain…/)
-    await plan(/^Drain…/, /^This plan drains 1 host/)
+    await plan(/^Drain…/, /^This plan drains node-5/)
     await approve()
     await visit('/h/node-5', /It is cordoned/)
     expect(stepsOn('node-4')).not.toContain('packages.upgrade')
@@ -107,7 +107,7 @@ describe.skipIf(hasNoBrowser())('maintenance on the web page', { timeout: 120_00
     for (const { id } of site.hosts.slice(0, 1))
       enableInspections(site.coordinator, id, (topic) => reports[topic as keyof typeof reports])
     await visit('/h/node-4', /Drain…/)
-    await plan(/^Drain…/, /^This plan drains 1 host/)
+    await plan(/^Drain…/, /^This plan drains node-4/)
     await start()
     const { pass } = hosts()
     for (let round = 0; round < 6; round += 1)

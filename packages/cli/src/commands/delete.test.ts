@@ -1,13 +1,22 @@
-import { SAMPLE_PLAN, SAMPLE_HOST, SAMPLE_IDS, SAMPLE_RUN } from '@drover/test/kit/cli/fixtures.ts'
+import {
+  DISCARDED_PLAN,
+  SAMPLE_PLAN,
+  SAMPLE_HOST,
+  SAMPLE_IDS,
+  SAMPLE_RUN,
+} from '@drover/test/kit/cli/fixtures.ts'
 import { runCliCommand } from '@drover/test/kit/cli/run-command.ts'
 import { describe, expect, it } from 'vitest'
 
 const APPROVE = `POST /api/v1/forecasts/${SAMPLE_IDS.forecast}/approve`
 
 describe('irreversible commands', () => {
+  const DELETE = 'POST /api/v1/clusters/home/deletion'
+  const DISCARD = `DELETE /api/v1/forecasts/${SAMPLE_PLAN.id}`
   const answers = {
     'DELETE /api/v1/hosts/node-1': SAMPLE_HOST,
-    'POST /api/v1/clusters/home/deletion': SAMPLE_PLAN,
+    [DELETE]: SAMPLE_PLAN,
+    [DISCARD]: DISCARDED_PLAN,
     [APPROVE]: SAMPLE_RUN,
   }
 
@@ -21,14 +30,11 @@ describe('irreversible commands', () => {
       code: 3,
       sent: [],
     })
-    expect(await runCliCommand(argv, { answers, typed: 'y', isTerminal: true })).toMatchObject({
-      code: 3,
-      sent: [],
-    })
-    expect(await runCliCommand(argv, { answers, typed: null, isTerminal: true })).toMatchObject({
-      code: 3,
-      sent: [],
-    })
+    for (const typed of ['y', null])
+      expect(await runCliCommand(argv, { answers, typed, isTerminal: true })).toMatchObject({
+        code: 3,
+        sent: name === 'home' ? [DELETE, DISCARD] : [],
+      })
     expect(await runCliCommand([...argv, '--confirm', name], { answers })).toMatchObject({ code: 0 })
   })
 })

@@ -1,5 +1,5 @@
 import { pluralize } from '@drover/protocol/summary'
-import { approvePlan, printPlan } from '../actions/execute-plan.ts'
+import { approvePlan, confirmPlanByName, printPlan } from '../actions/execute-plan.ts'
 import { sanitizeLine, sanitizeText } from '../sanitize-text.ts'
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
@@ -101,13 +101,16 @@ const checkOptions = (what: string, { cluster, without }: Options): void => {
 }
 
 const deleteCluster = async (io: Io, name: string, options: Options): Promise<void> => {
-  const client = io.client()
-  const confirm = await confirmByTypingName(io, { name, warning: WARNING, given: options.confirm })
-  const plan = await client.call('cluster.delete', {
+  const confirmation = { name, warning: WARNING, given: options.confirm }
+  // A person is asked only after the plan has said what is lost.
+  const isAsked = io.isTerminal && options.confirm === undefined
+  if (!isAsked) await confirmByTypingName(io, confirmation)
+  const plan = await io.client().call('cluster.delete', {
     params: { name },
-    body: { confirm, without: options.without },
+    body: { confirm: name, without: options.without },
   })
   printPlan(io, plan)
+  if (isAsked) await confirmPlanByName(io, plan, confirmation)
   await approvePlan(io, plan, options)
 }
 

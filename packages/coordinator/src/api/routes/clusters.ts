@@ -1,4 +1,5 @@
 import { DroverError, hasPermission } from '@drover/protocol'
+import { readClaims } from '../../backups/volumes/read-claims.ts'
 import { prefetchForPlan } from '../../hosts/releases/share-releases.ts'
 import { mapYielding } from '../../system/map-yielding.ts'
 import { checkNetwork } from '../../hosts/queries/check-network.ts'
@@ -140,6 +141,7 @@ export const clusterHandlers: Handlers<'cluster' | 'version' | 'certificate' | '
     if (body.confirm !== cluster.name)
       throw new DroverError('request.invalid', `confirm must be the cluster's name, ${cluster.name}`)
     const { without, release } = body
+    if (release !== true) await readClaims(context, cluster)
     const findings = release === true ? findValidKubeconfigs(context, cluster) : []
     return planResponse(
       context,

@@ -107,7 +107,7 @@ export const describeUncounted = (state: FleetState, cluster: ClusterRow): reado
 export const volumeLossOfHost = (
   source: { readonly state: FleetState; readonly now: Time },
   cluster: ClusterRow,
-  host: HostId,
+  host: HostId | typeof OTHER_STORAGE,
 ): Loss['volumes'] => {
   const objects = { servers: [], stored: [], coordinatorBackups: [] }
   const input = { ...objects, ...readVolumeData(source, cluster, (id) => id), now: source.now }

@@ -122,6 +122,7 @@ describe('deleting a cluster', () => {
     const response = await requestDeletion(['node-2'])
     expect(response.json).toMatchObject({
       findings: [
+        { level: 'note', said: { code: 'finding.not-inspected', args: { what: 'the volumes' } } },
         {
           level: 'note',
           said: {

@@ -11,8 +11,9 @@ import type { Context, OperationDeps } from '../../fleet/context.ts'
 import { finding } from '../../core/planner/finding.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { type RequestRow, withdrawRequest } from '../../store/requests.ts'
-import { hostByName, openRequests } from '../../fleet/state/queries.ts'
+import { hostByName, memberIdsIn, openRequests } from '../../fleet/state/queries.ts'
 import { createRequestPlan, type StoredPlan } from '../plans/create-plan.ts'
+import { warnOfDeletedVolumes } from '../volumes/backup-notes.ts'
 import { newRequest, planWhenIdle, type RequestToPlan, requireOfflineMemberId } from './plan-request.ts'
 
 /**
@@ -95,7 +96,9 @@ export const planClusterDeletion = (
       const row = newRequest('delete-cluster', cluster, { params, by, now: context.now() })
       await commit(context, { requests: [...before, row] })
     }
-    const all = [...findRemainingBackups(context, cluster.name), ...findings]
+    const wiped = memberIdsIn(cluster.resolved.roles).filter((id) => !params.without.includes(id))
+    const volumes = release === true ? [] : warnOfDeletedVolumes(context, cluster, wiped)
+    const all = [...volumes, ...findRemainingBackups(context, cluster.name), ...findings]
     return createRequestPlan(context, { cluster, requests: openDeletions(), by, findings: all })
   })
 

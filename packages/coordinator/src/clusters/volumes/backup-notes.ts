@@ -1,9 +1,16 @@
-import { type ClusterSpec, createMessage, type Finding, type ResolvedConfig } from '@drover/protocol'
+import {
+  type ClusterSpec,
+  createMessage,
+  type Finding,
+  type HostId,
+  type ResolvedConfig,
+} from '@drover/protocol'
 import { formatNameList, formatUtcDate, pluralize } from '@drover/protocol/summary'
 import { BACKUP_NOUNS, countExpiringBackups } from '../../backups/retention/expiring-backups.ts'
 import { GRACE_DAYS, GRACE_MS } from '../../core/backups/grace-period.ts'
 import { BACKUP_KINDS, mayDisplaceBackups } from '../../core/volumes/spec-changes.ts'
 import { volumeLossOfHost } from '../../backups/loss/volume-data.ts'
+import { OTHER_STORAGE } from '../../core/loss/cost-of-loss.ts'
 import { describeVolumeLosses } from '../../core/loss/describe-loss.ts'
 import { retiringHostsOf } from '../../core/planner/cluster-state/retiring-hosts.ts'
 import { finding } from '../../core/planner/finding.ts'
@@ -14,10 +21,11 @@ import { hostNameOf } from '../../fleet/state/host-name.ts'
 import { type VolumeStatus, volumeStatusesOf } from '../../backups/volumes/volume-status.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { isRecoveringVolumes } from '../../backups/volumes/volume-copies.ts'
-import { volumeStatesOf } from '../../backups/volumes/volume-state.ts'
+import { volumesOf, volumeStatesOf } from '../../backups/volumes/volume-state.ts'
 import { namesOf } from '../../core/planner/cluster-state/names.ts'
 
 const MAX_LISTED = 20
+const MAX_DELETED = 200
 
 const hasRepository = (state: Context['state'], { uid }: ClusterRow): boolean =>
   (volumeStatesOf(state).get(uid)?.repository ?? null) !== null
@@ -53,6 +61,27 @@ export const noteBackupAges = (
       ? []
       : [finding('note', createMessage('finding.volume-backup-ages', args), [id])]
   })
+}
+
+/**
+ * Names the volumes that go with a cluster, those without a backup first. `hosts` are the ones that are
+ * wiped.
+ */
+export const warnOfDeletedVolumes = (
+  { state, now }: Pick<Context, 'state' | 'now'>,
+  cluster: ClusterRow,
+  hosts: readonly HostId[],
+): readonly Finding[] => {
+  const lost = ([...hosts, OTHER_STORAGE] as const)
+    .flatMap((host) => volumeLossOfHost({ state, now: now() }, cluster, host))
+    .toSorted((a, b) => (a.restoresTo ?? 0) - (b.restoresTo ?? 0))
+  const args = { cluster: cluster.name, volumes: describeVolumeLosses(lost, now(), MAX_DELETED) }
+  const why = volumesOf(state, cluster).read?.error ?? null
+  const unread = { cluster: cluster.name, what: 'the volumes', why: why ?? '' }
+  return [
+    ...(lost.length === 0 ? [] : [finding('asks', createMessage('finding.volumes-destroyed', args))]),
+    ...(why === null ? [] : [finding('note', createMessage('finding.not-inspected', unread))]),
+  ]
 }
 
 /** Names the claims that are backed up now, and no longer would be with another spec. */

@@ -10,7 +10,8 @@ import {
   toleratedFailures,
 } from '@drover/protocol'
 import { isMaintenanceRequest } from './maintenance/request.ts'
-import { formatList, pluralize } from '@drover/protocol/summary'
+import { formatList, formatNameList, pluralize } from '@drover/protocol/summary'
+import { claimNameOf } from '@drover/protocol/volumes'
 import { adminOnlyActionOf } from './admin-only.ts'
 import { isVolumeMove } from './restore/restore-volumes.ts'
 import { ROTATION_KINDS } from './rotation/index.ts'
@@ -20,7 +21,6 @@ import type { ApprovedConfig } from './desired-state/addon-file.ts'
 
 const MAINTENANCE = {
   reboot: 'outline.reboot',
-  shutdown: 'outline.shutdown',
   drain: 'outline.drain',
   uncordon: 'outline.uncordon',
 } as const
@@ -56,13 +56,14 @@ const shapeOf = ({ spec, resolved }: ApprovedConfig, nameOf: OutlineInput['nameO
   }
 }
 
-/** Describes the hosts that are in `one` but not in `other`, e.g. "2 servers". Empty if there are none. */
-const describeExtraHosts = (one: ClusterShape, other: ClusterShape | null): string =>
+/** Counts or names the hosts that are in `one` but not in `other`, e.g. "2 servers". Empty if there are none. */
+const describeExtraHosts = (one: ClusterShape, other: ClusterShape | null, byName = false): string =>
   formatList(
     (['server', 'agent'] as const).flatMap((role) => {
       const there = new Set([...(other?.servers ?? []), ...(other?.agents ?? [])])
-      const more = one[`${role}s`].filter((name) => !there.has(name)).length
-      return more === 0 ? [] : [pluralize(more, role)]
+      const more = one[`${role}s`].filter((name) => !there.has(name))
+      if (more.length === 0) return []
+      return [byName ? formatNameList(more) : pluralize(more.length, role)]
     }),
   )
 
@@ -71,6 +72,7 @@ const describeBackupRequest = (cluster: string, { kind, params }: Request): read
     return [
       createMessage(isVolumeMove(params) ? 'outline.move-volumes' : 'outline.restore-volumes', {
         count: params.volumes.length,
+        claims: formatNameList(params.volumes.map(({ claim }) => claimNameOf(claim))),
       }),
     ]
   if (kind === 'restore') return [createMessage('outline.restore', { cluster, snapshot: params.snapshot })]
@@ -79,8 +81,12 @@ const describeBackupRequest = (cluster: string, { kind, params }: Request): read
     : []
 }
 
-const describeRequest = (cluster: string, request: Request): readonly Message[] => {
+const describeRequest = (
+  { plan: { cluster }, nameOf }: OutlineInput,
+  request: Request,
+): readonly Message[] => {
   const { kind, params } = request
+  const naming = (ids: readonly string[]) => ({ count: ids.length, hosts: formatNameList(ids.map(nameOf)) })
   if (kind === 'delete-cluster')
     return [createMessage(params.release === true ? 'outline.release' : 'outline.delete', { cluster })]
   if (kind === 'rotate')
@@ -89,15 +95,20 @@ const describeRequest = (cluster: string, request: Request): readonly Message[] 
         what: formatMessage(createMessage(ROTATION_KINDS[params.what].name)),
       }),
     ]
-  if (request.kind === 'shutdown' || isMaintenanceRequest(request))
-    return [createMessage(MAINTENANCE[request.kind], { count: request.params.hosts.length })]
-  if (kind === 'os-update') return [createMessage(OS_UPDATE[params.install], { count: params.hosts.length })]
+  if (kind === 'shutdown') return [createMessage('outline.shutdown', naming(params.hosts))]
+  if (isMaintenanceRequest(request))
+    return [createMessage(MAINTENANCE[request.kind], naming(request.params.hosts.map(({ id }) => id)))]
+  if (kind === 'os-update') return [createMessage(OS_UPDATE[params.install], naming(params.hosts))]
   return describeBackupRequest(cluster, request)
 }
 
-const describeShapeChange = (before: ClusterShape, after: ClusterShape): readonly Message[] => {
-  const more = describeExtraHosts(after, before)
-  const fewer = describeExtraHosts(before, after)
+const describeShapeChange = (
+  before: ClusterShape,
+  after: ClusterShape,
+  byName: boolean,
+): readonly Message[] => {
+  const more = describeExtraHosts(after, before, byName)
+  const fewer = describeExtraHosts(before, after, byName)
   return [
     ...(more === '' ? [] : [createMessage('outline.add', { hosts: more })]),
     ...(fewer === '' ? [] : [createMessage('outline.remove', { hosts: fewer })]),
@@ -140,7 +151,7 @@ const describeSpecChange = ({ plan, found, nameOf }: OutlineInput): readonly Mes
     ...(isMove ? [createMessage('outline.move', { cluster: plan.cluster })] : []),
     ...describeRoleChanges(found.resolved, plan.resolved, nameOf),
     ...(moved === undefined ? [] : [createMessage('outline.move-volumes', { count: moved.length })]),
-    ...describeShapeChange(shapeOf(found, nameOf), after),
+    ...describeShapeChange(shapeOf(found, nameOf), after, plan.recovery !== undefined),
   ]
   return [...reshaped, ...describeFieldChanges(found.spec, plan.spec, reshaped.length > 0)]
 }
@@ -149,7 +160,7 @@ const describeSpecChange = ({ plan, found, nameOf }: OutlineInput): readonly Mes
 export const outlinePlan = (input: OutlineInput): PlanChange => {
   const { plan, found, requests, nameOf } = input
   const steps = plan.phases.reduce((sum, { lines }) => sum + lines.length, 0)
-  const requested = requests.flatMap((request) => describeRequest(plan.cluster, request))
+  const requested = requests.flatMap((request) => describeRequest(input, request))
   const does = requested.length > 0 ? requested : describeSpecChange(input)
   const isRequested = (kind: Request['kind']): boolean => requests.some((request) => request.kind === kind)
   return {

@@ -42,7 +42,7 @@ export const VOLUME_MESSAGES = {
   'step.volume.bind.move': 'bind {claim} to the new volume on {host}, unless its pods have run meanwhile',
   'outline.move-volumes': 'moves {count|volume}',
   'volumes.moved': 'moved {claims} in cluster {cluster}',
-  'outline.restore-volumes': 'restores {count|volume}',
+  'outline.restore-volumes': 'restores the data of {claims}',
   'volumes.restored': 'restored {claims} in cluster {cluster}',
   'volumes.backed-up': 'backed up {claim} on request',
   'volumes.accepted': '{who} accepted the loss of data in {claim} or its backups',
@@ -257,6 +257,10 @@ export const VOLUME_MESSAGES = {
     text: "the volume backups of {cluster} are stuck: {work} makes no progress, and can't be ended",
     fix: "check the coordinator's disk and the mounts of folder targets, then run systemctl restart drover-coordinator there",
     condition: { type: 'BackupRecent', reason: 'VolumeBackupFailed' },
+  },
+  'finding.volumes-destroyed': {
+    text: 'these volumes are deleted with {cluster}: {volumes}',
+    fix: "copy what you still need before you approve this plan. Their backups stay, and so do files outside k3s's data folder, as on NFS",
   },
   'finding.volume-backup-ages': {
     text: 'backups of the volumes on {host}: {ages}. If they are still lost afterwards, restore them with: drover volume restore {cluster} --lost',
