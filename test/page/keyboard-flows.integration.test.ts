@@ -96,8 +96,8 @@ describe.skipIf(hasNoBrowser())('using the web page with only the keyboard', { t
     )
     await tabTo(page, /^with /)
     await page.keyboard.type('node-6')
-    await tabToAndPress(page, /Replace host…/)
-    await waitForText(page, /^This plan adds 1 server and removes 1 server/)
+    await tabToAndPress(page, /Replace node-2…/)
+    await waitForText(page, /^This plan adds node-6 and removes node-2/)
   })
 
   it('the new-cluster form suggests an unused name, picks hosts, and refuses a name that exists', async () => {

@@ -90,7 +90,7 @@ describe.skipIf(hasNoBrowser())('volumes on the web page', { timeout: 120_000 },
       await tabToAndPress(page, /^Download$/)
       await expect.poll(() => readFileSync(globSync(`${folder}/saved/*17.txt`)[0], 'utf8')).toBe('paid')
       await tabToAndPress(page, /^Restore…/)
-      await waitForText(page, /^This plan restores 1 volume/)
+      await waitForText(page, /^This plan restores the data of shop\/data/)
       expect(await pageTextOf(page, 'main')).toContain(
         `shop/data gets its data of 2 min ago, from backup ${backup.snapshot.slice(0, 8)}`,
       )
@@ -104,6 +104,8 @@ describe.skipIf(hasNoBrowser())('volumes on the web page', { timeout: 120_000 },
       await browser.close()
       await site.close()
     })
+    await site.enrol(4)
+    site.coordinator.clock.advance(1) // The newest host gets the volume.
     await site.enrol(6)
     await (await site.plan(webPageClusterSpec('node-1'))).approve()
     await site.until()
@@ -116,7 +118,7 @@ describe.skipIf(hasNoBrowser())('volumes on the web page', { timeout: 120_000 },
     await site.advanceSeconds(60)
     const page = await site.signIn(browser)
     await page.goto(`${site.url}/h/node-4`)
-    await tabToAndPress(page, /Replace host…/)
+    await tabToAndPress(page, /Replace node-4…/)
     await waitForText(page, /shop\/cache has no backup, so its data is lost/, 'main')
     await waitForText(page, /Start shop\/cache with no data/, 'main')
     for (const box of await page.$$('main input[type=checkbox]')) await box.click()

@@ -1,4 +1,5 @@
-import { existsSync } from 'node:fs'
+import { existsSync, mkdirSync } from 'node:fs'
+import { join } from 'node:path'
 import { type Browser, launch, type Page } from 'puppeteer-core'
 
 const CHROMIUM = '/usr/bin/chromium'
@@ -87,4 +88,26 @@ export const tabToAndPress = async (
 ): Promise<void> => {
   await tabTo(page, pattern)
   await page.keyboard.press(key)
+}
+
+/** Clicks the first button, link, label or summary whose text matches, once there is one. */
+export const press = async (page: Page, pattern: RegExp): Promise<void> => {
+  const all = "[...document.querySelectorAll('button, a, label, summary')]"
+  const found = await page
+    .waitForFunction(`${all}.find((one) => ${String(pattern)}.test(one.textContent.trim()))`, { polling: 50 })
+    .catch(async () => {
+      throw new Error(`nothing has ${String(pattern)}; the page says: ${await pageTextOf(page, 'main')}`)
+    })
+  await found.asElement()?.click()
+}
+
+/** Saves a wide and a phone's screenshot of the page, if DROVER_SCREENSHOTS names a folder. */
+export const saveScreenshots = async (page: Page, name: string): Promise<void> => {
+  const folder = process.env['DROVER_SCREENSHOTS'] ?? ''
+  if (folder === '') return
+  mkdirSync(folder, { recursive: true })
+  for (const width of [390, 1_280]) {
+    await page.setViewport({ width, height: 720 })
+    await page.screenshot({ path: join(folder, `${name}-${String(width)}.png`), fullPage: true })
+  }
 }

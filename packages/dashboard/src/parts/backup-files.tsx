@@ -1,10 +1,11 @@
+import type { ComponentChildren } from 'preact'
 import { useState } from 'preact/hooks'
 import { formatSize } from '@drover/protocol/summary'
 import type { BackupFile, Volume } from '@drover/protocol/volumes'
 import { formatDateTime } from '../format.ts'
 import { usePage, useSectionQuery } from '../live/page-context.ts'
 import { saveFile } from '../save-file.ts'
-import { Select, useField } from './field.tsx'
+import { type FieldProps, Select } from './field.tsx'
 import { Section } from './section.tsx'
 import { Table } from './table.tsx'
 import { Time } from './text.tsx'
@@ -13,10 +14,17 @@ const COLUMNS = [['Name', 3], ['Modified'], ['Size'], ['Download']] as const
 
 const nameOf = (path: string): string => path.slice(path.lastIndexOf('/') + 1)
 
+type Props = {
+  readonly cluster: string
+  readonly volume: Volume
+  readonly backup: FieldProps
+  /** The actions for the selected backup. */
+  readonly children: ComponentChildren
+}
+
 /** Browses the files in a claim's backups. */
-export const BackupFiles = ({ cluster, volume }: { readonly cluster: string; readonly volume: Volume }) => {
+export const BackupFiles = ({ cluster, volume, backup, children }: Props) => {
   const { api, now } = usePage()
-  const backup = useField(volume.defaultBackup)
   const [folder, setFolder] = useState('')
   const [note, setNote] = useState('')
   const [namespace = '', claim = ''] = volume.name.split('/')
@@ -47,11 +55,12 @@ export const BackupFiles = ({ cluster, volume }: { readonly cluster: string; rea
       ['file', 'folder'].includes(file.type) && <button onClick={() => download(file)}>Download</button>,
     ],
   }))
-  const times = Object.fromEntries(volume.backups.map(({ id, at }) => [id, formatDateTime(at, now)]))
+  const times = Object.fromEntries(volume.backups.map(({ id, at }) => [id, formatDateTime(at, now, true)]))
   return (
     <Section title={`Files of ${volume.name}: /${folder}`} read={read}>
       <p class="does">
         <Select label="Backup" field={backup} options={times} />
+        {children}
         {folder !== '' && (
           <button onClick={() => setFolder(folder.replace(/\/?[^/]*$/, ''))}>Parent folder</button>
         )}

@@ -4,7 +4,7 @@ import { usePage } from '../live/page-context.ts'
 import { FormattedText } from './text.tsx'
 
 /** The props of a controlled input. */
-type FieldProps = {
+export type FieldProps = {
   readonly value: string
   readonly onInput: (event: { readonly currentTarget: { readonly value: string } }) => void
 }

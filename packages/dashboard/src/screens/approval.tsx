@@ -5,6 +5,8 @@ import {
   formatServerCount,
   pluralize,
   formatMessage,
+  formatNameList,
+  groupSimilar,
   type PlanStepGroup,
   planRiskWarnings,
 } from '@drover/protocol/summary'
@@ -35,11 +37,27 @@ const planHeadline = (outline: PlanOutline): string => {
   return `This plan ${describePlanActions(outline)}${so}.`
 }
 
-/** Lists the plan's service interruptions and irreversible steps. */
-const risksOf = ({ plan, lines }: ApprovalProps) => [
-  ...plan.findings.flatMap(({ said: message }) => (message.code === 'finding.to-etcd' ? [message] : [])),
-  ...planRiskWarnings(lines),
-]
+/** The notes that say what a plan loses or leaves behind. They stand above its button, and the others below. */
+const LOSS_NOTE = /^finding\.(?:to-etcd|restore-age|left-behind|not-inspected|volumes?-(?!retained))/
+
+export const isLossNote = ({ level, said }: PlanResponse['findings'][number]): boolean =>
+  level === 'note' && LOSS_NOTE.test(said.code)
+
+const ABSENCE_WAIT = /^wait\.(?:offline|away|leave\.offline)/
+
+/** Lists what a plan interrupts or loses, and the unreachable hosts that it needs. */
+const risksOf = ({ plan, lines }: ApprovalProps): readonly string[] => {
+  const waits = plan.phases
+    .flatMap((phase) => [...phase.lines.flatMap((line) => line.waits), ...phase.waits])
+    .filter(({ reason }) => ABSENCE_WAIT.test(reason.code))
+  return [
+    ...findingTexts(plan.findings.filter(isLossNote), 'note'),
+    ...planRiskWarnings(lines).map(formatMessage),
+    ...groupSimilar(waits, ({ reason, on }) => ({ said: reason, on })).map(
+      ({ on, said }) => `${formatNameList(on)}: ${formatMessage(said)}`,
+    ),
+  ].map(ensureFullStop)
+}
 
 const PlanAgain = ({ outline: { id, cluster, hasSpec } }: Pick<ApprovalProps, 'outline'>) => {
   const spec = useQuery('forecast.spec', hasSpec ? { params: { id } } : null).value
@@ -68,7 +86,6 @@ const PlanAgain = ({ outline: { id, cluster, hasSpec } }: Pick<ApprovalProps, 'o
 const ApprovalForm = ({
   plan,
   outline,
-  lines,
   again,
   onStale,
 }: ApprovalProps & { readonly onStale: (why: string) => void }) => {
@@ -123,9 +140,7 @@ const ApprovalForm = ({
           onDone={again}
           onRefused={onRefused}
         >
-          Approve{' '}
-          {outline.steps > 0 &&
-            `${pluralize(outline.steps, 'step')} on ${pluralize(new Set(lines.flatMap(({ hosts }) => hosts)).size, 'host')}`}
+          Approve {outline.steps > 0 && pluralize(outline.steps, 'step')}
         </ActionButton>
         <ActionButton route="forecast.discard" request={{ params: { id } }} onDone={again}>
           Discard
@@ -171,10 +186,7 @@ export const PlanApproval = (props: ApprovalProps) => {
     <StatusHeadline
       mark="ask"
       sentence={planHeadline(outline)}
-      lines={[
-        ...risksOf(props).map((message) => ensureFullStop(formatMessage(message))),
-        ...(plan.recovery?.text ?? []),
-      ]}
+      lines={[...risksOf(props), ...(plan.recovery?.text ?? [])]}
     >
       <ApprovalForm {...props} onStale={setStale} />
     </StatusHeadline>

@@ -123,11 +123,12 @@ export const ClusterScreen = ({ cluster }: { readonly cluster: ClusterOverview }
   const isDown = (host: HostOverview): boolean =>
     isHostUnreachable(host, page.live, page.now) && host.others.reached === false
   const [down] = servers.filter(isDown)
+  const lost = cluster.ifLost?.hosts[0]
   const notes = cluster.findings.filter(({ level }) => level === 'note')
   return (
     <>
       <SummaryList all={useSummaries(cluster.name)}>
-        {down !== undefined && cluster.run === null && <ReplaceHostButton host={down} />}
+        {lost && cluster.run === null && <ReplaceHostButton cluster={cluster.name} lost={[lost]} />}
       </SummaryList>
       <Overview cluster={cluster} hosts={hosts} usages={usages} read={read} />
       {cluster.votes.of > 0 && (

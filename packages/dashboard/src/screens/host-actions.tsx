@@ -4,6 +4,7 @@ import type { HostOverview } from '@drover/protocol'
 import { usePage } from '../live/page-context.ts'
 import { ActionButton, useHasPermission } from '../parts/action-button.tsx'
 import { Checkbox, Select, useField } from '../parts/field.tsx'
+import { StatusHeadline } from '../parts/headline.tsx'
 import { HostMaintenance } from './maintenance.tsx'
 import { isAvailable } from '../format.ts'
 import { formatNameList } from '@drover/protocol/summary'
@@ -17,33 +18,40 @@ const SHRINK = '-'
 const successorOf = (choice: string) =>
   choice === '' ? { with: [] } : { with: choice === SHRINK ? [] : [choice], shrink: true as const }
 
-/** Creates the plan of a recovery from the loss of this host. */
-export const ReplaceHostButton = ({ host: { name, cluster } }: Props) => {
+type Loss = { readonly cluster: string; readonly lost: readonly string[] }
+
+/** Creates the plan of a recovery. `mustChoose` is set once the spec has turned out to select no successor. */
+export const ReplaceHostButton = ({
+  cluster,
+  lost,
+  mustChoose = false,
+}: Loss & { readonly mustChoose?: boolean }) => {
   const { live } = usePage()
+  const choices = [
+    ['', mustChoose ? 'choose a host' : 'as the spec says'] as const,
+    ...live.hosts.filter(isAvailable).map(({ name }) => [name, name] as const),
+    [SHRINK, 'no other host'] as const,
+  ]
   const other = useField()
   const mayAct = useHasPermission('operate')
   const [withOthers, setWithOthers] = useState(false)
-  const free = live.hosts.filter(isAvailable)
   const others = live.hosts
-    .filter((host) => host.cluster === cluster && host.name !== name && host.silentSince !== null)
+    .filter((host) => host.cluster === cluster && !lost.includes(host.name) && host.silentSince !== null)
     .map((host) => host.name)
-  const options = Object.fromEntries([
-    ['', 'as the spec says'],
-    [SHRINK, 'no other host'],
-    ...free.map((host) => [host.name, host.name]),
-  ]) as Record<string, string>
   return (
     <>
       <ActionButton
+        first={mustChoose}
+        disabledReason={mustChoose && other.value === '' && 'Choose a host first.'}
         route="cluster.recover"
         request={{
-          params: { name: cluster ?? '' },
-          body: { hosts: [name, ...(withOthers ? others : [])], ...successorOf(other.value) },
+          params: { name: cluster },
+          body: { hosts: [...lost, ...(withOthers ? others : [])], ...successorOf(other.value) },
         }}
       >
-        Replace host…
+        Replace {formatNameList(lost)}…
       </ActionButton>
-      {mayAct && <Select label="with" field={other} options={options} />}
+      {mayAct && <Select label="with" field={other} options={Object.fromEntries(choices)} />}
       {mayAct && others.length > 0 && (
         <Checkbox is={withOthers} set={setWithOthers}>
           {`Also permanently lost: ${formatNameList(others)}`}
@@ -52,6 +60,20 @@ export const ReplaceHostButton = ({ host: { name, cluster } }: Props) => {
     </>
   )
 }
+
+/** Stands in for the plan of a recovery that lacks a successor. */
+export const ChooseSuccessor = (loss: Loss) => (
+  <StatusHeadline
+    mark="ask"
+    sentence={`Choose what replaces ${formatNameList(loss.lost)}.`}
+    lines={[`The spec of ${loss.cluster} selects no free host for that. Nothing has changed yet.`]}
+  >
+    <p class="does">
+      <ReplaceHostButton {...loss} mustChoose />
+      <a href="/add">Add a host</a>
+    </p>
+  </StatusHeadline>
+)
 
 const RemoveHostButton = ({ host: { name } }: Props) => {
   const { go } = usePage()
@@ -91,7 +113,7 @@ export const HostActions = ({ host, children }: Props & { readonly children: Com
       {cluster === null ? (
         <RemoveHostButton host={host} />
       ) : (
-        silentSince !== null && <ReplaceHostButton host={host} />
+        silentSince !== null && <ReplaceHostButton cluster={cluster} lost={[name]} />
       )}
     </p>
   )

@@ -1,6 +1,6 @@
 import { useMemo, useRef } from 'preact/hooks'
 import type { ClusterShape, PlanOutline } from '@drover/protocol'
-import { pluralize, formatNameList, buildPlanStepGroups } from '@drover/protocol/summary'
+import { pluralize, formatNameList, buildPlanStepGroups, lacksSuccessor } from '@drover/protocol/summary'
 import { useQuery, usePage, usePollingRound, useRunChanges } from '../live/page-context.ts'
 import { Loading } from '../parts/headline.tsx'
 import { FindingSection } from '../parts/findings.tsx'
@@ -9,7 +9,8 @@ import { Section } from '../parts/section.tsx'
 import { StepTable } from '../parts/step-table.tsx'
 import { TableSection } from '../parts/table.tsx'
 import { FormattedText, BoldText } from '../parts/text.tsx'
-import { PlanApproval, type ApprovalProps } from './approval.tsx'
+import { isLossNote, PlanApproval, type ApprovalProps } from './approval.tsx'
+import { ChooseSuccessor } from './host-actions.tsx'
 import { RunProgress } from './progress.tsx'
 
 const namesOf = (names: readonly string[]): string =>
@@ -56,9 +57,9 @@ const SpecDiff = ({ plan }: Pick<ApprovalProps, 'plan'>) => {
 const UnapprovedPlan = (props: Omit<ApprovalProps, 'lines'>) => {
   const { plan, outline } = props
   const lines = useMemo(() => buildPlanStepGroups(plan, null), [plan])
-  const notes = plan.findings.filter(
-    ({ level, said: message }) => level === 'note' && message.code !== 'finding.to-etcd',
-  )
+  const notes = plan.findings.filter((one) => one.level === 'note' && !isLossNote(one))
+  if (plan.recovery && outline.state === 'waiting' && lacksSuccessor(plan))
+    return <ChooseSuccessor cluster={plan.cluster} lost={plan.recovery.hosts} />
   return (
     <>
       <PlanApproval {...props} lines={lines} />
@@ -92,17 +93,15 @@ const Running = ({
   const round = usePollingRound()
   const isDone = useRef(false)
   const isOpen = live.clusters.some(({ run }) => run?.id === id)
-  const { value: run, again } = useQuery(
-    'run.read',
-    { params: { id } },
-    isDone.current || JSON.stringify([round, isOpen && live.seq]),
-  )
+  const cause = isDone.current || JSON.stringify([round, isOpen && live.seq])
+  const { value: run, again } = useQuery('run.read', { params: { id } }, cause)
+  const recovery = useQuery('forecast.read', plan.recovery ? { params: { id: plan.id } } : null, cause)
   isDone.current = run?.state === 'done'
   const lines = useMemo(() => buildPlanStepGroups(plan, run), [plan, run])
   if (run === null) return <Loading />
   return (
     <>
-      <RunProgress run={run} outline={outline} again={again} />
+      <RunProgress run={run} outline={outline} claims={recovery.value?.claimResults ?? []} again={again} />
       <RunTimeline run={run} lines={lines} />
       {lines.length > 0 && (
         <Section title="Steps">

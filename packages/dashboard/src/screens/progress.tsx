@@ -1,5 +1,8 @@
 import type { PlanOutline, RunResponse } from '@drover/protocol'
+import type { ClaimOutcome } from '@drover/protocol/volumes'
 import {
+  affectedClaims,
+  describeClaimResult,
   isStepUnsuccessful,
   ensureFullStop,
   formatServerCount,
@@ -20,12 +23,28 @@ import { StatusHeadline, useIsCurrent } from '../parts/headline.tsx'
 import { describePlanActions } from '../parts/plan-history.tsx'
 import { formatDateTime } from '../format.ts'
 
-type Props = { readonly run: RunResponse; readonly outline: PlanOutline; readonly again: () => void }
+type Props = {
+  readonly run: RunResponse
+  readonly outline: PlanOutline
+  /** The claims of a recovery, with their results so far. */
+  readonly claims: readonly ClaimOutcome[]
+  readonly again: () => void
+}
 type ProgressSummary = readonly [StatusIconKind, string, ...string[]]
 
 const lastFailed = ({ orders }: RunResponse) => orders.findLast(isStepUnsuccessful)
 
-const summarizeFinishedRun = ({ run, outline }: Props): ProgressSummary => {
+const evidenceOf = (run: RunResponse): string =>
+  run.state === 'done' ? '' : (lastFailed(run)?.evidence ?? '').trim().split('\n').slice(-8).join('\n')
+
+const isLeft = ({ result }: ClaimOutcome): boolean => result === 'left'
+
+const describeClaim = (one: ClaimOutcome, now: number): string =>
+  one.backup && one.result === 'done' && one.reason === undefined
+    ? `${describeClaimResult(one)} Its data is from ${formatDateTime(one.backup.at, now)}.`
+    : describeClaimResult(one)
+
+const summarizeFinishedRun = ({ run, outline, claims }: Props): ProgressSummary => {
   const { after, cluster } = outline
   const took = `${pluralize(countDoneSteps(run), 'step')} in ${formatDuration((run.endedAt ?? 0) - run.startedAt)}.`
   const left =
@@ -36,7 +55,12 @@ const summarizeFinishedRun = ({ run, outline }: Props): ProgressSummary => {
     after === null
       ? `Drover no longer manages ${cluster}`
       : `${cluster} has ${formatServerCount(after.servers.length, after.tolerates)}`
-  return ['done', `Completed the plan that ${describePlanActions(outline)}.`, `${took} ${outcome}.`, ...left]
+  return [
+    claims.some(isLeft) ? 'ask' : 'done',
+    `Completed the plan that ${describePlanActions(outline)}.`,
+    `${took} ${outcome}.`,
+    ...left,
+  ]
 }
 
 const summarizeStoppedRun = ({ run }: Props): ProgressSummary => {
@@ -88,6 +112,13 @@ const SkipWaitButton = ({ run: { id, said: message, waits }, again }: Props) =>
     </ActionButton>
   ) : null
 
+const LeftClaimsLink = ({ run, claims }: Props) =>
+  claims.some(isLeft) && (
+    <a class="button" href={`/c/${run.cluster}/snapshots`}>
+      See the volumes
+    </a>
+  )
+
 const Buttons = ({ run: { id, state, said: message }, again }: Props) => {
   const request = { params: { id } }
   const blockedHost = message?.code === 'finding.drain-held' ? String(message.args['host']) : undefined
@@ -131,17 +162,20 @@ const NothingToDo = ({ run }: Props) => useIsCurrent() && run.dials.length === 0
 /** Shows a run's progress, with buttons to pause, resume, retry or stop it. */
 export const RunProgress = (props: Props) => {
   const { now } = usePage()
-  const { run } = props
+  const { run, claims } = props
   const isActive = run.state === 'running' || run.state === 'waiting'
   const [mark, sentence, ...lines] = isActive
     ? summarizeActiveRun(props, now)
     : run.state === 'done'
       ? summarizeFinishedRun(props)
       : summarizeStoppedRun(props)
-  const evidence =
-    mark === 'ask' ? (lastFailed(run)?.evidence ?? '').trim().split('\n').slice(-8).join('\n') : ''
+  const evidence = mark === 'ask' ? evidenceOf(run) : ''
   return (
-    <StatusHeadline mark={mark} sentence={sentence} lines={lines}>
+    <StatusHeadline
+      mark={mark}
+      sentence={sentence}
+      lines={[...lines, ...affectedClaims(claims).map((one) => describeClaim(one, now))]}
+    >
       {evidence !== '' && (
         <pre class="command" tabIndex={0} role="region" aria-label="Output of the step">
           {evidence}
@@ -150,6 +184,7 @@ export const RunProgress = (props: Props) => {
       <p class="does">
         <Buttons {...props} />
         <SkipWaitButton {...props} />
+        <LeftClaimsLink {...props} />
         <span class="soft">
           Approved by {run.approvedBy} at {formatDateTime(run.startedAt, now)}.
           {isActive && <NothingToDo {...props} />}

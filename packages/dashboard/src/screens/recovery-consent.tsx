@@ -18,6 +18,28 @@ const describeHold = ({ differences }: CoordinatorRecovery): string => {
   return `Turn repair and pruning back on. Changed since the coordinator's backup: ${changes || 'nothing'}.`
 }
 
+/** A replica that fetches its data from the others is better off without an old backup. */
+const WithoutBackup = ({ recovery, consent, set }: Props) => {
+  const { emptyClaims = [] } = consent
+  const claims = recovery.claims.filter(({ outcome }) => outcome === 'restored' || outcome === 'unknown')
+  const choose = (claim: string, is: boolean): void => {
+    const chosen = is ? [...emptyClaims, claim] : emptyClaims.filter((one) => one !== claim)
+    set({ ...consent, emptyClaims: chosen.length === 0 ? undefined : chosen })
+  }
+  return (
+    claims.length > 0 && (
+      <details>
+        <summary>Start a replica empty</summary>
+        {claims.map(({ claim }) => (
+          <Checkbox is={emptyClaims.includes(claim)} set={(is) => choose(claim, is)}>
+            {`Start ${claim} with no data, instead of restoring its backup.`}
+          </Checkbox>
+        ))}
+      </details>
+    )
+  )
+}
+
 /** Offers what the approval of a recovery doesn't include unless an admin ticks it. */
 export const RecoveryConsent = ({ recovery, consent, set }: Props) => {
   const isAdmin = useHasPermission('admin')
@@ -40,6 +62,7 @@ export const RecoveryConsent = ({ recovery, consent, set }: Props) => {
           {`Start ${formatNameList(empty)} with no data.`}
         </Checkbox>
       )}
+      <WithoutBackup recovery={recovery} consent={consent} set={set} />
       {hold?.held === true && (
         <Checkbox
           is={consent.endHold !== undefined}

@@ -1,12 +1,12 @@
-import type { RolloutResponse, RolloutState } from '@drover/protocol/rollouts'
-import type { StatusIconKind } from '@drover/protocol/summary'
+import type { RolloutItemResponse, RolloutResponse, RolloutState } from '@drover/protocol/rollouts'
+import { formatNameList, type StatusIconKind } from '@drover/protocol/summary'
 import { capitalize, formatCounts } from '../format.ts'
 import { usePage, usePollingRound, useQuery } from '../live/page-context.ts'
 import { ActionButton, ConfirmButton, useHasPermission } from '../parts/action-button.tsx'
 import { Loading, StatusHeadline } from '../parts/headline.tsx'
 import { Section } from '../parts/section.tsx'
 import { Table, TableSection } from '../parts/table.tsx'
-import { Time } from '../parts/text.tsx'
+import { FormattedText, Time } from '../parts/text.tsx'
 
 const STATE_ICONS: Partial<Record<RolloutState, StatusIconKind>> = {
   running: 'work',
@@ -44,9 +44,47 @@ export const RolloutListScreen = () => {
 
 type ControlProps = { readonly rollout: RolloutResponse; readonly onDone: () => void }
 
-const Controls = ({ rollout: { id, state }, onDone }: ControlProps) => {
+const hasEnded = ({ state }: RolloutResponse): boolean => state === 'done' || state === 'cancelled'
+
+const ItemActions = ({
+  rollout,
+  item: { name, state, run },
+  onDone,
+}: ControlProps & { readonly item: RolloutItemResponse }) => {
+  const { go } = usePage()
+  const maySkip = useHasPermission('operate') && !hasEnded(rollout)
+  return (
+    <span class="links">
+      {run !== null && (
+        <ActionButton
+          route="run.read"
+          request={{ params: { id: run } }}
+          onDone={({ cluster, forecast }) => go(`/c/${cluster}/plan/${forecast}`)}
+        >
+          See its run
+        </ActionButton>
+      )}
+      {maySkip && ['pending', 'postponed', 'failed'].includes(state) && (
+        <ConfirmButton
+          label="Skip…"
+          route="rollout.skip"
+          request={{ params: { id: rollout.id }, body: { names: [name] } }}
+          onDone={onDone}
+        >
+          Skip {name}
+        </ConfirmButton>
+      )}
+    </span>
+  )
+}
+
+const Controls = ({ rollout, onDone }: ControlProps) => {
+  const { id, state, items, message } = rollout
   const request = { params: { id } }
-  if (!useHasPermission('operate') || state === 'done' || state === 'cancelled') return null
+  if (!useHasPermission('operate') || hasEnded(rollout)) return null
+  const skip = items
+    .filter((item) => item.state === 'failed' || item.name === message?.args['name'])
+    .map(({ name }) => name)
   return (
     <div class="does">
       {(state === 'running' || state === 'postponed') && (
@@ -64,6 +102,11 @@ const Controls = ({ rollout: { id, state }, onDone }: ControlProps) => {
           Resume
         </ActionButton>
       )}
+      {state === 'stopped' && skip.length > 0 && (
+        <ActionButton route="rollout.resume" request={{ ...request, body: { skip } }} onDone={onDone}>
+          Go on without {formatNameList(skip)}
+        </ActionButton>
+      )}
       <ConfirmButton label="Cancel…" route="rollout.cancel" request={request} onDone={onDone}>
         Cancel the rollout; begun changes finish
       </ConfirmButton>
@@ -76,13 +119,14 @@ export const RolloutScreen = () => {
   const params = { id: usePage().place.name }
   const { value, again } = useQuery('rollout.read', { params }, usePollingRound())
   if (value === null) return <Loading />
-  const rows = value.items.map(({ name, cluster, state, wave, isCanary, message }) => ({
-    key: name,
+  const rows = value.items.map((item) => ({
+    key: item.name,
     cells: () => [
-      cluster === null ? name : <a href={`/c/${cluster}`}>{name}</a>,
-      state,
-      isCanary ? 'canary' : wave,
-      message?.text,
+      item.cluster === null ? item.name : <a href={`/c/${item.cluster}`}>{item.name}</a>,
+      item.state,
+      item.isCanary ? 'canary' : item.wave,
+      <FormattedText>{item.message?.text ?? ''}</FormattedText>,
+      <ItemActions rollout={value} item={item} onDone={again} />,
     ],
   }))
   return (
@@ -98,7 +142,7 @@ export const RolloutScreen = () => {
         <Controls rollout={value} onDone={again} />
       </StatusHeadline>
       <Section title={value.id}>
-        <Table columns={[['Cluster'], ['State'], ['Wave'], ['Details', 3]]} rows={rows} />
+        <Table columns={[['Cluster'], ['State'], ['Wave'], ['Details', 2], ['Actions']]} rows={rows} />
       </Section>
     </>
   )

@@ -1,10 +1,13 @@
+import { useState } from 'preact/hooks'
 import { formatLabels } from '@drover/protocol/summary'
 import type { TemplateBox, TemplateSummary } from '@drover/protocol/templates'
 import { formatCounts } from '../format.ts'
 import { usePage, usePollingRound, useQuery } from '../live/page-context.ts'
+import { ActionButton } from '../parts/action-button.tsx'
 import { Loading, StatusHeadline } from '../parts/headline.tsx'
 import { Section } from '../parts/section.tsx'
 import { Table, TableSection } from '../parts/table.tsx'
+import { FormattedText } from '../parts/text.tsx'
 
 const countsOf = ({ counts }: TemplateSummary): string => formatCounts(counts) || 'no hosts yet'
 
@@ -38,6 +41,20 @@ export const TemplateListScreen = () => {
   )
 }
 
+/** A pending host is approved on its own screen, which shows its fingerprint. */
+const AdmitButton = ({ name }: { readonly name: string }) => {
+  const [isAdmitted, setAdmitted] = useState(false)
+  if (usePage().live.hosts.some((host) => host.name === name && host.state === 'pending'))
+    return <a href={`/h/${name}`}>Approve…</a>
+  return isAdmitted ? (
+    <span role="status">Admitted.</span>
+  ) : (
+    <ActionButton route="host.approve" request={{ params: { name } }} onDone={() => setAdmitted(true)}>
+      Admit {name}
+    </ActionButton>
+  )
+}
+
 const boxRowOf = ({ host, cluster, state, revision, health, reason }: TemplateBox) => ({
   key: host,
   cells: () => [
@@ -45,7 +62,14 @@ const boxRowOf = ({ host, cluster, state, revision, health, reason }: TemplateBo
     <a href={`/h/${host}`}>{host}</a>,
     revision,
     health,
-    reason?.text,
+    [
+      <FormattedText>{reason?.text ?? ''}</FormattedText>,
+      reason?.code === 'template.box.not-admitted' && (
+        <p class="does">
+          <AdmitButton name={host} />
+        </p>
+      ),
+    ],
   ],
 })
 

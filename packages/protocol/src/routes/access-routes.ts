@@ -24,6 +24,7 @@ export const ACCESS_ROUTES = {
     right: 'read',
     about: 'token',
     summary: 'List join and API tokens, without their secrets',
+    allowsWebSession: true,
     query: ListQuerySchema,
     response: z.array(TokenResponseSchema),
     returns: 'The tokens',
