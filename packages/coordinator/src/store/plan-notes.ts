@@ -1,4 +1,6 @@
 import type { SpecText } from '@drover/protocol'
+import type { ClusterRow } from './clusters.ts'
+import { insertionOrder } from './insertion-order.ts'
 import type { Db } from './db.ts'
 import { JSON_DOCUMENTS, JSON_VERSION, parseStoredJson } from './json/index.ts'
 
@@ -41,4 +43,30 @@ export const readPlanMetadata = async (db: Db, id: string): Promise<PlanMetadata
   } = (await db.selectFrom('forecast_note').selectAll().where('id', '=', id).executeTakeFirst()) ?? {}
   const ref = { table: 'forecast_note', id, version }
   return { written: spec === null ? null : parseStoredJson(JSON_DOCUMENTS.specText, spec, ref), discardedBy }
+}
+
+/** A spec's text, and the approved plan that has it. */
+export type ApprovedText = { readonly id: string; readonly written: SubmittedSpec }
+
+/** Reads a cluster's newest approved text. Plans for rotations, restores and repairs have none. */
+export const readApprovedText = async (
+  db: Db,
+  { name, uid }: Pick<ClusterRow, 'name' | 'uid'>,
+  before = Number.MAX_SAFE_INTEGER,
+): Promise<ApprovedText | null> => {
+  const { id = '' } =
+    (await db
+      .selectFrom('forecast')
+      .innerJoin('forecast_note', 'forecast_note.id', 'forecast.id')
+      .select('forecast.id')
+      .where('cluster', '=', name)
+      .where('cluster_uid', '=', uid)
+      .where('approved_at', '<', before)
+      .where('spec', 'is not', null)
+      .orderBy('approved_at', 'desc')
+      .orderBy(insertionOrder('forecast'), 'desc')
+      .limit(1)
+      .executeTakeFirst()) ?? {}
+  const { written } = await readPlanMetadata(db, id)
+  return written && { id, written }
 }

@@ -1,5 +1,5 @@
 import { AUDIT_RETENTION_DAYS, DAY_MS } from '@drover/protocol'
-import type { ExpressionBuilder, ExpressionWrapper, SqlBool } from 'kysely'
+import { type ExpressionBuilder, type ExpressionWrapper, sql, type SqlBool } from 'kysely'
 import { pruneAuditLog } from './auth/audit.ts'
 import { belongsToLatestCluster } from './cluster-identities.ts'
 import type { Db } from './db.ts'
@@ -38,16 +38,38 @@ const isLastRun = (by: ExpressionBuilder<Schema, 'run'>): Condition =>
     ),
   ]) as unknown as Condition
 
+/** Matches the plans that have a text which no later approved plan of an existing cluster replaces. */
+const hasCurrentText = (plan: string) => sql<boolean>`exists (
+  select 1 from forecast own join forecast_note on forecast_note.id = own.id
+  where own.id = ${sql.ref(plan)} and spec is not null and own.cluster_uid in (select uid from cluster)
+    and not exists (
+      select 1 from forecast later join forecast_note note on note.id = later.id
+      where later.cluster = own.cluster and later.approved_at > own.approved_at and note.spec is not null))`
+
+/** A plan that has only changed a spec's text is approved without a run. */
+const pruneSavedTexts: RetentionRule['forget'] = async (db, before, max) => {
+  const old = db
+    .selectFrom('forecast')
+    .select('id')
+    .where('approved_at', '<', before)
+    .where('quiet', '<>', 0)
+    .where('id', 'not in', db.selectFrom('run').select('forecast_id'))
+    .where((by) => by.not(hasCurrentText('forecast.id')))
+    .limit(max)
+  return countOf(await db.deleteFrom('forecast').where('id', 'in', old).executeTakeFirst())
+}
+
 const pruneRuns: RetentionRule['forget'] = async (db, before, max) => {
   const runs = await db
     .selectFrom('run')
     .select(['id', 'forecast_id'])
     .where('ended_at', '<', before)
     .where((by) => by.not(isLastRun(by)))
+    .where((by) => by.not(hasCurrentText('run.forecast_id')))
     .where('id', 'not in', db.selectFrom('cluster').select('spec_run').where('spec_run', 'is not', null))
     .limit(max)
     .execute()
-  if (runs.length === 0) return 0
+  if (runs.length === 0) return pruneSavedTexts(db, before, max)
   const ids = runs.map(({ id }) => id)
   await db.deleteFrom('orders').where('run_id', 'in', ids).execute()
   await db.deleteFrom('run').where('id', 'in', ids).execute()
@@ -160,7 +182,8 @@ export const RETENTION_RULES: readonly RetentionRule[] = [
   {
     what: 'runs and their approved plans',
     days: 365,
-    stays: 'the last run of each cluster, the last one that applied its spec, and runs that are open',
+    stays:
+      'the last run of each cluster, the last one that applied its spec, the one with its spec text, and runs that are open',
     forget: pruneRuns,
   },
   {

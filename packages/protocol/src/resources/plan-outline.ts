@@ -63,7 +63,7 @@ export const SpecTextSchema = z
     files: z.record(z.string(), z.string()),
     isOriginal: z
       .boolean()
-      .describe('false: Drover generated the text from the stored spec, without comments'),
+      .describe("true: the user's text, with Drover's later changes; false: generated, without comments"),
     revision: z
       .string()
       .optional()

@@ -83,6 +83,10 @@ export const PlanSchema = z
     approvedAt: TimeSchema.nullable(),
     run: z.string().nullable(),
     quiet: z.boolean().describe('approving it would change nothing'),
+    changesText: z
+      .literal(true)
+      .optional()
+      .describe("it is quiet, but its spec has other comments or another layout than the cluster's"),
     diffs: PlanDiffsSchema.optional().describe('absent in plans that were made before 0.4.0'),
     roles: z.array(
       z.strictObject({

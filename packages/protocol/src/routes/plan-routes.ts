@@ -66,6 +66,18 @@ export const PLAN_ROUTES = {
     response: SpecTextSchema,
     returns: 'The spec',
   },
+  'forecast.save-text': {
+    method: 'POST',
+    path: '/api/v1/forecasts/:id/save-text',
+    right: 'operate',
+    about: 'forecast',
+    summary: "Save the comments and layout of a plan's spec, if nothing else differs. No run starts",
+    allowsWebSession: true,
+    params: { id: PlanIdSchema },
+    response: PlanOutlineSchema,
+    returns: 'The plan, approved without a run',
+    errors: ['resource.conflict', 'forecast.stale', 'forecast.fatal'],
+  },
   'forecast.discard': {
     method: 'DELETE',
     path: '/api/v1/forecasts/:id',

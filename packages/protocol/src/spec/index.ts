@@ -56,8 +56,13 @@ export {
   findRemovedObjects,
   type RemovedApi,
 } from './manifests/removed-apis.ts'
-export { moveHostSettings, replaceHostInSpec, withoutServer } from './replace-host-in-spec.ts'
-export { shortenSection } from './normalize/shorten-section.ts'
+export {
+  countBesideNames,
+  moveHostSettings,
+  replaceHostInSpec,
+  withoutServer,
+} from './replace-host-in-spec.ts'
+export { shortenSection, shortenSpec } from './normalize/shorten-section.ts'
 export { expandShorthand } from './normalize/shorthands.ts'
 export {
   haveSameInheritedOptions,

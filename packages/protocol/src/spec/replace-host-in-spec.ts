@@ -68,12 +68,20 @@ export const moveHostSettings = (
   return { ...spec, nodes: Object.keys(entry).length === 0 ? others : { ...others, [replacement]: entry } }
 }
 
+/** A count beside names is optional, so it follows them only in a spec that states one. */
+export const countBesideNames = ({ servers }: ClusterSpec, names: readonly string[]): number =>
+  servers.count === 1 ? 1 : names.length
+
 /** Returns the spec with one server fewer. */
 export const withoutServer = (spec: ClusterSpec, name: string): ClusterSpec => {
   const names = spec.servers.names?.filter((one) => one !== name)
   const count = names?.length ?? spec.servers.count - 1
   const accept = count % 2 === 0 ? { accept: { even: `${name} was lost`, ...spec.servers.accept } } : {}
-  const servers = { ...spec.servers, ...(names === undefined ? {} : { names }), count, ...accept }
+  const servers = {
+    ...spec.servers,
+    ...(names === undefined ? { count } : { names, count: countBesideNames(spec, names) }),
+    ...accept,
+  }
   // A single server defaults to SQLite.
   return { ...spec, servers, ...(count === 1 ? { datastore: 'etcd' } : {}) }
 }

@@ -54,6 +54,7 @@ const AUDIT_ACTIONS: Readonly<Record<AuditedRoute, string | null>> = {
   'condition.check': null,
   'backup-host.set': 'change the hosts that store backups',
   'forecast.approve': 'approve plan #',
+  'forecast.save-text': 'save the text of plan #',
   'forecast.discard': 'discard plan #',
   'rollout.create': 'plan a rollout',
   'rollout.add': 'add specs to rollout #',

@@ -16,7 +16,7 @@ import {
 } from '../../clusters/requests/requests.ts'
 import { etcdView } from '../../health/status/etcd.ts'
 import { portsView } from '../../health/status/ports.ts'
-import { approvedSpecView } from '../views/spec-text.ts'
+import { approvedSpecView, withTextChange } from '../views/spec-text.ts'
 import { topologyView } from '../../health/status/topology.ts'
 import { clusterView } from '../../health/status/cluster.ts'
 import { cachedClusterView, withReportTimes } from '../../health/status/cached-clusters.ts'
@@ -126,7 +126,7 @@ export const clusterHandlers: Handlers<'cluster' | 'version' | 'certificate' | '
       written,
     )
     await prefetchForPlan(context, stored.row.id, stored.plan)
-    return planResponse(context, stored)
+    return withTextChange(context, planResponse(context, stored))
   },
 
   'cluster.spec': async (context, { params }) =>

@@ -1,12 +1,12 @@
 import { DroverError, hasPermission, type Plan } from '@drover/protocol'
 import type { ChangeDeps, Context, PlanningDeps } from '../../fleet/context.ts'
-import { approvePlan, discardPlan } from '../../clusters/plans/approve-plan.ts'
+import { approvePlan, discardPlan, savePlanText } from '../../clusters/plans/approve-plan.ts'
 import { hostsInPlan } from '../../clusters/plans/create-plan.ts'
 import { parsePlanRow, type PlanRow, readPlanRow, readPlanIds, readRunIdOfPlan } from '../../store/plans.ts'
 import { planOutlineView } from '../../clusters/plans/plan-outline.ts'
 import { readClaimResults } from '../views/cluster-recovery.ts'
 import { runView } from '../views/run.ts'
-import { plannedSpecView } from '../views/spec-text.ts'
+import { plannedSpecView, withTextChange } from '../views/spec-text.ts'
 import { clusterOfHost } from '../../fleet/state/queries.ts'
 import { requireApprovalRole } from './helpers/approval-role.ts'
 import type { RouteInput } from '@drover/protocol/routes'
@@ -27,7 +27,8 @@ export const planHandlers: Handlers<'forecast'> = {
     const run = await readRunIdOfPlan(context.db, row.id)
     const plan = parsePlanRow(row)
     const claimResults = plan.recovery && (await readClaimResults(context, row))
-    return { ...planResponse(context, { row, plan }, run), ...(claimResults && { claimResults }) }
+    const response = await withTextChange(context, planResponse(context, { row, plan }, run))
+    return { ...response, ...(claimResults && { claimResults }) }
   },
 
   'forecast.list': async (context, { query, principal }) => {
@@ -46,6 +47,11 @@ export const planHandlers: Handlers<'forecast'> = {
 
   'forecast.spec': async (context, { params }) =>
     plannedSpecView(context, await requirePlan(context, params.id)),
+
+  'forecast.save-text': async (context, { params, principal }) => {
+    await savePlanText(context, await requirePlan(context, params.id), principal.name)
+    return planOutlineView(context, await requirePlan(context, params.id))
+  },
 
   'forecast.discard': async (context, { params, principal }) => {
     const row = await requirePlan(context, params.id)

@@ -1,54 +1,58 @@
-import { isDeepStrictEqual } from 'node:util'
-import { type ClusterSpec, compareK3sVersions, type SpecText } from '@drover/protocol'
+import { type ClusterSpec, compareK3sVersions, type PlanResponse, type SpecText } from '@drover/protocol'
 import { wantsAutoPatch } from '@drover/protocol/maintenance'
-import { HELM_YAML_OPTIONS } from '@drover/protocol/spec'
+import { HELM_YAML_OPTIONS, shortenSpec } from '@drover/protocol/spec'
 import { stringify } from 'yaml'
+import type { SpecParsingDeps } from '../../clusters/plans/read-spec.ts'
 import { readBaseRevision, specRevisionOf } from '../../clusters/plans/spec-revision.ts'
-import type { Context } from '../../fleet/context.ts'
-import { parsePlanRow, type PlanRow, readPlanRow, readPlanIds } from '../../store/plans.ts'
+import { updateSpecText } from '../../clusters/plans/update-spec-text.ts'
+import { parsePlanRow, type PlanRow, readPlan } from '../../store/plans.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
-import { readPlanMetadata } from '../../store/plan-notes.ts'
+import { readApprovedText, readPlanMetadata, type SubmittedSpec } from '../../store/plan-notes.ts'
 
-type Deps = Pick<Context, 'db'>
-
-/**
- * How many approved plans are searched for the user's spec text. The newest may have none, because plans for
- * rotations, restores and repairs aren't made from a spec file.
- */
-const MAX_PLANS_SEARCHED = 20
-
-const generateSpecText = (spec: ClusterSpec): SpecText => ({
-  text: stringify(spec, { aliasDuplicateObjects: false, compat: HELM_YAML_OPTIONS.compat }),
-  files: {},
-  isOriginal: false,
-})
+const specTextOf = (written: SubmittedSpec | null, spec: ClusterSpec): SpecText => {
+  if (written !== null) return { ...written, isOriginal: true }
+  const text = stringify(shortenSpec(spec), {
+    aliasDuplicateObjects: false,
+    compat: HELM_YAML_OPTIONS.compat,
+  })
+  return { text, files: {}, isOriginal: false }
+}
 
 /** Returns a plan's spec as the user wrote it, or else generated from the stored spec. */
-export const plannedSpecView = async ({ db }: Deps, row: PlanRow): Promise<SpecText> => {
+export const plannedSpecView = async (
+  { db }: Pick<SpecParsingDeps, 'db'>,
+  row: PlanRow,
+): Promise<SpecText> => {
   const { written } = await readPlanMetadata(db, row.id)
-  const text = written === null ? generateSpecText(parsePlanRow(row).spec) : { ...written, isOriginal: true }
-  return { ...text, revision: await readBaseRevision({ db }, row) }
+  return { ...specTextOf(written, parsePlanRow(row).spec), revision: await readBaseRevision({ db }, row) }
 }
 
-/**
- * Whether the spec that the user wrote still matches the cluster's spec. With `upgrade.autoPatch`, the
- * written spec matches even if it names an earlier patch release.
- */
-const stillDescribes = (written: ClusterSpec, spec: ClusterSpec): boolean => {
+/** With `upgrade.autoPatch`, a text that names an earlier patch release needs no change. */
+const withPatchOf = (spec: ClusterSpec, written: ClusterSpec): ClusterSpec => {
   const { version } = spec.k3s
   const isPatched = wantsAutoPatch(spec) && compareK3sVersions(written.k3s.version, version) < 0
-  return isDeepStrictEqual(isPatched ? { ...written, k3s: { ...written.k3s, version } } : written, spec)
+  return isPatched ? { ...written, k3s: { ...written.k3s, version } } : written
 }
 
-/** Returns a cluster's last approved spec text, or a generated one if Drover has changed the spec since. */
-export const approvedSpecView = async ({ db }: Deps, { name, uid, spec }: ClusterRow): Promise<SpecText> => {
-  const revision = specRevisionOf({ uid, spec })
-  for (const id of await readPlanIds(db, { cluster: name, isApproved: true, limit: MAX_PLANS_SEARCHED })) {
-    const { written } = await readPlanMetadata(db, id)
-    const row = written === null ? null : await readPlanRow(db, id)
-    if (written === null || row === null) continue
-    if (stillDescribes(parsePlanRow(row).spec, spec)) return { ...written, isOriginal: true, revision }
-    break
-  }
-  return { ...generateSpecText(spec), revision }
+/** Returns a cluster's last approved spec text, with the changes that Drover has made since. */
+export const approvedSpecView = async (context: SpecParsingDeps, cluster: ClusterRow): Promise<SpecText> => {
+  const { db } = context
+  const { uid, spec } = cluster
+  const last = await readApprovedText(db, cluster)
+  const written =
+    last &&
+    (await updateSpecText(context, last.written, {
+      before: withPatchOf(spec, (await readPlan(db, last.id)).spec),
+      after: spec,
+    }))
+  return { ...specTextOf(written, spec), revision: specRevisionOf({ uid, spec }, last) }
+}
+
+/** Marks a plan that has nothing to do, but whose text differs from the cluster's. */
+export const withTextChange = async (context: SpecParsingDeps, plan: PlanResponse): Promise<PlanResponse> => {
+  const cluster = context.state.clusters.get(plan.cluster)
+  if (cluster === undefined || !plan.quiet || plan.approvedAt !== null) return plan
+  const { written } = await readPlanMetadata(context.db, plan.id)
+  if (written === null || written.text === (await approvedSpecView(context, cluster)).text) return plan
+  return { ...plan, changesText: true }
 }

@@ -34,6 +34,8 @@ import type { TargetChange } from '../../store/templates.ts'
 import { handedOverAddonsOf } from '../../core/planner/addons/hand-over.ts'
 import { type Consent, withConsent } from '../../core/volumes/claim-outcomes.ts'
 import { withNamesTakenOver, nameChangesOf } from '../recovery/take-over-names.ts'
+import { isNoOpPlan } from './no-op-plan.ts'
+import { readPlanMetadata } from '../../store/plan-notes.ts'
 import { makeWayFor } from './other-runs.ts'
 import { inheritedOperatorLabels } from '../../store/operator-inputs.ts'
 import { newRequest } from '../requests/plan-request.ts'
@@ -83,6 +85,24 @@ export const approvePlan = (context: Deps, options: Approval): Promise<RunRow> =
     clearFirewallTrials(context.state.trials, run.cluster)
     context.wake(run.cluster)
     return run
+  })
+
+/** Approves a plan that has nothing to do without a run, which makes its text the cluster's. */
+export const savePlanText = (context: Deps, row: PlanRow, by: string): Promise<void> =>
+  context.withLock(async () => {
+    const { db, state, now } = context
+    const plan = parsePlanRow(row)
+    assertNotSuperseded(state)
+    await assertUndecided(context, row.id)
+    assertNoFatalFindings(plan)
+    assertCurrent(context, row)
+    const { written } = await readPlanMetadata(db, row.id)
+    if (written === null || !state.clusters.has(row.cluster) || !isNoOpPlan(state, plan))
+      throw new DroverError(
+        'resource.conflict',
+        `this plan isn't just a change of the spec's text: review it with drover describe plan ${row.id}`,
+      )
+    await commit(context, { approvals: [{ id: row.id, by, at: now() }] })
   })
 
 /** Discards a plan and withdraws the requests that it would have executed. */

@@ -1,4 +1,4 @@
-import type { Plan, PlanOutline } from '@drover/protocol'
+import { createMessage, type Plan, type PlanOutline } from '@drover/protocol'
 import type { Context } from '../../fleet/context.ts'
 import { outlinePlan, type OutlineInput, type PlanChange } from '../../core/planner/outline.ts'
 import {
@@ -84,6 +84,7 @@ export const planOutlineView = async (context: Deps, row: PlanRow): Promise<Plan
     state: run === null ? await stateOf(context, row, discardedBy !== null) : 'approved',
     ...(row.quiet === DRY_RUN ? { dryRun: true } : {}),
     ...change,
+    ...(run === null && row.approved_at !== null && { does: [createMessage('outline.text')] }),
     hasSpec: written !== null,
     run: run && {
       id: run.id,

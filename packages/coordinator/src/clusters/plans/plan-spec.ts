@@ -4,7 +4,6 @@ import {
   createMessage,
   type Finding,
   type HostId,
-  isRenumbering,
   type LostHost,
   type ResolvedConfig,
 } from '@drover/protocol'
@@ -25,6 +24,7 @@ import { measureRoundTrips } from './measure-round-trips.ts'
 import { refreshHostsForSpec } from './refresh-hosts.ts'
 import { checkBaseRevision } from './spec-revision.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
+import { updateSpecText } from './update-spec-text.ts'
 import { protectData } from './protect-data.ts'
 import type { Context, OperationDeps } from '../../fleet/context.ts'
 
@@ -137,8 +137,9 @@ export const planSpec = async (
     },
     start.previous,
   )
-  const isRenumbered = stored.plan.findings.some(({ said }) => isRenumbering(said))
-  if (written !== null && !isRenumbered && isDeepStrictEqual(submitted, request.spec))
-    await writeSpecText(context.db, stored.row.id, written)
+  // Planning may have given the spec new addresses, or left out removed hosts.
+  const change = { before: withChoices(request.spec, defaults), after: stored.plan.spec }
+  const text = written && (await updateSpecText(context, written, change))
+  if (text !== null) await writeSpecText(context.db, stored.row.id, text)
   return stored
 }

@@ -11,7 +11,14 @@ import type { Context } from '../../fleet/context.ts'
 import { readArtifacts } from '../../store/artifacts.ts'
 import { keepPatchRelease } from './keep-patch-release.ts'
 
-type Deps = Pick<Context, 'db' | 'state' | 'releases' | 'channels' | 'specThread'>
+export type SpecParsingDeps = Pick<Context, 'db' | 'state' | 'releases' | 'channels' | 'specThread'>
+
+type ParseOptions = {
+  readonly upgrade: boolean
+  readonly files?: SpecFiles | undefined
+  /** The release that an alias stands for. By default, that is the cluster's, if it has the same alias. */
+  readonly approved?: string
+}
 
 const PATCH_ALIAS = /^v\d+\.\d+\.\d+$/
 
@@ -20,9 +27,9 @@ const PATCH_ALIAS = /^v\d+\.\d+\.\d+$/
  * here once, so that later code only sees the exact tag.
  */
 export const parseAndPinSpec = async (
-  context: Deps,
+  context: SpecParsingDeps,
   text: string,
-  { upgrade, files }: { readonly upgrade: boolean; readonly files?: SpecFiles | undefined },
+  { upgrade, files, approved }: ParseOptions,
 ): Promise<ParsedSpec> => {
   const first = await context.specThread.parse(text, null, files)
   const asked = first.spec === null ? first.asked : undefined
@@ -31,7 +38,10 @@ export const parseAndPinSpec = async (
       ? first
       : await context.specThread.parse(
           text,
-          await findRelease(context, asked, { approved: approvedReleaseOf(context, asked), upgrade }),
+          await findRelease(context, asked, {
+            approved: approved ?? approvedReleaseOf(context, asked),
+            upgrade,
+          }),
           files,
         )
   if (parsed.spec === null) return parsed
@@ -43,7 +53,7 @@ export const parseAndPinSpec = async (
   return { ...parsed, ...keepPatchRelease(context.state, parsed, isChannel && !upgrade) }
 }
 
-const approvedReleaseOf = ({ state }: Deps, wanted: VersionAliasQuery): string | null => {
+const approvedReleaseOf = ({ state }: SpecParsingDeps, wanted: VersionAliasQuery): string | null => {
   const cluster = state.clusters.get(wanted.cluster)
   return cluster?.resolved.versionWord === wanted.word ? cluster.spec.k3s.version : null
 }
@@ -53,7 +63,7 @@ const approvedReleaseOf = ({ state }: Deps, wanted: VersionAliasQuery): string |
  * unless `upgrade` is set.
  */
 export const findRelease = async (
-  context: Deps,
+  context: SpecParsingDeps,
   wanted: VersionAliasQuery,
   { approved, upgrade }: { readonly approved: string | null; readonly upgrade: boolean },
 ): Promise<ReleaseChoice> => {
@@ -72,7 +82,10 @@ const BUILD_NUMBERS = [5, 4, 3, 2, 1]
  * Resolves a channel. A patch version such as `v1.36.2` has no channel, so it resolves to its latest build
  * with a checksum list.
  */
-const queryUpstream = async ({ channels, releases }: Deps, alias: string): Promise<UpstreamLookup> => {
+const queryUpstream = async (
+  { channels, releases }: SpecParsingDeps,
+  alias: string,
+): Promise<UpstreamLookup> => {
   if (!PATCH_ALIAS.test(alias)) return channels.read(alias)
   const tags = BUILD_NUMBERS.map((build) => `${alias}+k3s${String(build)}`)
   const lists = await Promise.all(

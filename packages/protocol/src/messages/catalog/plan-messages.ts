@@ -5,6 +5,7 @@ export const PLAN_MESSAGES = {
   // Phrases that continue the sentence "This plan …".
   'outline.create': 'creates {cluster} with {hosts}',
   'outline.delete': 'deletes {cluster} with all its data',
+  'outline.delete-without': 'deletes {cluster}, but leaves k3s and its data on {hosts}',
   'outline.release': 'releases {cluster} from Drover and leaves its k3s running',
   'outline.restore': 'restores {cluster} from snapshot {snapshot}',
   'outline.move': 'moves {cluster} to its new addresses',
@@ -16,6 +17,7 @@ export const PLAN_MESSAGES = {
   'outline.version': 'changes k3s from {from} to {to}',
   'outline.spec': 'changes {fields}',
   'outline.repair': 'makes the hosts match the spec',
+  'outline.text': "changes the spec's comments or layout",
   'outline.nothing': 'changes nothing',
 
   // Risks, and the placeholders of merged messages.

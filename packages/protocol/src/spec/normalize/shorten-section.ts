@@ -25,3 +25,10 @@ export const shortenSection = (name: keyof ClusterSpec, value: unknown): unknown
   const short = isObject(value) && isDefault(schema, value) ? {} : omitDefaults(schema, value)
   return JSON.stringify(short) === JSON.stringify(expandShorthand(name, true)) ? true : short
 }
+
+/** Returns a spec as users write it: without its defaults, and without a count beside the servers' names. */
+export const shortenSpec = (spec: ClusterSpec): unknown =>
+  omitDefaults(
+    ClusterSpecSchema,
+    spec.servers.names === undefined ? spec : { ...spec, servers: { ...spec.servers, count: 1 } },
+  )

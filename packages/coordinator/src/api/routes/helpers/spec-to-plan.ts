@@ -16,7 +16,7 @@ type PlanCall = {
   readonly files?: SpecText['files'] | undefined
 }
 
-/** `written` is the user's text of the spec. It is null if Drover has changed the spec since. */
+/** `written` is the user's text of the spec. It is null if none is stored. */
 type SpecToPlan = {
   readonly spec: ClusterSpec
   readonly notes: readonly Finding[]

@@ -13,7 +13,7 @@ import {
   type View,
   isBelowFloor,
 } from '@drover/protocol'
-import { replaceHostInSpec } from '@drover/protocol/spec'
+import { countBesideNames, replaceHostInSpec } from '@drover/protocol/spec'
 import { subnetOf } from '../addresses/address-moves.ts'
 import { nextIncarnationOf } from '../cluster-state/host-state.ts'
 import { hostNameOf } from '../cluster-state/names.ts'
@@ -67,7 +67,11 @@ const specOnto = (input: OntoInput, lost: readonly HostId[]): ClusterSpec => {
   const names = [hostNameOf(input, input.onto), ...otherServers]
   const even = names.length % 2 === 0 ? { even: 'a server was lost' } : undefined
   const accept = even === undefined ? input.spec.servers.accept : { ...even, ...input.spec.servers.accept }
-  const servers = { names, count: names.length, ...(accept === undefined ? {} : { accept }) }
+  const servers = {
+    names,
+    count: countBesideNames(input.spec, names),
+    ...(accept === undefined ? {} : { accept }),
+  }
   const spec = [...names, ...lost.map((id) => hostNameOf(input, id))].reduce(
     (rest, name) => replaceHostInSpec(rest, name, undefined),
     { ...withAgents(input.spec, agents), servers } as ClusterSpec,
