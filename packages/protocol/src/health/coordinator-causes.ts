@@ -84,6 +84,7 @@ export const COORDINATOR_CAUSES = {
     remedy: APPLY,
   },
   RestartPending: { message: 'k3s on {host} needs a restart to match the spec', remedy: APPLY },
+  UpgradeStopped: { message: 'The upgrade was stopped, so k3s on {host} is still {subject}', remedy: APPLY },
   SpecNotApplied: { message: '{host} needs a step to match the spec: {subject}', remedy: APPLY },
 
   EtcdMemberNotResponding: { message: "The etcd member on {host} isn't responding", advice: READ_LOG },

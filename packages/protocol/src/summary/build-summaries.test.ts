@@ -164,7 +164,14 @@ it.each<[string, Overview]>([
     'well: All 2 clusters are healthy.',
     { ...buildTestOverview(), clusters: [buildOverviewCluster(), buildOverviewCluster({ name: 'shop' })] },
   ],
-  ['next: 3 hosts are free. Describe the cluster you want.', { ...buildTestOverview(), clusters: [] }],
+  [
+    'next: 2 hosts are free. Describe the cluster you want.',
+    {
+      ...buildTestOverview(),
+      clusters: [],
+      hosts: [null, null, 'active'].map((k3s, at) => buildOverviewHost(String(at), { cluster: null, k3s })),
+    },
+  ],
 ])('the only status summary for the given cluster state is: %s', (expected, live) =>
   expect(headlines(live)).toEqual([expected]),
 )

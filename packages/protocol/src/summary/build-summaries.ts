@@ -14,7 +14,7 @@ import {
   serverLossOf,
   summarizeConditions,
 } from './condition-concerns.ts'
-import { isHostUnreachable } from './host-status.ts'
+import { isHostFree, isHostUnreachable } from './host-status.ts'
 import {
   summarizeAllUnreachable,
   summarizeNoRedundancy,
@@ -227,11 +227,12 @@ const healthySummary = (
   { clock, now }: Pick<StatusCheckContext, 'clock' | 'now'>,
 ): Summary => {
   const [only] = clusters
+  const free = hosts.filter(isHostFree).length
   if (only === undefined)
     return simpleSummary('well', 'next', [
       hosts.length === 0
         ? 'No hosts yet.'
-        : `${pluralize(hosts.length, 'host')} ${hosts.length === 1 ? 'is' : 'are'} free. Describe the cluster you want.`,
+        : `${pluralize(free, 'host')} ${free === 1 ? 'is' : 'are'} free. Describe the cluster you want.`,
     ])
   if (only.conditions === undefined)
     return simpleSummary('well', 'next', ['The coordinator is too old to check the health of clusters.'])

@@ -44,3 +44,7 @@ export const hasK3sFailed = ({ silentSince, cluster, k3s, does, fatal }: HostOve
   cluster !== null &&
   does === null &&
   (k3s === 'failed' || k3s === 'stopped' || fatal !== null)
+
+/** A host that has left its cluster, or has never been in one, isn't free while it has k3s. */
+export const isHostFree = (host: { readonly cluster: string | null; readonly k3s: unknown }): boolean =>
+  host.cluster === null && host.k3s === null

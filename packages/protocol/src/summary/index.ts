@@ -25,6 +25,7 @@ export {
   hasK3sFailed,
   describeUnreachableHost,
   isHostDown,
+  isHostFree,
   isHostUnreachable,
   isK3sStillRunning,
   UNREACHABLE_AFTER_MS,
@@ -49,3 +50,4 @@ export { affectedClaims, claimsStartingEmpty, describeClaimResult, lacksSuccesso
 export { ENDS_BY_ITSELF, OCCUPIED_REASONS } from './condition-concerns.ts'
 export { loginLine } from './login-line.ts'
 export { editDistance } from '../text/closest-match.ts'
+export { formatBoxRevision, formatClusterVersion, formatRunningVersions } from './observed-versions.ts'

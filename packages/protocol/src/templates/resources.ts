@@ -26,6 +26,7 @@ const TemplateBoxSchema = z.strictObject({
   cluster: z.string().nullable().describe("the cluster that it has or would get; null: its name isn't known"),
   state: z.enum(['current', 'behind', 'waiting']).describe('waiting: the host has no cluster yet'),
   revision: z.int().nullable().describe('the revision that its cluster was last given'),
+  applied: z.int().nullable().optional().describe('the last revision that was fully applied to its cluster'),
   target: z.int().nullable().optional().describe('the revision that its cluster is approved to reach'),
   health: z.enum(['healthy', 'checking', 'unhealthy', 'offline']).nullable(),
   reason: MessageSchema.nullable().describe('why it is behind or waiting'),

@@ -1,5 +1,7 @@
 import { compareNames, DroverError } from '@drover/protocol'
 import type { TemplateBox, TemplateResponse, TemplateSummary } from '@drover/protocol/templates'
+import { readRunsSinceApplied } from '../../clusters/plans/read-goal.ts'
+import { findPlan } from '../../store/plans.ts'
 import { isFalse } from '../../core/health/verdict.ts'
 import type { Context } from '../../fleet/context.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
@@ -11,20 +13,30 @@ import { type EvaluatedBox, evaluateTemplate } from './evaluate-templates.ts'
 import { laggingBoxesOf } from '../../health/findings/templates.ts'
 import { type Lag, templateConditionsOf } from '../../core/templates/conditions.ts'
 
-const boxViewOf = (
-  state: FleetState,
+const boxViewOf = async (
+  context: Context,
   { box, lag }: EvaluatedBox,
   health: ReadonlyMap<string, TemplateBox['health']>,
-): TemplateBox => {
+): Promise<TemplateBox> => {
+  const { state } = context
   const common = { host: box.host.name, cluster: box.cluster, reason: lag && lag.reason }
   const cluster = clusterOfHost(state, box.host.id)
-  if (cluster === null) return { ...common, state: 'waiting', revision: null, target: null, health: null }
+  if (cluster === null)
+    return { ...common, state: 'waiting', revision: null, applied: null, target: null, health: null }
   return {
     ...common,
     ...revisionsOf(state, cluster, lag),
+    applied: await readAppliedRevision(context, cluster),
     state: lag === null ? 'current' : 'behind',
     health: isOffline(state, box.host.id) ? 'offline' : (health.get(cluster.name) ?? 'checking'),
   }
+}
+
+const readAppliedRevision = async ({ db, state }: Context, cluster: ClusterRow): Promise<number | null> => {
+  const run = state.specRuns.get(cluster.name)
+  if (run === undefined || run.state.kind === 'done') return cluster.resolved.template?.revision ?? null
+  const applied = (await readRunsSinceApplied(db, cluster.name)).at(-1)
+  return (await findPlan(db, applied?.planId ?? ''))?.resolved.template?.revision ?? null
 }
 
 /** A late box's next revision counts only while it is proven or being rolled out. */
@@ -67,7 +79,7 @@ export const templateView = async (context: Context, name: string): Promise<Temp
     all.flatMap(({ box }) => box.host.cluster?.name ?? []),
   )
   const health = new Map(evaluated.map((one) => [one.row.name, boxHealthOf(one)]))
-  const boxes = all.map((box) => boxViewOf(state, box, health))
+  const boxes = await Array.fromAsync(all, (box) => boxViewOf(context, box, health))
   const { revision, select, version, text, files } = current
   return {
     name,

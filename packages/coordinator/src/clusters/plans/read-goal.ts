@@ -18,6 +18,12 @@ const isOnlyUpkeep = ({ origin, state }: RunRow, plan: Plan | null): boolean =>
   state.kind !== 'paused' &&
   state.kind !== 'cancelled'
 
+/** Reads the runs that applied a cluster's spec, newest first, back to the last that did so fully. */
+export const readRunsSinceApplied = async (db: Deps['db'], cluster: string): Promise<readonly RunRow[]> => {
+  const runs = (await readRuns(db, { cluster, limit: MAX_RUNS })).filter(({ kind }) => appliesSpec(kind))
+  return runs.slice(0, runs.findIndex(({ state }) => state.kind === 'done') + 1)
+}
+
 type Purpose = { readonly isUpkeep?: true; readonly unasked?: true | undefined }
 
 /** Reads how far a cluster's spec is applied. */
@@ -30,9 +36,8 @@ export const readGoal = async (
   const run = state.specRuns.get(cluster)
   if (run === undefined || run.state.kind === 'done') return reached
   if (unasked !== true && isOnlyUpkeep(run, await findPlan(db, run.planId))) return reached
-  const runs = (await readRuns(db, { cluster, limit: MAX_RUNS })).filter(({ kind }) => appliesSpec(kind))
-  const applied = runs.findIndex(({ state }) => state.kind === 'done')
-  const earlier = await Array.fromAsync(runs.slice(1, applied + 1), (one) => findPlan(db, one.planId))
+  const runs = await readRunsSinceApplied(db, cluster)
+  const earlier = await Array.fromAsync(runs.slice(1), (one) => findPlan(db, one.planId))
   return {
     isUnfinished: true,
     isUpkeepAlone: isUpkeep === true,

@@ -14,7 +14,7 @@ const OF_SICKNESS: ReadonlySet<string> = new Set(['K3sFrozen', 'WaitingForPeers'
 /** Reasons that a wrong clock can cause. */
 const ABOUT_CERTIFICATES = /^Certificate(?:Expired|NotYetValid)$/
 /** Drift reasons that say only that the planner has a pending step. Most other faults also cause such a step. */
-const VAGUE_DRIFT: ReadonlySet<string> = new Set(['RestartPending', 'SpecNotApplied'])
+const VAGUE_DRIFT: ReadonlySet<string> = new Set(['RestartPending', 'SpecNotApplied', 'UpgradeStopped'])
 /**
  * Findings that a fault's usual advice would hide. They count as the root cause of a k3s fault, so that their
  * own remedy is shown.

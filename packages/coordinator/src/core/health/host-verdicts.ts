@@ -132,6 +132,15 @@ const stepsVerdict = ({ nextStep: step, facts }: MemberInput, { isPlanned }: Con
   })
 }
 
+/** A stopped upgrade explains a pending step, and a binary that k3s doesn't run yet. */
+const installationVerdict = (member: MemberInput, input: ConditionInput): Verdict => {
+  const goal = input.cancelledVersion
+  const subject = member.facts.k3s?.runs
+  return goal && subject && subject !== goal && member.facts.drift.binary === undefined
+    ? failed('UpgradeStopped', { subject, evidence: `The spec asks for ${goal}.` })
+    : worstOf(verdictOfCheck(member, 'installation'), stepsVerdict(member, input))
+}
+
 const podNetworkVerdict = (member: MemberInput, { members }: ConditionInput): Verdict => {
   const verdict = verdictOfCheck(member, 'podNetwork')
   return members.length === 1 && !isFalse(verdict) ? NOT_APPLICABLE : verdict
@@ -206,7 +215,7 @@ export const createHostJudge = (input: ConditionInput): ((member: MemberInput) =
       MatchesSpec:
         isRunOpen && found.MatchesSpec.reason !== 'NodeAddressMissing'
           ? RUN_IN_PROGRESS
-          : worstOf(found.MatchesSpec, check('installation'), stepsVerdict(member, input)),
+          : worstOf(found.MatchesSpec, installationVerdict(member, input)),
       StartsAtBoot: check('boot'),
     }
   }

@@ -70,6 +70,8 @@ export type ConditionInput = {
   readonly uploadRefusal: UploadRefusal | null
   /** The last run may still continue. */
   readonly isRunOpen: boolean
+  /** The spec's k3s release, if the last run that applied the spec was cancelled. */
+  readonly cancelledVersion?: string
   /** A run is working on the cluster, or has only just ended. */
   readonly isChanging: boolean
   /** The run makes k3s exit on hosts that it isn't working on, as a restore does. */

@@ -41,7 +41,7 @@ it.each<[ClusterSpec, ClusterSpec | null, string]>([
 )
 
 it.each([
-  ['delete-cluster', {}, 'deletes home with all its data'],
+  ['delete-cluster', { without: [] }, 'deletes home with all its data'],
   ['delete-cluster', { release: true }, 'releases home from Drover and leaves its k3s running'],
   ['restore', { snapshot: 's' }, 'restores home from snapshot s'],
   ['delete-snapshot', { snapshot: 's' }, 'deletes snapshot s'],

@@ -7,6 +7,7 @@ import {
   type Plan,
   type PlanOutline,
   type Request,
+  type RequestParams,
   toleratedFailures,
 } from '@drover/protocol'
 import { isMaintenanceRequest } from './maintenance/request.ts'
@@ -81,14 +82,23 @@ const describeBackupRequest = (cluster: string, { kind, params }: Request): read
     : []
 }
 
-const describeRequest = (
+const describeDeletion = (
   { plan: { cluster }, nameOf }: OutlineInput,
-  request: Request,
-): readonly Message[] => {
+  { release, without }: RequestParams<'delete-cluster'>,
+): Message => {
+  if (release === true) return createMessage('outline.release', { cluster })
+  return without.length === 0
+    ? createMessage('outline.delete', { cluster })
+    : createMessage('outline.delete-without', { cluster, hosts: formatNameList(without.map(nameOf)) })
+}
+
+const describeRequest = (input: OutlineInput, request: Request): readonly Message[] => {
   const { kind, params } = request
-  const naming = (ids: readonly string[]) => ({ count: ids.length, hosts: formatNameList(ids.map(nameOf)) })
-  if (kind === 'delete-cluster')
-    return [createMessage(params.release === true ? 'outline.release' : 'outline.delete', { cluster })]
+  const naming = (ids: readonly string[]) => ({
+    count: ids.length,
+    hosts: formatNameList(ids.map(input.nameOf)),
+  })
+  if (kind === 'delete-cluster') return [describeDeletion(input, params)]
   if (kind === 'rotate')
     return [
       createMessage('outline.rotate', {
@@ -99,7 +109,7 @@ const describeRequest = (
   if (isMaintenanceRequest(request))
     return [createMessage(MAINTENANCE[request.kind], naming(request.params.hosts.map(({ id }) => id)))]
   if (kind === 'os-update') return [createMessage(OS_UPDATE[params.install], naming(params.hosts))]
-  return describeBackupRequest(cluster, request)
+  return describeBackupRequest(input.plan.cluster, request)
 }
 
 const describeShapeChange = (

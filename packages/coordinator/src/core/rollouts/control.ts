@@ -1,4 +1,4 @@
-import { createMessage, DroverError, type Message, type Time } from '@drover/protocol'
+import { createMessage, DroverError, formatMessage, type Message, type Time } from '@drover/protocol'
 import { goesOnByItself, isWaitingForTurn, mapItems, type Rollout, type RolloutItem } from './rollout.ts'
 import { hasPassedHealthy } from './health-gate.ts'
 
@@ -96,15 +96,24 @@ export const hasComeThrough = (rollout: Rollout): boolean => {
 
 /**
  * Skips the clusters of a rollout that a newer rollout takes over. The older rollout is cancelled if it then
- * has nothing left to start.
+ * has nothing left to start. Its failed items stay failed, unless resuming it could start them again.
  */
 export const replacedBy = (rollout: Rollout, newer: Pick<Rollout, 'id' | 'items'>, now: Time): Rollout => {
   const names = new Set(newer.items.map(({ name }) => name))
   const isTaken = (item: RolloutItem): boolean => names.has(item.name) && mayStillStart(item)
   if (rollout.state === 'cancelled' || !rollout.items.some(isTaken)) return rollout
-  const reason = createMessage('rollout.item.newer-rollout', { other: newer.id })
-  const rest = mapItems(rollout, (item) => (isTaken(item) ? markSkipped(item, reason, now) : item))
-  if (rest.state === 'postponed' || rest.items.some(mayStillStart)) return rest
-  const message = createMessage('rollout.replaced', { id: rollout.id, other: newer.id })
-  return { ...rest, state: 'cancelled', message }
+  const other = newer.id
+  const staysOpen =
+    rollout.state === 'postponed' || rollout.items.some((item) => mayStillStart(item) && !isTaken(item))
+  const rest = mapItems(rollout, (item) => {
+    if (!isTaken(item)) return item
+    if (item.state !== 'failed' || item.message === null)
+      return markSkipped(item, createMessage('rollout.item.newer-rollout', { other }), now)
+    const why = formatMessage(item.message)
+    return staysOpen
+      ? markSkipped(item, createMessage('rollout.item.failed-earlier', { other, why }), now)
+      : item
+  })
+  const message = createMessage('rollout.replaced', { id: rollout.id, other })
+  return staysOpen ? rest : { ...rest, state: 'cancelled', message }
 }

@@ -1,3 +1,4 @@
+import { inBinFolder } from '@drover/protocol/systems'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import type { FleetState } from './fleet-state.ts'
@@ -23,3 +24,9 @@ export const isGivenUp = (state: FleetState, host: HostRow): boolean =>
 /** Returns the hosts outside any cluster whose own record still names this one. */
 export const formerMembersOf = (state: FleetState, { name }: ClusterRow): readonly HostRow[] =>
   state.hosts.where('claim', name).filter(({ id }) => clusterOfHost(state, id) === null)
+
+/** Returns where a host has one of k3s's scripts. */
+export const scriptOn = ({ inventory }: HostRow, path: string): string => {
+  const folder = inventory.sections.state?.traits?.binFolder
+  return folder === undefined ? path : inBinFolder(path, folder)
+}

@@ -235,6 +235,9 @@ export const readConditionInput = (
     hasProvedRestore: (drillStateOf(state).records.get(cluster.uid)?.lastProved ?? null) !== null,
     uploadRefusal: blockingUploadRefusal(state, cluster, now),
     isRunOpen: run.isOpen,
+    ...(state.specRuns.get(cluster.name)?.state.kind === 'cancelled' && {
+      cancelledVersion: cluster.spec.k3s.version,
+    }),
     ...changesOf(state, { hosts, quorum, run, now }),
     now,
   }

@@ -1,20 +1,14 @@
 import { type Finding, isK3sRunning, K3S_LAYOUT, k3sUnitOf, uninstallScriptOf } from '@drover/protocol'
 import { formatLabels } from '@drover/protocol/summary'
-import { inBinFolder } from '@drover/protocol/systems'
 import { notice, warning } from './levels.ts'
 import { hasSupersededK3s } from '../../core/planner/restore/replaced-hosts.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { ownFactsIn } from '../../fleet/state/own-facts.ts'
 import { isHostOnline, memberHostsOf } from '../../fleet/state/queries.ts'
 import { hasJoinedAs } from '../../fleet/state/reinstalled-hosts.ts'
-import { formerMembersOf, replacedInOf } from '../../fleet/state/replaced-hosts.ts'
+import { formerMembersOf, replacedInOf, scriptOn } from '../../fleet/state/replaced-hosts.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
-
-const scriptOn = ({ inventory }: HostRow, path: string): string => {
-  const folder = inventory.sections.state?.traits?.binFolder
-  return folder === undefined ? path : inBinFolder(path, folder)
-}
 
 const checkHost = (state: FleetState, cluster: ClusterRow, host: HostRow): readonly Finding[] => {
   const { id, name } = host

@@ -1,6 +1,7 @@
-import { createMessage, type Message, isBelowFloor } from '@drover/protocol'
+import { createMessage, type Message, isBelowFloor, uninstallScriptOf } from '@drover/protocol'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { findReinstalled } from '../../fleet/state/reinstalled-hosts.ts'
+import { scriptOn } from '../../fleet/state/replaced-hosts.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import { oldAgentsMessage } from '../../core/planner/agent-support.ts'
 import { clusterOfHost } from '../../fleet/state/queries.ts'
@@ -52,8 +53,20 @@ const recheckedFindingsOf = (state: FleetState, host: HostRow): Message[] => {
     : [createMessage('host.replaces', { other: replaced.name, id: replaced.id }), ...lasting]
 }
 
+/** While the cluster exists, its own findings name such a host. */
+const findLeftoverK3s = (state: FleetState, host: HostRow): Message[] => {
+  const { claim, k3s } = host.facts?.value.facts ?? {}
+  if (!claim || !k3s || state.clusters.has(claim.cluster) || clusterOfHost(state, host.id) !== null) return []
+  const uninstall = scriptOn(host, uninstallScriptOf(k3s.role))
+  return [createMessage('host.leftover-k3s', { host: host.name, cluster: claim.cluster, uninstall })]
+}
+
 /** A member's old Drover agent is a finding of its cluster. */
 export const currentHostFindings = (state: FleetState, host: HostRow): Message[] => {
   const isOld = host.state === 'active' && isBelowFloor(host) && clusterOfHost(state, host.id) === null
-  return [...recheckedFindingsOf(state, host), ...(isOld ? [oldAgentsMessage([host])] : [])]
+  return [
+    ...recheckedFindingsOf(state, host),
+    ...findLeftoverK3s(state, host),
+    ...(isOld ? [oldAgentsMessage([host])] : []),
+  ]
 }

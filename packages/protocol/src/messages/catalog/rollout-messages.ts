@@ -38,6 +38,7 @@ export const ROLLOUT_MESSAGES = {
   'rollout.item.canary-postponed': "it is named as the canary, but can't start ({why})",
   'rollout.item.replaced': 'run {run} replaced its run',
   'rollout.item.newer-spec': 'a newer spec was applied to it',
+  'rollout.item.failed-earlier': 'rollout {other} has a newer spec for it, after this one failed: {why}',
   'rollout.item.newer-rollout': 'rollout {other} has a newer spec for it',
   'rollout.item.up-to-date': 'it already has the change',
   'rollout.item.deleted': 'the cluster was deleted',

@@ -75,6 +75,8 @@ export const RUN_MESSAGES = {
     '{host} looks like {other} after a reinstall: to keep the name, use drover join-command --replace {other}',
   'host.replaces':
     'this host is {other} after a reinstall: to give it that place, run drover replace host {other}',
+  'host.leftover-k3s':
+    "{host} isn't free: it still has the k3s and the data of {cluster}. If you no longer need that data, run `sudo {uninstall}` there",
   'host.rolled-back':
     '{host} came back with an older journal: its disk was rolled back. Drover uses what the host reports now; to acknowledge this, run drover approve host {host}',
 
