@@ -1,4 +1,8 @@
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
+import { deleteExpiredRows } from '../../packages/coordinator/src/clusters/prune-history.ts'
+import { readApprovedText } from '../../packages/coordinator/src/store/plan-notes.ts'
 import { callApi } from '../kit/coordinator/call-api.ts'
 import { A_CHANGE, edgeSpecOf, ManyClusters } from '../kit/coordinator/many-clusters.ts'
 import { reportFacts } from '../kit/coordinator/scripted-host.ts'
@@ -54,6 +58,41 @@ describe('a plan that names the revision which its spec started from', () => {
     const base = await revisionAt()
     await change()
     expect((await plan(STALE, base)).status).toBe(201)
+  })
+
+  it('is refused after a change of comments, which `drover apply --yes` saves without a run', async () => {
+    const base = await revisionAt()
+    const { runs } = fleet.coordinator.context.state
+    const run = runs.get('edge-1')?.id
+    const text = `# the first shop\n${edgeSpecOf('edge-1')}`
+    const file = join(fleet.coordinator.root, 'edge-1.yaml')
+    writeFileSync(file, text)
+    fleet.coordinator.clock.advance(1)
+    expect((await fleet.cli(['apply', '-f', file, '--dry-run', '--yes'])).out).not.toContain('Saved')
+    expect((await fleet.cli(['apply', '-f', file, '--yes'])).out).toMatch(
+      /Nothing to do.*Saved the spec's comments/s,
+    )
+    expect((await fleet.cli(['apply', '-f', file, '--yes'])).out).not.toContain('Saved')
+    expect([(await fleet.cli(['get', 'spec'])).out, runs.get('edge-1')?.id]).toEqual([text, run])
+    expect((await plan(STALE, base)).json['message']).toContain('last by')
+  })
+
+  it('saving a text is refused for a plan that changes more, and only the newest text is never pruned', async () => {
+    const save = async (text: string) => {
+      fleet.coordinator.clock.advance(1)
+      return call(`POST /api/v1/forecasts/${String((await plan(text)).json['id'])}/save-text`)
+    }
+    expect((await save(NEWER)).json['code']).toBe('resource.conflict')
+    const { id } = (await save(`# one\n${edgeSpecOf('edge-1')}`)).json
+    await save(`# two\n${edgeSpecOf('edge-1')}`)
+    const { db, now } = fleet.coordinator.context
+    await deleteExpiredRows({ db, now: () => now() + 400 * 86_400_000 }, { pause: 0 })
+    const texts = await db.selectFrom('forecast').select('id').where('id', '=', String(id)).execute()
+    const cluster = fleet.coordinator.context.state.clusters.get('edge-1')
+    expect([texts, (await readApprovedText(db, cluster))?.written.text]).toEqual([
+      [],
+      `# two\n${edgeSpecOf('edge-1')}`,
+    ])
   })
 
   it('is refused once the cluster is deleted, also if a new one has the same name and spec', async () => {

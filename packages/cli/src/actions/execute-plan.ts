@@ -75,11 +75,22 @@ export const showPlan = (io: Io, plan: PlanResponse, detail: PlanDetailOptions =
   printResult(io, { plan, run: null })
 }
 
-/** Prints a plan, prompts for approval and follows the resulting run. A plan with no changes is only printed. */
+/** This changes no host, so nobody is asked. A script changes nothing without `--yes`. */
+const saveText = async (
+  io: Io,
+  { id, changesText }: PlanResponse,
+  { yes }: ApprovalOptions,
+): Promise<void> => {
+  if (changesText !== true || (yes !== true && !io.isTerminal)) return
+  await io.client().call('forecast.save-text', { params: { id } })
+  io.out("Saved the spec's comments and layout.\n")
+}
+
+/** Prints a plan, prompts for approval and follows the resulting run. A quiet plan starts no run. */
 export const executePlan = async (io: Io, plan: PlanResponse, options: ApprovalOptions): Promise<void> => {
   showPlan(io, plan, options)
   throwOnPlanErrors(plan)
-  if (plan.quiet) return
+  if (plan.quiet) return saveText(io, plan, options)
   if (options.yes !== true) await confirmPlan(io, plan)
   await approvePlan(io, plan, options)
 }

@@ -9,7 +9,7 @@ const DROVER_EXTENSION = { name: 'drover', extension: { provider: 'drover' } }
 
 const extensionsOf = ({ extensions }: Settings): readonly unknown[] =>
   Array.isArray(extensions) ? extensions : []
-const isMarked = (cluster: Settings): boolean =>
+export const isMarked = (cluster: Settings): boolean =>
   extensionsOf(cluster).some((one) => isDeepStrictEqual(one, DROVER_EXTENSION))
 
 const certificatesOf = ({ 'certificate-authority-data': data }: Settings): readonly string[] =>

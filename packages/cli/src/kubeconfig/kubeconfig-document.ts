@@ -120,6 +120,13 @@ export const setEntry = (document: KubeconfigDocument, section: Section, entry: 
     if (value !== old[key]) settings.set(key, createNode(yaml, value))
 }
 
+/** Removes the clusters, users and contexts with these names. No entry may be set afterwards. */
+export const removeEntries = ({ yaml }: KubeconfigDocument, names: readonly string[]): void => {
+  for (const list of Object.keys(SECTIONS).map((section) => yaml.get(section)))
+    if (isSeq(list))
+      list.items = list.items.filter((item) => !isMap(item) || !names.includes(String(item.get('name'))))
+}
+
 const isJson = (text: string): boolean => Object.keys(tryParseJson(text) ?? {}).length > 0
 
 /** Renders an edited kubeconfig in the style of the original: JSON or YAML, its list indent and line ends. */

@@ -14,7 +14,7 @@ import { editedText } from '../up/spec-text.ts'
 import { readRecovery } from './backup-source.ts'
 import type { SiteOptions } from './options.ts'
 import { rememberNewNames } from '../up/remember-new-names.ts'
-import { describeSpecChange } from '../up/spec-change.ts'
+import { prepareLocalFiles } from '../up/update-local-files.ts'
 import { finishLastRun } from '../actions/last-run.ts'
 import { Pending, waitFor } from '../client/wait-for.ts'
 
@@ -79,11 +79,12 @@ export const recoverCluster = async (session: Session, site: ClusterOnSite): Pro
   )
   if (plan.quiet) return offerToEndHold(io, options)
   io.out('\n')
+  const updateFiles = await prepareLocalFiles(io, cluster, { lost: body.hosts })
   const onApproved = async (): Promise<void> => {
     if (options.rehearse === true) return
     session.ifInterrupted(`The recovery of ${name} goes on by itself.`)
     rememberNewNames(io, plan)
-    io.out(describeSpecChange(cluster, await fetchCluster(io, name)))
+    io.out(await updateFiles())
   }
   await executePlan(io, plan, { ...options, wait: true, onApproved })
 }

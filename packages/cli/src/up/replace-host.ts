@@ -1,6 +1,6 @@
 import { isIP } from 'node:net'
 import { type ClusterResponse, formatNameList, type HostResponse, type PlanResponse } from '@drover/protocol'
-import { lacksSuccessor } from '@drover/protocol/summary'
+import { isHostFree, lacksSuccessor } from '@drover/protocol/summary'
 import { executePlan } from '../actions/execute-plan.ts'
 import { continueRecovery, readClusterRecovery } from '../actions/follow-recovery.ts'
 import { offerToEndHold } from '../actions/recovery-consent.ts'
@@ -17,7 +17,7 @@ import { checkHosts } from './check-hosts.ts'
 import { enrolHosts, withEnrolment } from './enrol-hosts.ts'
 import { rememberNewNames } from './remember-new-names.ts'
 import type { Session } from './session.ts'
-import { describeSpecChange } from './spec-change.ts'
+import { prepareLocalFiles } from './update-local-files.ts'
 
 const isLogin = (text: string): boolean => /[@:]/.test(text) || isIP(text) !== 0
 
@@ -38,13 +38,12 @@ export const enrolOverSsh = async (session: Session, login: string, io: Io): Pro
 export type ReplaceOptions = BoxOptions & {
   readonly with: readonly string[]
   readonly shrink?: boolean
+  readonly file?: string
   readonly enrol: (login: string) => Promise<string>
 }
 
 const askForReplacement = async (io: Io, name: string): Promise<string> => {
-  const free = (await io.client().call('host.list')).filter(
-    ({ cluster, online }) => cluster === null && online,
-  )
+  const free = (await io.client().call('host.list')).filter((host) => isHostFree(host) && host.online)
   const choices = free.length === 0 ? '' : `a free host, such as ${free[0]?.name ?? ''}, `
   const answer = await io.ask(
     `What replaces ${name}? Enter ${choices}a new machine's ssh login, such as root@10.0.0.14, or nothing to go on without: `,
@@ -167,17 +166,16 @@ export const replaceHosts = async (
   }
   // The typed name has confirmed an empty start.
   const confirmed = options.restore === false ? { yes: true, wait: true } : {}
-  let specChange = ''
+  const updateFiles = await prepareLocalFiles(io, cluster, { lost: names, file: options.file })
+  let updates = ''
   const onApproved = async (): Promise<void> => {
     rememberNewNames(io, plan)
     if (cluster.template !== undefined)
-      return io.out(
-        `Keep ${formatNameList(names)} off. To revoke its key: drover delete host ${names[0] ?? ''}\n`,
-      )
-    specChange = describeSpecChange(cluster, await fetchCluster(io, cluster.name))
-    io.out(specChange)
+      io.out(`Keep ${formatNameList(names)} off. To revoke its key: drover delete host ${names[0] ?? ''}\n`)
+    updates = await updateFiles()
+    io.out(updates)
   }
   await executePlan(io, plan, { ...options, ...confirmed, onApproved })
   // By now, the run's output has scrolled it off the screen.
-  if (shouldFollow(io, options)) io.out(specChange)
+  if (shouldFollow(io, options)) io.out(updates)
 }

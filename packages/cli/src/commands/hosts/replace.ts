@@ -50,6 +50,7 @@ export const replace: CliCommand = (command, io) => {
         'if no host is free, go on with those that remain; --yes alone refuses that',
       ).implies({ wait: true }),
     )
+    .option('-f, --file <file>', 'the spec file to update, if it is the approved one (default: CLUSTER.yaml)')
     .option(...RECOVERY_KEY_OPTION)
     .option('--no-restore', "for a template's box: start with an empty cluster instead of its newest backup")
     .option('--confirm <name>', "with --no-restore, the cluster's name, instead of typing it when asked")

@@ -10,7 +10,14 @@ import {
   type TaskResponse,
   type TokenResponse,
 } from '@drover/protocol'
-import { countDoneSteps, countTotalSteps, formatDuration, formatSize } from '@drover/protocol/summary'
+import {
+  countDoneSteps,
+  countTotalSteps,
+  formatClusterVersion,
+  formatDuration,
+  formatSize,
+  isHostFree,
+} from '@drover/protocol/summary'
 import type { SecretResponse } from '@drover/protocol/secrets'
 import { findDownEndpointServer } from './api-endpoint.ts'
 import type { ResourceListing } from '../text/list-output.ts'
@@ -79,7 +86,7 @@ export const hostListing = (now: number): ResourceListing<HostResponse> => ({
       'DROVER AGENT',
       (host) => (host.online ? 'connected' : `unreachable, last seen: ${formatAge(now, host.lastSeen)}`),
     ],
-    ['CLUSTER', (host) => host.cluster ?? '-'],
+    ['CLUSTER', (host) => host.cluster ?? (isHostFree(host) ? '-' : '<has-k3s>')],
     ['ROLE', (host) => host.role ?? '-'],
     ['NODE', (host) => host.node ?? '-'],
     ['ADDRESS', address],
@@ -131,7 +138,10 @@ export const clusterListing = (now: number): ResourceListing<ClusterResponse> =>
     ['SERVERS', (cluster) => String(cluster.members.filter((member) => member.role === 'server').length)],
     ['AGENTS', (cluster) => String(cluster.members.filter((member) => member.role === 'agent').length)],
     ['READY', readyNodesLabel],
-    ['VERSION', (cluster) => cluster.spec?.k3s.version ?? '-'],
+    [
+      'VERSION',
+      ({ members, spec }) => (spec === null ? '-' : formatClusterVersion(members, spec.k3s.version)),
+    ],
     ['RUN', (cluster) => cluster.run ?? '-'],
     ['AGE', (cluster) => formatDuration(now - cluster.createdAt)],
   ],

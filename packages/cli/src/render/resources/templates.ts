@@ -1,5 +1,5 @@
 import { formatMessage } from '@drover/protocol'
-import { formatLabels } from '@drover/protocol/summary'
+import { formatBoxRevision, formatLabels } from '@drover/protocol/summary'
 import type { TemplateBox, TemplateResponse, TemplateSummary } from '@drover/protocol/templates'
 import { sanitizeText } from '../../sanitize-text.ts'
 import { renderList, type ResourceListing } from '../text/list-output.ts'
@@ -31,7 +31,7 @@ const BOX_LISTING: ResourceListing<TemplateBox> = {
   columns: [
     ['CLUSTER', ({ cluster, state }) => (state === 'waiting' ? '-' : (cluster ?? '-'))],
     ['HOST', ({ host }) => host],
-    ['REVISION', ({ revision }) => String(revision ?? '-')],
+    ['REVISION', (box) => formatBoxRevision(box) ?? '-'],
     ['HEALTH', ({ health }) => health ?? '-'],
     ['STATE', ({ state, reason }) => (reason === null ? state : `${state}: ${formatMessage(reason)}`)],
   ],
