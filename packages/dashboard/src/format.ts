@@ -5,6 +5,7 @@ import {
   hasK3sFailed,
   describeUnreachableHost,
   isHostDown,
+  isHostFree,
   type StatusIconKind,
   formatMessage,
   UNREACHABLE_AFTER_MS,
@@ -98,15 +99,16 @@ const offlineStatus = (host: HostOverview, since: number, now: number): HostStat
   return [isHostDown(host) ? 'lost' : 'silent', `${describeUnreachableHost(host)}; ${seen}`]
 }
 
-/** Returns the state of a host's Node as kubectl shows it, or `free` for a host without a cluster. */
-export const nodeStatus = ({ cluster, others: { node } }: HostOverview): string => {
-  if (cluster === null) return 'free'
+/** Returns the state of a host's Node as kubectl shows it, or whether a host without a cluster is free. */
+export const nodeStatus = (host: HostOverview): string => {
+  const { node } = host.others
+  if (host.cluster === null) return isHostFree(host) ? 'free' : 'has k3s'
   return node === null ? 'unknown' : capitalize(node)
 }
 
-/** Returns true for an approved, connected host that is in no cluster. */
-export const isAvailable = ({ cluster, state, silentSince }: HostOverview): boolean =>
-  cluster === null && state === 'active' && silentSince === null
+/** Returns true for an approved, connected and free host. */
+export const isAvailable = (host: HostOverview): boolean =>
+  isHostFree(host) && host.state === 'active' && host.silentSince === null
 
 /** Lists what is worth knowing about a host without being a fault. */
 export const maintenanceMarks = ({ cordoned, rebootPending }: HostOverview): readonly string[] => [

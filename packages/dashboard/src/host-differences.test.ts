@@ -9,9 +9,10 @@ it('compareHosts finds the most common host configuration and lists outliers, mo
     { kernel: '6.0' },
     { clockMs: -4_200, kernel: '6.0' },
     { fsyncUs: 38_000 },
-    { cluster: null, version: null },
+    { cluster: null, version: null, k3s: null },
     { silentSince: TEST_OVERVIEW_TIMESTAMP - 3 * 86_400_000 },
     { silentSince: TEST_OVERVIEW_TIMESTAMP - 60_000, clockMs: 900 },
+    { cluster: null },
   ]
   const { usual, alike, rest } = compareHosts(
     patches.map((patch, at) => buildOverviewHost(String(at), patch)),
@@ -26,6 +27,7 @@ it('compareHosts finds the most common host configuration and lists outliers, mo
     'clock is off: 3',
     'slow disk: 4',
     'kernel 6.0: 2,3',
+    'has k3s, but no cluster: 8',
     'not in a cluster: 5',
   ])
 })

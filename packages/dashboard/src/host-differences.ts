@@ -1,5 +1,5 @@
 import { DAY_MS, type HostOverview } from '@drover/protocol'
-import { formatDuration } from '@drover/protocol/summary'
+import { formatDuration, isHostFree } from '@drover/protocol/summary'
 
 /** A group of hosts that differ from the majority in one respect. `key` identifies the group in URLs. */
 type HostDifference = {
@@ -76,11 +76,20 @@ export const compareHosts = (hosts: readonly HostOverview[], now: number): HostC
     key: 'free',
     what: 'not in a cluster',
     explanation: 'free to use in a spec',
-    hosts: hosts.filter(({ cluster }) => cluster === null),
+    hosts: hosts.filter(isHostFree),
   }
-  const rest = [...findUnhealthyHosts(hosts, now), ...fields.flatMap((all) => all.slice(1)), free].filter(
-    (one) => one.hosts.length > 0,
-  )
+  const withK3s = {
+    key: 'has-k3s',
+    what: 'has k3s, but no cluster',
+    explanation: 'adopt it, or uninstall k3s there',
+    hosts: hosts.filter((host) => host.cluster === null && !isHostFree(host)),
+  }
+  const rest = [
+    ...findUnhealthyHosts(hosts, now),
+    ...fields.flatMap((all) => all.slice(1)),
+    withK3s,
+    free,
+  ].filter((one) => one.hosts.length > 0)
   return {
     usual: fields.flatMap(([commonest]) => commonest?.what ?? []),
     alike: hosts.length - new Set(rest.flatMap((one) => one.hosts)).size,

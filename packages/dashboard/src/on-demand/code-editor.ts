@@ -149,14 +149,16 @@ export const mountCodeEditor = (
       EditorView.lineWrapping,
       EditorState.readOnly.of(isReadOnly),
       EditorView.contentAttributes.of({ 'aria-label': label, tabindex: '0' }),
-      EditorView.updateListener.of(({ docChanged, state }) => docChanged && onChange(state.doc.toString())),
+      EditorView.updateListener.of(({ docChanged, state, transactions }) => {
+        if (docChanged && !transactions.some((one) => one.isUserEvent('set'))) onChange(state.doc.toString())
+      }),
     ],
   })
   return {
     setText: (next) => {
       const { doc } = view.state
       if (!doc.eq(view.state.toText(next)))
-        view.dispatch({ changes: { from: 0, to: doc.length, insert: next } })
+        view.dispatch({ changes: { from: 0, to: doc.length, insert: next }, userEvent: 'set' })
     },
     setErrors: (errors) => view.dispatch({ effects: SET_ERRORS.of(errors) }),
     select: (from, to) => {

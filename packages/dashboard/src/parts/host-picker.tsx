@@ -1,5 +1,5 @@
 import { useMemo } from 'preact/hooks'
-import { compareNames, formatServerCount, pluralize } from '@drover/protocol/summary'
+import { compareNames, formatServerCount, isHostFree, pluralize } from '@drover/protocol/summary'
 import { formatHardware } from '../format.ts'
 import { usePage } from '../live/page-context.ts'
 import type { NamedHosts } from '../on-demand/edit-spec.ts'
@@ -30,7 +30,7 @@ export const HostPicker = ({ text, setText }: Props) => {
   const filter = useField()
   const yaml = useModule(() => import('../on-demand/edit-spec.ts'))
   const named = useMemo(() => yaml?.readNamedHosts(text) ?? null, [yaml, text])
-  const free = live.hosts.filter(({ cluster, state }) => cluster === null && state === 'active')
+  const free = live.hosts.filter((host) => isHostFree(host) && host.state === 'active')
   if (!yaml || free.length === 0) return null
   const matching = free
     .filter(({ name, ip }) => `${name} ${ip}`.includes(filter.value.trim()))

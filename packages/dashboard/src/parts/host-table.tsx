@@ -25,7 +25,7 @@ const rowOf = (
   cells: () => [
     [<StatusIcon is={mark} />, <a href={`/h/${host.name}`}>{host.name}</a>],
     host.cluster === null ? (
-      <span class="soft">free</span>
+      <span class="soft">{nodeStatus(host)}</span>
     ) : (
       `${String(host.role)}${isOfOne ? '' : ` in ${host.cluster}`}`
     ),

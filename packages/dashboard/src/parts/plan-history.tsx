@@ -23,8 +23,8 @@ export const PlanHistory = ({ title, cluster: { name, run }, limit }: Props) => 
     cells: () => [
       <Time at={plan.run?.startedAt ?? plan.createdAt} />,
       <a href={`/c/${plan.cluster}/plan/${plan.id}`}>{describePlanActions(plan)}</a>,
-      plan.run?.approvedBy,
-      `${pluralize(plan.steps, 'step')}, ${formatRunOutcome(plan)}`,
+      plan.run?.approvedBy ?? plan.createdBy,
+      plan.run && `${pluralize(plan.steps, 'step')}, ${formatRunOutcome(plan)}`,
     ],
   }))
   return <TableSection title={title} read={read} kind="log" isHeadHidden columns={COLUMNS} rows={rows} />

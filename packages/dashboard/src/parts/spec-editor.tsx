@@ -3,16 +3,19 @@ import type { FieldError, SpecText } from '@drover/protocol'
 import { clusterNameFromSpec, clusterNameConflictMessage } from '../cluster-names.ts'
 import type { RequestError } from '../live/api.ts'
 import { useQuery } from '../live/page-context.ts'
+import { baseOf, type DraftState } from '../live/spec-draft.ts'
+import { rereadIfStale, SpecConflict } from './spec-conflict.tsx'
 import { ActionButton, useHasPermission } from './action-button.tsx'
 import { Checkbox } from './field.tsx'
 import { HostPicker } from './host-picker.tsx'
 import { SpecField } from './spec-field.tsx'
 
-type Props = {
-  readonly spec: Pick<SpecText, 'text' | 'files' | 'revision'>
+/** A cluster's present spec, and a function that reads it again. */
+export type CurrentSpec = { readonly cluster: string; readonly spec: SpecText; readonly again: () => void }
+
+type Props = DraftState & {
   /** Omitted for a new cluster. */
-  readonly cluster?: string
-  readonly adopts?: boolean
+  readonly current?: CurrentSpec
   /** Cluster names that are already in use. */
   readonly taken?: readonly string[]
 }
@@ -39,21 +42,18 @@ const useSpecFaults = (text: string, files: SpecText['files'], isEnabled: boolea
   return { faults: found.faults, refusals: found.refusals, onRefused }
 }
 
-/** An editor from which a spec can be planned. */
-export const SpecEditor = ({ spec, cluster, adopts, taken }: Props) => {
-  const [text, setText] = useState(spec.text)
-  // The spec is read again after an outage, but the text still comes from the first one.
-  const [{ files, revision: base }] = useState(spec)
-  const mayEdit = useHasPermission('operate')
-  const { onRefused, ...found } = useSpecFaults(text, files, mayEdit)
+const isOutdated = ({ draft, current }: Props): boolean =>
+  current !== undefined && current.spec.revision !== draft.revision
+
+const Actions = (props: Props & Pick<ReturnType<typeof useSpecFaults>, 'onRefused'>) => {
+  const { draft, isEdited, save, current, taken, onRefused } = props
+  const { text, files, revision: base, adopts } = draft
   const [upgrades, setUpgrades] = useState(false)
   const query = { base, adopt: adopts === true ? 'yes' : 'no', upgrade: upgrades ? 'yes' : 'no' } as const
-  const name = cluster ?? clusterNameFromSpec(text)
+  const name = current?.cluster ?? clusterNameFromSpec(text)
   return (
-    <div class="question">
-      {cluster === undefined && <HostPicker text={text} setText={setText} />}
-      <SpecField text={text} setText={setText} isReadOnly={!mayEdit} {...found} />
-      {mayEdit && cluster !== undefined && !text.includes('+k3s') && (
+    <>
+      {current !== undefined && !text.includes('+k3s') && (
         <Checkbox is={upgrades} set={setUpgrades}>
           Look for a newer k3s
         </Checkbox>
@@ -63,17 +63,55 @@ export const SpecEditor = ({ spec, cluster, adopts, taken }: Props) => {
           first
           route="cluster.forecast"
           request={{ params: { name }, query, body: { spec: text, files } }}
-          onRefused={onRefused}
-          disabledReason={clusterNameConflictMessage(name, taken)}
+          onRefused={(refusal) => rereadIfStale(refusal, current?.again) || onRefused(refusal)}
+          disabledReason={
+            isOutdated(props)
+              ? 'Go on with your text first, or discard it.'
+              : clusterNameConflictMessage(name, taken)
+          }
         >
-          {cluster === undefined ? 'Plan this cluster' : 'Plan this change'}
+          {current === undefined ? 'Plan this cluster' : 'Plan this change'}
         </ActionButton>
-        <span class="soft">
-          {mayEdit
-            ? 'Nothing happens until you approve the plan.'
-            : 'An operator or an admin can change this.'}
-        </span>
+        {isEdited && <button onClick={() => save(null)}>Discard my edit</button>}
+        <span class="soft">Nothing happens until you approve the plan.</span>
       </p>
+    </>
+  )
+}
+
+/** The text keeps its old revision, and so can't be planned, until the user has seen the newer change. */
+const DraftConflict = ({
+  draft: { text, files, baseText },
+  save,
+  spec,
+}: DraftState & { readonly spec: SpecText }) => (
+  <SpecConflict before={baseText ?? text} after={spec.text}>
+    {baseText === undefined
+      ? 'It differs from your text as follows.'
+      : 'Your text would undo this change, so add it there.'}{' '}
+    <button onClick={() => save({ ...baseOf(spec), text, files: { ...files, ...spec.files } })}>
+      Go on with my text
+    </button>
+  </SpecConflict>
+)
+
+/** An editor from which a spec can be planned. */
+export const SpecEditor = (props: Props) => {
+  const { draft, save, current } = props
+  const { text, files } = draft
+  const mayEdit = useHasPermission('operate')
+  const { onRefused, ...found } = useSpecFaults(text, files, mayEdit)
+  const setText = (next: string): void => save({ ...draft, text: next })
+  return (
+    <div class="question">
+      {current === undefined && <HostPicker text={text} setText={setText} />}
+      <SpecField text={text} setText={setText} isReadOnly={!mayEdit} {...found} />
+      {current && isOutdated(props) && <DraftConflict {...props} spec={current.spec} />}
+      {mayEdit ? (
+        <Actions key={draft.revision} {...props} onRefused={onRefused} />
+      ) : (
+        <p class="soft">An operator or an admin can change this.</p>
+      )}
     </div>
   )
 }

@@ -23,13 +23,15 @@ const useCodeEditor = ({ text, setText, faults, isReadOnly }: Props) => {
   const area = useRef<HTMLTextAreaElement>(null)
   const module = useModule(() => import('../on-demand/code-editor.ts'))
   const [editor, setEditor] = useState<CodeEditor | null>(null)
+  const onChange = useRef(setText)
+  onChange.current = setText
   useLayoutEffect(() => {
     if (!module || !host.current) return undefined
     const mounted = module.mountCodeEditor(host.current, {
       text,
       label: 'Spec',
       isReadOnly,
-      onChange: setText,
+      onChange: (next) => onChange.current(next),
     })
     if (area.current?.matches(':focus') === true)
       mounted.select(area.current.selectionStart, area.current.selectionEnd)

@@ -61,6 +61,7 @@ const risksOf = ({ plan, lines }: ApprovalProps): readonly string[] => {
 
 const PlanAgain = ({ outline: { id, cluster, hasSpec } }: Pick<ApprovalProps, 'outline'>) => {
   const spec = useQuery('forecast.spec', hasSpec ? { params: { id } } : null).value
+  const exists = usePage().live.clusters.some(({ name }) => name === cluster)
   return (
     <p class="does">
       {spec && (
@@ -76,7 +77,7 @@ const PlanAgain = ({ outline: { id, cluster, hasSpec } }: Pick<ApprovalProps, 'o
           Plan again
         </ActionButton>
       )}
-      <a href={hasSpec ? `/new?plan=${id}` : `/c/${cluster}`}>
+      <a href={hasSpec ? `${exists ? `/c/${cluster}/spec` : '/new'}?plan=${id}` : `/c/${cluster}`}>
         {hasSpec ? 'Edit its spec' : `Back to ${cluster}`}
       </a>
     </p>
@@ -162,6 +163,24 @@ const explainObsoletePlan = (
     : ['This plan is out of date.', `${ensureFullStop(capitalize(stale))} Nothing was done.`]
 }
 
+const QuietPlan = ({ plan: { id, cluster, changesText }, outline, again }: ApprovalProps) => {
+  if (outline.state === 'approved')
+    return (
+      <StatusHeadline mark="done" sentence={`The spec's text is saved. Nothing changed on ${cluster}.`} />
+    )
+  if (!changesText)
+    return <StatusHeadline mark="well" sentence={`Nothing to do: ${cluster} matches this spec.`} />
+  return (
+    <StatusHeadline mark="ask" sentence="This plan changes only the spec's comments or layout.">
+      <p class="does">
+        <ActionButton first route="forecast.save-text" request={{ params: { id } }} onDone={again}>
+          Save the text
+        </ActionButton>
+      </p>
+    </StatusHeadline>
+  )
+}
+
 /** Shows what a plan would do. This is the only place on the page where a plan can be approved. */
 export const PlanApproval = (props: ApprovalProps) => {
   const { plan, outline } = props
@@ -180,8 +199,7 @@ export const PlanApproval = (props: ApprovalProps) => {
         <PlanAgain outline={outline} />
       </StatusHeadline>
     )
-  if (plan.quiet)
-    return <StatusHeadline mark="well" sentence={`Nothing to do: ${plan.cluster} matches this spec.`} />
+  if (plan.quiet || outline.state === 'approved') return <QuietPlan {...props} />
   return (
     <StatusHeadline
       mark="ask"

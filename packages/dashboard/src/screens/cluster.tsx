@@ -1,5 +1,5 @@
 import type { ClusterResponse as Details, ClusterOverview, HostOverview } from '@drover/protocol'
-import { isHostUnreachable, pluralize } from '@drover/protocol/summary'
+import { formatClusterVersion, isHostUnreachable } from '@drover/protocol/summary'
 import { type Read, useQuery, usePage, useSectionQuery } from '../live/page-context.ts'
 import { useHasPermission } from '../parts/action-button.tsx'
 import { SummaryList, useSummaries } from '../parts/headline.tsx'
@@ -85,10 +85,9 @@ type OverviewProps = {
 }
 
 const Overview = ({ cluster: { name, version, apiEndpoint }, hosts, usages, read }: OverviewProps) => {
-  const behind = hosts.filter((host) => host.version !== null && host.version !== version).length
   const { known } = totalUsage(hosts, usages)
   const k3s = [
-    `${String(version)}${behind === 0 ? '' : `, not yet on ${pluralize(behind, 'host')}`}`,
+    formatClusterVersion(hosts, version),
     useHasPermission('operate') && [' · ', <a href={`/c/${name}/upgrade`}>Upgrade…</a>],
   ]
   return (

@@ -3,6 +3,7 @@ import type { ClusterOverview, HostOverview } from '@drover/protocol'
 import {
   type Summary,
   compareNames,
+  formatClusterVersion,
   formatFaultTolerance,
   pluralize,
   isHostDown,
@@ -56,7 +57,7 @@ const clusterRow = (
   const point = restorePoint === null ? 'none' : formatDateTime(restorePoint, now)
   return {
     key: name,
-    from: [cluster, counted, point, usages],
+    from: [cluster, formatClusterVersion(hosts, version), counted, point, usages],
     cells: () => [
       <a href={`/c/${name}`}>{name}</a>,
       toleranceOf(cluster),
@@ -64,7 +65,9 @@ const clusterRow = (
       ...usageMeters(hosts, usages),
       point,
       [
-        <span class="soft">{[`k3s ${String(version)}`, apiEndpoint].filter(Boolean).join(' · ')}</span>,
+        <span class="soft">
+          {[`k3s ${formatClusterVersion(hosts, version)}`, apiEndpoint].filter(Boolean).join(' · ')}
+        </span>,
         status && [' · ', <b>{status}</b>],
       ],
     ],

@@ -9,6 +9,7 @@ import {
   ensureFullStop,
   describeFailureImpact,
   hasK3sFailed,
+  isHostFree,
   type StatusIconKind,
   formatMessage,
 } from '@drover/protocol/summary'
@@ -24,10 +25,12 @@ import { HostLogs } from './host-logs.tsx'
 
 /** The headline of a host that is online and runs no step. */
 const idleHeadline = (
-  { name }: HostOverview,
+  host: HostOverview,
   cluster: ClusterOverview | undefined,
   hasFindings: boolean,
 ): readonly [StatusIconKind, string] => {
+  const { name } = host
+  if (cluster === undefined && !isHostFree(host)) return ['ask', `${name} is in no cluster, but has k3s.`]
   const problems = cluster === undefined ? [] : problemsOf({ cluster, host: name })
   if (hasFindings || problems.some(({ status }) => status === 'False'))
     return ['ask', `${name} needs attention.`]

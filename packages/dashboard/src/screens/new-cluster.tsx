@@ -1,7 +1,7 @@
-import { useState } from 'preact/hooks'
 import { compareNames } from '@drover/protocol/summary'
-import { clusterNameConflictMessage, clusterNameFromSpec, suggestClusterName } from '../cluster-names.ts'
+import { clusterNameConflictMessage, suggestClusterName } from '../cluster-names.ts'
 import { usePage, useQuery } from '../live/page-context.ts'
+import { useDraft } from '../live/spec-draft.ts'
 import { ActionButton } from '../parts/action-button.tsx'
 import { Loading, StatusHeadline } from '../parts/headline.tsx'
 import { useField, TextField } from '../parts/field.tsx'
@@ -47,16 +47,13 @@ export const NewClusterScreen = () => {
   const { live, place } = usePage()
   const id = place.query.get('plan')
   const earlier = useQuery('forecast.spec', id === null ? null : { params: { id } })
-  const [found, setFound] = useState('')
   const free = live.hosts
     .filter(isAvailable)
     .map(({ name }) => name)
     .toSorted(compareNames)
+  const taken = live.clusters.map(({ name }) => name)
+  const state = useDraft(earlier.value ?? { text: starterSpec(suggestClusterName(taken), free), files: {} })
   if (id !== null && earlier.value === null) return <Loading />
-  // An earlier plan may already have created its cluster. When editing that plan's spec, don't count its name
-  // as taken.
-  const own = earlier.value === null ? null : clusterNameFromSpec(earlier.value.text)
-  const taken = live.clusters.map(({ name }) => name).filter((name) => name !== own)
   return (
     <>
       <StatusHeadline
@@ -64,14 +61,11 @@ export const NewClusterScreen = () => {
         lines={['Three servers tolerate one failure; agents only run pods.']}
       />
       <Section title="Spec">
-        <SpecEditor
-          key={found}
-          spec={earlier.value ?? { text: found || starterSpec(suggestClusterName(taken), free), files: {} }}
-          adopts={found !== ''}
-          taken={taken}
-        />
+        <SpecEditor {...state} taken={taken} />
       </Section>
-      {id === null && free.length > 0 && <AdoptionForm taken={taken} onSpec={setFound} />}
+      {id === null && live.hosts.some(({ cluster }) => cluster === null) && (
+        <AdoptionForm taken={taken} onSpec={(text) => state.save({ text, files: {}, adopts: true })} />
+      )}
     </>
   )
 }

@@ -2,6 +2,7 @@ import { useMemo, useRef } from 'preact/hooks'
 import type { ClusterShape, PlanOutline } from '@drover/protocol'
 import { pluralize, formatNameList, buildPlanStepGroups, lacksSuccessor } from '@drover/protocol/summary'
 import { useQuery, usePage, usePollingRound, useRunChanges } from '../live/page-context.ts'
+import { useForgetApprovedDraft } from '../live/spec-draft.ts'
 import { Loading } from '../parts/headline.tsx'
 import { FindingSection } from '../parts/findings.tsx'
 import { RunTimeline } from '../parts/run-timeline.tsx'
@@ -123,6 +124,7 @@ export const PlanScreen = () => {
     { params },
     JSON.stringify([pending, useRunChanges(run ?? null)]),
   )
+  useForgetApprovedDraft(outline)
   if (plan === null || outline === null) return <Loading />
   return outline.run === null ? (
     <UnapprovedPlan plan={plan} outline={outline} again={outlineQuery.again} />

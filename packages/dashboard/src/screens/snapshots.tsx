@@ -17,7 +17,7 @@ import { StatusIcon } from '../parts/status-icon.tsx'
 import { Section } from '../parts/section.tsx'
 import { type TableRow, TableSection } from '../parts/table.tsx'
 import { FormattedText, Time } from '../parts/text.tsx'
-import { formatDay, formatDateTime } from '../format.ts'
+import { formatDay, formatDateTime, isAvailable } from '../format.ts'
 import { VolumeSection } from '../parts/volumes.tsx'
 
 type Props = { readonly cluster: ClusterOverview }
@@ -152,9 +152,7 @@ const useRestoreOptions = ({ name }: ClusterOverview, points: readonly RestorePo
   const onto = useField()
   const servers = live.hosts.filter(({ cluster, role }) => cluster === name && role === 'server')
   const gone = servers.filter((host) => isHostUnreachable(host, live, now)).map((host) => host.name)
-  const free = live.hosts
-    .filter(({ cluster, silentSince }) => cluster === null && silentSince === null)
-    .map((host) => [host.name, host.name])
+  const free = live.hosts.filter(isAvailable).map((host) => [host.name, host.name])
   const isAll = areGone && gone.length === servers.length
   const fields = [
     gone.length > 0 && (

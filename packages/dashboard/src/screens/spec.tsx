@@ -1,12 +1,13 @@
-import type { ClusterOverview, RotatableCredential } from '@drover/protocol'
+import type { ClusterOverview, RotatableCredential, SpecText } from '@drover/protocol'
 import { isHostUnreachable, formatNameList } from '@drover/protocol/summary'
-import { useQuery, usePage } from '../live/page-context.ts'
+import { useQuery, usePage, useRunChanges } from '../live/page-context.ts'
+import { baseOf, useDraft } from '../live/spec-draft.ts'
 import { ActionButton, useHasPermission } from '../parts/action-button.tsx'
 import { StatusHeadline, Loading } from '../parts/headline.tsx'
 import { PlanHistory } from '../parts/plan-history.tsx'
 import { Select, useField } from '../parts/field.tsx'
 import { Section } from '../parts/section.tsx'
-import { SpecEditor } from '../parts/spec-editor.tsx'
+import { type CurrentSpec, SpecEditor } from '../parts/spec-editor.tsx'
 
 type Props = { readonly cluster: ClusterOverview }
 
@@ -69,12 +70,22 @@ const specHeadline = ({ name, run, differs, waits }: ClusterOverview) => {
   } as const
 }
 
-/** The screen for viewing and editing a cluster's spec. */
+type EditorProps = { readonly current: CurrentSpec; readonly planned: SpecText | null }
+
+const Editor = ({ current, planned }: EditorProps) => {
+  const base = baseOf(current.spec)
+  const start = planned && planned.revision !== base.revision ? planned : { ...base, ...planned }
+  return <SpecEditor {...useDraft(start)} current={current} />
+}
+
+/** The screen for viewing and editing a cluster's spec. With `?plan=`, it starts from that plan's. */
 export const SpecScreen = ({ cluster }: Props) => {
   const { name } = cluster
-  const spec = useQuery('cluster.spec', { params: { name } })
+  const spec = useQuery('cluster.spec', { params: { name } }, useRunChanges(cluster.run))
+  const id = usePage().place.query.get('plan')
+  const planned = useQuery('forecast.spec', id === null ? null : { params: { id } }).value
   const mayPlan = useHasPermission('operate')
-  if (spec.value === null) return <Loading />
+  if (spec.value === null || (id !== null && planned === null)) return <Loading />
   return (
     <>
       <StatusHeadline
@@ -82,7 +93,7 @@ export const SpecScreen = ({ cluster }: Props) => {
         lines={spec.value.isOriginal ? [] : ['This is the stored spec, so it has no comments.']}
       />
       <Section title="Spec">
-        <SpecEditor spec={spec.value} cluster={name} />
+        <Editor current={{ cluster: name, spec: spec.value, again: spec.again }} planned={planned} />
       </Section>
       {mayPlan && <MaintenanceActions cluster={cluster} />}
       <PlanHistory title="History" cluster={cluster} limit={20} />

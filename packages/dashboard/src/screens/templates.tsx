@@ -1,5 +1,5 @@
 import { useState } from 'preact/hooks'
-import { formatLabels } from '@drover/protocol/summary'
+import { formatBoxRevision, formatLabels } from '@drover/protocol/summary'
 import type { TemplateBox, TemplateSummary } from '@drover/protocol/templates'
 import { formatCounts } from '../format.ts'
 import { usePage, usePollingRound, useQuery } from '../live/page-context.ts'
@@ -9,7 +9,11 @@ import { Section } from '../parts/section.tsx'
 import { Table, TableSection } from '../parts/table.tsx'
 import { FormattedText } from '../parts/text.tsx'
 
-const countsOf = ({ counts }: TemplateSummary): string => formatCounts(counts) || 'no hosts yet'
+/** Each box has one state, and besides that its health. */
+const countsOf = ({ counts: { unhealthy, offline, ...states } }: TemplateSummary): string =>
+  [formatCounts(states) || 'no hosts yet', formatCounts({ unhealthy, offline })]
+    .filter(Boolean)
+    .join('; of these, ')
 
 /** The screen that lists templates. */
 export const TemplateListScreen = () => {
@@ -55,12 +59,12 @@ const AdmitButton = ({ name }: { readonly name: string }) => {
   )
 }
 
-const boxRowOf = ({ host, cluster, state, revision, health, reason }: TemplateBox) => ({
+const boxRowOf = ({ host, cluster, state, health, reason, ...box }: TemplateBox) => ({
   key: host,
   cells: () => [
     state === 'waiting' ? 'none yet' : <a href={`/c/${cluster ?? ''}`}>{cluster}</a>,
     <a href={`/h/${host}`}>{host}</a>,
-    revision,
+    formatBoxRevision(box),
     health,
     [
       <FormattedText>{reason?.text ?? ''}</FormattedText>,

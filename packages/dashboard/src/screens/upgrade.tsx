@@ -1,16 +1,20 @@
-import type { ClusterOverview, SpecText } from '@drover/protocol'
+import { useState } from 'preact/hooks'
+import { formatClusterVersion, formatRunningVersions } from '@drover/protocol/summary'
+import type { ClusterOverview } from '@drover/protocol'
 import type { RouteResponse } from '@drover/protocol/routes'
-import { useQuery } from '../live/page-context.ts'
+import { usePage, useQuery } from '../live/page-context.ts'
+import { baseOf, useDraft } from '../live/spec-draft.ts'
+import { rereadIfStale, SpecConflict } from '../parts/spec-conflict.tsx'
 import { useModule } from '../on-demand/use-module.ts'
 import { ActionButton, useHasPermission } from '../parts/action-button.tsx'
 import { useField, TextField } from '../parts/field.tsx'
 import { Loading, StatusHeadline } from '../parts/headline.tsx'
 import { Section } from '../parts/section.tsx'
-import { SpecEditor } from '../parts/spec-editor.tsx'
+import { type CurrentSpec, SpecEditor } from '../parts/spec-editor.tsx'
 import { Paragraph } from '../parts/text.tsx'
 
 type Choices = RouteResponse<'spec.upgrades'>
-type PlanProps = { readonly cluster: string; readonly spec: SpecText; readonly version: string }
+type PlanProps = { readonly current: CurrentSpec; readonly version: string }
 
 const EXAMPLE = 'v1.36.2+k3s1'
 
@@ -26,13 +30,20 @@ const describeSource = ({ origin, failure, versions }: Choices): string => {
     : 'Servers restart one at a time, after a snapshot. Pods keep running.'
 }
 
-const PlanUpgrade = ({ cluster, spec, version }: PlanProps) => {
+const ManualUpgrade = ({ current, version, text }: PlanProps & { readonly text: string }) => (
+  <SpecEditor {...useDraft({ ...baseOf(current.spec), text }, version)} current={current} />
+)
+
+const PlanUpgrade = ({ current, version }: PlanProps) => {
+  const { cluster, spec, again } = current
+  const [opened] = useState(spec)
   const yaml = useModule(() => import('../on-demand/edit-spec.ts'))
   if (yaml === undefined) return null
   if (!/^v\d+\.\d+\.\d+\+k3s\d+$/.test(version))
     return <p class="soft">Type a complete release tag, such as {EXAMPLE}.</p>
-  const edited = yaml?.withK3sVersion(spec.text, version)
-  if (!edited || edited.isPinned)
+  const [edited, first] = [spec, opened].map(({ text }) => yaml?.withK3sVersion(text, version))
+  // An editor that was open stays, with the user's text.
+  if (!edited || [edited, first].some((one) => one?.isPinned))
     return (
       <>
         <Paragraph>
@@ -40,11 +51,16 @@ const PlanUpgrade = ({ cluster, spec, version }: PlanProps) => {
             ? `The hashes in \`k3s.sha256\` and \`k3s.images\` belong to one release. Replace them with those of ${version}.`
             : `Set \`k3s.version\` to ${version}.`}
         </Paragraph>
-        <SpecEditor key={version} cluster={cluster} spec={{ ...spec, text: edited?.text ?? spec.text }} />
+        <ManualUpgrade current={current} version={version} text={edited?.text ?? spec.text} />
       </>
     )
   return (
     <>
+      {opened.revision !== spec.revision && (
+        <SpecConflict before={opened.text} after={spec.text}>
+          The upgrade keeps this change.
+        </SpecConflict>
+      )}
       <Paragraph>{`In the spec, only \`k3s.version\` changes, from \`${edited.previous}\` to \`${version}\`. If you keep the spec in a file, change it there too.`}</Paragraph>
       <p class="does">
         <ActionButton
@@ -55,6 +71,7 @@ const PlanUpgrade = ({ cluster, spec, version }: PlanProps) => {
             query: { base: spec.revision },
             body: { spec: edited.text, files: spec.files },
           }}
+          onRefused={(refusal) => rereadIfStale(refusal, again)}
         >
           Plan the upgrade
         </ActionButton>
@@ -92,22 +109,43 @@ const VersionForm = ({ choices, ...props }: Omit<PlanProps, 'version'> & { reado
 }
 
 /** The screen that plans a cluster's spec with another k3s version. */
-export const UpgradeScreen = ({ cluster: { name, version } }: { readonly cluster: ClusterOverview }) => {
+export const UpgradeScreen = ({ cluster }: { readonly cluster: ClusterOverview }) => {
+  const { name, version, conditions = [] } = cluster
+  const hosts = usePage().live.hosts.filter((host) => host.cluster === name)
   const spec = useQuery('cluster.spec', { params: { name } }, version)
   const choices = useQuery('spec.upgrades', { params: { name } }, version)
   const mayPlan = useHasPermission('operate')
   if (spec.value === null || choices.value === null) return <Loading />
   const [newer] = choices.value.versions
+  const isStopped = conditions.some(({ reason }) => reason === 'UpgradeStopped')
+  const available = newer === undefined ? '' : `; ${newer} is available`
   return (
     <>
       <StatusHeadline
-        sentence={`${name} is on k3s ${String(version)}${newer === undefined ? '' : `; ${newer} is available`}.`}
+        sentence={
+          isStopped
+            ? `The upgrade to ${String(version)} was stopped; ${name} runs k3s ${formatRunningVersions(hosts)}.`
+            : `${name} is on k3s ${formatClusterVersion(hosts, version)}${available}.`
+        }
         lines={[
           describeSource(choices.value),
           ...(mayPlan ? [] : ['An operator or an admin can upgrade it.']),
         ]}
-      />
-      {mayPlan && <VersionForm cluster={name} spec={spec.value} choices={choices.value} />}
+      >
+        {isStopped && (
+          <p class="does">
+            <ActionButton first route="cluster.forecast" request={{ params: { name }, query: {}, body: {} }}>
+              Continue the upgrade…
+            </ActionButton>
+          </p>
+        )}
+      </StatusHeadline>
+      {mayPlan && (
+        <VersionForm
+          current={{ cluster: name, spec: spec.value, again: spec.again }}
+          choices={choices.value}
+        />
+      )}
     </>
   )
 }
