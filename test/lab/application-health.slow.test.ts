@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { findRestic } from '../kit/restic.ts'
-import { skipWithoutWorkloads } from './drover/example-specs.ts'
+import { skipWithoutApplications } from './applications/requirements.ts'
 import { readConditions, waitUntilHealthy } from './drover/health.ts'
 import { nextK3sBinary } from './drover/k3s-binary.ts'
 import { openSite, type Site } from './drover/site.ts'
@@ -11,6 +11,7 @@ import { WEBHOOK } from './guest/quick-start-tests.ts'
 import type { Host } from './host.ts'
 import { skipOrFail } from './skip-or-fail.ts'
 
+const DISABLED = ['klipper-helm', 'klipper-lb', 'metrics-server', 'traefik']
 const LONG = { timeoutMs: 900_000 }
 const SEVEN_MINUTES = { timeout: 420_000, interval: 5000 }
 
@@ -23,7 +24,7 @@ shutdownGraceSeconds: 20
 volumeBackups: { claims: [{ name: files, mode: stop }] }
 `
 
-describe.skipIf(skipOrFail() || skipWithoutWorkloads('application-health'))(
+describe.skipIf(skipOrFail() || skipWithoutApplications('application-health', DISABLED))(
   'the health of applications',
   { timeout: 1_500_000 },
   () => {
