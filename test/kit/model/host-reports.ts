@@ -141,6 +141,7 @@ const EMPTY_REPORTS: Readonly<Record<string, Json>> = {
   'late-workloads': { workloads: [], volumes: [] },
   'longhorn-risks': { total: 0, faulted: NONE, newer: NONE, rebuilt: NONE },
   'restored-workloads': { late: [], stranded: [] },
+  workloads: { items: [], omitted: 0 },
 }
 
 /** CoreDNS has a pod for each Node, and that of a drained Node finds no other. */
