@@ -60,6 +60,8 @@ export const openPicturedSite = async (targetFolder: string) => {
       diskMb: 51_200,
     }))
   }
+  // With a new hello, a heartbeat confirms no earlier facts, so the machines must send theirs again.
+  for (const machine of site.world.machines) machine.facts = { ...machine.facts }
   const url = await site.coordinator.app.listen({ host: '127.0.0.1', port: 0 })
   const close = (): Promise<void> => site.remove().then(() => template.removeTemplate())
   return { site, url, close }
