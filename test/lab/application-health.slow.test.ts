@@ -67,7 +67,7 @@ describe.skipIf(skipOrFail() || skipWithoutApplications('application-health', DI
         await one.must(`k3s ${/kubectl .*(?=\.$)/.exec(sentence)?.[0] ?? 'none'}`)
       expect((await site.drover(['status', 'home', '--check'])).code).not.toBe(0)
       process.stdout.write(`${await output('status home')}${await output('get workloads')}`)
-      expect(await output('get workloads')).toMatch(/^KIND.*\n(?:.* [A-Z]\w+\n){9}.*coredns +1\/1 ready +-\n/)
+      expect(await output('get workloads')).toMatch(/^KIND.*\n(?:.* [A-Z]\w+\n){9}.*coredns +2\/2 ready +-\n/)
     })
 
     test('a label or a scale to zero exempts a workload, and the others recover', async () => {
