@@ -205,7 +205,10 @@ describe('restore', () => {
     expect([sure.code, sure.bodies[0]]).toEqual([0, { snapshot: NAME }])
     expect(
       await run(['restore', 'home', '--latest'], { answers, typed: 'home', isTerminal: true }),
-    ).toMatchObject({ code: 0, bodies: [{ snapshot: null }, { hash: SAMPLE_PLAN.hash }, undefined, undefined] })
+    ).toMatchObject({
+      code: 0,
+      bodies: [{ snapshot: null }, { hash: SAMPLE_PLAN.hash }, undefined, undefined],
+    })
   })
 })
 
