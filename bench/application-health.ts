@@ -31,7 +31,11 @@ const createCluster = async (site: Site, host: Host): Promise<void> => {
 k3s: { version: VERSION, origin: cache }
 servers: { names: [${host.name}] }
 options: { disable: [traefik, metrics-server, servicelb, local-storage, coredns] }`
-  await site.must(['apply', '-f', site.spec(host.name, spec), '--yes', '--wait'], { timeoutMs: 600_000 })
+  const file = site.spec(host.name, spec)
+  const canPlan = async (): Promise<true | null> =>
+    (await site.drover(['plan', '-f', file])).code === 0 || null
+  await until(`the inventory of ${host.name}`, canPlan, { limitMs: 120_000, everyMs: 2000 })
+  await site.must(['apply', '-f', file, '--yes', '--wait'], { timeoutMs: 600_000 })
   const deployments = Array.from({ length: DEPLOYMENTS }, (_, at) =>
     deploymentOf(`web-${String(at)}`, {}, { schedulerName: 'none' }),
   )
