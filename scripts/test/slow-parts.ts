@@ -27,7 +27,7 @@ export const SLOW_TEST_GROUPS: Readonly<Record<string, readonly string[]>> = {
     'test/lab/steps/snapshot-*',
   ],
   lifecycle: [
-    'test/lab/{upgrade*,rotate*,adopt*,reboot*,kubeconfig,labels-and-drain,workloads,options,other-systems}',
+    'test/lab/{upgrade*,rotate*,adopt*,reboot*,kubeconfig,labels-and-drain,workloads,options,other-systems,page-on-hosts}',
   ],
   firewall: ['test/lab/{firewall*,front-ends,port-matrix,up-firewall}', 'test/lab/steps/firewall*'],
   network: [
