@@ -98,6 +98,16 @@ describe('scheduled backups', () => {
     expect(await findings()).toEqual([])
   })
 
+  it("forget a volume's failure as soon as a run has given its claim another", async () => {
+    await apply('volumeBackups: true')
+    failBackups(true)
+    expect(await backUp()).toMatchObject({ state: 'failed', host: 'node-2' })
+    const local = { node: 'node-1', path: '/var/lib/rancher/k3s/storage/new' }
+    site.setClaim(buildClaim('data', { volume: { name: 'new', local, restore: null } }))
+    await apply('volumeBackups: { keep: 3 }')
+    expect(await volume()).toMatchObject({ state: 'pending', host: 'node-1' })
+  })
+
   it('alert when one is overdue', async () => {
     await apply('volumeBackups: true')
     await backUp()

@@ -5,7 +5,7 @@ import { retiringHostsOf } from '../../core/planner/cluster-state/retiring-hosts
 import type { ChangeDeps } from '../../fleet/context.ts'
 import { mayRecordBindings, recordBindings } from './record-bindings.ts'
 import { hostOfClaim } from './volume-status.ts'
-import { volumesOf } from './volume-state.ts'
+import { type ClusterVolumes, volumesOf } from './volume-state.ts'
 import { canTakeOrders } from '../../hosts/agent-updates/host-states.ts'
 import {
   inspectAnyServer,
@@ -89,6 +89,15 @@ const findOldFolders = async (context: InspectDeps, cluster: ClusterRow, claims:
   return (await Promise.all(found)).flat()
 }
 
+/** A failed backup says nothing about the volume that a claim has after a restore or a move. */
+const forgetFailuresOfOldVolumes = (
+  { claims: before, failures }: ClusterVolumes,
+  claims: ReadonlyMap<string, Claim>,
+): void => {
+  for (const name of failures.keys())
+    if (claims.get(name)?.volume?.name !== before?.get(name)?.volume?.name) failures.delete(name)
+}
+
 const read = async (context: InspectDeps & ChangeDeps, cluster: ClusterRow): Promise<void> => {
   const volumes = volumesOf(context.state, cluster)
   const at = context.now()
@@ -113,6 +122,7 @@ const read = async (context: InspectDeps & ChangeDeps, cluster: ClusterRow): Pro
     const oldFolders = await findOldFolders(context, cluster, [...claims.values()])
     const names = [...claims.values()].flatMap(({ volume }) => volume?.name ?? [])
     const seenSince = new Map(names.map((name) => [name, volumes.seenSince.get(name) ?? at]))
+    forgetFailuresOfOldVolumes(volumes, claims)
     Object.assign(volumes, { claims, seenSince, missingFolders, oldFolders, read: { at, error: null } })
     if (mayRecord) await recordBindings(context, cluster)
   } catch (error) {
@@ -120,14 +130,18 @@ const read = async (context: InspectDeps & ChangeDeps, cluster: ClusterRow): Pro
   }
 }
 
-/** Reads a cluster's claims into the state, unless a reading has begun since `since`. It never throws. */
+/**
+ * Reads a cluster's claims into the state, unless a reading has begun since `since` and since the last run,
+ * which may have changed their volumes. It never throws.
+ */
 export const readClaims = async (
   context: InspectDeps & ChangeDeps,
   cluster: ClusterRow,
   since = context.now(),
 ): Promise<void> => {
   const volumes = volumesOf(context.state, cluster)
-  const isFresh = (): boolean => (volumes.read?.at ?? -Infinity) >= since
+  const runEndedAt = Math.min(context.state.runs.get(cluster.name)?.endedAt ?? since, context.now())
+  const isFresh = (): boolean => (volumes.read?.at ?? -Infinity) >= Math.max(since, runEndedAt)
   if (!isFresh()) await volumes.reading
   if (isFresh()) return
   volumes.reading ??= read(context, cluster).finally(() => (volumes.reading = null))
