@@ -172,14 +172,15 @@ const remove = async (tour: Tour): Promise<void> => {
 const openPage = async (site: Site, errors: string[]): Promise<Page> => {
   const browser = await openBrowser()
   onTestFinished(() => browser.close())
-  const { port } = await site.lab.tunnel({ address: site.lab.admin.address, port: 8443 })
+  const tunnel = await site.lab.tunnel({ address: site.lab.admin.address, port: 8443 })
+  onTestFinished(() => tunnel.close())
   const page = await browser.newPage()
   page.on('pageerror', (error) => void errors.push(String(error)))
   page.on('response', (response) => {
     if (response.status() >= 500) errors.push(response.url())
   })
   const { hash } = new URL(await site.must(['open', '--for', '2h']))
-  await page.goto(`https://127.0.0.1:${String(port)}/sign-in${hash}`)
+  await page.goto(`https://127.0.0.1:${String(tunnel.port)}/sign-in${hash}`)
   return page
 }
 
