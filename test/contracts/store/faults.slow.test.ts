@@ -127,13 +127,13 @@ describe.skipIf(!hasPostgres)(`the holder of PostgreSQL's lock${NEEDS_POSTGRES}`
     const outFile = join(newFolder(), 'coordinator.mjs')
     const contents = `import { openPostgres } from './store/postgres/open.ts'
       const { db, close } = await openPostgres(process.env.URL)
-      console.log((await db.selectFrom('setting').selectAll().execute()).length)
+      console.log((await db.selectFrom('setting').where('key', '=', 'first-schema').selectAll().execute()).length)
       await close()`
     const stdin = { contents, resolveDir: join(entryPointOf('coordinator'), '..'), loader: 'ts' } as const
     await bundle({ program: 'coordinator', outFile, version: '0.0.0', stdin })
     const env = { URL: await createTestDatabase() }
     expect(await promisify(execFile)(process.execPath, [outFile], { env })).toEqual({
-      stdout: '2\n',
+      stdout: '1\n',
       stderr: '',
     })
   })
