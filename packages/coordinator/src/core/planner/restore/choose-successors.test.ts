@@ -36,6 +36,7 @@ it.each([
   { survivors: ['a', 'b'], newcomers: [], etcdServers: 5, servers: 'a b' },
   { survivors: [], newcomers: ['w', 'x', 'y', 'z'], etcdServers: 1, servers: 'w x y' },
   { survivors: [], newcomers: ['x', 'y', 'z'], etcdServers: null, servers: 'x' },
+  { survivors: ['b', 'c'], newcomers: ['x'], etcdServers: null, servers: 'b' },
 ])('a restore with $survivors and the new hosts $newcomers has the servers $servers', (row) =>
   expect(serversAfterRestore(row).join(' ')).toBe(row.servers),
 )

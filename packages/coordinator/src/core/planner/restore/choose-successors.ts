@@ -60,6 +60,8 @@ type Candidates = {
 /** After a snapshot's restore, a cluster on etcd gets an odd number of servers, and three if there are enough. */
 export const serversAfterRestore = ({ survivors, newcomers, etcdServers }: Candidates): readonly string[] => {
   const all = [...survivors, ...newcomers]
-  const max = etcdServers === null ? 1 : Math.min(all.length, Math.max(3, etcdServers))
+  // On SQLite, the survivors belong to a growth that never began.
+  if (etcdServers === null) return all.slice(0, 1)
+  const max = Math.min(all.length, Math.max(3, etcdServers))
   return all.slice(0, Math.max(survivors.length, max % 2 === 0 ? max - 1 : max))
 }
