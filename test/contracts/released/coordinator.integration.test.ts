@@ -35,13 +35,13 @@ const withRotationRight = (value: Record<string, unknown> | null): unknown =>
   value?.['id'] === 'fc-kdosrmxcnzh7tk54' && 'right' in value ? { ...value, right: 'operate' } : value
 
 /**
- * Applies three corrections to a recorded response. An unreachable host, as every host is here, shows
- * `unknown` instead of its last state, the plan that replaced `five` doesn't list it among the servers, and
- * an operator may approve the plan that rotated the token.
+ * Applies four corrections to a recorded response. An unreachable host, as every host is here, shows
+ * `unknown` instead of its last state. The plan that replaced `five` doesn't list it among the servers, and
+ * the snapshots on its lost disk aren't listed. An operator may approve the plan that rotated the token.
  */
 const corrected = (path: string, recorded: unknown): unknown =>
   JSON.parse(JSON.stringify(recorded), (key, value: Record<string, unknown> | null) => {
-    if (key === 'roles' && path.endsWith('/fc-yzmt6zxrhbkilt3c'))
+    if (path.endsWith('/fc-yzmt6zxrhbkilt3c') ? key === 'roles' : path === '/api/v1/snapshots' && key === '')
       return (value as unknown as { host: string }[]).filter(({ host }) => host !== 'five')
     if (value?.['online'] !== false) return withRotationRight(value)
     const { k3s } = value

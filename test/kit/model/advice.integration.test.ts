@@ -64,11 +64,15 @@ describe('the status of a cluster in trouble', { timeout: 120_000 }, () => {
       },
     ))
 
-  it('fails --check for a warning that has no condition', () =>
+  it('fails --check for a cancelled upgrade, also after other runs', () =>
     after(['upgrade home', 'cancel home', 'drain home', 'uncordon home', 'wait home'], async (site) => {
       const { json } = await site.api('GET /api/v1/clusters/home/conditions')
       const { code, out } = await site.cli('status', 'home', '--check')
-      expect([json['healthy'], code, out]).toEqual([true, 3, expect.stringMatching(/^home needs attention/)])
+      expect([json['healthy'], code, out]).toEqual([
+        false,
+        3,
+        expect.stringMatching(/^The upgrade was stopped/),
+      ])
     }))
 
   it('alerts with the command that continues a stopped run', () =>

@@ -114,6 +114,11 @@ describe('the hosts that a restore has replaced', () => {
     await runTask()
     const text = await status()
     expect(text).toContain(`home needs attention: ${WARNING}`)
+    // A warning fails the check, although it has no condition.
+    const token = fixture.admin
+    const { json } = await callApi(fixture.coordinator, 'GET /api/v1/clusters/home/conditions', { token })
+    const { code } = await maintenanceSiteOf(fixture).drover('status home --check')
+    expect([json['healthy'], code]).toEqual([true, 3])
     expect(text).toContain('sudo systemctl disable --now k3s && sudo /usr/local/bin/k3s-killall.sh')
     const [server] = fixture.site.hosts
     server.facts = { ...server.facts, k3s: server.facts.k3s && { ...server.facts.k3s, state: 'stopped' } }
