@@ -1,5 +1,5 @@
 // `'volume.load'` with real databases, and with the lines that Drover prints or has printed.
-import { mkdirSync, writeFileSync } from 'node:fs'
+import { globSync, mkdirSync, utimesSync, writeFileSync } from 'node:fs'
 import { beforeEach, describe, expect, it } from 'vitest'
 import { SMALL_SPEC } from '../../kit/coordinator/drive.ts'
 import type { Pod } from '../../kit/kubernetes/objects.ts'
@@ -46,15 +46,17 @@ describe.runIf(canRunVolumeSite('dumps') && hasDatabases)('the restore of a dump
     ])
     await query(sql)
   }
-  const backUpWith = async (setting: string) => {
+  const backUpWith = async (setting: string, exitCode = 0) => {
     await site.apply(setting)
-    return run('volume backup home')
+    return run('volume backup home', exitCode)
   }
   const readAdvice = async () => {
-    // Without room for a paused copy, the backup is a live one.
+    // Without room for a paused copy, the backup is a live one. It is unreliable only if files change meanwhile.
+    const files = globSync(`${(await placeOf(CLAIM)).folder}/db/*`)
     site.hostFreeBytes = 0
-    await backUpWith('')
-    site.hostFreeBytes = undefined
+    site.whileReading = () => files.forEach((file) => utimesSync(file, new Date(), new Date()))
+    await backUpWith('', 1)
+    Object.assign(site, { hostFreeBytes: undefined, whileReading: undefined })
     return run('status home')
   }
   const followAdvice = async () =>
