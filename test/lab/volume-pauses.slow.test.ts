@@ -43,8 +43,9 @@ describe.skipIf(skipOrFail() || skipWithoutPods())('paused backups of databases 
   let site = {} as RecoveryLab
   let one: Host
   const apply = (settings: string) => setVolumeBackups(site, settings)
-  const backUp = async (database: Database) => {
-    await runOn(one, `drover volume backup home bank/${database}`)
+  /** The command exits with 1 if the backup isn't consistent. */
+  const backUp = async (database: Database, exitCode = 0) => {
+    await runOn(one, `code=0; drover volume backup home bank/${database} || code=$?; [ $code = ${exitCode} ]`)
     return (await listVolumes(one))[`bank/${database}`].backups[0]
   }
   /** Restores the newest backup beside the original, runs a check on its folder, and deletes it. */
@@ -130,7 +131,7 @@ describe.skipIf(skipOrFail() || skipWithoutPods())('paused backups of databases 
   test('the pod runs again if the disk under the copy fills up during the pause', LONG, async () => {
     const [staging] = (await one.must(`ls -d ${STORAGE}/.shadow-*/volume/pg`)).split('/volume/pg')
     await one.must(`mount -t tmpfs -o size=1g full ${staging}; rm -f /run/drover/shadow-copies/*`)
-    const backup = backUp('postgres')
+    const backup = backUp('postgres', 1)
     // The new file must be copied during the pause.
     await one.must(`${IS_FROZEN}\nuntil is_frozen; do :; done; signal_unit STOP 'drover-step-*'
       fallocate -l "$(df -B1 --output=avail ${staging} | tail -n 1)" ${staging}/filler
@@ -150,7 +151,7 @@ describe.skipIf(skipOrFail() || skipWithoutPods())('paused backups of databases 
     async () => {
       await one.must(`cd ${STORAGE}/postgres/pg; mkdir many; cd many; seq 40000 | xargs touch`)
       await apply('{ exclude: [bank/copy], claims: [{ name: postgres, mode: pause, maxPauseSeconds: 0.1 }] }')
-      expect(await backUp('postgres')).toMatchObject({ mode: 'live' })
+      expect(await backUp('postgres', 1)).toMatchObject({ mode: 'live' })
       await awaitOutput(
         one,
         'drover status home',
