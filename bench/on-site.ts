@@ -1,3 +1,5 @@
+import { findRestic } from '../test/kit/restic.ts'
+import { openRecoveryLab, type RecoveryLab } from '../test/lab/drover/recovery-story.ts'
 import { openSite, type Site, type LabSiteOptions } from '../test/lab/drover/site.ts'
 import { openFaultSite } from '../test/lab/faults/fault-site.ts'
 import type { FaultSiteName } from '../test/lab/faults/fault.ts'
@@ -45,6 +47,25 @@ export const measureOnHealthyCluster = async (
   const site = await openFaultSite(name)
   try {
     return (await measure(site)).map((row) => ({ ...row, k3s: k3sLabelOf(site) }))
+  } finally {
+    await site.close()
+  }
+}
+
+/** Like `measureOnLabHosts`, on bare hosts for a real k3s that runs pods. `measure` gets restic's path. */
+export const measureWithRestic = async (
+  title: string,
+  { name, hosts }: { readonly name: string; readonly hosts: readonly string[] },
+  measure: (site: RecoveryLab, restic: string) => Promise<readonly BenchRow[]>,
+): Promise<readonly BenchRow[]> => {
+  const skipped = rowsWithoutLab(title)
+  if (skipped !== null) return skipped
+  const restic = findRestic()
+  if (restic === null || (process.env['K3S_BIN'] ?? '') === '' || process.env['K3S_IMAGES'] === undefined)
+    return [{ name: title, value: 'needs restic, K3S_BIN and K3S_IMAGES' }]
+  const site = await openRecoveryLab(name, hosts)
+  try {
+    return (await measure(site, restic)).map((row) => ({ ...row, k3s: k3sLabelOf(site) }))
   } finally {
     await site.close()
   }

@@ -1,4 +1,3 @@
-import { findRestic } from '../test/kit/restic.ts'
 import {
   checkCopy,
   type Database,
@@ -7,10 +6,10 @@ import {
   startBusyDatabases,
   STORAGE,
 } from '../test/lab/drover/busy-databases.ts'
-import { openRecoveryLab, type RecoveryLab, runOn } from '../test/lab/drover/recovery-story.ts'
+import { type RecoveryLab, runOn } from '../test/lab/drover/recovery-story.ts'
 import { inPod, listVolumes } from '../test/lab/drover/volume-lab.ts'
 import type { Host } from '../test/lab/host.ts'
-import { k3sLabelOf, rowsWithoutLab } from './on-site.ts'
+import { measureWithRestic } from './on-site.ts'
 import { type BenchRow, formatMegabytes, median } from './row.ts'
 
 const TITLE = 'paused backups'
@@ -117,27 +116,18 @@ const measureMemory = async (one: Host): Promise<BenchRow> => {
   return { name: "the copier's extra memory, with 5 GB in 200,000 files", value, limit: '200 MB' }
 }
 
-export const measurePauses = async (): Promise<readonly BenchRow[]> => {
-  const skipped = rowsWithoutLab(TITLE)
-  const restic = findRestic()
-  if (skipped !== null) return skipped
-  if (restic === null || (process.env['K3S_BIN'] ?? '') === '' || process.env['K3S_IMAGES'] === undefined)
-    return [{ name: TITLE, value: 'needs restic, K3S_BIN and K3S_IMAGES' }]
-  const site = await openRecoveryLab('bench-pauses', ['one'])
-  const rows: BenchRow[] = []
-  const add = (...more: readonly BenchRow[]): void => {
-    for (const { name, value } of more) process.stdout.write(`  ${name}: ${value}\n`)
-    rows.push(...more)
-  }
-  try {
+export const measurePauses = (): Promise<readonly BenchRow[]> =>
+  measureWithRestic(TITLE, { name: 'bench-pauses', hosts: ['one'] }, async (site, restic) => {
+    const rows: BenchRow[] = []
+    const add = (...more: readonly BenchRow[]): void => {
+      for (const { name, value } of more) process.stdout.write(`  ${name}: ${value}\n`)
+      rows.push(...more)
+    }
     const one = site.lab.host('one')
     await startBusyDatabases(site, restic)
     add(...(await measureMode(site, 'pause')), await countFailures(one))
     add(...(await measureMode(site, 'live')))
     add(await measureIdle(site))
     add(await measureMemory(one))
-    return rows.map((row) => ({ ...row, k3s: k3sLabelOf(site) }))
-  } finally {
-    await site.close()
-  }
-}
+    return rows
+  })

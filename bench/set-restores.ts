@@ -1,9 +1,8 @@
-import { findRestic } from '../test/kit/restic.ts'
 import { checkStore, startBusyStores, type Store, STORES } from '../test/lab/drover/busy-stores.ts'
-import { openRecoveryLab, runOn } from '../test/lab/drover/recovery-story.ts'
+import { runOn } from '../test/lab/drover/recovery-story.ts'
 import { listVolumes } from '../test/lab/drover/volume-lab.ts'
 import type { Host } from '../test/lab/host.ts'
-import { k3sLabelOf, rowsWithoutLab } from './on-site.ts'
+import { measureWithRestic } from './on-site.ts'
 import { type BenchRow, median } from './row.ts'
 
 const TITLE = 'restores under load'
@@ -37,14 +36,8 @@ const rowOf = (store: Store, rounds: readonly Round[]): BenchRow => {
 }
 
 /** Counts the restores after which an application lacks an acknowledged write, or has wrong sums. */
-export const measureSetRestores = async (): Promise<readonly BenchRow[]> => {
-  const skipped = rowsWithoutLab(TITLE)
-  const restic = findRestic()
-  if (skipped !== null) return skipped
-  if (restic === null || (process.env['K3S_BIN'] ?? '') === '' || process.env['K3S_IMAGES'] === undefined)
-    return [{ name: TITLE, value: 'needs restic, K3S_BIN and K3S_IMAGES' }]
-  const site = await openRecoveryLab('bench-sets', ['one', 'two'])
-  try {
+export const measureSetRestores = (): Promise<readonly BenchRow[]> =>
+  measureWithRestic(TITLE, { name: 'bench-sets', hosts: ['one', 'two'] }, async (site, restic) => {
     await startBusyStores(site, restic)
     const rounds: Round[] = []
     for (let count = 1; count <= ROUNDS; count += 1) {
@@ -53,8 +46,5 @@ export const measureSetRestores = async (): Promise<readonly BenchRow[]> => {
       rounds.push(...own)
     }
     const byStore = [...Map.groupBy(rounds, ({ store }) => store)]
-    return byStore.map(([store, own]) => ({ ...rowOf(store, own), k3s: k3sLabelOf(site) }))
-  } finally {
-    await site.close()
-  }
-}
+    return byStore.map(([store, own]) => rowOf(store, own))
+  })

@@ -1,10 +1,8 @@
 import { readFileSync } from 'node:fs'
-import { findRestic } from '../test/kit/restic.ts'
 import {
   enrolHosts,
   importK3s,
   installDrover,
-  openRecoveryLab,
   type RecoveryLab,
   runOn,
 } from '../test/lab/drover/recovery-story.ts'
@@ -19,7 +17,7 @@ import {
   namespaceObject,
 } from '../test/lab/drover/volume-lab.ts'
 import type { Host } from '../test/lab/host.ts'
-import { k3sLabelOf, rowsWithoutLab } from './on-site.ts'
+import { measureWithRestic } from './on-site.ts'
 import type { BenchRow } from './row.ts'
 
 const TITLE = 'volume backups'
@@ -125,14 +123,8 @@ const measureClaim = async (
 }
 
 /** Compares volume backups with plain restic, which sends the same files to the same host over SFTP. */
-export const measureVolumeBackups = async (): Promise<readonly BenchRow[]> => {
-  const skipped = rowsWithoutLab(TITLE)
-  const restic = findRestic()
-  if (skipped !== null) return skipped
-  if (restic === null || (process.env['K3S_BIN'] ?? '') === '' || process.env['K3S_IMAGES'] === undefined)
-    return [{ name: TITLE, value: 'needs restic, K3S_BIN and K3S_IMAGES' }]
-  const site = await openRecoveryLab('bench-volumes', ['one', 'two'])
-  try {
+export const measureVolumeBackups = (): Promise<readonly BenchRow[]> =>
+  measureWithRestic(TITLE, { name: 'bench-volumes', hosts: ['one', 'two'] }, async (site, restic) => {
     await setUp(site, restic)
     const rows: BenchRow[] = []
     const two = site.lab.host('two')
@@ -143,8 +135,5 @@ export const measureVolumeBackups = async (): Promise<readonly BenchRow[]> => {
       name: `peak of the resident Drover agent; before ${before.toFixed(0)} MB`,
       value: `${peak.toFixed(0)} MB`,
     })
-    return rows.map((row) => ({ ...row, k3s: k3sLabelOf(site) }))
-  } finally {
-    await site.close()
-  }
-}
+    return rows
+  })
