@@ -1,4 +1,4 @@
-import { HEALTH_CHECKS, type HealthCheck, k3sUnitOf, type ReportedFacts, type Role } from '@drover/protocol'
+import { HEALTH_CHECKS, type HealthCheck, type ReportedFacts, type Role } from '@drover/protocol'
 import { REPORT_INCOMPLETE } from '@drover/protocol/health'
 import type { ReportScope } from '../core/applications/fit-report.ts'
 import { normalizeK3sFlags } from '../core/k3s/settings/flags.ts'
@@ -33,37 +33,7 @@ import type { DiagnoseK3s } from './diagnose-k3s.ts'
 import { openKubeApi } from './kube-api.ts'
 import { createWarmUp, type WarmUp } from './warm-up.ts'
 import { readServiceFlags } from '../host/read/k3s-settings.ts'
-import { WHILE_UP } from '../core/k3s/repeated-errors.ts'
-import { createRepeatedErrorTracker } from '../host/read/repeated-errors.ts'
-
-/** Each read starts journalctl, so reads are rare, except to see that a reported error has stopped. */
-const READ_INTERVAL_MS = { usual: 300_000, whileReported: 100_000 }
-
-/** Returns the errors that k3s keeps logging. */
-type RepeatedErrorReader = (context: HostContext) => Promise<readonly string[]>
-
-const createRepeatedErrorReader = (monotonic: () => number): RepeatedErrorReader => {
-  let cursor = ''
-  let readAt = monotonic()
-  let intervalMs = READ_INTERVAL_MS.usual
-  const track = createRepeatedErrorTracker(WHILE_UP)
-  const read: RepeatedErrorReader = async ({ host, role }) => {
-    const log = await host.units.log(k3sUnitOf(role), cursor).catch(() => ({ cursor, lines: [] }))
-    cursor = log.cursor
-    const found = await track(host, { lines: log.lines, now: readAt })
-    intervalMs = READ_INTERVAL_MS[found.length === 0 ? 'usual' : 'whileReported']
-    return found
-  }
-  // Two checks ask in the same round, and both must wait for its read.
-  let errors: Promise<readonly string[]> = Promise.resolve([])
-  return (context) => {
-    if (monotonic() - readAt >= intervalMs) {
-      readAt = monotonic()
-      errors = read(context).catch(() => [])
-    }
-    return errors
-  }
-}
+import { createRepeatedErrorReader, type RepeatedErrorReader } from './repeated-error-reader.ts'
 
 /**
  * All values are in ms. Rounds are normally `rest` apart, but `soon` apart while k3s isn't up and for a
