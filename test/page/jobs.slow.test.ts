@@ -99,7 +99,7 @@ describe.skipIf(hasNoBrowser())('jobs on the web page', { timeout: 120_000 }, ()
     })
     afterEach(() => page.close().then(() => site.remove()))
 
-    it("a dead agent is replaced from its cluster's screen, and the history tells each recovery's own result", async () => {
+    it("a dead agent is replaced from its cluster's screen, and the history shows each recovery's own result", async () => {
       await lose('home-4')
       await visit('/c/home')
       await see('dead-agent', /Replace home-4…/)

@@ -14,7 +14,7 @@ import { sanitizeText } from '../sanitize-text.ts'
 import { currentProfile } from './login.ts'
 import { describeSpecChange } from './spec-change.ts'
 
-/** Changes the files once the recovery is approved, and returns what to tell the user. */
+/** Changes the files once the recovery is approved, and returns the lines to print. */
 type Update = (after: ClusterResponse) => string | Promise<string>
 
 /** A file is only replaced while it is the approved spec, so that no edit of the user's is lost. */

@@ -153,7 +153,7 @@ it("an older Drover agent's full list counts as cut, even if all of it is exclud
   expect(applicationCoverageOf(state, cluster)).toBe('cut')
 })
 
-it('a server is told the exclusions once, and again when they change', async () => {
+it('a server is sent the exclusions once, and again when they change', async () => {
   await bringUp('')
   const { context } = fixture.coordinator
   const sent: unknown[] = []

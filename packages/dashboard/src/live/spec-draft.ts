@@ -23,7 +23,7 @@ const PREFIX = 'drover-draft '
 const readDraft = (key: string): Draft | null =>
   JSON.parse(sessionStorage.getItem(key) ?? 'null') as Draft | null
 
-/** Follows `start` until the user edits it. `topic` tells the drafts of one screen apart. */
+/** Follows `start` until the user edits it. `topic` separates the drafts of one screen. */
 export const useDraft = (start: Draft, topic = ''): DraftState => {
   const { url, session } = usePage()
   const key = `${PREFIX}${session.who} ${url} ${topic}`

@@ -58,7 +58,7 @@ export const TO_AGENT_SCHEMAS = {
         .max(MAX_WATCHED_CHANNELS),
     }),
   ),
-  /** Tells a server what its cluster's spec excludes, and that this session takes problems of any kind. */
+  /** The spec's exclusions, for a server. It also signals that the coordinator accepts any kind of problem. */
   'applications.watch': z.lazy(() => z.strictObject({ exclude: z.array(z.string().max(320)).max(100) })),
   /** Tells the agent to connect a target to the relay, with a single-use ticket. */
   'relay.open': z.lazy(() =>

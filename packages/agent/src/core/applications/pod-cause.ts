@@ -137,7 +137,7 @@ const schedulingCauseOf = ({ spec, status }: DiagnosedPod): PodCause => {
   }
 }
 
-/** Returns undefined if only the pod's events can tell. */
+/** Returns undefined if the cause is only in the pod's events. */
 export const statusCauseOf = (pod: DiagnosedPod, now: number): PodCause | undefined => {
   if (pod.metadata.deletionTimestamp !== undefined) return undefined
   const cause =

@@ -13,17 +13,17 @@ const OTHER_MOUNTS =
   mount('0:50', '/', '/') +
   mount('8:1', '/storage/other', '/other') +
   mount('8:1', '/k3s/io.containerd.grpc.v1.cri/containers/1f/volumes/2e', '/data/db') +
-  mount('8:1', `/kubelet/pods/${UID}/volumes/kubernetes.io~empty-dir/work`, '/work')
+  mount('8:1', `/kubelet/pods/${UID}/volumes/kubernetes.io~empty-dir/scratch`, '/scratch')
 
 it.each([
   ["an image's VOLUME below the claim", { file: '/data/db/ibdata1' }, '/data/db'],
-  ['an emptyDir', { file: '/work/appendonly.aof.1.incr.aof' }, '/work'],
+  ['an emptyDir', { file: '/scratch/appendonly.aof.1.incr.aof' }, '/scratch'],
   ["the container's own layer", { file: '/app/notes.db-wal' }, '/app'],
   ['its claim', { file: '/data/notes.db-wal' }, undefined],
   ['another claim', { file: '/other/ibdata1' }, undefined],
   ['a cache', { file: '/root/.cache/index.sqlite' }, undefined],
   ['a file that it only reads', { file: '/app/cities.sqlite', flags: '0100000' }, undefined],
-  ['a sidecar', { file: '/work/positions.sqlite', claim: '' }, undefined],
+  ['a sidecar', { file: '/scratch/positions.sqlite', claim: '' }, undefined],
   ['another pod', { file: '/app/notes.db-wal', pod: UID.replace('0', '9') }, undefined],
 ])('a database in %s', async (_title, given, expected) => {
   const { file, flags, claim, pod } = { flags: '0100002', claim: CLAIM, pod: UID, ...given }

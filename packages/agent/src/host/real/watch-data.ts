@@ -1,4 +1,4 @@
-// Tells a file that only gets more data, such as a log or a download, from one whose data is overwritten.
+// Distinguishes a file that only gets more data, such as a log or a download, from one whose data is overwritten.
 import { closeSync, fdatasync, fstatSync, read } from 'node:fs'
 import { promisify } from 'node:util'
 import { crc32 } from 'node:zlib'

@@ -6,7 +6,7 @@ import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { clusterOfHost } from '../../fleet/state/queries.ts'
 
 /**
- * Returns a function that tells a server what its spec excludes, once in each session and after each change.
+ * Returns a function that sends a server its spec's exclusions, once in each session and after each change.
  * The server needs that before it cuts its list of problems.
  */
 export const createScopeSender = () => {

@@ -156,7 +156,7 @@ it.each([
   expect(errorsFor(first)).toEqual([])
 })
 
-it("from v1.37 on, a spec without the Helm controller is told to disable k3s's Gateway API chart", () => {
+it("from v1.37 on, a spec without the Helm controller gets advice to disable k3s's Gateway API chart", () => {
   const withoutHelm = (disabled: string) =>
     `serverOptions: { disable-helm-controller: true, disable: [${disabled}] }`
   expect(check(36, withoutHelm('traefik'))).toEqual([])

@@ -7,7 +7,7 @@ import { finding } from '../finding.ts'
 import type { PlanCheck, PlanIntent } from '../plan-check.ts'
 import { runningVersionOf } from './check-upgrade.ts'
 
-/** The approved spec can't tell what the servers run, because a cancelled upgrade has changed its version. */
+/** The approved spec doesn't show what the servers run, because a cancelled upgrade has changed its version. */
 export const serverVersionsOf = ({ approved, view }: PlanIntent): readonly string[] =>
   Object.entries(view.hosts).flatMap(([id, host]) =>
     approved.resolved.roles[id as HostId] === 'server' ? (runningVersionOf(host) ?? []) : [],
