@@ -23,6 +23,8 @@ export const Capability = {
   crdUse: 31,
   /** From level 31 (0.40.0), it watches pods of any owner, and says when it has cut its list of problems. */
   podHealth: 31,
+  /** From level 32 (0.41.0), it restores a namespace's objects and single files. */
+  smallRestores: 32,
 } as const
 
 /** The capability level of this build's Drover agent. */
