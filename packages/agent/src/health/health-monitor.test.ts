@@ -15,10 +15,11 @@ const start = (role: Role | null, diagnoseK3s: () => Promise<HealthResult>) => {
   }
   const clock = { now: 0 }
   const log: string[] = []
+  const journal: { failure?: string } = {}
   const monitor = startHealthMonitor({
     ...fixture,
     host: withHostOverrides(fixture.host, {
-      units: { log: async () => ({ lines: log.splice(0), cursor: '' }) },
+      units: { log: async () => ({ lines: log.splice(0), cursor: '', ...journal }) },
     }),
     diagnoseK3s,
     monotonic: () => clock.now,
@@ -35,7 +36,7 @@ const start = (role: Role | null, diagnoseK3s: () => Promise<HealthResult>) => {
     }
     return monitor.read()
   }
-  return { ...fixture, monitor, afterLogging }
+  return { ...fixture, monitor, afterLogging, journal }
 }
 
 it.each([
@@ -98,4 +99,15 @@ it('a SQLite datastore fails the disk check if it is large, or if its compaction
   expect((await afterLogging(''))?.disk).toMatchObject({ reason: 'DatastoreLarge', subject: '9 GB' })
   const line = 'time="2026-05-04T10:00:00Z" level=error msg="Compact failed: database is locked"'
   expect((await afterLogging(line, line, line))?.disk).toMatchObject({ reason: 'CompactionFailing' })
+})
+
+it("a journal that can't be read makes the disk check unknown until it can, while k3s still counts as up", async () => {
+  const { afterLogging, journal } = start('agent', async () => ({ status: 'passed' }))
+  journal.failure = 'Bad message'
+  expect(await afterLogging('', '')).toMatchObject({
+    k3s: { status: 'passed' },
+    disk: { status: 'unknown', evidence: "k3s's journal can't be read: Bad message" },
+  })
+  delete journal.failure
+  expect((await afterLogging(''))?.disk?.status).toBe('passed')
 })

@@ -1,4 +1,10 @@
-import { HEALTH_CHECKS, type HealthCheck, type ReportedFacts, type Role } from '@drover/protocol'
+import {
+  errorMessageOf,
+  HEALTH_CHECKS,
+  type HealthCheck,
+  type ReportedFacts,
+  type Role,
+} from '@drover/protocol'
 import { REPORT_INCOMPLETE } from '@drover/protocol/health'
 import type { ReportScope } from '../core/applications/fit-report.ts'
 import { normalizeK3sFlags } from '../core/k3s/settings/flags.ts'
@@ -15,6 +21,7 @@ import {
   type CheckResult,
   type HostContext,
   type K3sContext,
+  PASSED,
   unknown,
   worstOf,
 } from './check.ts'
@@ -44,6 +51,10 @@ const TIMING = { rest: 15_000, soon: 5_000, watch: 12_000, timeout: 40_000, requ
 
 const SERVER_CHECKS: readonly HealthCheck[] = ['api', 'writes', 'admission', 'components', 'applications']
 
+/** The `disk` check reports this, because an unknown `k3s` would stop all checks of a running k3s. */
+const unreadableJournal = (error: unknown): CheckResult =>
+  unknown('CheckError', { evidence: `k3s's journal can't be read: ${errorMessageOf(error)}` })
+
 const createHostChecks = (
   monotonic: () => number,
 ): readonly (readonly [
@@ -56,7 +67,11 @@ const createHostChecks = (
     [
       'disk',
       async (context, errors) => [
-        worstOf([await checkDisk(context), await checkSqlite(context, await errors(context))]),
+        worstOf([
+          await checkDisk(context),
+          await checkSqlite(context, await errors(context).catch(() => [])),
+        ]),
+        await errors(context).then(() => PASSED, unreadableJournal),
         await checkDiskSpeed(context),
       ],
     ],
@@ -140,7 +155,7 @@ const readK3sContext = async (context: HostContext, time: Pick<K3sContext, 'now'
 
 const checkK3s = async ({ diagnoseK3s, errors }: State, context: HostContext): Promise<CheckResult> => {
   const result = { ...(await diagnoseK3s(context.host, context.role)), graceMs: 0 }
-  const [evidence] = result.status === 'passed' ? await errors(context) : []
+  const [evidence] = result.status === 'passed' ? await errors(context).catch(() => []) : []
   return evidence === undefined ? result : { ...result, reason: 'RepeatedError', evidence }
 }
 

@@ -6,7 +6,7 @@ import type { HostContext } from './check.ts'
 /** Each read starts journalctl, so reads are rare, except to see that a reported error has stopped. */
 const READ_INTERVAL_MS = { usual: 300_000, whileReported: 100_000 }
 
-/** Returns the errors that k3s keeps logging. */
+/** Returns the errors that k3s keeps logging. Rejects while its journal can't be read. */
 export type RepeatedErrorReader = (context: HostContext) => Promise<readonly string[]>
 
 export const createRepeatedErrorReader = (monotonic: () => number): RepeatedErrorReader => {
@@ -15,10 +15,12 @@ export const createRepeatedErrorReader = (monotonic: () => number): RepeatedErro
   let intervalMs = READ_INTERVAL_MS.usual
   const track = createRepeatedErrorTracker(WHILE_UP)
   const read: RepeatedErrorReader = async ({ host, role }) => {
-    const log = await host.units.log(k3sUnitOf(role), cursor).catch(() => ({ cursor, lines: [] }))
+    intervalMs = READ_INTERVAL_MS.whileReported
+    const log = await host.units.log(k3sUnitOf(role), cursor)
+    if (log.failure !== undefined) throw new Error(log.failure)
     cursor = log.cursor
     const found = await track(host, { lines: log.lines, now: readAt })
-    intervalMs = READ_INTERVAL_MS[found.length === 0 ? 'usual' : 'whileReported']
+    if (found.length === 0) intervalMs = READ_INTERVAL_MS.usual
     return found
   }
   // Two checks ask in the same round, and both must wait for its read.
@@ -26,7 +28,7 @@ export const createRepeatedErrorReader = (monotonic: () => number): RepeatedErro
   return (context) => {
     if (monotonic() - readAt >= intervalMs) {
       readAt = monotonic()
-      errors = read(context).catch(() => [])
+      errors = read(context)
     }
     return errors
   }

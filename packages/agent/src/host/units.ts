@@ -25,8 +25,12 @@ export const isUnitStopped = ({ active }: Pick<UnitState, 'active'>): boolean =>
 export const isUnitRunning = ({ active }: Pick<UnitState, 'active'>): boolean =>
   active === 'active' || active === 'activating' || active === 'reloading'
 
-/** Lines of a unit's log, oldest first, and the cursor after them. */
-export type LogLines = { readonly lines: readonly string[]; readonly cursor: string }
+/** Lines of a unit's log, oldest first, and the cursor after them. With `failure`, some may be missing. */
+export type LogLines = {
+  readonly lines: readonly string[]
+  readonly cursor: string
+  readonly failure?: string
+}
 
 /** Read-only access to systemd units. A name without a suffix refers to a service. */
 export type UnitsReader = {

@@ -93,5 +93,6 @@ export const readUnitLog = async (unit: string, after: string): Promise<LogLines
   return {
     lines: lines.filter((line) => line !== cursor),
     cursor: cursor?.slice('-- cursor: '.length) ?? after,
+    ...(ran.code !== 0 && ran.stderr !== '' && { failure: ran.stderr.trim() }),
   }
 }
