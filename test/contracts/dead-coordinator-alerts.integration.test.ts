@@ -6,6 +6,7 @@ import { TO_AGENT_SCHEMAS } from '@drover/protocol'
 import { generateEncryptionKeyPair } from '@drover/protocol/node'
 import { beforeEach, expect, it, onTestFinished } from 'vitest'
 import { sendWatchAlert } from '../../packages/agent/src/main/send-alert.ts'
+import { NOT_DUE } from '../../packages/agent/src/resident/coordinator-watch.ts'
 import { runTask, startTasks } from '../../packages/coordinator/src/fleet/task-runner.ts'
 import { SEND_ALERTS_TASK } from '../../packages/coordinator/src/health/notify/send-alerts.ts'
 import { SEND_HEARTBEATS_TASK } from '../../packages/coordinator/src/health/notify/send-heartbeats.ts'
@@ -126,12 +127,26 @@ it("a host other than the coordinator's gets the channel sealed, can alert with 
   const alert = { ...first, type: 'begun', cause: 'c', channel: first?.channels[0] } as Parameters<
     typeof sendWatchAlert
   >[0]
-  await expect(sendWatchAlert(alert, generateEncryptionKeyPair().secret)).rejects.toThrow("can't decrypt")
-  await sendWatchAlert(alert, pair.secret)
+  const sees = (address: string, down: string[]) => async () => ({
+    nodes: [{ name: 'node-1', addresses: [address], confirmed: true }],
+    down,
+    presumedDown: [],
+  })
+  const own = new URL(alert.url).hostname
+  const early = { ...alert, isEarly: true }
+  const unread = () => Promise.reject(new Error('no API'))
+  await expect(sendWatchAlert(alert, generateEncryptionKeyPair().secret, unread)).rejects.toThrow(
+    "can't decrypt",
+  )
+  for (const read of [unread, sees(own, []), sees('192.0.2.9', ['StatefulSet shop/db'])])
+    await expect(sendWatchAlert(early, pair.secret, read)).rejects.toThrow(NOT_DUE)
+  await sendWatchAlert(early, pair.secret, sees(own, ['StatefulSet shop/db']))
+  await sendWatchAlert(alert, pair.secret, unread)
   expect(service.requests).toEqual([
     expect.stringMatching(
-      /^POST \/hook .*can't reach the Drover coordinator at https:.*drover coordinator restore/,
+      /^POST \/hook .*can't reach the Drover coordinator at https:.*node-1 is down.*shop\/db.*volume backups.*drover coordinator restore/,
     ),
+    expect.stringContaining("can't tell which workloads are down: no API."),
   ])
   await drover('notify remove phone')
   await run(task)

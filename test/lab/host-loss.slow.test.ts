@@ -116,7 +116,7 @@ describe.skipIf(skipOrFail() || ntfy === '')("after the quick start, the coordin
     await moveForwarderTo(laptop, lab.host('one'), [lab.host('two'), lab.host('three')])
     await cutPower(tour, 'one')
     const status = await tour.type('drover status 2>&1 || echo exit $?')
-    expect(status).toMatch(/home still works: its API is ready on 2 of 3 servers[^]*^one .* unreachable/m)
+    expect(status).toMatch(/The API of home is ready on 2 of 3 servers[^]*^one .* unreachable/m)
     expect(status).toMatch(/^ {2}drover coordinator restore\n.*\n {2}drover replace host one\nexit 1$/m)
   })
 
@@ -130,7 +130,7 @@ describe.skipIf(skipOrFail() || ntfy === '')("after the quick start, the coordin
   test('the other two hosts alert, and the heartbeat stops', async () => {
     const pings = cluster.pings()
     const found = () =>
-      cluster.alerts(/^\w+ can't reach the Drover coordinator.*`drover coordinator restore`/)
+      cluster.alerts(/^\w+ can't reach the Drover coordinator.*one is down.*`drover coordinator restore`/)
     await until('two alerts', async () => (await found()).length === 2 || null, WAIT)
     expect([pings > 0, cluster.pings()]).toEqual([true, pings])
   })

@@ -16,11 +16,13 @@ import { createFakeIo } from './fake-io.ts'
  * `/watch` never ends, and other paths return the server's name.
  */
 const startApiServer = async (name: string, tls: IssuedCertificate) => {
-  const state = { status: 200 as number | null, nodes: [] as object[] }
+  const state = { status: 200 as number | null, nodes: [] as object[], pods: [] as object[] | null }
   const server = createServer(tls, ({ url = '' }, response) => {
     if (state.status === null) return
     if (url === '/watch') return void response.write(name)
     if (url.startsWith('/api/v1/nodes')) return void response.end(JSON.stringify({ items: state.nodes }))
+    if (url.startsWith('/api/v1/pods')) return void response.end(JSON.stringify({ items: state.pods }))
+    if (url.startsWith('/apis/apps/')) return void response.end('{"items":[]}')
     response.writeHead(url === '/readyz' ? state.status : 200).end(name)
   })
   await once(server.listen(0, '127.0.0.1'), 'listening')

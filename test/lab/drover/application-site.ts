@@ -21,7 +21,7 @@ const timed = async <T>(what: string, work: () => Promise<T>, show: (result: T) 
   return result
 }
 
-const setUp = async (tour: QuickStart, spec: string | undefined) => {
+const setUp = async (tour: QuickStart, spec: string | undefined, volumesOn: string) => {
   const { lab, laptop } = tour
   const type = (line: string): Promise<string> =>
     timed(`$ ${line}`, () => tour.type(`{ ${line}; } 2>&1`), String)
@@ -36,7 +36,7 @@ const setUp = async (tour: QuickStart, spec: string | undefined) => {
   await provideRestic(tour)
   const applications = await timed(
     'the applications',
-    () => deployApplications(tour, 'two'),
+    () => deployApplications(tour, volumesOn),
     () => 'work',
   )
   return {
@@ -69,22 +69,23 @@ export type ApplicationSite = Awaited<ReturnType<typeof setUp>>
 
 type SiteSpec = Pick<LabSpec, 'bridges'> & {
   readonly spec?: string
+  readonly volumesOn?: string
   /** Runs on the bare hosts, and may return the tour with other commands. */
   readonly prepare?: (tour: QuickStart) => Promise<QuickStart>
 }
 
 /**
  * `drover up` makes the first three hosts servers, or only the first if there are two. The volumes are on
- * `two`. With `spec`, it gets that file, with the lab's k3s version.
+ * `two` by default. With `spec`, it gets that file, with the lab's k3s version.
  */
 export const openApplicationSite = async (
   name: string,
   hosts: readonly string[],
-  { spec, prepare = async (tour) => tour, ...lab }: SiteSpec = {},
+  { spec, volumesOn = 'two', prepare = async (tour) => tour, ...lab }: SiteSpec = {},
 ): Promise<ApplicationSite> => {
   const tour = await openQuickStart({ ...lab, name, hosts: hosts.map((host) => ({ name: host })) })
   return prepare(tour)
-    .then((prepared) => setUp(prepared, spec))
+    .then((prepared) => setUp(prepared, spec, volumesOn))
     .catch(async (error: unknown) => {
       process.stdout.write((await tour.laptop.sh('kubectl get pods,pvc -A -o wide')).stdout)
       await tour.close()

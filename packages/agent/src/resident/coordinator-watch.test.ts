@@ -2,7 +2,7 @@ import { existsSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
 import type { LinkState } from '../link/index.ts'
-import { startCoordinatorWatch, type WatchAlert } from './coordinator-watch.ts'
+import { NOT_DUE, startCoordinatorWatch, type WatchAlert } from './coordinator-watch.ts'
 
 const OPEN = { kind: 'open' } as LinkState
 const LOST = { kind: 'waiting', cause: { code: 'timeout' } } as LinkState
@@ -13,13 +13,15 @@ const WATCH = {
   channels: ['phone', 'chat'].map((name) => ({ name, sealed: 'AA' })),
 }
 
-const site = { folder: '', sent: [] as WatchAlert[], failing: [] as string[] }
+const site = { folder: '', sent: [] as WatchAlert[], failing: [] as string[], isUrgent: false }
 const start = () => {
   vi.clearAllTimers()
   return startCoordinatorWatch({
     file: `${site.folder}/watch.json`,
-    send: async (alert) =>
-      site.failing.includes(alert.channel.name) ? 'it answered 503' : (site.sent.push(alert), null),
+    send: async (alert) => {
+      if (alert.isEarly === true && !site.isUrgent) return NOT_DUE
+      return site.failing.includes(alert.channel.name) ? 'it answered 503' : (site.sent.push(alert), null)
+    },
     log: () => undefined,
   })
 }
@@ -37,7 +39,12 @@ const after = async (seconds: number): Promise<string[]> => {
 
 beforeEach(() => {
   vi.useFakeTimers()
-  Object.assign(site, { folder: mkdtempSync(`${tmpdir()}/drover-watch-`), sent: [], failing: [] })
+  Object.assign(site, {
+    folder: mkdtempSync(`${tmpdir()}/drover-watch-`),
+    sent: [],
+    failing: [],
+    isUrgent: false,
+  })
 })
 afterEach(() => {
   vi.useRealTimers()
@@ -60,12 +67,21 @@ it('a lost coordinator causes one alert for each channel and one resolution, als
   ]).toEqual([1, false])
 })
 
+it('damage brings the alert forward, and it is still sent only once', async () => {
+  startAndLoseCoordinator()
+  expect(await after(70)).toEqual([])
+  site.isUrgent = true
+  expect(await after(25)).toEqual(['begun phone', 'begun chat'])
+  expect(await after(3600)).toHaveLength(2)
+})
+
 it('a short outage raises nothing, and an announced reboot gets its longer limit', async () => {
   const watch = startAndLoseCoordinator()
   await after(170)
   watch.onLink(OPEN)
   await after(15)
   watch.renew({ ...WATCH, afterMs: 600_000 })
+  site.isUrgent = true
   watch.onLink(LOST)
   expect(await after(599)).toEqual([])
   expect(await after(2)).toHaveLength(2)

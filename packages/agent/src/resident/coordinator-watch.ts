@@ -1,5 +1,6 @@
 import { randomUUID } from 'node:crypto'
 import { errorMessageOf, type ToAgentBody } from '@drover/protocol'
+import { COORDINATOR_ALERT_AFTER_MS } from '@drover/protocol/alerts'
 import type { LinkState } from '../link/index.ts'
 import { readWatchFile, type StoredWatch, writeWatchFile } from './state/watch-file.ts'
 
@@ -10,7 +11,12 @@ export type WatchAlert = Omit<Watch, 'channels'> & {
   readonly type: 'begun' | 'over'
   readonly cause: string
   readonly channel: Watch['channels'][number]
+  /** The watch hasn't expired, so the alert is due only if the coordinator's Node and a workload are down. */
+  readonly isEarly?: boolean
 }
+
+/** Why an early alert wasn't sent. It is no failure. */
+export const NOT_DUE = "it isn't due"
 
 type Options = {
   readonly file: string
@@ -28,6 +34,7 @@ export type CoordinatorWatch = {
   readonly onLink: (state: LinkState) => void
 }
 
+const EARLY_AFTER_MS = 60_000
 const RETRY_MS = { first: 30_000, max: 600_000 } as const
 
 /** Keeps the state in memory too, so that a full disk doesn't stop an alert. */
@@ -50,6 +57,7 @@ type Store = ReturnType<typeof openStore>
 
 const deliver = async ({ send, log }: Options, alert: WatchAlert): Promise<boolean> => {
   const failure = await send(alert)
+  if (failure === NOT_DUE) return false
   const what = `the ${alert.type === 'over' ? 'resolution' : 'alert'} about the coordinator`
   log(
     failure === null
@@ -60,13 +68,18 @@ const deliver = async ({ send, log }: Options, alert: WatchAlert): Promise<boole
 }
 
 /** Alerts the channels that haven't received the alert. Returns true once all have. */
-const raise = async (options: Options, store: Store, { channels, ...about }: Watch): Promise<boolean> => {
+const raise = async (options: Options, store: Store, isEarly: boolean): Promise<boolean> => {
+  const { watch: current } = store.read()
+  if (current === undefined) return true
+  const { channels, ...about } = current
+  const timing = isEarly ? { isEarly, afterMs: EARLY_AFTER_MS } : {}
   const { cause = randomUUID(), watch } = store.read().alert ?? {}
   let reached = watch?.channels ?? []
   const missing = (): Watch['channels'] =>
     channels.filter(({ name }) => !reached.some((one) => one.name === name))
   for (const channel of missing()) {
-    if (await deliver(options, { ...about, type: 'begun', cause, channel })) reached = [...reached, channel]
+    if (await deliver(options, { ...about, ...timing, type: 'begun', cause, channel }))
+      reached = [...reached, channel]
     store.update({ alert: { cause, watch: { ...about, channels: reached } } })
   }
   return missing().length === 0
@@ -86,33 +99,42 @@ const resolve = async (options: Options, store: Store): Promise<boolean> => {
 
 export const startCoordinatorWatch = (options: Options): CoordinatorWatch => {
   const store = openStore(options)
-  const timers: { expiry?: NodeJS.Timeout; retry?: NodeJS.Timeout } = {}
-  const seen = { isAnswering: false, hasExpired: false, retryMs: RETRY_MS.first as number }
+  const timers: { early?: NodeJS.Timeout; expiry?: NodeJS.Timeout; retry?: NodeJS.Timeout } = {}
+  const seen = { isAnswering: false, isLate: false, hasExpired: false, retryMs: RETRY_MS.first as number }
   let queue = Promise.resolve()
 
   const reconcile = async (): Promise<void> => {
     clearTimeout(timers.retry)
-    const { watch } = store.read()
-    const isDown = seen.hasExpired && watch !== undefined
     const isDone = seen.isAnswering
       ? await resolve(options, store)
-      : !isDown || (await raise(options, store, watch))
+      : !seen.isLate || (await raise(options, store, !seen.hasExpired))
     if (!isDone) timers.retry = setTimeout(enqueue, seen.retryMs).unref()
     seen.retryMs = isDone ? RETRY_MS.first : Math.min(2 * seen.retryMs, RETRY_MS.max)
   }
   const enqueue = (): void => void (queue = queue.then(reconcile))
+  const markLate = (): void => {
+    seen.isLate = true
+    seen.retryMs = RETRY_MS.first
+    enqueue()
+  }
   const expire = (): void => {
     // If the coordinator responds but doesn't renew the watch, it has chosen another host to watch it, or has
     // removed this host.
     if (seen.isAnswering) return store.update({ watch: undefined })
     seen.hasExpired = true
-    enqueue()
+    markLate()
   }
   const restartTimer = (): void => {
+    clearTimeout(timers.early)
     clearTimeout(timers.expiry)
+    seen.isLate = false
     seen.hasExpired = false
     const { watch } = store.read()
-    if (watch !== undefined) timers.expiry = setTimeout(expire, watch.afterMs).unref()
+    if (watch === undefined) return
+    timers.expiry = setTimeout(expire, watch.afterMs).unref()
+    // A longer limit announces a planned reboot, during which workloads are expected to be down.
+    if (watch.afterMs === COORDINATOR_ALERT_AFTER_MS)
+      timers.early = setTimeout(markLate, EARLY_AFTER_MS).unref()
   }
   restartTimer()
   return {
@@ -124,8 +146,8 @@ export const startCoordinatorWatch = (options: Options): CoordinatorWatch => {
       if (state.kind === 'connecting') return
       const wasAnswering = seen.isAnswering
       seen.isAnswering = state.kind === 'open' || (state.kind === 'waiting' && state.cause.code === 'refused')
-      if (!seen.isAnswering || wasAnswering) return
-      restartTimer()
+      if (seen.isAnswering === wasAnswering) return
+      if (seen.isAnswering) restartTimer()
       enqueue()
     },
   }

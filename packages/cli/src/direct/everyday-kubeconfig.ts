@@ -1,6 +1,7 @@
 // An admin's everyday kubeconfig ends with their token, so this machine renews it whenever it gets a new one.
 import { join } from 'node:path'
 import * as z from 'zod'
+import { tryOr } from '@drover/protocol'
 import { asCliError, asProblem, CliError } from '../cli-error.ts'
 import {
   clusterFolderOf,
@@ -11,6 +12,7 @@ import {
   saveIfChanged,
 } from './known-fleet.ts'
 import { ownCommand, readAccess, saveAccess } from './kubectl-access.ts'
+import type { Trust } from './server-link.ts'
 import type { Io } from '../io.ts'
 import { sanitizeText } from '../sanitize-text.ts'
 import { renderDocument, setEntry, type Settings } from '../kubeconfig/kubeconfig-document.ts'
@@ -67,6 +69,19 @@ export const rememberEverydayKubeconfig = (
 ): void => {
   const saved: Saved = { path, cert: String(entriesOf(text).users.settings[CERT]) }
   ignoringFileErrors(() => saveIfChanged(join(folderOf(io, cluster), SAVED_FILE), JSON.stringify(saved)))
+}
+
+/** Returns the credentials of the cluster's everyday kubeconfig, or null if it is gone. */
+export const readEverydayTrust = (folder: string): Trust | null => {
+  const saved = readSaved(join(folder, SAVED_FILE), SavedSchema)
+  const file = saved && tryOr(() => readKubeconfigFile(saved.path), null)
+  if (saved === null || file === null) return null
+  const user = file.users.find(({ settings }) => settings[CERT] === saved.cert)
+  const context = file.contexts.find(({ settings }) => settings['user'] === user?.name)
+  const cluster = file.clusters.find(({ name }) => name === context?.settings['cluster'])
+  const ca = cluster?.settings['certificate-authority-data']
+  if (user === undefined || ca === undefined) return null
+  return { ca: decode(ca), cert: decode(saved.cert), key: decode(user.settings['client-key-data']) }
 }
 
 const isInUse = (folder: string, { path, cert }: Saved): boolean =>

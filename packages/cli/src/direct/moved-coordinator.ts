@@ -8,6 +8,9 @@ import { addressOf, urlOf } from '../client/urls.ts'
 import type { Io } from '../io.ts'
 import { fleetFolderOf, readKnownHosts, readLanInterface } from './known-fleet.ts'
 
+/** A /24 takes one round of 2 s, because a user is waiting. */
+const PARALLEL_PROBES = 256
+
 const answersAt = async (profile: Profile, url: string): Promise<boolean> => {
   const connection = await connectPinned({ ...profile, url }, 3_000).catch(nullOnCliError)
   connection?.socket.destroy()
@@ -37,7 +40,7 @@ const findOnLan = async (
   io.err(
     `The coordinator isn't at ${profile.url}. Looking for its new address on the local network (${iface}) …\n`,
   )
-  return searchLan({ ...profile, ownCidr, signal: new AbortController().signal })
+  return searchLan({ ...profile, ownCidr, parallel: PARALLEL_PROBES, signal: new AbortController().signal })
 }
 
 /**

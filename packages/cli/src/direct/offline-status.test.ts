@@ -2,6 +2,7 @@ import { rmSync, writeFileSync } from 'node:fs'
 import { startKnownCluster, useEmptyConfig } from '@drover/test/kit/cli/api-servers.ts'
 import { createFakeIo } from '@drover/test/kit/cli/fake-io.ts'
 import { runCliCommand } from '@drover/test/kit/cli/run-command.ts'
+import { listedNode, listedPod } from '@drover/test/kit/cli/listed-objects.ts'
 import { beforeEach, expect, it, onTestFinished, vi } from 'vitest'
 import { runCli } from '../program.ts'
 import { unreachableError } from '../client/connect.ts'
@@ -14,7 +15,8 @@ import {
   rememberingClusters,
   saveMembers,
 } from './known-fleet.ts'
-import { reportWithoutCoordinator } from './offline-status.ts'
+import { rememberEverydayKubeconfig } from './everyday-kubeconfig.ts'
+import { NO_CLUSTERS_TEXT } from '../render/resources/live-status.ts'
 import { parseDestination } from '../ssh/destination.ts'
 
 beforeEach(useEmptyConfig)
@@ -24,6 +26,22 @@ const status = async (...args: string[]) => {
   const answers = { 'GET /api/v1/clusters': unreachableError(profile, new Error('no route to host')) }
   const { code, said } = await runCliCommand(['status', ...args], { answers })
   return { code, ...said }
+}
+/** No request may be sent, because it would wait for its own time limit. */
+const statusWithHostOff = async (...args: string[]) => {
+  const io = createFakeIo({ dial: async () => ({ outcome: 'timeout', connectUs: null }) })
+  const code = await runCli(['status', ...args], { ...io, client: () => expect.unreachable() })
+  return { code, ...io.said }
+}
+/** The coordinator's host has the database, and Kubernetes hasn't noticed that it is off. */
+const startWithDatabaseOnCoordinator = async () => {
+  const cluster = await startKnownCluster()
+  for (const { state } of cluster.servers) {
+    state.nodes = [listedNode('one', '10.0.0.1'), listedNode('two', '10.0.0.2')]
+    state.pods = [listedPod('db', 'one'), listedPod('web', 'one'), listedPod('web', 'two')]
+  }
+  cluster.servers[0].cutPower()
+  return cluster
 }
 const host = (name: string, text: string) => ({
   name,
@@ -38,35 +56,70 @@ it('without the coordinator, drover status checks each server, and prints the co
   servers[1].state.status = 500
   const { code, out, err } = await status()
   expect(out).toMatch(
-    /home still works: its API is ready on 1 of 3 servers\.\n.*\none .* unreachable: connection refused\ntwo .* not ready\nthree .* ready\n/,
+    /The API of home is ready on 1 of 3 servers\.\n {2}No workload is without a ready pod\.\n.*\none .* unreachable: connection refused\ntwo .* not ready\nthree .* ready\n/,
   )
   expect([code, err]).toEqual([
     1,
     expect.stringMatching(/no route to host\n[^]*\n {2}drover coordinator restore root@127/),
   ])
-  expect((await status('-o', 'json')).out).toBe('')
 })
 
-it('while it still waits for the coordinator, drover status says that a cluster works', async () => {
+it("with the coordinator's host off, the status names it and its workloads, also with --check and as JSON", async () => {
+  await startWithDatabaseOnCoordinator()
+  const { code, out, err } = await statusWithHostOff('--check')
+  expect(out).toContain('Without one, no ready pod is left for StatefulSet shop/db.')
+  expect([code, err]).toEqual([
+    1,
+    expect.stringContaining('volume backups and the backups of snapshots have stopped'),
+  ])
+  expect(JSON.parse((await statusWithHostOff('-o', 'json')).out)).toMatchObject({
+    coordinator: 'unreachable',
+    clusters: [
+      { name: 'home', nodes: [{ name: 'one', confirmed: false }], presumedDown: ['StatefulSet shop/db'] },
+    ],
+  })
+})
+
+it("pods that can't be read don't count as ready", async () => {
+  const { servers } = await startWithDatabaseOnCoordinator()
+  for (const { state } of servers) state.pods = null
+  expect((await statusWithHostOff()).out).toContain("Drover can't tell which workloads are down")
+})
+
+it('a cluster whose kubeconfig has no failover is read with that kubeconfig', async () => {
+  const { folder, access } = await startWithDatabaseOnCoordinator()
+  rmSync(`${folder}/access.json`)
+  const { cert = '', key = '' } = access.users['home'] ?? {}
+  const text = JSON.stringify({
+    clusters: [{ name: 'home', cluster: { 'certificate-authority-data': btoa(access.ca) } }],
+    users: [{ name: 'me', user: { 'client-certificate-data': btoa(cert), 'client-key-data': btoa(key) } }],
+    contexts: [{ name: 'home', context: { cluster: 'home', user: 'me' } }],
+  })
+  writeFileSync(`${folder}/kubeconfig`, text)
+  rememberEverydayKubeconfig(createFakeIo(), 'home', { text, path: `${folder}/kubeconfig` })
+  expect((await statusWithHostOff()).out).toContain('StatefulSet shop/db')
+})
+
+it('a slow coordinator still gives its status, after what the servers see', async () => {
   const { servers } = await startKnownCluster()
   servers[0].cutPower()
   servers[1].cutPower()
   const io = createFakeIo()
   const called = Promise.withResolvers<void>()
-  const answer = Promise.withResolvers<never>()
-  const call = (): Promise<never> => {
+  const answer = Promise.withResolvers<never[]>()
+  const call = () => {
     called.resolve()
     return answer.promise
   }
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] })
   onTestFinished(() => void vi.useRealTimers())
-  const ended = runCli(['status'], { ...io, client: () => ({ ...io.client(), call }) })
+  const ended = runCli(['status'], { ...io, client: () => ({ ...io.client(), call: call as never }) })
   await called.promise
   vi.advanceTimersByTime(4_000)
   vi.useRealTimers()
-  await expect.poll(() => io.said.err).toContain('home still works: its API is ready on three.')
-  answer.reject(unreachableError(profile, new Error('no route to host')))
-  expect(await ended).toBe(1)
+  await expect.poll(() => io.said.err).toContain('The API of home is ready on 1 of 3 servers.')
+  answer.resolve([])
+  expect([await ended, io.said.out]).toEqual([0, expect.stringContaining(NO_CLUSTERS_TEXT)])
 })
 
 it.each([
@@ -76,14 +129,12 @@ it.each([
   const fleet = fleetFolderOf(profile)
   saveMembers(clusterFolderOf(fleet, 'home'), [{ name: 'one', isServer: false, urls: [profile.url] }])
   rememberHosts(fleet, [host('one', login)], ['one'])
-  const io = { ...createFakeIo(), dial: async () => ({ outcome: 'refused', connectUs: 1 }) as const }
-  const { remedy } = await reportWithoutCoordinator(io, undefined, unreachableError(profile, new Error('')))
-  expect(remedy).toContain(`drover replace host one --with ${printed}`)
+  expect((await statusWithHostOff()).err).toContain(`drover replace host one --with ${printed}`)
 })
 
 it.each([
   [500, true, "home doesn't work: k3s answers on 3 of 3 servers"],
-  [401, false, 'home probably still works: k3s answers on 3 of 3 servers'],
+  [401, false, 'k3s answers on 3 of 3 servers of home, but Drover has no valid certificate'],
   [null, true, 'home is down, or this machine is cut off from it'],
 ])(
   'servers that answer %s, with a certificate here: %s, give "%s"',

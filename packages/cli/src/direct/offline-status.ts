@@ -1,89 +1,49 @@
-import { dial } from '@drover/protocol/node'
-import { pluralize } from '@drover/protocol/summary'
-import { shellLine } from '@drover/protocol'
+// The status for when the coordinator doesn't answer.
+import { lookup } from 'node:dns/promises'
+import { proxyFor, proxySettingsFromEnv, shellLine, tryOr } from '@drover/protocol'
+import { STOPPED_WITHOUT_COORDINATOR } from '@drover/protocol/alerts'
 import { CliError } from '../cli-error.ts'
+import { UnreachableError, unreachableError, WrongServerError } from '../client/connect.ts'
 import { CONTEXT_VARIABLE, type Profile, selectedContext } from '../client/profile.ts'
 import { addressOf } from '../client/urls.ts'
 import type { Io } from '../io.ts'
 import { LOCAL_NETWORK_ADVICE } from '../local-network.ts'
-import { renderTable } from '../render/text/columns.ts'
-import { sanitizeText } from '../sanitize-text.ts'
+import { printResult } from '../output.ts'
+import {
+  type CheckedCluster,
+  checkCluster,
+  checkedClusterToJson,
+  renderCheckedCluster,
+} from './check-cluster.ts'
 import {
   clusterFolderOf,
   fleetFolderOf,
   knownClusterNames,
   readKnownHosts,
-  readKnownServers,
   readMembers,
 } from './known-fleet.ts'
-import { readAccess, trustOf } from './kubectl-access.ts'
-import {
-  type CheckedServer,
-  checkServers,
-  createServerLink,
-  describeCheck,
-  localNetworkLines,
-} from './server-link.ts'
+import { followMovedCoordinator } from './moved-coordinator.ts'
 
-/** A kernel accepts connections even while its host's programs hang. */
-const acceptsConnections = async (url: string): Promise<boolean> =>
-  (await dial(addressOf(url))).outcome === 'open'
-
-const hangs = async ({ check, urls: [url = ''] }: CheckedServer): Promise<boolean> =>
-  check.is === 'unreachable' && check.reason.startsWith('no answer') && acceptsConnections(url)
-
-const HANG_ADVICE = 'Look for a lack of memory or a stalled disk on its console. If it hangs, power-cycle it.'
-
-const verdictOf = (name: string, servers: readonly CheckedServer[], hasHang: boolean): string => {
-  const count = (...states: readonly string[]): number =>
-    servers.filter(({ check }) => states.includes(check.is)).length
-  const of = (some: number): string => `${String(some)} of ${pluralize(servers.length, 'server')}`
-  if (count('ready') > 0) return `${name} still works: its API is ready on ${of(count('ready'))}.`
-  const answering = count('unauthorized')
-  if (answering > servers.length / 2)
-    return `${name} probably still works: k3s answers on ${of(answering)}. To be sure: kubectl get nodes`
-  return count('unreachable') === servers.length && !hasHang
-    ? `${name} is down, or this machine is cut off from it: no server answers.`
-    : `${name} doesn't work: k3s answers on ${of(count('not-ready', 'unauthorized'))}, and its API isn't ready.`
-}
-
-const checkCluster = async (fleet: string, name: string): Promise<string> => {
-  const folder = clusterFolderOf(fleet, name)
-  const servers = await checkServers(readKnownServers(folder), trustOf(readAccess(folder)))
-  const rows = servers.map((one) => [one.name, addressOf(one.urls[0] ?? '').ip, describeCheck(one.check)])
-  const isHung = await Promise.all(servers.map(hangs))
-  const hung = servers
-    .filter((_, at) => isHung[at])
-    .map((one) => `${one.name} is not responding, although its kernel answers. ${HANG_ADVICE}`)
-  const verdict = [verdictOf(name, servers, hung.length > 0), ...hung, ...localNetworkLines(servers)].join(
-    '\n',
-  )
-  return `\n${verdict}\n${renderTable(['SERVER', 'ADDRESS', 'API'], rows)}`
-}
+/** Allows for one lost SYN. After that, the servers are checked while the attempt to connect goes on. */
+const CONNECTION_LATE_MS = 1_100
+/** A coordinator that accepts connections may be slow or frozen, so the servers are checked meanwhile. */
+const STATUS_LATE_MS = 3_000
 
 /**
- * Names each cluster as soon as one of its servers is ready, because giving up on a dead coordinator and on
- * dead servers takes many seconds. Returns a function that stops the checks.
+ * Connects to the coordinator's machine, whose kernel answers however busy its programs are. Returns null if
+ * only a request can tell: with standbys, a proxy, or a name that hasn't exactly one address.
  */
-export const announceWorkingClusters = (io: Io, only: string | undefined): (() => void) => {
-  const fleet = fleetFolderOf(io.profile())
-  const waiting = new Set(knownClusterNames(fleet).filter((name) => (only ?? name) === name))
-  const links = [...waiting].flatMap((name) => {
-    const folder = clusterFolderOf(fleet, name)
-    return readKnownServers(folder).map((server) => ({
-      name,
-      link: createServerLink(server, trustOf(readAccess(folder))),
-    }))
-  })
-  for (const { name, link } of links)
-    void link.check().then(({ is }) => {
-      if (is === 'ready' && waiting.delete(name))
-        io.err(sanitizeText(`${name} still works: its API is ready on ${link.name}.\n`))
-    })
-  return () => {
-    waiting.clear()
-    for (const { link } of links) link.close()
-  }
+const probeMachine = async (io: Io, onLate: (address: string) => void) => {
+  const { url, urls } = io.profile()
+  const isDirect = tryOr(() => proxyFor(new URL(url), proxySettingsFromEnv(process.env)) === null, false)
+  if (urls !== undefined || !isDirect) return null
+  const { ip: name, port } = addressOf(url)
+  const [first, second] = await lookup(name, { all: true }).catch(() => [])
+  if (first === undefined || second !== undefined) return null
+  const timer = setTimeout(onLate, CONNECTION_LATE_MS, first.address)
+  const { outcome } = await io.dial({ ip: first.address, port })
+  clearTimeout(timer)
+  return { address: first.address, outcome }
 }
 
 /**
@@ -121,28 +81,82 @@ If ${host.name} is permanently lost, this also takes it out of its cluster, and 
   ${shellLine([...replace, ...context])}${reinstall}`
 }
 
-/** Prints what this machine can see without the coordinator, and returns the error with the way to recover it. */
-export const reportWithoutCoordinator = async (
-  io: Io,
-  only: string | undefined,
-  cause: CliError,
-): Promise<CliError> => {
-  const profile = io.profile()
-  const fleet = fleetFolderOf(profile)
-  const names = knownClusterNames(fleet).filter((name) => (only ?? name) === name)
-  if (names.length > 0) {
-    io.out("The coordinator doesn't answer. Checking the servers that it last listed …\n")
-    io.out(sanitizeText(`${(await Promise.all(names.map((name) => checkCluster(fleet, name)))).join('')}\n`))
-  }
+/** Returns the error with the way to recover the coordinator. */
+const withRecoveryAdvice = (profile: Profile, cause: CliError, isListening: boolean): CliError => {
   if (profile.urls !== undefined) return cause
   const context =
     selectedContext()?.isCurrent === false ? ['--context', process.env[CONTEXT_VARIABLE] ?? ''] : []
   const advice = cause.remedy.includes(LOCAL_NETWORK_ADVICE) ? `${LOCAL_NETWORK_ADVICE}\n` : ''
-  const isListening = (await io.dial(addressOf(profile.url))).outcome === 'open'
   const replacement = isListening ? '' : replacementAdviceOf(profile, context)
   return new CliError(1, cause.message, {
-    remedy: `${advice}Clusters don't need it to run, but changes, backups and alerts stop until it is back.
+    remedy: `${advice}${STOPPED_WITHOUT_COORDINATOR}
 This starts it again, or restores it on another host if its machine is lost:
   ${shellLine(['drover', 'coordinator', 'restore', ...guessLogins(profile), ...context])}${replacement}`,
+  })
+}
+
+type Check = (silent: readonly string[]) => Promise<readonly CheckedCluster[]>
+
+/** Prints what the servers see, unless the coordinator is found first. Resolves with true if it is found. */
+type Investigation = () => Promise<boolean>
+
+/** Looks for a coordinator that has moved, and at the same time checks its clusters in case it hasn't. */
+const investigate = (io: Io, clusters: ReturnType<Check>): Investigation => {
+  const hasMoved = followMovedCoordinator(io)
+  // On a large network, the search takes longer than the checks.
+  const early = Promise.race([hasMoved.catch(() => false), clusters.then(() => false)])
+  return async () => {
+    if (await early) return true
+    const checked = await clusters
+    const intro = "The coordinator doesn't answer, so this comes from the servers that it last listed.\n\n"
+    if (checked.length > 0) io.out(`${intro}${checked.map(renderCheckedCluster).join('')}`)
+    printResult(io, { coordinator: 'unreachable', clusters: checked.map(checkedClusterToJson) })
+    return hasMoved
+  }
+}
+
+const printOrReport = async (io: Io, check: Check, printStatus: () => Promise<void>): Promise<void> => {
+  let begun: Investigation | undefined
+  const probe = await probeMachine(io, (address) => (begun = investigate(io, check([address]))))
+  const recover = async (cause: CliError, investigation: Investigation): Promise<void> => {
+    if (await investigation()) return printStatus()
+    throw withRecoveryAdvice(io.profile(), cause, probe?.outcome === 'open')
+  }
+  if (probe?.outcome === 'timeout' || probe?.outcome === 'unreachable') {
+    const reason = new Error(probe.outcome === 'timeout' ? 'no answer' : 'no route to host')
+    return recover(unreachableError(io.profile(), reason), begun ?? investigate(io, check([probe.address])))
+  }
+  return printStatus().catch(async (error: unknown) => {
+    if (error instanceof UnreachableError) return recover(error, investigate(io, check([])))
+    if (error instanceof WrongServerError && (await followMovedCoordinator(io))) return printStatus()
+    throw error
+  })
+}
+
+/**
+ * Runs `printStatus`. If the coordinator doesn't answer and hasn't moved, prints what its clusters' servers
+ * see, and throws an error with the way to recover it.
+ */
+export const withOfflineStatus = async (
+  io: Io,
+  only: string | undefined,
+  printStatus: () => Promise<void>,
+): Promise<void> => {
+  const fleet = fleetFolderOf(io.profile())
+  const ended = new AbortController()
+  const checkNow: Check = (silent) => {
+    clearTimeout(timer)
+    const names = knownClusterNames(fleet).filter((name) => (only ?? name) === name)
+    return Promise.all(names.map((name) => checkCluster(clusterFolderOf(fleet, name), silent, ended.signal)))
+  }
+  const announce = async (): Promise<void> => {
+    io.err('waiting for the coordinator\n')
+    const clusters = await checkNow([])
+    if (!ended.signal.aborted) io.err(clusters.map(renderCheckedCluster).join(''))
+  }
+  const timer = setTimeout(() => void announce(), STATUS_LATE_MS)
+  await printOrReport(io, checkNow, printStatus).finally(() => {
+    clearTimeout(timer)
+    ended.abort()
   })
 }

@@ -26,3 +26,12 @@ export {
   REPORT_INCOMPLETE,
 } from '../facts/applications.ts'
 export type { ClusterWorkloads } from '../resources/workloads.ts'
+export { type ClusterDamage, describeClusterDamage, judgeCluster } from './cluster-damage.ts'
+export {
+  controllerOf,
+  isLive,
+  isServing,
+  workloadOf,
+  type WorkloadPod,
+  WorkloadPodSchema,
+} from './workload-pod.ts'

@@ -111,3 +111,4 @@ export {
   readLanAddresses,
   searchLan,
 } from './http/lan-search.ts'
+export { readClusterObjects } from './read-cluster-objects.ts'

@@ -5,9 +5,7 @@ import type { Summary } from '@drover/protocol/summary'
 import type { RouteResponse } from '@drover/protocol/routes'
 import { sanitizeText } from '../../sanitize-text.ts'
 import { CliError, nullOnCliError } from '../../cli-error.ts'
-import { UnreachableError, WrongServerError } from '../../client/connect.ts'
-import { followMovedCoordinator } from '../../direct/moved-coordinator.ts'
-import { announceWorkingClusters, reportWithoutCoordinator } from '../../direct/offline-status.ts'
+import { withOfflineStatus } from '../../direct/offline-status.ts'
 import type { CliCommand } from '../../command.ts'
 import type { Io } from '../../io.ts'
 import { fetchClusterRun, fetchClusters } from '../../queries/resources.ts'
@@ -141,24 +139,6 @@ const printStatus = async (io: Io, name: string | undefined): Promise<void> => {
   )
 }
 
-const NOTICE_AFTER_MS = 4_000
-
-const printStatusOrCheckServers = async (io: Io, name: string | undefined): Promise<void> => {
-  const notice = setTimeout(() => io.err('waiting for the coordinator\n'), NOTICE_AFTER_MS)
-  let stopChecks: (() => void) | undefined
-  const checks = setTimeout(() => (stopChecks = announceWorkingClusters(io, name)), NOTICE_AFTER_MS)
-  try {
-    await printStatus(io, name).finally(() => clearTimeout(notice))
-  } catch (error) {
-    const mayHaveMoved = error instanceof UnreachableError || error instanceof WrongServerError
-    if (mayHaveMoved && (await followMovedCoordinator(io))) return printStatus(io, name)
-    throw error instanceof UnreachableError ? await reportWithoutCoordinator(io, name, error) : error
-  } finally {
-    clearTimeout(checks)
-    stopChecks?.()
-  }
-}
-
 /** A stopped run or a warning needn't have a condition. A plan that awaits approval is no problem. */
 const isProblem = ({ kind, mark }: Summary): boolean => mark === 'ask' && kind !== 'plan'
 
@@ -190,7 +170,7 @@ const throwUnlessHealthy = async (io: Io, name: string | undefined): Promise<voi
 
 const HELP = `
 Exit codes with --check: 0 healthy, 3 not healthy or no cluster, 1 the health couldn't be read.
-If the coordinator is down, this checks the servers directly, and exits with 1.
+If the coordinator is down, this asks the servers which hosts and workloads are down, and exits with 1.
 --watch doesn't stop when the run ends; drover apply -f SPEC --wait does, with the result as its exit code.
 
 Example: drover status home --check`
@@ -214,7 +194,7 @@ export const status: CliCommand = (command, io) => {
       ) => {
         if (watch === true)
           return watchStatus(io, { cluster: name, fetchStatuses: () => fetchStatuses(io, name), output })
-        await printStatusOrCheckServers(io, name)
+        await withOfflineStatus(io, name, () => printStatus(io, name))
         if (check === true) await throwUnlessHealthy(io, name)
       },
     )

@@ -1,7 +1,7 @@
 // A dead coordinator can't send alerts, so two hosts hold some of the notification channels. These hosts send
 // an alert when the coordinator stops renewing the channels.
 import { type HostId, MAX_WATCHED_CHANNELS, type ToAgentBody, isBelowFloor } from '@drover/protocol'
-import { watchedChannelSealContext } from '@drover/protocol/alerts'
+import { COORDINATOR_ALERT_AFTER_MS, watchedChannelSealContext } from '@drover/protocol/alerts'
 import { DEFAULT_REBOOT_TIMEOUT_MINUTES } from '@drover/protocol/maintenance'
 import { encodeJsonBytes, sealSecret, toBase64Url } from '@drover/protocol/node'
 import { findLocalHosts } from '../../backups/host-copies/update-placement.ts'
@@ -25,8 +25,6 @@ type SealedChannels = ToAgentBody<'coordinator.watch'>['channels']
 export const WATCH_TASK = 'renew-coordinator-watch'
 
 const WATCHING_HOSTS = 2
-/** Longer than an upgrade of the coordinator, or an ordinary reboot. */
-const ALERT_AFTER_MS = 180_000
 /** A host stays chosen while it reboots or reconnects, so that no further host gets the channels' secrets. */
 const REPLACE_AFTER_MS = 300_000
 
@@ -81,10 +79,10 @@ const planWatch = async (context: Deps) => {
   const { db, state, now } = context
   const all = await readNotificationChannels(db)
   const wanted = all.filter(({ shown }) => shown.fromHosts === true).slice(0, MAX_WATCHED_CHANNELS)
-  if (wanted.length === 0) return { wanted, hosts: [], afterMs: ALERT_AFTER_MS }
+  if (wanted.length === 0) return { wanted, hosts: [], afterMs: COORDINATOR_ALERT_AFTER_MS }
   const local = await localHostsOf(context)
   const rebooting = [...local].find((id) => isAbsenceExpected(state, id, now()))
-  const afterMs = rebooting === undefined ? ALERT_AFTER_MS : rebootLimitMs(state, rebooting)
+  const afterMs = rebooting === undefined ? COORDINATOR_ALERT_AFTER_MS : rebootLimitMs(state, rebooting)
   return { wanted, hosts: chooseHosts(context, local), afterMs }
 }
 

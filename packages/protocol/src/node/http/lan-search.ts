@@ -80,13 +80,14 @@ type LanSearch = {
   readonly url: string
   readonly pin: string
   readonly signal: AbortSignal
+  readonly parallel?: number
   /** True for a URL to pass over. A replaced coordinator has the same key as the active one. */
   readonly isSkipped?: (url: string) => boolean
 }
 
 /** Resolves with the URL at which the pinned key answers, or null. Other machines get only a TLS handshake. */
 export const searchLan = async (search: LanSearch): Promise<string | null> => {
-  const { ownCidr, url, pin, signal, isSkipped } = search
+  const { ownCidr, url, pin, signal, isSkipped, parallel = PARALLEL_PROBES } = search
   const { port } = endpointOf(new URL(url))
   const queue = listNeighbours(ownCidr)
     .map((ip) => `https://${ip}:${String(port)}`)
@@ -104,6 +105,6 @@ export const searchLan = async (search: LanSearch): Promise<string | null> => {
       done.abort()
     }
   }
-  await Promise.all(Array.from({ length: PARALLEL_PROBES }, work))
+  await Promise.all(Array.from({ length: parallel }, work))
   return found
 }
