@@ -6,14 +6,18 @@ const GUESTS = 'test/lab/guest-*'
 
 /** The named groups of slow tests. Each is a list of glob patterns, without the suffix `.slow.test.ts`. */
 export const SLOW_TEST_GROUPS: Readonly<Record<string, readonly string[]>> = {
-  simulation: ['test/kit/sim/**/*', 'test/contracts/templates/*'],
+  simulation: [
+    'test/kit/sim/**/*',
+    'test/contracts/templates/*',
+    'packages/**/{auto-patch,host-loss,move-cluster}',
+  ],
   model: ['test/kit/{model,volume-model}/*'],
   crash: ['packages/**/crash', 'test/contracts/step/*'],
   tools: ['test/contracts/*', 'test/docs/*', 'test/page/*', 'scripts/{package,release}/*'],
   postgres: ['test/contracts/store/*'],
   kubernetes: ['test/{kit,contracts}/kubernetes/*'],
   install: [
-    'test/lab/{install-*,released-*,npm,container,state-files,new-certificate,clone,clean-up,lab,main,kinds,faults,unattended,unsupported-systems,units,private-ca,needrestart,up,up-beside-services,up-fails,agent-update*,update-drover}',
+    'test/lab/{install*,bring-up,released-*,npm,container,state-files,new-certificate,clone,clean-up,lab,main,kinds,faults,unattended,unsupported-systems,units,private-ca,needrestart,up,up-beside-services,up-fails,agent-update*,update-drover}',
   ],
   ha: [
     'test/lab/{ha-lifecycle,ha-partitions,ha-shrink,grow,rollback-and-promotion,replace,moved,new-lease,new-router*,standalone,etcd-full,host-loss,coordinator-host-off,application-failover,application-health,template-late-fault,traefik-upgrades}',
@@ -86,6 +90,13 @@ export const RELEASE_GATE: readonly TestStage[] = [
     'packages/coordinator/src/clusters/reconciler/crash',
     'packages/coordinator/src/app/commands/recovery/crash',
     'test/kit/sim/rollout',
+    ...['recoveries', 'fleet-stories', 'advice', 'upkeep', 'evacuation', 'losses'].map(
+      (name) => `test/kit/model/${name}`,
+    ),
+    'test/page/keyboard-flows',
+    'packages/coordinator/src/clusters/plans/move-cluster',
+    'packages/coordinator/src/health/host-loss/host-loss',
+    'packages/coordinator/src/automation/rollouts/kinds/auto-patch',
     'scripts/release/release',
     'scripts/package/npm-folder',
     'scripts/package/make-packages',
@@ -108,6 +119,8 @@ export const RELEASE_GATE: readonly TestStage[] = [
     'test/lab/agent-update',
     'test/lab/disaster-recovery',
     'test/lab/install-packages',
+    'test/lab/install',
+    'test/lab/bring-up',
     'test/lab/upgrade-ha',
     'test/lab/ha-lifecycle',
     'test/lab/ha-restore',
