@@ -38,8 +38,8 @@ describe('plan summary', () => {
       A server lost before it's a voter is removed from etcd, so the next can join.
       Details: drover describe plan fc-aaaaaaaaaaaaaaaa --steps
 
-      info  the quick start's kubeconfig fails over to another server, but a plain
-            one works only while node-1 (10.0.0.11) is up
+      info  kubectl works only while node-1 (10.0.0.11) is up, unless its kubeconfig
+            has failover: drover kubeconfig home --failover
       "
     `)
   })

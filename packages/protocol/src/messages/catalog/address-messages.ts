@@ -46,8 +46,8 @@ export const ADDRESS_MESSAGES = {
     fix: 'give one of them another address, or set network.node to another network',
   },
   'finding.endpoint': {
-    text: "the quick start's kubeconfig fails over to another server, but a plain one works only while {host} ({endpoint}) is up",
-    fix: 'for one that fails over, run drover kubeconfig {cluster} --failover; for all clients, set apiEndpoint to a DNS name that covers all servers, or to a floating IP',
+    text: 'kubectl works only while {host} ({endpoint}) is up, unless its kubeconfig has failover: drover kubeconfig {cluster} --failover',
+    fix: 'for all clients, set apiEndpoint to a DNS name that covers all servers, or to a floating IP',
   },
 
   // Node names, dual stack and cloud controllers.
