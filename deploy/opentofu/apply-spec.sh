@@ -103,7 +103,7 @@ The spec wasn't applied, and no machine was destroyed. In $SPEC_FILE, list the h
 or select them by a label. Then run tofu apply again."
 }
 
-# Drover refuses this for a host that is still in a cluster. It also frees the name for a later machine.
+# The hosts have left the cluster by now. This also frees the name for a later machine.
 forget_leaving_hosts() {
   leaving=$(each_host 'select(leaving) | .name')
   for host in $leaving; do drover delete host "$host" --yes; done

@@ -246,11 +246,11 @@ describe.skipIf(skipOrFail())('cluster lifecycle on two fresh hosts, from enrolm
     ])
   })
 
-  test("a host in a cluster can't be removed or uninstalled, and deleting a cluster needs --confirm", async () => {
-    const removed = await site.drover(['remove', 'host', 'two', '--confirm', 'two'])
+  test("the only server can't be removed, a member can't be uninstalled, and deleting a cluster needs --confirm", async () => {
+    const removed = await site.drover(['remove', 'host', 'one', '--confirm', 'one'])
     expect(removed).toMatchObject({
       code: 3,
-      stderr: expect.stringMatching(/two belongs to cluster home[^]*Delete the cluster first/) as string,
+      stderr: expect.stringContaining('one is the only server of home') as string,
     })
     expect(await site.drover(['delete', 'cluster', 'home'])).toMatchObject({
       code: 3,

@@ -94,16 +94,8 @@ describe.skipIf(skipWalkthrough('runbook'))(
     test('a worker joins, the cluster grows to three servers, and the worker leaves', async () => {
       await runRow('add a worker')
       expect(await readyNodes()).toBe('four one')
-      const [enrol = '', apply = ''] = commandsOf('go from one server to three')
-      await typeAndAgree(tour, `${enrol}\n${enrol.replace('.12', '.13')}`)
-      editSpec('servers: { names: [one, two, three] }')
-      await typeAndAgree(tour, apply)
-      editSpec('agents: { names: [] }')
-      expect(await tour.type('drover plan -f home.yaml 2>&1 || true')).toContain(
-        'remove the whole agents section',
-      )
-      await tour.type("sed -i '/^agents:/,+1d' home.yaml")
-      await runRow('remove a node')
+      await runRow('go from one server to three')
+      expect(await runRow('retire a machine', 'four', [['type the name', 'four']])).toContain('four is wiped')
       expect(await readyNodes()).toBe('one three two')
       expect((await runRow('see whether a server may go down')).match(/voter/g)?.length).toBeGreaterThan(2)
       expect(await runRow('see what would stop if a machine died')).toContain('If two died')
@@ -144,7 +136,7 @@ describe.skipIf(skipWalkthrough('runbook'))(
       expect(await runRow('free the StatefulSet pods of a machine that is off', 'three')).toContain(
         'three is declared off',
       )
-      await runRow('replace a dead machine', 'three', [['What replaces', 'four']])
+      await runRow('replace a dead machine', 'three', [['What replaces', 'root@10.0.0.14']])
       expect(await readyNodes()).toBe('four one two')
     })
 

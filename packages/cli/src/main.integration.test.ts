@@ -61,7 +61,7 @@ describe('CLI process', () => {
     for (const key of ['\u0003', '\u0004']) {
       const script = `import pty, os, sys, time
 pid, fd = pty.fork()
-if pid == 0: os.execv(${JSON.stringify(process.execPath)}, [${[process.execPath, main, 'remove', 'host', 'node-1'].map((word) => JSON.stringify(word)).join(', ')}])
+if pid == 0: os.execv(${JSON.stringify(process.execPath)}, [${[process.execPath, main, 'remove', 'template', 'shops'].map((word) => JSON.stringify(word)).join(', ')}])
 seen = b""
 sent = False
 while True:

@@ -59,7 +59,7 @@ const parseClaims = (text: string): string[] => {
   )
 }
 
-const DISCARD_OPTION = [
+export const DISCARD_OPTION = [
   '--discard-claims <claims>',
   'let the plan delete the data of these claims with a host or an add-on, as NAMESPACE/NAME,…',
   parseClaims,

@@ -12,8 +12,10 @@ const APPROVE = `POST /api/v1/forecasts/${SAMPLE_IDS.forecast}/approve`
 
 describe('irreversible commands', () => {
   const DELETE = 'POST /api/v1/clusters/home/deletion'
+  const READ = 'GET /api/v1/hosts/node-1'
   const DISCARD = `DELETE /api/v1/forecasts/${SAMPLE_PLAN.id}`
   const answers = {
+    [READ]: { ...SAMPLE_HOST, cluster: null },
     'DELETE /api/v1/hosts/node-1': SAMPLE_HOST,
     [DELETE]: SAMPLE_PLAN,
     [DISCARD]: DISCARDED_PLAN,
@@ -25,15 +27,16 @@ describe('irreversible commands', () => {
     ['delete', 'cluster', 'home'],
   ])('`drover %s %s` changes nothing until the user confirms by giving the name again', async (...argv) => {
     const name = String(argv.at(-1))
-    expect(await runCliCommand(argv, { answers, typed: name })).toMatchObject({ code: 3, sent: [] })
+    const sent = name === 'home' ? [] : [READ]
+    expect(await runCliCommand(argv, { answers, typed: name })).toMatchObject({ code: 3, sent })
     expect(await runCliCommand([...argv, '--confirm', 'another'], { answers })).toMatchObject({
       code: 3,
-      sent: [],
+      sent,
     })
     for (const typed of ['y', null])
       expect(await runCliCommand(argv, { answers, typed, isTerminal: true })).toMatchObject({
         code: 3,
-        sent: name === 'home' ? [DELETE, DISCARD] : [],
+        sent: name === 'home' ? [DELETE, DISCARD] : sent,
       })
     expect(await runCliCommand([...argv, '--confirm', name], { answers })).toMatchObject({ code: 0 })
   })

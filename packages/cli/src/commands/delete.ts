@@ -8,6 +8,9 @@ import { confirmByTypingName } from '../input/confirm.ts'
 import { nameArgument, parseTokenId } from '../input/arguments.ts'
 import { nounArgument } from '../input/nouns.ts'
 import { printResult } from '../output.ts'
+import { commandLineOf, parseServers } from '../up/options.ts'
+import { retireHost, type RetireOptions } from '../up/retire-host.ts'
+import { DISCARD_OPTION } from './apply.ts'
 import { deleteSecret } from './secret.ts'
 import { VERBOSE_OPTION } from '../follow/follow-run.ts'
 import { WAIT_OPTION } from '../input/shared-options.ts'
@@ -33,10 +36,8 @@ Its machine still has the keys and the database's password. To delete them, run 
 
 const WARNING = "This can't be undone."
 
-type Options = {
-  readonly confirm?: string
+type Options = RetireOptions & {
   readonly cluster?: string
-  readonly yes?: true
   readonly without: string[]
   readonly wait?: true
 }
@@ -44,7 +45,7 @@ type Options = {
 const HELP = `
 What happens to each:
   cluster      k3s is uninstalled from all its hosts, and its data is deleted
-  host         Drover forgets it; it must not be in a cluster
+  host         its volumes move, it leaves its cluster, it is wiped over ssh, and its key is revoked
   template     it creates no more clusters; those that it has created stay as they are
   token        it is revoked
   secret       its value is deleted; the cluster's spec must not use it
@@ -78,6 +79,14 @@ export const deleteResource: CliCommand = (command, io) => {
     .option('-y, --yes', 'delete a host or template without asking; a cluster needs --confirm')
     .option('--without <host...>', "a cluster's permanently lost hosts: nothing is changed on them", [])
     .option('--cluster <name>', "a secret's cluster, if several have one of this name", nameArgument)
+    .option(
+      '--servers <n>',
+      "how many servers a host's cluster keeps (default: the odd number that fits)",
+      parseServers,
+    )
+    .option('-f, --file <file>', "the spec file of a host's cluster, to update (default: CLUSTER.yaml)")
+    .option(...DISCARD_OPTION)
+    .option('--dry-run', 'only show what would happen to a host')
     .option(...WAIT_OPTION)
     .option(...VERBOSE_OPTION)
     .addHelpText('after', HELP)
@@ -89,11 +98,20 @@ export const deleteResource: CliCommand = (command, io) => {
       if (what === 'coordinator') return forgetCoordinator(io, argument)
       const name = nameArgument(argument)
       if (what === 'template') return deleteTemplate(io, name, options)
-      return what === 'token' ? revokeToken(io, parseTokenId(name)) : removeHost(io, name, options)
+      if (what === 'token') return revokeToken(io, parseTokenId(name))
+      return retireHost(io, name, {
+        ...options,
+        commandLine: commandLineOf(command, ['delete', 'host', name]),
+      })
     })
 }
 
-const checkOptions = (what: string, { cluster, without }: Options): void => {
+const checkOptions = (what: string, options: Options): void => {
+  const { cluster, without, servers, file, discardClaims, dryRun } = options
+  if (what !== 'host' && (servers ?? file ?? discardClaims ?? dryRun) !== undefined)
+    throw new CliError(2, '--servers, --file, --discard-claims and --dry-run are only for a host', {
+      remedy: 'Leave them out.',
+    })
   if (what !== 'secret' && cluster !== undefined)
     throw new CliError(2, '--cluster is only for a secret', { remedy: 'Leave it out.' })
   if (what !== 'cluster' && without.length > 0)
@@ -112,16 +130,6 @@ const deleteCluster = async (io: Io, name: string, options: Options): Promise<vo
   printPlan(io, plan)
   if (isAsked) await confirmPlanByName(io, plan, confirmation)
   await approvePlan(io, plan, options)
-}
-
-const removeHost = async (io: Io, name: string, { confirm, yes }: Options): Promise<void> => {
-  await confirmByTypingName(io, { name, warning: WARNING, given: confirm ?? (yes && name) })
-  await io.client().call('host.remove', { params: { name } })
-  printResult(
-    io,
-    { name },
-    `${name} has been removed. To remove the Drover agent as well, run this on the host: sudo sh /opt/drover/current/install.sh --uninstall\n`,
-  )
 }
 
 const deleteTemplate = async (io: Io, name: string, { confirm, yes }: Options): Promise<void> => {

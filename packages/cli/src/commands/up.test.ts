@@ -13,7 +13,6 @@ describe('drover up and drover add host', () => {
     [['up', 'a', '--label', '__proto__=x'], "isn't a label"],
     [['up', 'a', '--name', 'My Cluster'], '--name "My Cluster"'],
     [['up', 'a', 'b', '--servers', '2'], "isn't an odd number"],
-    [['up', 'a', 'b', '--servers', '3'], 'needs at least 3 hosts'],
     [['up', 'a', '--advertise', "a'b"], "isn't an address"],
     [['up', 'a', '--k3s-version', 'new'], "isn't a k3s version"],
   ])('%j is a usage error before any connection', async (argv, text) => {

@@ -10,7 +10,14 @@ import { takeFirstSnapshot } from '../up/first-snapshot.ts'
 import { readK3sFiles } from '../up/k3s-files.ts'
 import { parseK3sVersion } from '../up/k3s-version.ts'
 import { parseNetworkOption } from '../up/node-network.ts'
-import { addHostOptions, commandLineOf, listOption, parseAdvertise, type UpOptions } from '../up/options.ts'
+import {
+  addHostOptions,
+  commandLineOf,
+  listOption,
+  parseAdvertise,
+  parseServers,
+  type UpOptions,
+} from '../up/options.ts'
 import { reportCluster } from '../up/report.ts'
 import { withSession } from '../up/session.ts'
 import { addAlertOptions, checkAlertOptions, setUpAlerts } from '../up/set-up-alerts.ts'
@@ -26,19 +33,7 @@ const parseName = (text: string): string => {
   })
 }
 
-const parseServers = (text: string): number => {
-  if (/^[13579]$/.test(text)) return Number(text)
-  throw new CliError(2, `--servers ${JSON.stringify(text.slice(0, 20))} isn't an odd number from 1 to 9`, {
-    remedy:
-      'Use 1, or 3 to tolerate the failure of one. An even number tolerates no more than the odd one below it.',
-  })
-}
-
-const checkOptions = (names: readonly string[], { servers = 1, file }: UpOptions): void => {
-  if (servers > names.length)
-    throw new CliError(2, `--servers ${String(servers)} needs at least ${String(servers)} hosts`, {
-      remedy: 'Name more hosts, or leave out --servers.',
-    })
+const checkOptions = ({ file }: UpOptions): void => {
   if (file === '-')
     throw new CliError(2, 'drover up keeps the spec in a file, not on standard input', {
       remedy: 'Name the file: --file home.yaml',
@@ -49,7 +44,7 @@ const run = async (io: Io, command: Command, names: readonly string[]): Promise<
   const options = command.opts<UpOptions>()
   const commandLineFor = (hosts: readonly string[]): string => commandLineOf(command, ['up', ...hosts])
   const commandLine = commandLineFor(names)
-  checkOptions(names, options)
+  checkOptions(options)
   checkAlertOptions(options)
   checkKubeconfig(commandLine)
   await withSession(io, { options, commandLine }, async (session) => {
@@ -81,7 +76,7 @@ export const up: CliCommand = (command, io) => {
     .option('-f, --file <file>', 'the spec to write, or to use if it exists (default: NAME.yaml)')
     .option(
       '--servers <n>',
-      'how many of the first hosts become servers (default: 1, or 3 from three hosts on)',
+      'how many servers the cluster has; an existing one grows (default: 1, or 3 from three hosts on)',
       parseServers,
     )
     .option(
@@ -117,7 +112,7 @@ export const up: CliCommand = (command, io) => {
   )
     .addHelpText(
       'after',
-      '\nIt installs the coordinator, enrols the hosts, writes a spec, applies it and merges the kubeconfig.\nRun it again to continue, or with more hosts to add them.\n\nExample: drover up root@10.0.0.11 root@10.0.0.12 root@10.0.0.13',
+      '\nIt installs the coordinator, enrols the hosts, writes a spec, applies it and merges the kubeconfig.\nRun it again to continue, or with more hosts to add them.\n\nExample: drover up root@10.0.0.11 root@10.0.0.12 root@10.0.0.13\n         drover up root@10.0.0.13 --servers 3',
     )
     .action((names: readonly string[]) => run(io, command, names))
 }

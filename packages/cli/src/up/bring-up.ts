@@ -5,11 +5,11 @@ import { applyPlan, confirm, followOpenRun } from './apply-plan.ts'
 import { explainIneffectiveBootOption, offerBootOptionFix } from './boot-options.ts'
 import { checkHosts, type SshHost } from './check-hosts.ts'
 import { k3sRequirementProblems, machineProblems } from './check-k3s-requirements.ts'
-import { chooseCluster, type Target } from './choose-cluster.ts'
+import { chooseCluster, type ClusterRequest, isGrowing, type Target } from './choose-cluster.ts'
 import { enrolHosts, type EnrolledHost, type Enrolment, withEnrolment } from './enrol-hosts.ts'
 import { readHostNetworks } from './host-network.ts'
 import { hostsLackingNft, installNft } from './install-nft.ts'
-import { importK3sFiles, type K3sFile, missingBinaryProblems } from './k3s-files.ts'
+import { importK3sFiles, missingBinaryProblems } from './k3s-files.ts'
 import { type Coordinator, findCoordinator } from './login.ts'
 import {
   checkNewCoordinator,
@@ -18,7 +18,6 @@ import {
   withAdvertiseOnNetwork,
 } from './new-coordinator.ts'
 import { hasMovedHost, textWithNewAddresses, withKnownLogins } from './moved-hosts.ts'
-import type { UpOptions } from './options.ts'
 import { type Overview, renderOverview, warningsCoveredBy } from './overview.ts'
 import { type ClusterInputs, planAgain, planCluster } from './plan-cluster.ts'
 import { planProtection } from './protection.ts'
@@ -50,10 +49,7 @@ const askForMissingSecrets = async (
   return true
 }
 
-export type UpRequest = {
-  readonly names: readonly string[]
-  readonly options: UpOptions
-  readonly files: readonly K3sFile[]
+export type UpRequest = ClusterRequest & {
   /** The command line with other hosts. */
   readonly commandLineFor: (names: readonly string[]) => string
 }
@@ -87,8 +83,8 @@ const checkRunningK3s = (hosts: readonly SshHost[], { options, commandLineFor }:
 
 /**
  * Asks for approval before the first change if the overview covers everything that will happen, and returns
- * true once approved. An adoption, or an edited spec of a running cluster, is approved later, with the
- * detailed plan.
+ * true once approved. An adoption, more servers or an edited spec of a running cluster is approved later,
+ * with the detailed plan.
  */
 const askUpFront = async (session: Session, overview: Overview, isInstalling: boolean): Promise<boolean> => {
   const { io } = session.progress
@@ -97,7 +93,7 @@ const askUpFront = async (session: Session, overview: Overview, isInstalling: bo
   if (options.yes === true) return true
   const isEdited =
     target.approved !== null && (target.written ?? target.approved.text) !== target.approved.text
-  if (!isInstalling || isEdited || options.adopt === true) return false
+  if (!isInstalling || isEdited || isGrowing(target, options) || options.adopt === true) return false
   await confirm(session, 'Go ahead?', 'No host was changed.')
   return true
 }

@@ -1,7 +1,13 @@
 import { accessSync, constants, existsSync } from 'node:fs'
 import { dirname } from 'node:path'
-import { type ClusterSpec, type HostResponse, type SpecText, shellQuote } from '@drover/protocol'
-import { isSeq, parseDocument } from 'yaml'
+import {
+  type ClusterResponse,
+  type ClusterSpec,
+  type HostResponse,
+  type SpecText,
+  shellQuote,
+} from '@drover/protocol'
+import { parseDocument } from 'yaml'
 import { CliError, fileErrorText } from '../cli-error.ts'
 import { readManifestFiles } from '../input/read-manifests.ts'
 import { readSpec } from '../input/read-spec.ts'
@@ -21,6 +27,12 @@ export type Target = {
   readonly approved: SpecText | null
   /** Null if there is neither a file nor a cluster. */
   readonly stated: StatedSettings | null
+}
+
+export type ClusterRequest = {
+  readonly names: readonly string[]
+  readonly options: UpOptions
+  readonly files: readonly K3sFile[]
 }
 
 const DEFAULT_NAME = 'home'
@@ -52,17 +64,23 @@ const readValidSpec = async (
 }
 
 /** Returns an option that contradicts the existing spec. Silently ignoring the option would mislead the user. */
-const contradictedOption = (text: string, { k3sVersion, servers }: UpOptions, files: readonly K3sFile[]) => {
+const contradictedOption = (text: string, { k3sVersion }: UpOptions, files: readonly K3sFile[]) => {
   const doc = parseDocument(text, { schema: 'failsafe' })
   const version = doc.getIn(['k3s', 'version'])
-  const names = doc.getIn(['servers', 'names'])
-  const count = isSeq(names) ? names.items.length : Number(doc.getIn(['servers', 'count']) ?? 1)
   const image = files.find(({ kind, sha256 }) => kind === 'images' && !text.includes(sha256))
   if (k3sVersion !== undefined && String(version).replace(/^v/, '') !== k3sVersion.replace(/^v/, ''))
     return { flag: '--k3s-version', spec: `has k3s.version ${String(version)}` }
-  if (servers !== undefined && servers !== count)
-    return { flag: '--servers', spec: `has ${String(count)} of the hosts as servers` }
   return image && { flag: '--k3s-images', spec: `doesn't list ${image.name} (SHA-256 ${image.sha256})` }
+}
+
+/** True if --servers asks an existing cluster for more servers than its spec has. */
+export const isGrowing = ({ approved, stated }: Target, { servers = 0 }: UpOptions): boolean =>
+  approved !== null && stated !== null && servers > stated.servers
+
+const contradictedServers = (target: Target, options: UpOptions) => {
+  const count = target.stated?.servers
+  if ((options.servers ?? count) === count || isGrowing(target, options)) return undefined
+  return { flag: '--servers', spec: `has ${String(count)} of the hosts as servers` }
 }
 
 const contradictedNetwork = (text: string, { network }: UpOptions) => {
@@ -83,16 +101,14 @@ const contradictedOptOut = ({ hasFirewall, backend, disabled }: StatedSettings, 
     : undefined
 }
 
-const checkOptionsFit = (
-  { file, name, written, approved, stated }: Target,
-  options: UpOptions,
-  files: readonly K3sFile[],
-) => {
+const checkOptionsFit = (target: Target, options: UpOptions, files: readonly K3sFile[]) => {
+  const { file, name, written, approved, stated } = target
   const text = written ?? approved?.text
   const found =
     text === undefined || stated === null
       ? undefined
       : (contradictedOption(text, options, files) ??
+        contradictedServers(target, options) ??
         contradictedOptOut(stated, options) ??
         contradictedNetwork(text, options))
   if (found === undefined) return
@@ -115,10 +131,19 @@ const checkMembers = (name: string, members: readonly HostResponse[]): void => {
 
 const readApproved = async (io: Io | null, name: string) => {
   const clusters = (await io?.client().call('cluster.list')) ?? []
-  const spec = clusters.find((cluster) => cluster.name === name)?.spec ?? undefined
+  const cluster = clusters.find((one) => one.name === name)
+  const spec = cluster?.spec ?? undefined
   const text =
     spec === undefined || io === null ? null : await io.client().call('cluster.spec', { params: { name } })
-  return { spec, text }
+  return { spec, text, members: cluster?.members ?? [] }
+}
+
+/** A member that is offline and isn't a server yet can't become one. */
+const checkEnoughHosts = (servers: number, joining: number, members: ClusterResponse['members']): void => {
+  if (servers <= joining + members.filter(({ role, online }) => online || role === 'server').length) return
+  throw new CliError(2, `--servers ${String(servers)} needs at least ${String(servers)} hosts`, {
+    remedy: 'No host was changed. Name more hosts, or leave out --servers.',
+  })
 }
 
 const locateSpec = async (io: Io, options: UpOptions, memberOf: string | null) => {
@@ -140,18 +165,26 @@ const locateSpec = async (io: Io, options: UpOptions, memberOf: string | null) =
 export const chooseCluster = async (
   { progress, commandLine }: Session,
   { io, known }: { readonly io: Io | null; readonly known: readonly HostResponse[] },
-  { options, files }: { readonly options: UpOptions; readonly files: readonly K3sFile[] },
+  { names, options, files }: ClusterRequest,
 ): Promise<Target> => {
+  const { servers = 1 } = options
   const memberOf = known.map(({ cluster }) => cluster).find((cluster) => cluster !== null) ?? null
   const { spec, ...located } = await locateSpec(progress.io, options, memberOf)
   const { name } = located
   checkMembers(name, known)
   const approved = await readApproved(io, name)
   const target = { ...located, approved: approved.text, stated: await statedSettingsOf(spec, approved.spec) }
-  if (target.approved !== null && (memberOf ?? options.name ?? options.file) === undefined)
+  // Too few hosts for a cluster of their own can only be meant for the existing one.
+  const isMeant = (memberOf ?? options.name ?? options.file) !== undefined || servers > names.length
+  if (target.approved !== null && !isMeant)
     throw new CliError(2, `cluster ${name} exists, and none of these hosts is in it`, {
       remedy: `No host was changed. To add them to it: ${commandLine} --name ${name}\nFor another cluster, use another name.`,
     })
+  checkEnoughHosts(
+    servers,
+    names.length - known.filter(({ cluster }) => cluster !== null).length,
+    approved.members,
+  )
   checkOptionsFit(target, options, files)
   return target
 }

@@ -27,7 +27,7 @@ const listHosts = async (io: Io): Promise<readonly HostResponse[]> => {
 
 const hostOf = ({ args }: Destination): string => (args.at(-1) ?? '').replace(/.*@/, '')
 
-const hasAddress = ({ inventory }: HostResponse, address: string): boolean =>
+export const hasAddress = ({ inventory }: HostResponse, address: string): boolean =>
   inventory.network?.nics.some(({ addresses }) => addresses.some(({ ip }) => ip === address)) === true
 
 /**

@@ -58,6 +58,14 @@ const checkLabel = (pair: string): string => {
   })
 }
 
+export const parseServers = (text: string): number => {
+  if (/^[13579]$/.test(text)) return Number(text)
+  throw new CliError(2, `--servers ${JSON.stringify(text.slice(0, 20))} isn't an odd number from 1 to 9`, {
+    remedy:
+      'Use 1, or 3 to tolerate the failure of one. An even number tolerates no more than the odd one below it.',
+  })
+}
+
 export const addSshOptions = (command: Command): Command =>
   command
     .option('-i, --identity <file>', 'private key for ssh')

@@ -2,7 +2,7 @@ import { formatNameList, type MessageCode } from '@drover/protocol'
 import { alignColumns } from '../render/text/columns.ts'
 import { sanitizeText } from '../sanitize-text.ts'
 import type { SshHost } from './check-hosts.ts'
-import type { Target } from './choose-cluster.ts'
+import { isGrowing, type Target } from './choose-cluster.ts'
 import type { Enrolment } from './enrol-hosts.ts'
 import { describeK3sVersion, untestedVersionWarning } from './k3s-version.ts'
 import type { NewCoordinator } from './new-coordinator.ts'
@@ -24,14 +24,21 @@ export type Overview = {
   readonly protection: Protection
 }
 
-const roleOf = ({ hosts, known, target, options }: Overview, host: SshHost): string => {
+/** The role of a host that isn't a server yet, where this command chooses the servers. */
+const newRoleOf = ({ hosts, known, target, options }: Overview, host: SshHost): string => {
+  const candidates = hosts.filter((one) => known.get(one)?.role !== 'server')
+  const missing = (options.servers ?? defaultServerCount(hosts.length)) - (target.stated?.servers ?? 0)
+  return candidates.indexOf(host) < missing ? 'k3s server' : 'k3s agent'
+}
+
+const roleOf = (overview: Overview, host: SshHost): string => {
+  const { known, target, options } = overview
   const role = known.get(host)?.role ?? null
+  if (role !== 'server' && isGrowing(target, options)) return newRoleOf(overview, host)
   if (role !== null) return `k3s ${role}, already in the cluster`
   if (options.adopt === true) return 'adopt its k3s'
   if ((target.written ?? target.approved) !== null) return 'k3s agent, unless the spec makes it a server'
-  return hosts.indexOf(host) < (options.servers ?? defaultServerCount(hosts.length))
-    ? 'k3s server'
-    : 'k3s agent'
+  return newRoleOf(overview, host)
 }
 
 const coordinatorLines = (coordinator: Overview['coordinator']): readonly string[] => {
@@ -51,7 +58,10 @@ const coordinatorLines = (coordinator: Overview['coordinator']): readonly string
   ]
 }
 
-const clusterLine = ({ target: { name, file, written, approved }, options }: Overview): string => {
+const clusterLine = ({ target, options }: Overview): string => {
+  const { name, file, written, approved } = target
+  if (isGrowing(target, options))
+    return `give cluster ${name} ${String(options.servers)} servers, once you have approved that plan, and list them in ${file}`
   if (approved !== null) return `update cluster ${name}, and add the new hosts to ${file}`
   if (options.adopt === true) return `adopt the running k3s as cluster ${name}, with its spec in ${file}`
   return written === null

@@ -1,6 +1,13 @@
 import { writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'
-import { cidrStringsOverlap, formatNameList, K3sVersionSchema, type PlanResponse } from '@drover/protocol'
+import {
+  cidrStringsOverlap,
+  type ClusterSpec,
+  formatNameList,
+  K3sVersionSchema,
+  type PlanResponse,
+} from '@drover/protocol'
+import { withRoles } from '@drover/protocol/spec'
 import { isPublicAddress } from '@drover/protocol/summary'
 import { type Document, isMap, isSeq, parseDocument } from 'yaml'
 import {
@@ -15,13 +22,14 @@ import { readManifestFiles, specBodyOf } from '../input/read-manifests.ts'
 import type { Io } from '../io.ts'
 import type { SshHost } from './check-hosts.ts'
 import { ipOf, nodeNetworkOf } from './choose-addresses.ts'
-import type { Target } from './choose-cluster.ts'
+import { isGrowing, type Target } from './choose-cluster.ts'
 import type { EnrolledHost } from './enrol-hosts.ts'
 import type { K3sFile } from './k3s-files.ts'
 import { planWithDefaultVersion } from './k3s-version.ts'
 import type { UpOptions } from './options.ts'
 import type { Protection } from './protection-types.ts'
-import { defaultServerCount, editedText, renderSpec, withAgents, withOptOuts } from './spec-text.ts'
+import { defaultServerCount, editedText, renderSpec, withOptOuts, withSpecChange } from './spec-text.ts'
+import { fetchCluster } from '../queries/resources.ts'
 import { readTextFile } from '../input/read-text.ts'
 
 /** Lists the image archives of each architecture for which the spec has none. */
@@ -115,14 +123,16 @@ const writeSpec = async (io: Io, { file, written }: Target, text: string): Promi
   io.out(written === null ? `Wrote the spec to ${file}.\n` : `Updated the spec in ${file}.\n`)
 }
 
+const filesOf = ({ file, written, approved }: Target, text: string) =>
+  written === null ? (approved?.files ?? {}) : readManifestFiles(text, dirname(file))
+
 const requestPlan = (
   io: Io,
   { target, options }: ClusterInputs,
   draft: { text: string; isDryRun: boolean; files?: SplitSpec['files'] | undefined },
 ) => {
-  const { name, file, written, approved } = target
-  const files =
-    written === null ? (draft.files ?? approved?.files ?? {}) : readManifestFiles(draft.text, dirname(file))
+  const { name, written, approved } = target
+  const files = draft.files ?? filesOf(target, draft.text)
   const isAdoption = options.adopt === true && approved === null
   const base = written === null ? approved?.revision : undefined
   return io.client().call('cluster.forecast', {
@@ -139,10 +149,32 @@ const withAllHosts = async (io: Io, inputs: ClusterInputs, text: string): Promis
   const { roles, findings } = await requestPlan(io, inputs, { text, isDryRun: true })
   const missing = free.filter((name) => !roles.some(({ host }) => host === name))
   if (missing.length === 0 || findings.some(({ level }) => level === 'fatal')) return text
-  const edited = withAgents(text, missing)
+  const edited = withSpecChange({ text, files: filesOf(inputs.target, text) }, (spec) =>
+    withRoles(spec, { toAgents: missing }),
+  )
   if (edited !== null) return edited
   throw new CliError(1, `${inputs.target.file} doesn't include ${formatNameList(missing)}`, {
     remedy: 'The hosts stay enrolled. List them under agents.names in that file, and run the command again.',
+  })
+}
+
+/** The hosts that the user named become servers first, and then the cluster's agents. */
+const withMoreServers = async (io: Io, { target, hosts, options }: ClusterInputs, text: string) => {
+  const { servers: count } = options
+  if (count === undefined || !isGrowing(target, options)) return text
+  const { members } = await fetchCluster(io, target.name)
+  const named = hosts.map(({ host }) => host.name)
+  const agents = members.filter(({ online }) => online).map(({ host }) => host)
+  const grow = (spec: ClusterSpec): ClusterSpec => {
+    const { servers } = spec
+    if (servers.names === undefined) return { ...spec, servers: { ...servers, count } }
+    const chosen = [...new Set([...servers.names, ...named, ...agents])].slice(0, count)
+    return withRoles(spec, { toServers: chosen.toSorted() })
+  }
+  const edited = withSpecChange({ text, files: filesOf(target, text) }, grow)
+  if (edited !== null) return edited
+  throw new CliError(1, `can't add the servers to ${target.file}`, {
+    remedy: `The hosts stay enrolled. Give it ${String(count)} servers yourself, and run the command again.`,
   })
 }
 
@@ -174,7 +206,8 @@ const planExistingSpec = async (io: Io, inputs: ClusterInputs, existing: string)
     text,
     plan: await requestPlan(io, inputs, { text, isDryRun: false }),
   })
-  const first = await planWith(await withAllHosts(io, inputs, withFiles))
+  const grown = await withMoreServers(io, inputs, withFiles)
+  const first = await planWith(await withAllHosts(io, inputs, grown))
   const moved = await inputs.withNewAddresses(first.text, first.plan)
   return moved === null ? first : planWith(await withAllHosts(io, inputs, moved))
 }

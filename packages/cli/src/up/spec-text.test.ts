@@ -1,9 +1,10 @@
 import { checkSpecOffline } from '@drover/protocol/spec'
+import { type RoleChange, withRoles } from '@drover/protocol/spec'
 import { describe, expect, it } from 'vitest'
 import { parse } from 'yaml'
 import type { SshHost } from './check-hosts.ts'
 import { nodeNetworkOf } from './choose-addresses.ts'
-import { renderSpec, withAgents, withOptOuts } from './spec-text.ts'
+import { renderSpec, withOptOuts, withSpecChange } from './spec-text.ts'
 
 describe('the spec of drover up', () => {
   it('is valid, and keeps names and versions that look like other YAML values as text', () => {
@@ -54,22 +55,40 @@ describe('the spec of drover up', () => {
     ],
     ['network: { node: eth1 }\n', false, 'network: {node: eth1, flannel: vxlan}\n'],
   ])('--no-firewall and --no-wireguard are written into %j', (text, hasFirewall, edited) => {
-    const stated = { hasFirewall, backend: undefined, nodeNetwork: undefined, disabled: [] }
+    const stated = { servers: 1, hasFirewall, backend: undefined, nodeNetwork: undefined, disabled: [] }
     expect(withOptOuts(text, stated, { firewall: false, wireguard: false })).toBe(edited)
     expect(withOptOuts(text, stated, { firewall: true, wireguard: true })).toBe(text)
   })
 
-  it.each([
-    ['cluster: a # mine\n', 'cluster: a # mine\nagents:\n  names: [new]\n'],
-    ['agents:\r\n  names:\r\n    - b\r\n', 'agents:\r\n  names:\r\n    - b\r\n    - new\r\n'],
-    ['agents:\n  select: { role: worker }\n', 'agents:\n  select: {role: worker}\n  names: [new]\n'],
+  const GROW = { toServers: ['b', 'c'] }
+  const SHRINK = { servers: ['a', 'b', 'c'], toAgents: ['c'], removed: ['b'] }
+
+  it.each<[string, RoleChange, string | null]>([
+    ['servers: [a] # mine\n', { toAgents: ['007'] }, 'servers: [a] # mine\nagents: {names: ["007"]}\n'],
     [
-      'cluster: 007\nk3s:\n  version: 1.40\n',
-      'cluster: 007\nk3s:\n  version: 1.40\nagents:\n  names: [new]\n',
+      'servers: [a]\nagents:\n  names:\n    - b\n',
+      { toAgents: ['c'] },
+      'servers: [a]\nagents:\n  names:\n    - b\n    - c\n',
     ],
-    ['agents: b\n', null],
-  ])('a host is added to the agents of %j', (text, edited) => {
-    expect(withAgents(text, ['new'])).toBe(edited)
+    ['servers: [a] # mine\nagents: [b]\n', GROW, 'servers: [a, b, c] # mine\n'],
+    [
+      'datastore: sqlite\nservers: [a]\nagents: [b, d]\n',
+      GROW,
+      'datastore: etcd\nservers: [a, b, c]\nagents: [d]\n',
+    ],
+    [
+      'servers: [a, b, c]\nnodes: {b: {nodeName: x}}\n',
+      SHRINK,
+      'servers: [a]\nagents: {names: [c]}\ndatastore: etcd\n',
+    ],
+    ['servers: 3\n', SHRINK, 'servers: {names: [a]}\nagents: {names: [c]}\ndatastore: etcd\n'],
+    ['servers: 3\nrepair: {after: 15m}\n', SHRINK, null],
+  ])('the roles in %j change by %j, and only once', (text, change, edited) => {
+    const head = 'cluster: home\nk3s: {version: 1.40}\n'
+    const edit = (from: string) =>
+      withSpecChange({ text: from, files: {} }, (spec) => withRoles(spec, change))
+    expect(edit(head + text)).toBe(edited && head + edited)
+    expect(edit(head + (edited ?? text))).toBe(edited && head + edited)
   })
 
   it.each([

@@ -1,5 +1,6 @@
-import { SPEC_SCHEMA_COMMENT } from '@drover/protocol'
-import { type Document, isMap, isSeq, parseDocument, Scalar, stringify } from 'yaml'
+import { type ClusterSpec, isSameJson, SPEC_SCHEMA_COMMENT } from '@drover/protocol'
+import { editSpecText, parseSpecOffline, shortenSpec, type SpecFiles } from '@drover/protocol/spec'
+import { type Document, isMap, parseDocument, stringify } from 'yaml'
 import type { K3sFile } from './k3s-files.ts'
 import type { UpOptions } from './options.ts'
 import type { StatedSettings } from './stated-settings.ts'
@@ -105,9 +106,6 @@ export const renderSpec = ({
     '',
   ].join('\n')
 
-const quotedIfNeeded = (name: string): Scalar =>
-  Object.assign(new Scalar(name), toFlowYaml(name) === name ? {} : { type: Scalar.QUOTE_DOUBLE })
-
 /** Writes an edited spec with the line endings of its original text. */
 export const editedText = (doc: Document, original: string): string => {
   const edited = doc.toString(FLOW_STYLE_OPTIONS)
@@ -126,17 +124,16 @@ export const withOptOuts = (text: string, stated: StatedSettings, options: NewSp
   return editedText(doc, text)
 }
 
-/** Adds hosts to `agents.names`, and keeps the comments. Returns null if `agents` has another form. */
-export const withAgents = (text: string, names: readonly string[]): string | null => {
-  // The failsafe schema leaves each value as it is written: 007 would become 7.
-  const doc = parseDocument(text, { schema: 'failsafe' })
-  if (doc.errors.length > 0 || !isMap(doc.contents)) return null
-  if (!doc.get('agents')) doc.set('agents', doc.createNode({}))
-  const agents = doc.get('agents')
-  if (!isMap(agents)) return null
-  if (!agents.get('names')) agents.set('names', doc.createNode([], { flow: true }))
-  const listed = agents.get('names')
-  if (!isSeq(listed)) return null
-  listed.items.push(...names.map(quotedIfNeeded))
-  return editedText(doc, text)
+/** Writes a change into a spec's text, and keeps all else as it is. Returns null if that fails. */
+export const withSpecChange = (
+  { text, files }: { readonly text: string; readonly files: SpecFiles },
+  change: (spec: ClusterSpec) => ClusterSpec,
+): string | null => {
+  const before = parseSpecOffline(text, files)
+  if (before === null) return null
+  const after = change(before)
+  if (isSameJson(before, after)) return text
+  const edited = editSpecText(text, before, after)
+  const result = parseSpecOffline(edited, files)
+  return result !== null && isSameJson(shortenSpec(result), shortenSpec(after)) ? edited : null
 }

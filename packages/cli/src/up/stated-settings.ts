@@ -1,7 +1,8 @@
-import { type ClusterSpec, firewallOf } from '@drover/protocol'
+import { type ClusterSpec, desiredServerCount, firewallOf } from '@drover/protocol'
 
 /** What an existing spec or cluster has settled. Undefined leaves a setting to the planner. */
 export type StatedSettings = {
+  readonly servers: number
   readonly hasFirewall: boolean | undefined
   readonly backend: string | undefined
   readonly nodeNetwork: string | undefined
@@ -19,6 +20,7 @@ export const statedSettingsOf = async (
   const { disabledComponentsOf, namedBackendOf } = await import('@drover/protocol/spec')
   const firewall = spec.firewall ?? firewallOf(approved)
   return {
+    servers: desiredServerCount(spec),
     hasFirewall: firewall === undefined ? undefined : firewall !== false,
     backend: namedBackendOf(spec) ?? (approved && namedBackendOf(approved)),
     nodeNetwork: spec.network.node?.split(',')[0],

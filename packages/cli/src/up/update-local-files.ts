@@ -1,18 +1,20 @@
-// A recovery changes a cluster's spec and its servers, so the user's copies of both must follow.
+// A recovery or a retirement changes a cluster's spec and its servers, so the user's copies of both must follow.
 import { existsSync, writeFileSync } from 'node:fs'
-import { type ClusterResponse, isSameJson, shellQuote } from '@drover/protocol'
-import { asCliError, fileErrorText } from '../cli-error.ts'
+import { type ClusterResponse, type ClusterSpec, isSameJson, shellQuote } from '@drover/protocol'
+import { asCliError, CliError, fileErrorText } from '../cli-error.ts'
 import { urlOf } from '../client/urls.ts'
 import { everydayCommand } from '../direct/everyday-kubeconfig.ts'
 import { clusterFolderOf, fleetFolderOf, readKnownServers, rememberCluster } from '../direct/known-fleet.ts'
 import { readAccess } from '../direct/kubectl-access.ts'
 import { updateContexts } from '../direct/update-contexts.ts'
+import { readManifestFiles } from '../input/read-manifests.ts'
 import { readSpec } from '../input/read-spec.ts'
 import type { Io } from '../io.ts'
 import { fetchCluster } from '../queries/resources.ts'
 import { sanitizeText } from '../sanitize-text.ts'
 import { currentProfile } from './login.ts'
 import { describeSpecChange } from './spec-change.ts'
+import { withSpecChange } from './spec-text.ts'
 
 /** Changes the files once the recovery is approved, and returns the lines to print. */
 type Update = (after: ClusterResponse) => string | Promise<string>
@@ -41,7 +43,7 @@ const prepareSpecFile = async (
   }
 }
 
-const prepareContexts = (io: Io, old: ClusterResponse, lost: readonly string[]): Update => {
+export const prepareContexts = (io: Io, old: ClusterResponse, lost: readonly string[]): Update => {
   const cluster = old.name
   const staying = old.members.map(({ host }) => host).filter((host) => !lost.includes(host))
   const profile = currentProfile(io)
@@ -68,6 +70,25 @@ const prepareContexts = (io: Io, old: ClusterResponse, lost: readonly string[]):
     } catch (error) {
       return `kubectl's contexts weren't updated: ${asCliError(error).message}. To update them later: ${everydayCommand(cluster)}\n`
     }
+  }
+}
+
+/** Makes a change in the user's spec file, which may have other edits. Returns the line to print. */
+export const editSpecFile = async (
+  io: Io,
+  { cluster, file }: { readonly cluster: string; readonly file: string },
+  change: (spec: ClusterSpec) => ClusterSpec,
+): Promise<string> => {
+  try {
+    const { text, folder, cluster: own } = await readSpec(io, file)
+    const edited =
+      own === cluster ? withSpecChange({ text, files: readManifestFiles(text, folder) }, change) : null
+    if (edited === null) throw new CliError(1, `${file} isn't a valid spec of ${cluster}`)
+    if (edited === text) return ''
+    writeFileSync(file, edited)
+    return `Updated the spec in ${shellQuote(file)}.\n`
+  } catch (error) {
+    return `No spec file was updated: ${asCliError(error).message}. To get the new spec: drover get spec ${cluster}\n`
   }
 }
 

@@ -181,7 +181,7 @@ export const throwIfHostAlive = ({ state, now }: Pick<Context, 'state' | 'now'>,
   if (state.live.get(host.id)?.online === true)
     throw new DroverError(
       'resource.conflict',
-      `${name} is connected, so it isn't lost: to take it out of ${cluster.name}, remove it from the spec and apply that. If it has only just died, wait a minute, then run drover replace host ${name} again`,
+      `${name} is connected, so it isn't lost: to take it out of ${cluster.name}, run drover delete host ${name}. If it has only just died, wait a minute, then run drover replace host ${name} again`,
     )
   // Without an online server, the Node's last state proves nothing.
   if (newestServerReportAt(state, cluster) === null) return

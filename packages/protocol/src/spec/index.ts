@@ -60,8 +60,11 @@ export {
   countBesideNames,
   moveHostSettings,
   replaceHostInSpec,
+  type RoleChange,
   withoutServer,
+  withRoles,
 } from './replace-host-in-spec.ts'
+export { editSpecText } from './edit-spec-text.ts'
 export { shortenSection, shortenSpec } from './normalize/shorten-section.ts'
 export { expandShorthand } from './normalize/shorthands.ts'
 export {

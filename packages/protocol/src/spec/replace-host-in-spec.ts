@@ -1,3 +1,4 @@
+import { isSameJson } from '../base/json.ts'
 import type { ClusterSpec } from '../resources/cluster-spec.ts'
 import type { K3sConfig } from '../k3s/config.ts'
 import { itemsOf, optionNameOf, parseSetting, settingNameOf } from './options/option-names.ts'
@@ -84,4 +85,42 @@ export const withoutServer = (spec: ClusterSpec, name: string): ClusterSpec => {
   }
   // A single server defaults to SQLite.
   return { ...spec, servers, ...(count === 1 ? { datastore: 'etcd' } : {}) }
+}
+
+export type RoleChange = {
+  /** The cluster's servers, for a spec that doesn't name them. */
+  readonly servers?: readonly string[]
+  readonly toServers?: readonly string[]
+  readonly toAgents?: readonly string[]
+  readonly removed?: readonly string[]
+}
+
+const withServerNames = (spec: ClusterSpec, names: string[]): ClusterSpec => {
+  const { select: _select, spread: _spread, ...settings } = spec.servers
+  const servers = { ...settings, names, count: countBesideNames(spec, names) }
+  // A single server defaults to SQLite, and several can't use it.
+  const mustSayEtcd = names.length === 1 || spec.datastore === 'sqlite'
+  return { ...spec, servers, ...(mustSayEtcd && { datastore: 'etcd' }) }
+}
+
+const withoutSettingsOf = (spec: ClusterSpec, name: string): ClusterSpec => {
+  const { nodes: { [name]: _own, ...others } = {}, ...rest } = replaceInFiles(spec, name, undefined)
+  return Object.keys(others).length === 0 ? rest : { ...rest, nodes: others }
+}
+
+/** Returns the spec with these hosts in their new roles. Doing so again changes nothing. */
+export const withRoles = (
+  spec: ClusterSpec,
+  { servers = [], toServers = [], toAgents = [], removed = [] }: RoleChange,
+): ClusterSpec => {
+  const before = spec.servers.names ?? servers
+  const names = [...new Set([...before, ...toServers]).difference(new Set([...toAgents, ...removed]))]
+  const agents = [...new Set([...(spec.agents?.names ?? []), ...toAgents])]
+  const listed = toAgents.length === 0 ? spec : { ...spec, agents: { ...spec.agents, names: agents } }
+  const moved = [...toServers, ...removed].reduce(
+    (rest, name) => replaceInRoles(rest, name, undefined),
+    listed,
+  )
+  const cleaned = removed.reduce(withoutSettingsOf, moved)
+  return isSameJson(names, before) ? cleaned : withServerNames(cleaned, names)
 }

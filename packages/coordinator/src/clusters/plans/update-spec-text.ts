@@ -1,5 +1,5 @@
 import { type ClusterSpec, isObject, isSameJson } from '@drover/protocol'
-import { editSpecText } from '../../core/diff/edit-spec-text.ts'
+import { editSpecText } from '@drover/protocol/spec'
 import type { SubmittedSpec } from '../../store/plan-notes.ts'
 import { parseAndPinSpec, type SpecParsingDeps } from './read-spec.ts'
 

@@ -83,7 +83,7 @@ export const MEMBERSHIP_MESSAGES = {
   },
   'finding.evacuation-stuck': {
     text: "{hosts} can't leave without losing data, because {claims} can't move: {reason}",
-    fix: 'remove the cause, or keep the host in the spec. To delete the data instead, apply the spec with --discard-claims {names}',
+    fix: 'remove the cause, or keep the host in the spec. To delete the data instead, add --discard-claims {names}',
   },
   'finding.claims-discarded': {
     text: 'the data of {claims} is deleted, as you have asked',

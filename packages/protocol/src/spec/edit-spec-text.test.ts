@@ -1,7 +1,8 @@
-import type { ClusterSpec } from '@drover/protocol'
-import { moveHostSettings, parseSpec, replaceHostInSpec, withoutServer } from '@drover/protocol/spec'
 import { expect, it } from 'vitest'
+import type { ClusterSpec } from '../resources/cluster-spec.ts'
 import { editSpecText } from './edit-spec-text.ts'
+import { parseSpec } from './parse/parse-spec.ts'
+import { moveHostSettings, replaceHostInSpec, withoutServer } from './replace-host-in-spec.ts'
 
 const HEAD = '# Our cluster\ncluster:   home\nk3s: v1.36.2+k3s1   # on Saturdays\n'
 

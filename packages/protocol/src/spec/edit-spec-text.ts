@@ -1,7 +1,5 @@
 // Writes a change of a spec into its text. Only the characters of changed values are touched, so the comments,
 // the layout and the omitted defaults stay as the user wrote them.
-import { type ClusterSpec, isObject, isSameJson } from '@drover/protocol'
-import { expandShorthand, shortenSpec } from '@drover/protocol/spec'
 import {
   isCollection,
   isMap,
@@ -14,6 +12,10 @@ import {
   type YAMLMap,
   type YAMLSeq,
 } from 'yaml'
+import { isObject, isSameJson } from '../base/json.ts'
+import type { ClusterSpec } from '../resources/cluster-spec.ts'
+import { shortenSpec } from './normalize/shorten-section.ts'
+import { expandShorthand } from './normalize/shorthands.ts'
 
 type Edit = { readonly from: number; readonly to: number; readonly text: string }
 
