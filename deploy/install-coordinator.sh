@@ -9,6 +9,7 @@ CURRENT=$OPT/current
 RELEASES=$OPT/releases
 DATA=/var/lib/drover-coordinator
 UNIT=/etc/systemd/system/drover-coordinator.service
+FOLDERS_DROP_IN=$UNIT.d/backup-targets.conf
 BIN=/usr/local/bin
 PACKAGE_DIR=/usr/lib/drover
 PROXY_FILE=$DATA/proxy.env
@@ -23,10 +24,13 @@ Installs, upgrades or removes the Drover coordinator and the drover command.
 
   sudo ./install-coordinator.sh
   sudo ./install-coordinator.sh --uninstall [--purge]
+  sudo ./install-coordinator.sh --allow-folder=PATH
 
   --uninstall   stop and remove the coordinator and the drover command; clusters keep running, the data is kept
   --purge       with --uninstall: also delete the data and keys; hosts will not accept a new coordinator
   --for-restore leave out the first steps, because a restore follows
+  --allow-folder=PATH
+                only let the installed coordinator write backups to this folder, and restart it
   --help        this text
 
 Run it again to upgrade or repair: the data stays, and the database is backed up first.
@@ -48,12 +52,13 @@ main() {
       --uninstall) MODE=uninstall ;;
       --purge) PURGE=yes ;;
       --for-restore) FOR_RESTORE=yes ;;
+      --allow-folder=*) MODE=allow-folder TARGET=${argument#*=} ;;
       --package-configure | --package-remove | --package-purge) MODE=${argument#--} ;;
       --help | -h) usage; exit 0 ;;
       *) die 2 "unknown argument $argument; see --help" ;;
     esac
   done
-  if [ "$PURGE" = yes ] && [ "$MODE" = install ]; then die 2 '--purge only works with --uninstall'; fi
+  if [ "$PURGE" = yes ] && { [ "$MODE" = install ] || [ "$MODE" = allow-folder ]; }; then die 2 '--purge only works with --uninstall'; fi
   SOURCE=$(CDPATH='' cd -- "$(dirname -- "$0")" && pwd)
   # In a chroot without /proc, Node finds its libatomic only with this.
   export LD_ORIGIN_PATH="$SOURCE"
@@ -69,6 +74,7 @@ main() {
   case $MODE in
     install) defer_to_package "$@"; install_coordinator ;;
     uninstall) defer_to_package "$@"; uninstall ;;
+    allow-folder) allow_folder ;;
     package-configure) configure_package ;;
     package-remove) if [ -d "$OPT" ]; then uninstall; fi ;;
     package-purge) purge_package ;;
@@ -453,6 +459,54 @@ suggest_opening() {
   fi
 }
 
+# Opens the service's sandbox for one backup target. Only a restart applies that.
+allow_folder() {
+  if [ ! -e "$UNIT" ] || ! systemd_runs; then die 1 'the coordinator is not a running systemd service on this machine'; fi
+  case $TARGET in /*) real=$(realpath -m -- "$TARGET") ;; *) die 2 '--allow-folder needs an absolute path' ;; esac
+  check_target_path "$TARGET"
+  check_target_path "$real"
+  [ -d "$real" ] || { mkdir -p "${real%/*}/" && mkdir -m 0700 "$real"; } || die 1 "$real can't be created"
+  if [ -f "$real/.drover-target" ] || ! can_write "$real"; then take_over "$real"; fi
+  can_write "$real" || die 1 "the user drover (uid $(id -u drover)) can't write to $real: check the options of its mount, and the modes of the folders above it"
+  line="ReadWritePaths=\"-$real\""
+  mkdir -p "${FOLDERS_DROP_IN%/*}"
+  grep -qsxF "$line" "$FOLDERS_DROP_IN" || put "$FOLDERS_DROP_IN" 0644 "$(cat "$FOLDERS_DROP_IN" 2>/dev/null || say '[Service]')
+$line"
+  systemctl daemon-reload
+  systemctl try-restart "$SERVICE"
+  rm -f "$RESTART_MARK"
+  say "The coordinator may now write to $real, and was restarted."
+}
+
+check_target_path() {
+  case $1/ in
+    *[[:cntrl:]\"\'\\%]*) die 2 'the path of a backup folder must have no quote, backslash or percent sign' ;;
+    /run/media/?*) ;;
+    /home/* | /root/* | /tmp/* | /var/tmp/* | /var/home/* | /var/roothome/*)
+      die 3 "the coordinator's sandbox hides $1: choose a folder outside /home, /root and /tmp, such as /srv/drover" ;;
+    // | /boot/* | /dev/* | /etc/* | /proc/* | /run/* | /sys/* | /usr/* | /opt/ | /var/ | /var/lib/ | /opt/drover* | /var/lib/drover/* | "$DATA"/* | /var/lib/rancher/*)
+      die 3 "$1 belongs to the system: choose another folder, such as /srv/drover" ;;
+  esac
+}
+
+can_write() { runuser -u drover -- test -w "$1" -a -x "$1"; }
+
+# The user drover of an earlier installation may have had another ID. Nobody else's files change their owner.
+take_over() {
+  if [ ! -f "$1/.drover-target" ] && [ -n "$(find "$1" -mindepth 1 -maxdepth 1 ! -name lost+found -print -quit)" ]; then
+    die 3 "$1 has other files, so its owner stays: choose a new folder in it, such as $1/drover"
+  fi
+  # A share may refuse this, which the caller reports.
+  chown drover:drover "$1" || return 0
+  for entry in "$1"/.drover-target "$1"/*; do
+    case ${entry##*/} in
+      .drover-target | artifacts | volumes) [ -e "$entry" ] || continue ;;
+      *) [ -d "$entry/coordinator" ] || [ -d "$entry/clusters" ] || continue ;;
+    esac
+    chown -hR drover:drover "$entry" || true
+  done
+}
+
 uninstall() {
   if [ ! -e "$UNIT" ] && [ ! -d "$OPT" ]; then
     say 'There is no Drover coordinator on this machine.'
@@ -491,6 +545,7 @@ close_port() {
 delete_data() {
   # A mount point can only be emptied.
   if mountpoint -q "$DATA" 2>/dev/null; then find "$DATA" -mindepth 1 -delete; else rm -rf "$DATA"; fi
+  rm -f "$FOLDERS_DROP_IN"
   userdel drover 2>/dev/null || true
   say "Done. $DATA (database, keys, backups) has been deleted."
 }

@@ -3,6 +3,7 @@ import { ClusterNameSchema, NEWEST_KNOWN_K3S_MINOR } from '@drover/protocol'
 import { RECOVERY_KEY_FILE_OPTION } from '../actions/create-recovery-key.ts'
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
+import { backupFolderOption, setUpBackupFolder } from '../coordinator/set-up-backup-folder.ts'
 import type { Io } from '../io.ts'
 import { printResult } from '../output.ts'
 import { bringUp } from '../up/bring-up.ts'
@@ -58,11 +59,12 @@ const run = async (io: Io, command: Command, names: readonly string[]): Promise<
     })
     await takeFirstSnapshot(session, result)
     const alerts = await setUpAlerts(coordinator.io, options)
+    const folder = await setUpBackupFolder(session, coordinator.io, options)
     // This comes last, because the pods start meanwhile, and a user needs kubectl to see why one doesn't.
     session.ifInterrupted(`${target.name} is still starting. To watch it: drover status ${target.name}`)
     session.progress.stage("Waiting for DNS and k3s's components")
     await awaitReadiness(coordinator.io, target.name, { hasDisplay: true })
-    const { lines, json } = await reportCluster(result, kubectl, alerts)
+    const { lines, json } = await reportCluster(result, kubectl, [...folder, ...alerts])
     for (const line of lines) session.progress.print(line)
     printResult(io, json)
   })
@@ -104,6 +106,7 @@ export const up: CliCommand = (command, io) => {
       'if a host needs a boot option, as a Raspberry Pi does, set it and reboot the host without asking',
     )
     .option('--adopt', 'take over the k3s cluster that already runs on the hosts')
+    .addOption(backupFolderOption())
     .option(...RECOVERY_KEY_FILE_OPTION)
     .option(...VERBOSE_OPTION)
   addHostOptions(

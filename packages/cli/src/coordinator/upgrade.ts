@@ -6,66 +6,30 @@ import type { Profile } from '../client/profile.ts'
 import { addressOf } from '../client/urls.ts'
 import type { Io } from '../io.ts'
 import { sanitizeText } from '../sanitize-text.ts'
-import { parseDestination } from '../ssh/destination.ts'
 import { confirm } from '../up/apply-plan.ts'
 import { enrolHosts, withEnrolment } from '../up/enrol-hosts.ts'
 import { findRelease, releaseProblems } from '../up/install-coordinator.ts'
-import { type CoordinatorPlace, placeOf, startAndReach } from '../up/login.ts'
+import { type CoordinatorPlace, startAndReach } from '../up/login.ts'
 import type { SshOptions } from '../up/options.ts'
 import { type Session, throwProblems } from '../up/session.ts'
 import { describeDatabaseRollback } from './describe-rollback.ts'
 import { knownHostsOf, reachSurvivors } from './known-hosts.ts'
 import { installRelease, readReleases, rollBack, type Versions, versionOf } from './switch-release.ts'
-import { Pending, waitFor } from '../client/wait-for.ts'
+import { awaitHosts, findPlace, onlineHosts } from './running-coordinator.ts'
 
 export type UpgradeCoordinatorOptions = SshOptions & { readonly yes?: boolean; readonly rollback?: boolean }
 
-const RECONNECT_MS = 90_000
 const SIGNATURE_MINUTES = 90 * 1440
 
-/**
- * Finds the machine that runs the profile's coordinator. Tries the named host or, without a name, the known
- * hosts.
- */
-const findPlace = async (
+const requirePlace = async (
   session: Session,
   profile: Profile,
   name: string | undefined,
 ): Promise<CoordinatorPlace> => {
-  const known = knownHostsOf(profile)
-  const { ip } = addressOf(profile.url)
-  const likely = known.filter(({ hostname, addresses }) => [hostname, ...addresses].includes(ip))
-  const guesses = (likely.length > 0 ? likely : known).map(({ ssh }) => ssh)
-  const hosts = await reachSurvivors(session, name === undefined ? guesses : [parseDestination(name)])
-  // Behind a tunnel or a load balancer, the profile's URL isn't one of the coordinator's own.
-  const acceptsAny = name !== undefined || ip === '127.0.0.1'
-  const place = hosts
-    .map(placeOf)
-    .find((one) => one !== null && (acceptsAny || one.urls.includes(profile.url)))
-  if (place !== undefined && place !== null) return place
+  const place = await findPlace(session, profile, name)
+  if (place !== undefined) return place
   throw new CliError(1, `no host that was tried has the coordinator at ${profile.url} as a service`, {
-    remedy: `Nothing was changed. Name its machine as you would to ssh: drover upgrade coordinator root@${ip}\nFor a container, see docs/guides/install.md`,
-  })
-}
-
-const onlineHosts = async (io: Io): Promise<readonly string[]> =>
-  (await io.client().call('host.list')).filter(({ online }) => online).map(({ name }) => name)
-
-/** `names` is null if the coordinator didn't answer before, so that nobody knows which hosts to expect. */
-const awaitHosts = async ({ progress }: Session, io: Io, names: readonly string[] | null): Promise<void> => {
-  if (names === null) return
-  let missing = names
-  progress.stage('Waiting for the hosts to reconnect', () => formatNameList(missing))
-  await waitFor(io, {
-    what: 'the hosts to reconnect',
-    hasDisplay: true,
-    poll: async () => {
-      const online = new Set(await onlineHosts(io))
-      missing = names.filter((name) => !online.has(name))
-      return missing.length === 0 ? undefined : new Pending()
-    },
-    limitMs: RECONNECT_MS,
-    onTimeout: () => undefined,
+    remedy: `Nothing was changed. Name its machine as you would to ssh: drover upgrade coordinator root@${addressOf(profile.url).ip}\nFor a container, see docs/guides/install.md`,
   })
 }
 
@@ -149,7 +113,7 @@ export const upgradeCoordinator = async (
     throw new CliError(3, 'the coordinator has standbys, which must be upgraded first', {
       remedy: 'See "Upgrade the coordinators" in docs/guides/postgresql.md, then run: drover upgrade agents',
     })
-  const place = await findPlace(session, profile, name)
+  const place = await requirePlace(session, profile, name)
   const versions = await chooseVersions(place, isRollback)
   if (!isRollback) throwProblems(session, releaseProblems(findRelease(), place.host, []))
   // A rollback must also work on a coordinator that doesn't start.

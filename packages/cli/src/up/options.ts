@@ -33,6 +33,7 @@ export type UpOptions = HostOptions & {
   readonly alertUrl?: string
   readonly alertFormat?: NotificationFormat
   readonly heartbeatUrl?: string
+  readonly backupFolder?: string
   /** False with --no-firewall. */
   readonly firewall: boolean
   /** False with --no-wireguard. */

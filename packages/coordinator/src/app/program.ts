@@ -33,6 +33,8 @@ const HELP = `drover-coordinator: plans your clusters, runs the steps on the hos
 
   drover-coordinator install               install or upgrade it as a service on this machine; needs root
                           [--uninstall [--purge]]
+  drover-coordinator install --allow-folder=PATH
+                                           let the service write backups to this folder, and restart it
   drover-coordinator serve                 listen for hosts and the drover command (what the service runs)
   drover-coordinator health                exit with 0 if the running coordinator is healthy, or a standby
   drover-coordinator init --advertise URL  create keys and settings, and print login details as JSON

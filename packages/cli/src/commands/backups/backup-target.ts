@@ -1,7 +1,9 @@
 import type { Command } from 'commander'
+import { shellLine } from '@drover/protocol'
 import { type RetentionPolicy, targetLabelOf, type TargetResponse } from '@drover/protocol/backups'
 import { formatSize } from '@drover/protocol/summary'
 import type { CliCommand } from '../../command.ts'
+import { addTarget } from '../../coordinator/allow-folder.ts'
 import { nameArgument } from '../../input/arguments.ts'
 import {
   addTargetOptions,
@@ -14,6 +16,8 @@ import { renderList, type ResourceListing } from '../../render/text/list-output.
 import { sanitizeLines, sanitizeText } from '../../sanitize-text.ts'
 import { printResult } from '../../output.ts'
 import { formatAge } from '../../render/text/units.ts'
+import { addSshOptions, type HostOptions, type SshOptions } from '../../up/options.ts'
+import { withSession } from '../../up/session.ts'
 
 const formatRetention = (retention: RetentionPolicy): string =>
   (['last', 'hourly', 'daily', 'weekly', 'monthly'] as const)
@@ -50,21 +54,30 @@ Examples:
 const scopeOf = ({ clusters, retention }: TargetResponse): string =>
   `It gets the backups of ${clusters?.join(', ') ?? 'all clusters'} and of the coordinator, and keeps: ${formatRetention(retention)}.`
 
-const addCommand = (group: Command, io: Io): void =>
-  void addTargetOptions(
-    group
-      .command('add')
-      .description(
-        'test a bucket or folder by writing, reading and deleting a file, then upload backups to it',
-      )
-      .argument('<name>', 'name for the target', nameArgument)
-      .argument('<url>', "s3://BUCKET/PREFIX, or a folder that is mounted on the coordinator's machine"),
-  )
+type AddOptions = TargetOptions & Pick<HostOptions, 'coordinator' | keyof SshOptions>
+
+const addCommand = (group: Command, io: Io): void => {
+  const command = group
+    .command('add')
+    .description('test a bucket or folder by writing, reading and deleting a file, then upload backups to it')
+    .argument('<name>', 'name for the target', nameArgument)
+    .argument(
+      '<url>',
+      "s3://BUCKET/PREFIX, or a folder on the coordinator's machine, which is set up over ssh",
+    )
+  addSshOptions(addTargetOptions(command))
+    .option(
+      '--coordinator <host>',
+      "for a folder: the coordinator's machine (default: the known host that has it)",
+    )
     .addHelpText('after', EXAMPLES)
-    .action(async (name: string, url: string, options: TargetOptions) => {
+    .action(async (name: string, url: string, options: AddOptions) => {
       const body = await newTargetOf(io, { name, url }, options)
+      const commandLine = shellLine(['drover', ...process.argv.slice(2)])
       io.out(sanitizeLines([`Testing ${url} …`]))
-      const { target, notes } = await io.client().call('target.add', { body })
+      const { target, notes } = await addTarget(io, { body, host: options.coordinator }, (work) =>
+        withSession(io, { options, commandLine }, work),
+      )
       printResult(
         io,
         { target, notes },
@@ -75,6 +88,7 @@ const addCommand = (group: Command, io: Io): void =>
         ]),
       )
     })
+}
 
 const updateCommand = (group: Command, io: Io): void =>
   void addTargetOptions(

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto'
 import { mkdir, open, readdir, rename, rm, stat, writeFile } from 'node:fs/promises'
 import { dirname, join, resolve as resolvePath } from 'node:path'
 import { fsyncPath } from '@drover/protocol/node'
-import { DroverError } from '@drover/protocol'
+import { DroverError, shellQuote } from '@drover/protocol'
 import {
   skipUnreadable,
   type StoredFile,
@@ -17,30 +17,22 @@ import { createThrottle, damagedUpload, type Throttle, type Upload } from './upl
 import { hasChecksum } from '../archives/archive-files.ts'
 import type { DataDir } from '../../system/data-dir.ts'
 
-const DROP_INS = '/etc/systemd/system/drover-coordinator.service.d'
-
-/** The service's sandbox makes everything but its data directory read-only. */
-const allowWritesCommand = (root: string): string =>
-  [
-    `sudo mkdir -p ${DROP_INS}`,
-    `printf '[Service]\\nReadWritePaths="-${root}"\\n' | sudo tee -a ${DROP_INS}/backup-targets.conf`,
-    'sudo systemctl daemon-reload',
-    'sudo systemctl restart drover-coordinator',
-  ].join(' && ')
+/** The service's sandbox makes everything but its data directory read-only. The CLI acts on the subject. */
+const notAllowed = (root: string, problem: string): DroverError =>
+  new DroverError(
+    'target.unusable',
+    `${problem}. To set it up, run this on the coordinator's machine: sudo drover-coordinator install ${shellQuote(`--allow-folder=${root}`)}`,
+    { subject: root },
+  )
 
 /** Names the cause of a failed file operation in a target's folder. */
 export const folderErrorOf = (error: unknown, root: string): DroverError => {
   if (error instanceof DroverError) return error
   const { code = '', message } = error as NodeJS.ErrnoException
   if (['ENOSPC', 'EDQUOT'].includes(code)) return unusable(`${root} is full: free space there`)
-  if (code === 'EROFS')
-    return unusable(
-      `${root} is read-only for the coordinator. If it is mounted read-write, allow it in the service's sandbox: ${allowWritesCommand(root)}`,
-    )
+  if (code === 'EROFS') return notAllowed(root, `${root} is read-only for the coordinator`)
   if (['EACCES', 'EPERM'].includes(code))
-    return unusable(
-      `the coordinator isn't allowed to use ${root}. Choose a folder outside /home and /root, and run: sudo chown -R drover: '${root}'`,
-    )
+    return notAllowed(root, `the coordinator isn't allowed to use ${root}`)
   return new DroverError('target.unreachable', `${root} can't be used: ${message}`)
 }
 
@@ -86,12 +78,11 @@ const nullOn =
 const statOf = ({ root, run }: Folder, path: string) =>
   run(() => stat(join(root, path)).catch(nullOn('ENOENT', 'ENOTDIR')))
 
+const isFolder = async (folder: Folder): Promise<boolean> =>
+  (await statOf(folder, '.'))?.isDirectory() === true
+
 const requireFolder = async (folder: Folder): Promise<void> => {
-  if ((await statOf(folder, '.'))?.isDirectory() === true) return
-  const hint = /^\/(?:home|root|tmp|var\/tmp)\//.test(folder.root)
-    ? ', and that its service can see, unlike /home and /tmp'
-    : ''
-  throw unusable(`there is no folder ${folder.root}: use one that exists on the coordinator's machine${hint}`)
+  if (!(await isFolder(folder))) throw unusable(`there is no folder ${folder.root}`)
 }
 
 const requireMarker = async (folder: Folder): Promise<void> => {
@@ -102,7 +93,7 @@ const requireMarker = async (folder: Folder): Promise<void> => {
 }
 
 const markFolder = async (folder: Folder): Promise<void> => {
-  await requireFolder(folder)
+  if (!(await isFolder(folder))) throw notAllowed(folder.root, `there is no folder ${folder.root}`)
   const text = 'Drover writes backups to this folder only while this file is here.\n'
   await folder.run(() => writeFile(join(folder.root, MARKER), text, { flush: true }))
 }
