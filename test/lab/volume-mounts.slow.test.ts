@@ -120,7 +120,7 @@ describe.skipIf(skipOrFail() || skipWithoutPods())('claims on CSI and NFS storag
     )
     expect(await runOn(one, 'cat "note [1]"; tar xOf "a b.tar" "a b/c/note [1]"')).toBe('first\nfirst\n')
     await awaitOutput(one, 'drover volume download home shop/files link', /is a link/)
-    await awaitOutput(one, 'drover volume files home shop/files ../etc', /has no "etc"/)
+    await awaitOutput(one, 'drover volume files home shop/files ../etc', /no backup of .* has "etc"/)
   })
 
   test('a restore gives each claim a new volume of its class, and retains the old one', LONG, async () => {

@@ -35,7 +35,7 @@ const HINTS: readonly (readonly [RegExp, string])[] = [
 
 export const RESTORE_TABLE = `What have you lost?
   the data in a volume          drover volume restore CLUSTER NAMESPACE/CLAIM
-  one file of a volume          drover volume download CLUSTER NAMESPACE/CLAIM PATH
+  one file of a volume          drover volume restore-file CLUSTER NAMESPACE/CLAIM PATH
   a namespace, with its data    drover volume restore CLUSTER -n NAMESPACE, then install it again
   Kubernetes objects            drover restore CLUSTER --snapshot NAME, or --latest
   hosts, also with the quorum   drover replace host NAME

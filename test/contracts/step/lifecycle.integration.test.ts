@@ -41,7 +41,9 @@ describe.each(STEP_TEST_CASES)('step %s', (kind) => {
     expect(STEPS[stepKindOf(kind)].result.safeParse('result' in end ? end.result : null).success).toBe(true)
     const check = await (await loadStepModule(stepKindOf(kind))).check(fakeHostAt(root), contextOf(kind))
     expect(check.is).toBe(
-      /\.(?:read|drain|drill|compact|disarm|backup)$|^volume\.copy/.test(kind) ? 'needed' : 'satisfied',
+      /\.(?:read|drain|drill|compact|disarm|backup|restore-file)$|^volume\.copy/.test(kind)
+        ? 'needed'
+        : 'satisfied',
     )
   })
 

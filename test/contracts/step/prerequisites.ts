@@ -58,6 +58,7 @@ export const PREREQUISITES: { readonly [K in StepKind]: readonly StepKind[] } = 
   'chart.restart': RUNNING,
   'chart.rollback': RUNNING,
   'volume.backup': RUNNING,
+  'volume.restore-file': [],
   'volume.drill': [],
   'volume.copy': [],
   'volume.restore': [],

@@ -19,6 +19,7 @@ export const PATHS = {
 /** Typical parameters of the steps for volumes. */
 export const VOLUME_STEP_PARAMS = {
   'volume.backup': { ...STEPS['volume.backup'].example, restic },
+  'volume.restore-file': { ...STEPS['volume.restore-file'].example, restic },
   'volume.drill': { ...STEPS['volume.drill'].example, restic },
   'volume.copy': STEPS['volume.copy'].example,
   'volume.restore': { ...STEPS['volume.restore'].example, restic },
@@ -70,6 +71,7 @@ const withWorkload =
 
 export const VOLUME_STEP_SETUP = {
   'volume.backup': withWorkload(),
+  'volume.restore-file': installRestic,
   'volume.drill': installRestic,
   'volume.restore': installRestic,
   'volume.bind': withWorkload(),

@@ -41,7 +41,7 @@ const kubectlWith = (filter: string) =>
   ['sh', '-c', `while [ "$1" != -- ]; do shift; done; shift; "$@" ${filter && `| ${filter}`}`, 'sh'] as const
 
 /** The steps that only copy files really run. Those that change Kubernetes objects are scripted. */
-export const REAL_STEPS = /^volume\.(?:backup|copy|drill|restore)$/
+export const REAL_STEPS = /^volume\.(?:backup|copy|drill|restore|restore-file)$/
 
 /** Adds up the files directly in a folder. A dump, or a folder without any, counts as 100 bytes. */
 const sizeOf = (folder: string | undefined): number =>

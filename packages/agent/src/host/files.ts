@@ -30,6 +30,17 @@ export type FoundFile = {
 /** `extended`: a file has grown, or its holes were filled, and it still has all the data that it had. */
 export type DataChange = 'extended' | 'overwritten' | 'removed'
 
+/** The file `name` in the subfolder `folders` of `from` becomes `as` in the same subfolder of `to`. */
+export type FilePlacement = Readonly<Record<'from' | 'to', AbsolutePath>> & {
+  readonly folders: readonly string[]
+  readonly name: string
+  readonly as: string
+  readonly overwrite: boolean
+}
+
+/** `unchanged`: it had the same content, owner and mode. `exists`: it differs, and wasn't overwritten. */
+export type PlacementOutcome = 'created' | 'replaced' | 'unchanged' | 'exists'
+
 export type FilesReader = {
   /**
    * Reads a regular file, or returns null if it doesn't exist. Throws if it exceeds `maxBytes` (default 1
@@ -107,6 +118,11 @@ export type FilesWriter = FilesReader & {
   readonly copy: (from: AbsolutePath, to: AbsolutePath) => Promise<void>
   /** Decompresses at most `bytes` of a gzip file to a new, durable file (0600). Replaces `to`. */
   readonly gunzip: (from: AbsolutePath, to: AbsolutePath, bytes: number) => Promise<void>
+  /**
+   * Atomically puts a file, with its owner and mode, below a folder that an untrusted process may be
+   * changing. Missing subfolders get their owners and modes too. It follows no symlink.
+   */
+  readonly place: (placement: FilePlacement) => Promise<PlacementOutcome>
 }
 
 /** The mutating methods of `host.files`. */
@@ -123,4 +139,5 @@ export const FILES_MUTATING_METHODS: HostSubsystem<FilesReader, FilesWriter> = {
   duplicate: targetFromFirstArg,
   copy: targetFromFirstArg,
   gunzip: targetFromFirstArg,
+  place: ({ to }) => to,
 }

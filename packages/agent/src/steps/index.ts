@@ -68,6 +68,7 @@ const STEP_MODULES: { readonly [K in StepKind]: () => Promise<StepModule<K>> } =
   'volume.backup': async () => (await import('./volumes/volume-backup.ts')).volumeBackupStep,
   'volume.bind': async () => (await import('./volumes/volume-bind.ts')).volumeBindStep,
   'volume.copy': async () => (await import('./volumes/volume-copy.ts')).volumeCopyStep,
+  'volume.restore-file': async () => (await import('./volumes/volume-restore-file.ts')).volumeRestoreFileStep,
   'volume.drill': async () => (await import('./volumes/volume-drill.ts')).volumeDrillStep,
   'volume.rebind': async () => (await import('./volumes/volume-rebind.ts')).volumeRebindStep,
   'volume.load': async () => (await import('./volumes/volume-load.ts')).volumeLoadStep,

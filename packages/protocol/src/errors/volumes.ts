@@ -33,6 +33,12 @@ export const VOLUME_ERRORS = {
     cause: "The claim or its pods aren't in a state that allows this.",
     remedy: 'Do what the message says, then run the command again.',
   },
+  'volume.file-exists': {
+    status: 409,
+    retryable: false,
+    cause: 'The volume has a file of that name, with another content, owner or mode. It is unchanged.',
+    remedy: 'Restore the file under another name with --as, or replace it with --overwrite.',
+  },
   'volume.owner': {
     status: 409,
     retryable: false,

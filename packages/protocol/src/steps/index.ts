@@ -65,6 +65,7 @@ import {
   workloadStartStep,
   workloadStopStep,
 } from './volumes/volume-backups.ts'
+import { volumeRestoreFileStep } from './volumes/volume-restore-file.ts'
 import {
   volumeBindStep,
   volumeLoadStep,
@@ -139,6 +140,7 @@ export const STEPS = {
   'kubeconfig.revoke': kubeconfigRevokeStep,
   'volume.backup': volumeBackupStep,
   'volume.copy': volumeCopyStep,
+  'volume.restore-file': volumeRestoreFileStep,
   'volume.drill': volumeDrillStep,
   'volume.restore': volumeRestoreStep,
   'volume.bind': volumeBindStep,

@@ -23,6 +23,7 @@ export const STEP_CAPABILITIES: Readonly<Partial<Record<StepKind, StepCapability
   'k3s.start': { required: { keepsBinary: Capability.safeDefaults } },
   'k3s.uninstall': { optional: { keptSnapshots: Capability.safeDefaults } },
   'snapshot.tidy': { required: { oldDatastores: Capability.safeDefaults } },
+  'volume.restore-file': { min: Capability.smallRestores },
   'volume.backup': { optional: { set: Capability.backupSets } },
   'volume.bind': { optional: { others: Capability.backupSets } },
 }

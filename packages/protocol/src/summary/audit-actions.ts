@@ -31,6 +31,7 @@ const AUDIT_ACTIONS: Readonly<Record<AuditedRoute, string | null>> = {
   'volume.move': 'plan to move volumes of #',
   'volume.files': 'list the backed-up files of #',
   'volume.download': 'download backed-up files of #',
+  'volume.restore-file': 'restore a file of #',
   'volume.accept': 'accept the loss of data in #',
   'volume.delete-backups': 'delete the backups of #',
   'cluster.rotate': 'plan a rotation for #',

@@ -163,3 +163,17 @@ export const restoreProgressOf = (kind: string, params: StepOfVolumes): Record<s
       .filter(({ volume }) => volume !== undefined)
       .map((one) => [restoreProgressKeyOf(kind, one), true]),
   )
+
+export const isFileName = (name: string): boolean => /^(?!\.\.?$)[^/\0]+$/.test(name)
+
+export const fileNameSchema = () =>
+  z
+    .string()
+    .max(255)
+    .refine(isFileName, 'must be the name of a file, without a folder')
+    .describe('another name for the file, in the same folder')
+
+export const fileOutcomeSchema = () =>
+  z
+    .enum(['created', 'replaced', 'unchanged'])
+    .describe('`unchanged`: the volume had the file with the same content, owner and mode')

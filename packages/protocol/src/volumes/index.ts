@@ -41,6 +41,8 @@ export {
   type BackupPath,
   ClaimNameSchema,
   type ClusterVolumesResponse,
+  type FileRestore,
+  type RestoredFile,
   type Volume,
   type VolumeMove,
   type VolumeRestore,

@@ -1,6 +1,6 @@
 import * as z from 'zod'
 import { ClusterNameSchema, NameSchema, TimeSchema } from '../base/ids.ts'
-import { BACKUP_MODES, objectNameSchema } from './claim.ts'
+import { BACKUP_MODES, fileNameSchema, fileOutcomeSchema, objectNameSchema } from './claim.ts'
 
 const VOLUME_STATES = [
   'saved',
@@ -87,7 +87,9 @@ export type VolumeSelection = z.infer<typeof VolumeSelectionSchema>
 const BackupIdSchema = z.string().regex(/^[0-9a-f]{8,64}$/, "must be a backup's ID, such as 4f2a9c1e")
 
 export const BackupPathSchema = z.strictObject({
-  backup: BackupIdSchema.optional().describe('default: the one that a restore takes'),
+  backup: BackupIdSchema.optional().describe(
+    'default: the one that a restore takes, or else the newest with the path',
+  ),
   path: z
     .string()
     .max(4096)
@@ -115,6 +117,19 @@ export const BackupFilesSchema = z
   })
   .meta({ id: 'BackupFiles' })
 export type BackupFiles = z.infer<typeof BackupFilesSchema>
+
+export const FileRestoreSchema = z.strictObject({
+  backup: BackupIdSchema.optional().describe('default: the newest that has the file'),
+  path: BackupPathSchema.shape.path.unwrap().describe('of a regular file inside the volume'),
+  as: fileNameSchema().optional(),
+  overwrite: z.boolean().optional().describe('replace a different file of that name'),
+})
+export type FileRestore = z.infer<typeof FileRestoreSchema>
+
+export const RestoredFileSchema = BackupFilesSchema.pick({ backup: true, at: true, entry: true }).extend({
+  outcome: fileOutcomeSchema(),
+})
+export type RestoredFile = z.infer<typeof RestoredFileSchema>
 
 export const VolumeRestoreSchema = VolumeSelectionSchema.extend({
   lost: z.literal(true).optional().describe('only the claims whose data is lost'),

@@ -21,6 +21,7 @@ import { fsyncPath } from '@drover/protocol/node'
 import type { FilesReader, FilesWriter } from '../files.ts'
 import { type AbsolutePath, parentFolderOf } from '../path.ts'
 import { errnoOf, nullIfMissing } from './errno.ts'
+import { placeFile } from './place-file.ts'
 
 /**
  * Returns the temporary path used while writing a file. Each target has one fixed name, so a crash's leftover
@@ -186,5 +187,6 @@ export const createFileWriter = (root: string): Omit<FilesWriter, keyof FilesRea
     duplicate: (from, to) => replace(to, (name) => linkOrCopy(at(from), name)),
     copy: (from, to) => replace(to, (name) => copyBytes(at(from), name)),
     gunzip: (from, to, bytes) => replace(to, (name) => gunzipBytes(at(from), name, bytes)),
+    place: (placement) => placeFile(root, placement),
   }
 }

@@ -26,16 +26,23 @@ export type SourceVolume = Omit<Subject, 'source'> & {
   readonly rewritten: string[]
 }
 
+/** Returns a volume's folder or mount. */
+export const resolveFiles = (
+  host: HostWriter,
+  order: Parameters<typeof useMount>[1],
+  files: StepParams<'volume.restore-file'>['volume'],
+): Promise<AbsolutePath> =>
+  'mount' in files
+    ? useMount(host, order, (points) => findPodMount(points, files.mount))
+    : resolveVolumeFolder(host, files)
+
 /** Leaves out a subject that is a dump. */
 export const findVolumes = async ({ host, context }: BackupJob): Promise<readonly SourceVolume[]> => {
   const { params, order } = context
   const volumes: SourceVolume[] = []
   for (const { claim, source, pause, omit } of [params, ...(params.set?.others ?? [])]) {
     if (!('storage' in source)) continue
-    const path =
-      'mount' in source
-        ? await useMount(host, order, (points) => findPodMount(points, source.mount))
-        : await resolveVolumeFolder(host, source)
+    const path = await resolveFiles(host, order, source)
     const id = 'mount' in source ? source.mount.volume : path
     volumes.push({ claim, pause, omit, storage: source.storage, path, id, rewritten: [] })
   }

@@ -1,20 +1,27 @@
 import { posix } from 'node:path'
+import { shellLine } from '@drover/protocol'
 import { formatSize, formatUtcMinute } from '@drover/protocol/summary'
 import type { BackupFile } from '@drover/protocol/volumes'
 import { refuseExistingFile, saveDownload } from '../../actions/save-download.ts'
+import { asProblem, CliError } from '../../cli-error.ts'
 import type { CliCommand } from '../../command.ts'
-import { claimArgument } from '../../input/arguments.ts'
+import { claimArgument, nameArgument } from '../../input/arguments.ts'
 import { addClusterArgument } from '../../input/cluster-argument.ts'
 import { printResult } from '../../output.ts'
 import { renderList, type ResourceListing } from '../../render/text/list-output.ts'
 import { sanitizeLine, sanitizeLines } from '../../sanitize-text.ts'
 
-type Options = { readonly backup?: string; readonly to?: string }
+type Options = {
+  readonly backup?: string
+  readonly to?: string
+  readonly as?: string
+  readonly overwrite?: true
+}
 type Arguments = readonly [cluster: string, claim: string, path: string | undefined, options: Options]
 
 const BACKUP_OPTION = [
   '--backup <id>',
-  'from drover get volumes -o wide (default: the newest full one)',
+  'from drover get volumes -o wide (default: the newest full one that has the path)',
 ] as const
 
 const FILE_LISTING: ResourceListing<BackupFile> = {
@@ -71,5 +78,51 @@ export const downloadFiles: CliCommand = (command, io) => {
       await saveDownload(() => io.client().open('volume.download', request), to, { what: name })
       const saved = `Saved ${to}, as it was at ${formatUtcMinute(at)} UTC.`
       printResult(io, { file: to, backup, at, entry }, sanitizeLines([saved]))
+    })
+}
+
+const explainExistingFile = (error: unknown, [name, claim, path = '', { backup, as }]: Arguments): never => {
+  const { code, message } = asProblem(error)
+  if (code !== 'volume.file-exists') throw error
+  const words = ['drover', 'volume', 'restore-file', name, claim, posix.resolve('/', path)]
+  const line = (...more: readonly string[]): string =>
+    shellLine([...words, ...(backup === undefined ? [] : ['--backup', backup]), ...more])
+  const beside = line('--as', `restored-${as ?? posix.basename(path)}`)
+  const overwrite = line(...(as === undefined ? [] : ['--as', as]), '--overwrite')
+  throw new CliError(3, message, {
+    code,
+    remedy: `Nothing was changed. To restore the backup's file beside it: ${beside}\nTo replace it: ${overwrite}`,
+  })
+}
+
+/** `drover volume restore-file CLUSTER CLAIM PATH` */
+export const restoreFile: CliCommand = (command, io) => {
+  command
+    .description('put one file from a backup back into its volume, while the pods keep running')
+    .argument('<cluster>', 'name of the cluster', nameArgument)
+    .argument('<claim>', 'NAMESPACE/CLAIM', claimArgument)
+    .argument('<path>', 'a file inside the volume')
+    .option('--backup <id>', 'from drover get volumes -o wide (default: the newest that has the file)')
+    .option('--as <name>', 'restore it under this name, in the same folder')
+    .option('--overwrite', 'replace the file if the volume has a different one')
+    .addHelpText('after', '\nExample: drover volume restore-file home shop/files invoices/2026/17.pdf')
+    .action(async (...args: Arguments) => {
+      const { params, query } = requestFor(args)
+      const { as, overwrite } = args[3]
+      io.err(sanitizeLines([`Restoring ${query.path} …`]))
+      const restored = await io
+        .client()
+        .call('volume.restore-file', { params, body: { ...query, as, overwrite } })
+        .catch((error: unknown) => explainExistingFile(error, args))
+      const { backup, at, entry, outcome } = restored
+      const path = as === undefined ? entry.path : posix.join(posix.dirname(entry.path), as)
+      const file = `${path} (${formatSize(entry.bytes)})`
+      const source = `backup ${backup}, of ${formatUtcMinute(at)} UTC`
+      const done = {
+        created: `Restored ${file} from ${source}.`,
+        replaced: `Replaced ${file} with the one from ${source}.`,
+        unchanged: `${file} is already as in ${source}. For an older version, add --backup.`,
+      }
+      printResult(io, restored, sanitizeLines([done[outcome]]))
     })
 }

@@ -14,7 +14,7 @@ import { listCommand } from '../../lists/print-list.ts'
 import { printResult } from '../../output.ts'
 import { sanitizeLines } from '../../sanitize-text.ts'
 import { alwaysWaitsOption } from '../../input/shared-options.ts'
-import { downloadFiles, listFiles } from './volume-files.ts'
+import { downloadFiles, listFiles, restoreFile } from './volume-files.ts'
 
 const claimsArgument = (text: string, before: readonly string[] = []): string[] => [
   ...before,
@@ -182,6 +182,7 @@ export const volume: CliCommand = (group, io) => {
   for (const [name, define] of Object.entries({
     backup,
     restore,
+    'restore-file': restoreFile,
     files: listFiles,
     download: downloadFiles,
     move,

@@ -66,10 +66,14 @@ const kubeconfigDetailsOf = ({ routeOptions: { config }, body }: FastifyRequest,
   return ` to ${user} with the role ${role}${id === null ? '' : ` (${id})`}`.slice(0, MAX_FIELD_CHARS)
 }
 
-/** Returns the path that is read in a volume's backup. */
-const fileDetailsOf = ({ routeOptions: { config }, query }: FastifyRequest): string => {
-  const isRead = config.name === 'volume.files' || config.name === 'volume.download'
-  return isRead ? ` (${JSON.stringify(stringFieldOf(query, 'path') ?? '/').slice(0, MAX_FIELD_CHARS)})` : ''
+/** Returns the path that is read in a volume's backup, and what a restore does with it. */
+const fileDetailsOf = ({ routeOptions: { config }, query, body }: FastifyRequest): string => {
+  if (!['volume.files', 'volume.download', 'volume.restore-file'].includes(config.name ?? '')) return ''
+  const quote = (text: string): string => JSON.stringify(text).slice(0, MAX_FIELD_CHARS)
+  const as = stringFieldOf(body, 'as')
+  const overwrites = (body as { readonly overwrite?: unknown } | null | undefined)?.overwrite === true
+  const path = quote(stringFieldOf(body ?? query, 'path') ?? '/')
+  return ` (${path}${as === null ? '' : ` as ${quote(as)}`}${overwrites ? ', overwriting' : ''})`
 }
 
 const planIdOf = async ({ db }: Deps, { routeOptions, params }: FastifyRequest): Promise<string | null> => {

@@ -9,7 +9,7 @@ import { runOwnRestic } from './own-restic.ts'
 import type { Repository } from './repository-files.ts'
 import { chooseDefaultBackups } from './choose-backups.ts'
 import type { VolumeJob } from './run-step.ts'
-import type { VolumeBackup } from './volume-state.ts'
+import { type VolumeBackup, volumesOf } from './volume-state.ts'
 
 /** Every snapshot has its volume at this path. */
 const TOP_FOLDER = '/volume'
@@ -28,33 +28,34 @@ type ResticNode = {
   readonly mtime: string
 }
 
-const findBackup = (
-  { context, cluster }: VolumeJob,
-  { volumes }: Repository,
-  { claim, backup: id }: Selection,
-): VolumeBackup | undefined => {
-  if (volumes.isPruning) throw new DroverError('volume.busy', 'the coordinator is pruning the volume backups')
-  return id === undefined
-    ? chooseDefaultBackups(context, cluster).get(claim)
-    : volumes.backups?.get(claim)?.find(({ snapshot }) => snapshot.startsWith(id))
+type Listing = {
+  readonly repository: Repository
+  readonly backup: VolumeBackup
+  readonly entry: BackupFile
+  readonly files: readonly BackupFile[]
 }
 
-const requireBackup = (
-  job: VolumeJob,
-  selection: Selection,
-): { readonly repository: Repository; readonly backup: VolumeBackup } => {
-  const { context, cluster } = job
-  const { claim, backup: id } = selection
+/**
+ * Returns the backups to look in: the named one, or else `preferred` and then all complete ones, newest
+ * first.
+ */
+const requireBackups = (
+  { context, cluster }: VolumeJob,
+  { claim, backup: id }: Selection,
+  preferred: VolumeBackup | undefined,
+): { readonly repository: Repository; readonly backups: readonly VolumeBackup[] } => {
   const repository = repositoryOf(context, cluster.uid)
-  const backup = repository === null ? undefined : findBackup(job, repository, selection)
-  if (repository === null || backup === undefined)
+  const { isPruning, incomplete, backups: all } = volumesOf(context.state, cluster)
+  if (isPruning) throw new DroverError('volume.busy', 'the coordinator is pruning the volume backups')
+  const backups = (all?.get(claim) ?? [])
+    .filter(({ snapshot }) => (id === undefined ? !incomplete.has(snapshot) : snapshot.startsWith(id)))
+    .toSorted((a, b) => Number(b === preferred) - Number(a === preferred))
+  if (repository === null || backups.length === 0)
     throw new DroverError(
       'resource.unknown',
       `${claim} has no backup${id === undefined ? '' : ` ${id}`}: see drover get volumes ${cluster.name} -o wide`,
     )
-  if (repository.volumes.unfetched.has(backup.snapshot))
-    throw new DroverError('volume.busy', 'the coordinator is still fetching this backup from its copies')
-  return { repository, backup }
+  return { repository, backups }
 }
 
 const fileOf = ({ path = '', type, size = 0, mtime }: ResticNode): BackupFile => ({
@@ -64,9 +65,14 @@ const fileOf = ({ path = '', type, size = 0, mtime }: ResticNode): BackupFile =>
   modifiedAt: Date.parse(mtime) || 0,
 })
 
-export const listBackupFiles = async (job: VolumeJob, selection: Selection): Promise<BackupFiles> => {
-  const { repository, backup } = requireBackup(job, selection)
-  const path = posix.resolve('/', selection.path ?? '').slice(1)
+/** Returns what a backup has at a path, followed by its contents if that is a folder. */
+const listPath = async (
+  job: VolumeJob,
+  { repository, backup }: Pick<Listing, 'repository' | 'backup'>,
+  path: string,
+): Promise<readonly BackupFile[]> => {
+  if (repository.volumes.unfetched.has(backup.snapshot))
+    throw new DroverError('volume.busy', 'the coordinator is still fetching this backup from its copies')
   const found: BackupFile[] = []
   // A lock would make a check fail. A prune that begins meanwhile can only make this read fail.
   const args = ['ls', '--no-lock', '--json', backup.snapshot, posix.join(TOP_FOLDER, path)]
@@ -76,16 +82,43 @@ export const listBackupFiles = async (job: VolumeJob, selection: Selection): Pro
     if (node.path !== undefined) found.push(fileOf(node))
   }
   await runOwnRestic(job, repository, { args, onLine })
-  const id = backup.snapshot.slice(0, 8)
-  const entry = found.find((one) => one.path === path)
-  if (entry === undefined)
-    throw new DroverError(
-      'resource.unknown',
-      `backup ${id} of ${selection.claim} has no ${JSON.stringify(path)}. List its files with drover volume files ${job.cluster.name} ${selection.claim} --backup ${id}, or older backups with drover get volumes ${job.cluster.name} -o wide`,
-    )
-  const files = found.filter((one) => one !== entry)
+  return found
+}
+
+/**
+ * Finds the newest backup that has a path, unless `preferred` has it. A backup that can't be read is an
+ * error.
+ */
+export const findPath = async (
+  job: VolumeJob,
+  selection: Selection,
+  preferred?: VolumeBackup,
+): Promise<Listing> => {
+  const { claim, backup: id } = selection
+  const { repository, backups } = requireBackups(job, selection, preferred)
+  const path = posix.resolve('/', selection.path ?? '').slice(1)
+  for (const backup of backups) {
+    const found = await listPath(job, { repository, backup }, path)
+    const entry = found.find((one) => one.path === path)
+    if (entry !== undefined) return { repository, backup, entry, files: found.filter((one) => one !== entry) }
+  }
+  const list = `drover volume files ${job.cluster.name} ${claim}`
+  throw new DroverError(
+    'resource.unknown',
+    id === undefined
+      ? `no backup of ${claim} has ${JSON.stringify(path)}. A path begins at the volume's top folder, which this lists: ${list}`
+      : `backup ${id} of ${claim} has no ${JSON.stringify(path)}. Leave out --backup to search the others, or list its files: ${list} --backup ${id}`,
+  )
+}
+
+/** After a claim has lost data, the backup that a restore takes is more useful to browse than the newest. */
+const browse = (job: VolumeJob, selection: Selection): Promise<Listing> =>
+  findPath(job, selection, chooseDefaultBackups(job.context, job.cluster).get(selection.claim))
+
+export const listBackupFiles = async (job: VolumeJob, selection: Selection): Promise<BackupFiles> => {
+  const { backup, entry, files } = await browse(job, selection)
   return {
-    backup: id,
+    backup: backup.snapshot.slice(0, 8),
     at: backup.at,
     entry,
     files: files.slice(0, MAX_FILES),
@@ -95,13 +128,12 @@ export const listBackupFiles = async (job: VolumeJob, selection: Selection): Pro
 
 /** A folder comes as a tar archive. If restic fails, the stream is destroyed instead of ended. */
 export const openBackupFile = async (job: VolumeJob, selection: Selection): Promise<ReadableFile> => {
-  const { backup: id, entry } = await listBackupFiles(job, selection)
+  const { repository, backup, entry } = await browse(job, selection)
   if (entry.type !== 'file' && entry.type !== 'folder')
     throw new DroverError(
       'resource.conflict',
       `${JSON.stringify(entry.path)} is a link or a special file: download its folder instead`,
     )
-  const { repository, backup } = requireBackup(job, { ...selection, backup: id })
   const parent = posix.join(TOP_FOLDER, posix.dirname(entry.path))
   const args = ['dump', '--no-lock', `${backup.snapshot}:${parent}`, `/${posix.basename(entry.path)}`]
   const read = (): PassThrough => {

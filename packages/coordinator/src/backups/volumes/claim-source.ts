@@ -29,7 +29,7 @@ export const folderOf = (
   return { storage: parentFolderOf(cluster.spec, path) ?? storageFolderOf(cluster.spec), path }
 }
 
-export const filesOf = (job: VolumeJob, claim: Claim): StepParams<'volume.backup'>['source'] => {
+export const filesOf = (job: VolumeJob, claim: Claim): StepParams<'volume.restore-file'>['volume'] => {
   const { name: volume = '', mount } = claim.volume ?? {}
   return mount?.pod
     ? { storage: storageFolderOf(job.cluster.spec), mount: { pod: mount.pod.uid, volume } }

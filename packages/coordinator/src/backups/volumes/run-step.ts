@@ -21,8 +21,12 @@ import type { HostRow } from '../../store/hosts.ts'
 import { isStall, type Watched, watchWork } from './watch-work.ts'
 import { oldAgentError } from '../../core/planner/agent-support.ts'
 
-/** Background work for one cluster's volumes. */
-export type VolumeJob = Watched & { readonly context: Context; readonly cluster: ClusterRow }
+/** Work for one cluster's volumes. `by` is the user who has asked for it. */
+export type VolumeJob = Watched & {
+  readonly context: Context
+  readonly cluster: ClusterRow
+  readonly by?: string
+}
 
 /** Runs part of a job under the limits for its age. `name` is the subject of the message if one ends it. */
 export const watchJob = <T>(
@@ -62,7 +66,7 @@ export const runStep = async <K extends StepKind>(
   [kind, host]: readonly [K, HostRow],
   params: StepParams<K>,
 ): Promise<Json> => {
-  const { context, cluster, signal } = job
+  const { context, cluster, signal, by = 'volumeBackups in the spec' } = job
   const { state } = context
   const action = makeAction([kind, host.id], params, createMessage('why.volume.backup')) as Action
   const id = await context.withLock(async () => {
@@ -70,7 +74,7 @@ export const runStep = async <K extends StepKind>(
     const current = kind === 'volume.copy' ? null : state.clusters.get(cluster.name)
     if (current === undefined || (current !== null && current.uid !== cluster.uid))
       throw new DroverError('resource.unknown', 'the cluster was deleted')
-    return submitUnlessOpen(context, action, { cluster: current, by: 'volumeBackups in the spec' })
+    return submitUnlessOpen(context, action, { cluster: current, by })
   })
   const { active } = volumesOf(state, cluster)
   if (active !== null && kind === 'volume.backup') active.order = id

@@ -9,6 +9,8 @@ export const VOLUME_MESSAGES = {
   'why.volume.backup': 'a backup of the volume is due',
   'why.volume.restore': '{who} asked to restore it',
   'step.volume.backup': 'back up the volume of {claim}',
+  'step.volume.restore-file': 'restore a file of {claim}',
+  'step.volume.restore-file.irreversible': 'a file that it overwrites is gone, unless a backup has it',
   'step.volume.drill': 'restore and compare a sample of the backup of {claim}',
   'step.volume.copy': 'update the copy of the volume backups',
   'step.workload.stop': 'stop the workloads that use {claim}',

@@ -49,17 +49,18 @@ export const markDone =
 
 const SEND_MESSAGES = { first: 'step.volume.send.first', final: 'step.volume.send.final' } as const
 
+export const volumeFolderSchema = () =>
+  z.strictObject({ storage: storageSchema(), path: z.string().max(4096) })
+export const volumeMountSchema = () =>
+  z.strictObject({
+    storage: storageSchema(),
+    mount: z.strictObject({ pod: z.string().max(64).describe('its UID'), volume: objectNameSchema() }),
+  })
+
 const backupSubjectSchema = () =>
   z.strictObject({
     claim: claimRefSchema(),
-    source: z.union([
-      z.strictObject({ storage: storageSchema(), path: z.string().max(4096) }),
-      podCommandSchema(),
-      z.strictObject({
-        storage: storageSchema(),
-        mount: z.strictObject({ pod: z.string().max(64).describe('its UID'), volume: objectNameSchema() }),
-      }),
-    ]),
+    source: z.union([volumeFolderSchema(), podCommandSchema(), volumeMountSchema()]),
     pause: z
       .strictObject({
         limitMs: z.int().min(1).max(60_000),

@@ -30,6 +30,7 @@ import {
 const WRITABLE_FOLDERS_BY_STEP: Readonly<Partial<Record<StepKind, readonly string[]>>> = {
   'volume.backup': ['data', 'index', 'snapshots'],
   'volume.copy': ['data', 'index', 'snapshots', 'records', 'keys'],
+  'volume.restore-file': [],
   'volume.drill': [],
   'volume.restore': [],
   'volume.load': [],

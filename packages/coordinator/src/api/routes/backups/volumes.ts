@@ -14,6 +14,7 @@ import { requestVolumeBackups } from '../../../clusters/volumes/select-volumes.t
 import { isCopyCurrent } from '../../../core/volumes/copies.ts'
 import { describeLiveCopy, filesOmittedBy, liveDatabaseOf } from '../../../core/volumes/databases.ts'
 import { explainLiveCopy } from '../../../core/volumes/consistency.ts'
+import { restoreFile } from '../../../backups/volumes/restore-file.ts'
 import { chooseDefaultBackups } from '../../../backups/volumes/choose-backups.ts'
 import type { Context } from '../../../fleet/context.ts'
 import { copyLocationsOf, fetchStateOf } from '../../../backups/volumes/volume-copies.ts'
@@ -170,6 +171,9 @@ export const volumeHandlers: Handlers<'volume'> = {
       reply,
       await openBackupFile(jobFor(context, name, reply), { ...query, claim: `${namespace}/${claim}` }),
     ),
+
+  'volume.restore-file': (context, { params: { name, namespace, claim }, body, principal }, reply) =>
+    restoreFile({ ...jobFor(context, name, reply), by: principal.name }, { ...body, namespace, name: claim }),
 
   'volume.accept': (context, { params: { name, namespace, claim }, principal }) =>
     acceptClaimChange(context, requireCluster(context, name), {
