@@ -106,6 +106,7 @@ export const RELEASE_GATE: readonly TestStage[] = [
     'test/contracts/kubernetes/volume-moves',
     'test/contracts/kubernetes/volume-claims',
     'test/contracts/kubernetes/claim-holders',
+    'test/contracts/kubernetes/namespaces',
     'test/contracts/kubernetes/drain',
     'test/contracts/kubernetes/failover',
     'test/contracts/kubernetes/nodes',

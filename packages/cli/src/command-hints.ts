@@ -36,7 +36,7 @@ const HINTS: readonly (readonly [RegExp, string])[] = [
 export const RESTORE_TABLE = `What have you lost?
   the data in a volume          drover volume restore CLUSTER NAMESPACE/CLAIM
   one file of a volume          drover volume restore-file CLUSTER NAMESPACE/CLAIM PATH
-  a namespace, with its data    drover volume restore CLUSTER -n NAMESPACE, then install it again
+  a namespace, with its data    drover restore CLUSTER -n NAMESPACE
   Kubernetes objects            drover restore CLUSTER --snapshot NAME, or --latest
   hosts, also with the quorum   drover replace host NAME
   a host's disk                 drover replace host NAME --with root@ADDRESS
@@ -59,7 +59,7 @@ const commandWordsOf = (argv: readonly string[]): string => {
 export const isRestoreGuess = (argv: readonly string[]): boolean => {
   const words = commandWordsOf(argv)
   const isComplete =
-    words.startsWith('restore ') && argv.some((word) => /^--(?:latest|snapshot)\b/.test(word))
+    words.startsWith('restore ') && argv.some((word) => /^-(?:n|-latest|-snapshot|-namespace)\b/.test(word))
   return (
     RESTORE_GUESS.test(words) && !isComplete && !['help', '__complete'].some((word) => argv.includes(word))
   )

@@ -49,6 +49,8 @@ export const PREREQUISITES: { readonly [K in StepKind]: readonly StepKind[] } = 
   ...ETCD_STEP_PREREQUISITES,
   'snapshot.fetch': RUNNING,
   'backup.drill': ['binary.install', 'k3s.config'],
+  'namespace.read': ['binary.install', 'k3s.config'],
+  'namespace.restore': RUNNING,
   'schedule.set': ['binary.install', 'k3s.config'],
   'manifests.set': RUNNING,
   'vip.set': ['binary.install', 'k3s.config'],

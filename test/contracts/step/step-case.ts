@@ -39,6 +39,7 @@ import { CHART_STEP_PARAMS, CHART_STEP_SETUP } from './chart-cases.ts'
 import { MAINTENANCE_STEP_PARAMS, MAINTENANCE_STEP_SETUP } from './maintenance-cases.ts'
 import { ETCD_STEP_PARAMS, ETCD_STEP_SETUP } from './etcd-cases.ts'
 import { fakeManifestDownload, MANIFEST } from './manifest-cases.ts'
+import { putNamespaceExport } from './namespace-cases.ts'
 import { PREREQUISITES, RUNNING } from './prerequisites.ts'
 import { REJOIN_CASE, REJOIN_PARAMS } from './rejoin-case.ts'
 import { VOLUME_STEP_PARAMS, VOLUME_STEP_SETUP } from './volume-cases.ts'
@@ -83,6 +84,11 @@ const OLDER_SNAPSHOT: Snapshot = {
   objects: 2,
   version: VERSION,
   token: sha(new TextEncoder().encode(`${STEP_TEST_SECRETS['server-token']}\n`)).slice(0, 12),
+}
+
+const DRILL_PARAMS: StepParams<'backup.drill'> = {
+  snapshot: { ...OLDER_SNAPSHOT, datastore: 'etcd' },
+  k3s: { arch: 'amd64', sha256: sha(fakeK3sBinary(VERSION)), origin: 'release' },
 }
 
 /** Typical parameters for each step kind, for a host that becomes a server. */
@@ -170,10 +176,9 @@ export const STEP_TEST_PARAMS: { readonly [K in StepKind]: StepParams<K> } = {
   'k3s.set-aside': { cluster: CLUSTER, incarnation: 2, seed: OTHER, stopsPods: true },
   'k3s.stop-pods': { cluster: CLUSTER, incarnation: 2, seed: OTHER },
   'snapshot.fetch': { snapshot: OLDER_SNAPSHOT, request: REQUEST },
-  'backup.drill': {
-    snapshot: { ...OLDER_SNAPSHOT, datastore: 'etcd' },
-    k3s: { arch: 'amd64', sha256: sha(fakeK3sBinary(VERSION)), origin: 'release' },
-  },
+  'backup.drill': DRILL_PARAMS,
+  'namespace.read': { ...STEPS['namespace.read'].example, ...DRILL_PARAMS },
+  'namespace.restore': STEPS['namespace.restore'].example,
   'schedule.set': {
     cluster: CLUSTER,
     schedules: [
@@ -358,6 +363,8 @@ const EXTERNAL_SETUP: Partial<Record<StepKind, (root: string) => void>> = {
   'k3s.merge-settings': keepSetting,
   'firewall.replace': installSimUfw,
   'backup.drill': setAvailableMemory,
+  'namespace.read': setAvailableMemory,
+  'namespace.restore': (root) => putNamespaceExport(root, STEP_TEST_SECRETS),
   'tokens.read': writeK3sTokenFiles,
 }
 

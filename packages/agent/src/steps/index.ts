@@ -41,6 +41,8 @@ const STEP_MODULES: { readonly [K in StepKind]: () => Promise<StepModule<K>> } =
   'snapshot.tidy': async () => (await import('./backups/snapshot-tidy.ts')).snapshotTidyStep,
   'snapshot.fetch': async () => (await import('./backups/snapshot-fetch.ts')).snapshotFetchStep,
   'backup.drill': async () => (await import('./backups/backup-drill.ts')).backupDrillStep,
+  'namespace.read': async () => (await import('./namespaces/namespace-read.ts')).namespaceReadStep,
+  'namespace.restore': async () => (await import('./namespaces/namespace-restore.ts')).namespaceRestoreStep,
   'kubeconfig.issue': async () => (await import('./kubernetes/kubeconfig-issue.ts')).kubeconfigIssueStep,
   'kubeconfig.revoke': async () => (await import('./kubernetes/kubeconfig-revoke.ts')).kubeconfigRevokeStep,
   'k3s.restore': async () => (await import('./k3s/k3s-restore.ts')).k3sRestoreStep,

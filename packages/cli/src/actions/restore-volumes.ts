@@ -48,7 +48,7 @@ const reportEarlierRestore = async (io: Io, name: string): Promise<void> => {
     )
 }
 
-const claimsBoundBy = ({ phases }: PlanResponse): readonly string[] =>
+export const claimsBoundBy = ({ phases }: PlanResponse): readonly string[] =>
   phases
     .flatMap(({ lines }) => lines)
     .flatMap(({ kind, does }) => (kind === 'volume.bind' ? String(does.args['claim']) : []))

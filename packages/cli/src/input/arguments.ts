@@ -1,4 +1,4 @@
-import { ClaimNameSchema } from '@drover/protocol/volumes'
+import { ClaimNameSchema, NamespaceNameSchema } from '@drover/protocol/volumes'
 import { InvalidArgumentError, Option } from 'commander'
 import { NameSchema, SnapshotNameSchema } from '@drover/protocol'
 import type * as z from 'zod'
@@ -18,6 +18,7 @@ const validatedArgument =
 
 export const nameArgument = validatedArgument(NameSchema, 'name')
 export const snapshotArgument = validatedArgument(SnapshotNameSchema, 'snapshot name')
+export const namespaceArgument = validatedArgument(NamespaceNameSchema, 'namespace')
 
 export const parsePlanId = (text: string): string => {
   if (/^fc-[a-z2-7]{16}$/.test(text)) return text

@@ -11,6 +11,7 @@ import { conditionHandlers } from './routes/conditions.ts'
 import { backupHandlers } from './routes/backups/backups.ts'
 import { backupTargetHandlers } from './routes/backups/backup-targets.ts'
 import { drillHandlers } from './routes/backups/drills.ts'
+import { namespaceHandlers } from './routes/backups/namespaces.ts'
 import { etcdHandlers } from './routes/etcd.ts'
 import { retentionHandlers } from './routes/backups/retention.ts'
 import { backupStatusHandlers } from './routes/backups/backup-status.ts'
@@ -75,6 +76,7 @@ export const HANDLERS: Handlers<string> = {
   ...backupHostHandlers,
   ...backupTargetHandlers,
   ...drillHandlers,
+  ...namespaceHandlers,
   ...volumeHandlers,
   ...repositoryHandlers,
   ...etcdHandlers,

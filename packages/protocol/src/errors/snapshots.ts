@@ -178,6 +178,13 @@ export const SNAPSHOT_ERRORS = {
       'Send the request to the active coordinator. The header Drover-Coordinators lists all addresses. If none is active, check PostgreSQL.',
   },
 
+  'namespace.objects': {
+    status: 409,
+    retryable: false,
+    cause: "Some objects of a namespace's restore couldn't be created.",
+    remedy: 'Do what the message says. Another restore creates only what is still missing.',
+  },
+
   // Restore drills.
   'drill.host': {
     status: 409,

@@ -7,6 +7,7 @@ import { HOST_LOSS } from './host-loss.ts'
 import { RUNNING_JOBS } from './jobs.ts'
 import { LAST_BOOT } from './last-boot.ts'
 import { LONGHORN_RISKS } from './longhorn.ts'
+import { NAMESPACE } from './namespace.ts'
 import { LISTENERS, SERVED_PORTS } from './ports.ts'
 import {
   ALL_WORKLOADS,
@@ -47,6 +48,7 @@ export const INSPECTIONS = {
   'restored-workloads': RESTORED_WORKLOADS,
   /** The end of the server's etcd log, read from its disk. Null if it has none. */
   'etcd-log': { params: z.strictObject({}), report: RaftPositionSchema.nullable() },
+  namespace: NAMESPACE,
   claims: CLAIMS,
   'claim-pods': CLAIM_PODS,
   'claim-manifest': CLAIM_MANIFEST,

@@ -18,6 +18,7 @@ import {
   podCommandSchema,
 } from '../volumes/claim.ts'
 import { claimOutcomeSchema } from '../volumes/claim-outcome.ts'
+import { namespaceExportSchema } from '../volumes/namespace.ts'
 
 /** Defines a kind of one-time operation that a user can request, such as a restore or a snapshot. */
 type RequestDefinition<P> = {
@@ -94,6 +95,10 @@ const restoreVolumesRequest = defineRequest({
         .describe('always set: without it, 0.37.0 would load a dump while clients can reach the database'),
       endsWithSnapshot: z.literal(true).optional().describe('a plan from before 0.32.0 has no such step'),
       maxStopMinutes: z.int().optional().describe('in a move: how long a workload may be stopped'),
+      objects: namespaceExportSchema()
+        .extend({ host: HostIdSchema, snapshot: SnapshotNameSchema })
+        .optional()
+        .describe("in a namespace's restore: the objects that `host` has read from `snapshot`"),
     }),
 })
 

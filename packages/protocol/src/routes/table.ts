@@ -2,6 +2,7 @@ import type * as z from 'zod'
 import { ACCESS_ROUTES } from './access-routes.ts'
 import { AGENT_UPDATE_ROUTES } from './agent-update-routes.ts'
 import { ARCHIVE_ROUTES, BACKUP_HOST_ROUTES, BACKUP_STATUS_ROUTES, DRILL_ROUTES } from './backup-routes.ts'
+import { NAMESPACE_ROUTES } from './namespace-routes.ts'
 import { ARTIFACT_ROUTES } from './artifact-routes.ts'
 import { CLUSTER_ROUTES } from './cluster-routes.ts'
 import { CONDITION_ROUTES } from './condition-routes.ts'
@@ -52,6 +53,7 @@ const ROUTE_TABLE = {
   ...BACKUP_HOST_ROUTES,
   ...TARGET_ROUTES,
   ...DRILL_ROUTES,
+  ...NAMESPACE_ROUTES,
   ...VOLUME_ROUTES,
   ...ETCD_ROUTES,
   ...ACCESS_ROUTES,

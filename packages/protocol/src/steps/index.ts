@@ -8,6 +8,7 @@ import { copiesReadStep } from './backups/copies-read.ts'
 import { archiveReadStep } from './backups/archive-read.ts'
 import { releaseStoreStep } from './backups/release-store.ts'
 import { backupDrillStep } from './backups/backup-drill.ts'
+import { namespaceReadStep, namespaceRestoreStep } from './backups/namespace-restore.ts'
 import { binaryInstallStep } from './k3s/binary-install.ts'
 import { etcdStopStep } from './etcd/etcd-stop.ts'
 import { etcdLeaveStep } from './etcd/etcd-leave.ts'
@@ -136,6 +137,8 @@ export const STEPS = {
   'agent.update': agentUpdateStep,
   'agent.rekey': agentRekeyStep,
   'backup.drill': backupDrillStep,
+  'namespace.read': namespaceReadStep,
+  'namespace.restore': namespaceRestoreStep,
   'kubeconfig.issue': kubeconfigIssueStep,
   'kubeconfig.revoke': kubeconfigRevokeStep,
   'volume.backup': volumeBackupStep,

@@ -22,6 +22,8 @@ type StepCapability = {
 export const STEP_CAPABILITIES: Readonly<Partial<Record<StepKind, StepCapability>>> = {
   'k3s.start': { required: { keepsBinary: Capability.safeDefaults } },
   'k3s.uninstall': { optional: { keptSnapshots: Capability.safeDefaults } },
+  'namespace.read': { min: Capability.smallRestores },
+  'namespace.restore': { min: Capability.smallRestores },
   'snapshot.tidy': { required: { oldDatastores: Capability.safeDefaults } },
   'volume.restore-file': { min: Capability.smallRestores },
   'volume.backup': { optional: { set: Capability.backupSets } },

@@ -100,6 +100,8 @@ const AUDIT_ACTIONS: Readonly<Record<AuditedRoute, string | null>> = {
   'copy.delete': 'delete the backup of #',
   'recovery.announce': null,
   'recovery.lost': 'declare servers lost',
+  'namespace.restore': 'plan to restore the namespace #',
+  'namespace.progress': null,
   'drill.start': 'start a restore drill of #',
   'etcd.defrag': 'defragment etcd of #',
   'recovery.confirm': 'confirm the restore of the coordinator',

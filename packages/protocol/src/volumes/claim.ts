@@ -142,17 +142,17 @@ export type ClaimBinding = z.infer<ReturnType<typeof claimBindingSchema>>
 export const movePassSchema = () => z.enum(['first', 'final'])
 export type MovePass = z.infer<ReturnType<typeof movePassSchema>>
 
-type StepOfVolume = { readonly volume?: string | undefined; readonly pass?: string | undefined }
+type StepOfVolume = Readonly<Partial<Record<'volume' | 'namespace' | 'pass', string | undefined>>>
 
 /** The tag of the restic snapshot that carries one pass of a move. */
 export const moveTagOf = ({ volume = '', pass = '' }: StepOfVolume): string => `${volume}-${pass}`
 
 /**
- * Returns the key under which the planner is told that a step of a volume's restore or move is done. No host
- * reports this progress.
+ * Returns the key under which the planner is told that a step of a restore or a move is done. No host reports
+ * this progress.
  */
-export const restoreProgressKeyOf = (kind: string, { volume = '', pass = '' }: StepOfVolume): string =>
-  `${kind} ${volume} ${pass}`
+export const restoreProgressKeyOf = (kind: string, { volume, namespace, pass = '' }: StepOfVolume): string =>
+  `${kind} ${volume ?? namespace ?? ''} ${pass}`
 
 export type StepOfVolumes = StepOfVolume & { readonly bindings?: readonly StepOfVolume[] }
 
@@ -160,7 +160,7 @@ export type StepOfVolumes = StepOfVolume & { readonly bindings?: readonly StepOf
 export const restoreProgressOf = (kind: string, params: StepOfVolumes): Record<string, true> =>
   Object.fromEntries(
     (params.bindings ?? [params])
-      .filter(({ volume }) => volume !== undefined)
+      .filter(({ volume, namespace }) => (volume ?? namespace) !== undefined)
       .map((one) => [restoreProgressKeyOf(kind, one), true]),
   )
 

@@ -21,6 +21,15 @@ export {
 } from './claim.ts'
 export { type ClaimOutcome } from './claim-outcome.ts'
 export {
+  isCreatedOutcome,
+  NamespaceNameSchema,
+  type NamespaceProgress,
+  type NamespaceReport,
+  type NamespaceRestore,
+  OBJECT_OUTCOMES,
+  type ObjectOutcome,
+} from './namespace.ts'
+export {
   contentsOfCopy,
   type CopyPlan,
   formatCopyFiles,

@@ -28,6 +28,9 @@ export const DRILL_LAYOUT = {
   token: `${K3S_DATA_FOLDER}/drill-token`,
   sqlite: `${K3S_DATA_FOLDER}/server/db/state.db`,
   etcd: `${K3S_DATA_FOLDER}/etcd.db`,
+  /** A path to get from the API, and the body of the response followed by its status. */
+  request: `${K3S_DATA_FOLDER}/request`,
+  response: `${K3S_DATA_FOLDER}/response`,
 } as const
 
 type Size = Pick<Snapshot, 'bytes'>
@@ -163,14 +166,33 @@ count() {
 count ${String(etcd?.revision.before ?? 0)} >${DRILL_LAYOUT.countThen} || true
 count 0 >${DRILL_LAYOUT.countNow}`
 
+/** Secrets aren't written to a file. It reads several, because k3s has just written one or two itself. */
+const verify = (snapshot: Pick<Snapshot, 'datastore' | 'etcd'>): string =>
+  `${snapshot.datastore === 'etcd' ? countInEtcd(snapshot) : ''}
+stage secret
+api '/api/v1/secrets?limit=20' | grep -c '"data"' >/dev/null
+stage done`
+
+const SERVE = `stage done
+while kill -0 $!; do
+  [ -e request ] || { sleep 0.02; continue; }
+  path=$(cat request)
+  rm request
+  curl_as server/tls/client-admin --no-fail --max-time 60 --write-out '%{http_code}' "${LOCAL_API_URL}$path" | cat >response.new
+  mv response.new response
+done`
+
+/** Once k3s is up, the script checks its data and ends, or serves requests until it is stopped. */
+export type DrillTask = 'verify' | 'serve'
+
 /**
  * Renders the script that the unit runs. The script first checks its isolation, because systemd starts a unit
- * even if it can't create the unit's namespaces. Secrets are never written to a file, and the script reads
- * several because k3s has just written one or two new Secrets itself.
+ * even if it can't create the unit's namespaces.
  */
 export const renderDrillScript = (
   snapshot: Pick<Snapshot, 'datastore' | 'etcd'>,
   live: readonly K3sFlag[],
+  task: DrillTask = 'verify',
 ): string => `set -eu
 cd ${K3S_DATA_FOLDER}
 exec >>log 2>&1
@@ -195,10 +217,7 @@ until api /readyz >/dev/null 2>&1; do
   kill -0 $! 2>/dev/null
   sleep 1
 done
-${snapshot.datastore === 'etcd' ? countInEtcd(snapshot) : ''}
-stage secret
-api '/api/v1/secrets?limit=20' | grep -c '"data"' >/dev/null
-stage done
+${task === 'serve' ? SERVE : verify(snapshot)}
 `
 
 /** Runs whenever the unit stops, so that the token and the data are deleted even if the step doesn't clean up. */

@@ -1,6 +1,5 @@
 import * as z from 'zod'
-import { decodeProtobuf, type ProtobufField } from '../protobuf.ts'
-import type { StoredObject } from './stored-objects.ts'
+import { storedFieldOf, type StoredObject } from './stored-objects.ts'
 
 export const SnapshotWorkloadsSchema = z.object({
   incarnation: z.int(),
@@ -22,19 +21,10 @@ const KINDS = [
 /** The objects that {@link summarizeWorkloads} needs. */
 export const WORKLOAD_PREFIXES: readonly string[] = [...KINDS.map(({ prefix }) => prefix), '/registry/pods/']
 
-const MAGIC = 'k8s\0'
-const RAW_FIELD = 2
 const STATUS_FIELD = 3
 
-const fieldOf = (message: Uint8Array | undefined, id: number): ProtobufField | undefined =>
-  message && decodeProtobuf(message).find((field) => field.id === id)
-
-/** Kubernetes stores its own kinds as protobuf, in an envelope. */
-const readyPodsOf = (value: Uint8Array, readyField: number): number => {
-  if (String.fromCodePoint(...value.subarray(0, MAGIC.length)) !== MAGIC) return 0
-  const object = fieldOf(value.subarray(MAGIC.length), RAW_FIELD)
-  return fieldOf(fieldOf(object?.data, STATUS_FIELD)?.data, readyField)?.value ?? 0
-}
+const readyPodsOf = (value: Uint8Array, readyField: number): number =>
+  storedFieldOf(value, [STATUS_FIELD, readyField])?.value ?? 0
 
 export const summarizeWorkloads = (
   objects: readonly StoredObject[],

@@ -1,7 +1,24 @@
-import { decodeProtobuf } from '../protobuf.ts'
+import { decodeProtobuf, type ProtobufField } from '../protobuf.ts'
 
 /** A Kubernetes object as the datastore has it. */
 export type StoredObject = { readonly key: string; readonly revision: number; readonly value: Uint8Array }
+
+const MAGIC = 'k8s\0'
+const RAW_FIELD = 2
+/** `metadata.deletionTimestamp` */
+const DELETION_FIELD = [1, 9]
+
+/** Kubernetes stores its own kinds as protobuf, in an envelope. `path` has the numbers of nested fields. */
+export const storedFieldOf = (value: Uint8Array, path: readonly number[]): ProtobufField | undefined => {
+  if (String.fromCodePoint(...value.subarray(0, MAGIC.length)) !== MAGIC) return undefined
+  return [RAW_FIELD, ...path].reduce<ProtobufField | undefined>(
+    (parent, id) => parent && decodeProtobuf(parent.data).find((field) => field.id === id),
+    { id: 0, value: 0, data: value.subarray(MAGIC.length) },
+  )
+}
+
+export const isBeingDeleted = ({ value }: StoredObject): boolean =>
+  storedFieldOf(value, DELETION_FIELD) !== undefined
 
 const KEY_TAG = 0x0a
 /** The fields of etcd's KeyValue: key, create_revision, mod_revision, version and value. */

@@ -12,6 +12,7 @@ import { readLogPosition } from '../../host/read/etcd-log.ts'
 import { risksOf } from '../../core/kubernetes/longhorn.ts'
 import { listLonghornObjects } from '../../host/read/longhorn.ts'
 import { inspectLastBoot } from './last-boot.ts'
+import { inspectNamespace } from './namespace.ts'
 import { inspectListeners } from './listeners.ts'
 import { inspectServedPorts } from './served-ports.ts'
 import { inspectDisplacedPods } from './displaced-pods.ts'
@@ -57,6 +58,7 @@ const INSPECTORS: {
   'late-workloads': inspectLateWorkloads,
   'restored-workloads': inspectRestoredWorkloads,
   'etcd-log': (host) => readLogPosition(host, DATASTORE_PATHS.wal),
+  namespace: inspectNamespace,
   claims: inspectClaims,
   'claim-pods': inspectClaimPods,
   'claim-manifest': inspectClaimManifest,

@@ -3,6 +3,7 @@ import { MIB } from '../../core/disk-space.ts'
 import {
   DRILL_LAYOUT,
   DRILL_STOP_SCRIPT,
+  type DrillTask,
   renderDrillConfig,
   renderDrillScript,
 } from '../../core/drill/drill-unit.ts'
@@ -14,11 +15,11 @@ import { HOST_PATHS, k3sPrograms } from '../../host/read/k3s-markers.ts'
 import { backupPathOf, downloadWithTicket } from './ticket-requests.ts'
 import { readServiceFlags } from '../../host/read/k3s-settings.ts'
 
-type Context = StepContext<'backup.drill'>
+export type DrillContext = StepContext<'backup.drill' | 'namespace.read'>
 
 const BINARY = absolutePath(DRILL_LAYOUT.binary)
 
-const provideBinary = async (host: HostWriter, context: Context): Promise<void> => {
+const provideBinary = async (host: HostWriter, context: DrillContext): Promise<void> => {
   const { snapshot, k3s } = context.params
   const local = [k3sPrograms(host).binary, HOST_PATHS.previousBinary]
   if (!(await copyVerified(host, local, { sha256: k3s.sha256, to: BINARY }))) {
@@ -30,9 +31,10 @@ const provideBinary = async (host: HostWriter, context: Context): Promise<void> 
   await host.files.setMode(BINARY, 0o700)
 }
 
-const downloadSnapshot = async (host: HostWriter, context: Context): Promise<void> => {
+export const downloadSnapshot = async (host: HostWriter, context: DrillContext): Promise<void> => {
   const { snapshot } = context.params
   const to = absolutePath(DRILL_LAYOUT[snapshot.datastore])
+  await host.files.makeFolder(absolutePath(DRILL_LAYOUT.folder), 0o700)
   await host.files.makeFolder(parentFolderOf(absolutePath(DRILL_LAYOUT.sqlite)), 0o700)
   context.reportProgress('downloading the backup')
   const path = `${backupPathOf(snapshot)}/drill`
@@ -41,16 +43,18 @@ const downloadSnapshot = async (host: HostWriter, context: Context): Promise<voi
     throw new DroverError('copy.damaged', `the download isn't snapshot ${snapshot.name}`)
 }
 
-/** Fills the drill's folder with k3s, the snapshot, its token and the scripts. */
-export const prepareDrillFiles = async (host: HostWriter, context: Context): Promise<void> => {
-  await host.files.makeFolder(absolutePath(DRILL_LAYOUT.folder), 0o700)
-  await downloadSnapshot(host, context)
+/** Adds k3s, the snapshot's token and the scripts to the drill's folder. */
+export const prepareDrillFiles = async (
+  host: HostWriter,
+  context: DrillContext,
+  task: DrillTask,
+): Promise<void> => {
   await provideBinary(host, context)
   const flags = await readServiceFlags(host, 'server')
   for (const [path, text] of [
     [DRILL_LAYOUT.token, `${context.secrets['backup-token'] ?? ''}\n`],
     [DRILL_LAYOUT.config, renderDrillConfig(flags)],
-    [DRILL_LAYOUT.script, renderDrillScript(context.params.snapshot, flags)],
+    [DRILL_LAYOUT.script, renderDrillScript(context.params.snapshot, flags, task)],
     [DRILL_LAYOUT.stopScript, DRILL_STOP_SCRIPT],
   ] as const)
     await host.files.write(absolutePath(path), text, 0o600)

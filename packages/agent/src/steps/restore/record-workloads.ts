@@ -4,26 +4,13 @@ import {
   summarizeWorkloads,
   WORKLOAD_PREFIXES,
 } from '../../core/snapshots/snapshot-workloads.ts'
-import { findEtcdObjects, type StoredObject } from '../../core/snapshots/stored-objects.ts'
 import type { HostReader, HostWriter } from '../../host/host.ts'
 import { HOST_PATHS } from '../../host/read/k3s-markers.ts'
 import { readSnapshotWorkloads } from '../../host/read/snapshot-workloads.ts'
 import { snapshotFile } from '../../host/read/snapshots.ts'
+import { readStoredObjects } from '../../host/read/stored-objects.ts'
 
 type Params = StepParams<'k3s.restore'>
-
-const MAX_ETCD_BYTES = 2 ** 30
-
-const readObjects = async (
-  host: HostReader,
-  { snapshot = '', datastore }: Params,
-): Promise<readonly StoredObject[]> => {
-  const path = snapshotFile({ name: snapshot, datastore })
-  if (datastore === 'sqlite') return host.sqlite.objects(path, WORKLOAD_PREFIXES)
-  const bytes = (await host.files.read(path, MAX_ETCD_BYTES)) ?? new Uint8Array()
-  const file = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)
-  return WORKLOAD_PREFIXES.flatMap((prefix) => findEtcdObjects(file, (from) => file.indexOf(prefix, from)))
-}
 
 /** The first snapshot after a restore is taken while pods restart, so the counts of that restore apply to it. */
 const readInherited = async (
@@ -43,7 +30,9 @@ const readInherited = async (
  */
 export const recordSnapshotWorkloads = async (host: HostWriter, params: Params): Promise<void> => {
   if ((await readSnapshotWorkloads(host))?.incarnation === params.incarnation) return
-  const objects = await readObjects(host, params).catch(() => null)
+  const { snapshot: name = '', datastore } = params
+  const file = { datastore, path: snapshotFile({ name, datastore }) }
+  const objects = await readStoredObjects(host, file, WORKLOAD_PREFIXES).catch(() => null)
   if (objects === null) return
   const { revision, ready } = summarizeWorkloads(objects)
   const record = {

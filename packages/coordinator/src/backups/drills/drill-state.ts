@@ -19,8 +19,6 @@ export type ActiveDrill = {
   readonly requestedBy: string
   /** Null while it waits for other drills to end. */
   startedAt: Time | null
-  /** The checked archive on the coordinator's disk, once it is there. */
-  archive: LocalArchive | null
   order: string | null
 }
 
@@ -40,3 +38,6 @@ export const drillStateOf = defineFeatureState((): DrillState => ({
   active: new Map(),
   firstBackupAt: new Map(),
 }))
+
+/** The checked archives that orders may download, by the key of their action. */
+export const servedArchivesOf = defineFeatureState(() => new Map<string, LocalArchive>())

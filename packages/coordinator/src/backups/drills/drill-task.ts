@@ -68,7 +68,7 @@ const enqueue = (
   { uid, name }: ClusterRow,
   about: { readonly source: DrillSource; readonly requestedBy: string },
 ): ActiveDrill => {
-  const drill = { ...about, id: newId('req'), cluster: name, startedAt: null, archive: null, order: null }
+  const drill = { ...about, id: newId('req'), cluster: name, startedAt: null, order: null }
   drillStateOf(state).active.set(uid, drill)
   return drill
 }

@@ -11,7 +11,7 @@ import type { DrillSource } from './drill-state.ts'
 type Deps = Pick<Context, 'keys'>
 
 /** A checked, still encrypted archive on the coordinator's disk, and the token that it contains. */
-type OpenedBackup = { readonly archive: LocalArchive; readonly token: string }
+export type OpenedBackup = { readonly archive: LocalArchive; readonly token: string }
 
 const MAX_TOKEN_BYTES = 4096
 

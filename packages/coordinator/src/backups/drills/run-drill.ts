@@ -9,18 +9,17 @@ import { tryEachServer } from '../../hosts/queries/try-each-server.ts'
 import type { ActiveDrill } from './drill-state.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
-import { openBackup } from './open-backup.ts'
-import { findDrillBinary, isEtcdFull, onlineServersOf } from './servers.ts'
-import { awaitOrder, orderFailureOf } from '../../hosts/orders/await-order.ts'
-import { submitUnlessOpen } from '../../hosts/orders/submit-order.ts'
+import { openBackup, type OpenedBackup } from './open-backup.ts'
+import { findDrillBinary, isEtcdFull, missingBinaryReason, onlineServersOf } from './servers.ts'
+import { orderFailureOf } from '../../hosts/orders/await-order.ts'
 import { drillVolumes } from './drill-volumes.ts'
-import { drillTokensOf } from '../../hosts/orders/secrets/drill-tokens.ts'
-import { mayGoAhead } from '../../fleet/state/activity.ts'
+import { runOnBackup } from './run-on-backup.ts'
 import { isDiskFullError } from '../snapshots/storage-errors.ts'
 
 export type DrillVerdict = Pick<DrillResult, 'outcome' | 'reason' | 'host' | 'objects' | 'volume'>
 
 type Job = { readonly cluster: ClusterRow; readonly drill: ActiveDrill; readonly signal: AbortSignal }
+type OpenedJob = Job & { readonly backup: OpenedBackup }
 
 /** What a downloaded archive must leave free on the coordinator's disk. */
 const RESERVE_BYTES = 268_435_456
@@ -50,36 +49,28 @@ const verdictOf = (state: OrderState, host: string): DrillVerdict => {
   return skippedVerdict(orderFailureOf(state) ?? 'the step was withdrawn')
 }
 
-const runOnServer = async (context: Context, job: Job, host: HostRow): Promise<DrillVerdict> => {
-  const { cluster, drill, signal } = job
+const runOnServer = async (context: Context, job: OpenedJob, host: HostRow): Promise<DrillVerdict> => {
+  const { cluster, drill } = job
   const { snapshot } = drill.source
   const k3s = await findDrillBinary(context, cluster, { host, snapshot })
-  if (k3s === null)
-    return skippedVerdict(
-      `k3s ${snapshot.version} isn't available: add it with drover artifacts import FILE --version ${snapshot.version}`,
-    )
+  if (k3s === null) return skippedVerdict(missingBinaryReason(snapshot))
   if (isEtcdFull(context.state, cluster)) return skippedVerdict('etcd is full')
   const action = makeAction(['backup.drill', host.id], { snapshot, k3s }, createMessage('why.backup.drill'))
-  const order = await context.withLock(async () => {
-    const current = context.state.clusters.get(cluster.name)
-    if (
-      signal.aborted ||
-      current?.uid !== cluster.uid ||
-      !mayGoAhead(context.state, cluster.name, 'needs-rest')
-    )
-      return null
-    drill.order = await submitUnlessOpen(context, action, { cluster: current, by: drill.requestedBy })
-    return drill.order
+  const onOrder = (id: string): void => void (drill.order = id)
+  const end = await runOnBackup(context, action, {
+    ...job,
+    by: drill.requestedBy,
+    work: 'needs-rest',
+    onOrder,
   })
-  if (order === null) return skippedVerdict('a run is changing the cluster')
-  return verdictOf(await awaitOrder(context, order, signal), host.name)
+  return end === null ? skippedVerdict('a run is changing the cluster') : verdictOf(end, host.name)
 }
 
 const hasRun = ({ outcome }: DrillVerdict): boolean => outcome !== 'skipped'
 
 const runOnAnyServer = async (
   context: Context,
-  job: Job,
+  job: OpenedJob,
   servers: readonly HostRow[],
 ): Promise<DrillVerdict> => {
   const verdicts = await tryEachServer(servers, (host) => runOnServer(context, job, host), hasRun)
@@ -89,20 +80,17 @@ const runOnAnyServer = async (
 
 const NO_SPACE = "the coordinator's disk has no room to download the backup"
 
-/** Opens the drill's backup. Returns null if that worked, and otherwise the drill's verdict. */
+/** Opens the drill's backup. If that fails, returns the drill's verdict. */
 const open = async (
   context: Context,
-  { drill, cluster, signal }: Job,
+  { drill, signal }: Job,
   folder: string,
-): Promise<DrillVerdict | null> => {
+): Promise<DrillVerdict | OpenedBackup> => {
   const { location, backup } = drill.source
   const free = await context.freeBytes(context.dataDir.root)
   if (location !== null && free < backup.manifest.bytes + RESERVE_BYTES) return skippedVerdict(NO_SPACE)
   try {
-    const { archive, token } = await openBackup(context, drill.source, { folder, signal })
-    drill.archive = archive
-    drillTokensOf(context.state).set(cluster.uid, token)
-    return null
+    return await openBackup(context, drill.source, { folder, signal })
   } catch (error) {
     if (isDiskFullError(error)) return skippedVerdict(NO_SPACE)
     const reason = errorMessageOf(error)
@@ -118,13 +106,13 @@ export const runDrill = async (context: Context, job: Job): Promise<DrillVerdict
   if (servers.length === 0) return skippedVerdict('none of its servers is online')
   const folder = join(drillFolderOf(context), job.drill.id)
   try {
-    const verdict = (await open(context, job, folder)) ?? (await runOnAnyServer(context, job, servers))
+    const backup = await open(context, job, folder)
+    const verdict = 'outcome' in backup ? backup : await runOnAnyServer(context, { ...job, backup }, servers)
     // A server that is too small for a second k3s can still test the volumes.
     const volumes = verdict.outcome === 'failed' ? {} : await drillVolumes({ context, ...job })
     const reason = [volumes.reason, verdict.reason].filter(Boolean).join('; ') || null
     return { ...verdict, ...volumes, reason }
   } finally {
-    drillTokensOf(context.state).delete(job.cluster.uid)
     await rm(folder, { recursive: true, force: true })
   }
 }

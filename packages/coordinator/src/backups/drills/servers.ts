@@ -43,3 +43,6 @@ export const findDrillBinary = async (
   const sha256 = artifacts[arch]?.binary
   return sha256 === undefined ? null : { arch, sha256, origin }
 }
+
+export const missingBinaryReason = ({ version }: Snapshot): string =>
+  `k3s ${version} isn't available: add it with drover artifacts import FILE --version ${version}`

@@ -1,4 +1,4 @@
-import { DroverError } from '@drover/protocol'
+import { DroverError, type Snapshot } from '@drover/protocol'
 import { COORDINATOR_LOCATION, type DrillRequest, type SignedManifest } from '@drover/protocol/backups'
 import { localArchives, locationsOfBackup } from '../archives/local-archives.ts'
 import type { DrillSource } from './drill-state.ts'
@@ -37,6 +37,17 @@ const sourcesOf = (state: FleetState, { manifest }: SignedManifest): readonly Dr
 
 const isReachable = ({ live }: FleetState, { location }: DrillSource): boolean =>
   location?.kind !== 'host' || live.get(location.host)?.online === true
+
+/** Returns the reachable copies of a snapshot's backups, nearest first. */
+export const nearestSourcesOf = (
+  state: FleetState,
+  { uid }: ClusterRow,
+  { sha256 }: Snapshot,
+): readonly DrillSource[] =>
+  (backupsByCluster(state).get(uid) ?? [])
+    .filter(({ manifest }) => manifest.cluster?.snapshot.sha256 === sha256)
+    .flatMap((backup) => sourcesOf(state, backup).toReversed())
+    .filter((source) => isReachable(state, source))
 
 /**
  * Returns the copy that a drill tests: by default, the furthest copy of the newest backup. A copy on an

@@ -1,12 +1,10 @@
-import { DAY_MS, type Time } from '@drover/protocol'
+import type { Time } from '@drover/protocol'
 import { defaultBackupsOf } from '../../core/volumes/default-backups.ts'
+import { RECREATED_MS } from '../../core/volumes/namespace-snapshots.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { type VolumeBackup, volumesOf } from './volume-state.ts'
 import { earlierBackupOf, type VolumeStatus, volumeStatusesOf } from './volume-status.ts'
-
-/** For this long, a claim that was created again counts as an accident. */
-const RECREATED_MS = 7 * DAY_MS
 
 /** Returns the last backup of the earlier claim, if a claim was created again lately. */
 export const backupBeforeRecreation = (status: VolumeStatus, now: Time): VolumeBackup | undefined => {

@@ -16,7 +16,7 @@ const progressKeysOf = (actionKey: string, { done, failed, error }: AttemptCount
 export const volumeProgressOf = (run: RunRow | undefined): Record<string, true> =>
   Object.fromEntries(
     Object.entries(run?.attempts ?? {})
-      .filter(([key]) => /^(?:volume|workload)\./.test(key))
+      .filter(([key]) => /^(?:volume|workload|namespace)\./.test(key))
       .flatMap(([key, attempts]) => progressKeysOf(key, attempts))
       .map((key) => [key, true]),
   )

@@ -1,4 +1,4 @@
-import { formatMessage, type Message, createMessage } from '@drover/protocol'
+import { formatMessage, type Message, createMessage, type RequestParams } from '@drover/protocol'
 import { isVolumeMove } from '../../core/planner/restore/restore-volumes.ts'
 import type { CommitDeps, Context, PlanningDeps } from '../../fleet/context.ts'
 import { DELETE_BACKUPS_TASK, queueBackupDeletions } from '../../backups/snapshots/deletion-queue.ts'
@@ -61,18 +61,20 @@ export const followUpOnRequest = async (
   if (kind === 'rotate' && state === 'done') await requestInventoryRefresh(context, memberIdsIn(roles))
 }
 
+const describeVolumeOutcome = (cluster: string, params: RequestParams<'restore-volumes'>): Message => {
+  if (params.objects !== undefined) return createMessage('namespace.restored', { cluster, ...params.objects })
+  return createMessage(isVolumeMove(params) ? 'volumes.moved' : 'volumes.restored', {
+    cluster,
+    claims: formatNameList(params.volumes.map(({ claim }) => claimNameOf(claim))),
+  })
+}
+
 /** Returns the event messages for a completed request. */
 export const requestOutcomeMessages = (context: Deps, request: ClosedRequest): readonly Message[] => {
   const { cluster, kind, state, params } = request
   if (state !== 'done') return []
   if (request.kind === 'os-update') return describeOsUpdateOutcome(context.state, cluster, request)
-  if (kind === 'restore-volumes')
-    return [
-      createMessage(isVolumeMove(params) ? 'volumes.moved' : 'volumes.restored', {
-        cluster,
-        claims: formatNameList(params.volumes.map(({ claim }) => claimNameOf(claim))),
-      }),
-    ]
+  if (kind === 'restore-volumes') return [describeVolumeOutcome(cluster, params)]
   if (kind === 'delete-cluster')
     return [createMessage(params.release === true ? 'cluster.released' : 'cluster.deleted', { cluster })]
   if (kind === 'rotate') {

@@ -172,10 +172,9 @@ const withSet = (item: Item, own: VolumeToRestore, chosen: readonly VolumeToRest
   return { ...rest, set, ...(isLost && members.every(({ loss }) => loss !== null) && { isLost }) }
 }
 
-export const planVolumeRestore = async (restore: Restore, by: string): Promise<StoredPlan> => {
-  const { context, cluster, partial } = restore
-  if (isRecoveringVolumes(context.state, cluster, context.now())) throw stillFetchingError()
-  if (partial !== undefined) return planPartialRestore({ ...restore, partial }, by)
+/** Chooses each claim's backup and host, and says what follows from them. */
+export const chooseVolumeItems = async (restore: Restore) => {
+  const { context, cluster } = restore
   const chosen = await (restore.empty === true ? chooseEmptyStarts : chooseBackups)(restore)
   const placements = await placeHomeless(restore, chosen)
   const placed = chosen.map((one) => {
@@ -191,5 +190,12 @@ export const planVolumeRestore = async (restore: Restore, by: string): Promise<S
   const findings: Finding[] = []
   for (const one of placed) findings.push(...(await checkRestore(restore, one, uses.byClaim.get(one.name))))
   findings.push(...findSplitSets(restore, placed), ...placements.flatMap(checkPlacement), ...uses.findings)
-  return planVolumeRequest(context, cluster, { volumes, findings, by })
+  return { volumes, findings }
+}
+
+export const planVolumeRestore = async (restore: Restore, by: string): Promise<StoredPlan> => {
+  const { context, cluster, partial } = restore
+  if (isRecoveringVolumes(context.state, cluster, context.now())) throw stillFetchingError()
+  if (partial !== undefined) return planPartialRestore({ ...restore, partial }, by)
+  return planVolumeRequest(context, cluster, { ...(await chooseVolumeItems(restore)), by })
 }

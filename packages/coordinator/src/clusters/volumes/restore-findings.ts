@@ -20,7 +20,12 @@ import { type VolumeBackup, volumesOf } from '../../backups/volumes/volume-state
 import { findInPlaceEffects } from './volume-request.ts'
 import type { Item } from '../../backups/volumes/volume-items.ts'
 
-export type Restore = VolumeRestore & { readonly context: Context; readonly cluster: ClusterRow }
+export type Restore = VolumeRestore & {
+  readonly context: Context
+  readonly cluster: ClusterRow
+  /** The same run creates their workloads. */
+  readonly claimsGettingWorkloads?: readonly string[]
+}
 /** Without a backup, the claim starts empty. */
 export type VolumeToRestore = VolumeStatus & { readonly backup: VolumeBackup | undefined }
 type Placed = VolumeToRestore & { readonly target: HostRow; readonly item: Item }
@@ -113,7 +118,7 @@ const checkDump = async (
     files === null
       ? finding('note', createMessage('finding.volume-restore-dump', { claim }))
       : finding('asks', describeOmitted(restore, placed, files)),
-    ...(use?.users.length === 0
+    ...(use?.users.length === 0 && restore.claimsGettingWorkloads?.includes(claim) !== true
       ? [finding('asks', createMessage('finding.volume-load-no-pod', { cluster: cluster.name, claim }))]
       : []),
   ]

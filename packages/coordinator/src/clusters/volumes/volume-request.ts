@@ -46,7 +46,7 @@ export const findInPlaceEffects = (
 export const stillFetchingError = (): DroverError =>
   new DroverError('volume.busy', 'the coordinator is still fetching the volume backups from their copies')
 
-type VolumeRequest = Pick<RequestParams<'restore-volumes'>, 'volumes' | 'maxStopMinutes'> & {
+type VolumeRequest = Pick<RequestParams<'restore-volumes'>, 'volumes' | 'maxStopMinutes' | 'objects'> & {
   readonly findings: readonly Finding[]
   readonly by: string
 }
@@ -57,7 +57,7 @@ export const planVolumeRequest = async (
   cluster: ClusterRow,
   { findings, by, ...params }: VolumeRequest,
 ): Promise<StoredPlan> => {
-  const { volumes } = params
+  const { volumes, objects } = params
   const common = await volumeParamsFor(context, cluster, volumes)
   return planWhenIdle(context, cluster, () =>
     storeAndPlanRequest(context, cluster, {
@@ -66,7 +66,9 @@ export const planVolumeRequest = async (
       by,
       findings: [
         ...findings,
-        ...(volumes.length === 0 ? [] : checkUnfinishedRuns(context, cluster, 'restore-volumes')),
+        ...(volumes.length === 0 && objects === undefined
+          ? []
+          : checkUnfinishedRuns(context, cluster, 'restore-volumes')),
       ],
     }),
   )

@@ -69,6 +69,8 @@ const describeExtraHosts = (one: ClusterShape, other: ClusterShape | null, byNam
   )
 
 const describeBackupRequest = (cluster: string, { kind, params }: Request): readonly Message[] => {
+  if (kind === 'restore-volumes' && params.objects !== undefined)
+    return [createMessage('outline.restore-namespace', params.objects)]
   if (kind === 'restore-volumes')
     return [
       createMessage(isVolumeMove(params) ? 'outline.move-volumes' : 'outline.restore-volumes', {

@@ -18,6 +18,7 @@ import { MEMBERSHIP_MESSAGES } from './membership-messages.ts'
 import { NETWORK_MESSAGES } from './network-messages.ts'
 import { PLAN_MESSAGES } from './plan-messages.ts'
 import { RECOVERY_MESSAGES } from './recovery-messages.ts'
+import { NAMESPACE_MESSAGES } from './namespace-messages.ts'
 import { RESTORE_MESSAGES } from './restore-messages.ts'
 import { ROLLOUT_MESSAGES } from './rollout-messages.ts'
 import { ROTATION_MESSAGES } from './rotation-messages.ts'
@@ -54,6 +55,7 @@ const CATALOGS = [
   APPLICATION_MESSAGES,
   HOST_HEALTH_MESSAGES,
   RESTORE_MESSAGES,
+  NAMESPACE_MESSAGES,
   RECOVERY_MESSAGES,
   BACKUP_MESSAGES,
   VOLUME_MESSAGES,

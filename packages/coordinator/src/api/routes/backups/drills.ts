@@ -6,7 +6,7 @@ import { streamSnapshot } from '../../../backups/drills/open-backup.ts'
 import { createDrillReader, runningDrillView } from '../../../backups/drills/schedule.ts'
 import type { Handlers } from '../../types.ts'
 import { requireCluster } from '../helpers/lookups.ts'
-import { drillStateOf } from '../../../backups/drills/drill-state.ts'
+import { servedArchivesOf } from '../../../backups/drills/drill-state.ts'
 
 /** Handlers that start and report restore drills, and serve a drill's snapshot to its host. */
 export const drillHandlers: Handlers<'drill'> = {
@@ -23,9 +23,8 @@ export const drillHandlers: Handlers<'drill'> = {
 
   'drill.fetch': async (context, { headers, params }, reply) => {
     const { order, snapshot } = verifyTransferTicket(context, headers.authorization)
-    const archive =
-      [...drillStateOf(context.state).active.values()].find((one) => one.order === order.id)?.archive ?? null
-    if (archive === null || snapshot.cluster !== params.cluster || snapshot.name !== params.snapshot)
+    const archive = servedArchivesOf(context.state).get(order.actionKey)
+    if (archive === undefined || snapshot.cluster !== params.cluster || snapshot.name !== params.snapshot)
       throw new DroverError('copy.ticket', 'no drill of this snapshot is running with this ticket')
     const body = Readable.from(streamSnapshot(context, archive), { objectMode: false })
     return reply.header('content-length', snapshot.bytes).type('application/octet-stream').send(body)

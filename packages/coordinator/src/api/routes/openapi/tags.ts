@@ -50,6 +50,7 @@ export const OPENAPI_TAGS: { readonly [N in RoutePrefix]: Tag } = {
   'recovery-key': SNAPSHOTS,
   'backup-host': SNAPSHOTS,
   drill: SNAPSHOTS,
+  namespace: SNAPSHOTS,
   volume: VOLUMES,
   repository: VOLUMES,
   firing: SNAPSHOTS,

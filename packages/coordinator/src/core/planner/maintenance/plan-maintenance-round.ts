@@ -10,12 +10,12 @@ import { awaitWorkloads } from './await-workloads.ts'
 import { drainHosts, uncordonHosts } from './drain-hosts.ts'
 import { rebootHosts } from './reboot-hosts.ts'
 import type { MaintenanceRequest } from './request.ts'
-import { requestedWorkOf, runVolumeSteps } from '../restore/restore-volumes.ts'
+import { restoreVolumesAndObjects } from '../restore/restore-namespace.ts'
 
 type MaintenanceRunRequest = MaintenanceRequest | RequestOfKind<'restore-volumes'>
 
 const serve = (input: PlannerInput, request: MaintenanceRunRequest): RuleResult => {
-  if (request.kind === 'restore-volumes') return runVolumeSteps(input, requestedWorkOf(request))
+  if (request.kind === 'restore-volumes') return restoreVolumesAndObjects(input, request)
   if (request.kind === 'reboot') return rebootHosts(input, request.params)
   return request.kind === 'drain' ? drainHosts(input, request.params) : uncordonHosts(input, request.params)
 }

@@ -1,4 +1,4 @@
 import { defineFeatureState } from '../../../fleet/state/feature-state.ts'
 
-/** The server token from the backup that each running restore drill has opened, by cluster UID. */
+/** For each action that starts k3s on a backup, by its key: that backup's server token. */
 export const drillTokensOf = defineFeatureState(() => new Map<string, string>())

@@ -31,7 +31,7 @@ export const resolveOrderSecret = async (
     return readSecret(db, await namedSecretIdOf({ db, state }, { cluster, action, name: named }), keys.kek)
   if (name === 'ticket') return utf8(createTransferTicket(keys.kek, order))
   const uid = state.clusters.get(cluster)?.uid ?? ''
-  if (name === 'backup-token') return utf8(drillTokensOf(state).get(uid) ?? '')
+  if (name === 'backup-token') return utf8(drillTokensOf(state).get(action.key) ?? '')
   if (name === 'repository-password') return utf8(repositoryPasswordOf(keys.kek, uid))
   if (action.kind === 'snapshot.copy')
     return utf8(toBase64Url(deriveBackupKey(keys.kek, action.params.snapshot)))

@@ -23,7 +23,13 @@ export type TransferStepKind = 'snapshot.copy' | 'snapshot.fetch'
 
 /** Returns the snapshot named in the signed bytes of an upload or download order, or null for any other order. */
 const snapshotOf = ({ kind, bytes }: OrderRow): Snapshot | null => {
-  if (kind !== 'snapshot.copy' && kind !== 'snapshot.fetch' && kind !== 'backup.drill') return null
+  if (
+    kind !== 'snapshot.copy' &&
+    kind !== 'snapshot.fetch' &&
+    kind !== 'backup.drill' &&
+    kind !== 'namespace.read'
+  )
+    return null
   const read = fromUtf8(bytes) === null ? null : parseJsonBytes(bytes)
   const params = read?.ok === true ? (read.value as { readonly params?: unknown }).params : null
   const parsed = STEPS[kind].params.safeParse(params)

@@ -1,0 +1,155 @@
+// The servers' readings of snapshots are scripted.
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { Readable } from 'node:stream'
+import { setTimeout as delay } from 'node:timers/promises'
+import { Capability, DAY_MS, HOUR_MS, type StepParams } from '@drover/protocol'
+import type { InspectionReport } from '@drover/protocol/inspections'
+import type { NamespaceReport } from '@drover/protocol/volumes'
+import { beforeEach, expect, it } from 'vitest'
+import type { LocalArchive } from '../../../packages/coordinator/src/backups/archives/local-archives.ts'
+import type { BackupLocation } from '../../../packages/coordinator/src/fleet/state/backup-location.ts'
+import { runCliAgainst } from '../../kit/cli/connected-io.ts'
+import { writeTestArchive } from '../../kit/coordinator/archives.ts'
+import { callApi } from '../../kit/coordinator/call-api.ts'
+import { enableInspections } from '../../kit/coordinator/inspecting-host.ts'
+import { buildClaim, useVolumeSite } from '../../kit/coordinator/volume-site.ts'
+
+const site = useVolumeSite()
+const { fixture } = site
+const PATH = '/api/v1/clusters/home/namespaces/shop/restoration'
+const claimIn = (name: string, live: 'missing' | 'same' | 'other' = 'missing') => ({
+  name,
+  live,
+  getsWorkload: true,
+  retainedVolume: null,
+})
+const REPORT: NamespaceReport = {
+  groups: [
+    { outcome: 'created', kind: 'Secret', count: 1, names: ['mail'] },
+    { outcome: 'no-api', kind: 'middlewares.traefik.io', count: 1, names: ['auth'] },
+  ],
+  claims: [claimIn('data'), claimIn('cache')],
+}
+const state = { live: null as InspectionReport<'namespace'>, reports: {} as Record<string, NamespaceReport> }
+
+const now = () => fixture.coordinator.clock.now()
+const server = () => fixture.site.hosts[0]
+const snapshotsRead = () =>
+  server().ledger.flatMap(({ kind, params }) =>
+    kind === 'namespace.read' ? (params as StepParams<'namespace.read'>).snapshot.name : [],
+  )
+
+const addBackups = async (hoursAgo: Readonly<Record<string, number>>): Promise<void> => {
+  const { context, root } = fixture.coordinator
+  const uid = context.state.clusters.get('home')?.uid ?? ''
+  const copies = new Map<string, LocalArchive>()
+  for (const [name, hours] of Object.entries(hoursAgo)) {
+    const archive = await writeTestArchive(join(root, 'made'), context.keys, {
+      uid,
+      name,
+      at: now() - hours * HOUR_MS,
+    })
+    copies.set(archive.manifest.id, archive)
+  }
+  const read: BackupLocation['read'] = ({ id }) => Readable.from([readFileSync(copies.get(id)?.path ?? '')])
+  const target = { kind: 's3', name: 'far', copies, checkedAt: null, error: null, read }
+  context.state.backupLocations.set('target/far', target as BackupLocation)
+}
+
+const drover = async (line: string) => {
+  const { coordinator } = fixture
+  let isOver = false
+  const target = { coordinator, token: await coordinator.token('admin'), onSleep: () => delay(20) }
+  const command = runCliAgainst(target, line.split(' ')).finally(() => (isOver = true))
+  await site.runUntil(() => isOver)
+  const { code, out, err } = await command
+  return { code, screen: `${out}${err}`.replaceAll(/\s+/g, ' ') }
+}
+
+beforeEach(async () => {
+  await site.apply('volumeBackups: { claims: [{ name: data, mode: dump, dump: dump, restore: load }] }')
+  await site.runUntil(async () => (await site.volume()).state === 'saved')
+  await addBackups({ newest: 1, middle: 7, oldest: 13 })
+  Object.assign(state, { live: null, reports: { middle: REPORT, oldest: REPORT } })
+  enableInspections(fixture.coordinator, server().id, (topic) => {
+    if (topic === 'claims') return { claims: [...site.claims.values()], hasMore: false, hasStopped: false }
+    if (topic === 'claim-pods') return { groups: [] }
+    return topic === 'namespace' ? state.live : new Error('not simulated')
+  })
+  server().result = ({ kind, params }) =>
+    kind === 'namespace.read'
+      ? { report: state.reports[(params as StepParams<'namespace.read'>).snapshot.name] ?? null }
+      : undefined
+})
+
+it('restores from the newest snapshot that has the namespace, with the workloads after the data', async () => {
+  site.claims.clear()
+  const steps = new Map<string, string>()
+  site.before = ({ id, kind, params }) =>
+    /\.(?:restore|load|bind|take)/.test(kind) &&
+    steps.set(id, `${kind} ${(params as { pass?: string }).pass ?? ''}`.trim())
+  const { code, screen } = await drover('restore home -n shop --yes --wait')
+  expect(code).toBe(0)
+  expect(snapshotsRead()).toEqual(['newest', 'middle'])
+  expect([...steps.values()].join(', ')).toBe(
+    'namespace.restore first, volume.restore, volume.load, volume.bind, namespace.restore final, snapshot.take',
+  )
+  expect(server().ledger.findLast(({ kind }) => kind === 'namespace.restore')?.params).toMatchObject({
+    restored: ['data'],
+    dumps: ['data'],
+  })
+  for (const text of [
+    'of 7 h ago',
+    'creates Secret mail',
+    'middlewares.traefik.io auth',
+    'shop/cache has no backup',
+  ])
+    expect(screen).toContain(text)
+})
+
+it('goes back before a namespace that was created again, unless told otherwise or that was long ago', async () => {
+  state.reports['newest'] = { ...REPORT, claims: [claimIn('data', 'same')] }
+  state.reports['middle'] = { ...REPORT, claims: [claimIn('data', 'other')] }
+  state.live = { createdAt: now() - 2 * HOUR_MS, isTerminating: false }
+  site.setClaim(buildClaim('data', {}, '2'))
+  const { screen } = await drover('restore home -n shop')
+  expect(screen).toContain('shop was created again 2 h ago')
+  expect(screen).toContain("shop/data was created again, and gets the earlier claim's data")
+  expect((await drover('restore home -n shop --latest')).screen).toContain('leaves the data of shop/data')
+  await drover('restore home -n shop --snapshot oldest')
+  state.live.createdAt -= 7 * DAY_MS
+  await drover('restore home -n shop')
+  expect(snapshotsRead()).toEqual(['middle', 'newest', 'oldest', 'newest'])
+})
+
+it('starts no run if nothing is missing, and leaves the data of a claim that exists', async () => {
+  state.reports['newest'] = { groups: [], claims: [claimIn('data', 'same')] }
+  const { code, screen } = await drover('restore home -n shop --yes --wait')
+  expect(screen).toContain('leaves the data of shop/data as it is')
+  expect([code, screen.includes('Approved')]).toEqual([0, false])
+})
+
+it("fails for a snapshot that can't be read, instead of taking an older one", async () => {
+  server().script = ({ kind }) =>
+    kind === 'namespace.read' ? { code: 'drill.host', message: 'no memory' } : null
+  expect(await drover('restore home -n shop --yes')).toMatchObject({
+    code: 1,
+    screen: expect.stringContaining("snapshot newest can't be read (node-1: no memory)") as string,
+  })
+})
+
+it('refuses an operator, a system namespace, an unknown snapshot or namespace, and old Drover agents', async () => {
+  const token = await fixture.coordinator.token('operator')
+  expect((await callApi(fixture.coordinator, `POST ${PATH}`, { token, body: {} })).status).toBe(403)
+  expect((await drover('restore home -n kube-system')).screen).toContain(
+    'only be restored with the whole cluster',
+  )
+  expect((await drover('restore home -n shop --snapshot other')).screen).toContain(
+    'no backup of a snapshot other',
+  )
+  state.reports = {}
+  expect((await drover('restore home -n shop')).screen).toContain('no backup of home has a namespace shop')
+  site.setCapability('node-1', Capability.smallRestores - 1)
+  expect((await drover('restore home -n shop')).screen).toContain('drover upgrade agents')
+})
