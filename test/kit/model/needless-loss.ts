@@ -24,6 +24,8 @@ export const hasCurrentData = (
       site.state.hosts.has(one.id) &&
       isServer(one) &&
       one.lastWrite > 0 &&
+      // A server that is joining anew has lost what it once wrote.
+      one.facts.k3s?.datastore !== undefined &&
       hasClusterData(k3s, one),
   )
   const members = holders.filter(({ name }) => k3s.members.size === 0 || k3s.members.has(name))

@@ -3,7 +3,7 @@ import { canRegainQuorum, isQuorumMoving, judgeQuorum } from './judge-quorum.ts'
 
 /**
  * Takes the servers a, b, c and so on. A suffix says that one has `moved`, is `joining`, has `old` data, was
- * `wiped` or `removed`, or is declared `lost`.
+ * `wiped` or `removed`, is `empty` after a new installation, or is declared `lost`.
  */
 const serversOf = (states: string) =>
   states.split(' ').map((state, at) => {
@@ -14,6 +14,7 @@ const serversOf = (states: string) =>
       incarnation: suffix === 'wiped' ? null : 2 - Number(suffix === 'old'),
       hasMoved: suffix === 'moved',
       isJoining: suffix === 'joining',
+      isEmpty: suffix === 'empty',
       isListed: suffix === 'removed' ? false : null,
       isGivenUp: suffix === 'lost',
     }
@@ -78,6 +79,7 @@ it.each([
   ['starting unfit offline', false],
   ['starting unfit down', true],
   ['starting down+wiped offline', false],
+  ['starting down+empty offline', false],
 ])('the connected ones of the servers %s can regain a quorum: %s', (states, expected) => {
   expect(canRegainQuorum(judgeQuorum(serversOf(states), listOf('abc')))).toBe(expected)
 })

@@ -15,6 +15,8 @@ export type ServerReport = {
   readonly hasMoved: boolean
   /** Its k3s has yet to come up with that data. */
   readonly isJoining: boolean
+  /** Its k3s is installed and stopped, and its disk has no datastore. */
+  readonly isEmpty?: boolean
   /** Whether etcd has it as a voter, if that is known without the whole list. */
   readonly isListed: boolean | null
   /** It was declared permanently lost, and its etcd member may have been removed since. */
@@ -61,9 +63,9 @@ export type Quorum = {
 const standingOfAbsent = (listed: { readonly isReached: boolean } | undefined): Standing =>
   listed?.isReached === true ? 'voting' : 'silent'
 
-/** A list may predate the removal of a server whose k3s has been uninstalled since. */
-const isUnfit = ({ k3s, incarnation }: ServerReport, isListed: boolean): boolean =>
-  k3s === 'unfit' || (incarnation === null && isListed)
+/** A list may predate the removal of a server whose k3s has been uninstalled since, or installed anew. */
+const isUnfit = ({ k3s, incarnation, isEmpty = false }: ServerReport, isListed: boolean): boolean =>
+  k3s === 'unfit' || ((incarnation === null || isEmpty) && isListed)
 
 const standingOf = (server: ServerReport, listed: MemberList['members'][number] | undefined): Standing => {
   if (server.k3s === 'voting') return 'voting'

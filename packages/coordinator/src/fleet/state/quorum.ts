@@ -119,6 +119,7 @@ const reportOf = (host: HostRow, resolved: ClusterRow['resolved'], isFresh: bool
     incarnation: incarnationOf(facts),
     hasMoved: hasNewNodeAddress(resolved, host),
     isJoining: facts.k3s?.wasActive !== true,
+    isEmpty: !isK3sRunning(facts.k3s) && facts.k3s?.datastore === undefined,
     isListed: isRemoved(facts) ? false : null,
     isGivenUp: resolved.lost?.[host.id] !== undefined,
   }
