@@ -101,6 +101,8 @@ const describeApi = ({ name, servers }: CheckedCluster): string => {
   if (count('ready') > 0) return `The API of ${name} is ready on ${of(count('ready'))}.`
   if (count('unauthorized') > servers.length / 2)
     return `k3s answers on ${of(count('unauthorized'))} of ${name}, but Drover has no valid certificate for it. To see its pods: kubectl get pods -A -o wide`
+  if (count('not-ready') > servers.length / 2 && count('unreachable') > 0)
+    return `The API of ${name} isn't ready, although k3s answers on ${of(count('not-ready'))}. etcd may be electing a leader, so run this again in ten seconds.`
   return count('unreachable') === servers.length && !servers.some(({ isHung }) => isHung)
     ? `${name} is down, or this machine is cut off from it: no server answers.`
     : `${name} doesn't work: k3s answers on ${of(count('not-ready', 'unauthorized'))}, and its API isn't ready.`

@@ -38,7 +38,7 @@ const findOnLan = async (
   const ownCidr = addresses[iface]
   if (ownCidr === undefined) return null
   io.err(
-    `The coordinator isn't at ${profile.url}. Looking for its new address on the local network (${iface}) …\n`,
+    `The coordinator doesn't answer at ${profile.url}. Looking for its new address on the local network (${iface}) …\n`,
   )
   return searchLan({ ...profile, ownCidr, parallel: PARALLEL_PROBES, signal: new AbortController().signal })
 }

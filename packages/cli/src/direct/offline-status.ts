@@ -24,8 +24,8 @@ import {
 } from './known-fleet.ts'
 import { followMovedCoordinator } from './moved-coordinator.ts'
 
-/** Allows for one lost SYN. After that, the servers are checked while the attempt to connect goes on. */
-const CONNECTION_LATE_MS = 1_100
+/** After this, the servers are checked while the attempt to connect goes on, so that both end together. */
+const CONNECTION_LATE_MS = 400
 /** A coordinator that accepts connections may be slow or frozen, so the servers are checked meanwhile. */
 const STATUS_LATE_MS = 3_000
 
