@@ -57,7 +57,7 @@ describe.skipIf(skipOrFail() || skipWithoutApplications('namespace-restore'))('a
     await changeSpec(site, `datastore: etcd\n${dumpLineFor(DATABASE_CLAIM)}`)
     const screen = await loseAndRestore(async () => {
       await site.type('kubectl delete namespace accounts')
-      await site.type('helm install accounts accounts-chart -n accounts --create-namespace --wait')
+      await site.type('helm install accounts ~/accounts-chart -n accounts --create-namespace --wait')
       await site.type(`drover volume backup home ${MEDIA_CLAIM}`)
       await createSnapshot(site)
     })
@@ -73,8 +73,8 @@ describe.skipIf(skipOrFail() || skipWithoutApplications('namespace-restore'))('a
     const search = `grep -a -e ${PASSWORD} -e ${btoa(PASSWORD).replaceAll('=', '')}`
     const found = await site.tour.lab
       .host('one')
-      .must(`${search} -rl /var/lib/drover*; journalctl | ${search}; true`)
+      .must(`${search} -rl /var/lib/drover* || true; journalctl | ${search} || true`)
     expect(found).toBe('')
-    expect(await site.type('drover get audit')).toContain('plan to restore the namespace home/accounts')
+    expect(await site.tour.type('drover audit export')).toContain('"home/accounts"')
   })
 })
