@@ -1,5 +1,5 @@
 // Upgrades k3s by changing the version in a cluster's spec.
-import { existsSync, writeFileSync } from 'node:fs'
+import { existsSync } from 'node:fs'
 import { K3sVersionSchema, type PlanResponse, shellQuote } from '@drover/protocol'
 import type { Scalar } from 'yaml'
 import { CliError, fileErrorText } from '../cli-error.ts'
@@ -10,6 +10,7 @@ import type { Io } from '../io.ts'
 import { DRY_RUN_NOTICE } from '../output.ts'
 import { fetchCluster } from '../queries/resources.ts'
 import { type ApprovalOptions, executePlan, showPlan, throwOnPlanErrors } from './execute-plan.ts'
+import { rewriteFile } from '../replace-file.ts'
 
 export type K3sUpgradeOptions = ApprovalOptions & {
   readonly to?: string
@@ -90,7 +91,7 @@ const saveVersion = (io: Io, { file, text }: SpecSource, version: string): void 
   const advice = `Set k3s.version to ${version} in your spec file too, or applying it would plan the old release.\n`
   if (file === null) return io.out(advice)
   try {
-    writeFileSync(file, text)
+    rewriteFile(file, text)
     io.out(`Set k3s.version to ${version} in ${shellQuote(file)}.\n`)
   } catch (error) {
     io.err(`Can't write ${shellQuote(file)}: ${fileErrorText(error)}. ${advice}`)

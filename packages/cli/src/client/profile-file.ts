@@ -1,9 +1,10 @@
-import { chmodSync, existsSync, mkdirSync, readFileSync, renameSync, statSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, readFileSync, statSync } from 'node:fs'
 import { dirname } from 'node:path'
 import * as z from 'zod'
 import { tryOr, tryParseJson } from '@drover/protocol'
 import { CliError } from '../cli-error.ts'
 import { readTextFile } from '../input/read-text.ts'
+import { replaceFile } from '../replace-file.ts'
 
 /**
  * The CLI's connection settings: the coordinator's URL, its TLS pin and public key, and the API token.
@@ -72,12 +73,8 @@ const readEpoch = (path: string, key: string): Pick<Profile, 'epoch' | 'urls'> =
   return savedKey === key ? saved : {}
 }
 
-export const writePrivate = (path: string, content: string | Uint8Array): void => {
-  const temporary = `${path}.${String(process.pid)}`
-  writeFileSync(temporary, content, { mode: 0o600, flush: true })
-  chmodSync(temporary, 0o600)
-  renameSync(temporary, path)
-}
+export const writePrivate = (path: string, content: string | Uint8Array): void =>
+  replaceFile(path, content, 0o600)
 
 const toJson = (value: object): string => `${JSON.stringify(value, null, 2)}\n`
 

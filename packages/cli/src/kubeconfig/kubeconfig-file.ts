@@ -1,23 +1,10 @@
-import { randomBytes } from 'node:crypto'
-import {
-  accessSync,
-  chownSync,
-  constants,
-  existsSync,
-  lstatSync,
-  mkdirSync,
-  readlinkSync,
-  realpathSync,
-  renameSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from 'node:fs'
+import { accessSync, constants, existsSync, mkdirSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { delimiter, dirname, join, resolve } from 'node:path'
 import { CliError, fileErrorText } from '../cli-error.ts'
 import { type KubeconfigDocument, parseKubeconfig } from './kubeconfig-document.ts'
 import { readTextFile } from '../input/read-text.ts'
+import { followLinks, replaceFile } from '../replace-file.ts'
 
 const MAX_BYTES = 32 * 1024 * 1024
 const LOCK_ATTEMPTS = 20
@@ -51,13 +38,6 @@ export const readKubeconfigFile = (path: string): KubeconfigDocument =>
     return parsed
   })
 
-/** Follows symbolic links to the file that they name, which may not exist yet. */
-const followLinks = (path: string): string => {
-  if (statSync(path, { throwIfNoEntry: false }) !== undefined) return realpathSync(path)
-  if (lstatSync(path, { throwIfNoEntry: false }) === undefined) return resolve(path)
-  return followLinks(resolve(realpathSync(dirname(path)), readlinkSync(path)))
-}
-
 const nearestFolder = (path: string): string =>
   existsSync(dirname(path)) ? dirname(path) : nearestFolder(dirname(path))
 
@@ -73,20 +53,11 @@ export const assertWritable = (path: string): void => {
   })
 }
 
-/** Replaces a file atomically, with mode 0600. Symbolic links stay, and so does the owner under sudo. */
+/** Replaces a file atomically, with mode 0600. */
 export const writePrivateFile = (path: string, text: string): void => {
   withFileErrors(path, 'written', () => {
-    const target = followLinks(path)
-    const before = statSync(target, { throwIfNoEntry: false })
-    const temporary = `${target}.${randomBytes(6).toString('hex')}.tmp`
-    mkdirSync(dirname(target), { recursive: true, mode: 0o700 })
-    try {
-      writeFileSync(temporary, text, { mode: 0o600, flag: 'wx', flush: true })
-      if (before !== undefined && process.getuid?.() === 0) chownSync(temporary, before.uid, before.gid)
-      renameSync(temporary, target)
-    } finally {
-      rmSync(temporary, { force: true })
-    }
+    mkdirSync(dirname(followLinks(path)), { recursive: true, mode: 0o700 })
+    replaceFile(path, text, 0o600)
   })
 }
 

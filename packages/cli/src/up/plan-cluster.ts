@@ -31,6 +31,7 @@ import type { Protection } from './protection-types.ts'
 import { defaultServerCount, editedText, renderSpec, withOptOuts, withSpecChange } from './spec-text.ts'
 import { fetchCluster } from '../queries/resources.ts'
 import { readTextFile } from '../input/read-text.ts'
+import { rewriteFile } from '../replace-file.ts'
 
 /** Lists the image archives of each architecture for which the spec has none. */
 const addImages = (doc: Document, files: readonly K3sFile[]): void => {
@@ -112,7 +113,8 @@ const adoptionSpec = async (io: Io, { target: { name, file }, hosts }: ClusterIn
 const writeSpec = async (io: Io, { file, written }: Target, text: string): Promise<void> => {
   if (text === written) return
   try {
-    writeFileSync(file, text, { flag: written === null ? 'wx' : 'w' })
+    if (written === null) writeFileSync(file, text, { flag: 'wx' })
+    else rewriteFile(file, text)
   } catch (error) {
     throw new CliError(1, `can't write the spec ${file}: ${fileErrorText(error)}`, {
       remedy:

@@ -1,5 +1,5 @@
 // A recovery or a retirement changes a cluster's spec and its servers, so the user's copies of both must follow.
-import { existsSync, writeFileSync } from 'node:fs'
+import { existsSync } from 'node:fs'
 import { type ClusterResponse, type ClusterSpec, isSameJson, shellQuote } from '@drover/protocol'
 import { asCliError, CliError, fileErrorText } from '../cli-error.ts'
 import { urlOf } from '../client/urls.ts'
@@ -15,6 +15,7 @@ import { sanitizeText } from '../sanitize-text.ts'
 import { currentProfile } from './login.ts'
 import { describeSpecChange } from './spec-change.ts'
 import { withSpecChange } from './spec-text.ts'
+import { rewriteFile } from '../replace-file.ts'
 
 /** Changes the files once the recovery is approved, and returns the lines to print. */
 type Update = (after: ClusterResponse) => string | Promise<string>
@@ -35,7 +36,7 @@ const prepareSpecFile = async (
     const { text, isOriginal } = await readApproved()
     if (!isOriginal || text === approved.text) return advice
     try {
-      writeFileSync(file, text)
+      rewriteFile(file, text)
       return `Updated the spec in ${shellQuote(file)}.\n`
     } catch (error) {
       return `Can't write ${shellQuote(file)}: ${fileErrorText(error)}.\n${advice}`
@@ -85,7 +86,7 @@ export const editSpecFile = async (
       own === cluster ? withSpecChange({ text, files: readManifestFiles(text, folder) }, change) : null
     if (edited === null) throw new CliError(1, `${file} isn't a valid spec of ${cluster}`)
     if (edited === text) return ''
-    writeFileSync(file, edited)
+    rewriteFile(file, edited)
     return `Updated the spec in ${shellQuote(file)}.\n`
   } catch (error) {
     return `No spec file was updated: ${asCliError(error).message}. To get the new spec: drover get spec ${cluster}\n`
