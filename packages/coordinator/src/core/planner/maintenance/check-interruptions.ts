@@ -8,6 +8,7 @@ import {
 } from '@drover/protocol'
 import type { Interruption } from '@drover/protocol/inspections'
 import { formatFirst, hostNameOf, nodeNameOf } from '../cluster-state/names.ts'
+import { retiringHostsOf } from '../cluster-state/retiring-hosts.ts'
 import { finding } from '../finding.ts'
 import type { PlanCheck, PlanIntent } from '../plan-check.ts'
 import { workloadLimitsOf } from './workload-waits.ts'
@@ -123,9 +124,13 @@ export const INTERRUPTIONS_CHECK: PlanCheck<'interruptions'> = {
     const hosts = treatedNodesOf(plan, input)
     const { items = [], omitted = 0 } = reports[0]?.report ?? {}
     if (hosts.size === 0) return []
+    const evacuated = input.resolved.evacuation === undefined ? [] : retiringHostsOf(input.resolved)
     const affected = items.flatMap((item) => {
       const host = hosts.get(item.node)
-      return host === undefined ? [] : [{ ...item, ...host }]
+      if (host === undefined) return []
+      // A volume that moves first no longer ties its pods to the host.
+      const isMoved = item.obstacle === 'local-volume' && evacuated.includes(host.id)
+      return [{ ...item, ...host, ...(isMoved && { obstacle: null }) }]
     })
     const isUnguarded = workloadLimitsOf(input.spec).workloads === 0
     return [
