@@ -8,7 +8,9 @@ import { skipOrFail } from './skip-or-fail.ts'
 const COMMENT = '# The cellar, left of the boiler'
 /** An edit that the user hasn't applied. */
 const EDIT = 'relay: true'
-const LEFTOVERS = `ls -d /opt/drover /etc/drover /var/lib/drover /var/lib/rancher /var/lib/kubelet /usr/local/bin/k3s
+/** On a lab host, /var/lib/rancher is a mount point. */
+const LEFTOVERS = `ls -d /opt/drover /etc/drover /var/lib/drover /var/lib/kubelet /usr/local/bin/k3s
+  find /var/lib/rancher -mindepth 1
   systemctl list-unit-files --no-legend 'k3s*' 'drover*'`
 
 describe.skipIf(skipOrFail() || skipWithoutApplications('grow-and-retire'))('a cluster of two hosts', () => {
@@ -33,7 +35,6 @@ describe.skipIf(skipOrFail() || skipWithoutApplications('grow-and-retire'))('a c
       const three = await lab.addHost({ name: 'three', k3sReal: true })
       await Promise.all([laptop.trust(three), preloadImages(three, site.images)])
       const screen = await typeAndAgree(site.tour, `drover up root@${three.address} --servers 3`)
-      process.stdout.write(screen)
       expect(screen.match(/\[y\/N\]/g)).toHaveLength(1)
     }
     expect(await site.judge(grow)).toEqual([])
@@ -56,10 +57,10 @@ describe.skipIf(skipOrFail() || skipWithoutApplications('grow-and-retire'))('a c
     const retire = async (): Promise<void> => {
       const first = await site.type('timeout -s INT 25 drover delete host two --yes || true')
       expect(first).toContain("two isn't retired yet")
-      expect(first).not.toContain('is deleted there')
+      expect(first).not.toMatch(/is deleted there|until their host is back/)
       expect(await site.type('drover delete host two --yes')).toContain('two is wiped')
       const two = site.tour.lab.host('two')
-      expect((await two.exec(['sh', '-c', LEFTOVERS])).stdout).toBe('')
+      expect.soft((await two.exec(['sh', '-c', LEFTOVERS])).stdout).toBe('')
       await two.powerCut()
     }
     expect(await site.judge(retire)).toEqual([])
