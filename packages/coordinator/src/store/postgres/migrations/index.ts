@@ -20,6 +20,7 @@ export const POSTGRES_MIGRATIONS: readonly { readonly version: number; readonly 
   { version: 14, sql: tokenCreatorSql('text COLLATE "C"') },
   { version: 15, sql: openRunsSql('text COLLATE "C"') },
   { version: 16, sql: ROUTINE_HISTORY_SQL },
+  { version: 17, sql: oldestReaderSql('0.41.0') },
 ]
 
 export const POSTGRES_SCHEMA_VERSION = Math.max(...POSTGRES_MIGRATIONS.map(({ version }) => version))

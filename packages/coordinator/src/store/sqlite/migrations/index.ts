@@ -32,4 +32,5 @@ export const MIGRATIONS: readonly string[] = [
   tokenCreatorSql('TEXT'),
   openRunsSql('TEXT'),
   ROUTINE_HISTORY_SQL,
+  oldestReaderSql('0.41.0'),
 ]
