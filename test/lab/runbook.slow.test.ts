@@ -121,7 +121,7 @@ describe.skipIf(skipWalkthrough('runbook'))(
 
     test('a snapshot restores', async () => {
       await tour.type('kubectl create configmap before')
-      await runRow('take a snapshot')
+      await runRow('back up the objects and volumes now')
       expect(await runRow('prove that a backup restores')).toContain('restores: k3s started')
       expect(await runRow('delete the backups that a changed spec no longer keeps')).toContain('Keeping')
       await tour.type('kubectl delete configmap before')
