@@ -15,7 +15,8 @@ import { rewriteFile } from './replace-file.ts'
 
 it('keeps the mode of a file, and a link to it', () => {
   using folder = mkdtempDisposableSync(join(tmpdir(), 'rewrite-'))
-  const [file, link] = [join(folder.path, 'real.yaml'), join(folder.path, 'home.yaml')]
+  const file = join(folder.path, 'real.yaml')
+  const link = join(folder.path, 'home.yaml')
   writeFileSync(file, 'old', { mode: 0o640 })
   symlinkSync('real.yaml', link)
   rewriteFile(link, 'new')
