@@ -44,7 +44,8 @@ const parseCli = async (args: readonly string[]): Promise<void> => {
  * which it passes them.
  */
 const parseInstall = (args: readonly string[]): void => {
-  const unknown = args.find((arg) => !read('deploy/install-coordinator.sh').includes(` ${arg}) `))
+  const script = read('deploy/install-coordinator.sh')
+  const unknown = args.find((arg) => !script.includes(` ${arg.replace(/=.*/, '=*')}) `))
   if (unknown !== undefined) throw new Error(`unknown option ${unknown}`)
 }
 

@@ -102,7 +102,7 @@ export const planRemoval = async (
   if (plan === null || !(removes(plan, name) || hasFatalFinding(plan)))
     throw refusal(
       `the spec of ${owner} selects ${name} without naming it`,
-      `Change its labels with drover label host, or list the other hosts under names. Apply the spec, and run the command again.`,
+      `Change its labels with drover label host NAME KEY=VALUE, or list the other hosts under names. Apply the spec, and run the command again.`,
     )
   printPlan(io, plan)
   printResult(io, { name, plan, run: null })

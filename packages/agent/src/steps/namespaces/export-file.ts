@@ -20,7 +20,7 @@ const TAG_BYTES = 16
 
 const keyOf = ({ secrets, params }: Export): Uint8Array =>
   new Uint8Array(
-    hkdfSync('sha256', secrets['repository-password'] ?? '', params.id, 'drover namespace 1', 32),
+    hkdfSync('sha256', secrets['repository-password'] ?? '', params.id, 'drover-namespace-1', 32),
   )
 
 export const sealObjects = (about: Export, objects: readonly SavedObject[]): Uint8Array => {

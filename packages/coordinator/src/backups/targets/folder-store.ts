@@ -21,7 +21,7 @@ import type { DataDir } from '../../system/data-dir.ts'
 const notAllowed = (root: string, problem: string): DroverError =>
   new DroverError(
     'target.unusable',
-    `${problem}. To set it up, run this on the coordinator's machine: sudo drover-coordinator install ${shellQuote(`--allow-folder=${root}`)}`,
+    `${problem}. To set it up, run this on the coordinator's machine: sudo drover-coordinator install --allow-folder=${shellQuote(root)}`,
     { subject: root },
   )
 

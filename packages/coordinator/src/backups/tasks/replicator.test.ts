@@ -202,7 +202,7 @@ it('a change reaches the location, a removal leaves the data, and bad settings a
 
 it("a read-only folder's error has the command that opens the sandbox, and a throttle's streams share its rate", async () => {
   expect(folderErrorOf({ code: 'EROFS' }, '/mnt/my nas').message).toContain(
-    "install '--allow-folder=/mnt/my nas'",
+    "install --allow-folder='/mnt/my nas'",
   )
   const { now, advance } = fixture.coordinator.clock
   const throttle = createThrottle(100_000, { now, wait: async (ms) => advance(ms) })
