@@ -13,7 +13,8 @@ test.skipIf(skipOrFail() || skipWithoutApplications('restore-file'))(
     const two = tour.lab.host('two')
     const key = (await client.write(two.address, ['uploads'])).at(0)?.key ?? ''
     const file = `/var/lib/rancher/k3s/storage/*_notes_data/uploads/${key}`
-    const describeFile = () => two.must(`stat -c '%u:%g %a %y' ${file}`)
+    // A paused backup reads a copy, on which Node sets times only to about a microsecond.
+    const describeFile = () => two.must(`stat -c '%u:%g %a %.3Y' ${file}`)
     const before = await describeFile()
     const problems = await site.judge(async () => {
       await type('drover volume backup home notes/data')
