@@ -9,12 +9,7 @@ import { addressOf } from '../client/urls.ts'
 import type { Io } from '../io.ts'
 import { LOCAL_NETWORK_ADVICE } from '../local-network.ts'
 import { printResult } from '../output.ts'
-import {
-  type CheckedCluster,
-  checkCluster,
-  checkedClusterToJson,
-  renderCheckedCluster,
-} from './check-cluster.ts'
+import type { CheckedCluster } from './check-cluster.ts'
 import {
   clusterFolderOf,
   fleetFolderOf,
@@ -28,6 +23,9 @@ import { followMovedCoordinator } from './moved-coordinator.ts'
 const CONNECTION_LATE_MS = 400
 /** A coordinator that accepts connections may be slow or frozen, so the servers are checked meanwhile. */
 const STATUS_LATE_MS = 3_000
+
+/** The checks read kubeconfigs, and the usual status shouldn't wait for a YAML parser to load. */
+const loadChecks = () => import('./check-cluster.ts')
 
 /**
  * Connects to the coordinator's machine, whose kernel answers however busy its programs are. Returns null if
@@ -108,6 +106,7 @@ const investigate = (io: Io, clusters: ReturnType<Check>): Investigation => {
   return async () => {
     if (await early) return true
     const checked = await clusters
+    const { checkedClusterToJson, renderCheckedCluster } = await loadChecks()
     const intro = "The coordinator doesn't answer, so this comes from the servers that it last listed.\n\n"
     if (checked.length > 0) io.out(`${intro}${checked.map(renderCheckedCluster).join('')}`)
     printResult(io, { coordinator: 'unreachable', clusters: checked.map(checkedClusterToJson) })
@@ -144,14 +143,16 @@ export const withOfflineStatus = async (
 ): Promise<void> => {
   const fleet = fleetFolderOf(io.profile())
   const ended = new AbortController()
-  const checkNow: Check = (silent) => {
+  const checkNow: Check = async (silent) => {
     clearTimeout(timer)
+    const { checkCluster } = await loadChecks()
     const names = knownClusterNames(fleet).filter((name) => (only ?? name) === name)
     return Promise.all(names.map((name) => checkCluster(clusterFolderOf(fleet, name), silent, ended.signal)))
   }
   const announce = async (): Promise<void> => {
     io.err('waiting for the coordinator\n')
     const clusters = await checkNow([])
+    const { renderCheckedCluster } = await loadChecks()
     if (!ended.signal.aborted) io.err(clusters.map(renderCheckedCluster).join(''))
   }
   const timer = setTimeout(() => void announce(), STATUS_LATE_MS)
