@@ -56,9 +56,15 @@ export const cidrStringsOverlap = (a: string, b: string): boolean => {
   return left !== null && right !== null && cidrsOverlap(left, right)
 }
 
-/** True if an address is in one of these networks. Invalid ones are ignored. */
+/**
+ * True if an address is in one of these networks. Invalid ones are ignored. Those of the other family aren't
+ * parsed, because the first IPv6 address compiles a large pattern.
+ */
 export const isInAny = (networks: readonly string[], ip: string): boolean =>
-  networks.map(parseCidr).some((cidr) => cidr !== null && cidrContains(cidr, ip))
+  networks
+    .filter((network) => familyOf(network) === familyOf(ip))
+    .map(parseCidr)
+    .some((cidr) => cidr !== null && cidrContains(cidr, ip))
 
 /** Splits a value that k3s writes with commas, such as the two ranges of a dual-stack cluster. */
 export const splitCommaList = (text: string): string[] =>

@@ -72,10 +72,12 @@ const ENTRIES = CATALOGS.flatMap((catalog) => Object.entries<CatalogEntry>(catal
 
 // The web page's bundle replaces this file with the few entries that it needs (scripts/package/page-files.ts).
 
+// Without a prototype, V8 stores an object as a hash table, which it fills much faster.
+const templates = Object.create(null) as Record<string, string>
+for (const [code, entry] of ENTRIES) templates[code] = typeof entry === 'string' ? entry : entry.text
+
 /** The template of every message, by code. */
-export const MESSAGES = Object.fromEntries(
-  ENTRIES.map(([code, entry]) => [code, typeof entry === 'string' ? entry : entry.text]),
-) as Readonly<Record<CodeOf<(typeof CATALOGS)[number]>, string>>
+export const MESSAGES = templates as Readonly<Record<CodeOf<(typeof CATALOGS)[number]>, string>>
 
 /** The definition of every finding, by code. */
 export const FINDINGS: ReadonlyMap<string, FindingDefinition> = new Map(
