@@ -6,7 +6,9 @@ import { toAsciiOnly } from './ascii-only.ts'
 import { bundledPackagesOf } from './bundled-packages.ts'
 import { directImports } from './direct-imports.ts'
 import { lazyBuiltins } from './lazy-builtins.ts'
+import { lazySchemas } from './lazy-schemas.ts'
 import { lazyTextLayout } from './lazy-text-layout.ts'
+import { lazyYaml } from './lazy-yaml.ts'
 
 /**
  * The programs that ship as one JavaScript file each. `children` is installed next to `agent`, which runs it
@@ -31,7 +33,7 @@ export const PLUGINS: Readonly<Record<Program, Plugin[]>> = {
   agent: [lazyBuiltins],
   children: [lazyBuiltins, directImports],
   coordinator: [],
-  cli: [directImports, lazyTextLayout],
+  cli: [directImports, lazySchemas, lazyTextLayout, lazyYaml],
 }
 
 /** Options for bundling one program. If `stdin` is given, it replaces the program's entry point. */

@@ -36,8 +36,8 @@ const modulesLoadedBy = (program: string, args: readonly string[]): readonly str
 }
 
 test.each([
-  ['cli', '--help', 310],
-  ['cli', 'status', 430],
+  ['cli', '--help', 160],
+  ['cli', 'status', 210],
   ['children', 'run-step', 330],
   ['children', 'due', 170],
 ])('%s %s loads at most %i modules, and no Unicode tables', (program, command, budget) => {
