@@ -1,5 +1,5 @@
 import * as z from 'zod'
-import { isKnownMessageCode, type Message, MessageSchema } from '@drover/protocol'
+import { isKnownMessageCode, type Message, MessageSchema, once } from '@drover/protocol'
 
 type Schema = z.core.$ZodType
 
@@ -36,17 +36,19 @@ const loosenInner = (def: object): object =>
     }),
   )
 
-/** Uses getters, so that a nested schema is loosened only if the response contains that object. */
-const loosenShape = ({ shape }: z.ZodObject): z.ZodRawShape =>
-  Object.defineProperties(
-    {},
-    Object.fromEntries(
-      Object.keys(shape).map((name) => [
-        name,
-        { enumerable: true, get: () => loosen(shape[name] as Schema) },
-      ]),
-    ),
+/** Uses a getter, so that an object's fields are loosened only if the response contains that object. */
+const loosenObject = (schema: z.ZodObject): z.ZodObject => {
+  const loosenShape = once(() =>
+    Object.fromEntries(Object.entries<Schema>(schema.shape).map(([name, field]) => [name, loosen(field)])),
   )
+  return new z.ZodObject({
+    type: 'object',
+    catchall: z.unknown(),
+    get shape() {
+      return loosenShape()
+    },
+  })
+}
 
 const lenientSchemaCache = new WeakMap<Schema, Schema>()
 
@@ -56,7 +58,7 @@ const buildLoosened = (schema: Schema): Schema => {
   if (schema === MessageSchema) return LenientMessageSchema
   if (schema instanceof z.ZodEnum) return z.union([schema, UnknownValueSchema])
   if (schema instanceof z.ZodLazy) return z.lazy(() => loosen(schema.unwrap()))
-  if (schema instanceof z.ZodObject) return z.looseObject(loosenShape(schema))
+  if (schema instanceof z.ZodObject) return loosenObject(schema)
   if (schema instanceof z.ZodDiscriminatedUnion)
     return z.union([
       ...schema.options.map(loosen),
