@@ -23,6 +23,7 @@ import { measureVolumeCopies } from './volume-copies.ts'
 import { measureVolumeBackups } from './volumes.ts'
 import { measureApplications } from './application-health.ts'
 import { measurePauses } from './pauses.ts'
+import { measurePeers } from './peers.ts'
 import { measurePlanner } from './planner.ts'
 import { measureQuietCluster } from './quiet-cluster.ts'
 import { measureRecovery } from './recovery.ts'
@@ -57,6 +58,12 @@ const BENCHES = [
   { name: 'maintenance', takes: '25 min', measure: measureMaintenance },
   { name: 'application-health', takes: '18 min', measure: measureApplications },
   { name: 'pauses', takes: '40 min', measure: measurePauses },
+  { name: 'peers', takes: '1 hour', measure: (options) => measurePeers({ agents: 0, mbit: null }, options) },
+  {
+    name: 'peers-slow-line',
+    takes: '3 hours',
+    measure: (options) => measurePeers({ agents: 2, mbit: 20 }, options),
+  },
   { name: 'planner', takes: 'seconds', measure: measurePlanner },
   { name: 'quiet', takes: '1 hour', measure: measureQuietCluster },
   { name: 'recovery', takes: '5 min', measure: measureRecovery },
@@ -87,7 +94,7 @@ const BENCHES = [
 const HELP = `npm run bench [-- NAME | --only NAME…]
 npm run bench -- faults [FAULT…] [--site pair|ha]
 npm run bench -- quiet|agent-in-cluster [--minutes N] [--site pair|ha]
-npm run bench -- upgraded|upgraded-local [--runs N]
+npm run bench -- peers|peers-slow-line|upgraded|upgraded-local [--runs N]
 npm run bench -- sessions [--hosts N] [--cluster-size N] [--profile FILE]
 Measures, prints one table and asserts nothing; bench/README.md says how each figure comes about and what it does not prove.
 ${BENCHES.map(({ name, takes }) => `  ${name.padEnd(18)} ${takes}\n`).join('')}Faults: ${FAULTS.map(({ name }) => name).join(' ')}

@@ -81,7 +81,7 @@ const sampleCpu = (): { readonly stop: () => string } => {
  * Waits up to a minute until the machine has been half idle for six seconds. Enrolment and a new cluster are
  * followed by background work, which would otherwise count against whichever side goes first.
  */
-const awaitCalm = async (): Promise<void> => {
+export const awaitCalm = async (): Promise<void> => {
   const limit = TICKS_PER_SECOND * availableParallelism()
   for (let calm = 0, tries = 0; calm < 3 && tries < 30; tries += 1) {
     const before = busyTicks()

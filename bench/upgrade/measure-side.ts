@@ -14,7 +14,7 @@ import { registryArchives } from '../../test/lab/drover/online-quick-start.ts'
 import { kubectl, startTestPod } from '../../test/lab/drover/pods.ts'
 import { openSite, type Site } from '../../test/lab/drover/site.ts'
 import type { Host } from '../../test/lab/host.ts'
-import { runInNamespace } from '../../test/lab/network.ts'
+import { limitDownloads } from '../../test/lab/slow-line.ts'
 import { longestGap } from '../ha/gaps.ts'
 import { fetchAdminKubeconfig, startApiProbe, startWebProbe } from '../ha/start-probe.ts'
 import {
@@ -80,11 +80,7 @@ const openInternet = async ({ lab, adminDir }: Site, mbit: number | null): Promi
   const internet = await startLabInternet(lab, { folder: join(adminDir, 'internet') })
   await Promise.all([connectToLabInternet(internet), startRegistry(internet)])
   await pushArchives(internet, registryArchives())
-  if (mbit !== null)
-    await runInNamespace(lab.name, 'stranger', [
-      'tc qdisc add dev eth0 root handle 1: htb default 1',
-      `tc class add dev eth0 parent 1: classid 1:1 htb rate ${String(mbit)}mbit burst 128k cburst 128k quantum 60000`,
-    ])
+  if (mbit !== null) await limitDownloads(lab, mbit)
   return internet
 }
 

@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { stdoutOrThrow } from './command.ts'
 import { readHostStates } from './lab-state.ts'
 import type { Lab } from './lab.ts'
+import { runInNamespace } from './network.ts'
 
 /** The limits of a line. Loss and bandwidth apply to each direction. */
 export type LineQuality = {
@@ -67,4 +68,12 @@ export const slowDownOutside = (lab: Lab, quality: LineQuality): Promise<void> =
 export const separateHosts = async (lab: Lab, roundTripMs: number): Promise<void> => {
   for (const nic of readHostStates(lab.name).flatMap(({ nics }) => nics))
     await insertLine(lab, nic, { roundTripMs: roundTripMs / 2 })
+}
+
+/** Limits everything that the site receives from the outside machine, without adding a delay. */
+export const limitDownloads = async (lab: Lab, mbit: number): Promise<void> => {
+  await runInNamespace(lab.name, 'stranger', [
+    'tc qdisc add dev eth0 root handle 1: htb default 1',
+    `tc class add dev eth0 parent 1: classid 1:1 htb rate ${String(mbit)}mbit burst 128k cburst 128k quantum 60000`,
+  ])
 }

@@ -1,6 +1,7 @@
 /** The Internet names that always lead to the lab's outside machine. */
 export const OUTSIDE_HOSTS = {
   channels: 'update.k3s.io',
+  installer: 'get.k3s.io',
   github: 'github.com',
   githubAssets: 'release-assets.githubusercontent.com',
   dockerHub: 'registry-1.docker.io',

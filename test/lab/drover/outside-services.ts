@@ -139,6 +139,8 @@ const forwardToS3: Handler = (request, response) => {
 
 const HANDLERS: Readonly<Record<string, Handler>> = {
   [OUTSIDE_HOSTS.channels]: serveChannel,
+  [OUTSIDE_HOSTS.installer]: (request, response, { host }) =>
+    sendFile(request, response, fileOf(host, 'install.sh')),
   [OUTSIDE_HOSTS.github]: serveGithub,
   [OUTSIDE_HOSTS.githubAssets]: serveGithubAsset,
   [OUTSIDE_HOSTS.webhook]: appendBodyTo('webhooks.jsonl'),
