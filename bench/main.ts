@@ -10,6 +10,7 @@ import { measureNewRouter } from './new-router.ts'
 import { measureApplication } from './application.ts'
 import { measureBackupUpload } from './backup-upload.ts'
 import { measureBookkeeping } from './bookkeeping.ts'
+import { measureCommandStart } from './command-start.ts'
 import { measureFailover } from './failover.ts'
 import { measureFaults } from './faults.ts'
 import { measureFirewall } from './firewall.ts'
@@ -48,6 +49,7 @@ const BENCHES = [
   { name: 'application', takes: '30 min', measure: measureApplication },
   { name: 'sickness', takes: '30 min', measure: measureSickness },
   { name: 'bookkeeping', takes: '2 min', measure: measureBookkeeping },
+  { name: 'command-start', takes: '1 min', measure: measureCommandStart },
   { name: 'copy', takes: '1 min', measure: measureBackupUpload },
   { name: 'failover', takes: '2 min', measure: measureFailover },
   { name: 'faults', takes: 'up to 2 hours', measure: measureFaults },
