@@ -9,6 +9,7 @@ const NEEDED = ['K3S_BIN', 'K3S_NEXT_BIN', 'K3S_INSTALL_SH']
 const FIGURES = [
   ['ready', 'until all Nodes are Ready'],
   ['ingress', 'until an Ingress answers'],
+  ['prompt', 'until its commands have ended'],
   ['upgrade', 'an upgrade'],
 ] as const
 

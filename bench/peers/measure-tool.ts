@@ -14,10 +14,10 @@ import { SERVER_COUNT, type Tool } from './tools.ts'
 /** `mbit` limits the one line that all hosts share. */
 export type Scene = { readonly agents: number; readonly mbit: number | null }
 
-/** In seconds. The first two count from the bare hosts. */
-export type Times = Readonly<Record<'ready' | 'ingress' | 'upgrade', number>>
+/** In seconds. The first three count from the bare hosts. */
+export type Times = Readonly<Record<'ready' | 'ingress' | 'prompt' | 'upgrade', number>>
 
-const WAIT = { limitMs: 900_000, everyMs: 1000 }
+const WAIT = { limitMs: 900_000, everyMs: 2000 }
 const PYTHON_PACKAGES =
   'python3-minimal python3.11-minimal libpython3.11-minimal libpython3.11-stdlib python3-apt'
 
@@ -40,7 +40,7 @@ const addPython = async ({ lab, internet }: OnlineQuickStart): Promise<void> => 
 
 const awaitNodes = ({ lab, laptop }: OnlineQuickStart, version: string): Promise<true> => {
   const areReady = async (): Promise<true | null> => {
-    const rows = (await laptop.sh('kubectl get nodes --no-headers')).stdout.split('\n')
+    const rows = (await laptop.sh('test -s .kube/config; kubectl get nodes --no-headers')).stdout.split('\n')
     return (
       rows.filter((row) => row.includes(' Ready ') && row.endsWith(version)).length === lab.hosts().length ||
       null
@@ -70,12 +70,16 @@ const measureOn = async (tour: OnlineQuickStart, tool: Tool, { mbit }: Scene): P
   const commands = await tool.setUp(tour, process.env[tool.variable ?? ''] ?? '')
   if (mbit !== null) await limitDownloads(lab, mbit)
   const sinceBare = await startClock()
-  await type(commands.bringUp(k3s.version))
-  const ready = await awaitNodes(tour, k3s.version).then(sinceBare)
-  const ingress = await awaitIngress(tour).then(sinceBare)
+  // As in a second terminal, because a command may end before the Nodes are Ready, or long after.
+  const nodes = awaitNodes(tour, k3s.version)
+  const [ready, ingress, prompt] = await Promise.all([
+    nodes.then(sinceBare),
+    nodes.then(() => awaitIngress(tour)).then(sinceBare),
+    type(commands.bringUp(k3s.version)).then(sinceBare),
+  ])
   const sinceUpgrade = await startClock()
   await type(commands.upgrade(next.version))
-  return { ready, ingress, upgrade: await awaitNodes(tour, next.version).then(sinceUpgrade) }
+  return { ready, ingress, prompt, upgrade: await awaitNodes(tour, next.version).then(sinceUpgrade) }
 }
 
 export const measureTool = async (tool: Tool, scene: Scene): Promise<Times> => {
