@@ -30,7 +30,9 @@ const readInherited = async (
  */
 export const recordSnapshotWorkloads = async (host: HostWriter, params: Params): Promise<void> => {
   if ((await readSnapshotWorkloads(host))?.incarnation === params.incarnation) return
-  const { snapshot: name = '', datastore } = params
+  const { snapshot: name, datastore } = params
+  // A move continues from an etcd log.
+  if (name === undefined) return
   const file = { datastore, path: snapshotFile({ name, datastore }) }
   const objects = await readStoredObjects(host, file, WORKLOAD_PREFIXES).catch(() => null)
   if (objects === null) return
