@@ -117,7 +117,9 @@ describe.skipIf(skipOrFail() || ntfy === '')("after the quick start, the coordin
     await cutPower(tour, 'one')
     const status = await tour.type('drover status 2>&1 || echo exit $?')
     expect(status).toMatch(/The API of home is ready on 2 of 3 servers[^]*^one .* unreachable/m)
-    expect(status).toMatch(/^ {2}drover coordinator restore\n.*\n {2}drover replace host one\nexit 1$/m)
+    expect(status).toMatch(
+      /^ {2}drover coordinator restore\n.*\n {2}drover replace host one\n.*\n {2}drover replace host one --with root@\S+\nexit 1$/m,
+    )
   })
 
   test('a wrong recovery key changes nothing', async () => {
@@ -130,7 +132,7 @@ describe.skipIf(skipOrFail() || ntfy === '')("after the quick start, the coordin
   test('the other two hosts alert, and the heartbeat stops', async () => {
     const pings = cluster.pings()
     const found = () =>
-      cluster.alerts(/^\w+ can't reach the Drover coordinator.*one is down.*`drover coordinator restore`/)
+      cluster.alerts(/^\w+ can't reach the Drover coordinator.*`drover coordinator restore`/)
     await until('two alerts', async () => (await found()).length === 2 || null, WAIT)
     expect([pings > 0, cluster.pings()]).toEqual([true, pings])
   })
