@@ -146,7 +146,7 @@ it("a host other than the coordinator's gets the channel sealed, can alert with 
     expect.stringMatching(
       /^POST \/hook .*can't reach the Drover coordinator at https:.*node-1 is down.*shop\/db.*volume backups.*drover coordinator restore/,
     ),
-    expect.stringContaining("can't tell which workloads are down: no API."),
+    expect.stringContaining("doesn't know which workloads are down: no API."),
   ])
   await drover('notify remove phone')
   await run(task)

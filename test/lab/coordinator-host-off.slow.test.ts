@@ -45,7 +45,7 @@ describe.skipIf(isSkipped)('the host with the coordinator and the database loses
     cutAt = Date.now()
     const first = await until('a reading', async () => {
       const output = await status('2>&1')
-      return output.includes("can't tell") ? null : output
+      return output.includes("doesn't know which") ? null : output
     })
     expect(first).toMatch(new RegExp(`(?:no answer from one|one is down)[^]*ready pod is left.*${DATABASE}`))
     expect(first).toMatch(/volume backups .* have stopped/)

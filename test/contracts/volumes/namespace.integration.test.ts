@@ -108,7 +108,7 @@ it('restores from the newest snapshot that has the namespace, with the workloads
     expect(screen).toContain(text)
 })
 
-it('goes back before a namespace that was created again, unless told otherwise or that was long ago', async () => {
+it('goes back before a namespace that was created again, unless --latest is given or that was long ago', async () => {
   state.reports['newest'] = { ...REPORT, claims: [claimIn('data', 'same')] }
   state.reports['middle'] = { ...REPORT, claims: [claimIn('data', 'other')] }
   state.live = { createdAt: now() - 2 * HOUR_MS, isTerminating: false }

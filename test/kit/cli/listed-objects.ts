@@ -1,4 +1,4 @@
-// Objects as the Kubernetes API lists them, with the fields that tell which workloads are down.
+// Objects as the Kubernetes API lists them, with the fields that show which workloads are down.
 export const listedNode = (name: string, address: string, ready = 'True') => ({
   metadata: { name },
   status: { addresses: [{ address }], conditions: [{ type: 'Ready', status: ready }] },

@@ -83,13 +83,13 @@ it("with the coordinator's host off, the status names it and its workloads, also
 it("a majority that isn't ready right after the loss may be electing a leader", async () => {
   const { servers } = await startWithDatabaseOnCoordinator()
   for (const { state } of servers.slice(1)) state.status = 500
-  expect((await statusWithHostOff()).out).toMatch(/electing a leader.*\n.*can't tell which workloads/)
+  expect((await statusWithHostOff()).out).toMatch(/electing a leader.*\n.*doesn't know which workloads/)
 })
 
 it("pods that can't be read don't count as ready", async () => {
   const { servers } = await startWithDatabaseOnCoordinator()
   for (const { state } of servers) state.pods = null
-  expect((await statusWithHostOff()).out).toContain("Drover can't tell which workloads are down")
+  expect((await statusWithHostOff()).out).toContain("Drover doesn't know which workloads are down")
 })
 
 it('a cluster whose kubeconfig has no failover is read with that kubeconfig', async () => {

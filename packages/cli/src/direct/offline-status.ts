@@ -29,7 +29,7 @@ const loadChecks = () => import('./check-cluster.ts')
 
 /**
  * Connects to the coordinator's machine, whose kernel answers however busy its programs are. Returns null if
- * only a request can tell: with standbys, a proxy, or a name that hasn't exactly one address.
+ * only a request can show that: with standbys, a proxy, or a name that hasn't exactly one address.
  */
 const probeMachine = async (io: Io, onLate: (address: string) => void) => {
   const { url, urls } = io.profile()

@@ -101,7 +101,7 @@ export const judgeCluster = (objects: ClusterObjects, silent: readonly string[] 
  * work.
  */
 export const describeClusterDamage = (damage: ClusterDamage, max: number): readonly string[] => {
-  if ('error' in damage) return [`Drover can't tell which workloads are down: ${damage.error}.`]
+  if ('error' in damage) return [`Drover doesn't know which workloads are down: ${damage.error}.`]
   const { nodes, down, presumedDown } = damage
   const list = (packages: readonly string[]): string =>
     formatPackageList({ count: packages.length, packages }, max)

@@ -148,7 +148,7 @@ type StepOfVolume = Readonly<Partial<Record<'volume' | 'namespace' | 'pass', str
 export const moveTagOf = ({ volume = '', pass = '' }: StepOfVolume): string => `${volume}-${pass}`
 
 /**
- * Returns the key under which the planner is told that a step of a restore or a move is done. No host reports
+ * Returns the key under which the planner learns that a step of a restore or a move is done. No host reports
  * this progress.
  */
 export const restoreProgressKeyOf = (kind: string, { volume, namespace, pass = '' }: StepOfVolume): string =>

@@ -73,7 +73,7 @@ describe('the outcome of an object', () => {
   it("says that a Service's node port is taken", () =>
     expect(judge([SERVICE], [], { addresses: new Set([30080]) })).toEqual(['new-address']))
 
-  it('tells live objects with the same data, with other data, and from an interrupted restore apart', () => {
+  it('distinguishes live objects with the same data, with other data, and from an interrupted restore', () => {
     const all = ['a', 'b', 'c'].map((name) => saved(`secrets/${name}`, { data: { key: '1' } }))
     const live = [
       saved('secrets/a', { data: { key: '1' } }),
