@@ -1,6 +1,6 @@
 // What this machine last learned about a coordinator's hosts and clusters, for when the coordinator is down.
 import { createHash } from 'node:crypto'
-import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 import * as z from 'zod'
 import { API_PORT, type ClusterResponse, tryOr, tryParseJson } from '@drover/protocol'
@@ -10,6 +10,7 @@ import { mainProfilePath } from '../client/contexts.ts'
 import type { Profile } from '../client/profile.ts'
 import { addressOf, urlOf } from '../client/urls.ts'
 import { withNewAddress } from '../ssh/destination.ts'
+import { replaceFile } from '../replace-file.ts'
 
 /** A large fleet is monitored by other means, and saving it all would slow every list down. */
 const MAX_CLUSTERS = 20
@@ -66,9 +67,7 @@ export const readSaved = <T>(path: string, schema: z.ZodType<T>): T | null =>
 export const saveIfChanged = (path: string, text: string, mode = 0o600): void => {
   if (existsSync(path) && readFileSync(path, 'utf8') === text) return
   mkdirSync(dirname(path), { recursive: true, mode: 0o700 })
-  const temporary = `${path}.${String(process.pid)}`
-  writeFileSync(temporary, text, { mode })
-  renameSync(temporary, path)
+  replaceFile(path, text, mode)
 }
 
 /** No command fails because its configuration folder is read-only or full. */
