@@ -101,12 +101,12 @@ Set it to the path of a newer one, or run: unset DROVER_NODE"
 ${advice:-Install it $source or from https://nodejs.org.} If you have Node.js elsewhere, set DROVER_NODE to its path."
 }
 
-# V8's compile cache saves a fifth of a command's time. It holds code, so its folder must be this user's, also under sudo.
+# V8's compile cache saves a third of a command's time. It holds code, so its folder must be this user's, also under sudo.
 use_compile_cache() {
   base=${XDG_CACHE_HOME:-${HOME:-/nonexistent}/.cache}
   # shellcheck disable=SC3067 # dash, bash and BusyBox all have -O.
   if [ -O "$base" ] || { [ ! -e "$base" ] && [ -O "${base%/*}" ]; }; then
-    export NODE_COMPILE_CACHE="${NODE_COMPILE_CACHE:-$base/drover/compile-cache}"
+    export DROVER_COMPILE_CACHE="${DROVER_COMPILE_CACHE:-$base/drover/compile-cache}"
   fi
 }
 

@@ -1,5 +1,5 @@
 import { execFile } from 'node:child_process'
-import { mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs'
+import { mkdtempSync, readFileSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
@@ -106,6 +106,37 @@ test('the coordinator bundle excludes packages that only development tools insta
   const file = join(folder, 'whole-coordinator.mjs')
   await bundle({ program: 'coordinator', outFile: file, version: '9.8.7' })
   expect(readFileSync(file, 'utf8').includes('TEAMCITY_VERSION')).toBe(false) // a string from supports-color
+})
+
+describe('the compile cache', () => {
+  const cacheFolder = join(folder, 'cache')
+  const cacheFile = join(cacheFolder, 'greet.bin')
+  const bundleGreeting = (greeting: string) =>
+    bundleSource('cli', `setImmediate(() => console.log(\`${greeting}\n\${process.argv[2]}\`))`)
+  const greet = async (file: string, cache = cacheFolder) =>
+    (await run(process.execPath, [file, 'greet'], { env: { DROVER_COMPILE_CACHE: cache } })).stdout
+
+  test('has the functions that were compiled at their first call, and is written once', async () => {
+    const file = await bundleGreeting('good morning')
+    await greet(file)
+    expect(readFileSync(cacheFile, 'latin1')).toContain('good morning')
+    utimesSync(cacheFile, 0, 0)
+    expect(await greet(file)).toBe('good morning\ngreet\n')
+    expect(statSync(cacheFile).mtimeMs).toBe(0)
+  })
+
+  test("isn't used if it is damaged, or from another program of equal length", async () => {
+    await greet(await bundleGreeting('good morning'))
+    const file = await bundleGreeting('good evening')
+    expect(await greet(file)).toBe('good evening\ngreet\n')
+    writeFileSync(cacheFile, readFileSync(cacheFile, 'latin1').replace('evening', 'damaged'), 'latin1')
+    expect(await greet(file)).toBe('good evening\ngreet\n')
+  })
+
+  test("a folder that can't be written doesn't fail the program", async () => {
+    const file = await bundleGreeting('good night')
+    expect(await greet(file, join(file, 'cache'))).toBe('good night\ngreet\n')
+  })
 })
 
 test('the CLI bundle runs standalone', async () => {

@@ -1,4 +1,4 @@
-import { build, type BuildOptions, type Plugin, type StdinOptions } from 'esbuild'
+import { build, transformSync, type BuildOptions, type Plugin, type StdinOptions } from 'esbuild'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
@@ -31,7 +31,7 @@ const ENTRY_POINTS: Programs = {
 
 export const PLUGINS: Readonly<Record<Program, Plugin[]>> = {
   agent: [lazyBuiltins],
-  children: [lazyBuiltins, directImports],
+  children: [lazyBuiltins, directImports, lazySchemas],
   coordinator: [],
   cli: [directImports, lazySchemas, lazyTextLayout, lazyYaml],
 }
@@ -54,6 +54,8 @@ export const entryPointOf = (program: Program): string => join(root, ENTRY_POINT
 const commonjs: BuildOptions = {
   format: 'cjs',
   define: { 'import.meta.url': '__metaUrl' },
+  // For `withCodeCache`: a script from `node:vm` has no `import()`, and a template literal may span lines.
+  supported: { 'dynamic-import': false, 'template-literal': false },
 }
 const COMMONJS_BANNER = "const __metaUrl = require('node:url').pathToFileURL(__filename).href;"
 
@@ -93,6 +95,15 @@ const bundleWorker = async ([constant, source]: readonly [string, string]) => {
     define: [constant, JSON.stringify(outputFiles[0]?.text)] as const,
     packages: bundledPackagesOf(metafile),
   }
+}
+
+/** Appends a program to `cached-start.ts` as a comment, which V8 skips much faster than a string. */
+const withCodeCache = (code: string): string => {
+  const lines = code.trimEnd().split('\n')
+  if (lines.length !== 2) throw new Error('the bundle must be one line after its banner')
+  const start = readFileSync(join(root, 'scripts/bundle/cached-start.ts'), 'utf8')
+  const loader = transformSync(start, { loader: 'ts', format: 'cjs' }).code
+  return `${loader}//(function (require, __filename, __dirname) {${lines.join('')}})`
 }
 
 /**
@@ -142,7 +153,8 @@ export const bundle = async ({
       'process.env.WS_NO_UTF_8_VALIDATE': '"1"',
     },
   })
-  writeFileSync(outFile, toAsciiOnly(readFileSync(outFile, 'utf8')))
+  const code = toAsciiOnly(readFileSync(outFile, 'utf8'))
+  writeFileSync(outFile, program === 'cli' || program === 'children' ? withCodeCache(code) : code)
   return [...bundledPackagesOf(metafile), ...workers.flatMap(({ packages }) => packages)]
 }
 

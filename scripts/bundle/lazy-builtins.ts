@@ -2,10 +2,18 @@ import { builtinModules } from 'node:module'
 import type { Plugin } from 'esbuild'
 
 /**
- * Node modules that the agent imports but doesn't use while idle. Each takes up to 0.5 MB once loaded, and
- * HTTP more than 1 MB.
+ * Node modules that the idle agent or most steps import but don't use. Each takes up to 0.5 MB once loaded,
+ * and HTTP more than 1 MB. Loading TLS parses all of Node's CAs.
  */
-const LAZY_MODULES: readonly string[] = ['fs/promises', 'http', 'https', 'timers/promises', 'zlib']
+const LAZY_MODULES: readonly string[] = [
+  'dgram',
+  'fs/promises',
+  'http',
+  'https',
+  'timers/promises',
+  'tls',
+  'zlib',
+]
 
 /**
  * An esbuild plugin that imports only the used names from Node's modules, instead of creating an object with

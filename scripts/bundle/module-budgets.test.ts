@@ -23,7 +23,10 @@ beforeAll(async () => {
 })
 
 /** Without minification, esbuild names the function that evaluates a module by that module's path. */
-const modulesLoadedBy = (program: string, args: readonly string[]): readonly string[] => {
+const modulesLoadedBy = (program: string, args: readonly string[]): readonly string[] =>
+  functionsCalledBy(program, args).filter((name) => /\/.*\.[cm]?[jt]s$/.test(name))
+
+const functionsCalledBy = (program: string, args: readonly string[]): readonly string[] => {
   const coverage = mkdtempSync(join(folder, 'coverage-'))
   spawnSync(process.execPath, [join(folder, `${program}.cjs`), ...args], {
     env: { HOME: folder, NODE_V8_COVERAGE: coverage },
@@ -31,7 +34,7 @@ const modulesLoadedBy = (program: string, args: readonly string[]): readonly str
   const report = readFileSync(join(coverage, readdirSync(coverage)[0]), 'utf8')
   return (JSON.parse(report) as Profiler.TakePreciseCoverageReturnType).result
     .flatMap(({ functions }) => functions)
-    .filter(({ functionName, ranges }) => /\/.*\.[cm]?[jt]s$/.test(functionName) && ranges[0].count > 0)
+    .filter(({ ranges }) => ranges[0].count > 0)
     .map(({ functionName }) => functionName)
 }
 
@@ -45,4 +48,10 @@ test.each([
   expect(modules.filter((name) => /string-width\/|locales\/de/.test(name))).toEqual([])
   expect(modules.length).toBeGreaterThan(budget / 2)
   expect(modules.length).toBeLessThanOrEqual(budget)
+})
+
+test("a step's process starts without hashing the examples' firewall rules", () => {
+  const functions = functionsCalledBy('children', ['run-step'])
+  expect(functions).toContain('runStepCommand')
+  expect(functions).not.toContain('rulesDigest')
 })

@@ -98,7 +98,7 @@ test("the compile cache is in the user's own cache folder, and never in another 
   const { home, run } = machine('Darwin', 'v26.0.0')
   script(
     join(home, 'bin/node'),
-    '[ "$1" = --version ] && echo v26.0.0 || printf %s "${NODE_COMPILE_CACHE:-}"',
+    '[ "$1" = --version ] && echo v26.0.0 || printf %s "${DROVER_COMPILE_CACHE:-}"',
   )
   expect(run([], { HOME: home }).stdout).toBe(`${home}/.cache/drover/compile-cache`)
   const foreign = process.getuid?.() === 0 ? home : '/'

@@ -107,7 +107,7 @@ export const openDroverLab = async (spec: DroverLabSpec): Promise<DroverLab> => 
   const drover: DroverLab['drover'] = (args, options = {}) =>
     lab.admin.exec([join(folder, 'drover'), ...args], {
       ...options,
-      env: { ...env, NODE_COMPILE_CACHE: join(adminDir, 'compile-cache'), ...options.env },
+      env: { ...env, DROVER_COMPILE_CACHE: join(adminDir, 'compile-cache'), ...options.env },
     })
   const must: DroverLab['must'] = async (args, options) => {
     const done = await drover(args, options)

@@ -35,7 +35,7 @@ describe('createUnitLauncher', () => {
     const [command = []] = ran
     expect(command.slice(0, 2)).toEqual(['systemd-run', '--unit=drover-step-ord-aaaaaaaaaaaaaaaa-2'])
     expect(command).toContain('--property=RuntimeMaxSec=62')
-    expect(command).toContain('--setenv=NODE_COMPILE_CACHE=/run/drover/compile-cache/run-step')
+    expect(command).toContain('--setenv=DROVER_COMPILE_CACHE=/run/drover/compile-cache')
     expect(command.slice(command.indexOf('--'))).toEqual([
       '--',
       process.execPath,

@@ -15,16 +15,12 @@ type ChildInvocation = {
 
 /**
  * Returns the invocation of a short-lived child. Most of its CPU time goes into loading the program, which a
- * compile cache and a larger young generation nearly halve. Each command has its own cache, because a cache
- * holds only the functions that its first user called. Without its upper limit, the young generation would
+ * compile cache and a larger young generation halve. Without its upper limit, the young generation would
  * double the memory of a step that walks many files.
  */
-export const childInvocation = (
-  program: string,
-  [name, ...args]: readonly [string, ...string[]],
-): ChildInvocation => ({
-  command: [process.execPath, '--min-semi-space-size=8', '--max-semi-space-size=8', program, name, ...args],
-  env: { NODE_COMPILE_CACHE: `/run/drover/compile-cache/${name}` },
+export const childInvocation = (program: string, args: readonly string[]): ChildInvocation => ({
+  command: [process.execPath, '--min-semi-space-size=8', '--max-semi-space-size=8', program, ...args],
+  env: { DROVER_COMPILE_CACHE: '/run/drover/compile-cache' },
 })
 
 /**

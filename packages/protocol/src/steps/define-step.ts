@@ -77,7 +77,7 @@ export type StepDefinition<K extends string, P, R> = {
 /** A step definition whose schemas are built on first use, to save memory. */
 type LazyStepDefinition<K extends string, P, R> = Omit<
   StepDefinition<K, P, R>,
-  'params' | 'result' | 'timeout' | 'consent' | 'secrets' | 'effect'
+  'params' | 'result' | 'timeout' | 'consent' | 'secrets' | 'effect' | 'example'
 > & {
   readonly timeout?: Ms
   /** Default: `allow`. */
@@ -89,6 +89,8 @@ type LazyStepDefinition<K extends string, P, R> = Omit<
   readonly result?: () => z.ZodType<R>
   /** Default: no change that the planner can see. */
   readonly effect?: StepDefinition<K, P, R>['effect']
+  /** A function for an example that is costly to compute. */
+  readonly example: NoInfer<P> | (() => NoInfer<P>)
 }
 
 /** Defines a step, keeping its literal kind and inferring the params and result types from the schemas. */
@@ -108,6 +110,9 @@ export const defineStep = <const K extends string, P, R = Record<string, never>>
     },
     get result() {
       return result()
+    },
+    get example() {
+      return definition.example instanceof Function ? definition.example() : definition.example
     },
   })
 }

@@ -33,9 +33,9 @@ export const firewallMembersStep = defineStep({
     },
   }),
   undo: 'undoes',
-  example: {
+  example: () => ({
     rules: rulesDigest(EXAMPLE_RULESET),
     members: toMemberListDigest(EXAMPLE_RULESET),
     list: { nodes: EXAMPLE_RULESET.nodes, servers: EXAMPLE_RULESET.servers },
-  },
+  }),
 })

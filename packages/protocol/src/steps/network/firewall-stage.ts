@@ -54,5 +54,9 @@ export const firewallStageStep = defineStep({
     },
   }),
   undo: 'undoes',
-  example: { ...toRulesetParams(EXAMPLE_RULESET), windowMs: 60_000, keep: [{ proto: 'tcp', port: 22 }] },
+  example: () => ({
+    ...toRulesetParams(EXAMPLE_RULESET),
+    windowMs: 60_000,
+    keep: [{ proto: 'tcp' as const, port: 22 }],
+  }),
 })
