@@ -35,9 +35,6 @@ import { measureS3Upload } from './s3-upload.ts'
 import { measureAgentSessions } from './sessions.ts'
 import { formatBenchTable } from './table.ts'
 import { measureTemplatePlans } from './templates.ts'
-import { measureThreeServerInstall } from './three-servers.ts'
-import { measureUp } from './up.ts'
-import { measureUpgrade } from './upgrade.ts'
 import { measureVipFailover } from './vip.ts'
 
 const BENCHES = [
@@ -74,14 +71,6 @@ const BENCHES = [
   { name: 's3', takes: '3 min', measure: () => measureS3Upload(1000) },
   { name: 'sessions', takes: '17 min', measure: measureAgentSessions },
   { name: 'templates', takes: '2 min', measure: measureTemplatePlans },
-  { name: 'three-servers', takes: '4 min', measure: measureThreeServerInstall },
-  { name: 'up', takes: '3 min', measure: measureUp },
-  { name: 'upgraded', takes: '1 hour', measure: (options) => measureUpgrade(20, options) },
-  {
-    name: 'upgraded-local',
-    takes: '40 min',
-    measure: (options) => measureUpgrade(null, options),
-  },
   { name: 'vip', takes: '12 min', measure: measureVipFailover },
   { name: 'losses', takes: '25 min', measure: measureLosses },
   { name: 'set-restores', takes: '30 min', measure: measureSetRestores },
@@ -96,7 +85,7 @@ const BENCHES = [
 const HELP = `npm run bench [-- NAME | --only NAME…]
 npm run bench -- faults [FAULT…] [--site pair|ha]
 npm run bench -- quiet|agent-in-cluster [--minutes N] [--site pair|ha]
-npm run bench -- peers|peers-slow-line|upgraded|upgraded-local [--runs N]
+npm run bench -- peers|peers-slow-line [--runs N]
 npm run bench -- sessions [--hosts N] [--cluster-size N] [--profile FILE]
 Measures, prints one table and asserts nothing; bench/README.md says how each figure comes about and what it does not prove.
 ${BENCHES.map(({ name, takes }) => `  ${name.padEnd(18)} ${takes}\n`).join('')}Faults: ${FAULTS.map(({ name }) => name).join(' ')}

@@ -11,6 +11,7 @@ const FIGURES = [
   ['ingress', 'until an Ingress answers'],
   ['prompt', 'until its commands have ended'],
   ['upgrade', 'an upgrade'],
+  ['writeGap', "no writes after the etcd leader's power cut"],
 ] as const
 
 const isSet = (variable: string): boolean => (process.env[variable] ?? '') !== ''

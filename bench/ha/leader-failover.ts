@@ -12,7 +12,7 @@ export const isEtcdLeader = async (host: Host): Promise<boolean> =>
  * write.
  */
 export const measureLeaderFailover = async (
-  site: Site,
+  site: Pick<Site, 'lab'>,
   servers: readonly Host[],
   kubeconfig: string,
 ): Promise<number> => {

@@ -1,7 +1,7 @@
 /**
  * Standalone program that polls a Kubernetes API every 100 ms and prints the Unix time in ms of each
  * successful response. Requests don't wait for each other, so a hanging one can't hide a recovery. Usage:
- * probe.ts URL KUBECONFIG read|write [keep]
+ * probe.ts URL KUBECONFIG read|write
  */
 import { randomUUID } from 'node:crypto'
 import { readFileSync } from 'node:fs'
@@ -10,14 +10,12 @@ import { Agent, request } from 'node:https'
 const INTERVAL_MS = 100
 const TIMEOUT_MS = 5000
 
-const [url = '', kubeconfig = '', mode = 'read', keep] = process.argv.slice(2)
+const [url = '', kubeconfig = '', mode = 'read'] = process.argv.slice(2)
 const text = readFileSync(kubeconfig, 'utf8')
 const pem = (key: string): Buffer => Buffer.from(new RegExp(`${key}: (\\S+)`).exec(text)?.[1] ?? '', 'base64')
-// Use keep-alive only if `keep` was passed. Benchmarks that cut power need a new connection per request,
-// because a request stuck on a dead connection would look like an outage. The others reuse connections,
-// because thirty TLS handshakes a second take a third of a core.
+// Each request gets a new connection, because one that is stuck on a dead connection would look like an outage.
 const agent = new Agent({
-  keepAlive: keep !== undefined,
+  keepAlive: false,
   rejectUnauthorized: false,
   cert: pem('client-certificate-data'),
   key: pem('client-key-data'),

@@ -15,7 +15,7 @@ export type RunningProbe = { readonly times: readonly number[]; readonly stop: (
  * Waits until k3s has finished writing its kubeconfig on a server, then copies it to the admin machine and
  * returns the path.
  */
-export const fetchAdminKubeconfig = (site: Site, server: Host): Promise<string> =>
+export const fetchAdminKubeconfig = (site: Pick<Site, 'adminDir'>, server: Host): Promise<string> =>
   until(
     `the kubeconfig on ${server.name}`,
     () => {
@@ -30,7 +30,7 @@ export const fetchAdminKubeconfig = (site: Site, server: Host): Promise<string> 
   )
 
 /** Runs a probe program from this folder on the admin machine. Each line that it prints is a Unix time in ms. */
-const start = (site: Site, program: string, args: readonly string[]): RunningProbe => {
+const start = (site: Pick<Site, 'lab'>, program: string, args: readonly string[]): RunningProbe => {
   const path = fileURLToPath(new URL(program, import.meta.url))
   const child = site.lab.admin.spawn([process.execPath, path, ...args], {
     stdio: ['ignore', 'pipe', 'inherit'],
@@ -43,19 +43,7 @@ const start = (site: Site, program: string, args: readonly string[]): RunningPro
 
 /** Polls one server's Kubernetes API from the admin machine every 100 ms until stopped. */
 export const startApiProbe = (
-  site: Site,
+  site: Pick<Site, 'lab'>,
   through: Pick<Host, 'address'>,
-  {
-    kubeconfig,
-    mode,
-    keeps,
-  }: { readonly kubeconfig: string; readonly mode: 'read' | 'write'; readonly keeps?: true },
-): RunningProbe =>
-  start(site, 'probe.ts', [`https://${through.address}:6443`, kubeconfig, mode, ...(keeps ? ['keep'] : [])])
-
-/**
- * Polls web servers (HOST:PORT) from the admin machine every 100 ms. A response from any of them counts as a
- * success.
- */
-export const startWebProbe = (site: Site, addresses: readonly string[]): RunningProbe =>
-  start(site, 'ask-web.ts', addresses)
+  { kubeconfig, mode }: { readonly kubeconfig: string; readonly mode: 'read' | 'write' },
+): RunningProbe => start(site, 'probe.ts', [`https://${through.address}:6443`, kubeconfig, mode])

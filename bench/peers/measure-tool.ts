@@ -8,6 +8,8 @@ import { type OnlineQuickStart, openOnlineQuickStart } from '../../test/lab/drov
 import { OUTSIDE_HOSTS } from '../../test/lab/drover/outside-hosts.ts'
 import { limitDownloads } from '../../test/lab/slow-line.ts'
 import { until } from '../../test/lab/until.ts'
+import { measureLeaderFailover } from '../ha/leader-failover.ts'
+import { fetchAdminKubeconfig } from '../ha/start-probe.ts'
 import { awaitCalm } from '../timeline.ts'
 import { SERVER_COUNT, type Tool } from './tools.ts'
 
@@ -15,7 +17,7 @@ import { SERVER_COUNT, type Tool } from './tools.ts'
 export type Scene = { readonly agents: number; readonly mbit: number | null }
 
 /** In seconds. The first three count from the bare hosts. */
-export type Times = Readonly<Record<'ready' | 'ingress' | 'prompt' | 'upgrade', number>>
+export type Times = Readonly<Record<'ready' | 'ingress' | 'prompt' | 'upgrade' | 'writeGap', number>>
 
 const WAIT = { limitMs: 900_000, everyMs: 2000 }
 const PYTHON_PACKAGES =
@@ -61,6 +63,12 @@ const startClock = async (): Promise<() => number> => {
   return () => (performance.now() - began) / 1000
 }
 
+const measureWriteGap = async ({ lab, laptop }: OnlineQuickStart): Promise<number> => {
+  const servers = lab.hosts().slice(0, SERVER_COUNT)
+  const kubeconfig = await fetchAdminKubeconfig({ adminDir: laptop.home }, lab.host('node-1'))
+  return measureLeaderFailover({ lab }, servers, kubeconfig)
+}
+
 const measureOn = async (tour: OnlineQuickStart, tool: Tool, { mbit }: Scene): Promise<Times> => {
   const { lab, internet, k3s, type } = tour
   const next = await nextK3sBinary(internet.folder, k3s)
@@ -79,7 +87,8 @@ const measureOn = async (tour: OnlineQuickStart, tool: Tool, { mbit }: Scene): P
   ])
   const sinceUpgrade = await startClock()
   await type(commands.upgrade(next.version))
-  return { ready, ingress, prompt, upgrade: await awaitNodes(tour, next.version).then(sinceUpgrade) }
+  const upgrade = await awaitNodes(tour, next.version).then(sinceUpgrade)
+  return { ready, ingress, prompt, upgrade, writeGap: await measureWriteGap(tour) }
 }
 
 export const measureTool = async (tool: Tool, scene: Scene): Promise<Times> => {
