@@ -2,9 +2,10 @@
 // the hosts download from upstream themselves.
 import { createHash } from 'node:crypto'
 import { existsSync } from 'node:fs'
-import { mkdir, open, readdir, rename, rm, writeFile } from 'node:fs/promises'
+import { mkdir, open, readdir, rename, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { Readable } from 'node:stream'
+import { pipeline } from 'node:stream/promises'
 import { setTimeout as wait } from 'node:timers/promises'
 import { errorMessageOf, proxySettingsFromEnv, type Time } from '@drover/protocol'
 import { streamDownload } from '@drover/protocol/node'
@@ -47,7 +48,7 @@ const partialPath = (context: ReleaseCacheDeps, sha256: string): string =>
 
 /**
  * Fails a download unless the spare space remains once all running downloads are complete. It is checked for
- * each chunk, because sizes are known only from the responses, and other programs fill the disk too.
+ * each MiB, because sizes are known only from the responses, and other programs fill the disk too.
  */
 const requireSpace = async (context: ReleaseCacheDeps, own: Progress): Promise<void> => {
   const free = await context.freeBytes(context.dataDir.releaseCache)
@@ -73,21 +74,29 @@ const download = async (
     headers: { 'user-agent': 'drover-coordinator' },
     maxBytes: MAX_FILE_BYTES,
     progress: {
-      onBytes: (bytes, total) => Object.assign(progress, { bytes, total, changedAt: context.now() }),
+      onBytes: (_bytes, total) => Object.assign(progress, { total, changedAt: context.now() }),
     },
     signal,
   })
   const hash = createHash('sha256')
+  const partial = partialPath(context, sha256)
+  // TLS delivers 16 KiB at a time. The stream writes all that has arrived during its last write at once.
+  const file = (await open(partial, 'w', 0o600)).createWriteStream({ flush: true, highWaterMark: MIB })
   const hashed = async function* (): AsyncGenerator<Uint8Array> {
+    let checkAt = 0
     for await (const chunk of content) {
-      await requireSpace(context, progress)
+      progress.bytes = file.bytesWritten
+      if (progress.bytes >= checkAt) {
+        await requireSpace(context, progress)
+        if (progress.total !== null) checkAt = progress.bytes + MIB
+      }
       hash.update(chunk)
       yield chunk
     }
   }
-  const partial = partialPath(context, sha256)
   try {
-    await writeFile(partial, hashed(), { mode: 0o600, flush: true })
+    await pipeline(hashed, file)
+    progress.bytes = file.bytesWritten
     if (hash.digest('hex') !== sha256) throw new Error('it has the wrong SHA-256')
     await rename(partial, cachedReleasePath(context, sha256))
   } finally {
@@ -151,6 +160,8 @@ export const openCachedRelease = async (
       const { buffer, bytesRead } = await file.read({ buffer: Buffer.alloc(READ_CHUNK_BYTES), position })
       position += bytesRead
       yield buffer.subarray(0, bytesRead)
+      // A reader that follows the download closely would send it in small pieces, at many times the cost.
+      if (bytesRead < READ_CHUNK_BYTES && progress.state === 'running') await wait(POLL_MS)
     }
     if (progress.state !== 'done') throw new Error("the coordinator's download has broken off")
   }
