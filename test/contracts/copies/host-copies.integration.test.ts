@@ -111,6 +111,10 @@ it("a cluster's backups go to its hosts once its run has ended, also without a r
   const until = () => runStateOf(coordinator) === 'done'
   await advanceSecondsUntil(coordinator, { hosts: [one, two], nodes: {} }, { until })
   await syncCopies(site)
+  // The command that followed the run is still checking the cluster.
+  expect(hostCopyStatusOf(coordinator.context.state, `clusters/${uid}`).holders).toEqual([])
+  coordinator.clock.advance(10_000)
+  await syncCopies(site)
   expect(hostCopyStatusOf(coordinator.context.state, `clusters/${uid}`, archive)).toEqual({
     isPossible: true,
     holders: [two.id, one.id],
@@ -124,6 +128,7 @@ it('a host drops the copy that a re-encrypted one replaces, and that of a delete
   const uid = await approveCluster(site)
   const until = () => runStateOf(coordinator) === 'done'
   await advanceSecondsUntil(coordinator, { hosts: [one, two], nodes: {} }, { until })
+  coordinator.clock.advance(10_000)
   const older = await addAndSync(site, { cluster: 'home', uid })
   const same = { cluster: 'home', uid, name: 'b', at: coordinator.clock.now(), data: randomBytes(100) }
   const replaced = await addAndSync(site, { ...same, epoch: 0 })
@@ -300,6 +305,10 @@ it("a holder of the coordinator's backups gets its release once, and loses it wi
   }
   const { site, one, two } = await start(2, { assetsFolder: join(folder, 'assets') })
   writeFileSync(two.root + HOST_COPY_LAYOUT.command, 'the real command')
+  await addAndSync(site)
+  // A new host is about to install k3s.
+  expect(one.ledger.map(({ kind }) => kind)).not.toContain('release.store')
+  site.coordinator.clock.advance(120_000)
   await addAndSync(site)
   await addAndSync(site)
   const orders = one.ledger.filter(({ kind }) => kind === 'release.store')

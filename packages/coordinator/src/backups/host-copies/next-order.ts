@@ -1,4 +1,4 @@
-import { type Action, createMessage, type HostId, type Time } from '@drover/protocol'
+import { type Action, createMessage, type HostId, MINUTE_MS, type Time } from '@drover/protocol'
 import {
   type BackupManifest,
   backupPathOf,
@@ -12,6 +12,7 @@ import { makeAction } from '../../core/planner/actions/action.ts'
 import type { LocalArchive } from '../archives/local-archives.ts'
 import { hostLocationKey, isOffSite } from '../../fleet/state/backup-location.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
+import { clusterOfHost } from '../../fleet/state/queries.ts'
 import {
   type CopyHolder,
   type HeldCopy,
@@ -197,9 +198,14 @@ const wantedRelease = (pass: CopyPass, { host, holder }: Target): OwnRelease['fi
   return !isChosen && pass.mayDelete && holder.release !== null ? [] : null
 }
 
+/** A host usually joins a cluster right after its enrolment, and then needs its line and CPU for k3s. */
+const isAboutToJoin = ({ state, now }: CopyPass, { host }: Target): boolean =>
+  clusterOfHost(state, host) === null && now - (state.hosts.get(host)?.enrolledAt ?? 0) < 2 * MINUTE_MS
+
 const nextRelease = (pass: CopyPass, target: Target): CopyWork | null => {
   const files = wantedRelease(pass, target)
-  if (files === null || isBackingOff(target.holder, ['policy', 'release'], pass.now)) return null
+  if (files === null || isAboutToJoin(pass, target)) return null
+  if (isBackingOff(target.holder, ['policy', 'release'], pass.now)) return null
   const params = { installation: pass.installation, budgetBytes: pass.budgetBytes, files }
   return { action: makeAction(['release.store', target.host], params, COPY_REASON), scope: 'release' }
 }

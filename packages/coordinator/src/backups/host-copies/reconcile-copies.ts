@@ -36,6 +36,8 @@ const TRANSFERS = { max: 16, countForMs: MINUTE_MS / 2 } as const
  * that, only the hosts that are executing a step are skipped.
  */
 const YIELD_TO_RUN_MS = 2 * MINUTE_MS
+/** A command checks the cluster right after its run, and its user is waiting. */
+const YIELD_AFTER_RUN_MS = 10_000
 const FIRST_CHALLENGE_AFTER_MS = 10 * MINUTE_MS
 /** How many passes run for each update of the placement, while no order is open. */
 const PASSES_PER_PLACEMENT = 4
@@ -106,8 +108,10 @@ const busyHosts = (state: FleetState, now: Time): ReadonlySet<string> => {
   const working = [...orders.values()].filter(
     (order) => order.endedAt === null && (isTransfer(order) || !isBackgroundOrder(order)),
   )
-  const changing = [...runs.values()].filter(
-    (run) => now - run.startedAt < YIELD_TO_RUN_MS && !mayGoAhead(state, run.cluster, 'side-work'),
+  const changing = [...runs.values()].filter(({ cluster, startedAt, endedAt }) =>
+    endedAt === null
+      ? now - startedAt < YIELD_TO_RUN_MS && !mayGoAhead(state, cluster, 'side-work')
+      : Math.abs(now - endedAt) < YIELD_AFTER_RUN_MS,
   )
   return new Set([
     ...working.map(({ host }) => host),

@@ -6,7 +6,7 @@ import { decideVolumeWork, type VolumeWork } from '../../core/volumes/decide-wor
 import { volumeSettingsOf } from '../../core/volumes/policy.ts'
 import type { Context } from '../../fleet/context.ts'
 import { confirmActive } from '../../fleet/leadership/epochs.ts'
-import { clusterActivityOf } from '../../fleet/state/activity.ts'
+import { clusterActivityOf, mayGoAhead } from '../../fleet/state/activity.ts'
 import { approvedRequestsOf, isOffline } from '../../fleet/state/queries.ts'
 import { type VolumeStatus, volumeStatusesOf } from '../volumes/volume-status.ts'
 import {
@@ -19,6 +19,7 @@ import {
 import { wakeTask } from '../../fleet/state/tasks.ts'
 import type { Task } from '../../fleet/task.ts'
 import { abandonOrder } from '../../hosts/orders/expire-orders.ts'
+import { isApiReady, serversOf } from '../../hosts/queries/inspect-cluster.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { evacuationWork, unfinishedEvacuationOf } from '../evacuation/check-hosts.ts'
 import { recoveryWork } from '../recovery/advance-recovery.ts'
@@ -115,6 +116,10 @@ const staleTimeOf = (job: VolumeJob): Time => {
 const claimWork = (job: VolumeJob): Work => {
   const { context, cluster } = job
   const volumes = volumesOf(context.state, cluster)
+  // A run that is still installing k3s leaves no server that could answer.
+  const isUnanswerable =
+    !mayGoAhead(context.state, cluster.name, 'side-work') && !serversOf(context, cluster).some(isApiReady)
+  if (isUnanswerable) return null
   if ((volumes.read?.at ?? -Infinity) < staleTimeOf(job)) return () => readClaims(context, cluster)
   return isStartDue(job) && !isMoving(job) ? () => startWorkloads(job) : null
 }
