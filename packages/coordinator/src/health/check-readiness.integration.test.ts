@@ -4,6 +4,7 @@ import { disconnectHost } from '@drover/test/kit/coordinator/scripted-host.ts'
 import { failing, useHealth } from '@drover/test/kit/coordinator/use-health.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { beforeEach, expect, it } from 'vitest'
+import { awaitedChecksOf } from '../hosts/queries/request-reports.ts'
 
 const fixture = useSite(enrolThreeServersAndWorker)
 const { api, host, pass, roots } = useHealth(fixture)
@@ -60,6 +61,19 @@ it('a host that lacks something is asked to check again, and a server before the
     return before.filter(({ name, count }) => countChecks(name) > count).map(({ name }) => name)
   }
   expect([await askedBy(DNS), await askedBy(null)]).toEqual([['node-2'], ['node-1']])
+})
+
+it('a host that has answered gets a pause before it is asked again', async () => {
+  host('node-2').health = DNS
+  await pass()
+  const countAfter = async (ms: number): Promise<number> => {
+    awaitedChecksOf(fixture.coordinator.context.state).clear()
+    fixture.coordinator.clock.advance(ms)
+    await obstacle()
+    return countChecks('node-2')
+  }
+  const first = await countAfter(0)
+  expect([await countAfter(1000), await countAfter(2000)]).toEqual([first, first + 1])
 })
 
 it("an unreachable agent is no obstacle, but a cluster without a reachable server isn't ready", async () => {

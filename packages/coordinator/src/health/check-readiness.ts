@@ -1,9 +1,10 @@
-import type { Condition } from '@drover/protocol'
+import type { Condition, Time } from '@drover/protocol'
 import { evaluateConditions } from '../core/health/evaluate.ts'
 import type { MemberInput } from '../core/health/input.ts'
 import { findObstacles, withoutExcuses } from '../core/health/readiness.ts'
 import { isTrue } from '../core/health/verdict.ts'
 import type { Context } from '../fleet/context.ts'
+import { defineFeatureState, deleteKey } from '../fleet/state/feature-state.ts'
 import { pendingPlansOf } from '../fleet/state/pending-plans.ts'
 import { awaitedChecksOf, requestHealthChecks, runHealthChecks } from '../hosts/queries/request-reports.ts'
 import type { ClusterRow } from '../store/clusters.ts'
@@ -12,6 +13,10 @@ import { readConditionInput } from './conditions/read-input.ts'
 import { conditionEntriesOf, conditionView } from './conditions/responses.ts'
 
 type Deps = Pick<Context, 'db' | 'state' | 'now' | 'wallTime' | 'log' | 'hub' | 'hostWaitTimeoutMs'>
+
+/** Rounds of checks without a pause would take much CPU from the pods that a command is waiting for. */
+const RECHECK_MS = 3_000
+const askedAtOf = defineFeatureState(() => new Map<string, Time>(), { onClusterDeleted: deleteKey })
 
 const isServer = ({ role }: MemberInput): boolean => role === 'server'
 
@@ -36,6 +41,10 @@ export const checkReadiness = async (context: Deps, readRow: () => ClusterRow): 
   const isChecking = ({ id }: MemberInput): boolean => awaitedChecksOf(context.state).has(id)
   const { members, obstacle, lacking } = await judge(context, readRow())
   if (obstacle !== null) {
+    const askedAt = askedAtOf(context.state)
+    const { name } = readRow()
+    if (Math.abs(context.now() - (askedAt.get(name) ?? 0)) < RECHECK_MS) return obstacle
+    askedAt.set(name, context.now())
     requestHealthChecks(
       context,
       [...lacking].filter((member) => !isChecking(member)),
