@@ -1,6 +1,12 @@
 import { gzipSync } from 'node:zlib'
 import { objectAt } from '@drover/test/kit/k3s-double/src/api/kube-object.ts'
-import { openCluster, PATHS, podOf, SYSTEM } from '@drover/test/kit/resident/failover-cluster.ts'
+import {
+  deploymentOf,
+  openCluster,
+  PATHS,
+  podOf,
+  SYSTEM,
+} from '@drover/test/kit/resident/failover-cluster.ts'
 import { expect, it } from 'vitest'
 import { chartSettingsFor } from '../core/failover/helm-sharing.ts'
 import { createChartsCheck } from '../health/checks/packaged-charts.ts'
@@ -102,4 +108,41 @@ it.each([
   await settings()
   expect(helmJobPath(RELEASE) in objects).toBe(keepsJob)
   expect(objects).toHaveProperty([RECORD])
+})
+
+const openBeforeRelease = (job = 'Running') => {
+  const cluster = openWithRelease('deployed', '', job)
+  cluster.objects[revisionsPath(RELEASE, 'status!=superseded')] = { rows: [] }
+  Reflect.deleteProperty(cluster.objects, PATHS.traefik)
+  return cluster
+}
+
+it("Traefik's first installation gets Drover's settings, so that its pods aren't replaced", async () => {
+  const { settings, objects, state } = openBeforeRelease()
+  const first = await settings()
+  expect(first).toEqual(chartSettingsFor('1', ''))
+  expect(state.changes.at(-1)?.path).toMatch(/pods\?labelSelector=controller-uid.*&gracePeriodSeconds=0$/)
+  const { env, topologySpreadConstraints } = objectAt(objects[CHART], 'spec', 'values')
+  objects[PATHS.traefik] = deploymentOf('traefik', { containers: [{ env }], topologySpreadConstraints })
+  await settings()
+  const patches = state.changes.filter(({ path }) => path === PATHS.traefik)
+  expect(patches.map(({ body }) => objectAt(body, 'spec'))).toEqual([{ replicas: 3 }])
+})
+
+it('a Traefik that starts on a single Node keeps the settings of its first installation', async () => {
+  const { settings, objects, edit } = openWithRelease('deployed')
+  for (const name of ['two', 'three']) Reflect.deleteProperty(objects, `/api/v1/nodes/${name}`)
+  objects[PATHS.traefik] = { ...deploymentOf('traefik'), status: { readyReplicas: 1 } }
+  edit(CHART, { spec: { set: chartSettingsFor('1', '') } })
+  await settings()
+  expect(await settings()).toEqual(chartSettingsFor('1', ''))
+})
+
+it("a first installation is left alone if it has the user's values, has begun, or was undone by hand", async () => {
+  const configured = openBeforeRelease()
+  configured.objects[PATHS.chartConfig] = { spec: { valuesContent: 'deployment: { replicas: 5 }' } }
+  const begun = openWithRelease('pending-install', '', 'Running')
+  Reflect.deleteProperty(begun.objects, PATHS.traefik)
+  for (const { settings } of [configured, begun, openBeforeRelease('Complete')])
+    expect(await settings()).toEqual({})
 })

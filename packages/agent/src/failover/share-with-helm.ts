@@ -5,6 +5,7 @@ import {
   ChartSettingsSchema,
   disownPatchOf,
   FieldOwnersSchema,
+  firstChartPatchOf,
   hasSkippedHelm,
   HelmPodSchema,
   isOwnConflict,
@@ -14,6 +15,7 @@ import type { HostWriter } from '../host/host.ts'
 import { type ClusterApi, createClusterApi, labelQuery } from '../host/read/addons/cluster-api.ts'
 import {
   hasJobCondition,
+  type HelmJob,
   helmJobPath,
   readHelmJob,
   readJobTrouble,
@@ -31,6 +33,9 @@ type Sharing = {
   readonly paths: readonly `/${string}`[]
   readonly settings: ChartSettings
 }
+
+const chartPathOf = ({ namespace, name }: ObjectName): `/${string}` =>
+  `/apis/helm.cattle.io/v1/namespaces/${namespace}/helmcharts/${name}`
 
 /** Resolves with true if Drover owns no field of these objects any more. */
 const disown = async (host: HostWriter, paths: Sharing['paths']): Promise<boolean> => {
@@ -63,12 +68,14 @@ const forgetOwnFailure = async (host: HostWriter, api: ClusterApi, revision: Met
   return (await host.kube.change({ method: 'DELETE', path }))?.status === 200
 }
 
+const jobPodsPathOf = ({ namespace }: ObjectName, job: HelmJob | null): `/${string}` =>
+  `/api/v1/namespaces/${namespace}/pods?${labelQuery(`controller-uid=${job?.metadata.uid ?? ''}`)}`
+
 /** A change is skipped if it comes during another job, or if its own job's first pod died during the upgrade. */
-const wasChangeSkipped = async (api: ClusterApi, release: ObjectName): Promise<boolean> => {
-  const uid = (await readHelmJob(api, release))?.metadata.uid ?? ''
-  const path = `/api/v1/namespaces/${release.namespace}/pods?${labelQuery(`controller-uid=${uid}`)}` as const
-  return (await api.list(path, HelmPodSchema)).some(hasSkippedHelm)
-}
+const wasChangeSkipped = async (api: ClusterApi, release: ObjectName): Promise<boolean> =>
+  (await api.list(jobPodsPathOf(release, await readHelmJob(api, release)), HelmPodSchema)).some(
+    hasSkippedHelm,
+  )
 
 /**
  * Keeps a packaged chart upgradable, and repeats an upgrade that k3s skipped or Drover made fail. Resolves
@@ -79,7 +86,7 @@ export const shareWithHelm = async (
   { name, paths, settings }: Sharing,
 ): Promise<boolean> => {
   const release = { namespace: 'kube-system', name }
-  const path = `/apis/helm.cattle.io/v1/namespaces/kube-system/helmcharts/${name}` as const
+  const path = chartPathOf(release)
   const chart = await readObject(host, path, ChartSettingsSchema)
   if (chart === null) return true
   const api = createClusterApi(host)
@@ -97,4 +104,20 @@ export const shareWithHelm = async (
       path: `${helmJobPath(release)}?propagationPolicy=Background`,
     })
   return patch === null
+}
+
+/** Changes Traefik's HelmChart while its first job has installed nothing, as when it waits for the CRDs. */
+export const prepareFirstRelease = async (host: HostWriter): Promise<void> => {
+  const release = { namespace: 'kube-system', name: 'traefik' }
+  const api = createClusterApi(host)
+  const chart = await readObject(host, chartPathOf(release), ChartSettingsSchema)
+  const job = await readHelmJob(api, release)
+  if (chart === null || job === null || hasJobCondition(job, 'Complete')) return
+  if ((await readNewestRevision(api, release)) !== undefined) return
+  // k3s starts the new job only once the old pod is gone, and that pod would use up its 30 s of grace.
+  if (await patchUnlessChanged(host, chartPathOf(release), firstChartPatchOf(chart)))
+    await changeObject(host, {
+      method: 'DELETE',
+      path: `${jobPodsPathOf(release, job)}&gracePeriodSeconds=0`,
+    })
 }

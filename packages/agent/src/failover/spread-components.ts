@@ -18,7 +18,7 @@ import { WorkloadPodSchema } from '../core/kubernetes/workload-pods.ts'
 import type { HostWriter } from '../host/host.ts'
 import { listObjects, readObject } from '../host/read/kube-objects.ts'
 import { patchUnlessChanged } from './objects.ts'
-import { shareWithHelm } from './share-with-helm.ts'
+import { prepareFirstRelease, shareWithHelm } from './share-with-helm.ts'
 
 type Tools = { readonly host: HostWriter; readonly log: (line: string) => void }
 
@@ -44,9 +44,12 @@ const deploymentPathOf = ({ name }: SpreadComponent): `/${string}` =>
   `/apis/apps/v1/namespaces/kube-system/deployments/${name}`
 const servicePathOf = ({ service }: SpreadComponent): `/${string}` => `${KUBE_SYSTEM_API}/services/${service}`
 
-const readChartConfig = async (host: HostWriter, { name }: SpreadComponent) => {
-  const path = `/apis/helm.cattle.io/v1/namespaces/kube-system/helmchartconfigs/${name}` as const
-  const { spec } = (await readObject(host, path, ChartConfigSchema)) ?? ChartConfigSchema.parse({})
+const chartConfigPathOf = ({ name }: SpreadComponent): `/${string}` =>
+  `/apis/helm.cattle.io/v1/namespaces/kube-system/helmchartconfigs/${name}`
+
+const readChartConfig = async (host: HostWriter, component: SpreadComponent) => {
+  const { spec } =
+    (await readObject(host, chartConfigPathOf(component), ChartConfigSchema)) ?? ChartConfigSchema.parse({})
   return {
     chartValues: `${spec.valuesContent}\n${JSON.stringify(spec.values ?? {})}`,
     hasSecretValues: spec.valuesSecrets.length > 0,
@@ -84,7 +87,15 @@ const spreadComponent = async (
     await patchUnlessChanged(host, servicePathOf(component), servicePatchOf(service, nodes))
   const path = deploymentPathOf(component)
   const deployment = await readObject(host, path, SpreadDeploymentSchema)
-  if (deployment === null) return false
+  if (deployment === null) {
+    // The user's values decide whether Drover's fit, so those have to be installed first.
+    if (
+      component.name === 'traefik' &&
+      (await readObject(host, chartConfigPathOf(component), z.object({}))) === null
+    )
+      await prepareFirstRelease(host)
+    return false
+  }
   const labels = Object.entries(deployment.spec.selector.matchLabels).map((pair) => pair.join('='))
   const selector = encodeURIComponent(labels.join(','))
   const pods = await listObjects(host, `${KUBE_SYSTEM_API}/pods?labelSelector=${selector}`, WorkloadPodSchema)

@@ -1,6 +1,8 @@
 // Lets Helm upgrade a chart whose objects Drover has patched. Helm 4 refuses to change a field that another
 // field manager owns, and every Helm resets the replicas unless its values have them.
+import { FAST_RECONNECT_ENV } from '@drover/protocol/failover'
 import * as z from 'zod'
+import { spreadConstraintOf } from './spread.ts'
 
 /** The API server's name for a client without a User-Agent. */
 const OWN_MANAGER = 'unknown'
@@ -51,6 +53,17 @@ export const chartPatchOf = (
     .filter((key) => spec.set[key] !== wanted[key])
     .map((key) => [key, wanted[key] ?? null] as const)
   return changes.length === 0 ? null : { metadata, spec: { set: Object.fromEntries(changes) } }
+}
+
+/**
+ * Returns the patch that makes Traefik's first installation create the pods that Drover wants, so that they
+ * aren't replaced twice. The user's HelmChartConfig overrides `values`, and an older k3s ignores that field.
+ */
+export const firstChartPatchOf = (chart: z.infer<typeof ChartSettingsSchema>): object | null => {
+  if (REPLICAS in chart.spec.set) return null
+  const spread = spreadConstraintOf({ matchLabels: { 'app.kubernetes.io/name': 'traefik' } })
+  const values = { env: FAST_RECONNECT_ENV, topologySpreadConstraints: [spread] }
+  return { metadata: chart.metadata, spec: { set: chartSettingsFor('1', ''), values } }
 }
 
 /**

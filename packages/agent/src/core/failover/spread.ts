@@ -168,21 +168,26 @@ const countReplicas = ({ component, deployment, nodes, pods }: SpreadInput): num
 }
 
 /**
- * Returns the patch that spreads the pods over the Nodes. Without `matchLabelKeys`, the scheduler also counts
- * the old pods during an update, and often puts two new pods on one Node.
+ * Without `matchLabelKeys`, the scheduler also counts the old pods during an update, and often puts two new
+ * pods on one Node.
  */
+const BY_TEMPLATE = { matchLabelKeys: ['pod-template-hash'] }
+
+export const spreadConstraintOf = (labelSelector: SpreadDeployment['spec']['selector']) => ({
+  topologyKey: HOSTNAME,
+  maxSkew: 1,
+  whenUnsatisfiable: 'DoNotSchedule',
+  labelSelector,
+  ...BY_TEMPLATE,
+})
+
+/** Returns the patch that spreads the pods over the Nodes. */
 const spreadConstraintsPatch = ({ spec: { selector, template } }: SpreadDeployment): Partial<PodSpec> => {
   const { topologySpreadConstraints: all = [] } = template.spec
   const byHost = all.find(({ topologyKey }) => topologyKey === HOSTNAME)
   if (byHost?.matchLabelKeys !== undefined) return {}
-  const base = byHost ?? {
-    topologyKey: HOSTNAME,
-    maxSkew: 1,
-    whenUnsatisfiable: 'DoNotSchedule',
-    labelSelector: selector,
-  }
-  const others = all.filter((one) => one !== byHost)
-  return { topologySpreadConstraints: [{ ...base, matchLabelKeys: ['pod-template-hash'] }, ...others] }
+  const own = byHost === undefined ? spreadConstraintOf(selector) : { ...byHost, ...BY_TEMPLATE }
+  return { topologySpreadConstraints: [own, ...all.filter((one) => one !== byHost)] }
 }
 
 const envPatch = ({ component, deployment }: SpreadInput): Partial<PodSpec> => {
@@ -202,7 +207,9 @@ export const deploymentPatchOf = (input: SpreadInput): object | null => {
   const mayRestart = status.readyReplicas !== 1
   const podSpec = mayRestart ? { ...spreadConstraintsPatch(input.deployment), ...envPatch(input) } : {}
   const hasNewTemplate = Object.keys(podSpec).length > 0
-  if (replicas === spec.replicas && !hasNewTemplate) return null
+  // The record keeps the chart's settings, which the first installation may have had already.
+  const isRecorded = REPLICAS in metadata.annotations || input.component.name !== 'traefik'
+  if (replicas === spec.replicas && !hasNewTemplate && isRecorded) return null
   return {
     metadata: { resourceVersion: metadata.resourceVersion, annotations: { [REPLICAS]: String(replicas) } },
     spec: { replicas, ...(hasNewTemplate ? { template: { spec: podSpec } } : {}) },
