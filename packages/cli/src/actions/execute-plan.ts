@@ -1,7 +1,7 @@
 import type { PlanResponse } from '@drover/protocol'
 import type { Command } from 'commander'
 import { CliError } from '../cli-error.ts'
-import { followRun, VERBOSE_OPTION } from '../follow/follow-run.ts'
+import { type Following, followRun, VERBOSE_OPTION } from '../follow/follow-run.ts'
 import type { Io } from '../io.ts'
 import { printResult } from '../output.ts'
 import { confirmByTypingName, isYes, type NameConfirmation } from '../input/confirm.ts'
@@ -48,7 +48,8 @@ export const printPlan = (io: Io, plan: PlanResponse, detail: PlanDetailOptions 
  * terminal.
  */
 export type ApprovalOptions = PlanDetailOptions &
-  ConsentOptions & { readonly wait?: boolean; readonly onApproved?: () => Promise<void> }
+  ConsentOptions &
+  Pick<Following, 'onProgress'> & { readonly wait?: boolean; readonly onApproved?: () => Promise<void> }
 
 /** Adds the flags of `ApprovalOptions`, and `--verbose`. */
 export const addApprovalOptions = (command: Command): Command =>
@@ -106,7 +107,7 @@ export const approvePlan = async (io: Io, plan: PlanResponse, options: ApprovalO
   io.out(`Approved. Run ${run.id} has started; follow it with: drover status ${cluster} --watch\n`)
   printResult(io, { plan, run })
   await options.onApproved?.()
-  if (shouldFollow(io, options)) await followPlan(io, { id: run.id, plan })
+  if (shouldFollow(io, options)) await followPlan(io, { id: run.id, plan, onProgress: options.onProgress })
 }
 
 /** These steps start Nodes, or may roll k3s's packaged components. */
@@ -116,13 +117,11 @@ const STARTS_PODS: readonly string[] = ['k3s.start', 'manifests.set']
  * Follows a run until the user can go on: one that starts pods until the cluster is ready, and a recovery
  * until each claim has its outcome.
  */
-export const followPlan = async (
-  io: Io,
-  { id, plan }: { readonly id: string; readonly plan: PlanResponse },
-): Promise<void> => {
+export const followPlan = async (io: Io, following: Following): Promise<void> => {
+  const { id, plan } = following
   if (plan.recovery !== undefined) return followRecovery(io, plan.cluster, id)
   const startsPods = plan.phases.some(({ lines }) => lines.some(({ kind }) => STARTS_PODS.includes(kind)))
-  await followRun(io, { id, plan, awaitsReadiness: startsPods && io.hasMoreToDo !== true })
+  await followRun(io, { ...following, awaitsReadiness: startsPods && io.hasMoreToDo !== true })
 }
 
 /**

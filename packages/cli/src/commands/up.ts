@@ -7,7 +7,7 @@ import { backupFolderOption, setUpBackupFolder } from '../coordinator/set-up-bac
 import type { Io } from '../io.ts'
 import { printResult } from '../output.ts'
 import { bringUp } from '../up/bring-up.ts'
-import { takeFirstSnapshot } from '../up/first-snapshot.ts'
+import { startFirstSnapshot } from '../up/first-snapshot.ts'
 import { readK3sFiles } from '../up/k3s-files.ts'
 import { parseK3sVersion } from '../up/k3s-version.ts'
 import { parseNetworkOption } from '../up/node-network.ts'
@@ -51,19 +51,20 @@ const run = async (io: Io, command: Command, names: readonly string[]): Promise<
   await withSession(io, { options, commandLine }, async (session) => {
     const files = await readK3sFiles(options)
     const result = await bringUp(session, { names, options, files, commandLineFor })
-    const { coordinator, target, hosts } = result
+    const { coordinator, target, hosts, early } = result
     const kubectl = await setUpKubectl(session, coordinator.io, {
       name: target.name,
       hosts,
+      early,
       isAdmin: options.adminKubeconfig,
     })
-    await takeFirstSnapshot(session, result)
+    const awaitFirstSnapshot = await startFirstSnapshot(session, result)
     const alerts = await setUpAlerts(coordinator.io, options)
     const folder = await setUpBackupFolder(session, coordinator.io, options)
     // This comes last, because the pods start meanwhile, and a user needs kubectl to see why one doesn't.
     session.ifInterrupted(`${target.name} is still starting. To watch it: drover status ${target.name}`)
     session.progress.stage("Waiting for DNS and k3s's components")
-    await awaitReadiness(coordinator.io, target.name, { hasDisplay: true })
+    await awaitReadiness(coordinator.io, target.name, { hasDisplay: true }).finally(awaitFirstSnapshot)
     const { lines, json } = await reportCluster(result, kubectl, [...folder, ...alerts])
     for (const line of lines) session.progress.print(line)
     printResult(io, json)

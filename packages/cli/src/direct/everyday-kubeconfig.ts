@@ -38,7 +38,13 @@ export const adminKubeconfigCommand = (cluster: string): string =>
 const SIGNER_RETRIES = 2
 const SIGNER_WAIT_MS = 2000
 
-export const fetchEverydayKubeconfig = async (io: Io, cluster: string, server?: string) => {
+export type EverydayKubeconfig = Awaited<ReturnType<typeof fetchPersonalKubeconfig>>
+
+export const fetchEverydayKubeconfig = async (
+  io: Io,
+  cluster: string,
+  server?: string,
+): Promise<EverydayKubeconfig> => {
   for (let retries = 0; ; retries += 1) {
     const fetched = await fetchPersonalKubeconfig(io, cluster, {
       role: 'admin',

@@ -94,9 +94,10 @@ const isCoordinatorOff = (plan: PlanResponse, silentMs: number): boolean =>
 
 const SHUTDOWN_SILENCE_MS = 10_000
 
-type Following = {
+export type Following = {
   readonly id: string
   readonly plan: PlanResponse
+  readonly onProgress?: ((run: RunResponse) => void) | undefined
   /** Can end the following while the run goes on. */
   readonly isEnough?: (run: RunResponse) => Promise<boolean>
   /** Holds the result back until the cluster is ready. */
@@ -109,7 +110,7 @@ type Following = {
  */
 export const followRun = async (
   io: Io,
-  { id, plan, isEnough, awaitsReadiness = false }: Following,
+  { id, plan, onProgress, isEnough, awaitsReadiness = false }: Following,
 ): Promise<RunResponse> => {
   const screen = createDisplay(io, plan)
   const runProbes = createPortProber(io)
@@ -121,6 +122,7 @@ export const followRun = async (
     screen.show(run)
     printResult(io, { plan, run })
     if (!isRunActive(run)) return throwUnlessDone(run)
+    onProgress?.(run)
     if ((await isEnough?.(run)) === true) return run
     await runProbes(run).catch((error: unknown) =>
       screen.showError(`couldn't report which ports this command reached: ${sanitizeLine(String(error))}\n`),

@@ -1,5 +1,5 @@
 import { type MessageCode, type PlanResponse, shellQuote } from '@drover/protocol'
-import { approvePlan, printPlan } from '../actions/execute-plan.ts'
+import { type ApprovalOptions, approvePlan, printPlan } from '../actions/execute-plan.ts'
 import { CliError } from '../cli-error.ts'
 import { followRun } from '../follow/follow-run.ts'
 import type { Io } from '../io.ts'
@@ -42,7 +42,7 @@ export const followOpenRun = async (session: Session, io: Io, { name, written, a
   await followRun(forRun(session, io, name), { id: run.id, plan })
 }
 
-type Approval = {
+type Approval = Pick<ApprovalOptions, 'onProgress'> & {
   readonly plan: PlanResponse
   readonly file: string
   readonly files: readonly K3sFile[]
@@ -80,7 +80,7 @@ const hasNewWarning = ({ plan, coveredWarnings = [] }: Approval): boolean =>
 
 /** Shows the plan, asks for approval unless an earlier one covers it, and follows the run. */
 export const applyPlan = async (session: Session, io: Io, approval: Approval): Promise<void> => {
-  const { plan, file, files, isApproved } = approval
+  const { plan, file, files, isApproved, onProgress } = approval
   io.out('\n')
   printPlan(io, plan, { binaries: files.filter(({ kind }) => kind === 'k3s') })
   io.out('\n')
@@ -98,5 +98,5 @@ export const applyPlan = async (session: Session, io: Io, approval: Approval): P
         throw error
       },
     )
-  await approvePlan(forRun(session, io, plan.cluster), plan, { wait: true })
+  await approvePlan(forRun(session, io, plan.cluster), plan, { wait: true, onProgress })
 }

@@ -6,6 +6,7 @@ import { explainIneffectiveBootOption, offerBootOptionFix } from './boot-options
 import { checkHosts, type SshHost } from './check-hosts.ts'
 import { k3sRequirementProblems, machineProblems } from './check-k3s-requirements.ts'
 import { chooseCluster, type ClusterRequest, isGrowing, type Target } from './choose-cluster.ts'
+import { createEarlyKubeconfig } from './early-kubeconfig.ts'
 import { enrolHosts, type EnrolledHost, type Enrolment, withEnrolment } from './enrol-hosts.ts'
 import { readHostNetworks } from './host-network.ts'
 import { hostsLackingNft, installNft } from './install-nft.ts'
@@ -20,11 +21,13 @@ import {
 import { hasMovedHost, textWithNewAddresses, withKnownLogins } from './moved-hosts.ts'
 import { type Overview, renderOverview, warningsCoveredBy } from './overview.ts'
 import { type ClusterInputs, planAgain, planCluster } from './plan-cluster.ts'
+import { prefetchK3s } from './prefetch-k3s.ts'
 import { planProtection } from './protection.ts'
 import type { Protection } from './protection-types.ts'
 import { asProblemList, type Session, throwProblems } from './session.ts'
 import { setNamedSecret } from '../actions/set-named-secret.ts'
 import { readSecretValue } from '../input/read-secret-value.ts'
+import type { EverydayKubeconfig } from '../direct/everyday-kubeconfig.ts'
 import type { Io } from '../io.ts'
 import { defaultServerCount } from './spec-text.ts'
 
@@ -58,6 +61,7 @@ export type UpResult = {
   readonly coordinator: Coordinator
   readonly target: Target
   readonly hosts: readonly EnrolledHost[]
+  readonly early: Promise<EverydayKubeconfig | null>
 }
 
 const checkRunningK3s = (hosts: readonly SshHost[], { options, commandLineFor }: UpRequest): void => {
@@ -123,12 +127,14 @@ type Stage = {
   readonly target: Target
   readonly isApproved: boolean
   readonly overview: Overview
+  readonly enrolment: Enrolment
+  readonly isJustEnrolled?: boolean
 }
 
 const enrolAndApply = async (
   session: Session,
   { files, options }: UpRequest,
-  { coordinator, target, isApproved, overview, enrolment }: Stage & { readonly enrolment: Enrolment },
+  { coordinator, target, isApproved, overview, enrolment, isJustEnrolled }: Stage,
 ): Promise<UpResult> => {
   const { io } = coordinator
   const upload = importK3sFiles(io, files).then(() => null, asProblem)
@@ -147,14 +153,17 @@ const enrolAndApply = async (
     files,
     options,
     protection: overview.protection,
+    isJustEnrolled,
     coordinatorUrl: enrolment.url ?? coordinator.url,
     withNewAddresses: (text, plan) => textWithNewAddresses(session, { file: target.file, text }, plan),
   }
   const first = await planCluster(io, inputs).catch((error: unknown) => explainVersion(session, error))
   const hasNewSecrets = options.yes !== true && (await askForMissingSecrets(session, io, first))
   const plan = hasNewSecrets ? await planAgain(io, inputs) : first
+  const early = createEarlyKubeconfig(io, plan, inputs)
   await applyPlan(session, io, {
     plan,
+    onProgress: early.onProgress,
     file: target.file,
     files,
     // The overview didn't mention changed addresses, so approving it doesn't approve them.
@@ -162,7 +171,7 @@ const enrolAndApply = async (
     coveredWarnings: options.yes === true ? 'all' : warningsCoveredBy(overview),
     areOwnFirewallsOpen: !options.firewall,
   })
-  return { coordinator, target, hosts }
+  return { coordinator, target, hosts, early: early.result() }
 }
 
 /** Plans the hosts' protection, and throws all blockers together with the `earlier` ones. */
@@ -201,12 +210,23 @@ const withNewCoordinator = async (
   await installNft(session, protection)
   const coordinator = await startNewCoordinator(session, planned, { hosts, options })
   const { io } = coordinator
+  prefetchK3s(io, machines.host, overview)
   await createFirstReleaseKey(io)
   return withEnrolment(session, { io, hosts, label: options.label }, async (enrolment) => {
     const target = await chooseCluster(session, { io, known: [...enrolment.known.values()] }, request)
     // An earlier coordinator's data may contain a cluster that the approved overview didn't mention.
     const isApproved = options.yes === true || (wasApproved && target.approved === null)
-    return enrolAndApply(session, request, { coordinator, target, isApproved, overview, enrolment })
+    // An older coordinator wouldn't know that option of a plan, and an upload of k3s can take minutes.
+    const isJustEnrolled =
+      planned.release !== null && enrolment.known.size === 0 && request.files.length === 0
+    return enrolAndApply(session, request, {
+      coordinator,
+      target,
+      isApproved,
+      overview,
+      enrolment,
+      isJustEnrolled,
+    })
   })
 }
 

@@ -68,6 +68,8 @@ export type ClusterInputs = {
   readonly files: readonly K3sFile[]
   readonly options: UpOptions
   readonly protection: Protection
+  /** True if every host has sent its first inventory a moment ago. */
+  readonly isJustEnrolled?: boolean | undefined
   /** The URL at which the hosts reach the coordinator. */
   readonly coordinatorUrl: string
   /** Returns the text with the new addresses that its plan names, or null if it names none. */
@@ -130,7 +132,7 @@ const filesOf = ({ file, written, approved }: Target, text: string) =>
 
 const requestPlan = (
   io: Io,
-  { target, options }: ClusterInputs,
+  { target, options, isJustEnrolled }: ClusterInputs,
   draft: { text: string; isDryRun: boolean; files?: SplitSpec['files'] | undefined },
 ) => {
   const { name, written, approved } = target
@@ -139,7 +141,12 @@ const requestPlan = (
   const base = written === null ? approved?.revision : undefined
   return io.client().call('cluster.forecast', {
     params: { name },
-    query: { base, ...(isAdoption && { adopt: 'yes' }), ...(draft.isDryRun && { dryRun: 'yes' }) },
+    query: {
+      base,
+      ...(isAdoption && { adopt: 'yes' }),
+      ...(draft.isDryRun && { dryRun: 'yes' }),
+      ...(isJustEnrolled === true && { justEnrolled: 'yes' }),
+    },
     body: specBodyOf(draft.text, files),
   })
 }
@@ -227,4 +234,8 @@ export const planCluster = async (io: Io, inputs: ClusterInputs): Promise<PlanRe
 
 /** Plans the spec that `planCluster` has left in the file. */
 export const planAgain = (io: Io, inputs: ClusterInputs): Promise<PlanResponse> =>
-  requestPlan(io, inputs, { text: readTextFile(inputs.target.file), isDryRun: false })
+  requestPlan(
+    io,
+    { ...inputs, isJustEnrolled: false },
+    { text: readTextFile(inputs.target.file), isDryRun: false },
+  )

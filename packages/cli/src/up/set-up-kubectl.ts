@@ -6,6 +6,7 @@ import type { Io } from '../io.ts'
 import {
   adminKubeconfigCommand,
   everydayCommand,
+  type EverydayKubeconfig,
   fetchEverydayKubeconfig,
   offerAdminKubeconfig,
   rememberEverydayKubeconfig,
@@ -50,9 +51,9 @@ type Kubeconfig = { readonly text: string; readonly cluster: ClusterResponse; re
  * then the servers' addresses and ssh host names that the certificate covers. The last resort is the local
  * end of an ssh tunnel.
  */
-const mergePlain = async (
+export const mergePlain = async (
   io: Io,
-  { text, cluster: { spec, members } }: Kubeconfig,
+  { text, cluster: { spec, members } }: Omit<Kubeconfig, 'endsAt'>,
   hosts: readonly EnrolledHost[],
 ): Promise<KubectlAccess> => {
   const servers = hosts
@@ -89,8 +90,12 @@ const mergeIfSeveralServers = async (
   return merged === null ? null : { ...merged, tunnel: null, failover: servers }
 }
 
-const fetchKubeconfig = async (io: Io, name: string): Promise<Omit<Kubeconfig, 'cluster'>> => {
-  const { text, details } = await fetchEverydayKubeconfig(io, name)
+const fetchKubeconfig = async (
+  io: Io,
+  { name, early }: KubectlRequest,
+): Promise<Omit<Kubeconfig, 'cluster'>> => {
+  const fetch = async () => (await early) ?? fetchEverydayKubeconfig(io, name)
+  const { text, details } = await fetch()
     .catch(offerAdminKubeconfig(`${adminKubeconfigCommand(name)} --merge`))
     .catch((error: unknown) => {
       const { message, remedy } = asProblem(error)
@@ -105,20 +110,23 @@ type KubectlRequest = {
   readonly name: string
   readonly hosts: readonly EnrolledHost[]
   readonly isAdmin?: boolean | undefined
+  /** A kubeconfig that was requested during the run. Null if there is none. */
+  readonly early?: Promise<EverydayKubeconfig | null>
 }
 
 /** Merges the everyday kubeconfig, or on request the admin's, into the user's own. */
 export const setUpKubectl = async (
   { progress, ifInterrupted }: Session,
   io: Io,
-  { name, hosts, isAdmin }: KubectlRequest,
+  request: KubectlRequest,
 ): Promise<KubectlAccess & Pick<Kubeconfig, 'endsAt'>> => {
+  const { name, hosts, isAdmin } = request
   ifInterrupted(`Cluster ${name} is running. Only your kubeconfig is missing.`)
   progress.stage('Fetching the kubeconfig')
   const fetched =
     isAdmin === true
       ? { text: await fetchAdminKubeconfig(io, name), endsAt: null }
-      : await fetchKubeconfig(io, name)
+      : await fetchKubeconfig(io, request)
   const kubeconfig = { ...fetched, cluster: await fetchCluster(io, name) }
   try {
     const access = (await mergeIfSeveralServers(io, kubeconfig)) ?? (await mergePlain(io, kubeconfig, hosts))

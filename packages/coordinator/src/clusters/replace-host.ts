@@ -88,7 +88,7 @@ export const prepareReplacements = async (
 ): Promise<Pick<PlanRequest, 'followsAddresses' | 'etcdLogs'>> => {
   const { spec } = specWithout(cluster, replacements, options.shrinks === true)
   await Promise.all([
-    refreshHostsForSpec(context, spec, options.among),
+    refreshHostsForSpec(context, spec, options),
     measureRoundTrips(context, spec, options.among),
     waitForLeftoverOrders(context, cluster.name),
   ])

@@ -147,6 +147,10 @@ export const PlanQuerySchema = z.strictObject({
     .enum(['yes', 'no'])
     .default('no')
     .describe("yes: the plan can be approved by its ID, but isn't reported as waiting for approval"),
+  justEnrolled: z
+    .enum(['yes', 'no'])
+    .default('no')
+    .describe("yes: the new hosts have only just sent their inventories, so they aren't asked again"),
 })
 /** Body of POST …/adoption: the names of the hosts that run the existing k3s cluster to take over. */
 export const AdoptionBodySchema = z.strictObject({ from: z.array(NameSchema).min(1).max(1000) })

@@ -30,6 +30,19 @@ export const ARTIFACT_ROUTES = {
     returns: 'The imported file',
     errors: ['binary.hash'],
   },
+  'artifact.prefetch': {
+    method: 'POST',
+    path: '/api/v1/artifacts/prefetch',
+    right: 'operate',
+    about: 'site',
+    summary:
+      "Start the download of a k3s release that the next plan will install on the coordinator's network",
+    status: 202,
+    rate: 'plan',
+    body: ArtifactQuerySchema.pick({ version: true, arch: true }),
+    response: z.strictObject({ sha256: Sha256Schema.nullable() }),
+    returns: "The binary's hash, or null if the release or channel wasn't found",
+  },
   'artifact.remove': {
     method: 'DELETE',
     path: '/api/v1/artifacts/:sha256',

@@ -88,7 +88,7 @@ export {
   type ReleaseChoice,
   type UpstreamLookup,
 } from './release/choose-release.ts'
-export type { VersionAliasQuery } from './release/version-alias.ts'
+export { versionAliasIn, type VersionAliasQuery } from './release/version-alias.ts'
 export { type SecretUse, secretsOfManifest, secretUsesOf } from './secrets/secret-uses.ts'
 export {
   filesNamedByRegistries,

@@ -92,6 +92,7 @@ const AUDIT_ACTIONS: Readonly<Record<AuditedRoute, string | null>> = {
   'access.rotate': 'rotate their own token',
   'access.end': 'revoke their own token',
   'artifact.import': 'import the file #',
+  'artifact.prefetch': 'download a k3s release in advance',
   'artifact.remove': 'remove the file #',
   'snapshot.take': 'take a snapshot of #',
   'snapshot.delete': 'plan to delete the snapshot #',

@@ -19,6 +19,7 @@ import { deleteArtifact, readArtifacts, setBinaryApproved, writeArtifact } from 
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { plannedManifests } from '../../clusters/plans/planned-manifests.ts'
+import { prefetchRelease } from '../../clusters/plans/prefetch-release.ts'
 import { openStoredFile } from '../../system/readable-file.ts'
 import { sendFile } from '../responses/send-file.ts'
 import type { Handlers } from '../types.ts'
@@ -62,6 +63,8 @@ export const artifactHandlers: Handlers<'artifact' | 'installer'> = {
     wake(null)
     return artifact
   },
+
+  'artifact.prefetch': async (context, { body }) => ({ sha256: await prefetchRelease(context, body) }),
 
   'artifact.remove': async (context, { params: { sha256 } }) => {
     const users = clustersUsing(context.state, sha256)

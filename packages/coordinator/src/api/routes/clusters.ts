@@ -122,6 +122,7 @@ export const clusterHandlers: Handlers<'cluster' | 'version' | 'certificate' | '
         baseRevision: query.base ?? revision,
         discardClaims: body.discardClaims,
         isDryRun: query.dryRun === 'yes',
+        isJustEnrolled: query.justEnrolled === 'yes',
       },
       written,
     )

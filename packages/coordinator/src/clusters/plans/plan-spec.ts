@@ -87,12 +87,13 @@ type SpecRequest = PlanRequest & {
   readonly discardClaims?: readonly string[] | undefined
   /** The revision that the spec started from. */
   readonly baseRevision?: string | undefined
+  readonly isJustEnrolled?: boolean
 }
 
 /** Plans a spec that a user applies, after asking its hosts for fresh reports. `written` is the user's text. */
 export const planSpec = async (
   context: Context,
-  { discardClaims = [], baseRevision, ...request }: SpecRequest,
+  { discardClaims = [], baseRevision, isJustEnrolled, ...request }: SpecRequest,
   written: SubmittedSpec | null,
 ): Promise<StoredPlan> => {
   const { among, isAdoption, notes = [] } = request
@@ -105,7 +106,7 @@ export const planSpec = async (
     findAddressConflicts(context, spec, among),
     isAdoption === true ? [] : findBlockedJoins(context, spec, resolved),
     inspectForPlan(context, { kind: 'spec', spec, resolved }),
-    refreshHostsForSpec(context, spec, among),
+    refreshHostsForSpec(context, spec, { among, isJustEnrolled }),
     measureRoundTrips(context, spec, among),
     waitForLeftoverOrders(context, spec.cluster),
   ])

@@ -26,8 +26,8 @@ const refreshCounts = (): number[] =>
     ({ id }) =>
       (fixture.coordinator.hub.sent.get(id) ?? []).filter(({ t }) => t === 'inventory.refresh').length,
   )
-const plan = (): ReturnType<typeof callApi> =>
-  callApi(fixture.coordinator, 'POST /api/v1/clusters/home/forecast', {
+const plan = (query = ''): ReturnType<typeof callApi> =>
+  callApi(fixture.coordinator, `POST /api/v1/clusters/home/forecast${query}`, {
     token: fixture.operator,
     body: { spec: SMALL_SPEC },
   })
@@ -53,6 +53,11 @@ it('plans with a freshly requested inventory instead of the stored one', async (
   const [answer] = await Promise.all([plan(), answerWhenAsked('tcp/6443 (other)')])
   expect(answer.text).toContain('tcp/6443 (other)')
   expect(refreshCounts()).toEqual([1, 1])
+})
+
+it('requests no second inventory from hosts that the caller has just enrolled', async () => {
+  fixture.coordinator.clock.advance(2000)
+  expect([(await plan('?justEnrolled=yes')).status, refreshCounts()]).toEqual([201, [0, 0]])
 })
 
 it('requests no inventory from a host that just reported or already runs k3s', async () => {

@@ -75,11 +75,14 @@ export const refreshNodes = async (context: Deps, { resolved }: ClusterRow): Pro
 export const refreshHostsForSpec = async (
   context: Deps,
   spec: ClusterSpec,
-  among?: HostScope,
+  {
+    among,
+    isJustEnrolled,
+  }: { readonly among?: HostScope | undefined; readonly isJustEnrolled?: boolean | undefined },
 ): Promise<void> => {
   await Promise.all([
     refreshInventories(context, [
-      ...previewNewMembers(context, spec, among),
+      ...(isJustEnrolled === true ? [] : previewNewMembers(context, spec, among)),
       ...membersToAskForFiles(context, spec),
       ...gpuReporters(context, spec),
       ...serversThatMayHaveMoved(context, spec),

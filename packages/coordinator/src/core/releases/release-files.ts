@@ -40,7 +40,8 @@ export const isOnCoordinatorNetwork = (
 
 /** The files of the newest plan that needs any. No other plan's are kept, so plans can't fill the disk. */
 export type PlannedFiles = {
-  readonly plan: string
+  /** Null for a plan that is yet to be made. */
+  readonly plan: string | null
   readonly at: Time
   readonly files: readonly ReleaseFile[]
 }

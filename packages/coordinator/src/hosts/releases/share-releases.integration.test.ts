@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto'
 import { readdirSync } from 'node:fs'
 import type { ServerResponse } from 'node:http'
 import { text } from 'node:stream/consumers'
@@ -19,7 +20,7 @@ import {
   useUpstream,
   writeSpecs,
 } from '@drover/test/kit/coordinator/patch-fleet.ts'
-import { afterEach, beforeEach, expect, it, onTestFinished } from 'vitest'
+import { afterEach, beforeEach, expect, it, onTestFinished, vi } from 'vitest'
 import { runTask } from '../../fleet/task-runner.ts'
 import { MIB } from '../../system/free-space.ts'
 import { cancelDownloads, listCachedReleases, startDownload } from './release-cache.ts'
@@ -200,4 +201,34 @@ it('a cluster of two architectures needs one download for each', async () => {
     'k3s',
     'k3s-arm64',
   ])
+})
+
+it('a release that is requested before its plan is kept for that plan, and downloaded once', async () => {
+  const prefetch = async (version: string) => {
+    const response = await fixture.fleet.coordinator.app.inject({
+      method: 'POST',
+      url: '/api/v1/artifacts/prefetch',
+      headers: { authorization: `Bearer ${fixture.fleet.admin}` },
+      payload: { version, arch: 'amd64' },
+    })
+    return response.json<unknown>()
+  }
+  expect([await prefetch('../x'), await prefetch(NEW)]).toEqual([{ sha256: null }, { sha256: hashOf(NEW) }])
+  const sender = await upstreamRequest()
+  await runTask(context(), PRUNE_RELEASES_TASK)
+  await startUpgrade()
+  sender.end(binaryOf(NEW))
+  await expect.poll(cached).toEqual([hashOf(NEW)])
+  expect(upstream.downloads).toHaveLength(1)
+})
+
+it('a download reads the free disk space for each MiB, and not for each packet', async () => {
+  const content = Buffer.alloc(8 * MIB, 1)
+  const sha256 = createHash('sha256').update(content).digest('hex')
+  const freeBytes = vi.fn<() => Promise<number>>(async () => 10e9)
+  Object.assign(context(), { freeBytes })
+  startDownload(context(), { version: NEW, name: 'k3s', sha256 })
+  ;(await upstreamRequest()).writeHead(200, { 'content-length': content.length }).end(content)
+  await expect.poll(cached).toEqual([sha256])
+  expect(freeBytes.mock.calls.length).toBeLessThan(12)
 })

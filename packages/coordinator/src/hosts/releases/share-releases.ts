@@ -87,9 +87,25 @@ const prune = async (context: Deps): Promise<void> => {
   for (const sha256 of cached) if (!isRetained(sha256, input)) await removeCachedRelease(context, sha256)
 }
 
-/** Starts the downloads that a plan's local hosts will need, in place of an earlier plan's. Never throws. */
-export const prefetchForPlan = async (context: Deps, id: string, plan: Plan): Promise<void> => {
+/** Starts the downloads of a plan's files, in place of an earlier plan's. Never throws. */
+export const prefetchFiles = async (
+  context: Deps,
+  plan: string | null,
+  files: readonly ReleaseFile[],
+): Promise<void> => {
   const { state, now, log } = context
+  const prefetch = prefetchOf(state)
+  const replace = async (): Promise<void> => {
+    prefetch.planned = { plan, at: now(), files }
+    await prune(context)
+    for (const file of files) startDownload(context, file)
+  }
+  await prefetch.withLock(replace).catch((error: unknown) => log.warn({ error }, "k3s can't be cached"))
+}
+
+/** Starts the downloads that a plan's local hosts will need. Never throws. */
+export const prefetchForPlan = async (context: Deps, id: string, plan: Plan): Promise<void> => {
+  const { state } = context
   const files = actionsOf(plan).flatMap((action) =>
     action.kind === 'binary.install' && isLocal(context, state.hosts.get(action.host))
       ? upstreamFilesOf(action.params)
@@ -98,13 +114,7 @@ export const prefetchForPlan = async (context: Deps, id: string, plan: Plan): Pr
   // For a rollback, the hosts usually have the binary.
   const isRollback = plan.findings.some(({ said }) => said.code === 'finding.goes-back')
   if (files.length === 0 || isRollback || plan.findings.some(({ level }) => level === 'fatal')) return
-  const prefetch = prefetchOf(state)
-  const replace = async (): Promise<void> => {
-    prefetch.planned = { plan: id, at: now(), files }
-    await prune(context)
-    for (const file of files) startDownload(context, file)
-  }
-  await prefetch.withLock(replace).catch((error: unknown) => log.warn({ error }, "k3s can't be cached"))
+  await prefetchFiles(context, id, files)
 }
 
 export const PRUNE_RELEASES_TASK: Task = {
@@ -114,8 +124,9 @@ export const PRUNE_RELEASES_TASK: Task = {
   run: (context) => {
     const prefetch = prefetchOf(context.state)
     return prefetch.withLock(async () => {
-      const metadata = prefetch.planned && (await readPlanMetadata(context.db, prefetch.planned.plan))
-      if (metadata?.discardedBy !== null) prefetch.planned = null
+      const plan = prefetch.planned?.plan ?? null
+      if (plan !== null && (await readPlanMetadata(context.db, plan)).discardedBy !== null)
+        prefetch.planned = null
       await prune(context)
     })
   },
