@@ -1,9 +1,12 @@
 import type { HostId, Time } from '@drover/protocol'
+import { countSuccesses } from '../../core/run/run.ts'
+import { applyChanges } from '../../fleet/state/apply-changes.ts'
+import { openRunsOf } from '../../fleet/state/queries.ts'
 import { readClusters } from '../../store/clusters.ts'
 import type { Db } from '../../store/db.ts'
 import { readScheduledJobs } from '../../store/backups/scheduled-jobs.ts'
 import { type HostRow, readHosts } from '../../store/hosts.ts'
-import { type OrderRow, readRecentOrders } from '../../store/orders.ts'
+import { type OrderRow, readOrdersOfRuns, readRecentOrders } from '../../store/orders.ts'
 import { readOpenRequests } from '../../store/requests.ts'
 import { readOpenRollouts } from '../../store/rollouts.ts'
 import { readLastRuns, readRecentRuns, readSpecRuns } from '../../store/runs.ts'
@@ -124,6 +127,14 @@ const loadClusterSettings = async (db: Db, state: MutableFleetState): Promise<vo
     etcdDefragsOf(state).set(name, defrag)
 }
 
+const countOpenRuns = async (db: Db, state: FleetState): Promise<void> => {
+  for (const run of [...state.clusters.keys()].flatMap((name) => openRunsOf(state, name))) {
+    const orders = (await readOrdersOfRuns(db, [run.id])).get(run.id) ?? []
+    const succeeded = orders.filter((order) => order.state.kind === 'done').map(({ actionKey }) => actionKey)
+    applyChanges(state, { runs: [countSuccesses(run, succeeded)] })
+  }
+}
+
 /** Loads the fleet state once at startup. After that, it is patched after each commit. */
 export const loadFleetState = async (db: Db, now: Time, copies: BackupLister): Promise<FleetState> => {
   const state = emptyFleetState()
@@ -133,6 +144,7 @@ export const loadFleetState = async (db: Db, now: Time, copies: BackupLister): P
   for (const [name, runs] of Map.groupBy(await readRecentRuns(db), ({ cluster }) => cluster))
     state.recentRuns.set(name, runs)
   for (const run of await readSpecRuns(db)) state.specRuns.set(run.cluster, run)
+  await countOpenRuns(db, state)
   for (const order of await readRecentOrders(db, now - RECENT_ORDERS_MS))
     state.orders.set(order.id, { ...order, endedAt: clampEndTime(order, reportedAt, now) })
   for (const order of [...state.orders.values()].toSorted((a, b) => a.createdAt - b.createdAt))

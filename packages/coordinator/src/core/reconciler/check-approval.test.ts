@@ -38,7 +38,7 @@ const buildContext = (patch: Partial<ApprovalContext> = {}): ApprovalContext => 
 })
 const sent = (count: number): Run =>
   Array.from({ length: count }).reduce<Run>(
-    (one) => transitionRun(one, { kind: 'sent', key: install.key }),
+    (one) => transitionRun(one, { kind: 'sent', keys: [install.key] }),
     run,
   )
 
@@ -143,7 +143,7 @@ describe('a server and an agent that leave together', () => {
     const leaving = ['three', 'worker'].map(hostIdOf)
     const plan = buildPlan({ ...input, resolved: { ...input.resolved, leaving } })
     const [ofServer, ofAgent] = leaving.map((id) => actionsOf(plan).filter(({ change }) => change === id))
-    const removed = ofServer.reduce((one, { key }) => transitionRun(one, { kind: 'sent', key }), run)
+    const removed = transitionRun(run, { kind: 'sent', keys: ofServer.map(({ key }) => key) })
     const uninstall = ofAgent.find(({ kind }) => kind === 'k3s.uninstall')
     const verdicts = (action: Action, tolerates: number) =>
       [run, removed].map((one) => verdictOf(action, buildContext({ run: one, plan, tolerates })))

@@ -159,7 +159,7 @@ export const decideRound = (rawInput: PlannerInput, run: Run | null, plan: Plan 
   const round = { ...planned, waits: [...planned.waits, ...voteWaits] }
   const waiting = waitStartTimes(input, round.waits)
   const asks = voteWaits.length === 0 ? needApproval : []
-  const sent = send.reduce((one, { key }) => transitionRun(one, { kind: 'sent', key }), run)
+  const sent = transitionRun(run, { kind: 'sent', keys: send.map(({ key }) => key) })
   const event = nextRunEvent(
     { ...input, waiting },
     { run: sent, plan, round, tolerates, voteless, sent: send.length, asks },

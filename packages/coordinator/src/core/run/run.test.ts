@@ -121,9 +121,9 @@ describe('run state machine', () => {
 
   it("a run counts each action's sends, successes and failures, even after it is cancelled", () => {
     const events: readonly RunEvent[] = [
-      { kind: 'sent', key: 'k' },
+      { kind: 'sent', keys: ['k'] },
       { kind: 'order-failed', key: 'k', code: 'step.tool', said: message },
-      { kind: 'sent', key: 'k' },
+      { kind: 'sent', keys: ['k'] },
       { kind: 'cancelled', by: 'anna' },
       { kind: 'order-done', key: 'k' },
     ]

@@ -25,7 +25,7 @@ export type RunEvent =
    * agents skipped.
    */
   | ({ readonly kind: 'planned' } & Counts)
-  | { readonly kind: 'sent'; readonly key: ActionKey }
+  | { readonly kind: 'sent'; readonly keys: readonly ActionKey[] }
   | { readonly kind: 'order-done'; readonly key: ActionKey }
   | {
       readonly kind: 'order-failed'
@@ -96,9 +96,23 @@ export const canRetryRun = (run: Pick<Run, 'state'>): boolean => !isRunActive(ru
 
 const NO_ATTEMPTS: AttemptCounts = { sent: 0, done: 0, failed: 0 }
 
-const countAttempt = (run: Run, key: ActionKey, counter: 'sent' | 'done' | 'failed'): Run => {
-  const attempts = run.attempts[key] ?? NO_ATTEMPTS
-  return { ...run, attempts: { ...run.attempts, [key]: { ...attempts, [counter]: attempts[counter] + 1 } } }
+const countAttempts = (run: Run, keys: readonly ActionKey[], counter: 'sent' | 'done' | 'failed'): Run => {
+  const attempts = { ...run.attempts }
+  for (const key of keys) {
+    const before = attempts[key] ?? NO_ATTEMPTS
+    attempts[key] = { ...before, [counter]: before[counter] + 1 }
+  }
+  return { ...run, attempts }
+}
+
+/** Raises a run's counts of successes to those of its orders, which are stored before the run is. */
+export const countSuccesses = <R extends Run>(run: R, succeeded: readonly ActionKey[]): R => {
+  const attempts = { ...run.attempts }
+  for (const [key, { length }] of Map.groupBy(succeeded, (one) => one)) {
+    const stored = attempts[key] ?? NO_ATTEMPTS
+    attempts[key] = { ...stored, done: Math.max(stored.done, length) }
+  }
+  return { ...run, attempts }
 }
 
 const withState = (run: Run, state: RunState): Run => ({ ...run, state })
@@ -122,7 +136,7 @@ const BAD_CHANGE_CODES: ReadonlySet<ErrorCode> = new Set(['k3s.rolled-back', 'k3
  * the same change again when it catches up.
  */
 const onOrderFailed = (run: Run, event: Extract<RunEvent, { kind: 'order-failed' }>): Run => {
-  const next = countAttempt(run, event.key, 'failed')
+  const next = countAttempts(run, [event.key], 'failed')
   if (agentsSkippedBy(run).length > 0 && BAD_CHANGE_CODES.has(event.code))
     return withState(next, { kind: 'failed', said: event.said })
   if (!isRunActive(run) || event.isTolerated === true || ERRORS[event.code].retryable) return next
@@ -151,8 +165,8 @@ const endRun = (run: Run, event: { readonly kind: 'cancelled' | 'superseded'; re
 
 const HANDLERS: Handlers = {
   planned: onRoundPlanned,
-  sent: (run, { key }) => countAttempt(run, key, 'sent'),
-  'order-done': (run, { key }) => countAttempt(run, key, 'done'),
+  sent: (run, { keys }) => countAttempts(run, keys, 'sent'),
+  'order-done': (run, { key }) => countAttempts(run, [key], 'done'),
   'order-failed': onOrderFailed,
   asks: (run, event) => stopIfActive(run, { ...event, kind: 'asking' }),
   fatal: (run, { said: message }) => stopIfActive(run, { kind: 'failed', said: message }),

@@ -17,7 +17,7 @@ import { adoptedNamedSecrets } from './secrets/adopted-secrets.ts'
 import { adoptedTokenSecrets } from './secrets/adopted-tokens.ts'
 import { type ClosedRequest, closeRequest, type RequestRow } from '../../store/requests.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
-import { serverIdsIn } from '../../fleet/state/queries.ts'
+import { openRunsOf, serverIdsIn } from '../../fleet/state/queries.ts'
 import { storeReportedTokens } from './secrets/store-reported-tokens.ts'
 import { stringFieldOf } from '../../system/string-field.ts'
 import { readOwningCluster } from '../../store/cluster-identities.ts'
@@ -87,8 +87,7 @@ export const commitOrderResult = async (context: Deps, order: OrderRow): Promise
     return wakeTask(context.state, HOST_COPIES_TASK)
   }
   const message = orderResultMessage(context, order)
-  const run = await currentRun(context, order)
-  const updatedRun = run === null ? null : advanceRun(run, { order, message, now: context.now() })
+  const { stored, counted } = await runChangesOf(context, order, message)
   const retry = retrySnapshotOnOtherServer(context.state, order)
   const answered = retry === null ? closeRequestOf(context, order) : null
   const host = hostNameOf(context.state, order.host)
@@ -97,7 +96,7 @@ export const commitOrderResult = async (context: Deps, order: OrderRow): Promise
   await commit(context, {
     secrets: isCurrent ? [...(await adoptedTokenSecrets(context, order)), ...named.rows] : [],
     orders: [order],
-    runs: updatedRun === null ? [] : [updatedRun],
+    runs: stored,
     requests: [retry, answered].filter((request) => request !== null),
     events: [message, ...named.messages]
       .filter(() => !isRoutineSuccess(order))
@@ -109,6 +108,7 @@ export const commitOrderResult = async (context: Deps, order: OrderRow): Promise
         said: one,
       })),
   })
+  applyChanges(context.state, { runs: counted })
   if (order.run !== null) context.state.cache.steps.delete(order.run) // Even a finished run can get a late result.
   await storeReportedTokens(context, order)
   if (isCurrent && order.kind === 'snapshot.copy') recordUploadResult(context.state, order)
@@ -122,10 +122,22 @@ export const commitOrderResult = async (context: Deps, order: OrderRow): Promise
 const belongsToCurrentCluster = async ({ db, state }: Deps, { id, cluster }: OrderRow): Promise<boolean> =>
   state.clusters.has(cluster) && (await readOwningCluster(db, 'orders', id)) !== null
 
-const currentRun = async (context: Deps, order: OrderRow): Promise<RunRow | null> => {
-  if (order.run === null) return null
-  const latest = context.state.runs.get(order.cluster)
-  return latest?.id === order.run ? latest : readRun(context.db, order.run)
+/**
+ * A run's row grows with its cluster, so an open run only counts a success in memory. After a restart, its
+ * orders are counted again.
+ */
+const runChangesOf = async (
+  { db, state, now }: Deps,
+  order: OrderRow,
+  message: Message,
+): Promise<Record<'stored' | 'counted', readonly RunRow[]>> => {
+  if (order.run === null) return { stored: [], counted: [] }
+  const open = openRunsOf(state, order.cluster).find(({ id }) => id === order.run)
+  const latest = open ?? state.runs.get(order.cluster)
+  const run = latest?.id === order.run ? latest : await readRun(db, order.run)
+  const runs = run === null ? [] : [advanceRun(run, { order, message, now: now() })]
+  const isCounted = open !== undefined && order.state.kind === 'done'
+  return isCounted ? { stored: [], counted: runs } : { stored: runs, counted: [] }
 }
 
 /** One volume's failure mustn't hold up the others. A move stops at once, because its workload may be down. */

@@ -135,7 +135,7 @@ describe('k3s upgrade', () => {
     const plan = buildPlan(input)
     const waitsAfterStarting = (name: string) => {
       const key = actionKey('k3s.start', hostIdOf(name), {})
-      const run = transitionRun(startRun('R', 'P'), { kind: 'sent', key })
+      const run = transitionRun(startRun('R', 'P'), { kind: 'sent', keys: [key] })
       return decideRound(input, run, plan).round.waits.map(({ kind }) => kind)
     }
     expect([waitsAfterStarting('one'), waitsAfterStarting('w10')]).toEqual([['pods'], []])
