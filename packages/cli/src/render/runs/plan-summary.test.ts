@@ -92,3 +92,16 @@ describe('plan summary', () => {
     expect(renderPlanSummary({ ...plan, phases: [] }, 0)).toContain(next)
   })
 })
+
+it("reads each of a plan's reasons once, and not once for each host", () => {
+  const plan = buildPlanResponse(buildLabelledHosts(3, 40), buildSpec({ servers }))
+  let reads = 0
+  const why = new Proxy(plan.why, {
+    get: (target, key) => {
+      reads += Number(key === '0')
+      return Reflect.get(target, key) as unknown
+    },
+  })
+  renderPlanSummary({ ...plan, why }, 80)
+  expect(reads).toBeLessThan(5)
+})

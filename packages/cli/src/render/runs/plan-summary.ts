@@ -41,8 +41,7 @@ const ROLE_REASONS = [
   ['role.graded', 'chosen.graded'],
 ] as const
 
-const whyChosen = ({ why }: PlanResponse, host: string): string => {
-  const own = why.filter(({ args }) => args['host'] === host)
+const whyChosen = (own: PlanResponse['why'] = []): string => {
   const [reason = ''] = ROLE_REASONS.flatMap(([code, short]) => {
     const found = own.find((message) => message.code === code)
     return found === undefined ? [] : [formatMessage(createMessage(short, found.args))]
@@ -55,8 +54,9 @@ const whyChosen = ({ why }: PlanResponse, host: string): string => {
  * row.
  */
 const roleRows = (plan: PlanResponse): readonly Row[] => {
+  const reasons = Map.groupBy(plan.why, ({ args }) => args['host'])
   const groups = Map.groupBy(plan.roles, (member) =>
-    JSON.stringify([member.role, member.iface, whyChosen(plan, member.host)]),
+    JSON.stringify([member.role, member.iface, whyChosen(reasons.get(member.host))]),
   )
   return [...groups].map(([key, members]) => {
     const [role = '', iface = '', why = ''] = JSON.parse(key) as readonly string[]

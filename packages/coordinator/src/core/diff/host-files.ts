@@ -17,7 +17,6 @@ import {
   VIP_SETTINGS,
 } from '@drover/protocol'
 import { BIN_FOLDERS } from '@drover/protocol/systems'
-import type { ApprovedConfig } from '../planner/desired-state/addon-file.ts'
 import { desiredManifests } from '../planner/addons/index.ts'
 import { configAfterEtcdMigration, hostConfig } from '../planner/desired-state/host-config.ts'
 import { findSpecFile } from '../planner/desired-state/spec-files.ts'
@@ -28,11 +27,11 @@ import { dataLines, fileLines, manifestLines } from './yaml-lines.ts'
 
 type Facts = HostView['own']
 
-/** The host, the plan's input, and the configs that the host's files may have been written from. */
+/** The host, the plan's input, and the same with each config that the host's files may have been written from. */
 export type FileSources = {
   readonly host: HostId
   readonly input: PlannerInput
-  readonly configs: readonly ApprovedConfig[]
+  readonly configs: readonly PlannerInput[]
 }
 
 /** A file's content. Equal `version`s have equal content. `lines` returns null if the content is unknown. */
@@ -49,9 +48,7 @@ const JOIN_SETTING = /^(?:server: "https:\/\/[\w.:[\]-]+"|cluster-init: true)$/
 const dropInLines = (text: string, { host, input, configs }: FileSources): readonly Line[] => {
   const written = new Set(
     [
-      ...configs
-        .filter(({ resolved }) => host in resolved.roles)
-        .map(({ spec, resolved }) => hostConfig({ ...input, spec, resolved }, host)),
+      ...configs.filter(({ resolved }) => host in resolved.roles).map((config) => hostConfig(config, host)),
       ...(host === input.resolved.seed ? [configAfterEtcdMigration(input)] : []),
     ].flatMap((config) => splitLines(renderK3sConfig(config))),
   )

@@ -13,8 +13,8 @@ type Fields = Parameters<typeof buildSpec>[0]
 const specOf = (fields: Fields) => buildSpec({ servers: { names: ['node-1'] }, ...fields })
 
 /** Returns a cluster after its first plan has run. */
-const running = (fields: Fields): PlannerInput => {
-  const { input } = buildPlannerInput({ hosts: buildLabelledHosts(1, 2), spec: specOf(fields) })
+const running = (fields: Fields, agents = 2): PlannerInput => {
+  const { input } = buildPlannerInput({ hosts: buildLabelledHosts(1, agents), spec: specOf(fields) })
   let { view } = input
   for (const { lines, waits } of buildPlan(input).phases) {
     const assumed = [...lines.flatMap((line) => line.waits), ...waits].map(({ assume }) => assume)
@@ -122,4 +122,22 @@ it.each<[Fields, Fields, string[]]>([
   const { resolved } = running({})
   const [diff] = diffSpec({ spec: specOf(before), resolved }, { spec: specOf(after), resolved })
   expect(diff?.lines).toEqual(lines)
+})
+
+it("reads each host's role about as often for the plan of 80 hosts as for that of 20", () => {
+  const readsPerHost = (count: number): number => {
+    const approved = running({}, count - 1)
+    let reads = 0
+    const roles = new Proxy(approved.resolved.roles, {
+      get: (target, id) => {
+        reads += 1
+        return Reflect.get(target, id) as unknown
+      },
+    })
+    const spec = specOf({ options: { 'kubelet-arg': ['max-pods=200'] }, upgrade: { batch: '50%' } })
+    const input = { ...approved, spec, resolved: { ...approved.resolved, roles } }
+    expect(fileDiffs(withDiffs(buildPlan(input), input, approved), K3S_LAYOUT.dropIn)).toHaveLength(1)
+    return reads / count
+  }
+  expect(readsPerHost(80)).toBeLessThan(1.1 * readsPerHost(20))
 })

@@ -87,7 +87,8 @@ const touchesOf = (
  * The diffs are stored with the plan, because the state that they compare with is gone once it has run.
  */
 export const withDiffs = (plan: Plan, input: PlannerInput, approved: ApprovedConfig | undefined): Plan => {
-  const configs = approved === undefined ? [input] : [input, approved]
+  const configs =
+    approved === undefined ? [input] : [input, { ...input, spec: approved.spec, resolved: approved.resolved }]
   const files = createDiffList()
   let { view } = input
   const phases = plan.phases.map((phase) => {

@@ -82,3 +82,10 @@ describe('k3sOptionsFor', () => {
     expect(k3sOptionsFor(buildSpec({ options }), 'server')['etcd-disable-snapshots']).toBe(isDisabled)
   })
 })
+
+it("merges a role's options once for all hosts that have none of their own", () => {
+  const spec = buildSpec({ options: { debug: true }, nodes: { big: { options: { debug: false } } } })
+  expect(k3sOptionsFor(spec, 'agent', 'one')).toBe(k3sOptionsFor(spec, 'agent', 'two'))
+  expect(k3sOptionsFor(spec, 'agent', 'big')).toEqual({ debug: false })
+  expect(k3sOptionsFor(spec, 'agent')).toEqual({ debug: true })
+})

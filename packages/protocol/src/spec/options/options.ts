@@ -65,7 +65,6 @@ type Layer = { readonly options: K3sConfig; readonly isCommon?: true }
  * unknown options from the common section aren't given to agents.
  */
 const overlay = (base: K3sConfig, { options, isCommon }: Layer, role: Role): K3sConfig => {
-  // Most sections are empty, and the planner asks for each host's options many times a round.
   if (Object.keys(options).length === 0) return base
   const merged = new Map(Object.entries(base))
   const entries = Object.entries(options).toSorted(
@@ -96,12 +95,22 @@ const withK3sSnapshots = (options: K3sConfig): K3sConfig =>
  * are disabled.
  */
 export const k3sOptionsFor = (spec: ClusterSpec, role: Role, hostName?: string): K3sConfig => {
+  const own = hostName === undefined ? undefined : spec.nodes?.[hostName]?.options
+  const known = OPTIONS_CACHE.getOrInsertComputed(spec, () => ({}))
+  if (own === undefined) return (known[role] ??= mergeOptions(spec, role, {}))
+  return mergeOptions(spec, role, own)
+}
+
+/** A role's options are read for each host and each claim, many times a round. */
+const OPTIONS_CACHE = new WeakMap<ClusterSpec, Partial<Record<Role, K3sConfig>>>()
+
+const mergeOptions = (spec: ClusterSpec, role: Role, own: K3sConfig): K3sConfig => {
   const { flannel } = spec.network
   const layers: readonly Layer[] = [
     { options: spec.options, isCommon: true },
     { options: role === 'server' ? spec.serverOptions : spec.agentOptions },
     { options: flannel === undefined ? {} : { 'flannel-backend': flannel } },
-    { options: (hostName === undefined ? undefined : spec.nodes?.[hostName]?.options) ?? {} },
+    { options: own },
   ]
   const options = withK3sSnapshots(layers.reduce((base, layer) => overlay(base, layer, role), {}))
   const replaced = role === 'server' ? componentsReplacedByAddons(spec) : []

@@ -30,17 +30,17 @@ export const byJoinOrder =
     return position(a) - position(b) || compareNames(a.name, b.name)
   }
 
+type MemberLists = Readonly<Record<Role | 'all', readonly Member[]>>
+
 /** Every rule needs the members, and the input is immutable, so they are built once per input. */
-const MEMBERS_CACHE = new WeakMap<PlannerInput, readonly Member[]>()
+const MEMBERS_CACHE = new WeakMap<PlannerInput, MemberLists>()
 
 /**
  * Returns the cluster's hosts, optionally for one role, with the servers first and in join order. Hosts with
  * no known state are skipped.
  */
-export const membersOf = (input: PlannerInput, only?: Role): readonly Member[] => {
-  const all = MEMBERS_CACHE.getOrInsertComputed(input, readMembers)
-  return only === undefined ? all : all.filter(({ role }) => role === only)
-}
+export const membersOf = (input: PlannerInput, only?: Role): readonly Member[] =>
+  MEMBERS_CACHE.getOrInsertComputed(input, readMembers)[only ?? 'all']
 
 /** True for a member that is no longer in the spec and is being removed. */
 export const isLeaving = ({ resolved }: Pick<PlannerInput, 'resolved'>, id: HostId): boolean =>
@@ -58,15 +58,16 @@ export const remainingMembersOf = (input: PlannerInput, only?: Role): readonly M
     ? stayingMembersOf(input, only)
     : stayingMembersOf(input, only).filter(({ id }) => !isBystander(input, id))
 
-const readMembers = (input: PlannerInput): readonly Member[] => {
+const readMembers = (input: PlannerInput): MemberLists => {
   const members = Object.entries(input.resolved.roles).flatMap(([key, role]) => {
     const id = key as HostId
     const host = input.view.hosts[id]
     const membership = role === 'server' ? membershipOf(input, id) : 'none'
     return host === undefined ? [] : [{ ...host, id, role, membership }]
   })
-  const servers = members.filter(({ role }) => role === 'server').toSorted(byJoinOrder(input))
-  return [...servers, ...members.filter(({ role }) => role === 'agent')]
+  const server = members.filter(({ role }) => role === 'server').toSorted(byJoinOrder(input))
+  const agent = members.filter(({ role }) => role === 'agent')
+  return { server, agent, all: [...server, ...agent] }
 }
 
 /** Returns the only server that may initialize the cluster, or undefined if it isn't in the view. */

@@ -5,6 +5,7 @@ import {
   type ActionOfKind,
   type HostId,
   nodeIpFromConfig,
+  once,
   type PlannerInput,
   renderK3sConfig,
   restartRelevantConfig,
@@ -79,9 +80,9 @@ const asIfWritten = (input: PlannerInput, writes: DeferredWrites): PlannerInput 
  * The old config may be the only record of an obsolete label, so the label is removed at the same time as the
  * config is replaced.
  */
-const labelRemovals = (input: PlannerInput, id: HostId): readonly Action[] =>
-  actionsIn(labelNodes.decide(input)).filter(
-    ({ kind, params }) => kind === 'node.label' && params.member === id && params.gone !== undefined,
+const labelRemovalsByHost = (input: PlannerInput): ReadonlyMap<string | undefined, readonly Action[]> =>
+  Map.groupBy(actionsIn(labelNodes.decide(input)), ({ kind, params }) =>
+    kind === 'node.label' && params.gone !== undefined ? params.member : undefined,
   )
 
 /**
@@ -95,13 +96,14 @@ export const planWithDeferredConfig = (input: PlannerInput, plan: (input: Planne
   const taken = new Set([...input.open, ...actions].map(({ key }) => key))
   // A server looks healthy for a moment before a bad option ends k3s, and again once it has rolled back.
   const isServerStarting = remainingMembersOf(input, 'server').some(({ id }) => hasStartOrder(input, id))
+  const removals = once(() => labelRemovalsByHost(input))
   return {
     actions: actions.flatMap((action) => {
       const write = action.kind === 'k3s.start' ? writes.get(action.host) : undefined
       if (write === undefined) return [action]
       return isServerStarting || taken.has(write.key)
         ? []
-        : [write, ...labelRemovals(input, write.host).filter(({ key }) => !taken.has(key))]
+        : [write, ...(removals().get(write.host) ?? []).filter(({ key }) => !taken.has(key))]
     }),
     waits,
   }

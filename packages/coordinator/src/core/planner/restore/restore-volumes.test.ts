@@ -46,3 +46,17 @@ it('leaves a bind with the server that is running it', () => {
   ]
   expect(bindersIn({ ...CLUSTER, open })).toEqual(['two'])
 })
+
+it("builds only a host's next step while none is in flight, however many claims wait", () => {
+  const built = new Set<number>()
+  const volumes = [0, 1, 2].map((at) => ({
+    ...ITEM,
+    volume: `pvc-${String(at)}`,
+    get node(): string {
+      built.add(at)
+      return 'one'
+    },
+  }))
+  nextVolumeSteps(CLUSTER, { ...WORK, params: { ...WORK.params, volumes } })
+  expect([...built]).toEqual([0])
+})

@@ -92,7 +92,7 @@ const sequencesOf = (params: VolumeRequest['params']): readonly (readonly Stage[
   const { volumes } = params
   const lost = volumes.filter(({ isLost }) => isLost)
   const alone = Map.groupBy(lost, ({ set, volume }) => set ?? volume).values()
-  return [...alone, volumes.filter((item) => !lost.includes(item))].map(restoreStagesOf)
+  return [...alone, volumes.filter(({ isLost }) => !isLost)].map(restoreStagesOf)
 }
 
 const currentStagesOf = (params: VolumeRequest['params'], done: Progress): readonly Stage[] =>
@@ -203,10 +203,13 @@ const sendOneAtATime = (input: PlannerInput, work: VolumeWork, steps: readonly D
   const results = [...queues].map((queue) => {
     const byHost = Map.groupBy(queue, ({ stage, item }) => dataHostOf(stage, item) ?? server.id)
     return decideForEachMember(input, membersOf(input), (host) => {
-      const actions = (byHost.get(host.id) ?? []).map(
-        ({ stage, item }) =>
-          makeAction([stage.kind, host.id], paramsFor(work, item, [stage, host]), work.why) as Action,
-      )
+      // Only a step in flight goes before the first, and a plan's many rounds have none.
+      const actions = (byHost.get(host.id) ?? [])
+        .slice(0, input.open.length === 0 ? 1 : undefined)
+        .map(
+          ({ stage, item }) =>
+            makeAction([stage.kind, host.id], paramsFor(work, item, [stage, host]), work.why) as Action,
+        )
       const action = actions.find(isInFlight) ?? actions[0]
       // These steps disrupt a workload, and not the host that runs them.
       return action === undefined ? null : { ...action, change: null }
