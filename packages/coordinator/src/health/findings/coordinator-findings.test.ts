@@ -4,6 +4,7 @@ import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { beforeEach, expect, it } from 'vitest'
 import { emitEarlyWarnings } from '../emit-early-warnings.ts'
 import { readEvents } from '../../store/events.ts'
+import { expiringTokens } from './coordinator-findings.ts'
 
 const DAY_MS = 86_400_000
 const site = useSite()
@@ -55,4 +56,19 @@ it('the coordinator warns about its TLS certificate in the last year of its vali
   const codes = async (days: number): Promise<readonly string[]> =>
     (await findCoordinatorFindings(at(days))).map(({ said: message }) => message.code)
   expect([await codes(3200), await codes(3400)]).toEqual([[], ['finding.own-certificate-ends']])
+})
+
+it("compares each expiring token with its owner's last one, and not with all others", () => {
+  let reads = 0
+  const tokenOf = (at: number) => ({
+    get owner(): string {
+      reads += 1
+      return `owner-${String(at)}`
+    },
+    revoked_at: null,
+    expires_at: DAY_MS,
+  })
+  const rows = Array.from({ length: 100 }, (_, at) => tokenOf(at))
+  expect(expiringTokens(rows as never, 0).length).toBe(100)
+  expect(reads).toBe(200)
 })

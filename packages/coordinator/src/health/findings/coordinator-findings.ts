@@ -72,14 +72,13 @@ const tokenExpiryMessage = ({ id, owner: name, role, cluster, expires_at }: ApiT
  * Returns the API tokens that expire soon, unless the owner has a longer-lived token with the same role and
  * cluster.
  */
-const expiringTokens = (rows: readonly ApiTokenRow[], now: Time): readonly ApiTokenRow[] => {
+export const expiringTokens = (rows: readonly ApiTokenRow[], now: Time): readonly ApiTokenRow[] => {
   const live = rows.filter(({ revoked_at, expires_at }) => revoked_at === null && expires_at > now)
-  const isSame = (a: ApiTokenRow, b: ApiTokenRow): boolean =>
-    a.owner === b.owner && a.role === b.role && a.cluster === b.cluster
+  const keyOf = ({ owner, role, cluster }: ApiTokenRow): string => JSON.stringify([owner, role, cluster])
+  const byExpiry = live.toSorted((a, b) => a.expires_at - b.expires_at)
+  const lastExpiries = new Map(byExpiry.map((row) => [keyOf(row), row.expires_at]))
   return live.filter(
-    (row) =>
-      row.expires_at < now + TOKEN_WARNING_MS &&
-      !live.some((other) => isSame(row, other) && other.expires_at > row.expires_at),
+    (row) => row.expires_at < now + TOKEN_WARNING_MS && row.expires_at === lastExpiries.get(keyOf(row)),
   )
 }
 

@@ -7,6 +7,9 @@ import { startTestCoordinator, type TestCoordinator } from '@drover/test/kit/coo
 import { buildAuthenticatedHello } from '@drover/test/kit/wire/greeting.ts'
 import { createTestHost } from '@drover/test/kit/wire/identity.ts'
 import { afterEach, beforeEach, expect, it, onTestFinished } from 'vitest'
+import { queryPlans } from '@drover/test/kit/coordinator/query-plans.ts'
+import { tokenHandlers } from '../../api/routes/auth/tokens.ts'
+import type { Context } from '../../fleet/context.ts'
 import { sendDueAlerts } from '../notify/send-alerts.ts'
 import { findCoordinatorFindings } from './coordinator-findings.ts'
 
@@ -138,4 +141,17 @@ it('an expiring join token causes one alert, which ends when the token is revoke
     { type: 'begun', sentence },
     { type: 'over' },
   ])
+})
+
+it('the list of tokens reads the API tokens no more often for six join tokens than for one', async () => {
+  const countScans = async (): Promise<number> => {
+    const { context } = fixture.coordinator
+    const list = tokenHandlers['token.list'] as (context: Context) => Promise<unknown>
+    const plans = await queryPlans(context.db, (db) => list({ ...context, db }))
+    return plans.filter((line) => line.includes(' api_token')).length
+  }
+  await create(YEAR)
+  const few = await countScans()
+  for (let more = 0; more < 5; more += 1) await create(YEAR)
+  expect(await countScans()).toBe(few)
 })

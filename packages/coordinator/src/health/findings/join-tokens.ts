@@ -3,7 +3,7 @@ import { formatUtcDate, pluralize } from '@drover/protocol/summary'
 import { finding } from '../../core/planner/finding.ts'
 import { warning } from './levels.ts'
 import type { Context } from '../../fleet/context.ts'
-import { readJoinRightExpiry } from '../../store/auth/api-tokens.ts'
+import { type JoinRightExpiries, readJoinRightExpiries } from '../../store/auth/api-tokens.ts'
 import {
   isLongLived,
   type JoinTokenRow,
@@ -32,15 +32,14 @@ const replacementCommand = (row: JoinTokenRow): string =>
   ].join(' ')
 
 /** Returns when a join token stops working: at its own expiry, or with its creator's last API token. */
-export const joinTokenUsableUntil = async ({ db }: Pick<Deps, 'db'>, row: JoinTokenRow): Promise<Time> =>
-  Math.min(row.expiresAt, (await readJoinRightExpiry(db, row.createdBy)) ?? row.createdAt)
+export const joinTokenUsableUntil = (row: JoinTokenRow, rights: JoinRightExpiries): Time =>
+  Math.min(row.expiresAt, rights.get(row.createdBy) ?? row.createdAt)
 
-const findProblem = async (context: Deps, row: JoinTokenRow): Promise<Finding | null> => {
+const findProblem = async (context: Deps, row: JoinTokenRow, until: Time): Promise<Finding | null> => {
   const { id, createdBy: name, creatorRole: role = 'operator' } = row
   const command = replacementCommand(row)
   const pin = await readJoinTokenPin(context.db, id)
   if (pin !== null && pin !== context.keys.pin) return warning('finding.join-token-old-pin', { id, command })
-  const until = await joinTokenUsableUntil(context, row)
   const leftMs = until - context.wallTime()
   if (leftMs > NOTICE_MS) return null
   if (leftMs <= 0) return warning('finding.join-token-no-creator', { id, name, role })
@@ -59,5 +58,7 @@ const findProblem = async (context: Deps, row: JoinTokenRow): Promise<Finding | 
 /** Reports the long-lived join tokens that have uses left, and have stopped working or soon will. */
 export const findJoinTokenProblems = async (context: Deps): Promise<Finding[]> => {
   const rows = (await readOpenJoinTokens(context.db, context.wallTime())).filter(isLongLived)
-  return (await Promise.all(rows.map((row) => findProblem(context, row)))).filter((one) => one !== null)
+  const rights = await readJoinRightExpiries(context.db)
+  const problems = rows.map((row) => findProblem(context, row, joinTokenUsableUntil(row, rights)))
+  return (await Promise.all(problems)).filter((one) => one !== null)
 }

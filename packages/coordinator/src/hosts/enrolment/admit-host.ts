@@ -13,7 +13,7 @@ import { commit, commitHostReport } from '../../fleet/commit.ts'
 import type { ChangeDeps, Context } from '../../fleet/context.ts'
 import { applyChanges } from '../../fleet/state/apply-changes.ts'
 import { inheritedOperatorLabels } from '../../store/operator-inputs.ts'
-import { readJoinRightExpiry } from '../../store/auth/api-tokens.ts'
+import { readJoinRightExpiries } from '../../store/auth/api-tokens.ts'
 import type { Changes } from '../../store/changes.ts'
 import { type HostRow, readHostByKey } from '../../store/hosts.ts'
 import { type JoinTokenRow, readJoinToken } from '../../store/auth/join-tokens.ts'
@@ -57,7 +57,10 @@ const enrol = async (context: Deps, greeting: EnrolHello): Promise<AdmissionDeci
   const known = await readHostByKey(context.db, greeting.nodePub)
   if (known !== null) return resume(context, { ...greeting, claimed: null })
   const token = await readJoinToken(context.db, greeting.tokenId)
-  if (token === null || ((await readJoinRightExpiry(context.db, token.createdBy)) ?? 0) <= context.wallTime())
+  if (
+    token === null ||
+    ((await readJoinRightExpiries(context.db)).get(token.createdBy) ?? 0) <= context.wallTime()
+  )
     return refusalDecision('token-refused')
   const replaced = hostToReplace(context, token)
   const host = newHost(context, { greeting, token, replaced, now })

@@ -66,19 +66,18 @@ export type Principal = {
   readonly session?: Schema['session']
 }
 
-/**
- * Returns when an owner's last API token that may create join tokens expires, or null if all are revoked.
- * From then on, their earlier join tokens are refused too.
- */
-export const readJoinRightExpiry = async (db: Db, owner: string): Promise<Time | null> => {
-  const last = await db
+/** When each owner's last API token that may create join tokens expires. Revoked tokens don't count. */
+export type JoinRightExpiries = ReadonlyMap<string, Time>
+
+/** From its owner's expiry on, a join token is refused too. */
+export const readJoinRightExpiries = async (db: Db): Promise<JoinRightExpiries> => {
+  const rows = await db
     .selectFrom('api_token')
-    .select('expires_at')
-    .where('owner', '=', owner)
+    .select(({ fn }) => ['owner', fn.max('expires_at').as('last')])
     .where('role', 'in', ['operator', 'admin'])
     .where('cluster', 'is', null)
     .where('revoked_at', 'is', null)
-    .orderBy('expires_at', 'desc')
-    .executeTakeFirst()
-  return last?.expires_at ?? null
+    .groupBy('owner')
+    .execute()
+  return new Map(rows.map(({ owner, last }) => [owner, last]))
 }

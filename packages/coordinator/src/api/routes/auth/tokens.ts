@@ -7,7 +7,12 @@ import {
 } from '@drover/protocol'
 import { formatPublicKey, formatToken, generateToken, tokenSigningKey } from '@drover/protocol/node'
 import type { CommitDeps, Context } from '../../../fleet/context.ts'
-import { type ApiTokenRow, readApiTokens } from '../../../store/auth/api-tokens.ts'
+import {
+  type ApiTokenRow,
+  type JoinRightExpiries,
+  readJoinRightExpiries,
+  readApiTokens,
+} from '../../../store/auth/api-tokens.ts'
 import { findJoinTokenProblems, joinTokenUsableUntil } from '../../../health/findings/join-tokens.ts'
 import {
   insertJoinToken,
@@ -64,11 +69,12 @@ export const tokenHandlers: Handlers<'token'> = {
     const warnings = new Map(
       (await findJoinTokenProblems(context)).map(({ said }) => [said.args['id'], said]),
     )
-    const views = (await readJoinTokens(context.db)).map(async (row) => {
+    const rights = await readJoinRightExpiries(context.db)
+    const views = (await readJoinTokens(context.db)).map((row) => {
       const warning = warnings.get(row.id)
-      return { ...(await joinTokenView(context, row)), ...(warning && { warning }) }
+      return { ...joinTokenView(row, rights), ...(warning && { warning }) }
     })
-    return [...(await Promise.all(views)), ...(await readApiTokens(context.db)).map(apiTokenView)]
+    return [...views, ...(await readApiTokens(context.db)).map(apiTokenView)]
   },
 
   'token.make': async (context, { body, principal }) => {
@@ -107,7 +113,8 @@ export const tokenHandlers: Handlers<'token'> = {
       formatToken(token),
       (await readSettingOrDefault(context.db, 'agent-updates')).key,
     )
-    return { token: await joinTokenView(context, row), line, expiresAt: row.expiresAt, uses: body.count }
+    const view = joinTokenView(row, await readJoinRightExpiries(context.db))
+    return { token: view, line, expiresAt: row.expiresAt, uses: body.count }
   },
 
   'token.revoke': (context, { params: { id }, principal }) => revokeToken(context, id, principal),
@@ -123,7 +130,7 @@ const validateReplacement = ({ state }: Deps, { replace, count }: JoinTokenBody)
     throw new DroverError('resource.conflict', `${replace} is connected, so it hasn't been reinstalled`)
 }
 
-const joinTokenView = async (context: Deps, row: JoinTokenRow): Promise<TokenResponse> => ({
+const joinTokenView = (row: JoinTokenRow, rights: JoinRightExpiries): TokenResponse => ({
   id: row.id,
   kind: 'join',
   role: row.role,
@@ -135,7 +142,7 @@ const joinTokenView = async (context: Deps, row: JoinTokenRow): Promise<TokenRes
   revokedAt: row.revokedAt,
   cidr: [...row.cidrs],
   approve: row.approve,
-  usableUntil: await joinTokenUsableUntil(context, row),
+  usableUntil: joinTokenUsableUntil(row, rights),
 })
 
 const apiTokenView = (row: ApiTokenRow): TokenResponse => ({
