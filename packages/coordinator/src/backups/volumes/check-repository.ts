@@ -7,7 +7,7 @@ import { runOwnRestic } from './own-restic.ts'
 import { allBackupsIn } from './records.ts'
 import {
   deleteFiles,
-  listFiles,
+  listNames,
   pathIn,
   type Repository,
   rewriteRepository,
@@ -16,10 +16,10 @@ import {
 import type { VolumeJob } from './run-step.ts'
 
 const findMissingSnapshots = async (repository: Repository): Promise<readonly string[]> => {
-  const files = await listFiles(repository, ['snapshots'])
+  const files = await listNames(repository, 'snapshots')
   return allBackupsIn(repository)
     .map(({ snapshot }) => snapshot)
-    .filter((snapshot) => !(`snapshots/${snapshot}` in files))
+    .filter((snapshot) => !files.has(`snapshots/${snapshot}`))
 }
 
 /** Whether every snapshot, tree and pack that a backup needs is there. Throws if restic can't tell. */

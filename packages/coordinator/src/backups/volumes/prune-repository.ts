@@ -4,7 +4,7 @@ import { spendOnPrune } from './disk-budgets.ts'
 import { updateRepository } from './open-repository.ts'
 import { runOwnRestic } from './own-restic.ts'
 import { allBackupsIn } from './records.ts'
-import { deleteFiles, listFiles, type Repository, rewriteRepository } from './repository-files.ts'
+import { deleteFiles, listNames, type Repository, rewriteRepository } from './repository-files.ts'
 import type { VolumeJob } from './run-step.ts'
 
 /** Frees the data that no backup needs, including what failed backups have left. */
@@ -12,7 +12,7 @@ export const pruneRepository = async (job: VolumeJob, repository: Repository): P
   const { context } = job
   const writtenBytes = await rewriteRepository(repository, REPOSITORY_FILE_TYPES, async () => {
     const recorded = new Set(allBackupsIn(repository).map(({ snapshot }) => `snapshots/${snapshot}`))
-    const snapshots = Object.keys(await listFiles(repository, ['snapshots']))
+    const snapshots = [...(await listNames(repository, 'snapshots'))]
     await deleteFiles(
       repository,
       snapshots.filter((file) => !recorded.has(file)),

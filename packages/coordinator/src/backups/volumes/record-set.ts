@@ -9,7 +9,7 @@ import { type ClaimOnHost, folderOf, podCommandOf, readClaim } from './claim-sou
 import { spendOnSet } from './disk-budgets.ts'
 import { readOtherFiles } from './inspect-claim.ts'
 import { addRecord, allBackupsIn } from './records.ts'
-import { deleteFiles, listFiles, type Repository } from './repository-files.ts'
+import { deleteFiles, listNames, type Repository } from './repository-files.ts'
 import type { VolumeJob } from './run-step.ts'
 import type { VolumeBackup } from './volume-state.ts'
 import { claimScheduleOf } from './volume-status.ts'
@@ -56,8 +56,8 @@ const requireNewSnapshots = async (
   count: number,
 ): Promise<void> => {
   const known = new Set(allBackupsIn(repository).map(({ snapshot }) => snapshot))
-  const files = await listFiles(repository, ['snapshots'])
-  const stored = new Set(snapshots.filter((id) => !known.has(id) && `snapshots/${id}` in files))
+  const files = await listNames(repository, 'snapshots')
+  const stored = new Set(snapshots.filter((id) => !known.has(id) && files.has(`snapshots/${id}`)))
   if (stored.size !== count || snapshots.length !== count)
     throw new DroverError('volume.failed', "the host reported a snapshot that it hasn't stored")
 }

@@ -14,7 +14,7 @@ import { newestFirst } from '../../core/volumes/history.ts'
 import type { Context } from '../../fleet/context.ts'
 import { markDamaged, type VolumeBackup } from './volume-state.ts'
 import { recordKeyOf } from '../../hosts/orders/secrets/repository-keys.ts'
-import { addFile, deleteFiles, listFiles, pathIn, type Repository } from './repository-files.ts'
+import { addFile, deleteFiles, listNames, pathIn, type Repository } from './repository-files.ts'
 import { orIfMissing } from '../../system/or-if-missing.ts'
 
 const CIPHER = 'aes-256-gcm'
@@ -105,7 +105,7 @@ const readNewRecords = async (
     ...allBackupsIn(repository).map(({ file }) => file),
     ...volumes.claimDeletions.keys(),
   ])
-  const files = Object.keys(await listFiles(repository, ['records'])).filter((one) => !known.has(one))
+  const files = [...(await listNames(repository, 'records'))].filter((one) => !known.has(one))
   // The records that an interrupted deletion has left may have lost their snapshots already.
   const leftovers = files.filter((file) => volumes.deleted.has(file))
   await deleteFiles(repository, leftovers)
@@ -127,11 +127,11 @@ export const loadRecords = async (context: Pick<Context, 'keys'>, repository: Re
   const deleted = [...allBackupsIn(repository), ...found].filter((backup) => deletionOf(repository, backup))
   if (deleted.length > 0) await forgetBackups(repository, deleted)
   // A copy sends a snapshot after all its packs and indexes.
-  const present = volumes.isFetching ? await listFiles(repository, ['snapshots']) : null
+  const present = volumes.isFetching ? await listNames(repository, 'snapshots') : null
   const added = found.filter((backup) => deletionOf(repository, backup) === undefined)
   if (present !== null) {
     const snapshots = [...allBackupsIn(repository), ...added].map(({ snapshot }) => snapshot)
-    volumes.unfetched = new Set(snapshots.filter((snapshot) => !(`snapshots/${snapshot}` in present)))
+    volumes.unfetched = new Set(snapshots.filter((snapshot) => !present.has(`snapshots/${snapshot}`)))
   }
   await publish(repository, added)
 }

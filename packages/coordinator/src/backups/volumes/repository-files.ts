@@ -41,17 +41,25 @@ export const pathIn = ({ folder }: Pick<Repository, 'folder'>, file: string): st
 export const hasFile = async (repository: Repository, file: string): Promise<boolean> =>
   (await orIfMissing(stat(pathIn(repository, file)), null)) !== null
 
+/** Lists the files of one type without their sizes, which each cost a system call. */
+export const listNames = async (
+  { folder }: Pick<Repository, 'folder'>,
+  type: string,
+): Promise<Set<string>> => {
+  const paths = await orIfMissing(readdir(join(folder, type), { recursive: true }), [])
+  return new Set(paths.flatMap((path) => repositoryFileAt(`${type}/${path}`) ?? []))
+}
+
 /** Returns the sizes of the files of some types. Those that refer to others are listed first. */
 export const listFiles = async (
-  { folder }: Pick<Repository, 'folder'>,
+  repository: Pick<Repository, 'folder'>,
   types: readonly string[] = REPOSITORY_FILE_TYPES,
 ): Promise<Record<string, number>> => {
   const sizes: Record<string, number> = {}
   for (const type of types.toReversed())
-    for (const name of await orIfMissing(readdir(join(folder, type), { recursive: true }), [])) {
-      const file = repositoryFileAt(`${type}/${name}`)
-      const found = file === null ? null : await orIfMissing(stat(join(folder, type, name)), null)
-      if (file !== null && found !== null) sizes[file] = found.size
+    for (const file of await listNames(repository, type)) {
+      const found = await orIfMissing(stat(pathIn(repository, file)), null)
+      if (found !== null) sizes[file] = found.size
     }
   return sizes
 }

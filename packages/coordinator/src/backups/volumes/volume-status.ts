@@ -27,8 +27,7 @@ import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import { memoizeByIdentity } from '../../system/memoize.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
-import { memberHostsOf } from '../../fleet/state/queries.ts'
-import { nodeNameOfHost } from '../../fleet/state/host-name.ts'
+import { hostOfNode } from '../../fleet/state/host-name.ts'
 import { type ClusterVolumes, spentBudgetsOf, type VolumeBackup, volumeStatesOf } from './volume-state.ts'
 import { latenessOf } from '../../fleet/state/absences.ts'
 import { createClaimHolds } from './claim-holds.ts'
@@ -89,13 +88,6 @@ export const claimScheduleOf = (
     return known.getOrInsertComputed(own, () => nextBackupTimeOf(spec, backup.at, own))
   },
 })
-
-const hostOfNode = (
-  state: FleetState,
-  { resolved }: ClusterRow,
-  node: string | undefined,
-): HostRow | undefined =>
-  memberHostsOf(state, resolved.roles).find((host) => nodeNameOfHost(resolved, host) === node)
 
 /** Returns the member that has a claim's folder. */
 export const hostOfClaim = (

@@ -15,7 +15,7 @@ import { finding } from '../../core/planner/finding.ts'
 import { notice, warning } from './levels.ts'
 import { networkChecksOf } from '../../hosts/queries/network-checks.ts'
 import { declaredOffNodesOf } from '../../fleet/state/declared-off.ts'
-import { nodeNameOfHost } from '../../fleet/state/host-name.ts'
+import { hostOfNode } from '../../fleet/state/host-name.ts'
 import { withheldMbOf } from '../../core/planner/kubelet/memory-reserve.ts'
 import { idsOf, formatHostNames } from '../../core/planner/cluster-state/names.ts'
 
@@ -105,8 +105,7 @@ export const findBlockedNetworkPaths = (
 /** Reports each host that is declared off. It is information, because the host's loss has its own alert. */
 export const findDeclaredOffHosts = (state: FleetState, cluster: ClusterRow): readonly Finding[] =>
   declaredOffNodesOf(state, cluster).flatMap(({ name, ready }) => {
-    const { resolved } = cluster
-    const host = memberHostsOf(state, resolved.roles).find((one) => nodeNameOfHost(resolved, one) === name)
+    const host = hostOfNode(state, cluster, name)
     if (host === undefined) return []
     const code = ready ? 'finding.declared-off.returned' : 'finding.declared-off'
     return [notice(code, { host: host.name }, [host.id])]
