@@ -62,7 +62,7 @@ const defaultResponse = (line: string): unknown => {
 }
 
 /** Without an answer of their own, these get the complete list, which the CLI filters too. */
-const FILTERED_LIST = /^GET \/api\/v1\/(?:hosts|clusters|live)\?/
+const FILTERED_LIST = /^GET \/api\/v1\/(?:hosts|clusters|live|snapshots)\?/
 
 export const createFakeIo = (options: FakeIoOptions = {}): FakeIo => {
   const message = { out: '', err: '' }

@@ -1,6 +1,7 @@
 import type { SnapshotResponse } from '@drover/protocol'
 import { pluralize, formatSize } from '@drover/protocol/summary'
 import { CliError } from '../cli-error.ts'
+import { fetchSnapshots } from '../queries/backups.ts'
 import type { Io } from '../io.ts'
 import { printResult } from '../output.ts'
 import { refuseExistingFile, saveDownload } from './save-download.ts'
@@ -25,8 +26,8 @@ export const downloadSnapshot = async (io: Io, { cluster, name, to }: SnapshotDo
 }
 
 const findBackedUpSnapshot = async (io: Io, cluster: string, name: string): Promise<SnapshotResponse> => {
-  const all = await io.client().call('snapshot.list')
-  const found = all.find((one) => one.cluster === cluster && one.name === name && one.copied !== null)
+  const all = await fetchSnapshots(io, cluster)
+  const found = all.find((one) => one.name === name && one.copied !== null)
   if (found === undefined)
     throw new CliError(1, `the coordinator has no backup of snapshot ${name} of ${cluster}`, {
       remedy: `See where each snapshot is with drover get snapshots ${cluster}`,

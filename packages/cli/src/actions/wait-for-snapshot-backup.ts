@@ -1,4 +1,5 @@
 import { Pending, waitFor } from '../client/wait-for.ts'
+import { fetchSnapshots } from '../queries/backups.ts'
 import type { Io } from '../io.ts'
 
 type Snapshot = { readonly cluster: string; readonly name: string }
@@ -14,11 +15,8 @@ export const waitForSnapshotBackup = (
   return waitFor<boolean>(io, {
     what,
     poll: async () => {
-      const all = await io.client().call('snapshot.list')
-      return (
-        all.some((one) => one.cluster === cluster && one.name === name && one.copied !== null) ||
-        new Pending()
-      )
+      const all = await fetchSnapshots(io, cluster)
+      return all.some((one) => one.name === name && one.copied !== null) || new Pending()
     },
     limitMs,
     onTimeout: () => false,

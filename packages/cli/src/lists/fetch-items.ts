@@ -1,14 +1,10 @@
-import type { ClusterName, ClusterResponse, HostResponse, Topology } from '@drover/protocol'
+import type { ClusterName, ClusterResponse, HostResponse, SnapshotResponse, Topology } from '@drover/protocol'
+import { fetchSnapshots } from '../queries/backups.ts'
 import type { Io } from '../io.ts'
 import type { TokenWithOwner } from '../render/resources/listings.ts'
 import { fetchClusters } from '../queries/resources.ts'
 import type { ListQuery } from './list-definition.ts'
 import { fetchHosts, fetchMatchingClusters, fetchNamedHosts, nameFilterOf } from '../queries/fleet-lists.ts'
-
-export const inCluster = <T extends { readonly cluster: string | null }>(
-  all: readonly T[],
-  cluster: string | undefined,
-): readonly T[] => all.filter((one) => cluster === undefined || one.cluster === cluster)
 
 /** Fetches all tokens, adding the owner and cluster to API tokens. */
 export const fetchTokens = async (io: Io): Promise<readonly TokenWithOwner[]> => {
@@ -48,6 +44,13 @@ export const fetchListedClusters = async (
 ): Promise<ClusterResponse[]> => {
   const found = await fetchMatchingClusters(io, { ...nameFilterOf(names), ...(health && { health }) })
   return names.every((word) => found.some(({ name }) => name === word)) ? found : fetchClusters(io, undefined)
+}
+
+/** The only name is tried as a cluster's first. */
+export const fetchListedSnapshots = async (io: Io, query: ListQuery): Promise<SnapshotResponse[]> => {
+  const found =
+    query.mayNameCluster === true && query.names?.length === 1 ? await fetchSnapshots(io, query.names[0]) : []
+  return found.length > 0 ? found : fetchSnapshots(io, query.cluster)
 }
 
 export const clusterQuery = ({ cluster }: ListQuery) => ({ query: cluster === undefined ? {} : { cluster } })

@@ -1,6 +1,6 @@
 import { CliError } from '../cli-error.ts'
 import { readAuditedRequests, readEvents } from '../queries/audit.ts'
-import { backupRowsOf, fetchBackupStatus } from '../queries/backups.ts'
+import { backupRowsOf, fetchBackupStatus, fetchSnapshots } from '../queries/backups.ts'
 import { listConditions } from '../queries/conditions.ts'
 import { AUDIT_LISTING, eventListing } from '../render/resources/audit.ts'
 import { renderBackups, renderBackupStatus } from '../render/resources/backups.ts'
@@ -36,11 +36,11 @@ import { renderSpec } from './render-spec.ts'
 import { renderVolumes } from '../render/resources/volumes.ts'
 import { renderWorkloads } from '../render/resources/workloads.ts'
 import {
-  inCluster,
   fetchTokens,
   fetchTopology,
   fetchListedHosts,
   fetchListedClusters,
+  fetchListedSnapshots,
   clusterQuery,
   idsIn,
 } from './fetch-items.ts'
@@ -173,13 +173,13 @@ export const LISTS = {
     noun: 'snapshot',
     cluster: 'optional',
     takesNames: true,
-    fetch: (io) => io.client().call('snapshot.list'),
+    fetch: fetchListedSnapshots,
     listing: snapshotListing,
   }),
   backups: {
     cluster: 'optional',
     render: async (io, { cluster, output }) => {
-      const snapshots = inCluster(await io.client().call('snapshot.list'), cluster)
+      const snapshots = await fetchSnapshots(io, cluster)
       const statuses = await fetchBackupStatus(io, cluster)
       return renderBackups(backupRowsOf(snapshots, statuses), statuses, {
         output,

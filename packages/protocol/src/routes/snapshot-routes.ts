@@ -20,7 +20,9 @@ export const SNAPSHOT_ROUTES = {
     right: 'read',
     about: 'snapshot',
     summary: 'List all snapshots that hosts report, newest first',
-    query: ListQuerySchema,
+    query: ListQuerySchema.extend({
+      cluster: ClusterNameSchema.optional().describe('only the snapshots of clusters with this name'),
+    }),
     response: z.array(SnapshotResponseSchema),
     returns: 'The snapshots',
   },

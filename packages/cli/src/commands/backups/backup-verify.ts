@@ -4,6 +4,7 @@ import { waitForSnapshotBackup } from '../../actions/wait-for-snapshot-backup.ts
 import { CliError, nullOnCliError } from '../../cli-error.ts'
 import type { CliCommand } from '../../command.ts'
 import { addClusterArgument } from '../../input/cluster-argument.ts'
+import { fetchSnapshots } from '../../queries/backups.ts'
 import type { Io } from '../../io.ts'
 import { formatAge } from '../../render/text/units.ts'
 import { printResult } from '../../output.ts'
@@ -25,8 +26,8 @@ Example: drover backup verify home --from coordinator`
  * create` would test an older backup, or find none.
  */
 const waitForPendingBackup = async (io: Io, name: string): Promise<void> => {
-  const all = (await io.client().call('snapshot.list').catch(nullOnCliError)) ?? []
-  const good = all.filter(({ cluster, grade }) => cluster === name && grade === 'consistent')
+  const all = (await fetchSnapshots(io, name).catch(nullOnCliError)) ?? []
+  const good = all.filter(({ grade }) => grade === 'consistent')
   const [newest] = good.toSorted((a, b) => b.at - a.at)
   if (newest === undefined || io.now() - newest.at > NEW_SNAPSHOT_AGE_MS) return
   if (!good.some((one) => one.name === newest.name && one.copied !== null))

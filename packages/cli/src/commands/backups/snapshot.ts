@@ -4,6 +4,7 @@ import { approvePlan, printPlan } from '../../actions/execute-plan.ts'
 import { requestSnapshot } from '../../actions/request-snapshot.ts'
 import { CliError, nullOnCliError } from '../../cli-error.ts'
 import { type CliCommand, pathOf } from '../../command.ts'
+import { fetchSnapshots } from '../../queries/backups.ts'
 import type { Io } from '../../io.ts'
 import { LISTS } from '../../lists/index.ts'
 import { printNounList } from '../../lists/print-list.ts'
@@ -106,8 +107,8 @@ const printNewSnapshot = (io: Io, cluster: string, name: string): Promise<void> 
     what: `snapshot ${name}`,
     intervalMs: 500,
     poll: async () => {
-      const all = await io.client().call('snapshot.list')
-      const found = all.find((one) => one.name === name && one.cluster === cluster)
+      const all = await fetchSnapshots(io, cluster)
+      const found = all.find((one) => one.name === name)
       if (found === undefined) return new Pending()
       const details = `${formatSize(found.bytes)}, ${pluralize(found.objects, 'object')}, ${found.grade}`
       return printResult(io, found, `${took}: ${details}, on ${found.host ?? 'the coordinator'}\n`)
@@ -141,8 +142,8 @@ const deleteSnapshot = async (
  * longer exist.
  */
 const existsOnlyAsBackup = async (io: Io, cluster: string, name: string): Promise<boolean> => {
-  const all = await io.client().call('snapshot.list')
-  const found = all.filter((one) => one.cluster === cluster && one.name === name)
+  const all = await fetchSnapshots(io, cluster)
+  const found = all.filter((one) => one.name === name)
   if (found.length > 0) return found.every(({ host }) => host === null)
   const inTargets = await io.client().call('retention.list', { query: { cluster } }).catch(nullOnCliError)
   return inTargets?.some((one) => one.snapshot === name) === true

@@ -15,8 +15,7 @@ const requesterOf = async ({ db }: Deps, name: string): Promise<string | null> =
 
 /** Lists a cluster's restore points, newest first, with one entry per snapshot wherever it is stored. */
 export const restorePointsView = async (context: Deps, cluster: ClusterRow): Promise<RestorePoint[]> => {
-  const own = snapshotsView(context.state).filter((one) => one.cluster === cluster.name)
-  const locations = Map.groupBy(own, ({ name }) => name)
+  const locations = Map.groupBy(snapshotsView(context.state, cluster.name), ({ name }) => name)
   const { passedOver = [] } = (await restorePointOf(context, cluster)) ?? {}
   return Promise.all(
     listRestoreCandidates(context, cluster).map(

@@ -5,12 +5,15 @@ import { listedBackupName } from '../../backups/snapshots/find-backup.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { isGivenUp } from '../../fleet/state/replaced-hosts.ts'
 
-/** Lists the snapshots that hosts have reported and the backups on the coordinator, newest first. */
-export const snapshotsView = (state: FleetState): SnapshotResponse[] => {
-  const onHosts = snapshotsOnHosts(state)
+type IsListed = (snapshot: { readonly cluster: string }) => boolean
+
+/** Lists the snapshots on hosts and the backups on the coordinator, of all clusters or one, newest first. */
+export const snapshotsView = (state: FleetState, only?: string): SnapshotResponse[] => {
+  const isListed: IsListed = ({ cluster }) => (only ?? cluster) === cluster
+  const onHosts = snapshotsOnHosts(state, isListed)
   const seen = new Set(onHosts.map(snapshotKey))
   const backupOnly = [...state.backups.values()]
-    .filter(({ snapshot }) => !seen.has(snapshotKey(snapshot)))
+    .filter(({ snapshot }) => isListed(snapshot) && !seen.has(snapshotKey(snapshot)))
     .map(({ snapshot, since, damage }): SnapshotResponse => ({
       ...snapshot,
       opens: null,
@@ -19,7 +22,7 @@ export const snapshotsView = (state: FleetState): SnapshotResponse[] => {
       ...(damage === undefined ? {} : { damage }),
     }))
   const current = [...onHosts, ...backupOnly].map((snapshot) => markIfBeforeEtcd(state, snapshot))
-  return [...current, ...earlierBackups(state)].toSorted((a, b) => b.at - a.at)
+  return [...current, ...earlierBackups(state).filter(isListed)].toSorted((a, b) => b.at - a.at)
 }
 
 const markIfBeforeEtcd = (state: FleetState, snapshot: SnapshotResponse): SnapshotResponse => {
@@ -52,11 +55,11 @@ const snapshotKey = ({
   sha256,
 }: Pick<SnapshotResponse, 'cluster' | 'name' | 'sha256'>): string => `${cluster} ${name} ${sha256}`
 
-const snapshotsOnHosts = (state: FleetState): readonly SnapshotResponse[] =>
+const snapshotsOnHosts = (state: FleetState, isListed: IsListed): readonly SnapshotResponse[] =>
   [...state.hosts.values()]
     .filter((host) => host.state !== 'revoked' && !isGivenUp(state, host))
     .flatMap(({ name, facts }) =>
-      (facts?.value.facts.snapshots ?? []).map((snapshot) => ({
+      (facts?.value.facts.snapshots ?? []).filter(isListed).map((snapshot) => ({
         ...snapshot,
         host: name,
         copied: backedUpAt(state, snapshot),

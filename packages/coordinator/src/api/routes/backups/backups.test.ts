@@ -137,6 +137,14 @@ describe('backup upload', () => {
     ])
   })
 
+  it("a cluster's list of snapshots has its backups, and another cluster's doesn't", async () => {
+    await put()
+    const list = (cluster: string) =>
+      callApi(fixture.coordinator, `GET /api/v1/snapshots?cluster=${cluster}`, { token: fixture.admin })
+    expect((await list('home')).json).toMatchObject([{ name: SNAPSHOT.name }])
+    expect((await list('away')).json).toMatchObject({ code: 'resource.unknown' })
+  })
+
   it('only admins can download a decrypted backup', async () => {
     await put()
     const answer = await fixture.coordinator.app.inject({

@@ -11,7 +11,8 @@ import { scheduledJobsView } from '../../../health/status/scheduled-jobs.ts'
 
 /** Handlers for snapshots, and for the scheduled jobs that take them. */
 export const snapshotHandlers: Handlers<'snapshot' | 'firing'> = {
-  'snapshot.list': (context) => withoutQueuedBackups(context, snapshotsView(context.state)),
+  'snapshot.list': (context, { query }) =>
+    withoutQueuedBackups(context, snapshotsView(context.state, query.cluster)),
 
   'snapshot.points': async (context, { params }) =>
     restorePointsView(context, requireCluster(context, params.name)),
