@@ -19,11 +19,11 @@ type FleetCluster = {
 const namesOf = (hosts: readonly ScriptedHost[]): string =>
   `{ names: [${hosts.map((host) => host.name).join(', ')}] }`
 
-const specOf = ({ name, hosts, servers }: FleetCluster): string => `cluster: ${name}
+export const fleetSpecOf = ({ name, hosts, servers }: FleetCluster): string => `cluster: ${name}
 k3s: { version: v1.36.2+k3s1, origin: file, sha256: { amd64: ${'a'.repeat(64)} } }
 servers: ${namesOf(hosts.slice(0, servers))}
 ${hosts.length > servers ? `agents: ${namesOf(hosts.slice(servers))}` : ''}
-network: { node: 172.16.0.0/12 }
+network: { node: 172.16.0.0/12, pods: 10.64.0.0/12 }
 `
 
 const hostsOf = (index: number, size: number): readonly ScriptedHost[] =>
@@ -36,7 +36,7 @@ const hostsOf = (index: number, size: number): readonly ScriptedHost[] =>
 const approve = async (coordinator: TestCoordinator, token: string, cluster: FleetCluster): Promise<void> => {
   const { json } = await callApi(coordinator, `POST /api/v1/clusters/${cluster.name}/forecast`, {
     token,
-    body: { spec: specOf(cluster) },
+    body: { spec: fleetSpecOf(cluster) },
   })
   const body = { hash: json['hash'] }
   const answer = await callApi(coordinator, `POST /api/v1/forecasts/${String(json['id'])}/approve`, {

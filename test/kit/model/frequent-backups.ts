@@ -40,7 +40,7 @@ const multiplyClaims = (site: ModelSite, count: number): void => {
 export type FrequentBackups = AsyncDisposable & {
   readonly site: ModelSite
   /** Lets time pass, and then waits until each claim has a new backup. */
-  readonly backUpAfter: (ms: number) => Promise<void>
+  readonly backUpAfter: (ms: number, tickMs?: number) => Promise<void>
 }
 
 export const startFrequentBackups = async (count: number): Promise<FrequentBackups> => {
@@ -60,12 +60,12 @@ export const startFrequentBackups = async (count: number): Promise<FrequentBacku
   }
   return {
     site,
-    backUpAfter: async (ms) => {
+    backUpAfter: async (ms, tickMs = 5_000) => {
       const since = site.now + ms
       await site.tick(ms)
       for (let ticks = 1; ticks % 10 !== 0 || (await countBackedUpSince(since)) < count; ticks += 1) {
         if (ticks > 20 * count + 100) throw new Error("the claims didn't get their backups")
-        await site.tick(5_000)
+        await site.tick(tickMs)
       }
     },
     [Symbol.asyncDispose]: async () => {
