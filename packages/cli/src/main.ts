@@ -1,6 +1,7 @@
 import { createInterface } from 'node:readline/promises'
 import { CliError } from './cli-error.ts'
 import { createClient } from './client/client.ts'
+import { createIdleConnection } from './client/idle-connection.ts'
 import { createSuccessorFinder } from './client/successor.ts'
 import { dial } from '@drover/protocol/node'
 import { rememberingClusters } from './direct/known-fleet.ts'
@@ -45,6 +46,7 @@ const saveUrls = (profile: Profile): void => {
 const err: Io['err'] = (text) => void process.stderr.write(text)
 const sleep: Io['sleep'] = (ms) => new Promise((resolve) => void setTimeout(resolve, ms))
 const onReplaced = createSuccessorFinder({ err, sleep, save: saveUrls })
+const idle = createIdleConnection()
 
 const io: Io = {
   out: (text) => void process.stdout.write(text),
@@ -60,7 +62,7 @@ const io: Io = {
   profile: readPinnedProfile,
   client: () => {
     const profile = readPinnedProfile()
-    const hooks = { err, sleep, onPinChange: writeProfile, onUrlsChange: saveUrls, onReplaced }
+    const hooks = { err, sleep, idle, onPinChange: writeProfile, onUrlsChange: saveUrls, onReplaced }
     return rememberingClusters(createClient(profile, hooks), profile)
   },
   ask: (question) => (process.stdin.isTTY ? promptOnTerminal(question) : Promise.resolve(null)),

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { createServer, type RequestListener, type Server } from 'node:http'
 import { createServer as createTlsServer } from 'node:https'
-import type { AddressInfo } from 'node:net'
+import type { AddressInfo, Socket } from 'node:net'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import { ERRORS } from '@drover/protocol'
 import { makeTestCertificate } from '@drover/test/kit/cli/certificate.ts'
@@ -10,6 +10,7 @@ import { SAMPLE_HOST } from '@drover/test/kit/cli/fixtures.ts'
 import { CliError } from '../cli-error.ts'
 import { createClient } from './client.ts'
 import type { FailoverHooks } from './failover.ts'
+import { createIdleConnection } from './idle-connection.ts'
 import type { Profile } from './profile.ts'
 
 const GOOD = '{"revoked":"a"}'
@@ -75,6 +76,44 @@ const callExpectingError = async (handler: RequestListener, profile = fixture.pr
   if (!(failed instanceof CliError)) throw failed
   return failed
 }
+
+describe("a command's idle connection", () => {
+  /** Each call has its own client, as in a command. `sockets` has the server's end of each request. */
+  const startCommand = (onRequest: RequestListener = (_request, reply) => reply.end('[]')) => {
+    const idle = createIdleConnection()
+    const sockets: Socket[] = []
+    fixture.handler = (request, reply) => {
+      sockets.push(request.socket)
+      onRequest(request, reply)
+    }
+    const client = (profile = fixture.profile) => createClient(profile, { ...hooks, idle })
+    return { client, sockets }
+  }
+
+  it('carries the next read, but never a change', async () => {
+    const { client, sockets } = startCommand(({ method }, reply) => reply.end(method === 'GET' ? '[]' : GOOD))
+    for (let read = 0; read < 3; read += 1) await client().call('host.list')
+    await client().call('token.revoke', { params: { id: 'a' } })
+    expect(sockets.map((socket) => sockets.indexOf(socket))).toEqual([0, 0, 0, 3])
+  })
+
+  it('is replaced if the server closes it instead of answering', async () => {
+    const { client, sockets } = startCommand(({ socket }, reply) =>
+      sockets.length === 2 ? socket.destroy() : reply.end('[]'),
+    )
+    await client().call('host.list')
+    expect(await client().call('host.list')).toEqual([])
+    expect(sockets.map((socket) => sockets.indexOf(socket))).toEqual([0, 0, 2])
+  })
+
+  it("isn't used for a profile with another pin", async () => {
+    const { client, sockets } = startCommand()
+    await client().call('host.list')
+    const other = { ...fixture.profile, pin: `sha256//${'A'.repeat(43)}=` }
+    await expect(client(other).call('host.list')).rejects.toThrow("isn't the coordinator in your profile")
+    expect(sockets).toHaveLength(1)
+  })
+})
 
 describe('API client', () => {
   it("the client sends the token and returns the response when the server's key matches the pin", async () => {

@@ -65,7 +65,7 @@ export const createClient = (given: Profile, hooks: FailoverHooks): Client => {
   const exchange = <T>(outgoing: OutgoingRequest, read: Exchange<T>['read']): Promise<T> =>
     coordinators.exchange({
       repeats: outgoing.method === 'GET' ? 'always' : outgoing.file === undefined ? 'if-unread' : 'never',
-      send: (socket, profile) => sendOn(socket, profile, outgoing),
+      send: (socket, profile) => sendOn(socket, { profile, idle: hooks.idle }, outgoing),
       read,
     })
   const call = async <K extends JsonRoute>(
@@ -178,7 +178,13 @@ type OutgoingRequest = {
   readonly file?: FileBody
 }
 
-const sendOn = (socket: TLSSocket, profile: Profile, outgoing: OutgoingRequest): Promise<IncomingMessage> => {
+const sendOn = (
+  socket: TLSSocket,
+  { profile, idle }: { readonly profile: Profile; readonly idle: FailoverHooks['idle'] },
+  outgoing: OutgoingRequest,
+): Promise<IncomingMessage> => {
+  // Node emits this after a complete response, if both sides keep the connection.
+  socket.once('free', () => idle?.keep(socket, profile))
   const type =
     outgoing.file === undefined
       ? outgoing.payload === undefined
@@ -189,7 +195,7 @@ const sendOn = (socket: TLSSocket, profile: Profile, outgoing: OutgoingRequest):
   const headers = {
     host: new URL(profile.url).host,
     authorization: `Bearer ${profile.token}`,
-    connection: 'close',
+    connection: idle !== undefined && outgoing.method === 'GET' ? 'keep-alive' : 'close',
     [API_LEVEL_HEADER]: String(API_LEVEL),
     ...type,
     ...(outgoing.method === 'GET' ? {} : { 'content-length': size }),

@@ -5,6 +5,7 @@ import { COORDINATORS_HEADER, REPLACED_BY_HEADER, STANDBY_HEADER } from '@drover
 import { CliError, OutageError } from '../cli-error.ts'
 import { LOCAL_NETWORK_ADVICE, withLocalNetworkAdvice } from '../local-network.ts'
 import { connectPinned, connectTls, UnreachableError } from './connect.ts'
+import type { IdleConnection } from './idle-connection.ts'
 import { type Profile, ProfileSchema } from './profile.ts'
 
 /**
@@ -14,6 +15,8 @@ import { type Profile, ProfileSchema } from './profile.ts'
 export type FailoverHooks = {
   readonly err: (text: string) => void
   readonly sleep: (ms: number) => Promise<void>
+  /** Shared by the clients of one command. Without it, each request has its own connection. */
+  readonly idle?: IdleConnection
   readonly onPinChange?: (profile: Profile) => void
   readonly onUrlsChange?: (profile: Profile) => void
   /**
@@ -64,6 +67,8 @@ const listedUrls = ({ headers }: IncomingMessage, header = COORDINATORS_HEADER):
 
 /** Saves the coordinator URLs that a response lists. The URL that answered is stored first. */
 const rememberUrls = (session: Session, url: string, response: IncomingMessage): void => {
+  // An error may come from a load balancer, which lists no coordinators.
+  if ((response.statusCode ?? 500) >= 300) return
   const { urls: before, ...rest } = session.profile
   const listed = listedUrls(response)
   const urls = listed.length === 0 ? undefined : [...new Set([url, ...listed])].slice(0, MAX_URLS)
@@ -137,20 +142,30 @@ const replacedMiss = (url: string): FailedAttempt => ({
   isStandby: true,
 })
 
+/** Returns null without an idle connection, or if it turns out to be closed. */
+const sendOnIdle = async <T>(session: Session, url: string, { repeats, send }: Exchange<T>) => {
+  const target = { ...session.profile, url }
+  const socket = repeats === 'always' ? session.hooks.idle?.take(target) : undefined
+  return socket === undefined ? null : send(socket, target).catch(() => null)
+}
+
 const tryUrl = async <T>(
   session: Session,
   { url, timeoutMs }: { readonly url: string; readonly timeoutMs: number },
-  { repeats, send, read }: Exchange<T>,
+  exchange: Exchange<T>,
 ): Promise<Outcome<T>> => {
+  const { repeats, send, read } = exchange
   let isSent = false
   try {
-    const socket = await connectTo(session, url, timeoutMs)
-    isSent = true
-    const response = await send(socket, { ...session.profile, url })
+    let response = await sendOnIdle(session, url, exchange)
+    if (response === null) {
+      const socket = await connectTo(session, url, timeoutMs)
+      isSent = true
+      response = await send(socket, { ...session.profile, url })
+    }
     if (response.headers[STANDBY_HEADER] !== undefined) return standbyMiss(session, url, response)
     if (await leaveIfReplaced(session, url, response)) return replacedMiss(url)
-    // An error may come from a load balancer, which lists no coordinators.
-    if ((response.statusCode ?? 500) < 300) rememberUrls(session, url, response)
+    rememberUrls(session, url, response)
     return { value: await read({ ...session.profile, url }, response) }
   } catch (error) {
     if (!(error instanceof CliError) || session.profile.urls === undefined) throw error
