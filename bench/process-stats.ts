@@ -47,8 +47,11 @@ export const stopProcess = async (child: ChildProcess): Promise<void> => {
 const MS_PER_TICK = 10
 
 /** Returns the CPU time of a process and of the children that it has waited for, in milliseconds. */
-export const cpuTimeWithChildrenMsOf = (pid: number): number => {
-  const stat = readFileSync(`/proc/${String(pid)}/stat`, 'utf8')
+export const cpuTimeWithChildrenMsOf = (pid: number): number =>
+  cpuTimeMsIn(readFileSync(`/proc/${String(pid)}/stat`, 'utf8'))
+
+/** Like `cpuTimeWithChildrenMsOf`, for the content of /proc/PID/stat. */
+export const cpuTimeMsIn = (stat: string): number => {
   // utime, stime, cutime and cstime are fields 14 to 17. Field 2 is the name, which may contain spaces.
   const ticks = stat
     .slice(stat.lastIndexOf(')') + 2)
