@@ -6,6 +6,8 @@ import { expect, it, onTestFinished } from 'vitest'
 import { absolutePath } from '../host/path.ts'
 import { createRealProbes } from './real-probes.ts'
 
+const noRequests = async (): Promise<null> => null
+
 const A_RECORD = Buffer.from('c00c000100010000003c00040a2b0001', 'hex')
 
 it('a DNS query tells an answer from an error and from a closed port, and is never cached', async () => {
@@ -19,7 +21,7 @@ it('a DNS query tells an answer from an error and from a closed port, and is nev
     server.send(Buffer.concat(answer), from.port, from.address)
   })
   const address = `127.0.0.1:${String(server.address().port)}`
-  const probes = createRealProbes()
+  const probes = createRealProbes(noRequests)
   const resolve = () => probes.resolve(address, 'kubernetes.default.svc.cluster.local')
   let isOpen = true
   onTestFinished(() => {
@@ -36,7 +38,7 @@ it('a DNS query tells an answer from an error and from a closed port, and is nev
 })
 
 it('the capacity of a real file system is in bytes', async () => {
-  const { bytes } = await createRealProbes().capacity(absolutePath(import.meta.dirname))
+  const { bytes } = await createRealProbes(noRequests).capacity(absolutePath(import.meta.dirname))
   expect(bytes.total).toBeGreaterThan(2 ** 28)
   expect(bytes.free).toBeLessThan(bytes.total)
 })
@@ -45,7 +47,7 @@ it('a gRPC ping succeeds while an HTTP/2 server listens at the socket, and fails
   const path = absolutePath(`${tmpdir()}/drover-grpc-${String(process.pid)}.sock`)
   const server = createServer().listen(path)
   await once(server, 'listening')
-  const { pingGrpc } = createRealProbes()
+  const { pingGrpc } = createRealProbes(noRequests)
   const whileListening = await pingGrpc(path)
   await new Promise((resolve) => server.close(resolve))
   expect([whileListening, await pingGrpc(path)]).toEqual([true, false])

@@ -110,8 +110,8 @@ export const createProgramProbe =
     })
 
 /** Creates the probes for this machine. */
-export const createRealProbes = (): HealthProbes => ({
-  request: createHttpClient(40_000),
+export const createRealProbes = (request: HealthProbes['request']): HealthProbes => ({
+  request,
   requestAsNewClient: createHttpClient(1_000),
   dial: createTcpDialer({ from: null, withinMs: 2_500 }),
   reaches: isReachable,

@@ -12,6 +12,7 @@ import { createK3sDiagnosis } from '../health/diagnose-k3s.ts'
 import { startHealthMonitor } from '../health/health-monitor.ts'
 import { createProgramProbe, createRealProbes } from './real-probes.ts'
 import type { HostWriter } from '../host/host.ts'
+import type { LoopbackClient } from '../host/loopback.ts'
 import { streamToolOutput } from '../host/real/exec.ts'
 import { readHostProxies } from '../host/real/pinned-tls.ts'
 import { createRealLogSources } from '../host/real/log-sources.ts'
@@ -113,8 +114,15 @@ const createStatusWriter =
 
 type ServeOptions = LoadedState & { readonly version: string; readonly paths: AgentPaths }
 
+/**
+ * Facts, health checks and failover share their connections, which outlast the pause between two readings.
+ * k3s takes longer than `reread` to restart with new certificates.
+ */
+const HTTP_MS = { idle: 40_000, reread: 5_000 } as const
+
 const serve = async ({ version, paths, config, keys, store, identities }: ServeOptions): Promise<void> => {
-  const host = createRealHost()
+  const http = createHttpClient(HTTP_MS.idle, HTTP_MS.reread)
+  const host = createRealHost(undefined, undefined, http)
   const identity = {
     name: sanitizeHostname(hostname()),
     hostKey: keyFingerprint(keys.node.publicKey),
@@ -179,7 +187,7 @@ const serve = async ({ version, paths, config, keys, store, identities }: ServeO
         serverNow,
         log,
       }),
-    ...factSourcesOf(host, failover),
+    ...factSourcesOf(host, failover, http),
     collect: createInventoryCollector(host.units, children),
     output: { onLink: createStatusWriter(paths.statusFile, identity), log },
   })
@@ -201,12 +209,13 @@ const startFailoverOn = (host: HostWriter): WorkloadFailover =>
 const factSourcesOf = (
   host: HostWriter,
   failover: WorkloadFailover,
+  http: LoopbackClient,
 ): Pick<AgentDaemonOptions, 'facts' | 'health'> => ({
   facts: (isAtRest) => {
     const cluster = createKubeApiPoller({
       url: LOCAL_API_URL,
       tls: K3S_LAYOUT.serverTls,
-      request: createHttpClient(60_000),
+      request: http,
     })
     const { readers, stop } = startDriftRepairs({ host, isAtRest, monitor: streamToolOutput, log })
     return {
@@ -222,7 +231,7 @@ const factSourcesOf = (
     const monitor = startHealthMonitor({
       ...callbacks,
       host,
-      probes: createRealProbes(),
+      probes: createRealProbes(http),
       diagnoseK3s: createK3sDiagnosis(),
     })
     // Otherwise a command that waits for the components would end just before failover rolls them.

@@ -7,7 +7,7 @@ import { join } from 'node:path'
 import { certificatePair } from '@drover/test/kit/tls/certificate-pair.ts'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { absolutePath } from '../path.ts'
-import { createLoopbackClient } from './loopback.ts'
+import { createHttpClient, createLoopbackClient } from './loopback.ts'
 
 const requestLoopback = createLoopbackClient()
 
@@ -101,6 +101,24 @@ describe('createLoopbackClient', () => {
     expect([(await get())?.body, (await get())?.body, handshakes]).toEqual(['ok', 'ok', 1])
     server.closeAllConnections()
     expect([(await get())?.body, handshakes]).toEqual(['ok', 2])
+  })
+
+  it('a second round of parallel requests needs no handshake, and reads no certificate within `rereadMs`', async () => {
+    const { cert, key } = await certificatePair()
+    const server = createHttps({ cert, key, keepAliveTimeout: 60_000 }, handler)
+    let handshakes = 0
+    server.on('secureConnection', () => (handshakes += 1))
+    const url = `https://127.0.0.1:${String(await listen(server))}/readyz`
+    const ca = absolutePath(`${fixture.folder}/ca.crt`)
+    const client = createLoopbackClient(createHttpClient(60_000, 60_000))
+    const get = async () => (await client({ url, ca, timeoutMs: 5000 }))?.body
+    const round = () => Promise.all(Array.from({ length: 8 }, get))
+    expect(await get()).toBeUndefined()
+    writeFileSync(ca, cert)
+    expect(await get()).toBe('ok')
+    rmSync(ca)
+    await round()
+    expect([await round(), handshakes]).toEqual([Array.from({ length: 8 }, () => 'ok'), 8])
   })
 
   it("returns null for a response that is cut off or doesn't finish in time", async () => {

@@ -1,6 +1,8 @@
 import { readFile } from 'node:fs/promises'
 import { request as httpRequest, type IncomingMessage } from 'node:http'
 import { Agent, request as httpsRequest, type RequestOptions } from 'node:https'
+import { createSecureContext, type SecureContext } from 'node:tls'
+import { isDeepStrictEqual } from 'node:util'
 import type { LoopbackClient, LoopbackResponse, LoopbackRequest } from '../loopback.ts'
 
 const DEFAULT_MAX_BODY_BYTES = 65_536
@@ -18,72 +20,90 @@ type PreparedRequest = {
   readonly url: URL
   readonly options: RequestOptions
   readonly request: LoopbackRequest
+  readonly endsAt: number
 }
 
 /**
  * The server may have just closed a kept-alive connection, so a request that fails on one is retried on a new
  * connection.
  */
-const send = ({ url, options, request }: PreparedRequest): Promise<LoopbackResponse | null> =>
+const send = (prepared: PreparedRequest): Promise<LoopbackResponse | null> =>
   new Promise((resolve) => {
+    const { url, options, request, endsAt } = prepared
     const onResponse = (response: IncomingMessage): void => resolve(readBody(response, request.maxBytes))
-    const sent =
-      url.protocol === 'https:'
-        ? httpsRequest(url, options, onResponse)
-        : httpRequest(url, options, onResponse)
+    const sent = (url.protocol === 'https:' ? httpsRequest : httpRequest)(url, options, onResponse)
+    let isLate = false
+    // `AbortSignal.timeout` would wake the process once more for each request, long after its response.
+    const timer = setTimeout(
+      () => {
+        isLate = true
+        sent.destroy()
+      },
+      Math.max(0, endsAt - performance.now()),
+    )
+    sent.on('close', () => clearTimeout(timer))
     sent.on('error', (error: NodeJS.ErrnoException) => {
       const other = ipv6FallbackUrl(url, error)
-      if (other !== null) return resolve(send({ url: other, options, request }))
+      if (other !== null) return resolve(send({ ...prepared, url: other }))
       resolve(
-        sent.reusedSocket && options.signal?.aborted !== true
-          ? send({ url, options: { ...options, agent: false }, request })
-          : null,
+        sent.reusedSocket && !isLate ? send({ ...prepared, options: { ...options, agent: false } }) : null,
       )
     })
     sent.end(request.body)
   })
 
-/**
- * Creates an HTTP client for this host only, which throws RangeError for other addresses. It reuses TLS
- * connections, because etcd is queried several times a second and handshakes are costly for both sides.
- */
-export const createLoopbackClient = (): LoopbackClient => {
-  const client = createHttpClient(10_000)
-  return async (request) => {
+/** Restricts an HTTP client to this host: it throws RangeError for other addresses. */
+export const createLoopbackClient =
+  (client = createHttpClient(10_000)): LoopbackClient =>
+  async (request) => {
     const { hostname } = new URL(request.url)
     if (!['127.0.0.1', '[::1]'].includes(hostname)) throw new RangeError(`${hostname} isn't this host`)
     return client(request)
   }
-}
 
 const headersOf = ({ accept, method }: LoopbackRequest): Record<string, string> => ({
   ...(accept === undefined ? {} : { accept }),
   ...(method === 'PATCH' ? { 'content-type': 'application/merge-patch+json' } : {}),
 })
 
-/** Creates an HTTP client for any address, which closes a TLS connection after `idleMs` without a request. */
-export const createHttpClient = (idleMs: number): LoopbackClient => {
-  let keepAliveAgent: Agent | null = null
-  return async (request) => {
-    const url = new URL(request.url)
+/** The connections that use one set of certificates. */
+type Pool = {
+  readonly files: Record<string, Buffer>
+  readonly options: { readonly agent: Agent; readonly secureContext: SecureContext }
+  readonly readAt: number
+}
+
+/** As many as a round of health checks uses at once. */
+const MAX_IDLE_CONNECTIONS = 8
+
+/**
+ * Creates an HTTP client for any address. It reuses TLS connections, because handshakes are costly for both
+ * sides, and closes one after `idleMs` without a request. It reads the certificates again after `rereadMs`.
+ */
+export const createHttpClient = (idleMs: number, rereadMs = 0): LoopbackClient => {
+  const pools = new Map<string, Pool>()
+  const createPoolOptions = (files: Pool['files']): Pool['options'] => ({
+    agent: new Agent({ keepAlive: true, maxFreeSockets: MAX_IDLE_CONNECTIONS, timeout: idleMs }),
+    secureContext: createSecureContext(files),
+  })
+  const tlsOptionsFor = async (request: LoopbackRequest): Promise<Pool['options'] | null> => {
+    const paths = [request.ca, request.cert, request.key].join('\0')
+    const recent = pools.get(paths)
+    if (recent !== undefined && performance.now() - recent.readAt < rereadMs) return recent.options
     const files = await readCertificates(request)
     if (files === null) return null
-    if (url.protocol === 'https:')
-      keepAliveAgent ??= new Agent({ keepAlive: true, maxFreeSockets: 3, timeout: idleMs })
+    const known = pools.get(paths)
+    const options = known && isDeepStrictEqual(known.files, files) ? known.options : createPoolOptions(files)
+    pools.set(paths, { files, options, readAt: performance.now() })
+    return options
+  }
+  return async (request) => {
+    const url = new URL(request.url)
+    const connection = url.protocol === 'https:' ? await tlsOptionsFor(request) : { agent: false }
+    if (connection === null) return null
     const method = request.method ?? (request.body === undefined ? 'GET' : 'POST')
-    const agent = url.protocol === 'https:' && keepAliveAgent !== null ? keepAliveAgent : false
-    return send({
-      url,
-      options: {
-        method,
-        signal: AbortSignal.timeout(request.timeoutMs),
-        agent,
-        auth: request.basic,
-        ...files,
-        headers: headersOf(request),
-      },
-      request,
-    })
+    const options = { ...connection, method, auth: request.basic, headers: headersOf(request) }
+    return send({ url, options, request, endsAt: performance.now() + request.timeoutMs })
   }
 }
 

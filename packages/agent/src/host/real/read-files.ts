@@ -56,6 +56,7 @@ type FileCalls = {
   readonly lstat: (path: string) => Promise<Stats | undefined>
   readonly readdir: (path: string) => Promise<string[]>
   readonly readlink: (path: string) => Promise<string>
+  readonly realpath: (path: string) => Promise<string>
   readonly read: (file: number, into: Uint8Array) => Promise<number>
 }
 
@@ -66,6 +67,7 @@ const THREAD_POOL_FILE_CALLS: FileCalls = {
   lstat: promisify(fs.lstat),
   readdir: promisify(fs.readdir),
   readlink: promisify(fs.readlink),
+  realpath,
   read: async (file, into) => (await readInto(file, into, 0, into.length, null)).bytesRead,
 }
 
@@ -75,6 +77,7 @@ const SYNC_FILE_CALLS: FileCalls = {
   lstat: async (path) => fs.lstatSync(path, { throwIfNoEntry: false }),
   readdir: async (path) => fs.readdirSync(path),
   readlink: async (path) => fs.readlinkSync(path),
+  realpath: async (path) => fs.realpathSync.native(path),
   read: async (file, into) => fs.readSync(file, into),
 }
 
@@ -204,7 +207,7 @@ export const createFileReader = (root: string): FilesReader => {
     readLink: async (path) =>
       (await stat(path))?.kind === 'link' ? callsFor(at(path)).readlink(at(path)) : null,
     realPath: async (path) => {
-      const real = await nullIfMissing(realpath(at(path)))
+      const real = await nullIfMissing(callsFor(at(path)).realpath(at(path)))
       if (real === null || root === '') return real === null ? null : absolutePath(real)
       const top = await realpath(root)
       if (real !== top && !real.startsWith(`${top}/`)) throw new Error(`${path} leads out of ${root}`)

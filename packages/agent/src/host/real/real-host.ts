@@ -48,15 +48,17 @@ const withCertificatesIn = (data: string, request: LoopbackRequest): LoopbackReq
 
 /**
  * Creates the host implementation for this machine. `signal` aborts pauses and downloads. `data` is k3s's
- * data folder, for hosts where Drover hasn't linked the standard path to that folder.
+ * data folder, for hosts where Drover hasn't linked the standard path to that folder. `http` shares its
+ * connections with other users.
  */
 export const createRealHost = (
   signal: AbortSignal = new AbortController().signal,
   data?: string,
+  http?: LoopbackClient,
 ): HostWriter => {
   const inDataFolder = (client: LoopbackClient): LoopbackClient =>
     data === undefined ? client : (request) => client(withCertificatesIn(data, request))
-  const loopback = inDataFolder(createLoopbackClient())
+  const loopback = inDataFolder(createLoopbackClient(http))
   const files = { ...createFileReader(''), ...createFileWriter('') }
   return createHostFromSubsystems({
     files,
