@@ -70,7 +70,7 @@ const BENCHES = [
   { name: 'relay', takes: '5 min', measure: measureRelay },
   { name: 'replaced', takes: '9 min', measure: measureHostReplacement },
   { name: 's3', takes: '3 min', measure: () => measureS3Upload(1000) },
-  { name: 'scale', takes: '8 min', measure: measureScale },
+  { name: 'scale', takes: '12 min', measure: measureScale },
   { name: 'sessions', takes: '17 min', measure: measureAgentSessions },
   { name: 'templates', takes: '2 min', measure: measureTemplatePlans },
   { name: 'vip', takes: '12 min', measure: measureVipFailover },
