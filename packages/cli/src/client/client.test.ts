@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs'
 import { createServer, type RequestListener, type Server } from 'node:http'
 import { createServer as createTlsServer } from 'node:https'
 import type { AddressInfo, Socket } from 'node:net'
+import { PassThrough } from 'node:stream'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import { ERRORS } from '@drover/protocol'
 import { makeTestCertificate } from '@drover/test/kit/cli/certificate.ts'
@@ -104,6 +105,14 @@ describe("a command's idle connection", () => {
     await client().call('host.list')
     expect(await client().call('host.list')).toEqual([])
     expect(sockets.map((socket) => sockets.indexOf(socket))).toEqual([0, 0, 2])
+  })
+
+  it('may fail while it is idle', async () => {
+    const idle = createIdleConnection()
+    const socket = new PassThrough()
+    idle.keep(Object.assign(socket, { unref: () => socket }), fixture.profile)
+    expect(() => socket.emit('error', new Error('read ECONNRESET'))).not.toThrow()
+    expect(idle.take(fixture.profile)).toBeUndefined()
   })
 
   it("isn't used for a profile with another pin", async () => {

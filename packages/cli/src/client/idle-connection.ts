@@ -14,6 +14,7 @@ export const createIdleConnection = (): IdleConnection => {
   let idle: { socket: TLSSocket; target: Profile; timer: NodeJS.Timeout } | undefined
   const remove = (): TLSSocket | undefined => {
     const socket = idle?.socket
+    socket?.off('error', close)
     clearTimeout(idle?.timer)
     idle = undefined
     return socket
@@ -22,6 +23,7 @@ export const createIdleConnection = (): IdleConnection => {
   return {
     keep: (socket, target) => {
       close()
+      socket.on('error', close)
       idle = { socket: socket.unref(), target, timer: setTimeout(close, MAX_IDLE_MS).unref() }
     },
     take: ({ url, pin }) =>
