@@ -24,7 +24,7 @@ const measureCpu = async (home: string, argv: readonly string[]): Promise<number
 }
 
 /** Runs the bundled `drover status` through its launcher, in turns with an empty Node. */
-export const measureCommandStart = async (): Promise<readonly BenchRow[]> => {
+const measure = async (): Promise<readonly BenchRow[]> => {
   const { coordinator, admin: token } = await ManyClusters.create(1)
   const { root, app, context } = coordinator
   try {
@@ -52,3 +52,19 @@ export const measureCommandStart = async (): Promise<readonly BenchRow[]> => {
     await coordinator.remove()
   }
 }
+
+/** It needs root. A status that gets no answer would ask the scripted hosts, whose addresses aren't ours. */
+export const measureCommandStart = async (): Promise<readonly BenchRow[]> => {
+  const argv = [
+    '--net',
+    'sh',
+    '-c',
+    'ip link set lo up && exec "$@"',
+    '-',
+    process.execPath,
+    import.meta.filename,
+  ]
+  return JSON.parse((await promisify(execFile)('unshare', argv)).stdout) as readonly BenchRow[]
+}
+
+if (import.meta.main) process.stdout.write(JSON.stringify(await measure()))
