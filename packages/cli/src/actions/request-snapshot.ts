@@ -4,9 +4,12 @@ import { CliError } from '../cli-error.ts'
 import type { Io } from '../io.ts'
 import { Pending, waitFor } from '../client/wait-for.ts'
 
-/** Waits until a server has taken a snapshot, and returns its name. */
-export const requestSnapshot = async (io: Io, cluster: string, limitMs = 600_000): Promise<string> => {
-  const { id } = await io.client().call('snapshot.take', { params: { name: cluster } })
+/** Waits until a server has taken the snapshot of a request, and returns its name. */
+export const awaitSnapshot = (
+  io: Io,
+  { id, cluster }: { readonly id: string; readonly cluster: string },
+  limitMs = 600_000,
+): Promise<string> => {
   const remedy = `See the cluster with drover status ${cluster}`
   return waitFor(io, {
     what: `the snapshot of ${cluster}`,
@@ -23,4 +26,10 @@ export const requestSnapshot = async (io: Io, cluster: string, limitMs = 600_000
         remedy,
       }),
   })
+}
+
+/** Waits until a server has taken a snapshot, and returns its name. */
+export const requestSnapshot = async (io: Io, cluster: string): Promise<string> => {
+  const { id } = await io.client().call('snapshot.take', { params: { name: cluster } })
+  return awaitSnapshot(io, { id, cluster })
 }

@@ -64,7 +64,8 @@ const run = async (io: Io, command: Command, names: readonly string[]): Promise<
     // This comes last, because the pods start meanwhile, and a user needs kubectl to see why one doesn't.
     session.ifInterrupted(`${target.name} is still starting. To watch it: drover status ${target.name}`)
     session.progress.stage("Waiting for DNS and k3s's components")
-    await awaitReadiness(coordinator.io, target.name, { hasDisplay: true }).finally(awaitFirstSnapshot)
+    await awaitReadiness(coordinator.io, target.name, { hasDisplay: true })
+    await awaitFirstSnapshot()
     const { lines, json } = await reportCluster(result, kubectl, [...folder, ...alerts])
     for (const line of lines) session.progress.print(line)
     printResult(io, json)

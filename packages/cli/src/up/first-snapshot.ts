@@ -1,6 +1,6 @@
-import { requestSnapshot } from '../actions/request-snapshot.ts'
+import { awaitSnapshot } from '../actions/request-snapshot.ts'
 import { asProblem } from '../cli-error.ts'
-import { overrideIo } from '../override-io.ts'
+import { fetchSnapshots } from '../queries/backups.ts'
 import { fetchCluster } from '../queries/resources.ts'
 import type { UpResult } from './bring-up.ts'
 import type { Session } from './session.ts'
@@ -16,18 +16,18 @@ export const startFirstSnapshot = async (
   { coordinator: { io }, target }: UpResult,
 ): Promise<() => Promise<void>> => {
   const { name, spec } = await fetchCluster(io, target.name)
-  const snapshots = await io.client().call('snapshot.list')
-  if (spec?.snapshots === false || snapshots.some(({ cluster }) => cluster === name)) return async () => {}
-  const failure = requestSnapshot(overrideIo(io, { err: () => undefined }), name, LIMIT_MS).then(
-    () => null,
-    asProblem,
-  )
+  const report = (error: unknown): null => {
+    const { message } = asProblem(error)
+    progress.print(`${name} has no backup yet, because ${message}. Run drover snapshot create ${name}`)
+    return null
+  }
+  const isNeeded = spec?.snapshots !== false && (await fetchSnapshots(io, name)).length === 0
+  const request = isNeeded
+    ? await io.client().call('snapshot.take', { params: { name } }).catch(report)
+    : null
   return async () => {
+    if (request === null) return
     progress.stage('Backing up its first snapshot')
-    const error = await failure
-    if (error !== null)
-      progress.print(
-        `${name} has no backup yet, because ${error.message}. Run drover snapshot create ${name}`,
-      )
+    await awaitSnapshot(io, { id: request.id, cluster: name }, LIMIT_MS).catch(report)
   }
 }
