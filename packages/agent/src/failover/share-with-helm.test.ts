@@ -146,3 +146,16 @@ it("a first installation is left alone if it has the user's values, has begun, o
   for (const { settings } of [configured, begun, openBeforeRelease('Complete')])
     expect(await settings()).toEqual({})
 })
+
+it("Drover's settings go if the user's values arrive before the installation, or make it a DaemonSet", async () => {
+  const waiting = openBeforeRelease()
+  await waiting.settings()
+  const installed = openWithRelease('deployed')
+  await installed.settings()
+  Reflect.deleteProperty(installed.objects, PATHS.traefik)
+  for (const { settings, objects } of [waiting, installed]) {
+    objects[PATHS.chartConfig] = { spec: { valuesContent: 'deployment: { kind: DaemonSet }' } }
+    expect(await settings()).toEqual({})
+  }
+  expect(waiting.objects[CHART]).not.toHaveProperty('spec.values')
+})

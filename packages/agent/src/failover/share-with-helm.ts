@@ -107,7 +107,7 @@ export const shareWithHelm = async (
 }
 
 /** Changes Traefik's HelmChart while its first job has installed nothing, as when it waits for the CRDs. */
-export const prepareFirstRelease = async (host: HostWriter): Promise<void> => {
+export const prepareFirstRelease = async (host: HostWriter, hasUserValues: boolean): Promise<void> => {
   const release = { namespace: 'kube-system', name: 'traefik' }
   const api = createClusterApi(host)
   const chart = await readObject(host, chartPathOf(release), ChartSettingsSchema)
@@ -115,7 +115,7 @@ export const prepareFirstRelease = async (host: HostWriter): Promise<void> => {
   if (chart === null || job === null || hasJobCondition(job, 'Complete')) return
   if ((await readNewestRevision(api, release)) !== undefined) return
   // k3s starts the new job only once the old pod is gone, and that pod would use up its 30 s of grace.
-  if (await patchUnlessChanged(host, chartPathOf(release), firstChartPatchOf(chart)))
+  if (await patchUnlessChanged(host, chartPathOf(release), firstChartPatchOf(chart, hasUserValues)))
     await changeObject(host, {
       method: 'DELETE',
       path: `${jobPodsPathOf(release, job)}&gracePeriodSeconds=0`,

@@ -75,6 +75,13 @@ const isPackaged = async (host: HostWriter, { name }: SpreadComponent): Promise<
   (await readObject(host, `/apis/k3s.cattle.io/v1/namespaces/kube-system/addons/${name}`, z.object({}))) !==
   null
 
+/** Traefik has no Deployment before its first installation, or if the user's values make it a DaemonSet. */
+const prepareTraefik = async (host: HostWriter, traefik: SpreadComponent): Promise<void> => {
+  const hasUserValues = (await readObject(host, chartConfigPathOf(traefik), z.object({}))) !== null
+  await prepareFirstRelease(host, hasUserValues)
+  if (hasUserValues) await shareChartOf(host, traefik, {})
+}
+
 /** Resolves with true if the component has to stay on one Node. */
 const spreadComponent = async (
   { host, log }: Tools,
@@ -88,12 +95,7 @@ const spreadComponent = async (
   const path = deploymentPathOf(component)
   const deployment = await readObject(host, path, SpreadDeploymentSchema)
   if (deployment === null) {
-    // The user's values decide whether Drover's fit, so those have to be installed first.
-    if (
-      component.name === 'traefik' &&
-      (await readObject(host, chartConfigPathOf(component), z.object({}))) === null
-    )
-      await prepareFirstRelease(host)
+    if (component.name === 'traefik') await prepareTraefik(host, component)
     return false
   }
   const labels = Object.entries(deployment.spec.selector.matchLabels).map((pair) => pair.join('='))

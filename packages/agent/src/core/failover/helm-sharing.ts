@@ -15,6 +15,7 @@ const GRACEFUL_STOP = {
   'ports.web.transport.lifeCycle.requestAcceptGraceTimeout': '10s',
   'ports.websecure.transport.lifeCycle.requestAcceptGraceTimeout': '10s',
 }
+const OWN_SETTINGS = [REPLICAS, ...Object.keys(GRACEFUL_STOP)]
 const OWN_STOP_OR_PORTS = /lifecycle|terminationGrace|\bweb(?:secure)?"?: *(?:null|~)/i
 
 /** Returns what Drover adds to Traefik's HelmChart. It would override the user's values, so those are checked. */
@@ -49,18 +50,27 @@ export const chartPatchOf = (
   { metadata, spec }: z.infer<typeof ChartSettingsSchema>,
   wanted: ChartSettings,
 ): object | null => {
-  const changes = [REPLICAS, ...Object.keys(GRACEFUL_STOP)]
-    .filter((key) => spec.set[key] !== wanted[key])
-    .map((key) => [key, wanted[key] ?? null] as const)
+  const changes = OWN_SETTINGS.filter((key) => spec.set[key] !== wanted[key]).map(
+    (key) => [key, wanted[key] ?? null] as const,
+  )
   return changes.length === 0 ? null : { metadata, spec: { set: Object.fromEntries(changes) } }
 }
 
 /**
  * Returns the patch that makes Traefik's first installation create the pods that Drover wants, so that they
- * aren't replaced twice. The user's HelmChartConfig overrides `values`, and an older k3s ignores that field.
+ * aren't replaced twice. An older k3s ignores `values`. If the user's own values arrive first, the patch
+ * takes all that back, because the two may not fit together.
  */
-export const firstChartPatchOf = (chart: z.infer<typeof ChartSettingsSchema>): object | null => {
-  if (REPLICAS in chart.spec.set) return null
+export const firstChartPatchOf = (
+  chart: z.infer<typeof ChartSettingsSchema>,
+  hasUserValues: boolean,
+): object | null => {
+  const isPrepared = REPLICAS in chart.spec.set
+  if (hasUserValues) {
+    const set = Object.fromEntries(OWN_SETTINGS.map((key) => [key, null]))
+    return isPrepared ? { metadata: chart.metadata, spec: { set, values: null } } : null
+  }
+  if (isPrepared) return null
   const spread = spreadConstraintOf({ matchLabels: { 'app.kubernetes.io/name': 'traefik' } })
   const values = { env: FAST_RECONNECT_ENV, topologySpreadConstraints: [spread] }
   return { metadata: chart.metadata, spec: { set: chartSettingsFor('1', ''), values } }
