@@ -4,7 +4,7 @@ import type { Site } from '../test/lab/drover/site.ts'
 import type { Host } from '../test/lab/host.ts'
 
 /** Inputs of the manual install script: the k3s binary's URL and checksum, and a cluster token. */
-export type ManualInstallInputs = { readonly url: string; readonly sha256: string; readonly token: string }
+type ManualInstallInputs = { readonly url: string; readonly sha256: string; readonly token: string }
 
 /** A host that the manual script installs, with its k3s role and the contents of its config.yaml. */
 export type ManualNode = { readonly host: Host; readonly role: 'server' | 'agent'; readonly config: string }

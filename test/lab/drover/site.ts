@@ -39,8 +39,6 @@ export type LabSiteOptions = {
   readonly name: string
   readonly hosts: Readonly<Record<string, string | null>>
   readonly defaultRoute?: false
-  /** False leaves the coordinator's cache empty. */
-  readonly importsK3s?: boolean
   readonly kind?: HostKindName
   /** Extra Debian packages to preinstall on all hosts. */
   readonly installed?: readonly string[]
@@ -49,12 +47,7 @@ export type LabSiteOptions = {
 } & Pick<DroverLabSpec, 'otherArch' | 'images'>
 
 /** Creates a lab, imports k3s into the coordinator's cache and enrols the hosts with join commands. */
-export const openSite = async ({
-  name,
-  hosts,
-  importsK3s = true,
-  ...options
-}: LabSiteOptions): Promise<Site> => {
+export const openSite = async ({ name, hosts, ...options }: LabSiteOptions): Promise<Site> => {
   const work = mkdtempSync(join(tmpdir(), 'drover-site-'))
   const k3s = await prepareK3sBinary(work)
   process.stdout.write(`${name}: on ${k3s.description}\n`)
@@ -70,7 +63,7 @@ export const openSite = async ({
   }
   try {
     const site = siteOf(drover, k3s, close)
-    if (importsK3s) await site.must(['artifacts', 'import', k3s.path, '--version', k3s.version])
+    await site.must(['artifacts', 'import', k3s.path, '--version', k3s.version])
     const wanted = Object.entries(hosts).filter(([, role]) => role !== null)
     await Promise.all(
       wanted.map(([host, role]) => site.join(drover.lab.host(host), '--label', `role=${role ?? ''}`)),

@@ -51,11 +51,11 @@ const run = async (io: Io, command: Command, names: readonly string[]): Promise<
   await withSession(io, { options, commandLine }, async (session) => {
     const files = await readK3sFiles(options)
     const result = await bringUp(session, { names, options, files, commandLineFor })
-    const { coordinator, target, hosts, early } = result
+    const { coordinator, target, hosts, earlyKubeconfig } = result
     const kubectl = await setUpKubectl(session, coordinator.io, {
       name: target.name,
       hosts,
-      early,
+      earlyKubeconfig,
       isAdmin: options.adminKubeconfig,
     })
     const awaitFirstSnapshot = await startFirstSnapshot(session, result)

@@ -61,7 +61,8 @@ export type UpResult = {
   readonly coordinator: Coordinator
   readonly target: Target
   readonly hosts: readonly EnrolledHost[]
-  readonly early: Promise<EverydayKubeconfig | null>
+  /** The kubeconfig that was fetched during the run, or null. */
+  readonly earlyKubeconfig: Promise<EverydayKubeconfig | null>
 }
 
 const checkRunningK3s = (hosts: readonly SshHost[], { options, commandLineFor }: UpRequest): void => {
@@ -171,7 +172,7 @@ const enrolAndApply = async (
     coveredWarnings: options.yes === true ? 'all' : warningsCoveredBy(overview),
     areOwnFirewallsOpen: !options.firewall,
   })
-  return { coordinator, target, hosts, early: early.result() }
+  return { coordinator, target, hosts, earlyKubeconfig: early.result() }
 }
 
 /** Plans the hosts' protection, and throws all blockers together with the `earlier` ones. */

@@ -25,8 +25,8 @@ const fetchAndMerge = async (io: Io, name: string, { hosts }: Inputs): Promise<E
 }
 
 /**
- * Makes kubectl work while a new cluster's last hosts are still starting. The first server promotes the
- * others before that, because a host runs one step at a time.
+ * Makes kubectl work while a new cluster's last hosts are still starting. It waits until etcd's learners are
+ * promoted, because the first server runs one step at a time, and signing would delay those steps.
  */
 export const createEarlyKubeconfig = (
   io: Io,

@@ -92,9 +92,9 @@ const mergeIfSeveralServers = async (
 
 const fetchKubeconfig = async (
   io: Io,
-  { name, early }: KubectlRequest,
+  { name, earlyKubeconfig }: KubectlRequest,
 ): Promise<Omit<Kubeconfig, 'cluster'>> => {
-  const fetch = async () => (await early) ?? fetchEverydayKubeconfig(io, name)
+  const fetch = async () => (await earlyKubeconfig) ?? fetchEverydayKubeconfig(io, name)
   const { text, details } = await fetch()
     .catch(offerAdminKubeconfig(`${adminKubeconfigCommand(name)} --merge`))
     .catch((error: unknown) => {
@@ -111,7 +111,7 @@ type KubectlRequest = {
   readonly hosts: readonly EnrolledHost[]
   readonly isAdmin?: boolean | undefined
   /** A kubeconfig that was requested during the run. Null if there is none. */
-  readonly early?: Promise<EverydayKubeconfig | null>
+  readonly earlyKubeconfig?: Promise<EverydayKubeconfig | null>
 }
 
 /** Merges the everyday kubeconfig, or on request the admin's, into the user's own. */

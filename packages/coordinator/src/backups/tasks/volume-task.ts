@@ -116,7 +116,7 @@ const staleTimeOf = (job: VolumeJob): Time => {
 const claimWork = (job: VolumeJob): Work => {
   const { context, cluster } = job
   const volumes = volumesOf(context.state, cluster)
-  // A run that is still installing k3s leaves no server that could answer.
+  // While a run installs or restarts k3s and no API is up, a reading would only start processes that fail.
   const isUnanswerable =
     !mayGoAhead(context.state, cluster.name, 'side-work') && !serversOf(context, cluster).some(isApiReady)
   if (isUnanswerable) return null
