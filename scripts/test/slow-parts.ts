@@ -17,7 +17,7 @@ export const SLOW_TEST_GROUPS: Readonly<Record<string, readonly string[]>> = {
   postgres: ['test/contracts/store/*'],
   kubernetes: ['test/{kit,contracts}/kubernetes/*'],
   install: [
-    'test/lab/{install*,bring-up,released-*,npm,container,state-files,new-certificate,clone,clean-up,lab,main,kinds,faults,unattended,unsupported-systems,units,private-ca,needrestart,up,up-beside-services,up-fails,agent-update*,update-drover}',
+    'test/lab/{install*,bring-up,released-*,npm,container,state-files,new-certificate,clone,clean-up,lab,main,kinds,sickness,faults,unattended,unsupported-systems,units,private-ca,needrestart,up,up-beside-services,up-fails,agent-update*,update-drover}',
   ],
   ha: [
     'test/lab/{ha-lifecycle,ha-partitions,ha-shrink,grow*,rollback-and-promotion,replace,moved,new-lease,new-router*,standalone,etcd-full,host-loss,coordinator-host-off,application-failover,application-health,template-late-fault,traefik-upgrades}',

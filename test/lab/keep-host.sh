@@ -103,6 +103,8 @@ unplug() {
 # shellcheck disable=SC2016
 boot() {
 	join_group "$host"
+	limit=$folder/memory.limit_in_bytes
+	[ ! -e "$limit" ] || cat "$limit" >"/sys/fs/cgroup/memory/drover-lab/$lab/$host/memory.limit_in_bytes"
 	exec nsenter --net="$net/host-$host" unshare --mount --propagation slave sh -c '
 		mount -t tmpfs -o mode=755 tmpfs /run
 		for namespace in "$1"/*; do umount -l "$namespace" || :; done

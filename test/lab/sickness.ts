@@ -24,11 +24,13 @@ WantedBy=sysinit.target
 `
 
 /**
- * Limits a host's memory until its next boot. Programs that start afterwards see the limit as the machine's
+ * Limits a host's memory, also after a boot. Programs that start afterwards see the limit as the machine's
  * memory, as under LXCFS, but only the cgroup shows how much is in use.
  */
 export const limitMemory = async (lab: Lab, host: Host, mb: number): Promise<void> => {
-  writeFileSync(join(cgroupOf(lab, host, 'memory'), 'memory.limit_in_bytes'), `${String(mb)}M`)
+  // keep-host.sh copies the host folder's file into each boot's new cgroup.
+  for (const folder of [cgroupOf(lab, host, 'memory'), join(lab.folder, 'hosts', host.name)])
+    writeFileSync(join(folder, 'memory.limit_in_bytes'), `${String(mb)}M`)
   await host.writeFile('/etc/systemd/system/lab-meminfo.service', meminfoUnitOf(mb))
   await host.must('systemctl enable --now lab-meminfo')
 }

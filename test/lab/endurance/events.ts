@@ -7,9 +7,9 @@ import {
   restoreDeletedIngresses,
   restoreVolume,
 } from '../drover/application-operations.ts'
-import { awaitStatus, HOST_MEMORY_MB } from '../drover/sick-shop.ts'
+import { awaitStatus } from '../drover/sick-shop.ts'
 import type { Host } from '../host.ts'
-import { leakingPodOn, limitMemory, setFrozen } from '../sickness.ts'
+import { leakingPodOn, setFrozen } from '../sickness.ts'
 import { until } from '../until.ts'
 import { OUTAGE_LIMIT_MS } from './promises.ts'
 import { type Site, typeUntilSuccess } from './site.ts'
@@ -81,7 +81,6 @@ export const EVENTS = {
     setFrozen(tour.lab, host, false)
   },
   leak: async ({ tour }, host) => {
-    await limitMemory(tour.lab, host, HOST_MEMORY_MB)
     await typeUntilSuccess(tour, `echo '${leakingPodOn(host)}' | kubectl apply -f -`)
     await delay(LONG_MS)
     await typeUntilSuccess(tour, 'kubectl delete pod leak --ignore-not-found')
