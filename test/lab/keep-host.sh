@@ -103,6 +103,7 @@ unplug() {
 # shellcheck disable=SC2016
 boot() {
 	join_group "$host"
+	# sickness.ts may have saved a memory limit for this host
 	limit=$folder/memory.limit_in_bytes
 	[ ! -e "$limit" ] || cat "$limit" >"/sys/fs/cgroup/memory/drover-lab/$lab/$host/memory.limit_in_bytes"
 	exec nsenter --net="$net/host-$host" unshare --mount --propagation slave sh -c '

@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { cgroupPath, walkFolders } from './cgroups.ts'
 import type { Host } from './host.ts'
 import type { Lab } from './lab.ts'
+import { labHostFolder } from './paths.ts'
 
 export const CAN_SICKEN_HOSTS = ['memory', 'blkio', 'freezer'].every((name) =>
   existsSync(`/sys/fs/cgroup/${name}`),
@@ -29,7 +30,7 @@ WantedBy=sysinit.target
  */
 export const limitMemory = async (lab: Lab, host: Host, mb: number): Promise<void> => {
   // keep-host.sh copies the host folder's file into each boot's new cgroup.
-  for (const folder of [cgroupOf(lab, host, 'memory'), join(lab.folder, 'hosts', host.name)])
+  for (const folder of [cgroupOf(lab, host, 'memory'), labHostFolder(lab.name, host.name)])
     writeFileSync(join(folder, 'memory.limit_in_bytes'), `${String(mb)}M`)
   await host.writeFile('/etc/systemd/system/lab-meminfo.service', meminfoUnitOf(mb))
   await host.must('systemctl enable --now lab-meminfo')
