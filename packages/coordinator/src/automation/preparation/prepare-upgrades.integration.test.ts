@@ -90,6 +90,17 @@ it("a repeated failure is a warning before the window, and doesn't hold the upgr
   ])
 })
 
+it('a download counts as done even if its result is read an hour later', async () => {
+  await create()
+  await tick()
+  await runTask(context(), PREPARE_UPGRADES_TASK)
+  await tick(10_000)
+  await prepare(HOUR)
+  const status = await drover('status edge-1')
+  expect(status).not.toContain("can't be prepared")
+  expect([ordered().length, status]).toEqual([1, expect.stringContaining('hosts ready: 1/1')])
+})
+
 it('a host whose policy denies the step gets no warning', async () => {
   await create()
   hostOf().script = () => ({ code: 'order.policy' })

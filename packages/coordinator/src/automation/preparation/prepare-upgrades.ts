@@ -3,13 +3,14 @@
 import { createMessage, type HostId, NO_CLUSTER, type PlannerInput, type Time } from '@drover/protocol'
 import { buildPlannerInput } from '../../clusters/planner-input.ts'
 import { makeAction } from '../../core/planner/actions/action.ts'
-import { downloadsByHost, failedAfter, isPreparationDue } from '../../core/releases/preparation.ts'
+import { downloadsByHost, isPreparationDue, resultAfter } from '../../core/releases/preparation.ts'
+import { isOrderEnded } from '../../core/run/order.ts'
 import type { Context } from '../../fleet/context.ts'
 import { mayGoAhead } from '../../fleet/state/activity.ts'
 import { defineFeatureState } from '../../fleet/state/feature-state.ts'
 import { isOffline } from '../../fleet/state/queries.ts'
 import type { Task } from '../../fleet/task.ts'
-import { orderFailureOf, readOrderOutcome } from '../../hosts/orders/await-order.ts'
+import { findOrder } from '../../hosts/orders/await-order.ts'
 import { submitOrder } from '../../hosts/orders/submit-order.ts'
 import { type Preparation, preparationsOf } from '../../hosts/releases/preparations.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
@@ -71,17 +72,12 @@ const planPreparation = async (
 }
 
 const collectResults = async (context: Context, { openOrders, results }: Preparation): Promise<void> => {
-  for (const [host, order] of openOrders) {
-    const outcome = await readOrderOutcome(context, order)
-    if (outcome === null) continue
+  for (const [host, id] of openOrders) {
+    const outcome = (await findOrder(context, id))?.state
+    if (outcome !== undefined && !isOrderEnded(outcome)) continue
     openOrders.delete(host)
-    // A box that was switched off meanwhile hasn't failed.
-    if (outcome.kind === 'abandoned' && outcome.reason === 'unreachable') continue
-    const why = orderFailureOf(outcome)
-    const at = context.now()
-    if (why === null) results.set(host, { state: 'prepared', at })
-    else if ('code' in outcome && outcome.code === 'order.policy') results.set(host, { state: 'denied', at })
-    else results.set(host, failedAfter(results.get(host), why, at))
+    const result = resultAfter(results.get(host), outcome, context.now())
+    if (result !== undefined) results.set(host, result)
   }
 }
 

@@ -22,8 +22,8 @@ import {
 import { hostNameOf } from '../../fleet/state/host-name.ts'
 import { stepParamsOf } from '../../fleet/state/orders.ts'
 import type { OrderRow } from '../../store/orders.ts'
-import { findOrder, orderFailureOf } from '../../hosts/orders/await-order.ts'
-import type { OrderState } from '../../core/run/order.ts'
+import { findOrder } from '../../hosts/orders/await-order.ts'
+import { type OrderState, orderFailureOf } from '../../core/run/order.ts'
 
 type Deps = Pick<Context, 'db' | 'state' | 'keys' | 'log' | 'now'>
 

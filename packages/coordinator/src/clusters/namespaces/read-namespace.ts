@@ -18,7 +18,7 @@ import { backupsByCluster, nearestSourcesOf } from '../../backups/drills/sources
 import { makeAction } from '../../core/planner/actions/action.ts'
 import { orderSnapshots } from '../../core/volumes/namespace-snapshots.ts'
 import type { Context } from '../../fleet/context.ts'
-import { orderFailureOf } from '../../hosts/orders/await-order.ts'
+import { orderFailureOf } from '../../core/run/order.ts'
 import { inspectAnyServer } from '../../hosts/queries/inspect-cluster.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'

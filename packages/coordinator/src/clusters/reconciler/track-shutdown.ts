@@ -1,7 +1,7 @@
 // Follows a cluster through a shutdown and back, and records which hosts are off.
 import { isDeepStrictEqual } from 'node:util'
 import type { StepParams } from '@drover/protocol'
-import { isOrderStarted, transitionOrder } from '../../core/run/order.ts'
+import { isOrderStarted, transitionOrder, orderFailureOf } from '../../core/run/order.ts'
 import { isRunActive } from '../../core/run/run.ts'
 import {
   advanceShutdownRecord,
@@ -15,7 +15,6 @@ import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { hostPowerOf, isPoweredOff, memberPowerOf } from '../../fleet/state/host-power.ts'
 import { stepParamsOf } from '../../fleet/state/orders.ts'
 import { recentRunsOf } from '../../fleet/state/queries.ts'
-import { orderFailureOf } from '../../hosts/orders/await-order.ts'
 import { commitOrderResult } from '../../hosts/orders/handle-order-report.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { OrderRow } from '../../store/orders.ts'

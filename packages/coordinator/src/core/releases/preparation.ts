@@ -1,6 +1,7 @@
 // Decides what each host downloads ahead of an upgrade, and when it tries again.
 import { type HostId, type PlannerInput, type StepParams, type Time, isBelowFloor } from '@drover/protocol'
 import { remainingMembersOf } from '../planner/cluster-state/members.ts'
+import { orderFailureOf, type OrderState } from '../run/order.ts'
 import { imagesToPull } from './component-images.ts'
 
 export type HostDownloads = Omit<StepParams<'binary.prepare'>, 'unpack'>
@@ -42,13 +43,16 @@ export const isPreparationDue = (
   return now - last.at >= Math.min(max, Math.max(RETRY_MS.min, last.at - last.since))
 }
 
-export const failedAfter = (
+/** `outcome` is undefined for an order that is forgotten, which happens only after its success. */
+export const resultAfter = (
   last: PreparationResult | undefined,
-  why: string,
+  outcome: OrderState | undefined,
   at: Time,
-): PreparationResult => ({
-  state: 'failed',
-  at,
-  since: last?.state === 'failed' ? last.since : at,
-  why,
-})
+): PreparationResult | undefined => {
+  const why = outcome === undefined ? null : orderFailureOf(outcome)
+  if (outcome === undefined || why === null) return { state: 'prepared', at }
+  // A box that was switched off meanwhile hasn't failed.
+  if (outcome.kind === 'abandoned' && outcome.reason === 'unreachable') return last
+  if ('code' in outcome && outcome.code === 'order.policy') return { state: 'denied', at }
+  return { state: 'failed', at, since: last?.state === 'failed' ? last.since : at, why }
+}

@@ -69,6 +69,12 @@ const FINAL_STATES: readonly OrderState['kind'][] = ['done', 'failed', 'refused'
  */
 export const isOrderEnded = (state: OrderState): boolean => FINAL_STATES.includes(state.kind)
 
+/** Returns why an order failed, was refused or was abandoned, and null for any other state. */
+export const orderFailureOf = (state: OrderState): string | null => {
+  if (state.kind === 'abandoned') return ABANDON_REASONS[state.reason]
+  return 'message' in state ? state.message : null
+}
+
 /** True if the host may have started the order, so that only the host can say how it ended. */
 export const isOrderStarted = (state: OrderState): boolean =>
   state.kind !== 'queued' && state.kind !== 'sent' && !isOrderEnded(state)

@@ -14,7 +14,8 @@ import type { OrderRow } from '../../store/orders.ts'
 import type { OwnAgent } from './releases.ts'
 import { readSettingsById } from '../../store/settings.ts'
 import type { SettingValue } from '../../store/setting-table.ts'
-import { findOrder, orderFailureOf } from '../orders/await-order.ts'
+import { orderFailureOf } from '../../core/run/order.ts'
+import { findOrder } from '../orders/await-order.ts'
 
 /** What hosts are compared with: a release for each architecture, and the key that signs them. */
 export type UpdateTarget = {

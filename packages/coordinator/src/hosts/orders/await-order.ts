@@ -1,5 +1,5 @@
 import { addAbortListener } from 'node:events'
-import { ABANDON_REASONS, isOrderEnded, type OrderState } from '../../core/run/order.ts'
+import { isOrderEnded, type OrderState } from '../../core/run/order.ts'
 import type { Context } from '../../fleet/context.ts'
 import { type OrderRow, readOrder } from '../../store/orders.ts'
 
@@ -14,12 +14,6 @@ export const readOrderOutcome = async (context: Deps, id: string): Promise<Order
   const order = await findOrder(context, id)
   if (order === null) return { kind: 'abandoned', at: 0, reason: 'removed' }
   return isOrderEnded(order.state) ? order.state : null
-}
-
-/** Returns why an order failed, was refused or was abandoned, and null for any other state. */
-export const orderFailureOf = (state: OrderState): string | null => {
-  if (state.kind === 'abandoned') return ABANDON_REASONS[state.reason]
-  return 'message' in state ? state.message : null
 }
 
 /**
