@@ -52,3 +52,17 @@ it("awaits a pod that isn't ready or created yet, and none for an unused claim",
   ])
   expect(place(objects, ...localClaims).map(({ isUnused }) => isUnused)).toEqual([undefined, undefined, true])
 })
+
+it.each(['node.kubernetes.io/not-ready', 'node.cloudprovider.kubernetes.io/uninitialized'])(
+  'the taint %s rules out a Node, unless every Node has it as after a restore',
+  (key) => {
+    const placeWith = (taint: string, ...names: string[]) => {
+      const spec = { unschedulable: false, taints: [{ key: taint, value: '', effect: 'NoSchedule' }] }
+      const tainted = nodes.map((node) => (names.includes(node.metadata.name) ? { ...node, spec } : node))
+      return place({ pods: [pod('db', ['a'])], nodes: tainted }, 'shop/a')[0]?.node
+    }
+    expect(placeWith(key, 'two', 'three')).toBeNull()
+    expect(placeWith(key, 'one', 'two', 'three')).toBe('two')
+    expect(placeWith('gpu', 'one', 'two', 'three')).toBeNull()
+  },
+)

@@ -1,6 +1,7 @@
 import * as z from 'zod'
 import { parseJsonAs } from '../../core/json.ts'
 import { formatNameList } from '../../core/kubernetes/drain-blockers.ts'
+import { UNINITIALIZED_TAINT } from '../../core/kubernetes/new-node-taints.ts'
 import { MetadataSchema } from '../../core/kubernetes/workload.ts'
 import { absolutePath } from '../../host/path.ts'
 import { isFlannelOff } from '../../host/read/flannel.ts'
@@ -38,9 +39,6 @@ export const readOwnNode = async ({ api, nodeName }: K3sContext): Promise<KubeNo
 
 export const isNodeReady = ({ status }: KubeNode): boolean =>
   status.conditions.some((one) => one.type === 'Ready' && one.status === 'True')
-
-/** The kubelet registers with this taint, and k3s's own cloud controller removes it within seconds. */
-const UNINITIALIZED_TAINT = 'node.cloudprovider.kubernetes.io/uninitialized'
 
 const judgeReadyNode = ({ spec }: KubeNode): CheckResult =>
   spec.taints.some(({ key }) => key === UNINITIALIZED_TAINT)
