@@ -53,16 +53,18 @@ it("awaits a pod that isn't ready or created yet, and none for an unused claim",
   expect(place(objects, ...localClaims).map(({ isUnused }) => isUnused)).toEqual([undefined, undefined, true])
 })
 
-it.each(['node.kubernetes.io/not-ready', 'node.cloudprovider.kubernetes.io/uninitialized'])(
-  'the taint %s rules out a Node, unless every Node has it as after a restore',
-  (key) => {
-    const placeWith = (taint: string, ...names: string[]) => {
-      const spec = { unschedulable: false, taints: [{ key: taint, value: '', effect: 'NoSchedule' }] }
-      const tainted = nodes.map((node) => (names.includes(node.metadata.name) ? { ...node, spec } : node))
-      return place({ pods: [pod('db', ['a'])], nodes: tainted }, 'shop/a')[0]?.node
-    }
-    expect(placeWith(key, 'two', 'three')).toBeNull()
-    expect(placeWith(key, 'one', 'two', 'three')).toBe('two')
-    expect(placeWith('gpu', 'one', 'two', 'three')).toBeNull()
-  },
-)
+const NOT_READY = 'node.kubernetes.io/not-ready'
+const UNINITIALIZED = 'node.cloudprovider.kubernetes.io/uninitialized'
+const ALL = ['one', 'two', 'three']
+
+it.each([
+  ['no Node is initialised yet, as after a restore', { keys: [UNINITIALIZED, NOT_READY], names: ALL }, 'two'],
+  ['only the new Nodes are uninitialised', { keys: [UNINITIALIZED], names: ['two', 'three'] }, null],
+  ['the new Nodes are NotReady', { keys: [NOT_READY], names: ['two', 'three'] }, null],
+  ['all Nodes have become NotReady', { keys: [NOT_READY], names: ALL }, null],
+  ['uninitialised Nodes have a lasting taint', { keys: [UNINITIALIZED, 'gpu'], names: ALL }, null],
+])('chooses a Node by its taints if %s', (_, { keys, names }, expected) => {
+  const spec = { unschedulable: false, taints: keys.map((key) => ({ key, value: '', effect: 'NoSchedule' })) }
+  const tainted = nodes.map((node) => (names.includes(node.metadata.name) ? { ...node, spec } : node))
+  expect(place({ pods: [pod('db', ['a'])], nodes: tainted }, 'shop/a')[0]?.node).toBe(expected)
+})

@@ -1,7 +1,7 @@
 // A pod runs only where all its local volumes are, so claims that share a pod are placed together.
 import type { InspectionParams, InspectionReport } from '@drover/protocol/inspections'
 import type { ClaimRef } from '@drover/protocol/volumes'
-import { onceControllersRun } from '../kubernetes/new-node-taints.ts'
+import { withoutStartupTaints } from '../kubernetes/new-node-taints.ts'
 import {
   type Candidate,
   fitsOn,
@@ -91,7 +91,7 @@ export const placeClaimGroups = (
   for (const claim of claims)
     if (groups.every((group) => !group.claims.includes(claim))) groups.push(groupAround([claim], objects))
   const moving = new Set(groups.flatMap(({ pods }) => pods))
-  let candidates: readonly Candidate[] = onceControllersRun(objects.nodes).map((node) => ({
+  let candidates: readonly Candidate[] = withoutStartupTaints(objects.nodes).map((node) => ({
     node,
     pods: objects.pods.filter((pod) => pod.spec.nodeName === node.metadata.name && !moving.has(pod)),
   }))
