@@ -1,37 +1,25 @@
-// Checks the code size and structure budgets that the linter doesn't cover. Prints a table, and exits with 1
-// if a budget is exceeded.
+// Checks the order of each package's folders, and the constructs that the project bans. Prints each
+// violation, and exits with 1 if there is one.
 import { globSync, readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
-import { checkShapeBudgets } from './shape/check-budgets.ts'
-import { measureFile } from './shape/measure-file.ts'
+import { findLayerViolations, LAYERS } from './shape/layers.ts'
+import { scanFile } from './shape/scan-file.ts'
 
 const root = fileURLToPath(new URL('..', import.meta.url))
-const text = (path: string): string => readFileSync(root + path, 'utf8')
-const find = (pattern: string): string[] =>
-  globSync(pattern, { cwd: root, exclude: ['**/node_modules', '**/dist', 'test/fixtures'] })
-    .filter((path) => !path.endsWith('.d.ts'))
-    .sort()
 
-const typescript = find('{packages,test,scripts,bench,deploy}/**/*.{ts,tsx}')
-  .concat('vitest.config.ts')
-  .map((path) => measureFile(path, text(path)))
-const tests = typescript.filter((file) => file.path.endsWith('.test.ts'))
-const sources = typescript.filter(
-  (file) => /^packages\/[^/]+\/src\//.test(file.path) && !tests.includes(file),
-)
-const support = typescript.filter((file) => !tests.includes(file) && !sources.includes(file))
-const scenarios = new Map(
-  find('test/scenarios/**/*.txt').map((path) => [path, text(path).trimEnd().split('\n').length]),
-)
+const files = globSync('{packages,test,scripts,bench,deploy}/**/*.{ts,tsx}', {
+  cwd: root,
+  exclude: ['**/node_modules', '**/dist', 'test/fixtures', '**/*.d.ts'],
+})
+  .sort()
+  .map((path) => scanFile(path, readFileSync(root + path, 'utf8')))
+const sources = files.filter(({ path }) => /^packages\/[^/]+\/src\//.test(path) && !path.endsWith('.test.ts'))
 
-const verdicts = checkShapeBudgets({ sources, support, tests, scenarios })
-for (const { measure, found, budget, ok, where } of verdicts) {
-  console.log(
-    `${ok ? '  ok' : 'OVER'}  ${measure.padEnd(50)} ${String(found).padStart(5)}  (budget ${String(budget)})`,
-  )
-  if (!ok) for (const location of where.slice(0, 25)) console.log(`        ${location}`)
-}
-console.log(
-  `  ${String(sources.length)} source files, ${String(support.length)} of test kit and scripts, ${String(tests.length)} of tests`,
-)
-if (verdicts.some((verdict) => !verdict.ok)) process.exitCode = 1
+const violations = [
+  ...Object.entries(LAYERS).flatMap(([folder, layers]) => findLayerViolations(folder, layers, sources)),
+  ...files.flatMap(({ path, banned }) =>
+    banned.map(({ what, line }) => `${path}:${String(line)} uses ${what}, which is banned`),
+  ),
+]
+for (const violation of violations) console.log(violation)
+if (violations.length > 0) process.exitCode = 1

@@ -1,5 +1,5 @@
 import { dirname, join } from 'node:path/posix'
-import type { SourceFileMetrics } from './measure-file.ts'
+import type { ScannedFile } from './scan-file.ts'
 
 /** The subfolders of each source folder, from the lowest up. Each may import only the ones before it. */
 export const LAYERS: Readonly<Record<string, string>> = {
@@ -21,7 +21,7 @@ export const LAYERS: Readonly<Record<string, string>> = {
   'packages/dashboard/src': 'live on-demand parts screens',
 }
 
-type Imports = Pick<SourceFileMetrics, 'path' | 'localImports'>
+type Imports = Pick<ScannedFile, 'path' | 'localImports'>
 
 /** Returns the direct subfolder of `root` that contains a file, or null if there is none. */
 const folderIn = (root: string, path: string): string | null => {

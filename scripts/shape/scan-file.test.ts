@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import { measureFile } from './measure-file.ts'
+import { scanFile } from './scan-file.ts'
 
 const text = `import { a } from './a.ts'
 import { join } from 'node:path'
@@ -17,30 +17,21 @@ export * from './b.ts'
 export default 4
 `
 
-describe('measureFile', () => {
-  const shape = measureFile('x.ts', text)
+describe('scanFile', () => {
+  const shape = scanFile('x.ts', text)
 
-  test('measureFile counts lines, functions with a body and local imports', () => {
-    expect(shape.lines).toBe(14)
-    expect(shape.functions).toEqual([
-      { line: 5, lines: 3 },
-      { line: 9, lines: 1 },
-    ])
+  test('scanFile lists only the imports with a relative path', () => {
     expect(shape.localImports).toEqual(['./a.ts'])
   })
 
   test.each(["import type { A } from './a.ts'", "export { a } from './a.ts'", "await import('./a.ts')"])(
     '%s counts as an import',
     (text) => {
-      expect(measureFile('x.ts', text).localImports).toEqual(['./a.ts'])
+      expect(scanFile('x.ts', text).localImports).toEqual(['./a.ts'])
     },
   )
 
-  test('measureFile counts the fields of an options type', () => {
-    expect(shape.options).toEqual([{ name: 'CallOptions', line: 11, fields: 2 }])
-  })
-
-  test('measureFile reports every banned construct, such as `any` or `enum`, with its line', () => {
+  test('scanFile reports every banned construct, such as `any` or `enum`, with its line', () => {
     expect(shape.banned.map((each) => `${String(each.line)} ${each.what}`).sort()).toEqual([
       '12 enum',
       '13 export *',
@@ -50,7 +41,7 @@ describe('measureFile', () => {
     ])
   })
 
-  test('measureFile throws for a file that is not valid TypeScript', () => {
-    expect(() => measureFile('x.ts', 'const = 4')).toThrow('x.ts')
+  test('scanFile throws for a file that is not valid TypeScript', () => {
+    expect(() => scanFile('x.ts', 'const = 4')).toThrow('x.ts')
   })
 })
