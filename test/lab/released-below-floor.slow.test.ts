@@ -24,9 +24,9 @@ test.skipIf(skipOrFail())(
     const k3sPid = await readK3sPid()
 
     await expect.poll(updateStates, POLL).toEqual(['ready', 'ready'])
-    expect(await outputOf('status home')).toMatch(/on one is older than 0\.36\.0.*drover upgrade agents/)
-    expect(await outputOf('describe host two')).toContain('on two is older than 0.36.0')
-    expect(await outputOf('reboot one --dry-run')).toContain('on one is older than 0.36.0')
+    expect(await outputOf('status home')).toMatch(/on one is older than 0\.41\.0.*drover upgrade agents/)
+    expect(await outputOf('describe host two')).toContain('on two is older than 0.41.0')
+    expect(await outputOf('reboot one --dry-run')).toContain('on one is older than 0.41.0')
 
     expect(await drover('upgrade agents --release new --yes --wave-wait 0 --wait')).toMatchObject({ code: 0 })
     const version = await one.readFile('/root/new/VERSION')

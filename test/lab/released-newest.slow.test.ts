@@ -1,3 +1,3 @@
 import { testReleasedPrograms } from './install/released-programs.ts'
 
-testReleasedPrograms('c1ff59b9')
+testReleasedPrograms('5977d934')

@@ -10,7 +10,7 @@ import { buildReleasedArchive } from './install/released-archive.ts'
 import { type Lab, openLab } from './lab.ts'
 import { skipOrFail } from './skip-or-fail.ts'
 
-const RELEASED_COMMIT = 'c1ff59b9'
+const RELEASED_COMMIT = '5977d934'
 const POLL = { timeout: 180_000, interval: 2000 }
 
 describe.skipIf(skipOrFail())('upgrading the previous release, on hosts without libatomic', () => {

@@ -1,5 +1,5 @@
 import { mkdirSync, statfsSync, writeFileSync } from 'node:fs'
-import { Capability, CAPABILITY_FLOOR } from '@drover/protocol'
+import { CAPABILITY_FLOOR } from '@drover/protocol'
 import { expect, it } from 'vitest'
 import { runStateOf } from '../../kit/coordinator/drive.ts'
 import { buildClaim, useVolumeSite } from '../../kit/coordinator/volume-site.ts'
@@ -92,13 +92,13 @@ it("a shared claim that doesn't fit is a fault, and nothing of it is uploaded", 
   ])
 })
 
-it("a shared claim that an older Drover agent can't measure is backed up only if the spec lists it", async () => {
+it("a shared claim that can't be measured is backed up only if the spec lists it", async () => {
   setShared('films', 100)
-  site.setCapability('node-1', Capability.safeDefaults - 1)
+  site.failingInspection = 'volume-size'
   await apply('')
   await runUntil(async () => (await volume('films')).state === 'failed')
   expect([await verdictOf('films'), sourcesOnHost()]).toEqual([
-    expect.stringContaining('drover upgrade agents'),
+    expect.stringContaining("its size can't be measured"),
     [],
   ])
   await apply('volumeBackups: { shared: [shop/films] }')

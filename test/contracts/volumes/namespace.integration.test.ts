@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { Readable } from 'node:stream'
 import { setTimeout as delay } from 'node:timers/promises'
-import { Capability, DAY_MS, HOUR_MS, type StepParams } from '@drover/protocol'
+import { CAPABILITY_FLOOR, DAY_MS, HOUR_MS, type StepParams } from '@drover/protocol'
 import type { InspectionReport } from '@drover/protocol/inspections'
 import type { NamespaceReport } from '@drover/protocol/volumes'
 import { beforeEach, expect, it } from 'vitest'
@@ -150,6 +150,6 @@ it('refuses an operator, a system namespace, an unknown snapshot or namespace, a
   )
   state.reports = {}
   expect((await drover('restore home -n shop')).screen).toContain('no backup of home has a namespace shop')
-  site.setCapability('node-1', Capability.smallRestores - 1)
+  site.setCapability('node-1', CAPABILITY_FLOOR - 1)
   expect((await drover('restore home -n shop')).screen).toContain('drover upgrade agents')
 })

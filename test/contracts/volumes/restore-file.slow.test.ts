@@ -1,5 +1,5 @@
 import { chownSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
-import { Capability } from '@drover/protocol'
+import { CAPABILITY_FLOOR } from '@drover/protocol'
 import { describe, expect, it } from 'vitest'
 import { runCliAgainst } from '../../kit/cli/connected-io.ts'
 import { useVolumeSite } from '../../kit/coordinator/volume-site.ts'
@@ -71,7 +71,7 @@ describe.skipIf(restic === null || process.getuid() !== 0)('restoring a file wit
     expect((await drover(['volume', 'restore-file', 'home', 'shop/data', 'file'], 'operator')).err).toContain(
       'admin',
     )
-    site.setCapability('node-2', Capability.smallRestores - 1)
+    site.setCapability('node-2', CAPABILITY_FLOOR - 1)
     expect((await restore('file')).err).toContain('drover upgrade agents')
     expect([readdirSync(at('')), readdirSync(at('..'))]).toEqual([['folder'], ['data']])
   })

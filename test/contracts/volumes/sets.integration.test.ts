@@ -1,4 +1,3 @@
-import { Capability } from '@drover/protocol'
 import { writeFileSync } from 'node:fs'
 import { beforeEach, expect, it } from 'vitest'
 import { planFindingsOf } from '../../kit/coordinator/use-backups.ts'
@@ -124,13 +123,4 @@ it("a claim that doesn't fit costs the other none of its backups", async () => {
   await runUntil(async () => (await volume()).state === 'saved')
   await pass(15)
   expect([(await historyOf('data')).length, (await volume('wal')).state]).toEqual([2, 'failed'])
-})
-
-it('a Drover agent of an earlier release backs up each claim alone', async () => {
-  site.setCapability('node-2', Capability.backupSets - 1)
-  await start()
-  expect((await site.list()).volumes.map(({ backups }) => backups[0].together)).toEqual([
-    undefined,
-    undefined,
-  ])
 })

@@ -13,6 +13,7 @@ import { expect, it } from 'vitest'
 import { STEP_CAPABILITIES } from '../../../packages/protocol/src/steps/step-capabilities.ts'
 import { createHelloFactsReader } from '../../../packages/agent/src/resident/reporting/hello-facts.ts'
 import { DEFAULT_HELLO_FACTS } from '../../kit/wire/identity.ts'
+import { stubStepCapability } from '../../kit/wire/step-capability.ts'
 
 it.each([
   [undefined, 1],
@@ -41,7 +42,9 @@ it('no feature, step or parameter names a level at or below the floor', () => {
   const levels = Object.values(STEP_CAPABILITIES).flatMap(({ min, required = {}, optional = {} }) =>
     [min ?? [], Object.values(required), Object.values(optional)].flat(),
   )
-  expect([...Object.values(Capability), ...levels].filter((level) => level <= CAPABILITY_FLOOR)).toEqual([])
+  expect(
+    [...Object.values<number>(Capability), ...levels].filter((level) => level <= CAPABILITY_FLOOR),
+  ).toEqual([])
 })
 
 it('only the steps that update a Drover agent need less than the floor', () => {
@@ -52,8 +55,9 @@ it('only the steps that update a Drover agent need less than the floor', () => {
 })
 
 it('an optional parameter is left out for a Drover agent that predates it', () => {
+  stubStepCapability('k3s.uninstall', { optional: { keptSnapshots: CAPABILITY_FLOOR + 1 } })
   const step = { kind: 'k3s.uninstall', params: { keptSnapshots: [] } } as const
-  expect([CAPABILITY_FLOOR, AGENT_CAPABILITY].map((level) => paramsForAgent(step, level))).toEqual([
+  expect([CAPABILITY_FLOOR, CAPABILITY_FLOOR + 1].map((level) => paramsForAgent(step, level))).toEqual([
     {},
     step.params,
   ])

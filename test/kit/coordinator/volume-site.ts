@@ -59,6 +59,8 @@ const initialState = () => ({
   hanging: null as { readonly kind: string; readonly detail: () => string } | null,
   /** Called before a host runs a step. */
   before: (_order: Order): unknown => undefined,
+  /** The hosts answer this inspection with an error. */
+  failingInspection: undefined as string | undefined,
   kubernetes: undefined as RealKubernetes | undefined,
   /** The hosts' folders, by name. */
   roots: {} as Record<string, string>,
@@ -82,6 +84,7 @@ const listen = async (site: Site): Promise<void> => {
   await coordinator.app.listen({ host: '127.0.0.1', port: 0 })
   for (const { id, name } of site.fixture.site.hosts)
     enableInspections(coordinator, id, (topic, params) => {
+      if (topic === site.failingInspection) return new Error('Input/output error')
       if (site.kubernetes !== undefined)
         return inspectCluster(site.kubernetes.hostOf(site.roots[name]), topic, params)
       if (topic === 'volume-size' || topic === 'other-files')

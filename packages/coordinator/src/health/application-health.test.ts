@@ -1,3 +1,4 @@
+import { CAPABILITY_FLOOR, encodeCapabilityLevel } from '@drover/protocol'
 import type { ApplicationProblem } from '@drover/protocol/health'
 import { enrolThreeServersAndWorker, SMALL_SPEC } from '@drover/test/kit/coordinator/drive.ts'
 import { crashing, failing, useHealth } from '@drover/test/kit/coordinator/use-health.ts'
@@ -143,14 +144,16 @@ it('a report that is cut is Unknown, and no baseline excuses that', async () => 
   expect(baselineOf(faults)).toEqual(['Deployment shop/web: ApplicationDown'])
 })
 
-it("an older Drover agent's full list counts as cut, even if all of it is excluded", async () => {
+it("the list of a Drover agent below the floor doesn't count as complete", async () => {
   await bringUp('applicationHealth: { exclude: [preview] }')
   await report(...Array.from({ length: 40 }, (_, at) => crashing(`preview/branch-${String(at)}`)))
   const { state } = fixture.coordinator.context
   const cluster = state.clusters.get('home') as never
   expect(applicationCoverageOf(state, cluster)).toBe('complete')
-  applyChanges(state, { hosts: [...state.hosts.values()].map((host) => ({ ...host, capability: 29 })) })
-  expect(applicationCoverageOf(state, cluster)).toBe('cut')
+  applyChanges(state, {
+    hosts: [...state.hosts.values()].map((host) => ({ ...host, capability: CAPABILITY_FLOOR - 1 })),
+  })
+  expect(applicationCoverageOf(state, cluster)).toBe('unread')
 })
 
 it('a server is sent the exclusions once, and again when they change', async () => {
@@ -161,7 +164,7 @@ it('a server is sent the exclusions once, and again when they change', async () 
   const sessions = fixture.site.hosts.map(({ id }) => ({
     nodeId: id,
     state: 'active',
-    hello: { takes: ['applications.watch', 'capability.31'] },
+    hello: { takes: ['applications.watch', encodeCapabilityLevel(CAPABILITY_FLOOR)] },
     send: async (_: string, body: unknown) => sent.push(body),
   }))
   const sendAll = () => sessions.forEach((session) => sendScope(context.state, session as never))

@@ -304,7 +304,7 @@ describe('a cluster with one server on SQLite and an agent', () => {
     expect(await summaries()).toMatchObject([
       {
         mark: 'ask',
-        sentence: expect.stringMatching(/node-2.*older than 0.36.0/) as string,
+        sentence: expect.stringMatching(/node-2.*older than 0.41.0/) as string,
       },
     ])
     expect(await alerts()).toEqual(['finding'])

@@ -120,7 +120,7 @@ const Usage = ({ host }: Pick<Props, 'host'>) => {
       <DefinitionList facts={usageFacts([host], usages)} />
       {usages.get(host.name) === null && host.silentSince === null && host.state === 'active' && (
         <p class="soft">
-          A Drover agent before 0.36.0 doesn't report usage. To update it, run a{' '}
+          A Drover agent before 0.41.0 doesn't report usage. To update it, run a{' '}
           <a href="/add">join command</a> on the host.
         </p>
       )}

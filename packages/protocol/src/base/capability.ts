@@ -1,9 +1,9 @@
 /**
- * The oldest capability level that the coordinator works with, that of 0.36.0 and 0.37.0. A Drover agent
- * below it still connects, and gets only the steps that update it. A host may be off for months, so the
- * handshake and those steps never change.
+ * The oldest capability level that the coordinator works with, that of 0.41.0. A Drover agent below it still
+ * connects, and gets only the steps that update it. A host may be off for months, so the handshake and those
+ * steps never change.
  */
-export const CAPABILITY_FLOOR = 29
+export const CAPABILITY_FLOOR = 32
 
 /** From this level (0.8.0), a Drover agent updates itself. An older one needs a join command. */
 export const SELF_UPDATE_CAPABILITY = 8
@@ -14,21 +14,10 @@ export const SELF_UPDATE_CAPABILITY = 8
  * parameter or fact gets a new name with the next release's value. When the floor reaches a name, it goes
  * with its checks.
  */
-export const Capability = {
-  /** From level 30 (0.38.0), it reports the ports that a new firewall has to keep open. */
-  safeDefaults: 30,
-  /** From level 31 (0.40.0), it backs up and binds the claims of a pod together, and watches their files. */
-  backupSets: 31,
-  /** From level 31 (0.40.0), it reports who has installed a CRD, and its objects. */
-  crdUse: 31,
-  /** From level 31 (0.40.0), it watches pods of any owner, and says when it has cut its list of problems. */
-  podHealth: 31,
-  /** From level 32 (0.41.0), it restores a namespace's objects and single files. */
-  smallRestores: 32,
-} as const
+export const Capability = {} as const
 
 /** The capability level of this build's Drover agent. */
-export const AGENT_CAPABILITY: number = Math.max(CAPABILITY_FLOOR, ...Object.values(Capability))
+export const AGENT_CAPABILITY: number = Math.max(CAPABILITY_FLOOR, ...Object.values<number>(Capability))
 
 export const isBelowFloor = ({ capability }: { readonly capability: number }): boolean =>
   capability < CAPABILITY_FLOOR

@@ -145,7 +145,7 @@ export const API_ERRORS = {
   'host.old-agent': {
     status: 409,
     retryable: false,
-    cause: "The host's Drover agent is too old for this. One from before 0.36.0 can only be updated.",
+    cause: "The host's Drover agent is too old for this. One from before 0.41.0 can only be updated.",
     remedy: 'Update it with `drover upgrade agents`; k3s keeps running.',
   },
   'host.clone': {

@@ -54,7 +54,7 @@ export const COORDINATOR_CAUSES = {
       'look for a hanging disk or mount on {host}, then run `sudo systemctl restart drover-agent` there',
   },
   AgentTooOld: {
-    message: "The Drover agent on {host} is older than 0.36.0, so its host isn't checked",
+    message: "The Drover agent on {host} is older than 0.41.0, so its host isn't checked",
     advice: 'to update it, run `drover upgrade agents`',
   },
   CheckFailed: { message: 'A health check on {host} fails', advice: READ_LOG },

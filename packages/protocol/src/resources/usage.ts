@@ -17,7 +17,7 @@ export const HostUsageSchema = z
     host: z.string(),
     cluster: z.string().nullable(),
     usage: ResourceUsageSchema.nullable().describe(
-      "null: the host is unreachable, didn't respond in time, or has a Drover agent before 0.36.0",
+      "null: the host is unreachable, didn't respond in time, or has a Drover agent before 0.41.0",
     ),
   })
   .meta({ id: 'HostUsage' })

@@ -1,4 +1,4 @@
-import { Capability, CAPABILITY_FLOOR, SELF_UPDATE_CAPABILITY } from '../base/capability.ts'
+import { CAPABILITY_FLOOR, SELF_UPDATE_CAPABILITY } from '../base/capability.ts'
 import type { Json } from '../base/json.ts'
 import type { StepKind } from './index.ts'
 
@@ -19,16 +19,7 @@ type StepCapability = {
 }
 
 /** The steps and parameters that were added above the floor. */
-export const STEP_CAPABILITIES: Readonly<Partial<Record<StepKind, StepCapability>>> = {
-  'k3s.start': { required: { keepsBinary: Capability.safeDefaults } },
-  'k3s.uninstall': { optional: { keptSnapshots: Capability.safeDefaults } },
-  'namespace.read': { min: Capability.smallRestores },
-  'namespace.restore': { min: Capability.smallRestores },
-  'snapshot.tidy': { required: { oldDatastores: Capability.safeDefaults } },
-  'volume.restore-file': { min: Capability.smallRestores },
-  'volume.backup': { optional: { set: Capability.backupSets } },
-  'volume.bind': { optional: { others: Capability.backupSets } },
-}
+export const STEP_CAPABILITIES: Readonly<Partial<Record<StepKind, StepCapability>>> = {}
 
 /** True for the only steps that a Drover agent below the floor gets. */
 export const isUpdateStep = (kind: string | undefined): boolean =>

@@ -174,7 +174,7 @@ describe("adopting a k3s that Drover didn't install", () => {
     const host = context.state.hosts.get(fixture.site.hosts[0].id)
     if (host === undefined) throw new Error('the host is not there')
     await commit(context, { hosts: [{ ...host, capability: CAPABILITY_FLOOR - 1 }] })
-    expect((await specOf('node-1')).text).toContain('the Drover agent on node-1 is older than 0.36.0')
+    expect((await specOf('node-1')).text).toContain('the Drover agent on node-1 is older than 0.41.0')
     const plan = await planOf(json['spec'])
     expect(plan.text).toContain('finding.old-agents')
     expect((await fixture.approve(plan)).status).toBeGreaterThanOrEqual(400)

@@ -1,5 +1,5 @@
 // Keeps one large volume from filling a disk: by its size before its backup, and by its uploads during it.
-import { Capability, DroverError, type StepParams } from '@drover/protocol'
+import { DroverError, type StepParams } from '@drover/protocol'
 import { formatSize } from '@drover/protocol/summary'
 import type { Omissions } from '@drover/protocol/volumes'
 import { exclusionOf, needsKnownSize, whyNotCovered } from '../../core/volumes/policy.ts'
@@ -31,16 +31,10 @@ export const measureVolume = async (
   { name, host, source, omit }: Subject,
 ): Promise<number | null> => {
   if (!('storage' in source)) return null
-  const canMeasure = !('mount' in source) || host.capability >= Capability.safeDefaults
-  const { report, error } = canMeasure
-    ? await inspectServer(context, host, {
-        topic: 'volume-size',
-        params: { ...source, ...(omit && { omit }) },
-      })
-    : {
-        report: null,
-        error: `the Drover agent on ${host.name} is older than 0.38.0: update it with drover upgrade agents`,
-      }
+  const { report, error } = await inspectServer(context, host, {
+    topic: 'volume-size',
+    params: { ...source, ...(omit && { omit }) },
+  })
   if (report !== null) return report.bytes
   if (needsKnownSize(cluster.spec, volumesOf(context.state, cluster).claims?.get(name)))
     throw new DroverError('volume.failed', `it is a shared volume, and its size can't be measured: ${error}`)

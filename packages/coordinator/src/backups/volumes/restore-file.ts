@@ -1,5 +1,5 @@
 // Puts one file of a backup back into its claim's volume.
-import { Capability, DroverError, shellLine, STEPS } from '@drover/protocol'
+import { DroverError, shellLine, STEPS } from '@drover/protocol'
 import type { FileRestore, RestoredFile } from '@drover/protocol/volumes'
 import { findPath } from './backup-files.ts'
 import { volumesInTransitOf } from './claim-holds.ts'
@@ -24,11 +24,6 @@ const locateVolume = async (job: VolumeJob, { namespace, name }: Request) => {
   const host = hostWithFilesOf(context.state, cluster, claim)
   if (host === undefined)
     throw conflict(`no host of ${cluster.name} has the volume of ${label}: start a pod that mounts it`)
-  if (host.capability < Capability.smallRestores)
-    throw new DroverError(
-      'host.old-agent',
-      `the Drover agent on ${host.name} is too old to restore a file: run drover upgrade agents`,
-    )
   return { host, volume: filesOf(job, claim) }
 }
 

@@ -1,12 +1,4 @@
-import {
-  Capability,
-  type ClusterSpec,
-  HOUR_MS,
-  nextCronTime,
-  parseCron,
-  type Time,
-  wallClockOf,
-} from '@drover/protocol'
+import { type ClusterSpec, HOUR_MS, nextCronTime, parseCron, type Time, wallClockOf } from '@drover/protocol'
 import { formatSize } from '@drover/protocol/summary'
 import type { Claim, Volume } from '@drover/protocol/volumes'
 import { groupIntoSets, type SetMembership } from '../../core/volumes/backup-sets.ts'
@@ -256,7 +248,7 @@ export const volumeStatusesOf = (
   const sets = groupIntoSets(
     cluster.spec,
     scheduled.map(({ name, claim, history: [newest], filesHost: host }) => {
-      return { name, claim, newest, host: host && host.capability >= Capability.backupSets ? host.id : null }
+      return { name, claim, newest, host: host?.id ?? null }
     }),
   )
   const holdOf = createClaimHolds(state, cluster)

@@ -167,7 +167,7 @@ describe('drover declare-off', () => {
       await cutPower('node-2')
       const { state } = fixture.coordinator.context
       applyChanges(state, { hosts: [...state.hosts.values()].map((one) => ({ ...one, capability: 13 })) })
-      expect((await site.drover('declare-off node-2 --yes')).err).toContain('is older than 0.36.0')
+      expect((await site.drover('declare-off node-2 --yes')).err).toContain('is older than 0.41.0')
     })
 
     it('--undo removes the taint of a host that is still off', async () => {

@@ -131,7 +131,7 @@ it('refuses while a member is unhealthy, stopped, too old or unreachable, and gi
   await api(`POST ${PATH}/defrag`)
   const row = context().state.hosts.get(host.id) as HostRow
   applyChanges(context().state, { hosts: [{ ...row, capability: CAPABILITY_FLOOR - 1 }] })
-  expect((await api(`GET ${PATH}/defrag`)).json['progress']).toContain('node-4 is older than 0.36.0')
+  expect((await api(`GET ${PATH}/defrag`)).json['progress']).toContain('node-4 is older than 0.41.0')
   await disconnectHost(fixture.coordinator, host)
   await runTask(context(), DEFRAG_TASK)
   fixture.coordinator.clock.advance(180_000)

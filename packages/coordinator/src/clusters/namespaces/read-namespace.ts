@@ -2,14 +2,7 @@
 import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
-import {
-  Capability,
-  createMessage,
-  DroverError,
-  errorMessageOf,
-  type Snapshot,
-  STEPS,
-} from '@drover/protocol'
+import { createMessage, DroverError, errorMessageOf, type Snapshot, STEPS } from '@drover/protocol'
 import type { NamespaceReport, NamespaceRestore } from '@drover/protocol/volumes'
 import { openBackup, type OpenedBackup } from '../../backups/drills/open-backup.ts'
 import { runOnBackup } from '../../backups/drills/run-on-backup.ts'
@@ -19,7 +12,7 @@ import { makeAction } from '../../core/planner/actions/action.ts'
 import { orderSnapshots } from '../../core/volumes/namespace-snapshots.ts'
 import type { Context } from '../../fleet/context.ts'
 import { orderFailureOf } from '../../core/run/order.ts'
-import { inspectAnyServer } from '../../hosts/queries/inspect-cluster.ts'
+import { inspectAnyServer, oldServersErrorOf } from '../../hosts/queries/inspect-cluster.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
 
@@ -48,11 +41,11 @@ const conflict = (message: string): DroverError => new DroverError('resource.con
 
 export const requireReaders = ({ state }: Context, cluster: ClusterRow): readonly HostRow[] => {
   const online = onlineServersOf(state, cluster)
-  const able = online.filter(({ capability }) => capability >= Capability.smallRestores)
-  if (able.length > 0) return able
-  throw online.length === 0
-    ? new DroverError('host.offline', `no server of ${cluster.name} is reachable`)
-    : new DroverError('host.old-agent', "the servers' Drover agents are too old: run drover upgrade agents")
+  if (online.length > 0) return online
+  throw (
+    oldServersErrorOf(state, cluster) ??
+    new DroverError('host.offline', `no server of ${cluster.name} is reachable`)
+  )
 }
 
 /** Returns the snapshots that have a backup, newest first. */

@@ -77,9 +77,6 @@ describe('a cluster with three servers', () => {
     expect(await warningsOf('\nserverOptions: { disable: [gateway-api-crd] }\n')).toEqual([])
     answer = new Error('the API is down')
     expect(await warningsOf()).toEqual(['fatal finding.not-inspected'])
-    for (const host of fixture.coordinator.context.state.hosts.values())
-      Object.assign(host, { capability: 29 })
-    expect(await warningsOf()).toEqual(['asks finding.not-inspected'])
   })
 })
 

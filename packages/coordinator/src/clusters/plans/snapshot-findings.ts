@@ -1,15 +1,7 @@
-import {
-  type Action,
-  Capability,
-  createMessage,
-  DROVER_LAYOUT,
-  type Finding,
-  type Plan,
-} from '@drover/protocol'
+import { type Action, createMessage, DROVER_LAYOUT, type Finding, type Plan } from '@drover/protocol'
 import { finding } from '../../core/planner/finding.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { keptSnapshotsOf } from '../../hosts/orders/kept-snapshots.ts'
-import { namesOf } from '../../core/planner/cluster-state/names.ts'
 import { actionsOf } from '../../core/rollouts/compare-plans.ts'
 
 const describeSnapshots = (state: FleetState, plan: Plan, action: Action): readonly Finding[] => {
@@ -18,23 +10,15 @@ const describeSnapshots = (state: FleetState, plan: Plan, action: Action): reado
   if (host === undefined || onlyCopies === undefined) return []
   const all = (host.facts?.value.facts.snapshots ?? []).filter(({ cluster }) => cluster === plan.cluster)
   const args = { host: host.name, cluster: plan.cluster }
-  const stay = (
-    code: 'finding.snapshots-stay' | 'finding.snapshots-stay.old-agent',
-    names: readonly string[],
-  ) => {
-    const paths = names.map((name) => `${DROVER_LAYOUT.snapshots}/${name}`).join(' ')
-    const message = createMessage(code, { ...args, paths })
-    return names.length === 0 ? [] : [finding('asks', message, [host.id])]
-  }
-  const isOld = host.capability < Capability.safeDefaults
-  if (isOld && !('rejoins' in action.params)) return stay('finding.snapshots-stay.old-agent', namesOf(all))
-  const kept = isOld ? [] : onlyCopies
-  const count = all.length - kept.length
+  const count = all.length - onlyCopies.length
+  const paths = onlyCopies.map((name) => `${DROVER_LAYOUT.snapshots}/${name}`).join(' ')
   return [
     ...(count === 0
       ? []
       : [finding('note', createMessage('finding.snapshots-go', { ...args, count }), [host.id])]),
-    ...stay('finding.snapshots-stay', kept),
+    ...(onlyCopies.length === 0
+      ? []
+      : [finding('asks', createMessage('finding.snapshots-stay', { ...args, paths }), [host.id])]),
   ]
 }
 

@@ -310,6 +310,6 @@ describe('a server and three agents in one batch', () => {
     applyChanges(state, {
       hosts: [...state.hosts.values()].map((row) => ({ ...row, capability: CAPABILITY_FLOOR - 1 })),
     })
-    expect(await plan()).toContain('is older than 0.36.0')
+    expect(await plan()).toContain('is older than 0.41.0')
   })
 })

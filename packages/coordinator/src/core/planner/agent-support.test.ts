@@ -11,6 +11,7 @@ import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
 import { convergedPlannerInput, withAgentCapability, withFacts } from '@drover/test/kit/builders/member.ts'
 import { buildPlannerInput } from '@drover/test/kit/builders/planner-input.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
+import { stubStepCapability } from '@drover/test/kit/wire/step-capability.ts'
 import { expect, it } from 'vitest'
 import { planRound } from './plan-round.ts'
 import { checkAgentCapabilities } from './agent-support.ts'
@@ -31,7 +32,7 @@ it('reports a fatal finding with update instructions when an agent is below the 
   ).toEqual([
     [
       'fatal',
-      expect.stringContaining('the Drover agent on one is older than 0.36.0'),
+      expect.stringContaining('the Drover agent on one is older than 0.41.0'),
       'run drover upgrade agents; k3s keeps running',
       [ONE],
     ],
@@ -42,11 +43,12 @@ const actionOf = (kind: string, params: object, host = ONE): Action =>
   ({ kind, params, host, why: createMessage('why.label') }) as Action
 
 it('an agent at the floor is refused only what was added above it', () => {
+  stubStepCapability('k3s.start', { required: { keepsBinary: CAPABILITY_FLOOR + 1 } })
   const atFloor = withAgentCapability(input, ONE, CAPABILITY_FLOOR)
   const newer = [actionOf('k3s.start', { keepsBinary: true })]
   expect(checkAgentCapabilities(atFloor, [actionOf('k3s.start', { certificates: 1 })])).toEqual([])
   expect(checkAgentCapabilities(atFloor, newer)).toMatchObject([{ said: { code: 'finding.agent-too-old' } }])
-  expect(checkAgentCapabilities(input, newer)).toEqual([])
+  expect(checkAgentCapabilities(withAgentCapability(input, ONE, CAPABILITY_FLOOR + 1), newer)).toEqual([])
 })
 
 it("an old server holds up every host's actions, and an old k3s agent only its own", () => {

@@ -26,7 +26,7 @@ export const oldAgentsMessage = (hosts: readonly NamedHost[]): Message =>
 export const oldAgentError = (...hosts: readonly NamedHost[]): DroverError =>
   new DroverError(
     'host.old-agent',
-    `the Drover agent on ${namesOf(hosts)} is older than 0.36.0: run drover upgrade agents`,
+    `the Drover agent on ${namesOf(hosts)} is older than 0.41.0: run drover upgrade agents`,
   )
 
 /** Names those of the hosts whose Drover agent is below the floor. */

@@ -1,10 +1,5 @@
-import { Capability, type ClusterSpec } from '@drover/protocol'
-import {
-  type ApplicationProblem,
-  MAX_APPLICATION_PROBLEMS,
-  MAX_PROBLEM_BYTES,
-  REPORT_INCOMPLETE,
-} from '@drover/protocol/health'
+import { type ClusterSpec, isBelowFloor } from '@drover/protocol'
+import { type ApplicationProblem, REPORT_INCOMPLETE } from '@drover/protocol/health'
 import { mergeProblems } from '../../core/health/application-problems.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
@@ -26,21 +21,13 @@ export const reportedProblemsOf = (
     onlineServersOf(state, cluster).map(({ facts }) => facts?.value.facts.applications ?? []),
   )
 
-/** No problem is larger than this. */
-const PROBLEM_BYTES = 2_000
-
-/** An older Drover agent cuts its list without saying so. */
-const mayBeCut = (problems: readonly ApplicationProblem[] = []): boolean =>
-  problems.length >= MAX_APPLICATION_PROBLEMS ||
-  Buffer.byteLength(JSON.stringify(problems)) > MAX_PROBLEM_BYTES - PROBLEM_BYTES
-
 type Coverage = 'complete' | 'cut' | 'unread'
 
-const coverageOf = ({ facts, capability }: HostRow): Coverage => {
-  const { health, applications } = facts?.value.facts ?? {}
-  const { status, reason } = health?.applications ?? {}
-  if (status !== 'passed') return reason === REPORT_INCOMPLETE ? 'cut' : 'unread'
-  return capability < Capability.podHealth && mayBeCut(applications) ? 'cut' : 'complete'
+const coverageOf = (host: HostRow): Coverage => {
+  if (isBelowFloor(host)) return 'unread'
+  const { status, reason } = host.facts?.value.facts.health?.applications ?? {}
+  if (status === 'passed') return 'complete'
+  return reason === REPORT_INCOMPLETE ? 'cut' : 'unread'
 }
 
 /** Only a complete report shows that an application without a problem is fine. One server's is enough. */

@@ -211,7 +211,7 @@ describe('status and alerts', () => {
     )
     makeAgentsOld()
     await wait(10)
-    expect((await headlineLines())[0]).toContain('is older than 0.36.0: run drover upgrade agents')
+    expect((await headlineLines())[0]).toContain('is older than 0.41.0: run drover upgrade agents')
   })
 })
 

@@ -83,7 +83,7 @@ export const COORDINATOR_MESSAGES = {
   },
   'step.retired': 'the step {kind} of an earlier version',
   'finding.old-agents': {
-    text: 'the Drover agent on {hosts} is older than 0.36.0, so Drover can only update it, and does no checks, backups or changes there',
+    text: 'the Drover agent on {hosts} is older than 0.41.0, so Drover can only update it, and does no checks, backups or changes there',
     fix: 'run drover upgrade agents; k3s keeps running',
   },
   // Only stored events have these two.

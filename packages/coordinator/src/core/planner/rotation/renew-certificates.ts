@@ -2,7 +2,6 @@
 // with the binary and settings that the host already runs. It needs no run, and applies nothing of the spec.
 import {
   type Action,
-  Capability,
   createMessage,
   DAY_MS,
   type HostId,
@@ -55,12 +54,9 @@ const failed = ({ name }: Member, message: string): RenewalDecision =>
 const isRunning = ({ resolved }: PlannerInput, { role, own: { k3s } }: Member): boolean =>
   k3s?.state === 'active' && k3s.role === role && k3s.incarnation === resolved.incarnation
 
-/** True if a start would do more than restart k3s. A staged binary stays staged, if the agent can do that. */
-const hasOtherChange = (member: Member): boolean => {
-  const { k3s } = member.own
-  if (hasManualChanges(member.own)) return true
-  return hasPendingVersionChange(member) ? member.capability < Capability.safeDefaults : k3s?.current !== true
-}
+/** True if a start would do more than restart k3s. A staged binary stays staged. */
+const hasOtherChange = (member: Member): boolean =>
+  hasManualChanges(member.own) || (!hasPendingVersionChange(member) && member.own.k3s?.current !== true)
 
 const findBlocker = (input: PlannerInput, member: Member): Message | null => {
   const args = { host: member.name, cluster: input.spec.cluster }

@@ -1,6 +1,6 @@
 // k3s installs CRDs with its own Helm charts. When a release's chart lacks one, Helm deletes it with all its
 // objects. From v1.37 on, a chart also takes over Gateway API's CRDs, whoever has installed them.
-import { Capability, createMessage, type Finding, formatNameList } from '@drover/protocol'
+import { CAPABILITY_FLOOR, createMessage, type Finding, formatNameList } from '@drover/protocol'
 import type { InspectionReport } from '@drover/protocol/inspections'
 import { packagedChartsOf } from '@drover/protocol/spec'
 import { firstReleaseWith } from '@drover/protocol/systems'
@@ -96,7 +96,7 @@ const crdCheck = (
   topic: 'crd-use',
   what,
   servers: 'one',
-  requiredFrom: Capability.crdUse,
+  requiredFrom: CAPABILITY_FLOOR,
   params: (intent) => {
     const names = intent.kind === 'spec' ? [...crdsOf(intent)] : []
     return names.length === 0 ? null : { names }
