@@ -23,7 +23,9 @@ const ChartStatusSchema = z.lazy(() =>
     mayHaveMigrated: z
       .literal(true)
       .optional()
-      .describe('that revision has another version of the chart, and the release has a volume claim'),
+      .describe(
+        'that revision has another version of the chart or of an image, and the release has a volume claim',
+      ),
     rolledBack: z
       .strictObject({ sha256: Sha256Schema, said: z.string().max(400) })
       .optional()

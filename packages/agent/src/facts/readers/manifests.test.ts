@@ -315,7 +315,7 @@ const storageOf = (volumes: object[], volumeClaimTemplates: object[] = []): Resp
 })
 const OWN_CLAIM = { '/persistentvolumeclaims': table({ ...CLAIM, annotations: OWNED }) }
 
-it('reports that a failed change may have migrated data only for a new version of a release with a claim', async () => {
+it('reports that a failed change may have migrated data only if a release with a claim runs other software', async () => {
   const mayHaveMigrated = async (fields: string, responses: Responses): Promise<boolean> => {
     const changed = chartFile(`spec:\n  ${fields}\n`)
     const root = await fresh('manifests.set')
@@ -329,7 +329,27 @@ it('reports that a failed change may have migrated data only for a new version o
   for (const responses of [OWN_CLAIM, storageOf([], [{}]), storageOf([{ persistentVolumeClaim: {} }])])
     expect(await mayHaveMigrated('version: 2.0.0', responses)).toBe(true)
   expect(await mayHaveMigrated('version: 2.0.0', { '/persistentvolumeclaims': table(CLAIM) })).toBe(false)
-  expect(await mayHaveMigrated('version: 1.0.0\n  valuesContent: |\n    version: 2', OWN_CLAIM)).toBe(false)
+
+  const record = (content: object): object => ({
+    data: { release: btoa(gzipSync(JSON.stringify(content)).toString('base64')) },
+  })
+  const WORKING = 'apiVersion: apps/v1\nreplicas: 1\n- image: "db:16"'
+  const afterValues = (changed: object | number): Promise<boolean> =>
+    mayHaveMigrated('version: 1.0.0\n  valuesContent: |\n    version: 2', {
+      ...OWN_CLAIM,
+      '/secrets\\?': table(
+        { ...revision('1', 'superseded'), creationTimestamp: CLAIM.creationTimestamp },
+        revision('2', 'deployed'),
+      ),
+      '/secrets/v1': record({ manifest: WORKING }),
+      '/secrets/v2': typeof changed === 'number' ? changed : record(changed),
+    })
+  expect(await afterValues({ manifest: WORKING.replace('db:16', 'db:17') })).toBe(true)
+  expect(await afterValues({ manifest: `${WORKING}\nspec: { "postgresVersion": 17 }` })).toBe(true)
+  expect(await afterValues({ manifest: WORKING, hooks: [{ manifest: 'image: migrate:2' }] })).toBe(true)
+  expect(await afterValues(404)).toBe(true)
+  const harmless = `${WORKING.replace('replicas: 1', 'replicas: 2')}\napiVersion: v1\nimagePullPolicy: Always`
+  expect(await afterValues({ manifest: harmless })).toBe(false)
 })
 
 it('offers a rollback only to a revision that worked, and not if it would delete a new volume claim', async () => {

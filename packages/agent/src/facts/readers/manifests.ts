@@ -12,6 +12,7 @@ import {
   readManifestStatus,
 } from '../../host/read/addons/manifest-status.ts'
 import { hasClaim } from '../../host/read/addons/release-claims.ts'
+import { hasNewSoftware, type SoftwareCache } from '../../host/read/addons/release-software.ts'
 import { isRemovalLocked } from '../../host/read/addons/removal.ts'
 import {
   hasChartVersionChanged,
@@ -35,6 +36,7 @@ const TIMESTAMP_PRECISION_MS = 1_000
 type ManifestReaderState = {
   readonly now: () => number
   readonly helmErrors: HelmErrorCache
+  readonly software: SoftwareCache
   readonly readyCharts: Map<
     string,
     { readonly checksum: string | undefined; readonly at: number; readonly status: ManifestStatus }
@@ -71,11 +73,15 @@ const isRollbackSafe = async (
   )
 
 const mayHaveMigrated = async (
-  { host, api }: Poll,
+  { host, api, software }: Poll,
   name: string,
   { release }: ChartStatus,
+  changedAt: number,
 ): Promise<boolean> =>
-  release !== undefined && (await hasChartVersionChanged(host, name)) && (await hasClaim(api, release))
+  release !== undefined &&
+  (await hasClaim(api, release)) &&
+  ((await hasChartVersionChanged(host, name)) ||
+    (await hasNewSoftware(api, release, changedAt - TIMESTAMP_PRECISION_MS, software)))
 
 const readFailureState = async (poll: Poll, name: string, chart: ChartStatus): Promise<ChartFact> => {
   const { host, api } = poll
@@ -88,7 +94,9 @@ const readFailureState = async (poll: Poll, name: string, chart: ChartStatus): P
       failed: { job: failure.job, isStale: failure.at + TIMESTAMP_PRECISION_MS < changedAt },
     }),
     ...(canRollBack ? { changedAt } : {}),
-    ...(canRollBack && (await mayHaveMigrated(poll, name, chart)) ? { mayHaveMigrated: true } : {}),
+    ...(canRollBack && (await mayHaveMigrated(poll, name, chart, changedAt))
+      ? { mayHaveMigrated: true }
+      : {}),
   }
 }
 
@@ -137,7 +145,12 @@ const readManifestFact = async (poll: Poll, file: ManifestFile): Promise<Manifes
  * manifests.
  */
 export const createManifestsReader = (now: () => number): FactReader<'manifests'> => {
-  const memory: ManifestReaderState = { now, helmErrors: new Map(), readyCharts: new Map() }
+  const memory: ManifestReaderState = {
+    now,
+    helmErrors: new Map(),
+    software: new Map(),
+    readyCharts: new Map(),
+  }
   return async (host) => {
     const poll = { ...memory, host, api: createClusterApi(host) }
     const facts: Record<string, ManifestFact> = {}

@@ -11,7 +11,7 @@ import { MetadataSchema } from '../../core/kubernetes/workload.ts'
 import type { HostReader } from '../../host/host.ts'
 import { ApiUnavailableError } from '../../host/kube.ts'
 import { createClusterApi, labelQuery } from '../../host/read/addons/cluster-api.ts'
-import { listDeployedRevisions, readRevisionManifest } from '../../host/read/addons/helm.ts'
+import { listDeployedRevisions, readRevisionRecord } from '../../host/read/addons/helm.ts'
 import { listObjects, readObject } from '../../host/read/kube-objects.ts'
 
 const shorten = (name: string): string => name.replaceAll(/[^ -~]|["\\]/g, '?').slice(0, MAX_API_NAME_LENGTH)
@@ -34,9 +34,9 @@ export const inspectHelmObjects = async (
     const release = shorten(revision.labels['name'] ?? revision.name)
     // Use a new client for each release, because a client caches its responses and all releases together may
     // not fit into memory.
-    const manifest = await readRevisionManifest(createClusterApi(host), revision)
-    if (manifest === null) unread.push(shorten(`${namespace}/${release}`))
-    const objects = objectsInManifest(manifest ?? '').filter(({ apiVersion, kind }) =>
+    const record = await readRevisionRecord(createClusterApi(host), revision)
+    if (record === null) unread.push(shorten(`${namespace}/${release}`))
+    const objects = objectsInManifest(record?.manifest ?? '').filter(({ apiVersion, kind }) =>
       apis.some(
         (api) => api.apiVersion === apiVersion && (api.kinds.length === 0 || api.kinds.includes(kind)),
       ),

@@ -113,6 +113,10 @@ export const revisionsPath = ({ namespace, name }: ObjectName, status: string): 
 
 const numberOf = ({ labels }: Metadata): number => Number(labels['version'] ?? 0)
 
+/** Returns the records of all of a release's revisions, the newest first. */
+export const listRevisions = async (api: ClusterApi, release: ObjectName): Promise<readonly Metadata[]> =>
+  (await api.metadata(revisionsPath(release, 'status'))).toSorted((a, b) => numberOf(b) - numberOf(a))
+
 /** Returns the record of a release's newest revision, or undefined if it isn't installed. */
 export const readNewestRevision = async (
   api: ClusterApi,
@@ -169,13 +173,22 @@ export const listDeployedRevisions = async (api: ClusterApi): Promise<readonly M
   )
 }
 
-const RecordSchema = z.lazy(() => z.object({ manifest: z.string().default('') }))
+const RecordSchema = z.lazy(() =>
+  z.object({
+    manifest: text,
+    hooks: z.array(z.object({ manifest: text })).nullish(),
+    config: z.record(z.string(), z.unknown()).nullish(),
+  }),
+)
 
-/** Returns the objects that a revision has installed, as YAML. Null if its record can't be decoded. */
-export const readRevisionManifest = async (
+/**
+ * Returns what Helm has recorded of a revision: its objects and hooks as YAML, and the values that it was
+ * given. Null if the record can't be decoded.
+ */
+export const readRevisionRecord = async (
   api: ClusterApi,
   { namespace, name }: Metadata,
-): Promise<string | null> => {
+): Promise<z.infer<typeof RecordSchema> | null> => {
   const secret = await api.object(`/api/v1/namespaces/${namespace}/secrets/${name}`, SecretSchema)
-  return parseJsonAs(RecordSchema, decodeRecord(secret?.data['release'] ?? ''))?.manifest ?? null
+  return parseJsonAs(RecordSchema, decodeRecord(secret?.data['release'] ?? ''))
 }
