@@ -129,3 +129,38 @@ it("deletes a handed-over add-on's files without emptying them, and still emptie
   )
   expect(stepsFor({ b: file(B) })).toEqual([])
 })
+
+const OLD = 'c'.repeat(64)
+const writesOf = (of: PlannerInput): readonly string[] => stepsOf(of).filter((line) => line.includes('[{'))
+
+it.each<[string, Files]>([
+  ['changed', { a: file(OLD), b: file(B) }],
+  ['removed', { a: file(A), b: file(B), x: file(OLD) }],
+])(
+  'an add-on is not %s while an offline server has the old file, which it would apply again',
+  (_title, files) => {
+    const away = withHostsOffline(having(files), hostIdOf('three'))
+    expect(writesOf(away)).toEqual([])
+    expect(planRound(away).waits.map(({ on }) => on)).toContainEqual([hostIdOf('three')])
+    expect(writesOf(having(files))).toHaveLength(3)
+  },
+)
+
+it('a change that has reached one server goes on without an offline one', () => {
+  const old = { a: file(OLD), b: file(B) }
+  const away = withHostsOffline(having({ a: file(A), b: file(B) }, old, old), hostIdOf('three'))
+  expect(writesOf(away)).toEqual([sets('two', 'a', A)])
+})
+
+it('a server that has missed a change gets it before its k3s is up', () => {
+  const current = { a: file(A), b: file(B) }
+  const starting = (...files: Files[]): PlannerInput =>
+    withFacts(having(...files), {
+      [hostIdOf('three')]: {
+        k3s: { role: 'server', state: 'starting', wasActive: true, current: true, incarnation: 1 },
+      },
+    })
+  const old = { a: file(OLD), b: file(B) }
+  expect(writesOf(starting(current, current, old))).toEqual([sets('three', 'a', A)])
+  expect(writesOf(starting(old))).toEqual([])
+})

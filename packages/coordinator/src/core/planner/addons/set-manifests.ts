@@ -21,8 +21,10 @@ import { handedOverAddonsOf, isFileOf, PREREQUISITE_SUFFIXES } from './hand-over
 import { nextStepFiles } from './manifest-secrets.ts'
 import { followRollbacks, recoverChart } from './recover-chart.ts'
 import { waitForManifest } from './wait-manifest.ts'
+import { waitIfUnreachable } from '../waits/wait.ts'
 import { manifestsWithPackagesReady } from './install-packages.ts'
 import {
+  collectDecisions,
   decideForEachMember,
   type HostDecision,
   mergeResults,
@@ -175,11 +177,45 @@ const awaitUnlock = (input: PlannerInput, servers: readonly Member[], { file: { 
 
 const isUp = (server: Member): boolean => isRunningCurrentConfig(server) && server.own.k3s?.state === 'active'
 
+/** Gives the servers that are starting the changes that they have missed, before k3s applies their old files. */
+const catchUp = (
+  input: PlannerInput,
+  servers: readonly Member[],
+  starting: readonly Member[],
+): RuleResult => {
+  const running = servers.filter((server) => isReachable(input, server) && isUp(server))
+  const begun = desiredManifests(input).filter(
+    ({ name, sha256 }) => statusOf(running, name, sha256) !== undefined,
+  )
+  return decideForEachMember(input, starting, (server) => {
+    const due = begun
+      .filter(({ name }) => name in server.own.manifests)
+      .map((manifest): DueFile => ({ file: fileOf(manifest), status: undefined }))
+    return setFiles(input, server, { due, why: whyWanted })
+  })
+}
+
+/**
+ * Returns what must happen before the first server replaces or empties a file. k3s applies all of a server's
+ * files when it starts, so one that is offline would undo the change: it would downgrade a chart, or delete
+ * new objects. Upkeep can't wait, because it may be what brings that server back.
+ */
+const prepareChange = (
+  input: PlannerInput,
+  servers: readonly Member[],
+  { file, status }: DueFile,
+): RuleResult => {
+  const holders = servers.filter(({ own }) => file.name in own.manifests)
+  if (file.sha256 === null || status !== undefined || input.resolved.upkeep !== undefined)
+    return { kind: 'done' }
+  return collectDecisions(holders.map((server) => waitIfUnreachable(input, server)))
+}
+
 const decide = (input: PlannerInput): RuleResult => {
   const servers = remainingMembersOf(input, 'server')
-  const isReady = isApiUp(input) && !needsEtcdMigration(input)
-  if (!isReady || servers.some((server) => isReachable(input, server) && !isUp(server)))
-    return { kind: 'done' }
+  if (!isApiUp(input) || needsEtcdMigration(input)) return { kind: 'done' }
+  const starting = servers.filter((server) => isReachable(input, server) && !isUp(server))
+  if (starting.length > 0) return catchUp(input, servers, starting)
   const held = addonsWithPendingUpdate(
     input,
     servers.map(({ own }) => own.manifests),
@@ -198,9 +234,14 @@ const decide = (input: PlannerInput): RuleResult => {
     due: nextWanted(input, servers, manifestsWithPackagesReady(input, wanted)),
     why: whyWanted,
   }
-  const results = [handingOver, leaving, installing].map((of) =>
-    decideForEachMember(input, servers, (server) => setFiles(input, server, of)),
-  )
+  const results = [handingOver, leaving, installing].flatMap(({ due, why }) => {
+    const preparations = due.map((one) => prepareChange(input, servers, one))
+    const prepared = due.filter((_, at) => preparations[at]?.kind === 'done')
+    const writes = decideForEachMember(input, servers, (server) =>
+      setFiles(input, server, { due: prepared, why }),
+    )
+    return [...preparations, writes]
+  })
   const unlocks = locked.map((one) => awaitUnlock(input, servers, one))
   const result = withWaits(mergeResults(results), unlocks)
   return result.kind === 'done' ? awaitFirst(input, servers, [...leaving.due, ...installing.due]) : result
