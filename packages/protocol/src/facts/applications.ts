@@ -23,10 +23,13 @@ export const PROBLEM_REASONS = [
   'ContainerNotCreated',
   'OOMKilled',
   'CrashLoopBackOff',
+  'PodsEnded',
   'PodsNotReady',
+  'TooFewPodsReady',
   'ContainerKilled',
   'CronJobFailing',
   'VolumeDegraded',
+  'CertificateMissing',
   'CertificateNotRenewed',
 ] as const
 export type ProblemReason = (typeof PROBLEM_REASONS)[number]
@@ -64,7 +67,7 @@ const ApplicationProblemSchema = z.lazy(() =>
       .describe('the top owner of a workload that was generated'),
     reason: z.enum(PROBLEM_REASONS),
     since: TimeSchema.describe('when this server first saw it'),
-    isLasting: z.boolean().describe('false: a workload has no ready pod, but may only be starting'),
+    isLasting: z.boolean().describe('false: a workload may only be starting, or a certificate being issued'),
     evidence: z.string().max(MAX_PROBLEM_EVIDENCE).optional(),
     object: objectNameSchema().optional().describe('the pod, Longhorn volume or Secret to look at'),
     container: objectNameSchema().optional(),

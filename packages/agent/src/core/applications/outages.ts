@@ -1,7 +1,7 @@
-// Follows the workloads that have no ready pod, and decides when that has lasted long enough to be a problem.
+// Follows the workloads that lack all or most of their pods, and decides when that has lasted long enough to be a problem.
 import { type ApplicationProblem, nameOfProblem } from '@drover/protocol/health'
 import { isCrash, type PodCause } from './pod-cause.ts'
-import { identityOf, type Workload } from './workloads.ts'
+import { identityOf, type PodCounts, type Workload } from './workloads.ts'
 
 const WINDOW_MS = 300_000
 /** A sample may come this much before the window is full. */
@@ -17,6 +17,8 @@ const RECOVERY_MS = 90_000
 const DIAGNOSIS_INTERVAL_MS = { starting: 20_000, lasting: 120_000 }
 
 export type DownWorkload = Workload & {
+  /** Set if some of its pods are ready, but too few. */
+  readonly counts?: PodCounts | undefined
   /** All its pods are in a crash loop. */
   readonly isBackingOff: boolean
   /** The time that a pod's probes declare for its start, while that time isn't over. Otherwise 0. */
@@ -116,10 +118,11 @@ export const judgeOutages = (outages: readonly Outage[], now: number): readonly 
 export const workloadProblemsOf = (outages: readonly Outage[]): readonly ApplicationProblem[] =>
   outages
     .filter(({ isDown, isLasting }) => isDown || isLasting)
-    .map(({ workload, since, isLasting, diagnosis }) => ({
-      ...identityOf(workload),
-      reason: 'PodsNotReady',
-      since,
-      isLasting,
-      ...(isLasting && diagnosis?.cause),
-    }))
+    .map(({ workload, since, isLasting, diagnosis }) => {
+      const cause = isLasting ? diagnosis?.cause : undefined
+      const problem = { ...identityOf(workload), reason: 'PodsNotReady', since, isLasting, ...cause } as const
+      if (workload.counts === undefined) return problem
+      const { ready, wanted } = workload.counts
+      const evidence = [`${String(ready)} of ${String(wanted)}`, cause?.evidence ?? []].flat().join('; ')
+      return { ...problem, reason: 'TooFewPodsReady', ...(isLasting && { evidence }) }
+    })

@@ -47,6 +47,7 @@ export const DiagnosedPodSchema = z.lazy(() =>
       .object({
         nodeName: z.string().optional(),
         restartPolicy: z.string().default('Always'),
+        schedulingGates: z.array(z.unknown()).optional(),
         volumes: ClaimVolumesSchema,
         initContainers: containerSpecsSchema(),
         containers: containerSpecsSchema(),
@@ -54,6 +55,9 @@ export const DiagnosedPodSchema = z.lazy(() =>
       .prefault({}),
     status: z
       .object({
+        phase: text(),
+        reason: text(),
+        message: text(),
         conditions: z
           .array(
             z.object({
@@ -86,6 +90,8 @@ export const containersOf = ({ status }: DiagnosedPod): readonly Container[] => 
   ...status.initContainerStatuses,
   ...status.containerStatuses,
 ]
+
+export const hasEnded = ({ status }: DiagnosedPod): boolean => ['Failed', 'Succeeded'].includes(status.phase)
 
 export const isWaitingToRestart = ({ ready, state }: Container): boolean =>
   !ready && (state.waiting?.reason === 'CrashLoopBackOff' || state.terminated !== undefined)
@@ -140,6 +146,11 @@ const schedulingCauseOf = ({ spec, status }: DiagnosedPod): PodCause => {
 /** Returns undefined if the cause is only in the pod's events. */
 export const statusCauseOf = (pod: DiagnosedPod, now: number): PodCause | undefined => {
   if (pod.metadata.deletionTimestamp !== undefined) return undefined
+  if (hasEnded(pod)) {
+    const { phase, reason, message } = pod.status
+    const evidence = message === '' ? reason || phase : `${reason || phase}: ${message}`
+    return { reason: 'PodsEnded', object: pod.metadata.name, evidence }
+  }
   const cause =
     pod.spec.nodeName === undefined
       ? schedulingCauseOf(pod)

@@ -1,6 +1,6 @@
 // The resident process remembers every pod, so it keeps only what the rules need.
 import { IGNORE_HEALTH_LABEL } from '@drover/protocol/health'
-import { containersOf, type DiagnosedPod, isWaitingToRestart } from './pod-cause.ts'
+import { containersOf, type DiagnosedPod, hasEnded, isWaitingToRestart } from './pod-cause.ts'
 import { controllerRefOf, type ObjectRef } from './workloads.ts'
 
 /** Events that follow each other without a long gap. Times are on the wall clock. */
@@ -22,6 +22,8 @@ export type PodSummary = {
   readonly isTask: boolean
   readonly isExempt: boolean
   readonly isTerminating: boolean
+  /** It was meant to keep running, but an eviction or its host's shutdown has ended it. */
+  readonly hasEnded: boolean
   readonly isReady: boolean
   readonly isBackingOff: boolean
   /** Since when a container of it has been unable to run. */
@@ -70,6 +72,8 @@ const startOf = (pod: DiagnosedPod, unreadySince: number): PodSummary['start'] =
     .toSorted((a, b) => b.endsAt - a.endsAt)[0]
 
 const blockedSinceOf = (pod: DiagnosedPod, unreadySince: number): number | undefined => {
+  // A queue holds it back on purpose.
+  if (hasEnded(pod) || (pod.spec.schedulingGates ?? []).length > 0) return undefined
   const states = containersOf(pod).map(({ state }) => state)
   const isWaiting = states.some(
     ({ waiting }) => waiting !== undefined && waiting.reason !== 'PodInitializing',
@@ -100,7 +104,7 @@ export const summarizePod = (
   const { name, labels, creationTimestamp, deletionTimestamp } = pod.metadata
   const readiness = pod.status.conditions.find(({ type }) => type === 'Ready')
   const isTerminating = deletionTimestamp !== undefined
-  const isReady = readiness?.status === 'True' && !isTerminating
+  const isReady = readiness?.status === 'True' && !isTerminating && !hasEnded(pod)
   const unreadySince = timeOf(readiness?.lastTransitionTime) || timeOf(creationTimestamp)
   const { isReady: wasReady = false, lapses, kills } = before ?? {}
   return {
@@ -109,6 +113,7 @@ export const summarizePod = (
     isTask: pod.spec.restartPolicy !== 'Always',
     isExempt: labels[IGNORE_HEALTH_LABEL] === 'true',
     isTerminating,
+    hasEnded: hasEnded(pod),
     isReady,
     isBackingOff: containersOf(pod).some((one) => isWaitingToRestart(one) && one.restartCount >= 2),
     ...(isReady
@@ -122,6 +127,15 @@ export const summarizePod = (
 export const isFlapping = ({ lapses }: PodSummary, now: number): boolean =>
   isOngoing(lapses, now, LAPSE_GAP_MS)
 
+export const staysReady = (pod: PodSummary, now: number): boolean => pod.isReady && !isFlapping(pod, now)
+
+export const isLive = (pod: PodSummary): boolean => !pod.isTerminating && !pod.hasEnded
+
+/** True if these pods are all meant to end, and none of them has been able to run for this long. */
+export const areTasksStuck = (pods: readonly PodSummary[], forMs: number, now: number): boolean =>
+  pods.length > 0 &&
+  pods.every(({ isTask, blockedSince = Infinity }) => isTask && now - blockedSince >= forMs)
+
 export const keepsBeingKilled = ({ kills }: PodSummary, now: number): boolean =>
   kills !== undefined &&
   isOngoing(kills, now, KILL_GAP_MS) &&
@@ -129,6 +143,6 @@ export const keepsBeingKilled = ({ kills }: PodSummary, now: number): boolean =>
 
 /** Returns the pod whose state says most about why none of these is ready. */
 export const worstPodOf = (pods: readonly PodSummary[]): PodSummary | undefined => {
-  const live = pods.filter(({ isTerminating }) => !isTerminating)
+  const live = pods.filter(isLive)
   return live.find(({ blockedSince }) => blockedSince !== undefined) ?? live[0] ?? pods[0]
 }

@@ -46,14 +46,24 @@ export const ScaledWorkloadSchema = z.lazy(() =>
   }),
 )
 
-export const podCountsOf = (kind: ScaledKind, { spec, status }: z.infer<typeof ScaledWorkloadSchema>) =>
+export const podCountsOf = (
+  kind: ScaledKind,
+  { spec, status }: z.infer<typeof ScaledWorkloadSchema>,
+): PodCounts =>
   kind === 'DaemonSet'
     ? { ready: status.numberReady, wanted: status.desiredNumberScheduled }
     : { ready: status.readyReplicas, wanted: spec.replicas }
 
-/** True for a row of `kubectl get` whose workload wants pods, and has no ready one. */
-export const isRowDown = (row: KubeTableRow): boolean =>
-  /^0\/[1-9]/.test(row('Ready')) || (row('Ready') === '0' && row('Desired') !== '0')
+export type PodCounts = { readonly ready: number; readonly wanted: number }
+
+/** Up to half may be missing, as one of two is while its host is drained. */
+export const lacksMostPods = ({ ready, wanted }: PodCounts): boolean => ready < wanted / 2
+
+/** Reads a row of `kubectl get`. */
+export const podCountsOfRow = (row: KubeTableRow): PodCounts => {
+  const [ready, wanted = row('Desired')] = row('Ready').split('/')
+  return { ready: Number(ready), wanted: Number(wanted) }
+}
 
 /** A static pod's Node doesn't count, because the user wrote the pod. */
 export const controllerRefOf = ({

@@ -11,21 +11,52 @@ const ownedBy = (apiVersion: string, kind: string, name: string) => ({
   ownerReferences: [{ apiVersion, kind, name, controller: true }],
 })
 
-type PodState = { metadata?: object; spec?: object; container?: object; conditions?: object[] }
+type PodState = {
+  metadata?: object
+  spec?: object
+  container?: object
+  conditions?: object[]
+  status?: { phase: string; reason?: string; message?: string }
+}
+type Pod = { spec: { restartPolicy: string }; status: { phase: string } }
+
+const isSelected = (pod: Pod | undefined, selector: string): boolean =>
+  pod !== undefined &&
+  selector.split(',').every((term) => {
+    const [, field, not, value] = /^(.*?)(!?)=(.*)$/.exec(term) ?? []
+    return ((field === 'status.phase' ? pod.status.phase : pod.spec.restartPolicy) === value) === (not === '')
+  })
 
 /** Runs the check against an API with these objects by path, and with a watch of the pods. */
 const startCheck = (objects: Record<string, unknown> = {}) => {
   vi.useFakeTimers({ now: START, toFake: ['Date'] })
   const root = createFakeHostDir()
   onTestFinished(() => (vi.useRealTimers(), removeFakeHostDir(root)))
-  const pods = new Map<string, object>()
-  const events: string[] = []
+  const pods = new Map<string, Pod>()
+  /** The changes that each watch hasn't seen yet, by its field selector. */
+  const events = new Map<string, string[]>()
+  const change = (name: string, pod: Pod | undefined): void => {
+    const before = pods.get(name)
+    for (const [selector, queue] of events)
+      if (isSelected(pod, selector)) queue.push(JSON.stringify({ type: 'MODIFIED', object: pod }))
+      else if (isSelected(before, selector)) queue.push(JSON.stringify({ type: 'DELETED', object: before }))
+    if (pod === undefined) pods.delete(name)
+    else pods.set(name, pod)
+  }
+  const listPods = (selector: string) => {
+    events.set(selector, [])
+    const items = [...pods.values()].filter((pod) => isSelected(pod, selector))
+    return { metadata: { resourceVersion: '1' }, items }
+  }
   const send = async (url: string) => {
     const [path = '', query = ''] = url.split('?')
-    if (query.includes('watch=1')) return { status: 200, body: events.splice(0).join('\n') }
-    if (path === '/api/v1/pods') events.length = 0
-    const list = { metadata: { resourceVersion: '1' }, items: [...pods.values()] }
-    const found = path === '/api/v1/pods' ? list : (objects[path] ?? pods.get(path.split('/pods/')[1] ?? ''))
+    const selector = new URLSearchParams(query).get('fieldSelector') ?? ''
+    if (query.includes('watch=1'))
+      return { status: 200, body: events.get(selector)?.splice(0).join('\n') ?? '' }
+    const found =
+      path === '/api/v1/pods'
+        ? listPods(selector)
+        : (objects[path] ?? pods.get(path.split('/pods/')[1] ?? ''))
     return { status: found === undefined ? 404 : 200, body: JSON.stringify(found ?? {}) }
   }
   const api = { send, get: (path: `/${string}`, schema: never) => getObject(send, path, schema) }
@@ -43,16 +74,12 @@ const startCheck = (objects: Record<string, unknown> = {}) => {
     const metadata = { name, namespace: 'shop', uid: name, resourceVersion: '2', creationTimestamp: stamp(0) }
     const object = {
       metadata: { ...metadata, ...state.metadata },
-      spec: { nodeName: 'one', ...state.spec },
-      status: { conditions, containerStatuses: [container] },
+      spec: { nodeName: 'one', restartPolicy: 'Always', ...state.spec },
+      status: { phase: 'Running', conditions, containerStatuses: [container], ...state.status },
     }
-    pods.set(name, object)
-    events.push(JSON.stringify({ type: 'MODIFIED', object }))
+    change(name, object)
   }
-  const deletePod = (name: string): void => {
-    events.push(JSON.stringify({ type: 'DELETED', object: pods.get(name) }))
-    pods.delete(name)
-  }
+  const deletePod = (name: string): void => change(name, undefined)
   /** Returns the lasting problems after some minutes. */
   const pass = async (minutes: number) => {
     for (let round = 0; round < minutes * 2; round += 1) {
@@ -92,6 +119,105 @@ it("an operator's resource is down once none of its pods is ready, and so is a b
   ])
   deletePod('bare')
   expect(await pass(0.5)).toMatchObject([{ name: 'invoices' }])
+})
+
+const EVICTED = { phase: 'Failed', reason: 'Evicted', message: 'The node was low on resource: memory.' }
+
+it.each([
+  [EVICTED, 'Evicted: The node was low on resource: memory.'],
+  [{ phase: 'Succeeded' }, 'Succeeded'],
+])(
+  "an operator's resource whose pods have all ended with %j is down until one is replaced",
+  async (status, evidence) => {
+    const { setPod, pass } = startCheck(DATABASES)
+    setPod('invoices-1', false, { metadata: OF_DATABASE, status })
+    setPod('invoices-2', true, { metadata: OF_DATABASE })
+    setPod('task', false, { spec: { restartPolicy: 'Never' }, status })
+    expect(await pass(6)).toEqual([])
+    setPod('invoices-2', false, { metadata: OF_DATABASE, status })
+    expect(await pass(6)).toMatchObject([{ kind: 'Database', reason: 'PodsEnded', evidence }])
+    setPod('invoices-3', true, { metadata: OF_DATABASE })
+    expect(await pass(2)).toEqual([])
+  },
+)
+
+const NEVER_STARTS = {
+  spec: { restartPolicy: 'Never' },
+  container: { state: { waiting: { reason: 'ImagePullBackOff', message: 'no such image' } } },
+}
+
+it("an operator's resource whose pods run once is down while none of them can start", async () => {
+  const { setPod, pass } = startCheck(DATABASES)
+  setPod('step-1', false, { spec: NEVER_STARTS.spec, metadata: OF_DATABASE })
+  setPod('step-2', false, { ...NEVER_STARTS, metadata: OF_DATABASE })
+  expect(await pass(10)).toEqual([])
+  setPod('step-1', false, { spec: NEVER_STARTS.spec, metadata: OF_DATABASE, status: { phase: 'Succeeded' } })
+  expect(await pass(7)).toMatchObject([{ kind: 'Database', reason: 'ImagePullFailing', object: 'step-2' }])
+})
+
+it("an operator's pods that start one after another, or wait in a queue, are no outage", async () => {
+  const { setPod, deletePod, pass } = startCheck(DATABASES)
+  for (let step = 0; step < 20; step += 1) {
+    setPod('step', false, { ...NEVER_STARTS, metadata: OF_DATABASE })
+    expect(await pass(0.5)).toEqual([])
+    deletePod('step')
+  }
+  const spec = { restartPolicy: 'Never', nodeName: undefined, schedulingGates: [{ name: 'queue' }] }
+  setPod('queued', false, { spec, container: { state: {} }, metadata: OF_DATABASE })
+  expect(await pass(10)).toEqual([])
+})
+
+it.each([
+  ["an operator's resource", OF_DATABASE, 1],
+  ['nobody', {}, 0],
+  ['a CronJob', ownedBy('batch/v1', 'CronJob', 'export'), 0],
+])("a Job of %s whose pod can't start", async (...row) => {
+  const [, owner, count] = row
+  const { setPod, pass } = startCheck({
+    ...DATABASES,
+    '/apis/batch/v1': {
+      resources: ['Job', 'CronJob'].map((kind) => ({
+        name: `${kind.toLowerCase()}s`,
+        kind,
+        namespaced: true,
+      })),
+    },
+    '/apis/batch/v1/namespaces/shop/jobs/init': { metadata: { ...owner, namespace: 'shop' } },
+    '/apis/batch/v1/namespaces/shop/cronjobs/export': { metadata: {} },
+  })
+  setPod('init-a', false, { ...NEVER_STARTS, metadata: ownedBy('batch/v1', 'Job', 'init') })
+  expect(await pass(7)).toHaveLength(count)
+})
+
+it('a Deployment is a problem while fewer than half of the pods that it wants are ready', async () => {
+  const status = {
+    readyReplicas: 1,
+    conditions: [{ type: 'ReplicaFailure', status: 'True', message: 'exceeded quota' }],
+  }
+  const web = { metadata: { name: 'web', namespace: 'shop' }, spec: { replicas: 10 }, status }
+  const { setPod, pass } = startCheck({
+    '/apis/apps/v1/deployments': { items: [web] },
+    '/apis/apps/v1/namespaces/shop/deployments/web': web,
+  })
+  const metadata = { ...ownedBy('apps/v1', 'ReplicaSet', 'web-a'), labels: { 'pod-template-hash': 'a' } }
+  setPod('web-a-1', true, { metadata })
+  expect(await pass(4)).toEqual([])
+  const problem = { kind: 'Deployment', name: 'web', reason: 'TooFewPodsReady' }
+  expect(await pass(2)).toMatchObject([{ ...problem, evidence: '1 of 10; exceeded quota' }])
+  setPod('web-a-2', false, { metadata, container: CRASHING })
+  expect(await pass(2.5)).toMatchObject([
+    { ...problem, evidence: '1 of 10; its container app exits with code 1 (Error)' },
+  ])
+  status.readyReplicas = 5
+  expect(await pass(2)).toEqual([])
+})
+
+it("an operator's resource is a problem while fewer than half of its pods are ready", async () => {
+  const { setPod, pass } = startCheck(DATABASES)
+  for (const at of [1, 2, 3]) setPod(`invoices-${String(at)}`, at === 1, { metadata: OF_DATABASE })
+  expect(await pass(6)).toMatchObject([
+    { reason: 'TooFewPodsReady', evidence: "1 of 3; invoices-2 isn't ready" },
+  ])
 })
 
 it('a generated workload has its top owner, whose label exempts it', async () => {
@@ -242,4 +368,34 @@ it("Traefik's default certificate is checked, also behind many Secrets that don'
   })
   vi.setSystemTime(new X509Certificate(cert).validToDate)
   expect(await pass(0.5)).toMatchObject([{ kind: 'TLSStore', reason: 'CertificateNotRenewed' }])
+})
+
+it.each([
+  ["doesn't exist", undefined],
+  [
+    'has no certificate',
+    { metadata: { name: 'web-tls', namespace: 'shop' }, data: { 'tls.crt': btoa('changeme') } },
+  ],
+])("an Ingress's Secret that %s is a problem after the time that issuing takes", async (why, secret) => {
+  const spec = { tls: [{ secretName: 'web-tls' }] }
+  const annotations = { 'traefik.ingress.kubernetes.io/router.tls.certresolver': 'acme' }
+  const items = [
+    { metadata: { name: 'resolved', namespace: 'blog', annotations }, spec },
+    { metadata: { name: 'web', namespace: 'shop' }, spec },
+  ]
+  const objects = {
+    '/apis/networking.k8s.io/v1/ingresses': { items },
+    '/api/v1/namespaces/shop/secrets/web-tls': secret,
+  }
+  const { pass } = startCheck(objects)
+  expect(await pass(4)).toEqual([])
+  expect(await pass(2)).toMatchObject([
+    { name: 'web', reason: 'CertificateMissing', evidence: `its Secret web-tls ${why}` },
+  ])
+  const data = { 'tls.crt': btoa((await certificatePair()).cert) }
+  objects['/api/v1/namespaces/shop/secrets/web-tls'] = {
+    metadata: { name: 'web-tls', namespace: 'shop' },
+    data,
+  }
+  expect(await pass(1)).toEqual([])
 })

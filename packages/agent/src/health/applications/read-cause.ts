@@ -17,7 +17,7 @@ const readLatestEvent = async (api: KubeApi, namespace: string, uid: string): Pr
   return podStartOf((await api.get(path, EventListSchema))?.items ?? [])
 }
 
-/** Reads why none of a workload's pods is ready. */
+/** Reads why these pods of a workload aren't ready, or why it has no such pod. */
 export const readCause = async (
   api: KubeApi,
   { namespace, uid, refusal }: Workload,
@@ -29,7 +29,7 @@ export const readCause = async (
   if (!pod) {
     const event = await readLatestEvent(api, namespace, uid)
     const warning = event.kind === 'creating' ? event.warning : null
-    return { reason: 'PodsNotCreated', evidence: refusal ?? warning ?? 'its controller has created none' }
+    return { reason: 'PodsNotCreated', evidence: refusal ?? warning ?? "its controller doesn't create them" }
   }
   const cause =
     statusCauseOf(pod, Date.now()) ??

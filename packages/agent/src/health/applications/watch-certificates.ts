@@ -3,6 +3,7 @@ import { X509Certificate } from 'node:crypto'
 import type { ApplicationProblem } from '@drover/protocol/health'
 import * as z from 'zod'
 import { describeExpiry, isRenewalOverdue, type Validity } from '../../core/applications/certificates.ts'
+import { SETTLE_MS } from '../../core/applications/outages.ts'
 import { ConditionsSchema, MetadataSchema } from '../../core/kubernetes/workload.ts'
 import type { KubeApi } from '../kube-api.ts'
 import { readItems } from './lists.ts'
@@ -17,15 +18,26 @@ const SOURCES = [
   { kind: 'TLSStore', path: '/apis/traefik.containo.us/v1alpha1/tlsstores' },
 ] as const
 
+/** Traefik then gets the certificate itself, and many charts name a Secret all the same. */
+const RESOLVER_ANNOTATION = 'traefik.ingress.kubernetes.io/router.tls.certresolver'
+
 const SourceSchema = z.lazy(() => {
   const use = z.object({ secretName: z.string().optional() })
   const uses = z.array(use).default([])
   const specSchema = z.object({ tls: uses, certificates: uses, defaultCertificate: use.default({}) })
   return z
     .object({ metadata: MetadataSchema, spec: specSchema.prefault({}) })
-    .transform(({ metadata: { namespace, name }, spec }) =>
+    .transform(({ metadata: { namespace, name, annotations }, spec }) =>
       [...spec.tls, ...spec.certificates, spec.defaultCertificate].flatMap(({ secretName: secret = '' }) =>
-        /^[\w.-]{1,253}$/.test(secret) ? { namespace, name, secret, key: `${namespace}/${secret}` } : [],
+        /^[\w.-]{1,253}$/.test(secret)
+          ? {
+              namespace,
+              name,
+              secret,
+              key: `${namespace}/${secret}`,
+              isOptional: RESOLVER_ANNOTATION in annotations,
+            }
+          : [],
       ),
     )
 })
@@ -100,25 +112,31 @@ export const createCertificateWatcher = (): Watcher => {
       const found = await api.get(`/api/v1/namespaces/${namespace}/secrets/${secret}`, SecretSchema)
       if (found !== null) byKey.set(found.key, found)
     }
-    const overdue: (Use & { readonly evidence: string })[] = []
+    const faults: (Use & Pick<ApplicationProblem, 'reason' | 'evidence'>)[] = []
     for (const use of unique) {
       const secret = byKey.get(use.key)
       const certificate = secret && parseCertificate(secret)
-      const evidence = certificate && (await explainOverdue(api, use.namespace, certificate))
-      if (evidence) overdue.push({ ...use, evidence })
+      if (certificate) {
+        const evidence = await explainOverdue(api, use.namespace, certificate)
+        if (evidence !== null) faults.push({ ...use, reason: 'CertificateNotRenewed', evidence })
+      } else if (!use.isOptional) {
+        const evidence = `its Secret ${use.secret} ${secret === undefined ? "doesn't exist" : 'has no certificate'}`
+        faults.push({ ...use, reason: 'CertificateMissing', evidence })
+      }
     }
     const sightingOf = sight(
-      overdue.map(({ key }) => key),
+      faults.map(({ key }) => key),
       now,
     )
-    return overdue.map(({ kind, namespace, name, secret, key, evidence }) => ({
+    return faults.map(({ kind, namespace, name, secret, key, reason, evidence }) => ({
       kind,
       namespace,
       name,
       object: secret,
-      reason: 'CertificateNotRenewed',
+      reason,
       since: sightingOf(key).since,
-      isLasting: true,
+      // A new certificate takes a while to be issued.
+      isLasting: reason !== 'CertificateMissing' || now - sightingOf(key).at >= SETTLE_MS,
       evidence,
     }))
   }

@@ -7,7 +7,7 @@ import {
   WatchedCronJobSchema,
 } from '../../core/applications/cron-jobs.ts'
 import { SETTLE_MS } from '../../core/applications/outages.ts'
-import type { PodSummary } from '../../core/applications/pod-summary.ts'
+import { areTasksStuck, type PodSummary } from '../../core/applications/pod-summary.ts'
 import { identityOf, type Workload } from '../../core/applications/workloads.ts'
 import type { K3sContext } from '../check.ts'
 import { readItems } from './lists.ts'
@@ -25,9 +25,7 @@ type History = {
   readonly problem?: ApplicationProblem
 }
 
-const areStuck = (pods: readonly PodSummary[] = []): boolean =>
-  pods.length > 0 &&
-  pods.every(({ isTask, blockedSince = Infinity }) => isTask && Date.now() - blockedSince >= STUCK_MS)
+const areStuck = (pods: readonly PodSummary[] = []): boolean => areTasksStuck(pods, STUCK_MS, Date.now())
 
 type Signs = {
   readonly stuck: readonly PodSummary[] | undefined

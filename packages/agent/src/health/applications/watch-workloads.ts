@@ -1,4 +1,4 @@
-// One rule for every kind of workload: it is down while none of its pods stays ready.
+// One rule for every kind of workload: it has an outage while fewer than half of its pods stay ready.
 import { type ApplicationProblem, nameOfProblem } from '@drover/protocol/health'
 import {
   type DownWorkload,
@@ -9,13 +9,21 @@ import {
   withCause,
   workloadProblemsOf,
 } from '../../core/applications/outages.ts'
-import { isFlapping, keepsBeingKilled, type PodSummary } from '../../core/applications/pod-summary.ts'
+import {
+  areTasksStuck,
+  isLive,
+  keepsBeingKilled,
+  type PodSummary,
+  staysReady,
+} from '../../core/applications/pod-summary.ts'
 import {
   type Controller,
   identityOf,
-  isRowDown,
+  lacksMostPods,
   type ObjectRef,
+  type PodCounts,
   podCountsOf,
+  podCountsOfRow,
   type ScaledKind,
   ScaledWorkloadSchema,
   toController,
@@ -37,26 +45,33 @@ import type { Watcher } from './watcher.ts'
 const MAX_DIAGNOSES = 8
 const RELIST_MS = 600_000
 
-type Candidate = { readonly ref: ObjectRef; readonly controller?: Controller }
+/** Any task takes a moment to start, so a series of short ones would look like one that never does. */
+const TASK_START_MS = 60_000
+/** The Jobs of these have checks of their own. */
+const CHECKED_JOB_OWNERS = ['CronJob', 'HelmChart']
+
+type Candidate = { readonly ref: ObjectRef; readonly controller?: Controller; readonly counts?: PodCounts }
 
 /**
- * Lists the workloads that want pods and have no ready one, because pods can't show that there are none. A
+ * Lists the workloads that lack most of the pods that they want, because pods can't show what is missing. A
  * table is a fraction of the objects' size, but lacks namespaces, so the objects are read when it changes.
  */
 const createUnmetLister = (kind: ScaledKind) => {
   const path = workloadsPathOf(kind)
   const schema = ScaledWorkloadSchema.transform((workload): readonly Candidate[] => {
-    const { ready, wanted } = podCountsOf(kind, workload)
-    if (ready > 0 || wanted === 0) return []
+    const counts = podCountsOf(kind, workload)
+    if (!lacksMostPods(counts)) return []
     const { metadata, status } = workload
     const refusal = status.conditions.find(({ type }) => type === 'ReplicaFailure')?.message
     const ref = { apiVersion: 'apps/v1', kind, namespace: metadata.namespace, name: metadata.name }
-    return [{ ref, controller: { ...toController(metadata), refusal } }]
+    return [{ ref, counts, controller: { ...toController(metadata), refusal } }]
   })
   let last: { readonly rows: string; readonly at: number; readonly down: readonly Candidate[] } | null = null
   return async ({ api, now }: K3sContext): Promise<readonly Candidate[]> => {
     const down = (await readRows(api, path))?.flatMap((row, at) =>
-      isRowDown(row) ? `${String(at)} ${row('Name')}` : [],
+      lacksMostPods(podCountsOfRow(row))
+        ? `${String(at)} ${row('Name')} ${row('Ready')} ${row('Desired')}`
+        : [],
     )
     if (last !== null && last.rows === down?.join() && now - last.at < RELIST_MS) return last.down
     const listed = down?.length === 0 ? [] : (await readItems(api, path, schema)).flat()
@@ -76,13 +91,18 @@ const isWatched = ({ isTask, isExempt }: PodSummary): boolean => !isTask && !isE
 /** Returns null for a workload that is gone or isn't checked. A bare pod's summary saves a request. */
 const resolve = async ({ context, groups, read }: Round, { ref, controller }: Candidate) => {
   if (await isPackaged(context, ref)) return null
+  if (ref.kind === 'Job') {
+    // Nothing may depend on a person's Job, but an operator's resource waits for its own.
+    const job = await read(context, ref, controller)
+    return job?.owner === undefined || CHECKED_JOB_OWNERS.includes(job.owner.kind) ? null : job
+  }
   if (ref.kind !== 'Pod') return read(context, ref, controller)
   const [pod] = groups.get(nameOfProblem(ref)) ?? []
   return pod?.isTerminating === false && isWatched(pod) ? read(context, ref, UNREAD) : null
 }
 
 const withPodStates = (workload: Workload, pods: readonly PodSummary[], now: number): DownWorkload => {
-  const live = pods.filter(({ isTerminating }) => !isTerminating)
+  const live = pods.filter(isLive)
   return {
     ...workload,
     isBackingOff: live.length > 0 && live.every(({ isBackingOff }) => isBackingOff),
@@ -90,17 +110,34 @@ const withPodStates = (workload: Workload, pods: readonly PodSummary[], now: num
   }
 }
 
+/** Judges a workload by its pods alone. Pods that have ended may have been replaced, so they aren't wanted. */
+const candidateOf = (pods: readonly PodSummary[], now: number): Candidate | undefined => {
+  const checked = pods.filter(({ isExempt }) => !isExempt)
+  const ref = checked[0]?.workload
+  if (ref === undefined) return undefined
+  const ready = pods.filter((pod) => staysReady(pod, now)).length
+  if (ready === 0)
+    return checked.some(isWatched) || areTasksStuck(pods, TASK_START_MS, now) ? { ref } : undefined
+  // A rollout's extra pods aren't wanted either, so Kubernetes's own kinds go by their status.
+  if (ref.apiVersion === 'apps/v1') return undefined
+  const counts = { ready, wanted: checked.filter((pod) => isWatched(pod) && isLive(pod)).length }
+  return lacksMostPods(counts) ? { ref, counts } : undefined
+}
+
 const findDown = async (round: Round, unmet: readonly Candidate[]): Promise<readonly DownWorkload[]> => {
   const now = Date.now()
   const candidates = new Map(unmet.map((one) => [nameOfProblem(one.ref), one]))
   for (const [name, pods] of round.groups) {
-    const pod = pods.some((one) => one.isReady && !isFlapping(one, now)) ? undefined : pods.find(isWatched)
-    if (pod !== undefined) candidates.getOrInsert(name, { ref: pod.workload })
+    const candidate = candidateOf(pods, now)
+    if (candidate !== undefined) candidates.getOrInsert(name, candidate)
   }
   const down: DownWorkload[] = []
   for (const [name, candidate] of candidates) {
     const workload = await resolve(round, candidate)
-    if (workload !== null) down.push(withPodStates(workload, round.groups.get(name) ?? [], now))
+    if (workload === null) continue
+    const pods = round.groups.get(name) ?? []
+    const isPartlyUp = candidate.counts?.ready !== 0 && pods.some((pod) => staysReady(pod, now))
+    down.push({ ...withPodStates(workload, pods, now), counts: isPartlyUp ? candidate.counts : undefined })
   }
   return down
 }
@@ -149,7 +186,11 @@ export const createWorkloadWatcher = (): Watcher => {
     const sampled = await withoutGone(round, recordSample(known, down, { now, wallTime: Date.now() }))
     const diagnosed = new Map<Outage, Outage>()
     for (const outage of outagesToDiagnose(sampled, { now, isRequested }).slice(0, MAX_DIAGNOSES)) {
-      const cause = await readCause(api, outage.workload, groups.get(nameOfProblem(outage.workload)) ?? [])
+      const { workload } = outage
+      const pods = groups.get(nameOfProblem(workload)) ?? []
+      const unready =
+        workload.counts === undefined ? pods : pods.filter((pod) => !staysReady(pod, Date.now()))
+      const cause = await readCause(api, workload, unready)
       diagnosed.set(outage, withCause(outage, cause, now))
       runMinorGc()
     }

@@ -35,10 +35,13 @@ const CODES = {
   ContainerNotCreated: 'finding.workload-container',
   OOMKilled: 'finding.workload-out-of-memory',
   CrashLoopBackOff: 'finding.workload-crashes',
+  PodsEnded: 'finding.workload-ended',
   PodsNotReady: 'finding.workload-not-ready',
+  TooFewPodsReady: 'finding.workload-few-pods',
   ContainerKilled: 'finding.container-killed',
   CronJobFailing: 'finding.cronjob-failing',
   VolumeDegraded: 'finding.volume-degraded',
+  CertificateMissing: 'finding.ingress-certificate-missing',
   CertificateNotRenewed: 'finding.ingress-certificate',
 } as const satisfies Record<ProblemReason, MessageCode>
 
@@ -47,6 +50,7 @@ const MAY_BE_EFFECT: readonly ProblemReason[] = ['CrashLoopBackOff', 'PodsNotRea
 const NEEDS_HOST: readonly ProblemReason[] = [
   'Unschedulable',
   'HostPortTaken',
+  'TooFewPodsReady',
   'CronJobFailing',
   'VolumeDegraded',
   'VolumeFaulted',
@@ -59,13 +63,13 @@ export const isApplicationCondition = (type: string): type is ApplicationConditi
   APPLICATION_CONDITIONS.some((one) => one === type)
 
 export const conditionOfProblem = ({ reason }: ApplicationProblem): ApplicationCondition => {
-  if (reason === 'CertificateNotRenewed') return 'IngressCertificatesValid'
+  if (reason === 'CertificateMissing' || reason === 'CertificateNotRenewed') return 'IngressCertificatesValid'
   return reason === 'VolumeFaulted' || reason === 'VolumeDegraded' ? 'VolumesHealthy' : 'WorkloadsAvailable'
 }
 
 export const lacksReadyPod = (problem: ApplicationProblem): boolean =>
   conditionOfProblem(problem) === 'WorkloadsAvailable' &&
-  !['ContainerKilled', 'CronJobFailing'].includes(problem.reason)
+  !['TooFewPodsReady', 'ContainerKilled', 'CronJobFailing'].includes(problem.reason)
 
 export const wantsApplicationHealth = ({ applicationHealth }: Spec): boolean => applicationHealth !== false
 

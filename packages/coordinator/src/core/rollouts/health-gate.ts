@@ -4,7 +4,13 @@ import { isFalse, isRootFault, type Verdict } from '../health/verdict.ts'
 import type { Rollout, RolloutItem } from './rollout.ts'
 
 /** A health condition that isn't True, or one workload or volume that is broken. */
-export type Fault = Verdict & { readonly type: string; readonly host: string | null; readonly text: string }
+export type Fault = Verdict & {
+  readonly type: string
+  readonly host: string | null
+  readonly text: string
+  /** The baseline's key of a worse fault, from which this one is an improvement. */
+  readonly worseKey?: string
+}
 
 /** How long a changed item's health may stay unknown before the item fails. */
 export const UNKNOWN_LIMIT_MS = 600_000
@@ -26,14 +32,22 @@ const reasonKeyOf = (fault: Fault): string => `${conditionNameOf(fault)}: ${faul
 
 const APPLICATION_REASON = 'ApplicationDown'
 
-/** Each workload and volume is a fault of its own, so that one that is broken doesn't excuse the others. */
-export const faultOfProblem = (problem: ApplicationProblem, text: string): Fault => ({
-  type: nameOfProblem(problem),
-  host: null,
-  status: problem.isLasting ? 'False' : 'Unknown',
-  reason: APPLICATION_REASON,
-  text,
-})
+/**
+ * Each workload and volume is a fault of its own, so that one that is broken doesn't excuse the others. Nor
+ * do a workload's missing pods excuse the loss of its last one.
+ */
+export const faultOfProblem = (problem: ApplicationProblem, text: string): Fault => {
+  const fault: Fault = {
+    type: nameOfProblem(problem),
+    host: null,
+    status: problem.isLasting ? 'False' : 'Unknown',
+    reason: APPLICATION_REASON,
+    text,
+  }
+  return problem.reason === 'TooFewPodsReady'
+    ? { ...fault, type: `most pods of ${fault.type}`, worseKey: reasonKeyOf(fault) }
+    : fault
+}
 
 export const isApplicationFault = ({ reason }: Fault): boolean => reason === APPLICATION_REASON
 
@@ -83,7 +97,9 @@ export const findRootFault = (faults: readonly Fault[]): Fault | undefined => fa
  */
 const newFaultsOf = ({ baseline }: RolloutItem, faults: readonly Fault[]): readonly Fault[] => {
   const isNew = (fault: Fault): boolean =>
-    ![reasonKeyOf(fault), conditionNameOf(fault)].some((key) => baseline?.includes(key))
+    !(baseline ?? []).some((key) =>
+      [reasonKeyOf(fault), conditionNameOf(fault), fault.worseKey].includes(key),
+    )
   const causes = faults.filter(({ causedBy }) => causedBy === undefined)
   const hasOldCause = ({ causedBy, host }: Fault): boolean => {
     const own = causes.filter(({ reason }) => reason === causedBy)

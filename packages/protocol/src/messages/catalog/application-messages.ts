@@ -56,6 +56,16 @@ export const APPLICATION_MESSAGES = {
     ', because none of its pods is ready: {evidence}',
     'see why with kubectl -n {namespace} events --types Warning',
   ),
+  'finding.workload-ended': workloadDown(
+    'PodsEnded',
+    ', because its pods have ended and nothing has replaced them: {evidence}',
+    `delete those pods, so that an operator creates new ones; to see why they ended, run ${DESCRIBE_POD}`,
+  ),
+  'finding.workload-few-pods': {
+    text: '{subject} in {cluster} has fewer than half of its pods ready: {evidence}',
+    fix: 'see why with kubectl -n {namespace} events --types Warning',
+    condition: { type: 'WorkloadsAvailable', reason: 'TooFewPodsReady' },
+  },
   'finding.container-killed': {
     text: 'the container {container} of {subject} in {cluster} keeps being killed: {evidence}',
     fix: `raise its memory limit, or correct its liveness probe; to see both, run ${DESCRIBE_POD}`,
@@ -75,6 +85,11 @@ export const APPLICATION_MESSAGES = {
     text: 'the Longhorn volume {namespace}/{name} in {cluster} stays degraded: {evidence}',
     fix: `give Longhorn a Node and room for each replica, or wait for the rebuild; to list its replicas, run ${LONGHORN_VOLUME}`,
     condition: { type: 'VolumesHealthy', reason: 'VolumeDegraded' },
+  },
+  'finding.ingress-certificate-missing': {
+    text: '{subject} in {cluster} lacks its certificate: {evidence}',
+    fix: 'create the Secret, or repair what issues it; for its errors, run kubectl -n {namespace} events --types Warning',
+    condition: { type: 'IngressCertificatesValid', reason: 'CertificateMissing' },
   },
   'finding.ingress-certificate': {
     text: 'the certificate of {subject} in {cluster} should have been renewed: {evidence}',
