@@ -48,7 +48,9 @@ export const openPicturedSite = async (targetFolder: string) => {
   const template = await ModelSite.createTemplate(0, layoutWith(targetFolder, fleetLayout(4)))
   await writePageFiles(join(template.coordinator.root, 'assets'), await buildPageFiles())
   const site = await template.copy()
-  await site.pass(5 * MINUTE)
+  // Only a network mount counts as off-site, from the target's next listing on.
+  Object.assign(site.coordinator.context, { filesystemOf: async () => 'nfs4' })
+  await site.pass(16 * MINUTE)
   Object.assign(site.coordinator.context, { version, hostWaitTimeoutMs: 1000 })
   for (const [at, host] of [...site.state.hosts.values()].entries()) {
     Object.assign(host, { agentVersion: version })

@@ -1,5 +1,7 @@
 // Saves the manual's screenshots of the web page to docs/page.
 import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
 import { setTimeout as wait } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { createSignInLink } from '../kit/coordinator/sign-in.ts'
@@ -12,8 +14,7 @@ import { HOME_SPEC, openPicturedSite } from './pictured-site.ts'
 /** The overview is rebuilt once a second, and a screen's details are refreshed after that. */
 const SETTLED_MS = 2_500
 
-/** A folder on the coordinator's own file system wouldn't count as off-site. */
-const target = mkdtempSync('/dev/shm/nas-')
+const target = mkdtempSync(join(tmpdir(), 'nas-'))
 const { site, url, close } = await openPicturedSite(target)
 const browser = await openBrowser()
 const page = await browser.newPage()

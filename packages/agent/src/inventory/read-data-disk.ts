@@ -2,7 +2,7 @@ import { open, readFile, realpath, rename, rm, stat, writeFile } from 'node:fs/p
 import { dirname } from 'node:path'
 import { hrtime } from 'node:process'
 import { DAY_MS, type HostStateSection } from '@drover/protocol'
-import { findMountOfPath } from '../core/linux/proc.ts'
+import { findMountOfPath } from '@drover/protocol/systems'
 import { absolutePath } from '../host/path.ts'
 import type { CollectorContext } from './collector.ts'
 import { readText } from './read-files.ts'

@@ -41,6 +41,8 @@ export type Context = {
   readonly uploads: BackupUploadTracker
   /** Returns the free bytes on the file system that contains the path. */
   readonly freeBytes: (path: string) => Promise<number>
+  /** Returns the type of the file system that contains the path, or null if it is unknown. */
+  readonly filesystemOf: (path: string) => Promise<string | null>
   readonly version: string
   readonly assets: Assets
   /** Checksum lists of k3s releases, from upstream or the configured mirror. */

@@ -12,7 +12,7 @@ const PlaceSchema = z.strictObject({
   onCoordinatorDisk: z
     .literal(true)
     .exactOptional()
-    .describe("set for a folder on the coordinator's own disk, which isn't off-site"),
+    .describe("set for a folder on any disk of the coordinator's machine, which isn't off-site"),
 })
 
 const ListedBackupSchema = z.strictObject({

@@ -1,4 +1,4 @@
-// What differs between hosts and between k3s releases: folders, and features.
+// What differs between hosts and between k3s releases: folders, mounts and features.
 export { type K3sFeature, firstReleaseWith, OLDEST_ADOPTABLE_K3S, OLDEST_NEW_K3S } from './features.ts'
 export { CGROUP_V1_ARG, kubeletArgOf, mentionsCgroupV1Consent } from '../k3s/kubelet.ts'
 export {
@@ -34,4 +34,5 @@ export {
   unmetControllers,
   unmetModules,
 } from './machine-requirements.ts'
+export { findMountOfPath, findMountsOfFolder, unescapeOctal } from './mount-info.ts'
 export { PackageNamesSchema, SPEC_PACKAGES_FILE } from '../k3s/packages.ts'

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
+import { findMountsOfFolder } from '@drover/protocol/systems'
 import { guardScriptsOf, podFreezerOf } from './pod-freezer.ts'
-import { findMountsOfFolder } from './proc.ts'
 
 const UID = '0b1c2d3e-1111-2222-3333-444455556666'
 const SLICE = `/kubepods.slice/kubepods-burstable.slice/kubepods-burstable-pod${UID.replaceAll('-', '_')}.slice`

@@ -1,7 +1,6 @@
 import { K3S_LAYOUT } from '@drover/protocol'
-import { FOLDER_LINKS } from '@drover/protocol/systems'
+import { FOLDER_LINKS, findMountOfPath } from '@drover/protocol/systems'
 import { MIB } from '../../core/disk-space.ts'
-import { findMountOfPath } from '../../core/linux/proc.ts'
 import { type AbsolutePath, absolutePath } from '../../host/path.ts'
 import { type CheckResult, failed, type HostContext, PASSED } from '../check.ts'
 import type { Capacity } from '../probes.ts'

@@ -1,7 +1,7 @@
 // Finds a database that a container keeps outside its claims, as when a claim is mounted at the wrong path.
 import { posix } from 'node:path'
+import { findMountOfPath, findMountsOfFolder } from '@drover/protocol/systems'
 import { podFreezerOf } from '../../core/linux/pod-freezer.ts'
-import { findMountOfPath, findMountsOfFolder } from '../../core/linux/proc.ts'
 import type { HostReader } from '../host.ts'
 import { absolutePath } from '../path.ts'
 import { databaseNamedBy } from './database-files.ts'

@@ -2,8 +2,8 @@ import { readdir, readFile, readlink, writeFile } from 'node:fs/promises'
 import process from 'node:process'
 import { constants } from 'node:fs'
 import { DroverError, type SysctlName } from '@drover/protocol'
+import { unescapeOctal } from '@drover/protocol/systems'
 import type { HostProcess } from '../kernel.ts'
-import { unescapeOctal } from '../../core/linux/proc.ts'
 import { sysctlPath } from '../../core/linux/sysctl.ts'
 
 const orEmpty = (promise: Promise<string>): Promise<string> => promise.catch(() => '')

@@ -4,12 +4,11 @@ import { existsSync, readFileSync, realpathSync, type Stats } from 'node:fs'
 import { promisify } from 'node:util'
 import { dirname } from 'node:path'
 import { k3sUnitFileOf } from '@drover/protocol'
-import { BIN_FOLDERS, type BinFolder } from '@drover/protocol/systems'
+import { BIN_FOLDERS, type BinFolder, findMountOfPath } from '@drover/protocol/systems'
 import { MIB } from '../../core/disk-space.ts'
 import type { FilesReader, FileStat } from '../files.ts'
 import { type AbsolutePath, absolutePath, parentFolderOf } from '../path.ts'
 import { nullIfMissing } from './errno.ts'
-import { findMountOfPath } from '../../core/linux/proc.ts'
 
 const [STANDARD, OTHER] = BIN_FOLDERS
 

@@ -1,7 +1,7 @@
 import { realpath } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { type HostTraits, k3sUnitFileOf } from '@drover/protocol'
-import { findMountOfPath, unescapeOctal } from '../../core/linux/proc.ts'
+import { findMountOfPath, unescapeOctal } from '@drover/protocol/systems'
 import type { CollectorContext } from '../collector.ts'
 import { nearestExistingPath } from '../read-data-disk.ts'
 import { readText } from '../read-files.ts'

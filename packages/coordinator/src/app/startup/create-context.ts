@@ -9,6 +9,7 @@ import { assignBackupOwners } from '../../backups/snapshots/assign-owners.ts'
 import { createFolderBackupStore, withDefaultClusterUid } from '../../backups/snapshots/folder-store.ts'
 import { loadCoordinatorBackups } from '../../backups/archives/coordinator-backups.ts'
 import { createUploadTracker } from '../../fleet/backup-store.ts'
+import { readFilesystemOf } from '../../system/filesystems.ts'
 import { freeDiskBytes } from '../../system/free-space.ts'
 import { type DataDir, readKeyEncryptionKey, readKeys, readSettings } from '../../system/data-dir.ts'
 import { asRemovedHost } from '../../hosts/enrolment/remove-host.ts'
@@ -143,6 +144,7 @@ const loadContext = async (
     backups: withDefaultClusterUid(backups, state),
     shareFiles,
     freeBytes,
+    filesystemOf: readFilesystemOf,
     epoch,
     startedAt: now(),
     proxies,

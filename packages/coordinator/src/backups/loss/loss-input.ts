@@ -31,7 +31,7 @@ export const machineOf = ({ localHosts }: LossSource, host: HostId): string =>
   localHosts.has(host) ? COORDINATOR_MACHINE : host
 
 const machineOfCopy = (source: LossSource, { location }: BackupCopy): string | null => {
-  if (location === null || location.isOnCoordinatorDisk === true) return COORDINATOR_MACHINE
+  if (location === null || location.isOnCoordinatorMachine === true) return COORDINATOR_MACHINE
   return location.kind === 'host' ? machineOf(source, location.host) : null
 }
 

@@ -15,7 +15,8 @@ import {
 } from './target-store.ts'
 import { createThrottle, damagedUpload, type Throttle, type Upload } from './upload.ts'
 import { hasChecksum } from '../archives/archive-files.ts'
-import type { DataDir } from '../../system/data-dir.ts'
+import type { Context } from '../../fleet/context.ts'
+import { isNetworkFilesystem } from '../../system/filesystems.ts'
 
 /** The service's sandbox makes everything but its data directory read-only. The CLI acts on the subject. */
 const notAllowed = (root: string, problem: string): DroverError =>
@@ -98,12 +99,10 @@ const markFolder = async (folder: Folder): Promise<void> => {
   await folder.run(() => writeFile(join(folder.root, MARKER), text, { flush: true }))
 }
 
-/** The root file system counts too, because the data directory may have a disk of its own. */
-const isOnDiskOf = async (folder: Folder, { root }: DataDir): Promise<boolean> => {
-  const { dev } = await folder.run(() => stat(folder.root))
-  const own = await Promise.all([stat(root), stat('/')])
-  return own.some((one) => one.dev === dev)
-}
+const isOnThisMachine = async (
+  folder: Folder,
+  { filesystemOf }: Pick<Context, 'filesystemOf'>,
+): Promise<boolean> => !isNetworkFilesystem(await folder.run(() => filesystemOf(folder.root)))
 
 const fileAt = async (folder: Folder, path: string): Promise<readonly StoredFile[]> => {
   const found = await statOf(folder, path)
@@ -234,10 +233,10 @@ export const createFolderStore = ({
       for (const path of paths) await unlink(path)
       return true
     },
-    isOnDiskOf: async (dataDir) => {
+    isOnThisMachine: async (machine) => {
       // Without its mount, a folder is on the disk beneath.
       await requireMarker(folder)
-      return isOnDiskOf(folder, dataDir)
+      return isOnThisMachine(folder, machine)
     },
     discardPartial: async (prefix, keep) => {
       for (const { path } of await walk(folder, prefix, () => undefined))
@@ -253,17 +252,17 @@ export const FOLDER_DRIVER: TargetDriver = {
   open: async (target) => createFolderStore(target),
   openFromArguments: async ({ url }) =>
     createFolderStore({ url: resolvePath(url), bandwidth: null, isUnmarked: true }),
-  prepare: async ({ url }, dataDir) => {
-    if (`${url}/`.startsWith(`${dataDir.root}/`))
+  prepare: async ({ url }, machine) => {
+    if (`${url}/`.startsWith(`${machine.dataDir.root}/`))
       throw new DroverError(
         'request.invalid',
         `${url} is in the coordinator's data directory: choose another disk`,
       )
     const folder = openFolder(url)
     await markFolder(folder)
-    return (await isOnDiskOf(folder, dataDir))
+    return (await isOnThisMachine(folder, machine))
       ? [
-          `${url} is on the coordinator's own disk, and would be lost with it, so it doesn't count as off-site. Is its disk mounted?`,
+          `${url} isn't a network mount, and would be lost with the coordinator's machine, so it doesn't count as off-site. If it should be a share, mount that.`,
         ]
       : []
   },

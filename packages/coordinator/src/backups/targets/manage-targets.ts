@@ -57,7 +57,16 @@ export const testTarget = async (
 
 type Deps = Pick<
   Context,
-  'db' | 'state' | 'keys' | 'proxies' | 'dataDir' | 'withLock' | 'wallTime' | 'now' | 'removals'
+  | 'db'
+  | 'state'
+  | 'keys'
+  | 'proxies'
+  | 'dataDir'
+  | 'filesystemOf'
+  | 'withLock'
+  | 'wallTime'
+  | 'now'
+  | 'removals'
 >
 type TestedTarget = { target: TargetResponse; notes: string[] }
 
@@ -195,7 +204,7 @@ export const addTarget = async (
     throw invalidRequestError(`an ${targetKindOf(url)}:// target needs credentials`)
   await rejectDuplicate(context, target)
   const notes = await withTestLimit(target, async (signal) => [
-    ...(isRehearsal(context.state) ? [] : ((await driver.prepare?.(target, context.dataDir)) ?? [])),
+    ...(isRehearsal(context.state) ? [] : ((await driver.prepare?.(target, context)) ?? [])),
     ...(await testPlace(context, target, { credentials, signal })),
   ])
   await context.withLock(async () => {

@@ -373,17 +373,33 @@ describe('a folder target', () => {
     return { loses: status?.exposure?.site.loses, text: JSON.stringify(status?.summary) }
   }
 
+  const ON_OWN_MACHINE = /target nas \(on the coordinator's machine\).*There is no off-site target/
+
   it("on the coordinator's own disk doesn't count as off-site", async () => {
     const { loses, text } = await statusWith(own.root)
     expect(loses).toBe('everything')
-    expect(text).toMatch(/target nas \(on the coordinator's disk\).*There is no off-site target/)
+    expect(text).toMatch(ON_OWN_MACHINE)
   })
 
-  it('on another file system survives the loss of the site', async () => {
+  it("on another file system of the coordinator's machine doesn't count as off-site", async () => {
     const url = mkdtempSync('/dev/shm/drover-target-')
     onTestFinished(() => rmSync(url, { recursive: true }))
     const { loses, text } = await statusWith(url)
-    expect(loses).toBe('changes')
-    expect(text).not.toContain('off-site')
+    expect(loses).toBe('everything')
+    expect(text).toMatch(ON_OWN_MACHINE)
+  })
+
+  it.each([
+    ['nfs4', 'changes'],
+    ['cifs', 'changes'],
+    ['fuse.sshfs', 'changes'],
+    ['fuseblk', 'everything'],
+    ['fuse.mergerfs', 'everything'],
+    ['virtiofs', 'everything'],
+    [null, 'everything'],
+  ])('on a mount of the type %s loses %s with the site', async (filesystem, expected) => {
+    Object.assign(context(), { filesystemOf: async () => filesystem })
+    const { loses, text } = await statusWith(own.root)
+    expect([loses, text.includes('no off-site target')]).toEqual([expected, expected === 'everything'])
   })
 })

@@ -11,7 +11,7 @@ export type TargetLocationWriter = {
   readonly isPublished: () => boolean
   readonly refresh: (signal: AbortSignal) => Promise<void>
   readonly add: (copy: SignedManifest) => void
-  readonly setOnCoordinatorDisk: (isOnCoordinatorDisk: boolean) => void
+  readonly setOnCoordinatorMachine: (isOnCoordinatorMachine: boolean) => void
   readonly setError: (error: string | null) => void
 }
 
@@ -43,7 +43,7 @@ export const publishTargetLocation = (
   const isPublished = (): boolean => backupLocations.get(key) === location
   const update = (
     change: Partial<
-      Pick<BackupLocation, 'copies' | 'checkedAt' | 'error' | 'unreadable' | 'isOnCoordinatorDisk'>
+      Pick<BackupLocation, 'copies' | 'checkedAt' | 'error' | 'unreadable' | 'isOnCoordinatorMachine'>
     >,
   ): void => {
     if (!isPublished()) return
@@ -77,7 +77,7 @@ export const publishTargetLocation = (
     bandwidth,
     copies: known?.copies ?? new Map<string, SignedManifest>(),
     checkedAt: known?.checkedAt ?? null,
-    isOnCoordinatorDisk: known?.isOnCoordinatorDisk ?? false,
+    isOnCoordinatorMachine: known?.isOnCoordinatorMachine ?? false,
     error: null,
     read: async function* (backup, signal) {
       try {
@@ -102,7 +102,7 @@ export const publishTargetLocation = (
     current: () => location,
     refresh,
     add: ({ manifest, text }) => record(manifest.id, { manifest, text }),
-    setOnCoordinatorDisk: (isOn) => update({ isOnCoordinatorDisk: isOn }),
+    setOnCoordinatorMachine: (isOn) => update({ isOnCoordinatorMachine: isOn }),
     setError: (error) => (error === location.error ? undefined : update({ error })),
   }
 }

@@ -1,7 +1,7 @@
 import { DroverError, type ProxySettings } from '@drover/protocol'
 import type { BackupTarget, S3Credentials } from '@drover/protocol/backups'
 import type { Upload } from './upload.ts'
-import type { DataDir } from '../../system/data-dir.ts'
+import type { Context } from '../../fleet/context.ts'
 
 /** One version of a file in a target. Paths are relative to the target's root. */
 export type StoredFile = {
@@ -36,8 +36,8 @@ export type TargetStore = {
   readonly remove: (paths: readonly string[], signal: AbortSignal) => Promise<boolean>
   /** Frees what interrupted writes have left under the prefix, except for the paths that will be continued. */
   readonly discardPartial: (prefix: string, keep: ReadonlySet<string>, signal: AbortSignal) => Promise<void>
-  /** Only for a folder: whether it is on the file system of this data directory, or on the root file system. */
-  readonly isOnDiskOf?: (dataDir: DataDir) => Promise<boolean>
+  /** Only for a folder: whether it is lost with the coordinator's machine, as all but a network mount are. */
+  readonly isOnThisMachine?: (machine: Pick<Context, 'filesystemOf'>) => Promise<boolean>
   /** Only for a kind of target that can protect new files against deletion. */
   readonly objectLock?: {
     /** Returns a store of the same files that requests no locks. */
@@ -86,7 +86,10 @@ export type TargetDriver = {
   /** Opens a target for reading, without a database. */
   readonly openFromArguments: (given: TargetArguments) => Promise<TargetStore>
   /** Sets up a new target, and returns notes for the user. */
-  readonly prepare?: (target: BackupTarget, dataDir: DataDir) => Promise<readonly string[]>
+  readonly prepare?: (
+    target: BackupTarget,
+    machine: Pick<Context, 'dataDir' | 'filesystemOf'>,
+  ) => Promise<readonly string[]>
 }
 
 /** The target doesn't respond at all, which says nothing about its files. */

@@ -97,7 +97,7 @@ const releaseBackedUpKey = ({ state, dataDir, log }: Context, { stagedKeys }: Pr
   const staged = readStagedSigningKey(dataDir)
   for (const [id, key] of stagedKeys) {
     const location = locationsOfBackup(state, id).find(
-      ({ isOnCoordinatorDisk }) => isOnCoordinatorDisk !== true,
+      ({ isOnCoordinatorMachine }) => isOnCoordinatorMachine !== true,
     )
     if (key !== staged || !coordinatorArchivesOf(state).has(id)) stagedKeys.delete(id)
     if (key !== staged || location === undefined) continue

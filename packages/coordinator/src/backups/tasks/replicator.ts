@@ -15,7 +15,7 @@ import { type BackupFailure, countFailure, isRetryDue } from '../../core/backups
 import { dueTargetSyncs, type SyncDeps } from '../volumes/sync-copies.ts'
 import type { TargetJob, TargetStore } from '../targets/target-store.ts'
 
-type ReplicatorDeps = SyncDeps & Pick<Context, 'dataDir' | 'log'>
+type ReplicatorDeps = SyncDeps & Pick<Context, 'filesystemOf' | 'log'>
 
 /** Lists one target of any kind, and uploads the backups that it lacks, in the background. */
 type Replicator = {
@@ -88,7 +88,7 @@ const createReplicator = (context: ReplicatorDeps, target: BackupTarget, store: 
     return !isSuperseded() && !isRehearsal(state)
   }
   const list = async (signal: AbortSignal): Promise<void> => {
-    location.setOnCoordinatorDisk((await store.isOnDiskOf?.(context.dataDir)) ?? false)
+    location.setOnCoordinatorMachine((await store.isOnThisMachine?.(context)) ?? false)
     if (await mayDelete(signal)) await backups.discardPartial(localArchives(state), signal)
   }
   const uploadOf = (archive: LocalArchive): TargetJob => ({

@@ -13,7 +13,7 @@ type LocationBase = {
   /** Why the location last failed, with the next step, or null if it works. */
   readonly error: string | null
   /** True for a folder that is lost with the coordinator's machine. It is known from its first listing on. */
-  readonly isOnCoordinatorDisk?: boolean
+  readonly isOnCoordinatorMachine?: boolean
   /** Streams a copy's encrypted archive. The caller checks the bytes against the manifest. */
   readonly read: (backup: BackupManifest, signal: AbortSignal) => AsyncIterable<Uint8Array>
 }
@@ -37,8 +37,8 @@ export type BackupLocation =
     })
 
 /** Whether a location is a target that survives the loss of the site's machines. */
-export const isOffSite = ({ kind, isOnCoordinatorDisk }: BackupLocation): boolean =>
-  kind !== 'host' && isOnCoordinatorDisk !== true
+export const isOffSite = ({ kind, isOnCoordinatorMachine }: BackupLocation): boolean =>
+  kind !== 'host' && isOnCoordinatorMachine !== true
 
 /** The keys of `backupLocations`. */
 export const hostLocationKey = (host: HostId): string => `host/${host}`

@@ -59,7 +59,7 @@ const placeOf = ({ nameOf }: Source, location: BackupLocation | null): ListedBac
   return {
     kind: location.kind,
     name,
-    ...(location.isOnCoordinatorDisk === true && { onCoordinatorDisk: true as const }),
+    ...(location.isOnCoordinatorMachine === true && { onCoordinatorDisk: true as const }),
   }
 }
 

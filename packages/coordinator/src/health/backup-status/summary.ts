@@ -13,7 +13,7 @@ const ADD_TARGET =
 
 const placeName = ({ kind, name, onCoordinatorDisk }: ListedBackup['locations'][number]): string => {
   if (kind === 'coordinator') return 'the coordinator'
-  if (onCoordinatorDisk === true) return `target ${name} (on the coordinator's disk)`
+  if (onCoordinatorDisk === true) return `target ${name} (on the coordinator's machine)`
   return kind === 'host' ? name : `target ${name}`
 }
 

@@ -41,10 +41,11 @@ type CopiesToCheck = {
 const graceFor = ({ bytes }: KnownBackup, bandwidth: number | null = null): Ms =>
   COPY_GRACE_MS + (1000 * bytes) / Math.min(MIN_BANDWIDTH, bandwidth ?? Infinity)
 
-/** A folder on the coordinator's disk is the same location as the coordinator. */
+/** A folder on the coordinator's machine is the same location as the coordinator. */
 const hasTwoLocations = ({ copies, isMisdated }: KnownBackup): boolean =>
   !isMisdated &&
-  new Set(copies.map(({ location }) => (location?.isOnCoordinatorDisk === true ? null : location))).size > 1
+  new Set(copies.map(({ location }) => (location?.isOnCoordinatorMachine === true ? null : location))).size >
+    1
 
 /** Explains why the newest backup isn't on another host, regardless of how long the copy has been missing. */
 const explainNoHostCopy = (state: FleetState, series: string, newest: KnownBackup): SingleLocation | null => {

@@ -1,4 +1,4 @@
-import { unescapeOctal } from '../../linux/proc.ts'
+import { unescapeOctal } from '@drover/protocol/systems'
 import { isInsideFolder } from './leftovers.ts'
 import { DROVER_FILE_HEADER } from './unit.ts'
 

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { setTimeout as wait } from 'node:timers/promises'
+import { findMountsOfFolder } from '@drover/protocol/systems'
 import { type Freezer, guardScriptsOf, podFreezerOf } from '../../../core/linux/pod-freezer.ts'
-import { findMountsOfFolder } from '../../../core/linux/proc.ts'
 import { podsOfMounts } from '../../../core/volumes/pod-mounts.ts'
 import type { ShadowCopy } from '../../restic.ts'
 

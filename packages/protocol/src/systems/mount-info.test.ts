@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { findMountOfPath } from './proc.ts'
+import { findMountOfPath } from './mount-info.ts'
 
 const INFO = `22 1 254:1 / / rw,relatime shared:1 - ext4 /dev/vda1 rw
 23 22 0:21 / /proc rw - proc proc rw
