@@ -43,23 +43,23 @@ const parseAll = (input: Input | undefined, choices: readonly string[]): void =>
 const withoutPlaceholder = (flags: string): string => flags.replace(/(?<=[<[])[^.>\]]+/, '')
 
 /** The changelog has an upgrade step for each of these. */
-const REMOVED = ['api-level']
+const REMOVED_OPTIONS = ['--no-everyday']
 
-describe('the commands of release 0.37.0', () => {
-  const pages = readReference('c1ff59b9')
+describe('the commands of release 0.41.0', () => {
+  const pages = readReference('5977d934')
 
-  it('are 60 at the top level', () => {
-    expect(pages.filter(({ path }) => !path.includes(' '))).toHaveLength(60)
+  it('are 59 at the top level', () => {
+    expect(pages.filter(({ path }) => !path.includes(' '))).toHaveLength(59)
   })
 
-  it.each(pages.filter(({ path }) => !path.startsWith('__') && !REMOVED.includes(path)))(
+  it.each(pages.filter(({ path }) => !path.startsWith('__')))(
     'drover $path keeps its arguments, options and their choices',
     ({ path, help }) => {
       const command = findCommand(path.split(' '))
       expect(command).toBeDefined()
       const { options = [], registeredArguments: now = [] } = command ?? {}
       for (const { term, choices } of itemsUnder('Options', help).filter(
-        (one) => one.term !== '-h, --help',
+        (one) => one.term !== '-h, --help' && !REMOVED_OPTIONS.includes(one.term),
       )) {
         // An option may have gained a letter since, as in `-y, --yes`.
         const option = options.find(({ flags }) =>

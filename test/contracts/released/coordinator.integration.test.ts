@@ -104,7 +104,7 @@ describe.each(RELEASED_VERSIONS)('data directory written by the coordinator of r
     expect(stored).toEqual([{ value: version === '0d90f54' ? '1' : '2' }])
     await coordinator.plan()
     const token = await coordinator.token('admin')
-    const { faults, servedShare } = await checkGetRoutes(readReleasedApiSchemas('c1ff59b9'), state, (path) =>
+    const { faults, servedShare } = await checkGetRoutes(readReleasedApiSchemas('5977d934'), state, (path) =>
       callApi(coordinator, `GET ${path}`, { token, headers: { host: '10.0.0.2:8443' } }),
     )
     expect(faults).toEqual([])

@@ -14,7 +14,8 @@ it.each([
   ['a269406f', 'edge-2'],
   ['f9347dec', 'shop-3'],
   ['c1ff59b9', 'kiosk-1'],
-])('the data of %s opens, and is served as the openapi.json of 0.37.0 says', async (commit, lastCluster) => {
+  ['5977d934', 'busy'],
+])('the data of %s opens, and is served as the openapi.json of 0.41.0 says', async (commit, lastCluster) => {
   const home = unpackReleaseFixture('.', `coordinator-home-${commit}.tar.gz`)
   onTestFinished(() => rmSync(home, { recursive: true, force: true }))
   const coordinator = await startTestCoordinator({ root: join(home, 'coordinator') })
@@ -25,7 +26,7 @@ it.each([
   expect(context.state.backups.size).toBeGreaterThan(1)
   for (const backup of context.state.backups.values()) await verifyBackup(context, backup)
 
-  const api = readReleasedApiSchemas('c1ff59b9')
+  const api = readReleasedApiSchemas('5977d934')
   const token = await coordinator.token('admin')
   const headers = { host: new URL(context.settings.advertise[0]).host }
   const { faults, servedShare } = await checkGetRoutes(api, context.state, (path) =>

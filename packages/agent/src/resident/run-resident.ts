@@ -142,7 +142,6 @@ const assemble = (options: AgentDaemonOptions) => {
     onStored: facts.now,
   })
   const onSessionOpen = (digests: AcceptMessage['digests'] = {}): void => {
-    health.setApplicationScope(null)
     outbox.resend()
     facts.resend(digests['facts'])
     inventory.resend(digests)

@@ -23,10 +23,7 @@ const waitForFetch = (io: Io, cluster: string, { subject }: CliError): Promise<v
     intervalMs: 500,
     poll: async () => {
       const fetches = await io.client().call('retention.fetches')
-      // A coordinator of 0.37.0 sends no subject.
-      const named = fetches.filter(
-        (one) => one.cluster === cluster && one.snapshot === (subject ?? one.snapshot),
-      )
+      const named = fetches.filter((one) => one.cluster === cluster && one.snapshot === subject)
       const fetch = named.find(isOpen) ?? named.at(-1)
       if (fetch?.state === 'failed')
         throw new CliError(1, `the backup ${fetch.snapshot} couldn't be fetched: ${fetch.error ?? ''}`, {

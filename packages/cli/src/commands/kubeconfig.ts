@@ -67,7 +67,6 @@ export const kubeconfig: CliCommand = (command, io) => {
         .implies({ merge: true })
         .conflicts(['role', 'user', 'for']),
     )
-    .option('--no-everyday', 'the same as --admin-kubeconfig')
     .option('--merge', 'add it to $KUBECONFIG or ~/.kube/config, and switch to its context')
     .addOption(
       new Option(

@@ -229,7 +229,6 @@ const checkTarget = (options: KubeconfigOptions): void => {
 /** Without an option for the kind, an admin gets the everyday kubeconfig, and everyone else a personal one. */
 const withKind = async (io: Io, options: KubeconfigOptions): Promise<KubeconfigOptions> => {
   const { adminKubeconfig, everyday, role, user } = options
-  if (everyday === false) return { ...options, adminKubeconfig: true }
   if ((adminKubeconfig ?? everyday ?? role ?? user ?? options.for) !== undefined) return options
   return { ...options, everyday: (await io.client().call('access.own')).role === 'admin' }
 }

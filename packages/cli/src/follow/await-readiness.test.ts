@@ -4,7 +4,7 @@ import { createFakeIo, FAKE_CLOCK_START } from '@drover/test/kit/cli/fake-io.ts'
 import { FINISHED_RUN, SAMPLE_PLAN } from '@drover/test/kit/cli/fixtures.ts'
 import { expect, it } from 'vitest'
 import { followPlan } from '../actions/execute-plan.ts'
-import { CliError, UnsupportedRequestError } from '../cli-error.ts'
+import { CliError } from '../cli-error.ts'
 
 const MINUTE = 60_000
 
@@ -73,11 +73,4 @@ it('a check that never reports ends the command with an error', async () => {
 it("a run that starts no pods doesn't wait", async () => {
   const { out, error } = await follow(() => REFUSED, 'snapshot.take')
   expect([out, error]).toEqual([expect.stringContaining('Done'), undefined])
-})
-
-it("with a coordinator that can't tell, the run is done, but the cluster isn't called ready", async () => {
-  const { out } = await follow(() => {
-    throw new UnsupportedRequestError(1, 'no such route')
-  })
-  expect(out).toMatch(/^Done: 2 steps in 60 s\.$/m)
 })

@@ -1,6 +1,6 @@
 import type { Condition } from '@drover/protocol'
 import { ENDS_BY_ITSELF } from '@drover/protocol/summary'
-import { CliError, UnsupportedRequestError } from '../cli-error.ts'
+import { CliError } from '../cli-error.ts'
 import { Pending, waitFor } from '../client/wait-for.ts'
 import type { Io } from '../io.ts'
 import { sanitizeLine } from '../sanitize-text.ts'
@@ -21,27 +21,16 @@ const kindOf = ({ status, reason }: Condition): keyof typeof PATIENCE_MS => {
 const describe = ({ message, evidence }: Condition): string =>
   sanitizeLine([message.replace(/\.$/, ''), evidence ?? []].flat().join(': '))
 
-/** A coordinator of an earlier release doesn't know the route. */
-const nullIfUnsupported = (error: unknown): null => {
-  if (error instanceof UnsupportedRequestError) return null
-  throw error
-}
-
 /**
  * Waits until a cluster's Nodes are Ready, k3s's packaged components run and DNS answers, and throws the
- * cause of a lasting failure. Returns false if the coordinator can't tell.
+ * cause of a lasting failure.
  */
-export const awaitReadiness = (io: Io, name: string, { hasDisplay = false } = {}): Promise<boolean> => {
+export const awaitReadiness = async (io: Io, name: string, { hasDisplay = false } = {}): Promise<void> => {
   const began = io.now()
   let last = { kind: '', since: began }
-  const poll = async (): Promise<boolean | Pending> => {
-    const response = await io
-      .client()
-      .call('condition.readiness', { params: { name } })
-      .catch(nullIfUnsupported)
-    if (response === null) return false
-    const { obstacle } = response
-    if (obstacle === null) return true
+  const poll = async (): Promise<undefined | Pending> => {
+    const { obstacle } = await io.client().call('condition.readiness', { params: { name } })
+    if (obstacle === null) return undefined
     const kind = kindOf(obstacle)
     if (kind !== last.kind) last = { kind, since: io.now() }
     if (io.now() - last.since >= PATIENCE_MS[kind])
@@ -51,5 +40,5 @@ export const awaitReadiness = (io: Io, name: string, { hasDisplay = false } = {}
     await io.sleep(Math.min(MAX_EXTRA_PAUSE_MS, (io.now() - began) / 100))
     return new Pending(obstacle.reason === 'Checking' ? undefined : `  ${describe(obstacle)} …`)
   }
-  return waitFor(io, { what: `${name} to be ready`, intervalMs: 500, poll, hasDisplay })
+  await waitFor(io, { what: `${name} to be ready`, intervalMs: 500, poll, hasDisplay })
 }

@@ -146,8 +146,8 @@ export const followRun = async (
       ),
   })
   if (run.state !== 'done') return run
-  const isReady = awaitsReadiness && (await awaitReadiness(io, plan.cluster))
-  const lines = runResultLines(run, plan, isReady)
+  if (awaitsReadiness) await awaitReadiness(io, plan.cluster)
+  const lines = runResultLines(run, plan, awaitsReadiness)
   io.out(sanitizeText(`${(io.hasMoreToDo === true ? lines.slice(0, -1) : lines).join('\n')}\n`))
   return run
 }

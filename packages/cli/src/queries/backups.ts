@@ -1,6 +1,6 @@
 import type { SnapshotResponse } from '@drover/protocol'
 import type { BackupStatus, ListedBackup } from '@drover/protocol/backups'
-import { nullIfNotFound, UnsupportedRequestError } from '../cli-error.ts'
+import { nullIfNotFound } from '../cli-error.ts'
 import type { Io } from '../io.ts'
 
 /** A backed-up snapshot. */
@@ -9,16 +9,11 @@ export type BackupRow = SnapshotResponse & Partial<Pick<ListedBackup, 'id' | 'lo
 export const fetchBackupStatus = (io: Io, cluster: string | undefined): Promise<BackupStatus[]> =>
   io.client().call('backup-status.list', { query: cluster === undefined ? {} : { cluster } })
 
-/** Fetches the snapshots of one cluster, or of all. An older coordinator can list only those of all. */
+/** Fetches the snapshots of one cluster, or of all. */
 export const fetchSnapshots = async (io: Io, cluster: string | undefined): Promise<SnapshotResponse[]> => {
   const client = io.client()
   if (cluster === undefined) return client.call('snapshot.list')
-  const listed = await client
-    .call('snapshot.list', { query: { cluster } })
-    .catch((error: unknown) =>
-      error instanceof UnsupportedRequestError ? client.call('snapshot.list') : nullIfNotFound(error),
-    )
-  return listed?.filter((one) => one.cluster === cluster) ?? []
+  return (await client.call('snapshot.list', { query: { cluster } }).catch(nullIfNotFound)) ?? []
 }
 
 const keyOf = ({ cluster, at, sha256 }: Pick<SnapshotResponse, 'cluster' | 'at' | 'sha256'>): string =>

@@ -6,6 +6,7 @@ export const CLAIMS = {
   params: z.strictObject({
     after: z.string().max(400),
     only: claimRefSchema().nullable(),
+    /** These two are ignored. Without them, a Drover agent of 0.41.0 reports no mounts and no writers. */
     mounts: z.literal(true).optional(),
     writers: z.literal(true).optional(),
   }),

@@ -60,8 +60,8 @@ export type RestoredWorkloads = z.infer<typeof RestoredWorkloadsSchema>
  */
 export const RESTORED_WORKLOADS = {
   params: z.strictObject({
-    /** Always empty. A Drover agent of 0.37.0 requires it. */
-    unrestarted: z.array(z.string().max(253)),
+    /** Ignored, and always empty. A Drover agent of 0.41.0 requires it. */
+    unrestarted: z.array(z.string().max(253)).optional(),
     /** The Nodes of the members that haven't joined the restored cluster. */
     absent: z.array(z.string().max(253)),
     /** True if the restore goes without some of the cluster's hosts. */

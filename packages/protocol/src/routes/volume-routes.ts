@@ -163,8 +163,8 @@ export const VOLUME_ROUTES = {
     path: `${REPOSITORY_PATH}/lists/:type`,
     right: 'ticket',
     summary: "List the files of a cluster's volume backups; for a host with an order that needs them",
-    params: { type: z.enum([...REPOSITORY_FILE_TYPES, 'all']) },
-    returns: 'The size of each file, and the deleted files',
+    params: { type: z.enum(REPOSITORY_FILE_TYPES) },
+    returns: 'The size of each file',
     errors: ['volume.busy'],
   },
   'repository.plan': {

@@ -18,16 +18,3 @@ it('a list that is cut keeps the oldest problems, and is incomplete', () => {
   expect([problems[0]?.name, isComplete]).toEqual(['web', false])
   expect(fit(previews({ evidence: 'ü'.repeat(300) }).slice(0, 30), { exclude: [] }).isComplete).toBe(false)
 })
-
-it('a coordinator of 0.37.0 gets only what it can read, and learns if that is not all', () => {
-  const owner = { kind: 'Service', namespace: 'shop', name: 'web' }
-  expect(fit([crashing('kube-system/svclb', { owner, reason: 'HostPortTaken' })], null)).toStrictEqual({
-    problems: [crashing('kube-system/svclb', { reason: 'Unschedulable' })],
-    isComplete: true,
-  })
-  const newer = [
-    crashing('shop/db', { kind: 'Database' }),
-    crashing('shop/web', { reason: 'ContainerKilled' }),
-  ]
-  expect(fit(newer, null)).toEqual({ problems: [], isComplete: false })
-})

@@ -23,8 +23,6 @@ export type RestoredPod = z.infer<typeof RestoredPodSchema>
 export type RestoredCluster = {
   /** No pod in the snapshot has a later resourceVersion. */
   readonly revision: number
-  /** The Nodes whose pods haven't been restarted, so that nothing newer than the snapshot may be reported. */
-  readonly unrestarted: readonly string[]
   /** The Nodes that exist, but whose hosts haven't joined the restored cluster. */
   readonly absent: readonly string[]
   readonly lacksHosts: boolean
@@ -32,9 +30,9 @@ export type RestoredCluster = {
 }
 
 /** The readiness that the snapshot has stored proves nothing, so a pod must have been updated since. */
-export const isBack = (pod: RestoredPod, { revision, unrestarted, absent }: RestoredCluster): boolean => {
+export const isBack = (pod: RestoredPod, { revision, absent }: RestoredCluster): boolean => {
   const node = pod.spec.nodeName ?? ''
-  const isCurrent = Number(pod.metadata.resourceVersion) > revision || unrestarted.includes(node)
+  const isCurrent = Number(pod.metadata.resourceVersion) > revision
   return isServing(pod) && isCurrent && !absent.includes(node)
 }
 

@@ -41,10 +41,9 @@ it.each([
   ["an NFS driver's volume", { ...longhorn, csi: { driver: 'nfs.csi.k8s.io' } }, true],
   ['an NFS volume', { nfs: { server: 'nas', path: '/data' } }, true],
   ['a CSI block device', { ...longhorn, volumeMode: 'Block' }, undefined],
-])('%s is reported as a mount if it has a file system, and only on request', (_name, spec, isShared) => {
+])('%s is reported as a mount if it has a file system', (_name, spec, isShared) => {
   const pv = PvSchema.parse({ metadata: { name: 'pv' }, spec })
-  const mountOf = (mounts?: true) => describeClaim(pvc, pv, { nodes, pods: [], mounts }).volume?.mount
-  expect([mountOf(true)?.isShared, mountOf()]).toEqual([isShared, undefined])
+  expect(describeClaim(pvc, pv, { nodes, pods: [] }).volume?.mount?.isShared).toBe(isShared)
 })
 
 it("a claim's writers are the pods that mount it writable", () => {
@@ -57,5 +56,5 @@ it("a claim's writers are the pods that mount it writable", () => {
       },
     })
   const pods = [podOf('a', {}), podOf('b', { readOnly: true }), podOf('c', {}, { readOnly: true })]
-  expect(describeClaim(pvc, undefined, { nodes, pods, writers: true }).writers).toEqual(['a'])
+  expect(describeClaim(pvc, undefined, { nodes, pods }).writers).toEqual(['a'])
 })

@@ -106,10 +106,6 @@ export const hasEnded = ({ status: { phase } }: ClaimPod): boolean =>
 type PodsAndNodes = {
   readonly pods: readonly WritingPod[]
   readonly nodes: readonly PlacementNode['metadata'][]
-  /** A coordinator before 0.35.0 refuses a report with mounts. */
-  readonly mounts?: true | undefined
-  /** And one before 0.40.0 refuses a report with writers. */
-  readonly writers?: true | undefined
 }
 
 const onlyOf = (names: readonly string[]): string | undefined =>
@@ -147,9 +143,9 @@ const isShared = ({ csi, accessModes }: Pv['spec']): boolean =>
   FILE_SERVER_DRIVER.test(csi.driver) ||
   accessModes.some((mode) => mode.endsWith('Many'))
 
-const mountOf = ({ spec }: Pv, { pods, mounts }: PodsAndNodes): NonNullable<Claim['volume']>['mount'] => {
+const mountOf = ({ spec }: Pv, { pods }: PodsAndNodes): NonNullable<Claim['volume']>['mount'] => {
   const { csi, nfs, volumeMode } = spec
-  if (mounts === undefined || (csi ?? nfs) === undefined || volumeMode === 'Block') return undefined
+  if ((csi ?? nfs) === undefined || volumeMode === 'Block') return undefined
   const running = pods.filter(
     ({ metadata, status }) => status.phase === 'Running' && metadata.deletionTimestamp === undefined,
   )
@@ -217,6 +213,6 @@ export const describeClaim = (
     volume: pv === undefined ? null : volumeOf(pv, { ...others, pods: users }),
     pods: users.length,
     barePod: users.find((pod) => controllerOf(pod) === undefined)?.metadata.name ?? null,
-    ...(others.writers && { writers: writers.slice(0, MAX_WRITERS) }),
+    writers: writers.slice(0, MAX_WRITERS),
   }
 }

@@ -49,7 +49,6 @@ const inspect = (
   })
   const host = { kube: { get }, files: { text: async (path: string) => JSON.stringify(files[path]) } }
   return inspectRestoredWorkloads(host as unknown as HostReader, {
-    unrestarted: [],
     absent: [],
     lacksHosts: false,
     lostClaims: [],
@@ -63,7 +62,6 @@ const LOST = { lacksHosts: true }
 it.each([
   ['all pods are ready again', [], {}, [], []],
   ['a pod is ready only in the snapshot', [pod(WEB, STORED)], {}, [WEB], []],
-  ['such a pod is on a host that restarts no pods', [pod(WEB, STORED)], { unrestarted: ['web'] }, [], []],
   [
     'a workload was already broken in the snapshot',
     [pod('StatefulSet shop/broken', { status: UNREADY })],

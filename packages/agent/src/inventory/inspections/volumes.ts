@@ -27,7 +27,7 @@ import { runningPodsQuery } from '../../host/read/workload-pods.ts'
 
 export const inspectClaims = async (
   host: HostReader,
-  { after, only, mounts, writers }: InspectionParams<'claims'>,
+  { after, only }: InspectionParams<'claims'>,
 ): Promise<InspectionReport<'claims'>> => {
   const api = createClusterApi(host)
   const scope = only === null ? '/api/v1' : (`/api/v1/namespaces/${only.namespace}` as const)
@@ -47,8 +47,6 @@ export const inspectClaims = async (
       describeClaim(pvc, pvc.status.phase === 'Bound' ? volumes.get(pvc.spec.volumeName) : undefined, {
         pods,
         nodes,
-        mounts,
-        writers,
       }),
     )
   let bytes = 100

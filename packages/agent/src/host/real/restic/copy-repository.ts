@@ -10,7 +10,6 @@ import {
   type CopyPlan,
   formatCopyFiles,
   isRecordFile,
-  planRepositoryCopy,
   repositoryFileAt,
   repositoryHashOf,
   repositoryPathOf,
@@ -40,15 +39,12 @@ const download = async (client: RepositoryClient, folder: string, file: string):
   await fsyncPath(dirname(path))
 }
 
-/** A coordinator that was rolled back to 0.37.0 has only the complete listing. */
 const requestPlan = async (client: RepositoryClient, own: ReadonlyMap<string, number>): Promise<CopyPlan> => {
   const files = formatCopyFiles(own)
   const position = createHash('sha256').update(files).digest('hex')
-  const plan = await client
-    .plan(position)
-    .then((known) => known ?? client.plan(position, files))
-    .catch(() => null)
-  return plan ?? planRepositoryCopy(await client.list('all'), own)
+  const plan = (await client.plan(position)) ?? (await client.plan(position, files))
+  if (plan === null) throw new DroverError('copy.unreached', 'the coordinator sent no plan for the copy')
+  return plan
 }
 
 const sum = (sizes: readonly number[]): number => sizes.reduce((total, size) => total + size, 0)

@@ -8,9 +8,11 @@ import { parseJsonAs } from '../../../core/json.ts'
 import type { RepositoryAccess } from '../../restic.ts'
 import { connectPinned } from '../pinned-tls.ts'
 
+type FileSizes = Pick<RepositoryListing, 'files'>
+
 /** Sends requests for a repository's files. Each throws the coordinator's error, or `copy.unreached`. */
 export type RepositoryClient = {
-  readonly list: (type: string) => Promise<RepositoryListing>
+  readonly list: (type: string) => Promise<FileSizes>
   /** Returns null if the coordinator needs the list of files, because it doesn't know the position. */
   readonly plan: (position: string, files?: string) => Promise<CopyPlan | null>
   readonly read: (file: string, range?: string) => Promise<IncomingMessage>
@@ -65,7 +67,7 @@ export const createRepositoryClient = (access: RepositoryAccess, root: string): 
   const put = (path: string, content: Readable, bytes: number): Promise<IncomingMessage> =>
     send(path, { 'content-type': 'application/octet-stream', 'content-length': bytes }, content)
   return {
-    list: async (type) => (await json(await send(`lists/${type}`, {}))) as RepositoryListing,
+    list: async (type) => (await json(await send(`lists/${type}`, {}))) as FileSizes,
     plan: async (position, files = 'null') =>
       (await json(await put(`plans/${position}`, Readable.from(files), files.length))) as CopyPlan | null,
     read: (file, range) => send(pathOf(file), range === undefined ? {} : { range }),

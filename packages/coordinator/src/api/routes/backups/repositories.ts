@@ -95,12 +95,7 @@ const RANGE = /^bytes=(\d{1,15})-(\d{0,15})$/
 export const repositoryHandlers: Handlers<'repository'> = {
   'repository.list': async (context, { headers, params: { type } }, reply) => {
     const repository = authorize(context, headers.authorization)
-    const listing =
-      type === 'all'
-        ? await listRepository(repository)
-        : { files: await listFiles(repository, [type]), deleted: [] }
-    // A Drover agent of 0.37.0 plans by itself, and doesn't say which files it has.
-    if (type === 'all') Object.assign(copyOf(repository), { files: null, planned: listing.files })
+    const listing = { files: await listFiles(repository, [type]) }
     return reply.type('application/octet-stream').send(Buffer.from(JSON.stringify(listing)))
   },
 
