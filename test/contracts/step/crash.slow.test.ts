@@ -20,6 +20,7 @@ const ONE_CHANGE = new Set([
   'host.reboot',
   'etcd.remove',
   'chart.restart',
+  'volume.keep',
   'agent.rekey',
   'volume.backup',
   'volume.copy',

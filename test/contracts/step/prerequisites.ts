@@ -57,6 +57,7 @@ export const PREREQUISITES: { readonly [K in StepKind]: readonly StepKind[] } = 
   'packages.install': [],
   'packages.add': [],
   'packages.upgrade': [],
+  'volume.keep': RUNNING,
   'chart.restart': RUNNING,
   'chart.rollback': RUNNING,
   'volume.backup': RUNNING,

@@ -54,6 +54,7 @@ const STEP_MODULES: { readonly [K in StepKind]: () => Promise<StepModule<K>> } =
   'packages.install': async () => (await import('./packages/packages-install.ts')).packagesInstallStep,
   'packages.add': async () => (await import('./packages/packages-add.ts')).packagesAddStep,
   'packages.upgrade': async () => (await import('./packages/packages-upgrade.ts')).packagesUpgradeStep,
+  'volume.keep': async () => (await import('./addons/volume-keep.ts')).volumeKeepStep,
   'chart.restart': async () => (await import('./addons/chart-restart.ts')).chartRestartStep,
   'chart.rollback': async () => (await import('./addons/chart-rollback.ts')).chartRollbackStep,
   'firewall.stage': async () => (await import('./network/firewall-stage.ts')).firewallStageStep,

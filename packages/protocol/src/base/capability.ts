@@ -14,7 +14,10 @@ export const SELF_UPDATE_CAPABILITY = 8
  * parameter or fact gets a new name with the next release's value. When the floor reaches a name, it goes
  * with its checks.
  */
-export const Capability = {} as const
+export const Capability = {
+  /** From level 33 (0.42.0), it makes Helm keep a release's claims, and reports on Traefik's values. */
+  chartChanges: 33,
+} as const
 
 /** The capability level of this build's Drover agent. */
 export const AGENT_CAPABILITY: number = Math.max(CAPABILITY_FLOOR, ...Object.values<number>(Capability))

@@ -45,6 +45,7 @@ import { nodeDrainStep } from './kubernetes/node-drain.ts'
 import { nodeLabelStep } from './kubernetes/node-label.ts'
 import { chartRestartStep } from './addons/chart-restart.ts'
 import { chartRollbackStep } from './addons/chart-rollback.ts'
+import { volumeKeepStep } from './addons/volume-keep.ts'
 import { nodeUncordonStep } from './kubernetes/node-uncordon.ts'
 import { sysctlSetStep } from './sysctl-set.ts'
 import { packagesInstallStep } from './packages/packages-install.ts'
@@ -141,6 +142,7 @@ export const STEPS = {
   'namespace.restore': namespaceRestoreStep,
   'kubeconfig.issue': kubeconfigIssueStep,
   'kubeconfig.revoke': kubeconfigRevokeStep,
+  'volume.keep': volumeKeepStep,
   'volume.backup': volumeBackupStep,
   'volume.copy': volumeCopyStep,
   'volume.restore-file': volumeRestoreFileStep,

@@ -1,4 +1,4 @@
-import { CAPABILITY_FLOOR, SELF_UPDATE_CAPABILITY } from '../base/capability.ts'
+import { Capability, CAPABILITY_FLOOR, SELF_UPDATE_CAPABILITY } from '../base/capability.ts'
 import type { Json } from '../base/json.ts'
 import type { StepKind } from './index.ts'
 
@@ -19,7 +19,9 @@ type StepCapability = {
 }
 
 /** The steps and parameters that were added above the floor. */
-export const STEP_CAPABILITIES: Readonly<Partial<Record<StepKind, StepCapability>>> = {}
+export const STEP_CAPABILITIES: Readonly<Partial<Record<StepKind, StepCapability>>> = {
+  'volume.keep': { min: Capability.chartChanges },
+}
 
 /** True for the only steps that a Drover agent below the floor gets. */
 export const isUpdateStep = (kind: string | undefined): boolean =>

@@ -142,7 +142,9 @@ export type ClaimBinding = z.infer<ReturnType<typeof claimBindingSchema>>
 export const movePassSchema = () => z.enum(['first', 'final'])
 export type MovePass = z.infer<ReturnType<typeof movePassSchema>>
 
-type StepOfVolume = Readonly<Partial<Record<'volume' | 'namespace' | 'pass', string | undefined>>>
+type StepOfVolume = Readonly<
+  Partial<Record<'volume' | 'namespace' | 'manifest' | 'pass', string | undefined>>
+>
 
 /** The tag of the restic snapshot that carries one pass of a move. */
 export const moveTagOf = ({ volume = '', pass = '' }: StepOfVolume): string => `${volume}-${pass}`
@@ -151,8 +153,10 @@ export const moveTagOf = ({ volume = '', pass = '' }: StepOfVolume): string => `
  * Returns the key under which the planner learns that a step of a restore or a move is done. No host reports
  * this progress.
  */
-export const restoreProgressKeyOf = (kind: string, { volume, namespace, pass = '' }: StepOfVolume): string =>
-  `${kind} ${volume ?? namespace ?? ''} ${pass}`
+export const restoreProgressKeyOf = (
+  kind: string,
+  { volume, namespace, manifest, pass = '' }: StepOfVolume,
+): string => `${kind} ${volume ?? namespace ?? manifest ?? ''} ${pass}`
 
 export type StepOfVolumes = StepOfVolume & { readonly bindings?: readonly StepOfVolume[] }
 
@@ -160,7 +164,7 @@ export type StepOfVolumes = StepOfVolume & { readonly bindings?: readonly StepOf
 export const restoreProgressOf = (kind: string, params: StepOfVolumes): Record<string, true> =>
   Object.fromEntries(
     (params.bindings ?? [params])
-      .filter(({ volume, namespace }) => (volume ?? namespace) !== undefined)
+      .filter(({ volume, namespace, manifest }) => (volume ?? namespace ?? manifest) !== undefined)
       .map((one) => [restoreProgressKeyOf(kind, one), true]),
   )
 

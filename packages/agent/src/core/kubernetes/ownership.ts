@@ -49,7 +49,7 @@ const argoApplicationOf = (metadata: OwnedMetadata): string | undefined => {
 }
 
 /** Names the manifest from which k3s has applied an object. */
-export const k3sManifestOf = ({ annotations }: OwnedMetadata): string | undefined =>
+export const k3sManifestOf = ({ annotations }: Pick<OwnedMetadata, 'annotations'>): string | undefined =>
   annotations['objectset.rio.cattle.io/owner-gvk']?.endsWith('Kind=Addon') === true
     ? annotations['objectset.rio.cattle.io/owner-name']
     : undefined

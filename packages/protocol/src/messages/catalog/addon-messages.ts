@@ -81,6 +81,14 @@ export const ADDON_MESSAGES = {
     text: "this deletes objects of the add-ons {names}, and Drover can't tell whether claims go with them: {why}",
     fix: 'leave them in the spec until a server answers. If the Drover agents are older than the coordinator, run drover upgrade agents',
   },
+  'finding.addon-claims.unknown': {
+    text: "this deletes objects of the add-ons {names}, and Drover can't tell whether the data of {claims} goes with them: {why}",
+    fix: 'leave them in the spec until a server can tell. To risk that data, apply the spec with --discard-claims {claims}',
+  },
+  'finding.addon-claims.kept': {
+    text: 'the data of {claims} stays, even if add-on {name} no longer renders it',
+    fix: 'to let Helm delete what the chart no longer renders, apply the spec with --discard-claims {claims}',
+  },
   'finding.addon-data': {
     text: 'this deletes {what} of add-on {name}, including all their data',
     fix: 'back up what you need before you approve this plan',
@@ -142,6 +150,9 @@ export const ADDON_MESSAGES = {
   'step.chart.restart.irreversible': 'k3s starts a new job at once',
   'step.chart.rollback': 'roll add-on {name} back to its last working revision',
   'step.chart.rollback.irreversible': 'a retry applies the change again',
+  'step.volume.keep': 'make Helm keep the PVCs of add-on {name}',
+  'step.volume.keep.irreversible': 'the annotations stay, and only keep Helm from deleting data',
+  'why.volume.keep': "Helm deletes a PVC that its chart's new version or values no longer render",
   'why.chart.restart': 'it has failed: {why}',
   'why.chart.rollback': "the change didn't become ready: {why}",
   'wait.chart.failed':
@@ -215,7 +226,7 @@ export const ADDON_MESSAGES = {
     fix: 'set namespace: {from}; or back up its data, remove the add-on, and add it with the next apply',
   },
   'finding.chart-replaced': {
-    text: 'add-on {name} is installed from chart {from}. Changing it to {to} deletes each object that {to} lacks, volume claims too',
+    text: 'add-on {name} is installed from chart {from}. Changing it to {to} deletes each object that {to} lacks',
     fix: 'approve this only if the chart was renamed; otherwise give the add-on a new name',
   },
   'finding.chart-removed': {
