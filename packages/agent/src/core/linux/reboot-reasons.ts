@@ -9,20 +9,25 @@ export type KernelState = {
   readonly runningImageChangedAt: number | null
 }
 
+const numbersIn = (text = ''): readonly number[] => (text.match(/\d+/g) ?? []).map(Number)
+
 /**
- * The numbers of a kernel release, without its flavour: `6.1.0-28-cloud-amd64` gives 6, 1, 0, 28. A Raspberry
- * Pi has several flavours of each release, and none of them is an update of another.
+ * The numbers of a kernel release, without its flavour: `6.1.0-28-cloud-amd64` has the version 6, 1, 0, 28. A
+ * Raspberry Pi has several flavours of each release, and none of them is an update of another. A distribution
+ * counts its builds of one version after its own tag, as in `+deb13.1`, `+deb13+1` and `.el8_9.1`.
  */
-const releaseNumbers = (release: string): readonly number[] => {
-  const [, version = '', build = ''] = /^(\d+(?:[.-]\d+)*)(?:.*?\.el\d+_\d+\.(\d+))?/.exec(release) ?? []
-  return `${version}.${build}`.split(/[.-]/).map(Number)
-}
+const parseRelease = (release: string): Readonly<Record<'version' | 'build', readonly number[]>> => ({
+  version: numbersIn(/^\d+(?:[.-]\d+)*/.exec(release)?.[0]),
+  build: numbersIn(/[.+](?:deb|bpo|el)\d*(?:[._+]\d+)*/.exec(release)?.[0]),
+})
+
+const compareNumbers = (left: readonly number[], right: readonly number[]): number =>
+  [...left, ...right].map((_, at) => (left[at] ?? 0) - (right[at] ?? 0)).find((one) => one !== 0) ?? 0
 
 const compareReleases = (a: string, b: string): number => {
-  const left = releaseNumbers(a)
-  const right = releaseNumbers(b)
-  const differences = [...left, ...right].map((_, at) => (left[at] ?? 0) - (right[at] ?? 0))
-  return differences.find((difference) => difference !== 0) ?? 0
+  const left = parseRelease(a)
+  const right = parseRelease(b)
+  return compareNumbers(left.version, right.version) || compareNumbers(left.build, right.build)
 }
 
 /**
