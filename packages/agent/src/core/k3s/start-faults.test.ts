@@ -9,6 +9,7 @@ const NOISE = [
   line('warning', 'Cluster CA certificate is not trusted by the host CA bundle'),
 ]
 const prepare = 'Error: preparing server: failed to bootstrap cluster data:'
+const WRONG_CA = String.raw`CA cert validation failed: Get \"https://127.0.0.1:6444/cacerts\": tls: failed to verify certificate: x509: certificate signed by unknown authority`
 
 /** Lines that a server logs repeatedly while it waits to join etcd. */
 const WAITING = [
@@ -19,6 +20,23 @@ const WAITING = [
 ]
 
 describe('findK3sStartFault', () => {
+  it.each([
+    [
+      'an agent',
+      line('error', `Failed to validate connection to cluster at https://10.0.0.11:6443: ${WRONG_CA}`),
+    ],
+    ['a server', line('fatal', `${prepare} failed to validate token: ${WRONG_CA}`)],
+  ])(
+    "a token with another CA fails the step of %s once k3s has kept refusing the server's certificate",
+    (_, text) => {
+      expect(findK3sStartFault([...NOISE, text])).toBeNull()
+      expect(findK3sStartFault([...NOISE, text, text, text])).toMatchObject({
+        reason: 'CAMismatch',
+        code: 'k3s.token',
+      })
+    },
+  )
+
   it.each([
     [
       'k3s.token',

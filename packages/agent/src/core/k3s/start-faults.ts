@@ -109,6 +109,14 @@ const FAULT_PATTERNS: readonly FaultPattern[] = [
     pattern: /Failed to ping database.*(?:dial |failed to connect)/,
   },
   { reason: 'CAMismatch', code: 'k3s.token', pattern: /token CA hash does not match/, min: 1 },
+  // From v1.36.5 and v1.37.1 on, k3s trusts only the token's CA, so it never gets to compare the hashes. This
+  // can also happen once while a virtual IP moves between servers that are changing their CA.
+  {
+    reason: 'CAMismatch',
+    code: 'k3s.token',
+    pattern: /CA cert validation failed: .*unknown authority/,
+    min: 3,
+  },
   {
     reason: 'TokenRejected',
     code: 'k3s.token',
