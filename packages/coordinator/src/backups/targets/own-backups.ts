@@ -12,7 +12,13 @@ import {
   readSmallFile,
   type StoredBackup,
 } from './stored-backups.ts'
-import { skipUnreadable, type StoredFile, type TargetStore, type UnreadableFile } from './target-store.ts'
+import {
+  isRefusal,
+  skipUnreadable,
+  type StoredFile,
+  type TargetStore,
+  type UnreadableFile,
+} from './target-store.ts'
 import { damagedUpload, uploadOfBytes, uploadOfFile } from './upload.ts'
 import { filePairAt } from '../../core/backups/file-pair.ts'
 
@@ -78,8 +84,10 @@ export const openOwnBackups = (store: TargetStore, keys: ManifestKeys): OwnBacku
     return []
   }
   const uploadArchive = async ({ manifest, path }: LocalArchive, signal: AbortSignal): Promise<void> => {
-    for (const file of await archivesOf(store, manifest, signal))
-      if (await check(file, manifest, signal).catch(skipUnreadable(file.path, false, () => undefined))) return
+    for (const file of await archivesOf(store, manifest, signal)) {
+      const asMissing = skipUnreadable(file.path, false, () => undefined, isRefusal)
+      if (await check(file, manifest, signal).catch(asMissing)) return
+    }
     if (suspect.has(path) && !(await hasChecksum(streamFile(path), manifest).catch(() => false)))
       throw damagedUpload("doesn't have the checksum in its manifest")
     try {
@@ -100,8 +108,9 @@ export const openOwnBackups = (store: TargetStore, keys: ManifestKeys): OwnBacku
       const present = new Set(files.map(identityOf))
       for (const known of [manifests, verdicts])
         for (const id of known.keys()) if (!present.has(id)) known.delete(id)
+      // Uploads go on while the target refuses all downloads.
       const intact = await mapInBatches(pairFiles(files), (backup) =>
-        ifIntact(backup, signal).catch(skipUnreadable(backup.path, [], skip)),
+        ifIntact(backup, signal).catch(skipUnreadable(backup.path, [], skip, isRefusal)),
       )
       unreadable = skipped
       return intact.flat()

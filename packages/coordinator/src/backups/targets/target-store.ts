@@ -99,15 +99,22 @@ export class TargetDownError extends DroverError {
   }
 }
 
-/** True if a target that responds has failed to deliver one file, so that others may still be readable. */
-export const isFileFault = (error: unknown): error is DroverError =>
+/** The target responds, but would refuse any other file too, as for a wrong key or a used-up download cap. */
+export class TargetWideError extends DroverError {}
+
+/** True if a target has responded to a request with a failure. */
+export const isRefusal = (error: unknown): error is DroverError =>
   error instanceof DroverError && error.code.startsWith('target.') && !(error instanceof TargetDownError)
+
+/** True if a target has failed to deliver one file. Only that is a reason to use an older backup. */
+export const isFileFault = (error: unknown): error is DroverError =>
+  isRefusal(error) && !(error instanceof TargetWideError)
 
 /** Returns a `catch` handler that reports a file as unreadable and returns `fallback`. It throws other errors. */
 export const skipUnreadable =
-  <T>(path: string, fallback: T, report: (file: UnreadableFile) => void) =>
+  <T>(path: string, fallback: T, report: (file: UnreadableFile) => void, isSkipped = isFileFault) =>
   (error: unknown): T => {
-    if (!isFileFault(error)) throw error
+    if (!isSkipped(error)) throw error
     report({ path, reason: error.message })
     return fallback
   }

@@ -4,7 +4,7 @@ import { proxySettingsFromEnv } from '@drover/protocol'
 import { LOGIN_PAGE, serveHttp } from '@drover/test/kit/http/serve.ts'
 import { TEST_S3_CREDENTIALS } from '@drover/test/kit/s3/s3-server.ts'
 import { describe, expect, it } from 'vitest'
-import { TargetDownError } from '../target-store.ts'
+import { isFileFault, TargetDownError } from '../target-store.ts'
 import { createS3Client, type S3Client } from './client.ts'
 
 const { signal } = new AbortController()
@@ -60,3 +60,52 @@ it('a rate limit that lasts is named', async () => {
   const client = await clientOf((_, response) => response.writeHead(429).end())
   await expect(client.call({ method: 'GET', signal })).rejects.toThrow('(429): it limits requests')
 })
+
+const refusalOf = async (
+  method: 'GET' | 'PUT',
+  status: number,
+  code: string,
+  message = '',
+): Promise<Error> => {
+  const client = await clientOf((_, response) =>
+    response.writeHead(status).end(`<Error><Code>${code}</Code><Message>${message}</Message></Error>`),
+  )
+  const request = { method, path: 'a', signal }
+  const sent = method === 'GET' ? text(client.download(request, 1000)) : client.call(request)
+  return sent.then(
+    () => new Error('it succeeded'),
+    (thrown: Error) => thrown,
+  )
+}
+
+it.each([
+  ['GET', 'Cannot download file, download bandwidth or transaction (Class B) cap exceeded', false],
+  ['GET', 'The egress quota is used up', false],
+  ['PUT', 'Transaction cap exceeded', false],
+  ['PUT', 'Cannot upload files, storage cap exceeded', true],
+] as const)(
+  'a %s that is refused with "%s" quotes that, and asks to free space: %s',
+  async (method, said, isFull) => {
+    const { message } = await refusalOf(method, 403, 'AccessDenied', said)
+    expect(message).toContain(said)
+    expect([message.includes('free space'), message.includes('raise that limit')]).toEqual([isFull, !isFull])
+  },
+)
+
+it.each([
+  [403, 'AccessDenied', 'download cap exceeded', false],
+  [403, 'ExpiredToken', '', false],
+  [403, 'RequestTimeTooSkewed', '', false],
+  [404, 'NoSuchBucket', '', false],
+  [429, '', '', false],
+  [503, 'SlowDown', '', false],
+  [403, 'InvalidObjectState', '', true],
+  [403, 'AccessDenied', '', true],
+  [404, 'NoSuchKey', '', true],
+  [500, 'InternalError', '', true],
+])(
+  'a read that gets %i %s %s is a reason to try an older backup: %s',
+  async (status, code, said, isOneFile) => {
+    expect(isFileFault(await refusalOf('GET', status, code, said))).toBe(isOneFile)
+  },
+)

@@ -172,7 +172,15 @@ export const createS3Client = (connection: S3Connection): S3Client => {
   const secrets = Object.values(credentials)
   const errorOf: S3Client['errorOf'] = ({ method, path }, response) => {
     const action = path === undefined ? `list the bucket ${bucket}` : `${VERBS[method]} ${prefix}${path}`
-    return s3ErrorOf(response, { host, bucket, region, secrets, action, now: now() })
+    return s3ErrorOf(response, {
+      host,
+      bucket,
+      region,
+      secrets,
+      action,
+      isWrite: VERBS[method] === 'write',
+      now: now(),
+    })
   }
   /** Waits for the next attempt, or throws if there is none. */
   const backOff = async (failed: number, error: unknown, { signal }: S3Request): Promise<void> => {

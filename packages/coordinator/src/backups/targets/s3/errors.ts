@@ -2,7 +2,7 @@ import type { IncomingHttpHeaders } from 'node:http'
 import { DroverError, errorMessageOf, PORTAL_HINT } from '@drover/protocol'
 import { formatDuration } from '@drover/protocol/summary'
 import { textOf } from './xml.ts'
-import { TargetDownError } from '../target-store.ts'
+import { TargetDownError, TargetWideError } from '../target-store.ts'
 
 export type S3Response = {
   readonly status: number
@@ -17,6 +17,7 @@ type RequestContext = {
   readonly now: number
   /** What was tried, such as `list the bucket`. */
   readonly action: string
+  readonly isWrite: boolean
   /** Values to remove from the server's message. */
   readonly secrets: readonly string[]
 }
@@ -27,18 +28,23 @@ export const PORTAL_STATUS = 511
 const MAX_SKEW_MS = 600_000
 const WRONG_CREDENTIALS =
   /^(?:InvalidAccessKeyId|SignatureDoesNotMatch|ExpiredToken|InvalidToken|Unauthorized)$/
-const STORAGE_FULL_PATTERN = /quota|StorageFull|InsufficientStorage|no space left|cap exceeded/i
+const LIMIT_PATTERN = /quota|StorageFull|InsufficientStorage|no space left|cap exceeded/i
+const TRAFFIC_PATTERN = /bandwidth|traffic|transaction|egress|ingress/i
 const TRANSIENT_ERROR_CODES = /^(?:RequestTimeout|SlowDown|InternalError|BadDigest|IncompleteBody)$/
 
 export const errorCodeOf = ({ text }: S3Response): string => textOf(text, 'Code')
 
-const isFull = ({ status, text }: S3Response): boolean =>
-  status === 507 || STORAGE_FULL_PATTERN.test(`${textOf(text, 'Code')} ${textOf(text, 'Message')}`)
+const codeAndMessageOf = ({ text }: S3Response): string =>
+  `${textOf(text, 'Code')} ${textOf(text, 'Message')}`
+
+/** Whether the account has used up its storage, or its allowance of traffic or requests. */
+const isOverLimit = (response: S3Response): boolean =>
+  response.status === 507 || LIMIT_PATTERN.test(codeAndMessageOf(response))
 
 /** Whether the same request may succeed if it is sent again. */
 export const isTransient = (response: S3Response): boolean => {
   const { status } = response
-  if (status === 501 || isFull(response)) return false
+  if (status === 501 || isOverLimit(response)) return false
   return status >= 500 || status === 429 || TRANSIENT_ERROR_CODES.test(errorCodeOf(response))
 }
 
@@ -68,7 +74,17 @@ const bucketFault = (response: S3Response, { host, bucket, region }: RequestCont
     return `${host} doesn't serve the bucket ${bucket} in the region ${region}: correct --region or --endpoint`
   if (errorCodeOf(response) === 'NoSuchBucket')
     return `there is no bucket ${bucket} at ${host}: create it, or correct its name`
-  return isFull(response) ? `the bucket ${bucket} at ${host} is full: free space, or raise its quota` : null
+  return null
+}
+
+/** Only a refused write can mean that the bucket is full. Nobody must delete backups in order to read one. */
+const limitFault = (response: S3Response, about: RequestContext): string | null => {
+  if (!isOverLimit(response)) return null
+  const { host, bucket, action, isWrite, secrets } = about
+  const answer = quote(response, secrets)
+  return isWrite && !TRAFFIC_PATTERN.test(codeAndMessageOf(response))
+    ? `the bucket ${bucket} at ${host} is full (${answer}): free space, or raise its quota`
+    : `${host} refuses to ${action}, because the account has reached a limit (${answer}): raise that limit at the provider, or try again once it has been reset`
 }
 
 /**
@@ -80,11 +96,10 @@ const isFromPortal = (response: S3Response): boolean =>
   (response.headers.location !== undefined && errorCodeOf(response) === '')
 
 const transientError = (response: S3Response, { host, action, secrets }: RequestContext): DroverError => {
-  const hint = response.status === 429 ? ': it limits requests, so try again later' : ''
-  return new DroverError(
-    'target.unreachable',
-    `${host} keeps failing to ${action} (${quote(response, secrets)})${hint}`,
-  )
+  const message = `${host} keeps failing to ${action} (${quote(response, secrets)})`
+  return response.status === 429 || errorCodeOf(response) === 'SlowDown'
+    ? new TargetWideError('target.unreachable', `${message}: it limits requests, so try again later`)
+    : new DroverError('target.unreachable', message)
 }
 
 /** Names the cause of an S3 error response. */
@@ -99,12 +114,12 @@ const refusalOf = (response: S3Response, about: RequestContext): DroverError => 
   const { host, action, secrets } = about
   const code = errorCodeOf(response)
   const answer = quote(response, secrets)
-  const fault = clockFault(response, about) ?? bucketFault(response, about)
-  if (fault !== null) return new DroverError('target.unusable', fault)
+  const fault = clockFault(response, about) ?? bucketFault(response, about) ?? limitFault(response, about)
+  if (fault !== null) return new TargetWideError('target.unusable', fault)
   if (code === 'InvalidObjectState')
     return new DroverError('target.unusable', `${host} has archived the object: restore it there (${answer})`)
   if (WRONG_CREDENTIALS.test(code) || response.status === 401)
-    return new DroverError(
+    return new TargetWideError(
       'target.denied',
       `the credentials for ${host} are wrong or have expired (${answer})`,
     )
