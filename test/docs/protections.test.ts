@@ -15,7 +15,7 @@ import { hostsFor } from './example-hosts.ts'
 import { codeBlocksOf, globRepoFiles, readPage } from './pages.ts'
 
 const NAMES = ['one', 'two', 'three']
-const VERSION = 'v1.37.2+k3s1'
+const VERSION = 'v1.37.4+k3s1'
 
 const template = renderTemplate(
   { text: readPage('deploy/templates/shops.yaml').text, files: {} },

@@ -42,7 +42,7 @@ export const COMMENTED_SPEC = `# Our cluster at home
 ${webPageClusterSpec('node-1', 'node-2', 'node-3').replace(/^k3s: .*/m, 'k3s:\n  version: "v1.36.2+k3s1" # upgrade on Saturdays')}`
 
 /** The newest release of each channel. Tests never contact upstream. */
-const CHANNELS: Readonly<Record<string, string>> = { 'v1.36': 'v1.36.4+k3s1', 'v1.37': 'v1.37.1+k3s1' }
+const CHANNELS: Readonly<Record<string, string>> = { 'v1.36': 'v1.36.4+k3s1', 'v1.37': 'v1.37.4+k3s1' }
 
 /** The page is built once for all tests of a process. */
 const built: { files?: ReturnType<typeof buildPageFiles> } = {}

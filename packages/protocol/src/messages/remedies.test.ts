@@ -68,6 +68,7 @@ const ONLY_IN_FIX: Readonly<Record<string, string>> = {
   'finding.crds.deleted': 'crds',
   'finding.crds.old-traefik': 'crds',
   'finding.crds.taken': 'crds',
+  'finding.crds.not-taken': 'crds',
   'finding.option.k3s-lacks': 'first',
   'finding.cni-needed': 'cluster',
   'finding.cni-guess': 'cluster',

@@ -44,7 +44,7 @@ describe('a cluster with three servers', () => {
     expect(asked).not.toContain('helm-objects')
     expect(asked).not.toContain('deprecated-requests')
 
-    const plan = await fixture.forecast(atVersion(LARGE_SPEC, 'v1.37.2'))
+    const plan = await fixture.forecast(atVersion(LARGE_SPEC, 'v1.37.4'))
     const text = (plan.json['findings'] as Finding[]).map(({ said }) => formatMessage(said)).join('\n')
     expect(text).toContain(`Helm release shop/web has ServiceCIDR more in ${NETWORKING}`)
     expect(text).toContain('(use networking.k8s.io/v1), so Helm')
@@ -68,7 +68,7 @@ describe('a cluster with three servers', () => {
         topic === 'crd-use' ? answer : new Error('not scripted'),
       )
     const warningsOf = async (more = ''): Promise<readonly string[]> => {
-      const plan = await fixture.forecast(`${atVersion(LARGE_SPEC, 'v1.37.2')}${more}`)
+      const plan = await fixture.forecast(`${atVersion(LARGE_SPEC, 'v1.37.4')}${more}`)
       return (plan.json['findings'] as Finding[])
         .filter(({ said }) => formatMessage(said).includes('Gateway API'))
         .map(({ level, said }) => `${level} ${said.code}`)
@@ -87,8 +87,8 @@ it('a rollout of a minor version has the same warnings and refusals', async () =
     topic === 'helm-objects' ? RELEASES : new Error('not scripted'),
   )
   const flag = 'options: { kubelet-arg: [containerd=/run/containerd.sock] }\n'
-  fleet.write('edge-1.yaml', atVersion(edgeSpecOf('edge-1'), 'v1.37.2'))
-  fleet.write('edge-2.yaml', atVersion(edgeSpecOf('edge-2', flag), 'v1.37.2'))
+  fleet.write('edge-1.yaml', atVersion(edgeSpecOf('edge-1'), 'v1.37.4'))
+  fleet.write('edge-2.yaml', atVersion(edgeSpecOf('edge-2', flag), 'v1.37.4'))
   const { code, out, err } = await fleet.cli(['plan', '-f', fleet.folder])
   expect(out + err).toContain('Helm release shop/web has ServiceCIDR more')
   expect(out + err).toContain('Kubernetes v1.37 removed the kubelet flag containerd')

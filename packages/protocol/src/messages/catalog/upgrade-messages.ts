@@ -82,6 +82,10 @@ export const UPGRADE_MESSAGES = {
     text: "k3s {want} has etcd 3.7, which needs etcd 3.6.11 or later on all servers first: {first} has that, and {have} doesn't",
     fix: 'set k3s.version to {first} or a later patch release and apply, then to {want} and apply again',
   },
+  'finding.etcd-may-crash': {
+    text: "etcd in k3s {want} crashes on log entries that etcd 3.5 may have left, and a server can't be rolled back from it; {first} has the fix",
+    fix: 'set k3s.version to {first} or a later patch release',
+  },
   'finding.skips-minor': {
     text: 'going from k3s {have} to {want} skips a minor version: upgrade to {next} first',
     fix: 'set k3s.version to {next}, which means its newest release, and apply; then to {want}, and apply again',
@@ -101,6 +105,10 @@ export const UPGRADE_MESSAGES = {
   'finding.crds.taken': {
     text: 'k3s {version} would replace the Gateway API CRDs that you have installed with its own, which lack the experimental fields and the alpha versions. They are in use: {objects}',
     fix: 'add gateway-api-crd to disable in serverOptions; or, to hand them over to k3s, run kubectl annotate crd {crds} meta.helm.sh/release-name=gateway-api-crd --overwrite',
+  },
+  'finding.crds.not-taken': {
+    text: "k3s {version} can't install its chart gateway-api-crd, because these CRDs exist and don't belong to it: {crds}",
+    fix: 'add gateway-api-crd to disable in serverOptions; or, to replace them with those of k3s, which lack the experimental fields and the alpha versions, run kubectl label crd {crds} app.kubernetes.io/managed-by=Helm --overwrite && kubectl annotate crd {crds} meta.helm.sh/release-name=gateway-api-crd meta.helm.sh/release-namespace=kube-system --overwrite',
   },
   'finding.crds.unused-taken': {
     text: 'k3s {version} replaces the Gateway API CRDs that you have installed with its own; they have no objects',

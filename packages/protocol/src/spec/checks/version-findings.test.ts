@@ -165,3 +165,10 @@ it("from v1.37 on, a spec without the Helm controller gets advice to disable k3s
   ])
   expect(check(37, withoutHelm('traefik, gateway-api-crd'))).toEqual([])
 })
+
+it('docker is refused from v1.39 on, for which k3s has announced its removal', () => {
+  const errorsIn = (minor: number) =>
+    check(minor, 'options: { docker: true }').filter((one) => one.startsWith('error'))
+  expect(errorsIn(38)).toEqual([])
+  expect(errorsIn(39)).toEqual([expect.stringContaining('move these hosts to containerd')])
+})

@@ -155,6 +155,7 @@ const findingsInArguments = (
 }
 
 const REPLACEMENTS: Readonly<Record<string, string>> = {
+  docker: '; move these hosts to containerd first',
   'no-deploy': '; list the components under disable instead',
   'no-flannel': '; set network.flannel: none instead',
 }
@@ -176,7 +177,9 @@ const findingsInOption = (
   if (removed === undefined) return findingsInArguments(spec, section, key)
   if (removed > parseK3sVersion(spec.k3s.version)[1]) return []
   const args = { name, field, since: minorName(removed), hint: REPLACEMENTS[name] ?? '' }
-  const level = section.role === 'agent' && spec.agents !== undefined ? 'fatal' : 'asks'
+  // A server that skips docker would start its pods a second time, in containerd.
+  const isFatal = name === 'docker' || (section.role === 'agent' && spec.agents !== undefined)
+  const level = isFatal ? 'fatal' : 'asks'
   return [[path, { level, said: createMessage('finding.option.k3s-removed', args), on: [] }]]
 }
 

@@ -234,7 +234,7 @@ export const REMOVED_RUNTIME_CONFIG: ReadonlyMap<string, Lifetime> = parseLifeti
   scheduling.k8s.io/v1alpha1-36 scheduling.k8s.io/v1alpha2-37 storagemigration.k8s.io/v1alpha1-35
 `)
 
-/** The options that k3s itself has removed. */
+/** The options that k3s itself has removed, or has announced to remove. */
 export const REMOVED_K3S_OPTIONS: ReadonlyMap<string, Lifetime> = parseLifetimes(`
-  disable-selinux-26 multi-cluster-cidr-29 no-deploy-26 no-flannel-26
+  disable-selinux-26 docker-39 multi-cluster-cidr-29 no-deploy-26 no-flannel-26
 `)

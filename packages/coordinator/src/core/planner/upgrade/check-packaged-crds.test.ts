@@ -83,3 +83,13 @@ it('the takeover is checked whenever the chart is about to run for the first tim
   expect(check([specOf('1.37.0'), specOf('1.37.0'), specOf('1.36.3')], crds)).toHaveLength(1)
   expect(check([specOf('1.37.0'), specOf('1.37.1')], crds)).toEqual([])
 })
+
+it("from v1.38 on, the chart is refused while any CRD isn't its own, because it could never be installed", () => {
+  const enable = (found: Crd) => check([specOf('1.38.0', 'gateway-api-crd'), specOf('1.38.0')], [found])
+  const refusal = expect.stringMatching(
+    /^fatal .*can't install.* kubectl label crd .*managed-by=Helm.*release-namespace=kube-system/,
+  ) as string
+  expect(enable(crd(POLICIES, { release: '', count: 0 }))).toEqual([refusal])
+  expect(enable(crd(POLICIES))).toEqual([refusal])
+  expect(enable(crd(POLICIES, { release: 'gateway-api-crd' }))).toEqual([])
+})

@@ -1,6 +1,12 @@
 // k3s installs CRDs with its own Helm charts. When a release's chart lacks one, Helm deletes it with all its
-// objects. From v1.37 on, a chart also takes over Gateway API's CRDs, whoever has installed them.
-import { CAPABILITY_FLOOR, createMessage, type Finding, formatNameList } from '@drover/protocol'
+// objects. In v1.37, a chart also takes over Gateway API's CRDs, whoever has installed them.
+import {
+  CAPABILITY_FLOOR,
+  createMessage,
+  type Finding,
+  formatNameList,
+  parseK3sVersion,
+} from '@drover/protocol'
 import type { InspectionReport } from '@drover/protocol/inspections'
 import { packagedChartsOf } from '@drover/protocol/spec'
 import { firstReleaseWith } from '@drover/protocol/systems'
@@ -79,6 +85,13 @@ const findDeletions = (crds: readonly Crd[], version: string): readonly Finding[
 }
 
 const findTakeover = (crds: readonly Crd[], version: string): readonly Finding[] => {
+  // From v1.38 on, the chart takes over nothing, so Helm fails on any CRD that isn't marked as the chart's.
+  if (parseK3sVersion(version)[1] >= 38) {
+    const names = crds.flatMap(({ name, release }) => (release === 'gateway-api-crd' ? [] : name)).join(' ')
+    return names === ''
+      ? []
+      : [finding('fatal', createMessage('finding.crds.not-taken', { version, crds: names }))]
+  }
   const foreign = crds.filter(({ release }) => !['traefik-crd', 'gateway-api-crd'].includes(release))
   if (foreign.length === 0) return []
   if (!foreign.some(isInUse))

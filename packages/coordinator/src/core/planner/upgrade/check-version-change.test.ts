@@ -57,9 +57,16 @@ it("allows a downgrade within a minor version, unless etcd can't be downgraded",
 })
 
 it('an upgrade to the etcd 3.7 of k3s v1.37 needs the etcd of v1.36.2 first', () => {
-  expect(findingsFor('v1.36.1+k3s1', 'v1.37.2+k3s1')).toEqual([
-    "k3s v1.37.2+k3s1 has etcd 3.7, which needs etcd 3.6.11 or later on all servers first: v1.36.2+k3s1 has that, and v1.36.1+k3s1 doesn't",
+  expect(findingsFor('v1.36.1+k3s1', 'v1.37.4+k3s1')).toEqual([
+    "k3s v1.37.4+k3s1 has etcd 3.7, which needs etcd 3.6.11 or later on all servers first: v1.36.2+k3s1 has that, and v1.36.1+k3s1 doesn't",
   ])
-  expect(findingsFor('v1.36.2+k3s1', 'v1.37.2+k3s1')).toEqual([])
-  expect(findingsFor('v1.36.1+k3s1', 'v1.37.2+k3s1', 'sqlite')).toEqual([])
+  expect(findingsFor('v1.36.2+k3s1', 'v1.37.4+k3s1')).toEqual([])
+  expect(findingsFor('v1.36.1+k3s1', 'v1.37.4+k3s1', 'sqlite')).toEqual([])
+})
+
+it("an etcd server can't enter v1.37 at a release whose etcd panics on entries of etcd 3.5", () => {
+  for (const want of ['v1.37.0+k3s1', 'v1.37.3+k3s2'])
+    expect(findingsFor('v1.36.8+k3s1', want)).toEqual([expect.stringMatching(/crash.*v1\.37\.4\+k3s1/)])
+  expect(findingsFor('v1.36.8+k3s1', 'v1.37.3+k3s1', 'sqlite')).toEqual([])
+  expect(findingsFor('v1.37.1+k3s1', 'v1.37.3+k3s1')).toEqual([])
 })

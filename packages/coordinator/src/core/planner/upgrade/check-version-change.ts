@@ -27,6 +27,14 @@ const [OLDEST, LAST] = MEMBER_LIST_FIX_VERSIONS
 const READY_FOR_ETCD_3_7 = 'v1.36.2+k3s1'
 const FIRST_MINOR_WITH_ETCD_3_7 = 37
 
+/**
+ * The first k3s with etcd 3.7.4. An earlier etcd 3.7 panics at its start if its log still has an entry that
+ * etcd 3.5 wrote. Drover can't see whether it has, and a server can't be rolled back to etcd 3.6.
+ */
+const FIRST_SAFE_ETCD_3_7 = 'v1.37.4+k3s1'
+
+const hasEtcd37 = (version: string): boolean => parseK3sVersion(version)[1] >= FIRST_MINOR_WITH_ETCD_3_7
+
 /** Returns the next minor version as a spec may write it, e.g. `v1.35` for v1.34.3+k3s1. */
 const nextMinor = (version: string): string => {
   const [major, minor] = parseK3sVersion(version)
@@ -57,11 +65,12 @@ const versionChangeBlocker = (
   if (parseK3sVersion(want)[1] - parseK3sVersion(have)[1] > 1)
     return createMessage('finding.skips-minor', { want, have, next: nextMinor(have) })
   if (!isEtcdMember) return null
-  if (
-    parseK3sVersion(want)[1] >= FIRST_MINOR_WITH_ETCD_3_7 &&
-    compareK3sVersions(have, READY_FOR_ETCD_3_7) < 0
-  )
-    return createMessage('finding.etcd-patch-first', { want, have, first: READY_FOR_ETCD_3_7 })
+  if (hasEtcd37(want) && !hasEtcd37(have)) {
+    if (compareK3sVersions(have, READY_FOR_ETCD_3_7) < 0)
+      return createMessage('finding.etcd-patch-first', { want, have, first: READY_FOR_ETCD_3_7 })
+    if (compareK3sVersions(want, FIRST_SAFE_ETCD_3_7) < 0)
+      return createMessage('finding.etcd-may-crash', { want, first: FIRST_SAFE_ETCD_3_7 })
+  }
   const first = requiredIntermediateVersion(have, want)
   return first === null ? null : createMessage('finding.etcd-first', { want, have, first })
 }
