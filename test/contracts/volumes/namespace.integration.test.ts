@@ -12,6 +12,7 @@ import type { BackupLocation } from '../../../packages/coordinator/src/fleet/sta
 import { runCliAgainst } from '../../kit/cli/connected-io.ts'
 import { writeTestArchive } from '../../kit/coordinator/archives.ts'
 import { callApi } from '../../kit/coordinator/call-api.ts'
+import { runStateOf } from '../../kit/coordinator/drive.ts'
 import { enableInspections } from '../../kit/coordinator/inspecting-host.ts'
 import { buildClaim, useVolumeSite } from '../../kit/coordinator/volume-site.ts'
 
@@ -31,7 +32,12 @@ const REPORT: NamespaceReport = {
   ],
   claims: [claimIn('data'), claimIn('cache')],
 }
-const state = { live: null as InspectionReport<'namespace'>, reports: {} as Record<string, NamespaceReport> }
+const COMPLETE: NamespaceReport = { groups: REPORT.groups.slice(0, 1), claims: [] }
+const state = {
+  live: null as InspectionReport<'namespace'>,
+  reports: {} as Record<string, NamespaceReport>,
+  unready: [] as string[] | Error,
+}
 
 const now = () => fixture.coordinator.clock.now()
 const server = () => fixture.site.hosts[0]
@@ -57,10 +63,10 @@ const addBackups = async (hoursAgo: Readonly<Record<string, number>>): Promise<v
   context.state.backupLocations.set('target/far', target as BackupLocation)
 }
 
-const drover = async (line: string) => {
+const drover = async (line: string, onSleep = () => delay(20)) => {
   const { coordinator } = fixture
   let isOver = false
-  const target = { coordinator, token: await coordinator.token('admin'), onSleep: () => delay(20) }
+  const target = { coordinator, token: await coordinator.token('admin'), onSleep }
   const command = runCliAgainst(target, line.split(' ')).finally(() => (isOver = true))
   await site.runUntil(() => isOver)
   const { code, out, err } = await command
@@ -71,10 +77,12 @@ beforeEach(async () => {
   await site.apply('volumeBackups: { claims: [{ name: data, mode: dump, dump: dump, restore: load }] }')
   await site.runUntil(async () => (await site.volume()).state === 'saved')
   await addBackups({ newest: 1, middle: 7, oldest: 13 })
-  Object.assign(state, { live: null, reports: { middle: REPORT, oldest: REPORT } })
+  Object.assign(state, { live: null, reports: { middle: REPORT, oldest: REPORT }, unready: [] })
   enableInspections(fixture.coordinator, server().id, (topic) => {
     if (topic === 'claims') return { claims: [...site.claims.values()], hasMore: false, hasStopped: false }
     if (topic === 'claim-pods') return { groups: [] }
+    if (topic === 'unready-workloads')
+      return state.unready instanceof Error ? state.unready : { names: state.unready }
     return topic === 'namespace' ? state.live : new Error('not simulated')
   })
   server().result = ({ kind, params }) =>
@@ -89,8 +97,9 @@ it('restores from the newest snapshot that has the namespace, with the workloads
   site.before = ({ id, kind, params }) =>
     /\.(?:restore|load|bind|take)/.test(kind) &&
     steps.set(id, `${kind} ${(params as { pass?: string }).pass ?? ''}`.trim())
-  const { code, screen } = await drover('restore home -n shop --yes --wait')
-  expect(code).toBe(0)
+  const { code, screen } = await drover('restore home -n shop --yes --start-empty --wait')
+  expect(code).toBe(3)
+  expect(screen).toMatch(/doesn't bring everything back.*middlewares\.traefik\.io auth.*install it first/)
   expect(snapshotsRead()).toEqual(['newest', 'middle'])
   expect([...steps.values()].join(', ')).toBe(
     'namespace.restore first, volume.restore, volume.load, volume.bind, namespace.restore final, snapshot.take',
@@ -106,6 +115,47 @@ it('restores from the newest snapshot that has the namespace, with the workloads
     'shop/cache has no backup',
   ])
     expect(screen).toContain(text)
+})
+
+it("approves no plan of another person's restore, which has taken the place of its own", async () => {
+  state.reports = { newest: COMPLETE, oldest: COMPLETE }
+  const token = await fixture.coordinator.token('admin')
+  let second: Promise<unknown> | undefined
+  const { code, screen } = await drover('restore home -n shop --snapshot oldest --yes --wait', async () => {
+    await (second ??= callApi(fixture.coordinator, `POST ${PATH}`, { token, body: {} }))
+    await delay(20)
+  })
+  expect(screen).toContain('has since begun to plan a restore of shop')
+  expect([code, screen.includes('Approved')]).toEqual([1, false])
+})
+
+it('--yes alone starts no claim empty, and the printed command does', async () => {
+  state.reports['newest'] = { ...COMPLETE, claims: [claimIn('cache')] }
+  const { code, screen } = await drover('restore home -n shop --yes --wait')
+  expect([code, screen.includes('Approved')]).toEqual([3, false])
+  const [, command = ''] = /To accept that: drover (approve .* --wait)/.exec(screen) ?? []
+  expect((await drover(command)).code).toBe(0)
+  expect(fixture.ledger()).toContain('node-1 namespace.restore')
+})
+
+it("exits with 3 if all that is missing can't be created", async () => {
+  state.reports['newest'] = { groups: REPORT.groups.slice(1), claims: [] }
+  const { code, screen } = await drover('restore home -n shop --yes --wait')
+  expect([code, screen.includes('Approved')]).toEqual([3, false])
+})
+
+it.each([
+  [['Deployment shop/web'], 1, "after 10 min Deployment shop/web doesn't run"],
+  [new Error('the API is down'), 1, 'after 10 min no server reports the workloads'],
+  [['Deployment other/web'], 0, 'Done'],
+])('without claims, and with the unready workloads %s, exits with %i', async (unready, code, text) => {
+  Object.assign(state, { reports: { newest: COMPLETE }, unready })
+  const result = await drover('restore home -n shop --yes --wait', async () => {
+    if (runStateOf(fixture.coordinator) === 'done' && fixture.ledger().includes('node-1 namespace.restore'))
+      fixture.coordinator.clock.advance(20_000)
+    await delay(20)
+  })
+  expect(result).toMatchObject({ code, screen: expect.stringContaining(text) as string })
 })
 
 it('goes back before a namespace that was created again, unless --latest is given or that was long ago', async () => {

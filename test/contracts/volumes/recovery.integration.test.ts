@@ -2,6 +2,7 @@
 import { restoredFolderOf } from '@drover/protocol/volumes'
 import { beforeEach, expect, it } from 'vitest'
 import { runCliAgainst } from '../../kit/cli/connected-io.ts'
+import { enableInspections } from '../../kit/coordinator/inspecting-host.ts'
 import { disconnectHost, reportInventory } from '../../kit/coordinator/scripted-host.ts'
 import { buildClaim, useVolumeSite } from '../../kit/coordinator/volume-site.ts'
 import type { Order, StepParams } from '@drover/protocol'
@@ -97,4 +98,29 @@ it('a script that restores the lost volumes after the replacement still succeeds
   for (const line of ['replace host node-2', 'volume restore home --lost'])
     codes.push((await drover(`${line} --yes --wait`)).code)
   expect([codes, fixture.ledger().filter((line) => line.endsWith('volume.bind')).length]).toEqual([[0, 0], 2])
+})
+
+it("a recovery fails if a workload doesn't run afterwards", async () => {
+  await loseAgent('true')
+  enableInspections(fixture.coordinator, fixture.site.hosts[0].id, (topic, params) => {
+    if (topic === 'unready-workloads') return { names: ['Deployment blog/web'] }
+    return site.inspect('node-1', topic, params)
+  })
+  const { code, text } = await drover('replace host node-2 --yes --wait')
+  expect([code, nodeOf('data')]).toEqual([1, 'node-1'])
+  expect(text).toContain("after 10 min Deployment blog/web doesn't run")
+})
+
+it('volume restore --lost names the lost claim that has no backup, and exits with 3', async () => {
+  site.claims.delete('shop/cache')
+  await site.apply('volumeBackups: true')
+  await site.runUntil(async () => (await site.volume()).state === 'saved')
+  for (const name of ['data', 'cache']) {
+    const { volume } = buildClaim(name)
+    site.setClaim(buildClaim(name, { volume: { ...volume, local: { ...volume.local, node: 'gone' } } }))
+  }
+  await pass(1)
+  const { code, text } = await drover('volume restore home --lost --yes --wait')
+  expect([code, nodeOf('data'), nodeOf('cache')]).toEqual([3, expect.stringMatching(/^node-/), 'gone'])
+  expect(text).toMatch(/doesn't bring everything back[^]*drover volume restore home shop\/cache --empty/)
 })

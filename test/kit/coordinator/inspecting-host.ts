@@ -1,11 +1,14 @@
 import { type HostId, type Json, TO_AGENT_SCHEMAS } from '@drover/protocol'
 import type { TestCoordinator } from './coordinator.ts'
 
-/** A scripted snapshot has no workloads, so a restore waits for none unless the test simulates them. */
+/** A scripted cluster has no workloads, so a restore waits for none unless the test simulates them. */
+const NO_WORKLOADS: Readonly<Record<string, Json>> = {
+  'restored-workloads': { late: [], stranded: [] },
+  'unready-workloads': { names: [] },
+}
+
 const withDefaults = <T>(topic: string, found: T): T | Json =>
-  topic === 'restored-workloads' && found instanceof Error && found.message === 'not simulated'
-    ? { late: [], stranded: [] }
-    : found
+  found instanceof Error && found.message === 'not simulated' ? (NO_WORKLOADS[topic] ?? found) : found
 
 /**
  * Makes a connected scripted server answer inspections. `answer` returns the report, an Error for a failure,

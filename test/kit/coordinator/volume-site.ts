@@ -1,7 +1,7 @@
 import { mkdirSync, readdirSync, statfsSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
-import type { Order } from '@drover/protocol'
+import type { Json, Order } from '@drover/protocol'
 import type { InspectionParams } from '@drover/protocol/inspections'
 import { type Claim, claimNameOf, type ClusterVolumesResponse, type Volume } from '@drover/protocol/volumes'
 import { afterEach, beforeEach } from 'vitest'
@@ -77,26 +77,26 @@ type Site = ReturnType<typeof initialState> & {
 const groupsOf = ({ claims, nodes }: InspectionParams<'claim-pods'>) =>
   claims.map((claim) => ({ claims: [claim], node: nodes[0] ?? null, unready: null }))
 
+const inspect = (site: Site, name: string, topic: string, params: Json) => {
+  if (topic === site.failingInspection) return new Error('Input/output error')
+  if (site.kubernetes !== undefined)
+    return inspectCluster(site.kubernetes.hostOf(site.roots[name]), topic, params)
+  if (topic === 'volume-size' || topic === 'other-files')
+    return inspectCluster(fakeHostAt(site.roots[name]), topic, params)
+  const only = (params as { only?: Claim['template'] | null }).only ?? null
+  const claims = [...site.claims.values()].filter(({ template }) => (only ?? template).name === template.name)
+  if (topic === 'claims') return { claims, hasMore: false, hasStopped: site.hasStopped }
+  if (topic === 'claim-pods') return { groups: groupsOf(params as InspectionParams<'claim-pods'>) }
+  return topic === 'volume-folders' ? { missing: [] } : new Error('not simulated')
+}
+
 const listen = async (site: Site): Promise<void> => {
   const { coordinator } = site.fixture
   Object.assign(site, { task: createVolumeTask(), uploads: createUploadTask(), stop: new AbortController() })
   Object.assign(coordinator.context, { freeBytes: async () => 10 ** 15 })
   await coordinator.app.listen({ host: '127.0.0.1', port: 0 })
   for (const { id, name } of site.fixture.site.hosts)
-    enableInspections(coordinator, id, (topic, params) => {
-      if (topic === site.failingInspection) return new Error('Input/output error')
-      if (site.kubernetes !== undefined)
-        return inspectCluster(site.kubernetes.hostOf(site.roots[name]), topic, params)
-      if (topic === 'volume-size' || topic === 'other-files')
-        return inspectCluster(fakeHostAt(site.roots[name]), topic, params)
-      const only = (params as { only?: Claim['template'] | null }).only ?? null
-      const claims = [...site.claims.values()].filter(
-        ({ template }) => (only ?? template).name === template.name,
-      )
-      if (topic === 'claims') return { claims, hasMore: false, hasStopped: site.hasStopped }
-      if (topic === 'claim-pods') return { groups: groupsOf(params as InspectionParams<'claim-pods'>) }
-      return topic === 'volume-folders' ? { missing: [] } : new Error('not simulated')
-    })
+    enableInspections(coordinator, id, (topic, params) => inspect(site, name, topic, params))
 }
 
 const reportHanging = ({ hanging, fixture }: Site, host: ScriptedHost): void => {
@@ -162,6 +162,7 @@ const actionsOf = (site: Site) => {
     list,
     volume,
     runUntil: (condition: () => unknown) => runUntil(site, condition),
+    inspect: (host: string, topic: string, params: Json) => inspect(site, host, topic, params),
     setClaim: (claim: Claim) => setClaim(site, claim),
     /** Leaves the coordinator's disk this much room above its reserve. */
     leaveRoom: (bytes: number): void => {

@@ -1,5 +1,6 @@
 // A restore or a move is done when the application runs again.
 import { formatNameList } from '@drover/protocol'
+import { formatDuration } from '@drover/protocol/summary'
 import { CliError, nullOnCliError } from '../cli-error.ts'
 import type { Io } from '../io.ts'
 import { sanitizeLines } from '../sanitize-text.ts'
@@ -9,6 +10,7 @@ const POLL_INTERVAL_MS = 2000
 const PODS_TIMEOUT_MS = 600_000
 /** Without a readiness probe, a pod that crashes on its data is ready for a moment. */
 const STABLE_POLLS = 3
+const FIND_CAUSE = 'To find the cause: kubectl get events -A --field-selector type=Warning'
 
 type Awaited = {
   /** Null stands for all restored claims. */
@@ -82,32 +84,53 @@ export const awaitClaimPods = (io: Io, cluster: string, awaited: Awaited): Promi
     limitMs: PODS_TIMEOUT_MS,
     onTimeout: () =>
       new CliError(1, `the data is in place, but after 10 min ${lacking}`, {
-        remedy: 'To find the cause: kubectl get events -A --field-selector type=Warning',
+        remedy: FIND_CAUSE,
       }),
   })
 }
 
-/** Kubernetes takes about a minute to replace the pods of a deleted Node. */
-const WORKLOADS_TIMEOUT_MS = 120_000
+type AwaitedWorkloads = { readonly namespace?: string; readonly limitMs?: number }
 
-/** Gives the cluster's workloads time to start, and then names each one that doesn't run, and why. */
-export const reportStoppedWorkloads = (io: Io, name: string): Promise<void> => {
+/** Waits for the workloads of a cluster or a namespace. Throws with each one that doesn't run, and why. */
+export const awaitWorkloads = (
+  io: Io,
+  name: string,
+  { namespace, limitMs = PODS_TIMEOUT_MS }: AwaitedWorkloads = {},
+): Promise<void> => {
+  // Workloads that run at the first poll haven't just started.
+  let readyPolls = STABLE_POLLS - 1
+  let lacking = ''
   let lines: readonly string[] = []
   return waitFor<void>(io, {
-    what: `the workloads of ${name}`,
+    what: `the workloads of ${namespace ?? name}`,
     intervalMs: POLL_INTERVAL_MS,
     poll: async () => {
       const report = await readPods(io, name)
-      if (report instanceof CliError) return undefined
-      const { unreadyWorkloads: stopped = [], problems = [] } = report
-      if (stopped.length === 0) return undefined
-      const causes = new Map(problems.map((one) => [one.name, one.problem]))
+      if (report instanceof CliError || report.unreadyWorkloads === undefined) {
+        lacking = report instanceof CliError ? report.message : 'no server reports the workloads'
+        lines = []
+        return new Pending(`Waiting: ${lacking} …`)
+      }
+      const stopped = report.unreadyWorkloads.filter(
+        (one) => namespace === undefined || isInNamespace(one, namespace),
+      )
+      readyPolls = stopped.length === 0 ? readyPolls + 1 : 0
+      if (stopped.length === 0) return readyPolls === STABLE_POLLS ? undefined : new Pending()
+      const causes = new Map(report.problems?.map((one) => [one.name, one.problem]))
+      lacking = `${formatNameList(stopped)} ${stopped.length === 1 ? "doesn't" : "don't"} run`
       lines = stopped.map((one) => `  ${one}: ${causes.get(one) ?? 'kubectl describe says why'}`)
-      return new Pending(`Waiting up to 2 min for ${formatNameList(stopped)} …`)
+      return new Pending(`Waiting up to ${formatDuration(limitMs)} for ${formatNameList(stopped)} …`)
     },
-    limitMs: WORKLOADS_TIMEOUT_MS,
+    limitMs,
     onTimeout: () => {
       if (lines.length > 0) io.out(sanitizeLines(['', "These workloads don't run:", ...lines]))
+      return new CliError(1, `the steps are done, but after ${formatDuration(limitMs)} ${lacking}`, {
+        remedy: FIND_CAUSE,
+      })
     },
   })
 }
+
+/** A workload is named as in `Deployment shop/web`. */
+export const isInNamespace = (workload: string, namespace: string): boolean =>
+  workload.includes(` ${namespace}/`)

@@ -12,7 +12,8 @@ import { describePendingPlan } from '../render/runs/run.ts'
 import { shouldFollow, WAIT_OPTION, YES_OPTION } from '../input/shared-options.ts'
 import { sanitizeLines } from '../sanitize-text.ts'
 import { followRecovery, renderClaimResults } from './follow-recovery.ts'
-import { askForConsent, type ConsentOptions } from './recovery-consent.ts'
+import { throwIfIncomplete } from './left-out.ts'
+import { askForConsent, type ConsentOptions, requireConsentToEmptyClaims } from './recovery-consent.ts'
 
 /** Controls how much of a plan or run is printed. `steps` lists each step of each host separately. */
 export type PlanDetailOptions = {
@@ -91,7 +92,10 @@ const saveText = async (
 export const executePlan = async (io: Io, plan: PlanResponse, options: ApprovalOptions): Promise<void> => {
   showPlan(io, plan, options)
   throwOnPlanErrors(plan)
-  if (plan.quiet) return saveText(io, plan, options)
+  if (plan.quiet) {
+    throwIfIncomplete(plan)
+    return saveText(io, plan, options)
+  }
   if (options.yes !== true) await confirmPlan(io, plan)
   await approvePlan(io, plan, options)
 }
@@ -102,12 +106,14 @@ export const executePlan = async (io: Io, plan: PlanResponse, options: ApprovalO
  */
 export const approvePlan = async (io: Io, plan: PlanResponse, options: ApprovalOptions): Promise<void> => {
   const { id, hash, cluster, recovery } = plan
+  await requireConsentToEmptyClaims(io, plan, options)
   const consent = recovery && (await askForConsent(io, { cluster, recovery }, options))
   const run = await io.client().call('forecast.approve', { params: { id }, body: { hash, ...consent } })
   io.out(`Approved. Run ${run.id} has started; follow it with: drover status ${cluster} --watch\n`)
   printResult(io, { plan, run })
   await options.onApproved?.()
   if (shouldFollow(io, options)) await followPlan(io, { id: run.id, plan, onProgress: options.onProgress })
+  throwIfIncomplete(plan)
 }
 
 /** These steps start Nodes, or may roll k3s's packaged components. */

@@ -8,7 +8,7 @@ import type { Io } from '../io.ts'
 import { fetchPlan, fetchRun } from '../queries/resources.ts'
 import { isRunActive } from '../render/runs/run.ts'
 import { sanitizeLines } from '../sanitize-text.ts'
-import { awaitClaimPods, reportStoppedWorkloads } from './await-claim-pods.ts'
+import { awaitClaimPods, awaitWorkloads } from './await-claim-pods.ts'
 import { watchFailure } from './lasting-failure.ts'
 
 export const readClusterRecovery = (io: Io, name: string): Promise<ClusterRecovery | null> =>
@@ -48,7 +48,10 @@ const followRuns = async (io: Io, cluster: string, id: string): Promise<ClusterR
   }
 }
 
-/** Throws unless every claim has got its outcome, and the pods of the restored ones are ready. */
+/** Kubernetes takes about a minute to replace the pods of a deleted Node. */
+const REPORT_AFTER_MS = 120_000
+
+/** Throws unless every claim has got its outcome, and the cluster's workloads run. */
 export const followRecovery = async (io: Io, cluster: string, run: string): Promise<void> => {
   const recovery = await followRuns(io, cluster, run)
   if (recovery === null) return
@@ -58,22 +61,22 @@ export const followRecovery = async (io: Io, cluster: string, run: string): Prom
   )
   try {
     // A pod that also uses a missing volume would never be ready.
-    if (missing.length === 0 && restored.length > 0)
-      await awaitClaimPods(io, cluster, { claims: restored.map(({ claim }) => claim) })
-  } finally {
-    await reportStoppedWorkloads(io, cluster)
+    if (missing.length > 0) throw missingVolumesError(cluster, missing)
+    if (restored.length > 0) await awaitClaimPods(io, cluster, { claims: restored.map(({ claim }) => claim) })
+  } catch (error) {
+    // This only lists the workloads that are affected.
+    await awaitWorkloads(io, cluster, { limitMs: REPORT_AFTER_MS }).catch(nullOnCliError)
+    throw error
   }
-  if (missing.length > 0)
-    throw new CliError(
-      3,
-      `the recovery has left ${formatNameList(missing.map(({ claim }) => claim))} without a volume`,
-      {
-        remedy:
-          missing[0]?.command === undefined
-            ? `See drover get volumes ${cluster}`
-            : `Next: ${missing[0].command}`,
-      },
-    )
+  await awaitWorkloads(io, cluster)
+}
+
+const missingVolumesError = (cluster: string, missing: readonly ClaimOutcome[]): CliError => {
+  const claims = formatNameList(missing.map(({ claim }) => claim))
+  const command = missing[0]?.command
+  return new CliError(3, `the recovery has left ${claims} without a volume`, {
+    remedy: command === undefined ? `See drover get volumes ${cluster}` : `Next: ${command}`,
+  })
 }
 
 /**

@@ -17,5 +17,5 @@ export const finishLastRun = async (io: Io, cluster: string): Promise<RunRespons
   const run = await followLastRun(io, cluster)
   if (run?.state !== 'asking') return run
   await io.client().call('run.retry', { params: { id: run.id }, query: {} })
-  return followLastRun(io, cluster)
+  return followRun(io, { id: run.id, plan: await fetchPlan(io, run.forecast) })
 }

@@ -1,9 +1,9 @@
-// What the approval of a recovery can include besides its plan.
-import type { CoordinatorRecovery, PlannedRecovery } from '@drover/protocol'
+// What the approval of a recovery, or of a namespace's restore, can include besides its plan.
+import type { CoordinatorRecovery, PlannedRecovery, PlanResponse } from '@drover/protocol'
 import { claimsStartingEmpty, formatNameList } from '@drover/protocol/summary'
 import type { Command } from 'commander'
 import type { RouteInput } from '@drover/protocol/routes'
-import { nullOnCliError } from '../cli-error.ts'
+import { CliError, nullOnCliError } from '../cli-error.ts'
 import { claimArgument } from '../input/arguments.ts'
 import { isYes } from '../input/confirm.ts'
 import type { Io } from '../io.ts'
@@ -22,7 +22,7 @@ export const addConsentOptions = (command: Command): Command =>
   command
     .option(
       '--start-empty',
-      "in a recovery, give the claims without a backup empty volumes; --yes alone doesn't",
+      "in a recovery or a namespace's restore, give the claims without a backup empty volumes; --yes alone doesn't",
     )
     .option(
       '--without-backup <claim>',
@@ -39,6 +39,24 @@ type Answers = { readonly given: boolean | undefined; readonly yes?: boolean }
 /** Only a person at a terminal is asked, and otherwise the option decides. */
 const agrees = async (io: Io, question: string, { given, yes }: Answers): Promise<boolean> =>
   given ?? (io.isTerminal && yes !== true && isYes(await io.ask(`\n${question} [y/N] `)))
+
+const agreesToStartEmpty = (io: Io, claims: readonly string[], options: ConsentOptions): Promise<boolean> =>
+  agrees(io, `Start ${formatNameList(claims, 20)} with no data?`, { ...options, given: options.startEmpty })
+
+/** A namespace's workloads start with its restore, so it can't go on without such a claim as a recovery does. */
+export const requireConsentToEmptyClaims = async (
+  io: Io,
+  { id, findings }: PlanResponse,
+  options: ConsentOptions,
+): Promise<void> => {
+  const claims = findings.flatMap(({ said }) =>
+    said.code === 'finding.namespace-claim-empty' ? String(said.args['claim']) : [],
+  )
+  if (claims.length === 0 || (await agreesToStartEmpty(io, claims, options))) return
+  throw new CliError(3, `${formatNameList(claims, 20)} would start with no data; nothing was changed`, {
+    remedy: `To accept that: drover approve ${id} --start-empty --wait\nOtherwise: drover discard ${id}`,
+  })
+}
 
 /** The recovery itself deals with the lost hosts, and with the run that it replaces. */
 const withoutLostHosts = (
@@ -83,9 +101,7 @@ export const askForConsent = async (
 ): Promise<Consent> => {
   const { withoutBackup: emptyClaims } = options
   const empty = claimsStartingEmpty(recovery).filter((claim) => emptyClaims?.includes(claim) !== true)
-  const question = `Start ${formatNameList(empty, 20)} with no data?`
-  const startEmpty =
-    empty.length > 0 && (await agrees(io, question, { ...options, given: options.startEmpty }))
+  const startEmpty = empty.length > 0 && (await agreesToStartEmpty(io, empty, options))
   const endHold = await askToEndHold(io, options, { cluster, hosts: recovery.hosts })
   return {
     ...(startEmpty && { startEmpty }),

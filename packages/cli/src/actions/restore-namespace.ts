@@ -5,18 +5,18 @@ import { Pending, waitFor } from '../client/wait-for.ts'
 import { shouldFollow } from '../input/shared-options.ts'
 import type { Io } from '../io.ts'
 import { fetchPlan } from '../queries/resources.ts'
-import { awaitClaimPods, readUnreadyWorkloads, reportStoppedWorkloads } from './await-claim-pods.ts'
+import { awaitClaimPods, awaitWorkloads, isInNamespace, readUnreadyWorkloads } from './await-claim-pods.ts'
 import { type ApprovalOptions, executePlan } from './execute-plan.ts'
 import { claimsBoundBy, listWhenRecovered } from './restore-volumes.ts'
 
 type Target = { readonly name: string; readonly namespace: string }
 
 const planRestore = async (io: Io, params: Target, body: NamespaceRestore): Promise<PlanResponse> => {
-  await io.client().call('namespace.restore', { params, body })
+  const { id } = await io.client().call('namespace.restore', { params, body })
   return waitFor(io, {
     what: `the objects of ${params.namespace}`,
     poll: async () => {
-      const { state, message, plan } = await io.client().call('namespace.progress', { params })
+      const { state, message, plan } = await io.client().call('namespace.progress', { params, query: { id } })
       if (state === 'failed') throw new CliError(1, message)
       return plan === null ? new Pending(`${message} …`) : fetchPlan(io, plan)
     },
@@ -29,16 +29,25 @@ export const restoreNamespace = async (
   target: Target,
   { body, ...options }: ApprovalOptions & { readonly body: NamespaceRestore },
 ): Promise<void> => {
-  const { name, namespace } = target
-  await listWhenRecovered(io, name)
+  await listWhenRecovered(io, target.name)
   const plan = await planRestore(io, target, body)
-  const unreadyBefore = (await readUnreadyWorkloads(io, name))?.filter(
-    (one) => !one.includes(` ${namespace}/`),
-  )
-  await executePlan(io, plan, options)
-  if (plan.quiet || !shouldFollow(io, options)) return
+  await withNamespaceWorkloads(io, { plan, ...options }, () => executePlan(io, plan, options))
+}
+
+/** Runs a plan. If it restores a namespace and the command waits, that includes the namespace's workloads. */
+export const withNamespaceWorkloads = async (
+  io: Io,
+  { plan, wait }: Pick<ApprovalOptions, 'wait'> & { readonly plan: PlanResponse },
+  run: () => Promise<void>,
+): Promise<void> => {
+  const { cluster, findings, quiet } = plan
+  const source = findings.find(({ said }) => said.code === 'finding.namespace-snapshot')
+  if (source === undefined || quiet || !shouldFollow(io, { wait })) return run()
+  const namespace = String(source.said.args['namespace'])
+  const unready = await readUnreadyWorkloads(io, cluster)
+  const unreadyBefore = unready?.filter((one) => !isInNamespace(one, namespace))
+  await run()
   const claims = claimsBoundBy(plan)
-  await (claims.length > 0
-    ? awaitClaimPods(io, name, { claims, unreadyBefore })
-    : reportStoppedWorkloads(io, name))
+  if (claims.length > 0) await awaitClaimPods(io, cluster, { claims, unreadyBefore })
+  await awaitWorkloads(io, cluster, { namespace })
 }

@@ -3,6 +3,7 @@ import type { PlanResponse } from '@drover/protocol'
 import { formatNameList, type LabelSelector } from '@drover/protocol/summary'
 import { admitHosts } from '../actions/admit-hosts.ts'
 import { approvePlan, printPlan } from '../actions/execute-plan.ts'
+import { withNamespaceWorkloads } from '../actions/restore-namespace.ts'
 import { CliError, nullIfNotFound } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
 import { nameArgument, parsePlanId } from '../input/arguments.ts'
@@ -110,6 +111,6 @@ export const approve: CliCommand = (command, io) => {
           remedy: `Follow it with: drover status ${plan.cluster}`,
         })
       printPlan(io, plan)
-      await approvePlan(io, plan, options)
+      await withNamespaceWorkloads(io, { plan, ...options }, () => approvePlan(io, plan, options))
     })
 }

@@ -78,6 +78,7 @@ it.each<[string, object, object, number, RegExp]>([
   ['defrag home', {}, {}, 3, /drover etcd defrag home --yes/],
   ['defrag home --yes', {}, {}, 0, /background.*drover etcd status home/],
   [GO, {}, {}, 0, /one: 800 MB before, 50 MB after\nFreed 750 MB/],
+  [GO, {}, { id: 'another' }, 1, /another has begun/],
   [GO, {}, { wasFull: true }, 0, /alarm is cleared/],
   [GO, {}, { members: [{ ...turn, state: 'skipped', sizeAfterMb: 800 }] }, 0, /no member was paused/],
   [GO, {}, { state: 'failed', failure: problem }, 1, /two is down.*Start it\./s],

@@ -32,12 +32,16 @@ const fetchStatus = (io: Io, name: string): Promise<EtcdStatusResponse> =>
   io.client().call('etcd.read', { params: { name } })
 
 /** Prints the progress and each member's sizes until the defragmentation ends. */
-const follow = (io: Io, name: string): Promise<EtcdDefrag> => {
+const follow = (io: Io, name: string, { id }: EtcdDefrag): Promise<EtcdDefrag> => {
   let printed = 0
   return waitFor(io, {
     what: 'the defragmentation',
     poll: async () => {
       const defrag = await io.client().call('etcd.read-defrag', { params: { name } })
+      if (defrag.id !== id)
+        throw new CliError(1, 'this defragmentation has ended unseen, and another has begun', {
+          remedy: `To see the sizes: drover etcd status ${name}`,
+        })
       const finished = defrag.members.filter(({ state }) => state !== 'pending')
       for (const member of finished.slice(printed)) io.out(sanitizeText(`${describeMemberResult(member)}\n`))
       printed = finished.length
@@ -104,7 +108,7 @@ const defragment = async (io: Io, name: string, options: DefragOptions): Promise
   if (!shouldFollow(io, options))
     return io.out(`It runs in the background; to see its result: drover etcd status ${name}\n`)
   io.out('\n')
-  const defrag = await follow(io, name)
+  const defrag = await follow(io, name, started)
   printResult(io, { before, defrag })
   if (defrag.failure !== null)
     throw new CliError(1, defrag.failure.message, { remedy: nextStepOf(defrag.failure) })

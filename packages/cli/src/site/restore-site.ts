@@ -2,6 +2,7 @@
 import { formatNameList } from '@drover/protocol'
 import { readClusterRecovery } from '../actions/follow-recovery.ts'
 import { listWhenRecovered, restoreVolumes } from '../actions/restore-volumes.ts'
+import { CliError } from '../cli-error.ts'
 import type { Io } from '../io.ts'
 import { checkHosts, rootCommandLine, type SshHost } from '../up/check-hosts.ts'
 import { enrolHosts, type EnrolledHost, withEnrolment } from '../up/enrol-hosts.ts'
@@ -23,14 +24,33 @@ const finishRehearsal = async (
   if (options.workloads === true) {
     await startWorkloads(session, host, site)
     const { volumes } = await listWhenRecovered(io, cluster.name, { refresh: 'true' })
-    if (volumes.some(({ state, backups }) => state === 'lost' && backups.length > 0))
-      await restoreVolumes(io, cluster.name, { body: { lost: true }, yes: true, wait: true })
+    const claims = volumes.flatMap(({ name, state, backups }) =>
+      state === 'lost' && backups.length > 0 ? name : [],
+    )
+    if (claims.length > 0) await restoreVolumes(io, cluster.name, { body: { claims }, yes: true, wait: true })
   } else await restoreWithoutPods(site)
   return [
     `A copy of ${cluster.name} is running on ${host.label}, ${options.workloads === true ? 'with' : 'without'} its pods. Your profile and kubeconfig are unchanged.`,
     `To look at it: ${rootCommandLine(host, 'k3s kubectl get all,pvc -A')}`,
     "That machine has all of the site's secrets, so wipe it afterwards.",
   ]
+}
+
+/** A rehearsal exists to find the claims that a real recovery couldn't restore. */
+const throwOnUnsavedClaims = async ({ io, cluster: { name } }: ClusterOnSite): Promise<void> => {
+  const { volumes } = await listWhenRecovered(io, name)
+  const unsaved = volumes.filter(({ state, backups }) => state === 'lost' && backups.length === 0)
+  if (unsaved.length > 0)
+    throw new CliError(
+      3,
+      `the backups lack ${formatNameList(
+        unsaved.map((one) => one.name),
+        20,
+      )}`,
+      {
+        remedy: `To see why, run this against the real site: drover get volumes ${name}`,
+      },
+    )
 }
 
 /** A copy on the coordinator's own disk must not count as an off-site target. */
@@ -97,6 +117,7 @@ export const restoreSite = async (
     ? await finishRehearsal(session, hosts[0], site)
     : [...(await finishSite(session, site, named)), ...tunnelLines({ coordinator })]
   for (const line of ['', ...lines]) session.progress.print(line)
+  if (isRehearsal) await throwOnUnsavedClaims(site)
   return {
     cluster: cluster.name,
     coordinator: coordinator.url,

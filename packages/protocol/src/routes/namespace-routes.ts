@@ -1,3 +1,4 @@
+import * as z from 'zod'
 import { ClusterNameSchema } from '../base/ids.ts'
 import { NamespaceNameSchema, NamespaceProgressSchema, NamespaceRestoreSchema } from '../volumes/namespace.ts'
 import type { Routes } from './route.ts'
@@ -25,6 +26,16 @@ export const NAMESPACE_ROUTES = {
     ...RESTORATION,
     method: 'GET',
     summary: "Get the progress of planning a namespace's restore",
+    query: z.strictObject({
+      id: z
+        .string()
+        .max(64)
+        .optional()
+        .describe(
+          "the ID that starting returned; without it, the answer may be about someone else's restore",
+        ),
+    }),
     returns: 'The progress, and at last the ID of the plan',
+    errors: ['resource.conflict'],
   },
 } as const satisfies Routes

@@ -64,6 +64,7 @@ export type NamespaceRestore = z.infer<typeof NamespaceRestoreSchema>
 
 export const NamespaceProgressSchema = z.lazy(() =>
   z.strictObject({
+    id: z.string().optional().describe('of this planning; send it with each poll. Since 0.42.0'),
     state: z.enum(['reading', 'planned', 'failed']),
     message: z.string().describe('what it is doing, or why it has failed'),
     plan: z.string().nullable().describe('the ID of the plan; nothing changes until you approve it'),

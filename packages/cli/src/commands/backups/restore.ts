@@ -36,7 +36,7 @@ export const restore: CliCommand = (command, io) => {
         'create only what this namespace lacks, with the data of its volumes',
       )
         .argParser(namespaceArgument)
-        .conflicts(['without', 'onto', 'withK3s', 'confirm', 'startEmpty', 'withoutBackup', 'endHold']),
+        .conflicts(['without', 'onto', 'withK3s', 'confirm', 'withoutBackup', 'endHold']),
     )
     .option('--snapshot <name>', 'name of the snapshot (drover get snapshots)', snapshotArgument)
     .option('--latest', 'use the newest snapshot that is graded good')

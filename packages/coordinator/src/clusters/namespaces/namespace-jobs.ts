@@ -10,7 +10,7 @@ import { planNamespaceRestore } from './plan-namespace.ts'
 import { requireReaders, requireSnapshots } from './read-namespace.ts'
 
 type Wanted = NamespaceRestore & { readonly namespace: string; readonly by: string }
-type Job = { readonly namespace: string; readonly stop: AbortController; progress: NamespaceProgress }
+type Job = Wanted & { readonly id: string; readonly stop: AbortController; progress: NamespaceProgress }
 
 /** Each cluster's last job, by UID. It isn't stored. */
 const jobsOf = defineFeatureState(() => new Map<string, Job>())
@@ -34,27 +34,34 @@ export const startNamespaceJob = (
   requireReaders(context, cluster)
   requireSnapshots(context, cluster, snapshot)
   const progress = { state: 'reading', message: `Looking for ${namespace}`, plan: null } as const
-  const job: Job = { namespace, stop: new AbortController(), progress }
+  const id = newId('req')
+  const job: Job = { ...wanted, id, stop: new AbortController(), progress }
   jobsOf(context.state).get(cluster.uid)?.stop.abort()
   jobsOf(context.state).set(cluster.uid, job)
   const report = (message: string): void => void (job.progress = { ...job.progress, message })
   const { signal } = job.stop
-  void planNamespaceRestore({ ...wanted, context, cluster, id: newId('req'), signal, report }).then(
+  void planNamespaceRestore({ ...wanted, context, cluster, id, signal, report }).then(
     ({ row }) => (job.progress = { state: 'planned', message: '', plan: row.id }),
     (error: unknown) => (job.progress = { state: 'failed', message: errorMessageOf(error), plan: null }),
   )
-  return job.progress
+  return { id, ...job.progress }
 }
 
+/** With an ID, it answers only for that job, so that nobody approves the plan of another person's. */
 export const namespaceProgressOf = (
   { state }: Context,
   cluster: ClusterRow,
-  namespace: string,
+  { namespace, id }: { readonly namespace: string; readonly id: string | undefined },
 ): NamespaceProgress => {
   const job = jobsOf(state).get(cluster.uid)
-  if (job?.namespace === namespace) return job.progress
+  if (job?.namespace === namespace && job.id === (id ?? job.id)) return { id: job.id, ...job.progress }
+  if (job !== undefined && id !== undefined)
+    throw new DroverError(
+      'resource.conflict',
+      `${job.by} has since begun to plan a restore of ${job.namespace}, which has ended this one; nothing was changed. Run the command again once that is over`,
+    )
   throw new DroverError(
     'resource.unknown',
-    `no restore of ${namespace} is being planned. Another one may have begun, or the coordinator has restarted: run drover restore ${cluster.name} -n ${namespace}`,
+    `no restore of ${namespace} is being planned. Another one may have begun, or the coordinator has restarted: run the command again`,
   )
 }

@@ -15,6 +15,7 @@ import { namesOf } from '../../core/planner/cluster-state/names.ts'
 import { finding } from '../../core/planner/finding.ts'
 import type { StoredPlan } from '../plans/create-plan.ts'
 import { chooseVolumeItems } from '../volumes/plan-restore.ts'
+import { findLostWithoutBackup } from '../volumes/restore-findings.ts'
 import { selectVolumes } from '../volumes/select-volumes.ts'
 import { planVolumeRequest, stillFetchingError } from '../volumes/volume-request.ts'
 import { type NamespaceJob, type NamespaceReading, readNamespace } from './read-namespace.ts'
@@ -135,6 +136,8 @@ export const planNamespaceRestore = async (job: NamespaceJob): Promise<StoredPla
       ? { volumes: [], findings: [] }
       : await chooseVolumeItems({ context, cluster, claims: [...namesOf(restored)], claimsGettingWorkloads })
   const hasWork = volumes.length > 0 || report.groups.some(({ outcome }) => isCreatedOutcome(outcome))
+  // The plan of a job that was ended would take the place of its successor's.
+  job.signal.throwIfAborted()
   return planVolumeRequest(context, cluster, {
     volumes,
     ...(hasWork && { objects: { namespace, id, host: host.id, snapshot: snapshot.name } }),
@@ -142,6 +145,7 @@ export const planNamespaceRestore = async (job: NamespaceJob): Promise<StoredPla
       ...describeObjects(job, reading),
       ...describeClaims(job, report, { all, restored }),
       ...findings,
+      ...findLostWithoutBackup(cluster, all),
     ],
     by,
   })

@@ -18,7 +18,13 @@ import { readClaimUses } from '../../backups/volumes/claim-uses.ts'
 import { isRestoredAlready } from './earlier-restore.ts'
 import { isProvisioned, itemInto } from './mounted-claims.ts'
 import { planPartialRestore } from './plan-partial.ts'
-import { checkRestore, findSplitSets, type Restore, type VolumeToRestore } from './restore-findings.ts'
+import {
+  checkRestore,
+  findLostWithoutBackup,
+  findSplitSets,
+  type Restore,
+  type VolumeToRestore,
+} from './restore-findings.ts'
 import { selectVolumes } from './select-volumes.ts'
 import { planVolumeRequest, stillFetchingError } from './volume-request.ts'
 import { isRecoveringVolumes } from '../../backups/volumes/volume-copies.ts'
@@ -41,14 +47,16 @@ const nothingChosenError = (
 }
 
 /** A claim that still has its data is never emptied. */
-const chooseEmptyStarts = async (restore: Restore): Promise<readonly VolumeToRestore[]> => {
-  const { context, cluster, claims, backup, as, into, lost } = restore
+const chooseEmptyStarts = (
+  restore: Restore,
+  selected: readonly VolumeStatus[],
+): readonly VolumeToRestore[] => {
+  const { cluster, claims, backup, as, into, lost } = restore
   if (claims === undefined || (backup ?? as ?? into ?? lost) !== undefined)
     throw new DroverError(
       'request.invalid',
       'an empty start needs the names of the claims, and takes no backup',
     )
-  const selected = await selectVolumes(context, cluster, restore)
   const intact = selected.find(({ loss }) => loss === null)
   if (intact === undefined) return selected.map((status) => ({ ...status, backup: undefined }))
   throw new DroverError(
@@ -67,11 +75,13 @@ const backupsOfSet = (
   return new Map(selected.map(({ name, backups }) => [name, backups.find(isOfSet)]))
 }
 
-const chooseBackups = async (restore: Restore): Promise<readonly VolumeToRestore[]> => {
+const chooseBackups = async (
+  restore: Restore,
+  selected: readonly VolumeStatus[],
+): Promise<readonly VolumeToRestore[]> => {
   const { context, cluster, claims, lost, backup: id = '' } = restore
   if ((restore.as ?? restore.into) !== undefined && claims?.length !== 1)
     throw new DroverError('request.invalid', 'a new name can be given for one claim only')
-  const selected = await selectVolumes(context, cluster, restore)
   const { unfetched } = volumesOf(context.state, cluster)
   const backups = id === '' ? chooseDefaultBackups(context, cluster) : backupsOfSet(selected, id)
   const chosen = selected
@@ -175,7 +185,9 @@ const withSet = (item: Item, own: VolumeToRestore, chosen: readonly VolumeToRest
 /** Chooses each claim's backup and host, and says what follows from them. */
 export const chooseVolumeItems = async (restore: Restore) => {
   const { context, cluster } = restore
-  const chosen = await (restore.empty === true ? chooseEmptyStarts : chooseBackups)(restore)
+  const selected = await selectVolumes(context, cluster, restore)
+  const chosen =
+    restore.empty === true ? chooseEmptyStarts(restore, selected) : await chooseBackups(restore, selected)
   const placements = await placeHomeless(restore, chosen)
   const placed = chosen.map((one) => {
     const target = chooseHost(restore, one, placements)
@@ -187,7 +199,7 @@ export const chooseVolumeItems = async (restore: Restore) => {
     cluster,
     volumes.filter(({ replaces }) => replaces),
   )
-  const findings: Finding[] = []
+  const findings = restore.empty === true ? [] : [...findLostWithoutBackup(cluster, selected)]
   for (const one of placed) findings.push(...(await checkRestore(restore, one, uses.byClaim.get(one.name))))
   findings.push(...findSplitSets(restore, placed), ...placements.flatMap(checkPlacement), ...uses.findings)
   return { volumes, findings }

@@ -68,6 +68,15 @@ const describeBackup = (
   ]
 }
 
+/** Names the selected claims that stay without their data, because nothing can be restored. */
+export const findLostWithoutBackup = (
+  { name: cluster }: ClusterRow,
+  selected: readonly VolumeStatus[],
+): readonly Finding[] =>
+  selected
+    .filter(({ state, backups }) => state === 'lost' && backups.length === 0)
+    .map(({ name: claim }) => finding('asks', createMessage('finding.volume-stays-lost', { cluster, claim })))
+
 /** Warns of each set of which only a part is restored in place. */
 export const findSplitSets = (
   { context, cluster }: Restore,

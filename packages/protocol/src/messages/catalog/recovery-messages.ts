@@ -25,6 +25,10 @@ export const RECOVERY_MESSAGES = {
   'wait.claim-outcomes': 'the volumes of the lost hosts: {reason}',
   'wait.claim-outcomes.ends': 'each claim has the outcome that the plan gave it',
   'volumes.started-empty': 'gave {claims} in cluster {cluster} an empty volume',
+  'finding.volume-stays-lost': {
+    text: '{claim} in {cluster} has lost its data and has no backup, so it stays without a volume',
+    ...fix`give it an empty one with ${createRemedy('volume restore', '{cluster}', '{claim}', '--empty')}`,
+  },
   'finding.volume-starts-empty': {
     text: '{claim} is deleted, and created again with an empty volume on {host}',
     fix: NO_ACTION,

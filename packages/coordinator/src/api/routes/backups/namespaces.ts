@@ -6,6 +6,6 @@ export const namespaceHandlers: Handlers<'namespace'> = {
   'namespace.restore': async (context, { params: { name, namespace }, body, principal }) =>
     startNamespaceJob(context, requireCluster(context, name), { ...body, namespace, by: principal.name }),
 
-  'namespace.progress': async (context, { params: { name, namespace } }) =>
-    namespaceProgressOf(context, requireCluster(context, name), namespace),
+  'namespace.progress': async (context, { params: { name, namespace }, query: { id } }) =>
+    namespaceProgressOf(context, requireCluster(context, name), { namespace, id }),
 }
