@@ -50,7 +50,7 @@ const prefixOf = ({ keys }: Deps): string => `artifacts/${installationIdOf(keys.
 const upload = async (
   context: Deps,
   { store, artifact: { sha256, size, name }, signal }: Transfer,
-): Promise<void> => {
+): Promise<StoredFile> => {
   const folder = context.dataDir.artifacts
   const shortage = describeSpaceShortage(
     await context.freeBytes(folder),
@@ -66,7 +66,7 @@ const upload = async (
     })
     const hash = createHash('sha256')
     for await (const chunk of streamFile(encrypted)) hash.update(chunk)
-    await store.write(
+    return await store.write(
       prefixOf(context) + sha256,
       uploadOfFile(encrypted, { bytes: size, sha256: hash.digest('hex') }),
       signal,
@@ -92,8 +92,8 @@ const download = async (
 }
 
 /**
- * Fetches the files that the cache has lost, uploads the new ones, and removes those that the cache has
- * dropped.
+ * Fetches the files that the cache has lost, uploads the new ones, keeps all of them locked, and removes
+ * those that the cache has dropped.
  */
 const syncArtifacts = async (
   context: Deps,
@@ -102,12 +102,15 @@ const syncArtifacts = async (
 ): Promise<void> => {
   const prefix = prefixOf(context)
   const stored = Map.groupBy(await store.list(prefix, signal), ({ path }) => path.slice(prefix.length))
+  const held: StoredFile[] = []
   for (const artifact of needed) {
     const versions = stored.get(artifact.sha256)?.filter(({ bytes }) => bytes === artifact.size) ?? []
+    held.push(...versions)
     if (!isInCache(context.dataDir, artifact)) await download(context, { store, artifact, signal }, versions)
     else if (versions.length === 0 && !isRehearsal(context.state))
-      await upload(context, { store, artifact, signal })
+      held.push(await upload(context, { store, artifact, signal }))
   }
+  await store.objectLock?.extend(held, signal)
   const listed = new Set((await readArtifacts(context.db)).map(({ sha256 }) => sha256))
   const dropped = [...stored.keys()].filter((sha256) => !listed.has(sha256)).map((sha256) => prefix + sha256)
   if (dropped.length === 0 || isDbRestoreUnconfirmed(context.state) || !(await mayDelete(signal))) return

@@ -39,12 +39,20 @@ export type TargetStore = {
   /** Only for a folder: whether it is lost with the coordinator's machine, as all but a network mount are. */
   readonly isOnThisMachine?: (machine: Pick<Context, 'filesystemOf'>) => Promise<boolean>
   /** Only for a kind of target that can protect new files against deletion. */
-  readonly objectLock?: {
-    /** Returns a store of the same files that requests no locks. */
-    readonly disabled: () => TargetStore
-    /** Throws if locks are configured and don't work. It leaves a small file at the path. */
-    readonly check: (path: string, signal: AbortSignal) => Promise<void>
-  }
+  readonly objectLock?: ObjectLock
+}
+
+export type ObjectLock = {
+  /** Returns a store of the same files that requests no locks. */
+  readonly disabled: () => TargetStore
+  /** Throws if locks are configured and don't work. It leaves a small file at the path. */
+  readonly check: (path: string, signal: AbortSignal) => Promise<void>
+  /** Protects older files for as long as a new backup that needs them. It must be called at least daily. */
+  readonly extend: (
+    files: readonly StoredFile[],
+    signal: AbortSignal,
+    onProgress?: () => void,
+  ) => Promise<void>
 }
 
 /** `mayDelete` first lists the target again, because another coordinator may just have taken over. */

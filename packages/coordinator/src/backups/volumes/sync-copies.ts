@@ -191,6 +191,7 @@ const syncTarget = async (context: SyncDeps, sync: TargetSync): Promise<CopyCont
   await sync.onReturned()
   if (action === 'update' && !isRehearsal(context.state)) {
     await addToTarget(sync, versions, plan)
+    await extendLocks(sync, versions)
     await removeFromTarget(sync, versions, { remove: plan.remove, isListed: recent === null })
   }
   return null
@@ -214,6 +215,21 @@ const addToTarget = async (sync: TargetSync, versions: TargetVersions, { add }: 
       })
     versions.set(file, [stored])
   }
+}
+
+/**
+ * A new backup needs files that were uploaded long before it. Only its record and its snapshot are its own,
+ * so all other files stay locked while the repository has them.
+ */
+const extendLocks = async (
+  { repository, store: { objectLock }, signal, progress }: TargetSync,
+  versions: TargetVersions,
+): Promise<void> => {
+  if (objectLock === undefined) return
+  const shared = Object.entries((await listRepository(repository)).files)
+    .filter(([file]) => !isRecordFile(file) && !file.startsWith('snapshots/'))
+    .flatMap(([file, size]) => versions.get(file)?.filter(({ bytes }) => bytes === size) ?? [])
+  await objectLock.extend(shared, signal, () => progress?.advance())
 }
 
 /** The search for interrupted writes lists the target too, so it follows only a new listing. */

@@ -28,6 +28,14 @@ import {
   type S3Client,
   type S3Connection,
 } from './client.ts'
+import {
+  createLockExtender,
+  isLocked,
+  lockHeaders,
+  queryOf,
+  setRetention,
+  type Version,
+} from './object-lock.ts'
 import { abortUpload, listUploads, putObject } from './put-object.ts'
 import { elementsOf, textOf } from './xml.ts'
 import { fileErrorText } from '../../../system/file-error-text.ts'
@@ -35,13 +43,10 @@ import { fileErrorText } from '../../../system/file-error-text.ts'
 export type S3Options = S3Connection &
   Pick<BackupTarget, 'bandwidth' | 'lock'> & { readonly partBytes?: number }
 
-type Version = Pick<StoredFile, 'path' | 'version'>
 type BucketListing = { readonly files: readonly StoredFile[]; readonly deleteMarkers: readonly Version[] }
 
 const PART_BYTES = 16 * 1_048_576
 const TEST_LOCK_MS = 120_000
-
-const queryOf = ({ version }: Version) => (version === null ? {} : { versionId: version })
 
 /** Lists versions, or plain objects where the server doesn't offer versions. */
 const listAll = async (client: S3Client, under: string, signal: AbortSignal): Promise<BucketListing> => {
@@ -74,12 +79,6 @@ const listAll = async (client: S3Client, under: string, signal: AbortSignal): Pr
   return { files: filesIn(objects, 'Contents'), deleteMarkers: [] }
 }
 
-const isLocked = async (client: S3Client, file: Version, signal: AbortSignal): Promise<boolean> => {
-  const { headers } = await client.attempt({ method: 'HEAD', path: file.path, query: queryOf(file), signal })
-  const until = Date.parse(String(headers['x-amz-object-lock-retain-until-date']))
-  return until > client.now() || headers['x-amz-object-lock-legal-hold'] === 'ON'
-}
-
 /** Resolves with false if the server refuses because of object lock. */
 const deleteVersion = async (client: S3Client, file: Version, signal: AbortSignal): Promise<boolean> => {
   const request = { method: 'DELETE', path: file.path, query: queryOf(file), signal } as const
@@ -90,23 +89,22 @@ const deleteVersion = async (client: S3Client, file: Version, signal: AbortSigna
   throw client.errorOf(request, response)
 }
 
-const lockHeaders = (mode: string, until: number): Readonly<Record<string, string>> => ({
-  'x-amz-object-lock-mode': mode.toUpperCase(),
-  'x-amz-object-lock-retain-until-date': new Date(until).toISOString().replace(/\.\d+/, ''),
-})
-
 /**
- * Locks a small file for two minutes and tries to delete it, because some servers accept a lock and ignore
- * it.
+ * Locks a small file for two minutes, extends that lock, and tries to delete the file, because some servers
+ * accept a lock and ignore it.
  */
 const checkObjectLock = async (options: S3Options, path: string, signal: AbortSignal): Promise<void> => {
   if (options.lock === null) return
   const client = createS3Client(options)
-  const headers = lockHeaders(options.lock.mode, client.now() + TEST_LOCK_MS)
+  const { mode } = options.lock
+  const headers = lockHeaders(mode, client.now() + TEST_LOCK_MS)
   const upload = uploadOfBytes(Buffer.from('locked\n'))
   const throttle = createThrottle(null)
   const noLock = (reason: string) =>
     unusable(`object lock doesn't work: ${reason}. Use a bucket with object lock enabled, or --lock-days 0`)
+  const refuse = (error: Error): never => {
+    throw noLock(error.message)
+  }
   const { version } = await putObject({
     client,
     path,
@@ -115,9 +113,13 @@ const checkObjectLock = async (options: S3Options, path: string, signal: AbortSi
     throttle,
     partBytes: PART_BYTES,
     signal,
-  }).catch((error: Error) => {
-    throw noLock(error.message)
-  })
+  }).catch(refuse)
+  await setRetention(
+    client,
+    { path, version },
+    { mode, until: client.now() + 2 * TEST_LOCK_MS },
+    signal,
+  ).catch(refuse)
   if (await deleteVersion(client, { path, version }, signal)) throw noLock('the server deleted a locked file')
 }
 
@@ -165,6 +167,7 @@ export const createS3Store = (options: S3Options): TargetStore => {
     objectLock: {
       disabled: () => createS3Store({ ...options, lock: null }),
       check: (path, signal) => checkObjectLock(options, path, signal),
+      extend: createLockExtender(client, lock),
     },
   }
 }
