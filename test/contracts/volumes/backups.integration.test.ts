@@ -166,16 +166,19 @@ it('a requested backup shows what it waits for', async () => {
   expect((await volume()).progress).toBe("queued until the cluster's run has ended")
 })
 
-it("a drill that can't test the volumes keeps the outcome of the cluster's backup", async () => {
+it("a drill that can't test the volumes is skipped", async () => {
   await apply('volumeBackups: true')
   await backUp()
-  fixture.site.hosts[0].script = ({ kind }) => (kind === 'volume.drill' ? {} : null)
+  for (const host of fixture.site.hosts) host.script = ({ kind }) => (kind === 'volume.drill' ? {} : null)
   const { context } = fixture.coordinator
   const [cluster] = context.state.clusters.values()
   let verdict: unknown
   void drillVolumes({ context, cluster, signal: site.stop.signal }).then((made) => (verdict = made))
   await runUntil(() => verdict)
-  expect(verdict).toEqual({ reason: expect.stringContaining("shop/data wasn't tested") as string })
+  expect(verdict).toEqual({
+    outcome: 'skipped',
+    reason: expect.stringContaining("shop/data wasn't tested") as string,
+  })
 })
 
 describe('the mode stop', () => {

@@ -75,7 +75,10 @@ it('lists the backups before their data, and does nothing else until that has ar
   ])
   expect((await site.api('DELETE /api/v1/clusters/home/volumes/shop/data/backups')).status).toBe(409)
   const drill = await drillVolumes({ context: context(), cluster: home(), signal: site.stop.signal })
-  expect(drill).toEqual({ reason: expect.stringContaining('still being fetched') as string })
+  expect(drill).toEqual({
+    outcome: 'skipped',
+    reason: expect.stringContaining('still being fetched') as string,
+  })
 
   breakTransfers()
   await pass(60_000)

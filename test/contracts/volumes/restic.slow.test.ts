@@ -144,6 +144,17 @@ describe.skipIf(restic === null || process.getuid() !== 0)('volume backups with 
     expect(await drill()).toEqual({ volume: 'shop/data' })
   })
 
+  it('a drill restores files whatever their names', async () => {
+    const names = ['.hidden', 'Der Film (1999) [HD].mkv', 'ü*?\\$HOME', ' a,b\n']
+    for (const name of names) write(name, name)
+    await turnOn()
+    expect(await drill()).toEqual({ volume: 'shop/data' })
+    const results = [...fixture.coordinator.context.state.orders.values()]
+      .filter(({ kind }) => kind === 'volume.drill')
+      .map(({ state }) => state)
+    expect(results).toMatchObject([{ result: { files: names.length } }])
+  })
+
   it("a prune frees space everywhere, despite an interrupted prune's lock and an interrupted backup's files", async () => {
     write('old', randomBytes(3_000_000))
     await turnOn('{ keep: 1, keepDaily: 0 }')

@@ -41,11 +41,8 @@ export const DrillResultSchema = z
     ...subject,
     outcome: z
       .enum(['passed', 'failed', 'skipped'])
-      .describe("skipped: the drill couldn't run, which says nothing about the backup"),
-    reason: z
-      .string()
-      .nullable()
-      .describe("why it failed or was skipped, or why a drill that passed didn't test the volumes"),
+      .describe("skipped: the drill, or its test of the volumes, couldn't run, which proves nothing"),
+    reason: z.string().nullable().describe('why it failed or was skipped'),
     at: TimeSchema.describe('when it ended'),
     durationMs: z.int().min(0),
     host: z.string().nullable().describe('the server that ran it'),

@@ -72,6 +72,7 @@ export type Restore = {
   readonly into: AbsolutePath
   /** A mounted volume that takes the place of the folder `volume`. */
   readonly mount?: AbsolutePath
+  /** The paths to restore, if not all. They aren't patterns. */
   readonly only?: readonly string[]
 }
 
@@ -92,7 +93,7 @@ export const restoreSnapshot = (
       '--verify',
       // restic would remove a label that the backup lacks, which SELinux refuses. The kubelet sets it anyway.
       '--exclude-xattr=security.selinux',
-      ...(only ?? []).map((path) => `--include=${path}`),
+      ...(only ?? []).map((path) => `--include=${path.replaceAll(/[\\*?[\]]/g, String.raw`\$&`)}`),
     ],
     folder: { path: into, isReadOnly: false, ...(mount && { overlays: [{ path: mount, to: 'volume' }] }) },
     isLowPriority: only !== undefined,

@@ -10,16 +10,17 @@ import { readOutput, restoreSnapshot, runRestic } from './restic.ts'
 
 const SCRATCH = joinPath(RESTIC_ROOT, 'drill')
 const SAMPLE = { files: 200, bytes: 256 * MIB } as const
-/** Matches paths without special characters. restic would interpret other paths as patterns. */
-const PLAIN_PATH = /^(?:\/[\w+@=,-][\w.+@=,-]*)+$/
 
-/** Picks random files up to the sample's total size. The smallest is kept even if it exceeds that size. */
+/**
+ * Picks random files up to the sample's total size. The smallest is kept even if it exceeds that size. A name
+ * that isn't valid UTF-8 can't be given to restic.
+ */
 const chooseSample = async (host: HostWriter, context: StepContext<'volume.drill'>) => {
   const picked: ResticLine[] = []
   let seen = 0
   let bytes = 0
   const to = readOutput(context, (node) => {
-    if (node.type !== 'file' || !PLAIN_PATH.test(node.path)) return
+    if (node.type !== 'file' || node.path.includes('\uFFFD')) return
     const at = seen < SAMPLE.files ? seen : randomInt(seen + 1)
     seen += 1
     if (at < SAMPLE.files) picked[at] = node

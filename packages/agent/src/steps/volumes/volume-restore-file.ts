@@ -23,8 +23,7 @@ const restoreFile = async (host: HostWriter, context: Context) => {
   await removeStaging(host, staging)
   await openStaging(host, staging)
   const into = (await host.files.realPath(staging)) ?? staging
-  const pattern = `${VOLUME_MOUNT}/${path}`.replaceAll(/[\\*?[\]]/g, String.raw`\$&`)
-  await restoreSnapshot(host, context, { from: [snapshot], into, only: [pattern] })
+  await restoreSnapshot(host, context, { from: [snapshot], into, only: [`${VOLUME_MOUNT}/${path}`] })
   const folders = path.split('/')
   const name = folders.pop() ?? ''
   const from = joinPath(into, VOLUME_MOUNT.slice(1))

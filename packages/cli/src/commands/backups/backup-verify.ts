@@ -8,7 +8,6 @@ import { fetchSnapshots } from '../../queries/backups.ts'
 import type { Io } from '../../io.ts'
 import { formatAge } from '../../render/text/units.ts'
 import { printResult } from '../../output.ts'
-import { sanitizeLines } from '../../sanitize-text.ts'
 import { alwaysWaitsOption } from '../../input/shared-options.ts'
 import { Pending, waitFor } from '../../client/wait-for.ts'
 
@@ -18,7 +17,7 @@ const BACKUP_WAIT_MS = 60_000
 const HELP = `
 Starts a second, isolated k3s on the backup, on one of the cluster's servers, and restores a sample of the
 volume backups. The cluster isn't changed.
-Exits with 0 only if the backup was restored.
+Exits with 0 only if both were restored.
 Example: drover backup verify home --from coordinator`
 
 /**
@@ -85,6 +84,5 @@ export const backupVerify: CliCommand = (command, io) => {
       const result = await waitForResult(io, name, drill)
       printResult(io, result, result.outcome === 'passed' ? describePassed(result) : '')
       if (result.outcome !== 'passed') throw errorOf(name, result)
-      if (result.reason !== null) io.err(sanitizeLines([`warning: ${result.reason}`]))
     })
 }

@@ -24,6 +24,7 @@ import { DRILL_TASK } from './drill-task.ts'
 import { drillFolderOf } from './run-drill.ts'
 import { loadFleetState } from '../../app/startup/load-state.ts'
 import { drillStateOf } from './drill-state.ts'
+import { volumesOf } from '../volumes/volume-state.ts'
 
 const HOUR_MS = 3_600_000
 const PATH = '/api/v1/clusters/home/drills'
@@ -129,6 +130,23 @@ describe('restore drills', () => {
     expect(await drillEvents()).toEqual([expect.stringContaining('from offsite restored on node-')])
     const loaded = drillStateOf(await loadFleetState(context().db, 0, context().backups))
     expect(loaded.records.get(home().uid)).toEqual({ last, lastProved })
+  })
+
+  it("a drill that can't test the volume backups doesn't pass, and doesn't end the alert of a failed one", async () => {
+    addTarget('offsite', [await backUp()])
+    failDrillsWith('drill.failed', 'bad')
+    await verify()
+    for (const host of fixture.site.hosts) host.script = () => null
+    const repository = { name: 'home-1', config: '', keys: {}, holders: [] }
+    Object.assign(volumesOf(context().state, home()), { repository, isFetching: true })
+    expect(await verify()).toMatchObject({
+      last: {
+        outcome: 'skipped',
+        reason: expect.stringMatching(/^the snapshot restores, but .*fetched/) as string,
+      },
+      lastProved: null,
+    })
+    expect(drillStateOf(context().state).records.get(home().uid)?.unresolved).toMatchObject({ reason: 'bad' })
   })
 
   it('a drill that a restart interrupted follows the order that is still open', async () => {

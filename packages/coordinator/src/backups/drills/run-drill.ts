@@ -109,8 +109,13 @@ export const runDrill = async (context: Context, job: Job): Promise<DrillVerdict
     const verdict = 'outcome' in backup ? backup : await runOnAnyServer(context, { ...job, backup }, servers)
     // A server that is too small for a second k3s can still test the volumes.
     const volumes = verdict.outcome === 'failed' ? {} : await drillVolumes({ context, ...job })
+    const isPartial = verdict.outcome === 'passed' && volumes.outcome === 'skipped'
     const reason = [volumes.reason, verdict.reason].filter(Boolean).join('; ') || null
-    return { ...verdict, ...volumes, reason }
+    return {
+      ...verdict,
+      ...volumes,
+      reason: isPartial ? `the snapshot restores, but ${reason ?? ''}` : reason,
+    }
   } finally {
     await rm(folder, { recursive: true, force: true })
   }
