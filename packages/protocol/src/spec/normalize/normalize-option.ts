@@ -35,7 +35,7 @@ const normalizeValue = (key: string, value: unknown, source: string | null): unk
   const option = findOption(optionNameOf(key), '')
   if (option === undefined) return typeof value === 'number' && source !== String(value) ? source : value
   if (option.type === 'bool') return normalizeBoolean(value)
-  if (option.type === 'int') return typeof value === 'string' && /^\d+$/.test(value) ? Number(value) : value
+  if (option.type === 'int') return typeof value === 'string' && /^-?\d+$/.test(value) ? Number(value) : value
   return normalizeText(option, value, source)
 }
 

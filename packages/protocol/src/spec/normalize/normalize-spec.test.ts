@@ -111,3 +111,32 @@ describe('normalizeSpec', () => {
     expect(read(text).spec.network).toEqual({ node: 'FD02::/64', pods: 'FD00::/56', services: 'FD01::/112' })
   })
 })
+
+describe('a number', () => {
+  const withPause = (typed: string): string =>
+    `${VALID_SPEC}\nvolumeBackups: { databases: { maxPauseSeconds: ${typed} } }\n`
+  const reasonsOf = (text: string): readonly string[] => parseSpec(text).faults.map(({ reason }) => reason)
+
+  it.each([
+    ['"8"', 8],
+    ['"1.5"', 1.5],
+    ["'0.50'", 0.5],
+    ['".5"', 0.5],
+  ])('is read from the text %s', (typed, maxPauseSeconds) => {
+    expect(read(withPause(typed)).spec).toMatchObject({ volumeBackups: { databases: { maxPauseSeconds } } })
+  })
+
+  it.each([
+    [withPause('"-1"'), 'must be 0.1 or more'],
+    [withPause('"1,5"'), 'must be a number'],
+    [withPause('2s'), 'must be a number'],
+    [
+      `${VALID_SPEC}\nvolumeBackups: { claims: [{ namespace: a, name: b, dailyBudgetGb: much }] }\n`,
+      'must be a number',
+    ],
+    [`${VALID_SPEC}\nsnapshots: { keep: "1.5" }\n`, 'must be a whole number'],
+    [`${VALID_SPEC}\nsnapshots: { keep: many }\n`, 'must be a whole number'],
+  ])('is only asked to be whole where it has to be: %#', (text, reason) => {
+    expect(reasonsOf(text)).toEqual([reason])
+  })
+})

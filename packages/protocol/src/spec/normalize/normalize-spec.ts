@@ -42,7 +42,7 @@ const listOf = (value: unknown): readonly unknown[] => {
 const normalizeNumber = (value: unknown, source: string | null): unknown => {
   const text = typeof value === 'string' ? value : (source ?? '')
   if (/^0\d/.test(text) && Number.parseInt(text, 8) !== Number(text)) return text
-  return typeof value === 'string' && /^\d{1,9}$/.test(value) ? Number(value) : value
+  return typeof value === 'string' && /^-?(?:\d{1,9}|\d{0,9}\.\d{1,9})$/.test(value) ? Number(value) : value
 }
 
 const acceptsNumber = (schema: unknown): boolean =>

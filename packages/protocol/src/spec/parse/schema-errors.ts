@@ -9,7 +9,7 @@ import { locateIssues, type SpecIssue, type SpecPath, type YamlSource } from '..
 import { findOption } from '../options/options.ts'
 import { ownedOptionReason } from '../options/owned-options.ts'
 import { describeSchemaIssue, fieldExampleOf } from './schema-messages.ts'
-import { schemaKeysAt } from './schema-keys.ts'
+import { allowsFractionAt, schemaKeysAt } from './schema-keys.ts'
 import { explainLineMistake } from '../errors/syntax-error.ts'
 
 type Issue = z.core.$ZodIssue
@@ -105,6 +105,7 @@ const reasonFor = (issue: Issue, value: unknown): string => {
   const { path } = issue
   const text = typeof value === 'string' ? value : ''
   if (path[0] === 'network' && String(value).includes(',')) return oneRange(path, value)
+  if (issue.code === 'invalid_type' && allowsFractionAt(ClusterSpecSchema, path)) return 'must be a number'
   const isLine = schemaKeysAt(ClusterSpecSchema, path).some((key) => text.startsWith(key))
   return (isLine ? explainLineMistake(text) : null) ?? describeSchemaIssue(issue)
 }

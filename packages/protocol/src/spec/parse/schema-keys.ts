@@ -22,11 +22,17 @@ export const childSchema = (schema: unknown, key: PropertyKey): unknown => {
   return schema instanceof z.ZodArray ? schema.element : undefined
 }
 
+const schemaAt = (schema: unknown, path: SpecPath): unknown =>
+  path.reduce<unknown>((inner, key) => unwrapToObject(childSchema(inner, key)), unwrapToObject(schema))
+
 /** Returns the keys that the schema allows at a path. Empty if there is no object at that path. */
 export const schemaKeysAt = (schema: unknown, path: SpecPath): readonly string[] => {
-  const found = path.reduce<unknown>(
-    (inner, key) => unwrapToObject(childSchema(inner, key)),
-    unwrapToObject(schema),
-  )
+  const found = schemaAt(schema, path)
   return found instanceof z.ZodObject ? Object.keys(found.shape) : []
+}
+
+/** True if the field at a path is a number that needn't be whole. zod's issue for a text doesn't say. */
+export const allowsFractionAt = (schema: unknown, path: SpecPath): boolean => {
+  const found = schemaAt(schema, path)
+  return found instanceof z.ZodNumber && found.format === null
 }
