@@ -100,7 +100,7 @@ const scanPlaceholders = (template: SpecSource) => {
     if (malformed !== undefined)
       errors.push(
         errorWithoutLocation(
-          `${malformed} isn't a placeholder: use \${host:name}, \${label:KEY}, \${label:KEY|bool} or \${label:KEY|number}, or write $$ for the text itself`,
+          `${malformed} isn't a placeholder: use \${host:name}, \${label:KEY}, \${label:KEY|bool}, \${label:KEY|number} or \${label:KEY|text}, or write $$ for the text itself`,
         ),
       )
     return text

@@ -1,7 +1,14 @@
 // These mistakes are only warnings, because earlier releases accepted such templates.
 import type { StringPlace } from '../text/map-yaml-strings.ts'
-import { type LabelPlaceholder, literalOf, parseLabelPlaceholder, placeholdersIn } from './placeholders.ts'
+import {
+  type LabelPlaceholder,
+  literalOf,
+  parseLabelPlaceholder,
+  placeholdersIn,
+  withType,
+} from './placeholders.ts'
 import { mapTemplateStrings, type SpecSource } from './render.ts'
+import { isHelmValue, takesOnlyText } from './yaml-places.ts'
 
 const LOOKALIKE =
   /(?<![${])(?:\$ ?\{\{?|\{\{|\$\() *(?:(?:labels?|lable) *: *[a-z][\w./|-]*(?: *:-[^{}\n]*)?|host *: *name) *(?:\}\}?|\))/gi
@@ -27,17 +34,12 @@ const findTypesAfterDefaults = ({ text, files }: SpecSource): readonly string[] 
     return `${found} has its type after the default, so it gives the text "${fallback}": write ${typed}`
   })
 
-/** Kubernetes takes only strings under these keys. */
-const TEXT_KEYS = new Set(['data', 'stringData', 'labels', 'matchLabels', 'annotations', 'env', 'args'])
 /** The spec's own fields are validated for each box, but the YAML under these keys isn't. */
 const UNCHECKED_KEYS = new Set(['values', 'manifest', 'content'])
 
-const likelyTypeOf = (
-  { fallback = '' }: LabelPlaceholder,
-  { keys, isPlain }: StringPlace,
-): string | undefined => {
-  if (TYPE_AFTER_DEFAULT.test(fallback)) return undefined
-  if (TEXT_KEYS.has(keys.at(-1) ?? '') || TEXT_KEYS.has(keys.at(-2) ?? '')) return undefined
+const likelyTypeOf = ({ fallback = '' }: LabelPlaceholder, place: StringPlace): string | undefined => {
+  const { keys, isPlain } = place
+  if (TYPE_AFTER_DEFAULT.test(fallback) || takesOnlyText(place)) return undefined
   if (/enabled?$|disabled?$/i.test(String(keys.at(-1)))) return 'bool'
   if (/^(?:replicas|replicaCount|port|containerPort|nodePort)$/.test(String(keys.at(-1)))) return 'number'
   return isPlain ? ['bool', 'number'].find((type) => literalOf(fallback, type) === fallback) : undefined
@@ -50,9 +52,11 @@ const findUntypedValues = ({ text, files }: SpecSource): readonly string[] => {
     if (label === null || label.type !== undefined || place === undefined) return value
     const type = likelyTypeOf(label, place)
     if (type === undefined) return value
-    const typed = value.replace(`:${label.key}`, `:${label.key}|${type}`)
-    const effect = type === 'bool' ? 'and Helm takes the text "false" for true' : 'not a number'
-    warnings.push(`${place.keys.join('.')}: ${value} gives text, ${effect}: write ${typed}`)
+    const effect =
+      type === 'bool' && isHelmValue(place)
+        ? 'for any label but true and false, and Helm takes the text "off" for true'
+        : `instead of a ${type === 'bool' ? 'boolean' : type}`
+    warnings.push(`${place.keys.join('.')}: ${value} gives text ${effect}: write ${withType(value, type)}`)
     return value
   }
   mapTemplateStrings({ text: '', files }, check)

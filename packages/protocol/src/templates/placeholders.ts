@@ -1,11 +1,11 @@
 // A template refers to a host as ${host:name}, ${label:KEY} or ${label:KEY:-DEFAULT}. A second $ in front
-// makes any of them literal text. KEY|bool and KEY|number give a value of that type.
+// makes any of them literal text. KEY|bool, KEY|number and KEY|text give a value of that type.
 import { normalizeBoolean } from '../spec/normalize/shorthands.ts'
 
 /** What a template can know about a host. */
 export type TemplateHost = { readonly name: string; readonly labels: Readonly<Record<string, string>> }
 
-const LABEL = String.raw`label:([A-Za-z0-9][\w./-]*)(?:\|(bool|number))?(?::-([^{}]*))?`
+const LABEL = String.raw`label:([A-Za-z0-9][\w./-]*)(?:\|(bool|number|text))?(?::-([^{}]*))?`
 const ESCAPE_OR_PLACEHOLDER = new RegExp(
   String.raw`\$(\$\{(?:host|label):)|\$\{(?:host:name|${LABEL})\}`,
   'g',
@@ -60,6 +60,10 @@ export const parseLabelPlaceholder = (text: string): LabelPlaceholder | null => 
   return key === undefined ? null : { key, type, fallback }
 }
 
+/** Gives a type to a placeholder that has none. */
+export const withType = (placeholder: string, type: string): string =>
+  placeholder.replace(/^\$\{label:[\w./-]+/, (start) => `${start}|${type}`)
+
 export const labelKeysOf = (placeholders: readonly string[]): readonly string[] => [
   ...new Set(placeholders.flatMap((text) => parseLabelPlaceholder(text)?.key ?? [])),
 ]
@@ -73,7 +77,8 @@ export const findMistypedLabel = (
     .flatMap((text) => parseLabelPlaceholder(text) ?? [])
     .flatMap(({ key, type, fallback }) => {
       const value = labelOf(host, key) ?? fallback
-      if (type === undefined || value === undefined || literalOf(value, type) !== null) return []
+      const takesAnything = type === undefined || type === 'text'
+      if (takesAnything || value === undefined || literalOf(value, type) !== null) return []
       return { key, value, expected: type === 'bool' ? 'true or false' : 'a number' }
     })[0]
 

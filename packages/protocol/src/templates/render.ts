@@ -7,7 +7,9 @@ import {
   literalOf,
   parseLabelPlaceholder,
   type TemplateHost,
+  withType,
 } from './placeholders.ts'
+import { isHelmValue, takesOnlyText } from './yaml-places.ts'
 
 /** The text of a template or spec, and the contents of the files that it names. */
 export type SpecSource = { readonly text: string; readonly files: SpecFiles }
@@ -51,6 +53,8 @@ type RenderTarget = {
   readonly host: TemplateHost
   readonly cluster: string
   readonly version?: string
+  /** Set for a revision that was approved while every untyped placeholder gave text. */
+  readonly keepsText?: boolean
 }
 
 const setOwnFields = (document: Document, { host, cluster, version }: RenderTarget): void => {
@@ -65,9 +69,20 @@ const setOwnFields = (document: Document, { host, cluster, version }: RenderTarg
     contents.setIn(isMap(contents.get('k3s')) ? ['k3s', 'version'] : ['k3s'], version)
 }
 
+/** Helm takes the text "false" for true, so a chart gets an untyped label that is true or false as a boolean. */
+const withBooleanValues = (template: SpecSource, host: TemplateHost): SpecSource =>
+  mapTemplateStrings(template, (text, place) => {
+    const label = parseLabelPlaceholder(text)
+    if (label === null || label.type !== undefined || place === undefined) return text
+    const isKey = place.keys.at(-1) === text
+    const isBoolean = /^(?:true|false)$/i.test(fillPlaceholders(text, host))
+    return isBoolean && !isKey && isHelmValue(place) && !takesOnlyText(place) ? withType(text, 'bool') : text
+  })
+
 /** Renders a valid template into the ordinary spec of one host's cluster. */
 export const renderTemplate = (template: SpecSource, target: RenderTarget): SpecSource => {
-  const { text, files } = mapTemplateStrings(template, (part) => fillPlaceholders(part, target.host))
+  const typed = target.keepsText === true ? template : withBooleanValues(template, target.host)
+  const { text, files } = mapTemplateStrings(typed, (part) => fillPlaceholders(part, target.host))
   // The failsafe schema reads every scalar as a string, so words such as `0644` and `yes` are written back
   // unchanged.
   const document = parseDocument(text, { schema: 'failsafe', logLevel: 'silent' })

@@ -42,7 +42,7 @@ describe('rendering', () => {
 
   it.each([
     '0042',
-    'true',
+    'no',
     'null',
     '1e3',
     'a"b\'c',
@@ -157,11 +157,44 @@ describe("a chart's values", () => {
   it.each([
     ['a: ${label:x|bool}', 'No', false],
     ['{ a: "${label:y|bool:-true}" }', '', true],
+    ['a: ${label:x}', 'false', false],
+    ['{ a: "${label:x}" }', 'True', true],
+    ['a: ${label:y:-false}', '', false],
+    ['a: ${label:x|text}', 'false', 'false'],
+    ['a: ${label:x}-b', 'false', 'false-b'],
     ['a: ${label:x|number}', '010', 10],
     ['a: ${label:x|number}Gi', '2', '2Gi'],
     ['a: ${label:x|number}', '[1]', '[1]'],
   ])('%s with the label %j gives %j', (values, x, expected) => {
     expect(valueAt(render(withValues(values), { x }).text, 'addons', 0, 'values', 'a')).toBe(expected)
+  })
+
+  it('takes an untyped false as a boolean only where Helm reads it, and Kubernetes takes more than text', () => {
+    const manifest = `${MANIFEST}---
+apiVersion: helm.cattle.io/v1
+kind: HelmChartConfig
+metadata: { name: traefik }
+spec:
+  valuesContent: |
+    dashboard: \${label:shop}
+`
+    const values = [
+      'podAnnotations: { a: X }',
+      'extraEnv: [{ name: a, value: X }]',
+      'nodeSelector: { a: X }',
+      'match: { values: [X] }',
+    ]
+    const text = `${withValues(values.join('\n      ').replaceAll('X', '"${label:shop}"'))}  - { name: a, manifest: a.yaml }\n`
+    const rendered = render(text, { shop: 'false' }, { 'a.yaml': manifest })
+    expect(JSON.stringify(valueAt(rendered.text, 'addons', 0, 'values')).match(/"false"/g)).toHaveLength(4)
+    expect(rendered.files['a.yaml']).toContain('shop: "false"')
+    expect(rendered.files['a.yaml']).toContain('dashboard: false')
+  })
+
+  it('keeps an untyped false as text for a revision that was approved that way', () => {
+    const target = { host: { name: 'a', labels: { x: 'false' } }, cluster: 'a', keepsText: true }
+    const { text } = renderTemplate(templateOf(withValues('a: ${label:x}')), target)
+    expect(valueAt(text, 'addons', 0, 'values', 'a')).toBe('false')
   })
 
   it.each([
@@ -185,6 +218,7 @@ describe("a chart's values", () => {
     'a: ${label:x:-get|put}',
     'a: "${LABEL:-x} ${label: -1} $${Label:x}"',
     'enabled: ${label:x|bool}',
+    'enabled: ${label:x|text}',
   ])('%s gets no warning', (values) => {
     expect(parseTemplate({ text: withValues(values), files: {} })).toMatchObject({
       errors: [],

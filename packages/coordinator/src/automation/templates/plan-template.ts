@@ -56,6 +56,7 @@ const revisionOf = async (
     ...(await pinVersion(context, template, upgrade)),
     secrets: await newestSecretsOf(context, template),
     hasDefaults: true as const,
+    hasBooleans: true as const,
   }
   const before = context.state.templates.get(template.name)?.current
   const last = before?.revision ?? context.removals.removedUpTo(RECORD_NAMES.template(template.name))

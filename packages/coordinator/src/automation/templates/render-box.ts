@@ -18,7 +18,8 @@ type Target = {
 /** Renders the spec of one host's cluster. */
 export const renderBox = (template: TemplateRevision, { host, cluster, file }: Target): SpecToPlan => {
   const { name, revision, version, secrets } = template
-  const { text, files } = renderTemplate(template, { host, cluster, version })
+  const keepsText = template.hasBooleans !== true
+  const { text, files } = renderTemplate(template, { host, cluster, version, keepsText })
   const values = placeholderValuesOf(template, host)
   return {
     cluster,

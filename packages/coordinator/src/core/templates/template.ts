@@ -12,6 +12,8 @@ export type TemplateRevision = Template & {
   readonly channel: string | null
   /** Omitted by releases before 0.38.0, whose revisions bring existing boxes no new defaults. */
   readonly hasDefaults?: true | undefined
+  /** Omitted by releases before 0.42.0, whose revisions give a chart an untyped `false` as text. */
+  readonly hasBooleans?: true | undefined
   /** The revisions of the shared secrets. */
   readonly secrets: Readonly<Record<string, number>>
 }

@@ -15,6 +15,7 @@ export const STORED_TEMPLATE_REVISION = storedObjectSchema<TemplateRevision>({
   version: z.string(),
   channel: z.string().nullable(),
   hasDefaults: z.literal(true).optional(),
+  hasBooleans: z.literal(true).optional(),
   secrets: storedMapSchema(z.number()),
 })
 
