@@ -28,6 +28,7 @@ export {
 } from './check-offline.ts'
 export { filesNamedBy } from '../files/index.ts'
 export { addonFindingsIn, isLonghornBefore } from './checks/addon-findings.ts'
+export { configWithAnonymousDefault } from './checks/anonymous-access.ts'
 export { NEVER_OPEN } from './checks/firewall.ts'
 export { checkEvenCount, checkPoolIsFree } from './checks/spec-findings.ts'
 export { parseFileData } from './checks/file-data.ts'

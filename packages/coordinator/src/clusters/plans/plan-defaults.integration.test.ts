@@ -6,7 +6,7 @@ import { enableInspections } from '@drover/test/kit/coordinator/inspecting-host.
 import { disconnectHost, enrolHost, makeScriptedHost } from '@drover/test/kit/coordinator/scripted-host.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { beforeEach, describe, expect, it } from 'vitest'
-import { type FirewallSpec, parseSpec } from '@drover/protocol/spec'
+import { type FirewallSpec, k3sOptionsFor, parseSpec } from '@drover/protocol/spec'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { parsePlanRow, readPlanRow } from '../../store/plans.ts'
 import { createPlan } from './create-plan.ts'
@@ -85,6 +85,56 @@ it.each([
 ])('masquerading of the pods in %s, with "%s", is %s', async (range, line, expected) => {
   const network = `network: { pods: '10.42.0.0/16,${range}', services: '10.43.0.0/16,fd43::/112' }`
   expect((await plan(`${SHORT}${network}\n${line}`)).spec.options['flannel-ipv6-masq']).toBe(expected)
+})
+
+describe('anonymous access beside authentication-config', () => {
+  const PATH = '/etc/rancher/k3s/auth.yaml'
+  const CONFIG = `authentication-config=${PATH}`
+  const OFF = 'anonymous-auth=false'
+  const OPTIONS = `serverOptions: { kube-apiserver-arg: [${CONFIG}] }`
+  const file = (content: string, hosts = 'all') => `{ path: ${PATH}, content: '${content}', hosts: ${hosts} }`
+  const JWT = `files: [${file('jwt: []')}]`
+  const argsOf = ({ spec }: Awaited<ReturnType<typeof plan>>, host = 'one') =>
+    k3sOptionsFor(spec, 'server', host)['kube-apiserver-arg']
+
+  it.each([
+    [OPTIONS, JWT, [CONFIG, OFF]],
+    [`options: { kube-apiserver-arg: ${CONFIG} }`, JWT, [CONFIG, OFF]],
+    [`serverOptions: { kube-apiserver-arg+: [${CONFIG}] }`, JWT, [CONFIG, OFF]],
+    [`nodes: { one: { options: { kube-apiserver-arg: [${CONFIG}] } } }`, JWT, [CONFIG, OFF]],
+    [OPTIONS.replace(']', ', anonymous-auth=true]'), JWT, [CONFIG, 'anonymous-auth=true']],
+    // kube-apiserver doesn't start with the flag if the file has such a section, which an unknown file may.
+    [OPTIONS, `files: [${file('anonymous: { enabled: true }')}]`, [CONFIG]],
+    [OPTIONS, '', [CONFIG]],
+  ])('with %s and %s, the API server gets %j', async (options, files, expected) => {
+    const planned = await plan(`${SHORT}${options}\n${files}\n`)
+    expect(argsOf(planned)).toEqual(expected)
+    expect(planned.codes.includes('note default.anonymous')).toBe(expected.includes(OFF))
+  })
+
+  it('only the servers whose file leaves it open get the flag', async () => {
+    await enrol(fixture.coordinator, 'three', '198.51.100.13')
+    const servers = SHORT.replace('[one]', '[one, two, three]').replace(/agents.*\n/, '')
+    const files = `files: [${file('anonymous: { enabled: false }')}, ${file('jwt: []', '[two]')}]`
+    const planned = await plan(`${servers}${OPTIONS}\n${files}\n`)
+    expect(['one', 'two'].map((host) => argsOf(planned, host))).toEqual([[CONFIG], [CONFIG, OFF]])
+  })
+
+  it('an open API is closed once all hosts are there, and a closed one stays closed', async () => {
+    const text = `${SHORT}${OPTIONS}\n${JWT}\n`
+    await apply(text)
+    expect((await plan(text)).response.json['quiet']).toBe(true)
+    await disconnectHost(fixture.coordinator, fixture.site.hosts[1])
+    expect(argsOf(await plan(text))).toEqual([CONFIG, OFF])
+
+    const cluster = fixture.coordinator.context.state.clusters.get('home') as ClusterRow
+    Object.assign(cluster, { spec: { ...cluster.spec, serverOptions: parseSpec(text).spec?.serverOptions } })
+    const postponed = await plan(text)
+    expect([argsOf(postponed), postponed.codes]).toEqual([
+      [CONFIG],
+      expect.arrayContaining(['asks finding.anonymous-default']),
+    ])
+  })
 })
 
 describe('a new cluster on public addresses', () => {

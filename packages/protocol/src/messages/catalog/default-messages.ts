@@ -17,6 +17,8 @@ export const DEFAULT_MESSAGES = {
     "disable-network-policy is on by default, because flannel is off: k3s's controller would conflict with the CNI's",
   'default.ipv6-masq':
     "flannel-ipv6-masq is on by default, because the pods' IPv6 range is private: they can reach other networks",
+  'default.anonymous':
+    'kube-apiserver gets anonymous-auth=false, because with {path} it would accept requests without a login',
   'default.flannel-kept':
     'network.flannel stays {backend}, because it changes only if the spec names another',
   'default.firewall':

@@ -21,16 +21,10 @@ const apiServer = (more = ''): string =>
 const kubelet = (arg: string): string => `options: { kubelet-arg: [${arg}] }\n`
 
 it.each([
-  [
-    apiServer() + files(file('jwt: []')),
-    /on by default: add this line to that file: anonymous: \{ enabled: false \}$/,
-  ],
-  [apiServer() + files(file(`# ${OFF}\nanonymous:`)), /on by default: add this line/],
   [apiServer() + files(file('anonymous: { enabled: yes, conditions: [] }')), /on every path/],
   [apiServer(), /can't read that file/],
   [apiServer() + files(file('${secret:auth}')), /can't read that file/],
   [apiServer() + files(file(OFF, PATH, ['one', 'two'])), /can't read that file/],
-  [apiServer() + files(file(OFF), file('jwt: []', PATH, ['two'])), /on by default: add this line/],
   [`nodes: { two: { options: { kube-apiserver-arg+: [--authentication-config=${PATH}] } } }`, /may accept/],
   [apiServer('anonymous-auth=true') + files(file('jwt: []')), /is anonymous-auth=true, so the API accepts/],
   [apiServer('anonymous-auth=false') + files(file(OFF)), /won't start/],
@@ -46,6 +40,9 @@ it.each([
 })
 
 it.each([
+  // The plan turns it off for these two.
+  apiServer() + files(file('jwt: []')),
+  apiServer() + files(file(`# ${OFF}\nanonymous:`)),
   apiServer() + files(file(OFF, PATH, 'servers')),
   apiServer() + files(file(OFF, PATH, ['one', 'two', 'three'])),
   apiServer() + files(file('{ "anonymous": { "enabled": true, "conditions": [{ "path": "/livez" }] } }')),

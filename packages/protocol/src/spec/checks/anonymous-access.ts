@@ -1,4 +1,4 @@
-// Warns about anonymous access that a config file enables. The flags that enable it are in risky-options.ts.
+// Finds anonymous access that a config file enables. The flags that enable it are in risky-options.ts.
 import * as z from 'zod'
 import { standardPathOf } from '../../files/destination.ts'
 import { kubeletArgOf } from '../../k3s/kubelet.ts'
@@ -6,6 +6,7 @@ import type { Message } from '../../message.ts'
 import { createMessage } from '../../messages/format-message.ts'
 import type { ClusterSpec } from '../../resources/cluster-spec.ts'
 import { itemsOf, settingsIn, settingNameOf } from '../options/option-names.ts'
+import { k3sOptionsFor } from '../options/options.ts'
 import { type FileRecipient, type HostFile, specFilesFor } from '../spec-files.ts'
 import { parseFileData } from './file-data.ts'
 import { fileRecipientsOf } from './files.ts'
@@ -37,29 +38,42 @@ const authenticationConfigOf = ({ files, read }: Host, path: string) => {
   return file === undefined ? undefined : AuthenticationConfigSchema.safeParse(read(file.content)).data
 }
 
-const fileWarnings = (host: Host, path: string, hasFlag: boolean): readonly Message[] => {
-  const config = authenticationConfigOf(host, path)
-  if (config === undefined) return hasFlag ? [] : [createMessage('finding.anonymous-unknown', { path })]
-  const { anonymous = null } = config
-  if (anonymous === null) return hasFlag ? [] : [createMessage('finding.anonymous-default', { path })]
-  if (hasFlag) return [createMessage('finding.anonymous-twice', { path })]
-  return isUnlimited(anonymous) ? [createMessage('finding.anonymous-enabled', { path })] : []
-}
-
 /**
  * k3s passes `anonymous-auth=false` to kube-apiserver unless the arguments include `authentication-config`,
  * in exactly that spelling. Without the flag, kube-apiserver allows anonymous access by default.
  * kube-apiserver also rejects a configuration in which both the flag and the file set anonymous access.
  */
-const apiServerWarnings = (host: Host): readonly Message[] => {
+const authenticationOf = (host: Host) => {
   const path = settingsIn(host.options).findLast(
     (setting) => settingNameOf(setting) === 'kube-apiserver-arg:authentication-config',
   )?.value
-  if (host.role !== 'server' || path === undefined || path === '') return []
+  if (host.role !== 'server' || path === undefined || path === '') return null
   const hasFlag =
     hasSetting(host, 'kube-apiserver-arg:anonymous-auth') ||
     !itemsOf(host.options['kube-apiserver-arg']).some((item) => /^(?:--)?authentication-config=/.test(item))
-  return fileWarnings(host, path, hasFlag)
+  return { path, hasFlag, config: authenticationConfigOf(host, path) }
+}
+
+/**
+ * Returns the path of a server's authentication config if neither that file nor a flag mentions anonymous
+ * access, which is then on. A plan closes it with the flag.
+ */
+export const configWithAnonymousDefault = (spec: ClusterSpec, name: string): string | null => {
+  const server = { role: 'server', name, options: k3sOptionsFor(spec, 'server', name) } as const
+  const found = authenticationOf({ ...server, files: specFilesFor(spec, server), read: parseFileData })
+  if (found?.config === undefined || found.hasFlag) return null
+  return (found.config.anonymous ?? null) === null ? found.path : null
+}
+
+const apiServerWarnings = (host: Host): readonly Message[] => {
+  const found = authenticationOf(host)
+  if (found === null) return []
+  const { path, hasFlag, config } = found
+  if (config === undefined) return hasFlag ? [] : [createMessage('finding.anonymous-unknown', { path })]
+  const { anonymous = null } = config
+  if (anonymous === null) return []
+  if (hasFlag) return [createMessage('finding.anonymous-twice', { path })]
+  return isUnlimited(anonymous) ? [createMessage('finding.anonymous-enabled', { path })] : []
 }
 
 const isUnlimited = ({

@@ -9,6 +9,7 @@ import { finding } from '../finding.ts'
 import { isAboutShutdown } from '../kubelet/check-settings.ts'
 import { usersKubeletSettings } from '../kubelet/users-settings.ts'
 import { canBeStandalone } from '../resolve/network/standalone.ts'
+import { chooseAnonymousAccess } from './default-anonymous-access.ts'
 import { chooseFirewall } from './default-firewall.ts'
 import { chooseOptions } from './default-options.ts'
 import {
@@ -135,7 +136,12 @@ const merge = (all: readonly Choices[]): Choices => ({
 })
 
 export const chooseDefaults = (input: DefaultsInput, reports: DefaultsReports): Choices => {
-  const first = merge([chooseFields(input, reports), chooseFlannel(input), chooseOptions(input)])
+  const first = merge([
+    chooseFields(input, reports),
+    chooseFlannel(input),
+    chooseOptions(input),
+    chooseAnonymousAccess(input),
+  ])
   // The firewall's ports depend on flannel's backend.
   return merge([first, chooseFirewall({ ...input, spec: withChoices(input.spec, first) }, reports)])
 }
