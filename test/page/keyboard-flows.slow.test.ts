@@ -6,6 +6,7 @@ import { buildSummaries } from '@drover/protocol/summary'
 import { ROUTES } from '@drover/protocol'
 import type { Browser, BrowserContext, Page } from 'puppeteer-core'
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, onTestFinished } from 'vitest'
+import { callApi } from '../kit/coordinator/call-api.ts'
 import { reportFacts } from '../kit/coordinator/scripted-host.ts'
 import { createSignInLink } from '../kit/coordinator/sign-in.ts'
 import {
@@ -184,6 +185,21 @@ describe.skipIf(hasNoBrowser())('using the web page with only the keyboard', { t
     await waitForText(phone, /^anna$/, '.who summary')
   })
 
+  it('revoking a token names those that it has created, and again if there are more by then', async () => {
+    const token = await site.coordinator.token('operator')
+    const create = (name: string) =>
+      callApi(site.coordinator, 'POST /api/v1/access', { token, body: { name, role: 'viewer' } })
+    await create('wall')
+    await visit('/tokens', /operator-person/)
+    await page.locator('::-p-xpath(//tr[th="operator-person"]//button)').click()
+    await waitForText(page, /This also revokes \w+, the viewer token of wall\./, 'table')
+    await create('kiosk')
+    await tabToAndPress(page, /^Revoke \w+ and 1 other token$/)
+    await waitForText(page, /token of kiosk.*and 2 other tokens.*nothing was revoked/i, 'table')
+    await page.locator('::-p-text(and 2 other tokens)').click()
+    await waitForText(page, /^1 API token is valid.*Revoked/, 'main')
+  })
+
   it('approving a restore requires typing the cluster name, and viewers get no approve button', async () => {
     await visit('/c/home/snapshots', /Take a snapshot now/)
     await tabToAndPress(page, /Take a snapshot now/)
@@ -201,6 +217,7 @@ describe.skipIf(hasNoBrowser())('using the web page with only the keyboard', { t
     expect([await pageTextOf(viewer, 'main button'), await runs()]).toEqual(['', 1])
     await visit('/tokens', /viewer-person/)
     await page.locator('::-p-xpath(//tr[th="viewer-person"]//button)').click()
+    await page.waitForSelector('td .links button[aria-disabled=false]')
     await tabToAndPress(page, /^Revoke \w+$/)
     await waitForText(page, /^1 API token is valid.*Revoked/, 'main')
     await viewer.reload()

@@ -69,7 +69,7 @@ afterAll(() => {
 const callExpectingError = async (handler: RequestListener, profile = fixture.profile): Promise<CliError> => {
   fixture.handler = handler
   const failed: unknown = await createClient(profile, hooks)
-    .call('token.revoke', { params: { id: 'a' } })
+    .call('token.revoke', { params: { id: 'a' }, query: {} })
     .then(
       (answer) => new Error(JSON.stringify(answer)),
       (error: unknown) => error,
@@ -94,7 +94,7 @@ describe("a command's idle connection", () => {
   it('carries the next read, but never a change', async () => {
     const { client, sockets } = startCommand(({ method }, reply) => reply.end(method === 'GET' ? '[]' : GOOD))
     for (let read = 0; read < 3; read += 1) await client().call('host.list')
-    await client().call('token.revoke', { params: { id: 'a' } })
+    await client().call('token.revoke', { params: { id: 'a' }, query: {} })
     expect(sockets.map((socket) => sockets.indexOf(socket))).toEqual([0, 0, 0, 3])
   })
 
@@ -127,7 +127,9 @@ describe("a command's idle connection", () => {
 describe('API client', () => {
   it("the client sends the token and returns the response when the server's key matches the pin", async () => {
     fixture.handler = (_request, reply) => reply.end(GOOD)
-    expect(await createClient(fixture.profile, hooks).call('token.revoke', { params: { id: 'a' } })).toEqual({
+    expect(
+      await createClient(fixture.profile, hooks).call('token.revoke', { params: { id: 'a' }, query: {} }),
+    ).toEqual({
       revoked: 'a',
     })
     expect(fixture.asked.at(-1)).toBe('DELETE /api/v1/tokens/a Bearer drvp1_secret')
@@ -149,7 +151,10 @@ describe('API client', () => {
   it('the client sends its API level and accepts unknown fields and error codes from a newer coordinator', async () => {
     fixture.handler = ({ headers }, reply) =>
       reply.end(JSON.stringify({ revoked: 'a', level: headers['drover-api-level'] }))
-    const answer = await createClient(fixture.profile, hooks).call('token.revoke', { params: { id: 'a' } })
+    const answer = await createClient(fixture.profile, hooks).call('token.revoke', {
+      params: { id: 'a' },
+      query: {},
+    })
     expect(answer).toEqual({ revoked: 'a', level: '3' })
     const problem = { code: 'token.odd', message: 'it is odd', remedy: 'Wait.', requestId: 'r', faults: [] }
     const refused = await callExpectingError((_request, reply) =>
@@ -163,7 +168,7 @@ describe('API client', () => {
     vi.stubEnv('https_proxy', proxy.url.replace('//', '//anna:secret@'))
     const named = { ...fixture.profile, url: fixture.profile.url.replace('127.0.0.1', 'coordinator.test') }
     fixture.handler = (_request, reply) => reply.end(GOOD)
-    await createClient(named, hooks).call('token.revoke', { params: { id: 'a' } })
+    await createClient(named, hooks).call('token.revoke', { params: { id: 'a' }, query: {} })
     expect(proxy.asked).toEqual([`CONNECT ${new URL(named.url).host}`])
     const refused = await callExpectingError(fixture.handler, { ...named, url: 'https://10.0.0.11:8443' })
     expect([refused.message, refused.remedy]).toEqual([
@@ -292,7 +297,7 @@ describe('API client', () => {
       const before = fixture.asked.length
       fixture.handler = refuse(2, '4')
       expect(
-        await createClient(fixture.profile, hooks).call('token.revoke', { params: { id: 'a' } }),
+        await createClient(fixture.profile, hooks).call('token.revoke', { params: { id: 'a' }, query: {} }),
       ).toEqual({ revoked: 'a' })
       const line = 'waiting 4 s: the limit is 30 plans a minute\n'
       expect([waited, fixture.asked.length - before]).toEqual([[line, '4000', line, '4000'], 3])
@@ -327,7 +332,10 @@ describe('API client', () => {
 it('a request that waits for its response has TCP keepalive, which notices a power cut', async () => {
   const { promise: received, resolve } = Promise.withResolvers<Parameters<RequestListener>>()
   fixture.handler = (...exchange) => resolve(exchange)
-  const calling = createClient(fixture.profile, hooks).call('token.revoke', { params: { id: 'a' } })
+  const calling = createClient(fixture.profile, hooks).call('token.revoke', {
+    params: { id: 'a' },
+    query: {},
+  })
   const [{ socket }, reply] = await received
   const [from, to] = [socket.remotePort, socket.localPort].map((port) => port.toString(16).padStart(4, '0'))
   // The fields after the addresses are the state, the queues and the timer, of which kind 2 is keepalive.

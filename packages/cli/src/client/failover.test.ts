@@ -55,7 +55,7 @@ const clientOf = (url: string, urls?: readonly string[]) => {
   return { client: createClient(profile, hooks), saved, notices }
 }
 
-const REVOKE = { params: { id: 'a' } }
+const REVOKE = { query: {}, params: { id: 'a' } }
 
 it('follows a standby to the active coordinator, and saves all addresses', async () => {
   const active = await serveActive('https://127.0.0.1:1', 'not-a-url')

@@ -54,14 +54,36 @@ describe('delete cluster --without', () => {
 })
 
 describe('remove token', () => {
-  const answers = { 'DELETE /api/v1/tokens/abcdefghij': { revoked: 'abcdefghij' } }
+  const PREVIEW = 'GET /api/v1/tokens/abcdefghij/revocation'
+  const digest = 'a'.repeat(64)
+  const answers = {
+    [PREVIEW]: { others: [], digest },
+    'DELETE /api/v1/tokens/abcdefghij': { revoked: 'abcdefghij' },
+    [`DELETE /api/v1/tokens/abcdefghij?digest=${digest}`]: { revoked: 'abcdefghij' },
+  }
+
+  it.each([
+    ['without a terminal', [], {}, 3, []],
+    ['if the answer is no', [], { isTerminal: true, typed: 'n' }, 3, []],
+    ['if the answer is yes', [], { isTerminal: true, typed: 'y' }, 0, [true]],
+    ['with --yes', ['--yes'], {}, 0, [false]],
+  ])('names the tokens that end with it first, %s', async (_, flags, terminal, exitCode, areBound) => {
+    const others = [{ id: 'bcdefghijk', kind: 'api', name: 'wall', role: 'viewer' }]
+    const { code, said, sent } = await runCliCommand(['delete', 'token', 'abcdefghij', ...flags], {
+      ...terminal,
+      answers: { ...answers, [PREVIEW]: { others, digest } },
+    })
+    expect(said.err).toContain('bcdefghijk, the viewer token of wall')
+    const revocations = sent.filter((one) => one.startsWith('DELETE'))
+    expect([code, revocations.map((one) => one.includes(digest))]).toEqual([exitCode, areBound])
+  })
 
   it('`drover remove token` revokes without a prompt and says that enrolled hosts stay enrolled', async () => {
     const { code, said: message, sent } = await runCliCommand(['remove', 'token', 'abcdefghij'], { answers })
     expect([code, message.out, sent.length]).toEqual([
       0,
       'token abcdefghij has been revoked; hosts that enrolled with it stay enrolled\n',
-      1,
+      2,
     ])
   })
 })

@@ -1,10 +1,10 @@
-import { pluralize } from '@drover/protocol/summary'
+import { formatTokenName, pluralize } from '@drover/protocol/summary'
 import { approvePlan, confirmPlanByName, printPlan } from '../actions/execute-plan.ts'
 import { sanitizeLine, sanitizeText } from '../sanitize-text.ts'
-import { CliError } from '../cli-error.ts'
+import { CliError, UnsupportedRequestError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
 import type { Io } from '../io.ts'
-import { confirmByTypingName } from '../input/confirm.ts'
+import { confirmByTypingName, isYes } from '../input/confirm.ts'
 import { nameArgument, parseTokenId } from '../input/arguments.ts'
 import { nounArgument } from '../input/nouns.ts'
 import { printResult } from '../output.ts'
@@ -47,7 +47,7 @@ What happens to each:
   cluster      k3s is uninstalled from all its hosts, and its data is deleted
   host         its volumes move, it leaves its cluster, it is wiped over ssh, and its key is revoked
   template     it creates no more clusters; those that it has created stay as they are
-  token        it is revoked
+  token        it is revoked, and so are the tokens that were created with it
   secret       its value is deleted; the cluster's spec must not use it
   artifact     it is removed from the coordinator's cache
   coordinator  Drover forgets a standby; it must be offline
@@ -76,7 +76,7 @@ export const deleteResource: CliCommand = (command, io) => {
       'name of the cluster, host, template, secret or coordinator, ID of the token (drover get tokens), or name or SHA-256 of the file (drover get artifacts)',
     )
     .option('--confirm <name>', 'the name again, instead of typing it when asked')
-    .option('-y, --yes', 'delete a host or template without asking; a cluster needs --confirm')
+    .option('-y, --yes', 'delete a host, template or token without asking; a cluster needs --confirm')
     .option('--without <host...>', "a cluster's permanently lost hosts: nothing is changed on them", [])
     .option('--cluster <name>', "a secret's cluster, if several have one of this name", nameArgument)
     .option(
@@ -98,7 +98,7 @@ export const deleteResource: CliCommand = (command, io) => {
       if (what === 'coordinator') return forgetCoordinator(io, argument)
       const name = nameArgument(argument)
       if (what === 'template') return deleteTemplate(io, name, options)
-      if (what === 'token') return revokeToken(io, parseTokenId(name))
+      if (what === 'token') return revokeToken(io, parseTokenId(name), options)
       return retireHost(io, name, {
         ...options,
         commandLine: commandLineOf(command, ['delete', 'host', name]),
@@ -143,9 +143,37 @@ const deleteTemplate = async (io: Io, name: string, { confirm, yes }: Options): 
   printResult(io, template, `Deleted template ${name}. Its shared secrets stay, and so do ${clusters}.\n`)
 }
 
+/**
+ * Names the tokens that end with a token, and asks if there are any. Returns the digest of the list that was
+ * confirmed. With `--yes` there is none, so that a thief who keeps creating tokens can't hold the revocation
+ * up.
+ */
+const confirmRevocation = async (
+  io: Io,
+  id: string,
+  { confirm, yes }: Options,
+): Promise<string | undefined> => {
+  const preview = await io
+    .client()
+    .call('token.revocation', { params: { id } })
+    // A revocation can't wait for the coordinator's upgrade.
+    .catch((error: unknown) => (error instanceof UnsupportedRequestError ? null : Promise.reject(error)))
+  if (preview?.others.length === 0) return yes === true ? undefined : preview.digest
+  const names = preview?.others.map(formatTokenName) ?? [
+    "any token that was created with it, which this coordinator can't list",
+  ]
+  io.err(`Revoking ${id} also revokes:\n${names.map((name) => `  ${sanitizeLine(name)}\n`).join('')}`)
+  if (yes === true || confirm === id) return undefined
+  if (isYes(await io.ask('Revoke them all? [y/N] '))) return preview?.digest
+  throw new CliError(3, 'nothing was revoked', {
+    remedy: `To revoke them all: drover delete token ${id} --yes`,
+  })
+}
+
 /** Revokes a token. Hosts that already enrolled with it are unaffected. */
-const revokeToken = async (io: Io, id: string): Promise<void> => {
-  const revoked = await io.client().call('token.revoke', { params: { id } })
+const revokeToken = async (io: Io, id: string, options: Options): Promise<void> => {
+  const digest = await confirmRevocation(io, id, options)
+  const revoked = await io.client().call('token.revoke', { params: { id }, query: { digest } })
   const { twins, created, related } = revoked
   printResult(io, revoked, `token ${id} has been revoked; hosts that enrolled with it stay enrolled\n`)
   if (twins !== undefined)

@@ -151,7 +151,7 @@ const revokeUnused = async (io: Io, joins: readonly Join[]): Promise<void> => {
   if (joins.length === 0) return
   for (const { id, usesLeft } of await io.client().call('token.list'))
     if (usesLeft !== 0 && joins.some(({ tokenId }) => tokenId === id))
-      await io.client().call('token.revoke', { params: { id } })
+      await io.client().call('token.revoke', { params: { id }, query: {} })
 }
 
 /** Runs the join command. If it fails on a host that had no Drover agent, what it installed is removed. */

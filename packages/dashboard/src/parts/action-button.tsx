@@ -103,17 +103,30 @@ export const ActionButton = <K extends CallableRoute>({
   )
 }
 
-type ConfirmProps<K extends CallableRoute> = Props<K> & { readonly label: string }
-
-/** An action that has no plan to review. The first press, on `label`, reveals the action's own button. */
-export const ConfirmButton = <K extends CallableRoute>({ label, ...action }: ConfirmProps<K>) => {
+/** A button that reveals its children, which aren't rendered until then. */
+export const RevealButton = ({
+  label,
+  children,
+}: {
+  readonly label: string
+  readonly children: ComponentChildren
+}) => {
   const [isOpen, setOpen] = useState(false)
   return (
     <>
       <button aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>
         {isOpen ? 'Never mind' : label}
       </button>
-      {isOpen && <ActionButton {...action} />}
+      {isOpen && children}
     </>
   )
 }
+
+type ConfirmProps<K extends CallableRoute> = Props<K> & { readonly label: string }
+
+/** An action that has no plan to review. The first press, on `label`, reveals the action's own button. */
+export const ConfirmButton = <K extends CallableRoute>({ label, ...action }: ConfirmProps<K>) => (
+  <RevealButton label={label}>
+    <ActionButton {...action} />
+  </RevealButton>
+)

@@ -104,7 +104,12 @@ const OpenJoinCommands = ({ tokens, onRevoked }: ListProps) => (
         pluralize(usesLeft ?? 0, 'machine'),
         <Time at={expiresAt} />,
         <span class="links">
-          <ConfirmButton label="Revoke…" route="token.revoke" request={{ params: { id } }} onDone={onRevoked}>
+          <ConfirmButton
+            label="Revoke…"
+            route="token.revoke"
+            request={{ params: { id }, query: {} }}
+            onDone={onRevoked}
+          >
             Revoke {id}
           </ConfirmButton>
         </span>,

@@ -1,10 +1,10 @@
 import { useState } from 'preact/hooks'
 import type { ApiTokenResponse, LoginResponse, TokenRevoked } from '@drover/protocol'
 import { API_ROLES, type ApiRole, canGrantRole } from '@drover/protocol/routes'
-import { pluralize, loginLine } from '@drover/protocol/summary'
+import { formatTokenName, pluralize, loginLine } from '@drover/protocol/summary'
 import { formatDateTime } from '../format.ts'
 import { usePage, useQuery } from '../live/page-context.ts'
-import { ActionButton, ConfirmButton, useHasPermission } from '../parts/action-button.tsx'
+import { ActionButton, RevealButton, useHasPermission } from '../parts/action-button.tsx'
 import { CopyableCommand, Time } from '../parts/text.tsx'
 import { ClusterSelect, Select, useField, TextField } from '../parts/field.tsx'
 import { Loading, StatusHeadline } from '../parts/headline.tsx'
@@ -63,6 +63,32 @@ type TableProps = {
   readonly onRevoked: (revoked: TokenRevoked) => void
 }
 
+/** Names the tokens that end with a token, and only then offers to revoke it. */
+const Revocation = ({ id, onRevoked }: { readonly id: string } & Pick<TableProps, 'onRevoked'>) => {
+  const { session } = usePage()
+  const { value, again } = useQuery('token.revocation', { params: { id } })
+  const others = value?.others ?? []
+  const own = id === session.token ? 'your own token' : id
+  const what = others.length === 0 ? own : `${own} and ${pluralize(others.length, 'other token')}`
+  return (
+    <>
+      {others.length > 0 && (
+        <span role="status">This also revokes {others.map(formatTokenName).join('; ')}.</span>
+      )}
+      <ActionButton
+        route="token.revoke"
+        request={{ params: { id }, query: { digest: value?.digest } }}
+        disabledReason={value === null && "The tokens that end with it aren't known yet."}
+        onDone={onRevoked}
+        onRefused={() => (again(), false)}
+      >
+        Revoke {what}
+        {id === session.token && ' and sign out'}
+      </ActionButton>
+    </>
+  )
+}
+
 const TokenTable = ({ tokens, onRevoked }: TableProps) => {
   const { session } = usePage()
   const mayRevoke = useHasPermission('operate')
@@ -75,9 +101,9 @@ const TokenTable = ({ tokens, onRevoked }: TableProps) => {
       <Time at={expiresAt} />,
       mayRevoke && (session.role === 'admin' || [name, createdBy].includes(session.who)) && (
         <span class="links">
-          <ConfirmButton label="Revoke…" route="token.revoke" request={{ params: { id } }} onDone={onRevoked}>
-            {id === session.token ? 'Revoke your own token and sign out' : `Revoke ${id}`}
-          </ConfirmButton>
+          <RevealButton label="Revoke…">
+            <Revocation id={id} onRevoked={onRevoked} />
+          </RevealButton>
           {id === session.token && <span class="soft">this session</span>}
         </span>
       ),

@@ -116,3 +116,19 @@ export const TokenRevokedSchema = z.strictObject({
   related: z.array(z.string()).exactOptional().describe('valid tokens that its holder may also have'),
 })
 export type TokenRevoked = z.infer<typeof TokenRevokedSchema>
+
+/** What revoking a token would do now. */
+export const TokenRevocationSchema = z.strictObject({
+  others: z
+    .array(
+      z.strictObject({
+        id: z.string(),
+        kind: z.enum(['join', 'api']),
+        name: z.string().describe("an API token's owner, or who has created a join token"),
+        role: z.string(),
+      }),
+    )
+    .describe('the valid tokens that would be revoked with it'),
+  digest: z.string().describe('send it with the revocation, which then ends no other tokens than these'),
+})
+export type TokenRevocation = z.infer<typeof TokenRevocationSchema>

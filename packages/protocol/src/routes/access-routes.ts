@@ -13,6 +13,7 @@ import {
   JoinTokenBodySchema,
   TokenIdSchema,
   TokenResponseSchema,
+  TokenRevocationSchema,
   TokenRevokedSchema,
 } from '../resources/token.ts'
 import type { Routes } from './route.ts'
@@ -44,6 +45,17 @@ export const ACCESS_ROUTES = {
     returns: 'The token and its join command, shown only once',
     errors: ['resource.unknown', 'resource.conflict', 'host.in-cluster'],
   },
+  'token.revocation': {
+    method: 'GET',
+    path: '/api/v1/tokens/:id/revocation',
+    right: 'operate',
+    about: 'token',
+    summary: 'List the tokens that would be revoked with a token',
+    allowsWebSession: true,
+    params: { id: TokenIdSchema },
+    response: TokenRevocationSchema,
+    returns: 'The other tokens, and the digest of that list',
+  },
   'token.revoke': {
     method: 'DELETE',
     path: '/api/v1/tokens/:id',
@@ -52,8 +64,16 @@ export const ACCESS_ROUTES = {
     summary: 'Revoke a token, and the tokens that it created',
     allowsWebSession: true,
     params: { id: TokenIdSchema },
+    query: z.strictObject({
+      digest: z
+        .string()
+        .max(64)
+        .optional()
+        .describe('refuse unless `GET …/revocation` still returns this digest'),
+    }),
     response: TokenRevokedSchema,
     returns: 'The `id` of the token',
+    errors: ['resource.conflict'],
   },
   'access.list': {
     method: 'GET',

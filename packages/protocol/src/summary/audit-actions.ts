@@ -87,6 +87,7 @@ const AUDIT_ACTIONS: Readonly<Record<AuditedRoute, string | null>> = {
   'agent-update.key': 'set the release key',
   'agent-update.policy': 'change the policy for agent updates',
   'token.make': 'create a join command',
+  'token.revocation': null,
   'token.revoke': 'revoke the token #',
   'access.make': 'create an API token for #',
   'access.rotate': 'rotate their own token',

@@ -20,6 +20,7 @@ export {
   type StatusIconKind,
   clusterFaultTolerance,
 } from './concern.ts'
+export { formatTokenName } from './token-name.ts'
 export { auditActionOf, formatAuditAction } from './audit-actions.ts'
 export {
   hasK3sFailed,

@@ -22,7 +22,7 @@ import {
   writeJoinTokenPin,
 } from '../../../store/auth/join-tokens.ts'
 import { ownToken } from '../helpers/lookups.ts'
-import { requireUnrevokedCaller, revokeToken } from '../helpers/revoke-token.ts'
+import { previewRevocation, requireUnrevokedCaller, revokeToken } from '../helpers/revoke-token.ts'
 import type { Handlers } from '../../types.ts'
 import { requireHost } from '../../../fleet/state/host-name.ts'
 import { readSettingOrDefault } from '../../../store/settings.ts'
@@ -117,7 +117,10 @@ export const tokenHandlers: Handlers<'token'> = {
     return { token: view, line, expiresAt: row.expiresAt, uses: body.count }
   },
 
-  'token.revoke': (context, { params: { id }, principal }) => revokeToken(context, id, principal),
+  'token.revocation': (context, { params: { id }, principal }) => previewRevocation(context, id, principal),
+
+  'token.revoke': (context, { params: { id }, query: { digest }, principal }) =>
+    revokeToken(context, { id, digest }, principal),
 }
 
 /** Only a host that is offline can be replaced. */

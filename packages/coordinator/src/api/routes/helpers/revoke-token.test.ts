@@ -44,6 +44,41 @@ describe('an operator', () => {
   })
 })
 
+describe('the preview of a revocation', () => {
+  const preview = (id: string, token = fixture.admin): Promise<TestResponse> =>
+    callApi(fixture.coordinator, `GET /api/v1/tokens/${id}/revocation`, { token })
+
+  it('names the tokens that would end too, and revokes none', async () => {
+    const deputy = await create({ role: 'operator', name: 'deputy' })
+    const wall = await create({ role: 'viewer', name: 'wall' }, deputy)
+    const join = await joinToken(deputy)
+    expect((await preview(idOf(deputy))).json['others']).toEqual([
+      { id: idOf(wall), kind: 'api', name: 'wall', role: 'viewer' },
+      { id: join, kind: 'join', name: 'deputy', role: 'any' },
+    ])
+    expect((await preview(join)).json['others']).toEqual([])
+    expect(await areValid(deputy, wall)).toEqual([true, true])
+  })
+
+  it('is refused to whoever may not revoke the token', async () => {
+    const operator = await create({ role: 'operator', name: 'bob' })
+    expect((await preview(idOf(fixture.admin), operator)).status).toBe(404)
+    expect((await preview(await joinToken(fixture.admin), operator)).status).toBe(403)
+  })
+
+  it('binds the revocation, which is refused once it would end a token that was not named', async () => {
+    const deputy = await create({ role: 'operator', name: 'deputy' })
+    const asShown = async () =>
+      `${idOf(deputy)}?digest=${String((await preview(idOf(deputy))).json['digest'])}`
+    const earlier = await asShown()
+    const wall = await create({ role: 'viewer', name: 'wall' }, deputy)
+    expect((await remove(earlier)).json).toMatchObject({ code: 'resource.conflict' })
+    expect(await areValid(deputy, wall)).toEqual([true, true])
+    expect((await remove(await asShown())).status).toBe(200)
+    expect(await areValid(deputy, wall)).toEqual([false, false])
+  })
+})
+
 describe('revoking a token', () => {
   it('revoking a token also revokes the tokens rotated from it and created with it', async () => {
     const leaked = await create({ role: 'operator', name: 'anna' })

@@ -1,4 +1,6 @@
+import { hash } from 'node:crypto'
 import { type ApiRole, DroverError, canGrantRole, type TokenRevoked } from '@drover/protocol'
+import type { RouteResponse } from '@drover/protocol/routes'
 import { revokedWith } from '../../../core/revoked-with.ts'
 import { commit } from '../../../fleet/commit.ts'
 import type { CommitDeps, Context } from '../../../fleet/context.ts'
@@ -115,23 +117,52 @@ const revokeAll = async (context: Deps, { api, join }: Ending, why: string): Pro
 }
 
 /**
- * Revokes an API token and all that were made with it. It does so even if the token is already revoked,
+ * Finds what revoking an API token ends. It can be revoked again while it has left valid tokens behind,
  * because a thief may have used it and then revoked it.
  */
-const revokeApiToken = async (context: Deps, id: string, principal: Principal): Promise<TokenRevoked> => {
+const planRevocation = async (context: Deps, id: string, principal: Principal) => {
   const all = await readApiTokens(context.db)
   const row = all.find((one) => one.id === id)
   if (row === undefined) throw unknownToken(id)
   requireMayRevoke(principal, row)
-  const caller = principal.token?.id
-  const { api, join } = await findEnding(context, all, { ids: [id], caller })
+  const { api, join } = await findEnding(context, all, { ids: [id], caller: principal.token?.id })
   const others = api.filter((one) => one !== row)
   if (row.revoked_at !== null && others.length + join.length === 0) throw unknownToken(id)
+  return { all, row, others, join }
+}
+
+type TokenRevocation = RouteResponse<'token.revocation'>
+
+const toRevocation = ({ api, join }: Ending): TokenRevocation => {
+  const others = [
+    ...api.map(({ id, owner, role }) => ({ id, kind: 'api' as const, name: owner, role })),
+    ...join.map(({ id, createdBy, role }) => ({ id, kind: 'join' as const, name: createdBy, role })),
+  ]
+  return { others, digest: hash('sha256', idsOf(others).toSorted().join()) }
+}
+
+/** `digest` is that of the preview which the caller has confirmed, if any. */
+type Revocation = { readonly id: string; readonly digest: string | undefined }
+
+/** Revokes an API token and all that were made with it. */
+const revokeApiToken = async (
+  context: Deps,
+  { id, digest }: Revocation,
+  principal: Principal,
+): Promise<TokenRevoked> => {
+  const { all, row, others, join } = await planRevocation(context, id, principal)
+  // Only a revocation without a digest is sure to outrun a thief who keeps creating tokens.
+  if (digest !== undefined && digest !== toRevocation({ api: others, join }).digest)
+    throw new DroverError(
+      'resource.conflict',
+      `nothing was revoked, because the tokens that end with ${id} have changed. To revoke it with all of them: drover delete token ${id} --yes`,
+    )
   await revokeAll(context, { api: [row, ...others], join }, `${principal.name} removed it`)
   const twins = rotationDescendantsOf(all, id).filter((one) => others.includes(one))
   const created = [...others.filter((one) => !twins.includes(one)), ...join]
   const related = all
-    .filter((one) => isValidToken(one, context.wallTime()) && !api.includes(one) && one.id !== caller)
+    .filter((one) => isValidToken(one, context.wallTime()) && one.id !== principal.token?.id)
+    .filter((one) => one !== row && !others.includes(one))
     .filter((one) => couldBeCreatedWith(row, one) || hasSameGrant(row, one))
   return {
     revoked: id,
@@ -141,15 +172,37 @@ const revokeApiToken = async (context: Deps, id: string, principal: Principal): 
   }
 }
 
+const requireMayRevokeJoinToken = (principal: Principal, { creatorRole = 'operator' }: JoinTokenRow): void =>
+  rejectHigherRole(principal, creatorRole, `a join token that an ${creatorRole} has created`)
+
+/** Lists the tokens that `revokeToken` would end besides this one. */
+export const previewRevocation = async (
+  context: Deps,
+  id: string,
+  principal: Principal,
+): Promise<TokenRevocation> => {
+  const joinToken = await readJoinToken(context.db, id)
+  if (joinToken !== null) {
+    requireMayRevokeJoinToken(principal, joinToken)
+    return toRevocation({ api: [], join: [] })
+  }
+  const { others, join } = await planRevocation(context, id, principal)
+  return toRevocation({ api: others, join })
+}
+
 /**
  * Revokes a join token, or an API token with its replacements and the tokens that they created. Of those, the
  * one that the caller is using stays valid.
  */
-export const revokeToken = async (context: Deps, id: string, principal: Principal): Promise<TokenRevoked> => {
+export const revokeToken = async (
+  context: Deps,
+  revocation: Revocation,
+  principal: Principal,
+): Promise<TokenRevoked> => {
+  const { id } = revocation
   const join = await readJoinToken(context.db, id)
-  if (join === null) return context.withLock(() => revokeApiToken(context, id, principal))
-  const { creatorRole = 'operator' } = join
-  rejectHigherRole(principal, creatorRole, `a join token that an ${creatorRole} has created`)
+  if (join === null) return context.withLock(() => revokeApiToken(context, revocation, principal))
+  requireMayRevokeJoinToken(principal, join)
   if (!(await revokeJoinToken(context.db, id, context.wallTime()))) throw unknownToken(id)
   context.removals.add([id])
   return { revoked: id }
