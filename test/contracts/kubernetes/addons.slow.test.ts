@@ -3,6 +3,8 @@ import { writeFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { K3S_LAYOUT } from '@drover/protocol'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { inspectCluster } from '../../../packages/agent/src/inventory/inspections/index.ts'
+import { traefikMovesBetween } from '../../../packages/coordinator/src/core/planner/upgrade/traefik-charts.ts'
 import { desiredManifests } from '../../../packages/coordinator/src/core/planner/addons/index.ts'
 import { buildHost } from '../../kit/builders/host.ts'
 import { buildPlannerInput } from '../../kit/builders/planner-input.ts'
@@ -24,7 +26,7 @@ describe.runIf(hasKubernetes('steps for add-ons'))('steps for add-ons', () => {
   beforeAll(async () => {
     cluster = await startCluster(['one'])
     cluster.hooks.start = ({ metadata }) => (metadata.labels?.['job-name'] === undefined ? 'ready' : 'failed')
-    await defineCustomResources(cluster, ['Addon', 'HelmChart'])
+    await defineCustomResources(cluster, ['Addon', 'HelmChart', 'HelmChartConfig'])
   })
   afterAll(() => cluster.stop())
 
@@ -117,6 +119,28 @@ describe.runIf(hasKubernetes('steps for add-ons'))('steps for add-ons', () => {
     expect(await cluster.get(`/apis/rbac.authorization.k8s.io/v1/clusterrolebindings/${binding}`)).toBeNull()
     await configure(['servicelb'])
     expect((await cluster.get(path))?.metadata.annotations).toBeUndefined()
+  })
+
+  it("a server names the values of Traefik's release that a newer chart would ignore, until they have both names", async () => {
+    const moves = traefikMovesBetween('v1.35.1+k3s1', 'v1.35.6+k3s1')
+    const inspect = () => inspectCluster(cluster.hostOf('one').host, 'traefik-values', { moves })
+    const install = (values: object) =>
+      cluster.helm(`upgrade --install traefik ${HELLO} -n kube-system -f -`, JSON.stringify(values))
+    const ofK3s = { service: { ipFamilyPolicy: 'PreferDualStack' } }
+    await install(ofK3s)
+    expect(await inspect()).toEqual({ isConfigured: false, dropped: [] })
+
+    const metadata = { name: 'traefik', namespace: 'kube-system' }
+    const spec = { valuesSecrets: [{ name: 'mine' }] }
+    await cluster.apply([{ apiVersion: 'helm.cattle.io/v1', kind: 'HelmChartConfig', metadata, spec }])
+    const middlewares = ['login@file']
+    await install({ ...ofK3s, ports: { websecure: { middlewares } } })
+    expect(await inspect()).toEqual({
+      isConfigured: true,
+      dropped: [{ from: 'ports.websecure.middlewares', to: 'ports.websecure.http.middlewares' }],
+    })
+    await install({ ...ofK3s, ports: { websecure: { middlewares, http: { middlewares } } } })
+    expect(await inspect()).toEqual({ isConfigured: true, dropped: [] })
   })
 
   it("Kubernetes accepts the manifests for the virtual IP and workload failover, and runs kube-vip's pod", async () => {

@@ -5,6 +5,7 @@ const KINDS = {
   Addon: ['k3s.cattle.io', 'v1', 'Namespaced'],
   ETCDSnapshotFile: ['k3s.cattle.io', 'v1', 'Cluster'],
   HelmChart: ['helm.cattle.io', 'v1', 'Namespaced'],
+  HelmChartConfig: ['helm.cattle.io', 'v1', 'Namespaced'],
   Node: ['longhorn.io', 'v1beta2', 'Namespaced'],
   Replica: ['longhorn.io', 'v1beta2', 'Namespaced'],
   Volume: ['longhorn.io', 'v1beta2', 'Namespaced'],

@@ -126,6 +126,7 @@ const NONE = { count: 0, names: [] }
 const EMPTY_REPORTS: Readonly<Record<string, Json>> = {
   'claim-holders': { claims: [] },
   'crd-use': { crds: [] },
+  'traefik-values': { isConfigured: false, dropped: [] },
   'deprecated-requests': { requests: [] },
   'helm-objects': { objects: [], omitted: 0, unread: [] },
   interruptions: { items: [], omitted: 0 },

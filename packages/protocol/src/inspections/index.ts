@@ -9,6 +9,7 @@ import { LAST_BOOT } from './last-boot.ts'
 import { LONGHORN_RISKS } from './longhorn.ts'
 import { NAMESPACE } from './namespace.ts'
 import { LISTENERS, SERVED_PORTS } from './ports.ts'
+import { TRAEFIK_VALUES } from './traefik-values.ts'
 import {
   ALL_WORKLOADS,
   INTERRUPTIONS,
@@ -34,6 +35,7 @@ export const INSPECTIONS = {
   'crd-use': CRD_USE,
   'deprecated-requests': DEPRECATED_REQUESTS,
   'helm-objects': HELM_OBJECTS,
+  'traefik-values': TRAEFIK_VALUES,
   interruptions: INTERRUPTIONS,
   'host-loss': HOST_LOSS,
   'running-jobs': RUNNING_JOBS,
@@ -70,6 +72,7 @@ export { MAX_API_NAME_LENGTH, MAX_API_USES, MAX_UNREAD_RELEASES } from './api-us
 /** A report must fit into one control message, so each topic limits its lists. */
 export const MAX_REPORT_BYTES = 60_000
 
+export { findDroppedValues, type ValueMove } from './traefik-values.ts'
 export { DISTRESS_KINDS } from './last-boot.ts'
 export { LOSS_OUTCOMES, type LossOutcome } from './host-loss.ts'
 export type { ClaimUse, HostTie, ManifestObject, OtherFiles } from './volumes.ts'

@@ -24,6 +24,7 @@ import { inspectRestoredWorkloads } from './restored-workloads.ts'
 import { inspectCrdUse, inspectDeprecatedRequests, inspectHelmObjects } from './api-use.ts'
 import { inspectClaimHolders } from './claim-holders.ts'
 import { inspectClaimManifest, inspectClaimUsers } from './claim-users.ts'
+import { inspectTraefikValues } from './traefik-values.ts'
 import { inspectUnreadyWorkloads } from './unready-workloads.ts'
 import {
   inspectClaimPods,
@@ -48,6 +49,7 @@ const INSPECTORS: {
   'crd-use': inspectCrdUse,
   'deprecated-requests': inspectDeprecatedRequests,
   'helm-objects': inspectHelmObjects,
+  'traefik-values': inspectTraefikValues,
   'displaced-pods': inspectDisplacedPods,
   'last-boot': inspectLastBoot,
   listeners: inspectListeners,

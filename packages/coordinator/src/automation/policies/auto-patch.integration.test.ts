@@ -1,3 +1,5 @@
+import type { Json } from '@drover/protocol'
+import { enableInspections } from '@drover/test/kit/coordinator/inspecting-host.ts'
 import {
   apply,
   approved,
@@ -193,4 +195,23 @@ it('a cluster on the cache asks no channel, and takes only a binary that the che
   await importRelease('v1.37.0+k3s1')
   await tickInWindow(1)
   expect([approved(), upstream.asked]).toEqual([[NEWER], 0])
+})
+
+it('a release whose Traefik chart is unknown is installed only if the cluster has no values for it', async () => {
+  await create()
+  upstream.answer = 'v1.36.99+k3s1'
+  await tick(HOUR)
+  const answer = (report: Json | Error): void =>
+    enableInspections(fixture.fleet.coordinator, hostOf().id, (topic) =>
+      topic === 'traefik-values' ? report : new Error('not scripted'),
+    )
+  answer({ isConfigured: true, dropped: [] })
+  await tickInWindow(3)
+  expect([(await statusOf()).text, approved()]).toEqual([expect.stringContaining("hasn't compared"), [OLD]])
+  answer(new Error('the API is down'))
+  await tickInWindow(4)
+  expect([(await statusOf()).text, approved()]).toEqual([expect.stringContaining("Traefik's values"), [OLD]])
+  answer({ isConfigured: false, dropped: [] })
+  await tickInWindow(5)
+  expect(approved()).toEqual([upstream.answer])
 })

@@ -1,7 +1,9 @@
 import { type Action, formatMessage, type Message, type Plan } from '@drover/protocol'
 import { createRequestPlan, type StoredPlan } from '../../clusters/plans/create-plan.ts'
+import { inspectForPlan, PACKAGED_CHART_CHECKS } from '../../clusters/plans/inspect-for-plan.ts'
 import { waitForLeftoverOrders } from '../../clusters/requests/plan-request.ts'
 import { checkLostFiles } from '../../core/planner/upgrade/check-lost-files.ts'
+import { isUncheckedUpgrade } from '../../core/planner/upgrade/check-traefik-values.ts'
 import { actionsOf, describeAction } from '../../core/rollouts/compare-plans.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
@@ -66,11 +68,13 @@ const planUpgrade = async (
   if (typeof patch === 'string') return patch
   const { spec, resolved, findings } = patch
   await waitForLeftoverOrders(context, cluster.name)
+  const review = await inspectForPlan(context, { kind: 'spec', spec, resolved }, PACKAGED_CHART_CHECKS)
   return createRequestPlan(context, {
     cluster: { ...cluster, spec, resolved },
     requests: [],
     by: PATCH_APPROVER,
     findings,
+    review,
     isDryRun: true,
   })
 }
@@ -79,7 +83,9 @@ const findMoreThanUpgrade = (state: FleetState, plan: Plan): string | null => {
   const other = actionsOf(plan).find(({ kind }) => !UPGRADE_STEPS.includes(kind))
   if (other !== undefined)
     return `its plan has more than the upgrade (${describeAction(other, hostNameOf(state, other.host))}): review that with drover apply ${plan.cluster}`
-  const warning = plan.findings.find(({ said }) => BLOCKING_WARNINGS.includes(said.code))
+  const warning = plan.findings.find(
+    (one) => BLOCKING_WARNINGS.includes(one.said.code) || isUncheckedUpgrade(one),
+  )
   return warning === undefined ? null : formatMessage(warning.said)
 }
 

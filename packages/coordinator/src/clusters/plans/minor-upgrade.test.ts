@@ -2,6 +2,7 @@ import { type Finding, formatMessage, type Json } from '@drover/protocol'
 import { enrolThreeServersAndWorker, LARGE_SPEC } from '@drover/test/kit/coordinator/drive.ts'
 import { enableInspections } from '@drover/test/kit/coordinator/inspecting-host.ts'
 import { edgeSpecOf, ManyClusters } from '@drover/test/kit/coordinator/many-clusters.ts'
+import { disconnectHost } from '@drover/test/kit/coordinator/scripted-host.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { describe, expect, it, onTestFinished } from 'vitest'
 
@@ -37,6 +38,7 @@ describe('a cluster with three servers', () => {
         asked.push(topic)
         if (topic === 'helm-objects') return RELEASES
         if (topic === 'crd-use') return { crds: [] }
+        if (topic === 'traefik-values') return { isConfigured: false, dropped: [] }
         return topic === 'deprecated-requests' ? requests[name] : new Error('not scripted')
       })
 
@@ -76,6 +78,8 @@ describe('a cluster with three servers', () => {
     expect(await warningsOf()).toEqual(['fatal finding.crds.taken'])
     expect(await warningsOf('\nserverOptions: { disable: [gateway-api-crd] }\n')).toEqual([])
     answer = new Error('the API is down')
+    expect(await warningsOf()).toEqual(['fatal finding.not-inspected'])
+    for (const host of fixture.site.hosts) await disconnectHost(fixture.coordinator, host)
     expect(await warningsOf()).toEqual(['fatal finding.not-inspected'])
   })
 })

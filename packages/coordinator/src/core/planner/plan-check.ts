@@ -8,6 +8,8 @@ export type PlanIntent = Config & {
   readonly kind: 'spec' | 'reboot' | 'drain'
   /** The hosts to reboot or drain, if not all. */
   readonly hosts?: readonly HostId[] | undefined
+  /** The plan is a preview, or a rollout's estimate for a cluster that may be offline until its turn. */
+  readonly isPlannedAgain?: boolean | undefined
   /** What was approved last. */
   readonly approved: Config
   /** The cluster's members as they are now. */
@@ -21,17 +23,14 @@ export type PlanCheck<T extends InspectionTopic> = {
   readonly what: string
   /** `all` is for what differs between servers, such as their metrics. */
   readonly servers: 'one' | 'all'
-  /**
-   * Set if the check prevents a loss. No answer then refuses the plan, or is a warning if the server's Drover
-   * agent is below this capability.
-   */
-  readonly requiredFrom?: number
+  /** Set if the check prevents a loss, so that no answer is more than a note. */
+  readonly ifUnanswered?: (params: InspectionParams<T>) => Finding['level']
   /** Returns null if the plan doesn't need the check. */
   readonly params: (intent: PlanIntent) => InspectionParams<T> | null
   /** Gets the reports of the servers that have answered, and isn't called if none has. */
   readonly findings: (
     reports: readonly { readonly server: HostId; readonly report: InspectionReport<T> }[],
-    planned: { readonly plan: Plan; readonly input: PlannerInput },
+    planned: { readonly plan: Plan; readonly input: PlannerInput; readonly intent: PlanIntent },
   ) => readonly Finding[]
 }
 

@@ -265,6 +265,18 @@ export const ADDON_MESSAGES = {
     text: "k3s's own Traefik returns, and can't be installed while the CRDs of add-on traefik belong to no Helm release",
     fix: "before you approve this plan, hand them over: kubectl get crd -o name | grep 'traefik.io$' | xargs -I CRD sh -c 'kubectl label --overwrite CRD app.kubernetes.io/managed-by=Helm && kubectl annotate --overwrite CRD meta.helm.sh/release-name=traefik-crd meta.helm.sh/release-namespace=kube-system'",
   },
+  'finding.traefik-values-renamed': {
+    text: 'the Traefik chart of k3s {version} would ignore these values of your HelmChartConfig: {values}',
+    fix: 'set each under both names, and apply that with the k3s version that runs now. Then upgrade, and remove the old names afterwards',
+  },
+  'finding.traefik-values-removed': {
+    text: "the Traefik chart of k3s {version} can't read these values of your HelmChartConfig, and no form of them suits both charts: {values}",
+    fix: "replace them with additionalArguments or with Traefik's custom resources, such as IngressRoute and Middleware, and apply that with the k3s version that runs now. Then upgrade",
+  },
+  'finding.traefik-chart-unknown': {
+    text: "Drover hasn't compared the Traefik chart of k3s {version} with the one that runs now, and Helm silently ignores any values of your HelmChartConfig that it has renamed",
+    fix: "check your values against the chart's release notes before you approve this plan; to see them, run kubectl -n kube-system get helmchartconfig traefik -o yaml",
+  },
   'finding.addon-update': {
     text: 'this Drover release has an update for add-on {name} of cluster {cluster}',
     ...fix`to see and approve it, run ${APPLY}`,

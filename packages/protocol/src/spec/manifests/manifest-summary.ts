@@ -1,9 +1,9 @@
-import { tryParseJson } from '../../base/json.ts'
+import { isObject, tryParseJson } from '../../base/json.ts'
 import { renderManifest } from '../../k3s/manifest.ts'
 import { textDigest } from '../../text/text-digest.ts'
 import { type KubeObject, type ParsedManifest, parseManifestObjects, fieldAt } from './manifest-objects.ts'
 import { type ManifestPort, manifestPorts } from './manifest-ports.ts'
-import { parseYamlLeniently } from './manifest-yaml.ts'
+import { createDocumentParser, parseYamlLeniently } from './manifest-yaml.ts'
 import { manifestSecretError, manifestSecretGuesses } from './manifest-secrets.ts'
 import { type ApiObject, OUTDATED_API_VERSIONS } from './removed-apis.ts'
 import { createTextCache, type TextCache } from '../text-cache.ts'
@@ -77,6 +77,8 @@ export type ManifestSummary = {
   readonly dataObjects: readonly string[]
   /** The objects whose API version some Kubernetes release has removed. */
   readonly outdatedObjects: readonly ApiObject[]
+  /** The sets of values that it gives k3s's own Traefik. */
+  readonly traefikValues: readonly unknown[]
 }
 
 const DATA_KINDS: readonly string[] = [
@@ -85,6 +87,13 @@ const DATA_KINDS: readonly string[] = [
   'Namespace',
   'CustomResourceDefinition',
 ]
+
+const traefikValuesOf = ({ kind, namespace, name, fields }: KubeObject): readonly unknown[] => {
+  if (kind !== 'HelmChartConfig' || namespace !== 'kube-system' || name !== 'traefik') return []
+  const text = fieldAt(fields, 'spec', 'valuesContent')
+  const parsed = createDocumentParser()(typeof text === 'string' ? text : '')
+  return ['value' in parsed ? parsed.value : null, fieldAt(fields, 'spec', 'values')].filter(isObject)
+}
 
 const summarize = (read: ParsedManifest): ManifestSummary => {
   const objects = read.objects ?? []
@@ -101,6 +110,7 @@ const summarize = (read: ParsedManifest): ManifestSummary => {
     outdatedObjects: objects
       .map(({ kind, name, fields }) => ({ apiVersion: String(fields['apiVersion']), kind, name }))
       .filter(({ apiVersion }) => OUTDATED_API_VERSIONS.includes(apiVersion)),
+    traefikValues: objects.flatMap(traefikValuesOf),
   }
 }
 

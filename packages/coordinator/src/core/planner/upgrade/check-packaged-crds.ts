@@ -1,12 +1,6 @@
 // k3s installs CRDs with its own Helm charts. When a release's chart lacks one, Helm deletes it with all its
 // objects. In v1.37, a chart also takes over Gateway API's CRDs, whoever has installed them.
-import {
-  CAPABILITY_FLOOR,
-  createMessage,
-  type Finding,
-  formatNameList,
-  parseK3sVersion,
-} from '@drover/protocol'
+import { createMessage, type Finding, formatNameList, parseK3sVersion } from '@drover/protocol'
 import type { InspectionReport } from '@drover/protocol/inspections'
 import { packagedChartsOf } from '@drover/protocol/spec'
 import { firstReleaseWith } from '@drover/protocol/systems'
@@ -48,7 +42,7 @@ const TRAEFIK_CHARTS: readonly { major: number; added?: readonly string[]; dropp
 
 const traefikCrdsOf = (version: string): readonly string[] =>
   TRAEFIK_CHARTS.flatMap(({ major, added = [], dropped = [] }) =>
-    firstReleaseWith(`chart traefik-crd ${String(major)}`, version) === null ? added : dropped,
+    firstReleaseWith(`chart traefik ${String(major)}`, version) === null ? added : dropped,
   )
 
 const droppedCrdsOf = (intent: PlanIntent): readonly string[] => {
@@ -109,7 +103,7 @@ const crdCheck = (
   topic: 'crd-use',
   what,
   servers: 'one',
-  requiredFrom: CAPABILITY_FLOOR,
+  ifUnanswered: () => 'fatal',
   params: (intent) => {
     const names = intent.kind === 'spec' ? [...crdsOf(intent)] : []
     return names.length === 0 ? null : { names }
