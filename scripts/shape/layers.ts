@@ -6,7 +6,7 @@ export const LAYERS: Readonly<Record<string, string>> = {
   'packages/coordinator/src':
     'system core store fleet hosts backups failover clusters health automation api app',
   'packages/coordinator/src/core':
-    'adoption backups volumes quorum planner loss logs notify paths etcd diff run reconciler health rollouts releases templates',
+    'adoption backups volumes quorum planner loss logs notify paths etcd diff run effects reconciler health rollouts releases templates',
   'packages/coordinator/src/core/planner': `cluster-state addresses waits desired-state actions vip upgrade drift encryption firewall failover addons
     cni kubelet host-setup adoption invariants rotation snapshots restore os-updates preflight membership resolve defaults maintenance etcd`,
   'packages/coordinator/src/backups':

@@ -422,6 +422,7 @@ export {
   type ActivityLogEntry,
 } from './resources/audit.ts'
 export type { Overview, OverviewChange, ClusterOverview, HostOverview } from './resources/overview.ts'
+export { type Effect, EFFECT_HARMS, type EffectKind } from './resources/effect.ts'
 export type { ClusterShape, PlanOutline, SpecText } from './resources/plan-outline.ts'
 export {
   type NotificationChannelResponse,

@@ -11,6 +11,7 @@ import type { ModelSite } from './site.ts'
 import { CLUSTERS, type ClusterName, DAY, MINUTE } from './specs.ts'
 import type { Memory, Shutdown } from './turn.ts'
 import { createUpkeepChecks } from './upkeep-promises.ts'
+import { createEffectCheck } from './effect-promises.ts'
 
 type Check = () => Promise<string | null> | string | null
 
@@ -153,6 +154,7 @@ export const createLifeCheck = (site: ModelSite, memory: Memory): (() => Promise
     () => checkAdminAccess(site),
     () => checkMessages(site),
     createBackupCheck(site),
+    createEffectCheck(site),
     ...CLUSTERS.filter((name) => name in site.world.k3s).flatMap((name) => [
       ...createUpkeepChecks(site, name),
       createAdviceCheck(site, name),

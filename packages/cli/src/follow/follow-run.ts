@@ -15,6 +15,7 @@ import { createLiveScreen } from './live-screen.ts'
 import { fetchRun } from '../queries/resources.ts'
 import {
   continueRunCommand,
+  describeContinuation,
   isFailedShutdown,
   isRunActive,
   renderRun,
@@ -162,7 +163,7 @@ const nextStepOf = (run: RunResponse): string => {
   const own = run.said === null ? null : remedyFor(run.said)
   if (own !== null && (own.includes(run.id) || isFailedShutdown(run))) return `Next: ${sanitizeLine(own)}`
   const back = run.back === undefined ? '' : `; ${sanitizeLine(formatMessage(run.back))}`
-  return `See why with drover status ${run.cluster}, then continue with ${continueRunCommand(run)}${back}`
+  return `See why with drover status ${run.cluster}, then ${describeContinuation(run)} ${continueRunCommand(run)}${back}`
 }
 
 const throwUnlessDone = (run: RunResponse): RunResponse => {

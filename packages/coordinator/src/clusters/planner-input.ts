@@ -2,7 +2,12 @@ import type { PlannerInput, Request } from '@drover/protocol'
 import { pendingVolumeRestoreOf } from '../backups/volumes/pending-restore.ts'
 import { volumeProgressOf } from '../backups/volumes/run-progress.ts'
 import { maintenanceRequestOf } from '../core/planner/maintenance/request.ts'
-import { awaitedOrders, recoveryRequestOf, restoreRequestOf } from '../core/planner/requests.ts'
+import {
+  awaitedOrders,
+  deletionRequestOf,
+  recoveryRequestOf,
+  restoreRequestOf,
+} from '../core/planner/requests.ts'
 import { openOrders } from './open-orders.ts'
 import { withMaintenanceFacts, withRemovalFacts, withShutdownFacts } from './maintenance/maintenance-facts.ts'
 import { buildPlannerView, type HostScope } from '../fleet/state/planner-view.ts'
@@ -10,6 +15,11 @@ import type { Context } from '../fleet/context.ts'
 import { volumeRestoreRequestOf } from '../core/planner/restore/restore-volumes.ts'
 import type { RunRow } from '../store/runs.ts'
 import { shutdownRequestOf } from '../core/planner/maintenance/shut-down.ts'
+import { volumesDeletedWith } from './volumes/backup-notes.ts'
+import { namesOf } from '../core/planner/cluster-state/names.ts'
+import { volumesOf } from '../backups/volumes/volume-state.ts'
+import type { Claim } from '@drover/protocol/volumes'
+import { hostOfClaim } from '../backups/volumes/volume-status.ts'
 
 type InputOptions = Pick<PlannerInput, 'spec' | 'resolved'> & {
   readonly hosts?: HostScope
@@ -49,6 +59,7 @@ export const buildPlannerInput = (
     open: awaitedOrders(openOrders(state, cluster), requests),
     waiting: Object.fromEntries(state.waiting.get(cluster) ?? []),
     ...pendingVolumeRestoreOf(state, { spec, resolved }),
+    ...claimsAtRiskOf({ state, now }, cluster, requests),
   }
   const run = state.runs.get(cluster)
   if (volumeRestoreRequestOf(input) !== undefined)
@@ -57,4 +68,23 @@ export const buildPlannerInput = (
   const maintenance = maintenanceRequestOf(input)
   if (maintenance !== undefined) return withMaintenanceFacts(state, input, maintenance.askedAt)
   return withRemovalFacts(state, hasVolumeSteps(input) ? withVolumeProgress(input, run) : input, 0)
+}
+
+const claimsAtRiskOf = (
+  context: Pick<Context, 'state' | 'now'>,
+  name: string,
+  requests: readonly Request[],
+): Pick<PlannerInput, 'claimsAtRisk'> => {
+  const cluster = context.state.clusters.get(name)
+  const deletion = deletionRequestOf({ requests })?.params
+  if (cluster === undefined || deletion === undefined || deletion.release === true) return {}
+  const { claims, read } = volumesOf(context.state, cluster)
+  const isSpared = (claim: Claim): boolean =>
+    deletion.without.some((id) => id === hostOfClaim(context.state, cluster, claim)?.id)
+  // Until a server has listed the claims, only their backups and the hosts' folders show them.
+  const names =
+    claims === null
+      ? namesOf(volumesDeletedWith(context, cluster, deletion.without))
+      : [...claims].filter(([, claim]) => claim.volume !== null && !isSpared(claim)).map(([claim]) => claim)
+  return { claimsAtRisk: { names, isComplete: read?.error === null } }
 }

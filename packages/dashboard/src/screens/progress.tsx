@@ -119,8 +119,14 @@ const LeftClaimsLink = ({ run, claims }: Props) =>
     </a>
   )
 
-const Buttons = ({ run: { id, state, said: message }, again }: Props) => {
+const Buttons = ({ run: { id, state, said: message, continueWith }, again }: Props) => {
   const request = { params: { id } }
+  if (continueWith === `drover cancel ${id}`)
+    return (
+      <ActionButton first route="run.cancel" request={request} onDone={again}>
+        End this run
+      </ActionButton>
+    )
   const blockedHost = message?.code === 'finding.drain-held' ? String(message.args['host']) : undefined
   return (
     <>

@@ -8,6 +8,7 @@ import type { ClusterSpec } from '../resources/cluster-spec.ts'
 import type { RunWorkloads } from './workloads.ts'
 import type { PlanDiffs } from '../resources/plan.ts'
 import type { ResolvedConfig } from './resolved-config.ts'
+import type { Effect } from '../resources/effect.ts'
 
 /**
  * Identifies a planned step as `kind@host#` plus the canonical JSON of its params, so replanning the same
@@ -176,8 +177,11 @@ export type EvacuationCheck = {
   readonly at: Time
   /** The hosts that haven't been drained since, while no volume has moved either. */
   readonly unchanged: readonly HostId[]
-  /** Null if no data is left on the hosts, and the moved workloads run. */
-  readonly obstacle: { readonly kind: 'stuck' | 'unready' | 'unread'; readonly reason: Message } | null
+  /** Null if no data is left on the hosts, its new copies are there, and the moved workloads run. */
+  readonly obstacle: {
+    readonly kind: 'stuck' | 'unready' | 'unread' | 'unseen'
+    readonly reason: Message
+  } | null
 }
 
 /** The complete input for one pass of the planner (`planRound`). */
@@ -203,6 +207,8 @@ export type PlannerInput = {
   readonly workloads?: RunWorkloads
   /** Set only during a run that removes hosts. */
   readonly evacuating?: { readonly run: string; readonly check: EvacuationCheck | null }
+  /** Set while the cluster is to be deleted: the claims that go with it, and whether those are all. */
+  readonly claimsAtRisk?: { readonly names: readonly string[]; readonly isComplete: boolean } | undefined
   /** The history of actions that were already sent. Omitted when empty. */
   readonly tried?: Readonly<Record<ActionKey, ActionHistory>>
   /** Node objects of former members that exist in the cluster during a restore. Omitted when empty. */
@@ -275,6 +281,8 @@ export type Plan = {
   readonly ifItFails: { readonly retries: number; readonly removesLearner?: true }
   readonly findings: readonly Finding[]
   readonly runnersUp: readonly Message[]
+  /** What it changes or loses, which is all that its approval allows. Omitted before 0.42.0. */
+  readonly effects?: readonly Effect[]
   /** For display only. Omitted in plans that were stored before 0.4.0. */
   readonly diffs?: PlanDiffs
   /** The changes to the spec that only an admin may approve, as a list for people. Omitted if there are none. */

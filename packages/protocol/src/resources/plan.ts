@@ -2,6 +2,7 @@ import * as z from 'zod'
 import { PlanIdSchema, Sha256Schema, TimeSchema } from '../base/ids.ts'
 import { MessageSchema } from '../message.ts'
 import { PlannedRecoverySchema } from './cluster-recovery.ts'
+import { EffectSchema } from './effect.ts'
 
 const HostChangeSchema = z.strictObject({
   what: z.enum(['file', 'unit', 'link', 'route', 'rule', 'process', 'member', 'node']),
@@ -87,6 +88,13 @@ export const PlanSchema = z
       .literal(true)
       .optional()
       .describe("it is quiet, but its spec has other comments or another layout than the cluster's"),
+    effects: z
+      .array(EffectSchema)
+      .optional()
+      .describe(
+        'all that it changes or loses, the worst first; absent in plans that were made before 0.42.0',
+      ),
+    does: z.array(MessageSchema).optional().describe('the effects as phrases that follow "This plan"'),
     diffs: PlanDiffsSchema.optional().describe('absent in plans that were made before 0.4.0'),
     roles: z.array(
       z.strictObject({

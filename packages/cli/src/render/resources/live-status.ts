@@ -20,6 +20,7 @@ import { findingLines } from '../runs/findings.ts'
 import { renderHostTable, MAX_UNGROUPED_HOSTS } from '../text/host-table.ts'
 import {
   continueRunCommand,
+  describeContinuation,
   describePendingPlan,
   isFailedShutdown,
   isRunActive,
@@ -148,7 +149,7 @@ const runMessageLines = (run: RunResponse | null): readonly string[] =>
     ? []
     : [
         sanitizeLine(`  ${formatMessage(run.said)}`),
-        ...(isFailedShutdown(run) ? [] : [`  continue with: ${continueRunCommand(run)}`]),
+        ...(isFailedShutdown(run) ? [] : [`  ${describeContinuation(run)}: ${continueRunCommand(run)}`]),
       ]
 
 /** Builds the cluster-level lines: API state, run, etcd fault tolerance, findings and any pending plan. */

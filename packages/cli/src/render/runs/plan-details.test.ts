@@ -38,10 +38,7 @@ it('a plan starts with the diff of the spec, and --steps prints an equal file di
   ])
 })
 
-it.each([
-  [null, 'This is a new cluster.'],
-  [[], 'The spec is unchanged.'],
-])('a plan whose spec diff is %j says "%s"', (spec, text) =>
+it.each([[[], 'The spec is unchanged.']])('a plan whose spec diff is %j says "%s"', (spec, text) =>
   expect(renderPlanSummary({ ...SAMPLE_PLAN, diffs: { spec, files: [] } }, 0).split('\n')[1]).toBe(text),
 )
 

@@ -7,7 +7,7 @@ import {
 } from '@drover/protocol'
 import { formatWaitLimit, pluralize } from '@drover/protocol/summary'
 import { joinLines, sanitizeText } from '../../sanitize-text.ts'
-import { diffLines, failurePolicyLines, noStepsReason, specDiffLines } from './plan-notes.ts'
+import { diffLines, effectLines, failurePolicyLines, noStepsReason, specDiffLines } from './plan-notes.ts'
 import { findingLines } from './findings.ts'
 import { renderTable } from '../text/columns.ts'
 import { wrapLines } from '../text/wrap-line.ts'
@@ -20,6 +20,7 @@ import { wrapLines } from '../text/wrap-line.ts'
 export const renderPlanDetails = (plan: PlanResponse, columns: number): string => {
   const parts = [
     `Plan for cluster ${plan.cluster}\n`,
+    joinLines(effectLines(plan)),
     joinLines(specDiffLines(plan)),
     renderTable(
       ['HOST', 'ROLE', 'ADDRESS', 'INTERFACE'],

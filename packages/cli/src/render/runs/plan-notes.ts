@@ -1,5 +1,5 @@
-import type { Diff, PlanResponse } from '@drover/protocol'
-import { pluralize } from '@drover/protocol/summary'
+import { type Diff, formatMessage, type PlanResponse } from '@drover/protocol'
+import { formatList, pluralize } from '@drover/protocol/summary'
 
 /** Returns true if the plan has an error that approval can't override. */
 export const hasFatalFinding = ({ findings }: PlanResponse): boolean =>
@@ -14,6 +14,19 @@ export const noStepsReason = (plan: PlanResponse): string => {
   return plan.quiet
     ? 'Nothing to do: the cluster matches its spec.'
     : 'No steps: the hosts already match this spec. Approving it replaces what was approved before, so a run or deletion that is still in progress ends.'
+}
+
+/**
+ * Lists all that a plan changes or loses, the worst first. A plan with errors is cut short, so it gets no
+ * list.
+ */
+export const effectLines = (plan: PlanResponse): readonly string[] => {
+  if (plan.does === undefined || plan.quiet || hasFatalFinding(plan)) return []
+  const phrases = plan.does.map(formatMessage)
+  // A new cluster has nothing to lose, so one sentence is enough.
+  return phrases.length === 1 || plan.effects?.some(({ kind }) => kind === 'create-cluster') === true
+    ? [`This plan ${formatList(phrases)}.`]
+    : ['This plan', ...phrases.map((phrase) => `  - ${phrase}`)]
 }
 
 /** Describes what Drover does when a step fails. Approving the plan approves this too. */
@@ -38,11 +51,10 @@ export const diffLines = ({ lines, omitted }: Diff, limit = Infinity): readonly 
 
 /**
  * Renders what a plan changes in the approved spec and its manifests, with at most `limit` lines for each.
- * Empty for a plan that has nothing to approve, or that was stored without diffs.
+ * Empty for a new cluster, and for a plan that has nothing to approve or was stored without diffs.
  */
 export const specDiffLines = ({ diffs, quiet }: PlanResponse, limit = Infinity): readonly string[] => {
-  if (diffs === undefined) return []
-  if (diffs.spec === null) return ['This is a new cluster.']
+  if (diffs === undefined || diffs.spec === null) return []
   if (diffs.spec.length === 0) return quiet ? [] : ['The spec is unchanged.']
   return diffs.spec.flatMap((diff) => [`Changes to the ${diff.name}`, ...diffLines(diff, limit)])
 }

@@ -19,6 +19,7 @@ describe('plan summary', () => {
     const text = renderPlanSummary(buildPlanResponse(buildLabelledHosts(3, 7), buildSpec({ servers })), 80)
     expect(text).toMatchInlineSnapshot(`
       "Plan for cluster home (36 steps on 10 hosts, in 11 groups)
+      This plan creates home with 3 servers and 7 agents.
       server  node-1, node-2, node-3  10.0.0.11 to 10.0.0.13 on eth0  named in spec
       agent   node-4 to node-10       10.0.0.14 to 10.0.0.20 on eth0  role=worker
 
@@ -35,7 +36,6 @@ describe('plan summary', () => {
       11  node-1, node-2, node-3  set its schedules: snapshot (0 */6 * * *, UTC)
 
       A failed step is undone and retried up to 3 times, then needs attention.
-      A server lost before it's a voter is removed from etcd, so the next can join.
       Details: drover describe plan fc-aaaaaaaaaaaaaaaa --steps
 
       info  kubectl works only while node-1 (10.0.0.11) is up, unless its kubeconfig

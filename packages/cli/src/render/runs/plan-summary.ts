@@ -13,6 +13,7 @@ import { joinLines, sanitizeText } from '../../sanitize-text.ts'
 import { alignColumns } from '../text/columns.ts'
 import {
   binarySourceLines,
+  effectLines,
   failurePolicyLines,
   type GivenBinary,
   hasFatalFinding,
@@ -101,8 +102,8 @@ const findingsOf = (plan: PlanResponse, lines: readonly PlanStepGroup[]): PlanRe
 ]
 
 /**
- * Renders a short plan: the changes to the spec, the hosts' roles, the steps with their hosts, and last the
- * findings to read before approving. `columns` is the terminal width, or 0 without a terminal.
+ * Renders a short plan: its effects, the changes to the spec, the hosts' roles, the steps with their hosts,
+ * and last the findings to read before approving. `columns` is the terminal width, or 0 without a terminal.
  */
 export const renderPlanSummary = (
   plan: PlanResponse,
@@ -115,8 +116,15 @@ export const renderPlanSummary = (
   const groups = lines.length === steps ? '' : `, in ${pluralize(lines.length, 'group')}`
   const count = steps === 0 ? '' : ` (${pluralize(steps, 'step')} on ${pluralize(hosts, 'host')}${groups})`
   const text = (rows: readonly Row[]): string => joinLines(alignColumns(rows, columns))
+  const effects = wrapLines(effectLines(plan), columns)
   const changes = wrapLines(specDiffLines(plan, MAX_DIFF_LINES), columns)
-  const head = [`Plan for cluster ${plan.cluster}${count}`, ...changes, ...(changes.length > 1 ? [''] : [])]
+  const head = [
+    `Plan for cluster ${plan.cluster}${count}`,
+    ...effects,
+    ...(effects.length > 1 && changes.length > 0 ? [''] : []),
+    ...changes,
+    ...(changes.length > 1 ? [''] : []),
+  ]
   const parts = [
     `${head.join('\n')}\n${text(roleRows(plan))}`,
     text(steps === 0 ? [[noStepsReason(plan)]] : stepRows(lines)),
@@ -125,7 +133,7 @@ export const renderPlanSummary = (
         ? []
         : [
             ...binarySourceLines(plan, binaries),
-            ...failurePolicyLines(plan),
+            ...failurePolicyLines(plan).slice(0, 1),
             `Details: drover describe plan ${plan.id} --steps`,
           ].map((line) => [line]),
     ),

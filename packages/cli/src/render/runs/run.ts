@@ -94,6 +94,10 @@ export const failureOutputLines = (lines: readonly PlanStepGroup[]): readonly st
 export const continueRunCommand = ({ continueWith, state, id }: RunResponse): string =>
   continueWith ?? `drover ${state === 'paused' ? 'resume' : 'retry'} ${id}`
 
+/** A run that needs a new plan can only be ended. */
+export const describeContinuation = (run: RunResponse): string =>
+  run.continueWith === `drover cancel ${run.id}` ? 'make way for a new plan with' : 'continue with'
+
 export const describePendingPlan = (id: string): string =>
   `Plan ${id} is waiting for approval: drover approve ${id}, or drover discard ${id}`
 
@@ -111,7 +115,7 @@ export const runHeaderLines = (run: RunResponse, now: number): readonly string[]
     head,
     `  ${formatMessage(run.said)}`,
     ...(next === null ? [] : [`  next: ${next}`]),
-    `  continue with: ${continueRunCommand(run)}`,
+    `  ${describeContinuation(run)}: ${continueRunCommand(run)}`,
     ...(run.back === undefined ? [] : [`  ${formatMessage(run.back)}`]),
   ]
 }

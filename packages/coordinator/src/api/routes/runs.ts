@@ -8,6 +8,7 @@ import { runView, runsView } from '../views/run.ts'
 import { readRun, readRuns, type RunRow } from '../../store/runs.ts'
 import { requireApprovalRole } from './helpers/approval-role.ts'
 import type { Handlers } from '../types.ts'
+import { refreshClaimsAtRisk } from '../../clusters/plans/surroundings.ts'
 
 type Deps = ChangeDeps & PlanningDeps & Pick<Context, 'hostWaitTimeoutMs' | 'hub' | 'emitEvent'>
 
@@ -44,6 +45,7 @@ export const runHandlers: Handlers<'run'> = {
   'run.retry': async (context, { params, principal, query: { forceDrain = null, skipWait } }) => {
     const run = await requireContinuableRun(context, params.id, principal)
     if (skipWait !== undefined) await skipRunWait(context, run)
+    await refreshClaimsAtRisk(context, run.cluster)
     return runView(context, await retryRun(context, run, forceDrain))
   },
 }

@@ -31,6 +31,7 @@ import { volumeProgressOf } from '../volumes/run-progress.ts'
 import type { VolumeJob } from '../volumes/run-step.ts'
 import { volumesOf } from '../volumes/volume-state.ts'
 import { chooseMoves, describeStuckClaims } from './choose-moves.ts'
+import { findUnseenCopies } from './new-copies.ts'
 
 type Obstacle = EvacuationCheck['obstacle']
 
@@ -41,12 +42,12 @@ const RECHECK_MS = 3_000
 
 const checksOf = defineFeatureState(() => new Map<string, StoredCheck>(), { onClusterDeleted: deleteKey })
 
-/** Counts the finished steps that may have changed what is on a host. */
+/** Counts the finished steps that may have changed what is on a host, or have taken a while. */
 const countChanges = ({ attempts }: RunRow, host: HostId): number =>
   Object.entries(attempts)
     .filter(([actionKey]) =>
-      actionKey.startsWith('node.drain@')
-        ? (stepParamsOf({ actionKey }) as StepParams<'node.drain'>).member === host
+      actionKey.startsWith('node.drain@') || actionKey.startsWith('etcd.remove@')
+        ? (stepParamsOf({ actionKey }) as StepParams<'node.drain' | 'etcd.remove'>).member === host
         : actionKey.startsWith('volume.bind@'),
     )
     .reduce((sum, [, { done }]) => sum + done, 0)
@@ -128,8 +129,12 @@ const examine = async (job: VolumeJob, run: RunRow): Promise<Evacuation | Obstac
       kind: 'stuck',
       reason: createMessage('wait.evacuation.stuck', { ...stuck, cluster: cluster.name }),
     }
+  if (chosen.evacuation !== undefined) return chosen.evacuation
   const { evacuation: done } = cluster.resolved
-  return chosen.evacuation ?? (done?.run === run.id ? findUnready(job, run, done) : null)
+  const unready = done?.run === run.id ? await findUnready(job, run, done) : null
+  // This comes last, so that the wipe follows it at once.
+  const unseen = await findUnseenCopies(job)
+  return unseen === null ? unready : { kind: 'unseen', reason: unseen }
 }
 
 const beginMoves = ({ context, cluster: { name } }: VolumeJob, run: RunRow, evacuation: Evacuation) =>

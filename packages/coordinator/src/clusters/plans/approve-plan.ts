@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util'
 import { createMessage, DroverError, type Plan } from '@drover/protocol'
 import { commit } from '../../fleet/commit.ts'
-import type { ChangeDeps, Context, PlanningDeps } from '../../fleet/context.ts'
+import type { Context, OperationDeps } from '../../fleet/context.ts'
 import { becomesSpecRun, runKindOf, type RunOrigin } from '../../core/run/purpose.ts'
 import { startRun } from '../../core/run/run.ts'
 import { mayDisplaceBackups } from '../../core/volumes/spec-changes.ts'
@@ -24,6 +24,7 @@ import { hostsInPlan } from './create-plan.ts'
 import { generateSecret } from '../../hosts/orders/secrets/order-secret.ts'
 import {
   assertCurrent,
+  assertLossesKnown,
   assertNoFatalFindings,
   assertNotShuttingDown,
   assertStillValid,
@@ -39,8 +40,9 @@ import { readPlanMetadata } from '../../store/plan-notes.ts'
 import { makeWayFor } from './other-runs.ts'
 import { inheritedOperatorLabels } from '../../store/operator-inputs.ts'
 import { newRequest } from '../requests/plan-request.ts'
+import { refreshClaimsAtRisk } from './surroundings.ts'
 
-type Deps = ChangeDeps & PlanningDeps & Pick<Context, 'log' | 'epoch'>
+type Deps = OperationDeps & Pick<Context, 'epoch'>
 
 type Approval = {
   readonly row: PlanRow
@@ -59,8 +61,9 @@ type Approval = {
  * Approves a plan and starts its run. Checks that the plan is still current, then commits the spec, the
  * resolved config and the run together.
  */
-export const approvePlan = (context: Deps, options: Approval): Promise<RunRow> =>
-  context.withLock(async () => {
+export const approvePlan = async (context: Deps, options: Approval): Promise<RunRow> => {
+  await refreshClaimsAtRisk(context, options.row.cluster)
+  return context.withLock(async () => {
     const { row, by, origin = 'user', consent = { isAdmin: false, startsEmpty: false } } = options
     assertNotSuperseded(context.state)
     if (row.hash !== options.hash) throw new DroverError('forecast.hash', "the hash doesn't match this plan")
@@ -70,6 +73,7 @@ export const approvePlan = (context: Deps, options: Approval): Promise<RunRow> =
     const kind = runKindOf(plan, openRequests(context.state, plan.cluster))
     if (kind !== 'shutdown') assertNotShuttingDown(context, plan)
     assertNoFatalFindings(plan)
+    assertLossesKnown(context, plan, origin)
     assertCurrent(context, row)
     await assertStillValid(withNamesTakenOver(context, plan.cluster, plan.recovery), row, plan)
     const { run, changes } = await changesOf(context, {
@@ -86,6 +90,7 @@ export const approvePlan = (context: Deps, options: Approval): Promise<RunRow> =
     context.wake(run.cluster)
     return run
   })
+}
 
 /** Approves a plan that has nothing to do without a run, which makes its text the cluster's. */
 export const savePlanText = (context: Deps, row: PlanRow, by: string): Promise<void> =>

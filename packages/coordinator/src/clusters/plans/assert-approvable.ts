@@ -1,5 +1,5 @@
 // The checks that refuse a plan's approval.
-import { DroverError, type HostId, type Plan } from '@drover/protocol'
+import { DroverError, type Effect, type HostId, type Plan } from '@drover/protocol'
 import { commit } from '../../fleet/commit.ts'
 import type { ChangeDeps, PlanningDeps } from '../../fleet/context.ts'
 import { approvalKeyOf } from '../../core/reconciler/check-approval.ts'
@@ -18,6 +18,11 @@ import { buildPlannerInput } from '../planner-input.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
 import { mayGoAhead } from '../../fleet/state/activity.ts'
 import { actionsOf } from '../../core/rollouts/compare-plans.ts'
+import { findUnapprovedEffects } from '../../core/effects/compare-effects.ts'
+import { approvedEffectsOf } from '../../core/effects/derive-effects.ts'
+import { formatEffects } from '../../core/effects/describe-effects.ts'
+import { readSurroundings } from './surroundings.ts'
+import type { RunOrigin } from '../../core/run/purpose.ts'
 
 type Deps = ChangeDeps & PlanningDeps
 
@@ -66,6 +71,16 @@ export const assertNoFatalFindings = (plan: Plan): void => {
     )
 }
 
+/** Only a person can accept a loss whose extent is unknown. */
+export const assertLossesKnown = (context: Deps, plan: Plan, origin: RunOrigin): void => {
+  const unknown = (plan.effects ?? []).filter(({ kind }) => kind === 'unknown-loss')
+  if (origin !== 'user' && unknown.length > 0)
+    throw new DroverError(
+      'resource.conflict',
+      `the plan ${describe(context, plan, unknown)}: review it with drover apply ${plan.cluster}`,
+    )
+}
+
 /**
  * Throws if the cluster has changed since the plan was made. With the commit that follows under the same
  * lock, which increments the cluster's generation, this forms a compare-and-swap.
@@ -87,7 +102,7 @@ export const assertStillValid = async (context: Deps, { id }: PlanRow, plan: Pla
     await assertSecretsStored(context, plan)
     assertHostsAvailable(context, plan)
     assertRestoreNotBegun(context, plan)
-    assertSameActions(context, plan)
+    await assertSameOutcome(context, plan)
   } catch (error) {
     if (error instanceof DroverError && error.code === 'forecast.stale')
       await commit(context, { stalePlans: [id] })
@@ -120,8 +135,12 @@ const assertHostsAvailable = (context: Deps, plan: Plan): void => {
   }
 }
 
-/** Plans again with the plan's own resolved config, and throws if the actions differ from those the user saw. */
-const assertSameActions = (context: Deps, plan: Plan): void => {
+/**
+ * Plans again with the plan's own resolved config. Throws if that does harm that the user didn't see, or has
+ * other actions.
+ */
+const assertSameOutcome = async (context: Deps, plan: Plan): Promise<void> => {
+  const surroundings = await readSurroundings(context, plan, plan.recovery)
   const requests = openRequests(context.state, plan.cluster).filter((request) =>
     plan.requests.includes(request.id),
   )
@@ -133,12 +152,18 @@ const assertSameActions = (context: Deps, plan: Plan): void => {
   const input = withRemovalFacts(context.state, current, current.now)
   const members: Record<string, unknown> = {}
   for (const id of involved) if (input.view.hosts[id] !== undefined) members[id] = input.view.hosts[id]
-  const replanned = buildPlan({
-    ...input,
-    view: { ...input.view, hosts: members as typeof input.view.hosts },
-  })
+  const view = { ...input.view, hosts: members as typeof input.view.hosts }
+  const replanned = buildPlan({ ...input, view }, undefined, surroundings)
+  // A plan from before 0.42.0 doesn't say which claims it has shown.
+  const shown = approvedEffectsOf(plan, { ...input, claimsAtRisk: undefined })
+  const added = findUnapprovedEffects(replanned.effects ?? [], shown)
+  if (added.length > 0)
+    throw new DroverError('forecast.stale', `this plan now also ${describe(context, plan, added)}`)
   if (actionKeysOf(replanned) !== actionKeysOf(plan))
     throw new DroverError('forecast.stale', 'the hosts have changed since this plan was made')
 }
 
 const actionKeysOf = (plan: Plan): string => actionsOf(plan).map(approvalKeyOf).toSorted().join('\n')
+
+const describe = ({ state }: Deps, { cluster }: Plan, effects: readonly Effect[]): string =>
+  formatEffects(effects, { cluster, nameOf: (id) => hostNameOf(state, id) })

@@ -34,6 +34,7 @@ import {
 import { noteMissingRestic } from '../volumes/missing-restic.ts'
 import { type PlanRequest, resolveSpec, candidateViewOf } from './resolve-spec.ts'
 import { noteInterruptions } from './other-runs.ts'
+import { readSurroundings } from './surroundings.ts'
 
 /** A plan's database row and its parsed content. */
 export type StoredPlan = { readonly row: PlanRow; readonly plan: Plan }
@@ -75,8 +76,13 @@ export const createPlan = async (
     ...(await noteMissingRestic(context, config)),
   ]
   const adminOnly = (await hasUnapprovedBinary(context, unlisted)) ? [IMPORTED_BINARY] : []
-  const plan = planWithDiffs(context, config, { runnersUp, findings: [...findings, ...added], adminOnly })
-  return storePlan(context, withReview({ ...plan, ...(recovery && { recovery }) }, config, options.review), {
+  const plan = await planWithDiffs(context, config, {
+    runnersUp,
+    findings: [...findings, ...added],
+    adminOnly,
+    recovery,
+  })
+  return storePlan(context, withReview(plan, config, options.review), {
     ...options,
     base,
   })
@@ -85,13 +91,20 @@ export const createPlan = async (
 const withReview = (plan: Plan, input: PlannerInput, review: PlanReview | undefined): Plan =>
   review === undefined ? plan : { ...plan, findings: [...plan.findings, ...review(plan, input)] }
 
-const planWithDiffs = (
-  { state }: PlanningDeps,
+const planWithDiffs = async (
+  context: PlanningDeps,
   input: PlannerInput,
-  { adminOnly = [], ...outcome }: ResolveOutcome & { readonly adminOnly?: readonly string[] },
-): Plan => {
+  {
+    adminOnly,
+    recovery,
+    ...outcome
+  }: ResolveOutcome & { readonly adminOnly: readonly string[]; readonly recovery: Plan['recovery'] },
+): Promise<Plan> => {
+  const { state } = context
   const approved = state.clusters.get(input.spec.cluster)
-  const plan = withDiffs(buildPlan(withRemovalFacts(state, input, input.now), outcome), input, approved)
+  const surroundings = await readSurroundings(context, input, recovery)
+  const built = buildPlan(withRemovalFacts(state, input, input.now), outcome, surroundings)
+  const plan = withDiffs({ ...built, ...(recovery && { recovery }) }, input, approved)
   const rolledBack = secretsRolledBackBy(state, plan).map(
     (name) => `the secret ${name} (back to an older value)`,
   )
@@ -130,8 +143,13 @@ export const createRequestPlan = async (
   const view = candidateViewOf(context, cluster.name, 'all')
   const resolved = withCoordinatorLocation({ ...approved, view }, context.location)
   const input = { ...approved, resolved: withUpkeepAlone(resolved, options.isUpkeep) }
-  const plan = planWithDiffs(context, input, { runnersUp: [], findings, adminOnly: options.adminOnly ?? [] })
-  return storePlan(context, withReview({ ...plan, ...(recovery && { recovery }) }, input, options.review), {
+  const plan = await planWithDiffs(context, input, {
+    runnersUp: [],
+    findings,
+    adminOnly: options.adminOnly ?? [],
+    recovery,
+  })
+  return storePlan(context, withReview(plan, input, options.review), {
     by,
     base: cluster,
     isDryRun,

@@ -24,10 +24,11 @@ it("GET /forecasts lists each plan's state and its changes relative to the clust
   await fixture.approve(await later(LARGE_SPEC))
   await later(FIRST.replace('snapshots: false', ''))
   expect(await listed()).toEqual([
-    expect.stringMatching(/^waiting: removes 2 servers.*changes snapshots$/),
-    'approved: adds 2 servers, moves the data to etcd',
+    // The two servers haven't joined yet, so nothing has to be removed from them.
+    'waiting: updates the snapshot schedule on node-1, changes servers, snapshots',
+    'approved: moves the data to etcd, restarts k3s on node-1, adds 2 servers (node-3, node-4), updates the k3s settings on node-1',
     expect.stringMatching(/^overtaken: /),
-    'approved: creates home with 1 server and 1 agent',
+    'approved: creates home with 1 server and 1 agent, installs workload-failover',
   ])
 })
 

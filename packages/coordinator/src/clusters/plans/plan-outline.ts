@@ -1,6 +1,6 @@
 import { createMessage, type Plan, type PlanOutline } from '@drover/protocol'
 import type { Context } from '../../fleet/context.ts'
-import { outlinePlan, type OutlineInput, type PlanChange } from '../../core/planner/outline.ts'
+import { outlinePlan, type OutlineInput, type PlanChange } from '../../core/effects/outline.ts'
 import {
   DRY_RUN,
   parsePlanRow,

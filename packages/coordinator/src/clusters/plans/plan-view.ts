@@ -1,4 +1,6 @@
 import {
+  EFFECT_HARMS,
+  type HostId,
   compareNames,
   type Finding,
   type FindingResponseSchema,
@@ -20,6 +22,7 @@ import { hostNameOf } from '../../fleet/state/host-name.ts'
 import { describeClaimOutcomes } from '../../core/volumes/describe-outcomes.ts'
 import { withNamesTakenOver } from '../recovery/take-over-names.ts'
 import { describeStep } from '../../core/planner/step-of.ts'
+import { describePlan } from '../../core/effects/outline.ts'
 
 /** Converts a condition that a run is waiting for to its API response, replacing host IDs with names. */
 export const waitView = (
@@ -70,6 +73,7 @@ export const planView = (
     approvedAt: row.approved_at,
     run,
     quiet: isNoOpPlan(state, content),
+    ...effectsView(state, content),
     ...(content.diffs === undefined ? {} : { diffs: content.diffs }),
     roles: Object.entries(targetRolesOf(content.resolved))
       .map(([id, role]) => ({
@@ -89,6 +93,19 @@ export const planView = (
     removesLearner: content.ifItFails.removesLearner === true,
     findings: content.findings.map((finding) => findingView(state, finding)),
     ...(content.recovery && { recovery: plannedRecoveryView(content.recovery, row.created_at) }),
+  }
+}
+
+const effectsView = (state: FleetState, plan: Plan): Pick<PlanResponse, 'effects' | 'does'> => {
+  if (plan.effects === undefined) return {}
+  const nameOf = (id: HostId): string => hostNameOf(state, id)
+  return {
+    effects: plan.effects.map(({ host, ...effect }) => ({
+      ...effect,
+      harm: EFFECT_HARMS[effect.kind],
+      ...(host && { host: nameOf(host) }),
+    })),
+    does: describePlan(plan, { cluster: plan.cluster, nameOf }),
   }
 }
 

@@ -4,9 +4,13 @@ import { membersOf } from '../../core/planner/cluster-state/members.ts'
 import { waitForFreshFacts } from '../../core/planner/waits/wait.ts'
 import { chooseWatches } from '../../core/reconciler/choose-watches.ts'
 import { decideRound, type RoundDecision } from '../../core/reconciler/decide-round.ts'
-import type { Context } from '../../fleet/context.ts'
+import type { ChangeDeps, Context } from '../../fleet/context.ts'
 import { memberIdsIn, serverIdsIn } from '../../fleet/state/queries.ts'
 import { requestEtcdFacts, updateWatches } from '../../hosts/queries/observe-hosts.ts'
+import { readClaims } from '../../backups/volumes/read-claims.ts'
+import type { InspectDeps } from '../../hosts/queries/inspect-cluster.ts'
+import type { ClusterRow } from '../../store/clusters.ts'
+import { volumesOf } from '../../backups/volumes/volume-state.ts'
 
 type Deps = Pick<Context, 'state' | 'log' | 'now' | 'hub'>
 
@@ -39,6 +43,19 @@ export const decideOnFreshFacts = (
   )
   if (!plans.has(input.spec.cluster)) plans.set(input.spec.cluster, { actions: [], waits, findings: [] })
   return null
+}
+
+/**
+ * A deletion may have waited for a host for hours, and a claim may have been created meanwhile. If a host has
+ * connected since the claims were read, this reads them again, and returns true. The reading wakes the loop.
+ */
+export const awaitsFreshClaims = (context: InspectDeps & ChangeDeps, cluster: ClusterRow): boolean => {
+  const { state } = context
+  const connections = memberIdsIn(cluster.resolved.roles).map((id) => state.live.get(id)?.onlineAt ?? 0)
+  const since = Math.min(Math.max(...connections), context.now())
+  if ((volumesOf(state, cluster).read?.at ?? -Infinity) >= since) return false
+  void readClaims(context, cluster, since).then(() => context.wake(cluster.name))
+  return true
 }
 
 /**

@@ -16,6 +16,8 @@ import { readPlan } from '../../store/plans.ts'
 import { type RequestRow, withdrawRequest } from '../../store/requests.ts'
 import type { RunRow } from '../../store/runs.ts'
 import { createRequestPlan } from '../plans/create-plan.ts'
+import { approvedEffectsOf } from '../../core/effects/derive-effects.ts'
+import { buildPlannerInput } from '../planner-input.ts'
 
 /** The run would otherwise serve a recovery that a person has cancelled. */
 const withdrawCancelledRecovery = (state: FleetState, { cluster, kind }: RunRow): readonly RequestRow[] =>
@@ -30,15 +32,20 @@ const isReturning = ({ state, now }: PlanningDeps, id: HostId): boolean =>
   state.live.get(id)?.online === false && !isUnreachable(state, id, now())
 
 const findObjection = (
-  state: FleetState,
+  context: PlanningDeps,
   { run, cluster }: { readonly run: RunRow; readonly cluster: ClusterRow },
   plans: { readonly plan: Plan; readonly approved: readonly Plan[] },
-): string | null =>
-  reviewNewPlan(
+): string | null => {
+  const { state } = context
+  const requests = openRequests(state, cluster.name).filter(({ id }) => plans.plan.requests.includes(id))
+  const input = buildPlannerInput(context, cluster.name, { ...cluster, requests })
+  return reviewNewPlan(
     { ...plans, stored: cluster, factsOf: ownFactsIn(state), nameOf: (id) => hostNameOf(state, id) },
+    plans.approved.flatMap((plan) => approvedEffectsOf(plan, input)),
     // Every step of any other run follows from its request.
     appliesSpec(run.kind) ? (run.changedHosts ?? []) : memberIdsIn(cluster.resolved.roles),
   )
+}
 
 /** Gives the run in front a current plan, or stops it if its approval doesn't cover that. */
 export const planAgain = async (context: CommitDeps & PlanningDeps, name: string): Promise<void> => {
@@ -57,7 +64,11 @@ export const planAgain = async (context: CommitDeps & PlanningDeps, name: string
     isDryRun: true,
     ...(run.kind === 'upkeep' && { isUpkeep: true }),
   })
-  const why = findObjection(state, { run, cluster }, { plan, approved: [first, await readPlan(db, planId)] })
+  const why = findObjection(
+    context,
+    { run, cluster },
+    { plan, approved: [first, await readPlan(db, planId)] },
+  )
   const event = { at: context.now(), cluster: name, run: run.id }
   if (why !== null) {
     const said = createMessage('run.asks.new-plan', { why })

@@ -19,7 +19,7 @@ import { executePlanningRound } from './execute-round.ts'
 import { reconcileBackups } from './reconcile-backups.ts'
 import { recordWorkloads, withWorkloads } from '../workloads/watch.ts'
 import { buildPlannerInput } from '../planner-input.ts'
-import { decideOnFreshFacts, watchAwaitedFacts } from './await-facts.ts'
+import { awaitsFreshClaims, decideOnFreshFacts, watchAwaitedFacts } from './await-facts.ts'
 import { restrictStepsAfterDbRestore } from './restrict-round.ts'
 import { findSuperseded, isSuperseded } from '../../fleet/state/recovery.ts'
 import { awaitedServersOf } from '../../failover/takeover/await-servers.ts'
@@ -138,7 +138,7 @@ const recentAttemptsOf = ({ orders }: FleetState, cluster: string): NonNullable<
 
 type Deps = ChangeDeps &
   OrderDeps &
-  Pick<Context, 'backups' | 'uploads' | 'dial' | 'hostWaitTimeoutMs' | 'emitEvent'>
+  Pick<Context, 'backups' | 'uploads' | 'dial' | 'pendingQueries' | 'hostWaitTimeoutMs' | 'emitEvent'>
 
 /**
  * Reconciles a cluster once: reads the state, runs the planner, commits its decisions and sends the steps to
@@ -182,6 +182,7 @@ const planAndExecute = async (context: Deps, name: string): Promise<void> => {
     ...inputOf(context, cluster, plan),
     ...evacuationInputOf(context, cluster, run),
   })
+  if (observed.claimsAtRisk !== undefined && awaitsFreshClaims(context, cluster)) return
   const decided = decideOnFreshFacts(context, await withWorkloads(context, observed, { cluster, run }), {
     run,
     plan,

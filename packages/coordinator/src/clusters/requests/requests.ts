@@ -11,7 +11,7 @@ import type { Context, OperationDeps } from '../../fleet/context.ts'
 import { finding } from '../../core/planner/finding.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { type RequestRow, withdrawRequest } from '../../store/requests.ts'
-import { hostByName, memberIdsIn, openRequests } from '../../fleet/state/queries.ts'
+import { hostByName, openRequests } from '../../fleet/state/queries.ts'
 import { createRequestPlan, type StoredPlan } from '../plans/create-plan.ts'
 import { warnOfDeletedVolumes } from '../volumes/backup-notes.ts'
 import { newRequest, planWhenIdle, type RequestToPlan, requireOfflineMemberId } from './plan-request.ts'
@@ -96,8 +96,7 @@ export const planClusterDeletion = (
       const row = newRequest('delete-cluster', cluster, { params, by, now: context.now() })
       await commit(context, { requests: [...before, row] })
     }
-    const wiped = memberIdsIn(cluster.resolved.roles).filter((id) => !params.without.includes(id))
-    const volumes = release === true ? [] : warnOfDeletedVolumes(context, cluster, wiped)
+    const volumes = release === true ? [] : warnOfDeletedVolumes(context, cluster, params.without)
     const all = [...volumes, ...findRemainingBackups(context, cluster.name), ...findings]
     return createRequestPlan(context, { cluster, requests: openDeletions(), by, findings: all })
   })

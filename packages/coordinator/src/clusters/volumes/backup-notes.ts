@@ -23,6 +23,8 @@ import type { ClusterRow } from '../../store/clusters.ts'
 import { isRecoveringVolumes } from '../../backups/volumes/volume-copies.ts'
 import { volumesOf, volumeStatesOf } from '../../backups/volumes/volume-state.ts'
 import { namesOf } from '../../core/planner/cluster-state/names.ts'
+import { memberIdsIn } from '../../fleet/state/queries.ts'
+import type { VolumeLoss } from '@drover/protocol/backups'
 
 const MAX_LISTED = 20
 const MAX_DELETED = 200
@@ -63,18 +65,23 @@ export const noteBackupAges = (
   })
 }
 
-/**
- * Names the volumes that go with a cluster, those without a backup first. `hosts` are the ones that are
- * wiped.
- */
-export const warnOfDeletedVolumes = (
+/** Returns the volumes that go with a cluster, those without a backup first. `spared` hosts aren't wiped. */
+export const volumesDeletedWith = (
   { state, now }: Pick<Context, 'state' | 'now'>,
   cluster: ClusterRow,
-  hosts: readonly HostId[],
-): readonly Finding[] => {
-  const lost = ([...hosts, OTHER_STORAGE] as const)
+  spared: readonly HostId[],
+): readonly VolumeLoss[] =>
+  ([...memberIdsIn(cluster.resolved.roles).filter((id) => !spared.includes(id)), OTHER_STORAGE] as const)
     .flatMap((host) => volumeLossOfHost({ state, now: now() }, cluster, host))
     .toSorted((a, b) => (a.restoresTo ?? 0) - (b.restoresTo ?? 0))
+
+export const warnOfDeletedVolumes = (
+  context: Pick<Context, 'state' | 'now'>,
+  cluster: ClusterRow,
+  spared: readonly HostId[],
+): readonly Finding[] => {
+  const { state, now } = context
+  const lost = volumesDeletedWith(context, cluster, spared)
   const args = { cluster: cluster.name, volumes: describeVolumeLosses(lost, now(), MAX_DELETED) }
   const why = volumesOf(state, cluster).read?.error ?? null
   const unread = { cluster: cluster.name, what: 'the volumes', why: why ?? '' }
@@ -132,17 +139,24 @@ export const noteNewDumps = (
 
 /** Says how many existing backups another spec wouldn't keep, and when they would go. */
 export const noteExpiringBackups = (
-  { state, now }: Pick<Context, 'state' | 'now'>,
+  context: Pick<Context, 'state' | 'now'>,
   cluster: ClusterRow | undefined,
   spec: ClusterSpec,
 ): readonly Finding[] =>
-  BACKUP_KINDS.flatMap((kind) => {
-    if (cluster === undefined || !mayDisplaceBackups(kind, cluster.spec, spec)) return []
-    const count = countExpiringBackups(state, cluster, { kind, spec, now: now() })
-    const args = {
-      count: pluralize(count, BACKUP_NOUNS[kind]),
-      days: GRACE_DAYS,
-      day: formatUtcDate(now() + GRACE_MS),
-    }
-    return count === 0 ? [] : [finding('asks', createMessage('finding.backups-would-expire', args))]
+  (cluster === undefined ? [] : findExpiringBackups(context, cluster, spec)).map(({ count, noun }) => {
+    const day = formatUtcDate(context.now() + GRACE_MS)
+    const args = { count: pluralize(count, noun), days: GRACE_DAYS, day }
+    return finding('asks', createMessage('finding.backups-would-expire', args))
   })
+
+export const findExpiringBackups = (
+  { state, now }: Pick<Context, 'state' | 'now'>,
+  cluster: ClusterRow,
+  spec: ClusterSpec,
+): readonly { readonly count: number; readonly noun: string }[] =>
+  BACKUP_KINDS.filter((kind) => mayDisplaceBackups(kind, cluster.spec, spec))
+    .map((kind) => ({
+      count: countExpiringBackups(state, cluster, { kind, spec, now: now() }),
+      noun: BACKUP_NOUNS[kind],
+    }))
+    .filter(({ count }) => count > 0)

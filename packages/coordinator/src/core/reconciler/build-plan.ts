@@ -22,6 +22,7 @@ import { withLostHosts } from '../planner/membership/replace-host-lost-hosts.ts'
 import { faultToleranceOf } from '../planner/cluster-state/servers.ts'
 import { isMovedMemberWait } from '../planner/waits/wait-skipped-agent.ts'
 import { volumeRestoreRequestOf } from '../planner/restore/restore-volumes.ts'
+import { deriveEffects, type Surroundings } from '../effects/derive-effects.ts'
 
 type Prediction = {
   readonly phases: readonly PlanPhase[]
@@ -146,6 +147,7 @@ export type ResolveOutcome = { readonly runnersUp: Plan['runnersUp']; readonly f
 export const buildPlan = (
   rawInput: PlannerInput,
   outcome: ResolveOutcome = { runnersUp: [], findings: [] },
+  surroundings?: Surroundings,
 ): Plan => {
   const input = withLostHosts(rawInput)
   const hasFatalFinding = outcome.findings.some((found) => found.level === 'fatal')
@@ -160,7 +162,7 @@ export const buildPlan = (
       ? []
       : [finding('fatal', createMessage('finding.unsettled', { rounds: maxRoundsOf(input) }))]
   const joins = phases.some(({ lines }) => lines.some(({ action: { kind } }) => kind === 'etcd.promote'))
-  return {
+  const plan: Plan = {
     cluster: input.spec.cluster,
     spec: input.spec,
     resolved: rawInput.resolved,
@@ -175,4 +177,5 @@ export const buildPlan = (
     ]),
     runnersUp: outcome.runnersUp,
   }
+  return { ...plan, effects: deriveEffects(plan, input, surroundings) }
 }

@@ -21,6 +21,7 @@ import { recoveryRequestOf } from '../planner/requests.ts'
 import { hasPendingClaims, isRecoveryDone } from '../planner/restore/recover-volumes.ts'
 import { withoutRemovedHosts } from '../planner/cluster-state/without-removed-hosts.ts'
 import { isOfflinePastGrace } from '../planner/cluster-state/membership.ts'
+import { findUnapprovedRoundEffects } from './check-effects.ts'
 
 /** The result of a finished run: the requests it served, and the resolved config without the hosts that left. */
 export type RunCompletion = {
@@ -151,9 +152,9 @@ export const decideRound = (rawInput: PlannerInput, run: Run | null, plan: Plan 
   const approval = { run, plan, tolerates, voteless, tried: input.tried ?? {} }
   const verdicts = checkApprovals(planned.actions, approval)
   const isForbidden = planned.findings.some(({ level }) => level === 'fatal')
-  const send = isForbidden
-    ? []
-    : verdicts.flatMap(({ action, verdict }) => (verdict === 'ask' ? [] : [action]))
+  const allowed = verdicts.flatMap(({ action, verdict }) => (verdict === 'ask' ? [] : [action]))
+  const unapproved = isForbidden ? [] : findUnapprovedRoundEffects(input, plan, allowed)
+  const send = isForbidden || unapproved.length > 0 ? [] : allowed
   const needApproval = verdicts.flatMap(({ action, verdict }) => (verdict === 'ask' ? [action] : []))
   const voteWaits = awaitMissingVotes(input, approval, needApproval)
   const round = { ...planned, waits: [...planned.waits, ...voteWaits] }
@@ -162,7 +163,7 @@ export const decideRound = (rawInput: PlannerInput, run: Run | null, plan: Plan 
   const sent = transitionRun(run, { kind: 'sent', keys: send.map(({ key }) => key) })
   const event = nextRunEvent(
     { ...input, waiting },
-    { run: sent, plan, round, tolerates, voteless, sent: send.length, asks },
+    { run: sent, plan, round, tolerates, voteless, sent: send.length, asks, unapproved },
   )
   const next = transitionRun(sent, event)
   return {

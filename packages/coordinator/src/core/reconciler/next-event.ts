@@ -1,6 +1,7 @@
 import {
   type Action,
   createMessage,
+  type Effect,
   formatMessage,
   type HostId,
   type Message,
@@ -21,6 +22,9 @@ import { workloadTimeoutMessage } from '../planner/maintenance/workload-waits.ts
 import { serverIdsOf } from '../planner/cluster-state/members.ts'
 import { shutdownRequestOf } from '../planner/maintenance/shut-down.ts'
 import { mayBeSwitchedOff } from '../run/absence.ts'
+import { approvedEffectsOf } from '../effects/derive-effects.ts'
+import { formatEffects } from '../effects/describe-effects.ts'
+import { findUndeliveredEffects } from '../effects/observe-effects.ts'
 
 /**
  * The result of one reconciler pass: the current fault tolerance, how many actions were sent, and which ones
@@ -34,6 +38,8 @@ type RoundOutcome = {
   readonly voteless: ReadonlySet<HostId>
   readonly sent: number
   readonly asks: readonly Action[]
+  /** The harm for which the round has sent nothing. */
+  readonly unapproved: readonly Effect[]
 }
 
 /**
@@ -112,7 +118,12 @@ const stopEvent = (input: PlannerInput, said: Message, isWait: boolean): RunEven
 /** Converts the result of a reconciler pass into the next event for the run's state machine. */
 export const nextRunEvent = (input: PlannerInput, outcome: RoundOutcome): RunEvent => {
   if (shutdownRequestOf(input) !== undefined) return nextShutdownEvent(outcome)
-  const { round, sent, asks } = outcome
+  const { plan, round, sent, asks, unapproved } = outcome
+  const describe = (effects: readonly Effect[]) => ({
+    effects: formatEffects(effects, { cluster: plan.cluster, nameOf: (id) => hostNameOf(input, id) }),
+  })
+  if (unapproved.length > 0)
+    return { kind: 'asks', said: createMessage('run.asks.effect', describe(unapproved)) }
   const left = skippedAgentsOf(round.waits)
   const waits = round.waits.filter((wait) => !isSkippedAgentWait(wait))
   const [expired] = expiredWaits(waits, input.waiting, input.now)
@@ -125,5 +136,9 @@ export const nextRunEvent = (input: PlannerInput, outcome: RoundOutcome): RunEve
   if (first !== undefined && sent === 0 && !hasOrdersInProgress(input))
     return stopEvent(input, attentionReason(input, outcome, first), lacksVotes(outcome, first))
   const open = input.open.filter(({ host }) => !left.includes(host))
+  const isOutOfWork = sent + waits.length + open.length === 0
+  const undelivered = isOutOfWork ? findUndeliveredEffects(approvedEffectsOf(plan, input), input) : []
+  if (undelivered.length > 0)
+    return { kind: 'fatal', said: createMessage('run.undelivered', describe(undelivered)) }
   return { kind: 'planned', actions: sent, waits: waits.length, open: open.length, left }
 }

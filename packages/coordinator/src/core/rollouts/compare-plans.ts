@@ -11,6 +11,8 @@ import { targetRolesOf } from '../planner/cluster-state/role-changes.ts'
 import { ROTATION_KINDS } from '../planner/rotation/index.ts'
 import { describeStep } from '../planner/step-of.ts'
 import { approvalKeyOf } from '../reconciler/check-approval.ts'
+import { findUnapprovedEffects } from '../effects/compare-effects.ts'
+import { formatEffects } from '../effects/describe-effects.ts'
 
 const REMOVING_STEPS: ReadonlySet<Action['kind']> = new Set([
   'etcd.leave',
@@ -78,9 +80,12 @@ export const findUnapprovedChange = (comparison: PlanComparison): string | null 
       !shownKinds.has(action.kind) ||
       isDestructive(action),
   )
-  return (
-    findChangedHost(comparison) ?? (added === undefined ? null : describeAction(added, nameOf(added.host)))
-  )
+  const changed = findChangedHost(comparison) ?? (added && describeAction(added, nameOf(added.host)))
+  if (changed !== undefined) return changed
+  // The same steps may do more harm by now. A rollout from before 0.42.0 has only steps to compare.
+  const { effects = [] } = fresh
+  const harms = findUnapprovedEffects(effects, approved.effects ?? effects, new Set(estimated))
+  return harms.length === 0 ? null : `it also ${formatEffects(harms, { cluster: fresh.cluster, nameOf })}`
 }
 
 /** Names what has happened to the cluster between the two plans, so that the approved one is out of date. */

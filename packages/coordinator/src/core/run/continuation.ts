@@ -15,6 +15,8 @@ export type Circumstances = {
 
 /** The plan has an address that a host has lost. */
 const OF_LOST_ADDRESS: readonly MessageCode[] = ['wait.node-address', 'wait.moved']
+/** The run would do more than was approved, or can't do all of it. No retry changes that. */
+const OF_OTHER_EFFECTS: readonly MessageCode[] = ['run.asks.effect', 'run.undelivered']
 /** It may also lack a step, or count on a vote that a connected server lacks. */
 const OF_OUTDATED_PLAN: readonly MessageCode[] = [
   ...OF_LOST_ADDRESS,
@@ -22,6 +24,7 @@ const OF_OUTDATED_PLAN: readonly MessageCode[] = [
   'run.asks.new-plan',
   'run.asks.tolerance',
   'run.asks.move-pause',
+  ...OF_OTHER_EFFECTS,
 ]
 
 /**
@@ -45,6 +48,7 @@ export const continuationOf = (
   const reasons = 'said' in state ? [state.said.code, ...waits] : waits
   if (CONTINUED_BY_APPLY[kind]?.some((code) => hasMovedServer || reasons.includes(code)) === true)
     return createRemedy('apply', cluster)
+  if (OF_OTHER_EFFECTS.some((code) => reasons.includes(code))) return createRemedy('cancel', id)
   if (outdatedMove !== undefined)
     return kind === 'restore-volumes'
       ? createRemedy('volume move', cluster, ...outdatedMove.claims, '--onto', outdatedMove.host)

@@ -12,7 +12,7 @@ import type {
   Time,
 } from '@drover/protocol'
 import type { CachedBackup } from '../../core/backups/choose-backups.ts'
-import type { PlanChange } from '../../core/planner/outline.ts'
+import type { PlanChange } from '../../core/effects/outline.ts'
 import type { Rollout } from '../../core/rollouts/rollout.ts'
 import type { ShutdownRecord } from '../../core/run/shutdown-record.ts'
 import type { TemplateRecord } from '../../core/templates/template.ts'

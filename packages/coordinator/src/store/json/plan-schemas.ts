@@ -161,6 +161,7 @@ export const STORED_PLAN: z.ZodType<EncodedPlan> = storedObjectSchema<EncodedPla
     }),
   ),
   runnersUp: z.array(StoredMessageSchema),
+  effects: z.array(z.looseObject({ kind: text })).optional(),
   diffs: z.looseObject({ spec: diffs.nullable(), files: diffs }).optional(),
   adminOnly: text.optional(),
   recovery: z.lazy(() => lenientSchemaOf<Plan['recovery']>(REQUESTS.recover.params, 'filled')).optional(),

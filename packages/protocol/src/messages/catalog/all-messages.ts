@@ -31,11 +31,13 @@ import { WAIT_MESSAGES } from './wait-messages.ts'
 import { APPLICATION_MESSAGES } from './application-messages.ts'
 import { WORKLOAD_MESSAGES } from './workload-messages.ts'
 import { VOLUME_MESSAGES } from './volume-messages.ts'
+import { EFFECT_MESSAGES } from './effect-messages.ts'
 
 // The catalogs are kept in a list, because spreading them into one object takes longer than loading them.
 const CATALOGS = [
   STEP_MESSAGES,
   PLAN_MESSAGES,
+  EFFECT_MESSAGES,
   WAIT_MESSAGES,
   RUN_MESSAGES,
   SPEC_MESSAGES,

@@ -173,8 +173,6 @@ export const MEMBERSHIP_MESSAGES = {
     '{host} is leaving and is one of {voters} voters: its etcd member is removed before its k3s stops, since a stopped member still counts for the quorum',
 
   // Role changes.
-  'outline.promote': 'promotes {hosts} to {servers}',
-  'outline.demote': 'demotes {hosts} to {agents}',
   'finding.role-change': {
     text: "{host} is drained, leaves the cluster and joins again with the role {role}; until then its Services' ports, such as 80 and 443, are closed, and labels, taints and annotations added to its Node outside the spec are lost",
     fix: 'to keep labels and taints, set them under nodes in the spec',

@@ -1,25 +1,7 @@
 import type { Catalog } from './definition.ts'
 
-/** Messages that summarise a plan, and say why its steps set up a host (`why.*`). */
+/** Messages that warn of a plan's risks, and say why its steps set up a host (`why.*`). */
 export const PLAN_MESSAGES = {
-  // Phrases that continue the sentence "This plan …".
-  'outline.create': 'creates {cluster} with {hosts}',
-  'outline.delete': 'deletes {cluster} with all its data',
-  'outline.delete-without': 'deletes {cluster}, but leaves k3s and its data on {hosts}',
-  'outline.release': 'releases {cluster} from Drover and leaves its k3s running',
-  'outline.restore': 'restores {cluster} from snapshot {snapshot}',
-  'outline.move': 'moves {cluster} to its new addresses',
-  'outline.delete-snapshot': 'deletes snapshot {snapshot}',
-  'outline.rotate': 'replaces {what}',
-  'outline.add': 'adds {hosts}',
-  'outline.remove': 'removes {hosts}',
-  'outline.to-etcd': 'moves the data to etcd',
-  'outline.version': 'changes k3s from {from} to {to}',
-  'outline.spec': 'changes {fields}',
-  'outline.repair': 'makes the hosts match the spec',
-  'outline.text': "changes the spec's comments or layout",
-  'outline.nothing': 'changes nothing',
-
   // Risks, and the placeholders of merged messages.
   'hosts.each': 'each',
   'hosts.own-address': 'its own address',

@@ -20,7 +20,7 @@ import { buildPlanStepGroups, planRiskWarnings } from '@drover/protocol/summary'
 import type { Context } from '../../../fleet/context.ts'
 import { handedOverAddonsOf } from '../../../core/planner/addons/hand-over.ts'
 import { adminOnlyActionOf } from '../../../core/planner/admin-only.ts'
-import { outlinePlan } from '../../../core/planner/outline.ts'
+import { describePlan } from '../../../core/effects/outline.ts'
 import { actionsOf, describeAction, isDestructive } from '../../../core/rollouts/compare-plans.ts'
 import { findRootFault } from '../../../core/rollouts/health-gate.ts'
 import { newItem, type Rollout, type RolloutItem } from '../../../core/rollouts/rollout.ts'
@@ -83,7 +83,8 @@ const outlineOf = (
   before: ClusterRow | undefined,
 ): Omit<SpecOutline, 'unhealthy'> => {
   const nameOf = (id: string): string => hostNameOf(state, id as HostId)
-  const { does, steps } = outlinePlan({ plan, found: before ?? null, requests: [], nameOf })
+  // The clusters of a group share this text, so it only counts their hosts.
+  const does = describePlan(plan, { cluster: plan.cluster })
   const actions = actionsOf(plan)
   const isRunning = (id: HostId): boolean => state.hosts.get(id)?.facts?.value.facts.k3s?.state === 'active'
   const stopping = actions.filter(({ kind }) => ['k3s.start', 'k3s.to-etcd', 'k3s.uninstall'].includes(kind))
@@ -94,8 +95,8 @@ const outlineOf = (
   return {
     hash: row.hash,
     group: digestOf([anonymous, plan.diffs?.spec ?? null]),
-    does: [...does],
-    steps,
+    does,
+    steps: actions.length,
     disruptedHosts: new Set(stopping.map(({ host }) => host).filter((id) => isRunning(id))).size,
     destructive: actions.filter(isDestructive).map((action) => describeAction(action, nameOf(action.host))),
     inputs: [...describeChangedInputs(before?.resolved, plan)],

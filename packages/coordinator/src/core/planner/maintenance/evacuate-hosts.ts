@@ -25,8 +25,8 @@ type Draft = Omit<Round, 'findings'>
 /** While a run has a wait whose key starts with this, the coordinator checks the claims of the leaving hosts. */
 export const EVACUATION_WAIT_KEY = 'evacuation'
 
-/** A wipe may have waited for days, as for a window. */
-const MAX_CHECK_AGE_MS = MINUTE_MS
+/** A wipe may have waited for days, as for a window, and the host with a new copy can fail at any moment. */
+const MAX_CHECK_AGE_MS = 15_000
 
 /** Returns the leaving hosts that may have a volume. */
 const guardedHostsOf = (input: PlannerInput): readonly HostId[] => {
@@ -64,7 +64,12 @@ const nextMoveSteps = (input: PlannerInput, { moves, snapshot }: Evacuation): Dr
 const limitOf = ({ spec }: PlannerInput, obstacle: EvacuationCheck['obstacle']): number => {
   // The check waits for a backup that is running.
   if (obstacle === null) return DAY_MS
-  const limits = { stuck: 2 * MINUTE_MS, unread: 10 * MINUTE_MS, unready: workloadLimitsOf(spec).workloads }
+  const limits = {
+    stuck: 2 * MINUTE_MS,
+    unread: 10 * MINUTE_MS,
+    unseen: 10 * MINUTE_MS,
+    unready: workloadLimitsOf(spec).workloads,
+  }
   return limits[obstacle.kind]
 }
 

@@ -8,7 +8,7 @@ import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { describe, expect, it } from 'vitest'
 import { buildPlan } from '../../reconciler/build-plan.ts'
 import { hostNameOf } from '../cluster-state/names.ts'
-import { outlinePlan } from '../outline.ts'
+import { outlinePlan } from '../../effects/outline.ts'
 import { advanceRoleChanges } from './advance-role-changes.ts'
 
 const specOf = (count: number): ClusterSpec =>
@@ -51,7 +51,13 @@ describe('raising servers.count', () => {
     const nameOf = (id: string): string => hostNameOf(input, id as ResolvedConfig['seed'])
     expect(
       outlinePlan({ plan: buildPlan(input), found, requests: [], nameOf }).does.map(formatMessage),
-    ).toEqual(['promotes w1 to a server', 'adds 1 server', 'moves the data to etcd'])
+    ).toEqual([
+      'promotes w1 to a server',
+      'moves the data to etcd',
+      'restarts k3s on one',
+      'adds 1 server (x)',
+      'updates the snapshot schedule, k3s settings on one',
+    ])
   })
 
   it('an automatic repair promotes no agent', () => {

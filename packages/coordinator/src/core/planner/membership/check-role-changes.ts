@@ -1,15 +1,7 @@
-import {
-  createMessage,
-  type Finding,
-  formatNameList,
-  type HostId,
-  type Message,
-  type ResolvedConfig,
-  type Role,
-} from '@drover/protocol'
+import { createMessage, type Finding, type ResolvedConfig } from '@drover/protocol'
 import { formatVolumes } from '../cluster-state/local-volumes.ts'
 import { type Member, membersOf } from '../cluster-state/members.ts'
-import { nextRoleOf, targetRolesOf } from '../cluster-state/role-changes.ts'
+import { nextRoleOf } from '../cluster-state/role-changes.ts'
 import { finding } from '../finding.ts'
 import { checkNewRequirements } from '../preflight/check-host.ts'
 import type { ResolveInput } from '../cluster-state/resolve-input.ts'
@@ -42,30 +34,4 @@ export const checkRoleChanges = (
       ...checkNewRequirements(input, member, role),
     ]
   })
-}
-
-/** Describes promotions and demotions for a plan's outline, such as "promotes two to a server". */
-export const describeRoleChanges = (
-  before: ResolvedConfig,
-  after: ResolvedConfig,
-  nameOf: (id: HostId) => string,
-): readonly Message[] => {
-  const target = targetRolesOf(after)
-  const becoming = (role: Role): readonly string[] =>
-    (Object.keys(before.roles) as HostId[])
-      .filter((id) => target[id] === role && before.roles[id] !== role)
-      .map(nameOf)
-      .toSorted()
-  const promoted = becoming('server')
-  const demoted = becoming('agent')
-  const servers = promoted.length === 1 ? 'a server' : 'servers'
-  const agents = demoted.length === 1 ? 'an agent' : 'agents'
-  return [
-    ...(promoted.length === 0
-      ? []
-      : [createMessage('outline.promote', { hosts: formatNameList(promoted), servers })]),
-    ...(demoted.length === 0
-      ? []
-      : [createMessage('outline.demote', { hosts: formatNameList(demoted), agents })]),
-  ]
 }

@@ -21,6 +21,7 @@ export const POSTGRES_MIGRATIONS: readonly { readonly version: number; readonly 
   { version: 15, sql: openRunsSql('text COLLATE "C"') },
   { version: 16, sql: ROUTINE_HISTORY_SQL },
   { version: 17, sql: oldestReaderSql('0.41.0') },
+  { version: 18, sql: oldestReaderSql('0.42.0') },
 ]
 
 export const POSTGRES_SCHEMA_VERSION = Math.max(...POSTGRES_MIGRATIONS.map(({ version }) => version))

@@ -33,4 +33,5 @@ export const MIGRATIONS: readonly string[] = [
   openRunsSql('TEXT'),
   ROUTINE_HISTORY_SQL,
   oldestReaderSql('0.41.0'),
+  oldestReaderSql('0.42.0'),
 ]

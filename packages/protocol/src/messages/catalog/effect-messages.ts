@@ -1,0 +1,71 @@
+import type { Catalog } from './definition.ts'
+
+/** What a plan does, as phrases that continue the sentence "This plan …". */
+export const EFFECT_MESSAGES = {
+  'outline.unknown-loss': "may delete data that Drover couldn't list ({names})",
+  'outline.delete': 'deletes {cluster} with all its data',
+  'outline.delete-without': 'deletes {cluster}, but leaves k3s and its data on {hosts}',
+  'outline.restore': 'restores {cluster} from snapshot {snapshot}',
+  'outline.remove': 'removes {hosts}',
+  'outline.wipe': 'wipes k3s and its data on {hosts}',
+  'outline.evacuate-and-wipe': 'wipes {hosts} after moving every volume away',
+  'outline.delete-volumes': 'deletes the data of {names}',
+  'outline.lose-volumes': 'gives up the data of {names}, for lack of a backup',
+  'outline.replace-volumes': 'replaces the data of {names} from a backup',
+  'outline.remove-addons': 'removes the add-on {names} with its objects',
+  'outline.delete-snapshot': 'deletes snapshot {snapshot}',
+  'outline.delete-backup': 'deletes its backup on {places}',
+  'outline.expire-backups': 'lets existing {names} expire',
+
+  'outline.release': 'releases {cluster} from Drover and leaves its k3s running',
+  'outline.upgrade': 'upgrades k3s from {from} to {to} on {hosts}',
+  'outline.downgrade': 'downgrades k3s from {from} to {to} on {hosts}',
+  'outline.promote': 'promotes {hosts} to {servers}',
+  'outline.demote': 'demotes {hosts} to {agents}',
+  'outline.to-etcd': 'moves the data to etcd',
+  'outline.move': 'moves {cluster} to its new addresses',
+  'outline.rotate': 'replaces {what}',
+  'outline.shutdown': 'powers off {hosts}',
+  'outline.os-update.security': 'installs security updates on {hosts}',
+  'outline.os-update.all': 'installs all OS updates on {hosts}',
+  'outline.reboot': 'reboots {hosts}',
+  'outline.move-volume': 'moves {names} from {from} to {to}',
+  'outline.rejoin': 'joins {hosts} to the cluster again',
+  'outline.drain': 'drains {hosts}',
+  'outline.restart': 'restarts k3s on {hosts}',
+  'outline.stop-applications': 'stops the pods that use {names} for a while',
+  'outline.firewall-off': 'turns off the firewall on {hosts}',
+
+  'outline.create': 'creates {cluster} with {hosts}',
+  'outline.adopt': 'adopts the k3s that runs on {hosts}',
+  'outline.add': 'adds {hosts}',
+  'outline.address': 'changes the node address of {hosts}',
+  'outline.restore-volumes': 'restores the data of {claims}',
+  'outline.revision': 'applies revision {to} of the template {names}',
+  'outline.start': 'starts k3s on {hosts}',
+  'outline.firewall-on': 'turns on the firewall on {hosts}',
+  'outline.open-ports': 'opens {names} to {to} on {hosts}',
+  'outline.close-ports': 'closes {names} to {to} on {hosts}',
+  'outline.install-addons': 'installs {names}',
+  'outline.update-addons': 'updates {names}',
+  'outline.hand-over-addons': 'stops managing {names}',
+  'outline.secrets': 'applies the new value of the secret {names}',
+  'outline.cordon': 'cordons {hosts}',
+  'outline.uncordon': 'uncordons {hosts}',
+  'outline.configure': 'updates the {names} on {hosts}',
+  'outline.spec': 'changes {fields}',
+
+  'outline.repair': 'makes the hosts match the spec',
+  'outline.text': "changes the spec's comments or layout",
+  'outline.nothing': 'changes nothing',
+
+  // Only the rollouts of earlier releases have stored these two.
+  'outline.version': 'changes k3s from {from} to {to}',
+  'outline.move-volumes': 'moves {count|volume}',
+
+  // A run whose effects differ from the approved ones.
+  'run.asks.effect': 'the run needs a new plan, because it now also {effects}',
+  'run.undelivered':
+    "the run needs a new plan: it has no step left, but its plan {effects}, which hasn't happened",
+  'wait.evacuation.unseen': '{hosts} keeps the old copy of {claims} until the new one is seen: {why}',
+} satisfies Catalog
