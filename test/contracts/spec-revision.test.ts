@@ -150,3 +150,54 @@ describe('a plan that names the revision which its spec started from', () => {
     expect((await fleet.cli(['get', 'spec'])).out).toBe(NEWER)
   })
 })
+
+describe('a spec file that lacks a newer edit', () => {
+  let fleet: ManyClusters
+  beforeEach(async () => void (fleet = await ManyClusters.create(1)))
+  afterEach(() => fleet.coordinator.remove())
+
+  const OLDER = edgeSpecOf('edge-1', 'tlsSans: [shop.example.org]\n')
+  const applyFile = (text: string, token = fleet.admin) => {
+    const file = join(fleet.coordinator.root, 'edge-1.yaml')
+    writeFileSync(file, text)
+    fleet.coordinator.clock.advance(1)
+    return fleet.cli(['apply', '-f', file, '--yes'], token)
+  }
+  const approvedText = async () => (await fleet.cli(['get', 'spec'])).out
+  /** Edits the spec as the web page does, with the token that also applies the file. */
+  const editOnPage = async (spec: string): Promise<void> => {
+    const call = async (line: Parameters<typeof callApi>[1], body?: unknown) =>
+      (await callApi(fleet.coordinator, line, { token: fleet.admin, body })).json
+    const { revision } = await call('GET /api/v1/clusters/edge-1/spec')
+    const { id, hash } = await call(`POST /api/v1/clusters/edge-1/forecast?base=${String(revision)}`, {
+      spec,
+    })
+    fleet.coordinator.clock.advance(1)
+    await call(`POST /api/v1/forecasts/${String(id)}/approve`, { hash })
+  }
+
+  it("isn't approved by --yes, but by the command that the refusal prints", async () => {
+    await applyFile(NEWER, await fleet.coordinator.token('operator'))
+    const { code, out, err } = await applyFile(OLDER)
+    expect([code, await approvedText()]).toEqual([3, NEWER])
+    expect(out.replaceAll(/\s+/g, ' ')).toContain(
+      'undoes a newer edit of options.kubelet-arg by operator-person',
+    )
+    const [command = ''] = /(?<=drover )approve \S+/.exec(err) ?? []
+    expect((await fleet.cli([...command.split(' '), '--yes'])).code).toBe(0)
+    expect(await approvedText()).toBe(OLDER)
+  })
+
+  it("is refused in a folder too, after the user's own edit on the web page", async () => {
+    await editOnPage(NEWER)
+    expect(await fleet.apply()).toMatchObject({ code: 3, err: expect.stringContaining('undo') as string })
+    expect(await approvedText()).toBe(NEWER)
+  })
+
+  it('is approved once it has that edit, and may then revert it', async () => {
+    await editOnPage(NEWER)
+    expect((await applyFile(`${OLDER}${A_CHANGE}`)).code).toBe(0)
+    expect((await applyFile(OLDER)).code).toBe(0)
+    expect(await approvedText()).toBe(OLDER)
+  })
+})

@@ -6,6 +6,7 @@ import type { Io } from '../io.ts'
 import { printResult } from '../output.ts'
 import { renderRolloutPlan } from '../render/runs/rollout-plan.ts'
 import type { ApprovalOptions } from './execute-plan.ts'
+import { throwIfEditIsUndone } from './undone-edits.ts'
 import { isYes } from '../input/confirm.ts'
 import { shouldFollow } from '../input/shared-options.ts'
 
@@ -55,6 +56,7 @@ const confirmRollout = async (io: Io, { id }: RolloutPlan): Promise<void> => {
 export const executeRollout = async (io: Io, plan: RolloutPlan, options: ApprovalOptions): Promise<void> => {
   showRolloutPlan(io, plan)
   if (plan.quiet) return
-  if (options.yes !== true) await confirmRollout(io, plan)
+  if (options.yes === true) throwIfEditIsUndone(plan.warnings, `drover rollout approve ${plan.id}`)
+  else await confirmRollout(io, plan)
   await approveRollout(io, plan, shouldFollow(io, options))
 }

@@ -13,6 +13,7 @@ import { shouldFollow, WAIT_OPTION, YES_OPTION } from '../input/shared-options.t
 import { sanitizeLines } from '../sanitize-text.ts'
 import { followRecovery, renderClaimResults } from './follow-recovery.ts'
 import { throwIfIncomplete } from './left-out.ts'
+import { throwIfEditIsUndone } from './undone-edits.ts'
 import { askForConsent, type ConsentOptions, requireConsentToEmptyClaims } from './recovery-consent.ts'
 
 /** Controls how much of a plan or run is printed. `steps` lists each step of each host separately. */
@@ -96,7 +97,12 @@ export const executePlan = async (io: Io, plan: PlanResponse, options: ApprovalO
     throwIfIncomplete(plan)
     return saveText(io, plan, options)
   }
-  if (options.yes !== true) await confirmPlan(io, plan)
+  if (options.yes === true)
+    throwIfEditIsUndone(
+      plan.findings.map(({ said }) => said),
+      `drover approve ${plan.id}`,
+    )
+  else await confirmPlan(io, plan)
   await approvePlan(io, plan, options)
 }
 

@@ -1,5 +1,6 @@
 import { type MessageCode, type PlanResponse, shellQuote } from '@drover/protocol'
 import { type ApprovalOptions, approvePlan, printPlan } from '../actions/execute-plan.ts'
+import { throwIfEditIsUndone } from '../actions/undone-edits.ts'
 import { CliError } from '../cli-error.ts'
 import { followRun } from '../follow/follow-run.ts'
 import type { Io } from '../io.ts'
@@ -89,6 +90,11 @@ export const applyPlan = async (session: Session, io: Io, approval: Approval): P
       remedy: `Fix them, on the hosts or in ${file}. If k3s can't be downloaded, add --k3s-binary FILE. Then run: ${session.commandLine}`,
     })
   if (plan.quiet) return
+  if (approval.coveredWarnings === 'all')
+    throwIfEditIsUndone(
+      plan.findings.map(({ said }) => said),
+      `drover approve ${plan.id}`,
+    )
   if (isApproved) checkPortsOpen(session, approval)
   const question = isApproved ? 'The plan has a new warning. Approve it?' : 'Approve this plan?'
   if (!isApproved || hasNewWarning(approval))

@@ -16,6 +16,7 @@ import type { ScriptedHost } from '@drover/test/kit/coordinator/scripted-host-ty
 import type { TestCoordinator } from '@drover/test/kit/coordinator/coordinator.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { describe, expect, it } from 'vitest'
+import { readPlan } from '../store/plans.ts'
 
 /** Three servers, an agent node and a spare host. */
 const withSpare = async (coordinator: TestCoordinator): Promise<ScriptedFleet> => {
@@ -74,6 +75,34 @@ describe('replacing a permanently lost server', () => {
         .map(({ kind }) => kind),
     ).toEqual(['k3s.uninstall', 'firewall.remove'])
     expect(cluster()?.resolved.lost).toBeUndefined()
+  })
+
+  it("a member whose labels no longer match stays in a replacement's or an edit's plan, and leaves by an apply", async () => {
+    const { coordinator, admin: token } = fixture
+    await fixture.approve(await fixture.forecast(LARGE_SPEC))
+    await fixture.until('done')
+    const { resolved } = coordinator.context.state.clusters.get('home') ?? {}
+    const labelled = await callApi(coordinator, 'POST /api/v1/hosts/node-2/labels', {
+      token,
+      body: { set: { role: 'other' }, overwrite: true },
+    })
+    expect([labelled.status, resolved?.roles[hostNamed('node-2').id]]).toEqual([200, 'agent'])
+    const leavingOf = async ({ json }: TestResponse) =>
+      (await readPlan(coordinator.context.db, String(json['id']))).resolved.leaving ?? []
+    const { revision } = (await callApi(coordinator, 'GET /api/v1/clusters/home/spec', { token })).json
+    const edit = (spec: string) =>
+      callApi(coordinator, `POST /api/v1/clusters/home/forecast?base=${String(revision)}`, {
+        token,
+        body: { spec },
+      })
+    const { id } = hostNamed('node-2')
+    expect(await leavingOf(await fixture.forecast(LARGE_SPEC))).toEqual([id])
+    expect(await leavingOf(await edit(LARGE_SPEC.replace('role: worker', 'role: none')))).toEqual([id])
+    expect.soft(await leavingOf(await edit(WITH_FIREWALL))).toEqual([])
+    await disconnectHost(coordinator, hostNamed('node-4'))
+    delete fixture.site.nodes['node-4']
+    await advanceSeconds(60)
+    expect(await leavingOf(await replace('node-4', { with: 'node-9' }))).toEqual([hostNamed('node-4').id])
   })
 
   it('planning a replacement requests fresh etcd status from the other servers if theirs is stale', async () => {

@@ -7,11 +7,19 @@ import { JSON_DOCUMENTS, JSON_VERSION, parseStoredJson } from './json/index.ts'
 /** A spec's text and files as the user submitted them. */
 export type SubmittedSpec = Pick<SpecText, 'text' | 'files'>
 
-/** A plan's metadata: the submitted spec, and who discarded the plan. */
-export type PlanMetadata = { readonly written: SubmittedSpec | null; readonly discardedBy: string | null }
+export type PlanMetadata = {
+  readonly written: SubmittedSpec | null
+  /** The text started from the approved one, and not from a file. */
+  readonly isEdit: boolean
+  readonly discardedBy: string | null
+}
 
 /** Stores a plan's spec as it was submitted, including comments. */
-export const writeSpecText = async (db: Db, id: string, written: SubmittedSpec): Promise<void> => {
+export const writeSpecText = async (
+  db: Db,
+  id: string,
+  written: SubmittedSpec & { readonly isEdit?: true },
+): Promise<void> => {
   await db
     .insertInto('forecast_note')
     .values({ id, spec: JSON.stringify(written), json_version: JSON_VERSION })
@@ -42,7 +50,9 @@ export const readPlanMetadata = async (db: Db, id: string): Promise<PlanMetadata
     json_version: version = JSON_VERSION,
   } = (await db.selectFrom('forecast_note').selectAll().where('id', '=', id).executeTakeFirst()) ?? {}
   const ref = { table: 'forecast_note', id, version }
-  return { written: spec === null ? null : parseStoredJson(JSON_DOCUMENTS.specText, spec, ref), discardedBy }
+  if (spec === null) return { written: null, isEdit: false, discardedBy }
+  const { text, files, isEdit = false } = parseStoredJson(JSON_DOCUMENTS.specText, spec, ref)
+  return { written: { text, files }, isEdit, discardedBy }
 }
 
 /** A spec's text, and the approved plan that has it. */

@@ -120,6 +120,7 @@ export const clusterHandlers: Handlers<'cluster' | 'version' | 'certificate' | '
         versionWord,
         isAdoption,
         baseRevision: query.base ?? revision,
+        isEdit: query.base !== undefined,
         discardClaims: body.discardClaims,
         isDryRun: query.dryRun === 'yes',
         isJustEnrolled: query.justEnrolled === 'yes',

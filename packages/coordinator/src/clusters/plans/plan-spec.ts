@@ -18,6 +18,7 @@ import { createPlan, type StoredPlan } from './create-plan.ts'
 import { type PlanRequest, previewResolvedConfig, withNewAddresses } from './resolve-spec.ts'
 import { createDefaultsChooser } from './plan-defaults.ts'
 import { findAddressConflicts } from './find-address-conflicts.ts'
+import { findUndoneEdits } from './find-undone-edits.ts'
 import { readEtcdLogs } from './read-etcd-logs.ts'
 import { inspectForPlan } from './inspect-for-plan.ts'
 import { measureRoundTrips } from './measure-round-trips.ts'
@@ -88,12 +89,14 @@ type SpecRequest = PlanRequest & {
   /** The revision that the spec started from. */
   readonly baseRevision?: string | undefined
   readonly isJustEnrolled?: boolean
+  /** Set if a command or the web page has edited the approved spec, and asks for that change alone. */
+  readonly isEdit?: boolean
 }
 
 /** Plans a spec that a user applies, after asking its hosts for fresh reports. `written` is the user's text. */
 export const planSpec = async (
   context: Context,
-  { discardClaims = [], baseRevision, isJustEnrolled, ...request }: SpecRequest,
+  { discardClaims = [], baseRevision, isJustEnrolled, isEdit = false, ...request }: SpecRequest,
   written: SubmittedSpec | null,
 ): Promise<StoredPlan> => {
   const { among, isAdoption, notes = [] } = request
@@ -115,6 +118,9 @@ export const planSpec = async (
   const defaults = await chooseDefaults()
   const completed = withChoices(submitted, defaults)
   const checked = await checkBaseRevision(context, spec.cluster, baseRevision)
+  const isNewFile =
+    baseRevision === undefined && request.template === undefined && request.keepsDefaults !== true
+  const undone = isNewFile ? await findUndoneEdits(context, completed, request.by) : []
   const start = startingPointOf(context, request.spec)
   const stored = await createPlan(
     context,
@@ -127,12 +133,14 @@ export const planSpec = async (
         ...defaults.findings,
         ...(request.checkCompleted?.(completed) ?? []),
         ...start.notes,
+        ...undone,
         ...used,
         ...blocked,
       ],
       review,
       protect: (target) => protectData(context, target, discardClaims),
       followsAddresses: true,
+      followsLabels: !isEdit,
       etcdLogs,
       template: request.template ?? editedTemplateOf(context.state, submitted, completed),
     },
@@ -141,6 +149,10 @@ export const planSpec = async (
   // Planning may have given the spec new addresses, or left out removed hosts.
   const change = { before: withChoices(request.spec, defaults), after: stored.plan.spec }
   const text = written && (await updateSpecText(context, written, change))
-  if (text !== null) await writeSpecText(context.db, stored.row.id, text)
+  if (text !== null)
+    await writeSpecText(context.db, stored.row.id, {
+      ...text,
+      ...(baseRevision !== undefined && { isEdit: true }),
+    })
   return stored
 }

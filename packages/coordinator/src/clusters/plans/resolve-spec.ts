@@ -52,6 +52,8 @@ export type PlanRequest = Pick<ResolveInput, 'etcdLogs' | 'isRestore'> & {
    * follow. Set when the operator applies the spec or replaces a host, and for `network.followAddresses`.
    */
   readonly followsAddresses?: true
+  /** Set when a user applies a spec. Only then does a member leave because its labels have changed. */
+  readonly followsLabels?: boolean
   /** Set if the plan only moves or replaces hosts. It then leaves an unfinished spec to that spec's own run. */
   readonly isUpkeep?: true
   /** Set for an automatic repair or move, whose plan no operator reviews. */
@@ -107,6 +109,7 @@ export const resolveSpec = async (
     ...(options.isAdoption === true ? { isAdoption: true } : {}),
     goal: options.isRestore === true ? undefined : goal,
     followsAddresses: options.followsAddresses,
+    keepsRelabelled: options.followsLabels !== true,
     unasked: options.unasked,
     etcdLogs: options.etcdLogs,
     isRestore: options.isRestore,

@@ -9,7 +9,7 @@ import { findPlan, parsePlanRow, type PlanRow, readPlanIds, readPlanRow } from '
 type Deps = Pick<Context, 'db' | 'state'>
 
 /** How many approved plans are searched for the last change. Drains and repairs leave the spec as it is. */
-const MAX_PLANS_SEARCHED = 100
+export const MAX_PLANS_SEARCHED = 100
 
 /**
  * A digest, because the cluster's revision number also rises with a repair, and is used again after a

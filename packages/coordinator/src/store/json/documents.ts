@@ -92,7 +92,10 @@ export const JSON_DOCUMENTS = {
   spec: document('spec', STORED_SPEC),
   choices: document('resolved config', STORED_RESOLVED_CONFIG),
   plan: document('plan', STORED_PLAN),
-  specText: document('spec text', z.object({ text, files: storedMapSchema(text) })),
+  specText: document(
+    'spec text',
+    z.object({ text, files: storedMapSchema(text), isEdit: z.boolean().optional() }),
+  ),
   runState: document('run state', STORED_RUN_STATE),
   rollout: document('rollout', STORED_ROLLOUT),
   rolloutItem: document('rollout item', STORED_ROLLOUT_ITEM),

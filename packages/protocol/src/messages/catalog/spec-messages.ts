@@ -234,6 +234,10 @@ export const SPEC_MESSAGES = {
     text: "cluster {cluster} has no secret called {name}, which the spec uses in {users}; a secret of another cluster can't be used",
     fix: 'store it with: drover secret set {name} --cluster {cluster}',
   },
+  'finding.undoes-edit': {
+    text: 'this file undoes a newer edit of {fields} by {by}, in plan {plan} of {cluster}',
+    fix: 'to keep that edit, copy it into your file from: drover get spec {cluster}',
+  },
   'finding.secret-changed': {
     text: 'the secret {name} has a new value (revision {revision}), for {users}',
     fix: 'pods that read a secret only when they start need a restart afterwards',

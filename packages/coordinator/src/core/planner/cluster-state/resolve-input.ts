@@ -59,6 +59,8 @@ export type ResolveInput = Omit<PlannerInput, 'resolved'> & {
    * labels have no other effect.
    */
   readonly unasked?: true | undefined
+  /** Set for a plan that was asked for something else than to remove the members whose labels have changed. */
+  readonly keepsRelabelled?: boolean
   /** The coordinator's own addresses and port, if known. */
   readonly coordinator?: CoordinatorAddress
   /** The source address of the drover command that requested the plan, if known. */

@@ -1,5 +1,5 @@
 // Decides which of a cluster's members keep their roles, and which leave.
-import { type HostId, type HostView, isVotingMember, type Role } from '@drover/protocol'
+import { type HostId, type HostView, isSameJson, isVotingMember, type Role } from '@drover/protocol'
 import type { ResolveInput } from '../../cluster-state/resolve-input.ts'
 import {
   isDeclaredLost,
@@ -61,15 +61,29 @@ const isPartlyRemoved = (input: ResolveInput, { id, host }: RoleCandidate): bool
   )
 }
 
-/** An automatic repair keeps a member whose labels have changed, because nobody reviews its plan. */
-const isKeptByRepair = ({ unasked, previous }: ResolveInput, id: HostId): boolean =>
-  unasked === true && previous?.leaving?.includes(id) !== true
+/** True if the member was chosen by a selector that is unchanged, and that its labels no longer match. */
+const isRelabelled = (input: ResolveInput, one: RoleCandidate, role: Role): boolean => {
+  const { spec, approved } = input
+  const section = role === 'agent' ? 'agents' : 'servers'
+  const select = approved?.[section]?.select
+  return (
+    approved !== undefined &&
+    select !== undefined &&
+    isSameJson(select, spec[section]?.select) &&
+    !isStillInSpec({ ...input, spec: approved }, one, role)
+  )
+}
+
+/** An automatic repair removes nobody else, because nobody reviews its plan. */
+const isKeptOutsideSpec = (input: ResolveInput, one: RoleCandidate, role: Role): boolean =>
+  input.previous?.leaving?.includes(one.id) !== true &&
+  (input.unasked === true || (input.keepsRelabelled === true && isRelabelled(input, one, role)))
 
 const keepsRole = (input: ResolveInput, one: RoleCandidate | undefined, role: Role): boolean =>
   one !== undefined &&
   !isDeclaredLost(input, one.id) &&
   !isPartlyRemoved(input, one) &&
-  (isStillInSpec(input, one, role) || isKeptByRepair(input, one.id))
+  (isStillInSpec(input, one, role) || isKeptOutsideSpec(input, one, role))
 
 const isKnownToCluster = (host: HostView | undefined): boolean => {
   const { node = 'absent', listed = 'none' } = host?.external ?? {}
