@@ -25,6 +25,7 @@ const RETIRED = [
   'finding.shutdown.no-grace',
   'finding.ipv6-masq',
   'finding.cordoned',
+  'finding.snapshots-stay.old-agent',
   'why.firewall.released',
   'wait.shutdown.ends',
   'finding.maintenance.replaces-waiting',

@@ -196,6 +196,7 @@ describe.skipIf(hasNoBrowser())('using the web page with only the keyboard', { t
     await create('kiosk')
     await tabToAndPress(page, /^Revoke \w+ and 1 other token$/)
     await waitForText(page, /token of kiosk.*and 2 other tokens.*nothing was revoked/i, 'table')
+    expect((await callApi(site.coordinator, 'GET /api/v1/access/own', { token })).status).toBe(200)
     await page.locator('::-p-text(and 2 other tokens)').click()
     await waitForText(page, /^1 API token is valid.*Revoked/, 'main')
   })

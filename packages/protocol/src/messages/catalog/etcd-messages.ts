@@ -135,4 +135,8 @@ export const ETCD_MESSAGES = {
     text: 'these snapshots stay on {host} with the Secrets of {cluster} in clear text, unless they have a backup by then, because they may be the only copy: {paths}',
     fix: 'once you no longer need them, run this on {host}: sudo rm -rf {paths}',
   },
+  'finding.snapshots-stay.old-agent': {
+    text: 'these snapshots stay on {host} with the Secrets of {cluster} in clear text, because its Drover agent is too old to delete them: {paths}',
+    fix: 'first run drover upgrade agents, or afterwards run this on {host}: sudo rm -rf {paths}',
+  },
 } satisfies Catalog
