@@ -54,6 +54,22 @@ describe('drover delete host', () => {
     expect((await retire('home-2', '--yes')).err).toContain('home-2 is the only server of home')
   })
 
+  it("gives the Node of a host whose role changes its user's labels and taints again, once", async () => {
+    const { ownLabels } = site.world.k3s.home
+    const own = ['node-role.kubernetes.io/worker=', 'gpu=:NoSchedule']
+    ownLabels.set('home-3', own)
+    expect(await retire('home-1', '--yes')).toMatchObject({ code: 0 })
+    expect(ownLabels.get('home-3')).toEqual(own)
+    const config = site.membersOf('home').find(({ name }) => name === 'home-3')?.facts.config?.text
+    expect(config).toContain('node-taint:\n  - "gpu=:NoSchedule"')
+    expect(config).not.toContain('worker')
+    ownLabels.clear()
+    expect(await site.must('apply', '-f', file, '--yes')).toContain('Nothing to do')
+    writeFileSync(file, `${readFileSync(file, 'utf8')}nodes: { home-3: { labels: { disk: nvme } } }\n`)
+    expect(await site.must('apply', '-f', file, '--yes', '--wait')).not.toContain('gpu')
+    expect([ownLabels.size, site.world.k3s.home.nodes['home-3']?.given?.[0]]).toEqual([0, 'disk=nvme'])
+  })
+
   it('promotes an agent with --servers 3', async () => {
     expect(await retire('home-2', '--servers', '3', '--yes')).toMatchObject({ code: 0 })
     expect(await readRoles()).toBe('home-1 server, home-3 server, home-4 server')

@@ -2,6 +2,7 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { DRAINED_LABEL, type StepKind, type StepParams } from '@drover/protocol'
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest'
+import { inspectNodeLabels } from '../../../packages/agent/src/inventory/inspections/node-labels.ts'
 import { startCluster, type TestCluster } from '../../kit/kubernetes/cluster.ts'
 import { defineCustomResources } from '../../kit/kubernetes/custom-resources.ts'
 import type { Node } from '../../kit/kubernetes/objects.ts'
@@ -60,6 +61,23 @@ describe.runIf(hasKubernetes('steps for Nodes'))('steps for Nodes', () => {
       'kubernetes.io/os',
       'zone',
     ])
+  })
+
+  it("node.label gives a Node the labels and taints that were read from it, and they stay the user's", async () => {
+    const read = (node = 'two') => inspectNodeLabels(cluster.hostOf('one').host, { node })
+    await step('node.label', { given: ['tier=web'] })
+    await cluster.kubectl(
+      'label node two rack=3 node-role.kubernetes.io/worker= node-role.kubernetes.io/etcd=true',
+    )
+    await cluster.kubectl('taint node two gpu:NoSchedule')
+    await step('node.drain')
+    const kept = (await read()) ?? []
+    expect(kept).toEqual(['node-role.kubernetes.io/worker=', 'rack=3', 'gpu=:NoSchedule'])
+    await cluster.kubectl('label node two rack- node-role.kubernetes.io/worker-')
+    await cluster.kubectl('taint node two gpu-')
+    await step('node.label', { given: ['drover/rejoined=now'], kept })
+    await step('node.label', { given: [] })
+    expect([await read(), await read('gone')]).toEqual([kept, null])
   })
 
   it('a Node with 600 labels, as from hardware discovery, is labelled, drained and uncordoned', async () => {

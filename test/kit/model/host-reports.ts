@@ -166,6 +166,10 @@ export const inspect = (
   if (!works(site, machine)) return new Error("the API doesn't answer")
   if (['claims', 'claim-pods'].includes(topic)) return inspectVolume(site.k3s.volume, machine, params)
   if (topic === 'unready-workloads') return { names: unreadyWorkloadsOf(site) }
+  if (topic === 'node-labels') {
+    const { node } = params as { readonly node: string }
+    return node in site.k3s.nodes ? [...(site.k3s.ownLabels.get(node) ?? [])] : null
+  }
   if (topic === 'host-loss') return hostLossOf(site)
   return EMPTY_REPORTS[topic] ?? new Error(`${topic} isn't simulated`)
 }

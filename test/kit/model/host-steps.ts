@@ -61,13 +61,18 @@ const EFFECTS: Readonly<Record<string, Effect>> = {
   'node.uncordon': onNode((node, { always }) =>
     setCordon(node, node.cordoned && always !== true && node.drained !== true),
   ),
-  'node.label': onNode((node, { given }) => void Object.assign(node, { given })),
+  'node.label': ({ k3s }, _machine, params) => {
+    const { node, given, kept } = params as StepParams<'node.label'>
+    Object.assign(k3s.nodes[node] ?? {}, { given })
+    if (kept !== undefined) k3s.ownLabels.set(node, kept)
+  },
   'node.declare-off': onNode((node) => {
     node.declaredOff = true
     return { pods: [], volumes: [], omitted: 0 }
   }),
   'node.reinstate': onNode((node) => ({ wasOff: delete node.declaredOff })),
   'node.delete': ({ k3s }, _machine, { node }) => {
+    k3s.ownLabels.delete(String(node))
     Reflect.deleteProperty(k3s.nodes, String(node))
     k3s.members.delete(String(node))
   },

@@ -5,6 +5,8 @@ import { type ModelVolume, newVolume } from './volume.ts'
 
 export type K3sCluster = {
   readonly nodes: Record<string, Omit<ObservedNode, 'name'>>
+  /** The labels and taints that users have set, by Node. */
+  readonly ownLabels: Map<string, readonly string[]>
   /** The address of each etcd member, by host name. Empty on SQLite. */
   readonly members: Map<string, string>
   incarnation: number
@@ -23,6 +25,7 @@ export type K3sCluster = {
 
 export const emptyK3sCluster = (): K3sCluster => ({
   nodes: {},
+  ownLabels: new Map(),
   members: new Map(),
   incarnation: 1,
   writes: 0,

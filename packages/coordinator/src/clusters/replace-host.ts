@@ -20,6 +20,7 @@ import { waitForLeftoverOrders } from './requests/plan-request.ts'
 import { refreshHostsForSpec } from './plans/refresh-hosts.ts'
 import { createPlan, type StoredPlan } from './plans/create-plan.ts'
 import { type PlanRequest, withNewAddresses } from './plans/resolve-spec.ts'
+import { keepNodeLabels } from './plans/keep-node-labels.ts'
 import { readEtcdLogs } from './plans/read-etcd-logs.ts'
 import { hasMovedServer } from '../fleet/state/new-addresses.ts'
 import { measureRoundTrips } from './plans/measure-round-trips.ts'
@@ -127,6 +128,8 @@ export const planReplacements = (
       notes: [...notes, ...(options.notes ?? [])],
       base: cluster,
       isUpkeep: true,
+      // It may promote an agent. Labels are no reason to hold up a recovery.
+      ...(unasked === undefined && { protect: (target) => keepNodeLabels(context, target, 'asks') }),
       versionWord: resolved.versionWord,
     },
     lost.length === 0 ? resolved : { ...resolved, lost: { ...resolved.lost, ...Object.fromEntries(lost) } },

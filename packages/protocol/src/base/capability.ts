@@ -17,6 +17,8 @@ export const SELF_UPDATE_CAPABILITY = 8
 export const Capability = {
   /** From level 33 (0.42.0), it makes Helm keep a release's claims, and reports on Traefik's values. */
   chartChanges: 33,
+  /** From level 33 (0.42.0), it carries a Node's labels and taints over a change of role. */
+  keptLabels: 33,
 } as const
 
 /** The capability level of this build's Drover agent. */

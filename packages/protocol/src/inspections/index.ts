@@ -8,6 +8,7 @@ import { RUNNING_JOBS } from './jobs.ts'
 import { LAST_BOOT } from './last-boot.ts'
 import { LONGHORN_RISKS } from './longhorn.ts'
 import { NAMESPACE } from './namespace.ts'
+import { NODE_LABELS } from './node-labels.ts'
 import { LISTENERS, SERVED_PORTS } from './ports.ts'
 import { TRAEFIK_VALUES } from './traefik-values.ts'
 import {
@@ -45,6 +46,7 @@ export const INSPECTIONS = {
   'served-ports': SERVED_PORTS,
   'longhorn-risks': LONGHORN_RISKS,
   workloads: ALL_WORKLOADS,
+  'node-labels': NODE_LABELS,
   'node-workloads': NODE_WORKLOADS,
   'late-workloads': LATE_WORKLOADS,
   'restored-workloads': RESTORED_WORKLOADS,

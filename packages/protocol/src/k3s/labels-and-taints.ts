@@ -21,6 +21,9 @@ export const MAX_LABELS_AND_TAINTS = 64
 /** The labels and taints of one Node, in order. */
 export const LabelsAndTaintsSchema = z.array(LabelOrTaintSchema).max(MAX_LABELS_AND_TAINTS)
 
+/** Those that a Node keeps in a change of role. Hardware discovery can add hundreds. */
+export const KeptLabelsSchema = z.array(LabelOrTaintSchema).max(1000)
+
 /** A parsed label or taint. `effect` is null for a label. */
 type LabelOrTaint = { readonly key: string; readonly value: string; readonly effect: string | null }
 

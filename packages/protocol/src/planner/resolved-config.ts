@@ -116,6 +116,11 @@ export type ResolvedConfig = {
    */
   readonly roleChanges?: Readonly<Record<HostId, { readonly role: Role; readonly at: Time }>>
   /**
+   * The labels and taints that others had set on a Node when its change of role was planned, and that its new
+   * Node gets once. Omitted when empty.
+   */
+  readonly keptLabels?: Readonly<Record<HostId, { readonly at: Time; readonly entries: readonly string[] }>>
+  /**
    * Hosts declared permanently lost, with their former roles. Drover doesn't wait for these hosts, and
    * removes the cluster from any host that returns. Omitted when empty.
    */

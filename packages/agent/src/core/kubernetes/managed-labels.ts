@@ -21,11 +21,12 @@ type Taint = LabelledNode['spec']['taints'][number]
 
 /**
  * `given` lists the labels and taints that a Node should have. `gone` lists earlier ones to remove, even if
- * Drover's annotation on the Node doesn't record them.
+ * Drover's annotation on the Node doesn't record them. `kept` lists others' to add without recording them.
  */
 export type DesiredLabels = {
   readonly given: readonly string[]
   readonly gone?: readonly string[] | undefined
+  readonly kept?: readonly string[] | undefined
 }
 
 const formatTaint = ({ key, value, effect }: Taint): string => `${key}=${value}:${effect}`
@@ -45,6 +46,21 @@ const hasLabelOrTaint = ({ metadata, spec }: LabelledNode, entry: string): boole
 export const managedLabelsOf = (node: LabelledNode): readonly string[] =>
   recordedLabelsOf(node).filter((entry) => hasLabelOrTaint(node, entry))
 
+/** What Kubernetes, k3s and Drover derive from a Node's machine, role or state. */
+const DERIVED_LABEL =
+  /^(?:(?:(?:beta|node)\.)?kubernetes\.io\/(?:arch|os|hostname|instance-type)|node-role\.kubernetes\.io\/(?:control-plane|etcd|master)|(?:egress\.k3s\.io|p2p\.k3s\.cattle\.io|drover)\/.*)$/
+const DERIVED_TAINT = /^(?:node\.(?:cloudprovider\.)?kubernetes\.io|drover)\//
+
+/** Returns the labels and taints that a new Node for the same host wouldn't get by itself or from the spec. */
+export const unmanagedLabelsOf = (node: LabelledNode): string[] => {
+  const labels = Object.entries(node.metadata.labels).filter(([key]) => !DERIVED_LABEL.test(key))
+  const taints = node.spec.taints.filter(({ key }) => !DERIVED_TAINT.test(key))
+  const recorded = recordedLabelsOf(node)
+  return [...labels.map(([key, value]) => `${key}=${value}`), ...taints.map(formatTaint)].filter(
+    (entry) => !recorded.includes(entry),
+  )
+}
+
 /**
  * Returns the labels and taints that Drover set earlier, that are still present, and that are no longer
  * desired.
@@ -54,13 +70,12 @@ const labelsToRemove = (node: LabelledNode, { given, gone = [] }: DesiredLabels)
     (entry) => !given.includes(entry) && hasLabelOrTaint(node, entry),
   )
 
-const labelsFor = (given: readonly string[], gone: readonly string[]): Record<string, string | null> => {
+const labelsFor = (set: readonly string[], gone: readonly string[]): Record<string, string | null> => {
   const labels = (entries: readonly string[]): ReturnType<typeof parseLabelOrTaint>[] =>
     entries.map(parseLabelOrTaint).filter(({ effect }) => effect === null)
   return {
     ...Object.fromEntries(labels(gone).map(({ key }) => [key, null])),
-    ...Object.fromEntries(labels(given).map(({ key, value }) => [key, value])),
-    [MANAGED_LABELS_KEY]: given.length === 0 ? null : 'spec',
+    ...Object.fromEntries(labels(set).map(({ key, value }) => [key, value])),
   }
 }
 
@@ -83,16 +98,17 @@ const taintsFor = (
  * fails if the Node changed in the meantime, because taints can only be replaced as a list.
  */
 export const buildLabelsPatch = (node: LabelledNode, desired: DesiredLabels): object => {
-  const { given } = desired
+  const { given, kept = [] } = desired
+  const set = [...kept, ...given]
   const gone = labelsToRemove(node, desired)
   const { resourceVersion } = node.metadata
   return {
     metadata: {
       ...(resourceVersion === undefined ? {} : { resourceVersion }),
-      labels: labelsFor(given, gone),
+      labels: { ...labelsFor(set, gone), [MANAGED_LABELS_KEY]: given.length === 0 ? null : 'spec' },
       annotations: { [MANAGED_LABELS_KEY]: given.length === 0 ? null : JSON.stringify(given) },
     },
-    spec: { taints: taintsFor(node, given, gone) },
+    spec: { taints: taintsFor(node, set, gone) },
   }
 }
 

@@ -13,6 +13,7 @@ import { risksOf } from '../../core/kubernetes/longhorn.ts'
 import { listLonghornObjects } from '../../host/read/longhorn.ts'
 import { inspectLastBoot } from './last-boot.ts'
 import { inspectNamespace } from './namespace.ts'
+import { inspectNodeLabels } from './node-labels.ts'
 import { inspectListeners } from './listeners.ts'
 import { inspectServedPorts } from './served-ports.ts'
 import { inspectDisplacedPods } from './displaced-pods.ts'
@@ -56,6 +57,7 @@ const INSPECTORS: {
   'served-ports': inspectServedPorts,
   'longhorn-risks': async ({ kube }, { snapshotAt }) => risksOf(await listLonghornObjects(kube), snapshotAt),
   workloads: inspectWorkloads,
+  'node-labels': inspectNodeLabels,
   'node-workloads': inspectNodeWorkloads,
   'late-workloads': inspectLateWorkloads,
   'restored-workloads': inspectRestoredWorkloads,

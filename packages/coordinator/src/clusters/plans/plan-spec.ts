@@ -19,6 +19,7 @@ import { type PlanRequest, previewResolvedConfig, withNewAddresses } from './res
 import { createDefaultsChooser } from './plan-defaults.ts'
 import { findAddressConflicts } from './find-address-conflicts.ts'
 import { findUndoneEdits } from './find-undone-edits.ts'
+import { keepNodeLabels } from './keep-node-labels.ts'
 import { readEtcdLogs } from './read-etcd-logs.ts'
 import { inspectForPlan } from './inspect-for-plan.ts'
 import { measureRoundTrips } from './measure-round-trips.ts'
@@ -138,7 +139,11 @@ export const planSpec = async (
         ...blocked,
       ],
       review,
-      protect: (target) => protectData(context, target, discardClaims),
+      protect: async (target) => {
+        const labels = await keepNodeLabels(context, target, 'fatal')
+        const data = await protectData(context, { ...target, resolved: labels.resolved }, discardClaims)
+        return { ...data, findings: [...data.findings, ...labels.findings] }
+      },
       followsAddresses: true,
       followsLabels: !isEdit,
       etcdLogs,

@@ -41,6 +41,7 @@ export const STORED_RESOLVED_CONFIG: z.ZodType<ResolvedConfig> = storedObjectSch
   seed: text,
   roles: storedMapSchema(role),
   leaving: StringListSchema.optional(),
+  keptLabels: storedMapSchema(z.looseObject({ at: number, entries: z.array(z.string()) })).optional(),
   roleChanges: storedMapSchema(z.looseObject({ role, at: number })).optional(),
   lost: storedMapSchema(z.looseObject({ role, at: number })).optional(),
   adopts: StringListSchema.optional(),

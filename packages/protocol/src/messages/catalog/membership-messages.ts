@@ -174,8 +174,12 @@ export const MEMBERSHIP_MESSAGES = {
 
   // Role changes.
   'finding.role-change': {
-    text: "{host} is drained, leaves the cluster and joins again with the role {role}; until then its Services' ports, such as 80 and 443, are closed, and labels, taints and annotations added to its Node outside the spec are lost",
-    fix: 'to keep labels and taints, set them under nodes in the spec',
+    text: "{host} is drained, leaves the cluster and joins again with the role {role}; until then its Services' ports, such as 80 and 443, are closed, and its Node keeps its labels and taints, but loses the annotations that others have added",
+    fix: 'if you have annotated its Node, do that again afterwards',
+  },
+  'finding.labels-unread': {
+    text: "the labels and taints of the Node of {host} can't be read, so its change of role would lose those that aren't in the spec: {why}",
+    fix: 'repeat this command once the API answers and the Drover agents on the servers are up to date',
   },
   'finding.role-change.volumes': {
     text: 'these local volumes stay on {host}, and their pods are down until it has joined again: {volumes}',
@@ -196,8 +200,8 @@ export const MEMBERSHIP_MESSAGES = {
     fix: 'to end them now: kubectl delete clusterrolebindings -l drover/kubeconfig',
   },
   'finding.released': {
-    text: "Drover's snapshots of {cluster} stop now; k3s takes its own again once it is restarted",
-    fix: 'when the run is done, run systemctl restart k3s on each server, one at a time',
+    text: "Drover's snapshots of {cluster} stop now. k3s takes one on each server every 12 hours, and they aren't copied off the host",
+    fix: 'for copies elsewhere, set up the S3 uploads of k3s, and restart it',
   },
   'finding.left-behind': {
     text: '{host} is unreachable, so k3s stays on it: {script} is not run there',

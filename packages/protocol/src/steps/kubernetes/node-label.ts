@@ -1,6 +1,6 @@
 import * as z from 'zod'
 import { ClusterNameSchema, HostIdSchema, NodeNameSchema } from '../../base/ids.ts'
-import { LabelsAndTaintsSchema } from '../../k3s/labels-and-taints.ts'
+import { KeptLabelsSchema, LabelsAndTaintsSchema } from '../../k3s/labels-and-taints.ts'
 import { createMessage } from '../../messages/format-message.ts'
 import { defineStep } from '../define-step.ts'
 import { EXAMPLE_NODE } from '../examples.ts'
@@ -25,13 +25,16 @@ export const nodeLabelStep = defineStep({
       gone: LabelsAndTaintsSchema.optional().describe(
         "those that an earlier spec gave it; one that a user has changed since isn't removed",
       ),
+      kept: KeptLabelsSchema.optional().describe(
+        'those that others had set on the Node before its role changed; they are set once, and stay theirs',
+      ),
     }),
   class: () => 'prepare',
   // Only the params must match the approved plan, not the executing host, because any server may label the
   // Node.
   approvalIdentity: (params) => [params],
-  describe: ({ node: host, given, gone = [] }) => {
-    const words = { host, given: given.join(', '), gone: gone.join(', ') }
+  describe: ({ node: host, given, gone = [], kept = [] }) => {
+    const words = { host, given: [...given, ...kept].join(', '), gone: gone.join(', ') }
     if (gone.length === 0) return createMessage('step.node.label', words)
     return createMessage(given.length === 0 ? 'step.node.label.less' : 'step.node.label.other', words)
   },

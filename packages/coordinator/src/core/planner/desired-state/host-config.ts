@@ -13,12 +13,14 @@ import { reportedDatastoreOf } from '../cluster-state/datastore.ts'
 import { joinServerOf, joinVipOf } from '../cluster-state/join-server.ts'
 import { hostNameOf, nodeNameOf } from '../cluster-state/names.ts'
 import { advertisedAddressOf, serverUrlFor, specJoinUrlOf } from '../cluster-state/addresses.ts'
-import { desiredLabelsAndTaints } from './node-labels.ts'
+import { desiredLabelsAndTaints, keptLabelsOf } from './node-labels.ts'
 import { withoutPendingEncryption } from './secrets-encryption.ts'
 
 /** The labels and taints that a new Node registers with. Later changes are made by `node.label`. */
 const nodeKeys = (input: PlannerInput, id: HostId): K3sConfig => {
-  const { labels, taints } = desiredLabelsAndTaints(input, id)
+  const { labels, taints: own } = desiredLabelsAndTaints(input, id)
+  // Kept labels come later, because a kubelet may not set every key.
+  const taints = [...own, ...(keptLabelsOf(input, id)?.entries ?? []).filter((entry) => entry.includes(':'))]
   return {
     ...(labels.length > 0 ? { 'node-label': [...labels] } : {}),
     ...(taints.length > 0 ? { 'node-taint': [...taints] } : {}),

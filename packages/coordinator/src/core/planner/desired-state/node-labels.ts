@@ -1,4 +1,10 @@
-import type { ClusterSpec, HostId, PlannerInput, Role } from '@drover/protocol'
+import {
+  type ClusterSpec,
+  formatCompactTime,
+  type HostId,
+  type PlannerInput,
+  type Role,
+} from '@drover/protocol'
 
 type LabelsAndTaints = Pick<ClusterSpec['servers'], 'labels' | 'taints'>
 
@@ -34,6 +40,27 @@ export const desiredLabelsAndTaints = (
   return {
     labels: labels.toSorted(),
     taints: [...taints.values()].map(({ key, value, effect }) => `${key}=${value}:${effect}`),
+  }
+}
+
+/** Returns a label's key, or a taint's key and effect. A Node has at most one of each. */
+export const keyOfLabelOrTaint = (entry: string): string => entry.replace(/=[^:]*/, '')
+
+/**
+ * Returns what a host's Node keeps from before its change of role, except where the spec decides. Drover sets
+ * those together with the label `marker`, which shows that it must not set them again.
+ */
+export const keptLabelsOf = (
+  input: Pick<PlannerInput, 'spec' | 'resolved' | 'view'>,
+  id: HostId,
+): { readonly marker: string; readonly entries: readonly string[] } | undefined => {
+  const kept = input.resolved.keptLabels?.[id]
+  if (kept === undefined || input.resolved.roleChanges?.[id] !== undefined) return undefined
+  const { labels, taints } = desiredLabelsAndTaints(input, id)
+  const keys = new Set([...labels, ...taints].map(keyOfLabelOrTaint))
+  return {
+    marker: `drover/rejoined=${formatCompactTime(kept.at)}`,
+    entries: kept.entries.filter((entry) => !keys.has(keyOfLabelOrTaint(entry))),
   }
 }
 

@@ -1,12 +1,13 @@
 import {
   type Action,
   createMessage,
+  type HostId,
   MAX_LABELS_AND_TAINTS,
   type PlannerInput,
   type Rule,
 } from '@drover/protocol'
 import { makeAction } from '../actions/action.ts'
-import { desiredLabelsAndTaints } from '../desired-state/node-labels.ts'
+import { desiredLabelsAndTaints, keptLabelsOf, keyOfLabelOrTaint } from '../desired-state/node-labels.ts'
 import { isApiUp, preferredServerOf, availableServersOf } from '../cluster-state/servers.ts'
 import { isReachable } from '../cluster-state/freshness.ts'
 import { firstServerOf, type Member, remainingMembersOf } from '../cluster-state/members.ts'
@@ -28,8 +29,11 @@ const parseLabels = (text: string): LabelsAndTaints =>
     [...list.matchAll(/^ {2}- "([^"\\]*)"$/gm)].flatMap(([, entry]) => entry ?? []),
   )
 
-/** Returns a label's key, or a taint's key and effect. A Node has at most one of each. */
-const keyOf = (entry: string): string => entry.replace(/=[^:]*/, '')
+const wantedOf = (input: PlannerInput, id: HostId): LabelsAndTaints => {
+  const { labels, taints } = desiredLabelsAndTaints(input, id)
+  const kept = keptLabelsOf(input, id)
+  return [...labels, ...(kept === undefined ? [] : [kept.marker]), ...taints.toSorted()]
+}
 
 /**
  * Returns the labels and taints that a Node should have, and the obsolete ones to remove. Null if the Node is
@@ -38,17 +42,19 @@ const keyOf = (entry: string): string => entry.replace(/=[^:]*/, '')
 const labelChangesOf = (
   input: PlannerInput,
   { id, own, external: { given } }: Member,
-): { readonly wanted: LabelsAndTaints; readonly gone: LabelsAndTaints } | null => {
-  const { labels, taints } = desiredLabelsAndTaints(input, id)
-  const wanted = [...labels, ...taints.toSorted()]
+): Readonly<Record<'wanted' | 'gone' | 'kept', LabelsAndTaints>> | null => {
+  const wanted = wantedOf(input, id)
   // Skip a Node whose labels aren't reported yet, or that needs more labels and taints than a report can
   // hold. k3s still applies them when a Node registers.
   if (given === undefined || wanted.length > MAX_LABELS_AND_TAINTS) return null
-  const keys = wanted.map(keyOf)
-  const had = new Set([...given, ...labelsInConfig(own.config?.text ?? '')])
-  const gone = [...had].filter((entry) => !keys.includes(keyOf(entry)))
+  const keys = wanted.map(keyOfLabelOrTaint)
+  const { marker = '', entries: kept = [] } = keptLabelsOf(input, id) ?? {}
+  const configured = labelsInConfig(own.config?.text ?? '').filter((entry) => !kept.includes(entry))
+  const gone = [...new Set([...given, ...configured])].filter(
+    (entry) => !keys.includes(keyOfLabelOrTaint(entry)),
+  )
   const isAsWanted = gone.length === 0 && wanted.every((entry) => given.includes(entry))
-  return isAsWanted ? null : { wanted, gone }
+  return isAsWanted ? null : { wanted, gone, kept: given.includes(marker) ? [] : kept }
 }
 
 const labelAction = (input: PlannerInput, by: Member, member: Member): Action | null => {
@@ -59,6 +65,7 @@ const labelAction = (input: PlannerInput, by: Member, member: Member): Action | 
     ...nodeParamsOf(input, member),
     given: [...changes.wanted],
     ...(changes.gone.length === 0 ? {} : { gone: [...changes.gone] }),
+    ...(changes.kept.length === 0 ? {} : { kept: [...changes.kept] }),
   }
   return {
     ...makeAction(['node.label', by.id], params, createMessage('why.label')),
@@ -77,9 +84,7 @@ const isRegistering = (input: PlannerInput, member: Member): boolean =>
   member.external.given === undefined &&
   member.own.k3s?.state === 'active' &&
   isReachable(input, member) &&
-  desiredLabelsAndTaints(input, member.id).labels.length +
-    desiredLabelsAndTaints(input, member.id).taints.length >
-    0
+  wantedOf(input, member.id).length > 0
 
 /**
  * Keeps each Node's labels and taints in sync with the spec, and removes those that Drover set for an earlier

@@ -64,6 +64,18 @@ const removalFields = (
     : { roleChanges: Object.fromEntries([...nextRoles].map(([id, role]) => [id, { role, at: now }])) }),
 })
 
+/** What a host's Node keeps is forgotten when the host leaves, or when its change of role is called off. */
+const carriedOverLabels = (
+  { previous }: ResolveInput,
+  { roles, nextRoles }: RoleAssignment,
+): Pick<ResolvedConfig, 'keptLabels'> => {
+  const kept = Object.entries(previous?.keptLabels ?? {}).filter(([key]) => {
+    const id = key as HostId
+    return nextRoles.has(id) || (roles.has(id) && previous?.roleChanges?.[id] === undefined)
+  })
+  return kept.length === 0 ? {} : { keptLabels: Object.fromEntries(kept) }
+}
+
 const distinctMessages = (all: readonly Message[]): readonly Message[] => [
   ...new Map(all.map((one) => [JSON.stringify(one), one])).values(),
 ]
@@ -183,6 +195,7 @@ export const resolveConfig = (rawInput: ResolveInput): ResolveResult => {
     roles,
     ...carriedOverFields(input),
     ...removalFields(input, assigned),
+    ...carriedOverLabels(input, assigned),
     ...adopted,
     ...standalone.fields,
     node,
