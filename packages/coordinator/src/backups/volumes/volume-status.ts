@@ -203,11 +203,12 @@ const classify = ({ state, cluster, volumes }: Reading, name: string): VolumeSta
     : { ...common, ...unscheduled, loss, rule: claimRuleOf(cluster.spec, claim.template) }
 }
 
+/** A move or a restore gives the claim another volume, but no better backup. */
 const weaknessOf = ({ claim, backups: [newest] }: ClaimHistory, { mode }: ClaimRule): Weakness | null =>
-  newest === undefined || newest.volume !== claim.volume?.name
+  newest === undefined
     ? null
     : findWeakness(newest, {
-        isShared: claim.volume.mount?.isShared === true,
+        isShared: claim.volume?.mount?.isShared === true,
         hasOwnMode: mode !== undefined,
       })
 

@@ -60,8 +60,9 @@ export const dueTimeOf = <B extends BackupRecord>(
 ): Time | null => {
   const [newest] = history
   if (newest === undefined || intendedModeOf(newest) !== mode || newest.at > now) return now
-  // A restore has replaced the volume that shrank. Back up the new volume now, because that ends the alert.
-  if (newest.volume !== volume && judgeSizes(history).full[0] !== newest) return now
+  // A restore or a move has replaced a volume with a bad backup. Back up the new one now, to end the alert.
+  if (newest.volume !== volume && (isInconsistent(newest) || judgeSizes(history).full[0] !== newest))
+    return now
   const next = nextTimeAfter(newest)
   const retryMs = retryMsAfter(newest, incomplete)
   return retryMs === null ? next : Math.min(next ?? Infinity, newest.at + retryMs)
