@@ -113,28 +113,36 @@ const summarizeCondition = (context: StatusCheckContext, condition: Condition): 
   }
 }
 
-/** A broken application mustn't hide the next one, so each incident gets a summary, and thus an alert. */
-const splitByIncident = (
+/**
+ * A broken application mustn't hide the next one, nor one claim's backups those of another. So each incident,
+ * and each finding about one claim, gets a summary, and thus an alert.
+ */
+const splitBySubject = (
   { cluster, remedy }: StatusCheckContext,
   condition: Condition,
 ): readonly (readonly [Condition, Partial<ClusterSummary>])[] => {
   const messages = cluster.findings
-    .map(({ said }) => said)
     .filter(
-      ({ code, args }) => condition.fromFinding && 'incident' in args && condition.findings?.includes(code),
+      ({ level, said }) =>
+        condition.fromFinding && level !== 'note' && condition.findings?.includes(said.code),
     )
-  const incidents = [...new Set(messages.map(({ args }) => args['incident']))]
-  if (incidents.length === 0) return [[condition, {}]]
-  return incidents.map((incident) => {
-    const own = messages.filter(({ args }) => args['incident'] === incident)
+    .map(({ said }) => said)
+  const groups = Map.groupBy(
+    messages,
+    ({ code, args: { incident, claim } }) =>
+      incident ?? (claim === undefined ? null : `${code} ${String(claim)}`),
+  )
+  if (groups.keys().every((subject) => subject === null)) return [[condition, {}]]
+  return [...groups].map(([subject, own]) => {
+    const first = own[0] as Message
     const [message = '', ...others] = own.map((one) => ensureFullStop(formatMessage(one)))
-    const next = `Next: ${ensureFullStop(remedy(own[0] as Message) ?? '')}`
+    const next = `Next: ${ensureFullStop(remedy(first) ?? '')}`
     const command = next === condition.remedy ? condition.command : null
+    const findings = [...new Set(own.map(({ code }) => code))]
+    const part = { ...condition, message, remedy: next, command, findings, evidence: others.join(' ') }
+    if (!('incident' in first.args)) return [part, subject === null ? {} : { about: [String(subject)] }]
     const about = own.map(({ args }) => [args['kind'], args['namespace'], args['name']].join())
-    return [
-      { ...condition, message, remedy: next, command, evidence: others.join(' ') },
-      { kind: 'application', about },
-    ]
+    return [part, { kind: 'application', about }]
   })
 }
 
@@ -146,7 +154,7 @@ export const summarizeConditions: ClusterStatusCheck = (context) => {
   const shown = [serverLossOf(context), causeOfServerLoss(context)]
   const all = rootConditionsOf(context)
     .filter((one) => !shown.includes(one) && !REACHABILITY.includes(one.reason))
-    .flatMap((condition) => splitByIncident(context, condition))
+    .flatMap((condition) => splitBySubject(context, condition))
     .map(([condition, own]) => ({ ...summarizeCondition(context, condition), ...own }))
   const checking = context.cluster.run === null ? all.find(({ mark }) => mark === 'wait') : undefined
   return all.filter((one) => one.mark !== 'wait' || one === checking)

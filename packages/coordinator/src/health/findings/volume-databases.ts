@@ -76,12 +76,18 @@ const describeLastConsistent = (newest: VolumeBackup, last: VolumeBackup | undef
 export const findUnreliableBackups = ({ cluster, all, now }: Input): readonly Finding[] => {
   const unreliable = all.filter(({ state }) => state === 'unreliable')
   return [...Map.groupBy(unreliable, ({ set }) => set?.[0]).values()].flatMap((own) => {
-    const { weakness, backups = [] } = own[0] ?? {}
+    const { name = '', set = [name], weakness, backups = [] } = own[0] ?? {}
     const [newest] = backups
     if (!weakness || newest === undefined) return []
     const last = consistentBackupBefore(newest, backups)
     const consistent = describeLastConsistent(newest, last, now)
-    const args = { cluster: cluster.name, claims: claimNamesOf(own), ...weakness, consistent }
+    const args = {
+      cluster: cluster.name,
+      claim: set[0] ?? name,
+      claims: claimNamesOf(own),
+      ...weakness,
+      consistent,
+    }
     const isBrief = last !== undefined && (newest.inconsistentCount ?? Infinity) < INCONSISTENT_BEFORE_ALERT
     return [finding(isBrief ? 'note' : 'asks', createMessage('finding.volume-unreliable', args))]
   })

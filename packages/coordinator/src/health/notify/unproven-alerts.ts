@@ -20,9 +20,10 @@ const mayBeBroken = (state: FleetState, cluster: ClusterRow, subject: string): b
   )
 }
 
-/** The subject of a condition's alert is its type or its finding's code, and then its host if it has one. */
+/** The subject of a condition's alert is its type or its finding's code, and then its host or its claim. */
 const isUnknown = (conditions: readonly Condition[], subject: string): boolean => {
-  const [name = '', host] = subject.split(' ')
+  const [name = '', detail] = subject.split(' ')
+  const host = detail?.includes('/') === true ? undefined : detail
   const type = FINDINGS.get(name)?.condition?.type ?? name
   return conditions.some(
     (one) =>
