@@ -61,17 +61,37 @@ it('the mode live removes the shadow copy', async () => {
   expect([shadowCopies(), await findings()]).toEqual([[], []])
 })
 
+it.each([
+  ["k3s's threshold", '', 'pause'],
+  [
+    'a threshold that the spec has raised to that',
+    'options: { kubelet-arg: ["eviction-hard=nodefs.available<12%"] }',
+    'live',
+  ],
+  ['a threshold in bytes', 'options: { kubelet-arg: ["eviction-hard=nodefs.available<200Mi"] }', 'live'],
+])(
+  'a small database on a disk with 12 % free is paused unless that crosses %s',
+  async (_title, options, mode) => {
+    write('data/PG_VERSION', '17')
+    write('data/table', 'x'.repeat(1_400_000))
+    site.hostFreeBytes = 120_000_000
+    await apply(options)
+    await untilSaved()
+    expect(await modesOf()).toEqual([mode])
+  },
+)
+
 it('without room, the shadow copy goes, and the live copy of an idle database is consistent', async () => {
   write('data/PG_VERSION', '17')
   await apply('')
   await untilSaved()
-  site.hostFreeBytes = 149_000_000
+  site.hostFreeBytes = 50_000_000
   await pass(15)
   await site.awaitIdle()
   expect([await modesOf(), shadowCopies(), await findings()]).toEqual([['live', 'pause'], [], []])
   expect((await volume()).backups[0]).toMatchObject({
     consistent: true,
-    whyLive: expect.stringContaining("less than 15% of its host's disk free") as string,
+    whyLive: expect.stringContaining("its host's disk has no room") as string,
   })
 })
 

@@ -90,7 +90,7 @@ export type VolumeHost = {
   /** Called before each file of a copy, which it can interrupt by throwing. */
   readonly beforeCopiedFile?: () => void
   /** Called before each run of restic, as if a pod were writing meanwhile. */
-  readonly whileReading?: () => void
+  readonly whileReading?: () => unknown
   readonly signal: AbortSignal
   readonly kubernetes?: RealKubernetes | undefined
 }

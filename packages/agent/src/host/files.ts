@@ -23,6 +23,8 @@ export type FoundFile = {
   readonly storedBytes: number
   /** When its content or its attributes last changed, which no program can set back. */
   readonly changedMs: number
+  /** Whether a process has it mapped for writing, on a file system that may not change its times for that. */
+  readonly isMapped: () => boolean
   /** Reads the first bytes as Latin-1. Returns '' once the search has read its maximum of files. */
   readonly readStart: (bytes: number) => string
 }
@@ -65,9 +67,13 @@ export type FilesReader = {
   ) => Promise<string | null>
   /**
    * Reads a file that `search` has found, as carefully. The returned function says what has happened to the
-   * file's data since, or returns null if nothing has.
+   * file's data since, or returns null if nothing has. For a mapped file, it doesn't trust the times.
    */
-  readonly watchData: (folder: AbsolutePath, path: string) => Promise<() => Promise<DataChange | null>>
+  readonly watchData: (
+    folder: AbsolutePath,
+    path: string,
+    isMapped: boolean,
+  ) => Promise<() => Promise<DataChange | null>>
   readonly readLink: (path: AbsolutePath) => Promise<string | null>
   /** Resolves all symlinks in a path. Returns null if it doesn't exist. */
   readonly realPath: (path: AbsolutePath) => Promise<AbsolutePath | null>

@@ -82,6 +82,8 @@ export type ShadowFolder = {
   readonly copy: AbsolutePath
   /** The subfolders that stay empty in the copy. */
   readonly skipped: readonly string[]
+  /** What must stay free on the copy's disk. */
+  readonly reserveBytes: number
 }
 
 /** A copy of a volume as of one instant, for restic to read. */
@@ -92,7 +94,6 @@ export type ShadowCopy = ShadowFolder & {
   readonly pods?: readonly string[]
   /** The longest pause. */
   readonly limitMs: number
-  readonly reserveBytes: number
   /** Runs `pause` in a process that outlives the caller, and `thaw` when that ends. */
   readonly guard: {
     readonly start: (scripts: GuardScripts) => Promise<void>

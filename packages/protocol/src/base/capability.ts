@@ -15,6 +15,8 @@ export const SELF_UPDATE_CAPABILITY = 8
  * with its checks.
  */
 export const Capability = {
+  /** From level 33 (0.42.0), it makes a small shadow copy on a disk that is nearly full. */
+  smallShadowCopies: 33,
   /** From level 33 (0.42.0), it makes Helm keep a release's claims, and reports on Traefik's values. */
   chartChanges: 33,
   /** From level 33 (0.42.0), it carries a Node's labels and taints over a change of role. */

@@ -20,6 +20,7 @@ type StepCapability = {
 
 /** The steps and parameters that were added above the floor. */
 export const STEP_CAPABILITIES: Readonly<Partial<Record<StepKind, StepCapability>>> = {
+  'volume.backup': { optional: { eviction: Capability.smallShadowCopies } },
   'node.label': { required: { kept: Capability.keptLabels } },
   'volume.keep': { min: Capability.chartChanges },
 }

@@ -1,6 +1,12 @@
 // What differs between hosts and between k3s releases: folders, mounts and features.
 export { type K3sFeature, firstReleaseWith, OLDEST_ADOPTABLE_K3S, OLDEST_NEW_K3S } from './features.ts'
-export { CGROUP_V1_ARG, kubeletArgOf, mentionsCgroupV1Consent } from '../k3s/kubelet.ts'
+export {
+  CGROUP_V1_ARG,
+  evictionBytesOf,
+  type EvictionThreshold,
+  kubeletArgOf,
+  mentionsCgroupV1Consent,
+} from '../k3s/kubelet.ts'
 export {
   BIN_FOLDERS,
   type BinFolder,

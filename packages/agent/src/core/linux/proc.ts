@@ -49,6 +49,19 @@ export const parseProcSockets = (proto: 'tcp' | 'udp', text: string): readonly L
     return state === LISTENING_STATE[proto] && Number.isInteger(port) ? [{ proto, port, inode }] : []
   })
 
+/**
+ * Parses the files that a process can write through memory from /proc/PID/maps. The numbers are those of
+ * stat.
+ */
+export const parseSharedMappings = (
+  maps: string,
+): readonly { readonly device: number; readonly inode: number }[] =>
+  [...maps.matchAll(/^\S+ .w.s \S+ ([\da-f]+):([\da-f]+) (\d+)/gm)].map(([, high = '', low = '', inode]) => {
+    const major = Number.parseInt(high, 16)
+    const minor = Number.parseInt(low, 16)
+    return { device: Math.floor(minor / 256) * 2 ** 20 + major * 256 + (minor % 256), inode: Number(inode) }
+  })
+
 /** Returns a figure of /proc/meminfo in bytes, or NaN if it isn't there. */
 export const meminfoBytes = (meminfo: string, name: 'MemTotal' | 'MemAvailable'): number =>
   Number(new RegExp(`^${name}: +(\\d+)`, 'm').exec(meminfo)?.[1]) * 1024

@@ -10,7 +10,11 @@ const surveyOf = (files: Record<string, number>) => {
   const survey = startSurvey(1000)
   for (const [path, number] of Object.entries(files)) {
     const name = path.split('/').at(-1) ?? ''
-    const kind = { database: DATABASES[name] ?? null, marksCache: name === 'CACHEDIR.TAG' }
+    const kind = {
+      database: DATABASES[name] ?? null,
+      marksCache: name === 'CACHEDIR.TAG',
+      isMapped: name === 'mapped',
+    }
     addToSurvey(survey, { path, bytes: number * MB, changedMs: number, ...kind })
   }
   return survey
@@ -69,4 +73,9 @@ it.each([
   const before = { old: 5, 'a/old': 6, 'a/recent': 1500 }
   const after = Object.entries({ ...before, ...change }).filter(([, time]) => time !== undefined)
   expect(findChangedPaths(surveyOf(before), surveyOf(Object.fromEntries(after)))).toEqual(expected)
+})
+
+it('a mapped file may have changed although its time has not, unless it is new', () => {
+  const before = { mapped: 5, other: 6 }
+  expect(findChangedPaths(surveyOf(before), surveyOf({ ...before, 'a/mapped': 2000 }))).toEqual(['mapped'])
 })

@@ -20,6 +20,8 @@ export type Survey = {
   readonly folders: Map<string, Folder>
   /** The time of each file that has changed since `since`. */
   readonly recent: Map<string, number>
+  /** The files that may be written through mmap without a change of their times. */
+  readonly mapped: Set<string>
 }
 
 export const emptyFolder = (): Folder => ({
@@ -42,13 +44,14 @@ export const startSurvey = (since: number): Survey => ({
   hasLog: false,
   folders: new Map(),
   recent: new Map(),
+  mapped: new Set(),
 })
 
 export const addToSurvey = (
   survey: Survey,
-  file: VolumeFile & { readonly changedMs: number; readonly marksCache: boolean },
+  file: VolumeFile & { readonly changedMs: number; readonly marksCache: boolean; readonly isMapped: boolean },
 ): void => {
-  const { path, bytes, database, changedMs, marksCache } = file
+  const { path, bytes, database, changedMs, marksCache, isMapped } = file
   const folder = survey.folders.get(folderOfPath(path)) ?? emptyFolder()
   survey.folders.set(folderOfPath(path), folder)
   const isLog = LOG_FILE.test(path)
@@ -59,17 +62,26 @@ export const addToSurvey = (
   folder.hasDatabase ||= database !== null || isLog || path.endsWith('.ibd')
   folder.isDataFolder ||= !WITHOUT_DATA_FOLDER.has(database)
   folder.isCache ||= marksCache
+  if (isMapped) survey.mapped.add(path)
   if (changedMs >= survey.since) survey.recent.set(path, changedMs)
   else folder.stamp = (folder.stamp + Math.round(changedMs)) % STAMP_MODULUS
 }
 
 /**
- * Compares two surveys with the same `since`. Returns the recent files that were changed or removed, and with
- * a final slash the folders of any other. New files don't count.
+ * Compares two surveys with the same `since`. Returns the recent files that were changed or removed, with a
+ * final slash the folders of any other, and the mapped files, which only their content can clear. New files
+ * don't count.
  */
 export const findChangedPaths = (before: Survey, after: Survey): readonly string[] => [
-  ...[...before.folders]
-    .filter(([path, { stamp }]) => stamp !== (after.folders.get(path)?.stamp ?? 0))
-    .map(([path]) => `${path}/`),
-  ...[...before.recent].filter(([path, time]) => time !== after.recent.get(path)).map(([path]) => path),
+  ...new Set([
+    ...[...before.folders]
+      .filter(([path, { stamp }]) => stamp !== (after.folders.get(path)?.stamp ?? 0))
+      .map(([path]) => `${path}/`),
+    ...[...before.recent].filter(([path, time]) => time !== after.recent.get(path)).map(([path]) => path),
+    ...before.mapped.union(after.mapped).difference(new Set(findNewPaths(before, after))),
+  ]),
 ]
+
+/** Also returns an older file that was changed, whose folder `findChangedPaths` names. */
+export const findNewPaths = (before: Survey, after: Survey): readonly string[] =>
+  [...after.recent.keys()].filter((path) => !before.recent.has(path))

@@ -15,7 +15,7 @@ export type SurveyOptions = {
   readonly omit: Omissions | undefined
   /** By `performance.now`. The result then covers only a part of the volume. */
   readonly deadline?: number
-  /** The files that have changed since this time are listed one by one. */
+  /** The files that have changed since this time, or may change unnoticed, are listed one by one. */
   readonly since?: number
 }
 
@@ -31,7 +31,8 @@ export const surveyVolume = async (
     const { path, storedBytes: bytes, changedMs } = file
     if (omitted.some((start) => path.startsWith(start))) return null
     const marksCache = omit?.caches === true && isCacheTag(file)
-    addToSurvey(survey, { path, bytes, changedMs, database: databaseOf(file), marksCache })
+    const isMapped = since !== Infinity && file.isMapped()
+    addToSurvey(survey, { path, bytes, changedMs, database: databaseOf(file), marksCache, isMapped })
     return performance.now() < deadline ? null : 'out of time'
   })
   return survey

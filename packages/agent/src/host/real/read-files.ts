@@ -201,8 +201,8 @@ export const createFileReader = (root: string): FilesReader => {
     list: async (path) => (await nullIfMissing(callsFor(at(path)).readdir(at(path))))?.toSorted() ?? null,
     search: async (folder, identify) =>
       (await import('./search-files.ts')).searchFiles(await realAt(folder), identify),
-    watchData: async (folder, path) =>
-      (await import('./watch-data.ts')).watchData(await realAt(folder), path),
+    watchData: async (folder, path, isMapped) =>
+      (await import('./watch-data.ts')).watchData(await realAt(folder), path, isMapped),
     readLink: async (path) =>
       (await stat(path))?.kind === 'link' ? callsFor(at(path)).readlink(at(path)) : null,
     realPath: async (path) => {

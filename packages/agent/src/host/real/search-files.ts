@@ -1,12 +1,17 @@
 import { closeSync, lstatSync, readlinkSync, readSync } from 'node:fs'
 import { opendir } from 'node:fs/promises'
 import type { FoundFile } from '../files.ts'
+import { createMappingCheck } from './mapped-files.ts'
 import { openFolder, openRegularFile, pathIn, pathOf } from './untrusted-paths.ts'
 
 type Limits = { reads: number; depth: number }
 const LIMITS: Readonly<Limits> = { reads: 20_000, depth: 200 }
 
-type Search = { readonly identify: (file: FoundFile) => string | null; readonly left: Limits }
+type Search = {
+  readonly identify: (file: FoundFile) => string | null
+  readonly left: Limits
+  readonly isMapped: ReturnType<typeof createMappingCheck>
+}
 
 const readStart = (path: Buffer, bytes: number): string => {
   const file = openRegularFile(path)
@@ -22,16 +27,18 @@ const readStart = (path: Buffer, bytes: number): string => {
 /** An open folder, with the names that lead to it. */
 type Folder = { readonly descriptor: number; readonly names: readonly string[] }
 
-const identifyFile = ({ identify, left }: Search, folder: Folder, name: string): string | null => {
+const identifyFile = ({ identify, left, isMapped }: Search, folder: Folder, name: string): string | null => {
   const path = pathIn(folder.descriptor, name)
   try {
-    const { size, blocks, nlink, ctimeMs } = lstatSync(path)
+    const stats = lstatSync(path)
+    const { size, blocks, nlink, ctimeMs } = stats
     return identify({
       name,
       path: [...folder.names, name].join('/'),
       bytes: size,
       storedBytes: Math.min(size, blocks * 512) / Math.max(1, nlink),
       changedMs: ctimeMs,
+      isMapped: () => isMapped(pathOf(folder.descriptor), stats),
       readStart: (bytes) => ((left.reads -= 1) < 0 ? '' : readStart(path, bytes)),
     })
   } catch {
@@ -81,6 +88,9 @@ export const searchFiles = (
 ): Promise<string | null> =>
   inFolder(path, async (folder) =>
     readlinkSync(pathOf(folder)) === path
-      ? searchFolder({ identify, left: { ...limits } }, { descriptor: folder, names: [] })
+      ? searchFolder(
+          { identify, left: { ...limits }, isMapped: createMappingCheck() },
+          { descriptor: folder, names: [] },
+        )
       : null,
   )

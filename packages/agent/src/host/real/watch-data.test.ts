@@ -33,7 +33,7 @@ it.each([
   fs.mkdirSync(`${root}/a`)
   fs.writeFileSync(`${root}/a/file`, Buffer.alloc(1_500_000, 'data'))
   fs.truncateSync(`${root}/a/file`, 3_000_000)
-  const check = await watchData(root, 'a/file')
+  const check = await watchData(root, 'a/file', false)
   // File times are coarse.
   await delay(20)
   change(`${root}/a/file`)

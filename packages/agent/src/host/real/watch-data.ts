@@ -1,6 +1,6 @@
 // Distinguishes a file that only gets more data, such as a log or a download, from one whose data is overwritten.
 import { closeSync, fdatasync, fstatSync, read } from 'node:fs'
-import { promisify } from 'node:util'
+import { isDeepStrictEqual, promisify } from 'node:util'
 import { crc32 } from 'node:zlib'
 import { MIB } from '../../core/disk-space.ts'
 import type { DataChange } from '../files.ts'
@@ -62,7 +62,11 @@ const hasKeptData = async (file: number, { lengths, sums }: Checksums): Promise<
 const changeTimeOf = (file: number): bigint => fstatSync(file, { bigint: true }).ctimeNs
 
 /** Implements `files.watchData`. */
-export const watchData = async (folder: string, path: string): Promise<() => Promise<DataChange | null>> => {
+export const watchData = async (
+  folder: string,
+  path: string,
+  isMapped: boolean,
+): Promise<() => Promise<DataChange | null>> => {
   const withFile = async <T>(use: (file: number) => Promise<T>): Promise<T | 'removed'> => {
     const file = openBelow(folder, path)
     return file === null ? 'removed' : use(file).finally(() => closeSync(file))
@@ -75,7 +79,10 @@ export const watchData = async (folder: string, path: string): Promise<() => Pro
   return () =>
     withFile(async (file) => {
       if (before === 'removed') return before
-      if (changeTimeOf(file) === before.changedAt) return null
+      const isUnchanged =
+        changeTimeOf(file) === before.changedAt &&
+        (!isMapped || isDeepStrictEqual(await readChecksums(file), before.checksums))
+      if (isUnchanged) return null
       return (await hasKeptData(file, before.checksums)) ? 'extended' : 'overwritten'
     })
 }

@@ -73,8 +73,7 @@ const read = async (job: Job, earlier?: Reading): Promise<Reading> => {
   if (earlier !== undefined && hasFailed(pause)) return { ...earlier, pause: earlier.pause ?? pause }
   const isPaused = pause !== undefined && !hasFailed(pause)
   const stored = await storeAll(job, watches, isPaused)
-  const changes = await Promise.all(watches.map((watch) => findChanges(job.host, watch, isPaused)))
-  return { stored, pause, changes: changes.flat() }
+  return { stored, pause, changes: await findChanges(job.host, watches, isPaused) }
 }
 
 const isWorthRepeating = ({ mayPause }: Job, { pause, changes }: Reading): boolean =>

@@ -1,5 +1,6 @@
 // The mode `pause`: restic reads a copy that is of one instant, instead of the volume.
 import { textDigest } from '@drover/protocol'
+import { shadowReserveOf } from '../../core/volumes/shadow-room.ts'
 import type { HostReader, HostWriter } from '../../host/host.ts'
 import { type AbsolutePath, absolutePath, joinPath } from '../../host/path.ts'
 import type { ResticCommand, ShadowCopy, ShadowFolder, ShadowOutcome } from '../../host/restic.ts'
@@ -8,7 +9,8 @@ import { runAsUnit } from '../../host/transient-units.ts'
 import type { BackupJob, SourceVolume } from './backup-source.ts'
 import type { Watch } from './watch-volume.ts'
 
-const FREE_SHARE_OF_DISK = 0.15
+/** The kubelet's own default, which is above k3s's. */
+const DEFAULT_EVICTION = { share: 0.1, bytes: 0 } as const
 /** After this time beyond the limit, systemd ends a guard that hangs. */
 const GUARD_GRACE_SECONDS = 2
 
@@ -28,7 +30,7 @@ export const removeShadowCopy = async (host: HostWriter, volume: SourceVolume): 
 const sizeOf = async (host: HostReader, folder: AbsolutePath): Promise<number> => {
   let bytes = 0
   await host.files.search(folder, (file) => {
-    bytes += file.bytes
+    bytes += file.storedBytes
     return null
   })
   return bytes
@@ -70,36 +72,52 @@ export const shadowFolderOf = async ({ host }: BackupJob, watch: Watch): Promise
   return { path: await copyOf(host, watch), isReadOnly: true, overlays }
 }
 
-const reserveOf = async (host: HostReader, copy: AbsolutePath): Promise<number> =>
-  FREE_SHARE_OF_DISK * (await host.files.diskBytes(copy))
+/** Returns what the copies in one folder must leave free on its disk, or null if they don't fit. */
+const findRoom = async (
+  { host, context }: BackupJob,
+  storage: string,
+  watches: readonly Watch[],
+): Promise<number | null> => {
+  const folder = absolutePath(storage)
+  let availableBytes = await host.files.freeBytes(folder)
+  let neededBytes = 0
+  for (const watch of watches) {
+    const present = await sizeOf(host, await copyOf(host, watch))
+    availableBytes += present
+    neededBytes += Math.max(present, watch.plan.bytes)
+  }
+  const { eviction = DEFAULT_EVICTION } = context.params
+  const reserve = shadowReserveOf({ diskBytes: await host.files.diskBytes(folder), availableBytes, eviction })
+  return availableBytes - neededBytes < reserve ? null : reserve
+}
 
-/** Returns null if the copy doesn't fit. */
-const openCopy = async (host: HostWriter, watch: Watch): Promise<ShadowFolder | null> => {
+const openCopy = async (host: HostWriter, watch: Watch, reserveBytes: number): Promise<ShadowFolder> => {
   const { volume, plan } = watch
-  const copy = await copyOf(host, watch)
-  const growth = Math.max(0, plan.bytes - (await sizeOf(host, copy)))
-  if ((await host.files.freeBytes(copy)) - growth < (await reserveOf(host, copy))) return null
   await openStaging(host, await stagingOf(host, volume))
   return {
     volume: volume.path,
-    copy,
+    copy: await copyOf(host, watch),
     skipped: [...decodeNames(plan.liveFolders), ...(volume.omit?.folders ?? [])],
+    reserveBytes,
   }
 }
 
-const copyAll = async ({ host, context }: BackupJob, watches: readonly Watch[]): Promise<ShadowOutcome> => {
-  const folders: (ShadowFolder | null)[] = []
-  for (const watch of watches) folders.push(await openCopy(host, watch))
-  const [first, ...others] = folders.filter((folder) => folder !== null)
-  if (first === undefined || folders.includes(null))
-    return { pause: { obstacle: 'no-room' }, writtenBytes: 0 }
+const copyAll = async (job: BackupJob, watches: readonly Watch[]): Promise<ShadowOutcome | undefined> => {
+  const { host, context } = job
+  const folders: ShadowFolder[] = []
+  for (const [storage, own] of Map.groupBy(watches, ({ volume }) => volume.storage)) {
+    const reserveBytes = await findRoom(job, storage, own)
+    if (reserveBytes === null) return { pause: { obstacle: 'no-room' }, writtenBytes: 0 }
+    for (const watch of own) folders.push(await openCopy(host, watch, reserveBytes))
+  }
+  const [first, ...others] = folders
+  if (first === undefined) return undefined
   const limitMs = Math.max(...watches.map(({ volume }) => volume.pause?.limitMs ?? 0))
   return host.restic.shadow({
     ...first,
     others,
     pods: context.params.set?.pods ?? [],
     limitMs,
-    reserveBytes: await reserveOf(host, first.copy),
     guard: guardOf(host, limitMs),
     onProgress: context.reportProgress,
   })
@@ -111,7 +129,7 @@ export const takePausedCopy = async (
   watches: readonly Watch[],
 ): Promise<ShadowOutcome | undefined> => {
   const copied = watches.filter((watch) => !isAllLive(watch))
-  const outcome = copied.length === 0 ? undefined : await copyAll(job, copied)
+  const outcome = await copyAll(job, copied)
   if (outcome !== undefined && 'obstacle' in outcome.pause && outcome.pause.obstacle === 'no-room')
     for (const { volume } of watches) await removeShadowCopy(job.host, volume)
   return outcome

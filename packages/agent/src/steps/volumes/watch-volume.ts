@@ -1,7 +1,13 @@
 // Finds out whether a volume's files change while a backup reads them.
 import { MINUTE_MS } from '@drover/protocol'
 import { planShadow, type ShadowPlan } from '../../core/volumes/shadow-plan.ts'
-import { findChangedPaths, folderOfPath, isBelowAny, type Survey } from '../../core/volumes/survey.ts'
+import {
+  findChangedPaths,
+  findNewPaths,
+  folderOfPath,
+  isBelowAny,
+  type Survey,
+} from '../../core/volumes/survey.ts'
 import type { DataChange } from '../../host/files.ts'
 import type { HostReader } from '../../host/host.ts'
 import { surveyVolume } from '../../host/read/survey-volume.ts'
@@ -19,7 +25,12 @@ export type Watch = {
   plan: ShadowPlan
 }
 
-export type Change = { readonly watch: Watch; readonly path: string; readonly kind: DataChange | 'unknown' }
+/** `extended` is the only kind that leaves a reading consistent. */
+export type Change = {
+  readonly watch: Watch
+  readonly path: string
+  readonly kind: DataChange | 'extended-with-others' | 'unknown'
+}
 
 /** If the spec wants a pause for a program that Drover doesn't know, any folder may be part of its data. */
 const planOf = ({ pause, rewritten }: SourceVolume, survey: Survey): ShadowPlan =>
@@ -42,9 +53,10 @@ export const startWatch = async (host: HostReader, volume: SourceVolume): Promis
   // A known database doesn't get the benefit of the doubt.
   const mayOnlyGrow = (path: string): boolean =>
     !isBelowAny(watch.plan.caches, path) && (survey.database === null || !isCopied({ watch, path }))
-  const newest = [...survey.recent].filter(([path]) => mayOnlyGrow(path)).toSorted((a, b) => b[1] - a[1])
-  for (const [path] of newest.slice(0, MAX_WATCHED_FILES))
-    files.set(path, await host.files.watchData(volume.path, path))
+  const newest = [...survey.recent].toSorted((a, b) => b[1] - a[1]).map(([path]) => path)
+  const candidates = [...new Set([...survey.mapped, ...newest])].filter(mayOnlyGrow)
+  for (const path of candidates.slice(0, MAX_WATCHED_FILES))
+    files.set(path, await host.files.watchData(volume.path, path, survey.mapped.has(path)))
   return watch
 }
 
@@ -62,16 +74,36 @@ const describeChanges = async (watch: Watch, paths: Iterable<string>): Promise<r
 export const findOngoingChanges = (watch: Watch): Promise<readonly Change[]> =>
   describeChanges(watch, watch.files.keys())
 
-/** Returns what has changed since the watch began, in the parts that restic has read in the volume itself. */
+/**
+ * Returns what has changed since the watches began, in the parts that restic has read in the volumes
+ * themselves. restic reads one file after another, so a file that grows may refer to what another has got too
+ * late. Growth is harmless only if nothing else there has grown or appeared.
+ */
 export const findChanges = async (
+  host: HostReader,
+  watches: readonly Watch[],
+  isPaused: boolean,
+): Promise<readonly Change[]> => {
+  const all = await Promise.all(watches.map((watch) => compareWithSurvey(host, watch, isPaused)))
+  const changes = all.flatMap((one) => one.changes)
+  const grown = changes.filter(({ kind }) => kind === 'extended')
+  if (grown.length === 1 && !all.some(({ hasNewFiles }) => hasNewFiles)) return changes
+  return changes.map((one) => (one.kind === 'extended' ? { ...one, kind: 'extended-with-others' } : one))
+}
+
+const compareWithSurvey = async (
   host: HostReader,
   watch: Watch,
   isPaused: boolean,
-): Promise<readonly Change[]> => {
+): Promise<{ readonly changes: readonly Change[]; readonly hasNewFiles: boolean }> => {
   const { volume, survey, plan } = watch
-  if (isPaused && plan.liveFolders.every((folder) => plan.caches.includes(folder))) return []
+  if (isPaused && plan.liveFolders.every((folder) => plan.caches.includes(folder)))
+    return { changes: [], hasNewFiles: false }
   const after = await surveyVolume(host, volume.path, { omit: volume.omit, since: survey.since })
   const wasRead = (path: string): boolean =>
     !isBelowAny(plan.caches, path) && !(isPaused && isCopied({ watch, path }))
-  return describeChanges(watch, findChangedPaths(survey, after).filter(wasRead))
+  return {
+    changes: await describeChanges(watch, findChangedPaths(survey, after).filter(wasRead)),
+    hasNewFiles: findNewPaths(survey, after).some(wasRead),
+  }
 }

@@ -12,6 +12,7 @@ import { countFailure } from '../../core/backups/backoff.ts'
 import { claimPolicyOf } from '../../core/volumes/claim-policy.ts'
 import { isAheadOfSchedule } from '../../core/volumes/history.ts'
 import { DEFAULT_MAX_STOP_MINUTES } from '../../core/volumes/work-age.ts'
+import { evictionThresholdOfMember } from '../../fleet/state/eviction-threshold.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import { volumesInTransitOf } from './claim-holds.ts'
 import { filesOf, locate, podCommandOf } from './claim-source.ts'
@@ -149,8 +150,9 @@ const backUp = async (job: VolumeJob, attempt: Attempt): Promise<void> => {
     pods: [...new Set(members.flatMap(({ claim }) => claim.writers ?? []))],
     watches: first.policy.isWatched,
   }
+  const eviction = evictionThresholdOfMember(job.cluster, runner)
   const result = STEPS['volume.backup'].result.parse(
-    await runStep(job, ['volume.backup', runner], { ...first.subject, restic, set }),
+    await runStep(job, ['volume.backup', runner], { ...first.subject, restic, set, eviction }),
   )
   const isRequested = members.every(({ dueAt }) => isAheadOfSchedule(dueAt, at))
   await recordSet(job, await requireRepository(job), { members, result, at, isRequested })

@@ -1,4 +1,5 @@
-// A backup is consistent if its pods were paused or stopped, or if no file was rewritten while it was read.
+// A backup is consistent if its pods were paused or stopped, or if no file was rewritten while it was read,
+// and at most one has grown.
 import type { BackupRecord } from './backup-record.ts'
 
 /** After this many inconsistent backups in a row, the claim alerts, and is no longer backed up early. */
@@ -31,7 +32,7 @@ const PAUSE_OBSTACLES = {
     fix: `if the application can bear a longer pause, raise maxPauseSeconds in volumeBackups.databases or in the claim's entry. Otherwise give it ${OTHER_MODES}`,
   },
   'no-room': {
-    why: "a copy for the pause would leave less than 15% of its host's disk free",
+    why: "its host's disk has no room for the copy that a pause needs",
     fix: `free some space there, or give the claim ${OTHER_MODES}`,
   },
   'other-writer': {
@@ -58,7 +59,7 @@ const explainInconsistency = (backup: BackupRecord, isShared: boolean): Weakness
   const live = explainLiveCopy(backup)
   if (live !== null) return { ...live, why: `a live copy, because ${live.why}` }
   return {
-    why: `${backup.rewritten ?? ''} was rewritten while the backup read it`,
+    why: `${backup.rewritten ?? ''} changed while the backup read it`,
     fix: `in volumeBackups.claims, add that folder to the claim's excludeFolders if it is a cache, or give the claim the mode ${isShared ? 'dump' : 'pause, dump or stop'}`,
   }
 }

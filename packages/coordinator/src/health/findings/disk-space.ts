@@ -11,7 +11,9 @@ import {
 } from '@drover/protocol'
 import { formatUtcDate } from '@drover/protocol/summary'
 import { finding } from '../../core/planner/finding.ts'
-import { evictionThresholdMbOf } from '../../core/planner/kubelet/disk-threshold.ts'
+import { evictionBytesOf } from '@drover/protocol/systems'
+import { evictionThresholdOfMember } from '../../fleet/state/eviction-threshold.ts'
+import { MIB } from '../../system/free-space.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import type { FreeSpaceSample } from '../../store/setting-values.ts'
@@ -70,14 +72,13 @@ export const predictDiskFullAt = (samples: readonly FreeSpaceSample[], minFreeMb
 
 const predictEvictionAt = (
   samples: readonly FreeSpaceSample[],
-  { id, name, facts }: HostRow,
-  { spec, resolved }: ClusterRow,
+  host: HostRow,
+  cluster: ClusterRow,
 ): Time | null => {
   if (predictDiskFullAt(samples, 0) === null) return null
   const sizeMb = samples.at(-1)?.[2] ?? 0
-  const keptArgs = facts?.value.facts.config?.kept?.['kubelet-arg']
-  const role = resolved.roles[id] ?? 'agent'
-  return predictDiskFullAt(samples, evictionThresholdMbOf(spec, { name, role, sizeMb, keptArgs }))
+  const threshold = evictionBytesOf(evictionThresholdOfMember(cluster, host), sizeMb * MIB)
+  return predictDiskFullAt(samples, threshold / MIB)
 }
 
 /**

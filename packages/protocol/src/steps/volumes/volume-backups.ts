@@ -88,6 +88,10 @@ export const volumeBackupStep = defineStep({
       restic: resticHashSchema(),
       volume: movedVolumeSchema(),
       pass: movePassSchema().optional().describe('in a move, which reads every file again'),
+      eviction: z
+        .strictObject({ share: z.number().min(0), bytes: z.number().min(0) })
+        .optional()
+        .describe("the kubelet's eviction threshold for free disk space, which no copy for a pause crosses"),
       set: z
         .strictObject({
           others: z.array(backupSubjectSchema()).describe('the other volumes that its pods write'),

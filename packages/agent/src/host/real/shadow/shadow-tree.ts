@@ -1,5 +1,6 @@
 // Brings a shadow copy up to date with a volume, in passes that each read only what may have changed.
-import { type BigIntStats, linkSync, statfsSync } from 'node:fs'
+import { type BigIntStats, linkSync, statSync } from 'node:fs'
+import { stampsMappedWrites } from '../mapped-files.ts'
 import {
   hasSameTime,
   isSameType,
@@ -14,8 +15,6 @@ import { type VolumeEntry, walkVolume } from './walk-volume.ts'
 
 /** A write changes a file's times before its data lands, and the times are coarse. */
 const SETTLE_MS = 30_000
-/** ext4, XFS, btrfs and F2FS. Others may not change a file's times at a write through mmap. */
-const STAMPING_FILESYSTEMS = [0xef_53, 0x58_46_53_42, 0x91_23_68_3e, 0xf2_f5_20_10]
 
 /** What the last pass found at each path. A settled entry is copied for as long as it keeps its signature. */
 export type ShadowIndex = Map<string, { readonly signature: string; readonly isSettled: boolean }>
@@ -35,6 +34,8 @@ type Pass = {
   readonly tree: ShadowTree
   readonly kind: PassKind
   readonly settledBefore: number
+  /** Only its files settle, because one that is mounted inside the volume may be of another type. */
+  readonly device: bigint
   readonly index: ShadowIndex
   /** The first copy of each file that has several links. */
   readonly links: Map<string, Buffer>
@@ -84,7 +85,7 @@ function* updateEntry(pass: Pass, entry: VolumeEntry): Generator<number> {
   const isLinked = linkToEarlier(pass, entry, target)
   if (known?.isSettled === true && known.signature === signature)
     if (pass.kind !== 'first' || isIntact(target, stats)) return void pass.index.set(path, known)
-  const isSettled = stats.isFile() && Number(stats.ctimeMs) < pass.settledBefore
+  const isSettled = stats.isFile() && stats.dev === pass.device && Number(stats.ctimeMs) < pass.settledBefore
   pass.index.set(path, { signature, isSettled })
   if (!isLinked) yield* copyEntry(pass, entry, { target, isSettled })
 }
@@ -108,9 +109,10 @@ function* copyEntry(
 
 /** Yields the bytes written after each entry and each block, so that the caller can end it there. */
 export function* updateShadow(tree: ShadowTree, kind: PassKind): Generator<number> {
-  const maySettle = kind !== 'paused' && STAMPING_FILESYSTEMS.includes(statfsSync(tree.volume).type)
+  const maySettle = kind !== 'paused' && stampsMappedWrites(tree.volume)
   const settledBefore = maySettle ? Date.now() - SETTLE_MS : -Infinity
-  const pass: Pass = { tree, kind, settledBefore, index: new Map(), links: new Map(), folders: [] }
+  const { dev: device } = statSync(tree.volume, { bigint: true })
+  const pass: Pass = { tree, kind, settledBefore, device, index: new Map(), links: new Map(), folders: [] }
   let isComplete = false
   try {
     for (const entry of walkVolume(tree.volume, tree.skipped)) {

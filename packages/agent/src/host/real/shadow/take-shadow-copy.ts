@@ -51,10 +51,10 @@ const copyExtendedAttributes = async ({ signal }: Job, tree: Tree): Promise<void
   await new Promise((resolve) => execFile(program, args, { env: SANDBOX_ENV, ...limits }, resolve))
 }
 
-const requireRoom = async ({ trees, request }: Job): Promise<void> => {
-  for (const { copy } of trees) {
+const requireRoom = async ({ trees }: Job): Promise<void> => {
+  for (const { copy, folder } of trees) {
     const { bavail, bsize } = await statfs(copy)
-    if (bavail * bsize < request.reserveBytes)
+    if (bavail * bsize < folder.reserveBytes)
       throw Object.assign(new Error('the disk is nearly full'), { code: 'ENOSPC' })
   }
 }

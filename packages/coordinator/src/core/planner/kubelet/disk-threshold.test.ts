@@ -1,9 +1,14 @@
 import type { ClusterSpec } from '@drover/protocol'
+import { evictionBytesOf } from '@drover/protocol/systems'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { expect, it } from 'vitest'
-import { evictionThresholdMbOf } from './disk-threshold.ts'
+import { evictionThresholdOf } from './disk-threshold.ts'
 
-const DISK = { name: 'one', role: 'server', sizeMb: 100_000, keptArgs: undefined } as const
+const MIB = 2 ** 20
+
+/** On a disk of 100,000 MB. */
+const thresholdMbOf = (spec: ClusterSpec, keptArgs?: readonly string[]): number =>
+  evictionBytesOf(evictionThresholdOf(spec, { name: 'one', role: 'server', keptArgs }), 100_000 * MIB) / MIB
 
 const args = (...all: string[]): Partial<ClusterSpec> => ({ options: { 'kubelet-arg': all } })
 const dropIn = (text: string): Partial<ClusterSpec> => ({
@@ -20,12 +25,10 @@ it.each<[string, number, Partial<ClusterSpec>]>([
   ['a drop-in', 20_000, dropIn('evictionHard:\n  nodefs.available: "20%"\n')],
   ['a drop-in without disks', 5_000, dropIn('evictionHard: { memory.available: 1Gi }')],
 ])('with %s, pods are evicted below %d MB', (_title, mb, spec) => {
-  expect(evictionThresholdMbOf(buildSpec(spec), DISK)).toBe(mb)
+  expect(thresholdMbOf(buildSpec(spec))).toBe(mb)
 })
 
 it("an argument that an adoption has kept overrides the spec's", () => {
   const spec = buildSpec(args('eviction-hard=nodefs.available<1%'))
-  expect(evictionThresholdMbOf(spec, { ...DISK, keptArgs: ['eviction-hard=nodefs.available<8%'] })).toBe(
-    8_000,
-  )
+  expect(thresholdMbOf(spec, ['eviction-hard=nodefs.available<8%'])).toBe(8_000)
 })

@@ -1,32 +1,34 @@
 import { type ClusterSpec, isObject, type Role } from '@drover/protocol'
 import { k3sOptionsFor, parseFileData, specFilesFor } from '@drover/protocol/spec'
-import { kubeletArgOf } from '@drover/protocol/systems'
+import { type EvictionThreshold, kubeletArgOf } from '@drover/protocol/systems'
 import { isReadByKubelet } from './users-settings.ts'
 
 type Thresholds = Readonly<Record<string, unknown>>
 
 const K3S_DEFAULTS: Thresholds = { 'nodefs.available': '5%', 'imagefs.available': '5%' }
-const MIB = 2 ** 20
 
 /** Parses a percentage of the disk, or a quantity such as 10Gi. The kubelet ignores 100%. */
-const toMb = (threshold: unknown, sizeMb: number): number => {
+const parseThreshold = (threshold: unknown): EvictionThreshold => {
   const [, number = '0', unit = '', binary] =
     /^([\d.]+(?:e\d+)?)([%kKMGT]?)(i)?$/.exec(String(threshold)) ?? []
-  if (unit === '%') return number === '100' ? 0 : (sizeMb * Number(number)) / 100
+  const amount = Number(number) || 0
+  if (unit === '%') return { share: amount === 100 ? 0 : amount / 100, bytes: 0 }
   const power = ['', 'K', 'M', 'G', 'T'].indexOf(unit.toUpperCase())
-  return (Number(number) * (binary === undefined ? 1000 : 1024) ** power) / MIB
+  return { share: 0, bytes: amount * (binary === undefined ? 1000 : 1024) ** power }
 }
 
-type Disk = {
+type Kubelet = {
   readonly name: string
   readonly role: Role
-  readonly sizeMb: number
   /** The kubelet arguments that an adoption has kept on the host, which override the spec's. */
   readonly keptArgs: readonly string[] | undefined
 }
 
 /** Returns the free space below which a host's kubelet evicts pods. */
-export const evictionThresholdMbOf = (spec: ClusterSpec, { name, role, sizeMb, keptArgs }: Disk): number => {
+export const evictionThresholdOf = (
+  spec: ClusterSpec,
+  { name, role, keptArgs }: Kubelet,
+): EvictionThreshold => {
   const options = k3sOptionsFor(spec, role, name)
   const args = [options['kubelet-arg'] ?? [], keptArgs ?? []].flat()
   const files = specFilesFor(spec, { role, name, options })
@@ -49,7 +51,9 @@ export const evictionThresholdMbOf = (spec: ClusterSpec, { name, role, sizeMb, k
     thresholdsOf('eviction-hard', 'evictionHard', K3S_DEFAULTS),
     thresholdsOf('eviction-soft', 'evictionSoft', {}),
   ]
-  return Math.max(
-    ...all.flatMap((one) => Object.keys(K3S_DEFAULTS).map((signal) => toMb(one[signal], sizeMb))),
-  )
+  const parsed = all.flatMap((one) => Object.keys(K3S_DEFAULTS).map((signal) => parseThreshold(one[signal])))
+  return {
+    share: Math.max(...parsed.map(({ share }) => share)),
+    bytes: Math.max(...parsed.map(({ bytes }) => bytes)),
+  }
 }
