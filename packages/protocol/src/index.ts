@@ -45,6 +45,7 @@ export { type PlanStepGroup, buildPlanStepGroups, planRiskWarnings } from './sum
 export { latestStepAttempts } from './summary/step-states.ts'
 export { FINDINGS, MESSAGES, REMEDIES } from './messages/catalog/all-messages.ts'
 export { type StepClass, type StepDefinition, type StepQueue } from './steps/define-step.ts'
+export { addProgress, createProgress, hasGrownFrom, hasProgress, type Progress } from './facts/progress.ts'
 export { splitFactsBySource } from './facts/view.ts'
 export type { Fact, ExternalFacts, HostFacts, HostView, View, ClusterViewPatch } from './facts/view.ts'
 export {
