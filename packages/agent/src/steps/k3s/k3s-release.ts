@@ -13,6 +13,7 @@ import { envFileOf, HOST_PATHS, k3sPrograms, readClaimFile } from '../../host/re
 import { saveFiles, undoUnitFiles } from '../shared/rollback-copies.ts'
 import { removePreUnpackedK3s } from './pre-unpack.ts'
 import { blocked, type StepCheckResult, type StepContext, type StepModule } from '../shared/step.ts'
+import { snapshotTimerFiles, startSnapshotTimer, stopSnapshotTimer } from './snapshot-timer.ts'
 import { removePreparedRelease } from './release-files.ts'
 
 type Context = StepContext<'k3s.release'>
@@ -52,6 +53,7 @@ const desiredFiles = async (host: HostReader, role: Role): Promise<readonly Desi
       ? [{ path: envFileOf(role), text: env.replace(`${DROVER_FILE_HEADER}\n`, ''), mode: 0o600 }]
       : []),
     ...unmanagedK3sServiceFiles(role, k3sPrograms(host)),
+    ...(await snapshotTimerFiles(host, dropIn)),
   ]
 }
 
@@ -91,6 +93,7 @@ const apply = async (host: HostWriter, { params }: Context): Promise<{ changed: 
   await removePreUnpackedK3s(host)
   await removePreparedRelease(host)
   await host.units.reload()
+  await startSnapshotTimer(host)
   await host.files.remove(absolutePath(DROVER_LAYOUT.claim))
   return { changed: files.map(({ path }) => path) }
 }
@@ -108,5 +111,8 @@ export const k3sReleaseStep: StepModule<'k3s.release'> = {
   note: async (host, { order, params }) => saveFiles(host, order, await pathsOf(host, params.role)),
   apply,
   verify,
-  undo: undoUnitFiles,
+  undo: async (host, context, notes) => {
+    await stopSnapshotTimer(host)
+    await undoUnitFiles(host, context, notes)
+  },
 }

@@ -14,7 +14,7 @@ import { EXAMPLE_CLUSTER, EXAMPLE_REQUEST } from '../examples.ts'
 export const k3sReleaseStep = defineStep({
   kind: 'k3s.release',
   summary:
-    "Moves the settings of k3s from Drover's files to those that k3s's own installer and docs use, removes what Drover noted about it, and leaves it running.",
+    "Moves the settings of k3s from Drover's files to those that k3s's own installer and docs use, removes what Drover noted about it, and leaves it running. On an etcd server, a timer takes snapshots until k3s restarts.",
   params: () =>
     z.strictObject({
       role: z.enum(['server', 'agent']),

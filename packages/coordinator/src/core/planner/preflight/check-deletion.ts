@@ -26,10 +26,7 @@ export const checkDeletionSkippedHosts = (
     })
 }
 
-/**
- * Warns that an etcd cluster that Drover stops managing takes no snapshots until k3s restarts, because k3s
- * reads its snapshot setting only at startup. SQLite gets no warning: k3s never snapshots it.
- */
+/** Says which snapshots an etcd cluster gets without Drover. k3s takes none of SQLite. */
 const checkSnapshotsStop = ({ resolved, spec: { cluster } }: PlannerInput): readonly Finding[] =>
   resolved.etcd === undefined ? [] : [finding('note', createMessage('finding.released', { cluster }))]
 
