@@ -18,7 +18,9 @@ export const withAdoptedTokens = async (
   const order = ledger.find(({ id, kind }) => id === report.order && kind === 'k3s.adopt')
   if (order === undefined || report.state !== 'done') return report
   const { tells, reports } = order.params as { readonly tells: boolean; readonly reports?: object }
-  const values = Object.fromEntries(Object.keys(reports ?? {}).map((name) => [name, `value of ${name}`]))
+  const values = Object.fromEntries(
+    Object.keys(reports ?? {}).map((name) => [name, `${name} of ${order.audience}`]),
+  )
   const result = {
     ...(tells ? { sealed: await sealTokens(order, { server: 'adopted', agent: 'adopted' }) } : {}),
     ...(reports === undefined ? {} : { sealedSecrets: await sealTokens(order, values) }),

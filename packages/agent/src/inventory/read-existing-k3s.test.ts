@@ -1,7 +1,8 @@
 import { X509Certificate } from 'node:crypto'
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, rmSync, utimesSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
+import { K3S_LAYOUT } from '@drover/protocol'
 import { createFakeHost } from '@drover/test/kit/fake-host/fake-host.ts'
 import { afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest'
 import { newAuthority, signLeaf } from '../../../../test/kit/k3s-double/src/pki/certificates.ts'
@@ -90,6 +91,24 @@ describe('reading an unmanaged k3s', () => {
     expect(await readExistingK3s(tools)).toMatchObject({
       pending: ['node-label', 'tls-san'],
     })
+  })
+
+  it.each([
+    ['after its start', 100, null, ['disable', 'tls-san']],
+    ['before its start', 300, null, undefined],
+    ['by a release', 100, 200, undefined],
+    ['after a release', 100, 150, ['disable', 'tls-san']],
+  ])('reports the added and removed settings of a config that was written %s', async (...row) => {
+    const [, startedAt, releasedAt, edits] = row
+    const putAt = (file: string, seconds: number, text = ''): void => {
+      put(file, text)
+      for (const path of [file, dirname(file)]) utimesSync(join(folder, path), seconds, seconds)
+    }
+    putAt('var/lib/rancher/k3s/agent/client-kubelet.crt', startedAt)
+    putAt(releasedAt === null ? K3S_LAYOUT.configFile : K3S_LAYOUT.released, 200, 'tls-san: [k3s.example]\n')
+    if (releasedAt !== null) putAt(K3S_LAYOUT.killall, releasedAt)
+    const existing = await readExistingK3s(toolsOf('k3s', { 'kubelet 6443 /api/v1/nodes/one': NODE }))
+    expect([existing?.pending, existing?.unreadEdits]).toEqual([['tls-san'], edits])
   })
 
   it("an unmanaged k3s agent's settings are read through its local API port 6444", async () => {

@@ -7,6 +7,7 @@ import { findExposedTokens } from '../host/read/exposed-tokens.ts'
 import { fileSourceOf, readRunningK3sSettings } from '../host/read/k3s-settings.ts'
 import { nullIfUnavailable, readObject } from '../host/read/kube-objects.ts'
 import { nodeNameFromCertificate } from '../host/read/kubelet.ts'
+import { readUnreadEdits } from '../host/read/unread-edits.ts'
 import { parseNodeList } from '../core/kubernetes/node-list.ts'
 import type { CollectorContext } from './collector.ts'
 import { existingPaths, readText } from './read-files.ts'
@@ -153,12 +154,14 @@ export const readExistingK3s = async (tools: CollectorContext): Promise<Existing
   ])
   if (settings === null || ca === null || sha256 === null) return null
   const { files, secrets } = await readAdoptableFiles(tools.host, role, settings.flags)
+  const unreadEdits = truncateNames(await readUnreadEdits(tools.host, role, settings.flags))
   const found: ExistingK3s = {
     ...settings,
     role,
     sha256,
     ca,
     ...(await readAdoptionImpact(fileSourceOf(tools.host), role, settings.flags)),
+    ...(unreadEdits.length === 0 ? {} : { unreadEdits }),
     ...(await readExposed(tools, role, settings)),
     files: [...files],
     secrets: Object.keys(secrets).toSorted(),

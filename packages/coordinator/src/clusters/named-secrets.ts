@@ -9,6 +9,7 @@ import {
   clusterSecretId,
   deleteClusterSecrets,
   readClusterSecrets,
+  readHostSecretIds,
   replaceClusterSecrets,
   type StoredSecret,
   templateOfOwner,
@@ -112,7 +113,8 @@ export const setNamedSecret = (
     const [newest] = stored
     const isUsable =
       newest !== undefined && !isDeletedOverride(context, newest) && !rivals.includes(newest.revision)
-    if (isUsable && fromUtf8(await readSecret(db, clusterSecretId(newest), keys.kek)) === value)
+    const isOnAllHosts = isUsable && (await readHostSecretIds(db, newest)).length === 0
+    if (isOnAllHosts && fromUtf8(await readSecret(db, clusterSecretId(newest), keys.kek)) === value)
       return { ...secretView(state, newest), changed: false }
     // A revision is never used twice, because plans and approvals name a value by it.
     const deleted = context.removals.removedUpTo(RECORD_NAMES.secret(key))

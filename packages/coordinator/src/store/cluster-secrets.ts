@@ -1,6 +1,6 @@
 // The named secrets of clusters. Each revision is a row of the secret table, among the cluster's other
 // secrets, so it is deleted with the cluster.
-import type { ResolvedConfig, Time } from '@drover/protocol'
+import type { HostId, ResolvedConfig, Time } from '@drover/protocol'
 import { sql } from 'kysely'
 import type { Db } from './db.ts'
 import { secretId, type SecretRow, writeSecret } from './secrets.ts'
@@ -18,6 +18,17 @@ const OVERHEAD_BYTES = 44
 
 export const clusterSecretId = ({ cluster, name, revision }: SecretRevision): string =>
   secretId(cluster, `named/${name}/${String(revision)}`)
+
+/** An adopted host whose value differed from the first one has its own, for as long as that revision lasts. */
+export const hostSecretId = ({ cluster, name, revision }: SecretRevision, host: HostId | ''): string =>
+  secretId(cluster, `of-host/${name}:${String(revision)}:${host}`)
+
+export const readHostSecretIds = async (db: Db, revision: SecretRevision): Promise<readonly string[]> => {
+  const prefix = hostSecretId(revision, '')
+  const rows = await db.selectFrom('secret').select('id').where('id', 'like', `${prefix}%`).execute()
+  // `like` takes an underscore in a name for any character.
+  return rows.map(({ id }) => id).filter((id) => id.startsWith(prefix))
+}
 
 /** Lists the stored revisions of one cluster's secrets, or of all, with the newest revision first. */
 export const readClusterSecrets = async (db: Db, only?: string): Promise<readonly StoredSecret[]> => {
@@ -56,8 +67,9 @@ export const readAvailableSecrets = async (
 }
 
 export const deleteClusterSecrets = async (db: Db, revisions: readonly SecretRevision[]): Promise<void> => {
-  if (revisions.length > 0)
-    await db.deleteFrom('secret').where('id', 'in', revisions.map(clusterSecretId)).execute()
+  const ids = revisions.map(clusterSecretId)
+  for (const revision of revisions) ids.push(...(await readHostSecretIds(db, revision)))
+  if (ids.length > 0) await db.deleteFrom('secret').where('id', 'in', ids).execute()
 }
 
 /** Stores a new revision and deletes earlier ones, in one transaction. */

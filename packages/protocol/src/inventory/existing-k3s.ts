@@ -33,6 +33,11 @@ export const ExistingK3sSchema = z.strictObject({
     .max(64)
     .optional()
     .describe('settings of its config files that it does not run with; absent: none'),
+  unreadEdits: z
+    .array(z.string().max(64))
+    .max(64)
+    .optional()
+    .describe('settings that were added, changed or removed since it started; absent: none'),
   serviceLosses: z
     .array(z.string().max(64))
     .max(64)

@@ -23,6 +23,7 @@ import {
 } from '../../host/read/k3s-markers.ts'
 import { type ClusterTokens, readClusterTokens } from '../../host/read/tokens.ts'
 import { findExposedTokens } from '../../host/read/exposed-tokens.ts'
+import { readUnreadEdits } from '../../host/read/unread-edits.ts'
 import { isK3sUp } from '../../host/read/services.ts'
 import {
   backUpOriginalConfig,
@@ -56,9 +57,12 @@ export const checkAdoptionSettings = async (
   // restarted with it.
   if (running === undefined || (await host.files.has(HOST_PATHS.dropIn))) return null
   const now = await readRunningK3sSettings(host, role, String(config['node-name']))
-  return now === null || canonicalJson(now.flags) === canonicalJson(running)
-    ? null
-    : 'k3s was restarted with other settings since the plan was made'
+  if (now === null) return null
+  if (canonicalJson(now.flags) !== canonicalJson(running))
+    return 'k3s was restarted with other settings since the plan was made'
+  // An interrupted attempt may have written this file already.
+  const edits = (await host.files.has(HOST_PATHS.adopted)) ? [] : await readUnreadEdits(host, role, now.flags)
+  return edits.length === 0 ? null : `k3s hasn't read these edits of its config yet: ${edits.join(', ')}`
 }
 
 type Context = StepContext<'k3s.adopt'>

@@ -4,12 +4,14 @@ import { unmanagedK3sAgent } from '@drover/test/kit/builders/existing-k3s.ts'
 import { callApi, type TestResponse } from '@drover/test/kit/coordinator/call-api.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { beforeEach, describe, expect, it } from 'vitest'
+import { setNamedSecret } from '../../clusters/named-secrets.ts'
+import { resolveOrderSecret } from '../../hosts/orders/secrets/order-secret.ts'
 import { commit } from '../../fleet/commit.ts'
 import { runTask } from '../../fleet/task-runner.ts'
 import { COMPARE_TOKENS_TASK } from '../../hosts/orders/secrets/shared-token.ts'
 import { writeArtifact } from '../../store/artifacts.ts'
-import { clusterSecretId } from '../../store/cluster-secrets.ts'
-import { readSecret } from '../../store/secrets.ts'
+import { clusterSecretId, deleteClusterSecrets, readClusterSecrets } from '../../store/cluster-secrets.ts'
+import { readSecret, readSecretIds } from '../../store/secrets.ts'
 
 const SHA = 'a'.repeat(64)
 const EXISTING: ExistingK3s = {
@@ -156,8 +158,30 @@ describe("adopting a k3s that Drover didn't install", () => {
     await fixture.until('done')
     const { db, keys } = fixture.coordinator.context
     const id = clusterSecretId({ cluster: 'home', name: 'login', revision: 1 })
-    expect(fromUtf8(await readSecret(db, id, keys.kek))).toBe('value of login')
+    expect(fromUtf8(await readSecret(db, id, keys.kek))).toBe(`login of ${fixture.site.hosts[0].id}`)
     expect((await planOf(json['spec'], '')).json).toMatchObject({ quiet: true, findings: [] })
+  })
+
+  it('each host keeps its own value of a secret, until that secret is set', async () => {
+    const content = '{"configs":{"r.example.org":{"auth":{"username":"me","password":"${secret:login}"}}}}'
+    const files = [{ path: '/etc/rancher/k3s/registries.yaml', option: 'registries', content }]
+    await report(0, { ...EXISTING, nodes: ['node-1', 'node-2'], files, secrets: ['login'] })
+    await report(1, { ...unmanagedK3sAgent, node: 'node-2', files, secrets: ['login'] })
+    await fixture.approve(await planOf((await specOf('node-1', 'node-2')).json['spec']))
+    await fixture.until('done')
+    const { context } = fixture.coordinator
+    const deliver = (revision: number) =>
+      Array.fromAsync([...fixture.site.hosts.map(({ id }) => id), 'h-new'], async (host) => {
+        const action = { kind: 'k3s.config', host, params: { secrets: { login: revision } } } as never
+        const name = 'named:login'
+        return fromUtf8(await resolveOrderSecret(context, { cluster: 'home', order: '', action, name }))
+      })
+    const [first = '', second] = fixture.site.hosts.map(({ id }) => `login of ${id}`)
+    expect(await deliver(1)).toEqual([first, second, first])
+    await setNamedSecret(context, { cluster: 'home', name: 'login', value: first, role: 'admin' })
+    expect(await deliver(2)).toEqual([first, first, first])
+    await deleteClusterSecrets(context.db, await readClusterSecrets(context.db, 'home'))
+    expect((await readSecretIds(context.db)).filter((id) => id.includes('login'))).toEqual([])
   })
 
   it('the plan asks for an S3 key that its host cannot read', async () => {

@@ -47,6 +47,10 @@ export const ADOPTION_MESSAGES = {
     text: "{host} keeps settings that aren't in the spec: {options}",
     fix: "they stay in /etc/rancher/k3s/config.yaml.d/60-adopted.yaml on {host}, and new hosts don't get them; add those to the spec that it can hold",
   },
+  'finding.adopt.unread-edits': {
+    text: 'these settings were edited since {unit} started on {host}, and the adoption would drop the edits: {options}',
+    fix: 'undo the edits, or put them into effect with systemctl restart {unit} on {host}. Then delete the generated spec, and adopt again',
+  },
   'finding.adopt.pending': {
     text: "settings in the config files of {host} aren't in effect, and Drover won't adopt them: {options}",
     fix: 'where you want them, restart k3s on {host} first and run drover adopt NAME --from HOSTS again, or add them to the spec afterwards; the files are kept in /etc/rancher/k3s/before-drover',
@@ -134,7 +138,7 @@ export const ADOPTION_MESSAGES = {
     fix: 'nothing to do; the spec refers to them by name',
   },
   'adopt.secret-differs':
-    '{host} has another value for secret {name} than the stored one, and keeps it until that file is next written; to keep it for good, give {host} a file and a secret of its own in the spec',
+    '{host} has another value for secret {name} than the stored one, and keeps it until the secret is set anew; new hosts get the stored one',
   'finding.kept-settings': {
     text: "k3s on {hosts} has settings from its adoption that aren't in the spec: {options}; as a spec: {lines}",
     fix: 'add these fields to the spec and run drover apply -f SPEC, so that new hosts get them too',

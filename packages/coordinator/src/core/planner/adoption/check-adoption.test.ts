@@ -63,6 +63,10 @@ describe('checkAdoption', () => {
     ['fatal finding.adopt.left-out nodes=three', { nodes: ['one', 'three'] }],
     ['note finding.adopt.pending host=one options=tls-san', { pending: ['tls-san'] }],
     [
+      'fatal finding.adopt.unread-edits host=one options=tls-san unit=k3s',
+      { pending: ['tls-san'], unreadEdits: ['tls-san'] },
+    ],
+    [
       'note finding.adopt.exposed cluster=home files=/etc/systemd/system/k3s.service host=one',
       { exposed: ['/etc/systemd/system/k3s.service'] },
     ],

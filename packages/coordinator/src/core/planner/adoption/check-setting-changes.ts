@@ -57,14 +57,21 @@ const snapshotEntries = (
 }
 
 const serviceEntries = (host: string, existing: ExistingK3s): readonly Entry[] => {
-  const { serviceOverrides, serviceLosses = [], pending = [], role } = existing
+  const { serviceOverrides, serviceLosses = [], pending = [], unreadEdits = [], role } = existing
   return [
     ...serviceOverrideMessages(host, serviceOverrides).map((message) => ['fatal', message] as const),
     ...entryIfAny(serviceLosses, (settings) => [
       'asks',
       createMessage('finding.adopt.service-losses', { host, settings, unit: k3sUnitOf(role) }),
     ]),
-    ...entryIfAny(pending, (options) => ['note', createMessage('finding.adopt.pending', { host, options })]),
+    ...entryIfAny(unreadEdits, (options) => [
+      'fatal',
+      createMessage('finding.adopt.unread-edits', { host, options, unit: k3sUnitOf(role) }),
+    ]),
+    ...entryIfAny(
+      pending.filter((name) => !unreadEdits.includes(name)),
+      (options) => ['note', createMessage('finding.adopt.pending', { host, options })],
+    ),
   ]
 }
 

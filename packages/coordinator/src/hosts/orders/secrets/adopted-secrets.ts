@@ -7,7 +7,7 @@ import * as z from 'zod'
 import type { Context } from '../../../fleet/context.ts'
 import type { FleetState } from '../../../fleet/state/fleet-state.ts'
 import { hostNameOf } from '../../../fleet/state/host-name.ts'
-import { clusterSecretId, readClusterSecrets } from '../../../store/cluster-secrets.ts'
+import { clusterSecretId, hostSecretId, readClusterSecrets } from '../../../store/cluster-secrets.ts'
 import type { OrderRow } from '../../../store/orders.ts'
 import { encryptSecret, readSecret, type SecretRow } from '../../../store/secrets.ts'
 import { unsealReported } from './adopted-tokens.ts'
@@ -46,7 +46,7 @@ type AdoptedSecrets = { readonly rows: readonly SecretRow[]; readonly messages: 
 
 /**
  * Returns the named secrets in the result of a `k3s.adopt` order that aren't stored yet. A stored value is
- * never replaced, and a message names each secret whose stored value differs from the host's.
+ * never replaced. A value that differs from it is stored as that host's own, which a message says.
  */
 export const adoptedNamedSecrets = async (
   context: Pick<Context, 'db' | 'keys' | 'log' | 'now' | 'state'>,
@@ -64,9 +64,11 @@ export const adoptedNamedSecrets = async (
     const id = clusterSecretId({ cluster, name, revision })
     const value = values[name]
     if (value === undefined) continue
-    if (!stored.includes(id))
-      rows.push(await encryptSecret({ id, value: utf8(value), kek: keys.kek, now: now() }))
-    else if (fromUtf8(await readSecret(db, id, keys.kek)) !== value)
+    const isFirst = !stored.includes(id)
+    if (!isFirst && fromUtf8(await readSecret(db, id, keys.kek)) === value) continue
+    const rowId = isFirst ? id : hostSecretId({ cluster, name, revision }, order.host)
+    rows.push(await encryptSecret({ id: rowId, value: utf8(value), kek: keys.kek, now: now() }))
+    if (!isFirst)
       messages.push(createMessage('adopt.secret-differs', { host: hostNameOf(state, order.host), name }))
   }
   return { rows, messages }

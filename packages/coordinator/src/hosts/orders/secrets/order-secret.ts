@@ -6,8 +6,8 @@ import type { Context } from '../../../fleet/context.ts'
 import { deriveBackupKey } from './backup-keys.ts'
 import { createTransferTicket } from './transfer-ticket.ts'
 import { drillTokensOf } from './drill-tokens.ts'
-import { clusterSecretId, readAvailableSecrets } from '../../../store/cluster-secrets.ts'
-import { encryptSecret, readSecret, secretId, type SecretRow } from '../../../store/secrets.ts'
+import { clusterSecretId, hostSecretId, readAvailableSecrets } from '../../../store/cluster-secrets.ts'
+import { encryptSecret, hasSecret, readSecret, secretId, type SecretRow } from '../../../store/secrets.ts'
 import { repositoryPasswordOf } from './repository-keys.ts'
 
 /** Identifies a secret by name, and the order and action that need it. */
@@ -38,12 +38,14 @@ export const resolveOrderSecret = async (
   return readSecret(db, secretId(cluster, tokenSecretName(name, tokenRevisionOf(action, name))), keys.kek)
 }
 
-/** The value is the cluster's own, or one that its template shares. */
+/** The value is the host's own, the cluster's, or one that its template shares. */
 const namedSecretIdOf = async (
   { db, state }: Pick<Context, 'db' | 'state'>,
   { cluster, action, name }: Omit<OrderSecretRef, 'order'>,
 ): Promise<string> => {
   const revision = (action.params as { readonly secrets?: SecretRevisions }).secrets?.[name] ?? 0
+  const own = hostSecretId({ cluster, name, revision }, action.host)
+  if (await hasSecret(db, own)) return own
   const available = await readAvailableSecrets(db, cluster, state.clusters.get(cluster)?.resolved ?? {})
   const stored = available.find((one) => one.name === name && one.revision === revision)
   return clusterSecretId(stored ?? { cluster, name, revision })
