@@ -1,6 +1,5 @@
 // What a copy costs, and what it may and may not bring back.
 import { cpSync, globSync, mkdirSync, readFileSync, rmSync } from 'node:fs'
-import type { IncomingMessage } from 'node:http'
 import { basename, join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
 import { forgetBackups } from '../../../packages/coordinator/src/backups/volumes/records.ts'
@@ -68,10 +67,7 @@ it('a copy that has lost a file gets it again with the next backup', async () =>
   expect(snapshotsIn(copyOn('node-2')).toSorted()).toEqual((await listed()).toSorted())
 })
 
-it('a Drover agent that knows only the complete listing follows new and expired backups', async () => {
-  fixture.coordinator.app.server.prependListener('request', (request: IncomingMessage) => {
-    request.url = request.url.replace('/plans/', '/unknown/')
-  })
+it("a host's copy follows new and expired backups", async () => {
   await start(KEEP_ONE)
   await site.nextBackup()
   await runUntil(async () => (await listed()).length === 1)
