@@ -2,10 +2,12 @@ import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import * as fs from 'node:fs'
 import { dirname } from 'node:path'
+import type { Condition } from '@drover/protocol'
 import { buildSummaries, utcTimeFormatter } from '@drover/protocol/summary'
 import { expect, it, onTestFinished } from 'vitest'
 import { volumesOf } from '../../../packages/coordinator/src/backups/volumes/volume-state.ts'
 import { type TrackedAlert, updateAlerts } from '../../../packages/coordinator/src/core/notify/alerts.ts'
+import { unprovenAlertCauses } from '../../../packages/coordinator/src/health/notify/unproven-alerts.ts'
 import { overviewFeedOf } from '../../../packages/coordinator/src/health/overview/feed.ts'
 import { buildClaim, useVolumeSite } from '../../kit/coordinator/volume-site.ts'
 import { STORAGE } from '../step/volume-cases.ts'
@@ -182,11 +184,15 @@ it("a claim that becomes unreliable while another's alert is open gets an alert 
   write('../more/file')
   site.whileReading = () => write('../more/file')
   await api('POST /api/v1/clusters/home/volumes/backup', { claims: ['shop/more'] })
-  await runUntil(async () => (await volume('more'))?.state === 'unreliable')
+  await runUntil(async () => (await findings()).filter((one) => one.includes('unreliable')).length === 2)
   expect(await sendAlerts()).toEqual([
     ['shop/data', true],
     ['shop/more', true],
   ])
+  const overview = await overviewFeedOf(context).current()
+  const conditions = [{ type: 'BackupRestorable', status: 'Unknown', hosts: [] } as Condition]
+  const unseen = { ...overview, clusters: overview.clusters.map((one) => ({ ...one, conditions })) }
+  expect(unprovenAlertCauses(context.state, alerts, unseen)).toHaveLength(2)
   await site.backUp()
   expect(await sendAlerts()).toEqual([
     ['shop/data', false],
