@@ -72,7 +72,13 @@ it("a host's copy follows new and expired backups", async () => {
   await site.nextBackup()
   await runUntil(async () => (await listed()).length === 1)
   await settle()
-  expect([snapshotsIn(copyOn('node-2')), remembered()]).toEqual([await listed(), []])
+  expect(snapshotsIn(copyOn('node-2'))).toEqual(await listed())
+  // A deletion is remembered until the copy's next position shows that the file has gone.
+  const deleted = remembered()
+  expect(deleted).not.toEqual([])
+  await site.backUp()
+  await settle()
+  expect(remembered().filter((file) => deleted.includes(file))).toEqual([])
 })
 
 it('a target is listed hourly, and not for each backup', async () => {
