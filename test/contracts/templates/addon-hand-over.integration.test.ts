@@ -1,5 +1,6 @@
 import { EMPTY_MANIFEST, textDigest } from '@drover/protocol'
 import { describe, expect, it, onTestFinished } from 'vitest'
+import { enableInspections } from '../../kit/coordinator/inspecting-host.ts'
 import { edgeSpecOf, ManyClusters, rolloutIdIn } from '../../kit/coordinator/many-clusters.ts'
 import {
   copyDatabaseManually,
@@ -34,6 +35,13 @@ const clustersThatDeletedObjects = (fleet: ManyClusters) =>
   fleet.sites
     .filter(({ host }) => JSON.stringify(host.ledger).includes(textDigest(EMPTY_MANIFEST)))
     .map(({ name }) => name)
+
+const reportNoClaims = ({ coordinator, sites }: ManyClusters): void => {
+  for (const { host } of sites.filter((site) => coordinator.hub.session(site.host.id) !== undefined))
+    enableInspections(coordinator, host.id, (topic) =>
+      topic === 'claim-holders' ? { claims: [] } : new Error('not simulated'),
+    )
+}
 
 describe('a template that hands an add-on over while a box is offline', () => {
   const handOver = async (addons = HANDED_OVER) => {
@@ -77,6 +85,7 @@ describe('a template that hands an add-on over while a box is offline', () => {
   it('can take the add-on back, and then remove it with its objects', async () => {
     const { fleet } = await handOver()
     expect(await applyTemplate(fleet, SHOP_TEMPLATE + MANAGED, '--wait')).toMatchObject({ code: 0 })
+    reportNoClaims(fleet)
     expect(await applyTemplate(fleet, SHOP_TEMPLATE, '--wait')).toMatchObject({ code: 0 })
     expect(clustersThatDeletedObjects(fleet)).toEqual(['edge-1'])
   })
@@ -119,6 +128,7 @@ describe('a folder of specs that hands an add-on over', () => {
     for (let step = 0; step < 4; step += 1) await fleet.step(600_000)
     expect(clustersWithFile(fleet)).toEqual([])
 
+    reportNoClaims(fleet)
     expect(await applyAll(fleet, '')).toMatchObject({ code: 0 })
     expect(clustersThatDeletedObjects(fleet)).toEqual([])
   })

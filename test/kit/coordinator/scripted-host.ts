@@ -19,6 +19,7 @@ import type { MessageArrival } from '../../../packages/coordinator/src/fleet/hub
 import { DEFAULT_HOST_MEASUREMENTS } from '../builders/host.ts'
 import { buildAuthenticatedHello } from '../wire/greeting.ts'
 import { createTestHost } from '../wire/identity.ts'
+import { answerEvacuationCheck } from './answer-evacuation.ts'
 import { answerPortProbes } from './answer-probes.ts'
 import type { TestCoordinator } from './coordinator.ts'
 import { scriptedHealthOf } from './scripted-health.ts'
@@ -103,7 +104,7 @@ export const disconnectHost = async (coordinator: TestCoordinator, host: Scripte
 
 /**
  * Executes the steps newly sent to the host, reports their results and the host's state, and answers port
- * probes.
+ * probes and a run's question about claims.
  */
 export const processOrders = async (
   coordinator: TestCoordinator,
@@ -115,6 +116,7 @@ export const processOrders = async (
   await sendPendingStepResults(coordinator, host)
   await reportFacts(coordinator, host, nodes)
   await answerPortProbes(coordinator, host)
+  await answerEvacuationCheck(coordinator, host)
 }
 
 /** A reinstalled machine takes over its old name, under which its k3s then registers. */

@@ -2,12 +2,7 @@ import type { PlannerInput, Request } from '@drover/protocol'
 import { pendingVolumeRestoreOf } from '../backups/volumes/pending-restore.ts'
 import { volumeProgressOf } from '../backups/volumes/run-progress.ts'
 import { maintenanceRequestOf } from '../core/planner/maintenance/request.ts'
-import {
-  awaitedOrders,
-  deletionRequestOf,
-  recoveryRequestOf,
-  restoreRequestOf,
-} from '../core/planner/requests.ts'
+import { awaitedOrders, deletionRequestOf } from '../core/planner/requests.ts'
 import { openOrders } from './open-orders.ts'
 import { withMaintenanceFacts, withRemovalFacts, withShutdownFacts } from './maintenance/maintenance-facts.ts'
 import { buildPlannerView, type HostScope } from '../fleet/state/planner-view.ts'
@@ -40,10 +35,6 @@ const withoutOrdersOfDeadHosts = (input: PlannerInput): PlannerInput => ({
   ),
 })
 
-const hasVolumeSteps = (input: PlannerInput): boolean =>
-  (restoreRequestOf(input)?.params.bindings ?? recoveryRequestOf(input) ?? input.resolved.evacuation) !==
-  undefined
-
 /** Builds the planner's input from a cluster's spec, its resolved config and the current state. */
 export const buildPlannerInput = (
   { state, now }: Pick<Context, 'state' | 'now'>,
@@ -67,7 +58,7 @@ export const buildPlannerInput = (
   if (shutdownRequestOf(input) !== undefined) return withShutdownFacts(state, input)
   const maintenance = maintenanceRequestOf(input)
   if (maintenance !== undefined) return withMaintenanceFacts(state, input, maintenance.askedAt)
-  return withRemovalFacts(state, hasVolumeSteps(input) ? withVolumeProgress(input, run) : input, 0)
+  return withRemovalFacts(state, withVolumeProgress(input, run), 0)
 }
 
 const claimsAtRiskOf = (

@@ -20,7 +20,6 @@ import { defineFeatureState, deleteKey } from '../../fleet/state/feature-state.t
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { stepParamsOf } from '../../fleet/state/orders.ts'
 import { openRunOf } from '../../fleet/state/queries.ts'
-import { lacksInspections } from '../../hosts/queries/inspect-cluster.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { RunRow } from '../../store/runs.ts'
 import { requireRepository } from '../volumes/back-up-set.ts'
@@ -63,11 +62,11 @@ const currentCheckOf = (state: FleetState, cluster: ClusterRow, run: RunRow): Ev
 
 /** Returns what a round of a run needs to know about the volumes of its leaving hosts. */
 export const evacuationInputOf = (
-  context: Pick<Context, 'state' | 'hub'>,
+  context: Pick<Context, 'state'>,
   cluster: ClusterRow,
   run: RunRow | null,
 ): Pick<PlannerInput, 'evacuating'> =>
-  run === null || retiringHostsOf(cluster.resolved).length === 0 || lacksInspections(context, cluster)
+  run === null || retiringHostsOf(cluster.resolved).length === 0
     ? {}
     : { evacuating: { run: run.id, check: currentCheckOf(context.state, cluster, run) } }
 

@@ -109,7 +109,7 @@ export const planSpec = async (
   const [used, blocked, review] = await Promise.all([
     findAddressConflicts(context, spec, among),
     isAdoption === true ? [] : findBlockedJoins(context, spec, resolved),
-    inspectForPlan(context, { kind: 'spec', spec, resolved }),
+    inspectForPlan(context, { kind: 'spec', spec, resolved, isPlannedAgain: request.isDryRun }),
     refreshHostsForSpec(context, spec, { among, isJustEnrolled }),
     measureRoundTrips(context, spec, among),
     waitForLeftoverOrders(context, spec.cluster),

@@ -1,9 +1,11 @@
 import type { Json } from '@drover/protocol'
 import type { ManifestObject } from '@drover/protocol/inspections'
 import { callApi } from '@drover/test/kit/coordinator/call-api.ts'
-import { SMALL_SPEC } from '@drover/test/kit/coordinator/drive.ts'
+import { advanceSecondsUntil, runStateOf, SMALL_SPEC } from '@drover/test/kit/coordinator/drive.ts'
 import { enableInspections } from '@drover/test/kit/coordinator/inspecting-host.ts'
+import { connectHost } from '@drover/test/kit/coordinator/scripted-host.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
+import { buildClaim } from '@drover/test/kit/coordinator/volume-site.ts'
 import { beforeEach, expect, it } from 'vitest'
 
 const fixture = useSite()
@@ -76,4 +78,48 @@ it("no add-on is removed while the servers can't say which claims would go with 
     (await plan(spec)).filter(({ level }) => level === 'fatal').map(({ said }) => said.code)
   expect(await errorsOf(specWith(APPS))).toEqual(['finding.addon-claims.unread'])
   expect(await errorsOf(specWith(APPS, DB))).toEqual([])
+})
+
+it('no add-on is removed while the connected servers take no questions', async () => {
+  await connectHost(fixture.coordinator, fixture.site.hosts[0], fixture.site.nodes)
+  const errors = (await plan(specWith(APPS), ['db/data'])).filter(({ level }) => level === 'fatal')
+  expect(errors.map(({ said }) => said.code)).toEqual(['finding.addon-claims.unread'])
+})
+
+it("if only the claims' holders are unknown, naming every claim lets an add-on go", async () => {
+  enableInspections(fixture.coordinator, fixture.site.hosts[0].id, (topic) =>
+    topic === 'claims'
+      ? { claims: [buildClaim('data')], hasMore: false, hasStopped: false }
+      : new Error('the report is too large'),
+  )
+  expect(await refusedClaimsOf(specWith(APPS))).toEqual(['shop/data'])
+  expect(await refusedClaimsOf(specWith(APPS), ['shop/data'])).toEqual([])
+})
+
+it("a chart's change names the claims that stay, and those that the request gives up", async () => {
+  const upgraded = specWith(APPS, { ...DB, version: '2.0.0' })
+  const aboutClaims = async (discardClaims: string[]) =>
+    (await plan(upgraded, discardClaims)).flatMap(({ said }) => (said.args['claims'] ? [said] : []))
+  expect(await aboutClaims([])).toEqual([
+    { code: 'finding.addon-claims.kept', args: { name: 'db', claims: 'db/data' } },
+  ])
+  expect(await aboutClaims(['db/data'])).toEqual([
+    { code: 'finding.claims-discarded', args: { claims: 'db/data' } },
+  ])
+})
+
+it("a run makes Helm keep a chart's claims once, before it writes the changed chart", async () => {
+  const [server] = fixture.site.hosts
+  const isReady = (): boolean => {
+    const manifests = Object.entries(server.facts.manifests).map(
+      ([name, status]) => [name, { ...status, applied: true, ready: true }] as const,
+    )
+    server.facts = { ...server.facts, manifests: Object.fromEntries(manifests) }
+    return runStateOf(fixture.coordinator) === 'done'
+  }
+  await advanceSecondsUntil(fixture.coordinator, fixture.site, { until: isReady })
+  const before = server.ledger.length
+  await fixture.approve(await fixture.forecast(specWith(APPS, { ...DB, values: { persistence: false } })))
+  await advanceSecondsUntil(fixture.coordinator, fixture.site, { until: isReady })
+  expect(server.ledger.slice(before).map(({ kind }) => kind)).toEqual(['volume.keep', 'manifests.set'])
 })

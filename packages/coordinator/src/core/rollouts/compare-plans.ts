@@ -10,6 +10,7 @@ import { haveSameRevisions } from '@drover/protocol/secrets'
 import { targetRolesOf } from '../planner/cluster-state/role-changes.ts'
 import { ROTATION_KINDS } from '../planner/rotation/index.ts'
 import { describeStep } from '../planner/step-of.ts'
+import { isUncheckedUpgrade } from '../planner/upgrade/check-traefik-values.ts'
 import { approvalKeyOf } from '../reconciler/check-approval.ts'
 import { findUnapprovedEffects } from '../effects/compare-effects.ts'
 import { formatEffects } from '../effects/describe-effects.ts'
@@ -106,13 +107,15 @@ export const changesSinceApproval = ({ approved, fresh, nameOf }: PlanComparison
 }
 
 /**
- * If the fresh plan is destructive, returns a warning that the approved plan didn't show, such as a warning
- * about a new volume. Otherwise returns null.
+ * Returns a warning of possible harm that the approved plan didn't show, or null. In a destructive plan that
+ * is any warning, such as one about a new volume.
  */
 export const findUnseenWarning = ({ approved, fresh }: PlanPair): string | null => {
-  if (!actionsOf(fresh).some(isDestructive)) return null
+  const destroys = actionsOf(fresh).some(isDestructive)
   const warningsOf = ({ findings }: Plan): readonly string[] =>
-    findings.filter(({ level }) => level === 'asks').map(({ said }) => formatMessage(said))
+    findings
+      .filter((one) => (destroys ? one.level === 'asks' : isUncheckedUpgrade(one)))
+      .map(({ said }) => formatMessage(said))
   const seen = warningsOf(approved)
   return warningsOf(fresh).find((text) => !seen.includes(text)) ?? null
 }

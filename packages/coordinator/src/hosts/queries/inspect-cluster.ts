@@ -44,11 +44,6 @@ export const inspectingServersOf = (
     )
     .toSorted((a, b) => Number(isApiReady(b)) - Number(isApiReady(a)))
 
-/** True if servers are connected, and none of them answers questions about its cluster. */
-export const lacksInspections = (context: Pick<Context, 'state' | 'hub'>, cluster: ClusterRow): boolean =>
-  inspectingServersOf(context, cluster).length === 0 &&
-  serversOf(context, cluster).some(({ id, state }) => state === 'active' && context.hub().session(id))
-
 /** Asks a server about its cluster. Don't hold the global lock, which the server's other messages wait for. */
 export const inspectServer = async <T extends InspectionTopic>(
   context: InspectDeps,

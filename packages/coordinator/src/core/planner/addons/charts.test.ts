@@ -14,6 +14,7 @@ import { buildPlannerInput } from '@drover/test/kit/builders/planner-input.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { describe, expect, it } from 'vitest'
 import { parse } from 'yaml'
+import { applyPredictedEffects } from '../actions/apply-patch.ts'
 import { planRound } from '../plan-round.ts'
 import type { ResolveInput } from '../cluster-state/resolve-input.ts'
 import { checkChartChanges } from './check-chart-changes.ts'
@@ -117,8 +118,27 @@ describe("a chart that isn't ready", () => {
       'wait.chart.rolling-back',
     ])
     expect(roundOf(clusterWith(WEB, { sha256: OLD, chart }), 1)).toEqual(['wait.chart.rolled-back stops'])
-    expect(roundOf(clusterWith(WEB, { sha256: OLD, chart }))).toEqual(['manifests.set'])
+    expect(roundOf(clusterWith(WEB, { sha256: OLD, chart }))).toEqual(['volume.keep'])
   })
+})
+
+it("Helm is made to keep a chart's claims before its file is replaced, except the discarded ones", () => {
+  const installed = clusterWith(WEB, { sha256: OLD })
+  const input = { ...installed, resolved: { ...installed.resolved, discardedClaims: ['web/cache'] } }
+  const { actions } = planRound(input)
+  expect(actions).toMatchObject([{ kind: 'volume.keep', params: { name: 'web', discarded: ['web/cache'] } }])
+  expect(roundOf({ ...input, view: applyPredictedEffects(input.view, actions, input.now) })).toEqual([
+    'manifests.set',
+  ])
+
+  const firstStepFor = (kind: string): string[] =>
+    roundOf(
+      clusterWith(
+        { name: 'web', manifest: `{ apiVersion: v1, kind: ${kind}, metadata: { name: a } }` },
+        { sha256: OLD },
+      ),
+    )
+  expect([firstStepFor('HelmChart'), firstStepFor('Pod')]).toEqual([['volume.keep'], ['manifests.set']])
 })
 
 it("keeps Longhorn's manifest until its removal is confirmed", () => {
@@ -198,7 +218,7 @@ describe('a new release of Drover', () => {
     const change = changeOf(before, [monitoring])
     expect(roundOf(before)).toEqual([])
     expect(roundOf(resolved({ ...change, followsAddresses: undefined }))).toEqual([])
-    expect(roundOf(resolved(change))).toEqual(['manifests.set'])
+    expect(roundOf(resolved(change))).toEqual(['volume.keep'])
   })
 
   it('shows a new pinned version in the plan, and upgrades the CRDs with it', () => {

@@ -2,9 +2,11 @@
 import { type AddonSpec, type ClusterSpec, k3sAddonName } from '@drover/protocol'
 import type { ManifestObject } from '@drover/protocol/inspections'
 import { chartNameOf, managedAddonsOf, summarizeApprovedManifest } from '@drover/protocol/spec'
+import { serverIdsOf } from '../cluster-state/members.ts'
 import type { ApprovedConfig } from '../desired-state/addon-file.ts'
 import { handedOverAddonsOf, isFileOf } from './hand-over.ts'
 import { desiredManifests } from './index.ts'
+import { hasCharts } from './keep-claims.ts'
 import { type OwnFactsLookup, unrecordedManifestsOf } from './unrecorded-manifests.ts'
 
 type SpecChange = { readonly approved: ClusterSpec; readonly spec: ClusterSpec }
@@ -55,4 +57,22 @@ export const shrinkingManifestsOf = (
       !isEditedByHand && !handedOverAddonsOf(after.spec).some((addon) => isFileOf(addon, name)),
   )
   return [...new Set([...recorded, ...unrecorded].map(({ name }) => name))]
+}
+
+/** Returns the manifests whose charts Helm would upgrade, which may stop rendering an object. */
+export const changingChartsOf = (
+  before: ApprovedConfig,
+  after: ApprovedConfig,
+  factsOf: OwnFactsLookup,
+): readonly string[] => {
+  const earlier = [
+    ...desiredManifests(before),
+    ...serverIdsOf(before.resolved.roles).flatMap((id) =>
+      Object.entries(factsOf(id)?.manifests ?? {}).map(([name, { sha256 }]) => ({ name, sha256 })),
+    ),
+  ]
+  return desiredManifests(after)
+    .filter((file) => earlier.some(({ name, sha256 }) => name === file.name && sha256 !== file.sha256))
+    .filter(hasCharts)
+    .map(({ name }) => name)
 }

@@ -18,6 +18,7 @@ import { needsEtcdMigration } from '../cluster-state/datastore.ts'
 import { isReachable } from '../cluster-state/freshness.ts'
 import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
 import { handedOverAddonsOf, isFileOf, PREREQUISITE_SUFFIXES } from './hand-over.ts'
+import { keepClaims } from './keep-claims.ts'
 import { nextStepFiles } from './manifest-secrets.ts'
 import { followRollbacks, recoverChart } from './recover-chart.ts'
 import { waitForManifest } from './wait-manifest.ts'
@@ -206,9 +207,11 @@ const prepareChange = (
   { file, status }: DueFile,
 ): RuleResult => {
   const holders = servers.filter(({ own }) => file.name in own.manifests)
-  if (file.sha256 === null || status !== undefined || input.resolved.upkeep !== undefined)
-    return { kind: 'done' }
-  return collectDecisions(holders.map((server) => waitIfUnreachable(input, server)))
+  if (file.sha256 === null || status !== undefined) return { kind: 'done' }
+  const offline = collectDecisions(holders.map((server) => waitIfUnreachable(input, server)))
+  if (offline.kind !== 'done' && input.resolved.upkeep === undefined) return offline
+  const manifest = desiredManifests(input).find(({ name }) => name === file.name)
+  return manifest === undefined ? { kind: 'done' } : keepClaims(input, holders, manifest)
 }
 
 const decide = (input: PlannerInput): RuleResult => {
