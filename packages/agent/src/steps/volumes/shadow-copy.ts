@@ -72,19 +72,16 @@ export const shadowFolderOf = async ({ host }: BackupJob, watch: Watch): Promise
   return { path: await copyOf(host, watch), isReadOnly: true, overlays }
 }
 
-/** Returns what the copies in one folder must leave free on its disk, or null if they don't fit. */
-const findRoom = async (
-  { host, context }: BackupJob,
-  storage: string,
-  watches: readonly Watch[],
-): Promise<number | null> => {
-  const folder = absolutePath(storage)
+/** Returns what the copies on one disk must leave free there, or null if they don't fit. */
+const findRoom = async ({ host, context }: BackupJob, watches: readonly Watch[]): Promise<number | null> => {
+  const copies = await Promise.all(watches.map((watch) => copyOf(host, watch)))
+  const [folder = absolutePath('/')] = copies
   let availableBytes = await host.files.freeBytes(folder)
   let neededBytes = 0
-  for (const watch of watches) {
-    const present = await sizeOf(host, await copyOf(host, watch))
+  for (const [at, copy] of copies.entries()) {
+    const present = await sizeOf(host, copy)
     availableBytes += present
-    neededBytes += Math.max(present, watch.plan.bytes)
+    neededBytes += Math.max(present, watches[at]?.plan.bytes ?? 0)
   }
   const { eviction = DEFAULT_EVICTION } = context.params
   const reserve = shadowReserveOf({ diskBytes: await host.files.diskBytes(folder), availableBytes, eviction })
@@ -105,8 +102,8 @@ const openCopy = async (host: HostWriter, watch: Watch, reserveBytes: number): P
 const copyAll = async (job: BackupJob, watches: readonly Watch[]): Promise<ShadowOutcome | undefined> => {
   const { host, context } = job
   const folders: ShadowFolder[] = []
-  for (const [storage, own] of Map.groupBy(watches, ({ volume }) => volume.storage)) {
-    const reserveBytes = await findRoom(job, storage, own)
+  for (const own of Map.groupBy(watches, ({ volume }) => volume.storage).values()) {
+    const reserveBytes = await findRoom(job, own)
     if (reserveBytes === null) return { pause: { obstacle: 'no-room' }, writtenBytes: 0 }
     for (const watch of own) folders.push(await openCopy(host, watch, reserveBytes))
   }
