@@ -3,7 +3,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { callApi } from '../kit/coordinator/call-api.ts'
 import { A_CHANGE, edgeSpecOf, ManyClusters, rolloutIdIn } from '../kit/coordinator/many-clusters.ts'
 import { restartCoordinatorWith } from '../kit/coordinator/restore-backup.ts'
-import { kubeconfigRecordsOf } from '../../packages/coordinator/src/clusters/kubeconfigs/records.ts'
+import { kubeconfigRecordsOf } from '../../packages/coordinator/src/fleet/state/kubeconfigs.ts'
 
 describe('what an approval covers', () => {
   let fleet: ManyClusters

@@ -89,6 +89,7 @@ export type {
   LostHost,
   ResolvedChart,
   ResolvedConfig,
+  SnapshotRestore,
 } from './planner/resolved-config.ts'
 export type { AttemptCounts, Run, RunState } from './planner/run.ts'
 export type { InterruptedHost, RunWorkloads, WorkloadReading } from './planner/workloads.ts'

@@ -1,15 +1,18 @@
 // Personal kubeconfigs on a real API server, with Kubernetes's own signer and RBAC.
-import { webcrypto, X509Certificate } from 'node:crypto'
-import { writeFileSync } from 'node:fs'
+import { createHash, webcrypto, X509Certificate } from 'node:crypto'
+import { readFileSync, writeFileSync } from 'node:fs'
 import {
   assembleKubeconfig,
   createKubeconfigKey,
   type IssuedKubeconfig,
   KUBECONFIG_MINUTES,
   type KubernetesRole,
+  kubernetesUserOf,
   readKubeconfigId,
 } from '@drover/protocol/kubeconfig'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { absolutePath } from '../../../packages/agent/src/host/path.ts'
+import { readWithoutRevokedUsers } from '../../../packages/agent/src/steps/restore/without-revoked-users.ts'
 import { startCluster, type TestCluster } from '../../kit/kubernetes/cluster.ts'
 import { hasKubernetes } from '../../kit/kubernetes/programs.ts'
 import { runTwice } from './run-twice.ts'
@@ -78,5 +81,26 @@ describe.runIf(hasKubernetes('personal kubeconfigs'))('personal kubeconfigs', ()
     await expect.poll(revoked.allowed).toEqual([])
     await expect.poll(expired.allowed).toEqual([])
     expect(await kept.allowed()).toEqual(ACTIONS.slice(0, 2))
+  })
+
+  it('a revoked kubeconfig has no rights at any moment after the restore of an older snapshot', async () => {
+    const revoked = await issue('edit')
+    const kept = await issue('view')
+    const { root, host } = cluster.hostOf('one')
+    const saved = readFileSync(await cluster.takeSnapshot())
+    writeFileSync(`${root}/etcd.db`, saved)
+    const sha256 = createHash('sha256').update(saved).digest('hex')
+    const params = {
+      datastore: 'etcd',
+      sha256,
+      revokedUsers: [kubernetesUserOf('anna', revoked.id)],
+    } as const
+    writeFileSync(
+      `${root}/etcd.db`,
+      (await readWithoutRevokedUsers(host, params, absolutePath('/etcd.db'))) ?? saved,
+    )
+    await cluster.restoreSnapshot(`${root}/etcd.db`)
+    await expect.poll(kept.allowed).toEqual(ACTIONS.slice(0, 2))
+    expect(await revoked.allowed()).toEqual([])
   })
 })

@@ -1,5 +1,5 @@
 // After `'volume.bind'` or `'volume.rebind'`, the user's own tools must still be able to apply their claim.
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
@@ -7,6 +7,8 @@ import type { HostWriter } from '@drover/agent'
 import { STEPS } from '@drover/protocol'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { mountPodOf } from '../../../packages/agent/src/core/volumes/mount-pod.ts'
+import { inspectClaims } from '../../../packages/agent/src/inventory/inspections/volumes.ts'
+import { hideEarlierFolders } from '../../../packages/agent/src/steps/restore/hide-folders.ts'
 import { type Claim, isReady, type Pod, type Volume } from '../../kit/kubernetes/objects.ts'
 import { until } from '../../kit/kubernetes/until.ts'
 import { STORAGE } from '../step/volume-cases.ts'
@@ -262,6 +264,55 @@ describe.runIf(canRunVolumeSite('claims'))('a claim that gets another volume', (
       '/api/v1/persistentvolumes?labelSelector=drover.io/load=planned',
     )
     expect([await cluster.list(pods), volumes.map(({ status }) => status.phase)]).toEqual([[], ['Bound']])
+  })
+
+  it('gets its newer CSI volume again after a snapshot has brought back the older one', async () => {
+    const { cluster } = world
+    const VOLUMES = '/api/v1/persistentvolumes'
+    const server = cluster.hostOf('node-1')
+    const zone = { key: 'topology.kubernetes.io/zone', operator: 'In', values: ['a'] }
+    const storageOf = (name: string) => ({
+      csi: { driver: 'csi.example.com', volumeHandle: name, volumeAttributes: { pool: 'fast' } },
+      mountOptions: ['noatime'],
+      nodeAffinity: { required: { nodeSelectorTerms: [{ matchExpressions: [zone] }] } },
+    })
+    const annotations = { 'pv.kubernetes.io/provisioned-by': 'csi.example.com' }
+    const bindTo = async (name: string) => {
+      const common = { accessModes: ['ReadWriteOnce'], storageClassName: 'csi' }
+      const spec = { ...common, capacity: { storage: '1Gi' }, ...storageOf(name) }
+      await cluster.send('POST', VOLUMES, { metadata: { name, annotations }, spec })
+      await cluster.send('POST', CLAIMS, {
+        metadata: { name: 'disk' },
+        spec: { ...common, resources: { requests: { storage: '1Gi' } }, volumeName: name },
+      })
+      await until('the claim is bound', async () => (await read())?.name === name)
+    }
+    const claim = { namespace: 'default', name: 'disk' }
+    const read = async () =>
+      (await inspectClaims(server.host, { after: '', only: claim, sources: true })).claims[0]?.volume
+    await bindTo('newer-disk')
+    const { source } = await read()
+    await cluster.kubectl('delete pvc disk')
+    await cluster.kubectl('delete pv newer-disk')
+    await bindTo('older-disk')
+
+    const storage = `${server.root}${STORAGE}`
+    mkdirSync(`${storage}/pvc-1_default_other`, { recursive: true })
+    await hideEarlierFolders(server.host, { storage: [STORAGE], current: ['pvc-2_default_other'] })
+    const bindings = [{ claim, volume: 'newer-disk', source, reclaimPolicy: 'Delete', isRestored: true }]
+    expect(await server.runStep('volume.rebind', { bindings, uncovers: [STORAGE] })).toMatchObject({
+      type: 'DONE',
+    })
+    expect(await read()).toMatchObject({ name: 'newer-disk', source })
+    expect(await cluster.get(`${VOLUMES}/newer-disk`)).toMatchObject({
+      metadata: { annotations },
+      spec: storageOf('newer-disk'),
+    })
+    expect(await cluster.get(`${VOLUMES}/older-disk`)).toHaveProperty(
+      'spec.persistentVolumeReclaimPolicy',
+      'Retain',
+    )
+    expect(statSync(`${storage}/pvc-1_default_other`).isDirectory()).toBe(true)
   })
 
   it('gets its newer folder again after a snapshot has brought back the older one', async () => {

@@ -124,3 +124,24 @@ it('volume restore --lost names the lost claim that has no backup, and exits wit
   expect([code, nodeOf('data'), nodeOf('cache')]).toEqual([3, expect.stringMatching(/^node-/), 'gone'])
   expect(text).toMatch(/doesn't bring everything back[^]*drover volume restore home shop\/cache --empty/)
 })
+
+it.each([
+  ['only on the lost host', ['node-2'], ['volume.mount', 'volume.restore', 'volume.unmount', 'volume.bind']],
+  ['also on a remaining host', ['node-1', 'node-2'], []],
+  ['outside the cluster', undefined, []],
+])('a CSI claim whose storage was %s gets these steps: %j', async (_where, dataNodes, steps) => {
+  await loseAgent('true')
+  const volume = { name: 'pvc-csi', local: null, mount: { isShared: false, pod: null }, restore: null }
+  site.setClaim(buildClaim('cache', { volume: { ...volume, ...(dataNodes && { dataNodes }) } }))
+  const [server] = fixture.site.hosts
+  const isOfCache = ({ kind, params }: Order) =>
+    kind.startsWith('volume.') && JSON.stringify(params).includes('"cache"')
+  site.fakes = isOfCache
+  const { code, text } = await drover('replace host node-2 --yes --wait')
+  const own = server.ledger.filter((order) => isOfCache(order) && order.kind !== 'volume.backup')
+  expect([code, own.map(({ kind }) => kind)]).toEqual([0, steps])
+  expect(own.filter(({ kind }) => kind === 'volume.bind')).toMatchObject(
+    steps.slice(3).map(() => ({ params: { provisioned: true } })),
+  )
+  expect(text.includes('shop/cache loses the writes since')).toBe(steps.length > 0)
+})

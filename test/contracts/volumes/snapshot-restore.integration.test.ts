@@ -1,6 +1,7 @@
 import type { StepParams } from '@drover/protocol'
 import { beforeEach, expect, it } from 'vitest'
-import { runStateOf } from '../../kit/coordinator/drive.ts'
+import { volumeStatusesOf } from '../../../packages/coordinator/src/backups/volumes/volume-status.ts'
+import { runStateOf, SMALL_SPEC } from '../../kit/coordinator/drive.ts'
 import { restartCoordinatorWith } from '../../kit/coordinator/restore-backup.ts'
 import { planFindingsOf, useBackups } from '../../kit/coordinator/use-backups.ts'
 import { buildClaim, useVolumeSite } from '../../kit/coordinator/volume-site.ts'
@@ -86,4 +87,68 @@ it("the volume is known after the coordinator's restart, and a cancelled restore
   await readClaims()
   await restore('manual-before')
   expect(rebound()).toMatchObject([{ volume: 'pvc-moved' }])
+})
+
+/** Cancels a restore once its server has the snapshot, in which the claim has its older volume. */
+const cancelHalfway = async () => {
+  const { json } = await fixture.approve(await plan('manual-before'))
+  site.before = async ({ kind }) =>
+    kind === 'k3s.restore' && (await api(`POST /api/v1/runs/${String(json.id)}/cancel`, {}))
+  await site.runUntil(() => fixture.site.hosts[0].facts.claim.incarnation === 2)
+  site.before = () => undefined
+  site.setClaim(buildClaim('data'))
+  await backups.advanceSeconds(5)
+  expect([runStateOf(fixture.coordinator), rebound()]).toEqual(['cancelled', []])
+}
+
+it('an apply that continues a cancelled restore plans to bind the claim, and does so once', async () => {
+  await cancelHalfway()
+  await site.restart(restartCoordinatorWith)
+  const planned = await fixture.forecast(SMALL_SPEC)
+  expect(planned.text).toContain('keep the current volumes of shop/data')
+  await fixture.approve(planned)
+  await untilDone()
+  expect(rebound()).toMatchObject([{ volume: 'pvc-moved' }])
+  expect((await fixture.forecast(SMALL_SPEC)).json).toMatchObject({ quiet: true })
+})
+
+it('a claim that a cancelled restore has left on its older volume is neither backed up nor moved', async () => {
+  await cancelHalfway()
+  await readClaims()
+  const move = await api('POST /api/v1/clusters/home/volumes/move', { claims: ['shop/data'], onto: 'node-1' })
+  expect(move.json.message).toContain('finish it with drover apply home')
+  const { state } = fixture.coordinator.context
+  const statuses = volumeStatusesOf(state, state.clusters.get('home'), fixture.coordinator.clock.now())
+  expect(statuses.map(({ hold }) => hold)).toEqual([
+    expect.stringContaining('restore is finished'),
+    undefined,
+  ])
+})
+
+it('a restore that is abandoned before it has happened leaves nothing to bind', async () => {
+  const { json } = await fixture.approve(await plan('manual-before'))
+  await api(`POST /api/v1/runs/${String(json.id)}/cancel`, {})
+  await site.apply('')
+  expect([rebound(), fixture.coordinator.context.state.clusters.get('home').resolved.restores]).toEqual([
+    [],
+    undefined,
+  ])
+})
+
+it("the restoring server hides the claim's earlier folders until the claim is bound", async () => {
+  await restore('manual-before')
+  const paramsOf = (step: string) => fixture.site.hosts[0].ledger.find(({ kind }) => kind === step)?.params
+  const storage = ['/var/lib/rancher/k3s/storage']
+  expect(paramsOf('k3s.restore')).toMatchObject({ hides: { storage, current: ['moved'] } })
+  expect(paramsOf('volume.rebind')).toMatchObject({ uncovers: storage })
+})
+
+it('a CSI claim keeps the volume that it got after the snapshot', async () => {
+  const source = '{"annotations":{},"spec":{"csi":{"driver":"csi.example.com","volumeHandle":"2"}}}'
+  const mount = { isShared: false, pod: null }
+  site.setClaim(
+    buildClaim('files', { volume: { name: 'pvc-new', local: null, mount, source, restore: 'complete' } }),
+  )
+  await restore('manual-before')
+  expect(rebound()).toMatchObject([{ volume: 'pvc-new', source }, { volume: 'pvc-moved' }])
 })

@@ -57,7 +57,8 @@ export const useBackups = (fixture: SiteFixture): BackupFixture => {
     takeSnapshot: (name, hosts, at = fixture.coordinator.clock.now()) => {
       dates.set(name, at)
       for (const host of hosts) {
-        const snapshots = { ...host.facts.snapshots, [name]: { cluster: 'home', incarnation: 1 } }
+        const incarnation = host.facts.claim?.incarnation ?? 1
+        const snapshots = { ...host.facts.snapshots, [name]: { cluster: 'home', incarnation } }
         host.facts = { ...host.facts, snapshots }
         host.stamp = (one) => ({
           ...one,

@@ -59,6 +59,8 @@ const initialState = () => ({
   hanging: null as { readonly kind: string; readonly detail: () => string } | null,
   /** Called before a host runs a step. */
   before: (_order: Order): unknown => undefined,
+  /** These steps only report their success, although others of their kind really run. */
+  fakes: (_order: Order): boolean => false,
   /** The hosts answer this inspection with an error. */
   failingInspection: undefined as string | undefined,
   kubernetes: undefined as RealKubernetes | undefined,
@@ -116,7 +118,7 @@ const runOrders = async (site: Site, host: ScriptedHost): Promise<void> => {
   for (const order of unstartedOrdersOf(coordinator, host)) {
     await site.before(order)
     const isReal = (site.kubernetes === undefined ? REAL_STEPS : /^(?:volume|workload)\./).test(order.kind)
-    if (!isReal || host.script(order) !== null) continue
+    if (!isReal || site.fakes(order) || host.script(order) !== null) continue
     host.ledger.push(order)
     const own = { ...site, coordinator, root: site.roots[host.name] ?? '', signal: site.stop.signal }
     host.outbox.set(order.id, await executeVolumeOrder(own, order))

@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { removeFakeHostDir } from '../../contracts/step/step-case.ts'
 import type { ApiClient } from './api-client.ts'
-import { startControlPlane } from './control-plane.ts'
+import { type ControlPlane, startControlPlane } from './control-plane.ts'
 import { createKubelets, type PodHooks } from './kubelets.ts'
 import type { Machine } from './machine.ts'
 import { registerNode, reportNode } from './nodes.ts'
@@ -11,21 +11,22 @@ import { createTestHost, type TestHost } from './test-host.ts'
 const ROUND_MS = 150
 
 /** A real Kubernetes control plane, with stand-ins for the kubelets and local-path-provisioner. */
-export type TestCluster = Omit<ApiClient, 'close'> & {
-  readonly port: number
-  /** The path of the admin's kubeconfig. */
-  readonly kubeconfig: string
-  /** Assign to its fields to follow or steer pods. */
-  readonly hooks: PodHooks
-  /** Registers a ready Node. A name that had one before keeps its host and its files. */
-  readonly addNode: (name: string) => Promise<TestHost>
-  readonly hostOf: (name: string) => TestHost
-  /** Stops a Node's kubelet, and marks the Node unreachable as Kubernetes does after a while. */
-  readonly powerOff: (name: string) => Promise<void>
-  readonly powerOn: (name: string) => Promise<void>
-  /** Ends all programs and removes all files. Throws if a hook or a stand-in has failed. */
-  readonly stop: () => Promise<void>
-}
+export type TestCluster = Omit<ApiClient, 'close'> &
+  Pick<ControlPlane, 'takeSnapshot' | 'restoreSnapshot'> & {
+    readonly port: number
+    /** The path of the admin's kubeconfig. */
+    readonly kubeconfig: string
+    /** Assign to its fields to follow or steer pods. */
+    readonly hooks: PodHooks
+    /** Registers a ready Node. A name that had one before keeps its host and its files. */
+    readonly addNode: (name: string) => Promise<TestHost>
+    readonly hostOf: (name: string) => TestHost
+    /** Stops a Node's kubelet, and marks the Node unreachable as Kubernetes does after a while. */
+    readonly powerOff: (name: string) => Promise<void>
+    readonly powerOn: (name: string) => Promise<void>
+    /** Ends all programs and removes all files. Throws if a hook or a stand-in has failed. */
+    readonly stop: () => Promise<void>
+  }
 
 /** Starts a cluster with these Nodes, whose addresses are 10.0.0.11 and up. */
 export const startCluster = async (nodes: readonly string[] = ['one', 'two']): Promise<TestCluster> => {
@@ -37,9 +38,16 @@ export const startCluster = async (nodes: readonly string[] = ['one', 'two']): P
   const onError = (error: unknown): void => void errors.push(error)
   const syncPods = createKubelets({ api, machines, hooks, onError })
   const stopped = new AbortController()
+  /** A round, or the restore of a snapshot, during which the API is away. */
+  let work: Promise<unknown> = Promise.resolve()
+  const inTurn = (task: () => Promise<void>): Promise<void> => {
+    const result = work.then(task)
+    work = result.catch(() => undefined)
+    return result
+  }
   const rounds = (async () => {
     while (!stopped.signal.aborted) {
-      await syncVolumes(api, machines).then(syncPods).catch(onError)
+      await inTurn(() => syncVolumes(api, machines).then(syncPods)).catch(onError)
       await delay(ROUND_MS)
     }
   })()
@@ -63,6 +71,8 @@ export const startCluster = async (nodes: readonly string[] = ['one', 'two']): P
     ...api,
     port: plane.port,
     kubeconfig: `${plane.folder}/kubeconfig`,
+    takeSnapshot: plane.takeSnapshot,
+    restoreSnapshot: (file) => inTurn(() => plane.restoreSnapshot(file)),
     hooks,
     addNode,
     hostOf,

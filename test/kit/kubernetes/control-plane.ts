@@ -1,8 +1,9 @@
-import { type ChildProcess, spawn } from 'node:child_process'
+import { type ChildProcess, execFile, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { closeSync, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
+import { promisify } from 'node:util'
 import { freePort } from '../free-port.ts'
 import { type ApiClient, createApiClient } from './api-client.ts'
 import { createPki, type Pki, writeControlPlaneFiles } from './pki.ts'
@@ -15,6 +16,10 @@ export type ControlPlane = {
   readonly pki: Pki
   /** Has the admin's `kubeconfig`, and each program's log. */
   readonly folder: string
+  /** Returns the path of a new etcd snapshot. */
+  readonly takeSnapshot: () => Promise<string>
+  /** Starts etcd and the API server again from a snapshot, and returns as soon as the API answers. */
+  readonly restoreSnapshot: (file: string) => Promise<void>
   readonly stop: () => Promise<void>
 }
 
@@ -125,10 +130,29 @@ export const startControlPlane = async (): Promise<ControlPlane> => {
     await Promise.all(running.map((child) => (child.kill('SIGKILL'), once(child, 'exit'))))
     rmSync(folder, { recursive: true, force: true })
   }
-  try {
-    start('etcd', etcdFlags(place, `http://127.0.0.1:${String(peerPort)}`))
+  const peer = `http://127.0.0.1:${String(peerPort)}`
+  const startApi = async (): Promise<void> => {
+    start('etcd', etcdFlags(place, peer))
     start('kube-apiserver', apiServerFlags(place))
     await untilServed('/readyz')
+  }
+  const etcdctl = (...args: readonly string[]) =>
+    promisify(execFile)(join(dirname(pathOfProgram('etcd')), 'etcdctl'), args)
+  const takeSnapshot = async (): Promise<string> => {
+    await etcdctl(`--endpoints=${place.etcd}`, 'snapshot', 'save', `${folder}/snapshot.db`)
+    return `${folder}/snapshot.db`
+  }
+  const restoreSnapshot = async (file: string): Promise<void> => {
+    for (const [program, child] of children)
+      if (program === 'etcd' || program === 'kube-apiserver')
+        await (child.kill('SIGKILL'), once(child, 'exit'))
+    rmSync(`${folder}/etcd`, { recursive: true })
+    const member = [`--initial-cluster=default=${peer}`, `--initial-advertise-peer-urls=${peer}`]
+    await etcdctl('snapshot', 'restore', file, `--data-dir=${folder}/etcd`, ...member)
+    await startApi()
+  }
+  try {
+    await startApi()
     start('kube-controller-manager', controllerFlags(place))
     start('kube-scheduler', clientFlags(place))
     await untilServed('/api/v1/namespaces/default/serviceaccounts/default')
@@ -136,5 +160,5 @@ export const startControlPlane = async (): Promise<ControlPlane> => {
     await stop()
     throw error
   }
-  return { api, port, pki, folder, stop }
+  return { api, port, pki, folder, takeSnapshot, restoreSnapshot, stop }
 }

@@ -107,6 +107,26 @@ export const readOrdersOfRuns = async (
   return Map.groupBy(rows.map(toOrderSummary), ({ run }) => run)
 }
 
+/** Reads the action keys of the orders of one kind that a cluster's runs have sent. */
+export const readActionKeysOfRuns = async (
+  db: Db,
+  cluster: string,
+  kind: string,
+): Promise<readonly string[]> => {
+  const runs = db
+    .selectFrom('run')
+    .select('id')
+    .where('cluster', '=', cluster)
+    .where(belongsToLatestCluster('run'))
+  const rows = await db
+    .selectFrom('orders')
+    .select('action_key')
+    .where('run_id', 'in', runs)
+    .where('kind', '=', kind)
+    .execute()
+  return rows.map((row) => row.action_key)
+}
+
 const NO_BYTES = new Uint8Array()
 
 /**

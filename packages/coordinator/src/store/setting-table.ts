@@ -160,12 +160,12 @@ export const SETTINGS = {
   ),
 
   /**
-   * For each cluster UID: the folder that each claim uses. A restore ignores the records that are older than
+   * For each cluster UID: the volume that each claim uses. A restore ignores the records that are older than
    * its snapshot, and the next reading of the claims renews the others.
    */
   'volume-bindings': defineSetting(
     'keep',
-    listOf(recordWith<KnownBinding>({ claim: z.looseObject({}), volume: text, path: text, since: number })),
+    listOf(recordWith<KnownBinding>({ claim: z.looseObject({}), volume: text, since: number })),
   ),
 
   /**

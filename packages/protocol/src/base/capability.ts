@@ -15,6 +15,11 @@ export const SELF_UPDATE_CAPABILITY = 8
  * with its checks.
  */
 export const Capability = {
+  /**
+   * From level 33 (0.42.0), a snapshot's restore keeps CSI volumes, hides old folders and ends revoked
+   * access.
+   */
+  currentAfterRestore: 33,
   /** From level 33 (0.42.0), it makes a small shadow copy on a disk that is nearly full. */
   smallShadowCopies: 33,
   /** From level 33 (0.42.0), it makes Helm keep a release's claims, and reports on Traefik's values. */

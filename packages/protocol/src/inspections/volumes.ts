@@ -9,6 +9,8 @@ export const CLAIMS = {
     /** These two are ignored. Without them, a Drover agent of 0.41.0 reports no mounts and no writers. */
     mounts: z.literal(true).optional(),
     writers: z.literal(true).optional(),
+    /** Also report where each CSI or NFS volume is. A coordinator before 0.42.0 refuses such a report. */
+    sources: z.literal(true).optional(),
   }),
   report: z.strictObject({
     claims: z.array(claimSchema()),

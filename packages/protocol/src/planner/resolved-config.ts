@@ -1,4 +1,5 @@
 // The choices that Drover has made for a spec, which are stored with its approval.
+import type { Snapshot } from '../backups/snapshot.ts'
 import type { RaftPosition } from '../base/raft-position.ts'
 import type { HostId, Role, Time } from '../base/ids.ts'
 import type { EtcdTiming } from '../k3s/etcd.ts'
@@ -6,6 +7,7 @@ import type { RotationCounts } from '../k3s/rotation.ts'
 import type { Message } from '../message.ts'
 import type { RequestParams } from '../requests/index.ts'
 import type { ClusterSpec } from '../resources/cluster-spec.ts'
+import type { ClaimBinding } from '../volumes/claim.ts'
 import type { ResolvedFirewall } from './resolved-firewall.ts'
 import type { TemplateRef } from './template-ref.ts'
 
@@ -100,6 +102,14 @@ type Upkeep = {
   readonly shared?: number
 }
 
+/** A snapshot's restore. It has happened once a server has its incarnation. */
+export type SnapshotRestore = {
+  readonly incarnation: number
+  readonly snapshot: Pick<Snapshot, 'name' | 'incarnation' | 'at'>
+  /** The claims that got their volumes after the snapshot, and have yet to get them back. */
+  readonly bindings?: readonly ClaimBinding[]
+}
+
 /** All choices that Drover derived from host measurements. They are frozen when the plan is approved. */
 export type ResolvedConfig = {
   readonly incarnation: number
@@ -143,6 +153,8 @@ export type ResolvedConfig = {
   readonly upkeep?: Upkeep
   /** The claims whose data the operator has given up with this plan. Omitted when empty. */
   readonly discardedClaims?: readonly string[]
+  /** The cluster's last restores, oldest first. They outlast their runs. Omitted when empty. */
+  readonly restores?: readonly SnapshotRestore[]
   /**
    * Set in the plan that moves a whole etcd cluster to new addresses. `servers` are a majority of the etcd
    * members. `log` is the end of the newest raft log among those servers, which is the first server's log.

@@ -224,7 +224,7 @@ export const REQUESTS = {
         bindings: z
           .array(claimBindingSchema())
           .optional()
-          .describe('the claims that got their volumes after the snapshot, and keep them'),
+          .describe('stored before 0.42.0; the resolved config has them now'),
       }),
   }),
   /** A request to rotate a cluster's certificates, tokens or keys. */

@@ -20,6 +20,13 @@ type StepCapability = {
 
 /** The steps and parameters that were added above the floor. */
 export const STEP_CAPABILITIES: Readonly<Partial<Record<StepKind, StepCapability>>> = {
+  'k3s.restore': {
+    optional: { hides: Capability.currentAfterRestore, revokedUsers: Capability.currentAfterRestore },
+  },
+  'volume.rebind': {
+    required: { 'bindings.0.source': Capability.currentAfterRestore },
+    optional: { uncovers: Capability.currentAfterRestore },
+  },
   'volume.backup': { optional: { eviction: Capability.smallShadowCopies } },
   'node.label': { required: { kept: Capability.keptLabels } },
   'volume.keep': { min: Capability.chartChanges },

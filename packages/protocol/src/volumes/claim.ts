@@ -32,6 +32,14 @@ export const claimTemplateSchema = () =>
   })
 export type ClaimTemplate = z.infer<ReturnType<typeof claimTemplateSchema>>
 
+export const MAX_VOLUME_SOURCE_CHARS = 4000
+
+const volumeSourceSchema = () =>
+  z
+    .string()
+    .max(MAX_VOLUME_SOURCE_CHARS)
+    .describe('the fields of a CSI or NFS PersistentVolume that name its storage, as JSON')
+
 /** A PersistentVolumeClaim, as a server reports it. */
 export const claimSchema = () =>
   z.strictObject({
@@ -56,6 +64,10 @@ export const claimSchema = () =>
             pod: z.strictObject({ node: z.string().max(253), uid: z.string().max(64) }).nullable(),
           })
           .optional(),
+        /** Set for a CSI or NFS volume, if the inspection has asked for its storage. */
+        source: volumeSourceSchema().optional(),
+        /** Likewise, if a CSI driver keeps the data on the Nodes' own disks: the Nodes known to have it. */
+        dataNodes: z.array(z.string().max(253)).optional(),
         /** Set if Drover created the volume. `incomplete`: its dump hasn't been loaded. */
         restore: z.enum(['complete', 'incomplete']).nullable(),
       })
@@ -126,13 +138,14 @@ export const claimManifestSchema = () =>
     .max(MAX_MANIFEST_CHARS)
     .describe("the claim's metadata and spec as JSON, with its field managers")
 
-/** The folder that a claim uses. */
+/** The volume that a claim uses: a Node's folder, or else `source`. */
 export const claimBindingSchema = () =>
   z.strictObject({
     claim: claimRefSchema(),
     volume: objectNameSchema(),
-    node: z.string().max(253),
-    path: z.string().max(4096),
+    node: z.string().max(253).optional(),
+    path: z.string().max(4096).optional(),
+    source: volumeSourceSchema().optional(),
     reclaimPolicy: z.string().max(16),
     isRestored: z.boolean().describe('a restore or a move has created the volume'),
   })

@@ -10,6 +10,7 @@ export {
   type ClaimTemplate,
   LOAD_LABEL,
   MAX_MANIFEST_CHARS,
+  MAX_VOLUME_SOURCE_CHARS,
   type MovePass,
   moveTagOf,
   partialClaimOf,

@@ -43,8 +43,9 @@ export const PvSchema = z.object({
   spec: z.object({
     local: path,
     hostPath: path,
-    csi: z.object({ driver: z.string() }).optional(),
-    nfs: z.object({}).optional(),
+    csi: z.looseObject({ driver: z.string(), volumeHandle: z.string().optional() }).optional(),
+    nfs: z.looseObject({}).optional(),
+    mountOptions: z.array(z.string()).optional(),
     accessModes: z.array(z.string()).default([]),
     claimRef: z.object({ namespace: z.string(), name: z.string(), uid: z.string().optional() }).optional(),
     volumeMode: z.string().default('Filesystem'),

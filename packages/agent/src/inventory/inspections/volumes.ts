@@ -1,6 +1,7 @@
 import { posix } from 'node:path'
 import { type InspectionParams, type InspectionReport, MAX_REPORT_BYTES } from '@drover/protocol/inspections'
 import { claimNameOf } from '@drover/protocol/volumes'
+import { LonghornReplicaSchema } from '../../core/kubernetes/longhorn.ts'
 import { PlacedPodSchema, PlacementNodeSchema } from '../../core/kubernetes/placement.ts'
 import { BoundVolumeSchema, findVolumeHomes } from '../../core/kubernetes/volume-homes.ts'
 import { placeClaimGroups } from '../../core/volumes/claim-groups.ts'
@@ -15,10 +16,12 @@ import {
 import { findOtherFiles, type VolumeFile } from '../../core/volumes/other-files.ts'
 import { findPodMount } from '../../core/volumes/pod-mounts.ts'
 import { planShadow } from '../../core/volumes/shadow-plan.ts'
+import { describeStorage, isOnLonghorn } from '../../core/volumes/volume-storage.ts'
 import type { HostReader } from '../../host/host.ts'
 import { absolutePath } from '../../host/path.ts'
 import { createClusterApi } from '../../host/read/addons/cluster-api.ts'
 import { databaseOf } from '../../host/read/database-files.ts'
+import { LONGHORN_API } from '../../host/read/longhorn.ts'
 import { listWorkloads } from '../../host/read/scalable-workloads.ts'
 import { surveyVolume } from '../../host/read/survey-volume.ts'
 import { resolveVolumeFolder } from '../../host/read/volume-folder.ts'
@@ -27,7 +30,7 @@ import { runningPodsQuery } from '../../host/read/workload-pods.ts'
 
 export const inspectClaims = async (
   host: HostReader,
-  { after, only }: InspectionParams<'claims'>,
+  { after, only, sources }: InspectionParams<'claims'>,
 ): Promise<InspectionReport<'claims'>> => {
   const api = createClusterApi(host)
   const scope = only === null ? '/api/v1' : (`/api/v1/namespaces/${only.namespace}` as const)
@@ -40,15 +43,17 @@ export const inspectClaims = async (
     listWorkloads(host, { query: STOPPED_QUERY }),
   ])
   const volumes = new Map(pvs.map((pv) => [pv.metadata.name, pv]))
+  const replicas =
+    sources && pvs.some(isOnLonghorn) ? await api.list(`${LONGHORN_API}/replicas`, LonghornReplicaSchema) : []
   const all = pvcs
     .filter(({ metadata }) => claimNameOf(metadata) > after)
     .toSorted((a, b) => (claimNameOf(a.metadata) < claimNameOf(b.metadata) ? -1 : 1))
-    .map((pvc) =>
-      describeClaim(pvc, pvc.status.phase === 'Bound' ? volumes.get(pvc.spec.volumeName) : undefined, {
-        pods,
-        nodes,
-      }),
-    )
+    .map((pvc) => {
+      const pv = pvc.status.phase === 'Bound' ? volumes.get(pvc.spec.volumeName) : undefined
+      const claim = describeClaim(pvc, pv, { pods, nodes })
+      if (sources === undefined || pv === undefined || claim.volume === null) return claim
+      return { ...claim, volume: { ...claim.volume, ...describeStorage(pv, replicas) } }
+    })
   let bytes = 100
   const claims = all.filter(
     (claim) => (bytes += Buffer.byteLength(JSON.stringify(claim)) + 1) <= MAX_REPORT_BYTES,

@@ -1,4 +1,5 @@
-import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { createHash } from 'node:crypto'
+import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { ClusterNameSchema, HostIdSchema, type StepParams, type TypedOrder } from '@drover/protocol'
 import { executeStepOnFakeHost } from '@drover/test/contracts/step/execute-order.ts'
 import { createPreparedHostFactory } from '@drover/test/contracts/step/prepared-hosts.ts'
@@ -7,6 +8,7 @@ import { readK3sEventLog, powerCycle } from '@drover/test/kit/fake-host/fake-hos
 import { withHostOverrides } from '@drover/test/kit/fake-host/override-host.ts'
 import { describe, expect, it } from 'vitest'
 import { interceptMutations } from '../../host/intercept-mutations.ts'
+import { uncoverFolders } from '../restore/hide-folders.ts'
 
 const fresh = createPreparedHostFactory()
 const P = STEP_TEST_PARAMS['k3s.restore']
@@ -36,6 +38,43 @@ describe('k3s.restore', () => {
       seed: P.seed,
     })
     expect(await enabled(root)).toBe('inactive false')
+  })
+
+  it("a restore hides a moved claim's earlier folder behind a file, until it is uncovered", async () => {
+    const root = await fresh('k3s.restore')
+    const storage = '/var/lib/rancher/k3s/storage'
+    const names = ['pvc-1_shop_data', 'pvc-2_shop_data', 'pvc-3_shop_data-2']
+    for (const name of names) {
+      mkdirSync(`${root}${storage}/${name}`, { recursive: true })
+      writeFileSync(`${root}${storage}/${name}/rows`, name)
+    }
+    const hides = { storage: [storage, '/missing'], current: ['pvc-2_shop_data'] }
+    expect(await executeStepOnFakeHost({ root, order: order({ hides }) })).toMatchObject({ type: 'DONE' })
+    expect(names.map((name) => statSync(`${root}${storage}/${name}`).isFile())).toEqual([true, false, false])
+    await uncoverFolders(fakeHostAt(root), hides.storage)
+    expect(readdirSync(`${root}${storage}`)).toEqual(names)
+    expect(readFileSync(`${root}${storage}/pvc-1_shop_data/rows`, 'utf8')).toBe('pvc-1_shop_data')
+  })
+
+  it('the restored datastore binds no revoked kubeconfig, and the snapshot stays as it is', async () => {
+    const root = await fresh('k3s.restore')
+    const subjects = (...users: readonly string[]): string =>
+      users.map((user) => `rbac.authorization.k8s.io\u001A${String.fromCodePoint(user.length)}${user}`).join()
+    const saved = subjects('drover:anna:kc-1', 'drover:anna:kc-12')
+    const sha256 = createHash('sha256').update(saved).digest('hex')
+    edit(root, `${OLDER}/state.db`, () => saved)
+    edit(root, `${OLDER}/meta.json`, (text) =>
+      JSON.stringify({ ...(JSON.parse(text) as object), sha256, bytes: saved.length }),
+    )
+    const end = await executeStepOnFakeHost({
+      root,
+      order: order({ sha256, revokedUsers: ['drover:anna:kc-1'] }),
+    })
+    expect(end).toMatchObject({ type: 'DONE' })
+    expect(readFileSync(`${root}${SERVER}/db/state.db`, 'utf8')).toBe(
+      subjects('denied:anna:kc-1', 'drover:anna:kc-12'),
+    )
+    expect(readFileSync(`${root}${OLDER}/state.db`, 'utf8')).toBe(saved)
   })
 
   it("a restore moves k3s's CA files away, so that the snapshot's are used, and keeps the user's files", async () => {

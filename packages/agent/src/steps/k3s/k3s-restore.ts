@@ -2,13 +2,14 @@ import { compareK3sVersions, DroverError, k3sUnitOf, type Snapshot } from '@drov
 import { describeSpaceShortage } from '../../core/disk-space.ts'
 import type { HostReader, HostWriter } from '../../host/host.ts'
 import { HOST_PATHS, readK3sInstallRecord, unitFileOf } from '../../host/read/k3s-markers.ts'
-import type { AbsolutePath } from '../../host/path.ts'
+import { type AbsolutePath, joinPath } from '../../host/path.ts'
 import { isUnitStopped } from '../../host/units.ts'
 import { DATASTORE_PATHS, K3S_SERVER_FOLDER, rollbackCopyPath } from '../../host/read/datastore.ts'
 import { currentTokenFingerprint, readSnapshot, snapshotFile } from '../../host/read/snapshots.ts'
 import { matchClaim, matchClaimOrEarlier } from '../preconditions/claim.ts'
 import { restoreRollbackCopy } from '../restore/bootstrap-files.ts'
 import { hasClusterResetUnit, removeClusterResetUnits, resetCluster } from '../restore/cluster-reset.ts'
+import { hideEarlierFolders, uncoverFolders } from '../restore/hide-folders.ts'
 import { checkRestoreFromLog, restoreFromLog } from '../restore/restore-from-log.ts'
 import {
   applyServerUndoState,
@@ -21,6 +22,7 @@ import {
 import { isRestoredDbUntouched, restoreSqliteSnapshot, restoreStagingDir } from '../restore/restore-sqlite.ts'
 import { forgetSnapshotWorkloads, recordSnapshotWorkloads } from '../restore/record-workloads.ts'
 import { stopContainers } from '../restore/stop-containers.ts'
+import { readWithoutRevokedUsers } from '../restore/without-revoked-users.ts'
 import {
   blocked,
   type BlockedCheck,
@@ -32,6 +34,8 @@ import {
 type Context = StepContext<'k3s.restore'>
 
 const UNIT = k3sUnitOf('server')
+
+const mayEdit = ({ params }: Context): boolean => params.revokedUsers !== undefined
 
 /** The directory that keeps the data from before the restore. */
 const rollbackDirOf = ({ params }: Context): AbsolutePath => rollbackCopyPath(params.incarnation)
@@ -120,7 +124,7 @@ const checkPreconditions = async (host: HostReader, context: Context): Promise<B
   if (fault !== null || (await isBegun(host, context))) return fault
   const space = describeSpaceShortage(K3S_SERVER_FOLDER, {
     free: await host.files.freeBytes(DATASTORE_PATHS.folder),
-    need: bytesToRestore(snapshot),
+    need: bytesToRestore(snapshot) + (mayEdit(context) && snapshot.datastore === 'etcd' ? snapshot.bytes : 0),
   })
   return space === null ? null : blocked('step.space', space)
 }
@@ -143,13 +147,26 @@ const check = async (host: HostReader, context: Context): Promise<StepCheckResul
 const hasNewClaim = async (host: HostReader, { params }: Context): Promise<boolean> =>
   typeof (await matchClaim(host, params)) !== 'string'
 
-const replaceData = (host: HostWriter, context: Context): Promise<void> => {
+const replaceData = async (host: HostWriter, context: Context): Promise<void> => {
   const { snapshot: name, datastore } = context.params
   if (name === undefined) return restoreFromLog(host, context)
   const snapshot = snapshotFile({ name, datastore })
-  return datastore === 'etcd'
-    ? resetCluster(host, context, { snapshot })
-    : restoreSqliteSnapshot(host, context, snapshot)
+  if (datastore === 'sqlite') return restoreSqliteSnapshot(host, context, snapshot)
+  return resetCluster(host, context, { snapshot: await stageEtcdSnapshot(host, context, snapshot) })
+}
+
+/** Returns the file to restore: the snapshot itself, unless it gives rights to a revoked kubeconfig. */
+const stageEtcdSnapshot = async (
+  host: HostWriter,
+  context: Context,
+  file: AbsolutePath,
+): Promise<AbsolutePath> => {
+  const edited = await readWithoutRevokedUsers(host, context.params, file)
+  if (edited === null) return file
+  const staged = joinPath(restoreStagingDir(context), 'etcd.db')
+  await host.files.makeFolder(restoreStagingDir(context), 0o700)
+  await host.files.write(staged, edited, 0o600)
+  return staged
 }
 
 const apply = async (host: HostWriter, context: Context): Promise<null> => {
@@ -161,6 +178,7 @@ const apply = async (host: HostWriter, context: Context): Promise<null> => {
       await recordSnapshotWorkloads(host, context.params)
       await stopContainers(host, context)
     }
+    if (context.params.hides !== undefined) await hideEarlierFolders(host, context.params.hides)
     // Record that k3s has run here, so that the restored data isn't mistaken for the remains of an
     // interrupted first start.
     if (!(await host.files.has(HOST_PATHS.wasActive))) await host.files.write(HOST_PATHS.wasActive, '', 0o644)
@@ -178,7 +196,7 @@ const verify: StepModule<'k3s.restore'>['verify'] = async (host, context) => {
     params.datastore === 'sqlite' &&
     isUnitStopped(await host.units.state(UNIT)) &&
     (await isRestoredDbUntouched(host))
-  if (isUnused && (await host.files.sha256(DATASTORE_PATHS.sqlite)) !== params.sha256)
+  if (isUnused && !mayEdit(context) && (await host.files.sha256(DATASTORE_PATHS.sqlite)) !== params.sha256)
     throw new DroverError('snapshot.damaged', `${DATASTORE_PATHS.sqlite} isn't the snapshot`)
   const snapshot = params.snapshot === undefined ? null : await readSnapshot(host, params.snapshot)
   return { objects: snapshot?.objects ?? 0, aside: rollbackDirOf(context) }
@@ -206,6 +224,7 @@ export const k3sRestoreStep: StepModule<'k3s.restore'> = {
   undo: async (host, context, notes) => {
     const before = ServerUndoStateSchema.parse(notes)
     await rollBackData(host, context, before.db)
+    await uncoverFolders(host, context.params.hides?.storage ?? [])
     await forgetSnapshotWorkloads(host, context.params)
     await applyServerUndoState(host, before, context.reportProgress)
   },

@@ -5,6 +5,7 @@ import { DATASTORE_PATHS, K3S_SERVER_FOLDER, rollbackCopyPath } from '../../host
 import type { StepContext } from '../shared/step.ts'
 import { stashBootstrapFiles } from './bootstrap-files.ts'
 import { clearDatastore, stopAndDisableServer } from './server-state.ts'
+import { readWithoutRevokedUsers } from './without-revoked-users.ts'
 
 type Context = StepContext<'k3s.restore'>
 
@@ -30,8 +31,9 @@ const swapInSnapshot = async (host: HostWriter, context: Context, file: Absolute
   const copy = joinPath(staging, 'state.db')
   context.reportProgress('copying the snapshot')
   await host.files.makeFolder(staging, 0o700)
-  await host.files.copy(file, copy)
-  if ((await host.files.sha256(copy)) !== params.sha256)
+  const edited = await readWithoutRevokedUsers(host, params, file)
+  await (edited === null ? host.files.copy(file, copy) : host.files.write(copy, edited, 0o600))
+  if (edited === null && (await host.files.sha256(copy)) !== params.sha256)
     throw new DroverError('snapshot.damaged', `${copy} doesn't match what was read`)
   context.reportProgress('stopping k3s')
   await stopAndDisableServer(host)

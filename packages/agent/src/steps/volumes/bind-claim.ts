@@ -194,7 +194,7 @@ const claimRecreated = (context: Context, { metadata, spec }: OwnedPvc): DroverE
  * A pod without a Node may be in the middle of this.
  */
 const rescheduleMisplacedPods = async (host: HostWriter, { claim, volume, node }: Binding): Promise<void> => {
-  if ((await readVolume(host, volume))?.spec.nodeAffinity === undefined) return
+  if (node === undefined || (await readVolume(host, volume))?.spec.nodeAffinity === undefined) return
   const wasUnbound = (await readClaim(host, claim))?.metadata.annotations[BOUND_BY_CONTROLLER] !== undefined
   for (const pod of await listClaimPods(host, claim)) {
     const { nodeName } = pod.spec

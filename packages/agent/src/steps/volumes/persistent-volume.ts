@@ -1,10 +1,11 @@
 // The PersistentVolume that a restore or a move has filled.
 import { DroverError } from '@drover/protocol'
-import { type ClaimRef, LOAD_LABEL } from '@drover/protocol/volumes'
+import { type ClaimBinding, LOAD_LABEL } from '@drover/protocol/volumes'
 import * as z from 'zod'
 import { ConditionsSchema, MetadataSchema } from '../../core/kubernetes/workload.ts'
 import { type ClaimManifest, storageClassOf } from '../../core/volumes/claim-manifest.ts'
 import { HOSTNAME_LABEL, PROVISIONER, type Pv, PvSchema, VOLUMES_PATH } from '../../core/volumes/claims.ts'
+import { VolumeSourceSchema } from '../../core/volumes/volume-storage.ts'
 import type { HostReader, HostWriter } from '../../host/host.ts'
 import { listObjects, readObject } from '../../host/read/kube-objects.ts'
 import { changeObject } from '../kubernetes/admin-api.ts'
@@ -36,11 +37,7 @@ export const newVolumeNameOf = async (
 export const patchVolume = (host: HostWriter, name: string, body: object): Promise<void> =>
   changeObject(host, { method: 'PATCH', path: `${VOLUMES_PATH}/${name}`, body })
 
-export type NewVolume = {
-  readonly claim: ClaimRef
-  readonly volume: string
-  readonly node: string
-  readonly path: string
+export type NewVolume = Pick<ClaimBinding, 'claim' | 'volume' | 'node' | 'path' | 'source'> & {
   readonly reclaimPolicy: string
   readonly annotations: Readonly<Record<string, string>>
 }
@@ -58,21 +55,29 @@ export const volumeSpecFor = (manifest: ClaimManifest): object => ({
  */
 export const createVolume = async (
   host: HostWriter,
-  { claim: { namespace, name }, volume, node, path, reclaimPolicy, annotations }: NewVolume,
+  { claim: { namespace, name }, volume, reclaimPolicy, annotations, ...place }: NewVolume,
   manifest: ClaimManifest,
 ): Promise<void> => {
-  const hostname = (await readNode(host, node))?.metadata.labels[HOSTNAME_LABEL] ?? node
-  const matchExpressions = [{ key: HOSTNAME_LABEL, operator: 'In', values: [hostname] }]
-  const metadata = {
-    name: volume,
-    annotations: { ...PROVISIONER, 'local.path.provisioner/selected-node': node, ...annotations },
-  }
+  const source = await sourceOf(host, place)
+  const metadata = { name: volume, annotations: { ...source.annotations, ...annotations } }
   const spec = {
     ...volumeSpecFor(manifest),
     persistentVolumeReclaimPolicy: reclaimPolicy,
-    local: { path },
-    nodeAffinity: { required: { nodeSelectorTerms: [{ matchExpressions }] } },
+    ...source.spec,
     claimRef: { namespace, name },
   }
   await changeObject(host, { method: 'POST', path: VOLUMES_PATH, body: { metadata, spec } })
+}
+
+const sourceOf = async (
+  host: HostReader,
+  { node = '', path, source }: Pick<NewVolume, 'node' | 'path' | 'source'>,
+): Promise<{ readonly annotations: Readonly<Record<string, string>>; readonly spec: object }> => {
+  if (source !== undefined) return VolumeSourceSchema.parse(JSON.parse(source))
+  const hostname = (await readNode(host, node))?.metadata.labels[HOSTNAME_LABEL] ?? node
+  const matchExpressions = [{ key: HOSTNAME_LABEL, operator: 'In', values: [hostname] }]
+  return {
+    annotations: { ...PROVISIONER, 'local.path.provisioner/selected-node': node },
+    spec: { local: { path }, nodeAffinity: { required: { nodeSelectorTerms: [{ matchExpressions }] } } },
+  }
 }

@@ -3,6 +3,7 @@ import { ownerPodOf } from '../../core/kubernetes/ownership.ts'
 import type { HostReader, HostWriter } from '../../host/host.ts'
 import { poll } from '../../host/poll.ts'
 import { isApiReady } from '../../host/read/kube-objects.ts'
+import { hasHiddenFolders, uncoverFolders } from '../restore/hide-folders.ts'
 import type { StepContext, StepModule } from '../shared/step.ts'
 import {
   bindClaims,
@@ -42,7 +43,9 @@ const reserve = async (host: HostWriter, context: Context, wanted: ClaimBinding)
 
 export const volumeRebindStep: StepModule<'volume.rebind'> = {
   check: async (host, context) =>
-    (await isApiReady(host)) && (await findOutdated(host, context)).length === 0
+    (await isApiReady(host)) &&
+    (await findOutdated(host, context)).length === 0 &&
+    !(await hasHiddenFolders(host, context.params.uncovers ?? []))
       ? { is: 'satisfied', message: 'no claim has an older volume' }
       : { is: 'needed', message: 'claims may have older volumes' },
   apply: async (host, context) => {
@@ -56,6 +59,7 @@ export const volumeRebindStep: StepModule<'volume.rebind'> = {
       reserved.flatMap((result) => (result.status === 'fulfilled' ? result.value : [])),
     )
     for (const result of reserved) if (result.status === 'rejected') throw result.reason
+    await uncoverFolders(host, context.params.uncovers ?? [])
     return null
   },
   verify: async (host, context) => {

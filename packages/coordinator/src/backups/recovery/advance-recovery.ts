@@ -27,9 +27,22 @@ import { volumeProgressOf } from '../volumes/run-progress.ts'
 import type { VolumeJob } from '../volumes/run-step.ts'
 import { fetchStateOf } from '../volumes/volume-copies.ts'
 import { volumesOf } from '../volumes/volume-state.ts'
-import { type BackedUpClaim, backedUpClaimsOf, FETCH_FAILED, uncertaintyOf } from './known-claims.ts'
+import {
+  type BackedUpClaim,
+  backedUpClaimsOf,
+  FETCH_FAILED,
+  lostMountedClaimsOf,
+  uncertaintyOf,
+} from './known-claims.ts'
 import { placementOf, placeVolumes } from './place-volumes.ts'
-import { asLostVolume, type Item, itemInPlace, templateOf, volumeParamsFor } from '../volumes/volume-items.ts'
+import {
+  asLostVolume,
+  hasMountedVolume,
+  type Item,
+  itemInPlace,
+  templateOf,
+  volumeParamsFor,
+} from '../volumes/volume-items.ts'
 
 type Recovery = RequestOfKind<'recover'>['params']
 
@@ -44,8 +57,12 @@ const itemOf = (items: readonly Item[], { claim }: ClaimOutcome): Item | undefin
   items.find((item) => claimNameOf(item.claim) === claim)
 
 /** A claim that is to start empty counts as having no backup. */
-const claimsOf = ({ context: { state, now }, cluster }: VolumeJob, { claims }: Recovery) => {
-  const all = new Map(backedUpClaimsOf({ state, now: now() }, cluster))
+const claimsOf = ({ context: { state, now }, cluster }: VolumeJob, recovery: Recovery) => {
+  const { claims } = recovery
+  const source = { state, now: now() }
+  const all = new Map(backedUpClaimsOf(source, cluster))
+  for (const one of lostMountedClaimsOf(source, cluster, recovery))
+    all.set(one.name, { ...one, host: undefined })
   for (const [name, one] of all)
     if (claims.some(({ claim, skipsBackup }) => claim === name && skipsBackup))
       all.set(name, { ...one, backup: undefined })
@@ -113,12 +130,14 @@ const decide = (
 
 const beginOn = ({ cluster }: VolumeJob, source: BackedUpClaim, host: HostRow | undefined): Advanced => {
   const outcome = outcomeOfLostClaim({ ...source, host: host?.name }, null)
-  const template = templateOf(source)
+  const isMounted = hasMountedVolume(source)
+  const template = isMounted && source.claim ? source.claim.template : templateOf(source)
   if (host === undefined || template === undefined) {
     const reason = `no host has room for its ${formatSize(source.backup?.bytes ?? 0)}: free some space, or add a host`
     return { outcome: leaveClaim(outcome, cluster.name, reason) }
   }
-  return { outcome, item: { ...itemInPlace(cluster, { ...source, template }, host), isLost: true } }
+  const item = itemInPlace(cluster, { ...source, template }, host)
+  return { outcome, item: { ...item, isLost: true, ...(isMounted && { mount: 'new' }) } }
 }
 
 /** Each claim goes to its planned host, unless its pods or its bytes turn out not to fit there. */

@@ -1,12 +1,12 @@
 // Lists a cluster's claims for the plan of a recovery, also if the API is gone.
-import type { HostId, Time } from '@drover/protocol'
+import type { HostId, RequestParams, Time } from '@drover/protocol'
 import { claimNameOf } from '@drover/protocol/volumes'
 import { consistentBackupBefore } from '../../core/volumes/consistency.ts'
-import type { LostClaim, Uncertainty } from '../../core/volumes/claim-outcomes.ts'
+import { isStorageLost, type LostClaim, type Uncertainty } from '../../core/volumes/claim-outcomes.ts'
 import { defaultBackupsOf } from '../../core/volumes/default-backups.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { nodeNameOfHost } from '../../fleet/state/host-name.ts'
-import { memberHostsOf } from '../../fleet/state/queries.ts'
+import { hostByName, memberHostsOf, memberIdsIn } from '../../fleet/state/queries.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { fetchStateOf } from '../volumes/volume-copies.ts'
 import { volumesOf } from '../volumes/volume-state.ts'
@@ -64,7 +64,7 @@ export const backedUpClaimsOf = (
  * without one is of a deleted claim, unless it is newer than the snapshot.
  */
 const claimsWithoutApi = (source: Source, cluster: ClusterRow, snapshotAt: Time): readonly KnownClaim[] => {
-  const { bindings } = volumesOf(source.state, cluster)
+  const bindings = volumesOf(source.state, cluster).bindings.filter(({ path }) => path !== undefined)
   const all = backedUpClaimsOf(source, cluster)
   const members = memberHostsOf(source.state, cluster.resolved.roles)
   const bound = bindings.map(({ claim, node, volume, path }) => {
@@ -95,3 +95,26 @@ export const knownClaimsOf = (source: Source, cluster: ClusterRow, snapshotAt: T
           ? [{ ...one, host: one.host?.id, volume: volume.name, path: volume.local.path }]
           : []
       })
+
+/** Returns the CSI claims whose storage was on the lost hosts, and that their class and a backup can replace. */
+export const lostMountedClaimsOf = (
+  source: Source,
+  cluster: ClusterRow,
+  { hosts, successors }: Pick<RequestParams<'recover'>, 'hosts' | 'successors'>,
+): readonly KnownClaim[] => {
+  const { resolved } = cluster
+  const rows = hosts.flatMap((name) => hostByName(source.state, name) ?? [])
+  const isLost = (id: HostId): boolean =>
+    resolved.lost?.[id] !== undefined || rows.some((row) => row.id === id)
+  const lost = {
+    nodes: [...hosts, ...rows.map((row) => nodeNameOfHost(resolved, row))],
+    hasSurvivor: memberIdsIn(resolved.roles).some((id) => !successors.includes(id) && !isLost(id)),
+  }
+  return [...backedUpClaimsOf(source, cluster).values()].flatMap((one) => {
+    const { claim, backup } = one
+    if (!claim?.volume || claim.template.storageClass === '' || claim.isDeleting) return []
+    if (backup === undefined || !isStorageLost(claim, lost)) return []
+    const loss = 'its storage was on the lost hosts'
+    return [{ ...one, loss, host: undefined, volume: claim.volume.name, path: undefined }]
+  })
+}

@@ -13,7 +13,7 @@ import type { HostRow } from '../../store/hosts.ts'
 import { volumeHostsOf } from '../volumes/claim-groups.ts'
 import { readClaims } from '../volumes/read-claims.ts'
 import { volumesOf } from '../volumes/volume-state.ts'
-import { type KnownClaim, knownClaimsOf, uncertaintyOf } from './known-claims.ts'
+import { type KnownClaim, knownClaimsOf, lostMountedClaimsOf, uncertaintyOf } from './known-claims.ts'
 import { placementOf, placeVolumes } from './place-volumes.ts'
 import { asLostVolume, type Item, templateOf } from '../volumes/volume-items.ts'
 
@@ -117,7 +117,11 @@ export const planClaims = async (context: Deps, cluster: ClusterRow, loss: Loss)
   const hasApi = inspectingServersOf(context, cluster).some(isApiReady)
   if (hasApi) await readClaims(context, cluster)
   const source = { state, now: context.now() }
-  const all = knownClaimsOf(source, cluster, snapshotAt ?? Infinity)
+  const successors = memberIdsIn(target.resolved.roles).filter((id) => !(id in cluster.resolved.roles))
+  const all = [
+    ...knownClaimsOf(source, cluster, snapshotAt ?? Infinity),
+    ...lostMountedClaimsOf(source, cluster, { hosts, successors }),
+  ]
   const isLost = ({ host, loss: reason }: KnownClaim): boolean =>
     isGone(target, host) || (reason !== null && hosts.includes(hostNameOf(state, host ?? '')))
   const { lost = [], kept = [] } = Object.groupBy(all, (one) => (isLost(one) ? 'lost' : 'kept'))
@@ -126,7 +130,7 @@ export const planClaims = async (context: Deps, cluster: ClusterRow, loss: Loss)
   const isCertain = hasApi && read?.error === null && uncertaintyOf(source, cluster) === null
   return {
     hosts,
-    successors: memberIdsIn(target.resolved.roles).filter((id) => !(id in cluster.resolved.roles)),
+    successors,
     reinstalled,
     claims: [
       ...(await planLostClaims(context, cluster, { ...loss, lost })),

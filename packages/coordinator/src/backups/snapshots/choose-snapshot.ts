@@ -1,9 +1,10 @@
 import { DroverError, type HostId, type Snapshot } from '@drover/protocol'
 import type { Context } from '../../fleet/context.ts'
-import { snapshotProvenanceOf } from './provenance.ts'
+import { isSnapshotConfirmed } from './provenance.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { EarlierClusterBackup } from '../../store/backups/backups.ts'
 import {
+  isLastResort,
   listRestoreCandidates,
   type RestoreCandidate,
   restoreCandidatesForBackup,
@@ -33,9 +34,9 @@ type Choice = {
 const lacksFile = (flaw: SnapshotFlaw | null): boolean =>
   flaw?.kind === 'unavailable' || (flaw?.kind === 'refused' && flaw.code === 'copy.damaged')
 
-/** A misdated snapshot is older than any other. */
+/** A last resort is older than any other snapshot. */
 const timeOf = (chosen: RestoreCandidate | null): number =>
-  chosen === null || chosen.flaw?.kind === 'misdated' ? -1 : chosen.snapshot.at
+  chosen === null || isLastResort(chosen.flaw) ? -1 : chosen.snapshot.at
 
 /** Throws `copy.fetching` and starts the fetch, if a restore needs a backup that only a target or host has. */
 const requireFetched = async (
@@ -114,17 +115,17 @@ const newestGood = async (
 ): Promise<RestoreCandidate | undefined> => {
   const good = all.filter(({ flaw }) => flaw === null)
   if (hasSeveralServers(context, cluster))
-    for (const one of good) if ((await snapshotProvenanceOf(context, one.snapshot)) !== 'alone') return one
-  return good[0] ?? all.find(({ flaw }) => flaw?.kind === 'misdated')
+    for (const one of good) if (await isSnapshotConfirmed(context, one.snapshot)) return one
+  return good[0] ?? all.find(({ flaw }) => isLastResort(flaw))
 }
 
 /**
  * Returns the restore point: the snapshot that `--latest` restores and that the status, web page and metrics
- * show. It is the newest usable one, or a future-dated one as a last resort.
+ * show. It is the newest usable one of the present history. As a last resort, it is future-dated or undone.
  *
- * With several servers, a snapshot that an operator requested or two servers reported is preferred, so that
- * one compromised server can't plant a fake. While no server is reachable, it is the backup that `--latest
- * --onto` would use.
+ * With several servers, a snapshot that an operator or a run requested, or that two servers reported, is
+ * preferred, so that one compromised server can't plant a fake. While no server is reachable, it is the
+ * backup that `--latest --onto` would use.
  */
 export const restorePointOf = async (
   context: Deps,

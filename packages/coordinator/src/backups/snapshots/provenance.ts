@@ -1,11 +1,14 @@
-import { RequestIdSchema, type Snapshot, snapshotNameForRequest } from '@drover/protocol'
+import { RequestIdSchema, type Snapshot, snapshotNameForRequest, type StepParams } from '@drover/protocol'
 import type { Context } from '../../fleet/context.ts'
 import type { BackupProvenance } from '../../core/backups/choose-backups.ts'
 import { backupKey } from '../../store/backups/backups.ts'
+import { stepParamsOf } from '../../fleet/state/orders.ts'
+import { readActionKeysOfRuns } from '../../store/orders.ts'
 import { readExistingRequestIds } from '../../store/requests.ts'
 import { countServersWithSnapshot } from './reported-snapshots.ts'
 
 const MANUAL_PREFIX = 'manual-'
+const SCHEDULED_PREFIX = 'snapshot-'
 
 /**
  * Returns the snapshot names that match a stored operator request. The `manual-` prefix proves nothing,
@@ -41,4 +44,18 @@ export const snapshotProvenanceOf = async (
     return backup.word
   if ((await filterRequestedSnapshots(context, cluster, [name])).size > 0) return 'asked'
   return countServersWithSnapshot(context.state, snapshot) > 1 ? 'shared' : 'alone'
+}
+
+/** Whether a snapshot rests on more than one server's report. A run's own snapshots are taken by one server. */
+export const isSnapshotConfirmed = async (
+  context: Pick<Context, 'db' | 'state'>,
+  snapshot: Pick<Snapshot, 'cluster' | 'name' | 'incarnation' | 'sha256'>,
+): Promise<boolean> => {
+  if ((await snapshotProvenanceOf(context, snapshot)) !== 'alone') return true
+  if (snapshot.name.startsWith(SCHEDULED_PREFIX)) return false
+  const keys = await readActionKeysOfRuns(context.db, snapshot.cluster, 'snapshot.take')
+  return keys.some((actionKey) => {
+    const { name, incarnation } = stepParamsOf({ actionKey }) as StepParams<'snapshot.take'>
+    return name === snapshot.name && incarnation === snapshot.incarnation
+  })
 }

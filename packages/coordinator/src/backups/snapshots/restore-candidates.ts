@@ -10,6 +10,8 @@ import {
 import { isUnreachable } from '../../hosts/sessions/reconnecting.ts'
 import type { Context } from '../../fleet/context.ts'
 import type { CachedBackup } from '../../core/backups/choose-backups.ts'
+import { restoreThatUndid } from '../../core/backups/restore-history.ts'
+import { pastRestoresOf } from '../../fleet/state/served-data.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { backupsOfCluster, hasWrongDate } from '../catalog/cluster-backups.ts'
 import type { HostRow } from '../../store/hosts.ts'
@@ -29,7 +31,7 @@ type Deps = Pick<Context, 'state' | 'now'>
 export type SnapshotFlaw =
   | { readonly kind: 'refused'; readonly code: ErrorCode; readonly reason: string }
   | { readonly kind: 'unavailable'; readonly host: HostId; readonly reason: string }
-  | { readonly kind: 'degraded' | 'misdated' | 'unconfirmed'; readonly reason: string }
+  | { readonly kind: 'degraded' | 'misdated' | 'undone' | 'unconfirmed'; readonly reason: string }
 
 /** A snapshot and the server that would restore it. `fetch` is set if it comes from the coordinator's backup. */
 export type RestoreCandidate = {
@@ -95,13 +97,23 @@ const refusalOf = (context: Deps, cluster: ClusterRow, { snapshot, seed }: Sourc
   return refusalFlaw('snapshot.version', `was taken by k3s ${version}, but the server has ${installed}`)
 }
 
-const softFlawOf = ({ state, now }: Deps, { snapshot }: Source): SnapshotFlaw | null => {
+const softFlawOf = ({ state, now }: Deps, cluster: ClusterRow, { snapshot }: Source): SnapshotFlaw | null => {
   if (snapshot.grade === 'degraded')
     return { kind: 'degraded', reason: "was taken while its server wasn't healthy" }
-  return hasWrongDate(state, snapshot, now())
-    ? { kind: 'misdated', reason: 'was dated in the future by a wrong clock, so its age is unknown' }
-    : null
+  if (hasWrongDate(state, snapshot, now()))
+    return { kind: 'misdated', reason: 'was dated in the future by a wrong clock, so its age is unknown' }
+  const restore = restoreThatUndid(pastRestoresOf(state, cluster), snapshot)
+  return restore === undefined
+    ? null
+    : {
+        kind: 'undone',
+        reason: `has changes that the restore of snapshot ${restore.snapshot.name} has undone`,
+      }
 }
+
+/** Whether `--latest` takes a snapshot with this flaw, if there is no better one. */
+export const isLastResort = (flaw: SnapshotFlaw | null): boolean =>
+  flaw?.kind === 'misdated' || flaw?.kind === 'undone'
 
 /**
  * Returns the servers that could restore a snapshot right now. If there are none, the cluster can only be
@@ -129,7 +141,7 @@ const candidatesOnHost = (
     const source = { snapshot, fetch: null, seed: host }
     return {
       ...source,
-      flaw: refusalOf(context, cluster, source) ?? unavailable ?? softFlawOf(context, source),
+      flaw: refusalOf(context, cluster, source) ?? unavailable ?? softFlawOf(context, cluster, source),
     }
   })
 }
@@ -152,12 +164,18 @@ export const restoreCandidatesForBackup = (
   const opens = holder === undefined || sameNameOn(holder)?.opens === true
   const source = { snapshot: { ...snapshot, opens }, fetch: snapshot, seed: seed ?? cluster.resolved.seed }
   const damaged = damage === undefined ? null : refusalFlaw('copy.damaged', `has no intact backup: ${damage}`)
-  return [{ ...source, flaw: damaged ?? refusalOf(context, cluster, source) ?? softFlawOf(context, source) }]
+  return [
+    {
+      ...source,
+      flaw: damaged ?? refusalOf(context, cluster, source) ?? softFlawOf(context, cluster, source),
+    },
+  ]
 }
 
 const FLAW_RANK: readonly (SnapshotFlaw['kind'] | undefined)[] = [
   undefined,
   'misdated',
+  'undone',
   'degraded',
   'unavailable',
   'refused',
@@ -187,7 +205,7 @@ export const listRestoreCandidates = (
 }
 
 export const hasRestorePoint = (context: Deps, cluster: ClusterRow): boolean =>
-  listRestoreCandidates(context, cluster).some(({ flaw }) => flaw === null || flaw.kind === 'misdated')
+  listRestoreCandidates(context, cluster).some(({ flaw }) => flaw === null || isLastResort(flaw))
 
 /** True if none of a cluster's servers is connected. */
 export const hasNoServerOnline = (state: FleetState, cluster: ClusterRow): boolean =>

@@ -7,6 +7,7 @@ import { clusterActivityOf } from '../../fleet/state/activity.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
 import { approvedRequestsOf, isOffline, openRequests, serverIdsIn } from '../../fleet/state/queries.ts'
+import { outdatedClaimsOf } from '../../fleet/state/served-data.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 
 type Items = RequestParams<'restore-volumes'>['volumes']
@@ -43,7 +44,10 @@ type Subject = {
 export const createClaimHolds = (state: FleetState, cluster: ClusterRow) => {
   const { claims, hosts } = volumesInTransitOf(state, cluster)
   const run = `run ${state.runs.get(cluster.name)?.id ?? ''}`
+  const outdated = outdatedClaimsOf(state, cluster).map(({ claim }) => claimNameOf(claim))
   return ({ claims: set, mode, host }: Subject): string | undefined => {
+    if (set.some((name) => outdated.includes(name)))
+      return `the snapshot's restore is finished, as by drover apply ${cluster.name}`
     if (claims.length === 0) return undefined
     if (set.some((name) => claims.includes(name))) return `${run} has moved or restored it`
     if (mode === 'stop') return `${run} has ended, which stops and starts workloads too`

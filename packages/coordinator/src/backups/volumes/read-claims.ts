@@ -1,4 +1,4 @@
-import { DroverError, errorMessageOf } from '@drover/protocol'
+import { Capability, DroverError, errorMessageOf } from '@drover/protocol'
 import type { InspectionParams, InspectionReport } from '@drover/protocol/inspections'
 import { type Claim, claimNameOf } from '@drover/protocol/volumes'
 import { retiringHostsOf } from '../../core/planner/cluster-state/retiring-hosts.ts'
@@ -39,7 +39,13 @@ export const inspectClaims = async (
   params: InspectionParams<'claims'>,
 ): Promise<InspectionReport<'claims'>> => {
   const servers = requireServers(context, cluster)
-  const asked = { ...params, mounts: true, writers: true } as const
+  const knowsSources = servers.every(({ capability }) => capability >= Capability.currentAfterRestore)
+  const asked = {
+    ...params,
+    mounts: true,
+    writers: true,
+    ...(knowsSources && { sources: true as const }),
+  } as const
   const { report, error } = await inspectAnyServer(context, servers, { topic: 'claims', params: asked })
   if (report === null) throw new DroverError('resource.conflict', error)
   return report

@@ -39,6 +39,10 @@ export const asLostVolume = (spec: ClusterSpec, source: VolumeSource): LostVolum
   origin: source.claim?.volume?.local?.node ?? source.backup?.host ?? '',
 })
 
+/** Whether a claim has a CSI or NFS volume. Without a volume, its backup says so. */
+export const hasMountedVolume = ({ claim, backup }: VolumeSource): boolean =>
+  claim?.volume ? claim.volume.mount !== undefined : backup?.isMounted === true
+
 /** The current claim is preferred to the backed-up claim, because its labels or size may have changed since. */
 export const templateOf = ({ claim, backup }: VolumeSource): ClaimTemplate | undefined =>
   claim === undefined || claim.volume?.local === null ? (backup?.claim ?? claim?.template) : claim.template

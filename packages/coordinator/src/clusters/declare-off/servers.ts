@@ -3,7 +3,7 @@ import { requireDeclaringServers } from '../../core/health/declare-off.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { reportedIncarnationOf } from '../../hosts/orders/host-incarnation.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
-import { servedIncarnationOf } from '../kubeconfigs/records.ts'
+import { servedIncarnationOf } from '../../fleet/state/served-data.ts'
 import { oldServersErrorOf } from '../../hosts/queries/inspect-cluster.ts'
 
 /**

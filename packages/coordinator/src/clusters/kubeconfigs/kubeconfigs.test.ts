@@ -103,6 +103,21 @@ it('a revocation that no server can carry out is finished later, and repeated af
   expect(revocations().slice(2)).toMatchObject([{ incarnation: 2, remove: [revoked], find: [kept] }])
 })
 
+it("a snapshot's restore gets the users that are revoked when its step is sent", async () => {
+  const revoked = String((await issue()).json['id'])
+  await issue()
+  const snapshots = { saved: { cluster: 'home', incarnation: 1 } }
+  server().facts = { ...server().facts, snapshots }
+  await advanceOneSecond(fixture.coordinator, fixture.site)
+  const plan = await api('POST /api/v1/clusters/home/restoration', fixture.admin, { snapshot: 'saved' })
+  await api(`DELETE ${PATH}/${revoked}`)
+  await fixture.approve(plan)
+  await fixture.until('done')
+  expect(server().ledger.find(({ kind }) => kind === 'k3s.restore')?.params).toMatchObject({
+    revokedUsers: [`drover:anna:${revoked}`],
+  })
+})
+
 it('a kubeconfig ends with its token, and is forgotten once it has expired and its binding is gone', async () => {
   const token = await tokenOf('viewer')
   const ids = [

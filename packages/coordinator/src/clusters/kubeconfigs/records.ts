@@ -2,20 +2,12 @@ import { createMessage, type Finding, formatNameList } from '@drover/protocol'
 import { kubernetesUserOf, type PersonalKubeconfig } from '@drover/protocol/kubeconfig'
 import { commit } from '../../fleet/commit.ts'
 import type { CommitDeps, Context } from '../../fleet/context.ts'
-import type { FleetState } from '../../fleet/state/fleet-state.ts'
-import { serverIdsIn } from '../../fleet/state/queries.ts'
-import { reportedIncarnationOf } from '../../hosts/orders/host-incarnation.ts'
 import type { KubeconfigRecord } from '../../store/setting-values.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
-import { defineFeatureState } from '../../fleet/state/feature-state.ts'
+import { isRevoked, kubeconfigRecordsOf, recordsOf } from '../../fleet/state/kubeconfigs.ts'
+import { servedIncarnationOf } from '../../fleet/state/served-data.ts'
 
 type Deps = Pick<Context, 'state' | 'removals' | 'wallTime'>
-
-/** Each cluster's personal kubeconfigs, by its UID. They are stored, and changed only after a commit. */
-export const kubeconfigRecordsOf = defineFeatureState(() => new Map<string, readonly KubeconfigRecord[]>())
-
-export const recordsOf = (state: FleetState, { uid }: ClusterRow): readonly KubeconfigRecord[] =>
-  kubeconfigRecordsOf(state).get(uid) ?? []
 
 /** Replaces a cluster's records under the lock, and drops those of deleted clusters. */
 export const updateRecords = (
@@ -33,20 +25,6 @@ export const updateRecords = (
     kubeconfigs.clear()
     for (const [uid, records] of next) kubeconfigs.set(uid, records)
   })
-
-/**
- * Returns the restore counter (incarnation) of the data that a cluster serves now. The counter in the
- * approved config can't be used, because it rises before the restore begins.
- */
-export const servedIncarnationOf = (state: FleetState, { name, resolved }: ClusterRow): number =>
-  Math.max(...serverIdsIn(resolved.roles).map((id) => reportedIncarnationOf(state, name, id)))
-
-/**
- * A kubeconfig is also revoked when its API token is. `removals` remembers both kinds of revocation, even
- * across a database restore.
- */
-export const isRevoked = ({ removals }: Deps, { id, token, revokedAt }: KubeconfigRecord): boolean =>
-  revokedAt !== null || removals.has(id) || removals.has(token)
 
 export const stateOf = (
   context: Deps,

@@ -37,6 +37,7 @@ import { isRunActive } from '../../core/run/run.ts'
 import { awaitsEvacuationCheck, evacuationInputOf } from '../../backups/evacuation/check-hosts.ts'
 import { VOLUMES_TASK } from '../../backups/volumes/volume-state.ts'
 import { wakeTask } from '../../fleet/state/tasks.ts'
+import { storeAppliedBindings } from './store-applied-bindings.ts'
 import { planAgain } from './plan-again.ts'
 import { trackShutdown } from './track-shutdown.ts'
 import { continueStoppedRun } from './continue-stopped-run.ts'
@@ -162,6 +163,7 @@ const activeRunOf = (state: FleetState, cluster: string): RunRow | null => {
 
 /** Brings a cluster and its run in front up to date, and returns the cluster. */
 const prepareRound = async (context: Deps, name: string): Promise<ClusterRow | undefined> => {
+  await storeAppliedBindings(context, name)
   const cluster = await storeProgress(context, name)
   if (cluster === undefined) return undefined
   await withdrawUnansweredRequests(context, name)

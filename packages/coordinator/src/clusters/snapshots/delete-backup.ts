@@ -9,7 +9,7 @@ import type { ClusterRow } from '../../store/clusters.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
 import { reportedSnapshotsOf } from '../../backups/snapshots/reported-snapshots.ts'
 import { openRequests } from '../../fleet/state/queries.ts'
-import { listRestoreCandidates } from '../../backups/snapshots/restore-candidates.ts'
+import { isLastResort, listRestoreCandidates } from '../../backups/snapshots/restore-candidates.ts'
 import { mayGoAhead } from '../../fleet/state/activity.ts'
 
 type Deps = CommitDeps & Pick<Context, 'backups' | 'uploads' | 'withLock'>
@@ -48,9 +48,7 @@ const assertNotBeingRestored = (
 
 const assertNotLastGood = (context: Deps, row: ClusterRow, { snapshot: copy }: BackupRef): void => {
   const { name } = copy
-  const usable = listRestoreCandidates(context, row).filter(
-    ({ flaw }) => flaw === null || flaw.kind === 'misdated',
-  )
+  const usable = listRestoreCandidates(context, row).filter(({ flaw }) => flaw === null || isLastResort(flaw))
   // A backup that is damaged or missing on the coordinator's disk may still be intact in a target.
   const isUnusable = usable.length === 0 && intactBackupOf(context.state, copy) !== null
   if (!isUnusable && usable.every(({ snapshot }) => snapshot.name === name))

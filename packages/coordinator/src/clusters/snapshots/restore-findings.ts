@@ -83,6 +83,9 @@ export const restoreFindings = (
           'note',
           createMessage('finding.restore-age', { ...args, age: formatDuration(context.now() - snapshot.at) }),
         ),
+    ...(flaw?.kind === 'undone' && options.snapshot === null
+      ? [finding('asks', createMessage('finding.restore-undone', { ...args, reason: flaw.reason }))]
+      : []),
     ...(options.earlier === undefined
       ? []
       : [finding('asks', createMessage('finding.restore-earlier-cluster', args))]),

@@ -10,9 +10,10 @@ import type { ScriptedHost } from '@drover/test/kit/coordinator/scripted-host-ty
 import { planFindingsOf, useBackups } from '@drover/test/kit/coordinator/use-backups.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { beforeEach, describe, expect, it } from 'vitest'
+import { backupKey } from '../../store/backups/backups.ts'
 
 const fixture = useSite(enrolThreeServersAndWorker)
-const { takeSnapshot, advanceSeconds, api, live } = useBackups(fixture)
+const { takeSnapshot, dropSnapshots, advanceSeconds, api, live } = useBackups(fixture)
 const hosts = (...names: readonly string[]): ScriptedHost[] =>
   fixture.site.hosts.filter(({ name }) => names.includes(name))
 const restore = (body: object) => api('POST /api/v1/clusters/home/restoration', { snapshot: null, ...body })
@@ -96,6 +97,44 @@ describe('restore --latest with three servers', () => {
     await advanceSeconds(4)
     await lose('node-1', 'node-3', 'node-4')
     expect(await live()).toMatchObject({ restorePoint: at, backupAt: at })
+  })
+
+  describe('after the restore of an older snapshot', () => {
+    const chosen = async (): Promise<unknown> =>
+      planFindingsOf(await restore({})).find(({ code }) => code === 'finding.restore-age')?.args['snapshot']
+    const forget = (name: string): void => {
+      for (const host of fixture.site.hosts) dropSnapshots(host, name)
+      const { backups } = fixture.coordinator.context.state
+      ;(backups as Map<string, unknown>).delete(backupKey('home', name))
+    }
+
+    beforeEach(async () => {
+      takeSnapshot('mistake', hosts('node-1', 'node-3', 'node-4'), minutesLater(3))
+      await advanceSeconds(3)
+      const at = minutesLater(3)
+      for (const host of fixture.site.hosts) {
+        const { stamp = (one) => one } = host
+        host.stamp = (one) => (one.name === 'restored-2' ? { ...one, at } : stamp(one))
+      }
+      await fixture.approve(await restore({ snapshot: 'shared' }))
+      await fixture.until('done')
+      await advanceSeconds(3)
+    })
+
+    it("takes the restore's own snapshot, which only one server has", async () => {
+      expect(await chosen()).toBe('restored-2')
+    })
+
+    it('without that, takes the restored snapshot again, and not the one whose changes were undone', async () => {
+      forget('restored-2')
+      await advanceSeconds(1)
+      expect(await chosen()).toBe('shared')
+      expect(
+        planFindingsOf(await restore({}))
+          .map(formatMessage)
+          .join('\n'),
+      ).toMatch(/snapshot mistake .* has changes that the restore of snapshot shared has undone/)
+    })
   })
 
   it('a snapshot that only one server reports becomes the restore point once no other server is left', async () => {

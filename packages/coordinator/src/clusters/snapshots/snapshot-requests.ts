@@ -4,12 +4,14 @@ import {
   type Finding,
   type HostId,
   type Plan,
+  type ResolvedConfig,
   type Snapshot,
   type Time,
   formatNameList,
 } from '@drover/protocol'
 import type { Context, OperationDeps } from '../../fleet/context.ts'
 import type { HostSnapshot } from '../../core/backups/choose-backups.ts'
+import { unappliedBindingsOf, withRestore } from '../../core/backups/restore-history.ts'
 import {
   PRE_ENCRYPTION_SNAPSHOT,
   withEncryptionOfSnapshot,
@@ -40,6 +42,7 @@ import { hostNameOf, nodeNameOfHost } from '../../fleet/state/host-name.ts'
 import { isHostOnline, memberIdsIn, serverHostsOf } from '../../fleet/state/queries.ts'
 import { noteVolumesOfRestore } from '../volumes/backup-notes.ts'
 import { planClaims } from '../../backups/recovery/plan-claims.ts'
+import { pastRestoresOf } from '../../fleet/state/served-data.ts'
 import { isRehearsal } from '../../fleet/state/recovery.ts'
 import { nextIncarnationOf } from '../../core/planner/cluster-state/host-state.ts'
 import { checkLonghornRestore } from '../../core/planner/addons/check-longhorn-risks.ts'
@@ -100,26 +103,21 @@ const findLonghornRisks = async (
   return checkLonghornRestore(report, knownLonghornVolumesOf(context.state, cluster))
 }
 
-type PlannedBindings = {
-  readonly params: { bindings?: ClaimBinding[] }
-  readonly findings: readonly Finding[]
-}
-
-/** Returns the claims that keep their volumes in a snapshot's restore. Call it without the global lock. */
-const planBindings = async (
+/** Returns the claims that have got their volumes since a snapshot. Call it without the global lock. */
+const readNewerBindings = async (
   context: OperationDeps,
   cluster: ClusterRow,
   snapshotAt: Time,
-): Promise<PlannedBindings> => {
+): Promise<readonly ClaimBinding[]> => {
   if (inspectingServersOf(context, cluster).some(isApiReady)) await readClaims(context, cluster)
-  const bindings = bindingsNewerThan(volumesOf(context.state, cluster).bindings, snapshotAt)
-  if (bindings.length === 0) return { params: {}, findings: [] }
-  const claims = formatNameList(bindings.map(({ claim }) => claimNameOf(claim)))
+  return bindingsNewerThan(volumesOf(context.state, cluster).bindings, snapshotAt)
+}
 
-  return {
-    params: { bindings },
-    findings: [finding('note', createMessage('finding.volumes-rebound', { claims }))],
-  }
+const noteBindings = (resolved: ResolvedConfig): readonly Finding[] => {
+  const claims = unappliedBindingsOf(resolved, resolved.incarnation).map(({ claim }) => claimNameOf(claim))
+  return claims.length === 0
+    ? []
+    : [finding('note', createMessage('finding.volumes-rebound', { claims: formatNameList(claims) }))]
 }
 
 /**
@@ -149,7 +147,8 @@ export const planSnapshotRestore = async (
     target,
     await wasEncryptedAt(context, cluster, snapshot),
   )
-  const kept = await planBindings(context, cluster, snapshot.at)
+  const newer = await readNewerBindings(context, cluster, snapshot.at)
+  const resolved = withRestore(config.resolved, pastRestoresOf(context.state, cluster), snapshot, newer)
   const longhorn = await findLonghornRisks(context, cluster, snapshot.at)
   const recovery = await planLostVolumes(context, cluster, { ...options, target, asked, snapshot })
   return context.withLock(() => {
@@ -159,14 +158,13 @@ export const planSnapshotRestore = async (
       ...(asked.findings ?? []),
       ...findings,
       ...(recovery === undefined ? noteVolumesOfRestore(context, cluster) : []),
-      ...kept.findings,
+      ...noteBindings(resolved),
       ...longhorn,
     ]
-    const params = { ...asked.params, ...kept.params }
     return storeAndPlanRequest(
       context,
-      { ...target, ...config },
-      { ...asked, params, findings: all, recovery },
+      { ...target, ...config, resolved },
+      { ...asked, findings: all, recovery },
     )
   })
 }

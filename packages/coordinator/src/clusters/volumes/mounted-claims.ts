@@ -3,7 +3,7 @@ import { createMessage, DroverError, type Finding } from '@drover/protocol'
 import type { ClaimUse } from '@drover/protocol/inspections'
 import { type Claim, claimNameOf } from '@drover/protocol/volumes'
 import { volumesOf } from '../../backups/volumes/volume-state.ts'
-import type { Item, VolumeSource } from '../../backups/volumes/volume-items.ts'
+import { hasMountedVolume, type Item, type VolumeSource } from '../../backups/volumes/volume-items.ts'
 import { finding } from '../../core/planner/finding.ts'
 import type { Context } from '../../fleet/context.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
@@ -16,12 +16,8 @@ type Options = {
 }
 
 /** A claim keeps the kind of storage that it has. A new claim gets that of its backup. */
-export const isProvisioned = ({ as, into }: Options, { claim, backup }: VolumeSource): boolean => {
-  const volume = claim?.volume ?? null
-  if (into !== undefined) return true
-  if (volume === null) return backup?.isMounted === true
-  return volume.mount !== undefined && (as === undefined || backup?.isMounted === true)
-}
+export const isProvisioned = ({ as, into }: Options, source: VolumeSource): boolean =>
+  into !== undefined || (hasMountedVolume(source) && (as === undefined || source.backup?.isMounted === true))
 
 const whyUnusable = (claim: Claim | undefined): string | null => {
   if (claim === undefined) return "doesn't exist: create it first, or let --as create it"

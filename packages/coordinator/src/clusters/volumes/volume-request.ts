@@ -1,10 +1,18 @@
 // What the plans of restores and moves have in common.
-import { createMessage, DroverError, type Finding, type RequestParams } from '@drover/protocol'
+import {
+  createMessage,
+  DroverError,
+  type Finding,
+  formatNameList,
+  type RequestParams,
+} from '@drover/protocol'
 import type { ClaimUse } from '@drover/protocol/inspections'
+import { claimNameOf } from '@drover/protocol/volumes'
 import type { VolumeStatus } from '../../backups/volumes/volume-status.ts'
 import { finding } from '../../core/planner/finding.ts'
 import { describeOwnerPod, findNamedVolume } from '../../core/planner/restore/claim-effects.ts'
 import type { Context } from '../../fleet/context.ts'
+import { outdatedClaimsOf } from '../../fleet/state/served-data.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { checkUnfinishedRuns } from '../maintenance/plan-maintenance.ts'
 import type { StoredPlan } from '../plans/create-plan.ts'
@@ -58,6 +66,13 @@ export const planVolumeRequest = async (
   { findings, by, ...params }: VolumeRequest,
 ): Promise<StoredPlan> => {
   const { volumes, objects } = params
+  const outdated = outdatedClaimsOf(context.state, cluster).map(({ claim }) => claimNameOf(claim))
+  const affected = volumes.map(({ claim }) => claimNameOf(claim)).filter((name) => outdated.includes(name))
+  if (affected.length > 0)
+    throw new DroverError(
+      'resource.conflict',
+      `a snapshot's restore has yet to give ${formatNameList(affected)} its present volume back: finish it with drover apply ${cluster.name}`,
+    )
   const common = await volumeParamsFor(context, cluster, volumes)
   return planWhenIdle(context, cluster, () =>
     storeAndPlanRequest(context, cluster, {

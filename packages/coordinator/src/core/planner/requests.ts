@@ -9,6 +9,7 @@ import {
   REQUESTS,
 } from '@drover/protocol'
 import { type ClaimBinding, restoreProgressKeyOf } from '@drover/protocol/volumes'
+import { unappliedBindingsOf } from '../backups/restore-history.ts'
 import { hasDroverFirewall, hasClusterFiles } from './cluster-state/host-state.ts'
 import { membersOf, type Member, firstServerOf } from './cluster-state/members.ts'
 import { hostsSkippedByRestore } from './cluster-state/old-members.ts'
@@ -39,10 +40,16 @@ export const restoreRequestOf = (input: Requests): RequestOfKind<'restore'> | un
 export const recoveryRequestOf = (input: Requests): RequestOfKind<'recover'> | undefined =>
   openRequestsOf(input, 'recover')[0]
 
-/** Returns the bindings that a snapshot's restore has yet to apply. */
+/** Returns the bindings that a snapshot's restore has yet to apply, in its own run or in any later one. */
 export const pendingBindingsOf = (input: PlannerInput): readonly ClaimBinding[] => {
   const done = input.view.facts.answered?.value ?? {}
-  return (restoreRequestOf(input)?.params.bindings ?? []).filter(
+  const request = restoreRequestOf(input)
+  const { resolved } = input
+  const incarnation =
+    request === undefined
+      ? (input.view.hosts[resolved.seed]?.own.claim?.incarnation ?? 0)
+      : resolved.incarnation
+  return (request?.params.bindings ?? unappliedBindingsOf(resolved, incarnation)).filter(
     (binding) => done[restoreProgressKeyOf('volume.rebind', binding)] !== true,
   )
 }

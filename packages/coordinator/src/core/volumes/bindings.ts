@@ -1,19 +1,24 @@
-// A snapshot names the volume that each claim had at its time. Drover remembers which folder each claim has
+// A snapshot names the volume that each claim had at its time. Drover remembers which volume each claim has
 // now, so that a restore doesn't start an application on older data.
 import type { Time } from '@drover/protocol'
 import { type Claim, type ClaimBinding, claimNameOf, LOAD_LABEL } from '@drover/protocol/volumes'
 
-/** `since` is when the coordinator first saw the claim with this volume. */
-export type KnownBinding = ClaimBinding & { readonly since: Time }
+/**
+ * `since` is when the coordinator first saw the claim with this volume. A claim that gets its volume back
+ * after a restore has a new UID, and counts from then: a snapshot from in between names the older volume.
+ */
+export type KnownBinding = ClaimBinding & { readonly since: Time; readonly uid?: string }
 
-const bindingOf = ({ template, volume, isDeleting }: Claim): readonly ClaimBinding[] => {
-  if (!volume?.local || isDeleting || LOAD_LABEL in template.labels) return []
+const bindingOf = ({ template, uid, volume, isDeleting }: Claim): readonly Omit<KnownBinding, 'since'>[] => {
+  const place = volume?.local ?? (volume?.source === undefined ? null : { source: volume.source })
+  if (volume === null || place === null || isDeleting || LOAD_LABEL in template.labels) return []
   const { namespace, name, reclaimPolicy } = template
   return [
     {
       claim: { namespace, name },
       volume: volume.name,
-      ...volume.local,
+      uid,
+      ...place,
       reclaimPolicy,
       isRestored: volume.restore !== null,
     },
@@ -28,8 +33,11 @@ export const observeBindings = (
   claims: readonly Claim[],
   now: Time,
 ): readonly KnownBinding[] => {
-  const times = new Map(known.map((binding) => [keyOf(binding), binding.since]))
-  return claims.flatMap(bindingOf).map((binding) => ({ ...binding, since: times.get(keyOf(binding)) ?? now }))
+  const byKey = new Map(known.map((binding) => [keyOf(binding), binding]))
+  return claims.flatMap(bindingOf).map((binding) => {
+    const { since = now, uid = binding.uid } = byKey.get(keyOf(binding)) ?? {}
+    return { ...binding, since: uid === binding.uid ? since : now }
+  })
 }
 
 /**
@@ -37,4 +45,4 @@ export const observeBindings = (
  * coordinator that was restored from a backup.
  */
 export const bindingsNewerThan = (known: readonly KnownBinding[], snapshotAt: Time): ClaimBinding[] =>
-  known.flatMap(({ since, ...binding }) => (since > snapshotAt ? [binding] : []))
+  known.flatMap(({ since, uid: _uid, ...binding }) => (since > snapshotAt ? [binding] : []))

@@ -1,7 +1,7 @@
 // Decides what a recovery does with each claim, and what an approval leaves out of that.
 import type { Time } from '@drover/protocol'
 import { formatSize } from '@drover/protocol/summary'
-import type { ClaimOutcome } from '@drover/protocol/volumes'
+import type { Claim, ClaimOutcome } from '@drover/protocol/volumes'
 
 export type LostClaim = {
   readonly name: string
@@ -33,6 +33,16 @@ export const outcomeOfLostClaim = (
     ...(consistent && { consistent: { id: consistent.snapshot.slice(0, 8), at: consistent.at } }),
   }
   return { claim, outcome: 'restored', host, backup: taken }
+}
+
+/** `nodes` are the names of the lost hosts' Nodes. */
+export type LostNodes = { readonly nodes: readonly string[]; readonly hasSurvivor: boolean }
+
+/** Whether a CSI volume's data went with the lost hosts. Storage outside the cluster may have survived. */
+export const isStorageLost = (claim: Claim | undefined, { nodes, hasSurvivor }: LostNodes): boolean => {
+  const { mount, dataNodes } = claim?.volume ?? {}
+  if (mount === undefined || dataNodes === undefined) return false
+  return !hasSurvivor || (dataNodes.length > 0 && dataNodes.every((node) => nodes.includes(node)))
 }
 
 export const leaveClaim = (one: ClaimOutcome, cluster: string, reason: string): ClaimOutcome => ({

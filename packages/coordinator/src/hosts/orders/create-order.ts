@@ -8,6 +8,7 @@ import {
   paramsForAgent,
   type ResolvedConfig,
 } from '@drover/protocol'
+import { kubernetesUserOf } from '@drover/protocol/kubeconfig'
 import { fromBase64Url, sealSecret, signOrder, toBase64Url, utf8 } from '@drover/protocol/node'
 import type { Context, PlanningDeps } from '../../fleet/context.ts'
 import { stepDefinitionOf } from '../../core/planner/step-of.ts'
@@ -21,6 +22,7 @@ import type { OrderRow } from '../../store/orders.ts'
 import type { Fence } from '../../store/settings.ts'
 import { caHashForHost, clusterCaOf } from '../../fleet/state/cluster-ca.ts'
 import { type EtcdVoters, otherEtcdVotersOf } from '../../fleet/state/etcd-member-list.ts'
+import { isRevoked, recordsOf } from '../../fleet/state/kubeconfigs.ts'
 import { keptSnapshotsOf } from './kept-snapshots.ts'
 import { tokenSealingPublicKey } from './secrets/adopted-tokens.ts'
 import { resolveOrderSecret } from './secrets/order-secret.ts'
@@ -37,6 +39,7 @@ type OrderParamsContext = {
   readonly ca: string | null
   readonly voters?: EtcdVoters
   readonly keptSnapshots?: readonly string[] | undefined
+  readonly revokedUsers?: readonly string[]
   readonly capability: number
 }
 
@@ -53,15 +56,19 @@ const configuresJoin = ({ kind, params }: Action): boolean =>
  * A plan has only the digest of a firewall's member list, so the list is added here; this throws if the two
  * don't match. Joining hosts also get the cluster's CA hash, which doesn't exist until the first server
  * starts. A server's start gets the other etcd voters, which change while a plan runs, and its uninstall the
- * snapshots that have no other copy by then.
+ * snapshots that have no other copy by then. A restore gets the kubeconfigs that have been revoked by then.
  */
 export const buildOrderParams = (action: Action, context: OrderParamsContext): Json =>
   paramsForAgent({ kind: action.kind, params: completeParams(action, context) }, context.capability)
 
-const lateParams = (action: Action, { ca, voters = [], keptSnapshots }: OrderParamsContext): object => ({
+const lateParams = (
+  action: Action,
+  { ca, voters = [], keptSnapshots, revokedUsers = [] }: OrderParamsContext,
+): object => ({
   ...(ca !== null && configuresJoin(action) ? { ca } : {}),
   ...(voters.length > 0 ? { voters } : {}),
   ...(keptSnapshots === undefined ? {} : { keptSnapshots }),
+  ...(revokedUsers.length > 0 ? { revokedUsers } : {}),
 })
 
 const completeParams = (action: Action, context: OrderParamsContext): unknown => {
@@ -122,6 +129,7 @@ export const createOrder = async (context: Deps, source: OrderInput): Promise<Or
       keptSnapshots: keptSnapshotsOf(context.state, resolved, action),
       ca: currentCa(context, cluster, host),
       voters: currentVoters(context, cluster, action),
+      revokedUsers: currentRevokedUsers(context, cluster, action),
       capability: host.capability,
     }),
     incarnation: source.incarnation,
@@ -184,6 +192,18 @@ const currentVoters = ({ state }: Deps, name: string, { kind, params, host }: Ac
   const cluster = state.clusters.get(name)
   const isServerStart = kind === 'k3s.start' && params.role === 'server'
   return cluster !== undefined && isServerStart ? otherEtcdVotersOf(state, cluster.resolved, host) : []
+}
+
+/** Keeps an order well within the size of one message. */
+const MAX_REVOKED_USERS = 400
+
+const currentRevokedUsers = (context: Deps, name: string, { kind, params }: Action): readonly string[] => {
+  const cluster = context.state.clusters.get(name)
+  if (cluster === undefined || kind !== 'k3s.restore' || params.snapshot === undefined) return []
+  return recordsOf(context.state, cluster)
+    .filter((record) => isRevoked(context, record))
+    .slice(-MAX_REVOKED_USERS)
+    .map(({ user, id }) => kubernetesUserOf(user, id))
 }
 
 /** Encodes an order and its signature for the wire. */

@@ -61,6 +61,15 @@ export const STORED_RESOLVED_CONFIG: z.ZodType<ResolvedConfig> = storedObjectSch
   move: z
     .looseObject({ servers: StringListSchema, log: z.looseObject({ term: number, index: number }) })
     .optional(),
+  restores: z
+    .array(
+      z.looseObject({
+        incarnation: number,
+        snapshot: z.looseObject({ name: text, incarnation: number, at: number }),
+        bindings: z.array(AnyObjectSchema).optional(),
+      }),
+    )
+    .optional(),
   renumbered: z
     .array(
       z.looseObject({

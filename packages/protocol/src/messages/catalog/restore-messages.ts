@@ -87,6 +87,10 @@ export const RESTORE_MESSAGES = {
     text: 'the age of snapshot {snapshot} is unknown: a wrong clock dated it {taken}',
     fix: 'approve this plan only if you know that this is the snapshot you want',
   },
+  'finding.restore-undone': {
+    text: 'no snapshot of the present data is usable. Snapshot {snapshot} {reason}, so this plan brings those changes back',
+    fix: 'approve this plan only if you know that this is the snapshot you want',
+  },
   'finding.restore-earlier-cluster': {
     text: 'snapshot {snapshot} is of an earlier cluster of this name, and only opens with the server token of that cluster',
     fix: "approve this plan only if you want that cluster's data in this one",

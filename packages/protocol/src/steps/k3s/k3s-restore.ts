@@ -6,6 +6,7 @@ import { SnapshotNameSchema } from '../../backups/snapshot.ts'
 import { defineStep } from '../define-step.ts'
 import { predictDriftRepaired } from '../../facts/drift.ts'
 import { EXAMPLE_CLUSTER, EXAMPLE_HOST, EXAMPLE_REQUEST } from '../examples.ts'
+import { storageSchema } from '../volumes/volume-backups.ts'
 
 /**
  * Replaces a server's datastore with a snapshot, and records the cluster's new restore generation
@@ -36,6 +37,19 @@ export const k3sRestoreStep = defineStep({
         .describe(
           "once the snapshot is in place, stop the host's containers, and record which workloads were ready in it",
         ),
+      hides: z
+        .strictObject({
+          storage: z.array(storageSchema()),
+          current: z.array(z.string().max(255)).describe("the names of the claims' present folders"),
+        })
+        .optional()
+        .describe("hide these claims' earlier folders until `volume.rebind`, so that no pod starts on one"),
+      revokedUsers: z
+        .array(z.string().max(300))
+        .optional()
+        .describe(
+          "the users of revoked kubeconfigs, whom the snapshot's bindings mustn't name; only in the order",
+        ),
     }),
   result: () =>
     z.strictObject({
@@ -43,8 +57,8 @@ export const k3sRestoreStep = defineStep({
       aside: z.string().describe('where the old data was set aside'),
     }),
   class: () => 'destroy',
-  // `stopsPods` needn't match the approved plan, because Drover may have been updated since the approval.
-  approvalIdentity: ({ stopsPods: _stopsPods, ...params }, host) => [host, params],
+  // `stopsPods` and `hides` needn't match the approved plan, because Drover may have been updated since the approval.
+  approvalIdentity: ({ stopsPods: _stopsPods, hides: _hides, ...params }, host) => [host, params],
   describe: (params) =>
     params.snapshot === undefined
       ? createMessage('step.k3s.restore.log', { cluster: params.cluster })

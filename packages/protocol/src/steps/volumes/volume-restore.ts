@@ -215,12 +215,19 @@ export const volumeLoadStep = defineStep({
 export const volumeRebindStep = defineStep({
   kind: 'volume.rebind',
   summary:
-    "After a snapshot's restore, binds each of these claims to the folder that it used before, if the snapshot has it with another volume. That volume is retained.",
-  params: () => z.strictObject({ bindings: z.array(claimBindingSchema()).min(1) }),
+    "After a snapshot's restore, binds each of these claims to the volume that it used before, if the snapshot has it with another volume. That volume is retained.",
+  params: () =>
+    z.strictObject({
+      bindings: z.array(claimBindingSchema()).min(1),
+      uncovers: z
+        .array(storageSchema())
+        .optional()
+        .describe('afterwards, put back the folders that `k3s.restore` has hidden in these'),
+    }),
   class: () => 'prepare',
   // Until it has run, a pod can start on the older folder.
   queue: () => 'urgent',
-  approvalIdentity: (params) => [params],
+  approvalIdentity: ({ bindings }) => [{ bindings }],
   describe: ({ bindings }) =>
     createMessage('step.volume.rebind', {
       claims: formatNameList(bindings.map(({ claim }) => claimNameOf(claim))),

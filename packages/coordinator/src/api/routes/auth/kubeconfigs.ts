@@ -1,5 +1,6 @@
 import { issueKubeconfig } from '../../../clusters/kubeconfigs/issue.ts'
-import { kubeconfigView, recordsOf } from '../../../clusters/kubeconfigs/records.ts'
+import { recordsOf } from '../../../fleet/state/kubeconfigs.ts'
+import { kubeconfigView } from '../../../clusters/kubeconfigs/records.ts'
 import { revokeKubeconfigs } from '../../../clusters/kubeconfigs/revoke.ts'
 import type { Handlers } from '../../types.ts'
 import { requireCluster } from '../helpers/lookups.ts'

@@ -8,6 +8,7 @@ import {
   type View,
 } from '@drover/protocol'
 import { checkEvenCount, haveSameInheritedOptions } from '@drover/protocol/spec'
+import { restoresUpTo } from '../../backups/restore-history.ts'
 import { resolveRotationCounts } from '../encryption/change-encryption.ts'
 import { resolveShutdownOrder } from '../kubelet/shutdown-order.ts'
 import { resolveMemoryReserves } from '../kubelet/memory-reserve.ts'
@@ -190,10 +191,12 @@ export const resolveConfig = (rawInput: ResolveInput): ResolveResult => {
   const { gpus, why: whyGpus } = resolveGpus(input, newRoles)
   const external = resolveExternalAddresses(input, { roles, node })
   const firewall = resolveFirewall(input, { roles, node, external: external.external })
+  const restores = restoresUpTo(input.previous ?? {}, input.incarnation)
   const goal: ResolvedConfig = {
     ...firstServer.fields,
     roles,
     ...carriedOverFields(input),
+    ...(restores.length === 0 ? {} : { restores }),
     ...removalFields(input, assigned),
     ...carriedOverLabels(input, assigned),
     ...adopted,

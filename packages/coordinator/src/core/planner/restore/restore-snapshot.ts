@@ -16,6 +16,7 @@ import { installBinaryAction } from '../host-setup/install-binary.ts'
 import { ruleResult, decideForMember } from '../actions/rule-results.ts'
 import { hasSnapshot, isSnapshotRestored, restoreRequestOf } from '../requests.ts'
 import { credentialGenerationsFor, desiredCredentialGeneration } from '../desired-state/rotation.ts'
+import { foldersToHide } from './rebind-claims.ts'
 import { waitForPreRestoreMembers } from './unreachable-members.ts'
 import { currentDatastoreOf } from '../cluster-state/datastore.ts'
 
@@ -96,6 +97,7 @@ const restore = (input: PlannerInput, firstServer: Member, request: RequestOfKin
     datastore: currentDatastoreOf(input),
     request: id,
     stopsPods: true as const,
+    ...foldersToHide(input),
   }
   return makeAction(
     ['k3s.restore', firstServer.id],

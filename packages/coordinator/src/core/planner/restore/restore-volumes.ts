@@ -59,7 +59,10 @@ const restoreStagesOf = (items: readonly Item[]): readonly Stage[] => {
   const mounted = unfilled.filter(({ mount }) => mount !== undefined)
   return [
     { kind: 'volume.mount', items: mounted },
-    { kind: 'volume.restore', items: unfilled },
+    {
+      kind: 'volume.restore',
+      items: unfilled.filter((item) => item.mount === undefined || !startsEmpty(item)),
+    },
     { kind: 'volume.unmount', items: mounted },
     { kind: 'volume.load', items: items.filter(hasDump) },
     { kind: 'volume.bind', items: items.filter(({ mount }) => mount !== 'existing') },

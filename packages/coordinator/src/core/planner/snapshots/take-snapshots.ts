@@ -74,7 +74,7 @@ const waitFor = (input: PlannerInput, { server }: PendingSnapshot): Wait | null 
   if (reachWait !== null) return reachWait
   if (server === null) return waitEtcdVote(awaited)
   // It would name a claim's older volume, and be too new for a later restore to correct that.
-  if (pendingBindingsOf(input).length > 0) return waitForApi(awaited)
+  if (input.isIdle !== true && pendingBindingsOf(input).length > 0) return waitForApi(awaited)
   return isOnEtcd(input) || isApiUp(input) ? null : waitForApi(awaited)
 }
 
