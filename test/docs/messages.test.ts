@@ -16,6 +16,8 @@ const sources = ['agent', 'cli', 'coordinator', 'protocol'].flatMap((name) =>
  * older versions contain them and must stay readable.
  */
 const RETIRED = [
+  'outline.version',
+  'outline.move-volumes',
   'renewal.begun',
   'schedule.done',
   'schedule.pruned',

@@ -104,7 +104,10 @@ describe.skipIf(hasNoBrowser())('jobs on the web page', { timeout: 120_000 }, ()
       await visit('/c/home')
       await see('dead-agent', /Replace home-4…/)
       await planReplacement('home-4', 'home-5')
-      await see('recovery-plan', /^This plan adds home-5 and removes home-4.*shop\/data loses the writes/)
+      await see(
+        'recovery-plan',
+        /^This plan removes home-4.*adds 1 \w+ \(home-5\).*shop\/data loses the writes/,
+      )
       await finish()
       await see('restored', /shop\/data is restored on home-1\. Its data is from .*\d\d:\d\d/)
       const first = new URL(page.url()).pathname
@@ -136,7 +139,7 @@ describe.skipIf(hasNoBrowser())('jobs on the web page', { timeout: 120_000 }, ()
       await press(page, /^Replace home-2…/)
       await see('choose', /^Choose what replaces home-2/)
       await planReplacement('home-2', 'home-5')
-      await waitForText(page, /^This plan adds home-5 and removes home-2/)
+      await waitForText(page, /^This plan removes home-2.*adds 1 \w+ \(home-5\)/)
       await finish()
       expect(site.membersOf('home').map(({ name }) => name)).toEqual(['home-1', 'home-3', 'home-4', 'home-5'])
     })
@@ -234,7 +237,7 @@ describe.skipIf(hasNoBrowser())('jobs on the web page', { timeout: 120_000 }, ()
       await page.locator('::-p-xpath(//label[starts-with(., "Backup")]/select)').fill('a1a1a1a1')
       await see('files', /20 kB/, 'main')
       await press(page, /^Restore with shop\/wal…/)
-      await see('restore-plan', /^This plan restores the data of shop\/data, shop\/wal/)
+      await see('restore-plan', /^This plan replaces the data of shop\/data, shop\/wal/)
       expect(await pageTextOf(page, '.answer')).toMatch(
         /of 3 h ago, from backup a1a1a1a1.*of 3 h ago, from backup b1b1b1b1.*Approve/,
       )

@@ -71,14 +71,14 @@ describe.skipIf(hasNoBrowser())('using the web page with only the keyboard', { t
     await tabToAndPress(page, /Plan this change/)
     await waitForText(
       page,
-      /^This plan adds 2 servers and moves the data to etcd, so home will have 3 servers \(tolerates 1 failure\)/,
+      /^This plan moves the data to etcd, restarts k3s on node-1 and adds 2 servers \(.+\), so home will have 3 servers \(tolerates 1 failure\)/,
     )
     await tabToAndPress(page, /^Approve/)
     await waitForText(page, /0 of \d+ steps are done/)
     await site.until()
     await waitForText(
       page,
-      /^Completed the plan that adds 2 servers.*home has 3 servers \(tolerates 1 failure\)/,
+      /^Completed the plan that moves the data to etcd, restarts k3s on node-1 and adds 2 servers.*home has 3 servers \(tolerates 1 failure\)/,
       'main',
     )
     await page.keyboard.down('Control')
@@ -98,7 +98,7 @@ describe.skipIf(hasNoBrowser())('using the web page with only the keyboard', { t
     await tabTo(page, /^with /)
     await page.keyboard.type('node-6')
     await tabToAndPress(page, /Replace node-2…/)
-    await waitForText(page, /^This plan adds node-6 and removes node-2/)
+    await waitForText(page, /^This plan removes node-2 and adds 1 \w+ \(node-6\)/)
   })
 
   it('the new-cluster form suggests an unused name, picks hosts, and refuses a name that exists', async () => {
@@ -160,7 +160,7 @@ describe.skipIf(hasNoBrowser())('using the web page with only the keyboard', { t
     await visit(plan.path, /Approve \d+/)
     await tabTo(page, /^Approve/)
     await Promise.all([plan.approve(), page.keyboard.press('Enter')])
-    await waitForText(page, /^This run adds 2 servers/)
+    await waitForText(page, /^This run moves the data to etcd, restarts k3s on node-1 and adds 2 servers/)
     expect(await runs()).toBe(2)
   })
 
@@ -300,7 +300,7 @@ describe.skipIf(hasNoBrowser())('using the web page with only the keyboard', { t
     expect(await runs()).toBe(1)
     await tabToAndPress(page, / Next: /, 'Space')
     await tabToAndPress(page, /^Approve/)
-    await waitForText(page, /^This run removes 1 agent/)
+    await waitForText(page, /^This run removes node-\d/)
   })
 
   it('a user can discard a plan, delete a cluster, and see the ports that a bare one needs', async () => {
@@ -388,7 +388,7 @@ describe.skipIf(hasNoBrowser())('using the web page with only the keyboard', { t
     const sentPlan = page.waitForRequest((request) => request.url().includes('/home/forecast'))
     await tabToAndPress(page, /^Plan the upgrade/)
     expect((await sentPlan).url()).toMatch(/\?base=\w+$/)
-    await waitForText(page, /^This plan changes k3s from v1.36.2.k3s1 to v1.36.4.k3s1/)
+    await waitForText(page, /^This plan upgrades k3s from v1.36.2.k3s1 to v1.36.4.k3s1/)
     const { json } = await site.request(`GET /api/v1/forecasts/${String(page.url().split('/').at(-1))}/spec`)
     expect(json['text']).toBe(COMMENTED_SPEC.replace(', node-2, node-3', '').replace('36.2', '36.4'))
   })

@@ -37,7 +37,9 @@ describe.skipIf(hasNoBrowser())('a run that starts and ends between two updates 
     await tabToAndPress(page, /^Approve/)
     await waitForText(page, /0 of \d+ steps are done/)
     await site.until()
-    await expect.poll(() => pageTextOf(page)).toMatch(/^Completed the plan that adds 2 servers/)
+    await expect
+      .poll(() => pageTextOf(page))
+      .toMatch(/^Completed the plan that moves the data to etcd, restarts k3s on node-1 and adds 2 servers/)
   })
 
   it('replaces the plan that another user is reading', async () => {
@@ -45,7 +47,9 @@ describe.skipIf(hasNoBrowser())('a run that starts and ends between two updates 
     await waitForText(page, /Approve \d+/, 'main')
     await plan.approve()
     await site.until()
-    await expect.poll(() => pageTextOf(page)).toMatch(/^Completed the plan that adds 2 servers/)
+    await expect
+      .poll(() => pageTextOf(page))
+      .toMatch(/^Completed the plan that moves the data to etcd, restarts k3s on node-1 and adds 2 servers/)
   })
 
   it("appears in the cluster's history", async () => {

@@ -90,7 +90,7 @@ describe.skipIf(hasNoBrowser())('volumes on the web page', { timeout: 120_000 },
       await tabToAndPress(page, /^Download$/)
       await expect.poll(() => readFileSync(globSync(`${folder}/saved/*17.txt`)[0], 'utf8')).toBe('paid')
       await tabToAndPress(page, /^Restore…/)
-      await waitForText(page, /^This plan restores the data of shop\/data/)
+      await waitForText(page, /^This plan replaces the data of shop\/data/)
       expect(await pageTextOf(page, 'main')).toContain(
         `shop/data gets its data of 2 min ago, from backup ${backup.snapshot.slice(0, 8)}`,
       )

@@ -37,12 +37,14 @@ const withRotationRight = (value: Record<string, unknown> | null): unknown =>
 /**
  * Applies four corrections to a recorded response. An unreachable host, as every host is here, shows
  * `unknown` instead of its last state. The plan that replaced `five` doesn't list it among the servers, and
- * the snapshots on its lost disk aren't listed. An operator may approve the plan that rotated the token.
+ * the snapshots on its lost disk aren't listed. An operator may approve the plan that rotated the token. What
+ * a plan does has a test of its own, because it now comes from the plan's steps.
  */
 const corrected = (path: string, recorded: unknown): unknown =>
   JSON.parse(JSON.stringify(recorded), (key, value: Record<string, unknown> | null) => {
     if (path.endsWith('/fc-yzmt6zxrhbkilt3c') ? key === 'roles' : path === '/api/v1/snapshots' && key === '')
       return (value as unknown as { host: string }[]).filter(({ host }) => host !== 'five')
+    if (path.startsWith('/api/v1/forecasts') && key === 'does' && Array.isArray(value)) return undefined
     if (value?.['online'] !== false) return withRotationRight(value)
     const { k3s } = value
     if (typeof k3s === 'string') return { ...value, k3s: 'unknown', node: 'unknown' }
@@ -68,6 +70,28 @@ const BACKUPS: Readonly<Record<string, readonly string[]>> = {
   '0d90f54': ['before-etcd-1 alone', 'manual-3astyz6x6jzhtqms asked', 'restored-2 alone'],
   '3312bca9': ['manual-un34tfcejxp5gflv asked'],
 }
+
+it('the plans that an older release has stored get their effects from their steps', async () => {
+  const root = join(unpackTemporarily('3312bca9', 'coordinator-home.tar.gz'), 'coordinator')
+  const { at } = JSON.parse(
+    readFileSync(join(RELEASED_FIXTURES_DIR, '3312bca9', 'answers.json'), 'utf8'),
+  ) as RecordedResponses
+  const coordinator = await startTestCoordinator({ root, clock: createTestClock(at) })
+  const { text } = await callApi(coordinator, 'GET /api/v1/forecasts?approved=yes', {
+    token: await coordinator.token('admin'),
+    headers: { host: '10.0.0.2:8443' },
+  })
+  await coordinator.stop()
+  const outlines = JSON.parse(text) as readonly { readonly does: readonly Message[] }[]
+  expect(outlines.map(({ does }) => does.map((phrase) => phrase.text).join('; '))).toMatchInlineSnapshot(`
+    [
+      "removes five; adds 1 server (two); turns on the firewall on two; updates the k3s settings on four, one, three; updates the snapshot schedule on one, three",
+      "replaces the server token; restarts k3s on five, one, three",
+      "upgrades k3s from v1.36.2+k3s1 to v1.36.2+k3s2 on five, four, one, three",
+      "creates home with 3 servers and 1 agent; turns on the firewall on five, four, one, three; installs hello",
+    ]
+  `)
+})
 
 describe.each(RELEASED_VERSIONS)('data directory written by the coordinator of release %s', (version) => {
   it("given an older release's data, the API responses have everything that they had in that release", async () => {

@@ -119,11 +119,10 @@ const checkPorts = (machine: Machine, before: State, plan: Plan | undefined): st
 const allowsNewVolume = (order: Order | undefined, plan: Plan | undefined, all: readonly Plan[]): boolean => {
   const has = (...kinds: Effect['kind'][]): boolean =>
     plan?.effects?.some(({ kind }) => kinds.includes(kind)) ?? false
-  // Any later run finishes a restore or a recovery.
-  if (order?.kind === 'volume.rebind')
-    return all.some(({ effects }) => effects?.some(({ kind }) => kind === 'restore-snapshot'))
+  if (order?.kind === 'volume.rebind') return has('rebind-volume')
   if (order?.kind === 'k3s.restore') return has('restore-snapshot')
   if ('moves' in Object(order?.params)) return has('move-volume', 'evacuate-and-wipe')
+  // Any later run finishes a recovery.
   return has('replace-volume', 'restore-volume') || all.some(({ recovery }) => recovery !== undefined)
 }
 

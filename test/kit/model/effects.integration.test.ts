@@ -103,6 +103,19 @@ describe("a plan's effects", { timeout: 120_000 }, () => {
       await type(site, `discard ${String(json['id'])}`)
     }))
 
+  it("give the time of a restore's backup, whose age is that of when the plan is read", () =>
+    onSite(async (site) => {
+      await type(site, 'volume backup edge shop/data')
+      await site.pass(HOUR)
+      const { out } = await site.runCli(['volume', 'restore', 'edge', 'shop/data'], { isTerminal: false })
+      const [id = ''] = /fc-\w+/.exec(out) ?? []
+      expect(out).toMatch(/replaces the data of shop\/data with a backup of 2026-\S+ \d\d:\d\d UTC/)
+      expect(out).toMatch(/gets its data of (?:60 min|1 h) ago/)
+      await site.pass(10 * HOUR)
+      expect(await site.peek('describe', 'plan', id)).toContain('gets its data of 11 h ago')
+      await type(site, `discard ${id}`)
+    }))
+
   it("make a deletion's plan out of date once the cluster has a claim that it doesn't name", () =>
     onCopy(async (site) => {
       const { volume } = site.world.k3s.edge

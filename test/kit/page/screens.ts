@@ -96,7 +96,11 @@ export const visitScreens = async (
   await visit('spec', null, /Line 7.*History/)
   await visit('upgrade', '/c/home/upgrade', /v1.36.4.k3s1 is available.*Plan the upgrade/)
   await visit('host', '/h/node-3', /If it died.*Fingerprint/)
-  await visit('log', '/log', /approved the plan that adds 2 servers/)
+  await visit(
+    'log',
+    '/log',
+    /approved the plan that moves the data to etcd, restarts k3s on node-1 and adds 2 servers/,
+  )
   await visitAccessScreens(site, page, visit)
   await site.enrol(16)
   await site.pullPlug('node-2')

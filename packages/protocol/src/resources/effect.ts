@@ -54,6 +54,8 @@ export const EFFECT_HARMS = {
   'restore-namespace': 'changes',
   /** The claim `name` gets a volume, and had no data to lose. */
   'restore-volume': 'changes',
+  /** After a snapshot's restore, the claim `name` gets back the volume that has its current data. */
+  'rebind-volume': 'changes',
   /** Revision `to` of the template `name` is applied. */
   revision: 'changes',
   start: 'changes',
@@ -67,7 +69,9 @@ export const EFFECT_HARMS = {
   secret: 'changes',
   cordon: 'changes',
   uncordon: 'changes',
-  /** `name` is a part of the host's setup that changes, such as its k3s settings or its Node's labels. */
+  /** k3s's own settings change, and take effect at its next start. */
+  settings: 'changes',
+  /** `name` is another part of the host's setup, such as its packages or its Node's labels. */
   configure: 'changes',
   /** `name` is a field of the spec that takes effect. */
   spec: 'changes',

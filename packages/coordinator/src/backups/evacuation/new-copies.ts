@@ -15,11 +15,9 @@ import type { VolumeJob } from '../volumes/run-step.ts'
  */
 export const findUnseenCopies = async (job: VolumeJob): Promise<Message | null> => {
   const { context, cluster } = job
-  const { discardedClaims = [] } = cluster.resolved
   const leaving = retiringHostsOf(cluster.resolved).flatMap((id) => context.state.hosts.get(id) ?? [])
-  const moved = volumeStatusesOf(context.state, cluster, context.now()).filter(
-    (volume) =>
-      !discardedClaims.includes(volume.name) && leaving.some((host) => mayHaveOldCopy(job, host, volume)),
+  const moved = volumeStatusesOf(context.state, cluster, context.now()).filter((volume) =>
+    leaving.some((host) => mayHaveOldCopy(job, host, volume)),
   )
   for (const [host, volumes] of Map.groupBy(moved, (volume) => volume.host)) {
     const paths = volumes.map(({ claim }) => claim?.volume?.local?.path ?? '')

@@ -1,6 +1,5 @@
 // One plan restores a namespace's objects from a snapshot, and its claims' data from their backups.
 import { createMessage, type Finding, formatNameList } from '@drover/protocol'
-import { formatDuration } from '@drover/protocol/summary'
 import {
   claimNameOf,
   isCreatedOutcome,
@@ -19,6 +18,7 @@ import { findLostWithoutBackup } from '../volumes/restore-findings.ts'
 import { selectVolumes } from '../volumes/select-volumes.ts'
 import { planVolumeRequest, stillFetchingError } from '../volumes/volume-request.ts'
 import { type NamespaceJob, type NamespaceReading, readNamespace } from './read-namespace.ts'
+import { ageWhenShown } from '../../core/planner/ages.ts'
 
 const FINDINGS = {
   created: { level: 'note', code: 'finding.namespace-created' },
@@ -45,17 +45,17 @@ const describeGroup = ({ outcome, kind, count, names }: NamespaceReport['groups'
 
 const describeObjects = (job: NamespaceJob, reading: NamespaceReading): readonly Finding[] => {
   const { snapshot, report, recreatedAt } = reading
-  const now = job.context.now()
   const args = { cluster: job.cluster.name, namespace: job.namespace, snapshot: snapshot.name }
-  const since = formatDuration(now - (recreatedAt ?? now))
   return [
-    finding(
-      'note',
-      createMessage('finding.namespace-snapshot', { ...args, age: formatDuration(now - snapshot.at) }),
-    ),
+    finding('note', createMessage('finding.namespace-snapshot', { ...args, age: ageWhenShown(snapshot.at) })),
     ...(recreatedAt === undefined
       ? []
-      : [finding('asks', createMessage('finding.namespace-recreated', { ...args, since }))]),
+      : [
+          finding(
+            'asks',
+            createMessage('finding.namespace-recreated', { ...args, since: ageWhenShown(recreatedAt) }),
+          ),
+        ]),
     ...OBJECT_OUTCOMES.flatMap((outcome) => {
       const objects = report.groups
         .filter((group) => group.outcome === outcome)

@@ -26,7 +26,7 @@ it("GET /forecasts lists each plan's state and its changes relative to the clust
   expect(await listed()).toEqual([
     // The two servers haven't joined yet, so nothing has to be removed from them.
     'waiting: updates the snapshot schedule on node-1, changes servers, snapshots',
-    'approved: moves the data to etcd, restarts k3s on node-1, adds 2 servers (node-3, node-4), updates the k3s settings on node-1',
+    'approved: moves the data to etcd, restarts k3s on node-1, adds 2 servers (node-3, node-4)',
     expect.stringMatching(/^overtaken: /),
     'approved: creates home with 1 server and 1 agent, installs workload-failover',
   ])

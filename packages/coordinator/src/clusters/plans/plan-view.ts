@@ -58,9 +58,9 @@ export const serversFirst = (a: Member, b: Member): number =>
 export const planView = (
   fleet: FleetState,
   row: PlanRow,
-  options: { readonly content: Plan; readonly run: string | null },
+  options: { readonly content: Plan; readonly run: string | null; readonly now?: number },
 ): PlanResponse => {
-  const { content, run } = options
+  const { content, run, now = row.created_at } = options
   // A reinstalled host is shown under the name that the approval gives it.
   const recovery = row.approved_at === null ? content.recovery : undefined
   const { state } = withNamesTakenOver({ state: fleet }, row.cluster, recovery)
@@ -92,7 +92,7 @@ export const planView = (
     retries: content.ifItFails.retries,
     removesLearner: content.ifItFails.removesLearner === true,
     findings: content.findings.map((finding) => findingView(state, finding)),
-    ...(content.recovery && { recovery: plannedRecoveryView(content.recovery, row.created_at) }),
+    ...(content.recovery && { recovery: plannedRecoveryView(content.recovery, now) }),
   }
 }
 
@@ -109,12 +109,9 @@ const effectsView = (state: FleetState, plan: Plan): Pick<PlanResponse, 'effects
   }
 }
 
-export const plannedRecoveryView = (
-  recovery: RequestParams<'recover'>,
-  plannedAt: number,
-): PlannedRecovery => {
+export const plannedRecoveryView = (recovery: RequestParams<'recover'>, now: number): PlannedRecovery => {
   const { hosts, claims, isListed } = recovery
-  return { hosts, claims, isListed, text: describeClaimOutcomes(recovery, plannedAt) }
+  return { hosts, claims, isListed, text: describeClaimOutcomes(recovery, now) }
 }
 
 const copyMessage = (message: Message): { code: Message['code']; args: Record<string, string | number> } => ({

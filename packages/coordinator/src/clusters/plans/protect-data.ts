@@ -28,12 +28,14 @@ export const protectData = async (
   const job = { context, cluster: { ...before, spec, resolved }, signal: new AbortController().signal }
   const { evacuation, findings, lost } = await planEvacuation(job, before)
   const addons = await planAddonClaims(job, before)
+  // The approval gives up only the claims that the plan shows as lost.
+  const discardedClaims = named.filter((name) => lost.includes(name) || addons.lost.includes(name))
   return {
-    resolved: { ...resolved, ...(evacuation && { evacuation }) },
-    findings: [
-      ...findings,
-      ...addons.findings,
-      ...describeDiscarded(spec.cluster, named, [...lost, ...addons.lost]),
-    ],
+    resolved: {
+      ...planned,
+      ...(discardedClaims.length > 0 && { discardedClaims }),
+      ...(evacuation && { evacuation }),
+    },
+    findings: [...findings, ...addons.findings, ...describeDiscarded(spec.cluster, named, discardedClaims)],
   }
 }

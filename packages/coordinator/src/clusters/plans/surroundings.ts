@@ -27,6 +27,10 @@ export const readSurroundings = async (
     earlier: [cluster, ...plans.filter((plan) => plan !== null)],
     findSnapshot: (name) => findSnapshot(context, cluster, name),
     hasClaim: (name) => volumesOf(state, cluster).claims?.has(name) ?? true,
+    findBackupTime: (claim, id) =>
+      volumesOf(state, cluster)
+        .backups?.get(claim)
+        ?.find(({ snapshot }) => snapshot === id)?.at,
     expiring: findExpiringBackups(context, cluster, spec).map(({ noun }) => `${noun}s`),
     recovery,
   }

@@ -1,5 +1,5 @@
 import { type Finding, createMessage, type RequestParams } from '@drover/protocol'
-import { formatDuration, formatUtcMinute } from '@drover/protocol/summary'
+import { formatUtcMinute } from '@drover/protocol/summary'
 import type { Context } from '../../fleet/context.ts'
 import { finding } from '../../core/planner/finding.ts'
 import type { EarlierClusterBackup } from '../../store/backups/backups.ts'
@@ -8,6 +8,7 @@ import { hostNameOf } from '../../fleet/state/host-name.ts'
 import type { ChosenSnapshot, SkippedSnapshot } from '../../backups/snapshots/choose-snapshot.ts'
 import { hasNoServerOnline, suggestRestoreHost } from '../../backups/snapshots/restore-candidates.ts'
 import type { OntoInput } from '../../core/planner/restore/resolve-onto.ts'
+import { ageWhenShown } from '../../core/planner/ages.ts'
 
 type Deps = Pick<Context, 'state' | 'now'>
 
@@ -79,10 +80,7 @@ export const restoreFindings = (
   return [
     flaw?.kind === 'misdated'
       ? finding('asks', createMessage('finding.restore-age-unknown', args))
-      : finding(
-          'note',
-          createMessage('finding.restore-age', { ...args, age: formatDuration(context.now() - snapshot.at) }),
-        ),
+      : finding('note', createMessage('finding.restore-age', { ...args, age: ageWhenShown(snapshot.at) })),
     ...(flaw?.kind === 'undone' && options.snapshot === null
       ? [finding('asks', createMessage('finding.restore-undone', { ...args, reason: flaw.reason }))]
       : []),

@@ -57,7 +57,9 @@ export const noteBackupAges = (
     const args = {
       cluster: cluster.name,
       host: hostNameOf(state, id),
-      ages: isKnown ? describeVolumeLosses(volumes, now(), MAX_LISTED) : 'they are still being fetched',
+      ages: isKnown
+        ? describeVolumeLosses(volumes, 'when-shown', MAX_LISTED)
+        : 'they are still being fetched',
     }
     return isKnown && volumes.length === 0
       ? []
@@ -80,9 +82,9 @@ export const warnOfDeletedVolumes = (
   cluster: ClusterRow,
   spared: readonly HostId[],
 ): readonly Finding[] => {
-  const { state, now } = context
+  const { state } = context
   const lost = volumesDeletedWith(context, cluster, spared)
-  const args = { cluster: cluster.name, volumes: describeVolumeLosses(lost, now(), MAX_DELETED) }
+  const args = { cluster: cluster.name, volumes: describeVolumeLosses(lost, 'when-shown', MAX_DELETED) }
   const why = volumesOf(state, cluster).read?.error ?? null
   const unread = { cluster: cluster.name, what: 'the volumes', why: why ?? '' }
   return [

@@ -1,7 +1,6 @@
 // What the plan of a restore says about each volume.
 import { createMessage, type Finding, formatNameList, type Message } from '@drover/protocol'
 import type { ClaimUse } from '@drover/protocol/inspections'
-import { formatDuration } from '@drover/protocol/summary'
 import type { VolumeRestore } from '@drover/protocol/volumes'
 import { folderOf } from '../../backups/volumes/claim-source.ts'
 import { readOtherFiles } from '../../backups/volumes/inspect-claim.ts'
@@ -19,6 +18,7 @@ import { checkProvisioning } from './mounted-claims.ts'
 import { type VolumeBackup, volumesOf } from '../../backups/volumes/volume-state.ts'
 import { findInPlaceEffects } from './volume-request.ts'
 import type { Item } from '../../backups/volumes/volume-items.ts'
+import { ageWhenShown } from '../../core/planner/ages.ts'
 
 export type Restore = VolumeRestore & {
   readonly context: Context
@@ -47,13 +47,13 @@ const explainDefault = (cluster: string, chosen: Placed, backup: VolumeBackup): 
 }
 
 const describeBackup = (
-  { context, cluster: { name: cluster }, backup: id }: Restore,
+  { cluster: { name: cluster }, backup: id }: Restore,
   chosen: Placed,
 ): readonly Finding[] => {
   const { name: claim, backup, target } = chosen
   if (backup === undefined)
     return [finding('asks', createMessage('finding.volume-starts-empty', { claim, host: target.name }))]
-  const age = formatDuration(context.now() - backup.at)
+  const age = ageWhenShown(backup.at)
   const database = liveDatabaseOf(backup) ?? (backup.rewritten && `it rewrote ${backup.rewritten}`)
   return [
     finding(
@@ -63,7 +63,7 @@ const describeBackup = (
     ...(database
       ? [finding('note', createMessage('finding.volume-restore-database', { claim, database }))]
       : []),
-    ...findBackupLimits({ cluster, claim, backup, backups: chosen.backups }, context.now()),
+    ...findBackupLimits({ cluster, claim, backup, backups: chosen.backups }),
     ...(id === undefined ? explainDefault(cluster, chosen, backup) : []),
   ]
 }
@@ -97,13 +97,13 @@ export const findSplitSets = (
   })
 }
 
-const describeOmitted = ({ context, cluster }: Restore, placed: Placed, files: string): Message => {
+const describeOmitted = ({ cluster }: Restore, placed: Placed, files: string): Message => {
   const { name: claim, state, host, backups } = placed
   if (state !== 'lost' && host !== undefined)
     return createMessage('finding.volume-restore-omits', { claim, files, host: host.name })
   const earlier = backups.find(({ mode }) => mode !== 'dump')
   if (earlier === undefined) return createMessage('finding.volume-restore-omits.lost', { claim, files })
-  const backup = { backup: earlier.snapshot.slice(0, 8), age: formatDuration(context.now() - earlier.at) }
+  const backup = { backup: earlier.snapshot.slice(0, 8), age: ageWhenShown(earlier.at) }
   return createMessage('finding.volume-restore-omits.earlier', {
     cluster: cluster.name,
     claim,

@@ -27,7 +27,7 @@ export const findUnapprovedEffects = (
 export const effectKeyOf = ({ kind, host, name, from, to }: Effect): string =>
   JSON.stringify([kind, host, name, kind === 'delete-backup' ? from : to])
 
-const SETUP: readonly EffectKind[] = ['start', 'restart', 'configure', 'address', 'uncordon']
+const SETUP: readonly EffectKind[] = ['start', 'restart', 'settings', 'configure', 'address', 'uncordon']
 
 /**
  * The lesser effects that are part of a greater one: on the same host, or on any host if the greater one is
@@ -41,9 +41,10 @@ const PARTS: Readonly<Partial<Record<EffectKind, readonly EffectKind[]>>> = {
   role: [...SETUP, 'drain', 'rejoin', 'join'],
   join: [...SETUP, 'k3s-version'],
   adopt: [...SETUP, 'join'],
-  rejoin: ['start', 'restart', 'configure', 'join'],
+  rejoin: ['start', 'restart', 'settings', 'configure', 'join'],
   'k3s-version': ['start', 'restart'],
-  start: ['restart'],
+  restart: ['settings'],
+  start: ['restart', 'settings'],
   drain: ['cordon', 'uncordon'],
   'remove-addon': ['hand-over-addon'],
 }

@@ -38,6 +38,8 @@ export type Surroundings = {
   }
   /** Whether a claim exists, or may exist. Otherwise its restore replaces nothing. */
   readonly hasClaim?: (name: string) => boolean
+  /** Returns when a claim's backup with this ID was made. */
+  readonly findBackupTime?: (claim: string, id: string) => Time | undefined
   /** The kinds of existing backups that the plan's retention no longer keeps. */
   readonly expiring?: readonly string[]
   readonly recovery?: Plan['recovery']
@@ -89,8 +91,9 @@ export const deriveEffects = (
 const effectsOfRequest = (
   { kind, params }: Request,
   input: PlannerInput,
-  { findSnapshot, hasClaim }: Surroundings,
+  surroundings: Surroundings,
 ): readonly Effect[] => {
+  const { findSnapshot } = surroundings
   if (kind === 'delete-cluster') {
     if (params.release === true) return [{ kind: 'release-cluster' }]
     const spared = params.without.map((id) => hostNameOf(input, id))
@@ -105,7 +108,7 @@ const effectsOfRequest = (
   if (kind === 'restore' || kind === 'delete-snapshot') {
     const name = params.snapshot
     const { at, places = [] } = findSnapshot?.(name) ?? {}
-    const snapshot = { name, ...(at !== undefined && { at }) }
+    const snapshot = { name, ...dated(at) }
     if (kind === 'restore') return [{ kind: 'restore-snapshot', ...snapshot }]
     return [
       { kind: 'delete-snapshot', ...snapshot },
@@ -117,29 +120,37 @@ const effectsOfRequest = (
   return [
     ...(objects === undefined
       ? []
-      : [{ kind: 'restore-namespace', name: objects.namespace, from: objects.snapshot } as const]),
+      : [
+          {
+            kind: 'restore-namespace',
+            name: objects.namespace,
+            from: objects.snapshot,
+            ...dated(findSnapshot?.(objects.snapshot).at),
+          } as const,
+        ]),
     ...volumes
       .filter((item) => !isVolumeDelivered(item, input))
-      .flatMap((item) => effectsOfVolume(item, input, hasClaim)),
+      .flatMap((item) => effectsOfVolume(item, input, surroundings)),
   ]
 }
 
 const effectsOfVolume = (
-  { claim, from, host, replaces, isLost }: RequestParams<'restore-volumes'>['volumes'][number],
+  { claim, from, host, snapshot, replaces, isLost }: RequestParams<'restore-volumes'>['volumes'][number],
   input: PlannerInput,
-  hasClaim: Surroundings['hasClaim'] = () => true,
+  { hasClaim = () => true, findBackupTime }: Partial<Surroundings> = {},
 ): readonly Effect[] => {
   const name = claimNameOf(claim)
   const to = hostNameOf(input, host)
+  const stop: Effect = { kind: 'stop-application', name }
+  if (from !== undefined) return [{ kind: 'move-volume', name, from: hostNameOf(input, from.host), to }, stop]
+  const at = snapshot === undefined ? undefined : findBackupTime?.(name, snapshot)
   const hasData = replaces && isLost !== true && hasClaim(name)
-  if (from === undefined && !hasData) return [{ kind: 'restore-volume', name, to }]
-  return [
-    from === undefined
-      ? { kind: 'replace-volume', name, to }
-      : { kind: 'move-volume', name, from: hostNameOf(input, from.host), to },
-    { kind: 'stop-application', name },
-  ]
+  return hasData
+    ? [{ kind: 'replace-volume', name, to, ...dated(at) }, stop]
+    : [{ kind: 'restore-volume', name, to, ...dated(at) }]
 }
+
+const dated = (at: Time | undefined): Pick<Effect, 'at'> => (at === undefined ? {} : { at })
 
 /** The resolved config also has the moves of a removal that this plan leaves to another run. */
 const effectsOfEvacuation = (actions: readonly Action[], input: PlannerInput): readonly Effect[] => {
@@ -156,7 +167,7 @@ const effectsOfRecovery = (recovery: Plan['recovery']): readonly Effect[] =>
     if (outcome === 'kept') return []
     if (outcome === 'unknown') return [{ kind: 'unknown-loss', name }]
     if (outcome === 'empty') return [{ kind: 'lose-volume', name }]
-    return [{ kind: 'restore-volume', name, ...(host && { to: host }), ...(backup && { at: backup.at }) }]
+    return [{ kind: 'restore-volume', name, ...(host && { to: host }), ...dated(backup?.at) }]
   })
 
 /** A change of these fields of the spec goes without saying if the steps have one of these effects. */

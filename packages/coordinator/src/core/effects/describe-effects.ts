@@ -74,12 +74,13 @@ const describeJoins = (joins: readonly Effect[], { nameOf }: Pick<Naming, 'nameO
 const MAX_NAMES = 50
 
 const describeGroup = (group: Group, { cluster, nameOf }: Naming): Message => {
-  const [{ kind, name = '', from = '', to = '', at }] = group
+  const [{ kind, name = '', from = '', to = '' }] = group
   const ids = [...new Set(group.flatMap(({ host }) => host ?? []))]
   const hosts = nameOf === undefined ? pluralize(ids.length, 'host') : formatNameList(ids.map(nameOf))
   const allNames = [...new Set(group.flatMap((effect) => effect.name ?? []))]
   const names = formatFirst(allNames, MAX_NAMES)
-  const snapshot = at === undefined ? name : `${name} of ${formatUtcMinute(at)} UTC`
+  const taken = describeTimes(group)
+  const snapshot = `${name}${taken}`
   const onHosts = (code: MessageCode): Message => createMessage(code, { hosts })
   const named = (code: MessageCode): Message => createMessage(code, { names })
 
@@ -103,7 +104,7 @@ const describeGroup = (group: Group, { cluster, nameOf }: Naming): Message => {
     case 'lose-volume':
       return named('outline.lose-volumes')
     case 'replace-volume':
-      return named('outline.replace-volumes')
+      return createMessage('outline.replace-volumes', { names, taken })
     case 'remove-addon':
       return named('outline.remove-addons')
     case 'delete-snapshot':
@@ -162,9 +163,13 @@ const describeGroup = (group: Group, { cluster, nameOf }: Naming): Message => {
     case 'address':
       return onHosts('outline.address')
     case 'restore-namespace':
-      return createMessage('outline.restore-namespace', { namespace: name, snapshot: from })
+      return createMessage('outline.restore-namespace', { namespace: name, snapshot: `${from}${taken}` })
     case 'restore-volume':
-      return createMessage('outline.restore-volumes', { claims: names })
+      return createMessage('outline.restore-volumes', {
+        claims: taken === '' ? names : `${names} as${taken}`,
+      })
+    case 'rebind-volume':
+      return named('outline.rebind-volumes')
     case 'revision':
       return createMessage('outline.revision', { names, to })
     case 'start':
@@ -187,9 +192,19 @@ const describeGroup = (group: Group, { cluster, nameOf }: Naming): Message => {
       return onHosts('outline.cordon')
     case 'uncordon':
       return onHosts('outline.uncordon')
+    case 'settings':
+      return onHosts('outline.settings')
     case 'configure':
       return createMessage('outline.configure', { names, hosts })
     case 'spec':
       return createMessage('outline.spec', { fields: names })
   }
+}
+
+/** Such as " of 2026-06-04 12:00 UTC", or a range for several backups. Empty if no time is known. */
+const describeTimes = (group: Group): string => {
+  const times = group.flatMap(({ at }) => at ?? [])
+  if (times.length === 0) return ''
+  const range = new Set([Math.min(...times), Math.max(...times)].map(formatUtcMinute))
+  return ` of ${[...range].join(' to ')} UTC`
 }

@@ -20,6 +20,7 @@ import { nextRoleOf } from '../planner/cluster-state/role-changes.ts'
 import type { ApprovedConfig } from '../planner/desired-state/addon-file.ts'
 import { desiredFirewall } from '../planner/firewall/ruleset.ts'
 import { runningVersionOf } from '../planner/upgrade/check-upgrade.ts'
+import { claimNameOf } from '@drover/protocol/volumes'
 
 type Observed = {
   readonly input: PlannerInput
@@ -43,7 +44,6 @@ export const effectsOfSteps = (
 const CONFIGURED_PARTS: Readonly<Partial<Record<StepKind, string>>> = {
   'folders.link': 'data folders',
   'sysctl.set': 'kernel values',
-  'k3s.merge-settings': 'k3s settings',
   'route.keep': 'default route',
   'vip.set': 'virtual IP',
   'packages.install': 'OS packages',
@@ -57,6 +57,7 @@ const effectsOfStep = (action: Action, observed: Observed): readonly Effect[] =>
   const { kind, host, params } = action
   if (kind === 'k3s.start') return effectsOfStart(action, observed)
   if (kind === 'k3s.config') return effectsOfSettings(action, input)
+  if (kind === 'k3s.merge-settings') return [{ kind: 'settings', host }]
   if (kind === 'k3s.adopt') return [{ kind: 'adopt', host }]
   if (kind === 'k3s.to-etcd') return [{ kind: 'to-etcd' }, { kind: 'restart', host }]
   if (kind === 'k3s.restore') return params.fromLog === true ? [{ kind: 'move-cluster' }] : []
@@ -76,6 +77,8 @@ const effectsOfStep = (action: Action, observed: Observed): readonly Effect[] =>
   if (kind === 'firewall.stage') return effectsOfFirewall(action, observed)
   if (kind === 'firewall.remove') return [{ kind: 'firewall-off', host }]
   if (kind === 'manifests.set') return effectsOfManifests(action, input)
+  if (kind === 'volume.rebind')
+    return params.bindings.map(({ claim }) => ({ kind: 'rebind-volume', name: claimNameOf(claim) }))
 
   // The other steps prepare or finish one of these, or belong to a request whose effects are listed with it.
   const name = CONFIGURED_PARTS[kind]
@@ -102,10 +105,11 @@ const effectsOfSettings = (
   { host, params }: ActionOfKind<'k3s.config'>,
   { view }: PlannerInput,
 ): readonly Effect[] => {
-  const settings: Effect = { kind: 'configure', host, name: 'k3s settings' }
   const from = nodeIpFromConfig(view.hosts[host]?.own.config?.text ?? '')
   const [to = ''] = String(params.config['node-ip'] ?? '').split(',')
-  return from === null || to === '' || from === to ? [settings] : [{ kind: 'address', host, from, to }]
+  return from === null || to === '' || from === to
+    ? [{ kind: 'settings', host }]
+    : [{ kind: 'address', host, from, to }]
 }
 
 const effectsOfUninstall = (

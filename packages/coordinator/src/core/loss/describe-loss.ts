@@ -4,21 +4,25 @@ import { formatDuration, pluralize } from '@drover/protocol/summary'
 import { formatFirst } from '../planner/cluster-state/names.ts'
 import { describeLiveCopy } from '../volumes/databases.ts'
 import type { Loss } from './cost-of-loss.ts'
+import { ageWhenShown } from '../planner/ages.ts'
 
 const NO_SURVIVOR = 'no backup would survive'
 
-const describeAge = (restoresTo: Time, now: Time): string =>
-  `backed up ${formatDuration(now - restoresTo)} ago`
+/** The present time, or `when-shown` for the text of a plan. */
+type Now = Time | 'when-shown'
+
+const describeAge = (restoresTo: Time, now: Now): string =>
+  `backed up ${now === 'when-shown' ? ageWhenShown(restoresTo) : formatDuration(now - restoresTo)} ago`
 
 export const describeVolumeLoss = (
   { name, backupAt, restoresTo, liveDatabase }: VolumeLoss,
-  now: Time,
+  now: Now,
 ): string => {
   if (restoresTo === null) return `${name} (${backupAt === null ? 'no backup' : NO_SURVIVOR})`
   return `${name} (${describeAge(restoresTo, now)}${liveDatabase === null ? '' : `; ${describeLiveCopy(liveDatabase)}`})`
 }
 
-export const describeVolumeLosses = (volumes: readonly VolumeLoss[], now: Time, maxNames: number): string =>
+export const describeVolumeLosses = (volumes: readonly VolumeLoss[], now: Now, maxNames: number): string =>
   formatFirst(
     volumes.map((volume) => describeVolumeLoss(volume, now)),
     maxNames,

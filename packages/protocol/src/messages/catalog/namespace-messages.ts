@@ -9,7 +9,6 @@ export const NAMESPACE_MESSAGES = {
   'step.namespace.restore.final': 'create what {namespace} lacks of its workloads and other objects',
   'step.namespace.restore.irreversible': 'the objects stay until you delete them',
   'why.namespace.restore': '{who} asked to restore the namespace',
-  'outline.restore-namespace': 'restores the namespace {namespace} from snapshot {snapshot}',
   'namespace.restored': 'restored the namespace {namespace} in cluster {cluster} from snapshot {snapshot}',
 
   'finding.namespace-snapshot': {

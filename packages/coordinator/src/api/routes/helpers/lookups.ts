@@ -5,6 +5,7 @@ import type { StoredPlan } from '../../../clusters/plans/create-plan.ts'
 import { planView } from '../../../clusters/plans/plan-view.ts'
 import { createAdviser } from '../../../health/advice.ts'
 import type { ClusterRow } from '../../../store/clusters.ts'
+import { withAges } from '../../../core/planner/ages.ts'
 
 type Deps = Pick<Context, 'state'>
 
@@ -23,8 +24,11 @@ export const planResponse = (
 ): PlanResponse => {
   const cluster = state.clusters.get(row.cluster)
   const adviser = cluster && createAdviser(state, cluster, now())
-  const findings = plan.findings.map((one) => ({ ...one, said: adviser?.advise(one.said) ?? one.said }))
-  return planView(state, row, { content: { ...plan, findings }, run })
+  const findings = plan.findings.map((one) => ({
+    ...one,
+    said: withAges(adviser?.advise(one.said) ?? one.said, now()),
+  }))
+  return planView(state, row, { content: { ...plan, findings }, run, now: now() })
 }
 
 export const ownToken = ({ token }: Principal): ApiTokenRow => {

@@ -56,7 +56,7 @@ describe('raising servers.count', () => {
       'moves the data to etcd',
       'restarts k3s on one',
       'adds 1 server (x)',
-      'updates the snapshot schedule, k3s settings on one',
+      'updates the snapshot schedule on one',
     ])
   })
 

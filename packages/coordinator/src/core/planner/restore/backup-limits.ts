@@ -1,8 +1,8 @@
-import { createMessage, type Finding, type Time } from '@drover/protocol'
-import { formatDuration } from '@drover/protocol/summary'
+import { createMessage, type Finding } from '@drover/protocol'
 import { finding } from '../finding.ts'
 import type { BackupRecord } from '../../volumes/backup-record.ts'
 import { consistentBackupBefore } from '../../volumes/consistency.ts'
+import { ageWhenShown } from '../ages.ts'
 
 type Restored = {
   readonly cluster: string
@@ -13,10 +13,7 @@ type Restored = {
 }
 
 /** Offers the consistent backup before an inconsistent one, and names the folders that a backup lacks. */
-export const findBackupLimits = (
-  { cluster, claim, backup, backups }: Restored,
-  now: Time,
-): readonly Finding[] => {
+export const findBackupLimits = ({ cluster, claim, backup, backups }: Restored): readonly Finding[] => {
   const consistent = consistentBackupBefore(backup, backups)
   const folders = backup.omit?.folders.join(', ') ?? ''
   const offers = (consistent === undefined ? [] : [consistent]).map(({ snapshot, at }) =>
@@ -24,7 +21,7 @@ export const findBackupLimits = (
       cluster,
       claim,
       backup: snapshot.slice(0, 8),
-      age: formatDuration(now - at),
+      age: ageWhenShown(at),
     }),
   )
   return [
