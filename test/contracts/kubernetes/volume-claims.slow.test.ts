@@ -291,7 +291,7 @@ describe.runIf(canRunVolumeSite('claims'))('a claim that gets another volume', (
     const read = async () =>
       (await inspectClaims(server.host, { after: '', only: claim, sources: true })).claims[0]?.volume
     await bindTo('newer-disk')
-    const { source } = await read()
+    const source = (await read())?.source
     await cluster.kubectl('delete pvc disk')
     await cluster.kubectl('delete pv newer-disk')
     await bindTo('older-disk')
