@@ -1,12 +1,26 @@
-import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
 import type { Step } from './draw.ts'
 import { checkSeed, createFleetTemplate, runSequence } from './sequences.ts'
 import type { ModelSite } from './site.ts'
+import { cancelChange, changeTemplate } from './fleet-events.ts'
+import { HOUR } from './specs.ts'
+import { emptyMemory } from './turn.ts'
 
 describe("a template's fleet", { timeout: 600_000 }, () => {
   let template: ModelSite
   beforeAll(async () => void (template = await createFleetTemplate()), 120_000)
   afterAll(() => template.removeTemplate())
+
+  it('the repair of a canary names the cancelled revision that it would install', async () => {
+    const site = await template.copy()
+    onTestFinished(() => site.remove())
+    const scope = { site, memory: emptyMemory() }
+    site.siteOf('shop-1').k3s.badChanges.add(scope.memory.counter + 1)
+    await changeTemplate(scope, 'good')
+    await site.pass(HOUR)
+    await cancelChange(scope)
+    expect((await site.cli('plan', 'shop-1')).out).toContain('  - applies revision 2 of the template shops\n')
+  })
 
   it.each<[string, Step[]]>([
     ["a new box doesn't wait for a rollout that has stopped", ['admit shop-5 0', 'bad-revision shop-1 0']],
