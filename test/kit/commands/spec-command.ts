@@ -1,4 +1,4 @@
-import { type FieldError, type Finding, formatMessage } from '@drover/protocol'
+import { type FieldError, type Finding, formatMessage, createProgress } from '@drover/protocol'
 import { chooseRelease, needsUpstreamLookup, type ParsedSpec, parseSpec } from '@drover/protocol/spec'
 import { buildPlan } from '../../../packages/coordinator/src/core/reconciler/build-plan.ts'
 import {
@@ -28,7 +28,7 @@ const makeCluster = (name: string, spec: HarnessCluster['spec']): HarnessCluster
   requests: [],
   open: [],
   waiting: {},
-  answered: {},
+  answered: createProgress(),
   apiSeenAt: 0,
   apiUp: false,
 })

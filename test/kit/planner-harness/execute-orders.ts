@@ -52,7 +52,7 @@ const succeed = (
   host.facts = { ...host.facts, ...patch.hosts?.[host.id] }
   applyMemberChange(harness, order)
   dropMembersOnRestore(harness, order, host)
-  cluster.answered = { ...cluster.answered, ...patch.cluster?.answered }
+  cluster.answered = patch.cluster?.answered ?? cluster.answered
   if (order.kind === 'firewall.stage') host.trialEnds = harness.now + order.params.windowMs
   if (order.kind === 'k3s.start' || order.kind === 'host.reboot') {
     const { node } = host.facts

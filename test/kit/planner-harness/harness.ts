@@ -7,6 +7,7 @@ import type {
   HostId,
   HostView,
   HostMeasurements,
+  Progress,
   Request,
   Run,
   ResolvedConfig,
@@ -57,7 +58,7 @@ export type HarnessCluster = {
   requests: Request[]
   open: HarnessOrder[]
   waiting: Record<string, Time>
-  answered: Record<string, true>
+  answered: Progress
   apiSeenAt: Time
   apiUp: boolean
 }

@@ -23,7 +23,7 @@ type InputOptions = Pick<PlannerInput, 'spec' | 'resolved'> & {
 
 const withVolumeProgress = (input: PlannerInput, run: RunRow | undefined): PlannerInput => {
   const { view, now } = input
-  const answered = { value: { ...view.facts.answered?.value, ...volumeProgressOf(run) }, seenAt: now }
+  const answered = { value: volumeProgressOf(run), seenAt: now }
   return { ...input, view: { ...view, facts: { ...view.facts, answered } } }
 }
 

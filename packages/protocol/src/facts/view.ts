@@ -2,6 +2,7 @@ import type { SelfReportedFacts } from './index.ts'
 import type { HostId, Role, Time } from '../base/ids.ts'
 import type { HostMeasurements } from '../inventory/measured.ts'
 import type { Message } from '../message.ts'
+import type { Progress } from './progress.ts'
 
 /**
  * A value and when it was last observed, in ms on the coordinator's clock. A fact that was never observed is
@@ -79,7 +80,7 @@ type ClusterFacts = {
   /** `up` if a server's `/readyz` returns ok. */
   readonly api: 'down' | 'up'
   /** The ids of the requests that have been fulfilled, and the finished steps of a restore of volumes. */
-  readonly answered: Readonly<Record<string, true>>
+  readonly answered: Progress
   /** The server that is the etcd leader, or null if unknown. */
   readonly leader: HostId | null
   /** A voting server whose CA differs from another server's, or null if all report the same CA. */

@@ -80,8 +80,8 @@ const findGroupFor = <T extends GroupableStep>(
     (isMain || line.isMain || line.family === family) && (line.hosts.get(host)?.last ?? -1) > round
   const later = lines.findIndex(isLater)
   const limit = later === -1 ? lines.length : later
-  const before = lines.findLastIndex((line, at) => line.key === key && at <= limit)
-  if (before !== -1) return lines[before] ?? null
+  const before = lines.slice(0, limit + 1).findLast((line) => line.key === key)
+  if (before !== undefined) return before
   const at = lines.findIndex((line) => line.key === key)
   const line = lines[at]
   if (line === undefined || !isMovable || repeated.has(key)) return null
@@ -103,9 +103,12 @@ export const groupSteps = <T extends GroupableStep>(
 ): readonly (readonly [T, ...T[]])[] => {
   const repeated = findRepeated(steps)
   const lines: StepGroup<T>[] = []
+  // A move of many volumes has thousands of steps that are each of their own kind, and need no search.
+  const keys = new Set<string>()
   for (const step of steps.toReversed()) {
     const { host, round, key, isMovable, isMain, family } = step
-    const line = findGroupFor(lines, step, repeated)
+    const line = keys.has(key) ? findGroupFor(lines, step, repeated) : null
+    keys.add(key)
     if (line === null) {
       lines.unshift({
         key,

@@ -173,13 +173,14 @@ export const restoreProgressKeyOf = (
 
 export type StepOfVolumes = StepOfVolume & { readonly bindings?: readonly StepOfVolume[] }
 
-/** Returns the progress that a step makes. It may be about one volume, about several, or about none. */
-export const restoreProgressOf = (kind: string, params: StepOfVolumes): Record<string, true> =>
-  Object.fromEntries(
-    (params.bindings ?? [params])
-      .filter(({ volume, namespace, manifest }) => (volume ?? namespace ?? manifest) !== undefined)
-      .map((one) => [restoreProgressKeyOf(kind, one), true]),
-  )
+/**
+ * Returns the keys of the progress that a step makes. It may be about one volume, about several, or about
+ * none.
+ */
+export const restoreProgressOf = (kind: string, params: StepOfVolumes): readonly string[] =>
+  (params.bindings ?? [params])
+    .filter(({ volume, namespace, manifest }) => (volume ?? namespace ?? manifest) !== undefined)
+    .map((one) => restoreProgressKeyOf(kind, one))
 
 export const isFileName = (name: string): boolean => /^(?!\.\.?$)[^/\0]+$/.test(name)
 

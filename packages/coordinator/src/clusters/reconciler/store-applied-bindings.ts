@@ -1,3 +1,4 @@
+import { hasProgress } from '@drover/protocol'
 import { restoreProgressKeyOf } from '@drover/protocol/volumes'
 import { volumeProgressOf } from '../../backups/volumes/run-progress.ts'
 import { withoutAppliedBindings } from '../../core/backups/restore-history.ts'
@@ -9,9 +10,8 @@ export const storeAppliedBindings = async (context: CommitDeps, name: string): P
   const cluster = context.state.clusters.get(name)
   if (cluster?.resolved.restores?.at(-1)?.bindings === undefined) return
   const done = volumeProgressOf(context.state.runs.get(name))
-  const resolved = withoutAppliedBindings(
-    cluster.resolved,
-    (binding) => done[restoreProgressKeyOf('volume.rebind', binding)] === true,
+  const resolved = withoutAppliedBindings(cluster.resolved, (binding) =>
+    hasProgress(done, restoreProgressKeyOf('volume.rebind', binding)),
   )
   if (resolved !== cluster.resolved) await commit(context, { clusters: [{ ...cluster, resolved }] })
 }

@@ -1,4 +1,4 @@
-import type { Effect, PlannerInput, RequestParams } from '@drover/protocol'
+import { type Effect, type PlannerInput, type RequestParams, hasProgress } from '@drover/protocol'
 import { claimNameOf, restoreProgressKeyOf } from '@drover/protocol/volumes'
 import { isSkippableOfflineAgent, membersOf } from '../planner/cluster-state/members.ts'
 import { isSnapshotRestored } from '../planner/requests.ts'
@@ -14,7 +14,7 @@ export const findUndeliveredEffects = (
   input: PlannerInput,
 ): readonly Effect[] => {
   const members = new Map(membersOf(input).map((member) => [member.id, member]))
-  const progress = input.view.facts.answered?.value ?? {}
+  const progress = input.view.facts.answered?.value
   // An evacuation and a recovery choose new hosts themselves, and have their own checks.
   const requested = volumeRestoreRequestOf(input)?.params.volumes ?? []
   const volumes = new Map(requested.map((item) => [claimNameOf(item.claim), item]))
@@ -22,7 +22,10 @@ export const findUndeliveredEffects = (
   return effects.filter(({ kind, host, name = '', to }) => {
     if (kind === 'restore-snapshot') return !isSnapshotRestored(input)
     if (kind === 'restore-namespace')
-      return progress[restoreProgressKeyOf('namespace.restore', { namespace: name, pass: 'final' })] !== true
+      return !hasProgress(
+        progress,
+        restoreProgressKeyOf('namespace.restore', { namespace: name, pass: 'final' }),
+      )
     if (kind === 'move-volume' || kind === 'replace-volume' || kind === 'restore-volume') {
       const item = volumes.get(name)
       return item !== undefined && !isVolumeDelivered(item, input)
@@ -44,8 +47,8 @@ export const isVolumeDelivered = (
   item: RequestParams<'restore-volumes'>['volumes'][number],
   { view }: PlannerInput,
 ): boolean => {
-  const progress = view.facts.answered?.value ?? {}
+  const progress = view.facts.answered?.value
   return item.from === undefined
     ? isVolumeDone(item, progress)
-    : progress[restoreProgressKeyOf('volume.bind', { volume: item.volume })] === true
+    : hasProgress(progress, restoreProgressKeyOf('volume.bind', { volume: item.volume }))
 }

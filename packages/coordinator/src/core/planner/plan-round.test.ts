@@ -5,6 +5,7 @@ import {
   formatMessage,
   type Request,
   type Wait,
+  createProgress,
 } from '@drover/protocol'
 import { deepFreeze } from '@drover/test/kit/builders/deep-freeze.ts'
 import { buildHost } from '@drover/test/kit/builders/host.ts'
@@ -278,7 +279,7 @@ describe('requests', () => {
     expect(waits(withFacts(input, {}, 'down'))).toContain('api@one')
     const answered = {
       ...input.view.facts,
-      answered: { value: { [`req-${'a'.repeat(16)}`]: true as const }, seenAt: 0 },
+      answered: { value: createProgress([`req-${'a'.repeat(16)}`]), seenAt: 0 },
     }
     expect(actionsOf({ ...input, view: { ...input.view, facts: answered } })).toEqual([])
     expect(actionsOf({ ...ready, requests: [request('kubeconfig', 'withdrawn')] })).toEqual([])

@@ -1,4 +1,4 @@
-import type { InFlightOrder } from '@drover/protocol'
+import { type InFlightOrder, createProgress } from '@drover/protocol'
 import { buildHost } from '@drover/test/kit/builders/host.ts'
 import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
 import { convergedPlannerInput } from '@drover/test/kit/builders/member.ts'
@@ -49,7 +49,7 @@ describe('requests', () => {
 
   it('treats a kubeconfig request as served once a server has read it', () => {
     expect(isKubeconfigRead(input, read)).toBe(false)
-    const facts = { answered: { value: { [read.id]: true as const }, seenAt: 0 } }
+    const facts = { answered: { value: createProgress([read.id]), seenAt: 0 } }
     expect(isKubeconfigRead({ ...input, view: { ...input.view, facts } }, read)).toBe(true)
   })
 })

@@ -7,6 +7,7 @@ import {
   type RequestKind,
   type RequestOfKind,
   REQUESTS,
+  hasProgress,
 } from '@drover/protocol'
 import { type ClaimBinding, restoreProgressKeyOf } from '@drover/protocol/volumes'
 import { unappliedBindingsOf } from '../backups/restore-history.ts'
@@ -42,7 +43,7 @@ export const recoveryRequestOf = (input: Requests): RequestOfKind<'recover'> | u
 
 /** Returns the bindings that a snapshot's restore has yet to apply, in its own run or in any later one. */
 export const pendingBindingsOf = (input: PlannerInput): readonly ClaimBinding[] => {
-  const done = input.view.facts.answered?.value ?? {}
+  const done = input.view.facts.answered?.value
   const request = restoreRequestOf(input)
   const { resolved } = input
   const incarnation =
@@ -50,7 +51,7 @@ export const pendingBindingsOf = (input: PlannerInput): readonly ClaimBinding[] 
       ? (input.view.hosts[resolved.seed]?.own.claim?.incarnation ?? 0)
       : resolved.incarnation
   return (request?.params.bindings ?? unappliedBindingsOf(resolved, incarnation)).filter(
-    (binding) => done[restoreProgressKeyOf('volume.rebind', binding)] !== true,
+    (binding) => !hasProgress(done, restoreProgressKeyOf('volume.rebind', binding)),
   )
 }
 
@@ -131,7 +132,7 @@ export const membersWithLeftoverFirewall = (
 
 /** True once a server has read the requested kubeconfig. */
 export const isKubeconfigRead = (input: PlannerInput, { id }: Request): boolean =>
-  input.view.facts.answered?.value[id] === true
+  hasProgress(input.view.facts.answered?.value, id)
 
 /**
  * True if the host has a complete snapshot with this name that belongs to this cluster and decrypts with its

@@ -12,6 +12,7 @@ import {
   STALE_AFTER_MS,
   type Time,
   type View,
+  createProgress,
 } from '@drover/protocol'
 import { memoizeByIdentity } from '../../system/memoize.ts'
 import type { HostRow, StoredFacts } from '../../store/hosts.ts'
@@ -73,7 +74,7 @@ export const buildPlannerView = (
       ...apiIn(observation),
       ...leaderIn(state, roles),
       ...caFactsOf(ca, options.now),
-      answered: { value: {}, seenAt: options.now },
+      answered: { value: createProgress(), seenAt: options.now },
     },
   }
 }

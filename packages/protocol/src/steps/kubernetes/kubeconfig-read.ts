@@ -1,6 +1,7 @@
 import * as z from 'zod'
 import { RequestIdSchema } from '../../base/ids.ts'
 import { createMessage } from '../../messages/format-message.ts'
+import { addProgress } from '../../facts/progress.ts'
 import { defineStep } from '../define-step.ts'
 import { EXAMPLE_REQUEST } from '../examples.ts'
 
@@ -24,7 +25,7 @@ export const kubeconfigReadStep = defineStep({
   describe: (params) => createMessage('step.kubeconfig.read', { server: params.server }),
   touches: () => [],
   effect: (view, _host, params) => ({
-    cluster: { answered: { ...view.facts.answered?.value, [params.request]: true } },
+    cluster: { answered: addProgress(view.facts.answered?.value, [params.request]) },
   }),
   undo: 'undoes',
   example: { request: EXAMPLE_REQUEST, server: 'https://10.0.0.11:6443', context: 'home' },

@@ -1,5 +1,6 @@
 import * as z from 'zod'
 import { Sha256Schema } from '../../base/ids.ts'
+import { addProgress } from '../../facts/progress.ts'
 import type { ClusterViewPatch, View } from '../../facts/view.ts'
 import { createMessage } from '../../messages/format-message.ts'
 import {
@@ -41,10 +42,8 @@ const movedVolumeSchema = () => objectNameSchema().optional().describe('in a mov
 export const markDone =
   (kind: string) =>
   (view: View, _host: string, params: StepOfVolumes): ClusterViewPatch => {
-    const progress = restoreProgressOf(kind, params)
-    return Object.keys(progress).length === 0
-      ? {}
-      : { cluster: { answered: { ...view.facts.answered?.value, ...progress } } }
+    const keys = restoreProgressOf(kind, params)
+    return keys.length === 0 ? {} : { cluster: { answered: addProgress(view.facts.answered?.value, keys) } }
   }
 
 const SEND_MESSAGES = { first: 'step.volume.send.first', final: 'step.volume.send.final' } as const

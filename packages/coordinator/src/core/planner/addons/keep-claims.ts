@@ -1,6 +1,12 @@
 // Helm deletes a claim that a chart's new version or values no longer render. Nobody can tell that before Helm
 // has run, so every change of a chart first makes Helm keep its claims.
-import { createMessage, parseManifestHeader, type PlannerInput, type RuleResult } from '@drover/protocol'
+import {
+  createMessage,
+  parseManifestHeader,
+  type PlannerInput,
+  type RuleResult,
+  hasProgress,
+} from '@drover/protocol'
 import { restoreProgressKeyOf } from '@drover/protocol/volumes'
 import { makeAction } from '../actions/action.ts'
 import { decideForMember } from '../actions/rule-results.ts'
@@ -21,7 +27,7 @@ export const keepClaims = (
   const { name, sha256 } = manifest
   const discarded = [...(input.resolved.discardedClaims ?? [])]
   const params = { cluster: input.spec.cluster, name, manifest: sha256, discarded }
-  const isDone = input.view.facts.answered?.value[restoreProgressKeyOf('volume.keep', params)] === true
+  const isDone = hasProgress(input.view.facts.answered?.value, restoreProgressKeyOf('volume.keep', params))
   const server = holders.find((one) => isReachable(input, one)) ?? holders[0]
   if (server === undefined || isDone || !hasCharts(manifest)) return { kind: 'done' }
   const action = makeAction(['volume.keep', server.id], params, createMessage('why.volume.keep'))

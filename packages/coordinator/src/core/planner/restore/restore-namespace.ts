@@ -1,4 +1,10 @@
-import { createMessage, type PlannerInput, type RequestOfKind, type RuleResult } from '@drover/protocol'
+import {
+  createMessage,
+  type PlannerInput,
+  type RequestOfKind,
+  type RuleResult,
+  hasProgress,
+} from '@drover/protocol'
 import { restoreProgressKeyOf } from '@drover/protocol/volumes'
 import { makeAction } from '../actions/action.ts'
 import { decideForEachMember } from '../actions/rule-results.ts'
@@ -17,9 +23,9 @@ export const restoreVolumesAndObjects = (
   const work = requestedWorkOf(request)
   if (objects === undefined) return runVolumeSteps(input, work)
   const { namespace, id, host } = objects
-  const done = input.view.facts.answered?.value ?? {}
+  const done = input.view.facts.answered?.value
   const pass = (['first', 'final'] as const).find(
-    (one) => done[restoreProgressKeyOf('namespace.restore', { namespace, pass: one })] !== true,
+    (one) => !hasProgress(done, restoreProgressKeyOf('namespace.restore', { namespace, pass: one })),
   )
   if (pass === undefined || (pass === 'final' && hasPendingStages(request.params, done)))
     return runVolumeSteps(input, work)

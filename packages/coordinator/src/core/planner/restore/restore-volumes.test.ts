@@ -8,6 +8,7 @@ import { buildClaim } from '@drover/test/kit/coordinator/volume-site.ts'
 import { expect, it } from 'vitest'
 import { actionsIn } from '../actions/rule-results.ts'
 import { hostNameOf } from '../cluster-state/names.ts'
+import { applyPredictedEffects } from '../actions/apply-patch.ts'
 import { nextVolumeSteps } from './restore-volumes.ts'
 
 const SERVERS = ['one', 'two', 'three']
@@ -59,4 +60,28 @@ it("builds only a host's next step while none is in flight, however many claims 
   }))
   nextVolumeSteps(CLUSTER, { ...WORK, params: { ...WORK.params, volumes } })
   expect([...built]).toEqual([0])
+})
+
+it('predicts each step of a move with the same effort, however many claims move', () => {
+  const readsPerStep = (count: number): number => {
+    let reads = 0
+    const volumes = Array.from({ length: count }, (_, group) => ({
+      ...ITEM,
+      from: { host: hostIdOf('two'), group, storage: '/storage', path: '/storage/old', volume: 'pvc-old' },
+      get volume(): string {
+        reads += 1
+        return `pvc-${String(group)}`
+      },
+    }))
+    const work = { ...WORK, params: { ...WORK.params, volumes } }
+    let steps = 0
+    for (let { view } = CLUSTER; ; steps += 1) {
+      const actions = actionsIn(nextVolumeSteps({ ...CLUSTER, view, isPredicted: true }, work).due)
+      if (actions.length === 0) break
+      view = applyPredictedEffects(view, actions, CLUSTER.now)
+    }
+    expect(steps).toBe(7 * count)
+    return reads / steps
+  }
+  expect(readsPerStep(40)).toBeLessThan(1.1 * readsPerStep(4))
 })

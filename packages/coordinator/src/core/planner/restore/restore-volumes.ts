@@ -8,6 +8,9 @@ import {
   type RuleResult,
   snapshotNameForRequest,
   type StepParams,
+  hasGrownFrom,
+  hasProgress,
+  type Progress,
 } from '@drover/protocol'
 import { type MovePass, restoreProgressKeyOf } from '@drover/protocol/volumes'
 import { makeAction } from '../actions/action.ts'
@@ -81,10 +84,8 @@ const moveStagesOf = ({ volumes }: VolumeRequest['params']): readonly Stage[] =>
     { kind: 'workload.start', items: items.slice(0, 1) },
   ])
 
-type Progress = Readonly<Record<string, unknown>>
-
-const pendingAt = ({ kind, pass, items }: Stage, done: Progress): readonly Item[] =>
-  items.filter(({ volume }) => done[restoreProgressKeyOf(kind, { volume, pass })] !== true)
+const pendingAt = ({ kind, pass, items }: Stage, done: Progress | undefined): readonly Item[] =>
+  items.filter(({ volume }) => !hasProgress(done, restoreProgressKeyOf(kind, { volume, pass })))
 
 /**
  * No claim loses its volume until all folders are verified and all dumps are loaded. A claim that has lost
@@ -98,22 +99,40 @@ const sequencesOf = (params: VolumeRequest['params']): readonly (readonly Stage[
   return [...alone, volumes.filter(({ isLost }) => !isLost)].map(restoreStagesOf)
 }
 
-const currentStagesOf = (params: VolumeRequest['params'], done: Progress): readonly Stage[] =>
-  sequencesOf(params).flatMap((stages) => stages.find((one) => pendingAt(one, done).length > 0) ?? [])
+/** `next` is the first stage that was pending with the progress `seen`. */
+type Cursor = { readonly stages: readonly Stage[]; next: number; seen: Progress | undefined }
 
-export const isVolumeDone = (item: Item, done: Progress): boolean =>
+/** A plan's prediction asks once for each step, and goes on where its last round has stopped. */
+const CURSORS_CACHE = new WeakMap<VolumeRequest['params'], readonly Cursor[]>()
+
+const cursorsOf = (params: VolumeRequest['params']): readonly Cursor[] =>
+  CURSORS_CACHE.getOrInsertComputed(params, () =>
+    sequencesOf(params).map((stages) => ({ stages, next: 0, seen: undefined })),
+  )
+
+const currentStagesOf = (params: VolumeRequest['params'], done: Progress | undefined): readonly Stage[] =>
+  cursorsOf(params).flatMap((cursor) => {
+    if (done === undefined || cursor.seen === undefined || !hasGrownFrom(done, cursor.seen)) cursor.next = 0
+    cursor.seen = done
+    for (; ; cursor.next += 1) {
+      const stage = cursor.stages[cursor.next]
+      if (stage === undefined || pendingAt(stage, done).length > 0) return stage ?? []
+    }
+  })
+
+export const isVolumeDone = (item: Item, done: Progress | undefined): boolean =>
   restoreStagesOf([item]).every((stage) => pendingAt(stage, done).length === 0)
 
-export const hasPendingStages = (params: VolumeRequest['params'], done: Progress): boolean =>
+export const hasPendingStages = (params: VolumeRequest['params'], done: Progress | undefined): boolean =>
   currentStagesOf(params, done).length > 0
 
 export const hasMoveBegun = ({ view }: PlannerInput, params: VolumeRequest['params']): boolean =>
-  moveStagesOf(params).some(
-    (one) => pendingAt(one, view.facts.answered?.value ?? {}).length < one.items.length,
+  cursorsOf(params).some(({ stages }) =>
+    stages.some((one) => pendingAt(one, view.facts.answered?.value).length < one.items.length),
   )
 
 /** Returns the claims whose workload is stopped for the last copy of their move. */
-export const pausedItemsOf = (params: VolumeRequest['params'], done: Progress): readonly Item[] =>
+export const pausedItemsOf = (params: VolumeRequest['params'], done: Progress | undefined): readonly Item[] =>
   currentStagesOf(params, done).flatMap(({ pass, items }) => (pass === 'final' ? items : []))
 
 /** The key in a run's progress that marks a step which won't be sent again until the run is retried. */
@@ -226,12 +245,12 @@ export const nextVolumeSteps = (
   input: PlannerInput,
   work: VolumeWork,
 ): Readonly<Record<'due' | 'givenUp', RuleResult>> => {
-  const done = input.view.facts.answered?.value ?? {}
+  const done = input.view.facts.answered?.value
   const steps = currentStagesOf(work.params, done).flatMap((stage) =>
     pendingAt(stage, done).map((item) => ({ stage, item })),
   )
   const { due = [], givenUp = [] } = Object.groupBy(steps, ({ stage: { kind, pass }, item: { volume } }) =>
-    done[givenUpKeyOf(restoreProgressKeyOf(kind, { volume, pass }))] === true ? 'givenUp' : 'due',
+    hasProgress(done, givenUpKeyOf(restoreProgressKeyOf(kind, { volume, pass }))) ? 'givenUp' : 'due',
   )
   return { due: sendOneAtATime(input, work, due), givenUp: sendOneAtATime(input, work, givenUp) }
 }
