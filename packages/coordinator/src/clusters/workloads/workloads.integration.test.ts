@@ -49,6 +49,7 @@ describe('a server and three agents in one batch', () => {
     if (topic === 'interruptions') return { items: cluster.items, omitted: 0 }
     if (topic === 'running-jobs') return { items: cluster.jobs ?? [], omitted: 0 }
     if (topic === 'claims') return { claims: [], hasMore: false, hasStopped: false }
+    if (topic === 'node-labels') return []
     const hasWeb = cluster.web.includes(node)
     if (topic === 'node-workloads')
       return {
