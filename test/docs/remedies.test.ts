@@ -28,6 +28,7 @@ const NON_SPEC_FIELDS = [
   'prometheus.prometheusSpec.storageSpec',
   'ingressClass.name',
   'hostNetwork',
+  'additionalArguments',
   'updateStrategy.rollingUpdate.maxUnavailable',
   'volumeName',
   'iSCSI',
