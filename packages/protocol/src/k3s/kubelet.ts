@@ -89,8 +89,11 @@ export const mentionsCgroupV1Consent = (text: string): boolean =>
     .split('\n')
     .some((line) => /fail-cgroupv1=false|failCgroupV1"?: {0,8}false/.test(line.split('#')[0] ?? ''))
 
-/** The kubelet evicts pods when less than this share of a disk is free, or less than these bytes. */
-export type EvictionThreshold = { readonly share: number; readonly bytes: number }
+/**
+ * The kubelet evicts pods when less than this share of a disk is free, or less than these bytes. Both are
+ * integers, because orders carry them.
+ */
+export type EvictionThreshold = { readonly perMille: number; readonly bytes: number }
 
-export const evictionBytesOf = ({ share, bytes }: EvictionThreshold, diskBytes: number): number =>
-  Math.max(share * diskBytes, bytes)
+export const evictionBytesOf = ({ perMille, bytes }: EvictionThreshold, diskBytes: number): number =>
+  Math.max((perMille * diskBytes) / 1000, bytes)

@@ -10,7 +10,7 @@ import type { BackupJob, SourceVolume } from './backup-source.ts'
 import type { Watch } from './watch-volume.ts'
 
 /** The kubelet's own default, which is above k3s's. */
-const DEFAULT_EVICTION = { share: 0.1, bytes: 0 } as const
+const DEFAULT_EVICTION = { perMille: 100, bytes: 0 } as const
 /** After this time beyond the limit, systemd ends a guard that hangs. */
 const GUARD_GRACE_SECONDS = 2
 

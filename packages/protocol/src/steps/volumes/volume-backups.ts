@@ -88,7 +88,7 @@ export const volumeBackupStep = defineStep({
       volume: movedVolumeSchema(),
       pass: movePassSchema().optional().describe('in a move, which reads every file again'),
       eviction: z
-        .strictObject({ share: z.number().min(0), bytes: z.number().min(0) })
+        .strictObject({ perMille: z.int().min(0), bytes: z.int().min(0) })
         .optional()
         .describe("the kubelet's eviction threshold for free disk space, which no copy for a pause crosses"),
       set: z

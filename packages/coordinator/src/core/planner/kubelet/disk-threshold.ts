@@ -12,9 +12,9 @@ const parseThreshold = (threshold: unknown): EvictionThreshold => {
   const [, number = '0', unit = '', binary] =
     /^([\d.]+(?:e\d+)?)([%kKMGT]?)(i)?$/.exec(String(threshold)) ?? []
   const amount = Number(number) || 0
-  if (unit === '%') return { share: amount === 100 ? 0 : amount / 100, bytes: 0 }
+  if (unit === '%') return { perMille: amount === 100 ? 0 : Math.ceil(amount * 10), bytes: 0 }
   const power = ['', 'K', 'M', 'G', 'T'].indexOf(unit.toUpperCase())
-  return { share: 0, bytes: amount * (binary === undefined ? 1000 : 1024) ** power }
+  return { perMille: 0, bytes: Math.ceil(amount * (binary === undefined ? 1000 : 1024) ** power) }
 }
 
 type Kubelet = {
@@ -53,7 +53,7 @@ export const evictionThresholdOf = (
   ]
   const parsed = all.flatMap((one) => Object.keys(K3S_DEFAULTS).map((signal) => parseThreshold(one[signal])))
   return {
-    share: Math.max(...parsed.map(({ share }) => share)),
+    perMille: Math.max(...parsed.map(({ perMille }) => perMille)),
     bytes: Math.max(...parsed.map(({ bytes }) => bytes)),
   }
 }
