@@ -1,6 +1,8 @@
 import { type HostId, type Json, TO_AGENT_SCHEMAS } from '@drover/protocol'
 import type { TestCoordinator } from './coordinator.ts'
 
+export type InspectedCoordinator = Pick<TestCoordinator, 'context' | 'hub' | 'handlers'>
+
 /** A scripted cluster has no workloads, so a restore waits for none unless the test simulates them. */
 const NO_WORKLOADS: Readonly<Record<string, Json>> = {
   'restored-workloads': { late: [], stranded: [] },
@@ -15,7 +17,7 @@ const withDefaults = <T>(topic: string, found: T): T | Json =>
  * or undefined to stay silent.
  */
 export const enableInspections = (
-  { hub, handlers }: TestCoordinator,
+  { hub, handlers }: InspectedCoordinator,
   id: HostId,
   answer: (topic: string, params: Json) => Json | Error | undefined | Promise<Json>,
 ): void => {

@@ -116,7 +116,7 @@ export const processOrders = async (
   await sendPendingStepResults(coordinator, host)
   await reportFacts(coordinator, host, nodes)
   await answerPortProbes(coordinator, host)
-  await answerEvacuationCheck(coordinator, host)
+  if (host.facts.k3s?.role === 'server') await answerEvacuationCheck(coordinator, host.id)
 }
 
 /** A reinstalled machine takes over its old name, under which its k3s then registers. */

@@ -17,6 +17,7 @@ import { createMemoryLog } from '../coordinator/memory-log.ts'
 import { buildAuthenticatedHello } from '../wire/greeting.ts'
 import type { SimAgent } from './agent-state.ts'
 import { type SimFrame, hangUp, type SimLink, createLinkEndpoint, sendFrame } from './link.ts'
+import { answerEvacuationCheck } from '../coordinator/answer-evacuation.ts'
 import { helloFactsOf } from './report-facts.ts'
 import { countCall, type Simulation } from './simulation.ts'
 
@@ -139,6 +140,9 @@ export const startSimCoordinator = async (options: SimCoordinatorOptions): Promi
     if (inner.isDead) return
     options.state.timeline.after(TASK_INTERVAL_MS, runTasks)
     for (const task of AUTO_APPROVING_TASKS) await runIfAlive(() => runTask(context, task))
+    const inspected = { context, hub: context.hub(), handlers: createMessageHandlers(context, new WeakMap()) }
+    for (const { nodeId } of inspected.hub.sessions())
+      await runIfAlive(() => answerEvacuationCheck(inspected, nodeId))
   }
   options.state.timeline.after(TASK_INTERVAL_MS, runTasks)
   return {
