@@ -160,7 +160,7 @@ describe.skipIf(hasNoBrowser())('using the web page with only the keyboard', { t
     await visit(plan.path, /Approve \d+/)
     await tabTo(page, /^Approve/)
     await Promise.all([plan.approve(), page.keyboard.press('Enter')])
-    await waitForText(page, /^This run moves the data to etcd, restarts k3s on node-1 and adds 2 servers/)
+    await waitForText(page, /This run moves the data to etcd, restarts k3s on node-1, adds 2 servers/, 'main')
     expect(await runs()).toBe(2)
   })
 
@@ -300,7 +300,7 @@ describe.skipIf(hasNoBrowser())('using the web page with only the keyboard', { t
     expect(await runs()).toBe(1)
     await tabToAndPress(page, / Next: /, 'Space')
     await tabToAndPress(page, /^Approve/)
-    await waitForText(page, /^This run removes node-\d/)
+    await waitForText(page, /This run removes node-\d/, 'main')
   })
 
   it('a user can discard a plan, delete a cluster, and see the ports that a bare one needs', async () => {
@@ -315,7 +315,7 @@ describe.skipIf(hasNoBrowser())('using the web page with only the keyboard', { t
     await tabTo(page, /^Type home/)
     await page.keyboard.type('home')
     await tabToAndPress(page, /^Approve/)
-    await waitForText(page, /^This run deletes home/)
+    await waitForText(page, /This run deletes home/, 'main')
     await site.until()
     await waitForText(page, /^Completed the plan that deletes home.*Drover no longer manages home/, 'main')
     expect((await site.request('GET /api/v1/clusters')).json).toEqual([])
@@ -338,7 +338,7 @@ describe.skipIf(hasNoBrowser())('using the web page with only the keyboard', { t
     await waitForText(page, /Next: .*level=fatal msg="no"/, 'main')
     spare.script = () => null
     await tabToAndPress(page, /Try again/)
-    await waitForText(page, /^This run adds 1 agent/)
+    await waitForText(page, /This run adds 1 agent/, 'main')
     await site.until()
     await waitForText(page, /^Completed/)
     expect(spare.facts.k3s?.state).toBe('active')

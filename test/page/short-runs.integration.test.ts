@@ -39,7 +39,7 @@ describe.skipIf(hasNoBrowser())('a run that starts and ends between two updates 
     await site.until()
     await expect
       .poll(() => pageTextOf(page))
-      .toMatch(/^Completed the plan that moves the data to etcd, restarts k3s on node-1 and adds 2 servers/)
+      .toMatch(/^Completed the plan that moves the data to etcd, restarts k3s on node-1, adds 2 servers/)
   })
 
   it('replaces the plan that another user is reading', async () => {
@@ -49,7 +49,7 @@ describe.skipIf(hasNoBrowser())('a run that starts and ends between two updates 
     await site.until()
     await expect
       .poll(() => pageTextOf(page))
-      .toMatch(/^Completed the plan that moves the data to etcd, restarts k3s on node-1 and adds 2 servers/)
+      .toMatch(/^Completed the plan that moves the data to etcd, restarts k3s on node-1, adds 2 servers/)
   })
 
   it("appears in the cluster's history", async () => {

@@ -63,9 +63,12 @@ const summarizeFinishedRun = ({ run, outline, claims }: Props): ProgressSummary 
   ]
 }
 
+const describeProgress = (run: Props['run']): string =>
+  `${String(countDoneSteps(run))} of ${String(countTotalSteps(run))} steps are done`
+
 const summarizeStoppedRun = ({ run }: Props): ProgressSummary => {
   const { said: message, state, back } = run
-  const progress = `${String(countDoneSteps(run))} of ${String(countTotalSteps(run))} steps are done`
+  const progress = describeProgress(run)
   const rollbackHint = back === undefined ? [] : [ensureFullStop(formatMessage(back))]
   if (message === null)
     return [
@@ -87,7 +90,7 @@ const summarizeActiveRun = ({ run, outline }: Props, now: number): ProgressSumma
   const waits = groupSimilar(withoutRunningStepWaits(run.waits), ({ reason, on }) => ({ said: reason, on }))
   return [
     'work',
-    `This run ${describePlanActions(outline)}; ${String(countDoneSteps(run))} of ${String(countTotalSteps(run))} steps are done.`,
+    `${describeProgress(run)}. This run ${describePlanActions(outline)}.`,
     ...waits
       .slice(0, 4)
       .map(
