@@ -52,13 +52,13 @@ describe('the summary', () => {
       "Rollout ID: 4 of 5 clusters to change
 
       3 clusters: edge-1, edge-2, edge-3
-        changes options (6 steps; k3s restarts or stops on 3 hosts)
+        restarts k3s on 1 host; changes options (6 steps; k3s restarts or stops on 3 hosts)
           options:
         +   kubelet-arg:
         +     - max-pods=200
 
       1 cluster: edge-4
-        changes options (2 steps; k3s restarts or stops on 1 host)
+        restarts k3s on 1 host; changes options (2 steps; k3s restarts or stops on 1 host)
           options:
         +   kubelet-arg:
         +     - max-pods=50
