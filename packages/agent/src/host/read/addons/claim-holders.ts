@@ -100,9 +100,10 @@ const survivesUninstall = async (
   const revision = await readNewestRevision(api, release)
   const record = revision === undefined ? null : await readRevisionRecord(api, revision)
   if (record === null) return false
+  // A document in which no object is recognised may have any.
   const mayRenderIt = (document: string): boolean =>
     document.includes(name) &&
-    objectsInManifest(document).some(
+    objectsInManifest(document).every(
       (one) => one.kind.endsWith('List') || (one.kind === kind && [name, ''].includes(one.name)),
     )
   return record.manifest
