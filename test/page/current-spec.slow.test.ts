@@ -119,7 +119,7 @@ describe.skipIf(hasNoBrowser())('editing a spec on the web page', { timeout: 120
     const read = async (url: string) => ({ url, text: `${'b'.repeat(64)}  k3s\n`, failure: null })
     Object.assign(site.coordinator.context, { releases: { read } })
     await press('Plan the upgrade', /changed since you opened it.*\+snapshots: . keep: 40/s)
-    await press('Plan the upgrade', /This plan upgrades k3s from \S+ to v1.36.4.k3s1 on node-1, node-\d\./)
+    await press('Plan the upgrade', /This plan upgrades k3s from \S+ to v1.36.4.k3s1 on node-1, node-\d/)
     await press('Approve', /0 of \d+ steps are done/)
     await site.request(
       `POST /api/v1/runs/${String(site.coordinator.context.state.runs.get('home')?.id)}/cancel`,

@@ -71,14 +71,15 @@ describe.skipIf(hasNoBrowser())('using the web page with only the keyboard', { t
     await tabToAndPress(page, /Plan this change/)
     await waitForText(
       page,
-      /^This plan moves the data to etcd, restarts k3s on node-1 and adds 2 servers \(.+\), so home will have 3 servers \(tolerates 1 failure\)/,
+      /^This plan moves the data to etcd, restarts k3s on node-1, adds 2 servers \(.+\),.*so home will have 3 servers \(tolerates 1 failure\)/,
+      'main',
     )
     await tabToAndPress(page, /^Approve/)
     await waitForText(page, /0 of \d+ steps are done/)
     await site.until()
     await waitForText(
       page,
-      /^Completed the plan that moves the data to etcd, restarts k3s on node-1 and adds 2 servers.*home has 3 servers \(tolerates 1 failure\)/,
+      /^Completed the plan that moves the data to etcd, restarts k3s on node-1, adds 2 servers.*home has 3 servers \(tolerates 1 failure\)/,
       'main',
     )
     await page.keyboard.down('Control')
@@ -98,7 +99,7 @@ describe.skipIf(hasNoBrowser())('using the web page with only the keyboard', { t
     await tabTo(page, /^with /)
     await page.keyboard.type('node-6')
     await tabToAndPress(page, /Replace node-2…/)
-    await waitForText(page, /^This plan removes node-2 and adds 1 \w+ \(node-6\)/)
+    await waitForText(page, /^This plan removes node-2.*adds 1 \w+ \(node-6\)/, 'main')
   })
 
   it('the new-cluster form suggests an unused name, picks hosts, and refuses a name that exists', async () => {
@@ -173,7 +174,7 @@ describe.skipIf(hasNoBrowser())('using the web page with only the keyboard', { t
     await waitForText(page, /^Sign in from a terminal/)
     const link = `/sign-in#${await createSignInLink(site.coordinator, site.token)}`
     expect([(await site.tab(profile, link)).url(), await runs()]).toEqual([site.url + plan.path, 1])
-    await waitForText(page, /^This plan adds/)
+    await waitForText(page, /^This plan .*adds 2 servers/)
     await using other = await browser.createBrowserContext()
     expect(await pageTextOf(await site.tab(other, link))).toMatch(/^This link has already been used/)
     await page.bringToFront()
@@ -311,13 +312,16 @@ describe.skipIf(hasNoBrowser())('using the web page with only the keyboard', { t
     await waitForText(page, /^This plan has been discarded/)
     await visit('/c/home/spec', /Maintenance/)
     await tabToAndPress(page, /^Delete cluster/)
-    await waitForText(page, /^This plan deletes home with all its data/)
+    await waitForText(
+      page,
+      /^This plan may delete data that Drover couldn't list.*deletes home with all its data/,
+    )
     await tabTo(page, /^Type home/)
     await page.keyboard.type('home')
     await tabToAndPress(page, /^Approve/)
-    await waitForText(page, /This run deletes home/, 'main')
+    await waitForText(page, /This run .*deletes home/, 'main')
     await site.until()
-    await waitForText(page, /^Completed the plan that deletes home.*Drover no longer manages home/, 'main')
+    await waitForText(page, /^Completed the plan that .*deletes home.*Drover no longer manages home/, 'main')
     expect((await site.request('GET /api/v1/clusters')).json).toEqual([])
     await (await site.plan(webPageClusterSpec('node-1').replace(/^agents.*\n|firewall:[^]*/gm, ''))).approve()
     await site.until()
@@ -388,7 +392,8 @@ describe.skipIf(hasNoBrowser())('using the web page with only the keyboard', { t
     const sentPlan = page.waitForRequest((request) => request.url().includes('/home/forecast'))
     await tabToAndPress(page, /^Plan the upgrade/)
     expect((await sentPlan).url()).toMatch(/\?base=\w+$/)
-    await waitForText(page, /^This plan upgrades k3s from v1.36.2.k3s1 to v1.36.4.k3s1/)
+    // Every release has the same checksum here, so the hosts already have its binary.
+    await waitForText(page, /^This plan changes k3s\..*\+ +version: v1.36.4.k3s1/s, 'main')
     const { json } = await site.request(`GET /api/v1/forecasts/${String(page.url().split('/').at(-1))}/spec`)
     expect(json['text']).toBe(COMMENTED_SPEC.replace(', node-2, node-3', '').replace('36.2', '36.4'))
   })

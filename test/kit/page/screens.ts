@@ -99,7 +99,7 @@ export const visitScreens = async (
   await visit(
     'log',
     '/log',
-    /approved the plan that moves the data to etcd, restarts k3s on node-1 and adds 2 servers/,
+    /approved the plan that moves the data to etcd, restarts k3s on node-1, adds 2 servers/,
   )
   await visitAccessScreens(site, page, visit)
   await site.enrol(16)
