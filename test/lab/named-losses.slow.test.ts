@@ -20,8 +20,15 @@ const APPS = {
     .map((object) => JSON.stringify(object))
     .join('\n---\n'),
 }
+const DATABASE = JSON.stringify({ apiVersion: 'v1', kind: 'List', items: filesWorkload('db', 'db', 'two') })
+/** A chart with a claim, a version without it, and one whose image doesn't exist. */
+const CHARTS = {
+  '1.0.0': DATABASE,
+  '1.1.0': JSON.stringify({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'db' } }),
+  '2.0.0': DATABASE.replace(':lab', ':none'),
+}
 
-describe.skipIf(skipOrFail() || skipWithoutApplications('named-losses'))(
+describe.skipIf(skipOrFail() || skipWithoutApplications('named-losses', ['metrics-server', 'traefik']))(
   'data goes only when its loss is named',
   { timeout: 900_000 },
   () => {
@@ -29,22 +36,15 @@ describe.skipIf(skipOrFail() || skipWithoutApplications('named-losses'))(
     let one: Host
     let chart: object
     const apply = (more: string, addons: readonly object[]) =>
-      applyHome(site, `${more}volumeBackups: false\naddons: ${JSON.stringify(addons)}\n`, ['traefik'])
+      applyHome(site, `${more}datastore: etcd\nvolumeBackups: false\naddons: ${JSON.stringify(addons)}\n`, [
+        'traefik',
+      ])
     const claims = () => one.must('k3s kubectl get pvc -A -o name')
 
-    /** Imports a chart with a claim. The image of its version 2 doesn't exist. */
-    const importChart = async (version: string): Promise<object> => {
-      const objects = JSON.stringify({
-        apiVersion: 'v1',
-        kind: 'List',
-        items: filesWorkload('db', 'db', 'two'),
-      })
+    const importChart = async (version: keyof typeof CHARTS): Promise<object> => {
       await one.must('mkdir -p /root/db/templates')
       await one.writeFile('/root/db/Chart.yaml', `apiVersion: v2\nname: db\nversion: ${version}\n`)
-      await one.writeFile(
-        '/root/db/templates/all.yaml',
-        version === '1.0.0' ? objects : objects.replace(':lab', ':none'),
-      )
+      await one.writeFile('/root/db/templates/all.yaml', CHARTS[version])
       await runOn(
         one,
         `tar czf db-${version}.tgz db && drover artifacts import db-${version}.tgz --kind chart --version ${site.k3s.version}`,
@@ -66,6 +66,26 @@ describe.skipIf(skipOrFail() || skipWithoutApplications('named-losses'))(
       for (const pod of ['shop/deploy/files', 'db/deploy/db']) await inPod(one, pod, 'echo kept >/data/note')
     }, 1_800_000)
     afterAll(() => site.close())
+
+    test("a claim outlives a chart's version that doesn't render it", async () => {
+      await apply(AGENTS, [APPS, await importChart('1.1.0')])
+      expect(await one.must('k3s kubectl get deployments -n db -o name')).toBe('')
+      expect(await claims()).toContain('/db')
+      await apply(AGENTS, [APPS, chart])
+      expect(await inPod(one, 'db/deploy/db', 'cat /data/note')).toBe('kept\n')
+    })
+
+    test("a snapshot's restore leaves a moved claim its present data, and keeps its earlier folder", async () => {
+      const move = (host: string) =>
+        runOn(one, `drover volume move home shop/files --onto ${host} --yes --wait`)
+      await move('one')
+      const [snapshot] = /manual-\w+/.exec(await runOn(one, 'drover snapshot create home --wait')) ?? []
+      await move('two')
+      await inPod(one, 'shop/deploy/files', 'echo newer >/data/since')
+      await runOn(one, `drover restore home --snapshot ${snapshot} --confirm home --wait`)
+      expect(await inPod(one, 'shop/deploy/files', 'cat /data/note /data/since')).toBe('kept\nnewer\n')
+      expect(await one.must('cat /var/lib/rancher/k3s/storage/*_shop_files/note')).toContain('kept')
+    })
 
     test('a host that is dropped from the spec hands its volumes over, also without backups', async () => {
       expect(await apply('', [APPS, chart])).toMatch(/db\/db will move from two to one/)
