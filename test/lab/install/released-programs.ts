@@ -42,7 +42,7 @@ export const upgradeReleasedCoordinator = async (commit: string) => {
   await one.must(`mkdir old; tar -xzf old.tar.gz -C old --strip-components=1
     old/install-coordinator.sh; drover init --advertise https://${one.address}:8443`)
   await oldCli('release-key create')
-  for (const host of lab.hosts()) await host.must(await oldCli('install-line --quiet'))
+  for (const host of lab.hosts()) await host.must(await oldCli('join-command --quiet'))
   await oldCli(`artifacts import k3s --version ${k3s.version}`)
   await apply('')
 
@@ -63,7 +63,7 @@ export const testReleasedPrograms = (...commits: readonly string[]): void =>
       await apply('agents: { names: [two] }')
       expect(await oldCli('status home')).toContain('two')
       await one.must('k3s kubectl create namespace before')
-      await oldCli('snapshot now home --wait')
+      await oldCli('snapshot create home --wait')
       await one.must('k3s kubectl create namespace after')
       await oldCli('restore home --latest --confirm home --wait')
       const namespaces = await one.must('k3s kubectl get namespaces -o name')
