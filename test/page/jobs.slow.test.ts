@@ -56,7 +56,7 @@ describe.skipIf(hasNoBrowser())('jobs on the web page', { timeout: 120_000 }, ()
   const approve = async (): Promise<void> => {
     for (const box of await page.$$('.answer > div > .tick input')) await box.click()
     await press(page, /^Approve/)
-    await waitForText(page, /^This run/)
+    await waitForText(page, /^\d+ of \d+ steps are done/)
   }
   beforeAll(async () => void (browser = await openBrowser()))
   afterAll(() => browser.close())
@@ -237,7 +237,7 @@ describe.skipIf(hasNoBrowser())('jobs on the web page', { timeout: 120_000 }, ()
       await page.locator('::-p-xpath(//label[starts-with(., "Backup")]/select)').fill('a1a1a1a1')
       await see('files', /20 kB/, 'main')
       await press(page, /^Restore with shop\/wal…/)
-      await see('restore-plan', /^This plan replaces the data of shop\/data, shop\/wal/)
+      await see('restore-plan', /^This plan replaces the data of shop\/data,\s*shop\/wal/)
       expect(await pageTextOf(page, '.answer')).toMatch(
         /of 3 h ago, from backup a1a1a1a1.*of 3 h ago, from backup b1b1b1b1.*Approve/,
       )

@@ -134,12 +134,12 @@ describe.skipIf(hasNoBrowser())('what the web page says', { timeout: 120_000 }, 
     replies.set(`/api/v1/runs/${String(json['id'])}`, BROKEN)
     await waitForText(
       page,
-      /^This screen is out of date.Not updated since [\d:]+. It broke.*As of [\d:]+This run/,
+      /^This screen is out of date.Not updated since [\d:]+. It broke.*As of [\d:]+\d+ of \d+ steps are done/,
       'main',
     )
     expect(await pageTextOf(page, 'main')).not.toContain('Nothing for you to do')
     replies.clear()
-    await waitForText(page, /^This run/)
+    await waitForText(page, /^\d+ of \d+ steps are done/)
     await site.until()
   })
 
